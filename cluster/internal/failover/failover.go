@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -59,6 +60,8 @@ type Failover struct {
 	scheduler *scheduler.Scheduler
 	transfers chan struct{} // has room for the snapshots that are sent at a time
 	drains    drains        // locks itself
+
+	rivals map[*host.Match]time.Time // matches that run here, and since when the directory has each as another node's; owned by the caller of Maintain
 
 	malformed    atomic.Uint64 // messages of peers that made no sense
 	dropped      atomic.Uint64 // messages of peers that a full inbox did not take

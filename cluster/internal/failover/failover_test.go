@@ -146,6 +146,43 @@ func TestMoveEndsWithOwnership(t *testing.T) {
 	}
 }
 
+// A match that another node has too is ended here after a while. One that was here before, and comes back, has that time again: the directory may still
+// have it as another node's.
+func TestDuplicateIsGivenTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFailover(t, true)
+		f.groups["m1"] = f.newGroup("m1")
+		f.router.Relay(directory.Record{Match: "m1", Epoch: 5, Since: 5, Seq: 1, Owner: "n2", Standby: "n1", Witness: "w"})
+		run := func() *host.Match {
+			m, err := f.host.Start(loop.Config{ID: "m1", Game: tag.Game()}, admin.MatchSpec{}, host.Hooks{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return m
+		}
+		ended := func() bool {
+			f.resolveDuplicates()
+			events, _ := f.groups["m1"].inbox.take(nil)
+			return len(events) > 0
+		}
+		before := run()
+		if ended() {
+			t.Error("ended at once")
+		}
+		before.Retire(loop.OverMoved, "moved")
+		<-before.Gone()
+		time.Sleep(duplicateGrace + time.Second)
+		run()
+		if ended() {
+			t.Error("ended at once where it had been here before")
+		}
+		time.Sleep(duplicateGrace + time.Second)
+		if !ended() {
+			t.Error("not ended, though another node has it")
+		}
+	})
+}
+
 // A drain does not wait for a match longer than it may, and not at all for one that is gone.
 func TestMovesHaveAnEnd(t *testing.T) {
 	f := newFailover(t, true)

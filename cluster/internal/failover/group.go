@@ -27,9 +27,8 @@ type group struct {
 	idle       atomic.Bool                  // it will never own the match again
 	handedOver atomic.Pointer[handedOver]   // what this node stepped down for; nil: it did not, or has taken over again
 
-	rivalSince time.Time // since when the directory has the match as another node's; owned by the caller of Maintain
-
 	// owned by the goroutine
+	ownerTerm
 	guard            *guard.Guard
 	timer            *time.Timer
 	watched          map[string]func() // links that are kept up, with what lets them go
@@ -46,15 +45,19 @@ type group struct {
 	buf              []byte            // memory for messages
 	spare            []event
 	out              guard.Message
-	logged           uint32           // owner: last tick stepped
-	caughtUpAt       int64            // owner: when all that was stepped had been released, last
-	offered          [2]string        // owner: standby and witness that were offered last
 	unresponsiveTill map[string]int64 // owner: nodes that were offered and took no part, and until when they are left out
-	noWitnessSince   int64            // owner: since when there is no node in place of a witness that is lost; 0: there is one
-	redirectedAt     int64            // owner: caughtUpAt, when players were sent away last
-	delay            standbyDelay     // owner: of the standby
 	standbyBackoff   standbyBackoff   // owner: of those before
 	finished         bool             // the match is over: nothing more is done for it but answering
+}
+
+// ownerTerm is what an owner has noticed since it took the match over. A node may own a match several times.
+type ownerTerm struct {
+	logged         uint32       // last tick stepped
+	caughtUpAt     int64        // when all that was stepped had been released, last
+	redirectedAt   int64        // caughtUpAt, when players were sent away last
+	offered        [2]string    // standby and witness that were offered last
+	noWitnessSince int64        // since when there is no node in place of a witness that is lost; 0: there is one
+	delay          standbyDelay // of the standby
 }
 
 // Kinds of one-way messages on links.

@@ -80,10 +80,14 @@ type backoff struct {
 	till  int64 // when it may be chosen again
 }
 
-// add notes that a node was too slow, and returns for how long it is left alone.
+// add notes that a node was too slow, and returns for how long it is left alone. Until another node takes its place, which a bad network delays, it is slow
+// again and again: that counts once.
 func (l standbyBackoff) add(id string, now int64) (long int64) {
 	x := l[id]
-	if now-x.till >= backoffForget {
+	switch {
+	case now < x.till:
+		return x.till - now
+	case now-x.till >= backoffForget:
 		x.times = 0
 	}
 	long = min(int64(BackoffFirst)<<min(x.times, 8), BackoffMax)

@@ -14,6 +14,9 @@ func TestSlowStandbyBacksOff(t *testing.T) {
 		if got := l.add("a", now); got != want {
 			t.Errorf("time %d: excluded for %d ms, want %d", i, got, want)
 		}
+		if got := l.add("a", now+500); got != want-500 {
+			t.Errorf("time %d, half a second later: excluded for %d ms more", i, got)
+		}
 		if got := l.add("b"+string(rune('0'+i)), now); got != 5_000 {
 			t.Errorf("another node: excluded for %d ms", got)
 		}

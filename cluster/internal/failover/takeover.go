@@ -42,7 +42,7 @@ func (g *group) takeOver(a *guard.Action) {
 		g.f.router.Announce(directory.Record{Match: g.match, Epoch: a.Record.Epoch, Since: a.Record.Since, State: directory.Ended})
 		return
 	}
-	g.running, g.caughtUpAt, g.redirectedAt, g.delay = h, 0, 0, standbyDelay{} // which may be of an earlier term of this node
+	g.running, g.ownerTerm = h, ownerTerm{}
 	g.handedOver.Store(nil)
 	g.show()
 	what := "match taken over"
@@ -97,22 +97,26 @@ func (g *group) giveUp() {
 // resolveDuplicates stops matches that the directory has had as another node's for duplicateGrace. A guard hears of a new owner sooner; but where a match was
 // made twice under one key, the two owners' guards know nothing of each other.
 func (f *Failover) resolveDuplicates() {
+	rivals := map[*host.Match]time.Time{}
 	for _, h := range f.host.Every() {
 		r, ok := f.router.Record(h.ID())
 		g := f.get([]byte(h.ID()))
-		switch {
-		case g == nil:
-		case !ok || !r.Live() || r.Owner == f.self, h.Internal() && f.peers.Status(r.Owner) != peers.Alive:
-			g.rivalSince = time.Time{}
-		case g.rivalSince.IsZero():
-			g.rivalSince = time.Now()
-		case time.Since(g.rivalSince) > duplicateGrace:
+		if g == nil || !ok || !r.Live() || r.Owner == f.self || h.Internal() && f.peers.Status(r.Owner) != peers.Alive {
+			continue
+		}
+		since, ok := f.rivals[h]
+		if !ok {
+			since = time.Now()
+		}
+		rivals[h] = since
+		if time.Since(since) > duplicateGrace {
 			if x, ok := f.peers.Node(r.Owner); ok {
 				h.MoveTo(x.Meta.URL)
 			}
 			g.inbox.put(event{kind: eventEndedElsewhere, tick: math.MaxUint32})
 		}
 	}
+	f.rivals = rivals
 }
 
 const duplicateGrace = 3 * time.Second

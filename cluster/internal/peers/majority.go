@@ -19,14 +19,16 @@ const MajorityMemory = 10 * time.Minute
 // majority remembers which nodes were in the cluster when this node saw most of it. New nodes on the smaller side of a split do not make it the larger
 // one. A split looks like several deaths, noticed one after the other, so recently lost nodes still count. It is pure; its owner locks.
 type majority struct {
-	were map[string]time.Time // when each was seen last
-	at   time.Time            // when most of them were
+	were   map[string]time.Time // when each was seen last
+	at     time.Time            // when most of them were
+	size   int                  // how many lived at one time lately, at most: whoever takes the place of a dead node does not count besides it
+	sizeAt time.Time
 }
 
-// look notes which nodes live, this one included.
-func (m *majority) look(now time.Time, living []string) {
+// look notes which nodes live, this one included. Membership takes some of them for alive whose processes have ended.
+func (m *majority) look(now time.Time, living []string, ended map[string]bool) {
 	if m.minority(living) && now.Sub(m.at) > MajorityMemory {
-		m.were = nil // the rest is gone for good
+		m.were, m.size = nil, 0 // the rest is gone for good
 	}
 	few := m.minority(living)
 	if m.were == nil {
@@ -41,6 +43,15 @@ func (m *majority) look(now time.Time, living []string) {
 		return
 	}
 	m.at = now
+	alive := 0
+	for _, id := range living {
+		if !ended[id] {
+			alive++
+		}
+	}
+	if alive >= m.size || now.Sub(m.sizeAt) > recentDeath {
+		m.size, m.sizeAt = alive, now
+	}
 	maps.DeleteFunc(m.were, func(_ string, seen time.Time) bool { return now.Sub(seen) > recentDeath })
 }
 
@@ -56,8 +67,8 @@ func (m *majority) follow(now time.Time, living []string, settled func(id string
 	if now.Sub(m.at) < trustAfter || 2*sure <= len(living) {
 		return
 	}
-	m.were = nil
-	m.look(now, living)
+	m.were, m.size = nil, 0
+	m.look(now, living, nil)
 }
 
 // trustAfter is how long a node has seen few of the others when it believes those who say otherwise: by then they have noticed a split, too.
@@ -79,7 +90,7 @@ func (m *majority) minority(living []string) bool {
 
 // small says that they are a minority that has not been replaced by others either: then there is a larger part elsewhere, or soon will be.
 func (m *majority) small(living []string) bool {
-	return m.minority(living) && len(living) < len(m.were)
+	return m.minority(living) && len(living) < min(m.size, len(m.were))
 }
 
 // living are the nodes of a view that live.
@@ -142,7 +153,7 @@ func (p *Peers) Missing() (ids []string) {
 func (p *Peers) Remember(ids ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.majority = majority{were: map[string]time.Time{}, at: time.Now()}
+	p.majority = majority{were: map[string]time.Time{}, at: time.Now(), size: len(ids)}
 	for _, id := range ids {
 		p.majority.were[id] = time.Now()
 	}

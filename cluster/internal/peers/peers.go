@@ -60,7 +60,7 @@ type Peers struct {
 	broken     map[string]bool   // nodes to which the link broke, or that did not answer, until there is a new link or an answer
 	suspects   map[string]bool   // nodes that did not answer, and are being asked until they do
 	probing    map[string]bool   // nodes of which it is being found out whether they have exited
-	silenced   map[string]bool   // nodes of which the last link ended since nothing came any more
+	silenced   map[string]bool   // nodes of which the last link ended since nothing came any more, or nothing got there
 	exited     map[string]bool   // nodes whose process has ended
 	answers    map[string]answer // to pingAll, the last of each node
 	confirming bool              // pingAll is under way

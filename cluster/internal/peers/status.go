@@ -79,7 +79,7 @@ func (p *Peers) Changes(now time.Time, orphans func(node string) bool) (list []C
 		return list
 	}
 	here := living(p.view)
-	p.majority.look(now, here)
+	p.majority.look(now, here, p.exited)
 	p.followLocked(now, here)
 	most := !p.majority.minority(here) && (!bereft || p.confirmLocked(now, here))
 	for _, x := range p.view.Nodes {
@@ -146,7 +146,7 @@ func (p *Peers) linkDown(node string, why error) {
 	if !well {
 		p.broken[node] = true
 	}
-	if errors.Is(why, link.ErrSilence) {
+	if !well && !link.Ended(why) {
 		p.silenced[node] = true
 	}
 	p.mu.Unlock()

@@ -144,11 +144,11 @@ demo: build
 	@bin/overtime demo --fault $(FAULT)
 
 # As root, with nftables, networks are cut apart too. CELLS="kill owner;" does one kind of fault only.
-# Break real clusters in every way RUNS (50) times, SIEGES (6) of them at once, then at random for MINUTES (10); about an hour
+# Break real clusters in every way RUNS (50) times, SIEGES (6) of them at once, then at random for MINUTES (10); under an hour
 soak:
 	SOAK_RUNS=$(RUNS) SOAK_MINUTES=$(MINUTES) SOAK_CELLS="$(CELLS)" go test -run '^TestSoak' -count=1 -timeout 0 -parallel $(SIEGES) -v ./cmd/overtime
 
-# Each small simulation takes every seed, that of 20 nodes and 200 matches one of 50; JOBS (2) share the seeds. Each has one core: a simulation in virtual time
+# Each small simulation takes every seed, each of those of tickets one of 3, that of 20 nodes and 200 matches one of 50; JOBS (2) share the seeds. Each has one core: a simulation in virtual time
 # wakes goroutines one after the other, and passing them between cores takes more than half of the time.
 # Simulate whole nodes in virtual time, SEEDS=1000 of them from SEED=1 on; a failing one prints its schedule
 sim:

@@ -15,9 +15,13 @@ func seeds(t *testing.T, few uint64, f func(w *simWorld)) {
 	these(t, n, f)
 }
 
-// share runs a simulation that takes long with one of so many seeds that were asked for, at least one.
-func share(t *testing.T, of uint64, f func(w *simWorld)) {
-	these(t, max(1, *simSeeds/of), f)
+// share runs a simulation that takes long with one of so many seeds that were asked for, at least one; or with a few.
+func share(t *testing.T, few, of uint64, f func(w *simWorld)) {
+	n := max(1, *simSeeds/of)
+	if *simSeeds == 0 {
+		n = few
+	}
+	these(t, n, f)
 }
 
 // these runs a simulation with so many seeds.

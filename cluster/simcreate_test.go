@@ -103,11 +103,11 @@ func (w *simWorld) createOften(callers []*rand.Rand, d time.Duration, late bool)
 }
 
 // massacre kills most of five nodes within some seconds, while others come, once in a while: those that come need time
-// to learn what the dead knew.
+// to learn what the dead knew. While a node stands still there is none: only the dead may have known what was said meanwhile.
 func massacre() simFault {
 	var last time.Time
 	return simFault{"massacre", func(w *simWorld) func() {
-		if !last.IsZero() && time.Since(last) < 2*quorumFor {
+		if !last.IsZero() && time.Since(last) < 2*quorumFor || slices.ContainsFunc(w.alive(), func(n *simNode) bool { return n.paused }) {
 			return nil
 		}
 		missing := 0

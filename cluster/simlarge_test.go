@@ -13,7 +13,7 @@ func TestSimLarge(t *testing.T) {
 	if *simSeeds == 0 {
 		t.Skip("takes long: make sim")
 	}
-	share(t, largeShare, func(w *simWorld) { w.large(20, 200) })
+	share(t, 1, largeShare, func(w *simWorld) { w.large(20, 200) })
 }
 
 // large plays matches on many nodes through faults of every kind.

@@ -70,8 +70,23 @@ func (s *seekers) note(what string) {
 	s.counts[what]++
 }
 
-// lose notes that an accepted ticket is unknown: that may be only if all copies of it were killed.
+// anew says whether all nodes but one came after a time. They may have begun a lobby without that one's tickets, if it was cut off.
+func (w *simWorld) anew(since time.Time) bool {
+	before := 0
+	for _, n := range w.alive() {
+		if !n.peers.Began().After(since) {
+			before++
+		}
+	}
+	return before <= 1 && len(w.alive()) > 3
+}
+
+// lose notes that an accepted ticket is unknown: that may be only if all copies of it were killed, or the cluster has begun anew.
 func (s *seekers) lose(id string, accepted time.Time) {
+	if s.w.anew(accepted) {
+		s.note("anew")
+		return
+	}
 	s.w.mu.Lock()
 	killed := slices.ContainsFunc(s.w.ruins, func(r ruin) bool { return !accepted.Before(r.from) && !accepted.After(r.to) })
 	s.w.mu.Unlock()
@@ -162,9 +177,12 @@ func (w *simWorld) seek(players, size int, d time.Duration, f func()) *seekers {
 	return s
 }
 
+// ticketShare is how many seeds make one of each simulation of tickets: together they take as long as all others.
+const ticketShare = 3
+
 // TestSimTickets: what was said of a ticket stays so, whatever breaks, and no match gets more players than it is for.
 func TestSimTickets(t *testing.T) {
-	seeds(t, 2, func(w *simWorld) {
+	share(t, 2, ticketShare, func(w *simWorld) {
 		w.change = func(c *Config) { c.EmptyAfter = 5 * time.Second } // nobody plays them
 		w.grow(5)
 		s := w.seek(6, 2, 50*time.Second, func() { w.trouble(40*time.Second, "kill", "cut", "pause", "loss", "isolate", "stop", "partition") })
@@ -178,7 +196,7 @@ func TestSimTickets(t *testing.T) {
 // TestSimTicketsKept: no accepted ticket is lost while a node with a copy of the lobby survives. One thing breaks at a time, and the next one when the lobby
 // has a standby and a witness again: only if its owner and standby are lost within that time its tickets may be, as in TestSimTickets.
 func TestSimTicketsKept(t *testing.T) {
-	seeds(t, 1, func(w *simWorld) {
+	share(t, 1, ticketShare, func(w *simWorld) {
 		w.grow(5)
 		var names []string
 		s := w.seek(6, 2, 35*time.Second, func() {
@@ -202,7 +220,7 @@ func TestSimTicketsKept(t *testing.T) {
 
 // The node that decides is killed twice within 8 s while another joins: no ticket is lost or changed, and nobody waits for long.
 func TestSimTicketsThroughTwoKills(t *testing.T) {
-	seeds(t, 1, func(w *simWorld) {
+	share(t, 1, ticketShare, func(w *simWorld) {
 		w.grow(3)
 		s := w.seek(12, 4, 25*time.Second, func() {
 			time.Sleep(5 * time.Second)

@@ -6,12 +6,19 @@ import type { Effects, Kill } from './effects.js';
 import { line } from './line.js';
 import type { Scene } from './scene.js';
 
-/** Times a second that texts are brought up to date. */
+/**
+ * Times a second that health is brought up to date, and everything else that is written: it has the page laid out and painted, for which a phone has no time in
+ * most frames.
+ */
 const RATE = 15;
+const TEXTS = 4;
+/** Shades of the picture when the player is hit. */
+const SHADES = 8;
 const LINES = 10;
 const FEED = 6;
 const FEED_MS = 5000;
 const TOLD_MS = 20_000;
+const FADE_MS = 700;
 /** States of the row overtime.match. */
 const WAITING = 0;
 const ENDED = 2;
@@ -34,6 +41,8 @@ export class Hud {
   private rocketKey = '';
   private bannerKey = '';
   private updatedAt = 0;
+  private wroteAt = 0;
+  private lines: { readonly li: HTMLElement; readonly until: number }[] = []; // of the feed, oldest first
   private pain = 0;
   private statsAt = 0;
   private showsStats = false;
@@ -59,13 +68,17 @@ export class Hud {
 
   /** Brings the text up to date; call it every frame. */
   update(s: Scene, client: Client<Arena>, fx: Effects, now: number): void {
-    if (fx.pain !== this.pain) el('damage').style.opacity = String((this.pain = fx.pain) * 0.8);
+    const pain = Math.ceil(fx.pain * SHADES) / SHADES;
+    if (pain !== this.pain) el('damage').style.opacity = String((this.pain = pain) * 0.8);
     if (now - this.updatedAt < 1000 / RATE) return;
     this.updatedAt = now;
+    this.vitals(s);
+    if (now - this.wroteAt < 1000 / TEXTS) return;
+    this.wroteAt = now;
     this.clock(s);
     this.scores(s);
-    this.vitals(s);
     this.banner(s, client);
+    this.news(now);
     if (this.showsStats && now - this.statsAt > 250) {
       this.statsAt = now;
       this.stats(client);
@@ -99,11 +112,18 @@ export class Hud {
   }
 
   private feed(li: HTMLElement, ms: number): void {
-    const feed = el('feed');
-    feed.prepend(li);
-    while (feed.children.length > FEED) feed.lastElementChild!.remove();
-    setTimeout(() => li.classList.add('old'), ms);
-    setTimeout(() => li.remove(), ms + 700);
+    this.lines.push({ li, until: performance.now() + ms });
+  }
+
+  /** Shows the lines that are new, and takes the old ones away. */
+  private news(now: number): void {
+    const gone = this.lines.filter((l, i) => i < this.lines.length - FEED || now > l.until + FADE_MS);
+    for (const { li } of gone) li.remove();
+    this.lines = this.lines.filter((l) => !gone.includes(l));
+    for (const { li, until } of this.lines) {
+      if (!li.isConnected) el('feed').prepend(li);
+      if (now > until && !li.classList.contains('old')) li.classList.add('old');
+    }
   }
 
   /** A message in the middle, until the next; an empty one takes it away. */

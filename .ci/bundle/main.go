@@ -76,19 +76,24 @@ func bundle(web string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	predict, err := build(filepath.Join(src, "client", "predict.ts"), api.BuildOptions{Plugins: []api.Plugin{later}})
+	predict, err := build(filepath.Join(src, "client", "predict.ts"), api.BuildOptions{Plugins: []api.Plugin{imported}})
 	if err != nil {
 		return nil, err
 	}
-	short, err := private(web, predict)
+	marked, err := build(filepath.Join(src, "client", "marked.ts"), api.BuildOptions{})
 	if err != nil {
 		return nil, err
 	}
-	names, err := shortened(web, types, predict, short)
+	later := slices.Concat(predict, marked)
+	short, err := private(web, later)
 	if err != nil {
 		return nil, err
 	}
-	client, err := build(filepath.Join(src, "index.ts"), api.BuildOptions{Plugins: []api.Plugin{later}, MangleProps: names, MangleCache: short})
+	names, err := shortened(web, types, later, short)
+	if err != nil {
+		return nil, err
+	}
+	client, err := build(filepath.Join(src, "index.ts"), api.BuildOptions{Plugins: []api.Plugin{imported}, MangleProps: names, MangleCache: short})
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +105,7 @@ func bundle(web string) (map[string][]byte, error) {
 	if n > maxClient {
 		return nil, fmt.Errorf("overtime.js has %d bytes gzip, %d more than it may: what few games need belongs into a module of its own", n, n-maxClient)
 	}
-	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, "overtime.d.ts": types}
+	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
 	for _, name := range []string{"index.html", "style.css"} {
 		b, err := os.ReadFile(filepath.Join(web, "src", "page", name))
 		if err != nil {
@@ -137,7 +142,7 @@ func packed(b []byte) int {
 // apart begins the names of modules that the client imports while it runs; in the page they are part of the one file.
 const apart = "overtime-"
 
-var later = api.Plugin{Name: "later", Setup: func(b api.PluginBuild) {
+var imported = api.Plugin{Name: "imported", Setup: func(b api.PluginBuild) {
 	b.OnResolve(api.OnResolveOptions{Filter: `^\./`}, func(a api.OnResolveArgs) (api.OnResolveResult, error) {
 		if a.Kind != api.ResolveJSDynamicImport {
 			return api.OnResolveResult{}, nil

@@ -12,7 +12,7 @@ import (
 )
 
 // shortened returns a pattern of the property names that esbuild may replace by shorter ones: those that the client's sources declare, but for what
-// others know too. These are the pages that use the client (its types), the module that it loads later, and browsers (TypeScript's libraries).
+// others know too. These are the pages that use the client (its types), the modules that it loads later, and browsers (TypeScript's libraries).
 // Names in JSON, which no declaration knows, are safe in types that are not exported, and where they hold an underscore. Private ones are always replaced.
 func shortened(web string, types, module []byte, private map[string]any) (string, error) {
 	own, err := members(filepath.Join(web, "build", "netcode", "web", "src", "client", "*.d.ts"))

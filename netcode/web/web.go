@@ -31,6 +31,7 @@ var served = map[string]string{
 	"/style.css":     "text/css; charset=utf-8",
 	"/overtime.js":   "text/javascript; charset=utf-8", // the client, a module
 	besidePredict:    "text/javascript; charset=utf-8", // which that loads when it is needed
+	besideMarked:     "text/javascript; charset=utf-8",
 	"/overtime.d.ts": "text/plain; charset=utf-8",
 	tarball:          "application/gzip", // the client, for npm install URL
 }
@@ -38,10 +39,11 @@ var served = map[string]string{
 const (
 	tarball       = "/overtime-client.tgz"
 	besidePredict = "/overtime-predict.js"
+	besideMarked  = "/overtime-marked.js"
 )
 
 // packed are the files of the npm package.
-var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime.d.ts"}
+var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts"}
 
 // file is one file, ready to be served.
 type file struct {

@@ -10,7 +10,7 @@ import (
 )
 
 // clientFiles are served whatever the game's own page is.
-var clientFiles = []string{"/overtime.js", "/overtime-predict.js", "/overtime.d.ts", "/overtime-client.tgz"}
+var clientFiles = []string{"/overtime.js", "/overtime-predict.js", "/overtime-marked.js", "/overtime.d.ts", "/overtime-client.tgz"}
 
 // Page is what the player listener serves besides its own routes: the client, the game's page, then the game's handler. Without either, both nil,
 // it is the page that plays the arena.

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { WebSocket } from 'ws';
+import { MARKED, MarkedSocket } from '../src/client/marked.js';
 import { open } from '../src/client/messages.js';
 import { type Client, connect, type SocketLike } from '../src/index.js';
 import { repo } from '../test/repo.js';
@@ -126,6 +127,21 @@ async function ws(): Promise<void> {
   assert.deepEqual(keyframes, [true, false]);
 }
 
+/** Plays without permessage-deflate: the client inflates by itself. */
+async function marked(): Promise<void> {
+  let pongs = 0;
+  let protocol = '';
+  await play('marked', (url, usual) => {
+    const ws = new WebSocket(url, [MARKED, usual], { perMessageDeflate: false });
+    const pings = setInterval(() => ws.readyState === ws.OPEN && ws.ping(PAYLOAD), 600);
+    ws.on('pong', () => pongs++);
+    ws.on('close', () => clearInterval(pings));
+    ws.on('open', () => ({ protocol } = ws));
+    return new MarkedSocket(ws as never);
+  }, () => pongs);
+  assert.equal(protocol, MARKED);
+}
+
 /** Plays over a program that has the connection. */
 async function piped(name: string, command: string, args: string[], shared: boolean): Promise<void> {
   let s: PipeSocket | undefined;
@@ -151,6 +167,7 @@ function hasWebsockets(): boolean {
 
 describe('decodes what the server sends', { concurrency: true }, () => {
   test('ws', ws);
+  test('ws without permessage-deflate', marked);
   test('python3-websockets', { skip: !hasWebsockets() && 'python3-websockets is not installed' }, () =>
     piped('python', PYTHON, [repo('netcode/web/browser/pipe.py')], true));
   test('coder/websocket', () => piped('coder', binary, ['coder'], true));

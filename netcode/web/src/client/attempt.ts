@@ -26,7 +26,7 @@ export interface AttemptEvents {
   /** Makes a socket; may throw. */
   make(url: string): SocketLike;
   /** Resolves when it is worth making a socket; undefined: at once. */
-  ready(url: string): Promise<boolean> | undefined;
+  ready(url: string): Promise<unknown> | undefined;
   /** The socket is open and is about to say hello. */
   opened(): void;
   /** The first message of a connection. */

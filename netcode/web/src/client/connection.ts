@@ -212,7 +212,7 @@ export class Connection {
       ...this.events,
       make: (url) => this.make(this.plain.address(url)),
       // After a failure a server that fetch can ask must answer before a socket is made: browsers make those wait that failed before.
-      ready: (url) => (this.reachable && this.rounds > 1 && this.fetcher ? answers(this.fetcher, url) : undefined),
+      ready: (url) => (this.reachable && this.rounds > 1 && this.fetcher ? answers(this.fetcher, url) : this.plain.loading),
       opened: () => {
         if (beside && this.active === beside) this.lose(0, '');
       },
@@ -232,8 +232,8 @@ export class Connection {
 
   private make(url: string): SocketLike {
     if (this.o.socket) return this.o.socket(url, SUBPROTOCOL);
-    if (typeof WebSocket !== 'function') throw new Error('no WebSocket here: pass one as the option socket (in Node 20, that of the package ws)');
-    return new WebSocket(url, SUBPROTOCOL) as unknown as SocketLike;
+    if (typeof WebSocket !== 'function') throw new Error('no WebSocket here: pass one as the option socket, in Node 20 that of ws');
+    return this.plain.dial(url, SUBPROTOCOL);
   }
 
   private async learn(): Promise<void> {

@@ -1,5 +1,9 @@
-// Whether connections are made without compression. Safari is said to break on compressed messages with plain ones between them, so it
-// starts without; any browser that loses connections in a row right after the welcome goes on without, and remembers that.
+// Whether connections are made without the browser's compression. Safari is said to break on compressed messages with plain ones between them, so
+// it starts without; any browser that loses connections in a row right after the welcome goes on without, and remembers that. What they are sent is
+// inflated here instead (marked.ts).
+
+import { browser, Kept } from './keep.js';
+import type { SocketLike } from './socket.js';
 
 const KEY = 'overtime.plain';
 /** Connections that break within so many ms of the welcome, so many times in a row, may be broken by compression. */
@@ -14,19 +18,26 @@ export function isSafari(agent: string): boolean {
 }
 
 export class Plain {
+  /** Ends when dial has what inflates here, or cannot have it; undefined: the browser does. */
+  readonly loading: Promise<unknown> | undefined;
+  private readonly kept = new Kept<{ readonly host: string; readonly until: number }>(browser, KEY);
   private on: boolean;
   private failures = 0;
   private tried = false; // it was turned on since connections broke
 
   constructor(private readonly host: string) {
-    const [at, until] = memory().split(' ');
-    this.on = isSafari(typeof navigator === 'object' ? navigator.userAgent : '') || (at === host && Number(until) > Date.now());
+    const kept = this.kept.get();
+    this.on = isSafari(String(globalThis.navigator?.userAgent)) || (kept?.host === host && kept.until > Date.now());
+    if (this.on) this.loading = import('./marked.js').then((m) => (this.dial = m.dial), () => true);
   }
 
   /** The address to dial. */
   address(url: string): string {
     return this.on ? `${url}${url.includes('?') ? '&' : '?'}deflate=0` : url;
   }
+
+  /** Makes the browser's socket. */
+  dial = (url: string, protocol: string): SocketLike => new WebSocket(url, protocol) as unknown as SocketLike;
 
   /** A compressed connection broke so long after its welcome. */
   failed(afterMs: number): void {
@@ -36,17 +47,7 @@ export class Plain {
 
   /** State arrives. */
   works(): void {
-    if (this.tried) memory(`${this.host} ${Date.now() + KEEP_MS}`);
+    if (this.tried) this.kept.set({ host: this.host, until: Date.now() + KEEP_MS });
     this.tried = false;
-  }
-}
-
-/** What is remembered, or is to be; browsers may refuse to keep anything. */
-function memory(set?: string): string {
-  try {
-    if (set) localStorage.setItem(KEY, set);
-    return localStorage.getItem(KEY) ?? '';
-  } catch {
-    return ''; // then it is found out anew
   }
 }

@@ -1,5 +1,6 @@
 // A longer way to the server, for whoever wants to feel what it does to the game.
 
+import { dial, type MarkedSocket } from '../client/marked.js';
 import type { SocketLike } from '../index.js';
 
 /** What is added to the round trip, ms. */
@@ -11,15 +12,15 @@ export class Line implements SocketLike {
   onmessage: ((e: never) => void) | null = null;
   onclose: ((e: never) => void) | null = null;
   onerror: ((e: never) => void) | null = null;
-  private readonly ws: WebSocket;
+  private readonly ws: MarkedSocket;
   private readonly free = { up: 0, down: 0 }; // when the last message has arrived
 
   constructor(url: string, protocol: string) {
-    this.ws = new WebSocket(url, protocol);
-    this.ws.onopen = (e) => this.onopen?.(e as never);
-    this.ws.onerror = (e) => this.onerror?.(e as never);
-    this.ws.onmessage = (e) => this.later('down', () => this.onmessage?.(e as never));
-    this.ws.onclose = (e) => this.later('down', () => this.onclose?.(e as never));
+    this.ws = dial(url, protocol);
+    this.ws.onopen = (e) => this.onopen?.(e);
+    this.ws.onerror = (e) => this.onerror?.(e);
+    this.ws.onmessage = (e) => this.later('down', () => this.onmessage?.(e));
+    this.ws.onclose = (e) => this.later('down', () => this.onclose?.(e));
   }
 
   private later(way: 'up' | 'down', f: () => void): void {
@@ -35,7 +36,7 @@ export class Line implements SocketLike {
   }
 
   set binaryType(t: string) {
-    this.ws.binaryType = t as BinaryType;
+    this.ws.binaryType = t;
   }
 
   get bufferedAmount(): number {
@@ -47,7 +48,7 @@ export class Line implements SocketLike {
   }
 
   send(data: Uint8Array<ArrayBuffer>): void {
-    this.later('up', () => this.ws.readyState === WebSocket.OPEN && this.ws.send(data));
+    this.later('up', () => this.ws.send(data));
   }
 
   close(code?: number, reason?: string): void {

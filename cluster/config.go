@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -184,31 +183,20 @@ func (c *Config) clusterDefaults() (err error) {
 	if c.Advertise == "" {
 		c.Advertise = address.Advertised(c.Gossip)
 	}
-	if err = checkTold(c.Advertise); err != nil {
+	if err = address.CheckHostPort(c.Advertise); err != nil {
 		return fmt.Errorf("advertise: %w", err)
 	}
 	if c.AdvertiseLink != "" {
 		if c.AdvertiseLink, err = address.Listen(c.AdvertiseLink); err != nil {
 			return fmt.Errorf("advertised link: %w", err)
 		}
-		if err = checkTold(c.AdvertiseLink); err != nil {
+		if err = address.CheckHostPort(c.AdvertiseLink); err != nil {
 			return fmt.Errorf("advertised link: %w", err)
 		}
 	}
 	return nil
 }
 
-// checkTold checks HOST:PORT that other nodes are told. Port 0 is replaced by the one that is taken.
-func checkTold(addr string) error {
-	host, port, err := net.SplitHostPort(addr)
-	if err != nil {
-		return fmt.Errorf("%q is not HOST:PORT", addr)
-	}
-	if port == "0" {
-		port = ""
-	}
-	return address.CheckTold(host, port)
-}
 func (c *Config) maxMatches() int { return cmp.Or(c.MaxMatches, 1000) }
 func (c *Config) maxPlayers() int { return cmp.Or(c.MaxPlayers, 20000) }
 

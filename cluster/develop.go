@@ -3,10 +3,7 @@
 package cluster
 
 import (
-	"bufio"
 	"context"
-	"encoding/json"
-	"fmt"
 	"io"
 	"log/slog"
 	"os"
@@ -16,7 +13,7 @@ import (
 
 	devel "github.com/overtime-server/overtime/cluster/internal/develop"
 	"github.com/overtime-server/overtime/cluster/internal/modules"
-	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game"
 )
 
 func init() { develop = underDevelopment }
@@ -28,7 +25,14 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 		return ctx, cfg, err
 	}
 	if o.Replay != "" {
-		os.Exit(playRecording(ctx, cfg, o))
+		os.Exit(o.Play(ctx, devel.Recording{
+			Games:  cfg.Games,
+			Replay: func(file io.Reader, games []game.Def) (any, error) { return Replay(ctx, file, games) },
+			Serve: func(ctx context.Context) error {
+				cfg.Listen = o.Listen
+				return ServeReplay(ctx, o.Replay, cfg, func(string) {})
+			},
+		}))
 	}
 	cfg.Listen, cfg.Admin, cfg.Gossip, cfg.Link, cfg.Join = o.Listen, o.Admin, o.Gossip, o.Link, o.Join
 	cfg.SecretFile, cfg.Proxy, cfg.Public, cfg.EmptyAfter = o.Secret, true, "", time.Minute
@@ -58,74 +62,6 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 		cfg.Games[i] = devel.Guard(g, o, o.Report)
 	}
 	ctx, end := context.WithCancel(ctx)
-	go func() { // the command ends this program, or itself, by closing standard input
-		replaced := false
-		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-			if lines.Text() == devel.LineEnd {
-				replaced = true
-			} else {
-				devel.Round()
-			}
-		}
-		if !replaced { // the command is gone, and left its folder
-			o.Clean()
-		}
-		end()
-	}()
+	go o.Follow(end)
 	return ctx, cfg, nil
-}
-
-// playRecording plays a recording with the author's rules in place of a node, until the command closes standard input. It returns the exit code.
-func playRecording(ctx context.Context, cfg Config, o devel.Order) int {
-	if o.Answer != "" {
-		if err := reportRecording(ctx, cfg, o); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return devel.Refused
-		}
-		return 0
-	}
-	ctx, end := context.WithCancel(ctx)
-	go func() {
-		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-			continue
-		}
-		end()
-	}()
-	cfg.Listen = o.Listen
-	if err := ServeReplay(ctx, o.Replay, cfg, func(string) {}); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return devel.Refused
-	}
-	return 0
-}
-
-// reportRecording writes what a replay has found out into a file. While a game is developed, the version of its rules does not count.
-func reportRecording(ctx context.Context, cfg Config, o devel.Order) error {
-	file, err := os.Open(o.Replay)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	r, err := journal.NewReader(file)
-	if err != nil {
-		return fmt.Errorf("%s: %w", o.Replay, err)
-	}
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
-	for i := range cfg.Games {
-		cfg.Games[i].Version = r.Header().Version
-	}
-	var found struct {
-		Report *ReplayReport
-		Error  string
-	}
-	if found.Report, err = Replay(ctx, file, cfg.Games); err != nil {
-		found.Error = err.Error()
-	}
-	b, err := json.Marshal(found)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(o.Answer, b, 0o600)
 }

@@ -4,10 +4,10 @@ import (
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/internal/address"
+	"github.com/overtime-server/overtime/cluster/internal/files"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // Wire is the version of what nodes say to each other. Nodes of neighbouring versions understand each other, so that a cluster
@@ -38,18 +38,10 @@ func (n *Node) join() error {
 	}
 	meta.Player = address.Reachable(n.player.Addr, address.Host(n.cfg.Advertise))
 	gossip := member.Config{
-		Label: "overtime", Keys: gossipKeys(n.secrets), Bind: n.cfg.Gossip, Advertise: address.Known(n.cfg.Advertise), Join: n.cfg.Join, Meta: meta,
+		Label: "overtime", Keys: files.GossipKeys(n.secrets), Bind: n.cfg.Gossip, Advertise: address.Known(n.cfg.Advertise), Join: n.cfg.Join, Meta: meta,
 	}
 	n.cfg.net.gossip(&gossip)
 	return n.peers.Join(gossip)
-}
-
-// gossipKeys derives what gossip is encrypted with from the cluster's keys.
-func gossipKeys(keys []token.Key) (list [][]byte) {
-	for _, k := range keys {
-		list = append(list, k.Derive("gossip"))
-	}
-	return list
 }
 
 // publicURL is where players reach this node; "" if they come through any node.

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 
 	"github.com/overtime-server/overtime/game/loop"
@@ -28,6 +29,8 @@ func read[T any](t *testing.T, n *Node, path string) (out T) {
 }
 
 type deliveries struct{ Deliveries []results.Delivery }
+
+type queues struct{ Queues []controller.QueueInfo }
 
 // Any node lists who waits for a match anywhere, without secrets, and which results were not taken, with the reason.
 func TestWhatWaitsIsListed(t *testing.T) {
@@ -51,9 +54,9 @@ func TestWhatWaitsIsListed(t *testing.T) {
 	wantStatus(t, insist(t, "POST", nodes[1].AdminURL()+"/v1/matches/"+match+"/end", `{"result":1}`), 200)
 
 	for _, n := range nodes {
-		queues := read[queueList](t, n, "/v1/queues").Queues
-		if len(queues) != 1 || queues[0].Queue != "a/b" || queues[0].Waiting != 3 || queues[0].Players != 6 {
-			t.Errorf("queues %+v", queues)
+		waiting := read[queues](t, n, "/v1/queues").Queues
+		if len(waiting) != 1 || waiting[0].Queue != "a/b" || waiting[0].Waiting != 3 || waiting[0].Players != 6 {
+			t.Errorf("queues %+v", waiting)
 		}
 		var got []string
 		for next, pages := "", 0; pages == 0 || next != "" && pages < 9; pages++ {

@@ -2,16 +2,13 @@ package cluster
 
 import (
 	"context"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/agent"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/member"
 )
 
 // operator is the node as the admin API sees it.
@@ -56,88 +53,35 @@ func (o operator) PlayerURL(host string) string {
 
 // Counters implements admin.Node.
 func (o operator) Counters() admin.Counters {
-	k := admin.Counters{Net: o.edge.Stats(), Games: o.stats, Matches: map[string]int{}, Limited: o.players.Refused(),
-		Unprotected: map[string]int{}}
-	k.BytesIn, k.BytesOut = o.edge.Bytes()
 	waiting := o.lobby.Counters()
-	k.Tickets = &waiting
-	for _, g := range o.cfg.Games {
-		k.Matches[g.Name] = 0
+	k := admin.Counters{
+		Net: o.edge.Stats(), Games: o.stats, Limited: o.players.Refused(), Crowded: o.limiter.Refused(), NotReady: o.unready() != nil,
+		Tickets: &waiting, Cluster: o.clusterCounters(), Webhook: o.results.Counters(), WebhookFailures: o.results.Failures(),
 	}
-	for _, h := range o.host.All() {
-		i := h.Info()
-		k.Matches[i.Game]++
-		k.Players += i.Taken
-		if p, ok := h.Protection(); ok && !p.Protected {
-			k.Unprotected[p.Reason]++
-		}
-	}
-	k.Cluster, k.Webhook = o.clusterCounters(), o.results.Counters()
-	k.Crowded = o.limiter.Refused()
-	k.NotReady = o.unready() != nil
-	k.WebhookFailures = o.results.Failures()
+	k.BytesIn, k.BytesOut = o.edge.Bytes()
+	o.host.Tally(&k)
 	return k
 }
 
 // Nodes implements admin.Node.
-func (o operator) Nodes() (list []admin.NodeInfo) {
-	for _, x := range o.peers.Nodes() {
-		if x.State != member.Alive && time.Since(x.Since) > showGone {
-			continue
-		}
-		i := admin.NodeInfo{
-			ID: x.ID, State: nodeState(x), Region: x.Meta.Region, URL: x.Meta.URL, Version: x.Meta.Build,
-			Matches: x.Load.Matches, Players: x.Load.Players,
-		}
-		if all := x.Load.Matches + x.Load.FreeMatches; all > 0 {
-			i.Load = float64(x.Load.Matches) / float64(all)
-		}
-		if all := x.Load.Players + x.Load.FreePlayers; all > 0 {
-			i.Load = max(i.Load, float64(x.Load.Players)/float64(all))
-		}
-		if err := o.unready(); x.ID == o.id && err != nil {
-			i.NotReady = err.Error()
-			if i.State == "ready" {
-				i.State = "joining"
-			}
-		}
-		if x.ID != o.id {
-			i.NotReady = o.notReady(x)
-		}
-		if x.ID == o.id && i.URL == "" && !o.cfg.Proxy {
-			i.URL = o.PlayerURL("")
-		}
-		list = append(list, i)
+func (o operator) Nodes() []admin.NodeInfo {
+	url := ""
+	if !o.cfg.Proxy {
+		url = o.PlayerURL("")
 	}
-	return list
+	return o.peers.List(o.unready(), url)
 }
 
-// showGone is how long a node that is gone stays in the list.
-const showGone = 20 * time.Second
-
-// notReady says why players should not be sent to another node; "" if they may.
-func (o operator) notReady(x member.Node) string {
+// unready says why players and operators should not be sent here yet, or any more; nil if they may. /readyz, the list of nodes, the metrics and
+// the log all say so.
+func (n *Node) unready() error {
 	switch {
-	case x.State == member.Left:
-		return "the node has left"
-	case x.State != member.Alive:
-		return "the node does not answer any of the others"
-	case o.peers.Status(x.ID) != peers.Alive:
-		return "the node does not answer this one"
-	case x.Load.Draining:
-		return errStopping.Error()
+	case !n.serving.Load():
+		return peers.ErrStarting
+	case n.scheduler.Draining():
+		return peers.ErrStopping
 	}
-	return ""
-}
-
-func nodeState(x member.Node) string {
-	switch {
-	case x.State != member.Alive:
-		return x.State.String()
-	case x.Load.Draining:
-		return "draining"
-	}
-	return "ready"
+	return n.peers.Unjoined()
 }
 
 // CreateMatch implements admin.Node. A key is looked after by the lobby's node, see package controller.
@@ -148,18 +92,8 @@ func (o operator) CreateMatch(ctx context.Context, spec admin.MatchSpec, key str
 	if key == "" {
 		return o.failover.Create(ctx, failover.Order{Match: peers.NewID("m"), Spec: spec})
 	}
-	ctx, cancel := context.WithTimeout(ctx, keyedTime)
-	defer cancel()
-	hash := host.Sum(spec)
-	got, err := o.lobby.Do(ctx, controller.Ask{Create: &controller.Create{Key: key, Spec: spec, Sum: hash[:]}})
-	if err != nil {
-		return admin.Created{}, err
-	}
-	return *got.Created, nil
+	return o.lobby.Create(ctx, key, spec)
 }
-
-// keyedTime bounds how long a request with a key waits, for a new lobby too.
-const keyedTime = 10 * time.Second
 
 // Results implements admin.Node.
 func (o operator) Results(ctx context.Context, q admin.ResultQuery) (list []admin.Match, more bool, silent []string) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/simnet"
 )
 
@@ -21,7 +22,7 @@ func TestNotReadyWithoutTheOthers(t *testing.T) {
 				c.Join = append(c.Join, absent)
 			}
 			n := w.add()
-			time.Sleep(warnAfter + 3*time.Second)
+			time.Sleep(peers.WarnAfter + 3*time.Second)
 			err := n.unready()
 			if err == nil || !strings.Contains(err.Error(), absent) || !log.has("not ready") {
 				t.Errorf("%s: it waits because of %v", policy, err)
@@ -29,7 +30,7 @@ func TestNotReadyWithoutTheOthers(t *testing.T) {
 			if i := (operator{n.Node, n.Node.host}).Nodes()[0]; i.State != "joining" || i.NotReady != err.Error() {
 				t.Errorf("%s: the list of nodes says %+v", policy, i)
 			}
-			time.Sleep(settleAfter)
+			time.Sleep(peers.SettleAfter)
 			if alone := n.unready() == nil; alone != (policy == TwoNodesAvailable) {
 				t.Errorf("%s: ready alone: %v", policy, alone)
 			}

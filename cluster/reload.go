@@ -75,6 +75,6 @@ func (n *Node) readKeys() (use func() error, err error) {
 		if err := n.keys.Replace(keys); err != nil || n.peers.Members() == nil {
 			return err
 		}
-		return n.peers.Members().SetKeys(gossipKeys(keys))
+		return n.peers.Members().SetKeys(files.GossipKeys(keys))
 	}, err
 }

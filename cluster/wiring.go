@@ -112,7 +112,7 @@ func (n *Node) wire(origins *netcode.Origins) {
 func (n *Node) maintain() {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
-	var joining joinWatch
+	joining := peers.Joining{Peers: n.peers, Join: n.cfg.Join, Alone: n.cfg.TwoNodes == TwoNodesAvailable}
 	for {
 		select {
 		case <-n.peers.Life().Done():
@@ -124,7 +124,9 @@ func (n *Node) maintain() {
 		n.router.Maintain()
 		n.results.Sync()
 		if !n.peers.Alone() {
-			joining.look(n, time.Now())
+			if !n.scheduler.Draining() {
+				joining.Look(time.Now())
+			}
 			n.peers.ShareLoad()
 			n.failover.Maintain()
 		}

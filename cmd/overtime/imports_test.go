@@ -171,7 +171,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/demo":           {own: []string{"bots", "cmd/overtime/internal/history", "game"}},
 	"cmd/overtime/internal/develop":        {own: []string{"cmd/overtime/internal/modules", "netcode/token"}, modules: []string{qrcode}},
 	"cmd/overtime/internal/modules":        {not: []string{"net", "log"}},
-	"cluster/internal/develop":             {own: []string{"cluster/internal/sandbox", "game", "game/gametest"}},
+	"cluster/internal/develop":             {own: []string{"cluster/internal/sandbox", "game", "game/gametest", "game/journal"}},
 	"cmd/overtime/internal/starter":        {not: []string{"net", "log"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "game"}},
 	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/starter", "game", "game/arena",

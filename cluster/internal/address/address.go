@@ -152,6 +152,18 @@ func Reachable(addr net.Addr, host string) string {
 	return net.JoinHostPort(host, strconv.Itoa(t.Port))
 }
 
+// CheckHostPort checks HOST:PORT that other nodes are told, see CheckTold. Port 0 is replaced by the one that is taken.
+func CheckHostPort(addr string) error {
+	host, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return fmt.Errorf("%q is not HOST:PORT", addr)
+	}
+	if port == "0" {
+		port = ""
+	}
+	return CheckTold(host, port)
+}
+
 // NextPort is the address with the port after; port 0 stays.
 func NextPort(hostport string) string {
 	host, port, _ := net.SplitHostPort(hostport) // checked before

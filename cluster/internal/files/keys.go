@@ -51,3 +51,11 @@ func Keys(secretFile, data string) ([]token.Key, error) {
 		return []token.Key{token.GenerateKey()}, nil
 	}
 }
+
+// GossipKeys derives what gossip is encrypted with from the cluster's keys.
+func GossipKeys(keys []token.Key) (list [][]byte) {
+	for _, k := range keys {
+		list = append(list, k.Derive("gossip"))
+	}
+	return list
+}

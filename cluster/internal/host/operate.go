@@ -164,3 +164,19 @@ func (h *Host) Event(ctx context.Context, match string, data []byte) error {
 
 // maxClaims is the size of a player's claims as compact JSON in bytes.
 const maxClaims = 256
+
+// Tally counts the matches for /metrics.
+func (h *Host) Tally(k *admin.Counters) {
+	k.Matches, k.Unprotected = map[string]int{}, map[string]int{}
+	for _, g := range h.cfg.Games {
+		k.Matches[g.Name] = 0
+	}
+	for _, m := range h.All() {
+		i := m.Info()
+		k.Matches[i.Game]++
+		k.Players += i.Taken
+		if p, ok := m.Protection(); ok && !p.Protected {
+			k.Unprotected[p.Reason]++
+		}
+	}
+}

@@ -13,7 +13,7 @@ type List struct {
 	Queue string `json:"queue,omitempty"` // "": the queues
 	After string `json:"after,omitempty"` // name of a queue
 	Place uint64 `json:"place,omitempty"` // of a ticket, see lobby.World.Live
-	Limit int    `json:"limit"`
+	Limit int    `json:"limit"`           // default 100
 }
 
 // Listed is that page.
@@ -29,6 +29,11 @@ func (c *Controller) List(ctx context.Context, l List) (Listed, error) {
 	if c.locate(0) == "" && c.locate(2) == "" {
 		return Listed{}, nil
 	}
+	if l.Limit == 0 {
+		l.Limit = 100
+	}
+	ctx, cancel := context.WithTimeout(ctx, ticketTime)
+	defer cancel()
 	got, err := c.Do(ctx, Ask{List: &l})
 	if err == nil && got.Listed == nil {
 		err = fmt.Errorf("%w: the lobby is on a node of an older version, which has no lists", admin.ErrUnreachable)

@@ -60,7 +60,7 @@ func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration)
 	}
 }
 
-// ticketTime bounds all attempts to read a ticket.
+// ticketTime bounds a request about a ticket or a key, the time in which a new lobby begins included.
 const ticketTime = 10 * time.Second
 
 func (c *Controller) ticket(ctx context.Context, id string) (t lobby.Ticket, final bool, err error) {

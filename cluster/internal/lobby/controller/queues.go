@@ -1,0 +1,52 @@
+package controller
+
+import (
+	"net/http"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+)
+
+// QueueInfo is what the API shows of a queue.
+type QueueInfo struct {
+	Queue    string  `json:"queue"`
+	Game     string  `json:"game" doc:"that its rules name; empty: the tickets do"`
+	Waiting  int     `json:"waiting" min:"0" doc:"tickets"`
+	Players  int     `json:"players" min:"0" doc:"in them"`
+	Proposed int     `json:"proposed" min:"0" doc:"tickets whose match is being made"`
+	Filling  int     `json:"filling" min:"0" doc:"running matches that look for players here"`
+	LongestS float64 `json:"longest_s" min:"0" doc:"for which a ticket waits"`
+	Problem  string  `json:"problem,omitempty" doc:"why the last match could not be made"`
+}
+
+type listQueuesIn struct {
+	After string `query:"after" max:"64" doc:"next of the page before"`
+	Limit int    `query:"limit" min:"1" max:"1000" default:"100"`
+}
+
+type queueList struct {
+	Queues []QueueInfo `json:"queues"`
+	Next   string      `json:"next,omitempty" doc:"where more begin: after for the next call"`
+}
+
+// Routes are the operations of the admin API about queues.
+func (c *Controller) Routes() []admin.Route {
+	return []admin.Route{
+		admin.Op("listQueues", "GET /v1/queues", http.StatusOK, "List the queues that have tickets, by name", c.listQueues).
+			Fails(admin.ErrDraining, admin.ErrUnreachable),
+	}
+}
+
+func (c *Controller) listQueues(call *admin.Call, in listQueuesIn) (queueList, error) {
+	out := queueList{Queues: []QueueInfo{}}
+	got, err := c.List(call, List{After: in.After, Limit: in.Limit})
+	for _, q := range got.Queues {
+		out.Queues = append(out.Queues, QueueInfo{
+			Queue: q.Queue, Game: q.Game, Waiting: q.Waiting, Players: q.Players, Proposed: q.Proposed, Filling: q.Backfills,
+			LongestS: float64(q.Longest.Milliseconds()) / 1000, Problem: q.Problem,
+		})
+	}
+	if n := len(got.Queues); got.More && n > 0 {
+		out.Next = got.Queues[n-1].Queue
+	}
+	return out, err
+}

@@ -1,0 +1,66 @@
+package peers
+
+import (
+	"errors"
+	"time"
+)
+
+const (
+	WarnAfter   = 5 * time.Second  // that a node may look for the others before that is logged
+	warnEvery   = time.Minute      // between two such lines
+	SettleAfter = 15 * time.Second // after which a node begins alone, where it may
+)
+
+// Why a node is not ready.
+var (
+	ErrStarting = errors.New("the node is just starting")
+	ErrStopping = errors.New("the node drains or stops")
+)
+
+// Unjoined says that this node has not found the others yet; nil if it has, or is in no cluster.
+func (p *Peers) Unjoined() error {
+	if p.Joined() {
+		return nil
+	}
+	text := "no other node has answered yet"
+	if t := p.members.Trouble(); t != "" {
+		text += " (" + t + ")"
+	}
+	return errors.New(text)
+}
+
+// Joining watches how long this node looks for the others. It belongs to one goroutine.
+type Joining struct {
+	Peers *Peers
+	Join  []string // whom it was given
+	Alone bool     // it may begin alone, as --two-nodes available says
+
+	since, warned time.Time
+}
+
+// Look is called once a second until the node stops.
+func (j *Joining) Look(now time.Time) {
+	log := j.Peers.cfg.Log
+	err := j.Peers.Unjoined()
+	if err == nil {
+		if !j.warned.IsZero() {
+			log.Info("ready: the others were found")
+		}
+		j.since, j.warned = time.Time{}, time.Time{}
+		return
+	}
+	if j.since.IsZero() {
+		j.since = now
+	}
+	waited := now.Sub(j.since)
+	if waited >= SettleAfter && j.Alone {
+		log.Warn("this node begins alone, as --two-nodes available says", "err", err, "join", j.Join)
+		j.Peers.members.Settle()
+		j.since, j.warned = time.Time{}, time.Time{}
+		return
+	}
+	if waited >= WarnAfter && now.Sub(j.warned) >= warnEvery {
+		log.Warn("not ready: this node waits for one of the others, so that there are not two clusters", "err", err, "join", j.Join)
+		j.warned = now
+	}
+}

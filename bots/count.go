@@ -147,14 +147,14 @@ func (r *run) report(from, to totals, seconds float64) Report {
 	return rep
 }
 
-// settle waits until every bot has the answers to what it sent in time.
+// settle waits until every bot has the answers to what it sent in time. One whose match was lost has ended, and gets none.
 func (r *run) settle(ctx context.Context) {
 	t := time.NewTicker(20 * time.Millisecond)
 	defer t.Stop()
 	for end := time.Now().Add(r.cfg.Settle); time.Now().Before(end) && ctx.Err() == nil; <-t.C {
 		open := 0
 		for _, b := range r.bots {
-			if b.joined.Load() && !b.settled.Load() {
+			if b.joined.Load() && !b.settled.Load() && !b.ended.Load() {
 				open++
 			}
 		}

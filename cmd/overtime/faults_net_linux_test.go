@@ -19,6 +19,7 @@ import (
 type islands struct {
 	t      *testing.T
 	prefix string
+	subnet int          // third number of their addresses: what a run left that was interrupted has another one
 	nodes  []*demo.Node // by namespace
 }
 
@@ -32,7 +33,7 @@ func sh(args ...string) error {
 }
 
 func (x *islands) ns(i int) string   { return fmt.Sprintf("%s%d", x.prefix, i) }
-func (x *islands) host(i int) string { return fmt.Sprintf("10.231.77.%d", i+1) }
+func (x *islands) host(i int) string { return fmt.Sprintf("10.231.%d.%d", x.subnet, i+1) }
 
 // islandsMade numbers the cables: the kernel takes its time to remove those of a namespace that is gone.
 var islandsMade int
@@ -41,7 +42,7 @@ var islandsMade int
 func newIslands(t *testing.T, count int) *islands {
 	t.Helper()
 	islandsMade++
-	x := &islands{t: t, prefix: fmt.Sprintf("ot%d%c", os.Getpid()%100_000, 'a'+islandsMade%26), nodes: make([]*demo.Node, count)}
+	x := &islands{t: t, prefix: fmt.Sprintf("ot%d%c", os.Getpid()%100_000, 'a'+islandsMade%26), nodes: make([]*demo.Node, count), subnet: (os.Getpid() + islandsMade) % 250}
 	bridge := x.prefix + "br"
 	t.Cleanup(func() {
 		for i := range count {
@@ -55,7 +56,7 @@ func newIslands(t *testing.T, count int) *islands {
 		}
 	}
 	must("ip", "link", "add", bridge, "type", "bridge")
-	must("ip", "addr", "add", "10.231.77.254/24", "dev", bridge)
+	must("ip", "addr", "add", x.host(253)+"/24", "dev", bridge)
 	must("ip", "link", "set", bridge, "up")
 	for i := range count {
 		cable := fmt.Sprintf("%sv%d", x.prefix, i)

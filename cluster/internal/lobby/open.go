@@ -1,6 +1,7 @@
 package lobby
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -14,6 +15,12 @@ type place struct {
 	OpenMatch           // Match is "" until it is made
 	number    uint64    // names it until then
 	promised  []promise // oldest first
+
+	// not state: where it is in the openIndex
+	game    *gameIndex
+	order   uint64 // ascending in World.open
+	heapAt  int    // in game.joinable; -1: not there
+	removed bool
 }
 
 // promise is a seat for a player on their way.
@@ -23,33 +30,31 @@ type promise struct {
 	ref    uint64 // of the Reply that waits for the match to be made; 0: none does
 }
 
-// free returns the number of seats that are neither taken nor promised, after it has dropped promises that were not kept in time.
-func (p *place) free(tick, hold uint32) int {
-	if p.Match != "" {
-		p.promised = slices.DeleteFunc(p.promised, func(x promise) bool { return tick-x.tick >= hold })
-	}
-	return p.Seats - p.Taken - len(p.promised)
+func (p *place) filled() int   { return p.Taken + len(p.promised) }
+func (p *place) hasRoom() bool { return p.filled() < p.Seats }
+
+// before says which of two places is filled first: the fuller one, so that players meet, and else the older one.
+func (p *place) before(q *place) bool {
+	return p.filled() > q.filled() || p.filled() == q.filled() && p.order < q.order
 }
 
-// seat promises a player a seat in the fullest open match that has one, so that players meet; where there is none it wants one made.
+// revoke drops some promises.
+func (p *place) revoke(which func(promise) bool) {
+	p.promised = slices.DeleteFunc(p.promised, func(x promise) bool {
+		if !which(x) {
+			return false
+		}
+		delete(p.game.byPlayer, x.player)
+		return true
+	})
+	p.rank()
+}
+
+// seat promises a player a seat in an open match; where there is none it wants one made.
 func (w *World) seat(s *Seat, ref uint64) {
 	w.seldom = nil
-	hold := w.ticks(promiseFor)
-	var best *place
-	for _, p := range w.open {
-		if p.Game != s.Game {
-			continue
-		}
-		again := slices.ContainsFunc(p.promised, func(x promise) bool { return x.player == s.Player })
-		p.promised = slices.DeleteFunc(p.promised, func(x promise) bool { return x.player == s.Player }) // a player holds one at a time
-		free := p.free(w.tick, hold)
-		switch {
-		case free <= 0 || p.Fading && len(p.promised) == 0 && !again:
-		case best == nil || p.Seats-free > best.Seats-best.free(w.tick, hold):
-			best = p
-		}
-	}
-	if best == nil {
+	p := w.placeFor(s)
+	if p == nil {
 		if len(w.open) >= maxOpen {
 			r := Reply{Ref: ref}
 			r.refuse(CodeFull, fmt.Errorf("%d open matches", maxOpen))
@@ -57,16 +62,49 @@ func (w *World) seat(s *Seat, ref uint64) {
 			return
 		}
 		w.number++
-		best = &place{OpenMatch: OpenMatch{Game: s.Game, Seats: max(1, s.Seats)}, number: w.number}
-		w.open = append(w.open, best)
+		p = &place{OpenMatch: OpenMatch{Game: s.Game, Seats: max(1, s.Seats)}, number: w.number}
+		w.addPlace(p)
 		w.changes++
 	}
-	if best.Match != "" {
-		best.promised = append(best.promised, promise{s.Player, w.tick, 0})
-		w.reply(Reply{Ref: ref, Match: best.Match})
-		return
+	if p.Match != "" {
+		w.reply(Reply{Ref: ref, Match: p.Match})
+		ref = 0
 	}
-	best.promised = append(best.promised, promise{s.Player, w.tick, ref})
+	x := promise{s.Player, w.tick, ref}
+	p.promised = append(p.promised, x)
+	p.note(x)
+	p.rank()
+}
+
+// placeFor returns the best place that has room for a player, or nil. They give up the seat that they were promised before.
+func (w *World) placeFor(s *Seat) (best *place) {
+	g := w.index.games[s.Game]
+	if g == nil {
+		return nil
+	}
+	had := g.byPlayer[s.Player]
+	if had != nil {
+		had.revoke(func(x promise) bool { return x.player == s.Player })
+	}
+	g.expire(w.tick, w.ticks(promiseFor))
+	if len(g.joinable) > 0 {
+		best = g.joinable[0]
+	}
+	if had != nil && had.hasRoom() && (best == nil || had.before(best)) { // even if it is fading
+		return had
+	}
+	return best
+}
+
+func (w *World) addPlace(p *place) {
+	w.open = append(w.open, p)
+	w.index.add(p)
+}
+
+func (w *World) removePlace(p *place) {
+	i, _ := slices.BinarySearchFunc(w.open, p, func(a, b *place) int { return cmp.Compare(a.order, b.order) })
+	w.open = slices.Delete(w.open, i, i+1)
+	w.index.remove(p)
 }
 
 // opened handles the news that a match was made, or cannot be: those who wait for it are told.
@@ -77,43 +115,44 @@ func (w *World) opened(o *Opened) {
 	}
 	w.seldom = nil
 	p := w.open[i]
-	for k := range p.promised {
-		x := &p.promised[k]
+	for k, x := range p.promised {
 		w.reply(Reply{Ref: x.ref, Match: o.Match, Code: o.Code, Text: o.Text})
-		x.tick, x.ref = w.tick, 0
+		p.promised[k] = promise{x.player, w.tick, 0}
 	}
 	if o.Match == "" {
-		w.open = slices.Delete(w.open, i, i+1)
+		w.removePlace(p)
 		return
 	}
-	if k := slices.IndexFunc(w.open, func(x *place) bool { return x.Match == o.Match }); k >= 0 { // its node was quicker to report it
-		p.Seats, p.Taken, p.Fading = w.open[k].Seats, w.open[k].Taken, w.open[k].Fading
-		p.promised = append(p.promised, w.open[k].promised...)
-		w.open = slices.Delete(w.open, k, k+1)
+	if twin := w.index.byMatch[o.Match]; twin != nil { // its node was quicker to report it
+		p.Seats, p.Taken, p.Fading = twin.Seats, twin.Taken, twin.Fading
+		p.promised = append(p.promised, twin.promised...)
+		w.removePlace(twin)
 	}
-	p.Match = o.Match
+	p.Match, w.index.byMatch[o.Match] = o.Match, p
+	for _, x := range p.promised {
+		p.note(x)
+	}
+	p.rank()
 }
 
 // report updates the open matches. Whoever took a seat since the last report counts as the one who was promised theirs the longest ago.
 func (w *World) report(o *Open) {
 	w.seldom = nil
-	if len(o.Gone) > 0 {
-		w.open = slices.DeleteFunc(w.open, func(p *place) bool { return p.Match != "" && slices.Contains(o.Gone, p.Match) })
+	for _, id := range o.Gone {
+		if p := w.index.byMatch[id]; p != nil {
+			w.removePlace(p)
+		}
 	}
 	for _, m := range o.Matches {
-		i := slices.IndexFunc(w.open, func(p *place) bool { return p.Match == m.Match })
-		if i < 0 {
-			if len(w.open) >= maxOpen {
-				w.counts.Refused++
-				continue
-			}
-			w.open = append(w.open, &place{OpenMatch: m})
-			continue
+		switch p := w.index.byMatch[m.Match]; {
+		case p != nil:
+			joined := m.Taken - p.Taken
+			p.Seats, p.Taken, p.Fading = m.Seats, m.Taken, m.Fading
+			p.revoke(func(promise) bool { joined--; return joined >= 0 })
+		case len(w.open) < maxOpen:
+			w.addPlace(&place{OpenMatch: m})
+		default:
+			w.counts.Refused++
 		}
-		p := w.open[i]
-		if joined := m.Taken - p.Taken; joined > 0 {
-			p.promised = p.promised[min(joined, len(p.promised)):]
-		}
-		p.OpenMatch = m
 	}
 }

@@ -168,6 +168,7 @@ func (w *World) readSeldom(r *reader) (err error) {
 	if r.bad {
 		return errState
 	}
+	w.index = indexOf(w.open)
 	w.parsed, err = parseRules(w.rules)
 	return err
 }

@@ -51,6 +51,7 @@ type World struct {
 	parsed  matchmaker.Rules
 	byKey   map[string]*queue
 	players matchmaker.Registry
+	index   openIndex
 	seldom  []byte // what Save writes of all but the queues; nil: it has changed
 
 	// not state: what the last steps did, for whoever looks
@@ -79,7 +80,7 @@ type Counts struct {
 var _ game.Match = (*World)(nil)
 
 func newWorld(hz int) *World {
-	w := &World{hz: hz, byKey: map[string]*queue{}}
+	w := &World{hz: hz, byKey: map[string]*queue{}, index: indexOf(nil)}
 	w.now = w.at(0)
 	return w
 }

@@ -167,5 +167,12 @@ func (m *Match) publish() {
 		}
 		i.Scores = append(i.Scores, line)
 	}
+	m.present(i.Present)
 	m.info.Store(i)
+}
+
+func (m *Match) present(ids []string) {
+	if m.cfg.Present != nil {
+		m.cfg.Present(ids)
+	}
 }

@@ -51,7 +51,8 @@ type Config struct {
 
 // Host has the matches that run on this node. All methods may be called from any goroutine.
 type Host struct {
-	cfg Config // static
+	cfg   Config    // static
+	seats seatIndex // locks itself
 
 	mu       sync.Mutex // guards the following
 	running  map[string]*Match
@@ -63,7 +64,7 @@ type Host struct {
 
 // New makes a Host without matches.
 func New(cfg Config) *Host {
-	return &Host{cfg: cfg, running: map[string]*Match{}, maps: map[string]*sharedMap{}}
+	return &Host{cfg: cfg, seats: seatIndex{matches: map[string][]string{}}, running: map[string]*Match{}, maps: map[string]*sharedMap{}}
 }
 
 // Methods are what other nodes may call.
@@ -111,6 +112,7 @@ func (h *Host) Continue(cfg loop.Config, core *loop.Core, spec admin.MatchSpec, 
 // begin starts a match with make, and waits for its end.
 func (h *Host) begin(cfg loop.Config, spec admin.MatchSpec, hooks Hooks, make func(loop.Config) (*netcode.Match, error)) (*Match, error) {
 	cfg.SeatHold, cfg.Empty, cfg.Stats, cfg.Log, cfg.Replica = h.cfg.SeatHold, h.cfg.Empty, h.cfg.Stats[cfg.Game.Name], h.cfg.Log, hooks.Replica
+	cfg.Present = h.seats.follow(cfg.ID)
 	file := h.record(&cfg)
 	started, err := make(cfg)
 	if err == nil && hooks.Begin != nil {

@@ -2,7 +2,6 @@ package playerapi
 
 import (
 	"context"
-	"slices"
 
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -33,8 +32,8 @@ func (a *API) keptSeat(ctx context.Context, in askKept) (match string, rec direc
 }
 
 func (a *API) handleKept(_ context.Context, _ string, in askKept) (got gotKept, err error) {
-	for _, m := range a.host.All() {
-		if i := m.Info(); m.Open() && i.Game == in.Game && i.Outcome == 0 && slices.Contains(i.Present, in.Player) {
+	for _, m := range a.host.Seated(in.Player) {
+		if i := m.Info(); m.Open() && i.Game == in.Game && i.Outcome == 0 {
 			got.Match = m.ID()
 		}
 	}

@@ -1,0 +1,59 @@
+package host
+
+import (
+	"slices"
+	"sync"
+)
+
+// seatIndex knows in which matches of this node each player has a seat. It locks itself.
+type seatIndex struct {
+	mu      sync.Mutex          // guards the following
+	matches map[string][]string // ids, by player; twice while a match comes back that is still on its way out
+}
+
+// follow returns a function that takes all players of one run of a match whenever they may have changed, and nil at its end. Calls of it must not overlap.
+func (x *seatIndex) follow(match string) func(players []string) {
+	var before []string
+	return func(players []string) {
+		gone, come := before, players
+		for len(gone) > 0 && len(come) > 0 && gone[0] == come[0] {
+			gone, come = gone[1:], come[1:]
+		}
+		for len(gone) > 0 && len(come) > 0 && gone[len(gone)-1] == come[len(come)-1] {
+			gone, come = gone[:len(gone)-1], come[:len(come)-1]
+		}
+		if before = players; len(gone)+len(come) > 0 {
+			x.change(match, gone, come)
+		}
+	}
+}
+
+func (x *seatIndex) change(match string, gone, come []string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, p := range come {
+		x.matches[p] = append(x.matches[p], match)
+	}
+	for _, p := range gone {
+		i := slices.Index(x.matches[p], match)
+		if x.matches[p] = slices.Delete(x.matches[p], i, i+1); len(x.matches[p]) == 0 {
+			delete(x.matches, p)
+		}
+	}
+}
+
+func (x *seatIndex) of(player string) []string {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return slices.Clone(x.matches[player])
+}
+
+// Seated returns the matches of this node in which a player or spectator has a seat, also one that is kept for them.
+func (h *Host) Seated(player string) (list []*Match) {
+	for _, id := range h.seats.of(player) {
+		if m := h.Get(id); m != nil {
+			list = append(list, m)
+		}
+	}
+	return list
+}

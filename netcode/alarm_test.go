@@ -36,7 +36,7 @@ func (b *virtualBell) close() error {
 	return nil
 }
 
-// Everybody is woken when his time has come, and not much later, whatever the order.
+// Everybody is woken when their time has come, and not much later, whatever the order.
 func TestAlarmRings(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		type order struct{ pause, in time.Duration }

@@ -127,7 +127,7 @@ func eventually(t testing.TB, what string, f func() bool) {
 }
 
 // TestAttacks lets raw sockets break every rule at once while honest players play in the same matches: every attacker is
-// shown out with the code of his case, and nobody else notices.
+// shown out with the code of their case, and nobody else notices.
 func TestAttacks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes 7 s of wall time")

@@ -14,7 +14,7 @@ import (
 	"github.com/overtime-server/overtime/schema/wire"
 )
 
-// What is not in a player's channels never reaches his wire: seen in every state frame that arrives at players of two
+// What is not in a player's channels never reaches their wire: seen in every state frame that arrives at players of two
 // teams, of none, and at spectators, while players come, go, change connections and lose frames.
 func TestChannelsReachTheirOwnersOnly(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {

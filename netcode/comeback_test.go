@@ -92,14 +92,14 @@ func (w *wiretap) stateFrame(t *testing.T, conn int) (bytes int, at time.Time, k
 	return
 }
 
-// Who comes back soon is sent what has changed since he went, which is less than everything, within a round trip and two ticks
+// Who comes back soon is sent what has changed since they went, which is less than everything, within a round trip and two ticks
 // of asking; who comes back late is sent everything.
 func TestComeBackByDelta(t *testing.T) {
 	for _, trip := range []time.Duration{20 * time.Millisecond, 200 * time.Millisecond} {
 		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 			m := e.match("m", func(c *loop.Config) { c.Game = arena.Game() })
 			def := arena.Game()
-			var away time.Time // until then he cannot connect
+			var away time.Time // until then they cannot connect
 			p, far := &heard{}, e.far(ctx, trip)
 			for i := range tapePlayers {
 				w := &walker{brain: def.Brain(game.BrainSetup{Seed: uint64(i), Hz: 30, Static: m.Static(), Skill: 50})}
@@ -145,7 +145,7 @@ func TestComeBackByDelta(t *testing.T) {
 	}
 }
 
-// A delta is sent only to who has just what the ring holds: his own rows and his team's are right at once in any case.
+// A delta is sent only to who has just what the ring holds: their own rows and their team's are right at once in any case.
 func TestComeBackClaims(t *testing.T) {
 	for _, every := range []int{1, 2} {
 		for name, c := range map[string]struct {
@@ -209,7 +209,7 @@ func comeBackClaiming(t *testing.T, e *edge, change func(*schema.Hello), away ti
 	}
 }
 
-// checkLab checks the rows that a player has of his own and of his team.
+// checkLab checks the rows that a player has of their own and of their team.
 func (d *decoding) checkLab(t *testing.T, w schema.Welcome) {
 	t.Helper()
 	tick := d.state.Tick()

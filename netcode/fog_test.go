@@ -29,7 +29,7 @@ func fogBot(t *testing.T, w *fogWorld, static []byte, seed uint64, seen *fogSeen
 	return x
 }
 
-// scoreTeam returns the team of a player as the score table has it, 0 if he is not there.
+// scoreTeam returns the team of a player as the score table has it, 0 if they are not there.
 func scoreTeam(v game.View, player uint32) (team uint32) {
 	v.Each(arena.KindScore, func(_ uint32, row []int32) {
 		if uint32(row[arena.ScorePlayer]) == player {
@@ -95,7 +95,7 @@ func (p *fogPeeper) frame(m *wire.ServerMessage) {
 	}
 	res, err := p.state.Apply(m)
 	switch {
-	case err != nil && p.lied: // it goes on from a state that he has not
+	case err != nil && p.lied: // it goes on from a state that they have not
 		var w schema.ClientWriter // that of p.c belongs to the test
 		p.c.message(w.Keyframe())
 		return
@@ -114,8 +114,8 @@ func (p *fogPeeper) frame(m *wire.ServerMessage) {
 	}
 }
 
-// mentioned checks that all ids in the bytes of a frame are of rows that he has after it, or of rows that are gone and that
-// he had: no other is mentioned.
+// mentioned checks that all ids in the bytes of a frame are of rows that they have after it, or of rows that are gone and that
+// they had: no other is mentioned.
 func (p *fogPeeper) mentioned(m *wire.ServerMessage, ch game.Channel, had map[uint32]uint8) {
 	rows := m.RowsBytes()
 	for id := uint64(0); len(rows) > 0; {
@@ -128,7 +128,7 @@ func (p *fogPeeper) mentioned(m *wire.ServerMessage, ch game.Channel, had map[ui
 			kind, known = now, has
 		}
 		if !known {
-			p.t.Errorf("%s: channel %#x mentions row %d, which he neither had nor has", p.name, uint32(ch), id)
+			p.t.Errorf("%s: channel %#x mentions row %d, which they neither had nor have", p.name, uint32(ch), id)
 			return
 		}
 		bits := 1 + len(p.w.Kinds[kind].Fields)
@@ -140,7 +140,7 @@ func (p *fogPeeper) mentioned(m *wire.ServerMessage, ch game.Channel, had map[ui
 		mask := rows[:(bits+7)/8]
 		rows = rows[len(mask):]
 		if gone := bytes.Count(mask, []byte{0}) == len(mask); gone == has {
-			p.t.Errorf("%s: channel %#x mentions row %d: gone %v, but he has it %v", p.name, uint32(ch), id, gone, has)
+			p.t.Errorf("%s: channel %#x mentions row %d: gone %v, but they have it %v", p.name, uint32(ch), id, gone, has)
 		}
 	}
 }
@@ -169,7 +169,7 @@ func (p *fogPeeper) pry() {
 	}
 }
 
-// again breaks the connection and comes back, with a token or with the resume token and a state that he has or claims to have.
+// again breaks the connection and comes back, with a token or with the resume token and a state that they have or claim to have.
 func (p *fogPeeper) again(e *edge, tok string) {
 	p.c.Close()
 	after(50 * time.Millisecond)
@@ -192,7 +192,7 @@ func (p *fogPeeper) gone() bool {
 	return p.tape.ended
 }
 
-// In fog nothing reaches a player's wire that tells of an enemy whom nobody of his team sees: seen in every state that bots and
+// In fog nothing reaches a player's wire that tells of an enemy whom nobody of their team sees: seen in every state that bots and
 // spectators have, and in every frame that comes to clients who send what they like, lie about what they have, and come and go.
 func TestFogOnTheWire(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
@@ -245,7 +245,7 @@ func TestFogOnTheWire(t *testing.T) {
 	})
 }
 
-// Who comes without a team is given one by the rules, and has its rows from his first frame on.
+// Who comes without a team is given one by the rules, and has its rows from their first frame on.
 func TestTeamByTheRules(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		w := newFogWorld()

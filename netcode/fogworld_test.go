@@ -16,7 +16,7 @@ type fogWorld struct {
 	mu    sync.Mutex
 	walls []string
 	teams map[uint32]uint32     // of players, by number
-	last  map[[2]uint32]uint32  // by team and an enemy's id: tick at which he was seen last
+	last  map[[2]uint32]uint32  // by team and an enemy's id: tick at which they were seen last
 	ticks map[uint32]*fogTruth  // by tick
 	known map[uint32][][2]int32 // of the tick that is being noted: places of the living, by team
 }
@@ -95,7 +95,7 @@ func (w *fogWorld) note(tick uint32, r *game.Rows) {
 	}
 	for key := range w.last {
 		if _, lives := now.bodies[key[1]]; !lives && key[1] < 1<<20 {
-			delete(w.last, key) // who died is not in sight when he comes back elsewhere
+			delete(w.last, key) // who died is not in sight when they come back elsewhere
 		}
 	}
 	for _, row := range r.All() {

@@ -134,7 +134,7 @@ func same(t *testing.T, all []*heard, i int, since time.Time) {
 	}
 }
 
-// Who joins a team is sent nothing of what it saw before, not even as something to refer to. Without teams he is: that is how
+// Who joins a team is sent nothing of what it saw before, not even as something to refer to. Without teams they are: that is how
 // this test would notice.
 func TestCompanyOfATeamStartsAfresh(t *testing.T) {
 	for _, team := range []uint32{0, 1} {
@@ -159,11 +159,11 @@ func TestCompanyOfATeamStartsAfresh(t *testing.T) {
 				}
 			}
 			if team != 0 && known != 0 || team == 0 && known == 0 {
-				t.Errorf("team %d: %d of %d messages from before he came reached him", team, known, len(before))
+				t.Errorf("team %d: %d of %d messages from before they came reached them", team, known, len(before))
 			}
 			later := time.Now().Add(-2 * time.Second)
 			if a, b := mates[0].tap.deflated(later), joiner.tap.deflated(later); len(a) < 30 || !slices.EqualFunc(a, b, bytes.Equal) {
-				t.Errorf("team %d: he is not in the window: %d frames and %d", team, len(b), len(a))
+				t.Errorf("team %d: they are not in the window: %d frames and %d", team, len(b), len(a))
 			}
 			for _, p := range append(mates, joiner) {
 				p.honest(t)

@@ -34,8 +34,8 @@ func memoryInUse() (heap, stacks, resident int) {
 	return int(m.HeapInuse), int(m.StackInuse), resident
 }
 
-// TestIdleConnections prints what a player's connection takes while nothing happens in his match: session, buffers, goroutine, his seat
-// and his rows. The peers are sockets in the same process that nobody reads, some hundred bytes each that count too.
+// TestIdleConnections prints what a player's connection takes while nothing happens in their match: session, buffers, goroutine, their seat
+// and their rows. The peers are sockets in the same process that nobody reads, some hundred bytes each that count too.
 //
 //	go test ./netcode -run TestIdleConnections -v -idle 9500   9.8 KiB each, 11.5 resident; a few MiB of one process are in it
 func TestIdleConnections(t *testing.T) {

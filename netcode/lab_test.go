@@ -16,9 +16,9 @@ import (
 // lab is a game for tests. It has rows in every sort of channel, and its players command it:
 //
 //	note TEXT     is noted down
-//	say N         sends N reliable messages of 1 KiB to himself
+//	say N         sends N reliable messages of 1 KiB to themselves
 //	end           ends the round
-//	kick          has himself kicked
+//	kick          has themselves kicked
 //	panic         panics
 //	break         has every later tick panic
 //	sleep D       holds up the tick

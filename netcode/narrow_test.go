@@ -57,7 +57,7 @@ func drip(ctx context.Context, from, to net.Conn, rate *atomic.Int64) {
 	}
 }
 
-// TestBytesByRate prints what the arena's state costs a player at every rate, and how much of that the window and proper deltas of his
+// TestBytesByRate prints what the arena's state costs a player at every rate, and how much of that the window and proper deltas of their
 // own rows save.
 func TestBytesByRate(t *testing.T) {
 	tape := playTape(t, 2400, 1500)

@@ -26,7 +26,7 @@ func placesOf(v game.View) places {
 	return p
 }
 
-// trial is an arena match of bots, the first of them on a line of his own.
+// trial is an arena match of bots, the first of them on a line of their own.
 type trial struct {
 	*edge
 	m       *Match
@@ -37,9 +37,9 @@ type trial struct {
 	now  places                       // where the bodies are
 	seen places                       // where the first player has them
 	tick uint32                       // of that
-	acks int32                        // of his samples were answered, as he was told
-	back int                          // times that he was told of fewer
-	ages []time.Duration              // of his states, as they come
+	acks int32                        // of their samples were answered, as they were told
+	back int                          // times that they were told of fewer
+	ages []time.Duration              // of their states, as they come
 	gaps [tapePlayers][]time.Duration // between everybody's states
 }
 
@@ -108,9 +108,9 @@ func (y *trial) frame(c *client.Client, tick uint32) {
 // report is what a while was like.
 type report struct {
 	bytes, frames float64         // a second, of the first player
-	ages          []time.Duration // of his states as they came, ascending
-	moments       []time.Duration // of the state that he had, at every moment, ascending
-	off           []float64       // how far each body was, at every moment, from where he had it, ascending; bodies that one of them lacks: infinite
+	ages          []time.Duration // of their states as they came, ascending
+	moments       []time.Duration // of the state that they had, at every moment, ascending
+	off           []float64       // how far each body was, at every moment, from where they had it, ascending; bodies that one of them lacks: infinite
 	late          []uint32        // lateness, at every moment, ascending
 	gaps          []time.Duration // of the others, ascending
 }
@@ -169,7 +169,7 @@ func (y *trial) take(d time.Duration) *report {
 	return r
 }
 
-// lateness returns for how many state frames a row that the first player is not sent has been wrong; 0: he is sent every row.
+// lateness returns for how many state frames a row that the first player is not sent has been wrong; 0: they are sent every row.
 func (y *trial) lateness() uint32 {
 	defer y.m.Kick("nobody", "") // orders what is read here before the match's next tick
 	for _, x := range y.m.members {
@@ -180,8 +180,8 @@ func (y *trial) lateness() uint32 {
 	return 0
 }
 
-// On half of the bytes that he needs a player's state is young, and what is wrong with it is put right soon; the others do not notice
-// him; and soon after it is over he has every row of every frame again.
+// On half of the bytes that they need a player's state is young, and what is wrong with it is put right soon; the others do not notice
+// them; and soon after it is over they have every row of every frame again.
 func TestHalfTheBytes(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		y := newTrial(ctx, e)
@@ -254,7 +254,7 @@ func TestReducedComesBack(t *testing.T) {
 				t.Errorf("%d connects, %d keyframes, %d asked for", s.Connects, s.Keyframes-before.Keyframes, s.KeyframeRequests)
 			}
 			if n := e.srv.stats.Reduced.Load(); n != 0 {
-				t.Errorf("%d players with views of their own after he came back", n)
+				t.Errorf("%d players with views of their own after they came back", n)
 			}
 		}
 		if s := other.honest(t); s.Keyframes != 1 || s.Frames < 30*30 {

@@ -103,19 +103,19 @@ func (p *slowPeeper) told(m *wire.ServerMessage, ch game.Channel, tick uint32, h
 			case b.team == p.team:
 				p.mates++
 			case !b.shown:
-				p.t.Errorf("%s, tick %d: is told of an enemy whom nobody of his sees", p.name, tick)
+				p.t.Errorf("%s, tick %d: is told of an enemy whom nobody of theirs sees", p.name, tick)
 			default:
 				p.enemies++
 			}
 		case arena.KindRocket:
 			if k, there := now.rockets[[3]int32(row)]; !there || k.team != p.team && !k.shown {
-				p.t.Errorf("%s, tick %d: is told of a rocket that he cannot see: %v", p.name, tick, row)
+				p.t.Errorf("%s, tick %d: is told of a rocket that they cannot see: %v", p.name, tick, row)
 			}
 		}
 	}
 }
 
-// In fog, too, who is sent some rows only is told of nothing that he may not see: not now, and not later what he might have seen before.
+// In fog, too, who is sent some rows only is told of nothing that they may not see: not now, and not later what they might have seen before.
 func TestFogOnASlowWire(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		w := newFogWorld()

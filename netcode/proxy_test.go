@@ -82,7 +82,7 @@ func TestPassLoop(t *testing.T) {
 	})
 }
 
-// What goes wrong between the nodes ends the player's connection, soon, and he may come again.
+// What goes wrong between the nodes ends the player's connection, soon, and they may come again.
 func TestPassFailures(t *testing.T) {
 	answer := func(extra string) string {
 		return "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: " + acceptKey(rawKey) +

@@ -8,7 +8,7 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// However a player leaves his match, his connection leaves it too: he is told why, and nothing stays in the park.
+// However a player leaves their match, their connection leaves it too: they are told why, and nothing stays in the park.
 func TestLiftedDepartures(t *testing.T) { bothTransports(t, testLiftedDepartures) }
 
 func testLiftedDepartures(t *testing.T, secure bool) {

@@ -318,7 +318,7 @@ func TestWallClockThatIsSet(t *testing.T) {
 	}
 }
 
-// What fails in the handling of one player's message ends his connection, and not the match whose goroutine reads it.
+// What fails in the handling of one player's message ends their connection, and not the match whose goroutine reads it.
 func TestPanicInAPull(t *testing.T) {
 	needsLift(t)
 	e := startTCP(t, nil)

@@ -17,7 +17,7 @@ import (
 )
 
 // Connections that a match reads come and go while they are recalled, closed and cut from all sides, so that their descriptors are used again at
-// once: nobody gets an answer that is not his, and nothing is left.
+// once: nobody gets an answer that is not theirs, and nothing is left.
 func TestLiftedTurmoil(t *testing.T) { bothTransports(t, testLiftedTurmoil) }
 
 func testLiftedTurmoil(t *testing.T, secure bool) {
@@ -108,7 +108,7 @@ func (e *edge) live(i int, rnd *rand.Rand) error {
 			}
 			pong, ok := schema.ReadPong(&m)
 			if answered = ok; ok && pong.Client != uint32(i)<<16|n+1 {
-				return fmt.Errorf("player %d is told %x at his ping %d", i, pong.Client, n+1)
+				return fmt.Errorf("player %d is told %x at their ping %d", i, pong.Client, n+1)
 			}
 		}
 	}

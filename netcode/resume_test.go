@@ -133,7 +133,7 @@ func TestFreshResumeToken(t *testing.T) {
 	})
 }
 
-// The seat of a player who does not come back is free after SeatHold, and his token is worth nothing then.
+// The seat of a player who does not come back is free after SeatHold, and their token is worth nothing then.
 func TestSeatHold(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		m := e.match("m", func(c *loop.Config) { c.SeatHold = 20 * time.Second })

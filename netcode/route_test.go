@@ -27,7 +27,7 @@ func TestMove(t *testing.T) {
 		if st := w.edges["b"].srv.stats; st.Moved.Load() != 1 || st.Questions.Load() != 1 || w.edges["a"].srv.stats.Joined.Load() != 1 {
 			t.Errorf("moved %d, asked %d", st.Moved.Load(), st.Questions.Load())
 		}
-		// He comes back at the wrong node with the token of the right one.
+		// They come back at the wrong node with the token of the right one.
 		p2 := w.play("b", "m", "q", func(c *client.Config) {
 			c.Roam = true
 			c.Locate = func(context.Context, int) (string, error) { return playURL("b"), nil }
@@ -81,7 +81,7 @@ func TestRouteAnswers(t *testing.T) {
 	}
 }
 
-// A question may take two seconds: the connection stays, and the player is let in the moment his match starts here.
+// A question may take two seconds: the connection stays, and the player is let in the moment their match starts here.
 func TestRouteWaits(t *testing.T) {
 	inTown(t, []string{"b"}, func(t *testing.T, w *town) {
 		w.answer("b", func(ctx context.Context, _ string, _ uint32) (Route, error) {
@@ -128,7 +128,7 @@ func TestRouteBounded(t *testing.T) {
 	})
 }
 
-// A node that is behind the epoch that a player has seen does not welcome him, but asks.
+// A node that is behind the epoch that a player has seen does not welcome them, but asks.
 func TestRouteEpoch(t *testing.T) {
 	inTown(t, []string{"a", "b"}, func(t *testing.T, w *town) {
 		w.edges["a"].match("m", func(c *loop.Config) { c.Epoch = 3 })
@@ -174,7 +174,7 @@ func TestStandby(t *testing.T) {
 	})
 }
 
-// Who is in a match that leaves, who waits for it to let him in, and who comes while it leaves is sent after it, or told that it is elsewhere.
+// Who is in a match that leaves, who waits for it to let them in, and who comes while it leaves is sent after it, or told that it is elsewhere.
 // Who comes when it has left is told what Config.Route answers.
 func TestRetire(t *testing.T) {
 	for _, url := range []string{playURL("b"), ""} {
@@ -189,7 +189,7 @@ func TestRetire(t *testing.T) {
 			come := func(id string) *tape {
 				c, r := e.rawHello(schema.Hello{Token: e.token("m", id)})
 				t.Cleanup(func() { c.Close() })
-				synctest.Wait() // his hello has been read
+				synctest.Wait() // their hello has been read
 				return r
 			}
 			inside := come("p")

@@ -288,7 +288,7 @@ func TestRosterOnChange(t *testing.T) {
 		b.message(b.w.Leave())
 		after(time.Second)
 		if len(rosters) != 5 || len(last()) != 1 {
-			t.Fatalf("after he left: %+v", rosters)
+			t.Fatalf("after they left: %+v", rosters)
 		}
 	})
 }
@@ -343,7 +343,7 @@ func TestShutdown(t *testing.T) {
 	})
 }
 
-// Whose connection broke is fanned out to no more, however often he comes back: what a match holds and does for its
+// Whose connection broke is fanned out to no more, however often they come back: what a match holds and does for its
 // players does not grow.
 func TestDropsLeaveTheFanOut(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {

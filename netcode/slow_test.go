@@ -45,7 +45,7 @@ func (d *decoding) take(m *wire.ServerMessage) {
 	}
 }
 
-// Who stops reading misses state frames and costs nobody anything; when he reads again he gets the newest state, at once
+// Who stops reading misses state frames and costs nobody anything; when they read again they get the newest state, at once
 // and whole.
 func TestSlowReader(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
@@ -57,7 +57,7 @@ func TestSlowReader(t *testing.T) {
 		}
 		d := newDecoding(t, w)
 		for range 3 {
-			c.message(samplesFrom(1, 0)) // he still speaks
+			c.message(samplesFrom(1, 0)) // they still speak
 			before := d.frames
 			after(4 * time.Second) // not reading
 			skipped := e.srv.stats.FramesSkipped.Swap(0)
@@ -76,7 +76,7 @@ func TestSlowReader(t *testing.T) {
 			t.Errorf("%d frames, %d keyframes, errors %v", d.frames, d.keyframes, d.errs)
 		}
 		if tick, _ := e.srv.Match("m").Clock(); tick-d.state.Tick() > 1 {
-			t.Errorf("his state is of tick %d, the match at %d", d.state.Tick(), tick)
+			t.Errorf("their state is of tick %d, the match at %d", d.state.Tick(), tick)
 		}
 		if s := other.honest(t); s.Keyframes != 1 || s.Frames < 360 {
 			t.Errorf("the other noticed: %d frames, %d keyframes", s.Frames, s.Keyframes)
@@ -85,7 +85,7 @@ func TestSlowReader(t *testing.T) {
 	})
 }
 
-// Who never reads again is given up with 4011 and keeps his seat.
+// Who never reads again is given up with 4011 and keeps their seat.
 func TestNeverReads(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		m := e.match("m", (&lab{}).in(nil))
@@ -126,7 +126,7 @@ func TestReliableOverflow(t *testing.T) {
 			after(40 * time.Millisecond)
 		}
 		after(100 * time.Millisecond)
-		r := c.record(true, nil) // the close frame waits for him, too
+		r := c.record(true, nil) // the close frame waits for them, too
 		after(100 * time.Millisecond)
 		r.expect(t, schema.CloseTooSlow)
 		if n := e.srv.stats.Closes()[schema.CloseTooSlow]; n != 1 {

@@ -119,7 +119,7 @@ func TestTakeOverZombie(t *testing.T) {
 		back = playURL("b")
 		p.Cut()
 		after(2 * time.Second)
-		back = playURL("a") // and now he asks the zombie again
+		back = playURL("a") // and now they ask the zombie again
 		p.Cut()
 		after(2 * time.Second)
 		if s := p.honest(t); s.Reconnects != 2 || s.Moves != 1 || s.Answered < s.Sent-20 {

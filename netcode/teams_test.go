@@ -36,7 +36,7 @@ func sides(c *loop.Config) {
 }
 
 // Whom the rules put into another team gets the rows of that one in place of those of the old, from the tick on in which they
-// did; and so he does after a reconnect.
+// did; and so they do after a reconnect.
 func TestMovedByTheRules(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		m := e.match("m", sides)
@@ -101,7 +101,7 @@ func TestMovedByTheRules(t *testing.T) {
 	})
 }
 
-// Who joined between two rounds has no team until the next begins; then the rules give him one and he gets its rows.
+// Who joined between two rounds has no team until the next begins; then the rules give them one and they get its rows.
 func TestTeamWithTheNextRound(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		world := newFogWorld()
@@ -123,7 +123,7 @@ func TestTeamWithTheNextRound(t *testing.T) {
 		late := enter(2)
 		after(time.Second)
 		if seen[2].mates != 0 {
-			t.Errorf("he has rows of a team between rounds: %+v", seen[2])
+			t.Errorf("they have rows of a team between rounds: %+v", seen[2])
 		}
 		after(6 * time.Second)
 		if late.honest(t); seen[2].mates < 15 || m.Info().Round != 2 {

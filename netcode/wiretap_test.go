@@ -16,7 +16,7 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// wiretap sees everything that a server sends to one client, over all of his connections, and may speak in his name.
+// wiretap sees everything that a server sends to one client, over all of their connections, and may speak in their name.
 type wiretap struct {
 	dial dialer
 	ask  func([]byte) []byte // changes the client's handshake; may be nil

@@ -85,7 +85,7 @@ func takeOver(t *testing.T, m *Match, f *follower, change func(*Config)) (*Match
 	return n, s
 }
 
-// user is a client that sends what was not answered again wherever he comes back, and counts.
+// user is a client that sends what was not answered again wherever they come back, and counts.
 type user struct {
 	name     string
 	link     *link
@@ -110,7 +110,7 @@ func (u *user) talk(t *testing.T, m *Match, rnd *rand.Rand) {
 	}
 }
 
-// comeBack resumes at another match, with what he saw, and sends again what was not answered.
+// comeBack resumes at another match, with what they saw, and sends again what was not answered.
 func (u *user) comeBack(t *testing.T, m *Match) {
 	old := u.link
 	u.collect()
@@ -118,7 +118,7 @@ func (u *user) comeBack(t *testing.T, m *Match) {
 	if s := u.link.seat; s.Player.Number != old.seat.Player.Number || s.Message > old.last || s.Command > u.commands || s.Sample > u.samples {
 		t.Fatalf("came back as %+v, was %+v", s, old.seat)
 	}
-	u.link.messages = slices.DeleteFunc(u.link.messages, func(x message) bool { return x.number <= old.last }) // what he has from before
+	u.link.messages = slices.DeleteFunc(u.link.messages, func(x message) bool { return x.number <= old.last }) // what they have from before
 	u.link.last = max(u.link.last, old.last)
 	for n := u.link.seat.Command + 1; n <= u.commands; n++ {
 		ok(t, m.Command(u.link, n, []byte(u.said[n-1])))
@@ -200,7 +200,7 @@ func judgeTalk(t *testing.T, users []*user, m *Match) {
 			}
 		}
 		if !slices.Equal(mine, u.said) {
-			t.Errorf("of %s the rules heard %q, he said %q", u.name, mine, u.said)
+			t.Errorf("of %s the rules heard %q, they said %q", u.name, mine, u.said)
 		}
 		for _, h := range heard {
 			_, text, _ := strings.Cut(h, ":say ")
@@ -233,7 +233,7 @@ func onward(t *testing.T, first, second []byte, at uint32, hash uint64) {
 	ok(t, c.Replay(recs))
 }
 
-// Who does not come back within two seconds is dropped, in the journal; his seat is kept. A spectator leaves.
+// Who does not come back within two seconds is dropped, in the journal; their seat is kept. A spectator leaves.
 func TestGraceAfterFailover(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		var file bytes.Buffer

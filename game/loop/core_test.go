@@ -177,7 +177,7 @@ func TestKickByTheRules(t *testing.T) {
 			t.Kick(2, "out")
 			t.Kick(2, "again")
 			t.Kick(9, "nobody")
-			inputs = len(t.Inputs(2)) // he goes after this tick
+			inputs = len(t.Inputs(2)) // they go after this tick
 		}
 		players = len(t.Players)
 	})
@@ -186,7 +186,7 @@ func TestKickByTheRules(t *testing.T) {
 	apply(t, c, join(1, 1, journal.Join{ID: "a"}, journal.Join{ID: "b"}),
 		journal.Record{Tick: 2, Inputs: []journal.Inputs{{Player: 2, Ack: 1, Samples: []game.Input{{Seq: 1}}}}})
 	if want := []Removal{{Player: 2, Kicked: true, Why: "out"}}; !slices.Equal(c.removed, want) || inputs != 1 || c.find(2) != nil {
-		t.Errorf("removed %+v, %d inputs in his last tick", c.removed, inputs)
+		t.Errorf("removed %+v, %d inputs in their last tick", c.removed, inputs)
 	}
 	idle(t, c, 2)
 	if !slices.Equal(left, []uint32{3, 2}) || players != 1 {

@@ -30,7 +30,7 @@ type counter struct {
 type slot struct {
 	player  uint32
 	sum     int32  // of axis 0 over all ticks
-	ticks   uint32 // in which he had controls
+	ticks   uint32 // in which they had controls
 	repeats uint32 // of those, with repeated ones
 }
 

@@ -27,7 +27,7 @@ type ledger struct {
 	states   []uint32            // ticks of state frames, shed ones included
 	sent     []uint32            // ticks of frames that were not shed
 	messages map[string][]string // by link
-	open     map[string]uint32   // links that carry a player: his number
+	open     map[string]uint32   // links that carry a player: their number
 	got      map[string]uint32   // number of the last message
 	check    func(answer)        // of every call
 	frame    func(*Frame)

@@ -55,7 +55,7 @@ func record(t *testing.T, d *disk) *Match {
 		case 150:
 			tell(t, m, b, "end now") // the next round follows
 		case 240:
-			cut(m, a) // his seat expires
+			cut(m, a) // their seat expires
 		}
 		wait(1)
 	}

@@ -131,7 +131,7 @@ func TestNewerReplacesOlder(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, s := startTest(t, nil)
 		a := enter(t, m, "a", who("a"))
-		b := enter(t, m, "b", who("a")) // with his player token again
+		b := enter(t, m, "b", who("a")) // with their player token again
 		if a.gone != GoneReplaced || b.seat.Player.Number != 1 || m.Info().Taken != 1 {
 			t.Fatalf("%+v, %+v", a, b)
 		}

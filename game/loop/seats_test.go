@@ -26,7 +26,7 @@ func TestSeatsFull(t *testing.T) {
 		if c.refused != RefusedFull {
 			t.Errorf("%+v", c)
 		}
-		m.Detach(a) // his seat is kept
+		m.Detach(a) // their seat is kept
 		wait(1)
 		d := &link{name: "d"}
 		ok(t, m.Attach(d, who("d")))

@@ -39,7 +39,7 @@ func sides(t *testing.T) game.Def {
 	})
 }
 
-// The team that the rules give is a player's from the tick on in which they gave it: in his seat, the roster, and the
+// The team that the rules give is a player's from the tick on in which they gave it: in their seat, the roster, and the
 // channels; over a reconnect, a round and a restore; and players are told.
 func TestSetTeam(t *testing.T) {
 	bubble(t, func(t *testing.T) {

@@ -54,7 +54,7 @@ func TestWindowMembers(t *testing.T) {
 		outside := []*member{}
 		for range rapid.IntRange(0, 60).Draw(t, "steps") {
 			switch rapid.IntRange(0, 9).Draw(t, "step") {
-			case 0: // somebody misses what comes, or comes back; his inflater remembers what it saw
+			case 0: // somebody misses what comes, or comes back; their inflater remembers what it saw
 				if len(members) > 0 {
 					outside, members = append(outside, members[0]), members[1:]
 				}

@@ -43,7 +43,7 @@ func (w *world) step(t *rapid.T, still bool) *Snapshot {
 	return w.ring.Add(w.frame, w.frame, w.rows.All(), w.rows)
 }
 
-// begin gives a receiver all of it, and returns the record of what he has.
+// begin gives a receiver all of it, and returns the record of what they have.
 func (w *world) begin(t *rapid.T, bound uint32) (*State, *Reduced) {
 	state, now := mustState(w.kinds, 1), w.step(t, false)
 	apply(t, state, new(Encoder).Encode(nil, now, Options{}))
@@ -67,7 +67,7 @@ func equal(t *rapid.T, got, want *Snapshot) {
 	}
 }
 
-// Whatever is left out, the receiver has what the server has written down of him, no row that never was, and with a budget for it, all of the
+// Whatever is left out, the receiver has what the server has written down of them, no row that never was, and with a budget for it, all of the
 // truth. Over one frame there is none.
 func TestReducedIsWhatTheReceiverHas(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -202,7 +202,7 @@ func (l *line) ages(from int) (all []float64) {
 	return all
 }
 
-// seen by the player: the greatest age of his state at any moment, and the 99th percentile over all moments.
+// seen by the player: the greatest age of their state at any moment, and the 99th percentile over all moments.
 func (l *line) staleness(from int) (p99, most float64) {
 	var all []float64
 	for i := 1; i < len(l.got); i++ {

@@ -14,9 +14,9 @@ import { repo } from '../test/repo.js';
 import { PipeSocket } from './pipe.js';
 import { Server, until } from './rig.js';
 
-/** How many states each checks before and after the middle of his play; one tick brings one, where a client is not behind. */
+/** How many states each checks before and after the middle of their play; one tick brings one, where a client is not behind. */
 const CHECKS = 120;
-/** How many of his own pings each must see answered. */
+/** How many of their own pings each must see answered. */
 const PONGS = 8;
 const PAYLOAD = Buffer.alloc(100, 7);
 

@@ -11,7 +11,7 @@ interface Hook {
 }
 
 const KEYS = [['d', 'x', 1], ['a', 'x', -1], ['s', 'y', 1], ['w', 'y', -1]] as const;
-/** A step a tick that no walking player makes: he was reborn elsewhere. */
+/** A step a tick that no walking player makes: they were reborn elsewhere. */
 const TELEPORT = 100;
 
 let server: Server;
@@ -48,7 +48,7 @@ test('moves when a key is pressed: the server says so', async () => {
   watcher = await server.watch((await dataset(page))['match']!);
   const me = await player();
   await until('our body', () => bodyOf(watcher, me));
-  assert.ok(Math.abs(await walk(me, '', 'x')) < 50, 'he stands still while no key is pressed');
+  assert.ok(Math.abs(await walk(me, '', 'x')) < 50, 'they stand still while no key is pressed');
   let tries = 0;
   await until('a step in the direction of the key', async () => {
     const [key, axis, sign] = KEYS[tries++ % KEYS.length]!;
@@ -114,7 +114,7 @@ test('comes back as the same player after its socket is cut', async () => {
   assert.deepEqual([is['player'], is['match']], [was['player'], was['match']]);
   const tick = Number(is['tick']);
   await until('ticks after the cut', async () => Number((await dataset(page))['tick']) >= tick + 15);
-  assert.ok(watcher.roster.some((m) => m.number === Number(was['player']) && m.online), 'the seat is still his');
+  assert.ok(watcher.roster.some((m) => m.number === Number(was['player']) && m.online), 'the seat is still their');
 });
 
 test('has decoded every frame without a difference, and without an error in the page', async () => {

@@ -132,7 +132,7 @@ export class Server {
   }
 }
 
-/** The body of a player in a client's newest state, if he is alive. */
+/** The body of a player in a client's newest state, if they are alive. */
 export function bodyOf(c: Client, player: number): Entity | undefined {
   const score = c.state.each('score').find((e) => e['player'] === player);
   return score && c.state.one('body', score['body']);

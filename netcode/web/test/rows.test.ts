@@ -21,7 +21,7 @@ interface Game {
   line: { says: TextRef };
 }
 
-/** A player who knows the types, and a way to give him states: whole ones, whose rows keep their birth. */
+/** A player who knows the types, and a way to give them states: whole ones, whose rows keep their birth. */
 function play(t: ConstructorParameters<typeof Rig>[0]) {
   const r = new Rig(t);
   let rows: ReturnType<typeof decode> = new Map();

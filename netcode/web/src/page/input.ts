@@ -21,9 +21,9 @@ interface Stick { id: number; x0: number; y0: number; x: number; y: number; el: 
 export class Input {
   /** Where the player aims, radians; shown at once, without waiting for the server. */
   aim = 0;
-  /** Where his body is on the screen: aiming with the mouse is relative to it. */
+  /** Where their body is on the screen: aiming with the mouse is relative to it. */
   origin = { x: 0, y: 0 };
-  /** The mouse is where he aims; otherwise a stick, or the way he goes. */
+  /** The mouse is where they aim; otherwise a stick, or the way they go. */
   private pointer: { x: number; y: number } | undefined;
   private readonly keys = new Set<string>();
   private mouse = 0;

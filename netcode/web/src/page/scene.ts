@@ -28,7 +28,7 @@ export interface ScoreLine {
   readonly team: number;
   readonly score: number;
   readonly deaths: number;
-  /** Who killed him last, and with what (1 rifle, 2 rocket). */
+  /** Who killed them last, and with what (1 rifle, 2 rocket). */
   readonly by: number;
   readonly with: number;
   readonly me: boolean;
@@ -58,7 +58,7 @@ const CIRCLE = 1024;
 const TEAMS = ['', '#ff5d6c', '#5aa2ff', '#6fe3a1', '#ffcf5c'];
 const OWN = '#57e0ff';
 
-/** Color of a player: his team's, or his own in a free for all. */
+/** Color of a player: their team's, or their own in a free for all. */
 export function colorOf(player: number, team: number, me: boolean): string {
   if (team > 0) return TEAMS[team] ?? TEAMS[1]!;
   if (me) return OWN;

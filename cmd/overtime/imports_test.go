@@ -71,7 +71,7 @@ var rules = map[string]rule{
 	"netcode/internal/fanout":    {own: []string{"game", "game/loop", "netcode/cohort", "netcode/delta", "netcode/internal/interest", "netcode/internal/pace"}, not: remote},
 	"netcode/internal/interest":  {own: []string{"game"}, not: impure},
 	"netcode/internal/fixedcode": {not: impure},
-	"netcode/internal/inflate":   {modules: []string{deflate}, not: append([]string{"time"}, remote...)},
+	"netcode/internal/inflate":   {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: append([]string{"time"}, remote...)},
 	"netcode/internal/socket":    {not: []string{"log", "math/rand", "crypto/rand"}},
 	"netcode/internal/pace":      {not: []string{"net", "os", "syscall", "sync", "context", "log", "runtime", "math/rand", "crypto/rand"}},
 

@@ -1,4 +1,4 @@
-// Package fixedcode writes deflate blocks with the fixed code (RFC 1951 3.2.6), as permessage-deflate sends them (RFC 7692).
+// Package fixedcode writes and reads deflate blocks with the fixed code (RFC 1951 3.2.6), as permessage-deflate sends them (RFC 7692).
 //
 // That code is the shortest for messages of up to about a kilobyte, because it needs no description. What is a match is for the caller to find.
 package fixedcode

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/klauspost/compress/flate"
+
+	"github.com/overtime-server/overtime/netcode/internal/fixedcode"
 )
 
 // Max is the longest message, in bytes after inflating.
@@ -42,6 +44,9 @@ func (f *Inflater) Put() { inflaters.Put(f) }
 // Message inflates the payload of a compressed message. The message is the inflater's, until its next use. ok is false if the library is to
 // judge the payload.
 func (f *Inflater) Message(payload []byte) (msg []byte, ok bool) {
+	if n, ok := fixedcode.Read(f.out[:Max], payload); ok { // as browsers send controls
+		return f.out[:n], true
+	}
 	f.in = append(append(f.in[:0], payload...), tail...)
 	f.src.Reset(f.in)
 	if f.rd.(flate.Resetter).Reset(&f.src, nil) != nil {

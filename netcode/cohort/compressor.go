@@ -3,6 +3,7 @@ package cohort
 import (
 	"bytes"
 	"runtime"
+	"sync"
 
 	"github.com/klauspost/compress/flate"
 )
@@ -57,6 +58,13 @@ func NewCompressor() *Compressor {
 	return c
 }
 
+// smallAlone is up to how many bytes a message by itself is written with the fixed code: an engine clears most of its memory first, which takes
+// longer than the message, and empties the processor's caches.
+const smallAlone = 160
+
+// histories are shared by all: as many are in use as goroutines compress at a time.
+var histories = sync.Pool{New: func() any { return new(history) }}
+
 // tail is the empty block that ends a flushed message and does not travel (RFC 7692 section 7.2.1).
 var tail = []byte{0, 0, 0xff, 0xff}
 
@@ -64,6 +72,12 @@ var tail = []byte{0, 0, 0xff, 0xff}
 // false, and dst is returned as it was, if sending msg plain takes no more bytes. It does not allocate once dst has
 // room, and waits for a few microseconds if all engines are busy. dst and msg must not overlap.
 func (c *Compressor) Append(dst, msg []byte) (out []byte, ok bool) {
+	if len(msg) <= smallAlone {
+		h := histories.Get().(*history)
+		defer histories.Put(h)
+		h.reset()
+		return h.deflate(dst, msg)
+	}
 	out, ok = c.append(dst, nil, msg, nil)
 	if !ok || len(out)-len(dst) >= len(msg) {
 		return out[:len(dst)], false

@@ -177,7 +177,7 @@ export class Renderer {
     this.unit = this.tile / map.tile;
   }
 
-  /** Moves the view: to the player, a little towards where he aims; it stays where he died. */
+  /** Moves the view: to the player, a little towards where they aim; it stays where they died. */
   private follow(s: Scene, map: ArenaMap, aim: number, dt: number): void {
     const w = this.canvas.width / this.unit;
     const h = this.canvas.height / this.unit;
@@ -261,7 +261,6 @@ export class Renderer {
 
   private tracers(fx: Effects): void {
     const c = this.c;
-    c.globalCompositeOperation = 'lighter';
     for (const t of fx.tracers) {
       const fade = 1 - t.age / 0.11;
       const [x, y, tx, ty] = [this.x(t.x), this.y(t.y), this.x(t.tx), this.y(t.ty)];
@@ -279,19 +278,18 @@ export class Renderer {
       c.stroke();
     }
     c.globalAlpha = 1;
-    c.globalCompositeOperation = 'source-over';
   }
 
   private glows(fx: Effects): void {
     const c = this.c;
     const u = this.unit;
-    c.globalCompositeOperation = 'lighter';
     for (const b of fx.blasts) {
       const [x, y] = [this.x(b.x), this.y(b.y)];
       if (!this.shown(x, y, (Math.abs(b.radius) + 9) * u)) continue;
       const t = b.age / b.life;
       const grow = 1 - (1 - t) * (1 - t);
       c.globalAlpha = (1 - t) * 0.9;
+      c.globalCompositeOperation = b.radius > 0 ? 'lighter' : 'source-over'; // lines that add light take three times as long
       if (b.radius > 0) {
         const r = Math.round((b.radius * (0.45 + 0.55 * grow) * u) / GROWTH) * GROWTH;
         blasts.draw(c, r, 1, Math.round(x), Math.round(y));

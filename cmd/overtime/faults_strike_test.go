@@ -41,7 +41,6 @@ func faultCells() (all []cell) {
 }
 
 const (
-	tellPlayers  = 300 * time.Millisecond  // until every player has heard of the standby, too
 	betweenFalls = 1200 * time.Millisecond // a client that loses a connection after less than a second backs off, which is not measured here
 	freezeFor    = 2 * time.Second
 	noticeWithin = patience // until everything that can be is well again
@@ -56,12 +55,13 @@ func (s *siege) strike(ctx context.Context, c cell) error {
 	}
 	var list []placed
 	var victims []*demo.Node
+	settled := s.clock() // a frame after it came behind the address of the standby
 	err := s.until(ctx, noticeWithin, "nodes to hit", func() (why string) {
 		var err error
 		if list, err = s.list(ctx); err != nil {
 			return err.Error()
 		}
-		if why := s.unseen(s.clock() - tellPlayers); why != "" {
+		if why := s.unseen(settled); why != "" {
 			return why
 		}
 		if victims = s.victims(list, c.who); len(victims) != c.who.count() {

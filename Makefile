@@ -16,7 +16,8 @@ BOTS     ?= 6
 FAULT    ?= kill
 BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
-GODIRS   := cmd game netcode schema cluster bots .ci/bundle
+GODIRS   := cmd game netcode schema cluster bots .ci/bundle .ci/cross
+PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|generation|modelcheck|delta|pace|interest|fixedcode
 CI_STEPS := lint vuln api cross check-generated check-bundle test new race fuzz determinism browser
 
 # List the targets
@@ -65,9 +66,9 @@ test-web:
 new:
 	OVERTIME_TEST_NEW=1 go test ./cmd/overtime -run '^Test(NewGames|DevKeepsPlayers)$$' -count=1 -timeout 20m
 
-# Run the Go tests under the race detector (needs gcc); the arena has no goroutine, and takes minutes there
+# Run the Go tests under the race detector (needs gcc); packages without a goroutine are left out
 race:
-	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -v '/game/arena$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -parallel 2 -timeout 15m
+	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -Ev '/($(PURE))$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -parallel 2 -timeout 15m
 
 # Run every fuzz target for FUZZTIME (6s)
 fuzz:
@@ -88,10 +89,9 @@ lint:
 vuln:
 	.ci/vuln
 
-# Check that everything compiles for macOS and Windows too
+# Check that everything type-checks for macOS and Windows too
 cross:
-	GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 go build ./...
-	GOOS=windows GOARCH=amd64 CGO_ENABLED=0 go build ./...
+	go run -C .ci ./cross
 
 # Compare the arena's state hashes between builds for old and new processors
 determinism:
@@ -162,9 +162,11 @@ sim:
 clean:
 	rm -rf bin .ci/node_modules netcode/web/node_modules netcode/web/build
 
+# With -trimpath, as build and new have it, all steps share what they compile; without debugging symbols that takes less time.
 # Check everything that a change must pass, as .ci/run does
 ci:
-	@for step in $(CI_STEPS); do \
+	@export GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false"; \
+	for step in $(CI_STEPS); do \
 		echo; echo "=== make $$step"; begin=$$(date +%s); \
 		$(MAKE) --no-print-directory $$step || { echo "=== make $$step FAILED"; exit 1; }; \
 		echo "=== make $$step: $$(( $$(date +%s) - begin )) s"; \

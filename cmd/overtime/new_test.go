@@ -73,7 +73,7 @@ func TestNewGames(t *testing.T) {
 	}
 	command("../..", "git", "archive", "--format=zip", "--prefix="+starter.Module+"@v0.1.0/", "-o", filepath.Join(versions, "v0.1.0.zip"), "HEAD", ":!.ci")
 	cache := command(".", "go", "env", "GOMODCACHE")
-	environ = append(environ, "GOPROXY=file://"+filepath.Join(dir, "proxy")+",file://"+filepath.Join(cache, "cache", "download"), "GONOSUMDB=*", "GOFLAGS=-trimpath -modcacherw",
+	environ = append(environ, "GOPROXY=file://"+filepath.Join(dir, "proxy")+",file://"+filepath.Join(cache, "cache", "download"), "GONOSUMDB=*", "GOFLAGS=-trimpath -modcacherw "+os.Getenv("GOFLAGS"),
 		"GOMODCACHE="+filepath.Join(dir, "modules"), "GOTOOLCHAIN=local", "GOWORK=off")
 
 	for _, template := range starter.Templates {

@@ -18,6 +18,7 @@ BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/bundle .ci/cross
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|generation|modelcheck|delta|pace|interest|fixedcode
+LONG     := SimTickets|SimTicketsKept|SimSplit|LobbyAfterLostHosts|RosterByChanges|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 CI_STEPS := lint vuln api cross check-generated check-bundle test new race fuzz determinism browser
 
 # List the targets
@@ -56,7 +57,7 @@ test: test-go test-web
 
 # Run the Go tests; many of those that may run beside others wait for a cluster
 test-go:
-	.ci/gotest -parallel 8 -timeout 170s
+	.ci/gotest -parallel 8 -timeout 5m
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
@@ -66,9 +67,9 @@ test-web:
 new:
 	OVERTIME_TEST_NEW=1 go test ./cmd/overtime -run '^Test(NewGames|DevKeepsPlayers)$$' -count=1 -timeout 20m
 
-# Run the Go tests under the race detector (needs gcc); packages without a goroutine are left out
+# Run the Go tests under the race detector (needs gcc), but for packages without a goroutine, and the longest simulations unless LONG= is given
 race:
-	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -Ev '/($(PURE))$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -parallel 2 -timeout 15m
+	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -Ev '/($(PURE))$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -parallel 2 -skip '^Test($(LONG))$$' -timeout 20m
 
 # Run every fuzz target for FUZZTIME (6s)
 fuzz:

@@ -49,11 +49,14 @@ type ledgerCommand struct {
 type ledgerBook struct {
 	mu    sync.Mutex // guards the following
 	steps map[uint64]ledgerStep
-	noted int      // steps
-	torn  []string // states with two histories
+	next  map[uint64][]uint64 // the states to which one has led
+	noted int                 // steps
+	torn  []string            // states with two histories
 }
 
-func newLedgerBook() *ledgerBook { return &ledgerBook{steps: map[uint64]ledgerStep{}} }
+func newLedgerBook() *ledgerBook {
+	return &ledgerBook{steps: map[uint64]ledgerStep{}, next: map[uint64][]uint64{}}
+}
 
 func (b *ledgerBook) note(node string, chain uint64, s ledgerStep) {
 	b.mu.Lock()
@@ -64,6 +67,7 @@ func (b *ledgerBook) note(node string, chain uint64, s ledgerStep) {
 	}
 	if s.stepped = was.stepped; s.stepped == nil {
 		s.stepped = map[string]int{}
+		b.next[s.parent] = append(b.next[s.parent], chain)
 	}
 	b.noted++
 	s.stepped[node] = b.noted
@@ -92,24 +96,18 @@ func (b *ledgerBook) history(seed, chain uint64) (steps map[uint32]ledgerStep, s
 func (b *ledgerBook) onward(chain uint64, tick uint32, node string) uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	from, best := b.steps[chain].tick, chain
-	top, when := from, 0
-	for c, s := range b.steps {
-		n := s.stepped[node]
-		if s.tick > tick || s.tick < top || n == 0 || s.tick == top && n < when || !b.descends(c, chain, from) {
+	best, top, when := chain, b.steps[chain].tick, 0
+	for open := []uint64{chain}; len(open) > 0; open = open[1:] {
+		s := b.steps[open[0]]
+		if s.tick > tick {
 			continue
 		}
-		best, top, when = c, s.tick, n
+		if n := s.stepped[node]; n > 0 && (s.tick > top || s.tick == top && n > when) {
+			best, top, when = open[0], s.tick, n
+		}
+		open = append(open, b.next[open[0]]...)
 	}
 	return best
-}
-
-// descends says whether a state comes from another one, of a tick. The caller holds mu.
-func (b *ledgerBook) descends(chain, from uint64, tick uint32) bool {
-	for s := b.steps[chain]; s.tick > tick; s = b.steps[chain] {
-		chain = s.parent
-	}
-	return chain == from
 }
 
 func (m *ledger) Step(t *game.Tick) {

@@ -100,7 +100,11 @@ func (f *half) take(c chunk) {
 	}
 	switch c.kind {
 	case kindData:
-		f.buf = append(f.buf, c.b...)
+		if f.buf == nil {
+			f.buf = c.b
+		} else {
+			f.buf = append(f.buf, c.b...)
+		}
 	case kindEnd:
 		f.end = true
 	case kindReset:

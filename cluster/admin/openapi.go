@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,15 +14,14 @@ func (s *Server) openAPI(w http.ResponseWriter, _ *http.Request) {
 	h := w.Header()
 	h.Set("Content-Type", "application/json")
 	h.Set("X-Content-Type-Options", "nosniff")
-	_, _ = w.Write(s.document) // an error means that nobody listens any more
+	_, _ = w.Write(s.document()) // an error means that nobody listens any more
 }
 
 // obj is a JSON object of the document.
 type obj = map[string]any
 
 // document describes the operations of a table as OpenAPI 3.1.
-func document(t table, known *schemas, version string) []byte {
-	problem := known.of(reflect.TypeFor[problemDoc](), false)
+func document(t table, known *schemas, problem *schema, version string) []byte {
 	paths := map[string]obj{}
 	for _, r := range t {
 		if r.id == "" {

@@ -6,8 +6,10 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/pprof"
+	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 	"unicode"
@@ -50,9 +52,9 @@ type Server struct {
 	// static after New
 	cfg      Config
 	table    table
-	document []byte
-	limiter  *Limiter // locks itself
-	audit    *audit   // locks itself
+	document func() []byte // made when it is first asked for
+	limiter  *Limiter      // locks itself
+	audit    *audit        // locks itself
 	keys     atomic.Pointer[keys]
 
 	bodies  room                  // of requests that are being answered
@@ -72,7 +74,8 @@ func New(cfg Config) (*Server, error) {
 	}
 	known := newSchemas()
 	s.table = newTable(slices.Concat(s.matchRoutes(), s.operateRoutes(), s.nodeRoutes(), s.otherRoutes(), s.consoleRoutes(), cfg.Routes), known)
-	s.document = document(s.table, known, cfg.Version)
+	problem := known.of(reflect.TypeFor[problemDoc](), false)
+	s.document = sync.OnceValue(func() []byte { return document(s.table, known, problem, cfg.Version) })
 	return s, nil
 }
 

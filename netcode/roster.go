@@ -17,27 +17,35 @@ import (
 type roster struct {
 	all    []schema.RosterEntry // ascending by number
 	before []schema.RosterEntry // memory of the list of before
-	told   []toldEntry          // what those have who are told changes
-	mixed  []toldEntry          // memory for the next told
-	marked bool                 // told says what differs in all
+
+	log   []rosterChange // oldest first, from the last time but one that changes were sent
+	first int            // version of the list before log[0]; each change counts
+	told  int            // version at which changes were last sent
 
 	lost map[uint32]uint32 // in a large match: by number, until which tick players whose connection broke are shown as online
 	next uint32            // the first of those ticks
 
-	changes  dueTime // for those
-	lists    dueTime // for the others
-	whole    []byte  // the list as a frame; empty: not made since it changed
-	deflated []byte  // the same, deflated by itself
-	news     []byte  // this tick's changes as a frame; empty: not made yet
-
-	changed []schema.RosterEntry
-	gone    []uint32
+	changes  dueTime        // for those
+	lists    dueTime        // for the others
+	whole    []byte         // the list as a frame; empty: not made since it changed
+	deflated []byte         // the same, deflated by itself
+	news     map[int][]byte // this tick's changes as frames, by the version that they start from; nil for none
 }
 
-// toldEntry is a line of what members were told.
-type toldEntry struct {
+// rosterChange is what a line of the list was before it changed.
+type rosterChange struct {
 	schema.RosterEntry
-	differs bool // newcomers were told otherwise, or nothing: it is said again, or that it is gone
+	absent bool // there was no line of that number
+}
+
+func (r *roster) version() int { return r.first + len(r.log) }
+
+// find returns the line of a player, or nil.
+func (r *roster) find(number uint32) *schema.RosterEntry {
+	if i, ok := slices.BinarySearchFunc(r.all, number, func(e schema.RosterEntry, n uint32) int { return cmp.Compare(e.Number, n) }); ok {
+		return &r.all[i]
+	}
+	return nil
 }
 
 // dueTime is when something that has changed may be sent again.
@@ -66,25 +74,36 @@ func (m *Match) takeRoster(f *loop.Frame) {
 	r := &m.roster
 	r.all, r.before = r.before[:0], r.all
 	old, large := r.before, m.Config().Seats > game.MaxSeats
+	version := r.version()
 	f.Players(func(p game.Player) {
 		e := schema.RosterEntry{Number: p.Number, Name: p.Name, Team: p.Team, Online: p.Online, Bot: p.Bot, Spectator: p.Spectator}
-		for len(old) > 0 && old[0].Number < e.Number {
-			old = old[1:]
+		for ; len(old) > 0 && old[0].Number < e.Number; old = old[1:] {
+			r.log = append(r.log, rosterChange{RosterEntry: old[0]})
 		}
-		if known := len(old) > 0 && old[0].Number == e.Number; large {
-			e.Online = r.online(&e, known && old[0].Online, f.Tick, lostPause*m.fan.Hz)
+		was := rosterChange{schema.RosterEntry{Number: e.Number}, true}
+		if len(old) > 0 && old[0].Number == e.Number {
+			was, old = rosterChange{RosterEntry: old[0]}, old[1:]
+		}
+		if large {
+			e.Online = r.online(&e, was.Online, f.Tick, lostPause*m.fan.Hz)
 		}
 		r.all = append(r.all, e)
-		if len(old) == 0 || old[0] != e {
-			m.follow(p)
+		if was != (rosterChange{RosterEntry: e}) {
+			r.log = append(r.log, was)
 		}
 	})
+	for _, e := range old {
+		r.log = append(r.log, rosterChange{RosterEntry: e})
+	}
 	r.renew()
+	if r.version() != version {
+		m.followTeams()
+	}
 }
 
 // renew notes that the list is another one.
 func (r *roster) renew() {
-	r.changes.due, r.lists.due, r.marked = true, true, false
+	r.changes.due, r.lists.due = true, true
 	r.whole, r.deflated = r.whole[:0], r.deflated[:0]
 }
 
@@ -119,19 +138,22 @@ func (r *roster) lose(tick uint32) {
 			continue
 		}
 		delete(r.lost, number)
-		if i, here := slices.BinarySearchFunc(r.all, number, func(e schema.RosterEntry, n uint32) int { return cmp.Compare(e.Number, n) }); here && r.all[i].Online {
-			r.all[i].Online = false
+		if e := r.find(number); e != nil && e.Online {
+			r.log = append(r.log, rosterChange{RosterEntry: *e})
+			e.Online = false
 			r.renew()
 		}
 	}
 }
 
-// follow puts a member into the team that the rules have given them.
-func (m *Match) follow(p game.Player) {
-	i := slices.IndexFunc(m.members, func(x *session) bool { return !x.closing.Load() && x.member.seat.Player.Number == p.Number })
-	if i >= 0 && m.members[i].member.seat.Player.Team != p.Team {
-		m.members[i].member.seat.Player.Team = p.Team
-		m.fan.Move(&m.members[i].member.fan, p.Team)
+// followTeams puts members into the teams that the rules have given them.
+func (m *Match) followTeams() {
+	for _, x := range m.members {
+		p := &x.member.seat.Player
+		if e := m.roster.find(p.Number); e != nil && e.Team != p.Team && !x.closing.Load() {
+			p.Team = e.Team
+			m.fan.Move(&x.member.fan, e.Team)
+		}
 	}
 }
 
@@ -146,69 +168,42 @@ func (m *Match) nextRoster(tick uint32) {
 	}
 	r.lists.next(tick, pause)
 	if r.changes.now {
-		r.compare()
-		r.news = r.news[:0]
+		r.log = slices.Delete(r.log, 0, r.told-r.first)
+		r.first = r.told
+		r.told, r.news = r.version(), map[int][]byte{}
 	}
 }
 
-// compare finds what is new since those who are told changes were last told any.
-func (r *roster) compare() {
-	r.changed, r.gone = r.changed[:0], r.gone[:0]
-	old := r.told
-	for _, e := range r.all {
-		for len(old) > 0 && old[0].Number < e.Number {
-			r.gone = append(r.gone, old[0].Number)
-			old = old[1:]
+// since returns what differs from a version of the list that is still in the log.
+func (r *roster) since(version int) (changed []schema.RosterEntry, gone []uint32) {
+	had := slices.Clone(r.log[version-r.first:])
+	slices.SortStableFunc(had, func(a, b rosterChange) int { return cmp.Compare(a.Number, b.Number) })
+	for _, was := range slices.CompactFunc(had, func(a, b rosterChange) bool { return a.Number == b.Number }) {
+		switch e := r.find(was.Number); {
+		case e == nil && !was.absent:
+			gone = append(gone, was.Number)
+		case e != nil && was != rosterChange{RosterEntry: *e}:
+			changed = append(changed, *e)
 		}
-		if len(old) == 0 || old[0].Number != e.Number {
-			r.changed = append(r.changed, e)
-			continue
-		}
-		if old[0] != (toldEntry{RosterEntry: e}) {
-			r.changed = append(r.changed, e)
-		}
-		old = old[1:]
 	}
-	for _, e := range old {
-		r.gone = append(r.gone, e.Number)
-	}
-	r.told = r.told[:0]
-	for _, e := range r.all {
-		r.told = append(r.told, toldEntry{RosterEntry: e})
-	}
+	return changed, gone
 }
 
-// welcomed notes that a newcomer has the list, where the others have not been told yet what is new in it.
-func (r *roster) welcomed() {
-	if !r.changes.due || r.marked {
-		return
-	}
-	r.marked = true
-	out, old := r.mixed[:0], r.told
-	for _, e := range r.all {
-		for len(old) > 0 && old[0].Number < e.Number {
-			out = append(out, toldEntry{old[0].RosterEntry, true})
-			old = old[1:]
+// rosterNews returns that as a frame, nil if nothing differs. Those who came in the same tick share it, and so do all who were told last time.
+func (m *Match) rosterNews(version int) []byte {
+	frame, ok := m.roster.news[version]
+	if !ok {
+		if changed, gone := m.roster.since(version); len(changed)+len(gone) > 0 {
+			frame = fanout.AppendFrame(nil, false, m.writer.RosterChanges(changed, gone))
 		}
-		if len(old) == 0 || old[0].Number != e.Number {
-			out = append(out, toldEntry{e, true})
-			continue
-		}
-		out = append(out, toldEntry{old[0].RosterEntry, old[0].differs || old[0].RosterEntry != e})
-		old = old[1:]
+		m.roster.news[version] = frame
 	}
-	for _, e := range old {
-		out = append(out, toldEntry{e.RosterEntry, true})
-	}
-	r.told, r.mixed = out, r.told
+	return frame
 }
 
 // sendRoster tells a member what is due.
 func (m *Match) sendRoster(x *session) {
 	r := &m.roster
-	if x.member.fresh && x.changes {
-		r.welcomed()
-	}
 	var frame []byte
 	switch {
 	case x.member.fresh && len(r.all) >= rosterDeflates && x.Class() != cohort.Plain: // who is fresh is in no window yet
@@ -226,15 +221,13 @@ func (m *Match) sendRoster(x *session) {
 			r.whole = fanout.AppendFrame(r.whole, false, m.writer.Roster(r.all))
 		}
 		frame = r.whole
-	case r.changes.now && x.changes && len(r.changed)+len(r.gone) > 0:
-		if len(r.news) == 0 {
-			r.news = fanout.AppendFrame(r.news, false, m.writer.RosterChanges(r.changed, r.gone))
-		}
-		frame = r.news
+	case r.changes.now && x.changes:
+		frame = m.rosterNews(x.member.roster)
 	default:
 		return
 	}
-	if x.SendReliable(frame) == nil {
+	x.member.roster = r.version()
+	if frame != nil && x.SendReliable(frame) == nil {
 		m.srv.stats.MessagesOut.Add(1)
 	}
 }

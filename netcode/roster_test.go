@@ -215,3 +215,26 @@ func TestNewcomersLearnWhatChanges(t *testing.T) {
 		}
 	})
 }
+
+// When many come at once, as after a failover, each is told of each other once: in the list, or as a change.
+func TestNewcomersAreToldNothingTwice(t *testing.T) {
+	virtual(t, nil, func(t *testing.T, _ context.Context, e *edge) {
+		e.match("m", (&lab{}).in(func(c *loop.Config) { c.Seats = 100 }))
+		var lines [20]atomic.Int64
+		for i := range lines {
+			c, err := e.raw(nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.record(true, func(m *wire.ServerMessage) { lines[i].Add(int64(m.RosterLength() + m.RosterChangesLength())) })
+			c.message(c.w.Hello(&schema.Hello{Version: schema.Version, Token: e.token("m", fmt.Sprint("p", i)), RosterChanges: true}))
+			after(25 * time.Millisecond)
+		}
+		after(time.Second)
+		for i := range lines {
+			if n := lines[i].Load(); n != int64(len(lines)) {
+				t.Errorf("player %d was sent %d lines about %d players", i, n, len(lines))
+			}
+		}
+	})
+}

@@ -92,7 +92,11 @@ func (f *Fanout) nextNear() {
 		s.Data.clear(n)
 	}
 	for _, s := range squares {
-		s.Data.next(n, delta.Pick{Of: n.now, Rows: s.Rows}, delta.Pick{})
+		v := &s.Data
+		v.next(n, delta.Pick{Of: n.now, Rows: s.Rows}, delta.Pick{})
+		if v.was != nil && v.was.refs > 1 { // somebody has it: encoded while both are in the processor's cache
+			f.encodeNear(v, v.was, v.now.hold())
+		}
 	}
 	n.nowhere.Data.next(n, delta.Pick{Of: n.now}, delta.Pick{})
 	views := len(squares)
@@ -283,23 +287,25 @@ func (f *Fanout) nearMessage(p *Member, key bool) *nearCoded {
 			return c
 		}
 	}
+	if base == nil || base.Frame()+1 != f.now.number || base.of == v {
+		return f.encodeNear(v, base, v.now.hold())
+	}
+	now := f.near.shot(v) // they come from elsewhere
+	all, team := s.picks(f.near)
+	now.Part(base.Snapshot, all, team)
+	return f.encodeNear(v, base, now)
+}
+
+// encodeNear adds the message from base, nil for a keyframe, to a view's. It takes over the caller's hold of now.
+func (f *Fanout) encodeNear(v *view, base, now *shot) *nearCoded {
 	if v.used == len(v.coded) {
 		v.coded = append(v.coded, new(nearCoded))
 	}
 	c := v.coded[v.used]
 	v.used++
-	c.base, c.key, c.deflated = base, base == nil, c.deflated[:0]
+	c.base, c.now, c.key, c.deflated = base, now, base == nil, c.deflated[:0]
 	var from *delta.Snapshot
-	switch {
-	case base == nil:
-		c.now = v.now.hold()
-	case base.Frame()+1 == f.now.number && base.of != v: // they come from elsewhere
-		c.now = f.near.shot(v)
-		all, team := s.picks(f.near)
-		c.now.Part(base.Snapshot, all, team)
-		from = base.Snapshot
-	default:
-		c.now = v.now.hold()
+	if base != nil {
 		from = base.Snapshot
 	}
 	f.put(&c.coded, from, c.now.Snapshot)

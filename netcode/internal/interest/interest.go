@@ -92,10 +92,9 @@ func floor(v, cell int32) int32 {
 	return q
 }
 
-// hash returns where the search for a square begins.
+// hash returns where the search for a square begins. The factors, the inverse plastic number and its square, spread a grid evenly.
 func (m *Map[T]) hash(x, y int32) uint32 {
-	h := uint32(x)*0x9e3779b1 ^ uint32(y)*0x85ebca6b
-	return (h ^ h>>15) & uint32(len(m.table)-1)
+	return uint32(uint64(uint32(x)*0xc13fa9a9+uint32(y)*0x91e10da5) * uint64(len(m.table)) >> 32)
 }
 
 // at returns a square that somebody looks from, or nil.

@@ -75,6 +75,7 @@ type glances struct {
 	known map[uint64]glance
 	from  *bytes.Reader
 	r     io.ReadCloser
+	out   bytes.Buffer
 }
 
 // glance is what a state frame says of ticks.
@@ -90,7 +91,7 @@ func newGlances() *glances {
 // flateTail ends a compressed message (RFC 7692 7.2.2), and the stream after it.
 var flateTail = []byte{0, 0, 0xff, 0xff, 1, 0, 0, 0xff, 0xff}
 
-// frame looks at a compressed message. Messages that are no state frames are whole.
+// frame looks at a compressed message. Those that are neither state frames nor the roster are returned whole.
 func (g *glances) frame(p []byte) (x glance, whole []byte, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -100,18 +101,22 @@ func (g *glances) frame(p []byte) (x glance, whole []byte, err error) {
 	}
 	g.from.Reset(p)
 	g.r.(flate.Resetter).Reset(io.MultiReader(g.from, bytes.NewReader(flateTail)), nil)
-	b, err := io.ReadAll(io.LimitReader(g.r, schema.MaxServer))
-	if err != nil {
+	g.out.Reset()
+	if _, err := g.out.ReadFrom(io.LimitReader(g.r, schema.MaxServer)); err != nil {
 		return x, nil, err
 	}
-	m, err := schema.VerifyServer(b)
-	if err != nil || !schema.IsFrame(&m) {
-		return x, b, err
+	m, err := schema.VerifyServer(g.out.Bytes())
+	switch {
+	case err != nil:
+		return x, nil, err
+	case schema.IsFrame(&m):
+		x = glanceAt(&m)
+	case m.RosterLength() == 0:
+		return x, bytes.Clone(g.out.Bytes()), nil
 	}
 	if len(g.known) >= 1<<14 {
 		clear(g.known)
 	}
-	x = glanceAt(&m)
 	g.known[h] = x
 	return x, nil, nil
 }

@@ -40,10 +40,10 @@ type brain struct {
 	lag     int32 // ticks from the state seen to the tick that its controls act in, at least 1
 }
 
-// newBrain implements Def.Brain.
+// newBrain makes a brain for a map that is valid JSON.
 func newBrain(s game.BrainSetup) game.Brain {
-	world, err := ParseMap(s.Static)
-	if err != nil {
+	world := readMap(s.Static) // faster than ParseMap: hundreds of bots join at once
+	if world.index() != nil {
 		return idle{}
 	}
 	b := &brain{world: world, pace: newPace(max(1, s.Hz)), rand: *game.NewRand(s.Seed), skill: game.Clamp(int32(s.Skill), 0, 100)}

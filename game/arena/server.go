@@ -68,4 +68,9 @@ func encode(r Result) []byte {
 }
 
 // mind is Def.Brain: bots are no part of the rules that browsers get.
-var mind = newBrain
+func mind(s game.BrainSetup) game.Brain {
+	if !json.Valid(s.Static) {
+		return idle{}
+	}
+	return newBrain(s)
+}

@@ -120,9 +120,3 @@ func (m *match) put(r *game.Rows, team uint32, x, y int32, id uint32, kind uint8
 	}
 	return r.Put(game.Team(team), id, kind)
 }
-
-// beyond reports whether a body is so far away in a crowd that no rifle shot of another's can have met it, wherever it was seen.
-func (m *match) beyond(b, o *body) bool {
-	const far = RifleRange + HitRadius + 16*maxStep
-	return m.crowd && (abs(o.x-b.x) > far || abs(o.y-b.y) > far)
-}

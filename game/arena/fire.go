@@ -25,9 +25,11 @@ func (m *match) rifleHit(t *game.Tick, b *body) (hit *body) {
 	dx, dy := heading(b.aim, RifleRange)
 	way := segment{b.x, b.y, dx, dy}
 	best := m.world.trace(b.x, b.y, b.x+dx, b.y+dy)
+	const far = RifleRange + HitRadius + 16*maxStep // from further away nobody can have been seen in range
+	reach := around(b.x, b.y, far, far)
 	for i := range m.bodies {
 		o := &m.bodies[i]
-		if o.health <= 0 || !enemies(b.number, b.team, o) || m.beyond(b, o) {
+		if m.crowd && !reach.has(o.x, o.y) || o.health <= 0 || !enemies(b.number, b.team, o) {
 			continue
 		}
 		x, y := o.x, o.y
@@ -62,9 +64,10 @@ func (m *match) fly() {
 func (m *match) rocketHit(r *rocket) (best int32, hit *body) {
 	way := segment{r.x, r.y, r.vx, r.vy}
 	best = m.world.trace(r.x, r.y, r.x+r.vx, r.y+r.vy)
+	reach := around(r.x, r.y, abs(r.vx)+HitRadius, abs(r.vy)+HitRadius)
 	for i := range m.bodies {
 		o := &m.bodies[i]
-		if o.health <= 0 || !enemies(r.by, r.team, o) || abs(o.x-r.x) > abs(r.vx)+HitRadius || abs(o.y-r.y) > abs(r.vy)+HitRadius {
+		if !reach.has(o.x, o.y) || o.health <= 0 || !enemies(r.by, r.team, o) {
 			continue
 		}
 		if part, ok := way.meets(o.x, o.y, HitRadius); ok && (part < best || best == whole && hit == nil) {

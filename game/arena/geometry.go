@@ -46,6 +46,14 @@ func axis(from, to int32) (step int32, next, every int64) {
 // clear reports whether nothing is between two places.
 func (m *Map) clear(x0, y0, x1, y1 int32) bool { return m.trace(x0, y0, x1, y1) == whole }
 
+// box is a rectangle, with its border.
+type box struct{ left, top, right, bottom int32 }
+
+func around(x, y, dx, dy int32) box { return box{x - dx, y - dy, x + dx, y + dy} }
+
+// has takes one branch, which is nearly always the same: every shot asks for every body.
+func (b box) has(x, y int32) bool { return (x-b.left)|(b.right-x)|(y-b.top)|(b.bottom-y) >= 0 }
+
 // segment is the way of a shot: from (x, y) by (dx, dy).
 type segment struct{ x, y, dx, dy int32 }
 

@@ -59,9 +59,11 @@ func (p *player) control(samples []game.Input) {
 
 // find returns the player with a number, or nil. Players are kept in ascending order.
 func (c *Core) find(number uint32) *player {
-	if next := c.found + 1; next < len(c.players) && c.players[next].number == number { // rules go through them in order
-		c.found = next
-		return c.players[next]
+	for i := c.found; i < min(c.found+4, len(c.players)); i++ { // rules ask again for the same, or go through most of them in order
+		if c.players[i].number == number {
+			c.found = i
+			return c.players[i]
+		}
 	}
 	i, ok := slices.BinarySearchFunc(c.players, number, func(p *player, n uint32) int { return int(int64(p.number) - int64(n)) })
 	if !ok {

@@ -38,6 +38,7 @@ type channels [5]game.Channel
 const (
 	frameHead = 8 // tick and bytes of rows
 	rowHead   = 9 // channel, id and kind
+	overread  = 4 // bytes that are read for a field of any width; there is room for them behind the last one
 )
 
 // New returns an empty past of a match, or nil if no kind of the game has one.
@@ -104,6 +105,7 @@ func (p *Past) Keep(tick uint32, rows *game.Rows) {
 		}
 	}
 	le.PutUint32(p.b[head:], uint32(len(p.b)-head-4))
+	p.b = slices.Grow(p.b, overread)
 	p.n++
 	p.from, p.to = frame{}, frame{}
 }
@@ -165,15 +167,16 @@ func (p *Past) Saw(now, seen uint32, frac uint8, player, team, id uint32) []int3
 	at = rowHead
 	for i := range k.Fields {
 		f := &k.Fields[i]
-		v := int32(0)
-		if v, at = value(f, next, at); f.Linear {
+		if f.Linear {
+			v, _ := value(f, next, at)
 			out[i] = between(f, out[i], v, min(part, whole), whole)
 		}
+		at += width(f)
 	}
 	return out
 }
 
-// find returns a row of a frame in one of three channels, or nil.
+// find returns a row of a frame in one of some channels, or nil.
 func (p *Past) find(f *frame, channels *channels, id uint32) []byte {
 	for range 2 { // from where the last one was, then from the start
 		for at := f.at; at < len(f.rows); {
@@ -198,15 +201,10 @@ func (p *Past) find(f *frame, channels *channels, id uint32) []byte {
 
 // value reads a field of a row as clients have it, and returns where the next one begins.
 func value(f *game.Field, row []byte, at int) (int32, int) {
-	n := width(f)
-	if n == 0 {
+	if f.Text {
 		return 0, at
 	}
-	v := uint32(0)
-	for i := n - 1; i >= 0; i-- {
-		v = v<<8 | uint32(row[at+i])
-	}
-	return reduce(f, int32(v)), at + n
+	return reduce(f, int32(binary.LittleEndian.Uint32(row[at:at+overread]))), at + width(f)
 }
 
 // reduce brings a value into the range of its field.
@@ -240,7 +238,7 @@ func (p *Past) Saved() []byte { return p.b }
 // Load replaces the past by what Saved returned, and reports whether it can be that.
 func (p *Past) Load(b []byte) bool {
 	p.Clear()
-	p.b = append(p.b, b...)
+	p.b = slices.Grow(append(p.b, b...), overread)
 	for at, last := 0, uint32(0); at < len(p.b); p.n++ {
 		if len(p.b)-at < frameHead || int64(binary.LittleEndian.Uint32(p.b[at+4:])) > int64(len(p.b)-at-frameHead) {
 			return p.refuse()

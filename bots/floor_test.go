@@ -161,7 +161,7 @@ func BenchmarkPlayer(b *testing.B) {
 	secure := certificate(b)
 	pin(os.Getpid(), 1)
 	var table []*cell
-	for _, size := range [][2]int{{50, 16}, {10, 64}, {2, 200}} {
+	for _, size := range [][2]int{{50, 16}, {6, 64}, {1, 200}} { // more bots of large matches fill their core, and are served as slow players
 		if *onlyPlayers != 0 && *onlyPlayers != size[1] {
 			continue
 		}
@@ -176,8 +176,8 @@ func BenchmarkPlayer(b *testing.B) {
 	}
 	for b.Loop() {
 		for i, c := range table {
-			if i > 0 {
-				c.size = int(table[i-1].seen[len(table[i-1].seen)-1].bytes / game.DefaultHz)
+			if browser := table[i/5*5+1].seen; len(browser) > 0 {
+				c.size = int(browser[len(browser)-1].bytes / game.DefaultHz)
 			}
 			c.seen = append(c.seen, c.play(b, c))
 		}

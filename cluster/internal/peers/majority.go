@@ -25,8 +25,8 @@ type majority struct {
 	sizeAt time.Time
 }
 
-// look notes which nodes live, this one included. Membership takes some of them for alive whose processes have ended.
-func (m *majority) look(now time.Time, living []string, ended map[string]bool) {
+// look notes which nodes live, this one included. Membership takes some of them for alive whose processes have ended, or whose links are broken.
+func (m *majority) look(now time.Time, living []string, ended, broken map[string]bool) {
 	if m.minority(living) && now.Sub(m.at) > MajorityMemory {
 		m.were, m.size = nil, 0 // the rest is gone for good
 	}
@@ -43,13 +43,19 @@ func (m *majority) look(now time.Time, living []string, ended map[string]bool) {
 		return
 	}
 	m.at = now
-	alive := 0
+	alive, reached := 0, 0
 	for _, id := range living {
 		if !ended[id] {
 			alive++
+			if !broken[id] {
+				reached++
+			}
 		}
 	}
-	if alive >= m.size || now.Sub(m.sizeAt) > recentDeath {
+	switch {
+	case alive >= m.size: // a silent node keeps the size up, as in a split, but does not add to it: it may have been replaced
+		m.size, m.sizeAt = max(m.size, reached), now
+	case now.Sub(m.sizeAt) > recentDeath:
 		m.size, m.sizeAt = alive, now
 	}
 	maps.DeleteFunc(m.were, func(_ string, seen time.Time) bool { return now.Sub(seen) > recentDeath })
@@ -68,7 +74,7 @@ func (m *majority) follow(now time.Time, living []string, settled func(id string
 		return
 	}
 	m.were, m.size = nil, 0
-	m.look(now, living, nil)
+	m.look(now, living, nil, nil)
 }
 
 // trustAfter is how long a node has seen few of the others when it believes those who say otherwise: by then they have noticed a split, too.

@@ -79,7 +79,7 @@ func (p *Peers) Changes(now time.Time, orphans func(node string) bool) (list []C
 		return list
 	}
 	here := living(p.view)
-	p.majority.look(now, here, p.exited)
+	p.majority.look(now, here, p.exited, p.broken)
 	p.followLocked(now, here)
 	most := !p.majority.minority(here) && (!bereft || p.confirmLocked(now, here))
 	for _, x := range p.view.Nodes {

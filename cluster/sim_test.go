@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/overtime-server/overtime/cluster/directory"
 )
 
 // seeds runs a simulation with the seeds that were asked for, or with a few.
@@ -80,5 +82,23 @@ func TestSimChaos(t *testing.T) {
 		w.settle(func() { lost = w.checkCalm(false) })
 		w.checkHistories()
 		w.t.Logf("%s virtual, %d of %d matches lost, %d of %d players misled, %d left waiting, faults %v", w.clock(), lost, len(w.matches), w.misled, len(w.players), w.waiting, names)
+	})
+}
+
+// A match is handed to its standby, and both nodes that know of that die before the standby hears it. The players are told soon after it gives up.
+func TestHandedToANodeThatNeverHeard(t *testing.T) {
+	simulate(t, *simSeed, func(w *simWorld) {
+		w.grow(5)
+		m := w.create(w.nodes[0], 1)
+		time.Sleep(3 * time.Second)
+		r, _ := w.nodes[0].router.Record(m.id)
+		w.kill(w.byID(r.Witness))
+		w.kill(w.byID(r.Owner))
+		next := directory.Record{Match: m.id, Epoch: r.Epoch + 1, Since: r.Epoch + 1, Seq: 1, Owner: r.Standby, Standby: r.Owner, Witness: r.Witness}
+		w.alive()[0].router.Relay(next)
+		time.Sleep(40 * time.Second)
+		if w.checkCalm(false) != 1 || w.waiting > 0 {
+			w.fail("the match is not known to be lost")
+		}
 	})
 }

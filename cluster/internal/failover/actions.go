@@ -48,6 +48,9 @@ func (g *group) runAction(a *guard.Action) {
 		g.startFollowing(a.Index)
 	case guard.ActDrop:
 		g.dropCopy()
+		if a.Why == guard.Forsaken { // it may have been made the owner without hearing of it: then only it can say that the match is over
+			g.idle.Store(true)
+		}
 	case guard.ActFeed:
 		if g.source != nil {
 			g.source.Add(a.Peer)

@@ -1,7 +1,6 @@
 // Takes the manual's picture of the console: three nodes with matches, some of them played by bots, one paused. npm run picture, after make build.
 
 import { spawn } from 'node:child_process';
-import type { MatchList } from '../../../cluster/admin/console/src/api.js';
 import { repo } from '../test/repo.js';
 import { Cluster } from './cluster.js';
 import { Network } from './network.js';
@@ -26,7 +25,7 @@ try {
   const args = ['bots', '--admin', cluster.admin, '--target', cluster.url, '--matches', String(PLAYED), '--players', '1', '--duration', '5m'];
   bots = spawn(process.env['OVERTIME_BIN'] ?? repo('bin/overtime'), args, { stdio: 'ignore' });
   const matches = await until('a bot in each match', async () => {
-    const { matches } = (await (await fetch(`${cluster.admin}/v1/matches?limit=1000`)).json()) as MatchList;
+    const { matches } = (await (await fetch(`${cluster.admin}/v1/matches?limit=1000`)).json()) as { matches: { match_id: string; online: number }[] };
     return matches.filter((m) => m.online > 0).length >= PLAYED && matches;
   }, 180_000);
   await post(`matches/${matches.find((m) => m.online > 0)!.match_id}/pause`, { paused: true });

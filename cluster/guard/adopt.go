@@ -182,6 +182,7 @@ func (cs *candidates) onEnlist(now int64, from string, m *Message) {
 	cs.g.arm(timerLearn, now+cs.g.cfg.LostAfter)
 	cs.g.send(from, Message{Kind: KindEnlisted})
 	if m.Learn {
+		cs.g.arm(timerAt, now) // it asks even if it follows already: it may have been dismissed without hearing of it
 		cs.g.follow(now)
 	}
 }

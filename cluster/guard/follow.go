@@ -81,7 +81,7 @@ func (tr *transfer) follow(now int64) {
 		tr.g.do(Action{Kind: ActFollow, Peer: l.Owner, Index: l.Since})
 		tr.sendAt(now)
 	} else if tr.g.armed(timerAt) {
-		tr.sendAt(now) // the one before named an older epoch
+		tr.sendAt(now) // the one before named an older epoch, or counts no more
 	}
 	if tr.g.violation&keepsOldLog != 0 && tr.term != 0 {
 		tr.term = l.Since

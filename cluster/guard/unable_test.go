@@ -45,3 +45,25 @@ func TestUnableCandidate(t *testing.T) {
 		s.fatalf("candidate %q, %+v", standby, n.g.list)
 	}
 }
+
+// A candidate that never heard of its dismissal asks for the journal when it is enlisted again: the owner has stopped sending it.
+func TestEnlistedAgain(t *testing.T) {
+	g, err := Join(Config{Self: "b", Match: "m"}, List{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	enlist := Message{Kind: KindEnlist, Epoch: 1, List: List{Epoch: 1, Since: 1, Owner: "a"}, Learn: true}
+	for _, now := range []int64{0, 500} {
+		g.Receive(now, "a", &enlist)
+		asked := 0
+		for _, a := range g.Actions() {
+			if a.Kind == ActSend && a.Message.Kind == KindAt {
+				asked++
+			}
+		}
+		if asked != 1 {
+			t.Errorf("enlisted at %d ms, it asks %d times", now, asked)
+		}
+		g.Held(now, 1, 7, 99)
+	}
+}

@@ -174,6 +174,9 @@ func TestNoRoom(t *testing.T) {
 	for range 60 * 30 {
 		l.step()
 		for _, p := range l.Pending() {
+			if e, _ := l.Explain(TicketID("q", "a", "")); tries > 0 && !strings.Contains(e.Text, "no node has room") {
+				t.Errorf("during another try: %s", e.Text)
+			}
 			tries++
 			l.step(Order{Reject: &Reject{Queue: "q", Proposal: p.ID, Why: "no node has room"}})
 		}

@@ -75,7 +75,7 @@ func (w *World) Explain(id string) (e matchmaker.Explanation, ok bool) {
 	if q == nil {
 		return e, false
 	}
-	if e, ok = q.Explain(w.now, id); ok && q.problem != "" && e.State == matchmaker.Waiting.String() {
+	if e, ok = q.Explain(w.now, id); ok && q.problem != "" && (e.State == matchmaker.Waiting.String() || e.State == matchmaker.Proposed.String()) {
 		e.Text += " The last match of this queue could not be made: " + q.problem + "."
 	}
 	return e, ok

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	devel "github.com/overtime-server/overtime/cluster/internal/develop"
+	devel "github.com/overtime-server/overtime/cluster/internal/devtools/develop"
 	"github.com/overtime-server/overtime/cluster/internal/modules"
 	"github.com/overtime-server/overtime/game"
 )

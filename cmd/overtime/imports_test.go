@@ -100,16 +100,16 @@ var rules = map[string]rule{
 	"cluster/admin": {own: []string{"cluster/internal/text", "game", "game/journal", "game/loop", "netcode", "netcode/token"}, modules: []string{prometheus}},
 
 	// The work of a node. The lowest is first: each may import those before it.
-	"cluster/internal/disk":        {modules: []string{syscalls}, not: []string{"net", "log"}},
-	"cluster/internal/peers":       {own: []string{"cluster/admin", "cluster/link", "cluster/member"}},
-	"cluster/internal/pages":       {own: []string{"cluster/admin"}, not: []string{"os", "log"}},
-	"cluster/internal/text":        {modules: []string{hujson}, not: []string{"net", "log"}},
-	"cluster/internal/proxies":     {},
-	"cluster/internal/files":       {own: []string{"cluster/admin", "cluster/internal/disk", "cluster/internal/peers", "cluster/internal/text", "cluster/matchmaker", "game", "netcode/token"}},
-	"cluster/internal/certificate": {own: []string{"cluster/internal/text"}},
-	"cluster/internal/modules":     {own: []string{"game"}, not: []string{"os"}},
-	"cluster/internal/recordings":  {own: []string{"cluster/internal/disk", "game/journal"}, not: []string{"net"}},
-	"cluster/internal/results":     {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "netcode/token"}},
+	"cluster/internal/disk":                 {modules: []string{syscalls}, not: []string{"net", "log"}},
+	"cluster/internal/peers":                {own: []string{"cluster/admin", "cluster/link", "cluster/member"}},
+	"cluster/internal/pages":                {own: []string{"cluster/admin"}, not: []string{"os", "log"}},
+	"cluster/internal/text":                 {modules: []string{hujson}, not: []string{"net", "log"}},
+	"cluster/internal/listener/proxies":     {},
+	"cluster/internal/files":                {own: []string{"cluster/admin", "cluster/internal/disk", "cluster/internal/peers", "cluster/internal/text", "cluster/matchmaker", "game", "netcode/token"}},
+	"cluster/internal/listener/certificate": {own: []string{"cluster/internal/text"}},
+	"cluster/internal/modules":              {own: []string{"game"}, not: []string{"os"}},
+	"cluster/internal/recordings":           {own: []string{"cluster/internal/disk", "game/journal"}, not: []string{"net"}},
+	"cluster/internal/results":              {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "netcode/token"}},
 
 	"cluster/internal/host": {own: []string{"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "netcode", "netcode/token"}},
 	"cluster/internal/failover": {own: []string{
@@ -126,8 +126,8 @@ var rules = map[string]rule{
 		"cluster/internal/peers", "cluster/internal/playerapi", "cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/guard", "cluster/matchmaker", "cluster/member", "game/loop",
 	}},
-	"cluster/internal/listener": {own: []string{"netcode"}},
-	"cluster/internal/replay":   {own: []string{"game", "game/journal", "game/loop"}, not: []string{"net", "os", "log"}},
+	"cluster/internal/listener":        {own: []string{"netcode"}},
+	"cluster/internal/devtools/replay": {own: []string{"game", "game/journal", "game/loop"}, not: []string{"net", "os", "log"}},
 	"cluster/internal/playerapi": {own: []string{
 		"cluster/internal/address", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/admin", "cluster/directory", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
@@ -137,27 +137,27 @@ var rules = map[string]rule{
 	"cluster/internal/lobby/controller": {own: []string{"cluster/admin", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/lobby/generation", "cluster/internal/peers",
 		"cluster/matchmaker", "cluster/place", "game"}},
 
-	"cluster/internal/sandbox": {own: []string{"game"}, not: remote},
-	"cluster/internal/playback": {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/playerapi", "cluster/internal/replay", "cluster/internal/sandbox",
+	"cluster/internal/devtools/sandbox": {own: []string{"game"}, not: remote},
+	"cluster/internal/devtools/playback": {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/playerapi", "cluster/internal/devtools/replay", "cluster/internal/devtools/sandbox",
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster": {own: []string{
-		"cluster/internal/develop", // in programs that overtime dev builds
-		"cluster/internal/playback",
+		"cluster/internal/devtools/develop", // in programs that overtime dev builds
+		"cluster/internal/devtools/playback",
 		"cluster/internal/files",
 		"cluster/internal/listener",
-		"cluster/internal/replay",
+		"cluster/internal/devtools/replay",
 		"cluster/internal/lobby/agent",
 		"cluster/internal/modules",
 		"cluster/internal/address",
 		"cluster/internal/playerapi",
-		"cluster/internal/certificate",
+		"cluster/internal/listener/certificate",
 		"cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/lobby/generation",
 		"cluster/internal/disk",
 		"cluster/internal/failover",
 		"cluster/internal/host",
 		"cluster/internal/peers",
-		"cluster/internal/proxies",
+		"cluster/internal/listener/proxies",
 		"cluster/internal/recordings",
 		"cluster/internal/results",
 		"cluster/internal/routing",
@@ -171,7 +171,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/demo":           {own: []string{"bots", "cmd/overtime/internal/history", "game"}},
 	"cmd/overtime/internal/develop":        {own: []string{"cmd/overtime/internal/modules", "netcode/token"}, modules: []string{qrcode}},
 	"cmd/overtime/internal/modules":        {not: []string{"net", "log"}},
-	"cluster/internal/develop":             {own: []string{"cluster/internal/sandbox", "game", "game/gametest", "game/journal"}},
+	"cluster/internal/devtools/develop":    {own: []string{"cluster/internal/devtools/sandbox", "game", "game/gametest", "game/journal"}},
 	"cmd/overtime/internal/starter":        {not: []string{"net", "log"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "game"}},
 	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/starter", "game", "game/arena",
@@ -315,7 +315,7 @@ func TestReleasesHaveNothingOfDevelopment(t *testing.T) {
 				}
 			}
 		}
-		for _, pkg := range []string{"cluster/internal/develop", "game/gametest"} {
+		for _, pkg := range []string{"cluster/internal/devtools/develop", "game/gametest"} {
 			if all[pkg] != want || !all["cluster"] {
 				t.Errorf("with the tag %v: %s is in it: %v", tagged, pkg, all[pkg])
 			}

@@ -4,5 +4,5 @@
 // there and ends. One address serves the page all the while, and passes everything on to the newest program (page). What is wrong is said in
 // the terminal and over the running game (news), and the program before plays on.
 //
-// The other half is package cluster/internal/develop, in the programs that it builds.
+// The other half is package cluster/internal/devtools/develop, in the programs that it builds.
 package develop

@@ -31,7 +31,7 @@ type program struct {
 var errRefused = errors.New("refused")
 
 const (
-	refusedCode = 3       // exit code for that, see cluster/internal/develop
+	refusedCode = 3       // exit code for that, see cluster/internal/devtools/develop
 	moved       = "moved" // kind of the report that a program's matches are with the next one
 	startLimit  = 30 * time.Second
 	endLimit    = 12 * time.Second // for moving matches and stopping

@@ -95,7 +95,7 @@ func readRecording(t *testing.T, file []byte, games ...game.Def) *recording {
 // Wherever one goes in a recording of the first release, the state is the one that was recorded there; while the whole is compared too.
 func TestGoesToAnyTick(t *testing.T) {
 	for _, def := range []game.Def{tag.Game(), arena.Game()} {
-		file, err := os.ReadFile("../../../game/journal/testdata/332c350/" + def.Name + ".otj")
+		file, err := os.ReadFile("../../../../game/journal/testdata/332c350/" + def.Name + ".otj")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/internal/replay"
+	"github.com/overtime-server/overtime/cluster/internal/devtools/replay"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"

@@ -12,7 +12,6 @@ const flatc = await FlatcRunner.init();
 const read = (name) => readFileSync(path.join(schema, name), 'utf8');
 
 flatc.mountFile('/in/protocol.fbs', read('protocol.fbs'));
-flatc.mountFile('/in/released.fbs', read('testdata/released.fbs'));
 
 function run(...args) {
   const r = flatc.runCommand(args);
@@ -22,7 +21,10 @@ function run(...args) {
   }
 }
 
-run('--conform', '/in/released.fbs', '/in/protocol.fbs');
+for (const name of readdirSync(path.join(schema, 'testdata', 'released'))) {
+  flatc.mountFile(`/in/${name}`, read(`testdata/released/${name}`));
+  run('--conform', `/in/${name}`, '/in/protocol.fbs');
+}
 run('--go', '--go-namespace', 'wire', '-o', '/out/go', '/in/protocol.fbs');
 run('--ts', '-o', '/out/ts', '/in/protocol.fbs');
 

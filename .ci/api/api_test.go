@@ -167,10 +167,12 @@ func TestOperations(t *testing.T) {
 	}
 }
 
+const first release = "332c350"
+
 // The released declarations are changed here, so that what there is now breaks them.
 func TestGoBreaks(t *testing.T) {
 	t.Chdir("..")
-	file := change(t, goFile, filepath.Join(t.TempDir(), "go.txtar"),
+	file := change(t, first.path(goFile), filepath.Join(t.TempDir(), "go.txtar"),
 		"const MaxSeats = ", "const Gone = 1\nconst MaxSeats = 1 + ",
 		"type Brain interface{ Think(v View, me uint32) Input }", "type Brain interface{}",
 		"type Seat struct {", "type Seat struct { Lost int\n",
@@ -188,14 +190,16 @@ func TestGoBreaks(t *testing.T) {
 
 func TestWebBreaks(t *testing.T) {
 	t.Chdir("..")
-	dir, err := os.MkdirTemp("api", "web") // where its imports lead to the client
+	top, err := os.MkdirTemp("api", "web")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer os.RemoveAll(dir)
-	change(t, "api/web/tsconfig.json", filepath.Join(dir, "tsconfig.json"))
-	change(t, "api/web/check.ts", filepath.Join(dir, "check.ts"), "../released/web.js", "./web.js")
-	change(t, webFile, filepath.Join(dir, "web.d.ts"),
+	defer os.RemoveAll(top)
+	dir := filepath.Join(top, "release") // as deep as a release, so that its imports lead to the client
+	if err := os.CopyFS(dir, os.DirFS(first.path())); err != nil {
+		t.Fatal(err)
+	}
+	change(t, first.path(webFile), filepath.Join(dir, "web.d.ts"),
 		"    next(): number;", "    next(): string;",
 		"export interface Welcome {", "export interface Welcome { readonly lost: string;",
 		"    giveUpMs?: number;", "    giveUpMs?: string;",

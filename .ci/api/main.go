@@ -1,10 +1,10 @@
-// Api compares what users may rely on with what the last release promised: the exported Go API, the flags and variables of the command,
-// what its two HTTP listeners take and answer, metrics, the wire protocol and the TypeScript client; released clients play on a server of
-// today. It fails where something is gone or
-// has changed; additions pass. A break that corrects a wrong result is allowed by a line in allowed.txt that gives the reason.
+// Api compares what users may rely on with what every release promised: the exported Go API, the command's flags and
+// variables, what its two HTTP listeners take and answer, metrics, the wire protocol and the TypeScript client. Released
+// browser clients play on a server of today. It fails where something is gone or has changed; additions pass. A break
+// that corrects a wrong result is allowed by a line in allowed.txt that gives the reason.
 //
-//	go run -C .ci ./api           compares, see make api
-//	go run -C .ci ./api -write    makes the promises anew, for a release; its client is netcode/web/dist/overtime.js, to be put beside the others
+//	go run -C .ci ./api                  compares, see make api
+//	go run -C .ci ./api -write COMMIT    records the checkout as a release, in released/COMMIT
 package main
 
 import (
@@ -15,42 +15,38 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
 
-// Files below the folder .ci, in which the program runs.
+// Paths below the folder .ci, in which the program runs.
 const (
-	released    = "api/released" // what was promised
-	goFile      = released + "/go.txtar"
-	webFile     = released + "/web.d.ts"
-	clientFiles = released + "/client-*.js" // the browser client of each release
-	promiseFile = released + "/promises.txt"
-	allowFile   = "api/allowed.txt"
+	releases  = "api/released" // a folder for each release, named after its commit
+	allowFile = "api/allowed.txt"
 )
 
 func main() {
-	write := flag.Bool("write", false, "write what there is now as what is promised")
+	write := flag.String("write", "", "record the checkout as the release of this `COMMIT`")
 	binary := flag.String("binary", "../bin/overtime", "`FILE` of the command")
 	flag.Parse()
-	ctx, cancel := context.WithTimeout(context.Background(), 6*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	defer cancel()
-	err := run(ctx, *binary, *write)
+	var err error
+	if *write != "" {
+		err = release(*write).record(ctx, *binary)
+	} else {
+		err = compare(ctx, *binary)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "api:", err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, binary string, write bool) error {
-	now, err := promised(ctx, binary)
-	if err != nil {
-		return err
-	}
-	if write {
-		return errors.Join(now.write(promiseFile), writeGo("..", goFile), writeWeb("../netcode/web/build/netcode/web/src", webFile))
-	}
-	old, err := readPromises(promiseFile)
+// compare fails if the checkout breaks what any release promised.
+func compare(ctx context.Context, binary string) error {
+	all, err := allReleases()
 	if err != nil {
 		return err
 	}
@@ -58,18 +54,20 @@ func run(ctx context.Context, binary string, write bool) error {
 	if err != nil {
 		return err
 	}
-	breaks := old.breaks(now)
-	for _, compare := range []func() ([]string, error){
-		func() ([]string, error) { return goBreaks("..", goFile) },
-		func() ([]string, error) { return webBreaks(ctx, "api/web") },
-	} {
-		more, err := compare()
+	now, err := promised(ctx, binary)
+	if err != nil {
+		return err
+	}
+	var breaks []string
+	for _, r := range all {
+		more, err := r.breaks(ctx, now)
 		if err != nil {
-			return err
+			return fmt.Errorf("release %s: %w", r, err)
 		}
 		breaks = append(breaks, more...)
 	}
-	if list := allow.filter(breaks); len(list) > 0 {
+	slices.Sort(breaks)
+	if list := allow.filter(slices.Compact(breaks)); len(list) > 0 {
 		return fmt.Errorf("%d breaks of what was released; programs written against it must go on working:\n  %s\n"+
 			"Add beside what there is. Only a corrected wrong result is no break: it gets a line in .ci/%s",
 			len(list), strings.Join(list, "\n  "), allowFile)
@@ -77,7 +75,7 @@ func run(ctx context.Context, binary string, write bool) error {
 	if list := allow.unused(); len(list) > 0 {
 		return fmt.Errorf("%s allows what is no break: %s", allowFile, strings.Join(list, "; "))
 	}
-	fmt.Printf("%d promises of the release hold, as do the Go and TypeScript APIs\n", len(old))
+	fmt.Printf("the promises and the Go and TypeScript APIs of these releases hold: %s\n", all)
 	return nil
 }
 

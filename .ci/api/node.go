@@ -189,7 +189,10 @@ func (p promises) served(name, method, url, key, body string) []byte {
 
 // playerRoutes asks for all that the player listener has. It returns a match that runs.
 func (p promises) playerRoutes(ctx context.Context, n *node) (match string, err error) {
-	for _, path := range []string{"/", "/healthz", "/readyz"} {
+	for _, path := range []string{
+		"/", "/healthz", "/readyz", "/v1/types/arena",
+		"/overtime.js", "/overtime.d.ts", "/overtime-predict.js", "/overtime-marked.js", "/overtime-client.tgz",
+	} {
 		err := until(func() error {
 			if p.served("GET "+path, "GET", n.players+path, "", "") == nil && path == "/readyz" {
 				return errors.New("the node does not get ready")
@@ -235,8 +238,16 @@ func (p promises) playerRoutes(ctx context.Context, n *node) (match string, err 
 			return "", err
 		}
 	}
-	if status, _, err := call("PUT", n.players+"/v1/maps/0", "", ""); err == nil && status == http.StatusMethodNotAllowed { // but it may be read
-		p.add("GET /v1/maps/{hash}")
+	join := `{"match_id":"` + match + `","name":"Bo"}`
+	if answer := p.served("POST /v1/join", "POST", n.players+"/v1/join", "", join); answer != nil {
+		if err := p.shape("POST /v1/join answers", answer); err != nil {
+			return "", err
+		}
+	}
+	for _, path := range []string{"/v1/maps/", "/v1/rules/"} { // 405 shows that the route exists
+		if status, _, err := call("PUT", n.players+path+"0", "", ""); err == nil && status == http.StatusMethodNotAllowed {
+			p.add("GET " + path + "{hash}")
+		}
 	}
 	return match, p.play(ctx, n)
 }
@@ -265,19 +276,20 @@ const served = "../netcode/web/dist/overtime.js"
 
 // clients has the browser clients that were released play on a node, and that of today.
 func (p promises) clients(ctx context.Context, n *node) error {
-	clients, err := filepath.Glob(clientFiles)
-	if err != nil || len(clients) == 0 {
-		return fmt.Errorf("no released clients, error %w", err)
+	all, err := allReleases()
+	if err != nil {
+		return err
 	}
 	if out, err := output(ctx, "node", "api/play.mjs", served, n.players, n.admin, adminKey); err != nil {
 		return fmt.Errorf("%s: %w: %s", served, err, out)
 	}
-	for _, c := range clients {
+	for _, r := range all {
+		c := r.path(clientDir, "overtime.js")
 		if out, err := output(ctx, "node", "api/play.mjs", c, n.players, n.admin, adminKey); err != nil {
 			fmt.Fprintf(os.Stderr, "%s: %v: %s\n", c, err, out)
 			continue // that it does not play will be said
 		}
-		p.add(filepath.Base(c) + " joins, plays, resumes and leaves")
+		p.add("client of " + string(r) + " joins, plays, resumes and leaves")
 	}
 	return nil
 }

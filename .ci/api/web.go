@@ -44,7 +44,7 @@ var (
 // writeWeb writes the declarations that the TypeScript client's index leads to into one file, without comments and private members.
 func writeWeb(src, file string) error {
 	var b strings.Builder
-	fmt.Fprintln(&b, "import type { ServerMessage } from '../../../schema/ts/wire.js';")
+	fmt.Fprintln(&b, "import type { ServerMessage } from '../../../../schema/ts/wire.js';")
 	seen := map[string]bool{}
 	var add func(name string) error
 	add = func(name string) error {

@@ -1,4 +1,4 @@
-import type { ServerMessage } from '../../../schema/ts/wire.js';
+import type { ServerMessage } from '../../../../schema/ts/wire.js';
 export interface BackoffOptions {
     firstMs?: number;
     maxMs?: number;

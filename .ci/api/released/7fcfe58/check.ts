@@ -1,8 +1,8 @@
-// Compiles if what the TypeScript client exports can be used wherever the released exports were. A name that is gone, an option that became
-// necessary, a result without a field and a value that a union did not have are errors here.
+// Compiles if the client's exports can be used wherever those of this release were. A missing name, a new required
+// option, a result without a field and a new value in a union are errors here.
 
-import * as now from '../../../netcode/web/src/index.js';
-import type * as old from '../released/web.js';
+import * as now from '../../../../netcode/web/src/index.js';
+import type * as old from './web.js';
 
 /** Values: what is exported now stands in for what was. */
 export const values = [
@@ -17,7 +17,13 @@ export const values = [
   same<typeof old.route>(now.route),
   same<typeof old.channelSort>(now.channelSort),
   same<typeof old.View>(now.View),
+  same<typeof old.Server>(now.Server),
+  same<typeof old.ServerError>(now.ServerError),
 ];
+
+interface Ball {
+  x: number;
+}
 
 function same<T>(x: T): T {
   return x;
@@ -30,6 +36,14 @@ export const given = {
   quickplay: (x: old.QuickplayOptions): now.QuickplayOptions => x,
   controls: (x: old.Controls): now.Controls => x,
   socket: (x: old.SocketLike): now.SocketLike => x,
+  store: (x: old.Store): now.Store => x,
+  server: (x: old.ServerOptions): now.ServerOptions => x,
+  play: (x: old.PlayOptions): now.PlayOptions => x,
+  join: (x: old.JoinOptions): now.JoinOptions => x,
+  kinds: (x: old.Kinds): now.Kinds => x,
+  own: (x: old.Own<Ball>): now.Own<Ball> => x,
+  onRow: (x: old.OnRow<Ball>): now.OnRow<Ball> => x,
+  onRowChange: (x: old.OnRowChange<Ball>): now.OnRowChange<Ball> => x,
 };
 
 /** What a program gets from the client: all that was there is there, and nothing that it does not know. */
@@ -47,4 +61,11 @@ export const got = {
   stats: (x: now.Stats): old.Stats => x,
   ticket: (x: now.Ticket): old.Ticket => x,
   welcome: (x: now.Welcome): old.Welcome => x,
+  anyKinds: (x: now.AnyKinds): old.AnyKinds => x,
+  foresight: (x: now.Foresight): old.Foresight => x,
+  next: (x: now.Next): old.Next => x,
+  place: (x: now.Place): old.Place => x,
+  rowOf: (x: now.RowOf<{ ball: Ball }, 'ball'>): old.RowOf<{ ball: Ball }, 'ball'> => x,
+  status: (x: now.Status): old.Status => x,
+  trouble: (x: now.Trouble): old.Trouble => x,
 };

@@ -1,0 +1,50 @@
+// Compiles if what the TypeScript client exports can be used wherever the released exports were. A name that is gone, an option that became
+// necessary, a result without a field and a value that a union did not have are errors here.
+
+import * as now from '../../../../netcode/web/src/index.js';
+import type * as old from './web.js';
+
+/** Values: what is exported now stands in for what was. */
+export const values = [
+  same<typeof old.Backoff>(now.Backoff),
+  same<typeof old.FrameError>(now.FrameError),
+  same<typeof old.Client>(now.Client),
+  same<typeof old.connect>(now.connect),
+  same<typeof old.actionFor>(now.actionFor),
+  same<typeof old.closeText>(now.closeText),
+  same<typeof old.fetchMap>(now.fetchMap),
+  same<typeof old.quickplay>(now.quickplay),
+  same<typeof old.route>(now.route),
+  same<typeof old.channelSort>(now.channelSort),
+  same<typeof old.View>(now.View),
+];
+
+function same<T>(x: T): T {
+  return x;
+}
+
+/** What a program gives to the client: what was enough is enough. */
+export const given = {
+  backoff: (x: old.BackoffOptions): now.BackoffOptions => x,
+  options: (x: old.Options): now.Options => x,
+  quickplay: (x: old.QuickplayOptions): now.QuickplayOptions => x,
+  controls: (x: old.Controls): now.Controls => x,
+  socket: (x: old.SocketLike): now.SocketLike => x,
+};
+
+/** What a program gets from the client: all that was there is there, and nothing that it does not know. */
+export const got = {
+  action: (x: now.Action): old.Action => x,
+  end: (x: now.End): old.End => x,
+  entity: (x: now.Entity): old.Entity => x,
+  events: (x: now.Events): old.Events => x,
+  field: (x: now.Field): old.Field => x,
+  kind: (x: now.Kind): old.Kind => x,
+  member: (x: now.Member): old.Member => x,
+  message: (x: now.GameMessage): old.GameMessage => x,
+  phase: (x: now.Phase): old.Phase => x,
+  row: (x: now.Row): old.Row => x,
+  stats: (x: now.Stats): old.Stats => x,
+  ticket: (x: now.Ticket): old.Ticket => x,
+  welcome: (x: now.Welcome): old.Welcome => x,
+};

@@ -11,7 +11,10 @@ import (
 // Origins says which web pages may talk to this server: those it serves itself and those on a list. Browsers send the
 // page's origin along and do not let a page forge it; other programs send none and are let through, since they could
 // forge it anyway. It is read-only and safe for all goroutines.
-type Origins struct{ allowed map[string]bool }
+type Origins struct {
+	allowed map[string]bool
+	more    func(origin string) bool // may be nil
+}
 
 // packaged are the schemes of pages that come with an app: Capacitor and Ionic, Tauri, Electron and others that register "app".
 var packaged = []string{"capacitor", "ionic", "tauri", "app"}
@@ -31,6 +34,15 @@ func NewOrigins(allow []string) (*Origins, error) {
 	return o, nil
 }
 
+// With returns a copy of o that also allows the origins for which more returns true, such as the pages of a cluster's
+// other nodes. more is called from any goroutine and must not block.
+func (o *Origins) With(more func(origin string) bool) *Origins {
+	if previous := o.more; previous != nil {
+		return &Origins{o.allowed, func(origin string) bool { return previous(origin) || more(origin) }}
+	}
+	return &Origins{o.allowed, more}
+}
+
 // defaultPort is what browsers leave out of an origin.
 var defaultPort = map[string]string{"http": ":80", "https": ":443"}
 
@@ -41,7 +53,7 @@ func (o *Origins) Allowed(r *http.Request) bool {
 	case 0:
 		return true
 	case 1:
-		return o.allowed[v[0]] || own(r, v[0])
+		return o.allowed[v[0]] || own(r, v[0]) || o.more != nil && o.more(v[0])
 	}
 	return false
 }

@@ -1,0 +1,73 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"github.com/overtime-server/overtime/cluster/internal/address"
+	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
+	"github.com/overtime-server/overtime/cluster/internal/listener/proxies"
+	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/netcode"
+)
+
+// openPlayer opens the player listener and wires up the parts behind it.
+func (n *Node) openPlayer() error {
+	var err error
+	if n.cert, err = certificate.Open(n.cfg.TLSCert, n.cfg.TLSKey, n.cfg.Log); err != nil {
+		return fmt.Errorf("tls: %w", err)
+	}
+	if n.player, err = listener.Open(n.cfg.net.listen, "player listener", n.cfg.Listen); err != nil {
+		return err
+	}
+	origins, err := n.allowedOrigins()
+	if err != nil {
+		return err
+	}
+	n.alarm = n.cfg.net.alarm()
+	conn := netcode.DefaultConnConfig()
+	conn.NoCompression = n.cfg.NoCompression
+	n.edge, err = netcode.New(netcode.Config{
+		Conn: conn, Alarm: n.alarm, Keys: n.keys, Origins: origins, PublicURL: publicURL(&n.cfg, n.player),
+		MaxMatches: n.cfg.maxMatches() + 2, MaxPlayers: n.cfg.MaxPlayers, Log: n.cfg.Log,
+		Route: func(ctx context.Context, match string, epoch uint32) (netcode.Route, error) {
+			return n.players.Route(ctx, match, epoch)
+		},
+	})
+	if err != nil {
+		return err
+	}
+	n.wire(origins)
+	n.player.ForPlayers(proxies.Trusted(n.cfg.TrustedProxies).Handler(n.players.Handler()), n.cert.Config(), n.cfg.Log)
+	if files := n.cfg.net.files; files > 0 && uint64(n.cfg.MaxPlayers) > files {
+		n.cfg.Log.Warn("there is no room for so many players: each takes a file (ulimit -n, LimitNOFILE)", "max_players", n.cfg.MaxPlayers, "files", files)
+	}
+	n.limiter = listener.NewLimiter(n.cfg.net.files, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
+	n.player.Watch(n.limiter.State)
+	return nil
+}
+
+// allowedOrigins returns the origin check of the player listener: Config.Origins and the pages of the cluster's nodes.
+func (n *Node) allowedOrigins() (*netcode.Origins, error) {
+	listed, err := netcode.NewOrigins(n.cfg.Origins)
+	if err != nil {
+		return nil, fmt.Errorf("origins: %w", err)
+	}
+	names := []string{address.Host(n.cfg.Listen), address.Host(n.cfg.Advertise)}
+	for _, seed := range n.cfg.Join {
+		if host, _, err := net.SplitHostPort(seed); err == nil {
+			seed = host
+		}
+		if net.ParseIP(seed) == nil { // a DNS name in the seed list may be this node's
+			names = append(names, seed)
+		}
+	}
+	nodes := playerapi.NewNodeOrigins(n.peers, playerapi.OwnOrigins(n.cfg.Public, n.player.Addr, n.cert != nil, names))
+	if n.cfg.Gossip != "" {
+		n.peers.Serve(nodes.Methods())
+		n.peers.Go(func() { nodes.Run(n.peers.Life()) })
+	}
+	return listed.With(nodes.Has), nil
+}

@@ -130,7 +130,7 @@ var rules = map[string]rule{
 	"cluster/internal/devtools/replay": {own: []string{"game", "game/journal", "game/loop"}, not: []string{"net", "os", "log"}},
 	"cluster/internal/playerapi": {own: []string{
 		"cluster/internal/address", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/peers", "cluster/internal/routing",
-		"cluster/admin", "cluster/directory", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
+		"cluster/admin", "cluster/directory", "cluster/member", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 	"cluster/internal/routing": {own: []string{"cluster/admin", "cluster/directory", "cluster/internal/peers", "cluster/place", "netcode/token"}},
 

@@ -182,7 +182,7 @@ type recording struct {
 	ended bool // to make room
 }
 
-// path is where the file is: it may have been opened under another name, see shorten.
+// path is where the file is.
 func (r *recording) path() string { return filepath.Join(r.folder.cfg.Dir, r.name) }
 
 func (r *recording) Write(b []byte) (int, error) {

@@ -11,37 +11,50 @@ import (
 // shorten takes from a recording what is older than Config.Last: what is left begins with a state.
 func (r *recording) shorten() error {
 	path := r.path()
-	old, err := os.Open(path)
-	if err != nil {
+	shorter := path + ".new"
+	removed, err := copyTail(shorter, path, r.folder.cfg.Last.Seconds())
+	if err != nil || removed == 0 {
 		return err
-	}
-	defer old.Close()
-	head, from, err := keep(old, r.folder.cfg.Last.Seconds())
-	if err != nil || from == head {
-		return err
-	}
-	next, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	for _, part := range []*io.SectionReader{io.NewSectionReader(old, 0, head), io.NewSectionReader(old, from, 1<<62)} {
-		if err == nil {
-			_, err = io.Copy(next, part)
-		}
-	}
-	if err == nil {
-		err = os.Rename(next.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, next.Close(), os.Remove(next.Name()))
 	}
 	r.folder.mu.Lock()
 	defer r.folder.mu.Unlock()
-	r.size -= from - head
-	r.folder.bytes -= from - head
-	err = r.file.Close()
-	r.file = next
-	return err
+	if err = r.file.Close(); err == nil { // Windows cannot replace an open file
+		err = os.Rename(shorter, path)
+	}
+	if err == nil {
+		r.size -= removed
+		r.folder.bytes -= removed
+	} else {
+		err = errors.Join(err, os.Remove(shorter))
+	}
+	file, openErr := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+	if openErr == nil {
+		r.file = file
+	}
+	return errors.Join(err, openErr)
+}
+
+// copyTail copies the header and the last seconds of a recording to a new file, and returns how many bytes it left out.
+// It writes no file if there is nothing to leave out.
+func copyTail(to, path string, seconds float64) (removed int64, err error) {
+	old, err := os.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer old.Close()
+	head, from, err := keep(old, seconds)
+	if err != nil || from == head {
+		return 0, err
+	}
+	next, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return 0, err
+	}
+	_, err = io.Copy(next, io.MultiReader(io.NewSectionReader(old, 0, head), io.NewSectionReader(old, from, 1<<62)))
+	if err = errors.Join(err, next.Close()); err != nil {
+		return 0, errors.Join(err, os.Remove(to))
+	}
+	return from - head, nil
 }
 
 // keep returns where the header of a journal ends, and where the last state begins that is older than so many seconds; the same if there is none.

@@ -191,6 +191,12 @@ func (x *file) complainLocked(err error) {
 
 // renewLocked replaces the file by one with what is in memory.
 func (x *file) renewLocked() error {
+	if x.f != nil {
+		// Windows cannot replace an open file. If the replacement fails, the next write opens the old file again.
+		_ = x.f.Sync() // sync cannot reach the lines of a closed file
+		_ = x.f.Close()
+		x.f = nil
+	}
 	err := disk.Replace(x.path, func(w io.Writer) error {
 		for _, m := range x.from() {
 			if _, err := writeResult(w, m); err != nil {
@@ -253,7 +259,7 @@ func (x *file) sync(upto uint64) {
 	if f == nil {
 		return
 	}
-	if err := f.Sync(); err != nil && !errors.Is(err, os.ErrClosed) { // closed: a new file that has them all was synced
+	if err := f.Sync(); err != nil && !errors.Is(err, os.ErrClosed) { // renewLocked synced it before closing
 		x.log.Error("results may not be on the disk", "file", x.path, "err", err)
 	}
 	x.synced = written

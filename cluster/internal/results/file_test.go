@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/overtime-server/overtime/cluster/admin"
 )
 
 func TestResultsSurviveARestart(t *testing.T) {
@@ -73,7 +75,9 @@ func TestResultsOutliveAFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := r.path
-	r.path = filepath.Join(dir, "no", "such", "directory") // as good as full
+	r.from = func() []Result { // writing a new file fails, as on a full disk
+		return []Result{{Match: admin.Match{Result: []byte("no JSON")}}}
+	}
 	for i := range keepRecent + 5 {
 		m := match(fmt.Sprintf("m%05d", i))
 		last.put(m)

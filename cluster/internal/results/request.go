@@ -3,11 +3,8 @@ package results
 import (
 	"bytes"
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,17 +27,18 @@ type document struct {
 // newDocument names a delivery after its match: a match ends once, so that two nodes that both believe to have ended it repeat each other.
 func newDocument(m Result) document { return document{"result-" + m.ID, m} }
 
-// outgoing is what the receiver gets of a document in the spool.
-func outgoing(stored []byte) ([]byte, error) {
-	if !bytes.Contains(stored, []byte(`"key_hash":`)) {
-		return stored, nil // there is nothing to leave out. Where a game's result has that text, the rest costs a little time
-	}
+// outgoing returns the id of a document in the spool, and the body that the receiver gets.
+func outgoing(stored []byte) (id string, body []byte, err error) {
 	var d document
 	if err := json.Unmarshal(stored, &d); err != nil {
-		return nil, err
+		return "", nil, err
+	}
+	if d.Key == nil {
+		return d.DeliveryID, stored, nil // there is nothing to leave out
 	}
 	d.Key, d.Spec = nil, nil
-	return json.Marshal(d)
+	body, err = json.Marshal(d)
+	return d.DeliveryID, body, err
 }
 
 const (
@@ -59,9 +57,10 @@ type answer struct {
 
 // attempt sends a result once.
 func (w *webhook) attempt(x *delivery) answer {
+	var id string
 	body, err := w.spool.get(x.seq)
 	if err == nil {
-		body, err = outgoing(body)
+		id, body, err = outgoing(body)
 	}
 	if err != nil {
 		return answer{outcome: refused, reason: "unreadable", text: "the result cannot be read: " + err.Error()}
@@ -69,7 +68,7 @@ func (w *webhook) attempt(x *delivery) answer {
 	limit := min(attemptTime<<min(x.slow, 8), maxAttempt)
 	ctx, cancel := context.WithTimeout(w.life, limit)
 	defer cancel()
-	a, err := w.post(ctx, body)
+	a, err := w.post(ctx, id, body)
 	switch {
 	case err == nil:
 		return a
@@ -82,7 +81,7 @@ func (w *webhook) attempt(x *delivery) answer {
 }
 
 // post sends a body, and follows redirects within the same host.
-func (w *webhook) post(ctx context.Context, body []byte) (answer, error) {
+func (w *webhook) post(ctx context.Context, id string, body []byte) (answer, error) {
 	to := w.cfg.URL
 	for hops := 0; ; hops++ {
 		r, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
@@ -91,7 +90,7 @@ func (w *webhook) post(ctx context.Context, body []byte) (answer, error) {
 		}
 		r.Header.Set("Content-Type", "application/json")
 		r.Header.Set("User-Agent", "overtime")
-		r.Header.Set("Overtime-Signature", sign(*w.secret.Load(), time.Now(), body))
+		w.signer.Load().setHeaders(r.Header, id, time.Now(), body)
 		a, err := w.client.Do(r)
 		if err != nil {
 			return answer{}, err
@@ -199,13 +198,4 @@ func (t *troubles) news(now time.Time, reason string) bool {
 	}
 	t.said = append(t.said, reason)
 	return true
-}
-
-// sign is the value of Overtime-Signature.
-func sign(secret []byte, at time.Time, body []byte) string {
-	t := strconv.FormatInt(at.Unix(), 10)
-	h := hmac.New(sha256.New, secret)
-	h.Write([]byte(t + "."))
-	h.Write(body)
-	return "t=" + t + ",v1=" + hex.EncodeToString(h.Sum(nil))
 }

@@ -141,11 +141,11 @@ func (s *Store) Reload() (use func(), err error) {
 	if s.hook == nil {
 		return nil, nil
 	}
-	secret, err := readSecret(s.hook.cfg.SecretFile)
+	signer, err := readSigner(s.hook.cfg.SecretFile)
 	if err != nil {
 		return nil, fmt.Errorf("webhook: %w", err)
 	}
-	return func() { s.hook.secret.Store(&secret) }, nil
+	return func() { s.hook.signer.Store(signer) }, nil
 }
 
 // Counters are those of the webhook; nil if there is none.

@@ -20,7 +20,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
-	"github.com/overtime-server/overtime/cluster/internal/text"
 )
 
 func (c *Webhook) validate(data string) error {
@@ -47,7 +46,6 @@ func (c *Webhook) validate(data string) error {
 
 const (
 	webhookDir   = "webhook"       // in Config.Dir
-	minSecret    = 16              // bytes
 	webhookGrace = 2 * time.Second // for what can be delivered when the node stops
 )
 
@@ -68,7 +66,7 @@ type webhook struct {
 	released func(node, match string) // the backup node need not keep a result any more; nil: there is none
 
 	delivered, attempts, dropped atomic.Uint64
-	secret                       atomic.Pointer[[]byte]
+	signer                       atomic.Pointer[signer]
 
 	mu       sync.Mutex // guards the following
 	seq      uint64     // of the last result
@@ -92,7 +90,7 @@ func openWebhook(cfg Webhook, data string, released func(node, match string), lo
 	if err := cfg.validate(data); err != nil || cfg.URL == "" {
 		return nil, err
 	}
-	secret, err := readSecret(cfg.SecretFile)
+	signer, err := readSigner(cfg.SecretFile)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +103,7 @@ func openWebhook(cfg Webhook, data string, released func(node, match string), lo
 		wake: make(chan struct{}, 1), stop: make(chan struct{}), over: make(chan struct{}),
 		list: deliveries{rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), limit: cmp.Or(cfg.AtOnce, 2), most: maxWaiting},
 	}
-	w.secret.Store(&secret)
+	w.signer.Store(signer)
 	if w.cfg.Transport == nil {
 		w.cfg.Transport = http.DefaultTransport.(*http.Transport).Clone() // whose idle connections are ours to close
 	}
@@ -120,14 +118,6 @@ func openWebhook(cfg Webhook, data string, released func(node, match string), lo
 	}
 	go w.run()
 	return w, nil
-}
-
-func readSecret(path string) ([]byte, error) {
-	secret, err := text.Secret(path)
-	if err == nil && len(secret) < minSecret {
-		err = fmt.Errorf("%s: the secret has %d bytes, want at least %d", path, len(secret), minSecret)
-	}
-	return secret, err
 }
 
 // add keeps a result until it is delivered, unless it is kept already. backup is another node that keeps it too; "": none. It is called

@@ -10,6 +10,23 @@ groups:
           summary: Half of the players have gone within ten minutes
           description: Try to join a match yourself. If you cannot, look at the proxy and the certificate in front of the nodes, then at the nodes' log; if you can, look at what changed in the game.
 
+      # A dead node cannot report itself. These two rules expect a scrape job whose name contains "overtime".
+      - alert: OvertimeNodeDown
+        expr: up{job=~".*overtime.*"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus cannot scrape node {{ $labels.instance }}
+          description: Check that the process runs, and that Prometheus reaches its admin listener with the read key.
+
+      - alert: OvertimeNoNodes
+        expr: absent(up{job=~".*overtime.*"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus has no Overtime node to scrape
+          description: All nodes have left service discovery, or the name of the scrape job does not contain "overtime".
+
       - alert: OvertimeNodeDied
         expr: max by (job) (increase(overtime_cluster_events_total{what="member_died"}[10m])) > 0
         labels: {severity: warning}

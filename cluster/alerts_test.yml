@@ -5,43 +5,46 @@ tests:
   - name: healthy, with a deploy node by node
     interval: 1m
     input_series:
-      - {series: 'overtime_players{job="o", instance="a"}', values: '100+1x90'}
-      - {series: 'overtime_ready{job="o", instance="a"}', values: '1x30 0x2 1x57'}
-      - {series: 'overtime_cluster_events_total{job="o", instance="a", what="member_died"}', values: '0x90'}
-      - {series: 'overtime_matches_unprotected{job="o", instance="a", reason="no standby"}', values: '0x30 3 0x60'}
-      - {series: 'overtime_tick_lateness_seconds_bucket{job="o", instance="a", game="arena", le="0.001"}', values: '0+1000x90'}
-      - {series: 'overtime_tick_lateness_seconds_bucket{job="o", instance="a", game="arena", le="+Inf"}', values: '0+1001x90'}
-      - {series: 'overtime_ticks_dropped_total{job="o", instance="a", game="arena"}', values: '0x30 5x60'}
-      - {series: 'overtime_game_errors_total{job="o", instance="a", game="arena", kind="panic"}', values: '0x90'}
-      - {series: 'overtime_keyframe_requests_total{job="o", instance="a"}', values: '0x30 20x60'}
-      - {series: 'overtime_closes_total{job="o", instance="a", code="4009"}', values: '0+2x90'}
-      - {series: 'overtime_ticket_events_total{job="o", instance="a", what="added"}', values: '0+60x90'}
-      - {series: 'overtime_ticket_events_total{job="o", instance="a", what="expired"}', values: '0+1x90'}
-      - {series: 'overtime_webhook_pending{job="o", instance="a"}', values: '1x90'}
-      - {series: 'overtime_webhook_failed_attempts_total{job="o", instance="a"}', values: '0x30 3x60'}
-      - {series: 'overtime_webhook_dropped_total{job="o", instance="a"}', values: '0x90'}
+      - {series: 'up{job="overtime", instance="a"}', values: '1x30 0 1x59'}
+      - {series: 'up{job="database", instance="d"}', values: '0x90'}
+      - {series: 'overtime_players{job="overtime", instance="a"}', values: '100+1x90'}
+      - {series: 'overtime_ready{job="overtime", instance="a"}', values: '1x30 0x2 1x57'}
+      - {series: 'overtime_cluster_events_total{job="overtime", instance="a", what="member_died"}', values: '0x90'}
+      - {series: 'overtime_matches_unprotected{job="overtime", instance="a", reason="no standby"}', values: '0x30 3 0x60'}
+      - {series: 'overtime_tick_lateness_seconds_bucket{job="overtime", instance="a", game="arena", le="0.001"}', values: '0+1000x90'}
+      - {series: 'overtime_tick_lateness_seconds_bucket{job="overtime", instance="a", game="arena", le="+Inf"}', values: '0+1001x90'}
+      - {series: 'overtime_ticks_dropped_total{job="overtime", instance="a", game="arena"}', values: '0x30 5x60'}
+      - {series: 'overtime_game_errors_total{job="overtime", instance="a", game="arena", kind="panic"}', values: '0x90'}
+      - {series: 'overtime_keyframe_requests_total{job="overtime", instance="a"}', values: '0x30 20x60'}
+      - {series: 'overtime_closes_total{job="overtime", instance="a", code="4009"}', values: '0+2x90'}
+      - {series: 'overtime_ticket_events_total{job="overtime", instance="a", what="added"}', values: '0+60x90'}
+      - {series: 'overtime_ticket_events_total{job="overtime", instance="a", what="expired"}', values: '0+1x90'}
+      - {series: 'overtime_webhook_pending{job="overtime", instance="a"}', values: '1x90'}
+      - {series: 'overtime_webhook_failed_attempts_total{job="overtime", instance="a"}', values: '0x30 3x60'}
+      - {series: 'overtime_webhook_dropped_total{job="overtime", instance="a"}', values: '0x90'}
     promql_expr_test:
       - {expr: 'count(count_over_time(ALERTS{alertstate="firing"}[90m])) or vector(0)', eval_time: 90m, exp_samples: [{labels: '{}', value: 0}]}
 
   - name: everything is wrong from the half hour on
     interval: 1m
     input_series:
-      - {series: 'overtime_players{job="o", instance="a"}', values: '100x30 40x60'}
-      - {series: 'overtime_ready{job="o", instance="a"}', values: '1x30 0x60'}
-      - {series: 'overtime_cluster_events_total{job="o", instance="a", what="member_died"}', values: '0x30 1x60'}
-      - {series: 'overtime_matches_unprotected{job="o", instance="a", reason="no standby"}', values: '0x30 3x60'}
-      - {series: 'overtime_tick_lateness_seconds_bucket{job="o", instance="a", game="arena", le="0.02"}', values: '0+900x90'}
-      - {series: 'overtime_tick_lateness_seconds_bucket{job="o", instance="a", game="arena", le="0.05"}', values: '0+1000x90'}
-      - {series: 'overtime_tick_lateness_seconds_bucket{job="o", instance="a", game="arena", le="+Inf"}', values: '0+1000x90'}
-      - {series: 'overtime_ticks_dropped_total{job="o", instance="a", game="arena"}', values: '0x30 0+60x60'}
-      - {series: 'overtime_game_errors_total{job="o", instance="a", game="arena", kind="panic"}', values: '0x30 1x60'}
-      - {series: 'overtime_keyframe_requests_total{job="o", instance="a"}', values: '0x30 0+60x60'}
-      - {series: 'overtime_closes_total{job="o", instance="a", code="4009"}', values: '0x30 0+30x60'}
-      - {series: 'overtime_ticket_events_total{job="o", instance="a", what="added"}', values: '0+60x90'}
-      - {series: 'overtime_ticket_events_total{job="o", instance="a", what="expired"}', values: '0x30 0+20x60'}
-      - {series: 'overtime_webhook_pending{job="o", instance="a"}', values: '0x30 9x60'}
-      - {series: 'overtime_webhook_failed_attempts_total{job="o", instance="a"}', values: '0x30 0+1x60'}
-      - {series: 'overtime_webhook_dropped_total{job="o", instance="a"}', values: '0x30 1x60'}
+      - {series: 'up{job="overtime", instance="a"}', values: '1x90'}
+      - {series: 'overtime_players{job="overtime", instance="a"}', values: '100x30 40x60'}
+      - {series: 'overtime_ready{job="overtime", instance="a"}', values: '1x30 0x60'}
+      - {series: 'overtime_cluster_events_total{job="overtime", instance="a", what="member_died"}', values: '0x30 1x60'}
+      - {series: 'overtime_matches_unprotected{job="overtime", instance="a", reason="no standby"}', values: '0x30 3x60'}
+      - {series: 'overtime_tick_lateness_seconds_bucket{job="overtime", instance="a", game="arena", le="0.02"}', values: '0+900x90'}
+      - {series: 'overtime_tick_lateness_seconds_bucket{job="overtime", instance="a", game="arena", le="0.05"}', values: '0+1000x90'}
+      - {series: 'overtime_tick_lateness_seconds_bucket{job="overtime", instance="a", game="arena", le="+Inf"}', values: '0+1000x90'}
+      - {series: 'overtime_ticks_dropped_total{job="overtime", instance="a", game="arena"}', values: '0x30 0+60x60'}
+      - {series: 'overtime_game_errors_total{job="overtime", instance="a", game="arena", kind="panic"}', values: '0x30 1x60'}
+      - {series: 'overtime_keyframe_requests_total{job="overtime", instance="a"}', values: '0x30 0+60x60'}
+      - {series: 'overtime_closes_total{job="overtime", instance="a", code="4009"}', values: '0x30 0+30x60'}
+      - {series: 'overtime_ticket_events_total{job="overtime", instance="a", what="added"}', values: '0+60x90'}
+      - {series: 'overtime_ticket_events_total{job="overtime", instance="a", what="expired"}', values: '0x30 0+20x60'}
+      - {series: 'overtime_webhook_pending{job="overtime", instance="a"}', values: '0x30 9x60'}
+      - {series: 'overtime_webhook_failed_attempts_total{job="overtime", instance="a"}', values: '0x30 0+1x60'}
+      - {series: 'overtime_webhook_dropped_total{job="overtime", instance="a"}', values: '0x30 1x60'}
     promql_expr_test:
       - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[90m]))
         eval_time: 90m
@@ -58,3 +61,15 @@ tests:
           - {labels: '{alertname="OvertimeTicketsExpire"}', value: 1}
           - {labels: '{alertname="OvertimeResultsWait"}', value: 1}
           - {labels: '{alertname="OvertimeResultsLost"}', value: 1}
+
+  - name: the only node is down, and later leaves service discovery
+    interval: 1m
+    input_series:
+      - {series: 'up{job="overtime", instance="a"}', values: '1x10 0x10 stale'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="OvertimeNodeDown"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="OvertimeNoNodes"}', value: 1}]

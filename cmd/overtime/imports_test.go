@@ -179,7 +179,10 @@ var rules = map[string]rule{
 }
 
 // testModules are the modules that tests alone may import.
-var testModules = []string{"pgregory.net/rapid", "go.uber.org/goleak", "github.com/anishathalye/porcupine"}
+var testModules = []string{
+	"pgregory.net/rapid", "go.uber.org/goleak", "github.com/anishathalye/porcupine",
+	"github.com/standard-webhooks/standard-webhooks/libraries",
+}
 
 // source is one parsed Go file of the module.
 type source struct {

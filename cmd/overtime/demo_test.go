@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/bots"
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/demo"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/history"
 )
@@ -54,8 +55,8 @@ func TestDemo(t *testing.T) {
 			}
 			t.Parallel()
 			var out, says buffer
-			c := &call{process: process{out: &out, err: &says}, ctx: t.Context(), now: t.Context()}
-			err := c.demonstrate(smallDemo(t, fault), true)
+			c := &server.Call{Process: server.Process{Stdout: &out, Stderr: &says}, Context: t.Context(), Force: t.Context()}
+			err := demonstrate(c, smallDemo(t, fault), true)
 			var r demo.Report
 			if e := json.Unmarshal([]byte(out.String()), &r); e != nil || strings.Count(out.String(), "\n") != 1 {
 				t.Fatalf("standard output is not one line of JSON: %v\n%s\n%v\n%s", e, out.String(), err, says.String())
@@ -205,9 +206,10 @@ func TestDemoEnds(t *testing.T) {
 			p := &program{signals: make(chan os.Signal, 2), code: make(chan int, 1)}
 			cfg := smallDemo(t, "kill")
 			cfg.Limit = c.limit
-			cmd := &command{name: "demo", run: func(c *call) error { return c.demonstrate(cfg, true) }}
+			cmd := server.Command{Name: "demo", Run: func(c *server.Call) error { return demonstrate(c, cfg, true) }}
+			only := server.Program{Commands: []server.Command{cmd}}
 			go func() {
-				p.code <- process{out: &p.out, err: &p.err, signals: p.signals}.call(cmd, nil)
+				p.code <- only.Run(server.Process{Stdout: &p.out, Stderr: &p.err, Signals: p.signals}, []string{"demo"})
 			}()
 			if name == "interrupted" {
 				within(t, "the nodes serve", func() bool { return strings.Contains(p.err.String(), "they know each other") })

@@ -6,16 +6,17 @@ import (
 	"net"
 	"os"
 
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
 )
 
 // dev lets the rules of a game change while it is played.
-func dev(c *call) error {
-	f := newFlags(c)
+func dev(c *server.Call) error {
+	f := c.Flags
 	listen := f.String("listen", "127.0.0.1:8080", "`ADDRESS` of the game's page")
 	phones := f.Bool("phones", false, "let phones in the same network play too, and print the address and a QR code for them")
 	dir := "."
-	args, err := f.parse(0, 1)
+	args, err := c.Parse(0, 1)
 	if err != nil {
 		return err
 	}
@@ -33,10 +34,10 @@ func dev(c *call) error {
 		for s := bufio.NewScanner(os.Stdin); s.Scan(); {
 			select {
 			case lines <- struct{}{}:
-			case <-c.ctx.Done():
+			case <-c.Context.Done():
 				return
 			}
 		}
 	}()
-	return develop.Run(c.ctx, develop.Config{Dir: dir, Listen: *listen, Lines: lines, Log: c.err, Now: c.now})
+	return develop.Run(c.Context, develop.Config{Dir: dir, Listen: *listen, Lines: lines, Log: c.Stderr, Now: c.Force})
 }

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -118,14 +119,13 @@ func developGame(t *testing.T) *developed {
 	}
 	dir := filepath.Join(t.TempDir(), "mygame")
 	var complaint bytes.Buffer
-	quiet := func(string) string { return "" }
-	if code := run(process{env: quiet, out: io.Discard, err: &complaint}, []string{"new", dir, "--overtime", source}); code != exitDone {
+	if code := overtime().Run(server.Process{Stdout: io.Discard, Stderr: &complaint}, []string{"new", dir, "--overtime", source}); code != exitDone {
 		t.Fatalf("exit code %d\n%s", code, &complaint)
 	}
 	g := &developed{t: t, rules: filepath.Join(dir, "game.go"), log: &buffer{}, h: &stayer{}}
 	signals, ended := make(chan os.Signal, 2), make(chan int, 1)
 	go func() {
-		ended <- run(process{env: quiet, out: io.Discard, err: g.log, signals: signals}, []string{"dev", dir, "--listen", "127.0.0.1:0"})
+		ended <- overtime().Run(server.Process{Stdout: io.Discard, Stderr: g.log, Signals: signals}, []string{"dev", dir, "--listen", "127.0.0.1:0"})
 	}()
 	t.Cleanup(func() {
 		signals <- os.Interrupt

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -18,7 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/server"
 )
 
 // TestMain lets the test binary be the program: processes that tests start from it find the variable set.
@@ -29,6 +28,13 @@ func TestMain(m *testing.M) {
 	os.Setenv(asProgram, "1")
 	goleak.VerifyTestMain(m)
 }
+
+// Exit codes.
+const (
+	exitDone  = 0
+	exitFound = 1
+	exitUsage = 2
+)
 
 // patience is how long anything that a process or a cluster does may take before a test gives up: a bound for what would never come, on a
 // machine that is busy with other things.
@@ -65,16 +71,8 @@ type program struct {
 // start runs the program; env holds NAME=value.
 func start(env []string, args ...string) *program {
 	p := &program{signals: make(chan os.Signal, 2), code: make(chan int, 1)}
-	getenv := func(name string) string {
-		for _, e := range env {
-			if v, ok := strings.CutPrefix(e, name+"="); ok {
-				return v
-			}
-		}
-		return ""
-	}
 	go func() {
-		p.code <- run(process{env: getenv, out: &p.out, err: &p.err, signals: p.signals}, args)
+		p.code <- overtime().Run(server.Process{Env: env, Stdout: &p.out, Stderr: &p.err, Signals: p.signals}, args)
 	}()
 	return p
 }
@@ -147,8 +145,8 @@ func TestUsageErrors(t *testing.T) {
 		env  []string
 		says string
 	}{
-		{[]string{"dance"}, nil, `no command "dance"`},
-		{[]string{"help", "dance"}, nil, `no command "dance"`},
+		{[]string{"dance"}, nil, `unknown command "dance"`},
+		{[]string{"help", "dance"}, nil, `unknown command "dance"`},
 		{[]string{"serve", "--frobnicate"}, nil, "frobnicate"},
 		{[]string{"serve", "--bots"}, nil, "bots"},
 		{[]string{"serve", "--bots", "many"}, nil, "many"},
@@ -162,7 +160,7 @@ func TestUsageErrors(t *testing.T) {
 		{append(serve, "--listen", used), nil, "address already in use"},
 		{append(serve, "--admin", "http://"+used), nil, "address already in use"},
 		{append(serve, "--admin", "0.0.0.0:0"), nil, "OVERTIME_ADMIN_KEY"},
-		{append(serve, "--tls-cert", text), nil, "certificate"},
+		{append(serve, "--tls-cert", text), nil, "--tls-cert requires --tls-key"},
 		{append(serve, "--tls-cert", text, "--tls-key", text), nil, "tls"},
 		{append(serve, "--secret-file", text), nil, text},
 		{append(serve, "--data", text), nil, "data"},
@@ -214,37 +212,6 @@ func TestHelpAndVersion(t *testing.T) {
 	}
 	if p := start(nil); p.wait(t) != exitUsage || !strings.Contains(p.err.String(), "Usage") {
 		t.Errorf("without arguments: %s", p.err.String())
-	}
-}
-
-// Env files of docker keep quotes, YAML has lists in lines, and people write a flag again for another value.
-func TestValuesAsTheyAreGiven(t *testing.T) {
-	env := []string{`OVERTIME_BOTS="1"`, `OVERTIME_LOG_FORMAT='JSON'`, "OVERTIME_ROUTE=Redirect", "OVERTIME_LOG_LEVEL=warning", "OVERTIME_PROXIES=10.0.0.0/8\n192.0.2.1 [2001:db8::1]\n"}
-	var got cluster.Config
-	var list listValue
-	f := newFlags(&call{process: process{env: func(name string) string {
-		for _, e := range env {
-			if v, ok := strings.CutPrefix(e, name+"="); ok {
-				return v
-			}
-		}
-		return ""
-	}}, command: &command{name: "serve"}, args: []string{"--join", "a,b", "--join=c"}})
-	f.IntVar(&got.Bots, "bots", 0, "")
-	f.Var((*listValue)(&got.Join), "join", "")
-	f.Var(&list, "proxies", "")
-	_, err := f.parse(0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := f.log(); err != nil {
-		t.Error(err)
-	}
-	if got.TrustedProxies, err = networks(list); err != nil || len(got.TrustedProxies) != 3 {
-		t.Errorf("%v, %v", got.TrustedProxies, err)
-	}
-	if got.Bots != 1 || !slices.Equal(got.Join, []string{"a", "b", "c"}) {
-		t.Errorf("%d bots, join %q", got.Bots, got.Join)
 	}
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,8 +10,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"strings"
 
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
 
@@ -18,18 +21,18 @@ import (
 const goVersion = "1.26.0"
 
 // newGame writes the module of a new game, ready to run.
-func newGame(c *call) error {
-	f := newFlags(c)
+func newGame(c *server.Call) error {
+	f := c.Flags
 	template := f.String("template", starter.Templates[0], "`GAME` to begin with: "+strings.Join(starter.Templates, ", "))
 	with := f.String("overtime", "", "`VERSION` of Overtime to build with, or a folder with its source; default: that of this program")
-	args, err := f.parse(1)
+	args, err := c.Parse(1, 1)
 	if err != nil {
 		return err
 	}
 	dir := filepath.Clean(args[0])
 	g := starter.Game{Dir: dir, Name: filepath.Base(dir), Template: *template, Go: goVersion}
-	if v := programVersion(); moduleVersion.MatchString(v) {
-		g.Version = v
+	if info, ok := debug.ReadBuildInfo(); ok && moduleVersion.MatchString(cmp.Or(built, info.Main.Version)) {
+		g.Version = cmp.Or(built, info.Main.Version)
 	}
 	if moduleVersion.MatchString(*with) {
 		g.Version = *with
@@ -50,20 +53,20 @@ func newGame(c *call) error {
 	if err := g.Write(); err != nil {
 		return err
 	}
-	fmt.Fprintln(c.err, "downloading what the game needs")
-	if err := c.complete(&g); err != nil {
+	fmt.Fprintln(c.Stderr, "downloading what the game needs")
+	if err := complete(c, &g); err != nil {
 		_ = os.RemoveAll(dir) // it was not there before, or empty
 		return err
 	}
-	fmt.Fprintf(c.out, "%s is a game. Play it:\n\n  cd %s\n  go run .\n\nthen open http://127.0.0.1:8080. go test ./... tests it.\n", g.Name, dir)
+	fmt.Fprintf(c.Stdout, "%s is a game. Play it:\n\n  cd %s\n  go run .\n\nthen open http://127.0.0.1:8080. go test ./... tests it.\n", g.Name, dir)
 	return nil
 }
 
 // complete downloads the module that the game needs, copies rules from it, and writes down what they need in turn.
-func (c *call) complete(g *starter.Game) error {
+func complete(c *server.Call, g *starter.Game) error {
 	source := g.Replace
 	if source == "" {
-		answer, err := c.goTool(g.Dir, "mod", "download", "-json", starter.Module)
+		answer, err := goTool(c, g.Dir, "mod", "download", "-json", starter.Module)
 		if err != nil {
 			return err
 		}
@@ -76,7 +79,7 @@ func (c *call) complete(g *starter.Game) error {
 	if err := g.Rules(source); err != nil {
 		return err
 	}
-	_, err := c.goTool(g.Dir, "get", "-t", "./...")
+	_, err := goTool(c, g.Dir, "get", "-t", "./...")
 	return err
 }
 
@@ -84,9 +87,9 @@ func (c *call) complete(g *starter.Game) error {
 var moduleVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
 
 // goTool runs go in a folder and returns what it prints.
-func (c *call) goTool(dir string, args ...string) (string, error) {
-	cmd := exec.CommandContext(c.ctx, "go", args...)
-	cmd.Env = c.environ
+func goTool(c *server.Call, dir string, args ...string) (string, error) {
+	cmd := exec.CommandContext(c.Context, "go", args...)
+	cmd.Env = c.Env
 	var out, trouble bytes.Buffer
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &trouble
 	if err := cmd.Run(); err != nil {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
 
@@ -21,7 +22,7 @@ func TestNewRefuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ args, want string }{
-		{"MyGame", "lower-case"}, {"", "want 1"}, {"x --template chess", "coins, cards, arena"}, {"taken", "taken is there already"}, {"x --overtime nowhere", "neither a version"},
+		{"MyGame", "lower-case"}, {"", "missing argument"}, {"x --template chess", "coins, cards, arena"}, {"taken", "taken is there already"}, {"x --overtime nowhere", "neither a version"},
 		{"x", "--overtime DIR"},
 	} {
 		var complaint bytes.Buffer
@@ -32,7 +33,7 @@ func TestNewRefuses(t *testing.T) {
 		if strings.Contains(c.args, "--overtime") {
 			args = args[:len(args)-2]
 		}
-		code := run(process{env: func(string) string { return "" }, out: io.Discard, err: &complaint}, args)
+		code := overtime().Run(server.Process{Stdout: io.Discard, Stderr: &complaint}, args)
 		if code != exitUsage || !strings.Contains(complaint.String(), c.want) {
 			t.Errorf("new %s: exit code %d, %s", c.args, code, &complaint)
 		}
@@ -79,7 +80,7 @@ func TestNewGames(t *testing.T) {
 	for _, template := range starter.Templates {
 		var complaint bytes.Buffer
 		game := filepath.Join(dir, "my-"+template)
-		code := run(process{env: func(string) string { return "" }, environ: environ, out: io.Discard, err: &complaint}, []string{"new", game, "--template", template, "--overtime", "v0.1.0"})
+		code := overtime().Run(server.Process{Env: environ, Stdout: io.Discard, Stderr: &complaint}, []string{"new", game, "--template", template, "--overtime", "v0.1.0"})
 		if code != exitDone {
 			t.Fatalf("%s: exit code %d\n%s", template, code, &complaint)
 		}

@@ -12,14 +12,15 @@ import (
 
 	"github.com/andybalholm/brotli"
 
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/modules"
 )
 
 // makeRules builds the rules of games for browsers: package game/page with each game, as WebAssembly, compressed for the two ways in which browsers take it.
-func makeRules(c *call) error {
-	f := newFlags(c)
+func makeRules(c *server.Call) error {
+	f := c.Flags
 	out := f.String("out", "", "`DIR` for the rules; default: rules beside this program, where overtime serve looks for them")
-	packages, err := f.parse(-1)
+	packages, err := c.Parse(1, -1)
 	if err != nil {
 		return err
 	}
@@ -38,11 +39,11 @@ func makeRules(c *call) error {
 	}
 	defer os.RemoveAll(dir)
 	for _, pkg := range packages {
-		name, err := c.ruleFiles(&modules.Builder{Tmp: dir, Environ: c.environ}, pkg, *out)
+		name, err := ruleFiles(c, &modules.Builder{Tmp: dir, Environ: c.Env}, pkg, *out)
 		if err != nil {
-			return foundError{fmt.Errorf("%s: %w", pkg, err)}
+			return server.Failure(fmt.Errorf("%s: %w", pkg, err))
 		}
-		fmt.Fprintln(c.out, name)
+		fmt.Fprintln(c.Stdout, name)
 	}
 	return nil
 }
@@ -56,14 +57,14 @@ func besideProgram() string {
 }
 
 // ruleFiles makes the files of one game, and returns their name without its ending.
-func (c *call) ruleFiles(b *modules.Builder, pkg, out string) (string, error) {
-	name, err := b.Name(c.ctx, pkg)
+func ruleFiles(c *server.Call, b *modules.Builder, pkg, out string) (string, error) {
+	name, err := b.Name(c.Context, pkg)
 	if err != nil {
 		return "", err
 	}
-	fmt.Fprintf(c.err, "%s: compiling\n", name)
+	fmt.Fprintf(c.Stderr, "%s: compiling\n", name)
 	wasm := filepath.Join(b.Tmp, "page.wasm")
-	if err := b.Rules(c.ctx, pkg, wasm); err != nil {
+	if err := b.Rules(c.Context, pkg, wasm); err != nil {
 		return "", err
 	}
 	module, err := os.ReadFile(wasm)
@@ -84,7 +85,7 @@ func (c *call) ruleFiles(b *modules.Builder, pkg, out string) (string, error) {
 		if err := replace(filepath.Join(out, name+how.end), packed.Bytes()); err != nil {
 			return "", err
 		}
-		fmt.Fprintf(c.err, "%s: %d kB\n", name+how.end, packed.Len()/1000)
+		fmt.Fprintf(c.Stderr, "%s: %d kB\n", name+how.end, packed.Len()/1000)
 	}
 	return name, nil
 }

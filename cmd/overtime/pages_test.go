@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -255,7 +256,7 @@ func TestPageMetrics(t *testing.T) {
 }
 
 var (
-	commandUse  = regexp.MustCompile("\\bovertime (bots|demo|help|replay|serve|version)\\b([^\n`|]*)")
+	commandUse  = regexp.MustCompile("\\bovertime (bots|demo|health|help|replay|serve|version)\\b([^\n`|]*)")
 	flagUse     = regexp.MustCompile(`(?:^|[\s\x60("'\[])--([a-z][a-z-]+)`)
 	variableUse = regexp.MustCompile(`\bOVERTIME_[A-Z_]+\b`)
 	makeUse     = regexp.MustCompile("(?m)(?:^ {4}|`|^|=\\d )make ([a-z][a-z-]*)")
@@ -267,7 +268,7 @@ var (
 func flagsOf(t *testing.T, command string) (names []string) {
 	t.Helper()
 	var out bytes.Buffer
-	if code := run(process{env: func(string) string { return "" }, out: &out, err: io.Discard}, []string{"help", command}); code != exitDone {
+	if code := overtime().Run(server.Process{Stdout: &out, Stderr: io.Discard}, []string{"help", command}); code != exitDone {
 		t.Fatalf("help %s: exit code %d", command, code)
 	}
 	for _, m := range regexp.MustCompile(`(?m)^  --([\w-]+)`).FindAllStringSubmatch(out.String(), -1) {
@@ -282,10 +283,10 @@ var otherFlags = []string{"from-file", "grep"}
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
 	all := slices.Clone(otherFlags)
-	for _, c := range []string{"new", "dev", "serve", "bots", "demo", "replay", "page"} {
+	for _, c := range []string{"new", "dev", "serve", "health", "bots", "demo", "replay", "page"} {
 		known[c] = flagsOf(t, c)
 		for _, name := range known[c] {
-			all, variables = append(all, name), append(variables, variable(name))
+			all, variables = append(all, name), append(variables, "OVERTIME_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_")))
 		}
 	}
 	makefile, err := os.ReadFile(root + "/Makefile")
@@ -332,8 +333,8 @@ func TestPageManifests(t *testing.T) {
 				args = append(args, strings.Trim(strings.TrimSpace(arg), `"`))
 			}
 			var complaint bytes.Buffer
-			run(process{env: func(string) string { return "" }, out: io.Discard, err: &complaint}, append(args, "one", "too", "many"))
-			if !strings.Contains(complaint.String(), "3 arguments that are no flags") {
+			overtime().Run(server.Process{Stdout: io.Discard, Stderr: &complaint}, append(args, "one", "too", "many"))
+			if !strings.Contains(complaint.String(), `too many arguments: "one"`) {
 				t.Errorf("%s: %s: %s", p.name, m[0], complaint.String())
 			}
 		}

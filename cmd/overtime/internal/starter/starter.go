@@ -70,8 +70,8 @@ func (g *Game) borrow(out map[string]string) {
 
 	"mygame/`+g.Template+`"
 `).Replace(out["game_test.go"])
-	main := strings.NewReplacer("Game()", call, `	"syscall"
-`, `	"syscall"
+	main := strings.NewReplacer("Game()", call, `	"embed"
+`, `	"embed"
 
 	"mygame/`+g.Template+`"
 `).Replace(out["main.go"])
@@ -81,7 +81,7 @@ func (g *Game) borrow(out map[string]string) {
 		main = strings.Replace(main, "Bots: 3", "Bots: 1", 1) // who waits for somebody to play with
 	case "arena": // the server has its page
 		delete(out, "page/index.html")
-		main = strings.NewReplacer("//go:embed page\nvar page embed.FS\n\n", "", "\t\"embed\"\n", "", "Page: page, ", "").Replace(main)
+		main = strings.NewReplacer("//go:embed all:page\nvar page embed.FS\n\n", "", "\t\"embed\"\n", "", "Page: page, ", "").Replace(main)
 	}
 	out["main.go"] = main
 }

@@ -1,24 +1,17 @@
-// Mygame is a game and its server: go run . plays it at http://127.0.0.1:8080.
+// Mygame is a game and its server. Run it with --help to list its commands and flags.
 package main
 
 import (
-	"context"
 	"embed"
-	"log"
-	"os/signal"
-	"syscall"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/game"
 )
 
-//go:embed page
+//go:embed all:page
 var page embed.FS
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
-	defer stop()
-	if err := cluster.Run(ctx, cluster.Config{Games: []game.Def{Game()}, Page: page, Bots: 3}); err != nil {
-		log.Fatal(err)
-	}
+	server.Main(cluster.Config{Games: []game.Def{Game()}, Page: page, Bots: 3})
 }

@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"errors"
@@ -15,24 +15,24 @@ import (
 func TestTwoSignals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		signals := make(chan os.Signal, 2)
-		p := process{env: func(string) string { return "" }, out: io.Discard, err: io.Discard, signals: signals}
-		cmd := &command{name: "wait", run: func(c *call) error {
-			if c.ctx.Err() != nil || c.now.Err() != nil {
+		p := Process{Stdout: io.Discard, Stderr: io.Discard, Signals: signals}
+		cmd := &Command{Name: "wait", Run: func(c *Call) error {
+			if c.Context.Err() != nil || c.Force.Err() != nil {
 				return errors.New("over before any signal")
 			}
 			signals <- syscall.SIGTERM
 			signals <- syscall.SIGTERM
-			<-c.ctx.Done()
+			<-c.Context.Done()
 			time.Sleep(sameSignal)
-			if c.now.Err() != nil {
+			if c.Force.Err() != nil {
 				return errors.New("one wish ended it at once")
 			}
 			signals <- syscall.SIGTERM
-			<-c.now.Done()
-			return foundError{errors.New("found")}
+			<-c.Force.Done()
+			return Failure(errors.New("found"))
 		}}
-		if code := p.call(cmd, nil); code != exitFound {
-			t.Errorf("exit code %d, want %d", code, exitFound)
+		if code := new(Program).call(p, cmd, nil); code != exitFailure {
+			t.Errorf("exit code %d, want %d", code, exitFailure)
 		}
 	})
 }

@@ -1,0 +1,249 @@
+package server
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+)
+
+// options are the flags of serve. Most are bound to fields of the Config, whose values are their defaults.
+type options struct {
+	cluster.Config
+	rulesDir string
+	route    string
+	twoNodes string
+	proxies  []string
+	guests   bool
+	seats    int
+}
+
+// serveOptions defines the flags of serve.
+func (c *Call) serveOptions() *options {
+	o := &options{Config: c.program.Config}
+	c.group("Listeners", func() { o.listenerFlags(c.Flags) })
+	c.group("TLS", func() { o.tlsFlags(c.Flags) })
+	c.group("Authentication", func() { o.authenticationFlags(c.Flags) })
+	c.group("Games", func() { o.gameFlags(c.Flags) })
+	c.group("Cluster", func() { o.clusterFlags(c.Flags) })
+	c.group("Limits", func() { o.limitFlags(c.Flags) })
+	c.group("Storage", func() { o.storageFlags(c.Flags) })
+	return o
+}
+
+func (o *options) listenerFlags(f *flag.FlagSet) {
+	f.StringVar(&o.Listen, "listen", cmp.Or(o.Listen, "127.0.0.1:8080"), "`ADDRESS` that players connect to")
+	f.StringVar(&o.Admin, "admin", cmp.Or(o.Admin, "127.0.0.1:8081"),
+		"`ADDRESS` of the admin API and console; outside loopback it requires an admin key")
+	f.StringVar(&o.Public, "public-url", o.Public,
+		"`ADDRESS` at which clients reach this node; by default derived from the request or the advertised address")
+	f.Var(listOf(&o.Origins), "origins", "comma-separated web `ORIGINS` allowed besides the server's own")
+	for _, p := range o.TrustedProxies {
+		o.proxies = append(o.proxies, p.String())
+	}
+	f.Var(listOf(&o.proxies), "proxies",
+		"comma-separated `NETWORKS` of trusted proxies, such as 10.0.0.0/8; loopback is always trusted")
+	f.BoolVar(&o.NoCompression, "no-compression", o.NoCompression,
+		"disable WebSocket compression if a proxy breaks it; doubles the traffic")
+}
+
+func (o *options) tlsFlags(f *flag.FlagSet) {
+	f.StringVar(&o.TLSCert, "tls-cert", o.TLSCert, "PEM `FILE` with the certificate chain for --listen")
+	f.StringVar(&o.TLSKey, "tls-key", o.TLSKey, "PEM `FILE` with the private key for --tls-cert")
+	f.StringVar(&o.AdminTLSCert, "admin-tls-cert", o.AdminTLSCert, "PEM `FILE` with the certificate chain for --admin")
+	f.StringVar(&o.AdminTLSKey, "admin-tls-key", o.AdminTLSKey, "PEM `FILE` with the private key for --admin-tls-cert")
+}
+
+func (o *options) authenticationFlags(f *flag.FlagSet) {
+	f.BoolVar(&o.guests, "guests", !o.NoGuests, "allow players who have no token from your backend")
+	f.StringVar(&o.SecretFile, "secret-file", o.SecretFile,
+		"`FILE` with the signing keys for player tokens, one 32-byte key in base64 per line")
+	f.StringVar(&o.AdminKeyFile, "admin-key-file", o.AdminKeyFile,
+		"`FILE` with the admin key; alternative to OVERTIME_ADMIN_KEY")
+	f.StringVar(&o.ReadKeyFile, "admin-read-key-file", o.ReadKeyFile,
+		"`FILE` with a read-only admin key; alternative to OVERTIME_ADMIN_READ_KEY")
+}
+
+func (o *options) gameFlags(f *flag.FlagSet) {
+	f.IntVar(&o.Bots, "bots", o.Bots, "number of bots that keep playing the first game on this node")
+	f.IntVar(&o.seats, "seats", 0, "default number of players per match of the first game; 0 uses the game's own")
+	f.StringVar(&o.Queues, "queues", o.Queues, "`FILE` with the matchmaking queue configuration, reloaded on SIGHUP")
+	f.StringVar(&o.rulesDir, "rules", "",
+		"`DIR` with prediction modules; by default the embedded ones, or the folder rules next to this program")
+	f.DurationVar(&o.EmptyAfter, "empty-after", cmp.Or(o.EmptyAfter, 5*time.Second),
+		"end a match that has had no players and no held seats for this long")
+	f.DurationVar(&o.SeatHold, "seat-hold", cmp.Or(o.SeatHold, time.Minute),
+		"how long a disconnected player's seat is held")
+}
+
+func (o *options) clusterFlags(f *flag.FlagSet) {
+	f.StringVar(&o.Gossip, "gossip", o.Gossip,
+		"`ADDRESS` for membership gossip (TCP and UDP); enables cluster mode and requires --secret-file")
+	f.Var(listOf(&o.Join), "join", "comma-separated `ADDRESSES` of seed nodes; a DNS name may resolve to several")
+	f.StringVar(&o.Advertise, "advertise", o.Advertise,
+		"`ADDRESS` at which other nodes reach --gossip; by default --gossip, or a private address of this machine")
+	f.StringVar(&o.Link, "link", o.Link, "`ADDRESS` for traffic between nodes; by default the port after --gossip")
+	f.StringVar(&o.AdvertiseLink, "advertise-link", o.AdvertiseLink,
+		"`ADDRESS` at which other nodes reach --link; by default its port on the host of --advertise")
+	f.StringVar(&o.Region, "region", o.Region, "`NAME` of this node's region, which matches can request")
+	route := "redirect"
+	if o.Proxy {
+		route = "proxy"
+	}
+	f.StringVar(&o.route, "route", route,
+		"`MODE` for players whose match is on another node: redirect, or proxy if they cannot reach that node")
+	f.StringVar(&o.twoNodes, "two-nodes", string(cmp.Or(o.TwoNodes, cluster.TwoNodesSafe)),
+		"`POLICY` when one of only two nodes fails: safe (the match ends) or available (it may run twice)")
+	f.DurationVar(&o.StopWithin, "grace", cmp.Or(o.StopWithin, 30*time.Second),
+		"graceful shutdown timeout; up to 60% is spent migrating matches")
+}
+
+func (o *options) limitFlags(f *flag.FlagSet) {
+	f.IntVar(&o.MaxMatches, "max-matches", cmp.Or(o.MaxMatches, 1000), "maximum number of concurrent matches")
+	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000), "maximum number of concurrent connections")
+	f.IntVar(&o.PlayerRate, "player-rate", cmp.Or(o.PlayerRate, 10),
+		"guest and seat requests per second per client address; the burst is six times this")
+	f.IntVar(&o.AdminRate, "admin-rate", cmp.Or(o.AdminRate, 50),
+		"admin requests per second per client address; the burst is four times this")
+}
+
+func (o *options) storageFlags(f *flag.FlagSet) {
+	f.StringVar(&o.Data, "data", o.Data, "`DIR` for the signing key and match results; without it nothing is stored")
+	f.StringVar(&o.Record, "record", o.Record, "`DIR` for match recordings, which the replay command reads")
+	f.Var((*bytesValue)(&o.RecordMaxBytes), "record-max-size",
+		"delete the oldest recordings above this total `SIZE`, such as 20GB")
+	f.Var((*daysValue)(&o.RecordMaxAge), "record-max-age", "delete recordings older than this `TIME`, such as 7d")
+	f.StringVar(&o.Webhook.URL, "webhook", o.Webhook.URL,
+		"`URL` that match results are posted to; requires --data and --webhook-secret-file")
+	f.StringVar(&o.Webhook.SecretFile, "webhook-secret-file", o.Webhook.SecretFile,
+		"`FILE` with the secret that signs webhook requests, at least 16 bytes")
+	f.IntVar(&o.Webhook.AtOnce, "webhook-at-once", cmp.Or(o.Webhook.AtOnce, 2),
+		"maximum number of concurrent webhook requests, 1 to 4")
+}
+
+// config returns the node's configuration, once the flags are parsed.
+func (o *options) config(c *Call) (cfg cluster.Config, err error) {
+	cfg = o.Config
+	cfg.TwoNodes, cfg.NoGuests = cluster.TwoNodes(strings.ToLower(o.twoNodes)), !o.guests
+	cfg.Version = c.program.version()
+	if cfg.NoGuests && !c.given("bots") {
+		cfg.Bots = 0 // the Config's bots are only a default, and they play as guests
+	}
+	c.adminKey("OVERTIME_ADMIN_KEY", "admin-key-file", &cfg.AdminKey, &cfg.AdminKeyFile)
+	c.adminKey("OVERTIME_ADMIN_READ_KEY", "admin-read-key-file", &cfg.AdminReadKey, &cfg.ReadKeyFile)
+	if port := unquote(c.Getenv("PORT")); port != "" && c.program.Tool == nil && !c.given("listen") {
+		if _, err := strconv.ParseUint(port, 10, 16); err != nil {
+			return cfg, fmt.Errorf("invalid value %q for PORT: want a port number", port)
+		}
+		cfg.Listen = ":" + port
+	}
+	switch {
+	case o.rulesDir != "":
+		cfg.Rules = os.DirFS(o.rulesDir)
+	case builtRules != nil:
+		cfg.Rules = builtRules
+	case cfg.Rules == nil:
+		cfg.Rules = os.DirFS(rulesNextToProgram())
+	}
+	if cfg.Proxy = strings.EqualFold(o.route, "proxy"); !cfg.Proxy && !strings.EqualFold(o.route, "redirect") {
+		return cfg, fmt.Errorf("--route %q: want redirect or proxy", o.route)
+	}
+	if cfg.TrustedProxies, err = networks(o.proxies); err != nil {
+		return cfg, err
+	}
+	if cfg.Log, err = c.Logger(); err != nil {
+		return cfg, err
+	}
+	if o.seats != 0 && len(cfg.Games) > 0 {
+		cfg.Games = slices.Clone(cfg.Games)
+		g := &cfg.Games[0]
+		if o.seats < 1 || o.seats > g.SeatLimit() {
+			return cfg, fmt.Errorf("--seats %d: %s takes 1 to %d players", o.seats, g.Name, g.SeatLimit())
+		}
+		g.Seats = o.seats
+	}
+	return cfg, validate(&cfg)
+}
+
+// adminKey applies a key's variable or file flag. Either one overrides both of the Config's defaults.
+func (c *Call) adminKey(variable, fileFlag string, key, file *string) {
+	if value := c.Getenv(variable); value != "" {
+		if *key = value; !c.given(fileFlag) {
+			*file = ""
+		}
+	} else if c.given(fileFlag) {
+		*key = ""
+	}
+}
+
+// rulesNextToProgram is where overtime page puts prediction modules by default.
+func rulesNextToProgram() string {
+	if path, err := os.Executable(); err == nil {
+		return filepath.Join(filepath.Dir(path), "rules")
+	}
+	return "rules"
+}
+
+// networks parses a list of networks and single addresses.
+func networks(list []string) (all []netip.Prefix, err error) {
+	for _, one := range list {
+		p, err := netip.ParsePrefix(one)
+		if err != nil {
+			a, err := netip.ParseAddr(strings.Trim(one, "[]"))
+			if err != nil {
+				return nil, fmt.Errorf("--proxies %q: want an IP address or a network such as 10.0.0.0/8", one)
+			}
+			p = netip.PrefixFrom(a, a.BitLen())
+		}
+		all = append(all, p.Masked())
+	}
+	return all, nil
+}
+
+// minRecordings is the minimum of --record-max-size. With less, every recording would be deleted.
+const minRecordings = 1 << 20
+
+// validate reports the mistakes that are best explained with flag names, and those that a zero value of the Config
+// would hide.
+func validate(cfg *cluster.Config) error {
+	for _, r := range []struct {
+		flag, requires string
+		violated       bool
+	}{
+		{"tls-cert", "tls-key", cfg.TLSCert != "" && cfg.TLSKey == ""},
+		{"tls-key", "tls-cert", cfg.TLSKey != "" && cfg.TLSCert == ""},
+		{"admin-tls-cert", "admin-tls-key", cfg.AdminTLSCert != "" && cfg.AdminTLSKey == ""},
+		{"admin-tls-key", "admin-tls-cert", cfg.AdminTLSKey != "" && cfg.AdminTLSCert == ""},
+		{"gossip", "secret-file, with the same keys on all nodes", cfg.Gossip != "" && cfg.SecretFile == ""},
+		{"join", "gossip", len(cfg.Join) > 0 && cfg.Gossip == ""},
+		{"bots", "guests=true, because bots play as guests", cfg.Bots > 0 && cfg.NoGuests},
+	} {
+		if r.violated {
+			return fmt.Errorf("--%s requires --%s", r.flag, r.requires)
+		}
+	}
+	switch {
+	case cfg.MaxMatches < 1 || cfg.MaxPlayers < 1:
+		return errors.New("--max-matches and --max-players must be at least 1")
+	case cfg.PlayerRate < 1 || cfg.AdminRate < 1:
+		return errors.New("--player-rate and --admin-rate must be at least 1")
+	case cfg.RecordMaxBytes > 0 && cfg.RecordMaxBytes < minRecordings:
+		return fmt.Errorf("--record-max-size: %d bytes is too small; add a unit, as in 20GB", cfg.RecordMaxBytes)
+	case cfg.StopWithin <= 0:
+		return errors.New("--grace must be greater than 0")
+	case cfg.EmptyAfter <= 0 || cfg.SeatHold <= 0:
+		return errors.New("--empty-after and --seat-hold must be greater than 0")
+	case cfg.Bots < 0 || cfg.Bots > cfg.MaxPlayers:
+		return fmt.Errorf("--bots %d: want 0 to --max-players (%d)", cfg.Bots, cfg.MaxPlayers)
+	}
+	return nil
+}

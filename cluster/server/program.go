@@ -1,0 +1,231 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+)
+
+// Main runs the command that the process's arguments name, serve by default, and exits. cfg supplies the games, the
+// web client and the default of every flag. If the variable PORT is set, as on most hosting platforms, the default
+// of --listen is that port on all interfaces.
+func Main(cfg cluster.Config) { (&Program{Config: cfg}).Main() }
+
+// Program is a server program with additional commands.
+type Program struct {
+	Name     string         // shown in help and errors; default: the name of the executable
+	Config   cluster.Config // see [Main]
+	Commands []Command      // listed before the built-in commands; one with a built-in name replaces that command
+
+	// Tool is set by the overtime command, which works on the source of other games. It is nil in a game's program.
+	// A tool has no default command and ignores PORT.
+	Tool Tool
+}
+
+// Command is a subcommand of a [Program].
+type Command struct {
+	Name    string
+	Args    string // synopsis of the arguments, such as "FILE [flags]"
+	Summary string // one line, without a final period
+	Example string // arguments of an example for the help; optional
+
+	// Run defines its flags in Call.Flags and calls [Call.Parse] before it does anything else. An error is printed
+	// and gives exit code 2, unless it is an [ExitError].
+	Run func(*Call) error
+}
+
+// Process is the environment that a command runs in. Tests supply their own.
+type Process struct {
+	Env     []string         // NAME=value
+	Stdout  io.Writer        // results
+	Stderr  io.Writer        // progress, logs and errors
+	Signals <-chan os.Signal // the first requests a graceful shutdown, the second an immediate one; may be nil
+	Hangups <-chan os.Signal // each requests a reload, or reports that the terminal was closed; may be nil
+
+	terminalClosed func() bool // nil: the process has no terminal
+}
+
+// Getenv returns the value of an environment variable, or "" if it is unset.
+func (p *Process) Getenv(name string) string {
+	for _, e := range slices.Backward(p.Env) {
+		n, value, _ := strings.Cut(e, "=")
+		if n == name || os.PathSeparator == '\\' && strings.EqualFold(n, name) { // Windows ignores case
+			return value
+		}
+	}
+	return ""
+}
+
+// Call is one run of a command.
+type Call struct {
+	Process
+	Args    []string        // after the command's name
+	Flags   *flag.FlagSet   // already has --log-level and --log-format
+	Context context.Context // canceled by the first signal
+	Force   context.Context // canceled by the second signal
+
+	program *Program
+	command *Command
+	groups  []flagGroup
+}
+
+// ExitError sets the exit code of a command. Err is printed unless it is nil.
+type ExitError struct {
+	Code int
+	Err  error
+}
+
+func (e *ExitError) Error() string {
+	if e.Err == nil {
+		return fmt.Sprint("exit code ", e.Code)
+	}
+	return e.Err.Error()
+}
+
+// Unwrap returns Err.
+func (e *ExitError) Unwrap() error { return e.Err }
+
+// Exit codes.
+const (
+	exitOK      = 0
+	exitFailure = 1
+	exitUsage   = 2
+)
+
+// Failure marks err as a problem that a command found while it ran, which gives exit code 1.
+func Failure(err error) error { return &ExitError{Code: exitFailure, Err: err} }
+
+// Main runs the program with the arguments, environment and signals of the process, and exits.
+func (p *Program) Main() {
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	terminalClosed := terminal() // before Notify, which would hide that nohup ignores SIGHUP
+	hangups := make(chan os.Signal, 1)
+	signal.Notify(hangups, syscall.SIGHUP)
+	os.Exit(p.Run(Process{
+		Env: os.Environ(), Stdout: os.Stdout, Stderr: os.Stderr, Signals: signals, Hangups: hangups,
+		terminalClosed: terminalClosed,
+	}, os.Args[1:]))
+}
+
+// Run runs the command that args name and returns its exit code.
+func (p *Program) Run(process Process, args []string) int {
+	name := ""
+	if len(args) > 0 {
+		name = args[0]
+	}
+	switch {
+	case isHelpFlag(name):
+		name, args = "help", args[1:]
+		if p.Tool == nil && len(args) == 0 { // the flags of the default command are what the user is after
+			p.usage(process.Stdout)
+			fmt.Fprintln(process.Stdout)
+			args = []string{"serve"}
+		}
+	case name == "--version" || name == "-version":
+		name, args = "version", args[1:]
+	case p.Tool == nil && (len(args) == 0 || strings.HasPrefix(name, "-")):
+		name = "serve"
+	case len(args) == 0:
+		p.usage(process.Stderr)
+		return exitUsage
+	default:
+		args = args[1:]
+	}
+	cmd := p.lookup(name)
+	if cmd == nil {
+		fmt.Fprintf(process.Stderr, "%s: unknown command %q (see %[1]s help)\n", p.name(), name)
+		return exitUsage
+	}
+	return p.call(process, cmd, args)
+}
+
+func (p *Program) name() string {
+	if p.Name != "" {
+		return p.Name
+	}
+	return strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
+}
+
+func (p *Program) commands() []Command {
+	all := slices.Clone(p.Commands)
+	for _, builtin := range []Command{
+		{"serve", "[flags]", "run a node: players connect to --listen, operators to --admin",
+			"--listen 0.0.0.0:8080 --data ./data", serve},
+		{"health", "[flags]", "check the node on this machine; takes the flags and variables of serve",
+			"--ready", health},
+		{"bots", "[flags]", "load-test a server with bots and print a report",
+			"--matches 50 --players 8 --duration 30s", runBots},
+		{"replay", "FILE [flags]", "verify a recorded match tick by tick, or watch it with --page",
+			"--page recordings/MATCH.otj", replay},
+		{"types", "[GAME]", "print the TypeScript types of a game's state", "> game.ts", types},
+		{"version", "", "print the version", "", version},
+		{"help", "[COMMAND]", "list the commands, or the flags of one command", "", help},
+	} {
+		if !slices.ContainsFunc(all, func(c Command) bool { return c.Name == builtin.Name }) {
+			all = append(all, builtin)
+		}
+	}
+	return all
+}
+
+func (p *Program) lookup(name string) *Command {
+	for _, cmd := range p.commands() {
+		if cmd.Name == name {
+			return &cmd
+		}
+	}
+	return nil
+}
+
+func (p *Program) call(process Process, cmd *Command, args []string) int {
+	ctx, cancel := context.WithCancel(context.Background())
+	force, cancelForce := context.WithCancel(context.Background())
+	defer cancel()
+	defer cancelForce()
+	go handleSignals(force, process.Signals, cancel, cancelForce) // ends with the command
+	c := &Call{Process: process, Args: args, Flags: newFlags(cmd.Name), Context: ctx, Force: force, program: p, command: cmd}
+	err := cmd.Run(c)
+	if err == nil || errors.Is(err, flag.ErrHelp) {
+		return exitOK
+	}
+	exit := &ExitError{Code: exitUsage, Err: err}
+	if errors.As(err, &exit); exit.Err != nil {
+		fmt.Fprintf(process.Stderr, "%s %s: %v\n", p.name(), cmd.Name, err)
+	}
+	return exit.Code
+}
+
+// sameSignal is the time after the first signal in which further signals count as duplicates. A terminal or
+// timeout(1) signals the whole process group, and a parent such as npm then forwards the signal to its child.
+const sameSignal = 500 * time.Millisecond
+
+// handleSignals calls cancel on the first signal, and cancelForce on the next one that is not a duplicate.
+func handleSignals(force context.Context, signals <-chan os.Signal, cancel, cancelForce func()) {
+	var first time.Time
+	for {
+		select {
+		case <-signals:
+		case <-force.Done():
+			return
+		}
+		switch {
+		case first.IsZero():
+			first = time.Now()
+			cancel()
+		case time.Since(first) >= sameSignal:
+			cancelForce()
+		}
+	}
+}

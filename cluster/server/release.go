@@ -1,0 +1,5 @@
+//go:build !overtimedev
+
+package server
+
+const devBuild = false

@@ -1,0 +1,64 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/signal"
+	"strings"
+	"syscall"
+
+	"github.com/overtime-server/overtime/cluster"
+)
+
+func serve(c *Call) error {
+	o := c.serveOptions()
+	if _, err := c.Parse(0, 0); err != nil {
+		return err
+	}
+	cfg, err := o.config(c)
+	if err != nil {
+		return err
+	}
+	if devBuild && c.Getenv("OVERTIME_DEV") != "" {
+		return cluster.Run(c.Context, cfg) // which takes its orders from overtime dev
+	}
+	for _, name := range c.unknownVariables() {
+		cfg.Log.Warn("unknown environment variable ignored", "variable", name)
+	}
+	signal.Ignore(syscall.SIGPIPE) // matches continue when the reader of the log exits
+	node, err := cluster.Start(cfg)
+	if err != nil {
+		return err
+	}
+	if strings.EqualFold(c.flagValue("log-format"), "text") { // in JSON, the log line "serving" has the address
+		fmt.Fprintf(c.Stderr, "playable at %s/\n", node.URL())
+	}
+	err = c.supervise(node, &cfg)
+	stop, cancel := context.WithTimeout(c.Force, cfg.StopWithin)
+	defer cancel()
+	if err = errors.Join(err, node.Stop(stop)); err != nil {
+		return Failure(err)
+	}
+	return nil
+}
+
+// supervise reloads the node on SIGHUP, and returns when the node has to stop.
+func (c *Call) supervise(node *cluster.Node, cfg *cluster.Config) error {
+	for {
+		select {
+		case <-c.Context.Done():
+			return nil
+		case err := <-node.Failed():
+			return err
+		case <-c.Hangups:
+			if c.terminalClosed != nil && c.terminalClosed() {
+				cfg.Log.Info("terminal closed, shutting down (use nohup or a service to keep a node running)")
+				return nil
+			}
+			if err := node.Reload(); err != nil {
+				cfg.Log.Error("reload failed, configuration unchanged", "err", err)
+			}
+		}
+	}
+}

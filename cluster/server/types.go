@@ -1,0 +1,46 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/game"
+)
+
+// types prints the TypeScript types of a game's rows.
+func types(c *Call) error {
+	args, err := c.Parse(0, 1)
+	if err != nil {
+		return err
+	}
+	name := strings.Join(args, "")
+	if done, err := c.delegate(name); done || err != nil {
+		return err
+	}
+	if name == "" && c.program.Tool != nil {
+		return errors.New("no game in this folder: run it in a game's folder, or name a built-in game")
+	}
+	g, err := c.game(name)
+	if err != nil {
+		return err
+	}
+	_, err = c.Stdout.Write(cluster.Types(g))
+	return err
+}
+
+// game returns one of the program's games, the first if name is empty.
+func (c *Call) game(name string) (game.Def, error) {
+	var names []string
+	for _, g := range c.program.Config.Games {
+		if g.Name == name || name == "" {
+			return g, nil
+		}
+		names = append(names, g.Name)
+	}
+	if len(names) == 0 {
+		return game.Def{}, errors.New("the program has no games: set Config.Games")
+	}
+	return game.Def{}, fmt.Errorf("unknown game %q: this program has %s", name, strings.Join(names, ", "))
+}

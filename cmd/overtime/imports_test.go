@@ -167,14 +167,19 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 
+	"cluster/server": {own: []string{
+		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
+		"cluster/internal/text", "game",
+	}, not: []string{"os/exec"}},
+
 	"cmd/overtime/internal/history":        {own: []string{"bots", "game", "game/journal", "game/loop"}},
 	"cmd/overtime/internal/demo":           {own: []string{"bots", "cmd/overtime/internal/history", "game"}},
 	"cmd/overtime/internal/develop":        {own: []string{"cmd/overtime/internal/modules", "netcode/token"}, modules: []string{qrcode}},
 	"cmd/overtime/internal/modules":        {not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop":    {own: []string{"cluster/internal/devtools/sandbox", "game", "game/gametest", "game/journal"}},
 	"cmd/overtime/internal/starter":        {not: []string{"net", "log"}},
-	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "game"}},
-	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/starter", "game", "game/arena",
+	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game"}},
+	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag"}},
 }
 

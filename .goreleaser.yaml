@@ -1,0 +1,27 @@
+# Builds the overtime command for a tag. To try it without publishing: goreleaser release --snapshot --clean
+version: 2
+project_name: overtime
+dist: bin/release
+
+builds:
+  - main: ./cmd/overtime
+    binary: overtime
+    env: [CGO_ENABLED=0]
+    goos: [linux, darwin, windows]
+    goarch: [amd64, arm64]
+    flags: [-trimpath]
+    ldflags: ["-s -w -X main.built=v{{ .Version }}"]
+    mod_timestamp: "{{ .CommitTimestamp }}"
+
+archives:
+  - formats: [tar.gz]
+    format_overrides:
+      - goos: windows
+        formats: [zip]
+    files: [LICENSE, README.md]
+
+checksum:
+  name_template: checksums.txt
+
+release:
+  draft: true

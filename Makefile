@@ -2,7 +2,7 @@
 # TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run thousand rules test test-go test-web new race fuzz lint vuln cross determinism api generate check-generated check-bundle browser browser-firefox browser-outage picture bench load demo soak sim clean ci
+.PHONY: help build bundle run thousand rules test test-long test-go test-web new race fuzz lint vuln cross determinism api generate check-generated check-bundle browser browser-firefox browser-outage picture bench load demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -19,7 +19,7 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/bundle .ci/cross
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|generation|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimTickets|SimTicketsKept|SimSplit|LobbyAfterLostHosts|RosterByChanges|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint vuln api cross check-generated check-bundle test new race fuzz determinism browser
+CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new race fuzz determinism browser
 
 # List the targets
 help:
@@ -52,12 +52,16 @@ thousand: BOTS = 900
 thousand: build
 	bin/overtime serve --seats 1000 --bots $(BOTS) --player-rate 1000
 
-# Run all tests: Go, and TypeScript where Node is installed; under 3 minutes on two cores
+# Run the quick tests: Go, and TypeScript where Node is installed
 test: test-go test-web
 
-# Run the Go tests; many of those that may run beside others wait for a cluster
+# Run the quick Go tests; many of those that may run beside others wait for a cluster
 test-go:
-	.ci/gotest -parallel 8 -timeout 5m
+	.ci/gotest -short -parallel 8 -timeout 10m
+
+# Run all Go tests, with the long ones: simulations, model checks, load tests and clusters of processes
+test-long:
+	.ci/gotest -parallel 8 -timeout 20m
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
@@ -75,8 +79,8 @@ race:
 fuzz:
 	.ci/fuzz $(FUZZTIME)
 
-# Check formatting, then run vet and the pinned staticcheck
-lint:
+# Check formatting, then run vet, the pinned staticcheck and, for TypeScript, oxlint (needs Node)
+lint: .ci/node_modules/.package-lock.json
 	@bad=$$(find $(GODIRS) -name node_modules -prune -o -name '*.go' -print0 | xargs -0 gofmt -l) && \
 	if [ -n "$$bad" ]; then echo "not formatted by gofmt:"; echo "$$bad"; exit 1; fi
 	go vet ./...
@@ -84,6 +88,8 @@ lint:
 	go build -C .ci -o ../bin/staticcheck honnef.co/go/tools/cmd/staticcheck
 	bin/staticcheck ./...
 	cd .ci && ../bin/staticcheck ./...
+	git ls-files '*.ts' '*.tsx' '*.mjs' ':!*/dist/*' ':!schema/ts' ':!.ci/api/released' | \
+		xargs .ci/node_modules/.bin/oxlint --config .ci/oxlint.json
 	go test -C .ci -count=1 ./pages
 
 # Look for known vulnerabilities in what we build from, where their database is reached

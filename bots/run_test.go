@@ -78,6 +78,9 @@ func until(cfg *bots.Config, enough func(seconds float64, reconnects int) bool) 
 
 // TestRun plays two matches on a real node over loopback, with churn and a network between.
 func TestRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("load test: make test-long")
+	}
 	t.Parallel()
 	n := node(t)
 	played := func(s float64, _ int) bool { return s > 1 }
@@ -123,6 +126,9 @@ func TestRun(t *testing.T) {
 
 // TestServerGone: a server that goes away in the middle costs seats, and the run still ends with a report.
 func TestServerGone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("load test: make test-long")
+	}
 	t.Parallel()
 	n := node(t)
 	cfg := config(n)

@@ -257,6 +257,9 @@ func TestPongSaysHowLongThePingWaited(t *testing.T) {
 
 // What has come when a tick begins counts for that tick, in whatever frames: a player's own goroutine would hand it in too late.
 func TestMessagesCountForTheNextTick(t *testing.T) {
+	if testing.Short() {
+		t.Skip("load test: make test-long")
+	}
 	bothTransports(t, testMessagesCountForTheNextTick)
 }
 

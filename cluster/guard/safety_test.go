@@ -43,6 +43,9 @@ var everyChange = []string{" promote", " alone", " same", " standby", " witness"
 
 // The quick models: every single change with two ballots and with three, chains with one ballot a vote.
 func TestModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("model check: make test-long")
+	}
 	one := everyChange
 	t.Run("one change", func(t *testing.T) {
 		explore(t, modelOptions{nodes: 4, epochs: 1, inputs: 2, ballots: 2, plans: 1, progress: 20}, slices.DeleteFunc(slices.Clone(one), func(s string) bool { return s == " same" })...)

@@ -4,6 +4,9 @@ import "testing"
 
 // Each rule is needed: a machine that breaks one of them is caught by the same model that the real one passes.
 func TestEveryBrokenVariantIsCaught(t *testing.T) {
+	if testing.Short() {
+		t.Skip("model check: make test-long")
+	}
 	small := modelOptions{nodes: 4, epochs: 2, inputs: 1, ballots: 2, plans: 1, max: 3_000_000}
 	with := func(name string, f func(*modelOptions)) modelOptions {
 		o := small

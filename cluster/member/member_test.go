@@ -99,6 +99,9 @@ func TestPausedNode(t *testing.T) {
 }
 
 func TestPacketLossKillsNobody(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	for seed := range *seeds {
 		simulate(t, seed, func(t *testing.T, c *cluster) {
 			c.grow(20)

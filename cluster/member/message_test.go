@@ -44,6 +44,9 @@ func quantile(d []time.Duration, q float64) time.Duration { return d[int(q*float
 
 // The way that records of the directory take: one packet to each of 100 nodes, at 1 ms one way.
 func TestSendAllReachesHundredNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	simulate(t, 8, func(t *testing.T, c *cluster) {
 		c.net.Latency(simnet.Between(time.Millisecond, time.Millisecond))
 		c.grow(100)

@@ -48,6 +48,9 @@ func kept(t *testing.T) string {
 
 // TestDemo breaks a node of a real cluster in each of the three ways.
 func TestDemo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster of processes: make test-long")
+	}
 	for _, fault := range []string{"kill", "stop", "cut"} {
 		t.Run(fault, func(t *testing.T) {
 			if err := demo.Possible(fault); err != nil {
@@ -79,6 +82,9 @@ func TestDemo(t *testing.T) {
 
 // TestDemoForged: a recording that appears in two nodes, or is missing, is found where recordings are read, and so is a forged frame.
 func TestDemoForged(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster of processes: make test-long")
+	}
 	t.Parallel()
 	var says bytes.Buffer
 	d, err := demo.New(smallDemo(t, "kill"), &says, time.Now())
@@ -197,6 +203,9 @@ func wholeFrame(t *testing.T, d *demo.Demonstration) (found *bots.Seen) {
 
 // A demonstration that is interrupted, or takes too long, ends at once, with its nodes.
 func TestDemoEnds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster of processes: make test-long")
+	}
 	for name, c := range map[string]struct {
 		limit time.Duration
 		says  string

@@ -24,6 +24,9 @@ func siegeOf(t *testing.T, nodes, matches, players int) siegeConfig {
 // TestFaults breaks nodes of real clusters, one after the other, and compares what nodes recorded with what players saw. make soak
 // does all of the matrix, often.
 func TestFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster of processes: make test-long")
+	}
 	if err := demo.Possible("stop"); err != nil {
 		t.Skip(err)
 	}

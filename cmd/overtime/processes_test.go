@@ -136,6 +136,9 @@ func (v *visitor) Frame(_ *client.Client, tick uint32) {
 // Three real processes: join, place, route, a player at the wrong node, the death of the node that has the match, and a new
 // node in its place.
 func TestThreeProcesses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a cluster of processes: make test-long")
+	}
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		t.Fatal(err)

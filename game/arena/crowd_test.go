@@ -10,6 +10,9 @@ import (
 
 // A crowd keeps every promise of the rules, in fog too.
 func TestCrowdContract(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	gametest.Check(t, Game(), gametest.Options{Players: 24, Seats: 300, Runs: 1, Ticks: 60})
 	gametest.Check(t, Game(), gametest.Options{Players: 24, Seats: 300, Runs: 1, Ticks: 60, Settings: foggy})
 }

@@ -3,8 +3,10 @@
 package game
 
 import (
+	"bytes"
 	"encoding/json"
 	"reflect"
+	"strings"
 )
 
 // SaveJSON is a [Match] Save for a state whose exported fields are all of it:
@@ -12,17 +14,53 @@ import (
 //	func (m *match) Save(b []byte) []byte { return game.SaveJSON(b, m) }
 //	func (m *match) Load(b []byte) error  { return game.LoadJSON(b, m) }
 //
-// It panics for what JSON does not know: channels, functions, infinite numbers.
+// Strings are restored exactly, even if they are not valid UTF-8. It panics for what JSON does not know: channels,
+// functions, infinite numbers. Package game/structs has a binary Save and Load that are many times faster.
 func SaveJSON(b []byte, m any) []byte {
-	state, err := json.Marshal(m)
-	if err != nil {
-		panic("save: " + err.Error())
+	state := marshal(m)
+	if bytes.Contains(state, []byte(`\ufffd`)) { // how encoding/json writes a byte that is not UTF-8
+		if escaped, ok := escapeStrings(m); ok {
+			return append(append(b, escapedMark), marshal(escaped)...)
+		}
 	}
 	return append(b, state...)
 }
 
+func marshal(m any) []byte {
+	state, err := json.Marshal(m)
+	if err != nil {
+		panic("save: " + err.Error())
+	}
+	return state
+}
+
 // LoadJSON makes the match that m points to what SaveJSON saved. Nothing of before is left, fields that are not exported included.
 func LoadJSON(b []byte, m any) error {
-	reflect.ValueOf(m).Elem().SetZero()
-	return json.Unmarshal(b, m)
+	v := reflect.ValueOf(m).Elem()
+	v.SetZero()
+	err := json.Unmarshal(b, m)
+	if len(b) > 0 && b[0] == escapedMark {
+		v.Set(mapStrings(v, unescapeBytes))
+	}
+	return err
+}
+
+// OnlySettings returns a [Def.PublicSettings] that keeps the named members of the settings object and drops all
+// others. Names match regardless of case, as in encoding/json. Without names, no setting is public.
+func OnlySettings(names ...string) func(settings []byte) []byte {
+	return func(settings []byte) []byte {
+		var all map[string]json.RawMessage
+		if json.Unmarshal(settings, &all) != nil {
+			return nil
+		}
+		public := map[string]json.RawMessage{}
+		for key, value := range all {
+			for _, name := range names {
+				if strings.EqualFold(key, name) {
+					public[key] = value
+				}
+			}
+		}
+		return marshal(public)
+	}
 }

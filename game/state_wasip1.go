@@ -9,3 +9,6 @@ func SaveJSON(b []byte, _ any) []byte { return b }
 
 // LoadJSON is for servers.
 func LoadJSON([]byte, any) error { return errors.New("load: not in a browser") }
+
+// OnlySettings is for servers: a browser has only the public settings.
+func OnlySettings(...string) func(settings []byte) []byte { return nil }

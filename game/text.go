@@ -5,6 +5,21 @@ import "unicode/utf8"
 // MaxText is the number of bytes of a text that a row may refer to.
 const MaxText = 1024
 
+// CutText returns the longest prefix of s that has at most n bytes and does not end inside a UTF-8 character. Use it
+// instead of s[:n] for chat lines and other text from players.
+func CutText(s string, n int) string {
+	if len(s) <= n {
+		return s
+	}
+	n = max(n, 0)
+	for end := n; end >= 0 && end > n-utf8.UTFMax; end-- {
+		if utf8.RuneStart(s[end]) {
+			return s[:end]
+		}
+	}
+	return s[:n] // not UTF-8 here
+}
+
 // Texts is a [View] that knows the texts of fields. Those of clients and of package gametest do.
 type Texts interface {
 	// Text returns what a field with Text means by a value; "" for 0 and for values that no row of the view has.
@@ -46,10 +61,7 @@ func (r *Rows) Text(s string) int32 {
 	t := r.texts
 	if len(s) > MaxText {
 		t.cut = max(t.cut, len(s))
-		s = s[:MaxText]
-		for !utf8.ValidString(s) && len(s) > MaxText-utf8.UTFMax {
-			s = s[:len(s)-1]
-		}
+		s = CutText(s, MaxText)
 	}
 	if n, ok := t.numbers[s]; ok {
 		t.known[n].used = t.now

@@ -31,6 +31,11 @@ type Options struct {
 	// match's See is proven for a player alone.
 	Contact bool
 
+	// Tolerance is how far a predicted field may be from the server's value, in steps of the field (1/scale for a
+	// float of package structs). The default, 0, demands exact prediction. It is for games whose floats or physics
+	// engine keep more precision than players are sent.
+	Tolerance int
+
 	// Saved are states that other versions of the rules saved, see Snapshot: at least one of every version that Def.Loads names. States
 	// of the definition's own version may be among them, to notice when its format changes and its version does not.
 	Saved []Saved

@@ -10,7 +10,7 @@ import (
 // cause is what usually makes two runs of the same events differ.
 func cause(loaded bool) string {
 	if loaded {
-		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it (JSON keeps no string that is not UTF-8, such as the bytes of a command may be)"
+		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it"
 	}
 	return "probably the rules range over a map, look at a clock or at a global variable, use another generator than Tick.Rand, or start a goroutine"
 }

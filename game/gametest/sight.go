@@ -33,6 +33,7 @@ func verifySight(def game.Def, setup game.Setup, o Options) error {
 			continue
 		}
 		f := &foresight{def: def.WithDefaults(), alone: players == 1, ticks: max(1, aheadMS*setup.Hz/1000)}
+		f.tolerance = int64(o.Tolerance)
 		if err := f.run(setup, players); err != nil {
 			return fmt.Errorf("See, %d players: %w", players, err)
 		}
@@ -52,6 +53,8 @@ type foresight struct {
 	def   game.Def
 	alone bool
 	ticks int // ahead
+
+	tolerance int64
 
 	sim    *Sim
 	player *predict.Player
@@ -107,7 +110,9 @@ func (f *foresight) begin(setup game.Setup, players int) (err error) {
 		return err
 	}
 	f.past, f.before = nil, nil
-	f.player, err = predict.New(f.def, f.sim.Setup)
+	if f.player, err = predict.New(f.def, f.publicSetup()); err != nil {
+		return fmt.Errorf("with the settings that players are sent (Def.PublicSettings): %w", err)
+	}
 	for i := range players {
 		if f.def.Brain != nil && !f.alone {
 			f.sim.Bot(50, 0)
@@ -115,7 +120,14 @@ func (f *foresight) begin(setup game.Setup, players int) (err error) {
 			f.sim.Drive(f.sim.Join(game.Player{Name: "player"}), &presser{rand: game.NewRand(setup.Seed + uint64(i))})
 		}
 	}
-	return err
+	return nil
+}
+
+// publicSetup is the setup that a player's client has.
+func (f *foresight) publicSetup() game.Setup {
+	s := f.sim.Setup
+	s.Settings = f.def.SettingsForPlayers(s.Settings)
+	return s
 }
 
 func (f *foresight) step() {
@@ -230,7 +242,8 @@ func (f *foresight) compare(me uint32) error {
 		if missing == "" {
 			missing = "probably Step uses a field of the state that Rows does not show the player, or See does not take it back"
 		}
-		return fmt.Errorf("%d ticks ahead, %s: %s", f.ticks, wrong, missing)
+		return fmt.Errorf("%d ticks ahead, %s: %s (to allow rounding errors, set Options.Tolerance)",
+			f.ticks, wrong, missing)
 	}
 	return nil
 }
@@ -243,7 +256,7 @@ func (f *foresight) drift(me uint32) (err error) {
 		then.sights[me] = was
 		if p := recover(); p != nil {
 			err = fmt.Errorf("rows that went on as they moved last, as over a slow line, lead to a panic: %v", p)
-			f.player, _ = predict.New(f.def, f.sim.Setup)
+			f.player, _ = predict.New(f.def, f.publicSetup())
 		}
 	}()
 	now := was
@@ -288,7 +301,8 @@ func (f *foresight) wrong(me, id uint32, rows []predict.Row) string {
 		return fmt.Sprintf("row %d of kind %s is there, and was foreseen to go", id, f.def.Kinds[is.Kind].Name)
 	}
 	for k, x := range f.def.Kinds[is.Kind].Fields {
-		if want, got := is.Values[k], rows[i].Is[k]; !x.Text && (f.alone || x.Linear) && change(x, want, got) != 0 {
+		want, got := is.Values[k], rows[i].Is[k]
+		if off := int64(change(x, want, got)); !x.Text && (f.alone || x.Linear) && max(off, -off) > f.tolerance {
 			return fmt.Sprintf("%s.%s of the player's own row %d is %d, and was foreseen as %d", f.def.Kinds[is.Kind].Name, x.Name, id, want, got)
 		}
 	}
@@ -297,7 +311,7 @@ func (f *foresight) wrong(me, id uint32, rows []predict.Row) string {
 
 // missing finds the field of a state in JSON without which the row cannot be foreseen: with it taken from the server's state all is right.
 func (f *foresight) missing(me, id uint32) string {
-	m, err := f.def.New(f.sim.Setup)
+	m, err := f.def.New(f.publicSetup())
 	if err != nil {
 		return ""
 	}
@@ -320,7 +334,7 @@ func (f *foresight) missing(me, id uint32) string {
 			m, err := f.def.New(s)
 			return &grafted{Match: m, state: b}, err
 		}
-		p, err := predict.New(def, f.sim.Setup)
+		p, err := predict.New(def, f.publicSetup())
 		if err != nil {
 			return ""
 		}

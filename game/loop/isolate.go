@@ -54,6 +54,7 @@ func (e *panicError) where() string {
 // apply applies a record. Where the rules panic over what one player did, the tick is run again without that; where over something
 // else from outside, without anything from outside. It reports false if the match has failed.
 func (m *Match) apply(rec *journal.Record) bool {
+	m.before = m.core.takeSaved(m.before)
 	err := m.try(rec)
 	if err == nil {
 		return true
@@ -101,12 +102,8 @@ func (m *Match) outlive(rec *journal.Record, attrs []any) bool {
 }
 
 // exclude runs the tick without what one player did, for the first one with whom that goes well, and returns their number; 0 if there is
-// none. The state before is kept as a checkpoint, so that each attempt costs a load and a tick.
+// none. Each attempt costs a load and a tick.
 func (m *Match) exclude(rec *journal.Record) uint32 {
-	before := slices.Clone(m.core.Save())
-	if err := m.log.Checkpoint(rec.Tick-1, before); err != nil {
-		return 0
-	}
 	events := rec.Events
 	for _, player := range suspects(rec) {
 		rec.Events = slices.Insert(slices.Clone(events), 0, journal.Event{Kind: journal.EventExclude, Player: player})

@@ -86,3 +86,63 @@ func TestPanicNamesItsPlace(t *testing.T) {
 		t.Errorf("%v at %q", err, err.where())
 	}
 }
+
+// drifting is a match that is not deterministic: like a physics engine, it has a cache that Save cannot reach.
+type drifting struct {
+	Steps, X int32
+	cache    int32
+}
+
+func (d *drifting) Step(t *game.Tick) {
+	d.cache++
+	d.Steps++
+	d.X += d.cache
+	if slices.ContainsFunc(t.Events, func(e game.Event) bool { return e.Kind == game.EventCommand }) {
+		panic("no such item")
+	}
+}
+func (d *drifting) Rows(r *game.Rows)    { r.Add(game.All, 1, 0, d.X) }
+func (d *drifting) Save(b []byte) []byte { return game.SaveJSON(b, d) }
+func (d *drifting) Load(b []byte) error  { return game.LoadJSON(b, d) }
+
+// A panic costs only the command even if the game does not replay, whatever Def.Exact claims.
+func TestPanicWithoutDeterminism(t *testing.T) {
+	for _, exact := range []bool{false, true} {
+		bubble(t, func(t *testing.T) {
+			m, s := startTest(t, func(c *Config) {
+				c.Game = game.Def{Name: "drift", Version: 1, Exact: exact,
+					Kinds: []game.Kind{{Name: "body", Fields: []game.Field{{Name: "x", Bits: 31}}}},
+					New:   func(game.Setup) (game.Match, error) { return &drifting{}, nil }}
+			})
+			a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
+			skipped := func() (n int32) {
+				ok(t, m.Look(func(tick uint32, w game.Match) { n = int32(tick) - w.(*drifting).Steps }))
+				return n
+			}
+			before := skipped()
+			for i := range uint32(maxFault - 1) {
+				wait(75)
+				ok(t, m.Command(a, i+1, []byte("use 99")))
+			}
+			wait(2)
+			if !a.holds() || !b.holds() || s.over != 0 || m.cfg.Stats.Panics.Load() != maxFault-1 {
+				t.Fatalf("a %v, b %v, outcome %v, %d panics", a.holds(), b.holds(), s.over, m.cfg.Stats.Panics.Load())
+			}
+			if after := skipped(); after != before {
+				t.Errorf("%d ticks were lost", after-before)
+			}
+		})
+	}
+}
+
+func TestPublicSettings(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startTest(t, func(c *Config) {
+			c.Settings = []byte(`{"answer":"giraffe","size":3}`)
+			c.Game.PublicSettings = game.OnlySettings("size")
+		})
+		if got := string(m.PublicSettings()); got != `{"size":3}` {
+			t.Errorf("players get %s", got)
+		}
+	})
+}

@@ -6,15 +6,17 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
-	"crypto/sha256"
 	"embed"
-	"encoding/hex"
 	"fmt"
+	"io/fs"
+	"maps"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 	"sync"
-	"time"
+
+	"github.com/overtime-server/overtime/netcode/internal/static"
 )
 
 //go:embed dist package.json README.md
@@ -45,12 +47,23 @@ const (
 // packed are the files of the npm package.
 var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts"}
 
-// file is one file, ready to be served.
-type file struct {
-	body, zipped []byte // zipped is nil where that would be no shorter
-	ctype, etag  string
-	foreign      bool // pages of other servers may load it
+// Files serves a file system as a static host would, with content ETags, compression and range requests, and a folder's
+// index.html for the folder. Each version of a file is compressed once. Requests that name no file, and methods other
+// than GET and HEAD, go to next. The handler is safe for concurrent use.
+func Files(files fs.FS, next http.Handler) http.Handler { return static.Handler(files, next) }
+
+// Precompressed serves one file as Files does, from forms that were compressed in advance; gzipped and brotli may be
+// nil. hash identifies the content and is the basis of the ETag.
+func Precompressed(contentType, hash string, body, gzipped, brotli []byte) http.Handler {
+	return &static.File{Type: contentType, Hash: hash, Body: body, Gzip: gzipped, Brotli: brotli}
 }
+
+// ClientPaths returns the paths under which Handler serves the client, as opposed to the arena's page.
+func ClientPaths() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(served)), func(at string) bool { return !isClient(at) })
+}
+
+func isClient(address string) bool { return strings.HasPrefix(address, "/overtime") }
 
 // Handler serves the page at "/" and its files next to it, the client at "/overtime.js" and "/overtime-client.tgz", for GET and HEAD; every
 // other path is 404. It is safe for concurrent use.
@@ -65,24 +78,25 @@ func Handler() http.Handler {
 		case f == nil:
 			http.NotFound(w, r)
 		default:
-			f.serve(w, r)
+			w.Header().Set("Content-Security-Policy", csp)
+			w.Header().Set("Referrer-Policy", "no-referrer")
+			if isClient(r.URL.Path) { // pages of other servers may load it
+				w.Header().Set("Access-Control-Allow-Origin", "*")
+			}
+			f.ServeHTTP(w, r)
 		}
 	})
 }
 
 // load makes the files ready, once for all nodes of a process. They are read-only then.
-var load = sync.OnceValue(func() map[string]*file {
-	all := map[string]*file{}
+var load = sync.OnceValue(func() map[string]*static.File {
+	all := map[string]*static.File{}
 	for address, ctype := range served {
 		body, err := read(address)
 		if err != nil {
 			panic(err) // a file that is embedded: a bug in this package
 		}
-		sum := sha256.Sum256(body)
-		all[address] = &file{body: body, ctype: ctype, etag: hex.EncodeToString(sum[:8]), foreign: strings.HasPrefix(address, "/overtime")}
-		if z := zip(body); len(z) < len(body)*9/10 {
-			all[address].zipped = z
-		}
+		all[address] = static.NewFile(ctype, body)
 	}
 	return all
 })
@@ -95,40 +109,6 @@ func read(address string) ([]byte, error) {
 		return pack()
 	}
 	return files.ReadFile("dist" + address)
-}
-
-// serve writes the file. Browsers keep it and ask each time whether it is still the same: a new binary is a new page.
-func (f *file) serve(w http.ResponseWriter, r *http.Request) {
-	h := w.Header()
-	h.Set("Content-Type", f.ctype)
-	h.Set("Cache-Control", "no-cache")
-	h.Set("Content-Security-Policy", csp)
-	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Referrer-Policy", "no-referrer")
-	if f.foreign {
-		h.Set("Access-Control-Allow-Origin", "*")
-	}
-	body, tag := f.body, f.etag
-	if f.zipped != nil {
-		h.Set("Vary", "Accept-Encoding")
-		if acceptsGzip(r) {
-			h.Set("Content-Encoding", "gzip")
-			body, tag = f.zipped, tag+"-gzip"
-		}
-	}
-	h.Set("ETag", `"`+tag+`"`)
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body)) // compares If-None-Match as RFC 9110 13.1.2 says
-}
-
-// acceptsGzip reads Accept-Encoding as far as browsers and proxies write it.
-func acceptsGzip(r *http.Request) bool {
-	for x := range strings.SplitSeq(r.Header.Get("Accept-Encoding"), ",") {
-		name, q, _ := strings.Cut(strings.ReplaceAll(x, " ", ""), ";")
-		if name == "gzip" {
-			return q != "q=0"
-		}
-	}
-	return false
 }
 
 // zip compresses with gzip, the same bytes for the same input.

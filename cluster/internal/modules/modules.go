@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"net/http"
+	"path"
 	"reflect"
 	"strconv"
 	"strings"
@@ -20,12 +21,16 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/web"
 )
 
 const (
 	lookEvery = 2 * time.Second
 	maxBytes  = 64 << 20 // of a file
 	kept      = 8        // modules that are served though newer ones are there: pages may still load them
+
+	maxUnpacked = 256 << 20 // bytes of a module
+	searchDepth = 3         // levels of folders
 )
 
 // Store has the modules of some games. All methods may be called from any goroutine.
@@ -34,15 +39,18 @@ type Store struct {
 	games []game.Def
 	log   *slog.Logger
 
+	present []string // modules found when Run began; only Run uses it
+
 	mu   sync.Mutex // guards the following
 	all  []*module  // newest last
 	seen map[string]string
 }
 
-// module is one game's rules, compressed in two ways.
+// module is one game's rules.
 type module struct {
-	hash         string
-	brotli, gzip []byte
+	http.Handler
+	hash string
+	size int // bytes that a browser downloads
 }
 
 // New returns a store of what is in files; nil: nothing ever is, and Run must not be called.
@@ -66,6 +74,9 @@ func (s *Store) Run(ctx context.Context, tell func(hashes map[string]string)) {
 			hashes[g.Name], packages[g.Name] = "", at
 		}
 	}
+	if len(packages) > 0 {
+		s.present = search(s.files)
+	}
 	for first := true; ; first = false {
 		if s.look(hashes) || first {
 			now := map[string]string{}
@@ -88,7 +99,7 @@ func (s *Store) Run(ctx context.Context, tell func(hashes map[string]string)) {
 // look reads what is new, and reports whether anything is.
 func (s *Store) look(hashes map[string]string) (changed bool) {
 	for _, g := range s.games {
-		name := Name(g)
+		name := s.locate(g)
 		state := ""
 		for _, end := range []string{".br", ".gz"} {
 			info, err := fs.Stat(s.files, name+end)
@@ -110,10 +121,30 @@ func (s *Store) look(hashes map[string]string) (changed bool) {
 		if hashes[g.Name] != m.hash {
 			hashes[g.Name], changed = m.hash, true
 			s.add(m)
-			s.log.Info("browsers play the rules ahead of the server", "game", g.Name, "bytes", len(m.brotli))
+			s.log.Info("browsers play the rules ahead of the server", "game", g.Name, "bytes", m.size)
 		}
 	}
 	return changed
+}
+
+// locate returns the path of a game's module without its ending.
+func (s *Store) locate(g game.Def) string {
+	for _, found := range s.present {
+		if path.Base(found) == Name(g)+".gz" {
+			return strings.TrimSuffix(found, ".gz")
+		}
+	}
+	return Name(g)
+}
+
+// search lists the modules in files, outermost first. //go:embed keeps the path to a folder, so it looks a few levels
+// deep.
+func search(files fs.FS) (all []string) {
+	for depth := range searchDepth + 1 {
+		found, _ := fs.Glob(files, strings.Repeat("*/", depth)+"*.wasm.gz") // the pattern is valid
+		all = append(all, found...)
+	}
+	return all
 }
 
 func read(files fs.FS, name string) (*module, error) {
@@ -129,11 +160,16 @@ func read(files fs.FS, name string) (*module, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s.gz: %w", name, err)
 	}
-	h := sha256.New() // of the module itself
-	if _, err := io.Copy(h, z); err != nil {
+	body, err := io.ReadAll(io.LimitReader(z, maxUnpacked+1))
+	if err == nil && len(body) > maxUnpacked {
+		err = fmt.Errorf("larger than %d MiB", maxUnpacked>>20)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s.gz: %w", name, err)
 	}
-	return &module{hash: hex.EncodeToString(h.Sum(nil)[:16]), brotli: br, gzip: gz}, nil
+	sum := sha256.Sum256(body)
+	hash := hex.EncodeToString(sum[:16])
+	return &module{web.Precompressed("application/wasm", hash, bytes.Clone(body), gz, br), hash, len(br)}, nil
 }
 
 func (s *Store) add(m *module) {
@@ -151,6 +187,10 @@ func (s *Store) advise(hashes, packages map[string]string) {
 	for _, g := range s.games {
 		if at := packages[g.Name]; at != "" && hashes[g.Name] == "" {
 			names, missing = append(names, g.Name), append(missing, at)
+			if len(s.present) > 0 {
+				s.log.Warn("no prediction module fits this version of the game; build it again", "game", g.Name,
+					"want", Name(g)+".gz and .br", "found", strings.Join(s.present, ","))
+			}
 		}
 	}
 	if len(names) > 0 {
@@ -192,31 +232,8 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this server has no such rules", http.StatusNotFound)
 		return
 	}
-	h := w.Header()
-	h.Set("Content-Type", "application/wasm")
-	h.Set("Cache-Control", "public, max-age=31536000, immutable")
-	h.Set("Vary", "Accept-Encoding")
-	h.Set("X-Content-Type-Options", "nosniff")
-	body, etag := m.gzip, m.hash+"-gzip"
-	switch {
-	case accepts(r, "br"):
-		body, etag = m.brotli, m.hash+"-br"
-		h.Set("Content-Encoding", "br")
-	case accepts(r, "gzip"):
-		h.Set("Content-Encoding", "gzip")
-	default:
-		z, err := gzip.NewReader(bytes.NewReader(m.gzip))
-		if err == nil {
-			body, err = io.ReadAll(z)
-		}
-		if err != nil {
-			http.Error(w, "the rules cannot be unpacked", http.StatusInternalServerError)
-			return
-		}
-		etag = m.hash
-	}
-	h.Set("ETag", `"`+etag+`"`)
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
+	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
+	m.ServeHTTP(w, r)
 }
 
 func (s *Store) find(hash string) *module {
@@ -228,21 +245,4 @@ func (s *Store) find(hash string) *module {
 		}
 	}
 	return nil
-}
-
-// accepts reads Accept-Encoding (RFC 9110 12.5.3): a coding that is named counts more than *, and one of weight 0 is refused.
-func accepts(r *http.Request, coding string) bool {
-	any := false
-	for x := range strings.SplitSeq(strings.Join(r.Header.Values("Accept-Encoding"), ","), ",") {
-		name, q, _ := strings.Cut(strings.ToLower(strings.ReplaceAll(x, " ", "")), ";")
-		weight, err := strconv.ParseFloat(strings.TrimPrefix(q, "q="), 64)
-		yes := err != nil || weight > 0
-		switch name {
-		case coding:
-			return yes
-		case "*":
-			any = yes
-		}
-	}
-	return any
 }

@@ -10,9 +10,12 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"testing/synctest"
 	"time"
 
@@ -100,4 +103,53 @@ func TestModulesCome(t *testing.T) {
 			t.Errorf("unknown rules: %d", w.Code)
 		}
 	})
+}
+
+// run lets a store look at files once, and returns it with the hash of tag's module and its log.
+func run(files fstest.MapFS) (s *Store, hash, log string) {
+	var logged lines
+	s = New(files, []game.Def{tag.Game()}, slog.New(slog.NewTextHandler(&logged, nil)))
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	s.Run(ctx, func(h map[string]string) { hash = h["tag"] })
+	return s, hash, logged.String()
+}
+
+func built(name string) fstest.MapFS {
+	return fstest.MapFS{
+		name + ".wasm.gz": {Data: zipped("module")}, name + ".wasm.br": {Data: []byte("br")}, "page/index.html": {},
+	}
+}
+
+func TestEmbeddedModulesAreFound(t *testing.T) {
+	for _, folder := range []string{"", "rules/", "web/dist/rules/"} {
+		if _, hash, log := run(built(folder + "tag-1")); hash == "" {
+			t.Errorf("not found in %q: %s", folder, log)
+		}
+	}
+	_, hash, log := run(built("rules/tag-7"))
+	if hash != "" || !strings.Contains(log, "level=WARN") || !strings.Contains(log, "rules/tag-7.wasm.gz") {
+		t.Errorf("a module of another version: hash %q, log %s", hash, log)
+	}
+}
+
+// A request costs no decompression, and a shared cache keeps the responses for different origins apart.
+func TestServingIsCheapAndKeepsVary(t *testing.T) {
+	files := built("tag-1")
+	files["tag-1.wasm.gz"].Data = zipped(strings.Repeat("module", 1<<18))
+	s, hash, _ := run(files)
+	r := httptest.NewRequest("HEAD", "/", nil)
+	r.SetPathValue("hash", hash)
+	w := httptest.NewRecorder()
+	w.Header().Set("Vary", "Origin")
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	s.ServeHTTP(w, r)
+	runtime.ReadMemStats(&after)
+	if used := after.TotalAlloc - before.TotalAlloc; w.Code != http.StatusOK || used > 1<<18 {
+		t.Errorf("status %d, %d bytes allocated", w.Code, used)
+	}
+	if vary := w.Header().Values("Vary"); !slices.Equal(vary, []string{"Origin", "Accept-Encoding"}) {
+		t.Errorf("Vary: %v", vary)
+	}
 }

@@ -2,6 +2,7 @@ package playerapi
 
 import (
 	"io/fs"
+	"mime"
 	"net/http"
 	"path"
 	"strings"
@@ -9,67 +10,125 @@ import (
 	"github.com/overtime-server/overtime/netcode/web"
 )
 
-// clientFiles are served whatever the game's own page is.
-var clientFiles = []string{"/overtime.js", "/overtime-predict.js", "/overtime-marked.js", "/overtime.d.ts", "/overtime-client.tgz"}
-
-// Page is what the player listener serves besides its own routes: the client, the game's page, then the game's handler. Without either, both nil,
-// it is the page that plays the arena.
+// Page is what the player listener serves besides its own routes: the client, the game's page, then the game's handler.
+// A client-side route such as /room/abc that none of them knows gets the page's index.html. If page and next are both
+// nil, it serves the page that plays the arena.
 func Page(page fs.FS, next http.Handler) http.Handler {
 	ours := web.Handler()
 	if page == nil && next == nil {
 		return ours
 	}
-	mux := http.NewServeMux()
-	for _, f := range clientFiles {
-		mux.Handle(f, ours)
-	}
-	if next == nil {
-		next = http.NotFoundHandler()
-	}
 	if page != nil {
-		next = pageHandler(rooted(page), next)
+		page = rooted(page)
+		next = web.Files(page, clientRoutes(web.Files(page, http.NotFoundHandler()), next))
+	}
+	mux := http.NewServeMux()
+	for _, file := range web.ClientPaths() {
+		mux.Handle(file, ours)
 	}
 	mux.Handle("/", next)
 	return mux
 }
 
-// rooted returns the folder that has index.html: files itself, or its only folder, as with //go:embed of one.
+// rooted returns the folder that has index.html. //go:embed keeps the path to a folder, such as web/dist, so rooted
+// descends for as long as there is nothing but one folder.
 func rooted(files fs.FS) fs.FS {
-	if _, err := fs.Stat(files, "index.html"); err == nil {
+	list, err := fs.ReadDir(files, ".")
+	if err != nil || len(list) != 1 || !list[0].IsDir() {
 		return files
 	}
-	list, err := fs.ReadDir(files, ".")
-	if err == nil && len(list) == 1 && list[0].IsDir() {
-		if sub, err := fs.Sub(files, list[0].Name()); err == nil {
-			return sub
-		}
+	sub, err := fs.Sub(files, list[0].Name())
+	if err != nil {
+		return files
 	}
-	return files
+	deeper := rooted(sub)
+	if _, err := fs.Stat(deeper, "index.html"); err == nil {
+		return deeper
+	}
+	return sub
 }
 
-// pageHandler serves files, and passes all other requests to next. Folders are not listed.
-func pageHandler(files fs.FS, next http.Handler) http.Handler {
-	server := http.FileServerFS(files)
+// clientRoutes handles the requests that name no file. The game's handler, which may be nil, comes first; a page that
+// it does not know is answered with the site's index.html.
+func clientRoutes(site, handler http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method != http.MethodGet && r.Method != http.MethodHead || !isFile(files, r.URL.Path) {
-			next.ServeHTTP(w, r)
+		switch {
+		case handler == nil && !isClientRoute(r, true):
+			http.NotFound(w, r)
 			return
+		case handler != nil && !isClientRoute(r, false):
+			handler.ServeHTTP(w, r)
+			return
+		case handler != nil:
+			held := &notFoundWriter{ResponseWriter: w}
+			if handler.ServeHTTP(held, r); !held.unrouted() {
+				return
+			}
 		}
-		w.Header().Set("Cache-Control", "no-cache") // a new server may have a new page
-		w.Header().Set("X-Content-Type-Options", "nosniff")
-		server.ServeHTTP(w, r)
+		w.Header().Add("Vary", "Accept")
+		index := r.Clone(r.Context())
+		index.URL.Path = "/"
+		site.ServeHTTP(w, index)
 	})
 }
 
-// isFile reports whether there is a file for a request's path, or a folder with an index.
-func isFile(files fs.FS, at string) bool {
-	name := strings.TrimPrefix(path.Clean("/"+at), "/")
-	if name == "" {
-		name = "."
+// isClientRoute reports whether a request asks for a page rather than for an asset or data. With anyType, a client that
+// accepts anything counts too, as link previews do.
+func isClientRoute(r *http.Request, anyType bool) bool {
+	if r.Method != http.MethodGet && r.Method != http.MethodHead {
+		return false
 	}
-	info, err := fs.Stat(files, name)
-	if err == nil && info.IsDir() {
-		info, err = fs.Stat(files, path.Join(name, "index.html"))
+	accept, ext := r.Header.Get("Accept"), path.Ext(r.URL.Path)
+	if strings.Contains(accept, "text/html") {
+		return mime.TypeByExtension(ext) == ""
 	}
-	return err == nil && !info.IsDir()
+	return anyType && ext == "" && (accept == "" || accept == "*/*")
+}
+
+// notFoundWriter holds back the response of http.NotFound, with which routers say that they have no such route. Any
+// other response passes, including a 404 in the handler's own words.
+type notFoundWriter struct {
+	http.ResponseWriter
+	held    bool // status 404 has not been passed on
+	dropped bool // nor will it be
+}
+
+func (w *notFoundWriter) WriteHeader(status int) {
+	if w.held = status == http.StatusNotFound; !w.held {
+		w.ResponseWriter.WriteHeader(status)
+	}
+}
+
+func (w *notFoundWriter) Write(b []byte) (int, error) {
+	if w.dropped = w.dropped || w.held && string(b) == "404 page not found\n"; w.dropped {
+		return len(b), nil
+	}
+	w.release()
+	return w.ResponseWriter.Write(b)
+}
+
+// Flush implements http.Flusher.
+func (w *notFoundWriter) Flush() {
+	if !w.dropped {
+		w.release()
+		_ = http.NewResponseController(w.ResponseWriter).Flush() // the interface has no way to report an error
+	}
+}
+
+// Unwrap is for http.ResponseController.
+func (w *notFoundWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (w *notFoundWriter) release() {
+	if w.held {
+		w.held = false
+		w.ResponseWriter.WriteHeader(http.StatusNotFound)
+	}
+}
+
+// unrouted completes the handler's response, or reports that it had no route and nothing has been written.
+func (w *notFoundWriter) unrouted() bool {
+	if !w.dropped {
+		w.release()
+	}
+	return w.dropped
 }

@@ -2,9 +2,12 @@ package cluster
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
+	"net/http"
 
+	"github.com/overtime-server/overtime/bots"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
@@ -15,7 +18,10 @@ import (
 
 // openPlayer opens the player listener and wires up the parts behind it.
 func (n *Node) openPlayer() error {
-	var err error
+	err := proxies.CheckHeader(n.cfg.ProxyHeader)
+	if err != nil {
+		return fmt.Errorf("--proxy-header: %w", err)
+	}
 	if n.cert, err = certificate.Open(n.cfg.TLSCert, n.cfg.TLSKey, n.cfg.Log); err != nil {
 		return fmt.Errorf("tls: %w", err)
 	}
@@ -40,13 +46,24 @@ func (n *Node) openPlayer() error {
 		return err
 	}
 	n.wire(origins)
-	n.player.ForPlayers(proxies.Trusted(n.cfg.TrustedProxies).Handler(n.players.Handler()), n.cert.Config(), n.cfg.Log)
+	n.player.ForPlayers(n.behindProxies(n.players.Handler()), n.cert.Config(), n.cfg.Log)
 	if files := n.cfg.net.files; files > 0 && uint64(n.cfg.MaxPlayers) > files {
 		n.cfg.Log.Warn("there is no room for so many players: each takes a file (ulimit -n, LimitNOFILE)", "max_players", n.cfg.MaxPlayers, "files", files)
 	}
 	n.limiter = listener.NewLimiter(n.cfg.net.files, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
 	n.player.Watch(n.limiter.State)
 	return nil
+}
+
+// startBots sends Config.Bots to the player listener. They do not verify certificates: they come by an address that no
+// certificate names, and as guests they have nothing to protect.
+func (n *Node) startBots() *bots.Residents {
+	return bots.ResideTLS(n.URL(), n.cfg.Games[0], n.cfg.Bots, &tls.Config{InsecureSkipVerify: true}, n.cfg.Log)
+}
+
+// behindProxies gives h the address and scheme of the client rather than those of a trusted proxy.
+func (n *Node) behindProxies(h http.Handler) http.Handler {
+	return proxies.Trusted(n.cfg.TrustedProxies).Handler(n.cfg.ProxyHeader, n.cfg.Log, h)
 }
 
 // allowedOrigins returns the origin check of the player listener: Config.Origins and the pages of the cluster's nodes.

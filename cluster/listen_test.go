@@ -99,7 +99,7 @@ func TestHeadersAreBounded(t *testing.T) {
 	n := startNode(t, nil)
 	h := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	for _, url := range []string{n.URL() + "/healthz", n.AdminURL() + "/v1/matches"} {
-		for size, want := range map[int]int{listener.MaxHeader / 2: 200, 4 * listener.MaxHeader: 431} {
+		for size, want := range map[int]int{24 << 10: 200, 4 * listener.MaxHeader: 431} {
 			r, err := http.NewRequest("GET", url, nil)
 			if err != nil {
 				t.Fatal(err)

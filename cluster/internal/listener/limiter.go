@@ -1,6 +1,8 @@
 package listener
 
 import (
+	"container/list"
+	"crypto/tls"
 	"log/slog"
 	"net"
 	"net/http"
@@ -10,7 +12,8 @@ import (
 )
 
 // Limiter bounds the connections of the player listener that are not WebSockets, or not yet. A client that opens many and sends nothing must not use
-// up the process's file descriptors, which operators and players need. It locks itself.
+// up the process's file descriptors, which operators and players need. When all are in use, the connection that has been
+// idle longest makes room for a new one. It locks itself.
 type Limiter struct {
 	most, each int                   // connections in all, and of one network; static
 	exempt     func(netip.Addr) bool // says whether an address speaks for many, as proxies do; static
@@ -19,6 +22,8 @@ type Limiter struct {
 	mu      sync.Mutex // guards the following
 	from    map[net.Conn]netip.Addr
 	count   map[netip.Addr]int // by network
+	idle    list.List          // of net.Conn between two requests, oldest first
+	idleAt  map[net.Conn]*list.Element
 	refused uint64
 	said    time.Time // when that was logged last
 }
@@ -37,19 +42,55 @@ func NewLimiter(files uint64, exempt func(netip.Addr) bool, log *slog.Logger) *L
 		files = manyFiles
 	}
 	most := int(files / idleShare)
-	return &Limiter{most: most, each: max(leastEach, most/eachShare), exempt: exempt, log: log, from: map[net.Conn]netip.Addr{}, count: map[netip.Addr]int{}}
+	return &Limiter{
+		most: most, each: max(leastEach, most/eachShare), exempt: exempt, log: log,
+		from: map[net.Conn]netip.Addr{}, count: map[netip.Addr]int{}, idleAt: map[net.Conn]*list.Element{},
+	}
 }
 
 // State is the ConnState of the listener's server.
 func (l *Limiter) State(conn net.Conn, s http.ConnState) {
 	switch s {
 	case http.StateNew:
+		l.makeRoom()
 		if !l.enter(conn) {
 			_ = conn.Close() // net/http notices, and is done with it
 		}
+	case http.StateIdle, http.StateActive:
+		l.setIdle(conn, s == http.StateIdle)
 	case http.StateHijacked, http.StateClosed:
 		l.leave(conn)
 	}
+}
+
+func (l *Limiter) setIdle(conn net.Conn, idle bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if e := l.idleAt[conn]; e != nil {
+		l.idle.Remove(e)
+		delete(l.idleAt, conn)
+	}
+	if _, counted := l.from[conn]; counted && idle {
+		l.idleAt[conn] = l.idle.PushBack(conn)
+	}
+}
+
+// makeRoom closes the connection that has been idle longest if the limit is reached.
+func (l *Limiter) makeRoom() {
+	var conn net.Conn
+	l.mu.Lock()
+	if len(l.from) >= l.most && l.idle.Len() > 0 {
+		conn = l.idle.Front().Value.(net.Conn)
+	}
+	l.mu.Unlock()
+	if conn == nil {
+		return
+	}
+	l.leave(conn)
+	if secure, ok := conn.(*tls.Conn); ok {
+		conn = secure.NetConn() // writing the TLS alert could block the accept loop
+	}
+	_ = conn.Close()
 }
 
 func (l *Limiter) enter(conn net.Conn) bool {
@@ -75,6 +116,7 @@ func (l *Limiter) enter(conn net.Conn) bool {
 }
 
 func (l *Limiter) leave(conn net.Conn) {
+	l.setIdle(conn, false)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	network, ok := l.from[conn]

@@ -55,3 +55,25 @@ func TestLimiter(t *testing.T) {
 		t.Errorf("a proxy gets %d of what is free, want 128", len(proxy))
 	}
 }
+
+// Idle connections are kept for a long time, so they must never keep a new client out.
+func TestIdleConnectionsMakeRoom(t *testing.T) {
+	l := NewLimiter(8, netip.Addr.IsLoopback, slog.New(slog.DiscardHandler))
+	open := func(states ...http.ConnState) *caller {
+		c := &caller{from: "127.0.0.1:1"}
+		l.State(c, http.StateNew)
+		for _, s := range states {
+			l.State(c, s)
+		}
+		return c
+	}
+	busy, socket := open(http.StateIdle, http.StateActive), open(http.StateIdle, http.StateHijacked)
+	oldest, newer, silent := open(http.StateIdle), open(http.StateIdle), open()
+	if c := open(); c.closed || !oldest.closed || newer.closed {
+		t.Errorf("closed: new %v, oldest idle %v, newer idle %v", c.closed, oldest.closed, newer.closed)
+	}
+	l.State(oldest, http.StateClosed)
+	if a, b := open(), open(); a.closed || !b.closed || busy.closed || socket.closed || silent.closed {
+		t.Errorf("closed: last that fits %v, next %v, busy %v, WebSocket %v", a.closed, b.closed, busy.closed, socket.closed)
+	}
+}

@@ -22,10 +22,13 @@ const (
 	readHeaderTLS = 2900 * time.Millisecond
 	readBody      = 10 * time.Second // headers included
 	writeBody     = 30 * time.Second // answers of the player listener; connections to /v1/play have limits of their own
-	keepAlive     = 60 * time.Second
-	answerTime    = time.Minute // answers of the admin listener: half of it a caller may wait for a ticket, and the rest is for reading
+	answerTime    = time.Minute      // answers of the admin listener: half of it a caller may wait for a ticket, and the rest is for reading
 	longProfile   = 5 * time.Minute
-	MaxHeader     = 8 << 10 // bytes; net/http adds 4 KiB
+	MaxHeader     = 32 << 10 // bytes, with room for the cookies of a whole domain; net/http adds 4 KiB
+
+	// A load balancer must be the one that closes an idle connection, or it answers a request that crosses the close
+	// with 502. Their timeouts range from 60 s (AWS, nginx) over 600 s (Google Cloud) to 900 s (Cloudflare).
+	keepAlive = 920 * time.Second
 )
 
 // Listener is a listener with its HTTP server.

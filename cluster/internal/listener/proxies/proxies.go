@@ -1,14 +1,19 @@
-// Package proxies finds out who the client of a request is when proxies stand between. What Forwarded and X-Forwarded-For say is believed from
-// trusted proxies only, from the right, up to the first address that is none of them: whatever a client writes stands further left. Handlers
-// behind see the client's address in RemoteAddr, and "https" in X-Forwarded-Proto where the client speaks TLS to the first proxy.
+// Package proxies finds the client of a request that came through reverse proxies. It reads one header, from trusted
+// proxies only, from right to left, up to the first address that is not a proxy: whatever a client writes stands
+// further left. It never combines headers, because a proxy passes on unchanged those that it does not write.
+//
+// Handlers see the client's address in RemoteAddr, and "https" in X-Forwarded-Proto if the client used TLS.
 package proxies
 
 import (
+	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Trusted are the networks of proxies; loopback always is one. Without any, anybody may say that they speak TLS: they mislead only themselves.
@@ -19,72 +24,99 @@ func (t Trusted) Has(a netip.Addr) bool {
 	return a.IsLoopback() || slices.ContainsFunc(t, func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
-// Handler gives next the request as the client made it.
-func (t Trusted) Handler(next http.Handler) http.Handler {
+// The headers that proxies commonly write.
+const (
+	forwardedFor   = "X-Forwarded-For"
+	forwardedProto = "X-Forwarded-Proto"
+	forwarded      = "Forwarded" // RFC 7239
+)
+
+// CheckHeader returns an error unless name is empty or the name of a header.
+func CheckHeader(name string) error {
+	if strings.Trim(strings.ToLower(name), "abcdefghijklmnopqrstuvwxyz0123456789-_") != "" {
+		return fmt.Errorf("%q is not a header name such as X-Forwarded-For, Forwarded or X-Real-IP", name)
+	}
+	return nil
+}
+
+// Handler gives next the request as the client made it. header names the header in which the proxies write the
+// client's address. If it is empty, that is X-Forwarded-For, or Forwarded for a request without X-Forwarded-For.
+func (t Trusted) Handler(header string, log *slog.Logger, next http.Handler) http.Handler {
+	header = http.CanonicalHeaderKey(header)
+	var warn sync.Once
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		client, proto := t.client(r)
-		for _, name := range []string{"Forwarded", "X-Forwarded-For", "X-Forwarded-Proto"} {
+		name, trusted := header, t.Has(address(r.RemoteAddr))
+		if name == "" {
+			name = forwardedFor
+			if r.Header[forwardedFor] == nil && r.Header[forwarded] != nil {
+				name = forwarded
+			}
+		}
+		if trusted && name == forwarded && header == "" {
+			warn.Do(func() {
+				log.Warn("a proxy sends Forwarded without X-Forwarded-For: set --proxy-header Forwarded, "+
+					"or clients can choose their address with X-Forwarded-For", "proxy", address(r.RemoteAddr))
+			})
+		}
+		hops := readHops(r.Header, name)
+		proto := clientProto(r.Header, hops, header == forwarded)
+		for _, name := range []string{forwarded, forwardedFor, forwardedProto} {
 			r.Header.Del(name)
 		}
-		if proto != "" {
-			r.Header.Set("X-Forwarded-Proto", proto)
+		if proto != "" && (trusted || len(t) == 0) {
+			r.Header.Set(forwardedProto, proto)
 		}
-		if client.IsValid() {
+		if client := t.client(hops); trusted && client.IsValid() {
 			r.RemoteAddr = netip.AddrPortFrom(client, 0).String()
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// client returns who made a request, invalid for the peer itself, and how they speak to the first proxy, "" if nobody says so.
-func (t Trusted) client(r *http.Request) (client netip.Addr, proto string) {
-	hops := forwarded(r.Header.Values("Forwarded"))
-	if hops == nil {
-		hops = plain(r.Header)
-	}
-	if len(hops) > 0 {
-		proto = hops[0].proto
-	}
-	if proto == "" { // some say so in this header alone
-		proto, _, _ = strings.Cut(strings.Join(r.Header.Values("X-Forwarded-Proto"), ","), ",")
-		proto = strings.ToLower(strings.TrimSpace(proto))
-	}
-	if !t.Has(address(r.RemoteAddr)) {
-		if len(t) > 0 {
-			proto = ""
-		}
-		return client, proto
-	}
-	for i := len(hops) - 1; i >= 0; i-- {
-		a := address(hops[i].from)
-		if !a.IsValid() { // unknown, or hidden: the proxy before is all that is known
+// client returns the rightmost address that is not a proxy's; invalid if the nearest hop names none.
+func (t Trusted) client(hops []hop) (client netip.Addr) {
+	for _, h := range hops {
+		a := address(h.from)
+		if !a.IsValid() { // unknown or hidden: the proxy before it is all that is known
 			break
 		}
 		if client = a; !t.Has(a) {
 			break
 		}
 	}
-	return client, proto
+	return client
+}
+
+// clientProto returns the scheme that the client used with the first proxy; "" if no header says. A client that forges
+// it misleads only itself.
+func clientProto(h http.Header, hops []hop, preferHops bool) string {
+	proto, _, _ := strings.Cut(h.Get(forwardedProto), ",")
+	if proto == "" && !preferHops {
+		hops = readHops(h, forwarded)
+	}
+	if n := len(hops); n > 0 && hops[n-1].proto != "" && (proto == "" || preferHops) {
+		proto = hops[n-1].proto
+	}
+	return strings.ToLower(strings.TrimSpace(proto))
 }
 
 // hop is what one proxy says of where the request came from.
 type hop struct{ from, proto string }
 
-// forwarded reads the header of RFC 7239; nil if there is none.
-func forwarded(values []string) (hops []hop) {
-	if len(values) == 0 {
-		return nil
-	}
-	for element := range strings.SplitSeq(strings.Join(values, ","), ",") {
+// readHops parses Forwarded, or a header that lists addresses. The nearest proxy's entry comes first.
+func readHops(header http.Header, name string) (hops []hop) {
+	for _, element := range splitFromRight(strings.Join(header[name], ","), ',') {
+		if name != forwarded {
+			hops = append(hops, hop{from: element})
+			continue
+		}
 		var h hop
-		for pair := range strings.SplitSeq(element, ";") {
-			name, value, _ := strings.Cut(strings.TrimSpace(pair), "=")
-			value = strings.Trim(value, `"`)
-			switch strings.ToLower(name) {
+		for _, pair := range splitFromRight(element, ';') {
+			switch key, value, _ := strings.Cut(pair, "="); strings.ToLower(key) {
 			case "for":
-				h.from = value
+				h.from = strings.Trim(value, `"`)
 			case "proto":
-				h.proto = strings.ToLower(value)
+				h.proto = strings.Trim(value, `"`)
 			}
 		}
 		hops = append(hops, h)
@@ -92,14 +124,19 @@ func forwarded(values []string) (hops []hop) {
 	return hops
 }
 
-// plain reads X-Forwarded-For.
-func plain(header http.Header) (hops []hop) {
-	for _, list := range header.Values("X-Forwarded-For") {
-		for from := range strings.SplitSeq(list, ",") {
-			hops = append(hops, hop{from: strings.TrimSpace(from)})
+// splitFromRight splits s at separators outside quoted strings, last part first. It starts at the proxy's end, so that
+// neither a client's unbalanced quote nor a separator in a quoted Host changes how the proxy's part is read.
+func splitFromRight(s string, separator byte) (parts []string) {
+	quoted, end := false, len(s)
+	for i := len(s) - 1; i >= 0; i-- {
+		switch {
+		case s[i] == '"' && !(quoted && i > 0 && s[i-1] == '\\'):
+			quoted = !quoted
+		case s[i] == separator && !quoted:
+			parts, end = append(parts, strings.TrimSpace(s[i+1:end])), i
 		}
 	}
-	return hops
+	return append(parts, strings.TrimSpace(s[:end]))
 }
 
 // address reads an address with or without a port; invalid if it is none.

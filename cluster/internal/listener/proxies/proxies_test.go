@@ -1,11 +1,15 @@
 package proxies
 
 import (
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"strings"
 	"testing"
 )
+
+var discard = slog.New(slog.DiscardHandler)
 
 func TestClient(t *testing.T) {
 	const proxy, ingress, client = "10.0.0.7:4711", "10.0.0.1", "203.0.113.9"
@@ -35,7 +39,7 @@ func TestClient(t *testing.T) {
 		for i := 0; i < len(c.header); i += 2 {
 			r.Header.Add(c.header[i], c.header[i+1])
 		}
-		trusted.Handler(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		trusted.Handler("", discard, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			if r.RemoteAddr != c.from || r.Header.Get("X-Forwarded-Proto") != c.proto {
 				t.Errorf("%s: %s, %q; want %s, %q", name, r.RemoteAddr, r.Header.Get("X-Forwarded-Proto"), c.from, c.proto)
 			}
@@ -50,10 +54,48 @@ func TestNoProxies(t *testing.T) {
 		r.Header.Set("X-Forwarded-Proto", header)
 		r.Header.Set("X-Forwarded-For", "127.0.0.1")
 		from := r.RemoteAddr
-		Trusted(nil).Handler(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		Trusted(nil).Handler("", discard, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			if r.RemoteAddr != from || r.Header.Get("X-Forwarded-Proto") != want {
 				t.Errorf("%q: %s, %q", header, r.RemoteAddr, r.Header.Get("X-Forwarded-Proto"))
 			}
 		})).ServeHTTP(nil, r)
+	}
+}
+
+// A proxy passes on the headers that it does not write itself, so only one header may count.
+func TestOnlyOneHeaderCounts(t *testing.T) {
+	const client, forged = "203.0.113.9", "198.51.100.1"
+	for _, c := range []struct {
+		option      string
+		header      []string
+		from, proto string
+		warns       bool
+	}{
+		{"", []string{forwardedFor, client, forwardedProto, "https", forwarded, "for=" + forged + ";proto=http"},
+			client, "https", false},
+		{"", []string{forwardedFor, `"` + forged + ", " + client}, client, "", false},
+		{"", []string{forwardedFor, client, forwarded, "proto=https"}, client, "https", false},
+		{"", []string{forwarded, "for=" + client + ";proto=https"}, client, "https", true},
+		{"", []string{forwarded, "for=" + client + ";proto=http", forwardedProto, "https"}, client, "https", true},
+		{"forwarded", []string{forwardedFor, forged, forwardedProto, "http", forwarded, "for=" + client + ";proto=https"},
+			client, "https", false},
+		{"Forwarded", []string{forwarded, `for="` + forged + ", for=" + client}, client, "", false},
+		{"Forwarded", []string{forwarded, "for=" + client + `;host="a,for=` + forged + `"`}, client, "", false},
+		{"Forwarded", []string{forwarded, `host="a\";for=` + forged + `;";for=` + client}, client, "", false},
+		{"X-Forwarded-For", []string{forwarded, "for=" + forged}, "127.0.0.1", "", false},
+		{"CF-Connecting-IP", []string{"CF-Connecting-IP", client, forwardedFor, forged}, client, "", false},
+	} {
+		r := httptest.NewRequest("GET", "/", nil)
+		r.RemoteAddr = "127.0.0.1:1"
+		for i := 0; i < len(c.header); i += 2 {
+			r.Header.Add(c.header[i], c.header[i+1])
+		}
+		var log strings.Builder
+		Trusted(nil).Handler(c.option, slog.New(slog.NewTextHandler(&log, nil)), http.NotFoundHandler()).
+			ServeHTTP(httptest.NewRecorder(), r)
+		if address(r.RemoteAddr).String() != c.from || r.Header.Get(forwardedProto) != c.proto ||
+			strings.Contains(log.String(), "--proxy-header") != c.warns {
+			t.Errorf("%+v: got %s, %q, log %q", c, r.RemoteAddr, r.Header.Get(forwardedProto), &log)
+		}
 	}
 }

@@ -85,8 +85,16 @@ func (o *Origins) CORS(next http.Handler) http.Handler {
 			h.Set("Access-Control-Allow-Origin", origin)
 		}
 		if origin != "" && r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "" {
-			h.Set("Access-Control-Allow-Methods", "GET, POST, DELETE")
-			h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, Idempotency-Key")
+			methods, headers := "GET, POST, DELETE", "Authorization, Content-Type, Idempotency-Key"
+			if o.Allowed(r) { // a game's own handler may take other methods, its own headers and cookies
+				methods += ", PUT, PATCH"
+				if asked := r.Header.Get("Access-Control-Request-Headers"); asked != "" {
+					headers += ", " + asked
+				}
+				h.Set("Access-Control-Allow-Credentials", "true")
+			}
+			h.Set("Access-Control-Allow-Methods", methods)
+			h.Set("Access-Control-Allow-Headers", headers)
 			h.Set("Access-Control-Max-Age", "600")
 			w.WriteHeader(http.StatusNoContent)
 			return

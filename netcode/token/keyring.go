@@ -124,6 +124,9 @@ func Expiry(s string) time.Time {
 	return time.Time{}
 }
 
+// IsGuest reports whether s has the form of a guest token. It verifies nothing.
+func IsGuest(s string) bool { return strings.HasPrefix(s, kindGuest.prefix) }
+
 // genuine compares in constant time with what each key would have signed.
 func (k *Keyring) genuine(kd kind, text string, sum []byte) bool {
 	for _, key := range *k.keys.Load() {

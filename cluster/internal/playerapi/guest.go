@@ -1,6 +1,7 @@
 package playerapi
 
 import (
+	"errors"
 	"net/http"
 	"strings"
 	"time"
@@ -11,8 +12,11 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// guestLife is how long a guest's token is good for.
-const guestLife = 7 * 24 * time.Hour
+// guestLife is how long a guest is remembered after their last visit: every use of a token renews it.
+const guestLife = 365 * 24 * time.Hour
+
+// ErrGuestToken means that a request carries a guest token that has expired or was not signed by this cluster.
+var ErrGuestToken = errors.New("the guest token is invalid or has expired")
 
 // askGuest is the body of POST /v1/guest.
 type askGuest struct {
@@ -24,12 +28,14 @@ func (a *API) guest(w http.ResponseWriter, r *http.Request) {
 	if !admin.Read(w, r, MaxBody, true, &ask) {
 		return
 	}
-	if a.cfg.NoGuests {
-		admin.Problem(w, http.StatusForbidden, "guests may not play here")
+	g, ok := a.newGuest(ask.Name), true
+	if bearer, _ := bearerToken(r); a.cfg.NoGuests || token.IsGuest(bearer) {
+		g, ok = a.identify(w, r, ask.Name)
+	}
+	if !ok {
 		return
 	}
-	g := a.newGuest(ask.Name)
-	signed, err := a.keys.SignGuest(g)
+	signed, err := a.signGuest(g)
 	if err != nil {
 		a.broken(w, err)
 		return
@@ -38,7 +44,13 @@ func (a *API) guest(w http.ResponseWriter, r *http.Request) {
 }
 
 func (a *API) newGuest(name string) token.Guest {
-	return token.Guest{ID: peers.NewID("g"), Name: a.guestName(name), Expiry: time.Now().Add(guestLife)}
+	return token.Guest{ID: peers.NewID("g"), Name: a.guestName(name)}
+}
+
+// signGuest returns a token for a guest that lasts guestLife from now.
+func (a *API) signGuest(g token.Guest) (string, error) {
+	g.Expiry = time.Now().Add(guestLife)
+	return a.keys.SignGuest(g)
 }
 
 // guestName makes a name that can be shown.
@@ -58,18 +70,44 @@ func (a *API) identify(w http.ResponseWriter, r *http.Request, name string) (g t
 		admin.Problem(w, http.StatusForbidden, "guests may not play here")
 		return g, false
 	}
-	bearer, given := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	bearer, given := bearerToken(r)
 	if !given {
 		return a.newGuest(name), true
 	}
 	g, err := a.keys.VerifyGuest(bearer, time.Now())
 	if err != nil {
-		w.Header().Set("WWW-Authenticate", "Bearer")
-		admin.Problem(w, http.StatusUnauthorized, "the guest's token is wrong or has expired")
+		unauthorized(w)
 		return g, false
 	}
 	if name != "" {
 		g.Name = a.guestName(name)
 	}
 	return g, true
+}
+
+// bearerGuest returns the guest whose token a request carries, or ErrGuestToken. Other credentials are left to the
+// game's handler: found is false for them.
+func (a *API) bearerGuest(r *http.Request) (g token.Guest, found bool, err error) {
+	bearer, _ := bearerToken(r)
+	if !token.IsGuest(bearer) {
+		return g, false, nil
+	}
+	if g, err = a.keys.VerifyGuest(bearer, time.Now()); err != nil {
+		return g, false, ErrGuestToken
+	}
+	return g, true, nil
+}
+
+// bearerToken reads the Authorization header, whose scheme is case-insensitive (RFC 9110 11.1).
+func bearerToken(r *http.Request) (string, bool) {
+	scheme, credentials, ok := strings.Cut(r.Header.Get("Authorization"), " ")
+	if !ok || !strings.EqualFold(scheme, "Bearer") {
+		return "", false
+	}
+	return strings.TrimSpace(credentials), true
+}
+
+func unauthorized(w http.ResponseWriter) {
+	w.Header().Set("WWW-Authenticate", "Bearer")
+	admin.Problem(w, http.StatusUnauthorized, ErrGuestToken.Error())
 }

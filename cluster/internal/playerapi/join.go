@@ -41,13 +41,7 @@ func (a *API) joinMatch(w http.ResponseWriter, r *http.Request) {
 		a.unavailable(w, err)
 		return
 	}
-	signed, err := a.keys.SignPlayer(token.Player{Match: asked.Match, ID: g.ID, Name: g.Name, Expiry: time.Now().Add(TokenLife)})
-	if err != nil {
-		a.broken(w, err)
-		return
-	}
-	url, _ := a.playersURL(owner, r) // which named a host before
-	admin.JSON(w, http.StatusOK, map[string]string{"match_id": asked.Match, "url": url, "token": signed, "player_id": g.ID})
+	a.answerPlace(w, r, owner, g, token.Player{Match: asked.Match})
 }
 
 // askAdmit asks the owner of a match whether a player may join it.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -12,25 +11,59 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request to this node. Match and
-// Expiry of p are filled in; without an ID they are the guest whose token the request has as its bearer, or else a new one.
-func (a *API) Place(r *http.Request, match string, p token.Player) (url, signed, id string, err error) {
+// Place is the response that sends a player to a match.
+type Place struct {
+	Match  string `json:"match_id"`
+	URL    string `json:"url"`
+	Token  string `json:"token"`
+	Player string `json:"player_id"`
+	Guest  string `json:"guest_token,omitempty"` // replaces the guest token of the request
+}
+
+// Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request
+// to this node. Match and Expiry of p are filled in. Without an ID, the player is the guest whose token the request
+// carries, or else a new one; a guest token that does not verify is ErrGuestToken.
+func (a *API) Place(r *http.Request, match string, p token.Player) (place Place, err error) {
 	rec, err := a.router.Running(r.Context(), match)
 	if err != nil {
-		return "", "", "", err
+		return Place{}, err
 	}
 	owner, _ := a.router.PlayedOn(rec)
-	if url, err = a.playersURL(owner, r); err != nil {
-		return "", "", "", err
+	if place.URL, err = a.playersURL(owner, r); err != nil {
+		return Place{}, err
 	}
-	if bearer, given := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); given && p.ID == "" {
-		if g, err := a.keys.VerifyGuest(bearer, time.Now()); err == nil { // else the bearer is the handler's business
+	if p.ID == "" {
+		g, found, err := a.bearerGuest(r)
+		if found {
 			p.ID, p.Name = g.ID, cmp.Or(p.Name, g.Name)
+			place.Guest, err = a.signGuest(g)
+		}
+		if err != nil {
+			return Place{}, err
 		}
 	}
-	p.Match, p.ID, p.Name, p.Expiry = match, cmp.Or(p.ID, peers.NewID("g")), a.guestName(p.Name), time.Now().Add(TokenLife)
-	if signed, err = a.keys.SignPlayer(p); err != nil {
-		return "", "", "", fmt.Errorf("%w: player %.64q: the id, or claims that are no JSON of at most 256 bytes", admin.ErrInvalid, p.ID)
+	p.ID, p.Name = cmp.Or(p.ID, peers.NewID("g")), a.guestName(p.Name)
+	p.Match, p.Expiry = match, time.Now().Add(TokenLife)
+	if place.Token, err = a.keys.SignPlayer(p); err != nil {
+		return Place{}, fmt.Errorf("%w: player %.64q: the id, or claims that are no JSON of at most 256 bytes",
+			admin.ErrInvalid, p.ID)
 	}
-	return url, signed, p.ID, nil
+	place.Match, place.Player = match, p.ID
+	return place, nil
+}
+
+// answerPlace sends a guest to the match of p on its owner, and renews their guest token.
+func (a *API) answerPlace(w http.ResponseWriter, r *http.Request, owner string, g token.Guest, p token.Player) {
+	p.ID, p.Name, p.Expiry = g.ID, g.Name, time.Now().Add(TokenLife)
+	place := Place{Match: p.Match, Player: g.ID}
+	place.URL, _ = a.playersURL(owner, r) // the caller has checked the request's host
+	var err error
+	if place.Token, err = a.keys.SignPlayer(p); err == nil {
+		place.Guest, err = a.signGuest(g)
+	}
+	if err != nil {
+		a.broken(w, err)
+		return
+	}
+	admin.JSON(w, http.StatusOK, place)
 }

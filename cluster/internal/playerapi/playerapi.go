@@ -3,6 +3,7 @@ package playerapi
 import (
 	"cmp"
 	"context"
+	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
@@ -41,7 +42,8 @@ type Config struct {
 	Log     *slog.Logger
 	Origins *netcode.Origins // web origins that may ask
 	Play    http.Handler     // the WebSocket; it checks the origin itself
-	Page    http.Handler     // everything else
+	Page    fs.FS            // the game's web client; may be nil
+	Handler http.Handler     // the game's own routes; may be nil
 	Rules   http.Handler     // the games' rules for browsers, by {hash}
 
 	Dial     func(ctx context.Context, network, addr string) (net.Conn, error) // to other nodes
@@ -105,7 +107,16 @@ func (a *API) Handler() http.Handler {
 	api.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { admin.NotHere(w, r, api) })
 	mux.Handle("/v1/", a.cfg.Origins.CORS(api))
 	mux.Handle("GET /v1/play", a.cfg.Play)
-	mux.Handle("/", a.cfg.Page)
+	own := a.cfg.Handler
+	if own == nil && a.cfg.Page != nil {
+		if _, err := fs.Stat(rooted(a.cfg.Page), "index.html"); err != nil {
+			a.log.Warn("Config.Page has no index.html, so / is not found; pass the folder that has it (fs.Sub)")
+		}
+	}
+	if own != nil {
+		own = a.guarded(own)
+	}
+	mux.Handle("/", Page(a.cfg.Page, own))
 	return mux
 }
 

@@ -52,16 +52,8 @@ func (a *API) quickplay(w http.ResponseWriter, r *http.Request) {
 		a.unavailable(w, err)
 		return
 	}
-	signed, err := a.keys.SignPlayer(token.Player{
-		Match: match, ID: g.ID, Name: g.Name, Bot: asked.Bot, Expiry: time.Now().Add(TokenLife),
-	})
-	if err != nil {
-		a.broken(w, err)
-		return
-	}
 	owner, _ := a.router.PlayedOn(rec)
-	url, _ := a.playersURL(owner, r) // which named a host before
-	admin.JSON(w, http.StatusOK, map[string]string{"match_id": match, "url": url, "token": signed, "player_id": g.ID})
+	a.answerPlace(w, r, owner, g, token.Player{Match: match, Bot: asked.Bot})
 }
 
 // runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.

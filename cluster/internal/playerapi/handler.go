@@ -1,0 +1,34 @@
+package playerapi
+
+import (
+	"net/http"
+)
+
+// guarded puts the checks of the player API in front of the game's own handler: allowed origins, the rate limit and the
+// guest token. GET and HEAD are exempt from the first two, because the handler may serve a whole website.
+func (a *API) guarded(handler http.Handler) http.Handler {
+	checked := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !readOnly(r) && !a.limiter.Allow(r) {
+			tooMany(w)
+			return
+		}
+		// Clients replace their guest on 401 only, and a handler would report the error of Place in its own way.
+		if _, _, err := a.bearerGuest(r); err != nil {
+			unauthorized(w)
+			return
+		}
+		handler.ServeHTTP(w, r)
+	})
+	cors := a.cfg.Origins.CORS(checked)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// A navigation from another site, such as the form post of a sign-in provider, is not subject to CORS.
+		if !a.cfg.Origins.Allowed(r) && (readOnly(r) || r.Header.Get("Sec-Fetch-Mode") == "navigate") {
+			w.Header().Add("Vary", "Origin")
+			checked.ServeHTTP(w, r)
+			return
+		}
+		cors.ServeHTTP(w, r)
+	})
+}
+
+func readOnly(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }

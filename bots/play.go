@@ -2,8 +2,10 @@ package bots
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"log/slog"
+	"net/http"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -18,6 +20,7 @@ type Seat struct {
 	Seed   uint64
 	Locate func(ctx context.Context, attempt int) (string, error) // see client.Config; optional
 	Log    *slog.Logger
+	TLS    *tls.Config // for wss and https; nil means the defaults
 }
 
 // Play takes a seat and plays until ctx ends (then it leaves and returns nil) or the client ends (its error).
@@ -30,10 +33,11 @@ func Play(ctx context.Context, s Seat) error {
 		s.Log = slog.New(slog.DiscardHandler)
 	}
 	api := newCaller("")
+	api.http.Transport.(*http.Transport).TLSClientConfig = s.TLS
 	defer api.close()
 	cache := &maps{api: api, nodes: &nodes{api: api, known: []string{base}}, log: s.Log, have: map[string][]byte{}}
 	c, err := client.New(client.Config{
-		URL: s.URL, Token: s.Token, Locate: s.Locate, Seed: s.Seed, Log: s.Log,
+		URL: s.URL, Token: s.Token, Locate: s.Locate, Seed: s.Seed, Log: s.Log, TLS: s.TLS,
 		Handler: &mind{def: s.Def, seed: s.Seed, skill: s.Skill, static: cache.get, ahead: true},
 	})
 	if err != nil {

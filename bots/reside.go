@@ -3,6 +3,7 @@ package bots
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -22,6 +23,7 @@ type Residents struct {
 	target string // base URL
 	def    game.Def
 	http   *http.Client
+	tls    *tls.Config
 	log    *slog.Logger
 
 	cancel context.CancelFunc
@@ -39,7 +41,15 @@ const (
 
 // Reside sends n bots to a server, where they play its game g, match after match, until Stop. server is the URL of its player listener.
 func Reside(server string, g game.Def, n int, log *slog.Logger) *Residents {
-	b := &Residents{target: server, def: g, http: &http.Client{Timeout: askWithin}, log: log}
+	return ResideTLS(server, g, n, nil, log)
+}
+
+// ResideTLS is Reside with a TLS configuration; nil means the defaults.
+func ResideTLS(server string, g game.Def, n int, t *tls.Config, log *slog.Logger) *Residents {
+	b := &Residents{target: server, def: g, http: &http.Client{Timeout: askWithin}, tls: t, log: log}
+	if t != nil {
+		b.http.Transport = &http.Transport{TLSClientConfig: t}
+	}
 	var ctx context.Context
 	ctx, b.cancel = context.WithCancel(context.Background())
 	for i := range n {
@@ -87,7 +97,7 @@ func (b *Residents) play(ctx context.Context, number int) {
 
 // quickplay asks for a place.
 func (b *Residents) quickplay(ctx context.Context, name string) (Seat, error) {
-	seat := Seat{Def: b.def, Skill: botSkill, Log: b.log}
+	seat := Seat{Def: b.def, Skill: botSkill, Log: b.log, TLS: b.tls}
 	ask, err := json.Marshal(map[string]any{"game": b.def.Name, "name": name, "bot": true})
 	if err != nil {
 		return seat, err

@@ -62,7 +62,8 @@ type Config struct {
 	Proxy          bool           // players cannot reach this node directly: the node that they reach passes their bytes on
 	Version        string         // of the program, shown to operators
 	NoCompression  bool           // no permessage-deflate for anybody, where a proxy breaks it; clients can decline it for themselves
-	TrustedProxies []netip.Prefix // that are believed who asks, by Forwarded or X-Forwarded-For, and whether by TLS; loopback always is
+	TrustedProxies []netip.Prefix // reverse proxies whose forwarding headers are trusted; loopback always is
+	ProxyHeader    string         // in which they write the client's address; default: X-Forwarded-For, else Forwarded
 	TwoNodes       TwoNodes       // what a match does that only two nodes know when one of them dies; default TwoNodesSafe
 
 	MaxMatches int           // running at once; default 1,000
@@ -141,6 +142,7 @@ func (c Config) withDefaults() (Config, error) {
 func (c *Config) clean() {
 	for _, s := range []*string{
 		&c.Listen, &c.Admin, &c.AdminKey, &c.AdminReadKey, &c.Public, &c.Webhook.URL, &c.Gossip, &c.Advertise, &c.AdvertiseLink, &c.Link, &c.Region, (*string)(&c.TwoNodes),
+		&c.ProxyHeader,
 	} {
 		*s = text.Value(*s)
 	}

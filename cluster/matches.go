@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/playerapi"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -38,7 +39,12 @@ type Place struct {
 	URL    string `json:"url"`
 	Token  string `json:"token"` // lets the player in for 10 minutes
 	Player string `json:"player_id"`
+	Guest  string `json:"guest_token,omitempty"` // the renewed guest token, if the request had one
 }
+
+// ErrGuestToken is returned by [Node.Place] when the request's guest token is invalid or has expired. Answer it with
+// status 401, and the clients get a new guest. Requests to Config.Handler are checked before they reach it.
+var ErrGuestToken = playerapi.ErrGuestToken
 
 // Create makes a match, on the node of the cluster that suits it best, and returns its id. It ends when nobody has come for a minute. Errors say
 // what is wrong with m, or that no node has room.
@@ -66,11 +72,8 @@ func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 // Place signs a token for a player to join a running match, and says where to connect. It reserves no seat. r is the player's request that is being
 // answered: from it follows under which address the player reaches this server.
 func (n *Node) Place(r *http.Request, match string, p Player) (Place, error) {
-	url, signed, id, err := n.players.Place(r, match, token.Player{
+	place, err := n.players.Place(r, match, token.Player{
 		ID: p.ID, Name: p.Name, Team: p.Team, Bot: p.Bot, Spectator: p.Spectator, Claims: p.Claims,
 	})
-	if err != nil {
-		return Place{}, err
-	}
-	return Place{Match: match, URL: url, Token: signed, Player: id}, nil
+	return Place(place), err
 }

@@ -92,7 +92,7 @@ func (n *Node) wire(origins *netcode.Origins) {
 	}
 	n.modules = modules.New(n.cfg.Rules, n.cfg.Games, log)
 	n.players = playerapi.New(playerapi.Config{
-		Page: playerapi.Page(n.cfg.Page, own), Rules: n.modules,
+		Page: n.cfg.Page, Handler: own, Rules: n.modules,
 		Peers: n.peers, Host: n.host, Router: n.router, Lobby: n.lobby, Keys: n.keys, Log: log, Origins: origins, Play: n.edge,
 		NoGuests: n.cfg.NoGuests, Rate: n.cfg.PlayerRate, Dial: n.cfg.net.dial, Proxy: n.cfg.Proxy, Public: n.cfg.Public, Unready: n.unready, Types: Types,
 	})

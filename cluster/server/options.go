@@ -52,6 +52,8 @@ func (o *options) listenerFlags(f *flag.FlagSet) {
 	}
 	f.Var(listOf(&o.proxies), "proxies",
 		"comma-separated `NETWORKS` of trusted proxies, such as 10.0.0.0/8; loopback is always trusted")
+	f.StringVar(&o.ProxyHeader, "proxy-header", o.ProxyHeader,
+		"`HEADER` in which trusted proxies send the client's address; by default X-Forwarded-For, else Forwarded")
 	f.BoolVar(&o.NoCompression, "no-compression", o.NoCompression,
 		"disable WebSocket compression if a proxy breaks it; doubles the traffic")
 }

@@ -66,12 +66,13 @@ var rules = map[string]rule{
 	"netcode/delta":  {own: []string{"game", "schema", "schema/wire"}, modules: []string{flatbuffers}, not: remote},
 	"netcode/cohort": {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: []string{"os", "log", "math/rand"}},
 	"netcode/client": {own: []string{"game", "game/predict", "netcode/delta", "netcode/internal/fixedcode", "schema", "schema/wire"}, modules: []string{gws, flatbuffers, deflate}},
-	"netcode/web":    {own: []string{"game"}},
+	"netcode/web":    {own: []string{"game", "netcode/internal/static"}},
 
 	"netcode/internal/fanout":    {own: []string{"game", "game/loop", "netcode/cohort", "netcode/delta", "netcode/internal/interest", "netcode/internal/pace"}, not: remote},
 	"netcode/internal/interest":  {own: []string{"game"}, not: impure},
 	"netcode/internal/fixedcode": {not: impure},
 	"netcode/internal/inflate":   {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: append([]string{"time"}, remote...)},
+	"netcode/internal/static":    {modules: []string{deflate}},
 	"netcode/internal/socket":    {not: []string{"log", "math/rand", "crypto/rand"}},
 	"netcode/internal/pace":      {not: []string{"net", "os", "syscall", "sync", "context", "log", "runtime", "math/rand", "crypto/rand"}},
 
@@ -107,7 +108,7 @@ var rules = map[string]rule{
 	"cluster/internal/listener/proxies":     {},
 	"cluster/internal/files":                {own: []string{"cluster/admin", "cluster/internal/disk", "cluster/internal/peers", "cluster/internal/text", "cluster/matchmaker", "game", "netcode/token"}},
 	"cluster/internal/listener/certificate": {own: []string{"cluster/internal/text"}},
-	"cluster/internal/modules":              {own: []string{"game"}, not: []string{"os"}},
+	"cluster/internal/modules":              {own: []string{"game", "netcode/web"}, not: []string{"os"}},
 	"cluster/internal/recordings":           {own: []string{"cluster/internal/disk", "game/journal"}, not: []string{"net"}},
 	"cluster/internal/results":              {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "netcode/token"}},
 

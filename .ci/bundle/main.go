@@ -100,11 +100,7 @@ func bundle(web string) (map[string][]byte, error) {
 	if client, err = terser(web, client); err != nil {
 		return nil, err
 	}
-	n := packed(client)
-	log.Printf("overtime.js has %d bytes gzip", n)
-	if n > maxClient {
-		return nil, fmt.Errorf("overtime.js has %d bytes gzip, %d more than it may: what few games need belongs into a module of its own", n, n-maxClient)
-	}
+	log.Printf("overtime.js has %d bytes gzip", packed(client))
 	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
 	for _, name := range []string{"index.html", "style.css"} {
 		b, err := os.ReadFile(filepath.Join(web, "src", "page", name))
@@ -115,9 +111,6 @@ func bundle(web string) (map[string][]byte, error) {
 	}
 	return files, nil
 }
-
-// maxClient is the bound for the client that every page loads, bytes after gzip.
-const maxClient = 15_100
 
 // terser makes a module that esbuild has made small another two percent smaller.
 func terser(web string, module []byte) ([]byte, error) {

@@ -2,6 +2,7 @@ package client
 
 import (
 	"math"
+	"reflect"
 	"slices"
 	"time"
 
@@ -29,6 +30,7 @@ type state struct {
 type shown struct {
 	id     uint32
 	values []int32
+	texts  []string // by field; nil if the kind has no texts
 }
 
 // picture keeps the last states of a match and gives the one in between: linear fields, and others that the game names, move smoothly, the rest
@@ -43,6 +45,8 @@ type picture struct {
 	at        float64 // tick on screen
 	moved     time.Duration
 	running   bool
+	match     string
+	frozen    bool // no more states will come: the newest one is on screen, exactly
 }
 
 type arrival struct {
@@ -50,17 +54,32 @@ type arrival struct {
 	late float64 // seconds behind the earliest possible, plus a constant
 }
 
-// start begins anew on another connection or match.
+// start begins a connection. The rows stay on screen unless the match or its field tables are different.
 func (p *picture) start(w *schema.Welcome) {
-	p.hz, p.every, p.kinds = float64(w.Hz), float64(max(1, w.Every)), w.Kinds
-	p.states, p.arrivals, p.running = nil, nil, false
+	if w.Match != p.match || !reflect.DeepEqual(w.Kinds, p.kinds) {
+		p.states = nil
+	}
+	p.match, p.hz, p.every, p.kinds = w.Match, float64(w.Hz), float64(max(1, w.Every)), w.Kinds
+	p.arrivals, p.running = nil, false
 }
 
-// copyState takes a state out of a view.
-func copyState(v game.View, kinds int) state {
-	s := state{tick: v.Tick(), kinds: make([][]shown, kinds)}
-	for k := range s.kinds {
-		v.Each(uint8(k), func(id uint32, row []int32) { s.kinds[k] = append(s.kinds[k], shown{id, slices.Clone(row)}) })
+// copyState takes a state out of a view. It resolves texts at once, because the next node numbers them differently.
+func copyState(v game.View, kinds []schema.Kind) state {
+	s := state{tick: v.Tick(), kinds: make([][]shown, len(kinds))}
+	for k := range kinds {
+		v.Each(uint8(k), func(id uint32, row []int32) {
+			r := shown{id: id, values: slices.Clone(row)}
+			for i, f := range kinds[k].Fields {
+				if !f.Text {
+					continue
+				}
+				if r.texts == nil {
+					r.texts = make([]string, len(row))
+				}
+				r.texts[i] = game.TextOf(v, row[i])
+			}
+			s.kinds[k] = append(s.kinds[k], r)
+		})
 	}
 	return s
 }
@@ -123,6 +142,9 @@ func (p *picture) around() (a, b *state, t float64) {
 		return nil, nil, 0
 	}
 	i := n - 1
+	if p.frozen {
+		return &p.states[i], nil, 0
+	}
 	for i > 0 && float64(p.states[i].tick) > p.at {
 		i--
 	}
@@ -143,11 +165,11 @@ func (p *picture) rows(out []Row, kind string) []Row {
 		return out
 	}
 	from := a
-	if b == nil && len(p.states) > 1 { // what went on in the last step goes on
+	if b == nil && len(p.states) > 1 && !p.frozen { // what went on in the last step goes on
 		from, b, t = &p.states[len(p.states)-2], a, 1+t*p.every/float64(a.tick-p.states[len(p.states)-2].tick)
 	}
 	for _, r := range a.kinds[k] {
-		row := Row{ID: r.id, kind: &p.kinds[k], values: make([]float64, len(r.values))}
+		row := Row{ID: r.id, kind: &p.kinds[k], values: make([]float64, len(r.values)), texts: r.texts}
 		x, y := from.find(k, r.id), b.find(k, r.id)
 		for i, f := range p.kinds[k].Fields {
 			v := value(&f, r.values[i])

@@ -42,6 +42,7 @@ type news struct {
 	states   []arrived
 	messages []Message
 	roster   []schema.RosterEntry
+	ended    bool  // Run has returned
 	err      error // how Run ended
 }
 
@@ -62,6 +63,7 @@ type Row struct {
 	ID     uint32
 	kind   *schema.Kind
 	values []float64
+	texts  []string
 }
 
 // Get returns a field by its name, 0 if the kind has none.
@@ -72,6 +74,16 @@ func (r Row) Get(field string) float64 {
 		}
 	}
 	return 0
+}
+
+// Text returns the text of a field that the game declares with Text; "" for any other field.
+func (r Row) Text(field string) string {
+	for i, text := range r.texts {
+		if r.kind.Fields[i].Name == field {
+			return text
+		}
+	}
+	return ""
 }
 
 // Bounds of what waits for Update: a program that is suspended has the newest.
@@ -99,7 +111,7 @@ func PlayConfig(ctx context.Context, cfg Config) (*Session, error) {
 		err := c.Run(ctx)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.next.err = err
+		s.next.ended, s.next.err = true, err
 	}()
 	return s, nil
 }
@@ -123,10 +135,12 @@ func (s *Session) Update() {
 	for _, a := range s.now.states {
 		s.picture.push(a.state, a.after)
 	}
+	s.picture.frozen = s.picture.frozen || s.now.ended
 	s.picture.pass(s.client.now())
 }
 
 // Rows returns the rows of a kind at the moment on screen, ascending by id. Linear fields move smoothly from one state to the next.
+// After the session has ended they are the final state.
 func (s *Session) Rows(kind string) []Row { return s.picture.rows(nil, kind) }
 
 // Smooth has fields of a kind move smoothly that are not linear, angles for instance.
@@ -202,7 +216,7 @@ func (f *feeder) Welcome(_ *Client, w *schema.Welcome, _ bool) {
 }
 
 func (f *feeder) Frame(c *Client, _ uint32) {
-	s := copyState(c.View(), len(c.welcome.Kinds))
+	s := copyState(c.View(), c.welcome.Kinds)
 	f.mu.Lock()
 	if len(f.next.states) == maxNews {
 		f.next.states = f.next.states[1:]

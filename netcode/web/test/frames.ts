@@ -6,10 +6,10 @@ import {
 } from '../../../schema/ts/wire.js';
 import { type Kind as ClientKind, fieldOf, Kind as KindTable } from '../src/client/kinds.js';
 
-export interface FieldSpec { name: string; bits: number; signed?: boolean; wraps?: boolean; linear?: boolean; jump?: number }
+export interface FieldSpec { name: string; bits: number; signed?: boolean; wraps?: boolean; linear?: boolean; jump?: number; text?: boolean }
 export interface KindSpec { name: string; fields: FieldSpec[] }
 
-const flags = (f: FieldSpec) => (f.signed ? 1 : 0) | (f.wraps ? 2 : 0) | (f.linear ? 4 : 0);
+const flags = (f: FieldSpec) => (f.signed ? 1 : 0) | (f.wraps ? 2 : 0) | (f.linear ? 4 : 0) | (f.text ? 8 : 0);
 
 export function tables(specs: KindSpec[]): ClientKind[] {
   return specs.map((k, i) => new KindTable(i, k.name, k.fields.map((f) => fieldOf(f.name, f.bits, flags(f), f.jump ?? 0))));

@@ -3,11 +3,13 @@
 
 import type { Row } from './channel.js';
 import type { Table } from './flat.js';
+import { Ids } from './ids.js';
 import { type Field, type Kind, toDiff, toGame } from './kinds.js';
 import type { Controls, Member, SampleData, Welcome } from './messages.js';
 import type { Samples } from './outbox.js';
 import type { Foresight } from './predict.js';
-import type { Entity, View } from './view.js';
+import type { Texts } from './texts.js';
+import { byId, type Entity, entity, idOf, setId, type View } from './view.js';
 
 /** What the rules need to know of the client. */
 export interface Player {
@@ -16,6 +18,8 @@ export interface Player {
   roster(): readonly Member[];
   samples(): Pick<Samples, 'done' | 'after'>;
   controls(): Controls;
+  /** Where confirmed rows and texts are noted; they outlive the rules. */
+  readonly picture?: Playing['picture'];
 }
 
 /** Ticks that are played ahead at most: while a match changes its node, the player moves on. */
@@ -58,6 +62,7 @@ export interface Playing {
   readonly roster: readonly Member[];
   readonly samples: Samples;
   readonly steering: Pick<Player, 'controls'>;
+  readonly picture: { readonly ids: Ids; readonly texts: Texts };
   readonly connection: { readonly url: string };
   readonly all: { foresight: Foresight | undefined; loading?: string };
 }
@@ -70,7 +75,13 @@ export async function load(c: Playing, message: Table): Promise<void> {
   if (hash === '' || welcome.spectator || c.o.rules === false || all.loading === key) return;
   all.loading = key;
   if (all.foresight?.whole) all.foresight = undefined; // the rules of before would move the player otherwise than the server does
-  const player: Player = { here: () => c.welcome.match === welcome.match, samples: () => c.samples, roster: () => c.roster, controls: () => c.steering.controls() };
+  const player: Player = {
+    here: () => c.welcome.match === welcome.match,
+    samples: () => c.samples,
+    roster: () => c.roster,
+    controls: () => c.steering.controls(),
+    picture: c.picture,
+  };
   try {
     const rules = await start(hash, message.data(1)?.slice() ?? new Uint8Array(), c.connection.url, welcome, player);
     if (all.loading === key) all.foresight = rules;
@@ -169,8 +180,8 @@ export class Ahead implements Foresight {
   off = false;
   private broken = false;
   private tick = 0;
-  /** Ids of the newest state's rows. */
-  private there = new Set<number>();
+  /** The newest state's rows by id. */
+  private there = new Map<number, Row>();
   private rows = new Map<number, Foreseen>();
   /** What rows was made for. */
   private made = '';
@@ -182,7 +193,7 @@ export class Ahead implements Foresight {
   /** The tick, with fraction, that was drawn last, and when. */
   private drawn = { ahead: 0, now: 0 };
   /** Rows that prediction made keep their ids when the server's come. */
-  private readonly names = new Map<number, number>();
+  private readonly ids: Ids;
   /** When rows were the player's last. */
   private readonly mine = new Map<number, number>();
 
@@ -192,7 +203,9 @@ export class Ahead implements Foresight {
     private readonly player: Player,
     /** Number of the game's kinds; those of the server follow. */
     private readonly kinds: number,
-  ) {}
+  ) {
+    this.ids = player.picture?.ids ?? new Ids();
+  }
 
   /** Rules that fail are asked no more. */
   private ask(f: () => unknown): void {
@@ -211,8 +224,12 @@ export class Ahead implements Foresight {
 
   update(v: View, ahead: number, now: number, before: unknown): void {
     if (this.broken || !this.player.here()) return;
+    const earlier = this.there;
     this.see(v);
-    if (this.shift(before as Map<number, Entity> | undefined, this.place(ahead), now)) this.corrections++;
+    const was = before as Map<number, Entity> | undefined;
+    const is = this.place(ahead);
+    if (was) for (const [id, e] of is) if (!earlier.has(id) && this.there.has(id)) this.confirm(id, e, was);
+    if (this.shift(was, is, now)) this.corrections++;
   }
 
   /** Draws rows on from where they were though they are elsewhere; what is between fades. Returns whether there is anything. */
@@ -223,11 +240,11 @@ export class Ahead implements Foresight {
     let shifted = false;
     for (const [id, e] of is) {
       const { kind } = this.rows.get(id)!;
-      const old = was?.get(id) ?? this.known(id, kind, e, was);
+      const old = was?.get(id);
       if (!old) continue;
       const off = kind.fields.map((f) => (f.linear ? toDiff(f, Math.round(old[f.name]! - e[f.name]!)) : 0));
       shifted ||= off.some((d) => d !== 0);
-      const left = this.offsets.get(id) ?? this.offsets.get(this.names.get(id) ?? id);
+      const left = this.offsets.get(id) ?? this.offsets.get(idOf(old));
       const far = kind.fields.some((f, i) => f.jump !== 0 && Math.abs(off[i]!) > f.jump);
       if (!far) offsets.set(id, off.map((d, i) => d + (left?.[i] ?? 0) * fade));
     }
@@ -245,30 +262,36 @@ export class Ahead implements Foresight {
     this.shift(was, this.place(ahead), now);
   }
 
-  /** A row that prediction had made, and that has come from the server now: it is where that one was. */
-  private known(id: number, kind: Kind, e: Entity, was: Map<number, Entity> | undefined): Entity | undefined {
-    if (id >= MADE || this.names.has(id)) return undefined;
-    const taken = new Set(this.names.values());
+  /**
+   * Matches a new row of the server with the nearest predicted row that has just disappeared, and moves that one to the
+   * server's id in was. The row keeps the predicted id if the page has drawn it.
+   */
+  private confirm(id: number, e: Entity, was: Map<number, Entity>): void {
+    const { kind } = this.rows.get(id)!;
+    const apart = (o: Entity, f: Field) => Math.abs(toDiff(f, Math.round(o[f.name]! - e[f.name]!)));
     let best: Entity | undefined;
-    let near = Infinity;
-    for (const [old, o] of was ?? []) {
-      if (old < MADE || taken.has(old) || this.rows.has(old) || o['kind#'] !== kind.number) continue;
-      const d = kind.linear.reduce((sum, i) => sum + Math.abs(toDiff(kind.fields[i]!, Math.round(o[kind.fields[i]!.name]! - e[kind.fields[i]!.name]!))), 0);
-      if (d < near) [best, near] = [o, d];
+    let nearest = Infinity;
+    for (const [old, o] of was) {
+      if (old < MADE || this.rows.has(old) || o['kind#'] !== kind.number || this.ids.toServer(old) !== old) continue;
+      const d = kind.linear.reduce((sum, i) => sum + apart(o, kind.fields[i]!), 0);
+      if (d < nearest) [best, nearest] = [o, d];
     }
-    if (best) this.names.set(id, best.id);
-    return best;
+    if (!best) return;
+    const predicted = idOf(best);
+    was.delete(predicted);
+    was.set(id, best);
+    if (this.mine.has(predicted)) this.ids.confirm(kind.name, id, predicted);
   }
 
   /** Hands the newest state to the rules. */
   private see(v: View): void {
     const rows: { channel: number; row: Row }[] = [];
-    this.there.clear();
+    this.there = new Map();
     let size = 4;
     for (const r of v.rows()) {
       if (r.row.kind.number >= this.kinds) continue;
       rows.push(r);
-      this.there.add(r.row.id);
+      this.there.set(r.row.id, r.row);
       size += 3 + r.row.values.length + r.row.moved.length;
     }
     rows.sort((a, b) => a.row.id - b.row.id);
@@ -285,7 +308,6 @@ export class Ahead implements Foresight {
     this.ask(() => this.x.see());
     this.tick = v.tick;
     this.made = '';
-    for (const id of this.names.keys()) if (!this.there.has(id)) this.names.delete(id);
   }
 
   /** Has the rules play up to a tick, and the next one with the controls that are held. */
@@ -324,8 +346,12 @@ export class Ahead implements Foresight {
     for (const [id, { kind, is, next }] of this.rows) {
       const last = next ?? is;
       if (!last || (number !== undefined && kind.number !== number)) continue;
-      const e: Record<string, number> = { id };
-      kind.fields.forEach((f, i) => (e[f.name] = toGame(f, last[i]!)));
+      // The rules number texts in their own way, so a row has the texts that the server gave it.
+      const server = this.there.get(id);
+      const known = server?.kind.number === kind.number ? server.values : [];
+      const values = last.map((v, i) => (kind.fields[i]!.text ? (known[i] ?? 0) : v));
+      const texts = this.player.picture?.texts.table;
+      const e: Record<string, number> = entity({ id, kind, values } as Row, undefined, texts);
       if (is && next) for (const i of kind.linear) e[kind.fields[i]!.name] = between(kind.fields[i]!, is[i]!, next[i]!, part);
       Object.defineProperty(e, 'kind#', { value: kind.number }); // not for games to see
       all.set(id, e as unknown as Entity);
@@ -346,15 +372,18 @@ export class Ahead implements Foresight {
       if (r.kind.number !== number) continue;
       this.mine.set(id, now);
       const e = all.get(id) as Record<string, number> | undefined;
-      if (!e) continue;
+      if (!e || this.ids.toServer(id) !== id) continue; // the second: predicted again after the server confirmed it
       const off = this.offsets.get(id);
       for (const i of r.kind.linear) e[r.kind.fields[i]!.name]! += (off?.[i] ?? 0) * fade;
-      e['id'] = this.names.get(id) ?? id;
+      setId(e as Entity, this.ids.toPage(kind, id));
       own.push(e as unknown as Entity);
     }
     for (const [id, at] of this.mine) if (now - at > PAST_MS) this.mine.delete(id);
-    const others = rows.filter((r) => !this.rows.has(r.id) && (!this.mine.has(r.id) || this.there.has(r.id)));
-    return own.length === 0 ? others : [...others, ...own].sort((a, b) => a.id - b.id);
+    const others = rows.filter((r) => {
+      const id = idOf(r);
+      return this.rows.get(id)?.kind.number !== number && (!this.mine.has(id) || this.there.has(id));
+    });
+    return own.length === 0 ? others : [...others, ...own].sort(byId);
   }
 
   private fade(now: number): number {

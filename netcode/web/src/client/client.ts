@@ -16,7 +16,7 @@ import { Counters, type Stats } from './stats.js';
 import { afterEnd, FINE, inDevelopment, type Phase, sameStatus, type Status, type Trouble, trouble, warn } from './status.js';
 import { Steering } from './steering.js';
 import type { Entity, View } from './view.js';
-import { type OnRow, type OnRowChange, Watch } from './watch.js';
+import type { OnRow, OnRowChange } from './watch.js';
 
 /** Time between pings, ms. */
 const PING_MS = 1000;
@@ -60,8 +60,6 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private readonly steering: Steering;
   private lostAt = -GAP_MS; // when a connection that worked was
   private runs = false; // the rules do: no pause, no waiting for players
-  /** Texts of this connection, by the number that rows have. */
-  private readonly texts = new Map<number, string>();
 
   // The present connection.
   private keyframeAsked = -Infinity;
@@ -132,12 +130,20 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   /** The moment on screen now, in ticks with fraction; ask once per drawn frame and pass it to each. */
   moment(): number {
-    return this.picture.timeline.at(this.connection.now());
+    return this.picture.moment(this.now);
   }
 
   /** What a field of a row says that holds a text: text(row.question). */
   text(value: number): string {
-    return this.texts.get(value) ?? '';
+    return this.picture.texts.lookUp(value);
+  }
+
+  /**
+   * The server's id of a row: for commands, and to compare with fields that refer to rows. It differs from the page's
+   * id only for a row that client-side prediction created and the server has confirmed.
+   */
+  serverId(id: number): number {
+    return this.picture.ids.toServer(id);
   }
 
   /**
@@ -149,19 +155,19 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     return this.shown(kind, at) as unknown as RowOf<G, K>[];
   }
 
-  /** Calls f for every row of a kind that is there or comes, as the newest state has it; returns how to stop that. */
+  /** Calls f for every row of a kind that is there or comes, before rows lists it; returns how to stop that. */
   onAdd<K extends keyof G & string>(kind: K, f: OnRow<RowOf<G, K>>): () => void {
-    return this.all.watch(new Watch(kind, 'add', f));
+    return this.all.listen(kind, { event: 'add', callback: f });
   }
 
   /** Calls f when a row has changed. */
   onChange<K extends keyof G & string>(kind: K, f: OnRowChange<RowOf<G, K>>): () => void {
-    return this.all.watch(new Watch(kind, 'change', f));
+    return this.all.listen(kind, { event: 'change', callback: f });
   }
 
-  /** Calls f with what a row was when it has gone. */
+  /** Calls f with what a row was when it has gone from the state, and from rows if the page draws that kind. */
   onRemove<K extends keyof G & string>(kind: K, f: OnRow<RowOf<G, K>>): () => void {
-    return this.all.watch(new Watch(kind, 'remove', f));
+    return this.all.listen(kind, { event: 'remove', callback: f });
   }
 
   /** As rows, for any name: a kind that the match does not have is empty. */
@@ -182,7 +188,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   async predict<K extends keyof G & string>(kind: K, own: Own<RowOf<G, K>>): Promise<void> {
     this.all.check(kind);
     const { Predictor } = await import('./predict.js');
-    if (!this.foresight?.whole) this.all.foresight = new Predictor(kind, own as unknown as Own<Entity>, () => this.samples, () => this.steering.controls());
+    if (this.foresight?.whole) return;
+    const controls = () => this.steering.controls();
+    const rules = own as unknown as Own<Entity>;
+    this.all.foresight = new Predictor(kind, rules, () => this.samples, controls, this.picture.texts);
   }
 
   /** Also smooths fields of a kind that are not linear (angles). */
@@ -280,6 +289,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.steering.stop();
     clearInterval(this.beatTimer);
     if (!this.closing) this.entry.end();
+    this.all.freeze();
+    if (code !== 1000 && this.tick > 0) this.emit('tick', this.state); // pages that draw here show the final state
     this.phaseIs('ended');
     this.tell(trouble(text, code, afterEnd(code, action)));
     this.emit('end', { code, text, action });
@@ -327,7 +338,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { welcome, pong, standby } = m;
     const roster = m.rosterAfter(this.roster);
     if (welcome) this.welcomeIn(welcome);
-    for (const x of m.texts) this.texts.set(x.id, x.text);
+    for (const x of m.texts) this.picture.texts.define(x.id, x.text);
     this.entry.renewed(m.resume);
     if (roster) {
       this.roster = roster;
@@ -350,7 +361,6 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   private welcomeIn(w: Welcome): void {
-    this.texts.clear();
     const was = this.welcome;
     const seat = was?.match === w.match && was.player === w.player;
     this.welcome = w;
@@ -368,6 +378,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.picture.build(w);
       this.clock = new Clock(w.hz);
     }
+    if (was && was.match !== w.match) this.all.forgetRows();
     this.picture.resumed(w.epoch);
     this.clock.restart();
     this.steering.restart();
@@ -410,7 +421,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.tell(state === PAUSED ? trouble('the match is paused', 0, 'wait') : FINE);
     this.steering.schedule();
     if (view.tick - this.ackedTick >= ACK_TICKS) this.send(this.acks());
-    this.all.update(view);
+    this.all.update(now);
     this.emit('tick', view);
   }
 

@@ -5,6 +5,7 @@ import type { Table } from './flat.js';
 const SIGNED = 1;
 const WRAPS = 2;
 const LINEAR = 4;
+const TEXT = 8;
 
 /** One column of a row. */
 export interface Field {
@@ -18,6 +19,8 @@ export interface Field {
   readonly linear: boolean;
   /** A larger step in one state frame is a teleport; 0 means none is. */
   readonly jump: number;
+  /** The value refers to a text; see Client.text. */
+  readonly text?: boolean;
 }
 
 /** The field table of one sort of row. */
@@ -48,6 +51,7 @@ export function fieldOf(name: string, bits: number, flags: number, jump: number)
     wraps: (flags & WRAPS) !== 0,
     linear: (flags & LINEAR) !== 0,
     jump,
+    ...((flags & TEXT) !== 0 && { text: true }),
   };
 }
 

@@ -37,7 +37,7 @@ export interface Events {
   status: Status;
   /** The server has let us in, for the first time or again. */
   welcome: Welcome;
-  /** A state frame was applied; the view is complete. */
+  /** A state frame was applied; the view is complete. Once more before the end, when rows shows the final state. */
   tick: View;
   /** A reliable message, once each and in order. Those that come before anybody listens wait for the first listener. */
   message: GameMessage;

@@ -1,11 +1,17 @@
 // What a client knows of the match: the newest state, the states before it, and the moment that is on screen.
 
+import { Ids } from './ids.js';
 import type { Welcome } from './messages.js';
 import { Smoother } from './smooth.js';
+import { Texts } from './texts.js';
 import { Timeline } from './timeline.js';
 import { View } from './view.js';
 
 export class Picture {
+  readonly ids = new Ids();
+  readonly texts = new Texts();
+  /** No more states will come: the newest one is on screen, exactly. */
+  frozen = false;
   view = new View([], 1);
   timeline = new Timeline(30, 1);
   smoother = new Smoother(1);
@@ -13,13 +19,14 @@ export class Picture {
   /** Begins anew for a match of other kinds. */
   build(w: Welcome): void {
     const { checks, mismatches } = this.view; // go on
-    this.view = Object.assign(new View(w.kinds, w.every), { checks, mismatches });
+    this.view = Object.assign(new View(w.kinds, w.every, this.ids, this.texts), { checks, mismatches });
     this.smoother = new Smoother(w.every, this.smoother.extra);
     this.timeline = new Timeline(w.hz, w.every);
   }
 
   /** A new connection begins, in an epoch. */
   resumed(epoch: number): void {
+    this.texts.reconnect();
     if (this.view.epoch !== epoch) this.view.reset(); // only a keyframe leads into another epoch
     this.view.resumed();
     this.timeline.restart();
@@ -28,7 +35,13 @@ export class Picture {
   /** A state frame has completed the view. */
   push(now: number): void {
     this.timeline.arrived(this.view.tick, now);
-    this.smoother.push(this.view);
+    this.smoother.push(this.view, this.texts.table);
+    this.ids.prune((kind, id) => [...this.view.parts].some((c) => c.rows.get(id)?.kind.name === kind));
+  }
+
+  /** The moment on screen now, in ticks with fraction. */
+  moment(now: number): number {
+    return this.frozen ? (this.smoother.newest?.tick ?? 0) : this.timeline.at(now);
   }
 
   /** What is on screen now, as a sample reports it. */

@@ -4,7 +4,8 @@ import type { Row } from './channel.js';
 import { toDiff } from './kinds.js';
 import type { Controls } from './messages.js';
 import type { Samples } from './outbox.js';
-import { type Entity, entity, type View } from './view.js';
+import type { Texts } from './texts.js';
+import { type Entity, entity, idOf, type View } from './view.js';
 
 export { load } from './ahead.js';
 
@@ -55,6 +56,7 @@ export class Predictor implements Foresight {
     private readonly own: Own<Entity>,
     private readonly samples: () => Samples,
     private readonly controls: () => Controls,
+    private readonly texts?: Texts,
   ) {}
 
   was(ahead: number): Entity | undefined {
@@ -63,14 +65,14 @@ export class Predictor implements Foresight {
 
   update(v: View, ahead: number, now: number, before: unknown): void {
     const was = before as Entity | undefined;
-    const born = this.row?.born;
+    const id = this.row?.id;
     this.row = undefined;
-    for (const { row } of v.rows()) if (row.kind.name === this.kind && this.own.mine(entity(row))) this.row = row;
+    for (const { row } of v.rows()) if (row.kind.name === this.kind && this.own.mine(this.toEntity(row))) this.row = row;
     this.tick = v.tick;
     this.answered = v.one('overtime.ack')?.['sample'] ?? 0;
     const { row } = this;
     const is = row && this.place(row, ahead);
-    if (!row || !was || !is || row.born !== born) {
+    if (!row || !was || !is || row.id !== id) {
       this.offset = [];
       return;
     }
@@ -86,7 +88,11 @@ export class Predictor implements Foresight {
     if (this.off || kind !== this.kind || !this.row) return rows;
     const { id } = this.row;
     const own = this.at(ahead, now);
-    return own ? rows.map((r) => (r.id === id ? own : r)) : rows;
+    return own ? rows.map((r) => (idOf(r) === id ? Object.assign(this.toEntity(this.row!), own) : r)) : rows;
+  }
+
+  private toEntity(row: Row): Entity {
+    return entity(row, undefined, this.texts?.table);
   }
 
   /** What the row is at a tick with fraction. */
@@ -105,7 +111,7 @@ export class Predictor implements Foresight {
   private place(row: Row, ahead: number): Entity | undefined {
     const last = Math.floor(ahead);
     if (last - this.tick > MAX_AHEAD) return undefined;
-    let is = entity(row);
+    let is = this.toEntity(row);
     let before: Entity = { ...is, ...Object.fromEntries(row.kind.linear.map((i, l) => [row.kind.fields[i]!.name, row.values[i]! - row.moved[l]!])) };
     const waiting = this.samples().after(this.answered);
     let controls: Controls | undefined = this.samples().done;

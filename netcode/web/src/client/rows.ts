@@ -3,14 +3,15 @@
 import { guarded } from './emitter.js';
 import type { Picture } from './picture.js';
 import type { Foresight } from './predict.js';
-import type { Entity, View } from './view.js';
-import type { Watch } from './watch.js';
+import { byId, type Entity, idOf, setId } from './view.js';
+import { type Listener, Watch } from './watch.js';
 
 export class GameRows {
   /** Shows the player's rows ahead of the server: by the game's own rules, or by what the page knows of them. */
   foresight: Foresight | undefined;
   private kinds: readonly string[] | undefined;
-  private readonly watches = new Set<Watch>();
+  /** By kind. */
+  private readonly watches = new Map<string, Watch>();
   /** Kinds that were asked for in vain. */
   private readonly warned = new Set<string>();
 
@@ -19,7 +20,7 @@ export class GameRows {
   /** The match has these kinds. What is watched already was named before anybody could know. */
   know(kinds: readonly string[]): void {
     this.kinds = kinds;
-    for (const { kind } of this.watches) guarded(() => this.check(kind));
+    for (const kind of this.watches.keys()) guarded(() => this.check(kind));
   }
 
   /** Throws for a kind that the match does not have. */
@@ -39,19 +40,62 @@ export class GameRows {
 
   /** Rows of a kind at a moment. ahead is the tick that controls made now are for, undefined while no rules run. */
   each(kind: string, at: number, ahead: number | undefined, now: number): Entity[] {
-    const rows = this.picture.smoother.each(kind, at);
-    return (ahead === undefined ? undefined : guarded(() => this.foresight?.show(kind, rows, ahead, now))) ?? rows;
+    const { smoother, ids, frozen } = this.picture;
+    const watch = this.watches.get(kind);
+    if (frozen) at = Math.min(at, this.picture.moment(now));
+    let rows = smoother.each(kind, at);
+    if (watch) rows = rows.filter((r) => watch.tracks(ids.toPage(kind, idOf(r))));
+    if (ahead !== undefined && !frozen) rows = guarded(() => this.foresight?.show(kind, rows, ahead, now)) ?? rows;
+    if (!ids.empty) {
+      for (const r of rows) setId(r, ids.toPage(kind, idOf(r)));
+      rows.sort(byId);
+    }
+    watch?.draw(rows, at);
+    watch?.dispatch();
+    return rows;
   }
 
-  /** Tells w of every state from now on; returns how to stop that. */
-  watch(w: Watch): () => void {
-    this.check(w.kind);
-    this.watches.add(w);
-    return () => this.watches.delete(w);
+  /** Tells a listener about the rows of a kind from now on; returns how to stop that. */
+  listen(kind: string, l: Listener): () => void {
+    this.check(kind);
+    const watch = this.watches.get(kind) ?? this.startWatch(kind);
+    watch.listen(l);
+    return () => {
+      if (watch.unlisten(l) === 0 && this.watches.get(kind) === watch) this.watches.delete(kind);
+    };
+  }
+
+  private startWatch(kind: string): Watch {
+    const watch = new Watch(kind, this.picture.ids);
+    const { newest } = this.picture.smoother;
+    if (newest) watch.advance(newest, newest.tick);
+    this.watches.set(kind, watch);
+    return watch;
   }
 
   /** A state is complete. */
-  update(v: View): void {
-    for (const w of [...this.watches]) w.update(v);
+  update(now: number): void {
+    if (this.watches.size === 0) return;
+    const moment = this.picture.moment(now);
+    this.forAll((w) => w.advance(this.picture.smoother.newest!, moment));
+  }
+
+  /** No more states will come: what is only predicted or only on screen is removed. */
+  freeze(): void {
+    this.picture.frozen = true;
+    this.forAll((w) => w.removeRows(false));
+  }
+
+  /** Another match follows, whose ids mean other rows. */
+  forgetRows(): void {
+    this.picture.ids.prune(() => false);
+    this.forAll((w) => w.removeRows(true));
+  }
+
+  /** Updates every kind before the first callback runs, which may look at any of them. */
+  private forAll(step: (w: Watch) => void): void {
+    const watches = [...this.watches.values()];
+    watches.forEach(step);
+    for (const w of watches) w.dispatch();
   }
 }

@@ -2,6 +2,7 @@
 
 import type { Row, Rows } from './channel.js';
 import { type Field, toDiff, toGame } from './kinds.js';
+import type { TextTable } from './texts.js';
 import { type Entity, entity, type View } from './view.js';
 
 /** Snapshots kept; at 30 frames a second about a second, more than the longest delay. */
@@ -9,10 +10,13 @@ const KEEP = 32;
 /** State frames for which a row goes on along its last displacement when no newer frame came. */
 const EXTRAPOLATE = 3;
 
-interface Snapshot {
+/** One complete state. */
+export interface Snapshot {
   tick: number;
   /** By channel. */
   channels: Map<number, Rows>;
+  /** The numbering of texts on the node that sent it. */
+  texts: TextTable | undefined;
 }
 
 /** Keeps the last states and gives the one in between. */
@@ -31,10 +35,15 @@ export class Smoother {
     this.extra.set(kind, [...(this.extra.get(kind) ?? []), ...fields]);
   }
 
+  /** The state that was pushed last. */
+  get newest(): Snapshot | undefined {
+    return this.snaps.at(-1);
+  }
+
   /** Takes the state that a frame just completed. */
-  push(v: View): void {
+  push(v: View, texts?: TextTable): void {
     if ((this.snaps.at(-1)?.tick ?? 0) >= v.tick) this.snaps = []; // the match began anew
-    this.snaps.push({ tick: v.tick, channels: new Map([...v.parts].map((c) => [c.number, c.rows])) });
+    this.snaps.push({ tick: v.tick, channels: new Map([...v.parts].map((c) => [c.number, c.rows])), texts });
     if (this.snaps.length > KEEP) this.snaps.shift();
   }
 
@@ -42,10 +51,11 @@ export class Smoother {
   each(kind: string, at: number): Entity[] {
     const found: [number, Entity][] = [];
     const [a, b, t] = this.around(at);
+    const frames = b ? (b.tick - a!.tick) / this.every : 0;
     for (const [channel, rows] of a?.channels ?? []) {
       const next = b?.channels.get(channel);
       for (const r of rows.values()) {
-        if (r.kind.name === kind) found.push([r.id, this.blend(r, next?.get(r.id), t, b ? (b.tick - a!.tick) / this.every : 0)]);
+        if (r.kind.name === kind) found.push([r.id, this.blend(r, next?.get(r.id), t, frames, a!.texts)]);
       }
     }
     return found.sort((x, y) => x[0] - y[0]).map((x) => x[1]);
@@ -66,7 +76,7 @@ export class Smoother {
   }
 
   /** The row a on its way to b, which is so many frames later; without any frames: on along its last displacement. */
-  private blend(a: Row, b: Row | undefined, t: number, frames: number): Entity {
+  private blend(a: Row, b: Row | undefined, t: number, frames: number, texts?: TextTable): Entity {
     const extra = this.extra.get(a.kind.name);
     const same = b?.kind === a.kind && b.born === a.born;
     let l = 0;
@@ -74,7 +84,7 @@ export class Smoother {
       const moved = f.linear ? a.moved[l++]! : 0;
       if (frames === 0) return v + moved * t;
       return same && (f.linear || extra?.includes(f.name)) ? between(f, v, b!.values[i]!, t, frames) : v;
-    });
+    }, texts);
   }
 }
 

@@ -1,8 +1,10 @@
 // The state of a match as one client has it: every channel that it receives, kept in step by state frames.
 
 import { advance, Channel, decode, FrameError, type Row, viewHash } from './channel.js';
+import { Ids } from './ids.js';
 import { type Field, type Kind, toGame } from './kinds.js';
 import type { Frame } from './messages.js';
+import { Texts, type TextTable } from './texts.js';
 
 /** A row as a game sees it: its id and its fields by name. */
 export interface Entity {
@@ -35,6 +37,8 @@ export class View {
     readonly kinds: readonly Kind[],
     /** Ticks per state frame. */
     private readonly every: number,
+    private readonly ids = new Ids(),
+    private readonly texts = new Texts(),
   ) {}
 
   /** Tick of the last complete state; 0 before the first. */
@@ -142,25 +146,60 @@ export class View {
 
   /** The rows of a kind in ascending order of id; a row is seen once per channel that has it. */
   each(kind: string): Entity[] {
-    return [...this.rows()].map((x) => x.row).filter((r) => r.kind.name === kind).sort((a, b) => a.id - b.id).map((r) => entity(r));
+    return [...this.rows()].filter((x) => x.row.kind.name === kind).map((x) => this.toEntity(x.row)).sort(byId);
   }
 
-  /** One row by kind, or undefined. Without an id: the one with the lowest, for kinds with a single row. */
+  /**
+   * One row by kind, or undefined. Without an id: the one with the lowest, for kinds with a single row. A row that
+   * prediction created is found by the server's id too.
+   */
   one(kind: string, id?: number): Entity | undefined {
+    if (id !== undefined) id = this.ids.toServer(id);
     let best: Row | undefined;
     for (const { row } of this.rows()) {
       if (row.kind.name !== kind) continue;
       if (id === undefined ? !best || row.id < best.id : row.id === id) best = row;
     }
-    return best && entity(best);
+    return best && this.toEntity(best);
+  }
+
+  private toEntity(row: Row): Entity {
+    return entity(row, undefined, this.texts.table, this.ids.toPage(row.kind.name, row.id));
   }
 }
 
 /** A row as a game sees it, with what is made of its values. A field of the game's that is named id counts, not the row's own. */
-export function entity(row: Row, of = (value: number, _f: Field, _i: number) => value): Entity {
-  const e: Record<string, number> = { id: row.id };
-  row.kind.fields.forEach((f, i) => (e[f.name] = of(toGame(f, row.values[i]!), f, i)));
+export function entity(
+  row: Row,
+  of = (value: number, _f: Field, _i: number) => value,
+  texts?: TextTable,
+  id = row.id,
+): Entity {
+  const e: Record<string, number> = { id };
+  row.kind.fields.forEach((f, i) => {
+    const value = row.values[i]!;
+    e[f.name] = f.text ? (texts?.get(value) ?? value) : of(toGame(f, value), f, i);
+    if (f.name === 'id') Object.defineProperty(e, ROW_ID, { value: id, writable: true });
+  });
   return e as unknown as Entity;
+}
+
+/** Holds the row's id where a field of the game is named id. Registered, because the prediction module loads apart. */
+const ROW_ID = Symbol.for('overtime.id');
+
+/** The id of a row, also if a field of the game is named id. */
+export function idOf(e: Entity): number {
+  return (e as { [ROW_ID]?: number })[ROW_ID] ?? e.id;
+}
+
+/** Changes the id of a row that entity has made. */
+export function setId(e: Entity, id: number): void {
+  Object.assign(e, { [ROW_ID in e ? ROW_ID : 'id']: id });
+}
+
+/** Orders rows by id. */
+export function byId(a: Entity, b: Entity): number {
+  return idOf(a) - idOf(b);
 }
 
 /** Which sort a channel is. */

@@ -29,6 +29,8 @@ interface Field {
     readonly linear: boolean;
     /** A larger step in one state frame is a teleport; 0 means none is. */
     readonly jump: number;
+    /** The value refers to a text; see Client.text. */
+    readonly text?: boolean;
 }
 /** The field table of one sort of row. */
 declare class Kind {
@@ -199,6 +201,30 @@ interface ConnectionOptions {
     /** Gives up when a reconnection takes longer than this, ms; 5 minutes by default. */
     giveUpMs?: number;
 }
+declare class Ids {
+    /** Whether every row has the server's id. */
+    get empty(): boolean;
+    /** Notes that the server's row is the one that the page knows by a predicted id. */
+    confirm(kind: string, server: number, predicted: number): void;
+    /** The page's id for a row of the server. */
+    toPage(kind: string, server: number): number;
+    /** The server's id for a row of the page; the same id if the server has not confirmed the row. */
+    toServer(id: number): number;
+    /** Forgets the rows that no longer exist. */
+    prune(exists: (kind: string, server: number) => boolean): void;
+}
+/** The client's numbers by the numbers of one node. */
+type TextTable = ReadonlyMap<number, number>;
+declare class Texts {
+    /** The table for frames of the current connection. A later connection does not change it. */
+    get table(): TextTable;
+    /** Takes a text that the server sent. */
+    define(id: number, text: string): void;
+    /** The text for a number of the client or of the current node; '' if there is none. */
+    lookUp(value: number): string;
+    /** Starts a connection, which brings its own numbers. Texts that the previous one did not send are forgotten. */
+    reconnect(): void;
+}
 /** A row as a game sees it: its id and its fields by name. */
 interface Entity {
     readonly id: number;
@@ -215,7 +241,7 @@ declare class View {
     mismatches: number;
     constructor(kinds: readonly Kind[], 
     /** Ticks per state frame. */
-    every: number);
+    every: number, ids?: Ids, texts?: Texts);
     /** Tick of the last complete state; 0 before the first. */
     get tick(): number;
     /** View hash of channel All: of the rows that are here. A slow client may be sent some rows only, and then shares it with nobody. */
@@ -243,7 +269,10 @@ declare class View {
     }>;
     /** The rows of a kind in ascending order of id; a row is seen once per channel that has it. */
     each(kind: string): Entity[];
-    /** One row by kind, or undefined. Without an id: the one with the lowest, for kinds with a single row. */
+    /**
+     * One row by kind, or undefined. Without an id: the one with the lowest, for kinds with a single row. A row that
+     * prediction created is found by the server's id too.
+     */
     one(kind: string, id?: number): Entity | undefined;
 }
 /** Which sort a channel is. */
@@ -280,7 +309,7 @@ interface Events {
     status: Status;
     /** The server has let us in, for the first time or again. */
     welcome: Welcome;
-    /** A state frame was applied; the view is complete. */
+    /** A state frame was applied; the view is complete. Once more before the end, when rows shows the final state. */
     tick: View;
     /** A reliable message, once each and in order. Those that come before anybody listens wait for the first listener. */
     message: GameMessage;
@@ -365,15 +394,20 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     /** What a field of a row says that holds a text: text(row.question). */
     text(value: number): string;
     /**
+     * The server's id of a row: for commands, and to compare with fields that refer to rows. It differs from the page's
+     * id only for a row that client-side prediction created and the server has confirmed.
+     */
+    serverId(id: number): number;
+    /**
      * Rows of a kind on screen now, or at a moment, ascending by id and moving smoothly between state frames. Throws for a kind that the match
      * does not have.
      */
     rows<K extends keyof G & string>(kind: K, at?: number): RowOf<G, K>[];
-    /** Calls f for every row of a kind that is there or comes, as the newest state has it; returns how to stop that. */
+    /** Calls f for every row of a kind that is there or comes, before rows lists it; returns how to stop that. */
     onAdd<K extends keyof G & string>(kind: K, f: OnRow<RowOf<G, K>>): () => void;
     /** Calls f when a row has changed. */
     onChange<K extends keyof G & string>(kind: K, f: OnRowChange<RowOf<G, K>>): () => void;
-    /** Calls f with what a row was when it has gone. */
+    /** Calls f with what a row was when it has gone from the state, and from rows if the page draws that kind. */
     onRemove<K extends keyof G & string>(kind: K, f: OnRow<RowOf<G, K>>): () => void;
     /** As rows, for any name: a kind that the match does not have is empty. */
     each(kind: string, at: number): Entity[];

@@ -10,7 +10,6 @@ import (
 	"github.com/overtime-server/overtime/bots"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
-	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
 	"github.com/overtime-server/overtime/cluster/internal/listener/proxies"
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
 	"github.com/overtime-server/overtime/netcode"
@@ -22,13 +21,14 @@ func (n *Node) openPlayer() error {
 	if err != nil {
 		return fmt.Errorf("--proxy-header: %w", err)
 	}
-	if n.cert, err = certificate.Open(n.cfg.TLSCert, n.cfg.TLSKey, n.cfg.Log); err != nil {
-		return fmt.Errorf("tls: %w", err)
+	secure, err := n.openPlayerTLS()
+	if err != nil {
+		return err
 	}
 	if n.player, err = listener.Open(n.cfg.net.listen, "player listener", n.cfg.Listen); err != nil {
 		return err
 	}
-	origins, err := n.allowedOrigins()
+	origins, err := n.allowedOrigins(secure != nil)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (n *Node) openPlayer() error {
 		return err
 	}
 	n.wire(origins)
-	n.player.ForPlayers(n.behindProxies(n.players.Handler()), n.cert.Config(), n.cfg.Log)
+	n.player.ForPlayers(n.behindProxies(n.players.Handler()), secure, n.cfg.Log)
 	if files := n.cfg.net.files; files > 0 && uint64(n.cfg.MaxPlayers) > files {
 		n.cfg.Log.Warn("there is no room for so many players: each takes a file (ulimit -n, LimitNOFILE)", "max_players", n.cfg.MaxPlayers, "files", files)
 	}
@@ -58,7 +58,7 @@ func (n *Node) openPlayer() error {
 // startBots sends Config.Bots to the player listener. They do not verify certificates: they come by an address that no
 // certificate names, and as guests they have nothing to protect.
 func (n *Node) startBots() *bots.Residents {
-	return bots.ResideTLS(n.URL(), n.cfg.Games[0], n.cfg.Bots, &tls.Config{InsecureSkipVerify: true}, n.cfg.Log)
+	return bots.ResideTLS(n.localURL(), n.cfg.Games[0], n.cfg.Bots, &tls.Config{InsecureSkipVerify: true}, n.cfg.Log)
 }
 
 // behindProxies gives h the address and scheme of the client rather than those of a trusted proxy.
@@ -67,12 +67,13 @@ func (n *Node) behindProxies(h http.Handler) http.Handler {
 }
 
 // allowedOrigins returns the origin check of the player listener: Config.Origins and the pages of the cluster's nodes.
-func (n *Node) allowedOrigins() (*netcode.Origins, error) {
+func (n *Node) allowedOrigins(secure bool) (*netcode.Origins, error) {
 	listed, err := netcode.NewOrigins(n.cfg.Origins)
 	if err != nil {
 		return nil, fmt.Errorf("origins: %w", err)
 	}
 	names := []string{address.Host(n.cfg.Listen), address.Host(n.cfg.Advertise)}
+	names = append(names, n.cfg.Domains...)
 	for _, seed := range n.cfg.Join {
 		if host, _, err := net.SplitHostPort(seed); err == nil {
 			seed = host
@@ -81,7 +82,7 @@ func (n *Node) allowedOrigins() (*netcode.Origins, error) {
 			names = append(names, seed)
 		}
 	}
-	nodes := playerapi.NewNodeOrigins(n.peers, playerapi.OwnOrigins(n.cfg.Public, n.player.Addr, n.cert != nil, names))
+	nodes := playerapi.NewNodeOrigins(n.peers, playerapi.OwnOrigins(n.cfg.Public, n.player.Addr, secure, names))
 	if n.cfg.Gossip != "" {
 		n.peers.Serve(nodes.Methods())
 		n.peers.Go(func() { nodes.Run(n.peers.Life()) })

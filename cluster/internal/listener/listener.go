@@ -6,9 +6,11 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
+	"runtime"
 	"runtime/debug"
 	"time"
 
@@ -44,6 +46,10 @@ type Listener struct {
 // Open listens with listen, which is net.Listen or does what it does. Nothing is accepted before Serve. name is for errors.
 func Open(listen func(network, addr string) (net.Listener, error), name, addr string) (*Listener, error) {
 	ln, err := listen("tcp", addr)
+	if errors.Is(err, fs.ErrPermission) && runtime.GOOS == "linux" {
+		err = fmt.Errorf("%w (ports below 1024 need CAP_NET_BIND_SERVICE: use AmbientCapabilities in a systemd unit, "+
+			"or sudo setcap cap_net_bind_service=+ep PROGRAM)", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -36,6 +36,12 @@ type Config struct {
 	AdminTLSCert string   // the same for the admin listener, which then speaks TLS
 	AdminTLSKey  string
 
+	// With Domains, in place of TLSCert, the node obtains and renews its certificate by ACME and accepts the CA's terms
+	// of service. It needs Data, and the CA must reach the player listener on port 443. Listen then defaults to :443.
+	Domains   []string
+	ACMEURL   string // of the CA's directory; default: Let's Encrypt
+	ACMEEmail string // contact address given to the CA; default: none
+
 	// The game's own website, on Listen besides the server's routes (/v1/, /overtime.js, /healthz and /readyz). A request for a file of Page gets that
 	// file, every other one goes to the handler that Handler returns. Without both, the page that plays the arena is served.
 	Page    fs.FS                    // with index.html at its top, or in its only folder
@@ -109,6 +115,9 @@ const (
 // withDefaults fills zero values in and reports the first thing that cannot be used.
 func (c Config) withDefaults() (Config, error) {
 	c.clean()
+	if err := c.domainDefaults(); err != nil {
+		return c, err
+	}
 	if c.Listen == "" {
 		c.Listen = "127.0.0.1:8080"
 	}
@@ -129,7 +138,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Admin, err = address.Listen(c.Admin); err != nil {
 		return c, fmt.Errorf("admin: %w", err)
 	}
-	if c.Public, err = address.PlayURL(c.Public, c.TLSCert != ""); err != nil {
+	if c.Public, err = address.PlayURL(c.Public, c.TLSCert != "" || len(c.Domains) > 0); err != nil {
 		return c, fmt.Errorf("public: %w", err)
 	}
 	if err = c.clusterDefaults(); err != nil {

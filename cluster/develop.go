@@ -36,7 +36,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	}
 	cfg.Listen, cfg.Admin, cfg.Gossip, cfg.Link, cfg.Join = o.Listen, o.Admin, o.Gossip, o.Link, o.Join
 	cfg.SecretFile, cfg.Proxy, cfg.Public, cfg.EmptyAfter = o.Secret, true, "", time.Minute
-	cfg.Advertise, cfg.AdvertiseLink, cfg.TLSCert, cfg.TLSKey = "", "", "", ""
+	cfg.Advertise, cfg.AdvertiseLink, cfg.TLSCert, cfg.TLSKey, cfg.Domains = "", "", "", "", nil
 	for _, dir := range []*string{&cfg.Data, &cfg.Record} { // the build before still has its own
 		if *dir != "" {
 			*dir = filepath.Join(*dir, "dev", strconv.Itoa(int(o.Build)))

@@ -40,7 +40,7 @@ func health(c *Call) error {
 	client := &http.Client{Transport: &http.Transport{
 		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true,
 	}}
-	secure := cfg.TLSCert != ""
+	secure := cfg.TLSCert != "" || len(cfg.Domains) > 0
 	status, body, err := probe(ctx, client, localURL(cfg.Listen, secure)+path)
 	if !secure && status == http.StatusBadRequest { // serve got its certificate from flags that health was not given
 		status, body, err = probe(ctx, client, localURL(cfg.Listen, true)+path)

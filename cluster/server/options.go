@@ -59,6 +59,10 @@ func (o *options) listenerFlags(f *flag.FlagSet) {
 }
 
 func (o *options) tlsFlags(f *flag.FlagSet) {
+	f.Var(listOf(&o.Domains), "domain", "comma-separated DNS `NAMES` to obtain and renew a certificate for, "+
+		"accepting the CA's terms; requires --data and changes the default of --listen to :443")
+	f.StringVar(&o.ACMEURL, "acme-url", o.ACMEURL, "`URL` of the ACME directory for --domain; by default Let's Encrypt")
+	f.StringVar(&o.ACMEEmail, "acme-email", o.ACMEEmail, "contact `ADDRESS` given to the CA for --domain; optional")
 	f.StringVar(&o.TLSCert, "tls-cert", o.TLSCert, "PEM `FILE` with the certificate chain for --listen")
 	f.StringVar(&o.TLSKey, "tls-key", o.TLSKey, "PEM `FILE` with the private key for --tls-cert")
 	f.StringVar(&o.AdminTLSCert, "admin-tls-cert", o.AdminTLSCert, "PEM `FILE` with the certificate chain for --admin")
@@ -142,6 +146,9 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 	}
 	c.adminKey("OVERTIME_ADMIN_KEY", "admin-key-file", &cfg.AdminKey, &cfg.AdminKeyFile)
 	c.adminKey("OVERTIME_ADMIN_READ_KEY", "admin-read-key-file", &cfg.AdminReadKey, &cfg.ReadKeyFile)
+	if len(cfg.Domains) > 0 && !c.given("listen") && (c.given("domain") || c.program.Config.Listen == "") {
+		cfg.Listen = ":443"
+	}
 	if port := unquote(c.Getenv("PORT")); port != "" && c.program.Tool == nil && !c.given("listen") {
 		if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 			return cfg, fmt.Errorf("invalid value %q for PORT: want a port number", port)

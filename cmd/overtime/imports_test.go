@@ -95,6 +95,8 @@ var rules = map[string]rule{
 	"cluster/replica":             {own: []string{"game", "game/journal", "game/loop"}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
 	"cluster/matchmaker":          {not: remote},
 
+	"cluster/internal/consensus": {modules: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"}, not: []string{"net", "os"}},
+
 	"cluster/internal/lobby":            {own: []string{"cluster/matchmaker", "game"}, not: remote},
 	"cluster/internal/lobby/generation": {not: impure},
 

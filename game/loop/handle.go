@@ -146,6 +146,7 @@ func (m *Match) publish() {
 		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.later.locked,
 		Outcome: m.outcome, Started: m.started, Entered: c.lastNum, TickTime: m.load.took, TickMost: m.load.slowest(),
 	}
+	i.Removed = slices.Clone(c.later.banned)
 	n := len(c.players)
 	i.Present, i.Playing, i.Roster = make([]string, 0, n), make([]string, 0, n), make([]Participant, 0, n)
 	for _, p := range c.players {

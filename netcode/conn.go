@@ -56,6 +56,7 @@ type Conn struct {
 	looked    atomic.Int64  // Now of the match's last look for some
 	offered   atomic.Bool   // the match wants to read
 	closing   atomic.Bool   // our close frame was written, or the connection was given up: nothing more goes out
+	sealed    atomic.Bool   // the last message was written: only control frames follow; set under mu
 	hungUp    atomic.Bool   // reading failed: the peer is gone
 	bytesIn   atomic.Uint64
 	bytesOut  atomic.Uint64
@@ -71,6 +72,8 @@ type Conn struct {
 	large  int     // bytes that wait, or have waited, in writes above PendMax
 	out    *[]byte // gathered while corked; from outPool
 	grace  *time.Timer
+
+	unbounded bool // the connection is about to end, and PendMax no longer applies
 }
 
 const causeLocal = 1 << 16

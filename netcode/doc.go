@@ -14,6 +14,11 @@
 // sends ticks (fanout.go). Nothing that a client does can block the match's goroutine: bytes that the kernel refuses wait in the
 // Conn, bounded, and while any wait the player misses state frames, and gets a keyframe afterwards.
 //
+// # The end
+//
+// When a match ends or kicks a player, the node keeps what they must still be told (farewell.go) and tells it on their
+// current connection or on a later one. The close frame then waits until the client has it all (goodbye.go).
+//
 // # Matches that are elsewhere
 //
 // A hello for a match that is not here, or here in an epoch older than one that the player has seen, is put to Config.Route by the

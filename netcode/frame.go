@@ -13,13 +13,27 @@ func AppendFrame(dst []byte, deflated bool, payload []byte) []byte {
 	return fanout.AppendFrame(dst, deflated, payload)
 }
 
-// appendMarked appends a frame of the server as a marked client gets it (schema.SubprotocolMarked): in front of a binary message is 1 if it is
-// compressed, else 0, and RSV1 is not set.
-func appendMarked(dst, frame []byte) []byte {
+// appendMarked appends whole frames of the server as a marked client gets them (schema.SubprotocolMarked): in front of
+// a binary message is 1 if it is compressed, else 0, and RSV1 is not set.
+func appendMarked(dst, frames []byte) []byte {
+	for len(frames) > 0 {
+		head, size := 2+int(extended(frames[1])), int(frames[1]&127)
+		switch size {
+		case 126:
+			size = int(binary.BigEndian.Uint16(frames[2:]))
+		case 127:
+			size = int(binary.BigEndian.Uint64(frames[2:]))
+		}
+		dst, frames = markFrame(dst, frames[:head+size], frames[head:head+size]), frames[head+size:]
+	}
+	return dst
+}
+
+// markFrame is appendMarked for one frame.
+func markFrame(dst, frame, payload []byte) []byte {
 	if frame[0]&15 != opBinary {
 		return append(dst, frame...)
 	}
-	payload := frame[2+extended(frame[1]):]
 	n := len(payload) + 1
 	switch {
 	case n <= maxControl:

@@ -122,6 +122,7 @@ type entry struct {
 // enter lets a player into their match, or sends them to where it is. Called by the read goroutine, which waits for the answer: the
 // client says nothing before its welcome, and the sweeper keeps the connection's heartbeat meanwhile.
 func (x *session) enter(e *entry) {
+	x.player = e.attach.Who.ID
 	for range maxLooks {
 		if m := x.srv.present(e.match, e.epoch); m != nil && x.attach(m, e) {
 			return
@@ -129,6 +130,8 @@ func (x *session) enter(e *entry) {
 		r, err := x.srv.locate(e.match, e.epoch)
 		switch {
 		case x.closing.Load():
+			return
+		case err != nil && x.tellFarewell(e.match):
 			return
 		case errors.Is(err, ErrBusy), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 			x.refuse(schema.CloseUnavailable, ErrBusy.Error())
@@ -165,7 +168,6 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.refuse(schema.CloseRateLimit, "entries")
 		return true
 	}
-	x.player = e.attach.Who.ID
 	x.match.Store(m)
 	x.ping() // the round trip is known when the welcome is answered
 	switch err := m.Attach(x, e.attach); {
@@ -174,7 +176,9 @@ func (x *session) attach(m *Match, e *entry) bool {
 			x.match.Store(nil)
 			return false
 		}
-		x.refuse(schema.CloseMatchOver, "match is over")
+		if !x.tellFarewell(e.match) {
+			x.refuse(schema.CloseMatchOver, "match is over")
+		}
 	case err != nil:
 		x.refuse(schema.CloseUnavailable, "match is busy")
 	}
@@ -194,7 +198,7 @@ func (x *session) redirect(url string) {
 		x.write(w.Move(schema.Move{URL: url}))
 		writers.Put(w)
 	}
-	x.end(schema.CloseMoved, reason)
+	x.endGently(schema.CloseMoved, reason, 0)
 	_ = x.Flush() // fails only where the connection is gone, which its reader reports
 }
 

@@ -39,7 +39,7 @@ func TestMatchEnds(t *testing.T) {
 				if tt.stop != nil {
 					tt.stop(m)
 				}
-				after(time.Second)
+				after(byeTimeout) // the raw client acknowledges no result
 				r.expect(t, tt.want)
 				if tt.want != 0 {
 					p.closedWith(t, tt.want)

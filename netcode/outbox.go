@@ -52,9 +52,32 @@ func (c *Conn) SendReliable(frame []byte) error {
 	return c.send(frame)
 }
 
-// send gathers or writes one frame, with mu held.
+// sendLast sends the last message of the connection. It returns false if there has been a last one.
+func (c *Conn) sendLast(frame []byte) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.sealed.Load() {
+		return false
+	}
+	_ = c.send(frame) // fails only where the connection is gone, which its reader reports
+	c.sealed.Store(true)
+	return true
+}
+
+// sendUnbounded sends frames that may exceed PendMax. It is for the final state and messages, which are sent once.
+func (c *Conn) sendUnbounded(frames []byte) {
+	if len(frames) == 0 {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unbounded = true
+	_ = c.send(frames) // fails only where the connection is gone, which its reader reports
+}
+
+// send gathers or writes whole frames, with mu held.
 func (c *Conn) send(frame []byte) error {
-	if c.closing.Load() {
+	if c.closing.Load() || c.sealed.Load() && frame[0]&15 == opBinary {
 		return net.ErrClosed
 	}
 	c.framesOut.Add(1)
@@ -110,7 +133,7 @@ func (c *Conn) bounded(p []byte) error {
 	}
 	if len(p) > c.cfg.PendMax {
 		c.large += len(p) // a keyframe: there is one at a time, for SendFrame takes none while anything waits
-	} else if q+len(p) > c.cfg.PendMax+c.large {
+	} else if q+len(p) > c.cfg.PendMax+c.large && !c.unbounded {
 		c.closing.Store(true)
 		c.setCause(uint32(schema.CloseTooSlow) | causeLocal)
 		_ = c.put(appendClose(nil, uint16(schema.CloseTooSlow), schema.CloseTooSlow.String()))

@@ -136,7 +136,7 @@ func (x *session) take(p []byte) bool {
 		x.framesIn.Store(x.checker.count)
 		switch {
 		case p[0]&15 == opPong:
-			x.ponged()
+			x.ponged(unmask(frame))
 		case msg != nil:
 			x.receive(msg)
 		default:

@@ -150,7 +150,7 @@ func (r *roster) lose(tick uint32) {
 func (m *Match) followTeams() {
 	for _, x := range m.members {
 		p := &x.member.seat.Player
-		if e := m.roster.find(p.Number); e != nil && e.Team != p.Team && !x.closing.Load() {
+		if e := m.roster.find(p.Number); e != nil && e.Team != p.Team && !x.over() {
 			p.Team = e.Team
 			m.fan.Move(&x.member.fan, e.Team)
 		}

@@ -41,6 +41,8 @@ type Server struct {
 	sweeper  sync.WaitGroup
 	workers  workers
 
+	farewells farewells // locks itself
+
 	rules atomic.Pointer[map[string]string] // hashes of the games' rules for browsers; a change is a new map
 
 	mu            sync.Mutex // guards the following
@@ -72,6 +74,7 @@ func New(cfg Config) (*Server, error) {
 		cfg: cfg, stats: newStats(), began: time.Now(), deflate: cohort.NewCompressor(),
 		matches: map[string]*Match{}, sessions: map[*session]struct{}{}, pendingRoutes: map[*pendingRoute]struct{}{}, empty: make(chan struct{}),
 	}
+	s.farewells.dropped = &s.stats.FarewellsDropped
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.upgrader = gws.NewUpgrader(&handler{}, UpgradeOption(&s.cfg.Conn))
 	s.sweeper.Go(s.sweep)
@@ -324,6 +327,7 @@ func (s *Server) sweep() {
 			return
 		case <-t.C:
 		}
+		s.farewells.expire(time.Now())
 		live = live[:0]
 		s.mu.Lock()
 		for x := range s.sessions {
@@ -379,6 +383,7 @@ func (s *Server) accept(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	x := newSession(s, c)
+	x.browser = r.Header.Get("Origin") != ""
 	if x.handshake, c.recording = shake, shake != nil; c.recording {
 		shake.protocols = r.Header.Get("Sec-WebSocket-Protocol") // the one that was chosen
 		if c.reply == "" {

@@ -28,6 +28,7 @@ type Stats struct {
 	RowsLeft         atomic.Uint64 // rows that a frame to such a player left out though the client predicts them wrongly
 	KeyframeRequests atomic.Uint64 // clients whose view hash differed
 	RowsDropped      atomic.Uint64 // rows left out because the rules put them twice: a bug in the game
+	FarewellsDropped atomic.Uint64 // endings of matches that were forgotten early, for lack of memory
 	Panics           atomic.Uint64 // panics below a connection, survived
 	RawBytes         atomic.Uint64 // shared state frames before compression
 	DeflatedBytes    atomic.Uint64 // the same after it

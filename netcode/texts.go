@@ -5,6 +5,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode/delta"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -104,26 +105,33 @@ func (m *Match) sendTexts(x *session, rows *game.Rows) {
 		return
 	}
 	p := &x.member
-	t, seat := &m.texts, &p.seat.Player
+	for all := range slices.Chunk(m.texts.missing(&p.texts, &p.seat.Player, m.fan.InSight(&p.fan), rows), textBatch) {
+		x.write(m.writer.Texts(all))
+	}
+}
+
+// missing returns the texts that a player's rows refer to and that are not in sent, and adds them there. near is what
+// the player sees of the rows with a place, or nil. The result is valid until the next call.
+func (t *texts) missing(sent *textsSent, seat *game.Player, near *delta.Snapshot, rows *game.Rows) []schema.Text {
 	t.batch = t.batch[:0]
 	for i, c := range [...]game.Channel{game.All, game.Team(seat.Team), game.Own(seat.Number), loop.Beside(seat.Number)} {
 		u := t.channels[c]
-		if u == nil || u.version == p.texts.versions[i] {
+		if u == nil || u.version == sent.versions[i] {
 			continue
 		}
-		p.texts.versions[i] = u.version
+		sent.versions[i] = u.version
 		for _, n := range u.numbers {
-			if p.texts.mark(n) {
+			if sent.mark(n) {
 				t.batch = append(t.batch, schema.Text{ID: uint32(n), Text: rows.TextOf(n)})
 			}
 		}
 	}
-	if near := m.fan.InSight(&p.fan); near != nil {
+	if near != nil {
 		for kind, fields := range t.fields {
 			if len(fields) > 0 {
 				near.Each(uint8(kind), func(_ uint32, row []int32) {
 					for _, f := range fields {
-						if row[f] != 0 && p.texts.mark(row[f]) {
+						if row[f] != 0 && sent.mark(row[f]) {
 							t.batch = append(t.batch, schema.Text{ID: uint32(row[f]), Text: rows.TextOf(row[f])})
 						}
 					}
@@ -131,9 +139,7 @@ func (m *Match) sendTexts(x *session, rows *game.Rows) {
 			}
 		}
 	}
-	for all := range slices.Chunk(t.batch, textBatch) {
-		x.write(m.writer.Texts(all))
-	}
+	return t.batch
 }
 
 // mark notes that a text is sent; false if it was before.

@@ -9,6 +9,7 @@ const (
 	silenceLimit = 2 * pingEvery            // without a word from the client: 4009
 	helloTimeout = silenceLimit             // from the handshake to the hello: a page may stand still while it loads
 	proxyIdle    = silenceLimit + pingEvery // without a word from either end of a proxied connection: the playing node judges first
+	byeTimeout   = 2 * time.Second          // from the bye to the close frame, if the client does not confirm it
 	closeGrace   = 2 * time.Second          // from our close frame to the hard end
 	proxyGrace   = closeGrace + time.Second // from the end of one direction of a proxied connection to the end of the other
 	routeTimeout = 2 * time.Second          // for Config.Route, and for connecting to another node's edge

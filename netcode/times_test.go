@@ -19,6 +19,7 @@ func TestTimesInTheDocs(t *testing.T) {
 		"| ping from the server | every 5 s |":                                  pingEvery == 5*time.Second,
 		"| a word from the client, a pong will do | 10 s |":                     silenceLimit == 10*time.Second,
 		"| bytes that the network does not take | 5 s |":                        c.DrainTimeout == 5*time.Second,
+		"| the close frame after an unconfirmed `bye` | 2 s |":                  byeTimeout == 2*time.Second,
 		"| the end of the connection after a close frame | 2 s |":               c.CloseGrace == 2*time.Second,
 		"| a match that moves, or whose server died, is found | 2 s |":          routeTimeout == 2*time.Second,
 		"| a resume token is good for | 1 h, a fresh one comes at half of it |": resumeLife == time.Hour,

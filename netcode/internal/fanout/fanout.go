@@ -143,6 +143,11 @@ func (f *Fanout) Sent(p *Member, key bool) {
 	p.has, p.hasAny, p.resumed = f.now.number, true, false
 }
 
+// Has reports whether a member has been sent every row of the state frame of a tick.
+func (f *Fanout) Has(p *Member, tick uint32) bool {
+	return p.hasAny && !p.resumed && !p.wantsKey && p.view == nil && p.has == tick/f.Every
+}
+
 // Unsent notes that the connection did not take a frame of State after all.
 func (f *Fanout) Unsent(p *Member) {
 	p.hasAny = false

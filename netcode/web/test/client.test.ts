@@ -265,6 +265,12 @@ test('acknowledges by itself when no samples do', (t) => {
   assert.deepEqual(r.socket.sent.map((m) => m.ackTick()), [102, 104, 106]);
 });
 
+test('a bye is answered with an acknowledgement at once, since the close frame waits for it', (t) => {
+  const r = new Rig(t).join();
+  r.socket.say(messages([{ number: 1, kind: 1, text: '{}' }]), bye(4004, 'finished'));
+  assert.equal(r.socket.sent.at(-1)!.ackMessage(), 1);
+});
+
 test('fields with texts are read, and a new connection numbers them anew', (t) => {
   const r = new Rig(t).join();
   assert.equal(r.client.text(1), '');

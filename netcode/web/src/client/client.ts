@@ -354,6 +354,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.steering.schedule();
     }
     this.connection.note(m);
+    if (m.bye) this.send(this.acks()); // the close frame waits for this
     this.entry.renewed(m.move?.token);
     if (standby !== undefined) this.connection.standbyIs(standby);
     const rules = m.table(21); // the game's own: from then on the player's rows are where the controls of this moment take them

@@ -1,0 +1,296 @@
+package netcode
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+	"unique"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode/internal/fanout"
+	"github.com/overtime-server/overtime/schema"
+)
+
+// farewell is what players must still be told when a match has ended or has kicked them: their last reliable messages
+// and, at the end of a match, the final state. The node keeps it for as long as their seats would have been kept, since
+// any of them may be offline, with or without the server knowing. It does not change once it is stored.
+type farewell struct {
+	code    schema.CloseCode
+	reason  string
+	welcome schema.Welcome       // without the player's fields
+	seats   map[string]*lastSeat // by player id
+	state   *finalState          // nil: none is sent
+	entries *buckets             // of the match: limits how often one player is told
+	expires time.Time
+	size    int // estimated bytes
+}
+
+// lastSeat is one player's part of a farewell.
+type lastSeat struct {
+	loop.Seat
+	messages []keptMessage // unacknowledged, oldest first
+}
+
+// keptMessage is a reliable message. Its data is shared, because most go to many players.
+type keptMessage struct {
+	number uint32
+	kind   uint8
+	data   unique.Handle[string]
+}
+
+// finalState is the last state of a match.
+type finalState struct {
+	tick   uint32 // rounded up to a state frame
+	fan    fanout.Config
+	roster []schema.RosterEntry
+
+	mu   sync.Mutex // held while rows are read
+	rows *game.Rows
+}
+
+// Estimated bytes of the parts of a farewell, without messages' data.
+const (
+	farewellBytes = 1024
+	lastSeatBytes = 384
+	messageBytes  = 16
+	rowBytes      = 96
+)
+
+var _ loop.Ender = (*Match)(nil)
+
+func (m *Match) newFarewell(code schema.CloseCode, reason string) *farewell {
+	return &farewell{
+		code: code, reason: reason, welcome: m.commonWelcome(), seats: map[string]*lastSeat{}, entries: m.entries,
+		expires: time.Now().Add(min(m.Config().SeatHold, resumeLife)), size: farewellBytes,
+	}
+}
+
+// add adds a player, and returns a function that adds a message for them. counted is the data that size includes.
+func (w *farewell) add(seat loop.Seat, counted map[unique.Handle[string]]bool) func(uint32, uint8, []byte) {
+	s := &lastSeat{Seat: seat}
+	w.seats[seat.ID] = s
+	w.size += lastSeatBytes + len(seat.Player.Claims)
+	return func(number uint32, kind uint8, data []byte) {
+		h := unique.Make(string(data))
+		s.messages = append(s.messages, keptMessage{number, kind, h})
+		if w.size += messageBytes; !counted[h] {
+			counted[h] = true
+			w.size += len(data)
+		}
+	}
+}
+
+// Removed implements loop.Ender. The player's connection, if there is one, is told by Gone.
+func (m *Match) Removed(seat loop.Seat, why string, messages []loop.Message) {
+	<-m.ready
+	w := m.newFarewell(schema.CloseRemoved, why)
+	addMessage := w.add(seat, map[unique.Handle[string]]bool{})
+	for _, x := range messages {
+		addMessage(x.Number, x.Kind, x.Data)
+	}
+	m.srv.farewells.put(w)
+}
+
+// Ending implements loop.Ender: everybody gets what they lack of the final state and of their messages.
+func (m *Match) Ending(f *loop.Frame) {
+	<-m.ready
+	m.takeRoster(f)
+	w := m.newFarewell(schema.CloseMatchOver, m.Info().Outcome.String())
+	counted := map[unique.Handle[string]]bool{}
+	f.Seats(func(seat loop.Seat) { f.Messages(seat.Player.Number, 0, w.add(seat, counted)) })
+	if f.State {
+		every := m.fan.Every
+		w.state = &finalState{tick: (f.Tick + every - 1) / every * every, fan: m.fan.Config, roster: m.roster.all, rows: f.Rows}
+		w.size += rowBytes * len(f.Rows.All())
+	}
+	var told []*session
+	for _, x := range m.members {
+		if !x.over() && w.seats[x.member.seat.ID] != nil {
+			told = append(told, x)
+		}
+	}
+	if w.state != nil && m.Config().Seats <= game.MaxSeats {
+		for _, x := range told {
+			if !x.member.fresh && x.member.roster != m.roster.version() {
+				x.write(m.writer.Roster(m.roster.all))
+			}
+		}
+	}
+	m.srv.farewells.put(w)
+	w.tell(told, func(x *session) (*lastSeat, bool) {
+		return w.seats[x.member.seat.ID], w.state != nil && m.fan.Has(&x.member.fan, w.state.tick)
+	})
+}
+
+// tell sends each session what it lacks and ends it. about returns a session's seat and whether it has the final state.
+// It is called by the goroutine that owns the sessions' members.
+func (w *farewell) tell(sessions []*session, about func(*session) (seat *lastSeat, hasState bool)) {
+	var lacking []*session
+	var seats []game.Player
+	out := writers.Get().(*schema.ServerWriter)
+	defer writers.Put(out)
+	for _, x := range sessions {
+		seat, hasState := about(x)
+		x.Cork()
+		x.sendUnbounded(w.opening(x, seat, out))
+		if w.state != nil && !hasState {
+			lacking, seats = append(lacking, x), append(seats, seat.Player)
+		} else {
+			w.finish(x)
+		}
+	}
+	if len(lacking) > 0 {
+		w.state.keyframes(lacking, seats, out, func(x *session, frames []byte) {
+			x.sendUnbounded(frames)
+			w.finish(x)
+		})
+	}
+}
+
+// opening returns the frames that precede the final state: a welcome for a new connection, and unsent messages.
+func (w *farewell) opening(x *session, seat *lastSeat, out *schema.ServerWriter) (frames []byte) {
+	if !x.live.Load() {
+		welcome := seatWelcome(w.welcome, &seat.Seat)
+		frames = AppendFrame(frames, false, out.Welcome(&welcome))
+		if w.state != nil {
+			frames = AppendFrame(frames, false, out.Roster(w.state.roster))
+		}
+	}
+	var unsent []schema.Message
+	for _, k := range seat.messages {
+		if k.number > x.member.sent {
+			unsent = append(unsent, schema.Message{Number: k.number, Kind: k.kind, Data: []byte(k.data.Value())})
+			x.member.sent = k.number
+		}
+	}
+	if len(unsent) > 0 {
+		frames = AppendFrame(frames, false, out.Messages(unsent))
+	}
+	return frames
+}
+
+// finish ends a session that tell has corked.
+func (w *farewell) finish(x *session) {
+	x.endGently(w.code, w.reason, x.member.unacknowledged())
+	_ = x.Flush() // fails only where the connection is gone, which its reader reports
+}
+
+// keyframes calls send with the whole state as each session's player sees it, and the texts that it refers to. A
+// fan-out of its own makes the frames, so they depend on nothing that the client has.
+func (s *finalState) keyframes(to []*session, seats []game.Player, out *schema.ServerWriter, send func(*session, []byte)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	cfg := s.fan
+	cfg.Stats.RowsDropped = new(atomic.Uint64) // the match has counted them
+	fan, texts := fanout.New(cfg), newTexts(cfg.Tables.Kinds())
+	defer fan.Close()
+	members := make([]fanout.Member, len(to))
+	for i, p := range seats {
+		fan.Join(&members[i], p.Number, p.Team, p.Spectator, to[i].Class())
+	}
+	fan.Next(s.tick, s.rows)
+	texts.next(s.rows)
+	var frames []byte
+	for i, x := range to {
+		frames = frames[:0]
+		missing := texts.missing(&textsSent{}, &seats[i], fan.InSight(&members[i]), s.rows)
+		for batch := range slices.Chunk(missing, textBatch) {
+			frames = AppendFrame(frames, false, out.Texts(batch))
+		}
+		own, shared, _ := fan.State(&members[i])
+		frames = append(frames, own...)
+		for _, f := range shared {
+			frames = append(frames, f.Bytes...)
+		}
+		send(x, frames)
+	}
+}
+
+// tellFarewell tells a session how the match ended for its player and ends it. It returns false if nothing is kept for
+// that player. It is called by the goroutine that owns x.member: the reading one, or the match's after Attach.
+func (x *session) tellFarewell(match string) bool {
+	w := x.srv.farewells.get(match, x.player)
+	if w == nil {
+		return false
+	}
+	seat := w.seats[x.player]
+	if had := x.member.resume; had != nil { // not welcomed: member.seat is what the resume token says
+		token := &x.member.seat
+		if token.Player.Number != seat.Player.Number || token.Generation < seat.Generation || had.Epoch > w.welcome.Epoch {
+			return false
+		}
+		x.member.sent, x.member.had = had.Message, had.Message
+	}
+	switch {
+	case x.match.Load() == nil && !w.entries.take(x.player, int64(time.Since(x.srv.began)), 1):
+		x.refuse(schema.CloseRateLimit, "entries")
+	case w.state == nil && len(seat.messages) == 0 && !x.live.Load():
+		x.end(w.code, w.reason) // a welcome would lead to nothing
+	default:
+		w.tell([]*session{x}, func(*session) (*lastSeat, bool) { return seat, false })
+	}
+	return true
+}
+
+// maxFarewellBytes bounds the memory of a node's farewells. Beyond it the oldest are dropped and counted.
+const maxFarewellBytes = 128 << 20
+
+// farewells holds a node's farewells until they expire. Any goroutine.
+type farewells struct {
+	dropped *atomic.Uint64
+
+	mu     sync.Mutex // guards the following
+	queue  []*farewell
+	bySeat map[seatKey]*farewell
+	size   int
+}
+
+type seatKey struct{ match, player string }
+
+func (s *farewells) put(w *farewell) {
+	if len(w.seats) == 0 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for len(s.queue) > 0 && s.size+w.size > maxFarewellBytes {
+		s.popLocked()
+		s.dropped.Add(1)
+	}
+	if s.bySeat == nil {
+		s.bySeat = map[seatKey]*farewell{}
+	}
+	s.queue, s.size = append(s.queue, w), s.size+w.size
+	for id := range w.seats {
+		s.bySeat[seatKey{w.welcome.Match, id}] = w
+	}
+}
+
+// get returns the newest farewell of a player in a match, or nil.
+func (s *farewells) get(match, player string) *farewell {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.bySeat[seatKey{match, player}]
+}
+
+// expire drops farewells in the order of their arrival: the matches of a node keep seats for the same time.
+func (s *farewells) expire(now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for len(s.queue) > 0 && now.After(s.queue[0].expires) {
+		s.popLocked()
+	}
+}
+
+func (s *farewells) popLocked() {
+	w := s.queue[0]
+	s.queue[0] = nil
+	s.queue, s.size = s.queue[1:], s.size-w.size
+	for id := range w.seats {
+		if key := (seatKey{w.welcome.Match, id}); s.bySeat[key] == w {
+			delete(s.bySeat, key)
+		}
+	}
+}

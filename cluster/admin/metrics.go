@@ -140,6 +140,7 @@ func (p putter) net(k *Counters) {
 	p.value(mLimited, float64(k.Limited))
 	p.count(mErrors, &s.RowsDropped, "rows_dropped")
 	p.count(mErrors, &s.Panics, "connection_panic")
+	p.count(mErrors, &s.FarewellsDropped, "ending_dropped")
 	for code, n := range s.Closes() {
 		p.value(mCloses, float64(n), strconv.Itoa(int(code)))
 	}

@@ -27,6 +27,7 @@ func (m *Match) finish(why Outcome, text string) {
 	}
 	m.outcome = why
 	m.publish()
+	m.sendFinal()
 	m.close(text, RefusedOver)
 }
 

@@ -63,7 +63,9 @@ type output struct {
 	link Link
 	seat Seat   // outJoined
 	why  uint8  // Refusal or Departure
-	text string // outGone
+	text string // outGone, outRemoved
+
+	messages []Message // outRemoved
 }
 
 type outputKind uint8
@@ -72,6 +74,7 @@ const (
 	outJoined outputKind = iota
 	outRefused
 	outGone
+	outRemoved
 )
 
 // gate holds back what a match puts out until it is released.
@@ -195,6 +198,8 @@ func (g *gate) until(tick uint32) {
 			g.sink.Refused(o.link, Refusal(o.why))
 		case outGone:
 			g.sink.Gone(o.link, Departure(o.why), o.text)
+		case outRemoved:
+			g.sink.(Ender).Removed(o.seat, o.text, o.messages)
 		}
 	}
 	if n > 0 {
@@ -208,7 +213,7 @@ func (g *gate) until(tick uint32) {
 func (g *gate) drop() {
 	g.frame, g.overtaken = nil, nil
 	for i := range g.queue {
-		if o := &g.queue[i]; o.kind != outGone {
+		if o := &g.queue[i]; o.kind == outJoined || o.kind == outRefused {
 			g.sink.Refused(o.link, RefusedMoved)
 		}
 	}

@@ -84,5 +84,8 @@ func (c *Core) seatsTaken() (n int) {
 }
 
 func (c *Core) remove(number uint32) {
+	if p := c.find(number); p != nil {
+		c.departed = append(c.departed, p)
+	}
 	c.players = slices.DeleteFunc(c.players, func(p *player) bool { return p.number == number })
 }

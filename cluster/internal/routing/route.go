@@ -32,14 +32,29 @@ func (r *Router) deserted(rec directory.Record) bool {
 	return r.peers.Status(rec.Owner) >= peers.Unreachable || rec.Standby == r.self && r.peers.Silent(rec.Owner) > silentAfter
 }
 
+// endedOn returns the other node on which a match has ended. That node still tells players who were offline the final
+// state and the result. The error is admin.ErrNotFound if it is this node, or gone.
+func (r *Router) endedOn(l Location) (node string, err error) {
+	if node = l.Result; l.Record.State == directory.Ended {
+		node = l.Record.Owner
+	}
+	if node == "" || node == r.self || r.peers.Status(node) >= peers.Unreachable {
+		return "", admin.ErrNotFound
+	}
+	return node, nil
+}
+
 // Route returns the node where players of a match connect who know it as of an epoch. It may wait until ctx is over: a standby that is about to
 // take over lets players wait who come too early. Errors: admin.ErrNotFound, or admin.ErrUnreachable where the match may exist.
 func (r *Router) Route(ctx context.Context, match string, epoch uint32) (node string, err error) {
 	for began := time.Now(); ; {
-		rec, err := r.Running(ctx, match)
+		l, err := r.Find(ctx, match)
+		rec := l.Record
 		switch {
 		case err != nil:
 			return "", err
+		case rec.Match == "" || !rec.Live():
+			return r.endedOn(l)
 		case rec.Owner == r.self && r.cfg.Local.Runs(match, epoch):
 			return r.self, nil
 		}

@@ -1,0 +1,83 @@
+package loop
+
+import "slices"
+
+// Ender is a Sink that tells players how the match ended for them, including those who are offline at that moment.
+// Its methods are called by the match's goroutine and must not block.
+type Ender interface {
+	// Removed reports a kicked player and the messages that they have not acknowledged, which the sink may keep. It is
+	// called before Gone, and also if the player has no link.
+	Removed(s Seat, why string, messages []Message)
+	// Ending passes the final state, before Over, unless the match failed, moved or stops with its node. f.Tick may lie
+	// between two state frames. The sink may keep f.Rows; f.State is false if the game code failed to provide them.
+	Ending(f *Frame)
+}
+
+// Message is a reliable message for one player.
+type Message struct {
+	Number uint32
+	Kind   uint8
+	Data   []byte
+}
+
+// Seats calls fn for everybody in the match, ascending by number. It is for the frame of Ender.Ending.
+func (f *Frame) Seats(fn func(Seat)) {
+	for _, p := range f.core.players {
+		fn(p.lastSeat(f.Tick))
+	}
+}
+
+// lastSeat describes the seat of a player who can no longer play.
+func (p *player) lastSeat(tick uint32) Seat {
+	return Seat{
+		Player: p.seat(), ID: p.who.ID, Generation: p.generation,
+		Sample: p.ack, Command: p.command, Message: p.out.next - uint32(p.out.n), Tick: tick,
+	}
+}
+
+// removed tells the sink of a player whom the last tick kicked.
+func (p *planner) removed(r Removal) {
+	e, ok := p.out.(interface {
+		Removed(Seat, string, []Message)
+	})
+	i := slices.IndexFunc(p.core.departed, func(x *player) bool { return x.number == r.Player })
+	if !ok || !r.Kicked || i < 0 {
+		return
+	}
+	gone := p.core.departed[i]
+	var messages []Message
+	gone.out.after(0, func(number uint32, kind uint8, data []byte) {
+		messages = append(messages, Message{number, kind, slices.Clone(data)})
+	})
+	e.Removed(gone.lastSeat(p.core.tick), r.Why, messages)
+}
+
+// Removed holds the call back until its tick is released.
+func (g *gate) Removed(s Seat, why string, messages []Message) {
+	if _, ok := g.sink.(Ender); ok {
+		g.add(output{kind: outRemoved, seat: s, text: why, messages: messages})
+	}
+}
+
+// sendFinal passes the final state to a sink that wants it.
+func (m *Match) sendFinal() {
+	e, ok := m.sink.(Ender)
+	if !ok || m.outcome == OverFailed || m.outcome == OverShutdown {
+		return
+	}
+	state := m.finalRows()
+	e.Ending(&Frame{Tick: m.core.tick, State: state, Rows: m.rows, Roster: true, core: m.core})
+}
+
+// finalRows collects the rows, because the last tick may have no state frame or have run on another node.
+// It reports false if the game code panics.
+func (m *Match) finalRows() (ok bool) {
+	defer func() {
+		if p := recover(); p != nil {
+			m.cfg.Stats.Panics.Add(1)
+			m.cfg.Log.Error("final rows failed", "match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
+		}
+	}()
+	m.core.Rows(m.rows)
+	return true
+}

@@ -1,0 +1,161 @@
+package helm
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+const patience = 2 * time.Minute
+
+func until(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	for end := time.Now().Add(patience); !holds(); time.Sleep(200 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("%s: not within %v", what, patience)
+		}
+	}
+}
+
+func freeAddress(t *testing.T) string {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	return l.Addr().String()
+}
+
+// start runs a server until the test ends, and returns a function that reads its log.
+func start(t *testing.T, c *exec.Cmd) (log func() string) {
+	t.Helper()
+	out, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	c.Stdout, c.Stderr = out, out
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	log = func() string { b, _ := os.ReadFile(out.Name()); return string(b) }
+	t.Cleanup(func() {
+		_ = c.Process.Kill()
+		_ = c.Wait()
+		if text := log(); t.Failed() {
+			t.Logf("%s:\n%s", c.Path, text[max(0, len(text)-3000):])
+		}
+	})
+	return log
+}
+
+// mount writes the volumes of a pod below root, as the kubelet would.
+func mount(t *testing.T, objects map[string]object, root string) {
+	spec := objects["StatefulSet mygame"].Spec.Template.Spec
+	paths := map[string]string{}
+	for _, m := range spec.Containers[0].VolumeMounts {
+		paths[m.Name] = filepath.Join(root, m.MountPath)
+	}
+	for _, v := range spec.Volumes {
+		for name, text := range objects["ConfigMap "+v.ConfigMap.Name].Data {
+			write(t, filepath.Join(paths[v.Name], name), []byte(text))
+		}
+		for name, encoded := range objects["Secret "+v.Secret.SecretName].Data {
+			data, err := base64.StdEncoding.DecodeString(encoded)
+			if err != nil {
+				t.Fatal(err)
+			}
+			write(t, filepath.Join(paths[v.Name], name), data)
+		}
+	}
+}
+
+// Processes with the pods' arguments and volumes form a cluster, hand out the public address, accept the generated keys
+// under the generated certificate, and stop cleanly. Only addresses and the root folder are replaced.
+func TestPods(t *testing.T) {
+	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer receiver.Close()
+	objects := render(t, append(variants(t)["full"], "--set", "webhookURL="+receiver.URL)...)
+	node := objects["StatefulSet mygame"].Spec.Template.Spec.Containers[0]
+	program := filepath.Join(t.TempDir(), "mygame")
+	output(t, exec.Command("go", "build", "-C", "../..", "-o", program, "./cmd/overtime"))
+
+	gossip := []string{freeAddress(t), freeAddress(t)}
+	var pods []*exec.Cmd
+	var logs []func() string
+	for _, own := range gossip {
+		root := t.TempDir()
+		mount(t, objects, root)
+		local := strings.NewReplacer("=/", "="+root+"/", "0.0.0.0:7946", own, "0.0.0.0:8080", "127.0.0.1:0",
+			"0.0.0.0:8081", "127.0.0.1:0", "mygame-nodes,mygame-0.mygame-nodes", strings.Join(gossip, ","))
+		pod := exec.Command(program)
+		for _, arg := range node.Args {
+			pod.Args = append(pod.Args, local.Replace(arg))
+		}
+		pod.Env = []string{"OVERTIME_LINK=127.0.0.1:0"}
+		pods, logs = append(pods, pod), append(logs, start(t, pod))
+	}
+
+	secret := func(name string) []byte {
+		b, _ := base64.StdEncoding.DecodeString(objects["Secret mygame-keys"].Data[name]) // mount has checked it
+		return b
+	}
+	trust := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "mygame-admin"}
+	trust.RootCAs.AppendCertsFromPEM(secret("admin.crt"))
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: trust, DisableKeepAlives: true}}
+	call := func(method, url, key string) (int, []byte) {
+		r, _ := http.NewRequest(method, url, strings.NewReader("{}"))
+		r.Header.Set("Content-Type", "application/json")
+		r.Header.Set("Authorization", "Bearer "+string(secret(key)))
+		resp, err := client.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		body, _ := io.ReadAll(resp.Body)
+		return resp.StatusCode, body
+	}
+	for _, log := range logs {
+		var urls []string
+		until(t, "the pod serves", func() bool {
+			urls = regexp.MustCompile(`players=(\S+) admin=(\S+) `).FindStringSubmatch(log())
+			return urls != nil
+		})
+		if early, _, _ := strings.Cut(log(), urls[0]); strings.Contains(early, "level=WARN") {
+			t.Errorf("the start warns: %s", early)
+		}
+		for _, p := range []probe{node.LivenessProbe, node.ReadinessProbe} {
+			until(t, p.HTTPGet.Path, func() bool { status, _ := call("GET", urls[1]+p.HTTPGet.Path, ""); return status == 200 })
+		}
+		if status, body := call("POST", urls[2]+"/v1/matches", "read"); status != http.StatusForbidden {
+			t.Errorf("with the read-only key: %d %s", status, body)
+		}
+		var match struct{ URL string }
+		until(t, "a match is created", func() bool {
+			status, body := call("POST", urls[2]+"/v1/matches", "admin")
+			return status == http.StatusCreated && json.Unmarshal(body, &match) == nil
+		})
+		if match.URL != "wss://play.example.com/v1/play" {
+			t.Errorf("players are sent to %s", match.URL)
+		}
+	}
+	for _, pod := range pods {
+		_ = pod.Process.Signal(os.Interrupt)
+		if err := pod.Wait(); err != nil {
+			t.Errorf("stop: %v", err)
+		}
+	}
+}

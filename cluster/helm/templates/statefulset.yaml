@@ -1,0 +1,146 @@
+{{- $name := include "overtime.name" . -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "overtime.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-nodes
+  replicas: {{ .Values.replicas }}
+  podManagementPolicy: Parallel # a node is ready only once it has found another
+  minReadySeconds: 10 # matches get new standbys before a rolling upgrade stops the next node
+  selector:
+    matchLabels: {{- include "overtime.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "overtime.selector" . | nindent 8 }}
+      annotations:
+        checksum/queues: {{ toJson .Values.queues | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      terminationGracePeriodSeconds: {{ add .Values.graceSeconds 10 }}
+      automountServiceAccountToken: false
+      enableServiceLinks: false # a Service named overtime-admin would define variables that look like flags
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "overtime.selector" . | nindent 14 }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ quote . }}
+        {{- end }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: server
+          image: {{ include "overtime.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - serve
+            - --listen=0.0.0.0:8080
+            - --route=proxy
+            - --gossip=0.0.0.0:7946
+            # A pod that finds only itself in the Service waits for pod 0 instead of starting a second cluster.
+            - --join={{ $name }}-nodes,{{ $name }}-0.{{ $name }}-nodes
+            - --secret-file=/secret/keys
+            - --admin=0.0.0.0:8081
+            - --admin-key-file=/secret/admin
+            - --admin-read-key-file=/secret/read
+            - --admin-tls-cert=/secret/admin.crt
+            - --admin-tls-key=/secret/admin.key
+            - --data=/data
+            - --grace={{ int .Values.graceSeconds }}s
+            {{- with include "overtime.publicURL" . }}
+            - {{ printf "--public-url=%s" . | quote }}
+            {{- end }}
+            {{- with include "overtime.trustedProxies" . }}
+            - {{ printf "--proxies=%s" . | quote }}
+            {{- end }}
+            {{- with .Values.origins }}
+            - {{ printf "--origins=%s" (join "," .) | quote }}
+            {{- end }}
+            {{- with .Values.webhookURL }}
+            - {{ printf "--webhook=%s" . | quote }}
+            - --webhook-secret-file=/secret/webhook
+            {{- end }}
+            {{- if .Values.queues }}
+            - --queues=/config/queues.json
+            {{- end }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          {{- with .Values.extraEnv }}
+          env: {{- toYaml . | nindent 12 }}
+          {{- end }}
+          ports:
+            - {name: players, containerPort: 8080}
+            - {name: admin, containerPort: 8081}
+            - {name: gossip-tcp, containerPort: 7946, protocol: TCP}
+            - {name: gossip-udp, containerPort: 7946, protocol: UDP}
+            - {name: link, containerPort: 7947}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          readinessProbe:
+            httpGet: {path: /readyz, port: players}
+            periodSeconds: 2
+          livenessProbe:
+            httpGet: {path: /healthz, port: players}
+            periodSeconds: 10
+            timeoutSeconds: 5
+          lifecycle:
+            # The Service stops sending players first; SIGTERM then migrates the matches.
+            preStop: {sleep: {seconds: 5}}
+          volumeMounts:
+            - {name: secret, mountPath: /secret, readOnly: true}
+            - {name: data, mountPath: /data}
+            {{- if .Values.queues }}
+            - {name: config, mountPath: /config, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: secret
+          secret:
+            secretName: {{ include "overtime.secretName" . | quote }}
+            defaultMode: 288 # 0440
+        {{- if .Values.queues }}
+        - name: config
+          configMap:
+            name: {{ $name }}
+        {{- end }}
+        {{- if not .Values.persistence.enabled }}
+        - name: data
+          emptyDir: {}
+        {{- end }}
+  {{- if .Values.persistence.enabled }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.persistence.size | quote }}
+  {{- end }}

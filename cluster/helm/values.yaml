@@ -1,0 +1,66 @@
+image:
+  # Your game's image. Its entry point must be a program that calls server.Main. Required.
+  repository: ""
+  # Required. Use a new tag for each build: only a changed tag starts a rolling upgrade.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets with credentials for the registry.
+  pullSecrets: []
+
+# Matches survive the loss of a node with three or more.
+replicas: 3
+
+ingress:
+  # The host name that players use. Without one, no Ingress is created.
+  host: ""
+  className: ""
+  annotations: {}
+  # The Secret with the host's certificate. Leave it empty if your load balancer has the certificate.
+  tlsSecretName: ""
+
+service:
+  # The Service for players. Use LoadBalancer to do without an Ingress.
+  type: ClusterIP
+  port: 80
+  annotations: {}
+
+# The address that players are given. Default: https://HOST with an Ingress, otherwise the one they asked at.
+publicURL: ""
+
+# Web origins allowed besides the game's own, such as https://cdn.example.com.
+origins: []
+
+# Networks whose X-Forwarded-For is trusted. Default: all private networks with an Ingress, otherwise none.
+trustedProxies: []
+
+# A Secret of your own with the entries keys, admin, read, admin.crt and admin.key, and webhook if webhookURL is set.
+# By default the chart generates one, and keeps it across upgrades and after uninstalling.
+existingSecret: ""
+
+# Where match results are posted.
+webhookURL: ""
+
+# Matchmaking queues by name, as in the file for --queues. Example: {ranked: {size: 4, teams: 2}}
+queues: {}
+
+# Seconds that a stopping node has to migrate its matches.
+graceSeconds: 110
+
+# The volume for --data, which holds results until they are delivered.
+persistence:
+  enabled: true
+  size: 1Gi
+  storageClass: ""
+
+# Further flags, such as --max-matches=200, and further variables in the format of a container's env.
+extraArgs: []
+extraEnv: []
+
+# A CPU limit throttles the process in the middle of a tick, so there is none.
+resources:
+  requests: {cpu: "1", memory: 512Mi}
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}

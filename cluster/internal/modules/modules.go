@@ -115,13 +115,13 @@ func (s *Store) look(hashes map[string]string) (changed bool) {
 		s.seen[name] = state
 		m, err := read(s.files, name)
 		if err != nil {
-			s.log.Warn("rules for browsers cannot be read", "game", g.Name, "err", err)
+			s.log.Warn("cannot read the prediction module", "game", g.Name, "err", err)
 			continue
 		}
 		if hashes[g.Name] != m.hash {
 			hashes[g.Name], changed = m.hash, true
 			s.add(m)
-			s.log.Info("browsers play the rules ahead of the server", "game", g.Name, "bytes", m.size)
+			s.log.Info("prediction module loaded", "game", g.Name, "bytes", m.size)
 		}
 	}
 	return changed
@@ -194,8 +194,8 @@ func (s *Store) advise(hashes, packages map[string]string) {
 		}
 	}
 	if len(names) > 0 {
-		s.log.Info("browsers have no rules to play ahead with: players see what they do when the server has answered", "games", strings.Join(names, ","),
-			"make them", "overtime page "+strings.Join(missing, " "))
+		s.log.Info("client-side prediction is off: no prediction module found", "games", strings.Join(names, ","),
+			"fix", "overtime build, or overtime page "+strings.Join(missing, " "))
 	}
 }
 

@@ -2,7 +2,7 @@
 # TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run thousand rules test test-long test-go test-web new acme race fuzz lint vuln cross determinism api generate check-generated check-bundle browser browser-firefox browser-outage picture bench load demo soak sim clean ci
+.PHONY: help build bundle run thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser browser-firefox browser-outage picture bench load demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -16,10 +16,10 @@ BOTS     ?= 6
 FAULT    ?= kill
 BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
-GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross
+GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|generation|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimTickets|SimTicketsKept|SimSplit|LobbyAfterLostHosts|RosterByChanges|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme race fuzz determinism browser
+CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race fuzz determinism browser
 
 # List the targets
 help:
@@ -74,6 +74,16 @@ new:
 # Obtain and renew a certificate with --domain from Pebble, a test CA on loopback
 acme:
 	go test -C .ci -count=1 ./acme
+
+# Lint the Helm chart and run nodes with what it renders; installs Helm if there is none
+helm:
+	.ci/helm/tools lint
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 ./helm
+
+# Install and upgrade the chart on a Kubernetes API server on loopback (from conda-forge; needs micromamba)
+helm-install:
+	.ci/helm/tools install
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 -v ./helm -run TestInstall -install
 
 # Run the Go tests under the race detector (needs gcc), but for packages without a goroutine, and the longest simulations unless LONG= is given
 race:

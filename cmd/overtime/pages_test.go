@@ -339,7 +339,7 @@ func TestPageManifests(t *testing.T) {
 			}
 		}
 	}
-	if found < 4 {
+	if found < 3 {
 		t.Errorf("%d manifests only", found)
 	}
 }

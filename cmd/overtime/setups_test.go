@@ -23,7 +23,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/netcode/client"
-	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // The set-ups that the manual prints are run here as they are printed: only addresses and folders are replaced by some of this test.
@@ -92,68 +91,6 @@ func request(t *testing.T, method, url, body, key string) (int, string) {
 		t.Fatal(err)
 	}
 	return resp.StatusCode, string(b)
-}
-
-// Pods of the manifest, with the variables of the image and the secrets as files, find each other, hand out the public address, let the backend in with its
-// key only, and end when they are told to.
-func TestKubernetesPods(t *testing.T) {
-	dir := t.TempDir()
-	write(t, filepath.Join(dir, "keys"), token.GenerateKey().Line())
-	write(t, filepath.Join(dir, "admin"), "the admin key\n")
-	write(t, filepath.Join(dir, "read"), "the read key\n")
-	certificate(t, filepath.Join(dir, "admin.crt"), filepath.Join(dir, "admin.key"))
-	var args []string
-	for arg := range strings.SplitSeq(printed(t, "cluster/CONTAINERS.md", "args: [", "]"), ",") {
-		args = append(args, strings.TrimSpace(arg))
-	}
-	image := strings.Fields(printed(t, "cmd/overtime/Dockerfile", "\nENV ", "\n"))
-	gossip := make([]string, 2)
-	if err := lasting(&gossip[0], &gossip[1]); err != nil {
-		t.Fatal(err)
-	}
-	var pods []*program
-	for i := range gossip {
-		env := []string{"OVERTIME_LINK=" + loopback}
-		for _, v := range image {
-			v = strings.Replace(v, "0.0.0.0:8080", loopback, 1)
-			env = append(env, strings.Replace(v, "=/data", "="+filepath.Join(dir, "data"+gossip[i]), 1))
-		}
-		own := make([]string, len(args))
-		for k, arg := range args {
-			for was, is := range map[string]string{"=0.0.0.0:7946": "=" + gossip[i], "=0.0.0.0:8081": "=" + loopback, "=overtime-nodes": "=" + strings.Join(gossip, ","), "=/secret/": "=" + dir + "/"} {
-				arg = strings.Replace(arg, was, is, 1)
-			}
-			own[k] = arg
-		}
-		pods = append(pods, start(env, own...))
-	}
-	for _, p := range pods {
-		url, admin := p.serving(t)
-		if strings.Contains(p.err.String(), "level=WARN") {
-			t.Errorf("the log warns: %s", p.err.String())
-		}
-		within(t, "the pod is ready", func() bool { status, _ := request(t, "GET", url+"/readyz", "", ""); return status == 200 })
-		if status, _ := request(t, "GET", url+"/healthz", "", ""); status != 200 {
-			t.Errorf("healthz: %d", status)
-		}
-		if status, text := request(t, "POST", admin+"/v1/matches", `{}`, "the read key"); status != 403 {
-			t.Errorf("with the read key: %d %s", status, text)
-		}
-		var made struct{ URL string }
-		within(t, "a match is made", func() bool {
-			status, text := request(t, "POST", admin+"/v1/matches", `{}`, "the admin key")
-			return status == 201 && json.Unmarshal([]byte(text), &made) == nil
-		})
-		if made.URL != "wss://play.example.com/v1/play" {
-			t.Errorf("players are sent to %s", made.URL)
-		}
-	}
-	for _, p := range pods {
-		p.signals <- syscall.SIGTERM
-		if code := p.wait(t); code != exitDone {
-			t.Errorf("exit code %d: %s", code, p.err.String())
-		}
-	}
 }
 
 // The unit is one for systemd, and what it starts serves and has ended before systemd kills it.

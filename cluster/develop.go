@@ -14,6 +14,7 @@ import (
 	devel "github.com/overtime-server/overtime/cluster/internal/devtools/develop"
 	"github.com/overtime-server/overtime/cluster/internal/modules"
 	"github.com/overtime-server/overtime/game"
+	_ "github.com/overtime-server/overtime/game/page" // so that go mod vendor keeps what prediction modules need
 )
 
 func init() { develop = underDevelopment }
@@ -23,6 +24,9 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	o, given, err := devel.Read()
 	if err != nil || !given {
 		return ctx, cfg, err
+	}
+	if o.Command != nil && devel.RunCommand != nil {
+		devel.RunCommand(cfg)
 	}
 	if o.Replay != "" {
 		os.Exit(o.Play(ctx, devel.Recording{
@@ -46,7 +50,9 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 		cfg.Record, cfg.recordLast = o.Matches(), time.Minute
 	} else if at, err := filepath.Abs(cfg.Record); err == nil { // the command looks for it there
 		_ = os.MkdirAll(filepath.Dir(o.Matches()), 0o700)
-		_ = os.Symlink(at, o.Matches())
+		if os.Symlink(at, o.Matches()) != nil { // on Windows, links need a privilege
+			_ = os.WriteFile(o.Matches(), []byte(at), 0o600)
+		}
 	}
 	cfg.Log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 	cfg.moved = func() { o.Report(devel.Moved, "") }

@@ -36,8 +36,7 @@ func runBots(c *Call) error {
 		return err
 	}
 	if c.program.Tool == nil && !c.given("players") { // the default must fit into a match of this game
-		g = g.WithDefaults()
-		cfg.Players = max(1, min(cfg.Players, g.SeatLimit()-cfg.Open))
+		cfg.Players = max(1, min(cfg.Players, g.WithDefaults().Seats-cfg.Open))
 	}
 	if !c.given("target") && defaults.Listen != "" {
 		cfg.Target = localURL(defaults.Listen, defaults.TLSCert != "")

@@ -116,7 +116,7 @@ func (p *Program) Main() {
 	os.Exit(p.Run(Process{
 		Env: os.Environ(), Stdout: os.Stdout, Stderr: os.Stderr, Signals: signals, Hangups: hangups,
 		terminalClosed: terminalClosed,
-	}, os.Args[1:]))
+	}, p.arguments(signals)))
 }
 
 // Run runs the command that args name and returns its exit code.
@@ -202,7 +202,8 @@ func (p *Program) call(process Process, cmd *Command, args []string) int {
 	}
 	exit := &ExitError{Code: exitUsage, Err: err}
 	if errors.As(err, &exit); exit.Err != nil {
-		fmt.Fprintf(process.Stderr, "%s %s: %v\n", p.name(), cmd.Name, err)
+		text := escapeControls(strings.ReplaceAll(err.Error(), "\r\n", "\n"))
+		fmt.Fprintf(process.Stderr, "%s %s: %s\n", p.name(), cmd.Name, text)
 	}
 	return exit.Code
 }

@@ -2,4 +2,8 @@
 
 package server
 
+import "os"
+
 const devBuild = false
+
+func (p *Program) arguments(chan<- os.Signal) []string { return os.Args[1:] }

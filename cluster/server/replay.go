@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/overtime-server/overtime/cluster"
 )
@@ -80,10 +83,23 @@ func (c *Call) verify(file, dir string) (*cluster.ReplayReport, error) {
 	return cluster.Replay(c.Context, f, c.program.Config.Games)
 }
 
+// escapeControls keeps text from a recording or a player from taking over the terminal.
+func escapeControls(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if r != '\n' && r != '\t' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
+
 // printReplay writes a report for people; if the match was not played again, only what the recording holds.
 func printReplay(w io.Writer, r *cluster.ReplayReport, played bool) error {
 	line := func(name, format string, args ...any) string {
-		return fmt.Sprintf("%-12s %s\n", name, fmt.Sprintf(format, args...))
+		return fmt.Sprintf("%-12s %s\n", name, escapeControls(fmt.Sprintf(format, args...)))
 	}
 	s := line("match", "%s, epoch %d", r.Match, r.Epoch) +
 		line("game", "%s, version %d of its rules", r.Game, r.Version)

@@ -17,7 +17,8 @@ func showDemo(c *server.Call) error {
 	cfg := demo.Defaults()
 	cfg.Games = games()
 	f := c.Flags
-	f.StringVar(&cfg.Fault, "fault", cfg.Fault, "`FAULT` of the node with the most matches: kill (kill -9), stop (it freezes and comes back) or cut (from the others)")
+	f.StringVar(&cfg.Fault, "fault", cfg.Fault,
+		"`FAULT` to inject into the busiest node: kill (kill -9), stop (freeze and resume) or cut (network partition)")
 	asJSON := f.Bool("json", false, "print one line of JSON")
 	if _, err := c.Parse(0, 0); err != nil {
 		return err

@@ -2,26 +2,35 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"net"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
 // dev lets the rules of a game change while it is played.
 func dev(c *server.Call) error {
 	f := c.Flags
-	listen := f.String("listen", "127.0.0.1:8080", "`ADDRESS` of the game's page")
-	phones := f.Bool("phones", false, "let phones in the same network play too, and print the address and a QR code for them")
-	dir := "."
+	listen := f.String("listen", "127.0.0.1:8080", "`ADDRESS` to serve the game at")
+	phones := f.Bool("phones", false, "accept players from the local network, and print its address and a QR code")
+	hosts := f.String("allow-hosts", "", "comma-separated host `NAMES` that lead here, such as that of a tunnel")
+	var programArgs []string
+	if i := slices.Index(c.Args, "--"); i >= 0 {
+		c.Args, programArgs = c.Args[:i], c.Args[i+1:]
+	}
 	args, err := c.Parse(0, 1)
 	if err != nil {
 		return err
 	}
-	if len(args) > 0 {
-		dir = args[0]
+	p, err := project.Open(c.Context, cmp.Or(strings.Join(args, ""), "."), c.Env)
+	if err != nil {
+		return err
 	}
 	if _, port, err := net.SplitHostPort(*listen); *phones {
 		if err != nil {
@@ -39,5 +48,8 @@ func dev(c *server.Call) error {
 			}
 		}
 	}()
-	return develop.Run(c.Context, develop.Config{Dir: dir, Listen: *listen, Lines: lines, Log: c.Stderr, Now: c.Force})
+	return develop.Run(c.Context, develop.Config{
+		Project: p, Args: programArgs, Listen: *listen, Hosts: strings.Fields(strings.ReplaceAll(*hosts, ",", " ")),
+		Lines: lines, Log: c.Stderr, Now: c.Force,
+	})
 }

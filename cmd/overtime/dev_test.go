@@ -22,15 +22,13 @@ import (
 // A player stays in while their game gets another number, a field in a row, a field in the state, a mistake that does not compile, and rules that
 // panic: with the same seat in the same match.
 func TestDevKeepsPlayers(t *testing.T) {
-	if os.Getenv("OVERTIME_TEST_NEW") == "" {
-		t.Skip("make new runs it: it builds a server seven times")
-	}
+	compiles(t)
 	g := developGame(t)
 	g.plays("before all")
 	g.edit("speed = 10", "speed = 20")
 	g.says("new rules", 1)
 	g.plays("a number")
-	g.edit(`{Name: "points", Bits: 16}`, `{Name: "points", Bits: 16}, {Name: "rank", Bits: 8}`, "p.X, p.Y, p.Points)", "p.X, p.Y, p.Points, 1)")
+	g.edit(`{Name: "points", Bits: 16}`, `{Name: "points", Bits: 16}, {Name: "rank", Bits: 8}`, "(p.Number), p.Points)", "(p.Number), p.Points, 1)")
 	g.says("new rules", 2)
 	g.plays("a field in a row")
 	g.edit("type match struct {", "type match struct {\n\tWeather int32")
@@ -82,7 +80,7 @@ func TestDevTimes(t *testing.T) {
 	for i := range runs {
 		g.h.gap.Store(0)
 		next := strconv.Itoa(1000 + i)
-		g.edit("p.X, p.Y, "+points+")", "p.X, p.Y, "+next+")")
+		g.edit("(p.Number), "+points+")", "(p.Number), "+next+")")
 		points = next
 		saved := time.Now()
 		for end := saved.Add(time.Minute); strconv.Itoa(int(g.h.points.Load())) != next; time.Sleep(time.Millisecond) {
@@ -123,6 +121,7 @@ func developGame(t *testing.T) *developed {
 		t.Fatalf("exit code %d\n%s", code, &complaint)
 	}
 	g := &developed{t: t, rules: filepath.Join(dir, "game.go"), log: &buffer{}, h: &stayer{}}
+	g.edit("goal = 20", "goal = 60000") // the match must outlast the test
 	signals, ended := make(chan os.Signal, 2), make(chan int, 1)
 	go func() {
 		ended <- overtime().Run(server.Process{Stdout: io.Discard, Stderr: g.log, Signals: signals}, []string{"dev", dir, "--listen", "127.0.0.1:0"})
@@ -204,9 +203,9 @@ func (s *stayer) Frame(c *client.Client, tick uint32) {
 		s.player = c.Player()
 		s.seats.Add(1)
 	}
-	c.View().Each(0, func(id uint32, row []int32) {
-		if id == s.player && len(row) > 2 {
-			s.points.Store(row[2])
+	c.View().Each(0, func(_ uint32, row []int32) {
+		if uint32(row[2]) == s.player {
+			s.points.Store(row[3])
 		}
 	})
 	if last := s.tick.Swap(tick); tick+30 < last {

@@ -26,8 +26,12 @@ func overtime() *server.Program {
 				Summary: "create a game with its server, web client, test and Dockerfile",
 			},
 			{
-				Name: "dev", Args: "[DIR] [flags]", Example: "--phones", Run: dev,
+				Name: "dev", Args: "[DIR] [flags]", Example: "--phones -- --bots 0    (flags after -- go to the game's program)", Run: dev,
 				Summary: "run a game and hot-reload it on every save, without disconnecting players",
+			},
+			{
+				Name: "build", Args: "[DIR] [flags]", Example: "--os linux --arch arm64", Run: build,
+				Summary: "compile a game into one executable, with its web client and prediction module",
 			},
 			{
 				Name: "page", Args: "PACKAGE... [flags]", Example: "--out rules .", Run: makeRules,

@@ -1,41 +1,97 @@
 package main
 
 import (
-	"bytes"
-	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
 
-func TestNewRefuses(t *testing.T) {
-	t.Chdir(t.TempDir())
-	if err := os.WriteFile("taken", nil, 0o600); err != nil {
+// compiles skips a test that compiles whole servers, unless make new runs it.
+func compiles(t *testing.T) {
+	t.Helper()
+	if os.Getenv("OVERTIME_TEST_NEW") == "" {
+		t.Skip("make new runs it: it compiles whole servers")
+	}
+}
+
+// shell runs programs with an environment.
+type shell struct {
+	t   *testing.T
+	env []string
+}
+
+func newShell(t *testing.T, env ...string) shell {
+	return shell{t, append(append(os.Environ(), asProgram+"=", "GOWORK=off", "GOTOOLCHAIN=local"), env...)}
+}
+
+// run returns the output of a program that must succeed.
+func (s shell) run(dir, name string, args ...string) string {
+	s.t.Helper()
+	cmd := exec.Command(name, args...)
+	cmd.Dir, cmd.Env = dir, s.env
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		s.t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, out)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// overtime runs a command in this process, and returns its exit code and all its output.
+func (s shell) overtime(args ...string) (int, string) {
+	var out buffer
+	code := overtime().Run(server.Process{Env: s.env, Stdout: &out, Stderr: &out}, args)
+	return code, out.String()
+}
+
+func readFile(t *testing.T, elem ...string) string {
+	t.Helper()
+	b, err := os.ReadFile(filepath.Join(elem...))
+	if err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []struct{ args, want string }{
-		{"MyGame", "lower-case"}, {"", "missing argument"}, {"x --template chess", "coins, cards, arena"}, {"taken", "taken is there already"}, {"x --overtime nowhere", "neither a version"},
-		{"x", "--overtime DIR"},
+	return string(b)
+}
+
+func writeFiles(t *testing.T, dir string, files map[string]string) {
+	t.Helper()
+	for name, text := range files {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestNewRefuses(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFiles(t, ".", map[string]string{"taken": ""})
+	sh := newShell(t, "GOPROXY=off")
+	for args, want := range map[string]string{
+		"MyGame":                      "lower-case",
+		"con":                         "reserved",
+		"":                            "missing argument",
+		"x --template chess":          "cards (turn-based)",
+		"taken":                       "taken already exists",
+		"x --overtime nowhere":        "want a version",
+		"x --overtime v0.0.99":        "GOPROXY=off", // the reason that the go command gives
+		"x --overtime ./missing.git/": "git clone",
 	} {
-		var complaint bytes.Buffer
-		args := append([]string{"new"}, strings.Fields(c.args)...)
-		if c.args != "x" {
-			args = append(args, "--overtime", "v0.1.0")
-		}
-		if strings.Contains(c.args, "--overtime") {
-			args = args[:len(args)-2]
-		}
-		code := overtime().Run(server.Process{Stdout: io.Discard, Stderr: &complaint}, args)
-		if code != exitUsage || !strings.Contains(complaint.String(), c.want) {
-			t.Errorf("new %s: exit code %d, %s", c.args, code, &complaint)
+		if code, out := sh.overtime(strings.Fields("new " + args)...); code != exitUsage || !strings.Contains(out, want) {
+			t.Errorf("new %s: exit code %d, %s", args, code, out)
 		}
 	}
 	if all, _ := os.ReadDir("."); len(all) != 1 {
@@ -43,91 +99,208 @@ func TestNewRefuses(t *testing.T) {
 	}
 }
 
-// What is downloaded, tested and played is the last commit, as the Go command gets it from a proxy: a folder.
-func TestNewGames(t *testing.T) {
-	if os.Getenv("OVERTIME_TEST_NEW") == "" {
-		t.Skip("make new runs it: it compiles all that the server needs")
+// A command that was built from a clone creates a game that needs neither the clone nor a published version.
+func TestNewFromAClone(t *testing.T) {
+	game, sh := filepath.Join(t.TempDir(), "with space", "space-race"), newShell(t, "GOPROXY=off")
+	if code, out := sh.overtime("new", game); code != exitDone || !strings.HasSuffix(out, "overtime dev\n") {
+		t.Fatalf("exit code %d\n%s", code, out)
 	}
-	dir := t.TempDir()
-	versions := filepath.Join(dir, "proxy", starter.Module, "@v")
-	if err := os.MkdirAll(versions, 0o755); err != nil {
-		t.Fatal(err)
+	if mod := readFile(t, game, "go.mod"); !strings.Contains(mod, " => ./third_party/overtime\n") {
+		t.Errorf("go.mod:\n%s", mod)
 	}
-	goMod, err := os.ReadFile("../../go.mod")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range map[string]string{"list": "v0.1.0\n", "v0.1.0.info": `{"Version":"v0.1.0"}`, "v0.1.0.mod": string(goMod)} {
-		if err := os.WriteFile(filepath.Join(versions, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
+	sh.run(game, "go", "list", "-deps", "-test", "./...", "tool") // fails if a package or an embedded file is missing
+	for _, name := range []string{"Dockerfile", "README.md", ".gitignore", ".dockerignore", "game.go", "page/index.html"} {
+		if text := readFile(t, game, name); strings.Contains(text, "mygame") || !strings.Contains(text, "space-race") {
+			t.Errorf("%s does not have the game's name:\n%s", name, text)
 		}
-	}
-	environ := os.Environ()
-	command := func(dir, name string, args ...string) string {
-		cmd := exec.Command(name, args...)
-		cmd.Dir, cmd.Env = dir, environ
-		out, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, out)
-		}
-		return strings.TrimSpace(string(out))
-	}
-	command("../..", "git", "archive", "--format=zip", "--prefix="+starter.Module+"@v0.1.0/", "-o", filepath.Join(versions, "v0.1.0.zip"), "HEAD", ":!.ci")
-	cache := command(".", "go", "env", "GOMODCACHE")
-	environ = append(environ, "GOPROXY=file://"+filepath.Join(dir, "proxy")+",file://"+filepath.Join(cache, "cache", "download"), "GONOSUMDB=*", "GOFLAGS=-trimpath -modcacherw "+os.Getenv("GOFLAGS"),
-		"GOMODCACHE="+filepath.Join(dir, "modules"), "GOTOOLCHAIN=local", "GOWORK=off")
-
-	for _, template := range starter.Templates {
-		var complaint bytes.Buffer
-		game := filepath.Join(dir, "my-"+template)
-		code := overtime().Run(server.Process{Env: environ, Stdout: io.Discard, Stderr: &complaint}, []string{"new", game, "--template", template, "--overtime", "v0.1.0"})
-		if code != exitDone {
-			t.Fatalf("%s: exit code %d\n%s", template, code, &complaint)
-		}
-		command(game, "go", "vet", "./...")
-		command(game, "go", "test", "./...")
-		playNewGame(t, command, game)
 	}
 }
 
-// playNewGame builds a game, on free ports, and asks it for its page and a place.
-func playNewGame(t *testing.T, command func(dir, name string, args ...string) string, game string) {
-	main, err := os.ReadFile(filepath.Join(game, "main.go"))
+func TestNewWithTheNameOfAStandardPackage(t *testing.T) {
+	game, sh := filepath.Join(t.TempDir(), "arena"), newShell(t, "GOPROXY=off")
+	if code, out := sh.overtime("new", game, "--template", "arena"); code != exitDone {
+		t.Fatalf("exit code %d\n%s", code, out)
+	}
+	if got := sh.run(game, "go", "list", "./..."); got != "example.com/arena\nexample.com/arena/arena" {
+		t.Errorf("packages:\n%s", got)
+	}
+}
+
+func TestNewFromAFolderOrGit(t *testing.T) {
+	source, err := filepath.Abs(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports := bytes.Replace(main, []byte("Bots:"), []byte(`Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Bots:`), 1)
-	if err := os.WriteFile(filepath.Join(game, "main.go"), ports, 0o600); err != nil {
+	dir, sh := t.TempDir(), newShell(t, "GOPROXY=off")
+	t.Chdir(dir)
+	checkout = source // as make build sets it
+	defer func() { checkout = "" }()
+	if code, out := sh.overtime("new", "copy"); code != exitDone {
+		t.Fatalf("exit code %d\n%s", code, out)
+	}
+	if code, out := sh.overtime("new", "linked", "--overtime", "copy/"+starter.CopyDir); code != exitDone ||
+		!strings.Contains(readFile(t, "linked/go.mod"), " => ../copy/third_party/overtime\n") {
+		t.Errorf("from a folder: exit code %d\n%s", code, out)
+	}
+
+	repository := filepath.Join(dir, "copy", starter.CopyDir)
+	sh.run(repository, "git", "init", "--quiet", "--initial-branch=stable")
+	sh.run(repository, "git", "add", ".")
+	sh.run(repository, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-qm", "test")
+	url := "file://" + filepath.ToSlash(repository) + "#stable"
+	if code, out := sh.overtime("new", "cloned", "--overtime", url); code != exitDone ||
+		!strings.Contains(readFile(t, "cloned/go.mod"), " => ./third_party/overtime\n") {
+		t.Errorf("from git: exit code %d\n%s", code, out)
+	}
+}
+
+// The last commit is published through a module proxy in a folder and installed with go install. Every template that
+// this command creates passes its test, builds and serves.
+func TestNewGames(t *testing.T) {
+	compiles(t)
+	dir := t.TempDir()
+	versions := filepath.Join(dir, "proxy", project.Overtime, "@v")
+	writeFiles(t, versions, map[string]string{
+		"list": "v0.9.0\n", "v0.9.0.info": `{"Version":"v0.9.0"}`, "v0.9.0.mod": readFile(t, root, "go.mod"),
+	})
+	sh := newShell(t)
+	sh.run(root, "git", "archive", "--format=zip", "--prefix="+project.Overtime+"@v0.9.0/",
+		"-o", filepath.Join(versions, "v0.9.0.zip"), "HEAD", ":!.ci")
+	cache := filepath.Join(sh.run(".", "go", "env", "GOMODCACHE"), "cache", "download")
+	sh = newShell(t, "GOPROXY=file://"+filepath.Join(dir, "proxy")+",file://"+cache+","+sh.run(".", "go", "env", "GOPROXY"),
+		"GONOSUMDB=*", "GOFLAGS=-trimpath -modcacherw "+os.Getenv("GOFLAGS"), "GOMODCACHE="+filepath.Join(dir, "modules"),
+		"GOBIN="+dir)
+	sh.run(dir, "go", "install", project.Overtime+"/cmd/overtime@v0.9.0")
+	installed := filepath.Join(dir, project.Executable("overtime", runtime.GOOS))
+
+	for i, template := range starter.Templates {
+		t.Run(template.Name, func(t *testing.T) {
+			sh, game := shell{t, sh.env}, filepath.Join(dir, template.Name)
+			sh.run(dir, installed, "new", template.Name, "--template", template.Name)
+			if mod := readFile(t, game, "go.mod"); !strings.Contains(mod, "overtime v0.9.0") || strings.Contains(mod, "=>") {
+				t.Errorf("go.mod:\n%s", mod)
+			}
+			sh.run(game, "go", "vet", "./...")
+			sh.run(game, "go", "test", "./...")
+			if i == 0 { // as the Dockerfile does
+				sh.run(game, "go", "tool", "overtime", "build", "--out", "server")
+			} else {
+				sh.run(game, installed, "build", "--out", "server")
+			}
+			playBuiltGame(sh, filepath.Join(game, "server"), i == 0)
+		})
+	}
+}
+
+// playBuiltGame starts a game's executable in an empty folder, as a container does, and asks it for its page and a seat.
+func playBuiltGame(sh shell, exe string, predicted bool) {
+	t := sh.t
+	var listen string
+	if err := lasting(&listen); err != nil {
 		t.Fatal(err)
 	}
-	command(game, "go", "build", "-o", "server", ".")
+	sh.env = []string{"OVERTIME_LISTEN=" + listen, "OVERTIME_ADMIN=" + loopback}
 	var log buffer
-	server := exec.Command(filepath.Join(game, "server"))
-	server.Stderr = &log
-	if err := server.Start(); err != nil {
+	cmd := exec.Command(exe)
+	cmd.Dir, cmd.Env, cmd.Stderr = t.TempDir(), sh.env, &log
+	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		_ = server.Process.Kill()
-		_ = server.Wait()
-	}()
-	var url string
-	within(t, "the server says where it is", func() bool {
-		if m := regexp.MustCompile(`players=(\S+)`).FindStringSubmatch(log.String()); m != nil {
-			url = m[1]
+		_ = cmd.Process.Signal(syscall.SIGTERM)
+		if err := cmd.Wait(); err != nil || t.Failed() {
+			t.Errorf("exit: %v\n%s", err, log.String())
 		}
-		return url != ""
-	})
-	a, err := http.Get(url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer a.Body.Close()
-	page, _ := io.ReadAll(a.Body)
+	}()
+	within(t, "the server runs", func() bool { return playable.MatchString(log.String()) })
+	_ = cmd.Process.Signal(syscall.SIGHUP)
+	sh.run(".", exe, "health")
+	url := "http://" + listen
 	var place struct {
 		Match string `json:"match_id"`
 	}
-	if status := ask("POST", url+"/v1/quickplay", "", &place); status != http.StatusOK || place.Match == "" || !strings.Contains(string(page), "<title>") {
-		t.Errorf("%s: quickplay %d, page %.200s", filepath.Base(game), status, fmt.Sprintf("%d %s", a.StatusCode, page))
+	status := ask("POST", url+"/v1/quickplay", "", &place)
+	if _, page := get(t, url); status != http.StatusOK || place.Match == "" || !strings.Contains(page, "<title>") {
+		t.Errorf("quickplay %d, page %.200s", status, page)
+	}
+	if predicted {
+		within(t, "the prediction module is loaded", func() bool { return strings.Contains(log.String(), " bytes=") })
+	}
+}
+
+// A game with its program in cmd/server and its logic in an internal package, which still calls cluster.Run, is known
+// to the commands in any of its folders.
+func TestNewLayout(t *testing.T) {
+	compiles(t)
+	source, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	game, sh := filepath.Join(t.TempDir(), "chase"), newShell(t)
+	if code, out := sh.overtime("new", game, "--overtime", source); code != exitDone {
+		t.Fatalf("exit code %d\n%s", code, out)
+	}
+	for _, name := range []string{"main.go", "game.go", "game_test.go"} {
+		if err := os.Remove(filepath.Join(game, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	rules := strings.Replace(readFile(t, source, "game/tag/tag.go"), `"tag"`, `"chase"`, 1)
+	writeFiles(t, game, map[string]string{
+		"cmd/server/internal/tag/tag.go":   rules,
+		"cmd/server/internal/tag/brain.go": readFile(t, source, "game/tag/brain.go"),
+		"cmd/server/rules/README":          "",
+		"cmd/server/main.go": `package main
+
+import (
+	"context"
+	"embed"
+	"log"
+
+	"chase/cmd/server/internal/tag"
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/game"
+)
+
+//go:embed rules
+var rules embed.FS
+
+func main() {
+	cfg := cluster.Config{Games: []game.Def{tag.Game()}, Rules: rules, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0"}
+	log.Fatal(cluster.Run(context.Background(), cfg))
+}
+`,
+	})
+	t.Chdir(filepath.Join(game, "page"))
+	for args, want := range map[string]string{"types": "interface Chase", "types arena": "interface Arena"} {
+		if code, out := sh.overtime(strings.Fields(args)...); code != exitDone || !strings.Contains(out, want) {
+			t.Errorf("%s: exit code %d\n%s", args, code, out)
+		}
+	}
+	if code, out := sh.overtime("build", "--out", "server"); code != exitDone {
+		t.Fatalf("build: exit code %d\n%s", code, out)
+	}
+	if !strings.Contains(readFile(t, "server"), "rules/chase-1.wasm.br") {
+		t.Error("the executable has no prediction module")
+	}
+
+	var log buffer
+	cmd := exec.Command("./server")
+	cmd.Stdout, cmd.Stderr = io.Discard, &log
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	}()
+	var listens []string
+	within(t, "the server runs", func() bool {
+		listens = regexp.MustCompile(`players=(\S+) admin=(\S+)`).FindStringSubmatch(log.String())
+		return listens != nil
+	})
+	code, out := sh.overtime("bots", "--target", listens[1], "--admin", listens[2], "--players", "2", "--duration", "4s", "--json")
+	if code != exitDone || !strings.Contains(out, `"players":2`) {
+		t.Errorf("bots: exit code %d\n%s", code, out)
 	}
 }

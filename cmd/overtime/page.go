@@ -3,95 +3,90 @@ package main
 import (
 	"bytes"
 	"compress/gzip"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 
 	"github.com/andybalholm/brotli"
 
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/modules"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
-// makeRules builds the rules of games for browsers: package game/page with each game, as WebAssembly, compressed for the two ways in which browsers take it.
+// makeRules runs overtime page: it writes the prediction modules of games to a folder.
 func makeRules(c *server.Call) error {
-	f := c.Flags
-	out := f.String("out", "", "`DIR` for the rules; default: rules beside this program, where overtime serve looks for them")
-	packages, err := c.Parse(1, -1)
+	out := c.Flags.String("out", "", "`DIR` for the modules; by default the folder rules next to this program")
+	patterns, err := c.Parse(1, -1)
 	if err != nil {
 		return err
 	}
 	if *out == "" {
-		*out = besideProgram()
+		exe, err := os.Executable()
+		if err != nil {
+			return err
+		}
+		*out = filepath.Join(filepath.Dir(exe), "rules")
 	}
-	if _, err := exec.LookPath("go"); err != nil {
-		return errors.New("no go command in PATH: it compiles the rules (https://go.dev/dl)")
+	b := modules.Builder{Go: project.Go{Env: c.Env}}
+	packages, err := b.List(c.Context, patterns...) // tolerates an embedded rules folder that is still empty
+	if err != nil {
+		return err
 	}
 	if err := os.MkdirAll(*out, 0o755); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "overtime-page-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
 	for _, pkg := range packages {
-		name, err := ruleFiles(c, &modules.Builder{Tmp: dir, Environ: c.Env}, pkg, *out)
+		if len(pkg.GoFiles) == 0 && pkg.Error != nil {
+			return server.Failure(fmt.Errorf("%s: %s", pkg.ImportPath, pkg.Error.Err))
+		}
+		name, err := b.Name(c.Context, &pkg)
 		if err != nil {
-			return server.Failure(fmt.Errorf("%s: %w", pkg, err))
+			return server.Failure(fmt.Errorf("%s: %w", pkg.ImportPath, err))
+		}
+		files, err := compileModule(c, b, &pkg, name)
+		if err != nil {
+			return server.Failure(fmt.Errorf("%s: %w", pkg.ImportPath, err))
+		}
+		for file, content := range files {
+			if err := replaceFile(filepath.Join(*out, file), content); err != nil {
+				return err
+			}
 		}
 		fmt.Fprintln(c.Stdout, name)
 	}
 	return nil
 }
 
-// besideProgram is where the rules are looked for by default.
-func besideProgram() string {
-	if path, err := os.Executable(); err == nil {
-		return filepath.Join(filepath.Dir(path), "rules")
-	}
-	return "rules"
-}
-
-// ruleFiles makes the files of one game, and returns their name without its ending.
-func ruleFiles(c *server.Call, b *modules.Builder, pkg, out string) (string, error) {
-	name, err := b.Name(c.Context, pkg)
+// compileModule returns a game's prediction module in the two encodings that browsers accept, by file name.
+func compileModule(c *server.Call, b modules.Builder, pkg *project.Package, name string) (map[string][]byte, error) {
+	tmp, err := os.MkdirTemp("", "overtime-page-")
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	fmt.Fprintf(c.Stderr, "%s: compiling\n", name)
-	wasm := filepath.Join(b.Tmp, "page.wasm")
-	if err := b.Rules(c.Context, pkg, wasm); err != nil {
-		return "", err
+	defer os.RemoveAll(tmp)
+	fmt.Fprintf(c.Stderr, "%s: compiling the prediction module\n", name)
+	wasm := filepath.Join(tmp, "module.wasm")
+	if err := b.Compile(c.Context, pkg, wasm); err != nil {
+		return nil, err
 	}
 	module, err := os.ReadFile(wasm)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	for _, how := range []struct {
-		end string
-		to  func(io.Writer) io.WriteCloser
-	}{
-		{".gz", func(w io.Writer) io.WriteCloser { z, _ := gzip.NewWriterLevel(w, gzip.BestCompression); return z }}, // the level is valid
-		{".br", func(w io.Writer) io.WriteCloser { return brotli.NewWriterLevel(w, brotli.BestCompression) }},
-	} {
-		var packed bytes.Buffer
-		z := how.to(&packed)
-		_, _ = z.Write(module) // memory takes all
-		_ = z.Close()
-		if err := replace(filepath.Join(out, name+how.end), packed.Bytes()); err != nil {
-			return "", err
-		}
-		fmt.Fprintf(c.Stderr, "%s: %d kB\n", name+how.end, packed.Len()/1000)
+	var gz, br bytes.Buffer
+	gzipWriter, _ := gzip.NewWriterLevel(&gz, gzip.BestCompression) // the level is valid
+	for _, w := range []io.WriteCloser{gzipWriter, brotli.NewWriterLevel(&br, brotli.BestCompression)} {
+		_, _ = w.Write(module) // a Buffer does not fail
+		_ = w.Close()
 	}
-	return name, nil
+	fmt.Fprintf(c.Stderr, "%s: %d kB with brotli, %d kB with gzip\n", name, br.Len()/1000, gz.Len()/1000)
+	return map[string][]byte{name + ".gz": gz.Bytes(), name + ".br": br.Bytes()}, nil
 }
 
-// replace writes a file at one stroke: a server may be reading it.
-func replace(path string, b []byte) error {
+// replaceFile writes a file atomically, because a server may be reading it.
+func replaceFile(path string, b []byte) error {
 	if err := os.WriteFile(path+".new", b, 0o644); err != nil {
 		return err
 	}

@@ -256,7 +256,7 @@ func TestPageMetrics(t *testing.T) {
 }
 
 var (
-	commandUse  = regexp.MustCompile("\\bovertime (bots|demo|health|help|replay|serve|version)\\b([^\n`|]*)")
+	commandUse  = regexp.MustCompile("\\bovertime (bots|build|demo|health|help|replay|serve|version)\\b([^\n`|]*)")
 	flagUse     = regexp.MustCompile(`(?:^|[\s\x60("'\[])--([a-z][a-z-]+)`)
 	variableUse = regexp.MustCompile(`\bOVERTIME_[A-Z_]+\b`)
 	makeUse     = regexp.MustCompile("(?m)(?:^ {4}|`|^|=\\d )make ([a-z][a-z-]*)")
@@ -283,7 +283,7 @@ var otherFlags = []string{"from-file", "grep"}
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
 	all := slices.Clone(otherFlags)
-	for _, c := range []string{"new", "dev", "serve", "health", "bots", "demo", "replay", "page"} {
+	for _, c := range []string{"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page"} {
 		known[c] = flagsOf(t, c)
 		for _, name := range known[c] {
 			all, variables = append(all, name), append(variables, "OVERTIME_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_")))

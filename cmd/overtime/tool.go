@@ -1,39 +1,71 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
-	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
-	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
 // tool implements [server.Tool] by building the game and running its program.
 type tool struct{}
 
-func (tool) Find(*server.Call) string {
-	mod, err := os.ReadFile("go.mod")
-	if err != nil || !strings.Contains(string(mod), starter.Module+" v") {
+func (tool) Find(c *server.Call) string {
+	wd, err := os.Getwd()
+	if err != nil {
 		return ""
 	}
-	if _, err := os.Stat("main.go"); err != nil {
+	if root := project.Root(wd); root == "" || isCheckout(root) {
+		return ""
+	}
+	_, err = project.Open(c.Context, ".", c.Env)
+	if err != nil && !errors.Is(err, project.ErrSeveralGames) { // which the command then reports
 		return ""
 	}
 	return "."
 }
 
-func (tool) Delegate(*server.Call, string, string) (bool, error) { return false, nil }
+func (tool) Delegate(c *server.Call, dir, optional string) (done bool, err error) {
+	p, err := openToBuild(c, dir)
+	if err != nil {
+		return false, err
+	}
+	args := append([]string{c.Flags.Name()}, c.Args...)
+	code, err := develop.Command{Args: args, Game: optional, Stdout: c.Stdout, Stderr: c.Stderr}.Run(c.Context, p)
+	switch {
+	case errors.Is(err, develop.ErrNotRun):
+		fmt.Fprintln(c.Stderr, "using the built-in games instead")
+		return false, nil
+	case code != 0:
+		err = &server.ExitError{Code: max(code, 1)} // the program has said why
+	}
+	return true, err
+}
 
 func (tool) Replay(c *server.Call, dir, file string) (report *cluster.ReplayReport, err error) {
-	fmt.Fprintf(c.Stderr, "building the game in %s\n", dir)
-	err = develop.Report(c.Context, dir, file, c.Stderr, &report)
+	p, err := openToBuild(c, dir)
+	if err == nil {
+		err = develop.Report(c.Context, p, file, c.Stderr, &report)
+	}
 	return report, err
 }
 
 func (tool) ServeReplay(c *server.Call, dir, file, listen string, ready func(url string)) error {
-	fmt.Fprintf(c.Stderr, "building the game in %s\n", dir)
-	return develop.Replay(c.Context, dir, file, listen, c.Stderr, ready)
+	p, err := openToBuild(c, dir)
+	if err != nil {
+		return err
+	}
+	return develop.Replay(c.Context, p, file, listen, c.Stderr, ready)
+}
+
+func openToBuild(c *server.Call, dir string) (*project.Project, error) {
+	p, err := project.Open(c.Context, dir, c.Env)
+	if err == nil {
+		fmt.Fprintf(c.Stderr, "building the game in %s\n", p.Main)
+	}
+	return p, err
 }

@@ -17,20 +17,6 @@ const dir = mkdtempSync(path.join(tmpdir(), 'overtime-dev-test-'));
 const game = path.join(dir, 'mygame');
 const binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 
-/** What a game needs to be played ahead of the server. */
-const SEE = `
-func (m *match) See(s *game.Sight) {
-	*m = match{}
-	s.Each(0, func(id uint32, v, _ []int32) {
-		m.Players = append(m.Players, player{int32(id), v[0], v[1], v[2]})
-		if id == s.Me {
-			s.Mine(id)
-		}
-	})
-	s.Each(1, func(id uint32, v, _ []int32) { m.Coins = append(m.Coins, coin{int32(id) - 1000, v[0], v[1]}) })
-}
-`;
-
 let dev: ChildProcess;
 let browser: Browser;
 let said = '';
@@ -38,7 +24,9 @@ const pages: { page: Page; loads: number; player: number }[] = [];
 
 before(async () => {
   execFileSync(binary, ['new', game, '--overtime', repo('.')], { stdio: 'ignore' });
-  edit('page/index.html', 'const match = connect', 'const match = window.match = connect');
+  edit('page/game.js', 'const match = connect', 'const match = window.match = connect');
+  edit('game.go', 'goal = 20', 'goal = 60000'); // the match must outlast the test
+  edit('game.go', ') See(', ') notYet('); // it starts without prediction
   dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0'], { stdio: ['pipe', 'ignore', 'pipe'] });
   dev.stderr!.on('data', (d) => (said += String(d)));
   browser = await launch();
@@ -94,7 +82,7 @@ test('two browsers play while rules change', async () => {
 });
 
 test('rules are played ahead of the server as soon as they are there', async () => {
-  writeFileSync(path.join(game, 'game.go'), readFileSync(path.join(game, 'game.go'), 'utf8') + SEE);
+  edit('game.go', ') notYet(', ') See(');
   await until('new rules', () => times('new rules, ') === 2, BUILD_MS);
   for (const p of pages) await until('rules in the page', async () => (await look(p.page)).ahead, BUILD_MS);
   await play();
@@ -108,4 +96,18 @@ test('what is wrong is said over the game, which goes on', async () => {
   await until('new rules', () => times('new rules, ') === 3, BUILD_MS);
   for (const p of pages) await until('no mistake', async () => (await p.page.locator('pre').count()) === 0);
   await play();
+});
+
+test('eight tabs load, and all reload when the page is saved', async () => {
+  const context = await browser.newContext(); // its tabs share six HTTP connections
+  const url = /http:\S+/.exec(said)![0];
+  const tabs: Page[] = [];
+  for (let i = 0; i < 8; i++) {
+    const tab = await context.newPage();
+    await tab.goto(url);
+    tabs.push(tab);
+  }
+  edit('page/index.html', '<title>mygame', '<title>edited');
+  for (const tab of tabs) await until('the new page', async () => (await tab.title()) === 'edited', BUILD_MS);
+  await context.close();
 });

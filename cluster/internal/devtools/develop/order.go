@@ -17,6 +17,13 @@ const Variable = "OVERTIME_DEV"
 // Refused is the exit code of a program whose rules failed the rehearsal. It has said why.
 const Refused = 3
 
+// NoSuchGame is the exit code of a program that lacks Order.Game.
+const NoSuchGame = 4
+
+// RunCommand runs Order.Command with a cluster.Config and exits. Package cluster/server sets it; the overtime command
+// links that package into programs that only call cluster.Run.
+var RunCommand func(config any)
+
 // LineEnd on standard input tells a program that what follows is not the end of the command, but its own. Any other line begins the round anew.
 const LineEnd = "end"
 
@@ -38,6 +45,9 @@ type Order struct {
 	Look    string // URL under which those can be looked at
 	Replay  string // recording that is to be played at Listen, in place of a node
 	Answer  string // file for what a replay of Replay finds out, in place of playing it at Listen
+
+	Command []string // command of package cluster/server to run in place of a node, with its arguments
+	Game    string   // if set and not among the program's games, the program exits with NoSuchGame instead
 }
 
 // Matches is the folder for the recordings of a build.

@@ -54,7 +54,10 @@ func Run(ctx context.Context, c Config) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go t.check(ctx, bytes.NewReader(file)) // ends with ctx, unless the rules never return
-	web := &http.Server{Handler: s.routes(), ReadHeaderTimeout: 10 * time.Second, BaseContext: func(net.Listener) context.Context { return ctx }}
+	web := &http.Server{
+		Handler: protect(c.Listen, s.routes()), ReadHeaderTimeout: 10 * time.Second,
+		BaseContext: func(net.Listener) context.Context { return ctx },
+	}
 	defer context.AfterFunc(ctx, func() { web.Close() })()
 	c.Ready("http://" + address.Reachable(l.Addr(), ""))
 	if err := web.Serve(l); !errors.Is(err, http.ErrServerClosed) {

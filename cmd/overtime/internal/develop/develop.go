@@ -1,43 +1,47 @@
 package develop
 
 import (
-	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // Config says what to develop.
 type Config struct {
-	Dir    string          // of the game's main package
-	Listen string          // HOST:PORT of the page
-	Lines  <-chan struct{} // each begins the round anew; may be nil
-	Log    io.Writer       // what the author reads
-	Now    context.Context // done: end at once
+	Project *project.Project
+	Args    []string        // for the game's program
+	Listen  string          // HOST:PORT of the page
+	Hosts   []string        // names that lead to Listen, besides those of this machine
+	Lines   <-chan struct{} // each restarts the round; may be nil
+	Log     io.Writer       // what the author reads
+	Now     context.Context // done: end at once
 }
 
 // developer is one run of the command. Its methods are called by the goroutine of Run, but for those of the page.
 type developer struct {
 	Config
-	tmp   string // folder for programs, states and the secret
-	url   string // of the page
-	began time.Time
-	news  news
-	past  past
-	ahead ahead
-	moved chan struct{}  // of size 1: the matches are with the newest program
-	ended sync.WaitGroup // programs before that are on their way out
+	tmp       string // folder for programs, states and the secret
+	url       string // of the page
+	reportKey string // secret part of the URL that programs send reports to
+	began     time.Time
+	news      news
+	past      past
+	compiling sync.Mutex     // held while a prediction module is compiled
+	moved     chan struct{}  // of size 1: the matches are with the newest program
+	ended     sync.WaitGroup // programs before that are on their way out
 
 	mu      sync.Mutex // guards the following
 	current *program   // newest that takes matches; nil: none yet
@@ -45,21 +49,18 @@ type developer struct {
 
 // Run develops a game until ctx is done. It ends what it has started.
 func Run(ctx context.Context, c Config) error {
-	if _, err := os.Stat(filepath.Join(c.Dir, "go.mod")); err != nil {
-		return fmt.Errorf("%s has no go.mod: overtime new makes a game", c.Dir)
-	}
 	tmp, err := os.MkdirTemp("", "overtime-dev-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	d := &developer{Config: c, tmp: tmp, began: time.Now(), moved: make(chan struct{}, 1)}
+	d := &developer{Config: c, tmp: tmp, reportKey: rand.Text(), began: time.Now(), moved: make(chan struct{}, 1)}
 	if err := os.WriteFile(d.secret(), []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		return err
 	}
 	l, err := net.Listen("tcp", c.Listen)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w (--listen sets another address)", err)
 	}
 	at := l.Addr().(*net.TCPAddr)
 	others, everywhere := addresses(at), at.IP.IsUnspecified()
@@ -67,7 +68,10 @@ func Run(ctx context.Context, c Config) error {
 		at.IP = net.IPv4(127, 0, 0, 1)
 	}
 	d.url = "http://" + at.String()
-	page := &http.Server{Handler: d.routes(), ReadHeaderTimeout: 10 * time.Second}
+	page := &http.Server{
+		Handler: d.routes(), ReadHeaderTimeout: 10 * time.Second,
+		BaseContext: func(net.Listener) context.Context { return ctx }, // ends the WebSockets of /_dev/news
+	}
 	served := make(chan struct{})
 	go func() { defer close(served); _ = page.Serve(l) }() // ends with Close
 	defer func() {
@@ -75,9 +79,9 @@ func Run(ctx context.Context, c Config) error {
 		<-served
 		d.past.end()
 	}()
-	d.say("", "%s plays the game once it is built. Enter begins the round anew.", d.url)
+	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.url)
 	if everywhere && len(others) == 0 {
-		d.say("", "no phone finds this machine: it has no address in a network")
+		d.say("", "phones cannot connect: this machine has no network address")
 	}
 	for i, url := range others {
 		d.say("", "%s for phones in this network", url)
@@ -85,7 +89,10 @@ func Run(ctx context.Context, c Config) error {
 			fmt.Fprint(d.Log, qrCode(url))
 		}
 	}
+	var input sync.WaitGroup
+	input.Go(func() { d.restartRounds(ctx) })
 	d.watch(ctx)
+	input.Wait()
 	if p := d.playing(); p != nil {
 		p.end(c.Now)
 	}
@@ -95,21 +102,32 @@ func Run(ctx context.Context, c Config) error {
 
 func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 
-// watch replaces the program whenever the source has changed.
+// watch builds and starts the program, and replaces it whenever its sources change, until ctx is done.
 func (d *developer) watch(ctx context.Context) {
-	w := newWatcher(d.Dir)
-	ticker := time.NewTicker(lookEvery)
-	defer ticker.Stop()
-	for build := uint32(1); ; {
-		if changed, page, saved := w.look(); changed {
-			if d.replace(ctx, build, saved) {
-				if build == 1 || page {
-					d.news.put(reload)
-				}
-				build++
-				w.embedded(ctx)
+	w := newWatcher(sources{root: d.Project.Root})
+	defer w.close()
+	reload := false // embedded files have changed since the last build that started
+	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = w.wait(ctx) {
+		var listing sync.WaitGroup
+		listing.Go(func() { // the change may have added imports or embedded files
+			if s, err := findSources(ctx, d.Project); err == nil {
+				w.update(s)
 			}
+		})
+		reload = reload || c.embedded
+		if d.replace(ctx, build, c.seen) {
+			if reload && build > 1 {
+				d.news.reloadPages()
+			}
+			build, reload = build+1, false
 		}
+		listing.Wait()
+	}
+}
+
+// restartRounds restarts the round whenever the author presses Enter, until ctx is done.
+func (d *developer) restartRounds(ctx context.Context) {
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -117,7 +135,6 @@ func (d *developer) watch(ctx context.Context) {
 			if p := d.playing(); p != nil {
 				p.tell("round")
 			}
-		case <-ticker.C:
 		}
 	}
 }
@@ -125,8 +142,8 @@ func (d *developer) watch(ctx context.Context) {
 // replace builds the source and lets the new program take over. Whatever fails, the one before plays on, and it returns false.
 func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) bool {
 	began := time.Now()
-	exe := filepath.Join(d.tmp, fmt.Sprint("game", build%3)) // up to two others run
-	if err := compile(ctx, d.Dir, exe); err != nil {
+	exe := filepath.Join(d.tmp, project.Executable(fmt.Sprint("game", build), runtime.GOOS))
+	if err := compile(ctx, d.Project, exe, nil); err != nil {
 		if ctx.Err() == nil {
 			d.say("build", "%v", err)
 		}
@@ -143,17 +160,23 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 		return false
 	}
 	ready := time.Now()
+	d.news.setText("") // what the new rules complain of comes after this
+	if old == nil {
+		d.news.reloadPages() // those that show why the first build failed
+	}
 	d.mu.Lock()
 	d.current = next
 	d.mu.Unlock()
-	d.news.put("") // what the new rules complain of comes after this
 	if old != nil {
 		select {
 		case <-d.moved: // too late, by the one before
 		default:
 		}
 		old.leave()
-		d.ended.Go(func() { old.end(d.Now) })
+		d.ended.Go(func() {
+			old.end(d.Now)
+			_ = os.Remove(old.exe) // fails on Windows while it shows a replay; then it goes with the folder
+		})
 		select {
 		case <-d.moved:
 		case <-old.gone:
@@ -169,13 +192,8 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 }
 
 // compile builds a game with what it needs to be developed. The error is what the Go command says.
-func compile(ctx context.Context, dir, exe string) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-tags", "overtimedev", "-ldflags=-s -w", "-o", exe, ".")
-	cmd.Dir = dir
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return errors.New(cmp.Or(strings.TrimSpace(string(out)), err.Error()))
-	}
-	return nil
+func compile(ctx context.Context, p *project.Project, exe string, overlay map[string][]byte) error {
+	return p.ForHost().Build(ctx, overlay, "-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w", "-o", exe, p.Main)
 }
 
 // playing is the newest program that takes matches; nil before the first. Any goroutine.
@@ -187,10 +205,10 @@ func (d *developer) playing() *program {
 
 // say tells the author something, in the terminal; what has a kind also over the game, until it is put right. Any goroutine.
 func (d *developer) say(kind, format string, args ...any) {
-	text := strings.TrimSpace(fmt.Sprintf(format, args...))
+	text := printable(strings.TrimSpace(fmt.Sprintf(format, args...)))
 	if kind != "" {
-		text = kind + ": " + text
-		d.news.put(text)
+		text = printable(kind) + ": " + text
+		d.news.setText(text)
 	}
 	fmt.Fprintf(d.Log, "%7.1f s  %s\n", time.Since(d.began).Seconds(), strings.ReplaceAll(text, "\n", "\n           "))
 }

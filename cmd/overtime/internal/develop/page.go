@@ -2,38 +2,19 @@ package develop
 
 import (
 	"bytes"
-	"encoding/json"
-	"fmt"
+	"crypto/subtle"
 	"html/template"
 	"io"
 	"log"
 	"net/http"
 	"net/http/httputil"
-	"net/netip"
 	"net/url"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 )
-
-// overlay is added to the game's pages: it shows what is wrong over the game, which goes on below.
-const overlay = `<script type="module">
-const box = document.createElement('pre');
-box.style = 'position:fixed;z-index:2147483647;left:0;right:0;bottom:0;margin:0;padding:12px;max-height:50vh;overflow:auto;background:#a00d;color:#fff;font:14px monospace;white-space:pre-wrap';
-new EventSource('/_dev/news').onmessage = (e) => {
-  const text = JSON.parse(e.data);
-  if (text === 'reload') return location.reload();
-  box.replaceChildren(...text.split(/(http:\S+)/).map((s, i) => i % 2 ? Object.assign(document.createElement('a'), { href: s, target: '_blank', textContent: s, style: 'color:#fff' }) : s));
-  text ? document.body.append(box) : box.remove();
-};
-</script>
-`
-
-// reload is news that has every page load itself anew: it has changed.
-const reload = "reload"
 
 // routes passes everything on to the newest program, but for what begins with /_dev/.
 func (d *developer) routes() http.Handler {
@@ -48,15 +29,15 @@ func (d *developer) routes() http.Handler {
 				}
 			}
 		},
-		ModifyResponse: addOverlay,
+		ModifyResponse: d.addOverlay,
 		ErrorLog:       log.New(io.Discard, "", 0),
 	}
 	pass := func(w http.ResponseWriter, r *http.Request) {
 		for d.playing() == nil { // the first build takes its time
-			if text, _ := d.news.read(); text != "" && text != reload {
+			if u, _ := d.news.read(); u.Text != "" {
 				w.Header().Set("Content-Type", "text/html; charset=utf-8")
 				w.WriteHeader(http.StatusServiceUnavailable)
-				_, _ = io.WriteString(w, "<!doctype html><title>The game does not build yet</title><body>"+overlay)
+				_, _ = io.WriteString(w, "<!doctype html><title>The game does not build yet</title><body>"+d.news.overlay())
 				return
 			}
 			select {
@@ -69,43 +50,40 @@ func (d *developer) routes() http.Handler {
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", pass)
-	mux.HandleFunc("POST /_dev/report", func(w http.ResponseWriter, r *http.Request) {
-		if !ours(w, r) {
-			return
-		}
-		kind := r.URL.Query().Get("kind")
-		if kind == moved {
-			select {
-			case d.moved <- struct{}{}:
-			default: // nobody waits any more
-			}
-			return
-		}
-		b, _ := io.ReadAll(io.LimitReader(r.Body, 64<<10))
-		d.say(kind, "%s", b)
-	})
+	mux.Handle("POST /_dev/report/{key}", new(http.CrossOriginProtection).Handler(http.HandlerFunc(d.report)))
 	mux.HandleFunc("GET /_dev/news", d.news.serve)
 	mux.HandleFunc("GET /_dev/replay", d.replay)
+	mux.HandleFunc("/_dev/", http.NotFound)
 	mux.HandleFunc("GET /v1/rules/{hash}", func(w http.ResponseWriter, r *http.Request) {
-		if !d.rules(w, r) {
+		if !d.serveModule(w, r) {
 			pass(w, r)
 		}
 	})
-	return mux
+	return d.guard(mux)
 }
 
-// ours reports whether a request comes from this machine, and answers it if not.
-func ours(w http.ResponseWriter, r *http.Request) bool {
-	if from, err := netip.ParseAddrPort(r.RemoteAddr); err != nil || !from.Addr().Unmap().IsLoopback() {
-		http.Error(w, "only on the machine of the developer", http.StatusForbidden)
-		return false
+// report answers POST /_dev/report/{key}, with which a program tells the author something.
+func (d *developer) report(w http.ResponseWriter, r *http.Request) {
+	if subtle.ConstantTimeCompare([]byte(r.PathValue("key")), []byte(d.reportKey)) != 1 {
+		http.NotFound(w, r)
+		return
 	}
-	return true
+	kind := r.URL.Query().Get("kind")
+	if kind == moved {
+		select {
+		case d.moved <- struct{}{}:
+		default: // nobody waits any more
+		}
+		return
+	}
+	b, _ := io.ReadAll(io.LimitReader(r.Body, 64<<10))
+	d.say(kind, "%s", b)
 }
 
 // replay answers GET /_dev/replay: the page in which the last minute of a match is played, or a list where there are several matches.
 func (d *developer) replay(w http.ResponseWriter, r *http.Request) {
-	if !ours(w, r) {
+	if !isDeveloper(r) || !isSameOrigin(r) {
+		http.Error(w, "open this address directly, on the machine that runs overtime dev", http.StatusForbidden)
 		return
 	}
 	all, name := d.recordings(), r.URL.Query().Get("match")
@@ -143,7 +121,7 @@ func (r recording) Match() string { return path.Base(r.name) }
 func (r recording) Build() string { return path.Dir(r.name) }
 
 // addOverlay adds the overlay to a page. A page's own policy would not let it run.
-func addOverlay(a *http.Response) error {
+func (d *developer) addOverlay(a *http.Response) error {
 	if !strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") || a.Header.Get("Content-Encoding") != "" || a.Request.Method == http.MethodHead {
 		return nil
 	}
@@ -152,7 +130,7 @@ func addOverlay(a *http.Response) error {
 		return err
 	}
 	a.Body.Close()
-	page = append(page, overlay...)
+	page = append(page, d.news.overlay()...)
 	a.Body, a.ContentLength = io.NopCloser(bytes.NewReader(page)), int64(len(page))
 	a.Header.Set("Content-Length", strconv.Itoa(len(page)))
 	a.Header.Set("Cache-Control", "no-store")
@@ -160,49 +138,4 @@ func addOverlay(a *http.Response) error {
 		a.Header.Del(name)
 	}
 	return nil
-}
-
-// news is what open pages show, as server-sent events.
-type news struct {
-	mu    sync.Mutex // guards the following
-	text  string
-	woken chan struct{} // closed with the next change; nil: nobody has waited yet
-}
-
-func (n *news) put(text string) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.text = text
-	if n.woken != nil {
-		close(n.woken)
-		n.woken = nil
-	}
-}
-
-// read returns what there is, and what is closed when that changes.
-func (n *news) read() (text string, woken <-chan struct{}) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.woken == nil {
-		n.woken = make(chan struct{})
-	}
-	return n.text, n.woken
-}
-
-func (n *news) serve(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Content-Type", "text/event-stream")
-	for first := true; ; first = false {
-		text, woken := n.read()
-		if first && text == reload { // this page is the new one
-			text = ""
-		}
-		b, _ := json.Marshal(text)
-		fmt.Fprintf(w, "data: %s\n\n", b)
-		_ = http.NewResponseController(w).Flush()
-		select {
-		case <-woken:
-		case <-r.Context().Done():
-			return
-		}
-	}
 }

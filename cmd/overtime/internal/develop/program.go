@@ -9,10 +9,12 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
 // program is a build of the game that runs as a node.
@@ -45,12 +47,13 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 	}
 	order := map[string]any{
 		"Build": build, "Listen": ports[0], "Admin": ports[1], "Gossip": ports[2], "Link": ports[3],
-		"Secret": d.secret(), "Reports": d.url + "/_dev/report", "States": d.tmp, "Look": d.url + "/_dev/replay",
+		"Secret": d.secret(), "Reports": d.url + "/_dev/report/" + d.reportKey,
+		"States": d.tmp, "Look": d.url + "/_dev/replay",
 	}
 	if old != nil {
 		order["Loads"], order["Join"] = []uint32{old.build}, []string{old.gossip}
 	}
-	p, err := launch(exe, d.Dir, order, d.Log)
+	p, err := launch(d.launchConfig(exe, order, d.Log))
 	if err != nil {
 		return nil, err
 	}
@@ -58,16 +61,34 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 	return p, p.await(ctx, "/readyz")
 }
 
-// launch starts a program with an order, which has Listen.
-func launch(exe, dir string, order map[string]any, log io.Writer) (*program, error) {
-	text, err := json.Marshal(order)
+// launchConfig says how to start a program.
+type launchConfig struct {
+	exe, dir       string
+	args, env      []string
+	order          map[string]any // an Order of cluster/internal/devtools/develop
+	stdout, stderr io.Writer
+}
+
+func newLaunchConfig(p *project.Project, exe string, order map[string]any, log io.Writer) launchConfig {
+	return launchConfig{exe: exe, dir: p.WorkDir(), env: p.Env, order: order, stdout: log, stderr: log}
+}
+
+func (d *developer) launchConfig(exe string, order map[string]any, log io.Writer) launchConfig {
+	c := newLaunchConfig(d.Project, exe, order, log)
+	c.args = d.Args
+	return c
+}
+
+// launch starts a program.
+func launch(c launchConfig) (*program, error) {
+	text, err := json.Marshal(c.order)
 	if err != nil {
 		return nil, err
 	}
-	listen, _ := order["Listen"].(string)
-	p := &program{exe: exe, listen: listen, cmd: exec.Command(exe), gone: make(chan struct{})}
-	p.cmd.Dir, p.cmd.Env = dir, append(os.Environ(), "OVERTIME_DEV="+string(text))
-	p.cmd.Stdout, p.cmd.Stderr = log, io.MultiWriter(log, &p.tail)
+	listen, _ := c.order["Listen"].(string)
+	p := &program{exe: c.exe, listen: listen, cmd: exec.Command(c.exe, c.args...), gone: make(chan struct{})}
+	p.cmd.Dir, p.cmd.Env = c.dir, append(slices.Clip(c.env), "PWD="+c.dir, "OVERTIME_DEV="+string(text))
+	p.cmd.Stdout, p.cmd.Stderr = c.stdout, io.MultiWriter(c.stderr, &p.tail)
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
@@ -78,10 +99,12 @@ func launch(exe, dir string, order map[string]any, log io.Writer) (*program, err
 	return p, nil
 }
 
+var probeClient = &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+
 // await waits until a program answers at a path, and ends it if it does not.
 func (p *program) await(ctx context.Context, path string) error {
 	for limit := time.Now().Add(startLimit); ; {
-		if r, err := http.Get("http://" + p.listen + path); err == nil {
+		if r, err := probeClient.Get("http://" + p.listen + path); err == nil {
 			if r.Body.Close(); r.StatusCode == http.StatusOK {
 				return nil
 			}
@@ -99,7 +122,7 @@ func (p *program) await(ctx context.Context, path string) error {
 		}
 		if time.Now().After(limit) {
 			p.end(ctx)
-			return fmt.Errorf("the program is not ready after %v: does its main call cluster.Run?", startLimit)
+			return fmt.Errorf("the program is not ready after %v: does its main call server.Main or cluster.Run?", startLimit)
 		}
 	}
 }

@@ -10,15 +10,18 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
-// Replay builds the game in a folder, and plays a recording in its page at listen until ctx is done. ready is called with the address of the page.
-func Replay(ctx context.Context, dir, file, listen string, log io.Writer, ready func(url string)) error {
-	return built(ctx, dir, file, func(exe string, order map[string]any) error {
+// Replay builds a game, and plays a recording in its page at listen until ctx is done. ready is called with the address of the page.
+func Replay(ctx context.Context, game *project.Project, file, listen string, log io.Writer, ready func(url string)) error {
+	return built(ctx, game, file, func(exe string, order map[string]any) error {
 		if host, port, err := net.SplitHostPort(listen); err == nil && port == "0" {
 			free, err := freePorts(1)
 			if err != nil {
@@ -28,7 +31,7 @@ func Replay(ctx context.Context, dir, file, listen string, log io.Writer, ready 
 			listen = net.JoinHostPort(host, port)
 		}
 		order["Listen"] = listen
-		p, err := launch(exe, dir, order, log)
+		p, err := launch(newLaunchConfig(game, exe, order, log))
 		if err != nil {
 			return err
 		}
@@ -48,13 +51,13 @@ func Replay(ctx context.Context, dir, file, listen string, log io.Writer, ready 
 	})
 }
 
-// Report builds the game in a folder, and replays a recording with its rules. It puts the report into one, which may stay nil, and returns why the match could not
+// Report builds a game, and replays a recording with its rules. It puts the report into one, which may stay nil, and returns why the match could not
 // be played again.
-func Report(ctx context.Context, dir, file string, log io.Writer, report any) error {
-	return built(ctx, dir, file, func(exe string, order map[string]any) error {
+func Report(ctx context.Context, game *project.Project, file string, log io.Writer, report any) error {
+	return built(ctx, game, file, func(exe string, order map[string]any) error {
 		answer := exe + ".json"
 		order["Answer"] = answer
-		p, err := launch(exe, dir, order, log)
+		p, err := launch(newLaunchConfig(game, exe, order, log))
 		if err != nil {
 			return err
 		}
@@ -66,7 +69,7 @@ func Report(ctx context.Context, dir, file string, log io.Writer, report any) er
 		}
 		b, err := os.ReadFile(answer)
 		if err != nil {
-			return fmt.Errorf("the game has not replayed it: does its main call cluster.Run?\n%s", p.tail.text())
+			return fmt.Errorf("the game has not replayed it: does its main call server.Main or cluster.Run?\n%s", p.tail.text())
 		}
 		var found struct {
 			Report json.RawMessage
@@ -85,8 +88,8 @@ func Report(ctx context.Context, dir, file string, log io.Writer, report any) er
 	})
 }
 
-// built builds the game in a folder for the time of a call, which gets the program and an order to play a recording.
-func built(ctx context.Context, dir, file string, use func(exe string, order map[string]any) error) error {
+// built builds a game for the time of a call, which gets the program and an order to play a recording.
+func built(ctx context.Context, game *project.Project, file string, use func(exe string, order map[string]any) error) error {
 	file, err := filepath.Abs(file)
 	if err != nil {
 		return err
@@ -96,8 +99,8 @@ func built(ctx context.Context, dir, file string, use func(exe string, order map
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	exe := filepath.Join(tmp, "game")
-	if err := compile(ctx, dir, exe); err != nil {
+	exe := filepath.Join(tmp, project.Executable("game", runtime.GOOS))
+	if err := compile(ctx, game, exe, nil); err != nil {
 		return err
 	}
 	return use(exe, map[string]any{"Replay": file})
@@ -113,17 +116,26 @@ type past struct {
 // recording is the end of a match, as one build has played it.
 type recording struct {
 	name  string // BUILD/MATCH
+	file  string
 	saved time.Time
 }
 
 // recordings lists what there is of running matches and of earlier ones, the latest first.
 func (d *developer) recordings() (list []recording) {
 	root := filepath.Join(d.tmp, "matches")
-	files, _ := filepath.Glob(filepath.Join(root, "*", "*.otj")) // the pattern is good
-	for _, f := range files {
-		if info, err := os.Stat(f); err == nil {
-			name, _ := filepath.Rel(root, f)
-			list = append(list, recording{filepath.ToSlash(strings.TrimSuffix(name, ".otj")), info.ModTime()})
+	builds, _ := os.ReadDir(root)
+	for _, build := range builds {
+		dir := filepath.Join(root, build.Name())
+		if build.Type().IsRegular() { // names the folder, where the program could not create a link to it
+			path, _ := os.ReadFile(dir)
+			dir = string(path)
+		}
+		files, _ := os.ReadDir(dir)
+		for _, f := range files {
+			match, ok := strings.CutSuffix(f.Name(), ".otj")
+			if info, err := f.Info(); ok && err == nil {
+				list = append(list, recording{build.Name() + "/" + match, filepath.Join(dir, f.Name()), info.ModTime()})
+			}
 		}
 	}
 	slices.SortFunc(list, func(a, b recording) int { return cmp.Or(b.saved.Compare(a.saved), cmp.Compare(a.name, b.name)) })
@@ -140,7 +152,7 @@ func (d *developer) show(ctx context.Context, r recording) (url string, err erro
 	}
 	d.past.endLocked()
 	file := filepath.Join(d.tmp, "replay.otj")
-	b, err := os.ReadFile(filepath.Join(d.tmp, "matches", filepath.FromSlash(r.name)+".otj"))
+	b, err := os.ReadFile(r.file)
 	if err == nil {
 		err = os.WriteFile(file, b, 0o600) // the match goes on and writes to its own
 	}
@@ -151,7 +163,7 @@ func (d *developer) show(ctx context.Context, r recording) (url string, err erro
 	if err != nil {
 		return "", err
 	}
-	next, err := launch(p.exe, d.Dir, map[string]any{"Replay": file, "Listen": at[0]}, io.Discard)
+	next, err := launch(d.launchConfig(p.exe, map[string]any{"Replay": file, "Listen": at[0]}, io.Discard))
 	if err != nil {
 		return "", err
 	}

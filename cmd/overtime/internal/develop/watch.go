@@ -2,110 +2,154 @@ package develop
 
 import (
 	"context"
-	"fmt"
-	"hash/maphash"
-	"io/fs"
-	"os/exec"
+	"maps"
+	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
+
+	"github.com/fsnotify/fsnotify"
 )
 
 const (
-	lookEvery = 50 * time.Millisecond
-	settled   = 20 * time.Millisecond // without a change: editors write a file in several steps
+	// settle is the quiet time after a change: editors save a file in several steps. A stream of changes delays a
+	// build by at most maxSettle.
+	settle    = 30 * time.Millisecond
+	maxSettle = 2 * time.Second
+
+	// pollEvery is the interval of scans that cover for missing notifications, as on network drives and in containers
+	// with mounted folders. Large trees are scanned less often.
+	pollEvery = time.Second
 )
 
-// watcher sees when the source of a program changes. Files that the program writes are none of it.
-type watcher struct {
-	dir    string
-	embeds []string // files and folders that are compiled in
-	seed   maphash.Seed
-	code   uint64 // hash of what the Go files were when look last said that they changed
-	page   uint64 // of the embedded files
-
-	last  [2]uint64 // both, at the last look
-	since time.Time // when a look first saw that
+// change describes a batch of changes to the sources.
+type change struct {
+	embedded bool      // an embedded file is among them
+	seen     time.Time // when the watcher saw the last one
 }
 
-func newWatcher(dir string) *watcher {
-	w := &watcher{dir: dir, seed: maphash.MakeSeed()}
-	w.embedded(context.Background())
+// watcher reports changes to the files that a program is built from. It belongs to one goroutine at a time.
+type watcher struct {
+	sources sources
+	notify  *fsnotify.Watcher // nil if the system has no more of them
+	files   map[string]stamp  // as of the last scan
+	dirs    map[string]bool   // as of the last scan
+	poll    time.Duration
+}
+
+func newWatcher(s sources) *watcher {
+	w := &watcher{sources: s}
+	w.notify, _ = fsnotify.NewBufferedWatcher(1024) // polling works without it
+	w.files = w.scan()
 	return w
 }
 
-// embedded asks the Go command what the program embeds. Source that does not even parse keeps what it had.
-func (w *watcher) embedded(ctx context.Context) {
-	cmd := exec.CommandContext(ctx, "go", "list", "-e", "-f", `{{range .EmbedPatterns}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`, "./...")
-	cmd.Dir = w.dir
-	out, err := cmd.Output()
-	if err != nil {
-		return
+func (w *watcher) close() {
+	if w.notify != nil {
+		_ = w.notify.Close()
 	}
-	var embeds []string
-	for line := range strings.Lines(string(out)) {
-		dir, pattern := filepath.Split(strings.TrimSpace(strings.Replace(line, "/all:", "/", 1)))
-		if files, _ := filepath.Glob(filepath.Join(dir, pattern)); len(files) > 0 {
-			embeds = append(embeds, files...)
+}
+
+// scan reads the stamps of the files, and subscribes to the folders that it finds.
+func (w *watcher) scan() map[string]stamp {
+	began := time.Now()
+	files, dirs := w.sources.scan()
+	w.poll = max(pollEvery, 50*time.Since(began))
+	if w.notify != nil {
+		for dir := range dirs {
+			if !w.dirs[dir] {
+				_ = w.notify.Add(dir) // polling covers a folder that cannot be watched
+			}
 		}
 	}
-	if slices.Equal(embeds, w.embeds) {
-		return
-	}
-	w.embeds = embeds
-	_, w.page, _ = w.hash()
+	w.dirs = dirs
+	return files
 }
 
-// look reports whether the source has changed since it last said so, whether what it embeds has, and when the last file was saved.
-func (w *watcher) look() (changed, page bool, saved time.Time) {
-	code, embeds, saved := w.hash()
-	if now := [2]uint64{code, embeds}; now != w.last { // a file may be missing for a moment while it is replaced
-		w.last, w.since = now, time.Now()
-		return false, false, saved
+// update switches to a new description of the sources. Files that it adds or drops do not count as changed, but
+// changes to all others are kept.
+func (w *watcher) update(s sources) {
+	old := w.sources
+	w.sources = s
+	maps.DeleteFunc(w.files, func(path string, f stamp) bool { return s.role(path) != f.role })
+	for path, f := range w.scan() {
+		if old.role(path) != f.role {
+			w.files[path] = f
+		}
 	}
-	if w.since.Sub(saved) > time.Second { // one was removed, or came with its old time
-		saved = w.since
-	}
-	if code == w.code && embeds == w.page || time.Since(saved) < settled {
-		return false, false, saved
-	}
-	page = embeds != w.page
-	w.code, w.page = code, embeds
-	return true, page, saved
 }
 
-func (w *watcher) hash() (code, embeds uint64, newest time.Time) {
-	sum := func(root string, counts func(path, name string) bool) uint64 {
-		var h maphash.Hash
-		h.SetSeed(w.seed)
-		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			if err != nil {
-				return nil
-			}
-			if d.IsDir() {
-				if name := d.Name(); path != root && (strings.HasPrefix(name, ".") || name == "node_modules") {
-					return fs.SkipDir
+// wait returns the next change once it has settled. It returns false when ctx is done.
+func (w *watcher) wait(ctx context.Context) (change, bool) {
+	var events <-chan fsnotify.Event
+	var errs <-chan error
+	if w.notify != nil {
+		events, errs = w.notify.Events, w.notify.Errors
+	}
+	var c change
+	var first time.Time
+	note := func(r role) {
+		c.embedded, c.seen = c.embedded || r == embedded, time.Now()
+		if first.IsZero() {
+			first = c.seen
+		}
+	}
+	timer := time.NewTimer(w.poll)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return c, false
+		case <-errs: // events were lost
+			timer.Reset(settle)
+		case e := <-events:
+			if r, relevant := w.classify(e); relevant && (first.IsZero() || time.Since(first) < maxSettle) {
+				if r != unused {
+					note(r)
 				}
-				return nil
+				timer.Reset(settle)
 			}
-			info, err := d.Info()
-			if err != nil || !counts(path, d.Name()) {
-				return nil
+		case <-timer.C:
+			before, seen := w.files, c.seen
+			w.files = w.scan()
+			differs := eachDifference(before, w.files, note)
+			if !seen.IsZero() && (!differs || time.Since(first) >= maxSettle) {
+				return c, true
 			}
-			fmt.Fprintln(&h, path, info.Size(), info.ModTime().UnixNano())
-			if info.ModTime().After(newest) {
-				newest = info.ModTime()
+			if differs {
+				timer.Reset(settle)
+			} else {
+				timer.Reset(w.poll)
 			}
-			return nil
-		})
-		return h.Sum64()
+		}
 	}
-	code = sum(w.dir, func(_, name string) bool {
-		return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") || name == "go.mod" || name == "go.sum"
-	})
-	for _, root := range w.embeds {
-		embeds = embeds*31 + sum(root, func(string, string) bool { return true })
+}
+
+// classify returns the role of the file that an event has changed, if any, and whether the event calls for a scan.
+func (w *watcher) classify(e fsnotify.Event) (_ role, relevant bool) {
+	path := filepath.Clean(e.Name)
+	if e.Has(fsnotify.Remove) || e.Has(fsnotify.Rename) {
+		defer delete(w.dirs, path) // its subscription is gone, even if the folder comes back before the next scan
 	}
-	return code, embeds, newest
+	if f, known := w.files[path]; known && e.Op != fsnotify.Chmod {
+		return f.role, true // also if size and time are as before
+	}
+	return unused, w.dirs[path] && e.Op != fsnotify.Write || w.sources.role(path) != unused || e.Has(fsnotify.Create) && isDir(path)
+}
+
+// eachDifference calls f for every file that was added, removed or modified, and reports whether there was one.
+func eachDifference(before, after map[string]stamp, f func(role)) (differs bool) {
+	for _, pair := range [][2]map[string]stamp{{before, after}, {after, before}} {
+		for path, s := range pair[0] {
+			if pair[1][path] != s {
+				differs = true
+				f(s.role)
+			}
+		}
+	}
+	return differs
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }

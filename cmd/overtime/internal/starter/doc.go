@@ -1,5 +1,9 @@
-// Package starter writes the module that a game of one's own begins with.
+// Package starter writes the Go module of a new game.
 //
-// The package mygame is what a new game is, with its name in place of that one; it is built and tested here as it is. The other beginnings are
-// examples of the module game, whose rules are copied from the version of Overtime that the new module needs: so they fit it.
+// A template is a folder of this package that is laid over the folder common. In every file, "mygame" is replaced by
+// the game's name, and import paths below the template's folder by those of the new module. The suffix .tmpl is
+// dropped from file names; it marks files that must not take effect here, such as Go files that compile only in the
+// new module. All other Go files are built and tested in place.
+//
+// To add a template, add its folder to the go:embed line and a row to [Templates].
 package starter

@@ -6,151 +6,168 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
-//go:embed mygame cards
+//go:embed all:common all:mygame all:cards all:arena
 var files embed.FS
 
-// Module is the path of the module that games need.
-const Module = "github.com/overtime-server/overtime"
-
-// Templates are the beginnings that there are. The first is the default.
-var Templates = []string{"coins", "cards", "arena"}
-
-// Game is what to write.
-type Game struct {
-	Dir      string // new, or empty
-	Name     string // of the game and its module: lower-case letters, digits and dashes
-	Template string // one of Templates
-	Version  string // of Module, or ""
-	Replace  string // folder with the source of Module, or ""
-	Go       string // version of the language
+// Template is a game to start from.
+type Template struct {
+	Name    string
+	Summary string
+	Dir     string // folder of this package
+	Example string // package below game/ that is copied into the module, from the Overtime that it uses; optional
 }
 
-// Write writes the module without its rules, where those are an example's: see Rules. It changes nothing that is there.
-func (g *Game) Write() error {
-	if !validName(g.Name) {
-		return fmt.Errorf("a game's name has lower-case letters, digits and dashes, and begins with a letter: %q", g.Name)
+// Templates lists the templates. The first is the default.
+var Templates = []Template{
+	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame"},
+	{Name: "cards", Summary: "turn-based", Dir: "cards", Example: "cards"},
+	{Name: "arena", Summary: "the built-in shooter", Dir: "arena", Example: "arena"},
+}
+
+// TemplateList describes the templates in one line.
+func TemplateList() string {
+	var list []string
+	for _, t := range Templates {
+		list = append(list, fmt.Sprintf("%s (%s)", t.Name, t.Summary))
 	}
-	if !slices.Contains(Templates, g.Template) {
-		return fmt.Errorf("there is no template %q, but %s", g.Template, strings.Join(Templates, ", "))
+	return strings.Join(list, ", ")
+}
+
+// CopyDir is the folder of a game's module that holds its copy of Overtime.
+const CopyDir = "third_party/overtime"
+
+// goVersion is the minimum that Overtime needs.
+const goVersion = "1.26.0"
+
+// Game describes the module to write. Exactly one of Version, Replace and Copy says how it depends on Overtime.
+type Game struct {
+	Dir      string // absolute; must be empty if it exists
+	Name     string
+	Module   string // path of the module; see ModulePath
+	Template string
+	Source   string // folder with the source of Overtime
+	Version  string // Source is this published version
+	Replace  string // go.mod refers to Source by this path
+	Copy     bool   // Source is copied to CopyDir
+}
+
+var validName = regexp.MustCompile(`^[a-z]([a-z0-9-]{0,30}[a-z0-9])?$`)
+
+// windowsDevice matches names that Windows cannot give to a folder, and that Go therefore refuses in module paths.
+var windowsDevice = regexp.MustCompile(`^(aux|con|nul|prn|com\d|lpt\d)$`)
+
+// Check validates the name, the template and the folder.
+func (g *Game) Check() error {
+	if !validName.MatchString(g.Name) {
+		return fmt.Errorf("invalid name %q: use up to 32 lower-case letters, digits and hyphens, starting with a letter", g.Name)
 	}
-	if old, err := os.ReadDir(g.Dir); err == nil && len(old) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is there already", g.Dir)
+	if windowsDevice.MatchString(g.Name) {
+		return fmt.Errorf("the name %q is reserved on Windows: choose another, such as %s-game", g.Name, g.Name)
 	}
-	out := map[string]string{"go.mod": g.goMod()}
-	from := "mygame"
-	for _, name := range []string{"main.go", "game.go", "game_test.go", "page/index.html"} {
-		out[name] = read(from + "/" + name)
+	if g.template() == nil {
+		return fmt.Errorf("unknown template %q: choose from %s", g.Template, TemplateList())
 	}
-	if g.Template != "coins" {
-		g.borrow(out)
-	}
-	for name, text := range out {
-		at := filepath.Join(g.Dir, filepath.FromSlash(name))
-		if err := os.MkdirAll(filepath.Dir(at), 0o755); err != nil {
-			return err
-		}
-		if err := os.WriteFile(at, []byte(g.named(text)), 0o644); err != nil {
-			return err
-		}
+	entries, err := os.ReadDir(g.Dir)
+	if len(entries) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s already exists and is not an empty folder", g.Dir)
 	}
 	return nil
 }
 
-// borrow makes of the default files those of a game whose rules are an example's.
-func (g *Game) borrow(out map[string]string) {
-	delete(out, "game.go")
-	call := g.Template + ".Game()"
-	out["game_test.go"] = strings.NewReplacer("Game()", call, `"testing"
-`, `"testing"
-
-	"mygame/`+g.Template+`"
-`).Replace(out["game_test.go"])
-	main := strings.NewReplacer("Game()", call, `	"embed"
-`, `	"embed"
-
-	"mygame/`+g.Template+`"
-`).Replace(out["main.go"])
-	switch g.Template {
-	case "cards":
-		out["page/index.html"] = read("cards/index.html")
-		main = strings.Replace(main, "Bots: 3", "Bots: 1", 1) // who waits for somebody to play with
-	case "arena": // the server has its page
-		delete(out, "page/index.html")
-		main = strings.NewReplacer("//go:embed all:page\nvar page embed.FS\n\n", "", "\t\"embed\"\n", "", "Page: page, ", "").Replace(main)
+// ModulePath returns the module path for a game: its name, unless that means something else to the go command, as
+// the packages in goroot do.
+func ModulePath(name, goroot string) string {
+	_, err := os.Stat(filepath.Join(goroot, "src", name))
+	if err == nil || slices.Contains([]string{"all", "main", "std", "tool", "toolchain", "work"}, name) {
+		return "example.com/" + name
 	}
-	out["main.go"] = main
+	return name
 }
 
-// Rules copies the rules of the template from the source of Module, for which the module must have been downloaded.
-func (g *Game) Rules(module string) error {
-	if g.Template == "coins" {
-		return nil
+func (g *Game) template() *Template {
+	if i := slices.IndexFunc(Templates, func(t Template) bool { return t.Name == g.Template }); i >= 0 {
+		return &Templates[i]
 	}
-	from, to := filepath.Join(module, "game", g.Template), filepath.Join(g.Dir, g.Template)
-	all, err := os.ReadDir(from)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(to, 0o755); err != nil {
-		return err
-	}
-	for _, f := range all {
-		if f.IsDir() || !strings.HasSuffix(f.Name(), ".go") || strings.HasSuffix(f.Name(), "_test.go") {
-			continue
-		}
-		text, err := os.ReadFile(filepath.Join(from, f.Name()))
-		if err == nil {
-			err = os.WriteFile(filepath.Join(to, f.Name()), text, 0o644) // those of a downloaded module are read-only
-		}
+	return nil
+}
+
+// Write writes the module, which must have passed Check. The go command then completes its go.mod.
+func (g *Game) Write() error {
+	t := g.template()
+	rename := strings.NewReplacer(
+		project.Overtime+"/cmd/overtime/internal/starter/"+t.Dir, g.Module,
+		`"mygame/`, `"`+g.Module+"/",
+		"mygame", g.Name,
+		"Mygame", strings.ToUpper(g.Name[:1])+g.Name[1:],
+		"\r\n", "\n",
+	)
+	for _, dir := range []string{"common", t.Dir} {
+		tree, _ := fs.Sub(files, dir) // the name is valid
+		err := walk(tree, nil, func(name string, content []byte) error {
+			if isText(content) {
+				content = []byte(rename.Replace(string(content)))
+			}
+			return g.write(strings.TrimSuffix(name, ".tmpl"), content)
+		})
 		if err != nil {
 			return err
 		}
 	}
-	return nil
-}
-
-func (g *Game) goMod() string {
-	s := "module mygame\n\ngo " + g.Go + "\n"
-	if g.Replace != "" {
-		return s + fmt.Sprintf("\nrequire %s v0.0.0\n\nreplace %s => %s\n", Module, Module, quoted(g.Replace))
-	}
-	if g.Version != "" {
-		s += fmt.Sprintf("\nrequire %s %s\n", Module, g.Version)
-	}
-	return s
-}
-
-// quoted writes a path as go.mod wants it.
-func quoted(path string) string {
-	if strings.ContainsAny(path, " \t'\"`(),;") {
-		return fmt.Sprintf("%q", path)
-	}
-	return path
-}
-
-// named puts the game's name in place of mygame.
-func (g *Game) named(text string) string {
-	return strings.NewReplacer("mygame", g.Name, "Mygame", strings.ToUpper(g.Name[:1])+g.Name[1:]).Replace(text)
-}
-
-func read(name string) string {
-	b, err := files.ReadFile(name)
-	if err != nil {
-		panic(err) // it is embedded
-	}
-	return string(b)
-}
-
-func validName(s string) bool {
-	for i, c := range []byte(s) {
-		if (c < 'a' || c > 'z') && (i == 0 || (c < '0' || c > '9') && c != '-') {
-			return false
+	if t.Example != "" {
+		if err := g.copy(path.Join("game", t.Example), t.Example); err != nil {
+			return err
 		}
 	}
-	return s != "" && len(s) <= 32
+	if g.Copy {
+		for _, name := range []string{"bots", "cluster", "cmd", "game", "netcode", "schema", "go.mod", "go.sum", "LICENSE"} {
+			if err := g.copy(name, path.Join(CopyDir, name)); err != nil {
+				return err
+			}
+		}
+		keep := "# Commit all of this folder, whatever the game ignores. Its dist folder is part of the server.\n!*\n"
+		if err := g.write(path.Join(CopyDir, ".gitignore"), []byte(keep)); err != nil {
+			return err
+		}
+	}
+	if err := g.copy("go.sum", "go.sum"); err != nil { // so that no checksum database has to be reached
+		return err
+	}
+	return g.write("go.mod", g.goMod())
+}
+
+func (g *Game) goMod() []byte {
+	version, replace := g.Version, filepath.ToSlash(g.Replace)
+	if g.Copy {
+		replace = CopyDir
+	}
+	if replace != "" {
+		version = "v0.0.0"
+	}
+	mod := fmt.Appendf(nil, "module %s\n\ngo %s\n\ntool %s/cmd/overtime\n\nrequire %[3]s %s\n",
+		g.Module, goVersion, project.Overtime, version)
+	if replace == "" {
+		return mod
+	}
+	if !filepath.IsAbs(replace) && !strings.HasPrefix(replace+"/", "../") {
+		replace = "./" + replace
+	}
+	return fmt.Appendf(mod, "\nreplace %s => %s\n", project.Overtime, strconv.Quote(replace))
+}
+
+func (g *Game) write(name string, content []byte) error {
+	file := filepath.Join(g.Dir, filepath.FromSlash(name))
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(file, content, 0o644)
 }

@@ -6,5 +6,8 @@ import (
 	"github.com/overtime-server/overtime/game/gametest"
 )
 
-// Players of all sorts play the game, and whatever it forgets or does not repeat is named.
-func TestGame(t *testing.T) { gametest.Check(t, Game(), gametest.Options{}) }
+// Simulated players join, play, drop and leave. The check fails if the game is not deterministic, or if Save, Load or
+// See loses part of the state.
+func TestGame(t *testing.T) {
+	gametest.Check(t, Game(), gametest.Options{})
+}

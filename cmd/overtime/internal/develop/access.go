@@ -1,0 +1,103 @@
+package develop
+
+import (
+	"fmt"
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+)
+
+// guard protects the developer's machine from the web pages that are open in its browser.
+//
+// It refuses host names that are not known to be this machine, because a page can point its own name at this address
+// (DNS rebinding). It lets pages of local development servers, such as Vite, use the game as if they came from here.
+// Requests from all other origins reach the game unchanged, and the game's own list of origins decides.
+func (d *developer) guard(next http.Handler) http.Handler {
+	names := append([]string{d.Listen}, d.Hosts...)
+	if name, err := os.Hostname(); err == nil {
+		names = append(names, name, strings.TrimSuffix(name, ".local")+".local")
+	}
+	for i, name := range names {
+		if u, err := url.Parse(name); err == nil && u.Host != "" {
+			name = u.Host
+		}
+		names[i] = hostname(name)
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		host := hostname(r.Host)
+		if _, err := netip.ParseAddr(host); err != nil && !isLoopback(host) && (host == "" || !slices.Contains(names, host)) {
+			http.Error(w, fmt.Sprintf("unknown host %q: allow it with overtime dev --allow-hosts", host), http.StatusForbidden)
+			return
+		}
+		if origin := r.Header.Get("Origin"); isLocalOrigin(origin, r) && allowOrigin(w, r, origin) {
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// isLocalOrigin reports whether origin is another port of loopback or of the host that the request is for.
+func isLocalOrigin(origin string, r *http.Request) bool {
+	u, err := url.Parse(origin)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || strings.EqualFold(u.Host, r.Host) {
+		return false
+	}
+	return isLoopback(hostname(u.Host)) || hostname(u.Host) == hostname(r.Host)
+}
+
+// allowOrigin adds the CORS headers for origin and makes the request look like a same-origin one. It reports whether
+// the request was a preflight, which it has answered.
+func allowOrigin(w http.ResponseWriter, r *http.Request, origin string) (answered bool) {
+	h := w.Header()
+	h.Set("Access-Control-Allow-Origin", origin)
+	h.Set("Access-Control-Expose-Headers", "Retry-After")
+	h.Add("Vary", "Origin")
+	if method := r.Header.Get("Access-Control-Request-Method"); r.Method == http.MethodOptions && method != "" {
+		h.Set("Access-Control-Allow-Methods", method)
+		h.Set("Access-Control-Allow-Headers", r.Header.Get("Access-Control-Request-Headers"))
+		w.WriteHeader(http.StatusNoContent)
+		return true
+	}
+	r.Header.Del("Origin")
+	r.Header.Del("Sec-Fetch-Site")
+	return false
+}
+
+// isDeveloper reports whether a request comes from this machine, and not through a tunnel or from a phone.
+func isDeveloper(r *http.Request) bool {
+	from, err := netip.ParseAddrPort(r.RemoteAddr)
+	if err != nil || r.Header.Get("X-Forwarded-For") != "" || r.Header.Get("Forwarded") != "" {
+		return false
+	}
+	if local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr); ok {
+		if local.AddrPort().Addr().Unmap() == from.Addr().Unmap() {
+			return true
+		}
+	}
+	return from.Addr().Unmap().IsLoopback()
+}
+
+// isSameOrigin reports whether a request is not one that a page of another origin has caused. Unlike
+// [http.CrossOriginProtection] alone, it also applies to GET, which opens WebSockets and starts replays.
+func isSameOrigin(r *http.Request) bool {
+	post := *r
+	post.Method = http.MethodPost
+	return new(http.CrossOriginProtection).Check(&post) == nil
+}
+
+// hostname returns the lower-case host of HOST or HOST:PORT.
+func hostname(hostport string) string {
+	if host, _, err := net.SplitHostPort(hostport); err == nil {
+		hostport = host
+	}
+	return strings.TrimSuffix(strings.ToLower(strings.Trim(hostport, "[]")), ".")
+}
+
+func isLoopback(host string) bool {
+	addr, err := netip.ParseAddr(host)
+	return host == "localhost" || strings.HasSuffix(host, ".localhost") || err == nil && addr.Unmap().IsLoopback()
+}

@@ -1,0 +1,66 @@
+package develop
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+)
+
+// ErrNotRun says that a game's program did not run a command: it lacks the game, or its Overtime is too old.
+var ErrNotRun = errors.New("the game's program cannot run this command")
+
+// noSuchGameCode is the exit code of a program that lacks the game; see cluster/internal/devtools/develop.
+const noSuchGameCode = 4
+
+// Command is a command of package cluster/server for a game's program.
+type Command struct {
+	Args           []string // including the command's name
+	Game           string   // if set, the command runs only if the program has this game
+	Stdout, Stderr io.Writer
+}
+
+// Run builds the game, runs the command in the current directory and returns its exit code. It also works for a
+// program that calls cluster.Run.
+func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err error) {
+	if list, err := p.List(ctx, project.ServerPackage); err != nil || len(list) != 1 || list[0].Error != nil {
+		return 0, ErrNotRun
+	}
+	tmp, err := os.MkdirTemp("", "overtime-command-")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(tmp)
+	exe := filepath.Join(tmp, project.Executable("game", runtime.GOOS))
+	overlay := map[string][]byte{
+		filepath.Join(p.Main, "overtime_command.go"): []byte("package main\n\nimport _ \"" + project.ServerPackage + "\"\n"),
+	}
+	if err := compile(ctx, p, exe, overlay); err != nil {
+		return 0, err
+	}
+	dir, err := os.Getwd() // the arguments may name files
+	if err != nil {
+		return 0, err
+	}
+	order := map[string]any{"Command": c.Args, "Game": c.Game}
+	running, err := launch(launchConfig{exe: exe, dir: dir, env: p.Env, order: order, stdout: c.Stdout, stderr: c.Stderr})
+	if err != nil {
+		return 0, err
+	}
+	select {
+	case <-running.gone:
+	case <-ctx.Done():
+		limit, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+		defer cancel()
+		running.end(limit)
+	}
+	if exitCode = running.cmd.ProcessState.ExitCode(); exitCode == noSuchGameCode {
+		return 0, ErrNotRun
+	}
+	return exitCode, nil
+}

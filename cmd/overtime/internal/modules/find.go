@@ -1,0 +1,79 @@
+package modules
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+)
+
+// Games returns those of a program's packages that have a func Game() game.Def.
+func Games(packages []project.Package) (games []project.Package) {
+	for _, pkg := range packages {
+		if !slices.Contains(pkg.Imports, project.Overtime+"/game") {
+			continue
+		}
+		if s, err := scan(&pkg); err == nil && s.gameFile != "" { // the compiler reports syntax errors
+			games = append(games, pkg)
+		}
+	}
+	return games
+}
+
+// sources says which files of a package have which role. Paths are absolute.
+type sources struct {
+	gameFile    string   // declares func Game; "" if none does
+	serverFiles []string // declare func main or import the server
+}
+
+func scan(pkg *project.Package) (s sources, err error) {
+	for _, name := range slices.Concat(pkg.GoFiles, pkg.CgoFiles) {
+		path := filepath.Join(pkg.Dir, name)
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			return s, err
+		}
+		server := slices.ContainsFunc(file.Imports, importsServer)
+		for _, decl := range file.Decls {
+			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil {
+				server = server || f.Name.Name == "main"
+				if isGameFunc(f) {
+					s.gameFile = path
+				}
+			}
+		}
+		if server {
+			s.serverFiles = append(s.serverFiles, path)
+		}
+	}
+	return s, nil
+}
+
+func importsServer(spec *ast.ImportSpec) bool {
+	path, _ := strconv.Unquote(spec.Path.Value)
+	return strings.HasPrefix(path+"/", project.ClusterPackage+"/")
+}
+
+// isGameFunc reports whether f is Game, can be called without arguments and returns a Def.
+func isGameFunc(f *ast.FuncDecl) bool {
+	if f.Name.Name != "Game" || f.Type.Results.NumFields() != 1 {
+		return false
+	}
+	for _, param := range f.Type.Params.List {
+		if _, variadic := param.Type.(*ast.Ellipsis); !variadic {
+			return false
+		}
+	}
+	switch result := f.Type.Results.List[0].Type.(type) {
+	case *ast.SelectorExpr:
+		return result.Sel.Name == "Def"
+	case *ast.Ident:
+		return result.Name == "Def"
+	}
+	return false
+}

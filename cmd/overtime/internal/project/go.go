@@ -1,0 +1,136 @@
+package project
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// Go runs the go command. Any goroutine may use it.
+type Go struct {
+	Dir string   // working directory; "" is the current one
+	Env []string // NAME=value; nil is the environment of this process
+}
+
+// With returns g with additional environment variables, which override those that it has.
+func (g Go) With(env ...string) Go {
+	if g.Env == nil {
+		g.Env = os.Environ()
+	}
+	g.Env = slices.Concat(g.Env, env)
+	return g
+}
+
+// ForHost returns g set to build programs that run on this machine, whatever GOOS and GOARCH say.
+func (g Go) ForHost() Go { return g.With("GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH) }
+
+// Run returns the standard output of the go command, also after an error. The error is its standard error.
+func (g Go) Run(ctx context.Context, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, "go", args...)
+	var stdout, stderr bytes.Buffer
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = g.Dir, g.Env, &stdout, &stderr
+	err := cmd.Run()
+	switch {
+	case ctx.Err() != nil:
+		err = ctx.Err()
+	case errors.Is(err, exec.ErrNotFound):
+		err = errors.New("the go command is not in PATH: install Go from https://go.dev/dl")
+	case err != nil:
+		err = errors.New(cmp.Or(strings.TrimSpace(stderr.String()), fmt.Sprintf("go %s: %v", args[0], err)))
+	}
+	return strings.TrimSpace(stdout.String()), err
+}
+
+// Build runs go build as if the files in overlay, given by absolute path, had those contents. The source tree is not
+// changed.
+func (g Go) Build(ctx context.Context, overlay map[string][]byte, args ...string) error {
+	if len(overlay) > 0 {
+		tmp, err := os.MkdirTemp("", "overtime-overlay-")
+		if err != nil {
+			return err
+		}
+		defer os.RemoveAll(tmp)
+		list, err := writeOverlay(tmp, overlay)
+		if err != nil {
+			return err
+		}
+		args = append([]string{"-overlay", list}, args...)
+	}
+	_, err := g.Run(ctx, append([]string{"build"}, args...)...)
+	return err
+}
+
+// writeOverlay writes the files to dir and returns the argument for -overlay.
+func writeOverlay(dir string, overlay map[string][]byte) (string, error) {
+	replace := map[string]string{}
+	for path, content := range overlay {
+		replace[path] = filepath.Join(dir, fmt.Sprint(len(replace), "-", filepath.Base(path)))
+		if err := os.WriteFile(replace[path], content, 0o600); err != nil {
+			return "", err
+		}
+	}
+	list, err := json.Marshal(map[string]any{"Replace": replace})
+	if err != nil {
+		return "", err
+	}
+	file := filepath.Join(dir, "overlay.json")
+	return file, os.WriteFile(file, list, 0o600)
+}
+
+// Package is what go list reports about a package.
+type Package struct {
+	Name, ImportPath, Dir            string
+	Standard                         bool
+	GoFiles, CgoFiles, EmbedPatterns []string
+	Imports, Deps                    []string
+	Module                           *Module
+	Error                            *struct{ Err string }
+}
+
+// Module is what go list reports about a package's module.
+type Module struct {
+	Path, Version, Dir string
+	Main               bool // the module is being worked on, alone or in a workspace
+	Replace            *Module
+}
+
+// Editable reports whether the package's source may change, unlike that of a downloaded module.
+func (p *Package) Editable() bool {
+	m := p.Module
+	return m != nil && (m.Main || m.Replace != nil && m.Replace.Version == "" || m.Dir == "") // no Dir: vendored
+}
+
+// List runs go list. Packages with errors are included.
+func (g Go) List(ctx context.Context, args ...string) ([]Package, error) {
+	const fields = "-json=Name,ImportPath,Dir,Standard,GoFiles,CgoFiles,EmbedPatterns,Imports,Deps,Module,Error"
+	out, err := g.Run(ctx, append([]string{"list", "-e", fields}, args...)...)
+	if err != nil {
+		return nil, err
+	}
+	var list []Package
+	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
+		var p Package
+		if err := d.Decode(&p); err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		list = append(list, p)
+	}
+	return list, nil
+}
+
+// Executable returns the file name of a program for an operating system. Windows only starts files with an extension.
+func Executable(name, goos string) string {
+	if goos == "windows" {
+		return name + ".exe"
+	}
+	return name
+}

@@ -1,0 +1,126 @@
+// Package project finds a game's program in a Go module and runs the go command on it.
+package project
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Import paths of Overtime.
+const (
+	Overtime       = "github.com/overtime-server/overtime"
+	ClusterPackage = Overtime + "/cluster"
+	ServerPackage  = ClusterPackage + "/server"
+)
+
+// Errors of Open.
+var (
+	ErrNoGame       = errors.New("no game found")
+	ErrSeveralGames = errors.New("the module has several game programs")
+)
+
+// Project is a game's program. It does not change after Open.
+type Project struct {
+	Go          // runs in Root
+	Root string // absolute folder of go.mod
+	Main string // absolute folder of the main package
+}
+
+// Root returns the folder of the go.mod that dir belongs to, or "".
+func Root(dir string) string {
+	for {
+		if info, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil && !info.IsDir() {
+			return dir
+		}
+		parent := filepath.Dir(dir)
+		if parent == dir {
+			return ""
+		}
+		dir = parent
+	}
+}
+
+// Open finds the program that dir stands for: the main package in dir, or else the only main package that uses
+// Overtime below dir, or else the only one in dir's module.
+func Open(ctx context.Context, dir string, env []string) (*Project, error) {
+	dir, err := filepath.Abs(dir)
+	if err == nil {
+		dir, err = filepath.EvalSymlinks(dir) // as the go command sees it
+	}
+	if err != nil {
+		return nil, err
+	}
+	p := &Project{Root: Root(dir)}
+	if p.Root == "" {
+		return nil, fmt.Errorf("%w: %s is not in a Go module (overtime new creates a game)", ErrNoGame, dir)
+	}
+	p.Go = Go{Dir: p.Root, Env: env}.With("PWD=" + p.Root)
+	packages, err := p.List(ctx, "./...")
+	if err != nil {
+		return nil, err
+	}
+	var all, below []string
+	for _, pkg := range packages {
+		if pkg.Name != "main" || !slices.Contains(pkg.Deps, ClusterPackage) && !slices.Contains(pkg.Deps, ServerPackage) {
+			continue
+		}
+		if all = append(all, pkg.Dir); Within(dir, pkg.Dir) {
+			below = append(below, pkg.Dir)
+		}
+	}
+	switch {
+	case slices.Contains(all, dir):
+		p.Main = dir
+	case len(below) == 1:
+		p.Main = below[0]
+	case len(all) == 1:
+		p.Main = all[0]
+	case len(all) == 0:
+		return nil, noProgram(p.Root, packages)
+	default:
+		for i := range all {
+			all[i], _ = filepath.Rel(dir, all[i]) // both are in Root
+		}
+		return nil, fmt.Errorf("%w; name or change to one of these folders: %s", ErrSeveralGames, strings.Join(all, ", "))
+	}
+	return p, nil
+}
+
+// noProgram explains why no game was found. A main package whose imports do not parse hides its dependencies.
+func noProgram(root string, packages []Package) error {
+	for _, pkg := range packages {
+		if pkg.Error != nil {
+			return fmt.Errorf("%w in %s: %s", ErrNoGame, root, pkg.Error.Err)
+		}
+	}
+	return fmt.Errorf("%w: no main package in %s calls server.Main or cluster.Run", ErrNoGame, root)
+}
+
+// Within reports whether path is dir or lies below it. Both are absolute.
+func Within(dir, path string) bool {
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(rel)
+}
+
+// Packages returns the packages that the program is built from, without the standard library. The main package is last.
+func (p *Project) Packages(ctx context.Context) ([]Package, error) {
+	list, err := p.List(ctx, "-deps", p.Main)
+	return slices.DeleteFunc(list, func(pkg Package) bool { return pkg.Standard }), err
+}
+
+// WorkDir is where the program runs: the current directory, as with go run, unless that is outside the module.
+func (p *Project) WorkDir() string {
+	dir, err := os.Getwd()
+	if err == nil {
+		dir, err = filepath.EvalSymlinks(dir)
+	}
+	if err != nil || !Within(p.Root, dir) || !Within(dir, p.Main) {
+		return p.Root
+	}
+	return dir
+}

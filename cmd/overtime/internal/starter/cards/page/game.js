@@ -1,0 +1,66 @@
+import { connect, Server } from '/overtime.js';
+
+const element = (id) => document.getElementById(id);
+
+const SUITS = ['♣', '♠', '♥', '♦'];
+const RANKS = ['7', '8', '9', '10', 'jack', 'queen', 'king', 'ace'];
+const cardName = (card) => `${SUITS[card >> 3]} ${RANKS[card & 7]}`;
+
+// Join a match. After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
+const server = new Server(location.origin, { playerPerTab: true });
+element('again').onclick = () => location.assign(location.pathname);
+const place = await server.enter().catch((error) => {
+  element('status').textContent = error.message;
+  element('again').hidden = false;
+  throw error;
+});
+const match = connect(place);
+
+match.on('status', (s) => {
+  element('status').textContent = s.text; // empty while the connection is fine
+  element('again').hidden = s.next !== 'join' && s.next !== 'stop';
+});
+
+const RESULT = 1; // the kind of message that carries what the game passed to Finish; kind 0 comes from Send
+match.on('message', (message) => {
+  const text = new TextDecoder().decode(message.data);
+  element('told').textContent = message.kind === RESULT ? `${JSON.parse(text).name} has won.` : text;
+});
+
+let shown = '';
+requestAnimationFrame(function draw() {
+  requestAnimationFrame(draw);
+  const now = match.moment();
+  const [table] = match.each('table', now);
+  if (!table) return;
+  const cards = match.each('card', now);
+  const players = match.each('player', now);
+
+  // Redraw only after a change: a button that is replaced while it is pressed does not fire.
+  const state = JSON.stringify([table, cards, players]);
+  if (state === shown) return;
+  shown = state;
+
+  element('news').textContent = match.text(table.news);
+  element('pile').textContent = table.top < 0 ? '' : `On the table: ${cardName(table.top)}`;
+  const myTurn = table.turn === match.player;
+  element('hand').replaceChildren(
+    ...cards.map((card) => button(cardName(card.id), `play ${card.id}`, myTurn && card.fits)),
+    button('Draw a card', 'draw', myTurn),
+  );
+  element('players').replaceChildren(...players.map((player) => {
+    const item = document.createElement('li');
+    const count = player.cards === 1 ? '1 card' : `${player.cards} cards`;
+    const turn = player.id === table.turn && player.cards > 0 ? ' (to play)' : '';
+    item.textContent = `${match.text(player.name)}: ${count}${turn}`;
+    return item;
+  }));
+});
+
+function button(text, command, enabled) {
+  const b = document.createElement('button');
+  b.textContent = text;
+  b.disabled = !enabled;
+  b.onclick = () => match.command(command);
+  return b;
+}

@@ -27,7 +27,7 @@ help:
 
 # Build bin/overtime, the one binary (needs Go only)
 build:
-	go build -trimpath -ldflags "-X main.built=$(VERSION)" -o bin/overtime ./cmd/overtime
+	go build -trimpath -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
 
 # Make the pages and the client as they are served from their sources (needs Node)
 bundle:
@@ -69,7 +69,7 @@ test-web:
 
 # Check that what overtime new writes plays, with this commit as a downloaded module, and that overtime dev keeps players
 new:
-	OVERTIME_TEST_NEW=1 go test ./cmd/overtime -run '^Test(NewGames|DevKeepsPlayers)$$' -count=1 -timeout 20m
+	OVERTIME_TEST_NEW=1 go test ./cmd/overtime -run '^Test(NewGames|NewLayout|DevKeepsPlayers)$$' -count=1 -timeout 20m
 
 # Obtain and renew a certificate with --domain from Pebble, a test CA on loopback
 acme:

@@ -35,6 +35,7 @@ const (
 	deflate     = "github.com/klauspost/compress"
 	xxhash      = "github.com/cespare/xxhash/v2"
 	brotli      = "github.com/andybalholm/brotli"
+	fsnotify    = "github.com/fsnotify/fsnotify"
 	qrcode      = "rsc.io/qr"
 	uniseg      = "github.com/rivo/uniseg"
 	prometheus  = "github.com/prometheus/client_golang"
@@ -146,7 +147,7 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster": {own: []string{
-		"cluster/internal/devtools/develop", // in programs that overtime dev builds
+		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds
 		"cluster/internal/devtools/playback",
 		"cluster/internal/files",
 		"cluster/internal/listener",
@@ -178,12 +179,13 @@ var rules = map[string]rule{
 
 	"cmd/overtime/internal/history":        {own: []string{"bots", "game", "game/journal", "game/loop"}},
 	"cmd/overtime/internal/demo":           {own: []string{"bots", "cmd/overtime/internal/history", "game"}},
-	"cmd/overtime/internal/develop":        {own: []string{"cmd/overtime/internal/modules", "netcode/token"}, modules: []string{qrcode}},
-	"cmd/overtime/internal/modules":        {not: []string{"net", "log"}},
+	"cmd/overtime/internal/develop":        {own: []string{"cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
+	"cmd/overtime/internal/project":        {not: []string{"net", "log"}},
+	"cmd/overtime/internal/modules":        {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop":    {own: []string{"cluster/internal/devtools/sandbox", "game", "game/gametest", "game/journal"}},
-	"cmd/overtime/internal/starter":        {not: []string{"net", "log"}},
+	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game"}},
-	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/starter", "game", "game/arena",
+	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag"}},
 }
 

@@ -9,7 +9,10 @@ import (
 	"net/http/httptest"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/overtime-server/overtime/schema"
 )
 
 // TestServer: the same player in every match, also when the guest's token has expired; what is refused names its cause.
@@ -66,5 +69,38 @@ func TestServer(t *testing.T) {
 	h.Close()
 	if again, err := s.Resume(t.Context(), p); err != nil || again != p {
 		t.Errorf("a server that is away for a moment costs the seat: %v", err)
+	}
+}
+
+func TestServerKeepsARenewedGuest(t *testing.T) {
+	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `{"match_id":"m","token":"player","guest_token":"%s+"}`, r.Header.Get("Authorization")[len("Bearer "):])
+	}))
+	defer h.Close()
+	s := Server{URL: h.URL, Token: "guest"}
+	for _, want := range []string{"guest+", "guest++"} {
+		if p, err := s.Quickplay(t.Context(), ""); err != nil || p.Token != "player" || s.Token != want {
+			t.Errorf("%+v, %v, guest %q, want %q", p, err, s.Token, want)
+		}
+	}
+}
+
+// A place from quickplay whose match has been locked since is given up; a token from a backend waits for the unlock.
+func TestLockedMatch(t *testing.T) {
+	for _, server := range []string{"http://match", ""} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newServer(t)
+			defer close(s.stop)
+			s.with(func() { s.refuse, s.reason = schema.CloseUnavailable, lockedMatch })
+			dial := s.network(20 * time.Millisecond).dial
+			c, err := New(Config{URL: "ws://match/v1/play", Token: "t", Dial: dial, Handler: Nop{}, place: Place{Server: server}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err = c.Run(t.Context()); errors.Is(err, ErrGaveUp) != (server == "") || c.Status().Next != NextJoin {
+				t.Errorf("server %q: %v, %+v", server, err, c.Status())
+			}
+			time.Sleep(time.Minute) // timers end
+		})
 	}
 }

@@ -138,6 +138,9 @@ func (c *Client) run(ctx context.Context) error {
 		if (end.code == schema.CloseResumeToken || end.code == schema.CloseToken) && !end.welcomed && c.anew(ctx) {
 			step.err, step.wait = nil, -1
 		}
+		if end.reason == lockedMatch && c.cfg.place.Server != "" { // quickplay has other matches
+			step.err = &CloseError{end.code, end.reason}
+		}
 		if step.err != nil {
 			return step.err
 		}

@@ -93,6 +93,9 @@ func (c *Client) ended(l *link) ending {
 // noHello is the reason of a close with 4001 for want of a hello, as the server words it.
 const noHello = "no hello"
 
+// lockedMatch is the reason of a close with 4013 by a locked match, as the server words it.
+const lockedMatch = "the match takes nobody new"
+
 // headStart is what the address that a server named, or that a roaming player chose, has before the others.
 const headStart = 300 * time.Millisecond
 

@@ -17,7 +17,8 @@ import (
 type Server struct {
 	// URL is its address, as in http://127.0.0.1:8080.
 	URL string
-	// Token is who the player is there. The first call makes a guest and sets it: keep it, and the next start is the same player.
+	// Token is who the player is there. The first call makes a guest and sets it, and later calls renew it. Store it
+	// after each call, and the next start is the same player. An expired token is replaced by that of a new guest.
 	Token string
 	// Name is shown to others.
 	Name string
@@ -104,7 +105,13 @@ func (s *Server) place(ctx context.Context, path string, body map[string]string)
 			}
 			s.Token = guest.Token
 		}
-		err = s.call(ctx, http.MethodPost, path, body, &p)
+		answer := struct {
+			*Place
+			Guest string `json:"guest_token"`
+		}{Place: &p}
+		if err = s.call(ctx, http.MethodPost, path, body, &answer); answer.Guest != "" {
+			s.Token = answer.Guest
+		}
 		var refused *ServerError
 		if !known || !errors.As(err, &refused) || refused.Status != http.StatusUnauthorized {
 			p.Server = s.URL

@@ -105,7 +105,8 @@ func (c *Client) over(err error) {
 			s.Text = closed.Code.String()
 		}
 		switch closed.Code {
-		case schema.CloseMatchFailed, schema.CloseMatchOver, schema.CloseToken, schema.CloseResumeToken:
+		case schema.CloseMatchFailed, schema.CloseMatchOver, schema.CloseToken, schema.CloseResumeToken,
+			schema.CloseUnavailable:
 			s.Next = NextJoin
 		}
 	default:

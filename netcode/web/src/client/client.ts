@@ -11,6 +11,7 @@ import type { AnyKinds, Events, Kinds, Options, RowOf } from './options.js';
 import { Commands, Inbox, Samples } from './outbox.js';
 import { Picture } from './picture.js';
 import type { Foresight, Own } from './predict.js';
+import { REPLACED } from './race.js';
 import { GameRows } from './rows.js';
 import { Counters, type Stats } from './stats.js';
 import { afterEnd, FINE, inDevelopment, type Phase, sameStatus, type Status, type Trouble, trouble, warn } from './status.js';
@@ -288,7 +289,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     }
     this.steering.stop();
     clearInterval(this.beatTimer);
-    if (!this.closing) this.entry.end();
+    if (!this.closing && code !== REPLACED) this.entry.end(); // a newer client of this tab may have the seat
     this.all.freeze();
     if (code !== 1000 && this.tick > 0) this.emit('tick', this.state); // pages that draw here show the final state
     this.phaseIs('ended');
@@ -367,6 +368,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.welcome = w;
     this.connection.pace((1000 * w.every) / w.hz);
     this.connection.standbyIs(w.standby);
+    this.entry.game = w.game || undefined;
     this.entry.renewed(w.resume);
     this.keyframeAsked = -Infinity;
     if (was) this.counters.reconnects++;

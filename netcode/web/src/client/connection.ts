@@ -33,6 +33,8 @@ const TELL_MS = 1500;
 /** The token, and the resume token, is wrong or used. */
 const TOKEN = 4001;
 const RESUME = 4006;
+/** Reason of a close with 4013 by a locked match, as the server words it. */
+const LOCKED = 'the match takes nobody new';
 
 export interface ConnectionOptions {
   /** WebSocket address. */
@@ -267,7 +269,9 @@ export class Connection {
     }
     const unknown = failures.filter((f) => f.code === UNKNOWN);
     const worst = failures.find((f) => f.code !== UNKNOWN && isFinal(f) && (f.code !== 0 || failures.length === 1));
-    if (worst) void this.refused(worst);
+    const locked = this.entry.selfServed && failures.find((f) => f.text === LOCKED);
+    if (locked) this.finish(locked.code, 'lobby', LOCKED); // it was locked after the place was given
+    else if (worst) void this.refused(worst);
     else if (unknown[0] && this.believed(race, unknown.length === failures.length)) this.finish(UNKNOWN, 'stop', unknown[0].text);
     else void this.retry(failures.find((f) => f.text !== '') ?? failures[0]!);
   }

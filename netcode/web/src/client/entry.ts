@@ -5,6 +5,8 @@ import { encode, type HelloData } from './messages.js';
 import type { Options } from './options.js';
 
 export class Entry {
+  /** Name of the match's game, once it is known. */
+  game: string | undefined;
   private resume: string;
   private token: string;
   /** Ways in that were tried since a state last came. */
@@ -24,6 +26,11 @@ export class Entry {
   /** Whether a server has let the player in before. */
   get resumes(): boolean {
     return this.resume !== '';
+  }
+
+  /** Whether the page gets its places by itself, and so can get one in another match. */
+  get selfServed(): boolean {
+    return this.o.renew !== undefined;
   }
 
   /** The first message of a connection. */
@@ -51,7 +58,7 @@ export class Entry {
   }
 
   private keep(resume: string): void {
-    if (!this.left) guarded(() => this.o.keep?.(resume));
+    if (!this.left) guarded(() => this.o.keep?.(resume, this.game));
   }
 
   /** The seat may be gone, or the resume token overtaken by a newer one that got lost: the player token may lead in again. */

@@ -1,4 +1,4 @@
-// What a page remembers of a server: the player for good, the seat as long as the tab is open. Browsers may refuse to keep anything.
+// What a page remembers of a server: the guest across visits, the seat as long as the tab is open. Browsers may refuse to keep anything.
 
 /** The part of localStorage and sessionStorage that is used. */
 export interface Store {
@@ -22,36 +22,71 @@ export interface Seat {
   readonly resume: string;
   /** When that was, ms since 1970. */
   readonly at: number;
+  /** The match's game and the player's id there; absent in what version 0.2 stored. */
+  readonly game?: string | undefined;
+  readonly player?: string | undefined;
 }
 
-/** One value of a store, as JSON. */
-export class Kept<T extends object> {
-  private memory: T | undefined;
+/** What all Server objects of a page share about one stored value. */
+interface Shared {
+  /** The newest value if the store did not take it; null stands for a removed one. */
+  unsaved?: object | null | undefined;
+  /** Requests under way, by what they ask for. */
+  readonly requests: Map<string, Promise<unknown>>;
+}
 
+/** By store and key. */
+const shared = new WeakMap<object, Map<string, Shared>>();
+
+/** One value of a store, as JSON. If the store is missing, blocked or full, it lasts as long as the page. */
+export class Kept<T extends object> {
   constructor(
     private readonly store: () => Store | undefined,
     private readonly key: string,
+    /** Whether what was read is usable. */
+    private readonly valid: (v: T) => boolean = () => true,
   ) {}
 
   get(): T | undefined {
-    try {
-      const s = this.store()?.getItem(this.key);
-      if (s) return JSON.parse(s) as T;
-      if (s === null) return undefined;
-    } catch {
-      // Then as long as the page lives.
-    }
-    return this.memory;
+    const { unsaved } = this.share();
+    if (unsaved !== undefined) return (unsaved as T | null) ?? undefined;
+    const value = attempt(() => JSON.parse(this.store()?.getItem(this.key) ?? 'null') as T | null);
+    return value && this.valid(value) ? value : undefined;
   }
 
   set(v: T | undefined): void {
-    this.memory = v;
-    try {
-      if (v) this.store()?.setItem(this.key, JSON.stringify(v));
-      else this.store()?.removeItem(this.key);
-    } catch {
-      // As above.
-    }
+    const saved = attempt(() => {
+      const store = this.store();
+      if (v) store?.setItem(this.key, JSON.stringify(v));
+      else store?.removeItem(this.key);
+      return store?.getItem(this.key) === (v ? JSON.stringify(v) : null);
+    });
+    this.share().unsaved = saved ? undefined : (v ?? null);
+  }
+
+  /** Runs a request, or joins the one of that name that is under way for the same stored value. */
+  once<R>(name: string, request: () => Promise<R>): Promise<R> {
+    const { requests } = this.share();
+    if (!requests.has(name)) requests.set(name, request().finally(() => requests.delete(name)));
+    return requests.get(name) as Promise<R>;
+  }
+
+  private share(): Shared {
+    // Outside of a page, each Server without a store is a player of its own.
+    const owner = attempt(this.store) ?? (typeof document === 'object' ? document : this);
+    const byKey = shared.get(owner) ?? new Map<string, Shared>();
+    const one = byKey.get(this.key) ?? { requests: new Map() };
+    shared.set(owner, byKey.set(this.key, one));
+    return one;
+  }
+}
+
+/** Returns undefined if a store throws, or holds something that is not JSON. */
+function attempt<R>(f: () => R): R | undefined {
+  try {
+    return f();
+  } catch {
+    return undefined;
   }
 }
 

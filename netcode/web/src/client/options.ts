@@ -14,8 +14,11 @@ export interface Options extends ConnectionOptions {
   resume?: string;
   /** Gets another token for the match when those that are known are refused. */
   renew?: () => Promise<{ url: string; token: string }>;
-  /** Is given every new resume token, and '' when the seat is lost or given up: for pages that want it back after they were loaded anew. */
-  keep?: (resume: string) => void;
+  /**
+   * Is given every new resume token with the match's game, and '' when the seat is lost or given up: for pages that
+   * want the seat back after a reload.
+   */
+  keep?: (resume: string, game?: string) => void;
   /** false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown as the server had them, or as predict says. */
   rules?: boolean;
   /** Whether trouble is written to the console; by default where the server is on this machine or in a private network. */

@@ -9,6 +9,8 @@ import type { Fetch } from './reach.js';
 const SEAT_MS = 3600_000;
 /** Name of the match in an invite link. */
 const LINK = 'match';
+/** Problem types of a match that will not take the player, however long they wait. */
+const SHUT_OUT = ['match-over', 'match-locked', 'player-removed'];
 
 export interface ServerOptions {
   /** Where the player is remembered; localStorage by default. */
@@ -48,6 +50,8 @@ interface Answer {
   url: string;
   token: string;
   player_id?: string;
+  /** A renewed token for the same guest. */
+  guest_token?: string;
 }
 
 /** All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. */
@@ -63,16 +67,46 @@ export class Server {
   ) {
     const at = new URL('.', base).href;
     this.fetcher = o.fetch ?? ((url, init) => fetch(url, init));
-    this.guest = new Kept(() => o.players ?? (o.playerPerTab ? tab() : browser()), `overtime.player ${at}`);
-    this.seat = new Kept(() => o.seats ?? tab(), `overtime.seat ${at}`);
+    const players = () => o.players ?? (o.playerPerTab ? tab() : browser());
+    const hasToken = (v: Guest | Seat) => typeof v.token === 'string';
+    this.guest = new Kept<Guest>(players, `overtime.player ${at}`, hasToken);
+    this.seat = new Kept<Seat>(() => o.seats ?? tab(), `overtime.seat ${at}`, hasToken);
   }
 
   /**
-   * What a page does when it opens: back to the seat that it had before a reload, else into the match of an invite link, else into any
-   * match.
+   * What a page does when it opens: into the match of an invite link, else back to the seat that the tab had in this
+   * game, else into any match. It skips a match that is over, is locked or has kicked the player. Calls at the same
+   * time, as in React's StrictMode, get the same guest and seat.
    */
   async enter(o: PlayOptions = {}): Promise<Place> {
-    return (await this.resume()) ?? (await this.joinLink(undefined, o)) ?? (await this.quickplay(o));
+    const invited = invitation();
+    const backFirst = !invited || invited === this.seat.get()?.match;
+    return (
+      (backFirst ? await this.back(o, invited ? undefined : o.game) : undefined) ??
+      (await this.joinLink(undefined, o)) ??
+      (backFirst ? undefined : await this.back(o, o.game)) ??
+      (await this.quickplay(o))
+    );
+  }
+
+  /** As resume, but only for a seat in this game whose match still takes the player. */
+  private async back({ name, signal }: PlayOptions, game: string | undefined): Promise<Place | undefined> {
+    const seat = this.seat.get();
+    if (!seat || Date.now() - seat.at > SEAT_MS || (game && seat.game && game !== seat.game)) return undefined;
+    const guest = this.guest.get();
+    if (!guest || guest.id !== seat.player) return this.resume(); // the game's own handler has named the player
+    try {
+      const fields = { match_id: seat.match, name };
+      const a = await post<Answer>(this.fetcher, this.base, 'v1/join', fields, guest.token, signal);
+      this.renewGuest(guest.token, a);
+      // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
+      return this.place({ ...seat, url: a.url });
+    } catch (err) {
+      if (signal?.aborted) throw err;
+      if (!(err instanceof ServerError) || ![...SHUT_OUT, 'match-full'].includes(err.type)) return this.resume();
+      this.seat.set(undefined);
+      return undefined;
+    }
   }
 
   /** A place in a match that has room, or in a new one. */
@@ -93,10 +127,12 @@ export class Server {
     return this.ask(path, { name: o.name }, o);
   }
 
-  /** A place in the match of an invite link; undefined if the address, by default the page's, is none or that match is over. */
+  /**
+   * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
+   * its match is over, is locked or has kicked the player.
+   */
   async joinLink(href?: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place | undefined> {
-    const at = href ?? (typeof location === 'object' ? location.href : '');
-    const match = new URLSearchParams(/\?([^#]*)/.exec(at)?.[1]).get(LINK);
+    const match = invitation(href);
     return match ? this.join({ ...o, match }).catch(unlessOver) : undefined;
   }
 
@@ -120,19 +156,41 @@ export class Server {
   }
 
   /** Asks for a place as the player whom this browser knows, or as a new guest. */
-  private async ask(path: string, body: Fields, { name, signal }: { name?: string; signal?: AbortSignal }): Promise<Place> {
-    const send = <T>(to: string, fields: Fields, token?: string) => post<T>(this.fetcher, this.base, to, fields, token, signal);
-    const newGuest = async () => {
-      const { player_id: id, token } = await send<{ player_id: string; token: string }>('v1/guest', { name });
-      this.guest.set({ id, token });
-      return token;
-    };
-    const known = this.guest.get()?.token;
-    const a = await send<Answer>(path, body, known ?? (await newGuest())).catch(async (err) => {
-      if (!known || !(err instanceof ServerError) || err.status !== 401) throw err;
-      return send<Answer>(path, body, await newGuest()); // the old one has expired
+  private async ask(path: string, body: Fields, { name, signal }: Omit<PlayOptions, 'game'>): Promise<Place> {
+    signal?.throwIfAborted();
+    // The request is shared, so one caller's signal must not cancel it.
+    const request = this.guest.once(JSON.stringify([path, body]), async () => {
+      const send = async (token: string) => {
+        const a = await post<Answer>(this.fetcher, this.base, path, body, token);
+        this.renewGuest(token, a);
+        return a;
+      };
+      const known = this.guest.get()?.token;
+      return send(known ?? (await this.newGuest(name))).catch(async (err) => {
+        if (!known || !(err instanceof ServerError) || err.status !== 401) throw err;
+        return send(await this.newGuest(name, known));
+      });
     });
-    return this.place({ match: a.match_id, url: a.url, token: a.token, resume: '', at: Date.now() });
+    const a = await unlessAborted(request, signal);
+    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id };
+    return this.place({ ...seat, resume: '', at: Date.now() });
+  }
+
+  /** Returns the token of a new guest, or of the one that another call or tab has just stored. */
+  private newGuest(name: string | undefined, expired?: string): Promise<string> {
+    const stored = () => [this.guest.get()?.token].find((token) => token !== expired);
+    return this.guest.once('guest', async () => {
+      if (stored()) return stored()!;
+      const a = await post<{ player_id: string; token: string }>(this.fetcher, this.base, 'v1/guest', { name });
+      if (!stored()) this.guest.set({ id: a.player_id, token: a.token });
+      return stored()!;
+    });
+  }
+
+  /** Stores the renewed token of an answer, unless the guest who asked has been replaced. */
+  private renewGuest(used: string, a: Answer): void {
+    const guest = this.guest.get();
+    if (a.guest_token && guest?.token === used) this.guest.set({ id: guest.id, token: a.guest_token });
   }
 
   private place(seat: Seat): Place {
@@ -145,20 +203,38 @@ export class Server {
       link: linkTo(match),
       locate: () => this.route(match),
       renew: () => this.join({ match }),
-      keep: (newest) => this.seat.set(newest ? { ...seat, resume: newest, at: Date.now() } : undefined),
+      keep: (newest, game) => {
+        if (newest) this.seat.set({ ...seat, game: game ?? seat.game, resume: newest, at: Date.now() });
+        else if (this.seat.get()?.match === match) this.seat.set(undefined); // the tab may have another seat by now
+      },
     };
   }
 }
 
-/** Passes every error on but that a match is over, or unknown. */
+/** Passes every error on but that a match is unknown or will not take the player. */
 function unlessOver(err: unknown): undefined {
-  if (!(err instanceof ServerError) || (err.status !== 404 && err.type !== 'match-over')) throw err;
+  if (!(err instanceof ServerError) || (err.status !== 404 && !SHUT_OUT.includes(err.type))) throw err;
 }
 
+/** Settles like a request, or rejects as soon as the signal is aborted. */
+function unlessAborted<T>(request: Promise<T>, signal?: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal!.reason);
+    signal?.addEventListener('abort', abort);
+    void request.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
+  });
+}
+
+/** The match that an address invites to, or null. */
+function invitation(href = typeof location === 'object' ? location.href : ''): string | null {
+  return new URLSearchParams(/\?([^#]*)/.exec(href)?.[1]).get(LINK);
+}
+
+/** The page's address with a match in it. Other parameters and the fragment stay exactly as they are. */
 function linkTo(match: string): string {
   if (typeof location !== 'object') return '';
   const u = new URL(location.href);
-  u.hash = '';
-  u.search = `${LINK}=${encodeURIComponent(match)}`;
+  const others = u.search.slice(1).split('&').filter((p) => p !== '' && p.split('=')[0] !== LINK);
+  u.search = [...others, `${LINK}=${encodeURIComponent(match)}`].join('&');
   return u.href;
 }

@@ -56,7 +56,7 @@ async function open(): Promise<void> {
   }
   const seat = await server.resume().catch(() => undefined);
   if (client || search > 0) return; // the player was faster
-  if (seat) start(seat);
+  if (seat && (query.get('match') ?? seat.matchId) === seat.matchId) start(seat);
   else if (query.get('autoplay') === '1') void join(() => enter());
 }
 
@@ -156,7 +156,9 @@ function ended(e: End): void {
 /** Hands the link to this match to a friend, by the means of the device. */
 async function invite(): Promise<void> {
   if (!place) return;
-  const link = place.link;
+  const url = new URL(place.link);
+  for (const personal of ['name', 'autoplay']) url.searchParams.delete(personal);
+  const link = url.href;
   try {
     if (document.body.classList.contains('touch') && navigator.share) await navigator.share({ title: document.title, url: link });
     else {

@@ -1,0 +1,144 @@
+// Where enter leads, and how guests and seats are stored.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test, { type TestContext } from 'node:test';
+import type { Store } from '../src/client/keep.js';
+import { repo } from './repo.js';
+import { Rig } from './rig.js';
+import { Server } from './subject.js';
+
+function memory(items: Record<string, string> = {}): Store {
+  return { getItem: (k) => items[k] ?? null, setItem: (k, v) => void (items[k] = v), removeItem: (k) => void delete items[k] };
+}
+
+function at(t: TestContext, href: string): void {
+  Object.defineProperty(globalThis, 'location', { configurable: true, value: new URL(href) });
+  t.after(() => Reflect.deleteProperty(globalThis, 'location'));
+}
+
+/** A tab, and a server whose quickplay gives a new match each time. */
+class Tab {
+  guests = 0;
+  matches = 0;
+  bearers: string[] = [];
+  /** Problem types by match or by guest token. */
+  refuses: Record<string, string> = {};
+  renews = false;
+
+  constructor(readonly players = memory(), readonly seats = memory()) {}
+
+  /** The Server of a page that loads. */
+  page() {
+    return new Server('http://one/', { players: this.players, seats: this.seats, fetch: this.fetch });
+  }
+
+  /** Enters and is welcomed. */
+  async sit(game = 'tag'): Promise<string> {
+    const place = await this.page().enter({ game });
+    place.keep!('resume', game);
+    return place.matchId;
+  }
+
+  private readonly fetch = async (url: string, init: RequestInit = {}) => {
+    await new Promise((done) => setImmediate(done));
+    const { pathname } = new URL(url);
+    if (pathname === '/v1/route') return Response.json({ url: 'ws://two/v1/play' });
+    if (pathname === '/v1/guest') return Response.json({ player_id: `g${++this.guests}`, token: `guest${this.guests}` });
+    const bearer = new Headers(init.headers).get('Authorization')!.slice(7);
+    this.bearers.push(bearer);
+    const asked = JSON.parse(init.body as string).match_id;
+    const type = this.refuses[bearer] ?? this.refuses[asked];
+    const headers = { 'Content-Type': 'application/problem+json' };
+    const problem = JSON.stringify({ type: `urn:overtime:problem:${type}`, detail: type });
+    if (type) return new Response(problem, { status: type === 'unauthorized' ? 401 : 409, headers });
+    const place = { match_id: asked ?? `m${++this.matches}`, url: 'ws://two/v1/play', token: 'player' };
+    return Response.json({ ...place, player_id: `g${bearer[5]}`, guest_token: this.renews ? `${bearer}+` : undefined });
+  };
+}
+
+test('what the page asks for beats what the tab remembers', async (t) => {
+  const tab = new Tab();
+  assert.deepEqual([await tab.sit(), await tab.sit(), await tab.sit('cards')], ['m1', 'm1', 'm2']);
+  at(t, 'http://one/?match=friend');
+  assert.equal(await tab.sit(), 'friend');
+  assert.equal((await tab.page().enter()).resume, 'resume', 'a reload with the link resumes');
+  at(t, 'http://one/?match=old');
+  tab.refuses['old'] = 'match-over';
+  assert.equal(await tab.sit(), 'friend');
+  tab.refuses['old'] = 'match-full';
+  await assert.rejects(tab.sit(), { type: 'match-full' });
+});
+
+for (const type of ['match-over', 'match-locked', 'player-removed']) {
+  test(`enter skips a remembered or linked match that answers ${type}`, async (t) => {
+    const tab = new Tab();
+    tab.refuses[await tab.sit()] = type;
+    assert.equal(await tab.sit(), 'm2');
+    tab.refuses['m2'] = type;
+    at(t, 'http://one/?match=m2');
+    assert.equal(await tab.sit(), 'm3');
+  });
+}
+
+test('a match that is locked after the place was given ends the client', async (t) => {
+  const r = new Rig(t, await new Tab().page().enter());
+  r.socket.open();
+  r.socket.lose(4013, 'the match takes nobody new');
+  assert.deepEqual([r.client.phase, r.client.status.next], ['ended', 'join']);
+});
+
+test('calls at the same time give one guest and one seat, also if the first is aborted', async () => {
+  const tab = new Tab();
+  const effect = new AbortController();
+  const first = assert.rejects(tab.page().enter({ signal: effect.signal }), { name: 'AbortError' });
+  const others = Promise.all([tab.page().enter(), tab.page().enter(), tab.page().join({ match: 'x' })]);
+  await new Promise((done) => setImmediate(done));
+  effect.abort();
+  await first;
+  assert.deepEqual((await others).map((p) => p.matchId), ['m1', 'm1', 'x']);
+  assert.deepEqual([tab.guests, tab.matches], [1, 1]);
+});
+
+test('a client that ends does not forget the seat of a newer one', async (t) => {
+  const tab = new Tab();
+  const old = await tab.page().enter();
+  const r = new Rig(t, await tab.page().enter()).join();
+  r.socket.lose(4005, 'replaced by a newer connection');
+  old.keep!('');
+  assert.equal((await tab.page().resume())?.matchId, 'm2');
+});
+
+test('a renewed guest token is stored, and an expired one is replaced once', async () => {
+  const tab = new Tab();
+  tab.renews = true;
+  for (let i = 0; i < 3; i++) await tab.sit();
+  assert.deepEqual(tab.bearers.splice(0), ['guest1', 'guest1+', 'guest1++']);
+  tab.refuses['guest1+++'] = 'unauthorized';
+  await Promise.all([tab.page().quickplay(), tab.page().join({ match: 'x' })]);
+  assert.deepEqual([tab.guests, tab.bearers.slice(2)], [2, ['guest2', 'guest2']]);
+});
+
+test('with storage that is full, broken or corrupt the page keeps one guest', async () => {
+  const refuse = () => assert.fail('QuotaExceededError');
+  const corrupt = ['{', 'null', '{"token":1}'].map((text) => memory({ 'overtime.player http://one/': text }));
+  for (const store of [{ ...memory(), setItem: refuse }, { getItem: refuse, setItem: refuse, removeItem: refuse }, ...corrupt]) {
+    const tab = new Tab(store, store);
+    assert.deepEqual([await tab.sit(), await tab.sit(), tab.guests], ['m1', 'm1', 1]);
+  }
+});
+
+test("an invite link keeps the page's parameters and fragment", async (t) => {
+  at(t, 'http://one/play?debug&match=old&lang=a%20b#/lobby?x=1');
+  const place = await new Tab().page().quickplay();
+  assert.equal(place.link, 'http://one/play?debug&lang=a%20b&match=m1#/lobby?x=1');
+});
+
+test('the guest and the seat that version 0.2 stored are read', async (t) => {
+  const stored = JSON.parse(readFileSync(repo('netcode/web/test/testdata/storage-7fcfe58.json'), 'utf8'));
+  t.mock.method(Date, 'now', () => JSON.parse(stored.sessionStorage['overtime.seat http://one/']).at + 1000);
+  const tab = new Tab(memory(stored.localStorage), memory(stored.sessionStorage));
+  const place = await tab.page().enter({ game: 'tag' });
+  assert.deepEqual([place.matchId, place.token, place.resume], ['m7', 'player7', 'resume7']);
+  await tab.page().quickplay();
+  assert.deepEqual([tab.guests, tab.bearers], [0, ['guest7']]);
+});

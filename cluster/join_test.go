@@ -38,6 +38,10 @@ func TestJoinByID(t *testing.T) {
 	first := place("/v1/join", fmt.Sprintf(`{"match_id":%q}`, small.ID), ann)
 	join(t, first.field(t, "url"), first.field(t, "token")).welcomed()
 	eventually(t, "the seat is taken", func() bool { return n.host.Get(small.ID).Info().Taken == 1 })
+	if err := n.host.Get(match).Kick(a.field(t, "player_id"), "out"); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the kick is known", func() bool { return len(n.host.Get(match).Info().Removed) == 1 })
 	for _, x := range []struct {
 		body, who string
 		status    int
@@ -46,6 +50,7 @@ func TestJoinByID(t *testing.T) {
 		{fmt.Sprintf(`{"match_id":%q}`, closed.ID), ann, 403, "match-closed"},
 		{fmt.Sprintf(`{"match_id":%q}`, small.ID), bob, 409, "match-full"},
 		{fmt.Sprintf(`{"match_id":%q}`, small.ID), ann, 200, ""}, // has the seat
+		{fmt.Sprintf(`{"match_id":%q}`, match), bob, 403, "player-removed"},
 		{`{"match_id":"mnothing"}`, ann, 404, "not-found"},
 		{`{}`, ann, 400, "invalid"},
 		{``, ann, 400, "invalid"},

@@ -30,6 +30,8 @@ var problems = []problem{
 	{ErrNoPlayer, http.StatusNotFound, "no-such-player", false},
 	{ErrOver, http.StatusConflict, "match-over", false},
 	{ErrClosed, http.StatusForbidden, "match-closed", false},
+	{ErrLocked, http.StatusConflict, "match-locked", false},
+	{ErrRemoved, http.StatusForbidden, "player-removed", false},
 	{ErrMatchFull, http.StatusConflict, "match-full", true},
 	{ErrTicket, http.StatusNotFound, "no-such-ticket", false},
 	{ErrPlayerBusy, http.StatusConflict, "player-busy", false},

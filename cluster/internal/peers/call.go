@@ -128,6 +128,8 @@ var callErrors = []struct {
 	{"invalid", admin.ErrInvalid},
 	{"game", admin.ErrGame},
 	{"closed", admin.ErrClosed},
+	{"locked", admin.ErrLocked},
+	{"removed", admin.ErrRemoved},
 	{"match_full", admin.ErrMatchFull},
 	{"region", admin.ErrRegion},
 	{"full", admin.ErrFull},

@@ -84,6 +84,10 @@ func (a *API) handleAdmit(_ context.Context, _ string, in askAdmit) (peers.Nothi
 	case i.Outcome != 0:
 		err = admin.ErrOver
 	case slices.Contains(i.Present, in.Player):
+	case slices.Contains(i.Removed, in.Player):
+		err = admin.ErrRemoved
+	case i.Locked:
+		err = admin.ErrLocked
 	case !m.Open():
 		err = admin.ErrClosed
 	case i.Taken >= i.Seats:

@@ -53,3 +53,24 @@ func TestTextNumbers(t *testing.T) {
 		t.Error("a text that no row has is still known")
 	}
 }
+
+// The numbers that a player sees tell nothing about the private texts of others.
+func TestPrivateTextNumbers(t *testing.T) {
+	seen := func(otherRole string) [2]int32 {
+		r := NewRows(nil)
+		r.PrivateText(otherRole)
+		own := r.PrivateText("villager")
+		r.PrivateText(otherRole + "'s secret")
+		if r.TextOf(own) != "villager" {
+			t.Errorf("number %d is %q", own, r.TextOf(own))
+		}
+		return [2]int32{own, r.Text("villager")}
+	}
+	if a, b := seen("villager"), seen("werewolf"); a != b {
+		t.Errorf("beside a villager %v, beside a werewolf %v", a, b)
+	}
+	r := NewRows(nil)
+	if a, b := r.PrivateText("costarring"), r.PrivateText("liquid"); a == b || r.TextOf(b) != "liquid" { // equal hashes
+		t.Errorf("numbers %d and %d", a, b)
+	}
+}

@@ -15,6 +15,16 @@ type Sight struct {
 	Me   uint32     // number of the player
 	Rows []SightRow // of all channels that they receive, ascending by id
 	Own  []uint32   // ids that Mine was called with; whoever calls See empties it before
+
+	Texts func(value int32) string // behind Text; nil if the client has none
+}
+
+// Text returns what a field with Text means by a value in one of the rows; "" if the client does not know.
+func (s *Sight) Text(value int32) string {
+	if s.Texts == nil || value == 0 {
+		return ""
+	}
+	return s.Texts(value)
 }
 
 // SightRow is one row with the way that it came since the state frame before.

@@ -37,6 +37,7 @@ func TextOf(v View, value int32) string {
 // texts numbers the texts of rows: the same text has the same number as long as rows refer to it.
 type texts struct {
 	numbers map[string]int32
+	private map[string]int32 // see PrivateText
 	known   map[int32]*text
 	last    int32  // number given
 	now     uint32 // counts Reset
@@ -54,25 +55,57 @@ const textLife = 1024
 // Text returns the value for a field with Text that shows s; "" is 0. The text itself belongs into the state of the match, which saves it: the
 // number is the collector's own, and another one on another node. Players are sent s once, with the first row of theirs that refers to it. Of
 // more than MaxText bytes the rest is cut at a character; servers log that, tests fail.
-func (r *Rows) Text(s string) int32 {
+func (r *Rows) Text(s string) int32 { return r.texts.number(s, false) }
+
+// PrivateText is Text for rows that not everybody receives. Text counts its numbers up, so a player could tell from
+// them whether two hidden texts, such as two players' roles, are equal. The number that PrivateText returns depends on
+// s alone. It costs about three more bytes whenever a field changes.
+func (r *Rows) PrivateText(s string) int32 { return r.texts.number(s, true) }
+
+// firstPrivate is the lowest number of a private text; the numbers go up to twice that.
+const firstPrivate = 1 << 30
+
+func (t *texts) number(s string, private bool) int32 {
 	if s == "" {
 		return 0
 	}
-	t := r.texts
 	if len(s) > MaxText {
 		t.cut = max(t.cut, len(s))
 		s = CutText(s, MaxText)
 	}
-	if n, ok := t.numbers[s]; ok {
+	if t.known == nil {
+		t.numbers, t.private, t.known = map[string]int32{}, map[string]int32{}, map[int32]*text{}
+	}
+	numbers := t.numbers
+	if private {
+		numbers = t.private
+	}
+	n, ok := numbers[s]
+	switch {
+	case ok:
 		t.known[n].used = t.now
 		return n
+	case private:
+		n = t.hashed(s)
+	default:
+		t.last++
+		n = t.last
 	}
-	if t.numbers == nil {
-		t.numbers, t.known = map[string]int32{}, map[int32]*text{}
+	numbers[s], t.known[n] = n, &text{s, t.now}
+	return n
+}
+
+// hashed returns a free private number for s: its FNV-1a hash, or the next one in case of a collision.
+func (t *texts) hashed(s string) int32 {
+	h := uint32(2166136261)
+	for i := range len(s) {
+		h = (h ^ uint32(s[i])) * 16777619
 	}
-	t.last++
-	t.numbers[s], t.known[t.last] = t.last, &text{s, t.now}
-	return t.last
+	for ; ; h++ {
+		if n := int32(firstPrivate | h%firstPrivate); t.known[n] == nil {
+			return n
+		}
+	}
 }
 
 // TextOf returns the text of a value that Text returned; "" if rows have not used it for long.
@@ -91,7 +124,11 @@ func (t *texts) reset() {
 	}
 	for n, x := range t.known {
 		if t.now-x.used > textLife {
-			delete(t.numbers, x.text)
+			if n >= firstPrivate {
+				delete(t.private, x.text)
+			} else {
+				delete(t.numbers, x.text)
+			}
 			delete(t.known, n)
 		}
 	}

@@ -20,7 +20,8 @@ type Options struct {
 	Settings []byte // the game's settings
 
 	// Commands makes a command that a player may send, for games that are told things: Check sends many of them, some damaged. Brains
-	// that are a game.Commander send their own besides. Optional.
+	// that are a game.Commander send their own besides. Optional; for a game of package structs, the default is its
+	// declared commands with random arguments.
 	Commands func(r *game.Rand, player uint32) []byte
 
 	// Lines has Check run the test once more with go test -coverprofile, and log (go test -v shows it) the lines of the package under test that nothing reached: what no

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // cause is what usually makes two runs of the same events differ.
@@ -15,7 +17,7 @@ func cause(loaded bool) string {
 	return "probably the rules range over a map, look at a clock or at a global variable, use another generator than Tick.Rand, or start a goroutine"
 }
 
-// difference says where two saved states differ first: the field where they are JSON, else the byte.
+// difference says where two saved states differ first: the field where it has a name, else the byte.
 func difference(want, got []byte) string {
 	var a, b any
 	if decode(want, &a) && decode(got, &b) {
@@ -30,7 +32,11 @@ func difference(want, got []byte) string {
 	return fmt.Sprintf(" from byte %d on, of %d and %d", i, len(want), len(got))
 }
 
+// decode reads a state that is JSON, or that package structs has saved.
 func decode(b []byte, v *any) bool {
+	if doc, err := structs.JSON(b); err == nil {
+		b = doc
+	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	return d.Decode(v) == nil

@@ -80,8 +80,7 @@ func (d *driver) drive(s *Sim) []act {
 
 // talk lets a player say something now and then: what the game can be told, as it is or damaged, and garbage.
 func (d *driver) talk(s *Sim, number uint32) {
-	if d.say != nil && d.rand.Chance(1, 8) {
-		data := append([]byte(nil), d.say(d.rand, number)...)
+	if data := d.command(s, number); data != nil {
 		if len(data) > 0 && d.rand.Chance(1, 8) {
 			data[d.rand.IntN(len(data))] ^= 1 << d.rand.IntN(8)
 		}
@@ -90,6 +89,18 @@ func (d *driver) talk(s *Sim, number uint32) {
 	if d.rand.Chance(1, 60) {
 		d.do(s, act{kind: actCommand, player: number, data: d.garbage(game.MaxCommand)})
 	}
+}
+
+// command returns now and then a command that the game understands. Games of package structs make their own.
+func (d *driver) command(s *Sim, number uint32) []byte {
+	typed, ok := s.Match.(interface{ RandomCommand(*game.Rand) []byte })
+	switch {
+	case d.say == nil && !ok || !d.rand.Chance(1, 8):
+		return nil
+	case d.say != nil:
+		return append([]byte{}, d.say(d.rand, number)...)
+	}
+	return typed.RandomCommand(d.rand)
 }
 
 func (d *driver) do(s *Sim, a act) {

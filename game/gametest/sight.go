@@ -154,7 +154,7 @@ func (f *foresight) step() {
 
 // sight returns what a player's client has after the last tick.
 func (s *Sim) sight(p game.Player, before map[rowKey][]int32) game.Sight {
-	v := game.Sight{Tick: s.Tick, Me: p.Number}
+	v := game.Sight{Tick: s.Tick, Me: p.Number, Texts: s.Rows.TextOf}
 	channels := []game.Channel{game.All, game.Own(p.Number)}
 	if p.Team != 0 {
 		channels = append(channels, game.Team(p.Team))

@@ -17,6 +17,7 @@ var (
 	in     words   // what the client has written
 	seen   []int32 // the rows of state point into it
 	out    []int32
+	texts  = map[int32]string{} // that the rows refer to
 )
 
 // words are read from the front.
@@ -100,7 +101,17 @@ func see() {
 		r.Values, r.Moved = w.take(len(def.Kinds[r.Kind].Fields)), w.take(linear(&def.Kinds[r.Kind]))
 		state.Rows = append(state.Rows, r)
 	}
+	clear(texts)
+	state.Texts = textOf
+	if w.at < len(w.b) { // older clients send no texts
+		for n := w.next(); n > 0; n-- {
+			number := w.next()
+			texts[number] = string(w.bytes())
+		}
+	}
 }
+
+func textOf(value int32) string { return texts[value] }
 
 // linear counts the linear fields of a kind.
 func linear(k *game.Kind) (n int) {

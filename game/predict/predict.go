@@ -107,7 +107,7 @@ func (p *Player) collect(r *game.Rows) {
 
 // claim has the rules say which of the rows that they made are the player's.
 func (p *Player) claim(s *State) {
-	p.sight = game.Sight{Tick: s.Tick, Me: s.Me, Rows: p.sight.Rows[:0], Own: p.sight.Own[:0]}
+	p.sight = game.Sight{Tick: s.Tick, Me: s.Me, Rows: p.sight.Rows[:0], Own: p.sight.Own[:0], Texts: p.next.TextOf}
 	for _, r := range p.next.All() {
 		if n, ok := r.Channel.IsOwn(); !ok || n == s.Me {
 			p.sight.Rows = append(p.sight.Rows, game.SightRow{Channel: r.Channel, ID: r.ID, Kind: r.Kind, Values: p.next.Values(r), Moved: p.moved})

@@ -1,0 +1,65 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"fmt"
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// brain implements game.Brain and game.Commander with Rules.Bot.
+type brain[S any] struct {
+	program *program[S]
+	bot     Bot
+	reader  reader
+	values  []int32 // of the rows, which a view only lends
+}
+
+func (p *program[S]) newBrain(s game.BrainSetup) game.Brain {
+	return &brain[S]{program: p, bot: Bot{
+		Hz: s.Hz, Skill: s.Skill, Rand: game.NewRand(s.Seed), Static: s.Static,
+		controls: &p.rules.Input.controls, server: &p.server,
+	}}
+}
+
+func (b *brain[S]) Think(v game.View, me uint32) game.Input {
+	l := b.program.layout
+	b.reader.reset()
+	b.reader.text = func(value int32) string { return game.TextOf(v, value) }
+	b.values = b.values[:0]
+	for kind := range uint8(len(l.kinds)) {
+		v.Each(kind, func(id uint32, row []int32) {
+			b.values = append(b.values, row...)
+			b.reader.add(kind, id, b.values[len(b.values)-len(row):])
+		})
+	}
+	b.bot.Player, b.bot.Tick, b.bot.commands = me, v.Tick(), nil
+	if len(b.reader.rows[l.root.parts[0].kind]) > 0 { // otherwise no state has arrived yet
+		view := new(S)
+		b.reader.read(l, unsafe.Pointer(view))
+		b.program.rules.Bot(view, &b.bot)
+	}
+	return b.bot.input
+}
+
+func (b *brain[S]) Commands(game.View, uint32) [][]byte { return b.bot.commands }
+
+func (b *Bot) setInput(input any) {
+	n := b.controls.node
+	if n == nil || reflect.TypeOf(input) != n.typ {
+		panic(fmt.Sprintf("structs: %T is not the type that Rules.Input declares", input))
+	}
+	p := n.alloc()
+	n.value(p).Set(reflect.ValueOf(input))
+	b.input = b.controls.encode(p)
+}
+
+func (b *Bot) send(name string, argument any) {
+	if t := b.server.arguments[name]; t == nil || t != reflect.TypeOf(argument) {
+		panic(fmt.Sprintf("structs: Rules.Commands has no command %q that takes a %T", name, argument))
+	}
+	b.commands = append(b.commands, b.server.wire.append([]byte(name+" "), reflect.ValueOf(argument)))
+}

@@ -1,0 +1,47 @@
+// Package structs builds a game from plain Go structs. You write the state and a Step function; struct tags say who
+// sees each field. The package provides replication, hidden information, client-side prediction, lag compensation,
+// interest management, saving and loading, typed commands and messages, and TypeScript types. The result is an
+// ordinary [game.Def]. The manual is game/STATE.md.
+//
+//	type Match struct {
+//		Players []Player `show:"predict"` // everybody sees the list; one's own element is predicted
+//		Deck    []Card                    // no tag: saved, but never sent
+//	}
+//
+//	type Player struct {
+//		Number uint32  `show:"player"` // identifies the element and its owner
+//		X, Y   float64 `show:"linear"`
+//		Hand   []Card  `show:"own"`
+//	}
+//
+//	func Game() game.Def {
+//		return structs.Rules[Match]{Def: game.Def{Name: "mygame", Version: 1}, Step: (*Match).step}.Game()
+//	}
+//
+// # Tags
+//
+// A field is sent only if it and all fields around it have a show tag. The tag is a list of words:
+//
+//	all       everybody who sees the enclosing struct; the default if the tag has only other words
+//	own       only the owner
+//	team      only the owner's team, or the team that a teamid field names
+//	near      on a list: each element goes to the players near its X and Y; see game.Def.Near
+//	player    this field is a player's number; it identifies the element and is its owner. On a map: the keys are
+//	id        this field identifies the element, usually from Tick.NewID
+//	owner     this field is the number of the player who owns the struct
+//	teamid    this field is the number of the team that owns the struct
+//	x, y      this field is the position for near, in place of the field named X or Y
+//	predict   on a list or struct: the owner's client predicts it
+//	past      on a list or struct: it is remembered for [Saw]
+//	linear    the number moves steadily: it is interpolated, and costs fewer bytes
+//	scale=N   the float is rounded to 1/N after every tick; linear implies scale=1000
+//	jump=N    a change of more than N in one state frame is a teleport and is not interpolated
+//	angle     the float is in radians; it is rounded to 1/4096 of a turn and wraps into [-π, π)
+//	bigint    the 64-bit integer is a bigint in TypeScript
+//
+// Every field is saved, exported or not, unless it has the tag save:"-" or json:"-". The tag save:"Name" saves a field
+// under another name, so that a renamed field still loads.
+//
+// Reflection runs once, in [Rules.Game]. Ticks then allocate nothing in this package, except for maps, commands and
+// messages.
+package structs

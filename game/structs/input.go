@@ -1,0 +1,131 @@
+package structs
+
+import (
+	"math"
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// InputHandler is what [Input] returns.
+type InputHandler[S any] struct {
+	controls controls
+	apply    func(s *S, t *Tick, player uint32, sample game.Input)
+	err      error
+}
+
+// Input declares the struct I that clients send in every tick, and its handler. The handler runs once per tick for
+// each player, with the zero I if they sent nothing. It also runs in client-side prediction.
+//
+// I has up to 16 bools, and up to four numbers: a float goes from -1 to 1, a float with the tag input:"angle" is in
+// radians, and an int8, uint8 or int16 is sent as it is. Players can send any value in those ranges.
+func Input[S, I any](handler func(s *S, t *Tick, player uint32, input I)) InputHandler[S] {
+	c, err := newControls(reflect.TypeFor[I]())
+	return InputHandler[S]{controls: c, err: err, apply: func(s *S, t *Tick, player uint32, sample game.Input) {
+		var input I
+		c.decode(unsafe.Pointer(&input), &sample)
+		handler(s, t, player, input)
+	}}
+}
+
+// controls maps an input struct to the buttons and axes of a sample, each in the order of the fields.
+type controls struct {
+	node   *node // nil: the game has no typed input
+	fields []control
+}
+
+type control struct {
+	field
+	code  string // for clients: b button, f float, a angle, i integer
+	index int    // of the button or axis
+}
+
+const (
+	numButtons = 16
+	axisSteps  = math.MaxInt16
+	angleSteps = 1 << 16 / (2 * math.Pi)
+)
+
+func newControls(t reflect.Type) (c controls, err error) {
+	if t.Kind() != reflect.Struct {
+		return c, mistake(t.String(), "the input must be a struct")
+	}
+	if c.node, err = describe(t, t.Name(), nil); err != nil {
+		return c, err
+	}
+	buttons, axes := 0, 0
+	for _, f := range c.node.fields {
+		path, word := t.Name()+"."+f.name, f.tag.Get("input")
+		x := control{field: f, index: axes}
+		switch {
+		case word != "" && (word != "angle" || !f.isFloat()):
+			return c, mistake(path, `the only input tag is input:"angle", on a float`)
+		case !isIdentifier(jsonName(f.name, f.tag)):
+			return c, mistake(path, "its name for clients must be an identifier; change the json tag")
+		case f.kind == reflect.Bool:
+			x.code, x.index = "b", buttons
+		case word == "angle":
+			x.code = "a"
+		case f.isFloat():
+			x.code = "f"
+		case f.kind == reflect.Int8 || f.kind == reflect.Uint8 || f.kind == reflect.Int16:
+			x.code = "i"
+		default:
+			return c, mistake(path, "an input field is a bool, a float, an int8, a uint8 or an int16; send the rest in commands")
+		}
+		if x.code == "b" {
+			buttons++
+		} else {
+			axes++
+		}
+		if buttons > numButtons || axes > game.NumAxes {
+			return c, mistake(path, "an input has at most 16 bools and 4 numbers; send the rest in commands")
+		}
+		c.fields = append(c.fields, x)
+	}
+	return c, nil
+}
+
+// columnName describes the input to clients; see layout.
+func (c *controls) columnName() string {
+	name := "$input"
+	for _, f := range c.fields {
+		name += " " + jsonName(f.name, f.tag) + ":" + f.code
+	}
+	return name
+}
+
+func (c *controls) decode(input unsafe.Pointer, sample *game.Input) {
+	for i := range c.fields {
+		f := &c.fields[i]
+		p := unsafe.Add(input, f.offset)
+		switch f.code {
+		case "b":
+			*(*bool)(p) = sample.Buttons>>f.index&1 != 0
+		case "f":
+			storeFloat(f.kind, p, float64(max(sample.Axes[f.index], -axisSteps))/axisSteps)
+		case "a":
+			storeFloat(f.kind, p, float64(sample.Axes[f.index])/angleSteps)
+		default:
+			storeBits(f.kind, p, int64(sample.Axes[f.index]))
+		}
+	}
+}
+
+func (c *controls) encode(input unsafe.Pointer) (sample game.Input) {
+	for _, f := range c.fields {
+		p := unsafe.Add(input, f.offset)
+		switch f.code {
+		case "b":
+			sample.Buttons |= uint16(loadBits(f.kind, p)) << f.index
+		case "f":
+			sample.Axes[f.index] = int16(place(min(max(loadFloat(f.kind, p), -1), 1) * axisSteps))
+		case "a":
+			sample.Axes[f.index] = int16(place(loadFloat(f.kind, p) * angleSteps))
+		default:
+			sample.Axes[f.index] = int16(loadBits(f.kind, p))
+		}
+	}
+	return sample
+}

@@ -1,0 +1,201 @@
+package structs
+
+import (
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/predict"
+)
+
+// layout maps a state to rows. It is built once and shared by all matches.
+//
+// The root and every shown slice, array, map and pointer is a table; nested structs are flattened into the columns of
+// their table. Each element is one row in each part of its table. Fields for different audiences are in different
+// parts, and so are those that exceed the width of a row. Each part is one kind.
+//
+// A row's id is its kind above a key, which is the same in all parts. Bit 31 marks what prediction has created.
+//
+// The names of kinds and fields describe the layout to clients (netcode/web/src/structs/layout.ts), so a page can
+// build the tree without generated code:
+//
+//	state/players[]/bag.items{}~1  the path of tables; [] slice, [N] array, {} map, ? pointer, ! struct; ~N a further part
+//	pos.x:1000                     the path in the element, and its encoding: a scale, a (angle), b (bool), s (string),
+//	                               f, d (bits of a float32, float64), l, u (64-bit integers), L, U (the same as bigint)
+//	$high pos.x                    the upper half of the 64-bit value before it
+//	$in                            the key of the parent element
+//	$at                            slices are sorted by this, then by key; in arrays it is the index
+//	$end                           the row packs scalars of a list, and these end before this index
+//	$key:s                         the key of a map's entry
+//	$input x:f fire:b              the fields of the game's input; the column holds nothing
+type layout struct {
+	state   *node
+	root    *table
+	kinds   []game.Kind
+	past    []*table // those that Saw can look at
+	depth   int      // levels of tables
+	predict bool     // some table is predicted
+	near    bool     // some table has positions
+}
+
+const (
+	keyBits = 26
+	keyMask = 1<<keyBits - 1
+	madeBit = predict.Made
+
+	// childStride spreads the keys of different parents' children. It is odd, so multiplying by it loses no bits.
+	childStride = 1031
+	// collisionStep moves a key that is taken far away from its neighbours.
+	collisionStep = 0x2545f49
+)
+
+func rowID(kind uint8, key uint32) uint32 { return uint32(kind)<<keyBits | key }
+func keyOf(id uint32) uint32              { return id & (madeBit | keyMask) }
+
+// table is a shown container.
+type table struct {
+	name     string  // of its first kind
+	path     string  // of the Go field, for errors
+	of       *node   // the container; a struct is a container of itself
+	elem     *node   // an element, after following the pointer if it is indirect
+	offset   uintptr // of the container in the parent's element
+	depth    int     // 0 for the root
+	indirect bool    // elements are pointers; nil ones are left out
+	parts    []*part // the first is for everybody who sees the element
+	children []*table
+
+	// The first columns of the first part.
+	hasIn, hasAt bool
+	mapKey       []column
+
+	packed int // scalars in a row; 0 if elements have rows of their own
+
+	key      *ref // the id or player field
+	keyIsID  bool
+	owner    *ref // of an element, possibly in a table around it
+	x, y     *ref // set if the table itself is tagged near
+	near     bool // it or a table around it is
+	predict  bool // likewise
+	past     bool // it is tagged so
+	rounded  []column
+	rounding bool // it or a table in it has rounded columns
+
+	shown *shown // an element as clients see it
+}
+
+// part is one kind of row of a table.
+type part struct {
+	kind    uint8
+	guard   *guard
+	meta    int // columns before the element's own
+	columns []column
+	fields  []game.Field // including the meta columns
+}
+
+// shown is a value as clients see it.
+type shown struct {
+	*node
+	name    string
+	tag     tag
+	guard   *guard
+	members []*shown // of a struct
+	table   *table   // of a container
+}
+
+// ref locates a scalar in the element, or in the map key, that is being visited at some depth.
+type ref struct {
+	depth  int
+	offset uintptr
+	kind   reflect.Kind
+	inKey  bool
+}
+
+// guard restricts who receives a row. Nil means everybody.
+type guard struct {
+	outer *guard // must hold as well
+	word  words  // wordOwn, wordTeam (the team of the player in ref) or wordTeamID
+	ref   ref
+}
+
+// cursor holds the element and map key that are being visited at each depth.
+type cursor []entry
+
+func (c cursor) pointer(r *ref) unsafe.Pointer {
+	if r.inKey {
+		return c[r.depth].key
+	}
+	return unsafe.Add(c[r.depth].value, r.offset)
+}
+
+// maxNumber bounds the numbers of players and teams: channels use the bits above.
+const maxNumber = 1<<29 - 2
+
+// number returns the player or team that a field names, or 0.
+func (c cursor) number(r *ref) uint32 {
+	if v := loadBits(r.kind, c.pointer(r)); v > 0 && v <= maxNumber {
+		return uint32(v)
+	}
+	return 0
+}
+
+// localKey turns an id or a map key into a number; strings are hashed with FNV-1a.
+func localKey(kind reflect.Kind, p unsafe.Pointer) uint32 {
+	if kind != reflect.String {
+		return uint32(loadBits(kind, p))
+	}
+	h := uint32(2166136261)
+	for _, c := range []byte(*(*string)(p)) {
+		h = (h ^ uint32(c)) * 16777619
+	}
+	return h & keyMask
+}
+
+// follow returns the element in a slot of the container, or nil.
+func (t *table) follow(slot unsafe.Pointer) unsafe.Pointer {
+	if t.indirect {
+		return *(*unsafe.Pointer)(slot)
+	}
+	return slot
+}
+
+// slots returns the first slot and the length of a container that is not a map.
+func (t *table) slots(parent unsafe.Pointer) (first unsafe.Pointer, length int, stride uintptr) {
+	p := unsafe.Add(parent, t.offset)
+	if t.of.kind != reflect.Slice && t.of.kind != reflect.Array {
+		return p, 1, 0
+	}
+	first, length = t.of.elements(p)
+	return first, length, t.of.elem.size
+}
+
+// round rounds the floats of a table to what players are sent, so that prediction starts from the server's exact state.
+func (t *table) round(parent unsafe.Pointer) {
+	if !t.rounding {
+		return
+	}
+	if t.of.kind == reflect.Map {
+		p := unsafe.Add(parent, t.offset)
+		for _, e := range t.of.entries(p) {
+			t.roundElement(t.follow(e.value))
+			t.of.put(p, e.key, e.value)
+		}
+		return
+	}
+	first, length, stride := t.slots(parent)
+	for i := range uintptr(length) {
+		t.roundElement(t.follow(unsafe.Add(first, i*stride)))
+	}
+}
+
+func (t *table) roundElement(p unsafe.Pointer) {
+	if p == nil {
+		return
+	}
+	for i := range t.rounded {
+		c := &t.rounded[i]
+		c.set(p, c.get(p))
+	}
+	for _, child := range t.children {
+		child.round(p)
+	}
+}

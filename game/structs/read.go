@@ -1,0 +1,196 @@
+package structs
+
+import (
+	"reflect"
+	"slices"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// reader builds a state from the rows that one player has: the inverse of writer. Prediction and bots use it.
+type reader struct {
+	rows  [game.MaxKinds][]row
+	at    cursor
+	text  func(value int32) string
+	sight *game.Sight // is told which rows are predicted; nil for bots
+}
+
+type row struct {
+	in, at, key uint32
+	values      []int32
+}
+
+func (r *reader) reset() {
+	for kind := range r.rows {
+		r.rows[kind] = r.rows[kind][:0]
+	}
+}
+
+// add takes a row. The rows of one kind must come in ascending order of id.
+func (r *reader) add(kind uint8, id uint32, values []int32) {
+	r.rows[kind] = append(r.rows[kind], row{key: keyOf(id), values: values})
+}
+
+// read overwrites the shown fields of a state.
+func (r *reader) read(l *layout, state unsafe.Pointer) {
+	if r.at == nil {
+		r.at = make(cursor, l.depth)
+	}
+	r.sort(l.root)
+	r.table(l.root, state, 0)
+}
+
+// sort orders the rows of each table's first part by parent, and then as the elements are ordered.
+func (r *reader) sort(t *table) {
+	rows, ordered := r.rows[t.parts[0].kind], true
+	for i := range rows {
+		x := &rows[i]
+		if t.hasIn {
+			x.in = uint32(x.values[0])
+		}
+		if t.hasAt {
+			x.at = uint32(x.values[t.parts[0].meta-1])
+		}
+		ordered = ordered && (i == 0 || compareRows(rows[i-1], *x) < 0)
+	}
+	if !ordered {
+		slices.SortFunc(rows, compareRows)
+	}
+	for _, child := range t.children {
+		r.sort(child)
+	}
+}
+
+func compareRows(a, b row) int {
+	if a.in < b.in || a.in == b.in && (a.at < b.at || a.at == b.at && a.key < b.key) {
+		return -1
+	}
+	return 1
+}
+
+// search returns the index of the first row for which before is false.
+func search(rows []row, before func(*row) bool) int {
+	low, high := 0, len(rows)
+	for low < high {
+		if middle := (low + high) / 2; before(&rows[middle]) {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low
+}
+
+func (r *reader) table(t *table, parent unsafe.Pointer, parentKey uint32) {
+	rows := r.rows[t.parts[0].kind]
+	if t.hasIn {
+		rows = rows[search(rows, func(x *row) bool { return x.in < parentKey }):]
+		rows = rows[:search(rows, func(x *row) bool { return x.in == parentKey })]
+	}
+	p := unsafe.Add(parent, t.offset)
+	switch {
+	case t.packed > 0:
+		r.packed(t, p, rows)
+	case t.of.kind == reflect.Slice:
+		if *(*sliceHeader)(p) = (sliceHeader{}); len(rows) > 0 {
+			first := t.of.makeSlice(p, len(rows))
+			for i := range rows {
+				r.element(t, &rows[i], entry{value: t.of.index(first, i)})
+			}
+		}
+	case t.of.kind == reflect.Map:
+		t.of.makeMap(p)
+		for i := range rows {
+			e := entry{t.of.key.alloc(), t.of.elem.alloc()}
+			r.fill(e.key, t.mapKey, rows[i].values[t.parts[0].meta-len(t.mapKey):])
+			r.element(t, &rows[i], e)
+			t.of.put(p, e.key, e.value)
+		}
+	default: // an array, a pointer or a struct: its slots exist already
+		first, length, stride := t.slots(parent)
+		for i := 0; i < length && t.indirect; i++ {
+			*(*unsafe.Pointer)(unsafe.Add(first, uintptr(i)*stride)) = nil
+		}
+		for i := range rows {
+			if at := rows[i].at; at < uint32(length) {
+				r.element(t, &rows[i], entry{value: unsafe.Add(first, uintptr(at)*stride)})
+			}
+		}
+	}
+}
+
+// element reads one element into a slot of its container.
+func (r *reader) element(t *table, first *row, slot entry) {
+	if t.indirect {
+		*(*unsafe.Pointer)(slot.value) = t.elem.alloc()
+	}
+	elem := t.follow(slot.value)
+	r.at[t.depth] = entry{slot.key, elem}
+	var present uint32 // a bit for each part
+	for i, p := range t.parts {
+		x := first
+		if i > 0 {
+			rows := r.rows[p.kind]
+			k := search(rows, func(x *row) bool { return x.key < first.key })
+			if k == len(rows) || rows[k].key != first.key {
+				continue
+			}
+			x = &rows[k]
+		}
+		r.fill(elem, p.columns, x.values[p.meta:])
+		present |= 1 << i
+	}
+	for i, p := range t.parts {
+		if present&(1<<i) != 0 && r.predicted(t) {
+			r.sight.Mine(rowID(p.kind, first.key))
+		}
+	}
+	for _, child := range t.children {
+		r.table(child, elem, first.key)
+	}
+}
+
+// predicted reports whether the element that is being visited is the player's own, or nobody's.
+func (r *reader) predicted(t *table) bool {
+	if !t.predict || r.sight == nil {
+		return false
+	}
+	return t.owner == nil || r.at.number(t.owner) == 0 || r.at.number(t.owner) == r.sight.Me
+}
+
+func (r *reader) fill(elem unsafe.Pointer, columns []column, values []int32) {
+	for i := range columns {
+		if c := &columns[i]; c.encoding == asText {
+			*c.text(elem) = r.text(values[i])
+		} else {
+			c.set(elem, values[i])
+		}
+	}
+}
+
+func (r *reader) packed(t *table, p unsafe.Pointer, rows []row) {
+	if t.of.kind == reflect.Slice {
+		if *(*sliceHeader)(p) = (sliceHeader{}); len(rows) > 0 {
+			// The list ends at a gap: a slow client may lack rows.
+			n := 1
+			for n < len(rows) && int(rows[n-1].at) == n*t.packed {
+				n++
+			}
+			t.of.makeSlice(p, int(min(rows[n-1].at, uint32(n*t.packed))))
+		}
+	}
+	part := t.parts[0]
+	first, length := t.of.elements(p)
+	for _, x := range rows {
+		if x.at == 0 || x.at > uint32(length) {
+			continue
+		}
+		start := int(x.at-1) / t.packed * t.packed
+		columns := part.columns[:(int(x.at)-start)*len(part.columns)/t.packed]
+		r.fill(t.of.index(first, start), columns, x.values[part.meta:])
+		if r.predicted(t) {
+			r.sight.Mine(rowID(part.kind, x.key))
+		}
+	}
+}

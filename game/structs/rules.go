@@ -1,0 +1,226 @@
+package structs
+
+import (
+	"errors"
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Rules is a game whose state is the struct S. Everything but Def is optional. Handlers are usually methods, written
+// as (*Match).name.
+//
+// In each tick, Join, Leave and the command handlers run in the order of their events. Then Input runs for each
+// player, then Step, and last the shown floats are rounded. All of them must be deterministic; see package game.
+//
+// If *S implements [game.Scorer], the admin API shows its scores.
+type Rules[S any] struct {
+	// Def has the game's name, version, tick rate, seats and the like. Kinds and New must be unset.
+	Def game.Def
+
+	// Settings takes the match's settings before Start; see [Settings].
+	Settings SettingsHandler[S]
+	// Start prepares the zero state for a round. It also runs before a saved state is loaded, and in each predicting
+	// client, there with another seed.
+	Start func(s *S, setup game.Setup) error
+	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
+	Join func(s *S, t *Tick, p game.Player)
+	// Leave is called when a player who has joined leaves for good. A lost connection keeps the seat: see
+	// game.Player.Online and Tick.Events.
+	Leave func(s *S, t *Tick, player uint32)
+	// Commands are what players can send; see [Command] and [Request].
+	Commands []Handler[S]
+	// Input takes each player's input; see [Input].
+	Input InputHandler[S]
+	// Step advances the state by one tick.
+	Step func(s *S, t *Tick)
+
+	// Messages has one value of each type that Tick.Send is given. Clients know a message by the name of its type in
+	// lower camel case.
+	Messages []any
+	// Result is a value of the type that Tick.End and Tick.Finish are given, for the TypeScript types.
+	Result any
+
+	// Look says where players look from, for lists tagged near. By default they look from the element that has their
+	// number in its player field. Player 0 stands for everybody else, such as spectators. Look must not change s.
+	Look func(s *S, from func(player uint32, x, y float64))
+	// Bot plays for a bot once per state frame. view has only what that player is sent. Without it, bots send random
+	// input.
+	Bot func(view *S, b *Bot)
+}
+
+// Game returns the definition of the game. A mistake in the structs or the rules is in its field Err, with the name of
+// the field and the fix; servers and package gametest refuse such a definition.
+func (r Rules[S]) Game() game.Def {
+	def := r.Def
+	p, err := r.prepare(&def)
+	if err != nil {
+		def.Err = err
+		def.New = func(game.Setup) (game.Match, error) { return nil, err }
+		return def
+	}
+	def.Kinds, def.New = p.layout.kinds, p.newMatch
+	return def
+}
+
+// program is what all matches of a game share. It does not change after prepare.
+type program[S any] struct {
+	rules  Rules[S]
+	layout *layout
+	server
+}
+
+func (r *Rules[S]) prepare(def *game.Def) (p *program[S], err error) {
+	switch {
+	case def.Kinds != nil || def.New != nil:
+		return nil, errors.New("structs.Rules: Def.Kinds and Def.New follow from the state; remove them")
+	case r.Input.err != nil:
+		return nil, r.Input.err
+	case r.Settings.err != nil:
+		return nil, r.Settings.err
+	}
+	p = &program[S]{rules: *r}
+	if p.layout, err = compile(reflect.TypeFor[S](), r.Input.controls.columnName()); err != nil {
+		return nil, err
+	}
+	return p, p.prepareServer(def)
+}
+
+// seat is a player who has joined. The state of a match includes them: rows for teams need their teams, and a player
+// who has left is no longer in the tick.
+type seat struct{ Number, Team uint32 }
+
+// findSeat returns where a player is, or belongs, in seats that are sorted by number.
+func findSeat(seats []seat, player uint32) (int, bool) {
+	low, high := 0, len(seats)
+	for low < high {
+		if middle := (low + high) / 2; seats[middle].Number < player {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low, low < len(seats) && seats[low].Number == player
+}
+
+// world is what a match saves.
+type world[S any] struct {
+	state S
+	seats []seat // ascending by number; nil after loading a state that has none
+}
+
+// match implements game.Match.
+type match[S any] struct {
+	world[S]
+	*program[S]
+	tick   Tick
+	writer writer
+	look   func(player uint32, x, y float64)
+}
+
+func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
+	m := &match[S]{program: p}
+	m.seats = []seat{}
+	if setup.Hz == 0 {
+		setup.Hz = p.rules.Def.WithDefaults().Hz
+	}
+	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server}
+	m.look = func(player uint32, x, y float64) { m.writer.rows.Look(player, place(x), place(y)) }
+	if apply := p.rules.Settings.apply; apply != nil {
+		if err := apply(&m.state, setup.Settings); err != nil {
+			return nil, err
+		}
+	}
+	if p.rules.Start != nil {
+		if err := p.rules.Start(&m.state, setup); err != nil {
+			return nil, err
+		}
+	}
+	p.layout.root.round(unsafe.Pointer(&m.state))
+	if p.layout.predict {
+		return &seer[S]{match: m}, nil
+	}
+	return m, nil
+}
+
+// Step implements game.Match.
+func (m *match[S]) Step(t *game.Tick) {
+	m.tick.Tick = t
+	for i := range t.Events {
+		m.event(&t.Events[i])
+	}
+	if input := m.rules.Input.apply; input != nil {
+		for i := range t.Players {
+			if p := &t.Players[i]; !p.Spectator {
+				sample, _ := t.Input(p.Number)
+				input(&m.state, &m.tick, p.Number, sample)
+			}
+		}
+	}
+	if m.rules.Step != nil {
+		m.rules.Step(&m.state, &m.tick)
+	}
+	m.layout.root.round(unsafe.Pointer(&m.state))
+	if m.seats == nil {
+		m.seats = []seat{}
+	}
+	m.seats = m.seats[:0]
+	for i := range t.Players {
+		if p := &t.Players[i]; !p.Spectator {
+			m.seats = append(m.seats, seat{p.Number, p.Team})
+		}
+	}
+}
+
+// seated reports whether a player has joined.
+func (m *match[S]) seated(player uint32) bool {
+	_, ok := findSeat(m.seats, player)
+	return ok || m.seats == nil
+}
+
+// Rows implements game.Match.
+func (m *match[S]) Rows(r *game.Rows) {
+	m.writer.write(m.layout, unsafe.Pointer(&m.state), m.seats, r)
+	if m.rules.Look != nil {
+		m.rules.Look(&m.state, m.look)
+	}
+}
+
+func (m *match[S]) current() any { return &m.state }
+
+// State returns the state of a match of a game that Rules[S] has built, for tests: pass it gametest.Sim.Match. It
+// returns nil for any other match.
+func State[S any](m game.Match) *S {
+	if m, ok := m.(interface{ current() any }); ok {
+		s, _ := m.current().(*S)
+		return s
+	}
+	return nil
+}
+
+// seer is a match with predicted tables.
+type seer[S any] struct {
+	*match[S]
+	initial *S // the state before the first See
+	reader  reader
+}
+
+// See implements game.Seer. Hidden fields are as Start left them.
+func (m *seer[S]) See(s *game.Sight) {
+	if m.initial == nil {
+		m.initial = new(S)
+		*m.initial = m.state
+	}
+	m.state = *m.initial
+	m.layout.state.unshare(unsafe.Pointer(&m.state))
+	m.writer.predicting = true
+	m.reader.reset()
+	m.reader.sight, m.reader.text = s, s.Text
+	for i := range s.Rows {
+		if r := &s.Rows[i]; int(r.Kind) < len(m.layout.kinds) {
+			m.reader.add(r.Kind, r.ID, r.Values)
+		}
+	}
+	m.reader.read(m.layout, unsafe.Pointer(&m.state))
+}

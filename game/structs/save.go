@@ -1,0 +1,247 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+	"unsafe"
+)
+
+// A saved state is magic, a schema and a value. Numbers called n are unsigned varints; all others are little-endian.
+//
+//	type     schema                                   value
+//	scalar   its code in scalarCodes                  1, 2, 4 or 8 bytes; int and uint have 8
+//	string   's'                                      n, and n bytes
+//	struct   '{', n, and n times: n, a name, schema   the fields; a 0 if there are none
+//	array    '#', n, the element's schema             the elements; a 0 if there are none
+//	slice    '[', the element's schema                n, and n-1 elements; n is 0 for nil
+//	map      'm', the schemas of key and element      n, and n-1 keys and elements, sorted by their bytes; 0 for nil
+//	pointer  '*', the element's schema                0 for nil, or 1 and the element
+//
+// Every value has at least one byte, which bounds what a damaged state can make the reader allocate.
+const magic = "OTS\x01" // the last byte is the version of the format
+
+// scalarCodes is indexed by reflect.Kind. Of two kinds with one code, the later one is what a schema means.
+var scalarCodes = [...]byte{
+	reflect.Bool: '?', reflect.Int: 'q', reflect.Int8: 'b', reflect.Int16: 'h', reflect.Int32: 'i', reflect.Int64: 'q',
+	reflect.Uint: 'Q', reflect.Uint8: 'B', reflect.Uint16: 'H', reflect.Uint32: 'I', reflect.Uint64: 'Q',
+	reflect.Float32: 'f', reflect.Float64: 'd', reflect.String: 's',
+}
+
+var littleEndian = binary.NativeEndian.Uint16([]byte{1, 0}) == 1
+
+// savedSize returns the bytes of a saved bool or number.
+func savedSize(kind reflect.Kind) int {
+	switch kind {
+	case reflect.Bool, reflect.Int8, reflect.Uint8:
+		return 1
+	case reflect.Int16, reflect.Uint16:
+		return 2
+	case reflect.Int32, reflect.Uint32, reflect.Float32:
+		return 4
+	}
+	return 8
+}
+
+// Save appends the struct that state points to, in a binary format that names its fields. It is a faster replacement
+// for [game.SaveJSON] in a game that implements [game.Match] itself:
+//
+//	func (m *match) Save(b []byte) []byte { return structs.Save(b, m) }
+//	func (m *match) Load(b []byte) error  { return structs.Load(b, m) }
+//
+// Unlike SaveJSON, it also saves unexported fields, unless they have the tag save:"-". It allocates only for maps. It
+// panics, with the name of the field, for a type that cannot be saved. Any goroutine may call it.
+func Save(b []byte, state any) []byte {
+	f, p, err := formatOf(state)
+	if err != nil {
+		panic(err)
+	}
+	return f.save(b, p)
+}
+
+var formats sync.Map // by the reflect.Type of a pointer to the state
+
+func formatOf(state any) (*format, unsafe.Pointer, error) {
+	v := reflect.ValueOf(state)
+	if v.Kind() != reflect.Pointer || v.Elem().Kind() != reflect.Struct {
+		return nil, nil, fmt.Errorf("structs: the state must be a pointer to a struct, not a %T", state)
+	}
+	if f, ok := formats.Load(v.Type()); ok {
+		return f.(*format), v.UnsafePointer(), nil
+	}
+	t := v.Type().Elem()
+	n, err := describe(t, t.Name(), nil)
+	if err != nil {
+		return nil, nil, fmt.Errorf("structs: %w", err)
+	}
+	f, err := newFormat(n, t.Name())
+	if err != nil {
+		return nil, nil, fmt.Errorf("structs: %w", err)
+	}
+	formats.Store(v.Type(), f)
+	return f, v.UnsafePointer(), nil
+}
+
+// format saves and loads one type. It is read-only.
+type format struct {
+	name   string
+	root   *node
+	header []byte // magic and schema
+	steps  []step
+	schema *schema // of the header, bound to root
+}
+
+func newFormat(root *node, name string) (*format, error) {
+	f := &format{name: name, root: root, header: appendSchema([]byte(magic), root), steps: plan(nil, root, 0)}
+	d := decoder{data: f.header[len(magic):]}
+	if f.schema = d.schema(0); d.err != nil {
+		return nil, mistake(name, "the state is nested too deeply")
+	}
+	return f, f.schema.bind(root, name)
+}
+
+func (f *format) save(b []byte, p unsafe.Pointer) []byte {
+	return run(append(b, f.header...), f.steps, p)
+}
+
+// savedName is the name under which a field is saved.
+func (f *field) savedName() string {
+	if name := f.tag.Get("save"); name != "" {
+		return name
+	}
+	return f.name
+}
+
+func appendSchema(b []byte, n *node) []byte {
+	switch n.kind {
+	case reflect.Struct:
+		b = binary.AppendUvarint(append(b, '{'), uint64(len(n.fields)))
+		for _, f := range n.fields {
+			b = appendSchema(appendSized(b, f.savedName()), f.node)
+		}
+		return b
+	case reflect.Array:
+		b = binary.AppendUvarint(append(b, '#'), uint64(n.length))
+	case reflect.Slice:
+		b = append(b, '[')
+	case reflect.Map:
+		b = appendSchema(append(b, 'm'), n.key)
+	case reflect.Pointer:
+		b = append(b, '*')
+	default:
+		return append(b, scalarCodes[n.kind])
+	}
+	return appendSchema(b, n.elem)
+}
+
+func appendSized(b []byte, s string) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+}
+
+// step saves one value, or a run of memory whose bytes are already in the saved form.
+type step struct {
+	offset    uintptr
+	raw       uintptr // bytes of such a run; 0 for a value
+	node      *node
+	key, elem []step
+}
+
+// plan appends the steps for a value at an offset. Structs dissolve into their fields, and adjacent runs merge.
+func plan(steps []step, n *node, offset uintptr) []step {
+	s := step{offset: offset, node: n}
+	switch {
+	case n.kind == reflect.Struct && len(n.fields) > 0:
+		for _, f := range n.fields {
+			steps = plan(steps, f.node, offset+f.offset)
+		}
+		return steps
+	case n.isScalar():
+		if n.kind != reflect.String && littleEndian && int(n.size) == savedSize(n.kind) {
+			s.raw = n.size
+		}
+	case n.elem != nil:
+		s.elem = plan(nil, n.elem, 0)
+		if n.kind == reflect.Array && s.elemsAreRaw() {
+			s.raw = n.size
+		}
+		if n.key != nil {
+			s.key = plan(nil, n.key, 0)
+		}
+	}
+	if last := len(steps) - 1; s.raw > 0 && last >= 0 && steps[last].raw > 0 && steps[last].offset+steps[last].raw == offset {
+		steps[last].raw += s.raw
+		return steps
+	}
+	return append(steps, s)
+}
+
+func (s *step) elemsAreRaw() bool {
+	return len(s.elem) == 1 && s.elem[0].raw > 0 && s.elem[0].raw == s.node.elem.size
+}
+
+func run(b []byte, steps []step, base unsafe.Pointer) []byte {
+	for i := range steps {
+		s := &steps[i]
+		p := unsafe.Add(base, s.offset)
+		if s.raw > 0 {
+			b = append(b, unsafe.Slice((*byte)(p), s.raw)...)
+			continue
+		}
+		switch n := s.node; {
+		case n.kind == reflect.String:
+			b = appendSized(b, *(*string)(p))
+		case n.isScalar():
+			b = binary.LittleEndian.AppendUint64(b, uint64(loadBits(n.kind, p)))
+			b = b[:len(b)-8+savedSize(n.kind)]
+		case n.kind == reflect.Array && n.length > 0:
+			b = s.list(b, p, n.length)
+		case n.kind == reflect.Struct || n.kind == reflect.Array || *(*unsafe.Pointer)(p) == nil:
+			b = append(b, 0) // empty, or a nil slice, map or pointer
+		case n.kind == reflect.Slice:
+			first, length := n.elements(p)
+			b = s.list(binary.AppendUvarint(b, uint64(length)+1), first, length)
+		case n.kind == reflect.Pointer:
+			b = run(append(b, 1), s.elem, *(*unsafe.Pointer)(p))
+		default:
+			b = s.sortedEntries(b, p)
+		}
+	}
+	return b
+}
+
+func (s *step) list(b []byte, first unsafe.Pointer, length int) []byte {
+	if s.elemsAreRaw() {
+		return append(b, unsafe.Slice((*byte)(first), uintptr(length)*s.node.elem.size)...)
+	}
+	for i := range length {
+		b = run(b, s.elem, s.node.index(first, i))
+	}
+	return b
+}
+
+func (s *step) sortedEntries(b []byte, p unsafe.Pointer) []byte {
+	n, m := s.node, s.node.value(p)
+	key, value := n.key.alloc(), n.elem.alloc()
+	b = binary.AppendUvarint(b, uint64(m.Len())+1)
+	start := len(b)
+	spans := make([][2]int, 0, m.Len())
+	for it := m.MapRange(); it.Next(); {
+		n.key.value(key).SetIterKey(it)
+		n.elem.value(value).SetIterValue(it)
+		from := len(b)
+		b = run(run(b, s.key, key), s.elem, value)
+		spans = append(spans, [2]int{from - start, len(b) - start})
+	}
+	unsorted := bytes.Clone(b[start:])
+	slices.SortFunc(spans, func(x, y [2]int) int { return bytes.Compare(unsorted[x[0]:x[1]], unsorted[y[0]:y[1]]) })
+	b = b[:start]
+	for _, span := range spans {
+		b = append(b, unsorted[span[0]:span[1]]...)
+	}
+	return b
+}

@@ -1,0 +1,257 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+const inBrowser = false
+
+// server is the part of a program that prediction does without.
+type server struct {
+	format    *format
+	wire      wireTypes
+	messages  map[reflect.Type]string // names
+	arguments map[string]reflect.Type // by command
+}
+
+func (p *program[S]) prepareServer(def *game.Def) (err error) {
+	r := &p.rules
+	if p.layout.near && def.Near == (game.Interest{}) {
+		return errors.New("a list is tagged near, but Def.Near is unset; set it like game.Interest{Cell: 800, Reach: 600}")
+	}
+	// The seats are saved as one more field of the state, so that states of Save and of Rules load into each other.
+	root := *p.layout.state
+	seats, _ := describe(reflect.TypeFor[[]seat](), "", nil) // the type is supported
+	root.fields = append(slices.Clip(root.fields), field{node: seats, name: "$seats", offset: unsafe.Offsetof(world[S]{}.seats)})
+	if p.format, err = newFormat(&root, root.typ.Name()); err != nil {
+		return err
+	}
+	p.wire, p.messages, p.arguments = wireTypes{}, map[reflect.Type]string{}, map[string]reflect.Type{}
+	if err := errors.Join(p.declareCommands(), p.declareMessages(), p.declareSettings(def)); err != nil {
+		return err
+	}
+	if r.Result != nil {
+		if err := p.wire.declare(reflect.TypeOf(r.Result), "Result", nil); err != nil {
+			return err
+		}
+	}
+	if r.Bot != nil {
+		def.Brain = p.newBrain
+	}
+	def.TypeScript = p.typeScript
+	return nil
+}
+
+func (p *program[S]) declareCommands() error {
+	for _, h := range p.rules.Commands {
+		path := fmt.Sprintf("command %q", h.name)
+		switch {
+		case !isIdentifier(h.name):
+			return mistake(path, "a command's name has only letters, digits and underscores")
+		case p.arguments[h.name] != nil:
+			return mistake(path, "it is declared twice; rename one")
+		}
+		p.arguments[h.name] = h.argument
+		if err := p.wire.declare(h.argument, path+": "+h.argument.Name(), nil); err != nil {
+			return err
+		}
+		if h.reply != nil {
+			if err := p.wire.declare(h.reply, path+": "+h.reply.Name(), nil); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (p *program[S]) declareMessages() error {
+	names := map[string]bool{}
+	for i, message := range p.rules.Messages {
+		t := reflect.TypeOf(message)
+		if t == nil || t.PkgPath() == "" || !isIdentifier(t.Name()) {
+			return mistake(fmt.Sprintf("Messages[%d]", i), "a message is a value of a named type, like Hint{}")
+		}
+		name := lowerCamel(t.Name())
+		if names[name] {
+			return mistake(t.String(), "another message is also called "+name+"; rename one")
+		}
+		names[name], p.messages[t] = true, name
+		if err := p.wire.declare(t, t.Name(), nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// declareSettings keeps all settings on the server but those that are tagged.
+func (p *program[S]) declareSettings(def *game.Def) error {
+	h := p.rules.Settings
+	if h.typ == nil {
+		if def.PublicSettings == nil {
+			def.PublicSettings = game.OnlySettings()
+		}
+		return nil
+	}
+	if def.PublicSettings != nil {
+		return errors.New(`Def.PublicSettings follows from the settings' show:"all" tags; remove it`)
+	}
+	if err := p.wire.declare(h.typ, h.typ.Name(), nil); err != nil {
+		return err
+	}
+	public := slices.DeleteFunc(slices.Clone(p.wire[h.typ]), func(f wireField) bool { return f.show.words == 0 })
+	for _, f := range public {
+		if f.show.words != wordAll {
+			return mistake(h.typ.Name()+"."+f.goName, `a setting is public, with show:"all", or has no show tag`)
+		}
+	}
+	def.PublicSettings = func(settings []byte) []byte {
+		v, err := h.decode(settings)
+		if err != nil {
+			return nil // no match starts with them
+		}
+		return p.wire.appendFields(nil, reflect.ValueOf(v), public)
+	}
+	return nil
+}
+
+func (m *match[S]) event(e *game.Event) {
+	switch i, seated := findSeat(m.seats, e.Player); e.Kind {
+	case game.EventJoin:
+		p := m.tick.Player(e.Player) // the zero Player if they have left again within this tick
+		if p.Number == 0 || p.Spectator {
+			return
+		}
+		if !seated && m.seats != nil {
+			m.seats = slices.Insert(m.seats, i, seat{p.Number, p.Team})
+		}
+		if m.rules.Join != nil {
+			m.rules.Join(&m.state, &m.tick, p)
+		}
+	case game.EventLeave:
+		if m.rules.Leave != nil && m.seated(e.Player) {
+			m.rules.Leave(&m.state, &m.tick, e.Player)
+		}
+		if seated {
+			m.seats = slices.Delete(m.seats, i, i+1)
+		}
+	case game.EventCommand:
+		if len(m.rules.Commands) > 0 { // otherwise Step may read commands of its own format
+			m.command(e.Player, e.Data)
+		}
+	}
+}
+
+// Limits of what a reply repeats.
+const (
+	maxCallID = 32
+	maxReason = 512
+)
+
+// command runs a command: its name, optionally # and the id of the call, a space, and the argument as JSON.
+//
+// The reply is {"id":ID,"value":...} or {"id":ID,"error":"..."}. Without an id, only an error is answered. Replies are
+// reliable messages, which are part of the match's state, so they survive a failover.
+func (m *match[S]) command(player uint32, data []byte) {
+	head, argument, _ := bytes.Cut(data, []byte(" "))
+	name, id, awaited := bytes.Cut(head, []byte("#"))
+	reply, err := m.run(player, name, argument)
+	if err == nil && !awaited {
+		return
+	}
+	t := &m.tick
+	t.buffer = append(appendString(append(t.buffer[:0], `{"id":`...), game.CutText(string(id), maxCallID)), ',')
+	start := len(t.buffer)
+	if err == nil {
+		t.buffer = m.wire.append(append(t.buffer, `"value":`...), reflect.ValueOf(reply))
+		if len(t.buffer) >= game.MaxSend {
+			err = fmt.Errorf("the command was applied, but its reply has more than %d bytes", game.MaxSend)
+		}
+	}
+	if err != nil {
+		t.buffer = appendString(append(t.buffer[:start], `"error":`...), game.CutText(err.Error(), maxReason))
+	}
+	t.buffer = append(t.buffer, '}')
+	t.Tick.Send(game.Own(player), t.buffer)
+}
+
+func (m *match[S]) run(player uint32, name, argument []byte) (reply any, err error) {
+	for i := range m.rules.Commands {
+		h := &m.rules.Commands[i]
+		if h.name != string(name) {
+			continue
+		}
+		if !h.spectators && !m.seated(player) {
+			return nil, errors.New("spectators cannot send " + h.name)
+		}
+		if len(argument) == 0 {
+			argument = []byte("null")
+		}
+		return h.run(&m.state, &m.tick, player, argument)
+	}
+	return nil, errors.New("unknown command: " + game.CutText(string(name), maxCallID))
+}
+
+// send sends {"type":NAME,"value":...}.
+func (t *Tick) send(to game.Channel, message any) {
+	v := reflect.Indirect(reflect.ValueOf(message))
+	name := ""
+	if v.IsValid() {
+		name = t.server.messages[v.Type()]
+	}
+	if name == "" {
+		panic(fmt.Sprintf("structs: %T is not a message of this game; add a value of it to Rules.Messages", message))
+	}
+	t.buffer = append(appendString(append(t.buffer[:0], `{"type":`...), name), `,"value":`...)
+	t.buffer = append(t.server.wire.append(t.buffer, v), '}')
+	t.Tick.Send(to, t.buffer)
+}
+
+func (t *Tick) encodeResult(result any) []byte {
+	if result == nil {
+		return nil
+	}
+	return t.server.wire.append(nil, reflect.ValueOf(result))
+}
+
+// Save implements game.Match.
+func (m *match[S]) Save(b []byte) []byte { return m.format.save(b, unsafe.Pointer(&m.world)) }
+
+// Load implements game.Match.
+func (m *match[S]) Load(b []byte) error {
+	m.seats = nil
+	if isJSON(b) {
+		return Load(b, &m.state)
+	}
+	return m.format.load(b, unsafe.Pointer(&m.world))
+}
+
+// Scores implements game.Scorer.
+func (m *match[S]) Scores(scores []game.Score) []game.Score {
+	if s, ok := any(&m.state).(game.Scorer); ok {
+		return s.Scores(scores)
+	}
+	return scores
+}
+
+// RulesPackage returns the import path of the game, from which its prediction module is built.
+func (m *match[S]) RulesPackage() string { return m.layout.state.typ.PkgPath() }
+
+// RandomCommand returns a well-formed command with random values, or nil. Package gametest sends these.
+func (m *match[S]) RandomCommand(r *game.Rand) []byte {
+	if len(m.rules.Commands) == 0 {
+		return nil
+	}
+	h := &m.rules.Commands[r.IntN(len(m.rules.Commands))]
+	argument := reflect.New(h.argument).Elem()
+	m.wire.randomize(argument, r)
+	return m.wire.append([]byte(h.name+"#1 "), argument)
+}

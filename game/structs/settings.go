@@ -1,0 +1,58 @@
+package structs
+
+import (
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// SettingsHandler is what [Settings] returns.
+type SettingsHandler[S any] struct {
+	typ    reflect.Type
+	decode func(settings []byte) (any, error)
+	apply  func(s *S, settings []byte) error
+	err    error
+}
+
+// Settings declares the struct C that a match's JSON settings are decoded into, on top of the defaults. The handler
+// checks the values and copies what the game needs into the state. An unknown field, a wrong type or an error of the
+// handler refuses the match.
+//
+// Only fields with the tag show:"all" are sent to predicting clients; there, the others keep their defaults.
+func Settings[S, C any](defaults C, handler func(s *S, settings C) error) SettingsHandler[S] {
+	typ := reflect.TypeFor[C]()
+	if typ.Kind() != reflect.Struct {
+		return SettingsHandler[S]{err: mistake(typ.String(), "the settings must be a struct")}
+	}
+	n, err := describe(typ, typ.Name(), nil)
+	decode := func(settings []byte) (C, error) {
+		c := defaults
+		n.unshare(unsafe.Pointer(&c))
+		if len(settings) == 0 {
+			return c, nil
+		}
+		err := decodeJSON(settings, &c)
+		return c, err
+	}
+	return SettingsHandler[S]{
+		typ:    typ,
+		err:    err,
+		decode: func(settings []byte) (any, error) { return decode(settings) },
+		apply: func(s *S, settings []byte) error {
+			c, err := decode(settings)
+			if err == nil {
+				err = handler(s, c)
+			}
+			if err != nil {
+				return settingsError{err}
+			}
+			return nil
+		},
+	}
+}
+
+type settingsError struct{ cause error }
+
+func (e settingsError) Error() string   { return game.ErrSettings.Error() + ": " + e.cause.Error() }
+func (e settingsError) Unwrap() []error { return []error{game.ErrSettings, e.cause} }

@@ -1,0 +1,145 @@
+package structs
+
+import (
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+// words is a set of the words of a show tag.
+type words uint32
+
+const (
+	wordAll words = 1 << iota
+	wordOwn
+	wordTeam
+	wordNear
+	wordPlayer
+	wordID
+	wordOwner
+	wordTeamID
+	wordX
+	wordY
+	wordPredict
+	wordPast
+	wordLinear
+	wordScale
+	wordJump
+	wordAngle
+	wordBigint
+
+	numberWords = wordLinear | wordScale | wordJump | wordAngle | wordBigint // pass through lists to their numbers
+	roleWords   = wordPlayer | wordID | wordOwner | wordTeamID | wordX | wordY
+	tableWords  = wordNear | wordPredict | wordPast
+)
+
+// wordNames lists the words in the order of their bits.
+const wordNames = "all own team near player id owner teamid x y predict past linear scale jump angle bigint"
+
+// first returns the name of the lowest word of a set that is not empty.
+func (w words) first() string {
+	name, rest, _ := strings.Cut(wordNames, " ")
+	for ; w&1 == 0; w >>= 1 {
+		name, rest, _ = strings.Cut(rest, " ")
+	}
+	return name
+}
+
+// tag is a parsed show tag. The zero value means that there is none.
+type tag struct {
+	words       words
+	scale, jump int
+}
+
+func (t tag) has(w words) bool { return t.words&w != 0 }
+
+// only returns the tag with some of its words.
+func (t tag) only(w words) tag {
+	t.words &= w
+	return t
+}
+
+// parseTag reads the show tag of a field. Anything that it does not know is an error: a typo must not reveal a secret.
+func parseTag(all reflect.StructTag, path string) (t tag, err error) {
+	text, ok := all.Lookup("show")
+	if !ok {
+		if strings.HasPrefix(string(all), "show") || strings.Index(string(all), " show:") > 0 {
+			return t, mistake(path, `the tag is malformed; write it like show:"all", without spaces around the colon`)
+		}
+		return t, nil
+	}
+	for more := true; more; {
+		var word string
+		word, text, more = strings.Cut(text, ",")
+		if err := t.add(trimSpaces(word), path); err != nil {
+			return t, err
+		}
+	}
+	if audience := t.words & (wordAll | wordOwn | wordTeam); audience&(audience-1) != 0 {
+		return t, mistake(path, "all, own and team exclude each other; keep one")
+	}
+	return t, nil
+}
+
+func trimSpaces(s string) string {
+	for len(s) > 0 && s[0] == ' ' {
+		s = s[1:]
+	}
+	for len(s) > 0 && s[len(s)-1] == ' ' {
+		s = s[:len(s)-1]
+	}
+	return s
+}
+
+func (t *tag) add(text, path string) error {
+	name, value, hasValue := strings.Cut(text, "=")
+	word := wordAll
+	for word <= wordBigint && word.first() != name {
+		word <<= 1
+	}
+	number, _ := strconv.Atoi(value)
+	switch takesValue := word == wordScale || word == wordJump; {
+	case word > wordBigint:
+		return mistake(path, `unknown word "`+text+`" in the show tag; remove the tag to hide the field, or use: `+wordNames)
+	case hasValue && !takesValue:
+		return mistake(path, name+" takes no value")
+	case takesValue && (number < 1 || number > 1<<30):
+		return mistake(path, name+" needs a positive whole number, as in "+name+"=100")
+	case word == wordScale:
+		t.scale = number
+	case word == wordJump:
+		t.jump = number
+	}
+	t.words |= word
+	return nil
+}
+
+// jsonName returns the name in a field's json tag, or else its Go name in lower camel case.
+func jsonName(goName string, tags reflect.StructTag) string {
+	if name, _, _ := strings.Cut(tags.Get("json"), ","); name != "" {
+		return name
+	}
+	return lowerCamel(goName)
+}
+
+// lowerCamel turns Score into score, VX into vx, HPMax into hpMax and IDs into ids.
+func lowerCamel(name string) string {
+	b := []byte(name)
+	for i := 0; i < len(b) && b[i] >= 'A' && b[i] <= 'Z'; i++ {
+		if startsWord := i > 0 && i+1 < len(b) && b[i+1] >= 'a' && b[i+1] <= 'z'; startsWord && name[i+1:] != "s" {
+			break
+		}
+		b[i] += 'a' - 'A'
+	}
+	return string(b)
+}
+
+// isIdentifier reports whether a name has only letters, digits and underscores, and does not start with a digit.
+func isIdentifier(name string) bool {
+	for i, c := range []byte(name) {
+		if letter := c|0x20 >= 'a' && c|0x20 <= 'z' || c == '_' || c >= 0x80; !letter && (i == 0 || c < '0' || c > '9') {
+			return false
+		}
+	}
+	return name != "" && name != "__proto__"
+}

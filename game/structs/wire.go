@@ -1,0 +1,258 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	stdencoding "encoding"
+	"encoding/json"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// wireTypes encodes commands, replies, messages and results as JSON. Unlike encoding/json, it writes names in lower
+// camel case, writes nil slices and maps as empty ones, and leaves out the hidden fields of structs with show tags.
+//
+// It has the fields of each struct that was declared at start-up, and is read-only after that.
+type wireTypes map[reflect.Type][]wireField
+
+type wireField struct {
+	name, goName string
+	index        []int
+	typ          reflect.Type
+	show         tag
+	omitEmpty    bool
+}
+
+// wireFields lists the fields of a struct that are sent.
+func wireFields(t reflect.Type, path string) (list []wireField, err error) {
+	tagged := false
+	for _, f := range reflect.VisibleFields(t) {
+		show, err := parseTag(f.Tag, path+"."+f.Name)
+		if err != nil {
+			return nil, err
+		}
+		tagged = tagged || show.words != 0
+		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if name == "-" || !f.IsExported() || isPromoting(f) || !isPromoted(t, f.Index) {
+			continue
+		}
+		list = append(list, wireField{
+			name: jsonName(f.Name, f.Tag), goName: f.Name, index: f.Index, typ: f.Type, show: show,
+			omitEmpty: strings.Contains(options, "omit"),
+		})
+	}
+	if tagged {
+		list = slices.DeleteFunc(list, func(f wireField) bool { return f.show.words == 0 })
+	}
+	return list, nil
+}
+
+// isPromoting reports whether a field is an embedded struct whose fields count as those of the outer one.
+func isPromoting(f reflect.StructField) bool {
+	return f.Anonymous && f.Type.Kind() == reflect.Struct && f.Tag.Get("json") == ""
+}
+
+func isPromoted(t reflect.Type, index []int) bool {
+	for i := 1; i < len(index); i++ {
+		if !isPromoting(t.FieldByIndex(index[:i])) {
+			return false
+		}
+	}
+	return true
+}
+
+func encodesItself(t reflect.Type) bool {
+	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[stdencoding.TextMarshaler]())
+}
+
+// declare checks that a type can be sent, and remembers its structs.
+func (w wireTypes) declare(t reflect.Type, path string, outer []reflect.Type) error {
+	if slices.Contains(outer, t) {
+		return mistake(path, "type "+t.String()+" contains itself; send a list whose items refer to each other by id")
+	}
+	outer = append(outer, t)
+	n := node{kind: t.Kind()}
+	switch {
+	case n.isScalar() || n.kind == reflect.Interface || encodesItself(t):
+		return nil
+	case n.kind == reflect.Struct:
+		return w.declareStruct(t, path, outer)
+	case n.kind == reflect.Map:
+		if key := (node{kind: t.Key().Kind()}); !key.isInteger() && key.kind != reflect.String {
+			return mistake(path, "the keys of a map that is sent must be integers or strings")
+		}
+	case n.kind != reflect.Slice && n.kind != reflect.Array && n.kind != reflect.Pointer:
+		return mistake(path, "type "+t.String()+` cannot be sent; remove the field or tag it json:"-"`)
+	}
+	return w.declare(t.Elem(), path, outer)
+}
+
+func (w wireTypes) declareStruct(t reflect.Type, path string, outer []reflect.Type) error {
+	fields, err := wireFields(t, path)
+	if err != nil {
+		return err
+	}
+	if len(fields) == 0 && t.NumField() > 0 {
+		return mistake(path, "no field of "+t.String()+" is sent; start their names with a capital letter")
+	}
+	for i, f := range fields {
+		if slices.ContainsFunc(fields[:i], func(o wireField) bool { return o.name == f.name }) {
+			return mistake(path+"."+f.goName, "another field is also called "+f.name+" in clients; rename one")
+		}
+		if err := w.declare(f.typ, path+"."+f.goName, outer); err != nil {
+			return err
+		}
+	}
+	w[t] = fields
+	return nil
+}
+
+// append appends a value as JSON. It panics for a type that declare would refuse.
+func (w wireTypes) append(b []byte, v reflect.Value) []byte {
+	switch kind := v.Kind(); {
+	case !v.IsValid() || (kind == reflect.Pointer || kind == reflect.Interface) && v.IsNil():
+		return append(b, "null"...)
+	case encodesItself(v.Type()):
+		text, err := json.Marshal(v.Interface())
+		if err != nil {
+			panic("structs: " + err.Error())
+		}
+		return append(b, text...)
+	case kind == reflect.Bool:
+		return strconv.AppendBool(b, v.Bool())
+	case v.CanInt():
+		return strconv.AppendInt(b, v.Int(), 10)
+	case v.CanUint():
+		return strconv.AppendUint(b, v.Uint(), 10)
+	case v.CanFloat():
+		if f := v.Float(); !math.IsNaN(f) && !math.IsInf(f, 0) {
+			return appendFloat(b, f, v.Type().Bits())
+		}
+		return append(b, "null"...) // as JavaScript does
+	case kind == reflect.String:
+		return appendString(b, v.String())
+	case kind == reflect.Pointer || kind == reflect.Interface:
+		return w.append(b, v.Elem())
+	case kind == reflect.Slice || kind == reflect.Array:
+		b = append(b, '[')
+		for i := range v.Len() {
+			b = w.append(separate(b), v.Index(i))
+		}
+		return append(b, ']')
+	case kind == reflect.Map:
+		return w.appendMap(b, v)
+	}
+	fields, ok := w[v.Type()]
+	if !ok { // in an interface, or a result of another type than Rules.Result
+		own := wireTypes{}
+		if err := own.declare(v.Type(), v.Type().String(), nil); err != nil {
+			panic("structs: " + err.Error())
+		}
+		return own.appendFields(b, v, own[v.Type()])
+	}
+	return w.appendFields(b, v, fields)
+}
+
+func (w wireTypes) appendFields(b []byte, v reflect.Value, fields []wireField) []byte {
+	b = append(b, '{')
+	for i := range fields {
+		if x := v.FieldByIndex(fields[i].index); !fields[i].omitEmpty || !x.IsZero() {
+			b = w.append(append(appendString(separate(b), fields[i].name), ':'), x)
+		}
+	}
+	return append(b, '}')
+}
+
+func (w wireTypes) appendMap(b []byte, v reflect.Value) []byte {
+	var entries []string
+	for key, value := range v.Seq2() {
+		name := key.String()
+		if key.Kind() != reflect.String {
+			name = strings.Trim(string(w.append(nil, key)), `"`)
+		}
+		entries = append(entries, string(w.append(append(appendString(nil, name), ':'), value)))
+	}
+	slices.Sort(entries)
+	return append(append(append(b, '{'), strings.Join(entries, ",")...), '}')
+}
+
+// separate appends a comma unless an array or object has just been opened.
+func separate(b []byte) []byte {
+	if last := b[len(b)-1]; last == '[' || last == '{' {
+		return b
+	}
+	return append(b, ',')
+}
+
+func appendFloat(b []byte, f float64, bits int) []byte {
+	if size := math.Abs(f); size != 0 && (size < 1e-6 || size >= 1e21) {
+		return strconv.AppendFloat(b, f, 'e', -1, bits)
+	}
+	return strconv.AppendFloat(b, f, 'f', -1, bits)
+}
+
+// appendString appends a JSON string. Bytes that are not UTF-8 become U+FFFD.
+func appendString(b []byte, s string) []byte {
+	const hex = "0123456789abcdef"
+	b = append(b, '"')
+	for _, r := range s {
+		switch {
+		case r == '"' || r == '\\':
+			b = append(b, '\\', byte(r))
+		case r < ' ':
+			b = append(b, '\\', 'u', '0', '0', hex[r>>4], hex[r&15])
+		default:
+			b = append(b, string(r)...)
+		}
+	}
+	return append(b, '"')
+}
+
+// randomize fills a value with what a player might send: mostly small numbers, and sometimes extreme ones.
+func (w wireTypes) randomize(v reflect.Value, r *game.Rand) {
+	number := int64(r.Range(-1, 9))
+	switch r.IntN(8) {
+	case 0:
+		number = int64(r.Uint64())
+	case 1:
+		number = int64(r.IntN(100))
+	}
+	switch kind := v.Kind(); {
+	case encodesItself(v.Type()):
+	case kind == reflect.Bool:
+		v.SetBool(r.Chance(1, 2))
+	case v.CanInt():
+		v.SetInt(number)
+	case v.CanUint():
+		v.SetUint(uint64(number))
+	case v.CanFloat():
+		v.SetFloat(float64(number) / 2)
+	case kind == reflect.String:
+		v.SetString([]string{"", "a", "hello", "1", "grüße 😀", strings.Repeat("ü", 150)}[r.IntN(6)])
+	case kind == reflect.Pointer && r.Chance(3, 4):
+		v.Set(reflect.New(v.Type().Elem()))
+		w.randomize(v.Elem(), r)
+	case kind == reflect.Slice || kind == reflect.Array:
+		if n := r.IntN(5); kind == reflect.Slice {
+			v.Set(reflect.MakeSlice(v.Type(), n, n))
+		}
+		for i := range v.Len() {
+			w.randomize(v.Index(i), r)
+		}
+	case kind == reflect.Map:
+		key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		w.randomize(key, r)
+		w.randomize(value, r)
+		v.Set(reflect.MakeMap(v.Type()))
+		v.SetMapIndex(key, value)
+	case kind == reflect.Struct:
+		for _, f := range w[v.Type()] {
+			w.randomize(v.FieldByIndex(f.index), r)
+		}
+	}
+}

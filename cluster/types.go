@@ -6,6 +6,12 @@ import (
 	"github.com/overtime-server/overtime/netcode/web"
 )
 
-// Types writes TypeScript types of a game's rows for the browser client, the server's own kinds included. GET /v1/types/{game} of the player
+// Types writes the TypeScript types of a game for the browser client: those of its structs (game.Def.TypeScript), or
+// else those of its rows, the server's own kinds included. GET /v1/types/{game} of the player
 // listener answers with the same.
-func Types(def game.Def) []byte { return web.Types(def.Name, loop.Kinds(def)) }
+func Types(def game.Def) []byte {
+	if def.TypeScript != nil {
+		return def.TypeScript()
+	}
+	return web.Types(def.Name, loop.Kinds(def))
+}

@@ -28,9 +28,15 @@ type textUsage struct {
 
 // textsSent is what a member has.
 type textsSent struct {
-	bits     []uint64  // by number
-	versions [4]uint32 // of All, the team's and the member's own two channels, when they were looked at
+	bits     []uint64       // by number
+	hashed   map[int32]bool // numbers of game.Rows.PrivateText, which are too large for bits
+	versions [4]uint32      // of All, the team's and the member's own two channels, when they were looked at
 }
+
+const (
+	firstHashed = 1 << 30 // the lowest number of a private text
+	maxHashed   = 1 << 17 // private texts that are remembered for one member
+)
 
 // textBatch bounds a message of texts: with the longest ones it has 64 KiB.
 const textBatch = 64
@@ -144,6 +150,16 @@ func (t *texts) missing(sent *textsSent, seat *game.Player, near *delta.Snapshot
 
 // mark notes that a text is sent; false if it was before.
 func (s *textsSent) mark(n int32) bool {
+	if n >= firstHashed {
+		if s.hashed[n] {
+			return false
+		}
+		if s.hashed == nil || len(s.hashed) >= maxHashed {
+			s.hashed = map[int32]bool{} // a text that is still in use is sent again, which does no harm
+		}
+		s.hashed[n] = true
+		return true
+	}
 	word, bit := int(n)/64, uint64(1)<<(n%64)
 	if word >= len(s.bits) {
 		s.bits = append(s.bits, make([]uint64, word+1-len(s.bits))...)

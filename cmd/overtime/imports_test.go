@@ -56,7 +56,8 @@ var rules = map[string]rule{
 	"game/loop":     {own: []string{"game", "game/internal/past", "game/journal"}, modules: []string{xxhash}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page":     {own: []string{"game", "game/predict"}, not: impure},
 	"game/predict":  {own: []string{"game"}, not: impure},
-	"game/gametest": {own: []string{"game", "game/internal/past", "game/journal", "game/loop", "game/predict"}, not: []string{"net"}},
+	"game/gametest": {own: []string{"game", "game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
+	"game/structs":  {own: []string{"game", "game/predict"}, not: append([]string{"time"}, remote...)},
 
 	"game/internal/past": {own: []string{"game"}, not: impure},
 
@@ -132,7 +133,7 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/guard", "cluster/matchmaker", "cluster/member", "game/loop",
 	}},
 	"cluster/internal/listener":        {own: []string{"netcode"}},
-	"cluster/internal/devtools/replay": {own: []string{"game", "game/journal", "game/loop"}, not: []string{"net", "os", "log"}},
+	"cluster/internal/devtools/replay": {own: []string{"game", "game/journal", "game/loop", "game/structs"}, not: []string{"net", "os", "log"}},
 	"cluster/internal/playerapi": {own: []string{
 		"cluster/internal/address", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/admin", "cluster/directory", "cluster/member", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
@@ -182,7 +183,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/develop":        {own: []string{"cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
 	"cmd/overtime/internal/project":        {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules":        {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
-	"cluster/internal/devtools/develop":    {own: []string{"cluster/internal/devtools/sandbox", "game", "game/gametest", "game/journal"}},
+	"cluster/internal/devtools/develop":    {own: []string{"cluster/internal/devtools/sandbox", "game", "game/gametest", "game/journal", "game/structs"}},
 	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game"}},
 	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",

@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/devtools/sandbox"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // stuck is how long a Step may take before it is given up.
@@ -177,8 +178,10 @@ func (g *guarded) load(b []byte) (err error) {
 	return g.Match.Load(b)
 }
 
-// difference says which fields came and went between two JSON states; "" where either is not JSON.
+// difference says which fields came and went between two states; "" where their fields have no names.
 func difference(before, after []byte) string {
+	before, _ = structs.JSON(before)
+	after, _ = structs.JSON(after)
 	var a, b any
 	if json.Unmarshal(before, &a) != nil || json.Unmarshal(after, &b) != nil {
 		return ""

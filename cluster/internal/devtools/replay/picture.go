@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // maxNamed is how many differences between two pictures are named.
@@ -32,9 +33,11 @@ func take(kinds []game.Kind, c *loop.Core, world game.Match) *picture {
 
 // differences names the fields of rows that are other ones than in what was recorded; where players see none, those of a state in JSON.
 func (p *picture) differences(recorded *picture) string {
-	list := p.seen(recorded)
-	if len(list) == 0 {
-		list = hidden(p.saved, recorded.saved)
+	list := hidden(p.saved, recorded.saved)
+	if len(list) == 0 || json.Valid(p.saved) { // for a state of package structs, the structs' names are the better ones
+		if rows := p.seen(recorded); len(rows) > 0 {
+			list = rows
+		}
 	}
 	if len(list) == 0 {
 		return "the saved state, in a part that no row shows"
@@ -98,8 +101,9 @@ func hidden(is, was []byte) (list []string) {
 	return list
 }
 
-// values puts all values of a JSON document into a map by their paths; false if it is none.
-func values(doc []byte, into map[string]string) bool {
+// values puts all values of a saved state into a map by their paths; false if its fields have no names.
+func values(saved []byte, into map[string]string) bool {
+	doc, _ := structs.JSON(saved)
 	d := json.NewDecoder(bytes.NewReader(doc))
 	d.UseNumber()
 	var v any

@@ -68,8 +68,9 @@ func (n *Node) wire(origins *netcode.Origins) {
 	})
 	n.scheduler = scheduler.New(scheduler.Config{
 		Peers: n.peers, Host: n.host, Region: n.cfg.Region, MaxMatches: limit, MaxPlayers: n.cfg.maxPlayers(),
-		Made:   func(match string) bool { _, ok := local.made(match); return ok },
-		Copies: func() map[string]bool { return n.failover.Copies() },
+		Connections: func() int { return int(n.edge.Stats().Connections.Load()) },
+		Made:        func(match string) bool { _, ok := local.made(match); return ok },
+		Copies:      func() map[string]bool { return n.failover.Copies() },
 	})
 	n.failover = failover.New(failover.Config{
 		Peers: n.peers, Router: n.router, Host: n.host, Scheduler: n.scheduler, Log: log, MaxMatches: limit,

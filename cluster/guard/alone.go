@@ -5,7 +5,7 @@ package guard
 // promotePair lets the standby of two continue. Neither silence nor EOF proves that the owner died: one that hears nothing for a moment ends
 // the connection itself, and continues alone.
 func (vs *votes) promotePair(now int64) {
-	if vs.g.cfg.Pair == Available && vs.g.link(vs.g.list.Owner) == linkGone && vs.promotable() {
+	if vs.g.cfg.Pair == Available && vs.g.link(vs.g.list.Owner) == linkGone && vs.promotable() && !vs.abstains {
 		vs.takeAlone(now)
 	}
 }

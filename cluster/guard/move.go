@@ -24,7 +24,7 @@ type move struct {
 func (g *Guard) Move(now int64, target string) bool {
 	l := &g.list
 	switch {
-	case !g.owning || g.over || g.move.stage != moveNone || !validID(target) || target == g.cfg.Self:
+	case !g.owning || g.over || g.move.stage != moveNone || g.shrinks || !validID(target) || target == g.cfg.Self:
 		return false
 	case target == l.Witness && target != "", l.Standby != "" && (!g.counts || g.lost(l.Standby) || g.sealed):
 		return false

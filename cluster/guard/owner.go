@@ -78,9 +78,9 @@ func (g *Guard) want() (v Value, ok bool) {
 		v.Standby, v.Witness = g.newS.id, g.newW.id
 	case g.moveDue():
 		return g.moveValue(v), true
-	case lostS && g.learned():
+	case lostS && g.learned() && !g.shrinks:
 		v.Standby = g.newS.id
-	case lostS:
+	case lostS, g.shrinks:
 		v.Standby, v.Witness = "", ""
 	case l.voted() && (g.rival || g.sealed): // the same list once more
 	case !g.counts || g.move.stage >= moveAt: // one planned change at a time

@@ -13,8 +13,11 @@ type votes struct {
 	sealed  bool     // owner: proposed a value of its own in this epoch, and releases nothing more in it
 	rival   bool     // owner: the standby asks in this epoch, and acknowledges nothing more in it
 	frozen  bool     // standby: asked in this epoch, and acknowledges and takes nothing more in it
+	shrinks bool     // owner: wants to be alone in the next epoch, see Shrink
 	prop    proposal // its own
 	request request  // witness: to answer later
+
+	abstains bool // begins no failover, see Abstain
 
 	// Without a majority, see alone.go.
 	unsafe  bool   // continued by policy, without a vote
@@ -71,7 +74,7 @@ func (g *Guard) pursue(now int64) {
 
 // asks says whether the standby stands for election: it asked already, or the owner is gone and its own log counts.
 func (vs *votes) asks() bool {
-	if !vs.promotable() {
+	if !vs.promotable() || vs.abstains && !vs.frozen {
 		return false
 	}
 	return vs.frozen || vs.g.gone(vs.g.list.Owner) || vs.g.suspect && vs.g.lost(vs.g.list.Owner)

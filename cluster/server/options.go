@@ -110,7 +110,7 @@ func (o *options) clusterFlags(f *flag.FlagSet) {
 	f.StringVar(&o.twoNodes, "two-nodes", string(cmp.Or(o.TwoNodes, cluster.TwoNodesSafe)),
 		"`POLICY` when one of only two nodes fails: safe (the match ends) or available (it may run twice)")
 	f.DurationVar(&o.StopWithin, "grace", cmp.Or(o.StopWithin, 30*time.Second),
-		"graceful shutdown timeout; up to 60% is spent migrating matches")
+		"graceful shutdown timeout; all but the last 5s can be spent migrating matches")
 }
 
 func (o *options) limitFlags(f *flag.FlagSet) {

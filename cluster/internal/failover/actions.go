@@ -1,7 +1,6 @@
 package failover
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster/directory"
@@ -72,7 +71,7 @@ func (g *group) runAction(a *guard.Action) {
 	case guard.ActMoveReady:
 		g.moveReady(a.Peer)
 	case guard.ActMoveFailed:
-		g.moveDone(errors.New("the other node did not keep up"))
+		g.moveFailed(a.Peer)
 	case guard.ActFail:
 		g.giveUp()
 	case guard.ActWatch:

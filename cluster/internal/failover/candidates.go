@@ -41,6 +41,7 @@ func (g *group) takeCandidates(standby, witness string) {
 	if s, w := g.guard.Candidates(); s == "" && w != "" && g.guard.List().Standby == "" {
 		g.guard.Spare(now)
 	}
+	g.shrinkIfDeserted()
 	g.dropWitness(witness)
 }
 
@@ -68,6 +69,26 @@ func (g *group) replaceDraining() {
 	witness, _ := g.f.peers.Node(l.Witness)
 	if standby.Load.Draining || witness.Load.Draining {
 		g.findCandidates(standby.Load.Draining, witness.Load.Draining)
+	}
+}
+
+// shrinkIfDeserted drops the standby and the witness while they still vote, if both leave and nobody replaces them.
+// Afterwards the list would have no quorum.
+func (g *group) shrinkIfDeserted() {
+	if s, w := g.guard.Candidates(); s != "" || w != "" {
+		return
+	}
+	l := g.guard.List()
+	draining, gone := 0, 0
+	for _, id := range []string{l.Standby, l.Witness} {
+		if x, _ := g.f.peers.Node(id); g.f.peers.Status(id) >= peers.Dead {
+			gone++
+		} else if x.Load.Draining {
+			draining++
+		}
+	}
+	if draining > 0 && draining+gone == 2 && !g.f.scheduler.Draining() {
+		g.guard.Shrink(g.now())
 	}
 }
 
@@ -129,6 +150,6 @@ func (g *group) dropWitness(witness string) {
 	case now-g.noWitnessSince >= noWitnessFor:
 		g.noWitnessSince = 0
 		g.f.log.Info("no witness to be had: going on with two nodes", "match", g.match, "witness", l.Witness)
-		g.guard.Down(now, l.Standby, guard.Silence)
+		g.guard.Shrink(now)
 	}
 }

@@ -33,7 +33,7 @@ type createResponse struct {
 // Create has a match hosted by the node that suits it best. Errors are those of package admin; after admin.ErrUnreachable the match may have
 // been made.
 func (f *Failover) Create(ctx context.Context, o Order) (admin.Created, error) {
-	node, err := f.scheduler.Owner(ctx, o.Match, o.Spec.Game, o.Spec.Region)
+	node, err := f.scheduler.Owner(ctx, o.Match, o.Spec)
 	if err != nil {
 		return admin.Created{ID: o.Match}, err
 	}

@@ -2,172 +2,164 @@ package failover
 
 import (
 	"context"
-	"fmt"
+	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/cluster/replica"
 )
 
 const (
-	movesAtOnce = 8               // matches of a node that are moved at a time
-	MoveTime    = 5 * time.Second // for one of them
+	MoveTime = 5 * time.Second // timeout of one attempt to move a match
+
+	// Matches move minMoves at a time, or in moveRounds rounds if that is faster, so that a full node is empty in time.
+	minMoves   = 8
+	moveRounds = 32
+
+	moveAgain = 50 * time.Millisecond // pause between attempts
+	drainTime = time.Minute           // timeout of a drain that has no deadline
 )
 
-// moveAll moves all matches of this node elsewhere, those too that come meanwhile: another node that leaves may not have heard yet that
-// this one does too, and the owner of a match that this node stands by for may die. It returns how many stayed.
-func (f *Failover) moveAll(ctx context.Context) (left int) {
-	if f.peers.Alone() {
-		return f.host.Count()
+var (
+	errNobodyStays  = errors.New("no other node stays in this region")
+	errIncompatible = errors.New("no node that stays can load this version of the game")
+)
+
+// moveAll migrates all matches of this node, including those that arrive meanwhile: another leaving node may not know
+// yet that this one leaves too, and this node may take a match over. It returns when ctx ends, or when it has dealt with
+// every match and done reports true. The result says why each remaining match is still here.
+func (f *Failover) moveAll(ctx context.Context, done func() bool) map[*host.Match]error {
+	type outcome struct {
+		match *host.Match
+		err   error
 	}
-	slots := make(chan struct{}, movesAtOnce)
-	tried := map[*host.Match]bool{}
-	began := time.Now()
-	for waits := true; waits && ctx.Err() == nil; {
-		waits = f.waitForArrivals(ctx, time.Since(began) < replaceTime && f.holdsCopies()) // before the matches are listed
-		fresh := slices.DeleteFunc(f.host.Every(), func(h *host.Match) bool { return tried[h] })
-		waits = waits || len(fresh) > 0
-		var moving sync.WaitGroup
-		for _, h := range fresh {
-			tried[h] = true
-			moving.Go(func() {
-				slots <- struct{}{}
-				defer func() { <-slots }()
-				if err := f.MoveAway(ctx, h); err != nil {
-					f.log.Info("match not moved", "match", h.ID(), "err", err)
-				}
-			})
+	slots := make(chan struct{}, max(minMoves, f.host.Count()/moveRounds))
+	outcomes, moving := make(chan outcome), 0
+	tried := map[*host.Match]error{}
+	// start starts to move the matches that are new, and reports whether there is anything to wait for.
+	start := func() bool {
+		arriving := f.scheduler.Arriving() // before the matches are listed
+		for _, h := range f.host.Every() {
+			if _, ok := tried[h]; !ok {
+				tried[h] = nil
+				moving++
+				go func() { outcomes <- outcome{h, f.moveAway(ctx, h, slots)} }()
+			}
 		}
-		moving.Wait()
+		return arriving || moving > 0
 	}
-	return f.host.Count()
-}
-
-// waitForArrivals waits a moment for matches that are still to come, or may come; false if there are none.
-func (f *Failover) waitForArrivals(ctx context.Context, may bool) bool {
-	if !f.scheduler.Arriving() && !may {
-		return false
-	}
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(10 * time.Millisecond): // a guard takes them over at some time; that ends in matches
-		return true
-	}
-}
-
-// holdsCopies reports whether this node has copies of matches that can find another standby than their witness. Until they have one, a copy here may be
-// the last that is left.
-func (f *Failover) holdsCopies() bool {
-	others := 0 // that stay
-	for _, x := range f.peers.Nodes() {
-		if x.ID != f.self && x.State == member.Alive && !x.Load.Draining {
-			others++
+	poll := time.NewTicker(moveAgain)
+	defer poll.Stop()
+	for moving > 0 || ctx.Err() == nil {
+		if ctx.Err() == nil && !start() && done() && !start() { // a match may arrive while done runs
+			break
+		}
+		select {
+		case o := <-outcomes:
+			tried[o.match] = o.err
+			moving--
+		case <-poll.C:
 		}
 	}
-	return others >= 3 && len(f.Copies()) > 0
+	maps.DeleteFunc(tried, func(_ *host.Match, err error) bool { return err == nil })
+	return tried
 }
 
-// replaceTime is how long the owners of matches have to replace a standby that leaves. It takes them about a second.
-const replaceTime = 3 * time.Second
-
-// MoveAway moves a match to its standby, which has the state already, or else to the node that suits it best.
+// MoveAway migrates a match to its standby, which has the state already, or else to the node that suits it best. It
+// keeps trying until ctx ends, as long as a node stays that might take the match.
 func (f *Failover) MoveAway(ctx context.Context, h *host.Match) error {
-	ctx, cancel := context.WithTimeout(ctx, MoveTime)
-	defer cancel()
-	began := time.Now()
+	return f.moveAway(ctx, h, make(chan struct{}, 1))
+}
+
+// moveAway is MoveAway with a semaphore that is held during each attempt.
+func (f *Failover) moveAway(ctx context.Context, h *host.Match, slots chan struct{}) error {
+	var unfit []string              // nodes that cannot load the match
+	last := errors.New("timed out") // of the last attempt that ctx did not cut short
 	for {
 		select {
 		case <-h.Gone(): // it ended, or another drain has moved it
 			return nil
 		default:
 		}
-		target, err := f.moveTarget(ctx, h)
-		if err != nil && time.Since(began) > targetTimeout {
-			return err
+		candidates := f.scheduler.Successors()
+		if len(candidates) == 0 {
+			return errNobodyStays
 		}
-		if err == nil {
-			err = f.Move(ctx, h, target)
+		if !slices.ContainsFunc(candidates, func(id string) bool { return !slices.Contains(unfit, id) }) {
+			return errIncompatible
 		}
-		if err == nil || ctx.Err() != nil {
-			return err
-		}
-		select { // its list may just be changing
+		select {
+		case <-h.Gone():
+			return nil
 		case <-ctx.Done():
-			return err
+			return last
+		case slots <- struct{}{}:
+		}
+		refused, err := f.tryMove(ctx, h, unfit)
+		<-slots
+		if err == nil {
+			return nil
+		}
+		unfit = append(unfit, refused...)
+		if ctx.Err() == nil {
+			last = err
+		}
+		select {
+		case <-ctx.Done():
+			return last
 		case <-time.After(moveAgain):
 		}
 	}
 }
 
-// moveAgain is the pause between attempts to move a match.
-const moveAgain = 50 * time.Millisecond
-
-// targetTimeout is how long a match without a standby is given to find one, if there is no other node for it either.
-const targetTimeout = 300 * time.Millisecond
-
-// moveTarget returns the node that a match is moved to.
-func (f *Failover) moveTarget(ctx context.Context, h *host.Match) (string, error) {
-	witness := ""
-	if r := f.Record(h.ID()); r != nil {
-		if x, ok := f.peers.Node(r.Standby); ok && x.State == member.Alive && !x.Load.Draining && f.scheduler.Expect(h.ID(), r.Standby) {
-			return r.Standby, nil
-		}
-		witness = r.Witness
-	}
-	return f.scheduler.Target(ctx, h, witness)
-}
-
-// Leave is what a node does with its matches before it stops: it moves them, and leaves to their standbys what cannot be moved
-// in time. Only matches that nobody stands by for end.
-func (f *Failover) Leave(ctx context.Context) {
-	if f.peers.Alone() {
-		return
-	}
-	limit := time.Minute
-	if at, ok := ctx.Deadline(); ok {
-		limit = time.Until(at) * 6 / 10
-	}
-	moving, cancel := context.WithTimeout(ctx, limit)
+// tryMove makes one attempt to migrate a match to a node that is not in skip. It returns the nodes that turned out to be
+// unable to load the match.
+func (f *Failover) tryMove(ctx context.Context, h *host.Match, skip []string) (unfit []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, MoveTime)
 	defer cancel()
-	began := time.Now()
-	before := f.host.Count()
-	left := f.moveAll(moving)
-	f.log.Info("drained", "matches", before, "left", left, "took", time.Since(began))
-	for _, h := range f.host.Every() {
-		r := f.Record(h.ID())
-		switch {
-		case r == nil || r.Standby == "":
-			continue
-		case r.Need == guard.NeedAnswer || r.Need == guard.NeedMajority: // cut off: the others continue it, or have given it up
-			h.Retire(loop.OverMoved, "this node is out of reach of the others")
-			continue
-		case !r.Protected && !h.Internal(): // its last tick would wait for an answer that does not come
-			h.Retire(loop.OverShutdown, "the node stops")
-			continue
-		}
-		if x, ok := f.peers.Node(r.Standby); ok {
-			h.MoveTo(x.Meta.URL)
-		}
-		h.Retire(loop.OverMoved, "its standby goes on")
+	var standby, witness string
+	if r := f.Record(h.ID()); r != nil {
+		standby, witness = r.Standby, r.Witness
 	}
+	candidates := slices.DeleteFunc(f.scheduler.Successors(), func(id string) bool {
+		return slices.Contains(skip, id) || f.peers.Status(id) != peers.Alive
+	})
+	target := standby
+	if !slices.Contains(candidates, standby) || !f.scheduler.Expect(h.ID(), standby) {
+		others := slices.DeleteFunc(slices.Clone(candidates), func(id string) bool { return id == witness })
+		target, unfit, err = f.scheduler.Target(ctx, h, others)
+	}
+	if err != nil {
+		if slices.Contains(candidates, witness) { // a witness cannot become the owner, so it must leave the list first
+			_, lacks, witnessErr := f.scheduler.Target(ctx, h, []string{witness})
+			if g := f.get([]byte(h.ID())); g != nil && witnessErr == nil {
+				g.inbox.put(event{kind: eventShrink})
+			}
+			unfit = append(unfit, lacks...)
+		}
+		return unfit, err
+	}
+	if err = f.Move(ctx, h, target); errors.Is(err, replica.ErrRefused) {
+		unfit = append(unfit, target)
+	}
+	return unfit, err
 }
 
-// drain moves all matches away and takes part in nothing new from now on.
-func (f *Failover) drain(ctx context.Context) error {
+// drain migrates all matches, and takes part in nothing new from now on. Players can still enter matches that remain.
+func (f *Failover) drain(ctx context.Context) {
 	f.scheduler.Drain()
 	f.peers.ShareLoad()
-	f.host.Drain()
-	if left := f.moveAll(ctx); left > 0 {
-		return fmt.Errorf("%d matches could not be moved", left)
+	ctx, cancel := context.WithTimeout(ctx, drainTime)
+	defer cancel()
+	for _, err := range f.moveAll(ctx, func() bool { return true }) {
+		f.log.Warn("drain incomplete: the remaining matches continue here", "matches", f.host.Count(), "err", err)
+		return // one reason stands for all
 	}
-	return nil
 }
 
 // drains is the drain of this node that an operator asked for. It locks itself.
@@ -215,9 +207,7 @@ func (d *drains) close() {
 func (f *Failover) handleDrain(context.Context, string, peers.Nothing) (peers.Nothing, error) {
 	ok := f.drains.begin(func() {
 		f.log.Info("draining", "matches", f.host.Count())
-		if err := f.drain(f.peers.Life()); err != nil {
-			f.log.Warn("drain", "err", err)
-		}
+		f.drain(f.peers.Life())
 	})
 	if !ok {
 		return peers.Nothing{}, admin.ErrDraining

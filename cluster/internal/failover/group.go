@@ -57,6 +57,7 @@ type ownerTerm struct {
 	redirectedAt   int64        // caughtUpAt, when players were sent away last
 	offered        [2]string    // standby and witness that were offered last
 	noWitnessSince int64        // since when there is no node in place of a witness that is lost; 0: there is one
+	refusedBy      string       // the last node that could not load the match
 	delay          standbyDelay // of the standby
 }
 
@@ -178,6 +179,10 @@ func (g *group) handle(e *event) {
 		}
 	case eventMoveAt:
 		g.guard.MoveAt(now, e.tick)
+	case eventShrink:
+		g.guard.Shrink(now)
+	case eventExitCheck:
+		g.checkExit(e.check)
 	case eventMove:
 		g.startMove(e.text, e.done)
 	case eventMemberDraining:
@@ -228,6 +233,7 @@ func (g *group) replica(from string, b []byte) {
 		if g.source != nil {
 			err := g.source.Receive(from, &m)
 			if g.logDivergence(err); errors.Is(err, replica.ErrRefused) { // the guard need not wait for it
+				g.refusedBy = from
 				g.guard.Unable(g.now(), from)
 			}
 		}

@@ -9,14 +9,15 @@ const inboxLimit = 1024
 // event is one thing that a group has to look at. Which fields count is at the kind.
 type event struct {
 	kind  eventKind
-	from  string // node
-	body  []byte // eventOwnership, eventJournal; both and eventSnapshot are the mail of other nodes
-	tick  uint32 // eventTick, eventFrozen
-	text  string // eventCandidates: standby. eventMove: target
-	also  string // eventCandidates: witness
-	unfit bool   // eventCandidates: a node that was asked to stand by has not got the rules
-	err   error  // eventLinkDown
-	snap  any    // eventSnapshot: *replica.Snapshot
+	from  string     // node
+	body  []byte     // eventOwnership, eventJournal; both and eventSnapshot are the mail of other nodes
+	tick  uint32     // eventTick, eventFrozen
+	text  string     // eventCandidates: standby. eventMove: target
+	also  string     // eventCandidates: witness
+	unfit bool       // eventCandidates: a node that was asked to stand by has not got the rules
+	err   error      // eventLinkDown
+	snap  any        // eventSnapshot: *replica.Snapshot
+	check *exitCheck // eventExitCheck
 	done  chan error
 }
 
@@ -35,6 +36,8 @@ const (
 	eventMatchOver                           // the match is over, and its end has left
 	eventEndedElsewhere                      // the directory says that the match is over as of the epoch in tick
 	eventMoveAt                              // the last tick here, of a match that moves
+	eventShrink                              // the match is to continue without its standby and witness
+	eventExitCheck                           // this node wants to exit
 	eventMove                                // an operator wants the match on another node
 	eventMemberDraining                      // a member of the list is about to leave
 	eventClaimed                             // the list of the epoch in tick is on record; err: it is not

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/replica"
 )
 
 // moveAhead is how many ticks before the last one here everybody is told where the match goes.
@@ -35,6 +36,15 @@ func (g *group) moveReady(target string) {
 	g.running.HoldOrders() // before the clock is read: ticks follow that take all that came before
 	tick, _ := g.running.Clock()
 	g.inbox.put(event{kind: eventMoveAt, tick: tick + moveAhead})
+}
+
+// moveFailed reports that the match did not reach the target.
+func (g *group) moveFailed(target string) {
+	if target == g.refusedBy {
+		g.moveDone(replica.ErrRefused)
+		return
+	}
+	g.moveDone(errors.New("the other node did not keep up"))
 }
 
 // moveDone tells who waits what became of a move. If the match is still here, it goes on here.

@@ -44,6 +44,9 @@ func (g *group) takeOver(a *guard.Action) {
 	}
 	g.running, g.ownerTerm = h, ownerTerm{}
 	g.handedOver.Store(nil)
+	if !g.f.scheduler.Draining() {
+		g.inbox.put(event{kind: eventMemberDraining}) // the previous owner may be one of several that leave
+	}
 	g.show()
 	what := "match taken over"
 	if h.Internal() {
@@ -56,10 +59,11 @@ func (g *group) takeOver(a *guard.Action) {
 func (g *group) stepDown(a *guard.Action) {
 	h := g.running
 	g.running, g.source = nil, nil
-	g.moveDone(nil) // wherever it is now, it is not here
+	g.moveDone(nil)          // wherever it is now, it is not here
 	if h == nil {
 		return
 	}
+	g.guard.Dropped(g.now()) // the state goes with the match: as a standby this node needs a new copy to take over
 	if r := a.Record; a.Why != guard.Over && r.Owner != g.f.self {
 		// The new owner may die before it has told anybody: then the directory must know whose death it is that ends the match.
 		g.handedOver.Store(&handedOver{owner: r.Owner, epoch: r.Epoch, at: time.Now()})

@@ -72,9 +72,6 @@ func (h *Host) Methods() map[string]peers.Method {
 	return map[string]peers.Method{"matches": peers.Handle(h.handleMatches), "announce": peers.Handle(h.handleAnnounce)}
 }
 
-// Drain lets no more matches and players in.
-func (h *Host) Drain() { h.cfg.Edge.Drain() }
-
 // Games are the rules that this node has.
 func (h *Host) Games() Games { return h.cfg.Games }
 

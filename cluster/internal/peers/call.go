@@ -186,6 +186,11 @@ type remoteError struct {
 func (e *remoteError) Error() string { return e.text }
 func (e *remoteError) Unwrap() error { return e.err }
 
+// NoAnswer returns an admin.ErrUnreachable that names the node.
+func NoAnswer(node string) error {
+	return &remoteError{"node " + node + " does not answer", admin.ErrUnreachable}
+}
+
 // FromCallError makes of what a call to a node failed with an error of package admin.
 func FromCallError(node string, err error) error {
 	var remote *link.Error

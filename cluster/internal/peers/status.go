@@ -81,7 +81,7 @@ func (p *Peers) Changes(now time.Time, orphans func(node string) bool) (list []C
 	here := living(p.view)
 	p.majority.look(now, here, p.exited, p.broken)
 	p.followLocked(now, here)
-	most := !p.majority.minority(here) && (!bereft || p.confirmLocked(now, here))
+	most := !p.majority.minority(here) && !p.patientLocked(now) && (!bereft || p.confirmLocked(now, here))
 	for _, x := range p.view.Nodes {
 		was, known := p.reported[x.ID]
 		switch {
@@ -103,6 +103,29 @@ func (p *Peers) Changes(now time.Time, orphans func(node string) bool) (list []C
 	}
 	p.forgetLocked()
 	return list
+}
+
+// drainPatience is how much longer the matches of a silent node are kept while another node drains.
+const drainPatience = 12 * time.Second
+
+// patientLocked reports whether it is too early to declare the matches of a silent node lost, because a node drains.
+// A migration leaves a match without a usable standby for a moment, so a stall must not cost it. Nodes that drain also
+// never make a majority for that decision. The caller holds mu.
+func (p *Peers) patientLocked(now time.Time) bool {
+	draining, staying, silent, recent := 0, 0, 0, false
+	for _, x := range p.view.Nodes {
+		switch {
+		case x.State == member.Left, p.exited[x.ID]:
+		case x.State == member.Alive && x.Load.Draining:
+			draining++
+		case x.State == member.Alive:
+			staying++
+		case !x.Load.Draining:
+			silent++
+			recent = recent || now.Sub(x.Since) < drainPatience
+		}
+	}
+	return draining > 0 && silent > 0 && (recent || staying <= silent)
 }
 
 // forgetLocked forgets what is known of nodes that are in the view no more. The caller holds mu.

@@ -34,6 +34,10 @@ type Backup struct {
 	Unused  bool        `json:"unused,omitempty"`
 }
 
+func (m Result) backup(deliver bool) Backup {
+	return Backup{Result: m.Match, Spec: m.Spec, Key: m.Key, Deliver: deliver, Unused: m.Unused}
+}
+
 // Delivered tells a node that results which it keeps have been delivered.
 type Delivered struct {
 	Matches []string `json:"matches"`
@@ -140,6 +144,9 @@ func (s *Store) Keep(from string, b Backup) error {
 	if s.recent.learn(m) {
 		s.file.add(m)
 	}
+	if s.leaving.Load() { // checked last: if it is false, HandOver will see the result
+		return admin.ErrDraining
+	}
 	return nil
 }
 
@@ -154,7 +161,7 @@ func (s *Store) replicate(m Result, first string) string {
 	if s.peers == nil {
 		return ""
 	}
-	in := Backup{Result: m.Match, Spec: m.Spec, Key: m.Key, Deliver: s.hook != nil && !m.Unused, Unused: m.Unused}
+	in := m.backup(s.hook != nil && !m.Unused)
 	for _, node := range s.backupNodes(m.ID, first) {
 		ctx, cancel := context.WithTimeout(s.life, backupTime)
 		err := s.peers.Keep(ctx, node, in)

@@ -28,6 +28,13 @@ func (p nodes) Others() (stay, leave []string) {
 	return stay, leave
 }
 
+func (p nodes) Staying() (ids []string) {
+	for _, x := range p.Peers.Staying() {
+		ids = append(ids, x.ID)
+	}
+	return ids
+}
+
 func (p nodes) Keep(ctx context.Context, node string, b Backup) error {
 	_, err := peers.Call[peers.Nothing](ctx, p.Peers, node, "result_keep", b)
 	return err

@@ -13,7 +13,7 @@ const keepRecent = 1000
 type recent struct {
 	mu    sync.Mutex // guards the following
 	byID  map[string]Result
-	order []string // ids, in the order in which they came
+	order []string // ids, the oldest first
 	count [2]int   // of them, those that somebody entered, and the others; each at most keepRecent
 }
 
@@ -21,23 +21,22 @@ type recent struct {
 func (r *recent) put(m Result) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.putLocked(m)
-}
-
-func (r *recent) putLocked(m Result) {
-	if r.byID == nil {
-		r.byID = map[string]Result{}
-	}
 	if _, again := r.byID[m.ID]; again {
 		r.forgetLocked(slices.Index(r.order, m.ID))
 	}
+	r.insertLocked(len(r.order), m)
+}
+
+func (r *recent) insertLocked(i int, m Result) {
+	if r.byID == nil {
+		r.byID = map[string]Result{}
+	}
 	kind := kindOf(m)
-	if r.count[kind] >= keepRecent {
+	r.order = slices.Insert(r.order, i, m.ID)
+	r.byID[m.ID] = m
+	if r.count[kind]++; r.count[kind] > keepRecent {
 		r.forgetLocked(slices.IndexFunc(r.order, func(id string) bool { return kindOf(r.byID[id]) == kind }))
 	}
-	r.order = append(r.order, m.ID)
-	r.byID[m.ID] = m
-	r.count[kind]++
 }
 
 // kindOf is the index into recent.count.
@@ -62,7 +61,12 @@ func (r *recent) learn(m Result) bool {
 	if _, known := r.byID[m.ID]; known {
 		return false
 	}
-	r.putLocked(m)
+	// It may be older than others, as in a handover, and must not push a newer one out.
+	i := len(r.order)
+	for i > 0 && r.byID[r.order[i-1]].Ended.After(m.Ended) {
+		i--
+	}
+	r.insertLocked(i, m)
 	return true
 }
 

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 )
@@ -33,6 +34,8 @@ type Peers interface {
 	Alive(node string) bool
 	// Others returns the other nodes that are alive: those that stay, and those that are about to leave.
 	Others() (stay, leave []string)
+	// Staying returns the other nodes that have neither exited nor begun to leave, including silent ones.
+	Staying() []string
 	// Keep has a node keep a result, see Store.Keep.
 	Keep(ctx context.Context, node string, b Backup) error
 	// Delivered tells a node that results which it keeps have been delivered, see Store.Delivered.
@@ -67,8 +70,9 @@ type Store struct {
 	life  context.Context
 	end   context.CancelFunc
 
-	recent  recent  // locks itself
-	backups backups // locks itself
+	recent  recent      // locks itself
+	backups backups     // locks itself
+	leaving atomic.Bool // HandOver has begun: results of other nodes are refused
 
 	mu      sync.Mutex // guards the following
 	syncing bool       // a goroutine is at syncBackups
@@ -133,7 +137,7 @@ func (s *Store) Get(match string) (Result, bool) { return s.recent.get(match) }
 // Keyed returns the result of the last match here that a key has made.
 func (s *Store) Keyed(hash []byte) (Result, bool) { return s.recent.keyed(hash) }
 
-// All returns the results that this node has, in the order in which it got them.
+// All returns the results that this node has, the oldest first.
 func (s *Store) All() []Result { return s.recent.all() }
 
 // Reload reads the secret of the webhook anew; use signs with it from then on. use is nil where there is no webhook.

@@ -55,6 +55,11 @@ func (p peer) Others() (stay, leave []string) {
 	return stay, nil
 }
 
+func (p peer) Staying() []string {
+	stay, _ := p.Others()
+	return stay
+}
+
 func (p peer) Keep(_ context.Context, node string, b Backup) error {
 	s, err := p.get(node)
 	if err != nil {

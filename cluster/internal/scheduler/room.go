@@ -56,12 +56,13 @@ type roomRequest struct {
 	Hold  bool    `json:"hold,omitempty"`  // keep room for reserveFor, if
 	Limit float64 `json:"limit,omitempty"` // the load is not above this
 	Move  bool    `json:"move,omitempty"`  // the match is about to be moved there
+	Seats int     `json:"seats,omitempty"` // of the match; 0: the game's default
 	Rules
 }
 
 type roomResponse struct {
 	Status place.Status `json:"status"`
-	Load   float64      `json:"load"`            // matches that run here, or have a copy here, and those that room is kept for
+	Load   float64      `json:"load"`            // see usage.load; for a copy, the number of copies here
 	Unfit  bool         `json:"unfit,omitempty"` // refused for lack of the rules
 }
 
@@ -86,31 +87,32 @@ func (s *Scheduler) handleReserve(_ context.Context, _ string, in roomRequest) (
 	s.making.Lock()
 	defer s.making.Unlock()
 	s.expireLocked()
-	taken := s.host.Count() + len(s.reserved)
+	used, seats := s.usageLocked(), s.seats(in)
 	_, held := s.reserved[in.Match]
 	extra, unfit := s.penalty(in.Rules)
-	got.Load = float64(taken) + extra
+	got.Load = used.load(seats, s.cfg.MaxPlayers) + extra
+	crowded := used.connections >= s.cfg.MaxPlayers && !in.Move // players who resume are admitted beyond the limit
 	switch {
 	case held || s.cfg.Made(in.Match):
 		got.Status = place.Exists
 	case unfit:
 		got.Status, got.Unfit = place.Refused, true
-	case s.draining.Load() || taken >= s.cfg.MaxMatches:
+	case s.draining.Load() || used.matches >= s.cfg.MaxMatches || crowded:
 		got.Status = place.Refused
 	case in.Hold && got.Load > in.Limit:
 		got.Status = place.Risen
 	case in.Hold:
 		got.Status = place.Held
-		s.reserved[in.Match] = time.Now()
-		got.Load++
+		s.reserved[in.Match] = reservation{time.Now(), seats}
+		got.Load += weight(seats)
 	}
 	return got, nil
 }
 
 // expireLocked drops reservations that were not used in time. The caller holds making.
 func (s *Scheduler) expireLocked() {
-	for match, at := range s.reserved {
-		if time.Since(at) > reserveFor {
+	for match, r := range s.reserved {
+		if time.Since(r.at) > reserveFor {
 			delete(s.reserved, match)
 		}
 	}

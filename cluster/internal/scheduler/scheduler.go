@@ -23,8 +23,10 @@ type Config struct {
 	Host       *host.Host
 	Region     string // of this node
 	MaxMatches int    // that run here at once
-	MaxPlayers int
+	MaxPlayers int    // connections
 
+	// Connections returns how many connections of players are open here.
+	Connections func() int
 	// Made says whether a match runs here, or is over and has its result here.
 	Made func(match string) bool
 	// Copies returns the matches of which there is a copy here.
@@ -42,8 +44,8 @@ type Scheduler struct {
 	ticks    tickTimes // owned by the caller of Measure
 	arrivals arrivals  // locks itself
 
-	making   sync.Mutex           // held while a match is made, see Use; guards the following
-	reserved map[string]time.Time // matches that room is kept for, and since when
+	making   sync.Mutex             // held while a match is made, see Use; guards the following
+	reserved map[string]reservation // by match
 
 	mu   sync.Mutex           // guards the following
 	held map[string]time.Time // matches that room for a copy is kept for, and since when
@@ -51,7 +53,7 @@ type Scheduler struct {
 
 // New makes the Scheduler of a node.
 func New(cfg Config) *Scheduler {
-	return &Scheduler{cfg: cfg, peers: cfg.Peers, host: cfg.Host, reserved: map[string]time.Time{}, held: map[string]time.Time{}}
+	return &Scheduler{cfg: cfg, peers: cfg.Peers, host: cfg.Host, reserved: map[string]reservation{}, held: map[string]time.Time{}}
 }
 
 // Methods are what other nodes may call.
@@ -59,44 +61,85 @@ func (s *Scheduler) Methods() map[string]peers.Method {
 	return map[string]peers.Method{"reserve": peers.Handle(s.handleReserve), "stand": peers.Handle(s.handleStand)}
 }
 
-// Owner has the node that suits a new match best keep room for it. Errors: admin.ErrRegion, admin.ErrDraining, admin.ErrFull.
-func (s *Scheduler) Owner(ctx context.Context, match, game, region string) (string, error) {
-	nodes := slices.DeleteFunc(s.nodes(), func(x place.Node) bool { return s.peers.Status(x.ID) != peers.Alive })
-	ranked, err := place.Candidates(nodes, match, region)
+// Owner has the node that suits a new match best keep room for it. Errors: admin.ErrRegion, admin.ErrDraining,
+// admin.ErrFull, and admin.ErrUnreachable if a node that may have room does not answer.
+func (s *Scheduler) Owner(ctx context.Context, match string, spec admin.MatchSpec) (string, error) {
+	all := s.nodes()
+	reachable := slices.DeleteFunc(slices.Clone(all), func(x place.Node) bool { return s.peers.Status(x.ID) != peers.Alive })
+	ranked, err := place.Candidates(reachable, match, spec.Region)
 	if err != nil {
-		return "", apiError(err, region)
+		if silent, _ := place.Candidates(all, match, spec.Region); len(silent) > 0 {
+			return "", peers.NoAnswer(silent[0])
+		}
+		return "", apiError(err, spec.Region)
 	}
-	return s.reserve(ctx, roomRequest{Match: match, Rules: Rules{Game: game}}, ranked)
+	node, _, err := s.reserve(ctx, roomRequest{Match: match, Seats: spec.Seats, Rules: Rules{Game: spec.Game}}, ranked)
+	return node, err
 }
 
-// Target has a node keep room for a match that is moved away from here, and tells it that the match is about to come. witness is not asked.
-func (s *Scheduler) Target(ctx context.Context, m *host.Match, witness string) (string, error) {
-	nodes := slices.DeleteFunc(s.nodes(), func(x place.Node) bool { return x.ID == s.peers.ID() || x.ID == witness })
-	ranked, err := place.Candidates(nodes, m.ID(), s.cfg.Region)
-	if err != nil {
-		return "", err
-	}
-	target, err := s.reserve(ctx, roomRequest{Match: m.ID(), Rules: RulesOf(m)}, ranked)
-	if err == nil && !s.Expect(m.ID(), target) {
-		err = admin.ErrFull
-	}
-	return target, err
-}
-
-// reserve has the best of some nodes keep room for a match.
-func (s *Scheduler) reserve(ctx context.Context, what roomRequest, ranked []string) (string, error) {
-	search := place.NewSearch(ranked)
-	for asks := search.Next(); asks != nil; asks = search.Next() {
-		replies, _ := s.ask(ctx, "reserve", what, asks)
-		for _, r := range replies {
-			search.Answer(r)
+// Successors returns the nodes that may take this node's matches, now or when they answer again.
+func (s *Scheduler) Successors() (ids []string) {
+	for _, x := range s.peers.Staying() {
+		if s.cfg.Region == "" || x.Meta.Region == s.cfg.Region {
+			ids = append(ids, x.ID)
 		}
 	}
-	node, ok := search.Winner()
-	if !ok {
-		return "", admin.ErrFull
+	return ids
+}
+
+// Stayers asks the other nodes whether they stay, and returns those that confirm it. A node drains before it asks, so
+// of two nodes that leave together at least one learns of the other, however slow gossip is.
+func (s *Scheduler) Stayers(ctx context.Context) map[string]bool {
+	var asks []place.Ask
+	for _, x := range s.peers.Staying() {
+		if s.peers.Status(x.ID) == peers.Alive {
+			asks = append(asks, place.Ask{Node: x.ID})
+		}
 	}
-	return node, nil
+	stays := map[string]bool{}
+	for _, r := range s.ask(ctx, "stand", roomRequest{}, asks) {
+		stays[r.Node] = r.Status != place.Refused
+	}
+	return stays
+}
+
+// Target has one of the candidates keep room for a match that is moved away from here, and tells that node that the
+// match is about to come. unfit are candidates that cannot load the match.
+func (s *Scheduler) Target(ctx context.Context, m *host.Match, candidates []string) (node string, unfit []string, err error) {
+	if len(candidates) == 0 {
+		return "", nil, errors.New("no node that stays is reachable")
+	}
+	nodes := slices.DeleteFunc(s.nodes(), func(x place.Node) bool { return !slices.Contains(candidates, x.ID) })
+	ranked, err := place.Candidates(nodes, m.ID(), "")
+	if err != nil {
+		return "", nil, apiError(err, "")
+	}
+	node, unfit, err = s.reserve(ctx, roomRequest{Match: m.ID(), Seats: m.Header().Seats, Move: true, Rules: RulesOf(m)}, ranked)
+	if err == nil && !s.Expect(m.ID(), node) {
+		err = fmt.Errorf("node %s drains or does not answer", node)
+	}
+	return node, unfit, err
+}
+
+// reserve has the best of some nodes keep room for a match. unfit are nodes that cannot load it.
+func (s *Scheduler) reserve(ctx context.Context, what roomRequest, ranked []string) (node string, unfit []string, err error) {
+	err = admin.ErrFull
+	search := place.NewSearch(ranked)
+	for asks := search.Next(); asks != nil; asks = search.Next() {
+		for _, r := range s.ask(ctx, "reserve", what, asks) {
+			search.Answer(r.Reservation)
+			if r.unfit {
+				unfit = append(unfit, r.Node)
+			}
+			if r.err != nil {
+				err = peers.NoAnswer(r.Node)
+			}
+		}
+	}
+	if node, ok := search.Winner(); ok {
+		return node, unfit, nil
+	}
+	return "", unfit, err
 }
 
 // Want says which nodes are wanted for a match of this node.
@@ -120,10 +163,9 @@ func (s *Scheduler) Companions(match string, want Want) (standby, witness string
 		free := slices.DeleteFunc(slices.Clone(nodes), func(x place.Node) bool { return x.ID == want.Current || slices.Contains(want.Slow, x.ID) })
 		search := place.NewSearch(place.Standbys(free, self, match))
 		for asks := search.Next(); asks != nil; asks = search.Next() {
-			replies, without := s.ask(s.peers.Life(), "stand", roomRequest{Match: match, Rules: want.Rules}, asks)
-			unfit = unfit || without > 0
-			for _, r := range replies {
-				search.Answer(r)
+			for _, r := range s.ask(s.peers.Life(), "stand", roomRequest{Match: match, Rules: want.Rules}, asks) {
+				search.Answer(r.Reservation)
+				unfit = unfit || r.unfit
 			}
 		}
 		standby, _ = search.Winner()
@@ -145,8 +187,7 @@ func (s *Scheduler) firstThere(match string, ranked []string) string {
 		for i := range asks {
 			asks[i].Node = ranked[i]
 		}
-		replies, _ := s.ask(s.peers.Life(), "stand", roomRequest{Match: match}, asks)
-		for _, r := range replies {
+		for _, r := range s.ask(s.peers.Life(), "stand", roomRequest{Match: match}, asks) {
 			if r.Status != place.Refused {
 				return r.Node
 			}
@@ -159,7 +200,7 @@ func (s *Scheduler) firstThere(match string, ranked []string) string {
 // Expect tells a node that a match is about to be moved to it. It is false if the node leaves, which gossip may not have told yet,
 // or cannot be asked.
 func (s *Scheduler) Expect(match, node string) bool {
-	got, _ := s.ask(s.peers.Life(), "stand", roomRequest{Match: match, Move: true}, []place.Ask{{Node: node}})
+	got := s.ask(s.peers.Life(), "stand", roomRequest{Match: match, Move: true}, []place.Ask{{Node: node}})
 	return got[0].Status != place.Refused
 }
 
@@ -176,6 +217,7 @@ func (s *Scheduler) nodes() []place.Node {
 		zone, _, _ := net.SplitHostPort(x.Meta.Link) // "" of a node alone
 		list = append(list, place.Node{
 			ID: x.ID, Region: x.Meta.Region, Zone: zone, Draining: x.Load.Draining, Matches: x.Load.Matches, Free: x.Load.FreeMatches,
+			Load: float64(x.Load.Players) / float64(max(1, x.Load.Players+x.Load.FreePlayers)),
 		})
 	}
 	return list
@@ -192,19 +234,23 @@ func apiError(err error, region string) error {
 	}
 }
 
-// ask asks nodes at once, for room for a match ("reserve") or for its copy ("stand"), and says how many have not got the rules. A node that does
-// not answer counts as one that refuses.
-func (s *Scheduler) ask(ctx context.Context, method string, what roomRequest, asks []place.Ask) ([]place.Reservation, int32) {
-	var unfit atomic.Int32
+// reply is a node's answer to a roomRequest. Its status is place.Refused if unfit or err is set.
+type reply struct {
+	place.Reservation
+	unfit bool  // the node cannot load the match
+	err   error // the node did not answer
+}
+
+// ask asks nodes in parallel for room for a match ("reserve") or for its copy ("stand").
+func (s *Scheduler) ask(ctx context.Context, method string, what roomRequest, asks []place.Ask) []reply {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	replies := make([]place.Reservation, len(asks))
+	replies := make([]reply, len(asks))
 	var all sync.WaitGroup
 	for i, a := range asks {
 		all.Go(func() {
 			if !s.knows(a.Node, what.Format) {
-				unfit.Add(1)
-				replies[i] = place.Reservation{Node: a.Node, Status: place.Refused}
+				replies[i] = reply{Reservation: place.Reservation{Node: a.Node, Status: place.Refused}, unfit: true}
 				return
 			}
 			in := what
@@ -216,12 +262,9 @@ func (s *Scheduler) ask(ctx context.Context, method string, what roomRequest, as
 			if errors.Is(err, admin.ErrUnreachable) {
 				s.peers.Suspect(a.Node)
 			}
-			if got.Unfit {
-				unfit.Add(1)
-			}
-			replies[i] = place.Reservation{Node: a.Node, Status: got.Status, Load: got.Load}
+			replies[i] = reply{place.Reservation{Node: a.Node, Status: got.Status, Load: got.Load}, got.Unfit, err}
 		})
 	}
 	all.Wait()
-	return replies, unfit.Load()
+	return replies
 }

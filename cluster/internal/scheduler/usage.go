@@ -1,0 +1,67 @@
+package scheduler
+
+import "time"
+
+const (
+	// seatsPerMatch is the size up to which a match adds 1 to the load; a larger one adds proportionally more. Nodes of
+	// earlier releases report their number of matches, so the unit stays comparable during an upgrade.
+	seatsPerMatch = 20
+
+	// Penalties put a node behind all nodes that do not have them.
+	overbookedPenalty = 1e4 // the players would not fit if all matches filled up
+	crowdedPenalty    = 1e5 // the players would not fit now
+)
+
+// reservation is room that is kept for a match.
+type reservation struct {
+	at    time.Time
+	seats int
+}
+
+// usage is what the running and reserved matches of a node take up.
+type usage struct {
+	matches     int
+	seats       int // whether taken or not
+	weight      float64
+	connections int
+}
+
+func weight(seats int) float64 { return max(1, float64(seats)/seatsPerMatch) }
+
+func (u *usage) add(seats int) {
+	u.matches++
+	u.seats += seats
+	u.weight += weight(seats)
+}
+
+// load ranks the node for a new match with so many seats; the lowest wins. Seats are no hard limit, because many
+// matches never fill up.
+func (u usage) load(seats, maxPlayers int) float64 {
+	switch {
+	case u.connections+seats > maxPlayers:
+		return crowdedPenalty + float64(u.connections-maxPlayers)/float64(maxPlayers)*overbookedPenalty + u.weight
+	case u.seats+seats > maxPlayers:
+		return overbookedPenalty + u.weight
+	}
+	return u.weight
+}
+
+// usageLocked adds up this node's matches. The caller holds making.
+func (s *Scheduler) usageLocked() usage {
+	u := usage{connections: s.cfg.Connections()}
+	for _, m := range s.host.All() {
+		u.add(m.Header().Seats)
+	}
+	for _, r := range s.reserved {
+		u.add(r.seats)
+	}
+	return u
+}
+
+// seats returns the size of the match that a request is about.
+func (s *Scheduler) seats(in roomRequest) int {
+	if def, err := s.host.Games().Find(in.Game); in.Seats == 0 && err == nil {
+		return def.WithDefaults().Seats
+	}
+	return in.Seats
+}

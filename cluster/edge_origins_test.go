@@ -52,7 +52,8 @@ func TestPagesOfOtherNodesAreOwnOrigins(t *testing.T) {
 			"http://foreign.example.com", "http://foreign.example.com:" + port, "http://one.example.com",
 			"https://one.example.com:8443", "http://localhost", second.AdminURL(), "null",
 		} {
-			if socket, call := pageStatus(t, n, origin); socket != http.StatusForbidden || call != http.StatusForbidden {
+			socket, call := pageStatus(t, n, origin)
+			if socket != http.StatusForbidden || call != http.StatusForbidden {
 				t.Errorf("%s: statuses %d and %d, want 403", origin, socket, call)
 			}
 		}

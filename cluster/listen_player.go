@@ -48,7 +48,8 @@ func (n *Node) openPlayer() error {
 	n.wire(origins)
 	n.player.ForPlayers(n.behindProxies(n.players.Handler()), secure, n.cfg.Log)
 	if files := n.cfg.net.files; files > 0 && uint64(n.cfg.MaxPlayers) > files {
-		n.cfg.Log.Warn("there is no room for so many players: each takes a file (ulimit -n, LimitNOFILE)", "max_players", n.cfg.MaxPlayers, "files", files)
+		n.cfg.Log.Warn("there is no room for so many players: each takes a file (ulimit -n, LimitNOFILE)",
+			"max_players", n.cfg.MaxPlayers, "files", files)
 	}
 	n.limiter = listener.NewLimiter(n.cfg.net.files, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
 	n.player.Watch(n.limiter.State)

@@ -47,7 +47,8 @@ func TestMain(m *testing.M) {
 	}
 	defer os.RemoveAll(dir)
 	program = filepath.Join(dir, "overtime")
-	if out, err := exec.Command("go", "build", "-C", "../..", "-o", program, "./cmd/overtime").CombinedOutput(); err != nil {
+	build := exec.Command("go", "build", "-C", "../..", "-o", program, "./cmd/overtime")
+	if out, err := build.CombinedOutput(); err != nil {
 		log.Fatalf("%v: %s", err, out)
 	}
 	os.Setenv("PEBBLE_VA_NOSLEEP", "1")

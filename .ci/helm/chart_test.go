@@ -175,7 +175,8 @@ func TestBadValuesAreExplained(t *testing.T) {
 
 func TestNumericTag(t *testing.T) {
 	objects := render(t, variants(t)["full"]...)
-	if image := objects["StatefulSet mygame"].Spec.Template.Spec.Containers[0].Image; !strings.HasSuffix(image, ":20260101") {
+	image := objects["StatefulSet mygame"].Spec.Template.Spec.Containers[0].Image
+	if !strings.HasSuffix(image, ":20260101") {
 		t.Errorf("image %s", image)
 	}
 }

@@ -86,7 +86,8 @@ func TestInstall(t *testing.T) {
 		}
 
 		deploy("--set", "existingSecret=own")
-		if volumes := run("kubectl", "get", "statefulset", "mygame", "-o", "jsonpath={..secretName}"); volumes != "own" {
+		volumes := run("kubectl", "get", "statefulset", "mygame", "-o", "jsonpath={..secretName}")
+		if volumes != "own" {
 			t.Errorf("%s: with existingSecret the pods mount %q", name, volumes)
 		}
 	}

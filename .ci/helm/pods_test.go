@@ -138,7 +138,10 @@ func TestPods(t *testing.T) {
 			t.Errorf("the start warns: %s", early)
 		}
 		for _, p := range []probe{node.LivenessProbe, node.ReadinessProbe} {
-			until(t, p.HTTPGet.Path, func() bool { status, _ := call("GET", urls[1]+p.HTTPGet.Path, ""); return status == 200 })
+			until(t, p.HTTPGet.Path, func() bool {
+				status, _ := call("GET", urls[1]+p.HTTPGet.Path, "")
+				return status == http.StatusOK
+			})
 		}
 		if status, body := call("POST", urls[2]+"/v1/matches", "read"); status != http.StatusForbidden {
 			t.Errorf("with the read-only key: %d %s", status, body)

@@ -104,18 +104,16 @@ func (d *dir) serve(w http.ResponseWriter, r *http.Request, name string, info fs
 		}
 		content = bytes.NewReader(body)
 	}
-	var send http.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		http.ServeContent(w, r, "", time.Time{}, content)
-	})
+	var h http.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { send(w, r, content) })
 	etag := `"` + e.file.Hash + `"`
 	if e.stream && wants(r, "gzip") {
-		send, etag = gzhttp.GzipHandler(send), "W/"+etag
+		h, etag = gzhttp.GzipHandler(h), "W/"+etag
 	} else if e.stream || e.file.Gzip != nil {
 		w.Header().Add("Vary", "Accept-Encoding")
 	}
 	setHeaders(w.Header(), e.file.Type)
 	w.Header().Set("ETag", etag)
-	send.ServeHTTP(w, r)
+	h.ServeHTTP(w, r)
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"io"
 	"net/http"
 	"strconv"
 	"strings"
@@ -49,7 +50,31 @@ func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Content-Encoding", "gzip")
 	}
 	h.Set("ETag", `"`+etag+`"`)
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
+	send(w, r, bytes.NewReader(body))
+}
+
+// stallTimeout is how long a client may take for each part of a file, about 32 KiB.
+const stallTimeout = 30 * time.Second
+
+// send answers with content, honouring conditional and range requests. The server's write timeout does not cut off a
+// download that makes progress: a game of 50 MB takes minutes on a slow connection.
+func send(w http.ResponseWriter, r *http.Request, content io.ReadSeeker) {
+	// ServeContent reads several ranges on a goroutine that can outlive the request, and must not touch w then.
+	if !strings.Contains(r.Header.Get("Range"), ",") {
+		content = progress{content, http.NewResponseController(w)}
+	}
+	http.ServeContent(w, r, "", time.Time{}, content)
+}
+
+// progress extends the write deadline whenever the next part is read.
+type progress struct {
+	io.ReadSeeker
+	response *http.ResponseController
+}
+
+func (p progress) Read(b []byte) (int, error) {
+	_ = p.response.SetWriteDeadline(time.Now().Add(stallTimeout)) // fails only where there are no deadlines
+	return p.ReadSeeker.Read(b)
 }
 
 func setHeaders(h http.Header, contentType string) {

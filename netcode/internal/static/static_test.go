@@ -7,10 +7,12 @@ import (
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 )
 
@@ -122,4 +124,31 @@ func TestPaths(t *testing.T) {
 			t.Errorf("%s: status %d", path, w.Code)
 		}
 	}
+}
+
+// slowClient takes 4 KiB a second, on a connection with a write deadline.
+type slowClient struct {
+	*httptest.ResponseRecorder
+	deadline time.Time
+}
+
+func (c *slowClient) SetWriteDeadline(t time.Time) error { c.deadline = t; return nil }
+
+func (c *slowClient) Write(b []byte) (int, error) {
+	if time.Sleep(time.Duration(len(b)) * time.Second / 4096); time.Now().After(c.deadline) {
+		return 0, os.ErrDeadlineExceeded
+	}
+	return c.ResponseRecorder.Write(b)
+}
+
+func TestSlowDownloadsFinish(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		body := make([]byte, 1<<20)
+		for _, h := range []http.Handler{NewFile("", body), Handler(fstest.MapFS{"game": {Data: body}}, nil)} {
+			c := &slowClient{httptest.NewRecorder(), time.Now().Add(30 * time.Second)}
+			if h.ServeHTTP(c, httptest.NewRequest("GET", "/game", nil)); c.Body.Len() != len(body) {
+				t.Errorf("%T: cut off after %d bytes", h, c.Body.Len())
+			}
+		}
+	})
 }

@@ -59,7 +59,7 @@ func (c Config) normalize() (Config, error) {
 	}
 	c.Domains, c.Directory = names, cmp.Or(c.Directory, acme.LetsEncryptURL)
 	if c.Data == "" {
-		return c, errors.New("--domain requires --data DIR to store the certificate: CAs limit how often they issue one")
+		return c, errors.New("--domain requires --data DIR to store the certificate: CAs limit reissuing")
 	}
 	if u, err := url.Parse(c.Directory); err != nil || u.Scheme != "https" || u.Host == "" {
 		return c, fmt.Errorf("--acme-url %q: want the https URL of an ACME directory", c.Directory)

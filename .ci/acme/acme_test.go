@@ -3,6 +3,7 @@
 package acme
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -141,7 +142,7 @@ func (w *world) until(what string, holds func() bool) {
 	}
 }
 
-func (w *world) dial(string, string) (net.Conn, error) {
+func (w *world) dial(context.Context, string, string) (net.Conn, error) {
 	return tls.Dial("tcp", w.listen, &tls.Config{RootCAs: w.roots, ServerName: domain})
 }
 
@@ -149,7 +150,7 @@ func (w *world) dial(string, string) (net.Conn, error) {
 func (w *world) certificate(previous *x509.Certificate) (leaf *x509.Certificate) {
 	w.t.Helper()
 	w.until("a new, trusted certificate", func() bool {
-		c, err := w.dial("", "")
+		c, err := w.dial(w.t.Context(), "", "")
 		if err != nil {
 			return false
 		}
@@ -165,7 +166,7 @@ func TestIssuesAndRestartsWithoutTheCA(t *testing.T) {
 	stop := w.serve(domain)
 	first := w.certificate(nil)
 
-	browser := &http.Client{Transport: &http.Transport{DialTLS: w.dial, DisableKeepAlives: true}}
+	browser := &http.Client{Transport: &http.Transport{DialTLSContext: w.dial, DisableKeepAlives: true}}
 	resp, err := browser.Post("https://"+domain+"/v1/quickplay", "", nil)
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,8 @@ var ErrMalformed = errors.New("malformed message")
 
 // VerifyClient checks every offset, size and limit of a client message before any accessor runs, and returns its root.
 // The root aliases b, clipped to its length, so an accessor cannot reach what lies behind b. Fields unknown to this
-// version are neither checked nor reachable. The order of samples is checked by AppendSamples. It does not allocate; an
+// version are neither checked nor reachable. The order of samples is checked by AppendSamples, the list
+// of commands by AppendCommands. It does not allocate; an
 // error is ErrMalformed.
 func VerifyClient(b []byte) (wire.ClientMessage, error) {
 	var m wire.ClientMessage
@@ -32,6 +33,7 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 	v.inline(t, 5, 4)             // ping
 	v.inline(t, 6, 1)             // keyframe
 	v.inline(t, 7, 1)             // leave
+	v.vector(t, 9, 1, MaxMoreCommandBytes)
 	if h := v.table(t, 8); h.pos != 0 {
 		v.inline(h, 0, 2)           // version
 		v.vector(h, 1, 1, MaxToken) // token

@@ -43,6 +43,8 @@ type Client struct {
 	count counters
 
 	// Owned by the goroutine that serves: that of Run, or of the runner that has won a race while Run waits for it.
+	// While a connection has a beat, they belong to whoever holds turn.
+	turn      sync.Mutex
 	link      *link // the connection, nil between connections
 	writer    schema.ClientWriter
 	state     *delta.State
@@ -59,10 +61,9 @@ type Client struct {
 	ahead     predict.State // memory of Foresee
 	settings  []byte        // of the match, if the server said them
 	knows     bool          // it did
-	commands  []command     // not yet applied by the server, oldest first
-	command   uint32        // number of the last command
-	message   uint32        // number of the last reliable message handed out
-	missed    int           // messages before that one that never came
+	commands  commandQueue
+	message   uint32 // number of the last reliable message handed out
+	missed    int    // messages before that one that never came
 	roster    []schema.RosterEntry
 	messages  []schema.Message
 	staged    []schema.Sample // to be sent when the handler returns
@@ -93,6 +94,7 @@ type Client struct {
 	status  Status
 	retryAt time.Duration // when the next attempt follows; 0: it is under way
 
+	unsent  atomic.Int32 // commands that were accepted and have not left; Leave waits for them
 	greeted atomic.Bool  // a hello has left, so there may be a seat
 	heard   atomic.Int64 // when anything came last, or an attempt began, as time since the client began
 }

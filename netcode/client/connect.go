@@ -54,6 +54,7 @@ func (c *Client) failed(e ending) ending {
 // ended says how a connection ended.
 func (c *Client) ended(l *link) ending {
 	l.unguard()
+	l.stopBeat()
 	e := ending{welcomed: l.welcomed, code: 1006, err: l.err}
 	if l.admitted {
 		c.link = nil

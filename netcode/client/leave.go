@@ -24,14 +24,14 @@ func (c *Client) Leave() {
 	c.leaving = true
 	close(c.left)
 	ws, conn := c.ws, c.conn
-	c.told = c.inside
+	c.told = c.inside && c.unsent.Load() == 0
 	told := c.told
 	c.mu.Unlock()
 	switch {
 	case told:
 		sayLeave(ws)
 		conn.SetDeadline(time.Now().Add(leaveWait))
-	case ws != nil: // the welcome is on its way, and then the answer to it
+	case ws != nil: // it is said after the welcome, or after the last command
 		conn.SetDeadline(time.Now().Add(leaveWait))
 	case conn != nil:
 		conn.Close()

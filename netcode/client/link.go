@@ -34,7 +34,8 @@ type link struct {
 	err        error         // how it ended
 	watched    time.Duration // when the deadlines were last moved
 
-	dog watchdog
+	dog  watchdog
+	beat beat
 }
 
 var _ gws.Event = (*link)(nil)

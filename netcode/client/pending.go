@@ -6,10 +6,7 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-const (
-	maxPending  = 512 // samples that wait for an answer; past it the oldest is given up, and counted
-	maxCommands = 64  // commands that wait for an answer; past it Command refuses
-)
+const maxPending = 512 // samples that wait for an answer; past it the oldest is given up, and counted
 
 // pending holds the samples that the server has not answered, oldest first. Pure.
 type pending struct {
@@ -80,10 +77,4 @@ func (p *pending) all(f func([]schema.Sample)) {
 	if n > 0 {
 		f(batch[:n])
 	}
-}
-
-// command is one command that the server has not applied yet.
-type command struct {
-	number uint32
-	data   []byte
 }

@@ -15,6 +15,8 @@ const keyframeWait = time.Second // before a keyframe is asked for again
 
 // receive takes one inflated message, answers it and sends what the handler staged. It is where the server's bytes are checked.
 func (c *Client) receive(l *link, b []byte) {
+	c.turn.Lock()
+	defer c.turn.Unlock()
 	m, err := schema.VerifyServer(b)
 	if err != nil {
 		c.malformed(l)
@@ -194,7 +196,8 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	c.state.Resumed()
 	c.state.ForgetTexts()
 	if !same {
-		c.pending, c.commands, c.command, c.message = pending{}, nil, 0, 0
+		c.pending, c.message = pending{}, 0
+		c.changeCommands(func(q *commandQueue) { *q = commandQueue{} })
 	}
 	c.welcome, c.url, c.wantKey, c.ping, c.pingAt = w, c.trying, 0, 0, 0
 	c.epoch = max(c.epoch, w.Epoch)
@@ -209,13 +212,14 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	c.matchKind = slices.IndexFunc(w.Kinds, func(k schema.Kind) bool { return k.Name == "overtime.match" })
 	c.answered(now, w.Sample)
 	c.applied(w.Command)
-	c.pending.seq, c.command = max(c.pending.seq, w.Sample), max(c.command, w.Command)
+	c.pending.seq = max(c.pending.seq, w.Sample)
 	if c.enter(l.ws) {
 		l.cut = true // nobody waits for what follows
 		return true
 	}
 	c.resend(l)
 	c.stand(l, w.Standby)
+	l.startBeat()
 	c.cfg.Handler.Welcome(c, &c.welcome, resumed)
 	return true
 }
@@ -293,9 +297,5 @@ func (c *Client) answered(now time.Duration, seq uint32) {
 
 // applied forgets the commands up to number.
 func (c *Client) applied(number uint32) {
-	n := 0
-	for n < len(c.commands) && c.commands[n].number <= number {
-		n++
-	}
-	c.commands = append(c.commands[:0], c.commands[n:]...)
+	c.changeCommands(func(q *commandQueue) { q.applied(number) })
 }

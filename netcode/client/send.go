@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -33,27 +32,48 @@ func (c *Client) Send(in game.Input) {
 	}
 	c.count.sent.Add(1)
 	if len(c.staged) == schema.MaxSamples {
-		c.flush(c.link)
+		c.sendDue(c.link)
 	}
 	c.staged = append(c.staged, s)
 }
 
-// Command sends a command: it is applied exactly once, in order. ErrBusy says that too many are unanswered; ErrCommand that
+// Command sends a command: it is applied exactly once, in order. Frequent commands are batched.
+// ErrBusy says that 1,024 commands or 64 KiB are unanswered; ErrCommand that
 // it is longer than game.MaxCommand bytes. data is copied. For use inside handlers.
 func (c *Client) Command(data []byte) error {
 	switch {
 	case len(data) > game.MaxCommand:
 		return ErrCommand
-	case len(c.commands) >= maxCommands:
+	case !c.commands.add(data):
 		return ErrBusy
 	}
-	c.command++
-	c.commands = append(c.commands, command{c.command, bytes.Clone(data)})
+	c.unsent.Add(1)
 	c.count.commands.Add(1)
 	if c.link != nil && c.link.welcomed {
-		c.link.write(c.writer.Command(c.command, data))
+		c.sendCommands(c.link)
 	}
 	return nil
+}
+
+// sendCommands sends the commands that may leave now. The rest follow with a later message of the server, or beat.
+func (c *Client) sendCommands(l *link) {
+	for c.commands.unsent() > 0 {
+		first, batch := c.commands.next(c.now(), c.welcome.CommandRate)
+		if len(batch) == 0 {
+			return
+		}
+		l.write(c.writer.Commands(first, batch))
+		if c.unsent.Add(-int32(len(batch))) == 0 {
+			c.enter(l.ws) // says leave if Leave has waited for this
+		}
+	}
+}
+
+// changeCommands runs f, which changes the queue, and keeps the count of unsent commands in step.
+func (c *Client) changeCommands(f func(q *commandQueue)) {
+	before := c.commands.unsent()
+	f(&c.commands)
+	c.unsent.Add(int32(c.commands.unsent() - before))
 }
 
 // resend sends again what the server has not answered, under the old numbers.
@@ -63,18 +83,22 @@ func (c *Client) resend(l *link) {
 		c.count.resent.Add(uint64(len(s)))
 		l.write(c.writer.Samples(s, c.state.Tick(), c.message))
 	})
-	for _, x := range c.commands {
-		l.write(c.writer.Command(x.number, x.data))
-	}
+	c.changeCommands(func(q *commandQueue) { q.sent = 0 })
+	c.sendCommands(l)
 	c.pings = 0
 	c.unacked = true
 }
 
-// flush sends what is due: staged samples, or an acknowledgement, and a ping.
+// flush sends what is due if the connection works.
 func (c *Client) flush(l *link) {
-	if !l.welcomed || l.cut {
-		return
+	if l.welcomed && !l.cut {
+		c.sendDue(l)
 	}
+}
+
+// sendDue sends waiting commands, staged samples or an acknowledgement, and a ping.
+func (c *Client) sendDue(l *link) {
+	c.sendCommands(l)
 	if len(c.staged) > 0 || c.unacked {
 		l.write(c.writer.Samples(c.staged, c.state.Tick(), c.message))
 		c.staged, c.unacked, c.acked = c.staged[:0], false, c.state.Tick()

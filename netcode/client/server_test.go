@@ -45,6 +45,8 @@ type server struct {
 	late     uint32    // samples that came after their tick
 	early    int       // ticks that the newest sample was early, at most
 	applied  uint32
+	buttons  uint16 // of the last sample
+	presses  int
 	commands []string
 	messages []schema.Message // not acknowledged
 	number   uint32           // of the last message
@@ -237,6 +239,10 @@ func (s *server) sample(x schema.Sample) {
 	}
 	s.recv = x.Seq
 	s.seen[x.Seq]++
+	if x.Buttons&^s.buttons != 0 {
+		s.presses++
+	}
+	s.buttons = x.Buttons
 	s.lateness = int16((time.Since(s.begun) + time.Duration(int32(s.tick-x.Tick))*tickD).Milliseconds())
 	s.early = max(s.early, int(x.Tick)-int(s.tick))
 	if x.Tick <= s.tick {

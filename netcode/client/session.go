@@ -3,6 +3,7 @@ package client
 import (
 	"bytes"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -29,11 +30,13 @@ type Session struct {
 	now     news
 	welcome *schema.Welcome
 
-	mu       sync.Mutex // guards the following, which the client's goroutine shares
-	next     news
-	controls game.Input
-	steers   bool
-	commands [][]byte
+	mu           sync.Mutex // guards the following, which the client's goroutine shares
+	next         news
+	controls     game.Input
+	buttons      buttonLatch
+	steers       bool
+	commands     [][]byte
+	commandBytes int
 }
 
 // news is what has come since the last Update.
@@ -90,7 +93,6 @@ func (r Row) Text(field string) string {
 const (
 	maxNews     = keptStates
 	maxMessages = 1024
-	maxOrders   = 64 // commands that wait for the next state frame
 )
 
 // Play joins the match of a place and plays until the session is left or closed, or ctx ends.
@@ -153,12 +155,14 @@ func (s *Session) Smooth(kind string, fields ...string) {
 	}
 }
 
-// Control sets the player's controls: they are sent for every state frame until they are set anew.
+// Control sets the player's controls: they are sent once a tick until they are set again. A button that is
+// down in only one call between two ticks still counts once.
 func (s *Session) Control(in game.Input) {
 	in.Seen, in.Frac = s.picture.seen()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.controls, s.steers = in, true
+	s.buttons.observe(in.Buttons)
 }
 
 // Command sends a command: it is applied exactly once, in order. Errors are ErrCommand and ErrBusy.
@@ -168,10 +172,11 @@ func (s *Session) Command(data []byte) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.commands) >= maxOrders {
+	if len(s.commands) >= maxCommands || s.commandBytes+len(data) > maxCommandBytes {
 		return ErrBusy
 	}
-	s.commands = append(s.commands, bytes.Clone(data))
+	s.commands, s.commandBytes = append(s.commands, bytes.Clone(data)), s.commandBytes+len(data)
+	s.client.unsent.Add(1)
 	return nil
 }
 
@@ -213,30 +218,40 @@ func (f *feeder) Welcome(_ *Client, w *schema.Welcome, _ bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.next.welcome, f.next.states = &copied, nil
+	f.buttons.pressed = 0 // while there was no connection
 }
 
 func (f *feeder) Frame(c *Client, _ uint32) {
 	s := copyState(c.View(), c.welcome.Kinds)
 	f.mu.Lock()
+	defer f.mu.Unlock()
 	if len(f.next.states) == maxNews {
 		f.next.states = f.next.states[1:]
 	}
 	f.next.states = append(f.next.states, arrived{s, c.now()})
-	in, steers, commands := f.controls, f.steers, f.commands
-	f.commands = nil
+	f.queueCommands(c)
+}
+
+// tick implements ticker.
+func (f *feeder) tick(c *Client) {
+	f.mu.Lock()
+	f.queueCommands(c)
+	in, steers := f.controls, f.steers
+	in.Buttons = f.buttons.sample()
 	f.mu.Unlock()
 	if steers && !c.welcome.Spectator {
 		c.Send(in)
 	}
-	for i, b := range commands {
-		if c.Command(b) == nil {
-			continue
-		}
-		f.mu.Lock() // too many are unanswered: the rest waits for the next frame
-		f.commands = append(commands[i:], f.commands...)
-		f.mu.Unlock()
-		break
+}
+
+// queueCommands hands the client as many commands as it has room for. Called with mu held.
+func (f *feeder) queueCommands(c *Client) {
+	n := 0
+	for ; n < len(f.commands) && c.commands.add(f.commands[n]); n++ {
+		f.commandBytes -= len(f.commands[n])
+		c.count.commands.Add(1)
 	}
+	f.commands = slices.Delete(f.commands, 0, n)
 }
 
 func (f *feeder) Message(c *Client, kind uint8, data []byte) {

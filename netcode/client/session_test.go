@@ -117,3 +117,37 @@ func TestSessionEnds(t *testing.T) {
 		})
 	}
 }
+
+// TestSessionKeepsShortTaps: a tap, or a gap between two presses, of one drawn frame reaches the server once.
+func TestSessionKeepsShortTaps(t *testing.T) {
+	for _, down := range []int{1, 6} {
+		looped(t, func(s *server, x *Session, frames func(int, func())) {
+			frames(60, func() { x.Control(game.Input{}) })
+			for range 20 {
+				frames(down, func() { x.Control(game.Input{Buttons: 4}) })
+				frames(7-down, func() { x.Control(game.Input{}) })
+			}
+			frames(30, nil)
+			s.with(func() {
+				if s.presses != 20 || s.buttons != 0 {
+					t.Errorf("down for %d frames: %d presses, buttons %d at the end", down, s.presses, s.buttons)
+				}
+			})
+		})
+	}
+}
+
+// TestSessionSendsWithoutFrames: input flows once a tick while state frames are held up.
+func TestSessionSendsWithoutFrames(t *testing.T) {
+	looped(t, func(s *server, x *Session, frames func(int, func())) {
+		frames(120, func() { x.Control(game.Input{}) })
+		var applied uint32
+		s.with(func() { s.peer.hushed, applied = true, s.applied })
+		frames(30, nil)
+		s.with(func() {
+			if n := s.applied - applied; n < 14 || n > 16 {
+				t.Errorf("%d samples in time within half a second", n)
+			}
+		})
+	})
+}

@@ -50,7 +50,7 @@ export function frame(f: FrameSpec): ArrayBuffer {
 
 export interface WelcomeSpec {
   match?: string; player?: number; hz?: number; every?: number; kinds?: KindSpec[]; resume?: string; sample?: number;
-  command?: number; message?: number; standby?: string; tick?: number; epoch?: number;
+  command?: number; message?: number; standby?: string; tick?: number; epoch?: number; commandRate?: number;
 }
 
 export function welcome(w: WelcomeSpec): ArrayBuffer {
@@ -79,6 +79,7 @@ export function welcome(w: WelcomeSpec): ArrayBuffer {
   Welcome.addSample(b, w.sample ?? 0);
   Welcome.addCommand(b, w.command ?? 0);
   Welcome.addMessage(b, w.message ?? 0);
+  Welcome.addCommandRate(b, w.commandRate ?? 0);
   const at = Welcome.endWelcome(b);
   ServerMessage.startServerMessage(b);
   ServerMessage.addWelcome(b, at);

@@ -86,8 +86,23 @@ hello(obj?:Hello):Hello|null {
   return offset ? (obj || new Hello()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
 }
 
+moreCommands(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+moreCommandsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+moreCommandsArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startClientMessage(builder:flatbuffers.Builder) {
-  builder.startObject(9);
+  builder.startObject(10);
 }
 
 static addSamples(builder:flatbuffers.Builder, samplesOffset:flatbuffers.Offset) {
@@ -140,6 +155,22 @@ static addLeave(builder:flatbuffers.Builder, leave:boolean) {
 
 static addHello(builder:flatbuffers.Builder, helloOffset:flatbuffers.Offset) {
   builder.addFieldOffset(8, helloOffset, 0);
+}
+
+static addMoreCommands(builder:flatbuffers.Builder, moreCommandsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(9, moreCommandsOffset, 0);
+}
+
+static createMoreCommandsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startMoreCommandsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
 }
 
 static endClientMessage(builder:flatbuffers.Builder):flatbuffers.Offset {

@@ -156,8 +156,13 @@ seatsWide():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+commandRate():number {
+  const offset = this.bb!.__offset(this.bb_pos, 48);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(22);
+  builder.startObject(23);
 }
 
 static addMatch(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset) {
@@ -260,12 +265,16 @@ static addSeatsWide(builder:flatbuffers.Builder, seatsWide:number) {
   builder.addFieldInt32(21, seatsWide, 0);
 }
 
+static addCommandRate(builder:flatbuffers.Builder, commandRate:number) {
+  builder.addFieldInt32(22, commandRate, 0);
+}
+
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number):flatbuffers.Offset {
+static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number, commandRate:number):flatbuffers.Offset {
   Welcome.startWelcome(builder);
   Welcome.addMatch(builder, matchOffset);
   Welcome.addPlayer(builder, player);
@@ -289,6 +298,7 @@ static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset
   Welcome.addStandby(builder, standbyOffset);
   Welcome.addWindow(builder, window);
   Welcome.addSeatsWide(builder, seatsWide);
+  Welcome.addCommandRate(builder, commandRate);
   return Welcome.endWelcome(builder);
 }
 }

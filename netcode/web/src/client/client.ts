@@ -9,6 +9,7 @@ import { Entry } from './entry.js';
 import { type Controls, encode, type HelloData, type Member, open, type Outgoing, type ServerMessage, type Welcome } from './messages.js';
 import type { AnyKinds, Events, Kinds, Options, RowOf } from './options.js';
 import { Commands, Inbox, Samples } from './outbox.js';
+import { CommandPacer, MESSAGE_MS } from './pacing.js';
 import { Picture } from './picture.js';
 import type { Foresight, Own } from './predict.js';
 import { REPLACED } from './race.js';
@@ -29,6 +30,8 @@ const ACK_TICKS = 2;
 const GAP_MS = 1000;
 /** For how long a seat is given up in the background, ms: as long as a server keeps one by default. */
 const LEAVE_MS = 60_000;
+/** At the end, the commands that would leave within this time leave at once, ms: the server's burst has room for them. */
+const LAST_COMMANDS_MS = 100;
 const LEFT = 'you have left the match';
 /** States of the row overtime.match: the rules run; an operator has paused the match. */
 const RUNNING = 1;
@@ -54,6 +57,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private readonly log: boolean;
   private samples = new Samples();
   private commands = new Commands();
+  private readonly pacer = new CommandPacer();
+  private flushTimer: ReturnType<typeof setTimeout> | undefined;
   private inbox = new Inbox();
   private readonly picture = new Picture();
   private readonly all = new GameRows(this.picture);
@@ -131,6 +136,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   /** The moment on screen now, in ticks with fraction; ask once per drawn frame and pass it to each. */
   moment(): number {
+    this.steering.poll(); // the page draws, so its input events have been handled
     return this.picture.moment(this.now);
   }
 
@@ -200,7 +206,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.picture.smoother.also(kind, ...fields);
   }
 
-  /** Calls f once a tick for the player's controls and sends them. */
+  /**
+   * Sends the controls that f returns once a tick. f is called more often, so that a button pressed between two ticks
+   * counts once; it must have no side effects.
+   */
   controls(f: () => Controls): void {
     this.steering.by(f);
     this.steering.schedule();
@@ -220,6 +229,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   leave(): void {
     if (this.phase === 'ended') return;
     if (this.connection.works || !this.connection.seated) {
+      this.sendCommands(this.now + LAST_COMMANDS_MS);
       this.send({ leave: true });
       this.connection.finish(1000, 'stop', LEFT);
       return;
@@ -232,6 +242,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** Ends the client and keeps the seat, for a page that goes away: who comes back within a minute has it again. */
   close(): void {
     this.closing = true;
+    this.sendCommands(this.now + LAST_COMMANDS_MS);
     this.connection.finish(1000, 'stop');
   }
 
@@ -289,6 +300,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     }
     this.steering.stop();
     clearInterval(this.beatTimer);
+    clearTimeout(this.flushTimer);
     if (!this.closing && code !== REPLACED) this.entry.end(); // a newer client of this tab may have the seat
     this.all.freeze();
     if (code !== 1000 && this.tick > 0) this.emit('tick', this.state); // pages that draw here show the final state
@@ -424,6 +436,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.tell(state === PAUSED ? trouble('the match is paused', 0, 'wait') : FINE);
     this.steering.schedule();
     if (view.tick - this.ackedTick >= ACK_TICKS) this.send(this.acks());
+    this.flush(); // timers are throttled in a hidden tab
     this.all.update(now);
     this.emit('tick', view);
   }
@@ -451,7 +464,18 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     for (let batch = this.samples.take(); batch.length > 0; batch = this.samples.take()) {
       this.send({ samples: batch, ...this.acks() });
     }
-    for (let c = this.commands.take(); c; c = this.commands.take()) this.send({ command: c });
+    this.sendCommands(this.now);
+    if (!this.commands.upcoming) return;
+    this.flushTimer ??= setTimeout(() => {
+      this.flushTimer = undefined;
+      this.flush();
+    }, MESSAGE_MS);
+  }
+
+  /** Sends the commands that the pacer allows at a time. */
+  private sendCommands(now: number): void {
+    const next = () => this.pacer.nextMessage(this.commands, this.welcome?.commandRate ?? 0, now);
+    for (let m = next(); m; m = next()) this.send(m);
   }
 
   private ping(): void {

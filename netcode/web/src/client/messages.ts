@@ -48,6 +48,8 @@ export interface Outgoing {
   ackTick?: number;
   ackMessage?: number;
   command?: { number: number; data: Uint8Array };
+  /** The commands that follow command. */
+  moreCommands?: readonly Uint8Array[];
   ping?: number;
   keyframe?: boolean;
   leave?: boolean;
@@ -66,6 +68,7 @@ export function encode(o: Outgoing): Uint8Array<ArrayBuffer> {
     o.keyframe,
     o.leave,
     o.hello && helloOf(o.hello),
+    o.moreCommands?.length && bytesOf(Uint8Array.from(o.moreCommands.flatMap((c) => [c.length, c.length >> 8, ...c]))),
   ]);
 }
 
@@ -114,6 +117,8 @@ export interface Welcome {
   readonly message: number;
   readonly node: string;
   readonly standby: string;
+  /** Commands a second that the server takes; 0 or absent if it takes no batches. */
+  readonly commandRate?: number;
 }
 
 function readWelcome(w: Table): Welcome {
@@ -138,6 +143,7 @@ function readWelcome(w: Table): Welcome {
     message: w.u32(17),
     node: w.string(18),
     standby: w.string(19),
+    commandRate: w.u32(22),
   };
 }
 

@@ -5,8 +5,9 @@ import { type Controls, type GameMessage, MAX_COMMAND, MAX_SAMPLES, type SampleD
 
 /** Unanswered samples; at this many no more are made (the server answers each within 250 ms, so it is not listening). */
 export const MAX_PENDING_SAMPLES = 128;
-/** Unanswered commands; the next one is refused. */
-export const MAX_PENDING_COMMANDS = 64;
+/** Unanswered commands, and their bytes; the next one is refused. */
+export const MAX_PENDING_COMMANDS = 1024;
+const MAX_PENDING_BYTES = 64 << 10;
 
 /** Where a sample belongs in time. */
 export interface Moment {
@@ -80,8 +81,19 @@ export class Commands extends Unanswered<Uint8Array> {
   add(data: Uint8Array): number {
     if (data.length > MAX_COMMAND) throw new RangeError(`a command has at most ${MAX_COMMAND} bytes`);
     if (this.pending.length >= MAX_PENDING_COMMANDS) return 0;
+    if (this.pending.reduce((sum, c) => sum + c.length, data.length) > MAX_PENDING_BYTES) return 0;
     this.pending.push(data.slice());
     return this.next++;
+  }
+
+  /** How many were sent on this connection and are not answered. */
+  get inFlight(): number {
+    return Math.max(0, this.sent - (this.next - 1 - this.pending.length));
+  }
+
+  /** The next command to send. */
+  get upcoming(): Uint8Array | undefined {
+    return this.pending[this.inFlight];
   }
 
   /** Takes the next command to send. */

@@ -1,5 +1,6 @@
 // The player's controls: one sample a tick, made when its tick comes up.
 
+import { ButtonLatch } from './buttons.js';
 import type { Clock } from './clock.js';
 import { guarded } from './emitter.js';
 import { clamp } from './lead.js';
@@ -12,6 +13,8 @@ const LATE_MS = 60;
 const SELDOM_MS = 5000;
 /** For how long frames come that have waited, ms. */
 const BURST_MS = 100;
+/** Time between two looks at the buttons, ms: half a drawn frame at 60 Hz. */
+const POLL_MS = 8;
 
 export interface SteeringEvents {
   /** Whether controls can be sent now. */
@@ -25,6 +28,9 @@ export interface SteeringEvents {
 export class Steering {
   private read: (() => Controls) | undefined;
   private timer: ReturnType<typeof setTimeout> | undefined;
+  private pollTimer: ReturnType<typeof setInterval> | undefined;
+  private latch = new ButtonLatch();
+  private reading = false;
   private due = Infinity; // when the timer is to run
   private excused = -Infinity; // when the program last stood still for once
   private tick = 0; // of the last sample
@@ -41,9 +47,18 @@ export class Steering {
     this.read = f;
   }
 
-  /** The controls of this moment. */
+  /** The controls that a sample made now would have. */
   controls(): Controls {
-    return (this.read && guarded(this.read)) ?? {};
+    if (!this.read || this.reading) return {}; // the page's function may ask for rows, and prediction for controls
+    this.reading = true;
+    const { axes = [], buttons = 0 } = guarded(this.read) ?? {};
+    this.reading = false;
+    return { axes, buttons: this.latch.observe(buttons) };
+  }
+
+  /** Looks for a press between two samples. */
+  poll(): void {
+    if (this.pollTimer !== undefined) this.controls();
   }
 
   /** A new connection begins. */
@@ -53,7 +68,8 @@ export class Steering {
 
   stop(): void {
     clearTimeout(this.timer);
-    this.timer = undefined;
+    clearInterval(this.pollTimer);
+    this.timer = this.pollTimer = undefined;
     this.due = Infinity;
   }
 
@@ -65,12 +81,20 @@ export class Steering {
 
   /** Arranges for the next sample. */
   schedule(): void {
-    if (this.timer !== undefined || !this.events.ready()) return;
+    if (this.timer !== undefined) return;
+    if (!this.events.ready()) {
+      this.stop();
+      return;
+    }
     const clock = this.clock();
     const now = this.now();
     const t = clock.inputTick(now);
     if (t === undefined) return;
     const wait = clamp(((Math.max(this.tick, Math.floor(t)) + 1 - t) * 1000) / clock.hz, 1, 1000);
+    if (this.read && this.pollTimer === undefined) {
+      this.pollTimer = setInterval(() => this.poll(), POLL_MS);
+      this.latch = new ButtonLatch(); // what was pressed while nothing could be sent is over
+    }
     this.due = now + wait;
     this.timer = setTimeout(() => this.sample(), wait);
   }
@@ -83,7 +107,9 @@ export class Steering {
     const tick = t === undefined ? 0 : Math.floor(t + 0.05); // a timer may fire a little early
     if (tick > this.tick && this.read && this.events.ready()) {
       this.tick = tick;
-      this.samples().add(this.controls(), { tick, ...this.events.shown() });
+      const controls = this.controls();
+      this.latch.commit(controls.buttons ?? 0);
+      this.samples().add(controls, { tick, ...this.events.shown() });
       this.events.made();
     }
     this.schedule();

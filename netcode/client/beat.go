@@ -1,0 +1,50 @@
+package client
+
+import "time"
+
+// ticker is a Handler that is also called once a tick by the client's own clock, so that its input keeps flowing while
+// state frames are held up.
+type ticker interface {
+	tick(c *Client)
+}
+
+// beat is the timer of that clock on one connection. It is guarded by Client.turn.
+type beat struct {
+	timer   *time.Timer
+	due     time.Duration // since the client began
+	stopped bool
+}
+
+// startBeat starts the timer if the handler wants it. Called with turn held.
+func (l *link) startBeat() {
+	c, b := l.c, &l.beat
+	h, ok := c.cfg.Handler.(ticker)
+	if !ok {
+		return
+	}
+	interval := time.Second / time.Duration(c.welcome.Hz)
+	b.due = c.now() + interval
+	b.timer = time.AfterFunc(interval, func() {
+		c.turn.Lock()
+		defer c.turn.Unlock()
+		if b.stopped {
+			return
+		}
+		h.tick(c)
+		c.sendDue(l)
+		now := c.now()
+		if b.due += interval; b.due < now { // the program stood still: those ticks are over
+			b.due = now + interval
+		}
+		b.timer.Reset(b.due - now)
+	})
+}
+
+// stopBeat returns when the timer no longer uses the client.
+func (l *link) stopBeat() {
+	l.c.turn.Lock()
+	defer l.c.turn.Unlock()
+	if l.beat.stopped = true; l.beat.timer != nil {
+		l.beat.timer.Stop()
+	}
+}

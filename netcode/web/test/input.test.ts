@@ -1,0 +1,73 @@
+// Short taps and frequent commands reach the server.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { Rig } from './rig.js';
+
+/** Lets time pass while the server answers pings and sends a state every 100 ms; returns what the client sent. */
+function play(r: Rig, ms: number, each = (_elapsed: number) => {}) {
+  const sent: { at: number; message: Rig['socket']['sent'][number] }[] = [];
+  for (let elapsed = 0; elapsed < ms; elapsed += 5) {
+    each(elapsed);
+    r.pass(5);
+    if (elapsed % 100 === 0) r.key(r.client.tick + 3);
+    sent.push(...r.socket.sent.map((message) => ({ at: r.now, message })));
+    r.pongs();
+  }
+  return sent;
+}
+
+function commandsOf({ message: m }: ReturnType<typeof play>[number]): string[] {
+  if (m.commandNumber() === 0) return [];
+  const all = [m.commandArray() ?? new Uint8Array()];
+  for (let rest = m.moreCommandsArray(); rest?.length; rest = rest.subarray(2 + all.at(-1)!.length)) {
+    all.push(rest.subarray(2, 2 + rest[0]! + 256 * rest[1]!));
+  }
+  return all.map((c) => new TextDecoder().decode(c));
+}
+
+for (const [name, downMs, periodMs] of [['tap', 15, 235], ['gap between two presses', 220, 235]] as const) {
+  test(`a ${name} shorter than a tick counts once`, (t) => {
+    const r = new Rig(t).join({ hz: 15 });
+    let buttons = 0;
+    r.client.controls(() => ({ buttons }));
+    play(r, 200);
+    const sent = play(r, 12 * periodMs + 300, (ms) => (buttons = ms < 12 * periodMs && ms % periodMs < downMs ? 4 : 0));
+    const samples = sent.flatMap(({ message: m }) => Array.from({ length: m.samplesLength() }, (_, i) => m.samples(i)!.buttons()));
+    assert.equal(samples.filter((b, i) => b === 4 && !samples[i - 1]).length, 12);
+    assert.equal(samples.at(-1), 0);
+  });
+}
+
+test('controls may ask for rows', (t) => {
+  const r = new Rig(t).join();
+  r.client.controls(() => ({ axes: [r.client.rows('thing').length + 5] }));
+  assert.equal(play(r, 200).findLast((s) => s.message.samplesLength() > 0)!.message.samples(0)!.axis0(), 5);
+});
+
+test('frequent commands leave in order, in few messages and without much delay', (t) => {
+  const r = new Rig(t).join({ commandRate: 1000 });
+  const made: string[] = [];
+  const sent = play(r, 2030, (ms) => {
+    for (let i = 0; ms < 2000 && i < 2; i++) assert.ok(r.client.command(made[made.push(`${ms},${i}`) - 1]!));
+  });
+  assert.deepEqual(sent.flatMap(commandsOf), made);
+  assert.ok(sent.filter((s) => s.message.commandNumber() > 0).length <= 16 + 82);
+});
+
+test('long commands are bounded, and waiting ones leave before a leave', (t) => {
+  const r = new Rig(t).join({ commandRate: 1000 });
+  for (let i = 0; i < 64; i++) assert.ok(r.client.command('x'.repeat(1024)));
+  assert.equal(r.client.command('x'), 0);
+  assert.equal(play(r, 700).flatMap(commandsOf).length, 64);
+  for (let i = 0; i < 30; i++) r.client.command('');
+  r.client.leave();
+  assert.equal(r.socket.sent.flatMap((message) => commandsOf({ at: 0, message })).length, 30);
+  assert.ok(r.socket.sent.at(-1)!.leave());
+});
+
+test('a server without batches gets single commands, 64 unanswered at most', (t) => {
+  const r = new Rig(t).join();
+  for (let i = 0; i < 600; i++) assert.ok(r.client.command('x'));
+  const sent = play(r, 200).map(commandsOf).filter((c) => c.length > 0);
+  assert.deepEqual([sent.length, sent.flat().length], [64, 64]);
+});

@@ -1,0 +1,89 @@
+// React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
+
+import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
+import { type AnyGame, bind, connect, type GameTypes, type Options, type Status, type TypedMatch } from './index.js';
+
+/** What useMatch returns. */
+export interface MatchHandle<G extends GameTypes> {
+  /** For send and call; undefined until a place in a match is found. */
+  readonly match: TypedMatch<G> | undefined;
+  /** The newest state; undefined before the first. Unchanged parts keep their identity, so memo works on them. */
+  readonly state: G['state'] | undefined;
+  /** The number of the player; 0 until connected. */
+  readonly player: number;
+  /** The state of the connection. If no place was found, its text says why and next is 'join'. */
+  readonly status: Status;
+  /** The result of the last round that ended. */
+  readonly result: G['result'] | undefined;
+  /** Gives up the seat, and finds a place again. */
+  readonly rejoin: () => void;
+}
+
+type Snapshot<G extends GameTypes> = Omit<MatchHandle<G>, 'rejoin'>;
+
+const CONNECTING: Status = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
+const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
+
+/**
+ * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
+ * useMatch<Game>(() => server.enter()). It joins again when one of deps changes. Under StrictMode, enter is still
+ * called once. Unmounting closes the connection and keeps the seat; match.client.leave() gives it up.
+ */
+export function useMatch<G extends GameTypes = AnyGame>(
+  enter: () => Options | Promise<Options>,
+  deps: readonly unknown[] = [],
+): MatchHandle<G> {
+  const [snapshot, setSnapshot] = useState<Snapshot<G>>(EMPTY);
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    setSnapshot(EMPTY);
+    return join<G>(enter, setSnapshot);
+  }, [attempt, ...deps]);
+  const { match } = snapshot;
+  const rejoin = useCallback(() => {
+    match?.client.leave();
+    setAttempt((n) => n + 1);
+  }, [match]);
+  return useMemo(() => ({ ...snapshot, rejoin }), [snapshot, rejoin]);
+}
+
+/** Joins a match and reports every change, until the function that it returns is called. */
+function join<G extends GameTypes>(enter: () => Options | Promise<Options>, report: (s: Snapshot<G>) => void) {
+  let active = true;
+  let match: TypedMatch<G> | undefined;
+  const update = () => {
+    if (!active || !match) return;
+    report({ match, state: match.state, player: match.player, status: match.client.status, result: match.result });
+  };
+  const run = async () => {
+    await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
+    const place = active ? await enter() : undefined;
+    if (!active || !place) return;
+    match = bind<G>(connect(place));
+    match.subscribe(update);
+    match.onResult(update);
+    match.client.on('status', update);
+    update();
+  };
+  run().catch((error: unknown) => {
+    const text = error instanceof Error ? error.message : String(error);
+    if (active) report({ ...EMPTY, status: { ...CONNECTING, phase: 'ended', text, next: 'join' } });
+  });
+  return () => {
+    active = false;
+    match?.client.close();
+  };
+}
+
+/** Calls the latest handler for each message of a type, once each. */
+export function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(
+  match: TypedMatch<G> | undefined,
+  type: K,
+  handler: (message: G['messages'][K]) => void,
+): void {
+  const latest = useRef(handler);
+  useEffect(() => {
+    latest.current = handler;
+  });
+  useEffect(() => match?.on(type, (message) => latest.current(message)), [match, type]);
+}

@@ -1,0 +1,64 @@
+// Commands whose reply is awaited. The client resends commands and the server resends replies, so a call survives a
+// reconnect and a failover without anything being done here.
+
+/** Why a call failed. */
+export class CommandError extends Error {
+  override readonly name = 'CommandError';
+
+  constructor(
+    message: string,
+    /**
+     * - refused: the handler returned an error, or the command was malformed
+     * - dropped: no handler answered, as between two rounds or after a panic
+     * - ended: the client ended or lost its seat first; the command may have been applied
+     */
+    readonly code: 'refused' | 'dropped' | 'ended',
+  ) {
+    super(message);
+  }
+}
+
+interface Pending {
+  /** Of the command, as the server acknowledges it. */
+  readonly number: number;
+  /** The tick from which the reply is overdue; set once the command is acknowledged. */
+  due?: number | undefined;
+  resolve(reply: unknown): void;
+  reject(error: CommandError): void;
+}
+
+export class Calls {
+  private readonly pending = new Map<string, Pending>();
+  /** Starts at random: after a reload, replies to the previous page may still arrive. */
+  private counter = Math.floor(Math.random() * 2 ** 30);
+
+  /** Starts a call. send gets its id, and returns the number of the command. */
+  start(send: (id: string) => number): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const id = (this.counter++).toString(36);
+      this.pending.set(id, { number: send(id), resolve, reject });
+    });
+  }
+
+  settle(id: string, reply: unknown, error: string | undefined): void {
+    const call = this.pending.get(id);
+    this.pending.delete(id);
+    if (error === undefined) call?.resolve(reply);
+    else call?.reject(new CommandError(error, 'refused'));
+  }
+
+  /** Fails the calls whose commands the server acknowledged more than grace ticks ago. */
+  expire(acknowledged: number, tick: number, grace: number): void {
+    for (const [id, call] of this.pending) {
+      call.due = call.number <= acknowledged ? (call.due ?? tick + grace) : undefined;
+      if (call.due === undefined || tick < call.due) continue;
+      this.pending.delete(id);
+      call.reject(new CommandError('the game did not handle the command', 'dropped'));
+    }
+  }
+
+  failAll(reason: string): void {
+    for (const call of this.pending.values()) call.reject(new CommandError(reason, 'ended'));
+    this.pending.clear();
+  }
+}

@@ -1,0 +1,273 @@
+// A client of a game of package structs: the state as a tree, and typed input, commands, messages and results.
+
+import type { Client } from '../client/client.js';
+import { guarded } from '../client/emitter.js';
+import type { GameMessage, Welcome } from '../client/messages.js';
+import type { Entity } from '../client/view.js';
+import { Calls, CommandError } from './calls.js';
+import { type Layout, parseLayout } from './layout.js';
+import { buildTree, type Tree } from './tree.js';
+
+/** The shape of the interface Game that "overtime types" writes. */
+export interface GameTypes {
+  state: object;
+  commands: object;
+  messages: object;
+  input: object;
+  result: unknown;
+}
+
+/** For pages without generated types. */
+export interface AnyGame {
+  state: Readonly<Record<string, unknown>>;
+  commands: Record<string, { argument: unknown; reply: unknown }>;
+  messages: Record<string, unknown>;
+  input: Record<string, number | boolean>;
+  result: unknown;
+}
+
+/** The argument of a command; it may be left out if it has no required field. */
+export type ArgumentOf<C> = C extends { argument: infer A } ? ({} extends A ? [argument?: A] : [argument: A]) : never;
+export type ReplyOf<C> = C extends { reply: infer R } ? R : never;
+/** An element of a list or a map. */
+export type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[keyof L];
+
+/** Kinds of reliable messages. */
+const FROM_GAME = 0;
+const RESULT = 1;
+/** The state of the row overtime.match while commands wait for an operator to resume the match. */
+const PAUSED = 3;
+/** How long a reply may lag behind the acknowledgement of its command, in seconds. */
+const REPLY_SECONDS = 3;
+/** Messages that wait for a listener; the oldest give way. */
+const MAX_WAITING = 1024;
+
+/** A message or a reply, as game/structs writes them. */
+interface Envelope {
+  type?: string;
+  id?: string;
+  value?: unknown;
+  error?: string;
+}
+
+type Callback = (value: never) => void;
+
+/** The elements of a list that its callbacks know of. */
+interface ListWatch {
+  known: ReadonlyMap<number, unknown>;
+  readonly added: Set<Callback>;
+  readonly removed: Set<Callback>;
+}
+
+/** Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect. */
+export function bind<G extends GameTypes = AnyGame>(client: Client): TypedMatch<G> {
+  return new TypedMatch<G>(client);
+}
+
+/** See bind. What a listener throws reaches the console and does no other harm. */
+export class TypedMatch<G extends GameTypes = AnyGame> {
+  /** The result of the last round that ended; undefined before, and if the game gave none. */
+  result: G['result'] | undefined;
+
+  private layout: Layout | undefined;
+  private seatName = '';
+  private newestTree: Tree | undefined;
+  private drawnTree: Tree | undefined;
+  private outdated = true;
+  /** The page calls frame, so onAdd and onRemove follow that. */
+  private drawing = false;
+  private readonly calls = new Calls();
+  private readonly subscribers = new Set<Callback>();
+  private readonly resultListeners = new Set<Callback>();
+  private readonly messageListeners = new Map<string, Set<Callback>>();
+  private unheard: Envelope[] = [];
+  private readonly lists = new Map<string, ListWatch>();
+
+  /** The client has the connection: status, roster, leave and so on. */
+  constructor(readonly client: Client) {
+    if (client.welcome) this.welcomed(client.welcome);
+    client.on('welcome', (w) => this.welcomed(w));
+    client.on('tick', () => this.ticked());
+    client.on('message', (m) => this.receive(m));
+    // Later, because the client may still have messages to deliver.
+    client.on('end', (e) => queueMicrotask(() => this.calls.failAll(e.text || 'the client has ended')));
+  }
+
+  /** The number of the player in the match; 0 until connected. */
+  get player(): number {
+    return this.client.player;
+  }
+
+  /**
+   * The newest state from the server; undefined before the first. It is never changed in place, and every part that
+   * is the same as before is the same object as before.
+   */
+  get state(): G['state'] | undefined {
+    if (this.outdated && this.layout && this.client.tick > 0) {
+      const tree = this.treeOf(this.layout, (kind) => this.client.state.each(kind), this.newestTree);
+      if (tree.root) this.newestTree = tree;
+      this.outdated = false;
+    }
+    return this.newestTree?.root as G['state'] | undefined;
+  }
+
+  /** The state to draw now: interpolated, and predicted where the game says so. Call it once per animation frame. */
+  frame(at = this.client.moment()): G['state'] | undefined {
+    this.drawing = true;
+    const drawn = this.layout && this.treeOf(this.layout, (kind) => this.client.each(kind, at));
+    if (drawn?.root) this.updateLists((this.drawnTree = drawn)); // after a hot reload, there are no rows for a moment
+    return this.drawnTree?.root as G['state'] | undefined;
+  }
+
+  /** Calls f with the state whenever it has changed, and soon if there is one already. Returns how to stop that. */
+  subscribe(f: (state: G['state']) => void): () => void {
+    let last: G['state'] | undefined;
+    const check = () => {
+      const { state } = this;
+      if (state && state !== last && this.subscribers.has(check)) f((last = state));
+    };
+    queueMicrotask(check);
+    return listen(this.subscribers, check);
+  }
+
+  /**
+   * Calls f for each element that is in a list or map of the state, or enters it. If the page draws with frame, f runs
+   * before frame returns the element. Returns how to stop that.
+   */
+  onAdd<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>) => void): () => void {
+    const watch = this.watchList(list);
+    for (const element of watch.known.values()) guarded(() => f(element as never));
+    return listen(watch.added, f);
+  }
+
+  /** Calls f with the last value of each element that leaves a list or map; see onAdd. */
+  onRemove<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>) => void): () => void {
+    return listen(this.watchList(list).removed, f);
+  }
+
+  /** Sends what f returns in every tick. With prediction f also runs for every frame: it must have no side effects. */
+  input(f: () => G['input']): void {
+    this.client.controls(() => this.layout?.encodeInput(f() as Record<string, unknown>) ?? {});
+  }
+
+  /**
+   * Sends a command, which is applied exactly once and in order. A refusal goes to the console; use call to handle it.
+   * Returns false if it was not sent, because the client has ended or too many commands are unacknowledged. Throws if
+   * its JSON has more than about 1,000 bytes.
+   */
+  send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean {
+    return this.sendCommand(name, argument[0]) !== 0;
+  }
+
+  /** Sends a command and waits for its reply, also across a failover. Rejects with a CommandError. */
+  call<K extends keyof G['commands'] & string>(
+    name: K,
+    ...argument: ArgumentOf<G['commands'][K]>
+  ): Promise<ReplyOf<G['commands'][K]>> {
+    const reply = this.calls.start((id) => {
+      const number = this.sendCommand(`${name}#${id}`, argument[0]);
+      if (number !== 0) return number;
+      if (this.client.phase === 'ended') throw new CommandError('the client has ended', 'ended');
+      throw new CommandError('too many commands are waiting for the server', 'dropped');
+    });
+    return reply as Promise<ReplyOf<G['commands'][K]>>;
+  }
+
+  /** Calls f for each message of a type, including those that came before any listener. Returns how to stop that. */
+  on<K extends keyof G['messages'] & string>(type: K, f: (message: G['messages'][K]) => void): () => void {
+    if (!this.messageListeners.has(type)) this.messageListeners.set(type, new Set());
+    queueMicrotask(() => this.deliverMessages());
+    return listen(this.messageListeners.get(type)!, f);
+  }
+
+  /** Calls f whenever a round ends. Returns how to stop that. */
+  onResult(f: (result: G['result']) => void): () => void {
+    return listen(this.resultListeners, f);
+  }
+
+  private sendCommand(head: string, argument: unknown): number {
+    if (this.client.phase === 'ended') return 0;
+    return this.client.command(argument === undefined ? head : `${head} ${JSON.stringify(argument)}`);
+  }
+
+  private treeOf(layout: Layout, rows: (kind: string) => Entity[], before?: Tree): Tree {
+    const { client } = this;
+    return buildTree(layout.root, { rows, serverId: (id) => client.serverId(id), text: (n) => client.text(n) }, before);
+  }
+
+  private welcomed(w: Welcome): void {
+    const seat = `${w.match} ${w.player}`;
+    if (this.seatName !== '' && this.seatName !== seat) this.calls.failAll('the seat was lost');
+    this.seatName = seat;
+    this.layout = parseLayout(w.kinds, this.layout);
+    if (!this.layout) throw new Error('bind needs a game of package structs; use the client itself for this one');
+  }
+
+  private ticked(): void {
+    const { client } = this;
+    this.outdated = true;
+    const paused = client.state.one('overtime.match')?.['state'] === PAUSED;
+    const acknowledged = paused ? 0 : (client.state.one('overtime.ack')?.['command'] ?? 0);
+    this.calls.expire(acknowledged, client.tick, REPLY_SECONDS * client.welcome!.hz);
+    if (this.lists.size > 0 && !this.drawing && this.state) this.updateLists(this.newestTree!);
+    notify(this.subscribers, undefined);
+  }
+
+  private receive(m: GameMessage): void {
+    const json = parseJSON(m.data);
+    if (m.kind === RESULT) {
+      this.result = json;
+      notify(this.resultListeners, json);
+    }
+    if (m.kind !== FROM_GAME || typeof json !== 'object' || json === null) return;
+    const { type, id, value, error } = json as Envelope;
+    if (type !== undefined) {
+      if (this.unheard.push({ type, value }) > MAX_WAITING) this.unheard.shift();
+      this.deliverMessages();
+    } else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
+    else if (id !== undefined) this.calls.settle(id, value, error);
+  }
+
+  private deliverMessages(): void {
+    const all = this.unheard;
+    this.unheard = [];
+    for (const m of all) {
+      const listeners = this.messageListeners.get(m.type!);
+      if (listeners?.size) notify(listeners, m.value);
+      else this.unheard.push(m);
+    }
+  }
+
+  private watchList(name: string): ListWatch {
+    if (!this.lists.has(name)) this.lists.set(name, { known: new Map(), added: new Set(), removed: new Set() });
+    return this.lists.get(name)!;
+  }
+
+  private updateLists(tree: Tree): void {
+    for (const [name, watch] of this.lists) {
+      const before = watch.known;
+      const container = tree.layout.children.find((c) => c.path.join('.') === name);
+      watch.known = (container && tree.elements.get(container)) ?? new Map();
+      for (const [key, element] of before) if (!watch.known.has(key)) notify(watch.removed, element);
+      for (const [key, element] of watch.known) if (!before.has(key)) notify(watch.added, element);
+    }
+  }
+}
+
+function listen(listeners: Set<Callback>, f: Callback): () => void {
+  listeners.add(f);
+  return () => void listeners.delete(f);
+}
+
+function notify(listeners: Set<Callback>, value: unknown): void {
+  for (const f of Array.from(listeners)) guarded(() => f(value as never));
+}
+
+/** Undefined for bytes that the game has sent past package structs. */
+function parseJSON(data: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder().decode(data));
+  } catch {
+    return undefined;
+  }
+}

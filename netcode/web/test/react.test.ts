@@ -1,0 +1,55 @@
+// The React hooks, rendered by React itself under StrictMode.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { act, createElement, StrictMode } from 'react';
+import { createRoot } from 'react-dom/client';
+import type { AnyGame, Options } from '../src/index.js';
+import { type MatchHandle, useMatch, useMessage } from '../src/react.js';
+import { frame, messages, welcome } from './frames.js';
+import { FakeSocket } from './rig.js';
+
+// The component renders nothing, so React needs next to no DOM.
+const quiet = { addEventListener() {}, removeEventListener() {} };
+const page = { ...quiet, nodeType: 9 };
+Object.assign(globalThis, { IS_REACT_ACT_ENVIRONMENT: true, window: { HTMLIFrameElement: class {}, document: page } });
+
+async function mount(enter: () => Promise<Options>) {
+  const view = { handle: undefined as unknown as MatchHandle<AnyGame>, heard: [] as unknown[] };
+  function Game() {
+    view.handle = useMatch(enter);
+    useMessage(view.handle.match, 'hint', (h) => view.heard.push(h));
+    return null;
+  }
+  const root = createRoot({ ...quiet, nodeType: 1, tagName: 'DIV', ownerDocument: page } as unknown as Element);
+  await act(async () => root.render(createElement(StrictMode, null, createElement(Game))));
+  return { view, unmount: () => act(async () => root.unmount()) };
+}
+
+test('joins once under StrictMode, hears each message once, and keeps the seat on unmount', async () => {
+  const sockets: FakeSocket[] = [];
+  let entered = 0;
+  const socket = (url: string) => sockets[sockets.push(new FakeSocket(url)) - 1]!;
+  const { view, unmount } = await mount(async () => ({ url: 'ws://one/', token: `${++entered}`, log: false, socket }));
+  await act(async () => {
+    sockets[0]!.open();
+    sockets[0]!.say(
+      welcome({ player: 7, kinds: [{ name: 'state', fields: [{ name: '$input', bits: 1 }] }] }),
+      frame({ tick: 1, keyframe: true, epoch: 1 }),
+      messages([{ number: 1, text: '{"type":"hint","value":"g"}' }, { number: 2, kind: 1, text: '{"winner":7}' }]),
+    );
+  });
+  const { player, status, result } = view.handle;
+  assert.deepEqual([entered, sockets.length, player, status.phase], [1, 1, 7, 'playing']);
+  assert.deepEqual([view.heard, result], [['g'], { winner: 7 }]);
+  await act(async () => view.handle.rejoin());
+  assert.deepEqual([entered, sockets.length, view.handle.result], [2, 2, undefined]);
+  assert.ok(sockets[0]!.sent.some((m) => m.leave()));
+  await unmount();
+  assert.ok(sockets[1]!.closedWith !== undefined && !sockets[1]!.sent.some((m) => m.leave()));
+});
+
+test('says why no place was found', async () => {
+  const { view, unmount } = await mount(() => Promise.reject(new Error('the server is full')));
+  assert.deepEqual([view.handle.status.text, view.handle.status.next], ['the server is full', 'join']);
+  await unmount();
+});

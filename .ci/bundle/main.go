@@ -102,6 +102,9 @@ func bundle(web string) (map[string][]byte, error) {
 	}
 	log.Printf("overtime.js has %d bytes gzip", packed(client))
 	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
+	if files[apart+"react.js"], files[apart+"react.d.ts"], err = reactEntry(web); err != nil {
+		return nil, err
+	}
 	for _, name := range []string{"index.html", "style.css"} {
 		b, err := os.ReadFile(filepath.Join(web, "src", "page", name))
 		if err != nil {
@@ -110,6 +113,18 @@ func bundle(web string) (map[string][]byte, error) {
 		files[name] = b
 	}
 	return files, nil
+}
+
+// reactEntry returns the React hooks and their types as tsc has written them. They import the client beside them.
+func reactEntry(web string) (module, types []byte, err error) {
+	read := func(name string) ([]byte, error) {
+		b, err := os.ReadFile(filepath.Join(web, "build", "netcode", "web", "src", name))
+		return bytes.ReplaceAll(b, []byte("'./index.js'"), []byte("'./overtime.js'")), err
+	}
+	if module, err = read("react.js"); err == nil {
+		types, err = read("react.d.ts")
+	}
+	return module, types, err
 }
 
 // terser makes a module that esbuild has made small another two percent smaller.

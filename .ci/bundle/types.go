@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	from    = regexp.MustCompile(`(?m)^(?:import|export) (?:type )?\{([^}]*)\} from '\./([^']+)\.js';\n`)
+	from    = regexp.MustCompile(`(?m)^(?:import|export) (?:type )?\{([^}]*)\} from '(?:\./)?([^']+)\.js';\n`)
 	named   = regexp.MustCompile(`(?m)^(?:export |declare |abstract )*(?:class|interface|type|function|const|enum) (\w+)`)
 	exports = regexp.MustCompile(`(?m)^export `)
 	hidden  = regexp.MustCompile(`(?m)(?:^ +/\*\*(?:[^*]|\*[^/])*\*/\n)?^ +(?:private|protected) [^;]*;\n`)

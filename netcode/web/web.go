@@ -45,7 +45,8 @@ const (
 )
 
 // packed are the files of the npm package.
-var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts"}
+var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts",
+	"dist/overtime-react.js", "dist/overtime-react.d.ts"}
 
 // Files serves a file system as a static host would, with content ETags, compression and range requests, and a folder's
 // index.html for the folder. Each version of a file is compressed once. Requests that name no file, and methods other
@@ -106,7 +107,7 @@ func read(address string) ([]byte, error) {
 	case "/":
 		return files.ReadFile("dist/index.html")
 	case tarball:
-		return pack()
+		return Package()
 	}
 	return files.ReadFile("dist" + address)
 }
@@ -120,8 +121,8 @@ func zip(b []byte) []byte {
 	return out.Bytes()
 }
 
-// pack makes the npm package.
-func pack() ([]byte, error) {
+// Package returns the client as an npm package, which Handler serves at /overtime-client.tgz.
+func Package() ([]byte, error) {
 	var out bytes.Buffer
 	t := tar.NewWriter(&out)
 	for _, name := range packed {

@@ -28,3 +28,5 @@ export type { Stats } from './client/stats.js';
 export type { Next, Phase, Status, Trouble } from './client/status.js';
 export { channelSort, type Entity, View } from './client/view.js';
 export type { OnRow, OnRowChange } from './client/watch.js';
+export { CommandError } from './structs/calls.js';
+export { type AnyGame, bind, type GameTypes, TypedMatch } from './structs/match.js';

@@ -32,6 +32,7 @@ const PAST_MS = 2000;
 const MADE = 2 ** 31;
 /** How the two talk: page.Version. */
 const VERSION = 1;
+const UTF8 = new TextEncoder();
 const EBADF = 8; // there are no files
 
 /** What package game/page exports. */
@@ -287,12 +288,19 @@ export class Ahead implements Foresight {
   private see(v: View): void {
     const rows: { channel: number; row: Row }[] = [];
     this.there = new Map();
-    let size = 4;
+    let size = 5;
+    const texts = new Map<number, Uint8Array>();
     for (const r of v.rows()) {
       if (r.row.kind.number >= this.kinds) continue;
       rows.push(r);
       this.there.set(r.row.id, r.row);
       size += 3 + r.row.values.length + r.row.moved.length;
+      r.row.values.forEach((value, i) => {
+        if (!r.row.kind.fields[i]!.text || value === 0 || texts.has(value)) return;
+        const text = UTF8.encode(this.player.picture?.texts.lookUp(value));
+        texts.set(value, text);
+        size += 2 + Math.ceil(text.length / 4);
+      });
     }
     rows.sort((a, b) => a.row.id - b.row.id);
     const people = this.player.roster();
@@ -304,6 +312,11 @@ export class Ahead implements Foresight {
       w.put(channel, row.id, row.kind.number);
       w.all(row.values);
       w.all(row.moved);
+    }
+    w.put(texts.size);
+    for (const [value, text] of texts) {
+      w.put(value);
+      w.bytes(text);
     }
     this.ask(() => this.x.see());
     this.tick = v.tick;

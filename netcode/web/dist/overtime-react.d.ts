@@ -1,0 +1,24 @@
+import { type AnyGame, type GameTypes, type Options, type Status, type TypedMatch } from './overtime.js';
+/** What useMatch returns. */
+export interface MatchHandle<G extends GameTypes> {
+    /** For send and call; undefined until a place in a match is found. */
+    readonly match: TypedMatch<G> | undefined;
+    /** The newest state; undefined before the first. Unchanged parts keep their identity, so memo works on them. */
+    readonly state: G['state'] | undefined;
+    /** The number of the player; 0 until connected. */
+    readonly player: number;
+    /** The state of the connection. If no place was found, its text says why and next is 'join'. */
+    readonly status: Status;
+    /** The result of the last round that ended. */
+    readonly result: G['result'] | undefined;
+    /** Gives up the seat, and finds a place again. */
+    readonly rejoin: () => void;
+}
+/**
+ * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
+ * useMatch<Game>(() => server.enter()). It joins again when one of deps changes. Under StrictMode, enter is still
+ * called once. Unmounting closes the connection and keeps the seat; match.client.leave() gives it up.
+ */
+export declare function useMatch<G extends GameTypes = AnyGame>(enter: () => Options | Promise<Options>, deps?: readonly unknown[]): MatchHandle<G>;
+/** Calls the latest handler for each message of a type, once each. */
+export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K]) => void): void;

@@ -72,6 +72,8 @@ interface Welcome {
     readonly message: number;
     readonly node: string;
     readonly standby: string;
+    /** Commands a second that the server takes; 0 or absent if it takes no batches. */
+    readonly commandRate?: number;
 }
 /** One participant of the match. */
 interface Member {
@@ -288,8 +290,11 @@ interface Options extends ConnectionOptions {
         url: string;
         token: string;
     }>;
-    /** Is given every new resume token, and '' when the seat is lost or given up: for pages that want it back after they were loaded anew. */
-    keep?: (resume: string) => void;
+    /**
+     * Is given every new resume token with the match's game, and '' when the seat is lost or given up: for pages that
+     * want the seat back after a reload.
+     */
+    keep?: (resume: string, game?: string) => void;
     /** false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown as the server had them, or as predict says. */
     rules?: boolean;
     /** Whether trouble is written to the console; by default where the server is on this machine or in a private network. */
@@ -418,7 +423,10 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     predict<K extends keyof G & string>(kind: K, own: Own<RowOf<G, K>>): Promise<void>;
     /** Also smooths fields of a kind that are not linear (angles). */
     smooth(kind: string, ...fields: string[]): void;
-    /** Calls f once a tick for the player's controls and sends them. */
+    /**
+     * Sends the controls that f returns once a tick. f is called more often, so that a button pressed between two ticks
+     * counts once; it must have no side effects.
+     */
     controls(f: () => Controls): void;
     /** Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered. */
     command(data: Uint8Array | string): number;
@@ -454,6 +462,15 @@ declare class ServerError extends Error {
     /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
     retryMs: number);
 }
+interface Call {
+    /** Sent as JSON, with POST. */
+    body?: object;
+    /** A guest's token. */
+    token?: string | undefined;
+    signal?: AbortSignal | undefined;
+}
+/** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. */
+declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
 /** The part of localStorage and sessionStorage that is used. */
 interface Store {
     getItem(key: string): string | null;
@@ -517,8 +534,9 @@ declare class Server {
     /** The server's address: that of the page, if it serves it. */
     constructor(base: string | URL, o?: ServerOptions);
     /**
-     * What a page does when it opens: back to the seat that it had before a reload, else into the match of an invite link, else into any
-     * match.
+     * What a page does when it opens: into the match of an invite link, else back to the seat that the tab had in this
+     * game, else into any match. It skips a match that is over, is locked or has kicked the player. Calls at the same
+     * time, as in React's StrictMode, get the same guest and seat.
      */
     enter(o?: PlayOptions): Promise<Place>;
     /** A place in a match that has room, or in a new one. */
@@ -530,11 +548,101 @@ declare class Server {
      * every time, so that they have the same seat after a reload.
      */
     from(path: string, o?: Omit<PlayOptions, 'game'>): Promise<Place>;
-    /** A place in the match of an invite link; undefined if the address, by default the page's, is none or that match is over. */
+    /**
+     * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
+     * its match is over, is locked or has kicked the player.
+     */
     joinLink(href?: string, o?: Omit<PlayOptions, 'game'>): Promise<Place | undefined>;
     /** The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over. */
     resume(): Promise<Place | undefined>;
     /** Where a match is played now. */
     route(match: string): Promise<string>;
 }
-export { Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type JoinOptions, type Place, type PlayOptions, Server, type ServerOptions, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange };
+/** Why a call failed. */
+declare class CommandError extends Error {
+    /**
+     * - refused: the handler returned an error, or the command was malformed
+     * - dropped: no handler answered, as between two rounds or after a panic
+     * - ended: the client ended or lost its seat first; the command may have been applied
+     */
+    readonly code: 'refused' | 'dropped' | 'ended';
+    readonly name = "CommandError";
+    constructor(message: string, 
+    /**
+     * - refused: the handler returned an error, or the command was malformed
+     * - dropped: no handler answered, as between two rounds or after a panic
+     * - ended: the client ended or lost its seat first; the command may have been applied
+     */
+    code: 'refused' | 'dropped' | 'ended');
+}
+/** The shape of the interface Game that "overtime types" writes. */
+interface GameTypes {
+    state: object;
+    commands: object;
+    messages: object;
+    input: object;
+    result: unknown;
+}
+/** For pages without generated types. */
+interface AnyGame {
+    state: Readonly<Record<string, unknown>>;
+    commands: Record<string, {
+        argument: unknown;
+        reply: unknown;
+    }>;
+    messages: Record<string, unknown>;
+    input: Record<string, number | boolean>;
+    result: unknown;
+}
+/** The argument of a command; it may be left out if it has no required field. */
+type ArgumentOf<C> = C extends {
+    argument: infer A;
+} ? ({} extends A ? [argument?: A] : [argument: A]) : never;
+type ReplyOf<C> = C extends {
+    reply: infer R;
+} ? R : never;
+/** An element of a list or a map. */
+type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[keyof L];
+/** Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect. */
+declare function bind<G extends GameTypes = AnyGame>(client: Client): TypedMatch<G>;
+/** See bind. What a listener throws reaches the console and does no other harm. */
+declare class TypedMatch<G extends GameTypes = AnyGame> {
+    readonly client: Client;
+    /** The result of the last round that ended; undefined before, and if the game gave none. */
+    result: G['result'] | undefined;
+    /** The client has the connection: status, roster, leave and so on. */
+    constructor(client: Client);
+    /** The number of the player in the match; 0 until connected. */
+    get player(): number;
+    /**
+     * The newest state from the server; undefined before the first. It is never changed in place, and every part that
+     * is the same as before is the same object as before.
+     */
+    get state(): G['state'] | undefined;
+    /** The state to draw now: interpolated, and predicted where the game says so. Call it once per animation frame. */
+    frame(at?: number): G['state'] | undefined;
+    /** Calls f with the state whenever it has changed, and soon if there is one already. Returns how to stop that. */
+    subscribe(f: (state: G['state']) => void): () => void;
+    /**
+     * Calls f for each element that is in a list or map of the state, or enters it. If the page draws with frame, f runs
+     * before frame returns the element. Returns how to stop that.
+     */
+    onAdd<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>) => void): () => void;
+    /** Calls f with the last value of each element that leaves a list or map; see onAdd. */
+    onRemove<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>) => void): () => void;
+    /** Sends what f returns in every tick. With prediction f also runs for every frame: it must have no side effects. */
+    input(f: () => G['input']): void;
+    /**
+     * Sends a command, which is applied exactly once and in order. A refusal goes to the console; use call to handle it.
+     * Returns false if it was not sent, because the client has ended or too many commands are unacknowledged. Throws if
+     * its JSON has more than about 1,000 bytes.
+     */
+    send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean;
+    /** Sends a command and waits for its reply, also across a failover. Rejects with a CommandError. */
+    call<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): Promise<ReplyOf<G['commands'][K]>>;
+    /** Calls f for each message of a type, including those that came before any listener. Returns how to stop that. */
+    on<K extends keyof G['messages'] & string>(type: K, f: (message: G['messages'][K]) => void): () => void;
+    /** Calls f whenever a round ends. Returns how to stop that. */
+    onResult(f: (result: G['result']) => void): () => void;
+}
+export { Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type JoinOptions, type Place, type PlayOptions, Server, type ServerOptions, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };

@@ -131,9 +131,10 @@ func (p *plan) bindBody(v reflect.Value, r *http.Request, body []byte) error {
 	case len(body) == 0:
 		return invalid("the body is missing")
 	}
-	parsed, err := parse(body)
-	if err == nil {
-		err = p.schema.check(parsed, "")
+	err := p.checkBody(body)
+	if err != nil {
+		body = wholeNumbers(body, v.Field(p.body).Type())
+		err = p.checkBody(body)
 	}
 	if err == nil {
 		err = json.Unmarshal(body, v.Field(p.body).Addr().Interface())
@@ -142,6 +143,14 @@ func (p *plan) bindBody(v reflect.Value, r *http.Request, body []byte) error {
 		return invalid("the body cannot be used: " + strings.TrimPrefix(err.Error(), "json: "))
 	}
 	return nil
+}
+
+func (p *plan) checkBody(body []byte) error {
+	parsed, err := parse(body)
+	if err != nil {
+		return err
+	}
+	return p.schema.check(parsed, "")
 }
 
 // invalid is what is wrong with a request; it is an ErrInvalid.

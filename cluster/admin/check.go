@@ -14,8 +14,10 @@ import (
 	"unicode/utf8"
 )
 
-// maxDepth bounds how deep a body's values are nested.
-const maxDepth = 64
+const (
+	maxDepth  = 64 // of nested values in a body
+	maxDigits = 40 // characters of a number
+)
 
 // parse reads one JSON value as maps, slices, strings, json.Numbers, bools and nil. It refuses what two readers may understand differently:
 // names that are there twice, and anything after the value.
@@ -172,7 +174,7 @@ func (x *schema) checkString(v, at string) error {
 
 // checkNumber compares exactly where both are whole numbers: seeds have 64 bits.
 func (x *schema) checkNumber(v, at string) error {
-	if len(v) > 40 {
+	if len(v) > maxDigits {
 		return wrong(at, "has too many digits")
 	}
 	f, ok := number(v)

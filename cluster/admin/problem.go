@@ -9,6 +9,7 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"reflect"
 	"strings"
 	"unicode/utf8"
 
@@ -181,7 +182,7 @@ func Read(w http.ResponseWriter, r *http.Request, limit int64, optional bool, v 
 		return false
 	}
 	if body, err = plain(r, body); err == nil {
-		err = decode(body, v)
+		err = decode(wholeNumbers(body, reflect.TypeOf(v)), v)
 	}
 	if err != nil {
 		Problem(w, http.StatusBadRequest, err.Error())

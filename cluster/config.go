@@ -15,6 +15,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/text"
+	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -60,7 +61,8 @@ type Config struct {
 
 	// Cluster mode, with Gossip. All nodes of a cluster have the same SecretFile, which is then required.
 	Gossip         string         // listener for gossip, TCP and UDP; default: none, a node alone
-	Advertise      string         // HOST:PORT under which other nodes reach Gossip; default: Gossip, or a private address of this machine
+	ClusterName    string         // only nodes with the same name join each other; up to 32 printable ASCII characters, default "overtime"
+	Advertise      string         // HOST:PORT under which other nodes reach Gossip; default: Gossip, or the address from which Join is reached
 	AdvertiseLink  string         // HOST:PORT under which other nodes reach Link; default: its port under the host of Advertise
 	Join           []string       // HOST:PORT of nodes that are probably there; names may stand for many addresses
 	Link           string         // listener for calls between nodes; default: Gossip's host, and its port plus one
@@ -150,7 +152,7 @@ func (c Config) withDefaults() (Config, error) {
 // clean takes from values what files, shells and env files leave around them.
 func (c *Config) clean() {
 	for _, s := range []*string{
-		&c.Listen, &c.Admin, &c.AdminKey, &c.AdminReadKey, &c.Public, &c.Webhook.URL, &c.Gossip, &c.Advertise, &c.AdvertiseLink, &c.Link, &c.Region, (*string)(&c.TwoNodes),
+		&c.Listen, &c.Admin, &c.AdminKey, &c.AdminReadKey, &c.Public, &c.Webhook.URL, &c.Gossip, &c.ClusterName, &c.Advertise, &c.AdvertiseLink, &c.Link, &c.Region, (*string)(&c.TwoNodes),
 		&c.ProxyHeader,
 	} {
 		*s = text.Value(*s)
@@ -182,6 +184,10 @@ func (c *Config) clusterDefaults() (err error) {
 	if c.SecretFile == "" {
 		return errors.New("a cluster needs a secret file, the same on all nodes")
 	}
+	c.ClusterName = cmp.Or(c.ClusterName, "overtime") // the name of all clusters of v0.1.0 and v0.2.0
+	if len(c.ClusterName) > member.MaxLabel || strings.ContainsFunc(c.ClusterName, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return fmt.Errorf("cluster name %.40q: want up to %d printable ASCII characters", c.ClusterName, member.MaxLabel)
+	}
 	if c.Gossip, err = address.Listen(c.Gossip); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
@@ -192,7 +198,7 @@ func (c *Config) clusterDefaults() (err error) {
 		return fmt.Errorf("link: %w", err)
 	}
 	if c.Advertise == "" {
-		c.Advertise = address.Advertised(c.Gossip)
+		c.Advertise = address.Advertised(c.Gossip, c.Join, member.DefaultPort)
 	}
 	if err = address.CheckHostPort(c.Advertise); err != nil {
 		return fmt.Errorf("advertise: %w", err)

@@ -217,7 +217,7 @@ func (m *Members) note(addr string, err error) {
 		text = text[i:]
 	}
 	if errors.Is(err, io.EOF) || strings.Contains(text, "EOF") || strings.Contains(text, "decrypt") {
-		text = "it hangs up: its secret file may be another one"
+		text = "it hangs up: its secret file or its cluster name may differ"
 	}
 	text = addr + ": " + strings.TrimSpace(text)
 	m.trouble.Store(&text)

@@ -94,9 +94,11 @@ func (o *options) gameFlags(f *flag.FlagSet) {
 func (o *options) clusterFlags(f *flag.FlagSet) {
 	f.StringVar(&o.Gossip, "gossip", o.Gossip,
 		"`ADDRESS` for membership gossip (TCP and UDP); enables cluster mode and requires --secret-file")
+	f.StringVar(&o.ClusterName, "cluster-name", cmp.Or(o.ClusterName, "overtime"),
+		"`NAME` of the cluster; nodes with different names never join each other")
 	f.Var(listOf(&o.Join), "join", "comma-separated `ADDRESSES` of seed nodes; a DNS name may resolve to several")
 	f.StringVar(&o.Advertise, "advertise", o.Advertise,
-		"`ADDRESS` at which other nodes reach --gossip; by default --gossip, or a private address of this machine")
+		"`ADDRESS` at which other nodes reach --gossip; by default --gossip, or the address from which --join is reached")
 	f.StringVar(&o.Link, "link", o.Link, "`ADDRESS` for traffic between nodes; by default the port after --gossip")
 	f.StringVar(&o.AdvertiseLink, "advertise-link", o.AdvertiseLink,
 		"`ADDRESS` at which other nodes reach --link; by default its port on the host of --advertise")

@@ -164,7 +164,7 @@ func TestOwnAddress(t *testing.T) {
 			t.Errorf("of %v with routes by %q and %q: %s, want %s", c.list, c.route4, c.route6, got, c.want)
 		}
 	}
-	if got := Advertised("10.0.0.1:7946"); got != "10.0.0.1:7946" {
+	if got := Advertised("10.0.0.1:7946", nil, 0); got != "10.0.0.1:7946" {
 		t.Errorf("an address that is given becomes %s", got)
 	}
 }

@@ -7,12 +7,17 @@ import (
 	"strings"
 )
 
-// Advertised is the address under which others on the network reach a listener of this machine: its own, unless it listens on all addresses;
-// then that of the interface with the default route, for there others are. Bridges of containers have private addresses, too.
-func Advertised(hostport string) string {
+// Advertised returns the address at which other nodes reach a listener of this machine. If the listener is on all
+// addresses, that is the address from which this machine reaches the seeds (HOST:PORT, or HOST with defaultPort).
+// Without usable seeds it is that of the interface with the default route: container bridges have private addresses too.
+// It may take a few seconds to resolve and probe the seeds.
+func Advertised(hostport string, seeds []string, defaultPort int) string {
 	host, port, _ := net.SplitHostPort(hostport) // checked before
 	if ip := net.ParseIP(host); host != "" && (ip == nil || !ip.IsUnspecified()) {
 		return hostport
+	}
+	if source, ok := sourceTowards(seeds, defaultPort); ok {
+		return net.JoinHostPort(source.String(), port)
 	}
 	var list []networkInterface
 	all, _ := net.Interfaces() // none: loopback it is
@@ -23,7 +28,24 @@ func Advertised(hostport string) string {
 		}
 		list = append(list, networkInterface{i.Name, addrs})
 	}
-	return net.JoinHostPort(ownAddress(list, defaultRoute("/proc/net/route", 0, 1, "00000000"), defaultRoute("/proc/net/ipv6_route", 9, 0, strings.Repeat("0", 32))), port)
+	route4 := defaultRoute("/proc/net/route", 0, 1, "00000000")
+	route6 := defaultRoute("/proc/net/ipv6_route", 9, 0, strings.Repeat("0", 32))
+	if private := privateIPv6(list); host == "::" && len(private) > 0 { // the operator has asked for IPv6
+		list = private
+	}
+	return net.JoinHostPort(ownAddress(list, route4, route6), port)
+}
+
+// privateIPv6 returns the interfaces with their unique local IPv6 addresses only.
+func privateIPv6(list []networkInterface) (private []networkInterface) {
+	for _, i := range list {
+		for _, a := range i.addrs {
+			if n, ok := a.(*net.IPNet); ok && n.IP.To4() == nil && n.IP.IsPrivate() {
+				private = append(private, networkInterface{i.name, []net.Addr{a}})
+			}
+		}
+	}
+	return private
 }
 
 // networkInterface is one that is up, and not loopback.

@@ -119,8 +119,8 @@ func (g *group) publish(r guard.Record) {
 		return
 	}
 	url := ""
-	if x, ok := g.f.peers.Node(r.Standby); ok && r.Protected {
-		url = x.Meta.URL
+	if r.Protected {
+		url = g.f.peers.DirectURL(r.Standby)
 	}
 	g.running.SetStandby(url)
 }

@@ -3,7 +3,6 @@ package failover
 import (
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"net"
 	"time"
 
@@ -65,13 +64,13 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 			return nil
 		}
 		if by, ok := ctx.Deadline(); ctx.Err() != nil || ok && !time.Now().Before(by) { // this node stood still meanwhile: the caller has gone
-			return fmt.Errorf("%w: too late", admin.ErrUnreachable)
+			return peers.Unavailable("node %s did not answer in time", f.self)
 		}
 		switch r, ok := f.router.Record(o.Match); { // some node made it
 		case !ok:
 			return f.start(def, o)
 		case r.Live():
-			return fmt.Errorf("%w: the match is just going to another node", admin.ErrUnreachable)
+			return peers.Unavailable("the match is migrating to another node")
 		case r.State == directory.Lost:
 			return admin.ErrLost
 		}

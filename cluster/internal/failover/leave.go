@@ -71,7 +71,7 @@ func (f *Failover) abandon(h *host.Match, why error) {
 	case !r.Protected && !h.Internal(): // its last tick would wait for an answer that does not come
 		h.Retire(loop.OverShutdown, "the node stops")
 	default:
-		h.MoveTo(f.peers.URL(r.Standby))
+		h.MoveTo(f.peers.DirectURL(r.Standby))
 		h.Retire(loop.OverMoved, "its standby goes on")
 	}
 }

@@ -30,9 +30,7 @@ func (g *group) moveReady(target string) {
 	if g.running == nil {
 		return
 	}
-	if x, ok := g.f.peers.Node(target); ok {
-		g.running.SetStandby(x.Meta.URL)
-	}
+	g.running.SetStandby(g.f.peers.DirectURL(target))
 	g.running.HoldOrders() // before the clock is read: ticks follow that take all that came before
 	tick, _ := g.running.Clock()
 	g.inbox.put(event{kind: eventMoveAt, tick: tick + moveAhead})

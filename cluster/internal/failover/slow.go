@@ -54,9 +54,9 @@ func (g *group) redirectPlayers(standby string) {
 		return
 	}
 	g.redirectedAt = g.caughtUpAt
-	if x, ok := g.f.peers.Node(standby); ok && x.Meta.URL != "" {
+	if url := g.f.peers.DirectURL(standby); url != "" {
 		g.f.log.Warn("cut off: players are sent to the standby", "match", g.match, "standby", standby)
-		g.running.SendAway(x.Meta.URL)
+		g.running.SendAway(url)
 	}
 }
 

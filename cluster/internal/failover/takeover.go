@@ -59,7 +59,7 @@ func (g *group) takeOver(a *guard.Action) {
 func (g *group) stepDown(a *guard.Action) {
 	h := g.running
 	g.running, g.source = nil, nil
-	g.moveDone(nil)          // wherever it is now, it is not here
+	g.moveDone(nil) // wherever it is now, it is not here
 	if h == nil {
 		return
 	}
@@ -77,9 +77,7 @@ func (g *group) stepDown(a *guard.Action) {
 	default:
 		g.f.log.Warn("another node owns a match of this one", "match", g.match, "epoch", a.Record.Epoch, "owner", a.Record.Owner)
 	}
-	if x, ok := g.f.peers.Node(a.Record.Owner); ok {
-		h.MoveTo(x.Meta.URL)
-	}
+	h.MoveTo(g.f.peers.DirectURL(a.Record.Owner))
 	h.Retire(loop.OverMoved, "moved")
 }
 
@@ -114,9 +112,7 @@ func (f *Failover) resolveDuplicates() {
 		}
 		rivals[h] = since
 		if time.Since(since) > duplicateGrace {
-			if x, ok := f.peers.Node(r.Owner); ok {
-				h.MoveTo(x.Meta.URL)
-			}
+			h.MoveTo(f.peers.DirectURL(r.Owner))
 			g.inbox.put(event{kind: eventEndedElsewhere, tick: math.MaxUint32})
 		}
 	}
@@ -224,9 +220,7 @@ func (f *Failover) Lost(r directory.Record) {
 	}
 	f.log.Warn("a match of this node is not its own any more", "match", r.Match, "epoch", r.Epoch, "owner", r.Owner, "state", r.State)
 	if r.Live() {
-		if x, ok := f.peers.Node(r.Owner); ok {
-			h.MoveTo(x.Meta.URL)
-		}
+		h.MoveTo(f.peers.DirectURL(r.Owner))
 		h.Retire(loop.OverMoved, "moved")
 		return
 	}

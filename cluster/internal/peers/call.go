@@ -46,12 +46,12 @@ func (p *Peers) Serve(methods map[string]Method) { maps.Copy(p.methods, methods)
 // served is the link's Config.Call.
 func (p *Peers) served(ctx context.Context, from, name string, body []byte) ([]byte, error) {
 	if from != p.cfg.ID && forOperators[name] && !p.admits(from) {
-		return nil, asCallError(fmt.Errorf("%w: node %s is out of the cluster", admin.ErrUnreachable, from))
+		return nil, asCallError(Unavailable("node %s is not a member of the cluster", from))
 	}
 	m := p.methods[name]
 	if m == nil {
 		// Nodes of other versions may ask for what this one does not do: to them and their callers it is as if it were not there.
-		return nil, asCallError(fmt.Errorf("%w: no method %s in this version", admin.ErrUnreachable, name))
+		return nil, asCallError(Unavailable("the release of node %s has no method %s", p.cfg.ID, name))
 	}
 	return m(ctx, from, body)
 }
@@ -78,7 +78,7 @@ func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (ou
 	case node == p.cfg.ID:
 		answer, err = p.served(ctx, p.cfg.ID, name, body)
 	case p.links == nil:
-		return out, fmt.Errorf("%w: %s", admin.ErrUnreachable, node)
+		return out, NoAnswer(node)
 	default:
 		answer, err = p.links.Call(ctx, node, name, body)
 	}
@@ -140,7 +140,6 @@ var callErrors = []struct {
 	{"no_ticket", admin.ErrTicket},
 	{"player_busy", admin.ErrPlayerBusy},
 	{"assigned", admin.ErrAssigned},
-	{"unreachable", admin.ErrUnreachable},
 	{"no_node", admin.ErrNoNode},
 	{"over", admin.ErrOver},
 	{"moved_away", admin.ErrMoved}, // which is busy too
@@ -186,16 +185,35 @@ type remoteError struct {
 func (e *remoteError) Error() string { return e.text }
 func (e *remoteError) Unwrap() error { return e.err }
 
+// Unavailable returns an admin.ErrUnreachable whose text is only the given sentence. Clients get that text as the detail
+// of a problem, so callers pass it on without wrapping it.
+func Unavailable(format string, args ...any) error {
+	return &remoteError{fmt.Sprintf(format, args...), admin.ErrUnreachable}
+}
+
 // NoAnswer returns an admin.ErrUnreachable that names the node.
-func NoAnswer(node string) error {
-	return &remoteError{"node " + node + " does not answer", admin.ErrUnreachable}
+func NoAnswer(node string) error { return Unavailable("node %s does not answer", node) }
+
+// callFailed returns an admin.ErrUnreachable that wraps what went wrong on the way to a node, and names the cause once.
+func callFailed(node string, err error) error {
+	how := "is unreachable"
+	var remote *link.Error
+	switch {
+	case errors.As(err, &remote) && remote.Code == link.CodeBusy:
+		how = "is overloaded"
+	case remote != nil, errors.Is(err, context.DeadlineExceeded):
+		how = "did not answer in time"
+	case refusedDial(err):
+		how = "refuses connections"
+	}
+	return &remoteError{"node " + node + " " + how, errors.Join(admin.ErrUnreachable, err)}
 }
 
 // FromCallError makes of what a call to a node failed with an error of package admin.
 func FromCallError(node string, err error) error {
 	var remote *link.Error
 	if !errors.As(err, &remote) {
-		return fmt.Errorf("%w: %s: %w", admin.ErrUnreachable, node, err)
+		return callFailed(node, err)
 	}
 	for _, c := range callErrors {
 		if remote.Code == c.code {
@@ -203,7 +221,7 @@ func FromCallError(node string, err error) error {
 		}
 	}
 	if remote.Code == link.CodeBusy || remote.Code == link.CodeTimeout {
-		return fmt.Errorf("%w: %s: %w", admin.ErrUnreachable, node, err)
+		return callFailed(node, err)
 	}
 	return fmt.Errorf("node %s: %w", node, err)
 }

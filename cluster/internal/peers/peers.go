@@ -227,6 +227,18 @@ func (p *Peers) URL(id string) string {
 	return x.Meta.URL
 }
 
+// DirectURL returns the URL to which players are redirected to reach a node. It is "" if they must be proxied instead:
+// the node has no URL, or shares it with another live node, as behind a load balancer.
+func (p *Peers) DirectURL(id string) string {
+	url := p.URL(id)
+	for _, x := range p.View().Nodes {
+		if x.ID != id && x.Meta.URL == url && p.Status(x.ID) < Dead {
+			return ""
+		}
+	}
+	return url
+}
+
 // Others returns the ids of the other nodes that are alive.
 func (p *Peers) Others() (ids []string) {
 	for _, x := range p.View().Nodes {

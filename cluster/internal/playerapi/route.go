@@ -79,11 +79,11 @@ func (a *API) Route(ctx context.Context, match string, epoch uint32) (netcode.Ro
 // wayTo is how players get to another node.
 func (a *API) wayTo(node string) (netcode.Route, error) {
 	x, ok := a.peers.Node(node)
-	switch {
+	switch url := a.peers.DirectURL(node); {
 	case !ok:
 		return netcode.Route{}, netcode.ErrBusy
-	case x.Meta.URL != "" && !a.cfg.Proxy:
-		return netcode.Route{URL: x.Meta.URL}, nil
+	case url != "" && !a.cfg.Proxy:
+		return netcode.Route{URL: url}, nil
 	}
 	return netcode.Route{Dial: func(ctx context.Context) (net.Conn, error) {
 		t, err := a.peers.Links().TLSFor(node)

@@ -62,7 +62,7 @@ func (l *Location) Node() string {
 func (r *Router) Find(ctx context.Context, match string) (Location, error) {
 	l, err := r.Search(ctx, match)
 	if errors.Is(err, admin.ErrNotFound) && token.ValidID(match) && (r.peers.Isolated() || r.fresh()) {
-		err = fmt.Errorf("%w: this node does not see enough of the others yet", admin.ErrUnreachable)
+		err = peers.Unavailable("this node reaches too few of the others to know whether the match exists")
 	}
 	return l, err
 }
@@ -121,7 +121,7 @@ func (r *Router) Search(ctx context.Context, match string) (l Location, err erro
 	case r.slots <- struct{}{}:
 		defer func() { <-r.slots }()
 	default:
-		return l, fmt.Errorf("%w: too many matches are being looked for", admin.ErrUnreachable)
+		return l, peers.Unavailable("too many match lookups are in progress")
 	}
 	ranked := place.Rendezvous(match, others)
 	first := min(askedFirst, len(ranked))
@@ -135,7 +135,7 @@ func (r *Router) Search(ctx context.Context, match string) (l Location, err erro
 	case found:
 		return l, nil
 	case 2*silent > len(ranked): // of all: one of those asked last may be the only one of them
-		return l, fmt.Errorf("%w: most of those who could know the match do not answer", admin.ErrUnreachable)
+		return l, peers.Unavailable("most nodes that could know the match do not answer")
 	}
 	return l, admin.ErrNotFound
 }

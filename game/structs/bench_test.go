@@ -29,7 +29,7 @@ type pair struct {
 var pairs = []pair{
 	{"tag", tag.Game(), structtag.Game(), func(s *gametest.Sim, _ *game.Rand) {
 		for _, p := range s.Players { // everybody turns five times a second
-			way := game.Angle(game.NewRand(uint64(p.Number<<16 + (s.Tick+p.Number)/6)).Uint64())
+			way := game.Angle((p.Number<<16 + (s.Tick+p.Number)/6) * 0x9e3779b1 >> 16)
 			s.Input(p.Number, game.Input{Axes: [4]int16{int16(game.Cos(way) / 3), int16(game.Sin(way) / 3)}})
 		}
 	}},

@@ -23,6 +23,8 @@ func (*Tick) encodeResult(any) []byte             { return nil }
 func (*Bot) setInput(any)                         {}
 func (*Bot) send(string, any)                     {}
 
+func decodeJSON([]byte, any) error { return errBrowser }
+
 // Save is for servers.
 func Save(b []byte, _ any) []byte { return b }
 

@@ -56,7 +56,7 @@ func newControls(t reflect.Type) (c controls, err error) {
 	}
 	buttons, axes := 0, 0
 	for _, f := range c.node.fields {
-		path, word := t.Name()+"."+f.name, f.tag.Get("input")
+		path, word := t.Name()+"."+f.name, tagValue(f.tag, "input")
 		x := control{field: f, index: axes}
 		switch {
 		case word != "" && (word != "angle" || !f.isFloat()):

@@ -79,8 +79,8 @@ func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err e
 func (n *node) describeFields(path string, outer []reflect.Type) error {
 	for i := range n.typ.NumField() {
 		f := n.typ.Field(i)
-		if f.Name == "_" || f.Tag.Get("save") == "-" || f.Tag.Get("json") == "-" {
-			if _, shown := f.Tag.Lookup("show"); shown {
+		if f.Name == "_" || tagValue(f.Tag, "save") == "-" || tagValue(f.Tag, "json") == "-" {
+			if _, shown := lookup(f.Tag, "show"); shown {
 				return mistake(path+"."+f.Name, `a shown field must be saved; remove the tag "-" or the show tag`)
 			}
 			continue

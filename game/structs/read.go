@@ -2,7 +2,6 @@ package structs
 
 import (
 	"reflect"
-	"slices"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -52,21 +51,19 @@ func (r *reader) sort(t *table) {
 		if t.hasAt {
 			x.at = uint32(x.values[t.parts[0].meta-1])
 		}
-		ordered = ordered && (i == 0 || compareRows(rows[i-1], *x) < 0)
+		ordered = ordered && (i == 0 || rows[i-1].before(x))
 	}
 	if !ordered {
-		slices.SortFunc(rows, compareRows)
+		heapSort(len(rows), func(i, j int) bool { return rows[i].before(&rows[j]) },
+			func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
 	}
 	for _, child := range t.children {
 		r.sort(child)
 	}
 }
 
-func compareRows(a, b row) int {
-	if a.in < b.in || a.in == b.in && (a.at < b.at || a.at == b.at && a.key < b.key) {
-		return -1
-	}
-	return 1
+func (a *row) before(b *row) bool {
+	return a.in < b.in || a.in == b.in && (a.at < b.at || a.at == b.at && a.key < b.key)
 }
 
 // search returns the index of the first row for which before is false.

@@ -108,9 +108,13 @@ func (p *program[S]) declareSettings(def *game.Def) error {
 		return err
 	}
 	public := slices.DeleteFunc(slices.Clone(p.wire[h.typ]), func(f wireField) bool { return f.show.words == 0 })
-	for _, f := range public {
+	for i, f := range public {
+		public[i].omitEmpty = false // a client would take the default for a missing value
 		if f.show.words != wordAll {
 			return mistake(h.typ.Name()+"."+f.goName, `a setting is public, with show:"all", or has no show tag`)
+		}
+		if !p.wire.isPlain(f.typ) {
+			return mistake(h.typ.Name()+"."+f.goName, "a public setting cannot have its own JSON encoding; use a string")
 		}
 	}
 	def.PublicSettings = func(settings []byte) []byte {

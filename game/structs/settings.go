@@ -32,6 +32,10 @@ func Settings[S, C any](defaults C, handler func(s *S, settings C) error) Settin
 		if len(settings) == 0 {
 			return c, nil
 		}
+		if inBrowser {
+			err := parsePublicSettings(settings, n, unsafe.Pointer(&c))
+			return c, err
+		}
 		err := decodeJSON(settings, &c)
 		return c, err
 	}

@@ -2,7 +2,6 @@ package structs
 
 import (
 	"reflect"
-	"strconv"
 	"strings"
 )
 
@@ -38,9 +37,9 @@ const wordNames = "all own team near player id owner teamid x y predict past lin
 
 // first returns the name of the lowest word of a set that is not empty.
 func (w words) first() string {
-	name, rest, _ := strings.Cut(wordNames, " ")
+	name, rest, _ := cut(wordNames, ' ')
 	for ; w&1 == 0; w >>= 1 {
-		name, rest, _ = strings.Cut(rest, " ")
+		name, rest, _ = cut(rest, ' ')
 	}
 	return name
 }
@@ -61,16 +60,16 @@ func (t tag) only(w words) tag {
 
 // parseTag reads the show tag of a field. Anything that it does not know is an error: a typo must not reveal a secret.
 func parseTag(all reflect.StructTag, path string) (t tag, err error) {
-	text, ok := all.Lookup("show")
+	text, ok := lookup(all, "show")
 	if !ok {
-		if strings.HasPrefix(string(all), "show") || strings.Index(string(all), " show:") > 0 {
+		if !inBrowser && strings.Contains(" "+strings.ToLower(string(all)), " show") {
 			return t, mistake(path, `the tag is malformed; write it like show:"all", without spaces around the colon`)
 		}
 		return t, nil
 	}
 	for more := true; more; {
 		var word string
-		word, text, more = strings.Cut(text, ",")
+		word, text, more = cut(text, ',')
 		if err := t.add(trimSpaces(word), path); err != nil {
 			return t, err
 		}
@@ -92,12 +91,12 @@ func trimSpaces(s string) string {
 }
 
 func (t *tag) add(text, path string) error {
-	name, value, hasValue := strings.Cut(text, "=")
+	name, value, hasValue := cut(text, '=')
 	word := wordAll
 	for word <= wordBigint && word.first() != name {
 		word <<= 1
 	}
-	number, _ := strconv.Atoi(value)
+	number := atoi(value)
 	switch takesValue := word == wordScale || word == wordJump; {
 	case word > wordBigint:
 		return mistake(path, `unknown word "`+text+`" in the show tag; remove the tag to hide the field, or use: `+wordNames)
@@ -116,7 +115,7 @@ func (t *tag) add(text, path string) error {
 
 // jsonName returns the name in a field's json tag, or else its Go name in lower camel case.
 func jsonName(goName string, tags reflect.StructTag) string {
-	if name, _, _ := strings.Cut(tags.Get("json"), ","); name != "" {
+	if name, _, _ := cut(tagValue(tags, "json"), ','); name != "" {
 		return name
 	}
 	return lowerCamel(goName)

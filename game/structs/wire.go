@@ -70,6 +70,17 @@ func encodesItself(t reflect.Type) bool {
 	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[stdencoding.TextMarshaler]())
 }
 
+// isPlain reports whether a declared type is free of types that encode themselves.
+func (w wireTypes) isPlain(t reflect.Type) bool {
+	switch kind := t.Kind(); {
+	case encodesItself(t) || encodesItself(reflect.PointerTo(t)):
+		return false
+	case kind == reflect.Slice || kind == reflect.Array || kind == reflect.Map || kind == reflect.Pointer:
+		return w.isPlain(t.Elem())
+	}
+	return !slices.ContainsFunc(w[t], func(f wireField) bool { return !w.isPlain(f.typ) })
+}
+
 // declare checks that a type can be sent, and remembers its structs.
 func (w wireTypes) declare(t reflect.Type, path string, outer []reflect.Type) error {
 	if slices.Contains(outer, t) {

@@ -3,7 +3,6 @@ package structs
 import (
 	"math"
 	"reflect"
-	"slices"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -58,13 +57,13 @@ func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 }
 
 func sortEntries(entries []entry, kind reflect.Kind) {
-	slices.SortFunc(entries, func(a, b entry) int {
-		if kind == reflect.String && *(*string)(a.key) < *(*string)(b.key) ||
-			kind != reflect.String && loadBits(kind, a.key) < loadBits(kind, b.key) {
-			return -1
+	heapSort(len(entries), func(i, j int) bool {
+		a, b := entries[i].key, entries[j].key
+		if kind == reflect.String {
+			return *(*string)(a) < *(*string)(b)
 		}
-		return 1 // keys are never equal
-	})
+		return loadBits(kind, a) < loadBits(kind, b)
+	}, func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 }
 
 func (w *writer) element(t *table, s *siblings, index int, e entry) {

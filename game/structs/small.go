@@ -1,0 +1,64 @@
+package structs
+
+import "reflect"
+
+// Small versions of library functions. Every predicting player downloads this package, and the originals would add
+// about 30 kB to that; see BenchmarkModule.
+
+// lookup is reflect.StructTag.Lookup, for values without escapes.
+func lookup(tags reflect.StructTag, key string) (value string, ok bool) {
+	for rest := string(tags); rest != ""; {
+		var name string
+		name, rest, _ = cut(rest, '"')
+		value, rest, _ = cut(rest, '"')
+		if trimSpaces(name) == key+":" {
+			return value, true
+		}
+	}
+	return "", false
+}
+
+func tagValue(tags reflect.StructTag, key string) string {
+	value, _ := lookup(tags, key)
+	return value
+}
+
+func cut(s string, separator byte) (before, after string, found bool) {
+	for i := range len(s) {
+		if s[i] == separator {
+			return s[:i], s[i+1:], true
+		}
+	}
+	return s, "", false
+}
+
+// atoi returns 0 for anything but a number of up to nine digits.
+func atoi(s string) (n int) {
+	for _, c := range []byte(s) {
+		if c < '0' || c > '9' || len(s) > 9 {
+			return 0
+		}
+		n = 10*n + int(c-'0')
+	}
+	return n
+}
+
+func heapSort(n int, less func(i, j int) bool, swap func(i, j int)) {
+	for start, end := n/2, n; end > 1; {
+		if start > 0 {
+			start--
+		} else {
+			end--
+			swap(0, end)
+		}
+		for root, child := start, 2*start+1; child < end; root, child = child, 2*child+1 {
+			if child+1 < end && less(child, child+1) {
+				child++
+			}
+			if !less(root, child) {
+				break
+			}
+			swap(root, child)
+		}
+	}
+}

@@ -38,7 +38,7 @@ func (n *Node) join() error {
 	}
 	meta.Player = address.Reachable(n.player.Addr, address.Host(n.cfg.Advertise))
 	gossip := member.Config{
-		Label: "overtime", Keys: files.GossipKeys(n.secrets), Bind: n.cfg.Gossip, Advertise: address.Known(n.cfg.Advertise), Join: n.cfg.Join, Meta: meta,
+		Label: n.cfg.ClusterName, Keys: files.GossipKeys(n.secrets), Bind: n.cfg.Gossip, Advertise: address.Known(n.cfg.Advertise), Join: n.cfg.Join, Meta: meta,
 	}
 	n.cfg.net.gossip(&gossip)
 	return n.peers.Join(gossip)

@@ -1,0 +1,230 @@
+package conformance
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// taskVariable is the environment variable that carries a driver's task.
+const taskVariable = "CONFORMANCE_TASK"
+
+// task tells a driver where to play.
+type task struct {
+	URL     string `json:"url,omitempty"`
+	Token   string `json:"token,omitempty"`
+	Server  string `json:"server,omitempty"` // instead of URL and Token: enter through quickplay
+	CA      string `json:"ca,omitempty"`     // file with the certificate to trust
+	Feature string `json:"feature,omitempty"`
+}
+
+// The controls that every driver sends.
+var wantAxes = [game.NumAxes]int16{16384, -32767, 1, -2}
+
+const wantButtons = 0x8001
+
+// event is a line that a driver prints. Which fields are set depends on Event.
+type event struct {
+	Event    string   `json:"event"`
+	Features []string `json:"features,omitempty"` // ready
+	Player   uint32   `json:"player,omitempty"`   // welcome
+	Tick     uint32   `json:"tick,omitempty"`     // frame
+	Rows     []row    `json:"rows,omitempty"`     // frame, draw
+	ID       uint32   `json:"id,omitempty"`       // added, changed, removed
+	Kind     uint8    `json:"kind,omitempty"`     // message
+	Text     string   `json:"text,omitempty"`     // message, status
+	Members  []member `json:"members,omitempty"`  // roster
+	Phase    string   `json:"phase,omitempty"`    // status
+	Code     int      `json:"code,omitempty"`     // status
+
+	at time.Time // when it was read
+}
+
+type row struct {
+	ID     uint32 `json:"id"`
+	Kind   string `json:"kind"`
+	Values []any  `json:"values"` // float64, or string for a text field
+}
+
+type member struct {
+	Number uint32 `json:"number"`
+	Name   string `json:"name"`
+	Team   uint32 `json:"team"`
+	Online bool   `json:"online"`
+}
+
+// number returns a numeric field, 0 if there is none.
+func (r row) number(i int) (v float64) {
+	if i < len(r.Values) {
+		v, _ = r.Values[i].(float64)
+	}
+	return v
+}
+
+// text returns a text field, "" if there is none.
+func (r row) text(i int) (s string) {
+	if i < len(r.Values) {
+		s, _ = r.Values[i].(string)
+	}
+	return s
+}
+
+// rows returns the event's rows of a kind.
+func (e event) rows(kind string) []row {
+	return slices.DeleteFunc(slices.Clone(e.Rows), func(r row) bool { return r.Kind != kind })
+}
+
+// driver is a running driver process. Its fields are guarded by the trial's mutex; methods that do not wait expect the
+// caller to hold it.
+type driver struct {
+	t      *trial
+	cmd    *exec.Cmd
+	events map[string][]event // by name
+	all    []event
+	output []string // the last lines, without frames
+	exit   string   // how the process ended; empty while it runs
+}
+
+const (
+	keptLines = 12
+	maxEvents = 200_000 // a driver that prints more is in a loop
+)
+
+// start starts a driver and waits until it is ready. It skips the scenario if the client lacks the task's feature.
+func (t *trial) start(job task) *driver {
+	encoded, err := json.Marshal(job)
+	t.must(err)
+	d := &driver{t: t, cmd: exec.Command(t.cfg.Driver[0], t.cfg.Driver[1:]...), events: map[string][]event{}}
+	d.cmd.Env = append(os.Environ(), taskVariable+"="+string(encoded))
+	d.cmd.WaitDelay = time.Second // for children of the driver that keep its output open
+	isolate(d.cmd)
+	stdout, stdoutW := io.Pipe()
+	stderr, stderrW := io.Pipe()
+	d.cmd.Stdout, d.cmd.Stderr = stdoutW, stderrW
+	t.must(d.cmd.Start())
+	t.cleanup(func() { killGroup(d.cmd.Process) })
+	read := make(chan struct{})
+	t.background.Go(func() { d.read(stdout, true); close(read) })
+	t.background.Go(func() { d.read(stderr, false) })
+	t.background.Go(func() {
+		_ = d.cmd.Wait() // ProcessState says how it ended
+		stdoutW.Close()
+		stderrW.Close()
+		<-read
+		t.locked(func() { d.exit = d.cmd.ProcessState.String() })
+	})
+	t.driver = d
+	ready := d.await("ready", 0, `the driver did not print {"event":"ready"}`)
+	if job.Feature != "" && !slices.Contains(ready.Features, job.Feature) {
+		t.skip("the client does not have the feature " + job.Feature)
+	}
+	return d
+}
+
+func (d *driver) read(r io.Reader, events bool) {
+	lines := bufio.NewScanner(r)
+	lines.Buffer(nil, 16<<20)
+	for lines.Scan() {
+		line := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
+		e := event{at: time.Now()}
+		var err error
+		if events && strings.HasPrefix(line, "{") { // engines print banners too
+			err = json.Unmarshal([]byte(line), &e)
+		}
+		d.t.locked(func() {
+			switch {
+			case err != nil:
+				d.t.notice("the driver printed an invalid event (%v): %.200s", err, line)
+			case len(d.all) == maxEvents:
+				d.t.notice("the driver printed more than %d events", maxEvents)
+			case e.Event != "":
+				d.all, d.events[e.Event] = append(d.all, e), append(d.events[e.Event], e)
+			}
+			if line != "" && e.Event != "frame" && e.Event != "draw" {
+				d.output = append(d.output[max(0, len(d.output)-keptLines+1):], fmt.Sprintf("%.200s", line))
+			}
+		})
+	}
+	_, _ = io.Copy(io.Discard, r) // after a line that is too long
+}
+
+// checkAlive fails if the process is gone although its client has not ended.
+func (d *driver) checkAlive() {
+	if _, ended := d.ended(); d.exit != "" && !ended {
+		d.t.fail("the driver exited (%s) before its client had ended", d.exit)
+	}
+}
+
+// ended returns the final status, if there is one.
+func (d *driver) ended() (event, bool) {
+	e := d.last("status")
+	return e, e.Phase == "ended"
+}
+
+// lastStatus describes the client's status as an addition to a mistake.
+func (d *driver) lastStatus() string {
+	if d == nil {
+		return ""
+	}
+	if e := d.last("status"); e.Text != "" || e.Phase == "ended" {
+		return fmt.Sprintf(" (its status is %s, code %d, %q)", e.Phase, e.Code, e.Text)
+	}
+	return ""
+}
+
+// last returns the newest event of a name, or the zero event.
+func (d *driver) last(name string) event {
+	if list := d.events[name]; len(list) > 0 {
+		return list[len(list)-1]
+	}
+	return event{}
+}
+
+// messages returns the texts of the reliable messages that begin with prefix.
+func (d *driver) messages(prefix string) (texts []string) {
+	for _, e := range d.events["message"] {
+		if strings.HasPrefix(e.Text, prefix) {
+			texts = append(texts, e.Text)
+		}
+	}
+	return texts
+}
+
+// await waits for the event of a name with the given index.
+func (d *driver) await(name string, index int, mistake string) (e event) {
+	d.t.await(mistake, func() bool {
+		if len(d.events[name]) > index {
+			e = d.events[name][index]
+		}
+		return e.Event != ""
+	})
+	return e
+}
+
+// awaitFrames waits for n more state frames and returns the last.
+func (d *driver) awaitFrames(n int, mistake string) event {
+	var have int
+	d.t.locked(func() { have = len(d.events["frame"]) })
+	return d.await("frame", have+n-1, mistake)
+}
+
+func (d *driver) awaitMessage(text, mistake string) {
+	d.t.await(mistake, func() bool { return slices.Contains(d.messages(text), text) })
+}
+
+// awaitEnd waits for the final status and checks its close code.
+func (d *driver) awaitEnd(code int, cause string) (e event) {
+	d.t.await("the client did not end after "+cause, func() (ok bool) { e, ok = d.ended(); return ok })
+	if e.Code != code {
+		d.t.fail("after %s the final status has code %d, want %d", cause, e.Code, code)
+	}
+	return e
+}

@@ -1,0 +1,300 @@
+package conformance
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/base64"
+	"encoding/json"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/game"
+)
+
+// nodeVariable is the environment variable that makes a process a node of the suite. It holds a nodeConfig.
+const nodeVariable = "CONFORMANCE_NODE"
+
+// anyPort lets the system choose a port on loopback.
+const anyPort = "127.0.0.1:0"
+
+// setUpTimeout bounds each step of the suite's own set-up.
+const setUpTimeout = 30 * time.Second
+
+type nodeConfig struct {
+	Secret    string // file; empty for a single node
+	Join      []string
+	Cert, Key string
+}
+
+// IsNode reports whether this process was started by the suite as one of its nodes.
+func IsNode() bool { return os.Getenv(nodeVariable) != "" }
+
+// ServeNode runs a node with the drill game until standard input closes, which it does when the suite ends.
+func ServeNode() error {
+	var nc nodeConfig
+	if err := json.Unmarshal([]byte(os.Getenv(nodeVariable)), &nc); err != nil {
+		return fmt.Errorf("%s: %w", nodeVariable, err)
+	}
+	cfg := cluster.Config{
+		Games: []game.Def{drill()}, Listen: anyPort, Admin: anyPort, TLSCert: nc.Cert, TLSKey: nc.Key,
+		EmptyAfter: time.Hour, Log: slog.New(slog.NewJSONHandler(os.Stdout, nil)),
+	}
+	if nc.Secret != "" {
+		cfg.SecretFile, cfg.Join, cfg.Gossip, cfg.Link = nc.Secret, nc.Join, anyPort, anyPort
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	go func() {
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		cancel()
+	}()
+	return cluster.Run(ctx, cfg)
+}
+
+// node is a server process. The exported fields are read from its log.
+type node struct {
+	Players, Admin, Gossip string
+
+	process *os.Process
+	down    bool // killed or frozen
+}
+
+// playURL returns the node's WebSocket address.
+func (n *node) playURL() string { return "ws" + strings.TrimPrefix(n.Players, "http") + "/v1/play" }
+
+func (t *trial) startNode(nc nodeConfig) *node {
+	encoded, err := json.Marshal(nc)
+	t.must(err)
+	cmd := exec.Command(t.cfg.Node[0], t.cfg.Node[1:]...)
+	cmd.Env = append(os.Environ(), nodeVariable+"="+string(encoded))
+	isolate(cmd)
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	_, err = cmd.StdinPipe()
+	t.must(err)
+	logs, err := cmd.StdoutPipe()
+	t.must(err)
+	t.must(cmd.Start())
+	t.cleanup(func() { killGroup(cmd.Process) })
+	started := make(chan *node, 1)
+	t.background.Go(func() {
+		defer close(started)
+		for lines := bufio.NewScanner(logs); lines.Scan(); {
+			if n := (node{process: cmd.Process}); json.Unmarshal(lines.Bytes(), &n) == nil && n.Players != "" {
+				started <- &n
+				break
+			}
+		}
+		_, _ = io.Copy(io.Discard, logs)
+		_ = cmd.Wait() // it is killed
+	})
+	select {
+	case n := <-started:
+		if n == nil {
+			t.must(fmt.Errorf("a node did not start: %s", bytes.TrimSpace(stderr.Bytes())))
+		}
+		return n
+	case <-time.After(setUpTimeout):
+	case <-t.ctx.Done():
+	}
+	t.must(fmt.Errorf("a node did not start within %v", setUpTimeout))
+	return nil
+}
+
+// rig is a match of the drill on real nodes.
+type rig struct {
+	t     *trial
+	nodes []*node
+	owner *node // that hosted the match at first
+	match string
+}
+
+// single starts one node with a match.
+func (t *trial) single(nc nodeConfig, seats int) *rig {
+	r := &rig{t: t, nodes: []*node{t.startNode(nc)}}
+	r.create(seats)
+	return r
+}
+
+// cluster starts three nodes with a match.
+func (t *trial) cluster() *rig {
+	secret := make([]byte, 32)
+	rand.Read(secret)
+	nc := nodeConfig{Secret: filepath.Join(t.tempDir(), "secret")}
+	t.must(os.WriteFile(nc.Secret, []byte(base64.StdEncoding.EncodeToString(secret)), 0o600))
+	r := &rig{t: t}
+	for range 3 {
+		n := t.startNode(nc)
+		r.nodes, nc.Join = append(r.nodes, n), append(nc.Join, n.Gossip)
+	}
+	for _, n := range r.nodes {
+		r.retry(func() error {
+			var list struct{ Nodes []struct{} }
+			if err := r.request(n, "nodes", nil, &list); err != nil || len(list.Nodes) == len(r.nodes) {
+				return err
+			}
+			return fmt.Errorf("only %d nodes have joined the cluster", len(list.Nodes))
+		})
+	}
+	r.create(0)
+	return r
+}
+
+func (r *rig) create(seats int) {
+	var created struct {
+		Match string `json:"match_id"`
+		URL   string
+	}
+	body := map[string]any{"game": "drill"}
+	if seats > 0 {
+		body["seats"] = seats
+	}
+	r.admin("matches", body, &created)
+	for _, n := range r.nodes {
+		if n.playURL() == created.URL {
+			r.match, r.owner = created.Match, n
+			return
+		}
+	}
+	r.t.must(fmt.Errorf("the match is at %s, which is none of the nodes", created.URL))
+}
+
+// retry calls f until it succeeds.
+func (r *rig) retry(f func() error) {
+	for deadline := time.Now().Add(setUpTimeout); ; r.t.pause(100 * time.Millisecond) {
+		if err := f(); err == nil || time.Now().After(deadline) {
+			r.t.must(err)
+			return
+		}
+	}
+}
+
+// admin calls the admin API of a node that is up: with GET if body is nil, otherwise with POST.
+func (r *rig) admin(path string, body, answer any) {
+	for _, n := range r.nodes {
+		if !n.down {
+			r.retry(func() error { return r.request(n, path, body, answer) })
+			return
+		}
+	}
+}
+
+func (r *rig) request(n *node, path string, body, answer any) error {
+	ctx, cancel := context.WithTimeout(r.t.ctx, 5*time.Second)
+	defer cancel()
+	method, content := http.MethodGet, []byte(nil)
+	if body != nil {
+		method = http.MethodPost
+		content, _ = json.Marshal(body) // maps of strings and numbers
+	}
+	req, err := http.NewRequestWithContext(ctx, method, n.Admin+"/v1/"+path, bytes.NewReader(content))
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	req.Close = true
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	content, err = io.ReadAll(resp.Body)
+	switch {
+	case err != nil:
+		return err
+	case resp.StatusCode >= http.StatusMultipleChoices:
+		return fmt.Errorf("%s /v1/%s: %s: %s", method, path, resp.Status, bytes.TrimSpace(content))
+	case answer == nil:
+		return nil
+	}
+	return json.Unmarshal(content, answer)
+}
+
+// do posts to a route of the match.
+func (r *rig) do(verb string, body map[string]any) { r.admin("matches/"+r.match+"/"+verb, body, nil) }
+
+// order sends an order to the drill.
+func (r *rig) order(what string) { r.do("admin", map[string]any{"order": what}) }
+
+func (r *rig) token(name string) string {
+	var signed struct{ Tokens map[string]string }
+	players := []map[string]any{{"id": name, "name": name}}
+	r.admin("matches/"+r.match+"/tokens", map[string]any{"players": players}, &signed)
+	return signed.Tokens[name]
+}
+
+// certificate writes a self-signed certificate for loopback, and its key.
+func (t *trial) certificate() (certFile, keyFile string) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	t.must(err)
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: "localhost"}, DNSNames: []string{"localhost"},
+		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		NotBefore:   time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour),
+		KeyUsage:    x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign,
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, BasicConstraintsValid: true, IsCA: true,
+	}
+	cert, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
+	t.must(err)
+	private, err := x509.MarshalPKCS8PrivateKey(key)
+	t.must(err)
+	dir := t.tempDir()
+	certFile, keyFile = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+	t.must(os.WriteFile(certFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), 0o600))
+	t.must(os.WriteFile(keyFile, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600))
+	return certFile, keyFile
+}
+
+// relay forwards TCP connections to a node. It returns its own WebSocket address and a function that breaks all
+// connections.
+func (t *trial) relay(n *node) (url string, cut func()) {
+	ln, err := net.Listen("tcp", anyPort)
+	t.must(err)
+	var open []net.Conn
+	cut = func() {
+		t.locked(func() {
+			for _, c := range open {
+				c.Close()
+			}
+			open = nil
+		})
+	}
+	t.cleanup(func() { ln.Close(); cut() })
+	pipe := func(to, from net.Conn) {
+		_, _ = io.Copy(to, from)
+		to.Close()
+	}
+	t.background.Go(func() {
+		for {
+			front, err := ln.Accept()
+			if err != nil {
+				return
+			}
+			back, err := net.Dial("tcp", strings.TrimPrefix(n.Players, "http://"))
+			if err != nil {
+				front.Close()
+				continue
+			}
+			t.locked(func() { open = append(open, front, back) })
+			t.background.Go(func() { pipe(back, front) })
+			t.background.Go(func() { pipe(front, back) })
+		}
+	})
+	return "ws://" + ln.Addr().String() + "/v1/play", cut
+}

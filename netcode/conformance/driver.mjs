@@ -1,0 +1,52 @@
+// The driver with which overtime conformance tests the TypeScript client, as it is bundled for browsers.
+// It uses the package ws of netcode/web, because Node 20 has no WebSocket.
+
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { connect, Server } from '../web/dist/overtime.js';
+
+const WebSocket = createRequire(new URL('../web/', import.meta.url))('ws');
+const task = JSON.parse(process.env.CONFORMANCE_TASK);
+const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
+
+emit('ready', { features: ['interpolation', 'prediction', 'row-events'] });
+
+const place = task.server ? await new Server(task.server).quickplay({ game: 'drill' }) : task;
+const tls = task.ca ? { ca: readFileSync(task.ca) } : {};
+const match = connect({ ...place, log: false, socket: (url, protocol) => new WebSocket(url, protocol, tls) });
+
+/** The rows that list returns for each kind, in the form that the suite reads. */
+function rows(list) {
+  return (match.welcome?.kinds ?? []).flatMap((kind) =>
+    list(kind.name).map((row) => ({
+      id: row.id,
+      kind: kind.name,
+      values: kind.fields.map((f) => (f.text ? match.text(row[f.name]) : row[f.name])),
+    })),
+  );
+}
+
+match.controls(() => ({ axes: [16384, -32767, 1, -2], buttons: 0x8001 }));
+match.on('welcome', ({ player }) => emit('welcome', { player }));
+match.on('tick', (view) => emit('frame', { tick: view.tick, rows: rows((kind) => view.each(kind)) }));
+match.on('roster', (members) => emit('roster', { members }));
+match.on('status', ({ phase, code, text }) => emit('status', { phase, code, text }));
+match.on('message', ({ kind, data }) => {
+  const text = new TextDecoder().decode(data);
+  emit('message', { kind, text });
+  if (text.startsWith('command ')) match.command(text.slice('command '.length));
+  else if (text === 'leave') match.leave();
+});
+
+if (task.feature === 'row-events') {
+  match.onAdd('runner', (_row, id) => emit('added', { id }));
+  match.onChange('runner', (_row, _before, id) => emit('changed', { id }));
+  match.onRemove('runner', (_row, id) => emit('removed', { id }));
+}
+if (task.feature === 'prediction') {
+  await match.predict('runner', {
+    mine: (row) => row.number === match.player,
+    step: (row, _before, { axes }) => ({ x: row.x + Math.trunc((axes[0] * 60) / 32767) }),
+  });
+}
+if (task.feature) setInterval(() => emit('draw', { rows: rows((kind) => match.rows(kind)) }), 1000 / 60);

@@ -1,0 +1,108 @@
+// Godriver is the driver with which overtime conformance tests the Go client.
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"log"
+	"os"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/schema"
+)
+
+type object = map[string]any
+
+func emit(event string, fields object) {
+	fields["event"] = event
+	if err := json.NewEncoder(os.Stdout).Encode(fields); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// driver is the client's handler.
+type driver struct{ kinds []schema.Kind }
+
+func (d *driver) Welcome(_ *client.Client, w *schema.Welcome, _ bool) {
+	d.kinds = w.Kinds
+	emit("welcome", object{"player": w.Player})
+}
+
+func (d *driver) Frame(c *client.Client, tick uint32) {
+	var rows []object
+	for k, kind := range d.kinds {
+		c.View().Each(uint8(k), func(id uint32, row []int32) {
+			values := make([]any, len(row))
+			for i, v := range row {
+				if values[i] = v; kind.Fields[i].Text {
+					values[i] = game.TextOf(c.View(), v)
+				}
+			}
+			rows = append(rows, object{"id": id, "kind": kind.Name, "values": values})
+		})
+	}
+	emit("frame", object{"tick": tick, "rows": rows})
+	c.Send(game.Input{Axes: [game.NumAxes]int16{16384, -32767, 1, -2}, Buttons: 0x8001})
+}
+
+func (d *driver) Message(c *client.Client, kind uint8, data []byte) {
+	emit("message", object{"kind": kind, "text": string(data)})
+	if command, ok := strings.CutPrefix(string(data), "command "); ok {
+		if err := c.Command([]byte(command)); err != nil {
+			log.Fatal(err)
+		}
+	} else if string(data) == "leave" {
+		c.Leave()
+	}
+}
+
+func (d *driver) Roster(_ *client.Client, all []schema.RosterEntry) {
+	var members []object
+	for _, m := range all {
+		members = append(members, object{"number": m.Number, "name": m.Name, "team": m.Team, "online": m.Online})
+	}
+	emit("roster", object{"members": members})
+}
+
+func (d *driver) Status(_ *client.Client, s client.Status) {
+	emit("status", object{"phase": s.Phase, "code": s.Code, "text": s.Text})
+}
+
+func run(ctx context.Context) error {
+	var task struct{ URL, Token, Server, CA string }
+	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
+		return err
+	}
+	emit("ready", object{})
+	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: &driver{}}
+	if task.Server != "" {
+		place, err := (&client.Server{URL: task.Server}).Quickplay(ctx, "drill")
+		if err != nil {
+			return err
+		}
+		cfg = place.Config(&driver{})
+	}
+	if task.CA != "" {
+		pem, err := os.ReadFile(task.CA)
+		if err != nil {
+			return err
+		}
+		cfg.TLS = &tls.Config{RootCAs: x509.NewCertPool()}
+		cfg.TLS.RootCAs.AppendCertsFromPEM(pem)
+	}
+	c, err := client.New(cfg)
+	if err != nil {
+		return err
+	}
+	return c.Run(ctx)
+}
+
+func main() {
+	if err := run(context.Background()); err != nil {
+		log.Fatal(err)
+	}
+}

@@ -84,6 +84,8 @@ var rules = map[string]rule{
 		modules: []string{gws, flatbuffers},
 	},
 
+	"netcode/conformance/godriver": {own: []string{"game", "netcode/client", "schema"}},
+
 	"bots/relay": {},
 	"bots":       {own: []string{"bots/relay", "game", "game/arena", "game/predict", "netcode/client", "schema", "schema/wire"}},
 
@@ -178,6 +180,10 @@ var rules = map[string]rule{
 		"cluster/internal/text", "game",
 	}, not: []string{"os/exec"}},
 
+	"cmd/overtime/internal/conformance": {
+		own:     []string{"cluster", "game", "game/loop", "netcode/delta", "schema", "schema/wire"},
+		modules: []string{gws, flatbuffers},
+	},
 	"cmd/overtime/internal/history":        {own: []string{"bots", "game", "game/journal", "game/loop"}},
 	"cmd/overtime/internal/demo":           {own: []string{"bots", "cmd/overtime/internal/history", "game"}},
 	"cmd/overtime/internal/develop":        {own: []string{"cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
@@ -186,7 +192,7 @@ var rules = map[string]rule{
 	"cluster/internal/devtools/develop":    {own: []string{"cluster/internal/devtools/sandbox", "game", "game/gametest", "game/journal", "game/structs"}},
 	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game"}},
-	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
+	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag"}},
 }
 

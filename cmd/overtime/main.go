@@ -41,6 +41,7 @@ func overtime() *server.Program {
 				Name: "demo", Args: "[flags]", Example: "--fault stop", Run: showDemo,
 				Summary: "run three nodes with bots, break one node, and verify that every match continues",
 			},
+			conformanceCommand,
 		},
 	}
 }

@@ -283,7 +283,7 @@ var otherFlags = []string{"from-file", "grep"}
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
 	all := slices.Clone(otherFlags)
-	for _, c := range []string{"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page"} {
+	for _, c := range []string{"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page", "conformance"} {
 		known[c] = flagsOf(t, c)
 		for _, name := range known[c] {
 			all, variables = append(all, name), append(variables, "OVERTIME_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_")))

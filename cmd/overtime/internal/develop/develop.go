@@ -142,7 +142,8 @@ func (d *developer) restartRounds(ctx context.Context) {
 // replace builds the source and lets the new program take over. Whatever fails, the one before plays on, and it returns false.
 func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) bool {
 	began := time.Now()
-	exe := filepath.Join(d.tmp, project.Executable(fmt.Sprint("game", build), runtime.GOOS))
+	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
+	exe := filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
 	if err := compile(ctx, d.Project, exe, nil); err != nil {
 		if ctx.Err() == nil {
 			d.say("build", "%v", err)

@@ -2,7 +2,7 @@
 # TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser browser-firefox browser-outage picture bench load demo soak sim clean ci
+.PHONY: help build bundle run thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey browser-firefox browser-outage picture bench load demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -19,7 +19,7 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|generation|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimTickets|SimTicketsKept|SimSplit|LobbyAfterLostHosts|RosterByChanges|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race fuzz determinism browser
+CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race fuzz determinism browser journey
 
 # List the targets
 help:
@@ -139,6 +139,10 @@ check-generated: .ci/node_modules/.package-lock.json
 # Play the page in headless Chromium against a real server, and see that other WebSocket clients decode the same
 browser: rules
 	.ci/web test:browser
+
+# Follow the tutorial from an empty folder to three nodes, kill the owner of a match, and finish it in Chromium
+journey: build
+	.ci/web test:journey
 
 # Play for two minutes in headless Chromium (BROWSER=firefox) while the page is loaded anew, the network breaks and a node dies
 browser-outage: build

@@ -47,7 +47,7 @@ func (x *session) resume(h *schema.Hello) {
 	said := *h
 	x.member.resume, x.member.seat = &said, loop.Seat{ID: t.ID, Player: game.Player{Number: t.Player}, Generation: t.Generation}
 	x.enter(&entry{match: t.Match, epoch: max(h.Epoch, t.Epoch), attach: loop.Attach{
-		Who: journal.Join{ID: t.ID}, Resume: true, Player: t.Player, Gen: t.Generation,
+		Who: journal.Join{ID: t.ID}, Resume: true, Player: t.Player, Gen: t.Generation, Message: h.Message,
 	}})
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/internal/statediff"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/journal"
@@ -48,7 +49,7 @@ func play(b *testing.B, players, ticks int) *played {
 	for i := range players {
 		brains = append(brains, p.def.Brain(game.BrainSetup{Seed: uint64(i), Hz: p.head.Hz, Static: core.Static(), Skill: 50}))
 	}
-	var d differ
+	var d statediff.Differ
 	var before []byte
 	const warm = 200
 	for tick := uint32(1); tick <= uint32(warm+ticks); tick++ {
@@ -79,7 +80,7 @@ func play(b *testing.B, players, ticks int) *played {
 		m := Message{Kind: KindRecord, Match: []byte(testMatch), Epoch: 1, From: tick - 1, Tick: tick, Before: hash, Hash: rec.Hash}
 		m.Body = journal.AppendRecord(nil, rec)
 		p.recs, p.ticks[0] = append(p.recs, rec), append(p.ticks[0], m)
-		m.Kind, m.Body = KindDiff, d.append(nil, before, core.Save())
+		m.Kind, m.Body = KindDiff, d.Append(nil, before, core.Save())
 		p.ticks[1] = append(p.ticks[1], m)
 	}
 	return p

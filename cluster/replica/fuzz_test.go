@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/internal/statediff"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/tag"
 )
@@ -116,8 +117,8 @@ func FuzzStandby(f *testing.F) {
 		rec := script.next(tick + 1)
 		f.Add(byte(KindRecord), journal.AppendRecord(nil, rec))
 	}
-	var d differ
-	f.Add(byte(KindDiff), d.append(nil, state, state[1:]))
+	var d statediff.Differ
+	f.Add(byte(KindDiff), d.Append(nil, state, state[1:]))
 	f.Fuzz(func(t *testing.T, kind byte, body []byte) {
 		s := newStandby(t, def, nil)
 		if _, err := s.Receive(nil, &begin); err != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/overtime-server/overtime/cluster/internal/statediff"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -109,10 +110,10 @@ func (s *Standby) fork(dst []byte, m *Message) ([]byte, error) {
 
 // diff takes a state difference.
 func (s *Standby) diff(dst []byte, m *Message) ([]byte, error) {
-	state, err := applyDiff(s.spare[:0], s.state, m.Body, s.cfg.MaxState)
+	state, err := statediff.Apply(s.spare[:0], s.state, m.Body, s.cfg.MaxState)
 	s.spare = state
 	if err == nil && loop.StateHash(state) != m.Hash {
-		err = errDiff
+		err = statediff.ErrMalformed
 	}
 	if err != nil {
 		s.cfg.Stats.Malformed.Add(1)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/overtime-server/overtime/cluster/internal/statediff"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -34,7 +35,7 @@ type Source struct {
 	save    saved // last checkpoint
 	tail    tail
 	end     uint32 // tick to which the tail leads
-	differ  differ
+	differ  statediff.Differ
 
 	// who gets it
 	receivers []*receiver
@@ -170,7 +171,7 @@ func (s *Source) addDiff(state []byte) {
 			s.cut()
 		}
 	case s.tick > s.end:
-		body := s.differ.append(s.tail.buffer(), s.save.state, state)
+		body := s.differ.Append(s.tail.buffer(), s.save.state, state)
 		if !s.fits(body) {
 			s.cut()
 			return

@@ -96,7 +96,8 @@ var rules = map[string]rule{
 	"cluster/directory":           {not: remote},
 	"cluster/place":               {not: impure},
 	"cluster/guard":               {not: impure},
-	"cluster/replica":             {own: []string{"game", "game/journal", "game/loop"}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
+	"cluster/internal/statediff":  {not: impure},
+	"cluster/replica":             {own: []string{"cluster/internal/statediff", "game", "game/journal", "game/loop"}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
 	"cluster/matchmaker":          {not: remote},
 
 	"cluster/internal/consensus": {modules: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"}, not: []string{"net", "os"}},

@@ -48,6 +48,11 @@ const (
 	EventFinish                        // by an operator: the match ends with the result in Data
 	EventSay                           // by an operator: all players are told the text in Data
 	EventExclude                       // first in its record, from Format2 on: the rules panicked over what Player did in this tick, and do not see it
+
+	// EventAdvance occurs only in a match that was restored from a disk, when a client is ahead of the restored state.
+	// Player has processed the messages up to Number, of which the state had those up to Data (uint32, little-endian).
+	// With Player 0, the player numbers up to Number are used up.
+	EventAdvance
 )
 
 // Event is one event of a tick as it is journaled.

@@ -40,6 +40,11 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		return nil, err
 	}
 	m.plan.adopt(core.tick + ticks(grace, core.head.Hz))
+	m.emitted = core.tick - min(core.tick, ticks(grace, core.head.Hz))
+	if cfg.Restored {
+		m.plan.grace, m.emitted = core.tick+ticks(restoreGrace, core.head.Hz), core.tick
+		m.plan.restore()
+	}
 	m.visited = core.lastNum > 0
 	return m, nil
 }

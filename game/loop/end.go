@@ -18,6 +18,7 @@ func (m *Match) finish(why Outcome, text string) {
 			m.abandon()
 			return
 		}
+		m.emit()                     // the release may have come after the last flush
 		m.gate.until(math.MaxUint32) // of the tick that failed
 	}
 	for _, s := range m.plan.joined { // by the tick that failed

@@ -16,6 +16,7 @@ var (
 	_ game.Finisher = host{}
 	_ game.Locker   = host{}
 	_ game.Rewinder = host{}
+	_ game.Emitter  = host{}
 )
 
 // Inputs returns this tick's samples of a player.
@@ -125,7 +126,8 @@ func (c *Core) say(text []byte) {
 // anonymous reports whether events of a kind are about no player who is there.
 func anonymous(k journal.EventKind) bool {
 	switch k {
-	case game.EventJoin, game.EventAdmin, journal.EventStop, journal.EventPause, journal.EventFinish, journal.EventSay:
+	case game.EventJoin, game.EventAdmin, journal.EventStop, journal.EventPause, journal.EventFinish, journal.EventSay,
+		journal.EventAdvance:
 		return true
 	}
 	return false
@@ -175,6 +177,8 @@ func (c *Core) event(e *journal.Event) error {
 		c.end(e.Data)
 		c.stopped, c.kept = true, nil
 		return nil
+	case journal.EventAdvance:
+		return c.advanceNumbers(p, e)
 	case journal.EventSay:
 		c.say(e.Data)
 		return nil

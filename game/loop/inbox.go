@@ -14,6 +14,8 @@ type Attach struct {
 	Resume bool   // with a resume token:
 	Player uint32 // the player's number,
 	Gen    uint32 // and its generation
+
+	Message uint32 // with a resume token: the last reliable message that the client has processed
 }
 
 // Errors of the methods of Match that edges call.

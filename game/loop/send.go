@@ -38,6 +38,7 @@ func (m *Match) overtake() {
 
 // flush lets everything leave that was released.
 func (m *Match) flush() {
+	m.emit()
 	g := m.gate
 	if g == nil {
 		return

@@ -99,6 +99,9 @@ func (h Host) Finish(result []byte) { h.tick().Finish(result) }
 // Lock implements game.Locker.
 func (h Host) Lock(on bool) { h.tick().Lock(on) }
 
+// Emit implements game.Emitter.
+func (h Host) Emit(name string, data []byte) { h.tick().Emit(name, data) }
+
 // Saw implements game.Rewinder.
 func (h Host) Saw(player, row uint32) []int32 { return h.tick().Saw(player, row) }
 

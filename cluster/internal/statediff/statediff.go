@@ -1,4 +1,6 @@
-package replica
+// Package statediff encodes a saved state as a difference from an earlier one. The encoding is sent to standbys and
+// stored in match files, so it must not change.
+package statediff
 
 import (
 	"bytes"
@@ -27,22 +29,22 @@ const (
 	diffLost  = 32 // unequal bytes after which the table is asked
 )
 
-// differ makes differences. It keeps its table between calls; the zero value is ready.
-type differ struct {
+// Differ makes differences. It keeps its table between calls; the zero value is ready.
+type Differ struct {
 	table []int32 // place of a block in the old state plus 1, by hash
 	shift uint
 	built bool // for the old state of this call
 }
 
-// append appends the difference from old to now to b.
-func (d *differ) append(b, old, now []byte) []byte {
+// Append appends the difference from old to now to b.
+func (d *Differ) Append(b, old, now []byte) []byte {
 	d.built = false
 	b = binary.AppendUvarint(b, uint64(len(now)))
 	from := 0 // in now: what is before it has been written
 	at := 0   // place in old that goes with from
 	for from < len(now) {
 		lit, place := d.next(old, now, from, at)
-		b = appendBytes(b, now[from:lit])
+		b = append(binary.AppendUvarint(b, uint64(lit-from)), now[from:lit]...)
 		if lit == len(now) {
 			break
 		}
@@ -55,7 +57,7 @@ func (d *differ) append(b, old, now []byte) []byte {
 }
 
 // next finds where the literal that begins at from ends, and the place in old that continues from there.
-func (d *differ) next(old, now []byte, from, at int) (lit, place int) {
+func (d *Differ) next(old, now []byte, from, at int) (lit, place int) {
 	shift := at - from
 	for i := from; i < len(now); i++ {
 		if p := i + shift; p >= 0 && p < len(old) && old[p] == now[i] {
@@ -74,7 +76,7 @@ func (d *differ) next(old, now []byte, from, at int) (lit, place int) {
 }
 
 // find looks for a block of old that equals now at i.
-func (d *differ) find(old, now []byte, i int) (place int, ok bool) {
+func (d *Differ) find(old, now []byte, i int) (place int, ok bool) {
 	if i+diffBlock > len(now) || len(old) < diffBlock {
 		return 0, false
 	}
@@ -89,7 +91,7 @@ func (d *differ) find(old, now []byte, i int) (place int, ok bool) {
 }
 
 // build fills the table with the blocks of old. The first of equal blocks is found.
-func (d *differ) build(old []byte) {
+func (d *Differ) build(old []byte) {
 	size := 1 << max(8, bits.Len(uint(len(old)/diffBlock)))
 	if cap(d.table) < size {
 		d.table = make([]int32, size)
@@ -103,7 +105,7 @@ func (d *differ) build(old []byte) {
 }
 
 // hash mixes diffBlock bytes into an index of the table.
-func (d *differ) hash(b []byte) uint64 {
+func (d *Differ) hash(b []byte) uint64 {
 	x := binary.LittleEndian.Uint64(b) ^ bits.RotateLeft64(binary.LittleEndian.Uint64(b[8:]), 29)
 	return (x * 0x9e3779b97f4a7c15) >> d.shift
 }
@@ -122,10 +124,11 @@ func common(a, b []byte) (n int) {
 	return n
 }
 
-var errDiff = errors.New("state difference makes no sense")
+// ErrMalformed is the error of Apply.
+var ErrMalformed = errors.New("state difference makes no sense")
 
-// applyDiff appends to dst, which must not overlap old, the state that diff makes of old: at most limit bytes.
-func applyDiff(dst, old, diff []byte, limit int) ([]byte, error) {
+// Apply appends to dst, which must not overlap old, the state that diff makes of old: at most limit bytes.
+func Apply(dst, old, diff []byte, limit int) ([]byte, error) {
 	d := decoder{b: diff}
 	want, start, at := d.uvarint(uint64(limit)), len(dst), 0
 	for !d.bad && len(dst)-start < want {
@@ -136,14 +139,51 @@ func applyDiff(dst, old, diff []byte, limit int) ([]byte, error) {
 		}
 		skip, n := d.varint(), d.uvarint(uint64(want-(len(dst)-start)))
 		if place := int64(at) + skip; d.bad || n == 0 || place < 0 || place > int64(len(old)-n) {
-			return dst, errDiff
+			return dst, ErrMalformed
 		}
 		at += int(skip)
 		dst = append(dst, old[at:at+n]...)
 		at += n
 	}
-	if d.end(); d.bad {
-		return dst, errDiff
+	if d.bad || len(d.b) > 0 {
+		return dst, ErrMalformed
 	}
 	return dst, nil
+}
+
+// decoder takes values off the front of a buffer. After the first malformed one bad is set and all read as zero.
+type decoder struct {
+	b   []byte
+	bad bool
+}
+
+// uvarint reads a number of at most limit in its shortest form.
+func (d *decoder) uvarint(limit uint64) int {
+	v, n := binary.Uvarint(d.b)
+	if d.bad || n <= 0 || v > limit || n > 1 && d.b[n-1] == 0 {
+		d.bad = true
+		return 0
+	}
+	d.b = d.b[n:]
+	return int(v)
+}
+
+// varint reads a zigzag number of at most 40 bits and a sign, so that sums of a few do not overflow.
+func (d *decoder) varint() int64 {
+	v, n := binary.Varint(d.b)
+	if d.bad || n <= 0 || v > 1<<40 || v < -1<<40 {
+		d.bad = true
+		return 0
+	}
+	d.b = d.b[n:]
+	return v
+}
+
+// bytes reads a length of at most limit and as many bytes.
+func (d *decoder) bytes(limit uint64) (s []byte) {
+	n := d.uvarint(limit)
+	if d.bad = d.bad || n > len(d.b); !d.bad {
+		s, d.b = d.b[:n], d.b[n:]
+	}
+	return s
 }

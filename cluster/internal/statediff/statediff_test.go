@@ -1,4 +1,4 @@
-package replica
+package statediff
 
 import (
 	"bytes"
@@ -8,7 +8,7 @@ import (
 )
 
 func TestDiffRoundTrip(t *testing.T) {
-	var d differ
+	var d Differ
 	rapid.Check(t, func(t *rapid.T) {
 		old := rapid.SliceOfN(rapid.Byte(), 0, 600).Draw(t, "old")
 		now := bytes.Clone(old)
@@ -18,12 +18,12 @@ func TestDiffRoundTrip(t *testing.T) {
 			put := rapid.SliceOfN(rapid.Byte(), 0, 60).Draw(t, "put")
 			now = bytes.Join([][]byte{now[:at], put, now[to:]}, nil)
 		}
-		diff := d.append(nil, old, now)
-		got, err := applyDiff([]byte("x"), old, diff, len(now))
+		diff := d.Append(nil, old, now)
+		got, err := Apply([]byte("x"), old, diff, len(now))
 		if err != nil || string(got) != "x"+string(now) {
 			t.Fatalf("%v\n%x\n%x", err, got, now)
 		}
-		if _, err := applyDiff(nil, old, diff, len(now)-1); len(now) > 0 && err == nil {
+		if _, err := Apply(nil, old, diff, len(now)-1); len(now) > 0 && err == nil {
 			t.Fatal("limit ignored")
 		}
 	})
@@ -45,9 +45,9 @@ func TestDiffIsSmall(t *testing.T) {
 		"delete": {append(bytes.Clone(old[:7000]), old[7041:]...), 80},
 		"cut":    {old[:20_000], 10},
 	} {
-		var d differ
-		diff := d.append(nil, old, c.now)
-		if got, err := applyDiff(nil, old, diff, 1<<20); err != nil || !bytes.Equal(got, c.now) {
+		var d Differ
+		diff := d.Append(nil, old, c.now)
+		if got, err := Apply(nil, old, diff, 1<<20); err != nil || !bytes.Equal(got, c.now) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if len(diff) > c.most {
@@ -65,23 +65,23 @@ func replace(b []byte, at, n int) []byte {
 }
 
 func FuzzApplyDiff(f *testing.F) {
-	var d differ
+	var d Differ
 	old := bytes.Repeat([]byte("0123456789abcdef"), 20)
-	f.Add(old, d.append(nil, old, replace(old, 100, 9)))
-	f.Add(old, d.append(nil, old, old[33:]))
+	f.Add(old, d.Append(nil, old, replace(old, 100, 9)))
+	f.Add(old, d.Append(nil, old, old[33:]))
 	f.Add([]byte{}, []byte{0})
 	f.Add(old, []byte{0xff, 0xff, 0x7f, 0, 0, 0xff, 1})
 	f.Fuzz(func(t *testing.T, old, diff []byte) {
 		const limit = 1 << 16
-		got, err := applyDiff(nil, old, diff, limit)
+		got, err := Apply(nil, old, diff, limit)
 		if err != nil {
 			return
 		}
 		if len(got) > limit {
 			t.Fatal(len(got))
 		}
-		var d differ
-		again, err := applyDiff(nil, old, d.append(nil, old, got), limit)
+		var d Differ
+		again, err := Apply(nil, old, d.Append(nil, old, got), limit)
 		if err != nil || !bytes.Equal(again, got) {
 			t.Fatal(err)
 		}

@@ -1,0 +1,70 @@
+package loop
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Emitted is an event of game.Tick.Emit.
+type Emitted struct {
+	Tick  uint32
+	Index int // among the events of its tick, from 0
+	Name  string
+	Data  []byte // JSON or nil; must not be changed
+}
+
+// maxEmitted is how many events a core remembers. Older ones give way.
+const maxEmitted = 256
+
+// Emit implements game.Emitter.
+func (h host) Emit(name string, data []byte) {
+	const dropped = "an event of the game was not emitted"
+	c := h.c
+	switch index := len(c.EmittedAfter(c.tick - 1)); {
+	case name == "" || len(name) > game.MaxEventName:
+		c.remark(dropped, "its name has %d bytes, want 1 to %d", len(name), game.MaxEventName)
+	case len(data) > game.MaxEventData:
+		c.remark(dropped, "%s has %d bytes, at most %d are allowed", name, len(data), game.MaxEventData)
+	case len(data) > 0 && !json.Valid(data):
+		c.remark(dropped, "the data of %s is not JSON", name)
+	case index >= game.MaxEmits:
+		c.remark(dropped, "at most %d are allowed in one tick", game.MaxEmits)
+	default:
+		if len(c.emitted) == maxEmitted {
+			c.emitted = slices.Delete(c.emitted, 0, 1)
+		}
+		c.emitted = append(c.emitted, Emitted{c.tick, index, name, slices.Clone(data)})
+	}
+}
+
+// EmittedAfter returns the recent events of later ticks, oldest first. The slice is valid until the next Apply.
+func (c *Core) EmittedAfter(tick uint32) []Emitted {
+	i := len(c.emitted)
+	for i > 0 && c.emitted[i-1].Tick > tick {
+		i--
+	}
+	return c.emitted[i:]
+}
+
+// emit passes on the events of the ticks that have been released.
+func (m *Match) emit() {
+	if m.cfg.Emit == nil {
+		return
+	}
+	events := m.core.EmittedAfter(m.emitted)
+	if len(events) == 0 {
+		return
+	}
+	released := m.core.tick
+	if m.gate != nil {
+		released = m.gate.allow(m.gate.recorded)
+	}
+	for _, e := range events {
+		if e.Tick <= released {
+			m.emitted = e.Tick
+			m.cfg.Emit(e)
+		}
+	}
+}

@@ -1,0 +1,92 @@
+package loop
+
+import (
+	"encoding/binary"
+	"errors"
+	"time"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// StateReplica is a Replica that reads the core itself, as one that writes to a disk does.
+type StateReplica interface {
+	Replica
+	// State is called with a nil record before the first tick, and then after each call of Record. It must not block,
+	// and must neither change nor keep its arguments.
+	State(c *Core, rec *journal.Record)
+}
+
+// restoreGrace replaces grace in a match that is Config.Restored: its clients have been backing off.
+const restoreGrace = 10 * time.Second
+
+// maxLostMessages bounds how far a client may claim to be ahead of a restored match.
+const maxLostMessages = 1 << 20
+
+// Header returns how a journal that continues from this state begins. Its settings must not be changed.
+func (c *Core) Header() journal.Header { return c.head }
+
+// RoundEnded reports whether the last tick ended a round or the match.
+func (c *Core) RoundEnded() bool { return c.ended || c.stopped }
+
+// Core returns the state of a match that has left this node, or nil before Done is closed.
+func (m *Match) Core() *Core {
+	select {
+	case <-m.done:
+		return m.core
+	default:
+		return nil
+	}
+}
+
+func (m *Match) replicateState(rec *journal.Record) {
+	if r, ok := m.cfg.Replica.(StateReplica); ok {
+		r.State(m.core, rec)
+	}
+}
+
+// rollback is what a seat of a restored match still tolerates. After a power loss the state is older than what the
+// client has seen, so the client's sequence numbers are ahead. Each of them may jump once.
+type rollback struct {
+	attach, command, sample bool
+	message                 uint32 // newest message in the restored state
+}
+
+// restore marks all seats as possibly behind their clients.
+func (p *planner) restore() {
+	p.restored = true
+	for _, s := range p.seats {
+		s.behind = rollback{attach: true, command: true, sample: true, message: p.core.find(s.number).out.next}
+	}
+}
+
+// catchUp adopts the numbers that a client of a restored match presents. s is nil if the player has no seat.
+func (p *planner) catchUp(s *seatOf, a *Attach) {
+	switch {
+	case !p.restored || !a.Resume:
+	case s == nil && a.Player > p.lastNo: // their join was lost; another number tells the client to start over
+		p.lastNo = a.Player
+		p.event(journal.Event{Kind: journal.EventAdvance, Number: a.Player})
+	case s != nil && s.behind.attach && a.Player == s.number && a.Gen >= s.spent:
+		s.behind.attach = false
+		s.issued = max(s.issued, a.Gen)
+		if had := s.behind.message; a.Message > had && a.Message-had <= maxLostMessages {
+			data := binary.LittleEndian.AppendUint32(nil, had)
+			p.event(journal.Event{Kind: journal.EventAdvance, Player: s.number, Number: a.Message, Data: data})
+		}
+	}
+}
+
+// advanceNumbers applies a journal.EventAdvance. Messages that were queued since the restore are renumbered.
+func (c *Core) advanceNumbers(p *player, e *journal.Event) error {
+	switch {
+	case e.Player == 0:
+		c.lastNum = max(c.lastNum, e.Number)
+	case p == nil || len(e.Data) != 4:
+		return errors.New("malformed advance event")
+	default:
+		had := binary.LittleEndian.Uint32(e.Data)
+		p.out.ack(had)
+		p.out.next += max(e.Number, had) - had
+	}
+	return nil
+}

@@ -1,0 +1,61 @@
+package loop
+
+import (
+	"math"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// CanSleep reports whether the game is a game.Sleeper.
+func (c *Core) CanSleep() bool {
+	_, ok := game.AsSleeper(c.world)
+	return ok
+}
+
+// IdleUntil returns the first tick that changes anything if no player or operator acts: the game's next deadline, or
+// the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot hibernate now.
+func (c *Core) IdleUntil() uint32 {
+	w, ok := game.AsSleeper(c.world)
+	if !ok || c.stopped || c.phase == Ended || len(c.late) > 0 {
+		return 0
+	}
+	if c.phase == Waiting && c.lastNum == 0 {
+		return c.head.SeatHold // see awaitsFirstPlayer
+	}
+	until, kept := uint32(math.MaxUint32), c.def.Unattended
+	for _, p := range c.players {
+		if p.online {
+			return 0
+		}
+		until, kept = min(until, p.gone+c.head.SeatHold), kept || !p.who.Bot
+	}
+	if !kept { // it is about to stop as empty
+		return 0
+	}
+	if !c.paused {
+		if at := w.NextDeadline(); at != 0 {
+			until = min(until, at)
+		}
+	}
+	return until
+}
+
+// awaitsFirstPlayer reports whether a game that can hibernate still waits for its first player, which it does for as
+// long as it would keep a seat.
+func (c *Core) awaitsFirstPlayer() bool {
+	return c.lastNum == 0 && c.tick < c.head.SeatHold && c.CanSleep()
+}
+
+// Sleep skips up to n ticks of a match that has hibernated, and stops before IdleUntil. The journal that follows must
+// begin with a checkpoint.
+func (c *Core) Sleep(n uint32) {
+	const lastTick = math.MaxUint32 / 4 * 3 // leaves room for the longest seat hold
+	until := min(c.IdleUntil(), lastTick)
+	if until <= c.tick+1 || n == 0 {
+		return
+	}
+	c.tick, c.savedFor, c.shownAt = c.tick+min(n, until-1-c.tick), 0, 0
+	if c.past != nil {
+		c.past.Clear()
+	}
+}

@@ -282,7 +282,7 @@ var otherFlags = []string{"from-file", "grep"}
 
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
-	all := slices.Clone(otherFlags)
+	all := append(slices.Clone(otherFlags), "help")
 	for _, c := range []string{"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page", "conformance"} {
 		known[c] = flagsOf(t, c)
 		for _, name := range known[c] {
@@ -317,7 +317,9 @@ func TestPageCommands(t *testing.T) {
 			}
 		}
 		for _, m := range goTestUse.FindAllStringSubmatch(p.text, -1) {
-			checkGoTest(t, &p, strings.TrimSuffix(m[1], "/..."), m[2])
+			if m[1] != "./..." { // which is valid in any module, such as the reader's game
+				checkGoTest(t, &p, strings.TrimSuffix(m[1], "/..."), m[2])
+			}
 		}
 	}
 }

@@ -107,6 +107,11 @@ func TestAnyFaults(t *testing.T) {
 				s.run(s.rng.Int64N(700))
 				for _, n := range s.nodes {
 					if n.g != nil && !n.dead && !n.paused && n.g.owning && n.g.list.voted() && s.rng.IntN(2) == 0 && s.alive() > 3 {
+						if seed%2 == 1 && s.rng.IntN(3) == 0 { // the fault hits the vote
+							s.logf("SHRINK")
+							n.g.Shrink(s.now)
+							n.act()
+						}
 						undo = append(undo, s.fault(n))
 					}
 				}

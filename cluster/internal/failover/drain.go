@@ -21,8 +21,9 @@ const (
 	minMoves   = 8
 	moveRounds = 32
 
-	moveAgain = 50 * time.Millisecond // pause between attempts
-	drainTime = time.Minute           // timeout of a drain that has no deadline
+	moveAgain = 50 * time.Millisecond // first pause between attempts; it doubles
+	maxPause  = 400 * time.Millisecond
+	drainTime = time.Minute // timeout of a drain that has no deadline
 )
 
 var (
@@ -80,7 +81,7 @@ func (f *Failover) MoveAway(ctx context.Context, h *host.Match) error {
 func (f *Failover) moveAway(ctx context.Context, h *host.Match, slots chan struct{}) error {
 	var unfit []string              // nodes that cannot load the match
 	last := errors.New("timed out") // of the last attempt that ctx did not cut short
-	for {
+	for pause := moveAgain; ; pause = min(2*pause, maxPause) {
 		select {
 		case <-h.Gone(): // it ended, or another drain has moved it
 			return nil
@@ -112,7 +113,7 @@ func (f *Failover) moveAway(ctx context.Context, h *host.Match, slots chan struc
 		select {
 		case <-ctx.Done():
 			return last
-		case <-time.After(moveAgain):
+		case <-time.After(pause):
 		}
 	}
 }

@@ -10,7 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// copy copies a file or folder of Overtime's source into the module, without what a build does not need.
+// copy copies a file or folder of Overtime's source into the module, without tests. Test data stays, because some
+// of it is embedded.
 func (g *Game) copy(from, to string) error {
 	source := filepath.Join(g.Source, filepath.FromSlash(from))
 	if content, err := os.ReadFile(source); err == nil {
@@ -28,7 +29,7 @@ func (g *Game) copy(from, to string) error {
 		case strings.HasPrefix(full, "cmd/overtime/internal/starter/"): // embedded as it is
 			return false
 		case d.IsDir():
-			return base == "testdata" || base == "node_modules" || base[0] == '.' ||
+			return base == "node_modules" || base[0] == '.' ||
 				full == "netcode/web/build" || full == "netcode/web/test" || full == "netcode/web/browser"
 		}
 		return strings.HasSuffix(base, "_test.go") || strings.HasSuffix(base, ".test") || base[0] == '.'

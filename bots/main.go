@@ -27,7 +27,7 @@ func (c *Config) Flags(f *flag.FlagSet) {
 	f.BoolVar(&c.Spread, "spread", false, "enter at a random node, and again whenever a bot comes back")
 	f.BoolVar(&c.Light, "light", false, "have 39 of 40 bots look at nothing, so that a thousand fit on one core")
 	f.IntVar(&c.Open, "open", 0, "seats of every match that are left for players who come by quickplay")
-	f.StringVar(&c.Network, "network", "", "`PROFILE` of the network: lan, wifi, 4g or bad; default: none")
+	f.StringVar(&c.Network, "network", "", "`PROFILE` of the network: lan, wifi, 4g, lossy or bad; default: none")
 }
 
 // Main is overtime bots for games of one's own: a program that loads their server with bots, and reports what they saw. It reads flags from

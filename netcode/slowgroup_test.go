@@ -71,3 +71,30 @@ func TestSlowCompany(t *testing.T) {
 		})
 	}
 }
+
+// On a link that has room for the game but not for the window's prefix, the prefix is tried ever more rarely.
+func TestPrefixBacksOffOnANarrowLink(t *testing.T) {
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		e.match("m", (&lab{mob: 24}).in(nil))
+		e.play(ctx, "m", "other")
+		after(5 * time.Second)
+		freezes := 0
+		var rate atomic.Int64
+		rate.Store(5000)
+		w := &walker{}
+		e.playAs(ctx, e.token("m", "narrow"), w, func(c *client.Config) {
+			c.Dial = e.narrow(ctx, 100*time.Millisecond, &rate)
+			c.Gap = func(d time.Duration) {
+				if fence.Load(); d > 150*time.Millisecond {
+					freezes++
+				}
+			}
+		})
+		after(15 * time.Second)
+		before := freezes
+		after(90 * time.Second)
+		if t.Logf("%d freezes, then %d", before, freezes-before); before == 0 || freezes-before > 4 {
+			t.Errorf("%d freezes in the first 15 s, %d in the 90 s after", before, freezes-before)
+		}
+	})
+}

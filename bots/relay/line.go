@@ -35,8 +35,28 @@ func (l *Line) Send(now time.Duration, n int) time.Duration {
 	if l.p.Jitter > 0 {
 		delay += time.Duration((2*l.jitter.Float64() - 1) * float64(l.p.Jitter))
 	}
-	l.last = l.stalls.after(max(l.last, l.free+max(delay/2, 0)))
+	l.last = l.stalls.after(max(l.last, l.free+max(delay/2, 0)+l.retransmission(n)))
 	return l.last
+}
+
+// What Linux takes to repeat a packet of a thin stream, besides round trips: it needs the acknowledgements of later
+// packets to notice the loss, and after a second loss it waits for its timeout.
+const (
+	packetSize     = 1400
+	fastRetransmit = 60 * time.Millisecond
+	retransmitWait = 200 * time.Millisecond
+)
+
+// retransmission returns by how much packet loss delays the last of n bytes.
+func (l *Line) retransmission(n int) (longest time.Duration) {
+	for ; l.p.Loss > 0 && n > 0; n -= packetSize {
+		delay := time.Duration(0)
+		for wait := l.p.RTT + fastRetransmit; l.jitter.Float64() < min(l.p.Loss, 0.99); wait = 2*l.p.RTT + retransmitWait {
+			delay += wait
+		}
+		longest = max(longest, delay)
+	}
+	return longest
 }
 
 // stalls is the endless sequence of a connection's stalls, walked forward.

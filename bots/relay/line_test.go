@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -31,7 +32,7 @@ func TestLineBounds(t *testing.T) {
 			if lo := free + (p.RTT-p.Jitter)/2; at < lo {
 				t.Fatalf("arrives at %v, not before %v is possible", at, lo)
 			}
-			if hi := max(last, free+(p.RTT+p.Jitter)/2) + p.StallFor; at > hi {
+			if hi := max(last, free+(p.RTT+p.Jitter)/2) + p.StallFor; at > hi && p.Loss == 0 {
 				t.Fatalf("arrives at %v, later than %v", at, hi)
 			}
 			last = at
@@ -114,5 +115,21 @@ func TestLife(t *testing.T) {
 	}
 	if resets < 400 || resets > 600 {
 		t.Errorf("%d of 1000 cuts are resets, want about half", resets)
+	}
+}
+
+// The profile lossy has the stalls of a real link with 100 ms and 2 % loss: there the newest state is about 210 ms old
+// at the 99th percentile (make loss).
+func TestLossStalls(t *testing.T) {
+	p, _ := Lookup("lossy")
+	l := NewLine(p, 1, false)
+	var ages []time.Duration
+	for i := range 30_000 {
+		sent := time.Duration(i) * time.Second / 30
+		ages = append(ages, l.Send(sent, 100)-sent+time.Second/60)
+	}
+	slices.Sort(ages)
+	if p50, p99 := ages[len(ages)/2], ages[len(ages)*99/100]; p50 > 75*time.Millisecond || p99 < 190*time.Millisecond || p99 > 240*time.Millisecond {
+		t.Errorf("age p50 %v, p99 %v", p50, p99)
 	}
 }

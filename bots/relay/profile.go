@@ -17,6 +17,9 @@ type Profile struct {
 	// StallEvery is the mean time between stalls (exponentially distributed), in which nothing arrives for StallFor;
 	// 0 means none. Both directions of a connection stall together.
 	StallEvery, StallFor time.Duration
+	// Loss is the share of packets that are lost in each direction, from 0 to below 1. TCP repeats a lost packet after a
+	// round trip and 60 ms, and again after two round trips and 200 ms; all that follows it waits.
+	Loss float64
 	// CutEvery is the mean life of a connection (uniform from 0 to twice that); what is in flight is lost. 0 means that
 	// it is never cut. Every second cut, by chance, is a reset (RST) instead of an orderly end (FIN).
 	CutEvery time.Duration
@@ -25,14 +28,15 @@ type Profile struct {
 const stall = 200 * time.Millisecond
 
 var profiles = map[string]Profile{
-	"lan":  {Name: "lan", RTT: time.Millisecond},
-	"wifi": {Name: "wifi", RTT: 20 * time.Millisecond, Jitter: 8 * time.Millisecond, Rate: 20e6 / 8, StallEvery: time.Minute, StallFor: stall},
-	"4g":   {Name: "4g", RTT: 60 * time.Millisecond, Jitter: 25 * time.Millisecond, Rate: 5e6 / 8, StallEvery: time.Minute / 4, StallFor: stall},
+	"lan":   {Name: "lan", RTT: time.Millisecond},
+	"wifi":  {Name: "wifi", RTT: 20 * time.Millisecond, Jitter: 8 * time.Millisecond, Rate: 20e6 / 8, StallEvery: time.Minute, StallFor: stall},
+	"4g":    {Name: "4g", RTT: 60 * time.Millisecond, Jitter: 25 * time.Millisecond, Rate: 5e6 / 8, StallEvery: time.Minute / 4, StallFor: stall},
+	"lossy": {Name: "lossy", RTT: 100 * time.Millisecond, Jitter: 4 * time.Millisecond, Loss: 0.02},
 	"bad": {Name: "bad", RTT: 150 * time.Millisecond, Jitter: 60 * time.Millisecond, Rate: 500e3 / 8, StallEvery: time.Minute / 20, StallFor: stall,
 		CutEvery: 30 * time.Second},
 }
 
-// Lookup returns a named profile: lan, wifi, 4g or bad.
+// Lookup returns a named profile: lan, wifi, 4g, lossy or bad.
 func Lookup(name string) (Profile, error) {
 	p, ok := profiles[name]
 	if !ok {

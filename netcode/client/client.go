@@ -41,6 +41,7 @@ type Client struct {
 	cfg   Config // static after construction
 	start time.Time
 	count counters
+	spare spare // locks itself
 
 	// Owned by the goroutine that serves: that of Run, or of the runner that has won a race while Run waits for it.
 	// While a connection has a beat, they belong to whoever holds turn.

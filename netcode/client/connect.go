@@ -152,9 +152,11 @@ func (l *link) dial(ctx context.Context) (status int, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, cfg.DialTimeout)
 	defer cancel()
-	raw, err := cfg.Dial(ctx, "tcp", hostPort(u))
-	if err != nil {
-		return 0, fmt.Errorf("dial: %w", err)
+	raw := l.c.spare.take(l.addr)
+	if raw == nil {
+		if raw, err = cfg.Dial(ctx, "tcp", hostPort(u)); err != nil {
+			return 0, fmt.Errorf("dial: %w", err)
+		}
 	}
 	l.raw = raw
 	if l.race == nil && !l.c.hold(raw, nil) {

@@ -3,6 +3,8 @@ package client
 import (
 	"math"
 	"time"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 // lead works out how far ahead of the server's tick a client must live so that what it sends arrives in time: half a round trip, jitter, and
@@ -15,6 +17,7 @@ type lead struct {
 	sure   float64 // the jitter when the server's clock was last what it was thought to be
 	bias   float64 // by which the way up is longer than half a round trip
 	heard  bool    // low is known
+	screen float64 // by which the screen is behind the newest state
 
 	lived   bool // the next two are set
 	local   time.Duration
@@ -33,6 +36,11 @@ const (
 	gain      = 4 * time.Millisecond // by which one frame may change the jitter
 	forget    = 0.001                // seconds a second by which the shortest way is forgotten
 	biasGain  = 0.5
+
+	// Lag compensation looks back over the round trip, the lead and the screen's delay. Packet loss must not stretch their
+	// sum beyond game.MaxRewind, so the lead covers less jitter then, but always that of an ordinary network.
+	maxLag      = game.MaxRewind * time.Millisecond
+	plainJitter = 20 * time.Millisecond
 )
 
 // seconds of a duration as ticks.
@@ -75,16 +83,21 @@ func (l *lead) report(late, rtt float64) {
 	switch worst := min(late, l.late); {
 	case worst > 0:
 		l.bias += biasGain * worst
-	case late < -l.jitter-2:
+	case late < -l.covered(rtt)-2:
 		l.bias -= biasGain / 4
 	}
 	l.bias = max(0, min(l.bias, rtt/2))
 	l.late = late
 }
 
+// covered returns the jitter that the lead covers.
+func (l *lead) covered(rtt float64) float64 {
+	return min(l.jitter, max(l.of(plainJitter), l.of(maxLag)-rtt-l.screen-l.bias-1))
+}
+
 // at returns the tick that the client lives in, where the server's is known, as is the round trip.
 func (l *lead) at(local time.Duration, server, rtt float64) float64 {
-	goal := server + rtt/2 + l.jitter + l.bias + 1
+	goal := server + rtt/2 + l.covered(rtt) + l.bias + 1
 	passed := max(0, l.of(local-l.local))
 	l.tick += passed
 	off := goal - l.tick

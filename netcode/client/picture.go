@@ -17,7 +17,8 @@ const (
 	mostDelay   = 8
 	faster      = 0.03 // by which the screen's clock runs off its speed, at most
 	slower      = 0.04
-	snapOff     = 5 // state frames by which it may be off before it is set
+	slewFrom    = 5 // state frames by which it may be off before it runs off its speed by slew
+	slew        = 0.25
 	extrapolate = 3 // state frames for which linear fields go on when nothing new has come
 )
 
@@ -42,7 +43,8 @@ type picture struct {
 	smooth    map[string]map[string]bool // fields that are not linear, by kind
 	states    []state
 	arrivals  []arrival
-	at        float64 // tick on screen
+	at        float64       // tick on screen
+	delay     time.Duration // of the screen behind the newest state
 	moved     time.Duration
 	running   bool
 	match     string
@@ -87,7 +89,7 @@ func copyState(v game.View, kinds []schema.Kind) state {
 // push takes in a new state.
 func (p *picture) push(s state, now time.Duration) {
 	if n := len(p.states); n > 0 && p.states[n-1].tick >= s.tick {
-		p.states = nil // the match went back
+		p.states, p.arrivals, p.running = nil, nil, false // the match went back
 	}
 	if len(p.states) == keptStates {
 		p.states = slices.Delete(p.states, 0, 1)
@@ -114,12 +116,19 @@ func (p *picture) pass(now time.Duration) {
 	target := (now.Seconds() - late[0] - delay*frame) * p.hz
 	step := (now - p.moved).Seconds() * p.hz
 	off := (target - p.at - step) / p.every
-	if !p.running || math.Abs(off) > snapOff {
+	switch {
+	case !p.running || off > mostDelay:
 		p.at, p.running = target, true
-	} else {
+	case off < -slewFrom: // never back, but from beyond the extrapolation, where the picture is the same
+		visible := float64(p.states[len(p.states)-1].tick) + extrapolate*p.every
+		p.at = min(p.at+step*(1-slew), max(target, visible))
+	case off > slewFrom:
+		p.at += step * (1 + slew)
+	default:
 		p.at += step * (1 + max(-slower, min(faster, off*0.05)))
 	}
 	p.moved = now
+	p.delay = time.Duration(max(0, now.Seconds()-late[0]-p.at/p.hz) * float64(time.Second))
 }
 
 // seen returns the tick of the state on screen, and how far towards the next in 1/256: what an input reports.

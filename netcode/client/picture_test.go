@@ -1,9 +1,11 @@
 package client
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/bots/relay"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/schema"
 )
@@ -55,5 +57,46 @@ func TestPictureAcrossFailoverAndEnd(t *testing.T) {
 		if x := check("after the end", now).Get("x"); x != 20 {
 			t.Errorf("x is %v at %v, want the final 20", x, now)
 		}
+	}
+}
+
+// lossyScreen plays two minutes at 30 Hz over a lossy link. It returns how often the picture went back in time, and the
+// sorted times from the screen to the tick of the input, in ms.
+func lossyScreen(rtt time.Duration, loss float64) (back int, lags []float64) {
+	line := relay.NewLine(relay.Profile{RTT: rtt, Jitter: 4 * time.Millisecond, Loss: loss}, 3, false)
+	var p picture
+	var c clock
+	p.start(&schema.Welcome{Hz: 30, Every: 1})
+	c.start(30, 0, 0)
+	c.pong(rtt, rtt, rtt.Seconds()*15, 0)
+	tick, due := uint32(1), line.Send(time.Second/30, 100)
+	for now := time.Second; now < 2*time.Minute; now += time.Second / 60 {
+		for ; due <= now; due = line.Send(time.Duration(tick)*time.Second/30, 100) {
+			c.frame(due, tick)
+			p.push(state{tick: tick}, due)
+			tick++
+		}
+		before := p.at
+		if p.pass(now); p.at < before {
+			back++
+		}
+		c.lead.screen = c.lead.of(p.delay)
+		lags = append(lags, (c.lead.at(now, c.now(now), rtt.Seconds()*30)-p.at)*1000/30)
+	}
+	slices.Sort(lags)
+	return back, lags
+}
+
+func TestPictureNeverGoesBackUnderLoss(t *testing.T) {
+	for _, loss := range []float64{0.01, 0.02, 0.05} {
+		if back, _ := lossyScreen(200*time.Millisecond, loss); back != 0 {
+			t.Errorf("%v loss: back in time %d times", loss, back)
+		}
+	}
+}
+
+func TestLagStaysWithinRewindUnderLoss(t *testing.T) {
+	if _, lags := lossyScreen(100*time.Millisecond, 0.02); at(lags, 0.75) > game.MaxRewind+5 || at(lags, 0.75) < 250 {
+		t.Errorf("%.0f ms from the screen to the tick of the input", at(lags, 0.75))
 	}
 }

@@ -302,3 +302,25 @@ func TestWatchdog(t *testing.T) {
 		}
 	})
 }
+
+// TestSilenceThatPasses: a connection outlives a stall of a few round trips, and a longer one while no other
+// connection can be made.
+func TestSilenceThatPasses(t *testing.T) {
+	for _, c := range []struct {
+		rtt, stall time.Duration
+		down       bool
+	}{{200 * time.Millisecond, 1200 * time.Millisecond, false}, {20 * time.Millisecond, 1800 * time.Millisecond, true}} {
+		bubble(t, func(s *server, n *network, _ *Config) { s.standby, n.rtt = standbyURL, c.rtt },
+			func(s *server, n *network, _ *player, cl *Client, _ chan error) {
+				pass(3 * time.Second)
+				n.down.Store(c.down)
+				s.with(func() { s.peer.hushed, s.peer.dead = true, true })
+				pass(c.stall)
+				s.with(func() { s.peer.hushed, s.peer.dead, s.peer.fresh = false, false, true })
+				pass(3 * time.Second)
+				if st := cl.Stats(); st.Connects != 1 || st.Silences != 0 {
+					t.Errorf("%+v: %+v", c, st)
+				}
+			})
+	}
+}

@@ -174,6 +174,7 @@ func (c *Client) onPong(p schema.Pong) {
 	trip := max(0, now-c.pingAt-time.Duration(p.HeldMicros)*time.Microsecond)
 	c.clock.pong(now, trip, float64(p.Tick)+float64(p.FracMicros)*hz/1e6, float64(p.LatenessMs)*hz/1e3)
 	c.count.rttNanos.Store(uint64(c.clock.rtt()))
+	c.link.dog.trip.Store(int64(c.clock.rtt()))
 }
 
 // onWelcome begins to play on a connection, for the first time or again. It returns false for a welcome that makes no sense.

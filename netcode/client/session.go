@@ -34,6 +34,7 @@ type Session struct {
 	next         news
 	controls     game.Input
 	buttons      buttonLatch
+	delay        time.Duration // of the screen
 	steers       bool
 	commands     [][]byte
 	commandBytes int
@@ -161,7 +162,7 @@ func (s *Session) Control(in game.Input) {
 	in.Seen, in.Frac = s.picture.seen()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.controls, s.steers = in, true
+	s.controls, s.steers, s.delay = in, true, s.picture.delay
 	s.buttons.observe(in.Buttons)
 }
 
@@ -238,6 +239,7 @@ func (f *feeder) tick(c *Client) {
 	f.queueCommands(c)
 	in, steers := f.controls, f.steers
 	in.Buttons = f.buttons.sample()
+	c.clock.lead.screen = c.clock.lead.of(f.delay)
 	f.mu.Unlock()
 	if steers && !c.welcome.Spectator {
 		c.Send(in)

@@ -1,11 +1,13 @@
 package client
 
 import (
+	"context"
 	"sync/atomic"
 	"time"
 )
 
 // Limits of the watchdog for matches of many state frames a second; where they are rarer, they grow with the time between two.
+// They also grow with the round trip, because TCP takes several to repeat a lost packet.
 const (
 	probeAfter = 350 * time.Millisecond // of silence: a ping asks whether the other side is there
 	probeEvery = 600 * time.Millisecond // between two pings: servers take two control frames a second
@@ -13,19 +15,25 @@ const (
 	aloneMost  = 2 * time.Second        // the same without a standby: only the way there can have changed
 	frameMost  = 2 * time.Second        // without a state frame, though something answers: it does not own the match any more
 	stall      = 200 * time.Millisecond // by which a timer is late when this program, and not the network, stood still
+
+	quietTrips = 3 // round trips added to the limit of silence, and twice as many to frameMost
 )
 
 // watchdog gives a connection up long before TCP does: at once where a standby was named, later where there is nowhere else to go but
 // the same node by another way. Between its rounds it costs nothing but a timer.
 type watchdog struct {
 	// shared
-	standby atomic.Bool  // there is another node to go to
-	heard   atomic.Int64 // when anything came, as time since the client began
-	framed  atomic.Int64 // when the last state frame came
-	off     atomic.Bool  // the connection has ended
+	standby atomic.Bool              // there is another node to go to
+	heard   atomic.Int64             // when anything came, as time since the client began
+	framed  atomic.Int64             // when the last state frame came
+	off     atomic.Bool              // the connection has ended, or was given up
+	trip    atomic.Int64             // round trip, ns
+	others  atomic.Pointer[[]string] // addresses to connect to when this connection is silent
 
-	every  time.Duration // between two state frames; static once the timer is set
-	silent time.Duration // without a state frame, where there is no standby; static
+	every  time.Duration   // between two state frames; static once the timer is set
+	silent time.Duration   // without a state frame, where there is no standby; static
+	ctx    context.Context // ends with the connection; static
+	cancel context.CancelFunc
 	timer  *time.Timer   // set once, by the goroutine that serves the connection
 	due    time.Duration // owned by the timer's function from here: when it was to run
 	probed time.Duration // when the ping left; 0: none is on its way
@@ -40,7 +48,14 @@ func (l *link) guard(standby bool) {
 		d.framed.Store(int64(now))
 	}
 	d.standby.Store(standby)
+	others := []string{l.addr}
+	if standby {
+		others = append(others, l.c.stoodBy)
+	}
+	d.others.Store(&others)
 	if d.timer == nil {
+		d.ctx, d.cancel = context.WithCancel(context.Background())
+		d.trip.Store(int64(l.c.count.rttNanos.Load()))
 		d.every = time.Second * time.Duration(max(1, l.c.welcome.Every)) / time.Duration(l.c.welcome.Hz)
 		d.silent = l.c.cfg.Silence
 		d.framed.Store(int64(now))
@@ -55,6 +70,7 @@ func (l *link) unguard() {
 	l.dog.off.Store(true)
 	if l.dog.timer != nil {
 		l.dog.timer.Stop()
+		l.dog.cancel()
 	}
 }
 
@@ -66,10 +82,13 @@ func (l *link) round() {
 		return
 	}
 	next, probe, lost := d.look(now)
-	if lost {
-		l.c.count.silences.Add(1)
-		l.raw.Close()
+	if _, _, frameless := d.limits(); lost && now-time.Duration(d.framed.Load()) >= frameless {
+		l.giveUp()
 		return
+	}
+	if lost {
+		l.replace()
+		next = probeAfter
 	}
 	if probe {
 		_ = l.ws.WritePing(nil) // fails only where the connection is gone, which its reader reports
@@ -78,13 +97,22 @@ func (l *link) round() {
 	d.timer.Reset(next)
 }
 
+// giveUp ends a connection that is silent, or brings no state frames. Any goroutine.
+func (l *link) giveUp() {
+	if !l.dog.off.Swap(true) {
+		l.c.count.silences.Add(1)
+		l.raw.Close()
+	}
+}
+
 // limits returns after how much silence to ask, after how much to give up, and for how long there may be no state frame.
 func (d *watchdog) limits() (ask, quiet, frameless time.Duration) {
 	ask = max(probeAfter, d.every*3/2)
+	trips := quietTrips * time.Duration(d.trip.Load())
 	if d.standby.Load() {
-		return ask, ask + quietMost - probeAfter, max(frameMost, 4*d.every)
+		return ask, ask + quietMost - probeAfter + trips, max(frameMost, 4*d.every) + 2*trips
 	}
-	return ask, max(aloneMost, ask+quietMost), max(d.silent, 4*d.every)
+	return ask, max(aloneMost, ask+quietMost+trips), max(d.silent, 4*d.every)
 }
 
 // look decides. Times are durations since the client began.

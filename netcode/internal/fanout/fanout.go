@@ -160,7 +160,14 @@ func (f *Fanout) Missed(p *Member) {
 	if p.inside && p.group.built {
 		p.inside = false
 	}
-	p.stableFrom = f.now.tick + outsideSeconds*f.Hz
+	switch since := f.now.tick - p.primedAt; {
+	case p.primedAt == 0:
+	case since <= prefixBlamed*f.Hz:
+		p.outside = min(max(p.outside, outsideSeconds)*outsideGrowth, outsideMost)
+	case since >= prefixForgiven*f.Hz:
+		p.outside = 0
+	}
+	p.primedAt, p.stableFrom = 0, f.now.tick+max(p.outside, outsideSeconds)*f.Hz
 }
 
 // shared returns the shared frames in the form that fits the member.
@@ -189,7 +196,7 @@ func (f *Fanout) shared(p *Member, key bool) (out [3]Frame) {
 	p.inside = false
 	if f.mayEnter(p) {
 		if g.primes() {
-			p.inside = true
+			p.inside, p.primedAt = true, f.now.tick
 			out[2].Bytes = g.windowPrefix(f, c)
 			return out
 		}

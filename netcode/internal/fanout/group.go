@@ -37,8 +37,15 @@ type group struct {
 	own        []byte     // those, empty if there is nothing to say
 }
 
-// outsideSeconds is how long a member who missed a frame is served outside of the window before they get its prefix again.
-const outsideSeconds = 5
+// A member who missed a frame is served outside of the window for a while before they get its prefix again. On a narrow
+// link the prefix itself makes them miss the next one, so that time grows whenever a miss follows a prefix. In seconds.
+const (
+	outsideSeconds = 5
+	outsideGrowth  = 6
+	outsideMost    = 1000
+	prefixBlamed   = 1  // for a miss within so long
+	prefixForgiven = 60 // inside without a miss
+)
 
 // groupOf returns the group of a team, or of those without, at a rate, in a square.
 func (f *Fanout) groupOf(team game.Channel, step int, from *square) *group {

@@ -27,6 +27,8 @@ type Member struct {
 	resumed    bool          // nothing was sent since they came back
 	inside     bool          // the client's inflater has seen the group's window
 	stableFrom uint32        // tick from which they may be inside again
+	primedAt   uint32        // tick of the last prefix; 0: none since the last miss
+	outside    uint32        // seconds outside after a miss, if more than outsideSeconds
 	what       pace.Decision // what becomes of this state frame
 	wantsKey   bool          // the client has asked for a keyframe
 }

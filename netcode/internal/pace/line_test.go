@@ -17,6 +17,7 @@ type line struct {
 	catchUp   float64              // bytes of one after frames that were left out; 0: the same
 	acks      int                  // ticks after which the client acknowledges
 	idle      float64              // ms that an acknowledgement waits for the client's next sample, up to
+	loss      float64              // share of the packets that are lost, each way
 	seed      uint64
 
 	mute   bool // the client acknowledges nothing
@@ -148,6 +149,9 @@ func (l *line) drain() {
 // post puts something on its way.
 func (l *line) post(to []parcel, p parcel) []parcel {
 	p.due = float64(l.now) + l.rtt/2 + l.jitter/2*(2*l.rnd.Float64()-1)
+	for wait := l.rtt + 60; l.loss > 0 && l.rnd.Float64() < l.loss; wait = 2*l.rtt + 200 { // fast retransmit, then timeouts
+		p.due += wait
+	}
 	if n := len(to); n > 0 {
 		p.due = max(p.due, to[n-1].due)
 	}
@@ -171,7 +175,7 @@ func (l *line) arrive() {
 			l.acked = p.tick
 		}
 		l.up = l.post(l.up, p)
-		if p.tick != 0 {
+		if n := len(l.up); p.tick != 0 && (l.loss == 0 || n == 1 || l.up[n-1].due > l.up[n-2].due) { // else it waits for a lost one
 			l.up[len(l.up)-1].due += l.idle * l.rnd.Float64()
 		}
 	}

@@ -36,6 +36,7 @@ type Pace struct {
 	drain  uint32        // until when nothing is sent before all has arrived, so that such a ping can leave
 	longer time.Duration // that the last such ping took, if it took longer than any before; 0: it did not
 
+	loss  loss
 	probe probe // of clients that cannot be judged by their acknowledgements
 
 	budget *Budget // nil unless rows are left out, too
@@ -156,6 +157,9 @@ func (p *Pace) note(l *Lag, frame uint32) {
 	p.frame = frame
 	if l.Trip != 0 {
 		p.trip = l.Trip
+		if p.loss.seen(l) && p.ntrips > 0 {
+			p.trip = min(l.Trip, p.shortest()) // a retransmitted ping must not make acknowledgements look too quick
+		}
 		if p.clean {
 			p.measured(l)
 		} else if p.step == 0 {
@@ -170,6 +174,8 @@ func (p *Pace) note(l *Lag, frame uint32) {
 	p.took = l.Tick - seen
 	if p.seen == 0 {
 		p.smooth = 8 * p.took
+	} else {
+		p.loss.acknowledged(l, p.sentAfter(l, p.seen)-p.sentAfter(l, seen), p.took, p.shortest())
 	}
 	p.smooth += 2*p.took - p.smooth/4
 	p.seen = seen
@@ -178,6 +184,11 @@ func (p *Pace) note(l *Lag, frame uint32) {
 		n := p.frame - seen/l.Every
 		p.budget.acknowledged(l.Took, p.rtt, n < 64 && p.budget.full>>n&1 != 0)
 	}
+}
+
+// sentAfter counts the frames after a tick that were sent, among the last 64.
+func (p *Pace) sentAfter(l *Lag, tick uint32) int {
+	return bits.OnesCount64(p.sent & (1<<(p.frame-tick/l.Every) - 1))
 }
 
 // ping takes in a round trip.
@@ -239,7 +250,7 @@ func (p *Pace) wait(l *Lag) uint32 {
 
 // late reports whether the connection is behind. One that acknowledges nothing, or answers no ping, is not judged by that.
 func (p *Pace) late(l *Lag, wait uint32) bool {
-	if wait == 0 || p.seen == 0 || p.ntrips == 0 {
+	if wait == 0 || p.seen == 0 || p.ntrips == 0 || p.step == 0 && p.loss.explains(l, p.shortest()) {
 		return false
 	}
 	if p.step == 0 && l.Tick >= p.trial && p.misses < 2*missWeight {

@@ -27,16 +27,29 @@ function commandsOf({ message: m }: ReturnType<typeof play>[number]): string[] {
 
 for (const [name, downMs, periodMs] of [['tap', 15, 235], ['gap between two presses', 220, 235]] as const) {
   test(`a ${name} shorter than a tick counts once`, (t) => {
+    const requestAnimationFrame = (f: () => void) => setTimeout(f, 15);
+    if (downMs < 100) Object.assign(globalThis, { requestAnimationFrame }); // else the page asks for rows
+    t.after(() => Reflect.deleteProperty(globalThis, 'requestAnimationFrame'));
     const r = new Rig(t).join({ hz: 15 });
     let buttons = 0;
     r.client.controls(() => ({ buttons }));
     play(r, 200);
-    const sent = play(r, 12 * periodMs + 300, (ms) => (buttons = ms < 12 * periodMs && ms % periodMs < downMs ? 4 : 0));
+    const sent = play(r, 12 * periodMs + 300, (ms) => {
+      buttons = ms < 12 * periodMs && ms % periodMs < downMs ? 4 : 0;
+      if (downMs > 100 && ms % 15 === 0) r.client.rows('thing');
+    });
     const samples = sent.flatMap(({ message: m }) => Array.from({ length: m.samplesLength() }, (_, i) => m.samples(i)!.buttons()));
     assert.equal(samples.filter((b, i) => b === 4 && !samples[i - 1]).length, 12);
     assert.equal(samples.at(-1), 0);
   });
 }
+
+test('where nothing is drawn, controls are read once for each sample', (t) => {
+  const r = new Rig(t).join();
+  let calls = 0;
+  r.client.controls(() => ({ axes: [++calls] }));
+  assert.equal(play(r, 1000).reduce((n, s) => n + s.message.samplesLength(), 0), calls);
+});
 
 test('controls may ask for rows', (t) => {
   const r = new Rig(t).join();

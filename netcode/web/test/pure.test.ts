@@ -259,3 +259,48 @@ test('after a stall the timeline jumps to the present instead of playing what wa
   const at = line.at(160 * 33.3);
   assert.ok(at > 155 && at < 160, `at ${at}`);
 });
+
+/** Plays two minutes at 30 Hz over a link that loses packets; a loss holds up all that follows for a round trip and more. */
+function lossy(rttMs: number, loss: number) {
+  const rnd = random(3), line = new Timeline(30, 1), clock = new Clock(30);
+  const due: number[] = [];
+  for (let tick = 0; tick < 3600; tick++) {
+    let at = (tick * 1000) / 30 + rttMs / 2 + rnd() * 4;
+    for (let wait = rttMs + 60; rnd() < loss; wait = 2 * rttMs + 200) at += wait;
+    due.push(Math.max(at, due.at(-1) ?? 0));
+  }
+  clock.pong(clock.ping(0), { tick: 0, fracUs: rttMs * 500, latenessMs: 0, heldUs: 0 }, rttMs);
+  const lags: number[] = [];
+  let [next, shown, back] = [1, 0, 0];
+  for (let now = 500; now < 115_000; now += 1000 / 60) {
+    for (; due[next]! <= now; next++) {
+      clock.frame(next, due[next]!, false, line.behind);
+      line.arrived(next, due[next]!);
+    }
+    const at = line.at(now);
+    if (at < shown) back++;
+    shown = at;
+    lags.push(((clock.inputTick(now)! - at) * 1000) / 30);
+  }
+  return { back, lag: lags.sort((a, b) => a - b)[Math.floor(lags.length * 0.75)]! };
+}
+
+test('under packet loss the picture never goes back in time', () => {
+  for (const loss of [0.01, 0.02, 0.05]) assert.equal(lossy(200, loss).back, 0);
+});
+
+test('under packet loss input stays within the reach of lag compensation', () => {
+  const { lag } = lossy(100, 0.02);
+  assert.ok(lag > 250 && lag <= 405, `${lag} ms from the screen to the tick of the input`);
+});
+
+test('when the server has lost a second, the timeline is behind the newest frame again soon', () => {
+  const line = new Timeline(30, 1);
+  let at = 0;
+  for (let tick = 1; tick <= 330; tick++) {
+    const now = (tick * 1000) / 30 + (tick > 60 ? 1000 : 0);
+    line.arrived(tick, now);
+    at = line.at(now);
+  }
+  assert.ok(at > 327 && at < 329, `at ${at}`);
+});

@@ -121,16 +121,35 @@ test('a silent owner is left for the standby, after it was asked', (t) => {
   assert.ok(owner.sent.some((m) => m.ping() !== 0));
   assert.equal(r.client.phase, 'playing');
   r.pass(500);
+  assert.deepEqual(r.sockets.slice(1).map((s) => s.url).sort(), [ONE, TWO]);
+  assert.equal(owner.closedWith, undefined);
+  to(r, TWO).open();
   assert.equal(r.client.phase, 'reconnecting');
   assert.equal(owner.closedWith, 1000);
-  assert.deepEqual(r.sockets.slice(1).map((s) => s.url).sort(), [ONE, TWO]);
+});
+
+test('an owner that speaks again before another socket opens is kept', (t) => {
+  const r = new Rig(t).join({ standby: TWO });
+  const owner = r.socket;
+  r.pass(1100);
+  owner.say(frame({ tick: 101 }));
+  assert.deepEqual(r.sockets.map((s) => s.closedWith), [undefined, 1000, 1000]);
+  assert.deepEqual([r.log, r.client.status.text], [['playing'], '']);
+});
+
+test('the limit of silence grows with the round trip', (t) => {
+  const r = new Rig(t).join({ standby: TWO });
+  r.pongs(200);
+  r.pass(1250);
+  assert.equal(r.sockets.length, 1);
+  r.pass(300);
+  assert.equal(r.sockets.length, 3);
 });
 
 test('a silent owner is left for who stood by before, too', (t) => {
   const r = new Rig(t).join({ standby: TWO });
   r.socket.say(standby(''));
   r.pass(1100);
-  assert.equal(r.client.phase, 'reconnecting');
   assert.deepEqual(r.sockets.slice(1).map((s) => s.url).sort(), [ONE, TWO]);
 });
 

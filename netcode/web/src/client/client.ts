@@ -207,8 +207,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   /**
-   * Sends the controls that f returns once a tick. f is called more often, so that a button pressed between two ticks
-   * counts once; it must have no side effects.
+   * Sends the controls that f returns once a tick. f is also called for every drawn frame, so that a button pressed
+   * between two ticks counts once; it must have no side effects.
    */
   controls(f: () => Controls): void {
     this.steering.by(f);
@@ -363,7 +363,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     }
     if (pong) {
       this.clock.pong(pong.client, pong, this.now);
-      this.connection.tripMs = this.clock.rtt;
+      this.connection.tripIs(this.clock.rtt);
       this.steering.schedule();
     }
     this.connection.note(m);
@@ -417,9 +417,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { now } = this;
     const done = view.apply(m);
     if (done === 'mismatch' || done === 'ignored') this.askKeyframe();
-    if (done === 'part' || done === 'ignored' || m.channel() !== 0) return;
+    if (done !== 'tick') return;
     this.counters.frames.add(1, now);
-    this.clock.frame(view.tick, now, this.steering.late(now));
+    this.clock.frame(view.tick, now, this.steering.late(now), this.picture.timeline.behind);
     this.picture.push(now);
     const ahead = this.clock.inputTick(now);
     const was = ahead === undefined ? undefined : guarded(() => this.all.foresight?.was(ahead));

@@ -54,7 +54,8 @@ export class Clock {
   }
 
   /** Notes that the frame of a tick has arrived; late: it waited here for the program, which says nothing about the network. */
-  frame(tick: number, now: number, late = false): void {
+  frame(tick: number, now: number, late = false, screenBehind = 0): void {
+    this.lead.screen = screenBehind;
     const server = this.serverTick(now);
     if (server !== undefined && !late) this.lead.frame(server - tick);
   }

@@ -70,8 +70,6 @@ export class Connection {
   readonly now: () => number;
   /** The highest epoch seen; nothing of a lower one is taken. */
   epoch = 0;
-  /** Round trip, ms, as the client measures it. */
-  tripMs = 0;
   private readonly backoff: Backoff;
   private readonly watchdog: Watchdog;
   private readonly random: () => number;
@@ -158,6 +156,11 @@ export class Connection {
     if (this.works) this.watchdog.guard(this.elsewhere);
   }
 
+  /** The round trip as the client measures it, ms. */
+  tripIs(ms: number): void {
+    this.watchdog.tripMs = ms;
+  }
+
   /** State frames come so far apart, ms. */
   pace(ms: number): void {
     this.watchdog.every = ms;
@@ -206,7 +209,7 @@ export class Connection {
     this.race?.drop();
     this.since = this.now();
     const beside = this.active; // it is silent: the new one takes its place when it is open, if it has not spoken until then
-    const trips = TRIPS * this.tripMs;
+    const trips = TRIPS * this.watchdog.tripMs;
     const limit = targets.length > 1 ? Math.max(RACE_MS, trips) * 2 ** this.slow : Math.max(WELCOME_MS, 2 * trips);
     this.rounds++;
     this.tellLater(() => deviceOffline() ?? `${host(targets[0]!.url)} has not answered yet`, TELL_MS);
@@ -264,7 +267,7 @@ export class Connection {
     this.slow = race.answered ? 0 : this.slow + 1;
     clearTimeout(this.tellTimer);
     if (this.active) { // beside one that is silent, which check ends if it stays so
-      this.timer = setTimeout(() => this.begin(), SHORT_MS);
+      this.timer = setTimeout(() => this.begin(this.targets()), SHORT_MS);
       return;
     }
     const unknown = failures.filter((f) => f.code === UNKNOWN);
@@ -332,12 +335,8 @@ export class Connection {
 
   /** The other side does not answer any more: another node may have the match, or the way there has changed. */
   private silent(): void {
-    if (this.elsewhere) {
-      this.cut('silence');
-      return;
-    }
     this.events.trouble(trouble(this.silence()));
-    this.begin();
+    this.begin(this.targets()); // the silent connection stays until another one opens
   }
 
   /** What was silent speaks again: what was tried beside it is not needed. */

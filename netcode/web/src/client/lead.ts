@@ -14,9 +14,17 @@ const GAIN = 4;
 /** By which the shortest way is forgotten with every frame, and how fast the way up is learned. */
 const FORGET = 0.001;
 const BIAS_GAIN = 0.5;
+/**
+ * Lag compensation looks back over the round trip, the lead and the screen's delay. Packet loss must not stretch their
+ * sum beyond game.MaxRewind, so the lead covers less jitter then, but always that of an ordinary network. In ms.
+ */
+const MAX_LAG = 400;
+const PLAIN_JITTER = 20;
 
 /** The clock that the player's controls live by. */
 export class Lead {
+  /** By how much the screen is behind the newest state. */
+  screen = 0;
   private low = Infinity; // the shortest way that a frame took of late
   private jitter: number;
   private sure: number; // the jitter when the server's clock was last what it was thought to be
@@ -55,9 +63,15 @@ export class Lead {
   report(late: number, trip: number): void {
     const worst = Math.min(late, this.late);
     if (worst > 0) this.bias += BIAS_GAIN * worst;
-    else if (late < -this.jitter - 2) this.bias -= BIAS_GAIN / 4;
+    else if (late < -this.covered(trip) - 2) this.bias -= BIAS_GAIN / 4;
     this.bias = clamp(this.bias, 0, trip / 2);
     this.late = late;
+  }
+
+  /** The jitter that the lead covers. */
+  private covered(trip: number): number {
+    const room = this.of(MAX_LAG) - trip - this.screen - this.bias - 1;
+    return Math.min(this.jitter, Math.max(this.of(PLAIN_JITTER), room));
   }
 
   /**
@@ -68,7 +82,7 @@ export class Lead {
     this.local = now;
     if (this.tick !== undefined) this.tick += passed;
     if (server === undefined) return this.tick;
-    const goal = server + trip / 2 + this.jitter + this.bias + 1;
+    const goal = server + trip / 2 + this.covered(trip) + this.bias + 1;
     const off = goal - (this.tick ??= goal);
     return (this.tick = Math.abs(off) > MAX_ERROR ? goal : this.tick + clamp(off, -MAX_SPEED * passed, MAX_SPEED * passed));
   }

@@ -8,7 +8,7 @@ import { type Entity, entity, type View } from './view.js';
 /** Snapshots kept; at 30 frames a second about a second, more than the longest delay. */
 const KEEP = 32;
 /** State frames for which a row goes on along its last displacement when no newer frame came. */
-const EXTRAPOLATE = 3;
+export const EXTRAPOLATE = 3;
 
 /** One complete state. */
 export interface Snapshot {

@@ -13,8 +13,6 @@ const LATE_MS = 60;
 const SELDOM_MS = 5000;
 /** For how long frames come that have waited, ms. */
 const BURST_MS = 100;
-/** Time between two looks at the buttons, ms: half a drawn frame at 60 Hz. */
-const POLL_MS = 8;
 
 export interface SteeringEvents {
   /** Whether controls can be sent now. */
@@ -28,7 +26,9 @@ export interface SteeringEvents {
 export class Steering {
   private read: (() => Controls) | undefined;
   private timer: ReturnType<typeof setTimeout> | undefined;
-  private pollTimer: ReturnType<typeof setInterval> | undefined;
+  /** Samples are being made, so presses between them count. */
+  private polling = false;
+  private animationFrame: number | undefined;
   private latch = new ButtonLatch();
   private reading = false;
   private due = Infinity; // when the timer is to run
@@ -58,7 +58,17 @@ export class Steering {
 
   /** Looks for a press between two samples. */
   poll(): void {
-    if (this.pollTimer !== undefined) this.controls();
+    if (this.polling) this.controls();
+  }
+
+  /** Polls at every drawn frame of a browser, also for pages that never ask for rows. */
+  private pollEveryFrame(): void {
+    if (typeof requestAnimationFrame !== 'function') return;
+    this.animationFrame ??= requestAnimationFrame(() => {
+      this.animationFrame = undefined;
+      this.poll();
+      if (this.polling) this.pollEveryFrame();
+    });
   }
 
   /** A new connection begins. */
@@ -68,8 +78,8 @@ export class Steering {
 
   stop(): void {
     clearTimeout(this.timer);
-    clearInterval(this.pollTimer);
-    this.timer = this.pollTimer = undefined;
+    this.timer = undefined;
+    this.polling = false;
     this.due = Infinity;
   }
 
@@ -91,8 +101,9 @@ export class Steering {
     const t = clock.inputTick(now);
     if (t === undefined) return;
     const wait = clamp(((Math.max(this.tick, Math.floor(t)) + 1 - t) * 1000) / clock.hz, 1, 1000);
-    if (this.read && this.pollTimer === undefined) {
-      this.pollTimer = setInterval(() => this.poll(), POLL_MS);
+    if (this.read && !this.polling) {
+      this.polling = true;
+      this.pollEveryFrame();
       this.latch = new ButtonLatch(); // what was pressed while nothing could be sent is over
     }
     this.due = now + wait;

@@ -1,8 +1,10 @@
 // Which moment of the match is on screen: a clock in ticks that runs a little behind the newest state frame, so that there is
 // always a frame ahead to interpolate towards. It keeps about two state frames of distance, more when frames come irregularly,
-// and corrects itself by running a few percent faster or slower, never by jumping, unless it is far off (after a stall).
+// and corrects itself by running a few percent faster or slower, or a quarter if it is far off. It jumps only forwards, after
+// a long stall.
 
 import { clamp } from './lead.js';
+import { EXTRAPOLATE } from './smooth.js';
 
 /** Frames whose arrival is remembered. */
 const WINDOW_MS = 2000;
@@ -12,8 +14,9 @@ const MAX_DELAY = 8;
 /** Most that the clock runs off its nominal speed. */
 const FASTER = 0.03;
 const SLOWER = 0.04;
-/** Error in state frames beyond which the clock is set instead of steered. */
-const SNAP = 5;
+/** Error in state frames beyond which the clock runs off its speed by SLEW. */
+const SLEW_FROM = 5;
+const SLEW = 0.25;
 
 export class Timeline {
   private readonly interval: number; // ms per state frame
@@ -36,6 +39,7 @@ export class Timeline {
 
   /** Notes that the state of a tick arrived. */
   arrived(tick: number, now: number): void {
+    if (tick < (this.arrivals.at(-1)?.tick ?? 0)) this.restart(); // the match went back
     this.arrivals.push({ at: now, late: now - (tick * 1000) / this.hz, tick });
     while (this.arrivals[0]!.at < now - WINDOW_MS) this.arrivals.shift();
     const late = this.arrivals.map((a) => a.late).sort((a, b) => a - b);
@@ -51,13 +55,22 @@ export class Timeline {
     const target = ((now - this.fastest - this.delay * this.interval) * this.hz) / 1000;
     const step = (Math.max(0, now - this.movedAt) * this.hz) / 1000;
     const error = (target - this.position - step) / this.every; // state frames
-    if (this.movedAt < 0 || Math.abs(error) > SNAP) this.position = target;
+    // Beyond the extrapolation the picture is the same, so from there the clock may go back.
+    const visible = this.arrivals.at(-1)!.tick + EXTRAPOLATE * this.every;
+    if (this.movedAt < 0 || error > MAX_DELAY) this.position = target;
+    else if (error < -SLEW_FROM) this.position = Math.min(this.position + step * (1 - SLEW), Math.max(target, visible));
+    else if (error > SLEW_FROM) this.position += step * (1 + SLEW);
     else this.position += step * (1 + clamp(error * 0.05, -SLOWER, FASTER));
     this.movedAt = now;
     const starving = this.position > this.arrivals.at(-1)!.tick;
     if (starving && !this.starving) this.underruns++;
     this.starving = starving;
     return this.position;
+  }
+
+  /** By how many ticks the screen was last behind a frame that came without delay. */
+  get behind(): number {
+    return this.movedAt < 0 ? 0 : Math.max(0, ((this.movedAt - this.fastest) * this.hz) / 1000 - this.position);
   }
 
   /** A new connection or match: the next arrival sets the clock. */

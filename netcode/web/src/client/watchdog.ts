@@ -3,10 +3,14 @@
 /** Silence after which the other side is asked whether it is there, and after which it is not, ms; more where frames are rare. */
 const PROBE_MS = 350;
 const QUIET_MS = 700;
+/** Time between two looks, ms. */
+const LOOK_MS = 175;
 /** The same where there is no other node to go to: then only the network can have changed. */
 const ALONE_MS = 1000;
 /** Time without a state frame, though something answers, ms: that node does not own the match any more. */
 const FRAME_MS = 2000;
+/** Round trips added to the limit of silence, and twice as many to FRAME_MS: TCP takes several to repeat a packet. */
+const QUIET_TRIPS = 3;
 /** A round that comes so much too late, ms, judges nothing: the program stood still, or the tab is in the background. */
 const STALL_MS = 200;
 
@@ -26,10 +30,13 @@ export class Watchdog {
   heard = 0;
   /** How far apart state frames are, ms. */
   every = 33;
+  /** Round trip, ms. */
+  tripMs = 0;
   private timer: ReturnType<typeof setInterval> | undefined;
   private framed = 0;
   private round = 0;
   private probed = false;
+  private probedAt = 0;
   private told = false;
   /** There is another node to go to. */
   private standby = false;
@@ -59,7 +66,7 @@ export class Watchdog {
     if (this.timer !== undefined) return;
     this.heard = this.framed = this.round = this.now();
     this.probed = this.told = false;
-    this.timer = setInterval(() => this.look(), PROBE_MS);
+    this.timer = setInterval(() => this.look(), LOOK_MS);
   }
 
   /** The connection is over. */
@@ -72,13 +79,14 @@ export class Watchdog {
   doubt(): void {
     if (this.timer === undefined) return;
     this.probed = true;
+    this.probedAt = this.now();
     this.heard = Math.min(this.heard, this.now() - PROBE_MS);
     this.events.probe();
   }
 
   private look(): void {
     const now = this.now();
-    const late = now - this.round > PROBE_MS + STALL_MS;
+    const late = now - this.round > LOOK_MS + STALL_MS;
     this.round = now;
     if (late) {
       this.probed = false;
@@ -86,14 +94,17 @@ export class Watchdog {
     }
     const quiet = now - this.heard;
     const probe = Math.max(PROBE_MS, 1.5 * this.every);
-    if (this.standby && now - this.framed >= Math.max(FRAME_MS, 4 * this.every)) {
+    const trips = QUIET_TRIPS * this.tripMs;
+    const limit = probe - PROBE_MS + (this.standby ? QUIET_MS + trips : Math.max(ALONE_MS, QUIET_MS + trips));
+    if (this.standby && now - this.framed >= Math.max(FRAME_MS, 4 * this.every) + 2 * trips) {
       this.framed = now;
       this.events.blind();
-    } else if (this.probed && !this.told && quiet >= probe + (this.standby ? QUIET_MS : ALONE_MS) - PROBE_MS) {
+    } else if (this.probed && !this.told && quiet >= limit && now - this.probedAt >= PROBE_MS) {
       this.told = true;
       this.events.silent();
     } else if (quiet >= probe && !this.probed) {
       this.probed = true;
+      this.probedAt = now;
       this.events.probe();
     }
   }

@@ -1,0 +1,26 @@
+package pace
+
+import (
+	"testing"
+	"time"
+)
+
+// Packet loss on a link with bandwidth to spare does not lower the rate of state frames.
+func TestPaceUnderLoss(t *testing.T) {
+	for _, rtt := range []float64{40, 100, 200} {
+		for _, share := range []float64{0.02, 0.05} {
+			l := (&line{hz: 30, rtt: rtt, jitter: 8, idle: 33, loss: share, seed: 1}).run(2 * time.Minute)
+			if missed := l.missed(20_000); missed > 30 {
+				t.Errorf("%v ms, %v loss: %d of 3000 frames left out", rtt, share, missed)
+			}
+		}
+	}
+}
+
+// A link that loses packets and then becomes slow is noticed all the same.
+func TestPaceLossyAndSlow(t *testing.T) {
+	l := (&line{hz: 30, rtt: 40, jitter: 8, size: 100, loss: 0.02, rate: halved, seed: 1}).run(70 * time.Second)
+	if ages := l.ages(15_000); quantile(ages, 0.5) > 150 || quantile(ages, 0.99) > 600 {
+		t.Errorf("age p50 %v, p99 %v ms", quantile(ages, 0.5), quantile(ages, 0.99))
+	}
+}

@@ -424,8 +424,8 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     /** Also smooths fields of a kind that are not linear (angles). */
     smooth(kind: string, ...fields: string[]): void;
     /**
-     * Sends the controls that f returns once a tick. f is called more often, so that a button pressed between two ticks
-     * counts once; it must have no side effects.
+     * Sends the controls that f returns once a tick. f is also called for every drawn frame, so that a button pressed
+     * between two ticks counts once; it must have no side effects.
      */
     controls(f: () => Controls): void;
     /** Sends a command, applied exactly once and in order. Returns its number, or 0 when too many are unanswered. */

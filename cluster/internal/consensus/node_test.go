@@ -58,11 +58,12 @@ type sim struct {
 	nodes  []*simNode
 	flying []envelope
 	acked  table
-	twice  int // keys that were acknowledged with two values
+	groups map[groupID]bool // that have served
+	twice  int              // keys that were acknowledged with two values
 }
 
 func newSim(t *testing.T, nodes int) *sim {
-	s := &sim{t: t, force: 10 * time.Minute, acked: table{}}
+	s := &sim{t: t, force: 10 * time.Minute, acked: table{}, groups: map[groupID]bool{}}
 	for range nodes {
 		s.add()
 	}
@@ -155,6 +156,7 @@ func (s *sim) leaders() []*simNode {
 // write proposes a key on every leader, each with a value of its own.
 func (s *sim) write(key string) {
 	for _, n := range s.leaders() {
+		s.groups[n.self.Group] = true
 		n.Propose(table{key: n.id}.Snapshot(), func(result any, err error) {
 			if err != nil {
 				return
@@ -247,7 +249,8 @@ func TestOutage(t *testing.T) {
 }
 
 func TestRemoveDead(t *testing.T) {
-	s := &sim{t: t, acked: table{}} // never forces a recovery
+	s := newSim(t, 0)
+	s.force = 0
 	a, b, c := s.add(), s.add(), s.add()
 	s.settle(time.Second)
 	s.write("key")
@@ -419,14 +422,13 @@ func TestRandomSchedules(t *testing.T) {
 			for len(s.live()) < max(size, len(s.nodes)-len(s.live())+1) { // replacements outnumber the lost hosts
 				s.add()
 			}
-			recovered := slices.ContainsFunc(s.nodes, func(n *simNode) bool { return n.self.Group.compare(first) > 0 })
 			held := func(k string) bool {
 				return slices.ContainsFunc(s.live(), func(n *simNode) bool { return n.state[k] != "" })
 			}
 			all := s.acked
 			s.acked = maps.Clone(all)
 			maps.DeleteFunc(s.acked, func(k, _ string) bool { return !held(k) })
-			if l := s.settle(30 * time.Second); !recovered && l.self.Group == first {
+			if l := s.settle(30 * time.Second); len(s.groups) == 1 && l.self.Group == first {
 				for k, v := range all {
 					if l.state[k] != v || s.twice > 0 {
 						t.Fatalf("key %s is %q, acknowledged as %q; %d keys had two values", k, l.state[k], v, s.twice)

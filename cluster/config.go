@@ -74,6 +74,10 @@ type Config struct {
 	ProxyHeader    string         // in which they write the client's address; default: X-Forwarded-For, else Forwarded
 	TwoNodes       TwoNodes       // what a match does that only two nodes know when one of them dies; default TwoNodesSafe
 
+	// NoForcedRecovery lets a minority of the nodes wait for the others, or for an operator, however long that takes. By
+	// default it resumes matchmaking after 10 minutes, and a partition that lasts longer has a lobby on each side.
+	NoForcedRecovery bool
+
 	MaxMatches int           // running at once; default 1,000
 	MaxPlayers int           // connections; default 20,000
 	PlayerRate int           // requests for guests, seats and matches that one address may make a second, and six times as many at once; default 10

@@ -5,7 +5,7 @@
 // This package makes the parts of a node and connects them (wiring.go). The work is done below it, in cluster/internal:
 //
 //	playerapi   what players may ask over HTTP
-//	lobby       parties that wait, seats that were promised and idempotency keys, as the state of a built-in match
+//	lobby       tickets, seat reservations and idempotency keys, replicated with Raft
 //	failover    keeps each match on three nodes: owner, standby and witness
 //	scheduler   which nodes take a match
 //	host        the matches that run here, and orders to them

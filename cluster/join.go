@@ -6,20 +6,25 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/files"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// Wire is the version of what nodes say to each other. Nodes of neighbouring versions understand each other, so that a cluster
-// can be updated node by node.
+// Wire is the version of the protocol between nodes of v0.1.0 and v0.2.0.
+//
+// Deprecated: it stays 1. Nodes tell each other their version themselves.
 const Wire = 1
+
+// wireVersion is the version of what nodes say to each other. Nodes of neighbouring versions understand each other, so
+// that a cluster can be upgraded node by node.
+const wireVersion = controller.Wire
 
 // join opens the listener for other nodes, and looks for them. A node without Config.Gossip stays alone.
 func (n *Node) join() error {
-	meta := member.Meta{Wire: Wire, Build: n.cfg.Version, Region: n.cfg.Region, URL: publicURL(&n.cfg, n.player), Format: uint8(journal.FormatNewest)}
+	meta := member.Meta{Wire: wireVersion, Build: n.cfg.Version, Region: n.cfg.Region, URL: publicURL(&n.cfg, n.player), Format: uint8(journal.FormatNewest)}
 	if n.cfg.Gossip == "" {
 		n.peers.Describe(meta)
-		n.lobby.Living([]string{n.id})
 		return nil
 	}
 	if err := n.peers.Connect(); err != nil {

@@ -7,7 +7,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/agent"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
@@ -32,9 +31,6 @@ func (o operator) Drain(ctx context.Context, node string) error {
 
 // Owner implements admin.Node.
 func (o operator) Owner(ctx context.Context, match string) (string, error) {
-	if agent.IsLobby(match) {
-		return "", admin.ErrNotFound
-	}
 	return o.router.Owner(ctx, match)
 }
 
@@ -76,7 +72,7 @@ func (o operator) Nodes() []admin.NodeInfo {
 // the log all say so.
 func (n *Node) unready() error {
 	switch {
-	case !n.serving.Load():
+	case !n.serving.Load(), n.lobby.Starting():
 		return peers.ErrStarting
 	case n.scheduler.Draining():
 		return peers.ErrStopping

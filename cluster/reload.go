@@ -60,7 +60,7 @@ func sources(n *Node) []files.Source {
 				return nil, nil
 			}
 			queues, err := files.ReadQueues(n.cfg.Queues, n.cfg.Games, n.cfg.Log)
-			return func() error { n.queues.Store(queues); return nil }, err
+			return func() error { n.useQueues(queues); return nil }, err
 		}},
 	}
 }

@@ -102,44 +102,36 @@ func (w *simWorld) createOften(callers []*rand.Rand, d time.Duration, late bool)
 	return history
 }
 
-// massacre kills most of five nodes within some seconds, while others come, once in a while: those that come need time
-// to learn what the dead knew. While a node stands still there is none: only the dead may have known what was said meanwhile.
-func massacre() simFault {
-	var last time.Time
-	return simFault{"massacre", func(w *simWorld) func() {
-		if !last.IsZero() && time.Since(last) < 2*quorumFor || slices.ContainsFunc(w.alive(), func(n *simNode) bool { return n.paused }) {
-			return nil
+// massacre kills most of five nodes within some seconds, while others come.
+var massacre = simFault{"massacre", func(w *simWorld) func() {
+	missing := 0
+	for range 3 {
+		if n := w.pick(3); n != nil {
+			w.kill(n)
+			missing++
 		}
-		missing := 0
-		for range 3 {
-			if n := w.pick(3); n != nil {
-				w.kill(n)
-				missing++
-			}
-			if w.rng.IntN(2) == 0 {
-				w.add()
-				missing--
-			}
-			time.Sleep(time.Duration(w.rng.Int64N(int64(time.Second))))
+		if missing > 0 && w.rng.IntN(2) == 0 {
+			w.add()
+			missing--
 		}
-		last = time.Now()
-		return func() {
-			for range missing {
-				w.add()
-			}
+		time.Sleep(time.Duration(w.rng.Int64N(int64(time.Second))))
+	}
+	return func() {
+		for range missing {
+			w.add()
 		}
-	}}
-}
+	}
+}}
 
-// TestSimCreateOnce: concurrent creations with a key, through all nodes, make one match, while nodes die and links are cut.
+// TestSimCreateOnce: concurrent creations with a key, through all nodes, make one match, whatever breaks.
 func TestSimCreateOnce(t *testing.T) {
-	seeds(t, 2, func(w *simWorld) { w.createOnce(20*time.Second, "kill", "cut", "pause", "loss") })
+	seeds(t, 2, func(w *simWorld) { w.createOnce(20 * time.Second) })
 }
 
-// TestSimCreateOnceInRuins: the same where most nodes die at once and others take their places. There may be no match, but not two.
+// TestSimCreateOnceInRuins: the same where most nodes die at once and others take their places. Only a recovery excuses a second match.
 func TestSimCreateOnceInRuins(t *testing.T) {
 	seeds(t, 2, func(w *simWorld) {
-		w.plans = []simFault{massacre()}
+		w.plans = []simFault{massacre}
 		w.createOnce(40*time.Second, "massacre", "cut", "pause", "loss")
 	})
 }
@@ -206,7 +198,10 @@ func (w *simWorld) createOnce(d time.Duration, faults ...string) {
 		w.fail("no creation was answered")
 	}
 	if !porcupine.CheckOperations(onceModel, history) {
-		w.fail("a key made two matches:%s", twice(history))
+		if !w.recovered() {
+			w.fail("a key made two matches:%s", twice(history))
+		}
+		w.t.Logf("across a recovery a key made two matches:%s", twice(history))
 	}
 	owners := map[string]string{}
 	for _, n := range w.alive() {
@@ -244,7 +239,7 @@ func twice(history []porcupine.Operation) (text string) {
 	return text
 }
 
-// TestSimSplit: the three nodes that have the lobby are cut off from four others for a minute, silently or with refused dials. One side at most
+// TestSimSplit: the leader and two more voters of the lobby are cut off from four others for a minute, silently or with refused dials. One side at most
 // answers, so no key makes two matches.
 func TestSimSplit(t *testing.T) {
 	seeds(t, 1, func(w *simWorld) {
@@ -253,13 +248,13 @@ func TestSimSplit(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(quorumFor)
-		r := w.lobbyRecord()
+		r := w.byRole()
 		var history []porcupine.Operation
 		callers := []*rand.Rand{w.fork(), w.fork(), w.fork(), w.fork()}
 		var all sync.WaitGroup
 		all.Go(func() { history = w.createOften(callers, 100*time.Second, true) })
 		time.Sleep(5 * time.Second)
-		w.part(r.Owner, r.Standby, r.Witness)
+		w.part(r[0].id, r[1].id, r[2].id)
 		w.net.Reject(w.seed%2 == 0)
 		time.Sleep(time.Minute)
 		w.net.Heal()
@@ -272,13 +267,6 @@ func TestSimSplit(t *testing.T) {
 		}
 		if !porcupine.CheckOperations(onceModel, history) {
 			w.fail("a key made two matches:%s", twice(history))
-		}
-		lobbies := 0
-		for _, n := range w.alive() {
-			lobbies += len(n.Node.host.Internal())
-		}
-		if lobbies != 1 {
-			w.fail("%d lobbies after the split", lobbies)
 		}
 		t.Logf("%d answers, %d of them late in the split", len(history), during)
 	})

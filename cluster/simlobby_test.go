@@ -1,46 +1,122 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/simnet"
 )
 
-// lobby is the id of the lobby that runs on a node, the last one that came; "" if there is none.
-func (n *simNode) lobby() string {
-	if list := n.Node.host.Internal(); len(list) > 0 {
-		return list[0].ID()
-	}
-	return ""
-}
-
-// lobbyOwner is the node that has the lobby; nil if none has.
+// lobbyOwner is the node that leads the lobby; nil if none does.
 func (w *simWorld) lobbyOwner() *simNode {
 	for _, n := range w.alive() {
-		if n.lobby() != "" {
+		if s := n.lobby.Status(); s.Serving && s.Leader == n.id {
 			return n
 		}
 	}
 	return nil
 }
 
-// lobbyRecord says which nodes have a part in the lobby.
-func (w *simWorld) lobbyRecord() (r directory.Record) {
-	if n := w.lobbyOwner(); n != nil {
-		r, _ = n.router.Record(n.lobby())
+// byRole waits for a lobby with all its voters, and returns the live nodes: its leader, the other voters, the rest.
+func (w *simWorld) byRole() []*simNode {
+	w.t.Helper()
+	nodes := w.alive()
+	if !w.eventually(10*time.Second, func() bool {
+		return w.oneLobby() == nil && len(nodes[0].lobby.Status().Voters) == min(len(nodes), 5)
+	}) {
+		w.t.Fatalf("%v: %+v", w.oneLobby(), nodes[0].lobby.Status())
 	}
-	return r
+	s := nodes[0].lobby.Status()
+	role := func(n *simNode) int { return slices.Index(append([]string{s.Leader}, s.Voters...), n.id) & 0xff }
+	slices.SortStableFunc(nodes, func(a, b *simNode) int { return role(a) - role(b) })
+	return nodes
+}
+
+// members returns the live nodes, without those that were given another cluster name.
+func (w *simWorld) members() []*simNode {
+	alive := w.alive()
+	return slices.DeleteFunc(slices.Clone(alive), func(n *simNode) bool { return n.cfg.ClusterName != alive[0].cfg.ClusterName })
+}
+
+// oneLobby says why not all nodes are served by one and the same lobby.
+func (w *simWorld) oneLobby() error {
+	alive := w.members()
+	for _, n := range alive {
+		s, first := n.lobby.Status(), alive[0].lobby.Status()
+		if !s.Serving || s.Leader != first.Leader || s.Generation != first.Generation {
+			return fmt.Errorf("%s has %+v, %s has %+v", n.name, s, alive[0].name, first)
+		}
+	}
+	return nil
+}
+
+// recovered reports whether a lobby was replaced or merged, which ends Raft's guarantees.
+func (w *simWorld) recovered() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return bytes.Contains(w.log.Bytes(), []byte("lobby recovers")) || bytes.Contains(w.log.Bytes(), []byte("another lobby"))
+}
+
+// lobbyBack is how soon after the last fault exactly one lobby must serve.
+const lobbyBack = 30 * time.Second
+
+// watchLobby returns the check that ends every simulation: from lobbyBack after the last fault on, one lobby serves all
+// nodes. Faults that are still in force are ended first.
+func (w *simWorld) watchLobby() (check func()) {
+	deadline := func() (at time.Time, faulty bool) {
+		at, faulty = w.net.Faults()
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.resized.After(at) {
+			at = w.resized
+		}
+		return at.Add(lobbyBack), faulty
+	}
+	go func() { // ends with the test
+		for {
+			select {
+			case <-w.t.Context().Done():
+				return
+			case <-time.After(time.Second):
+			}
+			if at, faulty := deadline(); !faulty && time.Now().After(at) && w.oneLobby() != nil {
+				w.fail("%v after the last fault: %v", lobbyBack, w.oneLobby())
+				return
+			}
+		}
+	}()
+	return func() {
+		if _, faulty := deadline(); faulty {
+			w.net.Loss(0)
+			w.net.Heal()
+			for _, n := range w.alive() {
+				w.pause(n, false)
+			}
+		}
+		at, _ := deadline()
+		serves := func() bool {
+			return w.oneLobby() == nil && !slices.ContainsFunc(w.members(), func(n *simNode) bool {
+				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+				defer cancel()
+				_, err := n.lobby.List(ctx, controller.List{})
+				return err != nil
+			})
+		}
+		if !w.eventually(time.Until(at), serves) {
+			w.fail("no lobby answers all nodes %v after the last fault: %v", lobbyBack, w.oneLobby())
+		}
+	}
 }
 
 // call makes a request of the admin API of a node.
@@ -148,8 +224,9 @@ func TestAssignedMatchLives(t *testing.T) {
 	})
 }
 
-// Nodes that start while they are cut off from the cluster, and find only each other, begin no lobby of their own: one key would make two matches.
-func TestNewcomersBeginNoLobby(t *testing.T) {
+// Nodes that start while they are cut off from the cluster, and find only each other, wait before they found a lobby.
+// Their seeds may be retired, so they do in the end, and its tickets are merged when the partition heals.
+func TestNewcomersWaitForTheCluster(t *testing.T) {
 	simulate(t, 1, func(w *simWorld) {
 		w.grow(3)
 		if !w.eventually(5*time.Second, func() bool { return w.lobbyOwner() != nil }) {
@@ -165,21 +242,13 @@ func TestNewcomersBeginNoLobby(t *testing.T) {
 		if !w.eventually(30*time.Second, func() bool { return len(a.peers.Others()) == 1 && len(b.peers.Others()) == 1 }) {
 			w.fail("the new nodes do not find each other")
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
-		defer cancel()
-		if r := b.call(ctx, "POST", "/v1/tickets", `{"queue":"q","game":"ledger","size":1,"players":[{"id":"p1"}]}`, "k"); r.Code != http.StatusServiceUnavailable {
-			w.fail("a ticket beside the cluster: %d %s", r.Code, r.Body)
+		if time.Sleep(5 * time.Second); a.lobby.Status().Generation+b.lobby.Status().Generation > 0 {
+			w.fail("the new nodes have a lobby of their own at once")
 		}
-		if a.lobby() != "" || b.lobby() != "" {
-			w.fail("the new nodes have a lobby of their own")
-		}
+		time.Sleep(10 * time.Second)
+		tickets := slices.Concat(w.addTickets("new", a, b), w.addTickets("old", old...))
 		w.net.Heal()
-		if !w.eventually(time.Minute, func() bool {
-			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-			defer cancel()
-			return b.call(ctx, "POST", "/v1/tickets", `{"queue":"q","game":"ledger","size":1,"players":[{"id":"p1"}]}`, "k").Code == http.StatusCreated
-		}) {
-			w.fail("no ticket is taken after the cut")
-		}
+		w.eventually(lobbyBack, func() bool { return w.oneLobby() == nil })
+		w.wantTickets(b, tickets)
 	})
 }

@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/place"
 )
 
 // How long two players wait for a match, and a caller for the match of a new key, after something happened to nodes with the lobby.
 func TestLobbyOutlivesNodes(t *testing.T) {
-	role := func(w *simWorld, n ...int) {
-		r := w.lobbyRecord()
-		for _, i := range n {
-			w.kill(w.byID([]string{r.Owner, r.Standby, r.Witness}[i]))
+	kill := func(count int) func(w *simWorld) {
+		return func(w *simWorld) {
+			for _, n := range w.byRole()[:count] {
+				w.kill(n)
+			}
 		}
 	}
 	for _, c := range []struct {
@@ -25,12 +25,13 @@ func TestLobbyOutlivesNodes(t *testing.T) {
 		most  time.Duration // for both
 	}{
 		{"nothing", 3, func(*simWorld) {}, time.Second},
-		{"owner killed", 3, func(w *simWorld) { role(w, 0) }, time.Second},
-		{"owner of five killed", 5, func(w *simWorld) { role(w, 0) }, time.Second},
-		{"owner and witness of three killed", 3, func(w *simWorld) { role(w, 0, 2) }, time.Second},
-		{"owner and standby of five killed", 5, func(w *simWorld) { role(w, 0, 1) }, time.Second},
-		{"one of two killed", 2, func(w *simWorld) { w.kill(w.lobbyOwner()) }, time.Second},
-		{"owner stops in order", 3, func(w *simWorld) { w.stop(w.lobbyOwner(), 10*time.Second) }, time.Second},
+		{"leader killed", 3, kill(1), time.Second},
+		{"leader of five killed", 5, kill(1), time.Second},
+		{"two of three killed", 3, kill(2), time.Second},
+		{"two of five killed", 5, kill(2), time.Second},
+		{"three of five killed", 5, kill(3), time.Second},
+		{"one of two killed", 2, kill(1), time.Second},
+		{"leader stops gracefully", 3, func(w *simWorld) { w.stop(w.lobbyOwner(), 10*time.Second) }, time.Second},
 		{"its host is lost", 3, func(w *simWorld) { w.lobbyOwner().host.Isolate() }, 2 * time.Second},
 		{"stands still", 5, func(w *simWorld) { w.pause(w.lobbyOwner(), true) }, 2 * time.Second},
 	} {
@@ -68,27 +69,30 @@ func TestLobbyAfterLostHosts(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		nodes int
-		lost  []int // 0 owner, 1 standby, 2 witness
+		lost  []int // indexes into byRole
 		most  time.Duration
 	}{
-		{"owner of two", 2, []int{0}, gone + 10*time.Second},
-		{"standby of two", 2, []int{1}, 5 * time.Second},
-		{"owner of three", 3, []int{0}, 2 * time.Second},
-		{"owner and witness of three", 3, []int{0, 2}, gone + 10*time.Second},
-		{"owner and standby of five", 5, []int{0, 1}, 10 * time.Second},
-		{"owner and witness of five", 5, []int{0, 2}, 15 * time.Second},
+		{"leader of two", 2, []int{0}, gone + 10*time.Second},
+		{"follower of two", 2, []int{1}, gone + 10*time.Second},
+		{"leader of three", 3, []int{0}, 2 * time.Second},
+		{"two of three", 3, []int{0, 2}, gone + 10*time.Second},
+		{"two of five", 5, []int{0, 1}, 10 * time.Second},
+		{"three voters of seven nodes", 7, []int{0, 1, 2}, 20 * time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.most > gone && testing.Short() {
+				t.Skip("simulates 10 minutes")
+			}
 			simulate(t, *simSeed, func(w *simWorld) {
 				w.grow(c.nodes)
 				if _, err := w.ticketPair(w.nodes[0], "q", 0, time.Minute); err != nil {
 					t.Fatal(err)
 				}
 				time.Sleep(quorumFor)
-				r := w.lobbyRecord()
+				roles := w.byRole()
 				left := slices.Clone(w.nodes)
 				for _, seat := range c.lost {
-					n := w.byID([]string{r.Owner, r.Standby, r.Witness}[seat])
+					n := roles[seat]
 					n.host.Isolate()
 					left = slices.DeleteFunc(left, func(x *simNode) bool { return x == n })
 				}
@@ -108,26 +112,4 @@ func TestLobbyAfterLostHosts(t *testing.T) {
 			})
 		})
 	}
-}
-
-// Nodes that come after most voters have ended learn that from the one that is left: a lobby can begin on them.
-func TestLobbyBeginsOnNewNodes(t *testing.T) {
-	simulate(t, *simSeed, func(w *simWorld) {
-		w.grow(3)
-		time.Sleep(quorumFor)
-		r := w.lobbyRecord()
-		w.kill(w.byID(r.Owner))
-		w.kill(w.byID(r.Standby))
-		for home := r.Witness; home == r.Witness; {
-			w.add()
-			var ids []string
-			for _, n := range w.alive() {
-				ids = append(ids, n.id)
-			}
-			home = place.Homes("lobby", ids)[0]
-		}
-		if !w.eventually(20*time.Second, func() bool { return w.lobbyOwner() != nil }) { // membership needs 7 s to notice
-			w.fail("no lobby begins on %d nodes", len(w.alive()))
-		}
-	})
 }

@@ -5,12 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/overtime-server/overtime/cluster/internal/lobby/agent"
 )
 
 // seekers are players who look for a match again and again, in parties of one for matches of some.
@@ -28,74 +25,17 @@ type seekers struct {
 	pause   time.Duration // the longest between two assignments
 }
 
-// lobbies returns the lobbies of which a node has a copy, and of which time that is: now, or when a backup was made.
-func (n *simNode) lobbies() map[string]time.Time {
-	list := n.Node.lobby.Backups()
-	for _, m := range n.Node.host.Internal() {
-		list[m.ID()] = time.Now()
-	}
-	for id := range n.failover.Copies() {
-		if agent.IsLobby(id) {
-			list[id] = time.Now()
-		}
-	}
-	return list
-}
-
-// ruin is the end of the last copy of a lobby: tickets that were accepted in between may be lost.
-type ruin struct{ from, to time.Time }
-
-// ended notes that a node has ended which had copies of lobbies: what was accepted since the last copy that another node has may be lost.
-func (w *simWorld) ended(n *simNode, lobbies map[string]time.Time) {
-	for id, at := range lobbies {
-		var last time.Time
-		for _, x := range w.alive() {
-			if t := x.lobbies()[id]; t.After(last) {
-				last = t
-			}
-		}
-		if !at.After(last) {
-			continue
-		}
-		w.mu.Lock()
-		w.ruins = append(w.ruins, ruin{last, at})
-		w.mu.Unlock()
-		fmt.Fprintf(w, "%s %s has ended with the last copy of %s since %.3fs\n", w.clock(), n.name, id, max(0, last.Sub(w.start).Seconds()))
-	}
-}
-
 func (s *seekers) note(what string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.counts[what]++
 }
 
-// anew says whether all nodes but one came after a time. They may have begun a lobby without that one's tickets, if it was cut off.
-func (w *simWorld) anew(since time.Time) bool {
-	before := 0
-	for _, n := range w.alive() {
-		if !n.peers.Began().After(since) {
-			before++
-		}
+// broken notes a broken promise, which only a recovery excuses.
+func (s *seekers) broken(format string, args ...any) {
+	if !s.w.recovered() {
+		s.w.fail(format, args...)
 	}
-	return before <= 1 && len(w.alive()) > 3
-}
-
-// lose notes that an accepted ticket is unknown: that may be only if all copies of it were killed, or the cluster has begun anew.
-func (s *seekers) lose(id string, accepted time.Time) {
-	if s.w.anew(accepted) {
-		s.note("anew")
-		return
-	}
-	s.w.mu.Lock()
-	killed := slices.ContainsFunc(s.w.ruins, func(r ruin) bool { return !accepted.Before(r.from) && !accepted.After(r.to) })
-	s.w.mu.Unlock()
-	if killed {
-		s.note("killed")
-		return
-	}
-	s.note("lost")
-	s.w.fail("ticket %s, accepted at %.3fs, is unknown", id, accepted.Sub(s.w.start).Seconds())
 }
 
 // read returns the state of a ticket, or the status of an answer without one, and checks that nothing that was said has changed.
@@ -112,9 +52,11 @@ func (s *seekers) read(rng *rand.Rand, id string) string {
 	was := s.said[id]
 	switch {
 	case x.Assignment == nil && was != "":
-		s.w.fail("ticket %s went back to %s", id, x.State)
+		s.counts["changed"]++
+		s.broken("ticket %s went back to %s", id, x.State)
 	case x.Assignment != nil && was != "" && was != x.Assignment.Match:
-		s.w.fail("ticket %s in match %s, then in %s", id, was, x.Assignment.Match)
+		s.counts["changed"]++
+		s.broken("ticket %s in match %s, then in %s", id, was, x.Assignment.Match)
 	case x.Assignment != nil && was == "":
 		s.said[id] = x.Assignment.Match
 		if s.players[x.Assignment.Match] == nil {
@@ -147,7 +89,8 @@ func (s *seekers) play(rng *rand.Rand, player int) {
 		}
 		for state := ""; id != "" && state != "assigned" && time.Now().Before(s.end); {
 			if state = s.read(rng, id); state == "404" || state == "expired" {
-				s.lose(id, accepted)
+				s.note("lost")
+				s.broken("ticket %s, accepted at %v, is %s", id, accepted.Sub(s.w.start), state)
 				break
 			}
 			if state != "assigned" {
@@ -184,8 +127,11 @@ const ticketShare = 3
 func TestSimTickets(t *testing.T) {
 	share(t, 2, ticketShare, func(w *simWorld) {
 		w.change = func(c *Config) { c.EmptyAfter = 5 * time.Second } // nobody plays them
+		if w.seed%2 == 0 {
+			w.plans = []simFault{massacre}
+		}
 		w.grow(5)
-		s := w.seek(6, 2, 50*time.Second, func() { w.trouble(40*time.Second, "kill", "cut", "pause", "loss", "isolate", "stop", "partition") })
+		s := w.seek(6, 2, 50*time.Second, func() { w.chaos(40 * time.Second) })
 		if s.counts["assigned"] == 0 {
 			w.fail("nobody has got a match: %v", s.counts)
 		}
@@ -193,8 +139,7 @@ func TestSimTickets(t *testing.T) {
 	})
 }
 
-// TestSimTicketsKept: no accepted ticket is lost while a node with a copy of the lobby survives. One thing breaks at a time, and the next one when the lobby
-// has a standby and a witness again: only if its owner and standby are lost within that time its tickets may be, as in TestSimTickets.
+// TestSimTicketsKept: one fault at a time, of any kind, loses and changes no ticket.
 func TestSimTicketsKept(t *testing.T) {
 	share(t, 1, ticketShare, func(w *simWorld) {
 		w.grow(5)
@@ -202,16 +147,18 @@ func TestSimTicketsKept(t *testing.T) {
 		s := w.seek(6, 2, 35*time.Second, func() {
 			for end := time.Now().Add(20 * time.Second); time.Now().Before(end); {
 				f := simFaults[w.rng.IntN(len(simFaults))]
-				if f.name == "partition" || f.name == "reject" || !w.breakOne(f) {
-					continue
-				}
-				names = append(names, f.name)
-				if !w.eventually(10*time.Second, func() bool { r := w.lobbyRecord(); return r.Standby != "" && r.Witness != "" }) {
-					w.fail("10 s after %s the lobby is not protected: %+v", f.name, w.lobbyRecord())
+				if mend := f.do(w); mend != nil {
+					names = append(names, f.name)
+					time.Sleep(time.Duration(w.rng.Int64N(int64(4 * time.Second))))
+					mend()
+					if !w.eventually(lobbyBack, func() bool { return w.oneLobby() == nil && w.agree() == nil }) {
+						w.fail("after %s: %v, %v", f.name, w.oneLobby(), w.agree())
+					}
+					time.Sleep(time.Second)
 				}
 			}
 		})
-		if s.counts["lost"] > 0 || s.counts["assigned"] < 100 {
+		if s.counts["lost"]+s.counts["changed"] > 0 || s.counts["assigned"] < 100 {
 			w.fail("%v", s.counts)
 		}
 		t.Log(s.counts, "slowest", s.slowest, names)
@@ -234,7 +181,7 @@ func TestSimTicketsThroughTwoKills(t *testing.T) {
 				w.fail("no lobby 7 s after the first death")
 			}
 		})
-		if s.counts["lost"] > 0 || s.slowest > 3*time.Second || s.counts["assigned"] < 100 {
+		if s.counts["lost"]+s.counts["changed"] > 0 || s.slowest > 3*time.Second || s.counts["assigned"] < 100 {
 			w.fail("%v, the slowest after %v", s.counts, s.slowest)
 		}
 		t.Log(s.counts, "slowest", s.slowest)

@@ -5,24 +5,18 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
-	"sync"
+	"strings"
 	"testing"
 	"time"
-
-	"github.com/overtime-server/overtime/cluster/internal/lobby"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
-// tenTickets adds tickets that wait for more players than there are.
-func (w *simWorld) tenTickets() (ids []string) {
+// addTickets adds ten tickets through some nodes, which wait for more players than there are.
+func (w *simWorld) addTickets(prefix string, through ...*simNode) (ids []string) {
 	w.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
 	for i := range 10 {
 		var x createdTicket
-		body := fmt.Sprintf(`{"queue":"q","game":"ledger","size":64,"players":[{"id":"p%d"}]}`, i)
-		a := w.nodes[i%len(w.nodes)].call(ctx, "POST", "/v1/tickets", body, fmt.Sprint(i))
+		body := fmt.Sprintf(`{"queue":"q","game":"ledger","size":255,"players":[{"id":"%s%d"}]}`, prefix, i)
+		a := through[i%len(through)].call(context.Background(), "POST", "/v1/tickets", body, fmt.Sprint(prefix, i))
 		if a.Code != 201 || json.Unmarshal(a.Body.Bytes(), &x) != nil {
 			w.t.Fatalf("%d %s", a.Code, a.Body)
 		}
@@ -66,140 +60,76 @@ func TestFirstLobbyAfterAnEarlyEnd(t *testing.T) {
 	})
 }
 
-// A second lobby is begun while the first one lives, by a node that does not hear of it. No accepted ticket is unknown while the first one hands
-// them over, nor after that.
-func TestTicketsMoveToANewerLobby(t *testing.T) {
-	seeds(t, 1, func(w *simWorld) {
-		w.grow(5)
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		tickets := w.tenTickets()
-		old := w.lobbyOwner()
-		first := old.lobby()
-		other := w.nodes[(slices.Index(w.nodes, old)+1)%5]
-		w.net.Cut(old.host, other.host, true) // else it knows better
-		if _, err := peers.Call[peers.Nothing](ctx, other.peers, other.id, "lobby_begin", peers.Nothing{}); err != nil {
-			t.Fatal(err)
-		}
-		var all sync.WaitGroup
-		all.Go(func() {
-			time.Sleep(time.Second)
-			w.net.Cut(old.host, other.host, false)
-		})
-		for i, id := range tickets {
-			all.Go(func() {
-				for end := time.Now().Add(5 * time.Second); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
-					for _, path := range []string{"", "/explain"} {
-						if a := w.nodes[i%5].call(ctx, "GET", "/v1/tickets/"+id+path, "", ""); a.Code != 200 {
-							w.fail("ticket %d%s: %d %s", i, path, a.Code, a.Body)
-							return
-						}
-					}
-				}
-				if a := w.nodes[i%5].call(ctx, "DELETE", "/v1/tickets/"+id, "", ""); a.Code >= 300 {
-					w.fail("ticket %d is not removed: %d %s", i, a.Code, a.Body)
-				}
-				if a := w.nodes[i%5].call(ctx, "GET", "/v1/tickets/"+id, "", ""); a.Code != 404 {
-					w.fail("ticket %d was removed: %d %s", i, a.Code, a.Body)
-				}
-			})
-		}
-		all.Wait()
-		if n := w.lobbyOwner(); n == nil || n.lobby() == first {
-			w.fail("the first lobby is still there")
-		}
-	})
-}
-
-// Another lobby is begun while nodes are away that have copies of the accepted tickets. They are not called unknown meanwhile, and are there when the last copy comes
-// back, or at once where another node kept a backup.
-func TestTicketsComeBackWithTheirOnlyCopy(t *testing.T) {
-	for _, c := range []struct {
-		name      string
-		meanwhile int // status of a ticket
-		away      func(w *simWorld, owner, standby, witness *simNode) (back func())
-	}{
-		{"the standby is voted to be the next owner, but stands still before most nodes know", http.StatusOK, func(w *simWorld, _, standby, witness *simNode) func() {
-			w.part(standby.id, witness.id)
-			time.Sleep(2 * time.Second)
-			w.pause(standby, true)
-			w.net.Heal()
-			return func() { w.pause(standby, false) }
-		}},
-		{"the owner is killed while its standby is cut off", http.StatusServiceUnavailable, func(w *simWorld, owner, standby, _ *simNode) func() {
-			w.part(standby.id)
-			w.kill(owner)
-			return w.net.Heal
-		}},
-		{"the standby takes over and is killed before another node has a copy, while the owner is cut off", http.StatusServiceUnavailable, func(w *simWorld, owner, standby, _ *simNode) func() {
-			w.part(owner.id)
-			for standby.lobby() == "" {
-				time.Sleep(time.Millisecond)
-			}
-			w.kill(standby)
-			return w.net.Heal
-		}},
-		{"the owner goes on without its standby, which is cut off, and is killed before another node has a copy", http.StatusServiceUnavailable, func(w *simWorld, owner, standby, _ *simNode) func() {
-			w.part(standby.id)
-			for owner.failover.Record(owner.lobby()).Standby != "" {
-				time.Sleep(time.Millisecond)
-			}
-			w.kill(owner)
-			return w.net.Heal
-		}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
+// The leader is killed while another voter leaves gracefully: no ticket goes with them.
+func TestLeaveWhileTheLeaderDies(t *testing.T) {
+	for _, after := range []time.Duration{0, 20 * time.Millisecond, 300 * time.Millisecond} {
+		t.Run(after.String(), func(t *testing.T) {
 			simulate(t, *simSeed, func(w *simWorld) {
-				w.grow(5)
-				tickets := w.tenTickets()
-				time.Sleep(freshFor)
-				r := w.lobbyRecord()
-				back := c.away(w, w.byID(r.Owner), w.byID(r.Standby), w.byID(r.Witness))
-				var there *simNode
-				if !w.eventually(20*time.Second, func() bool {
-					w.byID(r.Witness).ticket(tickets[0], 100*time.Millisecond) // somebody wants it
-					i := slices.IndexFunc(w.alive(), func(n *simNode) bool { return n.lobby() != "" && n.lobby() != r.Match })
-					if i >= 0 {
-						there = w.alive()[i]
-					}
-					return there != nil
-				}) {
-					w.fail("no other lobby is begun")
-					return
-				}
-				for range 4 {
-					time.Sleep(10 * time.Second)
-					if code := there.ticket(tickets[0], time.Second); code != c.meanwhile {
-						w.fail("while the copy is away: %d", code)
-					}
-				}
-				back()
-				w.wantTickets(there, tickets)
-				if code := there.ticket(lobby.TicketID("q", "another", ""), time.Second); code != http.StatusNotFound {
-					w.fail("a ticket that there never was, when all are here: %d", code)
-				}
+				w.grow(3)
+				nodes := w.byRole()
+				tickets := w.addTickets("p", nodes...)
+				w.stop(nodes[1], 30*time.Second)
+				time.Sleep(after)
+				w.kill(nodes[0])
+				w.wantTickets(nodes[2], tickets)
 			})
 		})
 	}
 }
 
-// The owner of the lobby is killed while its standby leaves in order: the tickets do not go with the last copy.
-func TestLeaveOfTheLastCopy(t *testing.T) {
-	for _, after := range []time.Duration{0, 20 * time.Millisecond, 300 * time.Millisecond} {
-		t.Run(after.String(), func(t *testing.T) {
-			simulate(t, *simSeed, func(w *simWorld) {
-				w.grow(5)
-				tickets := w.tenTickets()
-				time.Sleep(freshFor)
-				r := w.lobbyRecord()
-				owner, standby := w.byID(r.Owner), w.byID(r.Standby)
-				w.stop(standby, 30*time.Second)
-				time.Sleep(after)
-				w.kill(owner)
-				there := w.nodes[slices.IndexFunc(w.nodes, func(n *simNode) bool { return n != owner && n != standby })]
-				w.wantTickets(there, tickets)
-				w.settle(func() { w.checkCalm(true) })
+// Deploys lose no ticket and no key, and need no recovery, even if the nodes that stay stall for seconds.
+func TestDeploysKeepTheLobby(t *testing.T) {
+	type step struct{ add, stop int } // the oldest nodes are stopped together
+	for name, steps := range map[string][]step{
+		"scaling":    {{1, 0}, {2, 0}, {2, 0}, {0, 3}, {0, 1}},
+		"one by one": {{1, 0}, {1, 1}, {1, 1}, {1, 1}},
+		"rolling":    {{3, 0}, {1, 1}, {1, 1}, {1, 1}},
+		"blue-green": {{3, 0}, {3, 3}, {3, 3}},
+		"large":      {{6, 0}, {2, 6}},
+	} {
+		for _, stall := range []time.Duration{0, 2 * time.Second, 9 * time.Second} {
+			t.Run(fmt.Sprint(name, ", stall ", stall), func(t *testing.T) {
+				if stall > 2*time.Second && testing.Short() {
+					t.Skip("long")
+				}
+				seeds(t, 1, func(w *simWorld) {
+					var tickets []string
+					keys := map[string]string{}
+					for i, s := range steps {
+						w.grow(s.add)
+						nodes := w.alive()
+						tickets = append(tickets, w.addTickets(fmt.Sprint("p", i, "-"), nodes...)...)
+						keys[fmt.Sprint(i)] = w.keyed(nodes[0], fmt.Sprint(i), time.Second)
+						if s.stop == 0 {
+							continue
+						}
+						stalled := nodes[s.stop:min(len(nodes), s.stop+2)]
+						for _, n := range stalled {
+							w.pause(n, stall > 0)
+						}
+						for _, n := range nodes[:s.stop] {
+							w.stop(n, 30*time.Second)
+						}
+						time.Sleep(stall)
+						for _, n := range stalled {
+							w.pause(n, false)
+						}
+						w.quiet.Wait()
+						w.eventually(20*time.Second, func() bool { return w.agree() == nil })
+					}
+					last := w.alive()[0]
+					w.wantTickets(last, tickets)
+					for key, match := range keys { // whether the match itself survives is the business of failover's tests
+						a := last.call(context.Background(), "POST", "/v1/matches", "{}", key)
+						if match == "" || a.Code != http.StatusGone && !strings.Contains(a.Body.String(), match) {
+							w.fail("key %s made %s, now: %d %s", key, match, a.Code, a.Body)
+						}
+					}
+					if w.recovered() {
+						w.fail("the lobby needed a recovery")
+					}
+				})
 			})
-		})
+		}
 	}
 }

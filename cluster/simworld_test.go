@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
-	"maps"
 	"math/rand/v2"
 	"net"
 	"os"
@@ -81,7 +80,7 @@ type simWorld struct {
 	log   bytes.Buffer
 	wrong []string
 
-	ruins []ruin // copies of lobbies that were lost with their processes
+	resized time.Time // when a node was last added or stopped
 }
 
 // simulate runs f on a new world in virtual time. What failed is printed with the schedule and how to run it again.
@@ -101,7 +100,9 @@ func simulate(t *testing.T, seed uint64, f func(w *simWorld)) {
 		}
 		w.net.Latency(simnet.Between(200*time.Microsecond, 2*time.Millisecond))
 		defer w.close()
+		check := w.watchLobby()
 		f(w)
+		check()
 	})
 }
 
@@ -165,7 +166,7 @@ func (w *simWorld) add() *simNode {
 			dial:   s.host.Dial,
 			gossip: func(c *member.Config) { c.Transport, c.Resolve = s.host.Transport(), w.net.Resolve },
 			alarm:  func() *netcode.Alarm { return nil },
-			id:     fmt.Sprintf("n%016x", rand.New(rand.NewPCG(w.seed, uint64(w.started))).Uint64()), // ids say which node has the lobby
+			id:     fmt.Sprintf("n%016x", rand.New(rand.NewPCG(w.seed, uint64(w.started))).Uint64()),
 		},
 	}
 	for _, x := range w.alive() {
@@ -179,7 +180,7 @@ func (w *simWorld) add() *simNode {
 		w.t.Fatal(err)
 	}
 	w.mu.Lock()
-	w.nodes = append(w.nodes, s)
+	w.nodes, w.resized = append(w.nodes, s), time.Now()
 	fmt.Fprintf(&w.log, "%s %s is %s\n", w.clock(), s.name, s.id)
 	w.mu.Unlock()
 	return s
@@ -294,11 +295,10 @@ func (w *simWorld) kill(n *simNode) {
 	w.mu.Lock()
 	n.dead = true
 	w.mu.Unlock()
-	w.ended(n, n.lobbies())
 	n.host.Kill()
 	w.quiet.Go(func() {
 		n.scheduler.Drain()
-		for _, h := range n.Node.host.Every() {
+		for _, h := range n.Node.host.All() {
 			h.Retire(loop.OverMoved, "killed")
 		}
 		gone, cancel := context.WithCancel(context.Background())
@@ -313,25 +313,13 @@ func (w *simWorld) kill(n *simNode) {
 // stop ends a node in peace.
 func (w *simWorld) stop(n *simNode, within time.Duration) {
 	w.mu.Lock()
-	n.stopped = true
+	n.stopped, w.resized = true, time.Now()
 	w.mu.Unlock()
 	w.quiet.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), within)
 		defer cancel()
-		over := make(chan error)
-		go func() { over <- n.Stop(ctx) }()
-		had := map[string]time.Time{}
-		for {
-			maps.Copy(had, n.lobbies())
-			select {
-			case err := <-over:
-				if err != nil {
-					fmt.Fprintf(w, "%s stop of %s: %v\n", w.clock(), n.name, err)
-				}
-				w.ended(n, had)
-				return
-			case <-time.After(20 * time.Millisecond):
-			}
+		if err := n.Stop(ctx); err != nil {
+			fmt.Fprintf(w, "%s stop of %s: %v\n", w.clock(), n.name, err)
 		}
 	})
 }

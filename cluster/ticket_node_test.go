@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
@@ -99,7 +98,7 @@ func TestTicketsOnAnyNode(t *testing.T) {
 func TestBackfill(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, nil)
-	n.agent.HoldSeats(time.Hour) // who is assigned to a match that runs is waited for, however slow this machine is
+	n.lobby.HoldSeats(0) // who is assigned and does not come loses their seat at once
 	ask := func(player string) (id string) {
 		t.Helper()
 		return insist(t, "POST", n.AdminURL()+"/v1/tickets", `{"queue":"duel","game":"tag","size":2,"players":[{"id":"`+player+`"}]}`,
@@ -111,8 +110,7 @@ func TestBackfill(t *testing.T) {
 	if assigned(t, n, b).Match != first.Match {
 		t.Fatal("two matches")
 	}
-	// b never comes: some time later that seat is free again, and c gets it.
-	n.agent.SeenFor(first.Match, 2*time.Hour)
+	// b never comes, so c gets that seat.
 	third := assigned(t, n, ask("c"))
 	if third.Match != first.Match {
 		t.Errorf("c is in match %s, want %s", third.Match, first.Match)

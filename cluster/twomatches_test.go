@@ -31,7 +31,7 @@ func TestOneMatchForAPlayer(t *testing.T) {
 	p := join(t, first.URL, first.Tokens["ann"])
 	p.welcomed()
 	for _, n := range nodes {
-		n.agent.HoldSeats(0) // from now on only who is there counts
+		n.lobby.HoldSeats(0) // from now on only who is there counts
 	}
 	dan := ticket("dan")
 	second := assigned(t, nodes[0], dan)

@@ -46,7 +46,7 @@ func (l *lines) has(text string) bool {
 func TestNeighbouringWireVersions(t *testing.T) {
 	simulate(t, *simSeed, func(w *simWorld) {
 		w.change = func(c *Config) {
-			gossip, wire := c.net.gossip, Wire+uint8(w.started)%2
+			gossip, wire := c.net.gossip, wireVersion+uint8(w.started)%2
 			speaks(c, wire)
 			c.net.gossip = func(m *member.Config) {
 				gossip(m)
@@ -118,17 +118,17 @@ func TestDistantWireVersions(t *testing.T) {
 	var log lines
 	secret := ""
 	nodes := startCluster(t, 2, func(i int, c *Config) {
-		speaks(c, Wire+uint8(i))
+		speaks(c, wireVersion+uint8(i))
 		secret, c.Log = c.SecretFile, slog.New(slog.NewTextHandler(&log, nil))
 	})
 	var own lines
 	late := startNode(t, func(c *Config) {
-		speaks(c, Wire+2)
+		speaks(c, wireVersion+2)
 		c.Gossip, c.SecretFile, c.Join = "127.0.0.1:0", secret, []string{nodes[0].peers.Members().Addr(), nodes[1].peers.Members().Addr()}
 		c.Log = slog.New(slog.NewTextHandler(&own, nil))
 	})
 	eventually(t, "both sides say why", func() bool {
-		return log.has(fmt.Sprintf("speaks wire version %d", Wire+2)) && own.has(fmt.Sprintf("speaks wire version %d", Wire))
+		return log.has(fmt.Sprintf("speaks wire version %d", wireVersion+2)) && own.has(fmt.Sprintf("speaks wire version %d", wireVersion))
 	})
 	eventually(t, "those who are near each other are together", func() bool { return len(nodes[0].peers.Others()) == 1 && len(nodes[1].peers.Others()) == 1 })
 	if known := late.peers.Others(); len(known) > 0 {

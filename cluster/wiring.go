@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"net"
 	"net/http"
 	"sync"
@@ -11,10 +10,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
-	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/agent"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/modules"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -23,7 +20,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -32,25 +28,36 @@ import (
 func (n *Node) newPeers() *peers.Peers {
 	return peers.New(peers.Config{
 		ID: n.id, Log: n.cfg.Log, Dial: n.cfg.net.dial, Load: func() member.Load { return n.scheduler.Load() },
-		Probe:   true,
-		Message: func(from string, kind uint8, body []byte) { n.failover.Message(from, kind, body) },
-		Stream:  func(from, kind string, c net.Conn) { n.failover.Stream(from, kind, c) },
+		Probe: true,
+		Message: func(from string, kind uint8, body []byte) {
+			if kind == controller.MessageKind {
+				n.lobby.Receive(from, body)
+				return
+			}
+			n.failover.Message(from, kind, body)
+		},
+		Stream: func(from, kind string, c net.Conn) {
+			if kind == controller.StreamKind {
+				n.lobby.ReceiveStream(from, c)
+				return
+			}
+			n.failover.Stream(from, kind, c)
+		},
 		Up: func(node string) {
 			n.router.SyncWith(node)
 			n.failover.Up(node)
+			n.lobby.LinkUp(node)
 		},
 		Down: func(node string, why error) { n.failover.Down(node, why) },
 		Exited: func(node string) {
-			if n.peers.Status(node) == peers.Exited {
-				n.lobby.Exited(node)
-			}
+			n.lobby.ViewChanged()
 			n.failover.Exited(node)
 		},
 		Gossip: func(from string, b []byte) { n.router.Receive(from, b) },
 		State:  func(join bool) []byte { return n.router.State(join) },
 		Merge:  func(b []byte, join bool) { n.router.Merge(b, join) },
-		View: func(alive []string) {
-			n.lobby.Living(alive)
+		View: func([]string) {
+			n.lobby.ViewChanged()
 			n.notify()
 		},
 	})
@@ -62,7 +69,7 @@ func (n *Node) wire(origins *netcode.Origins) {
 	log, limit, local := n.cfg.Log, n.cfg.maxMatches(), localMatches{n}
 	n.router = routing.New(routing.Config{Peers: n.peers, Log: log, Local: local, Wake: n.notify})
 	n.host = host.New(host.Config{
-		Peers: n.peers, Edge: n.edge, Keys: n.keys, Games: n.cfg.Games, Stats: n.stats, Recordings: n.recordings, SeatHold: n.cfg.SeatHold, Internal: n.lobby.Game(), Changed: n.lobby.Wake,
+		Peers: n.peers, Edge: n.edge, Keys: n.keys, Games: n.cfg.Games, Stats: n.stats, Recordings: n.recordings, SeatHold: n.cfg.SeatHold,
 		Empty: n.cfg.EmptyAfter, Log: log, Absent: local.absent, Locate: n.router.Owner, Ended: local.ended, Elsewhere: n.router.Elsewhere,
 		Result: func(match string) (admin.Match, bool) { r, ok := n.results.Get(match); return r.Match, ok },
 	})
@@ -74,18 +81,9 @@ func (n *Node) wire(origins *netcode.Origins) {
 	})
 	n.failover = failover.New(failover.Config{
 		Peers: n.peers, Router: n.router, Host: n.host, Scheduler: n.scheduler, Log: log, MaxMatches: limit,
-		Available: n.cfg.TwoNodes == TwoNodesAvailable, Made: local.made, Internal: agent.IsLobby,
-		Claim: func(match string, next, from guard.List, done func(error)) {
-			n.lobby.Claim(match, agent.ListOf(next), agent.ListOf(from), func(err error) {
-				if errors.Is(err, controller.ErrOver) {
-					err = failover.ErrOver
-				}
-				done(err)
-			})
-		},
-		Backup: func(match string, l guard.List, w game.Match) { n.lobby.Backup(match, agent.ListOf(l), w) },
+		Available: n.cfg.TwoNodes == TwoNodesAvailable, Made: local.made,
 	})
-	n.agent.Connect(n.lobby, n.router, n.host, n.scheduler, n.failover)
+	n.lobby.Connect(n.router, n.host, n.scheduler, n.failover)
 	var own http.Handler
 	if n.cfg.Handler != nil {
 		n.handler = sync.OnceValue(func() http.Handler { return n.cfg.Handler(n) })
@@ -98,7 +96,7 @@ func (n *Node) wire(origins *netcode.Origins) {
 		NoGuests: n.cfg.NoGuests, Rate: n.cfg.PlayerRate, Dial: n.cfg.net.dial, Proxy: n.cfg.Proxy, Public: n.cfg.Public, Unready: n.unready, Types: Types,
 	})
 	for _, methods := range []map[string]peers.Method{
-		n.router.Methods(), n.host.Methods(), n.scheduler.Methods(), n.failover.Methods(), n.results.Methods(n.id), n.lobby.Methods(), n.players.Methods(), n.agent.Methods(), n.files.Methods(),
+		n.router.Methods(), n.host.Methods(), n.scheduler.Methods(), n.failover.Methods(), n.results.Methods(n.id), n.lobby.Methods(), n.players.Methods(), n.files.Methods(),
 		{
 			"http": peers.Handle(func(ctx context.Context, _ string, r admin.Request) (admin.Response, error) {
 				return n.api.Answer(ctx, r), nil
@@ -177,9 +175,6 @@ func (l localMatches) made(id string) (sum [sha256.Size]byte, ok bool) {
 
 // absent says why a match does not run here.
 func (l localMatches) absent(match string) error {
-	if agent.IsLobby(match) {
-		return admin.ErrNotFound
-	}
 	if _, ok := l.n.results.Get(match); ok {
 		return admin.ErrOver
 	}
@@ -191,11 +186,6 @@ func (l localMatches) absent(match string) error {
 
 // ended keeps the result of a match, and then tells all nodes that it is over: until then the standby ends the match itself if this node dies.
 func (l localMatches) ended(m *host.Match, result admin.Match, listed func()) {
-	if m.Internal() {
-		listed()
-		l.n.router.End(result.ID)
-		return
-	}
 	kept := results.Result{Match: result, Key: m.Key, Spec: m.Sum[:]}
 	kept.Unused = m.Info().Entered == 0 && len(result.Result) == 0 && m.Info().Outcome != loop.OverFailed
 	result = l.n.results.Ended(results.End{Result: kept, Standby: result.Standby, Listed: listed})

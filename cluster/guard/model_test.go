@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/lobby/generation"
 	"github.com/overtime-server/overtime/cluster/internal/modelcheck"
 )
 
@@ -58,7 +57,7 @@ type modelOptions struct {
 	max       int
 	progress  int // ask every so many states for progress
 
-	// Config.Proven: the newest list is on record, as package generation keeps it, before anything is shown in it.
+	// Config.Proven: the newest list is on record before anything is shown in it.
 	proven    bool
 	ends      int  // processes that end
 	steady    bool // nobody loses the link to a node that lives
@@ -114,10 +113,10 @@ type hist struct {
 	term   [maxEpochs]string // by term: its owner's log
 	client uint32
 
-	record   generation.List // the newest
-	said     generation.List // in which something was shown last
-	shown    string          // of the log of those that were on record
-	replaced bool            // nothing more is shown: who has all that was hands it over
+	record   recorded // the newest
+	said     recorded // in which something was shown last
+	shown    string   // of the log of those that were on record
+	replaced bool     // nothing more is shown: who has all that was hands it over
 }
 
 type world struct {

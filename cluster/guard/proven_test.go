@@ -5,15 +5,13 @@ import (
 	"math/bits"
 	"strings"
 	"testing"
-
-	"github.com/overtime-server/overtime/cluster/internal/lobby/generation"
 )
 
 // With Config.Proven one list after the other is on record with a quorum of the cluster, and only what comes from the newest is shown. The model
-// takes that as one place; package generation has a model of its own.
+// takes that as one place.
 
-func onRecord(l *List) generation.List {
-	return generation.List{Epoch: l.Epoch, Since: l.Since, Prev: l.Prev, Owner: l.Owner, Standby: l.Standby, Witness: l.Witness}
+func onRecord(l *List) recorded {
+	return recorded{Epoch: l.Epoch, Since: l.Since, Prev: l.Prev, Owner: l.Owner, Standby: l.Standby, Witness: l.Witness}
 }
 
 // eachProven tries what only happens with Config.Proven.

@@ -161,7 +161,7 @@ func (b *balancer) swaps() {
 // gain is by how much an exchange of skill between two teams lowers the sum of squares of the teams' means; the players in
 // each stay as many.
 func (b *balancer) gain(from, to int, skill int64) float64 {
-	square := func(s teamSum) float64 { d := s.mean() - b.middle; return d * d }
+	square := func(s teamSum) float64 { d := s.mean() - b.middle; return float64(d * d) } // never fused
 	x, y := b.sums[from], b.sums[to]
 	before := square(x) + square(y)
 	x.skill -= skill

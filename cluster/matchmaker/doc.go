@@ -1,5 +1,5 @@
 // Package matchmaker turns tickets into matches. It is pure: no goroutine, no clock, no lock, no randomness; time comes in
-// as an argument, and the same calls give the same matches. One owner calls a Queue: the world of the lobby.
+// as an argument, and the same calls give the same matches. One owner calls a Queue: the leader of the lobby.
 // Creating matches, HTTP, and copies on other nodes are the business of other packages.
 //
 // # A ticket's life

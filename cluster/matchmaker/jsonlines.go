@@ -14,7 +14,15 @@ type node struct {
 	value   any // string, json.Number, bool or nil; for lists and objects, unused
 	list    []node
 	members []memberNode
-	kind    byte // '[', '{' or 0
+	kind    byte   // '[', '{' or 0
+	raw     []byte // its part of the file
+}
+
+// compact returns the value as JSON without white space.
+func (n node) compact() json.RawMessage {
+	var b bytes.Buffer
+	_ = json.Compact(&b, n.raw) // it has been parsed
+	return b.Bytes()
 }
 
 type memberNode struct {
@@ -87,6 +95,7 @@ func (r *jsonReader) line() int {
 
 func (r *jsonReader) value(depth int) (node, error) {
 	n := node{line: r.line()}
+	start := r.at
 	if depth > maxDepth {
 		return n, &LineError{Line: n.line, Text: "nested too deeply"}
 	}
@@ -110,10 +119,11 @@ func (r *jsonReader) value(depth int) (node, error) {
 			return n, err
 		}
 	default:
-		n.value = tok
+		n.value, n.raw = tok, r.src[start:r.dec.InputOffset()]
 		return n, nil
 	}
 	_, err = r.dec.Token() // the end of it
+	n.raw = r.src[start:max(start, int(r.dec.InputOffset()))]
 	return n, err
 }
 

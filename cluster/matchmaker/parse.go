@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 )
@@ -19,7 +20,8 @@ const MaxRulesFile = 1 << 20
 //	    "min_players": 8, "short_after": "20s",
 //	    "skill": {"start": 100, "per_second": 20, "max": 800, "steps": [{"after": "30s", "value": 500}]},   or "any"
 //	    "latency_ms": {"start": 60, "per_second": 5, "max": 200}, "regions": ["eu", "us"],
-//	    "equal": ["mode"], "backfill": true, "timeout": "2m"
+//	    "equal": ["mode"], "backfill": true, "timeout": "2m",
+//	    "settings": {"mode": "teams"}, "tick_hz": 30, "rounds": 3, "pause_seconds": 5, "labels": {"league": "gold"}
 //	  },
 //	  "*": {"size": 4}                                    all others
 //	}}
@@ -108,8 +110,18 @@ func (p *rulesParser) queue(path string, m memberNode) QueueRules {
 		"equal": func(s string, n node) {
 			each(p, s, n, func(s string, n node) { q.Equal = append(q.Equal, p.text(s, n)) })
 		},
-		"backfill": func(s string, n node) { q.Backfill = p.truth(s, n) },
-		"timeout":  func(s string, n node) { q.Timeout = p.duration(s, n) },
+		"backfill":      func(s string, n node) { q.Backfill = p.truth(s, n) },
+		"timeout":       func(s string, n node) { q.Timeout = p.duration(s, n) },
+		"settings":      func(_ string, n node) { q.Settings = n.compact() },
+		"tick_hz":       func(s string, n node) { q.TickHz = p.whole(s, n) },
+		"rounds":        func(s string, n node) { q.Rounds = p.whole(s, n) },
+		"pause_seconds": func(s string, n node) { q.PauseSeconds = p.whole(s, n) },
+		"labels": func(s string, n node) {
+			q.Labels = map[string]string{}
+			for _, m := range p.members(s, n) {
+				q.Labels[m.key] = p.text(s+"."+m.key, m.node)
+			}
+		},
 	})
 	if len(p.errs) == before {
 		p.validate(path, m, q)
@@ -215,8 +227,8 @@ func (p *rulesParser) number(path string, n node) float64 {
 
 func (p *rulesParser) whole(path string, n node) int {
 	v, ok := n.value.(json.Number)
-	i, err := v.Int64()
-	if !ok || err != nil || i < -1<<31 || i > 1<<31 {
+	i, err := v.Float64() // 4.0 is as whole as 4
+	if !ok || err != nil || i != math.Trunc(i) || math.Abs(i) >= 1<<31 {
 		p.fail(n.line, path, "must be a whole number")
 		return 0
 	}

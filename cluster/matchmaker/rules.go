@@ -1,6 +1,7 @@
 package matchmaker
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -40,6 +41,13 @@ type QueueRules struct {
 
 	Backfill bool          // running matches may ask for players
 	Timeout  time.Duration // a ticket expires after waiting so long
+
+	// What the queue's matches are created with, as in POST /v1/matches. Zero values mean the game's defaults.
+	Settings     json.RawMessage
+	TickHz       int
+	Rounds       int
+	PauseSeconds int
+	Labels       map[string]string
 }
 
 // DefaultRules are for a queue without a description: tickets say which game and size (2 unless said), skills 200 apart at

@@ -1,4 +1,4 @@
-// Package place says which nodes should host a match, stand by for it or begin the lobby. It is pure: no clock, no
+// Package place says which nodes should host a match or stand by for it. It is pure: no clock, no
 // network, no state beyond one Search.
 //
 // Every node decides on its own, on load that was gossiped a second ago or more. A stale view is good enough to say who is

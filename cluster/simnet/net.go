@@ -27,6 +27,7 @@ type Net struct {
 	groups   map[*Host]int // of Partition; nil: none
 	reject   bool
 	schedule []string
+	changed  time.Time // of the last line of schedule
 	stats    Stats
 }
 
@@ -174,8 +175,21 @@ func (n *Net) Schedule() string {
 	return fmt.Sprintf("seed %d\n%s", n.seed, strings.Join(n.schedule, ""))
 }
 
+// Faults returns when a fault last began or ended, and whether one is still in force: loss, a cut, a partition, or a
+// host that is isolated or paused.
+func (n *Net) Faults() (last time.Time, active bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	active = n.loss > 0 || len(n.cuts) > 0 || n.groups != nil
+	for _, h := range n.hosts {
+		active = active || h.isolated || h.resume != nil
+	}
+	return n.changed, active
+}
+
 // note adds a line to the schedule. The lock is held.
 func (n *Net) note(format string, args ...any) {
+	n.changed = time.Now()
 	n.schedule = append(n.schedule, fmt.Sprintf("%9.3fs ", time.Since(n.start).Seconds())+fmt.Sprintf(format, args...)+"\n")
 }
 

@@ -102,8 +102,7 @@ var rules = map[string]rule{
 
 	"cluster/internal/consensus": {modules: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"}, not: []string{"net", "os"}},
 
-	"cluster/internal/lobby":            {own: []string{"cluster/matchmaker", "game"}, not: remote},
-	"cluster/internal/lobby/generation": {not: impure},
+	"cluster/internal/lobby": {own: []string{"cluster/matchmaker"}, not: remote},
 
 	"cluster/admin": {own: []string{"cluster/internal/text", "game", "game/journal", "game/loop", "netcode", "netcode/token"}, modules: []string{prometheus}},
 
@@ -129,22 +128,20 @@ var rules = map[string]rule{
 	"cluster/internal/scheduler": {own: []string{
 		"cluster/internal/host", "cluster/internal/peers", "cluster/admin", "cluster/member", "cluster/place", "game/journal", "game/loop",
 	}},
-	"cluster/internal/address": {not: []string{"log"}},
-	"cluster/internal/lobby/agent": {own: []string{
-		"cluster/internal/failover", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/lobby/generation",
-		"cluster/internal/peers", "cluster/internal/playerapi", "cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
-		"cluster/admin", "cluster/guard", "cluster/matchmaker", "cluster/member", "game/loop",
-	}},
+	"cluster/internal/address":         {not: []string{"log"}},
 	"cluster/internal/listener":        {own: []string{"netcode"}},
 	"cluster/internal/devtools/replay": {own: []string{"game", "game/journal", "game/loop", "game/structs"}, not: []string{"net", "os", "log"}},
 	"cluster/internal/playerapi": {own: []string{
-		"cluster/internal/address", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/peers", "cluster/internal/routing",
+		"cluster/internal/address", "cluster/internal/host", "cluster/internal/lobby/controller", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/admin", "cluster/directory", "cluster/member", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 	"cluster/internal/routing": {own: []string{"cluster/admin", "cluster/directory", "cluster/internal/peers", "cluster/place", "netcode/token"}},
 
-	"cluster/internal/lobby/controller": {own: []string{"cluster/admin", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/lobby/generation", "cluster/internal/peers",
-		"cluster/matchmaker", "cluster/place", "game"}},
+	"cluster/internal/lobby/controller": {own: []string{
+		"cluster/internal/consensus", "cluster/internal/failover", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/peers",
+		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
+		"cluster/admin", "cluster/directory", "cluster/link", "cluster/matchmaker", "cluster/member", "game/loop",
+	}},
 
 	"cluster/internal/devtools/sandbox": {own: []string{"game"}, not: remote},
 	"cluster/internal/devtools/playback": {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/playerapi", "cluster/internal/devtools/replay", "cluster/internal/devtools/sandbox",
@@ -156,12 +153,11 @@ var rules = map[string]rule{
 		"cluster/internal/files",
 		"cluster/internal/listener",
 		"cluster/internal/devtools/replay",
-		"cluster/internal/lobby/agent",
 		"cluster/internal/modules",
 		"cluster/internal/address",
 		"cluster/internal/playerapi",
 		"cluster/internal/listener/autotls", "cluster/internal/listener/certificate",
-		"cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/lobby/generation",
+		"cluster/internal/lobby", "cluster/internal/lobby/controller",
 		"cluster/internal/disk",
 		"cluster/internal/failover",
 		"cluster/internal/host",

@@ -186,7 +186,7 @@ func (n *Node) recovery() string {
 	case undecided > 0:
 		return ""
 	case n.raft == nil:
-		if n.bootstrap && reachable > silent {
+		if reachable > silent && (n.self.Bootstrap || n.anyPeer(func(_ string, r *report) bool { return r.Bootstrap })) {
 			return "there is no group yet"
 		}
 	case (2*exited >= len(voters) || stillborn) && (here > missing || missing == 0) && reachable >= silent:

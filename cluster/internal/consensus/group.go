@@ -43,6 +43,8 @@ type Group struct {
 type published struct {
 	Status
 	outdated chan struct{}
+	tenure   context.Context // ends when Leader changes
+	end      context.CancelFunc
 }
 
 // NewGroup returns a Group that does nothing until Run is called.
@@ -51,7 +53,7 @@ func NewGroup(cfg Config, net Network) *Group {
 		net: net, node: NewNode(cfg), watched: map[string]func(){},
 		inbox: make(chan func(*Node), inboxSize), changed: make(chan struct{}, 1), stopped: make(chan struct{}),
 	}
-	g.status.Store(&published{g.node.Status(), make(chan struct{})})
+	g.publish(g.node.Status(), nil)
 	return g
 }
 
@@ -105,8 +107,7 @@ func (g *Group) flush(ctx context.Context) {
 	if reflect.DeepEqual(&s, &old.Status) {
 		return
 	}
-	g.status.Store(&published{s, make(chan struct{})})
-	close(old.outdated)
+	g.publish(s, old)
 	for id, release := range g.watched {
 		if !slices.Contains(s.Watched, id) {
 			release()
@@ -118,6 +119,27 @@ func (g *Group) flush(ctx context.Context) {
 			g.watched[id] = g.net.Watch(id)
 		}
 	}
+}
+
+func (g *Group) publish(s Status, old *published) {
+	p := &published{Status: s, outdated: make(chan struct{})}
+	if old != nil && old.Leader == s.Leader {
+		p.tenure, p.end = old.tenure, old.end
+	} else {
+		p.tenure, p.end = context.WithCancel(context.Background())
+	}
+	if g.status.Store(p); old == nil {
+		return
+	}
+	if close(old.outdated); old.Leader != s.Leader {
+		old.end()
+	}
+}
+
+// Leader returns Status.Leader, and a context that ends when it changes.
+func (g *Group) Leader() (string, context.Context) {
+	p := g.status.Load()
+	return p.Leader, p.tenure
 }
 
 // Status returns the current status, and a channel that is closed when it changes.

@@ -64,6 +64,7 @@ type report struct {
 	Voters   []string `json:"voters,omitempty"`
 	Exited   []string `json:"exited,omitempty"`
 
+	Bootstrap bool   `json:"bootstrap,omitempty"` // see View
 	Leaving   bool   `json:"leaving,omitempty"`
 	Importing bool   `json:"importing,omitempty"` // it holds commands that the group may lack
 	Tag       string `json:"tag,omitempty"`       // see Node.SetTag

@@ -76,10 +76,9 @@ type Node struct {
 	imported     uint64   // how many were committed; the sequence number of imports[0]
 	importResend int64    // tick at which imports[0] is sent again
 
-	peers     map[string]*peer
-	bootstrap bool  // see View
-	led       int64 // when a leader was last known
-	orphaned  int64 // when the leader was found to have exited; 0 after the campaign that follows
+	peers    map[string]*peer
+	led      int64 // when a leader was last known
+	orphaned int64 // when the leader was found to have exited; 0 after the campaign that follows
 }
 
 // NewNode returns a node that is in no group yet.

@@ -32,14 +32,14 @@ type View struct {
 	Alive  []string
 	Exited []string // their processes have provably ended
 
-	// Bootstrap allows this node to found the first group. It is false while there may be a cluster that the node has
+	// Bootstrap allows the first group to be founded, by the oldest node. It is false while there may be a cluster that the node has
 	// not found yet.
 	Bootstrap bool
 }
 
 // SetView takes the current view of membership.
 func (n *Node) SetView(v View) {
-	n.bootstrap = v.Bootstrap
+	n.self.Bootstrap = v.Bootstrap && n.raft == nil
 	for _, p := range n.peers {
 		p.alive = false
 	}

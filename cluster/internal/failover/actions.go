@@ -19,16 +19,8 @@ func (g *group) runAction(a *guard.Action) {
 	switch a.Kind {
 	case guard.ActSend:
 		g.send(a.Peer, &a.Message)
-	case guard.ActClaim:
-		g.claim(a)
-	case guard.ActBackup:
-		g.backup(a.Message.List)
 	case guard.ActRelease:
 		if g.running != nil {
-			if g.running.Internal() { // first: see List
-				l := g.guard.List()
-				g.list.Store(&l)
-			}
 			g.running.Release(a.Index)
 		}
 		if a.Index+g.patience() >= g.logged {

@@ -78,11 +78,6 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 	})
 }
 
-// HostInternal starts a match here that serves the cluster.
-func (f *Failover) HostInternal(def game.Def, match string) error {
-	return f.scheduler.Use(match, func() error { return f.start(def, Order{Match: match, Spec: admin.MatchSpec{Game: def.Name}}) })
-}
-
 // start starts a match, with a group where there can be other nodes. Called by Use. Errors wrap those of package admin.
 func (f *Failover) start(def game.Def, o Order) error {
 	if f.scheduler.Draining() {

@@ -45,7 +45,7 @@ func (f *Failover) moveAll(ctx context.Context, done func() bool) map[*host.Matc
 	// start starts to move the matches that are new, and reports whether there is anything to wait for.
 	start := func() bool {
 		arriving := f.scheduler.Arriving() // before the matches are listed
-		for _, h := range f.host.Every() {
+		for _, h := range f.host.All() {
 			if _, ok := tried[h]; !ok {
 				tried[h] = nil
 				moving++

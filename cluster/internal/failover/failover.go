@@ -3,7 +3,6 @@ package failover
 import (
 	"bytes"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"hash/fnv"
 	"log/slog"
@@ -17,7 +16,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/cluster/replica"
-	"github.com/overtime-server/overtime/game"
 )
 
 // maxGroups bounds the matches that this node has a part in, by the number that it may own.
@@ -36,17 +34,7 @@ type Config struct {
 
 	// Made returns the hash of the spec that a match was made from which runs here, or whose result is here; zero if that is not known.
 	Made func(match string) (sum [sha256.Size]byte, ok bool)
-	// Internal says whether a match is one that serves the cluster, see host.Config.
-	Internal func(match string) bool
-	// Claim has most nodes of the cluster put the list on record with which this node would own an internal match, in place of the list from; done hears
-	// whether they have, see guard.ActClaim: ErrOver if they never will, since another match has taken the place of this one and has all of it. It must not block.
-	Claim func(match string, next, from guard.List, done func(err error))
-	// Backup keeps the state of an internal match that others go on with without this node's copy, or may: see guard.ActBackup. It must neither change nor keep w.
-	Backup func(match string, l guard.List, w game.Match)
 }
-
-// ErrOver is the error of Config.Claim for an internal match in whose place there is another one, which needs nothing of it.
-var ErrOver = errors.New("another match has taken its place, and has all of it")
 
 // Failover keeps the matches of this node, and its copies of others. All methods may be called from any goroutine.
 type Failover struct {
@@ -103,14 +91,6 @@ func (f *Failover) Record(match string) *guard.Record {
 	return nil
 }
 
-// List returns the nodes that protect an internal match of this node, as of its last tick that was released; zero for another match.
-func (f *Failover) List(match string) (l guard.List) {
-	if g := f.get([]byte(match)); g != nil && g.list.Load() != nil {
-		return *g.list.Load()
-	}
-	return l
-}
-
 // Copied says whether there is a copy of a match here.
 func (f *Failover) Copied(match string) bool {
 	g := f.get([]byte(match))
@@ -123,10 +103,9 @@ func (f *Failover) MayOwn(match string) bool {
 	return g != nil && !g.idle.Load()
 }
 
-// Ended hears that a match is over as of an epoch. Of an internal match only its members and Config.Claim know that: the directory may be wrong, and a copy may be
-// the last one.
+// Ended hears that a match is over as of an epoch.
 func (f *Failover) Ended(match string, epoch uint32) {
-	if g := f.get([]byte(match)); g != nil && !f.cfg.Internal(match) {
+	if g := f.get([]byte(match)); g != nil {
 		g.inbox.put(event{kind: eventEndedElsewhere, tick: epoch})
 	}
 }
@@ -194,10 +173,7 @@ func (f *Failover) guardConfig(match string) guard.Config {
 	seed := fnv.New64a()
 	_, _ = seed.Write([]byte(f.self + match)) // never fails
 	c := guard.Config{Self: f.self, Match: match, Seed: seed.Sum64()}
-	switch {
-	case f.cfg.Internal(match):
-		c.Proven = true
-	case f.cfg.Available:
+	if f.cfg.Available {
 		c.Pair, c.Last = guard.Available, guard.Available
 	}
 	return c

@@ -57,7 +57,6 @@ func newFailover(t *testing.T, alone bool) *Failover {
 		Peers: p, Router: router, Host: h, Log: log, MaxMatches: 10,
 		Scheduler: scheduler.New(scheduler.Config{Peers: p, Host: h, MaxMatches: 10, Copies: f.Copies}),
 		Made:      func(string) (sum [sha256.Size]byte, ok bool) { return sum, false },
-		Internal:  func(string) bool { return false },
 	})
 	t.Cleanup(func() {
 		p.End()
@@ -102,7 +101,7 @@ func TestHandedOverToAGoneNode(t *testing.T) {
 // What a node remembers of matches that it had a part in does not grow for ever: a full book remembers nothing more.
 func TestPartsAreForgotten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := New(Config{Peers: peers.New(peers.Config{ID: "n1"}), Internal: func(string) bool { return false }})
+		f := New(Config{Peers: peers.New(peers.Config{ID: "n1"})})
 		part := func(match string) {
 			g, err := f.newOwnerGroup(match)
 			if err != nil {

@@ -22,7 +22,6 @@ type group struct {
 	began time.Time
 
 	record     atomic.Pointer[guard.Record] // what the API shows
-	list       atomic.Pointer[guard.List]   // of an internal match: in which ticks were released last
 	copied     atomic.Bool                  // there is a copy of the match here
 	idle       atomic.Bool                  // it will never own the match again
 	handedOver atomic.Pointer[handedOver]   // what this node stepped down for; nil: it did not, or has taken over again
@@ -187,17 +186,6 @@ func (g *group) handle(e *event) {
 		g.startMove(e.text, e.done)
 	case eventMemberDraining:
 		g.replaceDraining()
-	case eventClaimed:
-		if errors.Is(e.err, ErrOver) {
-			g.guard.Ended(now)
-			return
-		}
-		g.guard.Claimed(now, e.tick, e.err == nil)
-	case eventBackup:
-		if l := g.guard.Whole(); l != (guard.List{}) && g.running == nil {
-			g.backup(l)
-		}
-		e.done <- nil
 	case eventSnapshotFailed:
 		if g.source != nil {
 			g.source.BulkFailed(e.from)

@@ -40,9 +40,7 @@ const (
 	eventExitCheck                           // this node wants to exit
 	eventMove                                // an operator wants the match on another node
 	eventMemberDraining                      // a member of the list is about to leave
-	eventClaimed                             // the list of the epoch in tick is on record; err: it is not
 	eventSnapshotFailed                      // a snapshot did not reach a follower
-	eventBackup                              // a backup of the copy is wanted
 )
 
 // inbox is a queue with one reader. Everybody may put.

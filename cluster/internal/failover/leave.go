@@ -47,7 +47,7 @@ func (f *Failover) Leave(ctx context.Context) {
 		return !f.needed(ctx, check)
 	})
 	f.log.Info("drained", "matches", before, "left", f.host.Count(), "took", time.Since(began))
-	for _, h := range f.host.Every() {
+	for _, h := range f.host.All() {
 		f.abandon(h, failed[h])
 	}
 }
@@ -68,7 +68,7 @@ func (f *Failover) abandon(h *host.Match, why error) {
 	case r.Standby == "":
 	case r.Need == guard.NeedAnswer || r.Need == guard.NeedMajority: // cut off: the others continue it, or have given it up
 		h.Retire(loop.OverMoved, "this node is out of reach of the others")
-	case !r.Protected && !h.Internal(): // its last tick would wait for an answer that does not come
+	case !r.Protected: // its last tick would wait for an answer that does not come
 		h.Retire(loop.OverShutdown, "the node stops")
 	default:
 		h.MoveTo(f.peers.DirectURL(r.Standby))

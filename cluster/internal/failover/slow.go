@@ -16,7 +16,7 @@ const (
 // (patience): players would see the match late, or not at all. The standby is treated like a silent one: the match continues alone, and takes another standby.
 func (g *group) dropSlowStandby() {
 	now, standby := g.now(), g.guard.List().Standby
-	if g.running == nil || g.running.Internal() { // there nobody watches frames, and what was said must last
+	if g.running == nil {
 		return
 	}
 	delay := g.delay.look(now, max(stallPause, 3000/int64(g.running.Config().Hz)))

@@ -1,15 +1,12 @@
 package failover
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/replica"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -44,33 +41,6 @@ func (g *group) startFollowing(term uint32) {
 func (g *group) dropCopy() {
 	g.standby = nil
 	g.copied.Store(false)
-}
-
-// backup has the state kept that is here, which has all that was shown up to a list.
-func (g *group) backup(l guard.List) {
-	err := replica.ErrEmpty
-	keep := func(_ uint32, w game.Match) { g.f.cfg.Backup(g.match, l, w) }
-	switch {
-	case g.running != nil:
-		err = g.running.Look(keep)
-	case g.standby != nil:
-		err = g.standby.Look(keep)
-	}
-	if err != nil {
-		g.f.log.Info("no backup", "match", g.match, "err", err) // it has just ended here, or was never complete
-	}
-}
-
-// Backup has Config.Backup called with the copy of an internal match that this node stands by with, if that has all that was shown. It returns when that is done.
-func (f *Failover) Backup(ctx context.Context, match string) {
-	g, done := f.get([]byte(match)), make(chan error, 1)
-	if g == nil || !g.inbox.put(event{kind: eventBackup, done: done}) {
-		return
-	}
-	select {
-	case <-done:
-	case <-ctx.Done():
-	}
 }
 
 // follow takes journal.

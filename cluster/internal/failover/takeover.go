@@ -10,19 +10,11 @@ import (
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/replica"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
-
-// claim has the list on record with which this node would own an internal match.
-func (g *group) claim(a *guard.Action) {
-	r := a.Record
-	next := guard.List{Epoch: r.Epoch, Since: r.Since, Prev: a.Message.List.Since, Owner: r.Owner, Standby: r.Standby, Witness: r.Witness}
-	g.f.cfg.Claim(g.match, next, a.Message.List, func(err error) { g.inbox.put(event{kind: eventClaimed, tick: r.Epoch, err: err}) })
-}
 
 // takeOver makes this node the owner of a match that it stood by for, at the tick after the last one that it holds.
 func (g *group) takeOver(a *guard.Action) {
@@ -35,9 +27,6 @@ func (g *group) takeOver(a *guard.Action) {
 		}
 		g.f.log.Log(context.Background(), level, "match not taken over", "match", g.match, "epoch", a.Record.Epoch, "err", err)
 		g.finished = true
-		if g.f.cfg.Internal(g.match) {
-			return // this node stops: others may have a copy
-		}
 		g.inbox.put(event{kind: eventMatchOver})
 		g.f.router.Announce(directory.Record{Match: g.match, Epoch: a.Record.Epoch, Since: a.Record.Since, State: directory.Ended})
 		return
@@ -48,11 +37,7 @@ func (g *group) takeOver(a *guard.Action) {
 		g.inbox.put(event{kind: eventMemberDraining}) // the previous owner may be one of several that leave
 	}
 	g.show()
-	what := "match taken over"
-	if h.Internal() {
-		what = "lobby taken over"
-	}
-	g.f.log.Info(what, "match", g.match, "epoch", a.Record.Epoch, "tick", a.Index, "took", time.Since(start))
+	g.f.log.Info("match taken over", "match", g.match, "epoch", a.Record.Epoch, "tick", a.Index, "took", time.Since(start))
 }
 
 // stepDown stops a match that this node does not own any more.
@@ -100,10 +85,10 @@ func (g *group) giveUp() {
 // made twice under one key, the two owners' guards know nothing of each other.
 func (f *Failover) resolveDuplicates() {
 	rivals := map[*host.Match]time.Time{}
-	for _, h := range f.host.Every() {
+	for _, h := range f.host.All() {
 		r, ok := f.router.Record(h.ID())
 		g := f.get([]byte(h.ID()))
-		if g == nil || !ok || !r.Live() || r.Owner == f.self || h.Internal() && f.peers.Status(r.Owner) != peers.Alive {
+		if g == nil || !ok || !r.Live() || r.Owner == f.self {
 			continue
 		}
 		since, ok := f.rivals[h]
@@ -131,9 +116,6 @@ func (f *Failover) endOrphaned() {
 			continue
 		}
 		g := f.get([]byte(r.Match))
-		if g != nil && f.cfg.Internal(r.Match) {
-			continue // it may have the last copy
-		}
 		if g != nil && !g.idle.Load() {
 			c := g.handedOver.Load()
 			if !f.ownerVanished(c) {
@@ -207,7 +189,7 @@ func (f *Failover) adopt(g *group, def game.Def, epoch uint32, core *loop.Core) 
 // where it went, or that it is over.
 func (f *Failover) Lost(r directory.Record) {
 	h, g := f.host.Get(r.Match), f.get([]byte(r.Match))
-	if h == nil || g != nil && (r.Live() || h.Internal()) {
+	if h == nil || g != nil && r.Live() {
 		return // where there is a guard, it decides who owns what runs
 	}
 	if g != nil {

@@ -1,9 +1,13 @@
 package files
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/text"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 	"github.com/overtime-server/overtime/game"
@@ -31,7 +35,7 @@ func ReadQueues(name string, games []game.Def, log *slog.Logger) (*Queues, error
 	}
 	check := func(queue string, q *matchmaker.QueueRules) error {
 		warnOfGame(games, log, queue, q.Game)
-		if err := fits(games, q); err != nil {
+		if err := cmp.Or(fits(games, q), checkMatches(games, q)); err != nil {
 			return fmt.Errorf("queues: %s: queue %s: %w", name, queue, err)
 		}
 		return nil
@@ -49,15 +53,53 @@ func ReadQueues(name string, games []game.Def, log *slog.Logger) (*Queues, error
 	return &Queues{r, b}, nil
 }
 
-// fits reports a queue for larger matches than its game has.
-func fits(games []game.Def, q *matchmaker.QueueRules) error {
+// sizeOf returns the players of a queue's matches, or 0 if the tickets say.
+func sizeOf(q *matchmaker.QueueRules) int {
 	size := q.Size
 	for _, n := range q.Layout {
 		size += n
 	}
+	return size
+}
+
+// fits reports a queue for larger matches than its game has.
+func fits(games []game.Def, q *matchmaker.QueueRules) error {
+	size := sizeOf(q)
 	for _, g := range games {
 		if g.Name == q.Game && size > g.SeatLimit() {
 			return fmt.Errorf("matches of %d players: game %s has at most %d seats", size, g.Name, g.SeatLimit())
+		}
+	}
+	return nil
+}
+
+// ownLabels are those that the lobby gives to every match of a queue.
+var ownLabels = []string{"queue", "layout", "skill", "attributes", "region"}
+
+// checkMatches reports what the API or the game would refuse when a match of the queue is created.
+func checkMatches(games []game.Def, q *matchmaker.QueueRules) error {
+	spec := admin.MatchSpec{
+		Settings: q.Settings, TickHz: q.TickHz, Rounds: q.Rounds, PauseSeconds: q.PauseSeconds, Labels: map[string]string{},
+	}
+	maps.Copy(spec.Labels, q.Labels)
+	for _, name := range ownLabels {
+		if _, taken := q.Labels[name]; taken {
+			return fmt.Errorf("labels: %q is set by matchmaking itself", name)
+		}
+		spec.Labels[name] = ""
+	}
+	if err := spec.Check(); err != nil {
+		return err
+	}
+	for _, g := range games {
+		if g = g.WithDefaults(); g.Name == q.Game && len(q.Settings) > 0 {
+			setup := game.Setup{Hz: cmp.Or(q.TickHz, g.Hz), Seats: cmp.Or(sizeOf(q), g.Seats), Settings: q.Settings}
+			if g.Static != nil {
+				setup.Static = g.Static(setup)
+			}
+			if _, err := g.New(setup); errors.Is(err, game.ErrSettings) {
+				return fmt.Errorf("game %s: %w", g.Name, err)
+			}
 		}
 	}
 	return nil

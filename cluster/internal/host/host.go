@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
@@ -27,9 +26,6 @@ type Config struct {
 	Keys  *token.Keyring  // that sign their tokens
 	Games Games
 	Stats map[string]*loop.Stats // by game
-
-	Internal game.Def // of a match that serves the cluster: it shows in no list, count, limit, result or recording
-	Changed  func()   // such a match has come or gone, or another node has one more of its ticks
 
 	Recordings *recordings.Folder // nil: matches are not recorded
 	SeatHold   time.Duration      // see loop.Config
@@ -56,7 +52,6 @@ type Host struct {
 
 	mu       sync.Mutex // guards the following
 	running  map[string]*Match
-	internal []*Match              // of them, the last one first
 	maps     map[string]*sharedMap // by content hash
 	watchers sync.WaitGroup        // goroutines that wait for the end of a match
 	closed   bool                  // Wait has begun
@@ -109,7 +104,12 @@ func (h *Host) Continue(cfg loop.Config, core *loop.Core, spec admin.MatchSpec, 
 // begin starts a match with make, and waits for its end.
 func (h *Host) begin(cfg loop.Config, spec admin.MatchSpec, hooks Hooks, make func(loop.Config) (*netcode.Match, error)) (*Match, error) {
 	cfg.SeatHold, cfg.Empty, cfg.Stats, cfg.Log, cfg.Replica = h.cfg.SeatHold, h.cfg.Empty, h.cfg.Stats[cfg.Game.Name], h.cfg.Log, hooks.Replica
-	cfg.Present = h.seats.follow(cfg.ID)
+	seats, reserved := h.seats.follow(cfg.ID), new(reservations)
+	cfg.Awaited = reserved.awaited
+	cfg.Present = func(players []string) {
+		seats(players)
+		reserved.follow(players)
+	}
 	file := h.record(&cfg)
 	started, err := make(cfg)
 	if err == nil && hooks.Begin != nil {
@@ -122,11 +122,7 @@ func (h *Host) begin(cfg loop.Config, spec admin.MatchSpec, hooks Hooks, make fu
 		return nil, err
 	}
 	m := newMatch(started, spec, hooks.Replica != nil)
-	m.Key = hooks.Key
-	if cfg.Game.Name == h.cfg.Internal.Name {
-		m.changed = h.cfg.Changed
-		defer m.changed()
-	}
+	m.Key, m.Began, m.reserved = hooks.Key, time.Now(), reserved
 	h.add(m)
 	h.watch(func() { h.await(m, hooks.Over) })
 	return m, nil
@@ -134,9 +130,6 @@ func (h *Host) begin(cfg loop.Config, spec admin.MatchSpec, hooks Hooks, make fu
 
 // record begins the recording of a match that is about to start with cfg. One that cannot be recorded is played all the same.
 func (h *Host) record(cfg *loop.Config) io.WriteCloser {
-	if cfg.Game.Name == h.cfg.Internal.Name {
-		return nil
-	}
 	w, err := h.cfg.Recordings.Create(cfg.ID, cfg.Epoch)
 	if err != nil {
 		cfg.Stats.RecordLost.Add(1)
@@ -164,9 +157,6 @@ func creationError(err error) error {
 // await waits for the end of a match and has its result kept, unless it continues elsewhere.
 func (h *Host) await(m *Match, over func()) {
 	<-m.Done()
-	if m.Internal() {
-		defer m.changed()
-	}
 	defer close(m.gone)
 	if m.Moved() || m.Stopped() && h.cfg.Elsewhere(m.ID()) {
 		h.drop(m)
@@ -193,9 +183,6 @@ func (h *Host) add(m *Match) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.running[m.ID()] = m
-	if m.Internal() {
-		h.internal = append([]*Match{m}, h.internal...)
-	}
 	if hash == "" {
 		return
 	}
@@ -237,7 +224,6 @@ func (h *Host) drop(m *Match) {
 	if h.running[m.ID()] == m { // else the same match came back already
 		delete(h.running, m.ID())
 	}
-	h.internal = slices.DeleteFunc(slices.Clone(h.internal), func(x *Match) bool { return x == m })
 	if x := h.maps[m.MapHash()]; x != nil {
 		if x.uses--; x.uses == 0 {
 			delete(h.maps, m.MapHash())
@@ -252,22 +238,19 @@ func (h *Host) Get(id string) *Match {
 	return h.running[id]
 }
 
-// Find returns a match that runs here and is not internal; its errors are those of Config.Absent.
+// Find returns a match that runs here; its errors are those of Config.Absent.
 func (h *Host) Find(id string) (*Match, error) {
-	if m := h.Get(id); m != nil && !m.Internal() {
+	if m := h.Get(id); m != nil {
 		return m, nil
 	}
 	return nil, h.cfg.Absent(id)
 }
 
-// Count returns the number of matches that run here, without internal ones.
+// Count returns the number of matches that run here.
 func (h *Host) Count() int { return len(h.All()) }
 
-// All returns the matches that run here, without internal ones.
-func (h *Host) All() []*Match { return slices.DeleteFunc(h.Every(), (*Match).Internal) }
-
-// Every returns all matches that run here.
-func (h *Host) Every() []*Match {
+// All returns the matches that run here.
+func (h *Host) All() []*Match {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	list := make([]*Match, 0, len(h.running))
@@ -277,25 +260,8 @@ func (h *Host) Every() []*Match {
 	return list
 }
 
-// Busy says whether matches run here, without internal ones.
-func (h *Host) Busy() bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return len(h.running) > len(h.internal)
-}
-
-// Internal returns the internal matches that run here, the last one that came first. The list must not be changed.
-func (h *Host) Internal() []*Match {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.internal
-}
-
 // Loading finds the rules for a match of another node, see Games.Loading.
 func (h *Host) Loading(name string, version uint32) (game.Def, bool) {
-	if name == h.cfg.Internal.Name {
-		return h.cfg.Internal, h.cfg.Internal.CanLoad(version)
-	}
 	return h.cfg.Games.Loading(name, version)
 }
 

@@ -24,7 +24,8 @@ type Match struct {
 	Labels     map[string]string
 	Sum        [sha256.Size]byte // of the spec that it was made from, see Sum
 	Key        []byte            // hash of the idempotency key that made it; nil: none
-	changed    func()            // see Config.Changed; nil: the match is not internal
+	Began      time.Time         // when it started or resumed on this node
+	reserved   *reservations     // locks itself
 	replicated bool              // other nodes may continue it
 	gone       chan struct{}     // closed when the match is over and its result is kept
 
@@ -51,9 +52,6 @@ func Sum(spec admin.MatchSpec) [sha256.Size]byte {
 	b, _ := json.Marshal(spec) // it was decoded, so it encodes
 	return sha256.Sum256(b)
 }
-
-// Internal says whether the match is one of Config.Internal.
-func (m *Match) Internal() bool { return m.changed != nil }
 
 // Open says whether quickplay may send players here.
 func (m *Match) Open() bool { return m.Labels[OpenLabel] == "true" }
@@ -82,13 +80,7 @@ func (m *Match) Protection() (p Protection, ok bool) {
 func (m *Match) Release(tick uint32) {
 	m.released.Store(tick)
 	m.Match.Release(tick)
-	if m.Internal() {
-		m.changed()
-	}
 }
-
-// Copied says whether a tick survives this node, or no other node could continue with it.
-func (m *Match) Copied(tick uint32) bool { return !m.replicated || m.released.Load() >= tick }
 
 // Hold lets players see nothing new until the next Release.
 func (m *Match) Hold() { m.released.Store(m.Match.Hold()) }

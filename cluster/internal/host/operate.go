@@ -21,7 +21,7 @@ const tokenLife = time.Hour
 
 // Match implements admin.Node.
 func (h *Host) Match(id string) (admin.Match, error) {
-	if m := h.Get(id); m != nil && !m.Internal() {
+	if m := h.Get(id); m != nil {
 		out := h.describe(m)
 		if out.Outcome == "" {
 			out.Roster = m.Info().Roster
@@ -93,25 +93,41 @@ func (h *Host) Tokens(match string, players []admin.Player) (map[string]string, 
 		return nil, err
 	}
 	tokens := make(map[string]string, len(players))
-	released := !h.cfg.Peers.Alone() && h.cfg.Peers.Format() <= uint8(journal.Format1)
 	for _, p := range players {
-		who := token.Player{
-			Match: match, ID: p.ID, Name: token.CleanName(p.Name), Team: p.Team, Bot: p.Bot, Spectator: p.Spectator,
-			Expiry: time.Now().Add(tokenLife), Claims: string(p.Claims),
-		}
-		if len(who.Claims) > maxClaims {
-			return nil, fmt.Errorf("%w: player %.64q: claims have %d bytes, at most %d fit", admin.ErrInvalid, p.ID, len(who.Claims), maxClaims)
-		}
-		if released { // the match may be on a node that refuses the rest
-			who.Name, who.Claims = token.ShortName(who.Name), ""
-		}
-		t, err := h.cfg.Keys.SignPlayer(who)
+		signed, err := h.Sign(match, p, tokenLife)
 		if err != nil {
-			return nil, fmt.Errorf("%w: player %.64q: an id is 1 to %d printable ASCII characters without spaces", admin.ErrInvalid, p.ID, token.MaxID)
+			return nil, err
 		}
-		tokens[p.ID] = t
+		tokens[p.ID] = signed
 	}
 	return tokens, nil
+}
+
+// CheckClaims returns an admin.ErrInvalid if a player's claims do not fit into a token.
+func CheckClaims(player string, claims admin.AnyJSON) error {
+	if len(claims) > maxClaims {
+		return fmt.Errorf("%w: player %.64q: claims have %d bytes, at most %d fit", admin.ErrInvalid, player, len(claims), maxClaims)
+	}
+	return nil
+}
+
+// Sign returns a player's token for a match on any node. The error is an admin.ErrInvalid.
+func (h *Host) Sign(match string, p admin.Player, life time.Duration) (string, error) {
+	if err := CheckClaims(p.ID, p.Claims); err != nil {
+		return "", err
+	}
+	who := token.Player{
+		Match: match, ID: p.ID, Name: token.CleanName(p.Name), Team: p.Team, Bot: p.Bot, Spectator: p.Spectator,
+		Expiry: time.Now().Add(life), Claims: string(p.Claims),
+	}
+	if !h.cfg.Peers.Alone() && h.cfg.Peers.Format() <= uint8(journal.Format1) { // the match may be on a node that refuses the rest
+		who.Name, who.Claims = token.ShortName(who.Name), ""
+	}
+	signed, err := h.cfg.Keys.SignPlayer(who)
+	if err != nil {
+		return "", fmt.Errorf("%w: player %.64q: an id is 1 to %d printable ASCII characters without spaces", admin.ErrInvalid, p.ID, token.MaxID)
+	}
+	return signed, nil
 }
 
 // Kick implements admin.Node.

@@ -1,9 +1,10 @@
-// Package lobby is the state of all who wait, as a game: tickets in their queues, and open matches with the seats that are promised to players on
-// their way. One match of it runs in a cluster, protected like any other, so that what it has said outlives the node that it runs on.
+// Package lobby is the state of matchmaking: tickets, seat reservations, idempotency keys and the queue configuration.
 //
-// Nobody plays in it. An [Order] comes in as an admin event, takes effect in the next tick, and is answered by a [Reply]. What the lobby wants done,
-// such as to make the match of a proposal, it only says (Pending, Wanted): package controller does that on the node that owns the match, and tells it
-// with another order. An order that comes twice changes nothing the second time.
+// [State] is the replicated state machine. It changes only by a [Command], which carries the leader's time, and it
+// holds no float and runs no matchmaking, so nodes of any architecture and version agree on it.
 //
-// The package is pure. Its time is counted in ticks, and stands still while nobody owns the match.
+// [Matcher] and [Seats] decide which tickets play together and which open match a player goes to. They live on the
+// leader only, which builds them from the State when it is elected and commits what they decide.
+//
+// The package is pure: it has no goroutine, lock or clock. Package controller drives it.
 package lobby

@@ -8,10 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
-	"github.com/overtime-server/overtime/cluster/internal/lobby"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -83,19 +80,5 @@ const seatTime = 10 * time.Second
 func (a *API) Seat(ctx context.Context, def game.Def, player string) (match string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, seatTime)
 	defer cancel()
-	got, err := a.cfg.Lobby.Do(ctx, controller.Ask{Order: &lobby.Order{Seat: &lobby.Seat{Game: def.Name, Seats: def.WithDefaults().Seats, Player: player}}})
-	if err == nil {
-		err = got.Refused()
-	}
-	if err != nil {
-		return "", err
-	}
-	return got.Reply.Match, nil
-}
-
-// Fading reports whether a match is about to end for lack of players, so that a newcomer would come too late. One that
-// no player has entered yet waits for a minute.
-func Fading(i *loop.Info) bool {
-	young := i.Phase == loop.Waiting && i.Tick < uint32(i.Hz)*30
-	return i.Online == 0 && !young
+	return a.cfg.Lobby.Seat(ctx, def.Name, def.WithDefaults().Seats, player)
 }

@@ -2,348 +2,304 @@ package controller
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
+	"crypto/sha256"
+	"encoding/hex"
 	"log/slog"
-	"slices"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/consensus"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/generation"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/matchmaker"
-	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 )
-
-// Node is the rest of the node, as the lobby needs it. Methods are called from many goroutines.
-type Node interface {
-	// Running returns the lobbies that run on this node, the last one that came first: besides the lobby there may be some that were replaced.
-	Running() []Match
-	// Host starts the lobby's match on this node, under an id that begins with lobby.IDPrefix.
-	Host(id string) error
-	// Find returns the node that has a lobby, or that is about to take it over; "" if the match is over, lost or not known.
-	Find(id string) (node string)
-	// Lobbies returns the ids of all lobbies that this node knows to run.
-	Lobbies() []string
-	// Keepers returns the nodes that had a copy of a lobby last, as far as this node heard.
-	Keepers(id string) []string
-	// Backup has Controller.Backup called with the copy of a lobby that this node stands by with, if that has all that was answered.
-	Backup(ctx context.Context, id string)
-
-	// Create makes a match on the node that suits it best, and waits a little for its standby if players are sent there at once. Errors are those of
-	// admin.Node's CreateMatch; after admin.ErrUnreachable it may have been made.
-	Create(ctx context.Context, match string, spec admin.MatchSpec, key []byte) (admin.Created, error)
-	// Known looks for a match that a key made: admin.ErrLost if it was lost or its result is not kept any more, admin.ErrUnreachable if that is not known.
-	Known(ctx context.Context, match string) (admin.Created, error)
-	// Before looks for the match that a key made under the release 332c350, and compares what it was made from: admin.ErrNotFound if there is none,
-	// admin.ErrKeyReused, and those of Known.
-	Before(ctx context.Context, spec admin.MatchSpec, key string) (admin.Created, error)
-	// Reserve has a running match keep the seats of a proposal; admin.ErrFull if it has not got them.
-	Reserve(ctx context.Context, p *matchmaker.Proposal) (url string, err error)
-	// Playing returns those of some players who are in a match that was made from tickets, or were just assigned one by another proposal.
-	Playing(ctx context.Context, proposal string, players []string) []string
-	// Unused returns the matches of all nodes that were made for proposals, and that nobody has entered.
-	Unused(ctx context.Context) []lobby.Unused
-	// Drop ends a match that was made for players who are not sent there.
-	Drop(match string)
-	// Busy says whether matches run on this node, besides the lobby.
-	Busy() bool
-	// Runs says whether a match runs, as far as this node knows.
-	Runs(match string) bool
-	// Over says whether this node knows that a match is over. Of one that it has not heard of it does not.
-	Over(match string) bool
-
-	// Open returns the matches of this node that players may be sent to, Fills by queue those that look for players.
-	Open() []lobby.OpenMatch
-	Fills() []lobby.Fill
-	// Rules returns the file with the rules of queues, Regions where nodes are.
-	Rules() []byte
-	Regions() []string
-}
-
-// Match is the lobby's match on the node that runs it.
-type Match interface {
-	ID() string
-	Since() uint32 // first epoch of this node's term
-	// Order puts an event into the match's inbox. Errors are those of package admin; after admin.ErrMoved it was not put there.
-	Order(ctx context.Context, event []byte) error
-	// Look calls f with the world between two ticks.
-	Look(f func(tick uint32, w game.Match)) error
-	// Kept says whether another node has a tick, or there is no other node, and which nodes protected the match then. The list is zero for a node alone.
-	Kept(tick uint32) (l generation.List, ok bool)
-	// List returns the nodes that protect the match now.
-	List() generation.List
-	// Gone is closed when the match does not run here any more.
-	Gone() <-chan struct{}
-	End()
-}
 
 // Config is what a Controller is made from.
 type Config struct {
 	Peers *peers.Peers
-	Node  Node
-	Sure  bool // a node that membership takes for dead is dead
 	Log   *slog.Logger
+	Seeds bool // the node was told to join others
+
+	TrustDeaths      bool // a node that membership gives up has exited
+	NoForcedRecovery bool // a minority waits for an operator instead of peers.MajorityMemory
 }
 
 // Controller is a node's part in the lobby. Its methods may be called from any goroutine.
 type Controller struct {
-	// static after New
-	cfg    Config
-	peers  *peers.Peers
-	node   Node
-	log    *slog.Logger
-	wake   chan struct{} // room for one: run has something to do
-	agreed agreement     // locks itself
-	waits  waits         // locks itself
-	making chan struct{} // has room for the matches that are being made at a time
+	// static after Connect
+	peers     *peers.Peers
+	log       *slog.Logger
+	group     *consensus.Group
+	router    *routing.Router
+	host      *host.Host
+	scheduler *scheduler.Scheduler
+	failover  *failover.Failover
 
-	stepped atomic.Bool  // the lobby has taken a step since it was looked at last
-	ticks   stepTimes    // of the lobby's match here, whether it is the lobby or a copy
-	known   atomic.Value // string: id of the lobby that answered last
-	failing atomic.Int64 // ns since the node's start at which the lobby did not answer; 0: it answered last
+	rules      atomic.Pointer[lobby.Rules] // this node's queue configuration
+	reloaded   atomic.Bool                 // it is to replace the one in force
+	outage     atomic.Pointer[time.Time]   // since when the lobby has not served this node; nil while it does
+	leaving    atomic.Bool
+	tookOver   atomic.Bool  // see Starting
+	ticketHold atomic.Int64 // see HoldSeats
+	waits      waits        // locks itself
+	reserving  sync.Mutex   // held while the free seats of a local match are counted and reserved
 
-	mu      sync.Mutex // guards the following
-	session *session   // nil: the lobby is not here
-	begins  chan struct{}
-	counts  lobby.Counts       // of sessions that have ended
-	flights map[string]*flight // by KeyID
-	dropped uint64             // keys that were forgotten early, since there were too many
-	watched string             // node to which a link is kept, since the lobby was there last
-	unwatch func()             // nil: it is this one
-	backups map[string]*backup // by lobby
-	exited  map[string]bool    // nodes of which it is proven
-
-	// owned by Run
-	handing map[string]bool      // lobbies that run here, whose tickets are on their way to a newer one
-	seen    map[string]time.Time // nodes, and when each was seen last
-	called  map[string]time.Time // likewise, when it was called by keepLinks
-	sharing sharing
+	mu     sync.Mutex // guards the following
+	state  lobby.State
+	term   *term // nil while this node does not lead
+	counts admin.TicketCounters
 }
 
-// stepTimes are how long steps took. All are of nanoseconds.
-type stepTimes struct{ sum, most atomic.Int64 }
-
-// New makes a controller. Run is to be called once its node serves, Methods before it joins.
+// New makes a controller. Call Connect and serve Methods before the node joins, then Run.
 func New(cfg Config) *Controller {
-	c := &Controller{
-		cfg: cfg, peers: cfg.Peers, node: cfg.Node, log: cfg.Log, wake: make(chan struct{}, 1), making: make(chan struct{}, makeAtOnce),
-		flights: map[string]*flight{}, backups: map[string]*backup{}, exited: map[string]bool{}, handing: map[string]bool{}, seen: map[string]time.Time{}, called: map[string]time.Time{},
+	c := &Controller{peers: cfg.Peers, log: cfg.Log}
+	group := consensus.Config{ID: c.peers.ID(), Started: c.peers.Began(), Machine: machine{c}, Log: c.log}
+	if !cfg.NoForcedRecovery {
+		group.ForceAfter = peers.MajorityMemory
 	}
-	c.agreed.init(c)
+	c.group = consensus.NewGroup(group, &network{cfg: cfg})
+	c.state.Changed = c.changedLocked
 	c.waits.all = map[string][]chan struct{}{}
+	c.ticketHold.Store(int64(ticketHold))
 	return c
+}
+
+// Connect gives a Controller the other parts of its node.
+func (c *Controller) Connect(r *routing.Router, h *host.Host, s *scheduler.Scheduler, f *failover.Failover) {
+	c.router, c.host, c.scheduler, c.failover = r, h, s, f
 }
 
 // Methods are what other nodes may call.
 func (c *Controller) Methods() map[string]peers.Method {
 	return map[string]peers.Method{
-		"lobby": peers.Handle(c.serve), "lobby_begin": peers.Handle(c.begin), "lobby_confirm": peers.Handle(c.agreed.receive),
-		"lobby_finals": peers.Handle(c.finals), "lobby_backup": peers.Handle(c.tellBackup), "lobby_exited": peers.Handle(c.whichExited), "lobby_met": peers.Handle(c.whoIsMet), "lobby_open": peers.Handle(c.ownOpen), "lobby_fills": peers.Handle(c.fills),
+		"lobby_add": lead(c, (*term).add), "lobby_cancel": lead(c, (*term).cancel), "lobby_get": lead(c, (*term).get),
+		"lobby_explain": lead(c, (*term).explain), "lobby_list": lead(c, (*term).list),
+		"lobby_seat": lead(c, (*term).seat), "lobby_create": lead(c, (*term).create),
+		"lobby_rules": lead(c, (*term).setRules), "lobby_fills": lead(c, (*term).fill),
+		"lobby_finals": lead(c, (*term).finalsSince),
+
+		"lobby_open": peers.Handle(c.handleOpen), "lobby_hold": peers.Handle(c.handleHold),
+		"lobby_unused": peers.Handle(c.handleUnused), "ticket_expect": peers.Handle(c.handleExpect),
+		"ticket_drop": peers.Handle(c.handleDrop), "ticket_playing": peers.Handle(c.handlePlaying),
+
+		"lobby": peers.Handle(c.handleOld), "lobby_begin": peers.Handle(c.handleOldBegin),
+		"lobby_merge": peers.Handle(c.handleOldMerge),
 	}
 }
 
-// Game is the lobby's game for this node.
-func (c *Controller) Game() game.Def {
-	def := lobby.Game(lobby.DefaultHz)
-	fresh := def.New
-	def.New = func(s game.Setup) (game.Match, error) {
-		w, err := fresh(s)
-		return &world{w.(*lobby.World), c}, err
-	}
-	return def
+// Receive takes a link message of kind MessageKind. It does not block, and does not keep body.
+func (c *Controller) Receive(from string, body []byte) {
+	c.group.Receive(from, append([]byte(nil), body...))
 }
 
-// world tells the controller of every step.
-type world struct {
-	*lobby.World
-	c *Controller
-}
-
-// Step implements game.Match.
-func (w *world) Step(t *game.Tick) {
-	began := time.Now()
-	w.World.Step(t)
-	took := int64(time.Since(began))
-	w.c.ticks.sum.Add(took)
-	w.c.ticks.most.Store(max(took, w.c.ticks.most.Load())) // one match at a time is stepped here, nearly always
-	w.c.stepped.Store(true)
-	w.c.Wake()
-}
-
-// Wake has run look whether there is something to do: a tick was released, or the lobby has come or gone. It does not block.
-func (c *Controller) Wake() {
-	select {
-	case c.wake <- struct{}{}:
-	default:
+// ReceiveStream takes a stream of kind StreamKind, and closes it.
+func (c *Controller) ReceiveStream(from string, conn net.Conn) {
+	defer conn.Close()
+	if body, err := readSnapshot(conn); err == nil { // else the leader sends it again
+		c.group.Receive(from, body)
 	}
 }
 
-// How often is looked after what no event tells of: less often while nothing is under way.
+// LinkUp and ViewChanged take the news of package peers. They do not block.
+func (c *Controller) LinkUp(node string) { c.group.LinkUp(node) }
+func (c *Controller) ViewChanged()       { c.group.ViewChanged() }
+
+// Status is the lobby as one node sees it.
+type Status = consensus.Status
+
+// Status says whether the lobby serves this node, and why not. It is cheap.
+func (c *Controller) Status() Status {
+	s, _ := c.group.Status()
+	return s
+}
+
+// RemoveDead declares every node gone that is silent for this one, so that the rest can form a quorum, and returns
+// their ids. If they still run behind a partition, there are two lobbies until it heals.
+func (c *Controller) RemoveDead(ctx context.Context) (removed []string, err error) {
+	if removed, err = c.group.RemoveDead(ctx); err != nil {
+		return nil, admin.ErrDraining
+	}
+	if len(removed) > 0 {
+		c.log.Warn("an operator has removed silent nodes from the lobby", "nodes", removed)
+	}
+	return removed, nil
+}
+
+// BeginLeave starts handing the lobby over to the nodes that stay.
+func (c *Controller) BeginLeave() {
+	c.leaving.Store(true)
+	c.group.Leave()
+}
+
+// leaveReserve is the part of a stop's remaining time that Leave leaves to the rest of the stop.
+const leaveReserve = 10
+
+// Leave waits until a node that stays has the lobby's state, or until no node stays. It gives up shortly before ctx
+// ends, and logs that.
+func (c *Controller) Leave(ctx context.Context) {
+	c.BeginLeave()
+	if end, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, end.Add(-time.Until(end)/leaveReserve))
+		defer cancel()
+	}
+	for s, changed := c.group.Status(); !s.Left; s, changed = c.group.Status() {
+		select {
+		case <-changed:
+		case <-c.peers.Life().Done():
+			return
+		case <-ctx.Done():
+			c.log.Error("the lobby was not handed over within the grace period", "cause", s.Cause, "voters", s.Voters)
+			return
+		}
+	}
+}
+
+// SetRules sets this node's queue configuration. The first one comes into force only if the lobby has none, or once no
+// running node has the one in force. A later one is a reload, and replaces it for the whole cluster.
+func (c *Controller) SetRules(file []byte) {
+	rules := &lobby.Rules{File: file}
+	c.group.SetTag(tagOf(rules))
+	if c.rules.Swap(rules) != nil {
+		c.reloaded.Store(true)
+		c.publishRules()
+	}
+}
+
+func tagOf(r *lobby.Rules) string {
+	sum := sha256.Sum256(r.File)
+	return hex.EncodeToString(sum[:8])
+}
+
+// publishRules puts a reloaded configuration into force. Run tries again if it fails.
+func (c *Controller) publishRules() {
+	if !c.reloaded.Swap(false) {
+		return
+	}
+	ctx, cancel := c.peers.Within(time.Second)
+	defer cancel()
+	if _, err := ask[peers.Nothing](ctx, c, "lobby_rules", c.rules.Load()); err != nil {
+		c.reloaded.Store(true)
+	}
+}
+
 const (
-	tendEvery = 100 * time.Millisecond
-	calmEvery = time.Second
+	shareEvery  = 250 * time.Millisecond
+	warnAfter   = 3 * time.Second // of an outage; elections are shorter
+	repeatAfter = time.Minute
 )
 
-// Run does the work of the lobby while it is on this node. It ends with the node.
+// Run takes part in the lobby until the node ends.
 func (c *Controller) Run() {
-	timer := time.NewTimer(tendEvery)
-	defer timer.Stop()
-	defer c.enter(nil)
-	for last, tended := time.Now(), time.Now(); ; {
+	life := c.peers.Life()
+	c.peers.Go(func() { c.group.Run(life) })
+	c.peers.Go(c.logOutages)
+	c.peers.Go(c.awaitTakeOver)
+	ticker := time.NewTicker(shareEvery)
+	defer ticker.Stop()
+	for fills := new(fillReporter); ; {
+		select {
+		case <-life.Done():
+			return
+		case <-ticker.C:
+			c.publishRules()
+			fills.report(c)
+		}
+	}
+}
+
+// logOutages logs when the lobby does not serve this node, and why.
+func (c *Controller) logOutages() {
+	var warn <-chan time.Time
+	for warned := false; ; {
+		s, changed := c.group.Status()
+		switch since := c.outage.Load(); {
+		case s.Serving && since != nil:
+			if warned {
+				c.log.Info("matchmaking is available again", "outage", time.Since(*since).Round(time.Millisecond))
+			}
+			c.outage.Store(nil)
+			warn, warned = nil, false
+		case !s.Serving && since == nil:
+			c.outage.Store(new(time.Now()))
+			warn = time.After(warnAfter)
+		}
 		select {
 		case <-c.peers.Life().Done():
 			return
-		case <-c.wake:
-		case now := <-timer.C:
-			last = now
-			c.agreed.retry()
-			if now.Sub(tended) > calmEvery-tendEvery/2 {
-				tended = now
-				c.watchNodes(now)
-				c.askExited()
-				c.beginEarly()
-				c.tend()
-			}
-			c.share(now)
-		}
-		c.turn()
-		length := tendEvery
-		if c.calm() {
-			length = calmEvery
-		}
-		timer.Reset(time.Until(last.Add(length))) // since the last time: else whoever wakes it often puts it off for ever
-	}
-}
-
-// calm says that nobody waits for the lobby, that it is decided which one there is, and that no match runs here that may look for players. Called by Run.
-func (c *Controller) calm() bool {
-	if s := c.here(); s != nil {
-		c.mu.Lock()
-		calm := s.looked && !s.stale && len(s.batches)+len(s.orders)+len(s.reads)+len(s.sure) == 0
-		c.mu.Unlock()
-		if !calm {
-			return false
-		}
-	}
-	return !c.node.Busy() && !c.agreed.contested()
-}
-
-const (
-	maxLinks  = 16 // nodes to which a connection is kept
-	linkEvery = 30 * time.Second
-)
-
-// keepLinks has a connection to the other nodes, so that their end is noticed at once: a dial that is refused is proof only where there was one. In a
-// large cluster that matters less, for few of its nodes die at once.
-func (c *Controller) keepLinks(now time.Time, others []string) {
-	if len(others) > maxLinks {
-		return
-	}
-	for _, id := range others {
-		if now.Sub(c.called[id]) < linkEvery && c.peers.Linked(id) {
-			continue
-		}
-		c.called[id] = now
-		c.peers.Go(func() {
-			ctx, cancel := c.peers.Within(confirmTime)
-			defer cancel()
-			_, _ = peers.Call[peers.Nothing](ctx, c.peers, id, "here", peers.Nothing{}) // else it is tried again
-		})
-	}
-}
-
-// watchNodes tells the agreement who is there, and who will not come back.
-func (c *Controller) watchNodes(now time.Time) {
-	others := c.peers.Others()
-	c.keepLinks(now, others)
-	living := append(others, c.peers.ID())
-	for _, id := range living {
-		c.seen[id] = now
-	}
-	isolated := c.peers.Isolated()
-	for id, at := range c.seen {
-		switch s := c.peers.Status(id); {
-		case s < peers.Dead:
-			continue
-		case s == peers.Exited:
-			c.Exited(id)
-		case c.cfg.Sure, !isolated && now.Sub(at) > peers.MajorityMemory:
-			c.agreed.do(func(n *generation.Node) { n.Exited(id) })
-		default:
-			continue
-		}
-		delete(c.seen, id)
-		delete(c.called, id)
-	}
-}
-
-// Restore hands over keys that are known from before this process, oldest first. Before the node joins.
-func (c *Controller) Restore(keys []generation.Key) {
-	c.agreed.do(func(n *generation.Node) { n.Restore(keys) })
-}
-
-// Living says which nodes are there, this one included. Called with every view of membership.
-func (c *Controller) Living(nodes []string) {
-	silent := c.peers.Missing()
-	c.agreed.do(func(n *generation.Node) {
-		n.Meet(silent)
-		n.SetNodes(nodes)
-	})
-	c.Wake()
-}
-
-// askExited asks the others for nodes that are silent: who came later, or was away, has not seen their end.
-func (c *Controller) askExited() {
-	silent := c.agreed.silent()
-	if len(silent) == 0 {
-		return
-	}
-	c.peers.Go(func() {
-		ctx, cancel := c.peers.Within(time.Second)
-		defer cancel()
-		all, _ := peers.CallAll[[]string](ctx, c.peers, "lobby_exited", silent) // it is asked again
-		for _, id := range slices.Concat(all...) {
-			if slices.Contains(silent, id) {
-				c.Exited(id)
+		case <-changed:
+		case <-warn:
+			if warn = time.After(warnAfter); c.peers.Joined() && !c.leaving.Load() { // else the log has a better reason
+				c.log.Warn("matchmaking is unavailable", "cause", s.Cause, "voters", s.Voters)
+				warn, warned = time.After(repeatAfter), true
 			}
 		}
-	})
+	}
 }
 
-// whichExited answers which of some nodes have exited.
-func (c *Controller) whichExited(_ context.Context, _ string, nodes []string) ([]string, error) {
-	return slices.DeleteFunc(nodes, func(id string) bool { return !c.hasExited(id) }), nil
+// Counters returns what /metrics shows. The gauges are zero unless this node leads.
+func (c *Controller) Counters() admin.TicketCounters {
+	c.mu.Lock()
+	k, t := c.counts, c.term
+	k.KeysDropped = c.state.KeysDropped
+	c.mu.Unlock()
+	if t == nil {
+		return k
+	}
+	var queues []lobby.Summary
+	t.match(func(m *lobby.Matcher) { queues, _ = m.Summaries(t.now(), "", -1) })
+	for _, q := range queues {
+		k.Queues, k.Waiting, k.Proposed = k.Queues+1, k.Waiting+q.Waiting, k.Proposed+q.Proposed
+		k.Backfills += q.Backfills
+	}
+	return k
 }
 
-// hasExited says whether it is proven, here or elsewhere, that a node has exited.
-func (c *Controller) hasExited(node string) bool {
+// count changes the counters.
+func (c *Controller) count(f func(*admin.TicketCounters)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.exited[node]
+	f(&c.counts)
 }
 
-// maxExited bounds the nodes that are remembered to have exited.
-const maxExited = 4096
-
-// Exited says that the process of a node has ended, which is proven.
-func (c *Controller) Exited(node string) {
+// locked returns what f reads from the state.
+func locked[T any](c *Controller, f func(*lobby.State) T) T {
 	c.mu.Lock()
-	if len(c.exited) >= maxExited {
-		clear(c.exited) // others know them
-	}
-	c.exited[node] = true
-	c.mu.Unlock()
-	c.agreed.do(func(n *generation.Node) { n.Exited(node) })
-	c.Wake()
+	defer c.mu.Unlock()
+	return f(&c.state)
 }
 
-// chance is a random number that is not 0.
-func chance() uint64 {
-	var b [8]byte
-	_, _ = rand.Read(b[:])
-	return max(1, binary.LittleEndian.Uint64(b[:]))
+// machine is the state as package consensus sees it.
+type machine struct{ c *Controller }
+
+func (m machine) Apply(b []byte) any {
+	return locked(m.c, func(s *lobby.State) any { return s.Apply(b) })
+}
+func (m machine) Snapshot() []byte { return locked(m.c, (*lobby.State).Snapshot) }
+func (m machine) Export() [][]byte { return locked(m.c, (*lobby.State).Export) }
+
+func (m machine) Restore(b []byte) error {
+	return locked(m.c, func(s *lobby.State) error { return s.Restore(b) })
+}
+
+func (m machine) Lead(leading bool) {
+	c := m.c
+	c.mu.Lock()
+	if c.term != nil {
+		c.term.end()
+	}
+	if c.term = nil; leading {
+		c.term = newTermLocked(c)
+	}
+	t := c.term
+	c.mu.Unlock()
+	if leading {
+		c.peers.Go(t.run)
+	}
 }

@@ -4,76 +4,80 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"encoding/binary"
+	"encoding/base32"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/lobby/generation"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/results"
 )
 
-// A key is remembered for keepKey, and with it the match that it made. A quorum is told of both before the caller is, and the next lobby has what the
-// quorum has. So a key makes one match, whatever dies, though the lobby's own state knows nothing of keys.
-const (
-	keepKey = 24 * time.Hour
-	maxKeys = 100_000 // beyond, the oldest are forgotten early, and counted
-)
-
-// KeyID is the hash under which a key is remembered.
+// KeyID is the hash under which an idempotency key is remembered.
 func KeyID(key string) []byte {
 	h := sha256.Sum256([]byte("overtime key " + key))
 	return h[:]
 }
 
-// keyVersion begins the value of a key: 8 bytes of Unix time in s, 32 of the hash of what the match was made from, or zeros, and the match's id follow.
-const keyVersion = 1
-
-// KeyOf is what is remembered of a key. sum is nil where it is not known what the match was made from.
-func KeyOf(id, sum []byte, match string, at time.Time) generation.Key {
-	b := binary.BigEndian.AppendUint64([]byte{keyVersion}, uint64(at.Unix()))
-	var fixed [sha256.Size]byte
-	copy(fixed[:], sum)
-	return generation.Key{ID: string(id), Value: string(append(b, fixed[:]...)) + match}
+// KeyedID is the id that v0.1.0 gave to the match of an idempotency key.
+func KeyedID(key string) string {
+	h := sha256.Sum256([]byte("overtime match " + key))
+	return "m" + strings.ToLower(base32.StdEncoding.EncodeToString(h[:10]))
 }
 
-// made is the reverse; ok is false where a newer version wrote it in another way.
-func made(value string) (match string, sum []byte, at time.Time, ok bool) {
-	const head = 1 + 8 + sha256.Size
-	if len(value) <= head || value[0] != keyVersion {
-		return "", nil, at, false
+// Restore adds the keys of results that an earlier process has stored. Call it before Run.
+func (c *Controller) Restore(list []results.Result) {
+	var keys []lobby.Key
+	for _, r := range list {
+		if len(r.Key) > 0 && time.Since(r.Started) < lobby.KeepKey {
+			keys = append(keys, lobby.Key{ID: r.Key, Sum: r.Spec, Match: r.ID, At: r.Started.UnixNano()})
+		}
 	}
-	return value[head:], []byte(value[9:head]), time.Unix(int64(binary.BigEndian.Uint64([]byte(value[1:9]))), 0), true
+	c.group.Import(lobby.MergeKeys(keys))
 }
 
-// flight is the match of a key that is being made or looked for. It goes on when nobody waits any more: who asks again finds it.
+type createRequest struct {
+	Key  string          `json:"key"`
+	Spec admin.MatchSpec `json:"spec"`
+	Sum  []byte          `json:"sum"` // hash of Spec: a key may come again with the same one only
+}
+
+// Create returns the match of an idempotency key, and creates it when the key first comes. Errors are
+// admin.ErrKeyReused, admin.ErrLost and those of creating a match.
+func (c *Controller) Create(ctx context.Context, key string, spec admin.MatchSpec) (admin.Created, error) {
+	sum := host.Sum(spec)
+	return ask[admin.Created](ctx, c, "lobby_create", createRequest{key, spec, sum[:]})
+}
+
+// flight is the work for one key. It goes on when nobody waits any more, and a retry joins it.
 type flight struct {
 	sum  []byte
-	done chan struct{} // closed when the following are there
+	done chan struct{} // closed when the following are set
 	out  admin.Created
 	err  error
 }
 
-// create makes the match of a key, or finds it. Called on the lobby's node.
-func (c *Controller) create(ctx context.Context, s *session, in *Create) (admin.Created, error) {
-	id := string(KeyID(in.Key))
+func (t *term) create(ctx context.Context, in createRequest) (admin.Created, error) {
 	for {
-		c.mu.Lock()
-		f := c.flights[id]
-		if f == nil {
+		t.c.mu.Lock()
+		f, joined := t.flights[in.Key]
+		if !joined {
 			f = &flight{sum: in.Sum, done: make(chan struct{})}
-			if !c.peers.Go(func() { c.fly(s, id, in, f) }) {
-				c.mu.Unlock()
-				return admin.Created{}, admin.ErrDraining
-			}
-			c.flights[id] = f
+			t.flights[in.Key] = f
 		}
-		c.mu.Unlock()
+		t.c.mu.Unlock()
+		if !joined && !t.c.peers.Go(func() { t.fly(in, f) }) {
+			return admin.Created{}, errNotLeader
+		}
 		select {
 		case <-f.done:
 		case <-ctx.Done():
-			return admin.Created{}, fmt.Errorf("%w: the match takes long to make", admin.ErrUnreachable)
+			return admin.Created{}, notNow("a match takes long to create")
 		}
 		if bytes.Equal(f.sum, in.Sum) {
 			return f.out, f.err
@@ -81,135 +85,96 @@ func (c *Controller) create(ctx context.Context, s *session, in *Create) (admin.
 	}
 }
 
-func (c *Controller) fly(s *session, id string, in *Create, f *flight) {
-	ctx, cancel := c.peers.Within(makeWithin)
+func (t *term) fly(in createRequest, f *flight) {
+	ctx, cancel := context.WithTimeout(t.ctx, createTime)
 	defer cancel()
-	f.out, f.err = c.makeOnce(ctx, s, id, in)
-	c.mu.Lock()
-	delete(c.flights, id)
-	c.mu.Unlock()
+	if f.out, f.err = t.createOnce(ctx, in); f.err != nil && t.ctx.Err() != nil {
+		f.err = errNotLeader
+	}
+	t.c.mu.Lock()
+	delete(t.flights, in.Key)
+	t.c.mu.Unlock()
 	close(f.done)
 }
 
-func (c *Controller) makeOnce(ctx context.Context, s *session, id string, in *Create) (out admin.Created, err error) {
-	if err := c.owns(ctx); err != nil {
-		return out, err
-	}
-	if value, ok := c.agreed.lookup(id); ok {
-		match, sum, _, ok := made(value)
-		switch {
-		case !ok:
-			return out, fmt.Errorf("%w: a newer version has made the match", admin.ErrUnreachable)
-		case !bytes.Equal(sum, in.Sum) && !bytes.Equal(sum, make([]byte, len(sum))):
-			return out, admin.ErrKeyReused
-		}
-		if err := c.sure(ctx, s); err != nil {
-			return out, err
-		}
-		return c.node.Known(ctx, match)
-	}
-	out, err = c.node.Before(ctx, in.Spec, in.Key)
-	if errors.Is(err, admin.ErrNotFound) {
-		out, err = c.node.Create(ctx, peers.NewID("m"), in.Spec, []byte(id))
-	}
-	if err != nil {
-		return out, err
-	}
-	if !c.agreed.remember(KeyOf([]byte(id), in.Sum, out.ID, time.Now())) {
-		return out, admin.ErrMoved // another lobby was quicker: it knows
-	}
-	return out, c.sure(ctx, s)
-}
-
-// owns waits until this node may speak for the lobby: it has just taken it over.
-func (c *Controller) owns(ctx context.Context) error {
-	for {
-		switch {
-		case c.current() == nil:
-			return admin.ErrMoved
-		case c.agreed.state() == generation.Owner:
-			return nil
-		}
-		select {
-		case <-time.After(2 * time.Millisecond):
-		case <-ctx.Done():
-			return fmt.Errorf("%w: too few nodes agree to the lobby", admin.ErrUnreachable)
-		}
-	}
-}
-
-// sure returns when a quorum has confirmed the lobby, and with it all keys that it was told.
-func (c *Controller) sure(ctx context.Context, s *session) error {
-	x := &call{done: make(chan struct{})}
-	c.mu.Lock() // so that numbers ascend
-	s.sure = append(s.sure, batch{number: c.agreed.confirm(s.match.ID(), generation.List{}), calls: []*call{x}})
-	c.mu.Unlock()
-	c.Wake()
-	return x.wait(ctx, s)
-}
-
-// overKey is under which it is remembered that a newer lobby has all tickets of one, or that nobody has them any more.
-func overKey(lobby string) string {
-	h := sha256.Sum256([]byte("overtime lobby " + lobby))
-	return string(h[:])
-}
-
-// over says whether that is so.
-func (a *agreement) over(lobby string) bool {
-	if lobby == "" {
-		return false
-	}
-	_, ok := a.lookup(overKey(lobby))
-	return ok
-}
-
-// takeOver has a quorum remember that this lobby has all tickets of an older one.
-func (c *Controller) takeOver(ctx context.Context, s *session, older string) error {
-	if older == s.match.ID() {
-		return admin.ErrInvalid
-	}
-	if err := c.owns(ctx); err != nil {
-		return err
-	}
-	if !c.agreed.over(older) && !c.agreed.remember(KeyOf([]byte(overKey(older)), nil, older, time.Now())) {
-		return admin.ErrMoved
-	}
-	return c.sure(ctx, s)
-}
-
-// lookup returns what is remembered of a key.
-func (a *agreement) lookup(id string) (string, bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.node.Lookup(id)
-}
-
-// remember has a quorum remember a key; false if it has another match.
-func (a *agreement) remember(k generation.Key) (ok bool) {
-	a.do(func(n *generation.Node) { ok = n.Tell(k) })
-	return ok
-}
-
-// forgetKeys forgets the oldest keys.
-func (c *Controller) forgetKeys(now time.Time) {
-	early := uint64(0)
-	c.agreed.do(func(n *generation.Node) {
-		for n.State() == generation.Owner {
-			k, ok := n.Oldest()
-			if !ok {
-				return
-			}
-			_, _, at, known := made(k.Value)
-			if old := !known || now.Sub(at) >= keepKey; !old {
-				if n.Keys() <= maxKeys {
-					return
-				}
-				early++
-			}
-			n.Forget()
-		}
-	})
+// createOnce commits a key as pending, creates its match, and commits the key. Nobody hears of the match before that.
+func (t *term) createOnce(ctx context.Context, in createRequest) (made admin.Created, err error) {
+	c, id := t.c, KeyID(in.Key)
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.dropped += early
+	k, known := c.state.Key(id)
+	c.mu.Unlock()
+	if known && k.Pending { // an earlier attempt may have created the match
+		if _, err := c.router.Search(ctx, k.Match); err != nil {
+			known = false
+		}
+	}
+	if !known {
+		k = lobby.Key{ID: id, Sum: in.Sum, Match: peers.NewID("m"), At: t.now().UnixNano(), Pending: true}
+		if made, err = c.createdByFirstRelease(ctx, in); err == nil {
+			k.Match = made.ID
+		} else if !errors.Is(err, admin.ErrNotFound) {
+			return made, err
+		} else if k, err = t.commitKey(k); err == nil && k.Pending {
+			made, err = c.failover.Create(ctx, failover.Order{Match: k.Match, Spec: in.Spec, Key: id})
+		}
+		if err != nil {
+			return made, err
+		}
+	}
+	if k.Pending {
+		k.Pending = false
+		if k, err = t.commitKey(k); err != nil {
+			return made, err
+		}
+	}
+	switch {
+	case len(k.Sum) > 0 && !bytes.Equal(k.Sum, in.Sum) && !bytes.Equal(k.Sum, make([]byte, len(k.Sum))):
+		return admin.Created{}, admin.ErrKeyReused
+	case k.Match == made.ID:
+		return made, nil
+	}
+	return c.existing(ctx, k.Match)
+}
+
+func (t *term) commitKey(k lobby.Key) (lobby.Key, error) {
+	result, err := t.commit(lobby.Command{Key: &k})
+	stands, _ := result.(lobby.Key)
+	return stands, err
+}
+
+// existing looks for the match that a key has created. It fails with admin.ErrLost if the match was lost or its result
+// is not kept any more.
+func (c *Controller) existing(ctx context.Context, match string) (admin.Created, error) {
+	lost := fmt.Errorf("%w, or its result is not kept any more", admin.ErrLost)
+	w, err := c.router.Find(ctx, match)
+	switch {
+	case errors.Is(err, admin.ErrNotFound):
+		return admin.Created{}, lost
+	case err != nil:
+		return admin.Created{}, err
+	case w.Record.Live():
+		return admin.Created{ID: match, URL: c.peers.URL(w.Record.Owner)}, nil
+	}
+	switch kept, err := c.router.HasResult(ctx, w.Node(), match); {
+	case err != nil && c.peers.Status(w.Node()) < peers.Dead:
+		return admin.Created{}, err
+	case !kept:
+		return admin.Created{}, lost
+	}
+	return admin.Created{ID: match, URL: c.peers.URL(w.Node())}, nil
+}
+
+// createdByFirstRelease looks for the match that a key has created under v0.1.0, or fails with admin.ErrNotFound.
+func (c *Controller) createdByFirstRelease(ctx context.Context, in createRequest) (admin.Created, error) {
+	id := KeyedID(in.Key)
+	w, err := c.router.Search(ctx, id)
+	if err != nil { // if too few nodes answer, the directory has what runs, and it knew nothing
+		return admin.Created{}, admin.ErrNotFound
+	}
+	if w.Record.Live() || w.Result != "" { // its node compares the specs
+		if _, err := c.failover.CreateOn(ctx, w.Node(), failover.Order{Match: id, Spec: in.Spec}); err != nil {
+			return admin.Created{}, err
+		}
+	}
+	return c.existing(ctx, id)
 }

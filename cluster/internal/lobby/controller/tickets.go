@@ -1,72 +1,222 @@
 package controller
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
-// Add has a party look for a match, and returns its ticket: with a key that came before, the one of then. With admin.ErrPlayerBusy it is the ticket in
-// which one of the players is already. Other errors are those of Do, and what the rules say against r.
-func (c *Controller) Add(ctx context.Context, queue, key string, r matchmaker.Request) (ticket string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, ticketTime)
-	defer cancel()
-	ticket = lobby.TicketID(queue, key, peers.NewID(""))
-	got, err := c.Do(ctx, Ask{Order: &lobby.Order{Add: &lobby.Add{Queue: queue, Ticket: ticket, Request: r}}})
-	if err == nil {
-		err = got.Refused()
-	}
-	if errors.Is(err, admin.ErrPlayerBusy) {
-		return got.Reply.Ticket, fmt.Errorf("%w: %s in ticket %s of queue %s", admin.ErrPlayerBusy, got.Reply.Player, got.Reply.Ticket, got.Reply.Queue)
-	}
-	return ticket, err
+// Add asks for a ticket.
+type Add struct {
+	Queue       string             `json:"queue"`
+	Ticket      string             `json:"ticket"` // see lobby.TicketID
+	Request     matchmaker.Request `json:"request"`
+	Members     []lobby.Member     `json:"members"`                // in the order of Request.Players
+	DefaultGame string             `json:"default_game,omitempty"` // if neither the request nor the queue names one
+	ID          string             `json:"id,omitempty"`           // see lobby.Command.Request
 }
 
-// Remove ends a ticket that has no match yet. Errors are admin.ErrTicket, admin.ErrAssigned, and those of Do.
-func (c *Controller) Remove(ctx context.Context, ticket string) error {
-	if !lobby.ValidTicket(ticket) {
-		return admin.ErrTicket
+// Add has a party look for a match. A repeat changes nothing. With admin.ErrPlayerBusy it says where a player waits
+// already. Other errors are admin.ErrInvalid, ErrKeyReused and ErrFull, and ErrUnreachable as for every request.
+func (c *Controller) Add(ctx context.Context, in Add) (busy *matchmaker.BusyError, err error) {
+	if busy, err = ask[*matchmaker.BusyError](ctx, c, "lobby_add", in); busy != nil {
+		err = fmt.Errorf("%w: %s in ticket %s of queue %s", admin.ErrPlayerBusy, busy.Player, busy.Ticket, busy.Queue)
 	}
-	ctx, cancel := context.WithTimeout(ctx, ticketTime)
-	defer cancel()
-	got, err := c.Do(ctx, Ask{Order: &lobby.Order{Remove: ticket}})
-	if err == nil {
-		err = got.Refused()
+	return busy, err
+}
+
+func (t *term) add(ctx context.Context, in Add) (busy *matchmaker.BusyError, _ error) {
+	rules, r := t.rules.Load().For(in.Queue), in.Request
+	if rules.Game == "" {
+		r.Game = cmp.Or(r.Game, in.DefaultGame)
+	}
+	request, _ := json.Marshal(r) // it was decoded
+	members, _ := json.Marshal(in.Members)
+	sum := sha256.Sum256(slices.Concat(request, members))
+	x := &lobby.Ticket{ID: in.Ticket, Queue: in.Queue, Members: in.Members, Request: request, Sum: sum[:16]}
+	have := t.ticket(in.Ticket)
+	if have != nil && have.State == matchmaker.Assigned {
+		if _, err := t.c.router.Running(ctx, have.Match); errors.Is(err, admin.ErrNotFound) {
+			x.Replaces = have.Match // the match is over, so the key is free
+		}
+	}
+	if err := t.check(x, r, rules); err != nil && (have == nil || x.Replaces != "") {
+		return nil, explained{err, admin.ErrInvalid}
+	}
+	result, err := t.commit(lobby.Command{Add: x, Request: in.ID})
+	if refusal, ok := result.(error); ok && !errors.As(refusal, &busy) {
+		err = apiError(refusal)
+	}
+	return busy, err
+}
+
+// check validates a request under its queue's rules, and fills in the match that the ticket waits for.
+func (t *term) check(x *lobby.Ticket, r matchmaker.Request, rules matchmaker.QueueRules) (err error) {
+	r.ID = x.ID
+	trial := matchmaker.New(x.Queue, rules, t.id)
+	if err = trial.Add(t.began, r); err != nil {
+		return err
+	}
+	view, _ := trial.Get(x.ID)
+	x.Game, x.Layout = view.Game, view.Layout
+	if slices.ContainsFunc(r.Players, func(p matchmaker.Player) bool { return len(p.Latency) > 0 }) {
+		t.match(func(m *lobby.Matcher) { err = m.CheckRegions(x.Queue, r.Players) })
 	}
 	return err
 }
 
-// Explain says why a ticket waits. Errors are admin.ErrTicket, and those of Do.
-func (c *Controller) Explain(ctx context.Context, ticket string) (why matchmaker.Explanation, err error) {
-	if !lobby.ValidTicket(ticket) {
-		return why, admin.ErrTicket
+// apiError translates a refusal of the state.
+func apiError(refusal error) error {
+	for from, to := range map[error]error{
+		lobby.ErrKeyReused: admin.ErrKeyReused, matchmaker.ErrFull: admin.ErrFull, lobby.ErrTooManyOpen: admin.ErrFull,
+		matchmaker.ErrNotFound: admin.ErrTicket, matchmaker.ErrAssigned: admin.ErrAssigned,
+	} {
+		if errors.Is(refusal, from) {
+			return explained{refusal, to}
+		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, ticketTime)
-	defer cancel()
-	got, err := c.Do(ctx, Ask{Explain: ticket})
-	if err == nil && got.Explanation == nil {
-		err = admin.ErrTicket
-	}
-	if err != nil {
-		return why, err
-	}
-	return *got.Explanation, nil
+	return refusal
 }
 
-// Create returns the match of an idempotency key, which is made when the key first comes. Errors are those of Do, and of making a match.
-func (c *Controller) Create(ctx context.Context, key string, spec admin.MatchSpec) (admin.Created, error) {
-	ctx, cancel := context.WithTimeout(ctx, ticketTime)
-	defer cancel()
-	hash := host.Sum(spec)
-	got, err := c.Do(ctx, Ask{Create: &Create{Key: key, Spec: spec, Sum: hash[:]}})
-	if err != nil {
-		return admin.Created{}, err
+// Remove cancels a ticket that has no match yet. Errors are admin.ErrTicket and admin.ErrAssigned.
+func (c *Controller) Remove(ctx context.Context, ticket string) error {
+	if !lobby.ValidTicket(ticket) {
+		return admin.ErrTicket
 	}
-	return *got.Created, nil
+	_, err := ask[peers.Nothing](ctx, c, "lobby_cancel", cancelRequest{ticket, peers.NewID("")})
+	return err
+}
+
+type cancelRequest struct {
+	Ticket string `json:"ticket"`
+	ID     string `json:"id"` // see lobby.Command.Request
+}
+
+func (t *term) cancel(_ context.Context, in cancelRequest) (out peers.Nothing, _ error) {
+	result, err := t.commit(lobby.Command{Cancel: in.Ticket, Request: in.ID})
+	if refusal, ok := result.(error); ok {
+		err = apiError(refusal)
+	}
+	return out, err
+}
+
+// Ticket is a ticket as callers see it. Its State may also be matchmaker.Proposed.
+type Ticket struct {
+	lobby.Ticket
+	Waited time.Duration `json:"waited"` // until now, or until it finished
+}
+
+// ticket returns a ticket of the state, or nil if there is none or it was cancelled.
+func (t *term) ticket(id string) *lobby.Ticket {
+	x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.Ticket(id) })
+	if x == nil || x.State == lobby.Cancelled {
+		return nil
+	}
+	return x
+}
+
+// read is ticket, linearizable.
+func (t *term) read(id string) (*lobby.Ticket, error) {
+	if err := t.confirm(); err != nil {
+		return nil, err
+	}
+	if x := t.ticket(id); x != nil {
+		return x, nil
+	}
+	return nil, admin.ErrTicket
+}
+
+// show adds what only the matcher knows. m may be nil for a finished ticket.
+func (t *term) show(m *lobby.Matcher, x *lobby.Ticket) Ticket {
+	out := Ticket{*x, max(0, time.Duration(cmp.Or(x.Ended, t.now().UnixNano())-x.Since))}
+	out.Request = nil
+	if x.State == matchmaker.Waiting {
+		if view, ok := m.Get(x.ID); ok && view.Ended.IsZero() {
+			out.State, out.Game, out.Layout = view.State, view.Game, view.Layout
+		}
+	}
+	return out
+}
+
+func (t *term) get(_ context.Context, id string) (out Ticket, err error) {
+	x, err := t.read(id)
+	if err != nil {
+		return out, err
+	}
+	if x.State != matchmaker.Waiting {
+		return t.show(nil, x), nil
+	}
+	t.match(func(m *lobby.Matcher) { out = t.show(m, x) })
+	return out, nil
+}
+
+// Explain says why a ticket waits. The error for an unknown ticket is admin.ErrTicket.
+func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Explanation, error) {
+	if !lobby.ValidTicket(ticket) {
+		return matchmaker.Explanation{}, admin.ErrTicket
+	}
+	return ask[matchmaker.Explanation](ctx, c, "lobby_explain", ticket)
+}
+
+func (t *term) explain(_ context.Context, id string) (out matchmaker.Explanation, err error) {
+	x, err := t.read(id)
+	if err == nil {
+		t.match(func(m *lobby.Matcher) { out = m.Explain(t.now(), x) })
+	}
+	return out, err
+}
+
+// List asks for a page of the queues, or of the tickets that wait in one.
+type List struct {
+	Queue string `json:"queue,omitempty"` // "" lists the queues
+	After string `json:"after,omitempty"` // name of a queue
+	Place uint64 `json:"place,omitempty"` // of a ticket, from the page before
+	Limit int    `json:"limit"`           // default 100
+}
+
+// Listed is that page.
+type Listed struct {
+	Queues  []lobby.Summary `json:"queues,omitempty"`
+	Tickets []Ticket        `json:"tickets,omitempty"`
+	More    bool            `json:"more,omitempty"`
+	Place   uint64          `json:"place,omitempty"` // where more tickets begin
+}
+
+// List returns a page.
+func (c *Controller) List(ctx context.Context, l List) (Listed, error) {
+	return ask[Listed](ctx, c, "lobby_list", l)
+}
+
+func (t *term) list(_ context.Context, l List) (out Listed, err error) {
+	if err := t.confirm(); err != nil {
+		return out, err
+	}
+	l.Limit = cmp.Or(l.Limit, 100)
+	t.match(func(m *lobby.Matcher) {
+		if l.Queue == "" {
+			out.Queues, out.More = m.Summaries(t.now(), l.After, l.Limit)
+			return
+		}
+		tickets, next := m.Live(l.Queue, l.Place, l.Limit)
+		for _, x := range tickets {
+			shown := t.show(m, x)
+			shown.Members = slices.Clone(shown.Members)
+			for i, p := range shown.Members { // a list shows no more, and must fit into one answer
+				shown.Members[i] = lobby.Member{ID: p.ID}
+			}
+			out.Tickets = append(out.Tickets, shown)
+		}
+		out.Place, out.More = next, next != 0
+	})
+	return out, nil
 }

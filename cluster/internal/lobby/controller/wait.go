@@ -2,15 +2,16 @@ package controller
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
-// Requests of a node that wait for tickets are woken by one question at a time to the lobby's node: which tickets have ended since.
+// Requests of a node that wait for tickets are woken by one question at a time to the leader: which tickets have ended since.
 
 const (
 	maxWaits  = 20_000                // requests that wait at a node
@@ -26,19 +27,19 @@ type waits struct {
 	asks  bool // a goroutine asks for them
 }
 
-// Ticket returns a ticket, once it has ended or some time has passed; admin.ErrTicket if there is none. Other errors are those of Do, and
-// admin.ErrFull if too many wait here.
-func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration) (lobby.Ticket, error) {
+// Ticket returns a ticket, once it has ended or some time has passed; admin.ErrTicket if there is none. It fails with
+// admin.ErrFull if too many requests wait here.
+func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration) (Ticket, error) {
 	if !lobby.ValidTicket(id) {
-		return lobby.Ticket{}, admin.ErrTicket
+		return Ticket{}, admin.ErrTicket
 	}
 	for end := time.Now().Add(limit); ; {
 		woken := make(chan struct{})
 		if limit > 0 && !c.waits.enter(c, id, woken) { // before the ticket is read: it may end right after
-			return lobby.Ticket{}, admin.ErrFull
+			return Ticket{}, admin.ErrFull
 		}
-		t, final, err := c.ticket(ctx, id)
-		left := time.Until(end)
+		t, err := ask[Ticket](ctx, c, "lobby_get", id)
+		final, left := t.Ended != 0, time.Until(end)
 		if err == nil && !final && left > 0 {
 			timer := time.NewTimer(left)
 			select {
@@ -58,22 +59,6 @@ func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration)
 			return t, err
 		}
 	}
-}
-
-// ticketTime bounds a request about a ticket or a key, the time in which a new lobby begins included.
-const ticketTime = 10 * time.Second
-
-func (c *Controller) ticket(ctx context.Context, id string) (t lobby.Ticket, final bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, ticketTime)
-	defer cancel()
-	got, err := c.Do(ctx, Ask{Ticket: id})
-	if err == nil && got.Ticket == nil {
-		err = admin.ErrTicket
-	}
-	if err != nil {
-		return t, false, err
-	}
-	return *got.Ticket, !got.Ticket.Ended.IsZero(), nil
 }
 
 // enter lets a request wait; false if too many do.
@@ -116,15 +101,33 @@ func (w *waits) wakeLocked(ticket string) {
 	delete(w.all, ticket)
 }
 
-// askFor asks which tickets of a session have ended since a number.
-type askFor struct {
-	Session string `json:"session"`
-	From    uint64 `json:"from"`
+// finals are the tickets that have finished in a term, numbered from 0.
+type finals struct {
+	first uint64        // number of ids[0]
+	ids   []string      // the last ones, at most maxFinals
+	news  chan struct{} // closed when there are more
 }
 
-// gotFinals answers that. It is not known which tickets have ended where too many have, or in another session.
-type gotFinals struct {
-	Session string   `json:"session"`
+const maxFinals = 1 << 16
+
+func (f *finals) add(id string) {
+	if len(f.ids) == maxFinals {
+		f.first, f.ids = f.first+maxFinals/2, slices.Delete(f.ids, 0, maxFinals/2)
+	}
+	f.ids = append(f.ids, id)
+	close(f.news)
+	f.news = make(chan struct{})
+}
+
+// finalsRequest asks which tickets have finished in a term since a number.
+type finalsRequest struct {
+	Term string `json:"session"`
+	From uint64 `json:"from"`
+}
+
+// finalsResponse answers that. Which tickets have finished is not known for another term, or if too many have.
+type finalsResponse struct {
+	Term    string   `json:"session"`
 	Next    uint64   `json:"next"`
 	Known   bool     `json:"known"`
 	Tickets []string `json:"tickets,omitempty"`
@@ -133,67 +136,47 @@ type gotFinals struct {
 // askFinals is the goroutine that wakes those who wait. It ends when nobody does.
 func (c *Controller) askFinals() {
 	w := &c.waits
-	var in askFor
-	for try := 0; c.peers.Life().Err() == nil; {
-		got, err := gotFinals{}, admin.ErrNotFound
-		if node := c.locate(try); node != "" {
-			ctx, cancel := c.peers.Within(2 * holdFor)
-			got, err = peers.Call[gotFinals](ctx, c.peers, node, "lobby_finals", in)
-			cancel()
-		}
+	for in := (finalsRequest{}); c.peers.Life().Err() == nil; {
+		got, err := ask[finalsResponse](c.peers.Life(), c, "lobby_finals", in)
 		w.mu.Lock()
-		switch {
-		case err == nil && got.Known:
-			for _, id := range got.Tickets {
-				w.wakeLocked(id)
-			}
-		case err == nil: // they look again
-			for id := range w.all {
-				w.wakeLocked(id)
-			}
+		if !got.Known { // they look again, and hear of an outage
+			got.Tickets = slices.Collect(maps.Keys(w.all))
 		}
-		if w.count == 0 {
-			w.asks = false
-			w.mu.Unlock()
+		for _, id := range got.Tickets {
+			w.wakeLocked(id)
+		}
+		w.asks = w.count > 0
+		asks := w.asks
+		w.mu.Unlock()
+		if !asks {
 			return
 		}
-		w.mu.Unlock()
-		if err == nil {
-			in = askFor{got.Session, got.Next}
-			continue
-		}
-		try++
-		select {
-		case <-time.After(waitPause):
-		case <-c.peers.Life().Done():
+		if in = (finalsRequest{got.Term, got.Next}); err != nil {
+			time.Sleep(waitPause)
 		}
 	}
 }
 
-// finals answers which tickets have ended, once there are any.
-func (c *Controller) finals(ctx context.Context, _ string, in askFor) (got gotFinals, err error) {
-	hold := time.NewTimer(holdFor)
-	defer hold.Stop()
+// finalsSince answers which tickets have finished, as soon as there are any.
+func (t *term) finalsSince(ctx context.Context, in finalsRequest) (got finalsResponse, err error) {
+	hold := time.After(holdFor)
 	for late := false; ; {
-		c.mu.Lock()
-		s := c.session
-		if s == nil {
-			c.mu.Unlock()
-			return got, admin.ErrMoved
+		t.c.mu.Lock()
+		f := t.finals
+		got = finalsResponse{Term: t.id, Next: f.first + uint64(len(f.ids))}
+		if got.Known = in.Term == t.id && in.From >= f.first && in.From <= got.Next; got.Known {
+			got.Tickets = slices.Clone(f.ids[in.From-f.first:])
 		}
-		next, news := s.first+uint64(len(s.finals)), s.news
-		got = gotFinals{Session: s.id, Next: next, Known: in.Session == s.id && in.From >= s.first && in.From <= next}
-		if got.Known {
-			got.Tickets = append(got.Tickets, s.finals[in.From-s.first:]...)
-		}
-		c.mu.Unlock()
+		t.c.mu.Unlock()
 		if late || !got.Known || len(got.Tickets) > 0 {
 			return got, nil
 		}
 		select {
-		case <-news:
-		case <-hold.C:
+		case <-f.news:
+		case <-hold:
 			late = true
+		case <-t.ctx.Done():
+			return got, errNotLeader
 		case <-ctx.Done():
 			return got, admin.ErrUnreachable
 		}

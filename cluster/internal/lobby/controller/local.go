@@ -1,0 +1,275 @@
+package controller
+
+import (
+	"context"
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// ticketHold is how long a seat is kept for a player whose ticket was assigned.
+const ticketHold = 15 * time.Second
+
+// HoldSeats replaces that time, for tests.
+func (c *Controller) HoldSeats(d time.Duration) { c.ticketHold.Store(int64(d)) }
+
+// openRequest asks for a node's open matches.
+type openRequest struct {
+	Pending map[string]map[string]time.Duration `json:"pending,omitempty"` // see lobby.Seats.Pending
+}
+
+func (c *Controller) handleOpen(_ context.Context, _ string, in openRequest) (list []lobby.OpenMatch, _ error) {
+	for _, m := range c.host.All() {
+		i := m.Info()
+		if !m.Open() || i.Outcome != 0 {
+			continue
+		}
+		x := lobby.OpenMatch{Match: i.ID, Game: i.Game, Seats: i.Seats, Taken: i.Taken, Fading: fading(i)}
+		x.Locked = i.Locked || c.scheduler.Draining() // or a drained node would never become empty
+		pending, used := m.Reservations(i)
+		for player, left := range in.Pending[i.ID] {
+			if slices.Contains(used, player) || slices.Contains(i.Present, player) {
+				x.Arrived = append(x.Arrived, player)
+			} else if !reserved(pending, player) && time.Since(m.Began) < lobby.ReserveFor && i.Epoch > 1 {
+				m.Reserve(host.Reservation{Player: player, Until: time.Now().Add(left)}) // it was made on another node
+			}
+		}
+		list = append(list, x)
+	}
+	slices.SortFunc(list, func(a, b lobby.OpenMatch) int { return strings.Compare(a.Match, b.Match) })
+	return list, nil
+}
+
+// fading reports whether a match has lost its players, or has waited long for the first one.
+func fading(i *loop.Info) bool {
+	young := i.Phase == loop.Waiting && i.Tick < uint32(i.Hz)*30
+	return i.Online == 0 && !young
+}
+
+func reserved(list []host.Reservation, player string) bool {
+	return slices.ContainsFunc(list, func(r host.Reservation) bool { return r.Player == player })
+}
+
+// handleHold keeps a seat in an open match, if the match will take the player.
+func (c *Controller) handleHold(_ context.Context, _ string, in lobby.Reservation) (out peers.Nothing, err error) {
+	m, err := c.host.Find(in.Match)
+	if err != nil {
+		return out, err
+	}
+	c.reserving.Lock()
+	defer c.reserving.Unlock()
+	i := m.Info()
+	pending, _ := m.Reservations(i)
+	seated := slices.Contains(i.Present, in.Player)
+	switch {
+	case m.Moved():
+		return out, admin.ErrMoved
+	case i.Outcome != 0:
+		return out, admin.ErrOver
+	case !seated && (i.Locked || slices.Contains(i.Removed, in.Player)):
+		return out, admin.ErrClosed
+	case !seated && !reserved(pending, in.Player) && i.Taken+len(pending) >= i.Seats:
+		return out, admin.ErrMatchFull
+	case !m.Reserve(host.Reservation{Player: in.Player, Until: time.Now().Add(lobby.ReserveFor)}):
+		return out, admin.ErrOver
+	}
+	return out, nil
+}
+
+// expectRequest asks for seats in a match from tickets: all or none.
+type expectRequest struct {
+	Match string         `json:"match"`
+	Seats []expectedSeat `json:"seats"`
+}
+
+type expectedSeat struct {
+	Player string `json:"player"`
+	Team   int    `json:"team"` // from 0
+	Ticket string `json:"ticket,omitempty"`
+}
+
+func (c *Controller) handleExpect(_ context.Context, _ string, in expectRequest) (out peers.Nothing, err error) {
+	m, err := c.host.Find(in.Match)
+	if err != nil {
+		return out, err
+	}
+	c.reserving.Lock()
+	defer c.reserving.Unlock()
+	i, until := m.Info(), time.Now().Add(time.Duration(c.ticketHold.Load()))
+	pending, _ := m.Reservations(i)
+	free := freeSeats(m, i, pending)
+	var list []host.Reservation
+	for _, s := range in.Seats {
+		if !reserved(pending, s.Player) {
+			if s.Team < 0 || s.Team >= len(free) || free[s.Team] <= 0 {
+				return out, admin.ErrFull
+			}
+			free[s.Team]--
+		}
+		if i.Outcome != 0 || i.Locked || slices.Contains(i.Removed, s.Player) {
+			return out, admin.ErrClosed
+		}
+		list = append(list, host.Reservation{Player: s.Player, Team: s.Team, Ticket: s.Ticket, Until: until})
+	}
+	if !m.Reserve(list...) {
+		return out, admin.ErrOver
+	}
+	return out, nil
+}
+
+// freeSeats counts by team the seats of a match from tickets that are neither taken, kept nor reserved.
+func freeSeats(m *host.Match, i *loop.Info, pending []host.Reservation) []int {
+	free := layoutOf(m.Labels)
+	seated := 0
+	for _, p := range i.Scores {
+		if p.ID != "" && p.Team > 0 && int(p.Team) <= len(free) && len(free) > 1 && slices.Contains(i.Present, p.ID) {
+			free[p.Team-1]--
+			seated++
+		}
+	}
+	for ; seated < i.Taken && len(free) > 0; seated++ { // the game does not say in which team they play
+		free[slices.Index(free, slices.Max(free))]--
+	}
+	for _, r := range pending {
+		if r.Team < len(free) {
+			free[r.Team]--
+		}
+	}
+	for team := range free {
+		free[team] = max(0, free[team])
+	}
+	return free
+}
+
+// layoutOf returns the team sizes of a match from tickets, or nil for another match.
+func layoutOf(labels map[string]string) (sizes []int) {
+	if labels[QueueLabel] == "" {
+		return nil
+	}
+	for x := range strings.SplitSeq(labels[LayoutLabel], ",") {
+		n, err := strconv.Atoi(x)
+		if err != nil || n < 1 || n > matchmaker.MostSize || len(sizes) >= matchmaker.MaxTeams {
+			return nil
+		}
+		sizes = append(sizes, n)
+	}
+	return sizes
+}
+
+// playingRequest asks which players are in a match from tickets, or were sent to one by another ticket. Other matches do
+// not count: players warm up there while they wait.
+type playingRequest struct {
+	Players []string `json:"players"`
+	Tickets []string `json:"tickets,omitempty"` // of each player
+}
+
+type playingResponse struct {
+	Players []string `json:"players,omitempty"`
+}
+
+func (c *Controller) handlePlaying(_ context.Context, _ string, in playingRequest) (out playingResponse, _ error) {
+	tickets := map[string]string{}
+	for k, player := range in.Players {
+		if tickets[player] = "-"; k < len(in.Tickets) {
+			tickets[player] = in.Tickets[k]
+		}
+	}
+	for _, m := range c.host.All() {
+		i := m.Info()
+		if m.Labels[QueueLabel] == "" || i.Outcome != 0 {
+			continue
+		}
+		pending, _ := m.Reservations(i)
+		for _, player := range i.Playing {
+			pending = append(pending, host.Reservation{Player: player})
+		}
+		for _, r := range pending {
+			if ticket, asked := tickets[r.Player]; asked && ticket != r.Ticket {
+				out.Players = append(out.Players, r.Player)
+			}
+		}
+	}
+	return out, nil
+}
+
+// handleUnused returns the matches from tickets that nobody has entered, each with one of its tickets.
+func (c *Controller) handleUnused(context.Context, string, peers.Nothing) (map[string]string, error) {
+	unused := map[string]string{}
+	for _, m := range c.host.All() {
+		i := m.Info()
+		if pending, _ := m.Reservations(i); len(pending) > 0 && pending[0].Ticket != "" && i.Entered == 0 {
+			unused[i.ID] = pending[0].Ticket
+		}
+	}
+	return unused, nil
+}
+
+type dropRequest struct {
+	Match string `json:"match"`
+}
+
+// handleDrop ends a match from tickets in which nobody is.
+func (c *Controller) handleDrop(_ context.Context, _ string, in dropRequest) (peers.Nothing, error) {
+	if m := c.host.Get(in.Match); m != nil && m.Labels[QueueLabel] != "" && m.Info().Taken == 0 {
+		m.Stop(loop.OverEmpty)
+	}
+	return peers.Nothing{}, nil
+}
+
+// fillReporter tells the leader which matches of this node look for players: when that changes, and once a second so
+// that a new leader learns it and the matches of a dead node are noticed.
+type fillReporter struct {
+	asking map[string]bool // matches that looked for players in the last report
+	last   []lobby.Fill
+	sent   time.Time
+}
+
+func (r *fillReporter) report(c *Controller) {
+	fills, asking := []lobby.Fill(nil), map[string]bool{}
+	matches := slices.DeleteFunc(c.host.All(), func(m *host.Match) bool { return m.Labels[QueueLabel] == "" })
+	slices.SortFunc(matches, func(a, b *host.Match) int { return strings.Compare(a.ID(), b.ID()) })
+	for _, m := range matches {
+		b := c.backfillOf(m)
+		if slices.ContainsFunc(b.Open, func(n int) bool { return n > 0 }) {
+			asking[b.Match] = true
+		}
+		if asking[b.Match] || r.asking[b.Match] {
+			fills = append(fills, lobby.Fill{Queue: m.Labels[QueueLabel], Matches: []matchmaker.Backfill{b}})
+		}
+	}
+	leader := c.Status().Leader
+	if len(fills) == 0 || leader == "" || reflect.DeepEqual(fills, r.last) && time.Since(r.sent) < time.Second-shareEvery/2 {
+		return
+	}
+	ctx, cancel := c.peers.Within(time.Second)
+	defer cancel()
+	if _, err := peers.Call[peers.Nothing](ctx, c.peers, leader, "lobby_fills", fills); err == nil { // else next time
+		r.asking, r.last, r.sent = asking, fills, time.Now()
+	}
+}
+
+// backfillOf says which players a match from tickets looks for. One that has just come to this node looks for none: it
+// does not know who is still on their way.
+func (c *Controller) backfillOf(m *host.Match) matchmaker.Backfill {
+	i := m.Info()
+	b := matchmaker.Backfill{Match: i.ID}
+	if i.Outcome != 0 || i.Phase == loop.Ended || i.Paused || i.Locked || i.Online == 0 ||
+		time.Since(m.Began) < time.Duration(c.ticketHold.Load()) || c.scheduler.Draining() {
+		return b
+	}
+	pending, _ := m.Reservations(i)
+	b.Game, b.Layout, b.Open, b.Region = i.Game, layoutOf(m.Labels), freeSeats(m, i, pending), m.Labels[RegionLabel]
+	b.Skill, _ = strconv.ParseFloat(m.Labels[SkillLabel], 64)       // 0 if it says none
+	_ = json.Unmarshal([]byte(m.Labels[EqualLabel]), &b.Attributes) // likewise
+	return b
+}

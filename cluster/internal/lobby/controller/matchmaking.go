@@ -1,0 +1,256 @@
+package controller
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/cluster/member"
+)
+
+// Labels of matches that were created from tickets.
+const (
+	QueueLabel  = "queue"
+	LayoutLabel = "layout"     // sizes of the teams: 8,8
+	SkillLabel  = "skill"      // mean of those for whom it was created
+	EqualLabel  = "attributes" // those in which all agree, JSON
+	RegionLabel = "region"     // that all share
+)
+
+const (
+	createTime  = 15 * time.Second // to create one match
+	standbyTime = time.Second      // for a new match to find its standby
+	unusedFor   = 10 * time.Second // after an election, matches are looked for that the last leader left behind
+	perCommand  = 1000             // tickets that one command expires, or one call asks about
+)
+
+// cycle runs the matchmaker on the queues that are due, and starts what it proposes.
+func (t *term) cycle() {
+	var due []string
+	t.match(func(m *lobby.Matcher) { due = m.Due(t.now()) })
+	if len(due) > 0 {
+		regions := t.c.regions()
+		t.match(func(m *lobby.Matcher) { m.SetRegions(regions) })
+	}
+	var proposals []lobby.Proposal
+	for _, queue := range due { // one at a time, so that requests get at the matcher in between
+		began := time.Now()
+		t.match(func(m *lobby.Matcher) { proposals = append(proposals, m.Cycle(t.now(), queue)...) })
+		took := time.Since(began)
+		t.c.count(func(k *admin.TicketCounters) {
+			k.Cycles, k.CycleTime, k.LongestCycle = k.Cycles+1, k.CycleTime+took, max(k.LongestCycle, took)
+		})
+	}
+	if len(proposals) > 0 {
+		t.c.peers.Go(func() { t.start(proposals) })
+	}
+	var expired []lobby.Expiry
+	t.match(func(m *lobby.Matcher) { expired = m.Expired() })
+	for list := range slices.Chunk(expired, perCommand) {
+		_, _ = t.commit(lobby.Command{Expire: list}) // else the next leader expires them
+	}
+}
+
+// regions returns where the nodes are.
+func (c *Controller) regions() (names []string) {
+	for _, x := range c.peers.Nodes() {
+		if r := x.Meta.Region; r != "" && x.State == member.Alive && !slices.Contains(names, r) {
+			names = append(names, r)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// start carries out proposals, except those with a player who is in another match: nobody is put into two.
+func (t *term) start(proposals []lobby.Proposal) {
+	playing := t.playing(proposals)
+	for i := range proposals {
+		p := &proposals[i]
+		var busy []string
+		for _, s := range p.Seats {
+			if playing[s.Player] {
+				busy = append(busy, s.Ticket)
+			}
+		}
+		if len(busy) > 0 {
+			t.match(func(m *lobby.Matcher) { m.Defer(t.now(), p, busy) })
+			continue
+		}
+		select {
+		case t.slots <- struct{}{}:
+		case <-t.ctx.Done():
+			return
+		}
+		t.c.peers.Go(func() {
+			defer func() { <-t.slots }()
+			t.play(p)
+		})
+	}
+}
+
+// playing returns the players of proposals who are in a match from tickets, or on their way to one.
+func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
+	var seats []matchmaker.Seat
+	for i := range proposals {
+		seats = append(seats, proposals[i].Seats...)
+	}
+	playing := map[string]bool{}
+	for part := range slices.Chunk(seats, 10*perCommand) {
+		var in playingRequest
+		for _, s := range part {
+			in.Players, in.Tickets = append(in.Players, s.Player), append(in.Tickets, s.Ticket)
+		}
+		// A node that does not answer has no players either.
+		answers, _ := peers.CallAll[playingResponse](t.ctx, t.c.peers, "ticket_playing", in)
+		for _, a := range answers {
+			for _, player := range a.Players {
+				playing[player] = true
+			}
+		}
+	}
+	return playing
+}
+
+// play creates the match of a proposal or reserves seats in a running one, and commits the assignment.
+func (t *term) play(p *lobby.Proposal) {
+	held := false
+	if t.match(func(m *lobby.Matcher) { held = m.Holds(p) }); !held {
+		return
+	}
+	ctx, cancel := context.WithTimeout(t.ctx, createTime)
+	defer cancel()
+	c, a := t.c, p.Assign
+	var err error
+	if a.Match = p.Match; a.Match != "" {
+		a.URL, err = c.expect(ctx, a.Match, p)
+	} else if a.Match, a.URL, err = c.createFor(ctx, p); err != nil && t.ctx.Err() == nil {
+		c.log.Warn("match of a queue not made", "queue", p.Queue, "err", err)
+		c.count(func(k *admin.TicketCounters) { k.Failed++ })
+	}
+	if err != nil {
+		t.match(func(m *lobby.Matcher) { m.Reject(p, err.Error()) })
+		return
+	}
+	switch refusal, err := t.commit(lobby.Command{Assign: &a}); {
+	case err != nil: // it may be committed; if not, the next leader drops the match
+	case refusal != nil && p.Match == "":
+		c.drop(a.Match)
+	case refusal == nil && p.Match == "":
+		c.count(func(k *admin.TicketCounters) { k.Matches++ })
+	case refusal == nil:
+		c.count(func(k *admin.TicketCounters) { k.Fills++ })
+	}
+}
+
+// createFor creates the match of a proposal, with seats reserved for its players.
+func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, url string, err error) {
+	spec := specOf(p)
+	if !slices.Contains(c.regions(), spec.Region) {
+		spec.Region = "" // nodes that do not say where they are may be anywhere
+	}
+	made, err := c.failover.Create(ctx, failover.Order{Match: peers.NewID("m"), Spec: spec})
+	if err != nil {
+		return "", "", err
+	}
+	_, _ = c.expect(ctx, made.ID, p) // the seats are free; this records that the players are on their way
+	c.awaitStandby(ctx, made.ID)
+	return made.ID, made.URL, nil
+}
+
+// awaitStandby waits a little until a new match has a standby: players should not be sent to one that dies with its node.
+func (c *Controller) awaitStandby(ctx context.Context, match string) {
+	others := slices.DeleteFunc(c.peers.Others(), func(id string) bool { return c.peers.Status(id) != peers.Alive })
+	for end := time.Now().Add(standbyTime); len(others) > 1 && time.Now().Before(end) && ctx.Err() == nil; {
+		if r, ok := c.router.Record(match); ok && r.Standby != "" {
+			return
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+}
+
+// specOf says which match a proposal wants.
+func specOf(p *lobby.Proposal) admin.MatchSpec {
+	spec := admin.MatchSpec{
+		Game: p.Game, Region: p.Region, Settings: p.Rules.Settings, TickHz: p.Rules.TickHz, Rounds: p.Rules.Rounds,
+		PauseSeconds: p.Rules.PauseSeconds, Labels: map[string]string{},
+	}
+	maps.Copy(spec.Labels, p.Rules.Labels)
+	var sizes []string
+	for _, n := range p.Layout {
+		sizes = append(sizes, strconv.Itoa(n))
+		spec.Seats += n
+	}
+	spec.Labels[QueueLabel], spec.Labels[LayoutLabel] = p.Queue, strings.Join(sizes, ",")
+	spec.Labels[SkillLabel] = strconv.FormatFloat(p.Skill, 'f', 1, 64)
+	if len(p.Attributes) > 0 {
+		b, _ := json.Marshal(p.Attributes) // strings encode
+		spec.Labels[EqualLabel] = string(b)
+	}
+	if p.Region != "" {
+		spec.Labels[RegionLabel] = p.Region
+	}
+	return spec
+}
+
+// callOwner calls the node that runs a match, and returns that node.
+func (c *Controller) callOwner(ctx context.Context, match, method string, in any) (node string, err error) {
+	r, err := c.router.Running(ctx, match)
+	if err == nil {
+		_, err = peers.Call[peers.Nothing](ctx, c.peers, r.Owner, method, in)
+	}
+	return r.Owner, err
+}
+
+// expect reserves the seats of a proposal in a match, or fails with admin.ErrFull.
+func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal) (url string, err error) {
+	in := expectRequest{Match: match}
+	for _, s := range p.Seats {
+		in.Seats = append(in.Seats, expectedSeat{s.Player, s.Team, s.Ticket})
+	}
+	owner, err := c.callOwner(ctx, match, "ticket_expect", in)
+	return c.peers.URL(owner), err
+}
+
+// drop ends a match that no ticket was assigned to. If that fails the match ends by itself, since nobody comes.
+func (c *Controller) drop(match string) {
+	ctx, cancel := c.peers.Within(peers.CallTime)
+	defer cancel()
+	_, _ = c.callOwner(ctx, match, "ticket_drop", dropRequest{match})
+}
+
+// dropUnused ends the matches that an earlier leader created for tickets that have since ended otherwise.
+func (t *term) dropUnused() {
+	if time.Since(t.began) > unusedFor {
+		return
+	}
+	answers, _ := peers.CallAll[map[string]string](t.ctx, t.c.peers, "lobby_unused", peers.Nothing{})
+	for _, unused := range answers {
+		for match, ticket := range unused {
+			x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.Ticket(ticket) })
+			if x != nil && x.State != matchmaker.Waiting && x.Match != match {
+				t.c.log.Info("a match is not needed: its tickets have got another one", "match", match)
+				t.c.drop(match)
+			}
+		}
+	}
+}
+
+// fill takes a node's report of its matches that look for players.
+func (t *term) fill(_ context.Context, list []lobby.Fill) (peers.Nothing, error) {
+	t.match(func(m *lobby.Matcher) {
+		for _, f := range list {
+			m.Fill(t.now(), f)
+		}
+	})
+	return peers.Nothing{}, nil
+}

@@ -1,0 +1,194 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+)
+
+const (
+	openFresh = 250 * time.Millisecond // how old the reports of open matches may be
+	openTime  = 250 * time.Millisecond // for a node to report
+	openKeep  = 2 * time.Second        // a match that is missing from the reports is still tried for so long
+	holdTime  = 500 * time.Millisecond // for a match's node to confirm a seat
+)
+
+// quickplay is a term's part in finding seats.
+type quickplay struct {
+	refreshing chan struct{} // room for one: full during a refresh; guards refreshed
+	refreshed  time.Time
+
+	mu       sync.Mutex // guards the following
+	seats    *lobby.Seats
+	creating map[string]*creation // by match
+}
+
+// creation is an open match that is being created.
+type creation struct {
+	done chan struct{} // closed when err is set
+	err  error
+}
+
+type seatRequest struct {
+	Game   string `json:"game"`
+	Seats  int    `json:"seats"` // of a match of this game, in case one has to be created
+	Player string `json:"player"`
+}
+
+// Seat reserves a seat for a player in the fullest open match that takes them, and creates a match with so many seats if
+// there is none. A player who asks again gets the same seat. Errors are those of creating a match.
+func (c *Controller) Seat(ctx context.Context, game string, seats int, player string) (match string, err error) {
+	return ask[string](ctx, c, "lobby_seat", seatRequest{game, seats, player})
+}
+
+func (t *term) seat(ctx context.Context, in seatRequest) (match string, err error) {
+	t.refresh()
+	q := &t.quickplay
+	for avoid := []string(nil); ctx.Err() == nil && t.ctx.Err() == nil; {
+		r, made, err := t.pick(in, avoid)
+		if err != nil {
+			return "", apiError(err)
+		}
+		if made != nil {
+			select {
+			case <-made.done:
+				err = made.err
+			case <-ctx.Done(): // the seat stays reserved for the next attempt
+				return "", notNow("a match takes long to create")
+			}
+		}
+		created := err == nil
+		if created {
+			err = t.c.hold(ctx, r)
+		}
+		if err == nil {
+			_, err = t.commit(lobby.Command{Reserve: &r})
+			return r.Match, err
+		}
+		q.mu.Lock()
+		if q.seats.Release(r.Game, r.Player, r.Match); !errors.Is(err, admin.ErrClosed) { // else only for this player
+			q.seats.Close(r.Match)
+		}
+		q.mu.Unlock()
+		if !created {
+			return "", err
+		}
+		if made != nil && len(avoid) > 0 { // do not create one match after the other
+			break
+		}
+		avoid = append(avoid, r.Match)
+	}
+	return "", notNow("no open match has confirmed a seat")
+}
+
+// pick reserves a seat in this term's books. made is not nil while the match is being created.
+func (t *term) pick(in seatRequest, avoid []string) (r lobby.Reservation, made *creation, err error) {
+	q, fresh := &t.quickplay, peers.NewID("m")
+	q.mu.Lock()
+	r = lobby.Reservation{Game: in.Game, Player: in.Player, Match: fresh, At: t.now().UnixNano()}
+	if r, err = q.seats.Reserve(r, in.Seats, avoid); err == nil && r.Match == fresh {
+		q.creating[fresh] = &creation{done: make(chan struct{})}
+	}
+	made = q.creating[r.Match]
+	q.mu.Unlock()
+	if err == nil && r.Match == fresh {
+		t.c.peers.Go(func() { t.createOpen(in.Game, fresh, made) })
+	}
+	return r, made, err
+}
+
+func (t *term) createOpen(game, match string, made *creation) {
+	ctx, cancel := context.WithTimeout(t.ctx, createTime)
+	defer cancel()
+	spec := admin.MatchSpec{Game: game, Labels: map[string]string{host.OpenLabel: "true"}}
+	_, made.err = t.c.failover.Create(ctx, failover.Order{Match: match, Spec: spec})
+	if made.err != nil && t.ctx.Err() != nil {
+		made.err = errNotLeader
+	}
+	q := &t.quickplay
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if delete(q.creating, match); made.err != nil {
+		q.seats.Close(match)
+	}
+	close(made.done)
+}
+
+// hold has a match's node confirm and keep a seat. admin.ErrClosed means that the match does not take this player.
+func (c *Controller) hold(ctx context.Context, r lobby.Reservation) error {
+	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
+	defer cancel()
+	for {
+		rec, err := c.router.Running(ctx, r.Match)
+		if err != nil {
+			return err
+		}
+		owner, _ := c.router.PlayedOn(rec)
+		if x, ok := c.peers.Node(owner); ok && x.Meta.Wire < Wire {
+			return nil // it keeps no seats
+		}
+		if c.peers.Status(owner) != peers.Alive {
+			return admin.ErrUnreachable
+		}
+		once, cancel := context.WithTimeout(ctx, holdTime)
+		_, err = peers.Call[peers.Nothing](once, c.peers, owner, "lobby_hold", r)
+		cancel()
+		if errors.Is(err, admin.ErrUnreachable) {
+			c.peers.Suspect(owner) // a busy node is asked again, a silent one is not
+		} else if !errors.Is(err, admin.ErrMoved) {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+// refresh asks all nodes for their open matches, unless that was done just now. It also tells them the pending
+// reservations, which a node that has taken a match over does not know.
+func (t *term) refresh() {
+	q := &t.quickplay
+	q.refreshing <- struct{}{} // for at most holdTime
+	defer func() { <-q.refreshing }()
+	if time.Since(q.refreshed) < openFresh {
+		return
+	}
+	now := t.now().UnixNano()
+	q.mu.Lock()
+	in := openRequest{q.seats.Pending(now)}
+	q.mu.Unlock()
+	limit := openTime
+	if q.refreshed.IsZero() {
+		limit = holdTime // nothing is known yet
+	}
+	ctx, cancel := context.WithTimeout(t.ctx, limit)
+	defer cancel()
+	answers, _ := peers.CallAll[[]lobby.OpenMatch](ctx, t.c.peers, "lobby_open", in)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, list := range answers {
+		q.seats.Report(now, list)
+	}
+	q.seats.Prune(now - int64(openKeep))
+	q.refreshed = time.Now() // from the last answer on, or every player would wait for a node that does not answer
+}
+
+// renewReservations refreshes while players are on their way, so that their matches stay alive on whichever node.
+func (t *term) renewReservations() {
+	q := &t.quickplay
+	q.mu.Lock()
+	pending := len(q.seats.Pending(t.now().UnixNano())) > 0
+	q.mu.Unlock()
+	if pending {
+		t.refresh()
+	}
+}

@@ -1,5 +1,0 @@
-//go:build !race
-
-package generation
-
-const raceOn = false

@@ -1,6 +1,0 @@
-//go:build race
-
-package generation
-
-// raceOn: the detector slows a single-threaded search down tenfold and finds nothing in it.
-const raceOn = true

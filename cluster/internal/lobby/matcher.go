@@ -1,0 +1,308 @@
+package lobby
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/matchmaker"
+)
+
+// CycleEvery is the time between two calls of Matcher.Due.
+const CycleEvery = 250 * time.Millisecond
+
+const (
+	cycleSize  = 2500 // with each so many tickets a queue skips one more cycle, since a cycle takes longer
+	maxSkip    = 7
+	maxBackoff = 20 // cycles that a queue skips after its matches could not be created
+	maxProblem = 256
+
+	busyFor = 3 * time.Second // until a ticket whose player is in another match is tried again
+	fillFor = 6 * time.Second // a running match asks for players for so long after its node's last report
+)
+
+// Matcher forms matches from the waiting tickets of a State. It is not safe for concurrent use.
+type Matcher struct {
+	origin  string // makes the ids of proposals unique
+	made    int    // queues so far
+	rules   matchmaker.Rules
+	regions []string
+	queues  map[string]*queue
+	tickets map[string]*Ticket // those in the queues
+	expired []Expiry           // not returned by Expired yet
+}
+
+type queue struct {
+	*matchmaker.Queue
+	skip    int // cycles
+	backoff int
+	problem string               // why the last match could not be created
+	fills   map[string]time.Time // when each running match last asked for players
+}
+
+// NewMatcher returns a Matcher without tickets. origin must be unique to it.
+func NewMatcher(origin string) *Matcher {
+	return &Matcher{origin: origin, queues: map[string]*queue{}, tickets: map[string]*Ticket{}}
+}
+
+func (m *Matcher) queue(name string) *queue {
+	q := m.queues[name]
+	if q == nil {
+		m.made++
+		q = &queue{Queue: matchmaker.New(name, m.rules.For(name), m.origin+"-"+strconv.Itoa(m.made))}
+		q.SetRegions(m.regions)
+		m.queues[name] = q
+	}
+	return q
+}
+
+// Observe follows a change of the State: a ticket has been added, or has finished.
+func (m *Matcher) Observe(t *Ticket) {
+	if t.State == matchmaker.Waiting {
+		var r matchmaker.Request
+		_ = json.Unmarshal(t.Request, &r) // Add refuses an empty one
+		r.ID = t.ID
+		m.tickets[t.ID] = t
+		if err := m.queue(t.Queue).Add(time.Unix(0, t.Since), r); err != nil {
+			m.expire(m.queues[t.Queue], t.ID, err.Error())
+		}
+		return
+	}
+	if m.tickets[t.ID] == nil {
+		return
+	}
+	q := m.queues[t.Queue]
+	if held, _ := q.Get(t.ID); held.State == matchmaker.Proposed && held.Proposal == t.Proposal {
+		_, _ = q.Confirm(time.Unix(0, t.Ended), t.Proposal, matchmaker.Assignment{Match: t.Match}) // it is held
+		q.backoff, q.problem = 0, ""
+	}
+	q.Forget(t.ID)
+	delete(m.tickets, t.ID)
+}
+
+// expire takes a ticket out of its queue, for the caller of Expired to commit. The default reason is the queue's.
+func (m *Matcher) expire(q *queue, id, reason string) {
+	if t, ok := q.Get(id); ok && reason == "" {
+		reason = t.Reason
+	}
+	m.expired = append(m.expired, Expiry{Ticket: id, Seq: m.tickets[id].Seq, Reason: reason})
+	q.Forget(id)
+	delete(m.tickets, id)
+}
+
+// Expired returns the tickets that have timed out or no longer suit their queue, each once.
+func (m *Matcher) Expired() (list []Expiry) {
+	list, m.expired = m.expired, nil
+	return list
+}
+
+// SetRules replaces the queue configuration.
+func (m *Matcher) SetRules(now time.Time, rules matchmaker.Rules) {
+	m.rules = rules
+	for name, q := range m.queues {
+		for _, id := range q.SetRules(now, rules.For(name)) {
+			m.expire(q, id, "")
+		}
+	}
+}
+
+// SetRegions says where nodes are; none means anywhere.
+func (m *Matcher) SetRegions(regions []string) {
+	if !slices.Equal(regions, m.regions) {
+		m.regions = regions
+		for _, q := range m.queues {
+			q.SetRegions(regions)
+		}
+	}
+}
+
+// CheckRegions returns matchmaker.ErrInvalid if a queue cannot keep the regions of one more ticket.
+func (m *Matcher) CheckRegions(queue string, players []matchmaker.Player) error {
+	if q := m.queues[queue]; q != nil {
+		return q.CheckRegions(players)
+	}
+	return nil
+}
+
+// Fill is a node's report of its matches from one queue that look for players, or have just stopped looking.
+type Fill struct {
+	Queue   string                `json:"queue"`
+	Matches []matchmaker.Backfill `json:"matches,omitempty"`
+}
+
+// Fill takes such a report.
+func (m *Matcher) Fill(now time.Time, f Fill) {
+	q := m.queue(f.Queue)
+	if q.fills == nil {
+		q.fills = map[string]time.Time{}
+	}
+	for _, b := range f.Matches {
+		if slices.ContainsFunc(b.Open, func(n int) bool { return n > 0 }) && q.SetBackfill(now, b) == nil {
+			q.fills[b.Match] = now
+		} else {
+			q.stopFilling(b.Match)
+		}
+	}
+}
+
+func (q *queue) stopFilling(match string) {
+	q.RemoveBackfill(match)
+	delete(q.fills, match)
+}
+
+// Due returns the queues whose turn it is for a Cycle, and forgets empty ones.
+func (m *Matcher) Due(now time.Time) (names []string) {
+	for name, q := range m.queues {
+		for match, at := range q.fills {
+			if now.Sub(at) > fillFor {
+				q.stopFilling(match)
+			}
+		}
+		q.DiscardChanges()
+		switch {
+		case q.Len() == 0 && len(q.fills) == 0:
+			delete(m.queues, name)
+		case q.skip > 0:
+			q.skip--
+		default:
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Proposal is a match to create, or players for one that runs. Its tickets are held until Assign is committed, or until
+// it is rejected.
+type Proposal struct {
+	matchmaker.Proposal
+	Rules  matchmaker.QueueRules
+	Assign Assign // without Match and URL
+}
+
+// Cycle runs the matchmaker on one queue.
+func (m *Matcher) Cycle(now time.Time, name string) (list []Proposal) {
+	q := m.queues[name]
+	if q == nil {
+		return nil
+	}
+	q.skip = min(q.Len()/cycleSize, maxSkip)
+	made, expired := q.Cycle(now)
+	for _, id := range expired {
+		m.expire(q, id, "")
+	}
+	for _, p := range made {
+		a := Assign{Proposal: p.ID, Layout: p.Layout}
+		for i, s := range p.Seats {
+			if i > 0 && s.Ticket == p.Seats[i-1].Ticket {
+				continue
+			}
+			x := Seated{Ticket: s.Ticket, Seq: m.tickets[s.Ticket].Seq}
+			if len(p.Layout) > 1 {
+				x.Team = s.Team + 1
+			}
+			a.Tickets = append(a.Tickets, x)
+		}
+		list = append(list, Proposal{p, q.Rules(), a})
+	}
+	return list
+}
+
+// Holds reports whether a proposal still holds its tickets.
+func (m *Matcher) Holds(p *Proposal) bool {
+	t, _ := m.Get(p.Tickets[0])
+	return t.Proposal == p.ID
+}
+
+// Defer dissolves a proposal because players of some tickets are in another match. Those tickets rest for a while.
+func (m *Matcher) Defer(now time.Time, p *Proposal, busy []string) {
+	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
+		q.Defer(now.Add(busyFor), busy...)
+	}
+}
+
+// Reject dissolves a proposal whose match could not be created, or had no seats for it.
+func (m *Matcher) Reject(p *Proposal, why string) {
+	switch q := m.queues[p.Queue]; {
+	case q == nil || q.Reject(p.ID) != nil:
+	case p.Match != "":
+		q.stopFilling(p.Match) // it asks again if it still looks for players
+	default:
+		q.backoff = min(max(2*q.backoff, 1), maxBackoff)
+		q.skip, q.problem = q.backoff-1, why[:min(len(why), maxProblem)]
+	}
+}
+
+// Get returns the matchmaker's view of a waiting ticket: whether it is held, and which match it waits for.
+func (m *Matcher) Get(id string) (matchmaker.Ticket, bool) {
+	if t := m.tickets[id]; t != nil {
+		return m.queues[t.Queue].Get(id)
+	}
+	return matchmaker.Ticket{}, false
+}
+
+// Explain says why a ticket waits, or what has become of it. It takes about as long as a cycle of its queue.
+func (m *Matcher) Explain(now time.Time, t *Ticket) matchmaker.Explanation {
+	e := matchmaker.Explanation{State: t.State.String(), Excluded: map[string]int{}, FullMatches: map[string]int{}}
+	switch {
+	case t.State == matchmaker.Assigned:
+		e.Text = "It has match " + t.Match + "."
+	case t.State == matchmaker.Expired:
+		e.Text = "It expired: " + t.Reason + "."
+	case m.tickets[t.ID] == nil:
+		e.Text = "It has just stopped waiting."
+	default:
+		q := m.queues[t.Queue]
+		if e, _ = q.Explain(now, t.ID); q.problem != "" {
+			e.Text += " The last match of this queue could not be made: " + q.problem + "."
+		}
+	}
+	return e
+}
+
+// Summary is what there is in a queue now.
+type Summary struct {
+	Queue     string
+	Game      string // that its rules name; "": the tickets do
+	Waiting   int    // tickets
+	Players   int    // in them
+	Proposed  int    // tickets whose match is being created
+	Backfills int    // running matches that look for players
+	Longest   time.Duration
+	Problem   string // why the last match could not be created
+}
+
+// Summaries returns up to limit queues whose names follow after, sorted, and whether there are more.
+func (m *Matcher) Summaries(now time.Time, after string, limit int) (list []Summary, more bool) {
+	for _, name := range slices.Sorted(maps.Keys(m.queues)) {
+		q := m.queues[name]
+		if name <= after || q.Len() == 0 && len(q.fills) == 0 {
+			continue
+		}
+		if len(list) == limit {
+			return list, true
+		}
+		s := q.Stats()
+		x := Summary{name, q.Rules().Game, s.Waiting, s.Players, s.Proposed, s.Backfills, 0, q.problem}
+		if s.Waiting > 0 {
+			x.Longest = max(0, now.Sub(s.Oldest))
+		}
+		list = append(list, x)
+	}
+	return list, false
+}
+
+// Live returns a page of a queue's tickets, oldest first, as matchmaker.Queue.Live does.
+func (m *Matcher) Live(name string, after uint64, limit int) (list []*Ticket, next uint64) {
+	q := m.queues[name]
+	if q == nil {
+		return nil, 0
+	}
+	ids, next := q.Live(after, limit)
+	for _, id := range ids {
+		list = append(list, m.tickets[id])
+	}
+	return list, next
+}

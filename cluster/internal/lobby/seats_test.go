@@ -1,0 +1,92 @@
+package lobby
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+)
+
+// reserve asks for a seat in a match of four, and returns the match; "new" if one has to be created.
+func reserve(t *testing.T, s *Seats, at time.Duration, player string, avoid ...string) string {
+	t.Helper()
+	r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: "new", At: int64(at)}, 4, avoid)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r.Match
+}
+
+func open(match string, taken int) OpenMatch {
+	return OpenMatch{Match: match, Game: "tag", Seats: 4, Taken: taken}
+}
+
+func TestFullestUsableMatchFirst(t *testing.T) {
+	s := NewSeats(nil)
+	locked, fading := open("locked", 3), open("fading", 3)
+	locked.Locked, fading.Fading = true, true
+	s.Report(0, []OpenMatch{open("one", 1), locked, fading, open("two", 2), open("full", 4), open("kicked", 3)})
+	var got []string
+	for _, player := range []string{"a", "a", "b", "c", "d", "e", "f"} {
+		got = append(got, reserve(t, s, 0, player, "kicked"))
+	}
+	if want := []string{"two", "two", "two", "one", "one", "one", "new"}; !slices.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+}
+
+// A reservation counts until its player arrives or its time is up, across leaders and missing reports.
+func TestReservationsLast(t *testing.T) {
+	s := NewSeats([]Reservation{{Game: "tag", Player: "a", Match: "m"}, {Game: "tag", Player: "b", Match: "m"}})
+	s.Prune(int64(9 * time.Second))
+	m := open("m", 2)
+	m.Arrived = []string{"a"}
+	s.Report(int64(9*time.Second), []OpenMatch{m})
+	if c, d := reserve(t, s, 9*time.Second, "c"), reserve(t, s, 9*time.Second, "d"); c != "m" || d != "new" {
+		t.Errorf("two players, b on the way: c goes to %s, d to %s", c, d)
+	}
+	if e := reserve(t, s, ReserveFor, "e"); e != "m" {
+		t.Errorf("after b's time e goes to %s", e)
+	}
+}
+
+func TestNeverOverbooked(t *testing.T) {
+	rng, s := rand.New(rand.NewPCG(1, 0)), NewSeats(nil)
+	present, coming := map[string][]string{}, map[string]string{}
+	for i := range 3000 {
+		player := fmt.Sprint("p", i)
+		r, _ := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i)}, 4, nil)
+		coming[player] = r.Match
+		for player, match := range coming {
+			if rng.IntN(4) == 0 {
+				present[match] = append(present[match], player)
+				delete(coming, player)
+			}
+			if len(present[match]) > 4 {
+				t.Fatalf("%s has %v", match, present[match])
+			}
+		}
+		if m := open(r.Match, len(present[r.Match])); rng.IntN(3) == 0 {
+			m.Arrived = present[r.Match]
+			s.Report(0, []OpenMatch{m})
+		}
+	}
+	if len(s.places) != 3000/4 {
+		t.Errorf("%d matches for 3,000 players", len(s.places))
+	}
+}
+
+// BenchmarkSeat finds seats among 1,000 open matches.
+func BenchmarkSeat(b *testing.B) {
+	s := NewSeats(nil)
+	for i := range 1000 {
+		s.Report(0, []OpenMatch{{Match: fmt.Sprint("m", i), Game: "tag", Seats: 16, Taken: i % 16}})
+	}
+	for i := 0; b.Loop(); i++ {
+		r := Reservation{Game: "tag", Player: fmt.Sprint("p", i), Match: "new", At: int64(i) * int64(10*time.Millisecond)}
+		if _, err := s.Reserve(r, 16, nil); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package matchmaker
+
+import (
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+	"time"
+)
+
+// The same tickets give the same teams on every processor, also on one that fuses multiplication and addition.
+func TestGoldenTeams(t *testing.T) {
+	rng, sum, now := rand.New(rand.NewPCG(1, 2)), fnv.New64a(), time.Unix(1e9, 0)
+	rules := DefaultRules()
+	rules.Skill = Window{Any: true}
+	for round := range 3000 {
+		q, teams := New("q", rules, "p"), 2+round%3
+		for i := range 8 * teams {
+			p := Player{ID: fmt.Sprint("p", i), Skill: float64(rng.IntN(40)) * 50}
+			if err := q.Add(now, Request{ID: p.ID, Size: 8 * teams, Teams: teams, Players: []Player{p}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		made, _ := q.Cycle(now)
+		fmt.Fprint(sum, made[0].Seats)
+	}
+	if got := sum.Sum64(); got != 0xe1f2ea0d156badb1 {
+		t.Errorf("the teams hash to %#x", got)
+	}
+}
+
+func TestParseExport(t *testing.T) {
+	now, q := time.Unix(1e9, 0), New("q", DefaultRules(), "p")
+	in := Request{ID: "t", Game: "tag", Size: 4, Teams: 2, Players: []Player{
+		{ID: "a", Skill: 1.5, Latency: map[string]int{"eu": 10, "us": 90}, Attributes: map[string]string{"mode": "x", "side": "l"}},
+		{ID: "b", Skill: 7, Latency: map[string]int{"eu": 30}, Attributes: map[string]string{"mode": "x", "side": "r"}},
+	}}
+	if err := q.Add(now, in); err != nil {
+		t.Fatal(err)
+	}
+	exported := q.Export(now.Add(time.Minute), "t")
+	x, r, err := ParseExport(now.Add(time.Minute), exported)
+	again := New("q", DefaultRules(), "p")
+	if err = errors.Join(err, again.Add(x.Since, r)); err != nil || x.State != Waiting {
+		t.Fatal(x, err)
+	}
+	if got := again.Export(now.Add(time.Minute), "t"); !reflect.DeepEqual(got, exported) {
+		t.Errorf("%+v is another ticket", r)
+	}
+	if _, _, err := ParseExport(now, exported[:9]); !errors.Is(err, ErrBytes) {
+		t.Errorf("cut short: %v", err)
+	}
+}
+
+func TestMatchSettingsOfAQueue(t *testing.T) {
+	for in, want := range map[string]string{
+		`{ "a": [1, 2.50, "x y"],` + "\n" + ` "b": {} }`: `{"a":[1,2.50,"x y"],"b":{}}`, `"teams"`: `"teams"`, `7`: `7`,
+	} {
+		r, err := ParseRules([]byte(`{"queues": {"q": {"size": 4.0, "settings" : ` + in + ` , "rounds": 3}}}`))
+		if q := r.For("q"); err != nil || string(q.Settings) != want || q.Size != 4 || q.Rounds != 3 {
+			t.Errorf("%s: %+v, %v", in, q, err)
+		}
+	}
+}

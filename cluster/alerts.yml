@@ -42,6 +42,14 @@ groups:
           summary: Node {{ $labels.instance }} takes no players
           description: Its /readyz, its log and the console say why. A node that was drained on purpose takes players again when it is restarted.
 
+      - alert: OvertimeMatchmakingDown
+        expr: overtime_lobby_available == 0 and overtime_ready == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Tickets, quickplay and idempotency keys fail on {{ $labels.instance }}
+          description: GET /v1/lobby names the cause. Repair the network or start nodes. If hosts are gone for good, POST /v1/lobby/remove-dead-nodes restores the quorum.
+
       - alert: OvertimeMatchesUnprotected
         expr: sum by (job, reason) (overtime_matches_unprotected) > 0
         for: 2m

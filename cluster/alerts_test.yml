@@ -9,6 +9,7 @@ tests:
       - {series: 'up{job="database", instance="d"}', values: '0x90'}
       - {series: 'overtime_players{job="overtime", instance="a"}', values: '100+1x90'}
       - {series: 'overtime_ready{job="overtime", instance="a"}', values: '1x30 0x2 1x57'}
+      - {series: 'overtime_lobby_available{job="overtime", instance="a"}', values: '1x30 0x2 1x20 0 1x35'}
       - {series: 'overtime_cluster_events_total{job="overtime", instance="a", what="member_died"}', values: '0x90'}
       - {series: 'overtime_matches_unprotected{job="overtime", instance="a", reason="no standby"}', values: '0x30 3 0x60'}
       - {series: 'overtime_tick_lateness_seconds_bucket{job="overtime", instance="a", game="arena", le="0.001"}', values: '0+1000x90'}
@@ -73,3 +74,16 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="OvertimeNoNodes"}', value: 1}]
+
+  - name: a ready node has lost the lobby's quorum, and another one is still starting
+    interval: 1m
+    input_series:
+      - {series: 'up{job="overtime", instance="a"}', values: '1x20'}
+      - {series: 'overtime_ready{job="overtime", instance="a"}', values: '1x20'}
+      - {series: 'overtime_lobby_available{job="overtime", instance="a"}', values: '1x10 0x10'}
+      - {series: 'overtime_ready{job="overtime", instance="b"}', values: '_x10 0x10'}
+      - {series: 'overtime_lobby_available{job="overtime", instance="b"}', values: '_x10 0x10'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{labels: '{alertname="OvertimeMatchmakingDown", instance="a"}', value: 1}]

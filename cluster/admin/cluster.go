@@ -13,6 +13,9 @@ var (
 	mClusterTotal  = counter("cluster_events_total", "Things that happened between nodes.", "what")
 	mClusterErrors = counter("cluster_errors_total", "Things that went wrong between nodes.", "what")
 
+	mLobbyAvailable = gauge("lobby_available", "1 while tickets, quickplay and idempotency keys work on this node.")
+	mLobbyVoters    = gauge("lobby_voters", "Nodes that hold the lobby's state, as this node sees them.", "state")
+
 	mWebhookPending   = gauge("webhook_pending", "Results that wait to be delivered.")
 	mWebhookOpen      = gauge("webhook_breaker_open", "1 while the receiver of results is left alone because it failed.")
 	mWebhookDelivered = counter("webhook_delivered_total", "Results delivered.")
@@ -37,8 +40,21 @@ func (p putter) cluster(k *Counters) {
 		labelled(p, mClusterTotal, c.Totals)
 		labelled(p, mClusterErrors, c.Errors)
 	}
+	p.lobby(k.Lobby)
 	p.webhook(k.Webhook)
 	labelled(p, mWebhookFailures, k.WebhookFailures)
+}
+
+func (p putter) lobby(l *LobbyCounters) {
+	if l == nil {
+		return
+	}
+	available := 0.0
+	if l.Available {
+		available = 1
+	}
+	p.value(mLobbyAvailable, available)
+	labelled(p, mLobbyVoters, map[string]int{"reachable": l.Reachable, "unreachable": max(0, l.Voters-l.Reachable)})
 }
 
 func (p putter) webhook(w *WebhookCounters) {

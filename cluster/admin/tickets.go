@@ -2,7 +2,7 @@ package admin
 
 import "time"
 
-// TicketCounters are about matchmaking: those of now are 0 but on the node that has the lobby, the others count what happened while it was on this node.
+// TicketCounters are about matchmaking: those of now are 0 but on the lobby's leader, the others count what happened while it was on this node.
 type TicketCounters struct {
 	Queues    int
 	Waiting   int // tickets
@@ -21,8 +21,8 @@ type TicketCounters struct {
 }
 
 var (
-	mTickets   = gauge("tickets", "Tickets, on the node that has the lobby.", "state")
-	mQueues    = gauge("ticket_queues", "Queues with tickets, on the node that has the lobby.")
+	mTickets   = gauge("tickets", "Tickets, on the lobby's leader.", "state")
+	mQueues    = gauge("ticket_queues", "Queues with tickets, on the lobby's leader.")
 	mBackfills = gauge("ticket_backfills", "Running matches that look for players here.")
 	mTicketEnd = counter("ticket_events_total", "Tickets added, and what became of them.", "what")
 	mMade      = counter("ticket_matches_total", "Matches that were made, filled or could not be made.", "what")

@@ -20,6 +20,23 @@ export function drain(n: NodeInfo): void {
   });
 }
 
+export function removeDeadNodes(): void {
+  ask({
+    title: 'Remove dead nodes?',
+    text:
+      'The nodes that this node cannot reach will count as gone, so that the rest can form a quorum. ' +
+      'Do this only if they are really down: behind a network partition, both sides would match players.',
+    verb: 'Remove them',
+    final: true,
+    run: async () => {
+      const { removed } = await call<{ removed: string[] }>('POST', 'v1/lobby/remove-dead-nodes');
+      feed.lobby.hurry();
+      feed.queues.hurry();
+      return `${count(removed.length, 'node')} removed.`;
+    },
+  });
+}
+
 export function pause(m: Match): void {
   const on = !m.paused;
   ask({

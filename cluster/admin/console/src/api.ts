@@ -12,6 +12,13 @@ export interface NodeInfo {
   not_ready?: string;
 }
 
+export interface Lobby {
+  available: boolean;
+  cause?: string;
+  voters: string[];
+  reachable: number;
+}
+
 export interface Score {
   player?: number;
   id?: string;

@@ -1,6 +1,7 @@
 // The console: what runs in the cluster and what is wrong with it, and the few things that an operator does by hand. It asks the admin API of the
 // node that it is from, which answers for all nodes.
 
+import { removeDeadNodes } from './actions.js';
 import { forgetKey, hasKey, type Refusal, setKey } from './api.js';
 import { sentence } from './ask.js';
 import { byId, count, duration, el, kind, Rows, short, text } from './dom.js';
@@ -33,6 +34,8 @@ function alarms(list: ReturnType<typeof nodes.observe>): Alarm[] {
   const silent = list.filter(nodes.silent).map((n) => short(n.id));
   if (silent.length > 0) all.push(['nodes', `${silent.length === 1 ? 'Node' : 'Nodes'} ${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`, true]);
   for (const n of list) if (n.state === 'joining') all.push(['nodes', `Node ${short(n.id)} is not ready: ${n.not_ready}`, false]);
+  const lobby = feed.lobby.value;
+  if (lobby && !lobby.available) all.push(['nodes', `Matchmaking is unavailable: ${lobby.cause}`, true]);
   const running = feed.matches.value?.matches ?? [];
   const open = running.filter(matches.exposed);
   if (open.length > 0) {
@@ -86,6 +89,8 @@ function draw(): void {
   const list = feed.nodes.value ? nodes.observe(feed.nodes.value, feed.matches.value?.matches ?? [], feed.matches.value?.missing ?? []) : [];
   const all = alarms(list);
   lines.show(all);
+  const lobby = feed.lobby.value;
+  byId('quorum').hidden = !lobby || lobby.available || lobby.reachable >= lobby.voters.length;
   byId('lost').hidden = !lost;
   if (lost) text(byId('lost'), `${sentence(lost.trouble!.message)} What you see is ${duration((Date.now() - lost.answered) / 1000)} old.`);
   document.title = all.length > 0 ? `(${all.length}) Overtime` : 'Overtime';
@@ -117,12 +122,15 @@ function lock(): void {
   byId('key-input').focus();
 }
 
-const every = [feed.nodes, feed.matches, feed.queues, feed.ended, feed.deliveries];
+byId('remove-dead').addEventListener('click', removeDeadNodes);
+
+const every = [feed.nodes, feed.lobby, feed.matches, feed.queues, feed.ended, feed.deliveries];
 
 function look(): void {
   if (locked || document.hidden) return;
   void follow(feed.nodes, true);
   if (!feed.nodes.value) return; // it may ask for a key: that is said once
+  void follow(feed.lobby, true);
   void follow(feed.matches, view === 'matches' || view === 'nodes');
   void follow(feed.queues, view === 'queues');
   void follow(feed.ended, view === 'results');

@@ -1,0 +1,50 @@
+package cluster
+
+import (
+	"net/http"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+)
+
+// lobbyStatus is the lobby as the node that answers sees it.
+type lobbyStatus struct {
+	Available  bool     `json:"available" doc:"tickets, quickplay and idempotency keys work on this node"`
+	Cause      string   `json:"cause,omitempty" doc:"why they do not, for people"`
+	Leader     string   `json:"leader,omitempty" doc:"the node that leads, if it is reachable"`
+	Voters     []string `json:"voters" doc:"the nodes that hold the lobby's state"`
+	Reachable  int      `json:"reachable" doc:"how many of the voters are reachable; a quorum is more than half"`
+	Generation uint64   `json:"generation" doc:"1 for the first lobby, and one more after each recovery without a quorum"`
+}
+
+type removedNodes struct {
+	Removed []string `json:"removed" doc:"the nodes that now count as gone"`
+}
+
+// lobbyRoutes are the operations on the lobby's quorum.
+func (o operator) lobbyRoutes() []admin.Route {
+	return []admin.Route{
+		admin.Op("getLobby", "GET /v1/lobby", http.StatusOK,
+			"Whether matchmaking has a quorum, as this node sees it", o.getLobby),
+		admin.Op("removeDeadNodes", "POST /v1/lobby/remove-dead-nodes", http.StatusOK,
+			"Declare the nodes that this node cannot reach gone, so that the rest form a quorum", o.removeDeadNodes).
+			Fails(admin.ErrDraining),
+	}
+}
+
+func (o operator) getLobby(*admin.Call, struct{}) (lobbyStatus, error) {
+	s := o.lobby.Status()
+	return lobbyStatus{
+		Available: s.Serving, Cause: s.Cause, Leader: s.Leader, Voters: append([]string{}, s.Voters...),
+		Reachable: s.Reachable, Generation: s.Generation,
+	}, nil
+}
+
+func (o operator) removeDeadNodes(c *admin.Call, _ struct{}) (removedNodes, error) {
+	removed, err := o.lobby.RemoveDead(c)
+	return removedNodes{append([]string{}, removed...)}, err
+}
+
+func (o operator) lobbyCounters() *admin.LobbyCounters {
+	s := o.lobby.Status()
+	return &admin.LobbyCounters{Available: s.Serving, Voters: len(s.Voters), Reachable: s.Reachable}
+}

@@ -145,6 +145,20 @@ describe('the console', { concurrency: true }, () => {
     assert.deepEqual(problems, []);
   });
 
+  test('a missing quorum shows its cause, and dead nodes can be removed', async () => {
+    const { page, problems } = await open(390, 844);
+    const cause = 'no quorum (1 of 3 voters reachable)';
+    await page.route('**/v1/lobby', (r) => r.fulfill({ json: { available: false, cause, voters: ['a', 'b', 'c'], reachable: 1 } }));
+    await page.goto(server.admin);
+    await enter(page, KEY);
+    await page.getByText(`Matchmaking is unavailable: ${cause}`).waitFor();
+    await page.getByRole('button', { name: 'Remove dead nodes' }).click();
+    await page.unroute('**/v1/lobby');
+    await confirm(page, 'Remove them', /0 nodes removed/);
+    await page.locator('#quorum').waitFor({ state: 'hidden' });
+    assert.deepEqual(problems, []);
+  });
+
   test('a large cluster in trouble', async () => {
     const node = (id: string, state: NodeInfo['state']): NodeInfo => ({ id, state, region: 'eu', public_url: '', version: '1', matches: 500, players: 4000, load: 0.5 });
     const match = (i: number): Match => ({

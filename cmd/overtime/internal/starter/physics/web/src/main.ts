@@ -1,0 +1,37 @@
+import { bind, connect, Server } from 'overtime-client';
+import Phaser from 'phaser';
+import type { Game } from './game.gen'; // overtime dev rewrites it from game.go
+import { HEIGHT, Pitch, WIDTH } from './pitch';
+
+const element = (id: string) => document.getElementById(id)!;
+
+function showStatus(text: string, ended: boolean): void {
+  element('status').textContent = text || 'Connected';
+  element('status').classList.toggle('online', text === '');
+  element('again').hidden = !ended;
+  element('kick').hidden = ended;
+}
+element('again').onclick = () => location.assign(location.pathname);
+
+// After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
+const server = new Server(location.origin, { playerPerTab: true });
+const place = await server.enter().catch((error: Error) => {
+  showStatus(error.message, true);
+  throw error;
+});
+const match = bind<Game>(connect(place));
+
+match.client.on('status', (s) => showStatus(s.text || (s.next === 'play' ? '' : 'Connecting…'), s.phase === 'ended'));
+match.subscribe((state) => {
+  element('red').textContent = String(state.red);
+  element('blue').textContent = String(state.blue);
+});
+
+export const game = new Phaser.Game({
+  parent: 'pitch',
+  transparent: true,
+  scale: { width: WIDTH, height: HEIGHT, mode: Phaser.Scale.FIT, autoCenter: Phaser.Scale.CENTER_BOTH },
+  input: { activePointers: 2 },
+  audio: { noAudio: true },
+  scene: new Pitch(match, element('kick')),
+});

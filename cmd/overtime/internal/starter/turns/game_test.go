@@ -1,0 +1,26 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// Simulated players join, leave and send random commands. The check fails if the game panics or is not deterministic.
+func TestGame(t *testing.T) {
+	gametest.Check(t, Game(), gametest.Options{})
+}
+
+func TestBotsPlayToTheEnd(t *testing.T) {
+	sim, err := gametest.New(Game(), game.Setup{Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim.Command(sim.Bots(3, 50), []byte("start"))
+	sim.Run(300 * hz)
+	if m := structs.State[Match](sim.Match); !sim.Finished || m.player(m.Turn).Count != m.diceOnTable() {
+		t.Errorf("no winner after five minutes: %+v", m)
+	}
+}

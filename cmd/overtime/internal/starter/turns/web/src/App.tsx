@@ -1,0 +1,89 @@
+import { Server, type TypedMatch } from 'overtime-client';
+import { useMatch, useMessage } from 'overtime-client/react';
+import { memo, useState } from 'react';
+import type { Game, Player, Reveal, State } from './game.gen'; // overtime dev rewrites it from game.go
+
+// After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
+const server = new Server(location.origin, { playerPerTab: true });
+
+export function App() {
+  const { match, state, player, status, result, rejoin } = useMatch<Game>(() => server.enter());
+  const [notice, setNotice] = useState('');
+  useMessage(match, 'notice', (n) => setNotice(n.text));
+
+  // A call fails with the error that the handler in game.go has returned.
+  const attempt = (call: Promise<void>) => call.then(() => setNotice(''), (error: Error) => setNotice(error.message));
+  const connected = status.next === 'play';
+
+  return (
+    <main>
+      <header>
+        <h1>Liar’s dice</h1>
+        <span role="status" className={connected ? 'online' : 'offline'}>
+          {connected ? 'Connected' : status.text || 'Connecting…'}
+        </span>
+      </header>
+      <p className="hint">Bid how many dice on the whole table show a face, or doubt the last bid. Whoever is wrong
+        loses a die.</p>
+      <ul>
+        {state?.players.map((p) => (
+          <Seat key={p.number} player={p} isMe={p.number === player} hasTurn={!result && p.number === state.turn} />
+        ))}
+      </ul>
+      {state?.last && <LastRound reveal={state.last} />}
+      {result && <h2>{result.winner === player ? 'You win!' : `${result.name} wins.`}</h2>}
+      {status.phase === 'ended' && <button onClick={rejoin}>Play again</button>}
+      {match && state && status.phase !== 'ended' && <Moves match={match} state={state} attempt={attempt} />}
+      <p role="alert">{notice}</p>
+    </main>
+  );
+}
+
+// A player who has not changed is the same object as before, so memo skips the render.
+const Seat = memo(({ player, isMe, hasTurn }: { player: Player; isMe: boolean; hasTurn: boolean }) => (
+  <li className={hasTurn ? 'seat turn' : 'seat'}>
+    <span>{isMe ? `${player.name} (you)` : player.name}</span>
+    <span>{Array.from({ length: player.count }, (_, i) => <Die key={i} face={player.dice[i]} />)}</span>
+  </li>
+));
+
+function Die({ face, dim }: { face?: number; dim?: boolean }) {
+  return <span className={face && !dim ? 'die' : 'die dim'}>{face ?? '?'}</span>;
+}
+
+function LastRound({ reveal: { bid, dice, loser } }: { reveal: Reveal }) {
+  return (
+    <section>
+      <p>The doubted bid was {bid.count} × <Die face={bid.face} />. {loser} lost a die.</p>
+      <p>{dice.map((face, i) => <Die key={i} face={face} dim={face !== bid.face} />)}</p>
+    </section>
+  );
+}
+
+interface MovesProps {
+  match: TypedMatch<Game>;
+  state: State;
+  attempt: (call: Promise<void>) => void;
+}
+
+function Moves({ match, state: { turn, bid, seconds }, attempt }: MovesProps) {
+  if (turn === 0) return <button onClick={() => attempt(match.call('start'))}>Start the game</button>;
+  const myTurn = turn === match.player;
+  return (
+    <fieldset disabled={!myTurn}>
+      <h2>{bid ? <>Current bid: {bid.count} × <Die face={bid.face} /></> : 'No bid yet'}</h2>
+      <p className="hint">{myTurn ? 'Your turn' : 'Waiting'}, {seconds} s left</p>
+      <div className="bids">
+        {[1, 2, 3, 4, 5, 6].map((face) => {
+          const count = !bid ? 1 : face > bid.face ? bid.count : bid.count + 1;
+          return (
+            <button key={face} onClick={() => attempt(match.call('bid', { count, face }))}>
+              {count} × <Die face={face} />
+            </button>
+          );
+        })}
+      </div>
+      <button className="doubt" disabled={!bid} onClick={() => attempt(match.call('doubt'))}>Doubt it</button>
+    </fieldset>
+  );
+}

@@ -12,9 +12,9 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
-	"github.com/overtime-server/overtime/game/structs/testdata/sketch"
-	"github.com/overtime-server/overtime/game/structs/testdata/sketchrows"
-	structtag "github.com/overtime-server/overtime/game/structs/testdata/tag"
+	"github.com/overtime-server/overtime/game/structs/internal/sketch"
+	"github.com/overtime-server/overtime/game/structs/internal/sketchrows"
+	structtag "github.com/overtime-server/overtime/game/structs/internal/tag"
 	"github.com/overtime-server/overtime/game/tag"
 	"github.com/overtime-server/overtime/netcode/delta"
 )
@@ -101,9 +101,14 @@ func BenchmarkWire(b *testing.B) {
 // BenchmarkModule reports the size of the prediction module of tag. Run it with -benchtime 1x.
 func BenchmarkModule(b *testing.B) {
 	const root = "github.com/overtime-server/overtime/game/"
-	for name, pkg := range map[string]string{"rows": "tag", "structs": "structs/testdata/tag"} {
+	for name, pkg := range map[string]string{"rows": "tag", "structs": "structs/internal/tag"} {
 		b.Run(name, func(b *testing.B) {
-			source, module := filepath.Join(b.TempDir(), "main.go"), filepath.Join(b.TempDir(), "rules.wasm")
+			dir, err := os.MkdirTemp(".", "_module") // here, because it imports an internal package
+			if err != nil {
+				b.Fatal(err)
+			}
+			defer os.RemoveAll(dir)
+			source, module := filepath.Join(dir, "main.go"), filepath.Join(dir, "rules.wasm")
 			program := fmt.Sprintf("package main\nimport (%q; %q)\nfunc init() { page.Play(tag.Game()) }\nfunc main() {}\n",
 				root+"page", root+pkg)
 			if err := os.WriteFile(source, []byte(program), 0o600); err != nil {

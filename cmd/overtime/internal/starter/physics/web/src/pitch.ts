@@ -29,7 +29,8 @@ export class Pitch extends Phaser.Scene {
     const { match } = this;
     this.drawLines();
     this.ball = this.add.container(0, 0, [this.add.circle(0, 0, 0.6 * METRE, WHITE), this.add.circle(8, 0, 5, 0)]);
-    this.banner = this.add.text(WIDTH / 2, HEIGHT / 3, '', { font: 'bold 72px sans-serif' }).setOrigin(0.5).setDepth(1);
+    this.ball.setDepth(1);
+    this.banner = this.add.text(WIDTH / 2, HEIGHT / 3, '', { font: 'bold 72px sans-serif' }).setOrigin(0.5).setDepth(2);
 
     match.onAdd('players', (p) => this.players.set(p.number, this.createPlayer(p)));
     match.onRemove('players', (p) => {

@@ -28,10 +28,10 @@ func TestDevKeepsPlayers(t *testing.T) {
 	g.edit("speed = 10", "speed = 20")
 	g.says("new rules", 1)
 	g.plays("a number")
-	g.edit(`{Name: "points", Bits: 16}`, `{Name: "points", Bits: 16}, {Name: "rank", Bits: 8}`, "(p.Number), p.Points)", "(p.Number), p.Points, 1)")
+	g.edit("type Player struct {", "type Player struct {\n\tRank uint8 `show:\"all\"`")
 	g.says("new rules", 2)
 	g.plays("a field in a row")
-	g.edit("type match struct {", "type match struct {\n\tWeather int32")
+	g.edit("type Match struct {", "type Match struct {\n\tWeather int32")
 	g.says("Weather is new, and zero", 1)
 	g.plays("a field in the state")
 	g.says("new rules", 3)
@@ -76,12 +76,12 @@ func TestDevTimes(t *testing.T) {
 	g := developGame(t)
 	g.plays("before all")
 	var gaps, seen []time.Duration
-	points := "p.Points"
+	points := "+= int32(before - len(m.Coins))"
 	for i := range runs {
 		g.h.gap.Store(0)
 		next := strconv.Itoa(1000 + i)
-		g.edit("(p.Number), "+points+")", "(p.Number), "+next+")")
-		points = next
+		g.edit("p.Points "+points, "p.Points = "+next)
+		points = "= " + next
 		saved := time.Now()
 		for end := saved.Add(time.Minute); strconv.Itoa(int(g.h.points.Load())) != next; time.Sleep(time.Millisecond) {
 			if time.Now().After(end) {
@@ -204,8 +204,8 @@ func (s *stayer) Frame(c *client.Client, tick uint32) {
 		s.seats.Add(1)
 	}
 	c.View().Each(0, func(_ uint32, row []int32) {
-		if uint32(row[2]) == s.player {
-			s.points.Store(row[3])
+		if uint32(row[1]) == s.player { // the columns are $at, number, x, y and points
+			s.points.Store(row[4])
 		}
 	})
 	if last := s.tick.Swap(tick); tick+30 < last {

@@ -59,6 +59,10 @@ var rules = map[string]rule{
 	"game/gametest": {own: []string{"game", "game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
 	"game/structs":  {own: []string{"game", "game/predict"}, not: append([]string{"time"}, remote...)},
 
+	"game/structs/internal/sketch":     {own: []string{"game", "game/structs"}, not: impure},
+	"game/structs/internal/sketchrows": {own: []string{"game"}, not: impure},
+	"game/structs/internal/tag":        {own: []string{"game", "game/structs"}, not: impure},
+
 	"game/internal/past": {own: []string{"game"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
@@ -187,8 +191,9 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/project":        {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules":        {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop":    {own: []string{"cluster/internal/devtools/sandbox", "game", "game/gametest", "game/journal", "game/structs"}},
-	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
-	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game"}},
+	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project", "netcode/web"}, not: []string{"net", "log"}},
+	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
+	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag"}},
 }

@@ -63,6 +63,12 @@ func newGame(c *server.Call) error {
 	if strings.ContainsAny(cd, " \t") {
 		cd = `"` + cd + `"`
 	}
+	if g.UsesVite() {
+		_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it at http://localhost:5173 while you edit it, run:\n\n"+
+			"  cd %s\n  %s dev\n\nand in a second terminal:\n\n  cd %[2]s\n  cd web\n  npm install\n  npm run dev\n",
+			g.Name, cd, invocation())
+		return err
+	}
 	_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it at http://127.0.0.1:8080 while you edit it, run:\n\n"+
 		"  cd %s\n  %s dev\n", g.Name, cd, invocation())
 	return err

@@ -24,9 +24,9 @@ const pages: { page: Page; loads: number; player: number }[] = [];
 
 before(async () => {
   execFileSync(binary, ['new', game, '--overtime', repo('.')], { stdio: 'ignore' });
-  edit('page/game.js', 'const match = connect', 'const match = window.match = connect');
+  edit('page/game.js', 'bind(connect(place))', 'bind(window.match = connect(place))');
   edit('game.go', 'goal = 20', 'goal = 60000'); // the match must outlast the test
-  edit('game.go', ') See(', ') notYet('); // it starts without prediction
+  edit('game.go', '`show:"predict"`', '`show:"all"` /* not yet */'); // it starts without prediction
   dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0'], { stdio: ['pipe', 'ignore', 'pipe'] });
   dev.stderr!.on('data', (d) => (said += String(d)));
   browser = await launch();
@@ -82,7 +82,7 @@ test('two browsers play while rules change', async () => {
 });
 
 test('rules are played ahead of the server as soon as they are there', async () => {
-  edit('game.go', ') notYet(', ') See(');
+  edit('game.go', '`show:"all"` /* not yet */', '`show:"predict"`');
   await until('new rules', () => times('new rules, ') === 2, BUILD_MS);
   for (const p of pages) await until('rules in the page', async () => (await look(p.page)).ahead, BUILD_MS);
   await play();

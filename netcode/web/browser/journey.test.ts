@@ -145,7 +145,8 @@ async function collect(tab: Tab, goal: number): Promise<void> {
       return [...document.querySelectorAll('.coin[transform]')].map(centre).sort((a, b) => distance(a) - distance(b))[0];
     });
     if (coin) await mouse.move(coin.x, coin.y);
-    return (await points(tab)) >= goal;
+    // The points on screen are predicted, so only the result says that the server has counted the last one.
+    return goal === GOAL ? (await tab.page.locator('#result').textContent()) !== '' : (await points(tab)) >= goal;
   }, PLAY_MS);
   await mouse.up();
 }

@@ -189,6 +189,13 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 	} else {
 		d.say("", "new rules, %d ms after you saved (build %d, start %d, move %d)", ms(saved, time.Now()), ms(began, built), ms(built, ready), ms(ready, time.Now()))
 	}
+	changed, err := rewriteTypes(ctx, d.Project.Root, next.listen)
+	for _, path := range changed {
+		d.say("", "wrote the types in %s", path)
+	}
+	if err != nil && ctx.Err() == nil {
+		d.say("types", "%v", err)
+	}
 	return true
 }
 

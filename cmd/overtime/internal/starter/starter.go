@@ -14,9 +14,10 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/netcode/web"
 )
 
-//go:embed all:common all:mygame all:cards all:arena
+//go:embed all:common all:mygame all:cards all:arena all:turns all:physics
 var files embed.FS
 
 // Template is a game to start from.
@@ -25,12 +26,15 @@ type Template struct {
 	Summary string
 	Dir     string // folder of this package
 	Example string // package below game/ that is copied into the module, from the Overtime that it uses; optional
+	Vite    bool   // the web client is a Vite project in the folder web; it gets a copy of the npm package
 }
 
 // Templates lists the templates. The first is the default.
 var Templates = []Template{
 	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame"},
-	{Name: "cards", Summary: "turn-based", Dir: "cards", Example: "cards"},
+	{Name: "turns", Summary: "turn-based, with React", Dir: "turns", Vite: true},
+	{Name: "physics", Summary: "Box2D, with Phaser", Dir: "physics", Vite: true},
+	{Name: "cards", Summary: "turn-based, on rows", Dir: "cards", Example: "cards"},
 	{Name: "arena", Summary: "the built-in shooter", Dir: "arena", Example: "arena"},
 }
 
@@ -101,6 +105,9 @@ func (g *Game) template() *Template {
 	return nil
 }
 
+// UsesVite reports whether the game's web client needs npm. The game must have passed Check.
+func (g *Game) UsesVite() bool { return g.template().Vite }
+
 // Write writes the module, which must have passed Check. The go command then completes its go.mod.
 func (g *Game) Write() error {
 	t := g.template()
@@ -119,6 +126,15 @@ func (g *Game) Write() error {
 			}
 			return g.write(strings.TrimSuffix(name, ".tmpl"), content)
 		})
+		if err != nil {
+			return err
+		}
+	}
+	if t.Vite {
+		client, err := web.Package()
+		if err == nil {
+			err = g.write("web/overtime-client.tgz", client)
+		}
 		if err != nil {
 			return err
 		}

@@ -6,8 +6,8 @@ import (
 	"github.com/overtime-server/overtime/game/gametest"
 )
 
-// Simulated players join, play, drop and leave. The check fails if the game is not deterministic, or if Save, Load or
-// See loses part of the state.
+// Simulated players join, play, drop and leave. The check fails if the game is not deterministic, or if prediction
+// needs a field that players are not sent.
 func TestGame(t *testing.T) {
 	gametest.Check(t, Game(), gametest.Options{})
 }

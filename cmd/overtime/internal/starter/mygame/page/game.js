@@ -1,4 +1,4 @@
-import { connect, Server } from '/overtime.js';
+import { bind, connect, Server } from '/overtime.js';
 
 const field = document.getElementById('field');
 const status = document.getElementById('status');
@@ -13,24 +13,23 @@ const place = await server.enter().catch((error) => {
   again.hidden = false;
   throw error;
 });
-const match = connect(place);
+const match = bind(connect(place));
 
-match.on('status', (s) => {
-  status.textContent = s.text; // empty while the connection is fine
+match.client.on('status', (s) => {
+  status.textContent = s.next === 'play' ? 'Connected' : s.text || 'Connecting…';
+  status.className = s.next;
   again.hidden = s.next !== 'join' && s.next !== 'stop';
 });
 
-const RESULT = 1; // the kind of message that carries what the game passed to Finish
-match.on('message', (message) => {
-  if (message.kind !== RESULT) return;
-  const { winner } = JSON.parse(new TextDecoder().decode(message.data));
+match.onResult(({ winner }) => {
   result.textContent = winner === match.player ? 'You win!' : `Player ${winner} wins.`;
 });
 
-// Keep one sprite for each row.
-const sprites = new Map();
+// Keep one sprite for each player and each coin.
+const players = new Map();
+const coins = new Map();
 
-function addSprite(id, className, radius) {
+function createSprite(className, radius) {
   const create = (name) => document.createElementNS(field.namespaceURI, name);
   const sprite = create('g');
   const circle = create('circle');
@@ -41,30 +40,34 @@ function addSprite(id, className, radius) {
   sprite.setAttribute('class', className);
   sprite.append(circle, label);
   field.append(sprite);
-  sprites.set(id, sprite);
+  return sprite;
 }
 
-function removeSprite(_row, id) {
-  sprites.get(id).remove();
-  sprites.delete(id);
+function removeSprite(sprites, key) {
+  sprites.get(key).remove();
+  sprites.delete(key);
 }
 
-match.onAdd('coin', (_coin, id) => addSprite(id, 'coin', 10));
-match.onAdd('player', (player, id) => addSprite(id, player.number === match.player ? 'player me' : 'player', 20));
-match.onRemove('coin', removeSprite);
-match.onRemove('player', removeSprite);
+match.onAdd('coins', (coin) => coins.set(coin.id, createSprite('coin', 10)));
+match.onAdd('players', ({ number }) => {
+  players.set(number, createSprite(number === match.player ? 'player me' : 'player', 20));
+});
+match.onRemove('coins', (coin) => removeSprite(coins, coin.id));
+match.onRemove('players', (player) => removeSprite(players, player.number));
 
-// Move the sprites. Other players are interpolated, and the own player is predicted.
+// Move the sprites. The frame is the Match of game.go: other players are interpolated, and the own one is predicted.
+const moveTo = (sprite, { x, y }) => sprite.setAttribute('transform', `translate(${x} ${y})`);
 let me = { x: 0, y: 0 };
 requestAnimationFrame(function draw() {
   requestAnimationFrame(draw);
-  const now = match.moment();
-  for (const row of [...match.each('coin', now), ...match.each('player', now)]) {
-    const sprite = sprites.get(row.id);
-    if (!sprite) continue;
-    sprite.setAttribute('transform', `translate(${row.x} ${row.y})`);
-    sprite.lastChild.textContent = row.points ?? '';
-    if (row.number === match.player) me = row;
+  const frame = match.frame();
+  if (!frame) return;
+  for (const coin of frame.coins) moveTo(coins.get(coin.id), coin);
+  for (const player of frame.players) {
+    const sprite = players.get(player.number);
+    moveTo(sprite, player);
+    sprite.lastChild.textContent = player.points;
+    if (player.number === match.player) me = player;
   }
 });
 
@@ -85,8 +88,7 @@ for (const type of ['pointerdown', 'pointermove', 'pointerup', 'pointerleave']) 
 }
 const toward = (from, to) => Math.max(-1, Math.min(1, (to - from) / 50));
 
-match.controls(() => {
-  const x = target ? toward(me.x, target.x) : held('ArrowRight', 'KeyD') - held('ArrowLeft', 'KeyA');
-  const y = target ? toward(me.y, target.y) : held('ArrowDown', 'KeyS') - held('ArrowUp', 'KeyW');
-  return { axes: [Math.round(x * 32767), Math.round(y * 32767)] };
-});
+match.input(() => ({
+  x: target ? toward(me.x, target.x) : held('ArrowRight', 'KeyD') - held('ArrowLeft', 'KeyA'),
+  y: target ? toward(me.y, target.y) : held('ArrowDown', 'KeyS') - held('ArrowUp', 'KeyW'),
+}));

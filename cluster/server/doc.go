@@ -10,5 +10,5 @@
 // and progress go to standard error. The exit code is 0 on success, 1 if the command ran and found a problem, and 2
 // if the usage or the environment is wrong.
 //
-// To add commands of your own, use a [Program].
+// To add commands or flags of your own, use a [Program].
 package server

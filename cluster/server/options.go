@@ -37,6 +37,9 @@ func (c *Call) serveOptions() *options {
 	c.group("Cluster", func() { o.clusterFlags(c.Flags) })
 	c.group("Limits", func() { o.limitFlags(c.Flags) })
 	c.group("Storage", func() { o.storageFlags(c.Flags) })
+	if c.program.Flags != nil {
+		c.program.Flags(c.Flags)
+	}
 	return o
 }
 

@@ -22,11 +22,18 @@ import (
 // of --listen is that port on all interfaces.
 func Main(cfg cluster.Config) { (&Program{Config: cfg}).Main() }
 
-// Program is a server program with additional commands.
+// Program is a server program with additional commands or flags.
 type Program struct {
 	Name     string         // shown in help and errors; default: the name of the executable
 	Config   cluster.Config // see [Main]
 	Commands []Command      // listed before the built-in commands; one with a built-in name replaces that command
+
+	// Flags defines additional flags of serve. Each is also an environment variable, like the built-in ones. Optional.
+	Flags func(*flag.FlagSet)
+
+	// Setup is called by serve after the flags are parsed and before the node starts, and may change the node's
+	// configuration. Open databases here: main also runs for every health check. Optional.
+	Setup func(context.Context, *cluster.Config) error
 
 	// Tool is set by the overtime command, which works on the source of other games. It is nil in a game's program.
 	// A tool has no default command and ignores PORT.
@@ -53,7 +60,8 @@ type Process struct {
 	Signals <-chan os.Signal // the first requests a graceful shutdown, the second an immediate one; may be nil
 	Hangups <-chan os.Signal // each requests a reload, or reports that the terminal was closed; may be nil
 
-	terminalClosed func() bool // nil: the process has no terminal
+	terminalClosed func() bool      // nil: the process has no terminal
+	ownHangups     <-chan os.Signal // a copy of Hangups, which belongs to the command
 }
 
 // Getenv returns the value of an environment variable, or "" if it is unset.
@@ -111,11 +119,12 @@ func (p *Program) Main() {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	terminalClosed := terminal() // before Notify, which would hide that nohup ignores SIGHUP
-	hangups := make(chan os.Signal, 1)
+	hangups, ownHangups := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP)
+	signal.Notify(ownHangups, syscall.SIGHUP)
 	os.Exit(p.Run(Process{
 		Env: os.Environ(), Stdout: os.Stdout, Stderr: os.Stderr, Signals: signals, Hangups: hangups,
-		terminalClosed: terminalClosed,
+		terminalClosed: terminalClosed, ownHangups: ownHangups,
 	}, p.arguments(signals)))
 }
 
@@ -195,6 +204,9 @@ func (p *Program) call(process Process, cmd *Command, args []string) int {
 	defer cancel()
 	defer cancelForce()
 	go handleSignals(force, process.Signals, cancel, cancelForce) // ends with the command
+	if cmd.Name != "serve" {                                      // which also logs the reason
+		go process.cancelWithTerminal(ctx, cancel)
+	}
 	c := &Call{Process: process, Args: args, Flags: newFlags(cmd.Name), Context: ctx, Force: force, program: p, command: cmd}
 	err := cmd.Run(c)
 	if err == nil || errors.Is(err, flag.ErrHelp) {
@@ -206,6 +218,20 @@ func (p *Program) call(process Process, cmd *Command, args []string) int {
 		fmt.Fprintf(process.Stderr, "%s %s: %s\n", p.name(), cmd.Name, text)
 	}
 	return exit.Code
+}
+
+// cancelWithTerminal calls cancel when the terminal is closed, so that no command stays behind and keeps its port.
+func (p *Process) cancelWithTerminal(ctx context.Context, cancel func()) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-p.ownHangups:
+			if p.terminalClosed() {
+				cancel()
+			}
+		}
+	}
 }
 
 // sameSignal is the time after the first signal in which further signals count as duplicates. A terminal or

@@ -20,6 +20,11 @@ func serve(c *Call) error {
 	if err != nil {
 		return err
 	}
+	if setup := c.program.Setup; setup != nil {
+		if err := setup(c.Context, &cfg); err != nil {
+			return err
+		}
+	}
 	if devBuild && c.Getenv("OVERTIME_DEV") != "" {
 		return cluster.Run(c.Context, cfg) // which takes its orders from overtime dev
 	}

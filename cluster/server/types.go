@@ -20,7 +20,7 @@ func types(c *Call) error {
 		return err
 	}
 	if name == "" && c.program.Tool != nil {
-		return errors.New("no game in this folder: run it in a game's folder, or name a built-in game")
+		return errors.New("missing argument: name a built-in game, or run this in a game's folder")
 	}
 	g, err := c.game(name)
 	if err != nil {

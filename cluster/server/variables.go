@@ -16,6 +16,10 @@ var serviceVariable = regexp.MustCompile(
 // all commands, because one env file may serve several.
 func (c *Call) unknownVariables() (unknown []string) {
 	known := []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
+	c.Flags.VisitAll(func(f *flag.Flag) { known = append(known, variable(f.Name)) })
+	program := *c.program
+	program.Flags = nil // defining them again would reset their values
+	c = &Call{Process: c.Process, Context: c.Context, Force: c.Force, program: &program}
 	commands := c.program.commands()
 	if c.program.Tool == nil {
 		commands = commands[len(c.program.Commands):] // a game's own command might do its work before it calls Parse

@@ -38,7 +38,7 @@ func (tool) Delegate(c *server.Call, dir, optional string) (done bool, err error
 	code, err := develop.Command{Args: args, Game: optional, Stdout: c.Stdout, Stderr: c.Stderr}.Run(c.Context, p)
 	switch {
 	case errors.Is(err, develop.ErrNotRun):
-		fmt.Fprintln(c.Stderr, "using the built-in games instead")
+		fmt.Fprintln(c.Stderr, err)
 		return false, nil
 	case code != 0:
 		err = &server.ExitError{Code: max(code, 1)} // the program has said why

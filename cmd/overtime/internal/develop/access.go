@@ -1,6 +1,7 @@
 package develop
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"net/http"
@@ -33,11 +34,24 @@ func (d *developer) guard(next http.Handler) http.Handler {
 			http.Error(w, fmt.Sprintf("unknown host %q: allow it with overtime dev --allow-hosts", host), http.StatusForbidden)
 			return
 		}
-		if origin := r.Header.Get("Origin"); isLocalOrigin(origin, r) && allowOrigin(w, r, origin) {
-			return
+		if origin := r.Header.Get("Origin"); isLocalOrigin(origin, r) {
+			if allowOrigin(w, r, origin) {
+				return
+			}
+			r = r.WithContext(context.WithValue(r.Context(), originAllowed{}, true))
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// originAllowed is the context key that marks a request whose response already has CORS headers.
+type originAllowed struct{}
+
+// dropGameCORS removes the game's own allowed origin from such a response: browsers reject a header with two values.
+func dropGameCORS(a *http.Response) {
+	if a.Request.Context().Value(originAllowed{}) != nil {
+		a.Header.Del("Access-Control-Allow-Origin")
+	}
 }
 
 // isLocalOrigin reports whether origin is another port of loopback or of the host that the request is for.

@@ -3,6 +3,7 @@ package develop
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -13,7 +14,7 @@ import (
 )
 
 // ErrNotRun says that a game's program did not run a command: it lacks the game, or its Overtime is too old.
-var ErrNotRun = errors.New("the game's program cannot run this command")
+var ErrNotRun = errors.New("not using the game's program")
 
 // noSuchGameCode is the exit code of a program that lacks the game; see cluster/internal/devtools/develop.
 const noSuchGameCode = 4
@@ -29,7 +30,7 @@ type Command struct {
 // program that calls cluster.Run.
 func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err error) {
 	if list, err := p.List(ctx, project.ServerPackage); err != nil || len(list) != 1 || list[0].Error != nil {
-		return 0, ErrNotRun
+		return 0, fmt.Errorf("%w: it depends on an older version of Overtime", ErrNotRun)
 	}
 	tmp, err := os.MkdirTemp("", "overtime-command-")
 	if err != nil {
@@ -60,7 +61,7 @@ func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err
 		running.end(limit)
 	}
 	if exitCode = running.cmd.ProcessState.ExitCode(); exitCode == noSuchGameCode {
-		return 0, ErrNotRun
+		return 0, fmt.Errorf("%w: it has no game %q", ErrNotRun, c.Game)
 	}
 	return exitCode, nil
 }

@@ -29,8 +29,11 @@ func (d *developer) routes() http.Handler {
 				}
 			}
 		},
-		ModifyResponse: d.addOverlay,
-		ErrorLog:       log.New(io.Discard, "", 0),
+		ModifyResponse: func(a *http.Response) error {
+			dropGameCORS(a)
+			return d.addOverlay(a)
+		},
+		ErrorLog: log.New(io.Discard, "", 0),
 	}
 	pass := func(w http.ResponseWriter, r *http.Request) {
 		for d.playing() == nil { // the first build takes its time

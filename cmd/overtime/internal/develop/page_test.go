@@ -34,6 +34,7 @@ func (g *rig) startGame() {
 			_, _ = io.WriteString(w, "<!doctype html><title>Game</title>")
 			return
 		}
+		w.Header().Set("Access-Control-Allow-Origin", "*") // as the client library has
 		_, _ = io.WriteString(w, "host "+r.Host+" origin "+r.Header.Get("Origin"))
 	}))
 	g.t.Cleanup(game.Close)
@@ -166,7 +167,8 @@ func TestLocalOrigins(t *testing.T) {
 		"http://localhost.other.example": false, "null": false,
 	} {
 		_, h, text := g.do("POST", "/v1/guest", "", "Origin", origin)
-		if (h.Get("Access-Control-Allow-Origin") == origin) != local || strings.HasSuffix(text, origin) == local {
+		allowed := strings.Join(h.Values("Access-Control-Allow-Origin"), ", ")
+		if (allowed == origin) != local || strings.HasSuffix(text, origin) == local {
 			t.Errorf("%s: headers %v, the game saw %q", origin, h, text)
 		}
 		status, h, _ := g.do("OPTIONS", "/v1/guest", "", "Origin", origin,

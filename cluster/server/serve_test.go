@@ -1,0 +1,67 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"flag"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/tag"
+)
+
+// Without a command, a game's program serves. Its own flags keep their values, and its own commands are not run.
+func TestServeWithOwnFlags(t *testing.T) {
+	signals := make(chan os.Signal, 1)
+	var database, atSetup, atStart string
+	p := Program{
+		Config: cluster.Config{Games: []game.Def{tag.Game()}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0"},
+		Flags:  func(f *flag.FlagSet) { f.StringVar(&database, "database", "default", "") },
+		Setup: func(_ context.Context, cfg *cluster.Config) error {
+			atSetup = database
+			cfg.Handler = func(*cluster.Node) http.Handler {
+				atStart = database
+				signals <- syscall.SIGTERM
+				return http.NotFoundHandler()
+			}
+			return nil
+		},
+		Commands: []Command{{Name: "migrate", Run: func(*Call) error { t.Error("migrate ran"); return nil }}},
+	}
+	var log bytes.Buffer
+	process := Process{Env: []string{"OVERTIME_DATABASE=live", "OVERTIME_DATABSE=x"}, Stderr: &log, Signals: signals}
+	code := p.Run(process, []string{"--log-level=warn", "--log-format=json"})
+	if code != exitOK || atSetup != "live" || atStart != "live" || strings.Count(log.String(), "OVERTIME_DATAB") != 1 {
+		t.Errorf("exit code %d, flag %q and %q, log:\n%s", code, atSetup, atStart, log.String())
+	}
+}
+
+func TestClosingTheTerminalEndsACommand(t *testing.T) {
+	hangups, closed := make(chan os.Signal), make(chan bool)
+	process := Process{Stderr: io.Discard, ownHangups: hangups, terminalClosed: func() bool { return <-closed }}
+	new(Program).call(process, &Command{Name: "dev", Run: func(c *Call) error {
+		hangups <- syscall.SIGHUP
+		closed <- false
+		hangups <- syscall.SIGHUP
+		if c.Context.Err() != nil {
+			t.Error("a hangup ended the command although its terminal is there")
+		}
+		closed <- true
+		<-c.Context.Done()
+		return nil
+	}}, nil)
+}
+
+func TestRecordingsCannotControlTheTerminal(t *testing.T) {
+	var out bytes.Buffer
+	_ = printReplay(&out, &cluster.ReplayReport{Game: "tag\x1b[2J", End: "over\u009b"}, false)
+	if s := out.String(); !strings.Contains(s, `tag\x1b[2J`) || !strings.Contains(s, `over\u009b`) {
+		t.Errorf("%q", s)
+	}
+}

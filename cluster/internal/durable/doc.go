@@ -1,0 +1,30 @@
+// Package durable keeps matches in a node's data folder, so that they survive a restart and can hibernate.
+//
+// Every match that runs on the node has one file. What the file holds depends on the node:
+//
+//   - On a durable single node it holds the state of every tick. The file is the match's standby: players see a tick
+//     only after it was written (writer.go). A match that hibernates is reduced to its file and a timer (sleep.go).
+//   - Otherwise it is a marker, which only describes the match. After a crash the match is reported as lost.
+//   - When a whole cluster stops, each owner parks its matches: it replaces their markers by their states. Such a file
+//     is the only copy of its match, and becomes a marker again before the match continues (cluster.go).
+//
+// A single node also logs the commands of its lobby (lobby.go).
+//
+// # File format, version 1
+//
+// A file begins with eight bytes: "OVTMTCH" for a match or "OVTLOBY" for the lobby, and the version. Blocks follow. All
+// integers are little-endian.
+//
+//	length   uint32  bytes of the payload
+//	kind     uint8
+//	payload  uint32  CRC-32C of the payload
+//	head     uint32  CRC-32C of the nine bytes before
+//	                 the payload
+//
+// The kinds are listed in format.go. A match file begins with a description. Unless it is a marker, a header and a
+// snapshot follow, and then one record or diff for each tick. Readers skip kinds from 128 up and JSON fields that they
+// do not know. Any other change needs a new version.
+//
+// Files are only appended to. To start over, a file is written under the suffix ".new", and renamed once it is synced.
+// A crash leaves at most an incomplete block at the end, and possibly both files.
+package durable

@@ -1,0 +1,152 @@
+package durable
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+)
+
+const lobbyFile = "lobby.log"
+
+// LobbyLog stores the state of a single node's lobby as a snapshot and the commands after it. Its methods may be called
+// from any goroutine.
+type LobbyLog struct {
+	store  *Store
+	stream *stream
+
+	mu      sync.Mutex // guards the following
+	last    uint64     // number in the stream
+	waiters chan struct{}
+	behind  bool
+}
+
+// OpenLobby returns the lobby's log, which must be closed. It first passes the snapshot of an earlier process to
+// restore, and then each command to apply. What is damaged is set aside.
+func (s *Store) OpenLobby(restore func(snapshot []byte) error, apply func(command []byte)) *LobbyLog {
+	path := filepath.Join(s.cfg.Data, lobbyFile)
+	file, err := readNewest(path, func(file []byte) bool {
+		whole := false
+		_ = scan(file, lobbyMagic, func(kind, []byte) error { whole = true; return nil })
+		return whole
+	})
+	if err == nil {
+		err = readLobby(file, restore, apply)
+	}
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		s.cfg.Log.Error("the lobby's file is damaged, and was set aside: some tickets and idempotency keys are lost",
+			"copy", keepCopy(s.cfg.Data, lobbyFile, file), "err", err)
+	}
+	l := &LobbyLog{store: s, waiters: make(chan struct{})}
+	l.stream = newStream(path, s.cfg.Create, l.diskChanged)
+	l.stream.open()
+	return l
+}
+
+// ForgetLobby removes the lobby's log of an earlier process, which this one will not keep up to date.
+func (s *Store) ForgetLobby() {
+	if s == nil {
+		return
+	}
+	path := filepath.Join(s.cfg.Data, lobbyFile)
+	_, _ = os.Remove(path), os.Remove(path+newSuffix) // usually there is none
+}
+
+func readLobby(file []byte, restore func([]byte) error, apply func([]byte)) error {
+	restored := false
+	err := scan(file, lobbyMagic, func(k kind, payload []byte) error {
+		switch {
+		case k == kindSnapshot && !restored:
+			restored = true
+			return restore(payload)
+		case k == kindCommand && restored:
+			apply(payload)
+			return nil
+		}
+		return errBlock
+	})
+	if restored && errors.Is(err, errTorn) {
+		return nil
+	}
+	return err
+}
+
+// Append logs a command that has just been applied. Where the log has to start over it calls snapshot instead. Calls
+// must not overlap. It does not block.
+func (l *LobbyLog) Append(command []byte, snapshot func() []byte) {
+	var number uint64
+	if l.stream.needsStart() {
+		number = l.stream.start(appendRaw([]byte(lobbyMagic), kindSnapshot, snapshot()))
+	} else {
+		number = l.stream.append(appendRaw(nil, kindCommand, command), true)
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.last = number
+}
+
+// Sync returns when all commands so far survive a power loss. It gives up if the disk fails, or after 250 ms, so that
+// matchmaking continues.
+func (l *LobbyLog) Sync(ctx context.Context) {
+	l.mu.Lock()
+	number := l.last
+	l.mu.Unlock()
+	limit := time.NewTimer(maxDelay)
+	defer limit.Stop()
+	for {
+		l.mu.Lock()
+		changed, behind := l.waiters, l.behind
+		l.mu.Unlock()
+		if behind || l.stream.status().synced >= number {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		case <-limit.C:
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			if l.stream.status().synced < number {
+				l.setBehindLocked(errSlow)
+			}
+			return
+		}
+	}
+}
+
+func (l *LobbyLog) diskChanged() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if p := l.stream.status(); p.err != nil || p.synced == p.written {
+		l.setBehindLocked(p.err)
+	}
+	close(l.waiters)
+	l.waiters = make(chan struct{})
+}
+
+func (l *LobbyLog) setBehindLocked(why error) {
+	if l.behind != (why != nil) {
+		l.behind = why != nil
+		l.store.health.change(why)
+	}
+}
+
+// Close writes what is left, with a new snapshot if the disk has failed before. It waits for a second at most.
+func (l *LobbyLog) Close(snapshot func() []byte) {
+	if l.stream.status().err != nil {
+		l.stream.start(appendRaw([]byte(lobbyMagic), kindSnapshot, snapshot()))
+	}
+	closed := make(chan error, 1)
+	go func() { closed <- l.stream.close(true) }() // ends when the disk responds
+	err := errSlow
+	select {
+	case err = <-closed:
+	case <-time.After(time.Second):
+	}
+	if err != nil {
+		l.store.cfg.Log.Error("the lobby was not saved", "err", err)
+	}
+}

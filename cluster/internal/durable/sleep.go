@@ -1,0 +1,294 @@
+package durable
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+const (
+	// maxSleeping bounds the matches that sleep on a node. Further ones stay awake, and count towards MaxMatches.
+	maxSleeping = 100_000
+	// wakeAgain is about how long a deadline waits when the node is full or the file cannot be read.
+	wakeAgain = 5 * time.Second
+)
+
+// drowsiness decides when a match falls asleep.
+type drowsiness struct {
+	quiet     uint32 // ticks for which it could have slept
+	idleUntil uint32 // loop.Core.IdleUntil after the last tick
+	holding   bool   // operators' commands are held back
+	decided   bool
+}
+
+// doze puts a match to sleep that has been idle for Config.SleepAfter. It is called after each tick. saved says that
+// the disk has kept up.
+func (w *writer) doze(m *host.Match, c *loop.Core, rec *journal.Record, saved bool) {
+	if w.decided {
+		return
+	}
+	hz := uint32(c.Header().Hz)
+	patience := uint32(w.store.cfg.SleepAfter.Seconds() * float64(hz))
+	w.idleUntil = idleUntil(c)
+	switch w.quiet++; {
+	case w.idleUntil == 0 || len(rec.Events) > 0:
+		w.quiet = 0
+	case w.quiet == 1 && w.store.wokeByItself(w.id): // nobody is about to come
+		w.quiet = patience - min(patience, hz)
+	}
+	ready := saved && w.quiet > patience && w.idleUntil > rec.Tick+patience
+	switch {
+	case ready && !w.holding: // the next tick takes what is in the inbox
+		m.HoldOrders()
+		w.holding = true
+	case ready && w.store.addSleeper(w.keeper, m):
+		w.decided = true
+		m.Retire(loop.OverMoved, "asleep")
+	case w.holding:
+		m.TakeOrders()
+		w.holding, w.quiet = false, 0
+	}
+}
+
+// idleUntil keeps a match awake whose NextDeadline panics.
+func idleUntil(c *loop.Core) (tick uint32) {
+	defer func() { _ = recover() }()
+	return c.IdleUntil()
+}
+
+// wakeTime returns when tick until is due, or the zero time if it never is.
+func wakeTime(now time.Time, tick, until uint32, hz int) time.Time {
+	if until == math.MaxUint32 {
+		return time.Time{}
+	}
+	return now.Add(time.Duration(until-tick) * time.Second / time.Duration(hz))
+}
+
+// sleeper is all that stays in memory of a sleeping match.
+type sleeper struct {
+	// static
+	summary []byte   // admin.Match as JSON, which is smaller
+	players []string // who have seats
+
+	// guarded by Store.mu
+	timer *time.Timer
+	busy  chan struct{} // while it falls asleep or wakes; closed afterwards
+	image []byte        // its file, if the disk did not take that
+}
+
+func newSleeper(m admin.Match) *sleeper {
+	z := &sleeper{}
+	for _, p := range m.Roster {
+		z.players = append(z.players, p.ID)
+	}
+	m.Roster, m.Rounds, m.TickMS, m.TickMaxMS = nil, nil, 0, 0
+	m.Sleeping, m.Protected, m.Unprotected = true, true, ""
+	z.summary, _ = json.Marshal(m) // plain data, and JSON that was validated
+	return z
+}
+
+func (z *sleeper) stopTimer() {
+	if z.timer != nil {
+		z.timer.Stop()
+	}
+}
+
+// addSleeper registers a match that is about to fall asleep, and reports false if it may not.
+func (s *Store) addSleeper(k *keeper, m *host.Match) bool {
+	z := newSleeper(s.cfg.Host.Summary(m))
+	z.busy = make(chan struct{})
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stopped || len(s.asleep) >= maxSleeping || s.asleep[k.id] != nil {
+		return false
+	}
+	s.addSleeperLocked(k.id, z)
+	k.sleeper.Store(z)
+	return true
+}
+
+func (s *Store) addSleeperLocked(match string, z *sleeper) {
+	s.asleep[match] = z
+	for _, p := range z.players {
+		s.seats[p] = append(s.seats[p], match)
+	}
+}
+
+// fellAsleep starts the timer of a match. image is its file if that could not be written; then the match wakes soon.
+func (s *Store) fellAsleep(match string, z *sleeper, wake time.Time, image []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if z.image = image; image != nil {
+		wake = time.Now()
+	}
+	s.restLocked(match, z, wake)
+}
+
+func (s *Store) restLocked(match string, z *sleeper, wake time.Time) {
+	if z.busy != nil {
+		close(z.busy)
+		z.busy = nil
+	}
+	if !wake.IsZero() && !s.stopped {
+		z.stopTimer()
+		z.timer = time.AfterFunc(time.Until(wake), func() { s.deadline(match) })
+	}
+}
+
+func (s *Store) forgetSleeper(match string, z *sleeper) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.asleep, match)
+	for _, p := range z.players {
+		if s.seats[p] = slices.DeleteFunc(s.seats[p], func(m string) bool { return m == match }); len(s.seats[p]) == 0 {
+			delete(s.seats, p)
+		}
+	}
+	z.stopTimer()
+	close(z.busy)
+}
+
+func (s *Store) deadline(match string) {
+	if s.wake(s.life, match, true) == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if z := s.asleep[match]; z != nil && !s.stopped {
+		z.timer = time.AfterFunc(wakeAgain/2+rand.N(wakeAgain), func() { s.deadline(match) })
+	}
+}
+
+// wokeByItself reports, once, whether a match was woken for a deadline.
+func (s *Store) wokeByItself(match string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	was := s.unasked[match]
+	delete(s.unasked, match)
+	return was
+}
+
+// Wake continues a match if it sleeps, and returns when it runs or has been given up. The error is an
+// admin.ErrUnreachable if the match exists but cannot run now.
+func (s *Store) Wake(ctx context.Context, match string) error {
+	if s == nil {
+		return nil
+	}
+	return s.wake(ctx, match, false)
+}
+
+func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
+	for tried := false; ; {
+		awake := s.cfg.Host.Count()
+		s.mu.Lock()
+		z := s.asleep[match]
+		var busy chan struct{}
+		var why string
+		switch {
+		case s.pending[match]:
+			why = "the match is being restored"
+		case z == nil:
+		case z.busy != nil:
+			busy = z.busy
+		case s.stopped:
+			why = "the server is stopping"
+		case tried:
+			why = "the file of the sleeping match cannot be read"
+		case awake+s.waking >= s.cfg.MaxMatches:
+			why = "the match is asleep, and the node is full"
+		default:
+			busy, tried = make(chan struct{}), true
+			z.busy = busy
+			s.waking++
+			if byTimer {
+				s.unasked[match] = true
+			}
+			s.work.Go(func() { s.rouse(match, z) })
+		}
+		s.mu.Unlock()
+		if why != "" {
+			return fmt.Errorf("%w: %s", admin.ErrUnreachable, why)
+		}
+		if busy == nil {
+			return nil
+		}
+		select {
+		case <-busy:
+		case <-ctx.Done():
+			return fmt.Errorf("%w: the match takes long to wake", admin.ErrUnreachable)
+		}
+	}
+}
+
+// rouse loads a sleeping match.
+func (s *Store) rouse(match string, z *sleeper) {
+	var known admin.Match
+	_ = json.Unmarshal(z.summary, &known) // newSleeper encoded it
+	c, err := s.load(match, z.image, known)
+	if c != nil {
+		s.resume(match, c)
+	}
+	s.mu.Lock()
+	if s.waking--; err != nil {
+		s.restLocked(match, z, time.Time{})
+	}
+	if err != nil || s.files[match] == nil {
+		delete(s.unasked, match)
+	}
+	s.mu.Unlock()
+	if err == nil {
+		s.forgetSleeper(match, z)
+	}
+}
+
+// Sleeping calls yield for the sleeping matches whose ids come after one, in order, until it returns false.
+func (s *Store) Sleeping(after string, yield func(admin.Match) bool) {
+	var ids []string
+	s.mu.Lock()
+	for id := range s.asleep {
+		if id > after {
+			ids = append(ids, id)
+		}
+	}
+	s.mu.Unlock()
+	slices.Sort(ids)
+	for _, id := range ids {
+		s.mu.Lock()
+		z := s.asleep[id]
+		s.mu.Unlock()
+		var m admin.Match
+		if z != nil && json.Unmarshal(z.summary, &m) == nil && !yield(m) {
+			return
+		}
+	}
+}
+
+// CountSleeping returns the number of sleeping matches.
+func (s *Store) CountSleeping() int {
+	if s == nil {
+		return 0
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.asleep)
+}
+
+// Seated returns the sleeping matches in which a player has a seat.
+func (s *Store) Seated(player string) []admin.Match {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	list := make([]admin.Match, len(s.seats[player]))
+	for i, match := range s.seats[player] {
+		_ = json.Unmarshal(s.asleep[match].summary, &list[i]) // newSleeper encoded it
+	}
+	return list
+}

@@ -1,0 +1,201 @@
+package durable
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// maxWaiting bounds the ticks that are tracked on their way to the disk. Later ones are merged into the last.
+const maxWaiting = 256
+
+// writer is the disk as the standby of a match. It releases a tick when the tick has been written, which is enough to
+// survive the process. Ticks that must survive a power loss are released after a sync: the first one, the end of a
+// round, one that emits an event, and in a game that can hibernate every one in which a player or operator acted.
+// If the disk fails, or takes longer than maxDelay, ticks are released without it and the match is unprotected.
+type writer struct {
+	*keeper
+	exact bool
+
+	// owned by the match's goroutine
+	encoder encoder
+	buf     []byte
+	drowsiness
+
+	// guarded by keeper.mu
+	waiting  []waitingTick // oldest first
+	newest   uint32        // tick
+	events   []Event       // that have not been spooled
+	timer    *time.Timer   // for the oldest waiting tick
+	armed    bool
+	behind   error // why the match is unprotected
+	reported bool  // the match has been given a protection
+	ended    bool
+}
+
+type waitingTick struct {
+	tick   uint32
+	number uint64 // in the stream
+	sync   bool
+	since  time.Time
+}
+
+var _ loop.StateReplica = (*writer)(nil)
+
+// Record and Checkpoint implement loop.Replica. State does their work.
+func (*writer) Record(*journal.Record)    {}
+func (*writer) Checkpoint(uint32, []byte) {}
+
+// State implements loop.StateReplica.
+func (w *writer) State(c *loop.Core, rec *journal.Record) {
+	now, tick, state, sleeps := time.Now(), c.Tick(), c.Save(), c.CanSleep()
+	var emitted []Event
+	if rec != nil && w.store.cfg.Events != nil {
+		for _, e := range c.EmittedAfter(tick - 1) {
+			emitted = append(emitted, newEvent(w.id, w.game, e))
+		}
+	}
+	sync := rec == nil || c.RoundEnded() || len(emitted) > 0 || sleeps && acted(rec)
+
+	w.mu.Lock()
+	w.events = append(w.events, emitted...)
+	var number uint64
+	if rec == nil || w.stream.needsStart() {
+		header := c.Header()
+		w.described.Time, w.encoder.records = now, w.exact && !sleeps
+		w.buf = w.appendEvents(w.encoder.appendStart(w.buf[:0], &w.described, &header, tick, state))
+		number = w.stream.start(w.buf)
+	} else {
+		w.buf = w.buf[:0]
+		for _, e := range emitted { // first, so that no file has the tick without them
+			w.buf = appendJSON(w.buf, kindEvent, e)
+		}
+		w.buf = w.encoder.appendTick(w.buf, rec, state, c.RoundEnded())
+		if tick%w.encoder.hz == 0 {
+			w.buf = appendClock(w.buf, now)
+		}
+		number = w.stream.append(w.buf, sync)
+	}
+	if w.newest = tick; len(w.waiting) < maxWaiting {
+		w.waiting = append(w.waiting, waitingTick{tick, number, sync, now})
+	} else {
+		last := &w.waiting[maxWaiting-1]
+		last.tick, last.number, last.sync = tick, number, last.sync || sync
+	}
+	w.armLocked(now)
+	behind, settled := w.behind != nil, len(w.events) == 0
+	w.mu.Unlock()
+
+	if behind {
+		w.release()
+	}
+	if m := w.match.Load(); m != nil && sleeps && rec != nil {
+		w.doze(m, c, rec, settled && !behind)
+	}
+}
+
+// acted reports whether a tick has events that a player or operator will see confirmed.
+func acted(rec *journal.Record) bool {
+	return slices.ContainsFunc(rec.Events, func(e journal.Event) bool { return e.Kind != journal.EventSpend })
+}
+
+// armLocked makes sure that release runs when the oldest waiting tick is overdue.
+func (w *writer) armLocked(now time.Time) {
+	if w.armed || w.ended || w.behind != nil || len(w.waiting) == 0 {
+		return
+	}
+	w.armed = true
+	left := maxDelay - now.Sub(w.waiting[0].since)
+	if w.timer != nil {
+		w.timer.Reset(left)
+		return
+	}
+	w.timer = time.AfterFunc(left, func() {
+		w.mu.Lock()
+		w.armed = false
+		w.mu.Unlock()
+		w.release()
+	})
+}
+
+// release lets the ticks go that need not wait any longer. Any goroutine.
+func (w *writer) release() {
+	m := w.match.Load()
+	if m == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.ended {
+		return
+	}
+	p, now := w.stream.status(), time.Now()
+	done := 0
+	for _, t := range w.waiting {
+		if t.number > p.written || t.sync && t.number > p.synced {
+			break
+		}
+		done++
+	}
+	why := p.err
+	if done < len(w.waiting) && now.Sub(w.waiting[done].since) >= maxDelay {
+		why = cmp.Or(why, errSlow)
+	}
+	w.protectLocked(m, why)
+	switch { // under the lock, because the last call of Release counts; it does not block
+	case why != nil:
+		m.Release(w.newest)
+	case done > 0:
+		m.Release(w.waiting[done-1].tick)
+	}
+	w.waiting = slices.Delete(w.waiting, 0, done)
+	w.armLocked(now)
+}
+
+// protectLocked shows whether the disk protects the match.
+func (w *writer) protectLocked(m *host.Match, why error) {
+	changed := (why == nil) != (w.behind == nil)
+	if changed {
+		w.store.health.change(why)
+	}
+	if w.behind = why; !changed && w.reported {
+		return
+	}
+	w.reported = true
+	if why == nil {
+		m.SetProtection(host.Protection{Protected: true})
+	} else {
+		m.SetProtection(host.Protection{Reason: "disk", Text: "it is not being saved: " + why.Error()})
+	}
+}
+
+// spooled notes that an event need not be sent again after a restart.
+func (w *writer) spooled(id string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.events = slices.DeleteFunc(w.events, func(e Event) bool { return e.ID == id })
+	w.stream.append(appendRaw(nil, kindSpooled, []byte(id)), false)
+}
+
+// appendEvents carries the events that have not been spooled into a new file. keeper.mu must be held.
+func (w *writer) appendEvents(b []byte) []byte {
+	for _, e := range w.events {
+		b = appendJSON(b, kindEvent, e)
+	}
+	return b
+}
+
+func (w *writer) end() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.ended = true; w.timer != nil {
+		w.timer.Stop()
+	}
+	if w.behind != nil {
+		w.store.health.change(nil)
+	}
+}

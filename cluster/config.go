@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"github.com/overtime-server/overtime/cluster/internal/address"
+	"github.com/overtime-server/overtime/cluster/internal/durable"
 	"github.com/overtime-server/overtime/cluster/internal/text"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
@@ -51,6 +52,7 @@ type Config struct {
 	Bots    int                      // bots that play the first game here, round after round, as quickplay sends them; they need guests
 
 	Data           string        // directory for the node's key and for results; default: nothing is kept
+	Durable        bool          // matches survive a restart and can hibernate, see DURABLE.md; it needs Data
 	SecretFile     string        // keys that sign players' tokens, one base64 key of 32 bytes a line; default: the node's own, kept in Data
 	Record         string        // directory for journals of all matches, one file each; default: none are written
 	RecordMaxBytes int64         // of all recordings in Record: beyond, the oldest are removed; default: none are
@@ -88,8 +90,9 @@ type Config struct {
 
 	Log *slog.Logger // default: slog.Default
 
-	net        network       // tests put a simulated one here
-	recordLast time.Duration // of each match Record keeps only so much; 0: all
+	net        network        // tests put a simulated one here
+	disk       durable.Config // tests set SleepAfter and Create
+	recordLast time.Duration  // of each match Record keeps only so much; 0: all
 
 	moved func()            // called when a stop has moved the matches away; may be nil
 	ahead map[string]string // hashes of the games' rules for browsers, where overtime dev serves them; nil: they are in Rules
@@ -103,6 +106,7 @@ type Webhook struct {
 	URL        string // http or https; "": results are delivered nowhere. It needs Config.Data, where they are kept until then
 	SecretFile string // file with the secret, at least 16 bytes; white space around it is ignored
 	AtOnce     int    // deliveries on their way at a time, 1 to 4; default 2
+	Events     bool   // also deliver the events of game.Tick.Emit, whose bodies have "type": "event"
 
 	transport http.RoundTripper // tests put one here; nil: the machine's
 }

@@ -18,6 +18,7 @@ type Match struct {
 	Seats    int               // players that fit, up to 255, or more if the game takes more
 	Rounds   int               // after which the match is over; 255: it goes on for as long as somebody is there
 	Pause    time.Duration     // between two rounds, whole seconds
+	SeatHold time.Duration     // for which the seat of a player without a connection is kept, whole seconds
 	Settings []byte            // the game's own, JSON
 	Labels   map[string]string // the caller's own; open: true lets quickplay send players here
 	Key      string            // a call with the key of an earlier one returns that one's match; default: none
@@ -51,6 +52,7 @@ var ErrGuestToken = playerapi.ErrGuestToken
 func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 	spec := admin.MatchSpec{
 		Game: m.Game, Seats: m.Seats, Rounds: m.Rounds, PauseSeconds: int(m.Pause / time.Second), Labels: map[string]string{},
+		SeatHoldSeconds: int((m.SeatHold + time.Second - 1) / time.Second),
 	}
 	maps.Copy(spec.Labels, m.Labels)
 	if len(m.Settings) > 0 {

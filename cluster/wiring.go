@@ -67,12 +67,17 @@ func (n *Node) newPeers() *peers.Peers {
 // given here.
 func (n *Node) wire(origins *netcode.Origins) {
 	log, limit, local := n.cfg.Log, n.cfg.maxMatches(), localMatches{n}
-	n.router = routing.New(routing.Config{Peers: n.peers, Log: log, Local: local, Wake: n.notify})
+	n.router = routing.New(routing.Config{
+		Peers: n.peers, Log: log, Local: local, Wake: n.notify,
+		Wanted:     func(ctx context.Context, match string) error { return n.durable.Wake(ctx, match) },
+		Restarting: func() bool { return n.durable.Restarting() },
+	})
 	n.host = host.New(host.Config{
 		Peers: n.peers, Edge: n.edge, Keys: n.keys, Games: n.cfg.Games, Stats: n.stats, Recordings: n.recordings, SeatHold: n.cfg.SeatHold,
-		Empty: n.cfg.EmptyAfter, Log: log, Absent: local.absent, Locate: n.router.Owner, Ended: local.ended, Elsewhere: n.router.Elsewhere,
+		Empty: n.cfg.EmptyAfter, Log: log, Absent: local.absent, Locate: n.router.Owner, Ended: local.ended, Elsewhere: n.continuesElsewhere,
 		Result: func(match string) (admin.Match, bool) { r, ok := n.results.Get(match); return r.Match, ok },
 	})
+	n.wireDurable()
 	n.scheduler = scheduler.New(scheduler.Config{
 		Peers: n.peers, Host: n.host, Region: n.cfg.Region, MaxMatches: limit, MaxPlayers: n.cfg.maxPlayers(),
 		Connections: func() int { return int(n.edge.Stats().Connections.Load()) },
@@ -81,7 +86,7 @@ func (n *Node) wire(origins *netcode.Origins) {
 	})
 	n.failover = failover.New(failover.Config{
 		Peers: n.peers, Router: n.router, Host: n.host, Scheduler: n.scheduler, Log: log, MaxMatches: limit,
-		Available: n.cfg.TwoNodes == TwoNodesAvailable, Made: local.made,
+		Available: n.cfg.TwoNodes == TwoNodesAvailable, Made: local.made, Park: n.parking(),
 	})
 	n.lobby.Connect(n.router, n.host, n.scheduler, n.failover)
 	var own http.Handler

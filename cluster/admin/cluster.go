@@ -5,6 +5,7 @@ var (
 	mAdminRefused = counter("admin_requests_refused_total", "Requests of operators refused for who made them, by type of problem.", "reason")
 	mReady        = gauge("ready", "1 while players may be sent to this node, as /readyz says.")
 	mCrowded      = counter("idle_connections_refused_total", "Connections refused because too many were open that had not become players.")
+	mSleeping     = gauge("matches_sleeping", "Matches that hibernate.")
 	mUnprotected  = gauge("matches_unprotected", "Running matches that would not survive the death of their node, by reason.", "reason")
 
 	mMembers       = gauge("cluster_members", "Nodes that this node knows of.", "state")
@@ -32,6 +33,7 @@ func (p putter) cluster(k *Counters) {
 	}
 	p.value(mReady, ready)
 	p.value(mCrowded, float64(k.Crowded))
+	p.value(mSleeping, float64(k.Sleeping))
 	labelled(p, mUnprotected, k.Unprotected)
 	if c := k.Cluster; c != nil {
 		labelled(p, mMembers, c.Members)

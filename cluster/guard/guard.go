@@ -38,13 +38,16 @@ type Guard struct {
 
 // Birth makes the guard of the first owner, on the node where a match is created: epoch 1 is [Self], nothing logged. The actions say
 // ActPublish and ActNeed, but not ActOwn: the match is being created already.
-func Birth(cfg Config, now int64) (*Guard, error) {
+func Birth(cfg Config, now int64) (*Guard, error) { return BirthAt(cfg, 1, now) }
+
+// BirthAt is Birth for a match that continues from its only copy. epoch must be later than all that the match has had.
+func BirthAt(cfg Config, epoch uint32, now int64) (*Guard, error) {
 	g, err := newGuard(cfg)
 	if err != nil {
 		return nil, err
 	}
-	g.list = List{Epoch: 1, Since: 1, Owner: g.cfg.Self}
-	g.term, g.owning, g.dirty = 1, true, true
+	g.list = List{Epoch: epoch, Since: epoch, Owner: g.cfg.Self}
+	g.term, g.owning, g.dirty = epoch, true, true
 	g.settle(now)
 	return g, nil
 }

@@ -131,6 +131,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 
 func (o *options) storageFlags(f *flag.FlagSet) {
 	f.StringVar(&o.Data, "data", o.Data, "`DIR` for the signing key and match results; without it nothing is stored")
+	f.BoolVar(&o.Durable, "durable", o.Durable,
+		"save running matches in --data, so that they continue after a restart and can hibernate")
 	f.StringVar(&o.Record, "record", o.Record, "`DIR` for match recordings, which the replay command reads")
 	f.Var((*bytesValue)(&o.RecordMaxBytes), "record-max-size",
 		"delete the oldest recordings above this total `SIZE`, such as 20GB")
@@ -139,6 +141,8 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 		"`URL` that match results are posted to; requires --data and --webhook-secret-file")
 	f.StringVar(&o.Webhook.SecretFile, "webhook-secret-file", o.Webhook.SecretFile,
 		"`FILE` with the secret that signs webhook requests, at least 16 bytes")
+	f.BoolVar(&o.Webhook.Events, "webhook-events", o.Webhook.Events,
+		"also post the events that games emit to --webhook")
 	f.IntVar(&o.Webhook.AtOnce, "webhook-at-once", cmp.Or(o.Webhook.AtOnce, 2),
 		"maximum number of concurrent webhook requests, 1 to 4")
 }
@@ -186,6 +190,9 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 			return cfg, fmt.Errorf("--seats %d: %s takes 1 to %d players", o.seats, g.Name, g.SeatLimit())
 		}
 		g.Seats = o.seats
+	}
+	if cfg.Data == "" && !c.given("durable") {
+		cfg.Durable = false // a program's default applies where there is a data folder
 	}
 	return cfg, validate(&cfg)
 }
@@ -240,6 +247,8 @@ func validate(cfg *cluster.Config) error {
 		{"admin-tls-cert", "admin-tls-key", cfg.AdminTLSCert != "" && cfg.AdminTLSKey == ""},
 		{"admin-tls-key", "admin-tls-cert", cfg.AdminTLSKey != "" && cfg.AdminTLSCert == ""},
 		{"gossip", "secret-file, with the same keys on all nodes", cfg.Gossip != "" && cfg.SecretFile == ""},
+		{"durable", "data", cfg.Durable && cfg.Data == ""},
+		{"webhook-events", "webhook", cfg.Webhook.Events && cfg.Webhook.URL == ""},
 		{"join", "gossip", len(cfg.Join) > 0 && cfg.Gossip == ""},
 		{"bots", "guests=true, because bots play as guests", cfg.Bots > 0 && cfg.NoGuests},
 	} {

@@ -124,6 +124,10 @@ var rules = map[string]rule{
 	"cluster/internal/results":              {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "netcode/token"}},
 
 	"cluster/internal/host": {own: []string{"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "netcode", "netcode/token"}},
+	"cluster/internal/durable": {own: []string{
+		"cluster/admin", "cluster/internal/devtools/sandbox", "cluster/internal/disk", "cluster/internal/host",
+		"cluster/internal/statediff", "game", "game/journal", "game/loop",
+	}, not: []string{"net"}},
 	"cluster/internal/failover": {own: []string{
 		"cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/member", "cluster/replica",
@@ -163,6 +167,7 @@ var rules = map[string]rule{
 		"cluster/internal/listener/autotls", "cluster/internal/listener/certificate",
 		"cluster/internal/lobby", "cluster/internal/lobby/controller",
 		"cluster/internal/disk",
+		"cluster/internal/durable",
 		"cluster/internal/failover",
 		"cluster/internal/host",
 		"cluster/internal/peers",

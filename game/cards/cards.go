@@ -1,5 +1,8 @@
 // Package cards is a turn-based game: players get rid of their cards one by one, each on one of its suit or rank. It has no controls, only
 // commands; a hand is seen by its owner alone; what happens is told in words; and it ends with a result.
+//
+// With the settings {"turn_seconds": 86400} and a long seat hold, a match can be played over days. It hibernates while
+// nobody is connected, and emits the event "turn" so that a backend can notify the player.
 package cards
 
 import (
@@ -12,7 +15,7 @@ import (
 
 const (
 	hz       = 10
-	patience = 20 * hz // ticks that a player may think
+	patience = 20 * hz // ticks that a player may think, unless the settings say otherwise
 	deal     = 5       // cards for each player
 	start    = 3 * hz  // ticks that two players wait for others
 )
@@ -50,6 +53,8 @@ type match struct {
 	Turn       int    // whose turn it is, in Players
 	Since      uint32 // tick in which the turn, or the wait for players, began
 	News       string
+
+	patience uint32 // from the settings, and so not saved
 }
 
 // Game returns the definition of the game.
@@ -61,9 +66,34 @@ func Game() game.Def {
 			{Name: "player", Fields: []game.Field{{Name: "name", Bits: 32, Text: true}, {Name: "cards", Bits: 6}}},
 			{Name: "card", Fields: []game.Field{{Name: "fits", Bits: 1}}},
 		},
-		New:   func(game.Setup) (game.Match, error) { return &match{News: "Waiting for players"}, nil },
+		New:   newMatch,
 		Brain: func(game.BrainSetup) game.Brain { return &brain{} },
 	}
+}
+
+func newMatch(s game.Setup) (game.Match, error) {
+	m := &match{News: "Waiting for players", patience: patience}
+	var settings map[string]any
+	_ = json.Unmarshal(s.Settings, &settings) // other settings have no effect
+	if v, given := settings["turn_seconds"]; given {
+		seconds, _ := v.(float64)
+		if seconds < 1 || seconds > game.MaxSeatHold {
+			return nil, fmt.Errorf("%w: turn_seconds is %v, want 1 to %d", game.ErrSettings, v, game.MaxSeatHold)
+		}
+		m.patience = uint32(seconds) * uint32(s.Hz)
+	}
+	return m, nil
+}
+
+// NextDeadline implements game.Sleeper. It mirrors the timeouts at the end of Step.
+func (m *match) NextDeadline() uint32 {
+	switch {
+	case m.Pile == nil && len(m.Players) >= 2:
+		return m.Since + start + 1
+	case m.Pile != nil && len(m.Players) > 0:
+		return m.Since + m.patience + 1
+	}
+	return 0
 }
 
 func (m *match) Step(t *game.Tick) {
@@ -87,7 +117,7 @@ func (m *match) Step(t *game.Tick) {
 	switch {
 	case m.Pile == nil && len(m.Players) >= 2 && (len(m.Players) == 4 || t.N-m.Since > start):
 		m.deal(t)
-	case m.Pile != nil && len(m.Players) > 0 && t.N-m.Since > patience:
+	case m.Pile != nil && len(m.Players) > 0 && t.N-m.Since > m.patience:
 		m.obey(t, "draw")
 	}
 }
@@ -130,6 +160,8 @@ func (m *match) draw(t *game.Tick) card {
 // next begins the turn of a player.
 func (m *match) next(t *game.Tick, i int, news string) {
 	m.Turn, m.Since, m.News = i%len(m.Players), t.N, news
+	turn, _ := json.Marshal(map[string]string{"player_id": m.Players[m.Turn].ID})
+	t.Emit("turn", turn)
 }
 
 // obey does what the player whose turn it is says: "draw", or "play" and a card. Anything else has no effect.
@@ -205,7 +237,13 @@ func (m *match) Rows(r *game.Rows) {
 }
 
 func (m *match) Save(b []byte) []byte { return game.SaveJSON(b, m) }
-func (m *match) Load(b []byte) error  { return game.LoadJSON(b, m) }
+
+func (m *match) Load(b []byte) error {
+	patience := m.patience
+	err := game.LoadJSON(b, m)
+	m.patience = patience
+	return err
+}
 
 // brain plays the first card that fits, after a second's thought.
 type brain struct{ thoughts int }

@@ -88,6 +88,7 @@ func Check(t testing.TB, def game.Def, o Options) {
 //   - Load of truncated, extended or random bytes returns an error (flipped bits may load), and never panics;
 //   - where the match is a game.Seer: what See leads a player's client to foresee 200 ms ahead comes true, alone in every field, and among 16 players
 //     in where they are, 10,000 times;
+//   - where the match is a game.Sleeper: while no player is connected, nothing happens before NextDeadline;
 //   - all of that holds for matches that begin with what another version of the rules saved, for every version in Def.Loads.
 //
 // A game with Def.Exact unset is not held to equal bytes in two runs, all else is checked.
@@ -98,7 +99,11 @@ func Verify(def game.Def, o Options) error {
 	o = o.withDefaults(def)
 	for i := range o.Runs {
 		setup := game.Setup{Seed: o.Seed + uint64(i), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings}
-		if err := verifyRun(def, setup, o); err != nil {
+		err := verifyRun(def, setup, o)
+		if err == nil {
+			err = verifySleep(def, setup, o)
+		}
+		if err != nil {
 			return fmt.Errorf("game %s, seed %d: %w", def.Name, setup.Seed, err)
 		}
 	}

@@ -22,6 +22,7 @@ type Sim struct {
 	Ended    bool
 	Messages int       // reliable messages sent, one per recipient channel
 	Sent     []Message // those of the last tick
+	Emitted  []Emitted // events for the backend, of all ticks
 	Locked   bool      // what the rules gave to Tick.Lock
 	Finished bool      // ended by Tick.Finish: no further round would follow
 	Kicked   []uint32  // players whom the rules asked to remove; they are gone after the tick

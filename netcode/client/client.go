@@ -154,7 +154,9 @@ func (c *Client) run(ctx context.Context) error {
 		}
 		pause := time.Duration(0)
 		if step.wait >= 0 {
-			pause = wait.wait(step.wait)
+			limited := wait
+			limited.most = min(wait.most, wait.outageLimit(c.now()-plan.since))
+			pause = limited.wait(step.wait)
 		}
 		c.lost(&end, pause)
 		if pause > 0 && !c.sleep(ctx, pause) && ctx.Err() != nil {

@@ -332,10 +332,10 @@ func TestGiveUp(t *testing.T) {
 		n.down.Store(true)
 		c.Cut()
 		err := <-done
-		if d := time.Since(start); !errors.Is(err, ErrGaveUp) || d < 60*time.Second || d > 66*time.Second {
+		if d := time.Since(start); !errors.Is(err, ErrGaveUp) || d < 300*time.Second || d > 306*time.Second {
 			t.Errorf("ended after %v with %v", d, err)
 		}
-		if n.dials.Load() < 15 || n.dials.Load() > 80 {
+		if n.dials.Load() < 100 || n.dials.Load() > 250 {
 			t.Errorf("%d attempts", n.dials.Load())
 		}
 	})

@@ -47,9 +47,10 @@ type Config struct {
 	DialTimeout time.Duration
 	// Silence is how long nothing may come from the server, which pings every 5 s, before the connection is given up; default 10 s.
 	Silence time.Duration
-	// GiveUp is how long the client tries to come back before Run returns ErrGaveUp; default 60 s, as long as a seat is kept.
+	// GiveUp is how long the client tries to come back before Run returns ErrGaveUp; default 5 minutes.
 	GiveUp time.Duration
 	// BackOff is the upper bound of the first wait, MaxBackOff that of any: wait n is uniform in 0 to BackOff*2^n; defaults 50 ms and 5 s.
+	// A wait is also at most half a second plus an eighth of the outage so far.
 	BackOff, MaxBackOff time.Duration
 
 	place Place // that it was made from
@@ -80,7 +81,7 @@ func (c Config) withDefaults() Config {
 	}
 	set(&c.DialTimeout, 5*time.Second)
 	set(&c.Silence, 10*time.Second)
-	set(&c.GiveUp, 60*time.Second)
+	set(&c.GiveUp, 5*time.Minute)
 	set(&c.BackOff, 50*time.Millisecond)
 	set(&c.MaxBackOff, 5*time.Second)
 	if c.Dial == nil {

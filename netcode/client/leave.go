@@ -14,7 +14,7 @@ import (
 const leaveWait = 2 * time.Second
 
 // Leave gives up the seat and ends Run. Where there is no connection just now, one is made for that alone: Run waits 2 s for it at most, and it
-// goes on in the background for as long as a seat may be kept (Config.GiveUp). Any goroutine may call it.
+// goes on in the background for as long as a seat may be kept (a minute, or Config.GiveUp if that is less). Any goroutine may call it.
 func (c *Client) Leave() {
 	c.mu.Lock()
 	if c.leaving {
@@ -72,7 +72,7 @@ func (c *Client) quit(ctx context.Context, closed bool) {
 		cfg.URL = c.url
 	}
 	q := &Client{cfg: cfg, start: time.Now(), left: make(chan struct{}), token: token, resume: c.resume, epoch: c.epoch, stoodBy: c.stoodBy}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cfg.GiveUp)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(cfg.GiveUp, time.Minute))
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

@@ -56,6 +56,7 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 	if err != nil {
 		return err
 	}
+	defer f.host.AwaitStored(o.Match) // outside Use, which makes one match at a time
 	return f.scheduler.Use(o.Match, func() error {
 		if made, ok := f.cfg.Made(o.Match); ok {
 			if made != host.Sum(o.Spec) && made != [sha256.Size]byte{} {
@@ -91,7 +92,7 @@ func (f *Failover) start(def game.Def, o Order) error {
 		f.router.Announce(directory.Record{Match: o.Match, Epoch: 1})
 		return nil
 	}
-	g, err := f.newOwnerGroup(o.Match)
+	g, err := f.newOwnerGroup(o.Match, 1)
 	if err != nil {
 		return err
 	}

@@ -32,6 +32,9 @@ type Config struct {
 	MaxMatches int  // that run here at once; the node has a part in maxGroups times as many
 	Available  bool // where two nodes, or the last one of three, cannot know whether the other is dead, the match may run twice rather than end
 
+	// Park hears that a match is about to be retired with its cluster, and in which epoch to continue it. It must not
+	// block. nil: matches end when the last node stops.
+	Park func(match string, epoch uint32)
 	// Made returns the hash of the spec that a match was made from which runs here, or whose result is here; zero if that is not known.
 	Made func(match string) (sum [sha256.Size]byte, ok bool)
 }
@@ -179,11 +182,11 @@ func (f *Failover) guardConfig(match string) guard.Config {
 	return c
 }
 
-// newOwnerGroup makes this node the owner of a match that it has just made, or taken over by itself.
-func (f *Failover) newOwnerGroup(match string) (*group, error) {
+// newOwnerGroup makes this node the owner of a match that it has just made, or unparked.
+func (f *Failover) newOwnerGroup(match string, epoch uint32) (*group, error) {
 	g := f.newGroup(match)
 	var err error
-	if g.guard, err = guard.Birth(f.guardConfig(match), g.now()); err != nil {
+	if g.guard, err = guard.BirthAt(f.guardConfig(match), epoch, g.now()); err != nil {
 		return nil, err
 	}
 	f.mu.Lock()

@@ -103,7 +103,7 @@ func TestPartsAreForgotten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := New(Config{Peers: peers.New(peers.Config{ID: "n1"})})
 		part := func(match string) {
-			g, err := f.newOwnerGroup(match)
+			g, err := f.newOwnerGroup(match, 1)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -182,6 +182,8 @@ func (g *group) handle(e *event) {
 		g.guard.Shrink(now)
 	case eventExitCheck:
 		g.checkExit(e.check)
+	case eventPark:
+		e.done <- g.park()
 	case eventMove:
 		g.startMove(e.text, e.done)
 	case eventMemberDraining:

@@ -46,6 +46,9 @@ func (f *Failover) Leave(ctx context.Context) {
 		check.final = true
 		return !f.needed(ctx, check)
 	})
+	if f.cfg.Park != nil && len(f.peers.Staying()) == 0 {
+		f.parkAll(ctx)
+	}
 	f.log.Info("drained", "matches", before, "left", f.host.Count(), "took", time.Since(began))
 	for _, h := range f.host.All() {
 		f.abandon(h, failed[h])

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -48,6 +49,7 @@ type Config struct {
 // Host has the matches that run on this node. All methods may be called from any goroutine.
 type Host struct {
 	cfg   Config    // static
+	disk  Disk      // static after UseDisk
 	seats seatIndex // locks itself
 
 	mu       sync.Mutex // guards the following
@@ -59,7 +61,7 @@ type Host struct {
 
 // New makes a Host without matches.
 func New(cfg Config) *Host {
-	return &Host{cfg: cfg, seats: seatIndex{matches: map[string][]string{}}, running: map[string]*Match{}, maps: map[string]*sharedMap{}}
+	return &Host{cfg: cfg, disk: noDisk{}, seats: seatIndex{matches: map[string][]string{}}, running: map[string]*Match{}, maps: map[string]*sharedMap{}}
 }
 
 // Methods are what other nodes may call.
@@ -110,6 +112,10 @@ func (h *Host) begin(cfg loop.Config, spec admin.MatchSpec, hooks Hooks, make fu
 		seats(players)
 		reserved.follow(players)
 	}
+	if seconds := cmp.Or(spec.SeatHoldSeconds, cfg.Game.SeatHold); seconds > 0 {
+		cfg.SeatHold = time.Duration(seconds) * time.Second
+	}
+	kept := h.disk.Keep(&cfg, spec, hooks.Key)
 	file := h.record(&cfg)
 	started, err := make(cfg)
 	if err == nil && hooks.Begin != nil {
@@ -121,8 +127,9 @@ func (h *Host) begin(cfg loop.Config, spec admin.MatchSpec, hooks Hooks, make fu
 		recordings.Drop(file)
 		return nil, err
 	}
-	m := newMatch(started, spec, hooks.Replica != nil)
+	m := newMatch(started, spec, cfg.Replica != nil)
 	m.Key, m.Began, m.reserved = hooks.Key, time.Now(), reserved
+	kept(m)
 	h.add(m)
 	h.watch(func() { h.await(m, hooks.Over) })
 	return m, nil
@@ -162,10 +169,8 @@ func (h *Host) await(m *Match, over func()) {
 		h.drop(m)
 		return
 	}
-	result := h.describe(m)
-	for _, r := range m.Info().Results {
-		result.Rounds = append(result.Rounds, admin.RoundResult{Round: r.Round, Tick: r.Tick, Result: asJSON(r.Result)})
-	}
+	result := h.Summary(m)
+	result.Roster = nil
 	result.Ended = time.Now().UTC().Round(time.Millisecond)
 	h.cfg.Ended(m, result, func() { h.drop(m) })
 	if over != nil {

@@ -43,17 +43,26 @@ func (h *Host) handleMatches(_ context.Context, _ string, in admin.MatchQuery) (
 	all := slices.DeleteFunc(h.All(), func(m *Match) bool { return m.ID() <= in.After })
 	slices.SortFunc(all, func(a, b *Match) int { return strings.Compare(a.ID(), b.ID()) })
 	var list []admin.Match
-	for _, m := range all {
-		if len(list) > max(0, in.Limit) {
-			break
-		}
-		if x := h.describe(m); in.Takes(&x) {
+	room := max(0, in.Limit) + 1 // for each of the two kinds of matches
+	add := func(x admin.Match) bool {
+		if in.Takes(&x) {
 			if in.Brief {
 				x.Scores, x.Result = []loop.PlayerScore{}, nil
 			}
-			list = append(list, x)
+			list, room = append(list, x), room-1
+		}
+		return room > 0
+	}
+	for _, m := range all {
+		if !add(h.describe(m)) {
+			break
 		}
 	}
+	room = max(0, in.Limit) + 1
+	h.disk.Sleeping(in.After, add)
+	slices.SortStableFunc(list, func(a, b admin.Match) int { return strings.Compare(a.ID, b.ID) })
+	list = slices.CompactFunc(list, func(a, b admin.Match) bool { return a.ID == b.ID }) // one that is just waking
+	list = list[:min(len(list), max(0, in.Limit)+1)]
 	p := pages.Cut(list, len(list))
 	return matchesResponse{p.Matches, p.More}, nil
 }

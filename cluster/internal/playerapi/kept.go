@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
@@ -32,6 +33,11 @@ func (a *API) keptSeat(ctx context.Context, in askKept) (match string, rec direc
 }
 
 func (a *API) handleKept(_ context.Context, _ string, in askKept) (got gotKept, err error) {
+	for _, m := range a.host.SeatedAsleep(in.Player) {
+		if m.Labels[host.OpenLabel] == "true" && m.Game == in.Game {
+			got.Match = m.ID
+		}
+	}
 	for _, m := range a.host.Seated(in.Player) {
 		if i := m.Info(); m.Open() && i.Game == in.Game && i.Outcome == 0 {
 			got.Match = m.ID()

@@ -82,6 +82,7 @@ type webhook struct {
 type copyOf struct {
 	match string
 	node  string // "": nowhere
+	event string // instead of the others: the match of an event
 }
 
 // openWebhook goes on with what an earlier process has not delivered. released hears of results that a backup node need not keep any more,
@@ -127,22 +128,28 @@ func (w *webhook) add(m Result, backup string) {
 		return
 	}
 	body, err := json.Marshal(newDocument(m.stored()))
-	w.mu.Lock()
-	w.seq++
-	seq := w.seq
-	w.mu.Unlock()
-	if err == nil {
-		var why error
-		why, err = w.spool.put(seq, body)
-		w.noteDisk(why)
-	}
 	if err != nil {
 		w.dropped.Add(1)
 		w.log.Error("result will not be delivered", "match", m.ID, "err", err)
 		return
 	}
+	w.enqueue(body, copyOf{match: m.ID, node: backup})
+}
+
+// enqueue puts a result or an event into the spool.
+func (w *webhook) enqueue(body []byte, x copyOf) {
 	w.mu.Lock()
-	w.also[seq] = copyOf{m.ID, backup}
+	w.seq++
+	seq := w.seq
+	w.mu.Unlock()
+	why, err := w.spool.put(seq, body)
+	if w.noteDisk(why); err != nil {
+		w.dropped.Add(1)
+		w.log.Error("result will not be delivered", "match", cmp.Or(x.match, x.event), "err", err)
+		return
+	}
+	w.mu.Lock()
+	w.also[seq] = x
 	gone := w.list.add(time.Now(), seq)
 	w.mu.Unlock()
 	w.evict(gone)
@@ -340,7 +347,7 @@ func (w *webhook) unreplicated(alive func(node string) bool, most int) (list []u
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, x := range w.list.wait {
-		if node := w.also[x.seq].node; (node == "" || !alive(node)) && len(list) < most {
+		if c := w.also[x.seq]; c.event == "" && (c.node == "" || !alive(c.node)) && len(list) < most {
 			list = append(list, x.seq)
 		}
 	}
@@ -350,6 +357,14 @@ func (w *webhook) unreplicated(alive func(node string) bool, most int) (list []u
 // read returns a result that waits.
 func (w *webhook) read(seq uint64) (m Result, ok bool) {
 	body, err := w.spool.get(seq)
+	if match := eventOf(body); match != "" { // of an earlier process
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.list.holds(seq) {
+			w.also[seq] = copyOf{event: match}
+		}
+		return Result{Match: admin.Match{ID: match}}, false
+	}
 	ok = err == nil && json.Unmarshal(body, &m) == nil && m.ID != ""
 	return m, ok
 }
@@ -359,11 +374,11 @@ func (w *webhook) replicated(seq uint64, match, node string) {
 	w.mu.Lock()
 	waits := w.list.holds(seq)
 	if waits {
-		w.also[seq] = copyOf{match, node}
+		w.also[seq] = copyOf{match: match, node: node}
 	}
 	w.mu.Unlock()
 	if !waits {
-		w.release(copyOf{match, node})
+		w.release(copyOf{match: match, node: node})
 	}
 }
 

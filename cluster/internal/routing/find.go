@@ -61,7 +61,8 @@ func (l *Location) Node() string {
 // this node has just started.
 func (r *Router) Find(ctx context.Context, match string) (Location, error) {
 	l, err := r.Search(ctx, match)
-	if errors.Is(err, admin.ErrNotFound) && token.ValidID(match) && (r.peers.Isolated() || r.fresh()) {
+	restarting := r.cfg.Restarting != nil && r.cfg.Restarting()
+	if errors.Is(err, admin.ErrNotFound) && token.ValidID(match) && (r.peers.Isolated() || r.fresh() || restarting) {
 		err = peers.Unavailable("this node reaches too few of the others to know whether the match exists")
 	}
 	return l, err
@@ -98,6 +99,11 @@ func (r *Router) Owner(ctx context.Context, match string) (string, error) {
 func (r *Router) Search(ctx context.Context, match string) (l Location, err error) {
 	if !token.ValidID(match) {
 		return l, admin.ErrNotFound
+	}
+	if r.cfg.Wanted != nil {
+		if err := r.cfg.Wanted(ctx, match); err != nil {
+			return l, err
+		}
 	}
 	if r.cfg.Local.HasResult(match) {
 		l.Result = r.self

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"context"
 	"log/slog"
 	"slices"
 	"sync"
@@ -16,6 +17,11 @@ type Config struct {
 	Log   *slog.Logger
 	Local Local
 	Wake  func() // there is something to do for Maintain
+
+	// Wanted hears that a match is looked for, and wakes it if it sleeps. Its error ends the search. May be nil.
+	Wanted func(ctx context.Context, match string) error
+	// Restarting reports whether a node that is not back yet may have a match that nobody knows. May be nil.
+	Restarting func() bool
 }
 
 // Local is what this node knows of matches by itself. Its methods are called from any goroutine, without a lock of the Router.

@@ -40,6 +40,7 @@ type Controller struct {
 	host      *host.Host
 	scheduler *scheduler.Scheduler
 	failover  *failover.Failover
+	storage   Storage // static after UseStorage
 
 	rules      atomic.Pointer[lobby.Rules] // this node's queue configuration
 	reloaded   atomic.Bool                 // it is to replace the one in force
@@ -58,7 +59,7 @@ type Controller struct {
 
 // New makes a controller. Call Connect and serve Methods before the node joins, then Run.
 func New(cfg Config) *Controller {
-	c := &Controller{peers: cfg.Peers, log: cfg.Log}
+	c := &Controller{peers: cfg.Peers, log: cfg.Log, storage: noStorage{}}
 	group := consensus.Config{ID: c.peers.ID(), Started: c.peers.Began(), Machine: machine{c}, Log: c.log}
 	if !cfg.NoForcedRecovery {
 		group.ForceAfter = peers.MajorityMemory
@@ -279,7 +280,11 @@ func locked[T any](c *Controller, f func(*lobby.State) T) T {
 type machine struct{ c *Controller }
 
 func (m machine) Apply(b []byte) any {
-	return locked(m.c, func(s *lobby.State) any { return s.Apply(b) })
+	return locked(m.c, func(s *lobby.State) any {
+		result := s.Apply(b)
+		m.c.storage.Append(b, s.Snapshot)
+		return result
+	})
 }
 func (m machine) Snapshot() []byte { return locked(m.c, (*lobby.State).Snapshot) }
 func (m machine) Export() [][]byte { return locked(m.c, (*lobby.State).Export) }

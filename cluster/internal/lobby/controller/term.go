@@ -96,6 +96,7 @@ func (t *term) commit(cmd lobby.Command) (any, error) {
 	if err != nil {
 		return nil, errNotLeader
 	}
+	t.c.storage.Sync(t.ctx)
 	return result, nil
 }
 
@@ -104,6 +105,7 @@ func (t *term) confirm() error {
 	if t.c.group.Read(t.ctx) != nil {
 		return errNotLeader
 	}
+	t.c.storage.Sync(t.ctx)
 	return nil
 }
 

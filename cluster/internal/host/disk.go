@@ -1,0 +1,45 @@
+package host
+
+import (
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// Disk keeps the matches of a node in files; see package durable.
+type Disk interface {
+	// Keep is called before a match starts or continues, and may give it a replica. started is called once it runs.
+	Keep(cfg *loop.Config, spec admin.MatchSpec, key []byte) (started func(*Match))
+	// Await returns when a new match has its file, or the disk has taken too long.
+	Await(match string)
+	// Sleeping calls yield for the sleeping matches whose ids come after one, in order, until it returns false.
+	Sleeping(after string, yield func(admin.Match) bool)
+	// Seated returns the sleeping matches in which a player has a seat.
+	Seated(player string) []admin.Match
+}
+
+// noDisk is the Disk of a node without a data folder.
+type noDisk struct{}
+
+func (noDisk) Keep(*loop.Config, admin.MatchSpec, []byte) func(*Match) { return func(*Match) {} }
+func (noDisk) Await(string)                                            {}
+func (noDisk) Sleeping(string, func(admin.Match) bool)                 {}
+func (noDisk) Seated(string) []admin.Match                             { return nil }
+
+// UseDisk must be called before the first match starts.
+func (h *Host) UseDisk(d Disk) { h.disk = d }
+
+// AwaitStored returns when a new match would outlast a crash, at least as a lost match, or the disk has taken too long.
+func (h *Host) AwaitStored(match string) { h.disk.Await(match) }
+
+// SeatedAsleep returns the sleeping matches in which a player has a seat, without waking them.
+func (h *Host) SeatedAsleep(player string) []admin.Match { return h.disk.Seated(player) }
+
+// Summary shows a match as the API does, with its roster and the results of its rounds.
+func (h *Host) Summary(m *Match) admin.Match {
+	out, i := h.describe(m), m.Info()
+	out.Roster = i.Roster
+	for _, r := range i.Results {
+		out.Rounds = append(out.Rounds, admin.RoundResult{Round: r.Round, Tick: r.Tick, Result: asJSON(r.Result)})
+	}
+	return out
+}

@@ -1,0 +1,97 @@
+package gametest
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Emitted is what the game gave to Tick.Emit.
+type Emitted struct {
+	Tick uint32
+	Name string
+	Data []byte
+}
+
+// Emit implements game.Emitter.
+func (s *Sim) Emit(name string, data []byte) {
+	s.Emitted = append(s.Emitted, Emitted{s.Tick, name, slices.Clone(data)})
+}
+
+const (
+	sleepEvery = 25      // ticks of play between two absences of all players
+	sleepSteps = 100     // ticks that are stepped during each
+	sleepLong  = 1 << 22 // ticks that are skipped if there is no deadline
+)
+
+// verifySleep checks that a game.Sleeper does nothing before its deadline, so that skipping ticks equals stepping them.
+func verifySleep(def game.Def, setup game.Setup, o Options) error {
+	s, err := New(def, setup)
+	if err != nil {
+		return err
+	}
+	if _, ok := game.AsSleeper(s.Match); !ok {
+		return nil
+	}
+	d := newDriver(setup.Seed, o)
+	for i := 1; i <= o.Ticks && !s.Ended; i++ {
+		d.drive(s)
+		s.Step()
+		if i%sleepEvery != 0 && i > 5 {
+			continue
+		}
+		if err := s.checkAbsence(); err != nil {
+			return fmt.Errorf("tick %d: %w", s.Tick, err)
+		}
+	}
+	return nil
+}
+
+// checkAbsence disconnects all players until the next deadline.
+func (s *Sim) checkAbsence() error {
+	for _, p := range slices.Clone(s.Players) {
+		if p.Online {
+			s.Drop(p.Number)
+			defer s.Return(p.Number)
+		}
+	}
+	for s.Step(); len(s.events) > 0; {
+		s.Step()
+	}
+	sleeper, _ := game.AsSleeper(s.Match)
+	deadline := sleeper.NextDeadline()
+	last := s.Tick + sleepLong
+	if deadline != 0 {
+		last = min(last, deadline-1)
+	}
+	state, before := s.Match.Save(nil), s.effects()
+	for steps := 1; s.Tick < last && !s.Ended; steps++ {
+		if steps == sleepSteps {
+			s.Tick = last - 1
+		}
+		s.Step()
+		switch now := s.Match.Save(nil); {
+		case !bytes.Equal(state, now):
+			return fmt.Errorf("NextDeadline returned %d, but Step changed the state earlier, without an event or input "+
+				"(compare Tick.N instead of counting ticks): %s", deadline, difference(state, now))
+		case s.effects() != before:
+			return fmt.Errorf("NextDeadline returned %d, but Step acted earlier, without an event or input: "+
+				"it sent, emitted, ended, or used Tick.Rand or Tick.NewID", deadline)
+		}
+	}
+	return nil
+}
+
+// effects is what a tick can change besides the game's state.
+type effects struct {
+	rand                      game.Rand
+	lastID                    uint32
+	messages, emitted, events int
+	ended, locked             bool
+}
+
+func (s *Sim) effects() effects {
+	return effects{s.rand, s.lastID, s.Messages, len(s.Emitted), len(s.events), s.Ended, s.Locked}
+}

@@ -31,7 +31,7 @@ func testClient(c *server.Call) error {
 	if cfg.Driver, err = c.Parse(0, -1); err != nil {
 		return err
 	}
-	cfg.Scenarios, err = conformance.Select(strings.FieldsFunc(*names, func(r rune) bool { return r == ',' || r == ' ' }))
+	cfg.Scenarios, err = conformance.Select(strings.Fields(strings.ReplaceAll(*names, ",", " ")))
 	switch {
 	case err != nil:
 		return err
@@ -79,7 +79,7 @@ func printResult(w io.Writer, r conformance.Result) {
 		fmt.Fprintf(w, "      %s\n", r.Reason)
 	}
 	if r.Repeated != "" && r.Repeated != r.Reason {
-		fmt.Fprintf(w, "      repeated, because the machine was overloaded or the set-up failed; at first: %s\n", r.Repeated)
+		fmt.Fprintf(w, "      repeated after overload or a failed set-up; at first: %s\n", r.Repeated)
 	}
 	for _, line := range r.Output {
 		fmt.Fprintf(w, "      | %s\n", line)

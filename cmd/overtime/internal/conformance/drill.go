@@ -34,11 +34,11 @@ const (
 
 func drill() game.Def {
 	x, y := game.Field{Name: "x", Bits: 20, Linear: true}, game.Field{Name: "y", Bits: 20, Linear: true}
-	number := game.Field{Name: "number", Bits: 31}
+	number, says := game.Field{Name: "number", Bits: 31}, game.Field{Name: "says", Bits: 32, Text: true}
 	return game.Def{
 		Name: "drill", Version: 1, Exact: true, MostSeats: 1000, Near: game.Interest{Cell: 800, Reach: 600},
 		Kinds: []game.Kind{
-			kindBoard:  {Name: "board", Fields: []game.Field{{Name: "n", Bits: 31}, {Name: "says", Bits: 32, Text: true}}},
+			kindBoard:  {Name: "board", Fields: []game.Field{{Name: "n", Bits: 31}, says}},
 			kindRunner: {Name: "runner", Fields: []game.Field{number, x, y}},
 			kindPost:   {Name: "post", Fields: []game.Field{x, y}},
 			kindSecret: {Name: "secret", Fields: []game.Field{number}},

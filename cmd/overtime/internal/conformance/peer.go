@@ -241,7 +241,8 @@ func (p *peer) close(code schema.CloseCode, reason string) {
 		p.write(p.writer.Bye(schema.Bye{Code: uint16(code), Reason: reason}))
 		frame := append([]byte{byte(code >> 8), byte(code)}, reason...)
 		frame = append([]byte{0x88, byte(len(frame))}, frame...)
-		p.enqueue(func() { // the library would also close the socket, and a reset can discard what the client has not read
+		// The library would also close the socket, and a reset can discard what the client has not read.
+		p.enqueue(func() {
 			_, _ = p.conn.NetConn().Write(frame)
 			_ = p.conn.SetReadDeadline(time.Now().Add(2 * time.Second))
 		})

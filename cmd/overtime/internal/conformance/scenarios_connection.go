@@ -79,7 +79,8 @@ func resume(t *trial) {
 	})
 	playAgain(d, next, "a resume")
 	next.cut()
-	s.home.accept("the client did not reconnect a second time").expectToken(next.issued.Resume, "after a second welcome")
+	s.home.accept("the client did not reconnect a second time").
+		expectToken(next.issued.Resume, "after a second welcome")
 }
 
 func (p *peer) expectCommands(mistake string, want ...string) {
@@ -118,7 +119,8 @@ func repeatedMessages(t *trial) {
 		return func(w *schema.ServerWriter) []byte {
 			var list []schema.Message
 			for _, n := range numbers {
-				list, s.message = append(list, schema.Message{Number: n, Data: fmt.Append(nil, "m", n)}), max(s.message, n)
+				list = append(list, schema.Message{Number: n, Data: fmt.Append(nil, "m", n)})
+				s.message = max(s.message, n)
 			}
 			return w.Messages(list)
 		}

@@ -63,7 +63,8 @@ func interpolation(t *trial) {
 	if share(list, func(i int, d drawn) bool { return i > 0 && d.x < list[i-1].x }) > 0.02 {
 		t.fail("a row that moves steadily forward is drawn moving back")
 	}
-	if share(list, func(_ int, d drawn) bool { behind := float64(d.tick) - d.x/step; return behind > 0 && behind < 12 }) < 0.7 {
+	behind := func(_ int, d drawn) bool { lag := float64(d.tick) - d.x/step; return lag > 0 && lag < 12 }
+	if share(list, behind) < 0.7 {
 		t.fail("a moving row is not drawn a few ticks behind the newest state")
 	}
 }

@@ -42,7 +42,9 @@ func (d *driver) awaitPlaying(mistake string) {
 	d.awaitFrames(15, mistake+": it reports no state frames")
 	var echoes int
 	d.t.locked(func() { echoes = len(d.messages("echo ")) })
-	d.t.await(mistake+": its commands do not reach the game", func() bool { return len(d.messages("echo ")) > echoes+1 })
+	d.t.await(mistake+": its commands do not reach the game", func() bool {
+		return len(d.messages("echo ")) > echoes+1
+	})
 }
 
 // awaitWelcome waits for a further welcome after fault has run.
@@ -113,7 +115,8 @@ func (d *driver) checkDrillFrame(f event, player uint32) (x float64, ok bool) {
 	}
 	if len(own) > 1 || len(f.rows("secret")) != 1 || len(f.rows("post")) == 0 {
 		t.fail("tick %d has %d own runners, %d private rows and %d nearby rows, want 1, 1 and some: "+
-			"the rows of all channels must be shown, once each", f.Tick, len(own), len(f.rows("secret")), len(f.rows("post")))
+			"the rows of all channels must be shown, once each",
+			f.Tick, len(own), len(f.rows("secret")), len(f.rows("post")))
 	}
 	return own[0].number(1), true
 }

@@ -107,16 +107,18 @@ func vectors(name string) func(*trial) {
 			t.locked(func() {
 				reported := len(d.events["frame"]) > frames
 				frames = len(d.events["frame"])
-				switch f := d.last("frame"); {
-				case step.Error != "" && reported && (f.Tick != step.Tick || describe(f.Rows) != describe(file.rows(step))):
+				f := d.last("frame")
+				got, want := describe(f.Rows), describe(file.rows(step))
+				switch {
+				case step.Error != "" && reported && (f.Tick != step.Tick || got != want):
 					t.fail("%s: the client accepted a frame that it must refuse (%s)", where, step.Error)
 				case step.Error != "" || m.Channel() != 0:
 				case !reported:
 					t.fail("%s: the client did not accept a valid frame", where)
 				case f.Tick != step.Tick:
 					t.fail("%s: the tick is %d, want %d", where, f.Tick, step.Tick)
-				case describe(f.Rows) != describe(file.rows(step)):
-					t.fail("%s: the rows are {%s}, want {%s}", where, describe(f.Rows), describe(file.rows(step)))
+				case got != want:
+					t.fail("%s: the rows are {%s}, want {%s}", where, got, want)
 				}
 			})
 		}
@@ -151,7 +153,8 @@ func input(t *trial) {
 		for _, x := range samples {
 			switch {
 			case x.Axes != wantAxes || x.Buttons != wantButtons:
-				t.fail("a sample has axes %v and buttons %#x, want %v and %#x", x.Axes, x.Buttons, wantAxes, wantButtons)
+				t.fail("a sample has axes %v and buttons %#x, want %v and %#x",
+					x.Axes, x.Buttons, wantAxes, wantButtons)
 			case x.Shown > x.at || x.Shown+2*scriptHz < x.at:
 				t.fail("a sample that arrived at tick %d says that tick %d was on screen", x.at, x.Shown)
 			}
@@ -204,7 +207,8 @@ func malformedMessages() [][]byte {
 	hugeVector := bytes.Clone(w.Roster([]schema.RosterEntry{{Number: 1}}))
 	table := wire.GetRootAsServerMessage(hugeVector, 0).Table()
 	const rosterSlot = 4 + 2*11
-	binary.LittleEndian.PutUint32(hugeVector[table.Vector(flatbuffers.UOffsetT(table.Offset(rosterSlot)))-4:], 0xffffffff)
+	elements := table.Vector(flatbuffers.UOffsetT(table.Offset(rosterSlot)))
+	binary.LittleEndian.PutUint32(hugeVector[elements-4:], 0xffffffff)
 	return [][]byte{
 		{1, 2, 3},
 		{0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0}, // the root is outside
@@ -282,7 +286,9 @@ func compression(t *trial) {
 		}
 		last := list[len(list)-1]
 		p.send(func(w *schema.ServerWriter) []byte { return w.Texts(list) })
-		t.locked(func() { s.populate = func(r *game.Rows, _ uint32) { r.Add(game.All, 1, kindBoard, 0, int32(last.ID)) } })
+		t.locked(func() {
+			s.populate = func(r *game.Rows, _ uint32) { r.Add(game.All, 1, kindBoard, 0, int32(last.ID)) }
+		})
 		d.awaitBoard(last.Text, "a compressed message of 128 KiB was not read")
 	}
 	far := noise(12 << 10)

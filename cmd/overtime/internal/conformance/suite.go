@@ -148,5 +148,6 @@ func Select(names []string) ([]Scenario, error) {
 			return nil, fmt.Errorf("unknown scenario %q (see --list)", name)
 		}
 	}
-	return slices.DeleteFunc(all, func(s Scenario) bool { return len(names) > 0 && !slices.Contains(names, s.Name) }), nil
+	unwanted := func(s Scenario) bool { return len(names) > 0 && !slices.Contains(names, s.Name) }
+	return slices.DeleteFunc(all, unwanted), nil
 }

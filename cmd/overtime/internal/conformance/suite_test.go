@@ -33,7 +33,9 @@ func runToy(t *testing.T, flaw string, timeout time.Duration, names ...string) (
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := Config{Driver: []string{os.Args[0], flaw}, Node: os.Args[:1], Scenarios: scenarios, Parallel: 4, Timeout: timeout}
+	cfg := Config{
+		Driver: []string{os.Args[0], flaw}, Node: os.Args[:1], Scenarios: scenarios, Parallel: 4, Timeout: timeout,
+	}
 	Run(t.Context(), cfg, func(r Result) { results = append(results, r) })
 	if len(results) != len(scenarios) {
 		t.Fatalf("%d results of %d scenarios", len(results), len(scenarios))
@@ -221,6 +223,7 @@ func (c *toy) frame(conn *gws.Conn, m *wire.ServerMessage) {
 		}
 		emit(e)
 		c.sample++
-		send(conn, c.writer.Samples([]schema.Sample{{Seq: c.sample, Tick: result.Tick + 2}}, result.Tick, c.hello.Message))
+		samples := []schema.Sample{{Seq: c.sample, Tick: result.Tick + 2}}
+		send(conn, c.writer.Samples(samples, result.Tick, c.hello.Message))
 	}
 }

@@ -1,0 +1,80 @@
+// The driver with which "overtime conformance" tests the C# client; see netcode/conformance/README.md.
+
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Threading;
+using Overtime;
+
+var output = new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true };
+var task = Json.ParseObject(Environment.GetEnvironmentVariable("CONFORMANCE_TASK") ?? "");
+string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
+void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
+
+Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\"]");
+
+var options = new MatchOptions();
+if (Task("ca") != "")
+{
+    byte[] trusted = new X509Certificate2(Task("ca")).RawData;
+    options.CreateSocket = url => new DotNetSocket(url, o => o.RemoteCertificateValidationCallback =
+        (_, certificate, _, _) => certificate?.GetRawCertData().SequenceEqual(trusted) == true);
+}
+Place place = Task("server") != ""
+    ? await new Server(Task("server")).EnterAsync("drill")
+    : new Place(Task("url"), Task("token"));
+using var match = new Match(place, options);
+
+string ListRows(Func<Rows, RowList.Enumerator> select)
+{
+    var list = new List<string>();
+    foreach (Kind kind in match.Welcome?.Kinds ?? Array.Empty<Kind>())
+    {
+        for (var rows = select(match.Rows(kind.Name)); rows.MoveNext();)
+        {
+            Row row = rows.Current;
+            var values = kind.Fields.Select((field, i) =>
+                field.IsText ? Json.Quote(row.Text(i)) : row[i].ToString("R", CultureInfo.InvariantCulture));
+            list.Add($"{{\"id\":{row.Id},\"kind\":{Json.Quote(kind.Name)},\"values\":[{string.Join(",", values)}]}}");
+        }
+    }
+    return $"\"rows\":[{string.Join(",", list)}]";
+}
+
+match.Controls = () => new Controls(16384, -32767, 1, -2, buttons: 0x8001);
+match.Welcomed += welcome => Emit("welcome", $"\"player\":{welcome.Player}");
+match.Ticked += tick => Emit("frame", $"\"tick\":{tick},{ListRows(rows => rows.Latest.GetEnumerator())}");
+match.StatusChanged += s => Emit("status",
+    $"\"phase\":\"{s.Phase.ToString().ToLowerInvariant()}\",\"code\":{s.Code},\"text\":{Json.Quote(s.Text)}");
+match.RosterChanged += members => Emit("roster", "\"members\":[" + string.Join(",", members.Select(m =>
+    $"{{\"number\":{m.Number},\"name\":{Json.Quote(m.Name)},\"team\":{m.Team}," +
+    $"\"online\":{(m.IsOnline ? "true" : "false")}}}")) + "]");
+match.MessageReceived += message =>
+{
+    Emit("message", $"\"kind\":{(int)message.Kind},\"text\":{Json.Quote(message.Text)}");
+    if (message.Text.StartsWith("command ", StringComparison.Ordinal)) match.Command(message.Text["command ".Length..]);
+    else if (message.Text == "leave") match.Leave();
+};
+
+Rows runners = match.Rows("runner");
+if (Task("feature") == "row-events")
+{
+    runners.Added += row => Emit("added", $"\"id\":{row.Id}");
+    runners.Changed += row => Emit("changed", $"\"id\":{row.Id}");
+    runners.Removed += row => Emit("removed", $"\"id\":{row.Id}");
+}
+if (Task("feature") == "prediction")
+    runners.Predict(row => row["number"] == match.Player,
+        (row, _, controls) => row["x"] += controls.Axis0 * 60 / 32767);
+
+while (match.Status.Phase != Phase.Ended)
+{
+    match.Poll();
+    if (Task("feature") != "") Emit("draw", ListRows(rows => rows.GetEnumerator()));
+    Thread.Sleep(16);
+}
+Thread.Sleep(500); // the socket sends its last messages in the background

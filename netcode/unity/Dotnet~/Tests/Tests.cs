@@ -1,0 +1,168 @@
+// What "overtime conformance" cannot see from outside. Run it in the root of the repository.
+
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using Overtime;
+using Object = System.Collections.Generic.Dictionary<string, object?>;
+
+int failures = 0;
+void Check(bool ok, string what)
+{
+    if (!ok) failures++;
+    Console.WriteLine($"{(ok ? "ok  " : "FAIL")}  {what}");
+}
+
+static IEnumerable<Object> Items(Object parent, string name) => ((List<object?>)parent[name]!).Cast<Object>();
+
+Object vectors = Json.ParseObject(File.ReadAllText("netcode/delta/testdata/mistakes.json"));
+Kind[] kinds = Items(vectors, "kinds").Select(k => new Kind((string)k["name"]!,
+    Items(k, "fields").Select(f => new Field(
+    (string)f["name"]!, (int)(double)f["bits"]!,
+    ((bool)f["signed"]! ? 1 : 0) | ((bool)f["wraps"]! ? 2 : 0) | ((bool)f["linear"]! ? 4 : 0),
+    (int)(double)f["jump"]!)).ToArray())).ToArray();
+byte[][] frames = Items(vectors, "steps").Select(s => Convert.FromHexString((string)s["frame"]!)).ToArray();
+
+void DecodingAllocatesNothing()
+{
+    const int Valid = 19; // a keyframe and its deltas
+    var state = new State(kinds, 2);
+    var history = new History(state, kinds);
+    var texts = new Dictionary<uint, string>();
+    long before = 0, ticks = 0;
+    for (int round = 0; round < 100; round++)
+    {
+        if (round == 10) before = GC.GetAllocatedBytesForCurrentThread();
+        for (int i = 0; i < Valid; i++)
+        {
+            if (state.Apply(Table.Root(frames[i])) == Applied.Tick) ticks++;
+            history.Push(state, texts);
+        }
+    }
+    long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+    Check(ticks == 100 * Valid && allocated == 0, $"decoding {ticks} ticks allocates {allocated} bytes");
+}
+
+void DamagedFramesAreRefused()
+{
+    var random = new Random(1);
+    var state = new State(kinds, 2);
+    int refused = 0;
+    for (int round = 0; round < 300; round++)
+    {
+        foreach (byte[] original in frames)
+        {
+            byte[] frame = original[..(random.Next(10) == 0 ? random.Next(1, original.Length) : original.Length)];
+            if (random.Next(3) == 0) frame[random.Next(frame.Length)] = (byte)random.Next(256);
+            try
+            {
+                state.Apply(Table.Root(frame));
+            }
+            catch (InvalidDataException) // any other exception fails the test
+            {
+                refused++;
+            }
+        }
+    }
+    Check(refused > 1000, $"{refused} damaged frames are refused as malformed");
+}
+
+void StepFunctionsAreChecked()
+{
+    string starter = File.ReadAllText("netcode/conformance/testdata/starter-steps.json");
+    string? mistake = StepVectors.Check<Mygame.PlayerRow>(starter, Movement.Step);
+    Check(mistake == null, $"the sample moves as the starter game does {mistake}");
+    mistake = StepVectors.Check(starter, (row, _, controls) =>
+    {
+        row["x"] += controls.Axis0 * 10 / 32767;
+        row["y"] += controls.Axis1 * 10 / 32767;
+    });
+    Check(mistake != null, $"a step function without walls is found out: {mistake}");
+
+    string fleet = File.ReadAllText("cluster/internal/rowtypes/testdata/fleet.json");
+    mistake = StepVectors.Check(fleet, (ref Fleet.ShipsRow s, in Fleet.ShipsRow _, Controls c) =>
+    {
+        (s.X, s.Aim, s.Alive) = (s.X + (c.Axis0 / 32767.0 / 4), 1, (c.Buttons & 2) != 0);
+        (s.Mass, s.Fuel, s.Gold, s.Seed) = (-s.Mass, s.Fuel * -1.25, s.Gold + (1L << 31), s.Seed + (1UL << 31));
+    });
+    Check(mistake == null, $"generated types read and write every encoding of a structs game {mistake}");
+    Controls input = Fleet.Input(thrust: -1, aim: Math.PI / 2, @lock: true, slot: 3);
+    Check((input.Axis0, input.Axis1, input.Axis2, input.Buttons) == (-32767, 16384, 3, 2),
+        "generated input is encoded");
+}
+
+async Task ServerReplacesExpiredGuest()
+{
+    var http = new ScriptedHttp(
+        (401, "{}"),
+        (200, "{\"token\":\"new\"}"),
+        (200, "{\"match_id\":\"m\\u00e9\",\"url\":\"ws://127.0.0.1:1/v1/play\",\"token\":\"t\",\"more\":[1,{}]}"),
+        (503, "{\"type\":\"urn:overtime:problem:full\",\"detail\":\"no room\"}"),
+        (200, "<html>"));
+    var server = new Server("http://127.0.0.1:1", http) { GuestToken = "old" };
+    Place place = await server.EnterAsync();
+    Check(place.MatchId == "mé" && server.GuestToken == "new", "an expired guest is replaced");
+    foreach (string want in new[] { "no room", "not an Overtime server" })
+    {
+        Exception? e = await server.EnterAsync().ContinueWith(t => t.Exception?.InnerException, TaskScheduler.Default);
+        Check(e is ServerException && e.Message.Contains(want, StringComparison.Ordinal),
+            $"a refusal says: {e?.Message}");
+    }
+}
+
+void HopelessConnectionEnds()
+{
+    double now = 0;
+    int dials = 0, reported = 0;
+    using var match = new Match(new Place("ws://127.0.0.1:1/v1/play", "token"), new MatchOptions
+    {
+        Now = () => now,
+        CreateSocket = _ => new HangingSocket(++dials % 2 == 0),
+        OnException = _ => reported++,
+    });
+    match.StatusChanged += _ => throw new InvalidOperationException("a mistake in the game");
+    for (; now < 400 && match.Status.Phase != Phase.Ended; now += 0.05) match.Poll();
+    Check(now is > 299 and < 301 && match.Status.Next == NextStep.Join && dials is > 10 and < 100 && reported > 0,
+        $"a client gives up after {now:F0} s and {dials} attempts, although its callback throws");
+}
+
+DecodingAllocatesNothing();
+DamagedFramesAreRefused();
+StepFunctionsAreChecked();
+await ServerReplacesExpiredGuest();
+HopelessConnectionEnds();
+return Math.Min(failures, 1);
+
+internal sealed class ScriptedHttp : IHttp
+{
+    private readonly Queue<(int, string)> answers;
+
+    public ScriptedHttp(params (int, string)[] answers) => this.answers = new(answers);
+
+    public Task<(int Status, string Body)> SendAsync(Uri url, string? json, string bearerToken) =>
+        Task.FromResult(answers.Dequeue());
+}
+
+/// <summary>Never connects, or connects and never answers.</summary>
+internal sealed class HangingSocket : ISocket
+{
+    public HangingSocket(bool opens) => State = opens ? SocketState.Open : SocketState.Connecting;
+
+    public SocketState State { get; }
+
+    public int CloseCode => 0;
+
+    public string CloseReason => "";
+
+    public void Send(ReadOnlySpan<byte> message) { }
+
+    public bool TryReceive(out ReadOnlySpan<byte> message)
+    {
+        message = default;
+        return false;
+    }
+
+    public void Dispose() { }
+}

@@ -1,0 +1,82 @@
+#nullable enable
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+
+namespace Overtime
+{
+    /// <summary>
+    /// Estimates the server's tick from pings, and from it the tick that input made now can reach in time. Times are
+    /// in seconds.
+    /// </summary>
+    internal sealed class Clock
+    {
+        private const int KeptPongs = 10;
+        private const double MaxDrift = 0.05, SnapError = 10;    // of the input tick, in ticks
+        private const double MinJitter = 0.003, MaxJitter = 0.16;
+        private const double Quantile = 0.99, JitterGain = 0.004; // the margin covers this share of all frames
+
+        private readonly List<(double Trip, double Offset)> pongs = new(KeptPongs + 1);
+        private readonly int hz;
+        private (double Trip, double Offset) best; // the fastest exchange is the most accurate
+        private double fastestFrame = double.MaxValue;
+        private double jitter = MinJitter;
+        private double movedAt;
+
+        public Clock(int hz) => this.hz = hz;
+
+        public double RoundTrip => best.Trip;
+
+        /// <summary>The tick, with fraction, that input made now is for; null before the first pong.</summary>
+        public double? InputTick { get; private set; }
+
+        /// <summary>The value of a ping: milliseconds, and never 0.</summary>
+        public static uint Ping(double now) => Math.Max(1, unchecked((uint)(long)(now * 1000)));
+
+        /// <summary>Forgets the server's clock, because a new connection may lead to another node.</summary>
+        public void Restart()
+        {
+            pongs.Clear();
+            fastestFrame = double.MaxValue;
+        }
+
+        public void Pong(ReadOnlySpan<byte> pong, double now)
+        {
+            double elapsed = unchecked(Ping(now) - BinaryPrimitives.ReadUInt32LittleEndian(pong)) / 1e3;
+            double trip = Math.Max(0, elapsed - (BinaryPrimitives.ReadUInt16LittleEndian(pong[14..]) / 1e6));
+            double server = ((double)BinaryPrimitives.ReadUInt32LittleEndian(pong[4..]) / hz) +
+                (BinaryPrimitives.ReadUInt32LittleEndian(pong[8..]) / 1e6);
+            double offset = server - now + (trip / 2);
+            // Each estimate is right to within half its round trip. A contradiction means that the server lost ticks.
+            if (Math.Abs(offset - best.Offset) > ((trip + best.Trip) / 2) + MinJitter) Restart();
+            if (pongs.Count == KeptPongs) pongs.RemoveAt(0);
+            pongs.Add(best = (trip, offset));
+            foreach (var p in pongs)
+            {
+                if (p.Trip < best.Trip) best = p;
+            }
+        }
+
+        /// <summary>Learns the network's jitter from the arrival of a frame.</summary>
+        public void Arrived(uint tick, double now)
+        {
+            double transit = now - ((double)tick / hz);
+            fastestFrame = Math.Min(fastestFrame + (0.001 / hz), transit); // it is forgotten slowly
+            double step = transit - fastestFrame > jitter ? Quantile : Quantile - 1;
+            jitter = Math.Clamp(jitter + (step * JitterGain), MinJitter, MaxJitter);
+        }
+
+        public void Advance(double now)
+        {
+            double passed = (now - movedAt) * hz;
+            movedAt = now;
+            InputTick += passed;
+            if (pongs.Count == 0) return;
+            double target = ((now + best.Offset + (best.Trip / 2) + jitter) * hz) + 1;
+            double error = target - (InputTick ?? double.NegativeInfinity);
+            InputTick = Math.Abs(error) > SnapError
+                ? target
+                : InputTick + Math.Clamp(error, -MaxDrift * passed, MaxDrift * passed);
+        }
+    }
+}

@@ -1,0 +1,338 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Threading.Tasks;
+
+namespace Overtime
+{
+    /// <summary>What a connection needs from the match that it serves.</summary>
+    internal interface IConnectionOwner
+    {
+        ReadOnlySpan<byte> Hello(string token, bool resume);
+
+        void Welcomed(Welcome welcome);
+
+        /// <exception cref="InvalidDataException">The message is malformed.</exception>
+        void Received(in Table message);
+
+        /// <summary>Something is wrong, and the connection is dealing with it.</summary>
+        void Troubled(int code, string text);
+
+        void Ended(int code, string text);
+    }
+
+    /// <summary>
+    /// Keeps a player connected to their match: it notices a dead connection, tries all known addresses at once, and
+    /// plays on the first that welcomes it. Times are in seconds.
+    /// </summary>
+    internal sealed class Connection
+    {
+        private const double WelcomeTimeout = 8;
+        private const double SilenceWithStandby = 0.7, SilenceAlone = 3, NoFramesWithStandby = 2;
+        private const double Stall = 0.3;      // a longer gap between polls says nothing about the server
+        private const double DoubtUnknown = 3; // after a loss, a node may not know the match yet
+        private const double ReplacedEcho = 5; // the loser of a race can briefly replace the winner
+        private const double HeadStart = 0.3, LocateInterval = 2;
+        private const int MaxLinks = 6;
+        private const string NoHelloReason = "no hello";
+
+        private readonly IConnectionOwner owner;
+        private readonly MatchOptions options;
+        private readonly Random random = new(Guid.NewGuid().GetHashCode());
+        private readonly List<Link> candidates = new();
+        private Link? active;
+        private Task<string>? locating;
+        private Task<Place>? renewing;
+        private string standby = "";
+        private bool raced, renewed, ended;
+        private int setbacks; // connections since state last arrived
+        private double now, lostAt, welcomedAt, heardAt, frameAt, locatedAt, frameInterval;
+
+        public Connection(Place place, MatchOptions options, IConnectionOwner owner) =>
+            (Place, this.options, this.owner, now) = (place, options, owner, double.NaN);
+
+        /// <summary>The address and the newest tokens.</summary>
+        public Place Place { get; private set; }
+
+        /// <summary>The highest epoch seen. Nodes of an earlier one no longer own the match.</summary>
+        public uint Epoch { get; private set; }
+
+        public bool IsOpen => active != null;
+
+        private bool HasStandby => standby.Length > 0 && standby != Place.Url;
+
+        public void Send(ReadOnlySpan<byte> message) => active?.Socket!.Send(message);
+
+        /// <summary>Notes that a state frame was applied.</summary>
+        public void Progressed() => (frameAt, setbacks, renewed) = (now, 0, false);
+
+        public void Poll(double time)
+        {
+            if (ended) return;
+            double gap = time - now;
+            now = time;
+            if (double.IsNaN(gap)) Race(lostAt = now);
+            if (gap > Stall) ExcuseStall(gap - (Stall / 2));
+            if (active == null) PollCandidates();
+            if (active != null) PollActive(active);
+        }
+
+        public void End(int code, string text)
+        {
+            if (ended) return;
+            ended = true;
+            CloseAll();
+            owner.Ended(code, text.Length > 0 ? text : CloseCode.Describe(code));
+        }
+
+        /// <summary>Does not count the time in which the program was loading or suspended.</summary>
+        private void ExcuseStall(double gap)
+        {
+            (heardAt, frameAt, lostAt) = (heardAt + gap, frameAt + gap, lostAt + gap);
+            foreach (Link link in candidates) link.Due += link.Socket == null ? 0 : gap;
+        }
+
+        private void PollActive(Link link)
+        {
+            ISocket socket = link.Socket!;
+            bool closed = socket.State == SocketState.Closed; // read first, so that no last message is missed
+            try
+            {
+                while (active == link && socket.TryReceive(out var bytes))
+                {
+                    heardAt = now;
+                    Table message = Table.Root(bytes);
+                    Note(link, message);
+                    if (IsStale(message)) Lose("the node no longer owns the match");
+                    else owner.Received(message);
+                }
+            }
+            catch (InvalidDataException e)
+            {
+                Lose($"the server sent a malformed message: {e.Message}");
+            }
+            if (active != link) return;
+            double patience = Math.Max(HasStandby ? SilenceWithStandby : SilenceAlone, 3 * frameInterval);
+            if (closed) Lose("");
+            else if (now - heardAt > patience) Lose("the server does not answer");
+            else if (HasStandby && now - frameAt > patience + NoFramesWithStandby) Lose("the server sends no state");
+        }
+
+        private bool IsStale(in Table message)
+        {
+            if (message.U8(Slot.Keyframe) == 0 || message.U32(Slot.Channel) != 0) return false;
+            if (message.U32(Slot.Epoch) < Epoch) return true;
+            Epoch = message.U32(Slot.Epoch);
+            return false;
+        }
+
+        private void Note(Link link, in Table message)
+        {
+            link.Note(message);
+            if (message.Has(Slot.Resume)) KeepToken(message.Text(Slot.Resume));
+            if (message.Has(Slot.Move)) KeepToken(message.Child(Slot.Move).Text(1));
+            if (message.Has(Slot.Standby)) KeepStandby(message.Child(Slot.Standby).Text(0));
+        }
+
+        private void KeepToken(string resume)
+        {
+            if (resume.Length > 0) Place = Place.With(Place.Url, resume);
+        }
+
+        /// <summary>A former standby is kept if there is no new one: every node knows the way to the match.</summary>
+        private void KeepStandby(string url)
+        {
+            if (Link.IsAddress(url)) (standby, frameAt) = (url, now);
+        }
+
+        private void Lose(string why)
+        {
+            if (active == null) return;
+            (int code, string text) = active.Close();
+            (active, lostAt) = (null, now);
+            if (code == CloseCode.Replaced && raced && now - welcomedAt < ReplacedEcho) (code, text) = (0, "");
+            if (CloseCode.IsFinal(code))
+            {
+                End(code, text);
+                return;
+            }
+            bool moved = code == CloseCode.Moved && Link.IsAddress(text);
+            if (code is CloseCode.RateLimit or CloseCode.Unavailable) setbacks = Math.Max(setbacks, 4);
+            if (moved) Try(text, now);
+            Race(now + (moved ? HeadStart : Backoff(setbacks++)));
+            if (moved || text.Length == 0) text = code == 0 && why.Length > 0 ? why : CloseCode.Describe(code);
+            owner.Troubled(code, text);
+        }
+
+        private void Race(double due)
+        {
+            Try(Place.Url, due);
+            Try(standby, due);
+        }
+
+        /// <summary>Adds an address to the race, unless it is invalid or takes part already.</summary>
+        private void Try(string url, double due)
+        {
+            if (!Link.IsAddress(url) || candidates.Exists(c => c.Url == url)) return;
+            if (candidates.Count == MaxLinks)
+            {
+                candidates[1].Close();
+                candidates.RemoveAt(1);
+            }
+            candidates.Add(new Link(url, due));
+        }
+
+        /// <summary>Exponential back-off with jitter. It stays short while a failover can be under way.</summary>
+        private double Backoff(int failures)
+        {
+            double ceiling = Math.Min(0.02 * (1 << Math.Min(failures, 10)), Math.Min(0.4 + ((now - lostAt) / 8), 10));
+            return ceiling * (1 + random.NextDouble()) / 2;
+        }
+
+        private void PollCandidates()
+        {
+            if (now - lostAt > options.GiveUpAfter.TotalSeconds)
+            {
+                End(CloseCode.None, "the server could not be reached in time");
+                return;
+            }
+            if (renewing is { IsCompleted: true }) FinishRenewal(renewing);
+            if (locating is { IsCompleted: true })
+            {
+                if (locating.Exception == null && !locating.IsCanceled && renewing == null) Try(locating.Result, now);
+                locating = null;
+            }
+            for (int i = 0; i < candidates.Count; i++) PollCandidate(candidates[i]);
+        }
+
+        private void PollCandidate(Link link)
+        {
+            if (link.Socket == null)
+            {
+                if (now < link.Due) return;
+                (link.Socket, link.Due) = (options.CreateSocket(new Uri(link.Url)), now + WelcomeTimeout);
+            }
+            SocketState state = link.Socket.State;
+            if (state == SocketState.Open && !link.Greeted)
+            {
+                bool resume = Place.Resume.Length > 0;
+                link.Socket.Send(owner.Hello(resume ? Place.Resume : Place.Token, resume));
+                link.Greeted = true;
+            }
+            try
+            {
+                while (link.Socket.TryReceive(out var bytes))
+                {
+                    Table message = Table.Root(bytes);
+                    Note(link, message);
+                    if (!message.Has(Slot.Welcome)) continue;
+                    var welcome = new Welcome(message.Child(Slot.Welcome));
+                    if (welcome.Epoch >= Epoch) Activate(link, welcome);
+                    else Fail(link, "the node no longer owns the match");
+                    return;
+                }
+                if (state == SocketState.Closed || now > link.Due) Fail(link, "the server does not answer");
+            }
+            catch (InvalidDataException e)
+            {
+                Fail(link, $"the server sent a malformed message: {e.Message}");
+            }
+        }
+
+        private void Activate(Link link, Welcome welcome)
+        {
+            raced = candidates.Count > 1;
+            candidates.Remove(link);
+            CloseAll();
+            (active, Epoch, Place) = (link, welcome.Epoch, Place.With(link.Url, Place.Resume));
+            welcomedAt = heardAt = frameAt = now;
+            frameInterval = (double)welcome.TicksPerFrame / welcome.TicksPerSecond;
+            KeepToken(welcome.Resume);
+            KeepStandby(welcome.Standby);
+            owner.Welcomed(welcome);
+        }
+
+        /// <summary>Decides what follows an attempt that was not welcomed.</summary>
+        private void Fail(Link link, string why)
+        {
+            (int code, string text) = link.Close();
+            link.Due = now + Backoff(++link.Failures + (code == CloseCode.Moved ? 4 : 0));
+            link.DeniesMatch = code == CloseCode.MatchOver;
+            if (code == CloseCode.Replaced || (code == CloseCode.Token && text == NoHelloReason)) code = CloseCode.None;
+            if (code == CloseCode.Moved)
+            {
+                Try(text, now);
+            }
+            else if (code is CloseCode.Token or CloseCode.ResumeToken)
+            {
+                TryAnotherToken(code, text);
+            }
+            else if (link.DeniesMatch)
+            {
+                if (candidates.TrueForAll(c => c.DeniesMatch) || now - lostAt > DoubtUnknown) End(code, text);
+            }
+            else if (CloseCode.IsFinal(code))
+            {
+                End(code, text);
+            }
+            else
+            {
+                Locate();
+                owner.Troubled(code, text.Length > 0 ? text : code == 0 ? why : CloseCode.Describe(code));
+            }
+        }
+
+        /// <summary>Asks the server that issued the place where the match is now.</summary>
+        private void Locate()
+        {
+            if (locating != null || now - locatedAt < LocateInterval) return;
+            (locating, locatedAt) = (Place.Issuer?.RouteAsync(Place.MatchId), now);
+        }
+
+        /// <summary>Falls back from the resume token to the player token, and from that to a new one.</summary>
+        private void TryAnotherToken(int code, string text)
+        {
+            if (Place.Resume.Length > 0 && Place.Token.Length > 0)
+            {
+                Place = Place.With(Place.Url, "");
+                foreach (Link link in candidates)
+                {
+                    link.Close();
+                    link.Due = now;
+                }
+            }
+            else if (Place.Issuer != null && !renewed)
+            {
+                CloseAll();
+                (renewed, renewing) = (true, Place.Issuer.JoinAsync(Place.MatchId));
+            }
+            else
+            {
+                End(code, text);
+            }
+        }
+
+        private void FinishRenewal(Task<Place> task)
+        {
+            renewing = null;
+            if (task.Status == TaskStatus.RanToCompletion)
+            {
+                Place = task.Result;
+                Race(now);
+            }
+            else
+            {
+                End(CloseCode.Token, task.Exception?.InnerException?.Message ?? "");
+            }
+        }
+
+        private void CloseAll()
+        {
+            active?.Close();
+            active = null;
+            foreach (Link link in candidates) link.Close();
+            candidates.Clear();
+        }
+    }
+}

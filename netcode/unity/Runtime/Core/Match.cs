@@ -1,0 +1,322 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Text;
+
+namespace Overtime
+{
+    /// <summary>
+    /// A player's seat in a match, across as many connections as it takes. Call <see cref="Poll"/> once per frame:
+    /// events are raised and rows change only there. Use a match from one thread only.
+    /// </summary>
+    public sealed class Match : IDisposable, IConnectionOwner
+    {
+        private const double PingInterval = 1, ProbeInterval = 0.25, KeyframeInterval = 1; // seconds
+        private const double InputAfterLoss = 1; // seconds for which the player moves on, as a failover is that quick
+        private const int AckFrames = 2;
+        private const int Running = 1, Paused = 3; // states in the row overtime.match
+
+        private readonly MatchOptions options;
+        private readonly Connection connection;
+        private readonly Writer writer = new();
+        private readonly Roster roster = new();
+        private readonly Dictionary<uint, string> texts = new();
+        private readonly List<Rows> watched = new();
+        private readonly Dictionary<Type, object> typed = new();
+        private State? state;
+        private Timeline? timeline;
+        private Clock? clock;
+        private int ackKind, matchKind, unackedFrames;
+        private uint lastMessage, ackedMessage, sampledTick;
+        private double pingedAt, heardAt, frameAt, keyframeAskedAt;
+        private bool polling;
+
+        /// <summary>Creates a client, which starts to connect at the first <see cref="Poll"/>.</summary>
+        public Match(Place place, MatchOptions? options = null)
+        {
+            this.options = options ?? new MatchOptions();
+            Callbacks = new Callbacks(this.options.OnException);
+            connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
+        }
+
+        /// <summary>The server has let the player in, for the first time or again.</summary>
+        public event Action<Welcome>? Welcomed;
+
+        /// <summary>The state of a tick is complete; see <see cref="Overtime.Rows.Latest"/>.</summary>
+        public event Action<uint>? Ticked;
+
+        /// <summary>A reliable message has arrived.</summary>
+        public event Action<Message>? MessageReceived;
+
+        /// <summary>Somebody has joined, left or changed.</summary>
+        public event Action<IReadOnlyList<Member>>? RosterChanged;
+
+        /// <summary>The status has changed. The last one always has the phase Ended.</summary>
+        public event Action<Status>? StatusChanged;
+
+        /// <summary>Returns the player's input. It is called at every Poll, and one result per tick is sent.</summary>
+        public Func<Controls>? Controls { get; set; }
+
+        /// <summary>The current status.</summary>
+        public Status Status { get; private set; } = new(Phase.Connecting, NextStep.Connect);
+
+        /// <summary>The last welcome; null before the first.</summary>
+        public Welcome? Welcome { get; private set; }
+
+        /// <summary>The player's number in the match; 0 before the welcome.</summary>
+        public uint Player => Welcome?.Player ?? 0;
+
+        /// <summary>Everybody in the match, ascending by number.</summary>
+        public IReadOnlyList<Member> Roster => roster.Members;
+
+        /// <summary>The tick of the newest state.</summary>
+        public uint Tick => History?.Newest.Rows.Tick ?? 0;
+
+        /// <summary>The shortest recent round-trip time.</summary>
+        public TimeSpan RoundTrip => TimeSpan.FromSeconds(clock?.RoundTrip ?? 0);
+
+        /// <summary>The address and the newest tokens, with which a later run takes the same seat.</summary>
+        public Place Place => connection.Place;
+
+        internal Callbacks Callbacks { get; }
+
+        internal Outbox Outbox { get; } = new();
+
+        internal History? History { get; private set; }
+
+        /// <summary>The time of the current Poll, in seconds.</summary>
+        internal double Now { get; private set; }
+
+        /// <summary>The input of the current Poll.</summary>
+        internal Controls Input { get; private set; }
+
+        internal double ShownTick => Status.Phase == Phase.Ended || timeline == null ? Tick : timeline.Tick;
+
+        /// <summary>The tick that prediction runs to; null while the game logic does not run.</summary>
+        internal double? PredictedTick => IsRunning && Status.Phase != Phase.Ended ? clock?.InputTick : null;
+
+        private bool IsRunning { get; set; }
+
+        /// <summary>The rows of a kind, with fields by name. A kind that the match does not have is empty.</summary>
+        public Rows Rows(string kind)
+        {
+            foreach (Rows rows in watched)
+            {
+                if (rows.KindName == kind && !rows.IsTyped) return rows;
+            }
+            return Watch(kind, null);
+        }
+
+        /// <summary>The rows of a kind, as a type from "overtime types --lang csharp".</summary>
+        public Rows<T> Rows<T>()
+            where T : struct, IRow
+        {
+            if (!typed.TryGetValue(typeof(T), out object? rows))
+                typed[typeof(T)] = rows = new Rows<T>(Watch(default(T).KindName, default(T).FieldNames()));
+            return (Rows<T>)rows;
+        }
+
+        /// <summary>
+        /// Sends a command, which the game applies exactly once and in order, even across a failover.
+        /// </summary>
+        /// <returns>False if it was not sent, because 64 commands are unanswered or the client has ended.</returns>
+        /// <exception cref="ArgumentException">The command has more than 1,024 bytes.</exception>
+        public bool Command(ReadOnlySpan<byte> data)
+        {
+            if (data.Length > Limits.Command)
+                throw new ArgumentException($"a command has at most {Limits.Command} bytes", nameof(data));
+            if (Status.Phase == Phase.Ended || !Outbox.TryAdd(data)) return false;
+            Flush();
+            return true;
+        }
+
+        /// <summary>Sends a text, in UTF-8, as a command.</summary>
+        public bool Command(string text) => Command(Encoding.UTF8.GetBytes(text));
+
+        /// <summary>Gives up the seat and ends the client. Without a connection the seat expires by itself.</summary>
+        public void Leave()
+        {
+            connection.Send(writer.Leave());
+            connection.End(CloseCode.Normal, "you have left the match");
+        }
+
+        /// <summary>Ends the client. The server keeps the seat for a while, one minute by default.</summary>
+        public void Dispose() => connection.End(CloseCode.Normal, "the client was closed");
+
+        /// <summary>
+        /// Processes all that has arrived, raises events, moves rows and sends input. It never blocks.
+        /// </summary>
+        public void Poll()
+        {
+            if (polling) return;
+            polling = true;
+            try
+            {
+                Now = options.Now();
+                clock?.Advance(Now);
+                connection.Poll(Now);
+                timeline?.Advance(Now);
+                Sample();
+                Flush();
+                for (int i = 0; i < watched.Count; i++) watched[i].Show();
+            }
+            finally
+            {
+                polling = false;
+            }
+            Callbacks.ThrowFirst();
+        }
+
+        ReadOnlySpan<byte> IConnectionOwner.Hello(string token, bool resume) =>
+            writer.Hello(token, resume, connection.Epoch, state?.Tick ?? 0, state?.Hash ?? 0, lastMessage);
+
+        void IConnectionOwner.Welcomed(Welcome welcome)
+        {
+            Welcome? previous = Welcome;
+            Welcome = welcome;
+            bool sameSeat = previous?.MatchId == welcome.MatchId && previous.Player == welcome.Player;
+            if (!sameSeat) lastMessage = 0;
+            if (!sameSeat && previous != null) Outbox.ClearCommands();
+            Outbox.Restart(welcome, sameSeat);
+            if (previous == null || !welcome.SameLayout(previous)) Rebuild(welcome);
+            else if (welcome.Epoch != previous.Epoch) state!.Reset(); // another node starts with keyframes
+            state!.Resume();
+            timeline!.Restart();
+            clock!.Restart();
+            texts.Clear();
+            (ackedMessage, sampledTick, heardAt) = (0, 0, Now);
+            pingedAt = keyframeAskedAt = double.NegativeInfinity;
+            Callbacks.Raise(Welcomed, welcome);
+        }
+
+        void IConnectionOwner.Received(in Table message)
+        {
+            heardAt = Now;
+            if (message.Has(Slot.Head))
+            {
+                ApplyFrame(message);
+                return;
+            }
+            if (message.Has(Slot.Pong)) clock!.Pong(message.Struct(Slot.Pong, 16), Now);
+            for (int i = 0, n = message.Count(Slot.Texts, Limits.Messages); i < n; i++)
+            {
+                Table text = message.Element(Slot.Texts, i);
+                texts[text.U32(0)] = text.Text(1);
+            }
+            if (roster.Apply(message)) Callbacks.Raise(RosterChanged, Roster);
+            for (int i = 0, n = message.Count(Slot.Messages, Limits.Messages); i < n && connection.IsOpen; i++)
+            {
+                Deliver(message.Element(Slot.Messages, i));
+            }
+        }
+
+        void IConnectionOwner.Troubled(int code, string text) =>
+            Tell(new Status(Welcome == null ? Phase.Connecting : Phase.Reconnecting, NextStep.Connect, text, code));
+
+        void IConnectionOwner.Ended(int code, string text) =>
+            Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
+
+        private Rows Watch(string kind, string[]? fields)
+        {
+            var rows = new Rows(this, kind, fields);
+            watched.Add(rows);
+            return rows;
+        }
+
+        private void Rebuild(Welcome welcome)
+        {
+            state = new State(welcome.Tables, welcome.TicksPerFrame);
+            History = new History(state, welcome.Tables);
+            timeline = new Timeline(welcome.TicksPerSecond, welcome.TicksPerFrame);
+            clock = new Clock(welcome.TicksPerSecond);
+            (ackKind, matchKind) = (welcome.IndexOf("overtime.ack"), welcome.IndexOf("overtime.match"));
+            for (int i = 0, n = watched.Count; i < n; i++) watched[i].Rebind();
+        }
+
+        private void Deliver(in Table message)
+        {
+            uint number = message.U32(0);
+            if (number <= lastMessage) return;
+            uint missed = lastMessage == 0 ? 0 : number - lastMessage - 1;
+            byte[] data = message.Bytes(2, Limits.MessageData).ToArray();
+            var delivered = new Message((MessageKind)message.U8(1), data, missed);
+            lastMessage = number;
+            Callbacks.Raise(MessageReceived, delivered);
+        }
+
+        private void ApplyFrame(in Table frame)
+        {
+            Applied applied = state!.Apply(frame);
+            if (applied == Applied.Refused && Now - keyframeAskedAt >= KeyframeInterval)
+            {
+                keyframeAskedAt = Now;
+                connection.Send(writer.Keyframe());
+            }
+            if (applied != Applied.Tick) return;
+
+            frameAt = Now;
+            connection.Progressed();
+            History!.Push(state, texts);
+            timeline!.Arrived(Tick, Now);
+            clock!.Arrived(Tick, Now);
+            Outbox.Acknowledge(BuiltIn(ackKind, "sample") ?? 0, BuiltIn(ackKind, "command") ?? 0);
+            uint phase = BuiltIn(matchKind, "state") ?? Running;
+            IsRunning = phase == Running;
+            unackedFrames++;
+            Tell(phase == Paused
+                ? new Status(Phase.Playing, NextStep.Wait, "the match is paused")
+                : new Status(Phase.Playing, NextStep.Play));
+            for (int i = 0; i < watched.Count; i++) watched[i].Update();
+            Callbacks.Raise(Ticked, Tick);
+        }
+
+        /// <summary>A field of one of the two rows that the server adds to every game.</summary>
+        private uint? BuiltIn(int kind, string name)
+        {
+            if (kind < 0) return null;
+            Snapshot rows = History!.Newest.Rows;
+            int row = rows.Kinds.AsSpan(0, rows.Count).IndexOf((byte)kind), field = Welcome!.Tables[kind].IndexOf(name);
+            return row < 0 || field < 0 ? null : unchecked((uint)rows.Data[(row * rows.Stride) + field]);
+        }
+
+        private void Sample()
+        {
+            if (Controls == null || Welcome is not { IsSpectator: false } || Status.Phase == Phase.Ended) return;
+            Input = Callbacks.Read(Controls);
+            if (clock!.InputTick is not double tick || tick < sampledTick + 1) return;
+            if (!connection.IsOpen && Now - frameAt > InputAfterLoss) return;
+            sampledTick = (uint)Math.Min(tick, uint.MaxValue - 1);
+            (Scene from, Scene? to) = History!.Around(ShownTick);
+            double way = to == null ? 0 : (ShownTick - from.Rows.Tick) / (to.Rows.Tick - from.Rows.Tick);
+            byte part = (byte)Math.Clamp(way * 256, 0, 255);
+            Outbox.Add(new Sample { Tick = sampledTick, Shown = from.Rows.Tick, Fraction = part, Controls = Input });
+        }
+
+        private void Flush()
+        {
+            if (!connection.IsOpen) return;
+            bool quiet = Now - heardAt > ProbeInterval;
+            if (Now - pingedAt >= (quiet ? ProbeInterval : PingInterval))
+            {
+                pingedAt = Now;
+                connection.Send(writer.Ping(Clock.Ping(Now)));
+            }
+            while (Outbox.HasUnsentSamples || unackedFrames >= AckFrames || ackedMessage != lastMessage)
+            {
+                connection.Send(Outbox.TakeSamples(writer, state!.Tick, lastMessage));
+                (unackedFrames, ackedMessage) = (0, lastMessage);
+            }
+            for (var next = Outbox.TakeCommand(writer); !next.IsEmpty; next = Outbox.TakeCommand(writer))
+            {
+                connection.Send(next);
+            }
+        }
+
+        private void Tell(Status status)
+        {
+            if (status.SameAs(Status) || Status.Phase == Phase.Ended) return;
+            Status = status;
+            Callbacks.Raise(StatusChanged, status);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+#nullable enable
+using System;
+using System.Diagnostics;
+
+namespace Overtime
+{
+    /// <summary>Optional settings of a <see cref="Match"/>.</summary>
+    public sealed class MatchOptions
+    {
+        /// <summary>How long the client tries to connect or reconnect; five minutes by default.</summary>
+        public TimeSpan GiveUpAfter { get; set; } = TimeSpan.FromMinutes(5);
+
+        /// <summary>Starts to connect to an address; by default with a <see cref="DotNetSocket"/>.</summary>
+        public Func<Uri, ISocket> CreateSocket { get; set; } = url => new DotNetSocket(url);
+
+        /// <summary>A monotonic clock in seconds. Tests can supply their own.</summary>
+        public Func<double> Now { get; set; } = () => (double)Stopwatch.GetTimestamp() / Stopwatch.Frequency;
+
+        /// <summary>
+        /// Receives what the game's callbacks throw. By default <see cref="Match.Poll"/> throws the first such
+        /// exception after it has finished its work, so that the client stays consistent.
+        /// </summary>
+        public Action<Exception>? OnException { get; set; }
+    }
+}

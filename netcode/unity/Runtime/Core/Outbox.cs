@@ -1,0 +1,92 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+
+namespace Overtime
+{
+    /// <summary>The input for one tick, as it is sent.</summary>
+    internal struct Sample
+    {
+        public uint Number, Tick;
+        public uint Shown;    // the state tick on screen
+        public byte Fraction; // of the way to the next state frame, in 1/256
+        public Controls Controls;
+    }
+
+    /// <summary>
+    /// Keeps samples and commands until the server has answered them, to send them again after a resume.
+    /// </summary>
+    internal sealed class Outbox
+    {
+        private const int MaxSamples = 128, MaxCommands = 64;
+
+        private readonly List<Sample> samples = new(MaxSamples);
+        private readonly List<byte[]> commands = new();
+        private uint answeredSample, answeredCommand;
+        private int sentSamples, sentCommands; // how many of each list the current connection has sent
+
+        /// <summary>The unanswered samples, oldest first.</summary>
+        public List<Sample> Samples => samples;
+
+        /// <summary>The input that the server has answered last.</summary>
+        public Controls Answered { get; private set; }
+
+        public bool HasUnsentSamples => sentSamples < samples.Count;
+
+        /// <summary>Numbers and queues a sample. It is dropped if the server has long stopped answering.</summary>
+        public void Add(Sample sample)
+        {
+            sample.Number = answeredSample + (uint)samples.Count + 1;
+            if (samples.Count < MaxSamples) samples.Add(sample);
+        }
+
+        public bool TryAdd(ReadOnlySpan<byte> command)
+        {
+            if (commands.Count == MaxCommands) return false;
+            commands.Add(command.ToArray());
+            return true;
+        }
+
+        public void Acknowledge(uint sample, uint command)
+        {
+            int n = (int)Math.Clamp((long)sample - answeredSample, 0, samples.Count);
+            if (n > 0) Answered = samples[n - 1].Controls;
+            samples.RemoveRange(0, n);
+            (answeredSample, sentSamples) = (Math.Max(answeredSample, sample), Math.Max(0, sentSamples - n));
+
+            n = (int)Math.Clamp((long)command - answeredCommand, 0, commands.Count);
+            commands.RemoveRange(0, n);
+            (answeredCommand, sentCommands) = (Math.Max(answeredCommand, command), Math.Max(0, sentCommands - n));
+        }
+
+        /// <summary>
+        /// Starts a connection. What the welcome does not answer is sent again, numbered on from there.
+        /// </summary>
+        public void Restart(Welcome welcome, bool sameSeat)
+        {
+            if (sameSeat) Acknowledge(welcome.Sample, welcome.Command);
+            if (!sameSeat || answeredSample != welcome.Sample) samples.Clear();
+            (answeredSample, answeredCommand) = (welcome.Sample, welcome.Command);
+            sentSamples = sentCommands = 0;
+        }
+
+        /// <summary>Drops the commands that were meant for a seat which is lost.</summary>
+        public void ClearCommands() => commands.Clear();
+
+        /// <summary>The next message with samples, possibly none, and acknowledgements.</summary>
+        public ReadOnlySpan<byte> TakeSamples(Writer writer, uint ackTick, uint ackMessage)
+        {
+            int count = Math.Min(samples.Count - sentSamples, Limits.Samples);
+            sentSamples += count;
+            return writer.Samples(samples, sentSamples - count, count, ackTick, ackMessage);
+        }
+
+        /// <summary>The next message with a command; empty if all are sent.</summary>
+        public ReadOnlySpan<byte> TakeCommand(Writer writer)
+        {
+            if (sentCommands == commands.Count) return default;
+            sentCommands++;
+            return writer.Command(answeredCommand + (uint)sentCommands, commands[sentCommands - 1]);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+#nullable enable
+using System;
+using System.Text;
+
+namespace Overtime
+{
+    /// <summary>Where a match is played, and the right to play in it.</summary>
+    public sealed class Place
+    {
+        /// <summary>Creates a place from what the game's own backend has issued.</summary>
+        /// <param name="url">The WebSocket address, such as wss://play.example.com/v1/play.</param>
+        /// <param name="token">A player token.</param>
+        /// <param name="resume">The <see cref="Resume"/> token of an earlier run, to take the same seat.</param>
+        /// <exception cref="ArgumentException">The address or a token is invalid.</exception>
+        public Place(string url, string token, string resume = "")
+        {
+            if (!Link.IsAddress(url))
+                throw new ArgumentException($"\"{url}\" is not an address like wss://example.com/v1/play", nameof(url));
+            if (Math.Max(Encoding.UTF8.GetByteCount(token), Encoding.UTF8.GetByteCount(resume)) is 0 or > Limits.Token)
+                throw new ArgumentException($"a token has 1 to {Limits.Token} bytes", nameof(token));
+            (Url, Token, Resume) = (url, token, resume);
+        }
+
+        /// <summary>The WebSocket address.</summary>
+        public string Url { get; private set; }
+
+        /// <summary>The player token.</summary>
+        public string Token { get; }
+
+        /// <summary>The newest resume token; empty before the first welcome.</summary>
+        public string Resume { get; private set; }
+
+        /// <summary>The match's id, if a <see cref="Server"/> has issued the place.</summary>
+        public string MatchId { get; internal set; } = "";
+
+        internal Server? Issuer { get; set; }
+
+        internal Place With(string url, string resume)
+        {
+            var copy = (Place)MemberwiseClone();
+            (copy.Url, copy.Resume) = (url, resume);
+            return copy;
+        }
+    }
+}

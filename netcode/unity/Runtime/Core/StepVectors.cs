@@ -1,0 +1,55 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Overtime
+{
+    /// <summary>
+    /// Checks a step function against steps that the Go game has recorded with gametest.Steps. Call it from a test, so
+    /// that the copy of the movement rules cannot drift from the original.
+    /// </summary>
+    public static class StepVectors
+    {
+        /// <summary>Returns a description of the first step that differs, or null if all agree.</summary>
+        /// <exception cref="FormatException">The text is not a file of step vectors.</exception>
+        public static string? Check(string json, StepFunction step) => Check(json, step, null);
+
+        /// <inheritdoc cref="Check(string, StepFunction)"/>
+        public static string? Check<T>(string json, StepFunction<T> step)
+            where T : struct, IRow => Check(json, Rows<T>.Untyped(step), default(T).FieldNames());
+
+        private static string? Check(string json, StepFunction step, string[]? fieldNames)
+        {
+            var file = Json.ParseObject(json);
+            Field[] fields = Items<string>(file, "fields").Select(name => new Field(name, 32, 1, 0)).ToArray();
+            var rows = new RowList(new Kind(file.GetValueOrDefault("kind") as string ?? "", fields), fieldNames);
+            var compared = Items<string>(file, "compare");
+            int number = 0;
+            foreach (var vector in Items<Dictionary<string, object?>>(file, "steps"))
+            {
+                rows.Count = 0;
+                foreach (string name in new[] { "row", "before", "after" })
+                {
+                    int at = rows.Add(0);
+                    Items<double>(vector, name).CopyTo(rows.Values, at);
+                }
+                double[] input = Items<double>(vector, "input");
+                step(rows[0], rows[1], new Controls(
+                    (short)input[0], (short)input[1], (short)input[2], (short)input[3], (ushort)input[4]));
+                if (compared.FirstOrDefault(name => rows[0][name] != rows[2][name]) is string field)
+                {
+                    return $"step {number}: {field} is {rows[0][field]}, but the game has {rows[2][field]} " +
+                        $"(row {string.Join(" ", Items<double>(vector, "row"))}, input {string.Join(" ", input)})";
+                }
+                number++;
+            }
+            return null;
+        }
+
+        private static T[] Items<T>(Dictionary<string, object?> parent, string name) =>
+            parent.GetValueOrDefault(name) is List<object?> { Count: > 0 } list && list.TrueForAll(x => x is T)
+                ? list.Cast<T>().ToArray()
+                : throw new FormatException($"the step vectors have no valid list \"{name}\"");
+    }
+}

@@ -1,0 +1,51 @@
+#nullable enable
+using System;
+
+namespace Overtime
+{
+    /// <summary>
+    /// The tick on screen. It runs about two state frames behind the newest one, and more when frames arrive
+    /// irregularly. It corrects itself by running a few percent faster or slower. Times are in seconds.
+    /// </summary>
+    internal sealed class Timeline
+    {
+        private const double MinDelay = 1.8, MaxDelay = 8, SnapError = 5; // state frames
+        private const double MaxDrift = 0.04, Gain = 0.05;
+
+        private readonly double[] transits = new double[64]; // arrival time minus tick, in ticks, of the last frames
+        private readonly int hz, ticksPerFrame;
+        private int arrivals;
+        private double offset; // from the local time, in ticks, to the tick that should be on screen
+        private double movedAt = double.NaN;
+
+        public Timeline(int hz, int ticksPerFrame) => (this.hz, this.ticksPerFrame) = (hz, ticksPerFrame);
+
+        public double Tick { get; private set; }
+
+        /// <summary>Starts over for a new connection. The screen stands still until a frame arrives.</summary>
+        public void Restart() => (arrivals, movedAt) = (0, double.NaN);
+
+        public void Arrived(uint tick, double now)
+        {
+            transits[arrivals++ % transits.Length] = (now * hz) - tick;
+            double fastest = double.MaxValue, slowest = double.MinValue;
+            for (int i = Math.Min(arrivals, transits.Length) - 1; i >= 0; i--)
+            {
+                (fastest, slowest) = (Math.Min(fastest, transits[i]), Math.Max(slowest, transits[i]));
+            }
+            double delay = Math.Clamp(1 + ((slowest - fastest) / ticksPerFrame), MinDelay, MaxDelay);
+            offset = -fastest - (delay * ticksPerFrame);
+        }
+
+        public void Advance(double now)
+        {
+            if (arrivals == 0) return;
+            double target = (now * hz) + offset, step = (now - movedAt) * hz;
+            double error = (target - Tick - step) / ticksPerFrame; // NaN after a restart
+            Tick = Math.Abs(error) <= SnapError
+                ? Tick + (step * (1 + Math.Clamp(error * Gain, -MaxDrift, MaxDrift)))
+                : target;
+            movedAt = now;
+        }
+    }
+}

@@ -1,0 +1,85 @@
+#nullable enable
+using System;
+
+namespace Overtime
+{
+    /// <summary>Advances a row by one tick, exactly as the game logic does.</summary>
+    /// <param name="row">The row to change.</param>
+    /// <param name="before">The row one tick earlier, from which its velocity follows.</param>
+    /// <param name="controls">The input for the tick.</param>
+    public delegate void StepFunction<T>(ref T row, in T before, Controls controls);
+
+    /// <summary>Like <see cref="Rows"/>, with a generated struct for each row. These copies can be kept.</summary>
+    public sealed class Rows<T>
+        where T : struct, IRow
+    {
+        private readonly Rows rows;
+
+        internal Rows(Rows rows)
+        {
+            this.rows = rows;
+            rows.Added += row => Added?.Invoke(Read(row));
+            rows.Changed += row => Changed?.Invoke(Read(row));
+            rows.Removed += row => Removed?.Invoke(Read(row));
+        }
+
+        /// <inheritdoc cref="Rows.Added"/>
+        public event Action<T>? Added;
+
+        /// <inheritdoc cref="Rows.Changed"/>
+        public event Action<T>? Changed;
+
+        /// <inheritdoc cref="Rows.Removed"/>
+        public event Action<T>? Removed;
+
+        /// <inheritdoc cref="Rows.Count"/>
+        public int Count => rows.Count;
+
+        /// <inheritdoc cref="Rows.Latest"/>
+        public Enumerator Latest => new(rows.Latest.GetEnumerator());
+
+        /// <inheritdoc cref="Rows.this[int]"/>
+        public T this[int index] => Read(rows[index]);
+
+        /// <inheritdoc cref="Rows.GetEnumerator"/>
+        public Enumerator GetEnumerator() => new(rows.GetEnumerator());
+
+        /// <inheritdoc cref="Rows.Smooth"/>
+        public void Smooth(string field) => rows.Smooth(field);
+
+        /// <inheritdoc cref="Rows.Predict"/>
+        public void Predict(Func<T, bool> isMine, StepFunction<T> step) =>
+            rows.Predict(row => isMine(Read(row)), Untyped(step));
+
+        internal static StepFunction Untyped(StepFunction<T> step) => (row, before, controls) =>
+        {
+            T value = Read(row);
+            step(ref value, Read(before), controls);
+            value.Write(row);
+        };
+
+        private static T Read(Row row)
+        {
+            T value = default;
+            value.Read(row);
+            return value;
+        }
+
+        /// <summary>Enumerates rows without allocating.</summary>
+        public struct Enumerator
+        {
+            private RowList.Enumerator inner;
+
+            internal Enumerator(RowList.Enumerator inner) => this.inner = inner;
+
+            /// <summary>The current row.</summary>
+            public readonly T Current => Read(inner.Current);
+
+            /// <summary>Moves to the next row.</summary>
+            public bool MoveNext() => inner.MoveNext();
+
+            /// <summary>Supports foreach.</summary>
+            public readonly Enumerator GetEnumerator() => this;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+#nullable disable
+using System.Collections.Generic;
+using Overtime;
+using UnityEngine;
+
+/// <summary>
+/// Plays the starter game. Add it to an empty game object in a scene with the default camera, and steer with the arrow
+/// keys. It reads them through the Input Manager.
+/// </summary>
+public sealed class StarterGame : MonoBehaviour
+{
+    [SerializeField] private string serverUrl = "http://127.0.0.1:8080";
+
+    private readonly Dictionary<uint, GameObject> shapes = new();
+    private Rows<Mygame.PlayerRow> players;
+
+    private async void Start()
+    {
+        Application.runInBackground = true;
+        Match match = gameObject.Connect(await new Server(serverUrl, new UnityHttp()).EnterAsync());
+        match.StatusChanged += status => Debug.Log(status);
+        match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");
+        match.Controls = () => Controls.Stick(Input.GetAxisRaw("Horizontal"), -Input.GetAxisRaw("Vertical"));
+
+        players = match.Rows<Mygame.PlayerRow>();
+        players.Added += p => Spawn(p.Id, PrimitiveType.Cube, 0.4f, p.X, p.Y);
+        players.Removed += p => Despawn(p.Id);
+        players.Predict(p => p.Number == match.Player, Movement.Step);
+
+        var coins = match.Rows<Mygame.CoinRow>();
+        coins.Added += c => Spawn(c.Id, PrimitiveType.Sphere, 0.2f, c.X, c.Y);
+        coins.Removed += c => Despawn(c.Id);
+    }
+
+    private void Update()
+    {
+        if (players == null) return;
+        foreach (var p in players) shapes[p.Id].transform.position = ToWorld(p.X, p.Y);
+    }
+
+    private static Vector3 ToWorld(float x, float y) => new((x / 100) - 5, 6 - (y / 100), 0);
+
+    private void Spawn(uint id, PrimitiveType type, float size, float x, float y)
+    {
+        GameObject shape = shapes[id] = GameObject.CreatePrimitive(type);
+        shape.transform.localScale = new Vector3(size, size, size);
+        shape.transform.position = ToWorld(x, y);
+    }
+
+    private void Despawn(uint id)
+    {
+        if (shapes.Remove(id, out GameObject shape)) Destroy(shape);
+    }
+}

@@ -1,0 +1,189 @@
+extends RefCounted
+## The rows of one channel at one tick, and the decoder that leads to the next; see netcode/delta/README.md.
+##
+## A row is a PackedInt32Array: its kind, its hash, its values, and the displacements of its linear fields. Rows never
+## change once they are complete, so consecutive ticks share those that stand still, and their hashes.
+
+const Channel := preload("channel.gd")
+const Reader := preload("reader.gd")
+
+## Positions in a row.
+enum { KIND, HASH, VALUES }
+
+const MAX_ROWS := 1 << 16
+const U32 := 0xffffffff
+
+var tick := 0
+var view_hash := 0
+var rows: Dictionary[int, PackedInt32Array] = {}
+var needs_keyframe := false
+## Its frame was a keyframe, and the tick is not complete yet.
+var restarted := false
+
+var _kinds: Array[OvertimeKind]
+## The rows that have a displacement.
+var _moving: Dictionary[int, PackedInt32Array] = {}
+
+# While a frame is decoded.
+var _bytes: PackedByteArray
+var _small: Vector2i
+var _wide: Vector2i
+var _malformed := false
+
+
+func _init(kinds: Array[OvertimeKind]) -> void:
+	_kinds = kinds
+
+
+## Returns the channel a number of state frames later, if nothing differs from its prediction.
+func predicted(frames: int) -> Channel:
+	var next := _copy()
+	for id: int in _moving:
+		next._put(id, _advanced(_moving[id], frames))
+	return next
+
+
+## Returns the channel after a frame, or null if the frame is malformed.
+func decoded(frame: Reader, frames: int, has_displacements: bool) -> Channel:
+	var next := _copy()
+	var unmentioned := _moving.duplicate()
+	var span := frame.span(frame.root, Reader.ROWS)
+	_bytes = frame.bytes
+	_small = frame.span(frame.root, Reader.SMALL)
+	_wide = frame.span(frame.root, Reader.WIDE, 2)
+	_malformed = frame.malformed
+	var at := span.x
+	var id := 0
+	while at < span.y:
+		var first := at == span.x
+		var gap := _bytes[at] & 0x7f
+		var shift := 7
+		at += 1
+		while _bytes[at - 1] >= 0x80:
+			if at == span.y or shift > 28:
+				return null
+			gap |= (_bytes[at] & 0x7f) << shift
+			shift += 7
+			at += 1
+		id += gap
+		if (gap == 0 and not first) or id > U32 or at == span.y:
+			return null
+		var is_new := _bytes[at] & 1 != 0
+		if not is_new and id not in rows:
+			return null
+		var number := _residual() if is_new else rows[id][KIND]
+		if number < 0 or number >= _kinds.size():
+			return null
+		var kind := _kinds[number]
+		var mask_bits := 1 + kind.fields.size() + (kind.linear.size() if has_displacements else 0)
+		var mask := 0
+		for bit: int in range(0, mask_bits, 8):
+			if at == span.y:
+				return null
+			mask |= _bytes[at] << bit
+			at += 1
+		if mask >> mask_bits:
+			return null
+		unmentioned.erase(id)
+		if mask == 0:
+			next._remove(id)
+			continue
+		var row := _blank(number) if is_new else _advanced(rows[id], frames)
+		_add_residuals(row, kind, mask >> 1)
+		if not is_new and not has_displacements:
+			_derive_displacements(row, rows[id], kind)
+		next._put(id, row)
+	if _malformed or _small.x != _small.y or _wide.x != _wide.y or next.rows.size() > MAX_ROWS:
+		return null
+	for moving: int in unmentioned:
+		next._put(moving, _advanced(_moving[moving], frames))
+	return next
+
+
+func _copy() -> Channel:
+	var next := Channel.new(_kinds)
+	next.view_hash = view_hash
+	next.rows = rows.duplicate()
+	return next
+
+
+func _blank(number: int) -> PackedInt32Array:
+	var row := PackedInt32Array()
+	row.resize(VALUES + _kinds[number].fields.size() + _kinds[number].linear.size())
+	row[KIND] = number
+	return row
+
+
+func _advanced(old: PackedInt32Array, frames: int) -> PackedInt32Array:
+	var row := old.duplicate()
+	var kind := _kinds[row[KIND]]
+	var at := VALUES + kind.fields.size()
+	for f: int in kind.linear:
+		if row[at]:
+			var low := kind.lowest[f]
+			row[VALUES + f] = ((row[VALUES + f] + frames * row[at] - low) & (2 * kind.half[f] - 1)) + low
+		at += 1
+	return row
+
+
+func _add_residuals(row: PackedInt32Array, kind: OvertimeKind, mask: int) -> void:
+	var count := kind.fields.size()
+	var i := 0
+	while mask:
+		if mask & 1:
+			var f := i if i < count else kind.linear[i - count]
+			var low := kind.lowest[f] if i < count else -kind.half[f]
+			row[VALUES + i] = ((row[VALUES + i] + _residual() - low) & (2 * kind.half[f] - 1)) + low
+		mask >>= 1
+		i += 1
+
+
+func _derive_displacements(row: PackedInt32Array, old: PackedInt32Array, kind: OvertimeKind) -> void:
+	var at := VALUES + kind.fields.size()
+	for f: int in kind.linear:
+		var half := kind.half[f]
+		var step := ((row[VALUES + f] - old[VALUES + f] + half) & (2 * half - 1)) - half
+		var jump := kind.jumps[f]
+		row[at] = 0 if jump and absi(step) > jump else step
+		at += 1
+
+
+func _residual() -> int:
+	if _small.x == _small.y:
+		_malformed = true
+		return 0
+	var value := _bytes.decode_s8(_small.x)
+	_small.x += 1
+	if value > -127:
+		return value
+	var at := _wide.x
+	_wide.x += 2 if value == -128 else 4
+	if _wide.x > _wide.y:
+		_malformed = true
+		return 0
+	return _bytes.decode_s16(at) if value == -128 else _bytes.decode_s32(at)
+
+
+func _remove(id: int) -> void:
+	view_hash = (view_hash - rows[id][HASH]) & U32
+	rows.erase(id)
+
+
+## Completes a row with its hash and stores it. The mixing steps are written out, because calls are slow.
+func _put(id: int, row: PackedInt32Array) -> void:
+	var h := (id * 0x9e3779b1 + row[KIND]) & U32
+	h = ((h ^ h >> 16) * 0x7feb352d) & U32
+	h = ((h ^ h >> 15) * 0x846ca68b) & U32
+	h ^= h >> 16
+	for value: int in row.slice(VALUES):
+		h = ((h ^ value) * 0x7feb352d) & U32
+		h ^= h >> 15
+	h = ((h ^ h >> 16) * 0x7feb352d) & U32
+	h = ((h ^ h >> 15) * 0x846ca68b) & U32
+	row[HASH] = h ^ h >> 16
+	view_hash = (view_hash + row[HASH] - (rows[id][HASH] if id in rows else 0)) & U32
+	rows[id] = row
+	for at: int in range(row.size() - _kinds[row[KIND]].linear.size(), row.size()):
+		if row[at]:
+			_moving[id] = row
+			break

@@ -1,0 +1,79 @@
+extends RefCounted
+## Estimates the server's tick from pings, and from it the tick that input made now can reach in time. Times are in
+## seconds.
+
+const KEPT_PONGS := 10
+const MAX_DRIFT := 0.05
+const SNAP_ERROR := 10.0 # ticks
+const MIN_JITTER := 0.003
+const MAX_JITTER := 0.16
+const QUANTILE := 0.99 # the share of all frames that the margin covers
+const JITTER_GAIN := 0.004
+
+## The tick, with fraction, that input made now is for; -INF before the first pong.
+var input_tick := -INF
+## The shortest recent round trip, whose estimate is the most accurate.
+var round_trip := 0.0
+
+var _hz: float
+var _trips: Array[float] = []
+var _offsets: Array[float] = []
+var _offset := 0.0
+var _fastest_frame := INF
+var _jitter := MIN_JITTER
+var _moved_at := 0.0
+
+
+func _init(hz: int) -> void:
+	_hz = hz
+
+
+## The value of a ping: milliseconds, and never 0.
+static func ping(now: float) -> int:
+	return maxi(1, int(now * 1000) & 0xffffffff)
+
+
+## Forgets the server's clock, because a new connection may lead to another node.
+func restart() -> void:
+	_trips.clear()
+	_offsets.clear()
+	_fastest_frame = INF
+
+
+## Takes the struct Pong that lies at a position of a message.
+func pong(bytes: PackedByteArray, at: int, now: float) -> void:
+	var elapsed := ((ping(now) - bytes.decode_u32(at)) & 0xffffffff) / 1e3
+	var trip := maxf(0, elapsed - bytes.decode_u16(at + 14) / 1e6)
+	var offset := bytes.decode_u32(at + 4) / _hz + bytes.decode_u32(at + 8) / 1e6 - now + trip / 2
+	# Each estimate is right to within half its round trip. A contradiction means that the server lost ticks.
+	if absf(offset - _offset) > (trip + round_trip) / 2 + MIN_JITTER:
+		restart()
+	if _trips.size() == KEPT_PONGS:
+		_trips.pop_front()
+		_offsets.pop_front()
+	_trips.append(trip)
+	_offsets.append(offset)
+	round_trip = _trips.min()
+	_offset = _offsets[_trips.find(round_trip)]
+
+
+## Learns the network's jitter from the arrival of a frame.
+func arrived(tick: int, now: float) -> void:
+	var transit := now - tick / _hz
+	_fastest_frame = minf(_fastest_frame + 0.001 / _hz, transit) # it is forgotten slowly
+	var step := QUANTILE if transit - _fastest_frame > _jitter else QUANTILE - 1
+	_jitter = clampf(_jitter + step * JITTER_GAIN, MIN_JITTER, MAX_JITTER)
+
+
+func advance(now: float) -> void:
+	var passed := (now - _moved_at) * _hz
+	_moved_at = now
+	input_tick += passed
+	if _trips.is_empty():
+		return
+	var target := (now + _offset + round_trip / 2 + _jitter) * _hz + 1
+	var error := target - input_tick
+	if absf(error) > SNAP_ERROR:
+		input_tick = target
+	else:
+		input_tick += clampf(error, -MAX_DRIFT * passed, MAX_DRIFT * passed)

@@ -1,0 +1,41 @@
+extends RefCounted
+## The WebSocket close codes that the client tells apart.
+
+const NONE := 0
+const NORMAL := 1000
+const MATCH_FAILED := 4000
+const TOKEN := 4001
+const MATCH_OVER := 4004
+const REPLACED := 4005
+const RESUME_TOKEN := 4006
+const RATE_LIMIT := 4008
+const MOVED := 4010
+const UNAVAILABLE := 4013
+
+const TEXTS: Dictionary[int, String] = {
+	NONE: "the connection was lost",
+	MATCH_FAILED: "the match has failed",
+	TOKEN: "the token is missing, wrong or expired",
+	MATCH_OVER: "the match is over or unknown",
+	REPLACED: "replaced by a newer connection",
+	RESUME_TOKEN: "the seat is no longer reserved",
+	RATE_LIMIT: "the client has sent too much",
+	MOVED: "the match has moved to another node",
+	4012: "the server does not support this protocol version",
+	UNAVAILABLE: "the server is full or shutting down",
+	4014: "removed from the match",
+}
+
+
+## Whether connecting again with the same token would be pointless.
+static func is_final(code: int) -> bool:
+	return (code >= MATCH_FAILED and code <= RESUME_TOKEN) or code in [1002, 1003, 1007, 1009, 4012, 4014]
+
+
+## Whether the player can look for another match.
+static func allows_join(code: int) -> bool:
+	return code in [NONE, MATCH_FAILED, TOKEN, MATCH_OVER, RESUME_TOKEN]
+
+
+static func describe(code: int) -> String:
+	return TEXTS[code] if code in TEXTS else "the server closed the connection with code %d" % code

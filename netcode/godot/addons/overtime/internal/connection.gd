@@ -1,0 +1,366 @@
+extends RefCounted
+## Keeps a player connected to their match: it notices a dead connection, tries all known addresses at once, and plays
+## on the first that welcomes it. Times are in seconds.
+
+signal welcomed(welcome: OvertimeWelcome)
+## The receiver sets [code]malformed[/code] on a message that makes no sense.
+signal received(message: Reader)
+## Something is wrong, and the connection is dealing with it.
+signal troubled(code: int, text: String)
+signal ended(code: int, text: String)
+
+const Code := preload("close_code.gd")
+const Reader := preload("reader.gd")
+const Server := preload("server.gd")
+const Socket := preload("socket.gd")
+const Writer := preload("writer.gd")
+
+const WELCOME_TIMEOUT := 8.0
+const CLOSE_TIMEOUT := 2.0
+const SILENCE_WITH_STANDBY := 0.7
+const SILENCE_ALONE := 3.0
+const NO_FRAMES_WITH_STANDBY := 2.0
+const STALL := 0.3 # a longer gap between polls says nothing about the server
+const DOUBT_UNKNOWN := 3.0 # after a loss, a node may not know the match yet
+const REPLACED_ECHO := 5.0 # the loser of a race can briefly replace the winner
+const HEAD_START := 0.3
+const LOCATE_INTERVAL := 2.0
+const MAX_LINKS := 6
+const MALFORMED := "the server sent a malformed message"
+const STALE := "the node no longer owns the match"
+
+var url := ""
+var token := ""
+var resume_token := ""
+var tls: TLSOptions
+var give_up_after := 300.0
+## The server that has issued the token for [member match_id], or null.
+var server: Server
+var match_id := ""
+## Returns the tick, view hash and last message that a resume continues from.
+var progress: Callable
+
+var _epoch := 0 # the highest seen; nodes of an earlier one no longer own the match
+var _standby := ""
+var _active: Socket
+var _candidates: Array[Link] = []
+var _closing: Dictionary[Socket, float] = {} # until when each is polled
+var _random := RandomNumberGenerator.new()
+var _raced := false
+var _renewed := false
+var _ended := false
+var _setbacks := 0 # connections since state last arrived
+var _now := NAN
+var _lost_at := 0.0
+var _welcomed_at := 0.0
+var _heard_at := 0.0
+var _frame_at := 0.0
+var _locate_at := 0.0
+var _frame_interval := 0.0
+
+
+static func is_address(text: String) -> bool:
+	return text.begins_with("ws://") or text.begins_with("wss://")
+
+
+func is_open() -> bool:
+	return _active != null
+
+
+func send(message: PackedByteArray) -> void:
+	if _active:
+		_active.send(message)
+
+
+## Notes that a state frame was applied.
+func progressed() -> void:
+	_frame_at = _now
+	_setbacks = 0
+	_renewed = false
+
+
+func poll(now: float) -> void:
+	var gap := now - _now
+	_now = now
+	for socket: Socket in _closing.keys():
+		socket.poll()
+		if socket.is_closed() or now > _closing[socket]:
+			_closing.erase(socket)
+	if _ended:
+		return
+	if is_nan(gap):
+		_lost_at = now
+		_race(now)
+	elif gap > STALL:
+		_excuse_stall(gap - STALL / 2)
+	if _active == null:
+		_poll_candidates()
+	if _active:
+		_poll_active(_active)
+
+
+func end(code: int, text: String) -> void:
+	if not _ended:
+		_ended = true
+		_close_all()
+		ended.emit(code, text if text else Code.describe(code))
+
+
+## Does not count the time in which the program was loading or suspended.
+func _excuse_stall(gap: float) -> void:
+	_heard_at += gap
+	_frame_at += gap
+	_lost_at += gap
+	for link: Link in _candidates:
+		link.due += gap if link.socket else 0.0
+
+
+func _poll_active(socket: Socket) -> void:
+	socket.poll()
+	while _active == socket:
+		var message := socket.receive()
+		if message == null:
+			break
+		_heard_at = _now
+		if not message.field(message.root, Reader.HEAD, 2):
+			_note(socket, message)
+		elif _is_stale(message):
+			_lose(STALE)
+			return
+		received.emit(message)
+		if message.malformed:
+			_lose(MALFORMED)
+	if _active != socket:
+		return
+	var has_standby := _standby != "" and _standby != url
+	var patience := maxf(SILENCE_WITH_STANDBY if has_standby else SILENCE_ALONE, 3 * _frame_interval)
+	if socket.is_closed():
+		_lose("")
+	elif _now - _heard_at > patience:
+		_lose("the server does not answer")
+	elif has_standby and _now - _frame_at > patience + NO_FRAMES_WITH_STANDBY:
+		_lose("the server sends no state")
+
+
+func _is_stale(frame: Reader) -> bool:
+	if not frame.u8(frame.root, Reader.KEYFRAME) or frame.u32(frame.root, Reader.CHANNEL):
+		return false
+	var epoch := frame.u32(frame.root, Reader.EPOCH)
+	_epoch = maxi(_epoch, epoch)
+	return epoch < _epoch
+
+
+func _note(socket: Socket, message: Reader) -> void:
+	socket.note(message)
+	_keep_token(message.text(message.root, Reader.RESUME))
+	_keep_token(message.text(message.child(message.root, Reader.MOVE), 1))
+	_keep_standby(message.text(message.child(message.root, Reader.STANDBY), 0))
+
+
+func _keep_token(fresh: String) -> void:
+	if fresh:
+		resume_token = fresh
+
+
+## A former standby is kept if there is no new one: every node knows the way to the match.
+func _keep_standby(address: String) -> void:
+	if is_address(address):
+		_standby = address
+		_frame_at = _now
+
+
+func _lose(why: String) -> void:
+	if _active == null:
+		return
+	var code := _active.close_code()
+	var text := _active.close_reason()
+	_close_all()
+	_lost_at = _now
+	if code == Code.REPLACED and _raced and _now - _welcomed_at < REPLACED_ECHO:
+		code = Code.NONE
+		text = ""
+	if Code.is_final(code):
+		end(code, text)
+		return
+	if code == Code.RATE_LIMIT or code == Code.UNAVAILABLE:
+		_setbacks = maxi(_setbacks, 4)
+	if code == Code.MOVED and is_address(text):
+		_try(text, _now)
+		_race(_now + HEAD_START)
+		text = ""
+	else:
+		_race(_now + _backoff(_setbacks))
+		_setbacks += 1
+	_trouble(code, text, why)
+
+
+func _trouble(code: int, text: String, why: String) -> void:
+	if text.is_empty():
+		text = why if why and code == Code.NONE else Code.describe(code)
+	troubled.emit(code, text)
+
+
+func _race(due: float) -> void:
+	_try(url, due)
+	_try(_standby, due)
+
+
+## Adds an address to the race, unless it is invalid or takes part already.
+func _try(address: String, due: float) -> void:
+	if not is_address(address) or _candidates.any(func(c: Link) -> bool: return c.url == address):
+		return
+	if _candidates.size() == MAX_LINKS:
+		_hang_up(_candidates[1])
+		_candidates.remove_at(1)
+	var link := Link.new()
+	link.url = address
+	link.due = due
+	_candidates.append(link)
+
+
+## Exponential back-off with jitter. It stays short while a failover can be under way.
+func _backoff(failures: int) -> float:
+	var ceiling := minf(0.02 * (1 << mini(failures, 10)), minf(0.4 + (_now - _lost_at) / 8, 10))
+	return ceiling * _random.randf_range(0.5, 1)
+
+
+func _poll_candidates() -> void:
+	if _now - _lost_at > give_up_after:
+		end(Code.NONE, "the server could not be reached in time")
+	for link: Link in _candidates.duplicate():
+		if link in _candidates:
+			_poll_candidate(link)
+
+
+func _poll_candidate(link: Link) -> void:
+	if link.socket == null:
+		if _now < link.due:
+			return
+		link.socket = Socket.new(link.url, tls)
+		link.due = _now + WELCOME_TIMEOUT
+	var socket := link.socket
+	socket.poll()
+	if socket.is_open() and not link.greeted:
+		link.greeted = true
+		if resume_token:
+			var held: PackedInt64Array = progress.call()
+			socket.send(Writer.hello(resume_token, PackedInt64Array([_epoch]) + held))
+		else:
+			socket.send(Writer.hello(token, []))
+	var message := socket.receive()
+	while message:
+		_note(socket, message)
+		var table := message.child(message.root, Reader.WELCOME)
+		var welcome := OvertimeWelcome.new(message, table) if table else null
+		if message.malformed or (welcome and welcome.epoch < _epoch):
+			_fail(link, MALFORMED if message.malformed else STALE)
+			return
+		if welcome:
+			_activate(link, welcome)
+			return
+		message = socket.receive()
+	if socket.is_closed() or _now > link.due:
+		_fail(link, "cannot connect to %s" % link.url)
+
+
+func _activate(link: Link, welcome: OvertimeWelcome) -> void:
+	_raced = _candidates.size() > 1
+	_candidates.erase(link)
+	_close_all()
+	_active = link.socket
+	url = link.url
+	_epoch = welcome.epoch
+	_welcomed_at = _now
+	_heard_at = _now
+	_frame_at = _now
+	_frame_interval = float(welcome.ticks_per_frame) / welcome.ticks_per_second
+	_keep_token(welcome.resume_token)
+	_keep_standby(welcome.standby)
+	welcomed.emit(welcome)
+
+
+## Decides what follows an attempt that was not welcomed.
+func _fail(link: Link, why: String) -> void:
+	var code := link.socket.close_code()
+	var text := link.socket.close_reason()
+	_hang_up(link)
+	link.failures += 1
+	link.due = _now + _backoff(link.failures + (4 if code == Code.MOVED else 0))
+	link.denies_match = code == Code.MATCH_OVER
+	if code == Code.REPLACED or (code == Code.TOKEN and text == "no hello"):
+		code = Code.NONE
+	if code == Code.MOVED:
+		_try(text, _now)
+	elif code == Code.TOKEN or code == Code.RESUME_TOKEN:
+		_try_another_token(code, text)
+	elif link.denies_match:
+		if _candidates.all(func(c: Link) -> bool: return c.denies_match) or _now - _lost_at > DOUBT_UNKNOWN:
+			end(code, text)
+	elif Code.is_final(code):
+		end(code, text)
+	else:
+		_locate()
+		_trouble(code, text, why)
+
+
+## Asks the server that has issued the token where the match is now.
+func _locate() -> void:
+	if server == null or _now < _locate_at:
+		return
+	_locate_at = INF
+	var answer := await server.route(match_id)
+	_locate_at = _now + LOCATE_INTERVAL
+	if not _candidates.is_empty():
+		_try(answer.text("url"), _now)
+
+
+## Falls back from the resume token to the player token, and from that to a new one.
+func _try_another_token(code: int, text: String) -> void:
+	if resume_token and token:
+		resume_token = ""
+		for link: Link in _candidates:
+			_hang_up(link)
+			link.due = _now
+		return
+	if server == null or _renewed:
+		end(code, text)
+		return
+	_renewed = true
+	_close_all()
+	var answer := await server.place("v1/join", {"match_id": match_id})
+	if answer.error:
+		end(code, answer.error)
+	elif not _ended:
+		url = answer.text("url")
+		token = answer.text("token")
+		_race(_now)
+
+
+func _hang_up(link: Link) -> void:
+	_retire(link.socket)
+	link.socket = null
+	link.greeted = false
+
+
+func _retire(socket: Socket) -> void:
+	if socket:
+		socket.close()
+		_closing[socket] = _now + CLOSE_TIMEOUT
+
+
+func _close_all() -> void:
+	_retire(_active)
+	_active = null
+	for link: Link in _candidates:
+		_hang_up(link)
+	_candidates.clear()
+
+
+## One address of the match, with the socket to it if there is one.
+class Link:
+	var url := ""
+	var socket: Socket
+	var due := 0.0 # without a socket: when to dial; with one: when to give up waiting for the welcome
+	var failures := 0
+	var greeted := false
+	var denies_match := false # its last answer was that the match is unknown

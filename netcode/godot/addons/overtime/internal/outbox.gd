@@ -1,0 +1,102 @@
+extends RefCounted
+## Keeps samples and commands until the server has answered them, to send them again after a resume.
+
+const Writer := preload("writer.gd")
+
+const MAX_SAMPLES := 128
+const MAX_COMMANDS := 64
+const SAMPLES_PER_MESSAGE := 32
+
+## The unanswered samples, oldest first.
+var samples: Array[Sample] = []
+## The input that the server has answered last.
+var answered := OvertimeControls.new()
+
+var _commands: Array[PackedByteArray] = []
+var _answered_sample := 0
+var _answered_command := 0
+var _sent_samples := 0 # how many of each list the current connection has sent
+var _sent_commands := 0
+
+
+## Queues a sample. It is dropped if the server has long stopped answering.
+func add_sample(tick: int, shown: int, fraction: float, controls: OvertimeControls) -> void:
+	if samples.size() == MAX_SAMPLES:
+		return
+	var sample := Sample.new()
+	sample.tick = tick
+	sample.controls = OvertimeControls.new(controls.axes, controls.buttons)
+	var out := StreamPeerBuffer.new()
+	for value: int in [_answered_sample + samples.size() + 1, tick, shown]:
+		out.put_u32(value)
+	for axis: int in 4:
+		out.put_16(sample.controls.axes[axis])
+	out.put_u16(sample.controls.buttons)
+	out.put_u16(mini(int(fraction * 256), 255))
+	sample.encoded = out.data_array
+	samples.append(sample)
+
+
+func add_command(content: PackedByteArray) -> bool:
+	if _commands.size() == MAX_COMMANDS:
+		return false
+	_commands.append(content.duplicate())
+	return true
+
+
+func acknowledge(sample: int, command: int) -> void:
+	for i: int in clampi(sample - _answered_sample, 0, samples.size()):
+		answered = samples[0].controls
+		samples.pop_front()
+		_sent_samples = maxi(0, _sent_samples - 1)
+	for i: int in clampi(command - _answered_command, 0, _commands.size()):
+		_commands.pop_front()
+		_sent_commands = maxi(0, _sent_commands - 1)
+	_answered_sample = maxi(_answered_sample, sample)
+	_answered_command = maxi(_answered_command, command)
+
+
+## Starts a connection. What the welcome does not answer is sent again, numbered on from there.
+func restart(sample: int, command: int, same_seat: bool) -> void:
+	if same_seat:
+		acknowledge(sample, command)
+	if not same_seat or _answered_sample != sample:
+		samples.clear()
+	_answered_sample = sample
+	_answered_command = command
+	_sent_samples = 0
+	_sent_commands = 0
+
+
+## Drops the commands that were meant for a seat which is lost.
+func clear_commands() -> void:
+	_commands.clear()
+
+
+func has_unsent_samples() -> bool:
+	return _sent_samples < samples.size()
+
+
+func has_unsent_commands() -> bool:
+	return _sent_commands < _commands.size()
+
+
+## The next message with samples, possibly none, and acknowledgements.
+func take_samples(ack_tick: int, ack_message: int) -> PackedByteArray:
+	var count := mini(samples.size() - _sent_samples, SAMPLES_PER_MESSAGE)
+	var encoded := PackedByteArray()
+	for i: int in count:
+		encoded.append_array(samples[_sent_samples + i].encoded)
+	_sent_samples += count
+	return Writer.samples(count, encoded, ack_tick, ack_message)
+
+
+func take_command() -> PackedByteArray:
+	_sent_commands += 1
+	return Writer.command(_answered_command + _sent_commands, _commands[_sent_commands - 1])
+
+
+class Sample:
+	var tick := 0
+	var controls: OvertimeControls
+	var encoded: PackedByteArray

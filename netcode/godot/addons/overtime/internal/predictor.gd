@@ -1,0 +1,88 @@
+extends RefCounted
+## Client-side prediction: replays the input that the server has not answered on the player's newest row, and fades out
+## the error when the server disagrees.
+
+const Outbox := preload("outbox.gd")
+
+const MAX_TICKS := 30 # a server that is further behind stands still
+const FADE_TIME := 0.06 # seconds in which an error shrinks to a third
+
+var is_mine: Callable
+var step: Callable
+## The player's row in the newest state, or null.
+var row: OvertimeRow
+
+var _before: OvertimeRow # one tick earlier
+var _server_tick := 0
+var _corrected := false # a new state has come since the row was shown
+var _error := PackedFloat64Array()
+var _shown := PackedFloat64Array() # without the error; empty if the row was not shown
+var _shown_tick := 0.0
+var _shown_input: OvertimeControls
+var _shown_at := 0.0
+
+
+## Takes the player's row from a new state, with the velocities of its linear fields per tick.
+func reconcile(mine: OvertimeRow, velocities: PackedFloat64Array, tick: int) -> void:
+	if mine == null or row == null or mine.id != row.id or mine.kind != row.kind:
+		_shown.clear()
+	row = mine
+	if mine == null:
+		return
+	_before = mine.copy()
+	for i: int in velocities.size():
+		_before.values[mine.kind.linear[i]] -= velocities[i]
+	_server_tick = tick
+	_corrected = true
+
+
+## Moves the row on screen to where the player's input takes it by a tick.
+func show(shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeControls, now: float) -> void:
+	if tick < 0 or tick - _server_tick > MAX_TICKS:
+		_shown.clear()
+		return
+	if _shown.is_empty():
+		_error.resize(row.values.size())
+		_error.fill(0)
+	elif _corrected and _shown_tick >= _server_tick:
+		_measure_error(outbox)
+	_shown = _replay(tick, outbox, input)
+	shown.values = _shown.duplicate()
+	shown.texts = row.texts
+	for f: int in row.kind.linear:
+		_error[f] *= exp((_shown_at - now) / FADE_TIME)
+		shown.values[f] += _error[f]
+	_shown_tick = tick
+	_shown_input = input
+	_shown_at = now
+	_corrected = false
+
+
+## Predicts the moment that was last on screen again, from the new state, and keeps the difference.
+func _measure_error(outbox: Outbox) -> void:
+	var again := _replay(_shown_tick, outbox, _shown_input)
+	for f: int in row.kind.linear:
+		_error[f] = row.kind.difference(f, _error[f] + _shown[f] - again[f])
+		if row.kind.is_teleport(f, _error[f]):
+			_error.fill(0)
+			return
+
+
+## Returns the row's values at a tick. The fraction of the last tick uses input that is not sent yet.
+func _replay(tick: float, outbox: Outbox, unsent: OvertimeControls) -> PackedFloat64Array:
+	var current := row.copy()
+	var before := _before
+	var controls := outbox.answered
+	var sample := 0
+	for t: int in range(_server_tick + 1, int(tick) + 1):
+		while sample < outbox.samples.size() and outbox.samples[sample].tick <= t:
+			controls = outbox.samples[sample].controls
+			sample += 1
+		var previous := current.copy()
+		step.call(current, before, controls)
+		before = previous
+	var next := current.copy()
+	step.call(next, before, unsent)
+	for f: int in row.kind.linear:
+		current.values[f] += row.kind.difference(f, next.values[f] - current.values[f]) * fmod(tick, 1)
+	return current.values

@@ -1,0 +1,84 @@
+extends RefCounted
+## The last states, and the tick on screen. That runs about two state frames behind the newest one, and more when
+## frames arrive irregularly. It corrects itself by running a few percent faster or slower. Times are in seconds.
+
+const Scene := preload("scene.gd")
+
+const KEPT_SCENES := 32
+const KEPT_TRANSITS := 64
+const MIN_DELAY := 1.8 # state frames, as the next two
+const MAX_DELAY := 8.0
+const SNAP_ERROR := 5.0
+const MAX_DRIFT := 0.04
+const GAIN := 0.05
+
+var tick := 0.0
+## The last state at or before [member tick], or else the oldest. Null before the first frame.
+var from: Scene
+## The state after it, or null.
+var to: Scene
+var newest: Scene
+
+var _hz: int
+var _ticks_per_frame: int
+var _scenes: Array[Scene] = []
+var _transits: Array[float] = [] # arrival time minus tick, in ticks
+var _offset := 0.0 # from the local time, in ticks, to the tick that should be on screen
+var _moved_at := -INF
+
+
+func _init(hz: int, ticks_per_frame: int) -> void:
+	_hz = hz
+	_ticks_per_frame = ticks_per_frame
+
+
+## Starts over for a new connection. The screen stands still until a frame arrives.
+func restart() -> void:
+	_transits.clear()
+	_moved_at = -INF
+
+
+func push(scene: Scene, now: float) -> void:
+	if newest and scene.tick <= newest.tick:
+		_scenes.clear() # the match went back in time
+	newest = scene
+	_scenes.append(scene)
+	_transits.append(now * _hz - scene.tick)
+	if _scenes.size() > KEPT_SCENES:
+		_scenes.pop_front()
+	if _transits.size() > KEPT_TRANSITS:
+		_transits.pop_front()
+	var fastest: float = _transits.min()
+	var slowest: float = _transits.max()
+	_offset = -fastest - clampf(1 + (slowest - fastest) / _ticks_per_frame, MIN_DELAY, MAX_DELAY) * _ticks_per_frame
+
+
+func advance(now: float) -> void:
+	if _transits.is_empty():
+		return
+	var target := now * _hz + _offset
+	var step := (now - _moved_at) * _hz
+	var error := (target - tick - step) / _ticks_per_frame
+	_moved_at = now
+	_show(target if absf(error) > SNAP_ERROR else tick + step * (1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)))
+
+
+## Shows the newest state from now on.
+func freeze() -> void:
+	restart()
+	if newest:
+		_show(newest.tick)
+
+
+## How far the screen is on the way from [member from] to [member to], from 0 to 1.
+func fraction() -> float:
+	return clampf((tick - from.tick) / (to.tick - from.tick), 0, 1) if to else 0.0
+
+
+func _show(at: float) -> void:
+	var i := _scenes.size() - 1
+	while i > 0 and _scenes[i].tick > at:
+		i -= 1
+	tick = at
+	from = _scenes[i]
+	to = _scenes[i + 1] if i + 1 < _scenes.size() else null

@@ -1,0 +1,90 @@
+extends RefCounted
+## Writes one client message, front to back. The numbers are the field ids of ClientMessage and Hello in
+## schema/protocol.fbs.
+
+const Writer := preload("writer.gd")
+
+var _out := StreamPeerBuffer.new()
+
+
+## [param resumed] holds the epoch, tick, view hash and last message of a resume; it is empty for a player token.
+static func hello(token: String, resumed: PackedInt64Array) -> PackedByteArray:
+	var w := Writer.new()
+	var fields: Dictionary[int, int] = {0: 1}
+	for i: int in resumed.size():
+		fields[3 + i] = resumed[i]
+	fields[7] = 1 # roster_changes
+	fields[2 if resumed else 1] = 0
+	var pointer := w._table(w._root({8: 0}), fields)
+	var text := token.to_utf8_buffer()
+	w._vector(pointer, text.size(), text + PackedByteArray([0]))
+	return w._out.data_array
+
+
+## Acknowledgements, with [param count] encoded samples.
+static func samples(count: int, encoded: PackedByteArray, ack_tick: int, ack_message: int) -> PackedByteArray:
+	var w := Writer.new()
+	if count == 0:
+		w._root({1: ack_tick, 2: ack_message})
+	else:
+		w._vector(w._root({1: ack_tick, 2: ack_message, 0: 0}), count, encoded)
+	return w._out.data_array
+
+
+static func command(number: int, content: PackedByteArray) -> PackedByteArray:
+	var w := Writer.new()
+	w._vector(w._root({3: number, 4: 0}), content.size(), content)
+	return w._out.data_array
+
+
+static func ping(value: int) -> PackedByteArray:
+	return _single(5, value)
+
+
+static func keyframe() -> PackedByteArray:
+	return _single(6, 1)
+
+
+static func leave() -> PackedByteArray:
+	return _single(7, 1)
+
+
+static func _single(id: int, value: int) -> PackedByteArray:
+	var w := Writer.new()
+	w._root({id: value})
+	return w._out.data_array
+
+
+func _root(fields: Dictionary[int, int]) -> int:
+	_out.put_u32(0)
+	return _table(0, fields)
+
+
+## Writes a table and returns the position of its last field, which may refer to what follows. Every field takes four
+## bytes, so all stay aligned.
+func _table(pointer: int, fields: Dictionary[int, int]) -> int:
+	var ids := fields.keys()
+	var slots: int = (ids.max() + 2) & ~1
+	_out.put_u16(4 + 2 * slots)
+	_out.put_u16(4 + 4 * ids.size())
+	for id: int in slots:
+		_out.put_u16(4 + 4 * ids.find(id) if id in fields else 0)
+	_link(pointer)
+	_out.put_u32(4 + 2 * slots)
+	for id: int in fields:
+		_out.put_u32(fields[id])
+	return _out.get_position() - 4
+
+
+func _vector(pointer: int, count: int, content: PackedByteArray) -> void:
+	_link(pointer)
+	_out.put_u32(count)
+	_out.put_data(content)
+
+
+## Points the offset at a position to what is written next.
+func _link(pointer: int) -> void:
+	var end := _out.get_position()
+	_out.seek(pointer)
+	_out.put_u32(end - pointer)
+	_out.seek(end)

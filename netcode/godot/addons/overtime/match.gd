@@ -1,0 +1,382 @@
+class_name OvertimeMatch
+extends Node
+## A player's seat in a match of an Overtime server, across as many connections as it takes.
+##
+## Add it to a scene and call [method enter]. It runs before other nodes in every frame, also while the tree is paused,
+## and it disconnects when it is freed. Do not name a variable [code]match[/code]: that is a keyword.
+
+## The server has let the player in, for the first time or again.
+signal welcomed(welcome: OvertimeWelcome)
+## The state of a tick is complete; see [method OvertimeRows.latest].
+signal ticked(tick: int)
+## A reliable message has arrived; each comes once, in order. [param missed] counts earlier ones that were lost, because
+## a server keeps a bounded number for an absent player.
+signal message_received(kind: MessageKind, data: PackedByteArray, missed: int)
+## Somebody has joined, left or changed.
+signal roster_changed(roster: Array[OvertimeMember])
+## The status has changed. The last one always has the phase ENDED.
+signal status_changed(status: OvertimeStatus)
+
+## Who has sent a reliable message.
+enum MessageKind {
+	GAME, ## The game logic.
+	RESULT, ## The server, with the result of a round.
+	OPERATOR, ## An operator, with a text.
+}
+
+## The size limit of a command, in bytes.
+const MAX_COMMAND := 1024
+
+const _Channel := preload("internal/channel.gd")
+const _Clock := preload("internal/clock.gd")
+const _Code := preload("internal/close_code.gd")
+const _Connection := preload("internal/connection.gd")
+const _Outbox := preload("internal/outbox.gd")
+const _Reader := preload("internal/reader.gd")
+const _Scene := preload("internal/scene.gd")
+const _Server := preload("internal/server.gd")
+const _State := preload("internal/state.gd")
+const _Timeline := preload("internal/timeline.gd")
+const _Writer := preload("internal/writer.gd")
+const _Phase := OvertimeStatus.Phase
+const _Next := OvertimeStatus.Next
+
+const _PING_INTERVAL := 1.0 # seconds, as the next three
+const _PROBE_INTERVAL := 0.25
+const _KEYFRAME_INTERVAL := 1.0
+const _INPUT_AFTER_LOSS := 1.0 # the player moves on for as long as a failover takes
+const _ACK_FRAMES := 2
+const _MAX_MESSAGE_DATA := 1 << 16
+const _RUNNING := 1 # states in the row overtime.match
+const _PAUSED := 3
+
+## The name that other players see.
+@export var player_name := ""
+## How long the client tries to connect or reconnect.
+@export_range(1, 3600, 1, "suffix:s") var give_up_after := 300.0
+
+## Identifies the player. [method enter] creates a guest and sets it. Save it and set it at the next start: the player
+## then gets their seat back while the match keeps it.
+var guest_token := ""
+## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
+var tls_options: TLSOptions
+## Returns the player's input as [OvertimeControls]. It is called every frame, and one result per tick is sent.
+var controls: Callable
+
+## The current status.
+var status := OvertimeStatus.new(_Phase.ENDED, _Next.JOIN)
+## The last welcome; null before the first.
+var welcome: OvertimeWelcome
+## Everybody in the match, ascending by number.
+var roster: Array[OvertimeMember] = []
+## The player's number in the match; 0 before the welcome.
+var player: int:
+	get: return welcome.player if welcome else 0
+## The tick of the newest state.
+var tick: int:
+	get: return _timeline.newest.tick if _timeline and _timeline.newest else 0
+## The shortest recent round-trip time, in seconds.
+var round_trip: float:
+	get: return _clock.round_trip if _clock else 0.0
+## The newest resume token, with which [method play] takes the same seat in a later run.
+var resume_token: String:
+	get: return _connection.resume_token
+
+var _connection := _Connection.new()
+var _outbox := _Outbox.new()
+var _state: _State
+var _timeline: _Timeline
+var _clock: _Clock
+var _rows: Dictionary[Array, OvertimeRows] = {} # by kind and type
+var _members: Dictionary[int, OvertimeMember] = {}
+var _texts: Dictionary[int, String] = {}
+var _input := OvertimeControls.new()
+var _started := false # _connection has a place to go to
+var _seated := false # and has been welcomed there
+var _running := false
+var _last_message := 0
+var _acked_message := 0
+var _unacked_frames := 0
+var _sampled_tick := 0
+var _now := 0.0
+var _pinged_at := 0.0
+var _heard_at := 0.0
+var _frame_at := 0.0
+var _keyframe_asked_at := 0.0
+
+
+func _init() -> void:
+	process_mode = PROCESS_MODE_ALWAYS
+	process_priority = -100
+
+
+func _process(_delta: float) -> void:
+	if not _started:
+		return
+	_now = Time.get_ticks_usec() / 1e6
+	if _clock:
+		_clock.advance(_now)
+	var connection := _connection # a signal's receiver may start another one
+	connection.poll(_now)
+	if welcome == null:
+		return
+	_timeline.advance(_now)
+	_sample()
+	_flush()
+	var predicted_tick := _clock.input_tick if _running else -INF
+	for list: OvertimeRows in _rows.values():
+		list._show(_timeline)
+		list._show_prediction(predicted_tick, _outbox, _input, _now)
+
+
+## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default
+## the game is the server's first. Returns false if the server gives no seat; [member status] then says why.
+func enter(server_url: String, game := "") -> bool:
+	return await _ask(server_url, "v1/quickplay", {"game": game})
+
+
+## Like [method enter], for a certain match, such as a friend's.
+func join(server_url: String, match_id: String) -> bool:
+	return await _ask(server_url, "v1/join", {"match_id": match_id})
+
+
+## Connects with a WebSocket address and a player token that the game's own backend has issued.
+func play(url: String, token: String, resume := "") -> void:
+	_start(_reset(), url, token, resume)
+
+
+## Returns the rows of a kind. [param type] is the subclass of [OvertimeRow] to create for them. A kind that the match
+## does not have is empty.
+func rows(kind: String, type: GDScript = null) -> OvertimeRows:
+	var key := [kind, type]
+	if key not in _rows:
+		_rows[key] = OvertimeRows.new(kind, type)
+		if welcome:
+			_rows[key]._bind(welcome, _timeline.newest)
+	return _rows[key]
+
+
+## Sends a command, which the game applies exactly once and in order, even across a failover. Returns false if it is
+## not sent: it is too long, 64 commands are unanswered, or the client has ended.
+func command(data: PackedByteArray) -> bool:
+	if data.size() > MAX_COMMAND:
+		push_error("a command has %d bytes, but at most %d are allowed" % [data.size(), MAX_COMMAND])
+		return false
+	if status.phase == _Phase.ENDED or not _outbox.add_command(data):
+		return false
+	_flush()
+	return true
+
+
+## Gives up the seat and ends the client. Without a connection the seat expires by itself.
+func leave() -> void:
+	_connection.send(_Writer.leave())
+	_connection.end(_Code.NORMAL, "you have left the match")
+
+
+## Ends the client. The server keeps the seat for a while, one minute by default.
+func close() -> void:
+	_connection.end(_Code.NORMAL, "the client was closed")
+
+
+## Ends the current connection and returns the next, which has no place yet.
+func _reset() -> _Connection:
+	close()
+	var connection := _Connection.new()
+	connection.tls = tls_options
+	connection.give_up_after = give_up_after
+	connection.progress = _progress
+	connection.welcomed.connect(_on_welcomed)
+	connection.received.connect(_on_received)
+	connection.troubled.connect(_on_troubled)
+	connection.ended.connect(_on_ended)
+	_connection = connection
+	_outbox = _Outbox.new()
+	_started = false
+	_seated = false
+	_last_message = 0
+	_tell(_Phase.CONNECTING, _Next.CONNECT)
+	return connection
+
+
+func _ask(server_url: String, path: String, fields: Dictionary[String, String]) -> bool:
+	var connection := _reset()
+	if not is_inside_tree():
+		connection.end(_Code.NONE, "the OvertimeMatch is not in the scene tree")
+		return false
+	var server := _Server.new(server_url, self)
+	server.guest_token = guest_token
+	server.player_name = player_name
+	server.tls = tls_options
+	server.guest_created.connect(func(token: String) -> void: guest_token = token)
+	var answer := await server.place(path, fields)
+	if answer.error:
+		connection.end(answer.status, answer.error)
+		return false
+	connection.server = server
+	connection.match_id = answer.text("match_id")
+	return _start(connection, answer.text("url"), answer.text("token"), "")
+
+
+func _start(connection: _Connection, url: String, token: String, resume: String) -> bool:
+	if not _Connection.is_address(url):
+		connection.end(_Code.NONE, "\"%s\" is not an address like wss://play.example.com/v1/play" % url)
+	if connection != _connection or status.phase == _Phase.ENDED:
+		return false
+	connection.url = url
+	connection.token = token
+	connection.resume_token = resume
+	_started = true
+	return true
+
+
+func _progress() -> PackedInt64Array:
+	return [_state.tick(), _state.view_hash(), _last_message] if _seated else [0, 0, 0]
+
+
+func _on_welcomed(fresh: OvertimeWelcome) -> void:
+	var previous := welcome if _seated else null
+	var same_seat := previous != null and previous.match_id == fresh.match_id and previous.player == fresh.player
+	var same_layout := previous != null and previous.layout() == fresh.layout()
+	welcome = fresh
+	_seated = true
+	if previous and not same_seat:
+		_last_message = 0
+		_outbox.clear_commands()
+	_outbox.restart(fresh.sample, fresh.command, same_seat)
+	if not same_layout:
+		_state = _State.new(fresh.kinds, fresh.ticks_per_frame)
+		_timeline = _Timeline.new(fresh.ticks_per_second, fresh.ticks_per_frame)
+		_clock = _Clock.new(fresh.ticks_per_second)
+	elif fresh.epoch != previous.epoch:
+		_state.channels.clear() # another node starts with keyframes
+	_state.resuming = true
+	_timeline.restart()
+	_clock.restart()
+	_texts = {}
+	_acked_message = 0
+	_sampled_tick = 0
+	_heard_at = _now
+	_pinged_at = -INF
+	_keyframe_asked_at = -INF
+	for list: OvertimeRows in [] if same_layout else _rows.values():
+		list._bind(fresh, null)
+	welcomed.emit(fresh)
+
+
+func _on_received(message: _Reader) -> void:
+	_heard_at = _now
+	if message.field(message.root, _Reader.HEAD, 2):
+		_apply_frame(message)
+		return
+	var pong := message.field(message.root, _Reader.PONG, 16)
+	if pong:
+		_clock.pong(message.bytes, pong, _now)
+	for text: int in message.list(message.root, _Reader.TEXTS):
+		_texts[message.u32(text, 0)] = message.text(text, 1)
+	_apply_roster(message)
+	for entry: int in message.list(message.root, _Reader.MESSAGES):
+		var number := message.u32(entry, 0)
+		var kind := message.u8(entry, 1)
+		var data := message.data(entry, 2, _MAX_MESSAGE_DATA)
+		if number > _last_message and not message.malformed and _connection.is_open():
+			var missed := number - _last_message - 1 if _last_message else 0
+			_last_message = number
+			message_received.emit(kind, data, missed)
+
+
+func _on_troubled(code: int, text: String) -> void:
+	_tell(_Phase.RECONNECTING if _seated else _Phase.CONNECTING, _Next.CONNECT, text, code)
+
+
+func _on_ended(code: int, text: String) -> void:
+	_running = false
+	if _timeline:
+		_timeline.freeze()
+	_tell(_Phase.ENDED, _Next.JOIN if code < _Code.NORMAL or _Code.allows_join(code) else _Next.STOP, text, code)
+
+
+func _apply_roster(message: _Reader) -> void:
+	var whole := message.field(message.root, _Reader.ROSTER) != 0
+	var entries := message.list(message.root, _Reader.ROSTER if whole else _Reader.ROSTER_CHANGES)
+	var gone := message.span(message.root, _Reader.ROSTER_GONE, 4)
+	if message.malformed or not (whole or entries or gone):
+		return
+	if whole:
+		_members.clear()
+	for entry: int in entries:
+		_members[message.u32(entry, 0)] = OvertimeMember.new(message, entry)
+	for at: int in range(gone.x, gone.y, 4):
+		_members.erase(message.bytes.decode_u32(at))
+	_members.sort()
+	roster = []
+	roster.assign(_members.values())
+	roster_changed.emit(roster)
+
+
+func _apply_frame(frame: _Reader) -> void:
+	var applied := _state.apply(frame)
+	if applied == _State.Applied.MALFORMED:
+		frame.malformed = true
+	elif applied == _State.Applied.REFUSED and _now - _keyframe_asked_at >= _KEYFRAME_INTERVAL:
+		_keyframe_asked_at = _now
+		_connection.send(_Writer.keyframe())
+	if applied != _State.Applied.TICK:
+		return
+	var scene := _Scene.new(_state.channels, welcome.kinds.size())
+	scene.tick = _state.tick()
+	scene.texts = _texts
+	_frame_at = _now
+	_unacked_frames += 1
+	_connection.progressed()
+	_timeline.push(scene, _now)
+	_clock.arrived(scene.tick, _now)
+	_outbox.acknowledge(_built_in("overtime.ack", &"sample", 0), _built_in("overtime.ack", &"command", 0))
+	var phase := _built_in("overtime.match", &"state", _RUNNING)
+	_running = phase == _RUNNING
+	if phase == _PAUSED:
+		_tell(_Phase.PLAYING, _Next.WAIT, "the match is paused")
+	else:
+		_tell(_Phase.PLAYING, _Next.PLAY)
+	for list: OvertimeRows in _rows.values():
+		list._update(scene)
+	ticked.emit(scene.tick)
+
+
+## A field of one of the two rows that the server adds to every game.
+func _built_in(kind_name: String, field: StringName, default: int) -> int:
+	var kind := welcome.find_kind(kind_name)
+	for row: PackedInt32Array in _timeline.newest.rows(kind).values():
+		if field in welcome.kinds[kind].index:
+			return row[_Channel.VALUES + welcome.kinds[kind].index[field]] & _Channel.U32
+	return default
+
+
+func _sample() -> void:
+	if not controls.is_valid() or not _seated or welcome.is_spectator or status.phase == _Phase.ENDED:
+		return
+	var read: OvertimeControls = controls.call()
+	_input = OvertimeControls.new(read.axes, read.buttons) if read else OvertimeControls.new()
+	if _clock.input_tick >= _sampled_tick + 1 and (_connection.is_open() or _now - _frame_at < _INPUT_AFTER_LOSS):
+		_sampled_tick = int(_clock.input_tick)
+		_outbox.add_sample(_sampled_tick, _timeline.from.tick if _timeline.from else 0, _timeline.fraction(), _input)
+
+
+func _flush() -> void:
+	if not _connection.is_open():
+		return
+	if _now - _pinged_at >= (_PROBE_INTERVAL if _now - _heard_at > _PROBE_INTERVAL else _PING_INTERVAL):
+		_pinged_at = _now
+		_connection.send(_Writer.ping(_Clock.ping(_now)))
+	while _outbox.has_unsent_samples() or _unacked_frames >= _ACK_FRAMES or _acked_message != _last_message:
+		_connection.send(_outbox.take_samples(_state.tick(), _last_message))
+		_unacked_frames = 0
+		_acked_message = _last_message
+	while _outbox.has_unsent_commands():
+		_connection.send(_outbox.take_command())
+
+
+func _tell(phase: OvertimeStatus.Phase, next: OvertimeStatus.Next, text := "", code := 0) -> void:
+	if phase != status.phase or next != status.next or text != status.text or code != status.code:
+		status = OvertimeStatus.new(phase, next, text, code)
+		status_changed.emit(status)

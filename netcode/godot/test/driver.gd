@@ -1,0 +1,85 @@
+extends SceneTree
+## The driver with which "overtime conformance" tests the addon; see netcode/conformance/README.md.
+
+var _game := OvertimeMatch.new()
+var _task: Dictionary = JSON.parse_string(OS.get_environment("CONFORMANCE_TASK"))
+
+
+func _initialize() -> void:
+	Engine.max_fps = 60
+	_emit("ready", {"features": ["interpolation", "prediction", "row-events"]})
+	root.add_child(_game)
+	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
+	_game.welcomed.connect(func(w: OvertimeWelcome) -> void: _emit("welcome", {"player": w.player}))
+	_game.ticked.connect(func(tick: int) -> void: _emit("frame", {"tick": tick, "rows": _list(&"latest")}))
+	_game.status_changed.connect(_on_status)
+	_game.roster_changed.connect(_on_roster)
+	_game.message_received.connect(_on_message)
+
+	var runners := _game.rows("runner")
+	if _text("feature") == "row-events":
+		for event: String in ["added", "changed", "removed"]:
+			runners.connect(event, func(row: OvertimeRow) -> void: _emit(event, {"id": row.id}))
+	if _text("feature") == "prediction":
+		runners.predict(func(row: OvertimeRow) -> bool: return row.get(&"number") == _game.player, _step)
+	if _text("ca"):
+		var certificate := X509Certificate.new()
+		certificate.load(_text("ca"))
+		_game.tls_options = TLSOptions.client(certificate)
+
+	await process_frame
+	if _text("server"):
+		_game.enter(_text("server"), "drill")
+	else:
+		_game.play(_text("url"), _text("token"))
+
+
+func _process(_delta: float) -> bool:
+	if _text("feature"):
+		_emit("draw", {"rows": _list(&"all")})
+	return false
+
+
+func _step(row: OvertimeRow, _before: OvertimeRow, controls: OvertimeControls) -> void:
+	row.set(&"x", row.get(&"x") + int(controls.axes.x * 60 / 32767.0))
+
+
+func _on_status(status: OvertimeStatus) -> void:
+	var phase := str(OvertimeStatus.Phase.find_key(status.phase)).to_lower()
+	_emit("status", {"phase": phase, "code": status.code, "text": status.text})
+
+
+func _on_roster(roster: Array[OvertimeMember]) -> void:
+	var members := []
+	for m: OvertimeMember in roster:
+		members.append({"number": m.number, "name": m.name, "team": m.team, "online": m.is_online})
+	_emit("roster", {"members": members})
+
+
+func _on_message(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:
+	var text := data.get_string_from_utf8()
+	_emit("message", {"kind": kind, "text": text})
+	if text.begins_with("command "):
+		_game.command(text.trim_prefix("command ").to_utf8_buffer())
+	elif text == "leave":
+		_game.leave()
+
+
+## The rows that a method of OvertimeRows returns for each kind.
+func _list(method: StringName) -> Array:
+	var list := []
+	for kind: OvertimeKind in _game.welcome.kinds if _game.welcome else []:
+		for row: OvertimeRow in _game.rows(kind.name).call(method):
+			var values := Array(row.values)
+			for field: int in row.texts:
+				values[field] = row.texts[field]
+			list.append({"id": row.id, "kind": kind.name, "values": values})
+	return list
+
+
+func _text(key: String) -> String:
+	return _task.get(key, "")
+
+
+func _emit(event: String, fields: Dictionary) -> void:
+	print(JSON.stringify({"event": event}.merged(fields), "", false, true))

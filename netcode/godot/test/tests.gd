@@ -1,0 +1,102 @@
+extends SceneTree
+## What "overtime conformance" cannot see from outside. It reads test data from the rest of the repository.
+
+const Movement := preload("../sample/movement.gd")
+const Reader := preload("../addons/overtime/internal/reader.gd")
+const State := preload("../addons/overtime/internal/state.gd")
+
+var _failures := 0
+
+
+func _initialize() -> void:
+	await process_frame
+	_test_damaged_frames()
+	_test_step_functions()
+	_test_generated_types()
+	await _test_bad_addresses()
+	quit(mini(_failures, 1))
+
+
+func _check(ok: bool, what: String) -> void:
+	_failures += int(not ok)
+	print("ok    " if ok else "FAIL  ", what)
+
+
+func _read(path: String) -> String:
+	return FileAccess.get_file_as_string(ProjectSettings.globalize_path("res://").path_join("../..").path_join(path))
+
+
+func _compile(source: String) -> GDScript:
+	var script := GDScript.new()
+	script.source_code = source
+	return script if script.reload() == OK else null
+
+
+## An access outside a message makes the engine print an error, which fails the run.
+func _test_damaged_frames() -> void:
+	var vectors: Dictionary = JSON.parse_string(_read("netcode/delta/testdata/mistakes.json"))
+	var kinds: Array[OvertimeKind] = []
+	for table: Dictionary in vectors.kinds:
+		kinds.append(OvertimeKind.new())
+		for f: Dictionary in table.fields:
+			var flags := (1 if f.signed else 0) | (2 if f.wraps else 0) | (4 if f.linear else 0)
+			kinds[-1].callv(&"add_field", [f.name, f.bits, flags, f.jump])
+	var state := State.new(kinds, 2)
+	var results := [0, 0, 0, 0]
+	seed(1)
+	for i: int in 200:
+		for step: Dictionary in vectors.steps:
+			var bytes := str(step.frame).hex_decode()
+			if randi() % 10 == 0:
+				bytes.resize(randi_range(1, bytes.size()))
+			if randi() % 3 == 0:
+				bytes[randi() % bytes.size()] = randi() % 256
+			var frame := Reader.new(bytes)
+			if frame.field(frame.root, Reader.HEAD, 2):
+				results[state.apply(frame)] += 1
+	var both: bool = results[State.Applied.TICK] > 1000 and results[State.Applied.MALFORMED] > 1000
+	_check(both, "damaged frames are refused as malformed %s" % [results])
+
+
+func _test_step_functions() -> void:
+	var steps := _read("netcode/conformance/testdata/starter-steps.json")
+	var mistake := OvertimeStepVectors.check(steps, Movement.step, Mygame.PlayerRow)
+	_check(mistake == "", "the sample moves as the starter game does " + mistake)
+	mistake = OvertimeStepVectors.check(steps, _step_without_walls, Mygame.PlayerRow)
+	_check(mistake.begins_with("step"), "a step function without walls is found out: " + mistake)
+
+
+func _step_without_walls(player: Mygame.PlayerRow, _before: OvertimeRow, controls: OvertimeControls) -> void:
+	player.x += int(controls.axes.x * 10 / 32767.0)
+	player.y += int(controls.axes.y * 10 / 32767.0)
+
+
+func _test_generated_types() -> void:
+	const FOLDER := "cluster/internal/rowtypes/testdata/"
+	const STEP := """
+static func step(s: ShipsRow, _before: ShipsRow, c: OvertimeControls) -> void:
+	s.x += c.axes.x / 32767.0 / 4
+	s.aim = 1
+	s.alive = c.buttons & 2
+	s.mass = -s.mass
+	s.fuel *= -1.25
+	s.gold += 1 << 31
+	s.seed += 1 << 31
+"""
+	_check(_compile(_read(FOLDER + "time.gd")) != null, "types with awkward names compile")
+	var fleet := _compile(_read(FOLDER + "fleet.gd") + STEP)
+	var ships: GDScript = fleet.get(&"ShipsRow")
+	var mistake := OvertimeStepVectors.check(_read(FOLDER + "fleet.json"), Callable(fleet, &"step"), ships)
+	_check(mistake == "", "generated types read and write every encoding of a structs game " + mistake)
+	var input: OvertimeControls = fleet.call(&"input", false, -1.0, PI / 2, true, 3)
+	_check(input.axes == Vector4i(-32767, 16384, 3, 0) and input.buttons == 2, "generated input is encoded")
+
+
+func _test_bad_addresses() -> void:
+	var game := OvertimeMatch.new()
+	root.add_child(game)
+	var entered := await game.enter("localhost:8080")
+	_check(not entered and game.status.text.contains("not an address"), "enter says: %s" % game.status)
+	game.play("play.example.com", "token")
+	_check(game.status.phase == OvertimeStatus.Phase.ENDED and game.status.text != "", "play says: %s" % game.status)
+	game.free()

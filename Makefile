@@ -2,7 +2,7 @@
 # TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey browser-firefox browser-outage picture bench load demo soak sim clean ci
+.PHONY: help build bundle run thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench load demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -19,7 +19,7 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|generation|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimTickets|SimTicketsKept|SimSplit|LobbyAfterLostHosts|RosterByChanges|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race fuzz determinism browser journey
+CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race fuzz determinism browser journey engines
 
 # List the targets
 help:
@@ -70,6 +70,10 @@ test-web:
 # Check that what overtime new writes plays, with this commit as a downloaded module, and that overtime dev keeps players
 new:
 	OVERTIME_TEST_NEW=1 go test ./cmd/overtime -run '^Test(NewGames|NewLayout|DevKeepsPlayers)$$' -count=1 -timeout 20m
+
+# Check the C# and Godot clients, and run the conformance suite on all four clients (needs Node, .NET 8 and Godot 4)
+engines:
+	.ci/engines
 
 # Obtain and renew a certificate with --domain from Pebble, a test CA on loopback
 acme:

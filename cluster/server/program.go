@@ -178,7 +178,7 @@ func (p *Program) commands() []Command {
 			"--matches 50 --players 8 --duration 30s", runBots},
 		{"replay", "FILE [flags]", "verify a recorded match tick by tick, or watch it with --page",
 			"--page recordings/MATCH.otj", replay},
-		{"types", "[GAME]", "print the TypeScript types of a game's state", "> game.ts", types},
+		{"types", "[GAME] [flags]", "print the types of a game's state for a client", "> game.ts", types},
 		{"version", "", "print the version", "", version},
 		{"help", "[COMMAND]", "list the commands, or the flags of one command", "", help},
 	} {

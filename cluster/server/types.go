@@ -6,14 +6,25 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/rowtypes"
 	"github.com/overtime-server/overtime/game"
 )
 
-// types prints the TypeScript types of a game's rows.
+// generators write the types of a game, by language.
+var generators = map[string]func(game.Def) []byte{
+	"typescript": cluster.Types, "csharp": rowtypes.CSharp, "gdscript": rowtypes.GDScript,
+}
+
+// types prints the types of a game's state for a client.
 func types(c *Call) error {
+	lang := c.Flags.String("lang", "typescript", "`LANGUAGE` of the client: typescript, csharp or gdscript")
 	args, err := c.Parse(0, 1)
 	if err != nil {
 		return err
+	}
+	generate := generators[strings.ToLower(*lang)]
+	if generate == nil {
+		return fmt.Errorf("unknown language %q for --lang: use typescript, csharp or gdscript", *lang)
 	}
 	name := strings.Join(args, "")
 	if done, err := c.delegate(name); done || err != nil {
@@ -26,7 +37,7 @@ func types(c *Call) error {
 	if err != nil {
 		return err
 	}
-	_, err = c.Stdout.Write(cluster.Types(g))
+	_, err = c.Stdout.Write(generate(g))
 	return err
 }
 

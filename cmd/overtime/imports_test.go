@@ -181,9 +181,11 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 
+	"cluster/internal/rowtypes": {own: []string{"game", "game/loop"}, not: remote},
+
 	"cluster/server": {own: []string{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
-		"cluster/internal/text", "game",
+		"cluster/internal/rowtypes", "cluster/internal/text", "game",
 	}, not: []string{"os/exec"}},
 
 	"cmd/overtime/internal/conformance": {

@@ -283,7 +283,7 @@ var otherFlags = []string{"from-file", "grep"}
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
 	all := append(slices.Clone(otherFlags), "help")
-	for _, c := range []string{"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page", "conformance"} {
+	for _, c := range []string{"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page", "conformance", "types"} {
 		known[c] = flagsOf(t, c)
 		for _, name := range known[c] {
 			all, variables = append(all, name), append(variables, "OVERTIME_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_")))

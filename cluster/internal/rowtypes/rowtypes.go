@@ -1,0 +1,231 @@
+// Package rowtypes generates C# and GDScript types for the rows of a game, for "overtime types --lang".
+//
+// Each kind of row becomes one type. A game written with package structs has one kind per list, and the names of its
+// fields say how they are encoded; the generated properties decode them.
+package rowtypes
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// encoding is how a property is stored in the fields of a row.
+type encoding int
+
+const (
+	asInteger encoding = iota
+	asLinear           // an integer that is interpolated
+	asText
+	asBool
+	asScaled  // a float times property.scale, rounded
+	asFloat32 // its bits
+	asFloat64 // its bits, in two fields
+	asInt64   // in two fields
+	asUint64
+)
+
+type property struct {
+	words    []string // of its name
+	field    game.Field
+	index    int    // of the field
+	high     string // name of the next field, which has the upper 32 bits
+	encoding encoding
+	scale    float64
+	doc      string
+}
+
+type rowType struct {
+	kind       game.Kind
+	name       string
+	keyed      bool // the low bits of its id identify an element of a structs game
+	properties []property
+}
+
+// control is a field of the input of a structs game.
+type control struct {
+	words []string
+	code  string // b button, f float, a angle, i integer
+}
+
+type model struct {
+	game, name string
+	rows       []rowType
+	input      []control
+}
+
+// keyMask selects the key of an element from the id of its row; see layout in package structs.
+const keyMask = 1<<26 - 1
+
+// angleScale is the number of steps per radian of a field with the tag angle.
+const angleScale = 651.8986469044033
+
+// links are the fields with which package structs ties rows together.
+var links = map[string]struct{ name, doc string }{
+	"$in":  {"parent key", "The key of the element that this one belongs to."},
+	"$at":  {"order", "A slice is sorted by this, then by key. In an array it is the index."},
+	"$end": {"end", "The row holds several values of a list, which end before this index."},
+	"$key": {"map key", "The key of the map's entry."},
+}
+
+func newModel(def game.Def) model {
+	m := model{game: def.Name, name: identifier(pascal(words(def.Name)), "Game")}
+	taken := names{m.name: true}
+	kinds := loop.Kinds(def)
+	for i, kind := range kinds {
+		if kind.Name == loop.KindAck {
+			continue
+		}
+		r := rowType{kind: kind, keyed: def.TypeScript != nil && i < len(def.Kinds)}
+		name := kind.Name
+		if r.keyed {
+			name = strings.ReplaceAll(strings.TrimPrefix(name, "state/"), "~", " part ")
+		}
+		r.name = taken.unique(identifier(pascal(words(name)), "Kind") + "Row")
+		for j, f := range kind.Fields {
+			switch input, isInput := strings.CutPrefix(f.Name, "$input"); {
+			case !r.keyed:
+				r.properties = append(r.properties, plainProperty(f, j))
+			case isInput:
+				for _, c := range strings.Fields(input) {
+					name, code, _ := strings.Cut(c, ":")
+					m.input = append(m.input, control{words(name), code})
+				}
+			case strings.HasPrefix(f.Name, "$high "):
+				r.properties[len(r.properties)-1].high = f.Name
+			default:
+				r.properties = append(r.properties, structProperty(f, j))
+			}
+		}
+		m.rows = append(m.rows, r)
+	}
+	return m
+}
+
+func plainProperty(f game.Field, index int) property {
+	p := property{words: words(f.Name), field: f, index: index}
+	least, most := int64(0), int64(1)<<f.Bits-1
+	if f.Signed {
+		least, most = -1<<(f.Bits-1), 1<<(f.Bits-1)-1
+	}
+	switch p.doc = fmt.Sprintf("From %d to %d", least, most); {
+	case f.Text:
+		p.encoding, p.doc = asText, "A text"
+	case f.Linear:
+		p.encoding, p.doc = asLinear, p.doc+", interpolated"
+	}
+	p.doc += "."
+	return p
+}
+
+func structProperty(f game.Field, index int) property {
+	p := plainProperty(f, index)
+	name, code := f.Name, ""
+	if i := strings.LastIndex(name, ":"); i >= 0 {
+		name, code = name[:i], name[i+1:]
+	}
+	p.words = words(name)
+	if scale, err := strconv.Atoi(code); err == nil {
+		p.encoding, p.scale, p.doc = asScaled, float64(scale), fmt.Sprintf("In steps of 1/%d.", scale)
+	} else if code == "a" {
+		p.encoding, p.scale, p.doc = asScaled, angleScale, "In radians."
+	} else if e, ok := map[string]encoding{
+		"b": asBool, "f": asFloat32, "d": asFloat64, "l": asInt64, "L": asInt64, "u": asUint64, "U": asUint64,
+	}[code]; ok {
+		p.encoding, p.doc = e, "The field "+strconv.Quote(name)+"."
+	}
+	if link, ok := links[name]; ok {
+		p.words, p.doc = words(link.name), link.doc
+	}
+	return p
+}
+
+// word matches the words of a name in any style: hit_points, hitPoints, hit-points, HTTPCode.
+var word = regexp.MustCompile(`\p{Lu}*[\p{Ll}\p{Lo}\p{Nd}]+|\p{Lu}+`)
+
+func words(name string) []string { return word.FindAllString(name, -1) }
+
+func pascal(words []string) string {
+	var b strings.Builder
+	for _, w := range words {
+		runes := []rune(w)
+		b.WriteString(strings.ToUpper(string(runes[0])) + string(runes[1:]))
+	}
+	return b.String()
+}
+
+func snake(words []string) string { return strings.ToLower(strings.Join(words, "_")) }
+
+var startsWithLetter = regexp.MustCompile(`^\pL`)
+
+// identifier puts prefix before a name that is empty or starts with a digit.
+func identifier(name, prefix string) string {
+	if startsWithLetter.MatchString(name) {
+		return name
+	}
+	return prefix + name
+}
+
+// names is the set of identifiers that are taken in a scope.
+type names map[string]bool
+
+func reserve(lists ...string) names {
+	n := names{}
+	for _, name := range strings.Fields(strings.Join(lists, " ")) {
+		n[name] = true
+	}
+	return n
+}
+
+// unique takes a name, with underscores after it if it is taken already.
+func (n names) unique(name string) string {
+	for n[name] {
+		name += "_"
+	}
+	n[name] = true
+	return name
+}
+
+// quote writes a string literal that C# and GDScript read alike.
+func quote(s string) string {
+	var b strings.Builder
+	for _, r := range s {
+		switch {
+		case r == '"' || r == '\\':
+			b.WriteString(`\` + string(r))
+		case r <= 0xffff && !strconv.IsPrint(r):
+			fmt.Fprintf(&b, `\u%04x`, r)
+		default:
+			b.WriteRune(r)
+		}
+	}
+	return `"` + b.String() + `"`
+}
+
+// inputArguments sorts the fields of the input into expressions for the four axes and terms for the buttons.
+func inputArguments(input []control, names []string, axis func(code, name string) string,
+	button func(name string, bit int) string,
+) (axes, buttons string) {
+	axisList, buttonList := slices.Repeat([]string{"0"}, game.NumAxes), []string(nil)
+	for i, c := range input {
+		if c.code == "b" {
+			buttonList = append(buttonList, button(names[i], 1<<len(buttonList)))
+		} else {
+			axisList[i-len(buttonList)] = axis(c.code, names[i])
+		}
+	}
+	if len(buttonList) == 0 {
+		buttonList = []string{"0"}
+	}
+	return strings.Join(axisList, ", "), strings.Join(buttonList, " | ")
+}
+
+// source collects lines of generated code.
+type source struct{ strings.Builder }
+
+func (s *source) line(format string, args ...any) { fmt.Fprintf(s, format+"\n", args...) }

@@ -1,0 +1,105 @@
+package rowtypes
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"os"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+var update = flag.Bool("update", false, "rewrite the files in testdata")
+
+// awkward has names that are keywords, collide, or are no identifiers.
+func awkward() game.Def {
+	var fields []game.Field
+	for _, name := range []string{
+		"id", "class", "match", "hit_points", "hitPoints", "2d", "größe", "a\"b\\<", "", "kind",
+		"range", "ToString", "round",
+	} {
+		fields = append(fields, game.Field{Name: name, Bits: 8})
+	}
+	return game.Def{Name: "time", Kinds: []game.Kind{
+		{Name: "node", Fields: fields},
+		{Name: "Node", Fields: []game.Field{{Name: "nodeRow", Bits: 32}, {Name: "says", Bits: 32, Text: true}}},
+	}}
+}
+
+type world struct {
+	Ships []ship `show:"predict"`
+}
+
+type ship struct {
+	Number uint32         `show:"player"`
+	X      float64        `show:"linear"`
+	Aim    float64        `show:"angle"`
+	Mass   float32        `show:"all"`
+	Fuel   float64        `show:"all"`
+	Gold   int64          `show:"all"`
+	Seed   uint64         `show:"all"`
+	Alive  bool           `show:"all"`
+	Name   string         `show:"all"`
+	Hand   []int16        `show:"own"`
+	Cargo  map[string]int `show:"all"`
+}
+
+type steering struct {
+	Fire   bool
+	Thrust float64
+	Aim    float64 `input:"angle"`
+	Lock   bool
+	Slot   int8
+}
+
+// fleet has every encoding of package structs.
+func fleet() game.Def {
+	return structs.Rules[world]{
+		Def: game.Def{Name: "fleet", Version: 1},
+		Step: func(w *world, _ *structs.Tick) {
+			if len(w.Ships) == 0 {
+				w.Ships = []ship{{Number: 1, Mass: 1.5, Fuel: -0.1, Gold: -5 << 40, Seed: 1<<63 + 1<<31, Alive: true}}
+			}
+		},
+		Input: structs.Input(func(w *world, _ *structs.Tick, _ uint32, in steering) {
+			for i := range w.Ships {
+				s := &w.Ships[i]
+				s.X, s.Aim, s.Alive = s.X+in.Thrust/4, 1, in.Lock
+				s.Mass, s.Fuel, s.Gold, s.Seed = -s.Mass, s.Fuel*-1.25, s.Gold+1<<31, s.Seed+1<<31
+			}
+		}),
+	}.Game()
+}
+
+// The tests of the C# and Godot clients compile these files, and check the types of fleet against its steps.
+func TestGolden(t *testing.T) {
+	if err := fleet().WithDefaults().Validate(); err != nil {
+		t.Fatal(err)
+	}
+	steps, err := gametest.Steps(fleet(), "state/ships[]")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var few map[string]any
+	if err := json.Unmarshal(steps, &few); err != nil {
+		t.Fatal(err)
+	}
+	few["steps"] = few["steps"].([]any)[:8]
+	steps, _ = json.Marshal(few)
+	for name, got := range map[string][]byte{
+		"Time.cs": CSharp(awkward()), "time.gd": GDScript(awkward()),
+		"Fleet.cs": CSharp(fleet()), "fleet.gd": GDScript(fleet()), "fleet.json": append(steps, '\n'),
+	} {
+		if *update {
+			if err := os.WriteFile("testdata/"+name, got, 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if want, err := os.ReadFile("testdata/" + name); err != nil || !bytes.Equal(got, want) {
+			t.Errorf("testdata/%s is not what is generated (%v); run this test with -update", name, err)
+		}
+	}
+}

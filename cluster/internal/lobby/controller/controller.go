@@ -90,7 +90,7 @@ func (c *Controller) Methods() map[string]peers.Method {
 		"ticket_drop": peers.Handle(c.handleDrop), "ticket_playing": peers.Handle(c.handlePlaying),
 
 		"lobby": peers.Handle(c.handleOld), "lobby_begin": peers.Handle(c.handleOldBegin),
-		"lobby_merge": peers.Handle(c.handleOldMerge),
+		"lobby_merge": peers.Handle(c.handleOldMerge), "lobby_confirm": peers.Handle(c.handleOldClaim),
 	}
 }
 

@@ -92,7 +92,7 @@ func (t *term) awaitsOldNodes() bool {
 
 // takeOver keeps the old nodes pointed at this leader for as long as the term lasts.
 func (t *term) takeOver() {
-	h := &handover{t: t, generation: 1, logs: map[string]*oldLog{}}
+	h := &handover{t: t, logs: map[string]*oldLog{}}
 	for since := time.Now(); ; {
 		pause, wake, old := time.Second, t.upgrade.wake, t.c.oldNodes()
 		err := h.round(old)
@@ -119,57 +119,58 @@ func (t *term) takeOver() {
 // handover is what takeOver remembers.
 type handover struct {
 	t          *term
-	generation uint64 // in which this leader claims the old nodes' logs
-	announced  uint64
+	generation uint64             // of this leader's last entry in the old nodes' logs
 	logs       map[string]*oldLog // by node
+}
+
+// oldClaim is the lobby for which a request about the log is made. A node refuses any but the newest one.
+type oldClaim struct {
+	generation, since uint64
+	id, owner         string
 }
 
 // oldLog is what has been read of one node's log.
 type oldLog struct {
-	last    [2]uint64 // generation and index of its last entry
-	named   uint64    // generation in which this leader was appended
-	rival   uint64    // generation of a claim that the node prefers
+	newest  oldClaim  // that the node has agreed to
+	last    [2]uint64 // generation and index of the last entry
+	owner   string    // that the last configuration entry names
 	absent  bool      // the node is of v0.1.0, and has no log
 	keys    []lobby.Key
 	lobbies map[string]bool // that its entries name, and whose tickets may not be here yet
 }
 
-// round claims the logs of the old nodes, and returns nil once their keys and tickets are committed.
+// round reads the logs of the old nodes and takes them over. It returns nil once their keys and tickets are committed.
 func (h *handover) round(old []string) error {
-	maps.DeleteFunc(h.logs, func(id string, l *oldLog) bool { return !slices.Contains(old, id) && len(l.keys) == 0 })
-	if len(old) > 0 && h.announced != h.generation {
-		// Old nodes look a lobby up in the directory. They accept a record of a lost match, which needs no match here.
-		h.announced = h.generation
-		epoch := uint32(h.generation)
-		if r, ok := h.t.c.router.Record(raftLobby); ok {
-			epoch = max(epoch, r.Epoch+1)
-		}
-		h.t.c.router.Announce(directory.Record{Match: raftLobby, Epoch: epoch, State: directory.Lost})
-	}
-	errs := make([]error, len(old))
-	var claims sync.WaitGroup
-	for i, node := range old {
+	maps.DeleteFunc(h.logs, func(id string, _ *oldLog) bool { return !slices.Contains(old, id) })
+	for _, node := range old {
 		if h.logs[node] == nil {
-			h.logs[node] = &oldLog{lobbies: map[string]bool{}}
+			h.logs[node] = &oldLog{newest: oldClaim{1, 1, raftLobby, h.t.c.peers.ID()}, lobbies: map[string]bool{}}
 		}
-		l := h.logs[node]
-		claims.Go(func() { errs[i] = h.claim(node, l) })
 	}
-	claims.Wait()
-	lobbies := map[string]bool{}
+	failed := h.each(h.read)
+	lobbies, newest, foreign := map[string]bool{}, uint64(0), false
 	for _, l := range h.logs {
-		h.generation = max(h.generation, l.rival+1)
-		fresh := slices.DeleteFunc(l.keys, func(k lobby.Key) bool { return h.t.hasKey(k.ID) })
-		for keys := range slices.Chunk(fresh, perCommand) {
+		if !l.absent {
+			newest, foreign = max(newest, l.newest.generation), foreign || l.owner != h.t.c.peers.ID()
+		}
+		maps.Copy(lobbies, l.lobbies)
+	}
+	if foreign || newest > h.generation {
+		h.generation = newest + 100 // ahead of the claims that an old owner makes meanwhile
+		h.announce()
+		failed = errors.Join(failed, h.each(h.append))
+	}
+	for _, l := range h.logs {
+		l.keys = slices.DeleteFunc(l.keys, func(k lobby.Key) bool { return h.t.hasKey(k.ID) })
+		for keys := range slices.Chunk(l.keys, perCommand) {
 			if _, err := h.t.commit(lobby.Command{Merge: &lobby.Merge{Keys: keys}}); err != nil {
 				return err
 			}
 		}
 		l.keys = nil
-		maps.Copy(lobbies, l.lobbies)
 	}
-	if err := errors.Join(errs...); err != nil {
-		return err
+	if failed != nil || foreign { // the old lobby may have added keys since the logs were read
+		return errors.Join(errors.New("the old lobby may still be serving"), failed)
 	}
 	old = slices.DeleteFunc(slices.Clone(old), func(node string) bool { return h.logs[node].absent })
 	for id := range lobbies {
@@ -183,59 +184,88 @@ func (h *handover) round(old []string) error {
 	return nil
 }
 
+// each calls f for all old nodes that have a log, concurrently.
+func (h *handover) each(f func(node string, l *oldLog) error) error {
+	errs := make(chan error, len(h.logs))
+	for node, l := range h.logs {
+		if l.absent {
+			errs <- nil
+		} else {
+			go func() { errs <- f(node, l) }() // ends with its call
+		}
+	}
+	var all error
+	for range len(h.logs) {
+		all = errors.Join(all, <-errs)
+	}
+	return all
+}
+
+// announce tells old nodes where the lobby is. They accept the record of a lost match, which needs no match here.
+func (h *handover) announce() {
+	was, _ := h.t.c.router.Record(raftLobby)
+	h.t.c.router.Announce(directory.Record{Match: raftLobby, Epoch: was.Epoch + 1, State: directory.Lost})
+}
+
 func (t *term) hasKey(id []byte) bool {
 	return locked(t.c, func(s *lobby.State) bool { k, ok := s.Key(id); return ok && !k.Pending })
 }
 
-// claim reads the rest of a node's log, and appends this leader to it unless that was done in this generation.
-func (h *handover) claim(node string, l *oldLog) error {
-	const kindClaim, kindAppend, fetch = 1, 2, 1
-	self := h.t.c.peers.ID()
-	for more := !l.absent; more; {
-		d, err := h.call(node, l, encodeOld(kindClaim, fetch, h.generation, 1, raftLobby, self, 1, l.last[0], l.last[1], 0, 0))
-		if err != nil || l.absent {
+// read fetches the rest of a node's log. It asks in the name of the node's own newest lobby, which disturbs nobody.
+func (h *handover) read(node string, l *oldLog) error {
+	const kindClaim, fetch = 1, 1
+	for refusals := 0; refusals < 3; {
+		d, agreed, err := h.call(node, l, kindClaim, fetch, l.newest, 1, l.last[0], l.last[1], 0, 0)
+		switch {
+		case err != nil || l.absent:
 			return err
-		}
-		if more = l.readPart(d); d.bad {
+		case !agreed:
+			refusals++
+		case !l.readPart(d) && !d.bad:
+			return nil
+		case d.bad:
 			return fmt.Errorf("the log of node %s is malformed", node)
 		}
 	}
-	if l.absent || l.named == h.generation {
-		return nil
-	}
-	// The voters are Raft's, which never vote there, so the old nodes found no lobby of their own while one of them runs.
-	entry := fmt.Sprint(raftLobby, " ", self, " 1 0 0 0 - - - 0 0 0 - - - ", strings.Join(h.t.c.Status().Voters, " "))
-	d, err := h.call(node, l, encodeOld(kindAppend, 0, h.generation, 1, raftLobby, self, 0,
-		0, l.last[0], l.last[1], 0, 0, 0, "", "", 1, h.generation, "", entry))
-	if err != nil {
-		return err
-	}
-	if _, held := d.number(), d.number(); held == 0 {
-		return fmt.Errorf("the log of node %s has changed", node)
-	}
-	l.named = h.generation
-	return nil
+	return fmt.Errorf("node %s changes its lobby again and again", node)
 }
 
-// call sends a request about the log, and returns the response after its common fields if the node has agreed.
-func (h *handover) call(node string, l *oldLog, request []byte) (*oldDecoder, error) {
+// append writes this leader into a node's log. The node drops whatever it has in that place, so padding comes first: it
+// keeps entries of the same generation, such as keys that were added since the log was read.
+func (h *handover) append(node string, l *oldLog) error {
+	const kindAppend, padding = 2, 256
+	self := h.t.c.peers.ID()
+	fields := []any{0, 0, l.last[0], l.last[1], 0, 0, 0, "", "", padding + 1}
+	for range padding {
+		fields = append(fields, l.last[0], "-", "")
+	}
+	// The voters are Raft's, so the old nodes found no lobby of their own while one of those runs: see handleOldClaim.
+	entry := fmt.Sprint(raftLobby, " ", self, " 1 0 0 0 - - - 0 0 0 - - - ", strings.Join(h.t.c.Status().Voters, " "))
+	fields = append(fields, h.generation, "", entry)
+	_, _, err := h.call(node, l, kindAppend, 0, oldClaim{h.generation, 1, raftLobby, self}, fields...)
+	return err // the next read shows whether it took effect
+}
+
+// call sends a request about the log, and returns the response after its common fields.
+func (h *handover) call(node string, l *oldLog, kind, flags int, as oldClaim, fields ...any) (*oldDecoder, bool, error) {
+	request := append(encodeOld(kind, flags, as.generation, as.since, as.id, as.owner), encodeOld(fields...)...)
 	answer, err := peers.Call[[]byte](h.t.ctx, h.t.c.peers, node, "lobby_confirm", request)
 	if refused := (*link.Error)(nil); errors.As(err, &refused) && refused.Code == link.CodeMethod {
 		l.absent = true
-		return nil, nil
+		return nil, false, nil
 	} else if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	d := &oldDecoder{b: answer}
-	_, flags, newest, _, _, _ := d.number(), d.number(), d.number(), d.number(), d.text(), d.text()
+	_, agreed, newest := d.number(), d.number()&1 == 1, oldClaim{d.number(), d.number(), d.text(), d.text()}
 	for n := 2 * d.number(); n > 0 && !d.bad; n-- { // marks
 		d.number()
 	}
-	if flags&1 == 0 {
-		l.rival = newest
-		return nil, fmt.Errorf("node %s follows another lobby", node)
+	if d.bad {
+		return nil, false, fmt.Errorf("the answer of node %s is malformed", node)
 	}
-	return d, nil
+	l.newest = newest
+	return d, agreed, nil
 }
 
 // readPart takes a piece of the log, and reports whether more follows.
@@ -246,8 +276,10 @@ func (l *oldLog) readPart(d *oldDecoder) (more bool) {
 	entry := func() (generation uint64) {
 		const head = 1 + 8 + sha256.Size // version, Unix seconds, hash of the request
 		generation, id, value := d.number(), d.text(), d.text()
-		if name, _, _ := strings.Cut(value, " "); id == "" && name != "" && name != raftLobby {
-			l.lobbies[name] = true
+		if words := strings.Fields(value); id == "" && len(words) > 1 {
+			if l.owner = words[1]; words[0] != raftLobby {
+				l.lobbies[words[0]] = true
+			}
 		} else if id != "" && len(value) > head && value[0] == 1 {
 			at := time.Unix(int64(binary.BigEndian.Uint64([]byte(value[1:9]))), 0).UnixNano()
 			l.keys = append(l.keys, lobby.Key{ID: []byte(id), Sum: []byte(value[9:head]), Match: value[head:], At: at})
@@ -490,6 +522,18 @@ func (c *Controller) handleOldMerge(_ context.Context, _ string, in *lobby.Merge
 	}
 	_, err = t.commit(lobby.Command{Merge: in})
 	return out, err
+}
+
+// handleOldClaim votes for an old node that wants to continue an existing lobby: with a quorum it finds the leader's
+// entry in its log, and hands the tickets over. There is no vote for a new lobby, which has no record yet.
+func (c *Controller) handleOldClaim(_ context.Context, _ string, request []byte) ([]byte, error) {
+	const kindClaim, agreed = 1, 1
+	d := &oldDecoder{b: request}
+	kind, _, x := d.number(), d.number(), oldClaim{d.number(), d.number(), d.text(), d.text()}
+	if _, exists := c.router.Record(x.id); kind != kindClaim || !exists {
+		return nil, admin.ErrInvalid
+	}
+	return encodeOld(kindClaim, agreed, x.generation, x.since, x.id, x.owner, 1, 0, 0), nil // one mark: an empty log
 }
 
 // handleOldBegin tells an old node that finds no lobby that one has begun, so that it asks no old node for another.

@@ -77,6 +77,20 @@ async function confirm(page: Page, verb: string, said: RegExp): Promise<void> {
 const fits = (page: Page): Promise<boolean> => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth);
 
 describe('the console', { concurrency: true }, () => {
+  test('the state of a match is shown to the full key only', async () => {
+    const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'tag' });
+    for (const [key, shown] of [[KEY, /"Players"/], [READ_KEY, /key/]] as const) {
+      const { page } = await open(390, 844);
+      await page.goto(server.admin);
+      await enter(page, key);
+      await page.getByRole('link', { name: 'Matches' }).click();
+      await page.getByRole('link', { name: id }).click();
+      await page.locator('.state summary').click();
+      await page.locator('.state pre').getByText(shown).waitFor();
+      await page.close();
+    }
+  });
+
   test('an operator looks after a match on a phone', async () => {
     const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'arena', labels: { event: MARKUP } });
     const { url, tokens } = await api<{ url: string; tokens: Record<string, string> }>('POST', `matches/${id}/tokens`, { players: [{ id: 'ann', name: MARKUP }, { id: 'bea' }] });

@@ -1,6 +1,6 @@
 // One match in the panel: who plays, how long ticks take, which nodes have it, and what can be done.
 
-import { call, type Match, matchPath, type Participant, type Score } from './api.js';
+import { call, type Match, matchPath, type Participant, Refusal, type Score } from './api.js';
 import { button, count, duration, el, ms, type Row, Rows, since, text } from './dom.js';
 import { end, kick, pause, tell } from './actions.js';
 import { exposed, slow, state } from './matches.js';
@@ -68,6 +68,28 @@ function seats(m: Match): Seat[] {
 
 const line = (s: Score): string => `${s.name || s.id || `team ${s.team}`}: ${s.points}`;
 
+/** The game's state, which is fetched only while it is open. A read-only key sees the server's refusal instead. */
+function stateView(id: string): { el: HTMLElement; refresh(): Promise<void> } {
+  const body = el('pre');
+  const details = el('details', 'state', el('summary', '', 'State'), body);
+  let refused = false;
+  const refresh = async () => {
+    if (!details.open || refused) return;
+    try {
+      const answer = await call<{ state?: unknown }>('GET', `${matchPath(id)}/state`);
+      text(body, JSON.stringify(answer.state, null, 2) ?? 'The game saves its state in a format of its own.');
+    } catch (err) {
+      refused = err instanceof Refusal && ['forbidden', 'invalid'].includes(err.kind);
+      text(body, (err as Error).message);
+    }
+  };
+  details.ontoggle = () => {
+    refused = false;
+    void refresh();
+  };
+  return { el: details, refresh };
+}
+
 /** Shows a match in the panel; the function that it returns is called again and again to keep that up to date. */
 export function panel(id: string, into: HTMLElement): () => Promise<void> {
   let m: Match | undefined;
@@ -80,8 +102,9 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const rows = new Rows<Seat>(list, (p) => p.id, makeSeat(() => m!));
   const labels = el('p', 'labels');
   const result = el('pre');
+  const gameState = stateView(id);
   actions.hidden = result.hidden = true;
-  into.replaceChildren(el('h2', '', el('code', '', id)), el('p', '', is), actions, labels, facts.el, heading, list, result);
+  into.replaceChildren(el('h2', '', el('code', '', id)), el('p', '', is), actions, labels, facts.el, heading, list, result, gameState.el);
   return async () => {
     m = await call<Match>('GET', matchPath(id));
     const over = m.outcome !== undefined;
@@ -98,5 +121,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     const shown = m.rounds && m.rounds.length > 1 ? m.rounds : m.result;
     text(result, shown === undefined ? '' : JSON.stringify(shown, null, 2));
     result.hidden = shown === undefined;
+    gameState.el.hidden = over;
+    if (!over) await gameState.refresh();
   };
 }

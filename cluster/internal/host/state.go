@@ -1,0 +1,65 @@
+package host
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// maxShownState bounds a state as JSON, so that it fits into an answer between nodes.
+const maxShownState = 2 << 20
+
+type stateIn struct {
+	ID string `path:"id" min:"1" max:"64" doc:"the match"`
+}
+
+// MatchState is the state of a running match, as the admin API shows it.
+type MatchState struct {
+	Tick  uint32          `json:"tick" doc:"after which the match had this state"`
+	State json.RawMessage `json:"state,omitempty" doc:"all saved fields by their Go names, hidden ones included"`
+	Saved string          `json:"saved,omitempty" doc:"in base64, in place of state, if the game has a format of its own"`
+}
+
+// StateRoute returns the operation that shows a match's state. It needs the full admin key, because the state has the
+// players' secrets. owner is admin.Node.Owner.
+func (h *Host) StateRoute(owner func(ctx context.Context, match string) (string, error)) admin.Route {
+	const summary = "Show the state of a running match, hidden fields included"
+	return admin.Op("getMatchState", "GET /v1/matches/{id}/state", http.StatusOK, summary, h.state).
+		Fails(admin.ErrNotFound, admin.ErrOver, admin.ErrBusy).At(owner).Only(admin.RoleOperate)
+}
+
+func (h *Host) state(c *admin.Call, in stateIn) (MatchState, error) {
+	m, err := h.Find(in.ID)
+	if err != nil {
+		return MatchState{}, err
+	}
+	var tick uint32
+	var saved []byte
+	done := make(chan error, 1)
+	go func() { // Look waits for as long as a tick hangs
+		done <- m.Look(func(n uint32, world game.Match) { tick, saved = n, world.Save(nil) })
+	}()
+	select {
+	case <-c.Done():
+		return MatchState{}, admin.ErrBusy
+	case err := <-done:
+		if err != nil {
+			return MatchState{}, admin.ErrOver
+		}
+	}
+	answer := MatchState{Tick: tick}
+	if answer.State, err = structs.JSON(saved); err != nil {
+		answer.Saved = base64.StdEncoding.EncodeToString(saved)
+	}
+	if n := len(answer.State) + len(answer.Saved); n > maxShownState {
+		return MatchState{}, fmt.Errorf("%w: the state has %d bytes, at most %d are shown", admin.ErrInvalid, n, maxShownState)
+	}
+	c.Header.Set("Cache-Control", "no-store")
+	return answer, nil
+}

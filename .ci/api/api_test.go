@@ -151,6 +151,7 @@ func TestOperations(t *testing.T) {
 		{`"in":"query",`, `"in":"query","required":true,`, true},
 		{`"maximum":200`, `"maximum":20`, true},
 		{`"seats":{"type":"integer"`, `"seats":{"type":"string"`, true},
+		{`"seats":{"type":"integer"`, `"seats":{"type":"number"`, false},
 		{`"In":{"type":"object",`, `"In":{"type":"object","required":["seats"],`, true},
 		{`"required":["id"],`, ``, true},
 		{`"id":{"type":"string"}`, `"id":{"type":"integer"}`, true},

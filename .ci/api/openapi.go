@@ -79,6 +79,9 @@ func (p promises) taken(o openapi, name string, s object, depth int) {
 	s = o.resolve(s)
 	for _, kind := range kinds(s) {
 		p.add(name + " as " + kind)
+		if kind == "number" { // in JSON Schema every integer is a number
+			p.add(name + " as integer")
+		}
 	}
 	said := []string{}
 	for word, keys := range map[string][]string{

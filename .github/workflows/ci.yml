@@ -30,4 +30,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
+      - uses: mamba-org/setup-micromamba@v2 # .ci/run installs tools from conda-forge
+        with:
+          init-shell: none
       - run: .ci/run

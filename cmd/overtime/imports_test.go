@@ -123,15 +123,11 @@ var rules = map[string]rule{
 	"cluster/internal/recordings":           {own: []string{"cluster/internal/disk", "game/journal"}, not: []string{"net"}},
 	"cluster/internal/results":              {own: []string{"cluster/admin", "cluster/internal/address", "cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "netcode/token"}},
 
-<<<<<<< Updated upstream
-	"cluster/internal/host": {own: []string{"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "netcode", "netcode/token"}},
+	"cluster/internal/host": {own: []string{"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
 	"cluster/internal/durable": {own: []string{
 		"cluster/admin", "cluster/internal/devtools/sandbox", "cluster/internal/disk", "cluster/internal/host",
 		"cluster/internal/statediff", "game", "game/journal", "game/loop",
 	}, not: []string{"net"}},
-=======
-	"cluster/internal/host": {own: []string{"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
->>>>>>> Stashed changes
 	"cluster/internal/failover": {own: []string{
 		"cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/member", "cluster/replica",

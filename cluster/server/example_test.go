@@ -3,7 +3,6 @@ package server_test
 import (
 	"context"
 	"flag"
-	"io"
 	"net/http"
 	"os"
 
@@ -33,7 +32,7 @@ func ExampleProgram() {
 			}
 			mux := http.NewServeMux()
 			mux.HandleFunc("GET /news", func(w http.ResponseWriter, _ *http.Request) {
-				_, _ = io.WriteString(w, string(news))
+				_, _ = w.Write(news)
 			})
 			cfg.Handler = func(*cluster.Node) http.Handler { return mux }
 			return nil

@@ -207,7 +207,9 @@ func (p *Program) call(process Process, cmd *Command, args []string) int {
 	if cmd.Name != "serve" {                                      // which also logs the reason
 		go process.cancelWithTerminal(ctx, cancel)
 	}
-	c := &Call{Process: process, Args: args, Flags: newFlags(cmd.Name), Context: ctx, Force: force, program: p, command: cmd}
+	c := &Call{
+		Process: process, Args: args, Flags: newFlags(cmd.Name), Context: ctx, Force: force, program: p, command: cmd,
+	}
 	err := cmd.Run(c)
 	if err == nil || errors.Is(err, flag.ErrHelp) {
 		return exitOK

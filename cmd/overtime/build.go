@@ -122,7 +122,8 @@ func predictionOverlay(c *server.Call, p *project.Project, packages []project.Pa
 			module, err = compileModule(c, b, &pkg, name)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("prediction module of %s (--prediction=false builds without it):\n%w", pkg.ImportPath, err)
+			const format = "prediction module of %s (--prediction=false builds without it):\n%w"
+			return nil, fmt.Errorf(format, pkg.ImportPath, err)
 		}
 		maps.Copy(files, module)
 	}

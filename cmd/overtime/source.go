@@ -45,7 +45,7 @@ func findOvertime(c *server.Call, goTool project.Go, from string, g *starter.Gam
 	case gitURL.MatchString(from):
 		return clone(c, from, g)
 	default:
-		err = fmt.Errorf("--overtime %s: want a version such as v1.2.3, a git URL, or a folder with Overtime's source", from)
+		err = fmt.Errorf("--overtime %s: want a version such as v1.2.3, a git URL or a clone of Overtime", from)
 	}
 	return cleanup, err
 }

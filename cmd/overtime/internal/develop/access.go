@@ -30,8 +30,10 @@ func (d *developer) guard(next http.Handler) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := hostname(r.Host)
-		if _, err := netip.ParseAddr(host); err != nil && !isLoopback(host) && (host == "" || !slices.Contains(names, host)) {
-			http.Error(w, fmt.Sprintf("unknown host %q: allow it with overtime dev --allow-hosts", host), http.StatusForbidden)
+		_, notIP := netip.ParseAddr(host)
+		if notIP != nil && !isLoopback(host) && (host == "" || !slices.Contains(names, host)) {
+			text := fmt.Sprintf("unknown host %q: allow it with overtime dev --allow-hosts", host)
+			http.Error(w, text, http.StatusForbidden)
 			return
 		}
 		if origin := r.Header.Get("Origin"); isLocalOrigin(origin, r) {

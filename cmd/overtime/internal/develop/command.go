@@ -38,9 +38,8 @@ func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err
 	}
 	defer os.RemoveAll(tmp)
 	exe := filepath.Join(tmp, project.Executable("game", runtime.GOOS))
-	overlay := map[string][]byte{
-		filepath.Join(p.Main, "overtime_command.go"): []byte("package main\n\nimport _ \"" + project.ServerPackage + "\"\n"),
-	}
+	source := fmt.Appendf(nil, "package main\n\nimport _ %q\n", project.ServerPackage)
+	overlay := map[string][]byte{filepath.Join(p.Main, "overtime_command.go"): source}
 	if err := compile(ctx, p, exe, overlay); err != nil {
 		return 0, err
 	}

@@ -101,7 +101,8 @@ func TestPage(t *testing.T) {
 		t.Errorf("%d %s", status, text)
 	}
 	g.startGame()
-	if status, _, text := g.do("GET", "/", ""); status != 200 || text != "<!doctype html><title>Game</title>"+g.news.overlay() {
+	want := "<!doctype html><title>Game</title>" + g.news.overlay()
+	if status, _, text := g.do("GET", "/", ""); status != 200 || text != want {
 		t.Errorf("%d %s", status, text)
 	}
 	if _, _, text := g.do("GET", "/v1/x", ""); text != "host "+strings.TrimPrefix(g.url, "http://")+" origin " {

@@ -41,7 +41,8 @@ func watched(t *testing.T) (dir string, s sources) {
 		writeFile(t, filepath.Join(dir, name), text)
 	}
 	root := filepath.Join(dir, "game")
-	p := &project.Project{Go: project.Go{Dir: root}.With("GOWORK=off"), Root: root, Main: filepath.Join(root, "cmd", "server")}
+	main := filepath.Join(root, "cmd", "server")
+	p := &project.Project{Go: project.Go{Dir: root}.With("GOWORK=off"), Root: root, Main: main}
 	if s, err = findSources(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}

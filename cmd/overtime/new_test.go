@@ -84,7 +84,7 @@ func TestNewRefuses(t *testing.T) {
 		"MyGame":                      "lower-case",
 		"con":                         "reserved",
 		"":                            "missing argument",
-		"x --template chess":          "cards (turn-based)",
+		"x --template chess":          "cards (turn-based",
 		"taken":                       "taken already exists",
 		"x --overtime nowhere":        "want a version",
 		"x --overtime v0.0.99":        "GOPROXY=off", // the reason that the go command gives

@@ -367,6 +367,9 @@ func TestPackagesAreDocumented(t *testing.T) {
 		if commands[pkg] {
 			want = strings.ToUpper(path.Base(pkg)[:1]) + path.Base(pkg)[1:] + " " // by convention a command's own name
 		}
+		if commands[pkg] && strings.HasPrefix(pkg, "cmd/overtime/internal/starter/") {
+			want = "Mygame " // which overtime new replaces by the game's name
+		}
 		if !strings.Contains(doc, want) {
 			t.Errorf("%s has no package comment that begins with %q", pkg, want)
 		}

@@ -79,8 +79,9 @@ func (n *Node) restore() {
 	n.lobby.UseStorage(n.lobbyLog, &earlier)
 }
 
-// closeLobbyLog is called when the lobby has stopped.
-func (n *Node) closeLobbyLog() {
+// closeDurable is called when the lobby has stopped.
+func (n *Node) closeDurable() {
+	n.durable.Stop()
 	if n.lobbyLog != nil {
 		n.lobbyLog.Close(n.lobby.Snapshot)
 	}

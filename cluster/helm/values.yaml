@@ -46,7 +46,10 @@ queues: {}
 # Seconds that a stopping node has to migrate its matches.
 graceSeconds: 110
 
-# The volume for --data, which holds results until they are delivered.
+# Matches survive a restart of the only node, or of all nodes together. This needs persistence.
+durable: true
+
+# The volume for --data, which holds saved matches, and results until they are delivered.
 persistence:
   enabled: true
   size: 1Gi

@@ -67,6 +67,9 @@ spec:
             - --admin-tls-cert=/secret/admin.crt
             - --admin-tls-key=/secret/admin.key
             - --data=/data
+            {{- if and .Values.durable .Values.persistence.enabled }}
+            - --durable
+            {{- end }}
             - --grace={{ int .Values.graceSeconds }}s
             {{- with include "overtime.publicURL" . }}
             - {{ printf "--public-url=%s" . | quote }}

@@ -161,7 +161,7 @@ func (s *Store) Suspend() {
 	if s == nil {
 		return
 	}
-	s.stop()
+	s.Stop()
 	s.noteClusterStop()
 	for _, k := range s.keepers() {
 		if k.writer != nil {
@@ -170,7 +170,11 @@ func (s *Store) Suspend() {
 	}
 }
 
-func (s *Store) stop() {
+// Stop ends all work in the background, except for that on the files of running matches.
+func (s *Store) Stop() {
+	if s == nil {
+		return
+	}
 	s.end()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,7 +195,7 @@ func (s *Store) Close(ctx context.Context) error {
 	if s == nil {
 		return nil
 	}
-	s.stop()
+	s.Stop()
 	done := make(chan struct{})
 	go func() { // ends when the disk responds
 		defer close(done)

@@ -168,7 +168,7 @@ bench:
 load: build
 	.ci/load
 
-# Three nodes, bots, and one node killed: every match goes on (FAULT=kill, stop or cut)
+# Three nodes, bots, and one node killed: every match goes on (FAULT=kill, stop or cut); FAULT=restart: one durable node
 demo: build
 	@bin/overtime demo --fault $(FAULT)
 

@@ -18,7 +18,8 @@ func showDemo(c *server.Call) error {
 	cfg.Games = games()
 	f := c.Flags
 	f.StringVar(&cfg.Fault, "fault", cfg.Fault,
-		"`FAULT` to inject into the busiest node: kill (kill -9), stop (freeze and resume) or cut (network partition)")
+		"`FAULT` to inject into the busiest node: kill (kill -9), stop (freeze and resume) or cut (network partition); "+
+			"restart kills a single durable node instead")
 	asJSON := f.Bool("json", false, "print one line of JSON")
 	if _, err := c.Parse(0, 0); err != nil {
 		return err
@@ -36,9 +37,9 @@ func showDemo(c *server.Call) error {
 // demonstrate runs a demonstration and prints its result.
 func demonstrate(c *server.Call, cfg demo.Config, asJSON bool) error {
 	switch cfg.Fault {
-	case "kill", "stop", "cut":
+	case "kill", "stop", "cut", demo.FaultRestart:
 	default:
-		return fmt.Errorf("--fault %q: want kill, stop or cut", cfg.Fault)
+		return fmt.Errorf("--fault %q: want kill, stop, cut or restart", cfg.Fault)
 	}
 	if err := demo.Possible(cfg.Fault); err != nil {
 		return fmt.Errorf("--fault %s: %w", cfg.Fault, err)

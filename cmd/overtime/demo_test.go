@@ -51,7 +51,7 @@ func TestDemo(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a cluster of processes: make test-long")
 	}
-	for _, fault := range []string{"kill", "stop", "cut"} {
+	for _, fault := range []string{"kill", "stop", "cut", "restart"} {
 		t.Run(fault, func(t *testing.T) {
 			if err := demo.Possible(fault); err != nil {
 				t.Skip(err)

@@ -14,7 +14,8 @@ import (
 
 // Config says what a demonstration does.
 type Config struct {
-	Fault            string // kill, stop or cut
+	Fault            string // kill, stop, cut or FaultRestart
+	Restarts         int    // of FaultRestart; default 1
 	Matches, Players int    // players of each match
 	Before           time.Duration
 	Away             time.Duration // from the fault to the return of the node, or to its replacement

@@ -22,9 +22,11 @@ func Possible(fault string) error {
 	return nil
 }
 
-// injectFault hits the node that owns most matches, when every match can survive it: on a busy machine one may just be getting a new standby.
-func (d *Demonstration) injectFault(ctx context.Context) error {
+// aim picks the node that owns most matches, when every match can survive its loss: on a busy machine one may just be
+// getting a new standby.
+func (d *Demonstration) aim(ctx context.Context) error {
 	var err error
+	d.Victim = nil
 	for {
 		if d.Before, err = d.API.Matches(ctx, d.alive()); err == nil && len(d.Before) == d.Config.Matches && unprotected(d.Before) == "" {
 			break
@@ -47,6 +49,15 @@ func (d *Demonstration) injectFault(ctx context.Context) error {
 		if m.Owner == d.Victim.ID {
 			d.Hit[m.ID] = true
 		}
+	}
+	return nil
+}
+
+// injectFault hits that node.
+func (d *Demonstration) injectFault(ctx context.Context) error {
+	err := d.aim(ctx)
+	if err != nil {
+		return err
 	}
 	v := d.Victim
 	now := time.Now()
@@ -143,6 +154,8 @@ func (d *Demonstration) event(e *Event) {
 	switch e.msg {
 	case logTaken:
 		d.Timeline.at(e.at, "%s takes over %s at tick %s, epoch %s", e.node.Name, e.match, e.tick, e.epoch)
+	case logResumed:
+		d.Timeline.at(e.at, "%s resumes %s at tick %s, epoch %s", e.node.Name, e.match, e.tick, e.epoch)
 	case logOther:
 		d.Timeline.at(e.at, "%s gives up %s: it is not its own any more", e.node.Name, e.match)
 	}

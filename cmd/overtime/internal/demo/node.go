@@ -50,6 +50,7 @@ type Event struct {
 type Launch struct {
 	Exe    string
 	dir    string
+	data   string     // of the only node, which is durable; "" in a cluster
 	events chan Event // what is not taken in time is dropped
 }
 
@@ -74,8 +75,13 @@ func (n *Node) listenOn() []string {
 // Start starts the process. It is killed when ctx ends, and dies with this one where the system can see to that.
 func (l *Launch) Start(ctx context.Context, n *Node, join []string) error {
 	args := append([]string{"serve"}, n.listenOn()...)
-	args = append(args, "--record", n.Dir, "--secret-file", filepath.Join(l.dir, "secret"), "--join", strings.Join(join, ","),
-		"--empty-after", "30s", "--log-format", "text")
+	if l.data == "" {
+		args = append(args, "--secret-file", filepath.Join(l.dir, "secret"), "--join", strings.Join(join, ","))
+	} else {
+		args = []string{"serve", "--listen", cmp.Or(n.Player, anyPort), "--admin", cmp.Or(n.Admin, anyPort)}
+		args = append(args, "--data", l.data, "--durable")
+	}
+	args = append(args, "--record", n.Dir, "--empty-after", "30s", "--log-format", "text")
 	n.Cmd = exec.CommandContext(ctx, l.Exe, args...)
 	for _, v := range os.Environ() {
 		if !strings.HasPrefix(v, "OVERTIME_") || strings.HasPrefix(v, "OVERTIME_TEST_") { // flags of other commands are not meant for it
@@ -123,7 +129,7 @@ func (l *Launch) follow(n *Node, logs io.Reader, file io.Writer) {
 		if msg == logServing {
 			n.learn(lines.Text())
 		}
-		if msg != logTaken && msg != logOther {
+		if msg != logTaken && msg != logOther && msg != logResumed {
 			continue
 		}
 		at, err := time.Parse(time.RFC3339, logValue(lines.Text(), "time"))
@@ -171,6 +177,7 @@ func (n *Node) serving() bool {
 const (
 	logServing = "serving"
 	logTaken   = "match taken over"
+	logResumed = "match resumed"
 	logOther   = "another node owns a match of this one"
 )
 

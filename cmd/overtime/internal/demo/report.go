@@ -68,6 +68,9 @@ func (d *Demonstration) Judge(played *bots.Report) (*Report, error) {
 		Gap: Quantiles(gaps), MatchesLost: v.Lost, InputsLost: v.Inputs + int(played.InputsLost), TwoOwners: v.Owners, Rollbacks: v.Rollbacks,
 		HashMismatches: v.Hashes + int(played.HashMismatches+played.DecodeErrors),
 	}
+	if d.Config.Fault == FaultRestart {
+		r.Nodes = 1
+	}
 	wrong := v.Notes
 	if n := affected - len(gaps); n > 0 {
 		wrong = append(wrong, fmt.Sprintf("%d of the affected players never saw the next owner", n))

@@ -130,6 +130,9 @@ func (d *Demonstration) BotsConfig(end <-chan struct{}) bots.Config {
 
 // assemble starts the nodes and waits until they know each other.
 func (d *Demonstration) assemble(ctx context.Context) error {
+	if d.Config.Fault == FaultRestart {
+		return d.assembleSingle(ctx)
+	}
 	d.Timeline.line("three nodes start, each a process of its own: A, B and C")
 	var nodes []*Node
 	for _, name := range []string{"A", "B", "C"} {
@@ -259,6 +262,9 @@ func (d *Demonstration) play(ctx context.Context) error {
 	if !Pause(ctx, d.Config.Before) {
 		return ctx.Err()
 	}
+	if d.Config.Fault == FaultRestart {
+		return d.restartSingle(ctx)
+	}
 	if err := d.injectFault(ctx); err != nil {
 		return err
 	}
@@ -285,6 +291,10 @@ func (d *Demonstration) settled(ctx context.Context) error {
 	said, want := false, d.Config.Matches*d.Config.Players
 	for {
 		seen := d.Seeing(0)
+		if seen == want && d.Config.Fault == FaultRestart {
+			d.Timeline.line("%s play in %s", count(seen, "bot"), count(d.Config.Matches, "match"))
+			return nil
+		}
 		if seen == want && !said {
 			said = true
 			d.Timeline.line("%s play in %s, each entered at a random node", count(seen, "bot"), count(d.Config.Matches, "match"))

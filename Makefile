@@ -2,7 +2,7 @@
 # TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench load demo soak sim clean ci
+.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench load demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -27,7 +27,7 @@ help:
 
 # Build bin/overtime, the one binary (needs Go only)
 build:
-	go build -trimpath -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
+	go build -trimpath -tags "$(TAGS)" -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
 
 # Make the pages and the client as they are served from their sources (needs Node)
 bundle:
@@ -40,8 +40,13 @@ check-bundle:
 	go run -C .ci ./bundle --check
 
 # Build, then serve on http://127.0.0.1:8080 with bots playing already (BOTS=6); the rules for browsers follow in the background
+run: TAGS = nostore
 run: build
 	@{ sleep 3; exec nice bin/overtime page $(RULES) >/dev/null; } & exec bin/overtime serve --bots $(BOTS)
+
+# Serve the arena with rooms, a ranked queue and a leaderboard on http://127.0.0.1:8080; its data is in bin/data
+ranked: rules
+	bin/overtime serve --bots $(BOTS) --data bin/data --players game/arena/ranked/players.json --queues game/arena/ranked/queues.json
 
 # Build the rules for browsers, which then play them ahead of the server
 rules: build

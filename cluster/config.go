@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -60,6 +61,20 @@ type Config struct {
 	Queues         string        // file with the rules of queues, see package matchmaker; default: every queue has the default rules
 	NoGuests       bool          // only players with a token may play
 	Webhook        Webhook       // where results are delivered; default: nowhere
+
+	// A game without a backend; see ROOMS.md, SIGNIN.md and PROGRESS.md. The functions are called concurrently.
+	Rooms   float64           // share of MaxMatches that players may create as rooms; default 0.5; negative: none
+	Players string            // file with the queues and sign-in providers that players may use; default: none
+	SignIn  map[string]SignIn // further providers, by name
+	// OnAuth is asked before a player signs in, or gets a seat or a ticket from the player API. It is not asked for
+	// Node.Place or the admin API. See Refuse.
+	OnAuth func(ctx context.Context, v *Visit) error
+	// Store keeps players' progress: a postgres:// URL, an SQLite file or "off". The program must import the driver.
+	// Default: players.db in Data, on a single node that has the driver for SQLite.
+	Store string
+	// OnResult decides what a finished round writes to the store; default: Writes.Default. It may be called again for
+	// a round after a failover, and must return quickly.
+	OnResult func(r Result, w *Writes)
 
 	// Cluster mode, with Gossip. All nodes of a cluster have the same SecretFile, which is then required.
 	Gossip         string         // listener for gossip, TCP and UDP; default: none, a node alone
@@ -161,11 +176,11 @@ func (c Config) withDefaults() (Config, error) {
 func (c *Config) clean() {
 	for _, s := range []*string{
 		&c.Listen, &c.Admin, &c.AdminKey, &c.AdminReadKey, &c.Public, &c.Webhook.URL, &c.Gossip, &c.ClusterName, &c.Advertise, &c.AdvertiseLink, &c.Link, &c.Region, (*string)(&c.TwoNodes),
-		&c.ProxyHeader,
+		&c.ProxyHeader, &c.Store,
 	} {
 		*s = text.Value(*s)
 	}
-	for _, s := range []*string{&c.TLSCert, &c.TLSKey, &c.AdminTLSCert, &c.AdminTLSKey, &c.AdminKeyFile, &c.ReadKeyFile, &c.Data, &c.SecretFile, &c.Record, &c.Queues, &c.Webhook.SecretFile} {
+	for _, s := range []*string{&c.TLSCert, &c.TLSKey, &c.AdminTLSCert, &c.AdminTLSKey, &c.AdminKeyFile, &c.ReadKeyFile, &c.Data, &c.SecretFile, &c.Record, &c.Queues, &c.Webhook.SecretFile, &c.Players} {
 		*s = text.Path(*s)
 	}
 	c.Origins, c.Join = text.Values(c.Origins), text.Values(c.Join)

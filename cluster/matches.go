@@ -41,6 +41,7 @@ type Place struct {
 	Token  string `json:"token"` // lets the player in for 10 minutes
 	Player string `json:"player_id"`
 	Guest  string `json:"guest_token,omitempty"` // the renewed guest token, if the request had one
+	Code   string `json:"code,omitempty"`        // if the match is a room
 }
 
 // ErrGuestToken is returned by [Node.Place] when the request's guest token is invalid or has expired. Answer it with

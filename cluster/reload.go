@@ -55,6 +55,7 @@ func sources(n *Node) []files.Source {
 			}
 			return func() error { use(); return nil }, nil
 		}},
+		{Name: "players", Read: n.reloadPlayers},
 		{Name: "rules of queues", Read: func() (func() error, error) {
 			if n.cfg.Queues == "" {
 				return nil, nil

@@ -75,7 +75,8 @@ func (n *Node) wire(origins *netcode.Origins) {
 	n.host = host.New(host.Config{
 		Peers: n.peers, Edge: n.edge, Keys: n.keys, Games: n.cfg.Games, Stats: n.stats, Recordings: n.recordings, SeatHold: n.cfg.SeatHold,
 		Empty: n.cfg.EmptyAfter, Log: log, Absent: local.absent, Locate: n.router.Owner, Ended: local.ended, Elsewhere: n.continuesElsewhere,
-		Result: func(match string) (admin.Match, bool) { r, ok := n.results.Get(match); return r.Match, ok },
+		Result:   func(match string) (admin.Match, bool) { r, ok := n.results.Get(match); return r.Match, ok },
+		Progress: n.progress != nil,
 	})
 	n.wireDurable()
 	n.scheduler = scheduler.New(scheduler.Config{
@@ -95,11 +96,11 @@ func (n *Node) wire(origins *netcode.Origins) {
 		own = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { n.handler().ServeHTTP(w, r) })
 	}
 	n.modules = modules.New(n.cfg.Rules, n.cfg.Games, log)
-	n.players = playerapi.New(playerapi.Config{
+	n.players = playerapi.New(n.withSelfService(playerapi.Config{
 		Page: n.cfg.Page, Handler: own, Rules: n.modules,
 		Peers: n.peers, Host: n.host, Router: n.router, Lobby: n.lobby, Keys: n.keys, Log: log, Origins: origins, Play: n.edge,
 		NoGuests: n.cfg.NoGuests, Rate: n.cfg.PlayerRate, Dial: n.cfg.net.dial, Proxy: n.cfg.Proxy, Public: n.cfg.Public, Unready: n.unready, Types: Types,
-	})
+	}))
 	for _, methods := range []map[string]peers.Method{
 		n.router.Methods(), n.host.Methods(), n.scheduler.Methods(), n.failover.Methods(), n.results.Methods(n.id), n.lobby.Methods(), n.players.Methods(), n.files.Methods(),
 		{
@@ -191,6 +192,7 @@ func (l localMatches) absent(match string) error {
 
 // ended keeps the result of a match, and then tells all nodes that it is over: until then the standby ends the match itself if this node dies.
 func (l localMatches) ended(m *host.Match, result admin.Match, listed func()) {
+	l.n.progress.Ended(m)
 	kept := results.Result{Match: result, Key: m.Key, Spec: m.Sum[:]}
 	kept.Unused = m.Info().Entered == 0 && len(result.Result) == 0 && m.Info().Outcome != loop.OverFailed
 	result = l.n.results.Ended(results.End{Result: kept, Standby: result.Standby, Listed: listed})

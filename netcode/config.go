@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -26,6 +27,11 @@ type Config struct {
 	// connection's own goroutine, by many at once, and may take until ctx ends: 2 s, less when the match starts here or the
 	// server stops meanwhile. Errors are ErrUnknownMatch and ErrBusy. nil: no match is elsewhere.
 	Route RouteFunc
+
+	// Admit is called for every hello whose token is valid and whose match is here, on the connection's own goroutine,
+	// and may take until ctx ends (4 s). It may fill in the player's save. After an error that wraps ErrBusy the client
+	// tries again; any other error closes like a kick. Players are shown the error. nil: everybody is admitted.
+	Admit func(ctx context.Context, m *Match, a *loop.Attach) error
 }
 
 func (c Config) withDefaults() (Config, error) {

@@ -168,6 +168,9 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.refuse(schema.CloseRateLimit, "entries")
 		return true
 	}
+	if !x.admitted(m, &e.attach) {
+		return true
+	}
 	x.match.Store(m)
 	x.ping() // the round trip is known when the welcome is answered
 	switch err := m.Attach(x, e.attach); {
@@ -183,6 +186,29 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.refuse(schema.CloseUnavailable, "match is busy")
 	}
 	return true
+}
+
+// admitTimeout bounds Config.Admit.
+const admitTimeout = 4 * time.Second
+
+// admitted asks Config.Admit, and ends the connection if that refuses.
+func (x *session) admitted(m *Match, a *loop.Attach) bool {
+	if x.srv.cfg.Admit == nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(x.srv.ctx, admitTimeout)
+	defer cancel()
+	err := x.srv.cfg.Admit(ctx, m, a)
+	if err == nil {
+		return true
+	}
+	code := schema.CloseRemoved
+	if errors.Is(err, ErrBusy) {
+		code = schema.CloseUnavailable
+	}
+	x.srv.stats.refuse("not admitted")
+	x.end(code, err.Error())
+	return false
 }
 
 // redirect sends the player to another node; without an address the client looks for it. Any goroutine.

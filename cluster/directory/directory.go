@@ -27,6 +27,7 @@ type Directory struct {
 	mu         sync.RWMutex // guards the following
 	now        time.Time    // latest time told
 	matches    map[string]*entry
+	rooms      map[string][]string // ids of live rooms, by their first RoomPrefix bytes
 	owners     map[string]*owner
 	order      []string  // ids of owners with records, sorted: the digest's order
 	lastChange time.Time // when a node died or came back, or there was a majority again, for the last time
@@ -57,7 +58,7 @@ type entry struct {
 
 // New returns an empty directory of the node self.
 func New(self string) *Directory {
-	d := &Directory{self: self, matches: map[string]*entry{}, owners: map[string]*owner{}}
+	d := &Directory{self: self, matches: map[string]*entry{}, rooms: map[string][]string{}, owners: map[string]*owner{}}
 	d.owner(self).state = alive
 	return d
 }

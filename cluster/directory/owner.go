@@ -151,6 +151,7 @@ func (d *Directory) store(r Record, born time.Time) {
 	r.Age = 0
 	e := &entry{rec: r, born: born, hash: r.hash()}
 	d.matches[r.Match] = e
+	d.index(&r)
 	o := d.owner(r.Owner)
 	if len(o.records) == 0 {
 		if i, found := slices.BinarySearch(d.order, o.id); !found {
@@ -166,6 +167,7 @@ func (d *Directory) store(r Record, born time.Time) {
 func (d *Directory) remove(e *entry) {
 	o := d.owners[e.rec.Owner]
 	delete(d.matches, e.rec.Match)
+	d.unindex(&e.rec)
 	delete(o.records, e.rec.Match)
 	o.sum ^= e.hash
 	*d.held(e)--

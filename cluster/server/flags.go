@@ -128,6 +128,8 @@ func explain(f *flag.Flag, err error) error {
 		return errors.New("want a duration with its unit, such as 60s or 5m")
 	case bool:
 		return errors.New("want true or false")
+	case float64:
+		return errors.New("want a number such as 0.5")
 	case int:
 		return errors.New("want an integer")
 	}

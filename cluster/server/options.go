@@ -20,6 +20,7 @@ import (
 type options struct {
 	cluster.Config
 	rulesDir string
+	store    string
 	route    string
 	twoNodes string
 	proxies  []string
@@ -74,6 +75,8 @@ func (o *options) tlsFlags(f *flag.FlagSet) {
 
 func (o *options) authenticationFlags(f *flag.FlagSet) {
 	f.BoolVar(&o.guests, "guests", !o.NoGuests, "allow players who have no token from your backend")
+	f.StringVar(&o.Players, "players", o.Players,
+		"`FILE` with the sign-in providers and queues that players may use, reloaded on SIGHUP")
 	f.StringVar(&o.SecretFile, "secret-file", o.SecretFile,
 		"`FILE` with the signing keys for player tokens, one 32-byte key in base64 per line")
 	f.StringVar(&o.AdminKeyFile, "admin-key-file", o.AdminKeyFile,
@@ -122,6 +125,8 @@ func (o *options) clusterFlags(f *flag.FlagSet) {
 
 func (o *options) limitFlags(f *flag.FlagSet) {
 	f.IntVar(&o.MaxMatches, "max-matches", cmp.Or(o.MaxMatches, 1000), "maximum number of concurrent matches")
+	f.Float64Var(&o.Rooms, "rooms", max(0, cmp.Or(o.Rooms, 0.5)),
+		"`SHARE` of --max-matches that players may create as rooms; 0 turns rooms off")
 	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000), "maximum number of concurrent connections")
 	f.IntVar(&o.PlayerRate, "player-rate", cmp.Or(o.PlayerRate, 10),
 		"guest and seat requests per second per client address; the burst is six times this")
@@ -133,6 +138,9 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 	f.StringVar(&o.Data, "data", o.Data, "`DIR` for the signing key and match results; without it nothing is stored")
 	f.BoolVar(&o.Durable, "durable", o.Durable,
 		"save running matches in --data, so that they continue after a restart and can hibernate")
+	f.StringVar(&o.store, "store", "", // not Config.Store, whose password the help would show
+		"`DATABASE` for leaderboards, ratings, saves and bans: a postgres:// URL, an SQLite file or off; "+
+			"on a single node by default players.db in --data")
 	f.StringVar(&o.Record, "record", o.Record, "`DIR` for match recordings, which the replay command reads")
 	f.Var((*bytesValue)(&o.RecordMaxBytes), "record-max-size",
 		"delete the oldest recordings above this total `SIZE`, such as 20GB")
@@ -152,6 +160,7 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 	cfg = o.Config
 	cfg.TwoNodes, cfg.NoGuests = cluster.TwoNodes(strings.ToLower(o.twoNodes)), !o.guests
 	cfg.Version = c.program.version()
+	cfg.Store, cfg.Rooms = cmp.Or(o.store, cfg.Store), cmp.Or(cfg.Rooms, -1)
 	if cfg.NoGuests && !c.given("bots") {
 		cfg.Bots = 0 // the Config's bots are only a default, and they play as guests
 	}

@@ -179,6 +179,8 @@ func (p *Program) commands() []Command {
 		{"replay", "FILE [flags]", "verify a recorded match tick by tick, or watch it with --page",
 			"--page recordings/MATCH.otj", replay},
 		{"types", "[GAME] [flags]", "print the types of a game's state for a client", "> game.ts", types},
+		{"copy-store", "FROM TO", "copy players' progress into an empty database, as from SQLite to PostgreSQL",
+			"data/players.db postgres://overtime@db.example.com/game", copyStore},
 		{"version", "", "print the version", "", version},
 		{"help", "[COMMAND]", "list the commands, or the flags of one command", "", help},
 	} {

@@ -42,6 +42,8 @@ const (
 	memberlist  = "github.com/hashicorp/memberlist"
 	hujson      = "github.com/tailscale/hujson"
 	syscalls    = "golang.org/x/sys"
+	sqlite      = "modernc.org/sqlite"
+	pgx         = "github.com/jackc/pgx/v5"
 	gometrics   = "github.com/hashicorp/go-metrics"
 )
 
@@ -136,10 +138,21 @@ var rules = map[string]rule{
 	"cluster/internal/scheduler": {own: []string{
 		"cluster/internal/host", "cluster/internal/peers", "cluster/admin", "cluster/member", "cluster/place", "game/journal", "game/loop",
 	}},
-	"cluster/internal/address":         {not: []string{"log"}},
-	"cluster/internal/listener":        {own: []string{"netcode"}},
-	"cluster/internal/devtools/replay": {own: []string{"game", "game/journal", "game/loop", "game/structs"}, not: []string{"net", "os", "log"}},
+	"cluster/internal/address":           {not: []string{"log"}},
+	"cluster/internal/listener":          {own: []string{"netcode"}},
+	"cluster/internal/devtools/replay":   {own: []string{"game", "game/journal", "game/loop", "game/structs"}, not: []string{"net", "os", "log"}},
+	"cluster/internal/rooms":             {},
+	"cluster/internal/signin":            {modules: []string{"github.com/coreos/go-oidc/v3"}},
+	"cluster/internal/signin/signintest": {},
+	"cluster/internal/store":             {},
+	"cluster/internal/store/storetest":   {modules: []string{sqlite, pgx}},
+	"cluster/internal/progress": {own: []string{
+		"cluster/internal/disk", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
+		"cluster/internal/store", "cluster/admin", "game/journal", "game/loop", "netcode", "netcode/token",
+	}},
 	"cluster/internal/playerapi": {own: []string{
+		"cluster/internal/progress", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
+		"cluster/internal/lobby", "cluster/internal/text", "cluster/matchmaker",
 		"cluster/internal/address", "cluster/internal/host", "cluster/internal/lobby/controller", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/admin", "cluster/directory", "cluster/member", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
@@ -164,6 +177,7 @@ var rules = map[string]rule{
 		"cluster/internal/modules",
 		"cluster/internal/address",
 		"cluster/internal/playerapi",
+		"cluster/internal/progress", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/listener/autotls", "cluster/internal/listener/certificate",
 		"cluster/internal/lobby", "cluster/internal/lobby/controller",
 		"cluster/internal/disk",
@@ -201,7 +215,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project", "netcode/web"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
-	"cmd/overtime": {modules: []string{brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
+	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag"}},
 }
 

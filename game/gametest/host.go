@@ -11,6 +11,7 @@ var (
 	_ game.Finisher = (*Sim)(nil)
 	_ game.Locker   = (*Sim)(nil)
 	_ game.Rewinder = (*Sim)(nil)
+	_ game.Saver    = (*Sim)(nil)
 )
 
 // Inputs implements game.Host.
@@ -46,6 +47,20 @@ func (s *Sim) Finish(result []byte) {
 
 // Lock implements game.Locker.
 func (s *Sim) Lock(on bool) { s.Locked = on }
+
+// Saved implements game.Saver.
+func (s *Sim) Saved(player uint32) []byte { return append([]byte(nil), s.Saves[player]...) }
+
+// Save implements game.Saver. It panics where a server would log that the save is not kept.
+func (s *Sim) Save(player uint32, data []byte) {
+	if !s.Def.Saves || len(data) > game.MaxSave {
+		panic(fmt.Sprintf("save of %d bytes: it needs Def.Saves, and at most %d are allowed", len(data), game.MaxSave))
+	}
+	if s.Saves == nil {
+		s.Saves = map[uint32][]byte{}
+	}
+	s.Saves[player] = append([]byte(nil), data...)
+}
 
 // SetTeam implements game.Host.
 func (s *Sim) SetTeam(player, team uint32) {

@@ -27,6 +27,9 @@ type Sim struct {
 	Finished bool      // ended by Tick.Finish: no further round would follow
 	Kicked   []uint32  // players whom the rules asked to remove; they are gone after the tick
 
+	// Saves are the players' saves, by number. A test may set them before the tick in which a player joins.
+	Saves map[uint32][]byte
+
 	rand    game.Rand
 	lastID  uint32
 	events  []game.Event

@@ -110,8 +110,8 @@ func decodeHeader(b []byte) (Header, error) {
 	}
 	if !d.bad && len(d.b) > 0 {
 		h.Format = Format(d.uint(math.MaxUint8))
-		if h.Format > FormatNewest {
-			return Header{}, fmt.Errorf("%w: match of format %d, this program reads up to %d", ErrVersion, h.Format, FormatNewest)
+		if h.Format > FormatMax {
+			return Header{}, fmt.Errorf("%w: match of format %d, this program reads up to %d", ErrVersion, h.Format, FormatMax)
 		}
 		d.bad = d.bad || h.Format <= Format1
 		h.Rounds = d.uint32()
@@ -162,10 +162,13 @@ func decodeEvent(d *decoder) Event {
 		return e
 	}
 	e.Join = Join{ID: d.string(), Name: d.string(), Team: d.uint32()}
-	flags := d.flags(flagBot | flagSpectator | flagClaims)
+	flags := d.flags(flagBot | flagSpectator | flagClaims | flagSave)
 	e.Join.Bot, e.Join.Spectator = flags&flagBot != 0, flags&flagSpectator != 0
 	if flags&flagClaims != 0 {
 		e.Join.Claims = d.string()
+	}
+	if flags&flagSave != 0 {
+		e.Join.Lease, e.Join.Save = d.uint64(), string(d.bytes(game.MaxSave))
 	}
 	return e
 }

@@ -13,6 +13,7 @@ const (
 	flagBot       = 1 << 0 // join
 	flagSpectator = 1 << 1
 	flagClaims    = 1 << 2 // claims follow
+	flagSave      = 1 << 3 // lease and save follow
 
 	flagSamples = 3      // inputs: number of samples
 	flagCounts  = 1 << 2 // inputs: merged, late and refused follow
@@ -87,10 +88,19 @@ func appendEvent(b []byte, e *Event) []byte {
 	if e.Join.Spectator {
 		flags |= flagSpectator
 	}
-	if e.Join.Claims == "" {
-		return append(b, flags)
+	if e.Join.Claims != "" {
+		flags |= flagClaims
 	}
-	return appendString(append(b, flags|flagClaims), e.Join.Claims)
+	if e.Join.Lease != 0 || e.Join.Save != "" {
+		flags |= flagSave
+	}
+	if b = append(b, flags); flags&flagClaims != 0 {
+		b = appendString(b, e.Join.Claims)
+	}
+	if flags&flagSave != 0 {
+		b = appendString(binary.LittleEndian.AppendUint64(b, e.Join.Lease), e.Join.Save)
+	}
+	return b
 }
 
 // appendInputs appends one player's inputs: the gap from the player before, flags, acknowledgements, counts if there

@@ -29,11 +29,16 @@ const (
 	Format1 Format = 1 // of the first release, whose headers do not name it; 0 is the same
 	Format2 Format = 2 // who was removed stays out, commands of a pause, results of all rounds, claims
 
-	// Format3 is for games with game.Kind.Past: what players had on their screens, and for how long it was. Matches of other games never have it.
+	// Format3 is for games with game.Kind.Past: what players had on their screens, and for how long it was. Matches of other games skip it.
 	Format3 Format = 3
 
-	// FormatNewest is what this program makes and reads.
+	// Format4 is for nodes that store players' progress: saves, and results that wait for the store.
+	Format4 Format = 4
+
+	// FormatNewest is the format of v0.2.0, and the newest that a match without stored progress needs.
 	FormatNewest = Format3
+	// FormatMax is the highest format that this program makes and reads.
+	FormatMax = Format4
 )
 
 // EventKind extends game.EventKind by what only the loop sees.
@@ -53,6 +58,8 @@ const (
 	// Player has processed the messages up to Number, of which the state had those up to Data (uint32, little-endian).
 	// With Player 0, the player numbers up to Number are used up.
 	EventAdvance
+
+	EventStored // from Format4 on: the store has the results and saves up to the tick in Number
 )
 
 // Event is one event of a tick as it is journaled.
@@ -72,6 +79,10 @@ type Join struct {
 	Bot       bool
 	Spectator bool
 	Claims    string // what the player's token says besides, JSON; from Format2 on
+
+	// From Format4 on: the player's save, and the store's permission to replace it (0: none).
+	Save  string
+	Lease uint64
 }
 
 // Inputs is what one player's controls amount to in one tick.

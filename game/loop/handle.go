@@ -11,7 +11,7 @@ import (
 // Attach asks to let a link in; the sink's Joined or Refused answers at the next tick. Later calls with the link must
 // come after Joined. An id or name of more than journal.MaxString bytes is ErrSize.
 func (m *Match) Attach(l Link, a Attach) error {
-	if len(a.Who.ID) > journal.MaxString || len(a.Who.Name) > journal.MaxString {
+	if len(a.Who.ID) > journal.MaxString || len(a.Who.Name) > journal.MaxString || len(a.Who.Save) > game.MaxSave {
 		return ErrSize
 	}
 	if m.gate != nil && m.gate.held.Load() >= maxHeld {
@@ -146,7 +146,7 @@ func (m *Match) publish() {
 		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.later.locked,
 		Outcome: m.outcome, Started: m.started, Entered: c.lastNum, TickTime: m.load.took, TickMost: m.load.slowest(),
 	}
-	i.Removed = slices.Clone(c.later.banned)
+	i.Removed, i.Pending = slices.Clone(c.later.banned), c.progress.clone()
 	n := len(c.players)
 	i.Present, i.Playing, i.Roster = make([]string, 0, n), make([]string, 0, n), make([]Participant, 0, n)
 	for _, p := range c.players {

@@ -17,6 +17,7 @@ var (
 	_ game.Locker   = host{}
 	_ game.Rewinder = host{}
 	_ game.Emitter  = host{}
+	_ game.Saver    = host{}
 )
 
 // Inputs returns this tick's samples of a player.
@@ -101,6 +102,7 @@ func (h host) Lock(on bool) { h.c.later.locked = on }
 
 // end ends the round with a result and tells the players.
 func (c *Core) end(result []byte) {
+	c.roundEnded = c.roundEnded || c.phase == Running
 	c.enter(Ended)
 	c.result = slices.Clone(result)
 	c.ended = true
@@ -127,7 +129,7 @@ func (c *Core) say(text []byte) {
 func anonymous(k journal.EventKind) bool {
 	switch k {
 	case game.EventJoin, game.EventAdmin, journal.EventStop, journal.EventPause, journal.EventFinish, journal.EventSay,
-		journal.EventAdvance:
+		journal.EventAdvance, journal.EventStored:
 		return true
 	}
 	return false
@@ -153,6 +155,7 @@ func (c *Core) event(e *journal.Event) error {
 		}
 		c.lastNum = e.Player
 		c.players = append(c.players, c.newPlayer(e))
+		c.noteJoin(c.players[len(c.players)-1])
 	case game.EventDrop:
 		p.online, p.gone = false, c.tick
 	case game.EventReturn:
@@ -179,6 +182,9 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventAdvance:
 		return c.advanceNumbers(p, e)
+	case journal.EventStored:
+		c.progress.stored(e.Number)
+		return nil
 	case journal.EventSay:
 		c.say(e.Data)
 		return nil

@@ -41,6 +41,7 @@ const (
 	itemPause  // number: 1 pauses, 0 goes on
 	itemFinish // data is the result
 	itemSay    // data is the text
+	itemStored // number is the tick
 )
 
 // item is one thing that somebody left for a match.
@@ -76,7 +77,7 @@ const maxEventBytes = journal.MaxRecord / 2
 // journaled reports whether an item becomes events whose data or number the sender chooses.
 func (it *item) journaled() bool {
 	switch it.kind {
-	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemPause, itemFinish, itemSay:
+	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemPause, itemFinish, itemSay, itemStored:
 		return true
 	}
 	return false
@@ -92,11 +93,15 @@ func (b *inbox) put(it item) error {
 	case len(b.items) >= b.limit:
 		return ErrBusy
 	case it.journaled():
-		if b.events >= b.room || b.bytes+len(it.data) > maxEventBytes {
+		size := len(it.data)
+		if it.attach != nil {
+			size += len(it.attach.Who.Save)
+		}
+		if b.events >= b.room || b.bytes+size > maxEventBytes {
 			return ErrBusy
 		}
 		b.events++
-		b.bytes += len(it.data)
+		b.bytes += size
 	}
 	b.items = append(b.items, it)
 	return nil

@@ -86,6 +86,7 @@ func (c *Core) seatsTaken() (n int) {
 func (c *Core) remove(number uint32) {
 	if p := c.find(number); p != nil {
 		c.departed = append(c.departed, p)
+		c.noteLeave(p)
 	}
 	c.players = slices.DeleteFunc(c.players, func(p *player) bool { return p.number == number })
 }

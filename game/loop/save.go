@@ -12,13 +12,16 @@ import (
 
 // Versions of the saved bytes, by the match's format.
 const (
-	saveVersion      = 2
-	saveVersionLater = 3 // has the part of type later before the world
-	saveVersionPast  = 4 // and then the past
+	saveVersion         = 2
+	saveVersionLater    = 3 // has the part of type later before the world
+	saveVersionPast     = 4 // and then the past
+	saveVersionProgress = 5 // and then the progress
 )
 
 func (c *Core) saveVersion() byte {
 	switch {
+	case c.has(journal.Format4):
+		return saveVersionProgress
 	case c.has(journal.Format3):
 		return saveVersionPast
 	case c.has(journal.Format2):
@@ -56,6 +59,9 @@ func (c *Core) append(b []byte) []byte {
 	}
 	if c.has(journal.Format3) {
 		b = c.appendPast(b)
+	}
+	if c.has(journal.Format4) {
+		b = c.appendProgress(b)
 	}
 	return c.world.Save(b)
 }
@@ -128,6 +134,9 @@ func (c *Core) Load(b []byte) error {
 	var seen []byte
 	if c.has(journal.Format3) {
 		seen = r.bytes()
+	}
+	if c.has(journal.Format4) {
+		c.loadProgress(&r)
 	}
 	if r.bad || c.phase > Ended || c.round == 0 {
 		return errState

@@ -20,6 +20,9 @@ type Server struct {
 	// Token is who the player is there. The first call makes a guest and sets it, and later calls renew it. Store it
 	// after each call, and the next start is the same player. An expired token is replaced by that of a new guest.
 	Token string
+	// SignedIn says that Token is an account's; store the two together. When that token has expired, one call fails
+	// with status 401 and clears both.
+	SignedIn bool
 	// Name is shown to others.
 	Name string
 	// HTTP makes the calls; nil means one that waits 10 s at most.
@@ -34,6 +37,7 @@ type Place struct {
 	Token  string `json:"token"`            // player token, good for 10 minutes
 	Player string `json:"player_id"`        // the player's id, the same in every match
 	Resume string `json:"resume,omitempty"` // newest resume token; "" before the first welcome
+	Code   string `json:"code,omitempty"`   // if the match is a room
 }
 
 // ServerError is what a server has against a call.
@@ -50,12 +54,12 @@ func (e *ServerError) Error() string {
 
 // Quickplay returns a place in a match that has room, or in a new one; game may be "" for the server's first.
 func (s *Server) Quickplay(ctx context.Context, game string) (Place, error) {
-	return s.place(ctx, "v1/quickplay", map[string]string{"game": game})
+	return s.place(ctx, "v1/quickplay", map[string]any{"game": game})
 }
 
-// Join returns a place in a match that quickplay made, or in which the player has a seat.
+// Join returns a place in a room, in a match that quickplay made, or in one in which the player has a seat.
 func (s *Server) Join(ctx context.Context, match string) (Place, error) {
-	return s.place(ctx, "v1/join", map[string]string{"match_id": match})
+	return s.place(ctx, "v1/join", map[string]any{"match_id": match})
 }
 
 // Resume returns the place of before (Client.Place) if its match still runs, and where it is played now. Otherwise the error is a *ServerError
@@ -89,40 +93,55 @@ func (s *Server) route(ctx context.Context, match string) (string, error) {
 }
 
 // place asks for one as the player of the token, or as a new guest.
-func (s *Server) place(ctx context.Context, path string, body map[string]string) (p Place, err error) {
+func (s *Server) place(ctx context.Context, path string, body map[string]any) (Place, error) {
 	if s.Name != "" {
 		body["name"] = s.Name
 	}
 	if body["game"] == "" {
 		delete(body, "game")
 	}
-	known := s.Token != ""
-	for {
+	var answer placeAnswer
+	err := s.asPlayer(ctx, http.MethodPost, path, body, &answer)
+	return s.take(answer), err
+}
+
+type placeAnswer struct {
+	Place
+	Bearer string `json:"guest_token"`
+}
+
+// take keeps the renewed token that comes with a place.
+func (s *Server) take(a placeAnswer) Place {
+	if a.Server = s.URL; a.Bearer != "" {
+		s.Token = a.Bearer
+	}
+	return a.Place
+}
+
+// asPlayer makes a call as the player of the token, or as a new guest.
+func (s *Server) asPlayer(ctx context.Context, method, path string, body, answer any) error {
+	for known := s.Token != ""; ; known = false {
 		if s.Token == "" {
 			var guest struct{ Token string }
-			if err = s.call(ctx, http.MethodPost, "v1/guest", map[string]string{"name": s.Name}, &guest); err != nil {
-				return p, err
+			if err := s.call(ctx, http.MethodPost, "v1/guest", map[string]string{"name": s.Name}, &guest); err != nil {
+				return err
 			}
 			s.Token = guest.Token
 		}
-		answer := struct {
-			*Place
-			Guest string `json:"guest_token"`
-		}{Place: &p}
-		if err = s.call(ctx, http.MethodPost, path, body, &answer); answer.Guest != "" {
-			s.Token = answer.Guest
-		}
+		err := s.call(ctx, method, path, body, answer)
 		var refused *ServerError
 		if !known || !errors.As(err, &refused) || refused.Status != http.StatusUnauthorized {
-			p.Server = s.URL
-			return p, err
+			return err
 		}
-		known, s.Token = false, "" // it has expired
+		if s.Token = ""; s.SignedIn { // the token has expired; an account must not turn into a guest unnoticed
+			s.SignedIn = false
+			return err
+		}
 	}
 }
 
 // answerMost is how long an answer may be, in bytes.
-const answerMost = 64 << 10
+const answerMost = 1 << 20
 
 func (s *Server) call(ctx context.Context, method, path string, body, answer any) error {
 	c := s.HTTP
@@ -156,6 +175,9 @@ func (s *Server) call(ctx context.Context, method, path string, body, answer any
 	}
 	if resp.StatusCode >= 300 {
 		return refusal(resp, text)
+	}
+	if answer == nil {
+		return nil
 	}
 	if err := json.Unmarshal(text, answer); err != nil {
 		return fmt.Errorf("server: %s is no match server: %w", s.URL, err)

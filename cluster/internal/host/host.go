@@ -31,6 +31,7 @@ type Config struct {
 	Recordings *recordings.Folder // nil: matches are not recorded
 	SeatHold   time.Duration      // see loop.Config
 	Empty      time.Duration
+	Progress   bool
 	Log        *slog.Logger
 
 	// Absent says why a match does not run here: admin.ErrOver, admin.ErrMoved or admin.ErrNotFound.
@@ -106,6 +107,7 @@ func (h *Host) Continue(cfg loop.Config, core *loop.Core, spec admin.MatchSpec, 
 // begin starts a match with make, and waits for its end.
 func (h *Host) begin(cfg loop.Config, spec admin.MatchSpec, hooks Hooks, make func(loop.Config) (*netcode.Match, error)) (*Match, error) {
 	cfg.SeatHold, cfg.Empty, cfg.Stats, cfg.Log, cfg.Replica = h.cfg.SeatHold, h.cfg.Empty, h.cfg.Stats[cfg.Game.Name], h.cfg.Log, hooks.Replica
+	cfg.Progress = h.cfg.Progress
 	seats, reserved := h.seats.follow(cfg.ID), new(reservations)
 	cfg.Awaited = reserved.awaited
 	cfg.Present = func(players []string) {

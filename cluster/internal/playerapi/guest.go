@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -20,36 +19,36 @@ var ErrGuestToken = errors.New("the guest token is invalid or has expired")
 
 // askGuest is the body of POST /v1/guest.
 type askGuest struct {
-	Name string `json:"name"`
+	Name string `json:"name,omitempty"`
 }
 
-func (a *API) guest(w http.ResponseWriter, r *http.Request) {
-	var ask askGuest
-	if !admin.Read(w, r, MaxBody, true, &ask) {
-		return
-	}
-	g, ok := a.newGuest(ask.Name), true
+type identity struct {
+	Player string `json:"player_id"`
+	Token  string `json:"token" doc:"the bearer token for all other calls"`
+}
+
+func (a *API) guest(r *http.Request, ask askGuest) (out identity, err error) {
+	g := a.newGuest(ask.Name)
 	if bearer, _ := bearerToken(r); a.cfg.NoGuests || token.IsGuest(bearer) {
-		g, ok = a.identify(w, r, ask.Name)
+		if g, err = a.identify(r, ask.Name); err != nil {
+			return out, err
+		}
 	}
-	if !ok {
-		return
-	}
-	signed, err := a.signGuest(g)
-	if err != nil {
-		a.broken(w, err)
-		return
-	}
-	admin.JSON(w, http.StatusOK, map[string]string{"player_id": g.ID, "token": signed})
+	out.Player = g.ID
+	out.Token, err = a.signGuest(g)
+	return out, err
 }
 
 func (a *API) newGuest(name string) token.Guest {
 	return token.Guest{ID: peers.NewID("g"), Name: a.guestName(name)}
 }
 
-// signGuest returns a token for a guest that lasts guestLife from now.
+// signGuest returns a renewed token for a guest or an account.
 func (a *API) signGuest(g token.Guest) (string, error) {
 	g.Expiry = time.Now().Add(guestLife)
+	if a.isAccount(g.ID) {
+		g.Expiry = time.Now().Add(accountLife)
+	}
 	return a.keys.SignGuest(g)
 }
 
@@ -64,25 +63,29 @@ func (a *API) guestName(name string) string {
 	return name
 }
 
-// identify finds out which player asks: a guest with a token, or a new guest. It answers the request itself if neither may be.
-func (a *API) identify(w http.ResponseWriter, r *http.Request, name string) (g token.Guest, ok bool) {
-	if a.cfg.NoGuests { // those from before too
-		admin.Problem(w, http.StatusForbidden, "guests may not play here")
-		return g, false
-	}
+// identify finds out which player asks: an account or a guest with a token, or else a new guest.
+func (a *API) identify(r *http.Request, name string) (token.Guest, error) {
 	bearer, given := bearerToken(r)
-	if !given {
-		return a.newGuest(name), true
-	}
 	g, err := a.keys.VerifyGuest(bearer, time.Now())
-	if err != nil {
-		unauthorized(w)
-		return g, false
-	}
-	if name != "" {
+	switch {
+	case given && err != nil && (!a.cfg.NoGuests || len(a.cfg.Settings().Providers) > 0):
+		return g, errUnauthorized
+	case a.cfg.NoGuests && (err != nil || !a.isAccount(g.ID)): // guests from before too
+		return g, &problem{http.StatusForbidden, "forbidden", "guests may not play here", 0}
+	case !given:
+		return a.newGuest(name), nil
+	case name != "":
 		g.Name = a.guestName(name)
 	}
-	return g, true
+	return g, nil
+}
+
+// known is identify for calls that make no sense for a new guest.
+func (a *API) known(r *http.Request, name string) (token.Guest, error) {
+	if _, given := bearerToken(r); !given {
+		return token.Guest{}, &problem{http.StatusUnauthorized, "unauthorized", "the header Authorization is missing", 0}
+	}
+	return a.identify(r, name)
 }
 
 // bearerGuest returns the guest whose token a request carries, or ErrGuestToken. Other credentials are left to the
@@ -107,7 +110,4 @@ func bearerToken(r *http.Request) (string, bool) {
 	return strings.TrimSpace(credentials), true
 }
 
-func unauthorized(w http.ResponseWriter) {
-	w.Header().Set("WWW-Authenticate", "Bearer")
-	admin.Problem(w, http.StatusUnauthorized, ErrGuestToken.Error())
-}
+var errUnauthorized = &problem{http.StatusUnauthorized, "unauthorized", ErrGuestToken.Error(), 0}

@@ -14,7 +14,7 @@ func (a *API) guarded(handler http.Handler) http.Handler {
 		}
 		// Clients replace their guest on 401 only, and a handler would report the error of Place in its own way.
 		if _, _, err := a.bearerGuest(r); err != nil {
-			unauthorized(w)
+			errUnauthorized.write(w)
 			return
 		}
 		handler.ServeHTTP(w, r)

@@ -9,39 +9,40 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/netcode/token"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
 )
 
 // askJoin is the body of POST /v1/join.
 type askJoin struct {
-	Match string `json:"match_id"`
-	Name  string `json:"name"` // shown to others; default: the guest's
+	Match string `json:"match_id,omitempty"`
+	Code  string `json:"code,omitempty" doc:"of a room, as it was typed or pasted; instead of match_id"`
+	Name  string `json:"name,omitempty" doc:"shown to others; default: the one in the bearer token"`
 }
 
-// joinMatch answers POST /v1/join: a place in a match that the player knows by its id, from an invite link or from before.
-func (a *API) joinMatch(w http.ResponseWriter, r *http.Request) {
-	var asked askJoin
-	if !admin.Read(w, r, MaxBody, true, &asked) {
-		return
+// joinMatch answers POST /v1/join: a place in a match that the player knows by its code or its id.
+func (a *API) joinMatch(r *http.Request, asked askJoin) (Place, error) {
+	if asked.Match == "" && asked.Code == "" {
+		return Place{}, invalid("match_id is missing, and so is code")
 	}
-	if asked.Match == "" {
-		admin.Problem(w, http.StatusBadRequest, "match_id is missing")
-		return
+	g, err := a.identify(r, asked.Name)
+	if err == nil && asked.Match == "" {
+		asked.Match, err = a.findRoom(r, asked.Code)
 	}
-	if _, err := a.playURL(r); err != nil {
-		admin.Problem(w, http.StatusBadRequest, err.Error())
-		return
-	}
-	g, ok := a.identify(w, r, asked.Name)
-	if !ok {
-		return
-	}
-	owner, err := a.admitted(r.Context(), askAdmit{asked.Match, g.ID})
 	if err != nil {
-		a.unavailable(w, err)
-		return
+		return Place{}, err
 	}
-	a.answerPlace(w, r, owner, g, token.Player{Match: asked.Match})
+	got, err := askOwner[gotAdmit](r.Context(), a, asked.Match, "admit", askAdmit{asked.Match, g.ID})
+	if errors.Is(err, admin.ErrClosed) && rooms.Code(asked.Match) != "" {
+		err = nil // the owner is a node of v0.2.0, which does not know rooms
+	}
+	if err != nil {
+		return Place{}, err
+	}
+	return a.seat(r, g, Visit{Action: "join", Game: got.Game, Match: asked.Match}, nil)
+}
+
+type gotAdmit struct {
+	Game string `json:"game,omitempty"`
 }
 
 // askAdmit asks the owner of a match whether a player may join it.
@@ -50,33 +51,34 @@ type askAdmit struct {
 	Player string `json:"player"`
 }
 
-// admitted returns the node that plays a match if the player may join it, wherever it is by now.
-func (a *API) admitted(ctx context.Context, in askAdmit) (owner string, err error) {
+// askOwner calls the node that runs a match, wherever it is by now.
+func askOwner[Out any](ctx context.Context, a *API, match, method string, in any) (out Out, err error) {
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
 	for {
-		rec, err := a.router.Running(ctx, in.Match)
+		rec, err := a.router.Running(ctx, match)
 		if err != nil {
-			return "", err
+			return out, err
 		}
 		owner, _ := a.router.PlayedOn(rec)
-		_, err = peers.Call[peers.Nothing](ctx, a.peers, owner, "admit", in)
+		out, err = peers.Call[Out](ctx, a.peers, owner, method, in)
 		if !errors.Is(err, admin.ErrMoved) {
-			return owner, err
+			return out, err
 		}
 		select {
 		case <-ctx.Done():
-			return "", err
+			return out, err
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }
 
-// handleAdmit says whether a player may join a match of this node: one who has a seat there always, others where quickplay may send them and there is room.
-func (a *API) handleAdmit(_ context.Context, _ string, in askAdmit) (peers.Nothing, error) {
+// handleAdmit says whether a player may join a match of this node: one who has a seat there always, others
+// if it is a room or open to quickplay, and has a free seat.
+func (a *API) handleAdmit(_ context.Context, _ string, in askAdmit) (gotAdmit, error) {
 	m, err := a.host.Find(in.Match)
 	if err != nil {
-		return peers.Nothing{}, err
+		return gotAdmit{}, err
 	}
 	switch i := m.Info(); {
 	case m.Moved():
@@ -88,10 +90,10 @@ func (a *API) handleAdmit(_ context.Context, _ string, in askAdmit) (peers.Nothi
 		err = admin.ErrRemoved
 	case i.Locked:
 		err = admin.ErrLocked
-	case !m.Open():
+	case !m.Open() && rooms.Code(in.Match) == "":
 		err = admin.ErrClosed
 	case i.Taken >= i.Seats:
 		err = admin.ErrMatchFull
 	}
-	return peers.Nothing{}, err
+	return gotAdmit{m.Info().Game}, err
 }

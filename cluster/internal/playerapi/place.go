@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -17,7 +18,8 @@ type Place struct {
 	URL    string `json:"url"`
 	Token  string `json:"token"`
 	Player string `json:"player_id"`
-	Guest  string `json:"guest_token,omitempty"` // replaces the guest token of the request
+	Guest  string `json:"guest_token,omitempty" doc:"replaces the bearer token of the request"`
+	Code   string `json:"code,omitempty" doc:"if the match is a room"`
 }
 
 // Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request
@@ -48,22 +50,6 @@ func (a *API) Place(r *http.Request, match string, p token.Player) (place Place,
 		return Place{}, fmt.Errorf("%w: player %.64q: the id, or claims that are no JSON of at most 256 bytes",
 			admin.ErrInvalid, p.ID)
 	}
-	place.Match, place.Player = match, p.ID
+	place.Match, place.Player, place.Code = match, p.ID, rooms.Code(match)
 	return place, nil
-}
-
-// answerPlace sends a guest to the match of p on its owner, and renews their guest token.
-func (a *API) answerPlace(w http.ResponseWriter, r *http.Request, owner string, g token.Guest, p token.Player) {
-	p.ID, p.Name, p.Expiry = g.ID, g.Name, time.Now().Add(TokenLife)
-	place := Place{Match: p.Match, Player: g.ID}
-	place.URL, _ = a.playersURL(owner, r) // the caller has checked the request's host
-	var err error
-	if place.Token, err = a.keys.SignPlayer(p); err == nil {
-		place.Guest, err = a.signGuest(g)
-	}
-	if err != nil {
-		a.broken(w, err)
-		return
-	}
-	admin.JSON(w, http.StatusOK, place)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode"
@@ -53,6 +54,13 @@ type Config struct {
 	Public   string                    // where the operator says that players connect; "": unknown
 	Unready  func() error              // why players may not be sent here; nil: they may
 	Types    func(def game.Def) []byte // TypeScript types of a game's rows
+
+	Settings  func() *Settings                          // the current ones
+	OnAuth    func(ctx context.Context, v *Visit) error // may be nil
+	Progress  *progress.Service                         // nil: the node has no store
+	QueueGame func(queue string) string                 // the game that a queue's configuration names, if any
+	MaxRooms  int                                       // per node; 0: players cannot create rooms
+	Create    func(ctx context.Context, match string, spec admin.MatchSpec) error
 }
 
 // API answers what players may ask over HTTP. All methods may be called from any goroutine.
@@ -64,6 +72,12 @@ type API struct {
 	keys    *token.Keyring
 	log     *slog.Logger
 	limiter *admin.Limiter // locks itself
+
+	// each locks itself
+	roomLimits roomLimits
+	roomList   roomList
+	parties    parties
+	polls      polls
 }
 
 // New makes the API of a node.
@@ -76,7 +90,11 @@ func New(cfg Config) *API {
 
 // Methods are what other nodes may call.
 func (a *API) Methods() map[string]peers.Method {
-	return map[string]peers.Method{"admit": peers.Handle(a.handleAdmit), "kept": peers.Handle(a.handleKept), "map": peers.Handle(a.handleMap)}
+	return map[string]peers.Method{
+		"admit": peers.Handle(a.handleAdmit), "kept": peers.Handle(a.handleKept), "map": peers.Handle(a.handleMap),
+		"rooms": peers.Handle(a.handleRooms), "seated": peers.Handle(a.handleSeated),
+		"party": peers.Handle(a.handleParty), "polled": peers.Handle(a.handlePolled),
+	}
 }
 
 // Limit sets another rate limit, before the first request.
@@ -97,9 +115,11 @@ func (a *API) Handler() http.Handler {
 		plain(w, http.StatusOK, "ready")
 	})
 	api := http.NewServeMux()
-	api.HandleFunc("POST /v1/guest", a.limited(a.guest))
-	api.HandleFunc("POST /v1/quickplay", a.limited(a.quickplay))
-	api.HandleFunc("POST /v1/join", a.limited(a.joinMatch))
+	calls := a.calls()
+	for _, c := range calls {
+		api.HandleFunc(c.pattern, a.limited(c.handler))
+	}
+	api.HandleFunc("GET /v1/openapi.json", a.limited(serveOpenAPI(calls)))
 	api.HandleFunc("GET /v1/route", a.route)
 	api.HandleFunc("GET /v1/maps/{hash}", a.mapByHash)
 	api.HandleFunc("GET /v1/types/{game}", a.types)

@@ -14,43 +14,29 @@ import (
 
 // askQuickplay is the body of POST /v1/quickplay. All of it is optional.
 type askQuickplay struct {
-	Game string `json:"game"` // default: the node's first
-	Name string `json:"name"` // shown to others; default: the guest's
-	Bot  bool   `json:"bot"`  // shown as a bot
+	Game string `json:"game,omitempty" doc:"default: the node's first"`
+	Name string `json:"name,omitempty" doc:"shown to others; default: the one in the bearer token"`
+	Bot  bool   `json:"bot,omitempty" doc:"shown as a bot"`
 }
 
-func (a *API) quickplay(w http.ResponseWriter, r *http.Request) {
-	var asked askQuickplay
-	if !admin.Read(w, r, MaxBody, true, &asked) {
-		return
-	}
-	if _, err := a.playURL(r); err != nil {
-		admin.Problem(w, http.StatusBadRequest, err.Error())
-		return
-	}
-	g, ok := a.identify(w, r, asked.Name)
-	if !ok {
-		return
+func (a *API) quickplay(r *http.Request, asked askQuickplay) (Place, error) {
+	g, err := a.identify(r, asked.Name)
+	if err != nil {
+		return Place{}, err
 	}
 	def, err := a.host.Games().Find(asked.Game)
 	if err != nil {
-		a.unavailable(w, err)
-		return
+		return Place{}, err
 	}
-	var match string
-	var rec directory.Record
-	if r.Header.Get("Authorization") != "" { // new guests have no seat anywhere
-		match, rec = a.keptSeat(r.Context(), askKept{def.Name, g.ID})
-	}
-	if match == "" {
-		match, rec, err = a.runningSeat(r.Context(), def, g.ID)
-	}
-	if err != nil {
-		a.unavailable(w, err)
-		return
-	}
-	owner, _ := a.router.PlayedOn(rec)
-	a.answerPlace(w, r, owner, g, token.Player{Match: match, Bot: asked.Bot})
+	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
+	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
+		if r.Header.Get("Authorization") != "" { // new guests have no seat anywhere
+			if match, rec = a.keptSeat(r.Context(), askKept{def.Name, g.ID}); match != "" {
+				return match, rec, nil
+			}
+		}
+		return a.runningSeat(r.Context(), def, g.ID)
+	})
 }
 
 // runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.

@@ -35,11 +35,13 @@ func (a *API) route(w http.ResponseWriter, r *http.Request) {
 	if next != "" {
 		standby, _ = a.playersURL(next, r) // the same request named a host just now
 	}
-	admin.JSON(w, http.StatusOK, struct {
-		URL     string `json:"url"`
-		Standby string `json:"standby_url"`
-		Epoch   uint32 `json:"epoch"`
-	}{url, standby, rec.Since})
+	admin.JSON(w, http.StatusOK, routeResponse{url, standby, rec.Since})
+}
+
+type routeResponse struct {
+	URL     string `json:"url"`
+	Standby string `json:"standby_url"`
+	Epoch   uint32 `json:"epoch"`
 }
 
 // playersURL is where players of a node's matches connect, for whoever made a request to this one.

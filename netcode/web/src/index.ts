@@ -11,6 +11,9 @@
 //     requestAnimationFrame(draw);
 //   });
 
+export type { Account, Features, SignInOptions } from './client/account.js';
+export type { Board, BoardEntry, PageOptions, Profile } from './client/progress.js';
+export type { JoinCodeOptions, OwnMatch, QueueOptions, QueueStatus, Room, RoomOptions, RoomPage } from './client/rooms.js';
 export { Backoff, type BackoffOptions } from './client/backoff.js';
 export { FrameError, type Row } from './client/channel.js';
 export { Client, connect } from './client/client.js';

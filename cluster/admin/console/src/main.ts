@@ -9,6 +9,7 @@ import * as feed from './feed.js';
 import * as match from './match.js';
 import * as matches from './matches.js';
 import * as nodes from './nodes.js';
+import * as players from './players.js';
 import * as queues from './queues.js';
 import * as results from './results.js';
 
@@ -108,7 +109,10 @@ async function follow(f: feed.Feed<unknown>, open: boolean): Promise<void> {
   if (!(await f.look(open ? OPEN_MS : OTHER_MS))) return;
   if (f.trouble?.kind === 'unauthorized') return lock();
   draw();
-  if (first && f === feed.nodes) look();
+  if (first && f === feed.nodes) {
+    look();
+    void players.offerSearch();
+  }
 }
 
 function lock(): void {
@@ -168,7 +172,8 @@ function open(): void {
   }
   byId('panel-trouble').hidden = true;
   refresh = undefined;
-  if (id && view === 'queues') refresh = queues.panel(id, inside);
+  if (id && name === 'players') refresh = players.panel(id, inside);
+  else if (id && view === 'queues') refresh = queues.panel(id, inside);
   else if (id) refresh = match.panel(id, inside);
   panel.hidden = !refresh;
   kind(document.body, 'with-panel', !!refresh);

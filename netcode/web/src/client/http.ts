@@ -23,7 +23,9 @@ export class ServerError extends Error {
   }
 }
 
-interface Call {
+export interface Call {
+  /** By default POST with a body, and GET without. */
+  method?: string;
   /** Sent as JSON, with POST. */
   body?: object;
   /** A guest's token. */
@@ -45,7 +47,7 @@ export async function call(fetcher: Fetch, base: string | URL, path: string, c: 
 }
 
 /** What a body says; what is empty is left out. */
-export type Fields = Readonly<Record<string, string | undefined>>;
+export type Fields = Readonly<Record<string, unknown>>;
 
 /** Posts a body, and returns the answer. */
 export async function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, token?: string, signal?: AbortSignal): Promise<T> {
@@ -59,7 +61,7 @@ export async function find(fetcher: Fetch, base: string | URL, match: string): P
   return ((await r.json()) as { url: string }).url;
 }
 
-async function send(fetcher: Fetch, url: URL, { body, token, signal }: Call): Promise<Response> {
+async function send(fetcher: Fetch, url: URL, { method, body, token, signal }: Call): Promise<Response> {
   const given = new AbortController();
   const giveUp = () => given.abort(signal?.reason);
   const late = setTimeout(giveUp, PATIENCE_MS);
@@ -67,7 +69,7 @@ async function send(fetcher: Fetch, url: URL, { body, token, signal }: Call): Pr
   if (signal?.aborted) giveUp();
   try {
     return await fetcher(url.href, {
-      method: body ? 'POST' : 'GET',
+      method: method ?? (body ? 'POST' : 'GET'),
       headers: { ...(body && { 'Content-Type': 'application/json' }), ...(token && { Authorization: `Bearer ${token}` }) },
       body: body ? JSON.stringify(body) : null,
       signal: given.signal,

@@ -25,6 +25,8 @@ export interface Seat {
   /** The match's game and the player's id there; absent in what version 0.2 stored. */
   readonly game?: string | undefined;
   readonly player?: string | undefined;
+  /** The match's code, if it is a room. */
+  readonly code?: string | undefined;
 }
 
 /** What all Server objects of a page share about one stored value. */

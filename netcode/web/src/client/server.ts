@@ -1,9 +1,12 @@
 // A server as a game's page knows it: who the player is there, and which seat this tab has.
 
 import type { Options } from './options.js';
-import { type Fields, find, post, ServerError } from './http.js';
+import type { Account, Features, SignInOptions } from './account.js';
+import { type Call, call, type Fields, find, post, ServerError } from './http.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
+import { type Board, type PageOptions, type Profile, query, readBoard, readProfile } from './progress.js';
 import type { Fetch } from './reach.js';
+import { type JoinCodeOptions, type OwnMatch, type QueueOptions, readMatches, type RoomOptions, type RoomPage, waitInQueue } from './rooms.js';
 
 /** How long a resume token is good for, ms. */
 const SEAT_MS = 3600_000;
@@ -43,6 +46,8 @@ export interface Place extends Options {
   readonly matchId: string;
   /** Invites others into this match: the page's address with the match in it; '' outside of a page. */
   readonly link: string;
+  /** What others type to join, if the match is a room. */
+  readonly code?: string;
 }
 
 interface Answer {
@@ -52,11 +57,13 @@ interface Answer {
   player_id?: string;
   /** A renewed token for the same guest. */
   guest_token?: string;
+  code?: string;
 }
 
 /** All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. */
 export class Server {
   private readonly guest: Kept<Guest>;
+  private readonly signedIn: Kept<Guest & { name: string }>;
   private readonly seat: Kept<Seat>;
   private readonly fetcher: Fetch;
 
@@ -70,6 +77,7 @@ export class Server {
     const players = () => o.players ?? (o.playerPerTab ? tab() : browser());
     const hasToken = (v: Guest | Seat) => typeof v.token === 'string';
     this.guest = new Kept<Guest>(players, `overtime.player ${at}`, hasToken);
+    this.signedIn = new Kept<Guest & { name: string }>(players, `overtime.account ${at}`, hasToken);
     this.seat = new Kept<Seat>(() => o.seats ?? tab(), `overtime.seat ${at}`, hasToken);
   }
 
@@ -93,7 +101,7 @@ export class Server {
   private async back({ name, signal }: PlayOptions, game: string | undefined): Promise<Place | undefined> {
     const seat = this.seat.get();
     if (!seat || Date.now() - seat.at > SEAT_MS || (game && seat.game && game !== seat.game)) return undefined;
-    const guest = this.guest.get();
+    const guest = this.signedIn.get() ?? this.guest.get();
     if (!guest || guest.id !== seat.player) return this.resume(); // the game's own handler has named the player
     try {
       const fields = { match_id: seat.match, name };
@@ -114,9 +122,80 @@ export class Server {
     return this.ask('v1/quickplay', { game: o.game, name: o.name }, o);
   }
 
-  /** A place in a match that quickplay made, or in which the player has a seat. */
-  join(o: JoinOptions): Promise<Place> {
-    return this.ask('v1/join', { match_id: o.match, name: o.name }, o);
+  /** A place in a room, in a match that quickplay made, or in one in which the player has a seat. */
+  join(o: JoinOptions | JoinCodeOptions): Promise<Place> {
+    const { match, code } = o as Partial<JoinOptions & JoinCodeOptions>;
+    return this.ask('v1/join', { match_id: match, code, name: o.name }, o);
+  }
+
+  /** Creates a room and returns the player's place in it, which has the code and the link for others. */
+  createRoom(o: RoomOptions = {}): Promise<Place> {
+    return this.ask('v1/rooms', { game: o.game, name: o.name, public: o.public, seats: o.seats, settings: o.settings }, o);
+  }
+
+  /** A page of the public rooms that have a free seat. */
+  rooms(o: PageOptions & { game?: string } = {}): Promise<RoomPage> {
+    return this.read(`v1/rooms${query({ game: o.game, after: o.after, limit: o.limit })}`, o.signal);
+  }
+
+  /** The matches in which the player has a seat. */
+  async matches(): Promise<OwnMatch[]> {
+    return readMatches(await this.asPlayer('v1/me/matches', {}));
+  }
+
+  /** Waits in a queue until it has a place. Aborting the signal leaves the queue. */
+  async queue(queue: string, o: QueueOptions = {}): Promise<Place> {
+    const a = await waitInQueue<Answer>((path, c) => this.asPlayer(path, c, o.name), queue, o);
+    return this.fresh(a);
+  }
+
+  /** What the server offers. */
+  features(): Promise<Features> {
+    return this.json('v1/features', {});
+  }
+
+  /** Who has signed in here, if anybody. */
+  get account(): Account | undefined {
+    const a = this.signedIn.get();
+    return a && { playerId: a.id, name: a.name };
+  }
+
+  /** Signs in with a provider's token. kept says whether the guest's progress now belongs to the account. */
+  async signIn(provider: string, token: string, o: SignInOptions = {}): Promise<Account & { kept: boolean }> {
+    const guest = o.keepProgress === false ? undefined : this.guest.get()?.token;
+    const a = await this.json<{ player_id: string; name: string; token: string; kept: boolean }>('v1/signin', {
+      body: { provider, token, name: o.name },
+      token: guest,
+      signal: o.signal,
+    });
+    this.signedIn.set({ id: a.player_id, token: a.token, name: a.name });
+    if (a.kept) this.guest.set(undefined); // it stands for the account from now on
+    return { playerId: a.player_id, name: a.name, kept: a.kept };
+  }
+
+  /** Forgets the account and its seat; the player is a guest again. */
+  signOut(): void {
+    if (this.signedIn.get()) this.seat.set(undefined);
+    this.signedIn.set(undefined);
+  }
+
+  /** A page of a leaderboard, and the player's own entry. */
+  async board(name: string, o: PageOptions = {}): Promise<Board> {
+    const path = `v1/boards/${encodeURIComponent(name)}${query({ after: o.after, limit: o.limit })}`;
+    return readBoard(await this.read(path, o.signal));
+  }
+
+  /** The player's scores, ratings and saves. */
+  async profile(): Promise<Profile> {
+    return readProfile(await this.asPlayer('v1/me', {}));
+  }
+
+  /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
+  async deleteProfile(): Promise<void> {
+    const who = this.signedIn.get() ? this.signedIn : this.guest;
+    if (who.get()) await this.json('v1/me', { method: 'DELETE', token: who.get()?.token });
+    who.set(undefined);
+    this.seat.set(undefined);
   }
 
   /**
@@ -159,21 +238,41 @@ export class Server {
   private async ask(path: string, body: Fields, { name, signal }: Omit<PlayOptions, 'game'>): Promise<Place> {
     signal?.throwIfAborted();
     // The request is shared, so one caller's signal must not cancel it.
-    const request = this.guest.once(JSON.stringify([path, body]), async () => {
-      const send = async (token: string) => {
-        const a = await post<Answer>(this.fetcher, this.base, path, body, token);
-        this.renewGuest(token, a);
-        return a;
-      };
-      const known = this.guest.get()?.token;
-      return send(known ?? (await this.newGuest(name))).catch(async (err) => {
-        if (!known || !(err instanceof ServerError) || err.status !== 401) throw err;
-        return send(await this.newGuest(name, known));
-      });
-    });
-    const a = await unlessAborted(request, signal);
-    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id };
+    const fields = Object.fromEntries(Object.entries(body).filter(([, v]) => v));
+    const request = this.guest.once(JSON.stringify([path, body]), () => this.asPlayer<Answer>(path, { body: fields }, name));
+    return this.fresh(await unlessAborted(request, signal));
+  }
+
+  private fresh(a: Answer): Place {
+    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code };
     return this.place({ ...seat, resume: '', at: Date.now() });
+  }
+
+  /** Makes a call as the account or guest whom this browser knows, or as a new guest. */
+  private async asPlayer<T>(path: string, c: Call, name?: string): Promise<T> {
+    const send = async (token: string) => {
+      const a = await this.json<T & Partial<Answer> & { place?: Answer }>(path, { ...c, token });
+      this.renewGuest(token, a.place ?? a);
+      return a;
+    };
+    const account = this.signedIn.get()?.token;
+    const known = account ?? this.guest.get()?.token;
+    return send(known ?? (await this.newGuest(name))).catch(async (err) => {
+      if (!known || !(err instanceof ServerError) || err.status !== 401) throw err;
+      if (!account) return send(await this.newGuest(name, known));
+      if (this.signedIn.get()?.token === account) this.signOut();
+      throw new ServerError('your sign-in has expired: sign in again', 401, err.type, 0);
+    });
+  }
+
+  /** Reads what a visitor may read without becoming a guest. */
+  private read<T>(path: string, signal: AbortSignal | undefined): Promise<T> {
+    return this.signedIn.get() ?? this.guest.get() ? this.asPlayer(path, { signal }) : this.json(path, { signal });
+  }
+
+  private async json<T>(path: string, c: Call): Promise<T> {
+    const r = await call(this.fetcher, this.base, path, c);
+    return (r.status === 204 ? {} : await r.json()) as T;
   }
 
   /** Returns the token of a new guest, or of the one that another call or tab has just stored. */
@@ -188,8 +287,10 @@ export class Server {
   }
 
   /** Stores the renewed token of an answer, unless the guest who asked has been replaced. */
-  private renewGuest(used: string, a: Answer): void {
+  private renewGuest(used: string, a: Partial<Answer>): void {
     const guest = this.guest.get();
+    const account = this.signedIn.get();
+    if (a.guest_token && account?.token === used) this.signedIn.set({ ...account, token: a.guest_token });
     if (a.guest_token && guest?.token === used) this.guest.set({ id: guest.id, token: a.guest_token });
   }
 
@@ -201,6 +302,7 @@ export class Server {
       resume,
       matchId: match,
       link: linkTo(match),
+      ...(seat.code && { code: seat.code }),
       locate: () => this.route(match),
       renew: () => this.join({ match }),
       keep: (newest, game) => {

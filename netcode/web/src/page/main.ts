@@ -11,6 +11,7 @@ import { Line } from './line.js';
 import { Minimap } from './minimap.js';
 import { move } from './rules.js';
 import { readScene, type Scene } from './scene.js';
+import { Social } from './social.js';
 
 /** Time until the next match is joined when this one is over, ms. */
 const ANOTHER_MS = 3000;
@@ -36,6 +37,21 @@ let effects = new Effects(renderer.visible);
 /** The search for a match that counts: an older one that still runs gives up. */
 let search = 0;
 let another: ReturnType<typeof setTimeout> | undefined;
+
+/** The player has chosen the match, so its end leads back to the menu. */
+let chosen = false;
+
+const social = new Social(server, {
+  name: () => remembered(name.value.trim()),
+  play(p) {
+    const old = client;
+    clearTimeout(another);
+    (document.activeElement as HTMLElement | null)?.blur();
+    start(p);
+    chosen = true;
+    old?.leave();
+  },
+});
 
 const query = new URLSearchParams(location.search);
 name.value = query.get('name') ?? remembered();
@@ -103,18 +119,20 @@ async function join(find: () => Promise<Place>): Promise<void> {
 function start(p: Place): void {
   search++;
   place = p;
+  chosen = false;
+  social.moved(p);
   const c = connect<Arena>({ ...p, socket: (url, protocol) => new Line(url, protocol), fetch: (url, init) => fetch(url, init) });
   client = c;
   map = undefined;
   effects = new Effects(renderer.visible);
   effects.onKill = (k) => hud.kill(k);
   data['state'] = c.phase;
-  c.on('phase', (phase) => (data['state'] = phase));
+  c.on('phase', (phase) => client === c && (data['state'] = phase));
   c.on('status', (s) => {
     if (s.phase === 'connecting' && s.text) notice.textContent = `${s.text}…`;
   });
   c.on('tick', () => (data['tick'] = String(c.tick)));
-  c.on('end', ended);
+  c.on('end', (e) => client === c && ended(e));
   c.on('message', (m) => {
     if (m.kind === FROM_OPERATOR) hud.told(new TextDecoder().decode(m.data));
   });
@@ -147,10 +165,11 @@ async function loadMap(c: Client<Arena>, hash: string): Promise<void> {
 
 function ended(e: End): void {
   const next = client?.status.next;
+  social.moved(undefined);
   play.disabled = false;
   play.textContent = 'Play again';
   notice.textContent = e.code === 1000 ? 'You have left the match.' : `The match has ended for you: ${e.text}.`;
-  if (next === 'join') another = setTimeout(() => void join(() => enter()), ANOTHER_MS);
+  if (next === 'join' && !chosen) another = setTimeout(() => void join(() => enter()), ANOTHER_MS);
 }
 
 /** Hands the link to this match to a friend, by the means of the device. */

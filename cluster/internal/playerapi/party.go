@@ -1,0 +1,184 @@
+package playerapi
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// A party is the connected players of a room. Each asks for the queue with a request of their own, which passes
+// OnAuth, and repeats it until all have asked. The room's owner keeps that list in memory only: after a failover, the
+// repeats restore it.
+
+// readyLife is how long a player counts as ready after a request.
+const readyLife = 5 * time.Second
+
+type askParty struct {
+	Match   string  `json:"match"`
+	Queue   string  `json:"queue"` // "": the player is no longer ready
+	Entrant entrant `json:"entrant"`
+}
+
+type gotParty struct {
+	Ticket   string   `json:"ticket,omitempty"`
+	Missing  []string `json:"missing,omitempty"` // names of those who are not ready
+	Stranger bool     `json:"stranger,omitempty"`
+	Refused  string   `json:"refused,omitempty"` // why the party got no ticket
+}
+
+// gather tells the owner of a room that a player is ready.
+func (a *API) gather(r *http.Request, code string, in askParty) (out ticket, err error) {
+	if in.Match, err = a.findRoom(r, code); err != nil {
+		return out, err
+	}
+	got, err := askOwner[gotParty](r.Context(), a, in.Match, "party", in)
+	switch {
+	case err != nil:
+		return out, err
+	case got.Stranger:
+		return out, &problem{http.StatusForbidden, "forbidden", "only players in a room can queue as its party", 0}
+	case got.Refused != "":
+		return out, invalid("%s", got.Refused)
+	case got.Ticket != "":
+		return waiting(got.Ticket), nil
+	case len(got.Missing) == 0:
+		return ticket{State: "gathering", Text: "the party is ready"}, nil
+	}
+	return ticket{State: "gathering", Text: "waiting for " + strings.Join(got.Missing, ", ") + " to get ready"}, nil
+}
+
+func (a *API) leaveParty(r *http.Request, _ none) (none, error) {
+	g, err := a.known(r, "")
+	if err == nil {
+		var in askParty
+		in.Entrant.Member.ID = g.ID
+		_, err = a.gather(r, r.PathValue("code"), in)
+	}
+	return none{}, err
+}
+
+func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty, error) {
+	m, err := a.host.Find(in.Match)
+	if err != nil {
+		return gotParty{}, err
+	}
+	if m.Moved() {
+		return gotParty{}, admin.ErrMoved
+	}
+	if in.Queue == "" {
+		if id := a.parties.leave(in); id != "" {
+			return gotParty{}, a.cfg.Lobby.Remove(ctx, id)
+		}
+		return gotParty{}, nil
+	}
+	got, complete := a.parties.ready(in, m.Info().Roster)
+	if complete == nil {
+		return got, nil
+	}
+	// The others depend on this request, so it must not end with its caller.
+	a.peers.Go(func() {
+		ctx, cancel := a.peers.Within(readyLife)
+		defer cancel()
+		entrants := make([]entrant, len(complete))
+		for i, x := range complete {
+			entrants[i] = x.entrant
+		}
+		var result *gotParty
+		if id, err := a.addTicket(ctx, in.Queue, entrants); err == nil {
+			result = &gotParty{Ticket: id}
+		} else if errors.Is(err, admin.ErrInvalid) {
+			result = &gotParty{Refused: err.Error()}
+		}
+		a.parties.finish(complete, result)
+	})
+	return got, nil
+}
+
+// readyPlayer is a member of a party who has asked for a queue.
+type readyPlayer struct {
+	queue   string  // static
+	entrant entrant // static
+	seen    time.Time
+	adding  bool      // the ticket is being created
+	result  *gotParty // that the player has not fetched yet
+}
+
+// parties are the ready players of this node's rooms. The zero value is ready.
+type parties struct {
+	mu      sync.Mutex                 // guards the following, and their entries
+	players map[[2]string]*readyPlayer // by match and player
+	swept   time.Time
+}
+
+// ready notes a request. If it completes the party, the caller must create the ticket and call finish.
+func (p *parties) ready(in askParty, roster []loop.Participant) (got gotParty, complete []*readyPlayer) {
+	id := in.Entrant.Member.ID
+	if !slices.ContainsFunc(roster, func(x loop.Participant) bool { return x.ID == id && !x.Spectator }) {
+		return gotParty{Stranger: true}, nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.players == nil {
+		p.players = map[[2]string]*readyPlayer{}
+	}
+	if time.Since(p.swept) > readyLife {
+		maps.DeleteFunc(p.players, func(_ [2]string, x *readyPlayer) bool { return time.Since(x.seen) > abandonAfter })
+		p.swept = time.Now()
+	}
+	own := p.players[[2]string{in.Match, id}]
+	if own == nil || own.queue != in.Queue || time.Since(own.seen) > abandonAfter {
+		own = &readyPlayer{queue: in.Queue, entrant: in.Entrant}
+		p.players[[2]string{in.Match, id}] = own
+	}
+	if own.seen = time.Now(); own.result != nil {
+		delete(p.players, [2]string{in.Match, id})
+		return *own.result, nil
+	}
+	if own.adding {
+		return got, nil
+	}
+	for _, member := range roster {
+		switch x := p.players[[2]string{in.Match, member.ID}]; {
+		case x != nil && x.queue == in.Queue && time.Since(x.seen) <= readyLife && !x.adding && x.result == nil:
+			complete = append(complete, x)
+		case member.Online && !member.Spectator && !member.Bot:
+			got.Missing = append(got.Missing, member.Name)
+		}
+	}
+	if len(got.Missing) > 0 {
+		return gotParty{Missing: got.Missing[:min(len(got.Missing), 8)]}, nil
+	}
+	for _, x := range complete {
+		x.adding = true
+	}
+	return got, complete
+}
+
+// finish keeps a result for each player to fetch. Without one, the next request tries again.
+func (p *parties) finish(players []*readyPlayer, result *gotParty) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, x := range players {
+		x.adding, x.result = false, result
+	}
+}
+
+// leave forgets a player, and returns the ticket that they have not heard of, if any.
+func (p *parties) leave(in askParty) (ticket string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	key := [2]string{in.Match, in.Entrant.Member.ID}
+	if x := p.players[key]; x != nil && x.result != nil {
+		ticket = x.result.Ticket
+	}
+	delete(p.players, key)
+	return ticket
+}

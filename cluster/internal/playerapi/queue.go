@@ -1,0 +1,205 @@
+package playerapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/matchmaker"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// maxWait bounds a long poll for a ticket.
+const maxWait = 30 * time.Second
+
+type askQueue struct {
+	Queue   string             `json:"queue"`
+	Name    string             `json:"name,omitempty" doc:"shown to others; default: the one in the bearer token"`
+	Latency map[string]float64 `json:"latency_ms,omitempty" doc:"round-trip time to each region; default: any region"`
+	Party   string             `json:"party,omitempty" doc:"code of a room whose connected players all queue together"`
+}
+
+type ticket struct {
+	ID     string  `json:"ticket_id,omitempty" doc:"left out while a party gathers: repeat the POST twice a second"`
+	State  string  `json:"state" doc:"gathering, waiting, assigned or expired"`
+	Waited float64 `json:"waited_s"`
+	Text   string  `json:"text" doc:"why the ticket waits or has expired, for the player"`
+	Place  *Place  `json:"place,omitempty" doc:"the caller's own, once assigned"`
+}
+
+// entrant is an authorized player who wants a ticket.
+type entrant struct {
+	Member  lobby.Member   `json:"member"`
+	Skill   float64        `json:"skill"`
+	Latency map[string]int `json:"latency,omitempty"`
+}
+
+func (a *API) enqueue(r *http.Request, in askQueue) (ticket, error) {
+	e, err := a.entrant(r, in)
+	if err != nil {
+		return ticket{}, err
+	}
+	if in.Party != "" {
+		return a.gather(r, in.Party, askParty{Queue: in.Queue, Entrant: e})
+	}
+	id, err := a.addTicket(r.Context(), in.Queue, []entrant{e})
+	return waiting(id), err
+}
+
+func waiting(id string) ticket { return ticket{ID: id, State: "waiting", Text: "looking for a match"} }
+
+func (a *API) entrant(r *http.Request, in askQueue) (e entrant, err error) {
+	g, err := a.known(r, in.Name)
+	if err != nil {
+		return e, err
+	}
+	switch q, open := a.cfg.Settings().Queues[in.Queue]; {
+	case !open:
+		detail := fmt.Sprintf("no queue %.64q is open to players (see --players)", in.Queue)
+		return e, &problem{http.StatusNotFound, "no-such-queue", detail, 0}
+	case q.Accounts && !a.isAccount(g.ID):
+		return e, &problem{http.StatusForbidden, "account-required", "sign in to play in this queue", 0}
+	}
+	def, err := a.host.Games().Find(a.cfg.QueueGame(in.Queue))
+	if err != nil {
+		return e, err
+	}
+	e.Latency = map[string]int{}
+	for region, ms := range in.Latency {
+		if !token.ValidID(region) || ms < 0 || ms > 60_000 || len(in.Latency) > 64 {
+			return e, invalid("latency_ms takes up to 64 regions, each with 0 to 60000")
+		}
+		e.Latency[region] = int(math.Round(ms))
+	}
+	v := Visit{Action: "queue", Game: def.Name, Queue: in.Queue}
+	if a.cfg.Progress != nil {
+		v.Skill = a.cfg.Progress.Skill(r.Context(), in.Queue, g.ID)
+	}
+	err = a.authorize(r, g, &v)
+	e.Member, e.Skill = lobby.Member{ID: g.ID, Name: v.Player.Name, Claims: v.Player.Claims}, v.Skill
+	return e, err
+}
+
+// addTicket returns the ticket of a party. One that they already have in the queue is kept, as after a page reload;
+// their other tickets in open queues are cancelled.
+func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (string, error) {
+	add := controller.Add{Queue: queue, Ticket: lobby.TicketID(queue, "", peers.NewID("")), DefaultGame: a.host.Games()[0].Name}
+	var ids []string
+	for _, e := range party {
+		ids, add.Members = append(ids, e.Member.ID), append(add.Members, e.Member)
+		add.Request.Players = append(add.Request.Players, matchmaker.Player{ID: e.Member.ID, Skill: e.Skill, Latency: e.Latency})
+	}
+	for range len(party) + 1 {
+		busy, err := a.cfg.Lobby.Add(ctx, add)
+		if busy == nil {
+			if err == nil {
+				a.notePolls(add.Ticket, ids...)
+			}
+			return add.Ticket, err
+		}
+		old, err := a.ownTicket(ctx, busy.Ticket, busy.Player, 0)
+		if err != nil {
+			break
+		}
+		if old.Queue == queue && !slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(old.Players(), id) }) {
+			return old.ID, nil
+		}
+		if a.cfg.Lobby.Remove(ctx, old.ID) != nil {
+			break
+		}
+	}
+	return "", &problem{http.StatusConflict, "player-busy", "a player is already being matched elsewhere", time.Second}
+}
+
+// ownTicket returns a ticket of an open queue to one of its players. For everybody else it does not exist.
+func (a *API) ownTicket(ctx context.Context, id, player string, wait time.Duration) (controller.Ticket, error) {
+	t, err := a.cfg.Lobby.Ticket(ctx, id, 0)
+	if _, open := a.cfg.Settings().Queues[t.Queue]; err == nil && (!open || !slices.Contains(t.Players(), player)) {
+		err = admin.ErrTicket
+	}
+	if err != nil || t.Ended != 0 {
+		return t, err
+	}
+	if a.notePolls(id, player); wait > 0 {
+		t, err = a.cfg.Lobby.Ticket(ctx, id, wait)
+	}
+	return t, err
+}
+
+func (a *API) ticket(r *http.Request, _ none) (ticket, error) {
+	g, err := a.known(r, "")
+	if err != nil {
+		return ticket{}, err
+	}
+	var wait time.Duration
+	if text := r.URL.Query().Get("wait"); text != "" {
+		if wait, err = time.ParseDuration(text); err != nil || wait < 0 {
+			return ticket{}, invalid("wait must be a duration such as 5s")
+		}
+	}
+	t, err := a.ownTicket(r.Context(), r.PathValue("ticket"), g.ID, min(wait, maxWait))
+	if errors.Is(err, admin.ErrTicket) {
+		err = &problem{http.StatusNotFound, "no-such-ticket", "the ticket was cancelled, or does not exist", 0}
+	}
+	if err != nil {
+		return ticket{}, err
+	}
+	out := waiting(t.ID)
+	out.Waited = t.Waited.Round(time.Millisecond).Seconds()
+	switch t.State {
+	case matchmaker.Assigned:
+		m := t.Members[slices.Index(t.Players(), g.ID)]
+		g.Name = a.guestName(m.Name)
+		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}
+		v.Player.Team, v.Player.Claims = uint32(m.Team), m.Claims
+		place, err := a.seat(r, g, v, nil)
+		out.State, out.Text, out.Place = "assigned", "match found", &place
+		return out, err
+	case matchmaker.Expired:
+		out.State, out.Text = "expired", "no match was found in time"
+	case matchmaker.Proposed:
+		out.Text = "starting the match"
+	default:
+		if why, err := a.cfg.Lobby.Explain(r.Context(), t.ID); err == nil {
+			out.Text = reason(why)
+		}
+	}
+	return out, nil
+}
+
+// reason says why a ticket waits, without details about other players.
+func reason(why matchmaker.Explanation) string {
+	missing := why.Needed - why.Players
+	switch {
+	case why.BlockedBy == "skill" || missing > 0 && why.Excluded[string(matchmaker.RuleSkill)] > 0:
+		return "waiting for players of similar skill"
+	case why.BlockedBy == "region" || missing > 0 && why.Excluded[string(matchmaker.RuleRegion)] > 0:
+		return "waiting for players in your region"
+	case why.BlockedBy != "":
+		return "waiting for parties that fit into teams"
+	case missing == 1:
+		return "waiting for 1 more player"
+	case missing > 1:
+		return fmt.Sprintf("waiting for %d more players", missing)
+	}
+	return "looking for a match"
+}
+
+func (a *API) cancelTicket(r *http.Request, _ none) (none, error) {
+	g, err := a.known(r, "")
+	if err == nil {
+		_, err = a.ownTicket(r.Context(), r.PathValue("ticket"), g.ID, 0)
+	}
+	if err != nil {
+		return none{}, err
+	}
+	return none{}, a.cfg.Lobby.Remove(r.Context(), r.PathValue("ticket"))
+}

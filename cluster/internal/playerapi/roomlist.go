@@ -1,0 +1,134 @@
+package playerapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
+)
+
+const (
+	listLife          = time.Second // of the cached list
+	maxListedRooms    = 500         // of one node
+	maxListedSettings = 256         // bytes; larger settings are left out
+	maxOwnMatches     = 200         // of one player on one node
+)
+
+type room struct {
+	Code     string          `json:"code"`
+	Game     string          `json:"game"`
+	Host     string          `json:"host" doc:"name of the player who has been there longest"`
+	Players  int             `json:"players"`
+	Seats    int             `json:"seats"`
+	Settings json.RawMessage `json:"settings,omitempty" doc:"the public ones, if they have at most 256 bytes"`
+}
+
+type roomPage struct {
+	Rooms []room `json:"rooms"`
+	Next  string `json:"next,omitempty"`
+}
+
+// roomList caches the public rooms of all nodes. The zero value is ready.
+type roomList struct {
+	mu    sync.Mutex // guards the following
+	load  func() []room
+	since time.Time
+}
+
+// publicRooms returns the list, sorted by code. Concurrent callers share one round of requests.
+func (a *API) publicRooms() []room {
+	l := &a.roomList
+	l.mu.Lock()
+	if l.load == nil || time.Since(l.since) > listLife {
+		l.since, l.load = time.Now(), sync.OnceValue(func() []room {
+			parts, _ := peers.CallAll[[]room](a.peers.Life(), a.peers, "rooms", peers.Nothing{})
+			all := slices.Concat(parts...)
+			slices.SortFunc(all, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
+			return slices.CompactFunc(all, func(x, y room) bool { return x.Code == y.Code }) // while one migrates
+		})
+	}
+	load := l.load
+	l.mu.Unlock()
+	return load()
+}
+
+func (a *API) listRooms(r *http.Request, _ none) (roomPage, error) {
+	page := roomPage{Rooms: []room{}}
+	if _, err := a.identify(r, ""); err != nil {
+		return page, err
+	}
+	limit, err := pageSize(r)
+	if err != nil {
+		return page, err
+	}
+	game, after := r.URL.Query().Get("game"), r.URL.Query().Get("after")
+	for _, x := range a.publicRooms() {
+		if x.Code <= after || game != "" && x.Game != game {
+			continue
+		}
+		if len(page.Rooms) == limit {
+			page.Next = page.Rooms[limit-1].Code
+			break
+		}
+		page.Rooms = append(page.Rooms, x)
+	}
+	return page, nil
+}
+
+func (a *API) handleRooms(context.Context, string, peers.Nothing) (list []room, _ error) {
+	for _, m := range a.host.All() {
+		i, code := m.Info(), rooms.Code(m.ID())
+		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats || i.Online == 0 {
+			continue
+		}
+		x := room{Code: code, Game: i.Game, Host: i.Roster[0].Name, Players: i.Taken, Seats: i.Seats}
+		if settings := m.PublicSettings(); len(settings) <= maxListedSettings && json.Valid(settings) {
+			x.Settings = settings
+		}
+		list = append(list, x)
+	}
+	slices.SortFunc(list, func(x, y room) int { return strings.Compare(x.Code, y.Code) })
+	return list[:min(len(list), maxListedRooms)], nil
+}
+
+type ownMatch struct {
+	Match   string `json:"match_id"`
+	Code    string `json:"code,omitempty" doc:"if it is a room"`
+	Game    string `json:"game"`
+	Players int    `json:"players"`
+	Seats   int    `json:"seats"`
+}
+
+type ownMatches struct {
+	Matches []ownMatch `json:"matches"`
+	Partial bool       `json:"partial,omitempty" doc:"some nodes did not answer"`
+}
+
+func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
+	g, err := a.known(r, "")
+	if err != nil {
+		return ownMatches{}, err
+	}
+	parts, silent := peers.CallAll[[]ownMatch](r.Context(), a.peers, "seated", g.ID)
+	all := append([]ownMatch{}, slices.Concat(parts...)...)
+	slices.SortFunc(all, func(x, y ownMatch) int { return strings.Compare(x.Match, y.Match) })
+	return ownMatches{slices.CompactFunc(all, func(x, y ownMatch) bool { return x.Match == y.Match }), len(silent) > 0}, nil
+}
+
+func (a *API) handleSeated(_ context.Context, _ string, player string) (list []ownMatch, _ error) {
+	for _, m := range a.host.Seated(player) {
+		if i := m.Info(); i.Outcome == 0 {
+			list = append(list, ownMatch{i.ID, rooms.Code(i.ID), i.Game, i.Taken, i.Seats})
+		}
+	}
+	for _, m := range a.host.SeatedAsleep(player) {
+		list = append(list, ownMatch{m.ID, rooms.Code(m.ID), m.Game, m.Players, m.Seats})
+	}
+	return list[:min(len(list), maxOwnMatches)], nil
+}

@@ -1,0 +1,140 @@
+package playerapi
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/game"
+)
+
+// roomLabel is "public" or "private" on a room. It does not make a match a room; only its id does.
+const roomLabel = "room"
+
+// codeDelay is how long the record of a new room may take to reach this node, even if only gossip carries it.
+const codeDelay = 300 * time.Millisecond
+
+type askRoom struct {
+	Game     string          `json:"game,omitempty" doc:"default: the node's first"`
+	Name     string          `json:"name,omitempty" doc:"of the player; default: the one in the bearer token"`
+	Public   bool            `json:"public,omitempty" doc:"show the room in the list"`
+	Seats    int             `json:"seats,omitempty" doc:"at most the game's own number, which is the default"`
+	Settings json.RawMessage `json:"settings,omitempty" doc:"any JSON that the game's Def.Room accepts"`
+}
+
+func (a *API) createRoom(r *http.Request, in askRoom) (Place, error) {
+	g, err := a.identify(r, in.Name)
+	if err != nil {
+		return Place{}, err
+	}
+	def, err := a.host.Games().Find(in.Game)
+	if err != nil {
+		return Place{}, err
+	}
+	if a.cfg.MaxRooms == 0 || def.Unattended { // such a match would never end
+		return Place{}, &problem{http.StatusForbidden, "forbidden", "players cannot create rooms here", 0}
+	}
+	return a.seat(r, g, Visit{Action: "room", Game: def.Name}, func() (id string, rec directory.Record, err error) {
+		spec, err := roomSpec(def, in)
+		if err != nil {
+			return "", rec, err
+		}
+		done, err := a.roomLimits.create(r, a.freeRooms(), func(id string) bool {
+			rec, ok := a.router.Record(id)
+			return ok && rec.Live()
+		})
+		if err != nil {
+			return "", rec, err
+		}
+		defer func() { done(id) }()
+		for id == "" || a.router.Directory().Room(id[:directory.RoomPrefix]) != "" {
+			id = rooms.NewID()
+		}
+		if err = a.cfg.Create(r.Context(), id, spec); err == nil {
+			rec, err = a.router.Running(r.Context(), id)
+		}
+		return id, rec, err
+	})
+}
+
+// freeRooms returns how many more rooms fit. Hibernating rooms, which only a single node has, do not count.
+func (a *API) freeRooms() int {
+	if !a.peers.Alone() {
+		return a.cfg.MaxRooms*(1+len(a.peers.Others())) - a.router.Directory().Rooms()
+	}
+	free := a.cfg.MaxRooms
+	for _, m := range a.host.All() {
+		if m.Labels[roomLabel] != "" && rooms.Code(m.ID()) != "" {
+			free--
+		}
+	}
+	return free
+}
+
+func roomSpec(def game.Def, in askRoom) (spec admin.MatchSpec, err error) {
+	if most := def.WithDefaults().Seats; in.Seats < 0 || in.Seats > most {
+		return spec, invalid("seats must be 1 to %d", most)
+	}
+	spec = admin.MatchSpec{Game: def.Name, Seats: in.Seats, Labels: map[string]string{roomLabel: "private"}}
+	if in.Public {
+		spec.Labels[roomLabel] = "public"
+	}
+	if string(in.Settings) == "null" {
+		in.Settings = nil
+	}
+	if def.Room == nil {
+		if len(in.Settings) > 0 && string(in.Settings) != "{}" {
+			return spec, invalid("rooms of %s have no settings (the game has no Def.Room)", def.Name)
+		}
+		return spec, nil
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("game %s: Def.Room panicked: %v", def.Name, p)
+		}
+	}()
+	settings, err := def.Room(in.Settings)
+	switch {
+	case err != nil:
+		return spec, invalid("%v", err)
+	case len(settings) == 0:
+	case !json.Valid(settings):
+		return spec, fmt.Errorf("game %s: Def.Room returned settings that are not JSON", def.Name)
+	default:
+		spec.Settings = settings
+	}
+	return spec, nil
+}
+
+// findRoom returns the match that has a code.
+func (a *API) findRoom(r *http.Request, text string) (string, error) {
+	code := rooms.Parse(text)
+	if code == "" {
+		const detail = "no such room: a code has six letters and digits, and no vowels, 0 or 1"
+		return "", &problem{http.StatusNotFound, "not-found", detail, 0}
+	}
+	refund, err := a.roomLimits.guess(r)
+	if err != nil {
+		return "", err
+	}
+	for deadline := time.Now().Add(codeDelay); ; time.Sleep(10 * time.Millisecond) {
+		if id := a.router.Directory().Room(rooms.Prefix(code)); id != "" {
+			refund()
+			return id, nil
+		}
+		if a.peers.Alone() || time.Now().After(deadline) {
+			break
+		}
+	}
+	// Find knows whether this node is cut off or has just started, and so cannot be sure.
+	if _, err := a.router.Find(r.Context(), rooms.Prefix(code)); errors.Is(err, admin.ErrUnreachable) {
+		return "", peers.Unavailable("rooms cannot be looked up right now")
+	}
+	return "", &problem{http.StatusNotFound, "not-found", "no room has the code " + code, 0}
+}

@@ -1,0 +1,267 @@
+package playerapi_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/netcode/client"
+)
+
+func TestRoomsOnAnyNode(t *testing.T) {
+	t.Parallel()
+	ctx, play, nodes := t.Context(), connect(t), startCluster(t, cluster.Config{}, start)
+	ada, bob := nodes[0].player("<b>Ada</b>"), nodes[1].player("Bob")
+	room := play(ada.CreateRoom(ctx, client.RoomOptions{Public: true, Seats: 2, Settings: map[string]string{"map": "ice"}}))
+	private := play(nodes[2].player("Eve").CreateRoom(ctx, client.RoomOptions{}))
+	listed := func(count int) (list []client.Room) {
+		eventually(t, "the list changes", func() bool {
+			list, _, _ = bob.Rooms(ctx, "visits", client.Page{})
+			return len(list) == count
+		})
+		return list
+	}
+	if x := listed(1)[0]; x.Code != room.Code || x.Host != "<b>Ada</b>" || x.Players != 1 || string(x.Settings) != `{"map":"ice"}` {
+		t.Errorf("listed %+v", x)
+	}
+	if p, err := bob.Quickplay(ctx, ""); err != nil || p.Code != "" {
+		t.Errorf("quickplay: %+v, %v", p, err)
+	}
+	if s := play(bob.JoinCode(ctx, " "+strings.ToLower(room.Code[:3]+"-"+room.Code[3:]))); s.Match != room.Match {
+		t.Errorf("Bob is in %s, Ada in %s", s.Match, room.Match)
+	}
+	listed(0)
+	_, err := nodes[2].player("Late").JoinCode(ctx, room.Code)
+	wantProblem(t, err, "match-full", "")
+	if own, err := bob.Matches(ctx); err != nil || len(own) != 1 || own[0].Code != room.Code {
+		t.Errorf("Bob's matches: %+v, %v", own, err)
+	}
+	nodes[0].stop()
+	nodes[1].stop()
+	bob.URL = nodes[2].url
+	for code, match := range map[string]string{room.Code: room.Match, private.Code: private.Match} {
+		eventually(t, "the code leads to the migrated room", func() bool {
+			p, err := bob.JoinCode(ctx, code)
+			return err == nil && p.Match == match
+		})
+	}
+}
+
+func TestCodeSurvivesRestartAndHibernation(t *testing.T) {
+	t.Parallel()
+	ctx, cfg := t.Context(), cluster.Config{Data: t.TempDir(), Durable: true, SeatHold: time.Hour}
+	n := start(t, cfg)
+	ada := n.player("Ada")
+	room := connect(t)(ada.CreateRoom(ctx, client.RoomOptions{}))
+	n.stop()
+	n = start(t, cfg)
+	ada.URL = n.url
+	if !testing.Short() {
+		eventually(t, "the room hibernates", func() bool {
+			return strings.Contains(n.operate(t, "GET", "/v1/matches", ""), `"sleeping":true`)
+		})
+	}
+	if own, err := ada.Matches(ctx); err != nil || len(own) != 1 || own[0].Code != room.Code {
+		t.Errorf("Ada's matches: %+v, %v", own, err)
+	}
+	if bob := connect(t)(n.player("Bob").JoinCode(ctx, room.Code)); bob.Match != room.Match {
+		t.Errorf("Bob is in %s, Ada in %s", bob.Match, room.Match)
+	}
+}
+
+func TestRoomLimits(t *testing.T) {
+	t.Parallel()
+	n, ctx := start(t, cluster.Config{MaxMatches: 24}), t.Context()
+	from := func(address, path, body string, want int, detail string) string {
+		t.Helper()
+		status, answer := do(t, "POST", n.url+path, body, "X-Forwarded-For", address)
+		if status != want || !strings.Contains(answer, detail) {
+			t.Fatalf("%s %s: %d %s; want %d with %q", path, body, status, answer, want, detail)
+		}
+		return answer
+	}
+	from("192.0.2.1", "/v1/rooms", `{"seats":5}`, 400, "1 to 4")
+	from("192.0.2.1", "/v1/rooms", `{"settings":"lava"}`, 400, "no such map")
+	var room client.Place
+	for range 10 {
+		check(t, json.Unmarshal([]byte(from("192.0.2.1", "/v1/rooms", "", 201, "code")), &room))
+	}
+	from("192.0.2.1", "/v1/rooms", "", 429, "too many new rooms")
+	from("192.0.2.2", "/v1/rooms", "", 201, "")
+	from("192.0.2.2", "/v1/rooms", "", 201, "")
+	from("192.0.2.3", "/v1/rooms", "", 503, "limit of rooms")
+	_, err := n.player("").Quickplay(ctx, "")
+	check(t, err)
+
+	right := `{"code":"` + room.Code + `"}`
+	for range 30 {
+		from("192.0.2.4", "/v1/join", right, 200, room.Match)
+	}
+	for range 20 {
+		from("192.0.2.4", "/v1/join", `{"code":"222222"}`, 404, "222222")
+	}
+	from("192.0.2.4", "/v1/join", right, 429, "too many wrong codes")
+	from("192.0.2.5", "/v1/join", `{"code":"hello"}`, 404, "six letters")
+
+	_, err = start(t, cluster.Config{Rooms: -1}).player("").CreateRoom(ctx, client.RoomOptions{})
+	wantProblem(t, err, "forbidden", "cannot create rooms")
+}
+
+// queue waits in the background. Its statuses are in the first channel.
+func queue(ctx context.Context, s *client.Server, name, party string) (chan string, func() (client.Place, error)) {
+	texts := make(chan string, 1000)
+	wait := sync.OnceValues(func() (client.Place, error) {
+		return s.Queue(ctx, name, client.QueueOptions{Party: party, Status: func(s client.QueueStatus) { texts <- s.Text }})
+	})
+	go func() { _, _ = wait() }()
+	return texts, wait
+}
+
+func awaitText(t *testing.T, texts chan string, want string) {
+	t.Helper()
+	for timeout, last := time.After(patience), ""; last != want; {
+		select {
+		case last = <-texts:
+		case <-timeout:
+			t.Fatalf("status %q, want %q", last, want)
+		}
+	}
+}
+
+func TestQueue(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	n := start(t, cluster.Config{
+		Players: file(t, `{"queues": {"duel": {}, "other": {}}}`),
+		OnAuth: func(_ context.Context, v *cluster.Visit) error {
+			if v.Player.Name == "Pro" {
+				v.Skill = 1e6
+			}
+			return nil
+		},
+	})
+	_, err := n.player("").Queue(ctx, "closed", client.QueueOptions{})
+	wantProblem(t, err, "no-such-queue", "closed")
+
+	pro, stranger := n.player("Pro"), n.player("")
+	call := func(s *client.Server, method, path, body string, want int) string {
+		t.Helper()
+		_, err := s.Matches(ctx) // gets a token
+		check(t, err)
+		status, answer := do(t, method, n.url+path, body, "Authorization", "Bearer "+s.Token)
+		if status != want {
+			t.Fatalf("%s %s: %d %s", method, path, status, answer)
+		}
+		var ticket struct {
+			ID string `json:"ticket_id"`
+		}
+		_ = json.Unmarshal([]byte(answer), &ticket)
+		return "/v1/queue/" + ticket.ID
+	}
+	call(pro, "POST", "/v1/queue", `{"queue":"duel","skill":5}`, 400)
+	first := call(pro, "POST", "/v1/queue", `{"queue":"other"}`, 200)
+	ticket := call(pro, "POST", "/v1/queue", `{"queue":"duel"}`, 200)
+	call(pro, "GET", first, "", 404)
+	if again := call(pro, "POST", "/v1/queue", `{"queue":"duel"}`, 200); again != ticket {
+		t.Errorf("after a reload the ticket is %s, before %s", again, ticket)
+	}
+	call(stranger, "GET", ticket, "", 404)
+	call(stranger, "DELETE", ticket, "", 404)
+
+	impatient, giveUp := context.WithCancel(ctx)
+	texts, gaveUp := queue(impatient, n.player("Cy"), "duel", "")
+	awaitText(t, texts, "waiting for players of similar skill")
+	giveUp()
+	if _, err := gaveUp(); err != context.Canceled {
+		t.Errorf("cancelled: %v", err)
+	}
+	call(pro, "DELETE", ticket, "", 204)
+
+	texts, ada := queue(ctx, n.player("Ada"), "duel", "")
+	awaitText(t, texts, "waiting for 1 more player")
+	_, bob := queue(ctx, n.player("Bob"), "duel", "")
+	if a, b := connect(t)(ada()), connect(t)(bob()); a.Match != b.Match || a.Player == b.Player {
+		t.Errorf("places %+v and %+v", a.Place, b.Place)
+	}
+}
+
+func TestParty(t *testing.T) {
+	t.Parallel()
+	cfg := cluster.Config{
+		Players: file(t, `{"queues": {"2v2": {}}}`), Queues: file(t, `{"queues": {"2v2": {"size": 4, "teams": 2}}}`),
+	}
+	ctx, play, nodes := t.Context(), connect(t), startCluster(t, cfg, start)
+	ada, bob := nodes[0].player("Ada"), nodes[1].player("Bob")
+	code := play(ada.CreateRoom(ctx, client.RoomOptions{})).Code
+	play(bob.JoinCode(ctx, code))
+	_, err := nodes[2].player("Eve").Queue(ctx, "2v2", client.QueueOptions{Party: code})
+	wantProblem(t, err, "forbidden", "only players in a room")
+
+	texts, adaPlace := queue(ctx, ada, "2v2", code)
+	awaitText(t, texts, "waiting for Bob to get ready")
+	_, bobPlace := queue(ctx, bob, "2v2", code)
+	awaitText(t, texts, "waiting for 2 more players")
+	queue(ctx, nodes[2].player("Cy"), "2v2", "")
+	queue(ctx, nodes[2].player("Di"), "2v2", "")
+	match := play(adaPlace()).Match
+	play(bobPlace())
+	var shown struct{ Roster []struct{ Team int } }
+	eventually(t, "both are in the roster", func() bool {
+		check(t, json.Unmarshal([]byte(nodes[0].operate(t, "GET", "/v1/matches/"+match, "")), &shown))
+		return len(shown.Roster) == 2
+	})
+	if shown.Roster[0].Team == 0 || shown.Roster[0] != shown.Roster[1] {
+		t.Errorf("teams %+v", shown.Roster)
+	}
+}
+
+func TestAbandonedTicket(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for 40 s")
+	}
+	t.Parallel()
+	nodes := startCluster(t, cluster.Config{Players: file(t, `{"queues": {"a": {}, "b": {}}}`)}, start)
+	enter := func(queue string) (s *client.Server) {
+		s = nodes[0].player("")
+		_, err := s.Matches(t.Context())
+		check(t, err)
+		do(t, "POST", s.URL+"/v1/queue", `{"queue":"`+queue+`"}`, "Authorization", "Bearer "+s.Token)
+		return s
+	}
+	waits := func(queue string) bool {
+		return strings.Contains(nodes[2].operate(t, "GET", "/v1/tickets?queue="+queue, ""), "ticket_id")
+	}
+	moved := enter("a")
+	moved.URL = nodes[1].url
+	queue(t.Context(), moved, "a", "")
+	if enter("b"); !waits("b") {
+		t.Fatal("no ticket")
+	}
+	eventually(t, "the ticket of a closed tab is cancelled", func() bool { return !waits("b") })
+	if !waits("a") {
+		t.Error("a ticket that is polled on another node was cancelled")
+	}
+}
+
+func BenchmarkJoinByCode(b *testing.B) {
+	for _, count := range []int{50, 500} {
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			s := start(b, cluster.Config{}).player("")
+			var room client.Place
+			var err error
+			for range count {
+				room, err = s.CreateRoom(b.Context(), client.RoomOptions{})
+				check(b, err)
+			}
+			for b.Loop() {
+				_, err = s.JoinCode(b.Context(), room.Code)
+				check(b, err)
+			}
+		})
+	}
+}

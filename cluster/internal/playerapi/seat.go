@@ -1,0 +1,96 @@
+package playerapi
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Visit is a player's request as Config.OnAuth sees it; see cluster.Visit.
+type Visit struct {
+	Request            *http.Request
+	Action             string
+	Player             token.Player
+	Account            bool
+	Game, Match, Queue string
+	Skill              float64
+}
+
+// Refusal is an error of Config.OnAuth whose text the player is shown.
+type Refusal string
+
+func (r Refusal) Error() string { return string(r) }
+
+// seat hands out every place that a player gets without the game's backend. reserve, if any, finds or creates the
+// match, and runs only for an authorized player. Without it the match is v.Match.
+func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve func() (string, directory.Record, error)) (Place, error) {
+	_, err := a.playURL(r)
+	if err != nil {
+		return Place{}, invalid("%v", err)
+	}
+	if err = a.authorize(r, g, &v); err != nil {
+		return Place{}, err
+	}
+	p := v.Player
+	var rec directory.Record
+	if p.Match = v.Match; reserve != nil {
+		p.Match, rec, err = reserve()
+	} else {
+		rec, err = a.router.Running(r.Context(), p.Match)
+	}
+	if err != nil {
+		return Place{}, err
+	}
+	owner, _ := a.router.PlayedOn(rec)
+	place := Place{Match: p.Match, Player: p.ID, Code: rooms.Code(p.Match)}
+	place.URL, _ = a.playersURL(owner, r) // the request's host was checked above
+	p.Expiry = time.Now().Add(TokenLife)
+	if place.Token, err = a.keys.SignPlayer(p); err == nil {
+		place.Guest, err = a.signGuest(g)
+	}
+	return place, err
+}
+
+// authorize completes a visit, and applies bans and Config.OnAuth to it.
+func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) error {
+	v.Request, v.Player.ID, v.Player.Name, v.Account = r, g.ID, g.Name, a.isAccount(g.ID)
+	if err := a.checkBan(g.ID); err != nil || a.cfg.OnAuth == nil {
+		return err
+	}
+	asked := *v
+	err := a.cfg.OnAuth(r.Context(), &asked)
+	if refusal, ok := errors.AsType[Refusal](err); ok {
+		return &problem{http.StatusForbidden, "refused", string(refusal), 0}
+	}
+	if err != nil {
+		a.log.Error("OnAuth failed", "player", g.ID, "err", err)
+		return &problem{http.StatusServiceUnavailable, "unreachable", "the player cannot be checked right now", time.Second}
+	}
+	if asked.Player.ID != g.ID {
+		return errors.New("OnAuth must not change the player's id")
+	}
+	if err := host.CheckClaims(g.ID, admin.AnyJSON(asked.Player.Claims)); err != nil {
+		return fmt.Errorf("OnAuth: %v", err) // not the player's mistake
+	}
+	v.Player, v.Skill = asked.Player, asked.Skill
+	v.Player.Name = a.guestName(v.Player.Name)
+	if !a.peers.Alone() && a.peers.Format() <= uint8(journal.Format1) {
+		v.Player.Claims = "" // nodes of v0.1.0 refuse a token with claims
+	}
+	return nil
+}
+
+func (a *API) checkBan(player string) error {
+	if err := a.cfg.Progress.Banned(player); err != nil {
+		return &problem{http.StatusForbidden, "banned", err.Error(), 0}
+	}
+	return nil
+}

@@ -1,0 +1,131 @@
+package playerapi
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/cluster/internal/signin"
+	"github.com/overtime-server/overtime/cluster/internal/text"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Settings say which queues and sign-in providers players may use. They do not change once they are in use.
+type Settings struct {
+	Queues    map[string]OpenQueue
+	Providers map[string]signin.Verifier
+}
+
+// OpenQueue is a queue that players may enter by themselves.
+type OpenQueue struct {
+	Accounts bool `json:"accounts"` // guests are refused
+}
+
+type providerSettings struct {
+	Issuer   string          `json:"issuer"`
+	Audience json.RawMessage `json:"audience"` // a string or a list
+	Keys     string          `json:"keys"`
+
+	App      uint32 `json:"app"`
+	Identity string `json:"identity"`
+	KeyFile  string `json:"key_file"` // relative to the settings file
+	URL      string `json:"url"`
+}
+
+// ReadSettings reads the file of --players, if a name is given, and adds the program's own providers.
+func ReadSettings(name string, own map[string]signin.Verifier) (*Settings, error) {
+	s := &Settings{Providers: map[string]signin.Verifier{}}
+	maps.Copy(s.Providers, own)
+	if name == "" {
+		return s, nil
+	}
+	b, err := text.Read(name)
+	if err != nil {
+		return nil, fmt.Errorf("players: %w", err)
+	}
+	if err := s.parse(text.JSON(b), filepath.Dir(name)); err != nil {
+		return nil, fmt.Errorf("players: %s: %w", name, err)
+	}
+	return s, nil
+}
+
+func (s *Settings) parse(b []byte, dir string) error {
+	var file struct {
+		Queues map[string]OpenQueue        `json:"queues"`
+		SignIn map[string]providerSettings `json:"sign_in"`
+	}
+	d := json.NewDecoder(bytes.NewReader(b))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&file); err != nil {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			return fmt.Errorf("line %d: %w", 1+bytes.Count(b[:min(int(syntax.Offset), len(b))], []byte("\n")), err)
+		}
+		return errors.New(strings.TrimPrefix(err.Error(), "json: "))
+	}
+	if len(bytes.TrimSpace(b[d.InputOffset():])) > 0 {
+		return errors.New("more than one JSON value")
+	}
+	for name, p := range file.SignIn {
+		verify, err := p.verifier(dir)
+		if s.Providers[name] != nil {
+			err = errors.New("Config.SignIn has a provider of the same name")
+		}
+		if err != nil {
+			return fmt.Errorf("provider %.64q: %w", name, err)
+		}
+		s.Providers[name] = verify
+	}
+	s.Queues = file.Queues
+	for name, q := range s.Queues {
+		switch {
+		case !token.ValidID(name) || name == "*":
+			return fmt.Errorf("queue %.64q: name each queue, with 1 to 64 printable ASCII characters and no spaces", name)
+		case q.Accounts && len(s.Providers) == 0:
+			return fmt.Errorf("queue %s requires accounts, but there is no provider under sign_in", name)
+		}
+	}
+	return nil
+}
+
+func (p providerSettings) verifier(dir string) (signin.Verifier, error) {
+	if p.App == 0 && p.KeyFile == "" {
+		audience := []string{""}
+		if p.Audience != nil && json.Unmarshal(p.Audience, &audience[0]) != nil && json.Unmarshal(p.Audience, &audience) != nil {
+			return nil, errors.New("audience must be a string or a list of strings")
+		}
+		return signin.OIDC{Issuer: p.Issuer, Audience: audience, Keys: p.Keys}.Verifier()
+	}
+	steam := signin.Steam{App: p.App, Identity: p.Identity, URL: p.URL}
+	if p.KeyFile != "" {
+		if !filepath.IsAbs(p.KeyFile) {
+			p.KeyFile = filepath.Join(dir, p.KeyFile)
+		}
+		key, err := text.Secret(p.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("key_file: %w", err)
+		}
+		steam.Key = strings.TrimSpace(string(key))
+	}
+	return steam.Verifier()
+}
+
+type features struct {
+	Guests    bool     `json:"guests"`
+	Rooms     bool     `json:"rooms"`
+	Progress  bool     `json:"progress" doc:"leaderboards, ratings and saves are stored"`
+	Queues    []string `json:"queues"`
+	Providers []string `json:"providers" doc:"for signing in"`
+}
+
+func (a *API) features(*http.Request, none) (features, error) {
+	s := a.cfg.Settings()
+	return features{!a.cfg.NoGuests, a.cfg.MaxRooms > 0, a.cfg.Progress != nil, names(s.Queues), names(s.Providers)}, nil
+}
+
+func names[V any](m map[string]V) []string { return append([]string{}, slices.Sorted(maps.Keys(m))...) }

@@ -1,0 +1,75 @@
+package playerapi
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/signin"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// accountLife is how long a player stays signed in after their last visit.
+const accountLife = 30 * 24 * time.Hour
+
+type askSignIn struct {
+	Provider string `json:"provider"`
+	Token    string `json:"token" doc:"an ID token, or a Steam ticket in hexadecimal"`
+	Name     string `json:"name,omitempty" doc:"shown to others; default: from the provider, or the guest's"`
+}
+
+type account struct {
+	Player string `json:"player_id"`
+	Name   string `json:"name"`
+	Token  string `json:"token" doc:"the bearer token for all other calls"`
+	Kept   bool   `json:"kept" doc:"the progress of the guest whose bearer token was sent now belongs to the account"`
+}
+
+// isAccount reports whether a bearer token came from signing in. A backend may sign guests with any id, so the form of
+// an id counts only once there are providers.
+func (a *API) isAccount(player string) bool {
+	return signin.IsAccount(player) && len(a.cfg.Settings().Providers) > 0
+}
+
+func (a *API) signIn(r *http.Request, in askSignIn) (out account, err error) {
+	verify := a.cfg.Settings().Providers[in.Provider]
+	if verify == nil {
+		return out, &problem{http.StatusNotFound, "no-such-provider", fmt.Sprintf("no sign-in with %.64q", in.Provider), 0}
+	}
+	if in.Token = strings.TrimSpace(in.Token); in.Token == "" {
+		return out, invalid("token is missing")
+	}
+	who, err := verify(r.Context(), in.Token)
+	if err == nil && who.Subject == "" {
+		err = errors.New("the provider named no subject")
+	}
+	if errors.Is(err, signin.ErrUnavailable) {
+		a.log.Warn("sign-in provider unavailable", "provider", in.Provider, "err", err)
+		return out, &problem{http.StatusServiceUnavailable, "unreachable", signin.ErrUnavailable.Error(), time.Second}
+	}
+	if err != nil {
+		a.log.Info("sign-in refused", "provider", in.Provider, "err", fmt.Sprintf("%.300v", err))
+		return out, &problem{http.StatusForbidden, "sign-in-failed", "the provider's token was not accepted", 0}
+	}
+	guest, _, _ := a.bearerGuest(r) // an expired guest has nothing to keep
+	if signin.IsAccount(guest.ID) {
+		guest = token.Guest{}
+	}
+	g := token.Guest{ID: who.ID(), Name: a.guestName(cmp.Or(in.Name, who.Name, guest.Name))}
+	v := Visit{Action: "signin"}
+	if err = a.authorize(r, g, &v); err != nil {
+		return out, err
+	}
+	g.Name = v.Player.Name
+	if p := a.cfg.Progress; p != nil && guest.ID != "" && p.Banned(guest.ID) == nil {
+		if out.Kept, err = p.Move(r.Context(), guest.ID, g.ID, g.Name); err != nil {
+			return out, err
+		}
+	}
+	out.Player, out.Name = g.ID, g.Name
+	out.Token, err = a.signGuest(g)
+	return out, err
+}

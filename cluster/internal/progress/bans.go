@@ -1,0 +1,89 @@
+package progress
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+)
+
+// bansEvery is how often a node looks for bans that it was not told about.
+const bansEvery = 5 * time.Second
+
+// banList is a copy of all bans, so that they hold while the database is down. It is immutable.
+type banList struct {
+	version int64
+	players map[string]store.Ban
+}
+
+// Banned returns an error for the player to read if they are banned.
+func (s *Service) Banned(player string) error {
+	if s == nil {
+		return nil
+	}
+	ban, ok := s.ban(player)
+	if !ok {
+		return nil
+	}
+	text := "you are banned"
+	if !ban.Expires.IsZero() {
+		text += " until " + ban.Expires.Format("2006-01-02 15:04 UTC")
+	}
+	if ban.Reason != "" {
+		text += ": " + ban.Reason
+	}
+	return errors.New(text)
+}
+
+func (s *Service) ban(player string) (store.Ban, bool) {
+	ban, ok := s.bans.Load().players[player]
+	return ban, ok && (ban.Expires.IsZero() || time.Now().Before(ban.Expires))
+}
+
+func (s *Service) loadBans(ctx context.Context) (*banList, error) {
+	for {
+		old := s.bans.Load()
+		players, version, err := s.db.Bans(ctx, old.version)
+		if err != nil || players == nil {
+			return old, err
+		}
+		if list := (&banList{version, players}); s.bans.CompareAndSwap(old, list) {
+			return list, nil
+		}
+	}
+}
+
+// refreshBans loads the list and removes banned players from this node's matches. It does so every time, because a
+// match may have arrived from another node.
+func (s *Service) refreshBans(ctx context.Context) error {
+	err := s.use(ctx, func(ctx context.Context) error {
+		_, err := s.loadBans(ctx)
+		return err
+	})
+	if len(s.bans.Load().players) == 0 {
+		return err
+	}
+	for _, m := range s.host.All() {
+		for _, id := range m.Info().Present {
+			if banned := s.Banned(id); banned != nil {
+				_ = m.Submit(ctx, func() error { return m.Kick(id, banned.Error()) }) // or else the next time
+			}
+		}
+	}
+	return err
+}
+
+func (s *Service) handleBans(ctx context.Context, _ string, _ peers.Nothing) (peers.Nothing, error) {
+	return peers.Nothing{}, s.refreshBans(ctx)
+}
+
+// setBan stores a ban, or with nil lifts it, and tells all nodes.
+func (s *Service) setBan(ctx context.Context, player string, ban *store.Ban) error {
+	err := s.use(ctx, func(ctx context.Context) error { return s.db.SetBan(ctx, player, ban) })
+	if err == nil {
+		peers.CallAll[peers.Nothing](ctx, s.cfg.Peers, "store_bans", peers.Nothing{})
+	}
+	return err
+}

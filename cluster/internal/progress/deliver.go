@@ -1,0 +1,200 @@
+package progress
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+const (
+	collectEvery = 250 * time.Millisecond
+	saveEvery    = 10 * time.Second // while a player is connected
+	retryEvery   = time.Second
+	writers      = 4  // matches that are delivered at once
+	copies       = 2  // other nodes that keep a spooled write
+	copyBatch    = 16 // writes in one call
+)
+
+// delivery is the last one of a running match.
+type delivery struct {
+	tick uint32
+	at   time.Time
+}
+
+// collect delivers what running matches have pending. Their Info shows only ticks that survive this node.
+func (s *Service) collect(ctx context.Context, last map[*host.Match]delivery) {
+	maps.DeleteFunc(last, func(_ *host.Match, d delivery) bool { return time.Since(d.at) > saveEvery })
+	var mu sync.Mutex // guards last
+	var work sync.WaitGroup
+	slots := make(chan struct{}, writers)
+	for _, m := range s.host.All() {
+		i := m.Info()
+		if i.Pending.Empty() || i.Outcome != 0 {
+			continue
+		}
+		mu.Lock()
+		before, recent := last[m]
+		mu.Unlock()
+		due := len(i.Pending.Rounds) > 0 || !recent && !s.down.Load() ||
+			slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return !slices.Contains(i.Playing, x.ID) })
+		if !due || i.Tick == before.tick {
+			continue
+		}
+		slots <- struct{}{}
+		work.Go(func() {
+			defer func() { <-slots }()
+			if s.deliver(ctx, m, i) == nil && m.Stored(i.Tick) == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				last[m] = delivery{i.Tick, time.Now()}
+			}
+		})
+	}
+	work.Wait()
+}
+
+// Ended delivers what a match had pending at its end. Call it before other nodes are told of the end: until then, the
+// standby would deliver it if this node died.
+func (s *Service) Ended(m *host.Match) {
+	if s == nil {
+		return
+	}
+	if err := s.deliver(s.cfg.Peers.Life(), m, m.Info()); err != nil {
+		s.cfg.Log.Error("a match's results and saves are lost", "match", m.ID(), "err", err)
+	}
+}
+
+// deliver returns once the pending writes are in the database or in the spool.
+func (s *Service) deliver(ctx context.Context, m *host.Match, i *loop.Info) error {
+	var writes []write
+	for _, standings := range i.Pending.Rounds {
+		if r := s.result(&Round{i.ID, i.Game, m.Labels, standings}); len(r.Scores)+len(r.Teams) > 0 {
+			writes = append(writes, write{Result: &r})
+		}
+	}
+	for _, x := range i.Pending.Saves {
+		writes = append(writes, saveWrite(i, x))
+	}
+	var left []*spooled
+	for _, w := range writes {
+		if w.Time = time.Now().UnixNano(); len(left) == 0 && s.apply(ctx, w) == nil {
+			continue
+		}
+		kept, err := s.spool.put(w)
+		if err != nil {
+			return err
+		}
+		left = append(left, kept)
+	}
+	s.replicate(ctx, left)
+	return nil
+}
+
+func saveWrite(i *loop.Info, x loop.Save) write {
+	version := int64(i.Epoch)<<32 | int64(x.Tick) // ticks can repeat after a power loss
+	return write{Save: &store.Save{Player: x.ID, Game: i.Game, Lease: int64(x.Lease), Version: version, Data: []byte(x.Data)}}
+}
+
+// result asks the game what a round writes. After a panic it writes nothing.
+func (s *Service) result(r *Round) store.Result {
+	defer func() {
+		if p := recover(); p != nil {
+			s.cfg.Log.Error("OnResult panicked: the round is not counted", "match", r.Match, "round", r.Round, "err", p)
+		}
+	}()
+	return s.cfg.Writes(r)
+}
+
+func (s *Service) apply(ctx context.Context, w write) error {
+	return s.use(ctx, func(ctx context.Context) error {
+		if w.Result != nil {
+			return s.db.Apply(ctx, w.Result)
+		}
+		leased, err := s.db.Save(ctx, w.Save)
+		if err == nil && !leased {
+			s.refusedSaves.Add(1)
+			s.cfg.Log.Info("save refused: the player has entered another match or deleted their data", "player", w.Save.Player)
+		}
+		return err
+	})
+}
+
+// drain delivers the spool, or during an outage makes sure that other nodes have copies of it.
+func (s *Service) drain(ctx context.Context) {
+	if s.down.Load() {
+		s.ping(ctx)
+	}
+	var left []*spooled
+	for _, w := range s.spool.all() {
+		if s.apply(ctx, w.write) == nil {
+			s.spool.remove(w)
+		} else {
+			left = append(left, w)
+		}
+	}
+	s.replicate(ctx, left)
+}
+
+// replicate copies writes to other nodes, each of which delivers them as its own. It reports whether any node has them.
+func (s *Service) replicate(ctx context.Context, list []*spooled) (copied bool) {
+	if len(list) == 0 {
+		return true
+	}
+	var nodes []string
+	for _, n := range s.cfg.Peers.Staying() {
+		if n.ID != s.cfg.Peers.ID() && s.cfg.Peers.Linked(n.ID) {
+			nodes = append(nodes, n.ID)
+		}
+	}
+	slices.Sort(nodes) // all choose the same, so that copies do not spread
+	nodes = nodes[:min(len(nodes), copies)]
+	all := strings.Join(nodes, " ")
+	for batch := range slices.Chunk(s.spool.uncopied(list, all), copyBatch) {
+		writes := make([]write, len(batch))
+		for i, w := range batch {
+			writes[i] = w.write
+		}
+		failed := 0
+		for _, node := range nodes {
+			call, cancel := context.WithTimeout(ctx, peers.CallTime)
+			if _, err := peers.Call[peers.Nothing](call, s.cfg.Peers, node, "store_keep", writes); err != nil {
+				failed++
+			}
+			cancel()
+		}
+		if failed == 0 {
+			s.spool.copied(batch, all)
+		} else if failed == len(nodes) {
+			return false
+		}
+	}
+	return len(nodes) > 0
+}
+
+func (s *Service) handleKeep(_ context.Context, _ string, writes []write) (out peers.Nothing, err error) {
+	for _, w := range writes {
+		if err == nil && w.valid() {
+			_, err = s.spool.put(w)
+		}
+	}
+	return out, err
+}
+
+// HandOver makes a last attempt to deliver the spool, or to pass it on, when the node stops.
+func (s *Service) HandOver(ctx context.Context) {
+	if s == nil || s.spool.len() == 0 {
+		return
+	}
+	s.drain(ctx)
+	if left := s.spool.all(); !s.replicate(ctx, left) && s.cfg.Data == "" {
+		s.cfg.Log.Error("results and saves are lost: the store is down and there is no --data", "writes", len(left))
+	}
+}

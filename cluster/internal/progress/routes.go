@@ -1,0 +1,139 @@
+package progress
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// maxFound bounds a search by name.
+const maxFound = 20
+
+// Routes are the operations of the admin API about players. There are none without a store.
+func (s *Service) Routes() []admin.Route {
+	if s == nil {
+		return nil
+	}
+	const ok, empty = http.StatusOK, http.StatusNoContent
+	routes := []admin.Route{
+		admin.Op("findPlayers", "GET /v1/players", ok, "Find players by their exact name or id", s.findPlayers),
+		admin.Op("getPlayer", "GET /v1/players/{id}", ok, "A player's progress, matches and ban", s.getPlayer),
+		admin.Op("deletePlayer", "DELETE /v1/players/{id}", empty, "Delete a player's progress", s.deletePlayer),
+		admin.Op("banPlayer", "POST /v1/players/{id}/ban", empty, "Ban a player and end their sessions", s.banPlayer),
+		admin.Op("unbanPlayer", "DELETE /v1/players/{id}/ban", empty, "Lift a player's ban", s.unbanPlayer),
+	}
+	for i := range routes {
+		routes[i] = routes[i].Fails(admin.ErrUnreachable)
+	}
+	return append(routes, admin.Op("getStore", "GET /v1/store", ok, "The store as this node sees it", s.getStatus))
+}
+
+type playerPath struct {
+	ID string `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"the player"`
+}
+
+type playerRecord struct {
+	ID      string             `json:"player_id"`
+	Name    string             `json:"name" doc:"empty if nothing is stored about the player"`
+	Seen    time.Time          `json:"seen,omitzero" doc:"when their progress was last used"`
+	Scores  map[string]int64   `json:"scores" doc:"by board"`
+	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
+	Saves   map[string]string  `json:"saves" doc:"by game, in base64"`
+	Matches []string           `json:"matches" doc:"in which they have a seat"`
+	Ban     *store.Ban         `json:"ban,omitempty"`
+}
+
+func (s *Service) getPlayer(c *admin.Call, in playerPath) (playerRecord, error) {
+	p, err := s.Profile(c, in.ID)
+	out := playerRecord{in.ID, p.Name, p.Seen, p.Scores, p.Ratings, map[string]string{}, []string{}, nil}
+	if err != nil {
+		return out, err
+	}
+	for game, data := range p.Saves {
+		out.Saves[game] = base64.StdEncoding.EncodeToString(data)
+	}
+	seats, _ := peers.CallAll[[]struct {
+		Match string `json:"match_id"`
+	}](c, s.cfg.Peers, "seated", in.ID)
+	for _, seat := range slices.Concat(seats...) {
+		out.Matches = append(out.Matches, seat.Match)
+	}
+	if ban, ok := s.ban(in.ID); ok {
+		out.Ban = &ban
+	}
+	return out, nil
+}
+
+type findPlayersIn struct {
+	Query string `query:"q" need:"yes" min:"1" max:"256" doc:"a name or an id"`
+}
+
+type playerList struct {
+	Players []playerRecord `json:"players" doc:"up to 20, the most recently seen first"`
+}
+
+func (s *Service) findPlayers(c *admin.Call, in findPlayersIn) (playerList, error) {
+	out := playerList{[]playerRecord{}}
+	var ids []string
+	err := s.use(c, func(ctx context.Context) (err error) {
+		ids, err = s.db.Named(ctx, token.CleanName(in.Query), maxFound)
+		return err
+	})
+	if token.ValidID(in.Query) && !slices.Contains(ids, in.Query) {
+		ids = append([]string{in.Query}, ids...)
+	}
+	for i := 0; i < len(ids) && err == nil; i++ {
+		var p playerRecord
+		if p, err = s.getPlayer(c, playerPath{ids[i]}); !p.Seen.IsZero() || p.Ban != nil || len(p.Matches) > 0 {
+			out.Players = append(out.Players, p)
+		}
+	}
+	return out, err
+}
+
+func (s *Service) deletePlayer(c *admin.Call, in playerPath) (admin.Nothing, error) {
+	return admin.Nothing{}, s.Delete(c, in.ID)
+}
+
+type banSpec struct {
+	Reason  string `json:"reason" max:"200" doc:"shown to the player"`
+	Seconds int    `json:"seconds" min:"0" max:"2000000000" doc:"how long the ban lasts; 0: until it is lifted"`
+}
+
+type banPlayerIn struct {
+	ID   string  `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"the player"`
+	Body banSpec `body:"optional"`
+}
+
+func (s *Service) banPlayer(c *admin.Call, in banPlayerIn) (out admin.Nothing, err error) {
+	if !isText(in.Body.Reason) {
+		return out, fmt.Errorf("%w: the reason must be one line of text", admin.ErrInvalid)
+	}
+	ban := &store.Ban{Reason: in.Body.Reason}
+	if in.Body.Seconds > 0 {
+		ban.Expires = time.Now().Add(time.Duration(in.Body.Seconds) * time.Second)
+	}
+	return out, s.setBan(c, in.ID, ban)
+}
+
+func (s *Service) unbanPlayer(c *admin.Call, in playerPath) (admin.Nothing, error) {
+	return admin.Nothing{}, s.setBan(c, in.ID, nil)
+}
+
+type storeStatus struct {
+	Available    bool   `json:"available"`
+	Spooled      int    `json:"spooled" doc:"results and saves that wait for the database"`
+	RefusedSaves uint64 `json:"refused_saves" doc:"from matches that their player did not enter last"`
+}
+
+func (s *Service) getStatus(*admin.Call, struct{}) (storeStatus, error) {
+	return storeStatus{!s.down.Load(), s.spool.len(), s.refusedSaves.Load()}, nil
+}

@@ -1,0 +1,41 @@
+package progress
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"reflect"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/store"
+)
+
+// Spool files must open in every later release.
+func TestSpoolFiles(t *testing.T) {
+	dir := t.TempDir()
+	for name, content := range map[string]string{
+		"save-7.json": `{"save":{"player":"p","game":"g","lease":7,"version":2,"data":"eA=="},"time":2}`,
+		"result-0.json": `{"result":{"match":"m","round":1,"names":{"p":"P"},"queue":"q","teams":[{"players":["p"],"rank":1}],
+			"scores":[{"board":"b","player":"p","points":3,"best":true}]},"time":1}`,
+		"damaged.json": `{"save":`,
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s, err := openSpool(dir, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.put(write{Save: &store.Save{Lease: 7, Version: 1}}); err != nil { // older
+		t.Fatal(err)
+	}
+	result := store.Result{
+		Match: "m", Round: 1, Names: map[string]string{"p": "P"}, Queue: "q", Teams: []store.Team{{Players: []string{"p"}, Rank: 1}},
+		Scores: []store.Score{{Board: "b", Player: "p", Points: 3, Best: true}},
+	}
+	save := store.Save{Player: "p", Game: "g", Lease: 7, Version: 2, Data: []byte("x")}
+	if all := s.all(); len(all) != 2 || !reflect.DeepEqual(*all[0].Result, result) || !reflect.DeepEqual(*all[1].Save, save) {
+		t.Errorf("spool %+v", all)
+	}
+}

@@ -1,0 +1,59 @@
+// Package signin turns the token of an identity provider into an account. It supports any OpenID Connect provider, and
+// Steam. A player id is a hash of the provider's identity, so all nodes agree on it without a database.
+package signin
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/base32"
+	"errors"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// timeout bounds one request to a provider.
+const timeout = 5 * time.Second
+
+// ErrUnavailable is wrapped by a Verifier that could not reach its provider. Any other error rejects the token.
+var ErrUnavailable = errors.New("the sign-in provider does not answer")
+
+// Account is an identity that a provider has confirmed.
+type Account struct {
+	Issuer  string
+	Subject string // unique and permanent within Issuer
+	Name    string // may be empty
+}
+
+// Verifier checks a provider's token. Many goroutines call it at once. Its errors are for the log, not for the player.
+type Verifier func(ctx context.Context, token string) (Account, error)
+
+const (
+	idLetters = 20
+	alphabet  = "abcdefghijklmnopqrstuvwxyz234567"
+)
+
+// ID returns the account's player id. Stored progress depends on it, so it must never change.
+func (a Account) ID() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d:%s%s", len(a.Issuer), a.Issuer, a.Subject))
+	return "u" + base32.NewEncoding(alphabet).EncodeToString(sum[:])[:idLetters]
+}
+
+// IsAccount reports whether a player id has the form of an account's.
+func IsAccount(id string) bool {
+	return len(id) == 1+idLetters && id[0] == 'u' && strings.Trim(id[1:], alphabet) == ""
+}
+
+// checkURL requires HTTPS, except on loopback: whoever can alter a provider's responses can sign in as anybody.
+func checkURL(setting, address string) error {
+	u, err := url.Parse(address)
+	if err == nil && u.Host != "" {
+		ip, _ := netip.ParseAddr(u.Hostname())
+		if u.Scheme == "https" || u.Scheme == "http" && (ip.IsLoopback() || u.Hostname() == "localhost") {
+			return nil
+		}
+	}
+	return fmt.Errorf("%s %.100q: want a URL that begins with https://", setting, address)
+}

@@ -1,0 +1,124 @@
+package store
+
+import (
+	"context"
+	"time"
+)
+
+// progressTables have a column player.
+var progressTables = []string{"overtime_scores", "overtime_ratings", "overtime_saves"}
+
+// Profile is what the store holds about a player, besides a ban.
+type Profile struct {
+	Name    string
+	Seen    time.Time          // when their progress was last used; zero for an unknown player
+	Scores  map[string]int64   // by board
+	Ratings map[string]float64 // by queue
+	Saves   map[string][]byte  // by game
+}
+
+// Profile returns a player's data, which is empty for an unknown player.
+func (s *Store) Profile(ctx context.Context, player string) (Profile, error) {
+	p := Profile{Scores: map[string]int64{}, Ratings: map[string]float64{}, Saves: map[string][]byte{}}
+	err := s.view(ctx, func(c *conn) {
+		var (
+			id     = []any{player}
+			key    string
+			number int64
+			mu     float64
+			data   []byte
+		)
+		if c.row(`SELECT name, seen FROM overtime_players WHERE id = $1`, id, &p.Name, &number) {
+			p.Seen = time.UnixMilli(number).UTC()
+		}
+		c.each(`SELECT board, points FROM overtime_scores WHERE player = $1`, id, []any{&key, &number},
+			func() { p.Scores[key] = number })
+		c.each(`SELECT queue, mu FROM overtime_ratings WHERE player = $1`, id, []any{&key, &mu},
+			func() { p.Ratings[key] = mu })
+		c.each(`SELECT game, data FROM overtime_saves WHERE player = $1 AND length(data) > 0`, id, []any{&key, &data},
+			func() { p.Saves[key] = data })
+	})
+	return p, err
+}
+
+// Named returns the ids of up to limit players with exactly this name, the most recently seen first.
+func (s *Store) Named(ctx context.Context, name string, limit int) (ids []string, err error) {
+	err = s.view(ctx, func(c *conn) {
+		var id string
+		c.each(`SELECT id FROM overtime_players WHERE name = $1 AND moved_to = '' ORDER BY seen DESC LIMIT $2`,
+			[]any{name, limit}, []any{&id}, func() { ids = append(ids, id) })
+	})
+	return ids, err
+}
+
+// Move gives a guest's progress to an account that has none, including what the guest's running matches write later.
+// It reports whether the guest's progress belongs to the account afterwards.
+func (s *Store) Move(ctx context.Context, guest, account, name string) (moved bool, err error) {
+	err = s.update(ctx, func(c *conn) {
+		if owner := c.lock(map[string]string{guest: "", account: name})[guest]; owner != guest {
+			moved = owner == account
+			return
+		}
+		if c.row(`SELECT 1 FROM overtime_scores WHERE player = $1
+			UNION ALL SELECT 1 FROM overtime_saves WHERE player = $1 AND length(data) > 0`, []any{account}, new(int)) {
+			return
+		}
+		for _, table := range progressTables {
+			c.exec(`DELETE FROM `+table+` WHERE player = $1`, account)
+			c.exec(`UPDATE `+table+` SET player = $2 WHERE player = $1`, guest, account)
+		}
+		c.exec(`UPDATE overtime_players SET moved_to = $2, name = '' WHERE id = $1`, guest, account)
+		moved = true
+	})
+	return moved, err
+}
+
+// Delete removes all of a player's data, except a ban.
+func (s *Store) Delete(ctx context.Context, player string) error {
+	return s.update(ctx, func(c *conn) {
+		c.lock(map[string]string{player: ""})
+		c.exec(`DELETE FROM overtime_players WHERE id = $1`, player)
+		c.exec(`DELETE FROM overtime_players WHERE moved_to <> '' AND moved_to = $1`, player)
+		for _, table := range progressTables {
+			c.exec(`DELETE FROM `+table+` WHERE player = $1`, player)
+		}
+	})
+}
+
+// Ban keeps a player out.
+type Ban struct {
+	Reason  string    `json:"reason" doc:"shown to the player"`
+	Expires time.Time `json:"expires,omitzero" doc:"left out for a permanent ban"`
+}
+
+// SetBan bans a player, or with nil lifts their ban.
+func (s *Store) SetBan(ctx context.Context, player string, ban *Ban) error {
+	return s.update(ctx, func(c *conn) {
+		c.exec(`INSERT INTO overtime_counters AS c (name, value) VALUES ('bans', 1)
+			ON CONFLICT (name) DO UPDATE SET value = c.value + 1`)
+		if c.exec(`DELETE FROM overtime_bans WHERE player = $1`, player); ban != nil {
+			c.exec(`INSERT INTO overtime_bans (player, reason, expires) VALUES ($1, $2, $3)`,
+				player, ban.Reason, max(0, ban.Expires.UnixMilli()))
+		}
+	})
+}
+
+// Bans returns all bans and the version of that list. The map is nil if the version is the known one.
+func (s *Store) Bans(ctx context.Context, known int64) (bans map[string]Ban, version int64, err error) {
+	err = s.view(ctx, func(c *conn) {
+		if c.row(`SELECT value FROM overtime_counters WHERE name = 'bans'`, nil, &version); version == known {
+			return
+		}
+		bans = map[string]Ban{}
+		var player, reason string
+		var expires int64
+		c.each(`SELECT player, reason, expires FROM overtime_bans`, nil, []any{&player, &reason, &expires}, func() {
+			ban := Ban{Reason: reason}
+			if expires > 0 {
+				ban.Expires = time.UnixMilli(expires).UTC()
+			}
+			bans[player] = ban
+		})
+	})
+	return bans, version, err
+}

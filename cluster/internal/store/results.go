@@ -1,0 +1,189 @@
+package store
+
+import (
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"time"
+)
+
+// MaxPoints bounds the points on a board to what JavaScript represents exactly.
+const MaxPoints = 1<<53 - 1
+
+// appliedLife is how long a result is recognized as a repeat.
+const appliedLife = 90 * 24 * time.Hour
+
+// RatingBoard is the name of the board that shows a queue's ratings.
+func RatingBoard(queue string) string { return "rating:" + queue }
+
+// Result is all that one round writes. Its JSON form is stored in the spool.
+type Result struct {
+	Match  string            `json:"match"`
+	Round  uint32            `json:"round"`
+	Names  map[string]string `json:"names,omitempty"` // by player id
+	Scores []Score           `json:"scores,omitempty"`
+	Queue  string            `json:"queue,omitempty"` // whose ratings Teams update
+	Teams  []Team            `json:"teams,omitempty"`
+}
+
+// Score is a write to a board.
+type Score struct {
+	Board  string `json:"board"`
+	Player string `json:"player"`
+	Points int64  `json:"points"`         // up to MaxPoints either way
+	Best   bool   `json:"best,omitempty"` // keep the higher of old and new, instead of their sum
+}
+
+// Team is players who share a rank. A lower rank is better.
+type Team struct {
+	Players []string `json:"players"`
+	Rank    int      `json:"rank"`
+}
+
+// Apply writes a result in one transaction, unless it has been written before.
+func (s *Store) Apply(ctx context.Context, r *Result) error {
+	return s.update(ctx, func(c *conn) {
+		const claim = `INSERT INTO overtime_applied (match_id, round, applied) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`
+		if c.exec(claim, r.Match, r.Round, now()) == 0 {
+			return
+		}
+		names := map[string]string{}
+		for _, x := range r.Scores {
+			names[x.Player] = r.Names[x.Player]
+		}
+		for _, team := range r.Teams {
+			for _, id := range team.Players {
+				names[id] = r.Names[id]
+			}
+		}
+		owners := c.lock(names)
+		c.writeScores(r.Scores, owners)
+		c.writeRatings(r, owners)
+	})
+}
+
+// lock creates or updates the rows of players, which locks them. An empty name keeps the stored one. It returns whom
+// each player's progress belongs to: a guest who has signed in during a match still plays under the old id.
+func (c *conn) lock(names map[string]string) (owners map[string]string) {
+	moves := func() map[string]string {
+		found := map[string]string{}
+		for ids := range slices.Chunk(slices.Collect(maps.Keys(names)), insertBatch) {
+			var id, to string
+			c.each(`SELECT id, moved_to FROM overtime_players WHERE moved_to <> '' AND id IN (`+parameters(1, len(ids))+`)`,
+				values(ids), []any{&id, &to}, func() { found[id] = to })
+		}
+		return found
+	}
+	all := maps.Clone(names)
+	for _, to := range moves() {
+		all[to] = names[to]
+	}
+	var rows [][]any
+	for _, id := range slices.Sorted(maps.Keys(all)) {
+		rows = append(rows, []any{id, all[id], now()})
+	}
+	c.insert(`INSERT INTO overtime_players AS p (id, name, seen)`, rows, `ON CONFLICT (id) DO UPDATE
+		SET seen = excluded.seen, name = CASE WHEN excluded.name = '' THEN p.name ELSE excluded.name END`)
+	owners = moves() // again, now that no move can be in progress
+	for id := range names {
+		if owners[id] == "" {
+			owners[id] = id
+		}
+	}
+	return owners
+}
+
+func values(list []string) []any {
+	args := make([]any, len(list))
+	for i, s := range list {
+		args[i] = s
+	}
+	return args
+}
+
+const (
+	insertScores = `INSERT INTO overtime_scores AS s (player, board, points, rounds, reached)`
+	onScore      = `ON CONFLICT (player, board) DO UPDATE SET rounds = s.rounds + 1, `
+	addScore     = onScore + `reached = CASE WHEN excluded.points = 0 THEN s.reached ELSE excluded.reached END,
+		points = CASE WHEN s.points + excluded.points > 9007199254740991 THEN 9007199254740991
+			WHEN s.points + excluded.points < -9007199254740991 THEN -9007199254740991
+			ELSE s.points + excluded.points END`
+	setScore  = onScore + `reached = excluded.reached, points = excluded.points`
+	bestScore = onScore + `reached = CASE WHEN excluded.points > s.points THEN excluded.reached ELSE s.reached END,
+		points = CASE WHEN excluded.points > s.points THEN excluded.points ELSE s.points END`
+)
+
+func (c *conn) writeScores(scores []Score, owners map[string]string) {
+	merged := map[Score]int64{} // a statement may touch a row only once
+	for _, x := range scores {
+		key := Score{Board: x.Board, Player: owners[x.Player], Best: x.Best}
+		switch before, again := merged[key]; {
+		case again && x.Best:
+			x.Points = max(before, x.Points)
+		case again:
+			x.Points = max(-MaxPoints, min(before+x.Points, MaxPoints))
+		}
+		merged[key] = x.Points
+	}
+	rows, at := map[bool][][]any{}, now()
+	for x, points := range merged {
+		rows[x.Best] = append(rows[x.Best], []any{x.Player, x.Board, points, 1, at})
+	}
+	c.insert(insertScores, rows[false], addScore)
+	c.insert(insertScores, rows[true], bestScore)
+}
+
+func (c *conn) writeRatings(r *Result, owners map[string]string) {
+	ratings := map[string]*Rating{}
+	var teams [][]*Rating
+	var ranks []int
+	for _, team := range r.Teams {
+		var members []*Rating
+		for _, id := range team.Players {
+			if id = owners[id]; ratings[id] == nil {
+				ratings[id] = new(NewRating)
+				members = append(members, ratings[id])
+			}
+		}
+		if len(members) > 0 {
+			teams, ranks = append(teams, members), append(ranks, team.Rank)
+		}
+	}
+	if len(teams) < 2 {
+		return
+	}
+	for ids := range slices.Chunk(slices.Collect(maps.Keys(ratings)), insertBatch) {
+		var id string
+		var x Rating
+		c.each(`SELECT player, mu, sigma FROM overtime_ratings WHERE queue = $1 AND player IN (`+parameters(2, len(ids))+`)`,
+			append([]any{r.Queue}, values(ids)...), []any{&id, &x.Mu, &x.Sigma}, func() { *ratings[id] = x })
+	}
+	rate(teams, ranks, tau)
+	var rows, scores [][]any
+	at := now()
+	for id, x := range ratings {
+		rows = append(rows, []any{id, r.Queue, x.Mu, x.Sigma, 1})
+		scores = append(scores, []any{id, RatingBoard(r.Queue), int64(math.Round(x.Mu)), 1, at})
+	}
+	c.insert(`INSERT INTO overtime_ratings AS r (player, queue, mu, sigma, rounds)`, rows,
+		`ON CONFLICT (player, queue) DO UPDATE SET mu = excluded.mu, sigma = excluded.sigma, rounds = r.rounds + 1`)
+	c.insert(insertScores, scores, setScore)
+}
+
+// Skill returns a player's rating in a queue, on the matchmaker's scale.
+func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64, err error) {
+	skill = NewRating.Mu
+	err = s.view(ctx, func(c *conn) {
+		c.row(`SELECT mu FROM overtime_ratings WHERE player = $1 AND queue = $2`, []any{player, queue}, &skill)
+	})
+	return skill, err
+}
+
+// Prune deletes old records of applied results, and bans that have expired.
+func (s *Store) Prune(ctx context.Context) error {
+	return s.update(ctx, func(c *conn) {
+		c.exec(`DELETE FROM overtime_applied WHERE applied < $1`, now()-appliedLife.Milliseconds())
+		c.exec(`DELETE FROM overtime_bans WHERE expires > 0 AND expires < $1`, now())
+	})
+}

@@ -1,0 +1,157 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Result is a finished round, as Config.OnResult sees it.
+type Result struct {
+	Match   string
+	Game    string
+	Round   uint32    // from 1
+	Ended   time.Time // in UTC; after a failover, when the next node noticed
+	Queue   string    // that the match came from, if any
+	Room    bool      // a player created the match, and may have chosen its settings
+	Labels  map[string]string
+	Result  []byte     // what the game gave to Tick.End or Tick.Finish
+	Players []Standing // everybody who had a seat in the round, without spectators
+}
+
+// Standing is a player's outcome of a round.
+type Standing struct {
+	ID     string
+	Name   string
+	Team   uint32
+	Points int64 // from game.Scorer; 0 without it
+	Bot    bool
+	Left   bool // before the round ended; Points are those of that moment
+}
+
+// Writes collects what a round changes in the store. All of it is applied in one transaction, once. It is valid during
+// the call of Config.OnResult only. A board's name is up to 128 bytes of text, and points are limited to ±(2^53-1).
+// An invalid write is logged and skipped.
+type Writes struct {
+	round  *progress.Round
+	result store.Result
+	log    *slog.Logger
+}
+
+// Add adds points to a player's entry on a board.
+func (w *Writes) Add(board, player string, points int64) { w.score(board, player, points, false) }
+
+// Best sets a player's entry on a board to points, unless it is higher already.
+func (w *Writes) Best(board, player string, points int64) { w.score(board, player, points, true) }
+
+func (w *Writes) score(board, player string, points int64, best bool) {
+	if err := progress.CheckBoard(board); err != nil || !token.ValidID(player) {
+		w.log.Error("OnResult: invalid board or player id", "board", fmt.Sprintf("%.130s", board), "player", player)
+		return
+	}
+	points = max(-store.MaxPoints, min(points, store.MaxPoints))
+	w.result.Scores = append(w.result.Scores, store.Score{Board: board, Player: player, Points: points, Best: best})
+}
+
+// Rate updates the players' ratings in a queue by the round's scores. A round rates one queue; the last call counts.
+func (w *Writes) Rate(queue string) {
+	if !token.ValidID(queue) {
+		w.log.Error("OnResult: invalid queue name", "queue", fmt.Sprintf("%.64s", queue))
+		return
+	}
+	w.result.Queue, w.result.Teams = queue, w.round.Teams()
+}
+
+// Default writes what a round writes without Config.OnResult: personal bests on the board that has the game's name,
+// and the ratings of the match's queue. Rooms, bots and games without scores write nothing.
+func (w *Writes) Default() {
+	r := w.round
+	if !r.Scored || rooms.Code(r.Match) != "" {
+		return
+	}
+	for _, p := range r.Lines {
+		if p.ID != "" && !p.Bot {
+			w.Best(r.Game, p.ID, int64(p.Points))
+		}
+	}
+	if queue := r.Labels[controller.QueueLabel]; token.ValidID(queue) {
+		w.Rate(queue)
+	}
+}
+
+// writes decides what a round writes.
+func (c *Config) writes(r *progress.Round) store.Result {
+	w := &Writes{r, store.Result{Match: r.Match, Round: r.Round, Names: map[string]string{}}, c.Log}
+	result := Result{
+		Match: r.Match, Game: r.Game, Round: r.Round, Ended: time.Now().UTC(), Queue: r.Labels[controller.QueueLabel],
+		Room: rooms.Code(r.Match) != "", Labels: maps.Clone(r.Labels), Result: slices.Clone(r.Result),
+	}
+	for _, p := range r.Lines {
+		if p.ID != "" {
+			w.result.Names[p.ID] = p.Name
+			result.Players = append(result.Players, Standing{p.ID, p.Name, p.Team, int64(p.Points), p.Bot, p.Left})
+		}
+	}
+	if c.OnResult != nil {
+		c.OnResult(result, w)
+	} else {
+		w.Default()
+	}
+	return w.result
+}
+
+// openProgress returns nil if the node has no store.
+func (n *Node) openProgress() (*progress.Service, error) {
+	c, address := &n.cfg, n.cfg.Store
+	if address == "" && c.Gossip == "" && c.Data != "" && store.HasSQLite() {
+		address = filepath.Join(c.Data, "players.db")
+	}
+	switch {
+	case strings.EqualFold(address, "off"):
+		return nil, nil
+	case address == "":
+		const text = "players' progress is not stored: that needs a database driver, and --store or, on one node, --data"
+		if c.OnResult != nil || slices.ContainsFunc(c.Games, func(g game.Def) bool { return g.Saves }) {
+			c.Log.Warn(text)
+		} else if c.Players != "" {
+			c.Log.Info(text)
+		}
+		return nil, nil
+	case c.Gossip != "" && !store.IsPostgres(address):
+		return nil, errors.New("store: the nodes of a cluster need one shared database: want a postgres:// URL")
+	}
+	return progress.Open(progress.Config{Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: c.writes})
+}
+
+// CopyStore copies all players' progress into an empty store, all or nothing, and returns the number of rows. Both
+// addresses are as in Config.Store. No node may use either meanwhile.
+func CopyStore(ctx context.Context, from, to string) (rows int, err error) {
+	source, err := store.Open(from)
+	if err != nil {
+		return 0, fmt.Errorf("source: %w", err)
+	}
+	defer source.Close()
+	if _, err := os.Stat(from); err != nil && !store.IsPostgres(from) {
+		return 0, fmt.Errorf("source: %w", err)
+	}
+	target, err := store.Open(to)
+	if err != nil {
+		return 0, fmt.Errorf("target: %w", err)
+	}
+	defer target.Close()
+	return store.Copy(ctx, source, target)
+}

@@ -1,0 +1,42 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+)
+
+// openSelfService opens what players need to do without a backend: the settings for queues and sign-in, and the store.
+func (n *Node) openSelfService() error {
+	if !(n.cfg.Rooms <= 1) { // NaN too
+		return fmt.Errorf("rooms %v: want a share of the matches, up to 1", n.cfg.Rooms)
+	}
+	settings, err := n.cfg.readPlayers()
+	if err != nil {
+		return err
+	}
+	n.playerSettings.Store(settings)
+	n.progress, err = n.openProgress()
+	return err
+}
+
+// withSelfService completes the configuration of the player API.
+func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
+	n.progress.Connect(n.host, n.router)
+	c.Settings, c.Progress = n.playerSettings.Load, n.progress
+	c.QueueGame = func(queue string) string { return n.queues.Load().For(queue).Game }
+	c.MaxRooms = int(math.Ceil(max(0, cmp.Or(n.cfg.Rooms, 0.5)) * float64(n.cfg.maxMatches())))
+	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec) error {
+		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec})
+		return err
+	}
+	if n.cfg.OnAuth != nil {
+		c.OnAuth = n.cfg.onAuth
+	}
+	return c
+}

@@ -1,0 +1,77 @@
+package cluster
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/cluster/internal/signin"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Account is an identity that a provider has confirmed.
+type Account struct {
+	Issuer  string // names the provider in the player's id; default: its key in Config.SignIn
+	Subject string // the provider's permanent id of the player
+	Name    string // shown to others unless the player chooses one; optional
+}
+
+// SignIn checks the token that a player got from a provider. Many goroutines call it at once. An error refuses the
+// player and is logged, so it must not contain the token.
+type SignIn func(ctx context.Context, token string) (Account, error)
+
+// ErrProviderUnavailable is for a [SignIn] to wrap when its provider does not answer. The player may then try again.
+var ErrProviderUnavailable = signin.ErrUnavailable
+
+// Visit is what a player asks for, as Config.OnAuth sees it. OnAuth may change Skill, and Player except for its ID.
+type Visit struct {
+	Request *http.Request // its body has been read
+	Action  string        // signin, quickplay, room (creating one), join, queue, or ticket (taking a queue's seat)
+	Player  Player
+	Account bool    // the player has signed in
+	Game    string  // empty for signin
+	Match   string  // for join and ticket
+	Queue   string  // for queue and ticket
+	Skill   float64 // for queue: the stored rating, or 0 without a store
+}
+
+// Refuse returns an error for Config.OnAuth whose reason the player is shown, with status 403. Any other error is
+// logged, and the player is told to try again.
+func Refuse(reason string) error { return playerapi.Refusal(reason) }
+
+func (c *Config) onAuth(ctx context.Context, v *playerapi.Visit) error {
+	p := v.Player
+	visit := Visit{
+		v.Request, v.Action, Player{p.ID, p.Name, p.Team, p.Bot, p.Spectator, p.Claims}, v.Account,
+		v.Game, v.Match, v.Queue, v.Skill,
+	}
+	err := c.OnAuth(ctx, &visit)
+	q := visit.Player
+	v.Player = token.Player{ID: q.ID, Name: q.Name, Team: q.Team, Bot: q.Bot, Spectator: q.Spectator, Claims: q.Claims}
+	v.Skill = visit.Skill
+	return err
+}
+
+// readPlayers reads Config.Players.
+func (c *Config) readPlayers() (*playerapi.Settings, error) {
+	own := map[string]signin.Verifier{}
+	for name, check := range c.SignIn {
+		own[name] = func(ctx context.Context, token string) (signin.Account, error) {
+			a, err := check(ctx, token)
+			if a.Issuer == "" {
+				a.Issuer = name
+			}
+			return signin.Account(a), err
+		}
+	}
+	return playerapi.ReadSettings(c.Players, own)
+}
+
+// reloadPlayers is the files.Source of Config.Players.
+func (n *Node) reloadPlayers() (use func() error, err error) {
+	if n.cfg.Players == "" {
+		return nil, nil
+	}
+	settings, err := n.cfg.readPlayers()
+	return func() error { n.playerSettings.Store(settings); return nil }, err
+}

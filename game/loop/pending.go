@@ -1,0 +1,240 @@
+package loop
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// Pending is what a match has produced for the store of players' progress. It is match state until [Match.Stored]
+// confirms it, so a node that continues the match delivers it again. Its contents must not be changed.
+type Pending struct {
+	Rounds []Standings // oldest first
+	Saves  []Save      // at most one for each player
+}
+
+// Empty reports whether nothing waits for the store.
+func (p Pending) Empty() bool { return len(p.Rounds)+len(p.Saves) == 0 }
+
+// Standings are the score table at the end of a round.
+type Standings struct {
+	Round  uint32 // from 1
+	Tick   uint32
+	Scored bool // the game is a game.Scorer
+	Result []byte
+	Lines  []Standing
+}
+
+// Standing is a player who had a seat during a round, or, without an ID, a team's own score.
+type Standing struct {
+	ID, Name string
+	Team     uint32
+	Points   int32
+	Bot      bool
+	Left     bool // before the round ended; Points are those of that moment
+}
+
+// Save is the latest game.Tick.Save of a player.
+type Save struct {
+	ID    string
+	Lease uint64 // see journal.Join
+	Tick  uint32
+	Data  string
+}
+
+// Bounds of the pending state; the oldest entries give way, and the log says so.
+const (
+	maxPendingRounds = 256
+	maxPendingSaves  = 2 * game.MostSeats
+	minLeavers       = 16 // remembered in a round; more if the match has more seats
+)
+
+// progress is the part of a match's state that journal.Format4 brought.
+type progress struct {
+	Pending
+	leavers []Standing // of the current round
+}
+
+// Stored confirms that everything in Info.Pending up to a tick is safe. Errors are ErrOver and ErrBusy.
+func (m *Match) Stored(tick uint32) error { return m.put(item{kind: itemStored, number: tick}) }
+
+func (p *progress) stored(tick uint32) {
+	p.Rounds = slices.DeleteFunc(p.Rounds, func(s Standings) bool { return s.Tick <= tick })
+	p.Saves = slices.DeleteFunc(p.Saves, func(s Save) bool { return s.Tick <= tick })
+}
+
+func (p *progress) clone() Pending { return Pending{slices.Clone(p.Rounds), slices.Clone(p.Saves)} }
+
+// Saved implements game.Saver.
+func (h host) Saved(number uint32) []byte {
+	if p := h.c.presentOrLeaving(number); p != nil && p.who.Save != "" {
+		return []byte(p.who.Save)
+	}
+	return nil
+}
+
+// Save implements game.Saver.
+func (h host) Save(number uint32, data []byte) {
+	c, p := h.c, h.c.presentOrLeaving(number)
+	switch {
+	case !c.def.Saves || !c.has(journal.Format4):
+		c.remark("a player's save is not kept", "it needs Def.Saves, and a store on all nodes")
+		return
+	case len(data) > game.MaxSave:
+		c.remark("a player's save is too large", "%d bytes, at most %d are allowed", len(data), game.MaxSave)
+		return
+	case p == nil || p.who.Save == string(data):
+		return
+	}
+	if p.who.Save = string(data); p.who.Lease == 0 {
+		return
+	}
+	save, saves := Save{p.who.ID, p.who.Lease, c.tick, p.who.Save}, &c.progress.Saves
+	if i := slices.IndexFunc(*saves, func(s Save) bool { return s.Lease == save.Lease }); i >= 0 {
+		(*saves)[i] = save
+	} else if *saves = append(*saves, save); len(*saves) > maxPendingSaves {
+		c.remark("a player's save was lost", "more than %d wait for the store", maxPendingSaves)
+		*saves = slices.Delete(*saves, 0, 1)
+	}
+}
+
+// presentOrLeaving also finds a player whose game.EventLeave is in this tick.
+func (c *Core) presentOrLeaving(number uint32) *player {
+	if i := slices.IndexFunc(c.departed, func(p *player) bool { return p.number == number }); i >= 0 {
+		return c.departed[i]
+	}
+	return c.find(number)
+}
+
+// noteJoin gives a player who comes back the save that they left with, if the store does not have it yet.
+func (c *Core) noteJoin(p *player) {
+	c.progress.leavers = slices.DeleteFunc(c.progress.leavers, func(s Standing) bool { return s.ID == p.who.ID })
+	for _, s := range c.progress.Saves {
+		if s.Lease == p.who.Lease {
+			p.who.Save = s.Data
+		}
+	}
+}
+
+// noteLeave remembers a player who leaves a running round, so that quitting does not avoid a loss.
+func (c *Core) noteLeave(p *player) {
+	if !c.has(journal.Format4) || p.who.Spectator || c.phase != Running && !c.roundEnded {
+		return
+	}
+	if c.points == nil { // once a tick, however many leave
+		c.points, _ = c.scoreTable()
+	}
+	leavers := &c.progress.leavers
+	if len(*leavers) >= max(minLeavers, c.head.Seats) {
+		*leavers = slices.Delete(*leavers, 0, 1)
+	}
+	*leavers = append(*leavers, Standing{p.who.ID, p.who.Name, p.who.Team, c.points[p.number], p.who.Bot, true})
+}
+
+// scoreTable returns the points by player, and the lines of teams. A game whose Scores panics has no scores.
+func (c *Core) scoreTable() (points map[uint32]int32, teams []Standing) {
+	defer func() {
+		if recover() != nil { // Match.scores reports it
+			points, teams = nil, nil
+		}
+	}()
+	if _, ok := c.world.(game.Scorer); !ok {
+		return nil, nil
+	}
+	points = map[uint32]int32{}
+	for _, s := range c.Scores() {
+		if s.Player == 0 {
+			teams = append(teams, Standing{Team: s.Team, Points: s.Points})
+		} else {
+			points[s.Player] = s.Points
+		}
+	}
+	return points, teams
+}
+
+// closeRound adds the standings of the round that this tick has ended.
+func (c *Core) closeRound() {
+	points, lines := c.scoreTable()
+	for _, p := range c.players {
+		if !p.who.Spectator {
+			lines = append(lines, Standing{p.who.ID, p.who.Name, p.who.Team, points[p.number], p.who.Bot, false})
+		}
+	}
+	g := &c.progress
+	if len(g.Rounds) == maxPendingRounds {
+		c.remark("a round's result was lost", "more than %d wait for the store", maxPendingRounds)
+		g.Rounds = slices.Delete(g.Rounds, 0, 1)
+	}
+	g.Rounds = append(g.Rounds, Standings{c.round, c.tick, points != nil, c.result, append(lines, g.leavers...)})
+	g.leavers = nil
+}
+
+func (c *Core) appendProgress(b []byte) []byte {
+	le := binary.LittleEndian
+	b = le.AppendUint32(b, uint32(len(c.progress.Rounds)))
+	for _, s := range c.progress.Rounds {
+		b = append(le.AppendUint32(le.AppendUint32(b, s.Round), s.Tick), flags(s.Scored))
+		b = appendLines(appendBytes(b, s.Result), s.Lines)
+	}
+	b = le.AppendUint32(b, uint32(len(c.progress.Saves)))
+	for _, s := range c.progress.Saves {
+		b = appendText(le.AppendUint32(le.AppendUint64(appendText(b, s.ID), s.Lease), s.Tick), s.Data)
+	}
+	b = appendLines(b, c.progress.leavers)
+	var owners uint32
+	at := len(b)
+	b = le.AppendUint32(b, 0)
+	for _, p := range c.players {
+		if p.who.Lease != 0 || p.who.Save != "" {
+			b = appendText(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.Save)
+			owners++
+		}
+	}
+	le.PutUint32(b[at:], owners)
+	return b
+}
+
+func appendLines(b []byte, lines []Standing) []byte {
+	le := binary.LittleEndian
+	b = le.AppendUint32(b, uint32(len(lines)))
+	for _, s := range lines {
+		b = le.AppendUint32(le.AppendUint32(appendText(appendText(b, s.ID), s.Name), s.Team), uint32(s.Points))
+		b = append(b, flags(s.Bot, s.Left))
+	}
+	return b
+}
+
+func appendText(b []byte, s string) []byte {
+	return append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
+}
+
+func (c *Core) loadProgress(r *reader) {
+	var g progress
+	for n := r.count(17); n > 0; n-- {
+		g.Rounds = append(g.Rounds, Standings{r.u32(), r.u32(), r.u8()&1 != 0, slices.Clone(r.bytes()), r.lines()})
+	}
+	for n := r.count(20); n > 0; n-- {
+		g.Saves = append(g.Saves, Save{string(r.bytes()), r.u64(), r.u32(), string(r.bytes())})
+	}
+	g.leavers = r.lines()
+	for n := r.count(16); n > 0 && !r.bad; n-- {
+		p := c.find(r.u32())
+		if r.bad = r.bad || p == nil; !r.bad {
+			p.who.Lease, p.who.Save = r.u64(), string(r.bytes())
+		}
+	}
+	r.bad = r.bad || len(g.Rounds) > maxPendingRounds || len(g.Saves) > maxPendingSaves
+	c.progress = g
+}
+
+func (r *reader) lines() (lines []Standing) {
+	for n := r.count(17); n > 0; n-- {
+		s := Standing{ID: string(r.bytes()), Name: string(r.bytes()), Team: r.u32(), Points: int32(r.u32())}
+		f := r.u8()
+		s.Bot, s.Left = f&1 != 0, f&2 != 0
+		lines = append(lines, s)
+	}
+	return lines
+}

@@ -1,0 +1,82 @@
+package loop
+
+import (
+	"bytes"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// diary appends each command, and a dot when the player leaves, to their save. A player scores ten times their number.
+type diary struct{}
+
+func (diary) Rows(*game.Rows)      {}
+func (diary) Save(b []byte) []byte { return b }
+func (diary) Load([]byte) error    { return nil }
+
+func (diary) Scores(s []game.Score) []game.Score {
+	return append(s, game.Score{Team: 1, Points: 7}, game.Score{Player: 2, Points: 20}, game.Score{Player: 1, Points: 10})
+}
+
+func (diary) Step(t *game.Tick) {
+	for _, e := range t.Events {
+		switch e.Kind {
+		case game.EventCommand:
+			t.Save(e.Player, append(t.Saved(e.Player), e.Data...))
+		case game.EventLeave:
+			t.Save(e.Player, append(t.Saved(e.Player), '.'))
+		case game.EventAdmin:
+			t.End([]byte("result"))
+		}
+	}
+}
+
+func TestPendingIsMatchState(t *testing.T) {
+	def := game.Def{Name: "diary", Version: 1, Saves: true, New: func(game.Setup) (game.Match, error) { return diary{}, nil }}
+	head := journal.Header{Game: "diary", Version: 1, Hz: 30, Every: 1, Seats: 4, SeatHold: 99, Pause: 9, Format: journal.Format4}
+	c, err := NewCore(def, head)
+	if err != nil {
+		t.Fatal(err)
+	}
+	apply := func(events ...journal.Event) { // and then continue from the saved state, as another node would
+		t.Helper()
+		if err := c.Apply(&journal.Record{Tick: c.tick + 1, Events: events}); err != nil {
+			t.Fatal(err)
+		}
+		state := slices.Clone(c.Save())
+		c, _ = NewCore(def, head)
+		if err := c.Load(state); err != nil || !bytes.Equal(c.Save(), state) {
+			t.Fatalf("tick %d does not load: %v", c.tick, err)
+		}
+	}
+	join := func(number uint32, id, save string, lease uint64) journal.Event {
+		return journal.Event{Kind: game.EventJoin, Player: number, Join: journal.Join{ID: id, Save: save, Lease: lease}}
+	}
+	command := func(player uint32, data string) journal.Event {
+		return journal.Event{Kind: game.EventCommand, Player: player, Number: c.tick, Data: []byte(data)}
+	}
+	apply(join(1, "a", "old", 11), join(2, "b", "", 22), join(3, "no lease", "", 0))
+	apply(command(1, "+1"), command(2, "x"), command(3, "y"), command(1, string(make([]byte, game.MaxSave))))
+	apply(journal.Event{Kind: game.EventLeave, Player: 2})
+	apply(journal.Event{Kind: game.EventAdmin})
+	want := Pending{
+		Rounds: []Standings{{1, 4, true, []byte("result"), []Standing{
+			{Team: 1, Points: 7}, {ID: "a", Points: 10}, {ID: "no lease"}, {ID: "b", Points: 20, Left: true},
+		}}},
+		Saves: []Save{{"a", 11, 2, "old+1"}, {"b", 22, 3, "x."}},
+	}
+	if got := c.progress.clone(); !reflect.DeepEqual(got, want) {
+		t.Errorf("pending %+v\nwant %+v", got, want)
+	}
+	apply(join(4, "b", "stale", 22), journal.Event{Kind: journal.EventStored, Number: 2})
+	if got := c.find(4).who.Save; got != "x." || len(c.progress.Saves) != 1 || len(c.progress.Rounds) != 1 {
+		t.Errorf("save %q, pending %+v", got, c.progress.Pending)
+	}
+	apply(journal.Event{Kind: journal.EventStored, Number: 4}, journal.Event{Kind: journal.EventFinish})
+	if !c.progress.Empty() {
+		t.Errorf("pending %+v", c.progress.Pending)
+	}
+}

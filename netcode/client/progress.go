@@ -1,0 +1,54 @@
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+)
+
+// BoardEntry is a line of a leaderboard.
+type BoardEntry struct {
+	Rank   int    // from 1; 0 for the player's own entry beyond rank 10,000
+	Player string `json:"player_id"`
+	Name   string
+	Points int64
+	Rounds int64 // that have counted
+}
+
+// Board is a page of a leaderboard.
+type Board struct {
+	Entries []BoardEntry
+	Me      *BoardEntry // nil if the player has no entry
+	Next    string      // "" after the last page
+}
+
+// Board returns a page of a leaderboard.
+func (s *Server) Board(ctx context.Context, name string, page Page) (b Board, err error) {
+	err = s.asPlayer(ctx, http.MethodGet, "v1/boards/"+url.PathEscape(name)+"?"+page.query().Encode(), nil, &b)
+	return b, err
+}
+
+// Profile is a player's progress.
+type Profile struct {
+	Player  string `json:"player_id"`
+	Name    string
+	Account bool               // false for a guest
+	Scores  map[string]int64   // by board
+	Ratings map[string]float64 // by queue
+	Saves   map[string][]byte  // by game
+}
+
+// Profile returns the player's progress.
+func (s *Server) Profile(ctx context.Context) (p Profile, err error) {
+	err = s.asPlayer(ctx, http.MethodGet, "v1/me", nil, &p)
+	return p, err
+}
+
+// DeleteProfile deletes the player's progress on the server, and clears Token.
+func (s *Server) DeleteProfile(ctx context.Context) error {
+	err := s.call(ctx, http.MethodDelete, "v1/me", nil, nil)
+	if err == nil {
+		s.Token, s.SignedIn = "", false
+	}
+	return err
+}

@@ -1,0 +1,151 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+)
+
+// RoomOptions describe a room to create. The zero value is a private room of the server's first game.
+type RoomOptions struct {
+	Game     string
+	Public   bool // it shows in Server.Rooms
+	Seats    int  // 0: the game's number
+	Settings any  // sent as JSON; the game's Def.Room must accept them
+}
+
+// CreateRoom creates a room and returns the player's place in it. Others join with its Code.
+func (s *Server) CreateRoom(ctx context.Context, o RoomOptions) (Place, error) {
+	return s.place(ctx, "v1/rooms", map[string]any{"game": o.Game, "public": o.Public, "seats": o.Seats, "settings": o.Settings})
+}
+
+// JoinCode returns a place in the room with a code, as a player has typed or pasted it.
+func (s *Server) JoinCode(ctx context.Context, code string) (Place, error) {
+	return s.place(ctx, "v1/join", map[string]any{"code": code})
+}
+
+// Page selects a part of a list. The zero value is the first 20 items.
+type Page struct {
+	After string // the next of the previous page
+	Limit int    // up to 100
+}
+
+func (p Page) query() url.Values {
+	q := url.Values{"after": {p.After}}
+	if p.Limit != 0 {
+		q.Set("limit", strconv.Itoa(p.Limit))
+	}
+	return q
+}
+
+// Room is a public room with a free seat.
+type Room struct {
+	Code, Game     string
+	Host           string // name of the player who has been there longest
+	Players, Seats int
+	Settings       json.RawMessage
+}
+
+// Rooms lists the public rooms of a game, or with "" of all games. next is "" after the last page.
+func (s *Server) Rooms(ctx context.Context, game string, page Page) (rooms []Room, next string, err error) {
+	var answer struct {
+		Rooms []Room
+		Next  string
+	}
+	q := page.query()
+	q.Set("game", game)
+	err = s.asPlayer(ctx, http.MethodGet, "v1/rooms?"+q.Encode(), nil, &answer)
+	return answer.Rooms, answer.Next, err
+}
+
+// OwnMatch is a match in which the player has a seat. Server.Join leads back to it.
+type OwnMatch struct {
+	Match          string `json:"match_id"`
+	Code           string // if it is a room
+	Game           string
+	Players, Seats int
+}
+
+// Matches lists the matches in which the player has a seat.
+func (s *Server) Matches(ctx context.Context) ([]OwnMatch, error) {
+	var answer struct{ Matches []OwnMatch }
+	err := s.asPlayer(ctx, http.MethodGet, "v1/me/matches", nil, &answer)
+	return answer.Matches, err
+}
+
+// QueueOptions are for Server.Queue.
+type QueueOptions struct {
+	Party   string             // code of a room that the player is in; each of its players must call Queue with it
+	Latency map[string]float64 // round-trip time to each region, in ms; nil: any region
+	Status  func(QueueStatus)  // called on the goroutine of Queue while the player waits; may be nil
+}
+
+// QueueStatus says why a player waits.
+type QueueStatus struct {
+	State  string  // gathering (the party is not ready) or waiting
+	Text   string  // may be shown
+	Waited float64 `json:"waited_s"` // seconds
+}
+
+const (
+	queuePause    = 500 * time.Millisecond // between the requests of a party that gathers, and after a failure
+	queuePatience = time.Minute            // for a server that fails
+)
+
+// Queue waits in a queue until it has a place. When ctx ends, it leaves the queue. A ticket that expires is a
+// *ServerError of type "ticket-expired".
+func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
+	body := map[string]any{"queue": queue, "name": s.Name, "party": o.Party, "latency_ms": o.Latency}
+	ticket, wait, reached := "", "0s", time.Now()
+	for ctx.Err() == nil {
+		var t struct {
+			QueueStatus
+			ID    string `json:"ticket_id"`
+			Place *placeAnswer
+		}
+		var err error
+		if ticket == "" { // not cancelled, because only its answer names the ticket to give up
+			err = s.asPlayer(context.WithoutCancel(ctx), http.MethodPost, "v1/queue", body, &t)
+			ticket = t.ID
+		} else {
+			err = s.asPlayer(ctx, http.MethodGet, "v1/queue/"+ticket+"?wait="+wait, nil, &t)
+			wait = "3s"
+		}
+		refused, _ := errors.AsType[*ServerError](err)
+		switch {
+		case refused != nil && refused.Retry == 0, err != nil && time.Since(reached) > queuePatience:
+			return Place{}, err
+		case t.Place != nil:
+			return s.take(*t.Place), nil
+		case t.State == "expired":
+			return Place{}, &ServerError{Status: http.StatusGone, Type: "ticket-expired", Detail: t.Text}
+		case err == nil:
+			if reached = time.Now(); o.Status != nil {
+				o.Status(t.QueueStatus)
+			}
+		}
+		if err != nil || ticket == "" {
+			select {
+			case <-ctx.Done():
+			case <-time.After(queuePause):
+			}
+		}
+	}
+	s.leaveQueue(context.WithoutCancel(ctx), ticket, o.Party)
+	return Place{}, ctx.Err()
+}
+
+// leaveQueue may fail: the server cancels a ticket that nobody asks about.
+func (s *Server) leaveQueue(ctx context.Context, ticket, party string) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if ticket != "" {
+		_ = s.call(ctx, http.MethodDelete, "v1/queue/"+ticket, nil, nil)
+	} else if party != "" {
+		_ = s.call(ctx, http.MethodDelete, "v1/parties/"+url.PathEscape(party), nil, nil)
+	}
+}

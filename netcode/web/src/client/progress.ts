@@ -1,0 +1,59 @@
+// Leaderboards and a player's progress, and how they are read from the server's JSON.
+
+export interface PageOptions {
+  /** The next of the previous page. */
+  after?: string | undefined;
+  /** Up to 100; 20 by default. */
+  limit?: number;
+  signal?: AbortSignal;
+}
+
+export interface BoardEntry {
+  /** From 1; 0 for the player's own entry beyond rank 10,000. */
+  readonly rank: number;
+  readonly playerId: string;
+  /** Chosen by the player: show it as text, never as HTML. */
+  readonly name: string;
+  readonly points: number;
+  /** How many rounds have counted. */
+  readonly rounds: number;
+}
+
+export interface Board {
+  readonly entries: readonly BoardEntry[];
+  /** The player's own entry, if they have one. */
+  readonly me: BoardEntry | undefined;
+  /** Undefined after the last page. */
+  readonly next: string | undefined;
+}
+
+export interface Profile {
+  readonly playerId: string;
+  readonly name: string;
+  /** False for a guest. */
+  readonly account: boolean;
+  /** By board. */
+  readonly scores: Readonly<Record<string, number>>;
+  /** By queue. */
+  readonly ratings: Readonly<Record<string, number>>;
+  /** By game. */
+  readonly saves: Readonly<Record<string, Uint8Array>>;
+}
+
+type Sent<T> = Omit<T, 'playerId' | 'saves'> & { player_id: string };
+
+export function readBoard(b: { entries: Sent<BoardEntry>[]; me?: Sent<BoardEntry>; next?: string }): Board {
+  const entry = ({ player_id: playerId, ...rest }: Sent<BoardEntry>) => ({ ...rest, playerId });
+  return { entries: b.entries.map(entry), me: b.me && entry(b.me), next: b.next };
+}
+
+export function readProfile({ player_id: playerId, ...p }: Sent<Profile> & { saves: Record<string, string> }): Profile {
+  const bytes = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
+  return { ...p, playerId, saves: Object.fromEntries(Object.entries(p.saves).map(([game, s]) => [game, bytes(s)])) };
+}
+
+/** A query string of the values that are set. */
+export function query(values: Record<string, string | number | undefined>): string {
+  const set = Object.entries(values).filter(([, v]) => v);
+  return set.length > 0 ? `?${new URLSearchParams(set.map(([name, v]) => [name, String(v)]))}` : '';
+}

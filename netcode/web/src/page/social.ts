@@ -1,0 +1,128 @@
+// Rooms, the ranked queue and the leaderboard, on a server that opens that queue to players.
+
+import type { BoardEntry, Place, Room, Server } from '../index.js';
+
+const QUEUE = 'ranked';
+/** How often the lists are read while they are visible, ms. */
+const REFRESH_MS = 3000;
+const LINES = 5;
+
+/** What the rest of the page does for this part. */
+export interface Game {
+  name(): string;
+  /** Leaves the current match, if any, and plays this one. */
+  play(place: Place): void;
+}
+
+const byId = <T extends HTMLElement>(id: string) => document.getElementById(id) as T;
+
+/** Strings become text nodes, so names are never read as HTML. */
+function element(tag: string, ...children: (Node | string)[]): HTMLElement {
+  const e = document.createElement(tag);
+  e.append(...children);
+  return e;
+}
+
+export class Social {
+  private offered = false;
+  private party: string | undefined;
+  private waiting: AbortController | undefined;
+  private readonly shown = new Map<string, string>();
+
+  constructor(
+    private readonly server: Server,
+    private readonly game: Game,
+  ) {
+    byId('create').addEventListener('click', () => {
+      const listed = byId<HTMLInputElement>('listed').checked;
+      void this.enter(server.createRoom({ game: 'arena', name: game.name(), public: listed }));
+    });
+    byId('by-code').addEventListener('submit', (e) => {
+      e.preventDefault();
+      this.join(byId<HTMLInputElement>('code').value);
+    });
+    byId('ranked').addEventListener('click', () => void this.toggleQueue(undefined));
+    byId('party').addEventListener('click', () => void this.toggleQueue(this.party));
+    void this.offer().catch(() => undefined); // a replay has no such calls
+  }
+
+  /** The player has entered a match, or with undefined has left it. */
+  moved(place: Place | undefined): void {
+    this.waiting?.abort();
+    this.party = place?.code;
+    byId('room').hidden = !this.offered || !this.party;
+    byId('room-code').textContent = this.party ?? '';
+  }
+
+  private async offer(): Promise<void> {
+    const { queues, rooms, progress } = await this.server.features();
+    if (!queues.includes(QUEUE)) return;
+    this.offered = true;
+    byId('social').hidden = false;
+    byId('room').hidden = !this.party;
+    byId('room-actions').hidden = byId('rooms-part').hidden = !rooms;
+    byId('board-part').hidden = !progress;
+    for (;;) {
+      if (document.body.dataset['state'] !== 'playing' && !document.hidden) {
+        await Promise.allSettled([rooms && this.showRooms(), progress && this.showBoard()]);
+      }
+      await new Promise((done) => setTimeout(done, REFRESH_MS));
+    }
+  }
+
+  private async showRooms(): Promise<void> {
+    const { rooms } = await this.server.rooms({ game: 'arena', limit: LINES });
+    this.list('rooms', rooms, 'No public rooms', (room: Room) => {
+      const join = element('button', 'Join');
+      join.addEventListener('click', () => this.join(room.code));
+      return element('li', element('span', room.host), element('small', `${room.players}/${room.seats}`), join);
+    });
+  }
+
+  private async showBoard(): Promise<void> {
+    const { entries, me } = await this.server.board(`rating:${QUEUE}`, { limit: LINES });
+    const lines = me && !entries.some((e) => e.playerId === me.playerId) ? [...entries, me] : entries;
+    this.list('board', lines, 'No ranked games yet', (e: BoardEntry) => {
+      const line = element('li', element('small', String(e.rank || '–')), element('span', e.name), element('b', String(e.points)));
+      line.classList.toggle('me', e.playerId === me?.playerId);
+      return line;
+    });
+  }
+
+  /** Replaces a list only if it has changed, so that its buttons keep the focus. */
+  private list<T>(id: string, items: readonly T[], empty: string, line: (item: T) => HTMLElement): void {
+    if (this.shown.get(id) === JSON.stringify(items)) return;
+    this.shown.set(id, JSON.stringify(items));
+    byId(id).replaceChildren(...(items.length > 0 ? items.map(line) : [element('li', element('small', empty))]));
+  }
+
+  private join(code: string): void {
+    void this.enter(this.server.join({ code, name: this.game.name() }));
+  }
+
+  private async toggleQueue(party: string | undefined): Promise<void> {
+    if (this.waiting) return this.waiting.abort();
+    const button = byId(party ? 'party' : 'ranked');
+    const label = button.textContent;
+    button.textContent = 'Cancel';
+    button.blur(); // the space bar fires
+    this.waiting = new AbortController();
+    const { signal } = this.waiting;
+    await this.enter(this.server.queue(QUEUE, { name: this.game.name(), party, signal, onStatus: (s) => this.say(`${s.text}…`) }));
+    this.waiting = undefined;
+    button.textContent = label;
+  }
+
+  private async enter(request: Promise<Place>): Promise<void> {
+    try {
+      this.game.play(await request);
+      this.say('');
+    } catch (err) {
+      this.say(err instanceof Error && err.name !== 'AbortError' ? err.message : '');
+    }
+  }
+
+  private say(text: string): void {
+    byId('social-status').textContent = byId('room-status').textContent = text.charAt(0).toUpperCase() + text.slice(1);
+  }
+}

@@ -1,4 +1,154 @@
 // Types of the Overtime client. Made from netcode/web/src.
+/** A player who has signed in. */
+interface Account {
+    readonly playerId: string;
+    readonly name: string;
+}
+interface SignInOptions {
+    /** Name to show; by default the one from the provider, or the guest's. */
+    name?: string;
+    /** Whether the guest's progress moves to an account that has none; true by default. Ask on a shared device. */
+    keepProgress?: boolean;
+    signal?: AbortSignal;
+}
+interface Features {
+    readonly guests: boolean;
+    readonly rooms: boolean;
+    /** Whether leaderboards, ratings and saves are stored. */
+    readonly progress: boolean;
+    readonly queues: readonly string[];
+    /** For signIn. */
+    readonly providers: readonly string[];
+}
+interface PageOptions {
+    /** The next of the previous page. */
+    after?: string | undefined;
+    /** Up to 100; 20 by default. */
+    limit?: number;
+    signal?: AbortSignal;
+}
+interface BoardEntry {
+    /** From 1; 0 for the player's own entry beyond rank 10,000. */
+    readonly rank: number;
+    readonly playerId: string;
+    /** Chosen by the player: show it as text, never as HTML. */
+    readonly name: string;
+    readonly points: number;
+    /** How many rounds have counted. */
+    readonly rounds: number;
+}
+interface Board {
+    readonly entries: readonly BoardEntry[];
+    /** The player's own entry, if they have one. */
+    readonly me: BoardEntry | undefined;
+    /** Undefined after the last page. */
+    readonly next: string | undefined;
+}
+interface Profile {
+    readonly playerId: string;
+    readonly name: string;
+    /** False for a guest. */
+    readonly account: boolean;
+    /** By board. */
+    readonly scores: Readonly<Record<string, number>>;
+    /** By queue. */
+    readonly ratings: Readonly<Record<string, number>>;
+    /** By game. */
+    readonly saves: Readonly<Record<string, Uint8Array>>;
+}
+/** The part of fetch that is used. */
+type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
+/** What a server refused, or that it did not answer. */
+declare class ServerError extends Error {
+    /** HTTP status; 0: there was no answer. */
+    readonly status: number;
+    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
+    readonly type: string;
+    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
+    readonly retryMs: number;
+    readonly name = "ServerError";
+    constructor(
+    /** In words that a page may show. */
+    message: string, 
+    /** HTTP status; 0: there was no answer. */
+    status: number, 
+    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
+    type: string, 
+    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
+    retryMs: number);
+}
+interface Call {
+    /** By default POST with a body, and GET without. */
+    method?: string;
+    /** Sent as JSON, with POST. */
+    body?: object;
+    /** A guest's token. */
+    token?: string | undefined;
+    signal?: AbortSignal | undefined;
+}
+/** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. */
+declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
+interface RoomOptions {
+    /** Which game; the server's first by default. */
+    game?: string;
+    /** The player's name. */
+    name?: string;
+    /** Whether the room shows in Server.rooms. */
+    public?: boolean;
+    /** At most the game's own number, which is the default. */
+    seats?: number;
+    /** Sent as JSON; the game's Def.Room must accept them. */
+    settings?: unknown;
+    signal?: AbortSignal;
+}
+interface JoinCodeOptions {
+    /** A room's code or invite link, as the player typed or pasted it. */
+    code: string;
+    /** Name to show. */
+    name?: string;
+    signal?: AbortSignal;
+}
+/** A public room with a free seat. */
+interface Room {
+    readonly code: string;
+    readonly game: string;
+    /** Name of the player who has been there longest: show it as text, never as HTML. */
+    readonly host: string;
+    readonly players: number;
+    readonly seats: number;
+    readonly settings?: unknown;
+}
+interface RoomPage {
+    readonly rooms: readonly Room[];
+    /** Absent after the last page. */
+    readonly next?: string;
+}
+/** A match in which the player has a seat; join({ match }) leads back to it. */
+interface OwnMatch {
+    readonly match: string;
+    /** If it is a room. */
+    readonly code?: string;
+    readonly game: string;
+    readonly players: number;
+    readonly seats: number;
+}
+interface QueueStatus {
+    /** gathering: not all of the party are ready. */
+    readonly state: 'gathering' | 'waiting';
+    /** Why the player waits. It may contain other players' names. */
+    readonly text: string;
+    readonly waitedMs: number;
+}
+interface QueueOptions {
+    /** Name to show. */
+    name?: string;
+    /** Code of a room that the player is in. Each of its players must call queue with it. */
+    party?: string | undefined;
+    /** Round-trip time to each region, ms; any region by default. */
+    latency?: Readonly<Record<string, number>>;
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
 interface BackoffOptions {
     /** Ceiling of the first wait in ms; 250 by default. */
     firstMs?: number;
@@ -150,8 +300,6 @@ type Action = 'resume' | 'backoff' | 'move' | 'retry' | 'lobby' | 'stop';
 declare function actionFor(code: number): Action;
 /** The code's meaning in a few plain words. */
 declare function closeText(code: number): string;
-/** The part of fetch that is used. */
-type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
 /** The part of a WebSocket that the client uses; the browser's and that of the package ws both have it. */
 interface SocketLike {
     binaryType: string;
@@ -443,34 +591,6 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     cut(): void;
     stats(): Stats;
 }
-/** What a server refused, or that it did not answer. */
-declare class ServerError extends Error {
-    /** HTTP status; 0: there was no answer. */
-    readonly status: number;
-    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
-    readonly type: string;
-    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
-    readonly retryMs: number;
-    readonly name = "ServerError";
-    constructor(
-    /** In words that a page may show. */
-    message: string, 
-    /** HTTP status; 0: there was no answer. */
-    status: number, 
-    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
-    type: string, 
-    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
-    retryMs: number);
-}
-interface Call {
-    /** Sent as JSON, with POST. */
-    body?: object;
-    /** A guest's token. */
-    token?: string | undefined;
-    signal?: AbortSignal | undefined;
-}
-/** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. */
-declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
 /** The part of localStorage and sessionStorage that is used. */
 interface Store {
     getItem(key: string): string | null;
@@ -528,6 +648,8 @@ interface Place extends Options {
     readonly matchId: string;
     /** Invites others into this match: the page's address with the match in it; '' outside of a page. */
     readonly link: string;
+    /** What others type to join, if the match is a room. */
+    readonly code?: string;
 }
 /** All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. */
 declare class Server {
@@ -541,8 +663,34 @@ declare class Server {
     enter(o?: PlayOptions): Promise<Place>;
     /** A place in a match that has room, or in a new one. */
     quickplay(o?: PlayOptions): Promise<Place>;
-    /** A place in a match that quickplay made, or in which the player has a seat. */
-    join(o: JoinOptions): Promise<Place>;
+    /** A place in a room, in a match that quickplay made, or in one in which the player has a seat. */
+    join(o: JoinOptions | JoinCodeOptions): Promise<Place>;
+    /** Creates a room and returns the player's place in it, which has the code and the link for others. */
+    createRoom(o?: RoomOptions): Promise<Place>;
+    /** A page of the public rooms that have a free seat. */
+    rooms(o?: PageOptions & {
+        game?: string;
+    }): Promise<RoomPage>;
+    /** The matches in which the player has a seat. */
+    matches(): Promise<OwnMatch[]>;
+    /** Waits in a queue until it has a place. Aborting the signal leaves the queue. */
+    queue(queue: string, o?: QueueOptions): Promise<Place>;
+    /** What the server offers. */
+    features(): Promise<Features>;
+    /** Who has signed in here, if anybody. */
+    get account(): Account | undefined;
+    /** Signs in with a provider's token. kept says whether the guest's progress now belongs to the account. */
+    signIn(provider: string, token: string, o?: SignInOptions): Promise<Account & {
+        kept: boolean;
+    }>;
+    /** Forgets the account and its seat; the player is a guest again. */
+    signOut(): void;
+    /** A page of a leaderboard, and the player's own entry. */
+    board(name: string, o?: PageOptions): Promise<Board>;
+    /** The player's scores, ratings and saves. */
+    profile(): Promise<Profile>;
+    /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
+    deleteProfile(): Promise<void>;
     /**
      * A place from a handler of the game's own (Config.Handler), which answers a POST to this path with what Node.Place returned. The same player asks
      * every time, so that they have the same seat after a reload.
@@ -645,4 +793,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type JoinOptions, type Place, type PlayOptions, Server, type ServerOptions, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };
+export { type Account, type Features, type SignInOptions, type Board, type BoardEntry, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type JoinOptions, type Place, type PlayOptions, Server, type ServerOptions, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };

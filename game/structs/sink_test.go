@@ -45,7 +45,8 @@ type scalars struct {
 	F64     float64    `show:"all"`
 	Text    string     `show:"all" json:"label"`
 	Corners [4]float64 `show:"all"` // with these, the root needs a second row
-	private int32      `show:"all"`
+	//lint:ignore U1000 it is set through reflection
+	private int32 `show:"all"`
 }
 
 type body struct {

@@ -15,12 +15,13 @@ const (
 	hz          = 10
 	diceEach    = 3
 	turnSeconds = 30
+	botSeconds  = 2 // that a bot thinks
 )
 
 // Match is the complete state of a running match. Clients receive the fields that have a show tag.
 type Match struct {
 	Players []Player `show:"all"`
-	Turn    uint32   `show:"all"` // number of the player whose turn it is; 0 before the start
+	Turn    uint32   `show:"all"` // number of the player whose turn it is; 0 before the start and after the end
 	Bid     *Bid     `show:"all"` // the highest so far
 	Last    *Reveal  `show:"all"` // what the last doubt revealed
 	Seconds uint32   `show:"all"` // left for this turn
@@ -32,6 +33,7 @@ type Player struct {
 	Name   string  `show:"all"`
 	Count  int32   `show:"all"` // of dice
 	Dice   []int32 `show:"own"` // never sent to anybody else
+	Left   bool    // the server plays for them
 }
 
 type Bid struct {
@@ -82,13 +84,11 @@ func (m *Match) join(_ *structs.Tick, p game.Player) {
 }
 
 func (m *Match) leave(t *structs.Tick, number uint32) {
-	switch p := m.player(number); {
-	case m.Turn == 0:
+	if m.Turn == 0 {
 		m.Players = slices.DeleteFunc(m.Players, func(p Player) bool { return p.Number == number })
-	case p != nil && p.Count > 0:
-		t.Send(game.All, Notice{p.Name + " has left."})
-		p.Count = 0
-		m.roll(t, number)
+	} else if p := m.player(number); p != nil {
+		p.Left = true
+		t.Send(game.All, Notice{p.Name + " has left. The server plays for them."})
 	}
 }
 
@@ -141,15 +141,15 @@ func (m *Match) doubt(t *structs.Tick, from uint32, _ struct{}) error {
 	return nil
 }
 
-// step runs once per tick. It moves for a player who takes too long.
+// step runs once per tick. It moves for a player who has left or takes too long.
 func (m *Match) step(t *structs.Tick) {
 	if m.Turn == 0 {
 		return
 	}
-	if t.N >= m.Due {
-		t.Send(game.Own(m.Turn), Notice{"You ran out of time."})
-		if m.doubt(t, m.Turn, struct{}{}) != nil {
-			_ = m.bid(t, m.Turn, Raise{Count: 1, Face: 1}) // the lowest opening bid is always valid
+	if p := m.player(m.Turn); t.N >= m.Due || p.Left && m.Due-t.N < (turnSeconds-botSeconds)*hz {
+		t.Send(game.Own(p.Number), Notice{"You ran out of time."})
+		if raise, ok := m.suggest(p); !ok || m.bid(t, p.Number, raise) != nil {
+			_ = m.doubt(t, p.Number, struct{}{}) // it cannot fail: without a bid, there is always a raise
 		}
 	}
 	m.Seconds = (m.Due - t.N + hz - 1) / hz
@@ -168,6 +168,7 @@ func (m *Match) roll(t *structs.Tick, after uint32) {
 	m.passTurn(t, after)
 	if next := m.player(m.Turn); next.Count == m.diceOnTable() {
 		t.Finish(Result{Winner: next.Number, Name: next.Name})
+		m.Turn = 0
 	}
 }
 
@@ -185,21 +186,27 @@ func (m *Match) passTurn(t *structs.Tick, after uint32) {
 // think plays for a bot. Here, m has only what that player can see.
 func (m *Match) think(b *structs.Bot) {
 	me := m.player(b.Player)
-	if m.Turn != b.Player || len(me.Dice) == 0 || m.Seconds > turnSeconds-2 {
+	if m.Turn != b.Player || len(me.Dice) == 0 || m.Seconds > turnSeconds-botSeconds {
 		return
 	}
-	expected := func(face int32) int32 { return countFace(me.Dice, face) + (m.diceOnTable()-me.Count+3)/6 }
-	raise := Raise{Count: 1, Face: me.Dice[0]}
-	if m.Bid != nil {
-		if raise.Count = m.Bid.Count; raise.Face <= m.Bid.Face {
-			raise.Count++
-		}
-	}
-	if m.Bid != nil && (m.Bid.Count > expected(m.Bid.Face) || raise.Count > m.diceOnTable()) {
-		b.Send("doubt", struct{}{})
-	} else {
+	if raise, ok := m.suggest(me); ok {
 		b.Send("bid", raise)
+	} else {
+		b.Send("doubt", struct{}{})
 	}
+}
+
+// suggest returns a bid for a player, or false if they should doubt. It looks only at that player's dice.
+func (m *Match) suggest(p *Player) (Raise, bool) {
+	raise := Raise{Count: 1, Face: p.Dice[0]}
+	if m.Bid == nil {
+		return raise, true
+	}
+	if raise.Count = m.Bid.Count; raise.Face <= m.Bid.Face {
+		raise.Count++
+	}
+	expected := countFace(p.Dice, m.Bid.Face) + (m.diceOnTable()-p.Count+3)/6
+	return raise, m.Bid.Count <= expected && raise.Count <= m.diceOnTable()
 }
 
 func (m *Match) player(number uint32) *Player {

@@ -20,7 +20,7 @@ func TestBotsPlayToTheEnd(t *testing.T) {
 	}
 	sim.Command(sim.Bots(3, 50), []byte("start"))
 	sim.Run(300 * hz)
-	if m := structs.State[Match](sim.Match); !sim.Finished || m.player(m.Turn).Count != m.diceOnTable() {
+	if m := structs.State[Match](sim.Match); !sim.Finished || m.diceOnTable() > diceEach {
 		t.Errorf("no winner after five minutes: %+v", m)
 	}
 }

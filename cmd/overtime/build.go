@@ -114,7 +114,7 @@ func predictionOverlay(c *server.Call, p *project.Project, packages []project.Pa
 	for _, pkg := range games {
 		name, err := b.Name(c.Context, &pkg)
 		if errors.Is(err, modules.ErrNoSee) {
-			fmt.Fprintf(c.Stderr, "%s: no client-side prediction: the match has no See method\n", pkg.ImportPath)
+			fmt.Fprintf(c.Stderr, "%s: no client-side prediction: nothing is tagged predict, and the match has no See method\n", pkg.ImportPath)
 			continue
 		}
 		var module map[string][]byte

@@ -17,6 +17,7 @@ const (
 	// Durations in ticks.
 	removeAfter  = 10 * second // of silence, a member is removed
 	replaceAfter = 15 * second // without a leader, most nodes replace the group
+	steadyFor    = 5 * second  // must the view be unchanged before a recovery, unless the case is clear
 	campaignWait = 2           // for the other voters to notice the leader's exit
 )
 
@@ -73,7 +74,9 @@ func (n *Node) reconcile() {
 	}
 	voters := n.self.Voters
 	voter := func(id string) bool { return slices.Contains(voters, id) }
-	if i := slices.IndexFunc(ready, voter); n.self.Leaving && i >= 0 {
+	// The group does not serve during a transfer, so the successor must have answered the last heartbeat.
+	successor := func(id string) bool { return voter(id) && id != n.cfg.ID && n.now-n.peers[id].heard <= heartbeatTick }
+	if i := slices.IndexFunc(ready, successor); n.self.Leaving && i >= 0 {
 		n.raft.TransferLeader(raftID(ready[i]))
 		return
 	}
@@ -189,6 +192,8 @@ func (n *Node) recovery() string {
 		if reachable > silent && (n.self.Bootstrap || n.anyPeer(func(_ string, r *report) bool { return r.Bootstrap })) {
 			return "there is no group yet"
 		}
+	case (silent > 0 || waited > 2*second) && n.now-n.unsteady < steadyFor:
+		// This node may be back from an absence in which the group has moved on to nodes that it is about to hear.
 	case (2*exited >= len(voters) || stillborn) && (here > missing || missing == 0) && reachable >= silent:
 		return "the missing voters have exited"
 	case waited > replaceAfter && reachable > silent: // non-voters count too, or both sides of a partition might recover

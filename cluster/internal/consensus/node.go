@@ -78,6 +78,7 @@ type Node struct {
 
 	peers    map[string]*peer
 	led      int64 // when a leader was last known
+	unsteady int64 // when a peer last became reachable, or was seen to exit
 	orphaned int64 // when the leader was found to have exited; 0 after the campaign that follows
 }
 

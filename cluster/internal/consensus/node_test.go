@@ -313,6 +313,32 @@ func TestFrozenNodeRejoins(t *testing.T) {
 	}
 }
 
+// Two nodes are cut off while the group moves on to a new node, and its old voters leave. They must not take those exits
+// for the end of the group when they are back, though they hear of them before they hear the new leader.
+func TestReturningNodesDoNotReplaceTheGroup(t *testing.T) {
+	s, old := seeded(t, 3)
+	a, b := s.add(), s.add()
+	s.run(time.Second)
+	next := s.add()
+	s.run(time.Second)
+	a.side, b.side = 1, 1
+	s.run(12 * time.Second)
+	for _, n := range old {
+		n.Leave()
+	}
+	s.run(20 * time.Second)
+	for _, n := range old {
+		s.kill(n, false)
+		a.proven[n.id], b.proven[n.id] = true, true
+	}
+	s.run(2 * time.Second)
+	if a.self.Group != next.self.Group {
+		t.Fatalf("the group was replaced%s", s.dump())
+	}
+	s.heal()
+	s.settle(10 * time.Second)
+}
+
 func TestLeaveWaitsForStalledSuccessor(t *testing.T) {
 	for _, c := range []struct{ nodes, leaving, added int }{{2, 1, 0}, {3, 2, 0}, {5, 3, 0}, {3, 3, 3}, {8, 5, 0}} {
 		t.Run(fmt.Sprintf("%+v", c), func(t *testing.T) {

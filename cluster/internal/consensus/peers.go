@@ -47,6 +47,9 @@ func (n *Node) SetView(v View) {
 		n.peer(id).alive = true
 	}
 	for _, id := range v.Exited {
+		if !n.exited(id) {
+			n.unsteady = n.now
+		}
 		n.markExited(id)
 	}
 }
@@ -204,6 +207,7 @@ func (n *Node) receiveReport(from string, r *report) {
 		}
 	}
 	if fresh {
+		n.unsteady = n.now
 		n.refresh()
 		n.Greet(from)
 	}

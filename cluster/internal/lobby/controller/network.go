@@ -24,8 +24,9 @@ const (
 )
 
 const (
-	// A node waits before it founds the first lobby: for the view that follows its join, and for longer if it has not met
-	// most of its seeds, which may be a cluster behind a partition as well as retired addresses.
+	// A node waits before it founds the first lobby: until its view has stopped growing, for longer if that is empty, and
+	// longer still if it has not met most of its seeds, which may be a cluster behind a partition or retired addresses.
+	settleWait   = 250 * time.Millisecond
 	viewWait     = time.Second
 	newcomerWait = 10 * time.Second
 
@@ -38,12 +39,14 @@ const (
 type network struct {
 	cfg    Config
 	joined time.Time // when this node found the cluster
+	grown  time.Time // when its view last grew
+	size   int       // of that view
 }
 
 func (n *network) View() (v consensus.View) {
 	p := n.cfg.Peers
-	old := false
-	for _, x := range p.View().Nodes {
+	nodes, old := p.View().Nodes, false
+	for _, x := range nodes {
 		switch status := p.Status(x.ID); {
 		case x.ID == p.ID():
 		case x.Meta.Wire < Wire:
@@ -60,13 +63,17 @@ func (n *network) View() (v consensus.View) {
 	if n.joined.IsZero() {
 		n.joined = time.Now()
 	}
+	if len(nodes) > n.size {
+		n.size, n.grown = len(nodes), time.Now()
+	}
 	switch waited := time.Since(n.joined); {
-	case old || !n.cfg.Seeds:
+	case !n.cfg.Seeds && len(nodes) <= 1:
 		v.Bootstrap = true
-	case p.Newcomer():
+	case time.Since(n.grown) < settleWait:
+	case p.Newcomer() && !old:
 		v.Bootstrap = waited >= newcomerWait
 	default:
-		v.Bootstrap = len(v.Alive) > 0 || waited >= viewWait
+		v.Bootstrap = len(nodes) > 1 || waited >= viewWait
 	}
 	return v
 }

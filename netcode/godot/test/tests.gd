@@ -2,6 +2,7 @@ extends SceneTree
 ## What "overtime conformance" cannot see from outside. It reads test data from the rest of the repository.
 
 const Movement := preload("../sample/movement.gd")
+const Outbox := preload("../addons/overtime/internal/outbox.gd")
 const Reader := preload("../addons/overtime/internal/reader.gd")
 const State := preload("../addons/overtime/internal/state.gd")
 
@@ -11,6 +12,7 @@ var _failures := 0
 func _initialize() -> void:
 	await process_frame
 	_test_damaged_frames()
+	_test_command_pacing()
 	_test_step_functions()
 	_test_generated_types()
 	await _test_bad_addresses()
@@ -56,6 +58,18 @@ func _test_damaged_frames() -> void:
 				results[state.apply(frame)] += 1
 	var both: bool = results[State.Applied.TICK] > 1000 and results[State.Applied.MALFORMED] > 1000
 	_check(both, "damaged frames are refused as malformed %s" % [results])
+
+
+func _test_command_pacing() -> void:
+	var outbox := Outbox.new()
+	var sent := 0
+	for frame: int in 2400:
+		outbox.add_command([1])
+		while outbox.is_command_due(frame / 240.0):
+			outbox.take_command(frame / 240.0)
+			sent += 1
+		outbox.acknowledge(0, sent)
+	_check(sent > 500 and sent < 560, "of one command per frame at 240 Hz, %d are sent in 10 s" % sent)
 
 
 func _test_step_functions() -> void:

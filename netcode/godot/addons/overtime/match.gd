@@ -41,10 +41,11 @@ const _Writer := preload("internal/writer.gd")
 const _Phase := OvertimeStatus.Phase
 const _Next := OvertimeStatus.Next
 
-const _PING_INTERVAL := 1.0 # seconds, as the next three
+const _PING_INTERVAL := 1.0 # seconds, as the next four
 const _PROBE_INTERVAL := 0.25
 const _KEYFRAME_INTERVAL := 1.0
 const _INPUT_AFTER_LOSS := 1.0 # the player moves on for as long as a failover takes
+const _ACK_DELAY := 0.04 # an acknowledgement waits for a sample to carry it
 const _ACK_FRAMES := 2
 const _MAX_MESSAGE_DATA := 1 << 16
 const _RUNNING := 1 # states in the row overtime.match
@@ -99,6 +100,7 @@ var _acked_message := 0
 var _unacked_frames := 0
 var _sampled_tick := 0
 var _now := 0.0
+var _acked_at := 0.0
 var _pinged_at := 0.0
 var _heard_at := 0.0
 var _frame_at := 0.0
@@ -368,12 +370,14 @@ func _flush() -> void:
 	if _now - _pinged_at >= (_PROBE_INTERVAL if _now - _heard_at > _PROBE_INTERVAL else _PING_INTERVAL):
 		_pinged_at = _now
 		_connection.send(_Writer.ping(_Clock.ping(_now)))
-	while _outbox.has_unsent_samples() or _unacked_frames >= _ACK_FRAMES or _acked_message != _last_message:
+	while (_outbox.has_unsent_samples() or _unacked_frames >= _ACK_FRAMES
+			or (_acked_message != _last_message and _now - _acked_at >= _ACK_DELAY)):
 		_connection.send(_outbox.take_samples(_state.tick(), _last_message))
 		_unacked_frames = 0
 		_acked_message = _last_message
-	while _outbox.has_unsent_commands():
-		_connection.send(_outbox.take_command())
+		_acked_at = _now
+	while _outbox.is_command_due(_now):
+		_connection.send(_outbox.take_command(_now))
 
 
 func _tell(phase: OvertimeStatus.Phase, next: OvertimeStatus.Next, text := "", code := 0) -> void:

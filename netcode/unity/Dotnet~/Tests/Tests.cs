@@ -69,6 +69,18 @@ void DamagedFramesAreRefused()
     Check(refused > 1000, $"{refused} damaged frames are refused as malformed");
 }
 
+void CommandsArePaced()
+{
+    var (outbox, writer, sent) = (new Outbox(), new Writer(), 0u);
+    for (int frame = 0; frame < 2400; frame++)
+    {
+        outbox.TryAdd(new byte[1024]);
+        while (!outbox.TakeCommand(writer, frame / 240.0).IsEmpty) sent++;
+        outbox.Acknowledge(0, sent);
+    }
+    Check(sent is > 140 and < 165, $"of one command of 1 KiB per frame at 240 Hz, {sent} are sent in 10 s");
+}
+
 void StepFunctionsAreChecked()
 {
     string starter = File.ReadAllText("netcode/conformance/testdata/starter-steps.json");
@@ -130,6 +142,7 @@ void HopelessConnectionEnds()
 
 DecodingAllocatesNothing();
 DamagedFramesAreRefused();
+CommandsArePaced();
 StepFunctionsAreChecked();
 await ServerReplacesExpiredGuest();
 HopelessConnectionEnds();

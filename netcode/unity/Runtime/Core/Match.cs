@@ -13,6 +13,7 @@ namespace Overtime
     {
         private const double PingInterval = 1, ProbeInterval = 0.25, KeyframeInterval = 1; // seconds
         private const double InputAfterLoss = 1; // seconds for which the player moves on, as a failover is that quick
+        private const double AckDelay = 0.04;    // seconds that an acknowledgement waits for a sample to carry it
         private const int AckFrames = 2;
         private const int Running = 1, Paused = 3; // states in the row overtime.match
 
@@ -28,7 +29,7 @@ namespace Overtime
         private Clock? clock;
         private int ackKind, matchKind, unackedFrames;
         private uint lastMessage, ackedMessage, sampledTick;
-        private double pingedAt, heardAt, frameAt, keyframeAskedAt;
+        private double ackedAt, pingedAt, heardAt, frameAt, keyframeAskedAt;
         private bool polling;
 
         /// <summary>Creates a client, which starts to connect at the first <see cref="Poll"/>.</summary>
@@ -133,7 +134,10 @@ namespace Overtime
         /// <summary>Sends a text, in UTF-8, as a command.</summary>
         public bool Command(string text) => Command(Encoding.UTF8.GetBytes(text));
 
-        /// <summary>Gives up the seat and ends the client. Without a connection the seat expires by itself.</summary>
+        /// <summary>
+        /// Gives up the seat and ends the client. Without a connection, or if the process exits at once, the seat
+        /// expires by itself.
+        /// </summary>
         public void Leave()
         {
             connection.Send(writer.Leave());
@@ -301,12 +305,13 @@ namespace Overtime
                 pingedAt = Now;
                 connection.Send(writer.Ping(Clock.Ping(Now)));
             }
-            while (Outbox.HasUnsentSamples || unackedFrames >= AckFrames || ackedMessage != lastMessage)
+            while (Outbox.HasUnsentSamples || unackedFrames >= AckFrames ||
+                (ackedMessage != lastMessage && Now - ackedAt >= AckDelay))
             {
                 connection.Send(Outbox.TakeSamples(writer, state!.Tick, lastMessage));
-                (unackedFrames, ackedMessage) = (0, lastMessage);
+                (unackedFrames, ackedMessage, ackedAt) = (0, lastMessage, Now);
             }
-            for (var next = Outbox.TakeCommand(writer); !next.IsEmpty; next = Outbox.TakeCommand(writer))
+            for (var next = Outbox.TakeCommand(writer, Now); !next.IsEmpty; next = Outbox.TakeCommand(writer, Now))
             {
                 connection.Send(next);
             }

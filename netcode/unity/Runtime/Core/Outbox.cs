@@ -20,10 +20,15 @@ namespace Overtime
     {
         private const int MaxSamples = 128, MaxCommands = 64;
 
+        // Commands are paced, so that the server's rate limits never close the connection.
+        private const double CommandsPerSecond = 50, CommandBytesPerSecond = 15_000, CommandOverhead = 16;
+        private const double BurstSeconds = 1;
+
         private readonly List<Sample> samples = new(MaxSamples);
         private readonly List<byte[]> commands = new();
         private uint answeredSample, answeredCommand;
         private int sentSamples, sentCommands; // how many of each list the current connection has sent
+        private double paidUntil;              // when the commands sent so far are within the rate
 
         /// <summary>The unanswered samples, oldest first.</summary>
         public List<Sample> Samples => samples;
@@ -81,12 +86,14 @@ namespace Overtime
             return writer.Samples(samples, sentSamples - count, count, ackTick, ackMessage);
         }
 
-        /// <summary>The next message with a command; empty if all are sent.</summary>
-        public ReadOnlySpan<byte> TakeCommand(Writer writer)
+        /// <summary>The next message with a command; empty if all are sent or the next has to wait.</summary>
+        public ReadOnlySpan<byte> TakeCommand(Writer writer, double now)
         {
-            if (sentCommands == commands.Count) return default;
-            sentCommands++;
-            return writer.Command(answeredCommand + (uint)sentCommands, commands[sentCommands - 1]);
+            if (sentCommands == commands.Count || paidUntil > now + BurstSeconds) return default;
+            byte[] command = commands[sentCommands++];
+            paidUntil = Math.Max(paidUntil, now) +
+                Math.Max(1 / CommandsPerSecond, (command.Length + CommandOverhead) / CommandBytesPerSecond);
+            return writer.Command(answeredCommand + (uint)sentCommands, command);
         }
     }
 }

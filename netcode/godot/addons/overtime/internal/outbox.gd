@@ -6,6 +6,11 @@ const Writer := preload("writer.gd")
 const MAX_SAMPLES := 128
 const MAX_COMMANDS := 64
 const SAMPLES_PER_MESSAGE := 32
+# Commands are paced, so that the server's rate limits never close the connection.
+const COMMANDS_PER_SECOND := 50.0
+const COMMAND_BYTES_PER_SECOND := 15000.0
+const COMMAND_OVERHEAD := 16
+const BURST_SECONDS := 1.0
 
 ## The unanswered samples, oldest first.
 var samples: Array[Sample] = []
@@ -17,6 +22,7 @@ var _answered_sample := 0
 var _answered_command := 0
 var _sent_samples := 0 # how many of each list the current connection has sent
 var _sent_commands := 0
+var _paid_until := 0.0 # when the commands sent so far are within the rate
 
 
 ## Queues a sample. It is dropped if the server has long stopped answering.
@@ -77,8 +83,8 @@ func has_unsent_samples() -> bool:
 	return _sent_samples < samples.size()
 
 
-func has_unsent_commands() -> bool:
-	return _sent_commands < _commands.size()
+func is_command_due(now: float) -> bool:
+	return _sent_commands < _commands.size() and _paid_until <= now + BURST_SECONDS
 
 
 ## The next message with samples, possibly none, and acknowledgements.
@@ -91,9 +97,12 @@ func take_samples(ack_tick: int, ack_message: int) -> PackedByteArray:
 	return Writer.samples(count, encoded, ack_tick, ack_message)
 
 
-func take_command() -> PackedByteArray:
+func take_command(now: float) -> PackedByteArray:
+	var content := _commands[_sent_commands]
+	var cost := maxf(1 / COMMANDS_PER_SECOND, (content.size() + COMMAND_OVERHEAD) / COMMAND_BYTES_PER_SECOND)
+	_paid_until = maxf(_paid_until, now) + cost
 	_sent_commands += 1
-	return Writer.command(_answered_command + _sent_commands, _commands[_sent_commands - 1])
+	return Writer.command(_answered_command + _sent_commands, content)
 
 
 class Sample:

@@ -8,7 +8,8 @@ import (
 )
 
 func TestWriteSteps(t *testing.T) {
-	steps, err := gametest.Steps(Game(), "player", "x", "y")
+	// The names of the kind and its fields are those in the output of overtime types --lang csharp.
+	steps, err := gametest.Steps(Game(), "state/players[]", "x:10", "y:10")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ var _autopilot := "autopilot" in OS.get_cmdline_user_args()
 var _result := ""
 
 @onready var _game: OvertimeMatch = $OvertimeMatch
-@onready var _players := Mygame.PlayerRow.rows(_game)
-@onready var _coins := Mygame.CoinRow.rows(_game)
+@onready var _players := Mygame.PlayersRow.rows(_game)
+@onready var _coins := Mygame.CoinsRow.rows(_game)
 
 
 func _ready() -> void:
@@ -30,9 +30,9 @@ func _process(_delta: float) -> void:
 
 
 func _draw() -> void:
-	for coin: Mygame.CoinRow in _coins.all():
+	for coin: Mygame.CoinsRow in _coins.all():
 		draw_circle(Vector2(coin.x, coin.y), 10, Color.GOLD)
-	for player: Mygame.PlayerRow in _players.all():
+	for player: Mygame.PlayersRow in _players.all():
 		var color := Color.TOMATO if _is_mine(player) else Color.SKY_BLUE
 		draw_circle(Vector2(player.x, player.y), 20, color)
 		_write(Vector2(player.x + 20, player.y - 20), "%s: %d" % [_name_of(player), player.points], color)
@@ -43,14 +43,14 @@ func _write(at: Vector2, text: String, color: Color) -> void:
 	draw_string(ThemeDB.fallback_font, at, text, HORIZONTAL_ALIGNMENT_LEFT, -1, 28, color)
 
 
-func _name_of(player: Mygame.PlayerRow) -> String:
+func _name_of(player: Mygame.PlayersRow) -> String:
 	for member: OvertimeMember in _game.roster:
 		if member.number == player.number:
 			return member.name
 	return ""
 
 
-func _is_mine(player: Mygame.PlayerRow) -> bool:
+func _is_mine(player: Mygame.PlayersRow) -> bool:
 	return player.number == _game.player
 
 
@@ -60,8 +60,8 @@ func _steer() -> OvertimeControls:
 
 func _chase() -> OvertimeControls:
 	var way := Vector2.INF
-	for me: Mygame.PlayerRow in _players.all().filter(_is_mine):
-		for coin: Mygame.CoinRow in _coins.latest():
+	for me: Mygame.PlayersRow in _players.all().filter(_is_mine):
+		for coin: Mygame.CoinsRow in _coins.latest():
 			var to_coin := Vector2(coin.x - me.x, coin.y - me.y)
 			way = to_coin if to_coin.length() < way.length() else way
 	return OvertimeControls.stick(way / 20 if way.is_finite() else Vector2.ZERO)

@@ -5,6 +5,6 @@ const SIDE := 1000
 const SPEED := 10
 
 
-static func step(player: Mygame.PlayerRow, _before: Mygame.PlayerRow, controls: OvertimeControls) -> void:
-	player.x = clampf(player.x + int(controls.axes.x * SPEED / 32767.0), 0, SIDE)
-	player.y = clampf(player.y + int(controls.axes.y * SPEED / 32767.0), 0, SIDE)
+static func step(player: Mygame.PlayersRow, _before: Mygame.PlayersRow, controls: OvertimeControls) -> void:
+	player.x = clampf(player.x + controls.axes.x / 32767.0 * SPEED, 0, SIDE)
+	player.y = clampf(player.y + controls.axes.y / 32767.0 * SPEED, 0, SIDE)

@@ -9,44 +9,78 @@ extends RefCounted
 const GAME_NAME := "mygame"
 
 
-## A row of the kind "player".
-class PlayerRow extends OvertimeRow:
-	## From 0 to 1023, interpolated.
-	var x: float:
-		get: return get_number(&"x")
-		set(_new): set_number(&"x", _new)
-	## From 0 to 1023, interpolated.
-	var y: float:
-		get: return get_number(&"y")
-		set(_new): set_number(&"y", _new)
-	## From 0 to 2147483647.
+## Encodes the game's input, for [member OvertimeMatch.controls].
+static func input(x := 0.0, y := 0.0) -> OvertimeControls:
+	return OvertimeControls.new(Vector4i(OvertimeControls.axis(x), OvertimeControls.axis(y), 0, 0), 0)
+
+
+## A row of the kind "state/players[]".
+class PlayersRow extends OvertimeRow:
+	## Identifies the element in all of its rows.
+	var key: int:
+		get: return id & 0x3ffffff
+	## A slice is sorted by this, then by key. In an array it is the index.
+	var order: int:
+		get: return int(get_number(&"$at"))
+		set(_new): set_number(&"$at", _new)
+	## From 0 to 4294967295.
 	var number: int:
 		get: return int(get_number(&"number"))
 		set(_new): set_number(&"number", _new)
-	## From 0 to 65535.
+	## In steps of 1/10.
+	var x: float:
+		get: return get_number(&"x:10") / 10
+		set(_new): set_number(&"x:10", roundf(_new * 10))
+	## In steps of 1/10.
+	var y: float:
+		get: return get_number(&"y:10") / 10
+		set(_new): set_number(&"y:10", roundf(_new * 10))
+	## From -2147483648 to 2147483647.
 	var points: int:
 		get: return int(get_number(&"points"))
 		set(_new): set_number(&"points", _new)
 
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
-		return _game.rows("player", PlayerRow)
+		return _game.rows("state/players[]", PlayersRow)
 
 
-## A row of the kind "coin".
-class CoinRow extends OvertimeRow:
-	## From 0 to 1023.
-	var x: int:
-		get: return int(get_number(&"x"))
-		set(_new): set_number(&"x", _new)
-	## From 0 to 1023.
-	var y: int:
-		get: return int(get_number(&"y"))
-		set(_new): set_number(&"y", _new)
+## A row of the kind "state".
+class StateRow extends OvertimeRow:
+	## Identifies the element in all of its rows.
+	var key: int:
+		get: return id & 0x3ffffff
 
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
-		return _game.rows("coin", CoinRow)
+		return _game.rows("state", StateRow)
+
+
+## A row of the kind "state/coins[]".
+class CoinsRow extends OvertimeRow:
+	## Identifies the element in all of its rows.
+	var key: int:
+		get: return id & 0x3ffffff
+	## A slice is sorted by this, then by key. In an array it is the index.
+	var order: int:
+		get: return int(get_number(&"$at"))
+		set(_new): set_number(&"$at", _new)
+	## From 0 to 4294967295.
+	var id_: int:
+		get: return int(get_number(&"id:"))
+		set(_new): set_number(&"id:", _new)
+	## In steps of 1/1.
+	var x: float:
+		get: return get_number(&"x:1") / 1
+		set(_new): set_number(&"x:1", roundf(_new * 1))
+	## In steps of 1/1.
+	var y: float:
+		get: return get_number(&"y:1") / 1
+		set(_new): set_number(&"y:1", roundf(_new * 1))
+
+	## Returns these rows of a match.
+	static func rows(_game: OvertimeMatch) -> OvertimeRows:
+		return _game.rows("state/coins[]", CoinsRow)
 
 
 ## A row of the kind "overtime.match".

@@ -74,15 +74,15 @@ func _test_command_pacing() -> void:
 
 func _test_step_functions() -> void:
 	var steps := _read("netcode/conformance/testdata/starter-steps.json")
-	var mistake := OvertimeStepVectors.check(steps, Movement.step, Mygame.PlayerRow)
+	var mistake := OvertimeStepVectors.check(steps, Movement.step, Mygame.PlayersRow)
 	_check(mistake == "", "the sample moves as the starter game does " + mistake)
-	mistake = OvertimeStepVectors.check(steps, _step_without_walls, Mygame.PlayerRow)
+	mistake = OvertimeStepVectors.check(steps, _step_without_walls, Mygame.PlayersRow)
 	_check(mistake.begins_with("step"), "a step function without walls is found out: " + mistake)
 
 
-func _step_without_walls(player: Mygame.PlayerRow, _before: OvertimeRow, controls: OvertimeControls) -> void:
-	player.x += int(controls.axes.x * 10 / 32767.0)
-	player.y += int(controls.axes.y * 10 / 32767.0)
+func _step_without_walls(player: Mygame.PlayersRow, _before: OvertimeRow, controls: OvertimeControls) -> void:
+	player.x += controls.axes.x / 32767.0 * 10
+	player.y += controls.axes.y / 32767.0 * 10
 
 
 func _test_generated_types() -> void:

@@ -148,7 +148,7 @@ func play(url: String, token: String, resume := "") -> void:
 
 
 ## Returns the rows of a kind. [param type] is the subclass of [OvertimeRow] to create for them. A kind that the match
-## does not have is empty.
+## does not have is empty and causes a warning.
 func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 	var key := [kind, type]
 	if key not in _rows:

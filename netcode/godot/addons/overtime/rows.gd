@@ -72,6 +72,9 @@ func _bind(welcome: OvertimeWelcome, newest: _Scene) -> void:
 	var gone := _known.values()
 	_kind_index = welcome.find_kind(_name)
 	_kind = welcome.kinds[_kind_index] if _kind_index >= 0 else null
+	if _kind == null:
+		var kinds := ", ".join(welcome.kinds.map(func(k: OvertimeKind) -> String: return k.name))
+		push_warning("overtime: the game has no kind %s, only %s; are the generated types outdated?" % [_name, kinds])
 	_ticks_per_frame = welcome.ticks_per_frame
 	_newest = newest
 	_updated = false

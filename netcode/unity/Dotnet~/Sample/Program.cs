@@ -9,8 +9,8 @@ using var match = new Match(await server.EnterAsync());
 match.StatusChanged += status => Console.WriteLine(status);
 match.MessageReceived += message => Console.WriteLine($"{message.Kind}: {message.Text}");
 
-var coins = match.Rows<Mygame.CoinRow>();
-var players = match.Rows<Mygame.PlayerRow>();
+var coins = match.Rows<Mygame.CoinsRow>();
+var players = match.Rows<Mygame.PlayersRow>();
 players.Predict(p => p.Number == match.Player, Movement.Step);
 
 match.Controls = () =>
@@ -25,7 +25,7 @@ match.Controls = () =>
             if (distance < way.Distance) way = (x, y, distance);
         }
     }
-    return Controls.Stick(way.X / 20, way.Y / 20);
+    return Mygame.Input(way.X / 20, way.Y / 20);
 };
 
 while (match.Status.Phase != Phase.Ended)

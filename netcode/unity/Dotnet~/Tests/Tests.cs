@@ -84,12 +84,12 @@ void CommandsArePaced()
 void StepFunctionsAreChecked()
 {
     string starter = File.ReadAllText("netcode/conformance/testdata/starter-steps.json");
-    string? mistake = StepVectors.Check<Mygame.PlayerRow>(starter, Movement.Step);
+    string? mistake = StepVectors.Check<Mygame.PlayersRow>(starter, Movement.Step);
     Check(mistake == null, $"the sample moves as the starter game does {mistake}");
     mistake = StepVectors.Check(starter, (row, _, controls) =>
     {
-        row["x"] += controls.Axis0 * 10 / 32767;
-        row["y"] += controls.Axis1 * 10 / 32767;
+        row["x:10"] += Math.Round(controls.Axis0 / 32767.0 * 100);
+        row["y:10"] += Math.Round(controls.Axis1 / 32767.0 * 100);
     });
     Check(mistake != null, $"a step function without walls is found out: {mistake}");
 

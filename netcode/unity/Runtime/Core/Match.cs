@@ -98,7 +98,7 @@ namespace Overtime
 
         private bool IsRunning { get; set; }
 
-        /// <summary>The rows of a kind, with fields by name. A kind that the match does not have is empty.</summary>
+        /// <summary>The rows of a kind, with fields by name. An unknown kind is empty and causes a warning.</summary>
         public Rows Rows(string kind)
         {
             foreach (Rows rows in watched)
@@ -219,6 +219,9 @@ namespace Overtime
 
         void IConnectionOwner.Ended(int code, string text) =>
             Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
+
+        internal void Warn(string text) =>
+            Callbacks.Raise(options.OnWarning ?? Console.Error.WriteLine, "overtime: " + text);
 
         private Rows Watch(string kind, string[]? fields)
         {

@@ -13,6 +13,9 @@ namespace Overtime
         /// <summary>Starts to connect to an address; by default with a <see cref="DotNetSocket"/>.</summary>
         public Func<Uri, ISocket> CreateSocket { get; set; } = url => new DotNetSocket(url);
 
+        /// <summary>Receives hints for the developer, such as outdated types; by default standard error.</summary>
+        public Action<string>? OnWarning { get; set; }
+
         /// <summary>A monotonic clock in seconds. Tests can supply their own.</summary>
         public Func<double> Now { get; set; } = () => (double)Stopwatch.GetTimestamp() / Stopwatch.Frequency;
 

@@ -1,6 +1,7 @@
 #nullable enable
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace Overtime
 {
@@ -117,7 +118,18 @@ namespace Overtime
             Kind kind = kindIndex < 0 ? new Kind(KindName, Array.Empty<Field>()) : match.Welcome!.Tables[kindIndex];
             (latest, shown) = (new RowList(kind, fieldNames), new RowList(kind, fieldNames));
             (known, nextKnown) = (new RowList(kind, fieldNames), new RowList(kind, fieldNames));
-            if (kindIndex >= 0) latest.Fill(match.History!.Newest, kindIndex);
+            if (match.Welcome == null) return;
+            if (kindIndex < 0)
+            {
+                string kinds = string.Join(", ", match.Welcome.Kinds.Select(k => k.Name));
+                match.Warn($"the game has no kind {KindName}, only {kinds}; are the generated types outdated?");
+                return;
+            }
+            latest.Fill(match.History!.Newest, kindIndex);
+            foreach (string field in fieldNames ?? Array.Empty<string>())
+            {
+                if (kind.IndexOf(field) < 0) match.Warn($"{KindName} has no field {field}; generate the types again");
+            }
         }
 
         private void Interpolate(double tick)

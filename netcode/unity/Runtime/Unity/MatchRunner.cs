@@ -26,6 +26,7 @@ namespace Overtime
             if (owner == null) throw new OperationCanceledException("the game object was destroyed");
             options ??= new MatchOptions();
             options.OnException ??= Debug.LogException;
+            options.OnWarning ??= Debug.LogWarning;
 #if UNITY_WEBGL && !UNITY_EDITOR
             options.CreateSocket = url => new BrowserSocket(url);
 #endif

@@ -7,9 +7,9 @@ public static class Movement
     public const int Side = 1000;
     private const int Speed = 10;
 
-    public static void Step(ref Mygame.PlayerRow player, in Mygame.PlayerRow before, Controls controls)
+    public static void Step(ref Mygame.PlayersRow player, in Mygame.PlayersRow before, Controls controls)
     {
-        player.X = Math.Clamp(player.X + (controls.Axis0 * Speed / 32767), 0, Side);
-        player.Y = Math.Clamp(player.Y + (controls.Axis1 * Speed / 32767), 0, Side);
+        player.X = Math.Clamp(player.X + (controls.Axis0 / 32767.0 * Speed), 0, Side);
+        player.Y = Math.Clamp(player.Y + (controls.Axis1 / 32767.0 * Speed), 0, Side);
     }
 }

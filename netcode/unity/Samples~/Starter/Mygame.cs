@@ -9,73 +9,121 @@ public static partial class Mygame
     /// <summary>The game's name, for Server.EnterAsync.</summary>
     public const string GameName = "mygame";
 
-    /// <summary>A row of the kind &#34;player&#34;.</summary>
-    public partial struct PlayerRow : Overtime.IRow
+    /// <summary>Encodes the game's input, for Match.Controls.</summary>
+    public static Overtime.Controls Input(double @x = default, double @y = default) =>
+        new Overtime.Controls(Overtime.Controls.Axis(@x), Overtime.Controls.Axis(@y), 0, 0, (ushort)(0));
+
+    /// <summary>A row of the kind &#34;state/players[]&#34;.</summary>
+    public partial struct PlayersRow : Overtime.IRow
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
-        /// <summary>From 0 to 1023, interpolated.</summary>
-        public float X;
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & 0x3ffffff;
 
-        /// <summary>From 0 to 1023, interpolated.</summary>
-        public float Y;
+        /// <summary>A slice is sorted by this, then by key. In an array it is the index.</summary>
+        public uint Order;
 
-        /// <summary>From 0 to 2147483647.</summary>
-        public int Number;
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint Number;
 
-        /// <summary>From 0 to 65535.</summary>
+        /// <summary>In steps of 1/10.</summary>
+        public double X;
+
+        /// <summary>In steps of 1/10.</summary>
+        public double Y;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
         public int Points;
 
-        readonly string Overtime.IRow.KindName => "player";
+        readonly string Overtime.IRow.KindName => "state/players[]";
 
-        readonly string[] Overtime.IRow.FieldNames() => new[] { "x", "y", "number", "points" };
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$at", "number", "x:10", "y:10", "points" };
 
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
-            X = (float)row[0];
-            Y = (float)row[1];
-            Number = (int)row[2];
-            Points = (int)row[3];
+            Order = (uint)row[0];
+            Number = (uint)row[1];
+            X = row[2] / 10;
+            Y = row[3] / 10;
+            Points = (int)row[4];
         }
 
         readonly void Overtime.IRow.Write(Overtime.Row row)
         {
-            row[0] = X;
-            row[1] = Y;
-            row[2] = Number;
-            row[3] = Points;
+            row[0] = Order;
+            row[1] = Number;
+            row[2] = System.Math.Round(X * 10);
+            row[3] = System.Math.Round(Y * 10);
+            row[4] = Points;
         }
     }
 
-    /// <summary>A row of the kind &#34;coin&#34;.</summary>
-    public partial struct CoinRow : Overtime.IRow
+    /// <summary>A row of the kind &#34;state&#34;.</summary>
+    public partial struct StateRow : Overtime.IRow
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
-        /// <summary>From 0 to 1023.</summary>
-        public int X;
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & 0x3ffffff;
 
-        /// <summary>From 0 to 1023.</summary>
-        public int Y;
+        readonly string Overtime.IRow.KindName => "state";
 
-        readonly string Overtime.IRow.KindName => "coin";
-
-        readonly string[] Overtime.IRow.FieldNames() => new[] { "x", "y" };
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$input x:f y:f" };
 
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
-            X = (int)row[0];
-            Y = (int)row[1];
         }
 
         readonly void Overtime.IRow.Write(Overtime.Row row)
         {
-            row[0] = X;
-            row[1] = Y;
+        }
+    }
+
+    /// <summary>A row of the kind &#34;state/coins[]&#34;.</summary>
+    public partial struct CoinsRow : Overtime.IRow
+    {
+        /// <summary>Identifies the row within its kind.</summary>
+        public uint Id;
+
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & 0x3ffffff;
+
+        /// <summary>A slice is sorted by this, then by key. In an array it is the index.</summary>
+        public uint Order;
+
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint Id_;
+
+        /// <summary>In steps of 1/1.</summary>
+        public double X;
+
+        /// <summary>In steps of 1/1.</summary>
+        public double Y;
+
+        readonly string Overtime.IRow.KindName => "state/coins[]";
+
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$at", "id:", "x:1", "y:1" };
+
+        void Overtime.IRow.Read(Overtime.Row row)
+        {
+            Id = row.Id;
+            Order = (uint)row[0];
+            Id_ = (uint)row[1];
+            X = row[2] / 1;
+            Y = row[3] / 1;
+        }
+
+        readonly void Overtime.IRow.Write(Overtime.Row row)
+        {
+            row[0] = Order;
+            row[1] = Id_;
+            row[2] = System.Math.Round(X * 1);
+            row[3] = System.Math.Round(Y * 1);
         }
     }
 

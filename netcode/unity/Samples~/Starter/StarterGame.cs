@@ -11,8 +11,8 @@ public sealed class StarterGame : MonoBehaviour
 {
     [SerializeField] private string serverUrl = "http://127.0.0.1:8080";
 
-    private readonly Dictionary<uint, GameObject> shapes = new();
-    private Rows<Mygame.PlayerRow> players;
+    private readonly Dictionary<uint, GameObject> shapes = new(); // by the id of their row
+    private Rows<Mygame.PlayersRow> players;
 
     private async void Start()
     {
@@ -20,14 +20,14 @@ public sealed class StarterGame : MonoBehaviour
         Match match = gameObject.Connect(await new Server(serverUrl, new UnityHttp()).EnterAsync());
         match.StatusChanged += status => Debug.Log(status);
         match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");
-        match.Controls = () => Controls.Stick(Input.GetAxisRaw("Horizontal"), -Input.GetAxisRaw("Vertical"));
+        match.Controls = () => Mygame.Input(Input.GetAxisRaw("Horizontal"), -Input.GetAxisRaw("Vertical"));
 
-        players = match.Rows<Mygame.PlayerRow>();
+        players = match.Rows<Mygame.PlayersRow>();
         players.Added += p => Spawn(p.Id, PrimitiveType.Cube, 0.4f, p.X, p.Y);
         players.Removed += p => Despawn(p.Id);
         players.Predict(p => p.Number == match.Player, Movement.Step);
 
-        var coins = match.Rows<Mygame.CoinRow>();
+        var coins = match.Rows<Mygame.CoinsRow>();
         coins.Added += c => Spawn(c.Id, PrimitiveType.Sphere, 0.2f, c.X, c.Y);
         coins.Removed += c => Despawn(c.Id);
     }
@@ -38,9 +38,9 @@ public sealed class StarterGame : MonoBehaviour
         foreach (var p in players) shapes[p.Id].transform.position = ToWorld(p.X, p.Y);
     }
 
-    private static Vector3 ToWorld(float x, float y) => new((x / 100) - 5, 6 - (y / 100), 0);
+    private static Vector3 ToWorld(double x, double y) => new((float)(x / 100) - 5, 6 - (float)(y / 100), 0);
 
-    private void Spawn(uint id, PrimitiveType type, float size, float x, float y)
+    private void Spawn(uint id, PrimitiveType type, float size, double x, double y)
     {
         GameObject shape = shapes[id] = GameObject.CreatePrimitive(type);
         shape.transform.localScale = new Vector3(size, size, size);

@@ -99,6 +99,12 @@ func (h Host) Finish(result []byte) { h.tick().Finish(result) }
 // Lock implements game.Locker.
 func (h Host) Lock(on bool) { h.tick().Lock(on) }
 
+// Saved implements game.Saver.
+func (h Host) Saved(player uint32) []byte { return h.tick().Saved(player) }
+
+// Save implements game.Saver.
+func (h Host) Save(player uint32, data []byte) { h.tick().Save(player, data) }
+
 // Emit implements game.Emitter.
 func (h Host) Emit(name string, data []byte) { h.tick().Emit(name, data) }
 

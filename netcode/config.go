@@ -12,15 +12,16 @@ import (
 
 // Config is what a Server is made from. The zero value of a field means its default.
 type Config struct {
-	Keys       *token.Keyring // signs and verifies players' tokens; required
-	Origins    *Origins       // who may connect from a web page; default: pages of our own host
-	Conn       ConnConfig     // limits of one connection; default DefaultConnConfig
-	PublicURL  string         // ws:// or wss:// URL of this server as clients reach it, told in the welcome; may be empty
-	MaxMatches int            // default 1,000
-	MaxPlayers int            // players and spectators; default 20,000
-	Reduced    int            // slow players of one match who are sent some rows only, each their own; default 16, negative: none. More share frames with all rows
-	Alarm      *Alarm         // wakes the process for ticks; nil: the runtime's timers do, up to a millisecond late
-	Log        *slog.Logger   // default slog.Default
+	Keys         *token.Keyring // signs and verifies players' tokens; required
+	Origins      *Origins       // who may connect from a web page; default: pages of our own host
+	Conn         ConnConfig     // limits of one connection; default DefaultConnConfig
+	PublicURL    string         // ws:// or wss:// URL of this server as clients reach it, told in the welcome; may be empty
+	MaxMatches   int            // default 1,000
+	MaxPlayers   int            // players and spectators; default 20,000
+	Reduced      int            // slow players of one match who are sent some rows only, each their own; default 16, negative: none. More share frames with all rows
+	MaxRedundant int            // redundant connections, three for each player who sees packet loss; default 1,500, negative: none
+	Alarm        *Alarm         // wakes the process for ticks; nil: the runtime's timers do, up to a millisecond late
+	Log          *slog.Logger   // default slog.Default
 
 	// Route is asked when a player says hello for a match that is not here, or only in an epoch older than one that they have
 	// seen (epoch, 0 if none; the answer must then not be Here before this node has a newer one). It is called on the
@@ -49,6 +50,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	if c.Reduced == 0 {
 		c.Reduced = 16
+	}
+	if c.MaxRedundant == 0 {
+		c.MaxRedundant = 1500
 	}
 	if c.MaxMatches < 0 || c.MaxPlayers < 0 {
 		return c, errors.New("netcode: MaxMatches and MaxPlayers must not be negative")

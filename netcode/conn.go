@@ -57,6 +57,7 @@ type Conn struct {
 	offered   atomic.Bool   // the match wants to read
 	closing   atomic.Bool   // our close frame was written, or the connection was given up: nothing more goes out
 	sealed    atomic.Bool   // the last message was written: only control frames follow; set under mu
+	redundant atomic.Bool   // copies is not empty; set under mu
 	hungUp    atomic.Bool   // reading failed: the peer is gone
 	bytesIn   atomic.Uint64
 	bytesOut  atomic.Uint64
@@ -73,7 +74,9 @@ type Conn struct {
 	out    *[]byte // gathered while corked; from outPool
 	grace  *time.Timer
 
-	unbounded bool // the connection is about to end, and PendMax no longer applies
+	numbered  uint32       // binary messages sent
+	copies    []*copyQueue // of its redundant connections
+	unbounded bool         // the connection is about to end, and PendMax no longer applies
 }
 
 const causeLocal = 1 << 16
@@ -231,7 +234,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 		c.closeLocked(translateClose(p[2:]))
 		return len(p), nil
 	}
-	return len(p), c.send(p)
+	return len(p), c.send(p, nil)
 }
 
 // answer returns the handshake's answer with its extension header set to reply.

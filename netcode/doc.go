@@ -19,6 +19,10 @@
 // When a match ends or kicks a player, the node keeps what they must still be told (farewell.go) and tells it on their
 // current connection or on a later one. The close frame then waits until the client has it all (goodbye.go).
 //
+// # Packet loss
+//
+// A client that sees stalls opens redundant connections, which carry copies of its messages (redundant.go, LOSS.md).
+//
 // # Matches that are elsewhere
 //
 // A hello for a match that is not here, or here in an epoch older than one that the player has seen, is put to Config.Route by the

@@ -18,6 +18,10 @@ func (x *session) join(h *schema.Hello) {
 		x.refuse(schema.CloseVersion, "version")
 		return
 	}
+	if h.Redundant != "" {
+		x.joinRedundant(h.Redundant)
+		return
+	}
 	x.changes = h.RosterChanges
 	if h.Resume != "" {
 		x.resume(h)
@@ -117,6 +121,8 @@ type entry struct {
 	match  string
 	epoch  uint32 // highest that the player has seen
 	attach loop.Attach
+
+	redundant *token.Resume // of the main connection, if this is a redundant one; attach is empty then
 }
 
 // enter lets a player into their match, or sends them to where it is. Called by the read goroutine, which waits for the answer: the
@@ -158,6 +164,10 @@ func (x *session) enter(e *entry) {
 func (x *session) attach(m *Match, e *entry) bool {
 	if url := m.movedTo(); url != "" {
 		x.redirect(url)
+		return true
+	}
+	if e.redundant != nil {
+		x.attachRedundant(m, e)
 		return true
 	}
 	if why, full := x.srv.full(); full && !e.attach.Resume { // who resumes has a seat

@@ -31,7 +31,10 @@ func (c *Conn) Busy() bool { return c.sock.Queued() > 0 }
 
 // SendFrame sends a state frame, one that [AppendFrame] has built, or drops it: false means that the connection is
 // busy or closed and that the newest state has to be sent later. It keeps no reference to frame.
-func (c *Conn) SendFrame(frame []byte) bool {
+func (c *Conn) SendFrame(frame []byte) bool { return c.sendState(frame, nil) }
+
+// sendState is SendFrame for a frame that is also at hand uncompressed, for redundant connections.
+func (c *Conn) sendState(frame, plain []byte) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closing.Load() {
@@ -41,7 +44,7 @@ func (c *Conn) SendFrame(frame []byte) bool {
 		c.skipped.Add(1)
 		return false
 	}
-	return c.send(frame) == nil
+	return c.send(frame, plain) == nil
 }
 
 // SendReliable sends a frame that must not be dropped. If the connection is busy the frame waits; if more than PendMax
@@ -49,7 +52,7 @@ func (c *Conn) SendFrame(frame []byte) bool {
 func (c *Conn) SendReliable(frame []byte) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.send(frame)
+	return c.send(frame, nil)
 }
 
 // sendLast sends the last message of the connection. It returns false if there has been a last one.
@@ -59,7 +62,7 @@ func (c *Conn) sendLast(frame []byte) bool {
 	if c.sealed.Load() {
 		return false
 	}
-	_ = c.send(frame) // fails only where the connection is gone, which its reader reports
+	_ = c.send(frame, nil) // fails only where the connection is gone, which its reader reports
 	c.sealed.Store(true)
 	return true
 }
@@ -72,15 +75,16 @@ func (c *Conn) sendUnbounded(frames []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.unbounded = true
-	_ = c.send(frames) // fails only where the connection is gone, which its reader reports
+	_ = c.send(frames, nil) // fails only where the connection is gone, which its reader reports
 }
 
-// send gathers or writes whole frames, with mu held.
-func (c *Conn) send(frame []byte) error {
+// send gathers or writes whole frames, with mu held. plain is as for numberLocked.
+func (c *Conn) send(frame, plain []byte) error {
 	if c.closing.Load() || c.sealed.Load() && frame[0]&15 == opBinary {
 		return net.ErrClosed
 	}
 	c.framesOut.Add(1)
+	c.numberLocked(frame, plain)
 	if c.corked == 0 {
 		if c.marked {
 			frame = appendMarked(nil, frame)

@@ -195,8 +195,10 @@ func (s *Server) Matches() []*Match {
 	return all
 }
 
-// Players returns the number of open connections.
-func (s *Server) Players() int { return int(s.stats.Connections.Load()) }
+// Players returns the number of open connections, without redundant ones.
+func (s *Server) Players() int {
+	return int(max(0, s.stats.Connections.Load()-s.stats.Redundant.Load()))
+}
 
 // forgetMatch forgets a match that has ended, unless it has come back since.
 func (s *Server) forgetMatch(m *Match) {
@@ -217,7 +219,7 @@ func (s *Server) crowded() bool {
 }
 
 func (s *Server) crowdedLocked() bool {
-	return s.stopped || len(s.sessions) >= s.cfg.MaxPlayers+s.cfg.MaxPlayers/8+64
+	return s.stopped || s.Players() >= s.cfg.MaxPlayers+s.cfg.MaxPlayers/8+64
 }
 
 // add registers a connection that is ready to be written to: from here on the sweeper and Shutdown use it.
@@ -240,6 +242,9 @@ func (s *Server) removeSession(x *session) {
 	}
 	delete(s.sessions, x)
 	s.stats.Connections.Add(-1)
+	if x.main != nil {
+		s.stats.Redundant.Add(-1)
+	}
 	s.checkEmptyLocked()
 }
 
@@ -260,7 +265,7 @@ func (s *Server) full() (why string, yes bool) {
 	switch {
 	case s.draining:
 		return "draining", true
-	case len(s.sessions) > s.cfg.MaxPlayers:
+	case s.Players() > s.cfg.MaxPlayers:
 		return "full", true
 	}
 	return "", false

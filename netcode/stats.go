@@ -8,10 +8,11 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Stats counts what the edge does. The fields are read and written from any goroutine; all but Connections, Passing and Reduced only grow.
+// Stats counts what the edge does. The fields are read and written from any goroutine; all but the first four only grow.
 type Stats struct {
 	Connections atomic.Int64 // open WebSocket connections
 	Passing     atomic.Int64 // of those, passed on to another node
+	Redundant   atomic.Int64 // of those, redundant ones of players who see packet loss
 	Reduced     atomic.Int64 // players whose line has no room for all rows, and who are sent some
 
 	Accepted         atomic.Uint64 // connections upgraded

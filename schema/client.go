@@ -15,7 +15,7 @@ type ClientWriter struct{ b *flatbuffers.Builder }
 // Hello builds the first message of a connection.
 func (w *ClientWriter) Hello(h *Hello) []byte {
 	b := start(&w.b)
-	token, resume := text(b, h.Token), text(b, h.Resume)
+	token, resume, redundant := text(b, h.Token), text(b, h.Resume), text(b, h.Redundant)
 	wire.HelloStart(b)
 	wire.HelloAddVersion(b, h.Version)
 	wire.HelloAddToken(b, token)
@@ -25,6 +25,7 @@ func (w *ClientWriter) Hello(h *Hello) []byte {
 	wire.HelloAddViewHash(b, h.ViewHash)
 	wire.HelloAddMessage(b, h.Message)
 	wire.HelloAddRosterChanges(b, h.RosterChanges)
+	wire.HelloAddRedundant(b, redundant)
 	hello := wire.HelloEnd(b)
 	wire.ClientMessageStart(b)
 	wire.ClientMessageAddHello(b, hello)
@@ -124,7 +125,7 @@ func ReadHello(m *wire.ClientMessage) (h Hello, ok bool) {
 	return Hello{
 		Version: w.Version(), Token: string(w.Token()), Resume: string(w.Resume()),
 		Epoch: w.Epoch(), Tick: w.Tick(), ViewHash: w.ViewHash(), Message: w.Message(),
-		RosterChanges: w.RosterChanges(),
+		RosterChanges: w.RosterChanges(), Redundant: string(w.Redundant()),
 	}, true
 }
 

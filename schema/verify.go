@@ -41,7 +41,8 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 		for slot := uint32(3); slot <= 6; slot++ {
 			v.inline(h, slot, 4) // epoch, tick, view_hash, message
 		}
-		v.inline(h, 7, 1) // roster_changes
+		v.inline(h, 7, 1)           // roster_changes
+		v.vector(h, 8, 1, MaxToken) // redundant
 	}
 	if v.bad {
 		return m, ErrMalformed

@@ -33,6 +33,10 @@ func (l *link) startBeat() {
 		h.tick(c)
 		c.sendDue(l)
 		now := c.now()
+		if now-b.due > stallTime/2 {
+			l.redundancy.policy.excuse(now) // the program stood still, not the network
+		}
+		l.tendRedundancy()
 		if b.due += interval; b.due < now { // the program stood still: those ticks are over
 			b.due = now + interval
 		}
@@ -40,7 +44,7 @@ func (l *link) startBeat() {
 	})
 }
 
-// stopBeat returns when the timer no longer uses the client.
+// stopBeat returns when neither the timer nor redundant connections use the client.
 func (l *link) stopBeat() {
 	l.c.turn.Lock()
 	defer l.c.turn.Unlock()

@@ -44,7 +44,7 @@ type Client struct {
 	spare spare // locks itself
 
 	// Owned by the goroutine that serves: that of Run, or of the runner that has won a race while Run waits for it.
-	// While a connection has a beat, they belong to whoever holds turn.
+	// While there is a connection, they belong to whoever holds turn: its reader, its beat, or a redundant connection.
 	turn      sync.Mutex
 	link      *link // the connection, nil between connections
 	writer    schema.ClientWriter

@@ -31,6 +31,8 @@ type Config struct {
 	TLS *tls.Config
 	// NoCompression stops offering permessage-deflate.
 	NoCompression bool
+	// NoRedundancy stops a Session from opening redundant connections when it sees packet loss.
+	NoRedundancy bool
 	// Deflate compresses what the client sends, as browsers do. It serves load tests: the bytes that it saves cost more CPU than they are worth.
 	Deflate bool
 	// Handler is called by one goroutine at a time.

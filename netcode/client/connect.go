@@ -54,7 +54,6 @@ func (c *Client) failed(e ending) ending {
 // ended says how a connection ended.
 func (c *Client) ended(l *link) ending {
 	l.unguard()
-	l.stopBeat()
 	e := ending{welcomed: l.welcomed, code: 1006, err: l.err}
 	if l.admitted {
 		c.link = nil
@@ -159,7 +158,8 @@ func (l *link) dial(ctx context.Context) (status int, err error) {
 		}
 	}
 	l.raw = raw
-	if l.race == nil && !l.c.hold(raw, nil) {
+	alone := l.race == nil && l.main == nil
+	if alone && !l.c.hold(raw, nil) {
 		raw.Close()
 		return 0, net.ErrClosed
 	}
@@ -189,7 +189,7 @@ func (l *link) dial(ctx context.Context) (status int, err error) {
 		return 0, err
 	}
 	l.ws = ws
-	if l.race == nil {
+	if alone {
 		l.c.hold(raw, ws)
 	}
 	return 0, nil

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"net"
 	"time"
 
@@ -34,8 +35,14 @@ type link struct {
 	err        error         // how it ended
 	watched    time.Duration // when the deadlines were last moved
 
-	dog  watchdog
-	beat beat
+	dog        watchdog
+	beat       beat
+	redundancy redundancy
+
+	// of a redundant connection
+	main       *link           // nil: this is none
+	ctx        context.Context // ends it
+	lastSample uint32          // sent on it; guarded by turn
 }
 
 var _ gws.Event = (*link)(nil)
@@ -62,6 +69,10 @@ func (l *link) OnOpen(*gws.Conn) {
 
 // OnClose notes why.
 func (l *link) OnClose(_ *gws.Conn, err error) {
+	if l.main != nil {
+		return
+	}
+	l.stopBeat()
 	l.err = err
 	if _, remote := err.(*gws.CloseError); !remote && (l.race == nil || l.admitted) {
 		l.c.mu.Lock()
@@ -83,6 +94,8 @@ func (l *link) OnPong(*gws.Conn, []byte) { l.watch() }
 // OnMessage takes one message.
 func (l *link) OnMessage(_ *gws.Conn, msg *gws.Message) {
 	defer msg.Close()
+	l.c.turn.Lock()
+	defer l.c.turn.Unlock()
 	deflated := l.sock.popDeflated()
 	if l.cut {
 		return // what gws still had
@@ -110,8 +123,11 @@ func (l *link) OnMessage(_ *gws.Conn, msg *gws.Message) {
 
 // take takes one inflated message.
 func (l *link) take(b []byte) {
-	if l.welcomed || l.admit(b) {
-		l.c.receive(l, b)
+	switch {
+	case l.main != nil:
+		l.receiveRedundant(b)
+	case l.welcomed || l.admit(b):
+		l.receiveMain(b)
 	}
 }
 
@@ -169,7 +185,9 @@ func (l *link) hangUp() {
 func (l *link) watch() {
 	now := l.c.now()
 	l.dog.heard.Store(int64(now))
-	l.c.heard.Store(int64(now))
+	if l.main == nil {
+		l.c.heard.Store(int64(now))
+	}
 	if l.watched == 0 || now-l.watched > time.Second {
 		l.watched = now
 		if !l.c.isLeaving() {

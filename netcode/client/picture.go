@@ -116,14 +116,14 @@ func (p *picture) pass(now time.Duration) {
 	target := (now.Seconds() - late[0] - delay*frame) * p.hz
 	step := (now - p.moved).Seconds() * p.hz
 	off := (target - p.at - step) / p.every
+	visible := float64(p.states[len(p.states)-1].tick) + extrapolate*p.every // beyond it the picture is the same
 	switch {
 	case !p.running || off > mostDelay:
 		p.at, p.running = target, true
-	case off < -slewFrom: // never back, but from beyond the extrapolation, where the picture is the same
-		visible := float64(p.states[len(p.states)-1].tick) + extrapolate*p.every
-		p.at = min(p.at+step*(1-slew), max(target, visible))
-	case off > slewFrom:
-		p.at += step * (1 + slew)
+	case off < -mostDelay && p.at > visible: // the server has lost ticks
+		p.at = max(target, visible)
+	case math.Abs(off) > slewFrom:
+		p.at += step * (1 + math.Copysign(slew, off))
 	default:
 		p.at += step * (1 + max(-slower, min(faster, off*0.05)))
 	}

@@ -14,9 +14,8 @@ import (
 const keyframeWait = time.Second // before a keyframe is asked for again
 
 // receive takes one inflated message, answers it and sends what the handler staged. It is where the server's bytes are checked.
+// Called with turn held.
 func (c *Client) receive(l *link, b []byte) {
-	c.turn.Lock()
-	defer c.turn.Unlock()
 	m, err := schema.VerifyServer(b)
 	if err != nil {
 		c.malformed(l)
@@ -74,6 +73,10 @@ func (c *Client) frame(l *link, m *wire.ServerMessage) {
 			c.wantKey = 0
 		}
 		l.dog.framed.Store(l.dog.heard.Load())
+		if l.beat.timer != nil && c.now()-l.beat.due > stallTime/2 {
+			l.redundancy.policy.excuse(c.now()) // the program stood still, not the network
+		}
+		l.redundancy.policy.frame(c.now(), res.Tick, uint32(c.welcome.Every), l.dog.every)
 		c.tick(res.Tick)
 	}
 }

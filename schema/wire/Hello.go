@@ -129,8 +129,16 @@ func (rcv *Hello) MutateRosterChanges(n bool) bool {
 	return rcv._tab.MutateBoolSlot(18, n)
 }
 
+func (rcv *Hello) Redundant() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(20))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
 func HelloStart(builder *flatbuffers.Builder) {
-	builder.StartObject(8)
+	builder.StartObject(9)
 }
 func HelloAddVersion(builder *flatbuffers.Builder, version uint16) {
 	builder.PrependUint16Slot(0, version, 0)
@@ -155,6 +163,9 @@ func HelloAddMessage(builder *flatbuffers.Builder, message uint32) {
 }
 func HelloAddRosterChanges(builder *flatbuffers.Builder, rosterChanges bool) {
 	builder.PrependBoolSlot(7, rosterChanges, false)
+}
+func HelloAddRedundant(builder *flatbuffers.Builder, redundant flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(8, flatbuffers.UOffsetT(redundant), 0)
 }
 func HelloEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

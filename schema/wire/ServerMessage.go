@@ -416,8 +416,54 @@ func (rcv *ServerMessage) Rules(obj *Rules) *Rules {
 	return nil
 }
 
+func (rcv *ServerMessage) Copies(j int) byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(48))
+	if o != 0 {
+		a := rcv._tab.Vector(o)
+		return rcv._tab.GetByte(a + flatbuffers.UOffsetT(j*1))
+	}
+	return 0
+}
+
+func (rcv *ServerMessage) CopiesLength() int {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(48))
+	if o != 0 {
+		return rcv._tab.VectorLen(o)
+	}
+	return 0
+}
+
+func (rcv *ServerMessage) CopiesBytes() []byte {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(48))
+	if o != 0 {
+		return rcv._tab.ByteVector(o + rcv._tab.Pos)
+	}
+	return nil
+}
+
+func (rcv *ServerMessage) MutateCopies(j int, n byte) bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(48))
+	if o != 0 {
+		a := rcv._tab.Vector(o)
+		return rcv._tab.MutateByte(a+flatbuffers.UOffsetT(j*1), n)
+	}
+	return false
+}
+
+func (rcv *ServerMessage) FirstCopy() uint32 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(50))
+	if o != 0 {
+		return rcv._tab.GetUint32(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *ServerMessage) MutateFirstCopy(n uint32) bool {
+	return rcv._tab.MutateUint32Slot(50, n)
+}
+
 func ServerMessageStart(builder *flatbuffers.Builder) {
-	builder.StartObject(22)
+	builder.StartObject(24)
 }
 func ServerMessageAddHead(builder *flatbuffers.Builder, head flatbuffers.UOffsetT) {
 	builder.PrependStructSlot(0, flatbuffers.UOffsetT(head), 0)
@@ -508,6 +554,15 @@ func ServerMessageStartRosterGoneVector(builder *flatbuffers.Builder, numElems i
 }
 func ServerMessageAddRules(builder *flatbuffers.Builder, rules flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(21, flatbuffers.UOffsetT(rules), 0)
+}
+func ServerMessageAddCopies(builder *flatbuffers.Builder, copies flatbuffers.UOffsetT) {
+	builder.PrependUOffsetTSlot(22, flatbuffers.UOffsetT(copies), 0)
+}
+func ServerMessageStartCopiesVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
+	return builder.StartVector(1, numElems, 1)
+}
+func ServerMessageAddFirstCopy(builder *flatbuffers.Builder, firstCopy uint32) {
+	builder.PrependUint32Slot(23, firstCopy, 0)
 }
 func ServerMessageEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

@@ -118,7 +118,7 @@ func (f *Fanout) Build() {
 // Frame is a WebSocket frame that is ready to be written; without bytes there is nothing to say.
 type Frame struct {
 	Bytes []byte
-	Raw   int // size without compression
+	Plain []byte // the same message in a frame without compression
 }
 
 // State returns what a member is sent of this state frame: first frames about the member's own rows, which must not be lost, then the team's, that of
@@ -187,12 +187,12 @@ func (f *Fanout) shared(p *Member, key bool) (out [3]Frame) {
 		// A team's rows of before cannot be vouched for after a resume: the hello names the hash of All only.
 		c := f.message(p.view, g.team, key || p.resumed || p.view == nil && !g.team.has(p.has), p.has)
 		if !c.predicted {
-			out[0] = Frame{f.encodeForOne(c, p.class), len(c.plain)}
+			out[0] = Frame{f.encodeForOne(c, p.class), c.plain}
 		}
 	}
 	out[1] = f.nearFrame(p, key || p.resumed)
 	c := f.message(p.view, f.all, key, p.has)
-	out[2].Raw = len(c.plain)
+	out[2].Plain = c.plain
 	p.inside = false
 	if f.mayEnter(p) {
 		if g.primes() {

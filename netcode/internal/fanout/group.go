@@ -172,12 +172,12 @@ func (g *group) build(f *Fanout) {
 	}
 	if g.team != nil {
 		if c := f.message(g.view, g.team, g.view == nil && !g.team.has(g.base), g.base); !c.predicted {
-			g.mates = Frame{g.deflate(f, g.mates.Bytes, c.msg()), len(c.plain)}
+			g.mates = Frame{g.deflate(f, g.mates.Bytes, c.msg()), c.plain}
 		}
 	}
 	g.buildNear(f)
 	c := f.message(g.view, f.all, false, g.base)
-	g.all = Frame{g.deflate(f, g.all.Bytes[:0], c.msg()), len(c.plain)}
+	g.all = Frame{g.deflate(f, g.all.Bytes[:0], c.msg()), c.plain}
 	g.base = f.now.number
 }
 
@@ -188,7 +188,7 @@ func (g *group) buildNear(f *Fanout) {
 		return
 	}
 	if c := f.nearby(g.first, false); c != nil {
-		g.near = Frame{g.deflate(f, g.near.Bytes, c.msg()), len(c.plain)}
+		g.near = Frame{g.deflate(f, g.near.Bytes, c.msg()), c.plain}
 	}
 	if g.nearNext = g.first.sight.next; g.nearNext != nil {
 		g.nearHas = g.nearNext.now

@@ -36,6 +36,9 @@ type Member struct {
 // Decision returns what becomes of this state frame.
 func (p *Member) Decision() pace.Decision { return p.what }
 
+// Slow reports whether the member's link has no room for what they are sent.
+func (p *Member) Slow() bool { return p.pace.Slow() }
+
 // Ping reports whether a ping is to leave before this state frame.
 func (p *Member) Ping() bool { return p.pace.Ping() }
 

@@ -358,9 +358,9 @@ func (f *Fanout) nearFrame(p *Member, key bool) (out Frame) {
 	switch c := f.nearby(p, key); {
 	case c == nil:
 	case f.crowded() && len(c.plain) < compressFrom:
-		out = Frame{c.plain, len(c.plain)}
+		out = Frame{c.plain, c.plain}
 	default:
-		out = Frame{f.encodeForOne(c, p.class), len(c.plain)}
+		out = Frame{f.encodeForOne(c, p.class), c.plain}
 	}
 	return out
 }
@@ -371,7 +371,7 @@ const compressFrom = 400
 // nearPlain is the same for one in a window that members of many squares share: it is not compressed, so that their inflaters do not see it.
 func (f *Fanout) nearPlain(p *Member) (out Frame) {
 	if c := f.nearby(p, false); c != nil {
-		out = Frame{c.plain, len(c.plain)}
+		out = Frame{c.plain, c.plain}
 	}
 	return out
 }

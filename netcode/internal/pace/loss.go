@@ -24,7 +24,7 @@ const (
 
 // acknowledged takes in how many frames were acknowledged at once, and how long the newest of them took.
 func (o *loss) acknowledged(l *Lag, frames int, took uint32, rtt time.Duration) {
-	if frames >= burstFrames && uint32(frames)*l.Every >= l.ticks(burstTime) {
+	if l.Redundant || frames >= burstFrames && uint32(frames)*l.Every >= l.ticks(burstTime) {
 		o.until = l.Tick + lossyFor*l.Hz
 	}
 	if took <= l.ticks(rtt)+max(tightTicks, l.ticks(tightTime)) {
@@ -36,7 +36,7 @@ func (o *loss) acknowledged(l *Lag, frames int, took uint32, rtt time.Duration) 
 }
 
 // seen reports whether there was a retransmission recently.
-func (o *loss) seen(l *Lag) bool { return l.Tick < o.until }
+func (o *loss) seen(l *Lag) bool { return l.Redundant || l.Tick < o.until }
 
 // explains reports whether retransmissions are enough to explain that acknowledgements are late.
 func (o *loss) explains(l *Lag, rtt time.Duration) bool {

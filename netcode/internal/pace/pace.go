@@ -75,16 +75,17 @@ const slowest = len(Divisors) - 1
 
 // Lag is what is known about a connection at a state frame.
 type Lag struct {
-	Tick    uint32        // now
-	Every   uint32        // ticks per state frame
-	Hz      uint32        // ticks per second
-	Seen    uint32        // last tick acknowledged; 0: none yet
-	Trip    time.Duration // of a ping that was answered since the last state frame; 0: none
-	Pinging bool          // a ping is not answered yet
-	Busy    bool          // the kernel refused bytes
-	Queue   Queue         // if Probe has asked for it
-	Bytes   uint64        // that the connection was sent so far
-	Took    time.Duration // from the frame of seen to its acknowledgement, if rows are left out
+	Tick      uint32        // now
+	Every     uint32        // ticks per state frame
+	Hz        uint32        // ticks per second
+	Seen      uint32        // last tick acknowledged; 0: none yet
+	Trip      time.Duration // of a ping that was answered since the last state frame; 0: none
+	Pinging   bool          // a ping is not answered yet
+	Busy      bool          // the kernel refused bytes
+	Redundant bool          // copies go over other connections, which hides the retransmissions
+	Queue     Queue         // if Probe has asked for it
+	Bytes     uint64        // that the connection was sent so far
+	Took      time.Duration // from the frame of seen to its acknowledgement, if rows are left out
 }
 
 // ticks of a duration, rounded up.
@@ -141,6 +142,9 @@ func (p *Pace) measure(l *Lag) { p.ask, p.clean, p.asked, p.drain = true, true, 
 
 // Step returns the rate at which state frames are sent, as an index into Divisors.
 func (p *Pace) Step() int { return p.step }
+
+// Slow reports whether the rate is lowered, or three frames were missed in a short time.
+func (p *Pace) Slow() bool { return p.step > 0 || p.misses > 2*missWeight }
 
 // Ping reports whether a ping is to leave before the frame just decided about.
 func (p *Pace) Ping() bool { return p.ask }

@@ -51,6 +51,7 @@ export function frame(f: FrameSpec): ArrayBuffer {
 export interface WelcomeSpec {
   match?: string; player?: number; hz?: number; every?: number; kinds?: KindSpec[]; resume?: string; sample?: number;
   command?: number; message?: number; standby?: string; tick?: number; epoch?: number; commandRate?: number;
+  redundancy?: boolean;
 }
 
 export function welcome(w: WelcomeSpec): ArrayBuffer {
@@ -80,6 +81,7 @@ export function welcome(w: WelcomeSpec): ArrayBuffer {
   Welcome.addCommand(b, w.command ?? 0);
   Welcome.addMessage(b, w.message ?? 0);
   Welcome.addCommandRate(b, w.commandRate ?? 0);
+  Welcome.addRedundancy(b, w.redundancy ?? false);
   const at = Welcome.endWelcome(b);
   ServerMessage.startServerMessage(b);
   ServerMessage.addWelcome(b, at);
@@ -127,6 +129,16 @@ export function standby(url: string): ArrayBuffer {
   const at = Standby.createStandby(b, b.createString(url));
   ServerMessage.startServerMessage(b);
   ServerMessage.addStandby(b, at);
+  return finish(b, ServerMessage.endServerMessage(b));
+}
+
+/** What a redundant connection carries: messages of the main one, numbered from first. */
+export function copies(first: number, list: ArrayBuffer[]): ArrayBuffer {
+  const b = new flatbuffers.Builder(256);
+  const v = ServerMessage.createCopiesVector(b, list.flatMap((m) => [m.byteLength & 255, m.byteLength >> 8, ...new Uint8Array(m)]));
+  ServerMessage.startServerMessage(b);
+  ServerMessage.addCopies(b, v);
+  ServerMessage.addFirstCopy(b, first);
   return finish(b, ServerMessage.endServerMessage(b));
 }
 

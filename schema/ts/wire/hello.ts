@@ -66,8 +66,15 @@ rosterChanges():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+redundant():string|null
+redundant(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+redundant(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(8);
+  builder.startObject(9);
 }
 
 static addVersion(builder:flatbuffers.Builder, version:number) {
@@ -102,12 +109,16 @@ static addRosterChanges(builder:flatbuffers.Builder, rosterChanges:boolean) {
   builder.addFieldInt8(7, +rosterChanges, +false);
 }
 
+static addRedundant(builder:flatbuffers.Builder, redundantOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(8, redundantOffset, 0);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean):flatbuffers.Offset {
+static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean, redundantOffset:flatbuffers.Offset):flatbuffers.Offset {
   Hello.startHello(builder);
   Hello.addVersion(builder, version);
   Hello.addToken(builder, tokenOffset);
@@ -117,6 +128,7 @@ static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flat
   Hello.addViewHash(builder, viewHash);
   Hello.addMessage(builder, message);
   Hello.addRosterChanges(builder, rosterChanges);
+  Hello.addRedundant(builder, redundantOffset);
   return Hello.endHello(builder);
 }
 }

@@ -206,8 +206,28 @@ rules(obj?:Rules):Rules|null {
   return offset ? (obj || new Rules()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
 }
 
+copies(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 48);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+copiesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 48);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+copiesArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 48);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+firstCopy():number {
+  const offset = this.bb!.__offset(this.bb_pos, 50);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startServerMessage(builder:flatbuffers.Builder) {
-  builder.startObject(22);
+  builder.startObject(24);
 }
 
 static addHead(builder:flatbuffers.Builder, headOffset:flatbuffers.Offset) {
@@ -407,6 +427,26 @@ static startRosterGoneVector(builder:flatbuffers.Builder, numElems:number) {
 
 static addRules(builder:flatbuffers.Builder, rulesOffset:flatbuffers.Offset) {
   builder.addFieldOffset(21, rulesOffset, 0);
+}
+
+static addCopies(builder:flatbuffers.Builder, copiesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(22, copiesOffset, 0);
+}
+
+static createCopiesVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCopiesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addFirstCopy(builder:flatbuffers.Builder, firstCopy:number) {
+  builder.addFieldInt32(23, firstCopy, 0);
 }
 
 static endServerMessage(builder:flatbuffers.Builder):flatbuffers.Offset {

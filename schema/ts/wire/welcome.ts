@@ -161,8 +161,13 @@ commandRate():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+redundancy():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 50);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(23);
+  builder.startObject(24);
 }
 
 static addMatch(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset) {
@@ -269,12 +274,16 @@ static addCommandRate(builder:flatbuffers.Builder, commandRate:number) {
   builder.addFieldInt32(22, commandRate, 0);
 }
 
+static addRedundancy(builder:flatbuffers.Builder, redundancy:boolean) {
+  builder.addFieldInt8(23, +redundancy, +false);
+}
+
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number, commandRate:number):flatbuffers.Offset {
+static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number, commandRate:number, redundancy:boolean):flatbuffers.Offset {
   Welcome.startWelcome(builder);
   Welcome.addMatch(builder, matchOffset);
   Welcome.addPlayer(builder, player);
@@ -299,6 +308,7 @@ static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset
   Welcome.addWindow(builder, window);
   Welcome.addSeatsWide(builder, seatsWide);
   Welcome.addCommandRate(builder, commandRate);
+  Welcome.addRedundancy(builder, redundancy);
   return Welcome.endWelcome(builder);
 }
 }

@@ -92,7 +92,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       // Also for a moment after the connection was lost, for who goes on with the match.
       ready: () => (this.phase === 'playing' ? this.connection.works : now() - this.lostAt < GAP_MS) && !this.welcome!.spectator,
       shown: () => this.picture.shown(now()),
-      made: () => this.flush(),
+      made: () => {
+        this.flush();
+        this.sendCopy();
+      },
     });
     this.beatTimer = setInterval(() => {
       this.connection.check();
@@ -271,6 +274,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       reconnects,
       underruns: timeline.underruns,
       samplesUnanswered: this.samples.unanswered,
+      redundantConnections: this.connection.redundancy?.working ?? 0,
     };
   }
 
@@ -435,10 +439,27 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     if (ahead !== undefined) guarded(() => this.all.foresight?.update(view, ahead, now, was));
     this.tell(state === PAUSED ? trouble('the match is paused', 0, 'wait') : FINE);
     this.steering.schedule();
-    if (view.tick - this.ackedTick >= ACK_TICKS) this.send(this.acks());
+    if (view.tick - this.ackedTick >= ACK_TICKS) {
+      this.send(this.acks());
+      if (this.samples.unanswered === 0) this.sendCopy(); // else one leaves with every sample
+    }
+    this.tendRedundancy(now);
     this.flush(); // timers are throttled in a hidden tab
     this.all.update(now);
     this.emit('tick', view);
+  }
+
+  private tendRedundancy(now: number): void {
+    const { hz, every, redundancy: offered } = this.welcome!;
+    const { redundancy } = this.connection;
+    if (!offered || this.o.redundancy === false || !redundancy) return;
+    if (!this.steering.onTime(now)) redundancy.policy.excuse(now);
+    redundancy.policy.noteFrame(now, this.tick, every, (1000 * every) / hz);
+    redundancy.tend(this.entry.resumeToken);
+  }
+
+  private sendCopy(): void {
+    this.connection.redundancy?.sendCopy((seq) => this.samples.after(seq), this.tick);
   }
 
   private askKeyframe(): void {

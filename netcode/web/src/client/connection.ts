@@ -9,6 +9,7 @@ import { type ServerMessage, SUBPROTOCOL } from './messages.js';
 import { Plain } from './plain.js';
 import { isFinal, Race, REPLACED, type Target, UNKNOWN } from './race.js';
 import { answers, ask, type Fetch, nobody } from './reach.js';
+import { Redundancy } from './redundant.js';
 import type { SocketLike } from './socket.js';
 import { type Trouble, trouble } from './status.js';
 import { Watchdog } from './watchdog.js';
@@ -70,6 +71,8 @@ export class Connection {
   readonly now: () => number;
   /** The highest epoch seen; nothing of a lower one is taken. */
   epoch = 0;
+  /** Of the present connection. */
+  redundancy: Redundancy | undefined;
   private readonly backoff: Backoff;
   private readonly watchdog: Watchdog;
   private readonly random: () => number;
@@ -195,6 +198,7 @@ export class Connection {
     clearTimeout(this.tellTimer);
     this.race?.drop();
     this.active?.drop();
+    this.redundancy?.stop();
     this.active = this.race = undefined;
     this.watchdog.stop();
     this.watchNetwork('removeEventListener');
@@ -227,7 +231,7 @@ export class Connection {
       welcomed: (a, epoch) => this.race === race && this.welcomed(a, epoch),
       received: (data) => {
         this.watchdog.hears();
-        this.events.received(data);
+        this.redundancy!.fromMain(data);
       },
       settled: (failures) => this.race === race && this.settle(race, failures),
       closed: (f, compressed) => this.closed(f, compressed),
@@ -254,6 +258,10 @@ export class Connection {
     this.race!.drop(a);
     this.race = undefined;
     this.active = a;
+    this.redundancy = new Redundancy(this.now, {
+      makeSocket: () => this.make(this.plain.address(a.url)),
+      received: (data) => this.events.received(data),
+    });
     this.url = a.url;
     this.everIn = true;
     this.since = this.now();
@@ -353,6 +361,7 @@ export class Connection {
   /** Lets go of the connection on which we played. */
   private lose(code: number, text: string): void {
     this.active?.drop();
+    this.redundancy?.stop();
     this.active = undefined;
     this.watchdog.stop();
     this.lostAt = this.now();

@@ -28,6 +28,11 @@ export class Entry {
     return this.resume !== '';
   }
 
+  /** The newest resume token. */
+  get resumeToken(): string {
+    return this.resume;
+  }
+
   /** Whether the page gets its places by itself, and so can get one in another match. */
   get selfServed(): boolean {
     return this.o.renew !== undefined;

@@ -1,5 +1,5 @@
 // Compressed messages for browsers whose own compression is not to be trusted: a byte in front says whether the rest is compressed, see
-// "Compression" in schema/README.md. Loaded by those alone.
+// "Compression" in schema/TRANSPORT.md. Loaded by those alone.
 
 import type { SocketLike } from './socket.js';
 

@@ -20,6 +20,8 @@ export interface HelloData {
   tick?: number;
   viewHash?: number;
   message?: number;
+  /** In place of all else: the resume token of the connection that this one is redundant to. */
+  redundant?: string;
 }
 
 /** The controls for one tick; the game says what axes and buttons mean. */
@@ -92,7 +94,8 @@ function samplesOf(samples: readonly SampleData[]): Slot {
 }
 
 function helloOf(h: HelloData): Slot {
-  return (w) => w.table([VERSION, textOf(h.token), textOf(h.resume), h.epoch, h.tick, h.viewHash, h.message, 1]); // 1: the client knows changes of the roster
+  const fields = [VERSION, textOf(h.token), textOf(h.resume), h.epoch, h.tick, h.viewHash, h.message];
+  return (w) => w.table([...fields, 1, textOf(h.redundant)]); // 1: the client knows changes of the roster
 }
 
 /** What the server says about the match and the player's place in it. */
@@ -119,6 +122,8 @@ export interface Welcome {
   readonly standby: string;
   /** Commands a second that the server takes; 0 or absent if it takes no batches. */
   readonly commandRate?: number;
+  /** Whether the server takes redundant connections. */
+  readonly redundancy?: boolean;
 }
 
 function readWelcome(w: Table): Welcome {
@@ -144,6 +149,7 @@ function readWelcome(w: Table): Welcome {
     node: w.string(18),
     standby: w.string(19),
     commandRate: w.u32(22),
+    redundancy: w.u8(23) !== 0,
   };
 }
 
@@ -293,6 +299,15 @@ export class ServerMessage extends Table implements Frame {
   get bye(): { code: number; text: string } | undefined {
     const b = this.table(16);
     return b && { code: b.u16(0), text: b.string(1) };
+  }
+
+  /** Copies of the main connection's messages, on a redundant one, and the number of the first. */
+  get copies(): Uint8Array | undefined {
+    return this.data(22);
+  }
+
+  get firstCopy(): number {
+    return this.u32(23);
   }
 
   /** Who stands by now; '' for nobody, undefined if that has not changed. */

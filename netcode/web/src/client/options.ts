@@ -21,6 +21,8 @@ export interface Options extends ConnectionOptions {
   keep?: (resume: string, game?: string) => void;
   /** false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown as the server had them, or as predict says. */
   rules?: boolean;
+  /** false: no redundant connections are opened when the client sees packet loss. */
+  redundancy?: boolean;
   /** Whether trouble is written to the console; by default where the server is on this machine or in a private network. */
   log?: boolean;
 }

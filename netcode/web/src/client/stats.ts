@@ -37,6 +37,8 @@ export interface Stats {
   reconnects: number;
   underruns: number;
   samplesUnanswered: number;
+  /** Connections beside the main one that hide packet loss now. */
+  redundantConnections?: number;
 }
 
 /** What the connection counts as it goes. */

@@ -13,6 +13,8 @@ const LATE_MS = 60;
 const SELDOM_MS = 5000;
 /** For how long frames come that have waited, ms. */
 const BURST_MS = 100;
+/** By how much the timer of a program that does not stand still is late at most, ms. */
+const ON_TIME_MS = 30;
 
 export interface SteeringEvents {
   /** Whether controls can be sent now. */
@@ -33,6 +35,7 @@ export class Steering {
   private reading = false;
   private due = Infinity; // when the timer is to run
   private excused = -Infinity; // when the program last stood still for once
+  private lateAt = -Infinity; // when the timer was last late
   private tick = 0; // of the last sample
 
   constructor(
@@ -89,6 +92,12 @@ export class Steering {
     return now - this.excused < BURST_MS;
   }
 
+  /** Whether the program runs on time, so that a frame that comes late has waited for the network. */
+  onTime(now: number): boolean {
+    if (now - this.due > ON_TIME_MS) this.lateAt = now;
+    return this.timer !== undefined && now - this.lateAt > BURST_MS;
+  }
+
   /** Arranges for the next sample. */
   schedule(): void {
     if (this.timer !== undefined) return;
@@ -114,6 +123,7 @@ export class Steering {
     this.timer = undefined;
     const now = this.now();
     this.late(now); // which notes it
+    this.onTime(now); // and so does this
     const t = this.clock().inputTick(now);
     const tick = t === undefined ? 0 : Math.floor(t + 0.05); // a timer may fire a little early
     if (tick > this.tick && this.read && this.events.ready()) {

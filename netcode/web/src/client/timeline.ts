@@ -55,11 +55,11 @@ export class Timeline {
     const target = ((now - this.fastest - this.delay * this.interval) * this.hz) / 1000;
     const step = (Math.max(0, now - this.movedAt) * this.hz) / 1000;
     const error = (target - this.position - step) / this.every; // state frames
-    // Beyond the extrapolation the picture is the same, so from there the clock may go back.
+    // If the server has lost ticks, the clock goes back, but only beyond the extrapolation, where the picture is the same.
     const visible = this.arrivals.at(-1)!.tick + EXTRAPOLATE * this.every;
     if (this.movedAt < 0 || error > MAX_DELAY) this.position = target;
-    else if (error < -SLEW_FROM) this.position = Math.min(this.position + step * (1 - SLEW), Math.max(target, visible));
-    else if (error > SLEW_FROM) this.position += step * (1 + SLEW);
+    else if (error < -MAX_DELAY && this.position > visible) this.position = Math.max(target, visible);
+    else if (Math.abs(error) > SLEW_FROM) this.position += step * (1 + Math.sign(error) * SLEW);
     else this.position += step * (1 + clamp(error * 0.05, -SLOWER, FASTER));
     this.movedAt = now;
     const starving = this.position > this.arrivals.at(-1)!.tick;

@@ -2,7 +2,7 @@
 # TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench load demo soak sim clean ci
+.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench load loss demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -172,6 +172,10 @@ bench:
 # Load a server with bots, each on a core of its own, and print the numbers (MATCHES=50 PLAYERS=16 DURATION=30s TLS= ARGS=)
 load: build
 	.ci/load
+
+# Measure play under real packet loss between network namespaces (Linux, as root; about three minutes)
+loss:
+	.ci/loss/run
 
 # Three nodes, bots, and one node killed: every match goes on (FAULT=kill, stop or cut); FAULT=restart: one durable node
 demo: build

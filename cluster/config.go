@@ -95,13 +95,14 @@ type Config struct {
 	// default it resumes matchmaking after 10 minutes, and a partition that lasts longer has a lobby on each side.
 	NoForcedRecovery bool
 
-	MaxMatches int           // running at once; default 1,000
-	MaxPlayers int           // connections; default 20,000
-	PlayerRate int           // requests for guests, seats and matches that one address may make a second, and six times as many at once; default 10
-	AdminRate  int           // requests that one address may make a second on the admin listener, and four times as many at once; default 50
-	EmptyAfter time.Duration // a match ends after so long without anybody; default 5 s
-	SeatHold   time.Duration // for which a dropped player's seat is kept; default 60 s
-	StopWithin time.Duration // Run gives a graceful stop so long; default 10 s
+	MaxMatches   int           // running at once; default 1,000
+	MaxPlayers   int           // connections; default 20,000
+	MaxRedundant int           // redundant connections of players who see packet loss; default 1,500, negative: none
+	PlayerRate   int           // requests for guests, seats and matches that one address may make a second, and six times as many at once; default 10
+	AdminRate    int           // requests that one address may make a second on the admin listener, and four times as many at once; default 50
+	EmptyAfter   time.Duration // a match ends after so long without anybody; default 5 s
+	SeatHold     time.Duration // for which a dropped player's seat is kept; default 60 s
+	StopWithin   time.Duration // Run gives a graceful stop so long; default 10 s
 
 	Log *slog.Logger // default: slog.Default
 

@@ -128,6 +128,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 	f.Float64Var(&o.Rooms, "rooms", max(0, cmp.Or(o.Rooms, 0.5)),
 		"`SHARE` of --max-matches that players may create as rooms; 0 turns rooms off")
 	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000), "maximum number of concurrent connections")
+	f.IntVar(&o.MaxRedundant, "max-redundant", cmp.Or(o.MaxRedundant, 1500),
+		"maximum number of redundant connections, three for each player who sees packet loss; 0 turns them off")
 	f.IntVar(&o.PlayerRate, "player-rate", cmp.Or(o.PlayerRate, 10),
 		"guest and seat requests per second per client address; the burst is six times this")
 	f.IntVar(&o.AdminRate, "admin-rate", cmp.Or(o.AdminRate, 50),
@@ -202,6 +204,9 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 	}
 	if cfg.Data == "" && !c.given("durable") {
 		cfg.Durable = false // a program's default applies where there is a data folder
+	}
+	if cfg.MaxRedundant == 0 {
+		cfg.MaxRedundant = -1 // in a Config, 0 means the default
 	}
 	return cfg, validate(&cfg)
 }

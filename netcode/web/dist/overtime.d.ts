@@ -224,6 +224,8 @@ interface Welcome {
     readonly standby: string;
     /** Commands a second that the server takes; 0 or absent if it takes no batches. */
     readonly commandRate?: number;
+    /** Whether the server takes redundant connections. */
+    readonly redundancy?: boolean;
 }
 /** One participant of the match. */
 interface Member {
@@ -445,6 +447,8 @@ interface Options extends ConnectionOptions {
     keep?: (resume: string, game?: string) => void;
     /** false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown as the server had them, or as predict says. */
     rules?: boolean;
+    /** false: no redundant connections are opened when the client sees packet loss. */
+    redundancy?: boolean;
     /** Whether trouble is written to the console; by default where the server is on this machine or in a private network. */
     log?: boolean;
 }
@@ -519,6 +523,8 @@ interface Stats {
     reconnects: number;
     underruns: number;
     samplesUnanswered: number;
+    /** Connections beside the main one that hide packet loss now. */
+    redundantConnections?: number;
 }
 /** Called with a row as it is, or was at last, and its number. */
 type OnRow<T> = (row: T, id: number) => void;

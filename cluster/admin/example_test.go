@@ -23,18 +23,25 @@ import (
 	"github.com/overtime-server/overtime/game/tag"
 )
 
-// result reads what the webhook posts, if the signature is good and not older than five minutes.
+// result returns the body of a webhook request, if its signature is valid and at most five minutes old.
 func result(r *http.Request, secret []byte) ([]byte, error) {
 	body, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, 4<<20))
 	if err != nil {
 		return nil, err
 	}
-	when, signature, _ := strings.Cut(strings.TrimPrefix(r.Header.Get("Overtime-Signature"), "t="), ",v1=")
-	sent, err := strconv.ParseInt(when, 10, 64)
+	header := r.Header.Get("Overtime-Signature")
+	timestamp, signature, _ := strings.Cut(strings.TrimPrefix(header, "t="), ",v1=")
+
 	mac := hmac.New(sha256.New, secret)
-	fmt.Fprintf(mac, "%s.%s", when, body)
-	if err != nil || !hmac.Equal([]byte(hex.EncodeToString(mac.Sum(nil))), []byte(signature)) || time.Since(time.Unix(sent, 0)).Abs() > 5*time.Minute {
-		return nil, errors.New("not signed with our secret, or too old")
+	fmt.Fprintf(mac, "%s.%s", timestamp, body)
+	expected := hex.EncodeToString(mac.Sum(nil))
+	if !hmac.Equal([]byte(signature), []byte(expected)) {
+		return nil, errors.New("invalid signature")
+	}
+
+	sent, err := strconv.ParseInt(timestamp, 10, 64)
+	if err != nil || time.Since(time.Unix(sent, 0)).Abs() > 5*time.Minute {
+		return nil, errors.New("invalid or expired timestamp")
 	}
 	return body, nil
 }
@@ -68,8 +75,12 @@ func Example_webhook() {
 		return
 	}
 	node, err := cluster.Start(cluster.Config{
-		Games: []game.Def{tag.Game()}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Data: dir,
-		Webhook: cluster.Webhook{URL: backend.URL, SecretFile: file}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Games:   []game.Def{tag.Game()},
+		Listen:  "127.0.0.1:0",
+		Admin:   "127.0.0.1:0",
+		Data:    dir,
+		Webhook: cluster.Webhook{URL: backend.URL, SecretFile: file},
+		Log:     slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		fmt.Println(err)

@@ -1,5 +1,5 @@
-// Package cards is a turn-based game: players get rid of their cards one by one, each on one of its suit or rank. It has no controls, only
-// commands; a hand is seen by its owner alone; what happens is told in words; and it ends with a result.
+// Package cards is a turn-based game: players discard their cards one by one, each on a card of the same suit or rank.
+// It shows commands, hidden hands, texts and a result.
 //
 // With the settings {"turn_seconds": 86400} and a long seat hold, a match can be played over days. It hibernates while
 // nobody is connected, and emits the event "turn" so that a backend can notify the player.
@@ -15,6 +15,7 @@ import (
 
 const (
 	hz       = 10
+	seats    = 4
 	patience = 20 * hz // ticks that a player may think, unless the settings say otherwise
 	deal     = 5       // cards for each player
 	start    = 3 * hz  // ticks that two players wait for others
@@ -60,11 +61,25 @@ type match struct {
 // Game returns the definition of the game.
 func Game() game.Def {
 	return game.Def{
-		Name: "cards", Version: 1, Exact: true, Hz: hz, Seats: 4,
+		Name:    "cards",
+		Version: 1,
+		Exact:   true,
+		Hz:      hz,
+		Seats:   seats,
 		Kinds: []game.Kind{
-			{Name: "table", Fields: []game.Field{{Name: "top", Bits: 6, Signed: true}, {Name: "turn", Bits: 32}, {Name: "deck", Bits: 6}, {Name: "news", Bits: 32, Text: true}}},
-			{Name: "player", Fields: []game.Field{{Name: "name", Bits: 32, Text: true}, {Name: "cards", Bits: 6}}},
-			{Name: "card", Fields: []game.Field{{Name: "fits", Bits: 1}}},
+			kindTable: {Name: "table", Fields: []game.Field{
+				{Name: "top", Bits: 6, Signed: true}, // the top card of the pile, or -1
+				{Name: "turn", Bits: 32},             // number of the player whose turn it is
+				{Name: "deck", Bits: 6},              // cards left in the deck
+				{Name: "news", Bits: 32, Text: true},
+			}},
+			kindPlayer: {Name: "player", Fields: []game.Field{
+				{Name: "name", Bits: 32, Text: true},
+				{Name: "cards", Bits: 6},
+			}},
+			kindCard: {Name: "card", Fields: []game.Field{
+				{Name: "fits", Bits: 1}, // 1 if the card can be played
+			}},
 		},
 		New:   newMatch,
 		Brain: func(game.BrainSetup) game.Brain { return &brain{} },
@@ -102,7 +117,8 @@ func (m *match) Step(t *game.Tick) {
 		switch e.Kind {
 		case game.EventJoin:
 			if p := t.Player(e.Player); !p.Spectator && m.Pile == nil {
-				m.Players, m.Since = append(m.Players, player{Number: p.Number, ID: p.ID, Name: p.Name}), t.N
+				m.Players = append(m.Players, player{Number: p.Number, ID: p.ID, Name: p.Name})
+				m.Since = t.N
 			}
 		case game.EventLeave:
 			if i >= 0 {
@@ -115,7 +131,7 @@ func (m *match) Step(t *game.Tick) {
 		}
 	}
 	switch {
-	case m.Pile == nil && len(m.Players) >= 2 && (len(m.Players) == 4 || t.N-m.Since > start):
+	case m.Pile == nil && len(m.Players) >= 2 && (len(m.Players) == seats || t.N-m.Since > start):
 		m.deal(t)
 	case m.Pile != nil && len(m.Players) > 0 && t.N-m.Since > m.patience:
 		m.obey(t, "draw")
@@ -145,11 +161,12 @@ func (m *match) shuffle(t *game.Tick) {
 	}
 }
 
-// draw takes a card from the deck, which is made anew from the pile when it is empty. With four players there is always one.
+// draw takes a card from the deck. An empty deck is refilled from the pile.
 func (m *match) draw(t *game.Tick) card {
 	if len(m.Deck) == 0 {
 		top := len(m.Pile) - 1
-		m.Deck, m.Pile = slices.Clone(m.Pile[:top]), []card{m.Pile[top]}
+		m.Deck = slices.Clone(m.Pile[:top])
+		m.Pile = []card{m.Pile[top]}
 		m.shuffle(t)
 	}
 	c := m.Deck[len(m.Deck)-1]
@@ -159,7 +176,9 @@ func (m *match) draw(t *game.Tick) card {
 
 // next begins the turn of a player.
 func (m *match) next(t *game.Tick, i int, news string) {
-	m.Turn, m.Since, m.News = i%len(m.Players), t.N, news
+	m.Turn = i % len(m.Players)
+	m.Since = t.N
+	m.News = news
 	turn, _ := json.Marshal(map[string]string{"player_id": m.Players[m.Turn].ID})
 	t.Emit("turn", turn)
 }
@@ -200,7 +219,8 @@ func (m *match) leave(t *game.Tick, i int) {
 		return
 	}
 	m.Deck = slices.Insert(m.Deck, 0, gone.Hand...)
-	switch m.News = gone.Name + " has left"; {
+	m.News = gone.Name + " has left"
+	switch {
 	case i < m.Turn:
 		m.Turn--
 	case i == m.Turn && len(m.Players) > 0:
@@ -228,7 +248,8 @@ func (m *match) Rows(r *game.Rows) {
 			turn = p.Number
 		}
 		for _, c := range p.Hand {
-			if row := r.Put(game.Own(p.Number), c, kindCard); fits(c, card(top)) {
+			row := r.Put(game.Own(p.Number), c, kindCard)
+			if fits(c, card(top)) {
 				row[0] = 1
 			}
 		}
@@ -260,7 +281,8 @@ func (b *brain) Commands(v game.View, me uint32) [][]byte {
 			command = fmt.Sprint("play ", id)
 		}
 	})
-	if b.thoughts++; !mine || b.thoughts < hz {
+	b.thoughts++
+	if !mine || b.thoughts < hz {
 		return nil
 	}
 	b.thoughts = 0

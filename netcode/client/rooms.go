@@ -20,7 +20,8 @@ type RoomOptions struct {
 
 // CreateRoom creates a room and returns the player's place in it. Others join with its Code.
 func (s *Server) CreateRoom(ctx context.Context, o RoomOptions) (Place, error) {
-	return s.place(ctx, "v1/rooms", map[string]any{"game": o.Game, "public": o.Public, "seats": o.Seats, "settings": o.Settings})
+	return s.place(ctx, "v1/rooms", map[string]any{"game": o.Game, "public": o.Public, "seats": o.Seats,
+		"settings": o.Settings})
 }
 
 // JoinCode returns a place in the room with a code, as a player has typed or pasted it.

@@ -44,7 +44,8 @@ func (a *API) calls() []call {
 			"not-found, match-over, match-full, match-locked, match-closed, player-removed, "+seat, a.joinMatch),
 		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", seat, a.createRoom),
 		op(a, "listRooms", "GET /v1/rooms", 200, "List public rooms with a free seat", "", a.listRooms, "game", page),
-		op(a, "listMatches", "GET /v1/me/matches", 200, "List the matches in which the caller has a seat", "", a.myMatches),
+		op(a, "listMatches", "GET /v1/me/matches", 200, "List the matches in which the caller has a seat", "",
+			a.myMatches),
 		op(a, "queue", "POST /v1/queue", 200, "Enter a queue, alone or as a party",
 			"no-such-queue, account-required, player-busy, not-found, "+seat, a.enqueue),
 		op(a, "getTicket", "GET /v1/queue/{ticket}", 200, "Wait for a match; keeps the ticket alive",
@@ -54,7 +55,8 @@ func (a *API) calls() []call {
 		op(a, "leaveParty", "DELETE /v1/parties/{code}", 204, "Stop gathering with a party", "not-found", a.leaveParty),
 		op(a, "getBoard", "GET /v1/boards/{board}", 200, "Read a leaderboard", "no-store, unreachable", a.board, page),
 		op(a, "getProfile", "GET /v1/me", 200, "Read the caller's progress", "no-store, unreachable", a.profile),
-		op(a, "deleteProfile", "DELETE /v1/me", 204, "Delete the caller's progress", "no-store, unreachable", a.deleteProfile),
+		op(a, "deleteProfile", "DELETE /v1/me", 204, "Delete the caller's progress", "no-store, unreachable",
+			a.deleteProfile),
 	}
 }
 

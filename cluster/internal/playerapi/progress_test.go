@@ -2,6 +2,7 @@ package playerapi_test
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -32,22 +33,33 @@ func TestRankedMatch(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		issuer, players := withIssuer(t)
-		n := start(t, cluster.Config{Store: address, Players: players})
+		onAuth := func(_ context.Context, v *cluster.Visit) error {
+			if v.Account && v.Action == "queue" {
+				return cluster.Refuse(fmt.Sprintf("skill %.0f", v.Skill))
+			}
+			return nil
+		}
+		n := start(t, cluster.Config{Store: address, Players: players, OnAuth: onAuth})
 		ada, bob := n.player("Ada"), n.player("Bob'); --<i>")
 		_, adaPlace := queue(ctx, ada, "casual", "")
 		_, bobPlace := queue(ctx, bob, "casual", "")
 		match := play(adaPlace()).Match
 		quitter := play(bobPlace()).Player
 		n.operate(t, "POST", "/v1/players/"+quitter+"/ban", `{"reason":"cheating"}`)
-		eventually(t, "Bob is gone", func() bool { return !strings.Contains(n.operate(t, "GET", "/v1/players/"+quitter, ""), match) })
+		eventually(t, "Bob is gone", func() bool {
+			return !strings.Contains(n.operate(t, "GET", "/v1/players/"+quitter,
+				""), match)
+		})
 		n.event(t, match, "finish")
-		awaitProfile(t, ada, "Ada wins although Bob had more points", func(p client.Profile) bool { return p.Ratings["casual"] > 1000 })
+		awaitProfile(t, ada, "Ada wins although Bob had more points",
+			func(p client.Profile) bool { return p.Ratings["casual"] > 1000 })
 		board, err := ada.Board(ctx, "visits", client.Page{Limit: 1})
 		check(t, err)
 		if top := board.Entries[0]; top.Name != bob.Name || top.Points != 12 || board.Me.Rank != 2 || board.Next == "" {
 			t.Errorf("board %+v, me %+v", board, board.Me)
 		}
-		if found := n.operate(t, "GET", "/v1/players?q="+url.QueryEscape(bob.Name), ""); !strings.Contains(found, "cheating") {
+		if found := n.operate(t, "GET", "/v1/players?q="+url.QueryEscape(bob.Name), ""); !strings.Contains(found,
+			"cheating") {
 			t.Errorf("found %s", found)
 		}
 
@@ -58,9 +70,12 @@ func TestRankedMatch(t *testing.T) {
 		awaitProfile(t, ada, "the account has the guest's progress", func(p client.Profile) bool {
 			return p.Account && p.Scores["visits"] == 3 && string(p.Saves["visits"]) == "1"
 		})
+		_, err = ada.Queue(ctx, "casual", client.QueueOptions{})
+		wantProblem(t, err, "refused", "skill 1105")
 
 		check(t, bob.DeleteProfile(ctx))
-		if left := n.operate(t, "GET", "/v1/players/"+quitter, ""); strings.Contains(left, "visits") || !strings.Contains(left, "cheating") {
+		if left := n.operate(t, "GET", "/v1/players/"+quitter, ""); strings.Contains(left, "visits") ||
+			!strings.Contains(left, "cheating") {
 			t.Errorf("after the deletion: %s", left)
 		}
 		for _, board := range []string{"a\x00b", "\xff", strings.Repeat("x", 129)} {
@@ -197,7 +212,8 @@ func TestOutageAndRestart(t *testing.T) {
 	match := connect(t)(ada.Quickplay(ctx, "")).Match
 	db.set(true)
 	n.event(t, match, "finish")
-	eventually(t, "the result is spooled", func() bool { return !strings.Contains(n.operate(t, "GET", "/v1/store", ""), `"spooled":0`) })
+	eventually(t, "the result is spooled",
+		func() bool { return !strings.Contains(n.operate(t, "GET", "/v1/store", ""), `"spooled":0`) })
 	n.stop()
 
 	ada.URL = start(t, cfg).url
@@ -251,7 +267,8 @@ func TestMain(m *testing.M) {
 	if json.Unmarshal([]byte(os.Getenv(processVariable)), &c) != nil {
 		os.Exit(m.Run())
 	}
-	n, err := cluster.Start(complete(cluster.Config{Store: c.Store, SecretFile: c.SecretFile, Gossip: c.Gossip, Link: c.Link, Join: c.Join}))
+	n, err := cluster.Start(complete(cluster.Config{Store: c.Store, SecretFile: c.SecretFile, Gossip: c.Gossip,
+		Link: c.Link, Join: c.Join}))
 	if err != nil {
 		panic(err)
 	}
@@ -318,7 +335,8 @@ func TestResultSurvivesKill(t *testing.T) {
 				t.Fatalf("%d nodes have the address %s", killed, s.URL)
 			}
 			awaitProfile(t, ada, "the result arrives", func(p client.Profile) bool { return p.Scores["visits"] == 3 })
-			eventually(t, "the code still works", func() bool { _, err := ada.JoinCode(ctx, room.Code); return err == nil })
+			eventually(t, "the code still works",
+				func() bool { _, err := ada.JoinCode(ctx, room.Code); return err == nil })
 			time.Sleep(2 * time.Second) // for the other copies
 			if b, err := ada.Board(ctx, "visits", client.Page{}); err != nil || b.Me.Rounds != 1 {
 				t.Errorf("entry %+v, %v", b.Me, err)

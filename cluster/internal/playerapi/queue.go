@@ -91,11 +91,14 @@ func (a *API) entrant(r *http.Request, in askQueue) (e entrant, err error) {
 // addTicket returns the ticket of a party. One that they already have in the queue is kept, as after a page reload;
 // their other tickets in open queues are cancelled.
 func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (string, error) {
-	add := controller.Add{Queue: queue, Ticket: lobby.TicketID(queue, "", peers.NewID("")), DefaultGame: a.host.Games()[0].Name}
+	add := controller.Add{
+		Queue: queue, Ticket: lobby.TicketID(queue, "", peers.NewID("")), DefaultGame: a.host.Games()[0].Name,
+	}
 	var ids []string
 	for _, e := range party {
 		ids, add.Members = append(ids, e.Member.ID), append(add.Members, e.Member)
-		add.Request.Players = append(add.Request.Players, matchmaker.Player{ID: e.Member.ID, Skill: e.Skill, Latency: e.Latency})
+		add.Request.Players = append(add.Request.Players,
+			matchmaker.Player{ID: e.Member.ID, Skill: e.Skill, Latency: e.Latency})
 	}
 	for range len(party) + 1 {
 		busy, err := a.cfg.Lobby.Add(ctx, add)
@@ -109,7 +112,8 @@ func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (str
 		if err != nil {
 			break
 		}
-		if old.Queue == queue && !slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(old.Players(), id) }) {
+		lacks := func(id string) bool { return !slices.Contains(old.Players(), id) }
+		if old.Queue == queue && !slices.ContainsFunc(ids, lacks) {
 			return old.ID, nil
 		}
 		if a.cfg.Lobby.Remove(ctx, old.ID) != nil {

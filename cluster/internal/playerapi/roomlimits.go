@@ -102,7 +102,8 @@ func (l *roomLimits) create(r *http.Request, free int, live func(id string) bool
 	defer l.mu.Unlock()
 	u.rooms = slices.DeleteFunc(u.rooms, func(id string) bool { return slices.Contains(ended, id) })
 	if l.creating >= free {
-		return nil, &problem{http.StatusServiceUnavailable, "full", "the server has reached its limit of rooms", newRooms.every}
+		return nil, &problem{http.StatusServiceUnavailable, "full", "the server has reached its limit of rooms",
+			newRooms.every}
 	}
 	if len(u.rooms)+u.creating >= roomsPerAddress {
 		return nil, rateLimited(fmt.Sprintf("this address already has %d rooms", roomsPerAddress), time.Minute)

@@ -84,7 +84,8 @@ func (a *API) listRooms(r *http.Request, _ none) (roomPage, error) {
 func (a *API) handleRooms(context.Context, string, peers.Nothing) (list []room, _ error) {
 	for _, m := range a.host.All() {
 		i, code := m.Info(), rooms.Code(m.ID())
-		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats || i.Online == 0 {
+		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats ||
+			i.Online == 0 {
 			continue
 		}
 		x := room{Code: code, Game: i.Game, Host: i.Roster[0].Name, Players: i.Taken, Seats: i.Seats}
@@ -118,7 +119,8 @@ func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
 	parts, silent := peers.CallAll[[]ownMatch](r.Context(), a.peers, "seated", g.ID)
 	all := append([]ownMatch{}, slices.Concat(parts...)...)
 	slices.SortFunc(all, func(x, y ownMatch) int { return strings.Compare(x.Match, y.Match) })
-	return ownMatches{slices.CompactFunc(all, func(x, y ownMatch) bool { return x.Match == y.Match }), len(silent) > 0}, nil
+	return ownMatches{slices.CompactFunc(all, func(x, y ownMatch) bool { return x.Match == y.Match }),
+		len(silent) > 0}, nil
 }
 
 func (a *API) handleSeated(_ context.Context, _ string, player string) (list []ownMatch, _ error) {

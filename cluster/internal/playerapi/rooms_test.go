@@ -17,7 +17,8 @@ func TestRoomsOnAnyNode(t *testing.T) {
 	t.Parallel()
 	ctx, play, nodes := t.Context(), connect(t), startCluster(t, cluster.Config{}, start)
 	ada, bob := nodes[0].player("<b>Ada</b>"), nodes[1].player("Bob")
-	room := play(ada.CreateRoom(ctx, client.RoomOptions{Public: true, Seats: 2, Settings: map[string]string{"map": "ice"}}))
+	room := play(ada.CreateRoom(ctx, client.RoomOptions{Public: true, Seats: 2,
+		Settings: map[string]string{"map": "ice"}}))
 	private := play(nodes[2].player("Eve").CreateRoom(ctx, client.RoomOptions{}))
 	listed := func(count int) (list []client.Room) {
 		eventually(t, "the list changes", func() bool {
@@ -26,7 +27,8 @@ func TestRoomsOnAnyNode(t *testing.T) {
 		})
 		return list
 	}
-	if x := listed(1)[0]; x.Code != room.Code || x.Host != "<b>Ada</b>" || x.Players != 1 || string(x.Settings) != `{"map":"ice"}` {
+	if x := listed(1)[0]; x.Code != room.Code || x.Host != "<b>Ada</b>" || x.Players != 1 ||
+		string(x.Settings) != `{"map":"ice"}` {
 		t.Errorf("listed %+v", x)
 	}
 	if p, err := bob.Quickplay(ctx, ""); err != nil || p.Code != "" {
@@ -116,7 +118,8 @@ func TestRoomLimits(t *testing.T) {
 func queue(ctx context.Context, s *client.Server, name, party string) (chan string, func() (client.Place, error)) {
 	texts := make(chan string, 1000)
 	wait := sync.OnceValues(func() (client.Place, error) {
-		return s.Queue(ctx, name, client.QueueOptions{Party: party, Status: func(s client.QueueStatus) { texts <- s.Text }})
+		return s.Queue(ctx, name, client.QueueOptions{Party: party,
+			Status: func(s client.QueueStatus) { texts <- s.Text }})
 	})
 	go func() { _, _ = wait() }()
 	return texts, wait

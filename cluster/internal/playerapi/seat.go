@@ -29,9 +29,12 @@ type Refusal string
 
 func (r Refusal) Error() string { return string(r) }
 
-// seat hands out every place that a player gets without the game's backend. reserve, if any, finds or creates the
-// match, and runs only for an authorized player. Without it the match is v.Match.
-func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve func() (string, directory.Record, error)) (Place, error) {
+// reservation finds or creates the match for a seat.
+type reservation func() (match string, rec directory.Record, err error)
+
+// seat hands out every place that a player gets without the game's backend. reserve, if any, runs only for an
+// authorized player. Without it the match is v.Match.
+func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation) (Place, error) {
 	_, err := a.playURL(r)
 	if err != nil {
 		return Place{}, invalid("%v", err)
@@ -72,7 +75,8 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) error {
 	}
 	if err != nil {
 		a.log.Error("OnAuth failed", "player", g.ID, "err", err)
-		return &problem{http.StatusServiceUnavailable, "unreachable", "the player cannot be checked right now", time.Second}
+		return &problem{http.StatusServiceUnavailable, "unreachable", "the player cannot be checked right now",
+			time.Second}
 	}
 	if asked.Player.ID != g.ID {
 		return errors.New("OnAuth must not change the player's id")

@@ -85,7 +85,8 @@ func (s *Settings) parse(b []byte, dir string) error {
 	for name, q := range s.Queues {
 		switch {
 		case !token.ValidID(name) || name == "*":
-			return fmt.Errorf("queue %.64q: name each queue, with 1 to 64 printable ASCII characters and no spaces", name)
+			return fmt.Errorf("queue %.64q: name each queue, with 1 to 64 printable ASCII characters and no spaces",
+				name)
 		case q.Accounts && len(s.Providers) == 0:
 			return fmt.Errorf("queue %s requires accounts, but there is no provider under sign_in", name)
 		}
@@ -96,7 +97,8 @@ func (s *Settings) parse(b []byte, dir string) error {
 func (p providerSettings) verifier(dir string) (signin.Verifier, error) {
 	if p.App == 0 && p.KeyFile == "" {
 		audience := []string{""}
-		if p.Audience != nil && json.Unmarshal(p.Audience, &audience[0]) != nil && json.Unmarshal(p.Audience, &audience) != nil {
+		if p.Audience != nil && json.Unmarshal(p.Audience, &audience[0]) != nil &&
+			json.Unmarshal(p.Audience, &audience) != nil {
 			return nil, errors.New("audience must be a string or a list of strings")
 		}
 		return signin.OIDC{Issuer: p.Issuer, Audience: audience, Keys: p.Keys}.Verifier()
@@ -125,7 +127,8 @@ type features struct {
 
 func (a *API) features(*http.Request, none) (features, error) {
 	s := a.cfg.Settings()
-	return features{!a.cfg.NoGuests, a.cfg.MaxRooms > 0, a.cfg.Progress != nil, names(s.Queues), names(s.Providers)}, nil
+	return features{!a.cfg.NoGuests, a.cfg.MaxRooms > 0, a.cfg.Progress != nil, names(s.Queues),
+		names(s.Providers)}, nil
 }
 
 func names[V any](m map[string]V) []string { return append([]string{}, slices.Sorted(maps.Keys(m))...) }

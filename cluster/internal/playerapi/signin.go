@@ -37,7 +37,8 @@ func (a *API) isAccount(player string) bool {
 func (a *API) signIn(r *http.Request, in askSignIn) (out account, err error) {
 	verify := a.cfg.Settings().Providers[in.Provider]
 	if verify == nil {
-		return out, &problem{http.StatusNotFound, "no-such-provider", fmt.Sprintf("no sign-in with %.64q", in.Provider), 0}
+		detail := fmt.Sprintf("no sign-in with %.64q", in.Provider)
+		return out, &problem{http.StatusNotFound, "no-such-provider", detail, 0}
 	}
 	if in.Token = strings.TrimSpace(in.Token); in.Token == "" {
 		return out, invalid("token is missing")

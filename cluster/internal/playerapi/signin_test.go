@@ -83,7 +83,8 @@ func TestSignIn(t *testing.T) {
 
 	// Without providers, a guest whom a backend has given the id of an account stays a guest.
 	released := start(t, cluster.Config{NoGuests: true, SecretFile: secret}).player("")
-	released.Token, err = keys.SignGuest(token.Guest{ID: account.Player, Name: "Ada", Expiry: time.Now().Add(time.Hour)})
+	released.Token, err = keys.SignGuest(token.Guest{ID: account.Player, Name: "Ada",
+		Expiry: time.Now().Add(time.Hour)})
 	check(t, err)
 	_, err = released.CreateRoom(ctx, client.RoomOptions{})
 	wantProblem(t, err, "forbidden", "guests")
@@ -96,16 +97,17 @@ func TestOnAuthGuardsEverySeat(t *testing.T) {
 	keys, secret := keyring(t)
 	var refuse atomic.Value
 	refuse.Store("")
-	n := start(t, cluster.Config{Players: players, SecretFile: secret, OnAuth: func(_ context.Context, v *cluster.Visit) error {
-		switch refuse.Load() {
-		case v.Action:
-			return cluster.Refuse("no " + v.Action + " " + v.Game)
-		case "broken":
-			return errors.New("secret detail")
-		}
-		v.Player.Claims = `{"vip":true}`
-		return nil
-	}})
+	n := start(t, cluster.Config{Players: players, SecretFile: secret,
+		OnAuth: func(_ context.Context, v *cluster.Visit) error {
+			switch refuse.Load() {
+			case v.Action:
+				return cluster.Refuse("no " + v.Action + " " + v.Game)
+			case "broken":
+				return errors.New("secret detail")
+			}
+			v.Player.Claims = `{"vip":true}`
+			return nil
+		}})
 	room, err := n.player("").CreateRoom(ctx, client.RoomOptions{})
 	check(t, err)
 	if p, err := keys.VerifyPlayer(room.Token, time.Now()); err != nil || p.Claims != `{"vip":true}` {

@@ -100,7 +100,8 @@ func (s *Service) deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 
 func saveWrite(i *loop.Info, x loop.Save) write {
 	version := int64(i.Epoch)<<32 | int64(x.Tick) // ticks can repeat after a power loss
-	return write{Save: &store.Save{Player: x.ID, Game: i.Game, Lease: int64(x.Lease), Version: version, Data: []byte(x.Data)}}
+	return write{Save: &store.Save{Player: x.ID, Game: i.Game, Lease: int64(x.Lease), Version: version,
+		Data: []byte(x.Data)}}
 }
 
 // result asks the game what a round writes. After a panic it writes nothing.
@@ -121,7 +122,8 @@ func (s *Service) apply(ctx context.Context, w write) error {
 		leased, err := s.db.Save(ctx, w.Save)
 		if err == nil && !leased {
 			s.refusedSaves.Add(1)
-			s.cfg.Log.Info("save refused: the player has entered another match or deleted their data", "player", w.Save.Player)
+			s.cfg.Log.Info("save refused: the player has entered another match or deleted their data", "player",
+				w.Save.Player)
 		}
 		return err
 	})

@@ -31,11 +31,13 @@ func TestSpoolFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	result := store.Result{
-		Match: "m", Round: 1, Names: map[string]string{"p": "P"}, Queue: "q", Teams: []store.Team{{Players: []string{"p"}, Rank: 1}},
+		Match: "m", Round: 1, Names: map[string]string{"p": "P"}, Queue: "q",
+		Teams:  []store.Team{{Players: []string{"p"}, Rank: 1}},
 		Scores: []store.Score{{Board: "b", Player: "p", Points: 3, Best: true}},
 	}
 	save := store.Save{Player: "p", Game: "g", Lease: 7, Version: 2, Data: []byte("x")}
-	if all := s.all(); len(all) != 2 || !reflect.DeepEqual(*all[0].Result, result) || !reflect.DeepEqual(*all[1].Save, save) {
+	if all := s.all(); len(all) != 2 || !reflect.DeepEqual(*all[0].Result, result) ||
+		!reflect.DeepEqual(*all[1].Save, save) {
 		t.Errorf("spool %+v", all)
 	}
 }

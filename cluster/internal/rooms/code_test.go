@@ -4,14 +4,16 @@ import "testing"
 
 func TestParse(t *testing.T) {
 	for _, text := range []string{
-		"K7QM5X", "k7q-m5x", " k7q m5x\r\n", "K7QMSX", "K7Q\u2013M5X\u200b", "\ufeff\"K7QM5X\".", "#k7qm5x", "Ｋ７Ｑー\u3000ｍ５ｘ",
+		"K7QM5X", "k7q-m5x", " k7q m5x\r\n", "K7QMSX", "K7Q\u2013M5X\u200b", "\ufeff\"K7QM5X\".", "#k7qm5x",
+		"Ｋ７Ｑー\u3000ｍ５ｘ",
 		"К7QМ5Х", "rk7qm5xabcdefghij", "https://example.com/play?name=a&match=rk7qm5xabcdefghij#top", "k7qm5x?",
 	} {
 		if got := Parse(text); got != "K7QM5X" {
 			t.Errorf("Parse(%q) = %q", text, got)
 		}
 	}
-	for _, text := range []string{"", "K7QM5", "K7QM5XX", "K7AM5X", "K7QM0X", "mk7qm5xabcdefghij", "https://example.com/?match="} {
+	for _, text := range []string{"", "K7QM5", "K7QM5XX", "K7AM5X", "K7QM0X", "mk7qm5xabcdefghij",
+		"https://example.com/?match="} {
 		if got := Parse(text); got != "" {
 			t.Errorf("Parse(%q) = %q", text, got)
 		}

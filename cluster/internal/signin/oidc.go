@@ -63,7 +63,8 @@ func (p *provider) current() *oidc.IDTokenVerifier {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.verifier == nil || time.Since(p.since) > keyLife {
-		keys := oidc.NewRemoteKeySet(oidc.ClientContext(context.Background(), &http.Client{Transport: p.source}), p.Issuer)
+		keys := oidc.NewRemoteKeySet(oidc.ClientContext(context.Background(), &http.Client{Transport: p.source}),
+			p.Issuer)
 		p.since = time.Now()
 		p.verifier = oidc.NewVerifier(p.Issuer, keys, &oidc.Config{
 			SkipClientIDCheck:    true, // it takes only one audience

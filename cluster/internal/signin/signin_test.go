@@ -66,8 +66,9 @@ func TestTokens(t *testing.T) {
 		"other issuer":    {with("iss", "http://127.0.0.2"), false},
 		"no subject":      {with("sub", ""), false},
 		"other key":       {signintest.New(issuer.URL).Token("ada", nil), false},
-		"unsigned":        {base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none"}`)) + "." + payload + ".", false},
-		"no token":        {"hello", false},
+		"unsigned": {base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none"}`)) + "." + payload + ".",
+			false},
+		"no token": {"hello", false},
 	} {
 		account, err := verify(t.Context(), c.token)
 		if c.valid != (err == nil) || c.valid && account.Subject != "ada" || errors.Is(err, ErrUnavailable) {
@@ -147,7 +148,8 @@ func TestSteam(t *testing.T) {
 		}
 	}
 	steam.Close()
-	if _, err := verify(t.Context(), "1400"); !errors.Is(err, ErrUnavailable) || strings.Contains(err.Error(), "SECRET") {
+	if _, err := verify(t.Context(), "1400"); !errors.Is(err, ErrUnavailable) ||
+		strings.Contains(err.Error(), "SECRET") {
 		t.Errorf("Steam down: %v", err)
 	}
 }

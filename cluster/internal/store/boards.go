@@ -34,7 +34,8 @@ func (s *Store) Board(ctx context.Context, board, after string, limit int) (entr
 	query, args := selectEntries+rankOrder, []any{board, limit + 1}
 	if after != "" {
 		var player []byte
-		if _, err := fmt.Sscanf(after, "%d.%d.%d.%x", &e.Rank, &e.Points, &reached, &player); err != nil || !printable(player) {
+		if _, err := fmt.Sscanf(after, "%d.%d.%d.%x", &e.Rank, &e.Points, &reached, &player); err != nil ||
+			!printable(player) {
 			return nil, "", ErrCursor
 		}
 		query = selectEntries + `AND s.points <= $3 AND (s.points < $3 OR (s.reached, s.player) > ($4, $5))` + rankOrder
@@ -68,7 +69,8 @@ func (s *Store) Entry(ctx context.Context, board, player string) (entry *Entry, 
 	err = s.view(ctx, func(c *conn) {
 		var e Entry
 		var reached int64
-		if !c.row(selectEntries+`AND s.player = $2`, []any{board, player}, &e.Player, &e.Name, &e.Points, &e.Rounds, &reached) {
+		if !c.row(selectEntries+`AND s.player = $2`, []any{board, player}, &e.Player, &e.Name, &e.Points, &e.Rounds,
+			&reached) {
 			return
 		}
 		c.row(`SELECT COUNT(*) + 1 FROM (SELECT 1 FROM overtime_scores s WHERE s.board = $1 AND s.points >= $3

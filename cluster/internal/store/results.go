@@ -70,7 +70,8 @@ func (c *conn) lock(names map[string]string) (owners map[string]string) {
 		found := map[string]string{}
 		for ids := range slices.Chunk(slices.Collect(maps.Keys(names)), insertBatch) {
 			var id, to string
-			c.each(`SELECT id, moved_to FROM overtime_players WHERE moved_to <> '' AND id IN (`+parameters(1, len(ids))+`)`,
+			in := parameters(1, len(ids))
+			c.each(`SELECT id, moved_to FROM overtime_players WHERE moved_to <> '' AND id IN (`+in+`)`,
 				values(ids), []any{&id, &to}, func() { found[id] = to })
 		}
 		return found
@@ -156,7 +157,8 @@ func (c *conn) writeRatings(r *Result, owners map[string]string) {
 	for ids := range slices.Chunk(slices.Collect(maps.Keys(ratings)), insertBatch) {
 		var id string
 		var x Rating
-		c.each(`SELECT player, mu, sigma FROM overtime_ratings WHERE queue = $1 AND player IN (`+parameters(2, len(ids))+`)`,
+		in := parameters(2, len(ids))
+		c.each(`SELECT player, mu, sigma FROM overtime_ratings WHERE queue = $1 AND player IN (`+in+`)`,
 			append([]any{r.Queue}, values(ids)...), []any{&id, &x.Mu, &x.Sigma}, func() { *ratings[id] = x })
 	}
 	rate(teams, ranks, tau)

@@ -32,7 +32,8 @@ func (s *Store) Enter(ctx context.Context, player, name, game, match string) (da
 		c.exec(`INSERT INTO overtime_saves AS s (player, game, match_id, lease, version) VALUES ($1, $2, $3, $4, 0)
 			ON CONFLICT (player, game) DO UPDATE SET match_id = excluded.match_id, lease = excluded.lease, version = 0
 			WHERE s.match_id <> excluded.match_id`, owner, game, match, 1+rand.Int64N(math.MaxInt64))
-		c.row(`SELECT data, lease FROM overtime_saves WHERE player = $1 AND game = $2`, []any{owner, game}, &data, &lease)
+		c.row(`SELECT data, lease FROM overtime_saves WHERE player = $1 AND game = $2`, []any{owner, game}, &data,
+			&lease)
 	})
 	return data, lease, err
 }

@@ -276,7 +276,8 @@ func TestAddresses(t *testing.T) {
 }
 
 func BenchmarkFirstPage(b *testing.B) {
-	for name, address := range map[string]func(testing.TB) string{"sqlite": storetest.SQLite, "postgres": storetest.Postgres} {
+	for name, address := range map[string]func(testing.TB) string{"sqlite": storetest.SQLite,
+		"postgres": storetest.Postgres} {
 		for _, entries := range []int{5_000, 50_000} {
 			b.Run(fmt.Sprintf("%s/%d", name, entries), func(b *testing.B) {
 				s, r := open(b, address(b)), &Result{}

@@ -11,7 +11,7 @@ import { Network } from './network.js';
 import { dataset, until } from './rig.js';
 import { launch } from './tab.js';
 
-const store = process.env['OVERTIME_TEST_POSTGRES'];
+const store = process.env['TEST_POSTGRES_URL'];
 const HOSTILE = '<img src=x>Bob';
 
 async function picture(page: Page, name: string): Promise<void> {

@@ -15,7 +15,7 @@ import (
 )
 
 // Variable names the PostgreSQL server for tests. .ci/postgres starts one and sets it.
-const Variable = "OVERTIME_TEST_POSTGRES"
+const Variable = "TEST_POSTGRES_URL"
 
 // SQLite returns the path of a new database.
 func SQLite(t testing.TB) string { return filepath.Join(t.TempDir(), "players.db") }

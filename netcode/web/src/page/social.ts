@@ -1,6 +1,6 @@
 // Rooms, the ranked queue and the leaderboard, on a server that opens that queue to players.
 
-import type { BoardEntry, Place, Room, Server } from '../index.js';
+import type { BoardEntry, Place, QueueStatus, Room, Server } from '../index.js';
 
 const QUEUE = 'ranked';
 /** How often the lists are read while they are visible, ms. */
@@ -83,7 +83,8 @@ export class Social {
     const { entries, me } = await this.server.board(`rating:${QUEUE}`, { limit: LINES });
     const lines = me && !entries.some((e) => e.playerId === me.playerId) ? [...entries, me] : entries;
     this.list('board', lines, 'No ranked games yet', (e: BoardEntry) => {
-      const line = element('li', element('small', String(e.rank || '–')), element('span', e.name), element('b', String(e.points)));
+      const rank = element('small', String(e.rank || '–'));
+      const line = element('li', rank, element('span', e.name), element('b', String(e.points)));
       line.classList.toggle('me', e.playerId === me?.playerId);
       return line;
     });
@@ -108,7 +109,8 @@ export class Social {
     button.blur(); // the space bar fires
     this.waiting = new AbortController();
     const { signal } = this.waiting;
-    await this.enter(this.server.queue(QUEUE, { name: this.game.name(), party, signal, onStatus: (s) => this.say(`${s.text}…`) }));
+    const onStatus = (s: QueueStatus) => this.say(`${s.text}…`);
+    await this.enter(this.server.queue(QUEUE, { name: this.game.name(), party, signal, onStatus }));
     this.waiting = undefined;
     button.textContent = label;
   }

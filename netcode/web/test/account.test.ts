@@ -1,0 +1,67 @@
+// Signing in, and waiting in a queue.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { Server } from './subject.js';
+
+/** A browser whose server gives the answers of a script, and the requests that it has made. */
+function browser(...answers: (object | number)[]) {
+  const items: Record<string, string> = {};
+  const players = {
+    getItem: (k: string) => items[k] ?? null,
+    setItem: (k: string, v: string) => void (items[k] = v),
+    removeItem: (k: string) => void delete items[k],
+  };
+  const requests: string[] = [];
+  const fetch = async (url: string, init: RequestInit = {}) => {
+    const bearer = new Headers(init.headers).get('Authorization')?.slice(7) ?? '-';
+    requests.push(`${init.method} ${url.slice('http://one/v1/'.length)} ${bearer}`);
+    const a = answers.shift()!;
+    if (typeof a !== 'number') return Response.json(a);
+    return new Response(a === 204 ? null : '{}', { status: a, headers: { 'Content-Type': 'application/problem+json' } });
+  };
+  return { items, requests, page: () => new Server('http://one/', { players, fetch }) };
+}
+
+const guest = { player_id: 'g1', token: 'guest' };
+const place = { match_id: 'm', url: 'ws://one/v1/play', token: 't' };
+const account = { player_id: 'u1', name: 'Ada', token: 'account' };
+
+test('an account is stored, renewed, and never silently replaced by a guest', async () => {
+  const b = browser(guest, place, { ...account, kept: true }, { ...place, guest_token: 'renewed' }, 401);
+  await b.page().quickplay();
+  assert.deepEqual(await b.page().signIn('test', 'id'), { playerId: 'u1', name: 'Ada', kept: true });
+  assert.deepEqual(b.items, { 'overtime.account http://one/': '{"id":"u1","token":"account","name":"Ada"}' });
+  await b.page().createRoom();
+  await assert.rejects(b.page().quickplay(), /sign in again/);
+  assert.equal(b.page().account, undefined);
+  assert.deepEqual(b.requests.slice(2), ['POST signin guest', 'POST rooms account', 'POST quickplay renewed']);
+});
+
+test('a guest who keeps their progress to themselves is back after signing out', async () => {
+  const profile = { ...guest, name: '', account: false, scores: {}, ratings: {}, saves: { tag: 'AP8=' } };
+  const b = browser(guest, place, { ...account, kept: false }, profile, 204);
+  await b.page().quickplay();
+  await b.page().signIn('test', 'id', { keepProgress: false });
+  b.page().signOut();
+  assert.deepEqual((await b.page().profile()).saves, { tag: Uint8Array.of(0, 255) });
+  await b.page().deleteProfile();
+  assert.deepEqual(b.requests.slice(2), ['POST signin -', 'GET me guest', 'DELETE me guest']);
+  assert.deepEqual(b.items, {});
+});
+
+const waiting = { ticket_id: 't1', state: 'waiting', text: 'why', waited_s: 1 };
+
+test('a queue outlasts a failing node', async () => {
+  const b = browser(guest, waiting, 503, { ...waiting, state: 'assigned', place });
+  assert.equal((await b.page().queue('ranked')).matchId, 'm');
+});
+
+test('aborting gives up the ticket, or the place in the party', async () => {
+  for (const [answer, path] of [[waiting, 'queue/t1'], [{ state: 'gathering' }, 'parties/K7QM3X']] as const) {
+    const b = browser(guest, answer, 204);
+    const stop = new AbortController();
+    const options = { party: 'K7QM3X', signal: stop.signal, onStatus: () => stop.abort() };
+    await assert.rejects(b.page().queue('ranked', options), { name: 'AbortError' });
+    assert.equal(b.requests.at(-1), `DELETE ${path} guest`);
+  }
+});

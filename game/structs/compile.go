@@ -107,7 +107,8 @@ func role(list []member, w words, at location) (found *ref, err error) {
 		word, path := (m.show.words & w).first(), at.path+"."+m.name
 		switch {
 		case found != nil:
-			return nil, mistake(path, word+" conflicts with the tag of another field; a struct has one key and one owner")
+			return nil, mistake(path,
+				word+" conflicts with the tag of another field; a struct has one key and one owner")
 		case !m.isInteger() && !(word == "id" && m.kind == reflect.String):
 			return nil, mistake(path, word+" needs an integer; use uint32")
 		case m.show.has(wordID|wordPlayer) && m.show.has(wordOwn|wordTeam|wordLinear):
@@ -144,7 +145,8 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 		return nil, err
 	}
 	if len(list) == 0 {
-		return nil, mistake(at.path, "no field of "+n.typ.String()+` is shown; tag those that players see with show:"all"`)
+		return nil, mistake(at.path,
+			"no field of "+n.typ.String()+` is shown; tag those that players see with show:"all"`)
 	}
 	owner, team, err := roles(list, at)
 	if err != nil {
@@ -156,7 +158,8 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 		name := jsonName(m.name, m.tag)
 		inner := at.member(name, "."+m.name, m.offset)
 		if !isIdentifier(name) {
-			return nil, mistake(inner.path, "its name for clients, "+name+", must be an identifier; change the json tag")
+			return nil, mistake(inner.path,
+				"its name for clients, "+name+", must be an identifier; change the json tag")
 		}
 		for _, other := range s.members {
 			if other.name == name {
@@ -186,7 +189,8 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 		return c.container(n, t, at)
 	}
 	if !n.isScalar() && t.has(roleWords) {
-		return nil, mistake(at.path, t.only(roleWords).words.first()+" applies to a single number; move it to that field")
+		return nil, mistake(at.path,
+			t.only(roleWords).words.first()+" applies to a single number; move it to that field")
 	}
 	if n.kind == reflect.Struct {
 		if t.has(numberWords) {
@@ -241,7 +245,8 @@ func (c *compiler) restrict(t tag, at location, owner, team *ref) (g *guard, inn
 	case around:
 		owner, team = at.owner, at.team
 	case !inner:
-		return nil, false, mistake(at.path, word.first()+` needs an owner; add a field like Number uint32 show:"player"`)
+		return nil, false, mistake(at.path,
+			word.first()+` needs an owner; add a field like Number uint32 show:"player"`)
 	}
 	want := guard{outer: at.guard, word: word}
 	if team != nil {
@@ -463,8 +468,9 @@ func (c *compiler) numberKinds() error {
 					continue
 				}
 				if len(c.kinds) == game.MaxKinds {
-					return mistake(t.path, "the state needs more than "+strconv.Itoa(game.MaxKinds)+" kinds of rows; each "+
-						"shown list, map and pointer takes one for each audience and each 22 fields; merge lists or show fewer")
+					return mistake(t.path, "the state needs more than "+strconv.Itoa(game.MaxKinds)+
+						" kinds of rows; each shown list, map and pointer takes one for each audience and each "+
+						"22 fields; merge lists or show fewer")
 				}
 				p.kind = uint8(len(c.kinds))
 				c.kinds = append(c.kinds, t.kindOf(i))

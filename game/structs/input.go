@@ -72,7 +72,8 @@ func newControls(t reflect.Type) (c controls, err error) {
 		case f.kind == reflect.Int8 || f.kind == reflect.Uint8 || f.kind == reflect.Int16:
 			x.code = "i"
 		default:
-			return c, mistake(path, "an input field is a bool, a float, an int8, a uint8 or an int16; send the rest in commands")
+			return c, mistake(path,
+				"an input field is a bool, a float, an int8, a uint8 or an int16; send the rest in commands")
 		}
 		if x.code == "b" {
 			buttons++

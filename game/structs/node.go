@@ -36,7 +36,8 @@ const skipHint = `; add the tag save:"-" if the field can be rebuilt from the ot
 func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err error) {
 	for _, o := range outer {
 		if o == t {
-			return nil, mistake(path, "type "+t.String()+" contains itself; keep the values in a slice and refer to them by id")
+			return nil, mistake(path,
+				"type "+t.String()+" contains itself; keep the values in a slice and refer to them by id")
 		}
 	}
 	outer = append(outer, t)
@@ -62,7 +63,8 @@ func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err e
 		n.elem, err = describe(t.Elem(), path, outer)
 		return n, err
 	case reflect.Interface:
-		return nil, mistake(path, "an interface cannot be saved; use a struct with one pointer for each variant"+skipHint)
+		return nil, mistake(path,
+			"an interface cannot be saved; use a struct with one pointer for each variant"+skipHint)
 	default:
 		if !n.isScalar() {
 			return nil, mistake(path, "type "+t.String()+" cannot be saved"+skipHint)

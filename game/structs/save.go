@@ -173,7 +173,8 @@ func plan(steps []step, n *node, offset uintptr) []step {
 			s.key = plan(nil, n.key, 0)
 		}
 	}
-	if last := len(steps) - 1; s.raw > 0 && last >= 0 && steps[last].raw > 0 && steps[last].offset+steps[last].raw == offset {
+	last := len(steps) - 1
+	if s.raw > 0 && last >= 0 && steps[last].raw > 0 && steps[last].offset+steps[last].raw == offset {
 		steps[last].raw += s.raw
 		return steps
 	}

@@ -31,7 +31,8 @@ func (p *program[S]) prepareServer(def *game.Def) (err error) {
 	// The seats are saved as one more field of the state, so that states of Save and of Rules load into each other.
 	root := *p.layout.state
 	seats, _ := describe(reflect.TypeFor[[]seat](), "", nil) // the type is supported
-	root.fields = append(slices.Clip(root.fields), field{node: seats, name: "$seats", offset: unsafe.Offsetof(world[S]{}.seats)})
+	offset := unsafe.Offsetof(world[S]{}.seats)
+	root.fields = append(slices.Clip(root.fields), field{node: seats, name: "$seats", offset: offset})
 	if p.format, err = newFormat(&root, root.typ.Name()); err != nil {
 		return err
 	}

@@ -99,7 +99,8 @@ func (t *tag) add(text, path string) error {
 	number := atoi(value)
 	switch takesValue := word == wordScale || word == wordJump; {
 	case word > wordBigint:
-		return mistake(path, `unknown word "`+text+`" in the show tag; remove the tag to hide the field, or use: `+wordNames)
+		return mistake(path,
+			`unknown word "`+text+`" in the show tag; remove the tag to hide the field, or use: `+wordNames)
 	case hasValue && !takesValue:
 		return mistake(path, name+" takes no value")
 	case takesValue && (number < 1 || number > 1<<30):

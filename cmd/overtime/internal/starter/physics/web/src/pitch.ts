@@ -69,7 +69,9 @@ export class Pitch extends Phaser.Scene {
       const kick = kicking || held('SPACE') === 1;
       const pointer = this.input.manager.pointers.find((p) => p.isDown);
       const me = this.players.get(this.match.player);
-      if (!pointer || !me) return { x: held('D', 'RIGHT') - held('A', 'LEFT'), y: held('S', 'DOWN') - held('W', 'UP'), kick };
+      if (!pointer || !me) {
+        return { x: held('D', 'RIGHT') - held('A', 'LEFT'), y: held('S', 'DOWN') - held('W', 'UP'), kick };
+      }
       const distance = Math.max(2 * METRE, Math.hypot(pointer.x - me.x, pointer.y - me.y));
       return { x: (pointer.x - me.x) / distance, y: (pointer.y - me.y) / distance, kick };
     };

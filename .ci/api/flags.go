@@ -8,7 +8,7 @@ import (
 )
 
 var (
-	commandLine = regexp.MustCompile(`(?m)^  overtime (\w+)`)
+	commandLine = regexp.MustCompile(`(?m)^  overtime ([\w-]+)`)
 	flagLine    = regexp.MustCompile(`(?m)^  --([\w-]+)(?: (\S+))? +(.*?)(?: \(default (\S+)\))?$`)
 )
 

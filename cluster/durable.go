@@ -36,7 +36,7 @@ func (n *Node) wireDurable() {
 		return
 	}
 	cfg := n.cfg.disk
-	cfg.Data, cfg.Durable, cfg.Log = n.cfg.Data, n.cfg.Durable, n.cfg.Log
+	cfg.Node, cfg.Data, cfg.Durable, cfg.Log = n.id, n.cfg.Data, n.cfg.Durable, n.cfg.Log
 	cfg.Host, cfg.MaxMatches = n.host, n.cfg.maxMatches()
 	cfg.Resumed, cfg.Lost, cfg.Ended = n.resumed, n.lost, localMatches{n}.HasResult
 	if n.cfg.Webhook.Events {
@@ -103,7 +103,6 @@ func (n *Node) resumed(m *host.Match) {
 }
 
 func (n *Node) lost(m admin.Match, spec admin.MatchSpec, key []byte) {
-	m.Owner = n.id
 	n.results.Ended(results.End{Result: resultOf(m, spec, key)})
 	if r, ok := n.router.Record(m.ID); ok && r.Owner == n.id {
 		n.router.End(m.ID)

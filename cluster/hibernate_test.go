@@ -156,6 +156,25 @@ func TestCardsOverDays(t *testing.T) {
 	})
 }
 
+// In a cluster, events reach the webhook across a failover, and are never taken for results.
+func TestEventsInACluster(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := &diskWorld{simWorld: sim, adjust: func(c *Config) { c.Games = []game.Def{cards.Game()} }}
+		n := w.bootCluster("", "", "")[0]
+		_, made := w.call(n, "POST", "/v1/matches", "", `{"settings":{"turn_seconds":10}}`)
+		id := made["match_id"].(string)
+		w.visit(n, id, "ada", false)
+		w.visit(n, id, "bob", false) // the first turn begins after 3 s
+		time.Sleep(10 * time.Second)
+		w.crash(w.hosts(&simMatch{id: id})...)
+		time.Sleep(22 * time.Second)
+		if turns := w.turns(id); len(turns) != 4 || turns[0] == turns[1] || turns[0] != turns[2] {
+			w.fail("turns: %q", turns)
+		}
+		w.wantOutcomes(id)
+	})
+}
+
 func TestWakingRespectsMaxMatches(t *testing.T) {
 	singleNode(t, 1, func(w *diskWorld) {
 		w.adjust = func(c *Config) { c.Games, c.MaxMatches = []game.Def{cards.Game()}, 1 }
@@ -220,24 +239,28 @@ func BenchmarkSleepingMatches(b *testing.B) {
 		runtime.ReadMemStats(&m)
 		return float64(m.HeapAlloc)
 	}
-	before := heap()
-	var tables sync.WaitGroup
-	slots := make(chan struct{}, 100)
-	for i := range b.N {
-		slots <- struct{}{}
-		tables.Go(func() {
-			defer func() { <-slots }()
-			if err := playAndLeave(n, i); err != nil {
-				b.Error(err)
-			}
-		})
+	fill := func(from, to int) float64 {
+		var tables sync.WaitGroup
+		slots := make(chan struct{}, 100)
+		for i := from; i < to; i++ {
+			slots <- struct{}{}
+			tables.Go(func() {
+				defer func() { <-slots }()
+				if err := playAndLeave(n, i); err != nil {
+					b.Error(err)
+				}
+			})
+		}
+		tables.Wait()
+		for n.host.Count() > 0 && !b.Failed() {
+			time.Sleep(100 * time.Millisecond)
+		}
+		time.Sleep(6 * time.Second) // until the timers of closed connections are gone
+		return heap()
 	}
-	tables.Wait()
-	for n.host.Count() > 0 && !b.Failed() {
-		time.Sleep(100 * time.Millisecond)
-	}
-	time.Sleep(6 * time.Second) // until the timers of closed connections are gone
-	b.ReportMetric((heap()-before)/float64(b.N), "B/match")
+	warmUp := min(b.N, 600) // grows the buffers that do not depend on the number of sleeping matches
+	before := fill(0, warmUp)
+	b.ReportMetric((fill(warmUp, warmUp+b.N)-before)/float64(b.N), "B/match")
 	b.ReportMetric(float64(n.durable.CountSleeping()), "asleep")
 }
 

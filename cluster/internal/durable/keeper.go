@@ -152,6 +152,7 @@ func (k *keeper) finish(m *host.Match) {
 	defer s.mu.Unlock()
 	if s.files[k.id] == k {
 		delete(s.files, k.id)
+		delete(s.unasked, k.id)
 	}
 }
 

@@ -95,7 +95,7 @@ func (s *Store) list() (ids, suspects []string) {
 
 // validID tells match files from those that people and tools leave beside them, such as "._m1" or "m1 copy".
 func validID(id string) bool {
-	return id != "" && len(id) <= 64 && strings.Trim(id, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
+	return id != "" && len(id) <= 64 && strings.Trim(strings.ToLower(id), "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
 }
 
 func (s *Store) restore(id string) Found {
@@ -163,7 +163,7 @@ func (s *Store) load(id string, image []byte, known admin.Match) (c *contents, e
 	if c.Match.ID == "" {
 		c.Match = known
 	}
-	c.Match.ID, c.Match.Game = id, cmp.Or(c.Match.Game, c.header.Game)
+	c.Match.ID, c.Match.Owner, c.Match.Game = id, s.cfg.Node, cmp.Or(c.Match.Game, c.header.Game)
 	switch {
 	case errors.Is(damage, errNewer):
 		s.cfg.Log.Error("match file cannot be read: it is left in place", "match", id, "err", damage)

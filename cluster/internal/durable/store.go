@@ -27,6 +27,7 @@ const (
 // Config is what a Store is made from. Its functions are called from any goroutine.
 type Config struct {
 	Data       string // the node's data folder, which it has locked
+	Node       string // id of this process
 	Durable    bool   // false: new matches get only markers
 	Host       *host.Host
 	MaxMatches int // awake at once

@@ -174,15 +174,16 @@ func TestPackagesAreInTheArchitecture(t *testing.T) {
 	}
 }
 
-// A page that is longer is two pages, and the README is for who has two minutes.
-func TestPageLengths(t *testing.T) {
+// The README is the manual's table of contents.
+func TestReadmeLinksToEveryPage(t *testing.T) {
+	b, err := os.ReadFile(root + "/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, p := range pages(t) {
-		most := 250
-		if p.name == "README.md" {
-			most = 150
-		}
-		if n := strings.Count(p.text, "\n"); n > most {
-			t.Errorf("%s has %d lines, more than %d", p.name, n, most)
+		isTemplate := strings.Contains(strings.ToLower(p.name), "template")
+		if p.name != "README.md" && !isTemplate && !bytes.Contains(b, []byte("]("+p.name+")")) {
+			t.Errorf("README.md does not link to %s", p.name)
 		}
 	}
 }

@@ -1,16 +1,57 @@
-// The client in a few lines, as the README shows it.
+// The examples of the README.
 
-import { connect, Server } from './index.js';
+import { bind, connect, Server } from './index.js';
 
-/** Plays tag on the server that the page came from, and draws it until the page is closed. */
-export async function play(stick: { x: number; y: number }, paint: (x: number, y: number) => void, show: (text: string) => void): Promise<void> {
+/** The keys or the touch stick of a page; x and y go from -1 to 1. */
+export interface Stick {
+  x: number;
+  y: number;
+}
+
+/** What a page draws on. */
+export interface Screen {
+  clear(): void;
+  drawPlayer(x: number, y: number): void;
+  showStatus(text: string): void;
+}
+
+/** The part of the starter game's types that is used here. "overtime types" generates them. */
+interface Game {
+  state: { players: { x: number; y: number }[] };
+  input: Stick;
+  commands: Record<string, never>;
+  messages: Record<string, never>;
+  result: { winner: number };
+}
+
+export async function playStarter(stick: Stick, screen: Screen): Promise<void> {
   const server = new Server(location.origin);
-  const match = connect(await server.enter({ game: 'tag' })); // after a reload: the same seat
-  match.on('status', (s) => show(s.text)); // '' while all is well
-  match.controls(() => ({ axes: [stick.x * 32767, stick.y * 32767] }));
+  const place = await server.enter(); // after a reload, this returns the same seat
+  const match = bind<Game>(connect(place));
+
+  match.client.on('status', (status) => screen.showStatus(status.text));
+  match.input(() => ({ x: stick.x, y: stick.y }));
+
   requestAnimationFrame(function draw() {
-    const at = match.moment(); // a little behind the newest state, so that there is always something to interpolate
-    for (const p of match.each('player', at)) paint(p.x ?? 0, p.y ?? 0);
+    screen.clear();
+    for (const player of match.frame()?.players ?? []) {
+      screen.drawPlayer(player.x, player.y);
+    }
+    requestAnimationFrame(draw);
+  });
+}
+
+export async function playTag(stick: Stick, screen: Screen): Promise<void> {
+  const server = new Server(location.origin);
+  const client = connect(await server.enter({ game: 'tag' }));
+
+  client.controls(() => ({ axes: [stick.x * 32767, stick.y * 32767] }));
+
+  requestAnimationFrame(function draw() {
+    screen.clear();
+    for (const player of client.each('player', client.moment())) {
+      screen.drawPlayer(player.x ?? 0, player.y ?? 0);
+    }
     requestAnimationFrame(draw);
   });
 }

@@ -16,5 +16,5 @@
 // What these do when a node dies is told step by step in [ARCHITECTURE.md]. A node that does not see most of the cluster does not say that a match
 // is gone: it answers that it cannot know. Package playerapi documents the player listener, cluster/admin the other one.
 //
-// [ARCHITECTURE.md]: https://github.com/overtime-server/overtime/blob/main/.github/ARCHITECTURE.md#four-lives
+// [ARCHITECTURE.md]: https://github.com/overtime-server/overtime/blob/main/.github/ARCHITECTURE.md#data-flows
 package cluster

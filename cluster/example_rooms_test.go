@@ -15,44 +15,61 @@ import (
 	"github.com/overtime-server/overtime/game/cards"
 )
 
-// page is the website: an embed.FS in a real server.
-var page = fstest.MapFS{"page/index.html": {Data: []byte(`<!doctype html><title>Cards</title><script type="module">
-import { connect, Server } from '/overtime.js';
-const room = new URLSearchParams(location.search).get('room') ?? '';
-const place = await new Server(location.origin).from('rooms?room=' + room);
-history.replaceState(null, '', '?room=' + place.matchId); // the link for friends
-connect(place);
-</script>`)}}
+const indexHTML = `<!doctype html>
+<title>Cards</title>
+<script type="module">
+  import { connect, Server } from '/overtime.js';
 
-// rooms lets players make rooms of their own and come into those of their friends.
+  const server = new Server(location.origin);
+  const room = new URLSearchParams(location.search).get('room') ?? '';
+  const place = await server.from('rooms?room=' + room);
+  history.replaceState(null, '', '?room=' + place.matchId); // the link for friends
+  connect(place);
+</script>`
+
+// page is the web client. A real server would use an embed.FS.
+var page = fstest.MapFS{"page/index.html": {Data: []byte(indexHTML)}}
+
+// rooms serves POST /rooms, which creates a match, or joins the one in the parameter room.
 func rooms(node *cluster.Node) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /rooms", func(w http.ResponseWriter, r *http.Request) {
-		room, err := r.FormValue("room"), error(nil)
+		room := r.FormValue("room")
 		if room == "" {
+			var err error
 			room, err = node.Create(r.Context(), cluster.Match{Game: "cards"})
+			if err != nil {
+				log.Print("creating a room: ", err)
+				http.Error(w, "cannot create a room right now", http.StatusServiceUnavailable)
+				return
+			}
 		}
-		var place cluster.Place
-		if err == nil {
-			place, err = node.Place(r, room, cluster.Player{Name: r.FormValue("name")})
-		}
+
+		// Without an ID, the player is a guest. To use accounts of your own, check the request and set the ID here.
+		player := cluster.Player{Name: r.FormValue("name")}
+		place, err := node.Place(r, room, player)
 		if err != nil {
 			http.Error(w, "there is no such room", http.StatusNotFound)
 			return
 		}
+
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(place)
 	})
 	return mux
 }
 
-// A whole server with its own game, page and private rooms.
+// A server with a route of its own that admits players. Rooms with codes are also built in: see ROOMS.md.
 func Example_rooms() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
+
 	err := cluster.Run(ctx, cluster.Config{
-		Games: []game.Def{cards.Game()}, Page: page, Handler: rooms,
-		Listen: os.Getenv("LISTEN"), Admin: os.Getenv("ADMIN"), // ports 8080 and 8081 of this machine if they are not set
+		Games:   []game.Def{cards.Game()},
+		Page:    page,
+		Handler: rooms,
+		Listen:  os.Getenv("LISTEN"), // default 127.0.0.1:8080
+		Admin:   os.Getenv("ADMIN"),  // default 127.0.0.1:8081
 	})
 	if err != nil {
 		log.Fatal(err)

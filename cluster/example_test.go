@@ -11,7 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game/tag"
 )
 
-// A game's own server: replace tag by your rules.
+// A node inside a program of your own. For a server with flags and commands, see package server.
 func Example() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()

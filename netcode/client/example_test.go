@@ -3,7 +3,6 @@ package client_test
 import (
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"time"
 
@@ -13,7 +12,7 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// runner is a player who runs to the right for a second, and leaves.
+// runner is a bot that runs to the right for a second and leaves.
 type runner struct {
 	client.Nop
 	frames int
@@ -21,14 +20,14 @@ type runner struct {
 
 // Frame is called with every new state.
 func (r *runner) Frame(c *client.Client, _ uint32) {
-	c.View().Each(0, func(id uint32, row []int32) { _ = row }) // what there is to see: rows of the game's first kind
 	c.Send(game.Input{Axes: [game.NumAxes]int16{32767}})
-	if r.frames++; r.frames == 30 {
+	r.frames++
+	if r.frames == 30 {
 		c.Leave()
 	}
 }
 
-// play takes a seat in any match of a server, and returns when the player has left.
+// play joins any match of tag, and returns when the bot has left.
 func play(ctx context.Context, url string) error {
 	server := client.Server{URL: url, Name: "Ann"}
 	place, err := server.Quickplay(ctx, "tag")
@@ -42,7 +41,7 @@ func play(ctx context.Context, url string) error {
 	return c.Run(ctx)
 }
 
-// screen is a program with a game loop, as Ebitengine has it: both methods are called by one goroutine.
+// screen is a game loop as in Ebitengine: one goroutine calls both methods.
 type screen struct {
 	match *client.Session
 	paint func(x, y float64)
@@ -55,7 +54,7 @@ func (s *screen) Update() error {
 }
 
 func (s *screen) Draw() {
-	for _, p := range s.match.Rows("player") { // moving smoothly between two states
+	for _, p := range s.match.Rows("player") { // interpolated
 		s.paint(p.Get("x"), p.Get("y"))
 	}
 }
@@ -63,7 +62,9 @@ func (s *screen) Draw() {
 func Example() {
 	node, err := cluster.Start(cluster.Config{
 		Games:  []game.Def{tag.Game()},
-		Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Listen: "127.0.0.1:0",
+		Admin:  "127.0.0.1:0",
+		Log:    slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		fmt.Println(err)
@@ -72,7 +73,7 @@ func Example() {
 	defer node.Stop(context.Background())
 	fmt.Println(play(context.Background(), node.URL()))
 
-	server, painted := client.Server{URL: node.URL()}, 0
+	server := client.Server{URL: node.URL()}
 	place, err := server.Quickplay(context.Background(), "tag")
 	if err != nil {
 		fmt.Println(err)
@@ -83,7 +84,8 @@ func Example() {
 		fmt.Println(err)
 		return
 	}
-	s := screen{match, func(float64, float64) { painted++ }}
+	painted := 0
+	s := screen{match: match, paint: func(float64, float64) { painted++ }}
 	for painted < 10 && s.Update() == nil {
 		s.Draw()
 		time.Sleep(time.Second / 60)

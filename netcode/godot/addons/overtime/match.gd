@@ -116,12 +116,11 @@ func _process(_delta: float) -> void:
 	if not _started:
 		return
 	_now = Time.get_ticks_usec() / 1e6
-	if _clock:
-		_clock.advance(_now)
 	var connection := _connection # a signal's receiver may start another one
 	connection.poll(_now)
 	if welcome == null:
 		return
+	_clock.advance(_now)
 	_timeline.advance(_now)
 	_sample()
 	_flush()
@@ -267,6 +266,7 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 
 
 func _on_received(message: _Reader) -> void:
+	_now = Time.get_ticks_usec() / 1e6 # a slow receiver must not make later messages look early
 	_heard_at = _now
 	if message.field(message.root, _Reader.HEAD, 2):
 		_apply_frame(message)

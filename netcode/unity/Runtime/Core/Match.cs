@@ -157,8 +157,9 @@ namespace Overtime
             try
             {
                 Now = options.Now();
-                clock?.Advance(Now);
                 connection.Poll(Now);
+                Now = options.Now();
+                clock?.Advance(Now);
                 timeline?.Advance(Now);
                 Sample();
                 Flush();
@@ -195,7 +196,7 @@ namespace Overtime
 
         void IConnectionOwner.Received(in Table message)
         {
-            heardAt = Now;
+            heardAt = Now = options.Now(); // a slow callback must not make later messages look early
             if (message.Has(Slot.Head))
             {
                 ApplyFrame(message);

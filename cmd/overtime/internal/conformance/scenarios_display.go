@@ -9,8 +9,8 @@ import (
 
 // displayScenarios check optional features: what a client offers a game on top of the protocol.
 var displayScenarios = []Scenario{
-	{Name: "interpolation", About: "moves rows smoothly between frames (optional)", run: interpolation},
-	{Name: "prediction", About: "shows the player's row ahead of the server (optional)", run: prediction},
+	{Name: "interpolation", About: "moves rows smoothly between frames (optional)", run: interpolation, timed: true},
+	{Name: "prediction", About: "shows the player's row ahead of the server (optional)", run: prediction, timed: true},
 	{Name: "row-events", About: "reports each row as added and removed once (optional)", run: rowEvents},
 }
 

@@ -37,13 +37,16 @@ func (r *rig) join(job task) *driver {
 	return d
 }
 
-// awaitPlaying waits until frames arrive and commands are echoed.
+// awaitPlaying waits until frames arrive, commands are echoed and the player has moved.
 func (d *driver) awaitPlaying(mistake string) {
 	d.awaitFrames(15, mistake+": it reports no state frames")
 	var echoes int
 	d.t.locked(func() { echoes = len(d.messages("echo ")) })
 	d.t.await(mistake+": its commands do not reach the game", func() bool {
 		return len(d.messages("echo ")) > echoes+1
+	})
+	d.t.await(mistake+": its row is missing, or its input does not reach the game in time", func() bool {
+		return slices.ContainsFunc(d.last("frame").rows("runner"), func(r row) bool { return r.number(1) != postGap })
 	})
 }
 
@@ -79,23 +82,17 @@ func (d *driver) checkDrill() {
 		t.fail("the client lost its seat: it was player %d and is now player %d", player, last)
 	}
 	var tick uint32
-	positions := map[float64]bool{}
 	for _, f := range d.events["frame"] {
 		if f.Tick < tick {
 			t.fail("the state went back from tick %d to %d", tick, f.Tick)
 		}
 		tick = f.Tick
-		if x, ok := d.checkDrillFrame(f, player); ok {
-			positions[x] = true
-		}
-	}
-	if len(positions) < 2 {
-		t.fail("the player's row is missing or never moved: its input does not reach the game in time")
+		d.checkDrillFrame(f, player)
 	}
 }
 
-// checkDrillFrame checks the rows of a frame. It returns the player's x, if the frame has it.
-func (d *driver) checkDrillFrame(f event, player uint32) (x float64, ok bool) {
+// checkDrillFrame checks the rows of a frame.
+func (d *driver) checkDrillFrame(f event, player uint32) {
 	t := d.t
 	boards := f.rows("board")
 	if len(boards) != 1 {
@@ -111,14 +108,13 @@ func (d *driver) checkDrillFrame(f event, player uint32) (x float64, ok bool) {
 	}
 	own := slices.DeleteFunc(f.rows("runner"), func(r row) bool { return r.number(0) != float64(player) })
 	if len(own) == 0 {
-		return 0, false
+		return // the player has not joined yet
 	}
 	if len(own) > 1 || len(f.rows("secret")) != 1 || len(f.rows("post")) == 0 {
 		t.fail("tick %d has %d own runners, %d private rows and %d nearby rows, want 1, 1 and some: "+
 			"the rows of all channels must be shown, once each",
 			f.Tick, len(own), len(f.rows("secret")), len(f.rows("post")))
 	}
-	return own[0].number(1), true
 }
 
 func play(t *trial) {

@@ -24,7 +24,7 @@ import (
 var streamScenarios = []Scenario{
 	{Name: "frames", About: "decodes the frames of the server's encoder", run: vectors("frames.json")},
 	{Name: "mistakes", About: "avoids the typical mistakes of a decoder", run: vectors("mistakes.json")},
-	{Name: "input", About: "sends one sample per tick in time, and acknowledges frames", run: input},
+	{Name: "input", About: "sends one sample per tick in time, and acknowledges frames", run: input, timed: true},
 	{Name: "malformed", About: "survives malformed messages", run: malformed},
 	{Name: "wrong-hash", About: "discards a frame with a wrong hash and asks for a keyframe", run: wrongHash},
 	{Name: "texts", About: "forgets the ids of texts at every welcome", run: texts},

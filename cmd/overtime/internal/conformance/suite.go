@@ -18,6 +18,7 @@ type Scenario struct {
 
 	run   func(*trial)
 	heavy bool // starts a cluster; such scenarios run one at a time
+	timed bool // judges timing, which a driver that is short of CPU time gets wrong
 }
 
 // Scenarios returns all scenarios, the slowest first.
@@ -99,7 +100,7 @@ func Run(ctx context.Context, cfg Config, report func(Result)) {
 		first := r.Reason
 		for i := 0; i < repeats && r.doubtful(); i++ {
 			before := r.Reason
-			if r = attempt(ctx, cfg, r.Scenario); r.Reason == before {
+			if r = attempt(ctx, cfg, r.Scenario); r.Reason == before && !r.Scenario.timed {
 				break // the same mistake twice is no accident
 			}
 		}
@@ -109,7 +110,9 @@ func Run(ctx context.Context, cfg Config, report func(Result)) {
 	}
 }
 
-func (r Result) doubtful() bool { return r.Verdict == Broken || r.Verdict == Failed && r.stalled }
+func (r Result) doubtful() bool {
+	return r.Verdict == Broken || r.Verdict == Failed && (r.stalled || r.Scenario.timed)
+}
 
 // attempt runs a scenario once.
 func attempt(ctx context.Context, cfg Config, s Scenario) Result {

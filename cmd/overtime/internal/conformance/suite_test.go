@@ -223,7 +223,7 @@ func (c *toy) frame(conn *gws.Conn, m *wire.ServerMessage) {
 		}
 		emit(e)
 		c.sample++
-		samples := []schema.Sample{{Seq: c.sample, Tick: result.Tick + 2}}
+		samples := []schema.Sample{{Seq: c.sample, Tick: result.Tick + 2, Axes: wantAxes}}
 		send(conn, c.writer.Samples(samples, result.Tick, c.hello.Message))
 	}
 }

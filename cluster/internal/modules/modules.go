@@ -218,6 +218,9 @@ func Package(g game.Def) (at string) {
 	if _, ok := m.(game.Seer); !ok {
 		return ""
 	}
+	if m, ok := m.(interface{ RulesPackage() string }); ok { // a match of package structs
+		return m.RulesPackage()
+	}
 	t := reflect.TypeOf(m)
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()

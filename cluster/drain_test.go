@@ -70,6 +70,9 @@ func (w *simWorld) logged(text string) bool {
 
 // Nodes that stop together lose no match and no result, also if a node that stays stalls just then.
 func TestStopLosesNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	for _, c := range []struct {
 		name             string
 		old, added, stop int

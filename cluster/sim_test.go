@@ -63,6 +63,9 @@ func TestSimPeace(t *testing.T) {
 
 // TestSimFaults: one fault at a time loses no match, no input, and shows nothing that was not to stay.
 func TestSimFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 4, func(w *simWorld) {
 		w.populate()
 		names := w.careful(6)
@@ -75,6 +78,9 @@ func TestSimFaults(t *testing.T) {
 
 // TestSimChaos: whatever happens, no match has two owners in an epoch and nothing that was shown is taken back; matches may be lost.
 func TestSimChaos(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 4, func(w *simWorld) {
 		w.populate()
 		names := w.chaos(30 * time.Second)

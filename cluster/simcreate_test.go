@@ -130,6 +130,9 @@ func TestSimCreateOnce(t *testing.T) {
 
 // TestSimCreateOnceInRuins: the same where most nodes die at once and others take their places. Only a recovery excuses a second match.
 func TestSimCreateOnceInRuins(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 2, func(w *simWorld) {
 		w.plans = []simFault{massacre}
 		w.createOnce(40*time.Second, "massacre", "cut", "pause", "loss")
@@ -242,6 +245,9 @@ func twice(history []porcupine.Operation) (text string) {
 // TestSimSplit: the leader and two more voters of the lobby are cut off from four others for a minute, silently or with refused dials. One side at most
 // answers, so no key makes two matches.
 func TestSimSplit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 1, func(w *simWorld) {
 		w.grow(7)
 		if _, err := w.ticketPair(w.nodes[0], "q", 0, time.Minute); err != nil {

@@ -477,6 +477,9 @@ func TestSimParking(t *testing.T) {
 // No file brings a match back that has continued elsewhere or has ended: neither what a crash leaves, also in the middle
 // of a stop, nor a parked file that was copied back.
 func TestSimStaleFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 3, func(sim *simWorld) {
 		w := &diskWorld{simWorld: sim}
 		data := w.shutDown(0, w.populateCluster(3)...)
@@ -516,6 +519,9 @@ func TestSimStaleFiles(t *testing.T) {
 
 // If nodes are killed or cut off while the cluster stops, each match continues on one node or gets one result.
 func TestSimParkingUnderFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 4, func(sim *simWorld) {
 		w := &diskWorld{simWorld: sim}
 		nodes := w.populateCluster(3)

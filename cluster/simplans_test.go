@@ -46,6 +46,9 @@ var simPlans = []simFault{
 
 // TestSimOperator: matches are moved and nodes drained, first in peace, when nothing may be lost, then while things break.
 func TestSimOperator(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 2, func(w *simWorld) {
 		w.populate()
 		w.plans = simPlans
@@ -71,6 +74,9 @@ const simOver = `"over"`
 // TestSimEndings: an operator ends matches while things break. Once that is answered they are over everywhere, go on nowhere, and the result is
 // delivered.
 func TestSimEndings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	dir := t.TempDir()
 	seeds(t, 2, func(w *simWorld) {
 		h := &simHook{w: w, got: map[string][]admin.Match{}}

@@ -221,6 +221,9 @@ var ticketModel = porcupine.Model{
 
 // TestSimTicketsLinearizable: whatever breaks, a history without a recovery is linearizable.
 func TestSimTicketsLinearizable(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	share(t, 2, ticketShare, func(w *simWorld) {
 		w.grow(5)
 		w.byRole()

@@ -125,6 +125,9 @@ const ticketShare = 3
 
 // TestSimTickets: what was said of a ticket stays so, whatever breaks, and no match gets more players than it is for.
 func TestSimTickets(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	share(t, 2, ticketShare, func(w *simWorld) {
 		w.change = func(c *Config) { c.EmptyAfter = 5 * time.Second } // nobody plays them
 		if w.seed%2 == 0 {
@@ -141,6 +144,9 @@ func TestSimTickets(t *testing.T) {
 
 // TestSimTicketsKept: one fault at a time, of any kind, loses and changes no ticket.
 func TestSimTicketsKept(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	share(t, 1, ticketShare, func(w *simWorld) {
 		w.grow(5)
 		var names []string
@@ -167,6 +173,9 @@ func TestSimTicketsKept(t *testing.T) {
 
 // The node that decides is killed twice within 8 s while another joins: no ticket is lost or changed, and nobody waits for long.
 func TestSimTicketsThroughTwoKills(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	share(t, 1, ticketShare, func(w *simWorld) {
 		w.grow(3)
 		s := w.seek(12, 4, 25*time.Second, func() {

@@ -79,6 +79,9 @@ func TestLeaveWhileTheLeaderDies(t *testing.T) {
 
 // Deploys lose no ticket and no key, and need no recovery, even if the nodes that stay stall for seconds.
 func TestDeploysKeepTheLobby(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	type step struct{ add, stop int } // the oldest nodes are stopped together
 	for name, steps := range map[string][]step{
 		"scaling":    {{1, 0}, {2, 0}, {2, 0}, {0, 3}, {0, 1}},

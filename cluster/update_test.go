@@ -175,6 +175,9 @@ func (u *update) judgeRecordings(id string) {
 // A cluster goes over to new rules node by node under its players: nobody loses their seat, their score, a command, a message or a sample,
 // and no clock is set back.
 func TestUpdateNodeByNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	t.Parallel()
 	u := startUpdate(t, 1, 4)
 	for i := range 3 {

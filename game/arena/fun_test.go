@@ -90,6 +90,9 @@ func sim(t testing.TB, setup game.Setup) *gametest.Sim {
 // What makes the arena fun, in matches of usual bots of every size: there is always somebody to fight, a fight lasts long enough to
 // turn it, both weapons are worth having, and nobody stands about.
 func TestFun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	for _, c := range []struct {
 		seats, ticks int
 		settings     []byte

@@ -403,6 +403,9 @@ func TestLaggardGetsSnapshotAfterCompaction(t *testing.T) {
 // After any schedule one leader serves within 30 s, with every acknowledged key that a survivor holds. Without a
 // recovery no key is lost or gets two values.
 func TestRandomSchedules(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	for seed := range uint64(*seedCount) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			cryptotest.SetGlobalRandom(t, seed) // Raft's election timeouts

@@ -165,6 +165,9 @@ func (s *scribes) measure(name string, count int, spread func(x *scribe, r direc
 // TestSimDirectory: at 50 nodes (or -simnodes) a change is known everywhere at once, soon if all direct messages are lost, and always after a round of
 // push/pull.
 func TestSimDirectory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	nodes, changes := *simNodes, *simNodes/6
 	synctest.Test(t, func(t *testing.T) {
 		s := newScribes(t, nodes)

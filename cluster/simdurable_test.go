@@ -217,7 +217,7 @@ func TestSimDurablePowerLoss(t *testing.T) {
 		if err != nil || os.WriteFile(matchFile(old, m.id), file[:len(file)-w.rng.IntN(200)], 0o600) != nil {
 			w.t.Fatal(err)
 		}
-		n = w.boot(old)
+		w.boot(old)
 		time.Sleep(3 * time.Second)
 		missing := func(p *simPlayer) (given, unanswered int) {
 			p.mu.Lock()

@@ -2,6 +2,8 @@ package loop
 
 import (
 	"bytes"
+	"errors"
+	"os"
 	"reflect"
 	"slices"
 	"testing"
@@ -41,12 +43,22 @@ func TestPendingIsMatchState(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	var file bytes.Buffer
+	head.Match, head.Epoch = "m", 1
+	recording, err := journal.NewWriter(&file, head)
+	if err != nil {
+		t.Fatal(err)
+	}
 	apply := func(events ...journal.Event) { // and then continue from the saved state, as another node would
 		t.Helper()
-		if err := c.Apply(&journal.Record{Tick: c.tick + 1, Events: events}); err != nil {
+		record := &journal.Record{Tick: c.tick + 1, Events: events}
+		if err := c.Apply(record); err != nil {
 			t.Fatal(err)
 		}
 		state := slices.Clone(c.Save())
+		if err := errors.Join(recording.WriteRecord(record), recording.WriteCheckpoint(c.tick, state)); err != nil {
+			t.Fatal(err)
+		}
 		c, _ = NewCore(def, head)
 		if err := c.Load(state); err != nil || !bytes.Equal(c.Save(), state) {
 			t.Fatalf("tick %d does not load: %v", c.tick, err)
@@ -78,5 +90,10 @@ func TestPendingIsMatchState(t *testing.T) {
 	apply(journal.Event{Kind: journal.EventStored, Number: 4}, journal.Event{Kind: journal.EventFinish})
 	if !c.progress.Empty() {
 		t.Errorf("pending %+v", c.progress.Pending)
+	}
+
+	// Records and states of this format are stored, so their bytes must not change.
+	if stored, err := os.ReadFile("testdata/format4.otj"); err != nil || !bytes.Equal(file.Bytes(), stored) {
+		t.Errorf("the recording differs from the stored one (error %v)", err)
 	}
 }

@@ -16,18 +16,20 @@ import (
 // Flags adds the flags of overtime bots to f; parsing them fills c in. Their default game is c.Game.
 func (c *Config) Flags(f *flag.FlagSet) {
 	f.StringVar(&c.Target, "target", "http://127.0.0.1:8080", "`ADDRESS` of a node's player listener")
-	f.StringVar(&c.Admin, "admin", "http://127.0.0.1:8081", "`ADDRESS` of its admin listener; its key is OVERTIME_ADMIN_KEY")
-	f.IntVar(&c.Matches, "matches", 1, "matches to make")
-	f.IntVar(&c.Players, "players", 16, "bots in each match")
-	f.DurationVar(&c.Duration, "duration", 10*time.Second, "for which to count, once all have joined")
+	f.StringVar(&c.Admin, "admin", "http://127.0.0.1:8081",
+		"`ADDRESS` of a node's admin API; set OVERTIME_ADMIN_KEY if it needs a key")
+	f.IntVar(&c.Matches, "matches", 1, "number of matches to create")
+	f.IntVar(&c.Players, "players", 16, "number of bots per match")
+	f.DurationVar(&c.Duration, "duration", 10*time.Second, "how long to measure once all bots have joined")
 	f.StringVar(&c.Game, "game", c.Game, "`GAME` to play")
-	f.BoolVar(&c.Matchmake, "matchmake", false, "look for matches with tickets, in parties of 1 to 4; --admin may name several nodes, a,b")
-	f.BoolVar(&c.Plain, "plain", false, "do not compress what the bots send, as browsers do")
+	f.BoolVar(&c.Matchmake, "matchmake", false,
+		"find matches with tickets, in parties of 1 to 4; --admin may list several nodes, comma-separated")
+	f.BoolVar(&c.Plain, "plain", false, "send uncompressed messages; by default bots compress them, as browsers do")
 	f.Float64Var(&c.Churn, "churn", 0, "`SHARE` of the connections, 0 to 1, that is cut once every 5 s")
-	f.BoolVar(&c.Spread, "spread", false, "enter at a random node, and again whenever a bot comes back")
-	f.BoolVar(&c.Light, "light", false, "have 39 of 40 bots look at nothing, so that a thousand fit on one core")
-	f.IntVar(&c.Open, "open", 0, "seats of every match that are left for players who come by quickplay")
-	f.StringVar(&c.Network, "network", "", "`PROFILE` of the network: lan, wifi, 4g, lossy or bad; default: none")
+	f.BoolVar(&c.Spread, "spread", false, "connect through a random node, also on every reconnect")
+	f.BoolVar(&c.Light, "light", false, "make 39 of 40 bots skip decoding, so that 1,000 fit on one core")
+	f.IntVar(&c.Open, "open", 0, "number of seats per match to leave free for quickplay")
+	f.StringVar(&c.Network, "network", "", "network `PROFILE` to simulate: lan, wifi, 4g, lossy or bad")
 }
 
 // Main is overtime bots for games of one's own: a program that loads their server with bots, and reports what they saw. It reads flags from

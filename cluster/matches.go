@@ -30,7 +30,7 @@ type Player struct {
 	Name      string // that others see
 	Team      uint32 // from 1; 0: none
 	Bot       bool
-	Spectator bool   // sees everything and takes no seat
+	Spectator bool   // takes no seat, and receives no player's private state
 	Claims    string // what the rules are to know of the player: JSON of at most 256 bytes
 }
 

@@ -201,8 +201,10 @@ func awaitResult(t *trial, end func(*rig)) {
 	end(r)
 	d.awaitEnd(int(schema.CloseMatchOver), "the end of the match")
 	t.locked(func() {
-		if m := d.last("message"); m.Kind != schema.MessageResult || m.Text != drillResult {
-			t.fail("the result was not delivered: the last message has kind %d and says %.60q", m.Kind, m.Text)
+		// Messages that the game sends in its last tick may follow the result.
+		isResult := func(m event) bool { return m.Kind == schema.MessageResult && m.Text == drillResult }
+		if !slices.ContainsFunc(d.events["message"], isResult) {
+			t.fail("the result was not delivered as a message of kind %d", schema.MessageResult)
 		}
 	})
 }

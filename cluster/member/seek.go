@@ -216,7 +216,9 @@ func (m *Members) note(addr string, err error) {
 	if i := strings.LastIndex(text, "dial tcp"); i >= 0 { // memberlist says much before
 		text = text[i:]
 	}
-	if errors.Is(err, io.EOF) || strings.Contains(text, "EOF") || strings.Contains(text, "decrypt") {
+	// A node that closes the connection with our bytes unread resets it. memberlist keeps only the text of errors.
+	refusals := []string{"EOF", "decrypt", "connection reset", "broken pipe"}
+	if errors.Is(err, io.EOF) || slices.ContainsFunc(refusals, func(s string) bool { return strings.Contains(text, s) }) {
 		text = "it hangs up: its secret file or its cluster name may differ"
 	}
 	text = addr + ": " + strings.TrimSpace(text)

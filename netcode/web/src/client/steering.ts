@@ -66,8 +66,8 @@ export class Steering {
 
   /** Polls at every drawn frame of a browser, also for pages that never ask for rows. */
   private pollEveryFrame(): void {
-    if (typeof requestAnimationFrame !== 'function') return;
-    this.animationFrame ??= requestAnimationFrame(() => {
+    if (typeof requestAnimationFrame !== 'function' || this.animationFrame !== undefined) return;
+    this.animationFrame = requestAnimationFrame(() => {
       this.animationFrame = undefined;
       this.poll();
       if (this.polling) this.pollEveryFrame();

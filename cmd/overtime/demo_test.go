@@ -46,7 +46,7 @@ func kept(t *testing.T) string {
 	return dir
 }
 
-// TestDemo breaks a node of a real cluster in each of the three ways.
+// TestDemo breaks a node of a real cluster in each of three ways, and restarts a single durable node.
 func TestDemo(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a cluster of processes: make test-long")
@@ -68,7 +68,11 @@ func TestDemo(t *testing.T) {
 				r.Gap.P50 <= 0 || r.Gap.Max < r.Gap.P99 || r.Gap.P99 < r.Gap.P50 || r.FaultedNode == "" {
 				t.Errorf("%v, %+v\n%s", err, r, says.String())
 			}
-			for _, line := range []string{"they know each other", "takes over m", "every match is protected again", "agree: every match went on"} {
+			lines := []string{"they know each other", "takes over m", "every match is protected again"}
+			if fault == "restart" {
+				lines = []string{"one node starts", "starts again on the same data folder", "resumes m"}
+			}
+			for _, line := range append(lines, "agree: every match went on") {
 				if !strings.Contains(says.String(), line) {
 					t.Errorf("%q is not told:\n%s", line, says.String())
 				}

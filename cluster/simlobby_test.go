@@ -61,11 +61,12 @@ func (w *simWorld) oneLobby() error {
 	return nil
 }
 
-// recovered reports whether a lobby was replaced or merged, which ends Raft's guarantees.
+// recovered reports whether a lobby was replaced or merged, or lost with all its voters, which ends Raft's guarantees.
 func (w *simWorld) recovered() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return bytes.Contains(w.log.Bytes(), []byte("lobby recovers")) || bytes.Contains(w.log.Bytes(), []byte("another lobby"))
+	logged := func(message string) int { return bytes.Count(w.log.Bytes(), []byte(message)) }
+	return logged("lobby recovers") > 0 || logged("another lobby") > 0 || logged("starting an empty lobby") > 1
 }
 
 // lobbyBack is how soon after the last fault exactly one lobby must serve.

@@ -169,6 +169,8 @@ func (n *Node) form() bool {
 	slices.Sort(voters)
 	if n.raft != nil {
 		n.cfg.Log.Warn("lobby recovers without a quorum", "why", why, "old_voters", s.Voters, "voters", voters)
+	} else {
+		n.cfg.Log.Info("starting an empty lobby: no reachable node has one", "voters", voters)
 	}
 	n.join(groupID{s.Group.Generation + 1, s.Started, raftID(n.cfg.ID)}, s.Position, voters)
 	n.store.found(voters)

@@ -4,6 +4,7 @@ extends SceneTree
 const Movement := preload("../sample/movement.gd")
 const Outbox := preload("../addons/overtime/internal/outbox.gd")
 const Reader := preload("../addons/overtime/internal/reader.gd")
+const Session := preload("../addons/overtime/internal/session.gd")
 const State := preload("../addons/overtime/internal/state.gd")
 
 var _failures := 0
@@ -16,6 +17,7 @@ func _initialize() -> void:
 	_test_step_functions()
 	_test_generated_types()
 	await _test_bad_addresses()
+	await _test_queue_outlasts_failures()
 	quit(mini(_failures, 1))
 
 
@@ -114,3 +116,28 @@ func _test_bad_addresses() -> void:
 	game.play("play.example.com", "token")
 	_check(game.status.phase == OvertimeStatus.Phase.ENDED and game.status.text != "", "play says: %s" % game.status)
 	game.free()
+
+
+func _test_queue_outlasts_failures() -> void:
+	var session := ScriptedSession.new()
+	session.guest = "guest"
+	session.answers = [
+		OvertimeError.new("timeout"),
+		{"ticket_id": "t", "state": "waiting"},
+		OvertimeError.new("bad gateway", 502),
+		{"ticket_id": "t", "state": "expired", "text": "too late"},
+		{},
+	]
+	var server := OvertimeServer.new("")
+	server._session = session
+	var place := await server.queue("duel")
+	_check(place.error.type == "ticket-expired" and place.error.text == "too late" and session.answers.is_empty(),
+			"a queue outlasts failures until its ticket expires")
+
+
+class ScriptedSession extends Session:
+	var answers := []
+
+	func send(_method: HTTPClient.Method, _path: String, _json := "", _bearer := "") -> Answer:
+		await tree().process_frame
+		return Answer.new(answers.pop_front())

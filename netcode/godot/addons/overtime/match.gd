@@ -34,7 +34,6 @@ const _Connection := preload("internal/connection.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Reader := preload("internal/reader.gd")
 const _Scene := preload("internal/scene.gd")
-const _Server := preload("internal/server.gd")
 const _State := preload("internal/state.gd")
 const _Timeline := preload("internal/timeline.gd")
 const _Writer := preload("internal/writer.gd")
@@ -133,12 +132,18 @@ func _process(_delta: float) -> void:
 ## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default
 ## the game is the server's first. Returns false if the server gives no seat; [member status] then says why.
 func enter(server_url: String, game := "") -> bool:
-	return await _ask(server_url, "v1/quickplay", {"game": game})
+	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace: return await server.enter(game))
 
 
 ## Like [method enter], for a certain match, such as a friend's.
 func join(server_url: String, match_id: String) -> bool:
-	return await _ask(server_url, "v1/join", {"match_id": match_id})
+	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace: return await server.join(match_id))
+
+
+## Connects to a place that an [OvertimeServer] has found. Returns false if the place has an error; [member status] then
+## says why. The player is the server's: [member player_name] and [member guest_token] are not used.
+func play_at(place: OvertimePlace) -> bool:
+	return _take(_reset(), place)
 
 
 ## Connects with a WebSocket address and a player token that the game's own backend has issued.
@@ -200,23 +205,29 @@ func _reset() -> _Connection:
 	return connection
 
 
-func _ask(server_url: String, path: String, fields: Dictionary[String, String]) -> bool:
+func _ask(server_url: String, find_place: Callable) -> bool:
 	var connection := _reset()
 	if not is_inside_tree():
 		connection.end(_Code.NONE, "the OvertimeMatch is not in the scene tree")
 		return false
-	var server := _Server.new(server_url, self)
+	var server := OvertimeServer.new(server_url)
 	server.guest_token = guest_token
 	server.player_name = player_name
-	server.tls = tls_options
-	server.guest_created.connect(func(token: String) -> void: guest_token = token)
-	var answer := await server.place(path, fields)
-	if answer.error:
-		connection.end(answer.status, answer.error)
+	server.tls_options = tls_options
+	server.tokens_changed.connect(func(guest: String, _account: String) -> void: guest_token = guest)
+	var place: OvertimePlace = await find_place.call(server)
+	return _take(connection, place)
+
+
+func _take(connection: _Connection, place: OvertimePlace) -> bool:
+	if place.error:
+		connection.end(place.error.status, place.error.text)
 		return false
-	connection.server = server
-	connection.match_id = answer.text("match_id")
-	return _start(connection, answer.text("url"), answer.text("token"), "")
+	connection.server = place.server
+	connection.match_id = place.match_id
+	if connection.tls == null:
+		connection.tls = place.server.tls_options
+	return _start(connection, place.url, place.token, "")
 
 
 func _start(connection: _Connection, url: String, token: String, resume: String) -> bool:

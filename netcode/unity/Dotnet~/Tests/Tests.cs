@@ -124,6 +124,20 @@ async Task ServerReplacesExpiredGuest()
     }
 }
 
+async Task QueueOutlastsFailures()
+{
+    var http = new ScriptedHttp(
+        (0, "timeout"),
+        (200, "{\"ticket_id\":\"t\",\"state\":\"waiting\"}"),
+        (502, "<html>"),
+        (200, "{\"ticket_id\":\"t\",\"state\":\"expired\",\"text\":\"too late\"}"),
+        (404, "{}"));
+    Exception? e = await new Server("http://127.0.0.1:1", http) { GuestToken = "g" }.QueueAsync("duel")
+        .ContinueWith(t => t.Exception?.InnerException, TaskScheduler.Default);
+    Check(e is ServerException { Type: "ticket-expired", Message: "too late" } && http.Requests.Count == 5,
+        $"a queue outlasts failures until its ticket expires: {string.Join(", ", http.Requests)}");
+}
+
 void HopelessConnectionEnds()
 {
     double now = 0;
@@ -145,6 +159,7 @@ DamagedFramesAreRefused();
 CommandsArePaced();
 StepFunctionsAreChecked();
 await ServerReplacesExpiredGuest();
+await QueueOutlastsFailures();
 HopelessConnectionEnds();
 return Math.Min(failures, 1);
 
@@ -154,8 +169,15 @@ internal sealed class ScriptedHttp : IHttp
 
     public ScriptedHttp(params (int, string)[] answers) => this.answers = new(answers);
 
-    public Task<(int Status, string Body)> SendAsync(Uri url, string? json, string bearerToken) =>
-        Task.FromResult(answers.Dequeue());
+    public List<string> Requests { get; } = new();
+
+    public Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
+    {
+        Requests.Add($"{method} {url.AbsolutePath}");
+        return Task.FromResult(answers.Dequeue());
+    }
+
+    public Task DelayAsync(TimeSpan time) => Task.CompletedTask;
 }
 
 /// <summary>Never connects, or connects and never answers.</summary>

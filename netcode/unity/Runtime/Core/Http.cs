@@ -11,9 +11,12 @@ namespace Overtime
     /// <summary>Makes HTTP requests. Unity has its own implementation, because HttpClient fails in WebGL.</summary>
     public interface IHttp
     {
-        /// <summary>Sends a POST with a JSON body, or a GET if json is null.</summary>
+        /// <summary>Sends a request. json is null if it has no body, and bearer empty if it has no token.</summary>
         /// <returns>The status and the body; or status 0 and the cause if no answer came within 10 s.</returns>
-        Task<(int Status, string Body)> SendAsync(Uri url, string? json, string bearerToken);
+        Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer);
+
+        /// <summary>Waits between two requests. Task.Delay never completes in WebGL.</summary>
+        Task DelayAsync(TimeSpan time);
     }
 
     /// <summary>Makes requests with an <see cref="HttpClient"/>.</summary>
@@ -25,13 +28,13 @@ namespace Overtime
         public DotNetHttp(HttpClient? client = null) => shared = client;
 
         /// <inheritdoc/>
-        public async Task<(int Status, string Body)> SendAsync(Uri url, string? json, string bearerToken)
+        public async Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
         {
             using HttpClient? own = shared == null ? new HttpClient { Timeout = TimeSpan.FromSeconds(10) } : null;
-            using var request = new HttpRequestMessage(json == null ? HttpMethod.Get : HttpMethod.Post, url);
+            using var request = new HttpRequestMessage(new HttpMethod(method), url);
             if (json != null) request.Content = new StringContent(json, Encoding.UTF8, "application/json");
-            if (bearerToken.Length > 0)
-                request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", bearerToken);
+            if (bearer.Length > 0)
+                request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", bearer);
             try
             {
                 using HttpResponseMessage response = await (shared ?? own!).SendAsync(request).ConfigureAwait(false);
@@ -42,5 +45,8 @@ namespace Overtime
                 return (0, e is OperationCanceledException ? "timeout" : e.GetBaseException().Message);
             }
         }
+
+        /// <inheritdoc/>
+        public Task DelayAsync(TimeSpan time) => Task.Delay(time);
     }
 }

@@ -2,6 +2,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Text;
 
 namespace Overtime
@@ -34,6 +35,19 @@ namespace Overtime
             }
             return quoted.Append('"').ToString();
         }
+
+        /// <summary>Formats a value of a type that the parser returns, or a <see cref="RawJson"/>.</summary>
+        public static string Format(object? value) => value switch
+        {
+            string s => Quote(s),
+            bool b => b ? "true" : "false",
+            double n => n.ToString("R", Invariant),
+            RawJson raw => raw.Text,
+            List<object?> list => "[" + string.Join(",", list.Select(Format)) + "]",
+            Dictionary<string, object?> members =>
+                "{" + string.Join(",", members.Select(m => Quote(m.Key) + ":" + Format(m.Value))) + "}",
+            _ => "null",
+        };
 
         private static CultureInfo Invariant => CultureInfo.InvariantCulture;
 
@@ -98,5 +112,46 @@ namespace Overtime
             at++;
             return true;
         }
+    }
+
+    /// <summary>Text that is JSON already.</summary>
+    internal sealed class RawJson
+    {
+        public RawJson(string text) => Text = text;
+
+        public string Text { get; }
+    }
+
+    /// <summary>Reads a parsed object. A member that is missing, or has another type, reads as empty.</summary>
+    internal sealed class JsonObject
+    {
+        private readonly Dictionary<string, object?> members;
+
+        public JsonObject(object? value) => members = value as Dictionary<string, object?> ?? new();
+
+        public bool Has(string name) => members.GetValueOrDefault(name) != null;
+
+        public string Text(string name) => members.GetValueOrDefault(name) as string ?? "";
+
+        public double Number(string name) => members.GetValueOrDefault(name) as double? ?? 0;
+
+        public bool Flag(string name) => members.GetValueOrDefault(name) is true;
+
+        public string Raw(string name) => Has(name) ? Json.Format(members[name]) : "";
+
+        public JsonObject Child(string name) => new(members.GetValueOrDefault(name));
+
+        public string[] Texts(string name) => Items(name).OfType<string>().ToArray();
+
+        public T[] List<T>(string name, Func<JsonObject, T> read) =>
+            Items(name).Select(item => read(new JsonObject(item))).ToArray();
+
+        public Dictionary<string, T> Map<T>(string name, Func<JsonObject, string, T> read)
+        {
+            JsonObject map = Child(name);
+            return map.members.Keys.ToDictionary(key => key, key => read(map, key));
+        }
+
+        private List<object?> Items(string name) => members.GetValueOrDefault(name) as List<object?> ?? new();
     }
 }

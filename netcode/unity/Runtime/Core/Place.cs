@@ -33,6 +33,9 @@ namespace Overtime
         /// <summary>The match's id, if a <see cref="Server"/> has issued the place.</summary>
         public string MatchId { get; internal set; } = "";
 
+        /// <summary>What others type to join, if the match is a room; otherwise empty.</summary>
+        public string Code { get; internal set; } = "";
+
         internal Server? Issuer { get; set; }
 
         internal Place With(string url, string resume)

@@ -1,33 +1,18 @@
 #nullable enable
 using System;
 using System.Collections.Generic;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Overtime
 {
-    /// <summary>A server has refused a request, or has not answered. The message can be shown to the player.</summary>
-    public sealed class ServerException : Exception
-    {
-        internal ServerException(string message, int status, string type) : base(message) =>
-            (Status, Type) = (status, type);
-
-        /// <summary>The HTTP status; 0 if there was no answer.</summary>
-        public int Status { get; }
-
-        /// <summary>A stable name for the problem, such as not-found; empty if the server gave none.</summary>
-        public string Type { get; }
-    }
-
     /// <summary>
-    /// The HTTP API for players, which finds them a place in a match. Calls throw <see cref="ServerException"/>. They
-    /// continue on the caller's synchronization context, as Unity requires.
+    /// The HTTP API for players: places in matches, rooms, queues, sign-in and progress. Calls throw
+    /// <see cref="ServerException"/>. They continue on the caller's synchronization context, as Unity requires.
     /// </summary>
     public sealed class Server
     {
-        private const int Unauthorized = 401;
-
-        private readonly Uri address;
-        private readonly IHttp http;
+        private readonly Session session;
 
         /// <summary>Creates a client for the server at an address such as http://127.0.0.1:8080.</summary>
         /// <exception cref="ArgumentException">The address is not an http or https address.</exception>
@@ -36,81 +21,135 @@ namespace Overtime
             if (!Uri.TryCreate(url.Trim().TrimEnd('/') + "/", UriKind.Absolute, out Uri? uri) ||
                 uri.Scheme is not ("http" or "https"))
                 throw new ArgumentException($"\"{url}\" is not an address like https://play.example.com", nameof(url));
-            (address, this.http) = (uri, http ?? new DotNetHttp());
+            session = new Session(uri, http ?? new DotNetHttp(), () => TokensChanged?.Invoke());
         }
 
-        /// <summary>The name that other players see.</summary>
-        public string PlayerName { get; set; } = "";
+        /// <summary>
+        /// A call has created, renewed or dropped <see cref="GuestToken"/> or <see cref="AccountToken"/>. Save both,
+        /// and set them at the next start: the player then keeps their progress and their seats.
+        /// </summary>
+        public event Action? TokensChanged;
+
+        /// <summary>The name that other players see. If it is empty, the player keeps their last name.</summary>
+        public string PlayerName { get => session.Name; set => session.Name = value; }
+
+        /// <summary>Identifies the guest. A call that needs a player creates one if it is empty or expired.</summary>
+        public string GuestToken { get => session.Guest; set => session.Guest = value; }
 
         /// <summary>
-        /// Identifies the player. The first call creates a guest and sets it. Save it and set it at the next start:
-        /// the player then gets their seat back while the match keeps it.
+        /// Identifies the account; empty unless the player is signed in. Once it has expired, the next call clears it
+        /// and fails with status 401.
         /// </summary>
-        public string GuestToken { get; set; } = "";
+        public string AccountToken { get => session.Account; set => session.Account = value; }
+
+        /// <summary>Returns what the server offers.</summary>
+        public async Task<Features> GetFeaturesAsync() => new(await session.SendAsync("GET", "v1/features"));
 
         /// <summary>Finds a place in a match that has room, or in a new one.</summary>
         /// <param name="game">The game's name; by default the server's first game.</param>
-        public Task<Place> EnterAsync(string game = "") => PlaceAsync("v1/quickplay", Body("game", game));
+        public Task<Place> EnterAsync(string game = "") => PlaceAsync("v1/quickplay", session.Body(("game", game)));
 
         /// <summary>Finds a place in a certain match, such as a friend's.</summary>
-        public Task<Place> JoinAsync(string matchId) => PlaceAsync("v1/join", Body("match_id", matchId));
+        public Task<Place> JoinAsync(string matchId) => PlaceAsync("v1/join", session.Body(("match_id", matchId)));
 
-        internal async Task<string> RouteAsync(string matchId) =>
-            Text(await CallAsync("v1/route?match=" + Uri.EscapeDataString(matchId), null, ""), "url");
+        /// <summary>Finds a place in a room, by its code or invite link as the player typed or pasted it.</summary>
+        public Task<Place> JoinCodeAsync(string code) => PlaceAsync("v1/join", session.Body(("code", code)));
 
-        private static string Text(Dictionary<string, object?> answer, string name) =>
-            answer.GetValueOrDefault(name) as string ?? "";
-
-        private string Body(string name = "", string value = "")
+        /// <summary>Creates a room, and returns the player's place in it with the <see cref="Place.Code"/>.</summary>
+        public Task<Place> CreateRoomAsync(RoomOptions? options = null)
         {
-            var members = new List<string>();
-            if (value.Length > 0) members.Add($"\"{name}\":{Json.Quote(value)}");
-            if (PlayerName.Length > 0) members.Add($"\"name\":{Json.Quote(PlayerName)}");
-            return "{" + string.Join(",", members) + "}";
+            RoomOptions o = options ?? new RoomOptions();
+            return PlaceAsync("v1/rooms", session.Body(
+                ("game", o.Game), ("public", o.IsPublic), ("seats", (double)o.Seats),
+                ("settings", string.IsNullOrWhiteSpace(o.Settings) ? null : new RawJson(o.Settings))));
         }
 
-        private async Task<Place> PlaceAsync(string path, string body)
+        /// <summary>Returns a page of the public rooms that have a free seat.</summary>
+        /// <param name="game">The game's name; by default all games.</param>
+        /// <param name="after">The <see cref="RoomPage.Next"/> of the previous page.</param>
+        /// <param name="limit">The size of the page, 1 to 100.</param>
+        public async Task<RoomPage> ListRoomsAsync(string game = "", string after = "", int limit = 20) =>
+            new(await session.ReadAsync($"v1/rooms?game={Escape(game)}&{Page(after, limit)}"));
+
+        /// <summary>Returns the matches in which the player has a seat.</summary>
+        public async Task<IReadOnlyList<OwnMatch>> ListMatchesAsync() =>
+            (await session.AsPlayerAsync("GET", "v1/me/matches")).List("matches", m => new OwnMatch(m));
+
+        /// <summary>
+        /// Waits in a matchmaking queue until there is a place, through up to a minute of transient failures. If no
+        /// match is found in time, the exception has the type ticket-expired. A player has one ticket, so await a
+        /// cancelled call before you queue again.
+        /// </summary>
+        /// <exception cref="OperationCanceledException">The token was cancelled; the player has left.</exception>
+        public async Task<Place> QueueAsync(
+            string queue, QueueOptions? options = null, CancellationToken cancellationToken = default) =>
+            ToPlace(await new QueueTicket(session, queue, options ?? new QueueOptions()).WaitAsync(cancellationToken));
+
+        /// <summary>Signs in. All later calls are made as the account.</summary>
+        /// <param name="provider">One of <see cref="Features.Providers"/>.</param>
+        /// <param name="token">The provider's ID token, or a Steam ticket in hexadecimal.</param>
+        /// <param name="keepProgress">
+        /// Whether the guest's progress moves to an account that has none. On a shared device, ask the player.
+        /// </param>
+        public async Task<Account> SignInAsync(string provider, string token, bool keepProgress = true)
         {
-            bool known = GuestToken.Length > 0;
-            if (!known) GuestToken = Text(await CallAsync("v1/guest", Body(), ""), "token");
+            JsonObject answer = await session.SendAsync(
+                "POST", "v1/signin", session.Body(("provider", provider), ("token", token)),
+                keepProgress ? GuestToken : "");
+            var account = new Account(answer);
+            session.SetTokens(account.KeptProgress ? "" : GuestToken, answer.Text("token"));
+            return account;
+        }
+
+        /// <summary>Forgets the account. The player is a guest again.</summary>
+        public void SignOut() => session.SetTokens(GuestToken, "");
+
+        /// <summary>Returns a page of a leaderboard, and the player's own entry.</summary>
+        /// <param name="board">A game's name, rating:QUEUE, or a board that the server's OnResult writes.</param>
+        /// <param name="after">The <see cref="Board.Next"/> of the previous page.</param>
+        /// <param name="limit">The size of the page, 1 to 100.</param>
+        public async Task<Board> GetBoardAsync(string board, string after = "", int limit = 20) =>
+            new(await session.ReadAsync($"v1/boards/{Escape(board)}?{Page(after, limit)}"));
+
+        /// <summary>Returns the player's scores, ratings and saves.</summary>
+        public async Task<Profile> GetProfileAsync() => new(await session.AsPlayerAsync("GET", "v1/me"));
+
+        /// <summary>Deletes the player's scores, ratings and saves on the server, and forgets their token.</summary>
+        public async Task DeleteProfileAsync()
+        {
+            string token = session.Token;
+            if (token.Length == 0) return;
+            bool isAccount = token == AccountToken;
+            await session.SendAsync("DELETE", "v1/me", null, token);
+            session.SetTokens(isAccount ? GuestToken : "", isAccount ? "" : AccountToken);
+        }
+
+        internal async Task<string> RouteAsync(string matchId) =>
+            (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId))).Text("url");
+
+        private static string Escape(string text) => Uri.EscapeDataString(text);
+
+        private static string Page(string after, int limit) =>
+            FormattableString.Invariant($"after={Escape(after)}&limit={limit}");
+
+        private async Task<Place> PlaceAsync(string path, string body) =>
+            ToPlace(await session.AsPlayerAsync("POST", path, body));
+
+        private Place ToPlace(JsonObject answer)
+        {
             try
             {
-                var answer = await CallAsync(path, body, GuestToken);
-                return new Place(Text(answer, "url"), Text(answer, "token"))
+                return new Place(answer.Text("url"), answer.Text("token"))
                 {
-                    MatchId = Text(answer, "match_id"),
+                    MatchId = answer.Text("match_id"),
+                    Code = answer.Text("code"),
                     Issuer = this,
                 };
             }
-            catch (ServerException e) when (known && e.Status == Unauthorized) // the guest has expired
-            {
-                GuestToken = "";
-                return await PlaceAsync(path, body);
-            }
             catch (ArgumentException e)
             {
-                throw new ServerException($"{address.Authority} sent an invalid place: {e.Message}", 200, "");
+                throw new ServerException($"the server sent an invalid place: {e.Message}", 200, "");
             }
-        }
-
-        private async Task<Dictionary<string, object?>> CallAsync(string path, string? body, string token)
-        {
-            (int status, string content) = await http.SendAsync(new Uri(address, path), body, token);
-            if (status == 0) throw new ServerException($"{address.Authority} does not answer: {content}", 0, "");
-            Dictionary<string, object?> answer;
-            try
-            {
-                answer = Json.ParseObject(content);
-            }
-            catch (FormatException)
-            {
-                throw new ServerException($"{address} is not an Overtime server (HTTP {status})", status, "");
-            }
-            if (status is >= 200 and < 300) return answer;
-            string detail = Text(answer, "detail"), type = Text(answer, "type");
-            throw new ServerException(
-                detail.Length > 0 ? detail : $"{address.Authority} answers with HTTP {status}",
-                status, type[(type.LastIndexOf(':') + 1)..]);
         }
     }
 }

@@ -1,5 +1,6 @@
 #nullable enable
 using System;
+using System.Diagnostics;
 using System.Text;
 using System.Threading.Tasks;
 using UnityEngine.Networking;
@@ -12,9 +13,9 @@ namespace Overtime
     public sealed class UnityHttp : IHttp
     {
         /// <inheritdoc/>
-        public Task<(int Status, string Body)> SendAsync(Uri url, string? json, string bearerToken)
+        public Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
         {
-            var request = new UnityWebRequest(url, json == null ? "GET" : "POST")
+            var request = new UnityWebRequest(url, method)
             {
                 downloadHandler = new DownloadHandlerBuffer(),
                 timeout = 10,
@@ -24,7 +25,7 @@ namespace Overtime
                 request.uploadHandler = new UploadHandlerRaw(Encoding.UTF8.GetBytes(json));
                 request.SetRequestHeader("Content-Type", "application/json");
             }
-            if (bearerToken.Length > 0) request.SetRequestHeader("Authorization", "Bearer " + bearerToken);
+            if (bearer.Length > 0) request.SetRequestHeader("Authorization", "Bearer " + bearer);
             var done = new TaskCompletionSource<(int, string)>();
             request.SendWebRequest().completed += _ =>
             {
@@ -35,6 +36,12 @@ namespace Overtime
                 done.SetResult(answer);
             };
             return done.Task;
+        }
+
+        /// <inheritdoc/>
+        public async Task DelayAsync(TimeSpan time)
+        {
+            for (var watch = Stopwatch.StartNew(); watch.Elapsed < time;) await Task.Yield();
         }
     }
 }

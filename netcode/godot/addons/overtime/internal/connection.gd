@@ -11,7 +11,6 @@ signal ended(code: int, text: String)
 
 const Code := preload("close_code.gd")
 const Reader := preload("reader.gd")
-const Server := preload("server.gd")
 const Socket := preload("socket.gd")
 const Writer := preload("writer.gd")
 
@@ -35,7 +34,7 @@ var resume_token := ""
 var tls: TLSOptions
 var give_up_after := 300.0
 ## The server that has issued the token for [member match_id], or null.
-var server: Server
+var server: OvertimeServer
 var match_id := ""
 ## Returns the tick, view hash and last message that a resume continues from.
 var progress: Callable
@@ -308,10 +307,10 @@ func _locate() -> void:
 	if server == null or _now < _locate_at:
 		return
 	_locate_at = INF
-	var answer := await server.route(match_id)
+	var found := await server._route(match_id)
 	_locate_at = _now + LOCATE_INTERVAL
 	if not _candidates.is_empty():
-		_try(answer.text("url"), _now)
+		_try(found, _now)
 
 
 ## Falls back from the resume token to the player token, and from that to a new one.
@@ -327,12 +326,12 @@ func _try_another_token(code: int, text: String) -> void:
 		return
 	_renewed = true
 	_close_all()
-	var answer := await server.place("v1/join", {"match_id": match_id})
-	if answer.error:
-		end(code, answer.error)
+	var place := await server.join(match_id)
+	if place.error:
+		end(code, place.error.text)
 	elif not _ended:
-		url = answer.text("url")
-		token = answer.text("token")
+		url = place.url
+		token = place.token
 		_race(_now)
 
 

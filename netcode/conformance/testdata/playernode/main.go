@@ -1,0 +1,80 @@
+// Playernode is the server on which the C# and Godot clients test their calls to the player API: a real node with a
+// SQLite store, and an OpenID Connect issuer on loopback. It keeps its files in the working directory, among them
+// id-token, which signs in Ada with the provider "test". It must be built inside ./cluster, to import signintest.
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"net/http/httptest"
+	"os"
+
+	_ "modernc.org/sqlite"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/signin/signintest"
+	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/game"
+)
+
+// names is a game in which players score the length of their name, which is also their save. The command "finish" ends
+// the match.
+type names struct{ Points map[uint32]int32 }
+
+func (n *names) Step(t *game.Tick) {
+	for _, e := range t.Events {
+		switch {
+		case e.Kind == game.EventJoin:
+			name := t.Player(e.Player).Name
+			n.Points[e.Player] = int32(len(name))
+			t.Save(e.Player, []byte(name))
+		case string(e.Data) == "finish":
+			t.Finish(nil)
+		}
+	}
+}
+
+func (n *names) Rows(*game.Rows)     {}
+func (n *names) Load(b []byte) error { return json.Unmarshal(b, n) }
+
+func (n *names) Save(b []byte) []byte {
+	state, _ := json.Marshal(n) // a map of numbers cannot fail
+	return append(b, state...)
+}
+
+func (n *names) Scores(s []game.Score) []game.Score {
+	for player, points := range n.Points {
+		s = append(s, game.Score{Player: player, Points: points})
+	}
+	return s
+}
+
+func checkRoom(request []byte) ([]byte, error) {
+	if bytes.Contains(request, []byte("lava")) {
+		return nil, errors.New("there is no such map")
+	}
+	return request, nil
+}
+
+func main() {
+	issuer := signintest.New("")
+	issuer.URL = httptest.NewServer(issuer).URL
+	for name, content := range map[string]string{
+		"id-token": issuer.Token("ada", map[string]any{"nickname": "Ada"}),
+		"players.json": fmt.Sprintf(`{"queues": {"duel": {}, "members": {"accounts": true}},
+			"sign_in": {"test": {"issuer": %q, "audience": %q}}}`, issuer.URL, signintest.Audience),
+		"queues.json": `{"queues": {"duel": {"size": 2, "backfill": false}, "members": {"size": 2}}}`,
+	} {
+		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
+			log.Fatal(err)
+		}
+	}
+	server.Main(cluster.Config{Games: []game.Def{{
+		Name: "names", Version: 1, Seats: 4, Saves: true, Room: checkRoom,
+		Kinds: []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
+		New:   func(game.Setup) (game.Match, error) { return &names{map[uint32]int32{}}, nil },
+	}}})
+}

@@ -1,0 +1,23 @@
+class_name OvertimeError
+extends RefCounted
+## A server has refused a request, or has not answered.
+
+## The reason, which can be shown to the player.
+var text: String
+## The HTTP status; 0 if there was no answer.
+var status: int
+## A stable name for the problem, such as not-found; empty if there is none.
+var type: String
+## Whether the same call may succeed in a few seconds.
+var is_transient: bool:
+	get: return (status == 0 and type == "") or status == 429 or status >= 500 or type == "player-busy"
+
+
+func _init(new_text: String, new_status := 0, new_type := "") -> void:
+	text = new_text
+	status = new_status
+	type = new_type
+
+
+func _to_string() -> String:
+	return text

@@ -1,0 +1,38 @@
+extends RefCounted
+## A JSON object from the server, or an error. A member that is missing, or has another type, reads as empty.
+
+const Answer := preload("answer.gd")
+
+var error: OvertimeError
+var fields := {}
+
+
+func _init(value: Variant = null) -> void:
+	if value is Dictionary:
+		fields = value
+	elif value is OvertimeError:
+		error = value
+
+
+func text(key: String) -> String:
+	return fields[key] if fields.get(key) is String else ""
+
+
+func number(key: String) -> float:
+	return fields[key] if fields.get(key) is float else 0.0
+
+
+func integer(key: String) -> int:
+	return int(number(key))
+
+
+func flag(key: String) -> bool:
+	return fields[key] if fields.get(key) is bool else false
+
+
+func child(key: String) -> Answer:
+	return Answer.new(fields.get(key))
+
+
+func list(key: String) -> Array:
+	return fields[key] if fields.get(key) is Array else []

@@ -1,0 +1,137 @@
+extends RefCounted
+## Makes the requests of an OvertimeServer, and keeps the player's tokens up to date.
+
+signal tokens_changed(new_guest: String, new_account: String)
+signal _guest_answered(answer: Answer)
+
+const Answer := preload("answer.gd")
+
+const GET := HTTPClient.METHOD_GET
+const POST := HTTPClient.METHOD_POST
+const DELETE := HTTPClient.METHOD_DELETE
+const TIMEOUT := 10.0
+const FAILURES: Dictionary[int, String] = {
+	HTTPRequest.RESULT_CANT_RESOLVE: "its name is unknown",
+	HTTPRequest.RESULT_TLS_HANDSHAKE_ERROR: "the TLS handshake failed",
+	HTTPRequest.RESULT_TIMEOUT: "timeout",
+}
+
+var url := ""
+var tls: TLSOptions
+var player_name := ""
+var guest := ""
+var account := ""
+var token: String:
+	get: return account if account else guest
+
+var _creating_guest := false
+
+
+static func tree() -> SceneTree:
+	return Engine.get_main_loop() as SceneTree
+
+
+func set_tokens(new_guest: String, new_account: String) -> void:
+	if new_guest != guest or new_account != account:
+		guest = new_guest
+		account = new_account
+		tokens_changed.emit(guest, account)
+
+
+## Returns a JSON object of the player's name and the fields that are not empty.
+func body(fields := {}) -> String:
+	var members := {"name": player_name}.merged(fields)
+	for key: String in members.keys():
+		if not members[key]:
+			members.erase(key)
+	return JSON.stringify(members)
+
+
+## Reads what a visitor may read without becoming a guest.
+func read(path: String) -> Answer:
+	if token:
+		return await as_player(GET, path)
+	return await send(GET, path)
+
+
+## Makes a request as the account, else as the known guest, else as a new guest.
+func as_player(method: HTTPClient.Method, path: String, json := "") -> Answer:
+	var used := token
+	var is_account := account != ""
+	if used:
+		var answer := await send(method, path, json, used)
+		if not answer.error or answer.error.status != HTTPClient.RESPONSE_UNAUTHORIZED:
+			return _renew(used, answer)
+		if is_account:
+			if account == used:
+				set_tokens(guest, "")
+			answer.error.text = "your sign-in has expired: sign in again"
+			return answer
+	if guest == used or guest == "":
+		var created := await _create_guest()
+		if created.error:
+			return created
+	used = guest
+	return _renew(used, await send(method, path, json, used))
+
+
+func send(method: HTTPClient.Method, path: String, json := "", bearer := "") -> Answer:
+	if not url.begins_with("http://") and not url.begins_with("https://"):
+		var text := "\"%s\" is not an address like https://play.example.com" % url
+		return Answer.new(OvertimeError.new(text, 0, "invalid"))
+	var request := HTTPRequest.new()
+	request.timeout = TIMEOUT
+	request.process_mode = Node.PROCESS_MODE_ALWAYS
+	if tls:
+		request.set_tls_options(tls)
+	request.request_completed.connect(request.queue_free.unbind(4)) # also if this session is freed first
+	# The root accepts no children while the first scene is getting ready.
+	tree().root.add_child.call_deferred(request, false, Node.INTERNAL_MODE_BACK)
+	await request.ready
+	var headers := PackedStringArray(["Content-Type: application/json"] if json else [])
+	if bearer:
+		headers.append("Authorization: Bearer " + bearer)
+	var result: Array = [HTTPRequest.RESULT_CANT_CONNECT]
+	if request.request(url + "/" + path, headers, method, json) == OK:
+		result = await request.request_completed
+	else:
+		request.queue_free()
+	if result[0] != HTTPRequest.RESULT_SUCCESS:
+		return Answer.new(OvertimeError.new("%s does not answer: %s" % [url, FAILURES.get(result[0], "no connection")]))
+	var status: int = result[1]
+	var content: PackedByteArray = result[3]
+	return _parse(status, content.get_string_from_utf8())
+
+
+func _parse(status: int, content: String) -> Answer:
+	if status == HTTPClient.RESPONSE_NO_CONTENT:
+		return Answer.new()
+	var json := JSON.new()
+	if json.parse(content) != OK or json.data is not Dictionary:
+		return Answer.new(OvertimeError.new("%s is not an Overtime server (HTTP %d)" % [url, status], status))
+	var answer := Answer.new(json.data)
+	if status < HTTPClient.RESPONSE_MULTIPLE_CHOICES:
+		return answer
+	var text := answer.text("detail") if answer.text("detail") else "%s answers with HTTP %d" % [url, status]
+	return Answer.new(OvertimeError.new(text, status, answer.text("type").trim_prefix("urn:overtime:problem:")))
+
+
+## Concurrent calls get the same new guest.
+func _create_guest() -> Answer:
+	if _creating_guest:
+		return await _guest_answered
+	_creating_guest = true
+	var answer := await send(POST, "v1/guest", body())
+	_creating_guest = false
+	if not answer.error:
+		set_tokens(answer.text("token"), account)
+	_guest_answered.emit(answer)
+	return answer
+
+
+## Stores the renewed token of an answer, unless the player who asked has been replaced.
+func _renew(used: String, answer: Answer) -> Answer:
+	var renewed := (answer.child("place") if "place" in answer.fields else answer).text("guest_token")
+	if renewed:
+		set_tokens(renewed if guest == used else guest, renewed if account == used else account)
+	return answer

@@ -1,0 +1,23 @@
+class_name OvertimePlace
+extends OvertimeResult
+## Where a match is played, and the right to play in it. Pass it to [method OvertimeMatch.play_at].
+
+## The match's id.
+var match_id: String
+## What others type to join, if the match is a room; otherwise empty.
+var code: String
+## The WebSocket address.
+var url: String
+## The player token.
+var token: String
+## The server that has issued the place.
+var server: OvertimeServer
+
+
+func _init(answer: _Answer, issuer: OvertimeServer) -> void:
+	super(answer)
+	match_id = answer.text("match_id")
+	code = answer.text("code")
+	url = answer.text("url")
+	token = answer.text("token")
+	server = issuer

@@ -1,0 +1,12 @@
+class_name OvertimeResult
+extends RefCounted
+## The result of a call of [OvertimeServer].
+
+const _Answer := preload("internal/answer.gd")
+
+## Why the call has failed; null on success. After a failure, all other properties are empty.
+var error: OvertimeError
+
+
+func _init(answer: _Answer) -> void:
+	error = answer.error

@@ -1,0 +1,156 @@
+class_name OvertimeServer
+extends RefCounted
+## The HTTP API for players: places in matches, rooms, queues, sign-in and progress.
+##
+## Keep one for as long as the game runs, for example in an autoload. Await every call. Its result is never null, and
+## has an [member OvertimeResult.error] if the call has failed. Pass a place to [method OvertimeMatch.play_at].
+
+## A call has created, renewed or dropped [member guest_token] or [member account_token]. Save both, and set them at the
+## next start: the player then keeps their progress and their seats.
+signal tokens_changed(guest: String, account: String)
+## Says why the player waits in [method queue], at the start and then every few seconds.
+signal queue_status_changed(status: OvertimeQueueStatus)
+signal _queue_ended
+
+const _Answer := preload("internal/answer.gd")
+const _Session := preload("internal/session.gd")
+const _Ticket := preload("internal/ticket.gd")
+
+## The name that other players see. If it is empty, the player keeps their last name.
+var player_name: String:
+	get: return _session.player_name
+	set(value): _session.player_name = value
+## Identifies the guest. A call that needs a player creates one if it is empty or expired.
+var guest_token: String:
+	get: return _session.guest
+	set(value): _session.guest = value
+## Identifies the account; empty unless the player is signed in. Once it has expired, the next call clears it and fails
+## with status 401.
+var account_token: String:
+	get: return _session.account
+	set(value): _session.account = value
+## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
+var tls_options: TLSOptions:
+	get: return _session.tls
+	set(value): _session.tls = value
+
+var _session := _Session.new()
+var _ticket: _Ticket
+
+
+## Creates a client for the server at an address such as http://127.0.0.1:8080.
+func _init(url: String) -> void:
+	_session.url = url.strip_edges().trim_suffix("/")
+	_session.tokens_changed.connect(tokens_changed.emit)
+
+
+## Returns what the server offers.
+func get_features() -> OvertimeFeatures:
+	return OvertimeFeatures.new(await _session.send(_Session.GET, "v1/features"))
+
+
+## Finds a place in a match that has room, or in a new one. By default the game is the server's first.
+func enter(game := "") -> OvertimePlace:
+	return await _place("v1/quickplay", {"game": game})
+
+
+## Finds a place in a certain match, such as a friend's.
+func join(match_id: String) -> OvertimePlace:
+	return await _place("v1/join", {"match_id": match_id})
+
+
+## Finds a place in a room, by its code or invite link as the player typed or pasted it.
+func join_code(code: String) -> OvertimePlace:
+	return await _place("v1/join", {"code": code})
+
+
+## Creates a room, and returns the player's place in it with the [member OvertimePlace.code]. [method list_rooms] shows
+## a public room. [param seats] is at most the game's own number, which 0 stands for. [param settings] are sent as JSON
+## to the game's Def.Room.
+func create_room(is_public := false, seats := 0, settings: Variant = null, game := "") -> OvertimePlace:
+	return await _place("v1/rooms", {"game": game, "public": is_public, "seats": seats, "settings": settings})
+
+
+## Returns a page of the public rooms that have a free seat, by default of all games. [param after] is the
+## [member OvertimeRoomList.next] of the previous page, and [param limit] is 1 to 100.
+func list_rooms(game := "", after := "", limit := 20) -> OvertimeRoomList:
+	var path := "v1/rooms?game=%s&after=%s&limit=%d" % [game.uri_encode(), after.uri_encode(), limit]
+	return OvertimeRoomList.new(await _session.read(path))
+
+
+## Returns the matches in which the player has a seat.
+func list_matches() -> OvertimeMatchList:
+	return OvertimeMatchList.new(await _session.as_player(_Session.GET, "v1/me/matches"))
+
+
+## Waits in a matchmaking queue until there is a place, through up to a minute of transient failures. It ends an earlier
+## wait. If no match is found in time, the error has the type ticket-expired.
+## [br][param party] is the code of a room that the player is in; each of its players must queue with it.
+## [param latency_ms] has the round-trip time to each region; by default any region will do.
+func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float] = {}) -> OvertimePlace:
+	while _ticket:
+		await leave_queue()
+	_ticket = _Ticket.new(_session, queue_name, party, latency_ms)
+	_ticket.status_changed.connect(queue_status_changed.emit)
+	var answer := await _ticket.wait()
+	_ticket = null
+	_queue_ended.emit()
+	return OvertimePlace.new(answer, self)
+
+
+## Leaves the queue. The waiting call of [method queue] returns an error of the type cancelled.
+func leave_queue() -> void:
+	var ticket := _ticket
+	if ticket:
+		ticket.cancel()
+		if _ticket == ticket:
+			await _queue_ended
+
+
+## Signs in with a provider's ID token, or a Steam ticket in hexadecimal. All later calls are made as the account. With
+## [param keep_progress], the guest's progress moves to an account that has none; on a shared device, ask the player.
+func sign_in(provider: String, token: String, keep_progress := true) -> OvertimeAccount:
+	var body := _session.body({"provider": provider, "token": token})
+	var answer := await _session.send(_Session.POST, "v1/signin", body, guest_token if keep_progress else "")
+	if not answer.error:
+		_session.set_tokens("" if answer.flag("kept") else guest_token, answer.text("token"))
+	return OvertimeAccount.new(answer)
+
+
+## Forgets the account. The player is a guest again.
+func sign_out() -> void:
+	_session.set_tokens(guest_token, "")
+
+
+## Returns a page of a leaderboard, and the player's own entry. [param board] is a game's name, rating:QUEUE, or a board
+## that the server's OnResult writes. [param after] is the [member OvertimeBoard.next] of the previous page, and
+## [param limit] is 1 to 100.
+func get_board(board: String, after := "", limit := 20) -> OvertimeBoard:
+	var path := "v1/boards/%s?after=%s&limit=%d" % [board.uri_encode(), after.uri_encode(), limit]
+	return OvertimeBoard.new(await _session.read(path))
+
+
+## Returns the player's scores, ratings and saves.
+func get_profile() -> OvertimeProfile:
+	return OvertimeProfile.new(await _session.as_player(_Session.GET, "v1/me"))
+
+
+## Deletes the player's scores, ratings and saves on the server, and forgets their token.
+func delete_profile() -> OvertimeResult:
+	if not _session.token:
+		return OvertimeResult.new(_Answer.new())
+	var is_account := account_token != ""
+	var answer := await _session.send(_Session.DELETE, "v1/me", "", _session.token)
+	if not answer.error:
+		_session.set_tokens(guest_token if is_account else "", "" if is_account else account_token)
+	return OvertimeResult.new(answer)
+
+
+## Returns the WebSocket address at which a match is played now, or an empty string.
+func _route(match_id: String) -> String:
+	var answer := await _session.send(_Session.GET, "v1/route?match=" + match_id.uri_encode())
+	return answer.text("url")
+
+
+func _place(path: String, fields: Dictionary) -> OvertimePlace:
+	return OvertimePlace.new(await _session.as_player(_Session.POST, path, _session.body(fields)), self)

@@ -1,0 +1,170 @@
+extends SceneTree
+## Tests the calls of OvertimeServer on a new conformance/testdata/playernode. Arguments: its address and its file
+## id-token.
+
+var _url := OS.get_cmdline_user_args()[0]
+var _id_token := FileAccess.get_file_as_string(OS.get_cmdline_user_args()[1])
+var _ann := OvertimeServer.new(_url)
+var _bo := OvertimeServer.new(_url)
+var _failures := 0
+
+
+func _initialize() -> void:
+	await process_frame
+	paused = true # menus often pause the tree
+	_ann.player_name = "Ann \"é\""
+	_bo.player_name = "Bo"
+	await _test_guests()
+	await _test_queues(await _test_rooms())
+	await _test_progress()
+	await _test_sign_in()
+	await _test_shortcuts()
+	quit(mini(_failures, 1))
+
+
+func _check(ok: bool, what: String) -> void:
+	_failures += int(not ok)
+	print("ok    " if ok else "FAIL  ", what)
+
+
+func _refused(result: OvertimeResult, status: int, type: String) -> void:
+	var e := result.error
+	_check(e != null and e.status == status and e.type == type and not e.is_transient, "%d %s: %s" % [status, type, e])
+
+
+func _until(done: Callable, what: String) -> void:
+	var end := Time.get_ticks_msec() + 30_000
+	while not await done.call() and Time.get_ticks_msec() < end:
+		await create_timer(0.05).timeout
+	_check(Time.get_ticks_msec() < end, what)
+
+
+## Runs a call without waiting for it, and appends its result.
+func _begin(action: Callable, results: Array) -> void:
+	results.append(await action.call())
+
+
+func _play(place: OvertimePlace) -> OvertimeMatch:
+	var game := OvertimeMatch.new()
+	root.add_child(game)
+	game.play_at(place)
+	await _until(func() -> bool: return game.status.phase == OvertimeStatus.Phase.PLAYING, "the place is good")
+	return game
+
+
+func _test_guests() -> void:
+	var features := await _ann.get_features()
+	_check(features.guests and features.rooms and features.progress and "duel" in features.queues
+			and "test" in features.providers, "features")
+	var board := await _ann.get_board("names")
+	_check(not board.error and board.entries.is_empty() and _ann.guest_token == "", "reading creates no guest")
+	var both: Array[OvertimeProfile] = []
+	_begin(_ann.get_profile, both)
+	_begin(_ann.get_profile, both)
+	await _until(func() -> bool: return both.size() == 2, "concurrent calls return")
+	_check(both[0].player_id == both[1].player_id and both[0].name == _ann.player_name, "and share a guest")
+	var saved: Array[String] = []
+	_bo.guest_token = "expired"
+	_bo.tokens_changed.connect(func(guest: String, _account: String) -> void: saved.append(guest))
+	_check((await _bo.get_profile()).name == "Bo" and saved == [_bo.guest_token], "an expired guest is replaced")
+
+
+func _test_rooms() -> String:
+	_refused(await _ann.create_room(false, 0, {"map": "lava"}), 400, "invalid")
+	_refused(await _bo.join_code("222222"), 404, "not-found")
+	var place := await _ann.create_room(true, 3, {"map": "dunes"})
+	await _play(place)
+	await _until(func() -> bool: return (await _bo.list_rooms("names")).rooms.size() == 1, "a public room is listed")
+	var room := (await _bo.list_rooms()).rooms[0]
+	_check(room.code == place.code and room.host == _ann.player_name and room.game == "names" and room.players == 1
+			and room.seats == 3 and str(room.settings) == str({"map": "dunes"}), "with its code, host and settings")
+	_bo.player_name = "Bob"
+	var game := await _play(await _bo.join_code(" %s " % place.code.to_lower()))
+	_check(game.welcome.match_id == place.match_id, "a code leads to the room")
+	_check((await _bo.get_profile()).name == "Bob", "a place renews the guest's token")
+	var own := (await _bo.list_matches()).matches[0]
+	_check(own.match_id == place.match_id and own.code == place.code and own.seats == 3, "the player's matches")
+	return place.code
+
+
+## Begins to wait in a queue, and returns once the status says something.
+func _wait(player: OvertimeServer, party: String, text: String, places: Array[OvertimePlace]) -> void:
+	_begin(player.queue.bind("duel", party), places)
+	var status: OvertimeQueueStatus = await player.queue_status_changed
+	while status.text != text:
+		status = await player.queue_status_changed
+	_check(status.is_gathering == (party != ""), "status: " + text)
+	await process_frame
+
+
+func _cancel(player: OvertimeServer, party: String, text: String) -> void:
+	var places: Array[OvertimePlace] = []
+	await _wait(player, party, text, places)
+	await player.leave_queue()
+	await process_frame
+	_refused(places[0], 0, "cancelled")
+
+
+func _test_queues(code: String) -> void:
+	_refused(await _ann.queue("nowhere"), 404, "no-such-queue")
+	_refused(await _ann.queue("members"), 403, "account-required")
+	_refused(await _ann.queue("duel", "", {"eu": 1e6}), 400, "invalid")
+	# Each second call would find the first player if cancelling had not removed them.
+	await _cancel(_ann, "", "waiting for 1 more player")
+	await _cancel(_bo, "", "waiting for 1 more player")
+	await _cancel(_ann, code, "waiting for Bob to get ready")
+	await _cancel(_bo, code, "waiting for %s to get ready" % _ann.player_name)
+	var places: Array[OvertimePlace] = []
+	await _wait(_ann, "", "waiting for 1 more player", places)
+	await _wait(_ann, code, "waiting for Bob to get ready", places)
+	_check(places[0].error.type == "cancelled", "a second wait ends the first")
+	_begin(_bo.queue.bind("duel", code), places)
+	await _until(func() -> bool: return places.size() == 3, "a party gets places")
+	_check(places[1].match_id == places[2].match_id and places[1].code == "", "in one match")
+	await _play(places[1])
+	(await _play(places[2])).command("finish".to_utf8_buffer())
+
+
+func _test_progress() -> void:
+	await _until(func() -> bool: return (await _bo.get_board("names", "", 1)).next != "", "the board has the result")
+	var first := await _bo.get_board("names", "", 1)
+	var second := await _bo.get_board("names", first.next)
+	var best := first.entries[0]
+	_check(best.rank == 1 and best.points == 8 and best.rounds == 1 and first.me.rank == 2 and first.me.name == "Bob"
+			and second.entries[0].player_id == first.me.player_id and second.next == "", "a board has pages")
+	_check((await _bo.get_board("rating:duel")).me != null, "a queue has a board of ratings")
+	await _until(func() -> bool: return "names" in (await _bo.get_profile()).saves, "the save is stored")
+	var p := await _bo.get_profile()
+	_check(not p.is_account and p.scores["names"] == 3 and p.ratings["duel"] < 1000
+			and p.saves["names"].get_string_from_utf8() == "Bob", "the profile has scores, ratings and saves")
+
+
+func _test_sign_in() -> void:
+	_refused(await _bo.sign_in("other", _id_token), 404, "no-such-provider")
+	_refused(await _bo.sign_in("test", "forged"), 403, "sign-in-failed")
+	_bo.player_name = ""
+	var account := await _bo.sign_in("test", _id_token, false)
+	_check(account.name == "Ada" and not account.kept_progress and (await _bo.get_profile()).is_account, "signing in")
+	_bo.sign_out()
+	_check((await _bo.get_profile()).name == "Bob", "signing out returns to the guest")
+	_check((await _bo.sign_in("test", _id_token)).kept_progress and _bo.guest_token == "", "an account keeps progress")
+	_bo.player_name = "Countess"
+	await _bo.enter()
+	var later := OvertimeServer.new(_url)
+	later.account_token = _bo.account_token
+	var p := await later.get_profile()
+	_check(p.player_id == account.player_id and p.name == "Countess" and p.scores["names"] == 3,
+			"a place renews the account's token")
+	_check(not (await later.delete_profile()).error and later.account_token == ""
+			and (await _bo.get_profile()).scores.is_empty(), "deleting the profile")
+	_bo.account_token = "expired"
+	_refused(await _bo.enter(), 401, "unauthorized")
+	_check(_bo.account_token == "" and _bo.guest_token == "", "an expired account is signed out")
+
+
+func _test_shortcuts() -> void:
+	var game := OvertimeMatch.new()
+	root.add_child(game)
+	_check(not game.play_at(await _ann.join_code("222222")) and game.status.code == 404, "play_at: %s" % game.status)
+	_check(await game.enter(_url) and game.guest_token != "", "OvertimeMatch.enter keeps its guest")
+	_check(await game.join(_url, (await _ann.create_room()).match_id), "OvertimeMatch.join")

@@ -1,0 +1,159 @@
+// Tests the calls of Server on a new conformance/testdata/playernode. Arguments: its address and its file id-token.
+
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using Overtime;
+
+string url = args[0], idToken = File.ReadAllText(args[1]);
+var matches = new List<Match>();
+int failures = 0;
+
+void Check(bool ok, string what)
+{
+    if (!ok) failures++;
+    Console.WriteLine($"{(ok ? "ok  " : "FAIL")}  {what}");
+}
+
+static Task<Exception?> Failure(Task call) => call.ContinueWith(
+    t => t.IsCanceled ? new OperationCanceledException() : t.Exception?.InnerException, TaskScheduler.Default);
+
+async Task Refused(Task call, int status, string type)
+{
+    var e = await Failure(call) as ServerException;
+    Check(e?.Status == status && e.Type == type && !e.IsTransient, $"{status} {type}: {e?.Message}");
+}
+
+// Polls all matches until a condition holds.
+async Task Until(Func<Task<bool>> done, string what)
+{
+    for (long end = Environment.TickCount64 + 30_000; !await done(); await Task.Delay(50))
+    {
+        if (Environment.TickCount64 > end) throw new TimeoutException(what);
+        foreach (Match match in matches) match.Poll();
+    }
+    Check(true, what);
+}
+
+Task Soon(Func<bool> done, string what) => Until(() => Task.FromResult(done()), what);
+
+async Task<Match> Play(Place place)
+{
+    var match = new Match(place);
+    matches.Add(match);
+    await Soon(() => match.Status.Phase == Phase.Playing, "the place is good for playing");
+    return match;
+}
+
+var ann = new Server(url) { PlayerName = "Ann \"é\"" };
+var bo = new Server(url) { PlayerName = "Bo" };
+
+async Task Guests()
+{
+    Features features = await ann.GetFeaturesAsync();
+    Check(features is { Guests: true, Rooms: true, Progress: true } && features.Queues.Contains("duel") &&
+        features.Providers.Single() == "test", "features");
+    Check((await ann.GetBoardAsync("names")).Entries.Count == 0 && ann.GuestToken == "", "reading creates no guest");
+    Profile[] both = await Task.WhenAll(ann.GetProfileAsync(), ann.GetProfileAsync());
+    Check(both[0].PlayerId == both[1].PlayerId && both[0].Name == ann.PlayerName, "concurrent calls share a guest");
+    string saved = bo.GuestToken = "expired";
+    bo.TokensChanged += () => saved = bo.GuestToken;
+    Check((await bo.GetProfileAsync()).Name == "Bo" && saved != "expired", "an expired guest is replaced");
+}
+
+async Task<string> Rooms()
+{
+    const string Settings = "{\"map\":\"dunes\",\"laps\":[3,0.5,true,null]}";
+    await Refused(ann.CreateRoomAsync(new RoomOptions { Settings = "{\"map\":\"lava\"}" }), 400, "invalid");
+    await Refused(bo.JoinCodeAsync("222222"), 404, "not-found");
+    Place place = await ann.CreateRoomAsync(new RoomOptions { IsPublic = true, Seats = 3, Settings = Settings });
+    await Play(place);
+    await Until(async () => (await bo.ListRoomsAsync("names")).Rooms.Count == 1, "a public room is listed");
+    Room room = (await bo.ListRoomsAsync()).Rooms[0];
+    Check(room is { Game: "names", Players: 1, Seats: 3, Settings: Settings } && room.Code == place.Code &&
+        room.Host == ann.PlayerName, $"with its code, host and settings {room.Settings}");
+    bo.PlayerName = "Bob";
+    Match match = await Play(await bo.JoinCodeAsync($" {place.Code.ToLowerInvariant()} "));
+    Check(match.Welcome!.MatchId == place.MatchId, "a code leads to the room");
+    Check((await bo.GetProfileAsync()).Name == "Bob", "a place renews the guest's token");
+    OwnMatch own = (await bo.ListMatchesAsync()).Single();
+    Check(own.MatchId == place.MatchId && own.Code == place.Code && own.Seats == 3, "the player's matches");
+    return place.Code;
+}
+
+// Waits in a queue until the status says something, and cancels.
+async Task Cancel(Server player, string party, string text)
+{
+    using var cancel = new CancellationTokenSource();
+    QueueStatus? status = null;
+    Task<Place> wait = player.QueueAsync("duel", new() { Party = party, OnStatus = s => status = s }, cancel.Token);
+    await Soon(() => status?.Text == text && status.IsGathering == (party != ""), "status: " + text);
+    cancel.Cancel();
+    Check(await Failure(wait) is OperationCanceledException, "cancelling ends the wait");
+}
+
+async Task Queues(string code)
+{
+    await Refused(ann.QueueAsync("nowhere"), 404, "no-such-queue");
+    await Refused(ann.QueueAsync("members"), 403, "account-required");
+    // Each second call would find the first player if cancelling had not removed them.
+    await Cancel(ann, "", "waiting for 1 more player");
+    await Cancel(bo, "", "waiting for 1 more player");
+    await Cancel(ann, code, "waiting for Bob to get ready");
+    await Cancel(bo, code, $"waiting for {ann.PlayerName} to get ready");
+    var party = new QueueOptions { Party = code };
+    Task<Place[]> wait = Task.WhenAll(ann.QueueAsync("duel", party), bo.QueueAsync("duel", party));
+    await Soon(() => wait.IsCompleted, "a party gets places");
+    Place[] places = await wait;
+    Check(places[0].MatchId == places[1].MatchId && places[0].Code == "", "in one match");
+    await Play(places[0]);
+    (await Play(places[1])).Command("finish");
+    await Refused(ann.QueueAsync("duel", new() { Latency = { ["eu"] = TimeSpan.FromHours(1) } }), 400, "invalid");
+}
+
+async Task Progress()
+{
+    await Until(async () => (await bo.GetBoardAsync("names", limit: 1)).Next != "", "the result reaches the board");
+    Board first = await bo.GetBoardAsync("names", limit: 1), second = await bo.GetBoardAsync("names", first.Next);
+    Check(first.Entries.Single() is { Rank: 1, Points: 8, Rounds: 1 } && first.Me is { Rank: 2, Name: "Bob" } &&
+        second.Entries.Single().PlayerId == first.Me.PlayerId && second.Next == "", "a board has pages");
+    Check((await bo.GetBoardAsync("rating:duel")).Me != null, "a queue has a board of ratings");
+    await Until(async () => (await bo.GetProfileAsync()).Saves.Count == 1, "the save is stored");
+    Profile p = await bo.GetProfileAsync();
+    Check(!p.IsAccount && p.Scores["names"] == 3 && p.Ratings["duel"] < 1000 &&
+        Encoding.UTF8.GetString(p.Saves["names"]) == "Bob", "the profile has scores, ratings and saves");
+}
+
+async Task SignIn()
+{
+    await Refused(bo.SignInAsync("other", idToken), 404, "no-such-provider");
+    await Refused(bo.SignInAsync("test", "forged"), 403, "sign-in-failed");
+    bo.PlayerName = "";
+    Account account = await bo.SignInAsync("test", idToken, keepProgress: false);
+    Check(account is { Name: "Ada", KeptProgress: false } && (await bo.GetProfileAsync()).IsAccount, "signing in");
+    bo.SignOut();
+    Check((await bo.GetProfileAsync()).Name == "Bob", "signing out returns to the guest");
+    Check((await bo.SignInAsync("test", idToken)).KeptProgress && bo.GuestToken == "", "an account keeps progress");
+    bo.PlayerName = "Countess";
+    await bo.EnterAsync();
+    var later = new Server(url) { AccountToken = bo.AccountToken };
+    Profile p = await later.GetProfileAsync();
+    Check(p.PlayerId == account.PlayerId && p.Name == "Countess" && p.Scores["names"] == 3,
+        "a place renews the account's token");
+    await later.DeleteProfileAsync();
+    Check(later.AccountToken == "" && (await bo.GetProfileAsync()).Scores.Count == 0, "deleting the profile");
+    bo.AccountToken = "expired";
+    await Refused(bo.EnterAsync(), 401, "unauthorized");
+    Check(bo.AccountToken == "" && bo.GuestToken == "", "an expired account is signed out");
+}
+
+await Guests();
+await Queues(await Rooms());
+await Progress();
+await SignIn();
+foreach (Match match in matches) match.Dispose();
+return Math.Min(failures, 1);

@@ -1,0 +1,86 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+
+namespace Overtime
+{
+    /// <summary>A player's line on a leaderboard.</summary>
+    public sealed class BoardEntry
+    {
+        internal BoardEntry(JsonObject o)
+        {
+            Rank = (int)o.Number("rank");
+            PlayerId = o.Text("player_id");
+            Name = o.Text("name");
+            Points = (long)o.Number("points");
+            Rounds = (long)o.Number("rounds");
+        }
+
+        /// <summary>From 1; 0 for the player's own entry beyond rank 10,000.</summary>
+        public int Rank { get; }
+
+        /// <summary>The player's id.</summary>
+        public string PlayerId { get; }
+
+        /// <summary>Chosen by the player: show it without rich text.</summary>
+        public string Name { get; }
+
+        /// <summary>Higher is better. Exact up to 2^53.</summary>
+        public long Points { get; }
+
+        /// <summary>How many rounds have counted.</summary>
+        public long Rounds { get; }
+    }
+
+    /// <summary>A page of a leaderboard.</summary>
+    public sealed class Board
+    {
+        internal Board(JsonObject o)
+        {
+            Entries = o.List("entries", entry => new BoardEntry(entry));
+            Me = o.Has("me") ? new BoardEntry(o.Child("me")) : null;
+            Next = o.Text("next");
+        }
+
+        /// <summary>The entries of this page, best first.</summary>
+        public IReadOnlyList<BoardEntry> Entries { get; }
+
+        /// <summary>The player's own entry; null if they have none.</summary>
+        public BoardEntry? Me { get; }
+
+        /// <summary>Pass it as after for the next page; empty on the last page.</summary>
+        public string Next { get; }
+    }
+
+    /// <summary>A player's stored progress.</summary>
+    public sealed class Profile
+    {
+        internal Profile(JsonObject o)
+        {
+            PlayerId = o.Text("player_id");
+            Name = o.Text("name");
+            IsAccount = o.Flag("account");
+            Scores = o.Map("scores", (map, board) => (long)map.Number(board));
+            Ratings = o.Map("ratings", (map, queue) => map.Number(queue));
+            Saves = o.Map("saves", (map, game) => Convert.FromBase64String(map.Text(game)));
+        }
+
+        /// <summary>The player's id.</summary>
+        public string PlayerId { get; }
+
+        /// <summary>The name that other players see.</summary>
+        public string Name { get; }
+
+        /// <summary>False for a guest.</summary>
+        public bool IsAccount { get; }
+
+        /// <summary>Points by board.</summary>
+        public IReadOnlyDictionary<string, long> Scores { get; }
+
+        /// <summary>Ratings by queue.</summary>
+        public IReadOnlyDictionary<string, double> Ratings { get; }
+
+        /// <summary>Saves by game.</summary>
+        public IReadOnlyDictionary<string, byte[]> Saves { get; }
+    }
+}

@@ -1,0 +1,97 @@
+#nullable enable
+using System.Collections.Generic;
+
+namespace Overtime
+{
+    /// <summary>What kind of room to create.</summary>
+    public sealed class RoomOptions
+    {
+        /// <summary>The game's name; by default the server's first game.</summary>
+        public string Game { get; set; } = "";
+
+        /// <summary>Whether <see cref="Server.ListRoomsAsync"/> shows the room.</summary>
+        public bool IsPublic { get; set; }
+
+        /// <summary>At most the game's own number of seats, which 0 stands for.</summary>
+        public int Seats { get; set; }
+
+        /// <summary>JSON that the game's Def.Room accepts; empty for the default settings.</summary>
+        public string Settings { get; set; } = "";
+    }
+
+    /// <summary>A public room with a free seat.</summary>
+    public sealed class Room
+    {
+        internal Room(JsonObject o)
+        {
+            Code = o.Text("code");
+            Host = o.Text("host");
+            Game = o.Text("game");
+            Players = (int)o.Number("players");
+            Seats = (int)o.Number("seats");
+            Settings = o.Raw("settings");
+        }
+
+        /// <summary>The code for <see cref="Server.JoinCodeAsync"/>.</summary>
+        public string Code { get; }
+
+        /// <summary>The name of the player who has been there longest: show it without rich text.</summary>
+        public string Host { get; }
+
+        /// <summary>The game's name.</summary>
+        public string Game { get; }
+
+        /// <summary>How many seats are taken.</summary>
+        public int Players { get; }
+
+        /// <summary>How many seats there are.</summary>
+        public int Seats { get; }
+
+        /// <summary>The public settings as JSON; empty if there are none, or more than 256 bytes.</summary>
+        public string Settings { get; }
+    }
+
+    /// <summary>A page of the list of public rooms.</summary>
+    public sealed class RoomPage
+    {
+        internal RoomPage(JsonObject o)
+        {
+            Rooms = o.List("rooms", room => new Room(room));
+            Next = o.Text("next");
+        }
+
+        /// <summary>The rooms of this page.</summary>
+        public IReadOnlyList<Room> Rooms { get; }
+
+        /// <summary>Pass it as after for the next page; empty on the last page.</summary>
+        public string Next { get; }
+    }
+
+    /// <summary>A match in which the player has a seat.</summary>
+    public sealed class OwnMatch
+    {
+        internal OwnMatch(JsonObject o)
+        {
+            MatchId = o.Text("match_id");
+            Code = o.Text("code");
+            Game = o.Text("game");
+            Players = (int)o.Number("players");
+            Seats = (int)o.Number("seats");
+        }
+
+        /// <summary>The id for <see cref="Server.JoinAsync"/>.</summary>
+        public string MatchId { get; }
+
+        /// <summary>The code, if the match is a room; otherwise empty.</summary>
+        public string Code { get; }
+
+        /// <summary>The game's name.</summary>
+        public string Game { get; }
+
+        /// <summary>How many seats are taken.</summary>
+        public int Players { get; }
+
+        /// <summary>How many seats there are.</summary>
+        public int Seats { get; }
+    }
+}

@@ -1,0 +1,21 @@
+#nullable enable
+using System;
+
+namespace Overtime
+{
+    /// <summary>A server has refused a request, or has not answered. The message can be shown to the player.</summary>
+    public sealed class ServerException : Exception
+    {
+        internal ServerException(string message, int status, string type) : base(message) =>
+            (Status, Type) = (status, type);
+
+        /// <summary>The HTTP status; 0 if there was no answer.</summary>
+        public int Status { get; }
+
+        /// <summary>A stable name for the problem, such as not-found; empty if the server gave none.</summary>
+        public string Type { get; }
+
+        /// <summary>Whether the same call may succeed in a few seconds.</summary>
+        public bool IsTransient => Status is 0 or 429 or >= 500 || Type == "player-busy";
+    }
+}

@@ -1,0 +1,121 @@
+#nullable enable
+using System;
+using System.Linq;
+using System.Threading.Tasks;
+
+namespace Overtime
+{
+    /// <summary>Makes the requests of a <see cref="Server"/>, and keeps the player's tokens up to date.</summary>
+    internal sealed class Session
+    {
+        private const int NoContent = 204, Unauthorized = 401;
+
+        private readonly Uri address;
+        private readonly Action tokensChanged;
+        private readonly object gate = new(); // without a synchronization context, calls continue on any thread
+        private Task<JsonObject>? creating;
+
+        public Session(Uri address, IHttp http, Action tokensChanged) =>
+            (this.address, Http, this.tokensChanged) = (address, http, tokensChanged);
+
+        public IHttp Http { get; }
+
+        public string Name { get; set; } = "";
+
+        public string Guest { get; set; } = "";
+
+        public string Account { get; set; } = "";
+
+        public string Token => Account.Length > 0 ? Account : Guest;
+
+        public void SetTokens(string guest, string account)
+        {
+            if (guest == Guest && account == Account) return;
+            (Guest, Account) = (guest, account);
+            tokensChanged();
+        }
+
+        /// <summary>Returns a JSON object of the player's name and the members that are not empty.</summary>
+        public string Body(params (string Name, object? Value)[] members) => Json.Format(members
+            .Append((Name: "name", Value: Name))
+            .Where(m => m.Value is not (null or "" or false or 0.0))
+            .ToDictionary(m => m.Name, m => m.Value));
+
+        /// <summary>Reads what a visitor may read without becoming a guest.</summary>
+        public Task<JsonObject> ReadAsync(string path) =>
+            Token.Length > 0 ? AsPlayerAsync("GET", path) : SendAsync("GET", path);
+
+        /// <summary>Makes a request as the account, else as the known guest, else as a new guest.</summary>
+        public async Task<JsonObject> AsPlayerAsync(string method, string path, string? body = null)
+        {
+            string token = Token;
+            bool isAccount = Account.Length > 0;
+            try
+            {
+                if (token.Length > 0) return Renew(token, await SendAsync(method, path, body, token));
+            }
+            catch (ServerException e) when (e.Status == Unauthorized)
+            {
+                if (isAccount)
+                {
+                    if (Account == token) SetTokens(Guest, "");
+                    throw new ServerException("your sign-in has expired: sign in again", e.Status, e.Type);
+                }
+            }
+            token = await ReplaceGuestAsync(token);
+            return Renew(token, await SendAsync(method, path, body, token));
+        }
+
+        public async Task<JsonObject> SendAsync(string method, string path, string? body = null, string token = "")
+        {
+            (int status, string content) = await Http.SendAsync(method, new Uri(address, path), body, token);
+            if (status == 0) throw new ServerException($"{address.Authority} does not answer: {content}", 0, "");
+            JsonObject answer;
+            try
+            {
+                answer = new JsonObject(status == NoContent ? null : Json.ParseObject(content));
+            }
+            catch (FormatException)
+            {
+                throw new ServerException($"{address} is not an Overtime server (HTTP {status})", status, "");
+            }
+            if (status is >= 200 and < 300) return answer;
+            string detail = answer.Text("detail"), type = answer.Text("type");
+            throw new ServerException(
+                detail.Length > 0 ? detail : $"{address.Authority} answers with HTTP {status}",
+                status, type[(type.LastIndexOf(':') + 1)..]);
+        }
+
+        /// <summary>Replaces an empty or expired guest token. Concurrent calls get the same new guest.</summary>
+        private async Task<string> ReplaceGuestAsync(string old)
+        {
+            Task<JsonObject> request;
+            lock (gate)
+            {
+                if (Guest != old && Guest.Length > 0) return Guest;
+                request = creating ??= SendAsync("POST", "v1/guest", Body());
+            }
+            try
+            {
+                string token = (await request).Text("token");
+                if (Guest == old || Guest.Length == 0) SetTokens(token, Account);
+                return Guest;
+            }
+            finally
+            {
+                lock (gate)
+                {
+                    if (creating == request) creating = null;
+                }
+            }
+        }
+
+        /// <summary>Stores the renewed token of an answer, unless the player who asked has been replaced.</summary>
+        private JsonObject Renew(string used, JsonObject answer)
+        {
+            string token = (answer.Has("place") ? answer.Child("place") : answer).Text("guest_token");
+            if (token.Length > 0) SetTokens(Guest == used ? token : Guest, Account == used ? token : Account);
+            return answer;
+        }
+    }
+}

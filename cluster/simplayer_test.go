@@ -136,7 +136,11 @@ func (p *simPlayer) Frame(c *client.Client, tick uint32) {
 	f := seen{at: time.Now(), tick: tick, chain: ledgerChain(c.View())}
 	p.mu.Lock()
 	f.node, f.epoch = p.node, p.epoch
-	if k := len(p.frames); k > 0 && (f.tick < p.frames[k-1].tick || f.tick == p.frames[k-1].tick && f.chain != p.frames[k-1].chain) {
+	// At the end of a match, a frame that left rows out is completed by a keyframe of the same tick.
+	undoes := func(last seen) bool {
+		return f.tick < last.tick || f.tick == last.tick && last.whole && f.chain != last.chain
+	}
+	if k := len(p.frames); k > 0 && undoes(p.frames[k-1]) {
 		p.note("tick %d (epoch %d, %x) after tick %d (epoch %d, %x)", f.tick, f.epoch, f.chain, p.frames[k-1].tick, p.frames[k-1].epoch, p.frames[k-1].chain)
 	}
 	k := len(p.frames)

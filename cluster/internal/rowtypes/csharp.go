@@ -25,6 +25,7 @@ func CSharp(def game.Def) []byte {
 	for _, r := range m.rows {
 		csharpRow(&s, r)
 	}
+	csharpCalls(&s, m.calls, name)
 	s.line("}")
 	return []byte(s.String())
 }

@@ -38,6 +38,7 @@ func GDScript(def game.Def) []byte {
 	for _, r := range m.rows {
 		gdRow(&s, r)
 	}
+	gdCalls(&s, m.calls)
 	return []byte(s.String())
 }
 

@@ -1,7 +1,8 @@
 // Package rowtypes generates C# and GDScript types for the rows of a game, for "overtime types --lang".
 //
 // Each kind of row becomes one type. A game written with package structs has one kind per list, and the names of its
-// fields say how they are encoded; the generated properties decode them.
+// fields say how they are encoded; the generated properties decode them. Its commands, messages and result become the
+// class Calls.
 package rowtypes
 
 import (
@@ -57,6 +58,7 @@ type model struct {
 	game, name string
 	rows       []rowType
 	input      []control
+	calls      *calls
 }
 
 // keyMask selects the key of an element from the id of its row; see layout in package structs.
@@ -104,6 +106,10 @@ func newModel(def game.Def) model {
 		}
 		m.rows = append(m.rows, r)
 	}
+	for _, name := range []string{"Calls", "GameName", "Input", "Overtime", "System", "FromJson", "ToJson"} {
+		taken[name] = true
+	}
+	m.calls = newCalls(def, taken)
 	return m
 }
 

@@ -55,6 +55,11 @@ type steering struct {
 	Slot   int8
 }
 
+type hail struct {
+	Text string
+	To   *uint32
+}
+
 // fleet has every encoding of package structs.
 func fleet() game.Def {
 	return structs.Rules[world]{
@@ -64,6 +69,12 @@ func fleet() game.Def {
 				w.Ships = []ship{{Number: 1, Mass: 1.5, Fuel: -0.1, Gold: -5 << 40, Seed: 1<<63 + 1<<31, Alive: true}}
 			}
 		},
+		Commands: []structs.Handler[world]{
+			structs.Request("hail", func(_ *world, _ *structs.Tick, _ uint32, h hail) ([]hail, error) {
+				return []hail{h}, nil
+			}),
+		},
+		Messages: []any{hail{}},
 		Input: structs.Input(func(w *world, _ *structs.Tick, _ uint32, in steering) {
 			for i := range w.Ships {
 				s := &w.Ships[i]

@@ -105,3 +105,27 @@ class OvertimeMatchRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("overtime.match", OvertimeMatchRow)
+
+
+## A struct of the game's commands, messages or result.
+class ResultValue:
+	var winner: int
+
+	static func _from_json(_json: Variant) -> ResultValue:
+		var _out := ResultValue.new()
+		_out.winner = OvertimeCalls._int(OvertimeCalls._member(_json, "winner"))
+		return _out
+
+	func _to_json() -> Dictionary:
+		return {"winner": winner}
+
+
+## The game's commands, messages and result in one match: [code]Calls.new(game)[/code].
+class Calls extends OvertimeCalls:
+	## A round has ended.
+	signal result_received(value: ResultValue)
+
+	func _on_result(_json: Variant) -> void:
+		var _value := ResultValue.new()
+		_value = ResultValue._from_json(_json)
+		result_received.emit(_value)

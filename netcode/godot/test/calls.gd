@@ -2,6 +2,8 @@ extends SceneTree
 ## Tests the calls of OvertimeServer on a new conformance/testdata/playernode. Arguments: its address and its file
 ## id-token.
 
+const Types := preload("echo.gd")
+
 var _url := OS.get_cmdline_user_args()[0]
 var _id_token := FileAccess.get_file_as_string(OS.get_cmdline_user_args()[1])
 var _ann := OvertimeServer.new(_url)
@@ -19,6 +21,7 @@ func _initialize() -> void:
 	await _test_progress()
 	await _test_sign_in()
 	await _test_shortcuts()
+	await _test_generated_calls()
 	quit(mini(_failures, 1))
 
 
@@ -168,3 +171,32 @@ func _test_shortcuts() -> void:
 	_check(not game.play_at(await _ann.join_code("222222")) and game.status.code == 404, "play_at: %s" % game.status)
 	_check(await game.enter(_url) and game.guest_token != "", "OvertimeMatch.enter keeps its guest")
 	_check(await game.join(_url, (await _ann.create_room()).match_id), "OvertimeMatch.join")
+
+
+func _test_generated_calls() -> void:
+	var game := await _play(await _ann.enter(Types.GAME_NAME))
+	var calls := Types.Calls.new(game)
+	var heard: Array[String] = []
+	calls.node_received.connect(func(node: Types.NodeValue) -> void: heard.append(node.class_))
+	calls.result_received.connect(func(result: Types.ResultValue) -> void: heard.append(str(result.winner)))
+	var sent := Types.EverythingValue.new()
+	sent.text = "\"é\"\n"
+	sent.on = true
+	sent.big = -(1 << 52)
+	sent.ratio = 0.1
+	sent.node.class_ = "a"
+	sent.maybe = 0
+	sent.grid = [[1, 2]]
+	sent.by_name["b"] = sent.node
+	sent.free_ = [true]
+	var echo := await calls.send_echo(sent)
+	var json := str(OvertimeCalls._encode(echo.value))
+	_check(json == str(OvertimeCalls._encode(sent)) and echo.value.next == null, "the round trip: %s" % json.c_escape())
+	_check((await calls.send_sum([2, 3])).value == 5, "a reply has its type")
+	var error := (await calls.send_refuse()).error
+	_check(error.type == "refused" and error.text == "not now", "a command is refused")
+	_check((await calls.send_panic()).error.type == "dropped", "a command is dropped")
+	_check(not (await calls.send_win()).error, "a command without a reply succeeds")
+	await _until(func() -> bool: return heard == ["a", str(game.player)], "messages and the result")
+	game.close.call_deferred()
+	_check((await calls.send_refuse()).error.type == "ended", "the end of the client ends a command")

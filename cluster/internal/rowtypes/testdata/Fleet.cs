@@ -327,4 +327,44 @@ public static partial class Fleet
             row[3] = Until;
         }
     }
+
+    /// <summary>A struct of the game's commands, messages or result.</summary>
+    public sealed partial class Hail
+    {
+        /// <summary>A field of the Go struct.</summary>
+        public string Text { get; set; } = "";
+
+        /// <summary>A field of the Go struct.</summary>
+        public uint? To { get; set; }
+
+        internal static Hail FromJson(Overtime.JsonValue json) => new()
+        {
+            Text = json["text"].Text,
+            To = json["to"].IsNull ? default(uint?) : (uint)json["to"].Number,
+        };
+
+        internal Overtime.JsonValue ToJson() => Overtime.JsonValue.FromMembers(
+            ("text", Overtime.JsonValue.From(Text)),
+            ("to", Overtime.JsonValue.FromOptional(To, x0 => Overtime.JsonValue.From(x0))));
+    }
+
+    /// <summary>The game's commands, messages and result in one match.</summary>
+    public sealed partial class Calls : Overtime.GameCalls
+    {
+        /// <summary>Create it before the match is first polled, so that it misses no message.</summary>
+        public Calls(Overtime.Match match) : base(match) { }
+
+        /// <summary>Sends the command hail. It fails with a CommandException.</summary>
+        public System.Threading.Tasks.Task<System.Collections.Generic.List<global::Fleet.Hail>> HailAsync(global::Fleet.Hail argument) =>
+            Send<System.Collections.Generic.List<global::Fleet.Hail>>("hail", argument.ToJson(), reply => reply.ToList<global::Fleet.Hail>(x0 => global::Fleet.Hail.FromJson(x0)));
+
+        /// <summary>The message hail has arrived.</summary>
+        public event System.Action<global::Fleet.Hail>? HailReceived;
+
+        /// <inheritdoc/>
+        protected override void OnMessage(string type, Overtime.JsonValue json)
+        {
+            if (type == "hail") HailReceived?.Invoke(global::Fleet.Hail.FromJson(json));
+        }
+    }
 }

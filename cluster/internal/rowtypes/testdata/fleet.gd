@@ -226,3 +226,43 @@ class OvertimeMatchRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("overtime.match", OvertimeMatchRow)
+
+
+## A struct of the game's commands, messages or result.
+class HailValue:
+	var text: String
+	var to: Variant
+
+	static func _from_json(_json: Variant) -> HailValue:
+		var _out := HailValue.new()
+		_out.text = OvertimeCalls._string(OvertimeCalls._member(_json, "text"))
+		_out.to = OvertimeCalls._optional(OvertimeCalls._member(_json, "to"), func(_x0: Variant) -> Variant: return OvertimeCalls._int(_x0))
+		return _out
+
+	func _to_json() -> Dictionary:
+		return {"text": text, "to": to}
+
+
+## The reply to the command hail.
+class HailReply extends OvertimeCalls.Reply:
+	## What the handler has returned.
+	var value: Array[HailValue] = []
+
+	func _read(_json: Variant) -> void:
+		value.assign(OvertimeCalls._list(_json, func(_x0: Variant) -> Variant: return HailValue._from_json(_x0)))
+
+
+## The game's commands, messages and result in one match: [code]Calls.new(game)[/code].
+class Calls extends OvertimeCalls:
+	## The message hail has arrived.
+	signal hail_received(value: HailValue)
+
+	## Sends the command hail. Await it to get the reply.
+	func send_hail(_argument: HailValue) -> HailReply:
+		return await _send("hail", _argument, HailReply.new())
+
+	func _on_message(_type: String, _json: Variant) -> void:
+		if _type == "hail":
+			var _value := HailValue.new()
+			_value = HailValue._from_json(_json)
+			hail_received.emit(_value)

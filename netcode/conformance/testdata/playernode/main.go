@@ -76,5 +76,5 @@ func main() {
 		Name: "names", Version: 1, Seats: 4, Saves: true, Room: checkRoom,
 		Kinds: []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New:   func(game.Setup) (game.Match, error) { return &names{map[uint32]int32{}}, nil },
-	}}})
+	}, echo()}})
 }

@@ -151,9 +151,40 @@ async Task SignIn()
     Check(bo.AccountToken == "" && bo.GuestToken == "", "an expired account is signed out");
 }
 
+async Task GeneratedCalls()
+{
+    Match match = await Play(await ann.EnterAsync(Echo.GameName));
+    var calls = new Echo.Calls(match);
+    var heard = new List<string>();
+    calls.NodeReceived += node => heard.Add(node.Class);
+    calls.ResultReceived += result => heard.Add(result.Winner == match.Player ? "won" : "lost");
+    var sent = new Echo.Everything
+    {
+        Text = "\"é\"\n", On = true, Big = -1L << 52, Ratio = 0.1, Node = { Class = "a" }, Maybe = 0,
+        Grid = { new() { 1, 2 } }, ByName = { ["b"] = new() { Class = "c" } }, Free = JsonValue.Parse("[true]"),
+    };
+    Task<Echo.Everything> echo = calls.EchoAsync(sent);
+    Task<long> sum = calls.SumAsync(new() { 2, 3 });
+    Task refused = calls.RefuseAsync();
+    await Soon(() => refused.IsCompleted, "commands are answered");
+    Task dropped = calls.PanicAsync();
+    await Soon(() => dropped.IsCompleted, "a command without an answer times out");
+    Check((await echo).ToJson().ToString() == sent.ToJson().ToString() && await sum == 5 && (await echo).Next == null,
+        $"generated types make the round trip: {(await echo).ToJson()}");
+    Check(await Failure(refused) is CommandException { Failure: CommandFailure.Refused, Message: "not now" } &&
+        await Failure(dropped) is CommandException { Failure: CommandFailure.Dropped }, "commands fail with reasons");
+    Task won = calls.WinAsync();
+    await Soon(() => won.IsCompletedSuccessfully && string.Join(" ", heard) == "a won", "messages and the result");
+    Task late = calls.RefuseAsync();
+    match.Dispose();
+    await Soon(() => late.IsCompleted, "the end of the client ends a command");
+    Check(await Failure(late) is CommandException { Failure: CommandFailure.Ended }, "and says so");
+}
+
 await Guests();
 await Queues(await Rooms());
 await Progress();
 await SignIn();
+await GeneratedCalls();
 foreach (Match match in matches) match.Dispose();
 return Math.Min(failures, 1);

@@ -23,7 +23,9 @@ namespace Overtime
         /// <summary>Parses an object. Values are dictionaries, lists, strings, doubles, bools and null.</summary>
         /// <exception cref="FormatException">The text is not a JSON object.</exception>
         public static Dictionary<string, object?> ParseObject(string text) =>
-            new Json(text.TrimStart('\ufeff')).Value(0) as Dictionary<string, object?> ?? throw Invalid();
+            Parse(text) as Dictionary<string, object?> ?? throw Invalid();
+
+        public static object? Parse(string text) => new Json(text.TrimStart('\ufeff')).Value(0);
 
         public static string Quote(string s)
         {

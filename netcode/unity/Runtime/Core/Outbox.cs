@@ -38,6 +38,12 @@ namespace Overtime
 
         public bool HasUnsentSamples => sentSamples < samples.Count;
 
+        /// <summary>How many commands have been added. Unlike their numbers on the wire, it never restarts.</summary>
+        public long AddedCommands { get; private set; }
+
+        /// <summary>Whether the command that made AddedCommands this number has left the outbox.</summary>
+        public bool IsAnswered(long number) => number <= AddedCommands - commands.Count;
+
         /// <summary>Numbers and queues a sample. It is dropped if the server has long stopped answering.</summary>
         public void Add(Sample sample)
         {
@@ -49,6 +55,7 @@ namespace Overtime
         {
             if (commands.Count == MaxCommands) return false;
             commands.Add(command.ToArray());
+            AddedCommands++;
             return true;
         }
 

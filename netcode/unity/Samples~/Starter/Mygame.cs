@@ -166,4 +166,33 @@ public static partial class Mygame
             row[3] = Until;
         }
     }
+
+    /// <summary>A struct of the game's commands, messages or result.</summary>
+    public sealed partial class Result
+    {
+        /// <summary>A field of the Go struct.</summary>
+        public uint Winner { get; set; }
+
+        internal static Result FromJson(Overtime.JsonValue json) => new()
+        {
+            Winner = (uint)json["winner"].Number,
+        };
+
+        internal Overtime.JsonValue ToJson() => Overtime.JsonValue.FromMembers(
+            ("winner", Overtime.JsonValue.From(Winner)));
+    }
+
+    /// <summary>The game's commands, messages and result in one match.</summary>
+    public sealed partial class Calls : Overtime.GameCalls
+    {
+        /// <summary>Create it before the match is first polled, so that it misses no message.</summary>
+        public Calls(Overtime.Match match) : base(match) { }
+
+        /// <summary>A round has ended.</summary>
+        public event System.Action<global::Mygame.Result>? ResultReceived;
+
+        /// <inheritdoc/>
+        protected override void OnResult(Overtime.JsonValue json) =>
+            ResultReceived?.Invoke(global::Mygame.Result.FromJson(json));
+    }
 }

@@ -16,6 +16,8 @@ const BURST_SECONDS := 1.0
 var samples: Array[Sample] = []
 ## The input that the server has answered last.
 var answered := OvertimeControls.new()
+## How many commands have been added. Unlike their numbers on the wire, it never restarts.
+var added_commands := 0
 
 var _commands: Array[PackedByteArray] = []
 var _answered_sample := 0
@@ -47,7 +49,13 @@ func add_command(content: PackedByteArray) -> bool:
 	if _commands.size() == MAX_COMMANDS:
 		return false
 	_commands.append(content.duplicate())
+	added_commands += 1
 	return true
+
+
+## Whether the command that made [member added_commands] this number has left the outbox.
+func is_answered(number: int) -> bool:
+	return number <= added_commands - _commands.size()
 
 
 func acknowledge(sample: int, command: int) -> void:

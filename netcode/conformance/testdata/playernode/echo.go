@@ -1,0 +1,64 @@
+package main
+
+import (
+	"errors"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+type state struct {
+	Echoes uint32 `show:"all"`
+}
+
+// Node and its field have names that Godot and both languages reserve.
+type Node struct{ Class string }
+
+type everything struct {
+	Text   string
+	On     bool
+	Small  uint8
+	Big    int64
+	Ratio  float64
+	Node   Node
+	Next   *Node
+	Maybe  *int32
+	Names  []*string
+	Grid   [][2]int16
+	ByName map[string]Node
+	Free   any
+	Inline struct{ X float32 } `json:"in-line"`
+}
+
+type result struct{ Winner uint32 }
+
+// echo is a game with every type of command, reply and message, for testing the generated calls.
+func echo() game.Def {
+	return structs.Rules[state]{
+		Def:  game.Def{Name: "echo", Version: 1},
+		Step: func(*state, *structs.Tick) {},
+		Commands: []structs.Handler[state]{
+			structs.Request("echo", func(s *state, t *structs.Tick, _ uint32, e everything) (everything, error) {
+				s.Echoes++
+				t.Send(game.All, e.Node)
+				return e, nil
+			}),
+			structs.Request("sum", func(_ *state, _ *structs.Tick, _ uint32, terms []int) (sum int, _ error) {
+				for _, n := range terms {
+					sum += n
+				}
+				return sum, nil
+			}),
+			structs.Command("refuse", func(*state, *structs.Tick, uint32, struct{}) error {
+				return errors.New("not now")
+			}),
+			structs.Command("panic", func(*state, *structs.Tick, uint32, struct{}) error { panic("a bug") }),
+			structs.Command("win", func(_ *state, t *structs.Tick, player uint32, _ struct{}) error {
+				t.End(result{player})
+				return nil
+			}),
+		},
+		Messages: []any{Node{}},
+		Result:   result{},
+	}.Game()
+}

@@ -1,0 +1,169 @@
+class_name OvertimeCalls
+extends RefCounted
+## The base of the class Calls that [code]overtime types[/code] generates for a game written with structs.
+##
+## Create it before the match is entered, so that it misses no message, and keep it in a variable.
+
+const _REPLY_SECONDS := 5 # after the server has acknowledged a command
+
+var _game: OvertimeMatch
+var _pending: Dictionary[String, Reply] = {}
+var _next_id := randi() # replies to an earlier run may still arrive
+var _seat := ""
+
+
+func _init(game: OvertimeMatch) -> void:
+	_game = game
+	if game.welcome and game.status.phase == OvertimeStatus.Phase.PLAYING:
+		_on_welcomed(game.welcome)
+	game.welcomed.connect(_on_welcomed)
+	game.ticked.connect(_on_ticked)
+	game.message_received.connect(_on_received)
+	game.status_changed.connect(_on_status_changed)
+
+
+func _on_message(_type: String, _json: Variant) -> void:
+	pass
+
+
+func _on_result(_json: Variant) -> void:
+	pass
+
+
+func _send(command: String, argument: Variant, reply: Reply) -> Reply:
+	_next_id += 1
+	var id := str(_next_id)
+	var data := ("%s#%s %s" % [command, id, JSON.stringify(_encode(argument), "", true, true)]).to_utf8_buffer()
+	if data.size() > OvertimeMatch.MAX_COMMAND:
+		reply.error = OvertimeError.new("a command has at most %d bytes" % OvertimeMatch.MAX_COMMAND, 0, "refused")
+	elif not is_instance_valid(_game) or _game.status.phase == OvertimeStatus.Phase.ENDED:
+		reply.error = OvertimeError.new("the client has ended", 0, "ended")
+	elif not _game.command(data):
+		reply.error = OvertimeError.new("too many commands are waiting", 0, "dropped")
+	else:
+		reply._number = _game._outbox.added_commands
+		_pending[id] = reply
+		await reply._settled
+	return reply
+
+
+func _settle(id: String, json: Variant, error: OvertimeError) -> void:
+	var reply: Reply = _pending.get(id)
+	if reply:
+		_pending.erase(id)
+		reply.error = error
+		reply._read(json)
+		reply._settled.emit()
+
+
+func _fail_all(text: String) -> void:
+	for id: String in _pending.keys():
+		_settle(id, null, OvertimeError.new(text, 0, "ended"))
+
+
+func _on_welcomed(welcome: OvertimeWelcome) -> void:
+	var previous := _seat
+	_seat = "%s %d" % [welcome.match_id, welcome.player]
+	if previous and previous != _seat:
+		_fail_all("the seat was lost")
+
+
+func _on_status_changed(status: OvertimeStatus) -> void:
+	if status.phase == OvertimeStatus.Phase.ENDED:
+		_seat = ""
+		_fail_all(status.text if status.text else "the client has ended")
+
+
+func _on_ticked(tick: int) -> void:
+	var running := _game.status.next == OvertimeStatus.Next.PLAY
+	for id: String in _pending.keys():
+		var reply: Reply = _pending.get(id)
+		if reply == null:
+			continue
+		if not running or not _game._outbox.is_answered(reply._number):
+			reply._due = 0
+		elif reply._due == 0:
+			reply._due = tick + _REPLY_SECONDS * _game.welcome.ticks_per_second
+		elif tick >= reply._due:
+			_settle(id, null, OvertimeError.new("the game did not handle the command", 0, "dropped"))
+
+
+func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:
+	var parser := JSON.new()
+	var json: Variant = parser.data if parser.parse(data.get_string_from_utf8()) == OK else null
+	if kind == OvertimeMatch.MessageKind.RESULT:
+		_on_result(json)
+	elif kind == OvertimeMatch.MessageKind.GAME and _member(json, "type") != null:
+		_on_message(_string(_member(json, "type")), _member(json, "value"))
+	elif kind == OvertimeMatch.MessageKind.GAME:
+		var reason: Variant = _member(json, "error")
+		var error := OvertimeError.new(_string(reason), 0, "refused") if reason != null else null
+		_settle(_string(_member(json, "id")), _member(json, "value"), error)
+
+
+static func _encode(value: Variant) -> Variant:
+	if value is Array:
+		return _list(value, _encode)
+	if value is Dictionary:
+		return _map(value, _encode)
+	if value is Object:
+		var object: Object = value
+		return _encode(object.call(&"_to_json"))
+	return value
+
+
+# Generated code reads parsed JSON with the following functions. A value of another type reads as empty.
+
+static func _member(json: Variant, key: String) -> Variant:
+	var members: Dictionary = json if json is Dictionary else {}
+	return members.get(key)
+
+
+static func _bool(json: Variant) -> bool:
+	return json if json is bool else false
+
+
+static func _float(json: Variant) -> float:
+	return json if json is float else 0.0
+
+
+static func _int(json: Variant) -> int:
+	return int(_float(json))
+
+
+static func _string(json: Variant) -> String:
+	return json if json is String else ""
+
+
+static func _optional(json: Variant, read: Callable) -> Variant:
+	return read.call(json) if json != null else null
+
+
+static func _list(json: Variant, read: Callable) -> Array:
+	var items := []
+	for item: Variant in json if json is Array else []:
+		items.append(read.call(item))
+	return items
+
+
+static func _map(json: Variant, read: Callable) -> Dictionary:
+	var members := {}
+	for key: Variant in json if json is Dictionary else {}:
+		members[key] = read.call(json[key])
+	return members
+
+
+## The outcome of a command.
+class Reply:
+	@warning_ignore_start("unused_private_class_variable", "unused_signal")
+	signal _settled
+
+	## Null on success. Its type is refused (by the handler, or as malformed), dropped (no handler has answered) or
+	## ended (the client ended or lost its seat first; the command may have been applied).
+	var error: OvertimeError
+
+	var _number := 0 # counts the commands of the outbox
+	var _due := 0 # the tick from which the reply is overdue
+
+	func _read(_json: Variant) -> void:
+		pass

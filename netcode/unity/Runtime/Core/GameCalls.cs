@@ -1,0 +1,148 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Threading.Tasks;
+
+namespace Overtime
+{
+    /// <summary>Why a command has failed.</summary>
+    public enum CommandFailure
+    {
+        /// <summary>The handler returned an error, or the command was malformed.</summary>
+        Refused,
+
+        /// <summary>No handler has answered: it panicked, or too many commands were waiting.</summary>
+        Dropped,
+
+        /// <summary>The client ended or lost its seat first. The command may have been applied.</summary>
+        Ended,
+    }
+
+    /// <summary>A command has failed. The message can be shown to the player.</summary>
+    public sealed class CommandException : Exception
+    {
+        internal CommandException(string message, CommandFailure failure) : base(message) => Failure = failure;
+
+        /// <summary>The kind of failure.</summary>
+        public CommandFailure Failure { get; }
+    }
+
+    /// <summary>
+    /// The base of the class Calls that "overtime types" generates for a game written with structs. Use it on the
+    /// thread that polls the match. Tasks complete and events are raised inside <see cref="Match.Poll"/>.
+    /// </summary>
+    public abstract class GameCalls
+    {
+        private const int ReplySeconds = 5; // after the server has acknowledged a command
+
+        private readonly Match match;
+        private readonly List<Pending> pending = new();
+        private long nextId = new Random().Next(); // replies to an earlier run may still arrive
+        private Welcome? seat;
+
+        /// <summary>Subscribes to a match.</summary>
+        protected GameCalls(Match match)
+        {
+            (this.match, seat) = (match, match.Welcome);
+            match.Welcomed += welcome =>
+            {
+                Welcome? previous = seat;
+                seat = welcome;
+                if (previous != null && (previous.MatchId, previous.Player) != (welcome.MatchId, welcome.Player))
+                    FailAll("the seat was lost");
+            };
+            match.StatusChanged += status =>
+            {
+                if (status.Phase == Phase.Ended) FailAll(status.Text.Length > 0 ? status.Text : "the client has ended");
+            };
+            match.Ticked += Expire;
+            match.MessageReceived += Receive;
+        }
+
+        /// <summary>Handles one of the game's messages.</summary>
+        protected virtual void OnMessage(string type, JsonValue json) { }
+
+        /// <summary>Handles the result of a round.</summary>
+        protected virtual void OnResult(JsonValue json) { }
+
+        /// <summary>Sends a command and returns its reply.</summary>
+        /// <exception cref="ArgumentException">The command has more than 1,024 bytes.</exception>
+        protected Task<T> Send<T>(string command, JsonValue argument, Func<JsonValue, T> read)
+        {
+            string id = (nextId++).ToString(CultureInfo.InvariantCulture);
+            if (!match.Command($"{command}#{id} {argument}"))
+            {
+                return Task.FromException<T>(match.Status.Phase == Phase.Ended
+                    ? new CommandException("the client has ended", CommandFailure.Ended)
+                    : new CommandException("too many commands are waiting", CommandFailure.Dropped));
+            }
+            var reply = new TaskCompletionSource<T>();
+            pending.Add(new Pending(id, match.Outbox.AddedCommands, (json, error) =>
+            {
+                if (error != null) reply.SetException(error);
+                else reply.SetResult(read(json));
+            }));
+            return reply.Task;
+        }
+
+        private void Settle(Pending? call, JsonValue json, CommandException? error)
+        {
+            if (call != null && pending.Remove(call)) call.Complete(json, error);
+        }
+
+        private void FailAll(string text)
+        {
+            foreach (Pending call in pending.ToArray())
+                Settle(call, default, new CommandException(text, CommandFailure.Ended));
+        }
+
+        private void Expire(uint tick)
+        {
+            if (pending.Count == 0) return;
+            foreach (Pending call in pending.ToArray())
+            {
+                bool counts = match.Status.Next == NextStep.Play && match.Outbox.IsAnswered(call.Number);
+                call.Due = counts ? call.Due ?? tick + ((long)ReplySeconds * seat!.TicksPerSecond) : null;
+                if (tick >= call.Due)
+                    Settle(call, default, new("the game did not handle the command", CommandFailure.Dropped));
+            }
+        }
+
+        private void Receive(Message message)
+        {
+            JsonValue json = default;
+            try
+            {
+                json = JsonValue.Parse(message.Text);
+            }
+            catch (FormatException)
+            {
+                // A round without a result, or a message in a format of the game's own.
+            }
+            if (message.Kind == MessageKind.Result) OnResult(json);
+            if (message.Kind != MessageKind.Game) return;
+            if (!json["type"].IsNull)
+            {
+                OnMessage(json["type"].Text, json["value"]);
+                return;
+            }
+            Settle(pending.Find(call => call.Id == json["id"].Text), json["value"],
+                json["error"].IsNull ? null : new CommandException(json["error"].Text, CommandFailure.Refused));
+        }
+
+        private sealed class Pending
+        {
+            public Pending(string id, long number, Action<JsonValue, CommandException?> complete) =>
+                (Id, Number, Complete) = (id, number, complete);
+
+            public string Id { get; }
+
+            public long Number { get; } // counts the commands of the outbox
+
+            public Action<JsonValue, CommandException?> Complete { get; }
+
+            public long? Due { get; set; } // the tick from which the reply is overdue
+        }
+    }
+}

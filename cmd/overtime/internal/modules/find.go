@@ -28,7 +28,7 @@ func Games(packages []project.Package) (games []project.Package) {
 // sources says which files of a package have which role. Paths are absolute.
 type sources struct {
 	gameFile    string   // declares func Game; "" if none does
-	serverFiles []string // declare func main or import the server
+	serverFiles []string // declare func main or import one of serverPackages
 }
 
 func scan(pkg *project.Package) (s sources, err error) {
@@ -54,9 +54,13 @@ func scan(pkg *project.Package) (s sources, err error) {
 	return s, nil
 }
 
+// serverPackages are what only a server imports, each with the packages below it: Overtime's server, and the store's
+// database drivers, which do not compile for browsers.
+var serverPackages = []string{project.ClusterPackage, "modernc.org/sqlite", "github.com/jackc/pgx"}
+
 func importsServer(spec *ast.ImportSpec) bool {
 	path, _ := strconv.Unquote(spec.Path.Value)
-	return strings.HasPrefix(path+"/", project.ClusterPackage+"/")
+	return slices.ContainsFunc(serverPackages, func(p string) bool { return strings.HasPrefix(path+"/", p+"/") })
 }
 
 // isGameFunc reports whether f is Game, can be called without arguments and returns a Def.

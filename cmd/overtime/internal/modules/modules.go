@@ -1,7 +1,8 @@
 // Package modules compiles prediction modules: a game's logic with package game/page, as WebAssembly.
 //
 // The logic is found by convention: it is a package with a top-level func Game() game.Def. In package main, the files
-// that contain func main or import the server are left out. The generated programs exist only in an overlay.
+// that contain func main, or import the server or a database driver, are left out. The generated programs exist only in
+// an overlay.
 package modules
 
 import (
@@ -112,7 +113,7 @@ func compile(ctx context.Context, g project.Go, pkg *project.Package, program st
 		for _, file := range s.serverFiles {
 			if file == s.gameFile {
 				return fmt.Errorf("%s has both func Game and the server's code: move Game and the game logic to a file "+
-					"without func main that does not import package cluster", file)
+					"without func main that does not import package cluster or a database driver", file)
 			}
 			overlay[file] = []byte("package main\n")
 		}

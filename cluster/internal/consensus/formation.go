@@ -170,7 +170,7 @@ func (n *Node) form() bool {
 	if n.raft != nil {
 		n.cfg.Log.Warn("lobby recovers without a quorum", "why", why, "old_voters", s.Voters, "voters", voters)
 	} else {
-		n.cfg.Log.Info("starting an empty lobby: no reachable node has one", "voters", voters)
+		n.cfg.Log.Info("starting the lobby: no other reachable node has one", "voters", voters)
 	}
 	n.join(groupID{s.Group.Generation + 1, s.Started, raftID(n.cfg.ID)}, s.Position, voters)
 	n.store.found(voters)

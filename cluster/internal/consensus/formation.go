@@ -55,7 +55,7 @@ func (n *Node) left() bool {
 }
 
 // reconcile is rule 1: the leader changes the configuration by one node towards what membership says. Raft ignores a
-// change while another is under way, so every tick asks anew.
+// change while another is under way, so every tick asks again.
 func (n *Node) reconcile() {
 	st := n.raft.Status()
 	var members, stayers, ready []string

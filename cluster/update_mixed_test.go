@@ -51,7 +51,7 @@ func TestStandbysOfMixedVersions(t *testing.T) {
 		if m := shown(w.nodes[0], older); m.Standby != w.nodes[2].id {
 			w.t.Errorf("the standby of a match of version 1 is %s, want %s", m.Standby, w.nodes[2].id)
 		}
-		const why = "no standby: other nodes have not got the rules, tag version 2"
+		const why = "no standby: no other node has game tag version 2"
 		eventually(w.t, "the new match is not protected", func() bool { return shown(w.nodes[1], newer).Unprotected == why })
 
 		next := w.add()

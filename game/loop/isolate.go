@@ -75,12 +75,14 @@ func (m *Match) apply(rec *journal.Record) bool {
 func (m *Match) outlive(rec *journal.Record, attrs []any) bool {
 	log := m.cfg.Log
 	if err := m.restore(); err != nil {
-		log.Error("rules failed, and the state before cannot be restored: the match ends", append(attrs, "restore", err)...)
+		log.Error("game code panicked and the previous state cannot be restored: ending the match",
+			append(attrs, "restore", err)...)
 		return false
 	}
 	if m.core.has(journal.Format2) {
 		if player := m.exclude(rec); player != 0 {
-			log.Error("rules failed over what one player did: the others go on without it", append(attrs, "player", player)...)
+			log.Error("game code panicked on one player's input: tick rerun without it",
+				append(attrs, "player", player)...)
 			return true
 		}
 	}
@@ -88,16 +90,17 @@ func (m *Match) outlive(rec *journal.Record, attrs []any) bool {
 		m.faults.void = 0
 	}
 	if m.faults.void++; m.faults.void > maxVoid {
-		log.Error("rules failed again: the match ends", attrs...)
+		log.Error("game code panicked again: ending the match", attrs...)
 		return false
 	}
 	m.faults.last = rec.Tick
 	rec.Void = true
 	if err := m.again(rec); err != nil {
-		log.Error("rules fail whatever happens: the match ends", append(attrs, "again", err)...)
+		log.Error("game code panicked even without commands and input: ending the match",
+			append(attrs, "again", err)...)
 		return false
 	}
-	log.Error("rules failed: the tick was run without commands and controls", attrs...)
+	log.Error("game code panicked: tick rerun without commands and input", attrs...)
 	return true
 }
 
@@ -157,7 +160,8 @@ func (m *Match) blame(number uint32) {
 		m.faults.players = map[string]int{}
 	}
 	if m.faults.players[p.who.ID]++; m.faults.players[p.who.ID] >= maxFault {
-		_ = m.Kick(p.who.ID, "the game's rules failed over what you sent") // when there is no room, with the next one
+		// when there is no room, with the next one
+		_ = m.Kick(p.who.ID, "your input caused repeated errors in the game")
 	}
 }
 

@@ -22,7 +22,7 @@ type Key [KeySize]byte
 const maxKeys = 16
 
 // ErrKeys says that a secret file does not hold what it should. Its text never contains key material.
-var ErrKeys = errors.New("token: bad secret file")
+var ErrKeys = errors.New("token: invalid secret file")
 
 // GenerateKey returns a new random key.
 func GenerateKey() Key {
@@ -52,7 +52,7 @@ func ParseKeys(file []byte) ([]Key, error) {
 		var k Key
 		p, err := base64.StdEncoding.Strict().AppendDecode(nil, line)
 		if err != nil || len(p) != KeySize {
-			return nil, fmt.Errorf("%w: line %d is not the base64 of %d bytes", ErrKeys, i+1, KeySize)
+			return nil, fmt.Errorf("%w: line %d is not a base64-encoded key of %d bytes", ErrKeys, i+1, KeySize)
 		}
 		copy(k[:], p)
 		keys = append(keys, k)

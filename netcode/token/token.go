@@ -9,7 +9,7 @@ import (
 // Errors of verifying. They are for counters and logs; clients get one answer for all of them.
 var (
 	ErrMalformed = errors.New("token: malformed")
-	ErrSignature = errors.New("token: wrong signature")
+	ErrSignature = errors.New("token: invalid signature")
 	ErrExpired   = errors.New("token: expired")
 	// ErrInvalid is returned when a token with these fields must not be signed.
 	ErrInvalid = errors.New("token: invalid fields")

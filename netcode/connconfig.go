@@ -64,7 +64,8 @@ func (c *ConnConfig) Validate() error {
 	case c.BytesPerSecond > 0 && c.ByteBurst < c.MaxMessage+maxHeader:
 		return errors.New("netcode: ByteBurst must hold the largest message")
 	case c.PendMax < 1024, c.DrainTimeout <= 0, c.CloseGrace <= 0:
-		return errors.New("netcode: PendMax must be at least 1024 bytes, DrainTimeout and CloseGrace positive")
+		return errors.New(
+			"netcode: PendMax must be at least 1024 bytes, and DrainTimeout and CloseGrace must be positive")
 	case c.NotSentLowat < 1024, c.UserTimeout < time.Millisecond:
 		return errors.New("netcode: NotSentLowat must be at least 1024 bytes, UserTimeout at least 1 ms")
 	}

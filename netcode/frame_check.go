@@ -20,21 +20,21 @@ func (v *Violation) Error() string { return v.Reason }
 
 // The rules. Sections are those of RFC 6455, unless another is named.
 var (
-	errReservedBits  = &Violation{schema.CloseProtocol, "reserved bits"}                // 5.2, and RFC 7692 6.1
-	errOpcode        = &Violation{schema.CloseProtocol, "reserved opcode"}              // 5.2
-	errUnmasked      = &Violation{schema.CloseProtocol, "unmasked frame"}               // 5.1
-	errLength        = &Violation{schema.CloseProtocol, "length encoding"}              // 5.2
-	errControl       = &Violation{schema.CloseProtocol, "control frame"}                // 5.5
-	errFragment      = &Violation{schema.CloseProtocol, "fragmentation"}                // 5.4
-	errClosePayload  = &Violation{schema.CloseProtocol, "close payload"}                // 5.5.1, 7.4
-	errCloseReason   = &Violation{schema.CloseInconsistent, "close reason"}             // 5.5.1, 8.1
-	errEmptyDeflate  = &Violation{schema.CloseInconsistent, "empty compressed message"} // RFC 7692 7.2.3.6
-	errText          = &Violation{schema.CloseUnsupported, "text message"}              // the protocol is binary
-	errMessageSize   = &Violation{schema.CloseTooBig, "message size"}
+	errReservedBits  = &Violation{schema.CloseProtocol, "reserved bits set"}                  // 5.2, and RFC 7692 6.1
+	errOpcode        = &Violation{schema.CloseProtocol, "reserved opcode"}                    // 5.2
+	errUnmasked      = &Violation{schema.CloseProtocol, "unmasked frame"}                     // 5.1
+	errLength        = &Violation{schema.CloseProtocol, "invalid length encoding"}            // 5.2
+	errControl       = &Violation{schema.CloseProtocol, "invalid control frame"}              // 5.5
+	errFragment      = &Violation{schema.CloseProtocol, "fragmentation"}                      // 5.4
+	errClosePayload  = &Violation{schema.CloseProtocol, "invalid close payload"}              // 5.5.1, 7.4
+	errCloseReason   = &Violation{schema.CloseInconsistent, "invalid close reason"}           // 5.5.1, 8.1
+	errEmptyDeflate  = &Violation{schema.CloseInconsistent, "empty compressed message"}       // RFC 7692 7.2.3.6
+	errText          = &Violation{schema.CloseUnsupported, "text messages are not supported"} // the protocol is binary
+	errMessageSize   = &Violation{schema.CloseTooBig, "message too large"}
 	errFragmentCount = &Violation{schema.CloseRateLimit, "fragments"}
-	errControlRate   = &Violation{schema.CloseRateLimit, "control frame rate"}
-	errFrameRate     = &Violation{schema.CloseRateLimit, "frame rate"}
-	errByteRate      = &Violation{schema.CloseRateLimit, "byte rate"}
+	errControlRate   = &Violation{schema.CloseRateLimit, "control frame rate limit exceeded"}
+	errFrameRate     = &Violation{schema.CloseRateLimit, "frame rate limit exceeded"}
+	errByteRate      = &Violation{schema.CloseRateLimit, "byte rate limit exceeded"}
 )
 
 const (

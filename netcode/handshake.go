@@ -67,19 +67,19 @@ func readAnswer(c io.Reader, key, protocol, extension string) (io.Reader, error)
 	br := bufio.NewReader(io.LimitReader(c, answerMax))
 	resp, err := http.ReadResponse(br, nil)
 	if err != nil {
-		return nil, fmt.Errorf("answer: %w", err)
+		return nil, fmt.Errorf("handshake response: %w", err)
 	}
 	_ = resp.Body.Close() // an answer with 101 has none
 	head := resp.Header
 	switch {
 	case resp.StatusCode != http.StatusSwitchingProtocols:
-		return nil, fmt.Errorf("answer: status %d", resp.StatusCode)
+		return nil, fmt.Errorf("handshake response: unexpected status %d", resp.StatusCode)
 	case head.Get("Sec-WebSocket-Accept") != acceptKey(key):
-		return nil, errors.New("answer: wrong key")
+		return nil, errors.New("handshake response: wrong Sec-WebSocket-Accept")
 	case head.Get("Sec-WebSocket-Protocol") != protocol:
-		return nil, errors.New("answer: another protocol")
+		return nil, errors.New("handshake response: unexpected subprotocol")
 	case strings.Join(head.Values("Sec-WebSocket-Extensions"), ", ") != extension:
-		return nil, errors.New("answer: another extension")
+		return nil, errors.New("handshake response: unexpected extension")
 	}
 	rest, _ := br.Peek(br.Buffered())
 	return bytes.NewReader(rest), nil

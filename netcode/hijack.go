@@ -16,19 +16,19 @@ func CheckUpgrade(r *http.Request) (status int, problem string) {
 	h := r.Header
 	switch {
 	case r.Method != http.MethodGet:
-		return http.StatusMethodNotAllowed, "a WebSocket handshake is a GET"
+		return http.StatusMethodNotAllowed, "a WebSocket handshake must use GET"
 	case !r.ProtoAtLeast(1, 1) || r.ProtoMajor != 1:
-		return http.StatusBadRequest, "HTTP/1.1 is needed"
+		return http.StatusBadRequest, "a WebSocket handshake requires HTTP/1.1"
 	case !strings.EqualFold(h.Get("Upgrade"), "websocket") || !hasToken(h.Values("Connection"), "upgrade"):
-		return http.StatusUpgradeRequired, "this is a WebSocket address"
+		return http.StatusUpgradeRequired, "this is a WebSocket endpoint: connect with a WebSocket client"
 	case len(h.Values("Sec-WebSocket-Version")) != 1 || h.Get("Sec-WebSocket-Version") != "13":
-		return http.StatusUpgradeRequired, "WebSocket version 13 is needed"
+		return http.StatusUpgradeRequired, "WebSocket version 13 is required"
 	case len(h.Values("Sec-WebSocket-Key")) != 1 || !validKey(h.Get("Sec-WebSocket-Key")):
-		return http.StatusBadRequest, "bad Sec-WebSocket-Key"
+		return http.StatusBadRequest, "invalid Sec-WebSocket-Key"
 	case r.ContentLength != 0:
-		return http.StatusBadRequest, "a handshake has no body"
+		return http.StatusBadRequest, "a WebSocket handshake must not have a body"
 	case !hasToken(h.Values("Sec-WebSocket-Protocol"), schema.Subprotocol) && !hasToken(h.Values("Sec-WebSocket-Protocol"), schema.SubprotocolMarked):
-		return http.StatusBadRequest, "the subprotocol " + schema.Subprotocol + " is needed"
+		return http.StatusBadRequest, "the subprotocol " + schema.Subprotocol + " is required"
 	}
 	return 0, ""
 }

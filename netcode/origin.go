@@ -71,7 +71,8 @@ func own(r *http.Request, origin string) bool {
 
 // refusal says why a page may not talk to this server, and what its author can do.
 func refusal(r *http.Request) string {
-	return fmt.Sprintf("pages of %.100q may not connect to this server: its operator can allow them with --origins", r.Header.Get("Origin"))
+	return fmt.Sprintf("origin %.100q is not allowed: the server's operator can allow it with --origins",
+		r.Header.Get("Origin"))
 }
 
 // CORS serves HTTP calls by the same rule: what is not allowed gets 403, and preflights are answered here. Every page may read its answer,

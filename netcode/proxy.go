@@ -41,7 +41,7 @@ func (x *session) proxy(dial func(context.Context) (net.Conn, error)) {
 	}
 	owner, head, err := x.connect(dial)
 	if err != nil {
-		x.srv.cfg.Log.Debug("cannot pass a player on", "err", err)
+		x.srv.cfg.Log.Debug("cannot proxy player to the match's node", "err", err)
 		x.refuse(schema.CloseUnavailable, ErrBusy.Error())
 		return
 	}

@@ -158,7 +158,7 @@ func (c *Conn) leave(p []byte) {
 // failed ends a connection whose handling panicked.
 func (x *session) failed(p any) {
 	x.srv.stats.Panics.Add(1)
-	x.srv.cfg.Log.Error("connection failed", "err", fmt.Sprint(p), "stack", string(debug.Stack()))
+	x.srv.cfg.Log.Error("connection handler panicked", "err", fmt.Sprint(p), "stack", string(debug.Stack()))
 	x.CloseWith(schema.CloseInternal, "")
 }
 

@@ -24,7 +24,7 @@ import (
 var (
 	ErrFull     = errors.New("server is full")
 	ErrDraining = errors.New("server is draining")
-	ErrExists   = errors.New("match exists")
+	ErrExists   = errors.New("match already exists")
 )
 
 // Server is the edge of one node: it hosts matches and connects players to them. Its methods may be called from any

@@ -44,7 +44,7 @@ func certificateID(der []byte) (string, error) {
 		return "", fmt.Errorf("link: certificate: %w", err)
 	}
 	if !validName(c.Subject.CommonName) {
-		return "", errors.New("link: the certificate names no node")
+		return "", errors.New("link: the certificate contains no node id")
 	}
 	return c.Subject.CommonName, nil
 }
@@ -73,7 +73,7 @@ func (l *Links) TLSFor(peer string) (*tls.Config, error) {
 		id, err := l.identify(&s)
 		if err == nil && id != peer {
 			l.count.refused.Add(1)
-			return fmt.Errorf("link: %s answers in place of %s", id, peer)
+			return fmt.Errorf("link: connected to node %s, expected node %s", id, peer)
 		}
 		return err
 	}
@@ -107,14 +107,14 @@ func (l *Links) pinned(s *tls.ConnectionState) (string, error) {
 	cert := s.PeerCertificates[0]
 	id := cert.Subject.CommonName
 	if !validName(id) || id == l.cfg.ID {
-		return "", errors.New("link: the certificate names no other node")
+		return "", errors.New("link: the certificate does not identify another node")
 	}
 	p, ok := l.cfg.Peer(id)
 	if !ok {
 		return "", fmt.Errorf("%w: %s", ErrUnknown, id)
 	}
 	if hash(cert.Raw) != p.Cert {
-		return "", fmt.Errorf("link: not the certificate of %s", id)
+		return "", fmt.Errorf("link: the certificate does not match that of node %s", id)
 	}
 	return id, nil
 }

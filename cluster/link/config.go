@@ -109,25 +109,27 @@ func (c Config) Validate() error {
 	case !validName(c.ID):
 		return errors.New("link: the node id must be 1 to 64 printable ASCII bytes")
 	case c.Peer == nil:
-		return errors.New("link: no Peer")
+		return errors.New("link: Config.Peer is required")
 	case c.CallTimeout <= 0 || c.DialTimeout <= 0 || c.WriteTimeout <= 0 || c.Heartbeat <= 0 || c.Idle <= 0:
 		return errors.New("link: durations must be positive")
 	case c.Silence < 2*c.Heartbeat || c.CallSilence < c.Silence:
 		return errors.New("link: Silence must be at least two heartbeats, and CallSilence at least Silence")
 	case c.BackoffMin <= 0 || c.BackoffMax < c.BackoffMin || c.BreakerAfter < 1:
-		return errors.New("link: back-off must be positive and rise, the breaker must allow a failure")
+		return errors.New(
+			"link: back-off must be positive and increasing, and the circuit breaker must allow at least one failure")
 	case c.MaxQueue < MaxBody+4<<10 || c.MaxCalls < 1 || c.MaxStreams < 1:
-		return errors.New("link: MaxQueue must hold the largest body, MaxCalls and MaxStreams at least one")
+		return errors.New(
+			"link: MaxQueue must hold the largest message, and MaxCalls and MaxStreams must be at least 1")
 	}
 	if len(c.Cert.Certificate) == 0 {
-		return errors.New("link: no certificate")
+		return errors.New("link: a certificate is required")
 	}
 	id, err := certificateID(c.Cert.Certificate[0])
 	if err != nil {
 		return err
 	}
 	if id != c.ID {
-		return fmt.Errorf("link: the certificate is %s's", id)
+		return fmt.Errorf("link: the certificate belongs to node %s", id)
 	}
 	return nil
 }

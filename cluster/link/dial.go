@@ -54,7 +54,7 @@ func (p *peer) tried(a *attempt, c *conn, err error) bool {
 		p.notifyLocked()
 	default:
 		p.l.count.dialsFailed.Add(1)
-		p.l.cfg.Log.Debug("dial failed", "peer", p.id, "error", err)
+		p.l.cfg.Log.Debug("cannot connect to peer", "peer", p.id, "error", err)
 		p.failLocked(err)
 	}
 	return true

@@ -11,23 +11,23 @@ var (
 	ErrUnknown = errors.New("link: unknown node")
 	// ErrDown says that there is no connection: it cannot be made, it broke under a call (which then may or may not have
 	// been served), or the peer's circuit breaker is open. The cause is in the text.
-	ErrDown = errors.New("link: down")
+	ErrDown = errors.New("link: not connected")
 	// ErrFull says that the queue to the peer is full; nothing was queued.
 	ErrFull = errors.New("link: queue full")
 	// ErrTooLarge says that a body exceeds MaxBody, or that a method or kind is longer than 64 bytes; nothing was queued.
-	ErrTooLarge = errors.New("link: too large")
+	ErrTooLarge = errors.New("link: message too large")
 	// ErrClosed says that Links was closed. As a reason of Down it says that the peer closed its own.
 	ErrClosed = errors.New("link: closed")
 	// ErrSilence is the reason of Down when nothing came for Config.Silence from a watched peer, or for Config.CallSilence
 	// while a call waited.
-	ErrSilence = errors.New("link: silence")
+	ErrSilence = errors.New("link: heartbeat timeout")
 	// ErrIdle is the reason of Down when the connection was closed because it was not used. The peer is well.
-	ErrIdle = errors.New("link: idle")
+	ErrIdle = errors.New("link: idle timeout")
 	// ErrReplaced is the reason of Down when the peer dialled anew, so that the connection must have ended for it.
-	ErrReplaced = errors.New("link: replaced")
+	ErrReplaced = errors.New("link: replaced by a newer connection")
 	// ErrSlow is the reason of Down when the peer did not take what was written within Config.WriteTimeout, or answers
 	// and heartbeats to it no longer fitted into its queue.
-	ErrSlow = errors.New("link: peer takes nothing")
+	ErrSlow = errors.New("link: write timeout, the peer is not reading")
 	// ErrProtocol is the reason of Down when the peer sent something malformed.
 	ErrProtocol = errors.New("link: malformed frame")
 )
@@ -48,9 +48,9 @@ type Error struct {
 
 func (e *Error) Error() string {
 	if e.Text == "" {
-		return "link: peer answers " + e.Code
+		return "link: peer responded with " + e.Code
 	}
-	return "link: peer answers " + e.Code + ": " + e.Text
+	return "link: peer responded with " + e.Code + ": " + e.Text
 }
 
 // Ended reports whether a reason of Config.Down says that the peer's side ended the connection: its process died (end of

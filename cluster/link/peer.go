@@ -173,7 +173,7 @@ func (p *peer) failLocked(err error) {
 	p.failed = err
 	if p.brk.fail(time.Now(), p.l.chance()) {
 		p.l.count.breakerOpened.Add(1)
-		p.l.cfg.Log.Warn("peer cannot be reached", "peer", p.id, "failures", p.brk.fails, "error", err)
+		p.l.cfg.Log.Warn("peer unreachable", "peer", p.id, "failures", p.brk.fails, "error", err)
 	}
 	p.notifyLocked()
 }

@@ -11,7 +11,7 @@ import (
 // From returns the id of the node that made a request on the link listener, proven by its certificate.
 func (l *Links) From(r *http.Request) (string, error) {
 	if r.TLS == nil {
-		return "", errors.New("link: no TLS")
+		return "", errors.New("link: TLS is required")
 	}
 	return l.identify(r.TLS)
 }

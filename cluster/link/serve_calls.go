@@ -46,8 +46,8 @@ type incoming struct {
 }
 
 var (
-	errStopped   = errors.New("no more calls are served")
-	errDuplicate = fmt.Errorf("%w: a call's number twice", ErrProtocol)
+	errStopped   = errors.New("the node no longer accepts calls")
+	errDuplicate = fmt.Errorf("%w: duplicate call id", ErrProtocol)
 )
 
 func (in *incoming) begin(num uint64, cancel context.CancelFunc) error {
@@ -119,11 +119,11 @@ func (c *conn) handle(ctx context.Context, num uint64, method string, body []byt
 	var failure *Error
 	switch {
 	case err == nil && len(answer) > MaxBody:
-		c.fail(num, &Error{Code: CodeInternal, Text: "the answer is too large"})
+		c.fail(num, &Error{Code: CodeInternal, Text: "response too large"})
 	case err == nil:
 		if c.put(&frame{typ: frameAnswer, num: num, body: answer}, 0) == full {
 			c.l.count.drops.add(dropFull)
-			c.fail(num, &Error{Code: CodeBusy, Text: "the answer does not fit into the queue"})
+			c.fail(num, &Error{Code: CodeBusy, Text: "send queue too full for the response"})
 		}
 	case errors.As(err, &failure):
 		c.fail(num, failure)
@@ -140,7 +140,8 @@ func (c *conn) handler(ctx context.Context, method string, body []byte) (answer 
 	defer func() {
 		if v := recover(); v != nil {
 			c.l.count.refusals.add(refusedPanic)
-			c.l.cfg.Log.Error("handler of a call panicked", "method", method, "peer", c.p.id, "panic", v, "stack", string(debug.Stack()))
+			c.l.cfg.Log.Error("call handler panicked", "method", method, "peer", c.p.id, "panic", v,
+				"stack", string(debug.Stack()))
 			err = &Error{Code: CodeInternal, Text: "panic"}
 		}
 	}()

@@ -27,7 +27,7 @@ const (
 )
 
 // errRace says that the peer's own dial wins.
-var errRace = errors.New("link: the peer dials too")
+var errRace = errors.New("link: the peer is connecting at the same time")
 
 // handshake connects to a peer up to the answer to the upgrade, until ctx ends.
 func (l *Links) handshake(ctx context.Context, peer, kind string, cl claim) (*tls.Conn, *bufio.Reader, error) {
@@ -88,9 +88,9 @@ func upgrade(c io.Writer, r *bufio.Reader, host, kind string, cl claim) error {
 	case resp.StatusCode == http.StatusConflict:
 		return errRace
 	case resp.StatusCode == http.StatusServiceUnavailable:
-		return &Error{Code: CodeBusy, Text: "too many streams, or closing"}
+		return &Error{Code: CodeBusy, Text: "too many streams, or shutting down"}
 	case resp.StatusCode != http.StatusSwitchingProtocols || !strings.EqualFold(resp.Header.Get("Upgrade"), protocol):
-		return fmt.Errorf("upgrade: the peer answers %d", resp.StatusCode)
+		return fmt.Errorf("upgrade: unexpected HTTP status %d", resp.StatusCode)
 	}
 	return nil
 }
@@ -106,7 +106,7 @@ func readHead(r *bufio.Reader) ([]byte, error) {
 		head = append(head, line...)
 		switch {
 		case len(head) > maxResponse:
-			return nil, errors.New("upgrade: the answer is too long")
+			return nil, errors.New("upgrade: response too long")
 		case len(bytes.TrimRight(line, "\r\n")) == 0:
 			return head, nil
 		}

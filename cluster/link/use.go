@@ -9,7 +9,7 @@ import (
 )
 
 // errNotServed says that a call failed before it could be served, so that it may be made again.
-var errNotServed = errors.New("link: not served")
+var errNotServed = errors.New("link: not serving")
 
 // Call asks a peer and waits for its answer, until ctx ends and at most for Config.CallTimeout; the peer's handler is
 // given the time that is left. It connects first where there is no connection. Errors: ErrUnknown, ErrDown, ErrFull,

@@ -23,7 +23,7 @@ func (s *Source) Receive(peer string, m *Message) error {
 		return ErrPeer
 	case m.Epoch != s.epoch:
 		s.cfg.Stats.StaleAcks.Add(1)
-		return fmt.Errorf("%w: %d, not %d", ErrEpoch, m.Epoch, s.epoch)
+		return fmt.Errorf("%w: got %d, want %d", ErrEpoch, m.Epoch, s.epoch)
 	}
 	r.heard = s.tick
 	if m.Kind == KindAck {

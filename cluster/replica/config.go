@@ -9,7 +9,7 @@ import (
 )
 
 // ErrConfig is wrapped by every error about a configuration that cannot be used.
-var ErrConfig = errors.New("replica config")
+var ErrConfig = errors.New("invalid replica config")
 
 // SourceConfig is what a [Source] is made from. The zero value of a field means its default.
 type SourceConfig struct {
@@ -60,13 +60,14 @@ func (c *SourceConfig) Validate() error {
 	case c.Since < 1 || c.Since > c.Epoch:
 		return fmt.Errorf("%w: term %d, epoch %d", ErrConfig, c.Since, c.Epoch)
 	case len(c.Config) > MaxConfig:
-		return fmt.Errorf("%w: list of %d bytes", ErrConfig, len(c.Config))
+		return fmt.Errorf("%w: member list of %d bytes is too large", ErrConfig, len(c.Config))
 	case c.Out == nil || c.Bulk == nil:
 		return fmt.Errorf("%w: Out and Bulk are required", ErrConfig)
 	case c.MaxTicks < 1 || c.MaxTicks > 1<<16 || c.MaxBytes < 1 || c.MaxBytes > 256<<20:
-		return fmt.Errorf("%w: tail of %d ticks, %d bytes", ErrConfig, c.MaxTicks, c.MaxBytes)
+		return fmt.Errorf("%w: tail limits of %d ticks and %d bytes are out of range",
+			ErrConfig, c.MaxTicks, c.MaxBytes)
 	case c.MaxMessage < 4<<10 || c.MaxMessage > 4<<20:
-		return fmt.Errorf("%w: messages of %d bytes", ErrConfig, c.MaxMessage)
+		return fmt.Errorf("%w: MaxMessage %d is out of range", ErrConfig, c.MaxMessage)
 	}
 	if err := c.Header.Validate(); err != nil {
 		return fmt.Errorf("%w: %w", ErrConfig, err)
@@ -103,7 +104,7 @@ func (c *StandbyConfig) Validate() error {
 	case c.Game == nil:
 		return fmt.Errorf("%w: Game is required", ErrConfig)
 	case c.MaxState < 1 || c.MaxState > journal.MaxState:
-		return fmt.Errorf("%w: states of %d bytes", ErrConfig, c.MaxState)
+		return fmt.Errorf("%w: MaxState %d is out of range", ErrConfig, c.MaxState)
 	}
 	return nil
 }

@@ -4,17 +4,17 @@ import "errors"
 
 // Errors of Source.Receive and of the Standby's methods. Those about one message leave everything as it was.
 var (
-	ErrMatch    = errors.New("message of another match")
-	ErrKind     = errors.New("message is not for this side")
+	ErrMatch    = errors.New("message is for another match")
+	ErrKind     = errors.New("unexpected message kind")
 	ErrPeer     = errors.New("not a receiver of this match")
-	ErrEpoch    = errors.New("message of another epoch") // of a zombie, or the Begin of that epoch has not come yet
+	ErrEpoch    = errors.New("epoch mismatch") // of a zombie, or the Begin of that epoch has not come yet
 	ErrFrozen   = errors.New("standby is frozen")
 	ErrSpent    = errors.New("standby was promoted")
 	ErrEmpty    = errors.New("standby holds no state")
-	ErrGame     = errors.New("this node does not have the rules of the match")
-	ErrGap      = errors.New("message does not follow the last tick")
-	ErrFork     = errors.New("message is for another state than the standby's")
-	ErrSnapshot = errors.New("snapshot is not usable")
-	ErrRules    = errors.New("rules failed on a standby")
-	ErrRefused  = errors.New("receiver cannot carry the match")
+	ErrGame     = errors.New("this node does not have the match's game version")
+	ErrGap      = errors.New("gap in replicated ticks")
+	ErrFork     = errors.New("message is based on a different state than the standby's")
+	ErrSnapshot = errors.New("invalid snapshot")
+	ErrRules    = errors.New("game code failed on the standby")
+	ErrRefused  = errors.New("receiver refused the match")
 )

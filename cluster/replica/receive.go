@@ -40,7 +40,7 @@ func (s *Standby) admits(m *Message) error {
 	case m.Epoch <= s.frozen:
 		return ErrFrozen
 	case m.Epoch < s.epoch, m.Kind != KindBegin && m.Epoch != s.epoch:
-		return fmt.Errorf("%w: %d, not %d", ErrEpoch, m.Epoch, s.epoch)
+		return fmt.Errorf("%w: got %d, want %d", ErrEpoch, m.Epoch, s.epoch)
 	}
 	return nil
 }

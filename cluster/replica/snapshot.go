@@ -55,7 +55,7 @@ func ParseSnapshot(b []byte) (*Snapshot, error) {
 	}
 	body, sum := b[:len(b)-4], binary.LittleEndian.Uint32(b[len(b)-4:])
 	if crc32.Checksum(body, castagnoli) != sum {
-		return nil, fmt.Errorf("%w: checksum differs", ErrSnapshot)
+		return nil, fmt.Errorf("%w: checksum mismatch", ErrSnapshot)
 	}
 	d := decoder{b: body[4:]}
 	d.bad = int64(d.u32()) != int64(len(body)-8)
@@ -64,7 +64,7 @@ func ParseSnapshot(b []byte) (*Snapshot, error) {
 	s.Hash, s.Diff = d.u64(), d.bool()
 	s.State = d.rest(journal.MaxState)
 	if d.bad || s.Match == "" || len(s.Match) > MaxMatch {
-		return nil, fmt.Errorf("%w: content makes no sense", ErrSnapshot)
+		return nil, fmt.Errorf("%w: malformed content", ErrSnapshot)
 	}
 	return s, nil
 }
@@ -81,7 +81,7 @@ func ReadSnapshot(r io.Reader, limit int) ([]byte, error) {
 	}
 	n := int64(binary.LittleEndian.Uint32(head[4:]))
 	if string(head[:4]) != snapshotMagic || n < snapshotFixed || n > int64(limit)+snapshotFixed+MaxMatch || n > maxSnapshot {
-		return nil, fmt.Errorf("%w: announces %d bytes", ErrSnapshot, n)
+		return nil, fmt.Errorf("%w: declared size of %d bytes is out of range", ErrSnapshot, n)
 	}
 	var buf bytes.Buffer
 	buf.Write(head)
@@ -89,7 +89,7 @@ func ReadSnapshot(r io.Reader, limit int) ([]byte, error) {
 		if errors.Is(err, io.EOF) {
 			err = io.ErrUnexpectedEOF
 		}
-		return nil, fmt.Errorf("%w: %d of %d bytes: %w", ErrSnapshot, got, n+4, err)
+		return nil, fmt.Errorf("%w: read %d of %d bytes: %w", ErrSnapshot, got, n+4, err)
 	}
 	return buf.Bytes(), nil
 }

@@ -59,7 +59,7 @@ func (s *Standby) welcomes(snap *Snapshot) error {
 	case snap.Since != s.term || s.def.New == nil: // of the same term it may be ahead of the Begin of its epoch
 		return fmt.Errorf("%w: snapshot of term %d, not %d", ErrEpoch, snap.Since, s.term)
 	case len(snap.State) > s.cfg.MaxState:
-		return fmt.Errorf("%w: %d bytes", ErrSnapshot, len(snap.State))
+		return fmt.Errorf("%w: state of %d bytes is too large", ErrSnapshot, len(snap.State))
 	}
 	return nil
 }

@@ -111,7 +111,8 @@ func decodeHeader(b []byte) (Header, error) {
 	if !d.bad && len(d.b) > 0 {
 		h.Format = Format(d.uint(math.MaxUint8))
 		if h.Format > FormatMax {
-			return Header{}, fmt.Errorf("%w: match of format %d, this program reads up to %d", ErrVersion, h.Format, FormatMax)
+			return Header{}, fmt.Errorf("%w: the match has format %d, this program supports up to %d",
+				ErrVersion, h.Format, FormatMax)
 		}
 		d.bad = d.bad || h.Format <= Format1
 		h.Rounds = d.uint32()

@@ -9,7 +9,7 @@ import (
 // Errors of NewReader about files that are no journal of ours.
 var (
 	ErrFormat  = errors.New("not a journal")
-	ErrVersion = errors.New("journal of another format version")
+	ErrVersion = errors.New("unsupported journal format version")
 )
 
 // TornError says that a journal stops before its end block: the process that wrote it died, or is still writing. All
@@ -22,7 +22,8 @@ type TornError struct {
 
 // Error implements error.
 func (e *TornError) Error() string {
-	return fmt.Sprintf("journal is torn at offset %d, %d bytes into a block, after tick %d", e.Offset, e.Rest, e.Tick)
+	return fmt.Sprintf("journal is truncated at offset %d, %d bytes into a block, after tick %d",
+		e.Offset, e.Rest, e.Tick)
 }
 
 // Unwrap makes errors.Is(err, io.ErrUnexpectedEOF) true.
@@ -50,11 +51,11 @@ func (e *CorruptError) Unwrap() error { return e.Err }
 
 // What can be wrong with a block; found in CorruptError.Err.
 var (
-	errHeadSum    = errors.New("head checksum differs")
-	errPayloadSum = errors.New("payload checksum differs")
-	errContent    = errors.New("content makes no sense")
-	errTrailing   = errors.New("bytes after the end block")
+	errHeadSum    = errors.New("header checksum mismatch")
+	errPayloadSum = errors.New("payload checksum mismatch")
+	errContent    = errors.New("malformed content")
+	errTrailing   = errors.New("unexpected data after the end block")
 	errNoHeader   = errors.New("first block is not the header")
-	errHeader     = errors.New("second header")
-	errKind       = errors.New("unknown kind of block")
+	errHeader     = errors.New("duplicate header")
+	errKind       = errors.New("unknown block kind")
 )

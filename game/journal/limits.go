@@ -30,10 +30,10 @@ func EventLimit(seats int) int {
 }
 
 // ErrLimit is wrapped by everything that is refused because of a limit above.
-var ErrLimit = errors.New("journal limit")
+var ErrLimit = errors.New("journal limit exceeded")
 
 // ErrOrder is wrapped by everything that is refused because its tick does not follow the one before.
-var ErrOrder = errors.New("journal order")
+var ErrOrder = errors.New("journal entry out of order")
 
 // Validate reports the first thing wrong with a header, or nil. Writer and Reader call it.
 func (h *Header) Validate() error {
@@ -41,13 +41,13 @@ func (h *Header) Validate() error {
 	case len(h.Match) > MaxString || len(h.Game) > MaxString || len(h.Settings) > MaxSettings:
 		return fmt.Errorf("%w: match id, game name or settings too long", ErrLimit)
 	case h.Game == "":
-		return errors.New("journal header: no game")
+		return errors.New("journal header: game name is missing")
 	case h.Hz < 1 || h.Hz > game.MaxHz:
-		return fmt.Errorf("journal header: hz %d is not in 1 to %d", h.Hz, game.MaxHz)
+		return fmt.Errorf("journal header: hz is %d, must be 1 to %d", h.Hz, game.MaxHz)
 	case h.Every < 1 || h.Every > 16:
-		return fmt.Errorf("journal header: every %d is not in 1 to 16", h.Every)
+		return fmt.Errorf("journal header: every is %d, must be 1 to 16", h.Every)
 	case h.Seats < 1 || h.Seats > game.MostSeats:
-		return fmt.Errorf("journal header: seats %d is not in 1 to %d", h.Seats, game.MostSeats)
+		return fmt.Errorf("journal header: seats is %d, must be 1 to %d", h.Seats, game.MostSeats)
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (c LogConfig) WithDefaults() LogConfig {
 // Validate reports the first thing wrong with a configuration (after WithDefaults), or nil.
 func (c LogConfig) Validate() error {
 	if c.MaxRecords < 1 || c.MaxRecords > 1<<20 || c.MaxBytes < 1 || c.MaxBytes > 1<<30 {
-		return fmt.Errorf("journal log: %d records, %d bytes", c.MaxRecords, c.MaxBytes)
+		return fmt.Errorf("journal log: limits of %d records and %d bytes are out of range", c.MaxRecords, c.MaxBytes)
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func (r *Reader) preamble() error {
 	case err != nil:
 		return r.torn(int64(n), err)
 	case b[name] != magic[name]:
-		return fmt.Errorf("%w: version %d, this program reads %d", ErrVersion, b[name], magic[name])
+		return fmt.Errorf("%w: version %d, this program supports %d", ErrVersion, b[name], magic[name])
 	}
 	r.offset = int64(len(magic))
 	return nil
@@ -141,7 +141,7 @@ func (r *Reader) block() (h head, payload []byte, err error) {
 	case !ok:
 		return h, nil, r.corrupt(h, errKind)
 	case h.length > limit:
-		return h, nil, r.corrupt(h, fmt.Errorf("%w: %d bytes, at most %d", ErrLimit, h.length, limit))
+		return h, nil, r.corrupt(h, fmt.Errorf("%w: %d bytes, the maximum is %d", ErrLimit, h.length, limit))
 	}
 	if err := r.fill(int(h.length)); err != nil {
 		return h, nil, r.torn(headSize+int64(len(r.buf)), err)

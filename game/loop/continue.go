@@ -67,7 +67,7 @@ func (c Config) follow(core *Core) (Config, error) {
 	case err != nil:
 		return c, err
 	case c.ID != h.Match || c.Game.Name != h.Game || c.Game.Version != h.Version:
-		return c, fmt.Errorf("%w: match %s of %s version %d, the core is of %s, %s version %d",
+		return c, fmt.Errorf("%w: cannot continue match %s (%s version %d) from the state of match %s (%s version %d)",
 			ErrConfig, c.ID, c.Game.Name, c.Game.Version, h.Match, h.Game, h.Version)
 	case c.Epoch < h.Epoch:
 		return c, fmt.Errorf("%w: epoch %d after %d", ErrConfig, c.Epoch, h.Epoch)

@@ -20,17 +20,17 @@ const maxEmitted = 256
 
 // Emit implements game.Emitter.
 func (h host) Emit(name string, data []byte) {
-	const dropped = "an event of the game was not emitted"
+	const dropped = "game event not emitted"
 	c := h.c
 	switch index := len(c.EmittedAfter(c.tick - 1)); {
 	case name == "" || len(name) > game.MaxEventName:
-		c.remark(dropped, "its name has %d bytes, want 1 to %d", len(name), game.MaxEventName)
+		c.remark(dropped, "the name is %d bytes long, must be 1 to %d", len(name), game.MaxEventName)
 	case len(data) > game.MaxEventData:
-		c.remark(dropped, "%s has %d bytes, at most %d are allowed", name, len(data), game.MaxEventData)
+		c.remark(dropped, "the data of %s is %d bytes, the maximum is %d", name, len(data), game.MaxEventData)
 	case len(data) > 0 && !json.Valid(data):
-		c.remark(dropped, "the data of %s is not JSON", name)
+		c.remark(dropped, "the data of %s is not valid JSON", name)
 	case index >= game.MaxEmits:
-		c.remark(dropped, "at most %d are allowed in one tick", game.MaxEmits)
+		c.remark(dropped, "the maximum is %d events per tick", game.MaxEmits)
 	default:
 		if len(c.emitted) == maxEmitted {
 			c.emitted = slices.Delete(c.emitted, 0, 1)

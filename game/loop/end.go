@@ -83,11 +83,11 @@ func (m *Match) close(text string, refusal Refusal) {
 		last = nil
 	}
 	if err := m.rec.close(last, text); err != nil {
-		m.cfg.Log.Error("recording", "match", m.cfg.ID, "err", err)
+		m.cfg.Log.Error("recording failed", "match", m.cfg.ID, "err", err)
 	}
 	if c, ok := m.cfg.Record.(io.Closer); ok {
 		if err := c.Close(); err != nil {
-			m.cfg.Log.Error("recording", "match", m.cfg.ID, "err", err)
+			m.cfg.Log.Error("recording failed", "match", m.cfg.ID, "err", err)
 		}
 	}
 }

@@ -75,7 +75,8 @@ func (m *Match) finalRows() (ok bool) {
 	defer func() {
 		if p := recover(); p != nil {
 			m.cfg.Stats.Panics.Add(1)
-			m.cfg.Log.Error("final rows failed", "match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
+			m.cfg.Log.Error("cannot build the final rows of a match",
+				"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
 		}
 	}()
 	m.core.Rows(m.rows)

@@ -132,7 +132,8 @@ func (m *Match) scores() (table []game.Score) {
 		if p := recover(); p != nil {
 			m.noScores, table = true, nil
 			m.cfg.Stats.Panics.Add(1)
-			m.cfg.Log.Error("scores failed", "match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
+			m.cfg.Log.Error("cannot read the scores of a match",
+				"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
 		}
 	}()
 	return m.core.Scores()

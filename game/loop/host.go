@@ -35,12 +35,12 @@ func (h host) NewID() uint32 { h.c.lastID++; return h.c.lastID }
 func (h host) Send(to game.Channel, msg []byte) {
 	switch {
 	case !h.c.has(journal.Format2) && len(msg) > game.MaxMessage:
-		panic(fmt.Sprintf("game %s: message of %d bytes, at most %d", h.c.def.Name, len(msg), game.MaxMessage))
+		panic(fmt.Sprintf("game %s: message is %d bytes, the maximum is %d", h.c.def.Name, len(msg), game.MaxMessage))
 	case len(msg) > game.MaxSend:
-		h.c.remark("a message of the rules was not sent", "%d bytes, at most %d are allowed", len(msg), game.MaxSend)
+		h.c.remark("game message not sent", "%d bytes, the maximum is %d", len(msg), game.MaxSend)
 		return
 	case to.IsNear():
-		h.c.remark("a message of the rules was not sent", "channel %s is for rows only", to)
+		h.c.remark("game message not sent", "channel %s can only carry rows", to)
 		return
 	}
 	own, isOwn := to.IsOwn()
@@ -108,7 +108,7 @@ func (c *Core) end(result []byte) {
 	c.ended = true
 	kept := c.result
 	if len(kept) > maxResult {
-		c.remark("players are not told the result", "%d bytes, at most %d are allowed", len(kept), maxResult)
+		c.remark("result too large to send to players", "%d bytes, the maximum is %d", len(kept), maxResult)
 		kept = nil
 	}
 	c.keepResult()

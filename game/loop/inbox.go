@@ -22,7 +22,7 @@ type Attach struct {
 var (
 	ErrOver = errors.New("match is over")
 	ErrBusy = errors.New("match inbox is full")
-	ErrSize = errors.New("too many bytes for a match")
+	ErrSize = errors.New("data too large for a match")
 )
 
 type itemKind uint8

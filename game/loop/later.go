@@ -57,7 +57,8 @@ func (c *Core) ban(number uint32) {
 func (c *Core) keepResult() {
 	l := &c.later
 	if len(c.result) > maxResultBytes {
-		c.remark("a result is only kept until the next round", "%d bytes, at most %d are kept", len(c.result), maxResultBytes)
+		c.remark("result too large to keep after the next round starts", "%d bytes, the maximum is %d",
+			len(c.result), maxResultBytes)
 		return
 	}
 	l.results = append(l.results, RoundResult{Round: c.round, Tick: c.tick, Result: c.result})

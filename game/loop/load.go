@@ -75,6 +75,7 @@ func (m *Match) warn() {
 		return
 	}
 	m.load.warned = time.Now()
-	m.cfg.Log.Warn("match runs too slow: a tick takes longer than its time", "match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick,
+	m.cfg.Log.Warn("match is running slow: a tick takes longer than the tick interval",
+		"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick,
 		"took", m.load.took.Round(time.Millisecond/10), "time", m.interval().Round(time.Millisecond/10))
 }

@@ -80,10 +80,10 @@ func (h host) Save(number uint32, data []byte) {
 	c, p := h.c, h.c.presentOrLeaving(number)
 	switch {
 	case !c.def.Saves || !c.has(journal.Format4):
-		c.remark("a player's save is not kept", "it needs Def.Saves, and a store on all nodes")
+		c.remark("player save discarded", "saves require Def.Saves and a store on every node")
 		return
 	case len(data) > game.MaxSave:
-		c.remark("a player's save is too large", "%d bytes, at most %d are allowed", len(data), game.MaxSave)
+		c.remark("player save too large", "%d bytes, the maximum is %d", len(data), game.MaxSave)
 		return
 	case p == nil || p.who.Save == string(data):
 		return
@@ -95,7 +95,7 @@ func (h host) Save(number uint32, data []byte) {
 	if i := slices.IndexFunc(*saves, func(s Save) bool { return s.Lease == save.Lease }); i >= 0 {
 		(*saves)[i] = save
 	} else if *saves = append(*saves, save); len(*saves) > maxPendingSaves {
-		c.remark("a player's save was lost", "more than %d wait for the store", maxPendingSaves)
+		c.remark("player save lost", "more than %d are waiting for the store", maxPendingSaves)
 		*saves = slices.Delete(*saves, 0, 1)
 	}
 }
@@ -164,7 +164,7 @@ func (c *Core) closeRound() {
 	}
 	g := &c.progress
 	if len(g.Rounds) == maxPendingRounds {
-		c.remark("a round's result was lost", "more than %d wait for the store", maxPendingRounds)
+		c.remark("round result lost", "more than %d are waiting for the store", maxPendingRounds)
 		g.Rounds = slices.Delete(g.Rounds, 0, 1)
 	}
 	g.Rounds = append(g.Rounds, Standings{c.round, c.tick, points != nil, c.result, append(lines, g.leavers...)})

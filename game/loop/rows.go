@@ -87,7 +87,7 @@ func makeRoom(rows []game.Row) uint32 {
 	return id
 }
 
-var errNoLook = errors.New("nobody is sent the rows with a place: the match's Rows does not call Look")
+var errNoLook = errors.New("rows with a position are sent to nobody: the match's Rows method must call Look")
 
 // checkRows reports rows that players do not see as the rules put them: in the first second, and then once a second.
 func (m *Match) checkRows() {
@@ -99,7 +99,7 @@ func (m *Match) checkRows() {
 		err = errNoLook
 	}
 	if err != nil {
-		kind := "rows of the game are not shown as they are"
+		kind := "game rows are invalid and not sent as written"
 		if !m.faults.logged[kind] {
 			m.core.remark(kind, "%v", err)
 		}

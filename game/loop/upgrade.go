@@ -13,7 +13,8 @@ import (
 // refuses the state. Rules that panic let the panic through.
 func Upgrade(def game.Def, head journal.Header, state []byte) (*Core, error) {
 	if def.Name != head.Game || !def.CanLoad(head.Version) {
-		return nil, fmt.Errorf("match is of game %s version %d, which game %s version %d does not load", head.Game, head.Version, def.Name, def.Version)
+		return nil, fmt.Errorf("the match runs game %s version %d, which game %s version %d cannot load",
+			head.Game, head.Version, def.Name, def.Version)
 	}
 	saved := head.Version
 	head.Version = def.Version

@@ -30,9 +30,9 @@ func (e *CloseError) Error() string {
 
 // Errors of Run and of the methods for handlers.
 var (
-	ErrGaveUp  = errors.New("client: could not come back in time")
-	ErrRefused = errors.New("client: the server refuses the connection") // an HTTP status in place of a WebSocket
-	ErrBusy    = errors.New("client: too many commands are waiting")
+	ErrGaveUp  = errors.New("client: reconnection timed out")
+	ErrRefused = errors.New("client: the server refused the connection") // an HTTP status in place of a WebSocket
+	ErrBusy    = errors.New("client: too many pending commands")
 	ErrCommand = errors.New("client: command too long")
 )
 
@@ -183,7 +183,7 @@ func (c *Client) anew(ctx context.Context) bool {
 	c.triedRenew = true
 	t, err := c.cfg.Renew(ctx)
 	if err != nil {
-		c.cfg.Log.Warn("no other token", "err", err)
+		c.cfg.Log.Warn("cannot refresh token", "err", err)
 		return false
 	}
 	c.token = t

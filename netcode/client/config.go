@@ -62,15 +62,15 @@ type Config struct {
 func (c *Config) Validate() error {
 	switch {
 	case c.URL == "" && c.Locate == nil:
-		return errors.New("client: neither URL nor Locate")
+		return errors.New("client: Config.URL or Config.Locate is required")
 	case c.Roam && c.Locate == nil:
-		return errors.New("client: Roam without Locate")
+		return errors.New("client: Config.Roam requires Config.Locate")
 	case c.Token == "" && c.Resume == "":
-		return errors.New("client: no token")
+		return errors.New("client: a token is required")
 	case c.Handler == nil:
-		return errors.New("client: no handler")
+		return errors.New("client: a handler is required")
 	case c.DialTimeout < 0 || c.Silence < 0 || c.GiveUp < 0 || c.BackOff < 0 || c.MaxBackOff < 0:
-		return errors.New("client: negative duration")
+		return errors.New("client: durations must not be negative")
 	}
 	return nil
 }

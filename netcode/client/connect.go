@@ -204,7 +204,7 @@ func parse(addr string) (*url.URL, error) {
 	return u, nil
 }
 
-var errURL = errors.New("client: not a WebSocket address")
+var errURL = errors.New("client: not a WebSocket URL")
 
 func tlsConfig(t *tls.Config, u *url.URL) *tls.Config {
 	if t = t.Clone(); t == nil {

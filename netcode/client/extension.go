@@ -10,7 +10,7 @@ import (
 // offer lets the server's messages refer to earlier ones. The client itself never compresses.
 const offer = "permessage-deflate; client_no_context_takeover"
 
-var errExtension = errors.New("client: the server answered with an extension that was not offered")
+var errExtension = errors.New("client: the server selected a WebSocket extension that was not offered")
 
 // accepted reports whether the server's answer turns compression on (RFC 7692 section 7.1). An answer that does not fit
 // the offer is an error.

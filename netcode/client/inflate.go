@@ -28,7 +28,7 @@ var inflaters = sync.Pool{New: func() any {
 // tail ends a message for a decoder: the empty block that the sender left out (RFC 7692 section 7.2.2), and a last block.
 var tail = []byte{0, 0, 0xff, 0xff, 1, 0, 0, 0xff, 0xff}
 
-var errInflated = errors.New("client: inflated message too large")
+var errInflated = errors.New("client: decompressed message too large")
 
 // inflate returns the message, valid until the inflater is used again; it may refer back to what is in the window. It writes
 // behind the end of b if there is room.

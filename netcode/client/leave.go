@@ -78,7 +78,7 @@ func (c *Client) quit(ctx context.Context, closed bool) {
 		defer close(done)
 		defer cancel()
 		if err := q.Run(ctx); err != nil {
-			cfg.Log.Debug("leave", "err", err)
+			cfg.Log.Debug("cannot leave the match", "err", err)
 		}
 	}()
 	wait := time.NewTimer(leaveWait)

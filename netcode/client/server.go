@@ -180,7 +180,7 @@ func (s *Server) call(ctx context.Context, method, path string, body, answer any
 		return nil
 	}
 	if err := json.Unmarshal(text, answer); err != nil {
-		return fmt.Errorf("server: %s is no match server: %w", s.URL, err)
+		return fmt.Errorf("server: %s is not an Overtime server: %w", s.URL, err)
 	}
 	return nil
 }

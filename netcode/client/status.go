@@ -63,7 +63,7 @@ func (c *Client) Status() Status {
 	case retry > now:
 		s.In = retry - now
 	case quiet >= tellAfter && s.Text == "":
-		s.Text, s.Next = fmt.Sprintf("the server has not answered for %.1f s", quiet.Seconds()), NextConnect
+		s.Text, s.Next = fmt.Sprintf("the server has not responded for %.1f s", quiet.Seconds()), NextConnect
 	}
 	return s
 }
@@ -147,7 +147,7 @@ func (e *ending) text() string {
 	var dns *net.DNSError
 	switch {
 	case e.moved:
-		return "the match goes on elsewhere"
+		return "the match is moving to another server"
 	case e.reason != "":
 		return e.reason
 	case e.said() != 0:
@@ -157,7 +157,7 @@ func (e *ending) text() string {
 	case errors.As(e.err, &dns):
 		return dns.Error()
 	case e.err != nil:
-		return "the server does not answer: " + e.err.Error()
+		return "the server is not responding: " + e.err.Error()
 	}
-	return "the server does not answer"
+	return "the server is not responding"
 }

@@ -16,7 +16,7 @@ const (
 )
 
 var (
-	errTorn  = errors.New("the file ends within a block")
+	errTorn  = errors.New("file is truncated inside a block")
 	errNewer = errors.New("the file was written by a later release")
 
 	castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -50,7 +50,7 @@ func scan(file []byte, magic string, visit func(k kind, payload []byte) error) e
 	case len(file) < len(magic):
 		return errTorn
 	case string(file[:version]) != magic[:version] || file[version] == 0:
-		return errors.New("the file does not begin as expected")
+		return errors.New("unrecognized file header")
 	case file[version] > magic[version]:
 		return fmt.Errorf("%w (format %d)", errNewer, file[version])
 	}
@@ -75,14 +75,14 @@ func cutBlock(b []byte) (k kind, payload []byte, err error) {
 		if len(bytes.TrimLeft(b, "\x00")) == 0 { // after a power loss the size of a file can be ahead of its data
 			return 0, nil, errTorn
 		}
-		return 0, nil, errors.New("wrong checksum of a block's head")
+		return 0, nil, errors.New("block header checksum mismatch")
 	}
 	end := headSize + int64(binary.LittleEndian.Uint32(b))
 	if end > int64(len(b)) {
 		return 0, nil, errTorn
 	}
 	if payload = b[headSize:end:end]; crc32.Checksum(payload, castagnoli) != binary.LittleEndian.Uint32(b[5:]) {
-		return 0, nil, errors.New("wrong checksum of a block")
+		return 0, nil, errors.New("block checksum mismatch")
 	}
 	return kind(b[4]), payload, nil
 }

@@ -80,7 +80,7 @@ func decode(file []byte) (*contents, error) {
 	c := &contents{}
 	err := scan(file, matchMagic, c.read)
 	if c.spare = nil; !c.complete() {
-		return c, cmp.Or(err, errors.New("the file ends before the match's state"))
+		return c, cmp.Or(err, errors.New("file is truncated before the match state"))
 	}
 	if !errors.Is(err, errTorn) {
 		c.damage = err

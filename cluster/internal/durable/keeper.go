@@ -146,7 +146,7 @@ func (k *keeper) finish(m *host.Match) {
 		err = removeFile(k.stream.path)
 	}
 	if err != nil {
-		s.cfg.Log.Error("match file not updated", "match", k.id, "err", err)
+		s.cfg.Log.Error("cannot update match file", "match", k.id, "err", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -36,7 +36,7 @@ func (s *Store) OpenLobby(restore func(snapshot []byte) error, apply func(comman
 		err = readLobby(file, restore, apply)
 	}
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		s.cfg.Log.Error("the lobby's file is damaged, and was set aside: some tickets and idempotency keys are lost",
+		s.cfg.Log.Error("damaged lobby file set aside: some tickets and idempotency keys are lost",
 			"copy", keepCopy(s.cfg.Data, lobbyFile, file), "err", err)
 	}
 	l := &LobbyLog{store: s, waiters: make(chan struct{})}
@@ -147,6 +147,6 @@ func (l *LobbyLog) Close(snapshot func() []byte) {
 	case <-time.After(time.Second):
 	}
 	if err != nil {
-		l.store.cfg.Log.Error("the lobby was not saved", "err", err)
+		l.store.cfg.Log.Error("cannot save the lobby", "err", err)
 	}
 }

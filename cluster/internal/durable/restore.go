@@ -76,7 +76,7 @@ func (s *Store) Restore() []Found {
 func (s *Store) list() (ids, suspects []string) {
 	entries, err := os.ReadDir(filepath.Join(s.cfg.Data, matchFolder))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		s.cfg.Log.Error("matches of an earlier process are not restored", "err", err)
+		s.cfg.Log.Error("matches from the previous run not restored", "err", err)
 	}
 	for _, e := range entries {
 		if id, ok := strings.CutSuffix(strings.TrimSuffix(e.Name(), newSuffix), matchSuffix); ok && validID(id) {
@@ -114,7 +114,8 @@ func (s *Store) restore(id string) Found {
 		s.lose(id, c, "the server crashed, and the match was not saved")
 	case c.Status == statusSleeping:
 		if _, ok := s.cfg.Host.Loading(c.header.Game, c.header.Version); !ok {
-			s.cfg.Log.Error("a sleeping match will be lost when it wakes", "match", id, "err", noGame(&c.header))
+			s.cfg.Log.Error("hibernated match cannot be resumed: it will be lost when it wakes",
+				"match", id, "err", noGame(&c.header))
 		}
 		z := newSleeper(c.Match)
 		s.mu.Lock()
@@ -153,12 +154,12 @@ func (s *Store) load(id string, image []byte, known admin.Match) (c *contents, e
 		return nil, nil
 	}
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		s.cfg.Log.Error("match file cannot be read: it is left in place", "match", id, "err", err)
+		s.cfg.Log.Error("cannot read match file: left in place", "match", id, "err", err)
 		return nil, err
 	}
 	c, damage := decode(image)
 	if damage == nil && c.state != nil && c.header.Match != id {
-		c, damage = &contents{}, fmt.Errorf("it holds match %.64q", c.header.Match)
+		c, damage = &contents{}, fmt.Errorf("file contains a different match, %.64q", c.header.Match)
 	}
 	if c.Match.ID == "" {
 		c.Match = known
@@ -166,7 +167,7 @@ func (s *Store) load(id string, image []byte, known admin.Match) (c *contents, e
 	c.Match.ID, c.Match.Owner, c.Match.Game = id, s.cfg.Node, cmp.Or(c.Match.Game, c.header.Game)
 	switch {
 	case errors.Is(damage, errNewer):
-		s.cfg.Log.Error("match file cannot be read: it is left in place", "match", id, "err", damage)
+		s.cfg.Log.Error("cannot read match file: left in place", "match", id, "err", damage)
 		return nil, damage
 	case damage != nil:
 		s.setAside(id, image, cmp.Or(err, damage))
@@ -176,7 +177,7 @@ func (s *Store) load(id string, image []byte, known admin.Match) (c *contents, e
 		s.lose(id, c, "its file is damaged")
 		return nil, nil
 	case c.damage != nil:
-		s.setAside(id, image, fmt.Errorf("it is intact up to tick %d only: %w", c.lastTick(), c.damage))
+		s.setAside(id, image, fmt.Errorf("intact only up to tick %d: %w", c.lastTick(), c.damage))
 	}
 	return c, nil
 }
@@ -187,7 +188,7 @@ func (s *Store) setAside(id string, file []byte, why error) {
 	if len(file) > 0 {
 		attrs = append(attrs, "copy", keepCopy(s.cfg.Data, id+matchSuffix, file))
 	}
-	s.cfg.Log.Error("match file is damaged or unusable, and was set aside", attrs...)
+	s.cfg.Log.Error("damaged or unusable match file set aside", attrs...)
 }
 
 // keepCopy writes a file into the folder for damaged files, and returns its path or why that failed.
@@ -221,7 +222,7 @@ func (s *Store) lose(id string, c *contents, why string) {
 func (s *Store) remove(id string) {
 	_ = os.Remove(s.path(id) + attemptSuffix) // there rarely is one
 	if err := removeFile(s.path(id)); err != nil {
-		s.cfg.Log.Error("match file not removed", "match", id, "err", err)
+		s.cfg.Log.Error("cannot remove match file", "match", id, "err", err)
 	}
 }
 
@@ -348,14 +349,14 @@ func (s *Store) rebuild(def game.Def, c *contents) (*loop.Core, error) {
 			return nil, err
 		case err == nil:
 			if diverged && def.Version == c.header.Version {
-				s.cfg.Log.Warn("the replay of a match gave another state: its game has changed without a new Version, "+
+				s.cfg.Log.Warn("replay diverged from the saved match: the game changed without a new Version, "+
 					"or is not deterministic", "match", c.header.Match, "game", def.Name)
 			}
 			return core, nil
 		case applied < 0 || applied >= len(records):
 			return nil, err
 		}
-		s.cfg.Log.Warn("the last ticks of a match cannot be replayed, and are dropped", "match", c.header.Match,
+		s.cfg.Log.Warn("cannot replay the last ticks of a match: ticks dropped", "match", c.header.Match,
 			"ticks", len(records)-applied, "err", err)
 		records = records[:applied]
 	}

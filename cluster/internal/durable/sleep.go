@@ -202,9 +202,9 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 		case s.stopped:
 			why = "the server is stopping"
 		case tried:
-			why = "the file of the sleeping match cannot be read"
+			why = "cannot read the file of the hibernated match"
 		case awake+s.waking >= s.cfg.MaxMatches:
-			why = "the match is asleep, and the node is full"
+			why = "the match is hibernated and the node is full"
 		default:
 			busy, tried = make(chan struct{}), true
 			z.busy = busy
@@ -224,7 +224,7 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 		select {
 		case <-busy:
 		case <-ctx.Done():
-			return fmt.Errorf("%w: the match takes long to wake", admin.ErrUnreachable)
+			return fmt.Errorf("%w: timed out waiting for the match to wake", admin.ErrUnreachable)
 		}
 	}
 }

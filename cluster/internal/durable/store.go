@@ -230,12 +230,12 @@ func (h *health) change(why error) {
 	if why == nil {
 		if h.affected--; h.affected == 0 && h.open {
 			h.open = false
-			h.log.Info("no match is waiting for the disk any more")
+			h.log.Info("disk has caught up: all matches are being saved again")
 		}
 		return
 	}
 	if h.affected++; !h.open && (h.warned.IsZero() || time.Since(h.warned) >= time.Minute) {
 		h.warned, h.open = time.Now(), true
-		h.log.Error("the data folder is not keeping up: play continues, but a crash would lose recent changes", "err", why)
+		h.log.Error("disk writes are falling behind: play continues, but a crash would lose recent changes", "err", why)
 	}
 }

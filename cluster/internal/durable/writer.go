@@ -169,7 +169,7 @@ func (w *writer) protectLocked(m *host.Match, why error) {
 	if why == nil {
 		m.SetProtection(host.Protection{Protected: true})
 	} else {
-		m.SetProtection(host.Protection{Reason: "disk", Text: "it is not being saved: " + why.Error()})
+		m.SetProtection(host.Protection{Reason: "disk", Text: "the match is not being saved: " + why.Error()})
 	}
 }
 

@@ -142,13 +142,13 @@ func (g *group) show() {
 	}
 	if p.Text = p.Reason; r.Need == guard.NeedStandby && g.unfit {
 		i := g.running.Header()
-		p.Text = fmt.Sprintf("%s: other nodes have not got the rules, %s version %d", needText(r.Need), i.Game, i.Version)
+		p.Text = fmt.Sprintf("%s: no other node has game %s version %d", needText(r.Need), i.Game, i.Version)
 	}
 	p.Copied = r.Standby != "" && (r.Protected || r.Need == guard.NeedWitness)
 	g.running.SetProtection(p)
 }
 
-// needText says why a match is not protected.
+// needText says why a match is not protected. The texts are values of a metric's label, so they must not change.
 func needText(n guard.Need) string {
 	switch n {
 	case guard.NeedNothing:

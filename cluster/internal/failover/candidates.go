@@ -149,7 +149,7 @@ func (g *group) dropWitness(witness string) {
 		g.noWitnessSince = now
 	case now-g.noWitnessSince >= noWitnessFor:
 		g.noWitnessSince = 0
-		g.f.log.Info("no witness to be had: going on with two nodes", "match", g.match, "witness", l.Witness)
+		g.f.log.Info("no witness available: continuing with two nodes", "match", g.match, "witness", l.Witness)
 		g.guard.Shrink(now)
 	}
 }

@@ -65,7 +65,7 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 			return nil
 		}
 		if by, ok := ctx.Deadline(); ctx.Err() != nil || ok && !time.Now().Before(by) { // this node stood still meanwhile: the caller has gone
-			return peers.Unavailable("node %s did not answer in time", f.self)
+			return peers.Unavailable("timed out waiting for node %s", f.self)
 		}
 		switch r, ok := f.router.Record(o.Match); { // some node made it
 		case !ok:

@@ -27,8 +27,8 @@ const (
 )
 
 var (
-	errNobodyStays  = errors.New("no other node stays in this region")
-	errIncompatible = errors.New("no node that stays can load this version of the game")
+	errNobodyStays  = errors.New("no other node remains in this region")
+	errIncompatible = errors.New("no remaining node can load this version of the game")
 )
 
 // moveAll migrates all matches of this node, including those that arrive meanwhile: another leaving node may not know
@@ -207,7 +207,7 @@ func (d *drains) close() {
 // handleDrain lets this node begin to move its matches away.
 func (f *Failover) handleDrain(context.Context, string, peers.Nothing) (peers.Nothing, error) {
 	ok := f.drains.begin(func() {
-		f.log.Info("draining", "matches", f.host.Count())
+		f.log.Info("draining node: migrating matches", "matches", f.host.Count())
 		f.drain(f.peers.Life())
 	})
 	if !ok {

@@ -192,7 +192,7 @@ func (f *Failover) newOwnerGroup(match string, epoch uint32) (*group, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.groups[match] != nil {
-		return nil, fmt.Errorf("match %s: this node has a part in it already", match)
+		return nil, fmt.Errorf("match %s already has a replica on this node", match)
 	}
 	f.groups[match] = g
 	return g, nil
@@ -252,7 +252,7 @@ func (f *Failover) join(from, match string, body []byte) *group {
 			f.peers.Go(g.run)
 			return g
 		}
-		f.log.Error("take part", "match", match, "err", err)
+		f.log.Error("cannot join the replica group of a match", "match", match, "err", err)
 	}
 	if m.Kind == guard.KindEnlist {
 		f.crowded.Add(1)

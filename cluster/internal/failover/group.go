@@ -123,7 +123,7 @@ func (g *group) end() {
 	for _, release := range g.watched {
 		release()
 	}
-	g.moveDone(errors.New("the node stops"))
+	g.moveDone(errors.New("the node is shutting down"))
 	g.f.drop(g)
 }
 

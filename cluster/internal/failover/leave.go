@@ -49,7 +49,7 @@ func (f *Failover) Leave(ctx context.Context) {
 	if f.cfg.Park != nil && len(f.peers.Staying()) == 0 {
 		f.parkAll(ctx)
 	}
-	f.log.Info("drained", "matches", before, "left", f.host.Count(), "took", time.Since(began))
+	f.log.Info("drain finished", "matches", before, "left", f.host.Count(), "took", time.Since(began))
 	for _, h := range f.host.All() {
 		f.abandon(h, failed[h])
 	}
@@ -63,19 +63,19 @@ func (f *Failover) abandon(h *host.Match, why error) {
 	}
 	attrs := []any{"match", h.ID(), "standby", r.Standby, "protected", r.Protected, "err", why}
 	if len(f.peers.Staying()) == 0 {
-		f.log.Warn("match not migrated: no other node stays", attrs...)
+		f.log.Warn("match not migrated: no other node remains", attrs...)
 	} else {
-		f.log.Error("match given up: it could not be migrated before the stop", attrs...)
+		f.log.Error("match abandoned: it could not be migrated before shutdown", attrs...)
 	}
 	switch {
 	case r.Standby == "":
 	case r.Need == guard.NeedAnswer || r.Need == guard.NeedMajority: // cut off: the others continue it, or have given it up
-		h.Retire(loop.OverMoved, "this node is out of reach of the others")
+		h.Retire(loop.OverMoved, "the server lost contact with its cluster")
 	case !r.Protected: // its last tick would wait for an answer that does not come
-		h.Retire(loop.OverShutdown, "the node stops")
+		h.Retire(loop.OverShutdown, "the node is shutting down")
 	default:
 		h.MoveTo(f.peers.DirectURL(r.Standby))
-		h.Retire(loop.OverMoved, "its standby goes on")
+		h.Retire(loop.OverMoved, "the match continues on another server")
 	}
 }
 

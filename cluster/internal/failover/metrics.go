@@ -31,7 +31,7 @@ func (f *Failover) Count(c *admin.ClusterCounters) {
 func (f *Failover) Dump(match string) string {
 	g := f.get([]byte(match))
 	if g == nil {
-		return "no part"
+		return "no role"
 	}
 	return fmt.Sprintf("seeking %v, finished %v, running %v, source %v, standby %v, guard %+v", g.seeking, g.finished, g.running != nil, g.source != nil,
 		g.standby != nil, g.guard)

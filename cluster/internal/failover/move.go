@@ -15,11 +15,11 @@ const moveAhead = 4
 func (g *group) startMove(target string, done chan error) {
 	switch {
 	case g.running == nil || g.finished:
-		done <- errors.New("the match is not here")
+		done <- errors.New("the match is not on this node")
 	case g.move != nil:
-		done <- errors.New("the match is being moved already")
+		done <- errors.New("the match is already being migrated")
 	case !g.guard.Move(g.now(), target):
-		done <- errors.New("the match cannot be moved right now")
+		done <- errors.New("the match cannot be migrated right now")
 	default:
 		g.move = done
 	}
@@ -42,7 +42,7 @@ func (g *group) moveFailed(target string) {
 		g.moveDone(replica.ErrRefused)
 		return
 	}
-	g.moveDone(errors.New("the other node did not keep up"))
+	g.moveDone(errors.New("the target node did not catch up in time"))
 }
 
 // moveDone tells who waits what became of a move. If the match is still here, it goes on here.
@@ -60,7 +60,7 @@ func (g *group) moveDone(err error) {
 func (f *Failover) Move(ctx context.Context, h *host.Match, target string) error {
 	g := f.get([]byte(h.ID()))
 	if g == nil {
-		return errors.New("a lone node cannot move matches")
+		return errors.New("cannot migrate a match: there is no other node")
 	}
 	done := make(chan error, 1)
 	if !g.inbox.put(event{kind: eventMove, text: target, done: done}) {

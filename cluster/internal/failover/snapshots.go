@@ -26,12 +26,12 @@ func (f *Failover) Stream(from, kind string, c net.Conn) {
 	_ = c.SetDeadline(time.Now().Add(2 * transferTime)) // the sender has given up by then
 	b, err := replica.ReadSnapshot(c, 0)
 	if err != nil {
-		f.log.Warn("snapshot", "node", from, "err", err)
+		f.log.Warn("cannot receive snapshot", "node", from, "err", err)
 		return
 	}
 	snap, err := replica.ParseSnapshot(b)
 	if err != nil {
-		f.log.Warn("snapshot", "node", from, "err", err)
+		f.log.Warn("cannot receive snapshot", "node", from, "err", err)
 		return
 	}
 	if g := f.get([]byte(snap.Match)); g != nil && !g.inbox.put(event{kind: eventSnapshot, from: from, snap: snap}) {
@@ -49,7 +49,7 @@ func (f *Failover) sendSnapshot(g *group, peer string, snapshot []byte) {
 			err = f.transfer(peer, snapshot)
 		}
 		if err != nil {
-			f.log.Warn("snapshot not sent", "match", g.match, "node", peer, "err", err)
+			f.log.Warn("cannot send snapshot", "match", g.match, "node", peer, "err", err)
 			g.inbox.put(event{kind: eventSnapshotFailed, from: peer})
 		}
 	})

@@ -33,7 +33,7 @@ func (g *group) startFollowing(term uint32) {
 	g.copied.Store(true)
 	g.standby, err = replica.NewStandby(replica.StandbyConfig{Match: g.match, Game: g.f.host.Loading, Stats: &g.f.replicas})
 	if err != nil {
-		g.f.log.Error("standby", "match", g.match, "err", err)
+		g.f.log.Error("standby cannot replicate the match", "match", g.match, "err", err)
 	}
 }
 
@@ -88,10 +88,11 @@ func (g *group) logDivergence(err error) {
 	var diverged *loop.DivergedError
 	switch {
 	case errors.As(err, &diverged):
-		g.f.log.Warn("the rules gave another state on the standby: state differences from now on", "match", g.match, "err", err)
+		g.f.log.Warn("standby diverged: the game is not deterministic, replicating state diffs instead",
+			"match", g.match, "err", err)
 	case errors.Is(err, replica.ErrRules):
-		g.f.log.Error("standby", "match", g.match, "err", err)
+		g.f.log.Error("standby cannot replicate the match", "match", g.match, "err", err)
 	case errors.Is(err, replica.ErrGame), errors.Is(err, replica.ErrRefused): // usual while the nodes of a cluster are updated
-		g.f.log.Warn("standby", "match", g.match, "err", err)
+		g.f.log.Warn("standby cannot replicate the match", "match", g.match, "err", err)
 	}
 }

@@ -25,7 +25,8 @@ func (g *group) takeOver(a *guard.Action) {
 		if g.f.scheduler.Draining() {
 			level = slog.LevelInfo // all nodes stop: there is none to continue it
 		}
-		g.f.log.Log(context.Background(), level, "match not taken over", "match", g.match, "epoch", a.Record.Epoch, "err", err)
+		g.f.log.Log(context.Background(), level, "failover failed: cannot take over the match",
+			"match", g.match, "epoch", a.Record.Epoch, "err", err)
 		g.finished = true
 		g.inbox.put(event{kind: eventMatchOver})
 		g.f.router.Announce(directory.Record{Match: g.match, Epoch: a.Record.Epoch, Since: a.Record.Since, State: directory.Ended})
@@ -60,7 +61,8 @@ func (g *group) stepDown(a *guard.Action) {
 		h.Retire(loop.OverMoved, "over")
 		return
 	default:
-		g.f.log.Warn("another node owns a match of this one", "match", g.match, "epoch", a.Record.Epoch, "owner", a.Record.Owner)
+		g.f.log.Warn("match is now owned by another node: stepping down",
+			"match", g.match, "epoch", a.Record.Epoch, "owner", a.Record.Owner)
 	}
 	h.MoveTo(g.f.peers.DirectURL(a.Record.Owner))
 	h.Retire(loop.OverMoved, "moved")
@@ -68,16 +70,16 @@ func (g *group) stepDown(a *guard.Action) {
 
 // giveUp ends a match of which too many members are lost.
 func (g *group) giveUp() {
-	g.f.log.Error("match lost: two of the three nodes that decide about it are gone", "match", g.match)
+	g.f.log.Error("match lost: no quorum, two of its three nodes are gone", "match", g.match)
 	g.finished = true
 	g.idle.Store(true)
 	g.dropCopy()
 	switch {
 	case g.running == nil: // endOrphaned says that it is over
 	case g.f.peers.Isolated(): // most likely it is this node that is cut off, and the others go on
-		g.running.Retire(loop.OverMoved, "this node is out of reach of the others")
+		g.running.Retire(loop.OverMoved, "the server lost contact with its cluster")
 	default:
-		g.running.Retire(loop.OverFailed, "too many nodes were lost")
+		g.running.Retire(loop.OverFailed, "the match was lost: too many servers failed")
 	}
 }
 
@@ -124,7 +126,8 @@ func (f *Failover) endOrphaned() {
 			r.Epoch = max(r.Epoch, c.epoch)
 			g.inbox.put(event{kind: eventEndedElsewhere, tick: r.Epoch})
 		}
-		f.log.Warn("a match of this node is lost", "match", r.Match, "epoch", r.Epoch)
+		f.log.Warn("match lost: this node is listed as its owner but no longer runs it",
+			"match", r.Match, "epoch", r.Epoch)
 		r.State, r.Standby, r.Witness = directory.Ended, "", ""
 		f.router.Announce(r)
 	}
@@ -150,7 +153,7 @@ func (f *Failover) ownerVanished(c *handedOver) bool {
 // continueMatch makes a running match of the copy.
 func (g *group) continueMatch(r guard.Record) (*host.Match, error) {
 	if g.standby == nil {
-		return nil, errors.New("no copy")
+		return nil, errors.New("this node has no replica of the match")
 	}
 	was := g.standby.Version()
 	core, over, err := g.standby.Promote()
@@ -171,7 +174,8 @@ func (g *group) continueMatch(r guard.Record) (*host.Match, error) {
 		return nil, err
 	}
 	if was != def.Version {
-		g.f.log.Info("match goes on under other rules", "match", g.match, "game", def.Name, "version", def.Version, "was", was)
+		g.f.log.Info("match continues with another version of the game",
+			"match", g.match, "game", def.Name, "version", def.Version, "was", was)
 	}
 	g.source.Bind(h.Snapshot)
 	return h, nil
@@ -200,11 +204,12 @@ func (f *Failover) Lost(r directory.Record) {
 		g.inbox.put(event{kind: eventEndedElsewhere, tick: epoch}) // its guard has the match stopped, unless it went on
 		return
 	}
-	f.log.Warn("a match of this node is not its own any more", "match", r.Match, "epoch", r.Epoch, "owner", r.Owner, "state", r.State)
+	f.log.Warn("ownership of a match lost: stopping the local copy",
+		"match", r.Match, "epoch", r.Epoch, "owner", r.Owner, "state", r.State)
 	if r.Live() {
 		h.MoveTo(f.peers.DirectURL(r.Owner))
 		h.Retire(loop.OverMoved, "moved")
 		return
 	}
-	h.Retire(loop.OverMoved, "declared lost while this node was not heard of")
+	h.Retire(loop.OverMoved, "the match was declared lost while this server was unreachable")
 }

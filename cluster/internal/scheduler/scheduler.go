@@ -107,7 +107,7 @@ func (s *Scheduler) Stayers(ctx context.Context) map[string]bool {
 // match is about to come. unfit are candidates that cannot load the match.
 func (s *Scheduler) Target(ctx context.Context, m *host.Match, candidates []string) (node string, unfit []string, err error) {
 	if len(candidates) == 0 {
-		return "", nil, errors.New("no node that stays is reachable")
+		return "", nil, errors.New("no reachable node accepts matches")
 	}
 	nodes := slices.DeleteFunc(s.nodes(), func(x place.Node) bool { return !slices.Contains(candidates, x.ID) })
 	ranked, err := place.Candidates(nodes, m.ID(), "")
@@ -116,7 +116,7 @@ func (s *Scheduler) Target(ctx context.Context, m *host.Match, candidates []stri
 	}
 	node, unfit, err = s.reserve(ctx, roomRequest{Match: m.ID(), Seats: m.Header().Seats, Move: true, Rules: RulesOf(m)}, ranked)
 	if err == nil && !s.Expect(m.ID(), node) {
-		err = fmt.Errorf("node %s drains or does not answer", node)
+		err = fmt.Errorf("node %s is draining or unreachable", node)
 	}
 	return node, unfit, err
 }

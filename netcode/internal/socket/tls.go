@@ -8,7 +8,7 @@ import (
 // errNothing says that nothing more has come. crypto/tls goes on after a temporary error as if nothing had been asked.
 type errNothing struct{}
 
-func (errNothing) Error() string   { return "netcode: nothing has come" }
+func (errNothing) Error() string   { return "netcode: no data available" }
 func (errNothing) Timeout() bool   { return false }
 func (errNothing) Temporary() bool { return true }
 

@@ -92,7 +92,7 @@ test('a kind that does not exist is an error in new calls, and one warning in ea
   assert.deepEqual(g.client.rows(wrong), []);
   g.let();
   await new Promise((done) => setImmediate(done));
-  const text = 'the match has no rows of kind shpi, but of ship, card, line';
+  const text = 'the match has no rows of kind shpi; its kinds are ship, card, line';
   assert.deepEqual(errors, [text]);
   for (const f of [() => g.client.rows(wrong), () => g.client.onChange(wrong, () => {})]) assert.throws(f, { message: text });
   const warn = t.mock.method(console, 'warn', () => {});

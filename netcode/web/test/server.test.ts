@@ -158,8 +158,10 @@ test('errors name their cause', async (t) => {
       { message: 'all matches are full', status: 503, type: 'full', retryMs: 1000 }],
     [async () => new Response('pages of x may not connect', { status: 403, headers: { 'Content-Type': 'text/plain; charset=utf-8' } }),
       { message: 'pages of x may not connect', status: 403, type: '', retryMs: 0 }],
-    [async () => new Response('<html>', { status: 404 }), { message: 'one has no match server at this address (HTTP 404)', status: 404 }],
-    [async () => { throw new TypeError('fetch failed'); }, { message: 'one does not answer', status: 0, retryMs: 1000 }],
+    [async () => new Response('<html>', { status: 404 }),
+      { message: 'one has no Overtime server at this URL (HTTP 404)', status: 404 }],
+    [async () => { throw new TypeError('fetch failed'); },
+      { message: 'one is not responding', status: 0, retryMs: 1000 }],
   ];
   for (const [answer, want] of answers) {
     t.mock.method(globalThis, 'fetch', answer);
@@ -188,7 +190,7 @@ test('a server that says nothing is given up, and so is a call that the page no 
   const silent = (_: string, init?: RequestInit) =>
     new Promise<Response>((_, failed) => init!.signal!.addEventListener('abort', () => failed(init!.signal!.reason)));
   const server = new Server('http://one/', { players: memory(), seats: memory(), fetch: silent });
-  const late = assert.rejects(server.quickplay(), { name: 'ServerError', message: 'one does not answer' });
+  const late = assert.rejects(server.quickplay(), { name: 'ServerError', message: 'one is not responding' });
   t.mock.timers.tick(10_000);
   await late;
   const page = new AbortController();

@@ -75,7 +75,7 @@ test('says what the server says, and when it tries again', (t) => {
 test('what cannot succeed ends at once', async (t) => {
   const cases: [Partial<ConstructorParameters<typeof Rig>[1]>, RegExp][] = [
     [{ url: '' }, /address of the match is missing/],
-    [{ url: 'play.example.com/v1/play' }, /is no address like/],
+    [{ url: 'play.example.com/v1/play' }, /is not a URL like/],
     [{ socket: () => { throw new Error('insecure'); } }, /insecure/],
   ];
   for (const [o, text] of cases) {
@@ -92,9 +92,10 @@ test('asks over HTTP why no socket opens', async (t) => {
   const problem = 'application/problem+json';
   const cases: [() => Promise<Response>, RegExp][] = [
     [answer(403, '{"detail":"pages of x are not allowed"}', problem), /^ended: pages of x are not allowed \(403\), stop$/],
-    [answer(404, '<html>', 'text/html'), /^ended: one has no match server at this address \(HTTP 404\) \(404\), stop$/],
-    [answer(404, '{"detail":"unknown match"}', problem), /^connecting: one answers, but no WebSocket gets through to it, connect$/],
-    [async () => { throw new TypeError('failed'); }, /^connecting: one does not answer, connect$/],
+    [answer(404, '<html>', 'text/html'), /^ended: one has no Overtime server at this URL \(HTTP 404\) \(404\), stop$/],
+    [answer(404, '{"detail":"unknown match"}', problem),
+      /^connecting: one is reachable, but WebSockets are blocked, connect$/],
+    [async () => { throw new TypeError('failed'); }, /^connecting: one is not responding, connect$/],
   ];
   for (const [fetch, text] of cases) {
     const r = new Rig(t, { fetch });
@@ -109,10 +110,10 @@ test('asks over HTTP why no socket opens', async (t) => {
 test('silence shows within 2 s: before the welcome, and in a match', (t) => {
   const r = new Rig(t);
   r.pass(1600);
-  assert.equal(lastOf(r), 'connecting: one has not answered yet, connect');
+  assert.equal(lastOf(r), 'connecting: one has not responded yet, connect');
   r.join();
   r.pass(1500);
-  assert.equal(lastOf(r), 'playing: one does not answer, connect');
+  assert.equal(lastOf(r), 'playing: one is not responding, connect');
 });
 
 test('who was away for too long is let in anew with the player token, or told to join anew', (t) => {
@@ -137,7 +138,7 @@ test('who was away for too long is let in anew with the player token, or told to
     r.socket.open();
     r.socket.lose(code, reason);
   }
-  assert.match(lastOf(r)!, /^ended: your place in the match is gone.* \(4001\), join$/);
+  assert.match(lastOf(r)!, /^ended: your seat is gone.* \(4001\), join$/);
   assert.equal(r.log[r.log.length - 1], 'lobby:4001');
 });
 

@@ -115,7 +115,7 @@ namespace Overtime
             if (active != link) return;
             double patience = Math.Max(HasStandby ? SilenceWithStandby : SilenceAlone, 3 * frameInterval);
             if (closed) Lose("");
-            else if (now - heardAt > patience) Lose("the server does not answer");
+            else if (now - heardAt > patience) Lose("the server is not responding");
             else if (HasStandby && now - frameAt > patience + NoFramesWithStandby) Lose("the server sends no state");
         }
 
@@ -232,7 +232,7 @@ namespace Overtime
                     else Fail(link, "the node no longer owns the match");
                     return;
                 }
-                if (state == SocketState.Closed || now > link.Due) Fail(link, "the server does not answer");
+                if (state == SocketState.Closed || now > link.Due) Fail(link, "the server is not responding");
             }
             catch (InvalidDataException e)
             {

@@ -69,7 +69,7 @@ namespace Overtime
         public async Task<JsonObject> SendAsync(string method, string path, string? body = null, string token = "")
         {
             (int status, string content) = await Http.SendAsync(method, new Uri(address, path), body, token);
-            if (status == 0) throw new ServerException($"{address.Authority} does not answer: {content}", 0, "");
+            if (status == 0) throw new ServerException($"{address.Authority} is not responding: {content}", 0, "");
             JsonObject answer;
             try
             {
@@ -82,7 +82,7 @@ namespace Overtime
             if (status is >= 200 and < 300) return answer;
             string detail = answer.Text("detail"), type = answer.Text("type");
             throw new ServerException(
-                detail.Length > 0 ? detail : $"{address.Authority} answers with HTTP {status}",
+                detail.Length > 0 ? detail : $"{address.Authority} responded with HTTP {status}",
                 status, type[(type.LastIndexOf(':') + 1)..]);
         }
 

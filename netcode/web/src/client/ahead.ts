@@ -87,7 +87,7 @@ export async function load(c: Playing, message: Table): Promise<void> {
     const rules = await start(hash, message.data(1)?.slice() ?? new Uint8Array(), c.connection.url, welcome, player);
     if (all.loading === key) all.foresight = rules;
   } catch (err) {
-    console.warn('overtime: nothing is played ahead of the server:', err);
+    console.warn('overtime: client-side prediction is off:', err);
   }
 }
 
@@ -112,7 +112,7 @@ async function start(hash: string, settings: Uint8Array, server: string, w: Welc
       for (let i = 0; i < n; i++) {
         const at = memory().getUint32(parts + 8 * i, true);
         const length = memory().getUint32(parts + 8 * i + 4, true);
-        if (said === '') queueMicrotask(() => (console.warn(`overtime: the rules say: ${said}`), (said = '')));
+        if (said === '') queueMicrotask(() => (console.warn(`overtime: prediction module: ${said}`), (said = '')));
         said += new TextDecoder().decode(new Uint8Array(x.memory.buffer, at, length));
         all += length;
       }
@@ -120,31 +120,33 @@ async function start(hash: string, settings: Uint8Array, server: string, w: Welc
       return 0;
     },
     proc_exit: (code: number) => {
-      throw new Error(`the rules ended with ${code}`);
+      throw new Error(`the prediction module exited with code ${code}`);
     },
   };
   const imports: WebAssembly.ModuleImports = {};
   for (const i of WebAssembly.Module.imports(module)) imports[i.name] = (system[i.name] ?? (() => EBADF)) as WebAssembly.ImportValue;
   x = (await WebAssembly.instantiate(module, { wasi_snapshot_preview1: imports })).exports as unknown as Exports;
   x._initialize();
-  if (x.version?.() !== VERSION) throw new Error('the rules are of another version than the server: make them anew with overtime page');
+  if (x.version?.() !== VERSION) {
+    throw new Error('the prediction module and the server differ in version: rebuild it with overtime page');
+  }
   const own = w.kinds.filter((k) => !k.name.startsWith('overtime.'));
   const words = new Words(x, 5 + 2 * own.length + (map.length + settings.length) / 4 + 2);
   words.put(w.hz, w.seats, own.length);
   for (const k of own) words.put(k.fields.length, k.linear.length);
   words.bytes(map);
   words.bytes(settings);
-  if (x.setup() !== 0) throw new Error('the rules do not take this match');
+  if (x.setup() !== 0) throw new Error('the prediction module rejected this match');
   return new Ahead(x, w, player, own.length);
 }
 
 async function bytes(r: Response): Promise<Uint8Array> {
-  if (!r.ok) throw new Error(`the map cannot be fetched: ${r.status}`);
+  if (!r.ok) throw new Error(`cannot fetch the map: HTTP ${r.status}`);
   return new Uint8Array(await r.arrayBuffer());
 }
 
 async function compile(r: Response): Promise<WebAssembly.Module> {
-  if (!r.ok) throw new Error(`the rules cannot be fetched: ${r.status}`);
+  if (!r.ok) throw new Error(`cannot fetch the prediction module: HTTP ${r.status}`);
   return typeof WebAssembly.compileStreaming === 'function' ? WebAssembly.compileStreaming(r) : WebAssembly.compile(await r.arrayBuffer());
 }
 

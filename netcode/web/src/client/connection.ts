@@ -109,7 +109,7 @@ export class Connection {
       heard: () => this.heardAgain(),
       blind: () => {
         if (this.elsewhere) this.cut('no frames');
-        else events.trouble(trouble('the match stands still on the server', 0, 'wait'));
+        else events.trouble(trouble('the match has stalled on the server', 0, 'wait'));
       },
     });
     this.url = String(o.url ?? '').replace(/^http/, 'ws');
@@ -140,7 +140,9 @@ export class Connection {
       this.begin();
       return;
     }
-    const text = url === '' ? 'the address of the match is missing' : `${url.slice(0, 100)} is no address like wss://play.example.com/v1/play`;
+    const text = url === ''
+      ? 'the address of the match is missing'
+      : `${url.slice(0, 100)} is not a URL like wss://play.example.com/v1/play`;
     queueMicrotask(() => this.finish(0, 'stop', text));
   }
 
@@ -216,7 +218,7 @@ export class Connection {
     const trips = TRIPS * this.watchdog.tripMs;
     const limit = targets.length > 1 ? Math.max(RACE_MS, trips) * 2 ** this.slow : Math.max(WELCOME_MS, 2 * trips);
     this.rounds++;
-    this.tellLater(() => deviceOffline() ?? `${host(targets[0]!.url)} has not answered yet`, TELL_MS);
+    this.tellLater(() => deviceOffline() ?? `${host(targets[0]!.url)} has not responded yet`, TELL_MS);
     const race: Race = new Race(targets, Math.min(MAX_RACE_MS, limit), {
       ...this.events,
       make: (url) => this.make(this.plain.address(url)),
@@ -241,7 +243,9 @@ export class Connection {
 
   private make(url: string): SocketLike {
     if (this.o.socket) return this.o.socket(url, SUBPROTOCOL);
-    if (typeof WebSocket !== 'function') throw new Error('no WebSocket here: pass one as the option socket, in Node 20 that of ws');
+    if (typeof WebSocket !== 'function') {
+      throw new Error('WebSocket is not defined: set the socket option (in Node 20, use the ws package)');
+    }
     return this.plain.dial(url, SUBPROTOCOL);
   }
 
@@ -304,7 +308,9 @@ export class Connection {
     } catch (err) {
       if (err instanceof Error) text = err.message;
     }
-    if (this.everIn && code === TOKEN) text = 'your place in the match is gone: you were away for too long, or the server was restarted'; // it refuses its own token
+    if (this.everIn && code === TOKEN) { // it refuses its own token
+      text = 'your seat is gone: you were disconnected for too long, or the server was restarted';
+    }
     this.finish(code, this.everIn && token ? 'lobby' : actionFor(code), text);
   }
 
@@ -321,7 +327,7 @@ export class Connection {
     if (this.over || this.race || this.active) return;
     const refused = status === 403 || (status >= 400 && status < 500 && status !== 429 && text === '');
     if (refused) this.finish(status, 'stop', text || nobody(host(url), status));
-    else this.again({ code: 0, text: there ? `${host(url)} answers, but no WebSocket gets through to it` : '' });
+    else this.again({ code: 0, text: there ? `${host(url)} is reachable, but WebSockets are blocked` : '' });
   }
 
   private tellLater(text: () => string, ms: number): void {
@@ -330,7 +336,7 @@ export class Connection {
   }
 
   private silence(): string {
-    return deviceOffline() ?? `${host(this.url)} does not answer`;
+    return deviceOffline() ?? `${host(this.url)} is not responding`;
   }
 
   /** Whether it is true that nobody knows the match: all who may have said so, or time has passed. */

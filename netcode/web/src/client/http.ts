@@ -77,8 +77,8 @@ async function send(fetcher: Fetch, url: URL, { method, body, token, signal }: C
   } catch (err) {
     if (signal?.aborted) throw err;
     const page = typeof location === 'object' ? location.origin : url.origin;
-    const hint = page === url.origin ? '' : `, or does not let pages of ${page} in (its flag --origins)`;
-    throw new ServerError(`${url.host} does not answer${hint}`, 0, '', 1000);
+    const hint = page === url.origin ? '' : `, or does not allow the origin ${page} (see --origins)`;
+    throw new ServerError(`${url.host} is not responding${hint}`, 0, '', 1000);
   } finally {
     clearTimeout(late);
   }

@@ -193,7 +193,7 @@ export class MarkedSocket implements SocketLike {
     } catch {
       this.ws.onmessage = this.ws.onclose = null;
       this.ws.close();
-      this.onclose?.({ code: 1006, reason: 'a message that cannot be inflated' } as never);
+      this.onclose?.({ code: 1006, reason: 'cannot decompress a message' } as never);
       return undefined;
     }
   }

@@ -79,7 +79,7 @@ export class Samples extends Unanswered<SampleData> {
 export class Commands extends Unanswered<Uint8Array> {
   /** Adds a command and returns its number, or 0 when too many are unanswered. Throws when it is too long. */
   add(data: Uint8Array): number {
-    if (data.length > MAX_COMMAND) throw new RangeError(`a command has at most ${MAX_COMMAND} bytes`);
+    if (data.length > MAX_COMMAND) throw new RangeError(`command too long: the maximum is ${MAX_COMMAND} bytes`);
     if (this.pending.length >= MAX_PENDING_COMMANDS) return 0;
     if (this.pending.reduce((sum, c) => sum + c.length, data.length) > MAX_PENDING_BYTES) return 0;
     this.pending.push(data.slice());

@@ -59,4 +59,5 @@ export async function problem(r: Response): Promise<{ text: string; type: string
   }
 }
 
-export const nobody = (host: string, status: number): string => `${host} has no match server at this address (HTTP ${status})`;
+export const nobody = (host: string, status: number): string =>
+  `${host} has no Overtime server at this URL (HTTP ${status})`;

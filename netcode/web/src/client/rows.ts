@@ -25,7 +25,9 @@ export class GameRows {
 
   /** Throws for a kind that the match does not have. */
   check(kind: string): void {
-    if (this.kinds?.includes(kind) === false) throw new Error(`the match has no rows of kind ${kind}, but of ${this.kinds.join(', ')}`);
+    if (this.kinds?.includes(kind) === false) {
+      throw new Error(`the match has no rows of kind ${kind}; its kinds are ${this.kinds.join(', ')}`);
+    }
   }
 
   /** Says so in the console instead, once. */

@@ -54,6 +54,12 @@ export function afterEnd(code: number, action: Action): Next {
 /** Tells a developer, unless all is well. */
 export function warn({ text, code, next, inMs }: Status): void {
   if (text === '' || code === 1000) return;
-  const then = { play: '', wait: 'waits', connect: `connects again${inMs > 0 ? ` in ${(inMs / 1000).toFixed(1)} s` : ''}`, join: 'join anew to play on', stop: 'does not try again' };
+  const then = {
+    play: '',
+    wait: 'waiting',
+    connect: `reconnecting${inMs > 0 ? ` in ${(inMs / 1000).toFixed(1)} s` : ''}`,
+    join: 'join again to continue',
+    stop: 'not reconnecting',
+  };
   console.warn(`overtime: ${text}${code ? ` (${code})` : ''}; ${then[next]}`);
 }

@@ -136,7 +136,7 @@ func _poll_active(socket: Socket) -> void:
 	if socket.is_closed():
 		_lose("")
 	elif _now - _heard_at > patience:
-		_lose("the server does not answer")
+		_lose("the server is not responding")
 	elif has_standby and _now - _frame_at > patience + NO_FRAMES_WITH_STANDBY:
 		_lose("the server sends no state")
 

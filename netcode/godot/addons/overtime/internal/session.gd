@@ -97,7 +97,7 @@ func send(method: HTTPClient.Method, path: String, json := "", bearer := "") -> 
 	else:
 		request.queue_free()
 	if result[0] != HTTPRequest.RESULT_SUCCESS:
-		return Answer.new(OvertimeError.new("%s does not answer: %s" % [url, FAILURES.get(result[0], "no connection")]))
+		return Answer.new(OvertimeError.new("%s is not responding: %s" % [url, FAILURES.get(result[0], "no connection")]))
 	var status: int = result[1]
 	var content: PackedByteArray = result[3]
 	return _parse(status, content.get_string_from_utf8())
@@ -112,7 +112,7 @@ func _parse(status: int, content: String) -> Answer:
 	var answer := Answer.new(json.data)
 	if status < HTTPClient.RESPONSE_MULTIPLE_CHOICES:
 		return answer
-	var text := answer.text("detail") if answer.text("detail") else "%s answers with HTTP %d" % [url, status]
+	var text := answer.text("detail") if answer.text("detail") else "%s responded with HTTP %d" % [url, status]
 	return Answer.new(OvertimeError.new(text, status, answer.text("type").trim_prefix("urn:overtime:problem:")))
 
 

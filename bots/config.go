@@ -24,6 +24,8 @@ type Config struct {
 	Matches, Players int
 	// Duration is how long to count.
 	Duration time.Duration
+	// Warmup is how long the bots play between the last join and the counting.
+	Warmup time.Duration
 	// Game is the name of the game, Games the games that the bots know, by name.
 	Game  string
 	Games map[string]game.Def

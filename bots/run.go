@@ -92,6 +92,7 @@ func Run(ctx context.Context, cfg Config) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
+	sleep(ctx, r.cfg.Warmup)
 	rep := r.count(ctx)
 	if err := ctx.Err(); err != nil {
 		return Report{}, err
@@ -105,6 +106,14 @@ func Run(ctx context.Context, cfg Config) (Report, error) {
 	}
 	r.finish(&rep)
 	return rep, nil
+}
+
+// sleep returns after d, or when ctx ends.
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
 }
 
 func newRun(cfg Config) (*run, error) {

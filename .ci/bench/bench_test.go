@@ -1,0 +1,165 @@
+//go:build linux
+
+package main
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func names(rows []row) (all []string) {
+	for _, r := range rows {
+		all = append(all, r.name)
+	}
+	return all
+}
+
+func mustSelect(t *testing.T, o options) []row {
+	t.Helper()
+	rows, err := selectRows(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rows
+}
+
+// copyPages returns a folder with the repository's pages.
+func copyPages(t *testing.T) string {
+	t.Helper()
+	root := t.TempDir()
+	for _, name := range []string{benchmarksPage, readmePage} {
+		text, err := os.ReadFile(filepath.Join("../..", name))
+		to := filepath.Join(root, name)
+		if err = errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, text, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return root
+}
+
+func readPage(t *testing.T, root, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(root, name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestSelectRows(t *testing.T) {
+	for rows, want := range map[string]string{
+		"idle":                      "idle/1 idle/3",
+		"arena/75x2, idle/3,idle/3": "arena/75x2/1 floor/75x2 arena/75x2/3 idle/3",
+		"state/10kB/json":           "state/10kB/json/1 state/10kB/json/3",
+		"arena/6x64/2":              "arena/6x64/2 floor/6x64",
+	} {
+		if got := strings.Join(names(mustSelect(t, options{rows: rows})), " "); got != want {
+			t.Errorf("%s selects %s, want %s", rows, got, want)
+		}
+	}
+	if _, err := selectRows(options{rows: "arena/0x2/1"}); err == nil || !strings.Contains(err.Error(), "arena/30x16/3") {
+		t.Errorf("an unknown row: %v", err)
+	}
+}
+
+func TestSaturatedBotsRefuseARow(t *testing.T) {
+	rows := mustSelect(t, options{rows: "arena/30x16/1,arena/30x16/3"})
+	s, calls := &side{results: results{}}, map[string]int{}
+	measure := func(r row, _ *side) (sample, error) {
+		calls[r.name]++
+		switch n := calls[r.name]; {
+		case r.name == "arena/30x16/1" && n > 1: // after one good round
+			return sample{"bots": 0.97, "cpu": 111, "cores": 0.11}, nil
+		case r.name == "arena/30x16/3" && n == 2: // a single disturbance
+			return sample{"bots": 0.9, "cpu": 1}, nil
+		}
+		return sample{"bots": 0.89, "cpu": 700 + float64(calls[r.name]), "cores": 0.33}, nil
+	}
+	if err := measureAll(t.Context(), rows, []*side{s}, 3, measure, io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.results["arena/30x16/1"].failure(); !errors.Is(err, errSaturated) {
+		t.Errorf("the saturated row has the error %v", err)
+	}
+	if got := s.results["arena/30x16/3"].values("cpu"); !slices.Equal(got, []float64{701, 703, 704}) {
+		t.Errorf("the disturbed row has %v", got)
+	}
+	root := copyPages(t)
+	if err := fillPages(root, sections("today", "", s.results)); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string][]string{
+		readPage(t, root, benchmarksPage): {
+			"| 30 × 16 | 1 | refused: the bots were saturated | - | - | - | - | - | - |",
+			"| 30 × 16 | 3 | 703 | 701 to 704 | 1.00 | 33% |",
+		},
+		readPage(t, root, readmePage): {"on one node | refused: the bots were saturated |", "nodes | 33% of a core |"},
+		summary(rows, s.results):      {"| arena/30x16/1 | refused: the bots were saturated | - | - |  |"},
+	} {
+		for _, line := range want {
+			if !strings.Contains(text, line) {
+				t.Errorf("no %q in\n%s", line, text)
+			}
+		}
+	}
+}
+
+func TestComparisonAlternatesAndDividesMedians(t *testing.T) {
+	current, base := &side{name: "current", results: results{}}, &side{name: "base", results: results{}}
+	cpu := map[string][]float64{"current": {300, 900, 200}, "base": {500, 400, 600}}
+	var order []string
+	measure := func(_ row, s *side) (sample, error) {
+		order = append(order, s.name)
+		return sample{"cpu": cpu[s.name][len(s.results["idle/3"].samples)]}, nil
+	}
+	rows := mustSelect(t, options{rows: "idle/3,failover", base: "other"})
+	if err := measureAll(t.Context(), rows, []*side{current, base}, 3, measure, io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Join(order, " "); got != "current base base current current base" {
+		t.Errorf("the order was %s", got)
+	}
+	if got := comparison(rows, current.results, base.results); !strings.Contains(got, "| idle/3 | 0.60 | 500 | 400 to 600 | 300 |") {
+		t.Error(got)
+	}
+}
+
+func TestPagesKeepTheirText(t *testing.T) {
+	root := copyPages(t)
+	before := generated.ReplaceAllString(readPage(t, root, benchmarksPage), "")
+	const loss = "# a comment\nclient\trtt\tloss\tburst\tkbit\tminutes\tage99\tfreezes\ngo\t100\t2\t0\t64\t2.0\t98\t0.5\n"
+	if err := fillPages(root, sections("today", loss, results{})); err != nil {
+		t.Fatal(err)
+	}
+	after := readPage(t, root, benchmarksPage)
+	if generated.ReplaceAllString(after, "") != before || !strings.Contains(after, "| go | 100 | 2 | 0 | 64 | 98 | 0.5 |") {
+		t.Error(after)
+	}
+}
+
+// TestRun builds the subject and measures real nodes, too briefly for the figures to mean anything.
+func TestRun(t *testing.T) {
+	if testing.Short() || runtime.NumCPU() < 2 {
+		t.Skip("it takes a while, and needs two cores")
+	}
+	l := &lab{options: options{root: "../..", window: 500 * time.Millisecond}, dir: t.TempDir()}
+	l.root, _ = filepath.Abs(l.root)
+	rows := mustSelect(t, options{rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1"})
+	sides, err := l.prepare(t.Context(), rows)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range rows {
+		got, err := r.measure(t.Context(), l, sides[0])
+		if err != nil || got["cpu"] <= 0 || got["bots"] <= 0 || got["frames"] <= 0 && got["bots"] < saturated {
+			t.Errorf("%s: %v, %v", r.name, got, err)
+		}
+	}
+}

@@ -1,0 +1,93 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// This file has the rows whose figures come from other commands of the repository.
+
+// failover returns the measurement of overtime demo with a fault. The demo fails if anything is lost.
+func failover(fault string) func(context.Context, *lab, *side) (sample, error) {
+	return func(ctx context.Context, l *lab, _ *side) (sample, error) {
+		out, err := output(ctx, l.dir, nil, l.path("overtime"), "demo", "--json", "--fault", fault)
+		if err != nil {
+			return nil, err
+		}
+		var report struct {
+			Affected float64                    `json:"affected_players"`
+			Gap      struct{ P50, Max float64 } `json:"gap_ms"`
+		}
+		err = json.Unmarshal([]byte(out), &report)
+		return sample{"affected": report.Affected, "p50": report.Gap.P50, "max": report.Gap.Max}, err
+	}
+}
+
+// goTest is a Go test or benchmark that prints figures.
+type goTest struct {
+	pkg     string
+	flags   string
+	figures map[string]string // by name: a regular expression whose group is the figure
+}
+
+var goTests = map[string]goTest{
+	"micro/tick": {"netcode", "-test.run=^$ -test.bench=^BenchmarkMatch$ -test.benchmem", map[string]string{
+		"ns": `([\d.]+) ns/op`, "allocs": `(\d+) allocs/op`,
+	}},
+	"micro/connection": {"netcode", "-test.v -test.run=^TestIdleConnections$ -idle=4000", map[string]string{
+		"kib": `resident ([\d.]+) KiB`,
+	}},
+	"micro/interest": {"netcode", "-test.v -test.run=^TestNearIsCheap$", map[string]string{
+		"bytes": `(\d+) B a second and player`,
+	}},
+	"micro/hits": {"netcode", "-test.v -test.run=^TestShotsHitWhatWasSeen$", map[string]string{
+		"100": `100 ms, with a past true: (\d+)`, "150": `150 ms, with a past true: (\d+)`,
+		"250": `250 ms, with a past true: (\d+)`, "off": `100 ms, with a past false: (\d+)`,
+	}},
+	"micro/structs": {"game/structs", "-test.run=^$ -test.bench=^Benchmark(Tick|Wire)$ -test.benchtime=3000x",
+		structsFigures()},
+}
+
+// structsFigures have names such as tag/rows/ns and sketch/structs/bytes.
+func structsFigures() map[string]string {
+	figures := map[string]string{}
+	for _, way := range []string{"tag/rows", "tag/structs", "sketch/rows", "sketch/structs"} {
+		figures[way+"/ns"] = `BenchmarkTick/` + way + `\S*\s+\d+\s+([\d.]+) ns/op`
+		figures[way+"/bytes"] = `BenchmarkWire/` + way + `\S*\s+\d+\s+([\d.]+) bytes/frame`
+	}
+	return figures
+}
+
+func (t goTest) binary(l *lab) string { return l.path(path.Base(t.pkg) + ".test") }
+
+func (t goTest) measure(ctx context.Context, l *lab, _ *side) (sample, error) {
+	out, err := output(ctx, filepath.Join(l.root, t.pkg), nil, append([]string{t.binary(l)}, strings.Fields(t.flags)...)...)
+	if err != nil {
+		return nil, err
+	}
+	got := sample{}
+	for name, pattern := range t.figures {
+		m := regexp.MustCompile(pattern).FindStringSubmatch(out)
+		if m == nil {
+			return nil, fmt.Errorf("the output does not match %q:\n%s", pattern, out)
+		}
+		if got[name], err = strconv.ParseFloat(m[1], 64); err != nil {
+			return nil, err
+		}
+	}
+	return got, nil
+}
+
+// packetLoss runs make loss, and keeps its table.
+func packetLoss(ctx context.Context, l *lab, _ *side) (_ sample, err error) {
+	l.lossTable, err = output(ctx, l.root, nil, filepath.Join(l.root, ".ci/loss/run"))
+	return sample{}, err
+}

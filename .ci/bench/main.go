@@ -1,0 +1,95 @@
+//go:build linux
+
+// Bench measures Overtime and fills the tables of bots/BENCHMARKS.md and README.md. That page describes the method and
+// the settings. Run it with make benchmarks.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+	"time"
+)
+
+// options are the settings of a run.
+type options struct {
+	root           string // of the checkout
+	rows, base     string
+	rounds         int
+	warmup, window time.Duration
+	loss           bool
+}
+
+func main() {
+	var o options
+	flag.StringVar(&o.root, "root", "..", "the checkout to measure")
+	flag.StringVar(&o.rows, "rows", "", "comma-separated rows or groups to measure; the pages are then left alone")
+	flag.StringVar(&o.base, "base", "", "a commit or the folder of a checkout to compare with")
+	flag.IntVar(&o.rounds, "rounds", 3, "how often to measure each row")
+	flag.DurationVar(&o.warmup, "warmup", 1500*time.Millisecond, "time from the last join to the measurement")
+	flag.DurationVar(&o.window, "window", 3*time.Second, "length of one measurement")
+	flag.BoolVar(&o.loss, "loss", false, "also measure packet loss, which needs root")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := run(ctx, o, os.Stdout, os.Stderr); err != nil {
+		fmt.Fprintln(os.Stderr, "bench:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, o options, out, progress io.Writer) error {
+	if o.rounds < 1 || o.window <= 0 {
+		return fmt.Errorf("rounds (%d) and window (%v) must be above 0", o.rounds, o.window)
+	}
+	rows, err := selectRows(o)
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "overtime-bench-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	if o.root, err = filepath.Abs(o.root); err != nil {
+		return err
+	}
+	l := &lab{options: o, dir: dir}
+	fmt.Fprintln(progress, "building")
+	sides, err := l.prepare(ctx, rows)
+	if err != nil {
+		return err
+	}
+	about := l.describe(ctx)
+	measure := func(r row, s *side) (sample, error) { return r.measure(ctx, l, s) }
+	if err := measureAll(ctx, rows, sides, o.rounds, measure, progress); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "\n%s\n\n", about)
+	if o.base != "" {
+		fmt.Fprint(out, comparison(rows, sides[0].results, sides[1].results))
+	} else {
+		fmt.Fprint(out, summary(rows, sides[0].results))
+	}
+	if o.base == "" && o.rows == "" {
+		if err := fillPages(o.root, sections(about, l.lossTable, sides[0].results)); err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "\nwrote %s and %s\n", benchmarksPage, readmePage)
+	}
+	var missing []error
+	for _, s := range sides {
+		for _, r := range rows {
+			if err := s.results[r.name].failure(); err != nil {
+				missing = append(missing, fmt.Errorf("%s (%s) is not reported: %w", r.name, s.name, err))
+			}
+		}
+	}
+	return errors.Join(missing...)
+}

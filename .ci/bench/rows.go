@@ -1,0 +1,128 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// row is one line of a table.
+type row struct {
+	name     string
+	measure  func(ctx context.Context, l *lab, s *side) (sample, error)
+	once     bool // it is measured in the first round only
+	compared bool // it is also measured on the base
+	workload      // of rows that load a server
+	test     goTest
+}
+
+// standardRows are what the page shows, besides the baselines that the arena's rows bring along.
+var standardRows = []string{
+	"arena/30x16/1", "arena/30x16/3", "arena/30x16/tls", "arena/75x2/1", "arena/75x2/3", "arena/150x2/1",
+	"arena/1x1000/1",
+	"state/1kB/json/1", "state/1kB/json/3", "state/1kB/binary/1", "state/1kB/binary/3",
+	"state/10kB/json/1", "state/10kB/json/3", "state/10kB/binary/1", "state/10kB/binary/3",
+	"state/100kB/json/1", "state/100kB/json/3", "state/100kB/binary/1", "state/100kB/binary/3",
+	"idle/1", "idle/3",
+	"failover/kill", "failover/stop", "matchmaking/3",
+	"micro/tick", "micro/connection", "micro/interest", "micro/hits", "micro/structs",
+}
+
+// keyRows are compared with a base by default: those where the fixed cost of a match matters most.
+const keyRows = "arena/75x2/3,arena/30x16/3,arena/75x2/1,arena/150x2/1,state/100kB/binary/3,idle/3"
+
+var (
+	arenaRow = regexp.MustCompile(`^arena/([1-9]\d{0,3})x([1-9]\d{0,3})/([1-9]|tls)$`)
+	stateRow = regexp.MustCompile(`^state/(1|10|100)kB/(json|binary)/([1-9])$`)
+	otherRow = regexp.MustCompile(`^(idle|matchmaking)/([1-9])$`)
+)
+
+// parseRow returns the row that a name describes. The last part of a workload's name is the number of nodes.
+func parseRow(name string) (r row, ok bool) {
+	count := func(s string) int {
+		n, _ := strconv.Atoi(s)
+		return max(n, 1)
+	}
+	r = row{name: name, compared: true}
+	if m := arenaRow.FindStringSubmatch(name); m != nil {
+		r.workload = workload{role: "bots", game: "arena", matches: count(m[1]), players: count(m[2]), nodes: count(m[3])}
+		r.tls = m[3] == "tls"
+	} else if m := stateRow.FindStringSubmatch(name); m != nil {
+		r.workload = workload{role: "bots", game: m[2] + "-" + m[1], matches: 30, players: 2, nodes: count(m[3])}
+		if m[1] == "100" {
+			r.matches = 10 // more would fill the core with JSON
+		}
+	} else if m := otherRow.FindStringSubmatch(name); m != nil && m[1] == "idle" {
+		r.workload = workload{role: "idle", game: "cards", matches: 100, players: 4, nodes: count(m[2])}
+	} else if m != nil {
+		r.workload = workload{role: "bots", game: "arena", matches: 30, players: 16, nodes: count(m[2]), tickets: true}
+		r.once = true
+	} else if name == "failover/kill" || name == "failover/stop" {
+		return row{name: name, measure: failover(name[len("failover/"):]), once: name == "failover/stop"}, true
+	} else if t, ok := goTests[name]; ok {
+		return row{name: name, measure: t.measure, once: true, test: t}, true
+	} else {
+		return row{}, false
+	}
+	r.measure = r.workload.measure
+	return r, true
+}
+
+// floorName returns the name of the baseline for a row of the arena, and "" for other rows.
+func (r row) floorName() string {
+	if !strings.HasPrefix(r.name, "arena/") {
+		return ""
+	}
+	return fmt.Sprintf("floor/%dx%d", r.matches, r.players)
+}
+
+// selectRows returns the rows that the options ask for, each baseline right after the first row that needs it.
+func selectRows(o options) (rows []row, err error) {
+	names := standardRows
+	if o.base != "" && o.rows == "" {
+		o.rows = keyRows
+	}
+	if o.rows != "" && o.rows != "all" {
+		names = nil
+		for word := range strings.FieldsFuncSeq(o.rows, func(r rune) bool { return r == ',' || r == ' ' }) {
+			group := slices.DeleteFunc(slices.Clone(standardRows), func(name string) bool {
+				return !strings.HasPrefix(name, strings.TrimSuffix(word, "/")+"/")
+			})
+			if len(group) == 0 {
+				group = []string{word}
+			}
+			names = append(names, group...)
+		}
+	}
+	add := func(r row) {
+		if !slices.ContainsFunc(rows, func(other row) bool { return other.name == r.name }) {
+			rows = append(rows, r)
+		}
+	}
+	for _, name := range names {
+		r, ok := parseRow(name)
+		if !ok {
+			return nil, fmt.Errorf("unknown row %q; use arena/MATCHESxPLAYERS/NODES, or one of these or its beginning:\n%s",
+				name, strings.Join(standardRows, "\n"))
+		}
+		if o.base != "" && !r.compared {
+			continue
+		}
+		add(r)
+		if r.floorName() != "" {
+			add(row{name: r.floorName(), measure: floor(r)})
+		}
+	}
+	if o.loss {
+		add(row{name: "loss", measure: packetLoss, once: true})
+	}
+	if len(rows) == 0 {
+		return nil, fmt.Errorf("no row of %q can be compared with a base", o.rows)
+	}
+	return rows, nil
+}

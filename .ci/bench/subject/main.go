@@ -1,0 +1,89 @@
+// Subject is the program that the benchmark measures: a node with the benchmark's games, or the players who load it.
+// It is built once for each checkout, so apart from files with build tags it uses only the API of v0.2.0.
+//
+//	subject ROLE JSON
+//
+// Every role prints one line when it is ready, and runs until its standard input is closed. Players then print their
+// figures as one line of JSON.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+)
+
+// load describes the players of a run.
+type load struct {
+	Target, Admin    string
+	Game             string
+	Matches, Players int
+	Light, Matchmake bool
+	Warmup           time.Duration
+}
+
+// figures are what players report, by name.
+type figures map[string]float64
+
+// players are the roles that load a server. Each calls ready after the warm-up, and returns once stop is closed.
+var players = map[string]func(l load, ready func(), stop <-chan struct{}) (figures, error){
+	"idle":  playIdle,
+	"floor": playFloor,
+}
+
+func main() {
+	if len(os.Args) != 3 {
+		fmt.Fprintln(os.Stderr, "usage: subject ROLE JSON")
+		os.Exit(2)
+	}
+	slog.SetLogLoggerLevel(slog.LevelWarn)
+	if err := run(os.Args[1], []byte(os.Args[2])); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(role string, config []byte) error {
+	stdin, closed := context.WithCancel(context.Background())
+	go func() {
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		closed()
+	}()
+	if role == "node" {
+		return serve(config, stdin.Done())
+	}
+	play, ok := players[role]
+	if !ok {
+		return fmt.Errorf("unknown role %q", role)
+	}
+	var l load
+	if err := json.Unmarshal(config, &l); err != nil {
+		return err
+	}
+	f, err := play(l, func() { fmt.Println("ready") }, stdin.Done())
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(f)
+}
+
+// serve runs a node with default settings, except for the rate limit that would slow down the creation of matches.
+func serve(config []byte, stop <-chan struct{}) error {
+	cfg := cluster.Config{Games: games(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", AdminRate: 5000}
+	if err := json.Unmarshal(config, &cfg); err != nil {
+		return err
+	}
+	n, err := cluster.Start(cfg)
+	if err != nil {
+		return err
+	}
+	fmt.Println(n.URL(), n.AdminURL())
+	<-stop
+	return nil
+}

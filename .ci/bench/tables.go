@@ -1,0 +1,258 @@
+//go:build linux
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+)
+
+// number prints three significant digits, or the whole number with thousands separators. NaN is a missing figure.
+func number(v float64) string {
+	switch {
+	case math.IsNaN(v) || math.IsInf(v, 0):
+		return "-"
+	case v == 0:
+		return "0"
+	case math.Abs(v) < 9.995:
+		return fmt.Sprintf("%.2f", v)
+	case math.Abs(v) < 99.95:
+		return fmt.Sprintf("%.1f", v)
+	}
+	s := fmt.Sprintf("%.0f", v)
+	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
+		s = s[:i] + "," + s[i:]
+	}
+	return s
+}
+
+// whole prints a figure without decimals, followed by its unit.
+func whole(v float64, unit string) string {
+	if math.IsNaN(v) {
+		return "-"
+	}
+	s, _, _ := strings.Cut(number(math.Round(v)), ".")
+	return s + unit
+}
+
+// table is a Markdown table.
+type table struct{ strings.Builder }
+
+func newTable(headings ...string) *table {
+	t := &table{}
+	t.add(headings...)
+	t.WriteString(strings.Repeat("|---", len(headings)) + "|\n")
+	return t
+}
+
+func (t *table) add(cells ...string) { t.WriteString("| " + strings.Join(cells, " | ") + " |\n") }
+
+// or returns the text of a cell, or else the reason why its row has no figures.
+func (r *result) or(text string) string {
+	switch {
+	case r == nil:
+		return "not measured"
+	case errors.Is(r.err, errSaturated):
+		return "refused: " + errSaturated.Error()
+	case r.err != nil:
+		return "the measurement failed"
+	}
+	return text
+}
+
+// cpu prints the servers' CPU time per player times a factor. A full core caps it, which the cell then says.
+func (r *result) cpu(factor float64) string {
+	if r.median("cores") >= saturated {
+		return "at least " + number(factor*r.median("cpu")) + " (core full)"
+	}
+	return r.or(number(factor * r.median("cpu")))
+}
+
+// cpuRange prints the lowest and the highest CPU time of all rounds.
+func (r *result) cpuRange() string {
+	all := r.values("cpu")
+	if len(all) < 2 {
+		return "-"
+	}
+	return number(all[0]) + " to " + number(all[len(all)-1])
+}
+
+// summary lists every figure of the rows.
+func summary(rows []row, all results) string {
+	t := newTable("row", "µs per player and second", "range", "× baseline", "other figures")
+	for _, r := range rows {
+		got, others := all[r.name], sample{}
+		for name := range got.samples[0] {
+			if name != "cpu" && got.err == nil {
+				others[name] = got.median(name)
+			}
+		}
+		t.add(r.name, got.cpu(1), got.cpuRange(), number(got.median("cpu")/all[r.floorName()].median("cpu")), others.String())
+	}
+	return t.String()
+}
+
+// comparison shows the ratio of the medians of CPU time, and other figures as base → current.
+func comparison(rows []row, current, base results) string {
+	t := newTable("row", "CPU, current ÷ base", "base µs", "range", "current µs", "range", "× baseline", "frames/s",
+		"bytes/s", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs")
+	for _, r := range rows {
+		if !r.compared {
+			continue
+		}
+		now, was, floor := current[r.name], base[r.name], current[r.floorName()].median("cpu")
+		cells := []string{
+			r.name, number(now.median("cpu") / was.median("cpu")), was.cpu(1), was.cpuRange(), now.cpu(1), now.cpuRange(),
+			number(was.median("cpu")/floor) + " → " + number(now.median("cpu")/floor),
+		}
+		for _, figure := range []string{"frames", "bytes", "gap", "ack", "late", "client"} {
+			cells = append(cells, number(was.median(figure))+" → "+number(now.median(figure)))
+		}
+		t.add(cells...)
+	}
+	return t.String()
+}
+
+// sections returns the generated parts of the pages, by name.
+func sections(about, loss string, all results) map[string]string {
+	return map[string]string{
+		"run":         about + "\n",
+		"arena":       arenaTable(all),
+		"state":       stateTable(all),
+		"idle":        idleTable(all),
+		"failover":    failoverTable(all),
+		"matchmaking": matchmakingTable(all["matchmaking/3"]),
+		"hits":        hitsTable(all["micro/hits"]),
+		"loss":        lossTable(loss),
+		"micro":       microTable(all),
+		"structs":     structsTable(all["micro/structs"]),
+		"headline":    headlineTable(all),
+	}
+}
+
+func arenaTable(all results) string {
+	t := newTable("matches × players", "nodes", "CPU per player, µs/s", "range", "× baseline", "server core", "frames/s",
+		"gap p99", "traffic, B/s")
+	for _, name := range standardRows {
+		r, _ := parseRow(name)
+		if r.floorName() == "" {
+			continue
+		}
+		got, floor, nodes := all[name], all[r.floorName()], fmt.Sprint(r.nodes)
+		if r.tls {
+			nodes += ", with TLS"
+		}
+		t.add(fmt.Sprintf("%d × %s", r.matches, whole(float64(r.players), "")), nodes, got.cpu(1), got.cpuRange(),
+			floor.or(number(got.median("cpu")/floor.median("cpu"))), whole(100*got.median("cores"), "%"),
+			number(got.median("frames")), whole(got.median("gap"), " ms"), whole(got.median("bytes"), ""))
+	}
+	return t.String()
+}
+
+func stateTable(all results) string {
+	t := newTable("state", "matches", "`SaveJSON`, 1 node", "`structs.Save`, 1 node", "`SaveJSON`, 3 nodes",
+		"`structs.Save`, 3 nodes")
+	for _, kB := range []string{"1", "10", "100"} {
+		r, _ := parseRow("state/" + kB + "kB/json/1")
+		cells := []string{kB + " kB", fmt.Sprint(r.matches)}
+		for _, way := range []string{"json/1", "binary/1", "json/3", "binary/3"} {
+			cells = append(cells, all["state/"+kB+"kB/"+way].cpu(float64(r.players)/1000))
+		}
+		t.add(cells...)
+	}
+	return t.String()
+}
+
+func idleTable(all results) string {
+	t := newTable("nodes", "CPU per player, µs/s", "range", "frames/s", "messages/s", "traffic, B/s", "client CPU, µs/s")
+	for _, nodes := range []string{"1", "3"} {
+		got := all["idle/"+nodes]
+		t.add(nodes, got.cpu(1), got.cpuRange(), number(got.median("frames")), number(got.median("messages")),
+			number(got.median("bytes")), number(got.median("client")))
+	}
+	return t.String()
+}
+
+func failoverTable(all results) string {
+	t := newTable("fault", "affected players", "median gap", "longest gap")
+	for _, fault := range [][2]string{{"kill", "`kill -9` of a node"}, {"stop", "a node freezes (one round)"}} {
+		got := all["failover/"+fault[0]]
+		t.add(fault[1], got.or(whole(got.median("affected"), "")), whole(got.median("p50"), " ms"),
+			whole(got.median("max"), " ms"))
+	}
+	return t.String()
+}
+
+func matchmakingTable(got *result) string {
+	t := newTable("median wait", "wait p99", "mean skill difference between teams")
+	t.add(got.or(number(got.median("wait50"))+" s"), number(got.median("wait99"))+" s", number(got.median("uneven")))
+	return t.String()
+}
+
+func hitsTable(got *result) string {
+	t := newTable("round trip", "100 ms", "150 ms", "250 ms", "100 ms, without lag compensation")
+	t.add("hits", got.or(whole(got.median("100"), "%")), whole(got.median("150"), "%"), whole(got.median("250"), "%"),
+		whole(got.median("off"), "%"))
+	return t.String()
+}
+
+// lossTable takes the most telling columns from the output of .ci/loss/run.
+func lossTable(output string) string {
+	t := newTable("client", "round trip, ms", "loss, %", "outages, ms", "limit, kbit/s", "age p99, ms", "freezes a minute")
+	var columns []string
+	for line := range strings.Lines(output) {
+		fields := strings.Split(strings.TrimSpace(line), "\t")
+		if fields[0] == "client" {
+			columns = fields
+		} else if len(fields) == len(columns) && fields[0] != "node" {
+			var cells []string
+			for _, name := range []string{"client", "rtt", "loss", "burst", "kbit", "age99", "freezes"} {
+				cells = append(cells, fields[slices.Index(columns, name)])
+			}
+			t.add(cells...)
+		}
+	}
+	if columns == nil {
+		return "This run did not measure packet loss.\n"
+	}
+	return t.String()
+}
+
+func microTable(all results) string {
+	t := newTable("what", "result")
+	tick, connection, interest := all["micro/tick"], all["micro/connection"], all["micro/interest"]
+	t.add("one tick of 16 players: game logic, hash, encoding, compression and write",
+		tick.or(number(tick.median("ns")/1000)+" µs, "+whole(tick.median("allocs"), " allocations")))
+	t.add("resident memory of an idle connection, with 4,000 of them",
+		connection.or(number(connection.median("kib"))+" KiB"))
+	t.add("traffic with interest management: 16 players among 600 resting objects",
+		interest.or(whole(interest.median("bytes"), " B/s per player")))
+	return t.String()
+}
+
+func structsTable(got *result) string {
+	t := newTable("game", "tick with rows", "tick with structs", "frame with rows", "frame with structs")
+	for _, game := range []string{"tag", "sketch"} {
+		t.add(game, got.or(number(got.median(game+"/rows/ns")/1000)+" µs"), number(got.median(game+"/structs/ns")/1000)+" µs",
+			number(got.median(game+"/rows/bytes"))+" B", number(got.median(game+"/structs/bytes"))+" B")
+	}
+	return t.String()
+}
+
+func headlineTable(all results) string {
+	t := newTable("what", "result")
+	for _, line := range [][2]string{
+		{"arena/30x16/1", "480 players in matches of 16, on one node"},
+		{"arena/30x16/3", "the same with failover, summed over three nodes"},
+		{"arena/1x1000/1", "1,000 players in one match"},
+	} {
+		t.add(line[1], all[line[0]].or(whole(100*all[line[0]].median("cores"), "% of a core")))
+	}
+	arena, kill := all["arena/30x16/1"], all["failover/kill"]
+	t.add("traffic per player, in matches of 16", arena.or(fmt.Sprintf("%.1f kB/s", arena.median("bytes")/1000)))
+	t.add("longest pause after `kill -9` of a match's node", kill.or(whole(kill.median("max"), " ms")))
+	return t.String()
+}

@@ -1,0 +1,245 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	arenaHz      = 30
+	setupTimeout = 90 * time.Second // of everything in a measurement but its warm-up and window
+)
+
+// workload is a cluster with players.
+type workload struct {
+	role                    string // of the subject that plays
+	game                    string
+	matches, players, nodes int
+	tls, tickets            bool
+}
+
+// node is a running server.
+type node struct {
+	*process
+	url, admin string
+}
+
+// measure starts fresh nodes of a side, and has the players play on them.
+func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) {
+	ctx, cancel := context.WithTimeout(ctx, setupTimeout+2*(l.warmup+l.window))
+	defer cancel()
+	nodes, err := w.startNodes(ctx, l, s)
+	var servers []*process
+	for _, n := range nodes {
+		servers = append(servers, n.process)
+		defer n.kill()
+	}
+	if err != nil {
+		return nil, err
+	}
+	program := l.bots
+	if w.role == "idle" { // how little an idle match costs depends on the client too
+		program = s.subject
+	}
+	players, err := w.startPlayers(ctx, l, program, nodes[0].url, nodes[0].admin)
+	if err != nil {
+		return nil, err
+	}
+	defer players.kill()
+	before, err := scrape(ctx, nodes)
+	if err != nil {
+		return nil, err
+	}
+	got, err := w.watch(ctx, l, servers, players)
+	if err != nil {
+		return nil, err
+	}
+	after, err := scrape(ctx, nodes)
+	if err != nil {
+		return nil, err
+	}
+	if n := max(before["overtime_matches_unprotected"], after["overtime_matches_unprotected"]); w.nodes >= 3 && n > 0 {
+		return nil, fmt.Errorf("%.0f matches had no standby", n)
+	}
+	for figure, histogram := range map[string]string{"late": "lateness", "release": "release"} {
+		name := "overtime_tick_" + histogram + "_seconds"
+		if count := after[name+"_count"] - before[name+"_count"]; count > 0 {
+			got[figure] = 1000 * (after[name+"_sum"] - before[name+"_sum"]) / count
+		}
+	}
+	return got, collect(players, got)
+}
+
+// startNodes returns when the nodes know each other. It also returns the nodes that it started before an error.
+func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node, err error) {
+	var seeds []string
+	for range w.nodes {
+		config := map[string]any{}
+		if w.tls {
+			config["TLSCert"], config["TLSKey"] = l.path("cert.pem"), l.path("key.pem")
+		}
+		if w.nodes > 1 {
+			free, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				return nodes, err
+			}
+			_ = free.Close()
+			config["Gossip"], config["Link"], config["Join"] = free.Addr().String(), "127.0.0.1:0", seeds
+			config["SecretFile"] = l.path("secret")
+			seeds = append(seeds, free.Addr().String())
+		}
+		p, err := l.start(ctx, l.serverCore, s.subject, "node", toJSON(config))
+		if err != nil {
+			return nodes, err
+		}
+		url, admin, _ := strings.Cut(p.ready, " ")
+		nodes = append(nodes, node{p, url, admin})
+	}
+	for {
+		m, err := scrape(ctx, nodes)
+		if err != nil {
+			return nodes, fmt.Errorf("waiting for the nodes: %w", err)
+		}
+		n := float64(w.nodes)
+		if m["overtime_ready"] == n && (n == 1 || m[`overtime_cluster_members{state="alive"}`] == n*n) {
+			return nodes, nil
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+}
+
+// times returns the warm-up and the window. Idle matches have so few events that they need longer ones.
+func (w workload) times(l *lab) (warmup, window time.Duration) {
+	if w.role == "idle" {
+		return max(l.warmup, 3*time.Second), max(l.window, 5*time.Second)
+	}
+	return l.warmup, l.window
+}
+
+// startPlayers returns when all have joined and the warm-up is over.
+func (w workload) startPlayers(ctx context.Context, l *lab, program, target, admin string) (*process, error) {
+	warmup, _ := w.times(l)
+	return l.start(ctx, l.botsCore, program, w.role, toJSON(map[string]any{
+		"Target": target, "Admin": admin, "Game": w.game, "Matches": w.matches, "Players": w.players,
+		"Light": w.players > 255, "Matchmake": w.tickets, "Warmup": warmup,
+	}))
+}
+
+// watch measures CPU time for one window. It reports "cpu" and "client" in microseconds per player and second, and
+// "cores" and "bots" as shares of a core.
+func (w workload) watch(ctx context.Context, l *lab, servers []*process, players *process) (sample, error) {
+	type reading struct {
+		at                     time.Time
+		servers, players, idle time.Duration
+	}
+	var errs []error
+	read := func() (r reading) {
+		var e [3]error
+		r.at = time.Now()
+		r.servers, e[0] = cpuTime(servers...)
+		r.players, e[1] = cpuTime(players)
+		r.idle, e[2] = idleTime(l.botsCore)
+		errs = append(errs, e[:]...)
+		return r
+	}
+	_, window := w.times(l)
+	from := read()
+	select {
+	case <-time.After(window):
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	to := read()
+	share := func(d time.Duration) float64 { return d.Seconds() / to.at.Sub(from.at).Seconds() }
+	cores, client, count := share(to.servers-from.servers), share(to.players-from.players), float64(w.matches*w.players)
+	return sample{
+		"cores": cores, "cpu": 1e6 * cores / count, "client": 1e6 * client / count,
+		"bots": max(client, 1-share(to.idle-from.idle)), // other programs on that core hold the bots up as well
+	}, errors.Join(errs...)
+}
+
+// collect stops the players, and adds their figures to a sample.
+func collect(players *process, to sample) error {
+	_ = players.stdin.Close()
+	line, err := players.line()
+	if err != nil && to["bots"] >= saturated {
+		return nil // saturation is the cause, and refuses the sample
+	} else if err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(line), &to)
+}
+
+// floor returns the measurement of the C baseline with the players and the frame size of a row.
+func floor(like row) func(context.Context, *lab, *side) (sample, error) {
+	w := workload{role: "floor", matches: like.matches, players: like.players}
+	return func(ctx context.Context, l *lab, s *side) (sample, error) {
+		ctx, cancel := context.WithTimeout(ctx, setupTimeout+l.warmup+l.window)
+		defer cancel()
+		size := 64
+		if bytes := s.results[like.name].median("bytes"); bytes > arenaHz {
+			size = int(bytes / arenaHz)
+		}
+		server, err := l.start(ctx, l.serverCore, l.path("floor"), strconv.Itoa(arenaHz), strconv.Itoa(size))
+		if err != nil {
+			return nil, err
+		}
+		defer server.kill()
+		players, err := w.startPlayers(ctx, l, l.bots, "127.0.0.1:"+server.ready, "")
+		if err != nil {
+			return nil, err
+		}
+		defer players.kill()
+		got, err := w.watch(ctx, l, []*process{server}, players)
+		if err != nil {
+			return nil, err
+		}
+		return got, collect(players, got)
+	}
+}
+
+// scrape sums the metrics of nodes, both by series and by name.
+func scrape(ctx context.Context, nodes []node) (map[string]float64, error) {
+	sums := map[string]float64{}
+	for _, n := range nodes {
+		req, err := http.NewRequestWithContext(ctx, "GET", n.admin+"/metrics", nil)
+		if err != nil {
+			return nil, err
+		}
+		resp, err := http.DefaultClient.Do(req)
+		if err != nil {
+			return nil, err
+		}
+		body, err := io.ReadAll(resp.Body)
+		if err = errors.Join(err, resp.Body.Close()); err != nil || resp.StatusCode != http.StatusOK {
+			return nil, fmt.Errorf("%s: %s, %v", req.URL, resp.Status, err)
+		}
+		for line := range strings.Lines(string(body)) {
+			space := strings.LastIndexByte(line, ' ')
+			value, err := strconv.ParseFloat(strings.TrimSpace(line[space+1:]), 64)
+			if err != nil || line[0] == '#' {
+				continue
+			}
+			sums[line[:space]] += value
+			if name, _, labeled := strings.Cut(line, "{"); labeled {
+				sums[name] += value
+			}
+		}
+	}
+	return sums, nil
+}
+
+func toJSON(v map[string]any) string {
+	b, _ := json.Marshal(v) // of strings and numbers
+	return string(b)
+}

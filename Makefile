@@ -2,7 +2,7 @@
 # TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench load loss demo soak sim clean ci
+.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -67,6 +67,7 @@ test-go:
 # Run all Go tests, with the long ones: simulations, model checks, load tests and clusters of processes
 test-long:
 	.ci/gotest -parallel 8 -timeout 20m
+	go test -C .ci -count=1 ./bench
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
@@ -169,9 +170,10 @@ picture: build
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
-# Load a server with bots, each on a core of its own, and print the numbers (MATCHES=50 PLAYERS=16 DURATION=30s TLS= ARGS=)
-load: build
-	.ci/load
+# Measure everything and fill bots/BENCHMARKS.md (Linux, about 12 minutes); ROWS= selects rows, BASE=COMMIT compares
+benchmarks:
+	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) \
+		$(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)
 
 # Measure play under real packet loss between network namespaces (Linux, as root; about three minutes)
 loss:

@@ -14,7 +14,7 @@ type Sample struct {
 // Bounds of the input buffer.
 const (
 	maxBuffered  = 64   // samples waiting for one player; more are refused
-	maxCredits   = 8    // input credits saved
+	maxCredits   = 8    // input credits saved, or those of maxLateness if that is more
 	maxSampleGap = 1000 // sequence numbers that may be missing; more is out of bounds
 	maxLateness  = 250  // ms after which a sample is not applied any more
 	maxAhead     = 250  // ms that a sample may be early; more is cut to that
@@ -73,8 +73,9 @@ func (b *inputBuffer) put(s Sample, now uint32, hz int, saw uint32) verdict {
 
 // take answers what is due at a tick and returns it for the journal; ok is false if there is nothing to say.
 func (b *inputBuffer) take(tick uint32, hz int) (in journal.Inputs, ok bool) {
-	b.credits = min(b.credits+1, maxCredits)
 	oldest := uint32(maxLateness*hz) / 1000
+	// With too few credits for the samples of a stall, a backlog would remain and delay every later sample.
+	b.credits = min(b.credits+1, max(maxCredits, int(oldest)+1))
 	n, used := 0, 0
 	for ; n < len(b.buf) && b.buf[n].Tick <= tick; n++ {
 		s := &b.buf[n]

@@ -46,6 +46,26 @@ func TestLateSample(t *testing.T) {
 	}
 }
 
+// After a stall of any length, at any tick rate, samples are applied at their own tick again.
+func TestNoBacklogAfterAStall(t *testing.T) {
+	for _, hz := range []uint32{10, 30, 60, game.MaxHz} {
+		for stall := range hz / 2 {
+			var b inputBuffer
+			var sent uint32
+			for tick := uint32(1); tick <= 3*hz; tick++ {
+				for stalled := tick > hz && tick <= hz+stall; !stalled && sent < tick; {
+					sent++
+					b.put(sampleFor(sent, sent), tick-1, int(hz), 0)
+				}
+				b.take(tick, int(hz))
+			}
+			if b.ack != sent {
+				t.Fatalf("%d Hz, a stall of %d ticks: samples stay %d ticks late", hz, stall, sent-b.ack)
+			}
+		}
+	}
+}
+
 func TestTickZeroMeansTheNext(t *testing.T) {
 	var b inputBuffer
 	b.put(sampleFor(1, 0), 900, 30, 0)

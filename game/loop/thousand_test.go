@@ -3,6 +3,7 @@ package loop
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -12,6 +13,7 @@ func TestTwoThousandSeats(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		large := func(c *Config) { c.Game.MostSeats, c.Seats = game.MostSeats, game.MostSeats }
 		m, _, f := startFollowed(t, 0, large)
+		synctest.Wait() // for the first tick, which would otherwise take a part of the players
 		links := make([]*link, game.MostSeats)
 		for i := range links {
 			links[i] = &link{name: fmt.Sprint("p", i)}
@@ -32,6 +34,7 @@ func TestTwoThousandSeats(t *testing.T) {
 		}
 		f.cut = true
 		n, s := takeOver(t, m, f, large)
+		synctest.Wait()
 		for i, l := range links {
 			links[i] = &link{name: l.name}
 			ok(t, n.Attach(links[i], resume(l)))

@@ -57,6 +57,10 @@ func (c *clock) pong(now, rtt time.Duration, tick, late float64) {
 			break
 		}
 	}
+	previous := p
+	if c.syncs > 0 {
+		previous = c.sync[(c.syncs-1)%len(c.sync)]
+	}
 	c.sync[c.syncs%len(c.sync)] = p
 	c.syncs++
 	best := p
@@ -67,11 +71,15 @@ func (c *clock) pong(now, rtt time.Duration, tick, late float64) {
 	}
 	c.lead.clocked(best.offset - c.offset)
 	c.offset = best.offset
+	c.lead.slower = min(c.arrival(previous), c.arrival(p)) - c.arrival(best)
 	c.lead.report(late, best.rtt.Seconds()*c.hz)
 	if !c.known {
 		c.known, c.lead.lived = true, false // so far the round trip was not known: no measure
 	}
 }
+
+// arrival returns the server's tick when a ping arrived, minus the local time in ticks when it was sent.
+func (c *clock) arrival(p syncPoint) float64 { return p.offset + p.rtt.Seconds()/2*c.hz }
 
 // frame takes the tick of a state frame that just arrived: the server cannot be behind it.
 func (c *clock) frame(now time.Duration, tick uint32) {

@@ -167,6 +167,17 @@ func TestClockOverALongWayUp(t *testing.T) {
 	}
 }
 
+// When the upstream latency rises, samples are on time again long before the fastest ping is forgotten.
+func TestClockAfterLatencyRises(t *testing.T) {
+	j := newJourney(30, relay.Profile{RTT: 10 * time.Millisecond}, 1).run(20 * time.Second)
+	j.up = relay.NewLine(relay.Profile{RTT: 210 * time.Millisecond}, 1, true)
+	j.late, j.settled = nil, j.now+2*pingLater+2500*time.Millisecond // two pings, and 100 ms at 5 %
+	j.run(30 * time.Second)
+	if worst := slices.Max(j.late); worst > 0 {
+		t.Errorf("samples are up to %.2f ticks late", worst)
+	}
+}
+
 // The client's clock never goes faster or slower than by 5 %, whatever its estimates do, but for errors of more than 10 ticks.
 func TestClockSpeed(t *testing.T) {
 	for _, lost := range []float64{-12, -8, 3, 8, 12} {

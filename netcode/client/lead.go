@@ -19,6 +19,10 @@ type lead struct {
 	heard  bool    // low is known
 	screen float64 // by which the screen is behind the newest state
 
+	// slower is by how much the upstream latency has risen since the fastest ping. The round trip shows that only once
+	// this ping is forgotten, and the jitter only if the downstream latency has risen as much.
+	slower float64
+
 	lived   bool // the next two are set
 	local   time.Duration
 	tick    float64 // at that time
@@ -97,7 +101,8 @@ func (l *lead) covered(rtt float64) float64 {
 
 // at returns the tick that the client lives in, where the server's is known, as is the round trip.
 func (l *lead) at(local time.Duration, server, rtt float64) float64 {
-	goal := server + rtt/2 + l.covered(rtt) + l.bias + 1
+	least := min(l.slower, l.of(maxJitter)) + l.of(minJitter)
+	goal := server + rtt/2 + max(l.covered(rtt)+l.bias, least) + 1
 	passed := max(0, l.of(local-l.local))
 	l.tick += passed
 	off := goal - l.tick

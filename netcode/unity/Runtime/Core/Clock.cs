@@ -21,6 +21,7 @@ namespace Overtime
         private (double Trip, double Offset) best; // the fastest exchange is the most accurate
         private double fastestFrame = double.MaxValue;
         private double jitter = MinJitter;
+        private double slower; // how much longer than the fastest ping the last two took to reach the server
         private double movedAt;
 
         public Clock(int hz) => this.hz = hz;
@@ -55,6 +56,9 @@ namespace Overtime
             {
                 if (p.Trip < best.Trip) best = p;
             }
+            var previous = pongs[Math.Max(0, pongs.Count - 2)];
+            slower = Math.Min(previous.Offset + (previous.Trip / 2), offset + (trip / 2)) -
+                (best.Offset + (best.Trip / 2));
         }
 
         /// <summary>Learns the network's jitter from the arrival of a frame.</summary>
@@ -72,7 +76,8 @@ namespace Overtime
             movedAt = now;
             InputTick += passed;
             if (pongs.Count == 0) return;
-            double target = ((now + best.Offset + (best.Trip / 2) + jitter) * hz) + 1;
+            double margin = Math.Max(jitter, Math.Min(slower, MaxJitter) + MinJitter);
+            double target = ((now + best.Offset + (best.Trip / 2) + margin) * hz) + 1;
             double error = target - (InputTick ?? double.NegativeInfinity);
             InputTick = Math.Abs(error) > SnapError
                 ? target

@@ -25,6 +25,11 @@ const PLAIN_JITTER = 20;
 export class Lead {
   /** By how much the screen is behind the newest state. */
   screen = 0;
+  /**
+   * By how much the upstream latency has risen since the fastest ping. The round trip shows that only once this ping is
+   * forgotten, and the jitter only if the downstream latency has risen as much.
+   */
+  slower = 0;
   private low = Infinity; // the shortest way that a frame took of late
   private jitter: number;
   private sure: number; // the jitter when the server's clock was last what it was thought to be
@@ -82,7 +87,8 @@ export class Lead {
     this.local = now;
     if (this.tick !== undefined) this.tick += passed;
     if (server === undefined) return this.tick;
-    const goal = server + trip / 2 + this.covered(trip) + this.bias + 1;
+    const least = Math.min(this.slower, this.of(MAX_JITTER)) + this.of(MIN_JITTER);
+    const goal = server + trip / 2 + Math.max(this.covered(trip) + this.bias, least) + 1;
     const off = goal - (this.tick ??= goal);
     return (this.tick = Math.abs(off) > MAX_ERROR ? goal : this.tick + clamp(off, -MAX_SPEED * passed, MAX_SPEED * passed));
   }

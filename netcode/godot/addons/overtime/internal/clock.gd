@@ -21,6 +21,7 @@ var _offsets: Array[float] = []
 var _offset := 0.0
 var _fastest_frame := INF
 var _jitter := MIN_JITTER
+var _slower := 0.0 # how much longer than the fastest ping the last two took to reach the server
 var _moved_at := 0.0
 
 
@@ -55,6 +56,8 @@ func pong(bytes: PackedByteArray, at: int, now: float) -> void:
 	_offsets.append(offset)
 	round_trip = _trips.min()
 	_offset = _offsets[_trips.find(round_trip)]
+	var previous := maxi(0, _trips.size() - 2)
+	_slower = minf(_offsets[previous] + _trips[previous] / 2, offset + trip / 2) - (_offset + round_trip / 2)
 
 
 ## Learns the network's jitter from the arrival of a frame.
@@ -71,7 +74,8 @@ func advance(now: float) -> void:
 	input_tick += passed
 	if _trips.is_empty():
 		return
-	var target := (now + _offset + round_trip / 2 + _jitter) * _hz + 1
+	var margin := maxf(_jitter, minf(_slower, MAX_JITTER) + MIN_JITTER)
+	var target := (now + _offset + round_trip / 2 + margin) * _hz + 1
 	var error := target - input_tick
 	if absf(error) > SNAP_ERROR:
 		input_tick = target

@@ -83,6 +83,8 @@ var (
 
 	mDuration = prometheus.NewDesc("overtime_tick_duration_seconds", "Time to step a tick and hand it over.", []string{"game"}, nil)
 	mLateness = prometheus.NewDesc("overtime_tick_lateness_seconds", "Start of a tick after its intended time.", []string{"game"}, nil)
+	mRelease  = prometheus.NewDesc("overtime_tick_release_seconds",
+		"Time that a state frame waited for the standby or the disk.", []string{"game"}, nil)
 )
 
 // Describe implements prometheus.Collector. It names nothing: which label values there are shows only when they are asked for.
@@ -178,6 +180,7 @@ func (p putter) game(game string, s *loop.Stats) {
 	p.count(mGameErrs, &s.RecordLost, game, "recording_lost")
 	p.histogram(mDuration, &s.Duration, game)
 	p.histogram(mLateness, &s.Lateness, game)
+	p.histogram(mRelease, &s.Gate, game)
 }
 
 // histogram sends a histogram off, with counts cumulated as Prometheus wants them.

@@ -19,6 +19,15 @@ type network struct {
 	id     string                // of the node; "": a random one
 }
 
+// dialNode connects to another node.
+func (w network) dialNode(ctx context.Context, network, addr string) (net.Conn, error) {
+	c, err := w.dial(ctx, network, addr)
+	if _, tcp := c.(*net.TCPConn); tcp && err == nil {
+		c = netcode.WrapNodeConn(c)
+	}
+	return c, err
+}
+
 func (w network) withDefaults() network {
 	if w.listen == nil {
 		w.listen = net.Listen

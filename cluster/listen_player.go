@@ -37,6 +37,7 @@ func (n *Node) openPlayer() error {
 	conn.NoCompression = n.cfg.NoCompression
 	n.edge, err = netcode.New(netcode.Config{
 		Conn: conn, Alarm: n.alarm, Keys: n.keys, Origins: origins, PublicURL: publicURL(&n.cfg, n.player),
+		NewHold:    func() netcode.Hold { return n.cork.NewHold() },
 		MaxMatches: n.cfg.maxMatches() + 2, MaxPlayers: n.cfg.MaxPlayers, Log: n.cfg.Log,
 		Admit: n.progress.Admit, MaxRedundant: n.cfg.MaxRedundant,
 		Route: func(ctx context.Context, match string, epoch uint32) (netcode.Route, error) {

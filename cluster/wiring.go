@@ -27,8 +27,8 @@ import (
 // newPeers makes what this node knows of the others. What happens among them goes to routing and failover.
 func (n *Node) newPeers() *peers.Peers {
 	return peers.New(peers.Config{
-		ID: n.id, Log: n.cfg.Log, Dial: n.cfg.net.dial, Load: func() member.Load { return n.scheduler.Load() },
-		Probe: true,
+		ID: n.id, Log: n.cfg.Log, Dial: n.cfg.net.dialNode, Load: func() member.Load { return n.scheduler.Load() },
+		Probe: true, Cork: &n.cork,
 		Message: func(from string, kind uint8, body []byte) {
 			if kind == controller.MessageKind {
 				n.lobby.Receive(from, body)
@@ -87,7 +87,7 @@ func (n *Node) wire(origins *netcode.Origins) {
 	})
 	n.failover = failover.New(failover.Config{
 		Peers: n.peers, Router: n.router, Host: n.host, Scheduler: n.scheduler, Log: log, MaxMatches: limit,
-		Available: n.cfg.TwoNodes == TwoNodesAvailable, Made: local.made, Park: n.parking(),
+		Cork: &n.cork, Available: n.cfg.TwoNodes == TwoNodesAvailable, Made: local.made, Park: n.parking(),
 	})
 	n.lobby.Connect(n.router, n.host, n.scheduler, n.failover)
 	var own http.Handler

@@ -28,8 +28,34 @@ type Alarm struct {
 
 // waiter is who is woken at a time.
 type waiter struct {
-	at   time.Duration
-	wake chan<- struct{}
+	at     time.Duration
+	wake   chan<- struct{}
+	holder *holder // may be nil
+}
+
+// A Hold delays a node's writes to other nodes during a match's tick; link.Hold is one. Its methods are called from
+// several goroutines, and must not block.
+type Hold interface {
+	// Acquire is called before the matches that tick together are woken.
+	Acquire()
+	// Release is called after the tick, with the time that the match's ticks take. It may come without Acquire.
+	Release(worked time.Duration)
+}
+
+// holder acquires a match's Hold when its alarm rings, and releases it when the match sets the next one.
+type holder struct {
+	alarm *Alarm
+	hold  Hold
+	match *Match
+	due   time.Duration // of the newest alarm; a match that ticks early leaves an older one. Guarded by the alarm's mu
+}
+
+// at is the match's loop.Config.Alarm.
+func (h *holder) at(t time.Time, wake chan<- struct{}) bool {
+	<-h.match.ready
+	ok := h.alarm.add(waiter{t.Sub(h.alarm.begin), wake, h})
+	h.hold.Release(h.match.TickTime())
+	return ok
 }
 
 // kernelClock is a timer of the kernel.
@@ -67,9 +93,15 @@ func (a *Alarm) Close() error {
 // At sends to wake, unless it is full, when a time has come. It returns false if it will not: it is closed, or too many wait. Any goroutine; it
 // does not block.
 func (a *Alarm) At(t time.Time, wake chan<- struct{}) bool {
-	x := waiter{t.Sub(a.begin), wake}
+	return a.add(waiter{at: t.Sub(a.begin), wake: wake})
+}
+
+func (a *Alarm) add(x waiter) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if x.holder != nil {
+		x.holder.due = x.at
+	}
 	if a.closed || len(a.due) == maxAlarms {
 		return false
 	}
@@ -83,27 +115,44 @@ func (a *Alarm) At(t time.Time, wake chan<- struct{}) bool {
 
 // run wakes those whose time has come whenever the clock rings, and sets it for the next.
 func (a *Alarm) run() {
+	var batch []waiter
 	for a.clock.wait() == nil {
-		a.mu.Lock()
-		now := time.Since(a.begin)
-		n := len(a.due)
-		for n > 0 && a.due[n-1].at <= now {
-			n--
+		batch = a.takeDue(batch[:0])
+		for _, x := range batch { // all before the first one can finish on another core
+			if x.holder != nil {
+				x.holder.hold.Acquire()
+			}
+		}
+		for _, x := range batch {
 			select {
-			case a.due[n].wake <- struct{}{}:
+			case x.wake <- struct{}{}:
 			default:
 			}
 		}
-		clear(a.due[n:])
-		a.due, a.set = a.due[:n], 0
-		if n > 0 && !a.closed {
-			a.armLocked(now)
-		}
-		a.mu.Unlock()
+		clear(batch)
 	}
 	a.mu.Lock()
 	a.closed, a.due = true, nil
 	a.mu.Unlock()
+}
+
+// takeDue moves the waiters whose time has come to batch, earliest first, and sets the clock for the rest.
+func (a *Alarm) takeDue(batch []waiter) []waiter {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := time.Since(a.begin)
+	n := len(a.due)
+	for ; n > 0 && a.due[n-1].at <= now; n-- {
+		if x := a.due[n-1]; x.holder == nil || x.holder.due == x.at {
+			batch = append(batch, x)
+		}
+	}
+	clear(a.due[n:])
+	a.due, a.set = a.due[:n], 0
+	if n > 0 && !a.closed {
+		a.armLocked(now)
+	}
+	return batch
 }
 
 // armLocked sets the clock for the next waiter, and for those who come soon after. Called with mu held, before Close, and with somebody

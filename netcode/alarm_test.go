@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -132,4 +133,31 @@ func TestAlarmOfTheSystem(t *testing.T) {
 	if err := <-ended; err == nil {
 		t.Error("a closed clock rang")
 	}
+}
+
+// countingHold counts the calls of a Hold.
+type countingHold struct{ acquired, released atomic.Int32 }
+
+func (h *countingHold) Acquire()              { h.acquired.Add(1) }
+func (h *countingHold) Release(time.Duration) { h.released.Add(1) }
+
+// Every hold of a batch is acquired before its first match wakes. An alarm that a newer one replaced acquires none.
+func TestAlarmAcquiresHoldsFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := &virtualBell{timer: time.NewTimer(time.Hour), gone: make(chan struct{}), begin: time.Now()}
+		a := newAlarm(b)
+		defer a.Close()
+		var hold countingHold
+		wake := make(chan struct{}, 8)
+		for range 3 {
+			a.add(waiter{time.Millisecond, wake, &holder{hold: &hold}})
+		}
+		early := &holder{hold: &hold}
+		a.add(waiter{time.Millisecond, wake, early})
+		a.add(waiter{time.Second, wake, early})
+		<-wake
+		if n := hold.acquired.Load(); n != 3 {
+			t.Errorf("%d holds were acquired when the first match woke, want 3", n)
+		}
+	})
 }

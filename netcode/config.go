@@ -23,6 +23,10 @@ type Config struct {
 	Alarm        *Alarm         // wakes the process for ticks; nil: the runtime's timers do, up to a millisecond late
 	Log          *slog.Logger   // default slog.Default
 
+	// NewHold returns a Hold for a match that has a Replica, so that the records of matches that tick together can be
+	// sent together. It needs an Alarm. nil: there are none.
+	NewHold func() Hold
+
 	// Route is asked when a player says hello for a match that is not here, or only in an epoch older than one that they have
 	// seen (epoch, 0 if none; the answer must then not be Here before this node has a newer one). It is called on the
 	// connection's own goroutine, by many at once, and may take until ctx ends: 2 s, less when the match starts here or the

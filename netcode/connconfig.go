@@ -122,19 +122,31 @@ func (noSession) Range(func(string, any) bool) {}
 // WrapListener prepares l for player connections: what it accepts can later be switched to writes that never block
 // (see [Hijack]). With t it serves TLS, with records of full size so that a frame is one record and one write.
 func WrapListener(l net.Listener, cfg *ConnConfig, t *tls.Config) net.Listener {
-	w := &listener{Listener: l, cfg: cfg}
+	return (&listener{Listener: l, cfg: cfg, wrap: socket.New}).withTLS(t)
+}
+
+// WrapNodeListener is [WrapListener] for the few busy connections between nodes. It makes their system calls cheaper.
+func WrapNodeListener(l net.Listener, cfg *ConnConfig, t *tls.Config) net.Listener {
+	return (&listener{Listener: l, cfg: cfg, wrap: socket.NewDirect}).withTLS(t)
+}
+
+// WrapNodeConn does the same for the end that dialed.
+func WrapNodeConn(c net.Conn) net.Conn { return socket.NewDirect(c) }
+
+func (l *listener) withTLS(t *tls.Config) net.Listener {
 	if t == nil {
-		return w
+		return l
 	}
 	t = t.Clone()
 	t.DynamicRecordSizingDisabled = true
 	t.NextProtos = []string{"http/1.1"} // a WebSocket cannot be had over HTTP/2 here
-	return tls.NewListener(w, t)
+	return tls.NewListener(l, t)
 }
 
 type listener struct {
 	net.Listener
-	cfg *ConnConfig
+	cfg  *ConnConfig
+	wrap func(net.Conn) *socket.Conn
 }
 
 func (l *listener) Accept() (net.Conn, error) {
@@ -145,5 +157,5 @@ func (l *listener) Accept() (net.Conn, error) {
 	if t, ok := c.(*net.TCPConn); ok {
 		socket.SetOptions(t, l.cfg.NotSentLowat, l.cfg.UserTimeout)
 	}
-	return socket.New(c), nil
+	return l.wrap(c), nil
 }

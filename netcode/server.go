@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net/http"
 	"slices"
 	"sync"
@@ -104,8 +103,8 @@ func (s *Server) Bytes() (in, out uint64) {
 	return in, out
 }
 
-// Create starts a match. The configuration's phase is chosen here, so that the ticks of a node's matches are spread over
-// the interval. Errors: ErrFull, ErrDraining, ErrExists, and those of loop.Start.
+// Create starts a match. The configuration's phase is chosen here, so that a node's matches tick in a few
+// batches that are spread over the interval. Errors: ErrFull, ErrDraining, ErrExists, and those of loop.Start.
 func (s *Server) Create(cfg loop.Config) (*Match, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,27 +116,9 @@ func (s *Server) Create(cfg loop.Config) (*Match, error) {
 	case s.matches[cfg.ID] != nil:
 		return nil, fmt.Errorf("%w: %s", ErrExists, cfg.ID)
 	}
-	cfg.Phase = s.phaseLocked()
-	return s.hostLocked(&cfg, func(m *Match) (*loop.Match, error) { return loop.Start(cfg, m) })
-}
-
-// phases is how many different ones the matches of a node have: few enough that the process is not woken for each of many matches by itself,
-// and so many that those of one phase do not wait long for each other.
-const phases = 32
-
-// phaseLocked returns the phase that the fewest matches have. Called with mu held.
-func (s *Server) phaseLocked() float64 {
-	var taken [phases + 1]int
-	for _, m := range s.matches {
-		taken[int(math.Round(m.phase*phases))]++
-	}
-	best := phases
-	for i := range phases { // neighbours in time come late
-		if p := i*7%phases + 1; taken[p] < taken[best] {
-			best = p
-		}
-	}
-	return float64(best) / phases
+	def := cfg.Game.WithDefaults()
+	t := s.placeLocked(&cfg, cmp.Or(cfg.Hz, def.Hz), cmp.Or(cfg.Seats, def.Seats))
+	return s.hostLocked(&cfg, t, func(m *Match) (*loop.Match, error) { return loop.Start(cfg, m) })
 }
 
 // Continue takes a match over where core stands: this node stood by for it, or it moved here. Players come with their resume tokens;
@@ -152,21 +133,25 @@ func (s *Server) Continue(cfg loop.Config, core *loop.Core) (*Match, error) {
 	case s.matches[cfg.ID] != nil:
 		return nil, fmt.Errorf("%w: %s", ErrExists, cfg.ID)
 	}
-	return s.hostLocked(&cfg, func(m *Match) (*loop.Match, error) { return loop.Continue(cfg, core, m) })
+	t := s.placeLocked(&cfg, core.Header().Hz, core.Header().Seats)
+	return s.hostLocked(&cfg, t, func(m *Match) (*loop.Match, error) { return loop.Continue(cfg, core, m) })
 }
 
 // hostLocked starts a match and makes it known. Called with mu held.
-func (s *Server) hostLocked(cfg *loop.Config, start func(*Match) (*loop.Match, error)) (*Match, error) {
+func (s *Server) hostLocked(cfg *loop.Config, t timing, start func(*Match) (*loop.Match, error)) (*Match, error) {
 	kinds := loop.Kinds(cfg.Game)
 	tables, err := delta.NewTables(kinds)
 	if err != nil {
 		return nil, fmt.Errorf("game %s: %w", cfg.Game.Name, err)
 	}
+	m := newMatch(s, tables, delta.KindsToWire(kinds))
+	m.timing = t
 	if s.cfg.Alarm != nil {
 		cfg.Alarm = s.cfg.Alarm.At
+		if s.cfg.NewHold != nil && cfg.Replica != nil {
+			cfg.Alarm = (&holder{alarm: s.cfg.Alarm, hold: s.cfg.NewHold(), match: m}).at
+		}
 	}
-	m := newMatch(s, tables, delta.KindsToWire(kinds))
-	m.phase = cfg.Phase
 	if m.Match, err = start(m); err != nil {
 		return nil, err
 	}
@@ -321,18 +306,23 @@ func (s *Server) abort() {
 	}
 }
 
-// sweep is the goroutine that keeps the heartbeat of all connections.
+// sweep is the goroutine that keeps the heartbeat of all connections, and rebalances the batches of ticks.
 func (s *Server) sweep() {
 	t := time.NewTicker(sweepEvery)
 	defer t.Stop()
 	var live []*session
-	for {
+	for rebalanced := s.began; ; {
 		select {
 		case <-s.ctx.Done():
 			return
 		case <-t.C:
 		}
-		s.farewells.expire(time.Now())
+		now := time.Now()
+		s.farewells.expire(now)
+		if now.Sub(rebalanced) >= rebalanceEvery {
+			s.rebalance(now)
+			rebalanced = now
+		}
 		live = live[:0]
 		s.mu.Lock()
 		for x := range s.sessions {

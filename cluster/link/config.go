@@ -34,6 +34,8 @@ type Config struct {
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error) // default: net.Dialer's
 	Log  *slog.Logger                                                      // default: slog.Default
 
+	Cork *Cork // gathers messages into one write per peer; nil: each message is written at once
+
 	// Call serves a call of a peer, in a goroutine of its own. ctx ends when the caller's does, when the connection breaks
 	// and when Links is closed. body is the handler's to keep. An *Error reaches the caller as it is, any other as
 	// CodeInternal with its text. Default: every call is answered CodeMethod.

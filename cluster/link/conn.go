@@ -59,6 +59,7 @@ func (p *peer) newConn(nc net.Conn, r io.Reader, cl claim, mine bool) *conn {
 		out: newOutbox(p.l.cfg.MaxQueue), written: make(chan struct{}), done: make(chan struct{}),
 		pulse: pulse{idleAfter: p.l.cfg.Idle},
 	}
+	c.out.cork = p.l.cfg.Cork
 	c.ctx, c.cancel = context.WithCancel(p.l.ctx)
 	c.calls.pending = map[uint64]chan result{}
 	c.served.running = map[uint64]context.CancelFunc{}
@@ -156,10 +157,19 @@ func endReason(err error) int {
 
 // frames reads until the connection ends.
 func (c *conn) frames() error {
+	hold := c.l.cfg.Cork.NewHold() // the responses to messages that arrived together leave together
+	defer hold.Release(0)
 	for first := true; ; first = false {
 		f, err := c.in.next()
+		more := c.in.buffered()
+		if more {
+			hold.Acquire()
+		}
 		if err == nil {
 			err = c.take(&f)
+		}
+		if !more {
+			hold.Release(0)
 		}
 		if err != nil {
 			return err

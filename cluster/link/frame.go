@@ -162,3 +162,12 @@ func (r *frameReader) next() (frame, error) {
 	}
 	return parseFrame(r.buf)
 }
+
+// buffered reports whether the next frame has arrived whole.
+func (fr *frameReader) buffered() bool {
+	if fr.r.Buffered() < headSize {
+		return false
+	}
+	head, _ := fr.r.Peek(headSize) // it is in the buffer
+	return uint64(fr.r.Buffered()-headSize) >= uint64(binary.LittleEndian.Uint32(head))
+}

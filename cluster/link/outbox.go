@@ -20,6 +20,7 @@ const (
 // refuses the newest.
 type outbox struct {
 	wake chan struct{} // tells the writer; capacity 1
+	cork *Cork         // may delay that for messages
 
 	mu     sync.Mutex
 	buf    []byte
@@ -44,8 +45,11 @@ func (o *outbox) put(f *frame, extra int) outcome {
 	case len(o.buf)+o.taken+len(f.body)+overhead > o.limit+extra:
 		return full
 	}
+	first := len(o.buf) == 0 // otherwise the writer has been signaled, or will be
 	o.buf = appendFrame(o.buf, f)
-	o.signal()
+	if f.typ != frameMessage || first && !o.cork.delay(o.wake) {
+		o.signal()
+	}
 	return queued
 }
 

@@ -1,6 +1,9 @@
 package loop
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 // load says how long ticks take, smoothed over about eight; one that takes for ever counts as two intervals. Owned by the match's goroutine.
 type load struct {
@@ -30,13 +33,16 @@ func (l *load) add(m *Match, took time.Duration) {
 		l.most, l.counted = [2]time.Duration{0, l.most[0]}, 1
 	}
 	l.most[0] = max(l.most[0], took)
-	m.busy.Store(2*l.took > m.interval())
+	m.tickTime.Store(int64(l.took))
 }
+
+// TickTime returns how long a tick takes, smoothed over about eight. Any goroutine.
+func (m *Match) TickTime() time.Duration { return time.Duration(m.tickTime.Load()) }
 
 // Patience returns how many ticks a standby may be behind for good while players see every frame: some where the rules take most of a tick, as they
 // do there too, else 0. Any goroutine.
 func (m *Match) Patience() uint32 {
-	if m.busy.Load() {
+	if 2*m.TickTime() > m.interval() {
 		return uint32(maxOvertaken * m.cfg.Every)
 	}
 	return 0
@@ -65,6 +71,9 @@ func (m *Match) catchUp() bool {
 		if !m.step(intended, !soon) {
 			return false
 		}
+	}
+	if phase := m.phase.Load(); phase != 0 && n > 0 {
+		m.sched.slew(math.Float64frombits(phase))
 	}
 	return true
 }

@@ -11,25 +11,50 @@ const maxCatchUp = 5
 // schedule says when ticks are due. Tick k of the schedule is intended for base + k/hz seconds: computed from k, so
 // rounding does not add up and a late tick does not move the next one. Times are since the match's start.
 type schedule struct {
-	hz   int64
-	base time.Duration // intended time of index 0
-	next int64         // index of the next tick
+	hz     int64
+	origin time.Duration // start of the intervals that phases refer to
+	base   time.Duration // intended time of index 0
+	next   int64         // index of the next tick
 }
 
-// newSchedule puts the ticks at a phase of the wall clock's intervals, so that those of all matches of a node keep their distance however
-// long it took to make them; at phase 0 the first one is at once. clock is the match's start.
-func newSchedule(hz int, phase float64, clock time.Time) schedule {
-	s := schedule{hz: int64(hz)}
+// newSchedule puts the ticks at a phase of the intervals since origin, so that the ticks of a node's matches keep their
+// distance however long it took to create them. At phase 0 the first tick is at once.
+func newSchedule(hz int, phase float64, origin time.Duration) schedule {
+	s := schedule{hz: int64(hz), origin: origin}
 	if phase > 0 {
-		interval := float64(time.Second) / float64(hz)
-		into := float64(clock.Nanosecond()) / interval // whole intervals fit into a second
-		wait := phase - (into - math.Floor(into))
-		if wait < 0 {
-			wait++
-		}
-		s.base = time.Duration(wait * interval)
+		s.base = time.Duration(s.until(phase) * s.interval())
 	}
 	return s
+}
+
+// interval returns the time between ticks in nanoseconds.
+func (s *schedule) interval() float64 { return float64(time.Second) / float64(s.hz) }
+
+// until returns the fraction of an interval, 0 to 1, by which the ticks would have to be delayed to be at a phase.
+func (s *schedule) until(phase float64) float64 {
+	into := float64((s.base-s.origin)%time.Second) / s.interval() // whole intervals fit into a second
+	wait := phase - (into - math.Floor(into))
+	if wait < 0 {
+		wait++
+	}
+	return wait
+}
+
+// maxSlew is the fraction of an interval by which a tick may move towards a new phase. To clients it is clock drift.
+const maxSlew = 1.0 / 200
+
+// slew moves the following ticks a little towards a phase, in the shorter direction.
+func (s *schedule) slew(phase float64) {
+	wait := s.until(phase)
+	s.base += time.Duration(min(max(wait-math.Round(wait), -maxSlew), maxSlew) * s.interval())
+}
+
+// SetPhase moves the match's ticks to a phase above 0 and up to 1, as Config.Phase defines it. The match runs up to
+// 0.5% faster or slower until it is there, for at most 100 ticks. Other values are ignored. Any goroutine.
+func (m *Match) SetPhase(phase float64) {
+	if phase > 0 && phase <= 1 {
+		m.phase.Store(math.Float64bits(phase))
+	}
 }
 
 // follow moves the ticks so that index 0 is one interval after a tick that was intended at a time, not later than now; where that is

@@ -9,9 +9,6 @@ import (
 	"pgregory.net/rapid"
 )
 
-// midnight is a whole second.
-var midnight = time.Unix(0, 0)
-
 // intended is the exact time of index k, rounded down to a nanosecond.
 func intended(hz int, phase float64, k int64) time.Duration {
 	base := time.Duration(phase * float64(time.Second) / float64(hz))
@@ -22,7 +19,7 @@ func intended(hz int, phase float64, k int64) time.Duration {
 func TestScheduleDoesNotDrift(t *testing.T) {
 	const hours = 3
 	for _, hz := range []int{1, 7, 30, 60, 128} {
-		s := newSchedule(hz, 0.3, midnight)
+		s := newSchedule(hz, 0.3, 0)
 		now, ticks := time.Duration(0), int64(0)
 		for want := int64(hz) * 3600 * hours; ticks < want; ticks++ {
 			now = s.at(s.next)
@@ -41,7 +38,7 @@ func TestScheduleDoesNotDrift(t *testing.T) {
 
 // A tick that starts late does not move the ones after it.
 func TestLateTickMovesNothing(t *testing.T) {
-	s := newSchedule(7, 0, midnight)
+	s := newSchedule(7, 0, 0)
 	for k := range int64(10_000) {
 		if at := s.at(s.next); at != intended(7, 0, k) {
 			t.Fatalf("tick %d at %v", k, at)
@@ -55,7 +52,7 @@ func TestPhaseSpreadsMatches(t *testing.T) {
 		phase float64
 		want  time.Duration
 	}{{0, 0}, {0.25, 25 * time.Millisecond}, {1, 100 * time.Millisecond}} {
-		s := newSchedule(10, c.phase, midnight)
+		s := newSchedule(10, c.phase, 0)
 		if s.at(0) != c.want || s.at(10)-s.at(0) != time.Second {
 			t.Errorf("phase %v: first tick at %v, eleventh at %v", c.phase, s.at(0), s.at(10))
 		}
@@ -68,7 +65,7 @@ func TestPhasesKeepTheirDistance(t *testing.T) {
 		hz := rapid.SampledFrom([]int{1, 7, 20, 30, 60, 128}).Draw(t, "hz")
 		phase := rapid.Float64Range(0.001, 1).Draw(t, "phase")
 		start := time.Unix(rapid.Int64Range(0, 1e9).Draw(t, "s"), rapid.Int64Range(0, 1e9-1).Draw(t, "ns"))
-		s := newSchedule(hz, phase, start)
+		s := newSchedule(hz, phase, -time.Duration(start.Nanosecond()))
 		first := s.at(0)
 		interval := time.Second / time.Duration(hz)
 		if first < 0 || first > interval+1 {
@@ -81,8 +78,30 @@ func TestPhasesKeepTheirDistance(t *testing.T) {
 	})
 }
 
+// A schedule reaches any phase within 100 ticks and stays there, and no interval is off by more than 0.5%.
+func TestSlewReachesPhase(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		hz := rapid.IntRange(1, 128).Draw(t, "hz")
+		origin := -time.Duration(rapid.Int64Range(0, int64(1000*time.Hour)).Draw(t, "origin"))
+		phase := rapid.Float64Range(0.001, 1).Draw(t, "phase")
+		s, want := newSchedule(hz, rapid.Float64Range(0, 1).Draw(t, "from"), origin), newSchedule(hz, phase, origin)
+		for tick := range 200 {
+			now := s.at(s.next)
+			s.due(now)
+			s.slew(phase)
+			if ratio := float64(s.at(s.next)-now) / s.interval(); math.Abs(ratio-1) > maxSlew+1e-6 {
+				t.Fatalf("interval %d is %v times the usual one", tick, ratio)
+			}
+			off := float64(s.base-want.base) / s.interval()
+			if off -= math.Round(off); tick > 100 && math.Abs(off) > 1e-6 {
+				t.Fatalf("after %d ticks, %v of an interval off the phase", tick, off)
+			}
+		}
+	})
+}
+
 func TestCatchUpIsBounded(t *testing.T) {
-	s := newSchedule(10, 0, midnight)
+	s := newSchedule(10, 0, 0)
 	s.due(0)
 	if run, dropped := s.due(500 * time.Millisecond); run != 5 || dropped != 0 {
 		t.Errorf("5 ticks behind: %d to run, %d dropped", run, dropped)
@@ -100,7 +119,7 @@ func TestScheduleAccountsForEveryTick(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		hz := rapid.IntRange(1, 128).Draw(t, "hz")
 		phase := rapid.Float64Range(0, 1).Draw(t, "phase")
-		s := newSchedule(hz, phase, midnight)
+		s := newSchedule(hz, phase, 0)
 		now, sum := time.Duration(0), int64(0)
 		for range rapid.IntRange(1, 30).Draw(t, "wakes") {
 			now += time.Duration(rapid.Int64Range(0, int64(3*time.Second)).Draw(t, "delay"))

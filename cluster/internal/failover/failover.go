@@ -1,7 +1,6 @@
 package failover
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"hash/fnv"
@@ -15,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
+	"github.com/overtime-server/overtime/cluster/link"
 	"github.com/overtime-server/overtime/cluster/replica"
 )
 
@@ -27,6 +27,7 @@ type Config struct {
 	Router    *routing.Router
 	Host      *host.Host
 	Scheduler *scheduler.Scheduler
+	Cork      *link.Cork // of the links; may be nil
 	Log       *slog.Logger
 
 	MaxMatches int  // that run here at once; the node has a part in maxGroups times as many
@@ -201,6 +202,7 @@ func (f *Failover) newOwnerGroup(match string, epoch uint32) (*group, error) {
 // Message is the link's Config.Message: it hands a message to the match's group. It does not block.
 func (f *Failover) Message(from string, kind uint8, body []byte) {
 	var match, rest []byte
+	tick := false // the group will acknowledge it
 	switch kind {
 	case KindOwnership:
 		var err error
@@ -214,11 +216,11 @@ func (f *Failover) Message(from string, kind uint8, body []byte) {
 			f.malformed.Add(1)
 			return
 		}
-		match, rest = m.Match, body
+		match, rest, tick = m.Match, body, m.Kind == replica.KindRecord || m.Kind == replica.KindDiff
 	default:
 		return // of a newer version
 	}
-	e := event{kind: eventJournal, from: from, body: bytes.Clone(rest)}
+	e := event{kind: eventJournal, from: from, body: rest}
 	if kind == KindOwnership {
 		e.kind = eventOwnership
 	}
@@ -226,7 +228,14 @@ func (f *Failover) Message(from string, kind uint8, body []byte) {
 	if g == nil && kind == KindOwnership {
 		g = f.join(from, string(match), rest)
 	}
-	if g != nil && !g.inbox.put(e) {
+	if g == nil {
+		return
+	}
+	if tick {
+		g.hold.Acquire()
+	}
+	if !g.inbox.put(e) {
+		g.hold.Release(0)
 		f.dropped.Add(1)
 	}
 }

@@ -222,3 +222,24 @@ func TestInboxIsBounded(t *testing.T) {
 		t.Error("no room after all events were taken")
 	}
 }
+
+// The inbox copies bodies into memory that it reuses, so the messages of a tick allocate nothing.
+func TestInboxReusesBodies(t *testing.T) {
+	m, body := newInbox(), []byte{0}
+	var events []event
+	allocs := testing.AllocsPerRun(100, func() {
+		body[0]++
+		want := body[0]
+		m.put(event{kind: eventJournal, body: body})
+		events, _ = m.take(events)
+		body[0]++
+		m.put(event{kind: eventJournal, body: body})
+		if got := events[0].body[0]; got != want {
+			t.Fatalf("a later message changed a body from %d to %d", want, got)
+		}
+		events, _ = m.take(events)
+	})
+	if allocs > 0 {
+		t.Errorf("%v allocations for two messages", allocs)
+	}
+}

@@ -19,6 +19,7 @@ type group struct {
 	f     *Failover
 	match string
 	inbox inbox
+	hold  *link.Hold // from the arrival of a tick until it is acknowledged
 	began time.Time
 
 	record     atomic.Pointer[guard.Record] // what the API shows
@@ -67,7 +68,10 @@ const (
 )
 
 func (f *Failover) newGroup(match string) *group {
-	return &group{f: f, match: match, inbox: newInbox(), began: f.peers.Began(), watched: map[string]func(){}, standbyBackoff: standbyBackoff{}, timer: time.NewTimer(time.Hour)}
+	return &group{
+		f: f, match: match, inbox: newInbox(), hold: f.cfg.Cork.NewHold(), began: f.peers.Began(),
+		watched: map[string]func(){}, standbyBackoff: standbyBackoff{}, timer: time.NewTimer(time.Hour),
+	}
 }
 
 // now is the guard's clock.
@@ -119,6 +123,7 @@ func (g *group) await(deadline time.Duration) bool {
 // end lets go of everything.
 func (g *group) end() {
 	g.inbox.close()
+	g.hold.Release(0)
 	g.timer.Stop()
 	for _, release := range g.watched {
 		release()
@@ -228,6 +233,9 @@ func (g *group) replica(from string, b []byte) {
 			}
 		}
 	default:
+		start := time.Since(g.began)
 		g.follow(from, &m)
+		g.runActions()
+		g.hold.Release(time.Since(g.began) - start)
 	}
 }

@@ -1,6 +1,9 @@
 package failover
 
-import "sync"
+import (
+	"slices"
+	"sync"
+)
 
 // inboxLimit is how many events from other nodes may wait for one group: 10 s of a match at 30 Hz with all that the guards say. What comes
 // on top is dropped and counted: the sender's guard says it again, and a standby asks for ticks that it missed.
@@ -50,14 +53,20 @@ type inbox struct {
 
 	mu     sync.Mutex // guards the following
 	events []event
-	inbox  int // of them, those of other nodes
+	inbox  int    // of them, those of other nodes
+	bodies []byte // memory of their bodies
+	taken  []byte // the same for the events that were taken last
 	logged uint32
 	closed bool
 }
 
 func newInbox() inbox { return inbox{wake: make(chan struct{}, 1)} }
 
-// put queues an event; false if there is no room, or the group has ended. Only events from other nodes can lack room.
+// keepBodies is how many bytes of memory for bodies are used again.
+const keepBodies = 16 << 10
+
+// put queues an event with a copy of its body; false if there is no room, or the group has ended. Only events from
+// other nodes can lack room.
 func (m *inbox) put(l event) bool {
 	m.mu.Lock()
 	inbox := l.kind == eventOwnership || l.kind == eventJournal || l.kind == eventSnapshot
@@ -67,6 +76,11 @@ func (m *inbox) put(l event) bool {
 	}
 	if inbox {
 		m.inbox++
+	}
+	if l.body != nil {
+		start := len(m.bodies)
+		m.bodies = append(m.bodies, l.body...)
+		l.body = slices.Clip(m.bodies[start:])
 	}
 	m.events = append(m.events, l)
 	m.mu.Unlock()
@@ -90,11 +104,15 @@ func (m *inbox) ring() {
 }
 
 // take returns what is there, and the last tick stepped if it was not taken yet, else 0. spare is memory for the next events.
+// The bodies are valid until the next call.
 func (m *inbox) take(spare []event) (events []event, tick uint32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	events, tick = m.events, m.logged
 	m.events, m.inbox, m.logged = spare[:0], 0, 0
+	if m.bodies, m.taken = m.taken[:0], m.bodies; cap(m.bodies) > keepBodies {
+		m.bodies = nil
+	}
 	return events, tick
 }
 

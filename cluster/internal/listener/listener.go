@@ -59,7 +59,7 @@ func Open(listen func(network, addr string) (net.Listener, error), name, addr st
 // ForNodes makes it the listener for other nodes, which proves who they are with t.
 func (l *Listener) ForNodes(h http.Handler, t *tls.Config, log *slog.Logger) {
 	conn := netcode.DefaultConnConfig()
-	l.TLS, l.ln, l.srv = true, netcode.WrapListener(l.ln, &conn, t), newServer(h, log)
+	l.TLS, l.ln, l.srv = true, netcode.WrapNodeListener(l.ln, &conn, t), newServer(h, log)
 }
 
 // Handler is what it serves.

@@ -20,6 +20,7 @@ type Config struct {
 	ID    string // of this node, see NewID
 	Log   *slog.Logger
 	Dial  func(ctx context.Context, network, addr string) (net.Conn, error)
+	Cork  *link.Cork
 	Load  func() member.Load // how busy this node is
 	Probe bool               // find out whether a node to which the link broke has exited, and call Exited
 
@@ -95,7 +96,7 @@ func (p *Peers) Connect() (err error) {
 		return err
 	}
 	p.links, err = link.New(link.Config{
-		ID: p.cfg.ID, Cert: cert, Peer: p.peer, Dial: p.cfg.Dial, Log: p.cfg.Log, Call: p.served,
+		ID: p.cfg.ID, Cert: cert, Peer: p.peer, Dial: p.cfg.Dial, Cork: p.cfg.Cork, Log: p.cfg.Log, Call: p.served,
 		Message: p.cfg.Message, Stream: p.cfg.Stream, Up: p.linkUp, Down: p.linkDown,
 	})
 	return err

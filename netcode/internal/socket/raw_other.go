@@ -3,6 +3,7 @@
 package socket
 
 import (
+	"io"
 	"net"
 	"time"
 )
@@ -12,6 +13,8 @@ func SetOptions(c *net.TCPConn, _ int, _ time.Duration) { _ = c.SetNoDelay(true)
 
 // rawSocket does not exist here: every write goes through the drain goroutine, every read through the runtime's poller.
 type rawSocket struct{}
+
+func newDirect(net.Conn) io.ReadWriter { return nil }
 
 func newRawSocket(net.Conn) *rawSocket { return nil }
 

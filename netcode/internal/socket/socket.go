@@ -2,6 +2,7 @@ package socket
 
 import (
 	"errors"
+	"io"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,8 @@ var ErrWriteTimeout = errors.New("netcode: write timed out")
 // Methods may be called from any goroutine, unless they say otherwise.
 type Conn struct {
 	net.Conn // as it was accepted: its addresses
+
+	direct io.ReadWriter // Conn with raw system calls; nil: none
 
 	started atomic.Bool   // the next two are set before
 	raw     *rawSocket    // nil: write through the drain goroutine only; used under mu
@@ -40,13 +43,25 @@ type Conn struct {
 // New wraps a connection that was accepted.
 func New(c net.Conn) *Conn { return &Conn{Conn: c, via: c} }
 
+// NewDirect is New for a busy connection that stays with the runtime's poller. Where the system allows it, its reads
+// and writes do not wake the runtime's monitor thread.
+func NewDirect(c net.Conn) *Conn { return &Conn{Conn: c, via: c, direct: newDirect(c)} }
+
+// blocking returns what does the reads and writes that may block.
+func (c *Conn) blocking() io.ReadWriter {
+	if c.direct != nil && c.via == c.Conn {
+		return c.direct
+	}
+	return c.via
+}
+
 // Read reads what has come, or waits for it. It is the reading goroutine's, and not to be called between TakeFromPoller and
 // ReturnToPoller.
 func (c *Conn) Read(p []byte) (int, error) {
 	if b := c.reading; b != nil {
 		return b.tls.next(c, b, p)
 	}
-	return c.via.Read(p)
+	return c.blocking().Read(p)
 }
 
 // Start switches to writes that do not block. No write may be under way.
@@ -87,7 +102,7 @@ func (c *Conn) Queued() int { return int(c.waiting.Load()) }
 // Write hands p to the kernel or keeps a copy of what it refuses. After Start it never blocks.
 func (c *Conn) Write(p []byte) (int, error) {
 	if !c.started.Load() {
-		return c.via.Write(p)
+		return c.blocking().Write(p)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -1,0 +1,113 @@
+package link
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func corkedOutbox(c *Cork) *outbox {
+	o := newOutbox(1 << 20)
+	o.cork = c
+	return o
+}
+
+func putMessage(o *outbox) { o.put(&frame{typ: frameMessage, body: []byte("tick")}, 0) }
+
+// signaled reports whether the writer was woken, and then takes what is queued as the writer would.
+func signaled(o *outbox) bool {
+	synctest.Wait()
+	select {
+	case <-o.wake:
+		b, _ := o.take()
+		o.wrote(len(b))
+		o.back(b)
+		return true
+	default:
+		return false
+	}
+}
+
+func TestCorkWakesEachWriterOncePerBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var c Cork
+		a, b := corkedOutbox(&c), corkedOutbox(&c)
+		if putMessage(a); !signaled(a) {
+			t.Fatal("a message outside a batch waits")
+		}
+		holds := []*Hold{c.NewHold(), c.NewHold(), c.NewHold()}
+		for _, h := range holds {
+			h.Acquire()
+			h.Acquire()
+		}
+		for i, h := range holds {
+			putMessage(a)
+			putMessage(b)
+			h.Release(0)
+			if last := i == len(holds)-1; signaled(a) != last || signaled(b) != last {
+				t.Fatalf("after hold %d the writers are woken: %v", i, !last)
+			}
+		}
+	})
+}
+
+func TestCorkDelaysOnlyMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var c Cork
+		o := corkedOutbox(&c)
+		c.NewHold().Acquire()
+		putMessage(o)
+		if o.put(&frame{typ: framePing}, 0); !signaled(o) {
+			t.Error("a ping waits for the batch")
+		}
+	})
+}
+
+// A goroutine that hangs or is slow delays one batch by the timeout, and no later one.
+func TestCorkDoesNotWaitForSlowHold(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var c Cork
+		o, slow, quick := corkedOutbox(&c), c.NewHold(), c.NewHold()
+		batch := func() bool {
+			slow.Acquire()
+			quick.Acquire()
+			putMessage(o)
+			quick.Release(0)
+			return signaled(o)
+		}
+		if batch() {
+			t.Fatal("the first batch did not wait")
+		}
+		if time.Sleep(corkTimeout); !signaled(o) {
+			t.Fatal("the batch still waits after the timeout")
+		}
+		if !batch() {
+			t.Fatal("a batch waits for a goroutine that hangs")
+		}
+		for range 3 * corkPenalty {
+			if slow.Release(20 * time.Millisecond); !batch() {
+				t.Fatal("a batch waits for a goroutine that is slow")
+			}
+		}
+		for range corkPenalty - 1 {
+			slow.Release(0)
+			batch()
+		}
+		if slow.Release(0); batch() {
+			t.Fatal("a goroutine that is quick again stays out of batches")
+		}
+	})
+}
+
+func TestCorkAllocatesNothing(t *testing.T) {
+	var c Cork
+	h, wake := c.NewHold(), make(chan struct{}, 1)
+	allocs := testing.AllocsPerRun(100, func() {
+		h.Acquire()
+		c.delay(wake)
+		h.Release(0)
+	})
+	if allocs > 0 {
+		t.Errorf("%v allocations per batch", allocs)
+	}
+}

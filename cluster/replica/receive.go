@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/statediff"
 	"github.com/overtime-server/overtime/game/journal"
@@ -156,6 +157,9 @@ func (s *Standby) apply(m *Message) (hash uint64, err error) {
 	if err = journal.DecodeRecord(m.Body, &s.rec); err != nil {
 		s.cfg.Stats.Malformed.Add(1)
 		return 0, fmt.Errorf("%w: tick %d: %w", ErrMessage, m.Tick, err)
+	}
+	for i := range s.rec.Events { // the message's memory is reused, and a game may keep the data as it can on the owner
+		s.rec.Events[i].Data = slices.Clone(s.rec.Events[i].Data)
 	}
 	if s.core == nil {
 		if s.core, err = build(s.def, s.header, s.state); err != nil {

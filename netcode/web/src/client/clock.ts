@@ -49,6 +49,7 @@ export class Clock {
     this.measures.push({ rtt, offset });
     this.lead.clocked(this.serverTick(now)! - (expected ?? 0));
     if (this.measures.length > KEEP) this.measures.shift();
+    this.lead.slower = this.slower();
     this.lead.report((p.latenessMs * this.hz) / 1000, this.trip());
     return true;
   }
@@ -58,6 +59,12 @@ export class Clock {
     this.lead.screen = screenBehind;
     const server = this.serverTick(now);
     if (server !== undefined && !late) this.lead.frame(server - tick);
+  }
+
+  /** By how many ticks each of the last two pings took longer to reach the server than the fastest one, at least. */
+  private slower(): number {
+    const arrival = (m: Measure) => m.offset + m.rtt / 2;
+    return ((Math.min(...this.measures.slice(-2).map(arrival)) - arrival(this.best[0]!)) * this.hz) / 1000;
   }
 
   /** The measures, the truest first. */

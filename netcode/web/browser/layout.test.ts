@@ -95,6 +95,8 @@ function written(): string[] {
 }
 
 test('a reload leads back to the seat, and who leaves is out', async (t) => {
+  const server = await Server.start(6); // without the seats that are kept for the players of other tests
+  t.after(() => server.stop());
   const context = await browser.newContext();
   t.after(() => context.close());
   const page: Page = await context.newPage();
@@ -116,7 +118,7 @@ test('a reload leads back to the seat, and who leaves is out', async (t) => {
   await until('the seat to be free', async () => {
     const { players } = (await server.match(was['match']!)) as { players: number };
     return players === 6;
-  });
+  }, 20_000); // sooner than the seat of an absent player expires
   await page.reload();
   await page.waitForTimeout(1000);
   assert.equal((await dataset(page))['state'], 'idle');

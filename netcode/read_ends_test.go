@@ -49,6 +49,7 @@ func testLiftedDepartures(t *testing.T, secure bool) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel() // most cases wait for the server's close timeout
 			e := startOver(t, secure, nil)
 			defer e.stop()
 			m := e.match("m", nil)

@@ -175,6 +175,9 @@ func TestNewGames(t *testing.T) {
 
 	for i, template := range starter.Templates {
 		t.Run(template.Name, func(t *testing.T) {
+			if i > 0 { // the first one fills the build cache
+				t.Parallel()
+			}
 			sh, game := shell{t, sh.env}, filepath.Join(dir, template.Name)
 			sh.run(dir, installed, "new", template.Name, "--template", template.Name)
 			if mod := readFile(t, game, "go.mod"); !strings.Contains(mod, "overtime v0.9.0") || strings.Contains(mod, "=>") {

@@ -15,7 +15,7 @@ const MaxDigest = 1 << 16
 
 // Errors of Parse and Diff.
 var (
-	ErrShort   = errors.New("directory: bytes end early")
+	ErrShort   = errors.New("directory: truncated message")
 	ErrVersion = errors.New("directory: unknown version")
 	ErrField   = errors.New("directory: field out of bounds")
 )

@@ -18,7 +18,7 @@ func (q *Queue) Apply(now time.Time, b []byte) error {
 		return fmt.Errorf("%w: it is of queue %s", ErrBytes, u.name)
 	}
 	if !u.full && (u.from != q.changed.version || u.source != q.changed.source) {
-		return fmt.Errorf("%w: here is version %d, they begin at %d", ErrGap, q.changed.version, u.from)
+		return fmt.Errorf("%w: at version %d, but the changes begin at %d", ErrGap, q.changed.version, u.from)
 	}
 	if err := q.conflict(u); err != nil {
 		return err
@@ -53,7 +53,7 @@ func (q *Queue) conflict(u *update) error {
 	}
 	for _, t := range u.tickets {
 		if replaced[t.id] {
-			return fmt.Errorf("%w: ticket %s comes twice", ErrBytes, t.id)
+			return fmt.Errorf("%w: duplicate ticket %s", ErrBytes, t.id)
 		}
 		replaced[t.id] = true
 	}
@@ -118,7 +118,7 @@ func (q *Queue) rejoin(t *ticket, reach []regionMS) error {
 		if !ok {
 			q.leave(t)
 			q.regions.leave(t)
-			return fmt.Errorf("%w: its regions cannot be kept", ErrInvalid)
+			return fmt.Errorf("%w: its regions cannot be stored", ErrInvalid)
 		}
 		t.reach = append(t.reach, latency{uint8(i), r.ms})
 	}

@@ -40,7 +40,7 @@ func (q *Queue) SetBackfill(_ time.Time, b Backfill) error {
 		return fmt.Errorf("%w: %w", ErrBackfill, err)
 	}
 	if len(q.backfills) >= MaxBackfills && q.backfills[b.Match] == nil {
-		return fmt.Errorf("%w: %d matches ask already", ErrBackfill, MaxBackfills)
+		return fmt.Errorf("%w: %d matches are already waiting for backfill", ErrBackfill, MaxBackfills)
 	}
 	in := &backfill{Backfill: b, skill: thousandths(b.Skill), slot: -1}
 	in.Layout, in.Open, in.Attributes = slices.Clone(b.Layout), slices.Clone(b.Open), maps.Clone(b.Attributes)
@@ -86,7 +86,7 @@ func (b Backfill) check() error {
 		return wrong("match", "match, game and region must be at most %d printable ASCII characters", maxText)
 	}
 	if len(b.Layout) == 0 || len(b.Open) != len(b.Layout) {
-		return wrong("open", "needs the free seats of every team of layout")
+		return wrong("open", "must list the free seats of every team in layout")
 	}
 	if _, err := makeShape(0, 0, b.Layout); err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 
 // Errors of Apply.
 var (
-	ErrGap   = errors.New("changes do not follow what is here") // ask for a Snapshot
-	ErrBytes = errors.New("state of a queue is malformed")
+	ErrGap   = errors.New("gap in the queue's changes") // ask for a Snapshot
+	ErrBytes = errors.New("malformed queue state")
 )
 
 // maxAge bounds how long ago something may have been.

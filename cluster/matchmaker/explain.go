@@ -57,19 +57,19 @@ func (q *Queue) Explain(now time.Time, id string) (Explanation, bool) {
 	}
 	e := Explanation{State: t.state.String(), Excluded: make(map[string]int), FullMatches: make(map[string]int)}
 	if !t.live() {
-		e.Text = "It has match " + t.assigned.Match + "."
+		e.Text = "Assigned to match " + t.assigned.Match + "."
 		if t.state == Expired {
-			e.Text = "It expired: " + t.reason + "."
+			e.Text = "Expired: " + t.reason + "."
 		}
 		return e, true
 	}
 	e.WaitingS = max(time.Duration(now.UnixNano()-t.since), 0).Seconds()
 	if t.state == Proposed {
-		e.Text = "Its match is being made."
+		e.Text = "The match is being created."
 		return e, true
 	}
 	if t.rests > now.UnixNano() {
-		e.Text = "A player of it is still in another match."
+		e.Text = "One of the players is still in another match."
 		return e, true
 	}
 	x := q.explainer(now, t)
@@ -222,26 +222,29 @@ func (x *explainer) text(e *Explanation, ready bool) string {
 	for _, n := range e.Excluded {
 		others += n
 	}
-	fmt.Fprintf(&b, "It waits for %.0f s for a match of %s. ", e.WaitingS, x.search.shape.text())
+	fmt.Fprintf(&b, "Waiting for %.0f s for a match of %s. ", e.WaitingS, x.search.shape.text())
 	switch {
 	case ready:
-		b.WriteString("The next cycle can place it")
+		b.WriteString("The next matchmaking cycle can assign it")
 	case e.BlockedBy == BlockedBySizes:
-		fmt.Fprintf(&b, "%d players in %d tickets suit it, but parties of those sizes do not fill the teams", e.Players, e.Candidates)
+		fmt.Fprintf(&b, "%d players in %d tickets are compatible, but their party sizes do not fill the teams",
+			e.Players, e.Candidates)
 	case e.BlockedBy == BlockedBySkill:
-		fmt.Fprintf(&b, "%d players in %d tickets suit it, but too few of them are near enough to each other in skill", e.Players, e.Candidates)
+		fmt.Fprintf(&b, "%d players in %d tickets are compatible, but too few are close to each other in skill",
+			e.Players, e.Candidates)
 	case e.BlockedBy == BlockedByRegion:
-		fmt.Fprintf(&b, "%d players in %d tickets suit it, but too few of them in any one region", e.Players, e.Candidates)
+		fmt.Fprintf(&b, "%d players in %d tickets are compatible, but too few share a region", e.Players, e.Candidates)
 	default:
-		fmt.Fprintf(&b, "It needs %d more players; %d of %d other tickets suit it, with %d", e.Needed, e.Candidates, e.Candidates+others, e.Players)
+		fmt.Fprintf(&b, "It needs %d more players; %d of %d other tickets are compatible, with %d",
+			e.Needed, e.Candidates, e.Candidates+others, e.Players)
 	}
 	for i, why := range slices.Sorted(maps.Keys(e.Excluded)) {
-		b.WriteString([]string{"; kept apart by ", ", "}[min(i, 1)])
+		b.WriteString([]string{"; excluded by ", ", "}[min(i, 1)])
 		fmt.Fprintf(&b, "%s: %d", why, e.Excluded[why])
 	}
 	b.WriteString(".")
 	if e.NextNewS != nil && !ready {
-		fmt.Fprintf(&b, " Waiting lets another ticket in after %.1f s.", *e.NextNewS)
+		fmt.Fprintf(&b, " The search widens to another ticket in %.1f s.", *e.NextNewS)
 	}
 	return b.String()
 }

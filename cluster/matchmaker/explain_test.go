@@ -110,7 +110,7 @@ func TestExplain(t *testing.T) {
 	if e.NextS == nil || *e.NextS != 0.5 || e.NextNewS == nil || *e.NextNewS != 0.5 { // l's bound is 120 ms after 2 s
 		t.Fatalf("%+v", e)
 	}
-	for _, part := range []string{"needs 3 more players", "1 of 6 other tickets suit it", "skill: 1"} {
+	for _, part := range []string{"needs 3 more players", "1 of 6 other tickets are compatible", "skill: 1"} {
 		if !strings.Contains(e.Text, part) {
 			t.Errorf("%q is not in %q", part, e.Text)
 		}

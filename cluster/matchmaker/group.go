@@ -45,14 +45,14 @@ func (q *Queue) join(t *ticket) error {
 	case game == "":
 		game = t.game
 	case t.game != "" && t.game != game:
-		return fmt.Errorf("%w: queue %s plays %s, not %s", ErrInvalid, q.name, game, t.game)
+		return fmt.Errorf("%w: queue %s is for game %s, not %s", ErrInvalid, q.name, game, t.game)
 	}
 	s, err := q.shapeOf(t.own)
 	if err != nil {
 		return err
 	}
 	if len(t.players) > s.largest() {
-		return fmt.Errorf("%w: a party of %d fits into no team of %d", ErrInvalid, len(t.players), s.largest())
+		return fmt.Errorf("%w: a party of %d does not fit into a team of %d", ErrInvalid, len(t.players), s.largest())
 	}
 	values := make([]string, len(q.rules.Equal))
 	for i, key := range q.rules.Equal {

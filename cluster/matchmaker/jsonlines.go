@@ -63,7 +63,7 @@ func readJSON(src []byte) (node, error) {
 	if err == nil {
 		line := r.line()
 		if _, err = r.dec.Token(); err == nil {
-			return node{}, &LineError{Line: line, Text: "something follows the end"}
+			return node{}, &LineError{Line: line, Text: "unexpected data after the JSON value"}
 		} else if err == io.EOF {
 			return root, nil
 		}
@@ -77,7 +77,7 @@ func readJSON(src []byte) (node, error) {
 		return node{}, &LineError{Line: 1 + bytes.Count(src[:min(max(int(syntax.Offset)-1, 0), len(src))], []byte{'\n'}), Text: syntax.Error()}
 	}
 	if err == io.EOF || errors.Is(err, io.ErrUnexpectedEOF) {
-		return node{}, &LineError{Line: 1 + bytes.Count(src, []byte{'\n'}), Text: "the file ends too early"}
+		return node{}, &LineError{Line: 1 + bytes.Count(src, []byte{'\n'}), Text: "unexpected end of file"}
 	}
 	return node{}, &LineError{Line: r.line(), Text: err.Error()}
 }
@@ -137,7 +137,7 @@ func (r *jsonReader) object(n *node, depth int) error {
 		}
 		key, _ := tok.(string)
 		if seen[key] {
-			return &LineError{Line: line, Path: key, Text: "is there twice"}
+			return &LineError{Line: line, Path: key, Text: "duplicate key"}
 		}
 		seen[key] = true
 		v, err := r.value(depth + 1)

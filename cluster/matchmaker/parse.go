@@ -29,7 +29,7 @@ const MaxRulesFile = 1 << 20
 // The error joins a *LineError for everything that is wrong, in the order of the lines.
 func ParseRules(file []byte) (Rules, error) {
 	if len(file) > MaxRulesFile {
-		return Rules{}, fmt.Errorf("rules are %d bytes, more than %d", len(file), MaxRulesFile)
+		return Rules{}, fmt.Errorf("the queue configuration is %d bytes, the maximum is %d", len(file), MaxRulesFile)
 	}
 	root, err := readJSON(file)
 	if err != nil {
@@ -84,7 +84,7 @@ func (p *rulesParser) object(path string, n node, fields map[string]func(string,
 		if f, ok := fields[m.key]; ok {
 			f(name, m.node)
 		} else {
-			p.fail(m.line, name, "there is no such setting")
+			p.fail(m.line, name, "unknown setting")
 		}
 	}
 }
@@ -203,7 +203,7 @@ func each(p *rulesParser, path string, n node, f func(string, node)) {
 func (p *rulesParser) text(path string, n node) string {
 	s, ok := n.value.(string)
 	if !ok {
-		p.fail(n.line, path, "must be text")
+		p.fail(n.line, path, "must be a string")
 	}
 	return s
 }
@@ -229,7 +229,7 @@ func (p *rulesParser) whole(path string, n node) int {
 	v, ok := n.value.(json.Number)
 	i, err := v.Float64() // 4.0 is as whole as 4
 	if !ok || err != nil || i != math.Trunc(i) || math.Abs(i) >= 1<<31 {
-		p.fail(n.line, path, "must be a whole number")
+		p.fail(n.line, path, "must be an integer")
 		return 0
 	}
 	return int(i)
@@ -239,7 +239,7 @@ func (p *rulesParser) duration(path string, n node) time.Duration {
 	s, _ := n.value.(string)
 	d, err := time.ParseDuration(s)
 	if err != nil {
-		p.fail(n.line, path, `must be a time such as "30s" or "2m"`)
+		p.fail(n.line, path, `must be a duration such as "30s" or "2m"`)
 	}
 	return d
 }

@@ -131,7 +131,7 @@ func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error
 		return nil, fmt.Errorf("%w: %s", ErrProposal, id)
 	}
 	if !validID(a.Match) || len(a.URL) > maxURL {
-		return nil, fmt.Errorf("%w: %s: its assignment cannot be kept", ErrProposal, id)
+		return nil, fmt.Errorf("%w: %s: its assignment cannot be stored", ErrProposal, id)
 	}
 	if b := q.backfills[p.match]; b != nil {
 		for _, h := range p.seats {

@@ -89,17 +89,17 @@ func (r QueueRules) Validate() error {
 	}
 	switch n := s.size(); {
 	case r.MinPlayers < 0 || r.MinPlayers > MostSize:
-		bad("min_players", "%d is not in 0 to %d", r.MinPlayers, MostSize)
+		bad("min_players", "is %d, must be 0 to %d", r.MinPlayers, MostSize)
 	case r.MinPlayers > 0 && n > 0 && r.MinPlayers > n:
-		bad("min_players", "%d is more than the %d of a full match", r.MinPlayers, n)
+		bad("min_players", "%d exceeds the %d players of a full match", r.MinPlayers, n)
 	case r.MinPlayers > 0 && n > 0 && r.MinPlayers < len(s):
-		bad("min_players", "%d is less than the %d teams", r.MinPlayers, len(s))
+		bad("min_players", "%d is less than the number of teams, %d", r.MinPlayers, len(s))
 	}
 	if r.ShortAfter < 0 {
 		bad("short_after", "must not be negative")
 	}
 	if r.Timeout < time.Second || r.Timeout > 24*time.Hour {
-		bad("timeout", "%v is not in 1s to 24h", r.Timeout)
+		bad("timeout", "is %v, must be 1s to 24h", r.Timeout)
 	}
 	errs = append(errs, r.Skill.check("skill"), r.Latency.check("latency_ms"), checkNames("regions", r.Regions, MaxRegions),
 		checkNames("equal", r.Equal, MaxAttributes))
@@ -108,7 +108,7 @@ func (r QueueRules) Validate() error {
 
 func checkNames(field string, names []string, most int) error {
 	if len(names) > most {
-		return wrong(field, "%d are more than %d", len(names), most)
+		return wrong(field, "has %d entries, the maximum is %d", len(names), most)
 	}
 	for i, n := range names {
 		if !validID(n) {
@@ -116,7 +116,7 @@ func checkNames(field string, names []string, most int) error {
 		}
 		for _, m := range names[:i] {
 			if n == m {
-				return wrong(field, "%q is there twice", n)
+				return wrong(field, "%q is listed twice", n)
 			}
 		}
 	}

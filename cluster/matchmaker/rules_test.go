@@ -43,22 +43,23 @@ func TestParseRules(t *testing.T) {
 // TestParseRulesNamesLines breaks the good file in one place each.
 func TestParseRulesNamesLines(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{`"size": 16`, `"size": 15`, "line 4: queues.ranked.size: 15 is not 2 equal teams"},
-		{`"size": 16`, `"size": 1.5`, "line 4: queues.ranked.size: must be a whole number"},
-		{`"game"`, `"games"`, "line 4: queues.ranked.games: there is no such setting"},
-		{`"min_players": 8`, `"min_players": 17`, "line 5: queues.ranked.min_players: 17 is more than the 16 of a full match"},
-		{`"20s"`, `"20"`, "line 5: queues.ranked.short_after: must be a time"},
+		{`"size": 16`, `"size": 15`, "line 4: queues.ranked.size: 15 cannot be divided into 2 equal teams"},
+		{`"size": 16`, `"size": 1.5`, "line 4: queues.ranked.size: must be an integer"},
+		{`"game"`, `"games"`, "line 4: queues.ranked.games: unknown setting"},
+		{`"min_players": 8`, `"min_players": 17`,
+			"line 5: queues.ranked.min_players: 17 exceeds the 16 players of a full match"},
+		{`"20s"`, `"20"`, "line 5: queues.ranked.short_after: must be a duration"},
 		{`"max": 800`, `"max": 80`, "line 6: queues.ranked.skill.max: 80 is less than start, 100"},
 		{`"value": 500`, `"value": 50`, "line 6: queues.ranked.skill.steps"},
 		{`"start": 60, `, ``, "line 7: queues.ranked.latency_ms: start is missing"},
-		{`"us"]`, `"eu"]`, `line 7: queues.ranked.regions: "eu" is there twice`},
+		{`"us"]`, `"eu"]`, `line 7: queues.ranked.regions: "eu" is listed twice`},
 		{`"backfill": false`, `"backfill": 0`, "line 8: queues.ranked.backfill: must be true or false"},
-		{`"timeout": "2m"`, `"timeout": "2m", "timeout": "3m"`, "line 8: timeout: is there twice"},
-		{`"2m"`, `"2ms"`, "line 8: queues.ranked.timeout: 2ms is not in 1s to 24h"},
+		{`"timeout": "2m"`, `"timeout": "2m", "timeout": "3m"`, "line 8: timeout: duplicate key"},
+		{`"2m"`, `"2ms"`, "line 8: queues.ranked.timeout: is 2ms, must be 1s to 24h"},
 		{`"any"`, `"all"`, `line 10: queues.*.skill: must be an object or "any"`},
-		{`[1, 4]`, `[1, 0]`, "line 10: queues.*.layout: a team of 0 is not in 1 to 2000"},
+		{`[1, 4]`, `[1, 0]`, "line 10: queues.*.layout: has a team of 0, must be 1 to 2000"},
 		{`[1, 4]`, `[1, 4`, "line 10:"},
-		{"  }\n}", "  }", "line 11: the file ends too early"},
+		{"  }\n}", "  }", "line 11: unexpected end of file"},
 	} {
 		_, err := ParseRules([]byte(strings.Replace(goodRules, c.old, c.new, 1)))
 		if err == nil || !strings.Contains(err.Error(), c.want) {

@@ -17,28 +17,28 @@ const defaultSize = 2
 func makeShape(size, teams int, layout []int) (shape, error) {
 	switch {
 	case len(layout) > 0 && (size != 0 || teams != 0):
-		return nil, wrong("layout", "it stands instead of size and teams")
+		return nil, wrong("layout", "cannot be combined with size or teams")
 	case len(layout) > MaxTeams:
-		return nil, wrong("layout", "%d teams are more than %d", len(layout), MaxTeams)
+		return nil, wrong("layout", "has %d teams, the maximum is %d", len(layout), MaxTeams)
 	case size < 0 || size > MostSize:
-		return nil, wrong("size", "%d is not in 1 to %d", size, MostSize)
+		return nil, wrong("size", "is %d, must be 1 to %d", size, MostSize)
 	case teams < 0 || teams > MaxTeams:
-		return nil, wrong("teams", "%d is not in 1 to %d", teams, MaxTeams)
+		return nil, wrong("teams", "is %d, must be 1 to %d", teams, MaxTeams)
 	case teams > 0 && size == 0:
-		return nil, wrong("teams", "needs size, the players of all teams together")
+		return nil, wrong("teams", "requires size, the total number of players")
 	case teams > 0 && size%teams != 0:
-		return nil, wrong("size", "%d is not %d equal teams", size, teams)
+		return nil, wrong("size", "%d cannot be divided into %d equal teams", size, teams)
 	}
 	if len(layout) > 0 {
 		total := 0
 		for _, n := range layout {
 			if n < 1 || n > MostSize {
-				return nil, wrong("layout", "a team of %d is not in 1 to %d", n, MostSize)
+				return nil, wrong("layout", "has a team of %d, must be 1 to %d", n, MostSize)
 			}
 			total += n
 		}
 		if total > MostSize {
-			return nil, wrong("layout", "%d players are more than %d", total, MostSize)
+			return nil, wrong("layout", "has %d players, the maximum is %d", total, MostSize)
 		}
 		return slices.Clone(shape(layout)), nil
 	}

@@ -76,14 +76,14 @@ func (w Window) check(field string) error {
 	case w.Max > 0 && w.Max < w.Start:
 		return wrong(field+".max", "%v is less than start, %v", w.Max, w.Start)
 	case len(w.Steps) > 64:
-		return wrong(field+".steps", "more than 64")
+		return wrong(field+".steps", "has more than 64 steps")
 	}
 	for i, s := range w.Steps {
 		switch {
 		case s.After <= 0 || !inside(s.Value):
-			return wrong(field+".steps", "each needs a time after 0 s and a value of 0 to %.0e", maxWindow)
+			return wrong(field+".steps", "each step needs a time above 0 s and a value of 0 to %.0e", maxWindow)
 		case i > 0 && (s.After <= w.Steps[i-1].After || s.Value <= w.Steps[i-1].Value):
-			return wrong(field+".steps", "each must come later and be wider than the one before")
+			return wrong(field+".steps", "each step must be later and wider than the previous one")
 		case s.Value <= w.Start || w.Max > 0 && s.Value > w.Max:
 			return wrong(field+".steps", "%v is not between start and max", s.Value)
 		}

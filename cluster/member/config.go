@@ -54,15 +54,15 @@ type Config struct {
 func (c *Config) Validate() error {
 	switch {
 	case !validID(c.ID):
-		return errors.New("node id: 1 to 64 bytes of printable ASCII without spaces are needed")
+		return errors.New("the node id must be 1 to 64 printable ASCII characters without spaces")
 	case len(c.Label) == 0 || len(c.Label) > MaxLabel || !printable(c.Label):
-		return fmt.Errorf("label: 1 to %d bytes of printable ASCII are needed", MaxLabel)
+		return fmt.Errorf("the label must be 1 to %d printable ASCII characters", MaxLabel)
 	case len(c.Keys) == 0:
-		return errors.New("gossip needs a secret key")
+		return errors.New("gossip requires a secret key")
 	case c.Meta.Wire == 0:
-		return errors.New("wire version: counts from 1")
+		return errors.New("the wire version must be at least 1")
 	case c.Transport == nil && c.Bind == "":
-		return errors.New("gossip needs an address to listen at")
+		return errors.New("gossip requires a listen address")
 	}
 	for _, k := range c.Keys {
 		if err := memberlist.ValidateKey(k); err != nil {
@@ -70,16 +70,16 @@ func (c *Config) Validate() error {
 		}
 	}
 	if low, high := c.window(); c.Meta.Wire < low || c.Meta.Wire > high {
-		return fmt.Errorf("wire version %d is outside of its own window %d to %d", c.Meta.Wire, low, high)
+		return fmt.Errorf("wire version %d is outside the supported range %d to %d", c.Meta.Wire, low, high)
 	}
 	for _, a := range c.Join {
 		if host, _, err := splitAddr(a); err != nil || host == "" {
-			return fmt.Errorf("address to join %q: HOST:PORT is needed", a)
+			return fmt.Errorf("seed address %q: want HOST:PORT", a)
 		}
 	}
 	for _, a := range []string{c.Bind, c.Advertise} {
 		if _, _, err := net.SplitHostPort(a); a != "" && err != nil {
-			return fmt.Errorf("gossip address %q: HOST:PORT is needed", a)
+			return fmt.Errorf("gossip address %q: want HOST:PORT", a)
 		}
 	}
 	_, err := c.Meta.encode()

@@ -48,7 +48,7 @@ func (d delegate) NotifyMerge(peers []*memberlist.Node) error {
 			continue
 		}
 		if err := d.admit(n); err != nil {
-			d.m.log.Warn("nodes do not fit together, not joined", "id", n.Name, "addr", n.Address(), "err", err)
+			d.m.log.Warn("incompatible node rejected", "id", n.Name, "addr", n.Address(), "err", err)
 			return err
 		}
 	}
@@ -64,12 +64,13 @@ func (d delegate) admit(n *memberlist.Node) error {
 	}
 	if low, high := d.m.cfg.window(); meta.Wire < low || meta.Wire > high {
 		d.m.count.refusedWire.Add(1)
-		return fmt.Errorf("node %s (build %s) speaks wire version %d, this node (build %s) accepts %d to %d",
+		return fmt.Errorf("node %s (build %s) uses wire version %d, this node (build %s) accepts %d to %d",
 			n.Name, meta.Build, meta.Wire, d.m.cfg.Meta.Build, low, high)
 	}
 	if x := d.m.incompatible(n.Name, meta.Wire); x != nil {
 		d.m.count.refusedWire.Add(1)
-		return fmt.Errorf("node %s (build %s) speaks wire version %d, node %s (build %s) of this cluster %d: they do not understand each other",
+		return fmt.Errorf(
+			"node %s (build %s) uses wire version %d, which is incompatible with node %s (build %s) at version %d",
 			n.Name, meta.Build, meta.Wire, x.ID, x.Meta.Build, x.Meta.Wire)
 	}
 	return nil
@@ -177,7 +178,7 @@ func (d delegate) LocalState(join bool) []byte {
 	}
 	if len(s.body) > maxState {
 		m.count.stateOverflow.Add(1)
-		m.log.Warn("state for push/pull is too long and was left out", slog.Int("bytes", len(s.body)))
+		m.log.Warn("gossip state too large for push/pull: omitted", slog.Int("bytes", len(s.body)))
 		s.body = nil
 	}
 	return s.append(nil)

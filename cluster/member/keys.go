@@ -15,7 +15,7 @@ import (
 // into an order first in which those to remove are last.
 func (m *Members) SetKeys(keys [][]byte) error {
 	if len(keys) == 0 {
-		return errors.New("gossip needs a secret key")
+		return errors.New("gossip requires a secret key")
 	}
 	for _, k := range keys {
 		if err := memberlist.ValidateKey(k); err != nil {

@@ -37,7 +37,7 @@ func (m *Members) Leave(ctx context.Context) error {
 		limit = max(time.Millisecond, min(limit, time.Until(by)))
 	}
 	if err := m.list.Leave(limit); err != nil { // the others know already that we go, and will notice
-		m.log.Debug("memberlist's farewell was not sent", "err", err)
+		m.log.Debug("cannot send the gossip leave message", "err", err)
 	}
 	return m.sleep(ctx, farewellGap)
 }

@@ -51,7 +51,7 @@ func (m *Members) refuteLoop() {
 			if err == nil || m.ctx.Err() != nil || m.left.Load() {
 				break
 			}
-			m.log.Debug("announcement was not sent, once more", "err", err)
+			m.log.Debug("cannot send gossip announcement: retrying", "err", err)
 		}
 	}
 }

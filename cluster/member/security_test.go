@@ -226,7 +226,7 @@ func TestVersionsThatDoNotFitStayOut(t *testing.T) {
 			if n.View().Alive() > 1 {
 				t.Errorf("wire version %d sees %v", wire, living(n.View()))
 			}
-			if want := fmt.Sprintf("speaks wire version %d", wire); !log.has(want) || !log.has("b-"+host) {
+			if want := fmt.Sprintf("uses wire version %d", wire); !log.has(want) || !log.has("b-"+host) {
 				t.Errorf("the log does not say %q", want)
 			}
 		}

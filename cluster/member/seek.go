@@ -196,7 +196,7 @@ func (m *Members) join(addrs []string) bool {
 		// would ask name servers in a way of its own.
 		if _, err := m.list.Join([]string{"seed/" + a}); err != nil {
 			m.count.joinErrors.Add(1)
-			m.log.Debug("no node joined", "addr", a, "err", err)
+			m.log.Debug("cannot join seed node", "addr", a, "err", err)
 			m.note(a, err)
 			continue
 		}
@@ -208,7 +208,7 @@ func (m *Members) join(addrs []string) bool {
 }
 
 // errNoAddress is what is wrong with a name that resolves to nothing.
-var errNoAddress = errors.New("the name has no address")
+var errNoAddress = errors.New("the name resolves to no address")
 
 // note keeps why an address to join did not help, for Trouble.
 func (m *Members) note(addr string, err error) {
@@ -219,7 +219,7 @@ func (m *Members) note(addr string, err error) {
 	// A node that closes the connection with our bytes unread resets it. memberlist keeps only the text of errors.
 	refusals := []string{"EOF", "decrypt", "connection reset", "broken pipe"}
 	if errors.Is(err, io.EOF) || slices.ContainsFunc(refusals, func(s string) bool { return strings.Contains(text, s) }) {
-		text = "it hangs up: its secret file or its cluster name may differ"
+		text = "connection closed by the peer: its secret file or cluster name may differ"
 	}
 	text = addr + ": " + strings.TrimSpace(text)
 	m.trouble.Store(&text)
@@ -253,7 +253,7 @@ func (m *Members) resolve(s *rejoiner) {
 		if err != nil || len(ips) == 0 {
 			failed++
 			m.count.resolveErrors.Add(1)
-			m.log.Debug("name to join does not resolve", "addr", a, "err", err)
+			m.log.Debug("cannot resolve seed node", "addr", a, "err", err)
 			m.note(a, cmp.Or(err, errNoAddress))
 		}
 		for _, ip := range ips {

@@ -90,7 +90,7 @@ func (s *sockets) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error) {
 			return shorten(n.IP), at.Port, nil
 		}
 	}
-	return nil, 0, errors.New("gossip listens on all addresses and none is private: say which one others reach it at")
+	return nil, 0, errors.New("gossip listens on all interfaces and none has a private address: set --advertise")
 }
 
 // shorten gives IPv4 addresses their four bytes.
@@ -111,7 +111,7 @@ func (s *sockets) receive() {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil:
-			s.log.Debug("gossip packet not read", "err", err)
+			s.log.Debug("cannot read gossip packet", "err", err)
 			continue
 		case n == 0:
 			continue
@@ -135,7 +135,7 @@ func (s *sockets) accept() {
 			return
 		}
 		if err != nil { // too many open files, or the peer gave up
-			s.log.Warn("gossip stream not accepted", "err", err)
+			s.log.Warn("cannot accept gossip connection", "err", err)
 			select {
 			case <-time.After(acceptPause):
 			case <-s.done:

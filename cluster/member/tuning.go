@@ -62,7 +62,7 @@ func (m *Members) addresses(c *memberlist.Config) (err error) {
 			return err
 		}
 		if net.ParseIP(c.AdvertiseAddr).IsUnspecified() {
-			return fmt.Errorf("address %q cannot be reached by others", m.cfg.Advertise)
+			return fmt.Errorf("address %q is not reachable by other nodes", m.cfg.Advertise)
 		}
 	}
 	if c.Transport = m.cfg.Transport; c.Transport != nil {

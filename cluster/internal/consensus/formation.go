@@ -168,7 +168,7 @@ func (n *Node) form() bool {
 	voters := append([]string{n.cfg.ID}, candidates[:min(len(candidates), maxVoters-1)]...)
 	slices.Sort(voters)
 	if n.raft != nil {
-		n.cfg.Log.Warn("lobby recovers without a quorum", "why", why, "old_voters", s.Voters, "voters", voters)
+		n.cfg.Log.Warn("recovering the lobby without a quorum", "why", why, "old_voters", s.Voters, "voters", voters)
 	} else {
 		n.cfg.Log.Info("starting the lobby: no other reachable node has one", "voters", voters)
 	}
@@ -192,18 +192,18 @@ func (n *Node) recovery() string {
 		return ""
 	case n.raft == nil:
 		if reachable > silent && (n.self.Bootstrap || n.anyPeer(func(_ string, r *report) bool { return r.Bootstrap })) {
-			return "there is no group yet"
+			return "there is no lobby yet"
 		}
 	case (silent > 0 || waited > 2*second) && n.now-n.unsteady < steadyFor:
 		// This node may be back from an absence in which the group has moved on to nodes that it is about to hear.
 	case (2*exited >= len(voters) || stillborn) && (here > missing || missing == 0) && reachable >= silent:
 		return "the missing voters have exited"
 	case waited > replaceAfter && reachable > silent: // non-voters count too, or both sides of a partition might recover
-		return "most nodes are reachable"
+		return "a majority of the nodes is reachable"
 	case waited > replaceAfter && reachable == silent && 2*here == len(voters) && exited == 0 && n.reachable(voters[0]):
-		return "half of the nodes are reachable, among them the first voter" // either half has every committed entry
+		return "half of the nodes are reachable, including the first voter" // either half has every committed entry
 	case waited > n.forceTicks():
-		return "the other nodes have been silent for " + n.cfg.ForceAfter.String()
+		return "the other nodes have been unreachable for " + n.cfg.ForceAfter.String()
 	}
 	return ""
 }

@@ -284,7 +284,7 @@ func (n *Node) drive() bool {
 	rd := n.raft.Ready()
 	if !raft.IsEmptySnap(rd.Snapshot) {
 		if n.failed = n.store.restore(rd.Snapshot); n.failed != nil {
-			n.cfg.Log.Error("this node takes no part in the lobby", "err", n.failed)
+			n.cfg.Log.Error("this node cannot join the lobby", "err", n.failed)
 			return false
 		}
 		n.self.Voters = n.store.voters()

@@ -85,7 +85,7 @@ func (s *storage) restore(snap *pb.Snapshot) error {
 	var members []string
 	line, state, _ := bytes.Cut(snap.GetData(), []byte{'\n'})
 	if err := errors.Join(json.Unmarshal(line, &members), s.machine.Restore(state)); err != nil {
-		return fmt.Errorf("the leader's snapshot cannot be read: %w", err)
+		return fmt.Errorf("cannot read the leader's snapshot: %w", err)
 	}
 	s.begin(snap.GetMetadata(), members)
 	return nil

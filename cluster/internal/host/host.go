@@ -142,7 +142,7 @@ func (h *Host) record(cfg *loop.Config) io.WriteCloser {
 	w, err := h.cfg.Recordings.Create(cfg.ID, cfg.Epoch)
 	if err != nil {
 		cfg.Stats.RecordLost.Add(1)
-		h.cfg.Log.Error("match is not recorded", "match", cfg.ID, "err", err)
+		h.cfg.Log.Error("cannot record match", "match", cfg.ID, "err", err)
 	}
 	if w != nil { // else cfg.Record would not be nil
 		cfg.Record, cfg.RecordState = w, h.cfg.Recordings.StateEvery()

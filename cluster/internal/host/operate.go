@@ -115,7 +115,8 @@ func (h *Host) Tokens(match string, players []admin.Player) (map[string]string, 
 // CheckClaims returns an admin.ErrInvalid if a player's claims do not fit into a token.
 func CheckClaims(player string, claims admin.AnyJSON) error {
 	if len(claims) > maxClaims {
-		return fmt.Errorf("%w: player %.64q: claims have %d bytes, at most %d fit", admin.ErrInvalid, player, len(claims), maxClaims)
+		return fmt.Errorf("%w: player %.64q: claims are %d bytes, the maximum is %d",
+			admin.ErrInvalid, player, len(claims), maxClaims)
 	}
 	return nil
 }
@@ -134,7 +135,8 @@ func (h *Host) Sign(match string, p admin.Player, life time.Duration) (string, e
 	}
 	signed, err := h.cfg.Keys.SignPlayer(who)
 	if err != nil {
-		return "", fmt.Errorf("%w: player %.64q: an id is 1 to %d printable ASCII characters without spaces", admin.ErrInvalid, p.ID, token.MaxID)
+		return "", fmt.Errorf("%w: player %.64q: the id must be 1 to %d printable ASCII characters without spaces",
+			admin.ErrInvalid, p.ID, token.MaxID)
 	}
 	return signed, nil
 }

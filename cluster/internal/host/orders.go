@@ -18,7 +18,8 @@ const (
 )
 
 // errUncertain is the answer to an order of which another node may not know that continues the match.
-var errUncertain = fmt.Errorf("%w: a node that continues the match may not know of this", admin.ErrUnreachable)
+var errUncertain = fmt.Errorf("%w: the standby has not confirmed the change, so a failover could undo it",
+	admin.ErrUnreachable)
 
 // HoldOrders holds orders back while the match is handed over. What came before is in its inbox when HoldOrders returns.
 func (m *Match) HoldOrders() { m.gate.shut() }
@@ -89,7 +90,7 @@ func (m *Match) ended(ctx context.Context) error {
 		}
 		return nil
 	case <-time.After(endTime):
-		return fmt.Errorf("%w: the match takes long to end", admin.ErrBusy)
+		return fmt.Errorf("%w: timed out waiting for the match to end", admin.ErrBusy)
 	case <-ctx.Done():
 		return ctx.Err()
 	}

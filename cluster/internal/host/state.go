@@ -16,20 +16,20 @@ import (
 const maxShownState = 2 << 20
 
 type stateIn struct {
-	ID string `path:"id" min:"1" max:"64" doc:"the match"`
+	ID string `path:"id" min:"1" max:"64" doc:"match id"`
 }
 
 // MatchState is the state of a running match, as the admin API shows it.
 type MatchState struct {
-	Tick  uint32          `json:"tick" doc:"after which the match had this state"`
+	Tick  uint32          `json:"tick" doc:"tick of this state"`
 	State json.RawMessage `json:"state,omitempty" doc:"all saved fields by their Go names, hidden ones included"`
-	Saved string          `json:"saved,omitempty" doc:"in base64, in place of state, if the game has a format of its own"`
+	Saved string          `json:"saved,omitempty" doc:"base64; replaces state if the game has its own save format"`
 }
 
 // StateRoute returns the operation that shows a match's state. It needs the full admin key, because the state has the
 // players' secrets. owner is admin.Node.Owner.
 func (h *Host) StateRoute(owner func(ctx context.Context, match string) (string, error)) admin.Route {
-	const summary = "Show the state of a running match, hidden fields included"
+	const summary = "Get the state of a running match, including hidden fields"
 	return admin.Op("getMatchState", "GET /v1/matches/{id}/state", http.StatusOK, summary, h.state).
 		Fails(admin.ErrNotFound, admin.ErrOver, admin.ErrBusy).At(owner).Only(admin.RoleOperate)
 }
@@ -58,7 +58,8 @@ func (h *Host) state(c *admin.Call, in stateIn) (MatchState, error) {
 		answer.Saved = base64.StdEncoding.EncodeToString(saved)
 	}
 	if n := len(answer.State) + len(answer.Saved); n > maxShownState {
-		return MatchState{}, fmt.Errorf("%w: the state has %d bytes, at most %d are shown", admin.ErrInvalid, n, maxShownState)
+		return MatchState{}, fmt.Errorf("%w: the state is %d bytes, the maximum that can be shown is %d",
+			admin.ErrInvalid, n, maxShownState)
 	}
 	c.Header.Set("Cache-Control", "no-store")
 	return answer, nil

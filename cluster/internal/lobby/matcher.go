@@ -248,15 +248,15 @@ func (m *Matcher) Explain(now time.Time, t *Ticket) matchmaker.Explanation {
 	e := matchmaker.Explanation{State: t.State.String(), Excluded: map[string]int{}, FullMatches: map[string]int{}}
 	switch {
 	case t.State == matchmaker.Assigned:
-		e.Text = "It has match " + t.Match + "."
+		e.Text = "Assigned to match " + t.Match + "."
 	case t.State == matchmaker.Expired:
-		e.Text = "It expired: " + t.Reason + "."
+		e.Text = "Expired: " + t.Reason + "."
 	case m.tickets[t.ID] == nil:
-		e.Text = "It has just stopped waiting."
+		e.Text = "The ticket has just left the queue."
 	default:
 		q := m.queues[t.Queue]
 		if e, _ = q.Explain(now, t.ID); q.problem != "" {
-			e.Text += " The last match of this queue could not be made: " + q.problem + "."
+			e.Text += " The last match of this queue could not be created: " + q.problem + "."
 		}
 	}
 	return e

@@ -29,7 +29,7 @@ const (
 )
 
 // ErrKeyReused means that a ticket with this id was made from another request.
-var ErrKeyReused = errors.New("the key was used for another ticket")
+var ErrKeyReused = errors.New("the key was already used for a different ticket")
 
 // State is the replicated state. The zero value is empty. It is not safe for concurrent use.
 type State struct {
@@ -120,7 +120,7 @@ func (s *State) enqueue(t *Ticket) error {
 	}
 	switch n := s.queues[t.Queue]; {
 	case n >= matchmaker.MaxTickets:
-		return fmt.Errorf("%w: %d tickets wait in it", matchmaker.ErrFull, n)
+		return fmt.Errorf("%w: %d tickets are waiting", matchmaker.ErrFull, n)
 	case n == 0 && len(s.queues) >= maxQueues:
 		return fmt.Errorf("%w: %d queues are in use", matchmaker.ErrFull, maxQueues)
 	}
@@ -188,7 +188,7 @@ func (s *State) cancel(id string) error {
 func (s *State) assign(a *Assign) error {
 	for _, x := range a.Tickets {
 		if t := s.waiting[x.Ticket]; t == nil || t.Seq != x.Seq {
-			return fmt.Errorf("%w: ticket %s waits no more", matchmaker.ErrProposal, x.Ticket)
+			return fmt.Errorf("%w: ticket %s is no longer waiting", matchmaker.ErrProposal, x.Ticket)
 		}
 	}
 	for _, x := range a.Tickets {

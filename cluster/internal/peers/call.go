@@ -51,7 +51,7 @@ func (p *Peers) served(ctx context.Context, from, name string, body []byte) ([]b
 	m := p.methods[name]
 	if m == nil {
 		// Nodes of other versions may ask for what this one does not do: to them and their callers it is as if it were not there.
-		return nil, asCallError(Unavailable("the release of node %s has no method %s", p.cfg.ID, name))
+		return nil, asCallError(Unavailable("node %s runs a version without the method %s", p.cfg.ID, name))
 	}
 	return m(ctx, from, body)
 }
@@ -86,7 +86,7 @@ func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (ou
 		return out, FromCallError(node, err)
 	}
 	if err = json.Unmarshal(answer, &out); err != nil {
-		return out, fmt.Errorf("answer of %s to %s: %w", node, name, err)
+		return out, fmt.Errorf("response of node %s to %s: %w", node, name, err)
 	}
 	return out, nil
 }
@@ -192,7 +192,7 @@ func Unavailable(format string, args ...any) error {
 }
 
 // NoAnswer returns an admin.ErrUnreachable that names the node.
-func NoAnswer(node string) error { return Unavailable("node %s does not answer", node) }
+func NoAnswer(node string) error { return Unavailable("node %s is not responding", node) }
 
 // callFailed returns an admin.ErrUnreachable that wraps what went wrong on the way to a node, and names the cause once.
 func callFailed(node string, err error) error {
@@ -202,7 +202,7 @@ func callFailed(node string, err error) error {
 	case errors.As(err, &remote) && remote.Code == link.CodeBusy:
 		how = "is overloaded"
 	case remote != nil, errors.Is(err, context.DeadlineExceeded):
-		how = "did not answer in time"
+		how = "did not respond in time"
 	case refusedDial(err):
 		how = "refuses connections"
 	}

@@ -13,8 +13,8 @@ const (
 
 // Why a node is not ready.
 var (
-	ErrStarting = errors.New("the node is just starting")
-	ErrStopping = errors.New("the node drains or stops")
+	ErrStarting = errors.New("the node is starting")
+	ErrStopping = errors.New("the node is draining or shutting down")
 )
 
 // Unjoined says that this node has not found the others yet; nil if it has, or is in no cluster.
@@ -22,7 +22,7 @@ func (p *Peers) Unjoined() error {
 	if p.Joined() {
 		return nil
 	}
-	text := "no other node has answered yet"
+	text := "no other node has responded yet"
 	if t := p.members.Trouble(); t != "" {
 		text += " (" + t + ")"
 	}
@@ -44,7 +44,7 @@ func (j *Joining) Look(now time.Time) {
 	err := j.Peers.Unjoined()
 	if err == nil {
 		if !j.warned.IsZero() {
-			log.Info("ready: the others were found")
+			log.Info("node is ready: joined the cluster")
 		}
 		j.since, j.warned = time.Time{}, time.Time{}
 		return
@@ -54,13 +54,14 @@ func (j *Joining) Look(now time.Time) {
 	}
 	waited := now.Sub(j.since)
 	if waited >= SettleAfter && j.Alone {
-		log.Warn("this node begins alone, as --two-nodes available says", "err", err, "join", j.Join)
+		log.Warn("no other node found: starting alone because of --two-nodes available", "err", err, "join", j.Join)
 		j.Peers.members.Settle()
 		j.since, j.warned = time.Time{}, time.Time{}
 		return
 	}
 	if waited >= WarnAfter && now.Sub(j.warned) >= warnEvery {
-		log.Warn("not ready: this node waits for one of the others, so that there are not two clusters", "err", err, "join", j.Join)
+		log.Warn("node is not ready: waiting for a seed node, to avoid forming a second cluster",
+			"err", err, "join", j.Join)
 		j.warned = now
 	}
 }

@@ -59,9 +59,9 @@ func (p *Peers) notReady(x member.Node) string {
 	case x.State == member.Left:
 		return "the node has left"
 	case x.State != member.Alive:
-		return "the node does not answer any of the others"
+		return "the node is unreachable from all other nodes"
 	case p.Status(x.ID) != Alive:
-		return "the node does not answer this one"
+		return "the node is unreachable from this node"
 	case x.Load.Draining:
 		return ErrStopping.Error()
 	}

@@ -298,7 +298,7 @@ func (p *Peers) Leave(ctx context.Context) {
 		return
 	}
 	if err := p.members.Leave(ctx); err != nil {
-		p.cfg.Log.Debug("leave", "err", err)
+		p.cfg.Log.Debug("cannot announce leaving the cluster", "err", err)
 	}
 }
 

@@ -76,7 +76,7 @@ func (p *Peers) probeLoop(node string) {
 	delete(p.probing, node)
 	p.exited[node] = !p.up[node] && !p.silenced[node] // a firewall that came in between refuses dials too
 	p.mu.Unlock()
-	p.cfg.Log.Info("the process of a node has ended", "node", node)
+	p.cfg.Log.Info("peer process has exited", "node", node)
 	if p.cfg.Exited != nil {
 		p.cfg.Exited(node)
 	}

@@ -97,7 +97,7 @@ func (p *Peers) Changes(now time.Time, orphans func(node string) bool) (list []C
 				unlinked = append(unlinked, x.ID)
 			}
 			if was || !known {
-				p.cfg.Log.Info("node is gone", "node", x.ID, "state", x.State, "majority", most)
+				p.cfg.Log.Info("node removed from the cluster", "node", x.ID, "state", x.State, "majority", most)
 			}
 		}
 	}

@@ -63,7 +63,7 @@ func (r *Router) Find(ctx context.Context, match string) (Location, error) {
 	l, err := r.Search(ctx, match)
 	restarting := r.cfg.Restarting != nil && r.cfg.Restarting()
 	if errors.Is(err, admin.ErrNotFound) && token.ValidID(match) && (r.peers.Isolated() || r.fresh() || restarting) {
-		err = peers.Unavailable("this node reaches too few of the others to know whether the match exists")
+		err = peers.Unavailable("too few nodes are reachable to tell whether the match exists")
 	}
 	return l, err
 }
@@ -89,7 +89,7 @@ func (r *Router) Owner(ctx context.Context, match string) (string, error) {
 	case node == r.self:
 		return "", nil
 	case l.Record.State == directory.Lost:
-		return "", fmt.Errorf("%w: its node died", admin.ErrNotFound)
+		return "", fmt.Errorf("%w: its node has failed", admin.ErrNotFound)
 	default:
 		return node, nil
 	}
@@ -141,7 +141,7 @@ func (r *Router) Search(ctx context.Context, match string) (l Location, err erro
 	case found:
 		return l, nil
 	case 2*silent > len(ranked): // of all: one of those asked last may be the only one of them
-		return l, peers.Unavailable("most nodes that could know the match do not answer")
+		return l, peers.Unavailable("most of the nodes that could know the match are not responding")
 	}
 	return l, admin.ErrNotFound
 }

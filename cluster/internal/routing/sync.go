@@ -17,7 +17,7 @@ func (r *Router) publish(recs ...directory.Record) {
 	}
 	for _, b := range directory.Messages(directory.MaxMessage, recs...) {
 		if err := r.peers.Members().SendAll(b); err != nil {
-			r.log.Warn("records not sent", "err", err)
+			r.log.Warn("cannot send match records", "err", err)
 		}
 	}
 	if len(recs) > gossipAtOnce {
@@ -25,7 +25,7 @@ func (r *Router) publish(recs ...directory.Record) {
 	}
 	for _, rec := range recs {
 		if err := r.peers.Members().Gossip(gossipName(rec.Match), directory.Append(nil, rec)); err != nil {
-			r.log.Warn("record not gossiped", "match", rec.Match, "err", err)
+			r.log.Warn("cannot gossip match record", "match", rec.Match, "err", err)
 		}
 	}
 }
@@ -40,7 +40,7 @@ func gossipName(match string) string { return match[:min(len(match), 48)] }
 func (r *Router) Receive(from string, b []byte) {
 	recs, err := directory.Parse(b)
 	if err != nil {
-		r.log.Warn("records of a node are malformed", "node", from, "err", err)
+		r.log.Warn("malformed match records from a node", "node", from, "err", err)
 		return
 	}
 	r.Learn(recs)
@@ -96,7 +96,7 @@ func (r *Router) Merge(b []byte, _ bool) {
 	from := string(b[1:end])
 	owners, err := r.dir.Diff(b[end:])
 	if err != nil {
-		r.log.Warn("digest of a node is malformed", "node", from, "err", err)
+		r.log.Warn("malformed digest from a node", "node", from, "err", err)
 		return
 	}
 	r.mu.Lock()
@@ -156,7 +156,7 @@ func (r *Router) pull() {
 			defer cancel()
 			got, err := peers.Call[recordsResponse](ctx, r.peers, from, "records", recordsRequest{owners})
 			if err != nil {
-				r.log.Debug("repair", "node", from, "err", err)
+				r.log.Debug("cannot fetch match records from a node", "node", from, "err", err)
 				return
 			}
 			r.Receive(from, got.Records)

@@ -40,7 +40,7 @@ func (e explained) Unwrap() error { return e.kind }
 func ask[Out any](ctx context.Context, c *Controller, method string, in any) (out Out, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()
-	began, cause := time.Now(), "the leader does not answer"
+	began, cause := time.Now(), "the leader is not responding"
 	for pause := retryFirst; ; pause = min(2*pause, retryMost) {
 		_, changed := c.group.Status()
 		if leader, tenure := c.group.Leader(); leader != "" {

@@ -127,7 +127,7 @@ func (c *Controller) RemoveDead(ctx context.Context) (removed []string, err erro
 		return nil, admin.ErrDraining
 	}
 	if len(removed) > 0 {
-		c.log.Warn("an operator has removed silent nodes from the lobby", "nodes", removed)
+		c.log.Warn("unreachable nodes removed from the lobby by an operator", "nodes", removed)
 	}
 	return removed, nil
 }

@@ -77,7 +77,7 @@ func (t *term) create(ctx context.Context, in createRequest) (admin.Created, err
 		select {
 		case <-f.done:
 		case <-ctx.Done():
-			return admin.Created{}, notNow("a match takes long to create")
+			return admin.Created{}, notNow("timed out creating the match")
 		}
 		if bytes.Equal(f.sum, in.Sum) {
 			return f.out, f.err
@@ -145,7 +145,7 @@ func (t *term) commitKey(k lobby.Key) (lobby.Key, error) {
 // existing looks for the match that a key has created. It fails with admin.ErrLost if the match was lost or its result
 // is not kept any more.
 func (c *Controller) existing(ctx context.Context, match string) (admin.Created, error) {
-	lost := fmt.Errorf("%w, or its result is not kept any more", admin.ErrLost)
+	lost := fmt.Errorf("%w, or its result is no longer stored", admin.ErrLost)
 	w, err := c.router.Find(ctx, match)
 	switch {
 	case errors.Is(err, admin.ErrNotFound):

@@ -134,7 +134,7 @@ func (t *term) play(p *lobby.Proposal) {
 	if a.Match = p.Match; a.Match != "" {
 		a.URL, err = c.expect(ctx, a.Match, p)
 	} else if a.Match, a.URL, err = c.createFor(ctx, p); err != nil && t.ctx.Err() == nil {
-		c.log.Warn("match of a queue not made", "queue", p.Queue, "err", err)
+		c.log.Warn("cannot create a match for a queue", "queue", p.Queue, "err", err)
 		c.count(func(k *admin.TicketCounters) { k.Failed++ })
 	}
 	if err != nil {
@@ -238,7 +238,7 @@ func (t *term) dropUnused() {
 		for match, ticket := range unused {
 			x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.Ticket(ticket) })
 			if x != nil && x.State != matchmaker.Waiting && x.Match != match {
-				t.c.log.Info("a match is not needed: its tickets have got another one", "match", match)
+				t.c.log.Info("match not needed: its tickets were assigned to another match", "match", match)
 				t.c.drop(match)
 			}
 		}

@@ -9,29 +9,30 @@ import (
 // QueueInfo is what the API shows of a queue.
 type QueueInfo struct {
 	Queue    string  `json:"queue"`
-	Game     string  `json:"game" doc:"that its rules name; empty: the tickets do"`
+	Game     string  `json:"game" doc:"the configured game; empty if tickets choose it"`
 	Waiting  int     `json:"waiting" min:"0" doc:"tickets"`
-	Players  int     `json:"players" min:"0" doc:"in them"`
-	Proposed int     `json:"proposed" min:"0" doc:"tickets whose match is being made"`
-	Filling  int     `json:"filling" min:"0" doc:"running matches that look for players here"`
-	LongestS float64 `json:"longest_s" min:"0" doc:"for which a ticket waits"`
-	Problem  string  `json:"problem,omitempty" doc:"why the last match could not be made"`
+	Players  int     `json:"players" min:"0" doc:"players in the waiting tickets"`
+	Proposed int     `json:"proposed" min:"0" doc:"tickets whose match is being created"`
+	Filling  int     `json:"filling" min:"0" doc:"running matches that are waiting for backfill"`
+	LongestS float64 `json:"longest_s" min:"0" doc:"longest wait of a ticket, in seconds"`
+	Problem  string  `json:"problem,omitempty" doc:"why the last match could not be created"`
 }
 
 type listQueuesIn struct {
-	After string `query:"after" max:"64" doc:"next of the page before"`
+	After string `query:"after" max:"64" doc:"cursor: next of the previous page"`
 	Limit int    `query:"limit" min:"1" max:"1000" default:"100"`
 }
 
 type queueList struct {
 	Queues []QueueInfo `json:"queues"`
-	Next   string      `json:"next,omitempty" doc:"where more begin: after for the next call"`
+	Next   string      `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
 }
 
 // Routes are the operations of the admin API about queues.
 func (c *Controller) Routes() []admin.Route {
 	return []admin.Route{
-		admin.Op("listQueues", "GET /v1/queues", http.StatusOK, "List the queues that have tickets, by name", c.listQueues).
+		admin.Op("listQueues", "GET /v1/queues", http.StatusOK, "List the queues that have tickets, sorted by name",
+			c.listQueues).
 			Fails(admin.ErrDraining, admin.ErrUnreachable),
 	}
 }

@@ -61,7 +61,7 @@ func (t *term) seat(ctx context.Context, in seatRequest) (match string, err erro
 			case <-made.done:
 				err = made.err
 			case <-ctx.Done(): // the seat stays reserved for the next attempt
-				return "", notNow("a match takes long to create")
+				return "", notNow("timed out creating the match")
 			}
 		}
 		created := err == nil

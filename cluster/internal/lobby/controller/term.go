@@ -146,7 +146,7 @@ func (t *term) run() {
 		}
 	}
 	if !t.c.peers.Alone() {
-		t.c.log.Info("this node leads the lobby")
+		t.c.log.Info("this node is now the lobby's leader")
 	}
 	t.c.peers.Go(t.takeOver)
 	t.c.peers.Go(func() { t.every(lobby.CycleEvery, t.cycle) })
@@ -237,14 +237,14 @@ func (w *rulesWatch) check(t *term) {
 		w.orphaned++
 	}
 	if w.orphaned >= settleChecks {
-		t.c.log.Info("no node has the queue configuration in force any more: this node's replaces it")
+		t.c.log.Info("no node has the active queue configuration any more: using this node's")
 		_, _ = t.setRules(t.ctx, t.c.rules.Load()) // else the next leader does
 	}
 	if w.differs++; len(t.c.Status().Tags) == 1 {
 		w.differs = 0
 	}
 	if w.differs == settleChecks {
-		t.c.log.Warn("nodes have different --queues files: reload the node whose file should be in force",
+		t.c.log.Warn("nodes have different --queues files: reload the node whose file should be active",
 			"this_node_in_force", tagOf(t.c.rules.Load()) == w.tag)
 	}
 }

@@ -227,7 +227,7 @@ func (h *handover) read(node string, l *oldLog) error {
 			return fmt.Errorf("the log of node %s is malformed", node)
 		}
 	}
-	return fmt.Errorf("node %s changes its lobby again and again", node)
+	return fmt.Errorf("the lobby of node %s keeps changing", node)
 }
 
 // append writes this leader into a node's log. The node drops whatever it has in that place, so padding comes first: it
@@ -262,7 +262,7 @@ func (h *handover) call(node string, l *oldLog, kind, flags int, as oldClaim, fi
 		d.number()
 	}
 	if d.bad {
-		return nil, false, fmt.Errorf("the answer of node %s is malformed", node)
+		return nil, false, fmt.Errorf("the response of node %s is malformed", node)
 	}
 	l.newest = newest
 	return d, agreed, nil

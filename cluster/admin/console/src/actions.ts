@@ -7,15 +7,17 @@ import * as feed from './feed.js';
 
 export function drain(n: NodeInfo): void {
   const others = feed.nodes.value?.filter((x) => x.id !== n.id && x.state === 'ready').length ?? 0;
-  const fate = others > 0 ? 'to be moved to other nodes; nobody is kicked' : 'that will stay until the end, since no other node is ready';
+  const fate = others > 0
+    ? 'to migrate to other nodes; nobody is disconnected'
+    : 'that will finish here, as no other node is ready';
   ask({
     title: `Drain node ${short(n.id)}?`,
-    text: `It has ${count(n.matches, 'match', 'matches')} ${fate}. It takes no more until it is restarted.`,
+    text: `It has ${count(n.matches, 'match', 'matches')} ${fate}. It accepts no new ones until it restarts.`,
     verb: 'Drain',
     run: async () => {
       await call('POST', `${nodePath(n.id)}/drain`);
       feed.nodes.hurry();
-      return `Node ${short(n.id)} drains.`;
+      return `Node ${short(n.id)} is draining.`;
     },
   });
 }
@@ -40,13 +42,14 @@ export function removeDeadNodes(): void {
 export function pause(m: Match): void {
   const on = !m.paused;
   ask({
-    title: on ? `Pause match ${m.match_id}?` : `Let match ${m.match_id} go on?`,
-    text: on ? `Its rules stop for ${count(m.players, 'player')}, who see it stand still, until you let it go on.` : 'Its rules go on where they stopped.',
-    verb: on ? 'Pause' : 'Go on',
+    title: on ? `Pause match ${m.match_id}?` : `Resume match ${m.match_id}?`,
+    text: on ? `The game stops for ${count(m.players, 'player')} until you resume it.`
+      : 'Play continues where it stopped.',
+    verb: on ? 'Pause' : 'Resume',
     run: async () => {
       await call('POST', `${matchPath(m.match_id)}/pause`, { paused: on });
       feed.matches.hurry();
-      return on ? `Match ${m.match_id} is paused.` : `Match ${m.match_id} goes on.`;
+      return on ? `Match ${m.match_id} is paused.` : `Match ${m.match_id} has resumed.`;
     },
   });
 }
@@ -54,10 +57,10 @@ export function pause(m: Match): void {
 export function end(m: Match): void {
   ask({
     title: `End match ${m.match_id}?`,
-    text: `It is over at once for ${count(m.players, 'player')}.`,
+    text: `It ends immediately for ${count(m.players, 'player')}.`,
     verb: 'End the match',
     final: true,
-    field: { label: 'Result as JSON, which players are told; empty: none', hint: '{"winner": "p1"}', long: true },
+    field: { label: 'Result for the players, as JSON (optional)', hint: '{"winner": "p1"}', long: true },
     run: async (written) => {
       if (written === '') await call('DELETE', matchPath(m.match_id));
       else await call('POST', `${matchPath(m.match_id)}/end`, { result: JSON.parse(written) as unknown });
@@ -70,13 +73,13 @@ export function end(m: Match): void {
 
 export function tell(m: Match): void {
   ask({
-    title: `Tell everybody in match ${m.match_id}`,
+    title: `Send a message to match ${m.match_id}`,
     text: `${count(m.players, 'player')} will see it.`,
     verb: 'Send',
     field: { label: 'Message', hint: 'Restart in five minutes' },
     run: async (written) => {
       const told = await call<{ players: number }>('POST', 'v1/messages', { match: m.match_id, text: written });
-      return `${count(told.players, 'player')} told.`;
+      return `Sent to ${count(told.players, 'player')}.`;
     },
   });
 }
@@ -87,7 +90,7 @@ export function kick(m: Match, p: Participant): void {
     text: `${p.name || 'The player'} (${p.id}) is removed from match ${m.match_id}.`,
     verb: 'Kick',
     final: true,
-    field: { label: 'Reason, which the player is told', hint: 'Removed by an operator' },
+    field: { label: 'Reason, shown to the player', hint: 'Removed by an operator' },
     run: async (reason) => {
       await call('POST', `${matchPath(m.match_id)}/kick`, { player: p.id, reason });
       return `${p.name || p.id} was kicked.`;
@@ -98,7 +101,7 @@ export function kick(m: Match, p: Participant): void {
 export function cancel(ticket: string): void {
   ask({
     title: 'Cancel this ticket?',
-    text: `Its players look for no match any more (ticket ${ticket}).`,
+    text: `Its players leave the queue (ticket ${ticket}).`,
     verb: 'Cancel the ticket',
     final: true,
     run: async () => {

@@ -146,7 +146,7 @@ export async function call<T>(method: 'GET' | 'POST' | 'DELETE', path: string, b
     r = await fetch(path, { method, headers, body: body === undefined ? null : JSON.stringify(body), signal: AbortSignal.timeout(patience) });
     text = await r.text();
   } catch {
-    throw new Refusal('', 'the node that this page is from does not answer');
+    throw new Refusal('', 'the node that serves this page is not responding');
   }
   if (!r.ok) throw refusal(r, text);
   return (text ? JSON.parse(text) : undefined) as T;

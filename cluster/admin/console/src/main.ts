@@ -33,7 +33,8 @@ type Alarm = [view: View, text: string, bad: boolean];
 function alarms(list: ReturnType<typeof nodes.observe>): Alarm[] {
   const all: Alarm[] = [];
   const silent = list.filter(nodes.silent).map((n) => short(n.id));
-  if (silent.length > 0) all.push(['nodes', `${silent.length === 1 ? 'Node' : 'Nodes'} ${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`, true]);
+  if (silent.length === 1) all.push(['nodes', `Node ${silent[0]} is unreachable`, true]);
+  if (silent.length > 1) all.push(['nodes', `Nodes ${silent.join(', ')} are unreachable`, true]);
   for (const n of list) if (n.state === 'joining') all.push(['nodes', `Node ${short(n.id)} is not ready: ${n.not_ready}`, false]);
   const lobby = feed.lobby.value;
   if (lobby && !lobby.available) all.push(['nodes', `Matchmaking is unavailable: ${lobby.cause}`, true]);
@@ -41,11 +42,14 @@ function alarms(list: ReturnType<typeof nodes.observe>): Alarm[] {
   const open = running.filter(matches.exposed);
   if (open.length > 0) {
     const why = [...new Set(open.map((m) => m.unprotected))].slice(0, 2).join(', ');
-    all.push(['matches', `${count(open.length, 'match', 'matches')} would not survive the death of a node: ${why}`, true]);
+    all.push(['matches',
+      `${count(open.length, 'match', 'matches')} would not survive the loss of a node: ${why}`, true]);
   }
   const slow = running.filter(matches.slow).length;
   if (slow > 0) all.push(['matches', `${count(slow, 'match has', 'matches have')} slow ticks`, false]);
-  for (const q of feed.queues.value ?? []) if (q.problem) all.push(['queues', `Queue ${q.queue} gets no match: ${q.problem}`, true]);
+  for (const q of feed.queues.value ?? []) {
+    if (q.problem) all.push(['queues', `Queue ${q.queue} cannot create a match: ${q.problem}`, true]);
+  }
   const bad = feed.deliveries.value?.list ?? [];
   if (bad.length > 0) all.push(['results', `${undelivered()} not delivered: ${bad[0]!.reason}`, true]);
   return all;
@@ -77,8 +81,11 @@ function tiles(list: ReturnType<typeof nodes.observe>, all: readonly Alarm[]): v
   const longest = Math.max(0, ...(q ?? []).map((x) => x.longest_s));
   tile('nodes', list.length, ready === list.length ? 'all ready' : `${ready} ready`, color('nodes'));
   tile('matches', total('matches'), count(total('players'), 'player'), color('matches'));
-  tile('queues', q?.reduce((sum, x) => sum + x.players, 0), feed.queues.trouble ? 'not known now' : longest > 0 ? `up to ${duration(longest)}` : 'nobody waits', color('queues'));
-  tile('results', feed.ended.value?.length, feed.deliveries.value?.list.length ? `${feed.deliveries.value.list.length}${feed.deliveries.value.more ? '+' : ''} not delivered` : 'ended lately', color('results'));
+  tile('queues', q?.reduce((sum, x) => sum + x.players, 0),
+    feed.queues.trouble ? 'unknown' : longest > 0 ? `up to ${duration(longest)}` : 'nobody waiting', color('queues'));
+  tile('results', feed.ended.value?.length, feed.deliveries.value?.list.length
+    ? `${feed.deliveries.value.list.length}${feed.deliveries.value.more ? '+' : ''} not delivered`
+    : 'ended recently', color('results'));
 }
 
 /** The list of each view. */
@@ -118,7 +125,7 @@ async function follow(f: feed.Feed<unknown>, open: boolean): Promise<void> {
 function lock(): void {
   if (locked) return;
   locked = true;
-  text(byId('key-trouble'), hasKey() ? 'The node does not know this key.' : '');
+  text(byId('key-trouble'), hasKey() ? 'This admin key is not valid.' : '');
   forgetKey();
   byId('key').hidden = false;
   byId('all').hidden = true;

@@ -26,13 +26,17 @@ function describe(f: Facts, m: Match): void {
   const over = m.outcome !== undefined;
   f.set('game', m.game);
   f.set('players', `${m.players} of ${m.seats}${over ? '' : `, ${m.online} online`}`);
-  f.set(over ? 'lasted' : 'runs for', over ? duration((Date.parse(m.ended ?? '') - Date.parse(m.started)) / 1000) : duration(since(m.started)));
+  f.set(over ? 'lasted' : 'running for',
+    over ? duration((Date.parse(m.ended ?? '') - Date.parse(m.started)) / 1000) : duration(since(m.started)));
   f.set('round', String(m.round));
-  f.set('tick', `${m.tick.toLocaleString('en')}, ${m.tick_hz} a second`);
+  f.set('tick', `${m.tick.toLocaleString('en')}, ${m.tick_hz} per second`);
   if (over) return;
-  f.set('a tick takes', `${ms(m.tick_ms ?? 0)} of ${ms(1000 / m.tick_hz)}, up to ${ms(m.tick_max_ms ?? 0)}`, slow(m) ? 'warn' : '');
-  f.set('protection', m.protected ? 'survives the death of its node' : m.unprotected ? `none: ${m.unprotected}` : 'no copy on another node', m.protected ? 'good' : exposed(m) ? 'bad' : '');
-  f.set('runs on', m.owner);
+  f.set('tick time', `${ms(m.tick_ms ?? 0)} of ${ms(1000 / m.tick_hz)}, up to ${ms(m.tick_max_ms ?? 0)}`,
+    slow(m) ? 'warn' : '');
+  f.set('protection',
+    m.protected ? 'survives the loss of its node' : m.unprotected ? `none: ${m.unprotected}` : 'no standby',
+    m.protected ? 'good' : exposed(m) ? 'bad' : '');
+  f.set('owner', m.owner);
   f.set('standby', m.standby || 'none');
   f.set('witness', m.witness || 'none');
 }
@@ -77,7 +81,7 @@ function stateView(id: string): { el: HTMLElement; refresh(): Promise<void> } {
     if (!details.open || refused) return;
     try {
       const answer = await call<{ state?: unknown }>('GET', `${matchPath(id)}/state`);
-      text(body, JSON.stringify(answer.state, null, 2) ?? 'The game saves its state in a format of its own.');
+      text(body, JSON.stringify(answer.state, null, 2) ?? 'The game saves its state in a custom format.');
     } catch (err) {
       refused = err instanceof Refusal && ['forbidden', 'invalid'].includes(err.kind);
       text(body, (err as Error).message);
@@ -112,7 +116,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     text(is, word);
     is.className = color;
     actions.hidden = over;
-    text(go, m.paused ? 'Go on' : 'Pause');
+    text(go, m.paused ? 'Resume' : 'Pause');
     if (labels.childElementCount === 0) labels.append(...Object.entries(m.labels ?? {}).map(([k, v]) => el('span', '', `${k}=${v}`)));
     describe(facts, m);
     rows.show(seats(m));

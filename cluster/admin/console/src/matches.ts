@@ -45,7 +45,7 @@ function found(m: Match, words: readonly string[]): boolean {
 const ENDS: Record<string, [text: string, kind: string]> = {
   finished: ['finished', ''],
   empty: ['left empty', 'dim'],
-  failed: ['rules failed', 'bad'],
+  failed: ['game failed', 'bad'],
   shutdown: ['node stopped', 'warn'],
 };
 
@@ -83,12 +83,12 @@ function makeRow(first: Match): Row<Match> {
       text(age, duration(since(m.started)));
       text(players, `${m.players} of ${m.seats}`);
       text(online, `${m.online} online`);
-      text(tick, m.tick_ms === undefined ? '' : `${ms(m.tick_ms)} a tick`);
+      text(tick, m.tick_ms === undefined ? '' : `${ms(m.tick_ms)} per tick`);
       tick.className = slow(m) ? 'warn' : '';
       text(slowest, m.tick_max_ms === undefined ? '' : `up to ${ms(m.tick_max_ms)}`);
       text(owner, short(m.owner));
       owner.title = m.owner;
-      text(safe, m.protected ? 'protected' : exposed(m) ? 'not protected' : 'no copy');
+      text(safe, m.protected ? 'protected' : exposed(m) ? 'not protected' : 'no standby');
       safe.className = m.protected ? 'good' : exposed(m) ? 'bad' : 'dim';
       text(why, m.protected ? `standby ${short(m.standby)}` : (m.unprotected ?? ''));
       kind(row, 'off', exposed(m));
@@ -106,9 +106,10 @@ export function show(list: MatchList): void {
   more.hidden = fit.length <= most;
   text(more, `Show ${Math.min(PAGE, fit.length - most)} more of ${fit.length}`);
   const notes = [];
-  if (list.matches.length === 0) notes.push('No match runs.');
-  else if (fit.length === 0) notes.push('None is like that.');
-  if (list.next) notes.push(`These are ${count(list.matches.length, 'match', 'matches')} of more. To open another, search for its whole id and press Enter.`);
+  if (list.matches.length === 0) notes.push('No matches are running.');
+  else if (fit.length === 0) notes.push('No matches fit this filter.');
+  if (list.next) notes.push(`Only ${count(list.matches.length, 'match is', 'matches are')} listed. `
+        + 'To open another, search for its full id and press Enter.');
   text(byId('match-note'), notes.join(' '));
 }
 

@@ -22,7 +22,7 @@ export function observe(list: readonly NodeInfo[], matches: readonly Match[], mi
   const runs = new Map<string, Match[]>(list.map((n) => [n.id, []]));
   for (const m of matches) runs.get(m.owner)?.push(m);
   for (const n of list) {
-    const why = n.not_ready ?? (missing.includes(n.id) ? 'the node did not answer when it was asked for its matches' : undefined);
+    const why = n.not_ready ?? (missing.includes(n.id) ? 'the node did not respond with its matches' : undefined);
     seen.set(n.id, { ...n, ...(why && { not_ready: why }), runs: runs.get(n.id) ?? [] });
   }
   for (const [id, n] of seen) {
@@ -48,7 +48,7 @@ function reason(n: Seen): string {
   return n.not_ready ?? '';
 }
 
-/** A match as a small square on its node: a drain or the death of a node is seen as they move. */
+/** A match as a small square on its node: a drain or the loss of a node is seen as they move. */
 function makeCell(first: Match): Row<Match> {
   const a = el('a');
   a.href = `#matches/${first.match_id}`;
@@ -98,14 +98,14 @@ function makeRow(first: Seen): Row<Seen> {
       n = x;
       const off = silent(n);
       text(at, place(n));
-      text(is, off ? 'does not answer' : n.state);
+      text(is, off ? 'unreachable' : n.state);
       is.className = off ? 'bad' : n.state === 'ready' ? 'good' : 'warn';
       text(why, reason(n));
       const gone = n.state === 'dead'; // others have its matches by now
       text(matches, gone ? '' : count(n.matches, 'match', 'matches'));
       text(players, gone ? '' : count(n.players, 'player'));
       const busy = n.runs.filter((m) => m.tick_ms !== undefined);
-      text(ticks, busy.length > 0 ? `${ms(busy.reduce((sum, m) => sum + m.tick_ms!, 0) / busy.length)} a tick` : '');
+      text(ticks, busy.length > 0 ? `${ms(busy.reduce((sum, m) => sum + m.tick_ms!, 0) / busy.length)} per tick` : '');
       text(slowest, busy.length > 0 ? `up to ${ms(Math.max(...busy.map((m) => m.tick_max_ms ?? 0)))}` : '');
       squares.show(n.runs.slice(0, CELLS));
       const full = gone ? 0 : Math.min(1, n.load);

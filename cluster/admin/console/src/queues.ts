@@ -17,16 +17,17 @@ function makeQueue(first: Queue): Row<Queue> {
   const problem = el('small', 'bad');
   return {
     el: el('li', 'row queue',
-      el('div', 'who', link, game), el('div', 'waiting', waiting, players), el('div', 'longest', longest, el('small', '', 'the longest')),
+      el('div', 'who', link, game), el('div', 'waiting', waiting, players),
+      el('div', 'longest', longest, el('small', '', 'longest wait')),
       el('div', 'making', making, filling), el('div', 'problem', problem)),
     show(q) {
       text(game, q.game);
       text(waiting, count(q.waiting, 'ticket'));
       text(players, count(q.players, 'player'));
       text(longest, duration(q.longest_s));
-      text(making, q.proposed > 0 ? `${count(q.proposed, 'ticket')} get a match` : '');
-      text(filling, q.filling > 0 ? `${count(q.filling, 'match', 'matches')} look for players` : '');
-      text(problem, q.problem ? `The last match could not be made: ${q.problem}` : '');
+      text(making, q.proposed > 0 ? `${count(q.proposed, 'ticket')} being assigned` : '');
+      text(filling, q.filling > 0 ? `${count(q.filling, 'match', 'matches')} open for backfill` : '');
+      text(problem, q.problem ? `The last match could not be created: ${q.problem}` : '');
     },
   };
 }
@@ -36,7 +37,7 @@ const queues = new Rows<Queue>(byId('queue-list'), (q) => q.queue, makeQueue);
 export function show(all: readonly Queue[]): void {
   const list = all.filter((q) => q.waiting + q.proposed + q.filling > 0); // of others the tickets are only remembered
   queues.show(list);
-  text(byId('queue-note'), list.length === 0 ? 'Nobody waits for a match.' : '');
+  text(byId('queue-note'), list.length === 0 ? 'No tickets are waiting.' : '');
 }
 
 /** Why a ticket waits: the server's explanation, and what keeps the others apart. */
@@ -46,7 +47,8 @@ async function explain(ticket: string, into: HTMLElement): Promise<void> {
     const apart = Object.entries(e.excluded).map(([rule, n]) => `${count(n, 'ticket')}: ${rule}`);
     const full = Object.entries(e.excluded_matches).map(([rule, n]) => `${count(n, 'running match', 'running matches')}: ${rule}`);
     const list = [...apart, ...full];
-    into.replaceChildren(el('p', '', e.text), ...(list.length > 0 ? [el('p', 'dim', `Kept apart from ${list.join(', ')}.`)] : []));
+    into.replaceChildren(el('p', '', e.text),
+      ...(list.length > 0 ? [el('p', 'dim', `Incompatible with ${list.join(', ')}.`)] : []));
   } catch (e) {
     into.replaceChildren(el('p', 'bad', e instanceof Refusal ? sentence(e.message) : String(e)));
   }
@@ -79,7 +81,7 @@ export function panel(queue: string, into: HTMLElement): () => Promise<void> {
   return async () => {
     const { tickets, next } = await call<{ tickets: Ticket[]; next?: string }>('GET', `v1/tickets?limit=${OLDEST}&queue=${encodeURIComponent(queue)}`);
     rows.show(tickets);
-    text(note, tickets.length === 0 ? 'Nobody waits here.' : next ? `The ${OLDEST} that wait the longest.` : 'The oldest first.');
+    text(note, tickets.length === 0 ? 'No tickets in this queue.' : next ? `The ${OLDEST} oldest.` : 'Oldest first.');
     if (!asked) list.querySelector('button')?.click();
     asked ||= tickets.length > 0;
   };

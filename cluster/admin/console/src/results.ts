@@ -19,7 +19,7 @@ function makeDelivery(first: Delivery): Row<Delivery> {
       text(reason, d.reason);
       text(tries, `tried ${count(d.tries, 'time')}`);
       const left = -(Date.now() - Date.parse(d.next_try)) / 1000;
-      text(next, left > 0 ? `again in ${duration(left)}` : 'again soon');
+      text(next, left > 0 ? `retry in ${duration(left)}` : 'retrying soon');
     },
   };
 }

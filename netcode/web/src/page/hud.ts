@@ -209,7 +209,8 @@ export class Hud {
   /** Says what is the matter with the connection, if anything is. */
   private trouble({ status, phase }: Client<Arena>): boolean {
     if (status.next === 'wait') this.say('Paused', status.text);
-    else if (status.text) this.say(phase === 'reconnecting' ? 'Connection lost' : 'Connection trouble', `${status.text}; coming back…`);
+    else if (status.text) this.say(phase === 'reconnecting' ? 'Connection lost' : 'Connection trouble',
+      `${status.text}; reconnecting…`);
     return status.text !== '';
   }
 

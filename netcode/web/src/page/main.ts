@@ -182,7 +182,7 @@ async function invite(): Promise<void> {
     if (document.body.classList.contains('touch') && navigator.share) await navigator.share({ title: document.title, url: link });
     else {
       await navigator.clipboard.writeText(link);
-      hud.told('The link to this match is copied: send it to a friend.');
+      hud.told('Link copied: send it to a friend.');
     }
   } catch (err) {
     if (!(err instanceof DOMException && err.name === 'AbortError')) prompt('Send this link to a friend:', link);

@@ -18,7 +18,10 @@ func TestRowsCheck(t *testing.T) {
 		"row 7 of channel Own(3): card.face is 16, which does not fit 4 bits": func(r *Rows) { r.Add(Own(3), 7, 0, 16, 0) },
 		"channel Team(2) has two rows with id 5: a card and a line":           func(r *Rows) { r.Add(Team(2), 5, 0, 1, 1); r.Add(Team(2), 5, 1, 0) },
 		"row 1 of channel All has 3 values: card has 2 fields":                func(r *Rows) { r.Add(All, 1, 0, 1, 2, 3) },
-		"a text has 2000 bytes and was cut":                                   func(r *Rows) { r.Add(All, 1, 1, r.Text(strings.Repeat("é", 1000))) },
+		"a text of 2000 bytes was truncated": func(r *Rows) {
+			r.Add(All, 1, 1,
+				r.Text(strings.Repeat("é", 1000)))
+		},
 	} {
 		r := NewRows(kinds)
 		put(r)
@@ -32,7 +35,7 @@ func TestRowsCheck(t *testing.T) {
 		}
 	}
 	defer func() {
-		if p, _ := recover().(string); !strings.Contains(p, "there is no kind 5: the game has 0 card, 1 line") {
+		if p, _ := recover().(string); !strings.Contains(p, "unknown kind 5: the game has 0 card, 1 line") {
 			t.Errorf("panic %q", p)
 		}
 	}()

@@ -34,14 +34,14 @@ func (d Def) Remembers() bool {
 // Validate reports the first thing wrong with a field table, or nil.
 func (k Kind) Validate() error {
 	if len(k.Fields) == 0 || len(k.Fields) > MaxFields {
-		return errorf("kind %s: %d fields, want 1 to %d", k.Name, len(k.Fields), MaxFields)
+		return errorf("kind %s has %d fields, must have 1 to %d", k.Name, len(k.Fields), MaxFields)
 	}
 	for _, f := range k.Fields {
 		if f.Bits < 1 || f.Bits > 32 || f.Jump < 0 {
-			return errorf("kind %s: field %s: bits %d, jump %d", k.Name, f.Name, f.Bits, f.Jump)
+			return errorf("kind %s: field %s: invalid Bits %d or Jump %d", k.Name, f.Name, f.Bits, f.Jump)
 		}
 		if f.Text && f != (Field{Name: f.Name, Bits: 32, Text: true}) {
-			return errorf("kind %s: field %s: a text has 32 bits and nothing else", k.Name, f.Name)
+			return errorf("kind %s: field %s: a text field must have 32 bits and no other options", k.Name, f.Name)
 		}
 	}
 	return nil

@@ -27,11 +27,11 @@ func (i Interest) validate() error {
 	case i == Interest{}:
 		return nil
 	case i.Cell < 1 || i.Cell > MaxPlace:
-		return errorf("cell %d is not in 1 to %d", i.Cell, MaxPlace)
+		return errorf("Cell is %d, must be 1 to %d", i.Cell, MaxPlace)
 	case i.Reach < 0 || i.Reach > MaxPlace:
-		return errorf("reach %d is not in 0 to %d", i.Reach, MaxPlace)
+		return errorf("Reach is %d, must be 0 to %d", i.Reach, MaxPlace)
 	case i.Most < 0 || i.Most > MaxRows:
-		return errorf("most %d is not in 0 to %d", i.Most, MaxRows)
+		return errorf("Most is %d, must be 0 to %d", i.Most, MaxRows)
 	}
 	return nil
 }
@@ -64,7 +64,7 @@ func (r *Rows) PutAt(x, y int32, id uint32, kind uint8) []int32 { return r.putAt
 // with a place that the team receives; another team may have one with the same id. Teams are at most 1<<29 - 2.
 func (r *Rows) PutTeamAt(team uint32, x, y int32, id uint32, kind uint8) []int32 {
 	if team > maxNearTeam {
-		panic(sprintf("row %d: team %d is above %d", id, team, maxNearTeam))
+		panic(sprintf("row %d: team %d exceeds the maximum of %d", id, team, maxNearTeam))
 	}
 	return r.putAt(NearTeam(team), x, y, id, kind)
 }
@@ -149,7 +149,7 @@ func (r *Rows) checkTeams() error {
 			continue
 		}
 		if _, taken := slices.BinarySearchFunc(all, row.ID, func(x Row, id uint32) int { return cmp.Compare(x.ID, id) }); taken {
-			return errorf("channel %s has a row with id %d, as Near has", row.Channel, row.ID)
+			return errorf("channel %s has a row with id %d, which is also used in channel Near", row.Channel, row.ID)
 		}
 	}
 	return nil

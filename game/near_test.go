@@ -52,12 +52,13 @@ func TestRowsWithAPlace(t *testing.T) {
 	}
 	r.PutAt(0, 0, 8, 0)
 	r.Sort()
-	if err := r.Check(); err == nil || !strings.Contains(err.Error(), "channel NearTeam(2) has a row with id 8, as Near has") {
+	if err := r.Check(); err == nil ||
+		!strings.Contains(err.Error(), "channel NearTeam(2) has a row with id 8, which is also used in channel Near") {
 		t.Errorf("%v", err)
 	}
 	for want, f := range map[string]func(){
-		"use PutAt":      func() { r.Put(Near, 1, 0) },
-		"is above 53687": func() { r.PutTeamAt(1<<29, 0, 0, 1, 0) },
+		"use PutAt":                    func() { r.Put(Near, 1, 0) },
+		"exceeds the maximum of 53687": func() { r.PutTeamAt(1<<29, 0, 0, 1, 0) },
 	} {
 		func() {
 			defer func() {
@@ -73,7 +74,8 @@ func TestRowsWithAPlace(t *testing.T) {
 func TestInterestIsChecked(t *testing.T) {
 	def := Def{Name: "a", Kinds: twoKinds, New: func(Setup) (Match, error) { return nil, nil }}.WithDefaults()
 	for want, near := range map[string]Interest{
-		"": {Cell: 1}, "cell 0 is not in 1 to": {Reach: 5}, "reach -1": {Cell: 1, Reach: -1}, "most 70000": {Cell: 1, Most: 70000},
+		"": {Cell: 1}, "Cell is 0, must be 1 to": {Reach: 5}, "Reach is -1": {Cell: 1, Reach: -1},
+		"Most is 70000": {Cell: 1, Most: 70000},
 	} {
 		def.Near = near
 		if err := def.Validate(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

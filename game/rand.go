@@ -30,7 +30,7 @@ func (r *Rand) Uint64() uint64 {
 // IntN returns a number from 0 to n-1. It panics if n is not positive.
 func (r *Rand) IntN(n int) int {
 	if n <= 0 {
-		panic("game: IntN of a number that is not positive")
+		panic("game: IntN requires a positive argument")
 	}
 	hi, _ := bits.Mul64(r.Uint64(), uint64(n))
 	return int(hi)

@@ -8,7 +8,7 @@ import "errors"
 func SaveJSON(b []byte, _ any) []byte { return b }
 
 // LoadJSON is for servers.
-func LoadJSON([]byte, any) error { return errors.New("load: not in a browser") }
+func LoadJSON([]byte, any) error { return errors.New("load: not available in a browser") }
 
 // OnlySettings is for servers: a browser has only the public settings.
 func OnlySettings(...string) func(settings []byte) []byte { return nil }

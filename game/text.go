@@ -137,7 +137,7 @@ func (t *texts) reset() {
 // check reports a text that was cut.
 func (t *texts) check() error {
 	if t.cut > 0 {
-		return errorf("a text has %d bytes and was cut: at most %d are allowed", t.cut, MaxText)
+		return errorf("a text of %d bytes was truncated: the maximum is %d", t.cut, MaxText)
 	}
 	return nil
 }

@@ -79,7 +79,7 @@ func printResult(w io.Writer, r conformance.Result) {
 		fmt.Fprintf(w, "      %s\n", r.Reason)
 	}
 	if r.Repeated != "" && r.Repeated != r.Reason {
-		fmt.Fprintf(w, "      repeated because the cause may have been the machine; at first: %s\n", r.Repeated)
+		fmt.Fprintf(w, "      repeated because the machine may have been overloaded; first attempt: %s\n", r.Repeated)
 	}
 	for _, line := range r.Output {
 		fmt.Fprintf(w, "      | %s\n", line)

@@ -63,7 +63,7 @@ func demonstrate(c *server.Call, cfg demo.Config, asJSON bool) error {
 	case errors.Is(err, demo.ErrRecording):
 		return server.Failure(err)
 	case err != nil && errors.Is(context.Cause(ctx), demo.ErrTime):
-		return server.Failure(fmt.Errorf("not done in time: %w", err))
+		return server.Failure(fmt.Errorf("timed out: %w", err))
 	case err != nil:
 		return err
 	}
@@ -74,7 +74,7 @@ func demonstrate(c *server.Call, cfg demo.Config, asJSON bool) error {
 		err = report.Print(c.Stdout)
 	}
 	if err == nil && !report.OK {
-		err = server.Failure(errors.New("not every match went on as if nothing had happened, see the report"))
+		err = server.Failure(errors.New("not every match survived the fault intact; see the report"))
 	}
 	return err
 }

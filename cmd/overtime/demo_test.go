@@ -68,11 +68,11 @@ func TestDemo(t *testing.T) {
 				r.Gap.P50 <= 0 || r.Gap.Max < r.Gap.P99 || r.Gap.P99 < r.Gap.P50 || r.FaultedNode == "" {
 				t.Errorf("%v, %+v\n%s", err, r, says.String())
 			}
-			lines := []string{"they know each other", "takes over m", "every match is protected again"}
+			lines := []string{"they have formed a cluster", "takes over m", "every match is protected again"}
 			if fault == "restart" {
 				lines = []string{"one node starts", "starts again on the same data folder", "resumes m"}
 			}
-			for _, line := range append(lines, "agree: every match went on") {
+			for _, line := range append(lines, "agree: every match continued") {
 				if !strings.Contains(says.String(), line) {
 					t.Errorf("%q is not told:\n%s", line, says.String())
 				}
@@ -213,7 +213,7 @@ func TestDemoEnds(t *testing.T) {
 	for name, c := range map[string]struct {
 		limit time.Duration
 		says  string
-	}{"interrupted": {time.Minute, "interrupted"}, "too long": {2 * time.Second, "not done in time"}} {
+	}{"interrupted": {time.Minute, "interrupted"}, "too long": {2 * time.Second, "timed out"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := &program{signals: make(chan os.Signal, 2), code: make(chan int, 1)}
@@ -225,7 +225,8 @@ func TestDemoEnds(t *testing.T) {
 				p.code <- only.Run(server.Process{Stdout: &p.out, Stderr: &p.err, Signals: p.signals}, []string{"demo"})
 			}()
 			if name == "interrupted" {
-				within(t, "the nodes serve", func() bool { return strings.Contains(p.err.String(), "they know each other") })
+				within(t, "the nodes serve",
+					func() bool { return strings.Contains(p.err.String(), "they have formed a cluster") })
 				p.signals <- os.Interrupt
 			}
 			if code := p.wait(t); code != exitFound || !strings.Contains(p.err.String(), c.says) || p.out.String() != "" {

@@ -19,7 +19,7 @@ func dev(c *server.Call) error {
 	f := c.Flags
 	listen := f.String("listen", "127.0.0.1:8080", "`ADDRESS` to serve the game at")
 	phones := f.Bool("phones", false, "accept players from the local network, and print its address and a QR code")
-	hosts := f.String("allow-hosts", "", "comma-separated host `NAMES` that lead here, such as that of a tunnel")
+	hosts := f.String("allow-hosts", "", "comma-separated additional host `NAMES` to accept, such as that of a tunnel")
 	var programArgs []string
 	if i := slices.Index(c.Args, "--"); i >= 0 {
 		c.Args, programArgs = c.Args[:i], c.Args[i+1:]

@@ -208,10 +208,11 @@ func TestPageCloseCodes(t *testing.T) {
 }
 
 var (
-	metricMade = regexp.MustCompile(`(?:counter|gauge)\("(\w+)", "[^"]*"((?:, "\w+")*)\)|NewDesc\("overtime_(\w+)", "[^"]*", \[\]string\{("\w+")\}`)
-	metricUse  = regexp.MustCompile(`\bovertime_(\w+)(\{[^}]*\})?`)
-	word       = regexp.MustCompile(`\w+`)
-	quoted     = regexp.MustCompile(`"[^"]*"`)
+	metricMade = regexp.MustCompile(`(?:counter|gauge)\("(\w+)",\s+"[^"]*"((?:,\s+"\w+")*)\)|` +
+		`NewDesc\("overtime_(\w+)",\s+"[^"]*",\s+\[\]string\{("\w+")\}`)
+	metricUse = regexp.MustCompile(`\bovertime_(\w+)(\{[^}]*\})?`)
+	word      = regexp.MustCompile(`\w+`)
+	quoted    = regexp.MustCompile(`"[^"]*"`)
 )
 
 // Every metric is in the table of cluster/OPERATE.md with its labels, and no page speaks of others.

@@ -51,7 +51,7 @@ func renamed(t *testing.T, game string, version uint32) []byte {
 // A recording whose rules are not in this program cannot be replayed, but says what it holds.
 func TestReplayWithoutTheRules(t *testing.T) {
 	const holds = `match        mgi4s446b47ld2tl7, epoch 1
-game         GAME, version 999 of its rules
+game         GAME, version 999
 started      2026-12-22T18:35:39Z
 players      2
 ticks        306, 10.2 s at 30 Hz
@@ -62,7 +62,7 @@ ended        finished
 		if err := os.WriteFile(path, renamed(t, game, 999), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		needs := "old.otj: to replay it, version 999 of the rules of " + game + " is needed; this program " + has
+		needs := "old.otj: the recording requires version 999 of game " + game + "; this program " + has
 		p := start(nil, "replay", path)
 		if code := p.wait(t); code != exitUsage || p.out.String() != strings.Replace(holds, "GAME", game, 1) || !strings.Contains(p.err.String(), needs) {
 			t.Errorf("%s: exit code %d\n%s\n%s", game, code, p.out.String(), p.err.String())

@@ -69,11 +69,12 @@ func Check(t testing.TB, def game.Def, o Options) {
 		t.Fatal(err)
 	}
 	if !def.Exact {
-		t.Logf("game %s does not promise to be exact (Def.Exact): two runs were not compared, a standby is sent its whole states, and its recordings may not replay", def.Name)
+		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
+			"standbys receive state diffs instead of inputs, and recordings may not replay", def.Name)
 	}
 	if o.Lines {
 		if err := logUnreached(t); err != nil {
-			t.Errorf("lines that were not reached: %v", err)
+			t.Errorf("cannot list the unreached lines: %v", err)
 		}
 	}
 }
@@ -125,7 +126,7 @@ type trace struct {
 
 func verifyRun(def game.Def, setup game.Setup, o Options) error {
 	if def.Static != nil && !bytes.Equal(def.Static(setup), def.Static(setup)) {
-		return errors.New("the game's Static gives different bytes for the same setup")
+		return errors.New("Def.Static returns different bytes for the same setup")
 	}
 	first, err := New(def, setup)
 	if err != nil {
@@ -146,7 +147,7 @@ func verifyRun(def game.Def, setup game.Setup, o Options) error {
 		placed, looked = placed || first.Rows.Placed(), looked || first.Rows.Looked()
 	}
 	if placed && !looked {
-		return errors.New("nobody is sent the rows with a place: the match's Rows never calls Look")
+		return errors.New("rows with a position are sent to nobody: the match's Rows method must call Look")
 	}
 	if err := checkLoads(first, first.Match.Save(nil), d.rand); err != nil {
 		return err
@@ -182,7 +183,8 @@ func checkTick(s *Sim, save []byte) error {
 		return errors.New("calling Rows, Scores or Save changed the state")
 	}
 	if !bytes.Equal(image, encodeRows(s.Rows, nil)) {
-		return errors.New("the match's Rows gives different rows when it is called twice: does it range over a map, or write to a row after the next Put?")
+		return errors.New("the match's Rows returns different rows when called twice: does it range over a map, " +
+			"or write to a row after the next Put?")
 	}
 	return nil
 }
@@ -208,7 +210,7 @@ func replay(def game.Def, setup game.Setup, tr trace, rnd *game.Rand) error {
 			return fmt.Errorf("tick %d: saved bytes differ%s: %s", s.Tick, difference(tr.saves[i], got), cause(rnd != nil))
 		}
 		if !bytes.Equal(tr.rows[i], encodeRows(s.Rows, nil)) {
-			return fmt.Errorf("tick %d: rows differ though the saved bytes are equal: %s", s.Tick, cause(true))
+			return fmt.Errorf("tick %d: rows differ although the saved bytes are equal: %s", s.Tick, cause(true))
 		}
 	}
 	return nil
@@ -221,7 +223,7 @@ func (s *Sim) reload() error {
 		return err
 	}
 	if err := m.Load(s.Match.Save(nil)); err != nil {
-		return fmt.Errorf("load of saved bytes: %w", err)
+		return fmt.Errorf("loading the saved state: %w", err)
 	}
 	s.Match = m
 	return nil

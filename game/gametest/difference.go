@@ -14,7 +14,8 @@ func cause(loaded bool) string {
 	if loaded {
 		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it"
 	}
-	return "probably the rules range over a map, look at a clock or at a global variable, use another generator than Tick.Rand, or start a goroutine"
+	return "probably the game is not deterministic: it ranges over a map, reads the clock or a global variable, " +
+		"uses random numbers other than Tick.Rand, or starts a goroutine"
 }
 
 // difference says where two saved states differ first: the field where it has a name, else the byte.

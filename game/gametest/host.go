@@ -28,10 +28,10 @@ func (s *Sim) NewID() uint32 { s.lastID++; return s.lastID }
 // Send implements game.Host: the message is in Sent until the next tick. One that is too long panics, where a server logs it.
 func (s *Sim) Send(to game.Channel, msg []byte) {
 	if len(msg) > game.MaxSend {
-		panic(fmt.Sprintf("message of %d bytes, at most %d are allowed", len(msg), game.MaxSend))
+		panic(fmt.Sprintf("message is %d bytes, the maximum is %d", len(msg), game.MaxSend))
 	}
 	if to.IsNear() {
-		panic(fmt.Sprintf("message to channel %s, which is for rows only", to))
+		panic(fmt.Sprintf("message sent to channel %s, which can only carry rows", to))
 	}
 	s.Messages++
 	s.Sent = append(s.Sent, Message{to, append([]byte(nil), msg...)})
@@ -54,7 +54,8 @@ func (s *Sim) Saved(player uint32) []byte { return append([]byte(nil), s.Saves[p
 // Save implements game.Saver. It panics where a server would log that the save is not kept.
 func (s *Sim) Save(player uint32, data []byte) {
 	if !s.Def.Saves || len(data) > game.MaxSave {
-		panic(fmt.Sprintf("save of %d bytes: it needs Def.Saves, and at most %d are allowed", len(data), game.MaxSave))
+		panic(fmt.Sprintf("player save of %d bytes: saves require Def.Saves, and the maximum is %d bytes",
+			len(data), game.MaxSave))
 	}
 	if s.Saves == nil {
 		s.Saves = map[uint32][]byte{}

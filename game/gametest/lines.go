@@ -32,7 +32,7 @@ func logUnreached(t testing.TB) error {
 		return err
 	}
 	if missed := unreached(string(b)); len(missed) > 0 {
-		t.Logf("no brain and no command reached these lines of the rules:\n%s", strings.Join(missed, "\n"))
+		t.Logf("no bot and no command reached these lines of the game:\n%s", strings.Join(missed, "\n"))
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func checkLoads(s *Sim, save []byte, rnd *game.Rand) error {
 			noise[i] = byte(rnd.Uint64())
 		}
 		if _, err := loadFresh(s, noise); err != nil {
-			return fmt.Errorf("load of %d random bytes: %w", len(noise), err)
+			return fmt.Errorf("loading %d random bytes: %w", len(noise), err)
 		}
 		flipped := append([]byte(nil), save...)
 		for range 1 + rnd.IntN(4) {
@@ -32,7 +32,7 @@ func checkLoads(s *Sim, save []byte, rnd *game.Rand) error {
 			}
 		}
 		if _, err := loadFresh(s, flipped); err != nil {
-			return fmt.Errorf("load of flipped bits: %w", err)
+			return fmt.Errorf("loading a state with flipped bits: %w", err)
 		}
 	}
 	return nil
@@ -41,10 +41,10 @@ func checkLoads(s *Sim, save []byte, rnd *game.Rand) error {
 func mustRefuse(s *Sim, b []byte, what string) error {
 	refused, err := loadFresh(s, b)
 	if err != nil {
-		return fmt.Errorf("load of %s: %w", what, err)
+		return fmt.Errorf("loading %s: %w", what, err)
 	}
 	if refused == nil {
-		return fmt.Errorf("load of %s gives no error", what)
+		return fmt.Errorf("loading %s returns no error", what)
 	}
 	return nil
 }

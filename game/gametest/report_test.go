@@ -58,7 +58,8 @@ func mistakenGame(mistake string) game.Def {
 func TestDifferenceIsNamed(t *testing.T) {
 	vote := Options{Commands: func(r *game.Rand, _ uint32) []byte { return fmt.Append(nil, "vote ", r.IntN(9)) }}
 	for mistake, want := range map[string][]string{
-		"": nil, "map": {"tick ", ".Winner, which is vote", "range over a map"}, "field": {"tick ", ".Heard, which is", "Save leaves out a field"},
+		"": nil, "map": {"tick ", ".Winner, which is vote", "ranges over a map"},
+		"field": {"tick ", ".Heard, which is", "Save leaves out a field"},
 	} {
 		err := Verify(mistakenGame(mistake), vote)
 		if (err == nil) != (want == nil) {

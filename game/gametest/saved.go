@@ -40,13 +40,13 @@ func Snapshot(def game.Def, o Options) (Saved, error) {
 func verifySaved(def game.Def, o Options) error {
 	for _, v := range def.Loads {
 		if !slices.ContainsFunc(o.Saved, func(k Saved) bool { return k.Version == v }) {
-			return fmt.Errorf("its Loads names version %d, and no state that this saved is in Options.Saved", v)
+			return fmt.Errorf("Def.Loads lists version %d, but Options.Saved has no state of that version", v)
 		}
 	}
 	for i := range o.Saved {
 		k := &o.Saved[i]
 		if !def.CanLoad(k.Version) {
-			return fmt.Errorf("saved state %d is of version %d, which its Loads does not name", i, k.Version)
+			return fmt.Errorf("saved state %d has version %d, which Def.Loads does not list", i, k.Version)
 		}
 		if err := verifyOne(def, k, o); err != nil {
 			return fmt.Errorf("saved state %d, of version %d at tick %d: %w", i, k.Version, k.Tick, err)

@@ -100,7 +100,7 @@ func (f *foresight) run(setup game.Setup, players int) error {
 		f.past = f.past[1:]
 	}
 	if f.rows == 0 {
-		return errors.New("it never says which row is the player's own (Sight.Mine), so nothing is drawn ahead of the server")
+		return errors.New("it never marks the player's own row (Sight.Mine), so nothing is predicted")
 	}
 	return nil
 }
@@ -240,7 +240,8 @@ func (f *foresight) compare(me uint32) error {
 			missing = f.missing(me, id)
 		}
 		if missing == "" {
-			missing = "probably Step uses a field of the state that Rows does not show the player, or See does not take it back"
+			missing = "probably Step uses a field of the state that Rows does not show to the player, " +
+				"or that See does not restore"
 		}
 		return fmt.Errorf("%d ticks ahead, %s: %s (to allow rounding errors, set Options.Tolerance)",
 			f.ticks, wrong, missing)
@@ -255,7 +256,7 @@ func (f *foresight) drift(me uint32) (err error) {
 	defer func() {
 		then.sights[me] = was
 		if p := recover(); p != nil {
-			err = fmt.Errorf("rows that went on as they moved last, as over a slow line, lead to a panic: %v", p)
+			err = fmt.Errorf("extrapolated rows, as a player on a slow connection sees them, cause a panic: %v", p)
 			f.player, _ = predict.New(f.def, f.publicSetup())
 		}
 	}()
@@ -296,14 +297,16 @@ func (f *foresight) wrong(me, id uint32, rows []predict.Row) string {
 	case is == nil && i < 0 || !f.alone && (is == nil || i < 0): // who is hit in company cannot foresee it
 		return ""
 	case is == nil:
-		return fmt.Sprintf("row %d of kind %s is gone, and was foreseen to stay", id, f.def.Kinds[rows[i].Kind].Name)
+		return fmt.Sprintf("row %d of kind %s was removed, but was predicted to remain",
+			id, f.def.Kinds[rows[i].Kind].Name)
 	case i < 0:
-		return fmt.Sprintf("row %d of kind %s is there, and was foreseen to go", id, f.def.Kinds[is.Kind].Name)
+		return fmt.Sprintf("row %d of kind %s remains, but was predicted to be removed", id, f.def.Kinds[is.Kind].Name)
 	}
 	for k, x := range f.def.Kinds[is.Kind].Fields {
 		want, got := is.Values[k], rows[i].Is[k]
 		if off := int64(change(x, want, got)); !x.Text && (f.alone || x.Linear) && max(off, -off) > f.tolerance {
-			return fmt.Sprintf("%s.%s of the player's own row %d is %d, and was foreseen as %d", f.def.Kinds[is.Kind].Name, x.Name, id, want, got)
+			return fmt.Sprintf("%s.%s of the player's own row %d is %d, but was predicted as %d",
+				f.def.Kinds[is.Kind].Name, x.Name, id, want, got)
 		}
 	}
 	return ""
@@ -339,7 +342,7 @@ func (f *foresight) missing(me, id uint32) string {
 			return ""
 		}
 		if rows, _ := f.play(p, me); f.wrong(me, id, rows) == "" {
-			return fmt.Sprintf("the rules need %s of the state, which See does not get from the rows", pathOf(at))
+			return fmt.Sprintf("Step needs %s of the state, which See does not restore from the rows", pathOf(at))
 		}
 	}
 	return ""

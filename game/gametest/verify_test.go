@@ -109,13 +109,13 @@ func TestVerifyFinds(t *testing.T) {
 		"sign":       "sum.events is",
 		"twice":      "two rows with id",
 		"rows":       "changed the state",
-		"late rows":  "different rows when it is called twice",
+		"late rows":  "different rows when called twice",
 		"scores":     "changed the state",
 		"overwrite":  "does not append",
-		"short":      "gives no error",
-		"long":       "one byte too many gives no error",
+		"short":      "returns no error",
+		"long":       "one byte too many returns no error",
 		"load panic": "panic",
-		"refuse":     "load of saved bytes",
+		"refuse":     "loading the saved state",
 	} {
 		err := Verify(counterGame(fault), Options{Runs: 1, Ticks: 200})
 		switch {

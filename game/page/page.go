@@ -64,12 +64,12 @@ func room(n int32) unsafe.Pointer {
 func setup() int32 {
 	s := game.Setup{Seed: 1, Hz: int(in.next()), Seats: int(in.next())}
 	if int(in.next()) != len(def.Kinds) {
-		println("the game has other kinds of rows")
+		println("the prediction module's kinds of rows differ from the server's")
 		return 1
 	}
 	for i := range def.Kinds {
 		if int(in.next()) != len(def.Kinds[i].Fields) || int(in.next()) != linear(&def.Kinds[i]) {
-			println("the game has other fields in", def.Kinds[i].Name)
+			println("the prediction module's fields differ from the server's in", def.Kinds[i].Name)
 			return 1
 		}
 	}

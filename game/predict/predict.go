@@ -8,7 +8,7 @@ import (
 )
 
 // ErrSight says that the game's matches have no See.
-var ErrSight = errors.New("the game's match has no See: it cannot be played ahead of the server")
+var ErrSight = errors.New("client-side prediction requires a See method on the game's match")
 
 // Sample is one sample of the player's controls, with the tick that it is meant for.
 type Sample struct {

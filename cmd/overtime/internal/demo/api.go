@@ -60,7 +60,7 @@ func (a *API) Matches(ctx context.Context, n *Node) (list []Match, err error) {
 	}
 	err = a.Get(ctx, "http://"+n.Admin+"/v1/matches?limit=1000", &answer)
 	if err == nil && len(answer.Missing) > 0 {
-		err = fmt.Errorf("%d nodes have not said which matches they have", len(answer.Missing))
+		err = fmt.Errorf("%d nodes did not respond with their matches", len(answer.Missing))
 	}
 	return answer.Matches, err
 }

@@ -35,7 +35,7 @@ func Defaults() Config {
 }
 
 // ErrTime ends a demonstration that takes too long.
-var ErrTime = errors.New("the time is up")
+var ErrTime = errors.New("timed out")
 
 // ErrRecording says that what a node recorded cannot be read.
 var ErrRecording = errors.New("recording")

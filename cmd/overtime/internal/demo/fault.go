@@ -17,7 +17,7 @@ func Possible(fault string) error {
 	case fault == "stop" && runtime.GOOS == "windows":
 		return errors.New("this system cannot freeze a process")
 	case fault == "cut" && runtime.GOOS != "linux":
-		return errors.New("needs Linux, which says whose connections are whose")
+		return errors.New("requires Linux, to find the connections of a process")
 	}
 	return nil
 }
@@ -69,7 +69,7 @@ func (d *Demonstration) injectFault(ctx context.Context) error {
 	case "stop":
 		says, err = "kill -STOP "+v.Name+": it freezes", Suspend(v.Cmd.Process)
 	case "cut":
-		says = v.Name + " is cut off from the other nodes, and lives on"
+		says = v.Name + " is partitioned from the other nodes, but keeps running"
 		d.cutter.set(v, true)
 	}
 	if err != nil {
@@ -107,14 +107,15 @@ func (d *Demonstration) watchRecovery(ctx context.Context) {
 	defer cancel()
 	for d.back() < want {
 		if !d.narrate(ctx, 10*time.Millisecond) {
-			d.Timeline.line("%d of %s play on", d.back(), count(want, "player"))
+			d.Timeline.line("%d of %s continue", d.back(), count(want, "player"))
 			return
 		}
 	}
 	now := time.Now()
 	d.narrate(ctx, 0)
 	g := Quantiles(d.gaps())
-	d.Timeline.at(now, "all %s play on; longest gap between two frames %.0f ms, median %.0f ms", count(want, "player"), g.Max, g.P50)
+	d.Timeline.at(now, "all %s continue; longest gap between two frames %.0f ms, median %.0f ms",
+		count(want, "player"), g.Max, g.P50)
 }
 
 // gaps are the affected players' gaps in ms.
@@ -157,7 +158,7 @@ func (d *Demonstration) event(e *Event) {
 	case logResumed:
 		d.Timeline.at(e.at, "%s resumes %s at tick %s, epoch %s", e.node.Name, e.match, e.tick, e.epoch)
 	case logOther:
-		d.Timeline.at(e.at, "%s gives up %s: it is not its own any more", e.node.Name, e.match)
+		d.Timeline.at(e.at, "%s steps down from %s: another node owns it now", e.node.Name, e.match)
 	}
 }
 
@@ -166,14 +167,15 @@ func (d *Demonstration) comeBack(ctx context.Context) error {
 	v := d.Victim
 	switch d.Config.Fault {
 	case "stop":
-		d.Timeline.line("kill -CONT %s: it wakes and believes that it still owns %s", v.Name, count(len(d.Hit), "match"))
+		d.Timeline.line("kill -CONT %s: it resumes, and still considers itself the owner of %s",
+			v.Name, count(len(d.Hit), "match"))
 		return Resume(v.Cmd.Process)
 	case "cut":
-		d.Timeline.line("%s is connected again", v.Name)
+		d.Timeline.line("%s is reconnected", v.Name)
 		d.cutter.set(v, false)
 		return nil
 	}
-	d.Timeline.line("a new node takes the place of %s: D", v.Name)
+	d.Timeline.line("a new node replaces %s: D", v.Name)
 	n, err := d.Launch.NewNode("D")
 	if err != nil {
 		return err
@@ -199,7 +201,7 @@ func (d *Demonstration) awaitProtection(ctx context.Context, back time.Time) {
 		why := unprotected(list)
 		if err == nil && len(list) == len(d.Before) && why == "" {
 			d.narrate(ctx, 0)
-			d.Timeline.line("every match is protected again, %d ms after that", time.Since(back).Milliseconds())
+			d.Timeline.line("every match is protected again, %d ms later", time.Since(back).Milliseconds())
 			d.tellOwners(list)
 			return
 		}

@@ -178,7 +178,7 @@ const (
 	logServing = "serving"
 	logTaken   = "match taken over"
 	logResumed = "match resumed"
-	logOther   = "another node owns a match of this one"
+	logOther   = "match is now owned by another node: stepping down"
 )
 
 // logValue returns the value of a key in a line of slog's text handler.
@@ -232,7 +232,7 @@ func Quit(nodes []*Node, patience time.Duration) {
 }
 
 // errGone says that a node ended by itself.
-var errGone = errors.New("a node ended by itself")
+var errGone = errors.New("a node exited unexpectedly")
 
 // addressed waits until a node that was started listens, and its addresses are known.
 func (n *Node) addressed(ctx context.Context) error {
@@ -242,7 +242,7 @@ func (n *Node) addressed(ctx context.Context) error {
 	case <-n.Exited:
 		return fmt.Errorf("%w: %s", errGone, n.Name)
 	case <-ctx.Done():
-		return fmt.Errorf("node %s does not serve: %w", n.Name, ctx.Err())
+		return fmt.Errorf("node %s did not start serving: %w", n.Name, ctx.Err())
 	}
 }
 
@@ -257,7 +257,7 @@ func (n *Node) Ready(ctx context.Context, api *API) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("node %s does not get ready: %w", n.Name, ctx.Err())
+			return fmt.Errorf("node %s did not become ready: %w", n.Name, ctx.Err())
 		case <-n.Exited:
 			return fmt.Errorf("%w: %s", errGone, n.Name)
 		case <-time.After(20 * time.Millisecond): // asks another process; there is nothing to wait for

@@ -73,19 +73,21 @@ func (d *Demonstration) Judge(played *bots.Report) (*Report, error) {
 	}
 	wrong := v.Notes
 	if n := affected - len(gaps); n > 0 {
-		wrong = append(wrong, fmt.Sprintf("%d of the affected players never saw the next owner", n))
+		wrong = append(wrong, fmt.Sprintf("%d of the affected players never reached the new owner", n))
 	}
 	if n := played.SeatsLost + played.JoinsFailed; n > 0 {
-		wrong = append(wrong, fmt.Sprintf("%d seats were lost, %d players did not get in", played.SeatsLost, played.JoinsFailed))
+		wrong = append(wrong,
+			fmt.Sprintf("%d seats were lost, %d players could not join", played.SeatsLost, played.JoinsFailed))
 	}
 	if played.InputsLost > 0 {
-		wrong = append(wrong, fmt.Sprintf("%d inputs were never answered", played.InputsLost))
+		wrong = append(wrong, fmt.Sprintf("%d inputs were never acknowledged", played.InputsLost))
 	}
 	if n := played.HashMismatches + played.DecodeErrors; n > 0 {
-		wrong = append(wrong, fmt.Sprintf("%d frames did not lead to the server's state", n))
+		wrong = append(wrong, fmt.Sprintf("%d frames did not match the server's state", n))
 	}
 	if len(h.Matches) != d.Config.Matches {
-		wrong = append(wrong, fmt.Sprintf("%d of %d matches were there when the fault happened", len(h.Matches), d.Config.Matches))
+		wrong = append(wrong,
+			fmt.Sprintf("%d of %d matches were running at the time of the fault", len(h.Matches), d.Config.Matches))
 	}
 	r.OK = len(wrong) == 0 && affected > 0
 	for _, w := range wrong {
@@ -96,7 +98,8 @@ func (d *Demonstration) Judge(played *bots.Report) (*Report, error) {
 		for i := range h.Tenures {
 			ticks += len(h.Tenures[i].Ticks)
 		}
-		d.Timeline.line("%d recorded ticks and %d checked frames agree: every match went on, with one owner at a time, nothing taken back and no input lost", ticks, played.HashChecks)
+		d.Timeline.line("%d recorded ticks and %d checked frames agree: every match continued, "+
+			"with one owner at a time, no rollback and no lost input", ticks, played.HashChecks)
 	}
 	return r, nil
 }

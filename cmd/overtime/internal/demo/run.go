@@ -133,7 +133,7 @@ func (d *Demonstration) assemble(ctx context.Context) error {
 	if d.Config.Fault == FaultRestart {
 		return d.assembleSingle(ctx)
 	}
-	d.Timeline.line("three nodes start, each a process of its own: A, B and C")
+	d.Timeline.line("three nodes start, each in its own process: A, B and C")
 	var nodes []*Node
 	for _, name := range []string{"A", "B", "C"} {
 		n, err := d.Launch.NewNode(name)
@@ -158,7 +158,7 @@ func (d *Demonstration) assemble(ctx context.Context) error {
 	if err := d.waitForView(ctx, d.Nodes); err != nil {
 		return err
 	}
-	d.Timeline.line("they know each other")
+	d.Timeline.line("they have formed a cluster")
 	if !Pause(ctx, GossipWait) {
 		return ctx.Err()
 	}
@@ -208,7 +208,7 @@ func (d *Demonstration) waitForView(ctx context.Context, nodes []*Node) error {
 				break
 			}
 			if !Pause(ctx, 50*time.Millisecond) {
-				return fmt.Errorf("the nodes do not find each other (last: %w)", firstError(err, ctx.Err()))
+				return fmt.Errorf("the nodes did not form a cluster (last error: %w)", firstError(err, ctx.Err()))
 			}
 		}
 	}
@@ -297,7 +297,8 @@ func (d *Demonstration) settled(ctx context.Context) error {
 		}
 		if seen == want && !said {
 			said = true
-			d.Timeline.line("%s play in %s, each entered at a random node", count(seen, "bot"), count(d.Config.Matches, "match"))
+			d.Timeline.line("%s play in %s, each connected through a random node",
+				count(seen, "bot"), count(d.Config.Matches, "match"))
 		}
 		list, err := d.API.Matches(ctx, d.alive())
 		if open := unprotected(list); said && err == nil && len(list) == d.Config.Matches && open == "" {
@@ -311,7 +312,8 @@ func (d *Demonstration) settled(ctx context.Context) error {
 			}
 		}
 		if !Pause(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("%d of %d bots play, %d matches, not protected: %q: %w", seen, want, len(list), unprotected(list), firstError(err, ctx.Err()))
+			return fmt.Errorf("%d of %d bots are playing, %d matches, not protected: %q: %w",
+				seen, want, len(list), unprotected(list), firstError(err, ctx.Err()))
 		}
 	}
 }

@@ -187,7 +187,8 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 	if old == nil {
 		d.say("", "playing, %.1f s after the start", time.Since(d.began).Seconds())
 	} else {
-		d.say("", "new rules, %d ms after you saved (build %d, start %d, move %d)", ms(saved, time.Now()), ms(began, built), ms(built, ready), ms(ready, time.Now()))
+		d.say("", "reloaded, %d ms after you saved (build %d, start %d, migrate %d)",
+			ms(saved, time.Now()), ms(began, built), ms(built, ready), ms(ready, time.Now()))
 	}
 	changed, err := rewriteTypes(ctx, d.Project.Root, next.listen)
 	for _, path := range changed {

@@ -114,7 +114,7 @@ func (p *program) await(ctx context.Context, path string) error {
 			if p.cmd.ProcessState.ExitCode() == refusedCode {
 				return errRefused
 			}
-			return fmt.Errorf("the program has ended (%v)\n%s", p.cmd.ProcessState, p.tail.text())
+			return fmt.Errorf("the program exited (%v)\n%s", p.cmd.ProcessState, p.tail.text())
 		case <-ctx.Done():
 			p.end(ctx)
 			return ctx.Err()

@@ -36,14 +36,14 @@ func Replay(ctx context.Context, game *project.Project, file, listen string, log
 			return err
 		}
 		if err := p.await(ctx, "/_replay/look"); errors.Is(err, errRefused) {
-			return fmt.Errorf("the game cannot play %s", file) // and has said why
+			return fmt.Errorf("the game cannot replay %s", file) // and has said why
 		} else if err != nil {
 			return err
 		}
 		ready("http://" + p.listen)
 		select {
 		case <-p.gone:
-			return fmt.Errorf("the program has ended (%v)\n%s", p.cmd.ProcessState, p.tail.text())
+			return fmt.Errorf("the program exited (%v)\n%s", p.cmd.ProcessState, p.tail.text())
 		case <-ctx.Done():
 		}
 		p.end(ctx)
@@ -69,7 +69,8 @@ func Report(ctx context.Context, game *project.Project, file string, log io.Writ
 		}
 		b, err := os.ReadFile(answer)
 		if err != nil {
-			return fmt.Errorf("the game has not replayed it: does its main call server.Main or cluster.Run?\n%s", p.tail.text())
+			return fmt.Errorf("the game did not replay the recording: does its main call server.Main or "+
+				"cluster.Run?\n%s", p.tail.text())
 		}
 		var found struct {
 			Report json.RawMessage
@@ -148,7 +149,7 @@ func (d *developer) show(ctx context.Context, r recording) (url string, err erro
 	defer d.past.mu.Unlock()
 	p := d.playing()
 	if p == nil || d.past.ended {
-		return "", fmt.Errorf("the game is not there")
+		return "", fmt.Errorf("the game is not running")
 	}
 	d.past.endLocked()
 	file := filepath.Join(d.tmp, "replay.otj")

@@ -17,7 +17,7 @@ func (c *chain) seen() {
 	step := FrameStep(c.sights)
 	for _, s := range c.sights {
 		if s.Others > 0 {
-			c.note(&c.Rollbacks, "%s: player %d came back as somebody else", c.match, s.Player)
+			c.note(&c.Rollbacks, "%s: player %d reconnected as a different player", c.match, s.Player)
 		}
 		var was bots.Seen
 		for i := range s.Frames {
@@ -26,7 +26,8 @@ func (c *chain) seen() {
 				c.note(&c.Rollbacks, "%s: player %d saw tick %d of epoch %d after tick %d of epoch %d", c.match, s.Player, f.Tick, f.Epoch, was.Tick, was.Epoch)
 			}
 			if f.Ack < was.Ack {
-				c.note(&c.Inputs, "%s: player %d was told of %d answers, then of %d", c.match, s.Player, was.Ack, f.Ack)
+				c.note(&c.Inputs, "%s: player %d had %d samples acknowledged, then only %d",
+					c.match, s.Player, was.Ack, f.Ack)
 			}
 			was = *f
 			if !s.Whole(i, step) {
@@ -74,13 +75,15 @@ func (c *chain) recorded(s *Sight, step uint32) {
 			said = f.Epoch
 			continue
 		case f.Tick < t.Base.Tick || f.Tick > end:
-			c.note(&c.Rollbacks, "%s: player %d saw tick %d of epoch %d, which did not count any more", c.match, s.Player, f.Tick, f.Epoch)
+			c.note(&c.Rollbacks, "%s: player %d saw tick %d of epoch %d after that epoch was superseded",
+				c.match, s.Player, f.Tick, f.Epoch)
 			said = f.Epoch
 			continue
 		}
 		at, ok := t.stateAt(f.Tick).standing(s.Player)
 		if wrong := f.Ack > at.ack || f.Ack < at.ack && s.Whole(i, step); ok && wrong && f.Epoch != saidAck {
-			c.note(&c.Inputs, "%s: player %d was told at tick %d that %d is answered, the journal says %d", c.match, s.Player, f.Tick, f.Ack, at.ack)
+			c.note(&c.Inputs, "%s: player %d was told at tick %d that sample %d is acknowledged, the journal says %d",
+				c.match, s.Player, f.Tick, f.Ack, at.ack)
 			saidAck = f.Epoch
 		}
 	}
@@ -120,7 +123,7 @@ func (c *chain) went() {
 		c.note(&c.Lost, "%s: no node recorded it", c.match)
 	case there == 0 && !c.entered(): // the node that was to tell of it died: it was made again, and nobody knows of this one
 	case here == 0:
-		c.note(&c.Lost, "%s: nobody saw it go on to the end", c.match)
+		c.note(&c.Lost, "%s: no player saw it continue to the end", c.match)
 	case here < there:
 		c.absent += there - here - 1
 		c.note(&c.absent, "%s: %d of its %d players did not see it to the end", c.match, there-here, there)
@@ -164,7 +167,8 @@ func (c *chain) answered() {
 			for _, s := range m.players {
 				p := of(s.player)
 				if s.ack < p.last.ack || s.answers < p.last.answers {
-					c.note(&c.Inputs, "%s, tick %d: player %d has %d samples answered, %d before", c.match, m.Tick, s.player, s.ack, p.last.ack)
+					c.note(&c.Inputs, "%s, tick %d: player %d has %d samples acknowledged, down from %d",
+						c.match, m.Tick, s.player, s.ack, p.last.ack)
 				}
 				p.last = s
 			}
@@ -176,7 +180,7 @@ func (c *chain) answered() {
 			c.note(&c.Inputs, "%s: %d samples of player %d are answered, of %d the answer has a name", c.match, p.last.ack, n, p.last.answers)
 		}
 		if p.seq > p.last.ack && p.last.ack > 0 {
-			c.note(&c.Inputs, "%s: sample %d of player %d was applied and is not answered", c.match, p.seq, n)
+			c.note(&c.Inputs, "%s: sample %d of player %d was applied but not acknowledged", c.match, p.seq, n)
 		}
 	}
 }

@@ -195,7 +195,7 @@ func (c *chain) joints() {
 	for i, t := range c.tenures {
 		if i == 0 {
 			if t.Base.Tick != 0 {
-				c.note(&c.Rollbacks, "%s: its beginning is not recorded", c.match)
+				c.note(&c.Rollbacks, "%s: its start is not recorded", c.match)
 			}
 			continue
 		}
@@ -206,13 +206,16 @@ func (c *chain) joints() {
 		base := t.Base.Tick
 		switch {
 		case base < p.Base.Tick:
-			c.note(&c.Rollbacks, "%s, epoch %d: %s goes on from tick %d, the owner before began at %d", c.match, t.Epoch, t.node, base, p.Base.Tick)
+			c.note(&c.Rollbacks, "%s, epoch %d: %s continues from tick %d, but the previous owner began at %d",
+				c.match, t.Epoch, t.node, base, p.Base.Tick)
 		case base > p.Last() && (p.Whole || base > c.reached(p)+c.Hz):
-			c.note(&c.Rollbacks, "%s, epoch %d: %s goes on from tick %d, the owner before got to %d", c.match, t.Epoch, t.node, base, c.reached(p))
+			c.note(&c.Rollbacks, "%s, epoch %d: %s continues from tick %d, but the previous owner reached %d",
+				c.match, t.Epoch, t.node, base, c.reached(p))
 		}
 		if was := p.stateAt(base); was != nil && was.hash != t.Base.hash {
-			c.note(&c.Hashes, "%s, epoch %d: %s goes on from another state of tick %d than the owner before had", c.match, t.Epoch, t.node, base)
-			c.note(&c.Rollbacks, "%s, epoch %d: so what happened before did not", c.match, t.Epoch)
+			c.note(&c.Hashes, "%s, epoch %d: %s continues from a different state of tick %d than the previous owner's",
+				c.match, t.Epoch, t.node, base)
+			c.note(&c.Rollbacks, "%s, epoch %d: the earlier history was rolled back", c.match, t.Epoch)
 		}
 		c.kept(p, t)
 	}

@@ -132,8 +132,8 @@ func TestHistoryForged(t *testing.T) {
 			for i := range h.Sights {
 				h.Sights[i].Frames = h.Sights[i].Frames[:40]
 			}
-		}, lost, "nobody saw it go on"},
-		"nobody got in":       {func(h *History) { h.Sights = nil }, lost, "nobody saw it go on"},
+		}, lost, "no player saw it continue"},
+		"nobody got in":       {func(h *History) { h.Sights = nil }, lost, "no player saw it continue"},
 		"one does not return": {func(h *History) { h.Sights[0].Frames = h.Sights[0].Frames[:40] }, absent, "1 of its 2 players"},
 		"two show an epoch": {func(h *History) {
 			h.Tenures = append(h.Tenures, madeUpTenure("C", 3, madeUpTake, madeUpEnd))
@@ -149,27 +149,27 @@ func TestHistoryForged(t *testing.T) {
 		"a zombie shows a tick": {func(h *History) {
 			f := h.saw(1, madeUpTake+1)
 			f.Epoch, f.View = 1, 7*f.Tick
-		}, rollbacks, "did not count any more"},
+		}, rollbacks, "was superseded"},
 		"an epoch that nobody recorded": {func(h *History) { h.saw(1, madeUpTake+1).Epoch = 2 }, rollbacks, "no node recorded"},
 		"the successor lacks a tick that was seen": {func(h *History) {
 			*h.of("B") = madeUpTenure("B", 3, madeUpTake-10, madeUpEnd)
-		}, rollbacks, "did not count any more"},
+		}, rollbacks, "was superseded"},
 		"the beginning is missing": {func(h *History) {
 			*h.of("A") = madeUpTenure("A", 1, 10, madeUpZomb)
-		}, rollbacks, "its beginning is not recorded"},
+		}, rollbacks, "its start is not recorded"},
 		"the successor goes back before the predecessor": {func(h *History) {
 			h.Tenures = append(h.Tenures, madeUpTenure("C", 5, madeUpTake-10, madeUpEnd))
-		}, rollbacks, "the owner before began at 60"},
+		}, rollbacks, "the previous owner began at 60"},
 		"the clock leaps": {func(h *History) {
 			*h.of("A") = madeUpTenure("A", 1, 0, madeUpTake-2)
-		}, rollbacks, "the owner before got to 58"},
+		}, rollbacks, "the previous owner reached 58"},
 		"the clock leaps, torn": {func(h *History) {
 			*h.of("A") = madeUpTenure("A", 1, 0, 20)
 			h.of("A").Whole = false
 			for i := range h.Sights {
 				h.Sights[i].Frames = slices.DeleteFunc(h.Sights[i].Frames, func(f bots.Seen) bool { return f.Tick > 20 && f.Epoch == 1 })
 			}
-		}, rollbacks, "the owner before got to 20"},
+		}, rollbacks, "the previous owner reached 20"},
 		"the clock is reset": {func(h *History) {
 			for i := range h.Sights {
 				for k := range h.Sights[i].Frames {
@@ -179,14 +179,15 @@ func TestHistoryForged(t *testing.T) {
 				}
 			}
 		}, rollbacks, "after tick 58"},
-		"an epoch falls":       {func(h *History) { h.saw(2, 30).Epoch = 4 }, rollbacks, "after tick 30 of epoch 4"},
-		"the scores fall":      {func(h *History) { h.of("B").Base.players[1].points = 1 }, rollbacks, "falls from 3 to 1"},
-		"another state taken":  {func(h *History) { h.of("B").Base.hash++ }, rollbacks, "so what happened before did not"},
-		"another hash":         {func(h *History) { h.of("B").Base.hash++ }, hashes, "another state of tick 60"},
-		"players see two":      {func(h *History) { h.saw(1, 70).View++ }, hashes, "two different states of tick 70"},
-		"the replay differs":   {func(h *History) { h.of("B").differs = 2 }, hashes, "differs 2 times"},
-		"another player":       {func(h *History) { h.Sights[0].Others = 1 }, rollbacks, "came back as somebody else"},
-		"an answer taken back": {func(h *History) { h.saw(1, 70).Ack = 50 }, inputs, "was told of"},
+		"an epoch falls":      {func(h *History) { h.saw(2, 30).Epoch = 4 }, rollbacks, "after tick 30 of epoch 4"},
+		"the scores fall":     {func(h *History) { h.of("B").Base.players[1].points = 1 }, rollbacks, "falls from 3 to 1"},
+		"another state taken": {func(h *History) { h.of("B").Base.hash++ }, rollbacks, "was rolled back"},
+		"another hash":        {func(h *History) { h.of("B").Base.hash++ }, hashes, "a different state of tick 60"},
+		"players see two":     {func(h *History) { h.saw(1, 70).View++ }, hashes, "two different states of tick 70"},
+		"the replay differs":  {func(h *History) { h.of("B").differs = 2 }, hashes, "differs 2 times"},
+		"another player": {func(h *History) { h.Sights[0].Others = 1 }, rollbacks,
+			"reconnected as a different player"},
+		"an answer taken back": {func(h *History) { h.saw(1, 70).Ack = 50 }, inputs, "samples acknowledged, then only"},
 		"an answer of which one is told too soon": {func(h *History) {
 			s := &h.Sights[0]
 			s.Frames = slices.DeleteFunc(s.Frames, func(f bots.Seen) bool { return f.Tick%3 != 0 })
@@ -209,7 +210,7 @@ func TestHistoryForged(t *testing.T) {
 			for i := range h.of("B").Ticks {
 				h.of("B").Ticks[i].players[0].answers -= 5
 			}
-		}, inputs, "player 1 has 61 samples answered, 60 before"},
+		}, inputs, "player 1 has 61 samples acknowledged, down from 60"},
 		"an answer without a name": {func(h *History) {
 			for _, x := range []string{"A", "B"} {
 				for i := range h.of(x).Ticks {

@@ -96,7 +96,7 @@ func (m *Match) leave(t *structs.Tick, number uint32) {
 func (m *Match) start(t *structs.Tick, from uint32, _ struct{}) error {
 	switch {
 	case m.Turn != 0:
-		return errors.New("the game has started already")
+		return errors.New("the game has already started")
 	case len(m.Players) < 2:
 		return errors.New("wait for a second player")
 	}

@@ -159,13 +159,13 @@ func (c Config) withDefaults() (Config, error) {
 	c.net = c.net.withDefaults()
 	var err error
 	if c.Listen, err = address.Listen(c.Listen); err != nil {
-		return c, fmt.Errorf("listen: %w", err)
+		return c, fmt.Errorf("--listen: %w", err)
 	}
 	if c.Admin, err = address.Listen(c.Admin); err != nil {
-		return c, fmt.Errorf("admin: %w", err)
+		return c, fmt.Errorf("--admin: %w", err)
 	}
 	if c.Public, err = address.PlayURL(c.Public, c.TLSCert != "" || len(c.Domains) > 0); err != nil {
-		return c, fmt.Errorf("public: %w", err)
+		return c, fmt.Errorf("--public-url: %w", err)
 	}
 	if err = c.clusterDefaults(); err != nil {
 		return c, err
@@ -197,42 +197,43 @@ func (c *Config) clusterDefaults() (err error) {
 		c.TwoNodes = TwoNodesSafe
 	case TwoNodesSafe, TwoNodesAvailable:
 	default:
-		return fmt.Errorf("two nodes: %q is neither safe nor available", c.TwoNodes)
+		return fmt.Errorf("--two-nodes %q: want safe or available", c.TwoNodes)
 	}
 	if c.Gossip == "" {
 		if len(c.Join) > 0 || c.Link != "" || c.Proxy || c.Advertise != "" || c.AdvertiseLink != "" {
-			return errors.New("without a gossip address there are no other nodes to join, link to or pass players on to")
+			return errors.New("--join, --link, --advertise, --advertise-link and --route proxy require --gossip")
 		}
 		return nil
 	}
 	if c.SecretFile == "" {
-		return errors.New("a cluster needs a secret file, the same on all nodes")
+		return errors.New("--gossip requires --secret-file, with the same keys on all nodes")
 	}
 	c.ClusterName = cmp.Or(c.ClusterName, "overtime") // the name of all clusters of v0.1.0 and v0.2.0
 	if len(c.ClusterName) > member.MaxLabel || strings.ContainsFunc(c.ClusterName, func(r rune) bool { return r < ' ' || r > '~' }) {
-		return fmt.Errorf("cluster name %.40q: want up to %d printable ASCII characters", c.ClusterName, member.MaxLabel)
+		return fmt.Errorf("--cluster-name %.40q: want up to %d printable ASCII characters",
+			c.ClusterName, member.MaxLabel)
 	}
 	if c.Gossip, err = address.Listen(c.Gossip); err != nil {
-		return fmt.Errorf("gossip: %w", err)
+		return fmt.Errorf("--gossip: %w", err)
 	}
 	if c.Link == "" {
 		c.Link = address.NextPort(c.Gossip)
 	}
 	if c.Link, err = address.Listen(c.Link); err != nil {
-		return fmt.Errorf("link: %w", err)
+		return fmt.Errorf("--link: %w", err)
 	}
 	if c.Advertise == "" {
 		c.Advertise = address.Advertised(c.Gossip, c.Join, member.DefaultPort)
 	}
 	if err = address.CheckHostPort(c.Advertise); err != nil {
-		return fmt.Errorf("advertise: %w", err)
+		return fmt.Errorf("--advertise: %w", err)
 	}
 	if c.AdvertiseLink != "" {
 		if c.AdvertiseLink, err = address.Listen(c.AdvertiseLink); err != nil {
-			return fmt.Errorf("advertised link: %w", err)
+			return fmt.Errorf("--advertise-link: %w", err)
 		}
 		if err = address.CheckHostPort(c.AdvertiseLink); err != nil {
-			return fmt.Errorf("advertised link: %w", err)
+			return fmt.Errorf("--advertise-link: %w", err)
 		}
 	}
 	return nil
@@ -250,23 +251,25 @@ func setDuration(d *time.Duration, def time.Duration) {
 func (c Config) validate() error {
 	switch {
 	case len(c.Games) == 0:
-		return errors.New("no games")
-	case (c.TLSCert == "") != (c.TLSKey == ""), (c.AdminTLSCert == "") != (c.AdminTLSKey == ""):
-		return errors.New("a TLS certificate and its key come together")
+		return errors.New("no games: set Config.Games")
+	case (c.TLSCert == "") != (c.TLSKey == ""):
+		return errors.New("--tls-cert and --tls-key must be set together")
+	case (c.AdminTLSCert == "") != (c.AdminTLSKey == ""):
+		return errors.New("--admin-tls-cert and --admin-tls-key must be set together")
 	case c.AdminKey != "" && c.AdminKeyFile != "" || c.AdminReadKey != "" && c.ReadKeyFile != "":
-		return errors.New("an admin key is given twice: by itself, and as a file")
+		return errors.New("an admin key is set both directly and as a file: remove one of them")
 	case c.Bots < 0 || c.Bots > 0 && c.NoGuests:
-		return errors.New("bots play as guests, and their number must not be negative")
+		return errors.New("--bots must not be negative, and requires --guests")
 	case c.MaxMatches < 0 || c.MaxPlayers < 0:
-		return errors.New("the numbers of matches and players must not be negative")
+		return errors.New("--max-matches and --max-players must not be negative")
 	case c.PlayerRate < 0 || c.AdminRate < 0:
-		return errors.New("the rates of requests must not be negative")
+		return errors.New("--player-rate and --admin-rate must not be negative")
 	case len(c.Region) > 64 || strings.ContainsFunc(c.Region, unicode.IsControl):
-		return fmt.Errorf("region %.64q: want up to 64 characters in one line", c.Region)
+		return fmt.Errorf("--region %.64q: want one line of up to 64 characters", c.Region)
 	case c.RecordMaxBytes < 0 || c.RecordMaxAge < 0:
-		return errors.New("the bounds of recordings must not be negative")
+		return errors.New("--record-max-size and --record-max-age must not be negative")
 	case c.EmptyAfter < 0 || c.SeatHold < 0 || c.StopWithin < 0:
-		return errors.New("durations must not be negative")
+		return errors.New("--empty-after, --seat-hold and --grace must not be negative")
 	}
 	seen := map[string]bool{}
 	for _, g := range c.Games {
@@ -274,11 +277,11 @@ func (c Config) validate() error {
 			return err
 		}
 		if seen[g.Name] {
-			return fmt.Errorf("game %s is there twice", g.Name)
+			return fmt.Errorf("game %s is listed twice in Config.Games", g.Name)
 		}
 		seen[g.Name] = true
 		if err := g.Vet(); err != nil {
-			c.Log.Warn("a game's definition may be a mistake", "err", err)
+			c.Log.Warn("possible mistake in a game's definition", "err", err)
 		}
 	}
 	c.warn()
@@ -287,11 +290,14 @@ func (c Config) validate() error {
 
 // warn logs settings that can be used, but hardly do what was meant.
 func (c *Config) warn() {
+	trustsAll := slices.ContainsFunc(c.TrustedProxies, func(p netip.Prefix) bool { return p.Bits() == 0 })
 	for text, is := range map[string]bool{
-		"the webhook has a secret but no URL: results are delivered nowhere":                               c.Webhook.SecretFile != "" && c.Webhook.URL == "",
-		"recordings are bounded, but none are made: there is no folder for them":                           c.Record == "" && c.RecordMaxBytes+int64(c.RecordMaxAge) > 0,
-		"players are told an address without TLS (ws://), but this node speaks only TLS":                   c.TLSCert != "" && strings.HasPrefix(c.Public, "ws://"),
-		"everybody is trusted as a proxy: players who write X-Forwarded-For themselves are under no limit": slices.ContainsFunc(c.TrustedProxies, func(p netip.Prefix) bool { return p.Bits() == 0 }),
+		"--webhook-secret-file has no effect without --webhook": c.Webhook.SecretFile != "" && c.Webhook.URL == "",
+		"--record-max-size and --record-max-age have no effect without --record": c.Record == "" &&
+			c.RecordMaxBytes+int64(c.RecordMaxAge) > 0,
+		"--public-url has no TLS (ws://), but this node accepts only TLS": c.TLSCert != "" &&
+			strings.HasPrefix(c.Public, "ws://"),
+		"--proxies trusts every address: clients can forge X-Forwarded-For to evade rate limits": trustsAll,
 	} {
 		if is {
 			c.Log.Warn(text)

@@ -14,12 +14,12 @@ import (
 func TestDoubtfulSettings(t *testing.T) {
 	everybody := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("::/0")}
 	for want, c := range map[string]Config{
-		"no URL":                {Webhook: Webhook{SecretFile: "secret"}},
-		"no folder":             {RecordMaxAge: time.Hour},
-		"speaks only TLS":       {TLSCert: "crt", TLSKey: "key", Public: "http://play.example.com"},
-		"everybody is trusted":  {TrustedProxies: everybody},
-		"":                      {TLSCert: "crt", TLSKey: "key", Public: "play.example.com", TrustedProxies: everybody[:1], Record: "r", RecordMaxAge: time.Hour},
-		"is neither safe nor a": {TwoNodes: "both"},
+		"without --webhook":    {Webhook: Webhook{SecretFile: "secret"}},
+		"without --record":     {RecordMaxAge: time.Hour},
+		"accepts only TLS":     {TLSCert: "crt", TLSKey: "key", Public: "http://play.example.com"},
+		"trusts every address": {TrustedProxies: everybody},
+		"":                     {TLSCert: "crt", TLSKey: "key", Public: "play.example.com", TrustedProxies: everybody[:1], Record: "r", RecordMaxAge: time.Hour},
+		"want safe or a":       {TwoNodes: "both"},
 	} {
 		log := &bytes.Buffer{}
 		c.Games, c.Log = testGames(), slog.New(slog.NewTextHandler(log, nil))

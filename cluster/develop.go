@@ -62,7 +62,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 			cfg.ahead[g.Name] = o.Ahead(g.Name, at)
 		}
 		if err := devel.Rehearse(g, o); err != nil {
-			o.Report("rules", err.Error()+"\nThe rules before play on.")
+			o.Report("rules", err.Error()+"\nThe previous version of the game keeps running.")
 			os.Exit(devel.Refused)
 		}
 		cfg.Games[i] = devel.Guard(g, o, o.Report)

@@ -158,7 +158,7 @@ func TestDrainedNodeAdmitsItsPlayers(t *testing.T) {
 	n := startCluster(t, 1, nil)[0]
 	id := insist(t, "POST", n.AdminURL()+"/v1/matches", `{"game":"tag"}`).field(t, "match_id")
 	wantStatus(t, do(t, "POST", n.AdminURL()+"/v1/nodes/"+n.id+"/drain", ""), 202)
-	eventually(t, "the node drains", n.scheduler.Draining)
+	eventually(t, "the node is draining", n.scheduler.Draining)
 	enter(t, n, id, "ann")
 	wantStatus(t, do(t, "POST", n.AdminURL()+"/v1/matches", `{"game":"tag"}`), 503)
 }

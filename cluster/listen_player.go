@@ -50,7 +50,7 @@ func (n *Node) openPlayer() error {
 	n.wire(origins)
 	n.player.ForPlayers(n.behindProxies(n.players.Handler()), secure, n.cfg.Log)
 	if files := n.cfg.net.files; files > 0 && uint64(n.cfg.MaxPlayers) > files {
-		n.cfg.Log.Warn("there is no room for so many players: each takes a file (ulimit -n, LimitNOFILE)",
+		n.cfg.Log.Warn("open file limit is too low for --max-players: raise ulimit -n or LimitNOFILE",
 			"max_players", n.cfg.MaxPlayers, "files", files)
 	}
 	n.limiter = listener.NewLimiter(n.cfg.net.files, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
@@ -73,7 +73,7 @@ func (n *Node) behindProxies(h http.Handler) http.Handler {
 func (n *Node) allowedOrigins(secure bool) (*netcode.Origins, error) {
 	listed, err := netcode.NewOrigins(n.cfg.Origins)
 	if err != nil {
-		return nil, fmt.Errorf("origins: %w", err)
+		return nil, fmt.Errorf("--origins: %w", err)
 	}
 	names := []string{address.Host(n.cfg.Listen), address.Host(n.cfg.Advertise)}
 	names = append(names, n.cfg.Domains...)

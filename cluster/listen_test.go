@@ -168,7 +168,7 @@ func TestAdminOverTLS(t *testing.T) {
 	startNode(t, func(c *Config) {
 		c.Admin, c.AdminKey, c.Log = "0.0.0.0:0", "s3cret", slog.New(slog.NewTextHandler(log, nil))
 	})
-	if !log.has("the admin listener speaks no TLS") {
+	if !log.has("admin API has no TLS") {
 		t.Error("the log does not warn")
 	}
 }

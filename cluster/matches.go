@@ -60,7 +60,7 @@ func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 		spec.Settings = m.Settings
 	}
 	if m.Pause%time.Second != 0 {
-		return "", fmt.Errorf("%w: a pause of %v is not in whole seconds", admin.ErrInvalid, m.Pause)
+		return "", fmt.Errorf("%w: the pause must be whole seconds, got %v", admin.ErrInvalid, m.Pause)
 	}
 	if err := spec.Check(); err != nil {
 		return "", err

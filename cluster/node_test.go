@@ -128,11 +128,11 @@ func TestWhatCannotStart(t *testing.T) {
 	defer busy.Close()
 	for want, change := range map[string]func(*Config){
 		"no games":                func(c *Config) { c.Games = nil },
-		"there twice":             func(c *Config) { c.Games = append(c.Games, c.Games[0]) },
+		"listed twice":            func(c *Config) { c.Games = append(c.Games, c.Games[0]) },
 		"listen: ":                func(c *Config) { c.Listen = "here" },
 		"admin: ":                 func(c *Config) { c.Admin = "here" },
-		"public: ":                func(c *Config) { c.Public = "gopher://x" },
-		"come together":           func(c *Config) { c.TLSCert = file },
+		"--public-url: ":          func(c *Config) { c.Public = "gopher://x" },
+		"must be set together":    func(c *Config) { c.TLSCert = file },
 		"tls: ":                   func(c *Config) { c.TLSCert, c.TLSKey = file, file },
 		"secret file: open":       func(c *Config) { c.SecretFile = filepath.Join(dir, "none") },
 		"secret file " + file:     func(c *Config) { c.SecretFile = file },
@@ -143,7 +143,7 @@ func TestWhatCannotStart(t *testing.T) {
 		"address already in use":  func(c *Config) { c.Listen = busy.Addr().String() },
 		"admin listener: listen ": func(c *Config) { c.Admin = busy.Addr().String() },
 		"must not be negative":    func(c *Config) { c.MaxMatches = -1 },
-		"durations":               func(c *Config) { c.SeatHold = -1 },
+		"--seat-hold":             func(c *Config) { c.SeatHold = -1 },
 	} {
 		cfg := Config{Games: testGames(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
 		change(&cfg)

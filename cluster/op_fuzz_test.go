@@ -279,7 +279,8 @@ func (f *fuzzer) judge(spec object, w *httptest.ResponseRecorder, fits, known bo
 	if kind, ok := o["type"].(string); ok && w.Code >= 400 && !strings.Contains(response["description"].(string), kind) {
 		t.Errorf("%s: problem %s is not in the document for %d", f.current, kind, w.Code)
 	}
-	if detail, _ := o["detail"].(string); fits && (strings.HasPrefix(detail, "the body cannot be used") || strings.Contains(detail, "parameter")) {
+	if detail, _ := o["detail"].(string); fits &&
+		(strings.HasPrefix(detail, "invalid request body") || strings.Contains(detail, "parameter")) {
 		t.Errorf("%s: refused, though it fits: %s", f.current, detail)
 	}
 }

@@ -8,25 +8,25 @@ import (
 
 // lobbyStatus is the lobby as the node that answers sees it.
 type lobbyStatus struct {
-	Available  bool     `json:"available" doc:"tickets, quickplay and idempotency keys work on this node"`
-	Cause      string   `json:"cause,omitempty" doc:"why they do not, for people"`
-	Leader     string   `json:"leader,omitempty" doc:"the node that leads, if it is reachable"`
-	Voters     []string `json:"voters" doc:"the nodes that hold the lobby's state"`
-	Reachable  int      `json:"reachable" doc:"how many of the voters are reachable; a quorum is more than half"`
-	Generation uint64   `json:"generation" doc:"1 for the first lobby, and one more after each recovery without a quorum"`
+	Available  bool     `json:"available" doc:"whether tickets, quickplay and idempotency keys work on this node"`
+	Cause      string   `json:"cause,omitempty" doc:"why the lobby is unavailable"`
+	Leader     string   `json:"leader,omitempty" doc:"the current leader, if it is reachable"`
+	Voters     []string `json:"voters" doc:"nodes that replicate the lobby's state"`
+	Reachable  int      `json:"reachable" doc:"number of reachable voters; a quorum is more than half"`
+	Generation uint64   `json:"generation" doc:"starts at 1, and increases with each recovery without a quorum"`
 }
 
 type removedNodes struct {
-	Removed []string `json:"removed" doc:"the nodes that now count as gone"`
+	Removed []string `json:"removed" doc:"nodes that were removed"`
 }
 
 // lobbyRoutes are the operations on the lobby's quorum.
 func (o operator) lobbyRoutes() []admin.Route {
 	return []admin.Route{
 		admin.Op("getLobby", "GET /v1/lobby", http.StatusOK,
-			"Whether matchmaking has a quorum, as this node sees it", o.getLobby),
+			"Get the lobby's quorum status, as seen by this node", o.getLobby),
 		admin.Op("removeDeadNodes", "POST /v1/lobby/remove-dead-nodes", http.StatusOK,
-			"Declare the nodes that this node cannot reach gone, so that the rest form a quorum", o.removeDeadNodes).
+			"Remove the nodes that this node cannot reach, so that the rest form a quorum", o.removeDeadNodes).
 			Fails(admin.ErrDraining),
 	}
 }

@@ -124,7 +124,8 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	case strings.EqualFold(address, "off"):
 		return nil, nil
 	case address == "":
-		const text = "players' progress is not stored: that needs a database driver, and --store or, on one node, --data"
+		const text = "player progress is not stored: it requires a database driver, and --store or, " +
+			"on a single node, --data"
 		if c.OnResult != nil || slices.ContainsFunc(c.Games, func(g game.Def) bool { return g.Saves }) {
 			c.Log.Warn(text)
 		} else if c.Players != "" {

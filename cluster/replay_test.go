@@ -219,7 +219,7 @@ func TestReplayNamesFields(t *testing.T) {
 		return &generous{Match: m}, err
 	}
 	r, err := Replay(context.Background(), bytes.NewReader(record(t, forged{})), []game.Def{def})
-	if err != nil || r.First != 30 || r.Fields != "by tick 40: player 1 has points 5, recorded was 0" {
+	if err != nil || r.First != 30 || r.Fields != "by tick 40: player 1 has points 5, but the recording has 0" {
 		t.Errorf("report %+v, %v", r, err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // openSelfService opens what players need to do without a backend: the settings for queues and sign-in, and the store.
 func (n *Node) openSelfService() error {
 	if !(n.cfg.Rooms <= 1) { // NaN too
-		return fmt.Errorf("rooms %v: want a share of the matches, up to 1", n.cfg.Rooms)
+		return fmt.Errorf("--rooms %v: want a fraction of --max-matches, up to 1", n.cfg.Rooms)
 	}
 	settings, err := n.cfg.readPlayers()
 	if err != nil {

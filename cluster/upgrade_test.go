@@ -81,7 +81,8 @@ func (c *mixedCluster) start(old bool) {
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("log of %s:\n%s", n.admin, regexp.MustCompile(`.*msg=admin .*\n`).ReplaceAll(log.b.Bytes(), nil))
+			t.Logf("log of %s:\n%s", n.admin,
+				regexp.MustCompile(`.*msg=(admin|"admin request") .*\n`).ReplaceAll(log.b.Bytes(), nil))
 		}
 	})
 	if old {

@@ -128,7 +128,8 @@ func TestDistantWireVersions(t *testing.T) {
 		c.Log = slog.New(slog.NewTextHandler(&own, nil))
 	})
 	eventually(t, "both sides say why", func() bool {
-		return log.has(fmt.Sprintf("speaks wire version %d", wireVersion+2)) && own.has(fmt.Sprintf("speaks wire version %d", wireVersion))
+		return log.has(fmt.Sprintf("uses wire version %d", wireVersion+2)) &&
+			own.has(fmt.Sprintf("uses wire version %d", wireVersion))
 	})
 	eventually(t, "those who are near each other are together", func() bool { return len(nodes[0].peers.Others()) == 1 && len(nodes[1].peers.Others()) == 1 })
 	if known := late.peers.Others(); len(known) > 0 {

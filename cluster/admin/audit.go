@@ -57,7 +57,8 @@ func (a *audit) counts() map[string]uint64 {
 
 // changed logs a request that was to change something, once it is answered.
 func (a *audit) changed(r *http.Request, key string, route *Route, status int) {
-	a.log.Info("admin", "do", route.id, "path", short(r.URL.Path), "status", status, "from", r.RemoteAddr, "key", key)
+	a.log.Info("admin request", "do", route.id, "path", short(r.URL.Path), "status", status, "from", r.RemoteAddr,
+		"key", key)
 }
 
 // changes reports whether an operation may change something.

@@ -53,7 +53,7 @@ func newPlan(r *Route, s *schemas) *plan {
 func (p *plan) bind(v reflect.Value, r *http.Request, vars map[string]string) error {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return invalid("the query is malformed")
+		return invalid("malformed query string")
 	}
 	for name := range query {
 		if !slices.ContainsFunc(p.params, func(x param) bool { return x.where == "query" && x.name == name }) {
@@ -94,7 +94,7 @@ func (x *param) set(f reflect.Value, given []string) error {
 	}
 	switch {
 	case len(given) > 1:
-		return wrong(at, "is there %d times", len(given))
+		return wrong(at, "is given %d times", len(given))
 	case len(given) == 0 && x.need:
 		return wrong(at, "is missing")
 	case len(given) == 0:
@@ -129,7 +129,7 @@ func (p *plan) bindBody(v reflect.Value, r *http.Request, body []byte) error {
 	case !isJSON(r):
 		return errMediaType
 	case len(body) == 0:
-		return invalid("the body is missing")
+		return invalid("the request body is missing")
 	}
 	err := p.checkBody(body)
 	if err != nil {
@@ -140,7 +140,7 @@ func (p *plan) bindBody(v reflect.Value, r *http.Request, body []byte) error {
 		err = json.Unmarshal(body, v.Field(p.body).Addr().Interface())
 	}
 	if err != nil {
-		return invalid("the body cannot be used: " + strings.TrimPrefix(err.Error(), "json: "))
+		return invalid("invalid request body: " + strings.TrimPrefix(err.Error(), "json: "))
 	}
 	return nil
 }
@@ -160,4 +160,4 @@ func (e invalid) Error() string { return string(e) }
 func (e invalid) Unwrap() error { return ErrInvalid }
 
 // errMediaType asks for the content type that no HTML form can send.
-var errMediaType = errors.New("the content type must be application/json")
+var errMediaType = errors.New("Content-Type must be application/json")

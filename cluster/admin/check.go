@@ -26,7 +26,7 @@ func parse(body []byte) (any, error) {
 	d.UseNumber()
 	v, err := parseValue(d, 0)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return nil, errors.New("unexpected end of the JSON value")
+		return nil, errors.New("unexpected end of JSON")
 	}
 	if err != nil {
 		return nil, err
@@ -39,7 +39,7 @@ func parse(body []byte) (any, error) {
 
 func parseValue(d *json.Decoder, depth int) (any, error) {
 	if depth > maxDepth {
-		return nil, fmt.Errorf("more than %d values in each other", maxDepth)
+		return nil, fmt.Errorf("JSON is nested more than %d levels deep", maxDepth)
 	}
 	t, err := d.Token()
 	if err != nil {
@@ -72,10 +72,10 @@ func parseObject(d *json.Decoder, depth int) (any, error) {
 		}
 		key, ok := name.(string)
 		if !ok {
-			return nil, errors.New("a name is not a string")
+			return nil, errors.New("an object key is not a string")
 		}
 		if _, twice := o[key]; twice {
-			return nil, fmt.Errorf("the name %.40q is there twice", key)
+			return nil, fmt.Errorf("duplicate key %.40q", key)
 		}
 		if o[key], err = parseValue(d, depth+1); err != nil {
 			return nil, err
@@ -89,7 +89,7 @@ func parseObject(d *json.Decoder, depth int) (any, error) {
 func (s *MatchSpec) Check() error {
 	b, err := json.Marshal(s)
 	if err != nil {
-		return invalid("the settings are not JSON: " + err.Error())
+		return invalid("settings are not valid JSON: " + err.Error())
 	}
 	v, err := parse(b)
 	if err == nil {
@@ -114,7 +114,7 @@ func (x *schema) check(v any, at string) error {
 		is = "number"
 	}
 	if !slices.Contains(x.Types, is) {
-		return wrong(at, "is of type %s, want %s", is, strings.Join(x.Types, " or "))
+		return wrong(at, "has type %s, must be %s", is, strings.Join(x.Types, " or "))
 	}
 	switch v := v.(type) {
 	case string:
@@ -161,13 +161,13 @@ func (x *schema) checkString(v, at string) error {
 	case n < x.MinLength && n == 0:
 		return wrong(at, "is missing")
 	case n < x.MinLength:
-		return wrong(at, "has %d characters, want at least %d", n, x.MinLength)
+		return wrong(at, "has %d characters, the minimum is %d", n, x.MinLength)
 	case x.MaxLength > 0 && n > x.MaxLength:
-		return wrong(at, "has %d characters, at most %d are allowed", n, x.MaxLength)
+		return wrong(at, "has %d characters, the maximum is %d", n, x.MaxLength)
 	case len(x.Enum) > 0 && !slices.Contains(x.Enum, v):
-		return wrong(at, "is none of %s", strings.Join(x.Enum, ", "))
+		return wrong(at, "must be one of %s", strings.Join(x.Enum, ", "))
 	case x.pattern != nil && !x.pattern.MatchString(v):
-		return wrong(at, "does not match %s", x.Pattern)
+		return wrong(at, "must match %s", x.Pattern)
 	}
 	return nil
 }
@@ -179,7 +179,7 @@ func (x *schema) checkNumber(v, at string) error {
 	}
 	f, ok := number(v)
 	if !ok {
-		return wrong(at, "is not a number that can be used")
+		return wrong(at, "is not a valid number")
 	}
 	if least, ok := number(string(x.Minimum)); ok && f.Cmp(least) < 0 {
 		return wrong(at, "must be at least %s", x.Minimum)
@@ -201,7 +201,7 @@ func number(v string) (*big.Float, bool) {
 func (x *schema) checkArray(v []any, at string) error {
 	switch {
 	case len(v) < x.MinItems, x.MaxItems > 0 && len(v) > x.MaxItems:
-		return wrong(at, "has %d entries, want %d to %d", len(v), x.MinItems, x.MaxItems)
+		return wrong(at, "has %d entries, must have %d to %d", len(v), x.MinItems, x.MaxItems)
 	}
 	for i := range v {
 		if err := x.Items.check(v[i], fmt.Sprintf("%s[%d]", at, i)); err != nil {
@@ -218,11 +218,11 @@ func (x *schema) checkObject(v map[string]any, at string) error {
 		}
 	}
 	if x.MaxProps > 0 && len(v) > x.MaxProps {
-		return wrong(at, "has %d names, at most %d are allowed", len(v), x.MaxProps)
+		return wrong(at, "has %d keys, the maximum is %d", len(v), x.MaxProps)
 	}
 	for name, sub := range v {
 		if x.Names != nil {
-			if err := x.Names.check(name, "a name in "+at); err != nil {
+			if err := x.Names.check(name, "a key in "+at); err != nil {
 				return err
 			}
 		}

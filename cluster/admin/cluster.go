@@ -1,28 +1,37 @@
 package admin
 
 var (
-	mAdminLimited = counter("admin_requests_limited_total", "Requests of operators refused by the rate limit.")
-	mAdminRefused = counter("admin_requests_refused_total", "Requests of operators refused for who made them, by type of problem.", "reason")
-	mReady        = gauge("ready", "1 while players may be sent to this node, as /readyz says.")
-	mCrowded      = counter("idle_connections_refused_total", "Connections refused because too many were open that had not become players.")
-	mSleeping     = gauge("matches_sleeping", "Matches that hibernate.")
-	mUnprotected  = gauge("matches_unprotected", "Running matches that would not survive the death of their node, by reason.", "reason")
+	mAdminLimited = counter("admin_requests_limited_total", "Admin requests rejected by the rate limit.")
+	mAdminRefused = counter("admin_requests_refused_total",
+		"Admin requests rejected as unauthorized or forbidden, by problem type.", "reason")
+	mReady   = gauge("ready", "1 if the node is ready for players, as reported by /readyz.")
+	mCrowded = counter("idle_connections_refused_total",
+		"Connections rejected by the limit on unauthenticated connections.")
+	mSleeping    = gauge("matches_sleeping", "Hibernated matches.")
+	mUnprotected = gauge("matches_unprotected",
+		"Running matches that would not survive the loss of their node, by reason.", "reason")
 
-	mMembers       = gauge("cluster_members", "Nodes that this node knows of.", "state")
-	mParts         = gauge("cluster_parts", "Matches that this node has a part in: as their owner, or as standby, witness or candidate.", "part")
-	mClusterNow    = gauge("cluster_now", "Links, queues of gossip, records of matches and the like, by name.", "what")
-	mClusterTotal  = counter("cluster_events_total", "Things that happened between nodes.", "what")
-	mClusterErrors = counter("cluster_errors_total", "Things that went wrong between nodes.", "what")
+	mMembers = gauge("cluster_members", "Cluster nodes known to this node.", "state")
+	mParts   = gauge("cluster_parts",
+		"Matches in which this node has a role: owner, standby, witness or candidate.", "part")
+	mClusterNow = gauge("cluster_now",
+		"Sizes of internal structures such as links, gossip queues and match records, by name.", "what")
+	mClusterTotal  = counter("cluster_events_total", "Cluster events, by kind.", "what")
+	mClusterErrors = counter("cluster_errors_total", "Cluster errors, by kind.", "what")
 
-	mLobbyAvailable = gauge("lobby_available", "1 while tickets, quickplay and idempotency keys work on this node.")
-	mLobbyVoters    = gauge("lobby_voters", "Nodes that hold the lobby's state, as this node sees them.", "state")
+	mLobbyAvailable = gauge("lobby_available",
+		"1 if tickets, quickplay and idempotency keys are available on this node.")
+	mLobbyVoters = gauge("lobby_voters", "Voters of the lobby, as seen by this node.", "state")
 
-	mWebhookPending   = gauge("webhook_pending", "Results that wait to be delivered.")
-	mWebhookOpen      = gauge("webhook_breaker_open", "1 while the receiver of results is left alone because it failed.")
-	mWebhookDelivered = counter("webhook_delivered_total", "Results delivered.")
-	mWebhookFailed    = counter("webhook_failed_attempts_total", "Deliveries that failed and are tried again.")
-	mWebhookFailures  = counter("webhook_failures_total", "Deliveries that failed, by the receiver's status, or what else was wrong.", "reason")
-	mWebhookDropped   = counter("webhook_dropped_total", "Results that will not be delivered: too many waited, or the disk failed.")
+	mWebhookPending = gauge("webhook_pending", "Results waiting for webhook delivery.")
+	mWebhookOpen    = gauge("webhook_breaker_open",
+		"1 while webhook deliveries are paused because the receiver is failing.")
+	mWebhookDelivered = counter("webhook_delivered_total", "Results delivered to the webhook.")
+	mWebhookFailed    = counter("webhook_failed_attempts_total", "Webhook deliveries that failed and will be retried.")
+	mWebhookFailures  = counter("webhook_failures_total", "Failed webhook deliveries, by HTTP status or other cause.",
+		"reason")
+	mWebhookDropped = counter("webhook_dropped_total",
+		"Results dropped without delivery because the queue was full or the disk failed.")
 )
 
 // cluster sends off what there is beside this node's own players and matches.

@@ -6,36 +6,36 @@ import (
 )
 
 type kickIn struct {
-	ID   string   `path:"id" min:"1" max:"64" doc:"the match"`
+	ID   string   `path:"id" min:"1" max:"64" doc:"match id"`
 	Body kickSpec `body:"required"`
 }
 
 type kickSpec struct {
-	Player string `json:"player" need:"yes" min:"1" max:"64" doc:"id from their token"`
-	Reason string `json:"reason" max:"100" doc:"that the player is told"`
+	Player string `json:"player" need:"yes" min:"1" max:"64" doc:"player id, as in the token"`
+	Reason string `json:"reason" max:"100" doc:"shown to the player"`
 }
 
 type pauseIn struct {
-	ID   string    `path:"id" min:"1" max:"64" doc:"the match"`
+	ID   string    `path:"id" min:"1" max:"64" doc:"match id"`
 	Body pauseSpec `body:"required"`
 }
 
 type pauseSpec struct {
-	Paused bool `json:"paused" need:"yes" doc:"true stops the rules, false lets them go on"`
+	Paused bool `json:"paused" need:"yes" doc:"true pauses the match, false resumes it"`
 }
 
 type endIn struct {
-	ID   string  `path:"id" min:"1" max:"64" doc:"the match"`
+	ID   string  `path:"id" min:"1" max:"64" doc:"match id"`
 	Body endSpec `body:"required"`
 }
 
 type endSpec struct {
-	Result json.RawMessage `json:"result" need:"yes" doc:"any JSON, at most 64 KiB; players are told it up to 16 KiB"`
+	Result json.RawMessage `json:"result" need:"yes" doc:"any JSON up to 64 KiB; sent to players if at most 16 KiB"`
 }
 
 type eventIn struct {
-	ID   string          `path:"id" min:"1" max:"64" doc:"the match"`
-	Body json.RawMessage `body:"required" doc:"any JSON, at most 64 KiB: the rules get its bytes as they are"`
+	ID   string          `path:"id" min:"1" max:"64" doc:"match id"`
+	Body json.RawMessage `body:"required" doc:"any JSON up to 64 KiB, passed to the game unchanged"`
 }
 
 type messageIn struct {
@@ -43,9 +43,9 @@ type messageIn struct {
 }
 
 type messageSpec struct {
-	Match string `json:"match" max:"64" doc:"to everybody in this match"`
-	Node  string `json:"node" max:"64" doc:"to everybody in matches of this node; with neither: to all"`
-	Text  string `json:"text" need:"yes" min:"1" max:"250" doc:"that players are shown"`
+	Match string `json:"match" max:"64" doc:"send to all players in this match"`
+	Node  string `json:"node" max:"64" doc:"send to all players on this node; default: everyone"`
+	Text  string `json:"text" need:"yes" min:"1" max:"250" doc:"shown to players"`
 }
 
 func (s *Server) operateRoutes() []Route {
@@ -53,13 +53,14 @@ func (s *Server) operateRoutes() []Route {
 	return []Route{
 		Op("kickPlayer", "POST /v1/matches/{id}/kick", http.StatusAccepted, "Remove a player at the next tick", s.kick).
 			Fails(ErrNotFound, ErrNoPlayer, ErrOver, ErrBusy, ErrUnreachable).At(n.Owner),
-		Op("pauseMatch", "POST /v1/matches/{id}/pause", http.StatusAccepted, "Pause a match, or let it go on, at the next tick", s.pause).
+		Op("pauseMatch", "POST /v1/matches/{id}/pause", http.StatusAccepted, "Pause or resume a match at the next tick",
+			s.pause).
 			Fails(ErrNotFound, ErrOver, ErrBusy, ErrUnreachable).At(n.Owner),
 		Op("endMatch", "POST /v1/matches/{id}/end", http.StatusOK, "End a match with a result", s.end).
 			Fails(ErrNotFound, ErrOver, ErrBusy, ErrTooLarge).At(n.Owner),
-		Op("sendEvent", "POST /v1/matches/{id}/admin", http.StatusAccepted, "Hand the rules an event of your own", s.event).
+		Op("sendEvent", "POST /v1/matches/{id}/admin", http.StatusAccepted, "Send a custom event to the game", s.event).
 			Fails(ErrNotFound, ErrOver, ErrBusy, ErrTooLarge, ErrUnreachable).At(n.Owner),
-		Op("sendMessage", "POST /v1/messages", http.StatusOK, "Tell players something", s.message).
+		Op("sendMessage", "POST /v1/messages", http.StatusOK, "Send a message to players", s.message).
 			Fails(ErrNotFound, ErrNoNode, ErrOver, ErrBusy, ErrUnreachable),
 	}
 }
@@ -82,7 +83,7 @@ func (s *Server) event(c *Call, in eventIn) (Nothing, error) {
 
 func (s *Server) message(c *Call, in messageIn) (Told, error) {
 	if in.Body.Match != "" && in.Body.Node != "" {
-		return Told{}, invalid("a message goes to a match or to a node, not to both")
+		return Told{}, invalid("set either match or node, not both")
 	}
 	return s.cfg.Node.Announce(c, Audience{Match: in.Body.Match, Node: in.Body.Node}, in.Body.Text)
 }

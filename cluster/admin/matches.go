@@ -8,59 +8,61 @@ import (
 
 // matchPath is the parameter that most operations have.
 type matchPath struct {
-	ID string `path:"id" min:"1" max:"64" doc:"the match"`
+	ID string `path:"id" min:"1" max:"64" doc:"match id"`
 }
 
 type createMatchIn struct {
-	Key  string    `header:"Idempotency-Key" max:"255" doc:"a request with the key of an earlier one gets that one's match"`
+	Key  string    `header:"Idempotency-Key" max:"255" doc:"a retry with the same key returns the same match"`
 	Body MatchSpec `body:"optional"`
 }
 
 type createdMatch struct {
 	ID  string `json:"match_id"`
-	URL string `json:"url" doc:"where players connect"`
+	URL string `json:"url" doc:"WebSocket URL for players"`
 }
 
 type listMatchesIn struct {
-	After string   `query:"after" max:"64" doc:"next of the page before"`
+	After string   `query:"after" max:"64" doc:"cursor: next of the previous page"`
 	Limit int      `query:"limit" min:"1" max:"1000" default:"100"`
 	Game  string   `query:"game" max:"64"`
 	State string   `query:"state" enum:"waiting,running,ended"`
-	Label []string `query:"label" max:"16" values:"2..513" doc:"name=value, of matches that have this label"`
-	Brief bool     `query:"brief" doc:"leaves scores and results out"`
+	Label []string `query:"label" max:"16" values:"2..513" doc:"name=value; only matches with this label"`
+	Brief bool     `query:"brief" doc:"omit scores and results"`
 }
 
 type matchList struct {
 	Matches []Match  `json:"matches"`
-	Next    string   `json:"next,omitempty" doc:"where more begin: after for the next call"`
-	Missing []string `json:"missing,omitempty" doc:"nodes that did not answer: their matches are not in the list"`
+	Next    string   `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
+	Missing []string `json:"missing,omitempty" doc:"nodes that did not respond; their matches are omitted"`
 }
 
 type signTokensIn struct {
-	ID   string    `path:"id" min:"1" max:"64" doc:"the match"`
+	ID   string    `path:"id" min:"1" max:"64" doc:"match id"`
 	Body tokenSpec `body:"required"`
 }
 
 type tokenSpec struct {
-	Players []Player `json:"players" need:"yes" min:"1" max:"2000" doc:"each with an id of their own"`
+	Players []Player `json:"players" need:"yes" min:"1" max:"2000" doc:"player ids must be unique"`
 }
 
 type signedTokens struct {
-	URL    string            `json:"url" doc:"where players connect"`
-	Tokens map[string]string `json:"tokens" doc:"by player"`
+	URL    string            `json:"url" doc:"WebSocket URL for players"`
+	Tokens map[string]string `json:"tokens" doc:"by player id"`
 }
 
 func (s *Server) matchRoutes() []Route {
 	n := s.cfg.Node
 	return []Route{
-		Op("createMatch", "POST /v1/matches", http.StatusCreated, "Make a match", s.createMatch).
+		Op("createMatch", "POST /v1/matches", http.StatusCreated, "Create a match", s.createMatch).
 			Fails(ErrGame, ErrRegion, ErrKeyReused, ErrLost, ErrFull, ErrDraining, ErrUnreachable),
-		Op("listMatches", "GET /v1/matches", http.StatusOK, "List running matches of all nodes, by id", s.listMatches).asList(),
-		Op("getMatch", "GET /v1/matches/{id}", http.StatusOK, "One match, also for a while after its end", s.getMatch).
+		Op("listMatches", "GET /v1/matches", http.StatusOK, "List the running matches of all nodes, sorted by id",
+			s.listMatches).asList(),
+		Op("getMatch", "GET /v1/matches/{id}", http.StatusOK, "Get a running or recently ended match", s.getMatch).
 			Fails(ErrNotFound, ErrBusy).At(n.Owner),
 		Op("deleteMatch", "DELETE /v1/matches/{id}", http.StatusNoContent, "End a match without a result", s.deleteMatch).
 			Fails(ErrNotFound, ErrBusy).At(n.Owner),
-		Op("signTokens", "POST /v1/matches/{id}/tokens", http.StatusOK, "Sign tokens that let players in", s.signTokens).
+		Op("signTokens", "POST /v1/matches/{id}/tokens", http.StatusOK, "Create player tokens for a match",
+			s.signTokens).
 			Fails(ErrNotFound, ErrBusy).At(n.Owner),
 	}
 }
@@ -92,7 +94,7 @@ func (s *Server) listMatches(c *Call, in listMatchesIn) (matchList, error) {
 	for _, l := range in.Label {
 		name, v, ok := strings.Cut(l, "=")
 		if !ok || name == "" {
-			return matchList{}, invalid("a label is asked for as name=value")
+			return matchList{}, invalid("a label filter must have the form name=value")
 		}
 		if q.Labels == nil {
 			q.Labels = map[string]string{}
@@ -123,7 +125,7 @@ func (s *Server) signTokens(c *Call, in signTokensIn) (signedTokens, error) {
 	seen := make(map[string]bool, len(in.Body.Players))
 	for i, p := range in.Body.Players {
 		if seen[p.ID] {
-			return signedTokens{}, invalid(fmt.Sprintf("players[%d].id %.64q is there twice", i, p.ID))
+			return signedTokens{}, invalid(fmt.Sprintf("players[%d].id %.64q is a duplicate", i, p.ID))
 		}
 		seen[p.ID] = true
 	}

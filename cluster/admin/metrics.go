@@ -47,43 +47,52 @@ func gauge(name, help string, labels ...string) metric {
 var (
 	mConnections = gauge("connections", "Open WebSocket connections.")
 	mAccepted    = counter("connections_accepted_total", "WebSocket connections accepted.")
-	mJoined      = counter("joins_total", "Players and spectators let into a match, first time or again.")
-	mReconnected = counter("reconnections_total", "Of the joins, those with a resume token.")
+	mJoined      = counter("joins_total", "Players and spectators who joined or rejoined a match.")
+	mReconnected = counter("reconnections_total", "Joins that used a resume token.")
 	mMessages    = counter("messages_total", "WebSocket messages.", "direction")
-	mBytes       = counter("bytes_total", "Bytes on players' sockets, headers included, after compression.", "direction")
+	mBytes       = counter("bytes_total", "Bytes on player sockets, including headers, after compression.", "direction")
 	mFrames      = counter("state_frames_total", "Shared state frames delivered.")
-	mKeyframes   = counter("keyframes_total", "Of the state frames, keyframes.")
-	mReduced     = gauge("players_reduced", "Players whose line has no room for every row, and who are sent some.")
-	mRedundant   = gauge("redundant_connections", "Connections that hide packet loss, three for each player who sees it.")
-	mLeft        = counter("rows_left_out_total", "Rows that a frame to such a player left out though the client predicts them wrongly.")
-	mSkipped     = counter("state_frames_skipped_total", "State frames that a slow connection missed.")
-	mKeyRequests = counter("keyframe_requests_total", "Keyframes asked for by clients whose state differed.")
+	mKeyframes   = counter("keyframes_total", "State frames that were keyframes.")
+	mReduced     = gauge("players_reduced",
+		"Players who receive a reduced set of rows because their bandwidth is too low.")
+	mRedundant = gauge("redundant_connections",
+		"Redundant connections that hide packet loss, three per affected player.")
+	mLeft = counter("rows_left_out_total",
+		"Changed rows deferred to a later frame because a player's bandwidth is too low.")
+	mSkipped     = counter("state_frames_skipped_total", "State frames skipped because a connection was slow.")
+	mKeyRequests = counter("keyframe_requests_total", "Keyframes requested by clients whose state was out of sync.")
 	mStateBytes  = counter("state_bytes_total", "Bytes of shared state frames before and after compression.", "stage")
-	mRatio       = gauge("compression_ratio", "Size of shared state frames after compression divided by the size before.")
-	mCloses      = counter("closes_total", "Connections ended, by close code.", "code")
-	mRefused     = counter("handshakes_refused_total", "Handshakes and hellos refused.", "reason")
-	mLimited     = counter("requests_limited_total", "Guest and quickplay requests refused by the rate limit.")
-	mErrors      = counter("errors_total", "Rows left out because the rules put them twice, and panics below a connection.", "kind")
-	mPlayers     = gauge("players", "Seats taken in running matches.")
+	mRatio       = gauge("compression_ratio",
+		"Compression ratio of shared state frames (compressed size / original size).")
+	mCloses  = counter("closes_total", "Connections closed, by close code.", "code")
+	mRefused = counter("handshakes_refused_total", "Handshakes and hellos rejected, by reason.", "reason")
+	mLimited = counter("requests_limited_total", "Guest and quickplay requests rejected by the rate limit.")
+	mErrors  = counter("errors_total", "Duplicate rows dropped, and panics in connection handlers.", "kind")
+	mPlayers = gauge("players", "Seats taken in running matches.")
 )
 
 var (
 	mMatches  = gauge("matches", "Running matches.", "game")
 	mTicks    = counter("ticks_total", "Ticks stepped.", "game")
-	mDropped  = counter("ticks_dropped_total", "Ticks left out because the backlog was too large.", "game")
+	mDropped  = counter("ticks_dropped_total", "Ticks skipped because the match was too far behind.", "game")
 	mOverruns = counter("tick_overruns_total", "Ticks that took longer than their interval.", "game")
-	mShed     = counter("frames_shed_total", "State frames left out while catching up.", "game")
-	mAppliedI = counter("inputs_accepted_total", "Samples of controls applied, merged ones included.", "game")
-	mMerged   = counter("inputs_merged_total", "Of the accepted samples, those merged with another of the same tick.", "game")
-	mEarly    = counter("inputs_early_total", "Samples accepted for an earlier tick than they asked for.", "game")
-	mRefusedI = counter("inputs_refused_total", "Samples and other player items that were not applied.", "game", "reason")
+	mShed     = counter("frames_shed_total", "State frames skipped while catching up.", "game")
+	mAppliedI = counter("inputs_accepted_total", "Input samples applied, including merged ones.", "game")
+	mMerged   = counter("inputs_merged_total",
+		"Accepted input samples that were merged with another sample of the same tick.", "game")
+	mEarly    = counter("inputs_early_total", "Input samples applied at an earlier tick than requested.", "game")
+	mRefusedI = counter("inputs_refused_total", "Input samples and other player items that were dropped.",
+		"game", "reason")
 	mCommands = counter("commands_total", "Commands applied.", "game")
-	mLostMsgs = counter("reliable_messages_lost_total", "Reliable messages that gave way to newer ones.", "game")
-	mGameErrs = counter("game_errors_total", "Failures of a game's matches.", "game", "kind")
+	mLostMsgs = counter("reliable_messages_lost_total", "Reliable messages dropped to make room for newer ones.",
+		"game")
+	mGameErrs = counter("game_errors_total", "Failures in game code, by game.", "game", "kind")
 
-	mDuration = prometheus.NewDesc("overtime_tick_duration_seconds", "Time to step a tick and hand it over.", []string{"game"}, nil)
-	mLateness = prometheus.NewDesc("overtime_tick_lateness_seconds", "Start of a tick after its intended time.", []string{"game"}, nil)
-	mRelease  = prometheus.NewDesc("overtime_tick_release_seconds",
+	mDuration = prometheus.NewDesc("overtime_tick_duration_seconds", "Time to simulate a tick and publish it.",
+		[]string{"game"}, nil)
+	mLateness = prometheus.NewDesc("overtime_tick_lateness_seconds",
+		"Delay between the scheduled and the actual start of a tick.", []string{"game"}, nil)
+	mRelease = prometheus.NewDesc("overtime_tick_release_seconds",
 		"Time that a state frame waited for the standby or the disk.", []string{"game"}, nil)
 )
 

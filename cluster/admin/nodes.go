@@ -9,39 +9,41 @@ import (
 )
 
 type nodePath struct {
-	ID string `path:"id" min:"1" max:"64" doc:"the node"`
+	ID string `path:"id" min:"1" max:"64" doc:"node id"`
 }
 
 type listNodesIn struct {
-	After string `query:"after" max:"64" doc:"next of the page before"`
+	After string `query:"after" max:"64" doc:"cursor: next of the previous page"`
 	Limit int    `query:"limit" min:"1" max:"1000" default:"100"`
 }
 
 type nodeList struct {
 	Nodes []NodeInfo `json:"nodes"`
-	Next  string     `json:"next,omitempty" doc:"where more begin: after for the next call"`
+	Next  string     `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
 }
 
 type listResultsIn struct {
-	After string `query:"after" max:"80" pattern:"^(|[0-9]{1,15}[.][!-~]{0,64})$" doc:"next of the page before, or a Unix time in ms and a point"`
+	After string `query:"after" max:"80" pattern:"^(|[0-9]{1,15}[.][!-~]{0,64})$" doc:"cursor: next of the previous page, or a Unix time in ms followed by a dot"`
 	Limit int    `query:"limit" min:"1" max:"1000" default:"100"`
 	Game  string `query:"game" max:"64"`
 }
 
 type resultList struct {
 	Results []Match  `json:"results"`
-	Next    string   `json:"next,omitempty" doc:"where more begin: after for the next call"`
-	Last    string   `json:"last" doc:"where this page ends, also where no more follow: after for a later call, which lists what ended since. What ends on a node whose clock is behind may come up before it"`
-	Missing []string `json:"missing,omitempty" doc:"nodes that did not answer: their results are not in the list"`
+	Next    string   `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
+	Last    string   `json:"last" doc:"cursor to poll for later results; clock skew between nodes can put a later result before it"`
+	Missing []string `json:"missing,omitempty" doc:"nodes that did not respond; their results are omitted"`
 }
 
 func (s *Server) nodeRoutes() []Route {
 	return []Route{
-		Op("listNodes", "GET /v1/nodes", http.StatusOK, "List nodes, by id", s.listNodes),
-		Op("getNode", "GET /v1/nodes/{id}", http.StatusOK, "One node", s.getNode).Fails(ErrNoNode),
-		Op("drainNode", "POST /v1/nodes/{id}/drain", http.StatusAccepted, "Move a node's matches away; it takes no more until it restarts", s.drain).
+		Op("listNodes", "GET /v1/nodes", http.StatusOK, "List nodes, sorted by id", s.listNodes),
+		Op("getNode", "GET /v1/nodes/{id}", http.StatusOK, "Get a node", s.getNode).Fails(ErrNoNode),
+		Op("drainNode", "POST /v1/nodes/{id}/drain", http.StatusAccepted,
+			"Drain a node: migrate its matches and accept no new ones until it restarts", s.drain).
 			Fails(ErrNoNode, ErrUnreachable),
-		Op("listResults", "GET /v1/results", http.StatusOK, "List the matches that ended last, by the millisecond of their end and then by id: up to 1,000 of each node", s.listResults).asList(),
+		Op("listResults", "GET /v1/results", http.StatusOK,
+			"List recently ended matches, sorted by end time and id, up to 1,000 per node", s.listResults).asList(),
 	}
 }
 

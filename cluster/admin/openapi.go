@@ -39,11 +39,11 @@ func document(t table, known *schemas, problem *schema, version string) []byte {
 		"openapi": "3.1.0",
 		"info": obj{
 			"title": "Overtime admin API", "version": version,
-			"description": "Lists have next where there is more: pass it as after. Errors are problem documents (RFC 9457); compare their type. " +
-				"Requests about a match may be sent to any node.",
+			"description": "Lists are paginated: pass next as after to get the next page. Errors are problem " +
+				"documents (RFC 9457); compare their type. Requests about a match can be sent to any node.",
 		},
 		"servers": []obj{{"url": "/", "description": "the node that serves this document"}, {
-			"url": "{address}", "description": "any node, by its --admin",
+			"url": "{address}", "description": "the --admin address of any node",
 			"variables": obj{"address": obj{"default": "http://127.0.0.1:8081"}},
 		}},
 		"security": []obj{{"key": []string{}}, {}},
@@ -52,7 +52,8 @@ func document(t table, known *schemas, problem *schema, version string) []byte {
 			"schemas": known.all,
 			"securitySchemes": obj{"key": obj{
 				"type": "http", "scheme": "bearer",
-				"description": "OVERTIME_ADMIN_KEY for everything, OVERTIME_ADMIN_READ_KEY for GET; none where the node has none, on loopback",
+				"description": "OVERTIME_ADMIN_KEY for all requests, or OVERTIME_ADMIN_READ_KEY for GET. " +
+					"Not required on loopback if the node has no key.",
 			}},
 		},
 	})

@@ -136,7 +136,7 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, route *Route) (bod
 	case errors.As(err, &tooLarge):
 		err = ErrTooLarge
 	case err != nil:
-		err = invalid("the body could not be read")
+		err = invalid("cannot read the request body")
 	default:
 		bodyTime(w, 0)
 		if body, err = plain(r, body); err == nil {

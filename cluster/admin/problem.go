@@ -61,13 +61,13 @@ var problems = []problem{
 // Errors of requests.
 var (
 	errRate       = errors.New("too many requests from this address")
-	errKeyMissing = errors.New("the header Authorization: Bearer KEY is missing or wrong")
-	errRole       = errors.New("this key may only read")
-	errOrigin     = errors.New("requests from other origins are refused")
-	errHost       = errors.New("the Host header must name this listener")
-	errNoPath     = errors.New("nothing is served at this path")
-	errMethod     = errors.New("this path takes other methods")
-	errInternal   = errors.New("see the log")
+	errKeyMissing = errors.New("missing or wrong admin key: send the header Authorization: Bearer KEY")
+	errRole       = errors.New("this admin key is read-only")
+	errOrigin     = errors.New("cross-origin requests are not allowed")
+	errHost       = errors.New("the Host header does not match the admin listener's address")
+	errNoPath     = errors.New("no such path: see /v1/openapi.json")
+	errMethod     = errors.New("method not allowed for this path")
+	errInternal   = errors.New("internal error: see the server's log")
 )
 
 // typePrefix begins the types of our problem documents.
@@ -103,7 +103,7 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		Fail(w, ErrUnreachable) // the caller left, or a node took too long
 	default:
-		s.cfg.Log.Error("admin request", "method", r.Method, "path", r.URL.Path, "err", err)
+		s.cfg.Log.Error("admin request failed", "method", r.Method, "path", r.URL.Path, "err", err)
 		Fail(w, errInternal)
 	}
 }
@@ -128,10 +128,10 @@ func Problem(w http.ResponseWriter, status int, detail string) {
 
 // problemDoc is a problem document.
 type problemDoc struct {
-	Type   string `json:"type" doc:"begins with urn:overtime:problem: and never changes: clients compare it"`
-	Title  string `json:"title" doc:"the status in words"`
+	Type   string `json:"type" doc:"stable identifier that begins with urn:overtime:problem:"`
+	Title  string `json:"title" doc:"HTTP status text"`
 	Status int    `json:"status" min:"400" max:"599"`
-	Detail string `json:"detail" doc:"what is wrong, for people"`
+	Detail string `json:"detail" doc:"human-readable description"`
 }
 
 func write(w http.ResponseWriter, status int, kind, detail string) {
@@ -144,7 +144,8 @@ func JSON(w http.ResponseWriter, status int, v any) { writeJSON(w, status, "appl
 func writeJSON(w http.ResponseWriter, status int, kind string, v any) {
 	b, err := json.Marshal(v)
 	if err != nil {
-		v, status, kind = problemDoc{typePrefix + "internal", "Internal Server Error", 500, "the answer cannot be encoded"}, 500, "application/problem+json"
+		v, status, kind = problemDoc{typePrefix + "internal", "Internal Server Error",
+			500, "cannot encode the response"}, 500, "application/problem+json"
 		b, _ = json.Marshal(v) // four plain fields
 	}
 	send(w, status, kind, b)
@@ -170,15 +171,15 @@ func Read(w http.ResponseWriter, r *http.Request, limit int64, optional bool, v 
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		Problem(w, http.StatusRequestEntityTooLarge, "the body is too large")
+		Problem(w, http.StatusRequestEntityTooLarge, "the request body is too large")
 		return false
 	case err != nil:
-		Problem(w, http.StatusBadRequest, "the body could not be read")
+		Problem(w, http.StatusBadRequest, "cannot read the request body")
 		return false
 	case len(body) == 0 && optional:
 		return true
 	case !isJSON(r):
-		Problem(w, http.StatusUnsupportedMediaType, "the content type must be application/json")
+		Problem(w, http.StatusUnsupportedMediaType, "Content-Type must be application/json")
 		return false
 	}
 	if body, err = plain(r, body); err == nil {
@@ -195,9 +196,9 @@ func Read(w http.ResponseWriter, r *http.Request, limit int64, optional bool, v 
 func plain(r *http.Request, body []byte) ([]byte, error) {
 	if body = text.Plain(body); !utf8.Valid(body) {
 		if how := r.Header.Get("Content-Encoding"); how != "" && !strings.EqualFold(how, "identity") {
-			return nil, invalid(fmt.Sprintf("the body is compressed (%.20q): send it as it is", how))
+			return nil, invalid(fmt.Sprintf("Content-Encoding %.20q is not supported: send the body uncompressed", how))
 		}
-		return nil, invalid("the body cannot be used: it is not in UTF-8")
+		return nil, invalid("invalid request body: not valid UTF-8")
 	}
 	return body, nil
 }
@@ -214,13 +215,13 @@ func decode(body []byte, v any) error {
 	d.DisallowUnknownFields()
 	err := d.Decode(v)
 	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) {
-		return fmt.Errorf("the body cannot be used: %s must not be of type %s", cmp.Or(wrong.Field, "it"), wrong.Value)
+		return fmt.Errorf("invalid request body: %s must not be of type %s", cmp.Or(wrong.Field, "it"), wrong.Value)
 	}
 	if err != nil {
-		return errors.New("the body cannot be used: " + strings.TrimPrefix(err.Error(), "json: "))
+		return errors.New("invalid request body: " + strings.TrimPrefix(err.Error(), "json: "))
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return errors.New("the body cannot be used: more than one JSON value")
+		return errors.New("invalid request body: more than one JSON value")
 	}
 	return nil
 }

@@ -166,7 +166,7 @@ func newTable(routes []Route, s *schemas) table {
 	seen := map[string]bool{}
 	for _, r := range routes {
 		if r.id != "" && (seen[r.id] || r.summary == "") || seen[r.method+" "+r.path] {
-			panic(fmt.Sprintf("admin: route %s %s is there twice, or says nothing", r.method, r.path))
+			panic(fmt.Sprintf("admin: route %s %s is a duplicate or has no description", r.method, r.path))
 		}
 		seen[r.id], seen[r.method+" "+r.path] = true, true
 		if r.run != nil {

@@ -124,7 +124,7 @@ func (s *schemas) object(t reflect.Type, in bool) *schema {
 	}
 	name = strings.ToUpper(name[:1]) + name[1:]
 	if was, ok := s.types[name]; ok && (was != t || s.in[name] != in) {
-		panic(fmt.Sprintf("admin: two schemas of the name %s: %v and %v", name, was, t))
+		panic(fmt.Sprintf("admin: two schemas are named %s: %v and %v", name, was, t))
 	}
 	if s.all[name] == nil {
 		s.types[name], s.in[name] = t, in
@@ -155,7 +155,7 @@ func (s *schemas) addFields(o *schema, t reflect.Type, in bool) {
 		case !f.IsExported() || tag == "-":
 			continue
 		case tag == "":
-			panic(fmt.Sprintf("admin: field %s of %v has no name in JSON", f.Name, t))
+			panic(fmt.Sprintf("admin: field %s of %v has no JSON name", f.Name, t))
 		}
 		o.Props[tag] = s.tagged(f, in)
 		if in && f.Tag.Get("need") != "" || !in && !strings.Contains(options, "omit") {

@@ -28,7 +28,7 @@ type Config struct {
 }
 
 // errKey is what Validate says about a listener that everybody can reach.
-var errKey = errors.New("an admin listener that is not on loopback needs a key (OVERTIME_ADMIN_KEY)")
+var errKey = errors.New("--admin on a non-loopback address requires a key: set OVERTIME_ADMIN_KEY or --admin-key-file")
 
 // Validate reports the first thing wrong with a configuration, or nil.
 func (c Config) Validate() error {
@@ -36,13 +36,13 @@ func (c Config) Validate() error {
 	case c.Key == "" && !IsLoopback(hostname(c.Addr)):
 		return errKey
 	case c.Key == "" && c.ReadKey != "":
-		return errors.New("a key that may only read (OVERTIME_ADMIN_READ_KEY) needs one that may do more (OVERTIME_ADMIN_KEY)")
+		return errors.New("OVERTIME_ADMIN_READ_KEY requires OVERTIME_ADMIN_KEY")
 	case c.Key == c.ReadKey && c.Key != "":
-		return errors.New("the two admin keys must differ")
+		return errors.New("the admin key and the read-only admin key must differ")
 	case strings.ContainsFunc(c.Key+c.ReadKey, unicode.IsControl):
-		return errors.New("an admin key must be a single line: no request can bring another one")
+		return errors.New("an admin key must be a single line, because it is sent in an HTTP header")
 	case c.Rate < 0:
-		return errors.New("the rate of admin requests must not be negative")
+		return errors.New("--admin-rate must not be negative")
 	}
 	return nil
 }
@@ -96,8 +96,9 @@ func (s *Server) SetKeys(operate, read string) error {
 // otherRoutes are those that do not answer with JSON of their own.
 func (s *Server) otherRoutes() []Route {
 	list := []Route{
-		Raw("openapi", "GET /v1/openapi.json", "application/json", "This document", http.HandlerFunc(s.openAPI)),
-		Raw("metrics", "GET /metrics", "text/plain", "Metrics in the text format of Prometheus", metrics(s)),
+		Raw("openapi", "GET /v1/openapi.json", "application/json", "Get this OpenAPI document",
+			http.HandlerFunc(s.openAPI)),
+		Raw("metrics", "GET /metrics", "text/plain", "Get metrics in the Prometheus text format", metrics(s)),
 	}
 	for path, h := range map[string]http.HandlerFunc{
 		"": pprof.Index, "cmdline": pprof.Cmdline, "profile": pprof.Profile, "symbol": pprof.Symbol, "trace": pprof.Trace,

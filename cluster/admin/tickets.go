@@ -21,15 +21,17 @@ type TicketCounters struct {
 }
 
 var (
-	mTickets   = gauge("tickets", "Tickets, on the lobby's leader.", "state")
-	mQueues    = gauge("ticket_queues", "Queues with tickets, on the lobby's leader.")
-	mBackfills = gauge("ticket_backfills", "Running matches that look for players here.")
-	mTicketEnd = counter("ticket_events_total", "Tickets added, and what became of them.", "what")
-	mMade      = counter("ticket_matches_total", "Matches that were made, filled or could not be made.", "what")
-	mTicketBad = counter("ticket_errors_total", "Idempotency keys that were forgotten early, since there were too many (key_dropped); the others are always 0.", "what")
-	mCycles    = counter("ticket_cycles_total", "Cycles of matchmaking.")
-	mCycleTime = counter("ticket_cycle_seconds_total", "Time that cycles of matchmaking took.")
-	mCycleMost = gauge("ticket_cycle_longest_seconds", "Time that the longest cycle took.")
+	mTickets   = gauge("tickets", "Tickets, reported by the lobby's leader.", "state")
+	mQueues    = gauge("ticket_queues", "Queues that have tickets, reported by the lobby's leader.")
+	mBackfills = gauge("ticket_backfills", "Running matches that are waiting for backfill.")
+	mTicketEnd = counter("ticket_events_total", "Tickets added, and their outcomes.", "what")
+	mMade      = counter("ticket_matches_total", "Matches that matchmaking created, backfilled or failed to create.",
+		"what")
+	mTicketBad = counter("ticket_errors_total",
+		"Idempotency keys evicted early because there were too many (key_dropped); other values are always 0.", "what")
+	mCycles    = counter("ticket_cycles_total", "Matchmaking cycles.")
+	mCycleTime = counter("ticket_cycle_seconds_total", "Total duration of matchmaking cycles.")
+	mCycleMost = gauge("ticket_cycle_longest_seconds", "Duration of the longest matchmaking cycle.")
 )
 
 // tickets sends off what there is about matchmaking.

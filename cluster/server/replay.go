@@ -102,7 +102,7 @@ func printReplay(w io.Writer, r *cluster.ReplayReport, played bool) error {
 		return fmt.Sprintf("%-12s %s\n", name, escapeControls(fmt.Sprintf(format, args...)))
 	}
 	s := line("match", "%s, epoch %d", r.Match, r.Epoch) +
-		line("game", "%s, version %d of its rules", r.Game, r.Version)
+		line("game", "%s, version %d", r.Game, r.Version)
 	if !r.Started.IsZero() {
 		s += line("started", "%s", r.Started.Format(time.RFC3339))
 	}

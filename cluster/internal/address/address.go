@@ -19,7 +19,7 @@ func Listen(s string) (string, error) {
 	if strings.Contains(s, "://") {
 		u, err := url.Parse(s)
 		if err != nil || u.Host == "" || u.Path != "" && u.Path != "/" {
-			return "", fmt.Errorf("%q is not HOST:PORT or a URL with nothing behind it", s)
+			return "", fmt.Errorf("%q is not HOST:PORT or a URL without a path", s)
 		}
 		hostport = u.Host
 		if u.Port() == "" {
@@ -41,7 +41,7 @@ func brackets(host string) string {
 	if strings.Count(host, ":") < 2 || strings.HasPrefix(host, "[") {
 		return ""
 	}
-	return ": an IPv6 address has brackets, as in [::1]:8080"
+	return ": put an IPv6 address in brackets, as in [::1]:8080"
 }
 
 func schemePort(scheme string) string {
@@ -55,12 +55,12 @@ func schemePort(scheme string) string {
 func CheckTold(host, port string) error {
 	if ip := net.ParseIP(host); ip != nil {
 		if ip.IsUnspecified() || ip.IsMulticast() {
-			return fmt.Errorf("%s is no address that others can reach", host)
+			return fmt.Errorf("%s is not an address that other machines can reach", host)
 		}
 	} else if strings.ContainsFunc(host, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		return fmt.Errorf("%q is no host name: write it as browsers send it, which begins with xn--", host)
+		return fmt.Errorf("%q is not a valid host name: use its ASCII form, which begins with xn--", host)
 	} else if host == "" || len(host) > 253 || strings.Trim(strings.ToLower(host), "abcdefghijklmnopqrstuvwxyz0123456789.-_") != "" {
-		return fmt.Errorf("%q is no host name", host)
+		return fmt.Errorf("%q is not a valid host name", host)
 	}
 	return CheckPort(port)
 }
@@ -68,7 +68,7 @@ func CheckTold(host, port string) error {
 // CheckPort checks the port of an address that somebody goes to; "" is the usual one.
 func CheckPort(port string) error {
 	if n, err := strconv.ParseUint(port, 10, 16); port != "" && (err != nil || n == 0) {
-		return fmt.Errorf("port %q is not from 1 to 65535", port)
+		return fmt.Errorf("port %q must be a number from 1 to 65535", port)
 	}
 	return nil
 }
@@ -123,7 +123,7 @@ func WSScheme(tls bool) string {
 }
 
 // errHost says that a request names no host that an answer could name.
-var errHost = errors.New("the Host header names no host")
+var errHost = errors.New("the Host header is missing or invalid")
 
 // OfRequest is the URL of the WebSocket under the name that a request names. A proxy that ends TLS says so in
 // X-Forwarded-Proto; a client that forges it misleads only itself.

@@ -35,7 +35,8 @@ func Lock(dir, name string) (unlock func(), err error) {
 	if err := lock(f); errors.Is(err, errTaken) {
 		who, _ := io.ReadAll(io.LimitReader(f, 80)) // there may be nothing in it yet
 		_ = f.Close()
-		return nil, fmt.Errorf("%s is in use by another node%s: each needs a folder of its own", dir, process(string(who)))
+		return nil, fmt.Errorf("%s is in use by another node%s: each node needs its own folder",
+			dir, process(string(who)))
 	}
 	if err := f.Truncate(0); err == nil { // what it says is for people: on a full disk it says nothing
 		_, _ = fmt.Fprintf(f, "process %d\n", os.Getpid())
@@ -47,7 +48,7 @@ func Lock(dir, name string) (unlock func(), err error) {
 func MakeFolder(dir string) error {
 	err := os.MkdirAll(dir, 0o700)
 	if to, e := os.Readlink(dir); errors.Is(err, os.ErrExist) && e == nil {
-		return fmt.Errorf("%s is a link to %s, which is not there (is a disk not mounted?)", dir, to)
+		return fmt.Errorf("%s is a symbolic link to %s, which does not exist (is a disk not mounted?)", dir, to)
 	}
 	return err
 }

@@ -50,23 +50,24 @@ func (f *Files) Reload() (names []string, err error) {
 		f.log.Info(name + " reloaded")
 	}
 	if len(names) == 0 {
-		f.log.Info("nothing to reload: this node was given no files with keys, certificates or rules")
+		f.log.Info("nothing to reload: this node has no key, certificate or configuration files")
 	}
 	return names, nil
 }
 
 type reloaded struct {
-	Reloaded []string `json:"reloaded" doc:"what was read anew: keys, certificate, admin certificate, admin keys, webhook secret, rules of queues"`
+	Reloaded []string `json:"reloaded" doc:"any of: keys, certificate, admin certificate, admin keys, webhook secret, rules of queues"`
 }
 
 type reloadNodeIn struct {
-	ID string `path:"id" min:"1" max:"64" doc:"the node"`
+	ID string `path:"id" min:"1" max:"64" doc:"node id"`
 }
 
 // Routes are the operations of the admin API about files.
 func (f *Files) Routes() []admin.Route {
 	return []admin.Route{
-		admin.Op("reloadNode", "POST /v1/nodes/{id}/reload", http.StatusOK, "Read a node's files with keys, certificates and rules anew, as SIGHUP does", f.reloadNode).
+		admin.Op("reloadNode", "POST /v1/nodes/{id}/reload",
+			http.StatusOK, "Reload a node's keys, certificates and configuration files, as SIGHUP does", f.reloadNode).
 			Fails(admin.ErrNoNode, admin.ErrUnreachable),
 	}
 }

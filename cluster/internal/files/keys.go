@@ -40,7 +40,7 @@ func Keys(secretFile, data string) ([]token.Key, error) {
 		return keys, nil
 	case data != "":
 		if err := os.MkdirAll(data, 0o700); err != nil {
-			return nil, fmt.Errorf("data: %w", err)
+			return nil, fmt.Errorf("--data: %w", err)
 		}
 		own := filepath.Join(data, SecretName)
 		if _, err := os.Stat(own); err == nil { // an editor may have saved it since

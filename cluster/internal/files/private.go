@@ -19,9 +19,10 @@ func Private(log *slog.Logger, paths ...string) error {
 		}
 		switch mode := info.Mode().Perm(); {
 		case mode&0o002 != 0:
-			return fmt.Errorf("%s: everybody on this machine may write this secret (mode %04o): chmod 600 it, and change the secret if others use the machine", path, mode)
+			return fmt.Errorf("%s is world-writable (mode %04o): chmod 600 it, "+
+				"and replace the secret if others use this machine", path, mode)
 		case mode&0o004 != 0:
-			log.Warn("everybody on this machine may read a secret (chmod 600)", "file", path, "mode", fmt.Sprintf("%04o", mode))
+			log.Warn("secret file is world-readable: chmod 600 it", "file", path, "mode", fmt.Sprintf("%04o", mode))
 		}
 	}
 	return nil

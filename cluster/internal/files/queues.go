@@ -67,7 +67,7 @@ func fits(games []game.Def, q *matchmaker.QueueRules) error {
 	size := sizeOf(q)
 	for _, g := range games {
 		if g.Name == q.Game && size > g.SeatLimit() {
-			return fmt.Errorf("matches of %d players: game %s has at most %d seats", size, g.Name, g.SeatLimit())
+			return fmt.Errorf("%d players per match, but game %s has at most %d seats", size, g.Name, g.SeatLimit())
 		}
 	}
 	return nil
@@ -84,7 +84,7 @@ func checkMatches(games []game.Def, q *matchmaker.QueueRules) error {
 	maps.Copy(spec.Labels, q.Labels)
 	for _, name := range ownLabels {
 		if _, taken := q.Labels[name]; taken {
-			return fmt.Errorf("labels: %q is set by matchmaking itself", name)
+			return fmt.Errorf("labels: %q is reserved for matchmaking", name)
 		}
 		spec.Labels[name] = ""
 	}
@@ -112,5 +112,6 @@ func warnOfGame(games []game.Def, log *slog.Logger, queue, name string) {
 			return
 		}
 	}
-	log.Warn("a queue is for a game that this node does not have: its tickets are refused here", "queue", queue, "game", name)
+	log.Warn("queue is configured for a game that this node does not have: its tickets are rejected",
+		"queue", queue, "game", name)
 }

@@ -17,7 +17,7 @@ func TestQueueMatchesAreChecked(t *testing.T) {
 		`"settings": {"mode": "teams"}, "tick_hz": 20, "labels": {"league": "gold"}`: "",
 		`"settings": {"mode": "nonsense"}`:                                           "game arena",
 		`"tick_hz": 5000`:                                                            "tick_hz",
-		`"labels": {"queue": "x"}`:                                                   "matchmaking itself",
+		`"labels": {"queue": "x"}`:                                                   "reserved for matchmaking",
 	} {
 		name := filepath.Join(t.TempDir(), "queues.json")
 		if err := os.WriteFile(name, []byte(`{"queues": {"q": {"game": "arena", `+rules+`}}}`), 0o600); err != nil {

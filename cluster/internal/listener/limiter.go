@@ -110,7 +110,8 @@ func (l *Limiter) enter(conn net.Conn) bool {
 	l.refused++
 	if now := time.Now(); now.Sub(l.said) >= complain {
 		l.said = now
-		l.log.Warn("connections refused: too many that are no players", "from", network, "of_it", l.count[network], "all", len(l.from), "refused", l.refused)
+		l.log.Warn("unauthenticated connection limit reached",
+			"from", network, "of_it", l.count[network], "all", len(l.from), "refused", l.refused)
 	}
 	return false
 }

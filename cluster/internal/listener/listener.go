@@ -128,7 +128,7 @@ func recovered(next http.Handler, log *slog.Logger) http.Handler {
 			case http.ErrAbortHandler:
 				panic(p) // net/http drops the connection, and expects this
 			default:
-				log.Error("request failed", "path", r.URL.Path, "panic", p, "stack", string(debug.Stack()))
+				log.Error("request handler panicked", "path", r.URL.Path, "panic", p, "stack", string(debug.Stack()))
 				w.WriteHeader(http.StatusInternalServerError)
 			}
 		}()

@@ -188,7 +188,7 @@ func (s *Store) advise(hashes, packages map[string]string) {
 		if at := packages[g.Name]; at != "" && hashes[g.Name] == "" {
 			names, missing = append(names, g.Name), append(missing, at)
 			if len(s.present) > 0 {
-				s.log.Warn("no prediction module fits this version of the game; build it again", "game", g.Name,
+				s.log.Warn("no prediction module matches this version of the game: rebuild it", "game", g.Name,
 					"want", Name(g)+".gz and .br", "found", strings.Join(s.present, ","))
 			}
 		}
@@ -232,7 +232,7 @@ func Package(g game.Def) (at string) {
 func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	m := s.find(r.PathValue("hash"))
 	if m == nil {
-		http.Error(w, "this server has no such rules", http.StatusNotFound)
+		http.Error(w, "no such prediction module", http.StatusNotFound)
 		return
 	}
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")

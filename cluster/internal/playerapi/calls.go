@@ -35,7 +35,7 @@ type none struct{}
 func (a *API) calls() []call {
 	const seat, page = "refused, banned, unknown-game, full, unreachable", "after limit"
 	return []call{
-		op(a, "getFeatures", "GET /v1/features", 200, "What this server offers", "", a.features),
+		op(a, "getFeatures", "GET /v1/features", 200, "Get the server's games and features", "", a.features),
 		op(a, "createGuest", "POST /v1/guest", 200, "Get a guest identity, or renew a bearer token", "", a.guest),
 		op(a, "signIn", "POST /v1/signin", 200, "Exchange a provider's token for a bearer token",
 			"no-such-provider, sign-in-failed, refused, banned, unreachable", a.signIn),

@@ -71,7 +71,7 @@ func (a *API) identify(r *http.Request, name string) (token.Guest, error) {
 	case given && err != nil && (!a.cfg.NoGuests || len(a.cfg.Settings().Providers) > 0):
 		return g, errUnauthorized
 	case a.cfg.NoGuests && (err != nil || !a.isAccount(g.ID)): // guests from before too
-		return g, &problem{http.StatusForbidden, "forbidden", "guests may not play here", 0}
+		return g, &problem{http.StatusForbidden, "forbidden", "guests are not allowed on this server", 0}
 	case !given:
 		return a.newGuest(name), nil
 	case name != "":
@@ -83,7 +83,8 @@ func (a *API) identify(r *http.Request, name string) (token.Guest, error) {
 // known is identify for calls that make no sense for a new guest.
 func (a *API) known(r *http.Request, name string) (token.Guest, error) {
 	if _, given := bearerToken(r); !given {
-		return token.Guest{}, &problem{http.StatusUnauthorized, "unauthorized", "the header Authorization is missing", 0}
+		return token.Guest{},
+			&problem{http.StatusUnauthorized, "unauthorized", "the Authorization header is missing", 0}
 	}
 	return a.identify(r, name)
 }

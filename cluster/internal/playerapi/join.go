@@ -15,14 +15,14 @@ import (
 // askJoin is the body of POST /v1/join.
 type askJoin struct {
 	Match string `json:"match_id,omitempty"`
-	Code  string `json:"code,omitempty" doc:"of a room, as it was typed or pasted; instead of match_id"`
-	Name  string `json:"name,omitempty" doc:"shown to others; default: the one in the bearer token"`
+	Code  string `json:"code,omitempty" doc:"room code as typed or pasted; replaces match_id"`
+	Name  string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 }
 
 // joinMatch answers POST /v1/join: a place in a match that the player knows by its code or its id.
 func (a *API) joinMatch(r *http.Request, asked askJoin) (Place, error) {
 	if asked.Match == "" && asked.Code == "" {
-		return Place{}, invalid("match_id is missing, and so is code")
+		return Place{}, invalid("match_id or code is required")
 	}
 	g, err := a.identify(r, asked.Name)
 	if err == nil && asked.Match == "" {

@@ -36,7 +36,7 @@ func (a *API) mapByHash(w http.ResponseWriter, r *http.Request) {
 		m = a.mapElsewhere(r.Context(), hash)
 	}
 	if m.Body == nil {
-		admin.Problem(w, http.StatusNotFound, "no running match has this map")
+		admin.Problem(w, http.StatusNotFound, "no running match uses this map")
 		return
 	}
 	h := w.Header()

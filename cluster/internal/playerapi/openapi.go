@@ -16,7 +16,7 @@ type object = map[string]any
 var queryParameters = map[string]object{
 	"game":  {"type": "string", "description": "default: all games"},
 	"match": {"type": "string", "description": "id of the match"},
-	"after": {"type": "string", "description": "next of the previous page"},
+	"after": {"type": "string", "description": "cursor: next of the previous page"},
 	"limit": {"type": "integer", "minimum": 1, "maximum": maxPage, "default": defaultPage},
 	"wait":  {"type": "string", "description": "how long to wait for a match, such as 5s; at most 30s"},
 }

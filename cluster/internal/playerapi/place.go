@@ -47,7 +47,7 @@ func (a *API) Place(r *http.Request, match string, p token.Player) (place Place,
 	p.ID, p.Name = cmp.Or(p.ID, peers.NewID("g")), a.guestName(p.Name)
 	p.Match, p.Expiry = match, time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err != nil {
-		return Place{}, fmt.Errorf("%w: player %.64q: the id, or claims that are no JSON of at most 256 bytes",
+		return Place{}, fmt.Errorf("%w: player %.64q: invalid id, or claims that are not JSON of at most 256 bytes",
 			admin.ErrInvalid, p.ID)
 	}
 	place.Match, place.Player, place.Code = match, p.ID, rooms.Code(match)

@@ -165,8 +165,8 @@ func tooMany(w http.ResponseWriter) {
 
 // broken answers for what should not happen.
 func (a *API) broken(w http.ResponseWriter, err error) {
-	a.log.Error("player request", "err", err)
-	admin.Problem(w, http.StatusInternalServerError, "see the server's log")
+	a.log.Error("player request failed", "err", err)
+	admin.Problem(w, http.StatusInternalServerError, "internal error: see the server's log")
 }
 
 // unavailable answers for a match that could not be made or found.

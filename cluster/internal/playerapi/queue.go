@@ -22,7 +22,7 @@ const maxWait = 30 * time.Second
 
 type askQueue struct {
 	Queue   string             `json:"queue"`
-	Name    string             `json:"name,omitempty" doc:"shown to others; default: the one in the bearer token"`
+	Name    string             `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Latency map[string]float64 `json:"latency_ms,omitempty" doc:"round-trip time to each region; default: any region"`
 	Party   string             `json:"party,omitempty" doc:"code of a room whose connected players all queue together"`
 }

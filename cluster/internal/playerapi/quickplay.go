@@ -14,8 +14,8 @@ import (
 
 // askQuickplay is the body of POST /v1/quickplay. All of it is optional.
 type askQuickplay struct {
-	Game string `json:"game,omitempty" doc:"default: the node's first"`
-	Name string `json:"name,omitempty" doc:"shown to others; default: the one in the bearer token"`
+	Game string `json:"game,omitempty" doc:"default: the node's first game"`
+	Name string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Bot  bool   `json:"bot,omitempty" doc:"shown as a bot"`
 }
 

@@ -23,10 +23,10 @@ const (
 type room struct {
 	Code     string          `json:"code"`
 	Game     string          `json:"game"`
-	Host     string          `json:"host" doc:"name of the player who has been there longest"`
+	Host     string          `json:"host" doc:"name of the longest-present player"`
 	Players  int             `json:"players"`
 	Seats    int             `json:"seats"`
-	Settings json.RawMessage `json:"settings,omitempty" doc:"the public ones, if they have at most 256 bytes"`
+	Settings json.RawMessage `json:"settings,omitempty" doc:"public settings, if at most 256 bytes"`
 }
 
 type roomPage struct {
@@ -100,7 +100,7 @@ func (a *API) handleRooms(context.Context, string, peers.Nothing) (list []room, 
 
 type ownMatch struct {
 	Match   string `json:"match_id"`
-	Code    string `json:"code,omitempty" doc:"if it is a room"`
+	Code    string `json:"code,omitempty" doc:"room code, if the match is a room"`
 	Game    string `json:"game"`
 	Players int    `json:"players"`
 	Seats   int    `json:"seats"`
@@ -108,7 +108,7 @@ type ownMatch struct {
 
 type ownMatches struct {
 	Matches []ownMatch `json:"matches"`
-	Partial bool       `json:"partial,omitempty" doc:"some nodes did not answer"`
+	Partial bool       `json:"partial,omitempty" doc:"true if some nodes did not respond"`
 }
 
 func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {

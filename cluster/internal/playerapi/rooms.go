@@ -21,10 +21,10 @@ const roomLabel = "room"
 const codeDelay = 300 * time.Millisecond
 
 type askRoom struct {
-	Game     string          `json:"game,omitempty" doc:"default: the node's first"`
-	Name     string          `json:"name,omitempty" doc:"of the player; default: the one in the bearer token"`
+	Game     string          `json:"game,omitempty" doc:"default: the node's first game"`
+	Name     string          `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Public   bool            `json:"public,omitempty" doc:"show the room in the list"`
-	Seats    int             `json:"seats,omitempty" doc:"at most the game's own number, which is the default"`
+	Seats    int             `json:"seats,omitempty" doc:"default and maximum: the game's seats"`
 	Settings json.RawMessage `json:"settings,omitempty" doc:"any JSON that the game's Def.Room accepts"`
 }
 
@@ -105,7 +105,7 @@ func roomSpec(def game.Def, in askRoom) (spec admin.MatchSpec, err error) {
 		return spec, invalid("%v", err)
 	case len(settings) == 0:
 	case !json.Valid(settings):
-		return spec, fmt.Errorf("game %s: Def.Room returned settings that are not JSON", def.Name)
+		return spec, fmt.Errorf("game %s: Def.Room returned settings that are not valid JSON", def.Name)
 	default:
 		spec.Settings = settings
 	}

@@ -18,14 +18,14 @@ const accountLife = 30 * 24 * time.Hour
 type askSignIn struct {
 	Provider string `json:"provider"`
 	Token    string `json:"token" doc:"an ID token, or a Steam ticket in hexadecimal"`
-	Name     string `json:"name,omitempty" doc:"shown to others; default: from the provider, or the guest's"`
+	Name     string `json:"name,omitempty" doc:"display name; default: from the provider, or the guest's"`
 }
 
 type account struct {
 	Player string `json:"player_id"`
 	Name   string `json:"name"`
 	Token  string `json:"token" doc:"the bearer token for all other calls"`
-	Kept   bool   `json:"kept" doc:"the progress of the guest whose bearer token was sent now belongs to the account"`
+	Kept   bool   `json:"kept" doc:"whether the calling guest's progress was moved to the account"`
 }
 
 // isAccount reports whether a bearer token came from signing in. A backend may sign guests with any id, so the form of
@@ -37,7 +37,7 @@ func (a *API) isAccount(player string) bool {
 func (a *API) signIn(r *http.Request, in askSignIn) (out account, err error) {
 	verify := a.cfg.Settings().Providers[in.Provider]
 	if verify == nil {
-		detail := fmt.Sprintf("no sign-in with %.64q", in.Provider)
+		detail := fmt.Sprintf("no sign-in provider named %.64q", in.Provider)
 		return out, &problem{http.StatusNotFound, "no-such-provider", detail, 0}
 	}
 	if in.Token = strings.TrimSpace(in.Token); in.Token == "" {
@@ -45,7 +45,7 @@ func (a *API) signIn(r *http.Request, in askSignIn) (out account, err error) {
 	}
 	who, err := verify(r.Context(), in.Token)
 	if err == nil && who.Subject == "" {
-		err = errors.New("the provider named no subject")
+		err = errors.New("the provider returned no subject")
 	}
 	if errors.Is(err, signin.ErrUnavailable) {
 		a.log.Warn("sign-in provider unavailable", "provider", in.Provider, "err", err)

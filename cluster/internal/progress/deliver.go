@@ -68,7 +68,7 @@ func (s *Service) Ended(m *host.Match) {
 		return
 	}
 	if err := s.deliver(s.cfg.Peers.Life(), m, m.Info()); err != nil {
-		s.cfg.Log.Error("a match's results and saves are lost", "match", m.ID(), "err", err)
+		s.cfg.Log.Error("results and saves of a match lost", "match", m.ID(), "err", err)
 	}
 }
 
@@ -122,7 +122,7 @@ func (s *Service) apply(ctx context.Context, w write) error {
 		leased, err := s.db.Save(ctx, w.Save)
 		if err == nil && !leased {
 			s.refusedSaves.Add(1)
-			s.cfg.Log.Info("save refused: the player has entered another match or deleted their data", "player",
+			s.cfg.Log.Info("save rejected: the player has entered another match or deleted their data", "player",
 				w.Save.Player)
 		}
 		return err

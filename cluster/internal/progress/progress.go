@@ -29,7 +29,7 @@ import (
 const queryTimeout = 2 * time.Second
 
 // errDown hides the database's own errors from players.
-var errDown = peers.Unavailable("the database does not answer")
+var errDown = peers.Unavailable("the database is not responding")
 
 // Config is what a Service is made from.
 type Config struct {
@@ -156,7 +156,7 @@ func (s *Service) Close() {
 		return
 	}
 	if err := s.db.Close(); err != nil {
-		s.cfg.Log.Error("store not closed", "err", err)
+		s.cfg.Log.Error("cannot close the store", "err", err)
 	}
 }
 

@@ -25,7 +25,7 @@ func (s *Service) Routes() []admin.Route {
 	const ok, empty = http.StatusOK, http.StatusNoContent
 	routes := []admin.Route{
 		admin.Op("findPlayers", "GET /v1/players", ok, "Find players by their exact name or id", s.findPlayers),
-		admin.Op("getPlayer", "GET /v1/players/{id}", ok, "A player's progress, matches and ban", s.getPlayer),
+		admin.Op("getPlayer", "GET /v1/players/{id}", ok, "Get a player's progress, matches and ban", s.getPlayer),
 		admin.Op("deletePlayer", "DELETE /v1/players/{id}", empty, "Delete a player's progress", s.deletePlayer),
 		admin.Op("banPlayer", "POST /v1/players/{id}/ban", empty, "Ban a player and end their sessions", s.banPlayer),
 		admin.Op("unbanPlayer", "DELETE /v1/players/{id}/ban", empty, "Lift a player's ban", s.unbanPlayer),
@@ -33,11 +33,12 @@ func (s *Service) Routes() []admin.Route {
 	for i := range routes {
 		routes[i] = routes[i].Fails(admin.ErrUnreachable)
 	}
-	return append(routes, admin.Op("getStore", "GET /v1/store", ok, "The store as this node sees it", s.getStatus))
+	return append(routes,
+		admin.Op("getStore", "GET /v1/store", ok, "Get the store's status, as seen by this node", s.getStatus))
 }
 
 type playerPath struct {
-	ID string `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"the player"`
+	ID string `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"player id"`
 }
 
 type playerRecord struct {
@@ -47,7 +48,7 @@ type playerRecord struct {
 	Scores  map[string]int64   `json:"scores" doc:"by board"`
 	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
 	Saves   map[string]string  `json:"saves" doc:"by game, in base64"`
-	Matches []string           `json:"matches" doc:"in which they have a seat"`
+	Matches []string           `json:"matches" doc:"matches in which the player has a seat"`
 	Ban     *store.Ban         `json:"ban,omitempty"`
 }
 
@@ -109,7 +110,7 @@ type banSpec struct {
 }
 
 type banPlayerIn struct {
-	ID   string  `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"the player"`
+	ID   string  `path:"id" min:"1" max:"64" pattern:"^[!-~]+$" doc:"player id"`
 	Body banSpec `body:"optional"`
 }
 
@@ -130,8 +131,8 @@ func (s *Service) unbanPlayer(c *admin.Call, in playerPath) (admin.Nothing, erro
 
 type storeStatus struct {
 	Available    bool   `json:"available"`
-	Spooled      int    `json:"spooled" doc:"results and saves that wait for the database"`
-	RefusedSaves uint64 `json:"refused_saves" doc:"from matches that their player did not enter last"`
+	Spooled      int    `json:"spooled" doc:"results and saves queued for the database"`
+	RefusedSaves uint64 `json:"refused_saves" doc:"saves rejected because the player had entered another match"`
 }
 
 func (s *Service) getStatus(*admin.Call, struct{}) (storeStatus, error) {

@@ -23,7 +23,7 @@ import (
 // maxSpooled bounds the spool. Beyond it, running matches keep their writes, and those of ended matches are lost.
 const maxSpooled = 100_000
 
-var errSpoolFull = fmt.Errorf("%d writes wait for the store already", maxSpooled)
+var errSpoolFull = fmt.Errorf("%d writes are already queued for the store", maxSpooled)
 
 // write is a result or a save. Its JSON form is the content of a spool file.
 type write struct {
@@ -105,7 +105,7 @@ func (s *spool) put(w write) (*spooled, error) {
 			err = disk.Replace(s.path(key), func(f io.Writer) error { return json.NewEncoder(f).Encode(w) })
 		}
 		if err != nil {
-			s.log.Error("spool file not written", "err", err)
+			s.log.Error("cannot write spool file", "err", err)
 		}
 	}
 	return s.writes[key], nil

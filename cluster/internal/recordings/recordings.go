@@ -31,7 +31,7 @@ const (
 )
 
 // errEnded is what a match is told whose recording takes too much room.
-var errEnded = errors.New("the recordings have no room for more of this one")
+var errEnded = errors.New("the recording exceeds the space available for recordings")
 
 // Config is what a Folder is made from.
 type Config struct {
@@ -73,7 +73,7 @@ func Open(cfg Config) (*Folder, error) {
 		err = errors.Join(probe.Close(), os.Remove(probe.Name()))
 	}
 	if err != nil && !disk.Full(err) {
-		return nil, fmt.Errorf("nothing can be written there: %w", err)
+		return nil, fmt.Errorf("the folder is not writable: %w", err)
 	}
 	f := &Folder{cfg: cfg, unlock: func() {}, wake: make(chan struct{}, 1), stop: make(chan struct{}), open: map[string]*recording{}}
 	if cfg.MaxBytes <= 0 && cfg.MaxAge <= 0 {
@@ -104,7 +104,7 @@ func (f *Folder) Create(match string, epoch uint32) (io.WriteCloser, error) {
 		return nil, nil
 	}
 	if filepath.Base(match) != match || match == ".." || match == "." { // other nodes name matches too
-		return nil, fmt.Errorf("match %.64q is not fit for a file name", match)
+		return nil, fmt.Errorf("match id %.64q is not a valid file name", match)
 	}
 	if err := f.hasRoom(); err != nil {
 		return nil, err
@@ -161,9 +161,9 @@ func (f *Folder) hasRoom() error {
 	}
 	switch {
 	case had && f.room != nil:
-		f.cfg.Log.Error("matches are not recorded until there is room", "record", f.cfg.Dir, "err", f.room)
+		f.cfg.Log.Error("recording suspended: not enough disk space", "record", f.cfg.Dir, "err", f.room)
 	case !had && f.room == nil:
-		f.cfg.Log.Info("matches are recorded again", "record", f.cfg.Dir)
+		f.cfg.Log.Info("recording resumed", "record", f.cfg.Dir)
 	}
 	return f.room
 }
@@ -201,7 +201,7 @@ func (r *recording) Write(b []byte) (int, error) {
 	if now := time.Now(); err == nil && f.cfg.Last > 0 && now.Sub(r.cut) >= f.cfg.Last {
 		r.cut = now
 		if err := r.shorten(); err != nil {
-			f.cfg.Log.Error("recording stays as long as it is", "record", r.path(), "err", err)
+			f.cfg.Log.Error("cannot trim recording", "record", r.path(), "err", err)
 		}
 	}
 	f.mu.Lock()
@@ -255,7 +255,7 @@ func (f *Folder) tidy(now time.Time) {
 	var list []entry
 	files, err := os.ReadDir(f.cfg.Dir)
 	if err != nil {
-		f.cfg.Log.Error("recordings", "err", err)
+		f.cfg.Log.Error("cannot list recordings", "err", err)
 		return
 	}
 	for _, d := range files {
@@ -277,7 +277,7 @@ func (f *Folder) tidy(now time.Time) {
 			continue
 		}
 		if err := os.Remove(filepath.Join(f.cfg.Dir, e.name)); err != nil && !errors.Is(err, fs.ErrNotExist) { // an operator may have been faster
-			f.cfg.Log.Error("recording not removed", "err", err)
+			f.cfg.Log.Error("cannot remove recording", "err", err)
 			continue
 		}
 		f.bytes -= e.size

@@ -129,7 +129,7 @@ func TestDiskNearlyFull(t *testing.T) {
 			Drop(again)
 		}
 	}
-	if strings.Count(log.String(), "ERROR") != 1 || strings.Count(log.String(), "recorded again") != 1 {
+	if strings.Count(log.String(), "ERROR") != 1 || strings.Count(log.String(), "recording resumed") != 1 {
 		t.Errorf("the log: %s", log)
 	}
 	if err := w.Close(); err != nil {

@@ -169,7 +169,7 @@ func (s *Store) replicate(m Result, first string) string {
 		if err == nil {
 			return node
 		}
-		s.log.Debug("result not kept by a second node", "match", m.ID, "node", node, "err", err)
+		s.log.Debug("cannot back up result on another node", "match", m.ID, "node", node, "err", err)
 	}
 	return ""
 }
@@ -224,7 +224,7 @@ func (s *Store) syncBackups() {
 		}
 	}
 	for _, m := range s.backups.orphaned(s.peers.Alive) {
-		s.log.Info("the result of a node that is gone", "match", m.ID, "node", m.Owner)
+		s.log.Info("taking over the result of a lost node", "match", m.ID, "node", m.Owner)
 		s.hook.add(m, "")
 	}
 	for _, seq := range s.hook.unreplicated(s.peers.Alive, backupsAtOnce) {

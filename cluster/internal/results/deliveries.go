@@ -14,27 +14,28 @@ import (
 // Delivery is a result that the webhook's receiver has not taken yet.
 type Delivery struct {
 	Match  string    `json:"match_id"`
-	Node   string    `json:"node" doc:"that keeps trying"`
-	Tries  int       `json:"tries" min:"1" doc:"that failed"`
-	Reason string    `json:"reason" doc:"why the last one did"`
-	Next   time.Time `json:"next_try" doc:"at the earliest"`
+	Node   string    `json:"node" doc:"node that retries the delivery"`
+	Tries  int       `json:"tries" min:"1" doc:"number of failed attempts"`
+	Reason string    `json:"reason" doc:"why the last attempt failed"`
+	Next   time.Time `json:"next_try" doc:"earliest time of the next attempt"`
 }
 
 type listDeliveriesIn struct {
-	After string `query:"after" max:"64" doc:"next of the page before"`
+	After string `query:"after" max:"64" doc:"cursor: next of the previous page"`
 	Limit int    `query:"limit" min:"1" max:"1000" default:"100"`
 }
 
 type deliveryList struct {
 	Deliveries []Delivery `json:"deliveries"`
-	Next       string     `json:"next,omitempty" doc:"where more begin: after for the next call"`
-	Missing    []string   `json:"missing,omitempty" doc:"nodes that did not answer"`
+	Next       string     `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
+	Missing    []string   `json:"missing,omitempty" doc:"nodes that did not respond"`
 }
 
 // Routes are the calls of the admin API about results that were not delivered by any of the nodes.
 func Routes(nodes *peers.Peers) []admin.Route {
 	return []admin.Route{
-		admin.Op("listDeliveries", "GET /v1/deliveries", http.StatusOK, "List results of all nodes that the webhook's receiver has not taken, by match",
+		admin.Op("listDeliveries", "GET /v1/deliveries",
+			http.StatusOK, "List the failed webhook deliveries of all nodes, sorted by match",
 			func(c *admin.Call, in listDeliveriesIn) (deliveryList, error) {
 				return listDeliveries(c, nodes, in), nil
 			}),

@@ -20,7 +20,7 @@ func (s *Store) Event(match string, body []byte) {
 	say := full && w.troubles.news(time.Now(), "events dropped")
 	w.mu.Unlock()
 	if say {
-		w.log.Error("game events dropped: too many deliveries wait for the webhook", "limit", maxWaitingEvents)
+		w.log.Error("game events dropped: the webhook queue is full", "limit", maxWaitingEvents)
 	}
 	if full {
 		w.dropped.Add(1)

@@ -72,7 +72,7 @@ func openFile(dir string, r *recent, log *slog.Logger) (*file, error) {
 // keepAside keeps a file with lines that cannot be read under another name: the next one is written from what was read.
 func (x *file) keepAside(unread int) error {
 	aside := filepath.Join(filepath.Dir(x.path), time.Now().UTC().Format("unread-results-20060102T150405.jsonl"))
-	x.log.Warn("some lines of the results cannot be read: the file is kept under another name", "file", x.path, "lines", unread, "kept", aside)
+	x.log.Warn("results file has unreadable lines: a copy was kept", "file", x.path, "lines", unread, "kept", aside)
 	if os.Link(x.path, aside) == nil {
 		return nil
 	}
@@ -171,11 +171,11 @@ func (x *file) catchUpLocked() {
 	}
 	if x.failing {
 		x.failing = false
-		x.log.Info("results are on the disk again", "file", x.path)
+		x.log.Info("results are being written to disk again", "file", x.path)
 	}
 	if x.lines > keepRecent {
 		if err := x.renewLocked(); err != nil { // on with the old file, which has everything
-			x.log.Warn("results cannot be written anew: the file grows", "file", x.path, "err", err)
+			x.log.Warn("cannot compact the results file: it will keep growing", "file", x.path, "err", err)
 			x.lines = 0
 		}
 	}
@@ -185,7 +185,7 @@ func (x *file) catchUpLocked() {
 func (x *file) complainLocked(err error) {
 	if !x.failing {
 		x.failing = true
-		x.log.Error("results are not on the disk until it takes them: they are kept in memory", "file", x.path, "err", err)
+		x.log.Error("cannot write results to disk: keeping them in memory", "file", x.path, "err", err)
 	}
 }
 
@@ -260,7 +260,7 @@ func (x *file) sync(upto uint64) {
 		return
 	}
 	if err := f.Sync(); err != nil && !errors.Is(err, os.ErrClosed) { // renewLocked synced it before closing
-		x.log.Error("results may not be on the disk", "file", x.path, "err", err)
+		x.log.Error("cannot sync the results file", "file", x.path, "err", err)
 	}
 	x.synced = written
 }
@@ -273,7 +273,7 @@ func (x *file) close() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if len(x.behind) > 0 {
-		x.log.Error("results are lost: the disk does not take them", "file", x.path, "results", len(x.behind))
+		x.log.Error("results lost: cannot write to disk", "file", x.path, "results", len(x.behind))
 	}
 	if x.f == nil {
 		return nil

@@ -41,7 +41,7 @@ func (s *Store) HandOver(ctx context.Context) {
 		}
 		select {
 		case <-ctx.Done():
-			s.log.Error("results not handed over before the stop", "results", len(left))
+			s.log.Error("results not handed over before shutdown", "results", len(left))
 			return
 		case <-time.After(handOverAgain):
 		}
@@ -112,7 +112,7 @@ func (s *Store) offer(ctx context.Context, b Backup, nodes []string, silent *syn
 		}
 	}
 	if b.Deliver && full > 0 && full == len(nodes) {
-		s.log.Error("no node that stays can deliver a result: it waits in the data folder", "match", b.Result.ID)
+		s.log.Error("no remaining node can deliver a result: it stays in the data folder", "match", b.Result.ID)
 		b.Deliver = false
 		return s.offer(ctx, b, nodes, silent)
 	}

@@ -63,7 +63,7 @@ func (w *webhook) attempt(x *delivery) answer {
 		id, body, err = outgoing(body)
 	}
 	if err != nil {
-		return answer{outcome: refused, reason: "unreadable", text: "the result cannot be read: " + err.Error()}
+		return answer{outcome: refused, reason: "unreadable", text: "cannot read the result: " + err.Error()}
 	}
 	limit := min(attemptTime<<min(x.slow, 8), maxAttempt)
 	ctx, cancel := context.WithTimeout(w.life, limit)
@@ -74,7 +74,7 @@ func (w *webhook) attempt(x *delivery) answer {
 		return a
 	case errors.Is(err, context.DeadlineExceeded):
 		x.slow++
-		return answer{outcome: failed, reason: "timeout", text: fmt.Sprintf("no answer within %v", limit)}
+		return answer{outcome: failed, reason: "timeout", text: fmt.Sprintf("no response within %v", limit)}
 	}
 	reason, text := explain(err)
 	return answer{outcome: failed, reason: reason, text: text}
@@ -102,10 +102,12 @@ func (w *webhook) post(ctx context.Context, id string, body []byte) (answer, err
 			return judge(a, time.Now()), nil
 		}
 		if hops >= maxRedirects {
-			return answer{outcome: refused, reason: strconv.Itoa(a.StatusCode), text: fmt.Sprintf("%s again and again, the last time to %s", a.Status, next.Path)}, nil
+			return answer{outcome: refused, reason: strconv.Itoa(a.StatusCode),
+				text: fmt.Sprintf("too many redirects (%s), the last one to %s", a.Status, next.Path)}, nil
 		}
 		if !sameReceiver(r.URL, next) {
-			text := fmt.Sprintf("%s to %s://%s, which is not followed: give the webhook that address", a.Status, next.Scheme, next.Host)
+			text := fmt.Sprintf("%s to %s://%s, which is not followed: set --webhook to that URL",
+				a.Status, next.Scheme, next.Host)
 			return answer{outcome: refused, reason: strconv.Itoa(a.StatusCode), text: text}, nil
 		}
 		to = next.String()
@@ -135,7 +137,7 @@ func judge(a *http.Response, now time.Time) answer {
 	}
 	v := answer{outcome: refused, reason: strconv.Itoa(code), text: strings.TrimSpace(strconv.Itoa(code) + " " + http.StatusText(code))}
 	if code < 400 {
-		v.text += ": a result has arrived with a status of 200 to 299 only"
+		v.text += ": only a status of 200 to 299 counts as delivered"
 	}
 	if code >= 500 || code == http.StatusTooManyRequests || code == http.StatusRequestTimeout {
 		v.outcome = failed
@@ -167,13 +169,13 @@ func explain(err error) (reason, text string) {
 	)
 	switch {
 	case errors.As(err, &unknown):
-		return "tls", err.Error() + " (this machine does not know who signed it: install CA certificates, or name them in SSL_CERT_FILE)"
+		return "tls", err.Error() + " (unknown certificate authority: install CA certificates, or set SSL_CERT_FILE)"
 	case errors.As(err, &cert):
 		return "tls", err.Error()
 	case errors.As(err, &name):
 		return "dns", err.Error()
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return "connection", "the receiver closed the connection without an answer"
+		return "connection", "the receiver closed the connection without a response"
 	}
 	return "connection", err.Error()
 }

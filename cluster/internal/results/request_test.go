@@ -104,11 +104,15 @@ func TestRedirects(t *testing.T) {
 // Whatever is wrong with a receiver is in the log once a minute, and counted; addresses with what they may hold are not in it.
 func TestFailuresAreExplained(t *testing.T) {
 	for want, f := range map[string]roundTrip{
-		"404 Not Found":        func(r *http.Request) (*http.Response, error) { return reply(r, 404), nil },
-		"503 Service":          func(r *http.Request) (*http.Response, error) { return reply(r, 503), nil },
-		"no answer within 30s": func(r *http.Request) (*http.Response, error) { <-r.Context().Done(); return nil, r.Context().Err() },
-		"install CA":           func(*http.Request) (*http.Response, error) { return nil, x509.UnknownAuthorityError{} },
-		"connection refused":   func(*http.Request) (*http.Response, error) { return nil, errors.New("connection refused") },
+		"404 Not Found": func(r *http.Request) (*http.Response, error) { return reply(r, 404), nil },
+		"503 Service":   func(r *http.Request) (*http.Response, error) { return reply(r, 503), nil },
+		"no response within 30s": func(r *http.Request) (*http.Response, error) {
+			<-r.Context().Done()
+			return nil,
+				r.Context().Err()
+		},
+		"install CA":         func(*http.Request) (*http.Response, error) { return nil, x509.UnknownAuthorityError{} },
+		"connection refused": func(*http.Request) (*http.Response, error) { return nil, errors.New("connection refused") },
 		"no such host or so on": func(*http.Request) (*http.Response, error) {
 			return nil, &url.Error{Op: "Post", URL: "x?k=hidden", Err: errors.New("no such host or so on")}
 		},
@@ -118,7 +122,8 @@ func TestFailuresAreExplained(t *testing.T) {
 			w, log := openTo(t, dir, "https://game.example/results?k=hidden", f)
 			w.add(match("m1"), "")
 			pass(troublesEvery - time.Second)
-			if n := strings.Count(log.String(), "result not delivered"); n != 1 || !strings.Contains(log.String(), want) || strings.Contains(log.String(), "hidden") {
+			if n := strings.Count(log.String(), "webhook delivery failed"); n != 1 ||
+				!strings.Contains(log.String(), want) || strings.Contains(log.String(), "hidden") {
 				t.Errorf("want %q once: %s", want, log)
 			}
 			var all uint64
@@ -206,7 +211,7 @@ func TestDeliversFromMemory(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.save()
-		if w.spool.holds() != 0 || spooled(t, dir) != 1 || strings.Count(log.String(), "on the disk again") != 1 {
+		if w.spool.holds() != 0 || spooled(t, dir) != 1 || strings.Count(log.String(), "written to disk again") != 1 {
 			t.Errorf("%d in memory, %d files; %s", w.spool.holds(), spooled(t, dir), log)
 		}
 		up.Store(true)

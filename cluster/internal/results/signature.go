@@ -59,7 +59,7 @@ func readSigner(path string) (*signer, error) {
 		return s, nil
 	}
 	if len(s.plain) < minSecret {
-		return nil, fmt.Errorf("%s: the secret has %d bytes, want at least %d", path, len(s.plain), minSecret)
+		return nil, fmt.Errorf("%s: the secret is %d bytes, the minimum is %d", path, len(s.plain), minSecret)
 	}
 	s.standard = append(s.standard, s.plain)
 	if key, valid := decodeKey(s.plain); valid { // verifiers decode a secret even without the prefix

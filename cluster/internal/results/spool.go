@@ -31,7 +31,7 @@ const (
 )
 
 // errHeld says that there is no room for a result in memory either.
-var errHeld = errors.New("nor is there room in memory")
+var errHeld = errors.New("and the in-memory queue is full")
 
 // openSpool makes the directory, and returns the numbers of what an earlier process left, ascending.
 func openSpool(dir string) (s *spool, left []uint64, err error) {

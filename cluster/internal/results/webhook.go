@@ -31,15 +31,15 @@ func (c *Webhook) validate(data string) error {
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.HasSuffix(u.Host, ":") || u.User != nil:
 		return errors.New("the URL must be http or https, with a host and without a password") // which is not repeated here: it may hold a secret
 	case strings.ContainsAny(c.URL, " \t\n") || strings.Contains(u.Host+u.Path, ",http"):
-		return errors.New("the URL must be a single one, without blanks")
+		return errors.New("the URL must not contain spaces")
 	case address.CheckPort(u.Port()) != nil:
 		return fmt.Errorf("the URL: %w", address.CheckPort(u.Port()))
 	case data == "":
-		return errors.New("results are kept until they are delivered, which needs a data directory")
+		return errors.New("--webhook requires --data, where results are kept until they are delivered")
 	case c.SecretFile == "":
-		return errors.New("a secret file is missing")
+		return errors.New("--webhook requires --webhook-secret-file")
 	case c.AtOnce < 0 || c.AtOnce > 4:
-		return fmt.Errorf("%d deliveries at a time, want 1 to 4", c.AtOnce)
+		return fmt.Errorf("concurrency is %d, must be 1 to 4", c.AtOnce)
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func (w *webhook) add(m Result, backup string) {
 	body, err := json.Marshal(newDocument(m.stored()))
 	if err != nil {
 		w.dropped.Add(1)
-		w.log.Error("result will not be delivered", "match", m.ID, "err", err)
+		w.log.Error("result dropped: it will not be delivered to the webhook", "match", m.ID, "err", err)
 		return
 	}
 	w.enqueue(body, copyOf{match: m.ID, node: backup})
@@ -145,7 +145,8 @@ func (w *webhook) enqueue(body []byte, x copyOf) {
 	why, err := w.spool.put(seq, body)
 	if w.noteDisk(why); err != nil {
 		w.dropped.Add(1)
-		w.log.Error("result will not be delivered", "match", cmp.Or(x.match, x.event), "err", err)
+		w.log.Error("result dropped: it will not be delivered to the webhook",
+			"match", cmp.Or(x.match, x.event), "err", err)
 		return
 	}
 	w.mu.Lock()
@@ -171,10 +172,10 @@ func (w *webhook) noteDisk(why error) {
 	defer w.mu.Unlock()
 	switch is := why != nil; {
 	case is && !w.inMemory:
-		w.log.Error("results that wait for the webhook are not on the disk: they are kept in memory until it takes them", "err", why)
+		w.log.Error("cannot write the webhook queue to disk: keeping it in memory", "err", why)
 		w.inMemory = true
 	case !is && w.inMemory && w.spool.holds() == 0:
-		w.log.Info("results that wait for the webhook are on the disk again")
+		w.log.Info("webhook queue is being written to disk again")
 		w.inMemory = false
 	}
 }
@@ -185,7 +186,7 @@ func (w *webhook) evict(seq uint64) {
 		return
 	}
 	w.dropped.Add(1)
-	w.log.Error("too many results wait for the webhook: the oldest is given up", "most", maxWaiting)
+	w.log.Error("webhook queue is full: dropping the oldest result", "most", maxWaiting)
 	w.forget(seq)
 }
 
@@ -198,7 +199,8 @@ func (w *webhook) forget(seq uint64) {
 	w.mu.Unlock()
 	w.release(x)
 	if err := w.spool.drop(seq); err != nil {
-		w.log.Error("delivered result", "err", err) // it will be delivered again after a restart
+		// it will be delivered again after a restart
+		w.log.Error("cannot remove a delivered result from the queue: it may be delivered again", "err", err)
 	}
 }
 
@@ -271,10 +273,14 @@ func (w *webhook) try(x *delivery) {
 	tries, next := x.tries, x.due.Sub(now)
 	w.mu.Unlock()
 	if say {
-		w.log.Warn("result not delivered", "match", match, "reason", a.text, "tries", tries, "again_in", next.Round(time.Second))
+		w.log.Warn("webhook delivery failed", "match", match, "reason", a.text, "tries", tries,
+			"again_in", next.Round(time.Second))
 	}
-	if was != is {
-		w.log.Warn("webhook", "answers", !is, "pending", w.counters().Pending)
+	switch {
+	case is && !was:
+		w.log.Warn("webhook receiver is failing: deliveries paused", "answers", false, "pending", w.counters().Pending)
+	case was && !is:
+		w.log.Info("webhook receiver has recovered", "answers", true, "pending", w.counters().Pending)
 	}
 	w.signal()
 }
@@ -301,7 +307,7 @@ func (w *webhook) finish() {
 	}
 	w.save()
 	if left := w.spool.holds(); left > 0 {
-		w.log.Error("results are lost: neither the webhook nor the disk has taken them", "results", left)
+		w.log.Error("results lost: neither delivered to the webhook nor written to disk", "results", left)
 	}
 }
 

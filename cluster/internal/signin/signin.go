@@ -18,7 +18,7 @@ import (
 const timeout = 5 * time.Second
 
 // ErrUnavailable is wrapped by a Verifier that could not reach its provider. Any other error rejects the token.
-var ErrUnavailable = errors.New("the sign-in provider does not answer")
+var ErrUnavailable = errors.New("the sign-in provider is not responding")
 
 // Account is an identity that a provider has confirmed.
 type Account struct {

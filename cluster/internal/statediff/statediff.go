@@ -125,7 +125,7 @@ func common(a, b []byte) (n int) {
 }
 
 // ErrMalformed is the error of Apply.
-var ErrMalformed = errors.New("state difference makes no sense")
+var ErrMalformed = errors.New("malformed state diff")
 
 // Apply appends to dst, which must not overlap old, the state that diff makes of old: at most limit bytes.
 func Apply(dst, old, diff []byte, limit int) ([]byte, error) {

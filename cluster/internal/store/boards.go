@@ -10,7 +10,7 @@ import (
 const maxRank = 10_000
 
 // ErrCursor means that a cursor did not come from a page.
-var ErrCursor = errors.New("after is not the next of a page")
+var ErrCursor = errors.New("after must be the next value of a previous page")
 
 // Entry is a line of a board. Of two players with equal points, the one who reached them first is ahead.
 type Entry struct {

@@ -54,7 +54,7 @@ var (
 func Decode(b []byte) ([]byte, error) {
 	if order, rest := wide(b); order != nil {
 		if len(rest)%2 != 0 {
-			return nil, fmt.Errorf("the file is UTF-16, and ends in the middle of a character")
+			return nil, fmt.Errorf("the file is UTF-16 and ends in the middle of a character")
 		}
 		units := make([]uint16, len(rest)/2)
 		for i := range units {
@@ -66,7 +66,8 @@ func Decode(b []byte) ([]byte, error) {
 	for i := 0; i < len(b); {
 		r, size := utf8.DecodeRune(b[i:])
 		if r == utf8.RuneError && size == 1 || r == 0 {
-			return nil, fmt.Errorf("line %d is no text in UTF-8: save the file as UTF-8", 1+bytes.Count(b[:i], []byte{'\n'}))
+			return nil, fmt.Errorf("line %d is not valid UTF-8: save the file as UTF-8",
+				1+bytes.Count(b[:i], []byte{'\n'}))
 		}
 		i += size
 	}

@@ -99,9 +99,9 @@ func (g *guarded) Step(t *game.Tick) {
 		if m, err := g.begin(); err == nil && m.Load(g.last) == nil {
 			g.Match = m
 		}
-		failed := err.Error() + "\nThe match holds still at the tick before, and goes on when you save other rules."
+		failed := err.Error() + "\nThe match is paused at the previous tick, and continues when you save a fix."
 		if g.look != "" {
-			failed += "\nSee what led to it: " + g.look
+			failed += "\nReplay what led to it: " + g.look
 		}
 		g.say("rules", failed)
 		return
@@ -153,14 +153,15 @@ func (g *guarded) Load(b []byte) error {
 	var field *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &field): // encoding/json has loaded all else
-		g.say("state", fmt.Sprintf("%s was a %s and is a %s now: it begins at zero", field.Field, field.Value, field.Type))
+		g.say("state",
+			fmt.Sprintf("%s changed from %s to %s and is reset to zero", field.Field, field.Value, field.Type))
 	case err != nil:
 		m, again := g.begin()
 		if again != nil {
 			return again
 		}
 		g.Match, g.anew = m, true
-		g.say("state", "the new rules do not load the old state, so the round begins anew: "+err.Error())
+		g.say("state", "the new code cannot load the previous state, so the round restarts: "+err.Error())
 		return nil
 	}
 	if d := difference(b, g.Match.Save(nil)); d != "" {
@@ -192,12 +193,12 @@ func difference(before, after []byte) string {
 	var list []string
 	for p := range is {
 		if !was[p] {
-			list = append(list, p+" is new, and zero")
+			list = append(list, p+" is new and starts at zero")
 		}
 	}
 	for p := range was {
 		if !is[p] {
-			list = append(list, p+" is gone")
+			list = append(list, p+" was removed")
 		}
 	}
 	slices.Sort(list)

@@ -88,7 +88,7 @@ func TestFailingRulesHoldStill(t *testing.T) {
 				panic("oh")
 			}
 		},
-		"tick 5: the rules do not return": func(r *rules, t *game.Tick) {
+		"tick 5: the game code does not return": func(r *rules, t *game.Tick) {
 			for r.Ticks == 4 {
 				time.Sleep(time.Millisecond)
 				t.NewID() // which ends the loop once the match does without it
@@ -109,10 +109,12 @@ func TestFailingRulesHoldStill(t *testing.T) {
 func TestStatesOfTheBuildBefore(t *testing.T) {
 	for state, want := range map[string]struct{ told, match string }{
 		`{"Ticks":10,"Joins":1}`:         {"", `{"Ticks":12,"Joins":2}`},
-		`{"Ticks":10}`:                   {"state: Joins is new, and zero", `{"Ticks":12,"Joins":1}`},
-		`{"Ticks":10,"Joins":1,"Old":1}`: {"state: Old is gone", `{"Ticks":12,"Joins":2}`},
-		`{"Ticks":10,"Joins":"one"}`:     {"state: Joins was a string and is a int32 now: it begins at zero", `{"Ticks":12,"Joins":1}`},
-		`something else`:                 {"state: the new rules do not load the old state, so the round begins anew", `{"Ticks":2,"Joins":1}`},
+		`{"Ticks":10}`:                   {"state: Joins is new and starts at zero", `{"Ticks":12,"Joins":1}`},
+		`{"Ticks":10,"Joins":1,"Old":1}`: {"state: Old was removed", `{"Ticks":12,"Joins":2}`},
+		`{"Ticks":10,"Joins":"one"}`: {"state: Joins changed from string to int32 and is reset to zero",
+			`{"Ticks":12,"Joins":1}`},
+		`something else`: {"state: the new code cannot load the previous state, so the round restarts",
+			`{"Ticks":2,"Joins":1}`},
 	} {
 		o := order(t, 2)
 		s, told := developed(t, definition(nil), o, &gametest.Saved{Version: 1, State: []byte(state)}, 2)

@@ -58,7 +58,7 @@ func (s *server) steer(w http.ResponseWriter, r *http.Request) {
 		}
 		n, err := strconv.ParseFloat(q.Get(name), 64)
 		if err != nil || n != n {
-			wrong = fmt.Errorf("%s=%.32q is no number", name, q.Get(name))
+			wrong = fmt.Errorf("%s=%.32q is not a number", name, q.Get(name))
 		}
 		return n, err == nil
 	}
@@ -68,7 +68,7 @@ func (s *server) steer(w http.ResponseWriter, r *http.Request) {
 	speed, paces := number("speed")
 	eyes, sees := number("eyes")
 	if wrong == nil && paces && (speed < 0.1 || speed > 16) {
-		wrong = errors.New("speed is from 0.1 to 16")
+		wrong = errors.New("speed must be 0.1 to 16")
 	}
 	if wrong != nil {
 		http.Error(w, wrong.Error(), http.StatusBadRequest)

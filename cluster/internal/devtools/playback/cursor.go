@@ -114,7 +114,7 @@ func (r *cursor) load(near []state) (first error) {
 		}
 		r.drop()
 		if first == nil {
-			first = fmt.Errorf("the state of tick %d cannot be shown: %w", near[i].tick, err)
+			first = fmt.Errorf("cannot show the state at tick %d: %w", near[i].tick, err)
 		}
 	}
 	return first

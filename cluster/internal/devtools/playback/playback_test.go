@@ -139,7 +139,8 @@ func TestNamesWhatOtherRulesDo(t *testing.T) {
 	}
 	recording = readRecording(t, file, definition(3, nil))
 	recording.check(t.Context(), bytes.NewReader(file))
-	if d := recording.differences; len(d) < 2 || d[0].Tick != 1 || d[1] != (difference{30, "thing 7 has x 90, recorded was 60"}) {
+	if d := recording.differences; len(d) < 2 || d[0].Tick != 1 ||
+		d[1] != (difference{30, "thing 7 has x 90, but the recording has 60"}) {
 		t.Errorf("differences %v", d)
 	}
 	r := newCursor(recording)
@@ -262,7 +263,7 @@ func TestPlaysToClients(t *testing.T) {
 	for call("POST", "/_replay/go?speed=4&play=1", &p); p.Tick < 20; {
 		call("GET", "/_replay/look", &p)
 	}
-	if text := call("POST", "/_replay/go?tick=soon", nil); !strings.Contains(text, "is no number") {
+	if text := call("POST", "/_replay/go?tick=soon", nil); !strings.Contains(text, "is not a number") {
 		t.Error(text)
 	}
 	if h.player.Load() != 2 {

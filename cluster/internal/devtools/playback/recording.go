@@ -63,7 +63,7 @@ func read(file io.Reader, games []game.Def) (*recording, error) {
 	t := &recording{head: r.Header(), step: snapEvery}
 	i := slices.IndexFunc(games, func(g game.Def) bool { return g.Name == t.head.Game })
 	if i < 0 {
-		return nil, fmt.Errorf("it is of the game %s, which this program does not have", t.head.Game)
+		return nil, fmt.Errorf("the recording is of game %s, which this program does not have", t.head.Game)
 	}
 	t.def = games[i].WithDefaults()
 	t.recorded, t.head.Version = t.head.Version, t.def.Version
@@ -77,7 +77,7 @@ func read(file io.Reader, games []game.Def) (*recording, error) {
 		t.ended = err.Error()
 	}
 	if len(t.at) == 0 {
-		return nil, fmt.Errorf("there is no tick in it: %s", t.ended)
+		return nil, fmt.Errorf("the recording has no ticks: %s", t.ended)
 	}
 	return t, t.begin()
 }
@@ -119,7 +119,7 @@ func (t *recording) begin() error {
 			return err
 		}
 		if r.core.Tick() != t.first {
-			return fmt.Errorf("it begins with tick %d, and has no state to begin from", t.first+1)
+			return fmt.Errorf("the recording starts at tick %d without a checkpoint", t.first+1)
 		}
 		t.states = slices.Insert(t.states, 0, state{t.first, bytes.Clone(r.core.Save()), false})
 	}

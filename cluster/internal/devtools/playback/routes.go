@@ -20,7 +20,8 @@ func pageless(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	fmt.Fprint(w, "<!doctype html><meta charset=utf-8><title>Replay</title><body>This game has no page here. The bar below shows its rows.")
+	fmt.Fprint(w, "<!doctype html><meta charset=utf-8><title>Replay</title><body>This game has no web client here. "+
+		"The bar below shows its rows.")
 }
 
 func (s *server) routes() http.Handler {
@@ -28,7 +29,7 @@ func (s *server) routes() http.Handler {
 	mux.Handle("GET /v1/play", s.edge)
 	mux.HandleFunc("GET /v1/route", func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Get("match") != s.match.ID() {
-			admin.Problem(w, http.StatusNotFound, "only the recording is played here")
+			admin.Problem(w, http.StatusNotFound, "this server only plays back a recording")
 			return
 		}
 		url, err := address.OfRequest(r)

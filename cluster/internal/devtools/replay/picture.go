@@ -40,7 +40,7 @@ func (p *picture) differences(recorded *picture) string {
 		}
 	}
 	if len(list) == 0 {
-		return "the saved state, in a part that no row shows"
+		return "a part of the saved state that is not in any row"
 	}
 	if more := len(list) - maxNamed; more > 0 {
 		list = append(list[:maxNamed], fmt.Sprintf("and %d more", more))
@@ -63,7 +63,7 @@ func (p *picture) seen(recorded *picture) (list []string) {
 			a, b := p.rows.Values(is[0]), recorded.rows.Values(was[0])
 			for i, f := range p.kinds[is[0].Kind].Fields {
 				if i >= len(b) || is[0].Kind != was[0].Kind {
-					list = append(list, fmt.Sprintf("%s %d is another row", p.kinds[is[0].Kind].Name, is[0].ID))
+					list = append(list, fmt.Sprintf("%s %d is a different row", p.kinds[is[0].Kind].Name, is[0].ID))
 					break
 				}
 				now, then := fmt.Sprint(a[i]), fmt.Sprint(b[i])
@@ -71,7 +71,8 @@ func (p *picture) seen(recorded *picture) (list []string) {
 					now, then = fmt.Sprintf("%q", p.rows.TextOf(a[i])), fmt.Sprintf("%q", recorded.rows.TextOf(b[i]))
 				}
 				if now != then {
-					list = append(list, fmt.Sprintf("%s %d has %s %s, recorded was %s", p.kinds[is[0].Kind].Name, is[0].ID, f.Name, now, then))
+					list = append(list, fmt.Sprintf("%s %d has %s %s, but the recording has %s",
+						p.kinds[is[0].Kind].Name, is[0].ID, f.Name, now, then))
 				}
 			}
 			is, was = is[1:], was[1:]
@@ -90,7 +91,7 @@ func hidden(is, was []byte) (list []string) {
 		if then, ok := b[at]; !ok {
 			list = append(list, at+" is new")
 		} else if then != a[at] {
-			list = append(list, fmt.Sprintf("%s is %.60s, recorded was %.60s", at, a[at], then))
+			list = append(list, fmt.Sprintf("%s is %.60s, but the recording has %.60s", at, a[at], then))
 		}
 	}
 	for _, at := range slices.Sorted(maps.Keys(b)) {

@@ -109,7 +109,7 @@ func (p *run) coreOf(games []game.Def, h journal.Header) (*loop.Core, error) {
 			have = fmt.Sprintf("has version %d", g.Version)
 		}
 	}
-	return nil, fmt.Errorf("to replay it, version %d of the rules of %s is needed; this program %s", h.Version, h.Game, have)
+	return nil, fmt.Errorf("the recording requires version %d of game %s; this program %s", h.Version, h.Game, have)
 }
 
 // newCore builds the match; rules that panic on a header that they do not like give an error.
@@ -193,7 +193,7 @@ func (p *run) checkpoint(tick uint32, state []byte) {
 		return
 	}
 	if !begins && !p.lost && !p.differ {
-		p.difference(tick, fmt.Errorf("tick %d: the checkpoint is of another state", tick))
+		p.difference(tick, fmt.Errorf("tick %d: the checkpoint does not match the replayed state", tick))
 	}
 	var is *picture
 	if !begins && !p.lost {
@@ -203,7 +203,7 @@ func (p *run) checkpoint(tick uint32, state []byte) {
 	p.lost, p.differ = err != nil, false
 	switch {
 	case err != nil:
-		p.difference(tick, fmt.Errorf("tick %d: the checkpoint cannot be loaded: %w", tick, err))
+		p.difference(tick, fmt.Errorf("tick %d: cannot load the checkpoint: %w", tick, err))
 	case is != nil:
 		_ = p.try(func() error { p.name(tick, is.differences(take(p.kinds, p.core, p.world))); return nil })
 	}
@@ -223,7 +223,7 @@ func (p *run) name(tick uint32, fields string) {
 func (p *run) try(f func() error) (err error) {
 	defer func() {
 		if x := recover(); x != nil {
-			err = fmt.Errorf("tick %d: the rules panic: %v", p.core.Tick(), x)
+			err = fmt.Errorf("tick %d: the game panicked: %v", p.core.Tick(), x)
 		}
 	}()
 	return f()

@@ -117,7 +117,7 @@ func notPEM(err error) error {
 	if errors.As(err, &path) {
 		return err
 	}
-	return fmt.Errorf("%w; it must be PEM, which begins with -----BEGIN (openssl can convert it)", err)
+	return fmt.Errorf("%w; the file must be PEM, which begins with -----BEGIN (openssl can convert it)", err)
 }
 
 // explain finds the mistake that people make behind an error.
@@ -125,13 +125,13 @@ func (f *File) explain(chain, key []byte, err error) error {
 	certs, keys := kinds(chain), kinds(key)
 	switch {
 	case certs["key"] > 0 && certs["certificate"] == 0 && keys["certificate"] > 0:
-		return fmt.Errorf("%s has the key and %s the certificate: they are swapped", f.chain, f.key)
+		return fmt.Errorf("%s contains the key and %s the certificate: swap them", f.chain, f.key)
 	case certs["certificate"] == 0:
-		return fmt.Errorf("%s has no certificate in PEM, which begins with -----BEGIN CERTIFICATE-----", f.chain)
+		return fmt.Errorf("%s contains no PEM certificate (-----BEGIN CERTIFICATE-----)", f.chain)
 	case keys["locked"] > 0:
-		return fmt.Errorf("the key in %s has a passphrase: write one without (openssl pkey -in OLD -out NEW)", f.key)
+		return fmt.Errorf("the key in %s is encrypted: remove the passphrase (openssl pkey -in OLD -out NEW)", f.key)
 	case keys["key"] == 0:
-		return fmt.Errorf("%s has no private key in PEM", f.key)
+		return fmt.Errorf("%s contains no PEM private key", f.key)
 	}
 	return fmt.Errorf("%s and %s: %w", f.chain, f.key, err)
 }
@@ -171,14 +171,15 @@ func (f *File) Use(cert *tls.Certificate) {
 	about := []any{"file", f.chain, "names", names(leaf), "until", leaf.NotAfter}
 	switch {
 	case now.After(leaf.NotAfter):
-		f.log.Warn("the certificate has expired: clients refuse it", about...)
+		f.log.Warn("certificate has expired: clients will reject it", about...)
 	case now.Before(leaf.NotBefore):
-		f.log.Warn("the certificate is not valid yet: clients refuse it", append(about, "from", leaf.NotBefore)...)
+		f.log.Warn("certificate is not valid yet: clients will reject it", append(about, "from", leaf.NotBefore)...)
 	case now.Add(soon).After(leaf.NotAfter):
-		f.log.Warn("the certificate expires soon", about...)
+		f.log.Warn("certificate expires soon", about...)
 	}
 	if len(cert.Certificate) == 1 && len(leaf.IssuingCertificateURL) > 0 { // as those of public authorities have it
-		f.log.Warn("the certificate comes without the one that signed it, and many clients refuse it: use the file with the whole chain (fullchain.pem)", about...)
+		f.log.Warn("certificate chain is incomplete, and many clients will reject it: "+
+			"use the full chain (fullchain.pem)", about...)
 	}
 }
 
@@ -217,7 +218,7 @@ func (f *File) Watch(ctx context.Context) {
 		switch {
 		case err != nil && err.Error() != said: // it may be just being written
 			said = err.Error()
-			f.log.Warn("the certificate cannot be read: the old one is still served", "err", err)
+			f.log.Warn("cannot reload the certificate: still serving the previous one", "err", err)
 		case err == nil && cert != nil:
 			said = ""
 			f.Use(cert)

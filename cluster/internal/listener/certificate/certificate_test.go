@@ -161,12 +161,12 @@ func TestMistakesAreNamed(t *testing.T) {
 	_, other := issue(t, "play.example", -day, 30*day)
 	locked := pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: []byte("secret")})
 	for want, c := range map[string][2][]byte{
-		"swapped":                {key, chain},
-		"passphrase":             {chain, locked},
-		"must be PEM":            {[]byte{0x30, 0x82, 0x01}, key},
-		"no private key in PEM":  {chain, []byte("a key")},
-		"does not match public":  {chain, other},
-		"no certificate in PEM,": {nil, key},
+		"swap them":             {key, chain},
+		"passphrase":            {chain, locked},
+		"must be PEM":           {[]byte{0x30, 0x82, 0x01}, key},
+		"no PEM private key":    {chain, []byte("a key")},
+		"does not match public": {chain, other},
+		"no PEM certificate":    {nil, key},
 	} {
 		a, b := files(t, t.TempDir(), c[0], c[1])
 		if _, err := Open(a, b, slog.New(slog.DiscardHandler)); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "tls.") {

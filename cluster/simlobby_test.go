@@ -66,7 +66,7 @@ func (w *simWorld) recovered() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	logged := func(message string) int { return bytes.Count(w.log.Bytes(), []byte(message)) }
-	return logged("lobby recovers") > 0 || logged("another lobby") > 0 || logged("starting the lobby") > 1
+	return logged("recovering the lobby") > 0 || logged("another lobby") > 0 || logged("starting the lobby") > 1
 }
 
 // lobbyBack is how soon after the last fault exactly one lobby must serve.

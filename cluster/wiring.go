@@ -197,7 +197,8 @@ func (l localMatches) ended(m *host.Match, result admin.Match, listed func()) {
 	kept.Unused = m.Info().Entered == 0 && len(result.Result) == 0 && m.Info().Outcome != loop.OverFailed
 	result = l.n.results.Ended(results.End{Result: kept, Standby: result.Standby, Listed: listed})
 	l.n.router.End(result.ID)
-	l.n.cfg.Log.Info("match over", "match", result.ID, "game", result.Game, "outcome", result.Outcome, "tick", result.Tick, "rounds", result.Round)
+	l.n.cfg.Log.Info("match ended", "match", result.ID, "game", result.Game, "outcome", result.Outcome,
+		"tick", result.Tick, "rounds", result.Round)
 }
 
 // openResults opens the store of results.

@@ -101,7 +101,7 @@ describe('the console', { concurrency: true }, () => {
     const { page, problems } = await open(390, 844);
     await page.goto(server.admin);
     await enter(page, 'a wrong key');
-    await page.getByText('does not know this key').waitFor();
+    await page.getByText('admin key is not valid').waitFor();
     await enter(page, KEY);
     await page.getByRole('link', { name: 'Matches' }).click();
     await page.getByPlaceholder('Search').fill(`${MARKUP.slice(0, 4)} ${id}`);
@@ -117,8 +117,8 @@ describe('the console', { concurrency: true }, () => {
     await confirm(page, 'Pause', /is paused/);
     await until('the pause', async () => (await api<Match>('GET', `matches/${id}`)).paused);
     await page.locator('#panel').getByText('paused').waitFor();
-    await page.getByRole('button', { name: 'Go on' }).click();
-    await confirm(page, 'Go on', /goes on/);
+    await page.getByRole('button', { name: 'Resume' }).click();
+    await confirm(page, 'Resume', /has resumed/);
     await page.getByRole('button', { name: 'End' }).click();
     await page.locator('textarea').fill('{"winner":');
     await page.getByRole('button', { name: 'End the match' }).click();
@@ -144,7 +144,7 @@ describe('the console', { concurrency: true }, () => {
     await page.locator('#panel').getByText('It needs 3 more players').waitFor();
     await page.getByRole('button', { name: 'Cancel' }).click();
     await confirm(page, 'Cancel the ticket', /was cancelled/);
-    await page.locator('#panel').getByText('Nobody waits here').waitFor();
+    await page.locator('#panel').getByText('No tickets in this queue').waitFor();
     assert.deepEqual(problems, []);
   });
 
@@ -154,7 +154,7 @@ describe('the console', { concurrency: true }, () => {
     await enter(page, READ_KEY);
     await page.getByRole('button', { name: 'Drain' }).click();
     await page.locator('dialog').getByRole('button', { name: 'Drain' }).click();
-    await page.locator('dialog').getByText('This key may only read.').waitFor();
+    await page.locator('dialog').getByText('This admin key is read-only.').waitFor();
     assert.equal((await api<{ nodes: NodeInfo[] }>('GET', 'nodes')).nodes[0]!.state, 'ready');
     assert.deepEqual(problems, []);
   });
@@ -186,8 +186,8 @@ describe('the console', { concurrency: true }, () => {
     await page.route('**/v1/matches?*', (r) => r.fulfill({ json: list }));
     await page.goto(server.admin);
     await enter(page, KEY);
-    await page.locator('.node', { hasText: 'nthree' }).getByText('does not answer').waitFor();
-    await page.locator('.node', { hasText: 'ntwo2' }).getByText('did not answer when it was asked').waitFor();
+    await page.locator('.node', { hasText: 'nthree' }).getByText('unreachable').waitFor();
+    await page.locator('.node', { hasText: 'ntwo2' }).getByText('did not respond with its matches').waitFor();
     nodes = nodes.slice(0, 2); // the API forgets those that are gone, the page does not
     await page.locator('.node', { hasText: 'nthree' }).getByText('gone for').waitFor();
     await page.getByRole('link', { name: '1 match would not survive' }).click();
@@ -198,7 +198,7 @@ describe('the console', { concurrency: true }, () => {
     assert.equal(await page.locator('#match-list li').count(), 1);
 
     await page.route('**/v1/nodes?*', (r) => r.abort());
-    await page.getByText('The node that this page is from does not answer.').waitFor();
+    await page.getByText('The node that serves this page is not responding.').waitFor();
     assert.deepEqual(problems.filter((p) => !p.includes('ERR_FAILED')), []);
   });
 });

@@ -77,13 +77,13 @@ test('two browsers play while rules change', async () => {
     pages.push(p);
   }
   edit('game.go', 'speed = 10', 'speed = 20');
-  await until('new rules', () => times('new rules, ') === 1, BUILD_MS);
+  await until('reloaded, ', () => times('reloaded, ') === 1, BUILD_MS);
   await play();
 });
 
 test('rules are played ahead of the server as soon as they are there', async () => {
   edit('game.go', '`show:"all"` /* not yet */', '`show:"predict"`');
-  await until('new rules', () => times('new rules, ') === 2, BUILD_MS);
+  await until('reloaded, ', () => times('reloaded, ') === 2, BUILD_MS);
   for (const p of pages) await until('rules in the page', async () => (await look(p.page)).ahead, BUILD_MS);
   await play();
 });
@@ -93,7 +93,7 @@ test('what is wrong is said over the game, which goes on', async () => {
   for (const p of pages) await until('the mistake', async () => (await p.page.locator('pre').allTextContents()).some((s) => s.includes('undefined: fast')), BUILD_MS);
   await play();
   edit('game.go', 'speed = fast', 'speed = 30');
-  await until('new rules', () => times('new rules, ') === 3, BUILD_MS);
+  await until('reloaded, ', () => times('reloaded, ') === 3, BUILD_MS);
   for (const p of pages) await until('no mistake', async () => (await p.page.locator('pre').count()) === 0);
   await play();
 });

@@ -50,9 +50,9 @@ test('pauses, is dragged, and goes tick by tick', async () => {
     const { tick } = await bar();
     return tick > 140 && tick < 170 && tick;
   });
-  await page.getByTitle('one tick on').click();
+  await page.getByTitle('next tick').click();
   await until('a tick more', async () => (await bar()).tick === middle + 1);
-  await page.getByTitle('one tick back').click();
+  await page.getByTitle('previous tick').click();
   await until('a tick less', async () => (await bar()).tick === middle);
 });
 

@@ -1,8 +1,8 @@
-# Overtime. `make help` lists what there is. A build needs Go and make; gcc is for the race detector, Node for the
-# TypeScript tests and for generating the wire code, Chromium and Firefox for the browser tests.
+# `make help` lists the targets. A build needs only Go and make. The race detector needs gcc, the TypeScript tests and
+# the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
+.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race race-sim race-rest fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -19,65 +19,68 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race fuzz determinism browser journey engines
+CI_STEPS := lint vuln api cross check-generated check-bundle test-web test-long new acme helm race-rest fuzz browser \
+	journey engines
+CI_BACKGROUND := determinism race-sim
 
 # List the targets
 help:
 	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# /{c=""}' Makefile
 
-# Build bin/overtime, the one binary (needs Go only)
+# Build bin/overtime (needs only Go)
 build:
 	go build -trimpath -tags "$(TAGS)" -ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
 
-# Make the pages and the client as they are served from their sources (needs Node)
+# Bundle the web client and the admin console from their sources (needs Node.js)
 bundle:
 	.ci/web build
 	go run -C .ci ./bundle
 
-# Check that the committed page and client are what bundle makes
+# Check that the committed bundles are up to date
 check-bundle:
 	.ci/web build
 	go run -C .ci ./bundle --check
 
-# Build, then serve on http://127.0.0.1:8080 with bots playing already (BOTS=6); the rules for browsers follow in the background
+# The prediction modules are compiled in the background.
+# Build and serve the example games on http://127.0.0.1:8080, with BOTS (6) bots playing
 run: TAGS = nostore
 run: build
 	@{ sleep 3; exec nice bin/overtime page $(RULES) >/dev/null; } & exec bin/overtime serve --bots $(BOTS)
 
-# Serve the arena with rooms, a ranked queue and a leaderboard on http://127.0.0.1:8080; its data is in bin/data
+# Serve the arena with rooms, a ranked queue and a leaderboard; its data is in bin/data
 ranked: rules
 	bin/overtime serve --bots $(BOTS) --data bin/data --players game/arena/ranked/players.json --queues game/arena/ranked/queues.json
 
-# Build the rules for browsers, which then play them ahead of the server
+# Compile the example games' WebAssembly modules for client-side prediction
 rules: build
 	bin/overtime page $(RULES)
 
-# Serve one match of a thousand on http://127.0.0.1:8080: BOTS (900) of them play, the browser's player is in the middle of it
+# Serve one match with 1,000 seats, in which BOTS (900) bots play
 thousand: BOTS = 900
 thousand: build
 	bin/overtime serve --seats 1000 --bots $(BOTS) --player-rate 1000
 
-# Run the quick tests: Go, and TypeScript where Node is installed
+# Run the quick Go tests, and the TypeScript tests if Node.js is installed
 test: test-go test-web
 
-# Run the quick Go tests; many of those that may run beside others wait for a cluster
+# Run the quick Go tests
 test-go:
-	.ci/gotest -short -parallel 8 -timeout 10m
+	.ci/gotest -short -p 3 -parallel 8 -timeout 10m
 
-# Run all Go tests, with the long ones: simulations, model checks, load tests and clusters of processes
+# Run all Go tests, including simulations, model checks, load tests and clusters of processes
 test-long:
-	.ci/gotest -parallel 8 -timeout 20m
+	.ci/gotest -p 3 -parallel 8 -timeout 20m
 	go test -C .ci -count=1 ./bench
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
-	@if command -v node >/dev/null || [ -n "$$CI" ]; then .ci/web test; else echo 'no Node: the TypeScript tests are left out'; fi
+	@if command -v node >/dev/null || [ -n "$$CI" ]; then .ci/web test; else echo 'Skipping the TypeScript tests: Node.js is not installed'; fi
 
-# Check that what overtime new writes plays, with this commit as a downloaded module, and that overtime dev keeps players
+# Check that every template of overtime new builds and runs, and that overtime dev keeps players
 new:
 	OVERTIME_TEST_NEW=1 go test ./cmd/overtime -run '^Test(NewGames|NewLayout|DevKeepsPlayers)$$' -count=1 -timeout 20m
 
-# Check the C# and Godot clients, and run the conformance suite on all four clients (needs Node, .NET 8 and Godot 4)
+# Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
 engines:
 	.ci/engines
 
@@ -85,7 +88,7 @@ engines:
 acme:
 	go test -C .ci -count=1 ./acme
 
-# Lint the Helm chart and run nodes with what it renders; installs Helm if there is none
+# Lint the Helm chart and run nodes with its manifests; installs Helm if it is missing
 helm:
 	.ci/helm/tools lint
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 ./helm
@@ -95,15 +98,26 @@ helm-install:
 	.ci/helm/tools install
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 -v ./helm -run TestInstall -install
 
-# Run the Go tests under the race detector (needs gcc), but for packages without a goroutine, and the longest simulations unless LONG= is given
+# Packages without goroutines (PURE) are left out.
+# Run the Go tests with the race detector (needs gcc); LONG= includes the longest simulations
 race:
 	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -Ev '/($(PURE))$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -parallel 2 -skip '^Test($(LONG))$$' -timeout 20m
+
+# Run the part of make race that needs no real time: the tests named TestSim...
+race-sim:
+	CGO_ENABLED=1 RACE_PROCS=1 go test -race -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 60m \
+		-run '^TestSim[A-Z]' -skip '^Test($(LONG))$$' \
+		$$(git grep -l '^func TestSim[A-Z]' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+
+# Run the rest of make race
+race-rest:
+	@$(MAKE) --no-print-directory race LONG='Sim[A-Z].*|$(LONG)'
 
 # Run every fuzz target for FUZZTIME (6s)
 fuzz:
 	.ci/fuzz $(FUZZTIME)
 
-# Check formatting, then run vet, the pinned staticcheck and, for TypeScript, oxlint (needs Node)
+# Run gofmt, go vet, staticcheck and oxlint, and check the manual (needs Node.js)
 lint: .ci/node_modules/.package-lock.json
 	@bad=$$(find $(GODIRS) -name node_modules -prune -o -name '*.go' -print0 | xargs -0 gofmt -l) && \
 	if [ -n "$$bad" ]; then echo "not formatted by gofmt:"; echo "$$bad"; exit 1; fi
@@ -116,57 +130,57 @@ lint: .ci/node_modules/.package-lock.json
 		xargs .ci/node_modules/.bin/oxlint --config .ci/oxlint.json
 	go test -C .ci -count=1 ./pages
 
-# Look for known vulnerabilities in what we build from, where their database is reached
+# Check the dependencies for known vulnerabilities, if the database is reachable
 vuln:
 	.ci/vuln
 
-# Check that everything type-checks for macOS and Windows too
+# Type-check the Go code for macOS and Windows
 cross:
 	go run -C .ci ./cross
 
-# Compare the arena's state hashes between builds for old and new processors
+# Check that amd64, amd64 with fused multiply-add and arm64 compute the same states
 determinism:
 	.ci/determinism
 
-# Check that what was released stays: Go API, flags, routes, fields, metrics, messages, TypeScript exports (needs Node)
+# Check compatibility with all releases: APIs, flags, routes, fields and metrics (needs Node.js)
 api: build .ci/node_modules/.package-lock.json
 	go build -C .ci -o ../bin/apidiff golang.org/x/exp/cmd/apidiff
 	.ci/web build
 	go test -C .ci ./api
 	go run -C .ci ./api
 
-# Generate the wire code of schema/protocol.fbs for Go and TypeScript (needs Node)
+# Generate the Go and TypeScript code for schema/protocol.fbs (needs Node.js)
 generate: .ci/node_modules/.package-lock.json
 	cd .ci && node generate.mjs
 
-# Check that the committed wire code is what generate makes, and that old clients still understand it
+# Check that the generated code is up to date, and that the schema is backward compatible
 check-generated: .ci/node_modules/.package-lock.json
 	cd .ci && node generate.mjs --check
 
 .ci/node_modules/.package-lock.json: .ci/package.json .ci/package-lock.json
 	cd .ci && npm ci && touch node_modules/.package-lock.json
 
-# Play the page in headless Chromium against a real server, and see that other WebSocket clients decode the same
+# Test the web client in headless Chromium, and other WebSocket clients, against real servers
 browser: rules
 	.ci/web test:browser
 
-# Follow the tutorial from an empty folder to three nodes, kill the owner of a match, and finish it in Chromium
+# Follow the tutorial from an empty folder to a failover, and play the templates in Chromium
 journey: build
 	.ci/web test:journey
 
-# Play for two minutes in headless Chromium (BROWSER=firefox) while the page is loaded anew, the network breaks and a node dies
+# Play for two minutes through reloads, network outages and a failover (BROWSER=chromium or firefox)
 browser-outage: build
 	OVERTIME_BROWSER=$(BROWSER) .ci/web test:outage
 
-# Play the page in headless Firefox (firefox-esr, or FIREFOX=PATH), as make browser does in Chromium; not part of make ci
+# Test the web client in headless Firefox (firefox-esr, or FIREFOX=PATH); not part of make ci
 browser-firefox: build
 	.ci/web test:firefox
 
-# Take the pictures of the page and of the console anew, with what the browser tests play with
+# Update the screenshots of the web client and the admin console
 picture: build
 	.ci/web picture
 
-# Run all Go benchmarks with their allocations
+# Run all Go benchmarks, and report allocations
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
@@ -179,18 +193,19 @@ benchmarks:
 loss:
 	.ci/loss/run
 
-# Three nodes, bots, and one node killed: every match goes on (FAULT=kill, stop or cut); FAULT=restart: one durable node
+# Show a failover between three nodes (FAULT=kill, stop or cut), or a durable restart (FAULT=restart)
 demo: build
 	@bin/overtime demo --fault $(FAULT)
 
-# As root, with nftables, networks are cut apart too. CELLS="kill owner;" does one kind of fault only.
-# Break real clusters in every way RUNS (50) times, SIEGES (6) of them at once, then at random for MINUTES (10); under an hour
+# SIEGES (6) clusters run at once. As root with nftables, faults include network partitions.
+# CELLS="kill owner;" selects one kind of fault.
+# Inject every fault into real clusters RUNS (50) times, then random ones for MINUTES (10)
 soak:
 	SOAK_RUNS=$(RUNS) SOAK_MINUTES=$(MINUTES) SOAK_CELLS="$(CELLS)" go test -run '^TestSoak' -count=1 -timeout 0 -parallel $(SIEGES) -v ./cmd/overtime
 
-# Each small simulation takes every seed, each of those of tickets one of 3, that of 20 nodes and 200 matches one of 50; JOBS (2) share the seeds. Each has one core: a simulation in virtual time
-# wakes goroutines one after the other, and passing them between cores takes more than half of the time.
-# Simulate whole nodes in virtual time, SEEDS=1000 of them from SEED=1 on; a failing one prints its schedule
+# Small simulations run with every seed, those of tickets with a third, and the one of 20 nodes with one in 50.
+# Each process has one core, because passing goroutines between cores would take more than half of the time.
+# Simulate clusters in virtual time with SEEDS (1000) seeds from SEED (1), in JOBS (2) processes
 sim:
 	go test ./cluster/internal/routing -run '^TestSim' -simnodes 100
 	go test -c -o bin/sim.test ./cluster
@@ -198,16 +213,12 @@ sim:
 		GOMAXPROCS=1 GOGC=400 ../bin/sim.test -test.run '^TestSim' -test.timeout 0 -simlogs ../bin -simseed $$(( $(SEED) + job * $(SEEDS) / $(JOBS) )) -simseeds $$(( $(SEEDS) / $(JOBS) )) & jobs="$$jobs $$!"; \
 	done; failed=0; for job in $$jobs; do wait $$job || failed=1; done; exit $$failed
 
-# Remove what builds and tests have made
+# Remove the output of builds and tests
 clean:
 	rm -rf bin .ci/node_modules netcode/web/node_modules netcode/web/build
 
-# With -trimpath, as build and new have it, all steps share what they compile; without debugging symbols that takes less time.
-# Check everything that a change must pass, as .ci/run does
+# With the same flags, all steps share the build cache. test-long includes test-go; race-sim and race-rest are race.
+# Run every check that a change must pass; KEEP_GOING=1 continues after a failure
 ci:
-	@export GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false"; \
-	for step in $(CI_STEPS); do \
-		echo; echo "=== make $$step"; begin=$$(date +%s); \
-		$(MAKE) --no-print-directory $$step || { echo "=== make $$step FAILED"; exit 1; }; \
-		echo "=== make $$step: $$(( $$(date +%s) - begin )) s"; \
-	done
+	@GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false" CGO_ENABLED=0 \
+		.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'

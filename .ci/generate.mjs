@@ -40,7 +40,7 @@ for (const f of flatc.listAllFiles('/out').map(String)) {
   }
 }
 if (files.size < 10) {
-  console.error(`flatc produced ${files.size} files only`);
+  console.error(`flatc generated only ${files.size} files`);
   process.exit(1);
 }
 
@@ -67,7 +67,7 @@ for (const [rel, text] of files) {
   }
 }
 if (check && stale.length) {
-  console.error(`not in step with protocol.fbs (run make generate):\n  ${stale.join('\n  ')}`);
+  console.error(`these files are out of date (run make generate):\n  ${stale.join('\n  ')}`);
   process.exit(1);
 }
-console.log(check ? `${files.size} generated files are in step` : `${files.size} files, ${stale.length} changed`);
+console.log(check ? `${files.size} generated files are up to date` : `${files.size} files, ${stale.length} changed`);

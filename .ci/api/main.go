@@ -68,14 +68,14 @@ func compare(ctx context.Context, binary string) error {
 	}
 	slices.Sort(breaks)
 	if list := allow.filter(slices.Compact(breaks)); len(list) > 0 {
-		return fmt.Errorf("%d breaks of what was released; programs written against it must go on working:\n  %s\n"+
-			"Add beside what there is. Only a corrected wrong result is no break: it gets a line in .ci/%s",
+		return fmt.Errorf("%d breaking changes; programs written for a release must keep working:\n  %s\n"+
+			"Add to the API instead of changing it. If the change corrects a wrong result, list it in .ci/%s",
 			len(list), strings.Join(list, "\n  "), allowFile)
 	}
 	if list := allow.unused(); len(list) > 0 {
-		return fmt.Errorf("%s allows what is no break: %s", allowFile, strings.Join(list, "; "))
+		return fmt.Errorf("%s has entries that match no breaking change; remove them: %s", allowFile, strings.Join(list, "; "))
 	}
-	fmt.Printf("the promises and the Go and TypeScript APIs of these releases hold: %s\n", all)
+	fmt.Printf("compatible with these releases: %s\n", all)
 	return nil
 }
 

@@ -80,7 +80,7 @@ func startNode(ctx context.Context, binary, dir string) (*node, error) {
 				return nil
 			}
 		}
-		return fmt.Errorf("the node does not say that it serves: %s", log.String())
+		return fmt.Errorf("the node did not log its addresses: %s", log.String())
 	})
 	if err != nil {
 		return nil, errors.Join(err, n.stop())

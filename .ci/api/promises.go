@@ -114,7 +114,7 @@ func readPromises(file string) (promises, error) {
 				}
 			}
 			if word == "" {
-				return nil, fmt.Errorf("%s: nothing is known of %q", file, part)
+				return nil, fmt.Errorf("%s: unknown property %q", file, part)
 			}
 			p.add(parts[0], word, strings.TrimSpace(part[len(word):]))
 		}

@@ -34,7 +34,7 @@ func allReleases() (all []release, err error) {
 		all = append(all, release(e.Name()))
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("%s holds no release", releases)
+		return nil, fmt.Errorf("%s contains no release", releases)
 	}
 	return all, nil
 }

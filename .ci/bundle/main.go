@@ -60,7 +60,7 @@ func run(root string, check bool) error {
 		}
 	}
 	if check && len(stale) > 0 {
-		return fmt.Errorf("not in step with its sources (run make bundle): %s", strings.Join(stale, ", "))
+		return fmt.Errorf("these bundles are out of date (run make bundle): %s", strings.Join(stale, ", "))
 	}
 	return nil
 }
@@ -100,7 +100,7 @@ func bundle(web string) (map[string][]byte, error) {
 	if client, err = terser(web, client); err != nil {
 		return nil, err
 	}
-	log.Printf("overtime.js has %d bytes gzip", packed(client))
+	log.Printf("overtime.js is %d bytes with gzip", packed(client))
 	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
 	if files[apart+"react.js"], files[apart+"react.d.ts"], err = reactEntry(web); err != nil {
 		return nil, err
@@ -196,7 +196,7 @@ func build(entry string, o api.BuildOptions) ([]byte, error) {
 		return nil, errors.New(strings.TrimSpace(strings.Join(lines, "")))
 	}
 	if len(result.OutputFiles) != 1 {
-		return nil, fmt.Errorf("esbuild made %d files of %s, want 1", len(result.OutputFiles), entry)
+		return nil, fmt.Errorf("esbuild wrote %d files of %s, want 1", len(result.OutputFiles), entry)
 	}
 	return result.OutputFiles[0].Contents, nil
 }

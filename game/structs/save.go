@@ -3,11 +3,9 @@
 package structs
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
 	"reflect"
-	"slices"
 	"sync"
 	"unsafe"
 )
@@ -54,8 +52,9 @@ func savedSize(kind reflect.Kind) int {
 //	func (m *match) Save(b []byte) []byte { return structs.Save(b, m) }
 //	func (m *match) Load(b []byte) error  { return structs.Load(b, m) }
 //
-// Unlike SaveJSON, it also saves unexported fields, unless they have the tag save:"-". It allocates only for maps. It
-// panics, with the name of the field, for a type that cannot be saved. Any goroutine may call it.
+// Unlike SaveJSON, it also saves unexported fields, unless they have the tag save:"-", and it does not call MarshalJSON
+// or MarshalText. It does not allocate once b is large enough. It panics, with the name of the field, for a type that
+// cannot be saved. Any goroutine may call it.
 func Save(b []byte, state any) []byte {
 	f, p, err := formatOf(state)
 	if err != nil {
@@ -106,7 +105,7 @@ func newFormat(root *node, name string) (*format, error) {
 }
 
 func (f *format) save(b []byte, p unsafe.Pointer) []byte {
-	return run(append(b, f.header...), f.steps, p)
+	return run(append(b, f.header...), f.steps, p, 1, 0)
 }
 
 // savedName is the name under which a field is saved.
@@ -141,108 +140,4 @@ func appendSchema(b []byte, n *node) []byte {
 
 func appendSized(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
-
-// step saves one value, or a run of memory whose bytes are already in the saved form.
-type step struct {
-	offset    uintptr
-	raw       uintptr // bytes of such a run; 0 for a value
-	node      *node
-	key, elem []step
-}
-
-// plan appends the steps for a value at an offset. Structs dissolve into their fields, and adjacent runs merge.
-func plan(steps []step, n *node, offset uintptr) []step {
-	s := step{offset: offset, node: n}
-	switch {
-	case n.kind == reflect.Struct && len(n.fields) > 0:
-		for _, f := range n.fields {
-			steps = plan(steps, f.node, offset+f.offset)
-		}
-		return steps
-	case n.isScalar():
-		if n.kind != reflect.String && littleEndian && int(n.size) == savedSize(n.kind) {
-			s.raw = n.size
-		}
-	case n.elem != nil:
-		s.elem = plan(nil, n.elem, 0)
-		if n.kind == reflect.Array && s.elemsAreRaw() {
-			s.raw = n.size
-		}
-		if n.key != nil {
-			s.key = plan(nil, n.key, 0)
-		}
-	}
-	last := len(steps) - 1
-	if s.raw > 0 && last >= 0 && steps[last].raw > 0 && steps[last].offset+steps[last].raw == offset {
-		steps[last].raw += s.raw
-		return steps
-	}
-	return append(steps, s)
-}
-
-func (s *step) elemsAreRaw() bool {
-	return len(s.elem) == 1 && s.elem[0].raw > 0 && s.elem[0].raw == s.node.elem.size
-}
-
-func run(b []byte, steps []step, base unsafe.Pointer) []byte {
-	for i := range steps {
-		s := &steps[i]
-		p := unsafe.Add(base, s.offset)
-		if s.raw > 0 {
-			b = append(b, unsafe.Slice((*byte)(p), s.raw)...)
-			continue
-		}
-		switch n := s.node; {
-		case n.kind == reflect.String:
-			b = appendSized(b, *(*string)(p))
-		case n.isScalar():
-			b = binary.LittleEndian.AppendUint64(b, uint64(loadBits(n.kind, p)))
-			b = b[:len(b)-8+savedSize(n.kind)]
-		case n.kind == reflect.Array && n.length > 0:
-			b = s.list(b, p, n.length)
-		case n.kind == reflect.Struct || n.kind == reflect.Array || *(*unsafe.Pointer)(p) == nil:
-			b = append(b, 0) // empty, or a nil slice, map or pointer
-		case n.kind == reflect.Slice:
-			first, length := n.elements(p)
-			b = s.list(binary.AppendUvarint(b, uint64(length)+1), first, length)
-		case n.kind == reflect.Pointer:
-			b = run(append(b, 1), s.elem, *(*unsafe.Pointer)(p))
-		default:
-			b = s.sortedEntries(b, p)
-		}
-	}
-	return b
-}
-
-func (s *step) list(b []byte, first unsafe.Pointer, length int) []byte {
-	if s.elemsAreRaw() {
-		return append(b, unsafe.Slice((*byte)(first), uintptr(length)*s.node.elem.size)...)
-	}
-	for i := range length {
-		b = run(b, s.elem, s.node.index(first, i))
-	}
-	return b
-}
-
-func (s *step) sortedEntries(b []byte, p unsafe.Pointer) []byte {
-	n, m := s.node, s.node.value(p)
-	key, value := n.key.alloc(), n.elem.alloc()
-	b = binary.AppendUvarint(b, uint64(m.Len())+1)
-	start := len(b)
-	spans := make([][2]int, 0, m.Len())
-	for it := m.MapRange(); it.Next(); {
-		n.key.value(key).SetIterKey(it)
-		n.elem.value(value).SetIterValue(it)
-		from := len(b)
-		b = run(run(b, s.key, key), s.elem, value)
-		spans = append(spans, [2]int{from - start, len(b) - start})
-	}
-	unsorted := bytes.Clone(b[start:])
-	slices.SortFunc(spans, func(x, y [2]int) int { return bytes.Compare(unsorted[x[0]:x[1]], unsorted[y[0]:y[1]]) })
-	b = b[:start]
-	for _, span := range spans {
-		b = append(b, unsorted[span[0]:span[1]]...)
-	}
-	return b
 }

@@ -1,0 +1,142 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"encoding/binary"
+	"reflect"
+	"sync"
+	"unsafe"
+)
+
+// step saves one value, or a run of memory whose bytes are already in the saved form.
+type step struct {
+	op        op
+	offset    uintptr
+	raw       uintptr // bytes of such a run; 0 for a value
+	node      *node
+	key, elem []step
+	sorters   *sync.Pool // of a map: *sorter
+}
+
+// op selects how a step is run. All but opOther end in a copy of bytes from the state.
+type op uint8
+
+const (
+	opOther op = iota
+	opRaw
+	opString
+	opRawSlice // a slice whose elements are one run
+)
+
+// plan appends the steps for a value at an offset. Structs dissolve into their fields, and adjacent runs merge.
+func plan(steps []step, n *node, offset uintptr) []step {
+	s := step{offset: offset, node: n}
+	switch {
+	case n.kind == reflect.Struct && len(n.fields) > 0:
+		for _, f := range n.fields {
+			steps = plan(steps, f.node, offset+f.offset)
+		}
+		return steps
+	case n.kind == reflect.String:
+		s.op = opString
+	case n.isScalar():
+		if littleEndian && int(n.size) == savedSize(n.kind) {
+			s.op, s.raw = opRaw, n.size
+		}
+	case n.elem != nil:
+		s.elem = plan(nil, n.elem, 0)
+		raw := len(s.elem) == 1 && s.elem[0].op == opRaw && s.elem[0].raw == n.elem.size
+		switch {
+		case raw && n.kind == reflect.Array && n.length > 0:
+			s.op, s.raw = opRaw, n.size
+		case raw && n.kind == reflect.Slice:
+			s.op = opRawSlice
+		case n.kind == reflect.Map:
+			s.key = plan(nil, n.key, 0)
+			s.sorters = &sync.Pool{New: func() any { return &sorter{key: n.key.alloc(), value: n.elem.alloc()} }}
+		}
+	}
+	last := len(steps) - 1
+	if s.op == opRaw && last >= 0 && steps[last].op == opRaw && steps[last].offset+steps[last].raw == offset {
+		steps[last].raw += s.raw
+		return steps
+	}
+	return append(steps, s)
+}
+
+// run appends count values, which start at first and are stride bytes apart. Most of a large state is short runs and
+// short strings in the elements of slices, so this loop saves those without a function call.
+func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr) []byte {
+	for k := range uintptr(count) {
+		base := unsafe.Add(first, k*stride)
+		for i := range steps {
+			s := &steps[i]
+			p, n := unsafe.Add(base, s.offset), int(s.raw)
+			switch s.op {
+			case opRaw:
+			case opString:
+				text := *(*string)(p)
+				p, n = unsafe.Pointer(unsafe.StringData(text)), len(text)
+				b = binary.AppendUvarint(b, uint64(n))
+			case opRawSlice:
+				list := (*sliceHeader)(p)
+				if list.data == nil {
+					b = append(b, 0)
+					continue
+				}
+				p, n = list.data, list.len*int(s.elem[0].raw)
+				b = binary.AppendUvarint(b, uint64(list.len)+1)
+			default:
+				b = s.appendOther(b, p)
+				continue
+			}
+			at := len(b)
+			if n > 32 || cap(b)-at <= n {
+				b = append(b, unsafe.Slice((*byte)(p), n)...)
+				continue
+			}
+			b = b[:at+n]
+			switch to := unsafe.Add(unsafe.Pointer(unsafe.SliceData(b)), at); {
+			case n >= 16:
+				copyEnds[[16]byte](to, p, n)
+			case n >= 8:
+				copyEnds[[8]byte](to, p, n)
+			case n >= 4:
+				copyEnds[[4]byte](to, p, n)
+			case n >= 2:
+				copyEnds[[2]byte](to, p, n)
+			case n == 1:
+				*(*byte)(to) = *(*byte)(p)
+			}
+		}
+	}
+	return b
+}
+
+// copyEnds copies n bytes as two blocks that may overlap. n must be between one and two times the size of a Block.
+func copyEnds[Block any](to, from unsafe.Pointer, n int) {
+	last := n - int(unsafe.Sizeof(*(*Block)(to)))
+	*(*Block)(to) = *(*Block)(from)
+	*(*Block)(unsafe.Add(to, last)) = *(*Block)(unsafe.Add(from, last))
+}
+
+func (s *step) appendOther(b []byte, p unsafe.Pointer) []byte {
+	switch n := s.node; {
+	case n.kind == reflect.Array && n.length > 0:
+		return run(b, s.elem, p, n.length, n.elem.size)
+	case n.kind == reflect.Struct || n.kind == reflect.Array:
+		return append(b, 0) // empty
+	case n.elem == nil:
+		b = binary.LittleEndian.AppendUint64(b, uint64(loadBits(n.kind, p)))
+		return b[:len(b)-8+savedSize(n.kind)]
+	case *(*unsafe.Pointer)(p) == nil:
+		return append(b, 0) // a nil slice, map or pointer
+	case n.kind == reflect.Slice:
+		first, length := n.elements(p)
+		return run(binary.AppendUvarint(b, uint64(length)+1), s.elem, first, length, n.elem.size)
+	case n.kind == reflect.Pointer:
+		return run(append(b, 1), s.elem, *(*unsafe.Pointer)(p), 1, 0)
+	}
+	return s.appendMap(b, p)
+}

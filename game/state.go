@@ -15,7 +15,8 @@ import (
 //	func (m *match) Load(b []byte) error  { return game.LoadJSON(b, m) }
 //
 // Strings are restored exactly, even if they are not valid UTF-8. It panics for what JSON does not know: channels,
-// functions, infinite numbers. Package game/structs has a binary Save and Load that are many times faster.
+// functions, infinite numbers. The state is saved in every tick: from about 10 kB on, use Save and Load of package
+// game/structs, which are many times faster.
 func SaveJSON(b []byte, m any) []byte {
 	state := marshal(m)
 	if bytes.Contains(state, []byte(`\ufffd`)) { // how encoding/json writes a byte that is not UTF-8

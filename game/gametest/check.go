@@ -2,6 +2,7 @@ package gametest
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"testing"
@@ -61,6 +62,9 @@ func (o Options) withDefaults(def game.Def) Options {
 	return o
 }
 
+// largeJSON is the size in bytes from which saving a state as JSON costs more than the rest of a small match's tick.
+const largeJSON = 10_000
+
 // Check plays matches of a game with brains and with random players who join, leave, drop, return and send garbage, and
 // fails the test if the game breaks a promise of package game; see Verify.
 func Check(t testing.TB, def game.Def, o Options) {
@@ -71,6 +75,10 @@ func Check(t testing.TB, def game.Def, o Options) {
 	if !def.Exact {
 		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
 			"standbys receive state diffs instead of inputs, and recordings may not replay", def.Name)
+	}
+	if s, err := Snapshot(def, o); err == nil && len(s.State) >= largeJSON && json.Valid(s.State) {
+		t.Logf("game %s saves %d kB of JSON in every tick: structs.Save and structs.Load are many times faster "+
+			"(see game/ROWS.md)", def.Name, len(s.State)/1000)
 	}
 	if o.Lines {
 		if err := logUnreached(t); err != nil {

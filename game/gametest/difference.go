@@ -12,7 +12,8 @@ import (
 // cause is what usually makes two runs of the same events differ.
 func cause(loaded bool) string {
 	if loaded {
-		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it"
+		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it, " +
+			"or two saved pointers refer to one value"
 	}
 	return "probably the game is not deterministic: it ranges over a map, reads the clock or a global variable, " +
 		"uses random numbers other than Tick.Rand, or starts a goroutine"

@@ -111,3 +111,23 @@ func TestUnreachedLines(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+// notes collects what Check logs.
+type notes struct {
+	testing.TB
+	text string
+}
+
+func (n *notes) Logf(format string, args ...any) { n.text += fmt.Sprintf(format, args...) }
+
+func TestLargeJSONIsNoted(t *testing.T) {
+	for size, want := range map[int]bool{10: false, largeJSON: true} {
+		def, n := mistakenGame(""), &notes{TB: t}
+		def.New = func(game.Setup) (game.Match, error) {
+			return &mistaken{Votes: map[string]int{"a": 1, strings.Repeat("x", size): 1}}, nil
+		}
+		if Check(n, def, Options{Runs: 1, Ticks: 10}); strings.Contains(n.text, "structs.Save") != want {
+			t.Errorf("%d bytes: logged %q", size, n.text)
+		}
+	}
+}

@@ -5,10 +5,13 @@ package structs
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
 	"reflect"
+	"unicode"
+	"unicode/utf8"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -22,6 +25,8 @@ import (
 //   - a number may change its type if its value fits, and a slice may become an array or the reverse;
 //   - any other change of type is an error that names the field.
 //
+// A state in JSON is read as by [game.LoadJSON], but unexported fields keep their values.
+//
 // Load never panics, whatever b is. After an error, the state may be partly overwritten.
 func Load(b []byte, state any) error {
 	f, p, err := formatOf(state)
@@ -33,9 +38,32 @@ func Load(b []byte, state any) error {
 		if err := game.LoadJSON(b, loaded.Interface()); err != nil {
 			return err
 		}
+		f.root.keepUnexported(loaded.UnsafePointer(), p)
 		b = f.save(nil, loaded.UnsafePointer()) // so that fields that are not saved stay as they are
 	}
 	return f.load(b, p)
+}
+
+// keepUnexported copies to a struct that was loaded from JSON the fields that JSON does not have. They keep their
+// values, like any field that is new in the saved state. A type with its own decoder has set them itself.
+func (n *node) keepUnexported(loaded, old unsafe.Pointer) {
+	switch reflect.NewAt(n.typ, loaded).Interface().(type) {
+	case json.Unmarshaler, interface{ UnmarshalText([]byte) error }:
+		return
+	}
+	for _, f := range n.fields {
+		to, from := unsafe.Add(loaded, f.offset), unsafe.Add(old, f.offset)
+		if first, _ := utf8.DecodeRuneInString(f.name); !unicode.IsUpper(first) && !f.isEmbeddedStruct() {
+			f.value(to).Set(f.value(from))
+		} else {
+			f.keepUnexported(to, from)
+		}
+	}
+}
+
+// isEmbeddedStruct reports whether JSON has the field's exported fields, even if the field itself is unexported.
+func (f *field) isEmbeddedStruct() bool {
+	return f.embedded && (f.kind == reflect.Struct || f.kind == reflect.Pointer && f.elem.kind == reflect.Struct)
 }
 
 func isJSON(b []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(b, " \t\r\n"), []byte("{")) }

@@ -47,6 +47,9 @@ func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err e
 		if t.PkgPath() == "time" {
 			return nil, mistake(path, "the clock differs between nodes; store a tick number (Tick.N) instead of a time")
 		}
+		if t.PkgPath() == "unique" { // as in netip.Addr: it is compared by its address, which no copy has
+			return nil, mistake(path, "type "+t.String()+" cannot be saved; store a string instead"+skipHint)
+		}
 		return n, n.describeFields(path, outer)
 	case reflect.Map:
 		if n.key, err = describe(t.Key(), path, outer); err != nil {

@@ -2,12 +2,18 @@ package structs_test
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"flag"
+	"fmt"
+	"math/big"
+	"net/netip"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
@@ -174,4 +180,109 @@ func FuzzLoad(f *testing.F) {
 			t.Fatalf("what was loaded does not survive a save: %v", err)
 		}
 	})
+}
+
+// grid has its own JSON encoding, and only unexported fields.
+type grid struct{ cells []byte }
+
+func (g grid) MarshalText() ([]byte, error)  { return g.cells, nil }
+func (g *grid) UnmarshalText(b []byte) error { g.cells = bytes.Clone(b); return nil }
+
+type counters struct {
+	Round int
+	limit int
+}
+
+// tagged is a state as games on SaveJSON write it.
+type tagged struct {
+	counters
+	Hands    map[uint32][]string `json:"hands"`
+	Leader   *cell               `json:"leader,omitempty"`
+	Speed    float64             `json:"speed,omitempty"`
+	Grid     grid                `json:"grid"`
+	Pot      *big.Int            `json:"pot"`
+	Extra    json.RawMessage     `json:"extra"`
+	Cache    func()              `json:"-"`
+	patience int
+}
+
+func TestSwitchFromJSON(t *testing.T) {
+	want := tagged{counters{3, 9}, map[uint32][]string{7: {"ace"}, 300: nil}, &cell{7}, 0, grid{[]byte("x.o")},
+		new(big.Int).Lsh(big.NewInt(1), 80), json.RawMessage(`[1]`), nil, 30}
+	for name, saved := range map[string][]byte{"JSON": game.SaveJSON(nil, &want), "binary": structs.Save(nil, &want)} {
+		got := tagged{counters: counters{1, 9}, Speed: 2, Grid: grid{[]byte("...")}, patience: 30} // as from Def.New
+		if err := structs.Load(saved, &got); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("from %s: loaded %+v, %v", name, got, err)
+		}
+	}
+}
+
+func TestSaveNamesWhatItCannotSave(t *testing.T) {
+	type tree struct{ Children []*tree }
+	for want, state := range map[string]any{
+		".Deadline: the clock differs": &struct{ Deadline time.Time }{},
+		".Props[]: an interface":       &struct{ Props map[string]any }{},
+		".onEnd: type func()":          &struct{ onEnd func() }{},
+		".Host.z: type unique.Handle":  &struct{ Host netip.Addr }{},
+		"contains itself":              &tree{},
+	} {
+		func() {
+			defer func() {
+				if p := recover(); !strings.Contains(fmt.Sprint(p), want) {
+					t.Errorf("Save panics with %v, want %q", p, want)
+				}
+			}()
+			structs.Save(nil, state)
+		}()
+	}
+}
+
+// Runs of every length are copied whole, whatever room the buffer has, and nothing is written behind them.
+func TestSaveRunsOfEveryLength(t *testing.T) {
+	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	for n := range len(letters) {
+		state := struct {
+			Bytes []byte
+			Text  string
+		}{[]byte(letters[:n]), letters[:n]}
+		want := structs.Save(nil, &state)
+		if !bytes.HasSuffix(want, fmt.Appendf(nil, "%c%s%c%s", n+1, state.Text, n, state.Text)) {
+			t.Fatalf("%d bytes: saved %q", n, want)
+		}
+		for room := range len(want) + 2 {
+			buffer := bytes.Repeat([]byte{0xff}, len(want)+40)
+			got := structs.Save(buffer[:0:room], &state)
+			if !bytes.Equal(got, want) || bytes.Count(buffer[min(room, len(want)):], []byte{0xff}) < 40 {
+				t.Fatalf("%d bytes, room for %d: saved %q into %q", n, room, got, buffer)
+			}
+		}
+	}
+}
+
+// Entries are sorted by their bytes, in maps of any size and with keys that share a long prefix.
+func TestSaveSortsMaps(t *testing.T) {
+	r := game.NewRand(1)
+	for _, size := range []int{1, 2, 63, 64, 65, 1000} {
+		var state struct {
+			Names   map[string]uint8
+			Numbers map[uint32]uint8
+		}
+		state.Names, state.Numbers = map[string]uint8{}, map[uint32]uint8{}
+		var names, numbers []string
+		for i := range size {
+			name := fmt.Sprint([]string{"", "\x00", "a long prefix "}[r.IntN(3)], i)
+			number := uint32(i) * 0x9e3779b1
+			state.Names[name], state.Numbers[number] = 1, 2
+			names = append(names, fmt.Sprintf("%c%s\x01", len(name), name))
+			numbers = append(numbers, string(binary.LittleEndian.AppendUint32(nil, number))+"\x02")
+		}
+		var want []byte
+		for _, entries := range [][]string{names, numbers} {
+			slices.Sort(entries)
+			want = append(binary.AppendUvarint(want, uint64(size)+1), strings.Join(entries, "")...)
+		}
+		if !bytes.HasSuffix(structs.Save(nil, &state), want) {
+			t.Errorf("%d entries are not in the order of their bytes", size)
+		}
+	}
 }

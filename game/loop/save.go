@@ -63,6 +63,7 @@ func (c *Core) append(b []byte) []byte {
 	if c.has(journal.Format4) {
 		b = c.appendProgress(b)
 	}
+	c.worldAt = len(b)
 	return c.world.Save(b)
 }
 

@@ -33,6 +33,8 @@ type Stats struct {
 	Duration Histogram // time to step a tick and hand it over
 	Lateness Histogram // start of a tick after its intended time
 	Gate     Histogram // from the end of a tick's step until its output left; with a Replica only
+
+	sawLarge atomic.Bool // a large state was checked for being JSON
 }
 
 // NewStats returns zeroed counters.

@@ -13,6 +13,10 @@ builds:
     ldflags: ["-s -w -X main.built=v{{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
 
+# In the form of git describe, so that overtime new does not look for a published module of this version.
+snapshot:
+  version_template: "{{ .Version }}-0-g{{ .ShortCommit }}"
+
 archives:
   - formats: [tar.gz]
     format_overrides:

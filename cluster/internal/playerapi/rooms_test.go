@@ -200,8 +200,15 @@ func TestParty(t *testing.T) {
 	}
 	ctx, play, nodes := t.Context(), connect(t), startCluster(t, cfg, start)
 	ada, bob := nodes[0].player("Ada"), nodes[1].player("Bob")
+	var shown struct{ Roster []struct{ Team int } }
+	awaitBoth := func(match string) { // a player's welcome can arrive before the match publishes its roster
+		eventually(t, "both are in the roster", func() bool {
+			check(t, json.Unmarshal([]byte(nodes[0].operate(t, "GET", "/v1/matches/"+match, "")), &shown))
+			return len(shown.Roster) == 2
+		})
+	}
 	code := play(ada.CreateRoom(ctx, client.RoomOptions{})).Code
-	play(bob.JoinCode(ctx, code))
+	awaitBoth(play(bob.JoinCode(ctx, code)).Match)
 	_, err := nodes[2].player("Eve").Queue(ctx, "2v2", client.QueueOptions{Party: code})
 	wantProblem(t, err, "forbidden", "only players in a room")
 
@@ -213,11 +220,7 @@ func TestParty(t *testing.T) {
 	queue(ctx, nodes[2].player("Di"), "2v2", "")
 	match := play(adaPlace()).Match
 	play(bobPlace())
-	var shown struct{ Roster []struct{ Team int } }
-	eventually(t, "both are in the roster", func() bool {
-		check(t, json.Unmarshal([]byte(nodes[0].operate(t, "GET", "/v1/matches/"+match, "")), &shown))
-		return len(shown.Roster) == 2
-	})
+	awaitBoth(match)
 	if shown.Roster[0].Team == 0 || shown.Roster[0] != shown.Roster[1] {
 		t.Errorf("teams %+v", shown.Roster)
 	}

@@ -51,6 +51,7 @@ type Failover struct {
 	host      *host.Host
 	scheduler *scheduler.Scheduler
 	transfers chan struct{} // has room for the snapshots that are sent at a time
+	calls     chan struct{} // the same for small ones
 	drains    drains        // locks itself
 
 	rivals map[*host.Match]time.Time // matches that run here, and since when the directory has each as another node's; owned by the caller of Maintain
@@ -71,13 +72,17 @@ type Failover struct {
 func New(cfg Config) *Failover {
 	return &Failover{
 		cfg: cfg, self: cfg.Peers.ID(), log: cfg.Log, peers: cfg.Peers, router: cfg.Router, host: cfg.Host, scheduler: cfg.Scheduler,
-		transfers: make(chan struct{}, transfersAtOnce), groups: map[string]*group{},
+		transfers: make(chan struct{}, transfersAtOnce), calls: make(chan struct{}, callsAtOnce),
+		groups: map[string]*group{},
 	}
 }
 
 // Methods are what other nodes may call.
 func (f *Failover) Methods() map[string]peers.Method {
-	return map[string]peers.Method{"create": peers.Handle(f.handleCreate), "drain": peers.Handle(f.handleDrain)}
+	return map[string]peers.Method{
+		"create": peers.Handle(f.handleCreate), "drain": peers.Handle(f.handleDrain),
+		snapshotKind: peers.Handle(f.handleSnapshot),
+	}
 }
 
 // Maintain replaces members that are about to leave, and ends what no other node can end. It is called by one goroutine, about once a second.

@@ -29,7 +29,7 @@ type eventKind uint8
 const (
 	eventOwnership      eventKind = 1 + iota // a guard's message of a peer, from the match's id on
 	eventJournal                             // journal of the owner, or a follower's answer
-	eventSnapshot                            // a state came over a connection of its own
+	eventSnapshot                            // a whole state came
 	eventLinkUp                              // the link to a peer is there
 	eventLinkDown                            // it broke
 	eventExited                              // the process of a peer has ended

@@ -1,10 +1,12 @@
 package failover
 
 import (
+	"context"
 	"errors"
 	"net"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/link"
 	"github.com/overtime-server/overtime/cluster/replica"
 )
@@ -12,9 +14,13 @@ import (
 const (
 	transferTime    = 10 * time.Second // for one snapshot
 	transfersAtOnce = 4
+
+	// A small snapshot is sent over the link: a connection of its own costs a TLS handshake on both nodes.
+	smallSnapshot = 64 << 10 // bytes
+	callsAtOnce   = 16
 )
 
-// snapshotKind is the kind of connection that carries one state.
+// snapshotKind names the call, and the kind of connection, that carries one state.
 const snapshotKind = "snapshot"
 
 // Stream takes a state over a connection of its own. It runs in a goroutine of the links.
@@ -29,6 +35,17 @@ func (f *Failover) Stream(from, kind string, c net.Conn) {
 		f.log.Warn("cannot receive snapshot", "node", from, "err", err)
 		return
 	}
+	f.receiveSnapshot(from, b)
+}
+
+// handleSnapshot takes a state that was sent over the link.
+func (f *Failover) handleSnapshot(_ context.Context, from string, snapshot []byte) (peers.Nothing, error) {
+	f.receiveSnapshot(from, snapshot)
+	return peers.Nothing{}, nil
+}
+
+// receiveSnapshot hands a state to its match's group.
+func (f *Failover) receiveSnapshot(from string, b []byte) {
 	snap, err := replica.ParseSnapshot(b)
 	if err != nil {
 		f.log.Warn("cannot receive snapshot", "node", from, "err", err)
@@ -39,14 +56,15 @@ func (f *Failover) Stream(from, kind string, c net.Conn) {
 	}
 }
 
-// sendSnapshot sends a state to a follower. A node that is out of reach when its turn comes gets nothing: others would wait for the attempt.
+// sendSnapshot sends a state to a follower, on a goroutine.
 func (f *Failover) sendSnapshot(g *group, peer string, snapshot []byte) {
 	f.peers.Go(func() {
-		f.transfers <- struct{}{}
-		defer func() { <-f.transfers }()
-		err := link.ErrDown
-		if f.peers.Linked(peer) {
-			err = f.transfer(peer, snapshot)
+		err := errNoCall
+		if len(snapshot) <= smallSnapshot {
+			err = f.inTurn(f.calls, peer, func() error { return f.call(peer, snapshot) })
+		}
+		if errors.Is(err, errNoCall) {
+			err = f.inTurn(f.transfers, peer, func() error { return f.transfer(peer, snapshot) })
 		}
 		if err != nil {
 			f.log.Warn("cannot send snapshot", "match", g.match, "node", peer, "err", err)
@@ -55,6 +73,32 @@ func (f *Failover) sendSnapshot(g *group, peer string, snapshot []byte) {
 	})
 }
 
+// inTurn calls send when one of the slots is free. A node that is unreachable by then gets nothing, since other
+// snapshots would wait for the attempt.
+func (f *Failover) inTurn(slots chan struct{}, peer string, send func() error) error {
+	slots <- struct{}{}
+	defer func() { <-slots }()
+	if !f.peers.Linked(peer) {
+		return link.ErrDown
+	}
+	return send()
+}
+
+// errNoCall says that a snapshot needs a connection of its own.
+var errNoCall = errors.New("snapshot cannot be sent over the link")
+
+// call sends a snapshot over the link. It returns errNoCall if the peer's release does not take that.
+func (f *Failover) call(peer string, snapshot []byte) error {
+	ctx, cancel := f.peers.Within(peers.CallTime)
+	defer cancel()
+	_, err := peers.Call[peers.Nothing](ctx, f.peers, peer, snapshotKind, snapshot)
+	if peers.Declined(err) {
+		return errNoCall
+	}
+	return err
+}
+
+// transfer sends a snapshot over a connection of its own.
 func (f *Failover) transfer(peer string, snapshot []byte) error {
 	ctx, cancel := f.peers.Within(transferTime)
 	defer cancel()

@@ -82,6 +82,7 @@ func (n *Node) wire(origins *netcode.Origins) {
 	n.scheduler = scheduler.New(scheduler.Config{
 		Peers: n.peers, Host: n.host, Region: n.cfg.Region, MaxMatches: limit, MaxPlayers: n.cfg.maxPlayers(),
 		Connections: func() int { return int(n.edge.Stats().Connections.Load()) },
+		Overloaded:  n.edge.Overloaded,
 		Made:        func(match string) bool { _, ok := local.made(match); return ok },
 		Copies:      func() map[string]bool { return n.failover.Copies() },
 	})

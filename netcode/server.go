@@ -39,6 +39,7 @@ type Server struct {
 	cancel   context.CancelFunc
 	sweeper  sync.WaitGroup
 	workers  workers
+	governor loop.Governor
 
 	farewells farewells // locks itself
 
@@ -83,6 +84,20 @@ func New(cfg Config) (*Server, error) {
 
 // Stats returns the server's counters.
 func (s *Server) Stats() *Stats { return s.stats }
+
+// Overloaded reports whether the matches are being slowed down for lack of CPU; see loop.Governor.
+func (s *Server) Overloaded() bool { return s.governor.Overloaded() }
+
+// reportOverload logs when an overload begins and ends. Called by the sweeper.
+func (s *Server) reportOverload() {
+	switch overloaded := s.Overloaded(); {
+	case s.stats.Overloaded.Swap(overloaded) == overloaded:
+	case overloaded:
+		s.cfg.Log.Warn("node is short of CPU: slowing matches down and refusing new ones; add a node")
+	default:
+		s.cfg.Log.Info("node has enough CPU again: accepting new matches")
+	}
+}
 
 // Bytes returns the bytes read from and written to players' sockets so far.
 func (s *Server) Bytes() (in, out uint64) {
@@ -145,7 +160,7 @@ func (s *Server) hostLocked(cfg *loop.Config, t timing, start func(*Match) (*loo
 		return nil, fmt.Errorf("game %s: %w", cfg.Game.Name, err)
 	}
 	m := newMatch(s, tables, delta.KindsToWire(kinds))
-	m.timing = t
+	m.timing, cfg.Governor = t, &s.governor
 	if s.cfg.Alarm != nil {
 		cfg.Alarm = s.cfg.Alarm.At
 		if s.cfg.NewHold != nil && cfg.Replica != nil {
@@ -321,6 +336,7 @@ func (s *Server) sweep() {
 		s.farewells.expire(now)
 		if now.Sub(rebalanced) >= rebalanceEvery {
 			s.rebalance(now)
+			s.reportOverload()
 			rebalanced = now
 		}
 		live = live[:0]

@@ -10,6 +10,8 @@ import (
 
 // Stats counts what the edge does. The fields are read and written from any goroutine; all but the first four only grow.
 type Stats struct {
+	Overloaded atomic.Bool // Server.Overloaded, updated every second
+
 	Connections atomic.Int64 // open WebSocket connections
 	Passing     atomic.Int64 // of those, passed on to another node
 	Redundant   atomic.Int64 // of those, redundant ones of players who see packet loss

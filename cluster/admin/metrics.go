@@ -64,11 +64,12 @@ var (
 	mStateBytes  = counter("state_bytes_total", "Bytes of shared state frames before and after compression.", "stage")
 	mRatio       = gauge("compression_ratio",
 		"Compression ratio of shared state frames (compressed size / original size).")
-	mCloses  = counter("closes_total", "Connections closed, by close code.", "code")
-	mRefused = counter("handshakes_refused_total", "Handshakes and hellos rejected, by reason.", "reason")
-	mLimited = counter("requests_limited_total", "Guest and quickplay requests rejected by the rate limit.")
-	mErrors  = counter("errors_total", "Duplicate rows dropped, and panics in connection handlers.", "kind")
-	mPlayers = gauge("players", "Seats taken in running matches.")
+	mCloses     = counter("closes_total", "Connections closed, by close code.", "code")
+	mRefused    = counter("handshakes_refused_total", "Handshakes and hellos rejected, by reason.", "reason")
+	mLimited    = counter("requests_limited_total", "Guest and quickplay requests rejected by the rate limit.")
+	mErrors     = counter("errors_total", "Duplicate rows dropped, and panics in connection handlers.", "kind")
+	mOverloaded = gauge("overloaded", "1 while the node slows matches down and refuses new ones for lack of CPU.")
+	mPlayers    = gauge("players", "Seats taken in running matches.")
 )
 
 var (
@@ -136,6 +137,11 @@ func (p putter) net(k *Counters) {
 	s := k.Net
 	p.value(mConnections, float64(s.Connections.Load()))
 	p.value(mPlayers, float64(k.Players))
+	overloaded := 0.0
+	if s.Overloaded.Load() {
+		overloaded = 1
+	}
+	p.value(mOverloaded, overloaded)
 	p.count(mAccepted, &s.Accepted)
 	p.count(mJoined, &s.Joined)
 	p.count(mReconnected, &s.Reconnected)

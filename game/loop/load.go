@@ -25,6 +25,7 @@ func (m *Match) interval() time.Duration { return time.Second / time.Duration(m.
 // add counts a tick.
 func (l *load) add(m *Match, took time.Duration) {
 	m.cfg.Stats.Duration.add(took)
+	m.throttle.stepped(took, time.Since(m.began))
 	if took > m.interval() {
 		m.cfg.Stats.Overruns.Add(1)
 	}
@@ -40,9 +41,9 @@ func (l *load) add(m *Match, took time.Duration) {
 func (m *Match) TickTime() time.Duration { return time.Duration(m.tickTime.Load()) }
 
 // Patience returns how many ticks a standby may be behind for good while players see every frame: some where the rules take most of a tick, as they
-// do there too, else 0. Any goroutine.
+// do there too, and while the process is short of CPU; else 0. Any goroutine.
 func (m *Match) Patience() uint32 {
-	if 2*m.TickTime() > m.interval() {
+	if 2*m.TickTime() > m.interval() || m.limited.Load() {
 		return uint32(maxOvertaken * m.cfg.Every)
 	}
 	return 0
@@ -51,12 +52,24 @@ func (m *Match) Patience() uint32 {
 func (l *load) slowest() time.Duration { return max(l.most[0], l.most[1]) }
 
 // catchUp runs the ticks that are due. A match that was held up makes up for some, and shows their last state only. One whose ticks take
-// longer than their time cannot: it forgets those that it is behind, and so runs as much slower as it has to, with every state shown. It
-// reports false if the match has failed.
+// longer than their time cannot: it forgets those that it is behind, and so runs as much slower as it has to, with every state shown. So
+// does every match while the Governor is active. It reports false if the match has failed.
 func (m *Match) catchUp() bool {
+	now := time.Since(m.began)
+	if now < m.sched.at(m.sched.next) {
+		return true
+	}
+	skip, limited := m.govern(now)
 	n, dropped := m.sched.due(time.Since(m.began))
-	if m.load.took > m.interval() && n > 0 {
+	slow := m.load.took > m.interval()
+	if slow || limited {
 		n, dropped = 1, dropped+int64(n-1)
+	}
+	if limited && m.awaitsStandby(now) {
+		m.cfg.Stats.Dropped.Add(uint64(dropped + 1))
+		return true
+	}
+	if slow {
 		m.warn()
 		m.linger()
 	}
@@ -72,7 +85,11 @@ func (m *Match) catchUp() bool {
 			return false
 		}
 	}
-	if phase := m.phase.Load(); phase != 0 && n > 0 {
+	if skip -= dropped; skip > 0 {
+		m.sched.next += skip
+		m.cfg.Stats.Dropped.Add(uint64(skip))
+	}
+	if phase := m.phase.Load(); phase != 0 {
 		m.sched.slew(math.Float64frombits(phase))
 	}
 	return true

@@ -84,6 +84,7 @@ func (s *Scheduler) penalty(r Rules) (load float64, unfit bool) {
 
 // handleReserve tells the load, or keeps room for a match.
 func (s *Scheduler) handleReserve(_ context.Context, _ string, in roomRequest) (got roomResponse, err error) {
+	overloaded := s.cfg.Overloaded()
 	s.making.Lock()
 	defer s.making.Unlock()
 	s.expireLocked()
@@ -91,7 +92,11 @@ func (s *Scheduler) handleReserve(_ context.Context, _ string, in roomRequest) (
 	_, held := s.reserved[in.Match]
 	extra, unfit := s.penalty(in.Rules)
 	got.Load = used.load(seats, s.cfg.MaxPlayers) + extra
-	crowded := used.connections >= s.cfg.MaxPlayers && !in.Move // players who resume are admitted beyond the limit
+	if overloaded {
+		got.Load += crowdedPenalty
+	}
+	// A match that migrates may have nowhere else to go, and players who resume are admitted beyond the limit.
+	crowded := (overloaded || used.connections >= s.cfg.MaxPlayers) && !in.Move
 	switch {
 	case held || s.cfg.Made(in.Match):
 		got.Status = place.Exists

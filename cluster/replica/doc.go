@@ -7,8 +7,8 @@
 // A [Source] is the Replica of a loop.Match. What the match saw in a tick becomes a message {epoch, tick, hash before, hash
 // after, record} for every receiver. The Source keeps the last checkpoint and the messages that a receiver may still need
 // (the tail, bounded), and the hashes of the last [Hashes] ticks. A receiver that comes (back) names the tick and hash that it
-// holds: if that hash is in the history and the tail continues from there, it gets the tail; otherwise it gets a snapshot,
-// and then the tail.
+// holds: if that hash is in the history and the tail continues from there, it gets the tail; otherwise it gets a
+// snapshot, and then the tail.
 //
 // # The standby's half
 //

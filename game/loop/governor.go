@@ -1,9 +1,10 @@
 package loop
 
 import (
-	"math/rand/v2"
 	"sync"
 	"time"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 const (
@@ -27,7 +28,7 @@ const (
 type Governor struct {
 	mu        sync.Mutex // guards the following
 	start     time.Time  // of the current window
-	jitter    rand.PCG
+	jitter    game.Rand
 	window    tickSums
 	starved   int       // overloaded windows in a row
 	calm      int       // calm windows in a row

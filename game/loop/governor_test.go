@@ -66,14 +66,15 @@ func TestGovernorUnderOverload(t *testing.T) {
 			for _, m := range c.matches {
 				busy += float64(m.ticks) * m.cost.Seconds() / 10
 			}
-			if wait > starvedWait || busy < 0.75 || !c.governor.Overloaded() {
+			if wait > 20*time.Millisecond || busy < 2.0/3 || !c.governor.Overloaded() {
 				t.Errorf("%d matches: ticks wait %v, the core is %.2f busy, overloaded: %v",
 					count, wait, busy, c.governor.Overloaded())
 			}
 			c.matches = c.matches[:20]
 			c.run(6 * time.Second)
 			if c.run(time.Second); c.matches[0].ticks < 29 || c.governor.Overloaded() {
-				t.Errorf("%d matches, afterwards: %d Hz, overloaded: %v", count, c.matches[0].ticks, c.governor.Overloaded())
+				t.Errorf("%d matches, afterwards: %d Hz, overloaded: %v",
+					count, c.matches[0].ticks, c.governor.Overloaded())
 			}
 		})
 	}

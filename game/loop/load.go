@@ -51,9 +51,9 @@ func (m *Match) Patience() uint32 {
 
 func (l *load) slowest() time.Duration { return max(l.most[0], l.most[1]) }
 
-// catchUp runs the ticks that are due. A match that was held up makes up for some, and shows their last state only. One whose ticks take
-// longer than their time cannot: it forgets those that it is behind, and so runs as much slower as it has to, with every state shown. So
-// does every match while the Governor is active. It reports false if the match has failed.
+// catchUp runs the ticks that are due. A match that was held up makes up for some, and shows only their last state. A
+// match whose ticks take longer than their interval cannot, nor can any match while the process is short of CPU: it
+// drops the ticks that it is behind, and so runs slower with every state shown. It reports false if the match failed.
 func (m *Match) catchUp() bool {
 	now := time.Since(m.began)
 	if now < m.sched.at(m.sched.next) {

@@ -46,8 +46,8 @@ func (m *Match) govern(now time.Duration) (skip int64, limited bool) {
 	return skip, limited
 }
 
-// awaitsStandby reports whether a match that is short of CPU should leave out a tick because two frames already wait for
-// the standby. Running ahead would add to the standby's backlog until it is replaced, which costs more still.
+// awaitsStandby reports whether a match that is short of CPU should leave out a tick because two frames already wait
+// for the standby. Running ahead would add to the standby's backlog until it is replaced, which costs more.
 func (m *Match) awaitsStandby(now time.Duration) bool {
 	if m.gate == nil {
 		return false

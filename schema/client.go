@@ -26,6 +26,7 @@ func (w *ClientWriter) Hello(h *Hello) []byte {
 	wire.HelloAddMessage(b, h.Message)
 	wire.HelloAddRosterChanges(b, h.RosterChanges)
 	wire.HelloAddRedundant(b, redundant)
+	wire.HelloAddQuiet(b, h.Quiet)
 	hello := wire.HelloEnd(b)
 	wire.ClientMessageStart(b)
 	wire.ClientMessageAddHello(b, hello)
@@ -67,6 +68,15 @@ func (w *ClientWriter) Ping(clock uint32) []byte {
 	b := start(&w.b)
 	wire.ClientMessageStart(b)
 	wire.ClientMessageAddPing(b, clock)
+	return w.finish()
+}
+
+// Repeat builds the request to apply the newest sample, which has the number seq, in every tick until the next one. It
+// may be sent only while the match is quiet.
+func (w *ClientWriter) Repeat(seq uint32) []byte {
+	b := start(&w.b)
+	wire.ClientMessageStart(b)
+	wire.ClientMessageAddRepeat(b, seq)
 	return w.finish()
 }
 
@@ -125,7 +135,7 @@ func ReadHello(m *wire.ClientMessage) (h Hello, ok bool) {
 	return Hello{
 		Version: w.Version(), Token: string(w.Token()), Resume: string(w.Resume()),
 		Epoch: w.Epoch(), Tick: w.Tick(), ViewHash: w.ViewHash(), Message: w.Message(),
-		RosterChanges: w.RosterChanges(), Redundant: string(w.Redundant()),
+		RosterChanges: w.RosterChanges(), Redundant: string(w.Redundant()), Quiet: w.Quiet(),
 	}, true
 }
 

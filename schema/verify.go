@@ -34,6 +34,7 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 	v.inline(t, 6, 1)             // keyframe
 	v.inline(t, 7, 1)             // leave
 	v.vector(t, 9, 1, MaxMoreCommandBytes)
+	v.inline(t, 10, 4) // repeat
 	if h := v.table(t, 8); h.pos != 0 {
 		v.inline(h, 0, 2)           // version
 		v.vector(h, 1, 1, MaxToken) // token
@@ -43,6 +44,7 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 		}
 		v.inline(h, 7, 1)           // roster_changes
 		v.vector(h, 8, 1, MaxToken) // redundant
+		v.inline(h, 9, 1)           // quiet
 	}
 	if v.bad {
 		return m, ErrMalformed
@@ -56,6 +58,7 @@ const (
 	sampleSize = 24
 	headSize   = 2
 	pongSize   = 16
+	quietSize  = 2
 )
 
 // verifier walks one message. The first violation sets bad; what it returns after that is harmless and means nothing.

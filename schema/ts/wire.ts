@@ -11,6 +11,7 @@ export { Kind } from './wire/kind.js';
 export { Message } from './wire/message.js';
 export { Move } from './wire/move.js';
 export { Pong } from './wire/pong.js';
+export { Quiet } from './wire/quiet.js';
 export { RosterEntry } from './wire/roster-entry.js';
 export { Rules } from './wire/rules.js';
 export { Sample } from './wire/sample.js';

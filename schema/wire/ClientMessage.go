@@ -216,8 +216,20 @@ func (rcv *ClientMessage) MutateMoreCommands(j int, n byte) bool {
 	return false
 }
 
+func (rcv *ClientMessage) Repeat() uint32 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(24))
+	if o != 0 {
+		return rcv._tab.GetUint32(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *ClientMessage) MutateRepeat(n uint32) bool {
+	return rcv._tab.MutateUint32Slot(24, n)
+}
+
 func ClientMessageStart(builder *flatbuffers.Builder) {
-	builder.StartObject(10)
+	builder.StartObject(11)
 }
 func ClientMessageAddSamples(builder *flatbuffers.Builder, samples flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(0, flatbuffers.UOffsetT(samples), 0)
@@ -257,6 +269,9 @@ func ClientMessageAddMoreCommands(builder *flatbuffers.Builder, moreCommands fla
 }
 func ClientMessageStartMoreCommandsVector(builder *flatbuffers.Builder, numElems int) flatbuffers.UOffsetT {
 	return builder.StartVector(1, numElems, 1)
+}
+func ClientMessageAddRepeat(builder *flatbuffers.Builder, repeat uint32) {
+	builder.PrependUint32Slot(10, repeat, 0)
 }
 func ClientMessageEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

@@ -137,8 +137,20 @@ func (rcv *Hello) Redundant() []byte {
 	return nil
 }
 
+func (rcv *Hello) Quiet() bool {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(22))
+	if o != 0 {
+		return rcv._tab.GetBool(o + rcv._tab.Pos)
+	}
+	return false
+}
+
+func (rcv *Hello) MutateQuiet(n bool) bool {
+	return rcv._tab.MutateBoolSlot(22, n)
+}
+
 func HelloStart(builder *flatbuffers.Builder) {
-	builder.StartObject(9)
+	builder.StartObject(10)
 }
 func HelloAddVersion(builder *flatbuffers.Builder, version uint16) {
 	builder.PrependUint16Slot(0, version, 0)
@@ -166,6 +178,9 @@ func HelloAddRosterChanges(builder *flatbuffers.Builder, rosterChanges bool) {
 }
 func HelloAddRedundant(builder *flatbuffers.Builder, redundant flatbuffers.UOffsetT) {
 	builder.PrependUOffsetTSlot(8, flatbuffers.UOffsetT(redundant), 0)
+}
+func HelloAddQuiet(builder *flatbuffers.Builder, quiet bool) {
+	builder.PrependBoolSlot(9, quiet, false)
 }
 func HelloEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

@@ -462,8 +462,21 @@ func (rcv *ServerMessage) MutateFirstCopy(n uint32) bool {
 	return rcv._tab.MutateUint32Slot(50, n)
 }
 
+func (rcv *ServerMessage) Quiet(obj *Quiet) *Quiet {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(52))
+	if o != 0 {
+		x := o + rcv._tab.Pos
+		if obj == nil {
+			obj = new(Quiet)
+		}
+		obj.Init(rcv._tab.Bytes, x)
+		return obj
+	}
+	return nil
+}
+
 func ServerMessageStart(builder *flatbuffers.Builder) {
-	builder.StartObject(24)
+	builder.StartObject(25)
 }
 func ServerMessageAddHead(builder *flatbuffers.Builder, head flatbuffers.UOffsetT) {
 	builder.PrependStructSlot(0, flatbuffers.UOffsetT(head), 0)
@@ -563,6 +576,9 @@ func ServerMessageStartCopiesVector(builder *flatbuffers.Builder, numElems int) 
 }
 func ServerMessageAddFirstCopy(builder *flatbuffers.Builder, firstCopy uint32) {
 	builder.PrependUint32Slot(23, firstCopy, 0)
+}
+func ServerMessageAddQuiet(builder *flatbuffers.Builder, quiet flatbuffers.UOffsetT) {
+	builder.PrependStructSlot(24, flatbuffers.UOffsetT(quiet), 0)
 }
 func ServerMessageEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

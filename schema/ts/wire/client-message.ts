@@ -101,8 +101,13 @@ moreCommandsArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
+repeat():number {
+  const offset = this.bb!.__offset(this.bb_pos, 24);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startClientMessage(builder:flatbuffers.Builder) {
-  builder.startObject(10);
+  builder.startObject(11);
 }
 
 static addSamples(builder:flatbuffers.Builder, samplesOffset:flatbuffers.Offset) {
@@ -171,6 +176,10 @@ static createMoreCommandsVector(builder:flatbuffers.Builder, data:number[]|Uint8
 
 static startMoreCommandsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
+}
+
+static addRepeat(builder:flatbuffers.Builder, repeat:number) {
+  builder.addFieldInt32(10, repeat, 0);
 }
 
 static endClientMessage(builder:flatbuffers.Builder):flatbuffers.Offset {

@@ -73,8 +73,13 @@ redundant(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+quiet():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(9);
+  builder.startObject(10);
 }
 
 static addVersion(builder:flatbuffers.Builder, version:number) {
@@ -113,12 +118,16 @@ static addRedundant(builder:flatbuffers.Builder, redundantOffset:flatbuffers.Off
   builder.addFieldOffset(8, redundantOffset, 0);
 }
 
+static addQuiet(builder:flatbuffers.Builder, quiet:boolean) {
+  builder.addFieldInt8(9, +quiet, +false);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean, redundantOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean, redundantOffset:flatbuffers.Offset, quiet:boolean):flatbuffers.Offset {
   Hello.startHello(builder);
   Hello.addVersion(builder, version);
   Hello.addToken(builder, tokenOffset);
@@ -129,6 +138,7 @@ static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flat
   Hello.addMessage(builder, message);
   Hello.addRosterChanges(builder, rosterChanges);
   Hello.addRedundant(builder, redundantOffset);
+  Hello.addQuiet(builder, quiet);
   return Hello.endHello(builder);
 }
 }

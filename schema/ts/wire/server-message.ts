@@ -9,6 +9,7 @@ import { Head } from './head.js';
 import { Message } from './message.js';
 import { Move } from './move.js';
 import { Pong } from './pong.js';
+import { Quiet } from './quiet.js';
 import { RosterEntry } from './roster-entry.js';
 import { Rules } from './rules.js';
 import { Standby } from './standby.js';
@@ -226,8 +227,13 @@ firstCopy():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+quiet(obj?:Quiet):Quiet|null {
+  const offset = this.bb!.__offset(this.bb_pos, 52);
+  return offset ? (obj || new Quiet()).__init(this.bb_pos + offset, this.bb!) : null;
+}
+
 static startServerMessage(builder:flatbuffers.Builder) {
-  builder.startObject(24);
+  builder.startObject(25);
 }
 
 static addHead(builder:flatbuffers.Builder, headOffset:flatbuffers.Offset) {
@@ -447,6 +453,10 @@ static startCopiesVector(builder:flatbuffers.Builder, numElems:number) {
 
 static addFirstCopy(builder:flatbuffers.Builder, firstCopy:number) {
   builder.addFieldInt32(23, firstCopy, 0);
+}
+
+static addQuiet(builder:flatbuffers.Builder, quietOffset:flatbuffers.Offset) {
+  builder.addFieldStruct(24, quietOffset, 0);
 }
 
 static endServerMessage(builder:flatbuffers.Builder):flatbuffers.Offset {

@@ -10,6 +10,8 @@
 // holds: if that hash is in the history and the tail continues from there, it gets the tail; otherwise it gets a
 // snapshot, and then the tail.
 //
+// Quiet ticks, of which players see nothing, are held back and sent together as ordinary messages ([Source.Defer]).
+//
 // # The standby's half
 //
 // A [Standby] applies each record to a loop.Core of its own, compares the state hash, and only then acknowledges. It keeps the

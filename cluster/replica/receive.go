@@ -123,7 +123,7 @@ func (s *Standby) diff(dst []byte, m *Message) ([]byte, error) {
 	s.state, s.spare = state, s.state
 	s.core, s.inexact, s.diverged = nil, true, false
 	s.proven(m)
-	if err := s.tryLoad(); err != nil {
+	if err := s.tryLoad(m.From); err != nil {
 		return s.refuse(dst, err), err
 	}
 	return s.ack(dst), nil

@@ -37,6 +37,8 @@ type Source struct {
 	end     uint32 // tick to which the tail leads
 	differ  statediff.Differ
 
+	deferred []entry // quiet ticks after tick, which no receiver is told of yet; without bodies if they go as a difference
+
 	// who gets it
 	receivers []*receiver
 	buf       []byte // the message being sent
@@ -50,7 +52,7 @@ type saved struct {
 	state []byte
 }
 
-var _ loop.Replica = (*Source)(nil)
+var _ loop.DeferringReplica = (*Source)(nil)
 
 // NewSource returns a Source without receivers. Errors wrap [ErrConfig].
 func NewSource(cfg SourceConfig) (*Source, error) {
@@ -96,34 +98,63 @@ func (s *Source) ask() {
 func (s *Source) Record(rec *journal.Record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	before, first := s.hash, !s.started
-	if s.started && rec.Tick != s.tick+1 { // never done by a loop: what receivers hold leads nowhere
-		first = true
-	}
-	s.started, s.tick, s.hash = true, rec.Tick, rec.Hash
-	s.history.Put(rec.Tick, rec.Hash)
-	switch {
-	case s.inexact && (s.based || !s.cfg.Exact): // the checkpoint that follows makes the difference
-	case first:
-		s.cut()
-	default:
-		s.addRecord(rec, before)
-	}
+	s.addDeferred()
+	s.add(s.entryOf(rec))
 	if s.inexact {
 		s.ask()
 	}
 	s.pumpAll()
 }
 
-// addRecord puts a tick into the tail as a record.
-func (s *Source) addRecord(rec *journal.Record, before uint64) {
-	body := journal.AppendRecord(s.tail.buffer(), rec)
-	if !s.fits(body) {
-		s.cut()
-		return
+// Defer takes a quiet tick, which is sent with the next Record or Checkpoint. Until then the Source behaves as if it
+// had not been stepped. Implements loop.DeferringReplica.
+func (s *Source) Defer(rec *journal.Record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.deferred = append(s.deferred, s.entryOf(rec))
+}
+
+// addDeferred adds the deferred ticks to the log. They do not count as time in which a receiver has failed to answer,
+// unless it owed an answer before.
+func (s *Source) addDeferred() {
+	for _, r := range s.receivers {
+		if r.phase == Streaming && r.held == s.tick {
+			r.heard += uint32(len(s.deferred))
+		}
 	}
-	s.tail.add(entry{kind: KindRecord, from: rec.Tick - 1, tick: rec.Tick, before: before, hash: rec.Hash, body: body})
-	s.end = rec.Tick
+	for _, e := range s.deferred {
+		s.add(e)
+	}
+	clear(s.deferred)
+	s.deferred = s.deferred[:0]
+}
+
+// differs reports whether ticks go as differences between checkpoints.
+func (s *Source) differs() bool { return s.inexact && (s.based || !s.cfg.Exact) }
+
+// entryOf encodes a tick.
+func (s *Source) entryOf(rec *journal.Record) entry {
+	e := entry{kind: KindRecord, from: rec.Tick - 1, tick: rec.Tick, hash: rec.Hash}
+	if !s.differs() {
+		e.body = journal.AppendRecord(s.tail.buffer(), rec)
+	}
+	return e
+}
+
+// add appends a tick to the log.
+func (s *Source) add(e entry) {
+	first := !s.started || e.from != s.tick // a gap is never made by a loop: what receivers hold leads nowhere
+	e.before = s.hash
+	s.started, s.tick, s.hash = true, e.tick, e.hash
+	s.history.Put(e.tick, e.hash)
+	switch {
+	case s.differs(): // the checkpoint that follows makes the difference
+	case first || !s.fits(e.body):
+		s.cut()
+	default:
+		s.tail.add(e)
+		s.end = e.tick
+	}
 }
 
 // fits reports whether a body can be sent as a message.
@@ -145,6 +176,7 @@ func (s *Source) cut() {
 func (s *Source) Checkpoint(tick uint32, state []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.addDeferred()
 	if !s.started {
 		s.started, s.tick, s.hash, s.end = true, tick, loop.StateHash(state), tick
 		s.history.Put(tick, s.hash)

@@ -25,7 +25,7 @@ type tail struct {
 }
 
 const (
-	maxFree     = 64      // bodies kept for use again
+	maxFree     = 1024    // bodies kept for use again: a quiet match needs those of 3 s at once
 	maxFreeBody = 4 << 10 // bytes of one
 )
 

@@ -45,8 +45,9 @@ func (s *Standby) adopt() {
 const rehearsals = 2
 
 // tryLoad tries from time to time whether Promote would find a state that this node's rules load: they have not stepped to it.
-func (s *Standby) tryLoad() error {
-	if !s.upgrades() || s.tick%uint32(rehearsals*s.header.Hz) != 0 {
+// from is the tick that was held before.
+func (s *Standby) tryLoad(from uint32) error {
+	if every := uint32(rehearsals * s.header.Hz); !s.upgrades() || s.tick/every == from/every {
 		return nil
 	}
 	core, err := build(s.def, s.header, s.state)

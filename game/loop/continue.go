@@ -40,9 +40,11 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		return nil, err
 	}
 	m.plan.adopt(core.tick + ticks(grace, core.head.Hz))
+	m.quietness.spare = ticks(MaxQuiet, core.head.Hz)
 	m.emitted = core.tick - min(core.tick, ticks(grace, core.head.Hz))
 	if cfg.Restored {
 		m.plan.grace, m.emitted = core.tick+ticks(restoreGrace, core.head.Hz), core.tick
+		m.quietness.spare = 0
 		m.plan.restore()
 	}
 	m.visited = core.lastNum > 0

@@ -58,6 +58,7 @@ func (m *Match) rests() bool {
 	}
 	if m.told != f {
 		m.told = f
+		m.passDeferred()
 		f.done(m.core.tick)
 	}
 	return true

@@ -28,6 +28,11 @@
 // tick, and two are merged into one tick's worth of time, so that nobody buys more simulated time than wall time. When none is there, the last one is repeated for 8 ticks, then
 // the controls are neutral. Each sample is answered: applied, merged, late or refused; the row of kind "overtime.ack" says up to which.
 //
+// # Quiet ticks
+//
+// A [QuietSink] may drop state frames in which nothing has changed, and a [DeferringReplica] then passes the records on
+// in batches (quiet.go).
+//
 // # A standby
 //
 // With a [Replica] every record is handed out before anything of its tick leaves, and what leaves waits for [Match.Release]: nobody is

@@ -29,6 +29,12 @@ func (m *Match) Sample(l Link, s Sample) error {
 	return m.put(item{kind: itemSample, link: l, sample: s})
 }
 
+// Repeat has the sample with a sequence number applied in every tick after its own, as if the player sent it again each
+// time. That ends with their next sample, with the link, or with a call for sample 0.
+func (m *Match) Repeat(l Link, seq uint32) error {
+	return m.put(item{kind: itemRepeat, link: l, number: seq})
+}
+
 // Ack says which reliable message the link's player processed last.
 func (m *Match) Ack(l Link, message uint32) error {
 	return m.put(item{kind: itemAck, link: l, number: message})
@@ -171,6 +177,13 @@ func (m *Match) publish() {
 	}
 	m.present(i.Present)
 	m.info.Store(i)
+}
+
+// publishClock moves the Info on to a quiet tick that is not released: all else that it says is as before.
+func (m *Match) publishClock() {
+	i := *m.info.Load()
+	i.Tick, i.TickTime, i.TickMost = m.core.tick, m.load.took, m.load.slowest()
+	m.info.Store(&i)
 }
 
 func (m *Match) present(ids []string) {

@@ -42,6 +42,7 @@ const (
 	itemFinish // data is the result
 	itemSay    // data is the text
 	itemStored // number is the tick
+	itemRepeat // number is that of the sample
 )
 
 // item is one thing that somebody left for a match.

@@ -29,6 +29,8 @@ type inputBuffer struct {
 	buf     []Sample // ascending by Seq
 	refused uint16   // since the last take
 	taken   [game.MaxInputsTick]game.Input
+	last    game.Input // the last sample that was applied or late
+	repeat  uint32     // sequence number of the sample that the player wants repeated; 0: none
 }
 
 // verdict is what became of a sample on arrival.
@@ -89,7 +91,7 @@ func (b *inputBuffer) take(tick uint32, hz int) (in journal.Inputs, ok bool) {
 		default:
 			goto done
 		}
-		b.ack = s.Seq
+		b.ack, b.last = s.Seq, s.Input
 	}
 done:
 	b.buf = append(b.buf[:0], b.buf[n:]...)
@@ -102,4 +104,14 @@ done:
 	in.Samples, in.Ack, in.Refused = b.taken[:used], b.ack, b.refused
 	b.refused = 0
 	return in, used > 0 || in.Late > 0 || in.Refused > 0
+}
+
+// repeats reports whether the last sample is to be applied again; see Match.Repeat.
+func (b *inputBuffer) repeats() bool { return b.repeat != 0 && b.repeat == b.last.Seq }
+
+// again returns the last sample for the tick after now. The player's screen has gone on by a tick.
+func (b *inputBuffer) again(now uint32) []game.Input {
+	b.last.Seen = min(b.last.Seen+1, now)
+	b.taken[0] = b.last
+	return b.taken[:1]
 }

@@ -55,7 +55,7 @@ func (m *Match) flush() {
 
 // inform publishes a new Info if there is something new and it was released.
 func (m *Match) inform() {
-	if m.stale && (m.gate == nil || m.gate.open()) {
+	if m.stale && (m.gate == nil || m.gate.open() && m.quietness.deferred == 0) {
 		m.stale = false
 		m.publish()
 	}

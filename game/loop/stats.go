@@ -12,6 +12,7 @@ type Stats struct {
 	Dropped  atomic.Uint64 // ticks dropped because the backlog was larger than the catch-up allows
 	Overruns atomic.Uint64 // ticks that took longer than their interval
 	Shed     atomic.Uint64 // state frames left out while catching up
+	Quiet    atomic.Uint64 // state frames left out because nothing had changed
 	Panics   atomic.Uint64 // panics of the rules that were survived
 	Failed   atomic.Uint64 // matches ended because their rules panicked twice
 

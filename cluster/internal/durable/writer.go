@@ -23,7 +23,8 @@ type writer struct {
 
 	// owned by the match's goroutine
 	encoder encoder
-	buf     []byte
+	buf     []byte // blocks that the stream has not been given
+	defers  bool   // the tick at hand is deferred
 	drowsiness
 
 	// guarded by keeper.mu
@@ -44,11 +45,28 @@ type waitingTick struct {
 	since  time.Time
 }
 
-var _ loop.StateReplica = (*writer)(nil)
+var (
+	_ loop.StateReplica     = (*writer)(nil)
+	_ loop.DeferringReplica = (*writer)(nil)
+)
 
-// Record and Checkpoint implement loop.Replica. State does their work.
-func (*writer) Record(*journal.Record)    {}
-func (*writer) Checkpoint(uint32, []byte) {}
+// Record and Defer implement loop.DeferringReplica. State does their work.
+func (w *writer) Record(*journal.Record) { w.defers = false }
+func (w *writer) Defer(*journal.Record)  { w.defers = true }
+
+// Checkpoint implements loop.Replica. It writes the deferred ticks.
+func (w *writer) Checkpoint(tick uint32, _ []byte) {
+	if len(w.buf) == 0 {
+		return
+	}
+	w.mu.Lock()
+	w.awaitLocked(waitingTick{tick, w.stream.append(w.buf, false), false, time.Now()})
+	behind := w.behind != nil
+	w.mu.Unlock()
+	if behind {
+		w.release()
+	}
+}
 
 // State implements loop.StateReplica.
 func (w *writer) State(c *loop.Core, rec *journal.Record) {
@@ -63,14 +81,12 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 
 	w.mu.Lock()
 	w.events = append(w.events, emitted...)
-	var number uint64
-	if rec == nil || w.stream.needsStart() {
+	if rec == nil || !w.defers && w.stream.needsStart() {
 		header := c.Header()
 		w.described.Time, w.encoder.records = now, w.exact && !sleeps
 		w.buf = w.appendEvents(w.encoder.appendStart(w.buf[:0], &w.described, &header, tick, state))
-		number = w.stream.start(w.buf)
+		w.awaitLocked(waitingTick{tick, w.stream.start(w.buf), sync, now})
 	} else {
-		w.buf = w.buf[:0]
 		for _, e := range emitted { // first, so that no file has the tick without them
 			w.buf = appendJSON(w.buf, kindEvent, e)
 		}
@@ -78,15 +94,10 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		if tick%w.encoder.hz == 0 {
 			w.buf = appendClock(w.buf, now)
 		}
-		number = w.stream.append(w.buf, sync)
+		if !w.defers {
+			w.awaitLocked(waitingTick{tick, w.stream.append(w.buf, sync), sync, now})
+		}
 	}
-	if w.newest = tick; len(w.waiting) < maxWaiting {
-		w.waiting = append(w.waiting, waitingTick{tick, number, sync, now})
-	} else {
-		last := &w.waiting[maxWaiting-1]
-		last.tick, last.number, last.sync = tick, number, last.sync || sync
-	}
-	w.armLocked(now)
 	behind, settled := w.behind != nil, len(w.events) == 0
 	w.mu.Unlock()
 
@@ -96,6 +107,18 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	if m := w.match.Load(); m != nil && sleeps && rec != nil {
 		w.doze(m, c, rec, settled && !behind)
 	}
+}
+
+// awaitLocked notes that the stream has been given buf, which leads to a tick.
+func (w *writer) awaitLocked(t waitingTick) {
+	w.buf = w.buf[:0]
+	if w.newest = t.tick; len(w.waiting) < maxWaiting {
+		w.waiting = append(w.waiting, t)
+	} else {
+		last := &w.waiting[maxWaiting-1]
+		last.tick, last.number, last.sync = t.tick, t.number, last.sync || t.sync
+	}
+	w.armLocked(t.since)
 }
 
 // acted reports whether a tick has events that a player or operator will see confirmed.

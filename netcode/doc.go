@@ -19,6 +19,10 @@
 // When a match ends or kicks a player, the node keeps what they must still be told (farewell.go) and tells it on their
 // current connection or on a later one. The close frame then waits until the client has it all (goodbye.go).
 //
+// # Quiet matches
+//
+// State frames that would change nothing for anybody are left out, except for a heartbeat (quiet.go).
+//
 // # Packet loss
 //
 // A client that sees stalls opens redundant connections, which carry copies of its messages (redundant.go, LOSS.md).

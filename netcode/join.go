@@ -22,7 +22,7 @@ func (x *session) join(h *schema.Hello) {
 		x.joinRedundant(h.Redundant)
 		return
 	}
-	x.changes = h.RosterChanges
+	x.changes, x.knowsQuiet = h.RosterChanges, h.Quiet
 	if h.Resume != "" {
 		x.resume(h)
 		return

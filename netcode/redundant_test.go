@@ -172,7 +172,9 @@ func TestRedundancyThroughAProxyAndAFailover(t *testing.T) {
 		_, shadow := w.shadowed("owner", "m")
 		w.answer("door", always(w.through("owner"), nil))
 		link := &lastMile{loss: 0.02}
-		s := link.play(t, w.ctx, w.dial, client.Config{URL: playURL("door"), Token: w.edges["owner"].token("m", "a")})
+		cfg := client.Config{URL: playURL("door"), Token: w.edges["owner"].token("m", "a")}
+		cfg.NoQuiet = true // nothing moves in this match
+		s := link.play(t, w.ctx, w.dial, cfg)
 		defer hangUp(s)
 		for _, node := range []string{"owner", "standby"} {
 			if node == "standby" {

@@ -84,7 +84,7 @@ func TestTakeOverFrozen(t *testing.T) {
 		var longest atomic.Int64
 		frozen := make(chan struct{})
 		p := w.play("a", "m", "p", func(c *client.Config) {
-			c.Dial = w.freezer("a", frozen)
+			c.Dial, c.NoQuiet = w.freezer("a", frozen), true
 			c.Gap = func(d time.Duration) { longest.Store(max(longest.Load(), int64(d))) }
 		})
 		after(3 * time.Second)

@@ -31,6 +31,7 @@ func (l *link) startBeat() {
 			return
 		}
 		h.tick(c)
+		l.sampled()
 		c.sendDue(l)
 		now := c.now()
 		if now-b.due > stallTime/2 {
@@ -48,6 +49,7 @@ func (l *link) startBeat() {
 func (l *link) stopBeat() {
 	l.c.turn.Lock()
 	defer l.c.turn.Unlock()
+	l.endQuiet()
 	if l.beat.stopped = true; l.beat.timer != nil {
 		l.beat.timer.Stop()
 	}

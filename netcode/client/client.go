@@ -98,6 +98,8 @@ type Client struct {
 	unsent  atomic.Int32 // commands that were accepted and have not left; Leave waits for them
 	greeted atomic.Bool  // a hello has left, so there may be a seat
 	heard   atomic.Int64 // when anything came last, or an attempt began, as time since the client began
+
+	restUntil atomic.Int64 // until when a quiet match need not send anything
 }
 
 // New returns a client that Run has to be called on, once.

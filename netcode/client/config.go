@@ -33,11 +33,18 @@ type Config struct {
 	NoCompression bool
 	// NoRedundancy stops a Session from opening redundant connections when it sees packet loss.
 	NoRedundancy bool
+	// NoQuietFrames stops the calls of Handler.Frame for the frames that the server leaves out of a quiet match. The
+	// program then sleeps until something changes, or a heartbeat comes, which is every 3 s at the latest.
+	NoQuietFrames bool
+	// NoQuiet asks the server for a frame at least every 300 ms in a quiet match, which costs it more. A Silence below
+	// 5 s does the same.
+	NoQuiet bool
 	// Deflate compresses what the client sends, as browsers do. It serves load tests: the bytes that it saves cost more CPU than they are worth.
 	Deflate bool
 	// Handler is called by one goroutine at a time.
 	Handler Handler
 	// Gap and Ack observe the time between successive state frames, and from sending a sample to the first frame that answers it.
+	// Frames that a quiet match leaves out do not count towards a gap.
 	// They are called where Handler is. Optional.
 	Gap, Ack func(time.Duration)
 	// Seed decides the jitter of back-offs.

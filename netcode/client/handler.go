@@ -8,7 +8,8 @@ type Handler interface {
 	// Welcome is called when a connection is ready: resumed is false for the first one, and true when the client is back. No
 	// state is there at first.
 	Welcome(c *Client, w *schema.Welcome, resumed bool)
-	// Frame is called when a state frame was applied: c.View() is the state of the tick.
+	// Frame is called when a state frame was applied: c.View() is the state of the tick. It is also called, by the
+	// client's own clock, for the unchanged frames that a quiet match leaves out; see Client.Synthetic.
 	Frame(c *Client, tick uint32)
 	// Message is called once for every reliable message, in order. kind is schema.MessageGame or schema.MessageResult.
 	Message(c *Client, kind uint8, data []byte)

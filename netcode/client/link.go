@@ -37,6 +37,7 @@ type link struct {
 
 	dog        watchdog
 	beat       beat
+	quiet      quiet
 	redundancy redundancy
 
 	// of a redundant connection
@@ -50,10 +51,11 @@ var _ gws.Event = (*link)(nil)
 // hello returns what a connection begins with: the right to play, and what the client still has.
 func (c *Client) hello() schema.Hello {
 	h := schema.Hello{Version: schema.Version, Token: c.token, Epoch: c.epoch, RosterChanges: true}
+	h.Quiet = !c.cfg.NoQuiet && c.cfg.Silence >= leastSilence
 	if c.resume != "" {
 		h.Token, h.Resume, h.Message = "", c.resume, c.message
 		if c.state != nil && c.state.Ready() && c.state.Epoch() == c.epoch {
-			h.Tick, h.ViewHash = c.state.Tick(), c.state.Hash()
+			h.Tick, h.ViewHash = c.state.Received(), c.state.Hash()
 		}
 	}
 	return h

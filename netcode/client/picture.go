@@ -101,6 +101,14 @@ func (p *picture) push(s state, now time.Duration) {
 	}
 }
 
+// holdUntil repeats the newest state at the frame before a tick, so that a change after a quiet time takes one frame.
+func (p *picture) holdUntil(tick uint32) {
+	if n := len(p.states); n > 0 && p.states[n-1].tick+uint32(p.every) < tick {
+		held := state{tick - uint32(p.every), p.states[n-1].kinds}
+		p.states = append(slices.Delete(p.states, 0, n/keptStates), held)
+	}
+}
+
 // pass moves the screen's clock on.
 func (p *picture) pass(now time.Duration) {
 	if len(p.arrivals) == 0 {

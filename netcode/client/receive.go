@@ -77,22 +77,23 @@ func (c *Client) frame(l *link, m *wire.ServerMessage) {
 			l.redundancy.policy.excuse(c.now()) // the program stood still, not the network
 		}
 		l.redundancy.policy.frame(c.now(), res.Tick, uint32(c.welcome.Every), l.dog.every)
-		c.tick(res.Tick)
+		c.tick(l, res.Tick)
 	}
 }
 
 // tick is called when the state of a tick is complete.
-func (c *Client) tick(tick uint32) {
+func (c *Client) tick(l *link, tick uint32) {
 	now := c.now()
+	silence := l.noteFrame(tick, now)
 	if c.lastFrame != 0 && c.cfg.Gap != nil {
-		c.cfg.Gap(now - c.lastFrame)
+		c.cfg.Gap(max(0, now-c.lastFrame-silence))
 	}
 	c.lastFrame = now
 	c.unacked = c.unacked || tick-c.acked >= ackEvery // when the match has gone back, too
 	c.clock.frame(now, tick)
 	c.readAck(now)
 	c.played(tick)
-	c.cfg.Handler.Frame(c, tick)
+	l.showFrame()
 }
 
 func (c *Client) askKeyframe(l *link) {
@@ -103,6 +104,7 @@ func (c *Client) askKeyframe(l *link) {
 	c.wantKey = now
 	c.count.keyframeRequests.Add(1)
 	l.write(c.writer.Keyframe())
+	l.expectFrame()
 }
 
 // other takes everything that is not a state frame.
@@ -114,6 +116,13 @@ func (c *Client) other(l *link, m *wire.ServerMessage) {
 	l.farewell(m)
 	if u, ok := schema.ReadStandby(m); ok {
 		c.stand(l, u)
+	}
+	if ms, ok := schema.ReadQuiet(m); ok {
+		l.quiet.heartbeat = time.Duration(ms) * time.Millisecond
+		c.count.quiet.Store(ms != 0)
+		if ms == 0 {
+			l.quiet.streak = 0 // the server is about to stop repeating
+		}
 	}
 	if _, settings, ok := schema.ReadRules(m); ok {
 		c.settings, c.knows = settings, true

@@ -67,7 +67,7 @@ func (l *link) tendRedundancy() {
 		}
 	case !want:
 		r.close()
-	case len(r.open) > 0:
+	case len(r.open) > 0 && (l.quiet.heartbeat == 0 || c.pending.len() > 0):
 		r.turn++
 		r.open[r.turn%len(r.open)].sendSamples()
 	}
@@ -90,7 +90,7 @@ func (l *link) sendSamples() {
 			batch, l.lastSample = append(batch, s.sample), s.sample.Seq
 		}
 	}
-	l.write(c.writer.Samples(batch, c.state.Tick(), 0))
+	l.write(c.writer.Samples(batch, c.state.Received(), 0))
 }
 
 // serveRedundant makes a redundant connection and reads it until l.ctx ends. If it ends before, all of them do.

@@ -11,16 +11,25 @@ const (
 	ackEvery   = 2                      // ticks after which the server is told what has arrived, also when there is nothing else to say
 	pingSoon   = 200 * time.Millisecond // between the first pings of a connection
 	pingLater  = 2 * time.Second        // between later ones
+	pingQuiet  = 15 * time.Second       // between those in a quiet match
 	pingExpiry = 5 * time.Second        // after which a ping is taken for lost
 )
 
 // Send sends the player's controls. The client sets Seq and Seen (the tick on the screen, unless it is set); it works out
-// the tick they are for. They leave in one message when the handler returns. For use inside handlers.
+// the tick they are for. They leave in one message when the handler returns. In a quiet match the server repeats
+// controls that are sent unchanged for every frame, and nothing leaves. For use inside handlers.
 func (c *Client) Send(in game.Input) {
 	if c.link == nil || !c.link.welcomed {
 		return
 	}
 	now := c.now()
+	if c.link.repeats(in) {
+		c.pending.done.Tick = c.clock.target(now) // for prediction
+		return
+	}
+	if !c.welcome.Spectator {
+		c.link.expectFrame()
+	}
 	if in.Seen == 0 {
 		in.Seen = c.state.Tick()
 	}
@@ -63,6 +72,7 @@ func (c *Client) sendCommands(l *link) {
 			return
 		}
 		l.write(c.writer.Commands(first, batch))
+		l.expectFrame()
 		if c.unsent.Add(-int32(len(batch))) == 0 {
 			c.enter(l.ws) // says leave if Leave has waited for this
 		}
@@ -81,7 +91,7 @@ func (c *Client) resend(l *link) {
 	c.staged = c.staged[:0]
 	c.pending.all(func(s []schema.Sample) {
 		c.count.resent.Add(uint64(len(s)))
-		l.write(c.writer.Samples(s, c.state.Tick(), c.message))
+		l.write(c.writer.Samples(s, c.state.Received(), c.message))
 	})
 	c.changeCommands(func(q *commandQueue) { q.sent = 0 })
 	c.sendCommands(l)
@@ -100,12 +110,18 @@ func (c *Client) flush(l *link) {
 func (c *Client) sendDue(l *link) {
 	c.sendCommands(l)
 	if len(c.staged) > 0 || c.unacked {
-		l.write(c.writer.Samples(c.staged, c.state.Tick(), c.message))
-		c.staged, c.unacked, c.acked = c.staged[:0], false, c.state.Tick()
+		l.write(c.writer.Samples(c.staged, c.state.Received(), c.message))
+		c.staged, c.unacked, c.acked = c.staged[:0], false, c.state.Received()
+	}
+	if l.quiet.ask {
+		l.quiet.ask = false
+		l.write(c.writer.Repeat(c.pending.seq))
 	}
 	now, wait := c.now(), pingLater
 	if c.pings < len(c.clock.sync) {
 		wait = pingSoon
+	} else if l.quiet.heartbeat != 0 && c.pending.len() == 0 {
+		wait = pingQuiet
 	}
 	if c.pingAt != 0 && (now-c.pingAt < wait || c.ping != 0 && now-c.pingAt < pingExpiry) {
 		return

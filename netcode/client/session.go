@@ -52,7 +52,8 @@ type news struct {
 
 type arrived struct {
 	state
-	after time.Duration // the client began
+	after   time.Duration // the client began
+	resumes bool          // the frames before it were left out, because nothing changed
 }
 
 // Message is a reliable message: from the rules (schema.MessageGame), or a result (schema.MessageResult).
@@ -136,6 +137,9 @@ func (s *Session) Update() {
 		s.picture.start(s.welcome)
 	}
 	for _, a := range s.now.states {
+		if a.resumes {
+			s.picture.holdUntil(a.tick)
+		}
 		s.picture.push(a.state, a.after)
 	}
 	s.picture.frozen = s.picture.frozen || s.now.ended
@@ -229,7 +233,7 @@ func (f *feeder) Frame(c *Client, _ uint32) {
 	if len(f.next.states) == maxNews {
 		f.next.states = f.next.states[1:]
 	}
-	f.next.states = append(f.next.states, arrived{s, c.now()})
+	f.next.states = append(f.next.states, arrived{s, c.now(), c.link.quiet.resumes})
 	f.queueCommands(c)
 }
 

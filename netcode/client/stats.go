@@ -39,6 +39,8 @@ type Stats struct {
 	Applied, Merged, Late, Refused uint64
 	// RTT is the shortest of the last round trips of clock pings.
 	RTT time.Duration
+	// Quiet says that the server now leaves out the state frames in which nothing changes. Frames does not count those.
+	Quiet bool
 	// Closes counts close codes received; 1006 stands for a connection that broke without one.
 	Closes map[schema.CloseCode]uint64
 }
@@ -51,6 +53,7 @@ type counters struct {
 	connects, moves, failed, applied, merged, late, refused, rttNanos atomic.Uint64
 
 	races, silences, stale, missed atomic.Uint64
+	quiet                          atomic.Bool
 
 	mu     sync.Mutex // guards closes
 	closes map[schema.CloseCode]uint64
@@ -77,7 +80,7 @@ func (c *Client) Stats() Stats {
 		Commands: n.commands.Load(), Messages: n.messages.Load(), Repeated: n.repeated.Load(), Missed: n.missed.Load(),
 		Connects: n.connects.Load(), Moves: n.moves.Load(), Races: n.races.Load(), Silences: n.silences.Load(), Stale: n.stale.Load(), FailedAttempts: n.failed.Load(),
 		Applied: n.applied.Load(), Merged: n.merged.Load(), Late: n.late.Load(), Refused: n.refused.Load(),
-		RTT: time.Duration(n.rttNanos.Load()),
+		RTT: time.Duration(n.rttNanos.Load()), Quiet: n.quiet.Load(),
 	}
 	s.Reconnects = max(s.Connects, 1) - 1
 	n.mu.Lock()

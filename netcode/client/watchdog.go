@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -30,12 +31,16 @@ type watchdog struct {
 	trip    atomic.Int64             // round trip, ns
 	others  atomic.Pointer[[]string] // addresses to connect to when this connection is silent
 
+	restUntil atomic.Int64 // silence before this time does not count: the match is quiet
+
 	every  time.Duration   // between two state frames; static once the timer is set
 	silent time.Duration   // without a state frame, where there is no standby; static
 	ctx    context.Context // ends with the connection; static
 	cancel context.CancelFunc
-	timer  *time.Timer   // set once, by the goroutine that serves the connection
-	due    time.Duration // owned by the timer's function from here: when it was to run
+	timer  *time.Timer // set once, by the goroutine that serves the connection
+
+	mu     sync.Mutex    // guards the following, and resetting the timer
+	due    time.Duration // when the timer was to run
 	probed time.Duration // when the ping left; 0: none is on its way
 	pinged time.Duration // when the last ping left
 }
@@ -81,20 +86,39 @@ func (l *link) round() {
 	if d.off.Load() {
 		return
 	}
+	d.mu.Lock()
 	next, probe, lost := d.look(now)
-	if _, _, frameless := d.limits(); lost && now-time.Duration(d.framed.Load()) >= frameless {
+	if lost {
+		next = probeAfter
+	}
+	d.due = now + next
+	d.timer.Reset(next)
+	d.mu.Unlock()
+	if _, _, frameless := d.limits(); lost && d.since(&d.framed, now) >= frameless {
 		l.giveUp()
 		return
 	}
 	if lost {
 		l.replace()
-		next = probeAfter
 	}
 	if probe {
 		_ = l.ws.WritePing(nil) // fails only where the connection is gone, which its reader reports
 	}
-	d.due = now + next
-	d.timer.Reset(next)
+}
+
+// wake has the next round come soon, after a rest has ended early.
+func (d *watchdog) wake(now time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.timer != nil && d.due > now+probeAfter {
+		d.due = now + probeAfter
+		d.timer.Reset(probeAfter)
+	}
+}
+
+// since returns how long ago something last came, not counting a rest. It is negative during one.
+func (d *watchdog) since(last *atomic.Int64, now time.Duration) time.Duration {
+	return now - time.Duration(max(last.Load(), d.restUntil.Load()))
 }
 
 // giveUp ends a connection that is silent, or brings no state frames. Any goroutine.
@@ -119,7 +143,7 @@ func (d *watchdog) limits() (ask, quiet, frameless time.Duration) {
 func (d *watchdog) look(now time.Duration) (next time.Duration, probe, lost bool) {
 	ask, most, frameless := d.limits()
 	heard := time.Duration(d.heard.Load())
-	quiet := now - heard
+	quiet := d.since(&d.heard, now)
 	if heard > d.probed {
 		d.probed = 0 // it was answered
 	}
@@ -127,7 +151,7 @@ func (d *watchdog) look(now time.Duration) (next time.Duration, probe, lost bool
 	case now-d.due > stall: // what came meanwhile was not read either
 		d.probed = 0
 		return ask, false, false
-	case now-time.Duration(d.framed.Load()) >= frameless:
+	case d.since(&d.framed, now) >= frameless:
 		return 0, false, true
 	case quiet < ask:
 		d.probed = 0

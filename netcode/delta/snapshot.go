@@ -222,3 +222,11 @@ func (s *Snapshot) carry(r *row, was []int32, frames int32) {
 	}
 	s.push(r.id, r.kind, r.born, hash)
 }
+
+// HashWithout returns the view hash of all rows but the one with an id.
+func (s *Snapshot) HashWithout(id uint32) uint32 {
+	if r := s.find(id); r != nil {
+		return s.hash - r.hash
+	}
+	return s.hash
+}

@@ -49,6 +49,7 @@ type State struct {
 	live    []*channel // the channels that it has, ascending
 	spare   []*channel // dropped ones, for reuse
 	epoch   uint32     // of the last keyframe of All
+	passed  uint32     // see Pass
 	resumed bool       // no frame of All has come on the new connection
 	stats   Stats
 	reader  reader
@@ -197,7 +198,7 @@ func (s *State) clock(frames uint32, res *Result) {
 		}
 		ch.fresh = false
 	}
-	s.resumed = false
+	s.resumed, s.passed = false, 0
 }
 
 // refuse counts a refused frame and closes its channel, with All every channel, to anything but keyframes.

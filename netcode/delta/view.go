@@ -14,8 +14,14 @@ func (s *State) Ready() bool {
 	return all != nil && !all.broken
 }
 
-// Tick returns the tick of All, 0 before its first keyframe.
-func (s *State) Tick() uint32 {
+// Tick returns the tick of All, or the later one that Pass was given; 0 before the first keyframe.
+func (s *State) Tick() uint32 { return max(s.Received(), s.passed) }
+
+// Pass notes that the state still holds at a later tick, as in a quiet match. The next frame of All ends that.
+func (s *State) Pass(tick uint32) { s.passed = tick }
+
+// Received returns the tick of the last frame of All, 0 before its first keyframe.
+func (s *State) Received() uint32 {
 	if all := s.find(game.All); all != nil {
 		return all.cur.tick
 	}
@@ -99,6 +105,7 @@ func (s *State) Resumed() { s.resumed = true }
 
 // Reset forgets every channel: the next frames must be keyframes. The counters stay.
 func (s *State) Reset() {
+	s.passed = 0
 	for i := len(s.live) - 1; i >= 0; i-- {
 		s.drop(i)
 	}

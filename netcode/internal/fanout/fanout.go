@@ -37,6 +37,7 @@ type Fanout struct {
 
 	now      frameContext
 	all      *stream
+	allHash  uint32    // of its latest snapshot
 	teams    []*stream // of the groups
 	groups   []*group  // with members only
 	members  []*Member
@@ -52,11 +53,12 @@ type Fanout struct {
 
 // frameContext is the state frame at hand.
 type frameContext struct {
-	tick   uint32
-	number uint32
-	rows   *game.Rows
-	beside bool // there are rows in channels loop.Beside, which come last
-	opt    delta.Options
+	tick    uint32
+	number  uint32
+	rows    *game.Rows
+	beside  bool // there are rows in channels loop.Beside, which come last
+	opt     delta.Options
+	changed bool // somebody sees other rows of the game than in the frame before
 }
 
 // New returns the fan-out of a match without members.
@@ -66,8 +68,12 @@ func New(c Config) *Fanout {
 	return f
 }
 
-// Next begins a state frame.
+// Next begins a state frame. Called again for the same tick, it only notes where the rows are now.
 func (f *Fanout) Next(tick uint32, rows *game.Rows) {
+	if f.now.rows != nil && tick == f.now.tick {
+		f.now.rows = rows
+		return
+	}
 	number := tick / f.Every
 	f.now = frameContext{tick: tick, number: number, rows: rows, opt: delta.Options{
 		Epoch: f.Epoch, FullHash: number%max(1, f.Hz/f.Every) == 0,
@@ -92,6 +98,7 @@ func (f *Fanout) Next(tick uint32, rows *game.Rows) {
 		f.watch(p)
 	}
 	f.nextNear()
+	f.compare()
 }
 
 // Decide says what becomes of this frame for a member, which decides the member's group too. keyframe: the client has asked for one.
@@ -140,7 +147,7 @@ func (f *Fanout) Sent(p *Member, key bool) {
 	} else if f.near != nil {
 		f.sentNear(p)
 	}
-	p.has, p.hasAny, p.resumed = f.now.number, true, false
+	p.has, p.hasAny, p.resumed, p.sent = f.now.number, true, false, p.shown
 }
 
 // Has reports whether a member has been sent every row of the state frame of a tick.

@@ -21,6 +21,8 @@ type Member struct {
 	beside *ownRows // of channel loop.Beside; nil: it has had no rows
 	sight  sight
 	pace   pace.Pace
+	shown  digest // of the last state frame
+	sent   digest // of the last one that they were sent
 
 	has        uint32 // number of the state frame that the client has, if hasAny
 	hasAny     bool

@@ -327,3 +327,15 @@ func (p *Pace) Unsent() {
 func (p *Pace) room(l *Lag) bool {
 	return p.smooth/8 <= l.ticks(p.shortest())+Divisors[p.step-1]*l.Every
 }
+
+// Steady reports whether the connection is sent every frame, and acknowledges frames.
+func (p *Pace) Steady() bool { return p.step == 0 && p.budget == nil && p.behind == 0 && p.seen != 0 }
+
+// Pause is called instead of Next for a frame that is left out because nothing has changed. It takes in what has come,
+// so that the silence does not count as a delay of the connection.
+func (p *Pace) Pause(l Lag, frame uint32) {
+	p.note(&l, frame)
+	if l.Seen >= p.before { // a client need only acknowledge every second frame
+		p.seen, p.loss.prompt = max(p.seen, p.last), l.Tick
+	}
+}

@@ -2,7 +2,7 @@
 
 import * as flatbuffers from 'flatbuffers';
 import {
-  Bye, ClientMessage, Field, Head, Kind, Message, Move, Pong, RosterEntry, ServerMessage, Standby, Text, Welcome,
+  Bye, ClientMessage, Field, Head, Kind, Message, Move, Pong, Quiet, RosterEntry, ServerMessage, Standby, Text, Welcome,
 } from '../../../schema/ts/wire.js';
 import { type Kind as ClientKind, fieldOf, Kind as KindTable } from '../src/client/kinds.js';
 
@@ -111,6 +111,13 @@ export function pong(client: number, tick: number, fracUs: number, latenessMs = 
   const b = new flatbuffers.Builder(64);
   ServerMessage.startServerMessage(b);
   ServerMessage.addPong(b, Pong.createPong(b, client, tick, fracUs, latenessMs, 0));
+  return finish(b, ServerMessage.endServerMessage(b));
+}
+
+export function quiet(heartbeatMs: number): ArrayBuffer {
+  const b = new flatbuffers.Builder(64);
+  ServerMessage.startServerMessage(b);
+  ServerMessage.addQuiet(b, Quiet.createQuiet(b, heartbeatMs));
   return finish(b, ServerMessage.endServerMessage(b));
 }
 

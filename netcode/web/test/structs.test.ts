@@ -45,7 +45,7 @@ class FakeClient extends Emitter<Events> {
   step(rows: Rows = this.rows): void {
     this.rows = { state: [{ id: 1 }], ...rows };
     this.tick++;
-    this.fire('tick');
+    this.fire('frame');
   }
 }
 

@@ -12,6 +12,7 @@ import { Commands, Inbox, Samples } from './outbox.js';
 import { CommandPacer, MESSAGE_MS } from './pacing.js';
 import { Picture } from './picture.js';
 import type { Foresight, Own } from './predict.js';
+import { QuietClock } from './quiet.js';
 import { REPLACED } from './race.js';
 import { GameRows } from './rows.js';
 import { Counters, type Stats } from './stats.js';
@@ -22,6 +23,10 @@ import type { OnRow, OnRowChange } from './watch.js';
 
 /** Time between pings, ms. */
 const PING_MS = 1000;
+/** The same in a quiet match, where they leave with the acknowledgement of a frame. */
+const QUIET_PING_MS = 15_000;
+/** Pings of a connection that leave in any case: the clock needs a few. */
+const FIRST_PINGS = 3;
 /** Time between requests for a keyframe, ms. */
 const KEYFRAME_MS = 1000;
 /** Ticks after which an acknowledgement goes out by itself when no sample carries one. */
@@ -70,6 +75,12 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   // The present connection.
   private keyframeAsked = -Infinity;
   private ackedTick = 0;
+  private quiet = new QuietClock();
+  private pingedAt = -Infinity;
+  private pings = 0;
+  private emitted = 0; // tick of the last event tick
+  private foreseen = 0; // tick of the state that prediction starts from
+  private localTimer: ReturnType<typeof setTimeout> | undefined;
   private closing = false;
   private leaving = false;
   private leaveTimer: ReturnType<typeof setTimeout> | undefined;
@@ -96,10 +107,12 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
         this.flush();
         this.sendCopy();
       },
+      quiet: () => this.quiet.heartbeat > 0,
+      repeat: (seq) => this.send({ repeat: seq }),
     });
     this.beatTimer = setInterval(() => {
       this.connection.check();
-      this.ping();
+      if (!this.resting || this.pings < FIRST_PINGS) this.ping();
     }, PING_MS);
     this.connection.dial();
   }
@@ -109,6 +122,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   override on<K extends keyof Events>(sort: K, f: (e: Events[K]) => void): () => void {
     const stop = super.on(sort, f);
     if (sort === 'message') queueMicrotask(() => this.deliver());
+    if (sort === 'tick') this.scheduleLocalFrame();
     return stop;
   }
 
@@ -127,7 +141,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     return this.welcome?.player ?? 0;
   }
 
-  /** Tick of the newest state. */
+  /** Tick of the newest state. It goes on while a quiet match sends nothing. */
   get tick(): number {
     return this.state.tick;
   }
@@ -188,7 +202,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   private shown(kind: string, at: number): Entity[] {
     const { now } = this;
-    return this.all.each(kind, at, this.runs ? this.clock.inputTick(now) : undefined, now);
+    const ahead = this.runs ? this.clock.inputTick(now) : undefined;
+    if (ahead !== undefined && this.resting && this.tick > this.foreseen) this.foresee(ahead, now, this.was(ahead));
+    return this.all.each(kind, at, ahead, now);
   }
 
   /**
@@ -285,11 +301,12 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { epoch } = this.connection;
     const { view } = this.picture;
     const whole = view.whole && view.epoch === epoch;
-    return { epoch, tick: whole ? view.tick : 0, viewHash: whole ? view.hash : 0, message: this.inbox.last };
+    return { epoch, tick: whole ? view.received : 0, viewHash: whole ? view.hash : 0, message: this.inbox.last };
   }
 
   private lost(code: number, text: string): void {
     this.steering.stop();
+    this.endQuiet();
     if (this.leaving) return;
     this.lostAt = this.now;
     this.phaseIs('reconnecting');
@@ -305,9 +322,13 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.steering.stop();
     clearInterval(this.beatTimer);
     clearTimeout(this.flushTimer);
+    this.endQuiet();
     if (!this.closing && code !== REPLACED) this.entry.end(); // a newer client of this tab may have the seat
     this.all.freeze();
-    if (code !== 1000 && this.tick > 0) this.emit('tick', this.state); // pages that draw here show the final state
+    if (code !== 1000 && this.tick > 0) { // pages that draw here show the final state
+      this.emit('frame', this.state);
+      this.emit('tick', this.state);
+    }
     this.phaseIs('ended');
     this.tell(trouble(text, code, afterEnd(code, action)));
     this.emit('end', { code, text, action });
@@ -352,9 +373,11 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.frame(m);
       return;
     }
-    const { welcome, pong, standby } = m;
+    const { welcome, pong, standby, heartbeatMs } = m;
     const roster = m.rosterAfter(this.roster);
     if (welcome) this.welcomeIn(welcome);
+    if (heartbeatMs !== undefined) this.quiet.heartbeat = heartbeatMs;
+    if (heartbeatMs === 0) this.steering.stopRepeating();
     for (const x of m.texts) this.picture.texts.define(x.id, x.text);
     this.entry.renewed(m.resume);
     if (roster) {
@@ -387,6 +410,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.entry.game = w.game || undefined;
     this.entry.renewed(w.resume);
     this.keyframeAsked = -Infinity;
+    this.quiet = new QuietClock(w.hz, w.every);
+    this.pings = this.emitted = 0;
+    this.picture.view.localTick = undefined;
     if (was) this.counters.reconnects++;
     if (was && !seat) { // what was numbered for another seat means nothing here
       this.samples = new Samples();
@@ -422,11 +448,16 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const done = view.apply(m);
     if (done === 'mismatch' || done === 'ignored') this.askKeyframe();
     if (done !== 'tick') return;
+    const { quiet } = this;
+    view.localTick = undefined; // what follows is about the frame's own tick
+    quiet.frame(view.tick, now);
+    if (quiet.resumed) this.picture.smoother.holdUntil(view.tick);
+    this.picture.timeline.quiet = quiet.heartbeat > 0;
     this.counters.frames.add(1, now);
     this.clock.frame(view.tick, now, this.steering.late(now), this.picture.timeline.behind);
     this.picture.push(now);
     const ahead = this.clock.inputTick(now);
-    const was = ahead === undefined ? undefined : guarded(() => this.all.foresight?.was(ahead));
+    const was = ahead === undefined ? undefined : this.was(ahead);
     const ack = view.one('overtime.ack');
     if (ack) {
       this.samples.answered(ack['sample'] ?? 0);
@@ -436,17 +467,69 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.phaseIs('playing');
     const state = view.one('overtime.match')?.['state'];
     this.runs = state === undefined || state === RUNNING;
-    if (ahead !== undefined) guarded(() => this.all.foresight?.update(view, ahead, now, was));
+    if (ahead !== undefined) this.foresee(ahead, now, was);
     this.tell(state === PAUSED ? trouble('the match is paused', 0, 'wait') : FINE);
     this.steering.schedule();
+    if (this.resting && now - this.pingedAt >= QUIET_PING_MS) this.ping();
     if (view.tick - this.ackedTick >= ACK_TICKS) {
       this.send(this.acks());
       if (this.samples.unanswered === 0) this.sendCopy(); // else one leaves with every sample
     }
     this.tendRedundancy(now);
     this.flush(); // timers are throttled in a hidden tab
+    if (this.resting) this.connection.rest(quiet.heartbeat);
+    else this.connection.expectFrame();
+    const reached = quiet.tick(now);
+    if (quiet.heartbeat > 0 || reached > view.tick) view.localTick = () => quiet.tick(this.now);
     this.all.update(now);
-    this.emit('tick', view);
+    this.emit('frame', view);
+    this.emitTick();
+  }
+
+  private was(ahead: number): unknown {
+    return guarded(() => this.all.foresight?.was(ahead));
+  }
+
+  /** Has prediction start from the newest state. */
+  private foresee(ahead: number, now: number, was: unknown): void {
+    this.foreseen = this.tick;
+    guarded(() => this.all.foresight?.update(this.state, ahead, now, was));
+  }
+
+  // ------------------------------------------------------------------------------------------------- quiet matches
+
+  /** Whether the match is quiet and the server owes no answer. */
+  private get resting(): boolean {
+    return this.quiet.heartbeat > 0 && (this.welcome!.spectator || this.samples.unanswered + this.commands.unanswered === 0);
+  }
+
+  /** A frame that local ones have overtaken is told of with the next of those, so that ticks only go up. */
+  private emitTick(): void {
+    const { tick } = this;
+    const overtaken = tick === this.emitted && this.state.localTick !== undefined;
+    this.emitted = tick;
+    if (!overtaken) this.emit('tick', this.state);
+    this.scheduleLocalFrame(overtaken && this.quiet.heartbeat > 0);
+  }
+
+  /** Sets the timer for the next frame that the server leaves out, if anybody waits for it. */
+  private scheduleLocalFrame(early = false): void {
+    clearTimeout(this.localTimer);
+    const ms = early ? this.quiet.margin / 2 : this.quiet.untilAfter(this.emitted, this.now);
+    if (ms === undefined || !this.state.localTick || !(this.heard('tick') || this.all.leaving)) return;
+    this.localTimer = setTimeout(() => {
+      if (this.tick === this.emitted) this.quiet.advance();
+      this.all.update(this.now);
+      this.emitTick();
+    }, ms);
+  }
+
+  /** The connection is over: the tick stands still. */
+  private endQuiet(): void {
+    clearTimeout(this.localTimer);
+    const { state, tick } = this;
+    if (state.localTick) state.localTick = () => tick;
+    this.quiet = new QuietClock();
   }
 
   private tendRedundancy(now: number): void {
@@ -454,12 +537,12 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { redundancy } = this.connection;
     if (!offered || this.o.redundancy === false || !redundancy) return;
     if (!this.steering.onTime(now)) redundancy.policy.excuse(now);
-    redundancy.policy.noteFrame(now, this.tick, every, (1000 * every) / hz);
+    redundancy.policy.noteFrame(now, this.state.received, every, (1000 * every) / hz);
     redundancy.tend(this.entry.resumeToken);
   }
 
   private sendCopy(): void {
-    this.connection.redundancy?.sendCopy((seq) => this.samples.after(seq), this.tick);
+    this.connection.redundancy?.sendCopy((seq) => this.samples.after(seq), this.state.received);
   }
 
   private askKeyframe(): void {
@@ -471,12 +554,13 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   // ------------------------------------------------------------------------------------------------- sending
 
   private acks(): Outgoing {
-    this.ackedTick = this.tick;
-    return { ackTick: this.tick, ackMessage: this.inbox.last };
+    this.ackedTick = this.state.received;
+    return { ackTick: this.ackedTick, ackMessage: this.inbox.last };
   }
 
   private send(o: Outgoing): void {
     this.connection.send(encode(o));
+    if (o.samples || o.command || o.keyframe) this.connection.expectFrame();
   }
 
   /** Sends what is waiting: samples in batches, then commands in order. */
@@ -500,6 +584,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   private ping(): void {
+    this.pingedAt = this.now;
+    this.pings++;
     this.send({ ping: this.clock.ping(this.now), ...this.acks() });
   }
 }

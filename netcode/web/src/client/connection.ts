@@ -180,6 +180,16 @@ export class Connection {
     this.entry.works();
   }
 
+  /** The match is quiet, so nothing need come for so many ms. */
+  rest(ms: number): void {
+    this.watchdog.rest(ms);
+  }
+
+  /** The player has acted: the answer must come as soon as in an active match. */
+  expectFrame(): void {
+    this.watchdog.wake();
+  }
+
   /** Notes what the server announces: that it closes the connection, and where the match goes. */
   note(m: ServerMessage): void {
     this.active?.note(m);

@@ -55,6 +55,8 @@ export interface Outgoing {
   ping?: number;
   keyframe?: boolean;
   leave?: boolean;
+  /** The number of the newest sample, which the server is to repeat while the match is quiet. */
+  repeat?: number;
   hello?: HelloData;
 }
 
@@ -71,6 +73,7 @@ export function encode(o: Outgoing): Uint8Array<ArrayBuffer> {
     o.leave,
     o.hello && helloOf(o.hello),
     o.moreCommands?.length && bytesOf(Uint8Array.from(o.moreCommands.flatMap((c) => [c.length, c.length >> 8, ...c]))),
+    o.repeat,
   ]);
 }
 
@@ -95,7 +98,8 @@ function samplesOf(samples: readonly SampleData[]): Slot {
 
 function helloOf(h: HelloData): Slot {
   const fields = [VERSION, textOf(h.token), textOf(h.resume), h.epoch, h.tick, h.viewHash, h.message];
-  return (w) => w.table([...fields, 1, textOf(h.redundant)]); // 1: the client knows changes of the roster
+  const knows = true; // changes of the roster, and quiet matches
+  return (w) => w.table([...fields, knows, textOf(h.redundant), knows]);
 }
 
 /** What the server says about the match and the player's place in it. */
@@ -308,6 +312,11 @@ export class ServerMessage extends Table implements Frame {
 
   get firstCopy(): number {
     return this.u32(23);
+  }
+
+  /** The longest time between frames of a quiet match, ms; 0 if it is active again, undefined if nothing is new. */
+  get heartbeatMs(): number | undefined {
+    return this.struct(24)?.getUint16(0, true);
   }
 
   /** Who stands by now; '' for nobody, undefined if that has not changed. */

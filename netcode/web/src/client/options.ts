@@ -42,8 +42,13 @@ export interface Events {
   status: Status;
   /** The server has let us in, for the first time or again. */
   welcome: Welcome;
-  /** A state frame was applied; the view is complete. Once more before the end, when rows shows the final state. */
+  /**
+   * A state frame was applied; the view is complete. Once more before the end, when rows shows the final state. It also
+   * fires, by the client's own clock, for the unchanged frames that a quiet match leaves out.
+   */
   tick: View;
+  /** As tick, but only for frames from the server: a page that listens to this sleeps while the match is quiet. */
+  frame: View;
   /** A reliable message, once each and in order. Those that come before anybody listens wait for the first listener. */
   message: GameMessage;
   roster: readonly Member[];

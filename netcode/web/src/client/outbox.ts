@@ -65,6 +65,12 @@ export class Samples extends Unanswered<SampleData> {
     return s;
   }
 
+  /** The server repeats the newest sample at a tick, which prediction must do too. Returns its number. */
+  repeatAt(tick: number): number {
+    if (this.done) this.done = { ...this.done, tick };
+    return this.next - 1;
+  }
+
   /** Unanswered samples after a number, ascending. */
   after(seq: number): SampleData[] {
     return this.pending.filter((s) => s.seq > seq);

@@ -75,6 +75,11 @@ export class GameRows {
     return watch;
   }
 
+  /** Whether a row has left the state, and its listeners wait until it has left the screen too. */
+  get leaving(): boolean {
+    return [...this.watches.values()].some((w) => w.leaving);
+  }
+
   /** A state is complete. */
   update(now: number): void {
     if (this.watches.size === 0) return;

@@ -47,6 +47,13 @@ export class Smoother {
     if (this.snaps.length > KEEP) this.snaps.shift();
   }
 
+  /** Repeats the newest state at the frame before a tick, so that a change after a quiet time takes one frame. */
+  holdUntil(tick: number): void {
+    const { newest } = this;
+    if (newest && newest.tick < tick - this.every) this.snaps.push({ ...newest, tick: tick - this.every });
+    if (this.snaps.length > KEEP) this.snaps.shift();
+  }
+
   /** Rows of a kind at a moment (ticks with fraction), ascending by id. */
   each(kind: string, at: number): Entity[] {
     const found: [number, Entity][] = [];

@@ -4,7 +4,7 @@ import { ButtonLatch } from './buttons.js';
 import type { Clock } from './clock.js';
 import { guarded } from './emitter.js';
 import { clamp } from './lead.js';
-import type { Controls } from './messages.js';
+import { axis, type Controls } from './messages.js';
 import type { Moment, Samples } from './outbox.js';
 
 /** A timer that is so much too late, ms, has waited for the program: a page that loads, or a hidden one. */
@@ -15,6 +15,8 @@ const SELDOM_MS = 5000;
 const BURST_MS = 100;
 /** By how much the timer of a program that does not stand still is late at most, ms. */
 const ON_TIME_MS = 30;
+/** Equal samples in a row, after which the server of a quiet match is asked to repeat them. */
+const REPEAT_AFTER = 3;
 
 export interface SteeringEvents {
   /** Whether controls can be sent now. */
@@ -23,6 +25,10 @@ export interface SteeringEvents {
   shown(): Pick<Moment, 'shown' | 'frac'>;
   /** A sample was added. */
   made(): void;
+  /** Whether the match is quiet. */
+  quiet?(): boolean;
+  /** Asks the server to repeat the sample with this number until the next one. */
+  repeat?(seq: number): void;
 }
 
 export class Steering {
@@ -37,6 +43,9 @@ export class Steering {
   private excused = -Infinity; // when the program last stood still for once
   private lateAt = -Infinity; // when the timer was last late
   private tick = 0; // of the last sample
+  private last = ''; // its controls
+  private streak = 0; // ticks in a row with those
+  private repeating = false; // the server repeats them
 
   constructor(
     private readonly now: () => number,
@@ -77,6 +86,13 @@ export class Steering {
   /** A new connection begins. */
   restart(): void {
     this.tick = 0;
+    this.stopRepeating();
+  }
+
+  /** The server does not repeat the controls any more. */
+  stopRepeating(): void {
+    this.streak = 0;
+    this.repeating = false;
   }
 
   stop(): void {
@@ -101,7 +117,7 @@ export class Steering {
   /** Arranges for the next sample. */
   schedule(): void {
     if (this.timer !== undefined) return;
-    if (!this.events.ready()) {
+    if (!this.events.ready() || (!this.read && this.events.quiet?.())) {
       this.stop();
       return;
     }
@@ -130,9 +146,24 @@ export class Steering {
       this.tick = tick;
       const controls = this.controls();
       this.latch.commit(controls.buttons ?? 0);
-      this.samples().add(controls, { tick, ...this.events.shown() });
-      this.events.made();
+      this.send(controls, tick);
     }
     this.schedule();
+  }
+
+  /** Makes a sample, unless the server repeats these controls. */
+  private send(controls: Controls, tick: number): void {
+    const key = [controls.buttons, ...[0, 1, 2, 3].map((i) => axis(controls.axes?.[i]))].join();
+    if (key !== this.last) this.streak = 0;
+    this.last = key;
+    const repeat = this.streak >= REPEAT_AFTER && this.events.quiet?.() === true;
+    if (repeat) {
+      const seq = this.samples().repeatAt(tick);
+      if (!this.repeating) this.events.repeat?.(seq);
+    } else {
+      if (this.samples().add(controls, { tick, ...this.events.shown() })) this.streak++;
+      this.events.made();
+    }
+    this.repeating = repeat;
   }
 }

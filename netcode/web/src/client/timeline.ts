@@ -29,6 +29,8 @@ export class Timeline {
   /** Times that the screen reached the newest frame and had to wait for another. */
   underruns = 0;
   private starving = false;
+  /** The match is quiet: frames are not missed, and are too few to measure the jitter. */
+  quiet = false;
 
   constructor(
     private readonly hz: number,
@@ -46,7 +48,7 @@ export class Timeline {
     this.fastest = late[0]!;
     const p98 = late[Math.floor(late.length * 0.98)]!;
     const frames = 1 + (p98 - this.fastest + 8) / this.interval; // 8 ms: half a screen refresh at 60 Hz
-    this.delay = clamp(frames, MIN_DELAY, MAX_DELAY);
+    if (!this.quiet) this.delay = clamp(frames, MIN_DELAY, MAX_DELAY);
   }
 
   /** The moment to show now, in ticks with fraction; moves on at every call. */
@@ -62,7 +64,7 @@ export class Timeline {
     else if (Math.abs(error) > SLEW_FROM) this.position += step * (1 + Math.sign(error) * SLEW);
     else this.position += step * (1 + clamp(error * 0.05, -SLOWER, FASTER));
     this.movedAt = now;
-    const starving = this.position > this.arrivals.at(-1)!.tick;
+    const starving = !this.quiet && this.position > this.arrivals.at(-1)!.tick;
     if (starving && !this.starving) this.underruns++;
     this.starving = starving;
     return this.position;
@@ -76,6 +78,7 @@ export class Timeline {
   /** A new connection or match: the next arrival sets the clock. */
   restart(): void {
     this.arrivals = [];
+    this.quiet = false;
     this.movedAt = -1;
     this.starving = false;
   }

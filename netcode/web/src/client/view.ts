@@ -41,8 +41,16 @@ export class View {
     private readonly texts = new Texts(),
   ) {}
 
-  /** Tick of the last complete state; 0 before the first. */
+  /** Counts the frames that a quiet match leaves out. */
+  localTick: (() => number) | undefined;
+
+  /** Tick of the last complete state; 0 before the first. It goes on while a quiet match sends nothing. */
   get tick(): number {
+    return this.localTick?.() ?? this.received;
+  }
+
+  /** Tick of the last complete state that the server has sent. */
+  get received(): number {
     return this.channels.get(ALL)?.tick ?? 0;
   }
 

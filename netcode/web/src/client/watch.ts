@@ -69,6 +69,11 @@ export class Watch {
     return this.tracked.has(id);
   }
 
+  /** Whether a row has left the state and is still to be removed. */
+  get leaving(): boolean {
+    return [...this.tracked.values()].some((t) => t.goneAt !== undefined);
+  }
+
   /** Takes the newest state. moment is the tick on screen. */
   advance(state: Snapshot, moment: number): void {
     const rows = this.rowsOf(state);

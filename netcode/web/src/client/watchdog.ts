@@ -40,6 +40,8 @@ export class Watchdog {
   private told = false;
   /** There is another node to go to. */
   private standby = false;
+  /** The match is quiet, and the timer waits for its heartbeat to be due. */
+  private resting = false;
 
   constructor(
     private readonly now: () => number,
@@ -69,15 +71,32 @@ export class Watchdog {
     this.timer = setInterval(() => this.look(), LOOK_MS);
   }
 
+  /** Nothing need come for so many ms. */
+  rest(ms: number): void {
+    if (this.timer === undefined) return;
+    this.stop();
+    this.resting = true;
+    this.timer = setTimeout(() => this.wake(), ms);
+  }
+
+  /** Ends a rest: silence counts from now on. */
+  wake(): void {
+    if (!this.resting) return;
+    this.stop();
+    this.guard(this.standby);
+  }
+
   /** The connection is over. */
   stop(): void {
-    clearInterval(this.timer);
+    (this.resting ? clearTimeout : clearInterval)(this.timer);
+    this.resting = false;
     this.timer = undefined;
   }
 
   /** The device says that its network has changed: asks at once. */
   doubt(): void {
     if (this.timer === undefined) return;
+    this.wake();
     this.probed = true;
     this.probedAt = this.now();
     this.heard = Math.min(this.heard, this.now() - PROBE_MS);

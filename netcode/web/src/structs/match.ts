@@ -87,7 +87,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   constructor(readonly client: Client) {
     if (client.welcome) this.welcomed(client.welcome);
     client.on('welcome', (w) => this.welcomed(w));
-    client.on('tick', () => this.ticked());
+    client.on('frame', () => this.ticked());
     client.on('message', (m) => this.receive(m));
     // Later, because the client may still have messages to deliver.
     client.on('end', (e) => queueMicrotask(() => this.calls.failAll(e.text || 'the client has ended')));

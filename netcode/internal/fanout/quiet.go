@@ -1,0 +1,59 @@
+package fanout
+
+import (
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode/delta"
+	"github.com/overtime-server/overtime/netcode/internal/pace"
+)
+
+// digest sums up what a member sees at a state frame, by view hashes. These cover displacements, so the frame in which
+// a row comes to rest differs from the one before. A collision only delays a change until the next frame that is sent.
+type digest struct {
+	all, team, near, beside uint32
+	own, ack                uint32 // the game's rows in channel Own, and the loop's
+}
+
+// compare notes what each member sees at this state frame, and whether that differs from the frame before.
+func (f *Fanout) compare() {
+	f.now.changed, f.allHash = f.all.now.Hash() != f.allHash, f.all.now.Hash()
+	for _, p := range f.members {
+		d := digest{all: f.allHash}
+		if s := p.group.team; s != nil {
+			d.team = hashOf(s.now)
+		}
+		if p.sight.from != nil && p.sight.view().now != nil {
+			d.near = p.sight.view().now.Hash()
+		}
+		if o := p.beside; o != nil {
+			d.beside = hashOf(o.snapshots[o.now])
+		}
+		if own := p.own.snapshots[p.own.now]; own != nil {
+			d.own = own.HashWithout(loop.AckID)
+			d.ack = own.Hash() - d.own
+		}
+		p.shown.ack = d.ack
+		f.now.changed = f.now.changed || d != p.shown
+		p.shown = d
+	}
+}
+
+func hashOf(s *delta.Snapshot) uint32 {
+	if s == nil {
+		return 0
+	}
+	return s.Hash()
+}
+
+// Changed reports whether any member sees other rows than at the state frame before. Answers to input do not count.
+func (f *Fanout) Changed() bool { return f.now.changed }
+
+// Current reports whether a member has all that this state frame would tell them, and keeps up with the frames.
+func (f *Fanout) Current(p *Member) bool {
+	return p.hasAny && !p.resumed && p.view == nil && p.sent == p.shown && p.pace.Steady()
+}
+
+// Pause takes the place of Decide for a state frame that nobody is sent because all are Current.
+func (f *Fanout) Pause(p *Member, l pace.Lag) { p.pace.Pause(l, f.now.number) }
+
+// MaxGap returns by how many state frames two frames may be apart for the second to be a delta.
+func (f *Fanout) MaxGap() uint32 { return min(uint32(f.ring)-1, maxBase) }

@@ -77,6 +77,7 @@ var (
 	mTicks    = counter("ticks_total", "Ticks stepped.", "game")
 	mDropped  = counter("ticks_dropped_total", "Ticks skipped because the match was too far behind.", "game")
 	mOverruns = counter("tick_overruns_total", "Ticks that took longer than their interval.", "game")
+	mQuiet    = counter("frames_quiet_total", "State frames left out because nothing had changed.", "game")
 	mShed     = counter("frames_shed_total", "State frames skipped while catching up.", "game")
 	mAppliedI = counter("inputs_accepted_total", "Input samples applied, including merged ones.", "game")
 	mMerged   = counter("inputs_merged_total",
@@ -178,6 +179,7 @@ func (p putter) game(game string, s *loop.Stats) {
 	p.count(mTicks, &s.Ticks, game)
 	p.count(mDropped, &s.Dropped, game)
 	p.count(mOverruns, &s.Overruns, game)
+	p.count(mQuiet, &s.Quiet, game)
 	p.count(mShed, &s.Shed, game)
 	p.count(mAppliedI, &s.Applied, game)
 	p.count(mMerged, &s.Merged, game)

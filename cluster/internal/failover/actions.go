@@ -23,6 +23,7 @@ func (g *group) runAction(a *guard.Action) {
 		if g.running != nil {
 			g.running.Release(a.Index)
 		}
+		g.released = a.Index
 		if a.Index+g.patience() >= g.logged {
 			g.caughtUpAt = g.now()
 			g.delay.caughtUp(g.caughtUpAt)

@@ -127,15 +127,26 @@ type journalSink struct {
 	group  *group
 	ready  chan struct{}   // closed when source is set, which takes the header of a match that has started
 	source *replica.Source // nil: the match did not start
+
+	deferred bool // the source holds ticks back; owned by the match's goroutine
 }
 
-var _ loop.Replica = (*journalSink)(nil)
+var _ loop.DeferringReplica = (*journalSink)(nil)
 
 // Record implements loop.Replica.
 func (r *journalSink) Record(rec *journal.Record) {
 	if <-r.ready; r.source != nil {
 		r.source.Record(rec)
+		r.deferred = false
 		r.group.inbox.log(rec.Tick)
+	}
+}
+
+// Defer implements loop.DeferringReplica. The guard hears of the tick when it is sent.
+func (r *journalSink) Defer(rec *journal.Record) {
+	if <-r.ready; r.source != nil {
+		r.source.Defer(rec)
+		r.deferred = true
 	}
 }
 
@@ -143,6 +154,10 @@ func (r *journalSink) Record(rec *journal.Record) {
 func (r *journalSink) Checkpoint(tick uint32, state []byte) {
 	if <-r.ready; r.source != nil {
 		r.source.Checkpoint(tick, state)
+		if r.deferred {
+			r.deferred = false
+			r.group.inbox.log(tick)
+		}
 	}
 }
 

@@ -52,7 +52,8 @@ type group struct {
 
 // ownerTerm is what an owner has noticed since it took the match over. A node may own a match several times.
 type ownerTerm struct {
-	logged         uint32       // last tick stepped
+	logged         uint32       // last tick sent to the standby; a quiet match may have stepped further
+	released       uint32       // last tick released
 	caughtUpAt     int64        // when all that was stepped had been released, last
 	redirectedAt   int64        // caughtUpAt, when players were sent away last
 	offered        [2]string    // standby and witness that were offered last
@@ -135,6 +136,7 @@ func (g *group) end() {
 // read looks at all events.
 func (g *group) read() {
 	events, tick := g.inbox.take(g.spare)
+	g.noteCaughtUp()
 	if tick != 0 {
 		g.logged = tick
 		g.guard.Logged(g.now(), tick)

@@ -39,6 +39,15 @@ func (g *group) dropSlowStandby() {
 	g.runActions()
 }
 
+// noteCaughtUp keeps the time in which the standby owed nothing from counting against it: a quiet match sends it
+// nothing for seconds.
+func (g *group) noteCaughtUp() {
+	if g.caughtUpAt != 0 && g.released >= g.logged {
+		g.caughtUpAt = g.now()
+		g.delay.restart(g.caughtUpAt)
+	}
+}
+
 // patience is how many ticks the standby may be behind though it is as fast as this node.
 func (g *group) patience() uint32 {
 	if g.running == nil {
@@ -117,6 +126,9 @@ type standbyDelay struct {
 
 // caughtUp notes that all that was stepped is acknowledged.
 func (x *standbyDelay) caughtUp(now int64) { x.since = now }
+
+// restart notes that the standby has owed nothing until now.
+func (x *standbyDelay) restart(now int64) { x.since, x.looked = now, now }
 
 // look returns for how long the standby has been behind. It is called at least with every tick that is stepped; if that takes longer than pause, the owner
 // stood still.

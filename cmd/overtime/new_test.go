@@ -35,6 +35,13 @@ func newShell(t *testing.T, env ...string) shell {
 	return shell{t, append(append(os.Environ(), asProgram+"=", "GOWORK=off", "GOTOOLCHAIN=local"), env...)}
 }
 
+// offlineShell returns a shell that cannot download modules. It first downloads the go.mod files of the whole module
+// graph, which a new game needs and a build of Overtime does not.
+func offlineShell(t *testing.T) shell {
+	newShell(t).run(root, "go", "mod", "graph")
+	return newShell(t, "GOPROXY=off")
+}
+
 // run returns the output of a program that must succeed.
 func (s shell) run(dir, name string, args ...string) string {
 	s.t.Helper()
@@ -101,7 +108,7 @@ func TestNewRefuses(t *testing.T) {
 
 // A command that was built from a clone creates a game that needs neither the clone nor a published version.
 func TestNewFromAClone(t *testing.T) {
-	game, sh := filepath.Join(t.TempDir(), "with space", "space-race"), newShell(t, "GOPROXY=off")
+	game, sh := filepath.Join(t.TempDir(), "with space", "space-race"), offlineShell(t)
 	if code, out := sh.overtime("new", game); code != exitDone || !strings.HasSuffix(out, "overtime dev\n") {
 		t.Fatalf("exit code %d\n%s", code, out)
 	}
@@ -117,7 +124,7 @@ func TestNewFromAClone(t *testing.T) {
 }
 
 func TestNewWithTheNameOfAStandardPackage(t *testing.T) {
-	game, sh := filepath.Join(t.TempDir(), "arena"), newShell(t, "GOPROXY=off")
+	game, sh := filepath.Join(t.TempDir(), "arena"), offlineShell(t)
 	if code, out := sh.overtime("new", game, "--template", "arena"); code != exitDone {
 		t.Fatalf("exit code %d\n%s", code, out)
 	}
@@ -131,7 +138,7 @@ func TestNewFromAFolderOrGit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, sh := t.TempDir(), newShell(t, "GOPROXY=off")
+	dir, sh := t.TempDir(), offlineShell(t)
 	t.Chdir(dir)
 	checkout = source // as make build sets it
 	defer func() { checkout = "" }()

@@ -394,8 +394,12 @@ declare class View {
     constructor(kinds: readonly Kind[], 
     /** Ticks per state frame. */
     every: number, ids?: Ids, texts?: Texts);
-    /** Tick of the last complete state; 0 before the first. */
+    /** Counts the frames that a quiet match leaves out. */
+    localTick: (() => number) | undefined;
+    /** Tick of the last complete state; 0 before the first. It goes on while a quiet match sends nothing. */
     get tick(): number;
+    /** Tick of the last complete state that the server has sent. */
+    get received(): number;
     /** View hash of channel All: of the rows that are here. A slow client may be sent some rows only, and then shares it with nobody. */
     get hash(): number;
     /** Whether the state can be gone on from: false until the first keyframe, and after a frame that did not fit or match. */
@@ -466,8 +470,13 @@ interface Events {
     status: Status;
     /** The server has let us in, for the first time or again. */
     welcome: Welcome;
-    /** A state frame was applied; the view is complete. Once more before the end, when rows shows the final state. */
+    /**
+     * A state frame was applied; the view is complete. Once more before the end, when rows shows the final state. It also
+     * fires, by the client's own clock, for the unchanged frames that a quiet match leaves out.
+     */
     tick: View;
+    /** As tick, but only for frames from the server: a page that listens to this sleeps while the match is quiet. */
+    frame: View;
     /** A reliable message, once each and in order. Those that come before anybody listens wait for the first listener. */
     message: GameMessage;
     roster: readonly Member[];
@@ -544,7 +553,7 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     on<K extends keyof Events>(sort: K, f: (e: Events[K]) => void): () => void;
     /** Number of the player in the match; 0 before the welcome. */
     get player(): number;
-    /** Tick of the newest state. */
+    /** Tick of the newest state. It goes on while a quiet match sends nothing. */
     get tick(): number;
     /** The newest state, unsmoothed. */
     get state(): View;

@@ -83,7 +83,7 @@ describe('the console', { concurrency: true }, () => {
       const { page } = await open(390, 844);
       await page.goto(server.admin);
       await enter(page, key);
-      await page.getByRole('link', { name: 'Matches' }).click();
+      await page.getByRole('link', { name: /^Matches/ }).click();
       await page.getByRole('link', { name: id }).click();
       await page.locator('.state summary').click();
       await page.locator('.state pre').getByText(shown).waitFor();
@@ -103,7 +103,7 @@ describe('the console', { concurrency: true }, () => {
     await enter(page, 'a wrong key');
     await page.getByText('admin key is not valid').waitFor();
     await enter(page, KEY);
-    await page.getByRole('link', { name: 'Matches' }).click();
+    await page.getByRole('link', { name: /^Matches/ }).click();
     await page.getByPlaceholder('Search').fill(`${MARKUP.slice(0, 4)} ${id}`);
     assert.equal(await page.locator('#match-list li').count(), 1);
     assert.ok(await fits(page), 'matches');
@@ -128,7 +128,7 @@ describe('the console', { concurrency: true }, () => {
     await page.locator('pre').getByText('"winner": "ann"').waitFor();
     assert.ok(await fits(page), 'a match');
 
-    await page.getByRole('link', { name: 'Results' }).click();
+    await page.getByRole('link', { name: /^Results/ }).click();
     await page.locator('#delivery-list').getByText('410 Gone').waitFor();
     assert.equal(bea.phase, 'ended');
     assert.deepEqual(problems, []);
@@ -139,7 +139,7 @@ describe('the console', { concurrency: true }, () => {
     const { page, problems } = await open(1440, 900);
     await page.goto(server.admin);
     await enter(page, KEY);
-    await page.getByRole('link', { name: 'Waiting' }).click();
+    await page.getByRole('link', { name: /^Waiting/ }).click();
     await page.getByRole('link', { name: 'ranked/2v2' }).click();
     await page.locator('#panel').getByText('It needs 3 more players').waitFor();
     await page.getByRole('button', { name: 'Cancel' }).click();

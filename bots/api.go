@@ -2,15 +2,20 @@ package bots
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
+
+	"github.com/overtime-server/overtime/schema"
 )
 
 const (
@@ -68,7 +73,7 @@ func (c *caller) call(ctx context.Context, method, address string, in, out any) 
 		return fmt.Errorf("%s %s: %w", method, address, err)
 	}
 	if resp.StatusCode/100 != 2 {
-		return &statusError{resp.StatusCode, fmt.Sprintf("%s %s: status %d %.200s", method, address, resp.StatusCode, detail(b))}
+		return newStatusError(req, resp.StatusCode, b)
 	}
 	switch x := out.(type) {
 	case nil:
@@ -84,22 +89,48 @@ func (c *caller) call(ctx context.Context, method, address string, in, out any) 
 
 // statusError is an answer that is not 2xx.
 type statusError struct {
-	status int
-	text   string
+	status  int
+	text    string
+	problem string // the last part of its type, such as "full"; may be empty
 }
 
 func (e *statusError) Error() string { return e.text }
 
-// detail returns what an error's body (application/problem+json) says.
-func detail(b []byte) string {
-	var p struct{ Title, Detail string }
-	if json.Unmarshal(b, &p) != nil {
-		return ""
+// temporary reports whether the same request may succeed later.
+func (e *statusError) temporary() bool {
+	return e.status == http.StatusServiceUnavailable || e.status == http.StatusTooManyRequests
+}
+
+// newStatusError describes a response whose body is application/problem+json or a line of text.
+func newStatusError(req *http.Request, status int, body []byte) *statusError {
+	var p struct{ Type, Title, Detail string }
+	if json.Unmarshal(body, &p) != nil && !bytes.ContainsRune(body, '<') {
+		p.Detail, _, _ = strings.Cut(string(body), "\n")
 	}
-	if p.Detail != "" {
-		return p.Detail
+	text := fmt.Sprintf("%s %s: status %d %.200s", req.Method, req.URL, status, cmp.Or(p.Detail, p.Title))
+	return &statusError{status, strings.TrimSpace(text), p.Type[strings.LastIndexAny(p.Type, "/:#")+1:]}
+}
+
+// handshake opens a WebSocket and closes it again.
+func (c *caller) handshake(ctx context.Context, address string) error {
+	req, err := http.NewRequestWithContext(ctx, "GET", "http"+strings.TrimPrefix(address, "ws"), nil)
+	if err != nil {
+		return err
 	}
-	return p.Title
+	req.Header = http.Header{
+		"Connection": {"Upgrade"}, "Upgrade": {"websocket"}, "Sec-Websocket-Version": {"13"},
+		"Sec-Websocket-Key": {"b3ZlcnRpbWUgYm90cyAhIQ=="}, "Sec-Websocket-Protocol": {schema.Subprotocol},
+	}
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode == http.StatusSwitchingProtocols {
+		return nil
+	}
+	body, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // the status says enough without it
+	return newStatusError(req, resp.StatusCode, body)
 }
 
 type newMatch struct {
@@ -107,6 +138,7 @@ type newMatch struct {
 	Seats  int    `json:"seats,omitempty"`
 	TickHz int    `json:"tick_hz,omitempty"`
 	Seed   uint64 `json:"seed,omitempty"`
+	Rounds int    `json:"rounds,omitempty"`
 
 	Labels map[string]string `json:"labels,omitempty"`
 }
@@ -120,13 +152,18 @@ func (c *caller) createMatch(ctx context.Context, admin, key string, m newMatch)
 	keyed.idempotency = key
 	err = keyed.call(ctx, "POST", admin+"/v1/matches", m, &out)
 	if err == nil && out.ID == "" {
-		err = fmt.Errorf("POST %s/v1/matches: the answer has no match_id", admin)
+		err = fmt.Errorf("POST %s/v1/matches: the response has no match_id; is --admin the admin listener?", admin)
 	}
 	return out.ID, err
 }
 
+// deleteMatch succeeds if the match has already ended.
 func (c *caller) deleteMatch(ctx context.Context, admin, id string) error {
-	return c.call(ctx, "DELETE", admin+"/v1/matches/"+url.PathEscape(id), nil, nil)
+	err := c.call(ctx, "DELETE", admin+"/v1/matches/"+url.PathEscape(id), nil, nil)
+	if s := (*statusError)(nil); errors.As(err, &s) && s.status == http.StatusNotFound {
+		return nil
+	}
+	return err
 }
 
 type newPlayer struct {
@@ -159,18 +196,19 @@ func (c *caller) route(ctx context.Context, base, match string) (r route, err er
 	return r, err
 }
 
-// nodeURLs returns the public addresses of all nodes of a cluster; some may be empty.
-func (c *caller) nodeURLs(ctx context.Context, admin string) (urls []string, err error) {
+// nodeURLs returns the ids and the public addresses of all nodes of a cluster; some addresses may be empty.
+func (c *caller) nodeURLs(ctx context.Context, admin string) (ids, urls []string, err error) {
 	var out struct {
 		Nodes []struct {
+			ID  string
 			URL string `json:"public_url"`
 		}
 	}
 	err = c.call(ctx, "GET", admin+"/v1/nodes", nil, &out)
 	for _, n := range out.Nodes {
-		urls = append(urls, n.URL)
+		ids, urls = append(ids, n.ID), append(urls, n.URL)
 	}
-	return urls, err
+	return ids, urls, err
 }
 
 // static fetches the part of a world that never changes and checks that it is the one asked for.
@@ -180,7 +218,7 @@ func (c *caller) static(ctx context.Context, base, hash string) (b []byte, err e
 	}
 	sum := sha256.Sum256(b)
 	if full := hex.EncodeToString(sum[:]); len(hash) < 16 || len(hash) > len(full) || full[:len(hash)] != hash {
-		return nil, fmt.Errorf("map %s: its content is another's", hash)
+		return nil, fmt.Errorf("map %s: the content does not match the hash", hash)
 	}
 	return b, nil
 }

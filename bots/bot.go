@@ -18,6 +18,7 @@ type mind struct {
 	skill  int
 	static func(hash string) []byte
 	brain  game.Brain
+	steers bool // the brain has used its controls; until then it sends no input, like a page that has none
 
 	ahead bool            // it is to see itself as people at a browser do, ahead of the server; that costs as much as the rules
 	setup game.Setup      // of the match, but for its settings
@@ -43,7 +44,10 @@ func (m *mind) Welcome(_ *client.Client, w *schema.Welcome, _ bool) {
 
 // Frame thinks and sends.
 func (m *mind) Frame(c *client.Client, _ uint32) {
-	c.Send(m.brain.Think(m.view(c), c.Player()))
+	in := m.brain.Think(m.view(c), c.Player())
+	if m.steers = m.steers || in != (game.Input{}); m.steers {
+		c.Send(in)
+	}
 	if b, ok := m.brain.(game.Commander); ok {
 		for _, data := range b.Commands(c.View(), c.Player()) {
 			_ = c.Command(data) // refused where too many wait for an answer: the brain sees that nothing has happened
@@ -109,6 +113,7 @@ type bot struct {
 func (b *bot) Welcome(c *client.Client, w *schema.Welcome, resumed bool) {
 	b.mind.Welcome(c, w, resumed)
 	b.sight.welcome(c, w)
+	b.run.interval.Store(int64(time.Second) * int64(max(1, w.Every)) / int64(max(1, w.Hz)))
 	if b.number != 0 && b.number != w.Player {
 		b.moved.Store(true)
 	}

@@ -1,11 +1,11 @@
 package bots
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -76,36 +76,41 @@ const (
 // Validate reports the first thing wrong with a configuration, or nil.
 func (c *Config) Validate() error {
 	if _, err := baseURL(c.Target); err != nil {
-		return fmt.Errorf("target: %w", err)
+		return fmt.Errorf("--target: %w", err)
 	}
 	if _, err := newAdmins(nil, c.Admin); err != nil {
-		return fmt.Errorf("admin: %w", err)
+		return fmt.Errorf("--admin: %w", err)
 	}
 	if _, ok := c.Games[c.Game]; !ok {
-		return fmt.Errorf("game %q is not known", c.Game)
+		var names []string
+		for name := range c.Games {
+			names = append(names, name)
+		}
+		slices.Sort(names)
+		return fmt.Errorf("unknown game %q; the bots can play %s", c.Game, strings.Join(names, ", "))
 	}
 	if c.Network != "" {
 		if _, err := relay.Lookup(c.Network); err != nil {
 			return err
 		}
 	}
-	switch {
+	switch seats := c.Games[c.Game].SeatLimit(); {
 	case c.Matches < 1 || c.Matches > maxMatches:
-		return fmt.Errorf("matches: %d is not in 1 to %d", c.Matches, maxMatches)
-	case c.Players < 1 || c.Players > c.Games[c.Game].SeatLimit():
-		return fmt.Errorf("players: %d is not in 1 to %d, the most that %s takes", c.Players, c.Games[c.Game].SeatLimit(), c.Game)
-	case c.Open < 0 || c.Players+c.Open > c.Games[c.Game].SeatLimit():
-		return fmt.Errorf("open: %d seats more than %d players are not in 0 to %d", c.Open, c.Players, c.Games[c.Game].SeatLimit())
+		return fmt.Errorf("--matches is %d; want 1 to %d", c.Matches, maxMatches)
+	case c.Players < 1 || c.Players > seats:
+		return fmt.Errorf("--players is %d; want 1 to %d, the seat limit of %s", c.Players, seats, c.Game)
+	case c.Open < 0 || c.Players+c.Open > seats:
+		return fmt.Errorf("--open is %d; want 0 to %d, since %s has up to %d seats", c.Open, seats-c.Players, c.Game, seats)
 	case c.Matches*c.Players > maxBots:
-		return fmt.Errorf("%d bots in all, at most %d", c.Matches*c.Players, maxBots)
+		return fmt.Errorf("%d bots are too many; one process runs up to %d", c.Matches*c.Players, maxBots)
 	case c.Duration <= 0:
-		return errors.New("duration must be above 0")
+		return fmt.Errorf("--duration is %v; want more than 0", c.Duration)
 	case c.Churn < 0 || c.Churn > 1:
-		return fmt.Errorf("churn: %g is not in 0 to 1", c.Churn)
+		return fmt.Errorf("--churn is %g; want 0 to 1", c.Churn)
 	case c.Skill < 0 || c.Skill > 100:
-		return fmt.Errorf("skill: %d is not in 0 to 100", c.Skill)
+		return fmt.Errorf("skill is %d; want 0 to 100", c.Skill)
 	case c.TickHz < 0 || c.TickHz > game.MaxHz:
-		return fmt.Errorf("tick rate: %d is not in 1 to %d", c.TickHz, game.MaxHz)
+		return fmt.Errorf("tick rate is %d; want 1 to %d", c.TickHz, game.MaxHz)
 	}
 	return nil
 }

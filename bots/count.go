@@ -114,8 +114,9 @@ func (r *run) present() (n int) {
 
 // openGaps counts the time since the last frame of bots that have not seen one for long, so that silence shows.
 func (r *run) openGaps() {
+	long := 2 * time.Duration(r.interval.Load())
 	for _, b := range r.bots {
-		if open := time.Since(r.start) - time.Duration(b.last.Load()); b.joined.Load() && open > time.Second {
+		if open := time.Since(r.start) - time.Duration(b.last.Load()); b.joined.Load() && !b.ended.Load() && open > long {
 			r.gaps.add(open)
 		}
 	}

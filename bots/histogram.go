@@ -4,6 +4,8 @@ import (
 	"math/bits"
 	"sync/atomic"
 	"time"
+
+	"github.com/overtime-server/overtime/bots/internal/capacity"
 )
 
 // histogram counts durations in buckets whose width is 1/32 of their value, in microseconds up to 2^36 (19 hours), as
@@ -51,6 +53,17 @@ func (h *histogram) reset() {
 		h.counts[i].Store(0)
 	}
 	h.most.Store(0)
+}
+
+// snapshot returns the counts so far.
+func (h *histogram) snapshot() capacity.Histogram {
+	counts := capacity.Histogram{}
+	for i := range h.counts {
+		if n := h.counts[i].Load(); n > 0 {
+			counts[uint64(middle(i))] = n
+		}
+	}
+	return counts
 }
 
 // quantiles returns, in ms, the values below which the shares lie, and the greatest value.

@@ -318,7 +318,7 @@ func (l *light) Stats() client.Stats {
 func upgrade(ctx context.Context, address string) (net.Conn, *bufio.Reader, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "ws" {
-		return nil, nil, fmt.Errorf("light bots play at ws:// addresses, not %q", address)
+		return nil, nil, fmt.Errorf("--light requires a ws:// address without TLS, not %q", address)
 	}
 	conn, err := (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, "tcp", u.Host)
 	if err != nil {
@@ -358,7 +358,7 @@ func readFrame(r *bufio.Reader) (first byte, payload []byte, err error) {
 		n = binary.BigEndian.Uint64(head[2:])
 	}
 	if err != nil || n > schema.MaxServer {
-		return 0, nil, errors.Join(err, errors.New("no frame of a server of ours"))
+		return 0, nil, errors.Join(err, errors.New("incomplete or oversized WebSocket frame"))
 	}
 	if int(n) <= r.Size() { // most of them: no copy
 		if payload, err = r.Peek(int(n)); err == nil {

@@ -61,12 +61,23 @@ func command(ctx context.Context, games []game.Def, args []string) (ok bool, err
 	}
 	f := flag.NewFlagSet("bots", flag.ContinueOnError)
 	c.Flags(f)
-	asJSON := f.Bool("json", false, "print one line of JSON")
+	var ramp Ramp
+	ramp.Flags(f)
+	asJSON := f.Bool("json", false, "print the report as one line of JSON")
 	if err := f.Parse(args); err != nil {
 		if err == flag.ErrHelp {
 			return true, nil
 		}
 		return false, err
+	}
+	if err := ramp.Check(f, f.Args(), &c); err != nil {
+		return false, err
+	}
+	switch ramp.JSON = *asJSON; {
+	case ramp.Merge:
+		return ramp.MergeFiles(f.Args(), os.Stdout, os.Stderr)
+	case ramp.Enabled:
+		return ramp.Run(ctx, c, os.Stdout)
 	}
 	report, err := Run(ctx, c)
 	if err != nil {

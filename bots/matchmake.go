@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -147,7 +147,7 @@ func (r *run) lookFor(ctx context.Context, w *wanted, added func()) made {
 	err := r.admins.call(ctx, "POST", "/v1/tickets", w.key, in, &t)
 	added()
 	if err != nil {
-		return made{err: fmt.Errorf("ticket: %w", err)}
+		return made{err: fmt.Errorf("cannot create a ticket: %w", err)}
 	}
 	id := t.ID
 	for t.Assignment == nil {
@@ -167,7 +167,7 @@ func (r *run) lookFor(ctx context.Context, w *wanted, added func()) made {
 	}
 	for _, p := range w.players {
 		if a.Tokens[p.ID] == "" {
-			return made{err: fmt.Errorf("ticket %s: no token for %s", id, p.ID)}
+			return made{err: fmt.Errorf("ticket %s: the assignment has no token for player %s", id, p.ID)}
 		}
 		x.match.players = append(x.match.players, newPlayer{ID: p.ID})
 	}
@@ -200,6 +200,12 @@ func (a *admins) first() string {
 	return a.list[0]
 }
 
+func (a *admins) all() []string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.list)
+}
+
 // next puts the first to the end, unless somebody did.
 func (a *admins) next(failed string) {
 	a.mu.Lock()
@@ -220,7 +226,7 @@ func (a *admins) call(ctx context.Context, method, path, key string, in, out any
 		base := a.first()
 		err := api.call(ctx, method, base+path, in, out)
 		var s *statusError
-		if err == nil || ctx.Err() != nil || errors.As(err, &s) && s.status != http.StatusServiceUnavailable || time.Since(began) > ticketTries {
+		if err == nil || ctx.Err() != nil || errors.As(err, &s) && !s.temporary() || time.Since(began) > ticketTries {
 			return err
 		}
 		a.next(base)

@@ -25,17 +25,18 @@ type nodes struct {
 	known []string   // bases of HTTP calls, the target first; at most maxNodes, later ones are ignored
 }
 
-// discover learns all nodes from an admin listener. A server that knows of no others does not answer, which is no error.
-func (n *nodes) discover(ctx context.Context, admin string, log *slog.Logger) {
+// discover learns all nodes from an admin listener, and returns their ids. Without an answer, the bots use the target.
+func (n *nodes) discover(ctx context.Context, admin string, log *slog.Logger) (ids []string) {
 	ctx, cancel := context.WithTimeout(ctx, routeTimeout)
 	defer cancel()
-	urls, err := n.api.nodeURLs(ctx, admin)
+	ids, urls, err := n.api.nodeURLs(ctx, admin)
 	if err != nil {
-		log.Debug("the nodes are not known", "err", err)
+		log.Debug("failed to list the nodes", "err", err)
 	}
 	for _, u := range urls {
 		n.learn(u)
 	}
+	return ids
 }
 
 // any returns the match address of a random node.
@@ -122,7 +123,7 @@ func (m *maps) get(hash string) []byte {
 		}
 		errs = append(errs, err)
 	}
-	m.log.Warn("bots play without the map", "err", errors.Join(errs...))
+	m.log.Warn("failed to download the map; bots play without it", "err", errors.Join(errs...))
 	m.have[hash] = nil
 	return nil
 }

@@ -64,9 +64,27 @@ type Action struct {
 }
 
 // OK reports whether nothing went wrong: no input and no seat lost, nobody kept out, no state that differs from the server's.
-func (r *Report) OK() bool {
-	return r.HashMismatches == 0 && r.DecodeErrors == 0 && r.InputsLost == 0 && r.SeatsLost == 0 && r.JoinsFailed == 0 && r.FramesPerPlayerS > 0 &&
-		(r.Matchmaking == nil || r.Matchmaking.Twice == 0 && r.Matchmaking.Matched == r.Matchmaking.Tickets)
+func (r *Report) OK() bool { return r.problems() == nil }
+
+func (r *Report) problems() (all []string) {
+	add := func(n uint64, what string) {
+		if n > 0 {
+			all = append(all, fmt.Sprint(n, " ", what))
+		}
+	}
+	add(r.HashMismatches, "hash mismatches")
+	add(r.DecodeErrors, "decode errors")
+	add(r.InputsLost, "inputs lost")
+	add(r.SeatsLost, "seats lost")
+	add(r.JoinsFailed, "joins failed")
+	if m := r.Matchmaking; m != nil {
+		add(uint64(m.Twice), "players in two matches")
+		add(uint64(m.Tickets-m.Matched), "tickets without a match")
+	}
+	if r.FramesPerPlayerS <= 0 {
+		all = append(all, "no state frames")
+	}
+	return all
 }
 
 // WriteJSON writes the report as one line.
@@ -79,24 +97,24 @@ func (r *Report) WriteTable(w io.Writer) error {
 	row("matches", "%d", r.Matches)
 	row("players", "%d for %.1f s", r.Players, r.Seconds)
 	row("state frames", "%.2f per player and second", r.FramesPerPlayerS)
-	row("on the wire", "%.0f bytes per player and second", r.WireBytesPerPlayerS)
+	row("traffic", "%.0f bytes per player and second", r.WireBytesPerPlayerS)
 	row("gap between frames", "p50 %.1f  p99 %.1f  p99.9 %.1f  max %.1f ms", r.Gap.P50, r.Gap.P99, r.Gap.P999, r.Gap.Max)
-	row("inputs", "%d sent, %d answered, %d lost", r.InputsSent, r.InputsAnswered, r.InputsLost)
-	row("answered after", "p50 %.1f  p99 %.1f  max %.1f ms", r.Ack.P50, r.Ack.P99, r.Ack.Max)
-	row("state compared", "%d times, %d mismatches, %d decode errors", r.HashChecks, r.HashMismatches, r.DecodeErrors)
-	row("joined after", "p50 %.1f  p99 %.1f  max %.1f ms, %d moves at most", r.Join.P50, r.Join.P99, r.Join.Max, r.JoinMoves)
-	row("connections", "%d joins failed, %d reconnects, %d moves, %d seats lost", r.JoinsFailed, r.Reconnects, r.Moves, r.SeatsLost)
-	row("closes", "%s", r.Closes)
+	row("inputs", "%d sent, %d acknowledged, %d lost", r.InputsSent, r.InputsAnswered, r.InputsLost)
+	row("input latency", "p50 %.1f  p99 %.1f  max %.1f ms", r.Ack.P50, r.Ack.P99, r.Ack.Max)
+	row("hash checks", "%d, %d mismatches, %d decode errors", r.HashChecks, r.HashMismatches, r.DecodeErrors)
+	row("time to join", "p50 %.1f  p99 %.1f  max %.1f ms, up to %d redirects", r.Join.P50, r.Join.P99, r.Join.Max, r.JoinMoves)
+	row("connections", "%d joins failed, %d reconnects, %d redirects, %d seats lost", r.JoinsFailed, r.Reconnects, r.Moves, r.SeatsLost)
+	row("close codes", "%s", r.Closes)
 	row("activity", "%.0f %% moving, %.0f %% turning, %.2f shots per player and second, %.1f rows changed per tick",
 		100*r.Activity.Moving, 100*r.Activity.Turning, r.Activity.ShotsPerPlayerS, r.Activity.ChangedRowsPerTick)
 	if m := r.Matchmaking; m != nil {
-		row("tickets", "%d, %d got a match, %d expired, %d players in two; %d matches, %d complete", m.Tickets, m.Matched, m.Expired, m.Twice, m.Matches, m.Complete)
-		row("waited", "p50 %.2f  p99 %.2f  max %.2f s", m.Wait.P50, m.Wait.P99, m.Wait.Max)
-		row("skill", "spread %.0f in the mean and %.0f at most, teams %.1f apart in the mean and %.1f at most", m.Spread.Mean, m.Spread.Max, m.Uneven.Mean, m.Uneven.Max)
+		row("tickets", "%d, %d matched, %d expired, %d players matched twice; %d matches, %d full", m.Tickets, m.Matched, m.Expired, m.Twice, m.Matches, m.Complete)
+		row("wait", "p50 %.2f  p99 %.2f  max %.2f s", m.Wait.P50, m.Wait.P99, m.Wait.Max)
+		row("skill", "spread: mean %.0f, max %.0f; team difference: mean %.1f, max %.1f", m.Spread.Mean, m.Spread.Max, m.Uneven.Mean, m.Uneven.Max)
 	}
 	verdict := "fine"
-	if !r.OK() {
-		verdict = "SOMETHING IS WRONG"
+	if problems := r.problems(); problems != nil {
+		verdict = "FAILED: " + strings.Join(problems, ", ")
 	}
 	row("verdict", "%s", verdict)
 	return t.Flush()

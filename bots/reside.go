@@ -83,10 +83,10 @@ func (b *Residents) play(ctx context.Context, number int) {
 			seat.Seed = uint64(number)
 			err = Play(ctx, seat)
 		} else if ctx.Err() == nil && b.failed.CompareAndSwap(false, true) {
-			b.log.Warn("bots do not get in, and try again", "err", err)
+			b.log.Warn("bots failed to join; retrying", "err", err)
 		}
 		if err != nil && ctx.Err() == nil {
-			b.log.Debug("bot", "bot", name, "err", err)
+			b.log.Debug("bot disconnected", "bot", name, "err", err)
 		}
 		select {
 		case <-ctx.Done():

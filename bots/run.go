@@ -2,10 +2,11 @@ package bots
 
 import (
 	"context"
+	crand "crypto/rand"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -46,6 +47,9 @@ type run struct {
 	moved   atomic.Uint64 // most moves of one bot until then
 	gaps    histogram
 	acks    histogram
+	rounds  int // of each match; 0 for the game's own
+
+	interval atomic.Int64 // between frames, as the last welcome said
 
 	arrived  chan *bot    // bots that have seen their first state frame; has room for all
 	counting atomic.Bool  // the window is open
@@ -53,6 +57,7 @@ type run struct {
 
 	// Owned by Run.
 	matches []*match
+	ordered int // matches that setup was asked for
 	bots    []*bot
 	playing sync.WaitGroup
 	over    time.Duration // when the counting ended, since start
@@ -88,7 +93,7 @@ func Run(ctx context.Context, cfg Config) (Report, error) {
 	defer cancel()
 	defer r.stopping.Store(true)
 	r.nodes.discover(ctx, r.admin, r.cfg.Log)
-	failed, err := r.join(ctx)
+	failed, err := r.join(ctx, ctx, r.cfg.Matches, r.cfg.JoinTimeout)
 	if err != nil {
 		return Report{}, err
 	}
@@ -116,12 +121,19 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
+// randomID returns 12 hexadecimal digits. Processes on different machines must not choose the same.
+func randomID() string {
+	var b [6]byte
+	_, _ = crand.Read(b[:]) // never fails
+	return hex.EncodeToString(b[:])
+}
+
 func newRun(cfg Config) (*run, error) {
 	target, err := baseURL(cfg.Target)
 	if err != nil {
 		return nil, err
 	}
-	r := &run{cfg: cfg, def: cfg.Games[cfg.Game], api: newCaller(cfg.Key), start: time.Now(), id: fmt.Sprintf("%x", time.Now().UnixNano()&0xffffff)}
+	r := &run{cfg: cfg, def: cfg.Games[cfg.Game], api: newCaller(cfg.Key), start: time.Now(), id: randomID()}
 	if r.admins, err = newAdmins(r.api, cfg.Admin); err != nil {
 		return nil, err
 	}
@@ -147,15 +159,17 @@ type made struct {
 	err    error
 }
 
-// setup makes the matches, some at a time and only as fast as they are taken: a match that stays empty ends. The channel
-// gets cfg.Matches values, or fewer if ctx ends.
-func (r *run) setup(ctx context.Context) <-chan made {
+// setup creates matches, some at a time and only as fast as they are taken, because a match that stays empty ends. The
+// channel gets count values, or fewer if ctx ends.
+func (r *run) setup(ctx context.Context, count int) <-chan made {
 	out := make(chan made)
 	var next atomic.Int64
-	for range min(setupAtOnce, r.cfg.Matches) {
+	first := r.ordered
+	r.ordered += count
+	for range min(setupAtOnce, count) {
 		r.playing.Go(func() {
-			for i := int(next.Add(1)) - 1; i < r.cfg.Matches; i = int(next.Add(1)) - 1 {
-				m, err := r.makeMatch(ctx, i)
+			for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
+				m, err := r.makeMatch(ctx, first+i)
 				select {
 				case out <- made{match: m, err: err}:
 				case <-ctx.Done():
@@ -173,6 +187,7 @@ func (r *run) makeMatch(ctx context.Context, i int) (*match, error) {
 	var id string
 	err := patiently(ctx, func() (err error) {
 		wish := newMatch{Game: r.cfg.Game, Seats: r.cfg.Players + r.cfg.Open, TickHz: r.cfg.TickHz, Seed: r.cfg.Seed + uint64(i)}
+		wish.Rounds = r.rounds
 		if r.cfg.Open > 0 {
 			wish.Labels = map[string]string{"open": "true"}
 		}
@@ -180,7 +195,7 @@ func (r *run) makeMatch(ctx context.Context, i int) (*match, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("make a match: %w", err)
+		return nil, fmt.Errorf("cannot create a match: %w", err)
 	}
 	m := &match{id: id, players: make([]newPlayer, r.cfg.Players)}
 	for p := range m.players {
@@ -190,13 +205,13 @@ func (r *run) makeMatch(ctx context.Context, i int) (*match, error) {
 		m.tokens, err = r.api.tokens(ctx, r.admin, id, m.players)
 		return err
 	}); err != nil {
-		return m, fmt.Errorf("tokens: %w", err)
+		return m, fmt.Errorf("cannot get player tokens: %w", err)
 	}
 	if err = patiently(ctx, func() (err error) {
 		m.url, err = r.nodes.locate(ctx, id, 0)
 		return err
 	}); err != nil {
-		return m, fmt.Errorf("route: %w", err)
+		return m, fmt.Errorf("cannot find the node of match %s: %w", id, err)
 	}
 	return m, nil
 }
@@ -207,7 +222,7 @@ func patiently(ctx context.Context, call func() error) error {
 	for began := time.Now(); ; {
 		err := call()
 		var s *statusError
-		busy := errors.As(err, &s) && s.status == http.StatusServiceUnavailable || errors.Is(err, context.DeadlineExceeded)
+		busy := errors.As(err, &s) && s.temporary() || errors.Is(err, context.DeadlineExceeded)
 		if !busy || ctx.Err() != nil || time.Since(began) > setupTries {
 			return err
 		}
@@ -241,35 +256,37 @@ func (r *run) drop(m *match) {
 	r.api.deleteMatch(ctx, r.admin, m.id)
 }
 
-// join makes the matches and starts the bots, some at a time, and waits until each has joined or has ended, or the time is
-// up. It returns how many have not joined.
-func (r *run) join(ctx context.Context) (failed int, err error) {
+// join creates matches and starts their bots, some at a time. It waits until each bot has joined or has ended, or until
+// the timeout, and returns how many have not joined. The bots play until playing ends.
+func (r *run) join(ctx, playing context.Context, matches int, timeout time.Duration) (failed int, err error) {
 	ctx2, cancel := context.WithCancel(ctx)
 	defer cancel()
-	begin := r.setup
+	var fresh <-chan made
 	if r.cfg.Matchmake {
-		begin = r.matchmake
+		fresh = r.matchmake(ctx2)
+	} else {
+		fresh = r.setup(ctx2, matches)
 	}
-	fresh := begin(ctx2)
-	deadline := time.NewTimer(r.cfg.JoinTimeout)
+	deadline := time.NewTimer(timeout)
 	defer deadline.Stop()
 	progress := time.NewTicker(time.Second)
 	defer progress.Stop()
-	ended := make(chan *bot, cap(r.arrived))
-	joined, gone := 0, 0
-	for all := cap(r.arrived); joined+gone < all; {
+	all, earlier := matches*r.cfg.Players, len(r.bots)
+	ended := make(chan *bot, all)
+	joined, gone, unmatched := 0, 0, 0
+	for joined+gone < all {
 		next := fresh
-		if len(r.bots)-joined-gone >= joinsAtOnce || len(r.bots)+gone >= all {
+		if started := len(r.bots) - earlier + unmatched; started-joined-gone >= joinsAtOnce || started >= all {
 			next = nil
 		}
 		select {
 		case x := <-next:
-			gone += x.failed
+			gone, unmatched = gone+x.failed, unmatched+x.failed
 			if x.match != nil {
 				x.match = r.enter(x.match)
 			}
 			if x.err == nil && x.match != nil {
-				x.err = r.launch(ctx, x.match, ended)
+				x.err = r.launch(playing, x.match, ended)
 			}
 			if x.err != nil {
 				return 0, x.err
@@ -360,7 +377,7 @@ func (r *run) play(ctx context.Context, b *bot) {
 		b.settled.Store(true) // the rules have finished the match: nothing is lost
 		return
 	}
-	r.cfg.Log.Warn("bot ended", "match", b.match.id, "err", err)
+	r.cfg.Log.Warn("bot disconnected", "match", b.match.id, "err", err)
 	if b.joined.Load() {
 		r.seatsLost.Add(1)
 	}
@@ -379,7 +396,7 @@ func (r *run) leave() {
 	select {
 	case <-gone:
 	case <-t.C:
-		r.cfg.Log.Warn("bots did not leave in time")
+		r.cfg.Log.Warn("timed out waiting for bots to leave", "timeout", leaveWait)
 	}
 }
 
@@ -389,14 +406,19 @@ func (r *run) cleanup() {
 	defer cancel()
 	slots := make(chan struct{}, setupAtOnce)
 	var wg sync.WaitGroup
+	var failed atomic.Int64
+	var firstErr error
 	for _, m := range r.matches {
 		wg.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			if err := r.deleteMatch(ctx, m.id); err != nil {
-				r.cfg.Log.Warn("delete match", "match", m.id, "err", err)
+			if err := r.deleteMatch(ctx, m.id); err != nil && failed.Add(1) == 1 {
+				firstErr = err
 			}
 		})
 	}
 	wg.Wait()
+	if firstErr != nil {
+		r.cfg.Log.Warn("failed to delete matches; empty matches end by themselves", "matches", failed.Load(), "err", firstErr)
+	}
 }

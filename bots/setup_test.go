@@ -14,7 +14,7 @@ import (
 // A node that cannot make a match just now is asked again, for the same match; any other answer counts.
 func TestMatchIsAskedForAgain(t *testing.T) {
 	var keys []string
-	answers := []int{503, 503, 201}
+	answers := []int{503, 429, 201}
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		keys = append(keys, r.Header.Get("Idempotency-Key"))
 		w.WriteHeader(answers[min(len(keys), len(answers))-1])
@@ -67,7 +67,7 @@ func TestSilenceIsNoAnswer(t *testing.T) {
 func TestMatchIsNotAskedForForEver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
-		err := patiently(t.Context(), func() error { return &statusError{503, "busy"} })
+		err := patiently(t.Context(), func() error { return &statusError{status: 503, text: "busy"} })
 		if took := time.Since(began); err == nil || took < setupTries || took > setupTries+time.Second {
 			t.Errorf("%v after %v", err, took)
 		}

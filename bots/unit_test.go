@@ -99,7 +99,7 @@ func TestReportTable(t *testing.T) {
 		if err := c.r.WriteTable(&b); err != nil {
 			t.Fatal(err)
 		}
-		if c.r.OK() != c.fine || strings.Contains(b.String(), "WRONG") == c.fine {
+		if c.r.OK() != c.fine || strings.Contains(b.String(), "FAILED") == c.fine {
 			t.Errorf("%s: OK is %v, the table says\n%s", name, c.r.OK(), &b)
 		}
 	}

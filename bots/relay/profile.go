@@ -40,7 +40,7 @@ var profiles = map[string]Profile{
 func Lookup(name string) (Profile, error) {
 	p, ok := profiles[name]
 	if !ok {
-		return Profile{}, fmt.Errorf("network %q is none of %s", name, strings.Join(Names(), ", "))
+		return Profile{}, fmt.Errorf("unknown network profile %q; want one of %s", name, strings.Join(Names(), ", "))
 	}
 	return p, nil
 }

@@ -92,8 +92,10 @@ var rules = map[string]rule{
 
 	"netcode/conformance/godriver": {own: []string{"game", "netcode/client", "schema"}},
 
+	"bots/internal/capacity": {not: remote},
+
 	"bots/relay": {},
-	"bots":       {own: []string{"bots/relay", "game", "game/arena", "game/predict", "netcode/client", "schema", "schema/wire"}},
+	"bots":       {own: []string{"bots/internal/capacity", "bots/relay", "game", "game/arena", "game/predict", "netcode/client", "schema", "schema/wire"}},
 
 	"cluster/member":              {modules: []string{memberlist, gometrics}},
 	"cluster/simnet":              {modules: []string{memberlist}}, // a network in memory, for tests

@@ -21,8 +21,20 @@ func runBots(c *Call) error {
 	key, keyFile := defaults.AdminKey, defaults.AdminKeyFile
 	c.Flags.StringVar(&keyFile, "admin-key-file", keyFile, "`FILE` with the admin key; alternative to OVERTIME_ADMIN_KEY")
 	asJSON := c.Flags.Bool("json", false, "print the report as one line of JSON")
-	if _, err := c.Parse(0, 0); err != nil {
+	var ramp bots.Ramp
+	c.group("Ramp", func() { ramp.Flags(c.Flags) })
+	reports, err := c.Parse(0, -1)
+	if err != nil {
 		return err
+	}
+	if len(reports) > 0 && !ramp.Merge {
+		return fmt.Errorf("too many arguments: %s (only --merge takes files)", unexpected(reports[0]))
+	}
+	if err := ramp.Check(c.Flags, reports, &cfg); err != nil {
+		return err
+	}
+	if ramp.JSON = *asJSON; ramp.Merge {
+		return rampExit(ramp.MergeFiles(reports, c.Stdout, c.Stderr))
 	}
 	name := ""
 	if c.given("game") {
@@ -52,6 +64,9 @@ func runBots(c *Call) error {
 	if cfg.Log, err = c.Logger(); err != nil {
 		return err
 	}
+	if ramp.Enabled {
+		return rampExit(ramp.Run(c.Context, cfg, c.Stdout))
+	}
 	report, err := bots.Run(c.Context, cfg)
 	if err != nil {
 		if c.Context.Err() != nil {
@@ -71,4 +86,12 @@ func runBots(c *Call) error {
 		return Failure(errors.New("the bots saw errors; see the report"))
 	}
 	return nil
+}
+
+// rampExit gives exit code 1 to a ramp without a result. Its report has said why.
+func rampExit(ok bool, err error) error {
+	if err == nil && !ok {
+		return &ExitError{Code: exitFailure}
+	}
+	return err
 }

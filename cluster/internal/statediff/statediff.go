@@ -110,12 +110,20 @@ func (d *Differ) hash(b []byte) uint64 {
 	return (x * 0x9e3779b97f4a7c15) >> d.shift
 }
 
+// Most of a large state is unchanged: after longRun equal bytes, common skips ahead in steps of longStep.
+const longRun, longStep = 32, 512
+
 // common returns how many bytes a and b have in common at their beginning.
 func common(a, b []byte) (n int) {
 	m := min(len(a), len(b))
 	for ; n+8 <= m; n += 8 {
 		if x := binary.LittleEndian.Uint64(a[n:]) ^ binary.LittleEndian.Uint64(b[n:]); x != 0 {
 			return n + bits.TrailingZeros64(x)/8
+		}
+		if n == longRun {
+			for n+8+longStep <= m && bytes.Equal(a[n:n+8+longStep], b[n:n+8+longStep]) {
+				n += longStep
+			}
 		}
 	}
 	for n < m && a[n] == b[n] {

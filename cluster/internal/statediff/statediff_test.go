@@ -87,3 +87,14 @@ func FuzzApplyDiff(f *testing.F) {
 		}
 	})
 }
+
+func TestCommonFindsEveryPosition(t *testing.T) {
+	a := make([]byte, 3*longStep)
+	for at := range a {
+		b := bytes.Clone(a)
+		b[at] = 1
+		if got, short := common(a, b), common(a, b[:at]); got != at || short != at {
+			t.Fatalf("difference at %d: found at %d, and the end at %d", at, got, short)
+		}
+	}
+}

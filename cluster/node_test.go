@@ -135,7 +135,7 @@ func TestWhatCannotStart(t *testing.T) {
 		"must be set together":    func(c *Config) { c.TLSCert = file },
 		"tls: ":                   func(c *Config) { c.TLSCert, c.TLSKey = file, file },
 		"secret file: open":       func(c *Config) { c.SecretFile = filepath.Join(dir, "none") },
-		"secret file " + file:     func(c *Config) { c.SecretFile = file },
+		"invalid secret file":     func(c *Config) { c.SecretFile = file },
 		"data: ":                  func(c *Config) { c.Data = file },
 		"record: ":                func(c *Config) { c.Record = filepath.Join(file, "x") },
 		"is not an origin":        func(c *Config) { c.Origins = []string{"play.example.com"} },

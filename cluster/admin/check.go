@@ -28,6 +28,9 @@ func parse(body []byte) (any, error) {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil, errors.New("unexpected end of JSON")
 	}
+	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
+		return nil, fmt.Errorf("not valid JSON after byte %d: %w", d.InputOffset(), err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -166,6 +169,8 @@ func (x *schema) checkString(v, at string) error {
 		return wrong(at, "has %d characters, the maximum is %d", n, x.MaxLength)
 	case len(x.Enum) > 0 && !slices.Contains(x.Enum, v):
 		return wrong(at, "must be one of %s", strings.Join(x.Enum, ", "))
+	case x.Pattern == "^[!-~]+$" && !x.pattern.MatchString(v):
+		return wrong(at, "must be printable ASCII without spaces")
 	case x.pattern != nil && !x.pattern.MatchString(v):
 		return wrong(at, "must match %s", x.Pattern)
 	}

@@ -59,7 +59,11 @@ func (m *Members) step(now time.Time, b batch) bool {
 		m.strange.Store(true)
 	}
 	for _, e := range events {
-		m.log.Info("node is "+e.state.String(), "id", e.id, "addr", e.addr)
+		event := "node is " + e.state.String()
+		if e.state == Left {
+			event = "node has left"
+		}
+		m.log.Info(event, "id", e.id, "addr", e.addr)
 	}
 	if now.Sub(m.sweptAt) >= sweepEvery {
 		m.sweptAt = now

@@ -38,10 +38,10 @@ func parseSettings(b []byte, crowd bool) (s Settings, err error) {
 		d := json.NewDecoder(bytes.NewReader(b))
 		d.DisallowUnknownFields()
 		if err := d.Decode(&s); err != nil {
-			return s, fmt.Errorf("arena: %w: %v", game.ErrSettings, err)
+			return s, fmt.Errorf("%w: %v", game.ErrSettings, err)
 		}
 		if _, err := d.Token(); err != io.EOF {
-			return s, fmt.Errorf("arena: %w: more than one value", game.ErrSettings)
+			return s, fmt.Errorf("%w: more than one value", game.ErrSettings)
 		}
 	}
 	s = s.withDefaults(crowd)
@@ -51,9 +51,9 @@ func parseSettings(b []byte, crowd bool) (s Settings, err error) {
 	case s.Fog && s.Mode != "teams":
 		return s, fmt.Errorf(`arena: %w: fog needs mode "teams"`, game.ErrSettings)
 	case s.Minutes < 1 || s.Minutes > 60:
-		return s, fmt.Errorf("arena: %w: minutes %d, want 1 to 60", game.ErrSettings, s.Minutes)
+		return s, fmt.Errorf("%w: minutes %d, want 1 to 60", game.ErrSettings, s.Minutes)
 	case *s.ScoreLimit < 0 || *s.ScoreLimit > 1000:
-		return s, fmt.Errorf("arena: %w: score_limit %d, want 0 to 1000", game.ErrSettings, *s.ScoreLimit)
+		return s, fmt.Errorf("%w: score_limit %d, want 0 to 1000", game.ErrSettings, *s.ScoreLimit)
 	}
 	return s, nil
 }

@@ -35,7 +35,7 @@ func Keys(secretFile, data string) ([]token.Key, error) {
 		}
 		keys, err := token.ParseKeys(text.Lines(file))
 		if err != nil {
-			return nil, fmt.Errorf("secret file %s: %w", secretFile, err)
+			return nil, fmt.Errorf("%s: %w (to create a key: head -c 32 /dev/urandom | base64)", secretFile, err)
 		}
 		return keys, nil
 	case data != "":

@@ -2,6 +2,7 @@ package host
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/game"
@@ -12,12 +13,14 @@ type Games []game.Def
 
 // Find finds a game by name; "" is the first. Errors wrap admin.ErrGame.
 func (l Games) Find(name string) (game.Def, error) {
+	var names []string
 	for _, g := range l {
 		if g.Name == name || name == "" {
 			return g, nil
 		}
+		names = append(names, g.Name)
 	}
-	return game.Def{}, fmt.Errorf("%w: %.40q", admin.ErrGame, name)
+	return game.Def{}, fmt.Errorf("%w: %.40q (this node has %s)", admin.ErrGame, name, strings.Join(names, ", "))
 }
 
 // Loading finds the rules for a match of another node: of the version that it has, or of another one that loads its states.

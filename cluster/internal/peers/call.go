@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -230,5 +231,5 @@ func FromCallError(node string, err error) error {
 	if remote.Code == link.CodeBusy || remote.Code == link.CodeTimeout {
 		return callFailed(node, err)
 	}
-	return fmt.Errorf("node %s: %w", node, err)
+	return &remoteError{"node " + node + ": " + cmp.Or(remote.Text, remote.Code), err}
 }

@@ -29,15 +29,16 @@ func (c *Webhook) validate(data string) error {
 	u, err := url.Parse(c.URL)
 	switch {
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.HasSuffix(u.Host, ":") || u.User != nil:
-		return errors.New("the URL must be http or https, with a host and without a password") // which is not repeated here: it may hold a secret
+		// which is not repeated here: it may hold a secret
+		return errors.New("the URL must begin with http:// or https://, and have a host and no password")
 	case strings.ContainsAny(c.URL, " \t\n") || strings.Contains(u.Host+u.Path, ",http"):
 		return errors.New("the URL must not contain spaces")
 	case address.CheckPort(u.Port()) != nil:
 		return fmt.Errorf("the URL: %w", address.CheckPort(u.Port()))
 	case data == "":
-		return errors.New("--webhook requires --data, where results are kept until they are delivered")
+		return errors.New("--data is required, to keep results until they are delivered")
 	case c.SecretFile == "":
-		return errors.New("--webhook requires --webhook-secret-file")
+		return errors.New("--webhook-secret-file is required")
 	case c.AtOnce < 0 || c.AtOnce > 4:
 		return fmt.Errorf("concurrency is %d, must be 1 to 4", c.AtOnce)
 	}

@@ -15,7 +15,8 @@ func BenchmarkTick(b *testing.B) {
 	for _, at := range []int{4, 100, 120, 30_000} {
 		changed[at]++
 	}
-	for name, now := range map[string][]byte{"changed": changed, "shifted": slices.Insert(changed, 200, 1, 2, 3)} {
+	shifted := slices.Insert(slices.Clone(changed), 200, 1, 2, 3)
+	for name, now := range map[string][]byte{"changed": changed, "shifted": shifted} {
 		var d Differ
 		diff := d.Append(nil, old, now)
 		b.Run(name+"/append", func(b *testing.B) {

@@ -77,9 +77,11 @@ type Config struct {
 	OnResult func(r Result, w *Writes)
 
 	// Cluster mode, with Gossip. All nodes of a cluster have the same SecretFile, which is then required.
-	Gossip         string         // listener for gossip, TCP and UDP; default: none, a node alone
-	ClusterName    string         // only nodes with the same name join each other; up to 32 printable ASCII characters, default "overtime"
-	Advertise      string         // HOST:PORT under which other nodes reach Gossip; default: Gossip, or the address from which Join is reached
+	Gossip string // listener for gossip, TCP and UDP; default: none, a node alone
+	// only nodes with the same name join each other; up to 32 printable ASCII characters, default "overtime"
+	ClusterName string
+	// HOST:PORT under which other nodes reach Gossip; default: Gossip, or the address from which Join is reached
+	Advertise      string
 	AdvertiseLink  string         // HOST:PORT under which other nodes reach Link; default: its port under the host of Advertise
 	Join           []string       // HOST:PORT of nodes that are probably there; names may stand for many addresses
 	Link           string         // listener for calls between nodes; default: Gossip's host, and its port plus one
@@ -91,8 +93,8 @@ type Config struct {
 	ProxyHeader    string         // in which they write the client's address; default: X-Forwarded-For, else Forwarded
 	TwoNodes       TwoNodes       // what a match does that only two nodes know when one of them dies; default TwoNodesSafe
 
-	// NoForcedRecovery lets a minority of the nodes wait for the others, or for an operator, however long that takes. By
-	// default it resumes matchmaking after 10 minutes, and a partition that lasts longer has a lobby on each side.
+	// NoForcedRecovery lets a minority of the nodes wait for the others, or for an operator, however long that takes.
+	// By default it resumes matchmaking after 10 minutes, and a partition that lasts longer has a lobby on each side.
 	NoForcedRecovery bool
 
 	MaxMatches   int           // running at once; default 1,000
@@ -176,12 +178,14 @@ func (c Config) withDefaults() (Config, error) {
 // clean takes from values what files, shells and env files leave around them.
 func (c *Config) clean() {
 	for _, s := range []*string{
-		&c.Listen, &c.Admin, &c.AdminKey, &c.AdminReadKey, &c.Public, &c.Webhook.URL, &c.Gossip, &c.ClusterName, &c.Advertise, &c.AdvertiseLink, &c.Link, &c.Region, (*string)(&c.TwoNodes),
+		&c.Listen, &c.Admin, &c.AdminKey, &c.AdminReadKey, &c.Public, &c.Webhook.URL, &c.Gossip, &c.ClusterName,
+		&c.Advertise, &c.AdvertiseLink, &c.Link, &c.Region, (*string)(&c.TwoNodes),
 		&c.ProxyHeader, &c.Store,
 	} {
 		*s = text.Value(*s)
 	}
-	for _, s := range []*string{&c.TLSCert, &c.TLSKey, &c.AdminTLSCert, &c.AdminTLSKey, &c.AdminKeyFile, &c.ReadKeyFile, &c.Data, &c.SecretFile, &c.Record, &c.Queues, &c.Webhook.SecretFile, &c.Players} {
+	for _, s := range []*string{&c.TLSCert, &c.TLSKey, &c.AdminTLSCert, &c.AdminTLSKey, &c.AdminKeyFile, &c.ReadKeyFile,
+		&c.Data, &c.SecretFile, &c.Record, &c.Queues, &c.Webhook.SecretFile, &c.Players} {
 		*s = text.Path(*s)
 	}
 	c.Origins, c.Join = text.Values(c.Origins), text.Values(c.Join)
@@ -209,7 +213,8 @@ func (c *Config) clusterDefaults() (err error) {
 		return errors.New("--gossip requires --secret-file, with the same keys on all nodes")
 	}
 	c.ClusterName = cmp.Or(c.ClusterName, "overtime") // the name of all clusters of v0.1.0 and v0.2.0
-	if len(c.ClusterName) > member.MaxLabel || strings.ContainsFunc(c.ClusterName, func(r rune) bool { return r < ' ' || r > '~' }) {
+	if len(c.ClusterName) > member.MaxLabel ||
+		strings.ContainsFunc(c.ClusterName, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return fmt.Errorf("--cluster-name %.40q: want up to %d printable ASCII characters",
 			c.ClusterName, member.MaxLabel)
 	}

@@ -189,7 +189,8 @@ func TestWakingRespectsMaxMatches(t *testing.T) {
 			w.fail("waking on a full node: status %d", status)
 		}
 		time.Sleep(time.Minute)
-		if _, got := w.call(n, "GET", "/v1/matches?limit=1", "", ""); len(got["matches"].([]any)) != 1 || got["next"] == nil {
+		if _, got := w.call(n, "GET", "/v1/matches?limit=1", "", ""); len(got["matches"].([]any)) != 1 ||
+			got["next"] == nil {
 			w.fail("first page: %v", got)
 		}
 		if status, got := w.call(n, "DELETE", path, "", ""); status >= 300 || n.durable.CountSleeping() != 1 {
@@ -279,7 +280,8 @@ func playAndLeave(n *Node, table int) error {
 		go func() {
 			ctx, cancel := context.WithTimeout(context.Background(), patience)
 			defer cancel()
-			signed, _ := n.host.Sign(id, admin.Player{ID: fmt.Sprintf("player-%08d-%d", table, seat), Name: "Somebody"}, time.Hour)
+			signed, _ := n.host.Sign(id, admin.Player{ID: fmt.Sprintf("player-%08d-%d", table, seat), Name: "Somebody"},
+				time.Hour)
 			c, err := client.New(client.Config{
 				URL: operator{n, n.host}.PlayerURL(""), Token: signed, Handler: leaver{cancel: cancel},
 				Log: slog.New(slog.DiscardHandler),

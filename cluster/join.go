@@ -22,7 +22,8 @@ const wireVersion = controller.Wire
 
 // join opens the listener for other nodes, and looks for them. A node without Config.Gossip stays alone.
 func (n *Node) join() error {
-	meta := member.Meta{Wire: wireVersion, Build: n.cfg.Version, Region: n.cfg.Region, URL: publicURL(&n.cfg, n.player), Format: uint8(journal.FormatMax)}
+	meta := member.Meta{Wire: wireVersion, Build: n.cfg.Version, Region: n.cfg.Region, URL: publicURL(&n.cfg, n.player),
+		Format: uint8(journal.FormatMax)}
 	if n.cfg.Gossip == "" {
 		n.peers.Describe(meta)
 		return nil
@@ -43,7 +44,8 @@ func (n *Node) join() error {
 	}
 	meta.Player = address.Reachable(n.player.Addr, address.Host(n.cfg.Advertise))
 	gossip := member.Config{
-		Label: n.cfg.ClusterName, Keys: files.GossipKeys(n.secrets), Bind: n.cfg.Gossip, Advertise: address.Known(n.cfg.Advertise), Join: n.cfg.Join, Meta: meta,
+		Label: n.cfg.ClusterName, Keys: files.GossipKeys(n.secrets), Bind: n.cfg.Gossip,
+		Advertise: address.Known(n.cfg.Advertise), Join: n.cfg.Join, Meta: meta,
 	}
 	n.cfg.net.gossip(&gossip)
 	return n.peers.Join(gossip)

@@ -61,7 +61,8 @@ func TestOperatorRestoresTheQuorum(t *testing.T) {
 		time.Sleep(90 * time.Second) // membership has forgotten them
 		s := want(false, 1, 3)
 		status, body := adminCall(n, "GET", "/v1/tickets/"+ticket.ID, "")
-		if !strings.Contains(s.Cause, "quorum") || status != http.StatusServiceUnavailable || !strings.Contains(body, s.Cause) {
+		if !strings.Contains(s.Cause, "quorum") || status != http.StatusServiceUnavailable ||
+			!strings.Contains(body, s.Cause) {
 			w.fail("the cause is %q, and a ticket gets %d %s", s.Cause, status, body)
 		}
 

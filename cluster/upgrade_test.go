@@ -31,7 +31,8 @@ const lastOwnLobby = "7fcfe58"
 func buildOld(t *testing.T) string {
 	dir := t.TempDir()
 	archive, exe := filepath.Join(dir, "source.tar"), filepath.Join(dir, "overtime")
-	if out, err := exec.Command("git", "-C", "..", "archive", "-o", archive, lastOwnLobby).CombinedOutput(); err != nil {
+	if out, err := exec.Command("git", "-C", "..", "archive", "-o", archive,
+		lastOwnLobby).CombinedOutput(); err != nil {
 		t.Skipf("the history of this checkout does not reach back to %s (a shallow clone?): %s", lastOwnLobby, out)
 	}
 	for _, args := range [][]string{
@@ -86,7 +87,8 @@ func (c *mixedCluster) start(old bool) {
 		}
 	})
 	if old {
-		cmd := exec.Command(c.exe, "serve", "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--gossip", "127.0.0.1:0",
+		cmd := exec.Command(c.exe, "serve", "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0",
+			"--gossip", "127.0.0.1:0",
 			"--secret-file", c.secret, "--join", strings.Join(seeds, ","), "--empty-after", "10m")
 		cmd.Stderr = log
 		if err := cmd.Start(); err != nil {
@@ -191,7 +193,8 @@ func (c *mixedCluster) check() {
 	t := c.t
 	for id, match := range c.tickets {
 		status, x := c.insist(0, "GET", "/v1/tickets/"+id, "", "")
-		if status != 200 || match == "" && x.State != "waiting" || match != "" && (x.Assignment == nil || x.Assignment.Match != match) {
+		if status != 200 || match == "" && x.State != "waiting" ||
+			match != "" && (x.Assignment == nil || x.Assignment.Match != match) {
 			t.Errorf("ticket %s with match %q: %d %+v", id, match, status, x)
 		}
 	}
@@ -225,7 +228,8 @@ func TestUpgradeKeepsTheLobby(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &mixedCluster{
-				t: t, exe: exe, secret: filepath.Join(t.TempDir(), "secret"), tickets: map[string]string{}, keys: map[string]string{},
+				t: t, exe: exe, secret: filepath.Join(t.TempDir(), "secret"), tickets: map[string]string{},
+				keys: map[string]string{},
 			}
 			if err := os.WriteFile(c.secret, []byte(token.GenerateKey().Line()), 0o600); err != nil {
 				t.Fatal(err)
@@ -268,7 +272,8 @@ func TestUpgradeKeepsTheLobby(t *testing.T) {
 				t.Errorf("the player's match was interrupted: %v", err)
 			default:
 			}
-			if t.Logf("%d tickets, %d keys, longest pause %v", len(c.tickets), len(c.keys), c.outage); c.outage > 10*time.Second {
+			if t.Logf("%d tickets, %d keys, longest pause %v",
+				len(c.tickets), len(c.keys), c.outage); c.outage > 10*time.Second {
 				t.Error("the take-over waited for a timeout")
 			}
 		})

@@ -21,7 +21,8 @@ type chatState struct {
 }
 
 func newChatState(a, b string) *chatState {
-	return &chatState{chatLine{a}, []chatLine{{a}, {b}}, &chatLine{b}, [2]string{b, a}, map[string]string{a: b, b: a}, a,
+	return &chatState{chatLine{a}, []chatLine{{a}, {b}}, &chatLine{b}, [2]string{b, a}, map[string]string{a: b, b: a},
+		a,
 		json.RawMessage(`"\ud83d\udc80"`)}
 }
 

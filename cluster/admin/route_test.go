@@ -153,7 +153,8 @@ func TestAddedRoute(t *testing.T) {
 		}).Fails(ErrFull)}
 	})
 	for body, status := range map[string]int{
-		`{"size":3}`: 201, `{"size":3,"mode":"b"}`: 503, `{"size":1}`: 400, `{"size":5}`: 400, `{}`: 400, `{"size":2,"mode":"c"}`: 400, `{"size":2.5}`: 400, `[]`: 400, ``: 415,
+		`{"size":3}`: 201, `{"size":3,"mode":"b"}`: 503, `{"size":1}`: 400, `{"size":5}`: 400, `{}`: 400,
+		`{"size":2,"mode":"c"}`: 400, `{"size":2.5}`: 400, `[]`: 400, ``: 415,
 	} {
 		if w := call(s, "POST", "/v1/wishes/x?wait=7", body); w.Code != status || status == 201 && !strings.Contains(w.Body.String(), `"xxx7"`) {
 			t.Errorf("%s: %d %s", body, w.Code, w.Body)

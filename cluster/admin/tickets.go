@@ -2,7 +2,8 @@ package admin
 
 import "time"
 
-// TicketCounters are about matchmaking: those of now are 0 but on the lobby's leader, the others count what happened while it was on this node.
+// TicketCounters are about matchmaking: those of now are 0 but on the lobby's leader, the others count what happened
+// while it was on this node.
 type TicketCounters struct {
 	Queues    int
 	Waiting   int // tickets

@@ -8,8 +8,8 @@ import (
 )
 
 // wholeNumbers rewrites numbers such as 4.0 and 1e2 as integers wherever t has an integer. JSON Schema counts them as
-// integers and many libraries write them, but encoding/json refuses them. All other bytes stay as they are, because games
-// receive some fields verbatim. Malformed input is left for the caller's decoder to report.
+// integers and many libraries write them, but encoding/json refuses them. All other bytes stay as they are, because
+// games receive some fields verbatim. Malformed input is left for the caller's decoder to report.
 func wholeNumbers(body []byte, t reflect.Type) []byte {
 	w := wholeWriter{in: body, d: json.NewDecoder(bytes.NewReader(body))}
 	w.d.UseNumber()

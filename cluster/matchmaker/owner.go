@@ -44,7 +44,8 @@ func ParseExport(now time.Time, b []byte) (Ticket, Request, error) {
 	t := u.tickets[0]
 	r := Request{ID: t.id, Game: t.game, Layout: slices.Clone(t.own)}
 	for i, m := range t.players {
-		p := Player{ID: m.id, Skill: float64(m.skill) / 1000, Latency: map[string]int{}, Attributes: map[string]string{}}
+		p := Player{ID: m.id, Skill: float64(m.skill) / 1000, Latency: map[string]int{},
+			Attributes: map[string]string{}}
 		for _, x := range u.reach[0] {
 			p.Latency[x.region] = int(x.ms)
 		}

@@ -34,7 +34,8 @@ func TestGoldenTeams(t *testing.T) {
 func TestParseExport(t *testing.T) {
 	now, q := time.Unix(1e9, 0), New("q", DefaultRules(), "p")
 	in := Request{ID: "t", Game: "tag", Size: 4, Teams: 2, Players: []Player{
-		{ID: "a", Skill: 1.5, Latency: map[string]int{"eu": 10, "us": 90}, Attributes: map[string]string{"mode": "x", "side": "l"}},
+		{ID: "a", Skill: 1.5, Latency: map[string]int{"eu": 10, "us": 90},
+			Attributes: map[string]string{"mode": "x", "side": "l"}},
 		{ID: "b", Skill: 7, Latency: map[string]int{"eu": 30}, Attributes: map[string]string{"mode": "x", "side": "r"}},
 	}}
 	if err := q.Add(now, in); err != nil {

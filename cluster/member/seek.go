@@ -218,7 +218,8 @@ func (m *Members) note(addr string, err error) {
 	}
 	// A node that closes the connection with our bytes unread resets it. memberlist keeps only the text of errors.
 	refusals := []string{"EOF", "decrypt", "connection reset", "broken pipe"}
-	if errors.Is(err, io.EOF) || slices.ContainsFunc(refusals, func(s string) bool { return strings.Contains(text, s) }) {
+	if errors.Is(err, io.EOF) ||
+		slices.ContainsFunc(refusals, func(s string) bool { return strings.Contains(text, s) }) {
 		text = "connection closed by the peer: its secret file or cluster name may differ"
 	}
 	text = addr + ": " + strings.TrimSpace(text)

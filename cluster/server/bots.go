@@ -19,7 +19,8 @@ func runBots(c *Call) error {
 	}
 	cfg.Flags(c.Flags)
 	key, keyFile := defaults.AdminKey, defaults.AdminKeyFile
-	c.Flags.StringVar(&keyFile, "admin-key-file", keyFile, "`FILE` with the admin key; alternative to OVERTIME_ADMIN_KEY")
+	c.Flags.StringVar(&keyFile, "admin-key-file", keyFile,
+		"`FILE` with the admin key; alternative to OVERTIME_ADMIN_KEY")
 	asJSON := c.Flags.Bool("json", false, "print the report as one line of JSON")
 	var ramp bots.Ramp
 	c.group("Ramp", func() { ramp.Flags(c.Flags) })

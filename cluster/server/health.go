@@ -18,7 +18,8 @@ import (
 // that have neither a shell nor curl.
 func health(c *Call) error {
 	o := c.serveOptions()
-	ready := c.Flags.Bool("ready", false, "check that the node accepts players (/readyz), not only that it runs (/healthz)")
+	ready := c.Flags.Bool("ready", false,
+		"check that the node accepts players (/readyz), not only that it runs (/healthz)")
 	timeout := c.Flags.Duration("timeout", 3*time.Second, "how long to wait for the response")
 	if _, err := c.Parse(0, 0); err != nil {
 		return err

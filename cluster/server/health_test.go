@@ -17,7 +17,8 @@ func TestHealth(t *testing.T) {
 			http.Error(w, "not ready: draining", http.StatusServiceUnavailable)
 		}
 	})
-	plain, secure, stopped := httptest.NewServer(draining), httptest.NewUnstartedServer(draining), httptest.NewServer(nil)
+	plain, secure, stopped := httptest.NewServer(draining), httptest.NewUnstartedServer(draining),
+		httptest.NewServer(nil)
 	secure.Config.ErrorLog = log.New(io.Discard, "", 0)
 	secure.StartTLS()
 	defer plain.Close()

@@ -104,7 +104,8 @@ func (o *options) clusterFlags(f *flag.FlagSet) {
 		"`NAME` of the cluster; nodes with different names never join each other")
 	f.Var(listOf(&o.Join), "join", "comma-separated `ADDRESSES` of seed nodes; a DNS name may resolve to several")
 	f.StringVar(&o.Advertise, "advertise", o.Advertise,
-		"`ADDRESS` at which other nodes reach --gossip; by default --gossip, or the address from which --join is reached")
+		"`ADDRESS` at which other nodes reach --gossip; by default --gossip, "+
+			"or the address from which --join is reached")
 	f.StringVar(&o.Link, "link", o.Link, "`ADDRESS` for traffic between nodes; by default the port after --gossip")
 	f.StringVar(&o.AdvertiseLink, "advertise-link", o.AdvertiseLink,
 		"`ADDRESS` at which other nodes reach --link; by default its port on the host of --advertise")
@@ -118,7 +119,8 @@ func (o *options) clusterFlags(f *flag.FlagSet) {
 	f.StringVar(&o.twoNodes, "two-nodes", string(cmp.Or(o.TwoNodes, cluster.TwoNodesSafe)),
 		"`POLICY` when one of only two nodes fails: safe (the match ends) or available (it may run twice)")
 	f.BoolVar(&o.NoForcedRecovery, "no-forced-recovery", o.NoForcedRecovery,
-		"without a quorum, keep matchmaking down until the dead nodes are removed, instead of resuming after 10 minutes")
+		"without a quorum, keep matchmaking down until the dead nodes are removed, "+
+			"instead of resuming after 10 minutes")
 	f.DurationVar(&o.StopWithin, "grace", cmp.Or(o.StopWithin, 30*time.Second),
 		"graceful shutdown timeout; all but the last 5s can be spent migrating matches")
 }

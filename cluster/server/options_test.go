@@ -58,9 +58,11 @@ func TestConfigSuppliesDefaults(t *testing.T) {
 	}
 
 	cfg = configure(t, p, []string{"OVERTIME_LISTEN=:7001", "OVERTIME_SEAT_HOLD=5s"}, "--seat-hold=7s", "--seats=3",
-		"--origins=https://b.example", "--guests=false", "--admin-key-file=key", "--log-level=debug", "--route=redirect")
+		"--origins=https://b.example", "--guests=false", "--admin-key-file=key", "--log-level=debug",
+		"--route=redirect")
 	if cfg.Listen != ":7001" || cfg.SeatHold != 7*time.Second || cfg.Bots != 0 || cfg.Proxy || cfg.AdminKey != "" ||
-		!slices.Equal(cfg.Origins, []string{"https://b.example"}) || cfg.Log == p.Config.Log || cfg.Games[0].Seats != 3 {
+		!slices.Equal(cfg.Origins, []string{"https://b.example"}) || cfg.Log == p.Config.Log ||
+		cfg.Games[0].Seats != 3 {
 		t.Errorf("with flags: %+v", cfg)
 	}
 	if p.Config.Origins[0] != "https://a.example" || p.Config.Games[0].Seats != tag.Game().Seats {

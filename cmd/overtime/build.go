@@ -42,7 +42,8 @@ func init() {
 // build runs overtime build: it compiles a game into one executable that contains its prediction modules.
 func build(c *server.Call) error {
 	out := c.Flags.String("out", "", "`FILE` to write; by default the module's name, in the current folder")
-	goos := c.Flags.String("os", "", "target `SYSTEM`, such as linux, windows or darwin; by default GOOS or this machine's")
+	goos := c.Flags.String("os", "",
+		"target `SYSTEM`, such as linux, windows or darwin; by default GOOS or this machine's")
 	goarch := c.Flags.String("arch", "", "target `CPU`, such as amd64 or arm64; by default GOARCH or this machine's")
 	prediction := c.Flags.Bool("prediction", true, "compile and embed the prediction modules")
 	args, err := c.Parse(0, 1)
@@ -114,7 +115,8 @@ func predictionOverlay(c *server.Call, p *project.Project, packages []project.Pa
 	for _, pkg := range games {
 		name, err := b.Name(c.Context, &pkg)
 		if errors.Is(err, modules.ErrNoSee) {
-			fmt.Fprintf(c.Stderr, "%s: no client-side prediction: nothing is tagged predict, and the match has no See method\n", pkg.ImportPath)
+			fmt.Fprintf(c.Stderr, "%s: no client-side prediction: nothing is tagged predict, "+
+				"and the match has no See method\n", pkg.ImportPath)
 			continue
 		}
 		var module map[string][]byte
@@ -134,8 +136,9 @@ func predictionOverlay(c *server.Call, p *project.Project, packages []project.Pa
 	if slices.Contains(main.Deps, project.ServerPackage) {
 		overlay[filepath.Join(p.Main, "overtime_build.go")] = []byte(embedSource)
 	} else if dir = "rules"; !slices.ContainsFunc(main.EmbedPatterns, embedsRules.MatchString) {
-		return nil, errors.New("the program cannot take the prediction module: call server.Main instead of cluster.Run, " +
-			"or embed the folder rules as Config.Rules (--prediction=false builds without the module)")
+		return nil, errors.New(
+			"the program cannot take the prediction module: call server.Main instead of cluster.Run, " +
+				"or embed the folder rules as Config.Rules (--prediction=false builds without the module)")
 	}
 	for name, content := range files {
 		overlay[filepath.Join(p.Main, dir, name)] = content

@@ -18,8 +18,8 @@ func showDemo(c *server.Call) error {
 	cfg.Games = games()
 	f := c.Flags
 	f.StringVar(&cfg.Fault, "fault", cfg.Fault,
-		"`FAULT` to inject into the busiest node: kill (kill -9), stop (freeze and resume) or cut (network partition); "+
-			"restart kills a single durable node instead")
+		"`FAULT` to inject into the busiest node: kill (kill -9), stop (freeze and resume) "+
+			"or cut (network partition); restart kills a single durable node instead")
 	asJSON := f.Bool("json", false, "print one line of JSON")
 	if _, err := c.Parse(0, 0); err != nil {
 		return err

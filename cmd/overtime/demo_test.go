@@ -58,7 +58,8 @@ func TestDemo(t *testing.T) {
 			}
 			t.Parallel()
 			var out, says buffer
-			c := &server.Call{Process: server.Process{Stdout: &out, Stderr: &says}, Context: t.Context(), Force: t.Context()}
+			c := &server.Call{Process: server.Process{Stdout: &out, Stderr: &says}, Context: t.Context(),
+				Force: t.Context()}
 			err := demonstrate(c, smallDemo(t, fault), true)
 			var r demo.Report
 			if e := json.Unmarshal([]byte(out.String()), &r); e != nil || strings.Count(out.String(), "\n") != 1 {

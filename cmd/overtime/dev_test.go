@@ -117,14 +117,16 @@ func developGame(t *testing.T) *developed {
 	}
 	dir := filepath.Join(t.TempDir(), "mygame")
 	var complaint bytes.Buffer
-	if code := overtime().Run(server.Process{Stdout: io.Discard, Stderr: &complaint}, []string{"new", dir, "--overtime", source}); code != exitDone {
+	if code := overtime().Run(server.Process{Stdout: io.Discard, Stderr: &complaint},
+		[]string{"new", dir, "--overtime", source}); code != exitDone {
 		t.Fatalf("exit code %d\n%s", code, &complaint)
 	}
 	g := &developed{t: t, rules: filepath.Join(dir, "game.go"), log: &buffer{}, h: &stayer{}}
 	g.edit("goal = 20", "goal = 60000") // the match must outlast the test
 	signals, ended := make(chan os.Signal, 2), make(chan int, 1)
 	go func() {
-		ended <- overtime().Run(server.Process{Stdout: io.Discard, Stderr: g.log, Signals: signals}, []string{"dev", dir, "--listen", "127.0.0.1:0"})
+		ended <- overtime().Run(server.Process{Stdout: io.Discard, Stderr: g.log, Signals: signals},
+			[]string{"dev", dir, "--listen", "127.0.0.1:0"})
 	}()
 	t.Cleanup(func() {
 		signals <- os.Interrupt

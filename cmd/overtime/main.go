@@ -26,7 +26,8 @@ func overtime() *server.Program {
 				Summary: "create a game with its server, web client, test and Dockerfile",
 			},
 			{
-				Name: "dev", Args: "[DIR] [flags]", Example: "--phones -- --bots 0    (flags after -- go to the game's program)", Run: dev,
+				Name: "dev", Args: "[DIR] [flags]",
+				Example: "--phones -- --bots 0    (flags after -- go to the game's program)", Run: dev,
 				Summary: "run a game and hot-reload it on every save, without disconnecting players",
 			},
 			{

@@ -40,7 +40,8 @@ func newGame(c *server.Call) error {
 	}
 	defer cleanup()
 	if !isDir(filepath.Join(g.Source, "cluster", "server")) {
-		return fmt.Errorf("--overtime %s is too old for these templates: use the overtime command of that version", *from)
+		return fmt.Errorf("--overtime %s is too old for these templates: use the overtime command of that version",
+			*from)
 	}
 
 	existed := isDir(dir)
@@ -57,7 +58,8 @@ func newGame(c *server.Call) error {
 		return err
 	}
 	if g.Copy {
-		fmt.Fprintf(c.Stderr, "copied the source of Overtime to %s, so that the game builds anywhere\n", starter.CopyDir)
+		fmt.Fprintf(c.Stderr, "copied the source of Overtime to %s, so that the game builds anywhere\n",
+			starter.CopyDir)
 	}
 	cd := args[0]
 	if strings.ContainsAny(cd, " \t") {

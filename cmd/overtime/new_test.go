@@ -97,7 +97,8 @@ func TestNewRefuses(t *testing.T) {
 		"x --overtime v0.0.99":        "GOPROXY=off", // the reason that the go command gives
 		"x --overtime ./missing.git/": "git clone",
 	} {
-		if code, out := sh.overtime(strings.Fields("new " + args)...); code != exitUsage || !strings.Contains(out, want) {
+		if code, out := sh.overtime(strings.Fields("new " + args)...); code != exitUsage ||
+			!strings.Contains(out, want) {
 			t.Errorf("new %s: exit code %d, %s", args, code, out)
 		}
 	}
@@ -116,7 +117,8 @@ func TestNewFromAClone(t *testing.T) {
 		t.Errorf("go.mod:\n%s", mod)
 	}
 	sh.run(game, "go", "list", "-deps", "-test", "./...", "tool") // fails if a package or an embedded file is missing
-	for _, name := range []string{"Dockerfile", "README.md", ".gitignore", ".dockerignore", "game.go", "page/index.html"} {
+	for _, name := range []string{"Dockerfile", "README.md", ".gitignore", ".dockerignore", "game.go",
+		"page/index.html"} {
 		if text := readFile(t, game, name); strings.Contains(text, "mygame") || !strings.Contains(text, "space-race") {
 			t.Errorf("%s does not have the game's name:\n%s", name, text)
 		}
@@ -174,8 +176,10 @@ func TestNewGames(t *testing.T) {
 	sh.run(root, "git", "archive", "--format=zip", "--prefix="+project.Overtime+"@v0.9.0/",
 		"-o", filepath.Join(versions, "v0.9.0.zip"), "HEAD", ":!.ci")
 	cache := filepath.Join(sh.run(".", "go", "env", "GOMODCACHE"), "cache", "download")
-	sh = newShell(t, "GOPROXY=file://"+filepath.Join(dir, "proxy")+",file://"+cache+","+sh.run(".", "go", "env", "GOPROXY"),
-		"GONOSUMDB=*", "GOFLAGS=-trimpath -modcacherw "+os.Getenv("GOFLAGS"), "GOMODCACHE="+filepath.Join(dir, "modules"),
+	sh = newShell(t,
+		"GOPROXY=file://"+filepath.Join(dir, "proxy")+",file://"+cache+","+sh.run(".", "go", "env", "GOPROXY"),
+		"GONOSUMDB=*", "GOFLAGS=-trimpath -modcacherw "+os.Getenv("GOFLAGS"),
+		"GOMODCACHE="+filepath.Join(dir, "modules"),
 		"GOBIN="+dir)
 	sh.run(dir, "go", "install", project.Overtime+"/cmd/overtime@v0.9.0")
 	installed := filepath.Join(dir, project.Executable("overtime", runtime.GOOS))
@@ -187,7 +191,8 @@ func TestNewGames(t *testing.T) {
 			}
 			sh, game := shell{t, sh.env}, filepath.Join(dir, template.Name)
 			sh.run(dir, installed, "new", template.Name, "--template", template.Name)
-			if mod := readFile(t, game, "go.mod"); !strings.Contains(mod, "overtime v0.9.0") || strings.Contains(mod, "=>") {
+			if mod := readFile(t, game, "go.mod"); !strings.Contains(mod, "overtime v0.9.0") ||
+				strings.Contains(mod, "=>") {
 				t.Errorf("go.mod:\n%s", mod)
 			}
 			sh.run(game, "go", "vet", "./...")
@@ -202,7 +207,8 @@ func TestNewGames(t *testing.T) {
 	}
 }
 
-// playBuiltGame starts a game's executable in an empty folder, as a container does, and asks it for its page and a seat.
+// playBuiltGame starts a game's executable in an empty folder, as a container does, and asks it for its page and a
+// seat.
 func playBuiltGame(sh shell, exe string, predicted bool) {
 	t := sh.t
 	var listen string
@@ -309,7 +315,8 @@ func main() {
 		listens = regexp.MustCompile(`players=(\S+) admin=(\S+)`).FindStringSubmatch(log.String())
 		return listens != nil
 	})
-	code, out := sh.overtime("bots", "--target", listens[1], "--admin", listens[2], "--players", "2", "--duration", "4s", "--json")
+	code, out := sh.overtime("bots", "--target", listens[1], "--admin", listens[2], "--players", "2",
+		"--duration", "4s", "--json")
 	if code != exitDone || !strings.Contains(out, `"players":2`) {
 		t.Errorf("bots: exit code %d\n%s", code, out)
 	}

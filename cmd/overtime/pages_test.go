@@ -270,7 +270,8 @@ var (
 func flagsOf(t *testing.T, command string) (names []string) {
 	t.Helper()
 	var out bytes.Buffer
-	if code := overtime().Run(server.Process{Stdout: &out, Stderr: io.Discard}, []string{"help", command}); code != exitDone {
+	if code := overtime().Run(server.Process{Stdout: &out, Stderr: io.Discard},
+		[]string{"help", command}); code != exitDone {
 		t.Fatalf("help %s: exit code %d", command, code)
 	}
 	for _, m := range regexp.MustCompile(`(?m)^  --([\w-]+)`).FindAllStringSubmatch(out.String(), -1) {
@@ -285,10 +286,13 @@ var otherFlags = []string{"from-file", "grep"}
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
 	all := append(slices.Clone(otherFlags), "help")
-	for _, c := range []string{"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page", "conformance", "types"} {
+	for _, c := range []string{
+		"new", "dev", "build", "serve", "health", "bots", "demo", "replay", "page", "conformance", "types",
+	} {
 		known[c] = flagsOf(t, c)
 		for _, name := range known[c] {
-			all, variables = append(all, name), append(variables, "OVERTIME_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_")))
+			all = append(all, name)
+			variables = append(variables, "OVERTIME_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_")))
 		}
 	}
 	makefile, err := os.ReadFile(root + "/Makefile")

@@ -113,7 +113,8 @@ func download(c *server.Call, goTool project.Go, version string, g *starter.Game
 		err = jsonErr
 	}
 	if err != nil {
-		return fmt.Errorf("cannot download Overtime %s (--overtime also takes a folder or a git URL):\n%w", version, err)
+		return fmt.Errorf("cannot download Overtime %s (--overtime also takes a folder or a git URL):\n%w",
+			version, err)
 	}
 	g.Source, g.Version = module.Dir, module.Version
 	return nil

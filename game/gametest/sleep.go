@@ -74,8 +74,9 @@ func (s *Sim) checkAbsence() error {
 		s.Step()
 		switch now := s.Match.Save(nil); {
 		case !bytes.Equal(state, now):
-			return fmt.Errorf("NextDeadline returned %d, but Step changed the state earlier, without an event or input "+
-				"(compare Tick.N instead of counting ticks): %s", deadline, difference(state, now))
+			return fmt.Errorf(
+				"NextDeadline returned %d, but Step changed the state earlier, without an event or input "+
+					"(compare Tick.N instead of counting ticks): %s", deadline, difference(state, now))
 		case s.effects() != before:
 			return fmt.Errorf("NextDeadline returned %d, but Step acted earlier, without an event or input: "+
 				"it sent, emitted, ended, or used Tick.Rand or Tick.NewID", deadline)

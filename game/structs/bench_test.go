@@ -109,12 +109,14 @@ func BenchmarkModule(b *testing.B) {
 			}
 			defer os.RemoveAll(dir)
 			source, module := filepath.Join(dir, "main.go"), filepath.Join(dir, "rules.wasm")
-			program := fmt.Sprintf("package main\nimport (%q; %q)\nfunc init() { page.Play(tag.Game()) }\nfunc main() {}\n",
+			program := fmt.Sprintf(
+				"package main\nimport (%q; %q)\nfunc init() { page.Play(tag.Game()) }\nfunc main() {}\n",
 				root+"page", root+pkg)
 			if err := os.WriteFile(source, []byte(program), 0o600); err != nil {
 				b.Fatal(err)
 			}
-			build := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w", "-buildmode=c-shared", "-o", module, source)
+			build := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w",
+				"-buildmode=c-shared", "-o", module, source)
 			build.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
 			if out, err := build.CombinedOutput(); err != nil {
 				b.Fatalf("%v\n%s", err, out)

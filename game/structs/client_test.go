@@ -16,7 +16,8 @@ func TestTypeScript(t *testing.T) {
 	}
 	def := define(t, structs.Rules[state]{
 		Commands: []structs.Handler[state]{
-			structs.Request("buy", func(*state, *structs.Tick, uint32, order) (receipt, error) { return receipt{}, nil }),
+			structs.Request("buy",
+				func(*state, *structs.Tick, uint32, order) (receipt, error) { return receipt{}, nil }),
 			structs.Command("wave", func(*state, *structs.Tick, uint32, struct{}) error { return nil }),
 		},
 		Input:    structs.Input(func(*state, *structs.Tick, uint32, stick) {}),
@@ -33,7 +34,8 @@ func TestClientFixture(t *testing.T) {
 		Texts map[int32]string
 		State json.RawMessage
 	}
-	s := play(t, define(t, structs.Rules[everything]{Input: structs.Input(func(*everything, *structs.Tick, uint32, stick) {})}), 0)
+	s := play(t, define(t,
+		structs.Rules[everything]{Input: structs.Input(func(*everything, *structs.Tick, uint32, stick) {})}), 0)
 	fixture := struct {
 		Kinds   []game.Kind
 		Samples []sample

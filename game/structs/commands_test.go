@@ -90,7 +90,8 @@ func TestCommands(t *testing.T) {
 		from          uint32
 		command, want string
 	}{
-		{1, `buy#a {"count":1}`, `Own(1) {"id":"a","value":{"left":2,"tokens":[{"id":1,"face":"ace"}],"notes":{"1":"a","2":"b"}}};`},
+		{1, `buy#a {"count":1}`,
+			`Own(1) {"id":"a","value":{"left":2,"tokens":[{"id":1,"face":"ace"}],"notes":{"1":"a","2":"b"}}};`},
 		{1, `buy#b {"count":9}`, `Own(1) {"id":"b","error":"not \"in stock\""};`},
 		{1, `wave#c`, `Own(1) {"id":"c","value":null};`},
 		{1, `wave {}`, ``},
@@ -144,7 +145,8 @@ func TestSettings(t *testing.T) {
 		`{"stock": "2"}`: "bad settings: stock must be of type int32",
 		`{"stok": 2}`:    `bad settings: unknown field "stok"`,
 	} {
-		if _, err := def.New(game.Setup{Settings: []byte(settings)}); !errors.Is(err, game.ErrSettings) || err.Error() != want {
+		if _, err := def.New(game.Setup{Settings: []byte(settings)}); !errors.Is(err, game.ErrSettings) ||
+			err.Error() != want {
 			t.Errorf("%s: %v", settings, err)
 		}
 	}
@@ -188,7 +190,8 @@ func TestInput(t *testing.T) {
 		Bot:   func(_ *cell, b *structs.Bot) { b.Input(pad{false, -7, 4, 200, true}) },
 	}))
 	s.Bots(1, 50)
-	if s.Run(1); fmt.Sprintf("%v %v %.3f %v %v", got.Jump, got.X, got.Aim, got.Slot, got.Shoot) != "false -1 -2.283 200 true" {
+	if s.Run(1); fmt.Sprintf("%v %v %.3f %v %v", got.Jump, got.X, got.Aim, got.Slot,
+		got.Shoot) != "false -1 -2.283 200 true" {
 		t.Errorf("%+v", got)
 	}
 }

@@ -182,8 +182,9 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 	switch {
 	case n.isScalar() || inline:
 		if t.has(tableWords) {
-			return nil, mistake(at.path, t.only(tableWords).words.first()+" applies to lists and structs; move it to the "+
-				"field that holds this value")
+			return nil, mistake(at.path,
+				t.only(tableWords).words.first()+" applies to lists and structs; move it to the "+
+					"field that holds this value")
 		}
 	case n.kind != reflect.Struct || t.has(tableWords):
 		return c.container(n, t, at)
@@ -194,8 +195,9 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 	}
 	if n.kind == reflect.Struct {
 		if t.has(numberWords) {
-			return nil, mistake(at.path, t.only(numberWords).words.first()+" applies to numbers; move it to the fields of "+
-				n.typ.String())
+			return nil, mistake(at.path,
+				t.only(numberWords).words.first()+" applies to numbers; move it to the fields of "+
+					n.typ.String())
 		}
 		owner, team, err := elementRoles(n, at)
 		if err != nil {
@@ -240,8 +242,9 @@ func (c *compiler) restrict(t tag, at location, owner, team *ref) (g *guard, inn
 	around := at.owner != nil || at.team != nil
 	switch inner = owner != nil || team != nil; {
 	case around && inner:
-		return nil, false, mistake(at.path, word.first()+" is ambiguous: both this value and a struct around it name an "+
-			`owner; tag one of those fields show:"all" instead, or move `+word.first()+" to the value's fields")
+		return nil, false,
+			mistake(at.path, word.first()+" is ambiguous: both this value and a struct around it name an "+
+				`owner; tag one of those fields show:"all" instead, or move `+word.first()+" to the value's fields")
 	case around:
 		owner, team = at.owner, at.team
 	case !inner:
@@ -297,7 +300,8 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 	parent := at.table
 	tb := newTable(n, t, at)
 	parent.children = append(parent.children, tb)
-	if extra := t.words & roleWords; extra != 0 && (extra != wordPlayer || n.kind != reflect.Map || !n.key.isInteger()) {
+	if extra := t.words & roleWords; extra != 0 &&
+		(extra != wordPlayer || n.kind != reflect.Map || !n.key.isInteger()) {
 		return nil, mistake(at.path, extra.first()+" applies to a single number; move it to that field of the elements")
 	}
 	inner := location{table: tb, path: tb.path, guard: at.guard, owner: at.owner, team: at.team}
@@ -343,8 +347,9 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 func newTable(n *node, t tag, at location) *table {
 	parent := at.table
 	tb := &table{
-		name: parent.name + "/" + at.name, path: at.path, of: n, elem: n.elem, offset: at.offset, depth: parent.depth + 1,
-		near: parent.near || t.has(wordNear), predict: parent.predict || t.has(wordPredict), past: t.has(wordPast),
+		name: parent.name + "/" + at.name, path: at.path, of: n, elem: n.elem, offset: at.offset,
+		depth: parent.depth + 1,
+		near:  parent.near || t.has(wordNear), predict: parent.predict || t.has(wordPredict), past: t.has(wordPast),
 	}
 	switch n.kind {
 	case reflect.Struct:

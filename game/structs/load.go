@@ -93,7 +93,8 @@ func (f *format) load(b []byte, p unsafe.Pointer) error {
 func open(b []byte) (*schema, decoder) {
 	data, ok := bytes.CutPrefix(b, []byte(magic))
 	if version := len(magic) - 1; !ok && len(b) > version && string(b[:version]) == magic[:version] {
-		return nil, decoder{err: fmt.Errorf("the saved state has format %d, which this release does not know", b[version])}
+		return nil, decoder{err: fmt.Errorf("the saved state has format %d, which this release does not know",
+			b[version])}
 	} else if !ok {
 		return nil, decoder{err: errors.New("not a state that package structs has saved")}
 	}

@@ -24,7 +24,8 @@ func inputError[I any]() error {
 func commandError[A any](names ...string) error {
 	var r structs.Rules[cell]
 	for _, name := range names {
-		r.Commands = append(r.Commands, structs.Command(name, func(*cell, *structs.Tick, uint32, A) error { return nil }))
+		r.Commands = append(r.Commands,
+			structs.Command(name, func(*cell, *structs.Tick, uint32, A) error { return nil }))
 	}
 	return rulesError(r)
 }

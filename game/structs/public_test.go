@@ -22,7 +22,8 @@ type publicSettings struct {
 
 // Browsers decode the public settings without encoding/json.
 func TestParsePublicSettings(t *testing.T) {
-	want := publicSettings{publicBase{1 << 63}, "\"a\\u00\n,]ü", true, -9.81, [2]int8{-1, 2}, [][]float64{{1e-9, 2}, {}},
+	want := publicSettings{publicBase{1 << 63}, "\"a\\u00\n,]ü", true, -9.81, [2]int8{-1, 2},
+		[][]float64{{1e-9, 2}, {}},
 		map[int]string{-1: "x", 2: ""}, &struct{ HP int }{7}, nil}
 	n, err := describe(reflect.TypeOf(want), "", nil)
 	if err != nil {

@@ -170,7 +170,8 @@ func TestPlayersSeeWhatIsTheirs(t *testing.T) {
 	state.Hands = map[uint32][]token{}
 	for n := range uint32(5) {
 		name := fmt.Sprint(n + 1)
-		state.Agents = append(state.Agents, agent{Number: n + 1, Own: own{Role: "role" + name}, Team: shared{Plan: "plan" + name}})
+		state.Agents = append(state.Agents,
+			agent{Number: n + 1, Own: own{Role: "role" + name}, Team: shared{Plan: "plan" + name}})
 		state.Hands[n+1] = []token{{Face: "card" + name}}
 		state.Letters = append(state.Letters, letter{ID: uint8(n), To: n + 1, Text: "letter" + name})
 		state.Squads = append(state.Squads, squad{Number: n, Orders: []token{{Face: fmt.Sprint("order", n)}}})
@@ -186,7 +187,8 @@ func TestPlayersSeeWhatIsTheirs(t *testing.T) {
 				all = append(all, o.Face)
 			}
 		}
-		all = append(all, seen.Hands[player][0].Face, seen.Letters[0].Text, fmt.Sprint(len(seen.Hands), len(seen.Letters)))
+		all = append(all, seen.Hands[player][0].Face, seen.Letters[0].Text,
+			fmt.Sprint(len(seen.Hands), len(seen.Letters)))
 		return strings.Join(strings.Fields(strings.Join(all, " ")), " ")
 	}
 	s.Step()
@@ -323,7 +325,8 @@ func TestNear(t *testing.T) {
 		m.Ships[i].Trail = []int32{1}
 	}
 	s.Step()
-	for player, want := range map[uint32]string{1: "1[1] 2[1] 4[] ", 3: "3[1] ", 4: "1[] 2[] 4[1] ", spectator: "3[] "} {
+	for player, want := range map[uint32]string{1: "1[1] 2[1] 4[] ", 3: "3[1] ", 4: "1[] 2[] 4[1] ",
+		spectator: "3[] "} {
 		seen, _ := seenBy[shooter](t, s, player)
 		got := ""
 		for _, x := range seen.Ships {

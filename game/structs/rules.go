@@ -35,8 +35,8 @@ type Rules[S any] struct {
 	Input InputHandler[S]
 	// Step advances the state by one tick.
 	Step func(s *S, t *Tick)
-	// NextDeadline lets matches hibernate while no player is connected; see [game.Sleeper]. It returns the first tick at
-	// which Step changes anything by itself, or 0 if there is none.
+	// NextDeadline lets matches hibernate while no player is connected; see [game.Sleeper]. It returns the first tick
+	// at which Step changes anything by itself, or 0 if there is none.
 	NextDeadline func(s *S) uint32
 
 	// Messages has one value of each type that Tick.Send is given. Clients know a message by the name of its type in

@@ -149,7 +149,8 @@ func TestLoadAfterTheStructChanged(t *testing.T) {
 func TestLoadWhatSaveJSONSaved(t *testing.T) {
 	s := play(t, define(t, shooterRules()), 0, 0)
 	m := structs.State[shooter](s.Match)
-	if err := s.Match.Load(game.SaveJSON(nil, &shooter{Phase: "\xff", Ships: []ship{{Number: 1}, {Number: 2}}})); err != nil {
+	if err := s.Match.Load(game.SaveJSON(nil,
+		&shooter{Phase: "\xff", Ships: []ship{{Number: 1}, {Number: 2}}})); err != nil {
 		t.Fatal(err)
 	}
 	s.Leave(1)

@@ -26,7 +26,8 @@ type server struct {
 func (p *program[S]) prepareServer(def *game.Def) (err error) {
 	r := &p.rules
 	if p.layout.near && def.Near == (game.Interest{}) {
-		return errors.New("a list is tagged near, but Def.Near is unset; set it like game.Interest{Cell: 800, Reach: 600}")
+		return errors.New(
+			"a list is tagged near, but Def.Near is unset; set it like game.Interest{Cell: 800, Reach: 600}")
 	}
 	// The seats are saved as one more field of the state, so that states of Save and of Rules load into each other.
 	root := *p.layout.state
@@ -115,7 +116,8 @@ func (p *program[S]) declareSettings(def *game.Def) error {
 			return mistake(h.typ.Name()+"."+f.goName, `a setting is public, with show:"all", or has no show tag`)
 		}
 		if !p.wire.isPlain(f.typ) {
-			return mistake(h.typ.Name()+"."+f.goName, "a public setting cannot have its own JSON encoding; use a string")
+			return mistake(h.typ.Name()+"."+f.goName,
+				"a public setting cannot have its own JSON encoding; use a string")
 		}
 	}
 	def.PublicSettings = func(settings []byte) []byte {

@@ -137,7 +137,8 @@ func lowerCamel(name string) string {
 // isIdentifier reports whether a name has only letters, digits and underscores, and does not start with a digit.
 func isIdentifier(name string) bool {
 	for i, c := range []byte(name) {
-		if letter := c|0x20 >= 'a' && c|0x20 <= 'z' || c == '_' || c >= 0x80; !letter && (i == 0 || c < '0' || c > '9') {
+		if letter := c|0x20 >= 'a' && c|0x20 <= 'z' || c == '_' || c >= 0x80; !letter &&
+			(i == 0 || c < '0' || c > '9') {
 			return false
 		}
 	}

@@ -9,8 +9,8 @@ import (
 
 // Advertised returns the address at which other nodes reach a listener of this machine. If the listener is on all
 // addresses, that is the address from which this machine reaches the seeds (HOST:PORT, or HOST with defaultPort).
-// Without usable seeds it is that of the interface with the default route: container bridges have private addresses too.
-// It may take a few seconds to resolve and probe the seeds.
+// Without usable seeds it is that of the interface with the default route: container bridges have private addresses
+// too. It may take a few seconds to resolve and probe the seeds.
 func Advertised(hostport string, seeds []string, defaultPort int) string {
 	host, port, _ := net.SplitHostPort(hostport) // checked before
 	if ip := net.ParseIP(host); host != "" && (ip == nil || !ip.IsUnspecified()) {

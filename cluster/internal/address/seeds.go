@@ -39,7 +39,8 @@ func sourceTowards(seeds []string, defaultPort int) (netip.Addr, bool) {
 }
 
 // chooseSource picks the source address of a route. Where routes have different ones, as with a name that has IPv4 and
-// IPv6 addresses, it prefers a route on which another host answers, then an address of this machine that is a seed itself.
+// IPv6 addresses, it prefers a route on which another host answers, then an address of this machine that is a seed
+// itself.
 func chooseSource(routes []route, answers func(netip.AddrPort) bool) (netip.Addr, bool) {
 	routes = slices.DeleteFunc(routes, func(r route) bool { return r.from.IsLoopback() || r.from.IsLinkLocalUnicast() })
 	if len(routes) == 0 {

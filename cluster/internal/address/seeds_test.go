@@ -16,12 +16,13 @@ func TestChooseSource(t *testing.T) {
 		open   string // the seed that answers
 		want   string
 	}{
-		"no seeds":              {want: "invalid IP"},
-		"only loopback":         {routes: []route{way("127.0.0.1", "127.0.0.1")}, want: "invalid IP"},
-		"IPv6 seeds, all down":  {routes: []route{six, way("fdaa::2", "fdaa::4")}, want: "fdaa::2"},
-		"only IPv6 answers":     {routes: []route{four, six}, open: "fdaa::3", want: "fdaa::2"},
-		"listed as a seed":      {routes: []route{four, way("10.0.0.1", "10.0.0.1")}, want: "10.0.0.1"},
-		"listed in both":        {routes: []route{way("172.19.0.2", "172.19.0.2"), six}, open: "fdaa::3", want: "fdaa::2"},
+		"no seeds":             {want: "invalid IP"},
+		"only loopback":        {routes: []route{way("127.0.0.1", "127.0.0.1")}, want: "invalid IP"},
+		"IPv6 seeds, all down": {routes: []route{six, way("fdaa::2", "fdaa::4")}, want: "fdaa::2"},
+		"only IPv6 answers":    {routes: []route{four, six}, open: "fdaa::3", want: "fdaa::2"},
+		"listed as a seed":     {routes: []route{four, way("10.0.0.1", "10.0.0.1")}, want: "10.0.0.1"},
+		"listed in both": {routes: []route{way("172.19.0.2", "172.19.0.2"), six}, open: "fdaa::3",
+			want: "fdaa::2"},
 		"nobody answers at all": {routes: []route{four, six}, want: "172.19.0.2"},
 	} {
 		got, _ := chooseSource(c.routes, func(to netip.AddrPort) bool { return to.Addr().String() == c.open })

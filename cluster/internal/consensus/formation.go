@@ -191,14 +191,16 @@ func (n *Node) recovery() string {
 	case undecided > 0:
 		return ""
 	case n.raft == nil:
-		if reachable > silent && (n.self.Bootstrap || n.anyPeer(func(_ string, r *report) bool { return r.Bootstrap })) {
+		if reachable > silent &&
+			(n.self.Bootstrap || n.anyPeer(func(_ string, r *report) bool { return r.Bootstrap })) {
 			return "there is no lobby yet"
 		}
 	case (silent > 0 || waited > 2*second) && n.now-n.unsteady < steadyFor:
 		// This node may be back from an absence in which the group has moved on to nodes that it is about to hear.
 	case (2*exited >= len(voters) || stillborn) && (here > missing || missing == 0) && reachable >= silent:
 		return "the missing voters have exited"
-	case waited > replaceAfter && reachable > silent: // non-voters count too, or both sides of a partition might recover
+	// non-voters count too, or both sides of a partition might recover
+	case waited > replaceAfter && reachable > silent:
 		return "a majority of the nodes is reachable"
 	case waited > replaceAfter && reachable == silent && 2*here == len(voters) && exited == 0 && n.reachable(voters[0]):
 		return "half of the nodes are reachable, including the first voter" // either half has every committed entry
@@ -216,7 +218,8 @@ func (n *Node) join(g groupID, origin position, voters []string) {
 	if n.store != nil {
 		n.store.applyTail()
 	}
-	if origin.compare(s.Position) < 0 || s.Position.Index > 0 && s.Position.Group == s.Group && origin.Group != s.Group {
+	if origin.compare(s.Position) < 0 ||
+		s.Position.Index > 0 && s.Position.Group == s.Group && origin.Group != s.Group {
 		n.cfg.Log.Warn("another lobby takes precedence: merging this node's state into it", "generation", g.Generation)
 		n.Import(n.cfg.Machine.Export())
 	}

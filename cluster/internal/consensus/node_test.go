@@ -313,8 +313,8 @@ func TestFrozenNodeRejoins(t *testing.T) {
 	}
 }
 
-// Two nodes are cut off while the group moves on to a new node, and its old voters leave. They must not take those exits
-// for the end of the group when they are back, though they hear of them before they hear the new leader.
+// Two nodes are cut off while the group moves on to a new node, and its old voters leave. They must not take those
+// exits for the end of the group when they are back, though they hear of them before they hear the new leader.
 func TestReturningNodesDoNotReplaceTheGroup(t *testing.T) {
 	s, old := seeded(t, 3)
 	a, b := s.add(), s.add()
@@ -388,7 +388,8 @@ func TestLaggardGetsSnapshotAfterCompaction(t *testing.T) {
 	s, nodes := seeded(t, 3)
 	nodes[2].frozen = true
 	for i := range 100 {
-		nodes[0].Propose(append(table{fmt.Sprint(i): "v"}.Snapshot(), strings.Repeat(" ", 200<<10)...), func(any, error) {})
+		nodes[0].Propose(append(table{fmt.Sprint(i): "v"}.Snapshot(), strings.Repeat(" ", 200<<10)...),
+			func(any, error) {})
 		s.tick()
 	}
 	if first, _ := nodes[0].store.FirstIndex(); first < 10 {

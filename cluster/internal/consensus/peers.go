@@ -32,8 +32,8 @@ type View struct {
 	Alive  []string
 	Exited []string // their processes have provably ended
 
-	// Bootstrap allows the first group to be founded, by the oldest node. It is false while there may be a cluster that the node has
-	// not found yet.
+	// Bootstrap allows the first group to be founded, by the oldest node. It is false while there may be a cluster that
+	// the node has not found yet.
 	Bootstrap bool
 }
 

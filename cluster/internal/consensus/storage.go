@@ -75,8 +75,9 @@ func (s *storage) begin(meta *pb.SnapshotMetadata, members []string) {
 func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	members, _ := json.Marshal(slices.Sorted(maps.Values(s.names))) // strings always encode
 	return &pb.Snapshot{
-		Data:     slices.Concat(members, []byte{'\n'}, s.machine.Snapshot()),
-		Metadata: &pb.SnapshotMetadata{Index: new(s.applied), Term: new(s.appliedTerm), ConfState: proto.CloneOf(s.conf)},
+		Data: slices.Concat(members, []byte{'\n'}, s.machine.Snapshot()),
+		Metadata: &pb.SnapshotMetadata{Index: new(s.applied), Term: new(s.appliedTerm),
+			ConfState: proto.CloneOf(s.conf)},
 	}, nil
 }
 

@@ -79,7 +79,8 @@ var ownLabels = []string{"queue", "layout", "skill", "attributes", "region"}
 // checkMatches reports what the API or the game would refuse when a match of the queue is created.
 func checkMatches(games []game.Def, q *matchmaker.QueueRules) error {
 	spec := admin.MatchSpec{
-		Settings: q.Settings, TickHz: q.TickHz, Rounds: q.Rounds, PauseSeconds: q.PauseSeconds, Labels: map[string]string{},
+		Settings: q.Settings, TickHz: q.TickHz, Rounds: q.Rounds, PauseSeconds: q.PauseSeconds,
+		Labels: map[string]string{},
 	}
 	maps.Copy(spec.Labels, q.Labels)
 	for _, name := range ownLabels {

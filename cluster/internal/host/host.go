@@ -62,7 +62,8 @@ type Host struct {
 
 // New makes a Host without matches.
 func New(cfg Config) *Host {
-	return &Host{cfg: cfg, disk: noDisk{}, seats: seatIndex{matches: map[string][]string{}}, running: map[string]*Match{}, maps: map[string]*sharedMap{}}
+	return &Host{cfg: cfg, disk: noDisk{}, seats: seatIndex{matches: map[string][]string{}},
+		running: map[string]*Match{}, maps: map[string]*sharedMap{}}
 }
 
 // Methods are what other nodes may call.

@@ -130,7 +130,8 @@ func (h *Host) Sign(match string, p admin.Player, life time.Duration) (string, e
 		Match: match, ID: p.ID, Name: token.CleanName(p.Name), Team: p.Team, Bot: p.Bot, Spectator: p.Spectator,
 		Expiry: time.Now().Add(life), Claims: string(p.Claims),
 	}
-	if !h.cfg.Peers.Alone() && h.cfg.Peers.Format() <= uint8(journal.Format1) { // the match may be on a node that refuses the rest
+	// the match may be on a node that refuses the rest
+	if !h.cfg.Peers.Alone() && h.cfg.Peers.Format() <= uint8(journal.Format1) {
 		who.Name, who.Claims = token.ShortName(who.Name), ""
 	}
 	signed, err := h.cfg.Keys.SignPlayer(who)

@@ -12,8 +12,8 @@ import (
 )
 
 // Limiter bounds the connections of the player listener that are not WebSockets, or not yet. A client that opens many and sends nothing must not use
-// up the process's file descriptors, which operators and players need. When all are in use, the connection that has been
-// idle longest makes room for a new one. It locks itself.
+// up the process's file descriptors, which operators and players need. When all are in use, the connection that has
+// been idle longest makes room for a new one. It locks itself.
 type Limiter struct {
 	most, each int                   // connections in all, and of one network; static
 	exempt     func(netip.Addr) bool // says whether an address speaks for many, as proxies do; static

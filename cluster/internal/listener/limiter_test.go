@@ -74,6 +74,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 	}
 	l.State(oldest, http.StateClosed)
 	if a, b := open(), open(); a.closed || !b.closed || busy.closed || socket.closed || silent.closed {
-		t.Errorf("closed: last that fits %v, next %v, busy %v, WebSocket %v", a.closed, b.closed, busy.closed, socket.closed)
+		t.Errorf("closed: last that fits %v, next %v, busy %v, WebSocket %v",
+			a.closed, b.closed, busy.closed, socket.closed)
 	}
 }

@@ -84,7 +84,8 @@ func BenchmarkSeat(b *testing.B) {
 		s.Report(0, []OpenMatch{{Match: fmt.Sprint("m", i), Game: "tag", Seats: 16, Taken: i % 16}})
 	}
 	for i := 0; b.Loop(); i++ {
-		r := Reservation{Game: "tag", Player: fmt.Sprint("p", i), Match: "new", At: int64(i) * int64(10*time.Millisecond)}
+		r := Reservation{Game: "tag", Player: fmt.Sprint("p", i), Match: "new",
+			At: int64(i) * int64(10*time.Millisecond)}
 		if _, err := s.Reserve(r, 16, nil); err != nil {
 			b.Fatal(err)
 		}

@@ -193,7 +193,8 @@ func (s *State) assign(a *Assign) error {
 	}
 	for _, x := range a.Tickets {
 		s.finish(*s.waiting[x.Ticket], matchmaker.Assigned, func(t *Ticket) {
-			t.Match, t.URL, t.Layout, t.Proposal, t.Members = a.Match, a.URL, a.Layout, a.Proposal, slices.Clone(t.Members)
+			t.Match, t.URL, t.Layout, t.Proposal = a.Match, a.URL, a.Layout, a.Proposal
+			t.Members = slices.Clone(t.Members)
 			for i := range t.Members {
 				t.Members[i].Team = x.Team
 			}

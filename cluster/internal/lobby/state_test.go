@@ -223,7 +223,8 @@ func TestFirstConfirmedKeyStands(t *testing.T) {
 		pending bool
 		want    string
 	}{{"m1", true, "m1"}, {"m2", true, "m2"}, {"m3", false, "m3"}, {"m4", true, "m3"}, {"m5", false, "m3"}} {
-		if got := l.do(Command{Key: &Key{ID: []byte("k"), Match: c.match, Pending: c.pending}}).(Key); got.Match != c.want {
+		if got := l.do(Command{Key: &Key{ID: []byte("k"), Match: c.match,
+			Pending: c.pending}}).(Key); got.Match != c.want {
 			t.Errorf("%+v: %+v", c, got)
 		}
 	}
@@ -256,7 +257,8 @@ func TestMerge(t *testing.T) {
 		from.mergeInto(into)
 		from.mergeInto(into)
 		for key, want := range map[string]matchmaker.State{
-			"cancelled": Cancelled, "assigned": matchmaker.Assigned, "reused": matchmaker.Waiting, "waits": matchmaker.Waiting,
+			"cancelled": Cancelled, "assigned": matchmaker.Assigned, "reused": matchmaker.Waiting,
+			"waits": matchmaker.Waiting,
 		} {
 			if got := into.state(key); got != want {
 				t.Errorf("into left %v: ticket %q is %v", intoLeft, key, got)
@@ -347,7 +349,8 @@ func TestBackoff(t *testing.T) {
 			l.matcher.Reject(&p, "no node has room")
 		}
 	}
-	if e := l.matcher.Explain(l.clock, l.Ticket(id("a"))); tries < 5 || tries > 12 || !strings.Contains(e.Text, "no node has room") {
+	if e := l.matcher.Explain(l.clock, l.Ticket(id("a"))); tries < 5 || tries > 12 ||
+		!strings.Contains(e.Text, "no node has room") {
 		t.Errorf("%d tries in 30 s; %s", tries, e.Text)
 	}
 }

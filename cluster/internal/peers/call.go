@@ -186,8 +186,8 @@ type remoteError struct {
 func (e *remoteError) Error() string { return e.text }
 func (e *remoteError) Unwrap() error { return e.err }
 
-// Unavailable returns an admin.ErrUnreachable whose text is only the given sentence. Clients get that text as the detail
-// of a problem, so callers pass it on without wrapping it.
+// Unavailable returns an admin.ErrUnreachable whose text is only the given sentence. Clients get that text as the
+// detail of a problem, so callers pass it on without wrapping it.
 func Unavailable(format string, args ...any) error {
 	return &remoteError{fmt.Sprintf(format, args...), admin.ErrUnreachable}
 }

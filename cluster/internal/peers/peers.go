@@ -263,8 +263,8 @@ func (p *Peers) Available() (ids []string) {
 	return ids
 }
 
-// Staying returns the other nodes that have neither exited nor announced that they drain. It includes silent nodes, even
-// those that membership has declared dead within the last minute, because a stalled process comes back.
+// Staying returns the other nodes that have neither exited nor announced that they drain. It includes silent nodes,
+// even those that membership has declared dead within the last minute, because a stalled process comes back.
 func (p *Peers) Staying() (nodes []member.Node) {
 	for _, x := range p.View().Nodes {
 		if x.ID != p.cfg.ID && !x.Load.Draining && p.Status(x.ID) != Exited {

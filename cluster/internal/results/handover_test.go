@@ -10,7 +10,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 )
 
-// The node and its backup both leave while the receiver is down: a node that joined later lists and delivers the result.
+// The node and its backup both leave while the receiver is down: a node that joined later lists and delivers the
+// result.
 func TestHandOverOfPendingDeliveries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &receiver{t: t, got: map[string]int{}, answer: func(string, int) (int, error) { return 503, nil }}

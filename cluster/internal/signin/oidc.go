@@ -44,7 +44,8 @@ func (c OIDC) Verifier() (Verifier, error) {
 		}
 	}
 	if len(c.Audience) == 0 || slices.Contains(c.Audience, "") {
-		return nil, errors.New("audience is missing: list your client ids, or tokens for any other app would be accepted")
+		return nil, errors.New(
+			"audience is missing: list your client ids, or tokens for any other app would be accepted")
 	}
 	return (&provider{OIDC: c, source: &keySource{config: c}}).verify, nil
 }

@@ -1,6 +1,8 @@
 // What the console knows of the cluster: lists that are asked for again and again while the page is looked at.
 
-import { call, type Delivery, type Lobby, type Match, type MatchList, type NodeInfo, type Queue, Refusal, type ResultList } from './api.js';
+import {
+  call, type Delivery, type Lobby, type Match, type MatchList, type NodeInfo, type Queue, Refusal, type ResultList,
+} from './api.js';
 
 /** A list that is asked for again some time after each answer. */
 export class Feed<T> {

@@ -108,7 +108,8 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const result = el('pre');
   const gameState = stateView(id);
   actions.hidden = result.hidden = true;
-  into.replaceChildren(el('h2', '', el('code', '', id)), el('p', '', is), actions, labels, facts.el, heading, list, result, gameState.el);
+  into.replaceChildren(el('h2', '', el('code', '', id)), el('p', '', is), actions, labels, facts.el,
+    heading, list, result, gameState.el);
   return async () => {
     m = await call<Match>('GET', matchPath(id));
     const over = m.outcome !== undefined;

@@ -42,7 +42,8 @@ function changeBan(p: Player): void {
 
 function show(p: Player): HTMLElement {
   const lines = Object.entries(p.scores).map(([board, points]) => el('p', '', `${board}: ${points}`));
-  for (const [game, save] of Object.entries(p.saves)) lines.push(el('p', '', `Save of ${game}: ${atob(save).length} bytes`));
+  for (const [game, save] of Object.entries(p.saves))
+    lines.push(el('p', '', `Save of ${game}: ${atob(save).length} bytes`));
   for (const id of p.matches) {
     const link = el('a', '', id);
     link.href = `#matches/${encodeURIComponent(id)}`;
@@ -65,6 +66,7 @@ export function panel(query: string, into: HTMLElement): () => Promise<void> {
     const { players } = await call<{ players: Player[] }>('GET', `v1/players?q=${encodeURIComponent(query)}`);
     if (shown === JSON.stringify(players)) return;
     shown = JSON.stringify(players);
-    list.replaceChildren(...(players.length > 0 ? players.map(show) : [el('p', 'dim', `No player is called ${query}.`)]));
+    list.replaceChildren(...(players.length > 0 ? players.map(show)
+      : [el('p', 'dim', `No player is called ${query}.`)]));
   };
 }

@@ -23,7 +23,8 @@ func protect(listen string, next http.Handler) http.Handler {
 		host := hostname(r.Host)
 		_, notIP := netip.ParseAddr(host)
 		if notIP != nil && !strings.HasSuffix(host, ".localhost") && (host == "" || !slices.Contains(names, host)) {
-			http.Error(w, fmt.Sprintf("unknown host %q: use an IP address, or the name in --listen", host), http.StatusForbidden)
+			http.Error(w, fmt.Sprintf("unknown host %q: use an IP address, or the name in --listen", host),
+				http.StatusForbidden)
 			return
 		}
 		next.ServeHTTP(w, r)

@@ -166,8 +166,8 @@ func layoutOf(labels map[string]string) (sizes []int) {
 	return sizes
 }
 
-// playingRequest asks which players are in a match from tickets, or were sent to one by another ticket. Other matches do
-// not count: players warm up there while they wait.
+// playingRequest asks which players are in a match from tickets, or were sent to one by another ticket. Other matches
+// do not count: players warm up there while they wait.
 type playingRequest struct {
 	Players []string `json:"players"`
 	Tickets []string `json:"tickets,omitempty"` // of each player
@@ -248,7 +248,8 @@ func (r *fillReporter) report(c *Controller) {
 		}
 	}
 	leader := c.Status().Leader
-	if len(fills) == 0 || leader == "" || reflect.DeepEqual(fills, r.last) && time.Since(r.sent) < time.Second-shareEvery/2 {
+	if len(fills) == 0 || leader == "" ||
+		reflect.DeepEqual(fills, r.last) && time.Since(r.sent) < time.Second-shareEvery/2 {
 		return
 	}
 	ctx, cancel := c.peers.Within(time.Second)

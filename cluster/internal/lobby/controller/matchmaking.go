@@ -167,7 +167,8 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	return made.ID, made.URL, nil
 }
 
-// awaitStandby waits a little until a new match has a standby: players should not be sent to one that dies with its node.
+// awaitStandby waits a little until a new match has a standby: players should not be sent to one that dies with its
+// node.
 func (c *Controller) awaitStandby(ctx context.Context, match string) {
 	others := slices.DeleteFunc(c.peers.Others(), func(id string) bool { return c.peers.Status(id) != peers.Alive })
 	for end := time.Now().Add(standbyTime); len(others) > 1 && time.Now().Before(end) && ctx.Err() == nil; {

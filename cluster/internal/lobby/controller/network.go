@@ -24,8 +24,9 @@ const (
 )
 
 const (
-	// A node waits before it founds the first lobby: until its view has stopped growing, for longer if that is empty, and
-	// longer still if it has not met most of its seeds, which may be a cluster behind a partition or retired addresses.
+	// A node waits before it founds the first lobby: until its view has stopped growing, for longer if that is empty,
+	// and longer still if it has not met most of its seeds, which may be a cluster behind a partition or retired
+	// addresses.
 	settleWait   = 250 * time.Millisecond
 	viewWait     = time.Second
 	newcomerWait = 10 * time.Second

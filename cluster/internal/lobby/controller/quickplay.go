@@ -42,8 +42,8 @@ type seatRequest struct {
 	Player string `json:"player"`
 }
 
-// Seat reserves a seat for a player in the fullest open match that takes them, and creates a match with so many seats if
-// there is none. A player who asks again gets the same seat. Errors are those of creating a match.
+// Seat reserves a seat for a player in the fullest open match that takes them, and creates a match with so many seats
+// if there is none. A player who asks again gets the same seat. Errors are those of creating a match.
 func (c *Controller) Seat(ctx context.Context, game string, seats int, player string) (match string, err error) {
 	return ask[string](ctx, c, "lobby_seat", seatRequest{game, seats, player})
 }

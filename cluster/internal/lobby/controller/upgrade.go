@@ -247,7 +247,8 @@ func (h *handover) append(node string, l *oldLog) error {
 }
 
 // call sends a request about the log, and returns the response after its common fields.
-func (h *handover) call(node string, l *oldLog, kind, flags int, as oldClaim, fields ...any) (*oldDecoder, bool, error) {
+func (h *handover) call(node string, l *oldLog, kind, flags int, as oldClaim,
+	fields ...any) (*oldDecoder, bool, error) {
 	request := append(encodeOld(kind, flags, as.generation, as.since, as.id, as.owner), encodeOld(fields...)...)
 	answer, err := peers.Call[[]byte](h.t.ctx, h.t.c.peers, node, "lobby_confirm", request)
 	if refused := (*link.Error)(nil); errors.As(err, &refused) && refused.Code == link.CodeMethod {
@@ -469,7 +470,9 @@ func (c *Controller) obeyOld(ctx context.Context, o *oldOrder) (r oldReply, err 
 		}
 		var busy *matchmaker.BusyError
 		if busy, err = c.Add(ctx, *o.Add); busy != nil {
-			return oldReply{Code: peers.ErrorCode(err), Ticket: busy.Ticket, Queue: busy.Queue, Player: busy.Player}, nil
+			return oldReply{
+				Code: peers.ErrorCode(err), Ticket: busy.Ticket, Queue: busy.Queue, Player: busy.Player,
+			}, nil
 		}
 	case o.Remove != "":
 		if err = c.Remove(ctx, o.Remove); errors.Is(err, admin.ErrTicket) { // its caller knows whether it is a retry

@@ -11,7 +11,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 )
 
-// Requests of a node that wait for tickets are woken by one question at a time to the leader: which tickets have ended since.
+// Requests of a node that wait for tickets are woken by one question at a time to the leader: which tickets have ended
+// since.
 
 const (
 	maxWaits  = 20_000                // requests that wait at a node

@@ -48,7 +48,8 @@ func (d *Demonstration) restartSingle(ctx context.Context) error {
 		}
 		d.faultAt, d.Timeline.fault = now.Sub(d.Sights.Began()), now
 		Quit([]*Node{v}, patience)
-		d.Timeline.at(now, "%s %s, with %s and %s", says, v.Name, count(len(d.Hit), "match"), count(d.affected(), "player"))
+		d.Timeline.at(now, "%s %s, with %s and %s", says, v.Name, count(len(d.Hit), "match"),
+			count(d.affected(), "player"))
 		d.Timeline.line("the node starts again on the same data folder")
 		if err := d.startSingle(ctx, v); err != nil {
 			return err

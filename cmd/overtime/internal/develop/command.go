@@ -48,7 +48,8 @@ func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err
 		return 0, err
 	}
 	order := map[string]any{"Command": c.Args, "Game": c.Game}
-	running, err := launch(launchConfig{exe: exe, dir: dir, env: p.Env, order: order, stdout: c.Stdout, stderr: c.Stderr})
+	running, err := launch(launchConfig{exe: exe, dir: dir, env: p.Env, order: order, stdout: c.Stdout,
+		stderr: c.Stderr})
 	if err != nil {
 		return 0, err
 	}

@@ -202,7 +202,8 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 
 // compile builds a game with what it needs to be developed. The error is what the Go command says.
 func compile(ctx context.Context, p *project.Project, exe string, overlay map[string][]byte) error {
-	return p.ForHost().Build(ctx, overlay, "-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w", "-o", exe, p.Main)
+	return p.ForHost().Build(ctx, overlay, "-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w",
+		"-o", exe, p.Main)
 }
 
 // playing is the newest program that takes matches; nil before the first. Any goroutine.

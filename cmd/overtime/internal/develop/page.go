@@ -40,7 +40,8 @@ func (d *developer) routes() http.Handler {
 			if u, _ := d.news.read(); u.Text != "" {
 				w.Header().Set("Content-Type", "text/html; charset=utf-8")
 				w.WriteHeader(http.StatusServiceUnavailable)
-				_, _ = io.WriteString(w, "<!doctype html><title>The game does not build yet</title><body>"+d.news.overlay())
+				_, _ = io.WriteString(w,
+					"<!doctype html><title>The game does not build yet</title><body>"+d.news.overlay())
 				return
 			}
 			select {

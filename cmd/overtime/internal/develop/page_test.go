@@ -122,7 +122,8 @@ func TestPage(t *testing.T) {
 	if u := next(); u.Page == first.Page {
 		t.Error("no reload")
 	}
-	if u := g.listen(http.Header{"X-Forwarded-For": {"192.0.2.1"}})(); u.Text == "" || strings.Contains(u.Text, "panic") {
+	if u := g.listen(http.Header{"X-Forwarded-For": {"192.0.2.1"}})(); u.Text == "" ||
+		strings.Contains(u.Text, "panic") {
 		t.Errorf("a visitor sees %q", u.Text)
 	}
 }

@@ -70,7 +70,8 @@ func (d *developer) gamePackage(ctx context.Context, hash, hint string) (*projec
 	}
 	game := trimSuffixes(hash, 2)
 	for _, pkg := range games {
-		if name, err := (modules.Builder{Go: d.Project.Go}).Name(ctx, &pkg); err == nil && trimSuffixes(name, 1) == game {
+		if name, err := (modules.Builder{Go: d.Project.Go}).Name(ctx, &pkg); err == nil &&
+			trimSuffixes(name, 1) == game {
 			return &pkg, nil
 		}
 	}

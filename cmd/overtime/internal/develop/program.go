@@ -122,7 +122,8 @@ func (p *program) await(ctx context.Context, path string) error {
 		}
 		if time.Now().After(limit) {
 			p.end(ctx)
-			return fmt.Errorf("the program is not ready after %v: does its main call server.Main or cluster.Run?", startLimit)
+			return fmt.Errorf("the program is not ready after %v: does its main call server.Main or cluster.Run?",
+				startLimit)
 		}
 	}
 }

@@ -19,8 +19,10 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
-// Replay builds a game, and plays a recording in its page at listen until ctx is done. ready is called with the address of the page.
-func Replay(ctx context.Context, game *project.Project, file, listen string, log io.Writer, ready func(url string)) error {
+// Replay builds a game, and plays a recording in its page at listen until ctx is done. ready is called with the address
+// of the page.
+func Replay(ctx context.Context, game *project.Project, file, listen string, log io.Writer,
+	ready func(url string)) error {
 	return built(ctx, game, file, func(exe string, order map[string]any) error {
 		if host, port, err := net.SplitHostPort(listen); err == nil && port == "0" {
 			free, err := freePorts(1)
@@ -51,8 +53,8 @@ func Replay(ctx context.Context, game *project.Project, file, listen string, log
 	})
 }
 
-// Report builds a game, and replays a recording with its rules. It puts the report into one, which may stay nil, and returns why the match could not
-// be played again.
+// Report builds a game, and replays a recording with its rules. It puts the report into one, which may stay nil, and
+// returns why the match could not be played again.
 func Report(ctx context.Context, game *project.Project, file string, log io.Writer, report any) error {
 	return built(ctx, game, file, func(exe string, order map[string]any) error {
 		answer := exe + ".json"
@@ -90,7 +92,8 @@ func Report(ctx context.Context, game *project.Project, file string, log io.Writ
 }
 
 // built builds a game for the time of a call, which gets the program and an order to play a recording.
-func built(ctx context.Context, game *project.Project, file string, use func(exe string, order map[string]any) error) error {
+func built(ctx context.Context, game *project.Project, file string,
+	use func(exe string, order map[string]any) error) error {
 	file, err := filepath.Abs(file)
 	if err != nil {
 		return err

@@ -97,7 +97,8 @@ func isIgnoredDir(name string) bool {
 // isScratchFile reports whether a name is that of an editor's or a file manager's temporary file.
 func isScratchFile(name string) bool {
 	swap, _ := filepath.Match(".*.sw?", name)
-	return swap || name == "4913" || name == ".DS_Store" || strings.HasPrefix(name, ".#") || strings.HasSuffix(name, "~")
+	return swap || name == "4913" || name == ".DS_Store" || strings.HasPrefix(name, ".#") ||
+		strings.HasSuffix(name, "~")
 }
 
 // stamp is what a scan knows of a file. Times are only compared for equality: they may lie in the future.

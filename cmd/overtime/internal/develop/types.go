@@ -67,7 +67,8 @@ func fetchTypes(ctx context.Context, address, game string) ([]byte, error) {
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("no types for the game %s (%s): write the file again with overtime types", game, response.Status)
+		return nil, fmt.Errorf("no types for the game %s (%s): write the file again with overtime types",
+			game, response.Status)
 	}
 	return io.ReadAll(response.Body)
 }

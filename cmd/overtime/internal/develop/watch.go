@@ -133,7 +133,8 @@ func (w *watcher) classify(e fsnotify.Event) (_ role, relevant bool) {
 	if f, known := w.files[path]; known && e.Op != fsnotify.Chmod {
 		return f.role, true // also if size and time are as before
 	}
-	return unused, w.dirs[path] && e.Op != fsnotify.Write || w.sources.role(path) != unused || e.Has(fsnotify.Create) && isDir(path)
+	return unused, w.dirs[path] && e.Op != fsnotify.Write || w.sources.role(path) != unused ||
+		e.Has(fsnotify.Create) && isDir(path)
 }
 
 // eachDifference calls f for every file that was added, removed or modified, and reports whether there was one.

@@ -34,9 +34,10 @@ func watched(t *testing.T) (dir string, s sources) {
 		"lib/lib.go":              "package lib\n",
 		"game/go.mod":             "module game\n\ngo 1.26\n\nrequire lib v0.0.0\n\nreplace lib => ../lib\n",
 		"game/cmd/server/main.go": "package main\n\nimport (\n_ \"game/web\"\n_ \"lib\"\n)\n\nfunc main() {}\n",
-		"game/web/web.go":         "package web\n\nimport \"embed\"\n\n//go:embed all:dist *.json\nvar Files embed.FS\n",
-		"game/web/dist/a.html":    "a",
-		"game/web/map.json":       "{}",
+		"game/web/web.go": "package web\n\nimport \"embed\"\n\n" +
+			"//go:embed all:dist *.json\nvar Files embed.FS\n",
+		"game/web/dist/a.html": "a",
+		"game/web/map.json":    "{}",
 	} {
 		writeFile(t, filepath.Join(dir, name), text)
 	}
@@ -55,7 +56,8 @@ func TestRoles(t *testing.T) {
 		"game/go.mod": code, "game/cmd/server/main.go": code, "game/new/new.go": code, "game/physics.c": code,
 		"lib/lib.go": code, "lib/go.mod": code,
 		"game/web/dist/a.html": embedded, "game/web/dist/_app/new.js": embedded, "game/web/new.json": embedded,
-		"game/main_test.go": unused, "game/data/results.jsonl": unused, "game/.git/x.go": unused, "game/.#main.go": unused,
+		"game/main_test.go": unused, "game/data/results.jsonl": unused, "game/.git/x.go": unused,
+		"game/.#main.go":               unused,
 		"game/web/node_modules/x/x.go": unused, "game/web/dist/.a.html.swp": unused, "game/web/src/main.ts": unused,
 		"other/other.go": unused,
 	} {

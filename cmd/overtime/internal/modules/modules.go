@@ -112,8 +112,9 @@ func compile(ctx context.Context, g project.Go, pkg *project.Package, program st
 	if pkg.Name == "main" {
 		for _, file := range s.serverFiles {
 			if file == s.gameFile {
-				return fmt.Errorf("%s has both func Game and the server's code: move Game and the game logic to a file "+
-					"without func main that does not import package cluster or a database driver", file)
+				return fmt.Errorf(
+					"%s has both func Game and the server's code: move Game and the game logic to a file "+
+						"without func main that does not import package cluster or a database driver", file)
 			}
 			overlay[file] = []byte("package main\n")
 		}

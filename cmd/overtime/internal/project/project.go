@@ -66,7 +66,8 @@ func Open(ctx context.Context, dir string, env []string) (*Project, error) {
 	}
 	var all, below []string
 	for _, pkg := range packages {
-		if pkg.Name != "main" || !slices.Contains(pkg.Deps, ClusterPackage) && !slices.Contains(pkg.Deps, ServerPackage) {
+		if pkg.Name != "main" ||
+			!slices.Contains(pkg.Deps, ClusterPackage) && !slices.Contains(pkg.Deps, ServerPackage) {
 			continue
 		}
 		if all = append(all, pkg.Dir); Within(dir, pkg.Dir) {
@@ -86,7 +87,8 @@ func Open(ctx context.Context, dir string, env []string) (*Project, error) {
 		for i := range all {
 			all[i], _ = filepath.Rel(dir, all[i]) // both are in Root
 		}
-		return nil, fmt.Errorf("%w; name or change to one of these folders: %s", ErrSeveralGames, strings.Join(all, ", "))
+		return nil, fmt.Errorf("%w; name or change to one of these folders: %s",
+			ErrSeveralGames, strings.Join(all, ", "))
 	}
 	return p, nil
 }

@@ -73,7 +73,8 @@ var windowsDevice = regexp.MustCompile(`^(aux|con|nul|prn|com\d|lpt\d)$`)
 // Check validates the name, the template and the folder.
 func (g *Game) Check() error {
 	if !validName.MatchString(g.Name) {
-		return fmt.Errorf("invalid name %q: use up to 32 lower-case letters, digits and hyphens, starting with a letter", g.Name)
+		return fmt.Errorf(
+			"invalid name %q: use up to 32 lower-case letters, digits and hyphens, starting with a letter", g.Name)
 	}
 	if windowsDevice.MatchString(g.Name) {
 		return fmt.Errorf("the name %q is reserved on Windows: choose another, such as %s-game", g.Name, g.Name)
@@ -145,7 +146,8 @@ func (g *Game) Write() error {
 		}
 	}
 	if g.Copy {
-		for _, name := range []string{"bots", "cluster", "cmd", "game", "netcode", "schema", "go.mod", "go.sum", "LICENSE"} {
+		for _, name := range []string{"bots", "cluster", "cmd", "game", "netcode", "schema", "go.mod", "go.sum",
+			"LICENSE"} {
 			if err := g.copy(name, path.Join(CopyDir, name)); err != nil {
 				return err
 			}

@@ -60,7 +60,8 @@ export class Pitch extends Phaser.Scene {
   }
 
   private controls(): () => Input {
-    const keys = this.input.keyboard!.addKeys('W,A,S,D,UP,LEFT,DOWN,RIGHT,SPACE') as Record<string, { isDown: boolean }>;
+    const keys = this.input.keyboard!.addKeys('W,A,S,D,UP,LEFT,DOWN,RIGHT,SPACE') as
+      Record<string, { isDown: boolean }>;
     const held = (...names: string[]) => Number(names.some((name) => keys[name].isDown));
     let kicking = false;
     this.kickButton.onpointerdown = () => (kicking = true);

@@ -14,6 +14,7 @@ type totals struct {
 	frames, bytes, changed, sent, answered, abandoned   uint64
 	checks, mismatches, decodeErrors, reconnects, moves uint64
 	closes                                              Closes
+	quiet                                               int // clients that are now in a quiet match
 }
 
 func (t *totals) add(s client.Stats) {
@@ -28,6 +29,9 @@ func (t *totals) add(s client.Stats) {
 	t.decodeErrors += s.DecodeErrors
 	t.reconnects += s.Reconnects
 	t.moves += s.Moves
+	if s.Quiet {
+		t.quiet++
+	}
 	for code, n := range s.Closes {
 		t.closes[uint16(code)] += n
 	}
@@ -112,11 +116,14 @@ func (r *run) present() (n int) {
 	return n
 }
 
-// openGaps counts the time since the last frame of bots that have not seen one for long, so that silence shows.
+// openGaps counts the time since the last frame of bots that have not seen one for long, so that silence shows. In a
+// quiet match the client's own clock supplies frames, less punctually, until the server's heartbeat is overdue.
 func (r *run) openGaps() {
+	const quietSlack = 100 * time.Millisecond
 	long := 2 * time.Duration(r.interval.Load())
 	for _, b := range r.bots {
-		if open := time.Since(r.start) - time.Duration(b.last.Load()); b.joined.Load() && !b.ended.Load() && open > long {
+		open := time.Since(r.start) - time.Duration(b.last.Load())
+		if b.joined.Load() && !b.ended.Load() && open > long && (open > long+quietSlack || !b.client.Stats().Quiet) {
 			r.gaps.add(open)
 		}
 	}
@@ -129,7 +136,7 @@ func (r *run) report(from, to totals, seconds float64) Report {
 	ack, ackMax := r.acks.quantiles(0.5, 0.99)
 	join, joinMax := r.joins.quantiles(0.5, 0.99)
 	rep := Report{
-		Join: Ack{round(join[0], 3), round(join[1], 3), joinMax}, JoinMoves: r.moved.Load(),
+		Join: Ack{round(join[0], 3), round(join[1], 3), joinMax}, JoinMoves: r.moved.Load(), Quiet: to.quiet,
 		Matches: len(r.matches), Players: r.present(), Seconds: round(seconds, 3),
 		FramesPerPlayerS: per(to.frames - from.frames), WireBytesPerPlayerS: per(to.bytes - from.bytes),
 		InputsSent: to.sent - from.sent, InputsAnswered: to.answered - from.answered,

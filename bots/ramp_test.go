@@ -198,3 +198,25 @@ func TestRampRefusesBadSettings(t *testing.T) {
 		}
 	}
 }
+
+// silent is a brain that never moves.
+type silent struct{}
+
+func (silent) Think(game.View, uint32) game.Input { return game.Input{} }
+
+// The frames that the server leaves out of an idle match are neither gaps nor a failure.
+func TestIdleMatchesHaveNoGaps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits for heartbeats: make test-long")
+	}
+	t.Parallel()
+	g := cards.Game()
+	g.Brain = func(game.BrainSetup) game.Brain { return silent{} }
+	cfg := rampTarget(t, g, 0)
+	cfg.Players, cfg.Warmup, cfg.Duration = 4, 2*time.Second, 4*time.Second
+	report, err := bots.Run(t.Context(), cfg)
+	if err != nil || !report.OK() || report.Quiet != 4 || report.InputsSent > 0 || report.FramesPerPlayerS > 5 ||
+		report.Gap.Max == 0 || report.Gap.Max > 2000 {
+		t.Errorf("%+v, %v", report, err)
+	}
+}

@@ -35,6 +35,9 @@ type Report struct {
 	Matchmaking *Matchmaking `json:"matchmaking,omitempty"` // with Config.Matchmake
 	Join        Ack          `json:"join_ms"`               // from the first attempt to the first state frame, of all who joined
 	JoinMoves   uint64       `json:"join_moves_most"`       // times that a bot was sent to another node until then, at most
+
+	// Quiet counts the players whose match was idle at the end. The server leaves out its unchanged frames.
+	Quiet int `json:"quiet_players,omitempty"`
 }
 
 // Gap and Ack are quantiles in ms.
@@ -81,7 +84,7 @@ func (r *Report) problems() (all []string) {
 		add(uint64(m.Twice), "players in two matches")
 		add(uint64(m.Tickets-m.Matched), "tickets without a match")
 	}
-	if r.FramesPerPlayerS <= 0 {
+	if r.FramesPerPlayerS <= 0 && r.Quiet == 0 {
 		all = append(all, "no state frames")
 	}
 	return all
@@ -97,6 +100,9 @@ func (r *Report) WriteTable(w io.Writer) error {
 	row("matches", "%d", r.Matches)
 	row("players", "%d for %.1f s", r.Players, r.Seconds)
 	row("state frames", "%.2f per player and second", r.FramesPerPlayerS)
+	if r.Quiet > 0 {
+		row("idle", "%d players are in idle matches, whose unchanged frames are left out", r.Quiet)
+	}
 	row("traffic", "%.0f bytes per player and second", r.WireBytesPerPlayerS)
 	row("gap between frames", "p50 %.1f  p99 %.1f  p99.9 %.1f  max %.1f ms", r.Gap.P50, r.Gap.P99, r.Gap.P999, r.Gap.Max)
 	row("inputs", "%d sent, %d acknowledged, %d lost", r.InputsSent, r.InputsAnswered, r.InputsLost)

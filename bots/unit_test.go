@@ -94,6 +94,7 @@ func TestReportTable(t *testing.T) {
 		"decode":     {Report{FramesPerPlayerS: 30, DecodeErrors: 1}, false},
 		"join":       {Report{FramesPerPlayerS: 30, JoinsFailed: 1}, false},
 		"silence":    {Report{}, false},
+		"idle":       {Report{Quiet: 2}, true},
 	} {
 		var b bytes.Buffer
 		if err := c.r.WriteTable(&b); err != nil {

@@ -65,7 +65,7 @@ func (r *result) or(text string) string {
 
 // cpu prints the servers' CPU time per player times a factor. A full core caps it, which the cell then says.
 func (r *result) cpu(factor float64) string {
-	if r.median("cores") >= saturated {
+	if r.median("cores") >= saturated || len(r.values("overloaded")) > 0 {
 		return "at least " + number(factor*r.median("cpu")) + " (core full)"
 	}
 	return r.or(number(factor * r.median("cpu")))

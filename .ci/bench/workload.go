@@ -71,6 +71,9 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	if n := max(before["overtime_matches_unprotected"], after["overtime_matches_unprotected"]); w.nodes >= 3 && n > 0 {
 		return nil, fmt.Errorf("%.0f matches had no standby", n)
 	}
+	if before["overtime_overloaded"]+after["overtime_overloaded"] > 0 {
+		got["overloaded"] = 1
+	}
 	for figure, histogram := range map[string]string{"late": "lateness", "release": "release"} {
 		name := "overtime_tick_" + histogram + "_seconds"
 		if count := after[name+"_count"] - before[name+"_count"]; count > 0 {
@@ -121,7 +124,7 @@ func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node
 // times returns the warm-up and the window. Idle matches have so few events that they need longer ones.
 func (w workload) times(l *lab) (warmup, window time.Duration) {
 	if w.role == "idle" {
-		return max(l.warmup, 3*time.Second), max(l.window, 5*time.Second)
+		return max(l.warmup, 3*time.Second), max(l.window, 6*time.Second) // two heartbeats
 	}
 	return l.warmup, l.window
 }

@@ -201,8 +201,9 @@ var rules = map[string]rule{
 
 	"cluster/server": {own: []string{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
-		"cluster/internal/rowtypes", "cluster/internal/text", "game",
+		"cluster/internal/hugepages", "cluster/internal/rowtypes", "cluster/internal/text", "game",
 	}, not: []string{"os/exec"}},
+	"cluster/internal/hugepages": {modules: []string{syscalls}, not: []string{"net", "log"}},
 
 	"cmd/overtime/internal/conformance": {
 		own:     []string{"cluster", "game", "game/loop", "netcode/delta", "schema", "schema/wire"},

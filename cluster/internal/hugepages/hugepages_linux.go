@@ -29,7 +29,7 @@ func Run(ctx context.Context) {
 		case <-ticker.C:
 		}
 		if g.due(readHeapSize()) {
-			collapse(reflect.ValueOf(ticker).Pointer())
+			collapse(ctx, reflect.ValueOf(ticker).Pointer())
 		}
 	}
 }
@@ -50,7 +50,7 @@ func readHeapSize() heapSize {
 
 // collapse puts the heap around an address into huge pages once. Unlike MADV_HUGEPAGE, that leaves the runtime free to
 // release memory later.
-func collapse(address uintptr) {
+func collapse(ctx context.Context, address uintptr) {
 	maps, err := os.ReadFile("/proc/self/maps")
 	if err != nil {
 		return
@@ -58,7 +58,13 @@ func collapse(address uintptr) {
 	for _, s := range heapSpans(string(maps), address) {
 		// One page at a time, since a call gives up at the first page that fails. Such a page simply stays small.
 		for page := (s.start + pageSize - 1) &^ (pageSize - 1); page+pageSize <= s.end; page += pageSize {
+			start := time.Now()
 			_, _, _ = unix.Syscall(unix.SYS_MADVISE, page, pageSize, unix.MADV_COLLAPSE)
+			select { // copying takes a millisecond or so, and ticks must not wait for many pages in a row
+			case <-ctx.Done():
+				return
+			case <-time.After(10 * time.Since(start)):
+			}
 		}
 	}
 }

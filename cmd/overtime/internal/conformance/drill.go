@@ -59,6 +59,13 @@ type drillMatch struct {
 	N       int32
 	Quiet   bool // no more commands are asked for
 	Runners []runner
+	Rest    *rest // nil: the game runs
+}
+
+// rest is a time in which nothing changes for players.
+type rest struct {
+	Ticks   int
+	Pressed int // ticks with the first player's buttons
 }
 
 type runner struct {
@@ -68,7 +75,9 @@ type runner struct {
 }
 
 func (m *drillMatch) Step(t *game.Tick) {
-	m.N++
+	if m.Rest == nil {
+		m.N++
+	}
 	for _, e := range t.Events {
 		i := slices.IndexFunc(m.Runners, func(r runner) bool { return r.Number == e.Player })
 		switch {
@@ -82,6 +91,13 @@ func (m *drillMatch) Step(t *game.Tick) {
 		case e.Kind == game.EventAdmin:
 			m.obey(t, string(e.Data))
 		}
+	}
+	if m.Rest != nil && len(m.Runners) > 0 {
+		if in, _ := t.Input(m.Runners[0].Number); in.Buttons == wantButtons {
+			m.Rest.Pressed++
+		}
+		m.Rest.Ticks++
+		return
 	}
 	for i := range m.Runners {
 		r := &m.Runners[i]
@@ -100,6 +116,11 @@ func (m *drillMatch) obey(t *game.Tick, order string) {
 	switch {
 	case strings.Contains(order, "finish"):
 		t.Finish([]byte(drillResult))
+	case strings.Contains(order, "rest"):
+		m.Rest = &rest{}
+	case strings.Contains(order, "wake") && m.Rest != nil:
+		t.Send(game.All, fmt.Appendf(nil, "rested %d %d", m.Rest.Ticks, m.Rest.Pressed))
+		m.Rest = nil
 	case strings.Contains(order, "big"):
 		t.Send(game.All, []byte(strings.Repeat("x", bigMessage)))
 	case strings.Contains(order, "quiet") && !m.Quiet:

@@ -19,6 +19,7 @@ var nodeScenarios = []Scenario{
 	{Name: "play", About: "shows rows, texts and nearby rows; delivers commands and messages once", run: play},
 	{Name: "cut", About: "resumes after the connection breaks", run: cutConnection},
 	{Name: "pause", About: "stays in a match that an operator pauses", run: pauseMatch},
+	{Name: "idle", About: "keeps its connection, ticks and input while nothing changes", run: idleMatch, timed: true},
 	{Name: "quickplay", About: "enters a match as a guest through the HTTP API", run: quickplay},
 	{Name: "tls", About: "plays over TLS, and refuses an untrusted certificate", run: playTLS},
 	{Name: "finish", About: "gets the result when the game finishes", run: finishMatch},
@@ -186,6 +187,33 @@ func pauseMatch(t *trial) {
 	t.pause(3 * time.Second)
 	r.do("pause", map[string]any{"paused": false})
 	d.awaitPlaying("the client did not continue after a pause")
+	r.conclude(d)
+}
+
+// idleMatch passes for clients that accept quiet matches, and for those that go on sending their input.
+func idleMatch(t *trial) {
+	r := t.single(nodeConfig{}, 0)
+	d := r.join(task{})
+	var before int
+	t.locked(func() { before = len(d.events["frame"]) })
+	r.order("rest")
+	t.pause(8 * time.Second) // two heartbeats
+	r.order("wake")
+	t.await("a reliable message was not delivered", func() bool { return len(d.messages("rested ")) > 0 })
+	t.locked(func() {
+		var ticks, pressed int
+		_, err := fmt.Sscanf(d.messages("rested ")[0], "rested %d %d", &ticks, &pressed)
+		t.must(err)
+		switch frames := len(d.events["frame"]) - before; {
+		case len(d.events["welcome"]) > 1:
+			t.fail("the client took a quiet match for a lost connection")
+		case pressed < ticks*9/10:
+			t.fail("the game had the player's input in %d of %d ticks", pressed, ticks)
+		case frames < ticks/2:
+			t.fail("the client reported %d frames in %d ticks; count those that the server leaves out", frames, ticks)
+		}
+	})
+	d.awaitPlaying("the client did not continue after a quiet time")
 	r.conclude(d)
 }
 

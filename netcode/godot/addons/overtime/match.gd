@@ -7,7 +7,8 @@ extends Node
 
 ## The server has let the player in, for the first time or again.
 signal welcomed(welcome: OvertimeWelcome)
-## The state of a tick is complete; see [method OvertimeRows.latest].
+## The state of a tick is complete; see [method OvertimeRows.latest]. It is also emitted for the unchanged frames that a
+## quiet match leaves out.
 signal ticked(tick: int)
 ## A reliable message has arrived; each comes once, in order. [param missed] counts earlier ones that were lost, because
 ## a server keeps a bounded number for an absent player.
@@ -32,6 +33,7 @@ const _Clock := preload("internal/clock.gd")
 const _Code := preload("internal/close_code.gd")
 const _Connection := preload("internal/connection.gd")
 const _Outbox := preload("internal/outbox.gd")
+const _Quiet := preload("internal/quiet.gd")
 const _Reader := preload("internal/reader.gd")
 const _Scene := preload("internal/scene.gd")
 const _State := preload("internal/state.gd")
@@ -45,6 +47,8 @@ const _PROBE_INTERVAL := 0.25
 const _KEYFRAME_INTERVAL := 1.0
 const _INPUT_AFTER_LOSS := 1.0 # the player moves on for as long as a failover takes
 const _ACK_DELAY := 0.04 # an acknowledgement waits for a sample to carry it
+const _QUIET_PING_INTERVAL := 15.0 # seconds, after the first pings of a connection
+const _FIRST_PINGS := 3
 const _ACK_FRAMES := 2
 const _MAX_MESSAGE_DATA := 1 << 16
 const _RUNNING := 1 # states in the row overtime.match
@@ -72,9 +76,9 @@ var roster: Array[OvertimeMember] = []
 ## The player's number in the match; 0 before the welcome.
 var player: int:
 	get: return welcome.player if welcome else 0
-## The tick of the newest state.
+## The tick of the newest state. It goes on while a quiet match sends nothing.
 var tick: int:
-	get: return _timeline.newest.tick if _timeline and _timeline.newest else 0
+	get: return maxi(_timeline.newest.tick, _quiet.tick) if _timeline and _timeline.newest else 0
 ## The shortest recent round-trip time, in seconds.
 var round_trip: float:
 	get: return _clock.round_trip if _clock else 0.0
@@ -84,6 +88,7 @@ var resume_token: String:
 
 var _connection := _Connection.new()
 var _outbox := _Outbox.new()
+var _quiet := _Quiet.new()
 var _state: _State
 var _timeline: _Timeline
 var _clock: _Clock
@@ -98,6 +103,7 @@ var _last_message := 0
 var _acked_message := 0
 var _unacked_frames := 0
 var _sampled_tick := 0
+var _pings := 0
 var _now := 0.0
 var _acked_at := 0.0
 var _pinged_at := 0.0
@@ -119,6 +125,8 @@ func _process(_delta: float) -> void:
 	connection.poll(_now)
 	if welcome == null:
 		return
+	while _connection.is_open() and _quiet.advance(_now):
+		ticked.emit(_quiet.tick)
 	_clock.advance(_now)
 	_timeline.advance(_now)
 	_sample()
@@ -126,6 +134,8 @@ func _process(_delta: float) -> void:
 	var predicted_tick := _clock.input_tick if _running else -INF
 	for list: OvertimeRows in _rows.values():
 		list._show(_timeline)
+		if _is_resting():
+			list._rest(_quiet.tick)
 		list._show_prediction(predicted_tick, _outbox, _input, _now)
 
 
@@ -268,6 +278,8 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	_texts = {}
 	_acked_message = 0
 	_sampled_tick = 0
+	_pings = 0
+	_quiet = _Quiet.new(fresh.ticks_per_second, fresh.ticks_per_frame)
 	_heard_at = _now
 	_pinged_at = -INF
 	_keyframe_asked_at = -INF
@@ -282,6 +294,8 @@ func _on_received(message: _Reader) -> void:
 	if message.field(message.root, _Reader.HEAD, 2):
 		_apply_frame(message)
 		return
+	if message.field(message.root, _Reader.QUIET, 2):
+		_quiet.heartbeat = message.u16(message.root, _Reader.QUIET) / 1000.0
 	var pong := message.field(message.root, _Reader.PONG, 16)
 	if pong:
 		_clock.pong(message.bytes, pong, _now)
@@ -334,17 +348,22 @@ func _apply_frame(frame: _Reader) -> void:
 	elif applied == _State.Applied.REFUSED and _now - _keyframe_asked_at >= _KEYFRAME_INTERVAL:
 		_keyframe_asked_at = _now
 		_connection.send(_Writer.keyframe())
+		_expect_frame()
 	if applied != _State.Applied.TICK:
 		return
 	var scene := _Scene.new(_state.channels, welcome.kinds.size())
 	scene.tick = _state.tick()
 	scene.texts = _texts
 	_frame_at = _now
-	_unacked_frames += 1
+	var report := _quiet.arrived(scene.tick, _now)
+	if _quiet.resumed:
+		_timeline.hold(scene.tick - welcome.ticks_per_frame)
+	_unacked_frames += _ACK_FRAMES if _quiet.resumed else 1
 	_connection.progressed()
 	_timeline.push(scene, _now)
 	_clock.arrived(scene.tick, _now)
 	_outbox.acknowledge(_built_in("overtime.ack", &"sample", 0), _built_in("overtime.ack", &"command", 0))
+	_connection.rest_until = _now + (_quiet.heartbeat if _is_resting() else 0.0)
 	var phase := _built_in("overtime.match", &"state", _RUNNING)
 	_running = phase == _RUNNING
 	if phase == _PAUSED:
@@ -353,7 +372,18 @@ func _apply_frame(frame: _Reader) -> void:
 		_tell(_Phase.PLAYING, _Next.PLAY)
 	for list: OvertimeRows in _rows.values():
 		list._update(scene)
-	ticked.emit(scene.tick)
+	if report:
+		ticked.emit(scene.tick)
+
+
+## Whether the match is quiet and the server owes no answer.
+func _is_resting() -> bool:
+	return _quiet.heartbeat > 0 and (_outbox.is_empty() or welcome.is_spectator)
+
+
+## The player has acted: the answer must come as soon as in an active match.
+func _expect_frame() -> void:
+	_connection.rest_until = minf(_connection.rest_until, Time.get_ticks_usec() / 1e6)
 
 
 ## A field of one of the two rows that the server adds to every game.
@@ -366,20 +396,38 @@ func _built_in(kind_name: String, field: StringName, default: int) -> int:
 
 
 func _sample() -> void:
-	if not controls.is_valid() or not _seated or welcome.is_spectator or status.phase == _Phase.ENDED:
+	if not _seated or welcome.is_spectator or status.phase == _Phase.ENDED:
 		return
-	var read: OvertimeControls = controls.call()
-	_input = OvertimeControls.new(read.axes, read.buttons) if read else OvertimeControls.new()
+	if controls.is_valid():
+		var read: OvertimeControls = controls.call()
+		_input = OvertimeControls.new(read.axes, read.buttons) if read else OvertimeControls.new()
+	elif not _quiet.is_repeating():
+		return
 	if _clock.input_tick >= _sampled_tick + 1 and (_connection.is_open() or _now - _frame_at < _INPUT_AFTER_LOSS):
 		_sampled_tick = int(_clock.input_tick)
+		_send_input()
+
+
+func _send_input() -> void:
+	if not controls.is_valid():
+		_quiet.stop_repeating() # with one last sample
+	var was_repeating := _quiet.is_repeating()
+	_quiet.sampled(_input)
+	if not _quiet.is_repeating() or not _connection.is_open():
 		_outbox.add_sample(_sampled_tick, _timeline.from.tick if _timeline.from else 0, _timeline.fraction(), _input)
+		_expect_frame()
+	elif not was_repeating:
+		_connection.send(_Writer.repeat(_outbox.newest_sample()))
 
 
 func _flush() -> void:
 	if not _connection.is_open():
 		return
-	if _now - _pinged_at >= (_PROBE_INTERVAL if _now - _heard_at > _PROBE_INTERVAL else _PING_INTERVAL):
+	var silent := _now - maxf(_heard_at, _connection.rest_until) > _PROBE_INTERVAL
+	var interval := _QUIET_PING_INTERVAL if _is_resting() and _pings >= _FIRST_PINGS else _PING_INTERVAL
+	if _now - _pinged_at >= (_PROBE_INTERVAL if silent else interval):
 		_pinged_at = _now
+		_pings += 1
 		_connection.send(_Writer.ping(_Clock.ping(_now)))
 	while (_outbox.has_unsent_samples() or _unacked_frames >= _ACK_FRAMES
 			or (_acked_message != _last_message and _now - _acked_at >= _ACK_DELAY)):
@@ -389,6 +437,7 @@ func _flush() -> void:
 		_acked_at = _now
 	while _outbox.is_command_due(_now):
 		_connection.send(_outbox.take_command(_now))
+		_expect_frame()
 
 
 func _tell(phase: OvertimeStatus.Phase, next: OvertimeStatus.Next, text := "", code := 0) -> void:

@@ -149,6 +149,11 @@ func _show_prediction(tick: float, outbox: _Outbox, input: OvertimeControls, now
 		_predictor.show(_known[_predictor.row.id].row, tick, outbox, input, now)
 
 
+func _rest(tick: int) -> void:
+	if _predictor:
+		_predictor.rest(tick)
+
+
 func _reconcile(scene: _Scene) -> void:
 	var rows := scene.rows(_kind_index)
 	var mine: OvertimeRow

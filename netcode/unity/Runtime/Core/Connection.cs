@@ -60,6 +60,9 @@ namespace Overtime
 
         public bool IsOpen => active != null;
 
+        /// <summary>Silence before this time does not count, because the match is quiet.</summary>
+        public double RestUntil { get; set; }
+
         private bool HasStandby => standby.Length > 0 && standby != Place.Url;
 
         public void Send(ReadOnlySpan<byte> message) => active?.Socket!.Send(message);
@@ -90,6 +93,7 @@ namespace Overtime
         private void ExcuseStall(double gap)
         {
             (heardAt, frameAt, lostAt) = (heardAt + gap, frameAt + gap, lostAt + gap);
+            if (RestUntil < now) RestUntil = Math.Min(RestUntil + gap, now);
             foreach (Link link in candidates) link.Due += link.Socket == null ? 0 : gap;
         }
 
@@ -115,8 +119,9 @@ namespace Overtime
             if (active != link) return;
             double patience = Math.Max(HasStandby ? SilenceWithStandby : SilenceAlone, 3 * frameInterval);
             if (closed) Lose("");
-            else if (now - heardAt > patience) Lose("the server is not responding");
-            else if (HasStandby && now - frameAt > patience + NoFramesWithStandby) Lose("the server sends no state");
+            else if (now - Math.Max(heardAt, RestUntil) > patience) Lose("the server is not responding");
+            else if (HasStandby && now - Math.Max(frameAt, RestUntil) > patience + NoFramesWithStandby)
+                Lose("the server sends no state");
         }
 
         private bool IsStale(in Table message)
@@ -246,7 +251,7 @@ namespace Overtime
             candidates.Remove(link);
             CloseAll();
             (active, Epoch, Place) = (link, welcome.Epoch, Place.With(link.Url, Place.Resume));
-            welcomedAt = heardAt = frameAt = now;
+            RestUntil = welcomedAt = heardAt = frameAt = now;
             frameInterval = (double)welcome.TicksPerFrame / welcome.TicksPerSecond;
             KeepToken(welcome.Resume);
             KeepStandby(welcome.Standby);

@@ -58,6 +58,19 @@ namespace Overtime
             }
         }
 
+        /// <summary>Repeats the newest state at a later tick, so that the next change takes one frame.</summary>
+        public void Hold(uint tick)
+        {
+            Scene from = Newest;
+            newest = (newest + 1) % Size;
+            count = Math.Min(count + 1, Size);
+            Scene to = Newest;
+            (to.Rows.Tick, to.Rows.Count) = (tick, 0);
+            to.Rows.Append(from.Rows, 0, from.Rows.Count);
+            if (to.Texts.Length < from.Texts.Length) to.Texts = new string[from.Texts.Length];
+            from.Texts.CopyTo(to.Texts, 0);
+        }
+
         /// <summary>The last state at or before a tick, or else the oldest; and the one after it, if any.</summary>
         public (Scene From, Scene? To) Around(double tick)
         {

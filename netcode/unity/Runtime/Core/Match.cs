@@ -14,7 +14,8 @@ namespace Overtime
         private const double PingInterval = 1, ProbeInterval = 0.25, KeyframeInterval = 1; // seconds
         private const double InputAfterLoss = 1; // seconds for which the player moves on, as a failover is that quick
         private const double AckDelay = 0.04;    // seconds that an acknowledgement waits for a sample to carry it
-        private const int AckFrames = 2;
+        private const double QuietPingInterval = 15; // seconds, after the first pings of a connection
+        private const int AckFrames = 2, FirstPings = 3;
         private const int Running = 1, Paused = 3; // states in the row overtime.match
 
         private readonly MatchOptions options;
@@ -27,7 +28,8 @@ namespace Overtime
         private State? state;
         private Timeline? timeline;
         private Clock? clock;
-        private int ackKind, matchKind, unackedFrames;
+        private Quiet quiet = new(1, 1);
+        private int ackKind, matchKind, unackedFrames, pings;
         private uint lastMessage, ackedMessage, sampledTick;
         private double ackedAt, pingedAt, heardAt, frameAt, keyframeAskedAt;
         private bool polling;
@@ -43,7 +45,10 @@ namespace Overtime
         /// <summary>The server has let the player in, for the first time or again.</summary>
         public event Action<Welcome>? Welcomed;
 
-        /// <summary>The state of a tick is complete; see <see cref="Overtime.Rows.Latest"/>.</summary>
+        /// <summary>
+        /// The state of a tick is complete; see <see cref="Overtime.Rows.Latest"/>. It is also raised for the unchanged
+        /// frames that a quiet match leaves out.
+        /// </summary>
         public event Action<uint>? Ticked;
 
         /// <summary>A reliable message has arrived.</summary>
@@ -70,8 +75,8 @@ namespace Overtime
         /// <summary>Everybody in the match, ascending by number.</summary>
         public IReadOnlyList<Member> Roster => roster.Members;
 
-        /// <summary>The tick of the newest state.</summary>
-        public uint Tick => History?.Newest.Rows.Tick ?? 0;
+        /// <summary>The tick of the newest state. It goes on while a quiet match sends nothing.</summary>
+        public uint Tick => Math.Max(ReceivedTick, quiet.Tick);
 
         /// <summary>The shortest recent round-trip time.</summary>
         public TimeSpan RoundTrip => TimeSpan.FromSeconds(clock?.RoundTrip ?? 0);
@@ -91,10 +96,18 @@ namespace Overtime
         /// <summary>The input of the current Poll.</summary>
         internal Controls Input { get; private set; }
 
-        internal double ShownTick => Status.Phase == Phase.Ended || timeline == null ? Tick : timeline.Tick;
+        internal double ShownTick => Status.Phase == Phase.Ended || timeline == null ? ReceivedTick : timeline.Tick;
 
         /// <summary>The tick that prediction runs to; null while the game logic does not run.</summary>
         internal double? PredictedTick => IsRunning && Status.Phase != Phase.Ended ? clock?.InputTick : null;
+
+        /// <summary>The tick up to which the newest state is known to hold in a quiet match; otherwise 0.</summary>
+        internal uint RestingTick => IsResting ? quiet.Tick : 0;
+
+        private uint ReceivedTick => History?.Newest.Rows.Tick ?? 0;
+
+        /// <summary>Whether the match is quiet and the server owes no answer.</summary>
+        private bool IsResting => quiet.Heartbeat > 0 && (Outbox.IsEmpty || Welcome!.IsSpectator);
 
         private bool IsRunning { get; set; }
 
@@ -159,6 +172,7 @@ namespace Overtime
                 Now = options.Now();
                 connection.Poll(Now);
                 Now = options.Now();
+                while (connection.IsOpen && quiet.Advance(Now)) Callbacks.Raise(Ticked, Tick);
                 clock?.Advance(Now);
                 timeline?.Advance(Now);
                 Sample();
@@ -189,7 +203,8 @@ namespace Overtime
             timeline!.Restart();
             clock!.Restart();
             texts.Clear();
-            (ackedMessage, sampledTick, heardAt) = (0, 0, Now);
+            (ackedMessage, sampledTick, pings, heardAt) = (0, 0, 0, Now);
+            quiet = new Quiet(welcome.TicksPerSecond, welcome.TicksPerFrame);
             pingedAt = keyframeAskedAt = double.NegativeInfinity;
             Callbacks.Raise(Welcomed, welcome);
         }
@@ -202,6 +217,7 @@ namespace Overtime
                 ApplyFrame(message);
                 return;
             }
+            if (message.Has(Slot.Quiet)) quiet.Heartbeat = message.U16(Slot.Quiet) / 1000.0;
             if (message.Has(Slot.Pong)) clock!.Pong(message.Struct(Slot.Pong, 16), Now);
             for (int i = 0, n = message.Count(Slot.Texts, Limits.Messages); i < n; i++)
             {
@@ -259,24 +275,31 @@ namespace Overtime
             {
                 keyframeAskedAt = Now;
                 connection.Send(writer.Keyframe());
+                ExpectFrame();
             }
             if (applied != Applied.Tick) return;
 
             frameAt = Now;
             connection.Progressed();
+            bool report = quiet.Arrived(state.Tick, Now);
+            if (quiet.Resumed) History!.Hold(state.Tick - (uint)Welcome!.TicksPerFrame);
             History!.Push(state, texts);
-            timeline!.Arrived(Tick, Now);
-            clock!.Arrived(Tick, Now);
+            timeline!.Arrived(state.Tick, Now);
+            clock!.Arrived(state.Tick, Now);
             Outbox.Acknowledge(BuiltIn(ackKind, "sample") ?? 0, BuiltIn(ackKind, "command") ?? 0);
             uint phase = BuiltIn(matchKind, "state") ?? Running;
             IsRunning = phase == Running;
-            unackedFrames++;
+            unackedFrames += quiet.Resumed ? AckFrames : 1;
+            connection.RestUntil = Now + (IsResting ? quiet.Heartbeat : 0);
             Tell(phase == Paused
                 ? new Status(Phase.Playing, NextStep.Wait, "the match is paused")
                 : new Status(Phase.Playing, NextStep.Play));
             for (int i = 0; i < watched.Count; i++) watched[i].Update();
-            Callbacks.Raise(Ticked, Tick);
+            if (report) Callbacks.Raise(Ticked, Tick);
         }
+
+        /// <summary>The player has acted: the answer must come as soon as in an active match.</summary>
+        private void ExpectFrame() => connection.RestUntil = Math.Min(connection.RestUntil, options.Now());
 
         /// <summary>A field of one of the two rows that the server adds to every game.</summary>
         private uint? BuiltIn(int kind, string name)
@@ -289,11 +312,21 @@ namespace Overtime
 
         private void Sample()
         {
-            if (Controls == null || Welcome is not { IsSpectator: false } || Status.Phase == Phase.Ended) return;
-            Input = Callbacks.Read(Controls);
+            if (Welcome is not { IsSpectator: false } || Status.Phase == Phase.Ended) return;
+            if (Controls == null && !quiet.IsRepeating) return;
+            if (Controls != null) Input = Callbacks.Read(Controls);
             if (clock!.InputTick is not double tick || tick < sampledTick + 1) return;
+            if (Controls == null) quiet.StopRepeating(); // with one last sample
             if (!connection.IsOpen && Now - frameAt > InputAfterLoss) return;
             sampledTick = (uint)Math.Min(tick, uint.MaxValue - 1);
+            bool wasRepeating = quiet.IsRepeating;
+            quiet.Sampled(Input);
+            if (quiet.IsRepeating && connection.IsOpen)
+            {
+                if (!wasRepeating) connection.Send(writer.Repeat(Outbox.NewestSample));
+                return;
+            }
+            ExpectFrame();
             (Scene from, Scene? to) = History!.Around(ShownTick);
             double way = to == null ? 0 : (ShownTick - from.Rows.Tick) / (to.Rows.Tick - from.Rows.Tick);
             byte part = (byte)Math.Clamp(way * 256, 0, 255);
@@ -303,10 +336,11 @@ namespace Overtime
         private void Flush()
         {
             if (!connection.IsOpen) return;
-            bool quiet = Now - heardAt > ProbeInterval;
-            if (Now - pingedAt >= (quiet ? ProbeInterval : PingInterval))
+            bool silent = Now - Math.Max(heardAt, connection.RestUntil) > ProbeInterval;
+            double interval = IsResting && pings >= FirstPings ? QuietPingInterval : PingInterval;
+            if (Now - pingedAt >= (silent ? ProbeInterval : interval))
             {
-                pingedAt = Now;
+                (pingedAt, pings) = (Now, pings + 1);
                 connection.Send(writer.Ping(Clock.Ping(Now)));
             }
             while (Outbox.HasUnsentSamples || unackedFrames >= AckFrames ||
@@ -318,6 +352,7 @@ namespace Overtime
             for (var next = Outbox.TakeCommand(writer, Now); !next.IsEmpty; next = Outbox.TakeCommand(writer, Now))
             {
                 connection.Send(next);
+                ExpectFrame();
             }
         }
 

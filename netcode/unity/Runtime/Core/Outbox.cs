@@ -36,6 +36,12 @@ namespace Overtime
         /// <summary>The input that the server has answered last.</summary>
         public Controls Answered { get; private set; }
 
+        /// <summary>The number of the newest sample.</summary>
+        public uint NewestSample => answeredSample + (uint)samples.Count;
+
+        /// <summary>Whether the server has answered everything.</summary>
+        public bool IsEmpty => samples.Count + commands.Count == 0;
+
         public bool HasUnsentSamples => sentSamples < samples.Count;
 
         /// <summary>How many commands have been added. Unlike their numbers on the wire, it never restarts.</summary>

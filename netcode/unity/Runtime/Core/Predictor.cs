@@ -59,6 +59,7 @@ namespace Overtime
         /// <summary>Replaces the player's row among those on screen.</summary>
         public void Show(RowList shown)
         {
+            serverTick = Math.Max(serverTick, match.RestingTick);
             int index = found && work!.Kind == shown.Kind ? shown.Find(work.Ids[Server]) : -1;
             if (index < 0 || match.PredictedTick is not double tick || tick - serverTick > MaxTicks)
             {

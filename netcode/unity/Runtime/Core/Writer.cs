@@ -22,7 +22,7 @@ namespace Overtime
             BeginRoot(9);
             int hello = Field(8, 0);
             EndTable();
-            BeginTable(8, hello);
+            BeginTable(10, hello);
             Field(0, 1); // version
             int text = Field(resume ? 2 : 1, 0);
             if (resume)
@@ -33,6 +33,7 @@ namespace Overtime
                 Field(6, message);
             }
             Field(7, 1); // roster_changes
+            Field(9, 1); // quiet
             EndTable();
             Bytes(text, Encoding.UTF8.GetBytes(token));
             buffer[length++] = 0;
@@ -74,6 +75,8 @@ namespace Overtime
         }
 
         public ReadOnlySpan<byte> Ping(uint value) => Single(5, value);
+
+        public ReadOnlySpan<byte> Repeat(uint sample) => Single(10, sample);
 
         public ReadOnlySpan<byte> Keyframe() => Single(6, 1);
 

@@ -38,6 +38,8 @@ var server: OvertimeServer
 var match_id := ""
 ## Returns the tick, view hash and last message that a resume continues from.
 var progress: Callable
+## Silence before this time does not count, because the match is quiet.
+var rest_until := 0.0
 
 var _epoch := 0 # the highest seen; nodes of an earlier one no longer own the match
 var _standby := ""
@@ -109,6 +111,8 @@ func end(code: int, text: String) -> void:
 func _excuse_stall(gap: float) -> void:
 	_heard_at += gap
 	_frame_at += gap
+	if rest_until < _now:
+		rest_until = minf(rest_until + gap, _now)
 	_lost_at += gap
 	for link: Link in _candidates:
 		link.due += gap if link.socket else 0.0
@@ -135,9 +139,9 @@ func _poll_active(socket: Socket) -> void:
 	var patience := maxf(SILENCE_WITH_STANDBY if has_standby else SILENCE_ALONE, 3 * _frame_interval)
 	if socket.is_closed():
 		_lose("")
-	elif _now - _heard_at > patience:
+	elif _now - maxf(_heard_at, rest_until) > patience:
 		_lose("the server is not responding")
-	elif has_standby and _now - _frame_at > patience + NO_FRAMES_WITH_STANDBY:
+	elif has_standby and _now - maxf(_frame_at, rest_until) > patience + NO_FRAMES_WITH_STANDBY:
 		_lose("the server sends no state")
 
 
@@ -272,6 +276,7 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 	_welcomed_at = _now
 	_heard_at = _now
 	_frame_at = _now
+	rest_until = _now
 	_frame_interval = float(welcome.ticks_per_frame) / welcome.ticks_per_second
 	_keep_token(welcome.resume_token)
 	_keep_standby(welcome.standby)

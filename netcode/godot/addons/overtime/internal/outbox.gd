@@ -87,6 +87,16 @@ func clear_commands() -> void:
 	_commands.clear()
 
 
+## The number of the newest sample.
+func newest_sample() -> int:
+	return _answered_sample + samples.size()
+
+
+## Whether the server has answered everything.
+func is_empty() -> bool:
+	return samples.is_empty() and _commands.is_empty()
+
+
 func has_unsent_samples() -> bool:
 	return _sent_samples < samples.size()
 

@@ -36,6 +36,11 @@ func reconcile(mine: OvertimeRow, velocities: PackedFloat64Array, tick: int) -> 
 	_corrected = true
 
 
+## Notes that the newest state still holds at a tick, as in a quiet match.
+func rest(tick: int) -> void:
+	_server_tick = maxi(_server_tick, tick)
+
+
 ## Moves the row on screen to where the player's input takes it by a tick.
 func show(shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeControls, now: float) -> void:
 	if tick < 0 or tick - _server_tick > MAX_TICKS:

@@ -26,6 +26,16 @@ func _init(channels: Dictionary[int, Channel], kind_count: int) -> void:
 			group[key] = all[id]
 
 
+## Returns the same state at another tick.
+func at(other_tick: int) -> RefCounted:
+	var none: Dictionary[int, Channel] = {}
+	var copy := new(none, 0)
+	copy.tick = other_tick
+	copy.texts = texts
+	copy._by_kind = _by_kind
+	return copy
+
+
 ## Returns the rows of a kind by id; none for the kind -1.
 func rows(kind: int) -> Dictionary:
 	return _by_kind[kind] if kind >= 0 else {}

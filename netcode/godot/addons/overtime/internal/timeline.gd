@@ -53,6 +53,13 @@ func push(scene: Scene, now: float) -> void:
 	_offset = -fastest - clampf(1 + (slowest - fastest) / _ticks_per_frame, MIN_DELAY, MAX_DELAY) * _ticks_per_frame
 
 
+## Repeats the newest state at a later tick, so that the next change takes one frame.
+func hold(until: int) -> void:
+	_scenes.append(newest.at(until))
+	if _scenes.size() > KEPT_SCENES:
+		_scenes.pop_front()
+
+
 func advance(now: float) -> void:
 	if _transits.is_empty():
 		return

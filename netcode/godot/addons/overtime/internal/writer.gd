@@ -14,6 +14,7 @@ static func hello(token: String, resumed: PackedInt64Array) -> PackedByteArray:
 	for i: int in resumed.size():
 		fields[3 + i] = resumed[i]
 	fields[7] = 1 # roster_changes
+	fields[9] = 1 # quiet
 	fields[2 if resumed else 1] = 0
 	var pointer := w._table(w._root({8: 0}), fields)
 	var text := token.to_utf8_buffer()
@@ -39,6 +40,10 @@ static func command(number: int, content: PackedByteArray) -> PackedByteArray:
 
 static func ping(value: int) -> PackedByteArray:
 	return _single(5, value)
+
+
+static func repeat(sample: int) -> PackedByteArray:
+	return _single(10, sample)
 
 
 static func keyframe() -> PackedByteArray:

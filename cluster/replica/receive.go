@@ -154,22 +154,30 @@ func (s *Standby) apply(m *Message) (hash uint64, err error) {
 			err = fmt.Errorf("%w: tick %d: panic: %v", ErrRules, m.Tick, p)
 		}
 	}()
+	if err = s.step(m); err != nil {
+		return 0, err
+	}
+	return s.core.Hash(), nil
+}
+
+// step applies a record to the core. It lets a panic of the game through.
+func (s *Standby) step(m *Message) (err error) {
 	if err = journal.DecodeRecord(m.Body, &s.rec); err != nil {
 		s.cfg.Stats.Malformed.Add(1)
-		return 0, fmt.Errorf("%w: tick %d: %w", ErrMessage, m.Tick, err)
+		return fmt.Errorf("%w: tick %d: %w", ErrMessage, m.Tick, err)
 	}
 	for i := range s.rec.Events { // the message's memory is reused, and a game may keep the data as it can on the owner
 		s.rec.Events[i].Data = slices.Clone(s.rec.Events[i].Data)
 	}
 	if s.core == nil {
 		if s.core, err = build(s.def, s.header, s.state); err != nil {
-			return 0, err
+			return err
 		}
 	}
 	if err = s.core.Apply(&s.rec); err != nil {
-		return 0, fmt.Errorf("%w: tick %d: %w", ErrRules, m.Tick, err)
+		return fmt.Errorf("%w: tick %d: %w", ErrRules, m.Tick, err)
 	}
-	return s.core.Hash(), nil
+	return nil
 }
 
 // proven notes that the state after a message's tick is held and has the owner's hash.

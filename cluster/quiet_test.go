@@ -350,6 +350,24 @@ func TestQuietMatchSurvives(t *testing.T) {
 	}
 }
 
+// An operator's order is confirmed without waiting for the heartbeat, even if it changes nothing.
+func TestQuietMatchCommitsOrders(t *testing.T) {
+	quietCluster(t, func(w *quietWorld) {
+		h := w.owner().Node.host.Get(w.match.id)
+		for _, order := range []func() error{
+			func() error { return h.Admin([]byte("x")) },
+			func() error { return h.Kick("nobody", "") },
+			func() error { return h.Pause(true) },
+		} {
+			time.Sleep(time.Second)
+			start := time.Now()
+			if err := h.Commit(w.ctx, order); err != nil || w.ticksOf(time.Since(start)) > 3 {
+				w.fail("after %v: %v", time.Since(start), err)
+			}
+		}
+	})
+}
+
 // A player who acts notices a frozen owner without waiting for the heartbeat.
 func TestQuietMatchFrozenOwnerIsNoticed(t *testing.T) {
 	quietCluster(t, func(w *quietWorld) {

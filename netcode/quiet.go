@@ -15,6 +15,7 @@ import (
 const (
 	shortHeartbeat = 300 * time.Millisecond // for clients that do not know of quiet matches: they ping after 350 ms
 	quietAfter     = 500 * time.Millisecond // without a change
+	maxLag         = 200 * time.Millisecond // by which a slowed match may fall behind the ticks that its clients count
 	repeatFor      = time.Second            // for which input is still repeated after the match has become active
 )
 
@@ -44,6 +45,8 @@ type quietMode struct {
 	unchanged trend // of the game's rows: the match is quiet
 	skipped   trend // frames are really left out, so clients send next to nothing
 
+	sentAt time.Time // of the last frame that was not left out
+
 	heartbeat, short uint32 // longest gap between two frames
 	looked           uint32 // last frame that Skip gave to the fan-out
 	sent             uint32 // last frame that was not left out
@@ -71,7 +74,12 @@ func (m *Match) Skip(f *loop.Frame) bool {
 	if !q.unchanged.on || q.owed || r.changes.due || r.lists.due || len(r.lost) > 0 {
 		return false
 	}
-	m.fan.Next(f.Tick, f.Rows)
+	if time.Since(q.sentAt)-time.Duration(f.Tick-q.sent)*time.Second/time.Duration(m.fan.Hz) >= maxLag {
+		return false
+	}
+	if !f.Same || !m.fan.Hold(f.Tick, f.Rows) {
+		m.fan.Next(f.Tick, f.Rows)
+	}
 	q.looked = f.Tick
 	for _, x := range m.members {
 		if !m.canSkip(x, f) {
@@ -104,7 +112,7 @@ func (m *Match) canSkip(x *session, f *loop.Frame) bool {
 func (m *Match) countFrame(tick uint32, skipped bool) {
 	q := &m.quiet
 	if !skipped {
-		q.sent, q.owed = tick, false
+		q.sent, q.sentAt, q.owed = tick, time.Now(), false
 	}
 	switch {
 	case !q.unchanged.add(!m.fan.Changed()):

@@ -4,10 +4,12 @@ import (
 	"context"
 	"math"
 	"runtime"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -78,6 +80,123 @@ func TestQuietMatchResumes(t *testing.T) {
 			}
 			if skipped, late := stats.FramesSkipped.Load(), m.Config().Stats.Late.Load(); loss == 0 && skipped+late > 0 {
 				t.Errorf("%d frames skipped, %d samples late", skipped, late)
+			}
+		})
+	}
+}
+
+// counters is a game in which each channel has a row that a command of its number changes.
+type counters struct {
+	Values [4]int32
+	pause  *atomic.Int64 // that a step takes, in ns
+}
+
+func countersGame(pause *atomic.Int64) func(*loop.Config) {
+	return func(c *loop.Config) {
+		c.Game = game.Def{
+			Name: "counters", Version: 1,
+			Kinds: []game.Kind{{Name: "counter", Fields: []game.Field{{Name: "n", Bits: 16, Linear: true}}}},
+			New:   func(game.Setup) (game.Match, error) { return &counters{pause: pause}, nil },
+		}
+	}
+}
+
+func (m *counters) Step(t *game.Tick) {
+	time.Sleep(time.Duration(m.pause.Load()))
+	for _, e := range t.Events {
+		switch e.Kind {
+		case game.EventJoin:
+			t.SetTeam(e.Player, 1)
+		case game.EventAdmin:
+			m.Values[e.Data[0]] += 5
+		}
+	}
+}
+
+func (m *counters) Rows(r *game.Rows) {
+	r.Add(game.All, 1, 0, m.Values[0])
+	r.Add(game.Team(1), 2, 0, m.Values[1])
+	r.Add(game.Own(1), 3, 0, m.Values[2])
+	r.Add(game.Own(1), 0, 0, m.Values[3])
+}
+
+func (m *counters) Save(b []byte) []byte { return game.SaveJSON(b, m) }
+func (m *counters) Load(b []byte) error  { return game.LoadJSON(b, m) }
+
+// summer adds up the rows of the last frame.
+type summer struct {
+	client.Nop
+	sum           atomic.Int32
+	tick, repeats atomic.Uint32 // the last tick, and how many were no later than the one before
+}
+
+func (s *summer) Frame(c *client.Client, tick uint32) {
+	if s.tick.Swap(tick) >= tick {
+		s.repeats.Add(1)
+	}
+	var sum int32
+	c.View().Each(0, func(_ uint32, row []int32) { sum += row[0] })
+	s.sum.Store(sum)
+}
+
+// After a silence of any length, a change in any channel comes at once as a delta, and mentions no other row.
+func TestQuietMatchChangesAreDeltas(t *testing.T) {
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		m := e.match("m", countersGame(new(atomic.Int64)))
+		cfg, seen := e.sessionConfig(), &summer{}
+		cfg.Dial, cfg.Handler, cfg.NoQuietFrames = e.dial, seen, true
+		c, err := client.New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		go func() { _ = c.Run(ctx) }()
+		after(2 * time.Second)
+		before := c.Stats()
+		const changes = 200
+		for i := range int32(changes) {
+			after(time.Duration(i) * time.Second / 30)
+			if err := m.Admin([]byte{byte(i % 4)}); err != nil {
+				t.Fatal(err)
+			}
+			if after(time.Second/30 + time.Millisecond); seen.sum.Load() != 5*(i+1) {
+				t.Fatalf("change %d: the sum is %d", i, seen.sum.Load())
+			}
+		}
+		after(time.Second)
+		s := c.Stats()
+		if s.Keyframes != before.Keyframes || s.HashMismatches+s.KeyframeRequests != 0 || s.Frames > 4*changes ||
+			s.Changed-before.Changed != 2*changes/4 { // the row of All moves, and stops
+			t.Errorf("%+v", s)
+		}
+	})
+}
+
+// The client of a quiet match that runs slowly stays connected, and its ticks stay near the match's.
+func TestQuietMatchThatRunsSlowly(t *testing.T) {
+	for _, step := range []time.Duration{35 * time.Millisecond, 100 * time.Millisecond, 8 * time.Second / 30} {
+		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+			var pause atomic.Int64
+			m := e.match("m", countersGame(&pause))
+			m.SetStandby(playURL("b")) // which makes the client least patient
+			cfg, seen := e.sessionConfig(), &summer{}
+			cfg.Dial, cfg.Handler = e.dial, seen
+			c, err := client.New(cfg)
+			if err != nil {
+				t.Fatal(err)
+			}
+			go func() { _ = c.Run(ctx) }()
+			after(2 * time.Second)
+			pause.Store(int64(step))
+			defer pause.Store(0)
+			for range 300 {
+				if after(100 * time.Millisecond); int32(seen.tick.Load()-m.Tick()) > 25 {
+					t.Fatalf("steps of %v: the client is at tick %d, the match at %d", step, seen.tick.Load(), m.Tick())
+				}
+			}
+			_ = m.Admin([]byte{0})
+			after(2*step + 50*time.Millisecond)
+			if s := c.Stats(); !s.Quiet || s.Reconnects+s.Silences != 0 || seen.repeats.Load() != 0 || seen.sum.Load() != 5 {
+				t.Errorf("steps of %v: sum %d, %d ticks out of order, %+v", step, seen.sum.Load(), seen.repeats.Load(), s)
 			}
 		})
 	}

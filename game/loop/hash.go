@@ -15,7 +15,7 @@ func hashRows(r *game.Rows) uint64 {
 	const prime = 1099511628211 // of FNV-1a, here applied to whole numbers
 	var h uint64
 	for _, row := range r.All() {
-		h = (h ^ (uint64(row.Channel)<<32 | uint64(row.ID))) * prime
+		h = ((h^uint64(row.Channel)<<8^uint64(row.Kind))*prime ^ uint64(row.ID)) * prime
 		for _, v := range r.Values(row) {
 			h = (h ^ uint64(uint32(v))) * prime
 		}

@@ -43,6 +43,7 @@ type quietness struct {
 
 	news     bool          // a tick since the last state frame was not quiet
 	calm     int           // above 0 if one of the last two state frames was dropped: a heartbeat does not end that
+	rows     uint64        // hash of the last state frame, if it was dropped
 	deferred uint32        // ticks that the replica holds back
 	work     time.Duration // that they took
 	spare    uint32        // quiet ticks that do not count towards the grace after a failover
@@ -61,7 +62,14 @@ func (m *Match) isQuiet(rec *journal.Record) bool {
 	skip := !q.news
 	if skip {
 		m.frame = Frame{Tick: rec.Tick, State: true, Rows: m.rows, core: m.core}
-		skip = q.sink.Skip(&m.frame)
+		before := q.rows
+		if q.calm == 2 {
+			q.rows = hashRows(m.rows)
+			m.frame.Same = q.rows == before
+		}
+		if skip = q.sink.Skip(&m.frame); skip && q.calm < 2 {
+			q.rows = hashRows(m.rows)
+		}
 	}
 	q.news, q.calm = false, max(0, q.calm-1)
 	if skip {
@@ -88,7 +96,7 @@ func (m *Match) replicate(rec *journal.Record, quiet bool) {
 	q := &m.quietness
 	// A replica that owes a release gets every tick: a lost acknowledgement is only made up for by the next one.
 	if quiet && q.replica != nil && q.deferred < ticks(MaxQuiet, m.cfg.Hz) && q.work < maxDeferredWork &&
-		!m.snapshot.Load() && m.freeze.Load() == nil && m.gate.open() {
+		m.gate.recorded >= m.wanted.Load() && !m.snapshot.Load() && m.freeze.Load() == nil && m.gate.open() {
 		q.deferred++
 		q.replica.Defer(rec)
 	} else {
@@ -97,6 +105,14 @@ func (m *Match) replicate(rec *journal.Record, quiet bool) {
 		m.cfg.Replica.Record(rec)
 	}
 	m.replicateState(rec)
+}
+
+// Replicate keeps the replica from holding back the ticks up to one, for a caller that waits for their release. If
+// that tick has passed, they go with the next one. Any goroutine.
+func (m *Match) Replicate(tick uint32) {
+	for old := m.wanted.Load(); tick > old && !m.wanted.CompareAndSwap(old, tick); {
+		old = m.wanted.Load()
+	}
 }
 
 // passDeferred has the replica pass on what it holds back. Called between two ticks.

@@ -86,6 +86,7 @@ type Frame struct {
 	Shed      bool       // the next tick follows at once, or the standby was too late: remember the rows, send nothing
 	Rows      *game.Rows // sorted
 	Roster    bool       // somebody joined, left, dropped, returned or changed team since the last frame
+	Same      bool       // for QuietSink.Skip only: it dropped the state frame before, which had the same rows
 	core      *Core
 	overtaken *overtaken // what it shows of core, which has gone on since; nil: all
 }

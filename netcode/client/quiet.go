@@ -10,10 +10,11 @@ import (
 // handler for them by its own clock, lets the server repeat unchanged input, and expects only a heartbeat.
 
 const (
-	leastSilence = 5 * time.Second        // with a shorter Config.Silence the client does not accept quiet matches
-	leastMargin  = 25 * time.Millisecond  // by which a local frame is later than the server's would be
-	mostOverlap  = 500 * time.Millisecond // by which a frame may be behind the local ones; beyond, the match went back
-	repeatAfter  = 3                      // equal samples in a row, after which the server is asked to repeat them
+	leastSilence  = 5 * time.Second        // with a shorter Config.Silence the client does not accept quiet matches
+	leastMargin   = 25 * time.Millisecond  // by which a local frame is later than the server's would be
+	quietOverlap  = time.Second            // by which a frame may be behind the local ones; beyond, the match went back
+	activeOverlap = 250 * time.Millisecond // the same in an active match, where the handler waits for it to catch up
+	repeatAfter   = 3                      // equal samples in a row, after which the server is asked to repeat them
 )
 
 // quiet is the state of one connection in a quiet match. Guarded by Client.turn.
@@ -28,7 +29,6 @@ type quiet struct {
 	owed     bool          // the handler has not seen the last frame from the server
 	local    bool          // the handler is being called for a local frame
 	timer    *time.Timer   // for the next one
-	due      time.Duration // when that was last set to fire
 
 	controls  game.Input // axes and buttons of the last call of Send
 	streak    int        // calls of the handler in a row that sent them
@@ -60,10 +60,14 @@ func (l *link) noteFrame(tick uint32, now time.Duration) (silence time.Duration)
 // frame shows its state instead, so that ticks only go up.
 func (l *link) showFrame() {
 	c, q := l.c, &l.quiet
-	if q.owed = q.timer != nil && q.received <= q.shown && c.span(q.shown-q.received) < mostOverlap; q.owed {
+	overlap := quietOverlap
+	if q.heartbeat == 0 {
+		overlap = activeOverlap
+	}
+	if q.owed = q.timer != nil && q.received <= q.shown && c.span(q.shown-q.received) < overlap; q.owed {
 		c.state.Pass(q.shown)
 		if q.heartbeat != 0 { // else more frames follow
-			q.timer.Reset(q.due - c.now())
+			q.timer.Reset(leastMargin / 2)
 		}
 	} else {
 		l.show(q.received)
@@ -99,7 +103,6 @@ func (l *link) scheduleLocal() {
 		q.timer = time.AfterFunc(time.Hour, l.localFrame)
 	}
 	if due, ok := l.nextLocal(); ok {
-		q.due = due
 		q.timer.Reset(due - c.now())
 	} else {
 		q.timer.Stop()

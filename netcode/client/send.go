@@ -12,6 +12,7 @@ const (
 	pingSoon   = 200 * time.Millisecond // between the first pings of a connection
 	pingLater  = 2 * time.Second        // between later ones
 	pingQuiet  = 15 * time.Second       // between those in a quiet match
+	firstPings = 3                      // that leave soon even then
 	pingExpiry = 5 * time.Second        // after which a ping is taken for lost
 )
 
@@ -118,10 +119,10 @@ func (c *Client) sendDue(l *link) {
 		l.write(c.writer.Repeat(c.pending.seq))
 	}
 	now, wait := c.now(), pingLater
-	if c.pings < len(c.clock.sync) {
-		wait = pingSoon
-	} else if l.quiet.heartbeat != 0 && c.pending.len() == 0 {
+	if l.quiet.heartbeat != 0 && c.pending.len() == 0 && c.pings >= firstPings {
 		wait = pingQuiet
+	} else if c.pings < len(c.clock.sync) {
+		wait = pingSoon
 	}
 	if c.pingAt != 0 && (now-c.pingAt < wait || c.ping != 0 && now-c.pingAt < pingExpiry) {
 		return

@@ -41,3 +41,14 @@ func (r *Ring) At(frame uint32) *Snapshot {
 
 // Last returns the latest snapshot, or nil if there is none.
 func (r *Ring) Last() *Snapshot { return r.last }
+
+// Renumber says that the latest snapshot is that of a later state frame; see Snapshot.Renumber. The ring then holds
+// none of the frames in between, nor the one that the snapshot was built for.
+func (r *Ring) Renumber(tick, frame uint32) {
+	if r.last == nil {
+		return
+	}
+	i, j := r.last.frame%uint32(len(r.slots)), frame%uint32(len(r.slots))
+	r.slots[i], r.slots[j] = r.slots[j], r.slots[i]
+	r.last.Renumber(tick, frame)
+}

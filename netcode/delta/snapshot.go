@@ -230,3 +230,6 @@ func (s *Snapshot) HashWithout(id uint32) uint32 {
 	}
 	return s.hash
 }
+
+// Renumber makes s the snapshot of a later state frame, up to which no row has changed or moved.
+func (s *Snapshot) Renumber(tick, frame uint32) { s.tick, s.frame = tick, frame }

@@ -58,6 +58,7 @@ type frameContext struct {
 	rows    *game.Rows
 	beside  bool // there are rows in channels loop.Beside, which come last
 	opt     delta.Options
+	held    bool // no snapshots were built for it; see Hold
 	changed bool // somebody sees other rows of the game than in the frame before
 }
 
@@ -70,7 +71,9 @@ func New(c Config) *Fanout {
 
 // Next begins a state frame. Called again for the same tick, it only notes where the rows are now.
 func (f *Fanout) Next(tick uint32, rows *game.Rows) {
-	if f.now.rows != nil && tick == f.now.tick {
+	if f.now.held {
+		f.renumber(tick - f.Every)
+	} else if f.now.rows != nil && tick == f.now.tick {
 		f.now.rows = rows
 		return
 	}

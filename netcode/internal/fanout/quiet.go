@@ -1,6 +1,7 @@
 package fanout
 
 import (
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/delta"
 	"github.com/overtime-server/overtime/netcode/internal/pace"
@@ -42,6 +43,33 @@ func hashOf(s *delta.Snapshot) uint32 {
 		return 0
 	}
 	return s.Hash()
+}
+
+// Hold takes the place of Next for a frame with the same rows as the one before, if that was sent to nobody. It builds
+// no snapshots, so Next must be called before the frame is sent after all. It returns false, and does nothing, for rows
+// with a place: who sees those depends on more than the rows.
+func (f *Fanout) Hold(tick uint32, rows *game.Rows) bool {
+	if f.near != nil || rows.Placed() {
+		return false
+	}
+	f.now.tick, f.now.number, f.now.changed, f.now.held = tick, tick/f.Every, false, true
+	return true
+}
+
+// renumber makes the latest snapshots those of a tick up to which the rows were held.
+func (f *Fanout) renumber(tick uint32) {
+	number := tick / f.Every
+	f.all.ring.Renumber(tick, number)
+	for _, s := range f.teams {
+		s.ring.Renumber(tick, number)
+	}
+	for _, p := range f.members {
+		for _, o := range [...]*ownRows{&p.own, p.beside} {
+			if o != nil && o.snapshots[o.now] != nil {
+				o.snapshots[o.now].Renumber(tick, number)
+			}
+		}
+	}
 }
 
 // Changed reports whether any member sees other rows than at the state frame before. Answers to input do not count.

@@ -4,7 +4,9 @@
 /** By how much a local frame is later than the server's would be, at least. */
 const MARGIN_MS = 25;
 /** By how much a frame may be behind the local ones. Beyond that, the match has gone back. */
-const OVERLAP_MS = 500;
+const QUIET_OVERLAP_MS = 1000;
+/** The same in an active match, where listeners wait for it to catch up. */
+const ACTIVE_OVERLAP_MS = 250;
 
 export class QuietClock {
   /** The longest time between two frames; 0 while the match is active. */
@@ -27,7 +29,8 @@ export class QuietClock {
   /** Notes a frame from the server. */
   frame(tick: number, now: number): void {
     this.resumed = this.wasQuiet && tick > this.received + this.every;
-    if (((this.reached - tick) / this.every) * this.interval >= OVERLAP_MS || tick < this.received) this.reached = 0;
+    const overlap = this.heartbeat > 0 ? QUIET_OVERLAP_MS : ACTIVE_OVERLAP_MS;
+    if (((this.reached - tick) / this.every) * this.interval >= overlap || tick < this.received) this.reached = 0;
     this.wasQuiet = this.heartbeat > 0;
     this.received = tick;
     this.arrived = now;

@@ -38,6 +38,8 @@ type group struct {
 	config           matchConfig       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
 	stepped          time.Time         // follower: when its last tick came, about when the owner stepped it
+	tickTime         time.Duration     // follower: that its last tick took
+	batch            []replica.Message // memory of followBatch
 	seeking          bool              // a question for candidates is on its way
 	unfit            bool              // owner: a node that was asked to stand by last has not got the rules
 	anyExcluded      bool              // owner: a node that is there was not asked last: it was too slow as standby
@@ -142,9 +144,13 @@ func (g *group) read() {
 		g.guard.Logged(g.now(), tick)
 		g.runActions()
 	}
-	for i := range events {
-		g.handle(&events[i])
-		g.runActions()
+	for rest := events; len(rest) > 0; {
+		n, taken := g.followBatch(rest)
+		for i := 0; i < n && !taken; i++ {
+			g.handle(&rest[i])
+			g.runActions()
+		}
+		rest = rest[n:]
 	}
 	g.dropSlowStandby()
 	clear(events)
@@ -238,6 +244,7 @@ func (g *group) replica(from string, b []byte) {
 		start := time.Since(g.began)
 		g.follow(from, &m)
 		g.runActions()
-		g.hold.Release(time.Since(g.began) - start)
+		g.tickTime = time.Since(g.began) - start
+		g.hold.Release(g.tickTime)
 	}
 }

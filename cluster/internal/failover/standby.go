@@ -62,6 +62,39 @@ func (g *group) follow(from string, m *replica.Message) {
 	g.answer(from, answer, err)
 }
 
+// maxBatchWork bounds by how much a batch of records delays the acknowledgement of the first.
+const maxBatchWork = 2 * time.Millisecond
+
+// followBatch takes the records at the start of events together, as a quiet match sends them. It returns their number,
+// at least 1. If taken is false, so many events are left to be handled one by one.
+func (g *group) followBatch(events []event) (n int, taken bool) {
+	from := events[0].from
+	if g.standby == nil || len(events) == 1 || !g.guard.Take(from, g.term) {
+		return 1, false
+	}
+	g.batch = g.batch[:0]
+	for ; n < len(events) && time.Duration(n)*g.tickTime < maxBatchWork; n++ {
+		m, err := replica.Parse(events[n].body)
+		if events[n].kind != eventJournal || events[n].from != from || err != nil || m.Kind != replica.KindRecord {
+			break
+		}
+		g.batch = append(g.batch, m)
+	}
+	if n < 2 {
+		return 1, false
+	}
+	start := time.Now()
+	answer, taken := g.standby.ReceiveBatch(g.buf[:0], g.batch)
+	if clear(g.batch); taken {
+		g.answer(from, answer, nil)
+		g.runActions()
+		took := time.Since(start)
+		g.stepped, g.tickTime = start, took/time.Duration(n)
+		g.hold.Release(took)
+	}
+	return n, taken
+}
+
 // swap takes a whole state.
 func (g *group) swap(from string, s *replica.Snapshot) {
 	if g.standby == nil || !g.guard.Take(from, g.term) {

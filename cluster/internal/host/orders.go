@@ -62,7 +62,7 @@ func (m *Match) Commit(ctx context.Context, order func() error) error {
 	defer look.Stop()
 	limit := time.NewTimer(commitTime)
 	defer limit.Stop()
-	for m.released.Load() < last {
+	for m.Replicate(last); m.released.Load() < last; {
 		select {
 		case <-look.C:
 			continue

@@ -256,7 +256,12 @@ func NewWaiter() *Waiter {
 func (w *Waiter) try(fd uintptr) bool {
 	w.buf = GetReadBuffer()
 	for {
-		if w.n, w.err = syscall.Read(int(fd), w.buf.buf); w.err != syscall.EINTR {
+		p := w.buf.buf
+		n, _, errno := syscall.RawSyscall(syscall.SYS_READ, fd, uintptr(unsafe.Pointer(&p[0])), uintptr(len(p)))
+		if w.n, w.err = int(n), nil; errno != 0 {
+			w.err = errno
+		}
+		if errno != syscall.EINTR {
 			break
 		}
 	}

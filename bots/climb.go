@@ -21,7 +21,7 @@ import (
 
 const (
 	maxPause     = 5 * time.Second  // between two steps, for players to join
-	minIncrease  = 32               // players that a step adds by default, once there are as many
+	nearlyIdle   = 0.15             // of one core of the server, and of all cores of the bots
 	rampJoinTime = 15 * time.Second // for the players of a step, plus 20 ms for each
 	endlessly    = 255              // rounds: the match continues while anybody plays
 )
@@ -99,19 +99,22 @@ func (c *climber) steps(ctx, playing context.Context) error {
 			c.result.End = capacity.Maximum
 			return nil
 		default:
-			exceeded, target = 0, min(most, target+increase(c.settings.Step, target, c.cfg.Players))
+			exceeded, target = 0, min(most, target+increase(c.settings.Step, target, step))
 		}
 	}
 	return nil
 }
 
-// increase returns the number of matches that the next step adds. By default, the load doubles while it is small, and
-// then grows by a quarter.
-func increase(step, matches, players int) int {
-	if step > 0 {
-		return min(step, maxMatches)
+// increase returns the number of matches that the step after last adds. By default, the load doubles while server and
+// bots are known to be nearly idle, and otherwise grows by a quarter.
+func increase(setting, matches int, last capacity.Step) int {
+	switch {
+	case setting > 0:
+		return min(setting, maxMatches)
+	case last.Server != nil && last.Server.Cores > 0 && last.Server.Cores < nearlyIdle && last.BotCPU < nearlyIdle:
+		return matches
 	}
-	return max(matches/4, min(matches, (minIncrease+players-1)/players))
+	return max(1, matches/4)
 }
 
 // begin sets the limit, which depends on the frame interval that the server has told the first bots.
@@ -162,7 +165,8 @@ func (c *climber) fill(ctx, playing context.Context, target int) error {
 		return late
 	}
 	if c.bots[i].client.Stats().Closes[schema.CloseUnavailable] > 0 {
-		return fmt.Errorf("%w with close code %d (%s)", errRefused, uint16(schema.CloseUnavailable), schema.CloseUnavailable)
+		return fmt.Errorf("%w with close code %d (%s)", errRefused, uint16(schema.CloseUnavailable),
+			schema.CloseUnavailable)
 	}
 	if err := c.api.handshake(ctx, c.bots[i].match.url); err != nil { // it fails as theirs do, and says why
 		return fmt.Errorf("%v: %w", late, err)

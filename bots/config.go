@@ -100,7 +100,8 @@ func (c *Config) Validate() error {
 	case c.Players < 1 || c.Players > seats:
 		return fmt.Errorf("--players is %d; want 1 to %d, the seat limit of %s", c.Players, seats, c.Game)
 	case c.Open < 0 || c.Players+c.Open > seats:
-		return fmt.Errorf("--open is %d; want 0 to %d, since %s has up to %d seats", c.Open, seats-c.Players, c.Game, seats)
+		return fmt.Errorf("--open is %d; want 0 to %d, since %s has up to %d seats", c.Open, seats-c.Players, c.Game,
+			seats)
 	case c.Matches*c.Players > maxBots:
 		return fmt.Errorf("%d bots are too many; one process runs up to %d", c.Matches*c.Players, maxBots)
 	case c.Duration <= 0:

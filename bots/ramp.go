@@ -20,7 +20,7 @@ import (
 type Ramp struct {
 	// Enabled asks for a ramp, and Merge for a merge.
 	Enabled, Merge bool
-	// Step is the number of matches that each step adds; 0 means a quarter of those that are running.
+	// Step is the number of matches that each step adds; by default a quarter, or more under a light load.
 	Step int
 	// Max is the number of players at which the ramp ends; 0 means 20,000, the maximum of one process.
 	Max int
@@ -38,10 +38,13 @@ const stepDuration = 5 * time.Second
 // Flags adds the flags of the ramp to f; parsing them fills r in.
 func (r *Ramp) Flags(f *flag.FlagSet) {
 	f.BoolVar(&r.Enabled, "ramp", false,
-		"raise the load from --matches until the frame gaps exceed --max-gap; --duration is then that of a step, by default 5s")
-	f.IntVar(&r.Step, "ramp-step", 0, "number of matches to add in each step; by default a quarter of those running")
+		"raise the load from --matches until the frame gaps exceed --max-gap; "+
+			"--duration is then that of a step, by default 5s")
+	f.IntVar(&r.Step, "ramp-step", 0,
+		"number of matches to add in each step; by default a quarter, or more under a light load")
 	f.IntVar(&r.Max, "ramp-max", maxBots, "number of players at which the ramp ends")
-	f.DurationVar(&r.MaxGap, "max-gap", 0, "limit for the 99th percentile of frame gaps; by default two frame intervals")
+	f.DurationVar(&r.MaxGap, "max-gap", 0,
+		"limit for the 99th percentile of frame gaps; by default two frame intervals")
 	f.StringVar(&r.Report, "report", "", "HTML `FILE` to write; by default ramp-TIME-ID.html")
 	f.BoolVar(&r.Merge, "merge", false, "merge the ramp reports that the arguments name, instead of playing")
 }

@@ -51,7 +51,8 @@ func rampTarget(t *testing.T, g game.Def, maxMatches int) bots.Config {
 }
 
 // runRamp runs a ramp. By default its limit is one that a busy machine keeps.
-func runRamp(ctx context.Context, t *testing.T, r bots.Ramp, cfg bots.Config) (report rampReport, file string, ok bool) {
+func runRamp(ctx context.Context, t *testing.T, r bots.Ramp, cfg bots.Config) (report rampReport, file string,
+	ok bool) {
 	r.Report, r.JSON = filepath.Join(t.TempDir(), "report.html"), true
 	if r.MaxGap == 0 {
 		r.MaxGap = patience
@@ -73,7 +74,8 @@ func TestRampsMerge(t *testing.T) {
 	for i := range files {
 		both.Go(func() {
 			got, file, ok := runRamp(t.Context(), t, bots.Ramp{Step: 1, Max: 11}, cfg)
-			if files[i] = file; !ok || got.Result.Cause != "maximum" || got.Result.Players != 10 || len(got.Steps) != 5 {
+			if files[i] = file; !ok || got.Result.Cause != "maximum" || got.Result.Players != 10 ||
+				len(got.Steps) != 5 {
 				t.Errorf("%+v", got)
 			}
 		})

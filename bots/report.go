@@ -108,15 +108,19 @@ func (r *Report) WriteTable(w io.Writer) error {
 	row("inputs", "%d sent, %d acknowledged, %d lost", r.InputsSent, r.InputsAnswered, r.InputsLost)
 	row("input latency", "p50 %.1f  p99 %.1f  max %.1f ms", r.Ack.P50, r.Ack.P99, r.Ack.Max)
 	row("hash checks", "%d, %d mismatches, %d decode errors", r.HashChecks, r.HashMismatches, r.DecodeErrors)
-	row("time to join", "p50 %.1f  p99 %.1f  max %.1f ms, up to %d redirects", r.Join.P50, r.Join.P99, r.Join.Max, r.JoinMoves)
-	row("connections", "%d joins failed, %d reconnects, %d redirects, %d seats lost", r.JoinsFailed, r.Reconnects, r.Moves, r.SeatsLost)
+	row("time to join", "p50 %.1f  p99 %.1f  max %.1f ms, up to %d redirects", r.Join.P50, r.Join.P99, r.Join.Max,
+		r.JoinMoves)
+	row("connections", "%d joins failed, %d reconnects, %d redirects, %d seats lost", r.JoinsFailed, r.Reconnects,
+		r.Moves, r.SeatsLost)
 	row("close codes", "%s", r.Closes)
 	row("activity", "%.0f %% moving, %.0f %% turning, %.2f shots per player and second, %.1f rows changed per tick",
 		100*r.Activity.Moving, 100*r.Activity.Turning, r.Activity.ShotsPerPlayerS, r.Activity.ChangedRowsPerTick)
 	if m := r.Matchmaking; m != nil {
-		row("tickets", "%d, %d matched, %d expired, %d players matched twice; %d matches, %d full", m.Tickets, m.Matched, m.Expired, m.Twice, m.Matches, m.Complete)
+		row("tickets", "%d, %d matched, %d expired, %d players matched twice; %d matches, %d full", m.Tickets,
+			m.Matched, m.Expired, m.Twice, m.Matches, m.Complete)
 		row("wait", "p50 %.2f  p99 %.2f  max %.2f s", m.Wait.P50, m.Wait.P99, m.Wait.Max)
-		row("skill", "spread: mean %.0f, max %.0f; team difference: mean %.1f, max %.1f", m.Spread.Mean, m.Spread.Max, m.Uneven.Mean, m.Uneven.Max)
+		row("skill", "spread: mean %.0f, max %.0f; team difference: mean %.1f, max %.1f", m.Spread.Mean, m.Spread.Max,
+			m.Uneven.Mean, m.Uneven.Max)
 	}
 	verdict := "fine"
 	if problems := r.problems(); problems != nil {

@@ -419,6 +419,7 @@ func (r *run) cleanup() {
 	}
 	wg.Wait()
 	if firstErr != nil {
-		r.cfg.Log.Warn("failed to delete matches; empty matches end by themselves", "matches", failed.Load(), "err", firstErr)
+		r.cfg.Log.Warn("failed to delete matches; empty matches end by themselves", "matches", failed.Load(), "err",
+			firstErr)
 	}
 }

@@ -64,7 +64,8 @@ func TestSelectRows(t *testing.T) {
 			t.Errorf("%s selects %s, want %s", rows, got, want)
 		}
 	}
-	if _, err := selectRows(options{rows: "arena/0x2/1"}); err == nil || !strings.Contains(err.Error(), "arena/30x16/3") {
+	if _, err := selectRows(options{rows: "arena/0x2/1"}); err == nil ||
+		!strings.Contains(err.Error(), "arena/30x16/3") {
 		t.Errorf("an unknown row: %v", err)
 	}
 }
@@ -126,7 +127,8 @@ func TestComparisonAlternatesAndDividesMedians(t *testing.T) {
 	if got := strings.Join(order, " "); got != "current base base current current base" {
 		t.Errorf("the order was %s", got)
 	}
-	if got := comparison(rows, current.results, base.results); !strings.Contains(got, "| idle/3 | 0.60 | 500 | 400 to 600 | 300 |") {
+	got := comparison(rows, current.results, base.results)
+	if !strings.Contains(got, "| idle/3 | 0.60 | 500 | 400 to 600 | 300 |") {
 		t.Error(got)
 	}
 }
@@ -139,7 +141,8 @@ func TestPagesKeepTheirText(t *testing.T) {
 		t.Fatal(err)
 	}
 	after := readPage(t, root, benchmarksPage)
-	if generated.ReplaceAllString(after, "") != before || !strings.Contains(after, "| go | 100 | 2 | 0 | 64 | 98 | 0.5 |") {
+	if generated.ReplaceAllString(after, "") != before ||
+		!strings.Contains(after, "| go | 100 | 2 | 0 | 64 | 98 | 0.5 |") {
 		t.Error(after)
 	}
 }

@@ -69,7 +69,8 @@ func structsFigures() map[string]string {
 func (t goTest) binary(l *lab) string { return l.path(path.Base(t.pkg) + ".test") }
 
 func (t goTest) measure(ctx context.Context, l *lab, _ *side) (sample, error) {
-	out, err := output(ctx, filepath.Join(l.root, t.pkg), nil, append([]string{t.binary(l)}, strings.Fields(t.flags)...)...)
+	out, err := output(ctx, filepath.Join(l.root, t.pkg), nil,
+		append([]string{t.binary(l)}, strings.Fields(t.flags)...)...)
 	if err != nil {
 		return nil, err
 	}

@@ -89,7 +89,8 @@ func (l *lab) build(ctx context.Context, name, checkout string) (*side, error) {
 	if _, err := output(ctx, l.dir, workspace, "go", "work", "init", source, checkout); err != nil {
 		return nil, err
 	}
-	_, err := output(ctx, source, workspace, "go", "build", "-trimpath", "-buildvcs=false", "-tags", tags, "-o", s.subject)
+	_, err := output(ctx, source, workspace,
+		"go", "build", "-trimpath", "-buildvcs=false", "-tags", tags, "-o", s.subject)
 	return s, err
 }
 
@@ -103,10 +104,11 @@ func (l *lab) checkOutBase(ctx context.Context) (string, error) {
 		return dir, nil
 	}
 	dir, archive := l.path("checkout"), l.path("checkout.tar")
-	if _, err := output(ctx, l.root, nil, "git", "archive", "--prefix=checkout/", "-o", archive, "--", l.base); err != nil {
+	_, err := output(ctx, l.root, nil, "git", "archive", "--prefix=checkout/", "-o", archive, "--", l.base)
+	if err != nil {
 		return "", fmt.Errorf("base %q is neither the folder of a checkout nor a commit: %w", l.base, err)
 	}
-	_, err := output(ctx, l.dir, nil, "tar", "-xf", archive)
+	_, err = output(ctx, l.dir, nil, "tar", "-xf", archive)
 	return dir, err
 }
 
@@ -120,7 +122,8 @@ func (l *lab) describe(ctx context.Context) string {
 	if m := regexp.MustCompile(`model name\s*: (.*)`).FindSubmatch(info); m != nil {
 		processor = string(m[1])
 	}
-	if m := regexp.MustCompile(`cpu MHz\s*: (\d+)`).FindSubmatch(info); m != nil && !strings.Contains(processor, "GHz") {
+	if m := regexp.MustCompile(`cpu MHz\s*: (\d+)`).FindSubmatch(info); m != nil &&
+		!strings.Contains(processor, "GHz") {
 		processor += fmt.Sprintf(", %s MHz", m[1])
 	}
 	kernel, _ := os.ReadFile("/proc/sys/kernel/osrelease")

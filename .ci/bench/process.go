@@ -68,7 +68,8 @@ func cpuTime(all ...*process) (total time.Duration, err error) {
 	for _, p := range all {
 		var t syscall.Timespec
 		clock := ^p.cmd.Process.Pid<<3 | 2 // what clock_getcpuclockid(3) returns
-		if _, _, e := syscall.Syscall(syscall.SYS_CLOCK_GETTIME, uintptr(clock), uintptr(unsafe.Pointer(&t)), 0); e != 0 {
+		_, _, e := syscall.Syscall(syscall.SYS_CLOCK_GETTIME, uintptr(clock), uintptr(unsafe.Pointer(&t)), 0)
+		if e != 0 {
 			return 0, fmt.Errorf("CPU time of process %d: %w", p.cmd.Process.Pid, e)
 		}
 		total += time.Duration(t.Nano())

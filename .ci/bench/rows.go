@@ -50,7 +50,8 @@ func parseRow(name string) (r row, ok bool) {
 	}
 	r = row{name: name, compared: true}
 	if m := arenaRow.FindStringSubmatch(name); m != nil {
-		r.workload = workload{role: "bots", game: "arena", matches: count(m[1]), players: count(m[2]), nodes: count(m[3])}
+		r.workload = workload{role: "bots", game: "arena", matches: count(m[1]), players: count(m[2]),
+			nodes: count(m[3])}
 		r.tls = m[3] == "tls"
 	} else if m := stateRow.FindStringSubmatch(name); m != nil {
 		r.workload = workload{role: "bots", game: m[2] + "-" + m[1], matches: 30, players: 2, nodes: count(m[3])}
@@ -107,7 +108,8 @@ func selectRows(o options) (rows []row, err error) {
 	for _, name := range names {
 		r, ok := parseRow(name)
 		if !ok {
-			return nil, fmt.Errorf("unknown row %q; use arena/MATCHESxPLAYERS/NODES, or one of these or its beginning:\n%s",
+			return nil, fmt.Errorf("unknown row %q; use arena/MATCHESxPLAYERS/NODES, "+
+				"or one of these or its beginning:\n%s",
 				name, strings.Join(standardRows, "\n"))
 		}
 		if o.base != "" && !r.compared {

@@ -90,7 +90,8 @@ func summary(rows []row, all results) string {
 				others[name] = got.median(name)
 			}
 		}
-		t.add(r.name, got.cpu(1), got.cpuRange(), number(got.median("cpu")/all[r.floorName()].median("cpu")), others.String())
+		t.add(r.name, got.cpu(1), got.cpuRange(), number(got.median("cpu")/all[r.floorName()].median("cpu")),
+			others.String())
 	}
 	return t.String()
 }
@@ -105,7 +106,8 @@ func comparison(rows []row, current, base results) string {
 		}
 		now, was, floor := current[r.name], base[r.name], current[r.floorName()].median("cpu")
 		cells := []string{
-			r.name, number(now.median("cpu") / was.median("cpu")), was.cpu(1), was.cpuRange(), now.cpu(1), now.cpuRange(),
+			r.name, number(now.median("cpu") / was.median("cpu")),
+			was.cpu(1), was.cpuRange(), now.cpu(1), now.cpuRange(),
 			number(was.median("cpu")/floor) + " → " + number(now.median("cpu")/floor),
 		}
 		for _, figure := range []string{"frames", "bytes", "gap", "ack", "late", "client"} {
@@ -134,8 +136,8 @@ func sections(about, loss string, all results) map[string]string {
 }
 
 func arenaTable(all results) string {
-	t := newTable("matches × players", "nodes", "CPU per player, µs/s", "range", "× baseline", "server core", "frames/s",
-		"gap p99", "traffic, B/s")
+	t := newTable("matches × players", "nodes", "CPU per player, µs/s", "range", "× baseline", "server core",
+		"frames/s", "gap p99", "traffic, B/s")
 	for _, name := range standardRows {
 		r, _ := parseRow(name)
 		if r.floorName() == "" {
@@ -167,7 +169,8 @@ func stateTable(all results) string {
 }
 
 func idleTable(all results) string {
-	t := newTable("nodes", "CPU per player, µs/s", "range", "frames/s", "messages/s", "traffic, B/s", "client CPU, µs/s")
+	t := newTable("nodes", "CPU per player, µs/s", "range", "frames/s", "messages/s", "traffic, B/s",
+		"client CPU, µs/s")
 	for _, nodes := range []string{"1", "3"} {
 		got := all["idle/"+nodes]
 		t.add(nodes, got.cpu(1), got.cpuRange(), number(got.median("frames")), number(got.median("messages")),
@@ -201,7 +204,8 @@ func hitsTable(got *result) string {
 
 // lossTable takes the most telling columns from the output of .ci/loss/run.
 func lossTable(output string) string {
-	t := newTable("client", "round trip, ms", "loss, %", "outages, ms", "limit, kbit/s", "age p99, ms", "freezes a minute")
+	t := newTable("client", "round trip, ms", "loss, %", "outages, ms", "limit, kbit/s", "age p99, ms",
+		"freezes a minute")
 	var columns []string
 	for line := range strings.Lines(output) {
 		fields := strings.Split(strings.TrimSpace(line), "\t")
@@ -236,8 +240,9 @@ func microTable(all results) string {
 func structsTable(got *result) string {
 	t := newTable("game", "tick with rows", "tick with structs", "frame with rows", "frame with structs")
 	for _, game := range []string{"tag", "sketch"} {
-		t.add(game, got.or(number(got.median(game+"/rows/ns")/1000)+" µs"), number(got.median(game+"/structs/ns")/1000)+" µs",
-			number(got.median(game+"/rows/bytes"))+" B", number(got.median(game+"/structs/bytes"))+" B")
+		tick := func(way string) string { return number(got.median(game+"/"+way+"/ns")/1000) + " µs" }
+		frame := func(way string) string { return number(got.median(game+"/"+way+"/bytes")) + " B" }
+		t.add(game, got.or(tick("rows")), tick("structs"), frame("rows"), frame("structs"))
 	}
 	return t.String()
 }

@@ -56,11 +56,13 @@ func TestWhoGaveOut(t *testing.T) {
 		cause  Cause
 		text   string
 	}{
-		"late ticks":      {func(_ *Run, s *Step) { s.Server = &ServerLoad{TickLate: 20} }, Server, "20 ms late"},
-		"punctual ticks":  {func(_ *Run, s *Step) { s.Server = &ServerLoad{TickLate: 1} }, Server, "look at the network"},
+		"late ticks": {func(_ *Run, s *Step) { s.Server = &ServerLoad{TickLate: 20} }, Server, "20 ms late"},
+		"punctual ticks": {func(_ *Run, s *Step) { s.Server = &ServerLoad{TickLate: 1} }, Server,
+			"look at the network"},
 		"evenly slow":     {func(_ *Run, s *Step) { s.Gaps = Histogram{50_000: 100} }, Server, "mean gap was 50.0 ms"},
 		"lost seats":      {func(_ *Run, s *Step) { s.Gaps, s.Lost = smooth, 3 }, Server, "3 players lost"},
 		"same machine":    {func(r *Run, _ *Step) { r.Local = true }, Server, "on the server's machine"},
+		"crash":           {func(_ *Run, s *Step) { s.Frames, s.BotCPU = 0, 0.95 }, Server, "still running"},
 		"busy bots":       {func(_ *Run, s *Step) { s.BotCPU = 0.95 }, Bots, "95% of their cores"},
 		"starved bots":    {func(_ *Run, s *Step) { s.BotLag = 40 }, Bots, "40 ms"},
 		"starved locally": {func(r *Run, s *Step) { r.Local, s.BotLag = true, 40 }, Machine, "another machine"},
@@ -71,11 +73,13 @@ func TestWhoGaveOut(t *testing.T) {
 		c.change(&r, &r.Steps[2])
 		got := mustMerge(t, r).Result
 		lowerBound := strings.HasPrefix(got.Headline, "At least 200")
-		if got.Players != 200 || got.Cause != c.cause || !strings.Contains(got.Text, c.text) || lowerBound == (c.cause == Server) {
+		if got.Players != 200 || got.Cause != c.cause || !strings.Contains(got.Text, c.text) ||
+			lowerBound == (c.cause == Server) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
-	if got := mustMerge(t, ramp("a", 0, "", jerky, jerky)).Result; got.Players != 0 || !strings.HasPrefix(got.Headline, "No step") {
+	if got := mustMerge(t, ramp("a", 0, "", jerky, jerky)).Result; got.Players != 0 ||
+		!strings.HasPrefix(got.Headline, "No step") {
 		t.Errorf("no good step: %+v", got)
 	}
 	if got := mustMerge(t, ramp("a", 0, Maximum, smooth, nil)).Result; got.Players != 200 || got.Cause != Maximum {
@@ -90,14 +94,16 @@ func TestMergeAddsHistograms(t *testing.T) {
 	if s := report.summaries()[1]; s.P99 != 33 || s.Max != 200 || s.Players != 400 || s.Problem != "" {
 		t.Errorf("%+v", s)
 	}
-	if got := mustMerge(t, ramp("a", 0, Maximum, smooth, smooth, smooth), ramp("b", 0, "", few, few)).Result; got.Cause != Stopped ||
+	if got := mustMerge(t, ramp("a", 0, Maximum, smooth, smooth, smooth),
+		ramp("b", 0, "", few, few)).Result; got.Cause != Stopped ||
 		!strings.Contains(got.Text, "host-b") {
 		t.Errorf("%+v", got)
 	}
 }
 
 func TestMergeAlignsSteps(t *testing.T) {
-	early, late := ramp("a", 0, "", smooth, smooth, smooth, smooth, jerky), ramp("b", 1, Maximum, smooth, smooth, smooth, jerky, smooth)
+	early, late := ramp("a", 0, "", smooth, smooth, smooth, smooth, jerky),
+		ramp("b", 1, Maximum, smooth, smooth, smooth, jerky, smooth)
 	late.Steps = append(late.Steps[:1], late.Steps[2:]...) // its players were still joining in slot 2
 	late.Steps[2].BotCPU = 0.9
 	for _, report := range []*Report{mustMerge(t, early, late), mustMerge(t, late, early)} {
@@ -105,7 +111,8 @@ func TestMergeAlignsSteps(t *testing.T) {
 		for _, s := range report.Steps {
 			players = append(players, s.Players)
 		}
-		if !reflect.DeepEqual(players, []int{100, 300, 700, 900}) || report.Result.Players != 700 || report.Result.Cause != Bots {
+		if !reflect.DeepEqual(players, []int{100, 300, 700, 900}) || report.Result.Players != 700 ||
+			report.Result.Cause != Bots {
 			t.Errorf("%v, %+v", players, report.Result)
 		}
 	}
@@ -161,7 +168,8 @@ func TestParseReadsFilesAsPeopleSaveThem(t *testing.T) {
 			t.Errorf("%s: %+v, %v", name, got, err)
 		}
 	}
-	if got, err := Parse([]byte(line + string(mustMerge(t, ramp("b", 0, Maximum, smooth)).JSON()))); err != nil || len(got) != 2 {
+	if got, err := Parse([]byte(line + string(mustMerge(t, ramp("b", 0, Maximum, smooth)).JSON()))); err != nil ||
+		len(got) != 2 {
 		t.Errorf("two reports in one file: %d runs, %v", len(got), err)
 	}
 	for file, want := range map[string]string{

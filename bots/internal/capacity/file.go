@@ -81,7 +81,8 @@ func Parse(file []byte) (runs []Run, err error) {
 		err := decoder.Decode(&doc)
 		switch {
 		case doc.Format > format:
-			return nil, fmt.Errorf("the report has format %d; merge it with the newer release that wrote it", doc.Format)
+			return nil, fmt.Errorf("the report has format %d; merge it with the newer release that wrote it",
+				doc.Format)
 		case err != nil:
 			return nil, fmt.Errorf("the report is incomplete or damaged: %w", err)
 		case doc.Format != format || len(doc.Runs) == 0:

@@ -43,8 +43,8 @@ func (r *Report) HTML() []byte {
 	fmt.Fprintf(&b, pageHead, html.EscapeString(title), style, html.EscapeString(r.Result.Headline),
 		html.EscapeString(r.Result.Text))
 	if len(steps) > 0 {
-		fmt.Fprintf(&b, "<p><b>Limit:</b> %s. The game sends a frame every %.1f ms. Each step was measured for %g s.</p>\n",
-			run.DescribeLimit(), run.Interval, run.Window)
+		fmt.Fprintf(&b, "<p><b>Limit:</b> %s. The game sends a frame every %.1f ms. "+
+			"Each step was measured for %g s.</p>\n", run.DescribeLimit(), run.Interval, run.Window)
 		b.WriteString("<div class=\"plots\">\n")
 		for _, p := range plots(run, steps) {
 			p.write(&b, steps, r.Result.Players)
@@ -64,10 +64,13 @@ func (r *Report) HTML() []byte {
 	for _, x := range r.Runs {
 		rows = append(rows, x.cells())
 	}
-	writeTable(&b, []string{"host", "cores", "target", "players per match", "first step (UTC)", "steps", "players at the end"},
-		rows, func(int) bool { return false })
+	writeTable(&b, runColumns, rows, func(int) bool { return false })
 	fmt.Fprintf(&b, "<script type=\"application/json\">\n%s</script>\n</body>\n</html>\n", r.JSON())
 	return b.Bytes()
+}
+
+var runColumns = []string{
+	"host", "cores", "target", "players per match", "first step (UTC)", "steps", "players at the end",
 }
 
 // cells returns a run's row of the table of processes.
@@ -76,7 +79,9 @@ func (r *Run) cells() []string {
 	if n := len(r.Steps); n > 0 {
 		began, players = r.Steps[0].Start.UTC().Format(time.TimeOnly), fmt.Sprint(r.Steps[n-1].Players)
 	}
-	return []string{r.Host, fmt.Sprint(r.Cores), r.Target, fmt.Sprint(r.Players), began, fmt.Sprint(len(r.Steps)), players}
+	return []string{
+		r.Host, fmt.Sprint(r.Cores), r.Target, fmt.Sprint(r.Players), began, fmt.Sprint(len(r.Steps)), players,
+	}
 }
 
 func writeTable(b *bytes.Buffer, headings []string, rows [][]string, exceeded func(row int) bool) {

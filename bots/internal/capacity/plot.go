@@ -88,7 +88,8 @@ func (p plot) write(b *bytes.Buffer, steps []summary, fit int) {
 			if v, ok := series.value(s); ok {
 				cx, cy := x(float64(s.Players)), y(v)
 				points += fmt.Sprintf("%.1f,%.1f ", cx, cy)
-				fmt.Fprintf(b, `<circle cx="%.1f" cy="%.1f" r="3"><title>%d players: %.2f</title></circle>`, cx, cy, s.Players, v)
+				fmt.Fprintf(b, `<circle cx="%.1f" cy="%.1f" r="3"><title>%d players: %.2f</title></circle>`, cx, cy,
+					s.Players, v)
 				if v > yEnd {
 					label("end", cx-6, cy+14, fmt.Sprintf("%.0f ↑", v))
 				}

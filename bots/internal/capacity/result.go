@@ -44,7 +44,8 @@ func (r *Run) Problem(s Step) string {
 
 // DescribeLimit states the limit in words.
 func (r *Run) DescribeLimit() string {
-	return fmt.Sprintf("99%% of the gaps between frames within %.0f ms, and their mean within %.1f ms", r.Limit, r.MeanLimit())
+	return fmt.Sprintf("99%% of the gaps between frames within %.0f ms, and their mean within %.1f ms",
+		r.Limit, r.MeanLimit())
 }
 
 // blame says who is responsible for a step that exceeds the limit. Bots that wait for a core measure their own delay.
@@ -54,6 +55,8 @@ func (r *Run) blame(s Step) Cause {
 	switch {
 	case s.Errors > 0:
 		return Errors
+	case s.Frames == 0: // the bots are busy with reconnecting
+		return Server
 	case s.BotCPU >= saturated, delayed && !r.Local:
 		return Bots
 	case delayed:
@@ -102,7 +105,7 @@ func judge(runs []Run, first *Run, steps []Step) (res Result) {
 	if res.Cause == Server && slices.ContainsFunc(runs, func(r Run) bool { return r.Local }) {
 		res.Text += " The bots ran on the server's machine, and may have taken CPU time from it."
 	}
-	res.Headline = headline(res)
+	res.Headline = headline(res, last.Players)
 	return res
 }
 
@@ -117,7 +120,8 @@ func blameAll(runs []Run, merged Step) Cause {
 	return cause
 }
 
-func headline(res Result) string {
+// headline sums a result up. last is the number of players in the last step.
+func headline(res Result, last int) string {
 	who := map[Cause]string{
 		Server: "the server gave out", Bots: "the bots gave out",
 		Machine: "the machine of server and bots gave out", Refused: "the server refused more",
@@ -127,15 +131,18 @@ func headline(res Result) string {
 	switch {
 	case res.Players == 0:
 		return "No step kept the limit: " + who
+	case res.Cause == Server && last > res.Players:
+		return fmt.Sprintf("%d players fit; with %d, %s", res.Players, last, who)
 	case res.Cause == Server:
-		return fmt.Sprintf("%d players fit; beyond that, %s", res.Players, who)
+		return fmt.Sprintf("%d players fit; then %s", res.Players, who)
 	}
 	return fmt.Sprintf("At least %d players fit; then %s", res.Players, who)
 }
 
 // explain gives the evidence for the cause of a step that exceeded the limit, and says what to do.
 func explain(cause Cause, s Step, r *Run) string {
-	bots := fmt.Sprintf("The bots used %.0f%% of their cores, and waited up to %.0f ms for one (p99).", 100*s.BotCPU, s.BotLag)
+	bots := fmt.Sprintf("The bots used %.0f%% of their cores, and waited up to %.0f ms for one (p99).",
+		100*s.BotCPU, s.BotLag)
 	if (cause == Bots || cause == Machine) && s.Server != nil && s.Server.Overloaded {
 		bots += " The server was overloaded as well."
 	}
@@ -146,6 +153,8 @@ func explain(cause Cause, s Step, r *Run) string {
 		return bots + " Use --light, or run bots on several machines and merge their reports."
 	case cause == Machine:
 		return bots + " Run them on another machine to find the server's own capacity."
+	case s.Frames == 0:
+		return "No frame arrived at all. Check whether the server is still running, and its log."
 	case s.Server == nil:
 		return bots + " So the delay arose in the server or in the network. The server's metrics could not be read."
 	case s.Server.Overloaded:
@@ -161,7 +170,8 @@ func explainEnd(r *Run) string {
 	detail := strings.TrimSuffix(r.Detail, ".")
 	switch r.End {
 	case Maximum:
-		return "Neither the server nor the bots gave out. Raise --ramp-max, or run several processes and merge their reports."
+		return "Neither the server nor the bots gave out. " +
+			"Raise --ramp-max, or run several processes and merge their reports."
 	case Refused:
 		return "The frames were on time, but a limit kept further players out: " + detail +
 			". See the server's --max-matches, --max-players and --admin-rate."

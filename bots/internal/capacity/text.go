@@ -29,7 +29,8 @@ func (s summary) cells() []string {
 	}
 	return []string{
 		fmt.Sprint(s.Players), fmt.Sprint(s.Matches), ms(s.Mean), ms(s.P99), ms(s.Max), fmt.Sprintf("%.1f", s.Frames),
-		fmt.Sprintf("%.0f", s.Bytes), fmt.Sprintf("%.0f%%", 100*s.BotCPU), fmt.Sprintf("%.1f ms", s.BotLag), server, limit,
+		fmt.Sprintf("%.0f", s.Bytes), fmt.Sprintf("%.0f%%", 100*s.BotCPU), fmt.Sprintf("%.1f ms", s.BotLag),
+		server, limit,
 	}
 }
 

@@ -178,7 +178,8 @@ func (w *quietWorld) command(text string) (patientCounters, time.Duration) {
 	if err := w.actor.Command([]byte(text)); err != nil {
 		w.t.Fatal(err)
 	}
-	if !w.eventually(15*time.Second, func() bool { now, _ := w.watcher.last(); return now.Commands > before.Commands }) {
+	applied := func() bool { now, _ := w.watcher.last(); return now.Commands > before.Commands }
+	if !w.eventually(15*time.Second, applied) {
 		w.t.Fatalf("%s: the command had no effect", w.clock())
 	}
 	now, at := w.watcher.last()
@@ -192,7 +193,8 @@ func (w *quietWorld) ticksOf(d time.Duration) int32 {
 // wantOnTime checks that the game was stepped for every tick of the time between two commands.
 func (w *quietWorld) wantOnTime(before, after patientCounters, passed time.Duration) {
 	ticks := after.Tick - before.Tick
-	if after.Steps-before.Steps != ticks || ticks < w.ticksOf(passed-time.Second) || ticks > w.ticksOf(passed+200*time.Millisecond) {
+	if after.Steps-before.Steps != ticks || ticks < w.ticksOf(passed-time.Second) ||
+		ticks > w.ticksOf(passed+200*time.Millisecond) {
 		w.fail("%d steps and %d ticks in %v", after.Steps-before.Steps, ticks, passed)
 	}
 	if after.Drops != 0 || after.Commands != before.Commands+1 {
@@ -245,13 +247,15 @@ func TestQuietMatch(t *testing.T) {
 			return int64(operator{w.owner().Node, w.owner().Node.host}.clusterCounters().Totals["replica_messages"])
 		})
 		after, ticks := w.watcher.client.Stats(), w.watcher.takeTicks()
-		if n := after.Frames - before.Frames; n > 12 || after.Sent != before.Sent || after.MessagesIn-before.MessagesIn > 20 {
-			w.fail("%d frames in %d messages, and %d samples", n, after.MessagesIn-before.MessagesIn, after.Sent-before.Sent)
+		messages := after.MessagesIn - before.MessagesIn
+		if n := after.Frames - before.Frames; n > 12 || after.Sent != before.Sent || messages > 20 {
+			w.fail("%d frames in %d messages, and %d samples", n, messages, after.Sent-before.Sent)
 		}
 		if batches < 9 || batches > 12 {
 			w.fail("the standby was sent ticks %d times", batches)
 		}
-		if n := int32(len(ticks)); n < w.ticksOf(span)/every-2 || len(slices.Compact(ticks)) != int(n) || !slices.IsSorted(ticks) {
+		if n := int32(len(ticks)); n < w.ticksOf(span)/every-2 || len(slices.Compact(ticks)) != int(n) ||
+			!slices.IsSorted(ticks) {
 			w.fail("the handler was called for the ticks %v", ticks)
 		}
 		second, took := w.command("timer")
@@ -267,7 +271,8 @@ func TestQuietMatch(t *testing.T) {
 		w.watcher.set(1, true)
 		time.Sleep(tick * (patientTimer + 10))
 		fired, at := w.watcher.last()
-		if late := at.Sub(set) - patientTimer*tick; fired.Tick != second.Tick+patientTimer || late.Abs() > tick*time.Duration(every) {
+		late := at.Sub(set) - patientTimer*tick
+		if fired.Tick != second.Tick+patientTimer || late.Abs() > tick*time.Duration(every) {
 			w.fail("the timer of tick %d fired in tick %d, %v late", second.Tick, fired.Tick, late)
 		}
 		if n := fired.Held - second.Held; n > game.MaxRepeat+4*every+w.ticksOf(20*time.Millisecond) {
@@ -412,7 +417,8 @@ func TestQuietMatchOnDisk(t *testing.T) {
 			disk.boot(disk.crash(n)[0])
 			second, _ := w.command("show")
 			ticks := second.Tick - first.Tick
-			if second.Commands != first.Commands+1 || second.Steps-first.Steps != ticks || ticks < w.ticksOf(2*time.Second) {
+			if second.Commands != first.Commands+1 || second.Steps-first.Steps != ticks ||
+				ticks < w.ticksOf(2*time.Second) {
 				w.fail("before the crash %+v, after it %+v", first, second)
 			}
 		})

@@ -78,7 +78,8 @@ func TestQuietMatchResumes(t *testing.T) {
 				t.Errorf("loss %v: %d joins, %d keyframes, %d redundant connections",
 					loss, stats.Joined.Load(), stats.Keyframes.Load(), stats.Redundant.Load())
 			}
-			if skipped, late := stats.FramesSkipped.Load(), m.Config().Stats.Late.Load(); loss == 0 && skipped+late > 0 {
+			skipped, late := stats.FramesSkipped.Load(), m.Config().Stats.Late.Load()
+			if loss == 0 && skipped+late > 0 {
 				t.Errorf("%d frames skipped, %d samples late", skipped, late)
 			}
 		})
@@ -195,8 +196,9 @@ func TestQuietMatchThatRunsSlowly(t *testing.T) {
 			}
 			_ = m.Admin([]byte{0})
 			after(2*step + 50*time.Millisecond)
-			if s := c.Stats(); !s.Quiet || s.Reconnects+s.Silences != 0 || seen.repeats.Load() != 0 || seen.sum.Load() != 5 {
-				t.Errorf("steps of %v: sum %d, %d ticks out of order, %+v", step, seen.sum.Load(), seen.repeats.Load(), s)
+			s, repeats, sum := c.Stats(), seen.repeats.Load(), seen.sum.Load()
+			if !s.Quiet || s.Reconnects+s.Silences != 0 || repeats != 0 || sum != 5 {
+				t.Errorf("steps of %v: sum %d, %d ticks out of order, %+v", step, sum, repeats, s)
 			}
 		})
 	}

@@ -27,7 +27,8 @@ func (s *Standby) continues(records []Message) bool {
 	tick, hash := s.tick, s.hash
 	for i := range records {
 		m := &records[i]
-		if m.Kind != KindRecord || m.From != tick || m.Before != hash || string(m.Match) != s.cfg.Match || s.admits(m) != nil {
+		if m.Kind != KindRecord || m.From != tick || m.Before != hash ||
+			string(m.Match) != s.cfg.Match || s.admits(m) != nil {
 			return false
 		}
 		tick, hash = m.Tick, m.Hash

@@ -40,14 +40,16 @@ func TestReceiveBatch(t *testing.T) {
 		}
 	}
 	answer, ok := n.standby.ReceiveBatch(nil, records[:19])
-	if ack, err := Parse(answer); !ok || err != nil || ack.Kind != KindAck || ack.Tick != 69 || ack.Hash != w.owner.hashes[69] {
+	ack, err := Parse(answer)
+	if !ok || err != nil || ack.Kind != KindAck || ack.Tick != 69 || ack.Hash != w.owner.hashes[69] {
 		t.Fatalf("%t, %+v, %v", ok, ack, err)
 	}
 	if _, state, _ := n.standby.State(nil); loop.StateHash(state) != w.owner.hashes[69] {
 		t.Error("the state is not that of the last record")
 	}
 	var diverged *loop.DivergedError
-	if _, err := n.standby.Receive(nil, &wrongHash[19]); !errors.As(err, &diverged) || diverged.Got != w.owner.hashes[70] {
+	_, err = n.standby.Receive(nil, &wrongHash[19])
+	if !errors.As(err, &diverged) || diverged.Got != w.owner.hashes[70] {
 		t.Errorf("the next record: %v", err)
 	}
 }

@@ -16,7 +16,8 @@
 //
 // A [Standby] applies each record to a loop.Core of its own, compares the state hash, and only then acknowledges. It keeps the
 // bytes of the last state that was proven, so that a record that does not fit, or rules that panic, cost nothing that was
-// acknowledged. Of records that arrive together it compares the last hash ([Standby.ReceiveBatch]). Promote hands its core out, to continue with as owner.
+// acknowledged. Of records that arrive together it compares the last hash ([Standby.ReceiveBatch]).
+// Promote hands its core out, to continue with as owner.
 //
 // # Games that are not exact
 //

@@ -37,7 +37,7 @@ type Source struct {
 	end     uint32 // tick to which the tail leads
 	differ  statediff.Differ
 
-	deferred []entry // quiet ticks after tick, which no receiver is told of yet; without bodies if they go as a difference
+	deferred []entry // quiet ticks after tick, not sent yet; without bodies if they go as a difference
 
 	// who gets it
 	receivers []*receiver

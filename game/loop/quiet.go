@@ -82,7 +82,8 @@ func (m *Match) isQuiet(rec *journal.Record) bool {
 // hasNews reports whether the tick has any output besides rows and messages, or earlier output still waits.
 func (m *Match) hasNews(rec *journal.Record) bool {
 	c, g := m.core, m.gate
-	if len(rec.Events) > 0 || len(m.plan.joined) > 0 || m.plan.roster || m.changed(rec) || c.moved || c.ended || c.stopped {
+	if len(rec.Events) > 0 || len(m.plan.joined) > 0 || m.plan.roster || m.changed(rec) ||
+		c.moved || c.ended || c.stopped {
 		return true
 	}
 	if len(c.EmittedAfter(c.tick-1)) > 0 || !c.progress.Empty() || c.later.locked != m.info.Load().Locked {

@@ -500,7 +500,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   /** Whether the match is quiet and the server owes no answer. */
   private get resting(): boolean {
-    return this.quiet.heartbeat > 0 && (this.welcome!.spectator || this.samples.unanswered + this.commands.unanswered === 0);
+    const answered = this.samples.unanswered + this.commands.unanswered === 0;
+    return this.quiet.heartbeat > 0 && (answered || this.welcome!.spectator);
   }
 
   /** A frame that local ones have overtaken is told of with the next of those, so that ticks only go up. */

@@ -19,7 +19,7 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint vuln api cross check-generated check-bundle test-web test-long new acme helm race-rest fuzz browser \
+CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race-rest fuzz browser \
 	journey engines
 CI_BACKGROUND := determinism race-sim
 
@@ -217,7 +217,7 @@ sim:
 clean:
 	rm -rf bin .ci/node_modules netcode/web/node_modules netcode/web/build
 
-# With the same flags, all steps share the build cache. test-long includes test-go; race-sim and race-rest are race.
+# With the same flags, all steps share the build cache. Together, race-sim and race-rest are make race.
 # Run every check that a change must pass; KEEP_GOING=1 continues after a failure
 ci:
 	@GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false" CGO_ENABLED=0 \

@@ -41,7 +41,7 @@ func Lock(dir, name string) (unlock func(), err error) {
 	if err := f.Truncate(0); err == nil { // what it says is for people: on a full disk it says nothing
 		_, _ = fmt.Fprintf(f, "process %d\n", os.Getpid())
 	}
-	return func() { _ = f.Close() }, nil
+	return func() { release(f) }, nil
 }
 
 // MakeFolder makes a folder that only its owner may use, and those above it, if there is none.

@@ -13,3 +13,6 @@ func isFull(error) bool { return false }
 
 // Free is not known here.
 func Free(string) (free, size uint64, err error) { return 0, 0, errors.ErrUnsupported }
+
+// release closes a file, which unlocks it.
+func release(f *os.File) { _ = f.Close() }

@@ -16,6 +16,12 @@ func lock(f *os.File) error {
 	return err
 }
 
+// release unlocks and closes a file. Closing alone is not enough: a child process shares the lock from fork until exec.
+func release(f *os.File) {
+	_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN)
+	_ = f.Close()
+}
+
 // isFull takes a quota, and the process's own limit of a file's size, for a full disk.
 func isFull(err error) bool {
 	return errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG)

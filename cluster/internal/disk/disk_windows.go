@@ -30,3 +30,6 @@ func Free(dir string) (free, size uint64, err error) {
 	err = windows.GetDiskFreeSpaceEx(name, &free, &size, nil)
 	return free, size, err
 }
+
+// release closes a file, which unlocks it.
+func release(f *os.File) { _ = f.Close() }

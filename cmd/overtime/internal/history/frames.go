@@ -141,6 +141,7 @@ func (c *chain) entered() bool {
 func (c *chain) answered() {
 	type progress struct {
 		seq  uint32
+		seen uint32 // of the last sample
 		last playerState
 	}
 	players := map[uint32]*progress{}
@@ -159,10 +160,11 @@ func (c *chain) answered() {
 			}
 			for _, a := range m.applied {
 				p := of(a.player)
-				if a.seq <= p.seq {
+				// A quiet match repeats the last sample on request, and advances its Seen. A duplicate does not.
+				if repeated := a.seq == p.seq && a.seen == p.seen+1; a.seq <= p.seq && !repeated {
 					c.note(&c.Inputs, "%s, tick %d: sample %d of player %d after %d", c.match, m.Tick, a.seq, a.player, p.seq)
 				}
-				p.seq = max(p.seq, a.seq)
+				p.seq, p.seen = max(p.seq, a.seq), a.seen
 			}
 			for _, s := range m.players {
 				p := of(s.player)

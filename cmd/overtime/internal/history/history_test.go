@@ -23,7 +23,7 @@ func stateAt(tick uint32) TickState {
 	m := TickState{Tick: tick, round: 1, hash: uint64(tick) * 1001}
 	for player := uint32(1); player <= 2; player++ {
 		m.players = append(m.players, playerState{player: player, ack: tick, answers: tick, points: int32(tick / 20)})
-		m.applied = append(m.applied, applied{player, tick})
+		m.applied = append(m.applied, applied{player, tick, tick})
 	}
 	return m
 }
@@ -200,11 +200,11 @@ func TestHistoryForged(t *testing.T) {
 		}, inputs, "the journal says"},
 		"a sample twice": {func(h *History) {
 			m := &h.of("B").Ticks[3]
-			m.applied = append(m.applied, applied{1, m.Tick - 1})
+			m.applied = append(m.applied, applied{1, m.Tick - 1, m.Tick - 1})
 		}, inputs, "sample 63 of player 1 after 64"},
 		"a sample again after the change": {func(h *History) {
 			m := &h.of("B").Ticks[0]
-			m.applied = append([]applied{{2, m.Tick - 1}}, m.applied...)
+			m.applied = append([]applied{{2, m.Tick - 1, m.Tick - 1}}, m.applied...)
 		}, inputs, "sample 60 of player 2 after 60"},
 		"answers fall at the change": {func(h *History) {
 			for i := range h.of("B").Ticks {
@@ -221,7 +221,7 @@ func TestHistoryForged(t *testing.T) {
 		"applied and not answered": {func(h *History) {
 			b := h.of("B")
 			last := &b.Ticks[len(b.Ticks)-1]
-			last.applied = append(last.applied, applied{1, 500})
+			last.applied = append(last.applied, applied{1, 500, 0})
 		}, inputs, "sample 500 of player 1 was applied"},
 	} {
 		h := madeUp()
@@ -239,6 +239,16 @@ func rollbacks(v *verdict) int { return v.Rollbacks }
 func hashes(v *verdict) int    { return v.Hashes }
 func inputs(v *verdict) int    { return v.Inputs }
 func absent(v *verdict) int    { return v.absent }
+
+// A sample that a quiet match repeats is no duplicate.
+func TestHistoryWithRepeatedInput(t *testing.T) {
+	h := madeUp()
+	m := &h.of("B").Ticks[3]
+	m.applied[0].seq--
+	if v := h.Check(); len(v.Notes) > 0 {
+		t.Errorf("%+v", v)
+	}
+}
 
 func TestGap(t *testing.T) {
 	h := madeUp()

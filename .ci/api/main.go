@@ -73,7 +73,8 @@ func compare(ctx context.Context, binary string) error {
 			len(list), strings.Join(list, "\n  "), allowFile)
 	}
 	if list := allow.unused(); len(list) > 0 {
-		return fmt.Errorf("%s has entries that match no breaking change; remove them: %s", allowFile, strings.Join(list, "; "))
+		return fmt.Errorf("%s has entries that match no breaking change; remove them: %s",
+			allowFile, strings.Join(list, "; "))
 	}
 	fmt.Printf("compatible with these releases: %s\n", all)
 	return nil

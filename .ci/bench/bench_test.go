@@ -136,7 +136,8 @@ func TestComparisonAlternatesAndDividesMedians(t *testing.T) {
 func TestPagesKeepTheirText(t *testing.T) {
 	root := copyPages(t)
 	before := generated.ReplaceAllString(readPage(t, root, benchmarksPage), "")
-	const loss = "# a comment\nclient\trtt\tloss\tburst\tkbit\tminutes\tage99\tfreezes\ngo\t100\t2\t0\t64\t2.0\t98\t0.5\n"
+	const loss = "# a comment\nclient\trtt\tloss\tburst\tkbit\tminutes\tage99\tfreezes\n" +
+		"go\t100\t2\t0\t64\t2.0\t98\t0.5\n"
 	if err := fillPages(root, sections("today", loss, results{})); err != nil {
 		t.Fatal(err)
 	}

@@ -24,9 +24,10 @@
 // # Inputs
 //
 // A sample names the tick it is meant for and waits for it in a buffer. One that comes after its tick is applied at the next one, never later than 250 ms.
-// Every tick earns a player one credit (at most 8 are kept, or 250 ms' worth) and every sample costs one; at most two are consumed in one
-// tick, and two are merged into one tick's worth of time, so that nobody buys more simulated time than wall time. When none is there, the last one is repeated for 8 ticks, then
-// the controls are neutral. Each sample is answered: applied, merged, late or refused; the row of kind "overtime.ack" says up to which.
+// Every tick earns a player one credit (at most 8 are kept, or 250 ms' worth) and every sample costs one. At most two
+// are consumed in one tick, and merged into one tick's worth of time, so that nobody buys more simulated time than wall
+// time. When there is none, the last one is repeated for 8 ticks, and then the input is neutral. Each sample is
+// answered: applied, merged, late or refused; the row of kind "overtime.ack" says up to which.
 //
 // # Quiet ticks
 //

@@ -55,9 +55,9 @@ func (r *Report) HTML() []byte {
 			rows = append(rows, s.cells())
 		}
 		writeTable(&b, columns, rows, func(i int) bool { return steps[i].Problem != "" })
-		b.WriteString("<p class=\"about\">Frames and bytes are per player. Bot CPU is the share of its cores that the " +
-			"busiest bot process used, and bot delay is how long it waited for a core (p99). Server CPU is that of the " +
-			"busiest node in --admin.</p>\n")
+		b.WriteString("<p class=\"about\">Frames and bytes are per player. Bot CPU is the share of its cores that " +
+			"the busiest bot process used, and bot delay is how long it waited for a core (p99). Server CPU is " +
+			"that of the busiest node in --admin.</p>\n")
 	}
 	b.WriteString("<h2>Bot processes</h2>\n")
 	var rows [][]string

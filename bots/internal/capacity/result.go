@@ -97,8 +97,8 @@ func judge(runs []Run, first *Run, steps []Step) (res Result) {
 		if res.Cause = first.blame(first.Steps[len(first.Steps)-1]); res.Cause != Bots {
 			res.Cause = Stopped
 		}
-		res.Text = fmt.Sprintf("The players of the process on %s exceeded the limit, but all players together did not. "+
-			"Look at that machine and its network.", first.Host)
+		res.Text = fmt.Sprintf("The players of the process on %s exceeded the limit, but all players together "+
+			"did not. Look at that machine and its network.", first.Host)
 	default:
 		res.Cause, res.Text = first.End, explainEnd(first)
 	}

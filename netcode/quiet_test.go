@@ -50,12 +50,13 @@ func draw(s *client.Session, d time.Duration, in game.Input) (x, longest float64
 // A player who stands still on a wide map is sent next to nothing, and walks on without a jump. Neither the pacing nor
 // redundant connections take the silence for trouble.
 func TestQuietMatchResumes(t *testing.T) {
-	// A ping at the very moment of a tick would make a connection without a socket look busy.
+	// A ping or a pong at the very moment of a tick would make a connection without a socket look busy. So neither the
+	// server's start nor the round-trip time is a multiple of a tick.
 	pingBetweenTicks := func(*Config) { time.Sleep(time.Millisecond) }
 	for _, loss := range []float64{0, 0.03} {
 		virtual(t, pingBetweenTicks, func(t *testing.T, ctx context.Context, e *edge) {
 			m := e.match("m", grass{food: 500}.in(game.Interest{Cell: 400, Reach: 900}))
-			link, stats := &lastMile{loss: loss}, e.srv.stats
+			link, stats := &lastMile{loss: loss, extra: 1100 * time.Microsecond}, e.srv.stats
 			s := link.play(t, ctx, e.dial, e.sessionConfig())
 			defer hangUp(s)
 			aim := game.Input{Axes: [4]int16{2: 1234}} // which moves nothing

@@ -19,7 +19,8 @@ import (
 type lastMile struct {
 	mu    fenced
 	loss  float64
-	rate  int // bytes a second each way, with 52 bytes of headers for each write; 0: no limit
+	rate  int           // bytes a second each way, with 52 bytes of headers for each write; 0: no limit
+	extra time.Duration // latency each way, on top of 50 ms
 	rng   *rand.Rand
 	free  [2]time.Time
 	dials int
@@ -63,7 +64,7 @@ func (l *lastMile) carry(ctx context.Context, from, to net.Conn, way int) {
 			if l.rng.Float64() < l.loss {
 				due = due.Add(160 * time.Millisecond)
 			}
-			queue <- packet{due.Add(50 * time.Millisecond), data[:n]}
+			queue <- packet{due.Add(50*time.Millisecond + l.extra), data[:n]}
 		})
 	}
 }

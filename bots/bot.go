@@ -62,10 +62,21 @@ func (m *mind) view(c *client.Client) game.View {
 		m.rules, _ = predict.New(m.def, m.setup)
 		m.ahead = m.rules != nil // else the game has no See
 	}
-	if m.rules == nil {
+	if m.rules == nil || m.tooFarAhead(c) {
 		return c.View()
 	}
 	return c.ViewAhead(m.rules)
+}
+
+// usualLead is how far a client's input is ahead of its newest state at most, besides the round trip and two ticks.
+const usualLead = 70 * time.Millisecond
+
+// tooFarAhead reports whether the match has fallen behind the bot's clock. Predicting across that would cost more the
+// slower the match runs, and a server's own bots would keep it overloaded.
+func (m *mind) tooFarAhead(c *client.Client) bool {
+	ticks := int32(c.Target()-c.View().Tick()) - 2
+	excess := time.Duration(ticks)*time.Second/time.Duration(m.setup.Hz) - usualLead
+	return excess > 0 && excess > c.Stats().RTT
 }
 
 // fidget is the brain of bots in games that have none: controls that change now and then.

@@ -76,6 +76,9 @@ func (s *Scheduler) Owner(ctx context.Context, match string, spec admin.MatchSpe
 		return "", apiError(err, spec.Region)
 	}
 	node, _, err := s.reserve(ctx, roomRequest{Match: match, Seats: spec.Seats, Rules: Rules{Game: spec.Game}}, ranked)
+	if errors.Is(err, admin.ErrFull) {
+		err = fmt.Errorf("%w or short of CPU: try again later, or add a node", err)
+	}
 	return node, err
 }
 

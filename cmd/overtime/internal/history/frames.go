@@ -143,6 +143,7 @@ func (c *chain) answered() {
 		seq     uint32
 		seen    uint32 // of the last sample
 		repeats uint32 // by which seq may be ahead of the client's numbers
+		late    bool   // samples were discarded as late since the last one was applied
 		last    playerState
 	}
 	players := map[uint32]*progress{}
@@ -162,15 +163,19 @@ func (c *chain) answered() {
 			for _, a := range m.applied {
 				p := of(a.player)
 				// A sample that is not new is a duplicate, unless a quiet match has repeated it: that advances Seen.
+				// What is repeated may be a late sample, which was acknowledged and never applied.
 				fresh := a.seq > p.seq && a.ack > p.last.ack
-				repeated := !fresh && a.seq >= p.seq && a.seen == p.seen+1
+				repeated := !fresh && a.seq >= p.seq && (a.seen == p.seen+1 || p.late && a.seen > p.seen)
 				if !fresh && !repeated {
 					c.note(&c.Inputs, "%s, tick %d: sample %d of player %d after %d", c.match, m.Tick, a.seq, a.player, p.seq)
 				}
 				if repeated && a.seq > p.seq {
 					p.repeats++
 				}
-				p.seq, p.seen = max(p.seq, a.seq), a.seen
+				p.seq, p.seen, p.late = max(p.seq, a.seq), a.seen, false
+			}
+			for _, player := range m.late {
+				of(player).late = true
 			}
 			for _, s := range m.players {
 				p := of(s.player)

@@ -34,6 +34,7 @@ type TickState struct {
 	hash        uint64
 	players     []playerState
 	applied     []applied // by this tick
+	late        []uint32  // players of whom this tick discarded samples as late
 }
 
 // playerState is what the state says of a player.

@@ -273,3 +273,28 @@ func TestGap(t *testing.T) {
 		}
 	}
 }
+
+// A player holds a button whose sample came too late. The server acknowledges it without applying it, and repeats it.
+func TestHistoryWithRepeatedLateInput(t *testing.T) {
+	for name, c := range map[string]struct {
+		late   []uint32
+		seen   uint32 // more than that of the last applied sample
+		faults int
+	}{
+		"repeated":                 {[]uint32{1}, 2, 0},
+		"no sample was late":       {nil, 2, 1},
+		"another player's":         {[]uint32{2}, 2, 1},
+		"the applied sample again": {[]uint32{1}, 0, 1},
+	} {
+		h := madeUp()
+		b := h.of("B")
+		discard, repeat := stateAt(madeUpEnd+1), stateAt(madeUpEnd+2)
+		discard.applied, discard.late = discard.applied[1:], c.late
+		repeat.players[0] = discard.players[0]
+		repeat.applied[0] = applied{1, madeUpEnd + 1, madeUpEnd + c.seen, madeUpEnd + 1}
+		b.Ticks = append(b.Ticks, discard, repeat)
+		if v := h.Check(); v.Inputs != c.faults {
+			t.Errorf("%s: %+v", name, v)
+		}
+	}
+}

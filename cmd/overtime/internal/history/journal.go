@@ -103,6 +103,9 @@ func (p *player) next(r *journal.Reader) error {
 			for _, s := range in.Samples {
 				m.applied = append(m.applied, applied{in.Player, s.Seq, s.Seen, in.Ack})
 			}
+			if in.Late > 0 {
+				m.late = append(m.late, in.Player)
+			}
 		}
 		p.t.Ticks = append(p.t.Ticks, m)
 	}

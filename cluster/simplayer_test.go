@@ -82,7 +82,7 @@ func (w *simWorld) enter(m *simMatch, id, url, token string) *simPlayer {
 // locate asks a node where the match is, as GET /v1/route does.
 func (p *simPlayer) locate(ctx context.Context, _ int) (string, error) {
 	n := p.world.anyNode(p.rng)
-	if n == nil {
+	if n == nil || p.world.noEntry.Load() {
 		return "", errors.New("no node")
 	}
 	ctx, cancel := context.WithTimeout(ctx, 1500*time.Millisecond)

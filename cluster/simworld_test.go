@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -70,6 +71,8 @@ type simWorld struct {
 	disks  *diskWorld // nil: the faults of the schedule know of no data folders
 	exact  bool
 	quiet  sync.WaitGroup // killed nodes whose goroutines are ended
+
+	noEntry atomic.Bool // players cannot ask an arbitrary node for their match, as they could through a load balancer
 
 	players []*simPlayer
 	matches []*simMatch

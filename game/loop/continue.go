@@ -10,6 +10,10 @@ import (
 // grace is how long players of a match that goes on here may take to connect before they count as dropped.
 const grace = 2 * time.Second
 
+// recentlyOnline is how long before a match continues a player may have lost the connection, and still count as
+// reconnecting. The match may have passed through another node in that time.
+const recentlyOnline = 10 * time.Second
+
 // Continue goes on with a match at the tick after core's last one: a standby's, or one loaded from a checkpoint. The core
 // belongs to the match from now on. What the core's header fixes (rates, seats, settings, seed, rounds) is taken from there; cfg gives id and
 // game, which must be the same, the epoch, which must not be lower, and all that belongs to this node. Players who were
@@ -92,9 +96,25 @@ func (p *planner) adopt(until uint32) {
 			number: c.number, id: c.who.ID, who: c.who, away: !c.online, issued: c.generation + 1, spent: c.generation,
 			command: c.command, message: message, samples: inputBuffer{recv: c.ack, ack: c.ack, given: c.last.Seq},
 			saidAck: c.ack, saidMessage: message,
+			expected: c.online || p.core.tick-c.gone < ticks(recentlyOnline, p.core.head.Hz),
 		})
 	}
+	p.countReconnecting()
 }
+
+func (p *planner) countReconnecting() {
+	n := int32(0)
+	for _, s := range p.seats {
+		if s.expected {
+			n++
+		}
+	}
+	p.reconnecting.Store(n)
+}
+
+// Reconnecting returns how many players have not arrived since Continue, of those who were connected to the match in
+// the 10 s before it and still have a seat. It is 0 for a match made by Start. Any goroutine.
+func (m *Match) Reconnecting() int { return int(m.plan.reconnecting.Load()) }
 
 // expire drops who has not come within the grace.
 func (p *planner) expire() {

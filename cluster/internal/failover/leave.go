@@ -19,7 +19,8 @@ const (
 )
 
 // Leave prepares the stop of a node whose scheduler drains. It migrates the node's matches, and waits until no match of
-// another node depends on this one. It keeps trying until shortly before the deadline of ctx, unless no node stays.
+// another node depends on this one, and until players have followed their matches. It keeps trying until shortly before
+// the deadline of ctx, unless no node stays.
 // A match that cannot be migrated is left to its standby if that stays. Otherwise it is parked or ended, after a vote.
 func (f *Failover) Leave(ctx context.Context) {
 	if f.peers.Alone() {
@@ -35,6 +36,7 @@ func (f *Failover) Leave(ctx context.Context) {
 	moving, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	began, before := time.Now(), f.host.Count()
+	var redirectUntil time.Time
 	mayExit := func(failed map[*host.Match]error) bool {
 		check := exitCheck{
 			unmovable: func(h *host.Match) bool { return failed[h] != nil || moving.Err() != nil },
@@ -42,6 +44,12 @@ func (f *Failover) Leave(ctx context.Context) {
 			replace:   time.Since(began) < replaceTime && len(f.peers.Available()) >= 3,
 		}
 		if f.needed(ctx, check) { // standbys stay active, because other matches may keep this node for a long time
+			return false
+		}
+		if redirectUntil.IsZero() {
+			redirectUntil = time.Now().Add(redirectTime)
+		}
+		if moving.Err() == nil && time.Now().Before(redirectUntil) && f.playersMayCome(moving) {
 			return false
 		}
 		check.final = true

@@ -216,6 +216,8 @@ declare class Kind {
     readonly fields: readonly Field[];
     /** Indices of the linear fields, ascending. */
     readonly linear: readonly number[];
+    /** Indices of the text fields, ascending. */
+    readonly texts: readonly number[];
     constructor(number: number, name: string, fields: readonly Field[]);
     /** Index of a field by name, or -1. */
     at(name: string): number;
@@ -382,18 +384,6 @@ interface ConnectionOptions {
     /** Gives up when a reconnection takes longer than this, ms; 5 minutes by default. */
     giveUpMs?: number;
 }
-declare class Ids {
-    /** Whether every row has the server's id. */
-    get empty(): boolean;
-    /** Notes that the server's row is the one that the page knows by a predicted id. */
-    confirm(kind: string, server: number, predicted: number): void;
-    /** The page's id for a row of the server. */
-    toPage(kind: string, server: number): number;
-    /** The server's id for a row of the page; the same id if the server has not confirmed the row. */
-    toServer(id: number): number;
-    /** Forgets the rows that no longer exist. */
-    prune(exists: (kind: string, server: number) => boolean): void;
-}
 /** The client's numbers by the numbers of one node. */
 type TextTable = ReadonlyMap<number, number>;
 declare class Texts {
@@ -413,6 +403,20 @@ declare class Texts {
 interface Entity {
     readonly id: number;
     readonly [field: string]: number;
+}
+declare class Ids {
+    /** Whether every row has the server's id. */
+    get empty(): boolean;
+    /** Notes that the server's row is the one that the page knows by a predicted id. */
+    confirm(kind: string, server: number, predicted: number): void;
+    /** The page's id for a row of the server. */
+    toPage(kind: string, server: number): number;
+    /** The server's id for a row of the page; the same id if the server has not confirmed the row. */
+    toServer(id: number): number;
+    /** A list of a kind's rows with the page's ids instead of the server's. Both lists ascend by id. */
+    rename(kind: string, rows: readonly Entity[]): readonly Entity[];
+    /** Forgets the rows that no longer exist. */
+    prune(exists: (kind: string, server: number) => boolean): void;
 }
 /** What came of a frame. */
 type Applied = 'part' | 'tick' | 'mismatch' | 'ignored';
@@ -459,6 +463,8 @@ declare class View {
     }>;
     /** The rows of a kind in ascending order of id; a row is seen once per channel that has it. */
     each(kind: string): Entity[];
+    /** As each, without copying: rows and lists that have not changed are the same objects. Do not modify them. */
+    sharedRows(kind: string): readonly Entity[];
     /**
      * One row by kind, or undefined. Without an id: the one with the lowest, for kinds with a single row. A row that
      * prediction created is found by the server's id too.
@@ -546,7 +552,7 @@ interface Foresight {
     was(ahead: number): unknown;
     /** Takes a new state, with what was foreseen by the one before. */
     update(v: View, ahead: number, now: number, was: unknown): void;
-    /** The rows of a kind with the player's own where they are by now. */
+    /** The rows of a kind with the player's own where they are by now. Both lists ascend by id, and are read-only. */
     show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
 }
 /** A reading of the counters. */
@@ -605,6 +611,11 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
      * does not have.
      */
     rows<K extends keyof G & string>(kind: K, at?: number): RowOf<G, K>[];
+    /**
+     * As each, without copying, for kinds with many rows that rest. A row that has not changed is the same object as
+     * before, and so is a list in which nothing moves. Do not modify them.
+     */
+    sharedRows<K extends keyof G & string>(kind: K, at?: number): readonly Readonly<RowOf<G, K>>[];
     /** Calls f for every row of a kind that is there or comes, before rows lists it; returns how to stop that. */
     onAdd<K extends keyof G & string>(kind: K, f: OnRow<RowOf<G, K>>): () => void;
     /** Calls f when a row has changed. */
@@ -824,7 +835,10 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
      * is the same as before is the same object as before.
      */
     get state(): G['state'] | undefined;
-    /** The state to draw now: interpolated, and predicted where the game says so. Call it once per animation frame. */
+    /**
+     * The state to draw now: interpolated, and predicted where the game says so. Call it once per animation frame. As in
+     * state, every part that is the same as in the last call is the same object, so do not modify it.
+     */
     frame(at?: number): G['state'] | undefined;
     /** Calls f with the state whenever it has changed, and soon if there is one already. Returns how to stop that. */
     subscribe(f: (state: G['state']) => void): () => void;

@@ -6,6 +6,7 @@ import type { SampleData } from '../src/client/messages.js';
 import { View } from '../src/client/view.js';
 import { Fake, MADE } from './fakerules.js';
 import { frame, type KindSpec, tables } from './frames.js';
+import { random } from './world.js';
 import { open } from '../src/client/messages.js';
 import { decode, viewHash } from '../src/client/channel.js';
 
@@ -88,4 +89,55 @@ test('a shell is there when the key goes down, and keeps its id when it comes fr
   assert.equal(ahead.corrections, 0);
   ahead.update(viewOf(110, [[1, 0, 1000]]), 112, 100, ahead.was(112));
   assert.deepEqual(shells(112, [{ id: 9, x: 1050 }]), [], 'its past is not shown when it is gone');
+});
+
+test('rows that prediction leaves as they are stay the same objects, and so does their list', () => {
+  const { ahead } = player([]);
+  const view = (tick: number, x: number) => viewOf(tick, [[1, 0, 1000], [2, 0, x]]);
+  const onScreen = [{ id: 1, x: 1000 }, { id: 2, x: 5 }, { id: 3, x: 7 }];
+  ahead.update(view(100, 5), 102, 0, undefined);
+  const before = ahead.show('body', onScreen, 102.5, 0);
+  assert.equal(ahead.show('body', onScreen, 102.9, 0), before);
+  ahead.update(view(101, 6), 103, 10, ahead.was(103));
+  const after = ahead.show('body', onScreen, 103.1, 10);
+  assert.deepEqual(after.map((row, i) => row === before[i]), [true, false, true]);
+});
+
+test('what prediction keeps from frame to frame changes nothing that it shows', () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const roll = random(seed);
+    const waiting: SampleData[] = [];
+    const [kept, plain] = [player(waiting), player(waiting)];
+    const insides = plain.ahead as unknown as { rows: Map<number, object>; lastShown: Map<number, unknown> };
+    const forget = () => {
+      insides.lastShown.clear();
+      for (const row of insides.rows.values()) Object.assign(row, { resting: undefined, adjusted: undefined });
+    };
+    const rows = new Map<number, [number, number, number]>([[1, [1, 0, 0]]]);
+    let onScreen = viewOf(100, []);
+    for (let tick = 101; tick < 200; tick++) {
+      const id = 2 + roll(10);
+      if (roll(4) === 0) rows.delete(id);
+      else if (roll(2) === 0) rows.set(id, [id, id % 2, roll(100)]);
+      const view = viewOf(tick, [...rows.values()].sort((a, b) => a[0] - b[0]));
+      const controls = { axis: roll(4) === 0 ? 3 : 0, buttons: roll(8) === 0 ? 1 : 0 };
+      forget();
+      const was = [kept.ahead.was(tick + 2), plain.ahead.was(tick + 2)];
+      waiting.splice(0, waiting.length - 1);
+      waiting.push(sample(tick, tick + 2, controls.axis, controls.buttons));
+      [kept, plain].forEach(({ p, ahead }, i) => {
+        forget();
+        ahead.update(view, tick + 2, tick * 33, was[i]);
+        Object.assign(p, controls);
+      });
+      for (const part of [0.1, 0.6]) {
+        for (const kind of ['body', 'shell']) {
+          const args = [kind, onScreen.sharedRows(kind) as never, tick + 2 + part, (tick + part) * 33] as const;
+          forget();
+          assert.deepEqual(kept.ahead.show(...args), plain.ahead.show(...args), `seed ${seed}, tick ${tick}`);
+        }
+      }
+      if (roll(3) === 0) onScreen = view;
+    }
+  }
 });

@@ -7,6 +7,7 @@ import { open } from '../src/client/messages.js';
 import { Fake, MADE } from './fakerules.js';
 import { bye, frame, type KindSpec, tables, texts, welcome } from './frames.js';
 import { OWN, Rig } from './rig.js';
+import { random } from './world.js';
 
 const NEAR = 0x20000000;
 const [BODY, SHELL, SHIP, CARD, ACK] = [0, 1, 2, 3, 4];
@@ -96,10 +97,6 @@ class Sprites {
 
 const ship = (id: number, at = 0, channel = 0): ServerRow => ({ channel, id, kind: SHIP, values: [at, `ship ${id}`] });
 const reloaded = kinds.map((k) => ({ ...k, fields: k.fields.map((f) => ({ ...f, bits: f.bits === 16 ? 20 : f.bits })) }));
-
-function random(seed: number): (n: number) => number {
-  return (n) => Math.floor(((seed = (Math.imul(seed, 1664525) + 1013904223) >>> 0) / 2 ** 32) * n);
-}
 
 /** Gives the client the fake prediction module, as loading one would. */
 function predict(r: Rig): void {

@@ -17,7 +17,10 @@ export class FakeClient extends Emitter<Events> {
   sent: string[] = [];
   read = (): unknown => undefined;
   readonly welcome;
-  readonly state = { each: (kind: string) => this.rows[kind] ?? [], one: (kind: string) => this.rows[kind]?.[0] };
+  readonly state = {
+    sharedRows: (kind: string) => this.rows[kind] ?? [],
+    one: (kind: string) => this.rows[kind]?.[0],
+  };
 
   constructor(kinds: Record<string, string[]>, description?: object) {
     super();
@@ -25,7 +28,7 @@ export class FakeClient extends Emitter<Events> {
     this.welcome = { match: 'm', player: 1, hz: 10, kinds: all, description: JSON.stringify(description) };
   }
   moment = () => 0;
-  each = (kind: string) => this.drawn[kind] ?? [];
+  sharedRows = (kind: string) => this.drawn[kind] ?? [];
   text = (n: number) => this.texts[n] ?? '';
   serverId = (id: number) => this.confirmed.get(id) ?? id;
   command = (data: Uint8Array) => this.sent.push(new TextDecoder().decode(data));

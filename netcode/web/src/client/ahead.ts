@@ -2,15 +2,18 @@
 // player's own rows move when the key goes down. This part is loaded when a server has rules to give. The module is package game/page of the server.
 
 import { serverRanks } from '../structs/order.js';
-import type { Row } from './channel.js';
+import { equal, type Row } from './channel.js';
+import { ascending, byId, copyOf, type Entity, entity, idOf, replaced, withId } from './entity.js';
 import type { Table } from './flat.js';
 import { Ids } from './ids.js';
 import { type Field, type Kind, toDiff, toGame } from './kinds.js';
 import type { Controls, Member, SampleData, Welcome } from './messages.js';
 import type { Samples } from './outbox.js';
 import type { Foresight } from './predict.js';
-import type { Texts } from './texts.js';
-import { byId, type Entity, entity, idOf, setId, type View } from './view.js';
+import { findRow, SightEncoder } from './sight.js';
+import { type RowTable, tableOf } from './table.js';
+import type { Texts, TextTable } from './texts.js';
+import type { View } from './view.js';
 
 /** What the rules need to know of the client. */
 export interface Player {
@@ -27,6 +30,8 @@ export interface Player {
 const MAX_AHEAD = 75;
 /** Time in which a correction fades to a third, ms. */
 const FADE_MS = 60;
+/** What is left of a correction when it is dropped, in units of its field. */
+const FADED = 0.001;
 /** For how long the past of a row that was the player's stays hidden after its end, ms: others are shown that much later. */
 const PAST_MS = 2000;
 /** Ids from here on are of rows that prediction made: predict.Made. */
@@ -55,6 +60,24 @@ interface Foreseen {
   is: Int32Array | undefined;
   /** A tick later, with the controls of this moment; undefined if it is gone then. */
   next: Int32Array | undefined;
+  /** The server's row, if the kind has texts, and their numbering. */
+  server: Row | undefined;
+  texts: TextTable | undefined;
+  /** Whether a linear field differs between is and next. */
+  moving: boolean;
+  /** The row while it is not moving. */
+  resting?: Entity;
+  /** What show last made of resting, to give it the page's id or the server's rank. */
+  adjusted?: Entity;
+}
+
+/** What show last returned for a kind, and what that was made of. */
+interface Shown {
+  readonly rows: readonly Entity[];
+  readonly hidden: readonly number[];
+  readonly others: readonly Entity[];
+  readonly own: readonly Entity[];
+  readonly result: readonly Entity[];
 }
 
 /** What is used of a client, its own parts included: each byte that it would take to hand them over is loaded by every page. */
@@ -184,9 +207,15 @@ export class Ahead implements Foresight {
   off = false;
   private broken = false;
   private tick = 0;
-  /** The newest state's rows by id. */
-  private there = new Map<number, Row>();
+  /** The newest state's rows. */
+  private there: RowTable[] = [];
+  private readonly encoder: SightEncoder;
+  /** The texts of that state in UTF-8, by their content. */
+  private encodedTexts = new Map<string, Uint8Array>();
   private rows = new Map<number, Foreseen>();
+  /** The ids in rows by the number of their kind, in ascending order. */
+  private idsByKind = new Map<number, number[]>();
+  private readonly lastShown = new Map<number, Shown>();
   /** What rows was made for. */
   private made = '';
   /** The controls that rows were shown with last: a new state is compared with the old one by the same, mostly without playing that once more. */
@@ -200,6 +229,8 @@ export class Ahead implements Foresight {
   private readonly ids: Ids;
   /** When rows were the player's last. */
   private readonly mine = new Map<number, number>();
+  /** Those of them that the newest state does not have. */
+  private readonly past = new Set<number>();
 
   constructor(
     private readonly x: Exports,
@@ -209,6 +240,7 @@ export class Ahead implements Foresight {
     private readonly kinds: number,
   ) {
     this.ids = player.picture?.ids ?? new Ids();
+    this.encoder = new SightEncoder(kinds);
   }
 
   /** Rules that fail are asked no more. */
@@ -218,6 +250,7 @@ export class Ahead implements Foresight {
     } catch (err) {
       this.broken = true;
       this.rows.clear();
+      this.idsByKind.clear();
       throw err;
     }
   }
@@ -230,10 +263,20 @@ export class Ahead implements Foresight {
     if (this.broken || !this.player.here()) return;
     const earlier = this.there;
     this.see(v);
+    this.notePast(now);
     const was = before as Map<number, Entity> | undefined;
     const is = this.place(ahead);
-    if (was) for (const [id, e] of is) if (!earlier.has(id) && this.there.has(id)) this.confirm(id, e, was);
+    const has = (tables: RowTable[], id: number) => findRow(tables, id, this.kinds) !== undefined;
+    if (was) for (const [id, e] of is) if (!has(earlier, id) && has(this.there, id)) this.confirm(id, e, was);
     if (this.shift(was, is, now)) this.corrections++;
+  }
+
+  private notePast(now: number): void {
+    this.past.clear();
+    for (const [id, at] of this.mine) {
+      if (now - at > PAST_MS) this.mine.delete(id);
+      else if (!findRow(this.there, id, this.kinds)) this.past.add(id);
+    }
   }
 
   /** Draws rows on from where they were though they are elsewhere; what is between fades. Returns whether there is anything. */
@@ -245,12 +288,13 @@ export class Ahead implements Foresight {
     for (const [id, e] of is) {
       const { kind } = this.rows.get(id)!;
       const old = was?.get(id);
-      if (!old) continue;
+      if (!old || (old === e && !this.offsets.has(id))) continue;
       const off = kind.fields.map((f) => (f.linear ? toDiff(f, Math.round(old[f.name]! - e[f.name]!)) : 0));
       shifted ||= off.some((d) => d !== 0);
       const left = this.offsets.get(id) ?? this.offsets.get(idOf(old));
       const far = kind.fields.some((f, i) => f.jump !== 0 && Math.abs(off[i]!) > f.jump);
-      if (!far) offsets.set(id, off.map((d, i) => d + (left?.[i] ?? 0) * fade));
+      const sum = off.map((d, i) => d + (left?.[i] ?? 0) * fade);
+      if (!far && sum.some((d) => Math.abs(d) > FADED)) offsets.set(id, sum);
     }
     this.offsets = offsets;
     return shifted;
@@ -289,33 +333,29 @@ export class Ahead implements Foresight {
 
   /** Hands the newest state to the rules. */
   private see(v: View): void {
-    const rows: { channel: number; row: Row }[] = [];
-    this.there = new Map();
-    let size = 5;
+    this.there = Array.from(v.parts, (c) => tableOf(c.rows));
+    const pieces = this.encoder.encode(v);
     const texts = new Map<number, Uint8Array>();
-    for (const r of v.rows()) {
-      if (r.row.kind.number >= this.kinds) continue;
-      rows.push(r);
-      this.there.set(r.row.id, r.row);
-      size += 3 + r.row.values.length + r.row.moved.length;
-      r.row.values.forEach((value, i) => {
-        if (!r.row.kind.fields[i]!.text || value === 0 || texts.has(value)) return;
-        const text = UTF8.encode(this.player.picture?.texts.lookUp(value));
-        texts.set(value, text);
-        size += 2 + Math.ceil(text.length / 4);
-      });
+    const known = this.encodedTexts;
+    this.encodedTexts = new Map();
+    let size = 5;
+    for (const piece of pieces) {
+      size += piece.words.length;
+      for (const value of piece.texts) {
+        if (texts.has(value)) continue;
+        const text = this.player.picture?.texts.lookUp(value) ?? '';
+        const bytes = known.get(text) ?? UTF8.encode(text);
+        this.encodedTexts.set(text, bytes);
+        texts.set(value, bytes);
+        size += 2 + Math.ceil(bytes.length / 4);
+      }
     }
-    rows.sort((a, b) => a.row.id - b.row.id);
     const people = this.player.roster();
     const w = new Words(this.x, size + 3 * people.length);
     w.put(v.tick, this.w.player, people.length);
     for (const m of people) w.put(m.number, m.team, (m.online ? 1 : 0) | (m.bot ? 2 : 0) | (m.spectator ? 4 : 0));
-    w.put(rows.length);
-    for (const { channel, row } of rows) {
-      w.put(channel, row.id, row.kind.number);
-      w.all(row.values);
-      w.all(row.moved);
-    }
+    w.put(pieces.reduce((count, piece) => count + piece.count, 0));
+    for (const piece of pieces) w.all(piece.words);
     w.put(texts.size);
     for (const [value, text] of texts) {
       w.put(value);
@@ -341,76 +381,133 @@ export class Ahead implements Foresight {
     w.put(...this.held);
     let words = 0;
     this.ask(() => (words = this.x.play(to)));
-    const out = new Int32Array(this.x.memory.buffer, this.x.result(), words).slice();
-    this.rows.clear();
+    this.read(new Int32Array(this.x.memory.buffer, this.x.result(), words));
+  }
+
+  /** Takes the module's answer. A row that is foreseen as before stays the same object. */
+  private read(out: Int32Array): void {
+    const before = this.rows;
+    this.rows = new Map();
+    this.idsByKind = new Map();
     for (let i = 0, at = 1; i < out[0]!; i++) {
       const [id, number, flags] = [out[at]! >>> 0, out[at + 1]!, out[at + 2]!];
       const kind = this.w.kinds[number]!;
       at += 3;
       const take = (bit: number) => ((flags & bit) !== 0 ? out.subarray(at, (at += kind.fields.length)) : undefined);
-      this.rows.set(id, { kind, is: take(1), next: take(2) });
+      const [is, next] = [take(1), take(2)];
+      const hasTexts = kind.texts.length > 0;
+      const server = hasTexts ? findRow(this.there, id, this.kinds) : undefined;
+      const texts = hasTexts ? this.player.picture?.texts.table : undefined;
+      let row = before.get(id);
+      const sameTexts = row?.server === server && row?.texts === texts;
+      if (row?.kind !== kind || !sameTexts || !same(row.is, is) || !same(row.next, next)) {
+        const moving = !!is && !!next && kind.linear.some((f) => is[f] !== next[f]);
+        row = { kind, is: is?.slice(), next: next?.slice(), server, texts, moving };
+      }
+      this.rows.set(id, row);
+      if (!this.idsByKind.get(number)?.push(id)) this.idsByKind.set(number, [id]);
     }
+    for (const ids of this.idsByKind.values()) ids.sort(ascending);
   }
 
-  /** The player's rows, or those of one kind, at a tick with fraction: linear fields on their way to the next tick, the others as they are then. */
-  private place(ahead: number, number?: number): Map<number, Entity> {
-    const all = new Map<number, Entity>();
+  /** Plays up to a tick with fraction. Returns the fraction, or undefined if nothing can be foreseen. */
+  private reach(ahead: number): number | undefined {
     const to = Math.max(Math.floor(ahead), this.tick);
-    if (this.broken || !this.player.here() || this.tick === 0 || to - this.tick > MAX_AHEAD) return all;
+    if (this.broken || !this.player.here() || this.tick === 0 || to - this.tick > MAX_AHEAD) return undefined;
     this.play(to);
-    const part = Math.max(0, ahead - to);
-    for (const [id, { kind, is, next }] of this.rows) {
-      const last = next ?? is;
-      if (!last || (number !== undefined && kind.number !== number)) continue;
-      // The rules number texts in their own way, so a row has the texts that the server gave it.
-      const server = this.there.get(id);
-      const known = server?.kind.number === kind.number ? server.values : [];
-      const values = last.map((v, i) => (kind.fields[i]!.text ? (known[i] ?? 0) : v));
-      const texts = this.player.picture?.texts.table;
-      const e: Record<string, number> = entity({ id, kind, values } as Row, undefined, texts);
-      if (is && next) for (const i of kind.linear) e[kind.fields[i]!.name] = between(kind.fields[i]!, is[i]!, next[i]!, part);
-      Object.defineProperty(e, 'kind#', { value: kind.number }); // not for games to see
-      all.set(id, e as unknown as Entity);
+    return Math.max(0, ahead - to);
+  }
+
+  /** The player's rows at a tick with fraction. */
+  private place(ahead: number): Map<number, Entity> {
+    const all = new Map<number, Entity>();
+    const part = this.reach(ahead);
+    if (part === undefined) return all;
+    for (const [id, row] of this.rows) {
+      const e = placeRow(id, row, part);
+      if (e) all.set(id, e);
     }
     return all;
   }
 
   show(kind: string, rows: Entity[], ahead: number, now: number): Entity[] {
-    const own: Entity[] = [];
     const number = this.w.kinds.find((k) => k.name === kind)?.number;
     if (this.off || this.broken || !this.player.here() || number === undefined || number >= this.kinds) return rows;
     this.held = whole(this.player.controls());
     this.clocked(ahead, now);
-    const fade = this.fade(now);
-    const all = this.place(ahead, number);
+    const part = this.reach(ahead);
     if (this.rows.size === 0) return rows;
-    for (const [id, r] of this.rows) {
-      if (r.kind.number !== number) continue;
+    const ids = this.idsByKind.get(number) ?? [];
+    for (const id of ids) {
+      if (!this.mine.has(id) && !findRow(this.there, id, this.kinds)) this.past.add(id);
       this.mine.set(id, now);
-      const e = all.get(id) as Record<string, number> | undefined;
+    }
+    const isPast = (id: number) => now - this.mine.get(id)! <= PAST_MS && withId(rows, id).length > 0;
+    const past = Array.from(this.past).filter(isPast);
+    const hidden = past.length === 0 ? ids : Array.from(new Set([...ids, ...past])).sort(ascending);
+    if (hidden.length === 0) return rows;
+    const last = this.lastShown.get(number);
+    const others = last?.rows === rows && sameItems(last.hidden, hidden) ? last.others : replaced(rows, hidden, []);
+    const ranks = serverRanks(kind, others.length > 0 ? ids.flatMap((id) => withId(rows, id)) : [], others);
+    const own = part === undefined ? [] : this.own(ids, part, this.fade(now), ranks);
+    const result = last?.others === others && sameItems(last.own, own) ? last.result : replaced(others, [], own);
+    this.lastShown.set(number, { rows, hidden, others, own, result });
+    return result as Entity[];
+  }
+
+  /** Some of the player's rows as they are drawn, with the page's ids and in their order. */
+  private own(ids: readonly number[], part: number, fade: number, ranks: Map<number, number>): Entity[] {
+    const own: Entity[] = [];
+    let renamed = false;
+    for (const id of ids) {
+      const row = this.rows.get(id)!;
+      let e = placeRow(id, row, part);
       if (!e || this.ids.toServer(id) !== id) continue; // the second: predicted again after the server confirmed it
+      const pageId = this.ids.toPage(row.kind.name, id);
+      const rank = ranks.get(id) ?? e['$at'];
       const off = this.offsets.get(id);
-      for (const i of r.kind.linear) e[r.kind.fields[i]!.name]! += (off?.[i] ?? 0) * fade;
-      setId(e as Entity, this.ids.toPage(kind, id));
-      own.push(e as unknown as Entity);
+      renamed ||= pageId !== id;
+      if (off || pageId !== id || rank !== e['$at']) {
+        const { adjusted } = row;
+        if (!off && adjusted && idOf(adjusted) === pageId && adjusted['$at'] === rank) e = adjusted;
+        else {
+          const copy: Record<string, number> = (e = copyOf(e, pageId));
+          if (rank !== undefined) copy['$at'] = rank;
+          if (off) for (const i of row.kind.linear) copy[row.kind.fields[i]!.name]! += off[i]! * fade;
+          else if (!row.moving) row.adjusted = e;
+        }
+      }
+      own.push(e);
     }
-    for (const [id, at] of this.mine) if (now - at > PAST_MS) this.mine.delete(id);
-    const others = rows.filter((r) => {
-      const id = idOf(r);
-      return this.rows.get(id)?.kind.number !== number && (!this.mine.has(id) || this.there.has(id));
-    });
-    if (own.length === 0) return others;
-    const ranks = serverRanks(kind, rows, others);
-    for (const e of own) {
-      const rank = ranks.get(this.ids.toServer(idOf(e)));
-      if (rank !== undefined) Object.assign(e, { $at: rank });
-    }
-    return [...others, ...own].sort(byId);
+    return renamed ? own.sort(byId) : own;
   }
 
   private fade(now: number): number {
     return Math.exp((this.movedAt - now) / FADE_MS);
   }
+}
+
+/** A row at a fraction of a tick: linear fields on their way to the next tick, the others as they are then. */
+function placeRow(id: number, row: Foreseen, part: number): Entity | undefined {
+  const { kind, is, next, server } = row;
+  const last = next ?? is;
+  if (!last || row.resting) return row.resting;
+  // The rules number texts in their own way, so a row has the texts that the server gave it.
+  const known = server?.kind.number === kind.number ? server.values : [];
+  const values = last.map((v, i) => (kind.fields[i]!.text ? (known[i] ?? 0) : v));
+  const e: Record<string, number> = entity({ id, kind, values } as Row, undefined, row.texts);
+  Object.defineProperty(e, 'kind#', { value: kind.number }); // not for games to see
+  if (!row.moving) return (row.resting = e as Entity);
+  for (const i of kind.linear) e[kind.fields[i]!.name] = between(kind.fields[i]!, is![i]!, next![i]!, part);
+  return e as Entity;
+}
+
+function same(a: Int32Array | undefined, b: Int32Array | undefined): boolean {
+  return a && b ? equal(a, b) : a === b;
+}
+
+function sameItems<T>(a: readonly T[], b: readonly T[]): boolean {
+  return a === b || (a.length === b.length && a.every((item, i) => item === b[i]));
 }
 
 function between(f: Field, from: number, to: number, part: number): number {

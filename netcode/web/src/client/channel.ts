@@ -1,8 +1,10 @@
 // One channel's rows and how state frames change them: the receiving half of netcode/delta (see its doc.go, which this
 // follows word by word). Pure: bytes in, rows out.
 
+import type { CachingRow } from './entity.js';
 import { displacement, type Kind, toDiff, toRange } from './kinds.js';
 import type { Frame } from './messages.js';
+import { type Mention, RowTable, tableOf } from './table.js';
 
 /** A frame that cannot be applied to what the client has. */
 export class FrameError extends Error {}
@@ -113,7 +115,7 @@ export class Reader {
 
 /** The rows of one channel. */
 export class Channel {
-  rows: Rows = new Map();
+  rows: Rows = new RowTable();
   /** Tick of the rows. */
   tick = 0;
   /** Takes nothing but a keyframe; so it begins. */
@@ -128,22 +130,18 @@ export class Channel {
  * Decodes the rows after a state frame of a tick from those before it, which it is k state frames after (any k if it is a keyframe).
  * Throws FrameError when it does not fit.
  */
-export function decode(before: Rows, m: Frame, k: number, tick: number, kinds: readonly Kind[]): Map<number, Row> {
+export function decode(before: Rows, m: Frame, k: number, tick: number, kinds: readonly Kind[]): Rows {
   const keyframe = m.keyframe();
-  const base: Rows = keyframe ? new Map() : before;
+  const base: Rows = keyframe ? new RowTable() : before;
   const coded = keyframe || k > 1; // displacements are
   const r = new Reader(m);
-  const changed = new Map<number, Row | undefined>(); // undefined: gone
+  const mentions: Mention[] = [];
   for (let id = r.id(); id !== undefined; id = r.id()) {
-    if (r.isNew()) changed.set(id, change(id, undefined, keyframe ? before.get(id) : undefined)); // a keyframe repeats rows that were there all along
-    else changed.set(id, change(id, known(base.get(id))));
+    if (!r.isNew()) mentions.push([id, change(id, known(base.get(id)))]);
+    else mentions.push([id, change(id, undefined, keyframe ? before.get(id) : undefined)]); // a keyframe repeats rows
   }
   r.end();
-  const rows = advance(base, k, changed);
-  for (const [id, row] of changed) {
-    if (row) rows.set(id, row);
-    else rows.delete(id);
-  }
+  const rows = advance(base, k, mentions);
   if (rows.size > MAX_ROWS) throw new FrameError('too many rows');
   return rows;
 
@@ -169,24 +167,26 @@ export function decode(before: Rows, m: Frame, k: number, tick: number, kinds: r
         if (r.bit(at, 1 + fields.length + n)) moved[n] = toDiff(fields[i]!, moved[n]! + r.residual());
       });
     }
-    return { id, kind, values, moved, born: same?.kind === kind ? same.born : tick, hash: rowHash(id, kind, values, moved) };
+    if (same?.kind !== kind) return makeRow(id, kind, values, moved, tick);
+    const repeated = keyframe && equal(values, same.values) && equal(moved, same.moved);
+    return repeated ? same : makeRow(id, kind, values, moved, same.born);
   }
 }
 
-/** The rows as they are predicted k state frames later; those in except are left as they are. */
-export function advance(rows: Rows, k: number, except?: ReadonlyMap<number, unknown>): Map<number, Row> {
-  const after = new Map<number, Row>();
-  for (const row of rows.values()) {
-    after.set(row.id, except?.has(row.id) || row.moved.every((d) => d === 0) ? row : predict(row, k));
-  }
-  return after;
+/** Whether two lists of numbers of one length are equal. */
+export function equal(a: Int32Array, b: Int32Array): boolean {
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
+}
+
+/** The rows as they are predicted k state frames later, but for those that a frame mentions. */
+export function advance(rows: Rows, k: number, mentions: readonly Mention[] = []): Rows {
+  return tableOf(rows).after(mentions, (row) => predict(row, k));
 }
 
 /** View hash of rows: equal to what the server has written down of this client's rows, or a frame went wrong. A slow client's may be nobody else's. */
 export function viewHash(rows: Rows): number {
-  let sum = 0;
-  for (const row of rows.values()) sum = (sum + row.hash) | 0;
-  return sum >>> 0;
+  return tableOf(rows).hash;
 }
 
 function predict(row: Row, k: number): Row {
@@ -195,14 +195,18 @@ function predict(row: Row, k: number): Row {
   kind.linear.forEach((i, l) => {
     values[i] = toRange(kind.fields[i]!, values[i]! + Math.imul(k, moved[l]!));
   });
-  return { ...row, values, hash: rowHash(row.id, kind, values, moved) };
+  return makeRow(row.id, kind, values, moved, row.born);
+}
+
+function makeRow(id: number, kind: Kind, values: Int32Array, moved: Int32Array, born: number): CachingRow {
+  return { id, kind, values, moved, born, hash: rowHash(id, kind, values, moved), shared: undefined };
 }
 
 /** One row's share of the view hash; the mix is the "lowbias32" of C. Wellons, "Prospecting for Hash Functions", 2018. */
 export function rowHash(id: number, kind: Kind, values: Int32Array, moved: Int32Array): number {
   let h = mix((Math.imul(id, 0x9e3779b1) + kind.number) | 0);
-  for (const v of values) h = step(h, v);
-  for (const d of moved) h = step(h, d);
+  for (let i = 0; i < values.length; i++) h = step(h, values[i]!);
+  for (let i = 0; i < moved.length; i++) h = step(h, moved[i]!);
   return mix(h);
 }
 

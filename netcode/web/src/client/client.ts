@@ -5,6 +5,7 @@ import { Clock } from './clock.js';
 import type { Action } from './close.js';
 import { Connection } from './connection.js';
 import { Emitter, guarded } from './emitter.js';
+import { copyOf } from './entity.js';
 import { Entry } from './entry.js';
 import { type Controls, encode, type HelloData, type Member, open, type Outgoing, type ServerMessage, type Welcome } from './messages.js';
 import type { AnyKinds, Events, Kinds, Options, RowOf } from './options.js';
@@ -179,6 +180,15 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
    */
   rows<K extends keyof G & string>(kind: K, at = this.moment()): RowOf<G, K>[] {
     this.all.check(kind);
+    return this.each(kind, at) as unknown as RowOf<G, K>[];
+  }
+
+  /**
+   * As each, without copying, for kinds with many rows that rest. A row that has not changed is the same object as
+   * before, and so is a list in which nothing moves. Do not modify them.
+   */
+  sharedRows<K extends keyof G & string>(kind: K, at = this.moment()): readonly Readonly<RowOf<G, K>>[] {
+    this.all.warn(kind);
     return this.shown(kind, at) as unknown as RowOf<G, K>[];
   }
 
@@ -200,10 +210,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** As rows, for any name: a kind that the match does not have is empty. */
   each(kind: string, at: number): Entity[] {
     this.all.warn(kind);
-    return this.shown(kind, at);
+    return this.shown(kind, at).map((row) => copyOf(row));
   }
 
-  private shown(kind: string, at: number): Entity[] {
+  private shown(kind: string, at: number): readonly Entity[] {
     const { now } = this;
     const ahead = this.runs ? this.clock.inputTick(now) : undefined;
     if (ahead !== undefined && this.resting && this.tick > this.foreseen) this.foresee(ahead, now, this.was(ahead));

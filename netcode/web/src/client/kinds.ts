@@ -27,6 +27,8 @@ export interface Field {
 export class Kind {
   /** Indices of the linear fields, ascending. */
   readonly linear: readonly number[];
+  /** Indices of the text fields, ascending. */
+  readonly texts: readonly number[];
 
   constructor(
     readonly number: number,
@@ -34,6 +36,7 @@ export class Kind {
     readonly fields: readonly Field[],
   ) {
     this.linear = fields.flatMap((f, i) => (f.linear ? [i] : []));
+    this.texts = fields.flatMap((f, i) => (f.text ? [i] : []));
   }
 
   /** Index of a field by name, or -1. */

@@ -1,11 +1,13 @@
 // The player's own row, played ahead of the server with the controls that it has not answered yet: so it moves when the key goes down.
 
 import type { Row } from './channel.js';
+import { type Entity, entity, replaced, sharedEntity, withId } from './entity.js';
 import { toDiff } from './kinds.js';
 import type { Controls } from './messages.js';
 import type { Samples } from './outbox.js';
+import { tableOf } from './table.js';
 import type { Texts } from './texts.js';
-import { type Entity, entity, idOf, type View } from './view.js';
+import type { View } from './view.js';
 
 export { load } from './ahead.js';
 
@@ -32,7 +34,7 @@ export interface Foresight {
   was(ahead: number): unknown;
   /** Takes a new state, with what was foreseen by the one before. */
   update(v: View, ahead: number, now: number, was: unknown): void;
-  /** The rows of a kind with the player's own where they are by now. */
+  /** The rows of a kind with the player's own where they are by now. Both lists ascend by id, and are read-only. */
   show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
 }
 
@@ -67,7 +69,12 @@ export class Predictor implements Foresight {
     const was = before as Entity | undefined;
     const id = this.row?.id;
     this.row = undefined;
-    for (const { row } of v.rows()) if (row.kind.name === this.kind && this.own.mine(this.toEntity(row))) this.row = row;
+    const number = v.kinds.findIndex((k) => k.name === this.kind);
+    for (const { rows } of v.parts) {
+      for (const row of tableOf(rows).ofKind(number)) {
+        if (this.own.mine(sharedEntity(row, this.texts?.table))) this.row = row;
+      }
+    }
     this.tick = v.tick;
     this.answered = v.one('overtime.ack')?.['sample'] ?? 0;
     const { row } = this;
@@ -88,7 +95,8 @@ export class Predictor implements Foresight {
     if (this.off || kind !== this.kind || !this.row) return rows;
     const { id } = this.row;
     const own = this.at(ahead, now);
-    return own ? rows.map((r) => (idOf(r) === id ? Object.assign(this.toEntity(this.row!), own) : r)) : rows;
+    if (!own) return rows;
+    return replaced(rows, [id], withId(rows, id).map(() => Object.assign(this.toEntity(this.row!), own))) as Entity[];
   }
 
   private toEntity(row: Row): Entity {

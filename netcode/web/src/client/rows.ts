@@ -1,9 +1,9 @@
 // Rows as a game asks for them: by the names of kinds that the match has, and the player's own where it is by now.
 
 import { guarded } from './emitter.js';
+import type { Entity } from './entity.js';
 import type { Picture } from './picture.js';
 import type { Foresight } from './predict.js';
-import { byId, type Entity, idOf, setId } from './view.js';
 import { type Listener, Watch } from './watch.js';
 
 export class GameRows {
@@ -40,18 +40,17 @@ export class GameRows {
     }
   }
 
-  /** Rows of a kind at a moment. ahead is the tick that controls made now are for, undefined while no rules run. */
-  each(kind: string, at: number, ahead: number | undefined, now: number): Entity[] {
+  /** Shared rows of a kind at a moment. ahead is the tick that input made now is for, if the rules run. */
+  each(kind: string, at: number, ahead: number | undefined, now: number): readonly Entity[] {
     const { smoother, ids, frozen } = this.picture;
     const watch = this.watches.get(kind);
     if (frozen) at = Math.min(at, this.picture.moment(now));
     let rows = smoother.each(kind, at);
-    if (watch) rows = rows.filter((r) => watch.tracks(ids.toPage(kind, idOf(r))));
-    if (ahead !== undefined && !frozen) rows = guarded(() => this.foresight?.show(kind, rows, ahead, now)) ?? rows;
-    if (!ids.empty) {
-      for (const r of rows) setId(r, ids.toPage(kind, idOf(r)));
-      rows.sort(byId);
+    if (watch) rows = watch.filter(rows);
+    if (ahead !== undefined && !frozen) {
+      rows = guarded(() => this.foresight?.show(kind, rows as Entity[], ahead, now)) ?? rows;
     }
+    rows = ids.rename(kind, rows);
     watch?.draw(rows, at);
     watch?.dispatch();
     return rows;

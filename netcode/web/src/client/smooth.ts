@@ -1,9 +1,12 @@
 // Rows between two state frames: linear fields (and others the game names) move smoothly from one to the next, the rest step.
 
-import type { Row, Rows } from './channel.js';
+import type { Row } from './channel.js';
+import { ascending, type Entity, entity, indexOfId } from './entity.js';
 import { type Field, toDiff, toGame } from './kinds.js';
+import { ensure, Listing, RowSet } from './listing.js';
+import { isMoving } from './table.js';
 import type { TextTable } from './texts.js';
-import { type Entity, entity, type View } from './view.js';
+import type { View } from './view.js';
 
 /** Snapshots kept; at 30 frames a second about a second, more than the longest delay. */
 const KEEP = 32;
@@ -13,15 +16,31 @@ export const EXTRAPOLATE = 3;
 /** One complete state. */
 export interface Snapshot {
   tick: number;
-  /** By channel. */
-  channels: Map<number, Rows>;
-  /** The numbering of texts on the node that sent it. */
-  texts: TextTable | undefined;
+  rows: RowSet;
+}
+
+/** A row that is not drawn as the state on screen has it. */
+interface Mover {
+  /** In the list of its kind. */
+  readonly index: number;
+  readonly from: Row;
+  /** In the next state, if there is one. */
+  readonly to: Row | undefined;
+}
+
+/** What is on screen of one kind. */
+interface Track {
+  readonly listing: Listing;
+  /** The states that the movers were found for. */
+  from?: RowSet;
+  to?: RowSet | undefined;
+  movers: Mover[];
 }
 
 /** Keeps the last states and gives the one in between. */
 export class Smoother {
   private snaps: Snapshot[] = [];
+  private readonly tracks = new Map<string, Track>();
 
   constructor(
     /** Ticks per state frame. */
@@ -33,6 +52,7 @@ export class Smoother {
   /** Also smooths a field that is not linear, an angle for instance. Fields that wrap take the short way round. */
   also(kind: string, ...fields: string[]): void {
     this.extra.set(kind, [...(this.extra.get(kind) ?? []), ...fields]);
+    this.tracks.delete(kind);
   }
 
   /** The state that was pushed last. */
@@ -43,7 +63,7 @@ export class Smoother {
   /** Takes the state that a frame just completed. */
   push(v: View, texts?: TextTable): void {
     if ((this.snaps.at(-1)?.tick ?? 0) >= v.tick) this.snaps = []; // the match began anew
-    this.snaps.push({ tick: v.tick, channels: new Map([...v.parts].map((c) => [c.number, c.rows])), texts });
+    this.snaps.push({ tick: v.tick, rows: new RowSet(v.parts, texts) });
     if (this.snaps.length > KEEP) this.snaps.shift();
   }
 
@@ -54,18 +74,41 @@ export class Smoother {
     if (this.snaps.length > KEEP) this.snaps.shift();
   }
 
-  /** Rows of a kind at a moment (ticks with fraction), ascending by id. */
-  each(kind: string, at: number): Entity[] {
-    const found: [number, Entity][] = [];
+  /** Rows of a kind at a moment (ticks with fraction), ascending by id. Those that rest are shared entities. */
+  each(kind: string, at: number): readonly Entity[] {
     const [a, b, t] = this.around(at);
-    const frames = b ? (b.tick - a!.tick) / this.every : 0;
-    for (const [channel, rows] of a?.channels ?? []) {
-      const next = b?.channels.get(channel);
-      for (const r of rows.values()) {
-        if (r.kind.name === kind) found.push([r.id, this.blend(r, next?.get(r.id), t, frames, a!.texts)]);
-      }
+    if (!a) return [];
+    const track = ensure(this.tracks, kind, (): Track => ({ listing: new Listing(kind), movers: [] }));
+    const resting = track.listing.of(a.rows);
+    if (track.from !== a.rows || track.to !== b?.rows) {
+      track.movers = this.moversOf(kind, resting, (track.from = a.rows), (track.to = b?.rows));
     }
-    return found.sort((x, y) => x[0] - y[0]).map((x) => x[1]);
+    if (track.movers.length === 0) return resting;
+    const frames = b ? (b.tick - a.tick) / this.every : 0;
+    const rows = resting.slice();
+    for (const m of track.movers) rows[m.index] = this.blend(m.from, m.to, t, frames, a.rows.texts);
+    return rows;
+  }
+
+  /** The rows of a list that move on the way to the next state or, without one, along their displacement. */
+  private moversOf(kind: string, list: readonly Entity[], state: RowSet, next: RowSet | undefined): Mover[] {
+    const movers: Mover[] = [];
+    const extra = this.extra.get(kind);
+    const moves = (from: Row, to: Row | undefined) =>
+      to?.kind === from.kind &&
+      to.born === from.born &&
+      from.kind.fields.some((f, i) => from.values[i] !== to.values[i] && (f.linear || extra?.includes(f.name)));
+    let index = 0;
+    const consider = (from: Row, channel: number) => {
+      const to = next?.rowsOf(channel).get(from.id);
+      if (next ? moves(from, to) : isMoving(from)) movers.push({ index, from, to });
+      index++;
+    };
+    for (const id of next ? next.changedSince(state, kind) : movingIds(state, kind)) {
+      index = indexOfId(list, id, index);
+      state.find(kind, id, consider);
+    }
+    return movers;
   }
 
   /** State tick on screen at a moment, and how far towards the next frame in 1/256: what a sample reports. */
@@ -85,14 +128,24 @@ export class Smoother {
   /** The row a on its way to b, which is so many frames later; without any frames: on along its last displacement. */
   private blend(a: Row, b: Row | undefined, t: number, frames: number, texts?: TextTable): Entity {
     const extra = this.extra.get(a.kind.name);
-    const same = b?.kind === a.kind && b.born === a.born;
     let l = 0;
     return entity(a, (v, f, i) => {
       const moved = f.linear ? a.moved[l++]! : 0;
       if (frames === 0) return v + moved * t;
-      return same && (f.linear || extra?.includes(f.name)) ? between(f, v, b!.values[i]!, t, frames) : v;
+      return f.linear || extra?.includes(f.name) ? between(f, v, b!.values[i]!, t, frames) : v;
     }, texts);
   }
+}
+
+/** The ids of the rows of a kind that have a displacement, in ascending order. */
+function movingIds(state: RowSet, kind: string): number[] {
+  const ids = new Set<number>();
+  for (const { chunks } of state.tables) {
+    for (const c of chunks) {
+      if (c.moving) for (const row of c.rows) if (row.kind.name === kind && isMoving(row)) ids.add(row.id);
+    }
+  }
+  return Array.from(ids).sort(ascending);
 }
 
 function between(f: Field, from: number, to: number, t: number, frames: number): number {

@@ -1,16 +1,15 @@
 // The state of a match as one client has it: every channel that it receives, kept in step by state frames.
 
 import { advance, Channel, decode, FrameError, type Row, viewHash } from './channel.js';
+import { copyOf, type Entity, entity } from './entity.js';
 import { Ids } from './ids.js';
-import { type Field, type Kind, toGame } from './kinds.js';
+import type { Kind } from './kinds.js';
+import { ensure, Listing, RowSet } from './listing.js';
 import type { Frame } from './messages.js';
+import { tableOf } from './table.js';
 import { Texts, type TextTable } from './texts.js';
 
-/** A row as a game sees it: its id and its fields by name. */
-export interface Entity {
-  readonly id: number;
-  readonly [field: string]: number;
-}
+export type { Entity } from './entity.js';
 
 const ALL = 0;
 const OWN = 0x80000000;
@@ -34,6 +33,9 @@ export class View {
   private resuming = false;
   /** Of the connection that brought the state. The next one numbers its texts differently. */
   private table: TextTable;
+  /** The rows of all channels, once sharedRows has needed them. */
+  private current: RowSet | undefined;
+  private readonly listings = new Map<string, Listing>();
 
   constructor(
     readonly kinds: readonly Kind[],
@@ -95,6 +97,7 @@ export class View {
         this.breakOff(c);
         return 'mismatch';
       }
+      this.current = undefined;
       this.channels.set(number, c);
       Object.assign(c, { rows, tick, broken: false, fresh: keyframe });
       if (number !== ALL) return 'part';
@@ -133,6 +136,7 @@ export class View {
 
   /** Forgets everything: the next frames must be keyframes. */
   reset(): void {
+    this.current = undefined;
     this.channels.clear();
   }
 
@@ -164,7 +168,13 @@ export class View {
 
   /** The rows of a kind in ascending order of id; a row is seen once per channel that has it. */
   each(kind: string): Entity[] {
-    return [...this.rows()].filter((x) => x.row.kind.name === kind).map((x) => this.toEntity(x.row)).sort(byId);
+    return this.sharedRows(kind).map((e) => copyOf(e));
+  }
+
+  /** As each, without copying: rows and lists that have not changed are the same objects. Do not modify them. */
+  sharedRows(kind: string): readonly Entity[] {
+    this.current ??= new RowSet(this.parts, this.table);
+    return this.ids.rename(kind, ensure(this.listings, kind, () => new Listing(kind)).of(this.current));
   }
 
   /**
@@ -174,9 +184,10 @@ export class View {
   one(kind: string, id?: number): Entity | undefined {
     if (id !== undefined) id = this.ids.toServer(id);
     let best: Row | undefined;
-    for (const { row } of this.rows()) {
-      if (row.kind.name !== kind) continue;
-      if (id === undefined ? !best || row.id < best.id : row.id === id) best = row;
+    const number = this.kinds.findIndex((k) => k.name === kind);
+    for (const { rows } of this.channels.values()) {
+      const row = id === undefined ? tableOf(rows).ofKind(number)[0] : rows.get(id);
+      if (row?.kind.name === kind && (id !== undefined || !best || row.id < best.id)) best = row;
     }
     return best && this.toEntity(best);
   }
@@ -184,40 +195,6 @@ export class View {
   private toEntity(row: Row): Entity {
     return entity(row, undefined, this.table, this.ids.toPage(row.kind.name, row.id));
   }
-}
-
-/** A row as a game sees it, with what is made of its values. A field of the game's that is named id counts, not the row's own. */
-export function entity(
-  row: Row,
-  of = (value: number, _f: Field, _i: number) => value,
-  texts?: TextTable,
-  id = row.id,
-): Entity {
-  const e: Record<string, number> = { id };
-  row.kind.fields.forEach((f, i) => {
-    const value = row.values[i]!;
-    e[f.name] = f.text ? (texts?.get(value) ?? value) : of(toGame(f, value), f, i);
-    if (f.name === 'id') Object.defineProperty(e, ROW_ID, { value: id, writable: true });
-  });
-  return e as unknown as Entity;
-}
-
-/** Holds the row's id where a field of the game is named id. Registered, because the prediction module loads apart. */
-const ROW_ID = Symbol.for('overtime.id');
-
-/** The id of a row, also if a field of the game is named id. */
-export function idOf(e: Entity): number {
-  return (e as { [ROW_ID]?: number })[ROW_ID] ?? e.id;
-}
-
-/** Changes the id of a row that entity has made. */
-export function setId(e: Entity, id: number): void {
-  Object.assign(e, { [ROW_ID in e ? ROW_ID : 'id']: id });
-}
-
-/** Orders rows by id. */
-export function byId(a: Entity, b: Entity): number {
-  return idOf(a) - idOf(b);
 }
 
 /** Which sort a channel is. */

@@ -4,11 +4,11 @@
 // calls are add, any number of changes, remove. A row is added when the newest state or prediction first has it, and
 // removed when it has left both the newest state and the screen. So rows() lists only rows between these two calls.
 
-import type { Row } from './channel.js';
 import { guarded } from './emitter.js';
+import { copyOf, difference, type Entity, idOf, replaced, withId } from './entity.js';
 import type { Ids } from './ids.js';
+import { Listing } from './listing.js';
 import type { Snapshot } from './smooth.js';
-import { type Entity, entity, idOf } from './view.js';
 
 /** Called with a row as it is, or was at last, and its number. */
 export type OnRow<T> = (row: T, id: number) => void;
@@ -28,7 +28,7 @@ interface Tracked {
   /** What the listeners were told last. */
   value: Entity;
   /** The server's row behind it; undefined while the row is only predicted. */
-  source?: Row;
+  source?: Entity;
   /** Tick of the first state without the row. */
   goneAt?: number;
   /** Whether rows() has listed it. */
@@ -39,6 +39,15 @@ interface Tracked {
 export class Watch {
   private readonly listeners = new Set<Listener>();
   private readonly tracked = new Map<number, Tracked>();
+  /** The tracked rows that the newest state does not have: predicted ones, and those that are leaving. */
+  private readonly absent = new Map<number, Tracked>();
+  private readonly listing: Listing;
+  /** The rows of the newest state with the server's ids, and with the page's. All of them are tracked. */
+  private newest: readonly Entity[] = [];
+  private renamed: readonly Entity[] = [];
+  /** The rows that the page has drawn last, and those of them that were removed since. */
+  private drawn: readonly Entity[] = [];
+  private readonly removed = new Set<number>();
   /** Calls that are due. They are made after the bookkeeping, so a callback may use the client freely. */
   private readonly calls: [Listener, unknown[]][] = [];
   private calling = false;
@@ -48,7 +57,9 @@ export class Watch {
   constructor(
     private readonly kind: string,
     private readonly ids: Ids,
-  ) {}
+  ) {
+    this.listing = new Listing(kind);
+  }
 
   /** Adds a listener. A listener for add also hears of the rows that exist already. */
   listen(l: Listener): void {
@@ -64,37 +75,46 @@ export class Watch {
     return this.listeners.size;
   }
 
-  /** Whether a row was added and not yet removed. */
-  tracks(id: number): boolean {
-    return this.tracked.has(id);
+  /** Those of the server's rows on screen that were added and not yet removed. */
+  filter(rows: readonly Entity[]): readonly Entity[] {
+    const doubtful = difference(rows, this.newest)[0].map(idOf);
+    return replaced(rows, doubtful.filter((id) => !this.tracked.has(this.ids.toPage(this.kind, id))), []);
   }
 
   /** Whether a row has left the state and is still to be removed. */
   get leaving(): boolean {
-    return [...this.tracked.values()].some((t) => t.goneAt !== undefined);
+    return [...this.absent.values()].some((t) => t.goneAt !== undefined);
   }
 
   /** Takes the newest state. moment is the tick on screen. */
   advance(state: Snapshot, moment: number): void {
-    const rows = this.rowsOf(state);
+    const before = this.renamed;
+    this.newest = this.listing.of(state.rows);
+    this.renamed = this.ids.rename(this.kind, this.newest);
+    const changed = new Map<number, Entity>(); // if several channels have an id, the most private one counts
+    for (const row of difference(before, this.renamed).flat()) {
+      const id = idOf(row);
+      if (changed.has(id)) continue;
+      const [source] = withId(this.renamed, id);
+      if (source) changed.set(id, source);
+      else this.absent.set(id, Object.assign(this.tracked.get(id)!, { goneAt: state.tick }));
+    }
     const drawing = ++this.undrawn <= MAX_UNDRAWN;
-    for (const [id, t] of this.tracked) {
-      if (t.source && !rows.has(id)) t.goneAt ??= state.tick;
+    for (const [id, t] of this.absent) {
       if (t.goneAt === undefined) {
-        if (!drawing && !rows.has(id)) this.untrack(id, t);
-      } else if (!drawing || t.goneAt <= moment || t.goneAt > state.tick || rows.has(id)) {
+        if (!drawing && !changed.has(id)) this.untrack(id, t);
+      } else if (!drawing || t.goneAt <= moment || t.goneAt > state.tick || changed.has(id)) {
         this.untrack(id, t); // the last two: the match went back in time, or a new row has the id
       }
     }
-    for (const [id, source] of rows) {
-      if (!this.tracked.has(id)) this.track(id, { value: entity(source, undefined, state.texts, id), source });
-    }
-    for (const [id, source] of rows) {
+    for (const [id, source] of changed) if (!this.tracked.has(id)) this.track(id, { value: copyOf(source), source });
+    for (const [id, source] of changed) {
       const t = this.tracked.get(id)!;
       if (t.source === source) continue;
       const before = t.value;
+      this.absent.delete(id);
       t.source = source;
-      t.value = entity(source, undefined, state.texts, id);
+      t.value = copyOf(source);
       if (differs(before, t.value)) this.notify('change', t.value, before, id);
     }
   }
@@ -102,17 +122,25 @@ export class Watch {
   /** Takes the rows that the page is about to draw at a moment. Those that are new here are predicted. */
   draw(rows: readonly Entity[], moment: number): void {
     this.undrawn = 0;
-    const listed = new Map(rows.map((r) => [idOf(r), r]));
-    for (const [id, t] of this.tracked) {
-      if (listed.has(id)) t.listed = true;
-      else if (!t.source || (t.goneAt !== undefined && (t.listed || t.goneAt <= moment))) this.untrack(id, t);
+    const fresh = difference(this.drawn, rows)[1];
+    for (const id of this.removed) fresh.push(...withId(rows, id));
+    this.removed.clear();
+    this.drawn = rows;
+    for (const [id, t] of this.absent) {
+      if (withId(rows, id).length > 0) continue;
+      if (!t.source || (t.goneAt !== undefined && (t.listed || t.goneAt <= moment))) this.untrack(id, t);
     }
-    for (const [id, value] of listed) if (!this.tracked.has(id)) this.track(id, { value, listed: true });
+    for (const row of fresh) {
+      const t = this.tracked.get(idOf(row));
+      if (t) t.listed = true;
+      else this.track(idOf(row), { value: copyOf(row), listed: true });
+    }
   }
 
   /** Removes the rows that the newest state does not have, or all rows. */
   removeRows(all: boolean): void {
-    for (const [id, t] of this.tracked) if (all || !t.source || t.goneAt !== undefined) this.untrack(id, t);
+    if (all) this.newest = this.renamed = this.drawn = [];
+    for (const [id, t] of all ? this.tracked : this.absent) this.untrack(id, t);
   }
 
   /** Makes the calls that are due. */
@@ -126,22 +154,16 @@ export class Watch {
     this.calling = false;
   }
 
-  /** The rows of this kind by id. If several channels have an id, the most private one counts. */
-  private rowsOf(state: Snapshot): Map<number, Row> {
-    const found = new Map<number, Row>();
-    for (const [, rows] of [...state.channels].sort((a, b) => a[0] - b[0])) {
-      for (const r of rows.values()) if (r.kind.name === this.kind) found.set(this.ids.toPage(this.kind, r.id), r);
-    }
-    return found;
-  }
-
   private track(id: number, t: Tracked): void {
     this.tracked.set(id, t);
+    if (!t.source) this.absent.set(id, t);
     this.notify('add', t.value, id);
   }
 
   private untrack(id: number, t: Tracked): void {
     this.tracked.delete(id);
+    this.absent.delete(id);
+    if (withId(this.drawn, id).length > 0) this.removed.add(id);
     this.notify('remove', t.value, id);
   }
 

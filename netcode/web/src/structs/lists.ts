@@ -1,40 +1,44 @@
 // The callbacks for elements that enter and leave a list or map of the state.
 
 import { guarded } from '../client/emitter.js';
+import { newIndexes } from '../client/sorted.js';
 import { diff, type Edits } from './diff.js';
 import type { Container } from './layout.js';
 import type { Branch, Entry, Tree } from './tree.js';
 
 export type ElementCallback = (element: never, key: never) => void;
 
-/** The content of a list or map at one time. */
-interface Content {
+/** The content of a list or map at one time: the entries of a branch, or plain values. */
+type Content = Branch | PlainList;
+
+interface PlainList {
   readonly values: readonly unknown[];
-  /** The index or map key of each value. */
-  readonly keys: readonly (number | string)[];
-  /** What identifies each value; absent for a slice of plain values, which are compared in order. */
-  readonly identities?: readonly string[];
+  /** In an array, a value is identified by its index too. In a slice, values are compared in order. */
+  readonly isArray: boolean;
 }
 
-const EMPTY: Content = { values: [], keys: [] };
+const EMPTY: Content = { values: [], isArray: false };
 
 /** Watches the list or map at a path such as bag.items. */
 export class ListWatch {
   readonly added = new Set<ElementCallback>();
   readonly removed = new Set<ElementCallback>();
   private known = EMPTY;
+  private tree: Tree | undefined;
   private warned = false;
 
   constructor(private readonly path: string) {}
 
   /** Calls f for the elements that the other callbacks have been given. */
   replay(f: ElementCallback): void {
-    const { values, keys } = this.known;
-    values.forEach((value, i) => guarded(() => f(value as never, keys[i] as never)));
+    const { known } = this;
+    for (const i of indexes(known)) call(f, known, i);
   }
 
   /** Reports removals from last to first, and then additions from first to last, so that indexes suit splice. */
   update(tree: Tree): void {
+    if (tree === this.tree) return;
+    this.tree = tree;
     const found = contentAt(tree.top.container, tree.top.entries[0], this.path);
     if (!found && !this.warned) {
       this.warned = true;
@@ -51,19 +55,63 @@ export class ListWatch {
 }
 
 function report(callbacks: ElementCallback[], active: Set<ElementCallback>, content: Content, i: number): void {
-  for (const f of callbacks) if (active.has(f)) guarded(() => f(content.values[i] as never, content.keys[i] as never));
+  for (const f of callbacks) if (active.has(f)) call(f, content, i);
+}
+
+function call(f: ElementCallback, content: Content, i: number): void {
+  const entry = 'entries' in content ? content.entries[i] : undefined;
+  const key = entry && (content as Branch).container.shape !== 'slice' ? entry.key : i;
+  guarded(() => f((entry ? entry.value : (content as PlainList).values[i]) as never, key as never));
+}
+
+function indexes(content: Content): number[] {
+  return ('entries' in content ? content.entries : content.values).map((_, i) => i);
 }
 
 function compare(before: Content, after: Content): Edits {
-  if (before === after) return { removed: [], added: [] };
-  if (!before.identities && !after.identities) return diff(before.values, after.values);
-  return { removed: missing(before, after), added: missing(after, before) };
+  if ('entries' in before && 'entries' in after) return compareEntries(before, after);
+  if ('entries' in before || 'entries' in after || before.isArray !== after.isArray) {
+    return { removed: indexes(before), added: indexes(after) };
+  }
+  const [a, b] = [before.values, after.values];
+  if (a === b) return { removed: [], added: [] };
+  if (!after.isArray) return diff(a, b);
+  const edits: Edits = { removed: [], added: [] };
+  for (let i = 0; i < a.length || i < b.length; i++) {
+    if (i < a.length && i < b.length && Object.is(a[i], b[i])) continue;
+    if (i < a.length) edits.removed.push(i);
+    if (i < b.length) edits.added.push(i);
+  }
+  return edits;
 }
 
-/** The indexes of the values of one content that another lacks. */
-function missing(of: Content, from: Content): number[] {
-  const present = new Set(from.identities);
-  return of.values.flatMap((_, i) => (of.identities && present.has(of.identities[i]!) ? [] : [i]));
+/** If the later branch was edited from the earlier one, only the entries that the edit has touched are compared. */
+function compareEntries(before: Branch, after: Branch): Edits {
+  if (before.entries === after.entries) return { removed: [], added: [] };
+  const splice = after.edit?.before === before.entries ? after.edit.splice : undefined;
+  const was = identities(before, splice ? splice.removed : indexes(before));
+  const is = identities(after, splice ? newIndexes(splice) : indexes(after));
+  return { removed: missing(was, is), added: missing(is, was) };
+}
+
+/** The indexes of some entries by what identifies them. Equal ids are told apart by their order. */
+function identities({ container, entries }: Branch, some: readonly number[]): Map<string, number> {
+  const plain = isPlain(container);
+  const counts = new Map<string, number>();
+  return new Map(some.map((i) => {
+    const { key, value, id } = entries[i]!;
+    const identity = `${key}\0${plain ? value : id}`;
+    const count = counts.get(identity) ?? 0;
+    counts.set(identity, count + 1);
+    return [count === 0 ? identity : `${count}\0${identity}`, i];
+  }));
+}
+
+/** The indexes that one set has for identities that another lacks. */
+function missing(of: Map<string, number>, from: Map<string, number>): number[] {
+  const found: number[] = [];
+  for (const [identity, i] of of) if (!from.has(identity)) found.push(i);
+  return found;
 }
 
 /** Finds a path below an element of a container; undefined if the layout has no list or map there. */
@@ -79,31 +127,15 @@ function contentAt(parent: Container, element: Entry | undefined, path: string):
   // A short array of plain values is columns of its parent.
   if (!parent.parts.some((p) => p.columns.some((c) => c.path.join('.') === `${path}.0`))) return undefined;
   const array = path.split('.').reduce((v, name) => (v as Record<string, unknown> | undefined)?.[name], element?.value);
-  return array ? plainSlots(array as unknown[]) : EMPTY;
+  return array ? { values: array as unknown[], isArray: true } : EMPTY;
 }
 
-function contentOf({ container, value, entries }: Branch): Content {
-  const plain = container.packed || container.parts[0]!.columns[0]?.path.length === 0;
-  if (plain && container.shape === 'slice') {
-    const values = value as unknown[];
-    return { values, keys: values.map((_, i) => i) };
-  }
-  if (container.packed) return plainSlots(value as unknown[]);
-  // In a slice the index is no part of an element's identity. Equal ids are told apart by their order.
-  const counts = new Map<string, number>();
-  const identities = entries.map((e) => {
-    const identity = identify(container.shape === 'slice' ? '' : e.key, plain ? e.value : e.id);
-    const count = counts.get(identity) ?? 0;
-    counts.set(identity, count + 1);
-    return count === 0 ? identity : identify(count, identity);
-  });
-  return { values: entries.map((e) => e.value), keys: entries.map((e) => e.key), identities };
+function contentOf(branch: Branch): Content {
+  const { container, scalars, value } = branch;
+  if (scalars) return { values: scalars, isArray: container.shape !== 'slice' };
+  return isPlain(container) && container.shape === 'slice' ? { values: value as unknown[], isArray: false } : branch;
 }
 
-function plainSlots(values: readonly unknown[]): Content {
-  return { values, keys: values.map((_, i) => i), identities: values.map((v, i) => identify(i, v)) };
-}
-
-function identify(key: number | string, id: unknown): string {
-  return `${key}\0${id}`;
+function isPlain(container: Container): boolean {
+  return container.parts[0]!.columns[0]?.path.length === 0;
 }

@@ -4,11 +4,10 @@ import type { Client } from '../client/client.js';
 import { guarded } from '../client/emitter.js';
 import { type Bigints, parse, stringify } from '../client/json.js';
 import { type GameMessage, MAX_COMMAND, type Welcome } from '../client/messages.js';
-import type { Entity } from '../client/view.js';
 import { Calls, CommandError } from './calls.js';
 import { type Layout, parseLayout } from './layout.js';
 import { ListWatch } from './lists.js';
-import { buildTree, type Tree } from './tree.js';
+import { type RowSource, type Tree, TreeBuilder } from './tree.js';
 
 /** The shape of the interface Game that "overtime types" writes. */
 export interface GameTypes {
@@ -71,6 +70,9 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
 
   private layout: Layout | undefined;
   private seatName = '';
+  private builders: { readonly newest: TreeBuilder; readonly drawn: TreeBuilder } | undefined;
+  /** The moment that frame was last called for. */
+  private drawnAt = 0;
   private newestTree: Tree | undefined;
   private drawnTree: Tree | undefined;
   private outdated = true;
@@ -103,18 +105,22 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
    * is the same as before is the same object as before.
    */
   get state(): G['state'] | undefined {
-    if (this.outdated && this.layout && this.client.tick > 0) {
-      const tree = this.treeOf(this.layout, (kind) => this.client.state.each(kind), this.newestTree);
+    if (this.outdated && this.builders && this.client.tick > 0) {
+      const tree = this.builders.newest.build(this.newestTree);
       if (tree.root) this.newestTree = tree;
       this.outdated = false;
     }
     return this.newestTree?.root as G['state'] | undefined;
   }
 
-  /** The state to draw now: interpolated, and predicted where the game says so. Call it once per animation frame. */
+  /**
+   * The state to draw now: interpolated, and predicted where the game says so. Call it once per animation frame. As in
+   * state, every part that is the same as in the last call is the same object, so do not modify it.
+   */
   frame(at = this.client.moment()): G['state'] | undefined {
     this.drawing = true;
-    const drawn = this.layout && this.treeOf(this.layout, (kind) => this.client.each(kind, at));
+    this.drawnAt = at;
+    const drawn = this.builders?.drawn.build(this.drawnTree);
     if (drawn?.root) this.updateLists((this.drawnTree = drawn)); // after a hot reload, there are no rows for a moment
     return this.drawnTree?.root as G['state'] | undefined;
   }
@@ -207,9 +213,14 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     return this.client.phase === 'ended' ? 0 : this.client.command(command);
   }
 
-  private treeOf(layout: Layout, rows: (kind: string) => Entity[], before?: Tree): Tree {
+  private buildersFor(layout: Layout): typeof this.builders {
     const { client } = this;
-    return buildTree(layout, { rows, serverId: (id) => client.serverId(id), text: (n) => client.text(n) }, before);
+    const builder = (rows: RowSource['rows']) =>
+      new TreeBuilder(layout, { rows, serverId: (id) => client.serverId(id), text: (n) => client.text(n) });
+    return {
+      newest: builder((kind) => client.state.sharedRows(kind)),
+      drawn: builder((kind) => client.sharedRows(kind, this.drawnAt)),
+    };
   }
 
   private welcomed(w: Welcome): void {
@@ -218,6 +229,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     this.seatName = seat;
     this.calls.resumed();
     this.layout = parseLayout(w.kinds, w.description, this.layout);
+    if (this.layout !== this.builders?.newest.layout) this.builders = this.layout && this.buildersFor(this.layout);
     if (!this.layout) throw new Error('bind needs a game of package structs; use the client itself for this one');
   }
 

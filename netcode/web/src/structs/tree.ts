@@ -1,10 +1,13 @@
 // Builds the state of a game of package structs as a tree of plain objects, from the rows that a client has.
 
-import type { Entity } from '../client/view.js';
-import type { Container, Layout, Part, TextLookup } from './layout.js';
+import type { Entity } from '../client/entity.js';
+import { isInPlace, type Splice, spliced } from '../client/sorted.js';
+import { type Edit, Groups, type Member, ROOT_KEY } from './groups.js';
+import type { Container, Layout, TextLookup } from './layout.js';
 
 /** Where the rows come from. */
 export interface RowSource {
+  /** In ascending order of id. Rows and lists are never modified, so the same object means no change. */
   rows(kind: string): readonly Entity[];
   /** The id that the server knows a row by. */
   serverId(id: number): number;
@@ -15,11 +18,13 @@ export interface RowSource {
 export interface Entry {
   /** What identifies it in its container: its id field, or else its map key, or else the key of its row. */
   readonly id: unknown;
-  /** Its index or map key. */
+  /** Its map key or its index in an array; in a slice, it is empty. */
   readonly key: number | string;
   readonly value: unknown;
   /** One for each child of its container. */
   readonly children: readonly Branch[];
+  /** What it was made of. */
+  readonly rows: Member['rows'];
 }
 
 /** A container in one element, with its value. A packed one has no entries. */
@@ -27,6 +32,10 @@ export interface Branch {
   readonly container: Container;
   readonly value: unknown;
   readonly entries: readonly Entry[];
+  /** How the entries follow from those of the tree before, if that is known. */
+  readonly edit?: { readonly before: readonly Entry[]; readonly splice: Splice };
+  /** The items of a packed list. The next list is made of these, because the page may have sorted its value. */
+  readonly scalars?: readonly unknown[];
 }
 
 export interface Tree {
@@ -35,108 +44,154 @@ export interface Tree {
   readonly top: Branch;
 }
 
-/** The key of the root, which is the parent of rows that name none. */
-const ROOT_KEY = 1;
-
 type Node = Record<string, unknown>;
 
-interface Placed {
-  readonly key: number;
-  readonly at: number;
-  readonly row: Entity;
-}
+const NINE = 57;
+const NONE: readonly never[] = [];
 
-/**
- * Builds a tree. With an earlier one, every part that is equal to its counterpart there is that same object. The
- * earlier tree is only read.
- */
-export function buildTree(layout: Layout, source: RowSource, before?: Tree): Tree {
-  const top = new Builder(source, layout.keyMask).branch(layout.root, ROOT_KEY, before?.top);
-  return { root: top.value, top };
-}
-
-class Builder {
-  /** The rows of first parts by the key of their parent, in order. */
-  private readonly byParent = new Map<Container, Map<number, Placed[]>>();
-  /** The rows of further parts by key. */
-  private readonly byKey = new Map<Part, Map<number, Entity>>();
+/** Builds one tree after the other, at the cost of the rows that have changed. */
+export class TreeBuilder {
+  private readonly root: Groups;
 
   constructor(
+    readonly layout: Layout,
     private readonly source: RowSource,
-    private readonly keyMask: number,
-  ) {}
-
-  branch(container: Container, parent: number, before: Branch | undefined): Branch {
-    const placed = this.rowsIn(container).get(parent) ?? [];
-    const earlier = before?.container === container ? before : undefined;
-    const entries = container.packed ? [] : this.entries(container, placed, earlier?.entries ?? []);
-    const value = container.packed ? this.unpack(container, placed) : collect(container, entries);
-    const isCollection = container.shape !== 'pointer' && container.shape !== 'struct';
-    return { container, entries, value: isCollection && sameItems(earlier?.value, value) ? earlier!.value : value };
+  ) {
+    this.root = new Groups(layout.root, layout.keyMask);
   }
 
-  private entries(c: Container, placed: readonly Placed[], earlier: readonly Entry[]): Entry[] {
+  /**
+   * Builds the tree of the present rows. With an earlier one, every part that is equal to its counterpart there is that
+   * same object. The earlier tree is only read.
+   */
+  build(before?: Tree): Tree {
+    this.root.update(this.source);
+    const top = this.branch(this.root, ROOT_KEY, before?.top);
+    return top === before?.top ? before : { root: top.value, top };
+  }
+
+  private branch(groups: Groups, parent: number, before: Branch | undefined): Branch {
+    const { container } = groups;
+    const earlier = before?.container === container ? before : undefined;
+    const group = groups.byParent.get(parent);
+    const wasEmpty = (earlier?.scalars ?? earlier?.entries)?.length === 0;
+    if (earlier && (group ? group.branch === earlier : wasEmpty)) return earlier;
+    const members = group?.members ?? NONE;
+    const edit = earlier && group?.edit?.base === earlier ? group.edit : undefined;
+    let branch: Branch;
+    if (container.packed) branch = this.packed(container, members, earlier, edit);
+    else branch = edit ? this.edited(groups, edit) : this.whole(groups, members, earlier);
+    if (group) {
+      group.branch = branch;
+      group.edit = undefined;
+    }
+    return branch;
+  }
+
+  private whole(groups: Groups, members: readonly Member[], earlier: Branch | undefined): Branch {
+    const { container } = groups;
+    const candidates = earlier?.entries ?? NONE;
+    const find = finder(() => candidates);
+    const entries = members.map((m, i) => this.entry(groups, m, candidates[i], find));
+    return { container, entries, value: collectLike(earlier, container, entries) };
+  }
+
+  private edited(groups: Groups, { base, splice, added }: Edit): Branch {
+    const { container, entries: before } = base;
+    const find = finder(() => splice.removed.map((at) => before[at]!));
+    const inPlace = isInPlace(splice);
+    const likely = (m: Member, i: number) => (inPlace ? before[splice.removed[i]!] : m.entry);
+    const fresh = added.map((m, i) => this.entry(groups, m, likely(m, i), find));
+    let sameEntries = inPlace;
+    let sameValues = inPlace;
+    for (let i = 0; sameValues && i < fresh.length; i++) {
+      const old = before[splice.removed[i]!]!;
+      sameEntries &&= old === fresh[i];
+      sameValues = old.key === fresh[i]!.key && Object.is(old.value, fresh[i]!.value);
+    }
+    if (sameEntries) return base;
+    const entries = spliced(before, splice, fresh);
+    const differs = inPlace && container.shape === 'slice';
+    const value = sameValues ? base.value : collectLike(differs ? undefined : base, container, entries);
+    return { container, entries, value, edit: { before, splice } };
+  }
+
+  /** The entry of a member. Its counterpart in the earlier tree is likely, or else what find returns for its id. */
+  private entry(groups: Groups, m: Member, likely: Entry | undefined, find: (id: unknown) => Entry | undefined): Entry {
+    const c = groups.container;
     const { text } = this.source;
-    let byId: Map<unknown, Entry> | undefined;
-    return placed.map((p, i) => {
-      const rows = c.parts.map((part, n) => (n === 0 ? p.row : this.rowsOf(part).get(p.key)));
-      const key = c.mapKey ? String(c.mapKey.decode(p.row, text)) : c.shape === 'array' ? p.at : i;
-      const idRow = c.id && rows[c.id.part];
-      const id = idRow ? c.id!.column.decode(idRow, text) : c.mapKey ? key : p.key;
-      let old = earlier[i];
-      if (earlier.length > 0 && old?.id !== id) old = (byId ??= new Map(earlier.map((e) => [e.id, e]))).get(id);
-      const children = c.children.map((child, n) => this.branch(child, p.key, old?.children[n]));
-      const value = this.element(c, rows, children);
-      return { id, key, children, value: old ? share(old.value, value, children) : value };
-    });
+    const { rows } = m;
+    const key = c.mapKey ? String(c.mapKey.decode(rows[0]!, text)) : c.shape === 'array' ? m.at : '';
+    const idRow = c.id && rows[c.id.part];
+    const id = idRow ? c.id!.column.decode(idRow, text) : c.mapKey ? key : m.key;
+    const old = likely?.id === id ? likely : find(id);
+    const children = c.children.length === 0 ? NONE : this.branches(groups, m.key, old);
+    if (old?.key === key && sameRows(old.rows, rows) && sameItems(old.children, children)) return (m.entry = old);
+    const value = this.element(c, rows, children);
+    return (m.entry = { id, key, rows, children, value: old ? share(old.value, value, children) : value });
+  }
+
+  private branches(groups: Groups, key: number, old: Entry | undefined): Branch[] {
+    return groups.children.map((child, n) => this.branch(child, key, old?.children[n]));
   }
 
   private element(c: Container, rows: readonly (Entity | undefined)[], children: readonly Branch[]): unknown {
     let value: unknown = {};
-    c.parts.forEach((part, i) => {
-      const r = rows[i];
-      if (r) for (const column of part.columns) value = assign(value, column.path, column.decode(r, this.source.text));
-    });
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i];
+      if (!row) continue;
+      for (const { path, decode } of c.parts[i]!.columns) value = assign(value, path, decode(row, this.source.text));
+    }
     for (const child of children) {
       if (child.value !== undefined) value = assign(value, child.container.path, child.value);
     }
     return value;
   }
 
-  private unpack(c: Container, placed: readonly Placed[]): unknown[] {
+  /** A list of scalars. Of the rows before the first one that moves, only those that have changed are decoded. */
+  private packed(c: Container, members: readonly Member[], earlier: Branch | undefined, edit?: Edit): Branch {
     const { columns } = c.parts[0]!;
-    const list: unknown[] = [];
-    for (const { at: end, row } of placed) {
-      if (end - list.length > columns.length) break; // a slow connection has left out a row
-      for (let i = 0; list.length < end; i++) list.push(columns[i]!.decode(row, this.source.text));
-    }
-    return list;
+    const before = earlier?.scalars ?? NONE;
+    const decode = (index: number) => {
+      const { at: end, rows } = members[index]!;
+      const start = members[index - 1]?.at ?? 0;
+      for (let i = start; i < end; i++) scalars[i] = columns[i - start]!.decode(rows[0]!, this.source.text);
+    };
+    const { removed, inserted } = edit?.splice ?? { removed: [0], inserted: [0] };
+    let kept = edit?.samePlaces ? members.length : Math.min(removed[0] ?? Infinity, inserted[0] ?? Infinity);
+    if ((members[kept - 1]?.at ?? 0) > before.length) kept = 0;
+    const scalars = before.slice(0, members[kept - 1]?.at ?? 0);
+    for (const index of removed) if (index < kept) decode(index);
+    // The list ends at a gap: a slow connection has left out a row.
+    for (let i = kept; i < members.length && members[i]!.at - scalars.length <= columns.length; i++) decode(i);
+    if (earlier && sameItems(before, scalars)) return earlier;
+    return { container: c, entries: NONE, scalars, value: scalars.slice() };
   }
+}
 
-  private keyOf(row: Entity): number {
-    return (this.source.serverId(row.id) & this.keyMask) >>> 0;
-  }
+/** Returns a function that finds entries by id. It asks for them when it is first called. */
+function finder(entries: () => readonly Entry[]): (id: unknown) => Entry | undefined {
+  let byId: Map<unknown, Entry> | undefined;
+  return (id) => (byId ??= new Map(entries().map((e) => [e.id, e]))).get(id);
+}
 
-  private rowsIn(c: Container): Map<number, Placed[]> {
-    let groups = this.byParent.get(c);
-    if (groups) return groups;
-    this.byParent.set(c, (groups = new Map()));
-    const ranks = c.rankPart && this.rowsOf(c.rankPart);
-    for (const row of this.source.rows(c.parts[0]!.kind)) {
-      const parent = row['$in'] ?? ROOT_KEY;
-      const key = this.keyOf(row);
-      if (!groups.has(parent)) groups.set(parent, []);
-      groups.get(parent)!.push({ key, at: (ranks?.get(key) ?? row)['$at'] ?? row['$end'] ?? 0, row });
-    }
-    for (const group of groups.values()) group.sort((a, b) => a.at - b.at || a.key - b.key);
-    return groups;
+/** Whether two versions of an element's rows differ in their rank at most. */
+function sameRows(a: Member['rows'], b: Member['rows']): boolean {
+  for (let part = 0; part < a.length; part++) {
+    const old = a[part];
+    const row = b[part];
+    if (old === row) continue;
+    if (!old || !row) return false;
+    for (const name in row) if (old[name] !== row[name] && name !== '$at') return false;
   }
+  return true;
+}
 
-  private rowsOf(part: Part): Map<number, Entity> {
-    let rows = this.byKey.get(part);
-    if (!rows) this.byKey.set(part, (rows = new Map(this.source.rows(part.kind).map((r) => [this.keyOf(r), r]))));
-    return rows;
-  }
+/** As collect, but the earlier value if that has the same items. */
+function collectLike(earlier: Branch | undefined, c: Container, entries: readonly Entry[]): unknown {
+  const value = collect(c, entries);
+  const isCollection = c.shape !== 'pointer' && c.shape !== 'struct';
+  return isCollection && sameItems(earlier?.value, value) ? earlier!.value : value;
 }
 
 /** The value of a container that has these entries. */
@@ -165,12 +220,12 @@ function assign(element: unknown, path: readonly string[], value: unknown): unkn
     if (!Object.hasOwn(node, name)) node[name] = isIndex(path[i + 1]!) ? [] : {};
     node = node[name] as Node;
   }
-  node[path.at(-1)!] = value;
+  node[path[path.length - 1]!] = value;
   return element;
 }
 
 function isIndex(name: string): boolean {
-  return name < ':'; // no identifier starts with a digit
+  return name.charCodeAt(0) <= NINE; // no identifier starts with a digit
 }
 
 function isNode(v: unknown): v is Node {
@@ -181,10 +236,16 @@ function isNode(v: unknown): v is Node {
 function sameItems(old: unknown, fresh: unknown): boolean {
   if (!isNode(old) || !isNode(fresh)) return false;
   if (Array.isArray(old) && Array.isArray(fresh)) {
-    return old.length === fresh.length && fresh.every((v, i) => Object.is(v, old[i]));
+    if (old.length !== fresh.length) return false;
+    for (let i = 0; i < old.length; i++) if (!Object.is(old[i], fresh[i])) return false;
+    return true;
   }
-  const names = Object.keys(fresh);
-  return names.length === Object.keys(old).length && names.every((name) => Object.is(old[name], fresh[name]));
+  let count = 0;
+  for (const name in fresh) {
+    if (!Object.is(old[name], fresh[name])) return false;
+    count++;
+  }
+  return count === Object.keys(old).length;
 }
 
 /**
@@ -192,7 +253,8 @@ function sameItems(old: unknown, fresh: unknown): boolean {
  * values of the element's containers alone: they are shared already, and may belong to the earlier tree.
  */
 function share(old: unknown, fresh: unknown, containers: readonly Branch[]): unknown {
-  if (!isNode(old) || !isNode(fresh) || containers.some((c) => c.value === fresh)) return fresh;
-  for (const name of Object.keys(fresh)) fresh[name] = share(old[name], fresh[name], containers);
+  if (!isNode(old) || !isNode(fresh)) return fresh;
+  for (const c of containers) if (c.value === fresh) return fresh;
+  for (const name in fresh) if (isNode(fresh[name])) fresh[name] = share(old[name], fresh[name], containers);
   return sameItems(old, fresh) ? old : fresh;
 }

@@ -184,7 +184,7 @@ picture: build
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
-# Measure everything and fill bots/BENCHMARKS.md (Linux, about 12 minutes); ROWS= selects rows, BASE=COMMIT compares
+# Measure everything and fill bots/BENCHMARKS.md (Linux, about 18 minutes); ROWS= selects rows, BASE=COMMIT compares
 benchmarks:
 	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) \
 		$(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)

@@ -167,7 +167,7 @@ func TestRun(t *testing.T) {
 	}
 	l := &lab{options: options{root: "../..", window: 500 * time.Millisecond}, dir: t.TempDir()}
 	l.root, _ = filepath.Abs(l.root)
-	rows := mustSelect(t, options{rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1"})
+	rows := mustSelect(t, options{rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1,world/tiles/1"})
 	sides, err := l.prepare(t.Context(), rows)
 	if err != nil {
 		t.Fatal(err)
@@ -176,6 +176,9 @@ func TestRun(t *testing.T) {
 		got, err := r.measure(t.Context(), l, sides[0])
 		if err != nil || got["cpu"] <= 0 || got["bots"] <= 0 || got["frames"] <= 0 && got["bots"] < saturated {
 			t.Errorf("%s: %v, %v", r.name, got, err)
+		}
+		if r.joins && got["bots"] < saturated && (got["join"] <= 0 || got["joinbytes"] < 10000 || got["joingap"] <= 0) {
+			t.Errorf("%s: the joins have %v", r.name, got)
 		}
 	}
 }

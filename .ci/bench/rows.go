@@ -28,6 +28,9 @@ var standardRows = []string{
 	"state/1kB/json/1", "state/1kB/json/3", "state/1kB/binary/1", "state/1kB/binary/3",
 	"state/10kB/json/1", "state/10kB/json/3", "state/10kB/binary/1", "state/10kB/binary/3",
 	"state/100kB/json/1", "state/100kB/json/3", "state/100kB/binary/1", "state/100kB/binary/3",
+	"world/empty/1", "world/empty/3", "world/2k/1", "world/2k/3", "world/20k/1", "world/20k/3",
+	"world/tiles/1", "world/tiles/3", "world/near/1", "world/near/3", "world/churn/1", "world/churn/3",
+	"world/map/1", "world/map/3", "world/rows/1", "world/rows/3",
 	"idle/1", "idle/3",
 	"failover/kill", "failover/stop", "matchmaking/3",
 	"micro/tick", "micro/connection", "micro/interest", "micro/hits", "micro/structs",
@@ -36,7 +39,25 @@ var standardRows = []string{
 // keyRows are compared with a base by default: those where the fixed cost of a match matters most.
 const keyRows = "arena/75x2/3,arena/30x16/3,arena/75x2/1,arena/150x2/1,state/100kB/binary/3,idle/3"
 
+// world is a game with a large visible state; see subject/world.go.
+type world struct {
+	name, content    string
+	matches, players int
+}
+
+var worlds = []world{
+	{"empty", "only players", 30, 16},
+	{"2k", "2,000 objects", 15, 4},
+	{"20k", "20,000 objects", 4, 4},
+	{"tiles", "256 × 256 tiles", 4, 4},
+	{"near", "20,000 objects, `near`", 4, 16},
+	{"churn", "20,000 objects that come and go", 4, 4},
+	{"map", "2,000 objects in a Go map", 4, 4},
+	{"rows", "20,000 objects, on rows", 4, 4},
+}
+
 var (
+	worldRow = regexp.MustCompile(`^world/(\w+)/([1-9])$`)
 	arenaRow = regexp.MustCompile(`^arena/([1-9]\d{0,3})x([1-9]\d{0,3})/([1-9]|tls)$`)
 	stateRow = regexp.MustCompile(`^state/(1|10|100)kB/(json|binary)/([1-9])$`)
 	otherRow = regexp.MustCompile(`^(idle|matchmaking)/([1-9])$`)
@@ -58,6 +79,13 @@ func parseRow(name string) (r row, ok bool) {
 		if m[1] == "100" {
 			r.matches = 10 // more would fill the core with JSON
 		}
+	} else if m := worldRow.FindStringSubmatch(name); m != nil {
+		i := slices.IndexFunc(worlds, func(w world) bool { return w.name == m[1] })
+		if i < 0 {
+			return row{}, false
+		}
+		r.workload = workload{role: "bots", game: "world-" + m[1], matches: worlds[i].matches,
+			players: worlds[i].players, nodes: count(m[2]), joins: true}
 	} else if m := otherRow.FindStringSubmatch(name); m != nil && m[1] == "idle" {
 		r.workload = workload{role: "idle", game: "cards", matches: 100, players: 4, nodes: count(m[2])}
 	} else if m != nil {

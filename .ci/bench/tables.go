@@ -98,7 +98,7 @@ func summary(rows []row, all results) string {
 // comparison shows the ratio of the medians of CPU time, and other figures as base → current.
 func comparison(rows []row, current, base results) string {
 	t := newTable("row", "CPU, current ÷ base", "base µs", "range", "current µs", "range", "× baseline", "frames/s",
-		"bytes/s", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs")
+		"bytes/s", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs", "join ms", "join bytes", "join gap ms")
 	for _, r := range rows {
 		if !r.compared {
 			continue
@@ -109,7 +109,7 @@ func comparison(rows []row, current, base results) string {
 			was.cpu(1), was.cpuRange(), now.cpu(1), now.cpuRange(),
 			number(was.median("cpu")/floor) + " → " + number(now.median("cpu")/floor),
 		}
-		for _, figure := range []string{"frames", "bytes", "gap", "ack", "late", "client"} {
+		for _, figure := range strings.Fields("frames bytes gap ack late client join joinbytes joingap") {
 			cells = append(cells, number(was.median(figure))+" → "+number(now.median(figure)))
 		}
 		t.add(cells...)
@@ -123,6 +123,7 @@ func sections(about, loss string, all results) map[string]string {
 		"run":         about + "\n",
 		"arena":       arenaTable(all),
 		"state":       stateTable(all),
+		"world":       worldTable(all),
 		"idle":        idleTable(all),
 		"failover":    failoverTable(all),
 		"matchmaking": matchmakingTable(all["matchmaking/3"]),
@@ -163,6 +164,20 @@ func stateTable(all results) string {
 			cells = append(cells, all["state/"+kB+"kB/"+way].cpu(float64(r.players)/1000))
 		}
 		t.add(cells...)
+	}
+	return t.String()
+}
+
+func worldTable(all results) string {
+	t := newTable("world", "matches × players", "nodes", "CPU per player, µs/s", "traffic, B/s", "bot, µs per frame",
+		"join", "join, kB", "longest gap during joins")
+	for _, w := range worlds {
+		for _, nodes := range []string{"1", "3"} {
+			got := all["world/"+w.name+"/"+nodes]
+			t.add(w.content, fmt.Sprintf("%d × %d", w.matches, w.players), nodes, got.cpu(1),
+				whole(got.median("bytes"), ""), number(got.median("frame")), whole(got.median("join"), " ms"),
+				number(got.median("joinbytes")/1000), whole(got.median("joingap"), " ms"))
+		}
 	}
 	return t.String()
 }

@@ -26,6 +26,7 @@ type workload struct {
 	game                    string
 	matches, players, nodes int
 	tls, tickets            bool
+	joins                   bool // they are measured after the window
 }
 
 // node is a running server.
@@ -80,7 +81,17 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 			got[figure] = 1000 * (after[name+"_sum"] - before[name+"_sum"]) / count
 		}
 	}
-	return got, collect(players, got)
+	if err := collect(players, got); err != nil || !w.joins || got["bots"] >= saturated {
+		return got, err
+	}
+	got["frame"] = got["client"] / got["frames"]
+	w.role = "join"
+	joiners, err := w.startPlayers(ctx, l, l.bots, nodes[0].url, nodes[0].admin)
+	if err != nil {
+		return nil, err
+	}
+	defer joiners.kill()
+	return got, collect(joiners, got)
 }
 
 // startNodes returns when the nodes know each other. It also returns the nodes that it started before an error.

@@ -20,9 +20,12 @@ var jsonEncoder = encoder{game.SaveJSON, game.LoadJSON}
 // binaryEncoder is that of package structs in checkouts that have it, and JSON in older ones.
 var binaryEncoder = jsonEncoder
 
-// games returns the arena, cards, and the starter game under names such as json-1 and binary-100.
+// worlds is empty in checkouts without package structs.
+var worlds []game.Def
+
+// games returns the arena, cards, the worlds, and the starter game under names such as json-1 and binary-100.
 func games() []game.Def {
-	all := []game.Def{arena.Game(), cards.Game()}
+	all := append([]game.Def{arena.Game(), cards.Game(), shownProps()}, worlds...)
 	for _, kB := range []int{1, 10, 100} {
 		all = append(all, starter("json", kB, jsonEncoder), starter("binary", kB, binaryEncoder))
 	}
@@ -57,6 +60,7 @@ type prop struct {
 type match struct {
 	state
 	encoder encoder
+	shown   bool // players see the props
 }
 
 func starter(name string, kB int, e encoder) game.Def {
@@ -76,6 +80,22 @@ func starter(name string, kB int, e encoder) game.Def {
 			return m, nil
 		},
 	}
+}
+
+// shownProps is the world on rows: the starter game with 20,000 props that everybody sees.
+func shownProps() game.Def {
+	def := starter("", 20000/propsPerKB, binaryEncoder)
+	def.Name, def.Seats = "world-rows", 16
+	def.Kinds = append(def.Kinds, game.Kind{Name: "prop", Fields: []game.Field{
+		{Name: "x", Bits: 10}, {Name: "y", Bits: 10}, {Name: "health", Bits: 8},
+	}})
+	hidden := def.New
+	def.New = func(s game.Setup) (game.Match, error) {
+		m, err := hidden(s)
+		m.(*match).shown = true
+		return m, err
+	}
+	return def
 }
 
 func (m *match) Step(t *game.Tick) {
@@ -109,6 +129,10 @@ func (m *match) Rows(r *game.Rows) {
 	}
 	for _, c := range m.Coins {
 		r.Add(game.All, 1000+uint32(c.ID), 1, c.X, c.Y)
+	}
+	for i := 0; m.shown && i < len(m.Props); i++ {
+		p := &m.Props[i]
+		r.Add(game.All, 1<<20+uint32(p.ID), 2, p.X, p.Y, p.Health)
 	}
 }
 

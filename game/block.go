@@ -7,8 +7,8 @@ import (
 )
 
 // Block is a group of rows of one channel that have not changed for a while. A [Rows] holds it by reference, so that
-// those rows are neither written, sorted nor compared again in each tick. Package structs makes blocks, and a server's
-// fan-out reads them. Game code has no use for them: Rows.All and Rows.Channel include their rows.
+// those rows are neither written, sorted nor compared again in each tick. Package structs and Rows.Settle make blocks,
+// and a server's fan-out reads them. Game code has no use for them: Rows.All and Rows.Channel include their rows.
 //
 // A Block does not change until its last reference is released. It belongs to the goroutine of its Rows.
 type Block struct {
@@ -47,8 +47,26 @@ func (r *Rows) hasBlocks() bool { return withBlocks && len(r.blocks) > 0 }
 // AcceptBlocks lets r hold blocks from now on. Its reader then saves time by using Loose and Blocks instead of All.
 func (r *Rows) AcceptBlocks() { r.accepts = withBlocks }
 
-// AcceptsBlocks reports whether AcceptBlocks was called.
-func (r *Rows) AcceptsBlocks() bool { return r.accepts }
+// AcceptsBlocks reports whether a match may put blocks: AcceptBlocks was called, and Collect has not ruled them out.
+func (r *Rows) AcceptsBlocks() bool { return r.accepts && !r.wrapped }
+
+// Vouch says that the caller, who makes blocks, has put all rows after a mark.
+func (r *Rows) Vouch(from Mark) {
+	if from == (Mark{}) {
+		r.vouched = r.Mark()
+	}
+}
+
+// Collect resets r and has a match put its rows. If the match wraps one that puts blocks, and reads the rows or adds
+// some, its changes would not reach those in a block. It is then asked again, and gets no blocks from now on.
+func (r *Rows) Collect(m Match) {
+	r.Reset()
+	if m.Rows(r); r.hasBlocks() && (r.read || r.vouched != r.Mark()) {
+		r.wrapped = true
+		r.Reset()
+		m.Rows(r)
+	}
+}
 
 // Mark is a position in the rows that are being put.
 type Mark struct{ rows, vals, blocks int }
@@ -65,32 +83,58 @@ func (r *Rows) Rewind(m Mark) {
 	r.rows, r.vals, r.blocks, r.merged = r.rows[:m.rows], r.vals[:m.vals], r.blocks[:m.blocks], r.merged[:0]
 }
 
-// Seal turns the rows that were put after a mark into a block, which r then holds. The caller must Release it, and make
-// sure that no other row ever has one of its ids while it is held. Seal returns nil and leaves the rows as they are
-// unless they are valid and of one channel that is shared (All, Near or a team's), and no kind of theirs is Past.
+// Seal turns the rows that were put after a mark into a block, which r then holds. The caller must Release it, make
+// sure that none of its other rows has one of those ids while it is held, and call Vouch. Seal returns nil and leaves
+// the rows as they are unless they are valid and of one channel that is shared (All, Near or a team's), and no kind of
+// theirs is Past.
 func (r *Rows) Seal(from Mark) *Block {
 	rows := r.rows[from.rows:]
-	if !r.accepts || len(rows) == 0 || len(r.blocks) != from.blocks || r.texts.cut > 0 {
+	if !r.AcceptsBlocks() || len(rows) == 0 || len(r.blocks) != from.blocks || r.texts.cut > 0 {
 		return nil
 	}
-	channel := rows[0].Channel
-	if _, own := channel.IsOwn(); own || channel.IsNear() && channel != Near {
-		return nil
-	}
-	b := r.texts.newBlock(len(rows))
-	b.channel, b.rows.kinds, b.rows.texts = channel, r.kinds, r.texts
-	b.rows.rows, b.rows.vals = append(b.rows.rows[:0], rows...), append(b.rows.vals[:0], r.vals[from.vals:]...)
-	for i := range b.rows.rows {
-		row := &b.rows.rows[i]
-		row.at -= uint32(from.vals)
-		if !b.add(*row) {
-			b.Release()
+	for _, row := range rows {
+		if row.Channel != rows[0].Channel || !r.fitsBlock(row) {
 			return nil
 		}
 	}
-	b.rows.Sort()
+	b := r.seal(rows)
 	r.Rewind(from)
 	r.hold(b)
+	return b
+}
+
+// fitsBlock reports whether a row may be in a block. The ids 0 and above 2^31 are the loop's.
+func (r *Rows) fitsBlock(row Row) bool {
+	kind := &r.kinds[row.Kind]
+	if _, own := row.Channel.IsOwn(); own || row.Channel.IsNear() && row.Channel != Near ||
+		kind.Past || row.ID == 0 || row.ID > math.MaxInt32 {
+		return false
+	}
+	for i, v := range r.Values(row) {
+		if f := &kind.Fields[i]; !f.holds(v) || f.Text && v != 0 && r.texts.known[v] == nil {
+			return false
+		}
+	}
+	return true
+}
+
+// seal returns a block with copies of some rows of one channel.
+func (r *Rows) seal(rows []Row) *Block {
+	b := r.texts.newBlock(len(rows))
+	b.channel, b.rows.kinds, b.rows.texts = rows[0].Channel, r.kinds, r.texts
+	b.rows.rows, b.rows.vals = append(b.rows.rows[:0], rows...), b.rows.vals[:0]
+	for i := range rows {
+		row, values := &b.rows.rows[i], r.Values(rows[i])
+		row.at, b.rows.vals = uint32(len(b.rows.vals)), append(b.rows.vals, numbers(r.vals, &rows[i])...)
+		for f := 0; len(r.texts.known) > 0 && f < len(values); f++ {
+			if values[f] != 0 && r.kinds[row.Kind].Fields[f].Text {
+				b.texts = append(b.texts, values[f])
+			}
+		}
+		b.bytes += keyframeBytes(values)
+		b.digest += digest(*row, values)
+	}
+	b.rows.Sort()
 	return b
 }
 
@@ -109,29 +153,11 @@ func (t *texts) newBlock(rows int) (b *Block) {
 	return b
 }
 
-// add notes what a row adds to the block, and reports whether it may be in it. The ids 0 and above 2^31 are the loop's.
-func (b *Block) add(row Row) bool {
-	kind, values := &b.rows.kinds[row.Kind], b.rows.Values(row)
-	if row.Channel != b.channel || kind.Past || row.ID == 0 || row.ID > math.MaxInt32 {
-		return false
-	}
-	for i, v := range values {
-		if f := &kind.Fields[i]; !f.holds(v) {
-			return false
-		} else if f.Text && v != 0 {
-			b.texts = append(b.texts, v)
-		}
-	}
-	b.bytes += keyframeBytes(values)
-	b.digest += digest(row, values)
-	return true
-}
-
 // Repeat puts the rows of a block again, at most once between two calls of Reset. It reports false, and puts nothing,
 // if the block was sealed by unrelated Rows, or so long ago that its texts may have other numbers.
 func (r *Rows) Repeat(b *Block) bool {
 	age := r.texts.now - b.touched
-	if !r.accepts || b.owner != r.texts || age > textLife {
+	if !r.AcceptsBlocks() || b.owner != r.texts || age > textLife {
 		return false
 	}
 	if age > textLife/2 {
@@ -185,7 +211,7 @@ func (r *Rows) sortBlocks() {
 
 // whole returns all rows in order. It copies those of the blocks at the first call after a change.
 func (r *Rows) whole() []Row {
-	if len(r.merged) > 0 {
+	if r.read = true; len(r.merged) > 0 {
 		return r.merged
 	}
 	r.merged = append(r.merged, r.rows...)

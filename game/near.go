@@ -142,11 +142,14 @@ func (r *Rows) checkTeams() error {
 	if !r.placed {
 		return nil
 	}
-	all, _ := r.Split(Near) // blocks have ids of their own
+	var all []Row
 	for i := range r.rows {
 		row := &r.rows[i]
 		if row.Channel == Near || !row.Channel.IsNear() {
 			continue
+		}
+		if all == nil {
+			all = r.Channel(Near)
 		}
 		if _, taken := slices.BinarySearchFunc(all, row.ID, func(x Row, id uint32) int { return cmp.Compare(x.ID, id) }); taken {
 			return errorf("channel %s has a row with id %d, which is also used in channel Near", row.Channel, row.ID)

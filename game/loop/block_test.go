@@ -29,8 +29,26 @@ func (c censor) Rows(r *game.Rows) {
 	}
 }
 
-func TestOnlyUnwrappedMatchesKeepRows(t *testing.T) {
-	for _, wrapped := range []bool{false, true} {
+// extra adds a row with the id of a mine.
+type extra struct{ game.Match }
+
+func (e extra) Rows(r *game.Rows) {
+	e.Match.Rows(r)
+	r.Put(game.All, 1<<26|100, 1)
+}
+
+// A wrapped match keeps its rows unless the wrapper reads them or adds some.
+func TestWrappersAndKeptRows(t *testing.T) {
+	for name, c := range map[string]struct {
+		wrap  func(game.Match) game.Match
+		shown int
+		kept  bool
+	}{
+		"none":     {func(m game.Match) game.Match { return m }, 200, true},
+		"embedded": {func(m game.Match) game.Match { return struct{ game.Match }{m} }, 200, true},
+		"censor":   {func(m game.Match) game.Match { return censor{m} }, 0, false},
+		"extra":    {func(m game.Match) game.Match { return extra{m} }, 200, false},
+	} {
 		def := structs.Rules[minefield]{
 			Def: game.Def{Name: "mines", Version: 1, Unattended: true},
 			Start: func(s *minefield, _ game.Setup) error {
@@ -40,11 +58,10 @@ func TestOnlyUnwrappedMatchesKeepRows(t *testing.T) {
 				return nil
 			},
 		}.Game()
-		if inner := def.New; wrapped {
-			def.New = func(s game.Setup) (game.Match, error) {
-				m, err := inner(s)
-				return censor{m}, err
-			}
+		inner := def.New
+		def.New = func(s game.Setup) (game.Match, error) {
+			m, err := inner(s)
+			return c.wrap(m), err
 		}
 		core, err := loop.NewCore(def, journal.Header{
 			Game: def.Name, Version: def.Version, Hz: 30, Every: 1, Seats: 2, Format: journal.Latest(),
@@ -65,8 +82,8 @@ func TestOnlyUnwrappedMatchesKeepRows(t *testing.T) {
 				shown++
 			}
 		}
-		if blocks := len(rows.Blocks()); wrapped && shown > 0 || !wrapped && (shown != 200 || blocks == 0) {
-			t.Errorf("wrapped is %t: %d blocks, and the power of %d mines is shown", wrapped, blocks, shown)
+		if blocks := len(rows.Blocks()); shown != c.shown || blocks > 0 != c.kept {
+			t.Errorf("%s: %d blocks, and the power of %d mines is shown", name, blocks, shown)
 		}
 	}
 }

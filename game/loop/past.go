@@ -13,6 +13,7 @@ func (c *Core) startPast() {
 	}
 	if c.past = past.New(c.def, c.head.Hz, c.head.Every); c.past != nil {
 		c.shown = game.NewRows(Kinds(c.def))
+		c.shown.AcceptBlocks()
 	}
 }
 
@@ -29,9 +30,7 @@ func (c *Core) remember() {
 	if c.past == nil || c.tick%uint32(c.head.Every) != 0 {
 		return
 	}
-	c.allowBlocks(c.shown)
-	c.shown.Reset()
-	c.world.Rows(c.shown)
+	c.shown.Collect(c.world)
 	c.shown.Sort()
 	c.shownAt = c.tick
 	c.past.Keep(c.tick, c.shown)

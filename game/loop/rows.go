@@ -50,8 +50,7 @@ func (c *Core) Rows(r *game.Rows) {
 		c.shown.Copy(r) // its texts too, so that each has one number
 	}
 	if c.shown == nil || c.shownAt != c.tick || c.tick == 0 {
-		r.Reset()
-		c.world.Rows(r)
+		r.Collect(c.world)
 	}
 	id := makeRoom(r.Loose())
 	kind := uint8(len(c.def.Kinds))
@@ -70,14 +69,7 @@ func (c *Core) Rows(r *game.Rows) {
 		v[4], v[ackCommand] = int32(p.refused), int32(p.command-c.awaitingRound(p.number))
 	}
 	r.Sort()
-}
-
-// allowBlocks lets r hold blocks if the world is one of package structs, and not wrapped. A wrapper may change the rows
-// that were put, or repeat their ids, and neither would reach those in a block.
-func (c *Core) allowBlocks(r *game.Rows) {
-	if _, ok := c.world.(interface{ PutsBlocks() }); ok {
-		r.AcceptBlocks()
-	}
+	r.Settle()
 }
 
 // makeRoom moves the game's rows that have the id of the loop's out of each player's Own, and returns an id that is free in All: 0, or the highest

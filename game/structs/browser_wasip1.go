@@ -2,6 +2,7 @@ package structs
 
 import (
 	"errors"
+	"reflect"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -39,7 +40,25 @@ type (
 )
 
 func (*compiler) planCache()                        {}
+func (*cache) take(uint64)                          {}
 func (*cache) contest(uint64)                       {}
 func (*cache) usesCache(*table, int) bool           { return false }
 func (*writer) writeCached(*layout, unsafe.Pointer) {}
 func (*writer) cachedList(*container, int)          {}
+
+// mapCopies keeps no memory in prediction, which takes less code.
+type mapCopies struct{}
+
+func (*mapCopies) of(t *table, p unsafe.Pointer) []entry { return t.of.entries(p) }
+
+func (*mapCopies) sorted(t *table, p unsafe.Pointer) []entry {
+	entries, kind := t.of.entries(p), t.of.key.kind
+	heapSort(len(entries), func(i, j int) bool {
+		a, b := entries[i].key, entries[j].key
+		if kind == reflect.String {
+			return *(*string)(a) < *(*string)(b)
+		}
+		return loadBits(kind, a) < loadBits(kind, b)
+	}, func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
+	return entries
+}

@@ -11,10 +11,10 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// The rows of long lists are kept from tick to tick, in chunks of elements. A chunk remembers the bytes that Save makes
-// of its elements. When it finds them unchanged for the first time, it seals their rows into a game.Block; from then on
-// it costs one comparison. Chunks are found by the key of their first element, so they survive insertions and removals
-// before them.
+// The rows of long lists and maps are kept from tick to tick, in chunks of elements. A chunk remembers the bytes that
+// Save makes of its elements. When it finds them unchanged for the first time, it seals their rows into a game.Block;
+// from then on it costs one comparison. Chunks are found by the key of their first element, so they survive insertions
+// and removals before them. A map counts as the list of its entries, by key.
 //
 // The result is always that of writing every row. Besides its elements, a row depends on:
 //
@@ -37,24 +37,30 @@ const (
 	sampleCost = 1
 	sealCost   = 5
 	maxDebt    = 12
-	pauseTicks = 128
+	pauseTicks = 128 // doubled whenever the next attempt fails too
+	maxPause   = 1024
 )
 
-// PutsBlocks asks package loop for Rows that accept blocks. A type that embeds game.Match does not pass it on.
-func (*match[S]) PutsBlocks() {}
+// RowsWriter returns a function like Rows with a cache of its own. It is for overtime dev, which collects the rows of a
+// tick twice: the blocks of one game.Rows are of no use to another.
+func (m *match[S]) RowsWriter() func(*game.Rows) {
+	w := new(writer)
+	return func(r *game.Rows) { m.writeRows(w, r) }
+}
 
 // cacheLayout is how a table is cut into chunks.
 type cacheLayout struct {
-	save  []step // of one slot
-	unit  int    // slots that are never separated
-	chunk int    // slots of a new chunk; it takes up a rest of less than a quarter of that
+	save    []step // of one slot
+	saveKey []step // of a map
+	unit    int    // slots that are never separated
+	chunk   int    // slots of a new chunk; it takes up a rest of less than a quarter of that
 }
 
 // planCache finds the tables whose rows can be kept.
 func (c *compiler) planCache() {
 	for _, t := range c.tables {
 		g := t.parts[0].guard
-		t.cached = (t.of.kind == reflect.Slice || t.of.kind == reflect.Array) && t.isUniform(g, t.near)
+		t.cached = t.of.kind != reflect.Pointer && t.of.kind != reflect.Struct && t.isUniform(g, t.near)
 		for ; g != nil; g = g.outer {
 			t.cached = t.cached && g.ref.depth < t.depth
 		}
@@ -63,6 +69,9 @@ func (c *compiler) planCache() {
 		}
 		c.cached = true
 		t.cacheLayout = cacheLayout{save: plan(nil, t.of.elem, 0), unit: max(1, t.packed), chunk: chunkRows}
+		if t.of.kind == reflect.Map {
+			t.saveKey = plan(nil, t.of.key, 0)
+		}
 		if t.packed > 0 || len(t.children) > 0 {
 			t.chunk = chunkElements * t.unit
 		}
@@ -84,16 +93,16 @@ func (t *table) isUniform(g *guard, near bool) bool {
 // cache is what a writer keeps from tick to tick.
 type cache struct {
 	lists     map[listID]*list
-	held      map[uint64]struct{} // the keys of the kept blocks, as in writer.taken
-	contested keySet              // keys that more than one element has asked for in this tick
-	contests  int                 // counts those requests
-	visited   int                 // counts the lists that were long enough for chunks
-	sealed    []*chunk            // in this tick
+	held      map[uint64]uint64 // the keys of the kept blocks, as the words of writer.taken
+	contested keySet            // keys that more than one element has asked for in this tick
+	contests  int               // counts those requests
+	visited   int               // counts the lists that were long enough for chunks
+	sealed    []*chunk          // in this tick
 	spare     []*chunk
 	saved     []byte
 	tick      uint32 // counts the calls of writeCached
 	active    bool   // the cache is in use
-	sealing   bool   // the lists in the elements at hand become part of one block
+	sealing   *chunk // the elements at hand, with the lists in them, become its block
 	unsure    bool   // the last call has panicked
 }
 
@@ -110,6 +119,8 @@ type list struct {
 	tick         uint32 // in which it was last visited
 	debt         int    // what the chunks have cost beyond what they have saved
 	pause        int    // ticks for which it is still written without chunks
+	paused       int    // length of the last pause
+	resumed      uint32 // tick in which it ends
 }
 
 type chunk struct {
@@ -118,30 +129,45 @@ type chunk struct {
 	saved   []byte
 	in, out ranking     // before and after its elements
 	block   *game.Block // nil until it is found unchanged
-	keys    []uint64
+	keys    []keyWord
 	kept    bool // its keys are in cache.held
+}
+
+// take notes a key that an element has got.
+func (c *cache) take(key uint64) {
+	if c.sealing != nil {
+		c.sealing.addKey(wordOf(key))
+	}
+}
+
+func (x *chunk) addKey(w keyWord) {
+	if n := len(x.keys); n > 0 && x.keys[n-1].high == w.high {
+		x.keys[n-1].bits |= w.bits
+	} else {
+		x.keys = append(x.keys, w)
+	}
 }
 
 func (c *cache) contest(key uint64) {
 	if c.active {
-		c.contested.add(key | 1<<63) // never 0
+		c.contested.add(key)
 		c.contests++
 	}
 }
 
 func (c *cache) usesCache(t *table, length int) bool {
-	return c.active && !c.sealing && length >= t.chunk
+	return c.active && c.sealing == nil && length >= t.chunk
 }
 
 func (w *writer) writeCached(l *layout, state unsafe.Pointer) {
 	if w.lists == nil || w.unsure { // blocks that are never released are only garbage
-		w.cache = cache{lists: map[listID]*list{}, held: map[uint64]struct{}{}}
+		w.cache = cache{lists: map[listID]*list{}, held: map[uint64]uint64{}}
 	}
 	start := w.rows.Mark()
 	w.tick++
 	w.contested.reset()
 	w.sealed, w.active, w.unsure = w.sealed[:0], true, true
-	defer func() { w.active = false }()
+	defer func() { w.active, w.sealing = false, nil }()
 	w.writeAll(l, state)
 	w.dropLists(w.tick)
 	if w.takesHeldKey() {
@@ -153,6 +179,7 @@ func (w *writer) writeCached(l *layout, state unsafe.Pointer) {
 	for _, c := range w.sealed {
 		w.keep(c)
 	}
+	w.rows.Vouch(start)
 	w.unsure = false
 }
 
@@ -168,7 +195,7 @@ func (c *cache) dropLists(tick uint32) {
 
 func (w *writer) takesHeldKey() bool {
 	for i := 0; len(w.held) > 0 && i < len(w.taken.used); i++ {
-		if _, ok := w.held[w.taken.slots[w.taken.used[i]]]; ok {
+		if taken := w.taken.slots[w.taken.used[i]]; w.held[taken.high]&taken.bits != 0 {
 			return true
 		}
 	}
@@ -178,13 +205,13 @@ func (w *writer) takesHeldKey() bool {
 // keep holds the keys of a chunk that was just sealed. If one is contested, the chunk will match nothing.
 func (c *cache) keep(x *chunk) {
 	for _, key := range x.keys {
-		if c.contested.has(key | 1<<63) {
+		if c.contested.hasAny(key) {
 			x.saved = x.saved[:0]
 			return
 		}
 	}
 	for _, key := range x.keys {
-		c.held[key] = struct{}{}
+		c.held[key.high] |= key.bits
 	}
 	x.kept = true
 }
@@ -192,7 +219,10 @@ func (c *cache) keep(x *chunk) {
 func (c *cache) drop(chunks ...*chunk) {
 	for _, x := range chunks {
 		for i := 0; x.kept && i < len(x.keys); i++ {
-			delete(c.held, x.keys[i])
+			key := x.keys[i]
+			if c.held[key.high] &^= key.bits; c.held[key.high] == 0 {
+				delete(c.held, key.high)
+			}
 		}
 		if x.block != nil {
 			x.block.Release()
@@ -204,6 +234,9 @@ func (c *cache) drop(chunks ...*chunk) {
 
 // anchor returns what a chunk that begins at an index is found by.
 func (c *container) anchor(bits keyBits, i int) uint32 {
+	if c.entries != nil {
+		return bits.localKey(c.table, c.of.key.kind, c.entries[i].key)
+	}
 	if c.key == nil || c.of.kind == reflect.Array {
 		return uint32(i)
 	}
@@ -216,6 +249,13 @@ func (c *container) anchor(bits keyBits, i int) uint32 {
 // bytesOf returns the saved form of some slots, or their memory if that is all. It is valid until the next call, and
 // until the state changes.
 func (w *writer) bytesOf(c *container, from, count int) []byte {
+	if c.entries != nil {
+		w.saved = w.saved[:0]
+		for _, e := range c.entries[from : from+count] {
+			w.saved = run(run(w.saved, c.saveKey, e.key, 1, 0), c.save, e.value, 1, 0)
+		}
+		return w.saved
+	}
 	if rawSize(c.save) > 0 {
 		return unsafe.Slice((*byte)(c.slot(from)), uintptr(count)*c.stride)
 	}
@@ -269,7 +309,11 @@ func (w *writer) cachedList(c *container, length int) {
 func (c *cache) pauses(l *list, length int) bool {
 	if l.debt = max(0, l.debt); l.debt > maxDebt*length {
 		c.drop(l.chunks...)
-		l.chunks, l.debt, l.pause = l.chunks[:0], 0, pauseTicks
+		if c.tick-l.resumed > pauseTicks {
+			l.paused = 0
+		}
+		l.paused = min(max(2*l.paused, pauseTicks), maxPause)
+		l.chunks, l.debt, l.pause, l.resumed = l.chunks[:0], 0, l.paused, c.tick+uint32(l.paused)
 	}
 	if l.pause == 0 {
 		return false
@@ -344,19 +388,16 @@ func (w *writer) unchanged(c *container, l *list, x *chunk, from int) bool {
 		l.debt -= x.count
 		return true
 	}
-	mark, taken, contested := w.rows.Mark(), len(w.taken.used), w.contests
-	w.sealing, l.debt = true, l.debt+sealCost*x.count
+	mark, contested := w.rows.Mark(), w.contests
+	w.sealing, x.keys, l.debt = x, x.keys[:0], l.debt+sealCost*x.count
 	w.span(c, from, from+x.count)
-	if w.sealing = false; w.contests != contested {
+	if w.sealing = nil; w.contests != contested {
 		return false
 	}
 	if x.block = w.rows.Seal(mark); x.block == nil {
 		return false
 	}
-	x.out, x.keys = c.ranking, x.keys[:0]
-	for _, i := range w.taken.used[taken:] {
-		x.keys = append(x.keys, w.taken.slots[i])
-	}
+	x.out = c.ranking
 	w.sealed = append(w.sealed, x)
 	return true
 }

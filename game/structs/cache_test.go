@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -16,19 +17,23 @@ import (
 
 // landscape has long lists of every shape.
 type landscape struct {
-	Props  []stone        `show:"all"`
-	Trees  []*stone       `show:"near"`
-	Loot   []item         `show:"all"`
-	Plain  []cell         `show:"all"`
-	Slots  [200]*stone    `show:"all"`
-	Tiles  []uint8        `show:"all"`
-	Grid   [][]int16      `show:"all"`
-	Words  []string       `show:"all"`
-	Floors []floor        `show:"all"`
-	Camps  []camp         `show:"all"`
-	Carts  []cart         `show:"near"`
-	Cellar *floor         `show:"all"`
-	Rooms  map[int8]floor `show:"all"`
+	Props  []stone           `show:"all"`
+	Trees  []*stone          `show:"near"`
+	Loot   []item            `show:"all"`
+	Plain  []cell            `show:"all"`
+	Slots  [200]*stone       `show:"all"`
+	Tiles  []uint8           `show:"all"`
+	Grid   [][]int16         `show:"all"`
+	Words  []string          `show:"all"`
+	Floors []floor           `show:"all"`
+	Camps  []camp            `show:"all"`
+	Carts  []cart            `show:"near"`
+	Cellar *floor            `show:"all"`
+	Rooms  map[int8]floor    `show:"all"`
+	Chests map[int64]stone   `show:"near"`
+	Signs  map[string]*stone `show:"all"`
+	Marks  map[uint16]int8   `show:"all"`
+	Board  [40][30]uint8     `show:"all"`
 }
 
 type stone struct {
@@ -86,10 +91,12 @@ func (e *editor) make(v reflect.Value, depth int) {
 		}
 	case kind == reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
-		for key := range int8(2) {
-			value := reflect.New(v.Type().Elem()).Elem()
-			e.make(value, depth)
-			v.SetMapIndex(reflect.ValueOf(key), value)
+		n := 150 + e.IntN(150)
+		if v.Type().Elem() == reflect.TypeFor[floor]() {
+			n = 2
+		}
+		for range n {
+			e.insert(v, depth)
 		}
 	default:
 		if kind == reflect.Slice {
@@ -121,15 +128,37 @@ func (e *editor) edit(v reflect.Value) {
 			e.edit(v.Elem())
 		}
 	case reflect.Map:
-		for _, key := range []int8{0, 1} {
-			if list := v.MapIndex(reflect.ValueOf(key)).Field(1); list.Len() > 0 {
-				e.edit(list.Index(e.IntN(list.Len())))
-			}
-		}
+		e.editMap(v)
 	case reflect.Slice, reflect.Array:
 		e.editList(v)
 	default:
 		e.make(v, 1)
+	}
+}
+
+// insert sets an entry of a map. Some keys are negative, or do not fit a row's key.
+func (e *editor) insert(v reflect.Value, depth int) {
+	key, value := reflect.ValueOf(e.IntN(2000)-1000+e.IntN(100)/99<<40), reflect.New(v.Type().Elem()).Elem()
+	if v.Type().Key().Kind() == reflect.String {
+		key = reflect.ValueOf([]string{"", "a long prefix "}[e.IntN(2)] + fmt.Sprint(key))
+	}
+	e.make(value, depth)
+	v.SetMapIndex(key.Convert(v.Type().Key()), value)
+}
+
+func (e *editor) editMap(v reflect.Value) {
+	keys := v.MapKeys()
+	slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+	switch what := e.IntN(6); {
+	case what == 0 || len(keys) == 0:
+		e.insert(v, 1)
+	case what == 1:
+		v.SetMapIndex(keys[e.IntN(len(keys))], reflect.Value{})
+	default:
+		key, value := keys[e.IntN(len(keys))], reflect.New(v.Type().Elem()).Elem()
+		value.Set(v.MapIndex(key))
+		e.edit(value)
+		v.SetMapIndex(key, value)
 	}
 }
 
@@ -156,9 +185,17 @@ func (e *editor) editList(v reflect.Value) {
 }
 
 func collect(m game.Match, r *game.Rows) {
-	r.Reset()
-	m.Rows(r)
+	r.Collect(m)
 	r.Sort()
+	r.Settle()
+}
+
+// adder is a wrapper that repeats the id of a row. It gets no blocks but those of Settle, like a game on rows.
+type adder struct{ game.Match }
+
+func (a adder) Rows(r *game.Rows) {
+	a.Match.Rows(r)
+	r.Put(game.All, 1<<26|100, 1)
 }
 
 func sameRows(plain, fast *game.Rows) error {
@@ -192,12 +229,14 @@ func TestKeptRowsEqualWrittenRows(t *testing.T) {
 	}
 	seeds := uint64(12)
 	if testing.Short() {
-		seeds = 3
+		seeds = 3 // the last one has a wrapper
 	}
 	for seed := range seeds {
 		m := play(t, def, 1, 1, 2).Match
 		state, e := reflect.ValueOf(structs.State[landscape](m)).Elem(), editor{Rand: game.NewRand(seed)}
-		e.make(state, 0)
+		if e.make(state, 0); seed%5 == 2 {
+			m = adder{m}
+		}
 		plain, fast, held := game.NewRows(def.Kinds), game.NewRows(def.Kinds), game.NewRows(nil)
 		fast.AcceptBlocks()
 		held.AcceptBlocks()
@@ -292,6 +331,46 @@ func TestKeptRowsSurviveShifts(t *testing.T) {
 	}
 }
 
+type dungeon struct {
+	Tiles  []uint8          `show:"all"`
+	Rows   [][]uint8        `show:"all"`
+	Board  [256][256]uint8  `show:"all"`
+	Chests map[uint32]stone `show:"all"`
+	Names  map[string]int32 `show:"all"`
+}
+
+// In each shape of a tile map or a Go map, a change writes few rows and allocates nothing.
+func TestMapsKeepTheirRows(t *testing.T) {
+	def := define(t, structs.Rules[dungeon]{})
+	m, rows := play(t, def).Match, game.NewRows(def.Kinds)
+	rows.AcceptBlocks()
+	s := structs.State[dungeon](m)
+	s.Tiles, s.Chests, s.Names = make([]uint8, 1<<16), map[uint32]stone{}, map[string]int32{}
+	for i := range 2000 {
+		s.Chests[uint32(i)], s.Names[strconv.Itoa(i)] = stone{ID: uint32(1 + i)}, 1
+	}
+	for range 256 {
+		s.Rows = append(s.Rows, make([]uint8, 256))
+	}
+	most := 0
+	tick := func() {
+		s.Tiles[500]++
+		s.Rows[7][9]++
+		s.Board[200][3]++
+		s.Names["77"]++
+		s.Chests[9] = stone{ID: 10, X: s.Names["77"]}
+		rows.Collect(m)
+		most = max(most, len(rows.Loose()))
+	}
+	for range 20 {
+		tick()
+	}
+	most = 0
+	if allocs := testing.AllocsPerRun(20, tick); allocs > 0 || most > rows.Len()/20 {
+		t.Errorf("%v allocations, and %d of %d rows written in a tick", allocs, most, rows.Len())
+	}
+}
+
 type tower struct {
 	Props  []stone `show:"all"`
 	Floors []floor `show:"all"`
@@ -357,7 +436,8 @@ func TestKeptRowsOfMixedSizesStaySmall(t *testing.T) {
 
 // Swap removal changes the rank of all later elements, so that blocks cost more than they save.
 func TestKeptRowsPauseWhileTheyDoNotLast(t *testing.T) {
-	s, rows, frame := newTower(t, 0, true)
+	s, m, rows, _ := newMeadow(t, 5000)
+	frame := func() { rows.Collect(m) } // without the blocks of Settle
 	r, kept := game.NewRand(1), 0
 	for tick := range uint32(400) {
 		s.Props[r.IntN(5000)], s.Props[4999] = s.Props[4999], stone{ID: 5001 + tick}
@@ -365,10 +445,10 @@ func TestKeptRowsPauseWhileTheyDoNotLast(t *testing.T) {
 			kept++
 		}
 	}
-	for range 150 {
+	for range 400 {
 		frame()
 	}
-	if kept > 200 || len(rows.Loose()) > 100 {
+	if kept > 100 || len(rows.Loose()) > 100 {
 		t.Errorf("rows were kept in %d ticks, and %d are written at rest", kept, len(rows.Loose()))
 	}
 }

@@ -22,6 +22,7 @@ type sorter struct {
 type span struct {
 	prefix   uint64 // the key's first 8 bytes, big-endian, padded with zeros
 	from, to uint32
+	index    uint32 // for mapCopies.sorted
 }
 
 func (s *step) appendMap(b []byte, p unsafe.Pointer) []byte {
@@ -38,12 +39,9 @@ func (s *step) appendMap(b []byte, p unsafe.Pointer) []byte {
 		value.SetIterValue(&x.iter)
 		from := len(entries)
 		entries = run(entries, s.key, x.key, 1, 0)
-		var prefix uint64
-		for i, c := range entries[from:min(from+8, len(entries))] {
-			prefix |= uint64(c) << (56 - 8*i)
-		}
+		prefix := prefixOf(entries[from:])
 		entries = run(entries, s.elem, x.value, 1, 0)
-		spans = append(spans, span{prefix, uint32(from), uint32(len(entries))})
+		spans = append(spans, span{prefix: prefix, from: uint32(from), to: uint32(len(entries))})
 	}
 	x.entries, x.spans = entries, spans
 	x.sort()
@@ -55,6 +53,13 @@ func (s *step) appendMap(b []byte, p unsafe.Pointer) []byte {
 	value.SetZero()
 	s.sorters.Put(x)
 	return b
+}
+
+func prefixOf(key []byte) (prefix uint64) {
+	for i, c := range key[:min(8, len(key))] {
+		prefix |= uint64(c) << (56 - 8*i)
+	}
+	return prefix
 }
 
 // radixFrom is the number of entries from which a radix sort is faster than comparisons.

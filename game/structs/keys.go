@@ -72,11 +72,15 @@ func (w *writer) key(t *table, parent uint32, index int, to game.Channel) uint32
 	// Duplicate ids, and keys that are equal by chance, move to a free key. 0 is never used. The step grows with the
 	// collisions so far, so that a long list of equal ids is not probed from its start each time.
 	key := local & w.bits.mask()
-	for key == 0 || !w.taken.add(uint64(to)<<32|uint64(w.bits.rowID(t.parts[0].kind, key|made))) {
-		w.contest(uint64(to)<<32 | uint64(w.bits.rowID(t.parts[0].kind, key|made)))
+	for {
+		id := uint64(to)<<32 | uint64(w.bits.rowID(t.parts[0].kind, key|made))
+		if key != 0 && w.taken.add(id) {
+			w.take(id)
+			return key | made
+		}
+		w.contest(id)
 		key = (key + collisionStep*w.collide(to, t)) & w.bits.mask()
 	}
-	return key | made
 }
 
 // provisionalID reports whether the id of the element that is being visited looks like one that Tick.NewID returns in
@@ -99,45 +103,65 @@ func (w *writer) collide(to game.Channel, t *table) uint32 {
 	return w.collisions[at]
 }
 
-// keySet is a hash set of numbers other than 0. Unlike a map, it costs nothing to fill again in every tick.
+// keySet is a hash set of numbers. Unlike a map, it costs nothing to fill again in every tick. Neighbouring numbers
+// share a slot, because most keys are counted up.
 type keySet struct {
-	slots []uint64 // a power of two, at most half full
-	used  []uint32 // the slots that are filled, in the order in which their numbers were added
+	slots []keyWord // a power of two, at most half full
+	used  []uint32  // the slots that are filled
+	last  uint32    // the slot of the last add
 }
+
+// keyWord is a set of numbers that differ only in their low six bits.
+type keyWord struct{ high, bits uint64 }
+
+func wordOf(k uint64) keyWord { return keyWord{k >> 6, 1 << (k & 63)} }
 
 // reset costs as much as the set has numbers, however many it once had.
 func (s *keySet) reset() {
 	for _, i := range s.used {
-		s.slots[i] = 0
+		s.slots[i].bits = 0
 	}
 	s.used = s.used[:0]
 }
 
 // add reports whether k is new.
 func (s *keySet) add(k uint64) bool {
-	if 2*len(s.used) >= len(s.slots) {
-		old := s.slots
-		s.slots = make([]uint64, max(16, 2*len(old)))
-		for n, i := range s.used {
-			j := s.slot(old[i])
-			s.slots[j], s.used[n] = old[i], uint32(j)
-		}
+	w := wordOf(k)
+	if len(s.used) == 0 || s.slots[s.last].high != w.high {
+		s.open(w.high)
 	}
-	i := s.slot(k)
-	if s.slots[i] == k {
-		return false
-	}
-	s.slots[i], s.used = k, append(s.used, uint32(i))
-	return true
+	slot := &s.slots[s.last]
+	fresh := slot.bits&w.bits == 0
+	slot.bits |= w.bits
+	return fresh
 }
 
-func (s *keySet) has(k uint64) bool { return len(s.used) > 0 && s.slots[s.slot(k)] == k }
+// open makes the slot of a word the last one.
+func (s *keySet) open(high uint64) {
+	if 2*len(s.used) >= len(s.slots) {
+		old := s.slots
+		s.slots = make([]keyWord, max(16, 2*len(old)))
+		for n, i := range s.used {
+			j := s.slot(old[i].high)
+			s.slots[j], s.used[n] = old[i], j
+		}
+	}
+	if s.last = s.slot(high); s.slots[s.last].bits == 0 {
+		s.slots[s.last].high, s.used = high, append(s.used, s.last)
+	}
+}
 
-// slot returns where k is, or belongs.
-func (s *keySet) slot(k uint64) uint64 {
-	mask := uint64(len(s.slots) - 1)
-	i := k * goldenRatio >> 36 & mask
-	for s.slots[i] != k && s.slots[i] != 0 {
+func (s *keySet) has(k uint64) bool { return s.hasAny(wordOf(k)) }
+
+func (s *keySet) hasAny(w keyWord) bool {
+	return len(s.used) > 0 && s.slots[s.slot(w.high)].bits&w.bits != 0
+}
+
+// slot returns where a word is, or belongs.
+func (s *keySet) slot(high uint64) uint32 {
+	mask := uint32(len(s.slots) - 1)
+	i := uint32(high*goldenRatio>>36) & mask
+	for s.slots[i].bits != 0 && s.slots[i].high != high {
 		i = (i + 1) & mask
 	}
 	return i

@@ -159,25 +159,25 @@ func (t *table) slots(parent unsafe.Pointer) (first unsafe.Pointer, length int, 
 }
 
 // round rounds the floats of a table to what players are sent, so that prediction starts from the server's exact state.
-func (t *table) round(parent unsafe.Pointer) {
+func (t *table) round(parent unsafe.Pointer, maps *mapCopies) {
 	if !t.rounding {
 		return
 	}
 	if t.of.kind == reflect.Map {
 		p := unsafe.Add(parent, t.offset)
-		for _, e := range t.of.entries(p) {
-			t.roundElement(t.follow(e.value))
+		for _, e := range maps.of(t, p) {
+			t.roundElement(t.follow(e.value), maps)
 			t.of.put(p, e.key, e.value)
 		}
 		return
 	}
 	first, length, stride := t.slots(parent)
 	for i := range uintptr(length) {
-		t.roundElement(t.follow(unsafe.Add(first, i*stride)))
+		t.roundElement(t.follow(unsafe.Add(first, i*stride)), maps)
 	}
 }
 
-func (t *table) roundElement(p unsafe.Pointer) {
+func (t *table) roundElement(p unsafe.Pointer, maps *mapCopies) {
 	if p == nil {
 		return
 	}
@@ -186,6 +186,6 @@ func (t *table) roundElement(p unsafe.Pointer) {
 		c.set(p, c.get(p))
 	}
 	for _, child := range t.children {
-		child.round(p)
+		child.round(p, maps)
 	}
 }

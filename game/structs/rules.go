@@ -121,7 +121,6 @@ type match[S any] struct {
 	*program[S]
 	tick   Tick
 	writer writer
-	look   func(player uint32, x, y float64)
 }
 
 func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
@@ -131,7 +130,6 @@ func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
 		setup.Hz = p.rules.Def.WithDefaults().Hz
 	}
 	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server}
-	m.look = func(player uint32, x, y float64) { m.writer.rows.Look(player, place(x), place(y)) }
 	if apply := p.rules.Settings.apply; apply != nil {
 		if err := apply(&m.state, setup.Settings); err != nil {
 			return nil, err
@@ -142,7 +140,7 @@ func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
 			return nil, err
 		}
 	}
-	p.layout.root.round(unsafe.Pointer(&m.state))
+	p.layout.root.round(unsafe.Pointer(&m.state), &m.writer.maps)
 	if p.layout.predict {
 		return &seer[S]{match: m}, nil
 	}
@@ -166,7 +164,7 @@ func (m *match[S]) Step(t *game.Tick) {
 	if m.rules.Step != nil {
 		m.rules.Step(&m.state, &m.tick)
 	}
-	m.layout.root.round(unsafe.Pointer(&m.state))
+	m.layout.root.round(unsafe.Pointer(&m.state), &m.writer.maps)
 	if m.seats == nil {
 		m.seats = []seat{}
 	}
@@ -185,10 +183,12 @@ func (m *match[S]) seated(player uint32) bool {
 }
 
 // Rows implements game.Match.
-func (m *match[S]) Rows(r *game.Rows) {
-	m.writer.write(m.layout, unsafe.Pointer(&m.state), m.seats, r)
+func (m *match[S]) Rows(r *game.Rows) { m.writeRows(&m.writer, r) }
+
+func (m *match[S]) writeRows(w *writer, r *game.Rows) {
+	w.write(m.layout, unsafe.Pointer(&m.state), m.seats, r)
 	if m.rules.Look != nil {
-		m.rules.Look(&m.state, m.look)
+		m.rules.Look(&m.state, w.look)
 	}
 }
 

@@ -20,6 +20,8 @@ type writer struct {
 	eyes       [][]eye                  // by viewpoint
 	x, y       int32                    // of the element that is being visited, in a table that is near
 	received   *keySet                  // in prediction, reader.received; nil on the server
+	maps       mapCopies
+	look       func(player uint32, x, y float64) // for Rules.Look
 	cache
 }
 
@@ -32,6 +34,7 @@ type channelTable struct {
 func (w *writer) write(l *layout, state unsafe.Pointer, seats []seat, r *game.Rows) {
 	if w.at == nil {
 		w.at, w.bits, w.eyes = make(cursor, l.depth), l.bits, make([][]eye, len(l.viewpoints))
+		w.look = func(player uint32, x, y float64) { w.rows.Look(player, place(x), place(y)) }
 	}
 	w.rows, w.seats = r, seats
 	if r.AcceptsBlocks() && l.cached {
@@ -91,17 +94,14 @@ func (w *writer) rankInChannel(t *table, s *siblings, to game.Channel, key uint3
 
 func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	w.visits++
-	s := siblings{parentKey, ranking{visit: w.visits}}
+	c := &container{table: t, siblings: siblings{parentKey, ranking{visit: w.visits}}}
+	var length int
 	if t.of.kind == reflect.Map {
-		entries := t.of.entries(unsafe.Add(parent, t.offset))
-		sortEntries(entries, t.of.key.kind)
-		for i, e := range entries {
-			w.element(t, &s, i, entry{e.key, t.follow(e.value)})
-		}
-		return
+		c.entries = w.maps.sorted(t, unsafe.Add(parent, t.offset))
+		length = len(c.entries)
+	} else {
+		c.first, length, c.stride = t.slots(parent)
 	}
-	first, length, stride := t.slots(parent)
-	c := &container{t, s, first, stride}
 	if t.cached && w.usesCache(t, length) {
 		w.cachedList(c, length)
 	} else {
@@ -109,12 +109,21 @@ func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	}
 }
 
-// container is a slice, array, pointer or struct that is being visited.
+// container is a slice, array, map, pointer or struct that is being visited.
 type container struct {
 	*table
 	siblings
-	first  unsafe.Pointer
-	stride uintptr
+	first   unsafe.Pointer
+	stride  uintptr
+	entries []entry // of a map, by key; it has no slots
+}
+
+// entry returns the element at an index, and its key in a map.
+func (c *container) entry(i int) entry {
+	if c.entries != nil {
+		return entry{c.entries[i].key, c.follow(c.entries[i].value)}
+	}
+	return entry{value: c.follow(c.slot(i))}
 }
 
 func (c *container) slot(i int) unsafe.Pointer { return unsafe.Add(c.first, uintptr(i)*c.stride) }
@@ -126,18 +135,8 @@ func (w *writer) span(c *container, from, to int) {
 		return
 	}
 	for i := from; i < to; i++ {
-		w.element(c.table, &c.siblings, i, entry{value: c.follow(c.slot(i))})
+		w.element(c.table, &c.siblings, i, c.entry(i))
 	}
-}
-
-func sortEntries(entries []entry, kind reflect.Kind) {
-	heapSort(len(entries), func(i, j int) bool {
-		a, b := entries[i].key, entries[j].key
-		if kind == reflect.String {
-			return *(*string)(a) < *(*string)(b)
-		}
-		return loadBits(kind, a) < loadBits(kind, b)
-	}, func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 }
 
 func (w *writer) element(t *table, s *siblings, index int, e entry) {

@@ -219,9 +219,11 @@ func (s *Snapshot) grow(n int) []int32 {
 // push adds the row whose numbers are the last ones in vals.
 func (s *Snapshot) push(id uint32, kind uint8, born, hash uint32) *row {
 	at := len(s.vals) - len(s.tables.kinds[kind].fields)
-	s.rows = append(s.rows, row{id: id, at: uint32(at), born: born, rest: restless, hash: hash, kind: kind})
+	s.rows = append(s.rows, row{})
+	r := &s.rows[len(s.rows)-1] // in place: copying a struct that was just written field by field stalls the CPU
+	r.id, r.at, r.born, r.rest, r.hash, r.kind = id, uint32(at), born, restless, hash, kind
 	s.hash += hash
-	return &s.rows[len(s.rows)-1]
+	return r
 }
 
 // predict makes s what base is predicted to be after some state frames.

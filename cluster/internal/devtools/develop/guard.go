@@ -66,7 +66,8 @@ type guarded struct {
 	round uint32 // of those that the author began
 	anew  bool   // a new round under players who are there already
 	kinds []game.Kind
-	rows  *game.Rows // nil: none yet, or a goroutine that was given up may still write to them
+	rows  *game.Rows       // nil: none yet, or a goroutine that was given up may still write to them
+	write func(*game.Rows) // puts the rows of Match into those; nil: not made yet
 	say   func(kind, text string)
 	look  string // where the author sees what led to a failure; "" if nowhere
 	keep  func(t *game.Tick, state []byte)
@@ -76,7 +77,7 @@ type guarded struct {
 func (g *guarded) Step(t *game.Tick) {
 	if n := rounds.Load(); n != g.round {
 		if m, err := g.begin(); err == nil {
-			g.Match, g.round, g.anew, g.still, g.last = m, n, true, false, nil
+			g.Match, g.write, g.round, g.anew, g.still, g.last = m, nil, n, true, false, nil
 		}
 	}
 	if g.still {
@@ -97,7 +98,7 @@ func (g *guarded) Step(t *game.Tick) {
 	if err != nil {
 		g.still = true
 		if m, err := g.begin(); err == nil && m.Load(g.last) == nil {
-			g.Match = m
+			g.Match, g.write = m, nil
 		}
 		failed := err.Error() + "\nThe match is paused at the previous tick, and continues when you save a fix."
 		if g.look != "" {
@@ -124,13 +125,16 @@ func (g *guarded) attempt(t *game.Tick) ([]byte, error) {
 	if g.rows == nil {
 		g.rows = game.NewRows(g.kinds)
 	}
+	if g.write == nil {
+		g.write = rowsWriter(g.Match.Match)
+	}
 	var saved []byte
-	m, rows := g.Match, g.rows
+	m, rows, write, size := g.Match, g.rows, g.write, len(g.last)
 	err := sandbox.Run(stuck, func() error {
 		m.Step(t)
 		rows.Reset()
-		m.Rows(rows)
-		saved = m.Save(nil)
+		write(rows)
+		saved = m.Save(make([]byte, 0, size+size/8))
 		return nil
 	})
 	if err == nil {
@@ -141,6 +145,18 @@ func (g *guarded) attempt(t *game.Tick) ([]byte, error) {
 		g.rows = nil
 	}
 	return nil, fmt.Errorf("tick %d: %w", t.N, err)
+}
+
+// rowsWriter returns a function that puts a match's rows, and leaves the rows that it keeps for the loop alone.
+func rowsWriter(m game.Match) func(*game.Rows) {
+	if w, ok := m.(interface{ RowsWriter() func(*game.Rows) }); ok {
+		write := w.RowsWriter()
+		return func(r *game.Rows) {
+			r.AcceptBlocks()
+			write(r)
+		}
+	}
+	return m.Rows
 }
 
 // Load implements game.Match. What another build has saved is loaded as far as it goes.
@@ -160,7 +176,7 @@ func (g *guarded) Load(b []byte) error {
 		if again != nil {
 			return again
 		}
-		g.Match, g.anew = m, true
+		g.Match, g.write, g.anew = m, nil, true
 		g.say("state", "the new code cannot load the previous state, so the round restarts: "+err.Error())
 		return nil
 	}

@@ -75,6 +75,8 @@ type Conn struct {
 	out    *[]byte // gathered while corked; from outPool
 	grace  *time.Timer
 
+	deferred []placeholder // frames in out that are being compressed
+
 	numbered uint32       // binary messages sent
 	copies   []*copyQueue // of its redundant connections
 }

@@ -205,6 +205,7 @@ func (s *finalState) keyframes(to []recipient, out *schema.ServerWriter, send fu
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	cfg := s.fan
+	cfg.Defers = false
 	cfg.Stats.RowsDropped = new(atomic.Uint64) // the match has counted them
 	fan, texts := fanout.New(cfg), newTexts(cfg.Tables.Kinds())
 	defer fan.Close()

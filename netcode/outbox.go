@@ -127,7 +127,7 @@ func (c *Conn) releaseLocked() {
 		*c.out = (*c.out)[:0]
 		outPool.Put(c.out)
 	}
-	c.out = nil
+	c.out, c.deferred = nil, nil
 }
 
 // bounded writes p unless too much waits already.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -42,6 +43,8 @@ type Server struct {
 	workers  workers
 	governor loop.Governor
 
+	compressing chan struct{} // a semaphore for deferred frames
+
 	farewells   farewells // locks itself
 	lateEntries buckets   // by player: how often Config.Ended is asked; locks itself
 
@@ -76,6 +79,7 @@ func New(cfg Config) (*Server, error) {
 		cfg: cfg, stats: newStats(), began: time.Now(), deflate: cohort.NewCompressor(),
 		matches: map[string]*Match{}, sessions: map[*session]struct{}{}, pendingRoutes: map[*pendingRoute]struct{}{}, empty: make(chan struct{}),
 	}
+	s.compressing = make(chan struct{}, runtime.GOMAXPROCS(0))
 	s.lateEntries.limit, s.lateEntries.size = entryLimit, maxPendingRoutes
 	s.governor.SetQuota(cpuquota.Cores())
 	s.farewells.dropped = &s.stats.FarewellsDropped

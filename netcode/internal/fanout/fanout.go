@@ -21,6 +21,7 @@ type Config struct {
 	Near       game.Interest
 	Atomic     bool // see game.Def
 	MaxPartial int  // members who may have a view of their own
+	Defers     bool // the caller compresses large messages; see Frame.Deferred
 	Stats      Stats
 }
 
@@ -146,12 +147,21 @@ func (f *Fanout) Build() {
 type Frame struct {
 	Bytes []byte
 	Plain []byte // the same message in a frame without compression
+
+	// Deferred says that Bytes is Plain, and too large to be compressed within a tick. The caller may compress it by
+	// itself. The member is in no window then.
+	Deferred bool
 }
+
+// NeedsWhole reports whether State will encode whole channels for a member, who has joined, resumed or lost the base.
+func (f *Fanout) NeedsWhole(p *Member) bool { return p.resumed || f.needsKey(p) }
+
+func (f *Fanout) needsKey(p *Member) bool { return p.wantsKey || !p.hasAny || !f.reaches(p) }
 
 // State returns what a member is sent of this state frame: first frames about the member's own rows, which must not be lost, then the team's, that of
 // what is near them, and that of channel All. They are valid until the next call. key says that they need no base.
 func (f *Fanout) State(p *Member) (own []byte, shared [3]Frame, key bool) {
-	key = p.wantsKey || !p.hasAny || !f.reaches(p)
+	key = f.needsKey(p)
 	own = f.ownFrame(p, key || p.resumed)
 	shared = f.shared(p, key)
 	if p.view != nil {
@@ -200,26 +210,26 @@ func (f *Fanout) shared(p *Member, key bool) (out [3]Frame) {
 		// A team's rows of before cannot be vouched for after a resume: the hello names the hash of All only.
 		c := f.message(p.view, g.team, key || p.resumed || p.view == nil && !g.team.has(p.has), p.has)
 		if !c.predicted {
-			out[0] = Frame{f.encodeForOne(c, p.class), c.plain}
+			out[0] = f.frameForOne(p, c)
 		}
 	}
 	out[1] = f.nearFrame(p, key || p.resumed)
 	c := f.message(p.view, f.all, key, p.has)
-	out[2].Plain = c.plain
 	p.inside, p.entering = false, false
 	if f.mayEnter(p) {
 		switch {
 		case !g.primes():
 			g.waiting = true
+		case key && f.defers(p, c): // the member enters with the next frame
 		case key:
 			p.inside = true
-			out[2].Bytes = g.windowPrefix(f, c)
+			out[2] = Frame{Bytes: g.windowPrefix(f, c), Plain: c.plain}
 			return out
 		default:
 			p.inside, p.entering, p.enteredAt = true, true, g.window.Position()
 		}
 	}
-	out[2].Bytes = f.encodeForOne(c, p.class)
+	out[2] = f.frameForOne(p, c)
 	return out
 }
 

@@ -167,12 +167,12 @@ func (g *group) build(f *Fanout) {
 	}
 	if g.team != nil {
 		if c := f.message(g.view, g.team, g.view == nil && !g.team.has(g.base), g.base); !c.predicted {
-			g.mates = Frame{g.deflate(f, g.mates.Bytes, c.msg()), c.plain}
+			g.mates = Frame{Bytes: g.deflate(f, g.mates.Bytes, c.msg()), Plain: c.plain}
 		}
 	}
 	g.buildNear(f)
 	c := f.message(g.view, f.all, false, g.base)
-	g.all = Frame{g.deflate(f, g.all.Bytes[:0], c.msg()), c.plain}
+	g.all = Frame{Bytes: g.deflate(f, g.all.Bytes[:0], c.msg()), Plain: c.plain}
 	g.base = f.now.number
 }
 
@@ -183,7 +183,7 @@ func (g *group) buildNear(f *Fanout) {
 		return
 	}
 	if c := f.nearby(g.first, false); c != nil {
-		g.near = Frame{g.deflate(f, g.near.Bytes, c.msg()), c.plain}
+		g.near = Frame{Bytes: g.deflate(f, g.near.Bytes, c.msg()), Plain: c.plain}
 	}
 	if g.nearNext = g.first.sight.next; g.nearNext != nil {
 		g.nearHas = g.nearNext.now
@@ -226,7 +226,7 @@ func (g *group) allFor(f *Fanout, p *Member) Frame {
 		g.alone = AppendFrame(g.alone, true, f.scratch)
 	}
 	p.entering = !g.window.Admit(p.enteredAt)
-	return Frame{g.alone, g.all.Plain}
+	return Frame{Bytes: g.alone, Plain: g.all.Plain}
 }
 
 // windowPrefix returns a frame with a message of channel All that also brings the receiver's inflater in line with the window.

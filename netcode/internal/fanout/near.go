@@ -359,9 +359,9 @@ func (f *Fanout) nearFrame(p *Member, key bool) (out Frame) {
 	switch c := f.nearby(p, key); {
 	case c == nil:
 	case f.crowded() && len(c.plain) < compressFrom:
-		out = Frame{c.plain, c.plain}
+		out = Frame{Bytes: c.plain, Plain: c.plain}
 	default:
-		out = Frame{f.encodeForOne(c, p.class), c.plain}
+		out = f.frameForOne(p, c)
 	}
 	return out
 }
@@ -372,7 +372,7 @@ const compressFrom = 400
 // nearPlain is the same for one in a window that members of many squares share: it is not compressed, so that their inflaters do not see it.
 func (f *Fanout) nearPlain(p *Member) (out Frame) {
 	if c := f.nearby(p, false); c != nil {
-		out = Frame{c.plain, c.plain}
+		out = Frame{Bytes: c.plain, Plain: c.plain}
 	}
 	return out
 }

@@ -109,6 +109,21 @@ func (f *Fanout) put(c *coded, from, now *delta.Snapshot) {
 	c.head = len(c.plain) - len(msg)
 }
 
+// deferFrom is the size in bytes from which compressing a message takes about 2 ms.
+const deferFrom = 32 << 10
+
+func (f *Fanout) defers(p *Member, c *coded) bool {
+	return f.Defers && len(c.plain) >= deferFrom && p.class != cohort.Plain && f.NeedsWhole(p)
+}
+
+// frameForOne returns the frame for a member who is in no window.
+func (f *Fanout) frameForOne(p *Member, c *coded) Frame {
+	if f.defers(p, c) {
+		return Frame{Bytes: c.plain, Plain: c.plain, Deferred: true}
+	}
+	return Frame{Bytes: f.encodeForOne(c, p.class), Plain: c.plain}
+}
+
 // encodeForOne returns the frame for a client that is in no window: deflated by itself where the client can inflate and it pays.
 func (f *Fanout) encodeForOne(c *coded, class cohort.Class) []byte {
 	if class == cohort.Plain {

@@ -229,6 +229,8 @@ var rules = map[string]rule{
 			"schema", "schema/wire"},
 		modules: []string{gws, flatbuffers},
 	},
+	"cmd/overtime/internal/conformance/traces": {own: []string{"game", "game/loop", "netcode/delta", "schema"}},
+
 	"cmd/overtime/internal/history": {own: []string{"bots", "game", "game/journal", "game/loop"}},
 	"cmd/overtime/internal/demo": {own: []string{"bots", "cmd/overtime/internal/history",
 		"cmd/overtime/internal/launch", "game"}},

@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race race-sim race-rest fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
+.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race race-sim race-rest fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -83,6 +83,10 @@ new:
 # Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
 engines:
 	.ci/engines
+
+# Measure the time per frame of the C# and Godot clients in small and large matches (needs .NET 8 and Godot 4)
+engines-bench:
+	.ci/engines bench
 
 # Obtain and renew a certificate with --domain from Pebble, a test CA on loopback
 acme:

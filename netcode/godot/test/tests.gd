@@ -1,13 +1,14 @@
 extends SceneTree
 ## What "overtime conformance" cannot see from outside. It reads test data from the rest of the repository.
+## Its argument is a folder with the folders random and bench from "traces".
 
-const Channel := preload("../addons/overtime/internal/channel.gd")
 const Movement := preload("../sample/movement.gd")
 const Outbox := preload("../addons/overtime/internal/outbox.gd")
 const Reader := preload("../addons/overtime/internal/reader.gd")
-const Scene := preload("../addons/overtime/internal/scene.gd")
+const RowsModel := preload("rows_model.gd")
 const Session := preload("../addons/overtime/internal/session.gd")
 const State := preload("../addons/overtime/internal/state.gd")
+const Trace := preload("trace.gd")
 
 var _failures := 0
 
@@ -16,7 +17,8 @@ func _initialize() -> void:
 	await process_frame
 	_test_damaged_frames()
 	_test_command_pacing()
-	_test_removals()
+	_test_rows_equal_the_plain_model()
+	_test_resting_rows_are_left_alone()
 	_test_failed_calls()
 	_test_step_functions()
 	_test_generated_types()
@@ -88,26 +90,34 @@ func _welcome() -> OvertimeWelcome:
 	return welcome
 
 
-func _test_removals() -> void:
-	var welcome := _welcome()
-	var channel := Channel.new(welcome.kinds)
-	var channels: Dictionary[int, Channel] = {0: channel}
-	var empty := Scene.new(channels, 1)
-	channel.rows[1] = PackedInt32Array([0, 0])
-	for drawn: bool in [false, true]:
-		var rows := OvertimeRows.new("bag", null)
-		var removed: Array[OvertimeRow] = []
-		rows.removed.connect(func(row: OvertimeRow) -> void: removed.append(row))
-		rows._bind(welcome, Scene.new(channels, 1))
-		rows._update()
-		if drawn:
-			rows.all()
-		rows._take(empty)
-		rows._update()
-		var at_once := removed.size() == 1
-		rows._sweep({})
-		_check(at_once != drawn and removed.size() == 1,
-				"a row is removed " + ("off screen" if drawn else "with its tick"))
+func _test_rows_equal_the_plain_model() -> void:
+	var folder := OS.get_cmdline_user_args()[0].path_join("random")
+	for file: String in DirAccess.get_files_at(folder):
+		seed(file.hash())
+		var models: Array[RowsModel] = []
+		var mistake := RowsModel.check(Trace.new(folder.path_join(file)), models)
+		var compared := models[0].compared + models[-1].compared
+		_check(mistake == "" and compared > 1000,
+				"%d rows of %s equal the plain computation %s" % [compared, file, mistake])
+
+
+func _test_resting_rows_are_left_alone() -> void:
+	var trace := Trace.new(OS.get_cmdline_user_args()[0].path_join("bench/2-100-moving-2000-resting.json"))
+	var things := trace.game.rows("thing")
+	var asked: Array[int] = [0]
+	var is_mine := func(row: OvertimeRow) -> bool:
+		asked[0] += 1
+		return row.get_number(&"n") == 255
+	things.predict(is_mine, func(_row: OvertimeRow, _before: OvertimeRow, _controls: OvertimeControls) -> void: pass)
+	trace.play(0, 5)
+	var resting := things.all()[0]
+	var copy := things.latest()[0]
+	resting.values[1] = -1 # unlike set_number, this is not noticed
+	trace.play(5, 20)
+	_check(things.all()[0] == resting and resting.values[1] == -1 and things.latest()[0] == copy,
+			"a resting row keeps its objects, and is not written again")
+	_check(asked[0] <= 2100 + 20 * 101, "%d rows are tested for the player's in 20 ticks" % asked[0])
+	trace.game.free()
 
 
 ## Starts a call, whose command the server acknowledges at once.

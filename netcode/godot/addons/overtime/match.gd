@@ -32,10 +32,10 @@ const _Channel := preload("internal/channel.gd")
 const _Clock := preload("internal/clock.gd")
 const _Code := preload("internal/close_code.gd")
 const _Connection := preload("internal/connection.gd")
+const _History := preload("internal/history.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Quiet := preload("internal/quiet.gd")
 const _Reader := preload("internal/reader.gd")
-const _Scene := preload("internal/scene.gd")
 const _State := preload("internal/state.gd")
 const _Timeline := preload("internal/timeline.gd")
 const _Writer := preload("internal/writer.gd")
@@ -79,7 +79,7 @@ var player: int:
 	get: return welcome.player if welcome else 0
 ## The tick of the newest state. It goes on while a quiet match sends nothing.
 var tick: int:
-	get: return maxi(_timeline.newest.tick, _quiet.tick) if _timeline and _timeline.newest else 0
+	get: return maxi(_history.newest.tick, _quiet.tick) if _history and _history.scenes else 0
 ## The shortest recent round-trip time, in seconds.
 var round_trip: float:
 	get: return _clock.round_trip if _clock else 0.0
@@ -91,11 +91,11 @@ var _connection := _Connection.new()
 var _outbox := _Outbox.new()
 var _quiet := _Quiet.new()
 var _state: _State
+var _history: _History
 var _timeline: _Timeline
 var _clock: _Clock
 var _rows: Dictionary[Array, OvertimeRows] = {} # by kind and type
 var _members: Dictionary[int, OvertimeMember] = {}
-var _texts: Dictionary[int, String] = {}
 var _input := OvertimeControls.new()
 var _started := false # _connection has a place to go to
 var _seated := false # and has been welcomed there
@@ -167,7 +167,7 @@ func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 	if key not in _rows:
 		_rows[key] = OvertimeRows.new(kind, type)
 		if welcome:
-			_rows[key]._bind(welcome, _timeline.newest)
+			_rows[key]._bind(welcome, _history)
 	return _rows[key]
 
 
@@ -263,7 +263,7 @@ func _show() -> void:
 			list._rest(_quiet.tick)
 		list._show_prediction(predicted_tick, _outbox, _input, _now)
 	for list: OvertimeRows in lists:
-		list._sweep(_timeline.from.rows(list._kind_index))
+		list._sweep()
 
 
 func _progress() -> PackedInt64Array:
@@ -283,14 +283,15 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	_outbox.restart(fresh.sample, fresh.command, same_seat)
 	if not same_layout:
 		_state = _State.new(fresh.kinds, fresh.ticks_per_frame)
-		_timeline = _Timeline.new(fresh.ticks_per_second, fresh.ticks_per_frame)
+		_history = _History.new(fresh.kinds)
+		_timeline = _Timeline.new(_history, fresh.ticks_per_second, fresh.ticks_per_frame)
 		_clock = _Clock.new(fresh.ticks_per_second)
 	elif fresh.epoch != previous.epoch:
-		_state.channels.clear() # another node starts with keyframes
+		_state.reset() # another node starts with keyframes
 	_state.resuming = true
 	_timeline.restart()
 	_clock.restart()
-	_texts = {}
+	_history.texts.clear()
 	_acked_message = 0
 	_acked_tick = 0
 	_sampled_tick = 0
@@ -300,7 +301,7 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	_pinged_at = -INF
 	_keyframe_asked_at = -INF
 	for list: OvertimeRows in [] if same_layout else _rows.values():
-		list._bind(fresh, null)
+		list._bind(fresh, _history)
 	welcomed.emit(fresh)
 
 
@@ -316,7 +317,7 @@ func _on_received(message: _Reader) -> void:
 	if pong:
 		_clock.pong(message.bytes, pong, _now)
 	for text: int in message.list(message.root, _Reader.TEXTS):
-		_define_text(message.u32(text, 0), message.text(text, 1))
+		_history.texts.define(message.u32(text, 0), message.text(text, 1))
 	_apply_roster(message)
 	for entry: int in message.list(message.root, _Reader.MESSAGES):
 		var number := message.u32(entry, 0)
@@ -339,12 +340,6 @@ func _on_ended(code: int, text: String) -> void:
 	if _timeline:
 		_timeline.freeze()
 	_tell(_Phase.ENDED, _Next.JOIN if code < _Code.NORMAL or _Code.allows_join(code) else _Next.STOP, text, code)
-
-
-func _define_text(id: int, text: String) -> void:
-	if _texts.get(id, text) != text and _timeline.newest and is_same(_timeline.newest.texts, _texts):
-		_texts = _texts.duplicate() # earlier states keep the text that is replaced
-	_texts[id] = text
 
 
 func _apply_roster(message: _Reader) -> void:
@@ -375,23 +370,20 @@ func _apply_frame(frame: _Reader) -> void:
 		_expect_frame()
 	if applied != _State.Applied.TICK:
 		return
-	var scene := _Scene.new(_state.channels, welcome.kinds.size())
-	scene.tick = _state.tick()
-	scene.texts = _texts
+	var completed := _state.tick()
 	_frame_at = _now
-	var report := _quiet.arrived(scene.tick, _now)
+	var report := _quiet.arrived(completed, _now)
 	if _quiet.resumed:
-		_timeline.hold(scene.tick - welcome.ticks_per_frame)
-	_ack_due = _ack_due or absi(scene.tick - _acked_tick) >= _ACK_TICKS
+		_history.hold(completed - welcome.ticks_per_frame)
+	_ack_due = _ack_due or absi(completed - _acked_tick) >= _ACK_TICKS
 	_connection.progressed()
-	_timeline.push(scene, _now)
-	_clock.arrived(scene.tick, _now)
+	_history.push(_state)
+	_timeline.arrived(_now)
+	_clock.arrived(completed, _now)
 	_outbox.acknowledge(_built_in("overtime.ack", &"sample", 0), _built_in("overtime.ack", &"command", 0))
 	_connection.rest_until = _now + (_quiet.heartbeat if _is_resting() else 0.0)
 	var phase := _built_in("overtime.match", &"state", _RUNNING)
 	_running = phase == _RUNNING
-	for list: OvertimeRows in _rows.values():
-		list._take(scene) # all of them, before a receiver can read another kind
 	if phase == _PAUSED:
 		_tell(_Phase.PLAYING, _Next.WAIT, "the match is paused")
 	else:
@@ -399,7 +391,7 @@ func _apply_frame(frame: _Reader) -> void:
 	for list: OvertimeRows in _rows.values():
 		list._update()
 	if report:
-		ticked.emit(scene.tick)
+		ticked.emit(completed)
 
 
 ## Whether the match is quiet and the server owes no answer.
@@ -415,8 +407,8 @@ func _expect_frame() -> void:
 ## A field of one of the two rows that the server adds to every game.
 func _built_in(kind_name: String, field: StringName, default: int) -> int:
 	var kind := welcome.find_kind(kind_name)
-	for row: PackedInt32Array in _timeline.newest.rows(kind).values():
-		if field in welcome.kinds[kind].index:
+	if kind >= 0 and field in welcome.kinds[kind].index:
+		for row: PackedInt32Array in _history.stores[kind].rows.values():
 			return row[_Channel.VALUES + welcome.kinds[kind].index[field]] & _Channel.U32
 	return default
 

@@ -13,6 +13,10 @@ var values := PackedFloat64Array()
 ## The texts, by the index of their fields.
 var texts: Dictionary[int, String] = {}
 
+# A list that keeps this object between frames learns from these that the game has overwritten it.
+var _edits: Variant # a Dictionary of keys, or null
+var _key := 0
+
 
 ## Returns a number by the name of its field; 0 if the kind has no such field.
 func get_number(field: StringName) -> float:
@@ -23,6 +27,8 @@ func get_number(field: StringName) -> float:
 func set_number(field: StringName, value: float) -> void:
 	if field in kind.index:
 		values[kind.index[field]] = value
+		if _edits != null:
+			_edits[_key] = true
 
 
 ## Returns a text by the name of its field; empty if the kind has no such field.
@@ -76,5 +82,6 @@ func _get(property: StringName) -> Variant:
 func _set(property: StringName, value: Variant) -> bool:
 	if kind == null or property not in kind.index:
 		return false
-	values[kind.index[property]] = value
+	var number: float = value
+	set_number(property, number)
 	return true

@@ -13,26 +13,33 @@ signal changed(latest: OvertimeRow)
 signal removed(row: OvertimeRow)
 
 const _Channel := preload("internal/channel.gd")
+const _History := preload("internal/history.gd")
+const _Interpolator := preload("internal/interpolator.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Predictor := preload("internal/predictor.gd")
-const _Scene := preload("internal/scene.gd")
+const _RowStore := preload("internal/row_store.gd")
+const _SortedRows := preload("internal/sorted_rows.gd")
 const _Timeline := preload("internal/timeline.gd")
-const _MAX_EXTRAPOLATION := 3.0 # state frames
+const _MAX_SEARCHED := 64 # rows of a list that is searched whole for the player's row in every tick
 
 var _name: String
 var _type: GDScript
-var _kind: OvertimeKind
-var _kind_index := -1
 var _ticks_per_frame := 1.0
 var _smoothed := PackedStringArray()
-var _blended := PackedInt32Array() # the fields that are interpolated
 var _predictor: _Predictor
-var _newest: _Scene
-var _updated := false # the signals have been emitted for _newest
+var _mine := -1 # the key of the predicted row
+var _searched := false # all rows have been tested for the predictor
+var _history: _History
+var _store: _RowStore # null if the match has no such kind
+var _screen: _Interpolator
+var _updated := 0 # the scene whose signals have been emitted
+var _known: Dictionary[int, OvertimeRow] = {} # between added and removed
+var _gone: Dictionary[int, Array] = {} # known, but not in the newest state; with the last row and texts
 var _listed := false # the game has called all()
-var _known: Dictionary[int, Tracked] = {} # between added and removed
-var _gone: Dictionary[int, bool] = {} # known, but not in the newest state
-var _shown: Array[OvertimeRow] = []
+var _all: Array[OvertimeRow] = [] # what it gets during this frame; empty until it asks
+var _copies := _SortedRows.new() # for latest()
+var _copied := 0 # the scene that they are of
+var _edited_copies: Dictionary[int, bool] = {}
 
 
 func _init(kind_name: String, type: GDScript) -> void:
@@ -43,22 +50,28 @@ func _init(kind_name: String, type: GDScript) -> void:
 ## Returns the rows on screen, ascending by id. Linear fields are interpolated, slightly behind the newest state.
 func all() -> Array[OvertimeRow]:
 	_listed = true
-	return _shown
+	if _all.is_empty() and _store:
+		_all = _screen.shown.list()
+	return _all
 
 
 ## Returns copies of the rows of the newest state, ascending by id, neither interpolated nor predicted. In every signal,
 ## all kinds are of the same tick. For a message, reply or result, that is its own tick or a later one.
+## A row that has not changed since the previous call is the same copy again, unless the game has set a field of it.
 func latest() -> Array[OvertimeRow]:
-	var list: Array[OvertimeRow] = []
-	for key: int in _sorted_keys(_newest) if _newest else []:
-		list.append(_create(key, _newest))
-	return list
+	if _store and _copied != _history.newest.number:
+		_copy_changes()
+	for key: int in _edited_copies:
+		_copy(key)
+	_edited_copies.clear()
+	return _copies.list()
 
 
 ## Also interpolates a field that is not linear, such as an angle.
 func smooth(field: String) -> void:
 	_smoothed.append(field)
-	_choose_blended()
+	if _store:
+		_screen.smooth(_smoothed)
 
 
 ## Turns on client-side prediction for the player's own row, which [code]is_mine(row)[/code] recognizes.
@@ -68,99 +81,91 @@ func predict(is_mine: Callable, step: Callable) -> void:
 	_predictor = _Predictor.new()
 	_predictor.is_mine = is_mine
 	_predictor.step = step
+	_mine = -1
+	_searched = false
 
 
 ## Starts over with a welcome's field tables.
-func _bind(welcome: OvertimeWelcome, newest: _Scene) -> void:
+func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 	var gone := _known.values()
-	_kind_index = welcome.find_kind(_name)
-	_kind = welcome.kinds[_kind_index] if _kind_index >= 0 else null
-	if _kind == null:
+	var index := welcome.find_kind(_name)
+	_history = history
+	_store = history.stores[index] if index >= 0 else null
+	_ticks_per_frame = welcome.ticks_per_frame
+	_mine = -1
+	_searched = false
+	_updated = 0
+	_known = {}
+	_gone = {}
+	_all = []
+	_copies = _SortedRows.new()
+	_copied = 0
+	_edited_copies = {}
+	if _store:
+		_screen = _Interpolator.new(history, _store, _known)
+		_screen.smooth(_smoothed)
+	else:
 		var kinds := ", ".join(welcome.kinds.map(func(k: OvertimeKind) -> String: return k.name))
 		push_warning("overtime: the game has no kind %s, only %s; are the generated types outdated?" % [_name, kinds])
-	_ticks_per_frame = welcome.ticks_per_frame
-	_newest = newest
-	_updated = false
-	_known.clear()
-	_gone.clear()
-	_shown = []
-	_choose_blended()
-	for tracked: Tracked in gone:
-		removed.emit(tracked.row)
-
-
-## Takes in the newest state, without calling the game.
-func _take(scene: _Scene) -> void:
-	_newest = scene
-	_updated = false
+	for row: OvertimeRow in gone:
+		removed.emit(row)
 
 
 ## Emits the signals of the newest state, unless that has been done.
 func _update() -> void:
-	if _updated or _newest == null:
+	if _store == null or _updated == _history.newest.number:
 		return
-	var scene := _newest
-	var rows := scene.rows(_kind_index)
+	var rows := _store.rows
+	var before: Dictionary = _store.changes(_updated + 1, _history.newest.number) if _updated else rows
+	var texts := _store.text_changes(_updated + 1, _history.newest.number) if _updated else {}
 	var has_changed_listener := changed.has_connections()
-	_updated = true
-	for key: int in _known:
+	var keys := before.keys()
+	keys.sort()
+	_updated = _history.newest.number
+	for key: int in keys:
 		if key not in rows:
-			_gone[key] = true
-	for key: int in _sorted_keys(scene):
-		var source: PackedInt32Array = rows[key]
-		_gone.erase(key)
-		if key not in _known:
-			_known[key] = Tracked.new()
-			_known[key].row = _create(key, scene)
-			_known[key].remember(source, scene)
-			added.emit(_known[key].row)
-			continue
-		var tracked := _known[key]
-		var differs := has_changed_listener and _differs(tracked, source, scene)
-		tracked.remember(source, scene)
-		if differs:
-			changed.emit(_create(key, scene))
+			if key in _known and key not in _gone:
+				_gone[key] = [before[key], texts.get(key)]
+		elif key not in _known:
+			added.emit(_track(key))
+		elif has_changed_listener or key in _gone:
+			var old: PackedInt32Array = _gone[key][0] if key in _gone else before[key]
+			var differs := _store.differs(key, old, _gone[key][1] if key in _gone else texts.get(key))
+			_gone.erase(key)
+			if differs:
+				changed.emit(_store.create(key, _type))
 	if _predictor:
-		_reconcile(scene)
-	if _gone and not _listed and _blended.is_empty():
-		_shown = _shown.filter(func(row: OvertimeRow) -> bool: return row.id not in _gone)
-		_sweep({})
+		_reconcile(keys)
+	if _gone and not _listed and _screen.blended.is_empty():
+		for key: int in _gone:
+			_screen.shown.erase(key)
+		_sweep()
 
 
 ## Computes the rows on screen.
 func _show(timeline: _Timeline) -> void:
-	var from := timeline.from.rows(_kind_index)
-	var to := timeline.to.rows(_kind_index) if timeline.to else {}
-	var fraction := timeline.fraction()
-	var frames := ((float(timeline.to.tick) if timeline.to else timeline.tick) - timeline.from.tick) / _ticks_per_frame
-	_shown = []
-	for key: int in _sorted_keys(timeline.from):
-		if key not in _known:
-			continue
-		var row := _known[key].row
-		var source: PackedInt32Array = from[key]
-		_fill(row, source, timeline.from.texts)
-		if key in to:
-			var next: PackedInt32Array = to[key]
-			_blend(row, source, next, fraction, frames)
-		elif timeline.to == null:
-			_extrapolate(row, source, clampf(frames, 0, _MAX_EXTRAPOLATION))
-		_shown.append(row)
+	if _store:
+		_screen.show(timeline)
+	if _all:
+		_all = []
 
 
 ## Removes the rows that are neither in the newest state nor on screen.
-func _sweep(on_screen: Dictionary) -> void:
+func _sweep() -> void:
+	if _gone.is_empty():
+		return
 	for key: int in _gone.keys():
-		if key in _gone and key not in on_screen:
-			var row := _known[key].row
+		if key not in _screen.shown.rows:
+			var row := _known[key]
 			_gone.erase(key)
 			_known.erase(key)
 			removed.emit(row)
 
 
 func _show_prediction(tick: float, outbox: _Outbox, input: OvertimeControls, now: float) -> void:
-	if _predictor and _predictor.row and _predictor.row.kind == _kind and _predictor.row.id in _known:
-		_predictor.show(_known[_predictor.row.id].row, tick, outbox, input, now)
+	if _mine in _known:
+		_predictor.show(_known[_mine], tick, outbox, input, now)
+		_screen.invalid[_mine] = true
 
 
 func _rest(tick: int) -> void:
@@ -168,94 +173,64 @@ func _rest(tick: int) -> void:
 		_predictor.rest(tick)
 
 
-func _reconcile(scene: _Scene) -> void:
-	var rows := scene.rows(_kind_index)
-	var mine: OvertimeRow
-	var velocities := PackedFloat64Array()
-	var candidates := rows.keys()
-	if _predictor.row and _predictor.row.id in rows:
-		candidates.push_front(_predictor.row.id) # most likely it is the same row as before
-	for key: int in candidates:
-		var row := _create(key, scene)
-		if _predictor.is_mine.call(row):
-			mine = row
-			var source: PackedInt32Array = rows[key]
-			for displacement: int in source.slice(_Channel.VALUES + _kind.fields.size()):
-				velocities.append(displacement / _ticks_per_frame)
-			break
-	_predictor.reconcile(mine, velocities, scene.tick)
-
-
-func _sorted_keys(scene: _Scene) -> Array:
-	var keys := scene.rows(_kind_index).keys()
-	keys.sort()
-	return keys
-
-
-func _choose_blended() -> void:
-	_blended.clear()
-	for f: int in _kind.fields.size() if _kind else 0:
-		if _kind.flags[f] & OvertimeKind.LINEAR or _kind.fields[f] in _smoothed:
-			_blended.append(f)
-
-
-func _create(key: int, scene: _Scene) -> OvertimeRow:
-	var row: OvertimeRow = _type.new()
-	var source: PackedInt32Array = scene.rows(_kind_index)[key]
-	row.id = key % _Scene.DUPLICATE
-	row.kind = _kind
-	row.values.resize(_kind.fields.size())
-	_fill(row, source, scene.texts)
+## Creates the object that stands for a row until it is removed.
+func _track(key: int) -> OvertimeRow:
+	var row := _store.create(key, _type)
+	row._edits = _screen.invalid
+	row._key = key
+	_known[key] = row
+	_screen.invalid[key] = true
 	return row
 
 
-func _fill(row: OvertimeRow, source: PackedInt32Array, texts: Dictionary[int, String]) -> void:
-	var values := row.values
-	for f: int in values.size():
-		var value := source[_Channel.VALUES + f]
-		var flags := _kind.flags[f]
-		if flags & OvertimeKind.TEXT:
-			row.texts = row.texts.duplicate() # copies of the row share the old one
-			row.texts[f] = texts.get(value & _Channel.U32, "")
-		elif value < 0 and not flags & OvertimeKind.SIGNED and _kind.bits[f] == 32:
-			values[f] = value & _Channel.U32
-		else:
-			values[f] = value
+## Finds the player's row. A long list is searched whole only at first and when the player has lost their row;
+## otherwise only a row that has changed can become theirs.
+func _reconcile(changed_keys: Array) -> void:
+	var mine := _find_mine([_mine]) # most likely it is the same row as before
+	if mine == null:
+		var is_partial := _searched and _mine < 0 and _store.rows.size() > _MAX_SEARCHED
+		mine = _find_mine(changed_keys if is_partial else _store.rows.keys())
+	_searched = true
+	_mine = mine._key if mine else -1
+	var velocities := PackedFloat64Array()
+	if mine:
+		for displacement: int in _store.rows[_mine].slice(_Channel.VALUES + mine.values.size()):
+			velocities.append(displacement / _ticks_per_frame)
+	_predictor.reconcile(mine, velocities, _history.newest.tick)
 
 
-## Compares values, and texts by their content, because their ids differ between nodes.
-func _differs(tracked: Tracked, source: PackedInt32Array, scene: _Scene) -> bool:
-	if is_same(tracked.source, source):
-		return false
-	for f: int in _kind.fields.size():
-		var old := tracked.source[_Channel.VALUES + f] & _Channel.U32
-		var value := source[_Channel.VALUES + f] & _Channel.U32
-		if tracked.texts.get(old) != scene.texts.get(value) if _kind.flags[f] & OvertimeKind.TEXT else old != value:
-			return true
-	return false
+func _find_mine(keys: Array) -> OvertimeRow:
+	for key: int in keys:
+		if key in _store.rows:
+			var row := _store.create(key, _type)
+			row._key = key
+			if _predictor.is_mine.call(row):
+				return row
+	return null
 
 
-func _blend(row: OvertimeRow, from: PackedInt32Array, to: PackedInt32Array, fraction: float, frames: float) -> void:
-	for f: int in _blended:
-		var step: float = to[_Channel.VALUES + f] - from[_Channel.VALUES + f]
-		if step:
-			step = _kind.difference(f, step)
-			row.values[f] += 0.0 if _kind.is_teleport(f, step, frames) else step * fraction
+## Brings the copies of latest() to the newest state.
+func _copy_changes() -> void:
+	var newest := _history.newest.number
+	if _history.reaches(_copied):
+		for key: int in _store.changes(_copied + 1, newest):
+			_copy(key)
+	else:
+		var keys := {}
+		keys.merge(_copies.rows)
+		keys.merge(_store.rows)
+		for key: int in keys:
+			_copy(key)
+	_copied = newest
 
 
-func _extrapolate(row: OvertimeRow, source: PackedInt32Array, frames: float) -> void:
-	var at := _Channel.VALUES + _kind.fields.size()
-	for f: int in _kind.linear:
-		row.values[f] += source[at] * frames
-		at += 1
-
-
-## A row between its signals added and removed, with its newest state.
-class Tracked:
-	var row: OvertimeRow
-	var source: PackedInt32Array
-	var texts: Dictionary[int, String]
-
-	func remember(newest: PackedInt32Array, scene: _Scene) -> void:
-		source = newest
-		texts = scene.texts
+func _copy(key: int) -> void:
+	if key not in _store.rows:
+		_copies.erase(key)
+		return
+	var row := _store.create(key, _type)
+	var old: OvertimeRow = _copies.rows.get(key)
+	if old == null or key in _edited_copies or old.values != row.values or old.texts != row.texts:
+		row._edits = _edited_copies
+		row._key = key
+		_copies.put(key, row)

@@ -57,9 +57,8 @@ internal sealed class ScriptedMatch : IDisposable
         for (int i = 0; i < ticks; i++)
         {
             var rows = new[] { (Kind: inBag ? 0 : 1, Value: 1), (Kind: 2, Value: state), (Kind: 3, Value: command) };
-            var snapshot = new Snapshot(1);
-            foreach (var (kind, value) in rows) snapshot.Data[snapshot.Add((uint)snapshot.Count + 1, kind)] = value;
-            uint hash = new Overtime.Decoder(Kinds).Hash(snapshot);
+            uint hash = 0, id = 0;
+            foreach (var (kind, value) in rows) hash += Overtime.Decoder.Hash(++id, kind, new[] { value });
             Send(new()
             {
                 [Slot.Tick] = ++tick, [Slot.Hash] = hash, [Slot.Head] = (tick ^ hash) & 0xffff, [Slot.Keyframe] = 1u,
@@ -134,36 +133,5 @@ internal sealed class ScriptedMatch : IDisposable
         public RawCalls(Match match) : base(match) { }
 
         public Task<double> BuyAsync(JsonValue argument = default) => Send("buy", argument, json => json.Number);
-    }
-
-    private sealed class ScriptedSocket : ISocket
-    {
-        public Queue<byte[]> Incoming { get; } = new();
-
-        public uint Acknowledged { get; private set; }
-
-        public string Command { get; private set; } = "";
-
-        public SocketState State { get; set; } = SocketState.Open;
-
-        public int CloseCode => 0;
-
-        public string CloseReason => "";
-
-        public void Send(ReadOnlySpan<byte> message)
-        {
-            Table table = Table.Root(message);
-            Acknowledged = Math.Max(Acknowledged, table.U32(2));
-            if (table.Has(4)) Command = table.Text(4);
-        }
-
-        public bool TryReceive(out ReadOnlySpan<byte> message)
-        {
-            bool any = Incoming.TryDequeue(out byte[]? next);
-            message = next;
-            return any;
-        }
-
-        public void Dispose() { }
     }
 }

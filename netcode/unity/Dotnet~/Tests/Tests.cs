@@ -1,4 +1,7 @@
 // What "overtime conformance" cannot see from outside. Run it in the root of the repository.
+//
+//   Tests TRACES         runs the tests; TRACES has the folders random and bench from "traces"
+//   Tests TRACES bench   runs the benchmark
 
 using System;
 using System.Collections.Generic;
@@ -7,6 +10,12 @@ using System.Linq;
 using System.Threading.Tasks;
 using Overtime;
 using Object = System.Collections.Generic.Dictionary<string, object?>;
+
+if (args.Length == 2)
+{
+    Benchmark.Run(Path.Combine(args[0], "bench"));
+    return 0;
+}
 
 int failures = 0;
 void Check(bool ok, string what)
@@ -29,8 +38,7 @@ void DecodingAllocatesNothing()
 {
     const int Valid = 19; // a keyframe and its deltas
     var state = new State(kinds, 2);
-    var history = new History(state, kinds);
-    var texts = new Dictionary<uint, string>();
+    var history = new History(kinds);
     long before = 0, ticks = 0;
     for (int round = 0; round < 100; round++)
     {
@@ -38,7 +46,8 @@ void DecodingAllocatesNothing()
         for (int i = 0; i < Valid; i++)
         {
             if (state.Apply(Table.Root(frames[i])) == Applied.Tick) ticks++;
-            history.Push(state, texts);
+            history.Push(state);
+            history.Collect();
         }
     }
     long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
@@ -243,6 +252,30 @@ void OnlyCallsWithoutEffectAreDropped()
         error.Message.Contains("prices is Infinity", StringComparison.Ordinal), $"a call says: {error?.Message}");
 }
 
+void RowsEqualThePlainModel()
+{
+    foreach (string path in Directory.GetFiles(Path.Combine(args[0], "random")).Order())
+    {
+        Trace.Step[] steps = Trace.Read(path);
+        int compared = Enumerable.Range(1, 2).Sum(seed => RowsModel.Check(steps, seed));
+        Check(compared > 1000, $"{compared} rows of {Path.GetFileName(path)} equal the plain computation");
+    }
+}
+
+void RestingRowsCostNothing()
+{
+    foreach (string path in Directory.GetFiles(Path.Combine(args[0], "bench")).Order())
+    {
+        Trace.Step[] steps = Trace.Read(path);
+        int asked = 0;
+        double bytes = Benchmark.Measure(steps, () => asked++).Bytes;
+        Check((bytes == 0 || path.Contains("replaced")) && asked < 21_000 + steps.Length,
+            $"{Path.GetFileName(path)}: {bytes:F0} bytes per frame, and {asked} rows tested for the player's");
+    }
+}
+
+RowsEqualThePlainModel();
+RestingRowsCostNothing();
 DecodingAllocatesNothing();
 PollingAllocatesNothing();
 EventsSeeWholeTicks();

@@ -1,84 +1,91 @@
 #nullable enable
 using System;
-using System.Collections.Generic;
-using System.Linq;
 
 namespace Overtime
 {
-    /// <summary>The complete state of one tick, with its texts resolved: their ids differ between nodes.</summary>
-    internal sealed class Scene
+    /// <summary>The complete state of one tick. Scenes are numbered consecutively, whatever their ticks.</summary>
+    internal readonly struct Scene
     {
-        public readonly Snapshot Rows;
+        public readonly long Number;
+        public readonly uint Tick;
 
-        /// <summary>Parallel to Rows.Data, and set for text fields.</summary>
-        public string?[] Texts = Array.Empty<string>();
-
-        public Scene(Snapshot rows) => Rows = rows;
+        public Scene(long number, uint tick) => (Number, Tick) = (number, tick);
     }
 
-    /// <summary>The last states, for interpolation.</summary>
+    /// <summary>The last scenes, with the rows of all channels merged by kind, and their texts resolved.</summary>
     internal sealed class History
     {
-        private const int Size = 32; // more than the longest delay of the timeline
+        public const int Size = 32; // more than the longest delay of the timeline
 
-        private readonly Scene[] ring;
-        private readonly int[][] textFields; // by kind
-        private readonly bool hasTexts;
-        private int newest, count;
+        private readonly uint[] ticks = new uint[Size];
+        private long newest;
 
-        public History(State state, Kind[] kinds)
+        public History(Kind[] kinds) => Stores = Array.ConvertAll(kinds, kind => new RowStore(kind, Texts));
+
+        public Texts Texts { get; } = new();
+
+        /// <summary>By kind.</summary>
+        public RowStore[] Stores { get; }
+
+        /// <summary>The newest scene. Before the first frame it has the tick 0 and no rows.</summary>
+        public Scene Newest => At(newest);
+
+        /// <summary>The number of the oldest scene that is kept.</summary>
+        public long Oldest { get; private set; }
+
+        /// <summary>Adds a scene with the rows that have been touched since the last.</summary>
+        public void Push(State state)
         {
-            ring = Enumerable.Range(0, Size).Select(_ => new Scene(state.NewSnapshot())).ToArray();
-            textFields = kinds
-                .Select(k => Enumerable.Range(0, k.Columns.Length).Where(i => k.Columns[i].IsText).ToArray())
-                .ToArray();
-            hasTexts = textFields.Any(fields => fields.Length > 0);
-        }
-
-        /// <summary>The newest state; it has no rows before the first frame.</summary>
-        public Scene Newest => ring[newest];
-
-        public void Push(State state, Dictionary<uint, string> texts)
-        {
-            if (state.Tick <= Newest.Rows.Tick) count = 0; // the match went back in time
-            newest = (newest + 1) % Size;
-            count = Math.Min(count + 1, Size);
-            Scene scene = Newest;
-            Snapshot rows = scene.Rows;
-            state.CopyTo(rows);
-            if (!hasTexts) return;
-            if (scene.Texts.Length < rows.Data.Length) scene.Texts = new string[rows.Data.Length];
-            for (int row = 0; row < rows.Count; row++)
+            if (newest == 0 || state.Tick <= Newest.Tick) Oldest = newest + 1; // the match went back in time
+            Begin(state.Tick);
+            foreach (ChannelRow row in state.Touched)
             {
-                foreach (int field in textFields[rows.Kinds[row]])
-                {
-                    int at = (row * rows.Stride) + field;
-                    texts.TryGetValue(unchecked((uint)rows.Data[at]), out scene.Texts[at]);
-                }
+                if (row.Slot >= 0 && !row.IsGone) Stores[row.Kind].Put(row);
+                else Regroup(state, row.Id, row.Kind);
             }
+            state.Settle();
+            for (int i = 0; Texts.AreStale && i < Stores.Length; i++) Stores[i].ResolveTexts();
+            Texts.AreStale = false;
         }
 
         /// <summary>Repeats the newest state at a later tick, so that the next change takes one frame.</summary>
-        public void Hold(uint tick)
+        public void Hold(uint tick) => Begin(tick);
+
+        /// <summary>Frees the slots of rows that no scene has. Call it when every list is up to date.</summary>
+        public void Collect()
         {
-            Scene from = Newest;
-            newest = (newest + 1) % Size;
-            count = Math.Min(count + 1, Size);
-            Scene to = Newest;
-            (to.Rows.Tick, to.Rows.Count) = (tick, 0);
-            to.Rows.Append(from.Rows, 0, from.Rows.Count);
-            if (to.Texts.Length < from.Texts.Length) to.Texts = new string[from.Texts.Length];
-            from.Texts.CopyTo(to.Texts, 0);
+            foreach (RowStore store in Stores) store.Collect();
         }
 
-        /// <summary>The last state at or before a tick, or else the oldest; and the one after it, if any.</summary>
+        /// <summary>The last scene at or before a tick, or else the oldest; and the one after it, if any.</summary>
         public (Scene From, Scene? To) Around(double tick)
         {
-            int age = 0;
-            while (age < count - 1 && Back(age).Rows.Tick > tick) age++;
-            return (Back(age), age > 0 ? Back(age - 1) : null);
+            long number = newest;
+            while (number > Oldest && ticks[number % Size] > tick) number--;
+            return (At(number), number < newest ? At(number + 1) : null);
         }
 
-        private Scene Back(int age) => ring[(newest - age + Size) % Size];
+        private Scene At(long number) => new(number, ticks[number % Size]);
+
+        private void Begin(uint tick)
+        {
+            ticks[++newest % Size] = tick;
+            Oldest = Math.Max(Oldest, newest - Size + 1);
+            foreach (RowStore store in Stores) store.Begin(newest, Oldest);
+        }
+
+        /// <summary>Assigns slots to all rows with an id and a kind, after one of them has come or gone.</summary>
+        private void Regroup(State state, uint id, int kind)
+        {
+            RowStore store = Stores[kind];
+            int rank = 0;
+            foreach (Channel channel in state.Channels)
+            {
+                if (!channel.Rows.TryGetValue(id, out ChannelRow? row) || row.Kind != kind) continue;
+                row.Slot = store.Open(id, rank++);
+                store.Put(row);
+            }
+            while (store.Remove(id, rank)) rank++;
+        }
     }
 }

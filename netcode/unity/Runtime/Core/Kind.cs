@@ -62,10 +62,18 @@ namespace Overtime
         /// <summary>The indexes of the linear fields. A row stores their displacements after its values.</summary>
         internal readonly int[] Linear;
 
+        /// <summary>The indexes of the text fields.</summary>
+        internal readonly int[] TextFields;
+
+        /// <summary>The number of values and displacements in a row.</summary>
+        internal readonly int Width;
+
         internal Kind(string name, Field[] fields)
         {
             (Name, Columns) = (name, fields);
             Linear = Enumerable.Range(0, fields.Length).Where(i => fields[i].IsLinear).ToArray();
+            TextFields = Enumerable.Range(0, fields.Length).Where(i => fields[i].IsText).ToArray();
+            Width = fields.Length + Linear.Length;
             if (Width > 63) throw new InvalidDataException($"kind {name} has too many fields");
         }
 
@@ -74,8 +82,6 @@ namespace Overtime
 
         /// <summary>The fields, in the order of a row's values.</summary>
         public IReadOnlyList<Field> Fields => Columns;
-
-        internal int Width => Columns.Length + Linear.Length;
 
         /// <summary>Returns the index of a field, or -1 if the kind has none of that name.</summary>
         public int IndexOf(string field)

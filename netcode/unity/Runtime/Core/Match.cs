@@ -24,7 +24,6 @@ namespace Overtime
         private readonly Connection connection;
         private readonly Writer writer = new();
         private readonly Roster roster = new();
-        private readonly Dictionary<uint, string> texts = new();
         private readonly List<Rows> watched = new();
         private readonly Dictionary<Type, object> typed = new();
         private State? state;
@@ -111,7 +110,7 @@ namespace Overtime
         /// <summary>Whether the game logic runs: a round is under way, and the match is not paused.</summary>
         internal bool IsRunning { get; private set; }
 
-        private uint ReceivedTick => History?.Newest.Rows.Tick ?? 0;
+        private uint ReceivedTick => History?.Newest.Tick ?? 0;
 
         /// <summary>Whether the match is quiet and the server owes no answer.</summary>
         private bool IsResting => quiet.Heartbeat > 0 && (Outbox.IsEmpty || Welcome!.IsSpectator);
@@ -188,6 +187,7 @@ namespace Overtime
                 for (int i = 0; i < watched.Count; i++) watched[i].Update(); // those that the game has just asked for
                 for (int i = 0; i < watched.Count; i++) watched[i].Show();
                 for (int i = 0; i < watched.Count; i++) watched[i].Sweep();
+                History?.Collect();
             }
             finally
             {
@@ -212,7 +212,7 @@ namespace Overtime
             state!.Resume();
             timeline!.Restart();
             clock!.Restart();
-            texts.Clear();
+            History!.Texts.Clear();
             (ackedMessage, ackedTick, sampledTick, pings, heardAt) = (0, 0, 0, 0, Now);
             quiet = new Quiet(welcome.TicksPerSecond, welcome.TicksPerFrame);
             pingedAt = keyframeAskedAt = double.NegativeInfinity;
@@ -232,7 +232,7 @@ namespace Overtime
             for (int i = 0, n = message.Count(Slot.Texts, Limits.Messages); i < n; i++)
             {
                 Table text = message.Element(Slot.Texts, i);
-                texts[text.U32(0)] = text.Text(1);
+                History!.Texts.Define(text.U32(0), text.Text(1));
             }
             if (roster.Apply(message)) Callbacks.Raise(RosterChanged, Roster);
             for (int i = 0, n = message.Count(Slot.Messages, Limits.Messages); i < n && connection.IsOpen; i++)
@@ -260,7 +260,7 @@ namespace Overtime
         private void Rebuild(Welcome welcome)
         {
             state = new State(welcome.Tables, welcome.TicksPerFrame);
-            History = new History(state, welcome.Tables);
+            History = new History(welcome.Tables);
             timeline = new Timeline(welcome.TicksPerSecond, welcome.TicksPerFrame);
             clock = new Clock(welcome.TicksPerSecond);
             (ackKind, matchKind) = (welcome.IndexOf("overtime.ack"), welcome.IndexOf("overtime.match"));
@@ -293,7 +293,7 @@ namespace Overtime
             connection.Progressed();
             bool report = quiet.Arrived(state.Tick, Now);
             if (quiet.Resumed) History!.Hold(state.Tick - (uint)Welcome!.TicksPerFrame);
-            History!.Push(state, texts);
+            History!.Push(state);
             timeline!.Arrived(state.Tick, Now);
             clock!.Arrived(state.Tick, Now);
             Outbox.Acknowledge(BuiltIn(ackKind, "sample") ?? 0, BuiltIn(ackKind, "command") ?? 0);
@@ -316,9 +316,9 @@ namespace Overtime
         private uint? BuiltIn(int kind, string name)
         {
             if (kind < 0) return null;
-            Snapshot rows = History!.Newest.Rows;
-            int row = rows.Kinds.AsSpan(0, rows.Count).IndexOf((byte)kind), field = Welcome!.Tables[kind].IndexOf(name);
-            return row < 0 || field < 0 ? null : unchecked((uint)rows.Data[(row * rows.Stride) + field]);
+            RowStore rows = History!.Stores[kind];
+            int slot = rows.First(), field = rows.Kind.IndexOf(name);
+            return slot < 0 || field < 0 ? null : unchecked((uint)rows.Newest(slot).Data[field]);
         }
 
         private void Sample()
@@ -339,9 +339,9 @@ namespace Overtime
             }
             ExpectFrame();
             (Scene from, Scene? to) = History!.Around(ShownTick);
-            double way = to == null ? 0 : (ShownTick - from.Rows.Tick) / (to.Rows.Tick - from.Rows.Tick);
+            double way = to == null ? 0 : (ShownTick - from.Tick) / (to.Value.Tick - from.Tick);
             byte part = (byte)Math.Clamp(way * 256, 0, 255);
-            Outbox.Add(new Sample { Tick = sampledTick, Shown = from.Rows.Tick, Fraction = part, Controls = Input });
+            Outbox.Add(new Sample { Tick = sampledTick, Shown = from.Tick, Fraction = part, Controls = Input });
         }
 
         private void Flush()

@@ -1,5 +1,6 @@
 #nullable enable
 using System;
+using System.Collections.Generic;
 
 namespace Overtime
 {
@@ -14,8 +15,9 @@ namespace Overtime
     {
         private const int MaxTicks = 30;     // a server that is further behind stands still
         private const double FadeTime = 0.06; // seconds in which an error shrinks to a third
+        private const int MaxSearched = 64;   // rows of a list that is searched whole in every tick
 
-        // The rows of the list "work".
+        // The slots of the list "work".
         private const int Server = 0, ServerBefore = 1, Current = 2, Before = 3, Next = 4, Size = 5;
 
         private readonly Match match;
@@ -25,7 +27,7 @@ namespace Overtime
         private double[] error = Array.Empty<double>();
         private double errorAt;
         private uint serverTick;
-        private bool found;
+        private int mine = -1; // the slot of the player's row
         private bool displayed; // the row Current is what the screen showed last, without the error
         private double displayedTick;
         private Controls displayedInput;
@@ -34,37 +36,38 @@ namespace Overtime
         public Predictor(Match match, Func<Row, bool> isMine, StepFunction step) =>
             (this.match, this.isMine, this.step) = (match, isMine, step);
 
-        /// <summary>Takes the player's row from a new state.</summary>
-        public void Reconcile(Scene scene, int kind, RowList latest, string[]? fieldNames)
+        /// <summary>Takes the player's row from a new state, given the handles of the rows that changed.</summary>
+        public void Reconcile(RowStore store, RowList latest, List<long> changed, string[]? fieldNames)
         {
-            if (work?.Kind != latest.Kind)
+            bool isFirst = work?.Kind != latest.Kind;
+            if (isFirst)
             {
                 (work, error, displayed) = (new RowList(latest.Kind, fieldNames), new double[latest.Width], false);
-                while (work.Count < Size) work.Add(0);
+                work.Reserve(Size);
             }
-            int mine = FindMine(latest);
-            found = mine >= 0;
-            displayed &= found && latest.Ids[mine] == work.Ids[Server];
-            if (!found) return;
-            (serverTick, corrected) = (scene.Rows.Tick, true);
-            work.Set(Server, latest, mine);
-            work.Set(ServerBefore, latest, mine);
-            int displacement = (scene.Rows.Find(latest.Ids[mine], kind) * scene.Rows.Stride) + work.Width;
+            mine = FindMine(latest, isFirst ? null : changed);
+            displayed &= mine >= 0 && latest.At(mine).Id == work!.At(Server).Id;
+            if (mine < 0) return;
+            (serverTick, corrected) = (match.History!.Newest.Tick, true);
+            work!.Copy(Server, latest, mine);
+            work.Copy(ServerBefore, latest, mine);
+            ReadOnlySpan<int> data = store.Newest(mine).Data;
+            int displacement = work.Width;
             foreach (int f in work.Kind.Linear)
             {
-                Value(ServerBefore, f) -= (double)scene.Rows.Data[displacement++] / match.Welcome!.TicksPerFrame;
+                Value(ServerBefore, f) -= (double)data[displacement++] / match.Welcome!.TicksPerFrame;
             }
         }
 
-        /// <summary>Replaces the player's row among those on screen.</summary>
-        public void Show(RowList shown)
+        /// <summary>Replaces the player's row among those on screen. Returns its slot, or -1.</summary>
+        public int Show(RowList shown)
         {
             serverTick = Math.Max(serverTick, match.RestingTick);
-            int index = found && work!.Kind == shown.Kind ? shown.Find(work.Ids[Server]) : -1;
-            if (index < 0 || match.PredictedTick is not double tick || tick - serverTick > MaxTicks)
+            bool isShown = work?.Kind == shown.Kind && shown.Has(mine);
+            if (!isShown || match.PredictedTick is not double tick || tick - serverTick > MaxTicks)
             {
                 displayed = false;
-                return;
+                return -1;
             }
             Fade();
             try
@@ -76,22 +79,31 @@ namespace Overtime
             {
                 displayed = false;
                 match.Callbacks.Caught(e);
-                return;
+                return -1;
             }
             (displayed, displayedTick, displayedInput, corrected) = (true, tick, match.Input, false);
-            shown.Set(index, work!, Current);
-            foreach (int f in shown.Kind.Linear) shown.Values[(index * shown.Width) + f] += error[f];
+            shown.Copy(mine, work!, Current);
+            foreach (int f in shown.Kind.Linear) shown.Values[(mine * shown.Width) + f] += error[f];
+            return mine;
         }
 
         private ref double Value(int row, int field) => ref work!.Values[(row * work.Width) + field];
 
-        private int FindMine(RowList rows)
+        /// <summary>
+        /// Returns the slot of the player's row, or -1. A long list is searched whole only at first and when the player
+        /// has lost their row; otherwise only a row that has changed can become theirs.
+        /// </summary>
+        private int FindMine(RowList rows, List<long>? changed)
         {
             try
             {
-                for (int i = 0; i < rows.Count; i++)
+                bool isIncremental = changed != null && rows.Count > MaxSearched;
+                if (isIncremental && rows.Has(mine) && isMine(rows.At(mine))) return mine;
+                bool isPartial = isIncremental && mine < 0;
+                for (int i = 0, n = isPartial ? changed!.Count : rows.Count; i < n; i++)
                 {
-                    if (isMine(rows[i])) return i;
+                    int slot = isPartial ? RowStore.SlotOf(changed![i]) : rows.SlotAt(i);
+                    if (rows.Has(slot) && isMine(rows.At(slot))) return slot;
                 }
             }
             catch (Exception e)
@@ -133,8 +145,8 @@ namespace Overtime
         /// </summary>
         private void Replay(double tick, Controls unsent)
         {
-            work!.Set(Current, work, Server);
-            work.Set(Before, work, ServerBefore);
+            work!.Copy(Current, work, Server);
+            work.Copy(Before, work, ServerBefore);
             var samples = match.Outbox.Samples;
             Controls controls = match.Outbox.Answered;
             int next = 0;
@@ -142,8 +154,8 @@ namespace Overtime
             {
                 while (next < samples.Count && samples[next].Tick <= t) controls = samples[next++].Controls;
                 Step(controls);
-                work.Set(Before, work, Current);
-                work.Set(Current, work, Next);
+                work.Copy(Before, work, Current);
+                work.Copy(Current, work, Next);
             }
             Step(unsent);
             foreach (int f in work.Kind.Linear)
@@ -154,8 +166,8 @@ namespace Overtime
 
         private void Step(Controls controls)
         {
-            work!.Set(Next, work, Current);
-            step(work[Next], work[Before], controls);
+            work!.Copy(Next, work, Current);
+            step(work.At(Next), work.At(Before), controls);
         }
     }
 }

@@ -12,14 +12,15 @@ namespace Overtime
     /// </summary>
     public sealed class Rows
     {
-        private const double MaxExtrapolation = 3; // state frames
-
         private readonly Match match;
         private readonly string[]? fieldNames;
         private readonly HashSet<string> smoothed = new();
-        private int kindIndex;
-        private RowList latest = null!, shown = null!;
-        private RowList known = null!, nextKnown = null!; // between Added and Removed, with their last values
+        private readonly List<long> changed = new(); // handles of the rows whose Added or Changed is due
+        private readonly List<long> gone = new();    // handles of known rows that have left the newest state
+        private RowStore? store; // null if the match has no such kind
+        private RowList latest = null!;
+        private Interpolator screen = null!;
+        private bool[] known = null!; // by slot: the row is between Added and Removed
         private Predictor? predictor;
         private bool updated;
         private bool drawn; // the game has asked for the rows on screen
@@ -60,12 +61,9 @@ namespace Overtime
         {
             get
             {
-                for (int i = 0; !drawn && i < latest.Count; i++)
-                {
-                    if (known.Find(latest.Ids[i]) >= 0) shown.Add(latest, i); // until the next Poll interpolates
-                }
+                if (!drawn) screen.Start(latest, known);
                 drawn = true;
-                return shown;
+                return screen.Rows;
             }
         }
 
@@ -76,7 +74,10 @@ namespace Overtime
         public RowList.Enumerator GetEnumerator() => OnScreen.GetEnumerator();
 
         /// <summary>Also interpolates a field that is not linear, such as an angle.</summary>
-        public void Smooth(string field) => smoothed.Add(field);
+        public void Smooth(string field)
+        {
+            if (smoothed.Add(field)) screen.Smooth(smoothed);
+        }
 
         /// <summary>Turns on client-side prediction for the player's own row.</summary>
         /// <param name="isMine">Recognizes that row.</param>
@@ -87,113 +88,124 @@ namespace Overtime
         /// <summary>Starts over after a welcome with other field tables.</summary>
         internal void Rebind()
         {
-            RowList gone = known;
+            RowList old = latest;
+            var handles = Enumerable.Range(0, known.Length).Where(slot => known[slot])
+                .Select(slot => RowStore.Handle(old.Keys[slot], slot)).OrderBy(handle => handle).ToArray();
             Bind();
-            foreach (Row row in gone) match.Callbacks.Raise(Removed, row);
+            foreach (long handle in handles) Raise(Removed, old, RowStore.SlotOf(handle));
         }
 
-        /// <summary>Takes in the newest state, without calling the game.</summary>
+        /// <summary>Takes in the changes of the newest state, without calling the game.</summary>
         internal void Take()
         {
             updated = false;
-            if (kindIndex >= 0) latest.Fill(match.History!.Newest, kindIndex);
+            if (store == null) return;
+            long scene = match.History!.Newest.Number;
+            Reserve();
+            for (int i = 0; latest.IsEdited && i < latest.Count; i++)
+            {
+                int slot = latest.SlotAt(i);
+                latest.Load(slot, store.Key(slot), store.At(slot, scene - 1));
+            }
+            latest.IsEdited = false;
+            foreach (int slot in store.Changes(scene, scene)) Take(slot);
+            latest.Commit();
         }
 
         /// <summary>Raises the events of the newest state, unless that has been done.</summary>
         internal void Update()
         {
-            if (updated || kindIndex < 0) return;
+            if (updated || store == null) return;
             updated = true;
-            predictor?.Reconcile(match.History!.Newest, kindIndex, latest, fieldNames);
-            nextKnown.Count = 0;
-            int old = 0;
-            for (int i = 0; i < latest.Count; i++)
+            changed.Sort();
+            predictor?.Reconcile(store, latest, changed, fieldNames);
+            for (int i = 0; i < changed.Count; i++)
             {
-                uint id = latest.Ids[i];
-                if (i > 0 && id == latest.Ids[i - 1]) continue; // two channels have the id
-                while (old < known.Count && known.Ids[old] < id) nextKnown.Add(known, old++);
-                nextKnown.Add(latest, i);
-                if (old == known.Count || known.Ids[old] != id) match.Callbacks.Raise(Added, latest[i]);
-                else if (!latest.Same(i, known, old++)) match.Callbacks.Raise(Changed, latest[i]);
+                int slot = RowStore.SlotOf(changed[i]);
+                if (!latest.Has(slot) || (i > 0 && changed[i] == changed[i - 1])) continue;
+                bool isNew = !known[slot];
+                known[slot] = true;
+                if (isNew && drawn) screen.Invalidate(slot);
+                Raise(isNew ? Added : Changed, latest, slot);
             }
-            while (old < known.Count) nextKnown.Add(known, old++);
-            (known, nextKnown) = (nextKnown, known);
+            changed.Clear();
             if (!drawn) Sweep();
         }
 
         /// <summary>Computes the rows on screen.</summary>
         internal void Show()
         {
-            if (!drawn || kindIndex < 0) return;
-            Interpolate(match.ShownTick);
-            predictor?.Show(shown);
+            if (!drawn || store == null) return;
+            screen.Show(match.History!, store, known, match.ShownTick, match.Welcome!.TicksPerFrame);
+            if (predictor?.Show(screen.Rows) is >= 0 and int slot) screen.Invalidate(slot);
         }
 
         /// <summary>Removes the rows that are neither in the newest state nor on screen.</summary>
         internal void Sweep()
         {
+            if (gone.Count == 0) return;
+            gone.Sort();
             int kept = 0;
-            for (int i = 0; i < known.Count; i++)
+            for (int i = 0; i < gone.Count; i++)
             {
-                if (latest.Find(known.Ids[i]) < 0 && shown.Find(known.Ids[i]) < 0)
-                    match.Callbacks.Raise(Removed, known[i]);
-                else if (kept++ != i) known.Set(kept - 1, known, i);
+                int slot = RowStore.SlotOf(gone[i]);
+                if (!known[slot] || latest.Has(slot) || (kept > 0 && gone[kept - 1] == gone[i])) continue;
+                known[slot] = screen.Rows.Has(slot);
+                if (known[slot]) gone[kept++] = gone[i];
+                else Raise(Removed, latest, slot);
             }
-            known.Count = kept;
+            gone.RemoveRange(kept, gone.Count - kept);
+        }
+
+        private void Raise(Action<Row>? handler, RowList list, int slot)
+        {
+            if (!RowStore.IsDuplicate(list.Keys[slot])) match.Callbacks.Raise(handler, list.At(slot));
+        }
+
+        private void Take(int slot)
+        {
+            RowVersion row = store!.Newest(slot);
+            long key = store.Key(slot);
+            if (!row.Exists)
+            {
+                latest.Include(slot, false);
+                if (known[slot]) gone.Add(RowStore.Handle(key, slot));
+            }
+            else if (latest.Load(slot, key, row) || !known[slot])
+            {
+                changed.Add(RowStore.Handle(key, slot));
+            }
+        }
+
+        private void Reserve()
+        {
+            latest.Reserve(store!.Capacity);
+            if (known.Length < store.Capacity) Array.Resize(ref known, store.Capacity);
         }
 
         private void Bind()
         {
-            kindIndex = match.Welcome?.IndexOf(KindName) ?? -1;
-            Kind kind = kindIndex < 0 ? new Kind(KindName, Array.Empty<Field>()) : match.Welcome!.Tables[kindIndex];
-            (latest, shown) = (new RowList(kind, fieldNames), new RowList(kind, fieldNames));
-            (known, nextKnown) = (new RowList(kind, fieldNames), new RowList(kind, fieldNames));
+            int index = match.Welcome?.IndexOf(KindName) ?? -1;
+            store = index < 0 ? null : match.History!.Stores[index];
+            Kind kind = store?.Kind ?? new Kind(KindName, Array.Empty<Field>());
+            (latest, known) = (new RowList(kind, fieldNames), Array.Empty<bool>());
+            screen = new Interpolator(new RowList(kind, fieldNames));
+            screen.Smooth(smoothed);
+            changed.Clear();
+            gone.Clear();
             if (match.Welcome == null) return;
-            if (kindIndex < 0)
+            if (store == null)
             {
                 string kinds = string.Join(", ", match.Welcome.Kinds.Select(k => k.Name));
                 match.Warn($"the game has no kind {KindName}, only {kinds}; are the generated types outdated?");
                 return;
             }
-            latest.Fill(match.History!.Newest, kindIndex);
+            Reserve();
+            for (int slot = 0; slot < store.Capacity; slot++) Take(slot);
+            latest.Commit();
             foreach (string field in fieldNames ?? Array.Empty<string>())
             {
                 if (kind.IndexOf(field) < 0) match.Warn($"{KindName} has no field {field}; generate the types again");
-            }
-        }
-
-        private void Interpolate(double tick)
-        {
-            (Scene from, Scene? to) = match.History!.Around(tick);
-            Snapshot rows = from.Rows;
-            int ticksPerFrame = match.Welcome!.TicksPerFrame;
-            double passed = Math.Max(0, tick - rows.Tick) / ticksPerFrame; // state frames
-            shown.Count = 0;
-            for (int row = 0; row < rows.Count; row++)
-            {
-                if (rows.Kinds[row] != kindIndex || known.Find(rows.Ids[row]) < 0) continue;
-                int at = shown.Add(from, row);
-                if (to == null) Extrapolate(at, rows, row, Math.Min(passed, MaxExtrapolation));
-                else Blend(at, rows, row, to.Rows, passed, (double)(to.Rows.Tick - rows.Tick) / ticksPerFrame);
-            }
-        }
-
-        private void Extrapolate(int at, Snapshot rows, int row, double frames)
-        {
-            int displacement = (row * rows.Stride) + shown.Width;
-            foreach (int f in shown.Kind.Linear) shown.Values[at + f] += rows.Data[displacement++] * frames;
-        }
-
-        private void Blend(int at, Snapshot from, int row, Snapshot to, double passed, double frames)
-        {
-            int next = to.Find(from.Ids[row], kindIndex);
-            for (int f = 0; f < shown.Width && next >= 0; f++)
-            {
-                Field field = shown.Kind.Columns[f];
-                if (!field.IsLinear && (smoothed.Count == 0 || !smoothed.Contains(field.Name))) continue;
-                int start = from.Data[(row * from.Stride) + f];
-                int step = field.Difference(unchecked(to.Data[(next * to.Stride) + f] - start));
-                if (!field.IsTeleport(step, frames)) shown.Values[at + f] += step * passed / frames;
             }
         }
     }

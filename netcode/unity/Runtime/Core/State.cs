@@ -18,41 +18,49 @@ namespace Overtime
         Refused,
     }
 
-    /// <summary>The newest state of all channels that the player receives.</summary>
+    /// <summary>The newest state of all channels that the player receives. Frames are applied in place.</summary>
     internal sealed class State
     {
+        private readonly Kind[] kinds;
         private readonly Decoder decoder;
         private readonly uint ticksPerFrame;
-        private readonly List<Channel> channels = new(); // ascending by number
-        private readonly Snapshot empty;
-        private Snapshot spare;
+        private readonly Channel empty = new(0);
+        private readonly Delta delta;
+        private readonly Stack<ChannelRow> spare = new();
         private bool resuming;
 
         public State(Kind[] kinds, int ticksPerFrame)
         {
-            decoder = new Decoder(kinds);
-            this.ticksPerFrame = (uint)ticksPerFrame;
-            (empty, spare) = (NewSnapshot(), NewSnapshot());
+            (this.kinds, this.ticksPerFrame, decoder) = (kinds, (uint)ticksPerFrame, new Decoder(kinds));
+            delta = new Delta(decoder.Stride);
         }
 
+        /// <summary>The channels, ascending by number.</summary>
+        public List<Channel> Channels { get; } = new();
+
+        /// <summary>The rows that were added, changed or removed since <see cref="Settle"/>, or that move.</summary>
+        public List<ChannelRow> Touched { get; } = new();
+
         /// <summary>The tick of the last complete state; 0 if deltas cannot continue from it.</summary>
-        public uint Tick => Find(0) is { NeedsKeyframe: false } all ? all.Rows.Tick : 0;
+        public uint Tick => Find(0) is { NeedsKeyframe: false } all ? all.Tick : 0;
 
         /// <summary>The view hash of everybody's channel.</summary>
-        public uint Hash => Find(0) is { NeedsKeyframe: false } all ? decoder.Hash(all.Rows) : 0;
-
-        public Snapshot NewSnapshot() => new(decoder.Stride);
+        public uint Hash => Find(0) is { NeedsKeyframe: false } all ? all.Hash : 0;
 
         /// <summary>Notes a new connection: channels that it does not restart are no longer the player's.</summary>
         public void Resume() => resuming = true;
 
-        public void Reset() => channels.Clear();
+        public void Reset()
+        {
+            foreach (Channel c in Channels) Clear(c);
+            Channels.Clear();
+        }
 
         /// <summary>Applies a frame. One that is refused or malformed changes no rows.</summary>
         /// <exception cref="InvalidDataException">The frame is malformed.</exception>
         public Applied Apply(in Table frame)
         {
-            uint number = frame.U32(Slot.Channel);
+            uint number = frame.U32(Slot.Channel), tick;
             bool keyframe = frame.U8(Slot.Keyframe) != 0, valid = false;
             int back = frame.U8(Slot.Base), frames = back == 0 ? 1 : back;
             Channel? channel = Find(number);
@@ -60,10 +68,10 @@ namespace Overtime
             try
             {
                 if (back == 1 || (keyframe && back != 0)) throw new InvalidDataException($"a frame has base {back}");
-                Snapshot basis = keyframe ? empty : channel!.Rows;
-                decoder.Decode(frame, basis, frames, keyframe || back != 0, spare);
-                spare.Tick = keyframe ? frame.U32(Slot.Tick) : unchecked(basis.Tick + ((uint)frames * ticksPerFrame));
-                valid = Matches(frame, spare, keyframe);
+                Channel basis = keyframe ? empty : channel!;
+                decoder.Decode(frame, basis, frames, keyframe || back != 0, delta);
+                tick = keyframe ? frame.U32(Slot.Tick) : unchecked(basis.Tick + ((uint)frames * ticksPerFrame));
+                valid = Matches(frame, tick, delta.Hash, keyframe);
             }
             finally
             {
@@ -72,72 +80,123 @@ namespace Overtime
             if (!valid) return Applied.Refused;
 
             channel ??= Open(number);
-            (channel.Rows, spare) = (spare, channel.Rows);
+            if (keyframe) Clear(channel);
+            Commit(channel, tick);
             (channel.NeedsKeyframe, channel.Restarted) = (false, keyframe);
             if (number != 0) return Applied.Part;
-            CompleteTick(channel.Rows.Tick, frames, keyframe || resuming);
+            CompleteTick(tick, frames, keyframe || resuming);
             resuming = false;
             return Applied.Tick;
         }
 
-        /// <summary>Merges the rows of all channels into one snapshot.</summary>
-        public void CopyTo(Snapshot merged)
+        /// <summary>Empties <see cref="Touched"/>, after the history has taken those rows.</summary>
+        public void Settle()
         {
-            (merged.Count, merged.Tick) = (0, Tick);
-            foreach (Channel c in channels) c.Merged = 0;
-            while (true)
+            foreach (ChannelRow row in Touched)
             {
-                Channel? lowest = null;
-                long limit = long.MaxValue; // the next id of any other channel
-                foreach (Channel c in channels)
+                row.IsTouched = false;
+                if (row.IsGone && row.Slot >= 0) spare.Push(row);
+            }
+            Touched.Clear();
+        }
+
+        private static bool Matches(in Table frame, uint tick, uint hash, bool keyframe)
+        {
+            if (((tick ^ hash) & 0xffff) != BinaryPrimitives.ReadUInt16LittleEndian(frame.Struct(Slot.Head, 2)))
+                return false;
+            uint fullTick = frame.U32(Slot.Tick);
+            return (fullTick == 0 && !keyframe) || (fullTick == tick && hash == frame.U32(Slot.Hash));
+        }
+
+        /// <summary>Writes the delta into its channel.</summary>
+        private void Commit(Channel channel, uint tick)
+        {
+            (channel.Tick, channel.Hash) = (tick, delta.Hash);
+            channel.Moving.Clear();
+            for (int i = 0; i < delta.Count; i++)
+            {
+                ref Delta.Entry entry = ref delta.Entries[i];
+                ChannelRow? row = entry.Old;
+                if (row != null && row.Kind != entry.Kind)
                 {
-                    if (c.NextId < (lowest?.NextId ?? long.MaxValue)) (lowest, limit) = (c, lowest?.NextId ?? limit);
-                    else if (c.NextId < limit) limit = c.NextId;
+                    channel.Rows.Remove(row.Id);
+                    Retire(row);
+                    row = null;
                 }
-                if (lowest == null) return;
-                int first = lowest.Merged++;
-                while (lowest.NextId < limit) lowest.Merged++;
-                merged.Append(lowest.Rows, first, lowest.Merged - first);
+                if (entry.Kind == Delta.Gone) continue;
+                row ??= Create(channel, entry.Id, entry.Kind);
+                Kind kind = kinds[entry.Kind];
+                int displacements = 0;
+                for (int f = 0, at = i * delta.Stride; f < kind.Width; f++)
+                {
+                    row.Data[f] = delta.Data[at + f];
+                    if (f >= kind.Columns.Length) displacements |= row.Data[f];
+                }
+                (row.Hash, row.IsMoving) = (entry.Hash, displacements != 0);
+                if (row.IsMoving) channel.Moving.Add(row);
+                Touch(row);
             }
         }
 
-        private bool Matches(in Table frame, Snapshot rows, bool keyframe)
+        private ChannelRow Create(Channel channel, uint id, int kind)
         {
-            uint hash = decoder.Hash(rows), tick = frame.U32(Slot.Tick);
-            if (((rows.Tick ^ hash) & 0xffff) != BinaryPrimitives.ReadUInt16LittleEndian(frame.Struct(Slot.Head, 2)))
-                return false;
-            return (tick == 0 && !keyframe) || (tick == rows.Tick && hash == frame.U32(Slot.Hash));
+            ChannelRow row = spare.Count > 0 ? spare.Pop() : new ChannelRow(decoder.Stride);
+            (row.Id, row.Kind, row.Slot, row.IsGone) = (id, kind, -1, false);
+            channel.Rows.Add(id, row);
+            return row;
+        }
+
+        private void Retire(ChannelRow row)
+        {
+            row.IsGone = true;
+            if (row.Slot >= 0) Touch(row);
+            else spare.Push(row); // the history has never seen it; reusing it at once bounds Touched
+        }
+
+        private void Touch(ChannelRow row)
+        {
+            if (!row.IsTouched) Touched.Add(row);
+            row.IsTouched = true;
+        }
+
+        private void Clear(Channel channel)
+        {
+            foreach (var pair in channel.Rows) Retire(pair.Value);
+            channel.Rows.Clear();
         }
 
         /// <summary>Brings the other channels to the tick that everybody's channel has reached.</summary>
         private void CompleteTick(uint tick, int frames, bool restart)
         {
-            for (int i = channels.Count - 1; i > 0; i--)
+            for (int i = Channels.Count - 1; i > 0; i--)
             {
-                Channel c = channels[i];
-                if (restart && !(c.Restarted && c.Rows.Tick == tick))
+                Channel c = Channels[i];
+                if (restart && !(c.Restarted && c.Tick == tick))
                 {
-                    channels.RemoveAt(i);
-                }
-                else if (!c.NeedsKeyframe && c.Rows.Tick != tick)
-                {
-                    c.NeedsKeyframe = unchecked(tick - c.Rows.Tick) != frames * ticksPerFrame;
-                    if (c.NeedsKeyframe) continue;
-                    decoder.Advance(c.Rows, 0, frames);
-                    c.Rows.Tick = tick;
+                    Clear(c);
+                    Channels.RemoveAt(i);
+                    continue;
                 }
                 c.Restarted = false;
+                c.NeedsKeyframe |= c.Tick != tick && unchecked(tick - c.Tick) != frames * ticksPerFrame;
+                if (c.NeedsKeyframe || c.Tick == tick)
+                {
+                    foreach (ChannelRow row in c.Moving) Touch(row);
+                    continue;
+                }
+                decoder.Predict(c, frames, delta);
+                Commit(c, tick);
             }
         }
 
         private void Invalidate(uint number)
         {
-            foreach (Channel c in channels) c.NeedsKeyframe |= number == 0 || c.Number == number;
+            foreach (Channel c in Channels) c.NeedsKeyframe |= number == 0 || c.Number == number;
         }
 
         private Channel? Find(uint number)
         {
-            foreach (Channel c in channels)
+            foreach (Channel c in Channels)
             {
                 if (c.Number == number) return c;
             }
@@ -146,24 +205,11 @@ namespace Overtime
 
         private Channel Open(uint number)
         {
-            if (channels.Count == Limits.Channels) throw new InvalidDataException("there are too many channels");
-            var channel = new Channel(number, NewSnapshot());
-            channels.Add(channel);
-            channels.Sort((a, b) => a.Number.CompareTo(b.Number));
+            if (Channels.Count == Limits.Channels) throw new InvalidDataException("there are too many channels");
+            var channel = new Channel(number);
+            Channels.Add(channel);
+            Channels.Sort((a, b) => a.Number.CompareTo(b.Number));
             return channel;
-        }
-
-        private sealed class Channel
-        {
-            public readonly uint Number;
-            public Snapshot Rows;
-            public bool NeedsKeyframe;
-            public bool Restarted; // its last frame was a keyframe of the tick that is not complete yet
-            public int Merged;     // rows that CopyTo has taken
-
-            public Channel(uint number, Snapshot rows) => (Number, Rows) = (number, rows);
-
-            public long NextId => Merged < Rows.Count ? Rows.Ids[Merged] : long.MaxValue;
         }
     }
 }

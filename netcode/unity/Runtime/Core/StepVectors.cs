@@ -24,22 +24,21 @@ namespace Overtime
             var file = Json.ParseObject(json);
             Field[] fields = Items<string>(file, "fields").Select(name => new Field(name, 32, 1, 0)).ToArray();
             var rows = new RowList(new Kind(file.GetValueOrDefault("kind") as string ?? "", fields), fieldNames);
+            rows.Reserve(3);
+            (Row row, Row before, Row after) = (rows.At(0), rows.At(1), rows.At(2));
             var compared = Items<string>(file, "compare");
             int number = 0;
             foreach (var vector in Items<Dictionary<string, object?>>(file, "steps"))
             {
-                rows.Count = 0;
-                foreach (string name in new[] { "row", "before", "after" })
-                {
-                    int at = rows.Add(0);
-                    Items<double>(vector, name).CopyTo(rows.Values, at);
-                }
+                Items<double>(vector, "row").CopyTo(rows.Values, 0);
+                Items<double>(vector, "before").CopyTo(rows.Values, rows.Width);
+                Items<double>(vector, "after").CopyTo(rows.Values, 2 * rows.Width);
                 double[] input = Items<double>(vector, "input");
-                step(rows[0], rows[1], new Controls(
+                step(row, before, new Controls(
                     (short)input[0], (short)input[1], (short)input[2], (short)input[3], (ushort)input[4]));
-                if (compared.FirstOrDefault(name => rows[0][name] != rows[2][name]) is string field)
+                if (compared.FirstOrDefault(name => row[name] != after[name]) is string field)
                 {
-                    return $"step {number}: {field} is {rows[0][field]}, but the game has {rows[2][field]} " +
+                    return $"step {number}: {field} is {row[field]}, but the game has {after[field]} " +
                         $"(row {string.Join(" ", Items<double>(vector, "row"))}, input {string.Join(" ", input)})";
                 }
                 number++;

@@ -1,10 +1,10 @@
 extends RefCounted
-## The rows of one channel at one tick, and the decoder that leads to the next; see netcode/delta/README.md.
+## The newest rows of one channel, and their decoder; see netcode/delta/README.md. It visits only the rows that move or
+## that a frame mentions, and changes nothing before [method commit].
 ##
 ## A row is a PackedInt32Array: its kind, its hash, its values, and the displacements of its linear fields. Rows never
-## change once they are complete, so consecutive ticks share those that stand still, and their hashes.
+## change once they are complete, so the history shares them.
 
-const Channel := preload("channel.gd")
 const Reader := preload("reader.gd")
 
 ## Positions in a row.
@@ -12,6 +12,8 @@ enum { KIND, HASH, VALUES }
 
 const MAX_ROWS := 1 << 16
 const U32 := 0xffffffff
+## Stands for a row that does not exist.
+const ABSENT: PackedInt32Array = []
 
 var tick := 0
 var view_hash := 0
@@ -20,9 +22,17 @@ var needs_keyframe := false
 ## Its frame was a keyframe, and the tick is not complete yet.
 var restarted := false
 
-var _kinds: Array[OvertimeKind]
 ## The rows that have a displacement.
-var _moving: Dictionary[int, PackedInt32Array] = {}
+var moving: Dictionary[int, PackedInt32Array] = {}
+## The view hash after [method commit].
+var next_hash := 0
+
+var _kinds: Array[OvertimeKind]
+
+# Until the commit, by id.
+var _changed: Dictionary[int, PackedInt32Array] = {}
+var _regrouped: Dictionary[int, PackedInt32Array] = {} # new, or ABSENT if removed
+var _next_moving: Dictionary[int, PackedInt32Array] = {}
 
 # While a frame is decoded.
 var _bytes: PackedByteArray
@@ -35,18 +45,18 @@ func _init(kinds: Array[OvertimeKind]) -> void:
 	_kinds = kinds
 
 
-## Returns the channel a number of state frames later, if nothing differs from its prediction.
-func predicted(frames: int) -> Channel:
-	var next := _copy()
-	for id: int in _moving:
-		next._put(id, _advanced(_moving[id], frames))
-	return next
+## Prepares the rows a number of state frames later, if nothing differs from their prediction.
+func predict(frames: int) -> void:
+	_begin()
+	for id: int in moving:
+		_put(id, _advanced(moving[id], frames))
 
 
-## Returns the channel after a frame, or null if the frame is malformed.
-func decoded(frame: Reader, frames: int, has_displacements: bool) -> Channel:
-	var next := _copy()
-	var unmentioned := _moving.duplicate()
+## Prepares the rows after a frame. Returns false if the frame is malformed.
+func decode(frame: Reader, frames: int, has_displacements: bool) -> bool:
+	_begin()
+	var unmentioned := moving.duplicate()
+	var count := rows.size()
 	var span := frame.span(frame.root, Reader.ROWS)
 	_bytes = frame.bytes
 	_small = frame.span(frame.root, Reader.SMALL)
@@ -61,50 +71,67 @@ func decoded(frame: Reader, frames: int, has_displacements: bool) -> Channel:
 		at += 1
 		while _bytes[at - 1] >= 0x80:
 			if at == span.y or shift > 28:
-				return null
+				return false
 			gap |= (_bytes[at] & 0x7f) << shift
 			shift += 7
 			at += 1
 		id += gap
 		if (gap == 0 and not first) or id > U32 or at == span.y:
-			return null
+			return false
 		var is_new := _bytes[at] & 1 != 0
 		if not is_new and id not in rows:
-			return null
+			return false
 		var number := _residual() if is_new else rows[id][KIND]
 		if number < 0 or number >= _kinds.size():
-			return null
+			return false
 		var kind := _kinds[number]
 		var mask_bits := 1 + kind.fields.size() + (kind.linear.size() if has_displacements else 0)
 		var mask := 0
 		for bit: int in range(0, mask_bits, 8):
 			if at == span.y:
-				return null
+				return false
 			mask |= _bytes[at] << bit
 			at += 1
 		if mask >> mask_bits:
-			return null
+			return false
 		unmentioned.erase(id)
 		if mask == 0:
-			next._remove(id)
+			next_hash = (next_hash - rows[id][HASH]) & U32
+			_regrouped[id] = ABSENT
+			count -= 1
 			continue
 		var row := _blank(number) if is_new else _advanced(rows[id], frames)
 		_add_residuals(row, kind, mask >> 1)
 		if not is_new and not has_displacements:
 			_derive_displacements(row, rows[id], kind)
-		next._put(id, row)
-	if _malformed or _small.x != _small.y or _wide.x != _wide.y or next.rows.size() > MAX_ROWS:
-		return null
-	for moving: int in unmentioned:
-		next._put(moving, _advanced(_moving[moving], frames))
-	return next
+		_put(id, row)
+		if is_new:
+			_regrouped[id] = row
+			count += int(id not in rows)
+	if _malformed or _small.x != _small.y or _wide.x != _wide.y or count > MAX_ROWS:
+		return false
+	for other: int in unmentioned:
+		_put(other, _advanced(moving[other], frames))
+	return true
 
 
-func _copy() -> Channel:
-	var next := Channel.new(_kinds)
-	next.view_hash = view_hash
-	next.rows = rows.duplicate()
-	return next
+## Accepts the prepared rows. It adds them to [param changed], and to [param regrouped] the ids that came or went.
+func commit(changed: Dictionary[int, PackedInt32Array], regrouped: Dictionary[int, PackedInt32Array]) -> void:
+	view_hash = next_hash
+	moving = _next_moving
+	rows.merge(_changed, true)
+	changed.merge(_changed, true)
+	regrouped.merge(_regrouped)
+	for id: int in _regrouped:
+		if _regrouped[id].is_empty():
+			rows.erase(id)
+
+
+func _begin() -> void:
+	next_hash = view_hash
+	_changed = {}
+	_regrouped = {}
+	_next_moving = {}
 
 
 func _blank(number: int) -> PackedInt32Array:
@@ -164,12 +191,7 @@ func _residual() -> int:
 	return _bytes.decode_s16(at) if value == -128 else _bytes.decode_s32(at)
 
 
-func _remove(id: int) -> void:
-	view_hash = (view_hash - rows[id][HASH]) & U32
-	rows.erase(id)
-
-
-## Completes a row with its hash and stores it. The mixing steps are written out, because calls are slow.
+## Completes a row with its hash and prepares it. The mixing steps are written out, because calls are slow.
 func _put(id: int, row: PackedInt32Array) -> void:
 	var h := (id * 0x9e3779b1 + row[KIND]) & U32
 	h = ((h ^ h >> 16) * 0x7feb352d) & U32
@@ -181,9 +203,9 @@ func _put(id: int, row: PackedInt32Array) -> void:
 	h = ((h ^ h >> 16) * 0x7feb352d) & U32
 	h = ((h ^ h >> 15) * 0x846ca68b) & U32
 	row[HASH] = h ^ h >> 16
-	view_hash = (view_hash + row[HASH] - (rows[id][HASH] if id in rows else 0)) & U32
-	rows[id] = row
+	next_hash = (next_hash + row[HASH] - (rows[id][HASH] if id in rows else 0)) & U32
+	_changed[id] = row
 	for at: int in range(row.size() - _kinds[row[KIND]].linear.size(), row.size()):
 		if row[at]:
-			_moving[id] = row
+			_next_moving[id] = row
 			break

@@ -9,7 +9,14 @@ enum Applied { PART, TICK, REFUSED, MALFORMED }
 
 const MAX_CHANNELS := 16
 
+## Ascending by number.
 var channels: Dictionary[int, Channel] = {}
+## By id: the rows that have changed since [method settle], or that move.
+var changed: Dictionary[int, PackedInt32Array] = {}
+## Its keys are the ids under which a row has come or gone since then.
+var regrouped: Dictionary[int, PackedInt32Array] = {}
+## Any row may have come or gone since then.
+var has_restarted := false
 ## Set for a new connection: channels that it does not restart are no longer the player's.
 var resuming := false
 
@@ -43,22 +50,52 @@ func apply(frame: Reader) -> Applied:
 	if back == 1 or (keyframe and back != 0) or (number not in channels and channels.size() == MAX_CHANNELS):
 		return _invalidate(number, Applied.MALFORMED)
 	var frames := maxi(1, back)
-	var base := Channel.new(_kinds) if keyframe else channels[number]
-	var next := base.decoded(frame, frames, keyframe or back != 0)
-	if next == null:
+	var channel := Channel.new(_kinds) if keyframe else channels[number]
+	if not channel.decode(frame, frames, keyframe or back != 0):
 		return _invalidate(number, Applied.MALFORMED)
-	next.tick = full_tick if keyframe else (base.tick + frames * _ticks_per_frame) & Channel.U32
-	if (next.tick ^ next.view_hash) & 0xffff != frame.bytes.decode_u16(head):
+	var next_tick := full_tick if keyframe else (channel.tick + frames * _ticks_per_frame) & Channel.U32
+	if (next_tick ^ channel.next_hash) & 0xffff != frame.bytes.decode_u16(head):
 		return _invalidate(number, Applied.REFUSED)
-	if (keyframe or full_tick) and (full_tick != next.tick or frame.u32(frame.root, Reader.HASH) != next.view_hash):
+	if (keyframe or full_tick) and (full_tick != next_tick or frame.u32(frame.root, Reader.HASH) != channel.next_hash):
 		return _invalidate(number, Applied.REFUSED)
-	next.restarted = keyframe
-	channels[number] = next
+	if keyframe:
+		_drop(number)
+		channels[number] = channel
+		channels.sort()
+	channel.commit(changed, regrouped)
+	channel.tick = next_tick
+	channel.restarted = keyframe
+	if regrouped.size() > Channel.MAX_ROWS:
+		_restart() # bounds the dictionaries if no tick is ever completed
 	if number != 0:
 		return Applied.PART
-	_complete_tick(next.tick, frames, keyframe or resuming)
+	_complete_tick(next_tick, frames, keyframe or resuming)
 	resuming = false
 	return Applied.TICK
+
+
+## Drops all channels.
+func reset() -> void:
+	channels.clear()
+	_restart()
+
+
+## Forgets what has changed, after the history has taken it.
+func settle() -> void:
+	changed = {}
+	regrouped = {}
+	has_restarted = false
+
+
+func _restart() -> void:
+	settle()
+	has_restarted = true
+
+
+func _drop(number: int) -> void:
+	if number in channels:
+		regrouped.merge(channels[number].rows)
+		channels.erase(number)
 
 
 func _is_usable(number: int) -> bool:
@@ -77,10 +114,14 @@ func _complete_tick(now: int, frames: int, restart: bool) -> void:
 	for number: int in channels.keys():
 		var c := channels[number]
 		if number != 0 and restart and not (c.restarted and c.tick == now):
-			channels.erase(number)
-		elif not c.needs_keyframe and c.tick != now:
+			_drop(number)
+			continue
+		if not c.needs_keyframe and c.tick != now:
 			c.needs_keyframe = (now - c.tick) & Channel.U32 != frames * _ticks_per_frame
 			if not c.needs_keyframe:
-				channels[number] = c.predicted(frames)
-				channels[number].tick = now
+				c.predict(frames)
+				c.commit(changed, regrouped)
+				c.tick = now
+		if c.needs_keyframe:
+			changed.merge(c.moving)
 		c.restarted = false

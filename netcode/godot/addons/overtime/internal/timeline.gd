@@ -1,10 +1,10 @@
 extends RefCounted
-## The last states, and the tick on screen. That runs about two state frames behind the newest one, and more when
-## frames arrive irregularly. It corrects itself by running a few percent faster or slower. Times are in seconds.
+## The tick on screen. It runs about two state frames behind the newest one, and more when frames arrive
+## irregularly. It corrects itself by running a few percent faster or slower. Times are in seconds.
 
+const History := preload("history.gd")
 const Scene := preload("scene.gd")
 
-const KEPT_SCENES := 32
 const KEPT_TRANSITS := 64
 const MIN_DELAY := 1.8 # state frames, as the next two
 const MAX_DELAY := 8.0
@@ -17,17 +17,17 @@ var tick := 0.0
 var from: Scene
 ## The state after it, or null.
 var to: Scene
-var newest: Scene
 
 var _hz: int
 var _ticks_per_frame: int
-var _scenes: Array[Scene] = []
+var _history: History
 var _transits: Array[float] = [] # arrival time minus tick, in ticks
 var _offset := 0.0 # from the local time, in ticks, to the tick that should be on screen
 var _moved_at := -INF
 
 
-func _init(hz: int, ticks_per_frame: int) -> void:
+func _init(history: History, hz: int, ticks_per_frame: int) -> void:
+	_history = history
 	_hz = hz
 	_ticks_per_frame = ticks_per_frame
 
@@ -38,14 +38,9 @@ func restart() -> void:
 	_moved_at = -INF
 
 
-func push(scene: Scene, now: float) -> void:
-	if newest and scene.tick <= newest.tick:
-		_scenes.clear() # the match went back in time
-	newest = scene
-	_scenes.append(scene)
-	_transits.append(now * _hz - scene.tick)
-	if _scenes.size() > KEPT_SCENES:
-		_scenes.pop_front()
+## Notes that the history has a new scene.
+func arrived(now: float) -> void:
+	_transits.append(now * _hz - _history.newest.tick)
 	if _transits.size() > KEPT_TRANSITS:
 		_transits.pop_front()
 	var fastest: float = _transits.min()
@@ -53,15 +48,10 @@ func push(scene: Scene, now: float) -> void:
 	_offset = -fastest - clampf(1 + (slowest - fastest) / _ticks_per_frame, MIN_DELAY, MAX_DELAY) * _ticks_per_frame
 
 
-## Repeats the newest state at a later tick, so that the next change takes one frame.
-func hold(until: int) -> void:
-	_scenes.append(newest.at(until))
-	if _scenes.size() > KEPT_SCENES:
-		_scenes.pop_front()
-
-
 func advance(now: float) -> void:
 	if _transits.is_empty():
+		if from:
+			_show(tick) # the history may have dropped that scene
 		return
 	var target := now * _hz + _offset
 	var step := (now - _moved_at) * _hz
@@ -73,8 +63,8 @@ func advance(now: float) -> void:
 ## Shows the newest state from now on.
 func freeze() -> void:
 	restart()
-	if newest:
-		_show(newest.tick)
+	if _history.scenes:
+		_show(_history.newest.tick)
 
 
 ## How far the screen is on the way from [member from] to [member to], from 0 to 1.
@@ -82,10 +72,16 @@ func fraction() -> float:
 	return clampf((tick - from.tick) / (to.tick - from.tick), 0, 1) if to else 0.0
 
 
+## The state frames from [member from] to [member to], or to the tick on screen if there is no later scene.
+func frames() -> float:
+	return ((float(to.tick) if to else tick) - from.tick) / _ticks_per_frame
+
+
 func _show(at: float) -> void:
-	var i := _scenes.size() - 1
-	while i > 0 and _scenes[i].tick > at:
+	var scenes := _history.scenes
+	var i := scenes.size() - 1
+	while i > 0 and scenes[i].tick > at:
 		i -= 1
 	tick = at
-	from = _scenes[i]
-	to = _scenes[i + 1] if i + 1 < _scenes.size() else null
+	from = scenes[i]
+	to = scenes[i + 1] if i + 1 < scenes.size() else null

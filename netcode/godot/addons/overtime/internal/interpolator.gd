@@ -1,0 +1,140 @@
+extends RefCounted
+## The rows of one kind that are on screen. When the screen reaches another scene, it loads the rows that differ. In
+## between, it writes only the fields that move.
+
+const Channel := preload("channel.gd")
+const History := preload("history.gd")
+const RowStore := preload("row_store.gd")
+const SortedRows := preload("sorted_rows.gd")
+const Timeline := preload("timeline.gd")
+
+const MAX_EXTRAPOLATION := 3.0 # state frames
+
+var shown := SortedRows.new()
+## The keys of rows that the next [method show] loads, because they have become known or were overwritten.
+var invalid: Dictionary[int, bool] = {}
+## The fields that are interpolated.
+var blended := PackedInt32Array()
+
+var _history: History
+var _store: RowStore
+var _known: Dictionary[int, OvertimeRow]
+var _scene := 0 # that the rows were loaded from
+var _newest := 0
+var _past := {} # by key: the rows of _scene that differ in _newest
+var _past_texts := {}
+var _is_blending := false # the motions lead to the next scene; otherwise they extrapolate
+var _is_planned := false
+
+# By motion.
+var _rows: Array[OvertimeRow] = []
+var _fields := PackedInt32Array()
+var _starts := PackedFloat64Array()
+var _steps := PackedFloat64Array()
+
+
+## Only rows in [param known] are shown. The caller keeps that dictionary up to date.
+func _init(history: History, store: RowStore, known: Dictionary[int, OvertimeRow]) -> void:
+	_history = history
+	_store = store
+	_known = known
+
+
+## Interpolates some fields in addition to the linear ones.
+func smooth(names: PackedStringArray) -> void:
+	_is_planned = false
+	blended.clear()
+	for f: int in _store.kind.fields.size():
+		var flags := _store.kind.flags[f]
+		if flags & OvertimeKind.LINEAR or (_store.kind.fields[f] in names and not flags & OvertimeKind.TEXT):
+			blended.append(f)
+
+
+func show(timeline: Timeline) -> void:
+	var scene := timeline.from.number
+	var outdated := {}
+	if scene != _scene or _history.newest.number != _newest:
+		_newest = _history.newest.number
+		_past = _store.changes(scene + 1, _newest)
+		if _store.text_fields:
+			_past_texts = _store.text_changes(scene + 1, _newest)
+	if scene != _scene:
+		outdated = _store.changes(mini(scene, _scene) + 1, maxi(scene, _scene)) if _history.reaches(_scene) else _known
+	if scene != _scene or _is_blending != (timeline.to != null) or not _is_planned:
+		_stop()
+	_scene = scene
+	_is_blending = timeline.to != null
+	if outdated:
+		_load(outdated)
+	if invalid:
+		_load(invalid)
+		invalid.clear()
+	if not _is_planned:
+		_stop()
+		_plan(timeline.frames())
+	if _rows:
+		_move(timeline.fraction() if _is_blending else clampf(timeline.frames(), 0, MAX_EXTRAPOLATION))
+
+
+func _load(keys: Dictionary) -> void:
+	var newest := _store.rows
+	var has_texts := not _store.text_fields.is_empty()
+	for key: int in keys:
+		var source: PackedInt32Array = _past[key] if key in _past else newest.get(key, Channel.ABSENT)
+		if source.is_empty() or key not in _known:
+			shown.erase(key)
+			continue
+		var row := _known[key]
+		_store.fill(row, source)
+		if has_texts:
+			row.texts = _past_texts[key] if key in _past_texts else _store.texts[key]
+		if key not in shown.rows:
+			shown.put(key, row)
+			_is_planned = false
+
+
+## Finds the fields that move. Only rows that the next or the newest scene has changed have any.
+func _plan(frames: float) -> void:
+	_is_planned = true
+	if blended.is_empty():
+		return
+	var kind := _store.kind
+	var newest := _store.rows
+	var next := _scene + int(_is_blending)
+	var before := _store.changes(next, next)
+	var later := _store.changes(next + 1, _newest)
+	for key: int in before:
+		var to: PackedInt32Array = later[key] if key in later else newest.get(key, Channel.ABSENT)
+		if to.is_empty() or key not in shown.rows:
+			continue
+		var row := shown.rows[key]
+		var from: PackedInt32Array = before[key]
+		var displacement := Channel.VALUES + kind.fields.size()
+		for f: int in blended if _is_blending else kind.linear:
+			var step: int = to[Channel.VALUES + f] - from[Channel.VALUES + f] if _is_blending else to[displacement]
+			displacement += 1
+			if _is_blending and step:
+				var half := kind.half[f]
+				step = ((step + half) & (2 * half - 1)) - half
+				if kind.jumps[f] and kind.is_teleport(f, step, frames):
+					continue
+			if step:
+				_rows.append(row)
+				_fields.append(f)
+				_starts.append(row.values[f])
+				_steps.append(step)
+
+
+## Ends all motions, with their fields back at the start.
+func _stop() -> void:
+	_move(0.0)
+	_is_planned = false
+	_rows.clear()
+	_fields.clear()
+	_starts.clear()
+	_steps.clear()
+
+
+func _move(progress: float) -> void:
+	for i: int in _rows.size():
+		_rows[i].values[_fields[i]] = _starts[i] + _steps[i] * progress

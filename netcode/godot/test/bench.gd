@@ -1,0 +1,41 @@
+extends SceneTree
+## Measures the client at two frames per tick, with interpolation, signals, prediction and a call of all() per frame.
+## The time is that of the fastest second. The argument is a folder with the folder bench from "traces".
+
+const Trace := preload("trace.gd")
+
+const TICKS := 30
+
+
+func _initialize() -> void:
+	var folder := OS.get_cmdline_user_args()[0].path_join("bench")
+	print("%-36s%10s%10s" % ["GDScript", "us/frame", "ms/join"])
+	for file: String in DirAccess.get_files_at(folder):
+		print("%-36s%10.0f%10.1f" % ([file.get_basename().substr(2)] + _measure(Trace.new(folder.path_join(file)))))
+	quit()
+
+
+## Returns microseconds per frame, and the milliseconds of the first tick.
+func _measure(trace: Trace) -> Array:
+	var lists: Array[OvertimeRows] = [trace.game.rows("thing"), trace.game.rows("tiles")]
+	for list: OvertimeRows in lists:
+		for event: Signal in [list.added, list.changed, list.removed]:
+			event.connect(func(_row: OvertimeRow) -> void: pass)
+	lists[0].predict(func(row: OvertimeRow) -> bool: return row.get_number(&"n") == trace.game.player, _step)
+	var draw := func() -> void:
+		for list: OvertimeRows in lists:
+			list.all()
+	var start := Time.get_ticks_usec()
+	trace.play(0, 1, draw)
+	var join := (Time.get_ticks_usec() - start) / 1000.0
+	var best := INF
+	for first: int in range(1, trace.steps.size() - TICKS, TICKS):
+		start = Time.get_ticks_usec()
+		trace.play(first, first + TICKS, draw)
+		best = minf(best, (Time.get_ticks_usec() - start) / (2.0 * TICKS))
+	trace.game.free()
+	return [best, join]
+
+
+func _step(row: OvertimeRow, _before: OvertimeRow, _controls: OvertimeControls) -> void:
+	row.set_number(&"x", row.get_number(&"x") + 3)

@@ -1,0 +1,148 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+
+namespace Overtime
+{
+    /// <summary>Rows of one kind, ascending by id. Enumerating them allocates nothing.</summary>
+    public sealed class RowList
+    {
+        internal readonly Kind Kind;
+        internal readonly int Width;
+
+        // By the slots of the kind's RowStore. A row that has left the list keeps its last values.
+        internal long[] Keys = Array.Empty<long>();
+        internal double[] Values = Array.Empty<double>();
+        internal string?[] Texts = Array.Empty<string>();
+
+        /// <summary>The game has written to a row, so the values no longer equal those that were loaded.</summary>
+        internal bool IsEdited;
+
+        private readonly int[]? columns; // by the field indexes of a generated type
+        private readonly List<long> toggled = new(); // handles of rows that have joined or left since Commit
+        private bool[] included = Array.Empty<bool>();
+        private int[] order = Array.Empty<int>(), spare = Array.Empty<int>(); // slots by position
+
+        internal RowList(Kind kind, string[]? fieldNames)
+        {
+            (Kind, Width) = (kind, kind.Columns.Length);
+            if (fieldNames != null) columns = Array.ConvertAll(fieldNames, kind.IndexOf);
+        }
+
+        /// <summary>The number of rows.</summary>
+        public int Count { get; private set; }
+
+        /// <summary>A row by its position in the list.</summary>
+        public Row this[int index] =>
+            index >= 0 && index < Count ? At(order[index]) : throw new ArgumentOutOfRangeException(nameof(index));
+
+        /// <summary>Supports foreach.</summary>
+        public Enumerator GetEnumerator() => new(this);
+
+        internal int Column(int field) => columns?[field] ?? (field < Width ? field : -1);
+
+        internal Row At(int slot) => new(this, slot);
+
+        internal int SlotAt(int index) => order[index];
+
+        internal bool Has(int slot) => (uint)slot < included.Length && included[slot];
+
+        internal void Edit(int position, double value) => (Values[position], IsEdited) = (value, true);
+
+        /// <summary>Makes room for a number of slots.</summary>
+        internal void Reserve(int slots)
+        {
+            if (slots <= Keys.Length) return;
+            Array.Resize(ref Keys, slots);
+            Array.Resize(ref Values, slots * Width);
+            Array.Resize(ref Texts, slots * Width);
+            Array.Resize(ref included, slots);
+            Array.Resize(ref order, slots);
+            spare = new int[slots];
+        }
+
+        /// <summary>Sets a row and includes it. Returns whether a value or a text differs from the last.</summary>
+        internal bool Load(int slot, long key, in RowVersion row)
+        {
+            bool differs = false;
+            Field[] fields = Kind.Columns;
+            ReadOnlySpan<int> data = row.Data;
+            for (int f = 0, at = slot * Width; f < fields.Length; f++, at++)
+            {
+                if (fields[f].IsText)
+                {
+                    differs |= Texts[at] != row.Text(f);
+                    (Values[at], Texts[at]) = (0, row.Text(f));
+                    continue;
+                }
+                double value = fields[f].ToGame(data[f]);
+                differs |= Values[at] != value;
+                Values[at] = value;
+            }
+            Keys[slot] = key;
+            Include(slot, true);
+            return differs;
+        }
+
+        internal void Copy(int slot, RowList from, int fromSlot)
+        {
+            Keys[slot] = from.Keys[fromSlot];
+            for (int f = 0; f < Width; f++) Values[(slot * Width) + f] = from.Values[(fromSlot * Width) + f];
+            foreach (int f in Kind.TextFields) Texts[(slot * Width) + f] = from.Texts[(fromSlot * Width) + f];
+        }
+
+        /// <summary>Has a row join or leave the list at the next Commit. It must not do both before that.</summary>
+        internal void Include(int slot, bool include)
+        {
+            if (included[slot] == include) return;
+            included[slot] = include;
+            toggled.Add(RowStore.Handle(Keys[slot], slot));
+        }
+
+        /// <summary>Updates the positions, by copying the runs between the rows that have joined or left.</summary>
+        internal void Commit()
+        {
+            if (toggled.Count == 0) return;
+            toggled.Sort();
+            int from = 0, to = 0;
+            foreach (long handle in toggled)
+            {
+                int slot = RowStore.SlotOf(handle), run = Position(Keys[slot], from) - from;
+                Array.Copy(order, from, spare, to, run);
+                (from, to) = (from + run, to + run);
+                if (included[slot]) spare[to++] = slot;
+                else from++;
+            }
+            Array.Copy(order, from, spare, to, Count - from);
+            (order, spare, Count) = (spare, order, to + Count - from);
+            toggled.Clear();
+        }
+
+        /// <summary>Returns the first position, from low on, whose key is not less than a key.</summary>
+        private int Position(long key, int low)
+        {
+            for (int high = Count; low < high;)
+            {
+                int middle = (low + high) / 2;
+                if (Keys[order[middle]] < key) low = middle + 1;
+                else high = middle;
+            }
+            return low;
+        }
+
+        /// <summary>Enumerates a <see cref="RowList"/>.</summary>
+        public struct Enumerator
+        {
+            private readonly RowList list;
+            private int index;
+
+            internal Enumerator(RowList list) => (this.list, index) = (list, -1);
+
+            /// <summary>The current row.</summary>
+            public readonly Row Current => list[index];
+
+            /// <summary>Moves to the next row.</summary>
+            public bool MoveNext() => ++index < list.Count;
+        }
+    }
+}

@@ -216,7 +216,7 @@ func (s *finalState) keyframes(to []recipient, out *schema.ServerWriter, send fu
 	fan.Next(s.tick, s.rows)
 	texts.next(s.rows)
 	for i := range to {
-		f := frames{}.addTexts(out, texts.missing(&textsSent{}, &to[i].Player, fan.InSight(&members[i]), s.rows))
+		f := frames{}.addTexts(out, texts.missing(&textsSent{}, &to[i].Player, fan, &members[i], s.rows))
 		own, shared, _ := fan.State(&members[i])
 		for _, frame := range [...][]byte{own, shared[0].Bytes, shared[1].Bytes, shared[2].Bytes} {
 			f = frames{append(f.bytes, frame...), f.count + min(len(frame), 1)}

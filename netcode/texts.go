@@ -5,7 +5,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
-	"github.com/overtime-server/overtime/netcode/delta"
+	"github.com/overtime-server/overtime/netcode/internal/fanout"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -144,14 +144,18 @@ func (m *Match) textFrames(x *session, rows *game.Rows) frames {
 		return frames{}
 	}
 	p := &x.member
-	missing := m.texts.missing(&p.texts, &p.seat.Player, m.fan.InSight(&p.fan), rows)
+	missing := m.texts.missing(&p.texts, &p.seat.Player, m.fan, &p.fan, rows)
 	m.textBatch = m.textBatch.reuse().addTexts(&m.writer, missing)
 	return m.textBatch
 }
 
-// missing returns the texts that a player's rows refer to and that are not in sent, and adds them there. near is what
-// the player sees of the rows with a place, or nil. The result is valid until the next call.
-func (t *texts) missing(sent *textsSent, seat *game.Player, near *delta.Snapshot, rows *game.Rows) []schema.Text {
+// missing returns the texts that a player's rows refer to and that are not in sent, and adds them there. The result is
+// valid until the next call.
+func (t *texts) missing(sent *textsSent, seat *game.Player, fan *fanout.Fanout, p *fanout.Member,
+	rows *game.Rows) []schema.Text {
+	if t.fields == nil {
+		return nil
+	}
 	t.batch = t.batch[:0]
 	team := game.Team(seat.Team)
 	for i, u := range [...]*textUsage{
@@ -168,19 +172,13 @@ func (t *texts) missing(sent *textsSent, seat *game.Player, near *delta.Snapshot
 			}
 		}
 	}
-	if near != nil {
-		for kind, fields := range t.fields {
-			if len(fields) > 0 {
-				near.Each(uint8(kind), func(_ uint32, row []int32) {
-					for _, f := range fields {
-						if row[f] != 0 && sent.mark(row[f]) {
-							t.batch = append(t.batch, schema.Text{ID: uint32(row[f]), Text: rows.TextOf(row[f])})
-						}
-					}
-				})
+	fan.EachNewInSight(p, func(kind uint8, row []int32) {
+		for _, f := range t.fields[kind] {
+			if row[f] != 0 && sent.mark(row[f]) {
+				t.batch = append(t.batch, schema.Text{ID: uint32(row[f]), Text: rows.TextOf(row[f])})
 			}
 		}
-	}
+	})
 	return t.batch
 }
 

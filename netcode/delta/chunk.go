@@ -11,11 +11,12 @@ import (
 // share. Building and encoding skip the chunks that two snapshots have in common, so they cost what has changed.
 // All other readers see the rows through whole.
 
-// chunk is the rows of one block. It does not change while a snapshot refers to it.
+// chunk is the rows of one block, or of a run of slots. Its rows do not change while a snapshot refers to it.
 type chunk struct {
 	Snapshot
-	serial uint64
-	moving bool // some rows have a displacement, so the next snapshot cannot share the chunk
+	serial uint64  // of the block, or the first id of the run
+	slots  []int32 // of the run; frame is the last one for which they were checked
+	moving bool    // some rows have a displacement, so the next snapshot cannot share the chunk
 	refs   int
 }
 
@@ -27,13 +28,16 @@ type chunkStore struct {
 	base, now Snapshot // results of apart
 	flat      Snapshot // result of whole
 	flatOf    *Snapshot
+
+	slots      []slot
+	slotsSet   uint32  // the last state frame in which one was set
+	loose, run []int32 // memory of shareSlots
 }
 
-// build is Build for all rows of the channel, with a chunk for each block. prev must have the same store.
-func (s *Snapshot) build(tick, frame uint32, prev *Snapshot, all *game.Rows) {
-	loose, blocks := all.Split(s.channel)
-	if len(blocks) == 0 || all.Len() > MaxRows && len(loose)+countRows(blocks) > MaxRows {
-		s.Build(tick, frame, prev, all.Channel(s.channel), all)
+// build is Build with a chunk for each block. prev must have the same store.
+func (s *Snapshot) build(tick, frame uint32, prev *Snapshot, loose []game.Row, all *game.Rows, blocks []*game.Block) {
+	if len(blocks) == 0 {
+		s.Build(tick, frame, prev, loose, all)
 		return
 	}
 	s.reset(tick, frame)
@@ -51,7 +55,7 @@ func (s *Snapshot) build(tick, frame uint32, prev *Snapshot, all *game.Rows) {
 		if len(before) > 0 && before[0].serial == b.Serial() && !before[0].moving {
 			c = before[0]
 		} else {
-			c = s.store.newChunk(s, b)
+			c = s.store.newChunk(s, b.Serial(), b.Rows().Len())
 		}
 		c.refs++
 		s.chunks = append(s.chunks, c)
@@ -76,17 +80,17 @@ func countRows(blocks []*game.Block) (n int) {
 	return n
 }
 
-// newChunk returns an empty chunk for a block in the state frame of a snapshot. It reuses no memory that is far too
-// large, or else every chunk would grow to the size of the largest.
-func (st *chunkStore) newChunk(of *Snapshot, b *game.Block) (c *chunk) {
+// newChunk returns an empty chunk for so many rows in the state frame of a snapshot. It reuses no memory that is far
+// too large, or else every chunk would grow to the size of the largest.
+func (st *chunkStore) newChunk(of *Snapshot, serial uint64, rows int) (c *chunk) {
 	if n := len(st.spare); n > 0 {
 		c = st.spare[n-1]
 		st.spare = slices.Delete(st.spare, n-1, n)
 	}
-	if c == nil || cap(c.rows) > 4*b.Rows().Len()+128 {
+	if c == nil || cap(c.rows) > 4*rows+128 {
 		c = new(chunk)
 	}
-	c.tables, c.serial = of.tables, b.Serial()
+	c.tables, c.serial = of.tables, serial
 	c.reset(of.tick, of.frame)
 	return c
 }

@@ -33,10 +33,11 @@ func (r *Ring) Add(tick, frame uint32, rows []game.Row, all *game.Rows) *Snapsho
 // AddAll is Add for all rows of the ring's channel. The rows of a game.Block cost nothing while it stays the same.
 // Blocks are told apart by their serials, so all must be the same game.Rows in every call, or a copy of it.
 func (r *Ring) AddAll(tick, frame uint32, all *game.Rows) *Snapshot {
-	s := r.slot(frame)
-	s.build(tick, frame, r.last, all)
-	r.last = s
-	return s
+	loose, blocks := all.Split(r.channel)
+	if all.Len() > MaxRows && len(loose)+countRows(blocks) > MaxRows {
+		loose, blocks = all.Channel(r.channel), nil
+	}
+	return r.AddBlocks(tick, frame, loose, all, blocks)
 }
 
 // slot returns the snapshot in which a state frame is built.

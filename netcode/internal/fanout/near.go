@@ -29,7 +29,7 @@ type layer struct {
 	members int         // of a team
 	ring    *delta.Ring // of two
 	now     *delta.Snapshot
-	places  []interest.Place // of its rows
+	places  []interest.Place // of its rows, by their index in a delta.Pick
 	squares interest.Map[view]
 	resting resting
 }
@@ -41,7 +41,9 @@ type view struct {
 	now, was *shot // at this state frame, and the one before
 	coded    []*nearCoded
 	used     int
-	public   []int32 // of a team's view: the rows in it that everybody may see
+	public   []int32   // of a team's view: the rows in it that everybody may see
+	resting  []seenRow // ascending by id; valid if looked
+	looked   bool
 }
 
 // shot is a snapshot that members have. It is used again when nobody has it any more.
@@ -88,12 +90,13 @@ func (f *Fanout) nextNear() {
 	}
 	n.teams = slices.DeleteFunc(n.teams, func(l *layer) bool { return l.members == 0 })
 	n.layer.next(f)
-	squares, dropped := n.squares.See(n.places)
+	squares, dropped := n.see()
 	for _, s := range dropped {
 		s.Data.clear(n)
 	}
 	for _, s := range squares {
 		v := &s.Data
+		n.squares.Fit(s, n.places, nil, nil)
 		v.next(n, delta.Pick{Of: n.now, Rows: s.Rows}, delta.Pick{})
 		if v.was != nil && v.was.refs > 1 { // somebody has it: encoded while both are in the processor's cache
 			f.encodeNear(v, v.was, v.now.hold())
@@ -183,22 +186,6 @@ func (n *near) ofTeam(f *Fanout, team game.Channel) *layer {
 	return &l
 }
 
-// next takes in the rows of a state frame.
-func (l *layer) next(f *Fanout) {
-	rows, all := l.resting.inSight(f.now.rows, l.channel, &l.squares, f.Tables.Kinds())
-	l.now = l.ring.Add(f.now.tick, f.now.number, rows, all)
-	f.Stats.RowsDropped.Add(uint64(l.now.Dropped()))
-	l.places = l.places[:0]
-	for i := range rows {
-		if k := len(l.places); k < l.now.Len() { // else the last ones were dropped
-			if id, kind := l.now.At(k); id == rows[i].ID && kind == rows[i].Kind {
-				x, y := all.Place(rows[i])
-				l.places = append(l.places, interest.Place{X: x, Y: y})
-			}
-		}
-	}
-}
-
 // nextTeam finds what a team sees besides, and returns the number of its views.
 func (f *Fanout) nextTeam(l *layer) (views int) {
 	n := f.near
@@ -238,7 +225,7 @@ func (v *view) clear(n *near) {
 	v.forget(n)
 	n.release(v.was)
 	n.release(v.now)
-	v.was, v.now = nil, nil
+	v.was, v.now, v.resting, v.looked = nil, nil, v.resting[:0], false
 }
 
 // forget lets go of the messages of the last state frame.
@@ -418,6 +405,17 @@ func (f *Fanout) InSight(p *Member) *delta.Snapshot {
 		return nil
 	}
 	return p.sight.view().now.Snapshot
+}
+
+// EachNewInSight calls f for the rows of InSight. It may leave out those that the member was last sent as they are.
+func (f *Fanout) EachNewInSight(p *Member, each func(kind uint8, row []int32)) {
+	var has *delta.Snapshot
+	if p.sight.has != nil {
+		has = p.sight.has.Snapshot
+	}
+	if now := f.InSight(p); now != nil {
+		now.EachBeyond(has, each)
+	}
 }
 
 // leaveNear ends a member's part.

@@ -5,6 +5,7 @@ import (
 	"compress/flate"
 	"encoding/binary"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"math/rand/v2"
 	"slices"
@@ -30,6 +31,7 @@ type steppe struct {
 	tick    uint32
 	fog     bool // half of the rows are a team's
 	members []*receiver
+	moving  int // if not 0, bodies from this index on mostly rest
 }
 
 type walkerBody struct {
@@ -45,6 +47,7 @@ type receiver struct {
 	state  *delta.State
 	window []byte // what its inflater has seen
 	bytes  int
+	sum    uint32 // of those
 	seen   uint32 // last tick that it has
 	lost   uint32 // frames that it misses from now on
 }
@@ -89,7 +92,13 @@ func (w *steppe) step() {
 	w.rows.Put(game.All, 1, 1)[0] = int32(w.tick / 100)
 	for i := range w.bodies {
 		b := &w.bodies[i]
-		switch w.rand.IntN(50) {
+		what := w.rand.IntN(50)
+		if w.moving > 0 && i >= w.moving && w.rand.IntN(200) > 0 {
+			if what = -1; w.tick%4 == 0 {
+				b.dx, b.dy = 0, 0
+			}
+		}
+		switch what {
 		case 0:
 			b.dx, b.dy = w.rand.Int32N(121)-60, w.rand.Int32N(121)-60
 		case 1:
@@ -112,6 +121,7 @@ func (w *steppe) step() {
 		}
 	}
 	w.rows.Sort()
+	w.rows.Settle()
 	if err := w.rows.Check(); err != nil {
 		w.t.Fatal(err)
 	}
@@ -148,7 +158,7 @@ func (w *steppe) healthy(r *receiver) pace.Lag {
 // read takes whole WebSocket frames.
 func (r *receiver) read(t testing.TB, b []byte) {
 	t.Helper()
-	r.bytes += len(b)
+	r.bytes, r.sum = r.bytes+len(b), crc32.Update(r.sum, crc32.IEEETable, b)
 	for len(b) > 0 {
 		n, head := int(b[1]), 2
 		if n == 126 {

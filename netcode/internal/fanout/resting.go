@@ -1,75 +1,204 @@
 package fanout
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/delta"
 	"github.com/overtime-server/overtime/netcode/internal/interest"
 )
 
-// resting remembers which rows of the blocks of a layer somebody may see, so that the others cost nothing. It looks at
-// a block again when players look from other squares.
+// resting gives the rows of a layer's blocks slots, which they keep from frame to frame (see delta.Ring.AddBlocks). A
+// square remembers which slots it sees, so those rows are looked at only when their block or the square is new.
+//
+// In its first frame a block counts as loose rows, because its rows may still have a displacement.
 type resting struct {
-	blocks, next []restingBlock // ascending by serial
-	spare        [][]game.Row
-	version      uint64 // of the squares
-	rows         *game.Rows
+	known, next []knownBlock // of the last frame, ascending by serial
+	settled     []*game.Block
+	young       *game.Rows // the loose rows and those of new blocks
+
+	slots       []slot
+	free        []int32
+	added, gone []int32 // slots, in this frame
+	merged      []int32
 }
 
-type restingBlock struct {
+type knownBlock struct {
 	serial uint64
-	seen   []game.Row
+	first  int32 // slot; noSlot in its first frame
 }
 
-// inSight returns the rows of a channel that may be seen from some square, by id, and the Rows that has their values.
-func (r *resting) inSight(all *game.Rows, c game.Channel, squares *interest.Map[view], kinds []game.Kind) (
-	[]game.Row, *game.Rows,
-) {
-	loose, blocks := all.Split(c)
-	if len(blocks) == 0 || squares.Cell == 0 {
-		return all.Channel(c), all
+type slot struct {
+	id   uint32
+	next int32 // of the same block
+	used bool
+}
+
+const noSlot = -1
+
+// seenRow is a resting row that a square sees.
+type seenRow struct {
+	id   uint32
+	slot int32
+}
+
+// next takes in the rows of a state frame. The places of the slots come first, then those of the loose rows.
+func (l *layer) next(f *Fanout) {
+	r, all := &l.resting, f.now.rows
+	loose, blocks := all.Split(l.channel)
+	if len(blocks) > 0 && all.Len() > delta.MaxRows { // which rows are left out depends on all ids
+		loose, blocks = all.Channel(l.channel), nil
 	}
-	if r.rows == nil {
-		r.rows = game.NewRows(kinds)
+	if r.match(blocks, l.now != nil && l.now.Frame()+1 == f.now.number); len(r.settled) < len(blocks) {
+		loose, all = r.withYoung(f, loose, blocks)
 	}
-	r.rows.Reset()
-	r.add(all, loose)
-	old, moved := r.blocks, r.version != squares.Version()
+	l.now = l.ring.AddBlocks(f.now.tick, f.now.number, loose, all, r.settled)
+	f.Stats.RowsDropped.Add(uint64(l.now.Dropped()))
+	l.places = l.places[:len(r.slots)]
+	l.assignSlots(blocks)
+	for i, row := range loose {
+		if (i == 0 || loose[i-1].ID != row.ID) && len(l.places)-len(r.slots) < delta.MaxRows { // else it was dropped
+			x, y := all.Place(row)
+			l.places = append(l.places, interest.Place{X: x, Y: y})
+		}
+	}
+}
+
+// match finds the blocks that the frame before had too, and frees the slots of those that are gone.
+func (r *resting) match(blocks []*game.Block, follows bool) {
+	r.free = append(r.free, r.gone...) // no square has them any more
+	r.settled, r.next, r.added, r.gone = r.settled[:0], r.next[:0], r.added[:0], r.gone[:0]
+	old := r.known
 	for _, b := range blocks {
-		for len(old) > 0 && (moved || old[0].serial < b.Serial()) {
-			r.spare, old = append(r.spare, old[0].seen), old[1:]
+		for len(old) > 0 && (!follows || old[0].serial < b.Serial()) {
+			r.release(old[0])
+			old = old[1:]
 		}
-		x := restingBlock{serial: b.Serial()}
-		if len(old) > 0 && old[0].serial == x.serial {
-			x, old = old[0], old[1:]
+		k := knownBlock{b.Serial(), noSlot}
+		if len(old) > 0 && old[0].serial == k.serial {
+			k, old, r.settled = old[0], old[1:], append(r.settled, b)
+		}
+		r.next = append(r.next, k)
+	}
+	for _, k := range old {
+		r.release(k)
+	}
+	r.known, r.next = r.next, r.known
+}
+
+func (r *resting) release(k knownBlock) {
+	for i := k.first; i != noSlot; i = r.slots[i].next {
+		r.slots[i].used, r.gone = false, append(r.gone, i)
+	}
+}
+
+// withYoung returns the loose rows and those of the blocks that are not settled, and the Rows that has their values.
+func (r *resting) withYoung(f *Fanout, loose []game.Row, blocks []*game.Block) ([]game.Row, *game.Rows) {
+	if r.young == nil {
+		r.young = game.NewRows(f.Tables.Kinds())
+	}
+	add := func(from *game.Rows, rows []game.Row) {
+		for _, row := range rows {
+			x, y := from.Place(row)
+			copy(r.young.PutAt(x, y, row.ID, row.Kind), from.Values(row))
+		}
+	}
+	r.young.Reset()
+	add(f.now.rows, loose)
+	settled := r.settled
+	for _, b := range blocks {
+		if len(settled) > 0 && settled[0] == b {
+			settled = settled[1:]
 		} else {
-			x.seen = r.look(b.Rows(), squares)
-		}
-		r.add(b.Rows(), x.seen)
-		r.next = append(r.next, x)
-	}
-	for _, x := range old {
-		r.spare = append(r.spare, x.seen)
-	}
-	r.blocks, r.next, r.version = r.next, r.blocks[:0], squares.Version()
-	r.rows.Sort()
-	return r.rows.All(), r.rows
-}
-
-// look returns the rows of a block that may be seen.
-func (r *resting) look(block *game.Rows, squares *interest.Map[view]) (seen []game.Row) {
-	if n := len(r.spare); n > 0 {
-		seen, r.spare = r.spare[n-1][:0], r.spare[:n-1]
-	}
-	for _, row := range block.All() {
-		if x, y := block.Place(row); squares.Reaches(interest.Place{X: x, Y: y}) {
-			seen = append(seen, row)
+			add(b.Rows(), b.Rows().All())
 		}
 	}
-	return seen
+	r.young.Sort()
+	return r.young.All(), r.young
 }
 
-func (r *resting) add(from *game.Rows, rows []game.Row) {
-	for _, row := range rows {
-		x, y := from.Place(row)
-		copy(r.rows.PutAt(x, y, row.ID, row.Kind), from.Values(row))
+// assignSlots gives slots to the rows of the blocks that have just settled.
+func (l *layer) assignSlots(blocks []*game.Block) {
+	r, n := &l.resting, 0
+	for i, b := range blocks {
+		if n == len(r.settled) || r.settled[n] != b {
+			continue
+		}
+		if k := &r.known[i]; k.first == noSlot {
+			for j, row := range b.Rows().All() {
+				at := l.freeSlot()
+				r.slots[at], k.first, r.added = slot{row.ID, k.first, true}, at, append(r.added, at)
+				l.places[at].X, l.places[at].Y = b.Rows().Place(row)
+				l.ring.SetSlot(at, n, j)
+			}
+		}
+		n++
 	}
+}
+
+func (l *layer) freeSlot() (at int32) {
+	r := &l.resting
+	if n := len(r.free); n > 0 {
+		at, r.free = r.free[n-1], r.free[:n-1]
+		return at
+	}
+	r.slots, l.places = append(r.slots, slot{}), append(l.places, interest.Place{})
+	return int32(len(r.slots) - 1)
+}
+
+// see is interest.Map.SeeAll for loose and resting rows together. A square's rows are in the order of their ids.
+func (l *layer) see() (squares, dropped []*square) {
+	r := &l.resting
+	squares, dropped = l.squares.SeeAll(l.places[len(r.slots):])
+	for _, s := range squares {
+		if l.lookAtSlots(s); len(r.slots) > 0 {
+			l.mergeSlots(s)
+		}
+	}
+	return squares, dropped
+}
+
+// lookAtSlots brings the resting rows that a square sees up to date.
+func (l *layer) lookAtSlots(s *square) {
+	r, v := &l.resting, &s.Data
+	if len(r.gone) > 0 {
+		v.resting = slices.DeleteFunc(v.resting, func(x seenRow) bool { return !r.slots[x.slot].used })
+	}
+	sight, before := l.squares.Sight(s), len(v.resting)
+	if v.looked {
+		for _, i := range r.added {
+			if sight.Has(l.places[i]) {
+				v.resting = append(v.resting, seenRow{r.slots[i].id, i})
+			}
+		}
+	} else {
+		for i, p := range l.places[:len(r.slots)] {
+			if sight.Has(p) && r.slots[i].used {
+				v.resting = append(v.resting, seenRow{r.slots[i].id, int32(i)})
+			}
+		}
+	}
+	if v.looked = true; len(v.resting) > before {
+		slices.SortFunc(v.resting, func(a, b seenRow) int { return cmp.Compare(a.id, b.id) })
+	}
+}
+
+// mergeSlots adds a square's resting rows to the loose ones that it sees.
+func (l *layer) mergeSlots(s *square) {
+	r := &l.resting
+	for i := range s.Rows {
+		s.Rows[i] += int32(len(r.slots))
+	}
+	loose, rest, merged := delta.Pick{Of: l.now, Rows: s.Rows}, s.Data.resting, r.merged[:0]
+	for ; len(loose.Rows) > 0; loose.Rows = loose.Rows[1:] {
+		for id := loose.ID(); len(rest) > 0 && rest[0].id < id; rest = rest[1:] {
+			merged = append(merged, rest[0].slot)
+		}
+		merged = append(merged, loose.Rows[0])
+	}
+	for _, x := range rest {
+		merged = append(merged, x.slot)
+	}
+	s.Rows, r.merged = append(s.Rows[:0], merged...), merged
 }

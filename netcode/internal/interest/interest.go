@@ -3,7 +3,7 @@
 // that walking along a border is no coming and going. Where a square would see more than it may, it sees the nearest things only, and how far that is
 // changes in steps and with some slack.
 //
-// A Map belongs to one goroutine. For each state frame it is told where everybody looks from (Begin, From), then where things are (See).
+// A Map belongs to one goroutine. For each state frame it is told where everybody looks from (Begin, From), then where things are (SeeAll).
 package interest
 
 import (
@@ -17,7 +17,7 @@ type Place struct{ X, Y int32 }
 
 // Square is a square of the map that somebody looks from, with data of the caller's.
 type Square[T any] struct {
-	Rows []int32 // the things seen, as ascending indices of what See was given
+	Rows []int32 // the things seen, as ascending indices of what SeeAll was given
 	Data T
 
 	x, y   int32   // its column and row
@@ -31,9 +31,8 @@ type Map[T any] struct {
 	game.Interest
 	squares []*Square[T]
 	gone    []*Square[T] // that nobody looks from any more, for use again
-	dropped int          // how many of them the last See has added
+	dropped int          // how many of them the last SeeAll has added
 	table   []*Square[T] // by hash; a power of two, at least twice as many as there are squares
-	version uint64
 }
 
 // Begin begins a state frame.
@@ -119,7 +118,6 @@ func (m *Map[T]) add(x, y int32) *Square[T] {
 	}
 	s.x, s.y, s.eyes, s.rim, s.Rows = x, y, 0, 0, s.Rows[:0]
 	m.squares = append(m.squares, s)
-	m.version++
 	if 2*len(m.squares) > len(m.table) {
 		m.table = make([]*Square[T], max(16, 2*len(m.table)))
 		for _, s := range m.squares {
@@ -139,17 +137,8 @@ func (m *Map[T]) index(s *Square[T]) {
 	m.table[i] = s
 }
 
-// See finds what is seen from every square that somebody looks from, at most Most things, and drops the others. It returns both; the caller frees what the
-// dropped ones hold. They are valid until the next Begin.
-func (m *Map[T]) See(things []Place) (squares, dropped []*Square[T]) {
-	squares, dropped = m.SeeAll(things)
-	for _, s := range squares {
-		m.Fit(s, things, nil, nil)
-	}
-	return squares, dropped
-}
-
-// SeeAll is See without a bound: the caller calls Fit for each square.
+// SeeAll finds what is seen from every square that somebody looks from, and drops the others. It returns both, valid
+// until the next Begin. The caller calls Fit for each square, and frees what the dropped ones hold.
 func (m *Map[T]) SeeAll(things []Place) (squares, dropped []*Square[T]) {
 	m.drop()
 	if m.Cell == 0 {
@@ -190,31 +179,23 @@ func (m *Map[T]) SeeAll(things []Place) (squares, dropped []*Square[T]) {
 	return m.squares, m.gone[len(m.gone)-m.dropped:]
 }
 
-// Version changes whenever somebody looks from a new square.
-func (m *Map[T]) Version() uint64 { return m.version }
-
-// Reaches reports whether See may find a thing at a place. Cell must not be 0.
-func (m *Map[T]) Reaches(p Place) bool {
-	cell, reach := int64(m.Cell), int64(m.Reach+m.Cell/8)
-	if side := 2*reach/cell + 2; side*side > int64(len(m.squares)) {
-		for _, s := range m.squares {
-			dx, dy := int64(p.X)-int64(s.x)*cell+reach, int64(p.Y)-int64(s.y)*cell+reach
-			if span := uint64(cell + 2*reach); uint64(dx) < span && uint64(dy) < span {
-				return true
-			}
-		}
-		return false
-	}
-	r := int32(reach)
-	for x := floor(sub(p.X, r), m.Cell); x <= floor(sub(p.X, -r), m.Cell); x++ {
-		for y := floor(sub(p.Y, r), m.Cell); y <= floor(sub(p.Y, -r), m.Cell); y++ {
-			if m.at(x, y) != nil {
-				return true
-			}
-		}
-	}
-	return false
+// Sight is the area in which things are seen from a square.
+type Sight struct {
+	x, y int64
+	side uint64
 }
+
+// Sight returns where SeeAll finds things for a square.
+func (m *Map[T]) Sight(s *Square[T]) Sight {
+	if m.Cell == 0 {
+		return Sight{math.MinInt32, math.MinInt32, 1 << 32}
+	}
+	cell, reach := int64(m.Cell), int64(m.Reach+m.Cell/8)
+	return Sight{int64(s.x)*cell - reach, int64(s.y)*cell - reach, uint64(cell + 2*reach)}
+}
+
+// Has reports whether a place is in the area.
+func (s Sight) Has(p Place) bool { return max(uint64(int64(p.X)-s.x), uint64(int64(p.Y)-s.y)) < s.side }
 
 // sub subtracts without going round.
 func sub(a, b int32) int32 {

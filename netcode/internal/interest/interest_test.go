@@ -38,7 +38,7 @@ func TestSquaresSeeWhatIsNear(t *testing.T) {
 			for i := range things {
 				things[i] = place()
 			}
-			squares, _ := m.See(things)
+			squares, _ := see(&m, things)
 			for i, e := range eyes {
 				s := from[i]
 				if !slices.Contains(squares, s) || !slices.IsSorted(s.Rows) {
@@ -84,7 +84,7 @@ func TestMost(t *testing.T) {
 		}
 		m.Begin()
 		s = m.From(s, Place{500, 500})
-		m.See(things)
+		see(&m, things)
 		if len(s.Rows) > 100 || len(s.Rows) < 60 {
 			t.Fatalf("frame %d: %d things in sight", n, len(s.Rows))
 		}
@@ -110,7 +110,7 @@ func TestMost(t *testing.T) {
 	}
 }
 
-func TestReachesWhatIsSeen(t *testing.T) {
+func TestSightHasWhatIsSeen(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := Map[int]{Interest: game.Interest{
 			Cell: rapid.Int32Range(1, 40).Draw(t, "cell"), Reach: rapid.Int32Range(0, 40).Draw(t, "reach"),
@@ -125,9 +125,18 @@ func TestReachesWhatIsSeen(t *testing.T) {
 		squares, _ := m.SeeAll(things)
 		for i, p := range things {
 			seen := slices.ContainsFunc(squares, func(s *Square[int]) bool { return slices.Contains(s.Rows, int32(i)) })
-			if m.Reaches(p) != seen {
-				t.Fatalf("%v: seen is %v, but Reaches says otherwise", p, seen)
+			if slices.ContainsFunc(squares, func(s *Square[int]) bool { return m.Sight(s).Has(p) }) != seen {
+				t.Fatalf("%v: seen is %v, but Sight says otherwise", p, seen)
 			}
 		}
 	})
+}
+
+// see finds what every square sees, within its bound.
+func see(m *Map[int], things []Place) (squares, dropped []*Square[int]) {
+	squares, dropped = m.SeeAll(things)
+	for _, s := range squares {
+		m.Fit(s, things, nil, nil)
+	}
+	return squares, dropped
 }

@@ -216,6 +216,26 @@ func sameRows(plain, fast *game.Rows) error {
 	return nil
 }
 
+// slowReceivers are sent some rows only: one from snapshots without blocks, and one from those with them.
+type slowReceivers struct {
+	views    [2]*delta.Reduced
+	encoders [2]delta.Encoder
+}
+
+// agree reports whether both are sent the same for a state frame.
+func (s *slowReceivers) agree(plain, kept *delta.Snapshot, budget int) bool {
+	var frames [2][]byte
+	for i, now := range []*delta.Snapshot{plain, kept} {
+		if v := s.views[i]; v == nil || now.Frame()%50 == 0 {
+			s.views[i] = delta.NewReduced(now, 10)
+		} else if next := v.Next(now, budget); next != nil {
+			frames[i] = s.encoders[i].Encode(v.Has(), next, delta.Options{FullHash: true})
+			v.Sent()
+		}
+	}
+	return bytes.Equal(frames[0], frames[1]) && s.views[0].Has().Len() == s.views[1].Has().Len()
+}
+
 // For random edits, a writer that keeps rows yields the same rows, frames and view hashes as one that does not.
 func TestKeptRowsEqualWrittenRows(t *testing.T) {
 	def := define(t, structs.Rules[landscape]{
@@ -243,6 +263,7 @@ func TestKeptRowsEqualWrittenRows(t *testing.T) {
 		channel := []game.Channel{game.All, game.All, game.Team(1)}[seed%3]
 		want, got := delta.NewRing(tables, channel, 8), delta.NewRing(tables, channel, 8)
 		var a, b delta.Encoder
+		var slow slowReceivers
 		inBlocks, all := 0, 0
 		for frame := uint32(1); frame < 150; frame += 1 + uint32(e.IntN(40)/39) {
 			before := plain.Digest()
@@ -261,6 +282,9 @@ func TestKeptRowsEqualWrittenRows(t *testing.T) {
 			now, kept := want.Add(frame, frame, plain.Channel(channel), plain), got.AddAll(frame, frame, fast)
 			if err := sameRows(plain, held); err != nil {
 				t.Fatalf("seed %d, frame %d: %v", seed, frame, err)
+			}
+			if !slow.agree(now, kept, e.IntN(4)*e.IntN(100)) {
+				t.Fatalf("seed %d: frame %d differs on a slow link", seed, frame)
 			}
 			for _, base := range []uint32{frame - 1, frame - uint32(e.IntN(9))} {
 				wantFrame := a.Encode(want.At(base), now, delta.Options{FullHash: true})
@@ -328,6 +352,24 @@ func TestKeptRowsSurviveShifts(t *testing.T) {
 	loose = 0
 	if allocs := testing.AllocsPerRun(999, tick); allocs > 0 || loose/1000 > 400 {
 		t.Errorf("%v allocations and %d written rows in a tick", allocs, loose/1000)
+	}
+}
+
+func TestSlowReceiverSharesKeptRows(t *testing.T) {
+	s, m, rows, ring := newMeadow(t, 5000)
+	collect(m, rows)
+	view, handled := delta.NewReduced(ring.AddAll(1, 1, rows), 10), 0
+	for frame := uint32(2); frame < 40; frame++ {
+		s.Props[77].X++
+		collect(m, rows)
+		if next := view.Next(ring.AddAll(frame, frame, rows), 100); next != nil {
+			handled = 0
+			next.EachBeyond(view.Has(), func(uint8, []int32) { handled++ })
+			view.Sent()
+		}
+	}
+	if handled == 0 || handled > 100 {
+		t.Errorf("the last frame has handled %d rows", handled)
 	}
 }
 

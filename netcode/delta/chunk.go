@@ -95,6 +95,31 @@ func (st *chunkStore) newChunk(of *Snapshot, serial uint64, rows int) (c *chunk)
 	return c
 }
 
+// share adds a chunk that is complete, behind those that the snapshot has.
+func (s *Snapshot) share(c *chunk) {
+	c.refs++
+	s.chunks, s.hash, s.shared = append(s.chunks, c), s.hash+c.hash, s.shared+len(c.rows)
+}
+
+// lookup is find that also looks into chunks. It returns the snapshot that has the row's numbers too.
+func (s *Snapshot) lookup(id uint32) (*Snapshot, *row) {
+	in, r := s, s.find(id)
+	for i := 0; r == nil && i < len(s.chunks); i++ {
+		in = &s.chunks[i].Snapshot
+		r = in.find(id)
+	}
+	return in, r
+}
+
+// index returns how many rows have a lower id.
+func (s *Snapshot) index(id uint32) int {
+	n := search(s.rows, id)
+	for _, c := range s.chunks {
+		n += search(c.rows, id)
+	}
+	return n
+}
+
 // releaseChunks lets go of the snapshot's chunks.
 func (s *Snapshot) releaseChunks() {
 	for _, c := range s.chunks {

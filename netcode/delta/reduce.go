@@ -13,17 +13,24 @@ import (
 // predicts. That is the priority accumulator of the Tribes networking model (M. Frohnmayer and T. Gift, "The TRIBES Engine Networking
 // Model", 1999), on top of frames that the receiver reads like any other: the codec knows nothing of it.
 //
+// Chunks whose rows are all right are shared with the channel's snapshots, and cost nothing while they last.
+//
 // It has one owner and, after warm-up, does not allocate.
 type Reduced struct {
 	bound uint32 // state frames after which a row that is not right goes before all that are not so late
 
 	has, next     *Snapshot
-	right, nright []uint32 // by row of has and of next: the last state frame at which it was right
+	right, nright []uint32 // by own row of has and of next: the last state frame at which it was right
 	debts         []debt   // rows that are not right in next unless they are taken, ascending by id
 	order         []uint32 // indices into debts, the most urgent first
 	left, cost    int
 	nearness      []uint8 // by row of now, see Prefer
 	atomic        bool    // see Atomic
+
+	// Of the last Next.
+	old              *Snapshot // has without the chunks that last
+	oldRight         []uint32  // by row of old
+	flatOld, flatNow Snapshot  // memory
 }
 
 // debt is a row that is not as it should be.
@@ -47,8 +54,14 @@ func NewReduced(from *Snapshot, bound uint32) *Reduced {
 
 // Restart makes the receiver's view a snapshot of the same channel, which it has been sent whole.
 func (r *Reduced) Restart(from *Snapshot) {
-	from = from.whole()
 	r.has.reset(from.tick, from.frame)
+	r.has.store = from.store
+	for _, c := range from.chunks {
+		if !c.moving {
+			r.has.share(c)
+		}
+	}
+	from = from.without(r.has, &r.flatNow)
 	r.right = r.right[:0]
 	for i := range from.rows {
 		row := &from.rows[i]
@@ -90,13 +103,13 @@ func (r *Reduced) Happened() bool {
 // Ahead reports whether the last Next, which was for now, left a number of a row larger than it is. Counts of what was done for the
 // receiver must not run ahead of it.
 func (r *Reduced) Ahead(now *Snapshot, id uint32) bool {
-	now = now.whole()
-	was, is := r.next.find(id), now.find(id)
+	wasIn, was := r.next.lookup(id)
+	isIn, is := now.lookup(id)
 	if was == nil || is == nil || was.kind != is.kind {
 		return false
 	}
-	numbers := now.values(is)
-	for i, v := range r.next.values(was) {
+	numbers := isIn.values(is)
+	for i, v := range wasIn.values(was) {
 		if v-numbers[i] > 0 {
 			return true
 		}
@@ -120,22 +133,60 @@ func (r *Reduced) Next(now *Snapshot, budget int) *Snapshot {
 	if frames := gapOf(r.has, now); frames < 2 {
 		return nil
 	}
-	now, r.debts, r.order = now.whole(), r.debts[:0], r.order[:0]
-	r.each(now, func(i, j int, was, is *row) {
+	all := now
+	r.findOld(all)
+	now, r.debts, r.order = all.without(r.has, &r.flatNow), r.debts[:0], r.order[:0]
+	r.each(now, func(i int, was, is *row) {
 		if d := r.owed(now, i, was, is); d.weight > 0 {
 			if r.nearness != nil && is != nil {
 				if was == nil {
 					d.late = min(d.late, r.bound)
 				}
-				d.late = max(1, d.late*uint32(r.nearness[j])/16)
+				d.late = max(1, d.late*uint32(r.nearness[all.index(is.id)])/16)
 			}
 			r.order = append(r.order, uint32(len(r.debts)))
 			r.debts = append(r.debts, d)
 		}
 	})
 	r.choose(budget)
-	r.build(now)
+	r.next.reset(all.tick, all.frame)
+	r.shareRight(all)
+	r.build(all.without(r.next, &r.flatNow))
 	return r.next
+}
+
+// findOld sets old and oldRight. The rows of a chunk were right in the receiver's last frame.
+func (r *Reduced) findOld(now *Snapshot) {
+	r.old, r.oldRight = r.has.without(now, &r.flatOld), r.oldRight[:0]
+	own := 0
+	for i := range r.old.rows {
+		right := r.has.frame
+		if own < len(r.has.rows) && r.has.rows[own].id == r.old.rows[i].id {
+			right, own = r.right[own], own+1
+		}
+		r.oldRight = append(r.oldRight, right)
+	}
+}
+
+// shareRight gives next the chunks of now for which nothing is owed.
+func (r *Reduced) shareRight(now *Snapshot) {
+	r.next.store = now.store
+	had := r.has.chunks
+	for _, c := range now.chunks {
+		for len(had) > 0 && had[0].serial < c.serial {
+			had = had[1:]
+		}
+		if len(had) > 0 && had[0] == c || !c.moving && !r.owesIn(c) {
+			r.next.share(c)
+		}
+	}
+}
+
+func (r *Reduced) owesIn(c *chunk) bool {
+	return slices.ContainsFunc(c.rows, func(x row) bool {
+		_, owed := slices.BinarySearchFunc(r.debts, x.id, func(d debt, id uint32) int { return cmp.Compare(d.id, id) })
+		return owed
+	})
 }
 
 // Sent notes that the receiver has been sent what Next returned last.
@@ -144,19 +195,19 @@ func (r *Reduced) Sent() {
 	r.right, r.nright = r.nright, r.right
 }
 
-// each calls f for every id of has and of now, in ascending order, with the indices of the rows; nil is a row that is not there.
-func (r *Reduced) each(now *Snapshot, f func(i, j int, was, is *row)) {
-	has, i, j := r.has.rows, 0, 0
+// each calls f for every id of old and now, ascending, with its index in old; nil is a row that is not there.
+func (r *Reduced) each(now *Snapshot, f func(i int, was, is *row)) {
+	has, i, j := r.old.rows, 0, 0
 	for i < len(has) || j < len(now.rows) {
 		switch {
 		case j == len(now.rows) || i < len(has) && has[i].id < now.rows[j].id:
-			f(i, -1, &has[i], nil)
+			f(i, &has[i], nil)
 			i++
 		case i == len(has) || now.rows[j].id < has[i].id:
-			f(-1, j, nil, &now.rows[j])
+			f(-1, nil, &now.rows[j])
 			j++
 		default:
-			f(i, j, &has[i], &now.rows[j])
+			f(i, &has[i], &now.rows[j])
 			i, j = i+1, j+1
 		}
 	}
@@ -178,7 +229,7 @@ func (r *Reduced) owed(now *Snapshot, i int, was, is *row) (d debt) {
 	switch {
 	case is == nil:
 		k := &now.tables.kinds[was.kind]
-		return debt{id: was.id, cost: uint16(1 + k.maskBytes(true)), weight: weightDeath, late: now.frame - r.right[i], event: true}
+		return debt{id: was.id, cost: uint16(1 + k.maskBytes(true)), weight: weightDeath, late: now.frame - r.oldRight[i], event: true}
 	case was == nil || !sameRow(was, is):
 		k := &now.tables.kinds[is.kind]
 		d = debt{id: is.id, weight: weightBirth, event: true, cost: uint16(3 + k.maskBytes(true)), late: now.frame - is.born + 1}
@@ -188,8 +239,8 @@ func (r *Reduced) owed(now *Snapshot, i int, was, is *row) (d debt) {
 		return d
 	}
 	k := &now.tables.kinds[is.kind]
-	d = debt{id: is.id, late: now.frame - r.right[i]}
-	d.cost, d.weight, d.event = k.differs(r.has.numbers(was), now.numbers(is), int32(now.frame-r.has.frame))
+	d = debt{id: is.id, late: now.frame - r.oldRight[i]}
+	d.cost, d.weight, d.event = k.differs(r.old.numbers(was), now.numbers(is), int32(now.frame-r.has.frame))
 	d.cost += uint16(1 + k.maskBytes(true))
 	return d
 }
@@ -276,13 +327,12 @@ func (r *Reduced) urgent(a, b *debt) int {
 
 func (d *debt) gain() uint64 { return uint64(d.weight) * uint64(d.late) }
 
-// build makes next of the true rows that are taken and what is predicted of the others.
+// build adds to next, besides its chunks, the true rows that are taken and what is predicted of the others.
 func (r *Reduced) build(now *Snapshot) {
 	s, frames := r.next, now.frame-r.has.frame
-	s.reset(now.tick, now.frame)
 	r.nright = r.nright[:0]
 	debts := r.debts
-	r.each(now, func(i, _ int, was, is *row) {
+	r.each(now, func(i int, was, is *row) {
 		owed := len(debts) > 0 && (was != nil && debts[0].id == was.id || is != nil && debts[0].id == is.id)
 		taken := owed && debts[0].take
 		if owed {
@@ -291,8 +341,8 @@ func (r *Reduced) build(now *Snapshot) {
 		switch {
 		case owed && !taken && was == nil: // it comes later
 		case owed && !taken:
-			s.carry(was, r.has.numbers(was), int32(frames))
-			r.nright = append(r.nright, r.right[i])
+			s.carry(was, r.old.numbers(was), int32(frames))
+			r.nright = append(r.nright, r.oldRight[i])
 		case is != nil:
 			born := now.frame
 			if was != nil && sameRow(was, is) {

@@ -96,8 +96,7 @@ func (s *Snapshot) shareRun(before []*chunk, of *Snapshot, run []int32) []*chunk
 			c.fill(of, run)
 		}
 	}
-	c.refs++
-	s.chunks, s.hash, s.shared = append(s.chunks, c), s.hash+c.hash, s.shared+len(run)
+	s.share(c)
 	return before
 }
 

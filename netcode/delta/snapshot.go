@@ -256,7 +256,7 @@ func (s *Snapshot) carry(r *row, was []int32, frames int32) {
 
 // HashWithout returns the view hash of all rows but the one with an id.
 func (s *Snapshot) HashWithout(id uint32) uint32 {
-	if r := s.whole().find(id); r != nil {
+	if _, r := s.lookup(id); r != nil {
 		return s.hash - r.hash
 	}
 	return s.hash

@@ -133,6 +133,26 @@ func TestComparisonAlternatesAndDividesMedians(t *testing.T) {
 	}
 }
 
+func TestClientFigures(t *testing.T) {
+	var web, native string
+	for _, shape := range clientShapes {
+		web += `{"shape":"` + shape[0] + `","receive_us":12.3,"state_us":4.5,"frame_us":6.7,"join_us":12345}` + "\n"
+		native += "BenchmarkFrame/" + shape[0] + "/decode-2 \t 300\t 2500 ns/op\t 0 B/op\n"
+	}
+	w, webErr := webFigures(web)
+	g, goErr := goFigures(native)
+	all := results{webClientRow: {[]sample{w}, webErr}, goClientRow: {[]sample{g}, goErr}}
+	if got := clientTable(all); !strings.Contains(got, "| 256 × 256 tiles | 12.3 | 4.50 | 6.70 | 12,345 | 2.50 | - |") {
+		t.Error(got)
+	}
+	if got := comparison(nil, all, all); !strings.Contains(got, "| client/web | tiles/frame | 1.00 | 6.70 | 6.70 |") {
+		t.Error(got)
+	}
+	if _, err := goFigures("PASS\n"); err == nil {
+		t.Error("an output without figures is accepted")
+	}
+}
+
 func TestPagesKeepTheirText(t *testing.T) {
 	root := copyPages(t)
 	before := generated.ReplaceAllString(readPage(t, root, benchmarksPage), "")

@@ -57,6 +57,8 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 			c = []string{"cc", "-O2", "-o", l.path("floor"), ".ci/bench/floor/floor.c"}
 		case strings.HasPrefix(r.name, "failover/"):
 			c = []string{"go", "build", "-trimpath", "-o", l.path("overtime"), "./cmd/overtime"}
+		case r.name == webClientRow:
+			c = []string{filepath.Join(l.root, ".ci/web"), "build"}
 		case r.test.pkg != "":
 			c = []string{"go", "test", "-c", "-trimpath", "-o", r.test.binary(l), "./" + r.test.pkg}
 		}
@@ -79,7 +81,7 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 
 // build compiles the subject against a checkout.
 func (l *lab) build(ctx context.Context, name, checkout string) (*side, error) {
-	s := &side{name: name, subject: l.path(name), results: results{}}
+	s := &side{name: name, checkout: checkout, subject: l.path(name), results: results{}}
 	source := filepath.Join(l.root, ".ci/bench/subject")
 	tags := name
 	if _, err := os.Stat(filepath.Join(checkout, "game/structs")); err == nil {

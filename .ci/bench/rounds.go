@@ -71,9 +71,10 @@ type results map[string]*result
 
 // side is a checkout that is measured.
 type side struct {
-	name    string
-	subject string // path of its build of ./subject
-	results results
+	name     string
+	checkout string // its folder
+	subject  string // path of its build of ./subject
+	results  results
 }
 
 // measureAll measures every row in each round, so that a slow minute of the machine affects all rows alike. The sides

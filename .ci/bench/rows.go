@@ -31,6 +31,7 @@ var standardRows = []string{
 	"world/empty/1", "world/empty/3", "world/2k/1", "world/2k/3", "world/20k/1", "world/20k/3",
 	"world/tiles/1", "world/tiles/3", "world/near/1", "world/near/3", "world/churn/1", "world/churn/3",
 	"world/map/1", "world/map/3", "world/rows/1", "world/rows/3",
+	webClientRow, goClientRow,
 	"idle/1", "idle/3",
 	"failover/kill", "failover/stop", "matchmaking/3",
 	"micro/tick", "micro/connection", "micro/interest", "micro/hits", "micro/structs",
@@ -93,6 +94,10 @@ func parseRow(name string) (r row, ok bool) {
 		r.once = true
 	} else if name == "failover/kill" || name == "failover/stop" {
 		return row{name: name, measure: failover(name[len("failover/"):]), once: name == "failover/stop"}, true
+	} else if name == webClientRow {
+		return row{name: name, measure: measureWebClient, once: true, compared: true}, true
+	} else if name == goClientRow {
+		return row{name: name, measure: measureGoClient, once: true, compared: true}, true
 	} else if name == "loss" {
 		return row{name: name, measure: packetLoss, once: true}, true
 	} else if t, ok := goTests[name]; ok {

@@ -100,7 +100,7 @@ func comparison(rows []row, current, base results) string {
 	t := newTable("row", "CPU, current ÷ base", "base µs", "range", "current µs", "range", "× baseline", "frames/s",
 		"bytes/s", "gap p99 ms", "ack p50 ms", "tick late ms", "client µs", "join ms", "join bytes", "join gap ms")
 	for _, r := range rows {
-		if !r.compared {
+		if !r.compared || r.role == "" {
 			continue
 		}
 		now, was, floor := current[r.name], base[r.name], current[r.floorName()].median("cpu")
@@ -114,7 +114,7 @@ func comparison(rows []row, current, base results) string {
 		}
 		t.add(cells...)
 	}
-	return t.String()
+	return t.String() + clientComparison(current, base)
 }
 
 // sections returns the generated parts of the pages, by name.
@@ -124,6 +124,7 @@ func sections(about, loss string, all results) map[string]string {
 		"arena":       arenaTable(all),
 		"state":       stateTable(all),
 		"world":       worldTable(all),
+		"clients":     clientTable(all),
 		"idle":        idleTable(all),
 		"failover":    failoverTable(all),
 		"matchmaking": matchmakingTable(all["matchmaking/3"]),

@@ -180,7 +180,7 @@ func (s *Snapshot) change(id uint32, base *Snapshot, was *row, frames uint32, r 
 
 // room reports whether there may be another row.
 func (s *Snapshot) room(r *reader) bool {
-	r.bad = r.bad || len(s.rows) == MaxRows
+	r.bad = r.bad || len(s.rows) >= MaxRows
 	return !r.bad
 }
 

@@ -1,6 +1,7 @@
 package delta
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/overtime-server/overtime/schema"
@@ -18,7 +19,7 @@ func FuzzApply(f *testing.F) {
 	kinds := goldenKinds()
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s := mustState(kinds, 2)
-		cur, next := NewSnapshot(s.tables, 0), NewSnapshot(s.tables, 0)
+		anyhow := &channel{cur: NewSnapshot(s.tables, 0), next: NewSnapshot(s.tables, 0)}
 		for len(data) >= 2 {
 			n := min(int(data[0])|int(data[1])<<8, len(data)-2)
 			msg := data[2 : 2+n]
@@ -36,26 +37,34 @@ func FuzzApply(f *testing.F) {
 				t.Fatalf("tick %d after %+v", s.Tick(), res)
 			}
 			checkState(t, s)
-			if decodeAnyhow(cur, next, &m) {
-				cur, next = next, cur
-				checkSnapshot(t, cur)
-			}
+			applyAnyhow(anyhow, &m)
+			checkChannel(t, anyhow)
 		}
 	})
 }
 
-// decodeAnyhow decodes a frame against whatever is there, without the checks of tick and hash that keep most forged frames
-// from going any further.
-func decodeAnyhow(cur, next *Snapshot, m *wire.ServerMessage) bool {
+// applyAnyhow applies a frame against whatever is there, without the checks of tick and hash that keep most forged
+// frames from going any further.
+func applyAnyhow(c *channel, m *wire.ServerMessage) {
 	var r reader
 	r.read(m)
 	if m.Keyframe() {
-		next.reset(2, 1)
-		return next.decode(nil, 0, &r)
+		if c.next.reset(2, 1); c.decode(0, &r) {
+			c.commit(true)
+		}
+		return
 	}
 	frames := max(1, uint32(m.Base()))
-	next.reset(cur.tick+2*frames, cur.frame+frames)
-	return next.decode(cur, frames, &r)
+	if m.Tick()%2 == 0 && !c.sparse {
+		c.next.reset(c.cur.tick, c.cur.frame)
+		c.next.decode(c.cur, 0, &reader{}) // a copy without unused numbers
+		c.cur, c.next = c.next, c.cur
+		c.index()
+		c.sparse = true // forged frames have too few rows for that
+	}
+	if c.next.reset(c.cur.tick+2*frames, c.cur.frame+frames); c.decode(frames, &r) {
+		c.commit(false)
+	}
 }
 
 // joinFrames appends a message with its length in front, as FuzzApply takes them.
@@ -84,23 +93,36 @@ func checkState(t *testing.T, s *State) {
 		if i > 0 && s.live[i-1].id >= ch.id {
 			t.Fatal("channels out of order")
 		}
-		checkSnapshot(t, ch.cur)
+		checkChannel(t, ch)
 	}
 }
 
-// checkSnapshot fails the test if a snapshot's rows are out of order or its hash is not theirs.
-func checkSnapshot(t *testing.T, s *Snapshot) {
-	t.Helper()
-	sum, at := uint32(0), 0
+// checkChannel fails the test if a channel's rows are out of order, or if its hash or its indexes are not theirs.
+func checkChannel(t interface{ Fatal(...any) }, c *channel) {
+	s, sum, used := c.cur, uint32(0), 0
+	var kinds []uint8
+	var moving []int32
 	for j := range s.rows {
 		r := &s.rows[j]
-		if j > 0 && s.rows[j-1].id >= r.id || int(r.at) != at {
+		if j > 0 && s.rows[j-1].id >= r.id {
 			t.Fatal("rows out of order")
 		}
-		at += len(s.numbers(r))
+		if kinds = append(kinds, r.kind); s.moves(r) {
+			moving = append(moving, int32(j))
+		}
+		used += len(s.numbers(r))
 		sum += s.tables.kinds[r.kind].hash(r.id, r.kind, s.numbers(r))
 	}
-	if sum != s.hash || at != len(s.vals) {
+	if sum != s.hash {
 		t.Fatal("the hash is not that of the rows")
+	}
+	if !c.sparse {
+		return
+	}
+	if used+c.unused != len(s.vals) || c.unused > used {
+		t.Fatal("unused numbers are miscounted, or too many")
+	}
+	if !slices.Equal(kinds, c.kinds) || !slices.Equal(moving, c.moving) {
+		t.Fatal("the indexes are not those of the rows")
 	}
 }

@@ -1,6 +1,9 @@
 package delta
 
 import (
+	"cmp"
+	"maps"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -36,13 +39,20 @@ func TestReceiversHaveTheModel(t *testing.T) {
 			}
 			receivers[i].skip = i
 		}
+		resting := uint32(rapid.SampledFrom([]int{0, fewRows - 2, fewRows + 20}).Draw(t, "resting rows"))
 		rows := game.NewRows(kinds)
 		var enc Encoder
 		for frame := uint32(20000); frame < 20012; frame++ {
 			tick := frame * uint32(every)
 			rows.Reset()
 			for i, c := range chans {
-				models[i] = models[i].next(kinds, models[i].mutate(t, kinds))
+				edited := maps.Clone(models[i])
+				maps.DeleteFunc(edited, func(id uint32, _ modelRow) bool { return id >= 200 && id < 600 && id%2 == 1 })
+				edited = edited.mutate(t, kinds)
+				for n := uint32(0); c == game.All && n < resting; n++ { // with those, frames are applied in place
+					edited[201+2*n] = modelRow{vals: make([]int32, len(kinds[0].Fields))}
+				}
+				models[i] = models[i].next(kinds, edited)
 				models[i].fill(rows, c)
 			}
 			rows.Sort()
@@ -78,6 +88,16 @@ func TestReceiversHaveTheModel(t *testing.T) {
 				}
 				r.base = frame
 				same(t, kinds, r.state, models...)
+				for _, ch := range r.state.live {
+					checkChannel(t, ch)
+				}
+				var sight game.Sight
+				r.state.Sight(&sight, len(kinds))
+				if len(sight.Rows) != r.state.Len() || !slices.IsSortedFunc(sight.Rows, func(a, b game.SightRow) int {
+					return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Channel, b.Channel))
+				}) {
+					t.Fatalf("sight %v", sight.Rows)
+				}
 				for i, c := range chans {
 					if h := r.state.Snapshot(c).Hash(); h != models[i].hash(kinds) {
 						t.Fatalf("channel %d: hash %08x of the state, want %08x", c, h, models[i].hash(kinds))

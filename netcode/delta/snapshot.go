@@ -226,15 +226,6 @@ func (s *Snapshot) push(id uint32, kind uint8, born, hash uint32) *row {
 	return r
 }
 
-// predict makes s what base is predicted to be after some state frames.
-func (s *Snapshot) predict(base *Snapshot, tick, frames uint32) {
-	s.reset(tick, base.frame+frames)
-	for i := range base.rows {
-		r := &base.rows[i]
-		s.carry(r, base.numbers(r), int32(frames))
-	}
-}
-
 // carry adds a row of a base as it is predicted after some state frames.
 func (s *Snapshot) carry(r *row, was []int32, frames int32) {
 	k := &s.tables.kinds[r.kind]

@@ -53,17 +53,8 @@ type State struct {
 	resumed bool       // no frame of All has come on the new connection
 	stats   Stats
 	reader  reader
+	log     changeLog
 	texts   map[int32]string // that fields refer to
-}
-
-// channel is what a State has of one channel.
-type channel struct {
-	id     game.Channel
-	live   bool      // it is in State.live: it has had a keyframe
-	fresh  bool      // cur is a keyframe that no frame of All has followed
-	broken bool      // takes nothing but a keyframe
-	cur    *Snapshot // the state
-	next   *Snapshot // where the next frame is decoded
 }
 
 // NewState returns an empty state for the field tables of a welcome (see KindsFromWire) and its ticks per state frame, 1 to
@@ -88,10 +79,10 @@ func (s *State) Apply(m *wire.ServerMessage) (Result, error) {
 		return Result{}, ErrMalformed
 	}
 	res := Result{Channel: game.Channel(m.Channel()), Keyframe: m.Keyframe()}
-	ch, base, frames, err := s.prepare(m, &res)
+	ch, frames, err := s.prepare(m, &res)
 	if err == nil {
 		s.reader.read(m)
-		if !ch.next.decode(base, frames, &s.reader) {
+		if !ch.decode(frames, &s.reader) {
 			err = ErrMalformed
 		} else {
 			err = s.check(ch.next, m, &head)
@@ -111,9 +102,9 @@ func (s *State) Apply(m *wire.ServerMessage) (Result, error) {
 	return res, nil
 }
 
-// prepare finds the channel of a frame, its base (nil for a keyframe) and the number of state frames between them, sets the
-// tick, and readies ch.next.
-func (s *State) prepare(m *wire.ServerMessage, res *Result) (ch *channel, base *Snapshot, frames uint32, err error) {
+// prepare finds the channel of a frame and the number of state frames since its base (0 for a keyframe), sets the tick,
+// and readies ch.next.
+func (s *State) prepare(m *wire.ServerMessage, res *Result) (ch *channel, frames uint32, err error) {
 	ch = s.find(res.Channel)
 	if res.Keyframe {
 		res.Tick = m.Tick()
@@ -121,25 +112,25 @@ func (s *State) prepare(m *wire.ServerMessage, res *Result) (ch *channel, base *
 			ch = s.blank(res.Channel)
 		}
 		if ch == nil || m.Base() != 0 {
-			return nil, nil, 0, ErrMalformed
+			return nil, 0, ErrMalformed
 		}
 		ch.next.reset(res.Tick, res.Tick/s.every)
-		return ch, nil, 0, nil
+		return ch, 0, nil
 	}
 	if m.Base() == 1 {
-		return nil, nil, 0, ErrMalformed
+		return nil, 0, ErrMalformed
 	}
 	if ch == nil || ch.broken {
-		return nil, nil, 0, ErrBase
+		return nil, 0, ErrBase
 	}
 	frames = max(1, uint32(m.Base()))
-	base = ch.cur
+	base := ch.cur
 	res.Tick = base.tick + frames*s.every
 	if m.Tick() != 0 && m.Tick() != res.Tick {
-		return nil, nil, 0, ErrBase
+		return nil, 0, ErrBase
 	}
 	ch.next.reset(res.Tick, base.frame+frames)
-	return ch, base, frames, nil
+	return ch, frames, nil
 }
 
 // check compares tick and view hash with what the frame says.
@@ -163,7 +154,7 @@ func (s *State) accept(ch *channel, res *Result) {
 		}
 		s.live = slices.Insert(s.live, i, ch)
 	}
-	ch.cur, ch.next = ch.next, ch.cur
+	s.commit(ch, res.Keyframe)
 	ch.live, ch.fresh, ch.broken = true, res.Keyframe, false
 	res.Changed = s.reader.changed
 	res.Clock = ch.id == game.All
@@ -174,6 +165,13 @@ func (s *State) accept(ch *channel, res *Result) {
 		s.stats.Frames++
 		s.stats.Changed += uint64(res.Changed)
 	}
+}
+
+func (s *State) commit(ch *channel, keyframe bool) {
+	if s.log.on = s.log.on && !keyframe; s.log.on {
+		s.log.note(ch)
+	}
+	ch.commit(keyframe)
 }
 
 // clock brings the other channels to the tick of a frame of All. A keyframe of All, and the first frame after a resume, drops
@@ -191,8 +189,9 @@ func (s *State) clock(frames uint32, res *Result) {
 			}
 		case ch.broken || here:
 		case ch.cur.tick == res.Tick-frames*s.every:
-			ch.next.predict(ch.cur, res.Tick, frames)
-			ch.cur, ch.next = ch.next, ch.cur
+			ch.next.reset(res.Tick, ch.cur.frame+frames)
+			ch.decode(frames, &reader{}) // a frame that mentions nothing
+			s.commit(ch, false)
 		default:
 			ch.broken = true
 		}
@@ -242,7 +241,7 @@ func (s *State) blank(c game.Channel) *channel {
 // drop forgets the i-th live channel and keeps its memory.
 func (s *State) drop(i int) {
 	ch := s.live[i]
-	ch.live = false
+	ch.live, s.log.on = false, false
 	s.live = slices.Delete(s.live, i, i+1)
 	s.spare = append(s.spare, ch)
 }

@@ -79,24 +79,41 @@ func (s *State) Len() int {
 // channel comes first. The values are valid during the call only.
 func (s *State) Each(kind uint8, f func(id uint32, row []int32)) {
 	var at [MaxChannels]int
+	for i, ch := range s.live {
+		at[i] = ch.seek(kind, 0)
+	}
 	for {
-		var best *row
-		from := 0
-		for i, ch := range s.live {
-			rows := ch.cur.rows
-			for at[i] < len(rows) && rows[at[i]].kind != kind {
-				at[i]++
-			}
-			if at[i] < len(rows) && (best == nil || rows[at[i]].id < best.id) {
-				best, from = &rows[at[i]], i
-			}
-		}
-		if best == nil {
+		from, end := s.earliest(&at)
+		if from < 0 {
 			return
 		}
-		at[from]++
-		f(best.id, s.live[from].cur.values(best))
+		ch, i := s.live[from], at[from]
+		for rows := ch.cur.rows; i < len(rows) && order(rows[i].id, from) < end; i = ch.seek(kind, i+1) {
+			f(rows[i].id, ch.cur.values(&rows[i]))
+		}
+		at[from] = i
 	}
+}
+
+// order sorts rows by id, and then by the index of their channel.
+func order(id uint32, channel int) uint64 { return uint64(id)*MaxChannels + uint64(channel) }
+
+// earliest takes the index of a row for each channel. It returns the channel whose row comes first, or -1 if all are
+// at their end, and the order of the first row of the others.
+func (s *State) earliest(at *[MaxChannels]int) (from int, end uint64) {
+	first := uint64(none)
+	from, end = -1, none
+	for i, ch := range s.live {
+		if at[i] >= len(ch.cur.rows) {
+			continue
+		}
+		if o := order(ch.cur.rows[at[i]].id, i); o < first {
+			from, first, end = i, o, first
+		} else {
+			end = min(end, o)
+		}
+	}
+	return from, end
 }
 
 // Resumed says that a new connection goes on from here. A channel that does not begin anew before its first frame of All is not
@@ -120,7 +137,10 @@ func (s *State) SetText(v int32, text string) {
 }
 
 // ForgetTexts forgets all of them: a new connection numbers them anew.
-func (s *State) ForgetTexts() { clear(s.texts) }
+func (s *State) ForgetTexts() {
+	clear(s.texts)
+	s.log.on = false
+}
 
 // Text implements game.Texts.
 func (s *State) Text(v int32) string { return s.texts[v] }

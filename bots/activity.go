@@ -12,10 +12,10 @@ import (
 type activity struct {
 	kinds []bodyKind
 	shots []uint8 // kinds of shots under way
-	was   map[uint32]body
-	flies map[uint32]bool
-	now   map[uint32]body
-	fly   map[uint32]bool
+	was   []body  // as Each lists them: by kind, then by id
+	now   []body
+	flies []uint64 // kind above id, in the same order
+	fly   []uint64
 	sum   sums
 }
 
@@ -26,13 +26,16 @@ type bodyKind struct {
 	shotMask         uint32
 }
 
-type body struct{ x, y, aim, shots int32 }
+type body struct {
+	key              uint64 // kind above id
+	x, y, aim, shots int32
+}
 
 // sums are totals over state frames.
 type sums struct{ bodies, moving, turning, shots uint64 }
 
 func newActivity(kinds []schema.Kind) *activity {
-	a := &activity{was: map[uint32]body{}, now: map[uint32]body{}, flies: map[uint32]bool{}, fly: map[uint32]bool{}}
+	a := &activity{}
 	for i, k := range kinds {
 		at := func(name string) int {
 			return slices.IndexFunc(k.Fields, func(f schema.Field) bool { return f.Name == name })
@@ -55,28 +58,33 @@ func newActivity(kinds []schema.Kind) *activity {
 
 // frame looks at the state after a state frame.
 func (a *activity) frame(v game.View) {
-	clear(a.now)
+	a.now = a.now[:0]
+	was := a.was
 	for _, k := range a.kinds {
 		v.Each(k.kind, func(id uint32, row []int32) {
-			b := body{x: row[k.x], y: row[k.y]}
+			b := body{key: uint64(k.kind)<<32 | uint64(id), x: row[k.x], y: row[k.y]}
 			if k.aim >= 0 {
 				b.aim = row[k.aim]
 			}
 			if k.shots >= 0 {
 				b.shots = row[k.shots]
 			}
-			a.now[id] = b
-			if was, ok := a.was[id]; ok {
-				a.compare(was, b, k.shotMask)
+			a.now = append(a.now, b)
+			for len(was) > 0 && was[0].key < b.key {
+				was = was[1:]
+			}
+			if len(was) > 0 && was[0].key == b.key {
+				a.compare(was[0], b, k.shotMask)
 			}
 		})
 	}
 	a.was, a.now = a.now, a.was
-	clear(a.fly)
+	a.fly = a.fly[:0]
 	for _, k := range a.shots {
 		v.Each(k, func(id uint32, _ []int32) {
-			a.fly[id] = true
-			if !a.flies[id] {
+			key := uint64(k)<<32 | uint64(id)
+			a.fly = append(a.fly, key)
+			if _, known := slices.BinarySearch(a.flies, key); !known {
 				a.sum.shots++
 			}
 		})

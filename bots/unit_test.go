@@ -154,8 +154,10 @@ type rows map[uint8]map[uint32][]int32
 
 func (rows) Tick() uint32 { return 1 }
 func (r rows) Each(kind uint8, f func(id uint32, row []int32)) {
-	for id, row := range r[kind] {
-		f(id, row)
+	for id := range uint32(10) { // in ascending order, as a game.View must
+		if row, ok := r[kind][id]; ok {
+			f(id, row)
+		}
 	}
 }
 

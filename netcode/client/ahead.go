@@ -1,8 +1,6 @@
 package client
 
 import (
-	"slices"
-
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/predict"
 	"github.com/overtime-server/overtime/schema"
@@ -64,13 +62,16 @@ type foreseen struct {
 
 // Each implements game.View.
 func (f *foreseen) Each(kind uint8, do func(id uint32, row []int32)) {
+	own := f.own // ascending by id, as the rows are
 	f.View.Each(kind, func(id uint32, row []int32) {
-		i := slices.IndexFunc(f.own, func(r predict.Row) bool { return r.ID == id && (r.Is == nil || r.Kind == kind) })
+		for len(own) > 0 && own[0].ID < id {
+			own = own[1:]
+		}
 		switch {
-		case i < 0:
+		case len(own) == 0 || own[0].ID != id || own[0].Is != nil && own[0].Kind != kind:
 			do(id, row)
-		case f.own[i].Is != nil:
-			do(id, f.own[i].Is)
+		case own[0].Is != nil:
+			do(id, own[0].Is)
 		}
 	})
 }

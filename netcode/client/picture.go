@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -21,18 +20,6 @@ const (
 	slew        = 0.25
 	extrapolate = 3 // state frames for which linear fields go on when nothing new has come
 )
-
-// state is what a player saw at a tick: the rows of each kind, ascending by id.
-type state struct {
-	tick  uint32
-	kinds [][]shown
-}
-
-type shown struct {
-	id     uint32
-	values []int32
-	texts  []string // by field; nil if the kind has no texts
-}
 
 // picture keeps the last states of a match and gives the one in between: linear fields, and others that the game names, move smoothly, the rest
 // step. Which moment is on screen follows a clock a little behind the newest state, so that there is always one ahead to move towards. Pure; times
@@ -63,27 +50,6 @@ func (p *picture) start(w *schema.Welcome) {
 	}
 	p.match, p.hz, p.every, p.kinds = w.Match, float64(w.Hz), float64(max(1, w.Every)), w.Kinds
 	p.arrivals, p.running = nil, false
-}
-
-// copyState takes a state out of a view. It resolves texts at once, because the next node numbers them differently.
-func copyState(v game.View, kinds []schema.Kind) state {
-	s := state{tick: v.Tick(), kinds: make([][]shown, len(kinds))}
-	for k := range kinds {
-		v.Each(uint8(k), func(id uint32, row []int32) {
-			r := shown{id: id, values: slices.Clone(row)}
-			for i, f := range kinds[k].Fields {
-				if !f.Text {
-					continue
-				}
-				if r.texts == nil {
-					r.texts = make([]string, len(row))
-				}
-				r.texts[i] = game.TextOf(v, row[i])
-			}
-			s.kinds[k] = append(s.kinds[k], r)
-		})
-	}
-	return s
 }
 
 // push takes in a new state.
@@ -185,32 +151,39 @@ func (p *picture) rows(out []Row, kind string) []Row {
 	if b == nil && len(p.states) > 1 && !p.frozen { // what went on in the last step goes on
 		from, b, t = &p.states[len(p.states)-2], a, 1+t*p.every/float64(a.tick-p.states[len(p.states)-2].tick)
 	}
-	for _, r := range a.kinds[k] {
-		row := Row{ID: r.id, kind: &p.kinds[k], values: make([]float64, len(r.values)), texts: r.texts}
-		x, y := from.find(k, r.id), b.find(k, r.id)
-		for i, f := range p.kinds[k].Fields {
-			v := value(&f, r.values[i])
-			if x != nil && y != nil && (f.Linear || t <= 1 && p.smooth[kind][f.Name]) {
-				v = between(&f, x[i], y[i], t, float64(b.tick-from.tick)/p.every)
-			}
-			row.values[i] = v
+	out = slices.Grow(out, a.kinds[k].len())
+	if b == nil {
+		from, b = a, a
+	}
+	frames, smooth := float64(b.tick-from.tick)/p.every, p.smooth[kind]
+	earlier, later := cursor{from.kinds[k]}, cursor{b.kinds[k]}
+	for _, chunk := range a.kinds[k] {
+		if from == b || earlier.shares(chunk) && later.shares(chunk) {
+			out = append(out, chunk...)
+			continue
 		}
-		out = append(out, row)
+		for i, r := range chunk {
+			if x, y := earlier.find(chunk, i), later.find(chunk, i); x != nil && y != nil && (x != r.of || y != r.of) {
+				r.of = r.of.between(x, y, t, frames, smooth)
+			}
+			out = append(out, r)
+		}
 	}
 	return out
 }
 
-// find returns a row's values, nil if there is none.
-func (s *state) find(kind int, id uint32) []int32 {
-	if s == nil {
-		return nil
+// between returns the row with its smooth fields on the way from x to y.
+func (r *rowValues) between(x, y *rowValues, t, frames float64, smooth map[string]bool) *rowValues {
+	blend := *r
+	blend.drawn = make([]float64, len(r.values))
+	for i := range r.kind.Fields {
+		if f := &r.kind.Fields[i]; f.Linear || t <= 1 && smooth[f.Name] {
+			blend.drawn[i] = between(f, x.values[i], y.values[i], t, frames)
+		} else {
+			blend.drawn[i] = value(f, r.values[i])
+		}
 	}
-	rows := s.kinds[kind]
-	i, ok := slices.BinarySearchFunc(rows, id, func(r shown, id uint32) int { return int(int64(r.id) - int64(id)) })
-	if !ok {
-		return nil
-	}
-	return rows[i].values
+	return &blend
 }
 
 // value is a field's value as the rules know it.

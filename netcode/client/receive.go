@@ -302,9 +302,14 @@ func findAck(kinds []schema.Kind) ackRow {
 
 // single returns the only row of a kind in a channel, whatever its id; nil if there is none, or the kind is -1.
 func (c *Client) single(ch game.Channel, kind int) (row []int32) {
-	if s := c.state.Snapshot(ch); s != nil && kind >= 0 {
-		s.Each(uint8(kind), func(_ uint32, values []int32) { row = values })
+	if kind < 0 {
+		return nil
 	}
+	c.state.Each(uint8(kind), func(id uint32, _ []int32) {
+		if k, values, ok := c.state.Row(ch, id); ok && int(k) == kind {
+			row = values
+		}
+	})
 	return row
 }
 

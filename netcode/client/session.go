@@ -30,6 +30,8 @@ type Session struct {
 	now     news
 	welcome *schema.Welcome
 
+	newest state // owned by the client's goroutine
+
 	mu           sync.Mutex // guards the following, which the client's goroutine shares
 	next         news
 	controls     game.Input
@@ -65,30 +67,38 @@ type Message struct {
 
 // Row is what the game shows about one thing, at the moment on screen.
 type Row struct {
-	ID     uint32
-	kind   *schema.Kind
-	values []float64
-	texts  []string
+	ID uint32
+	of *rowValues
 }
 
 // Get returns a field by its name, 0 if the kind has none.
 func (r Row) Get(field string) float64 {
-	for i := range r.values {
-		if r.kind.Fields[i].Name == field {
-			return r.values[i]
-		}
+	i := r.index(field)
+	switch {
+	case i < 0:
+		return 0
+	case r.of.drawn != nil:
+		return r.of.drawn[i]
 	}
-	return 0
+	return value(&r.of.kind.Fields[i], r.of.values[i])
 }
 
 // Text returns the text of a field that the game declares with Text; "" for any other field.
 func (r Row) Text(field string) string {
-	for i, text := range r.texts {
-		if r.kind.Fields[i].Name == field {
-			return text
-		}
+	if i := r.index(field); i >= 0 && r.of.texts != nil {
+		return r.of.texts[i]
 	}
 	return ""
+}
+
+// index returns the index of a field, or -1.
+func (r Row) index(field string) int {
+	for i := 0; r.of != nil && i < len(r.of.values); i++ {
+		if r.of.kind.Fields[i].Name == field {
+			return i
+		}
+	}
+	return -1
 }
 
 // Bounds of what waits for Update: a program that is suspended has the newest.
@@ -227,13 +237,13 @@ func (f *feeder) Welcome(_ *Client, w *schema.Welcome, _ bool) {
 }
 
 func (f *feeder) Frame(c *Client, _ uint32) {
-	s := copyState(c.View(), c.welcome.Kinds)
+	f.newest = f.newest.after(c.state, c.welcome.Kinds)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.next.states) == maxNews {
 		f.next.states = f.next.states[1:]
 	}
-	f.next.states = append(f.next.states, arrived{s, c.now(), c.link.quiet.resumes})
+	f.next.states = append(f.next.states, arrived{f.newest, c.now(), c.link.quiet.resumes})
 	f.queueCommands(c)
 }
 

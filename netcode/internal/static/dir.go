@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -49,8 +50,9 @@ type entry struct {
 
 	once   sync.Once // guards the writing of the following
 	err    error
-	file   File // without Body: the file system has that
-	stream bool // compressible, but not cached
+	file   File   // without Body: the file system has that
+	stream bool   // compressible, but not cached
+	coding string // the content coding in which the file is stored, if any
 }
 
 func (d *dir) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -111,6 +113,13 @@ func (d *dir) serve(w http.ResponseWriter, r *http.Request, name string, info fs
 	} else if e.stream || e.file.Gzip != nil {
 		w.Header().Add("Vary", "Accept-Encoding")
 	}
+	if e.coding != "" {
+		w.Header().Set("Content-Encoding", e.coding)
+		// ServeContent leaves out the length of encoded content, but a loader shows its progress by it.
+		if r.Header.Get("If-Match") == "" { // a failed precondition has no body
+			w.Header().Set("Content-Length", strconv.FormatInt(e.size, 10))
+		}
+	}
 	setHeaders(w.Header(), e.file.Type)
 	w.Header().Set("ETag", etag)
 	h.ServeHTTP(w, r)
@@ -158,10 +167,12 @@ func (d *dir) load(name string, e *entry) error {
 	if _, err := io.ReadFull(source, head); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if e.file.Type = mime.TypeByExtension(path.Ext(name)); e.file.Type == "" {
+	if contentType, coding, ok := unityFile(name); ok {
+		e.file.Type, e.coding = contentType, coding
+	} else if e.file.Type = mime.TypeByExtension(path.Ext(name)); e.file.Type == "" {
 		e.file.Type = http.DetectContentType(head)
 	}
-	compressible := gzhttp.DefaultContentTypeFilter(e.file.Type)
+	compressible := e.coding == "" && gzhttp.DefaultContentTypeFilter(e.file.Type)
 	if compressible && e.size <= maxCachedFile {
 		body := bytes.NewBuffer(append(make([]byte, 0, e.size+bytes.MinRead), head...))
 		_, err = body.ReadFrom(source)

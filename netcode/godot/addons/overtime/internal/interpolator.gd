@@ -27,7 +27,7 @@ var _is_blending := false # the motions lead to the next scene; otherwise they e
 var _is_planned := false
 
 # By motion.
-var _rows: Array[OvertimeRow] = []
+var _rows: Array[PackedFloat64Array] = [] # the values of row objects, which are shared by reference
 var _fields := PackedInt32Array()
 var _starts := PackedFloat64Array()
 var _steps := PackedFloat64Array()
@@ -99,29 +99,34 @@ func _plan(frames: float) -> void:
 	if blended.is_empty():
 		return
 	var kind := _store.kind
+	var halves := kind.half
+	var jumps := kind.jumps
+	var fields := blended if _is_blending else kind.linear
+	var first_displacement := Channel.VALUES + kind.fields.size()
+	var on_screen := shown.rows
 	var newest := _store.rows
 	var next := _scene + int(_is_blending)
 	var before := _store.changes(next, next)
 	var later := _store.changes(next + 1, _newest)
 	for key: int in before:
 		var to: PackedInt32Array = later[key] if key in later else newest.get(key, Channel.ABSENT)
-		if to.is_empty() or key not in shown.rows:
+		if to.is_empty() or key not in on_screen:
 			continue
-		var row := shown.rows[key]
+		var values := on_screen[key].values
 		var from: PackedInt32Array = before[key]
-		var displacement := Channel.VALUES + kind.fields.size()
-		for f: int in blended if _is_blending else kind.linear:
+		var displacement := first_displacement
+		for f: int in fields:
 			var step: int = to[Channel.VALUES + f] - from[Channel.VALUES + f] if _is_blending else to[displacement]
 			displacement += 1
 			if _is_blending and step:
-				var half := kind.half[f]
+				var half := halves[f]
 				step = ((step + half) & (2 * half - 1)) - half
-				if kind.jumps[f] and kind.is_teleport(f, step, frames):
+				if jumps[f] and kind.is_teleport(f, step, frames):
 					continue
 			if step:
-				_rows.append(row)
+				_rows.append(values)
 				_fields.append(f)
-				_starts.append(row.values[f])
+				_starts.append(values[f])
 				_steps.append(step)
 
 
@@ -137,4 +142,5 @@ func _stop() -> void:
 
 func _move(progress: float) -> void:
 	for i: int in _rows.size():
-		_rows[i].values[_fields[i]] = _starts[i] + _steps[i] * progress
+		var values := _rows[i]
+		values[_fields[i]] = _starts[i] + _steps[i] * progress

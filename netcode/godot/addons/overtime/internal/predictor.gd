@@ -52,11 +52,13 @@ func show(shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeContro
 	elif _corrected and _shown_tick >= _server_tick:
 		_measure_error(outbox)
 	_shown = _replay(tick, outbox, input)
-	shown.values = _shown.duplicate()
+	var values := shown.values # in place, because the interpolator shares the array
+	for f: int in values.size():
+		values[f] = _shown[f]
 	shown.texts = row.texts
 	for f: int in row.kind.linear:
 		_error[f] *= exp((_shown_at - now) / FADE_TIME)
-		shown.values[f] += _error[f]
+		values[f] += _error[f]
 	_shown_tick = tick
 	_shown_input = input
 	_shown_at = now

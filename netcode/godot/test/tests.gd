@@ -25,6 +25,7 @@ func _initialize() -> void:
 	await _test_bad_addresses()
 	await _test_queue_outlasts_failures()
 	await _test_rate_limits()
+	_test_late_receivers()
 	quit(mini(_failures, 1))
 
 
@@ -118,6 +119,10 @@ func _test_resting_rows_are_left_alone() -> void:
 			"a resting row keeps its objects, and is not written again")
 	_check(asked[0] <= 2100 + 20 * 101, "%d rows are tested for the player's in 20 ticks" % asked[0])
 	trace.game.free()
+
+
+func _small_match() -> Trace:
+	return Trace.new(OS.get_cmdline_user_args()[0].path_join("bench/1-16-moving.json"))
 
 
 ## Starts a call, whose command the server acknowledges at once.
@@ -221,6 +226,21 @@ func _test_rate_limits() -> void:
 	var server := OvertimeServer.new("")
 	server._session = session
 	_check((await server.get_features()).guests, "a call waits out status 429")
+
+
+func _test_late_receivers() -> void:
+	var trace := _small_match()
+	var things := trace.game.rows("thing")
+	var first: Array[OvertimeRow] = []
+	var second: Array[OvertimeRow] = []
+	var once: Array[OvertimeRow] = []
+	things.added.connect(func(row: OvertimeRow) -> void: first.append(row))
+	trace.play(0, 5)
+	things.added.connect(func(row: OvertimeRow) -> void: second.append(row))
+	things.added.connect(func(row: OvertimeRow) -> void: once.append(row), CONNECT_ONE_SHOT)
+	trace.play(5, 10)
+	_check(first.size() == 16 and second == first and once == [first[0]], "a late receiver gets existing rows once")
+	trace.game.free()
 
 
 class ScriptedSession extends Session:

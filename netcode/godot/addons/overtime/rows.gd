@@ -5,7 +5,7 @@ extends RefCounted
 ## For each id the signals are [signal added], any number of [signal changed], and [signal removed], also across a
 ## failover. Between the first and the last, one [OvertimeRow] stands for the row and always has its values on screen.
 
-## A row has appeared. Connect before the next frame, which reports the rows that exist already.
+## A row has appeared. In the next frame, a new receiver is also called for the rows that exist already.
 signal added(row: OvertimeRow)
 ## The server has changed a row. The argument is a copy from the newest state.
 signal changed(latest: OvertimeRow)
@@ -35,6 +35,7 @@ var _screen: _Interpolator
 var _updated := 0 # the scene whose signals have been emitted
 var _known: Dictionary[int, OvertimeRow] = {} # between added and removed
 var _gone: Dictionary[int, Array] = {} # known, but not in the newest state; with the last row and texts
+var _receivers: Array = [] # the connections of added that have been told of the known rows
 var _listed := false # the game has called all()
 var _all: Array[OvertimeRow] = [] # what it gets during this frame; empty until it asks
 var _copies := _SortedRows.new() # for latest()
@@ -113,6 +114,7 @@ func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 
 ## Emits the signals of the newest state, unless that has been done.
 func _update() -> void:
+	_replay()
 	if _store == null or _updated == _history.newest.number:
 		return
 	var rows := _store.rows
@@ -127,6 +129,7 @@ func _update() -> void:
 			if key in _known and key not in _gone:
 				_gone[key] = [before[key], texts.get(key)]
 		elif key not in _known:
+			_replay() # a receiver may have connected another
 			added.emit(_track(key))
 		elif has_changed_listener or key in _gone:
 			var old: PackedInt32Array = _gone[key][0] if key in _gone else before[key]
@@ -140,6 +143,28 @@ func _update() -> void:
 		for key: int in _gone:
 			_screen.shown.erase(key)
 		_sweep()
+
+
+## Calls the new receivers of added for the known rows.
+func _replay() -> void:
+	var connections := added.get_connections()
+	if connections == _receivers:
+		return
+	var told := _receivers
+	_receivers = connections
+	var keys := _known.keys()
+	keys.sort()
+	for connection: Dictionary in connections:
+		var receiver: Callable = connection.callable
+		for key: int in keys if connection not in told else []:
+			if not receiver.is_valid() or not added.is_connected(receiver):
+				break
+			if connection.flags & CONNECT_ONE_SHOT:
+				added.disconnect(receiver)
+			if connection.flags & CONNECT_DEFERRED:
+				receiver.call_deferred(_known[key])
+			else:
+				receiver.call(_known[key])
 
 
 ## Computes the rows on screen.

@@ -274,6 +274,19 @@ void RestingRowsCostNothing()
     }
 }
 
+void LateSubscribersGetExistingRows()
+{
+    using var s = new ScriptedMatch();
+    var (first, second) = (new List<uint>(), new List<uint>());
+    s.Match.Rows("bag").Added += row => first.Add(row.Id);
+    s.Match.Rows<Bag>();
+    s.Play(3);
+    s.Match.Rows("bag").Added += row => second.Add(row.Id);
+    s.Match.Rows<Bag>().Added += bag => second.Add(bag.Id);
+    s.Play(3);
+    Check(first.Count == 1 && second.SequenceEqual(new uint[] { 1, 1 }), "a late subscriber gets existing rows once");
+}
+
 RowsEqualThePlainModel();
 RestingRowsCostNothing();
 DecodingAllocatesNothing();
@@ -288,7 +301,21 @@ await ServerReplacesExpiredGuest();
 await QueueOutlastsFailures();
 await ServerWaitsOutRateLimits();
 HopelessConnectionEnds();
+LateSubscribersGetExistingRows();
 return Math.Min(failures, 1);
+
+internal struct Bag : IRow
+{
+    public uint Id;
+
+    public readonly string KindName => "bag";
+
+    public readonly string[] FieldNames() => Array.Empty<string>();
+
+    public void Read(Row row) => Id = row.Id;
+
+    public readonly void Write(Row row) { }
+}
 
 internal sealed class ScriptedHttp : IHttp
 {

@@ -21,6 +21,7 @@ namespace Overtime
         private RowList latest = null!;
         private Interpolator screen = null!;
         private bool[] known = null!; // by slot: the row is between Added and Removed
+        private Action<Row>? added;
         private Predictor? predictor;
         private bool updated;
         private bool drawn; // the game has asked for the rows on screen
@@ -31,8 +32,18 @@ namespace Overtime
             Bind();
         }
 
-        /// <summary>A row has appeared. Subscribe before the next Poll, which reports the rows that exist.</summary>
-        public event Action<Row>? Added;
+        /// <summary>
+        /// A row has appeared. A new handler is called at once for the rows that were added before it subscribed.
+        /// </summary>
+        public event Action<Row>? Added
+        {
+            add
+            {
+                added += value;
+                Replay(value);
+            }
+            remove => added -= value;
+        }
 
         /// <summary>The server has changed a row. It is passed as it is in the newest state.</summary>
         public event Action<Row>? Changed;
@@ -89,10 +100,15 @@ namespace Overtime
         internal void Rebind()
         {
             RowList old = latest;
-            var handles = Enumerable.Range(0, known.Length).Where(slot => known[slot])
-                .Select(slot => RowStore.Handle(old.Keys[slot], slot)).OrderBy(handle => handle).ToArray();
+            int[] slots = KnownSlots();
             Bind();
-            foreach (long handle in handles) Raise(Removed, old, RowStore.SlotOf(handle));
+            foreach (int slot in slots) Raise(Removed, old, slot);
+        }
+
+        /// <summary>Calls a handler for the rows that are between Added and Removed.</summary>
+        internal void Replay(Action<Row>? handler)
+        {
+            foreach (int slot in KnownSlots()) Raise(handler, latest, slot);
         }
 
         /// <summary>Takes in the changes of the newest state, without calling the game.</summary>
@@ -126,7 +142,7 @@ namespace Overtime
                 bool isNew = !known[slot];
                 known[slot] = true;
                 if (isNew && drawn) screen.Invalidate(slot);
-                Raise(isNew ? Added : Changed, latest, slot);
+                Raise(isNew ? added : Changed, latest, slot);
             }
             changed.Clear();
             if (!drawn) Sweep();
@@ -156,6 +172,9 @@ namespace Overtime
             }
             gone.RemoveRange(kept, gone.Count - kept);
         }
+
+        private int[] KnownSlots() =>
+            Enumerable.Range(0, known.Length).Where(slot => known[slot]).OrderBy(slot => latest.Keys[slot]).ToArray();
 
         private void Raise(Action<Row>? handler, RowList list, int slot)
         {

@@ -14,17 +14,26 @@ namespace Overtime
         where T : struct, IRow
     {
         private readonly Rows rows;
+        private Action<T>? added;
 
         internal Rows(Rows rows)
         {
             this.rows = rows;
-            rows.Added += row => Added?.Invoke(Read(row));
+            rows.Added += row => added?.Invoke(Read(row));
             rows.Changed += row => Changed?.Invoke(Read(row));
             rows.Removed += row => Removed?.Invoke(Read(row));
         }
 
         /// <inheritdoc cref="Rows.Added"/>
-        public event Action<T>? Added;
+        public event Action<T>? Added
+        {
+            add
+            {
+                added += value;
+                rows.Replay(row => value?.Invoke(Read(row)));
+            }
+            remove => added -= value;
+        }
 
         /// <inheritdoc cref="Rows.Changed"/>
         public event Action<T>? Changed;

@@ -26,6 +26,7 @@ func _initialize() -> void:
 	await _test_queue_outlasts_failures()
 	await _test_rate_limits()
 	_test_late_receivers()
+	_test_prediction_ends()
 	quit(mini(_failures, 1))
 
 
@@ -243,9 +244,37 @@ func _test_late_receivers() -> void:
 	trace.game.free()
 
 
+func _test_prediction_ends() -> void:
+	for is_freed: bool in [true, false]:
+		var trace := _small_match()
+		var things := trace.game.rows("thing")
+		var level := Level.new()
+		things.predict(level.is_mine, level.step)
+		trace.play(0, 5)
+		var was_predicted := things.all()[-1].get_number(&"x") > 1000
+		if not is_freed:
+			things.stop_predicting()
+		else:
+			level.free()
+		trace.play(5, 10)
+		_check(was_predicted and things.all()[-1].get_number(&"x") < 1000,
+				"prediction ends " + ("with its scene" if is_freed else "on request"))
+		if not is_freed:
+			level.free()
+		trace.game.free()
+
+
 class ScriptedSession extends Session:
 	var answers := []
 
 	func _attempt(_method: HTTPClient.Method, _path: String, _json: String, _bearer: String) -> Answer:
 		await tree().process_frame
 		return Answer.new(answers.pop_front())
+
+
+class Level extends Node:
+	func is_mine(row: OvertimeRow) -> bool:
+		return row.get_number(&"n") != 0
+
+	func step(row: OvertimeRow, _before: OvertimeRow, _controls: OvertimeControls) -> void:
+		row.set_number(&"x", 5000)

@@ -86,6 +86,12 @@ func predict(is_mine: Callable, step: Callable) -> void:
 	_searched = false
 
 
+## Turns prediction off. That also happens when the object of one of its callables is freed.
+func stop_predicting() -> void:
+	_predictor = null
+	_mine = -1
+
+
 ## Starts over with a welcome's field tables.
 func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 	var gone := _known.values()
@@ -137,7 +143,7 @@ func _update() -> void:
 			_gone.erase(key)
 			if differs:
 				changed.emit(_store.create(key, _type))
-	if _predictor:
+	if _is_predicting():
 		_reconcile(keys)
 	if _gone and not _listed and _screen.blended.is_empty():
 		for key: int in _gone:
@@ -188,9 +194,15 @@ func _sweep() -> void:
 
 
 func _show_prediction(tick: float, outbox: _Outbox, input: OvertimeControls, now: float) -> void:
-	if _mine in _known:
-		_predictor.show(_known[_mine], tick, outbox, input, now)
+	if _is_predicting() and _mine in _known:
 		_screen.invalid[_mine] = true
+		_predictor.show(_known[_mine], tick, outbox, input, now)
+
+
+func _is_predicting() -> bool:
+	if _predictor and not (_predictor.is_mine.is_valid() and _predictor.step.is_valid()):
+		stop_predicting()
+	return _predictor != null
 
 
 func _rest(tick: int) -> void:

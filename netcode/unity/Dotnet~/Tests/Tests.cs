@@ -287,6 +287,23 @@ void LateSubscribersGetExistingRows()
     Check(first.Count == 1 && second.SequenceEqual(new uint[] { 1, 1 }), "a late subscriber gets existing rows once");
 }
 
+void PredictionCanBeStopped()
+{
+    using var trace = new Trace();
+    Rows things = trace.Match.Rows("thing");
+    things.Predict(row => row["n"] != 0, (row, _, _) => row["x"] = 5000);
+    trace.Reconnect(trace.Match.Poll);
+    var shown = new List<double>();
+    foreach (Trace.Step step in Trace.Read(Path.Combine(args[0], "bench", "1-16-moving.json"))[..10])
+    {
+        if (shown.Count == 9) things.StopPredicting();
+        trace.Deliver(step);
+        trace.Match.Poll();
+        shown.Add(things[things.Count - 1]["x"]);
+    }
+    Check(shown[8] > 1000 && shown[9] < 1000, "prediction ends on request");
+}
+
 RowsEqualThePlainModel();
 RestingRowsCostNothing();
 DecodingAllocatesNothing();
@@ -302,6 +319,7 @@ await QueueOutlastsFailures();
 await ServerWaitsOutRateLimits();
 HopelessConnectionEnds();
 LateSubscribersGetExistingRows();
+PredictionCanBeStopped();
 return Math.Min(failures, 1);
 
 internal struct Bag : IRow

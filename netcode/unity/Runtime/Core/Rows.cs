@@ -96,6 +96,9 @@ namespace Overtime
         public void Predict(Func<Row, bool> isMine, StepFunction step) =>
             predictor = new Predictor(match, isMine, step);
 
+        /// <summary>Turns prediction off, for example before the scene that owns its functions ends.</summary>
+        public void StopPredicting() => predictor = null;
+
         /// <summary>Starts over after a welcome with other field tables.</summary>
         internal void Rebind()
         {

@@ -60,6 +60,9 @@ namespace Overtime
         public void Predict(Func<T, bool> isMine, StepFunction<T> step) =>
             rows.Predict(row => isMine(Read(row)), Untyped(step));
 
+        /// <inheritdoc cref="Rows.StopPredicting"/>
+        public void StopPredicting() => rows.StopPredicting();
+
         internal static StepFunction Untyped(StepFunction<T> step) => (row, before, controls) =>
         {
             T value = Read(row);

@@ -27,6 +27,7 @@ func _initialize() -> void:
 	await _test_rate_limits()
 	_test_late_receivers()
 	_test_prediction_ends()
+	_test_lost_seats()
 	quit(mini(_failures, 1))
 
 
@@ -262,6 +263,18 @@ func _test_prediction_ends() -> void:
 		if not is_freed:
 			level.free()
 		trace.game.free()
+
+
+func _test_lost_seats() -> void:
+	var game := OvertimeMatch.new()
+	var lost: Array[int] = []
+	game.seat_lost.connect(func() -> void: lost.append(game.player))
+	for player: int in [1, 1, 3, 3]:
+		var welcome := _welcome()
+		welcome.player = player
+		game._on_welcomed(welcome)
+	_check(lost == [3], "a lost seat is announced, and a kept one is not")
+	game.free()
 
 
 class ScriptedSession extends Session:

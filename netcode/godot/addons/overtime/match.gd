@@ -7,6 +7,9 @@ extends Node
 
 ## The server has let the player in, for the first time or again.
 signal welcomed(welcome: OvertimeWelcome)
+## The seat expired while the client was away, and the server has given it a new one: [member player] has changed, and
+## the game has dropped what the old player had. [signal welcomed] follows.
+signal seat_lost
 ## The state of a tick is complete; see [method OvertimeRows.latest]. It is also emitted for the unchanged frames that a
 ## quiet match leaves out.
 signal ticked(tick: int)
@@ -302,6 +305,8 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	_keyframe_asked_at = -INF
 	for list: OvertimeRows in [] if same_layout else _rows.values():
 		list._bind(fresh, _history)
+	if previous and not same_seat:
+		seat_lost.emit()
 	welcomed.emit(fresh)
 
 

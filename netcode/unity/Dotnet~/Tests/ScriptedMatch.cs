@@ -32,6 +32,9 @@ internal sealed class ScriptedMatch : IDisposable
 
     public RawCalls Calls { get; }
 
+    /// <summary>The number that the next welcome gives the player.</summary>
+    public uint Player { get; set; } = 1;
+
     /// <summary>Bytes that the client has allocated while it processed the server's messages.</summary>
     public long Allocated { get; set; }
 
@@ -83,7 +86,7 @@ internal sealed class ScriptedMatch : IDisposable
         {
             [0] = k.Name, [1] = new Fields[] { new() { [0] = k.Fields[0].Name, [1] = 8u } },
         }).ToArray();
-        Fields welcome = new() { [0] = "m", [1] = 1u, [8] = (uint)Hz, [9] = 1u, [11] = kinds, [16] = command };
+        Fields welcome = new() { [0] = "m", [1] = Player, [8] = (uint)Hz, [9] = 1u, [11] = kinds, [16] = command };
         Send(new() { [Slot.Welcome] = welcome });
     }
 

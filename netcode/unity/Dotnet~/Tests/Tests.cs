@@ -304,6 +304,19 @@ void PredictionCanBeStopped()
     Check(shown[8] > 1000 && shown[9] < 1000, "prediction ends on request");
 }
 
+void LostSeatsAreAnnounced()
+{
+    using var s = new ScriptedMatch();
+    var lost = new List<uint>();
+    s.Match.SeatLost += () => lost.Add(s.Match.Player);
+    foreach (uint player in new uint[] { 1, 3, 3 })
+    {
+        s.Player = player;
+        s.Reconnect(1, command: 0);
+    }
+    Check(lost.SequenceEqual(new uint[] { 3 }), "a lost seat is announced, and a kept one is not");
+}
+
 RowsEqualThePlainModel();
 RestingRowsCostNothing();
 DecodingAllocatesNothing();
@@ -320,6 +333,7 @@ await ServerWaitsOutRateLimits();
 HopelessConnectionEnds();
 LateSubscribersGetExistingRows();
 PredictionCanBeStopped();
+LostSeatsAreAnnounced();
 return Math.Min(failures, 1);
 
 internal struct Bag : IRow

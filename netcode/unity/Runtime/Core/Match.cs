@@ -47,6 +47,12 @@ namespace Overtime
         public event Action<Welcome>? Welcomed;
 
         /// <summary>
+        /// The seat expired while the client was away, and the server has given it a new one: <see cref="Player"/> has
+        /// changed, and the game has dropped what the old player had. <see cref="Welcomed"/> follows.
+        /// </summary>
+        public event Action? SeatLost;
+
+        /// <summary>
         /// The state of a tick is complete; see <see cref="Overtime.Rows.Latest"/>. It is also raised for the unchanged
         /// frames that a quiet match leaves out.
         /// </summary>
@@ -216,6 +222,7 @@ namespace Overtime
             (ackedMessage, ackedTick, sampledTick, pings, heardAt) = (0, 0, 0, 0, Now);
             quiet = new Quiet(welcome.TicksPerSecond, welcome.TicksPerFrame);
             pingedAt = keyframeAskedAt = double.NegativeInfinity;
+            if (!sameSeat && previous != null) Callbacks.Raise(handler => handler?.Invoke(), SeatLost);
             Callbacks.Raise(Welcomed, welcome);
         }
 

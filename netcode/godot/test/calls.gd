@@ -2,6 +2,7 @@ extends SceneTree
 ## Tests the calls of OvertimeServer on a new conformance/testdata/playernode. Arguments: its address and its file
 ## id-token.
 
+const Profiles := preload("../addons/overtime/internal/profiles.gd")
 const Types := preload("echo.gd")
 
 var _url := OS.get_cmdline_user_args()[0]
@@ -22,6 +23,8 @@ func _initialize() -> void:
 	await _test_sign_in()
 	await _test_shortcuts()
 	await _test_generated_calls()
+	await _test_scene_changes()
+	await _test_profiles()
 	quit(mini(_failures, 1))
 
 
@@ -53,6 +56,47 @@ func _play(place: OvertimePlace) -> OvertimeMatch:
 	game.play_at(place)
 	await _until(func() -> bool: return game.status.phase == OvertimeStatus.Phase.PLAYING, "the place is good")
 	return game
+
+
+## Enters a match with a new node, below a node that stands for its scene.
+func _enter_scene(profile := "") -> OvertimeMatch:
+	var game := OvertimeMatch.new()
+	var scene := Node.new()
+	game.profile = profile
+	scene.add_child(game)
+	root.add_child(scene)
+	await game.enter(_url)
+	await _until(func() -> bool: return game.welcome != null, "a scene enters a match")
+	return game
+
+
+func _test_scene_changes() -> void:
+	var lobby := await _enter_scene()
+	var other := await _enter_scene()
+	var seat: Array[Variant] = [lobby.welcome.player_id, lobby.welcome.match_id, lobby.player]
+	_check(other.welcome.player_id != str(seat[0]), "two nodes are two players")
+	lobby.get_parent().queue_free()
+	var level := await _enter_scene()
+	_check([level.welcome.player_id, level.welcome.match_id, level.player] == seat, "the next scene keeps the seat")
+	level.player_name = "Cy"
+	level.play_at(await level.server_at(_url).create_room())
+	await _until(func() -> bool: return level.welcome.match_id != seat[1], "the node plays in a room")
+	_check(level.welcome.player_id == str(seat[0]) and level.welcome.name == "Cy", "as the same player, with its name")
+	level.get_parent().free()
+	other.get_parent().free()
+
+
+func _test_profiles() -> void:
+	var server := OvertimeServer.new(_url + "/", "one")
+	var game := await _enter_scene("one")
+	var guest := game.guest_token
+	_check(guest != "" and server.guest_token == guest, "a node and a server with the same profile are one player")
+	game.get_parent().free()
+	Profiles._sessions.clear() # as after a restart
+	_check(OvertimeServer.new(_url, "one").guest_token == guest, "a profile is stored")
+	_check(OvertimeServer.new(_url, "two").guest_token == "", "another profile is another player")
+	_check(Profiles.claim_instance(PacketPeerUDP.new()) != Profiles._instance, "another instance has other profiles")
+	DirAccess.remove_absolute(Profiles.file(_url, "one"))
 
 
 func _test_guests() -> void:

@@ -35,10 +35,12 @@ const _Channel := preload("internal/channel.gd")
 const _Clock := preload("internal/clock.gd")
 const _Code := preload("internal/close_code.gd")
 const _Connection := preload("internal/connection.gd")
+const _Guests := preload("internal/guests.gd")
 const _History := preload("internal/history.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Quiet := preload("internal/quiet.gd")
 const _Reader := preload("internal/reader.gd")
+const _Session := preload("internal/session.gd")
 const _State := preload("internal/state.gd")
 const _Timeline := preload("internal/timeline.gd")
 const _Writer := preload("internal/writer.gd")
@@ -60,11 +62,14 @@ const _PAUSED := 3
 
 ## The name that other players see.
 @export var player_name := ""
+## Stores the player's tokens under this name, so that they are the same player at the next start; see
+## [method OvertimeServer._init]. If it is empty, nothing is stored.
+@export var profile := ""
 ## How long the client tries to connect or reconnect.
 @export_range(1, 3600, 1, "suffix:s") var give_up_after := 300.0
 
-## Identifies the player. [method enter] creates a guest and sets it. Save it and set it at the next start: the player
-## then gets their seat back while the match keeps it.
+## Identifies the player. [method enter] creates a guest and sets it. The player gets their seat back with it while
+## the match keeps the seat. If it is empty, it is taken from [member profile], or else from a node that was freed.
 var guest_token := ""
 ## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
 var tls_options: TLSOptions
@@ -91,6 +96,8 @@ var resume_token: String:
 	get: return _connection.resume_token
 
 var _connection := _Connection.new()
+var _server: OvertimeServer
+var _server_profile := ""
 var _outbox := _Outbox.new()
 var _quiet := _Quiet.new()
 var _state: _State
@@ -152,8 +159,22 @@ func join(server_url: String, match_id: String) -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace: return await server.join(match_id))
 
 
+## Returns the server that [method enter] and [method join] use for an address, with this node's name, guest and
+## profile. Use it for rooms, queues and sign-in, so that the player is the same on every way into a match.
+func server_at(server_url: String) -> OvertimeServer:
+	var url := _Session.normalized(server_url)
+	if _server == null or _server._session.url != url or _server_profile != profile:
+		_open_server(url)
+	_server.guest_token = guest_token
+	if player_name:
+		_server.player_name = player_name
+	if tls_options:
+		_server.tls_options = tls_options
+	return _server
+
+
 ## Connects to a place that an [OvertimeServer] has found. Returns false if the place has an error; [member status] then
-## says why. The player is the server's: [member player_name] and [member guest_token] are not used.
+## says why. The player is that server's; see [method server_at].
 func play_at(place: OvertimePlace) -> bool:
 	return _take(_reset(), place)
 
@@ -222,13 +243,27 @@ func _ask(server_url: String, find_place: Callable) -> bool:
 	if not is_inside_tree():
 		connection.end(_Code.NONE, "the OvertimeMatch is not in the scene tree")
 		return false
-	var server := OvertimeServer.new(server_url)
-	server.guest_token = guest_token
-	server.player_name = player_name
-	server.tls_options = tls_options
-	server.tokens_changed.connect(func(guest: String, _account: String) -> void: guest_token = guest)
-	var place: OvertimePlace = await find_place.call(server)
+	var place: OvertimePlace = await find_place.call(server_at(server_url))
 	return _take(connection, place)
+
+
+func _open_server(url: String) -> void:
+	if _server:
+		_server.tokens_changed.disconnect(_on_tokens_changed)
+		if profile or _server_profile:
+			guest_token = "" # it is that of another profile or server
+	_server = OvertimeServer.new(url, profile)
+	_server_profile = profile
+	_server.tokens_changed.connect(_on_tokens_changed)
+	if guest_token == "":
+		guest_token = _server.guest_token if profile else _Guests.inherit(url)
+	_on_tokens_changed(guest_token, "")
+
+
+func _on_tokens_changed(guest: String, _account: String) -> void:
+	guest_token = guest
+	if guest and not _server_profile:
+		_Guests.remember(self, _server._session.url, guest)
 
 
 func _take(connection: _Connection, place: OvertimePlace) -> bool:

@@ -5,14 +5,15 @@ extends RefCounted
 ## Keep one for as long as the game runs, for example in an autoload. Await every call. Its result is never null, and
 ## has an [member OvertimeResult.error] if the call has failed. Pass a place to [method OvertimeMatch.play_at].
 
-## A call has created, renewed or dropped [member guest_token] or [member account_token]. Save both, and set them at the
-## next start: the player then keeps their progress and their seats.
+## A call has created, renewed or dropped [member guest_token] or [member account_token]. Without a profile, save both
+## and set them at the next start: the player then keeps their progress and their seats.
 signal tokens_changed(guest: String, account: String)
 ## Says why the player waits in [method queue], at the start and then every few seconds.
 signal queue_status_changed(status: OvertimeQueueStatus)
 signal _queue_ended
 
 const _Answer := preload("internal/answer.gd")
+const _Profiles := preload("internal/profiles.gd")
 const _Session := preload("internal/session.gd")
 const _Ticket := preload("internal/ticket.gd")
 
@@ -38,10 +39,15 @@ var _session := _Session.new()
 var _ticket: _Ticket
 
 
-## Creates a client for the server at an address such as http://127.0.0.1:8080.
-func _init(url: String) -> void:
-	_session.url = url.strip_edges().trim_suffix("/")
-	_session.tokens_changed.connect(tokens_changed.emit)
+## Creates a client for the server at an address such as http://127.0.0.1:8080. With a [param profile], the tokens are
+## stored in user:// under that name, and all objects with the same address and profile are the same player. In debug
+## builds on the desktop, each running instance of the project has its own profiles.
+func _init(url: String, profile := "") -> void:
+	url = _Session.normalized(url)
+	if profile:
+		_session = _Profiles.session(url, profile)
+	_session.url = url
+	_session.tokens_changed.connect(_on_tokens_changed)
 
 
 ## Returns what the server offers.
@@ -156,6 +162,10 @@ func delete_profile() -> OvertimeResult:
 func _route(match_id: String) -> String:
 	var answer := await _session.send(_Session.GET, "v1/route?match=" + match_id.uri_encode())
 	return answer.text("url")
+
+
+func _on_tokens_changed(guest: String, account: String) -> void:
+	tokens_changed.emit(guest, account)
 
 
 func _place(path: String, fields: Dictionary) -> OvertimePlace:

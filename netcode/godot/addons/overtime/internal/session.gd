@@ -32,6 +32,10 @@ static func tree() -> SceneTree:
 	return Engine.get_main_loop() as SceneTree
 
 
+static func normalized(address: String) -> String:
+	return address.strip_edges().trim_suffix("/")
+
+
 func set_tokens(new_guest: String, new_account: String) -> void:
 	if new_guest != guest or new_account != account:
 		guest = new_guest

@@ -317,6 +317,23 @@ void LostSeatsAreAnnounced()
     Check(lost.SequenceEqual(new uint[] { 3 }), "a lost seat is announced, and a kept one is not");
 }
 
+async Task ProfilesAreStored()
+{
+    string folder = Directory.CreateTempSubdirectory().FullName;
+    string Guest(string url, string profile = "default", bool perInstance = false) =>
+        new Server(url).UseProfile(folder, profile, perInstance).GuestToken;
+
+    var http = new ScriptedHttp((200, "{\"token\":\"first\"}"), (200, "{\"guest_token\":\"renewed\"}"));
+    await new Server("http://one", http).UseProfile(folder).ListMatchesAsync();
+    Check(Guest("http://one/") == "renewed", "a profile is stored");
+    Check(Guest("http://one", "other") + Guest("http://two") == "", "another profile or server is another player");
+    using (FileStream? running = TokenFile.ClaimInstance(Path.Combine(folder, "overtime")).Lock)
+    {
+        Check(Guest("http://one", perInstance: true) == "", "a second instance is another player");
+    }
+    Directory.Delete(folder, true);
+}
+
 RowsEqualThePlainModel();
 RestingRowsCostNothing();
 DecodingAllocatesNothing();
@@ -334,6 +351,7 @@ HopelessConnectionEnds();
 LateSubscribersGetExistingRows();
 PredictionCanBeStopped();
 LostSeatsAreAnnounced();
+await ProfilesAreStored();
 return Math.Min(failures, 1);
 
 internal struct Bag : IRow

@@ -13,6 +13,8 @@ namespace Overtime
     public sealed class Server
     {
         private readonly Session session;
+        private readonly Uri address;
+        private TokenFile? stored;
 
         /// <summary>Creates a client for the server at an address such as http://127.0.0.1:8080.</summary>
         /// <exception cref="ArgumentException">The address is not an http or https address.</exception>
@@ -21,12 +23,13 @@ namespace Overtime
             if (!Uri.TryCreate(url.Trim().TrimEnd('/') + "/", UriKind.Absolute, out Uri? uri) ||
                 uri.Scheme is not ("http" or "https"))
                 throw new ArgumentException($"\"{url}\" is not an address like https://play.example.com", nameof(url));
-            session = new Session(uri, http ?? new DotNetHttp(), () => TokensChanged?.Invoke());
+            (address, session) = (uri, new Session(uri, http ?? new DotNetHttp(), OnTokensChanged));
         }
 
         /// <summary>
-        /// A call has created, renewed or dropped <see cref="GuestToken"/> or <see cref="AccountToken"/>. Save both,
-        /// and set them at the next start: the player then keeps their progress and their seats.
+        /// A call has created, renewed or dropped <see cref="GuestToken"/> or <see cref="AccountToken"/>. Without
+        /// <see cref="UseProfile"/>, save both and set them at the next start: the player then keeps their progress and
+        /// their seats.
         /// </summary>
         public event Action? TokensChanged;
 
@@ -41,6 +44,24 @@ namespace Overtime
         /// and fails with status 401.
         /// </summary>
         public string AccountToken { get => session.Account; set => session.Account = value; }
+
+        /// <summary>
+        /// Loads the player's tokens from a file, and saves them there whenever they change. The player is then the
+        /// same in the next scene and at the next start. If nothing is stored yet, the current tokens stay.
+        /// </summary>
+        /// <param name="folder">Where the program keeps its data, such as Application.persistentDataPath.</param>
+        /// <param name="profile">Tells apart the players on one device.</param>
+        /// <param name="perInstance">Gives each running instance of the program its own profiles, for testing.</param>
+        /// <returns>This server.</returns>
+        /// <exception cref="System.IO.IOException">
+        /// The file cannot be read. If it cannot be written, the call that has changed the tokens throws.
+        /// </exception>
+        public Server UseProfile(string folder, string profile = "default", bool perInstance = false)
+        {
+            stored = new TokenFile(folder, address, profile, perInstance);
+            (GuestToken, AccountToken) = stored.Load() ?? (GuestToken, AccountToken);
+            return this;
+        }
 
         /// <summary>Returns what the server offers.</summary>
         public async Task<Features> GetFeaturesAsync() => new(await session.SendAsync("GET", "v1/features"));
@@ -141,6 +162,12 @@ namespace Overtime
 
         private static string Page(string after, int limit) =>
             FormattableString.Invariant($"after={Escape(after)}&limit={limit}");
+
+        private void OnTokensChanged()
+        {
+            stored?.Save(GuestToken, AccountToken);
+            TokensChanged?.Invoke();
+        }
 
         private async Task<Place> PlaceAsync(string path, string body) =>
             ToPlace(await session.AsPlayerAsync("POST", path, body));

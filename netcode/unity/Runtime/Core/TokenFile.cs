@@ -1,0 +1,64 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.IO;
+
+namespace Overtime
+{
+    /// <summary>The stored tokens of one profile for one server: the guest's and the account's, one per line.</summary>
+    internal sealed class TokenFile
+    {
+        private const int MaxInstances = 16;
+
+        // By folder. The files stay open until the process ends; the system also frees them after a crash.
+        private static readonly Dictionary<string, (int Number, FileStream? Lock)> Instances = new();
+
+        private readonly string path;
+
+        public TokenFile(string folder, Uri server, string profile, bool perInstance)
+        {
+            folder = Directory.CreateDirectory(Path.Combine(folder, "overtime")).FullName;
+            int instance = 1;
+            lock (Instances)
+            {
+                if (perInstance && !Instances.ContainsKey(folder)) Instances[folder] = ClaimInstance(folder);
+                if (perInstance) instance = Instances[folder].Number;
+            }
+            ulong hash = 14695981039346656037; // FNV-1a
+            foreach (char c in $"{server.AbsoluteUri}\n{profile}") hash = unchecked((hash ^ c) * 1099511628211);
+            path = Path.Combine(folder, $"{hash:x16}-{instance}.txt");
+        }
+
+        /// <summary>Locks the lowest number, from 1, that no running instance of the program has.</summary>
+        public static (int Number, FileStream? Lock) ClaimInstance(string folder)
+        {
+            for (int number = 1; number <= MaxInstances; number++)
+            {
+                try
+                {
+                    string name = Path.Combine(folder, $"instance-{number}.lock");
+                    return (number, new FileStream(name, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None));
+                }
+                catch (IOException)
+                {
+                    // Another instance has it.
+                }
+            }
+            return (1, null);
+        }
+
+        /// <summary>Returns the tokens, or null if none are stored.</summary>
+        public (string Guest, string Account)? Load() =>
+            File.Exists(path) && File.ReadAllLines(path) is { Length: 2 } lines ? (lines[0], lines[1]) : null;
+
+        public void Save(string guest, string account)
+        {
+            lock (Instances)
+            {
+                File.WriteAllText(path + ".new", $"{guest}\n{account}\n");
+                if (File.Exists(path)) File.Replace(path + ".new", path, null);
+                else File.Move(path + ".new", path);
+            }
+        }
+    }
+}

@@ -6,6 +6,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.IO.Compression;
 using System.Linq;
 using System.Threading.Tasks;
 using Overtime;
@@ -334,6 +335,12 @@ async Task ProfilesAreStored()
     Directory.Delete(folder, true);
 }
 
+void BrokenInflatersAreFoundOut()
+{
+    Check(Inflater.IsSupported, "this runtime inflates a stream of messages");
+    Check(!Inflater.Probe(input => new EndingDeflateStream(input)), "one that ends with its input is found out");
+}
+
 RowsEqualThePlainModel();
 RestingRowsCostNothing();
 DecodingAllocatesNothing();
@@ -352,6 +359,7 @@ LateSubscribersGetExistingRows();
 PredictionCanBeStopped();
 LostSeatsAreAnnounced();
 await ProfilesAreStored();
+BrokenInflatersAreFoundOut();
 return Math.Min(failures, 1);
 
 internal struct Bag : IRow
@@ -382,6 +390,21 @@ internal sealed class ScriptedHttp : IHttp
     }
 
     public Task DelayAsync(TimeSpan time) => Task.CompletedTask;
+}
+
+/// <summary>Returns nothing more once its input has run dry, as in older IL2CPP builds.</summary>
+internal sealed class EndingDeflateStream : DeflateStream
+{
+    private bool ended;
+
+    public EndingDeflateStream(Stream input) : base(input, CompressionMode.Decompress) { }
+
+    public override int Read(byte[] buffer, int offset, int count)
+    {
+        int n = ended ? 0 : base.Read(buffer, offset, count);
+        ended = n == 0;
+        return n;
+    }
 }
 
 /// <summary>Never connects, or connects and never answers.</summary>

@@ -89,7 +89,7 @@ namespace Overtime
             try
             {
                 using var socket = new ClientWebSocket();
-                socket.Options.AddSubProtocol(Compressed);
+                if (Inflater.IsSupported) socket.Options.AddSubProtocol(Compressed);
                 socket.Options.AddSubProtocol(Plain);
                 socket.Options.KeepAliveInterval = TimeSpan.Zero; // the client sends its own pings
                 configure?.Invoke(socket.Options);

@@ -28,6 +28,7 @@ func _initialize() -> void:
 	_test_late_receivers()
 	_test_prediction_ends()
 	_test_lost_seats()
+	await _test_inflated_responses()
 	quit(mini(_failures, 1))
 
 
@@ -275,6 +276,24 @@ func _test_lost_seats() -> void:
 		game._on_welcomed(welcome)
 	_check(lost == [3], "a lost seat is announced, and a kept one is not")
 	game.free()
+
+
+func _test_inflated_responses() -> void:
+	var listener := TCPServer.new()
+	listener.listen(0, "127.0.0.1")
+	var server := OvertimeServer.new("http://127.0.0.1:%d" % listener.get_local_port())
+	var results: Array[OvertimeFeatures] = []
+	var ask := func() -> void: results.append(await server.get_features())
+	ask.call()
+	var peer: StreamPeerTCP = null
+	while results.is_empty():
+		await process_frame
+		peer = listener.take_connection() if listener.is_connection_available() else peer
+		if peer and peer.get_available_bytes() > 0:
+			peer.get_data(peer.get_available_bytes())
+			var head := "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 15\r\n\r\n"
+			peer.put_data((head + '{"guests":true}').to_utf8_buffer()) # as a browser passes it on
+	_check(results[0].guests, "a response that the browser has inflated is read")
 
 
 class ScriptedSession extends Session:

@@ -100,6 +100,7 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 		return Answer.new(OvertimeError.new(text, 0, "invalid"))
 	var request := HTTPRequest.new()
 	request.timeout = TIMEOUT
+	request.accept_gzip = false # on the web, it would inflate what the browser has inflated
 	request.process_mode = Node.PROCESS_MODE_ALWAYS
 	if tls:
 		request.set_tls_options(tls)

@@ -20,7 +20,6 @@ var _raised := []
 var _listed := false
 var _smooth := false
 var _predicts := false
-var _reconciled := false
 var _stepped := -1
 
 
@@ -123,7 +122,6 @@ func _step(row: OvertimeRow, _before: OvertimeRow, _controls: OvertimeControls) 
 
 func _take(state: Dictionary) -> void:
 	_latest = state[_kind]
-	_reconciled = _predicts
 	for key: int in _latest:
 		var values: Array = _latest[key].values
 		if _known.get(key, []) != values:
@@ -160,7 +158,7 @@ func _compare(states: Array[Dictionary], tick: float) -> void:
 	var mine := -1
 	for key: int in _latest:
 		latest.append([key & 0xffffffff, _latest[key].values])
-		if _reconciled and _latest[key].values[0] == _game.player and _game._clock.input_tick > 0:
+		if _predicts and _latest[key].values[0] == _game.player and _game._clock.input_tick > 0:
 			mine = key & 0xffffffff
 	_equal("latest()", latest, _rows.latest().map(_describe))
 	if _stepped >= 0 or _game._clock.input_tick - states[-1].tick <= 30:

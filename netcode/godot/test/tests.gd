@@ -29,6 +29,7 @@ func _initialize() -> void:
 	_test_prediction_ends()
 	_test_lost_seats()
 	await _test_inflated_responses()
+	_test_new_lists()
 	quit(mini(_failures, 1))
 
 
@@ -294,6 +295,18 @@ func _test_inflated_responses() -> void:
 			var head := "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 15\r\n\r\n"
 			peer.put_data((head + '{"guests":true}').to_utf8_buffer()) # as a browser passes it on
 	_check(results[0].guests, "a response that the browser has inflated is read")
+
+
+func _test_new_lists() -> void:
+	var trace := _small_match()
+	trace.play(0, 5)
+	var things := trace.game.rows("thing")
+	var first := things.all()
+	var added: Array[OvertimeRow] = []
+	things.added.connect(func(row: OvertimeRow) -> void: added.append(row))
+	trace.play(5, 6)
+	_check(first.size() == 16 and added == first, "a new list has its rows at once, and reports them in the next frame")
+	trace.game.free()
 
 
 class ScriptedSession extends Session:

@@ -192,6 +192,7 @@ func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 		_rows[key] = OvertimeRows.new(kind, type)
 		if welcome:
 			_rows[key]._bind(welcome, _history)
+			_rows[key]._start()
 	return _rows[key]
 
 

@@ -118,10 +118,21 @@ func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 		removed.emit(row)
 
 
+## Shows the newest state until the next frame. The list must be new: its receivers learn of these rows by the replay.
+func _start() -> void:
+	_update()
+	for key: int in _known:
+		_screen.shown.put(key, _known[key])
+
+
 ## Emits the signals of the newest state, unless that has been done.
 func _update() -> void:
 	_replay()
-	if _store == null or _updated == _history.newest.number:
+	if _store == null:
+		return
+	if _updated == _history.newest.number:
+		if _updated and not _searched and _is_predicting():
+			_reconcile([]) # a quiet match may send no state for a while
 		return
 	var rows := _store.rows
 	var before: Dictionary = _store.changes(_updated + 1, _history.newest.number) if _updated else rows

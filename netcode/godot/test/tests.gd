@@ -30,6 +30,7 @@ func _initialize() -> void:
 	_test_lost_seats()
 	await _test_inflated_responses()
 	_test_new_lists()
+	_test_unheld_calls()
 	quit(mini(_failures, 1))
 
 
@@ -309,12 +310,34 @@ func _test_new_lists() -> void:
 	trace.game.free()
 
 
+func _test_unheld_calls() -> void:
+	var game := OvertimeMatch.new()
+	var results: Array[Variant] = []
+	var listen := func() -> void:
+		ResultCalls.new(game).result_received.connect(func(json: Variant) -> void: results.append(json))
+	listen.call()
+	var held := ResultCalls.new(game)
+	for i: int in 10:
+		ResultCalls.new(game)
+	game.message_received.emit(OvertimeMatch.MessageKind.RESULT, "7".to_utf8_buffer(), 0)
+	_check(results.size() == 1 and held in game._calls and game._calls.size() <= 4,
+			"a match keeps the calls that are in use, and %d in all" % game._calls.size())
+	game.free()
+
+
 class ScriptedSession extends Session:
 	var answers := []
 
 	func _attempt(_method: HTTPClient.Method, _path: String, _json: String, _bearer: String) -> Answer:
 		await tree().process_frame
 		return Answer.new(answers.pop_front())
+
+
+class ResultCalls extends OvertimeCalls:
+	signal result_received(json: Variant)
+
+	func _on_result(json: Variant) -> void:
+		result_received.emit(json)
 
 
 class Level extends Node:

@@ -2,10 +2,12 @@ class_name OvertimeCalls
 extends RefCounted
 ## The base of the class Calls that [code]overtime types[/code] generates for a game written with structs.
 ##
-## Create it before the match is entered, so that it misses no message, and keep it in a variable.
+## Create it before the match is entered, so that it misses no message. The match keeps it alive while one of its
+## signals is connected or a command waits for its reply.
 
 const _Json := preload("internal/exact_json.gd")
 const _REPLY_SECONDS := 5 # of a running round, after the server has acknowledged a command
+const _OWN_REFERENCES := 2 # the match's list, and the variable that counts them
 
 var _game: OvertimeMatch
 var _pending: Dictionary[String, Reply] = {}
@@ -15,12 +17,25 @@ var _seat := ""
 
 func _init(game: OvertimeMatch) -> void:
 	_game = game
+	for i: int in range(game._calls.size() - 1, -1, -1):
+		if _is_unused(game._calls, i):
+			game._calls.remove_at(i)
+	game._calls.append(self)
 	if game.welcome and game.status.phase == OvertimeStatus.Phase.PLAYING:
 		_on_welcomed(game.welcome)
 	game.welcomed.connect(_on_welcomed)
 	game.ticked.connect(_on_ticked)
 	game.message_received.connect(_on_received)
 	game.status_changed.connect(_on_status_changed)
+
+
+static func _is_unused(all: Array[RefCounted], index: int) -> bool:
+	var calls: OvertimeCalls = all[index]
+	var script: GDScript = calls.get_script()
+	for declared: Dictionary in script.get_script_signal_list():
+		if calls.has_connections(str(declared.name)):
+			return false
+	return calls._pending.is_empty() and calls.get_reference_count() <= _OWN_REFERENCES
 
 
 func _on_message(_type: String, _json: Variant) -> void:

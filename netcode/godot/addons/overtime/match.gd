@@ -105,6 +105,8 @@ var _history: _History
 var _timeline: _Timeline
 var _clock: _Clock
 var _rows: Dictionary[Array, OvertimeRows] = {} # by kind and type
+@warning_ignore("unused_private_class_variable")
+var _calls: Array[RefCounted] = [] # keeps the OvertimeCalls of this match alive
 var _members: Dictionary[int, OvertimeMember] = {}
 var _input := OvertimeControls.new()
 var _started := false # _connection has a place to go to

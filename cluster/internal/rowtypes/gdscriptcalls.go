@@ -74,6 +74,7 @@ func gdStruct(s *source, v *value) {
 	s.line("\n\tstatic func _from_json(_json: Variant) -> %[1]s:\n\t\tvar _out := %[1]s.new()%s\n\t\treturn _out",
 		gdType(v, true), strings.Join(reads, ""))
 	s.line("\n\tfunc _to_json() -> Dictionary:\n\t\treturn {%s}", strings.Join(writes, ", "))
+	s.line("\n\tfunc _to_string() -> String:\n\t\treturn str(_to_json())")
 }
 
 // gdType names a type. Only the outermost collection can have typed elements.

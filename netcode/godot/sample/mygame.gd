@@ -119,6 +119,9 @@ class ResultValue:
 	func _to_json() -> Dictionary:
 		return {"winner": winner}
 
+	func _to_string() -> String:
+		return str(_to_json())
+
 
 ## The game's commands, messages and result in one match: [code]Calls.new(game)[/code].
 class Calls extends OvertimeCalls:

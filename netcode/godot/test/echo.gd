@@ -59,6 +59,9 @@ class NodeValue:
 	func _to_json() -> Dictionary:
 		return {"class": class_}
 
+	func _to_string() -> String:
+		return str(_to_json())
+
 
 ## A struct of the game's commands, messages or result.
 class EverythingInLineValue:
@@ -71,6 +74,9 @@ class EverythingInLineValue:
 
 	func _to_json() -> Dictionary:
 		return {"x": x}
+
+	func _to_string() -> String:
+		return str(_to_json())
 
 
 ## A struct of the game's commands, messages or result.
@@ -111,6 +117,9 @@ class EverythingValue:
 	func _to_json() -> Dictionary:
 		return {"text": text, "on": on, "small": small, "big": big, "serial": OvertimeCalls._unsigned(serial), "ratio": ratio, "node": node, "next": next, "maybe": maybe, "names": names, "grid": grid, "byName": by_name, "free": free_, "in-line": in_line}
 
+	func _to_string() -> String:
+		return str(_to_json())
+
 
 ## A struct of the game's commands, messages or result.
 class ResultValue:
@@ -123,6 +132,9 @@ class ResultValue:
 
 	func _to_json() -> Dictionary:
 		return {"winner": winner}
+
+	func _to_string() -> String:
+		return str(_to_json())
 
 
 ## The reply to the command echo.

@@ -31,6 +31,7 @@ func _initialize() -> void:
 	await _test_inflated_responses()
 	_test_new_lists()
 	_test_unheld_calls()
+	_test_printing()
 	quit(mini(_failures, 1))
 
 
@@ -323,6 +324,23 @@ func _test_unheld_calls() -> void:
 	_check(results.size() == 1 and held in game._calls and game._calls.size() <= 4,
 			"a match keeps the calls that are in use, and %d in all" % game._calls.size())
 	game.free()
+
+
+func _test_printing() -> void:
+	var trace := _small_match()
+	trace.play(0, 1)
+	var row := str(trace.game.rows("thing").latest()[-1])
+	_check('"n": 77' in row, "a row prints as " + row)
+	var player := Mygame.PlayersRow.new()
+	player.kind = OvertimeKind.new()
+	player.kind.add_field("x:10", 32, 0, 0)
+	player.values = [15]
+	_check('"x": 1.5' in str(player), "a generated row prints as %s" % player)
+	var place := str(OvertimePlace.new(Session.Answer.new({"code": "ABCD", "token": "secret"}), null))
+	_check("ABCD" in place and "secret" not in place, "a place prints as " + place)
+	var hail: GDScript = _compile(_read("cluster/internal/rowtypes/testdata/fleet.gd")).get(&"HailValue")
+	_check('"text"' in str(hail.new()).to_lower(), "a generated struct prints as %s" % hail.new())
+	trace.game.free()
 
 
 class ScriptedSession extends Session:

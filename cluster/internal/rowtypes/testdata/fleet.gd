@@ -242,6 +242,9 @@ class HailValue:
 	func _to_json() -> Dictionary:
 		return {"text": text, "to": to}
 
+	func _to_string() -> String:
+		return str(_to_json())
+
 
 ## The reply to the command hail.
 class HailReply extends OvertimeCalls.Reply:

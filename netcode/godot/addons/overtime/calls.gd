@@ -5,6 +5,7 @@ extends RefCounted
 ## Create it before the match is entered, so that it misses no message. The match keeps it alive while one of its
 ## signals is connected or a command waits for its reply.
 
+const _Describe := preload("internal/describe.gd")
 const _Json := preload("internal/exact_json.gd")
 const _REPLY_SECONDS := 5 # of a running round, after the server has acknowledged a command
 const _OWN_REFERENCES := 2 # the match's list, and the variable that counts them
@@ -221,3 +222,6 @@ class Reply:
 
 	func _read(_json: Variant) -> void:
 		pass
+
+	func _to_string() -> String:
+		return "error: " + error.text if error else str(_Describe.fields(self))

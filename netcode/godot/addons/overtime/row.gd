@@ -4,6 +4,8 @@ extends RefCounted
 ##
 ## [code]overtime types --lang gdscript[/code] generates subclasses with typed properties.
 
+const _Describe := preload("internal/describe.gd")
+
 ## Identifies the row within its kind for as long as it exists.
 var id := 0
 ## The row's field table.
@@ -69,6 +71,15 @@ func copy() -> OvertimeRow:
 	other.values = values.duplicate()
 	other.texts = texts
 	return other
+
+
+func _to_string() -> String:
+	if kind == null:
+		return "{ }"
+	var fields := _Describe.fields(self)
+	for field: String in kind.fields if get_script() == OvertimeRow else PackedStringArray():
+		fields[field] = _get(field)
+	return str(fields)
 
 
 func _get(property: StringName) -> Variant:

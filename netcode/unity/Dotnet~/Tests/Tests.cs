@@ -341,6 +341,19 @@ void BrokenInflatersAreFoundOut()
     Check(!Inflater.Probe(input => new EndingDeflateStream(input)), "one that ends with its input is found out");
 }
 
+void ConsoleProgramsCanWait()
+{
+    using var s = new ScriptedMatch();
+    int polls = 0;
+    Task<double> call = s.Calls.BuyAsync();
+    s.Match.Controls = () =>
+    {
+        if (++polls == 3) s.Say(1, $"{{\"id\":\"{s.LastCall}\",\"value\":7}}"); // arrives in the next Poll
+        return default;
+    };
+    Check(s.Match.PollUntil(call) == 7 && polls == 4, "PollUntil polls until the reply has come");
+}
+
 RowsEqualThePlainModel();
 RestingRowsCostNothing();
 DecodingAllocatesNothing();
@@ -360,6 +373,7 @@ PredictionCanBeStopped();
 LostSeatsAreAnnounced();
 await ProfilesAreStored();
 BrokenInflatersAreFoundOut();
+ConsoleProgramsCanWait();
 return Math.Min(failures, 1);
 
 internal struct Bag : IRow

@@ -2,6 +2,8 @@
 using System;
 using System.Collections.Generic;
 using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
 
 namespace Overtime
 {
@@ -18,6 +20,7 @@ namespace Overtime
         private const int AckTicks = 2;          // the server paces a client that leaves more unacknowledged
         private const int AckBytes = 16 << 10;   // of messages; the server takes no commands at twice as many
         private const int FirstPings = 3;
+        private const int WaitPollMs = 5;
         private const int Running = 1, Paused = 3; // states in the row overtime.match
 
         private readonly MatchOptions options;
@@ -200,6 +203,25 @@ namespace Overtime
                 polling = false;
             }
             Callbacks.ThrowFirst();
+        }
+
+        /// <summary>
+        /// Blocks and polls until a task, such as a call, is complete, and throws its exception. It is for programs
+        /// without a frame loop, where nothing would poll during an await. In Unity, use await.
+        /// </summary>
+        /// <exception cref="InvalidOperationException">It was called from an event of this match.</exception>
+        public void PollUntil(Task task)
+        {
+            if (polling) throw new InvalidOperationException("PollUntil cannot be called from an event; use await");
+            for (Poll(); !task.IsCompleted; Poll()) Thread.Sleep(WaitPollMs);
+            task.GetAwaiter().GetResult();
+        }
+
+        /// <summary>Like <see cref="PollUntil(Task)"/>, and returns the task's result.</summary>
+        public T PollUntil<T>(Task<T> task)
+        {
+            PollUntil((Task)task);
+            return task.Result;
         }
 
         ReadOnlySpan<byte> IConnectionOwner.Hello(string token, bool resume) =>

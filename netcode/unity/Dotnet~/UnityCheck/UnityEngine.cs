@@ -16,7 +16,9 @@ namespace UnityEngine
     public sealed class AddComponentMenu : Attribute { public AddComponentMenu(string menuName) { } }
     public sealed class DefaultExecutionOrder : Attribute { public DefaultExecutionOrder(int order) { } }
     public static class Application { public static bool runInBackground { get; set; } }
+#if !ENABLE_INPUT_SYSTEM // where it would throw
     public static class Input { public static float GetAxisRaw(string axisName) => 0; }
+#endif
 
     public static class Debug
     {
@@ -32,6 +34,22 @@ namespace UnityEngine
         public T AddComponent<T>() where T : Component => null;
     }
 }
+
+#if ENABLE_INPUT_SYSTEM
+namespace UnityEngine.InputSystem.Controls
+{
+    public class KeyControl { public float ReadValue() => 0; }
+}
+
+namespace UnityEngine.InputSystem
+{
+    public class Keyboard
+    {
+        public static Keyboard current => null;
+        public Controls.KeyControl leftArrowKey, rightArrowKey, upArrowKey, downArrowKey;
+    }
+}
+#endif
 
 namespace UnityEngine.Networking
 {

@@ -2,10 +2,13 @@
 using System.Collections.Generic;
 using Overtime;
 using UnityEngine;
+#if ENABLE_INPUT_SYSTEM
+using UnityEngine.InputSystem;
+#endif
 
 /// <summary>
 /// Plays the starter game. Add it to an empty game object in a scene with the default camera, and steer with the arrow
-/// keys. It reads them through the Input Manager.
+/// keys. It works with the Input System and with the older Input Manager.
 /// </summary>
 public sealed class StarterGame : MonoBehaviour
 {
@@ -20,7 +23,7 @@ public sealed class StarterGame : MonoBehaviour
         Match match = gameObject.Connect(await new Server(serverUrl, new UnityHttp()).EnterAsync());
         match.StatusChanged += status => Debug.Log(status);
         match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");
-        match.Controls = () => Mygame.Input(Input.GetAxisRaw("Horizontal"), -Input.GetAxisRaw("Vertical"));
+        match.Controls = Steer;
 
         players = match.Rows<Mygame.PlayersRow>();
         players.Added += p => Spawn(p.Id, PrimitiveType.Cube, 0.4f, p.X, p.Y);
@@ -36,6 +39,19 @@ public sealed class StarterGame : MonoBehaviour
     {
         if (players == null) return;
         foreach (var p in players) shapes[p.Id].transform.position = ToWorld(p.X, p.Y);
+    }
+
+    private static Controls Steer()
+    {
+#if ENABLE_INPUT_SYSTEM
+        Keyboard keys = Keyboard.current;
+        if (keys == null) return default;
+        return Mygame.Input(
+            keys.rightArrowKey.ReadValue() - keys.leftArrowKey.ReadValue(),
+            keys.downArrowKey.ReadValue() - keys.upArrowKey.ReadValue());
+#else
+        return Mygame.Input(Input.GetAxisRaw("Horizontal"), -Input.GetAxisRaw("Vertical"));
+#endif
     }
 
     private static Vector3 ToWorld(double x, double y) => new((float)(x / 100) - 5, 6 - (float)(y / 100), 0);

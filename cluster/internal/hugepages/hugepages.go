@@ -10,6 +10,9 @@ import (
 const (
 	pageSize = 2 << 20
 	minHeap  = 4 * pageSize // below this, huge pages are not worth their memory
+
+	// minSeconds is how long growth must last. Copying a heap costs about as much CPU as huge pages save in that time.
+	minSeconds = 60
 )
 
 // heapSize is the Go heap in bytes.
@@ -20,17 +23,22 @@ type heapSize struct {
 
 // growth decides when to ask for huge pages. Pure.
 type growth struct {
-	base uint64 // the lowest resident size since the last time
+	base    uint64 // the lowest resident size since the last time
+	seconds int    // for which the heap has been larger
 }
 
-// due reports whether the heap has grown by a huge page. It is false while much of the heap is released, because huge
-// pages would make that memory resident again.
+// due is called once a second, and reports whether the heap has been a huge page larger for minSeconds. It is false
+// while much of the heap is released, because huge pages would make that memory resident again.
 func (g *growth) due(h heapSize) bool {
 	g.base = min(g.base, h.resident)
 	if h.resident < max(minHeap, g.base+pageSize) || h.released > max(minHeap, h.resident/8) {
+		g.seconds = 0
 		return false
 	}
-	g.base = h.resident
+	if g.seconds++; g.seconds < minSeconds {
+		return false
+	}
+	g.base, g.seconds = h.resident, 0
 	return true
 }
 

@@ -20,8 +20,18 @@ func TestGrowth(t *testing.T) {
 		{"growth while most is released", heapSize{40 * mb, 63 * mb}, false},
 		{"growth to the old size", heapSize{99 * mb, 4 * mb}, true},
 	} {
+		for range minSeconds - 1 {
+			if g.due(c.heap) {
+				t.Fatalf("%s: due too early", c.what)
+			}
+		}
 		if got := g.due(c.heap); got != c.want {
 			t.Errorf("%s: due is %v", c.what, got)
+		}
+	}
+	for second := range 10 * minSeconds {
+		if g.due(heapSize{resident: uint64(99+second%30) * mb}) {
+			t.Fatalf("due after %d s of short peaks", second)
 		}
 	}
 }

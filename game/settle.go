@@ -19,7 +19,7 @@ type settler struct {
 	values      []int32 // of the sample
 	picked      []Row
 
-	wait, every  int // calls until the next sample, and between the last two
+	calls, every int // since the last sample, and from that to the next
 	sealed, held int // rows, since the last sample
 }
 
@@ -44,7 +44,7 @@ func (r *Rows) Settle() {
 	if len(s.index) > 0 {
 		r.holdSettled(r.unsettled())
 	}
-	if s.wait--; s.wait <= 0 {
+	if s.calls++; s.calls >= max(s.every, sampleEvery) {
 		r.takeSample()
 	}
 }
@@ -129,7 +129,7 @@ func (r *Rows) takeSample() {
 	if s.every = min(2*s.every, sampleRarely); s.held >= sealCost*s.sealed {
 		s.every = sampleEvery
 	}
-	s.wait, s.held, s.sealed = s.every, 0, 0
+	s.calls, s.held, s.sealed = 0, 0, 0
 	s.index = slices.DeleteFunc(s.index, func(x settledRow) bool { return s.groups[x.group].block == nil })
 	old, free := len(s.index), 0
 	for rest := r.resting(); len(rest) > 0; {

@@ -40,7 +40,9 @@ func (s *Snapshot) build(tick, frame uint32, prev *Snapshot, loose []game.Row, a
 		s.Build(tick, frame, prev, loose, all)
 		return
 	}
-	s.reset(tick, frame)
+	if s.reset(tick, frame); cap(s.rows) > 8*len(loose)+4096 { // from a frame in which the rows were not in blocks yet
+		s.rows, s.vals = nil, nil
+	}
 	var before []*chunk
 	if !s.follows(prev) {
 		prev = nil
@@ -187,7 +189,11 @@ func (s *Snapshot) without(other, to *Snapshot) *Snapshot {
 	}
 	slices.SortFunc(st.picked, func(a, b *chunk) int { return cmp.Compare(a.rows[0].id, b.rows[0].id) })
 	to.tables, to.channel, to.tick, to.frame, to.hash = s.tables, s.channel, s.tick, s.frame, s.hash
-	to.vals, st.sorted = append(to.vals[:0], s.vals...), st.sorted[:0]
+	rows, vals := 0, len(s.vals)
+	for _, c := range st.picked {
+		rows, vals = rows+len(c.rows), vals+len(c.vals)
+	}
+	to.vals, st.sorted = append(slices.Grow(to.vals[:0], vals), s.vals...), slices.Grow(st.sorted[:0], rows)
 	for _, c := range st.picked {
 		for _, r := range c.rows {
 			r.at += uint32(len(to.vals))
@@ -196,7 +202,7 @@ func (s *Snapshot) without(other, to *Snapshot) *Snapshot {
 		to.vals = append(to.vals, c.vals...)
 	}
 	slices.SortFunc(st.sorted, func(a, b row) int { return cmp.Compare(a.id, b.id) }) // mostly they are sorted already
-	to.rows = to.rows[:0]
+	to.rows = slices.Grow(to.rows[:0], rows+len(s.rows))
 	rest := st.sorted
 	for _, r := range s.rows {
 		n := 0

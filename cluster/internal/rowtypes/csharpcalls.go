@@ -8,7 +8,8 @@ import (
 
 const csharpJSON = "Overtime.JsonValue"
 
-// csharpCalls writes a class per struct, and the class Calls. owner is the class that contains them.
+// csharpCalls writes a class per struct, and the class Calls. owner names the class that contains them,
+// in a way that no member can hide.
 func csharpCalls(s *source, c *calls, owner string) {
 	if c.note != "" {
 		s.line("\n    // %s", c.note)
@@ -88,7 +89,7 @@ func csharpStruct(s *source, v *value, owner string) {
 func csharpType(v *value, owner string) string {
 	switch v.kind {
 	case reflect.Struct:
-		return "global::" + owner + "." + v.name // a property may have the same name
+		return owner + "." + v.name // a property may have the same name
 	case reflect.Slice:
 		return "System.Collections.Generic.List<" + csharpType(v.elem, owner) + ">"
 	case reflect.Map:

@@ -29,6 +29,16 @@ func awkward() game.Def {
 	}}
 }
 
+// physics has the name of a class of Unity, and a message whose type is named through the game's class.
+func physics() game.Def {
+	type state struct {
+		N int32 `show:"all"`
+	}
+	return structs.Rules[state]{
+		Def: game.Def{Name: "physics", Version: 1}, Step: func(*state, *structs.Tick) {}, Messages: []any{hail{}},
+	}.Game()
+}
+
 type world struct {
 	Ships []ship `show:"predict"`
 }
@@ -102,7 +112,8 @@ func TestGolden(t *testing.T) {
 	steps, _ = json.Marshal(few)
 	for name, got := range map[string][]byte{
 		"Time.cs": CSharp(awkward()), "time.gd": GDScript(awkward()),
-		"Fleet.cs": CSharp(fleet()), "fleet.gd": GDScript(fleet()), "fleet.json": append(steps, '\n'),
+		"Physics.cs": CSharp(physics()),
+		"Fleet.cs":   CSharp(fleet()), "fleet.gd": GDScript(fleet()), "fleet.json": append(steps, '\n'),
 	} {
 		if *update {
 			if err := os.WriteFile("testdata/"+name, got, 0o644); err != nil {

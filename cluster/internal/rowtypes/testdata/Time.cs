@@ -4,7 +4,11 @@
 #nullable enable
 
 /// <summary>The types of the game time.</summary>
+#if UNITY_5_3_OR_NEWER
+public static partial class Time_
+#else
 public static partial class Time
+#endif
 {
     /// <summary>The game's name, for Server.EnterAsync.</summary>
     public const string GameName = "time";

@@ -15,6 +15,7 @@ namespace UnityEngine
     public sealed class SerializeField : Attribute { }
     public sealed class AddComponentMenu : Attribute { public AddComponentMenu(string menuName) { } }
     public sealed class DefaultExecutionOrder : Attribute { public DefaultExecutionOrder(int order) { } }
+    public static class Time { public static float deltaTime => 0; }
     public static class Application { public static bool runInBackground { get; set; } }
 #if !ENABLE_INPUT_SYSTEM // where it would throw
     public static class Input { public static float GetAxisRaw(string axisName) => 0; }

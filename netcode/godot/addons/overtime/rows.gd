@@ -34,7 +34,7 @@ var _store: _RowStore # null if the match has no such kind
 var _screen: _Interpolator
 var _updated := 0 # the scene whose signals have been emitted
 var _known: Dictionary[int, OvertimeRow] = {} # between added and removed
-var _gone: Dictionary[int, Array] = {} # known, but not in the newest state; with the last row and texts
+var _gone: Dictionary[int, Tracked] = {} # known, but not in the newest state
 var _receivers: Array = [] # the connections of added that have been told of the known rows
 var _listed := false # the game has called all()
 var _all: Array[OvertimeRow] = [] # what it gets during this frame; empty until it asks
@@ -144,13 +144,16 @@ func _update() -> void:
 	for key: int in keys:
 		if key not in rows:
 			if key in _known and key not in _gone:
-				_gone[key] = [before[key], texts.get(key)]
+				var last: PackedInt32Array = before[key]
+				_gone[key] = Tracked.new()
+				_gone[key].row = _known[key]
+				_gone[key].remember(last, texts.get(key))
 		elif key not in _known:
 			_replay() # a receiver may have connected another
 			added.emit(_track(key))
 		elif has_changed_listener or key in _gone:
-			var old: PackedInt32Array = _gone[key][0] if key in _gone else before[key]
-			var differs := _store.differs(key, old, _gone[key][1] if key in _gone else texts.get(key))
+			var old: PackedInt32Array = _gone[key].source if key in _gone else before[key]
+			var differs := _store.differs(key, old, _gone[key].texts if key in _gone else texts.get(key))
 			_gone.erase(key)
 			if differs:
 				changed.emit(_store.create(key, _type))
@@ -198,7 +201,7 @@ func _sweep() -> void:
 		return
 	for key: int in _gone.keys():
 		if key not in _screen.shown.rows:
-			var row := _known[key]
+			var row := _gone[key].row
 			_gone.erase(key)
 			_known.erase(key)
 			removed.emit(row)
@@ -282,3 +285,14 @@ func _copy(key: int) -> void:
 		row._edits = _edited_copies
 		row._key = key
 		_copies.put(key, row)
+
+
+## A row that has left the newest state but is not removed yet, with its last version. It is for the addon itself.
+class Tracked:
+	var row: OvertimeRow
+	var source: PackedInt32Array
+	var texts: Variant # a Dictionary, or null if the kind has no texts
+
+	func remember(last: PackedInt32Array, last_texts: Variant) -> void:
+		source = last
+		texts = last_texts

@@ -83,7 +83,8 @@ func TestLargeJoinDelaysNobody(t *testing.T) {
 		after(100 * time.Millisecond)
 		returned := returning.Stats().Frames
 		after(200 * time.Millisecond)
-		if got := first.sum.Load() - frames; got != 9 || joiner.Stats().Frames > 0 || returning.Stats().Frames > returned {
+		got := first.sum.Load() - frames
+		if got != 9 || joiner.Stats().Frames > 0 || returning.Stats().Frames > returned {
 			t.Errorf("the first player got %d of 9 frames, the joiner %+v, the other %+v",
 				got, joiner.Stats(), returning.Stats())
 		}

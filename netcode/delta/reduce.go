@@ -229,7 +229,8 @@ func (r *Reduced) owed(now *Snapshot, i int, was, is *row) (d debt) {
 	switch {
 	case is == nil:
 		k := &now.tables.kinds[was.kind]
-		return debt{id: was.id, cost: uint16(1 + k.maskBytes(true)), weight: weightDeath, late: now.frame - r.oldRight[i], event: true}
+		return debt{id: was.id, cost: uint16(1 + k.maskBytes(true)), weight: weightDeath,
+			late: now.frame - r.oldRight[i], event: true}
 	case was == nil || !sameRow(was, is):
 		k := &now.tables.kinds[is.kind]
 		d = debt{id: is.id, weight: weightBirth, event: true, cost: uint16(3 + k.maskBytes(true)), late: now.frame - is.born + 1}

@@ -3,7 +3,8 @@
 // that walking along a border is no coming and going. Where a square would see more than it may, it sees the nearest things only, and how far that is
 // changes in steps and with some slack.
 //
-// A Map belongs to one goroutine. For each state frame it is told where everybody looks from (Begin, From), then where things are (SeeAll).
+// A Map belongs to one goroutine. For each state frame it is told where everybody looks from (Begin, From), then
+// where things are (SeeAll).
 package interest
 
 import (

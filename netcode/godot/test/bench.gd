@@ -1,10 +1,9 @@
 extends SceneTree
 ## Measures the client at two frames per tick, with interpolation, signals, prediction and a call of all() per frame.
-## The time is that of the fastest second. The argument is a folder with the folder bench from "traces".
+## The time is the 10th percentile of the ticks, which other processes hardly disturb. The argument is a folder with the
+## folder bench from "traces".
 
 const Trace := preload("trace.gd")
-
-const TICKS := 30
 
 
 func _initialize() -> void:
@@ -28,13 +27,14 @@ func _measure(trace: Trace) -> Array:
 	var start := Time.get_ticks_usec()
 	trace.play(0, 1, draw)
 	var join := (Time.get_ticks_usec() - start) / 1000.0
-	var best := INF
-	for first: int in range(1, trace.steps.size() - TICKS, TICKS):
+	var times: Array[float] = []
+	for step: int in range(1, trace.steps.size()):
 		start = Time.get_ticks_usec()
-		trace.play(first, first + TICKS, draw)
-		best = minf(best, (Time.get_ticks_usec() - start) / (2.0 * TICKS))
+		trace.play(step, step + 1, draw)
+		times.append((Time.get_ticks_usec() - start) / 2.0)
+	times.sort()
 	trace.game.free()
-	return [best, join]
+	return [times[int(times.size() * 0.1)], join]
 
 
 func _step(row: OvertimeRow, _before: OvertimeRow, _controls: OvertimeControls) -> void:

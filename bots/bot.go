@@ -34,7 +34,7 @@ func (m *mind) Welcome(_ *client.Client, w *schema.Welcome, _ bool) {
 	if w.MapHash != "" {
 		s.Static = m.static(w.MapHash)
 	}
-	m.setup = game.Setup{Seed: 1, Hz: int(w.Hz), Seats: int(w.Seats), Static: s.Static}
+	m.setup = game.Setup{Seed: 1, Round: 1, Hz: int(w.Hz), Seats: int(w.Seats), Static: s.Static}
 	if m.def.Brain == nil {
 		m.brain = &fidget{rand: game.NewRand(m.seed)}
 		return

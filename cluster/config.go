@@ -26,6 +26,8 @@ import (
 type Config struct {
 	Games []game.Def // what the node hosts; at least one, the first is quickplay's default
 
+	Services []Service // the functions that the games call; see Serve
+
 	Listen       string   // for players; default 127.0.0.1:8080
 	Admin        string   // for operators; default 127.0.0.1:8081; elsewhere than on loopback it needs AdminKey
 	AdminKey     string   // bearer token for the admin listener; default: none, on loopback only
@@ -186,7 +188,10 @@ func (c Config) withDefaults() (Config, error) {
 	if err = c.clusterDefaults(); err != nil {
 		return c, err
 	}
-	return c, c.validate()
+	if err = c.validate(); err != nil {
+		return c, err
+	}
+	return c, c.checkServices()
 }
 
 // clean takes from values what files, shells and env files leave around them.

@@ -35,6 +35,12 @@ var (
 		"1 if tickets, quickplay and idempotency keys are available on this node.")
 	mLobbyVoters = gauge("lobby_voters", "Voters of the lobby, as seen by this node.", "state")
 
+	mServiceCalls = counter("service_calls_total",
+		"Calls to a service that have ended, by outcome: ok, error, panic, refused or cancelled.", "service", "outcome")
+	mServiceSeconds = counter("service_seconds_total", "Time that the function of a service has taken.", "service")
+	mServiceRunning = gauge("service_calls_running", "Calls whose function is running.", "service")
+	mServiceQueued  = gauge("service_calls_queued", "Calls that wait for their turn.", "service")
+
 	mWebhookPending = gauge("webhook_pending", "Results waiting for webhook delivery.")
 	mWebhookOpen    = gauge("webhook_breaker_open",
 		"1 while webhook deliveries are paused because the receiver is failing.")
@@ -71,6 +77,14 @@ func (p putter) cluster(k *Counters) {
 		labelled(p, mClusterNow, c.Gauges)
 		labelled(p, mClusterTotal, c.Totals)
 		labelled(p, mClusterErrors, c.Errors)
+	}
+	for name, s := range k.Services {
+		p.value(mServiceSeconds, s.Busy.Seconds(), name)
+		p.value(mServiceRunning, float64(s.Running), name)
+		p.value(mServiceQueued, float64(s.Queued), name)
+		for outcome, n := range s.Calls {
+			p.value(mServiceCalls, float64(n), name, outcome)
+		}
 	}
 	p.lobby(k.Lobby)
 	p.store(k.Store)

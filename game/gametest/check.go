@@ -26,6 +26,10 @@ type Options struct {
 	// declared commands with random arguments.
 	Commands func(r *game.Rand, player uint32) []byte
 
+	// Services make the replies of the game's services, by name; see Fake. Check answers calls late, in any order, and
+	// one in four with an error. Optional; for a game of package structs, the default is a reply with random values.
+	Services map[string]Service
+
 	// Lines has Check run the test once more with go test -coverprofile, and log (go test -v shows it) the lines of the package under test that nothing reached: what no
 	// brain does and no command asks for was not checked. It takes as long as go test takes to build. Optional.
 	Lines bool
@@ -109,6 +113,9 @@ func Verify(def game.Def, o Options) error {
 	o = o.withDefaults(def)
 	for i := range o.Runs {
 		setup := game.Setup{Seed: o.Seed + uint64(i), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings}
+		if !def.Intermission { // else the runs reach later rounds by themselves
+			setup.Round = uint32(i + 1)
+		}
 		err := verifyRun(def, setup, o)
 		if err == nil {
 			err = verifySleep(def, setup, o)

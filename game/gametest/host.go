@@ -13,6 +13,8 @@ var (
 	_ game.Rewinder  = (*Sim)(nil)
 	_ game.Finalizer = (*Sim)(nil)
 	_ game.Saver     = (*Sim)(nil)
+	_ game.Caller    = (*Sim)(nil)
+	_ game.Logger    = (*Sim)(nil)
 )
 
 // Inputs implements game.Host.
@@ -44,6 +46,7 @@ func (s *Sim) Finish(result []byte) {
 		s.Finished = true
 		s.End(result)
 	}
+	s.Finished = s.Finished || s.handed.Intermission
 }
 
 // Lock implements game.Locker.

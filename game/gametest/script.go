@@ -13,6 +13,9 @@ type act struct {
 	join   game.Player
 	data   []byte
 	input  game.Input
+	call   int // index into Sim.Calls
+	err    error
+	method string
 }
 
 type actKind uint8
@@ -26,6 +29,9 @@ const (
 	actCommand
 	actAdmin
 	actInput
+	actAnswer
+	actInvoke
+	actNextRound
 )
 
 func (a act) apply(s *Sim) {
@@ -46,6 +52,16 @@ func (a act) apply(s *Sim) {
 		s.Admin(a.data)
 	case actInput:
 		s.Input(a.player, a.input)
+	case actAnswer:
+		if a.call < len(s.Calls) { // else this run differs from the first, which the saved bytes will show
+			s.Answer(a.call, a.data, a.err)
+		}
+	case actInvoke:
+		s.invocations = append(s.invocations, game.Invocation{Method: a.method, Argument: a.data})
+	case actNextRound:
+		if err := s.NextRound(); err != nil {
+			panic(err) // as in a match: the same settings made the first round
+		}
 	}
 }
 
@@ -56,15 +72,20 @@ type driver struct {
 	want   int                                      // players whom it tries to keep in the match
 	say    func(r *game.Rand, player uint32) []byte // makes commands; nil: garbage only
 	acts   []act
+
+	services map[string]Service
 }
 
 func newDriver(seed uint64, o Options) *driver {
-	return &driver{rand: game.NewRand(seed ^ 0xd41e), brains: map[uint32]game.Brain{}, want: o.Players, say: o.Commands}
+	return &driver{rand: game.NewRand(seed ^ 0xd41e), brains: map[uint32]game.Brain{}, want: o.Players, say: o.Commands,
+		services: o.Services}
 }
 
 // drive does one tick's worth of things to s and returns the list of them.
 func (d *driver) drive(s *Sim) []act {
 	d.acts = nil
+	d.rounds(s)
+	d.answer(s)
 	d.people(s)
 	for _, p := range append([]game.Player(nil), s.Players...) {
 		if p.Online && !p.Spectator {

@@ -32,6 +32,16 @@ type Sim struct {
 
 	FinalScores map[uint32]int32 // by player: what the rules gave to Tick.FinalScore
 
+	// Services are fakes by name, which a test may set. Each Step first answers the calls to them. Other calls stay in
+	// Calls, oldest first, until Answer or their timeout.
+	Services map[string]Service
+	Calls    []Call
+	Logged   []string // by Tick.Log, in all ticks: the message, and key=value for each pair
+
+	answers     []game.Answer
+	invocations []game.Invocation
+	called      int // calls so far
+
 	rand    game.Rand
 	lastID  uint32
 	events  []game.Event
@@ -68,6 +78,7 @@ func New(def game.Def, setup game.Setup) (*Sim, error) {
 	if setup.Seats == 0 {
 		setup.Seats = def.Seats
 	}
+	setup.Round = max(setup.Round, 1)
 	if setup.Static == nil && def.Static != nil {
 		setup.Static = def.Static(setup)
 	}
@@ -198,7 +209,12 @@ func (s *Sim) Step() {
 		seat := &s.seats[i]
 		seat.spent, seat.inputs = seat.inputs, seat.spent[:0]
 	}
-	s.handed = game.Tick{N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s}
+	s.answerCalls()
+	s.handed = game.Tick{
+		N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s,
+		Answers: s.answers, Invocations: s.invocations, Intermission: s.Def.Intermission && s.Ended,
+	}
+	s.answers, s.invocations = nil, nil
 	s.Match.Step(&s.handed)
 	s.events = s.events[:0]
 	for _, p := range s.Kicked {

@@ -60,6 +60,9 @@ func (s *Sim) checkAbsence() error {
 	for s.Step(); len(s.events) > 0; {
 		s.Step()
 	}
+	if len(s.Calls) > 0 || s.Ended { // such a match stays awake
+		return nil
+	}
 	sleeper, _ := game.AsSleeper(s.Match)
 	deadline := sleeper.NextDeadline()
 	last := s.Tick + sleepLong
@@ -79,7 +82,7 @@ func (s *Sim) checkAbsence() error {
 					"(compare Tick.N instead of counting ticks): %s", deadline, difference(state, now))
 		case s.effects() != before:
 			return fmt.Errorf("NextDeadline returned %d, but Step acted earlier, without an event or input: "+
-				"it sent, emitted, ended, or used Tick.Rand or Tick.NewID", deadline)
+				"it sent, emitted, called, ended, or used Tick.Rand or Tick.NewID", deadline)
 		}
 	}
 	return nil
@@ -87,12 +90,12 @@ func (s *Sim) checkAbsence() error {
 
 // effects is what a tick can change besides the game's state.
 type effects struct {
-	rand                      game.Rand
-	lastID                    uint32
-	messages, emitted, events int
-	ended, locked             bool
+	rand                             game.Rand
+	lastID                           uint32
+	messages, emitted, calls, events int
+	ended, locked                    bool
 }
 
 func (s *Sim) effects() effects {
-	return effects{s.rand, s.lastID, s.Messages, len(s.Emitted), len(s.events), s.Ended, s.Locked}
+	return effects{s.rand, s.lastID, s.Messages, len(s.Emitted), s.called, len(s.events), s.Ended, s.Locked}
 }

@@ -123,7 +123,7 @@ func decodeHeader(b []byte) (Header, error) {
 			return Header{}, fmt.Errorf("%w: the match uses features %#x, this program supports %#x",
 				ErrVersion, features, knownFeatures)
 		}
-		h.Store = features&featureStore != 0
+		h.Store, h.Outbox = features&featureStore != 0, features&featureOutbox != 0
 	}
 	if !d.done() {
 		return Header{}, errContent

@@ -53,13 +53,17 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.Store {
 		features |= featureStore
 	}
+	if h.Outbox {
+		features |= featureOutbox
+	}
 	return binary.AppendUvarint(b, features)
 }
 
 // The bits of a header's features, from Format5 on.
 const (
 	featureStore  = 1 << 0
-	knownFeatures = featureStore
+	featureOutbox = 1 << 1
+	knownFeatures = featureStore | featureOutbox
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs. The tick is in the block's head.

@@ -19,6 +19,7 @@ type Header struct {
 	Format   Format // of the match's state and records
 	Rounds   uint32 // after which the match is over; 0: it goes on, or ends with its first round where Pause is negative. From Format2 on
 	Store    bool   // the match collects results and saves for a store. From Format5 on; see HasStore
+	Outbox   bool   // emitted events and calls to services are part of the state. From Format5 on
 }
 
 // HasStore reports whether the match collects results and saves for a store, which Format4 always does.
@@ -76,6 +77,14 @@ const (
 
 	// EventExpect says that the player in Join has been assigned to the match. From Format5 on.
 	EventExpect
+
+	// The following occur only with Header.Outbox.
+
+	EventOwner   // a node has taken the match: Data has 8 random bytes for the keys of the calls made from now on
+	EventAnswer  // to the call in Number: Data is a status byte, and the reply or the text of an error
+	EventSpooled // the emitted events up to the tick in Number are safe outside the match
+	EventInvoke  // Data is the name of a method, of the length in Number, and its argument
+	EventRetry   // first in its record: the game panicked, and Number says which answers or invocations it is spared
 )
 
 // Event is one event of a tick as it is journaled.

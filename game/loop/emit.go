@@ -15,14 +15,18 @@ type Emitted struct {
 	Data  []byte // JSON or nil; must not be changed
 }
 
-// maxEmitted is how many events a core remembers. Older ones give way.
+// maxEmitted is how many events a core keeps. Older ones give way.
 const maxEmitted = 256
 
 // Emit implements game.Emitter.
 func (h host) Emit(name string, data []byte) {
 	const dropped = "game event not emitted"
 	c := h.c
-	switch index := len(c.EmittedAfter(c.tick - 1)); {
+	list := &c.emitted
+	if c.head.Outbox {
+		list = &c.progress.Events
+	}
+	switch index := len(eventsAfter(*list, c.tick-1)); {
 	case name == "" || len(name) > game.MaxEventName:
 		c.remark(dropped, "the name is %d bytes long, must be 1 to %d", len(name), game.MaxEventName)
 	case len(data) > game.MaxEventData:
@@ -32,20 +36,27 @@ func (h host) Emit(name string, data []byte) {
 	case index >= game.MaxEmits:
 		c.remark(dropped, "the maximum is %d events per tick", game.MaxEmits)
 	default:
-		if len(c.emitted) == maxEmitted {
-			c.emitted = slices.Delete(c.emitted, 0, 1)
+		if len(*list) == maxEmitted {
+			*list = slices.Delete(*list, 0, 1)
+			if c.head.Outbox {
+				c.remark("game events may be lost", "more than %d are waiting for the webhook's queue", maxEmitted)
+			}
 		}
-		c.emitted = append(c.emitted, Emitted{c.tick, index, name, slices.Clone(data)})
+		*list = append(*list, Emitted{c.tick, index, name, slices.Clone(data)})
+		c.outboxChanged, c.mustSync = c.head.Outbox, true
 	}
 }
 
-// EmittedAfter returns the recent events of later ticks, oldest first. The slice is valid until the next Apply.
-func (c *Core) EmittedAfter(tick uint32) []Emitted {
-	i := len(c.emitted)
-	for i > 0 && c.emitted[i-1].Tick > tick {
+// EmittedAfter returns the recent events of later ticks, oldest first. The slice is valid until the next Apply. A
+// match with an outbox has its events in Info.Pending instead.
+func (c *Core) EmittedAfter(tick uint32) []Emitted { return eventsAfter(c.emitted, tick) }
+
+func eventsAfter(list []Emitted, tick uint32) []Emitted {
+	i := len(list)
+	for i > 0 && list[i-1].Tick > tick {
 		i--
 	}
-	return c.emitted[i:]
+	return list[i:]
 }
 
 // emit passes on the events of the ticks that have been released.

@@ -65,7 +65,7 @@ func (m *Match) abandon() {
 	}
 	m.outcome = why
 	last := *m.info.Load() // what came after it was not released
-	last.Outcome, last.Pending = why, m.core.progress.upTo(m.released(), last.Pending)
+	last.Outcome, last.Pending = why, m.withReleased(m.core.progress.upTo(m.released(), last.Pending))
 	m.info.Store(&last)
 	m.close(text, RefusedMoved)
 }
@@ -75,8 +75,11 @@ func (m *Match) close(text string, refusal Refusal) {
 	for _, it := range m.inbox.close() {
 		if it.kind == itemAttach {
 			m.sink.Refused(it.link, refusal)
+		} else if it.kind == itemInvoke {
+			it.reply <- Reply{Err: ErrOver}
 		}
 	}
+	m.failReplies()
 	m.sink.Over(m.outcome, text)
 	last := m.core
 	if m.outcome == OverFailed {

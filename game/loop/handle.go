@@ -158,7 +158,7 @@ func (m *Match) publish() {
 		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.later.locked,
 		Outcome: m.outcome, Started: m.started, Entered: c.lastNum, TickTime: m.load.took, TickMost: m.load.slowest(),
 	}
-	i.Removed, i.Pending = slices.Clone(c.later.banned), c.progress.clone()
+	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withReleased(c.progress.forStore())
 	for _, s := range c.progress.leavers {
 		if s.Absent {
 			i.Expected = append(i.Expected, Participant{ID: s.ID, Name: s.Name, Team: s.Team, Bot: s.Bot})

@@ -19,6 +19,8 @@ var (
 	_ game.Emitter   = host{}
 	_ game.Finalizer = host{}
 	_ game.Saver     = host{}
+	_ game.Caller    = host{}
+	_ game.Logger    = host{}
 )
 
 // Inputs returns this tick's samples of a player.
@@ -79,6 +81,9 @@ func (h host) Kick(number uint32, why string) {
 // End ends the round with a result.
 func (h host) End(result []byte) {
 	c := h.c
+	if c.t.Intermission && c.until != 0 {
+		c.until = min(c.until, c.afterNextFrame())
+	}
 	if c.phase != Running {
 		return
 	}
@@ -88,9 +93,15 @@ func (h host) End(result []byte) {
 		return
 	}
 	c.until = c.tick + max(1, uint32(c.head.Pause))
-	if every := uint32(c.head.Every); c.has(journal.Format5) { // the result comes with a state frame of its round
-		c.until = max(c.until, (c.tick+every-1)/every*every+1)
+	if c.has(journal.Format5) { // the result comes with a state frame of its round
+		c.until = max(c.until, c.afterNextFrame())
 	}
+}
+
+// afterNextFrame returns the tick after the first state frame that shows this one.
+func (c *Core) afterNextFrame() uint32 {
+	every := uint32(c.head.Every)
+	return (c.tick+every-1)/every*every + 1
 }
 
 // Finish ends the match with a result.
@@ -99,6 +110,7 @@ func (h host) Finish(result []byte) {
 		h.c.end(result)
 		h.c.stopped = true
 	}
+	h.c.stopped = h.c.stopped || h.c.t.Intermission
 }
 
 // Lock lets nobody new in, or lets them in again.
@@ -141,6 +153,9 @@ func anonymous(k journal.EventKind) bool {
 
 // event applies one journaled event to the players and passes on what the rules see.
 func (c *Core) event(e *journal.Event) error {
+	if c.head.Outbox && e.Kind >= journal.EventOwner && e.Kind <= journal.EventRetry {
+		return c.outboxEvent(e)
+	}
 	p := c.find(e.Player)
 	if e.Kind == journal.EventExclude {
 		c.excluded = append(c.excluded, e.Player)

@@ -49,6 +49,10 @@ const (
 	itemStored // number is the tick
 	itemExpect // attach says who
 	itemRepeat // number is that of the sample
+	itemOwner
+	itemCallAnswer // number is that of the call
+	itemSpooled    // number is the tick
+	itemInvoke     // number is the length of the method's name in data
 )
 
 // item is one thing that somebody left for a match.
@@ -60,6 +64,7 @@ type item struct {
 	attach *Attach
 	data   []byte
 	id     string
+	reply  chan<- Reply
 }
 
 // inbox is where other goroutines leave things for a match; the match empties it at every tick.
@@ -85,7 +90,7 @@ const maxEventBytes = journal.MaxRecord / 2
 func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
-		itemSay, itemStored, itemExpect:
+		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke:
 		return true
 	}
 	return false

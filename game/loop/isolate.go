@@ -55,7 +55,7 @@ func (e *panicError) where() string {
 // apply applies a record. Where the rules panic over what one player did, the tick is run again without that; where over something
 // else from outside, without anything from outside. It reports false if the match has failed.
 func (m *Match) apply(rec *journal.Record) bool {
-	m.before = m.core.takeSaved(m.before)
+	m.before, m.hadCalls = m.core.takeSaved(m.before), len(m.core.progress.Calls) > 0
 	err := m.try(rec)
 	if err == nil {
 		return true
@@ -92,6 +92,10 @@ func (m *Match) outlive(rec *journal.Record, tooLarge bool, attrs []any) bool {
 				append(attrs, "player", player)...)
 			return true
 		}
+	}
+	if m.retryWithout(rec) {
+		log.Error(what+" on an answer or an invocation: tick rerun without it", attrs...)
+		return true
 	}
 	if m.faults.void > 0 && rec.Tick-m.faults.last >= ticks(forgive, m.cfg.Hz) {
 		m.faults.void = 0

@@ -35,7 +35,7 @@ const (
 // that has not begun needs none of it but commands and admin events: everybody joins with its first step.
 func (c *Core) hold() {
 	switch {
-	case c.phase != Running:
+	case !c.live():
 		c.holdBetween()
 	case c.paused:
 		c.keep()
@@ -141,11 +141,11 @@ func (c *Core) roomToKeep() (events, bytes int) {
 }
 
 // holds reports whether commands wait for the end of a pause, or for the next round.
-func (c *Core) holds() bool { return c.paused || c.phase != Running }
+func (c *Core) holds() bool { return c.paused || !c.live() }
 
 // awaitingRound returns how many commands of a player wait for the next round.
 func (c *Core) awaitingRound(player uint32) (n uint32) {
-	if c.phase == Running {
+	if c.live() {
 		return 0
 	}
 	for _, k := range c.kept {

@@ -7,11 +7,16 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Pending is what a match has produced for the store of players' progress. It is match state until [Match.Stored]
-// confirms it, so a node that continues the match delivers it again. Its contents must not be changed.
+// Pending is a match's outbox: the work that it has left for its node. An entry is match state until the node confirms
+// it, so a node that continues the match does it again. Its contents must not be changed.
 type Pending struct {
+	// For the store, until Match.Stored.
 	Rounds []Standings // oldest first
 	Saves  []Save      // at most one for each player
+
+	// With Config.Dispatch; oldest first.
+	Events []Emitted // until Match.Spooled
+	Calls  []Call    // until Match.Resolve, or their timeout
 }
 
 // Empty reports whether nothing waits for the store.
@@ -31,11 +36,22 @@ const (
 	maxPendingSaves  = 2 * game.MostSeats
 )
 
-// progress is the part of a match's state that journal.Format4 brought.
+// progress is the outbox, with the state from which its entries are made.
 type progress struct {
 	Pending
-	leavers []Standing // of the current round, and its final lines
+	leavers  []Standing // of the current round, and its final lines
+	owner    uint64     // of the last journal.EventOwner
+	lastCall uint32     // number
 }
+
+// forget removes the events and calls of a tick that has failed.
+func (p *progress) forget(tick uint32) {
+	p.Events = slices.DeleteFunc(p.Events, func(e Emitted) bool { return e.Tick == tick })
+	p.Calls = slices.DeleteFunc(p.Calls, func(c Call) bool { return c.Tick == tick })
+}
+
+// idle reports whether the outbox has no entry of any kind.
+func (p *progress) idle() bool { return p.Empty() && len(p.Events)+len(p.Calls) == 0 }
 
 // Stored confirms that everything in Info.Pending up to a tick is safe. Errors are ErrOver and ErrBusy.
 func (m *Match) Stored(tick uint32) error { return m.put(item{kind: itemStored, number: tick}) }
@@ -45,7 +61,10 @@ func (p *progress) stored(tick uint32) {
 	p.Saves = slices.DeleteFunc(p.Saves, func(s Save) bool { return s.Tick <= tick })
 }
 
-func (p *progress) clone() Pending { return Pending{slices.Clone(p.Rounds), slices.Clone(p.Saves)} }
+// forStore returns a copy of the entries that wait for the store.
+func (p *progress) forStore() Pending {
+	return Pending{Rounds: slices.Clone(p.Rounds), Saves: slices.Clone(p.Saves)}
+}
 
 // upTo returns what was pending after a tick. A save that has been replaced since is taken from an earlier Pending.
 func (p *progress) upTo(tick uint32, earlier Pending) Pending {

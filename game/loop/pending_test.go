@@ -85,7 +85,7 @@ func TestPendingIsMatchState(t *testing.T) {
 		}, false}},
 		Saves: []Save{{"a", 11, 2, "old+1"}, {"b", 22, 3, "x."}},
 	}
-	if got := c.progress.clone(); !reflect.DeepEqual(got, want) {
+	if got := c.progress.forStore(); !reflect.DeepEqual(got, want) {
 		t.Errorf("pending %+v\nwant %+v", got, want)
 	}
 	apply(join(4, "b", "stale", 22), journal.Event{Kind: journal.EventStored, Number: 2})

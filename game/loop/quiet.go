@@ -86,7 +86,8 @@ func (m *Match) hasNews(rec *journal.Record) bool {
 		c.moved || c.ended || c.stopped || m.plan.owesAnswers() {
 		return true
 	}
-	if len(c.EmittedAfter(c.tick-1)) > 0 || !c.progress.Empty() || c.later.locked != m.info.Load().Locked {
+	if len(c.EmittedAfter(c.tick-1)) > 0 || c.outboxChanged || !c.progress.Empty() ||
+		c.later.locked != m.info.Load().Locked {
 		return true
 	}
 	return g != nil && (g.frame != nil || len(g.overtaken) > 0 || len(g.queue) > 0 || g.roster)

@@ -69,6 +69,9 @@ func (c *Core) append(b []byte) []byte {
 	if c.has(journal.Format5) {
 		b = c.appendBacklogs(b)
 	}
+	if c.head.Outbox {
+		b = c.appendOutbox(b)
+	}
 	c.worldAt = len(b)
 	return c.world.Save(b)
 }
@@ -148,10 +151,13 @@ func (c *Core) Load(b []byte) error {
 	if c.has(journal.Format5) {
 		c.loadBacklogs(&r)
 	}
+	if c.head.Outbox {
+		c.loadOutbox(&r)
+	}
 	if r.bad || c.phase > Ended || c.round == 0 {
 		return errState
 	}
-	if err := c.begin(c.round); err != nil {
+	if err := c.begin(c.round, nil); err != nil {
 		return err
 	}
 	c.stopped, c.fresh, c.paused, c.rand, c.savedFor = stopped, fresh, paused, rnd, 0

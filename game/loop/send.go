@@ -35,6 +35,8 @@ func (m *Match) overtake() {
 // flush lets everything leave that was released.
 func (m *Match) flush() {
 	m.emit()
+	m.publishOutbox()
+	m.sendReplies()
 	g := m.gate
 	if g == nil {
 		return

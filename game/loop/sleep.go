@@ -16,7 +16,7 @@ func (c *Core) CanSleep() bool {
 // the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot hibernate now.
 func (c *Core) IdleUntil() uint32 {
 	w, ok := game.AsSleeper(c.world)
-	if !ok || c.stopped || c.phase == Ended || len(c.late) > 0 || !c.progress.Empty() {
+	if !ok || c.stopped || c.phase == Ended || len(c.late) > 0 || !c.progress.idle() {
 		return 0
 	}
 	if c.phase == Waiting && c.lastNum == 0 {

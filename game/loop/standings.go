@@ -158,7 +158,7 @@ func (c *Core) finalLine(number uint32) *Standing {
 // FinalScore implements game.Finalizer.
 func (h host) FinalScore(number uint32, points int32) {
 	c, p := h.c, h.c.presentOrLeaving(number)
-	if p == nil || p.who.Spectator || !c.head.HasStore() || !c.has(journal.Format5) {
+	if p == nil || p.who.Spectator || !c.head.HasStore() || !c.has(journal.Format5) || c.t.Intermission {
 		return
 	}
 	if line := c.finalLine(number); line != nil {

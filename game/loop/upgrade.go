@@ -30,15 +30,18 @@ func Upgrade(def game.Def, head journal.Header, state []byte) (*Core, error) {
 	return c, err
 }
 
-// Raise changes the match to a later format, and reports whether it did. It does nothing for a format before
-// journal.Format5, in which the choice of format also meant a choice of features. The saved state and its hash change,
-// so the journal that follows must begin with a checkpoint. Call it before Continue, with a format that every node
-// knows.
+// Raise changes the match to a later format with an outbox, and reports whether it did. It does nothing for a format
+// before journal.Format5, in which the choice of format also meant a choice of features. The saved state and its hash
+// change, so the journal that follows must begin with a checkpoint. Call it before Continue with Config.Dispatch, with a
+// format that every node knows.
 func (c *Core) Raise(f journal.Format) bool {
-	if f < journal.Format5 || f > journal.Latest() || c.has(f) {
+	if f < journal.Format5 || f > journal.Latest() || c.has(f) && c.head.Outbox {
 		return false
 	}
-	c.head.Format, c.head.Store, c.savedFor = f, c.head.HasStore(), 0
-	c.startPast()
+	if !c.has(f) {
+		c.head.Format, c.head.Store = f, c.head.HasStore()
+		c.startPast()
+	}
+	c.head.Outbox, c.savedFor = true, 0
 	return true
 }

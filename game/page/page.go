@@ -62,7 +62,7 @@ func room(n int32) unsafe.Pointer {
 
 //go:wasmexport setup
 func setup() int32 {
-	s := game.Setup{Seed: 1, Hz: int(in.next()), Seats: int(in.next())}
+	s := game.Setup{Seed: 1, Round: 1, Hz: int(in.next()), Seats: int(in.next())}
 	if int(in.next()) != len(def.Kinds) {
 		println("the prediction module's kinds of rows differ from the server's")
 		return 1

@@ -69,7 +69,7 @@ func New(def game.Def, s game.Setup) (*Player, error) {
 func (p *Player) Play(s *State, to uint32, now game.Input) []Row {
 	s.Own = s.Own[:0]
 	p.seer.See(&s.Sight)
-	p.me, p.made, p.tick = s.Me, false, game.Tick{Players: s.Players, Rand: &p.rand, Host: host{p}}
+	p.me, p.made, p.tick = s.Me, false, game.Tick{Players: s.Players, Rand: &p.rand, Host: host{p}, Predicting: true}
 	last, waiting := s.Done, s.Waiting
 	for tick := s.Tick + 1; tick <= to; tick++ {
 		p.inputs = p.inputs[:0]

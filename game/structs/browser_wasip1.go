@@ -22,10 +22,18 @@ func (*match[S]) Save(b []byte) []byte            { return b }
 func (*match[S]) Load([]byte) error               { return errBrowser }
 func (*Tick) send(game.Channel, any)              {}
 func (*Tick) encodeResult(any) []byte             { return nil }
+func (*match[S]) runHandlers(*game.Tick)          {}
+func (*match[S]) answerRefused()                  {}
+func (*match[S]) carryOver([]byte) error          { return nil }
+func (*Tick) call(service, any, []byte)           {}
+func (*Tick) startTimer(float64, any) uint32      { return 0 }
+func (*Tick) cancelTimer(uint32) bool             { return false }
 func (*Bot) setInput(any)                         {}
 func (*Bot) send(string, any)                     {}
 
-func decodeJSON([]byte, any) error { return errBrowser }
+func decodeJSON([]byte, any) error              { return errBrowser }
+func decodeStored([]byte, any) error            { return errBrowser }
+func decodeAnswer(*game.Answer, any, any) error { return errBrowser }
 
 // Save is for servers.
 func Save(b []byte, _ any) []byte { return b }

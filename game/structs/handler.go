@@ -6,14 +6,29 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Handler is a command that players can send; see [Command] and [Request].
+// Handler is a function that reacts to something. [Command], [Request] and [Await] make those of Rules.Commands;
+// [Answer], [Timer] and [Handle] make those of Rules.Handlers.
 type Handler[S any] struct {
-	name       string
-	argument   reflect.Type
-	reply      reflect.Type // nil: there is none
-	spectators bool
-	run        func(s *S, t *Tick, player uint32, argument []byte) (reply any, err error)
+	trigger     trigger
+	name        string
+	argument    reflect.Type
+	reply       reflect.Type // nil: there is none
+	spectators  bool
+	duringPause bool
+	awaits      *service // that a command leaves its reply to; run then returns the request
+	run         func(s *S, t *Tick, player uint32, argument []byte) (reply any, err error)
+	answer      func(s *S, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
 }
+
+// trigger is what a Handler reacts to.
+type trigger string
+
+const (
+	onCommand trigger = "command"
+	onService trigger = "service"
+	onTimer   trigger = "timer"
+	onMethod  trigger = "method"
+)
 
 // Command declares a command with its argument A; use struct{} if it needs none. Commands are applied exactly once and
 // in order, also across a failover. They are not predicted.
@@ -43,12 +58,21 @@ func Request[S, A, R any](name string, handler func(s *S, t *Tick, player uint32
 		}
 		return handler(s, t, player, argument)
 	}
-	return Handler[S]{name: name, argument: reflect.TypeFor[A](), reply: reflect.TypeFor[R](), run: run}
+	return Handler[S]{
+		trigger: onCommand, name: name, argument: reflect.TypeFor[A](), reply: reflect.TypeFor[R](), run: run,
+	}
 }
 
 // AllowSpectators returns the handler with spectators allowed to send it. By default they are refused.
 func (h Handler[S]) AllowSpectators() Handler[S] {
 	h.spectators = true
+	return h
+}
+
+// DuringPause returns the handler of a command that also runs in the pause between two rounds, as for chat or a shop.
+// A game with such a command refuses its other commands during the pause, where they would otherwise wait.
+func (h Handler[S]) DuringPause() Handler[S] {
+	h.duringPause = true
 	return h
 }
 

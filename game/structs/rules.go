@@ -11,8 +11,12 @@ import (
 // Rules is a game whose state is the struct S. Everything but Def is optional. Handlers are usually methods, written
 // as (*Match).name.
 //
-// In each tick, Join, Leave and the command handlers run in the order of their events. Then Input runs for each
-// player, then Step, and last the shown floats are rounded. All of them must be deterministic; see package game.
+// In each tick, Join, Leave and the command handlers run in the order of their events. Then come the handlers of
+// answers, methods and timers, Input for each player, and Step. Last, the shown floats are rounded. All of them must be
+// deterministic; see package game.
+//
+// Each round starts from a new state, except for the fields of S that have the tag round:"keep". A game with such a
+// field, or with a command for [Handler.DuringPause], also runs between its rounds, but without timers, Input and Step.
 //
 // If *S implements [game.Scorer], the admin API shows its scores.
 type Rules[S any] struct {
@@ -21,22 +25,26 @@ type Rules[S any] struct {
 
 	// Settings takes the match's settings before Start; see [Settings].
 	Settings SettingsHandler[S]
-	// Start prepares the zero state for a round. It also runs before a saved state is loaded, and in each predicting
-	// client, there with another seed.
+	// Start prepares the state for a round. The state is zero but for the kept fields of the previous round. Start also
+	// runs before a saved state is loaded, and in each predicting client, there with another seed; in both cases the
+	// kept fields are zero too.
 	Start func(s *S, setup game.Setup) error
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
 	Join func(s *S, t *Tick, p game.Player)
 	// Leave is called when a player who has joined leaves for good. A lost connection keeps the seat: see
 	// game.Player.Online and Tick.Events.
 	Leave func(s *S, t *Tick, player uint32)
-	// Commands are what players can send; see [Command] and [Request].
+	// Commands are what players can send; see [Command], [Request] and [Await].
 	Commands []Handler[S]
+	// Handlers react to services, timers and the server's own code; see [Answer], [Timer] and [Handle].
+	Handlers []Handler[S]
 	// Input takes each player's input; see [Input].
 	Input InputHandler[S]
 	// Step advances the state by one tick.
 	Step func(s *S, t *Tick)
 	// NextDeadline lets matches hibernate while no player is connected; see [game.Sleeper]. It returns the first tick
-	// at which Step changes anything by itself, or 0 if there is none.
+	// at which Step changes anything by itself, or 0 if there is none. Timers need not be counted, and a game that has
+	// timers but neither Input nor Step hibernates without it.
 	NextDeadline func(s *S) uint32
 
 	// Messages has one value of each type that Tick.Send is given. Clients know a message by the name of its type in
@@ -113,6 +121,8 @@ func findSeat(seats []seat, player uint32) (int, bool) {
 type world[S any] struct {
 	state S
 	seats []seat // ascending by number; nil after loading a state that has none
+
+	deferred deferred
 }
 
 // match implements game.Match.
@@ -129,11 +139,15 @@ func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
 	if setup.Hz == 0 {
 		setup.Hz = p.rules.Def.WithDefaults().Hz
 	}
-	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server}
+	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
+	setup.Round = max(setup.Round, 1)
 	if apply := p.rules.Settings.apply; apply != nil {
 		if err := apply(&m.state, setup.Settings); err != nil {
 			return nil, err
 		}
+	}
+	if err := m.carryOver(setup.Previous); err != nil {
+		return nil, err
 	}
 	if p.rules.Start != nil {
 		if err := p.rules.Start(&m.state, setup); err != nil {
@@ -153,7 +167,8 @@ func (m *match[S]) Step(t *game.Tick) {
 	for i := range t.Events {
 		m.event(&t.Events[i])
 	}
-	if input := m.rules.Input.apply; input != nil {
+	m.runHandlers(t)
+	if input := m.rules.Input.apply; input != nil && !t.Intermission {
 		for i := range t.Players {
 			if p := &t.Players[i]; !p.Spectator {
 				sample, _ := t.Input(p.Number)
@@ -161,9 +176,10 @@ func (m *match[S]) Step(t *game.Tick) {
 			}
 		}
 	}
-	if m.rules.Step != nil {
+	if m.rules.Step != nil && !t.Intermission {
 		m.rules.Step(&m.state, &m.tick)
 	}
+	m.answerRefused()
 	m.layout.root.round(unsafe.Pointer(&m.state), &m.writer.maps)
 	if m.seats == nil {
 		m.seats = []seat{}

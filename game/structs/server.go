@@ -21,6 +21,9 @@ type server struct {
 	wire      wireTypes
 	messages  map[reflect.Type]string // names
 	arguments map[string]reflect.Type // by command
+	services  map[string]reflect.Type // requests, by service
+	timers    map[reflect.Type]string // names of their events
+	kept      []field                 // of the state, from one round to the next
 }
 
 func (p *program[S]) prepareServer(def *game.Def) (err error) {
@@ -38,6 +41,14 @@ func (p *program[S]) prepareServer(def *game.Def) (err error) {
 	seats, _ := describe(reflect.TypeFor[[]seat](), "", nil) // the type is supported
 	offset := unsafe.Offsetof(world[S]{}.seats)
 	root.fields = append(slices.Clip(root.fields), field{node: seats, name: "$seats", offset: offset})
+	if err := errors.Join(p.declareHandlers(def), p.declareRounds(def)); err != nil {
+		return err
+	}
+	if len(p.timers)+len(p.services) > 0 {
+		later, _ := describe(reflect.TypeFor[deferred](), "", nil) // the type is supported
+		offset = unsafe.Offsetof(world[S]{}.deferred)
+		root.fields = append(root.fields, field{node: later, name: "$deferred", offset: offset})
+	}
 	if p.format, err = newFormat(&root, root.typ.Name()); err != nil {
 		return err
 	}
@@ -61,6 +72,8 @@ func (p *program[S]) declareCommands() error {
 	for _, h := range p.rules.Commands {
 		path := fmt.Sprintf("command %q", h.name)
 		switch {
+		case h.trigger != onCommand && h.trigger != "":
+			return mistake(fmt.Sprintf("%s %q", h.trigger, h.name), "move it from Rules.Commands to Rules.Handlers")
 		case !isIdentifier(h.name):
 			return mistake(path, "a command's name has only letters, digits and underscores")
 		case p.arguments[h.name] != nil:
@@ -174,12 +187,28 @@ const (
 func (m *match[S]) command(player uint32, data []byte) {
 	head, argument, _ := bytes.Cut(data, []byte(" "))
 	name, id, awaited := bytes.Cut(head, []byte("#"))
-	reply, err := m.run(player, name, argument)
+	var reply any
+	h, err := m.commandOf(player, name)
+	if len(argument) == 0 {
+		argument = []byte("null")
+	}
+	if err == nil {
+		reply, err = h.run(&m.state, &m.tick, player, argument)
+	}
+	switch {
+	case err == nil && h.awaits != nil:
+		m.tick.await(*h.awaits, reply, player, id, awaited)
+	case err != nil || awaited:
+		m.reply(player, string(id), awaited, reply, err)
+	}
+}
+
+func (m *match[S]) reply(player uint32, id string, awaited bool, reply any, err error) {
 	if err == nil && !awaited {
 		return
 	}
 	t := &m.tick
-	t.buffer = append(appendString(append(t.buffer[:0], `{"id":`...), game.CutText(string(id), maxCallID)), ',')
+	t.buffer = append(appendString(append(t.buffer[:0], `{"id":`...), game.CutText(id, maxCallID)), ',')
 	start := len(t.buffer)
 	if err == nil {
 		t.buffer = m.wire.append(append(t.buffer, `"value":`...), reflect.ValueOf(reply))
@@ -194,7 +223,8 @@ func (m *match[S]) command(player uint32, data []byte) {
 	t.Tick.Send(game.Own(player), t.buffer)
 }
 
-func (m *match[S]) run(player uint32, name, argument []byte) (reply any, err error) {
+// commandOf returns the handler of a command, if the player may send it now.
+func (m *match[S]) commandOf(player uint32, name []byte) (*Handler[S], error) {
 	for i := range m.rules.Commands {
 		h := &m.rules.Commands[i]
 		if h.name != string(name) {
@@ -203,10 +233,10 @@ func (m *match[S]) run(player uint32, name, argument []byte) (reply any, err err
 		if !h.spectators && !m.seated(player) {
 			return nil, errors.New("spectators cannot send " + h.name)
 		}
-		if len(argument) == 0 {
-			argument = []byte("null")
+		if m.tick.Intermission && !h.duringPause {
+			return nil, errors.New("the round is over")
 		}
-		return h.run(&m.state, &m.tick, player, argument)
+		return h, nil
 	}
 	return nil, errors.New("unknown command: " + game.CutText(string(name), maxCallID))
 }
@@ -238,7 +268,7 @@ func (m *match[S]) Save(b []byte) []byte { return m.format.save(b, unsafe.Pointe
 
 // Load implements game.Match.
 func (m *match[S]) Load(b []byte) error {
-	m.seats = nil
+	m.seats, m.deferred = nil, deferred{}
 	if isJSON(b) {
 		return Load(b, &m.state)
 	}

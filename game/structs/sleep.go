@@ -1,10 +1,27 @@
 package structs
 
-// CanSleep tells game.AsSleeper whether the game has Rules.NextDeadline.
-func (m *match[S]) CanSleep() bool { return m.rules.NextDeadline != nil }
+import "slices"
+
+// CanSleep tells game.AsSleeper whether the game has Rules.NextDeadline, or nothing but timers that run by themselves.
+func (m *match[S]) CanSleep() bool {
+	r := &m.rules
+	return r.NextDeadline != nil || r.Step == nil && r.Input.apply == nil &&
+		slices.ContainsFunc(r.Handlers, func(h Handler[S]) bool { return h.trigger == onTimer })
+}
 
 // NextDeadline implements game.Sleeper.
-func (m *match[S]) NextDeadline() uint32 { return m.rules.NextDeadline(&m.state) }
+func (m *match[S]) NextDeadline() (tick uint32) {
+	if len(m.deferred.Refused) > 0 {
+		return 1 // which has passed
+	}
+	if m.rules.NextDeadline != nil {
+		tick = m.rules.NextDeadline(&m.state)
+	}
+	if timers := m.deferred.Timers; len(timers) > 0 && (tick == 0 || timers[0].Due < tick) {
+		return timers[0].Due
+	}
+	return tick
+}
 
 // Emit sends an event to the game's backend; see [game.Tick.Emit]. The data is encoded like a result, and may be nil.
 func (t *Tick) Emit(name string, data any) { t.Tick.Emit(name, t.encodeResult(data)) }

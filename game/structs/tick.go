@@ -13,9 +13,10 @@ type Tick struct {
 	Hz int     // ticks per second
 	Dt float64 // seconds per tick
 
-	layout *layout
-	server *server
-	buffer []byte // of the message that is being encoded
+	layout   *layout
+	server   *server
+	deferred *deferred
+	buffer   []byte // of the message that is being encoded
 }
 
 // Send queues a reliable message for everybody in a channel: game.All, game.Team(n) or game.Own(player). Its type must

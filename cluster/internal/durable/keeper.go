@@ -37,6 +37,9 @@ type keeper struct {
 }
 
 func (k *keeper) begin(m *host.Match) {
+	if k.writer != nil {
+		m.SetSynced(0)
+	}
 	k.match.Store(m)
 	k.describe(m)
 	k.diskChanged()
@@ -133,7 +136,7 @@ func (k *keeper) diskChanged() {
 	}
 }
 
-// emit is the match's loop.Config.Emit.
+// emit is the loop.Config.Emit of a match without an outbox.
 func (k *keeper) emit(e loop.Emitted) {
 	event := results.NewEvent(k.id, k.game, e)
 	k.spooling.Add(1)
@@ -142,7 +145,7 @@ func (k *keeper) emit(e loop.Emitted) {
 		if k.writer != nil {
 			k.writer.spooled(event.ID)
 		}
-	})
+	}, func() {})
 }
 
 // finish leaves what the exit of a match calls for in its file.

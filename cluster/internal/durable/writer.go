@@ -23,7 +23,8 @@ const maxWaiting = 256
 
 // writer is the disk as the standby of a match. It releases a tick when the tick has been written, which is enough to
 // survive the process. Ticks that must survive a power loss are released after a sync: the first one, the end of a
-// round, one that emits an event, and in a game that can hibernate every one in which a player or operator acted.
+// round, one that emits an event or calls a service, and in a game that can hibernate every one in which a player or
+// operator acted.
 // If a write fails or takes longer than maxDelay, ticks are released without it and the match is unprotected. If only
 // a sync takes longer, ticks still wait for their writes.
 type writer struct {
@@ -91,7 +92,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 			emitted = append(emitted, results.NewEvent(w.id, w.game, e))
 		}
 	}
-	sync := rec == nil || c.RoundEnded() || len(emitted) > 0 || sleeps && acted(rec)
+	sync := rec == nil || c.RoundEnded() || c.NeedsSync() || sleeps && acted(rec)
 
 	w.mu.Lock()
 	w.events = append(w.events, emitted...)
@@ -198,6 +199,9 @@ func (w *writer) release() {
 	if tick > w.released { // under the lock, because the last call of Release counts; it does not block
 		w.released = tick
 		m.Release(tick)
+	}
+	if slices.ContainsFunc(w.waiting[:done], func(t waitingTick) bool { return t.sync }) {
+		m.SetSynced(w.waiting[done-1].tick) // it does not block either
 	}
 	w.waiting = slices.Delete(w.waiting, 0, done)
 	w.armLocked(now)

@@ -94,7 +94,8 @@ func checkMatches(games []game.Def, q *matchmaker.QueueRules) error {
 	}
 	for _, g := range games {
 		if g = g.WithDefaults(); g.Name == q.Game && len(q.Settings) > 0 {
-			setup := game.Setup{Hz: cmp.Or(q.TickHz, g.Hz), Seats: cmp.Or(sizeOf(q), g.Seats), Settings: q.Settings}
+			setup := game.Setup{Hz: cmp.Or(q.TickHz, g.Hz), Seats: cmp.Or(sizeOf(q), g.Seats), Settings: q.Settings,
+				Round: 1}
 			if g.Static != nil {
 				setup.Static = g.Static(setup)
 			}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -30,7 +31,9 @@ type Match struct {
 	players    *identity.Registry
 	replicated bool          // other nodes may continue it
 	gone       chan struct{} // closed when the match is over and its result is kept
+	dispatch   func()        // tells Config.Dispatch
 
+	synced     atomic.Uint32              // see Synced
 	asked      atomic.Uint32              // the Exit that Leave was given first
 	exit       atomic.Uint32              // the Exit by which it has left
 	gate       gate                       // for what operators want of the match; locks itself
@@ -49,7 +52,9 @@ type Protection struct {
 }
 
 func newMatch(m *netcode.Match, spec admin.MatchSpec, replicated bool) *Match {
-	return &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
+	x := &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
+	x.synced.Store(math.MaxUint32)
+	return x
 }
 
 // Sum tells specs apart: a key may come again with the same spec only.
@@ -85,6 +90,16 @@ func (m *Match) Protection() (p Protection, ok bool) {
 func (m *Match) Release(tick uint32) {
 	m.released.Store(tick)
 	m.Match.Release(tick)
+}
+
+// Synced returns the tick up to which no crash can take the match back to before a call with side effects. It limits
+// nothing unless the match may continue from a file; see SetSynced.
+func (m *Match) Synced() uint32 { return m.synced.Load() }
+
+// SetSynced says up to which tick the match's file is synced wherever loop.Core.NeedsSync asked for it. It does not block.
+func (m *Match) SetSynced(tick uint32) {
+	m.synced.Store(tick)
+	m.dispatch()
 }
 
 // Hold lets players see nothing new until the next Release.

@@ -207,7 +207,7 @@ func Package(g game.Def) (at string) {
 		}
 	}()
 	g = g.WithDefaults()
-	setup := game.Setup{Seed: 1, Hz: g.Hz, Seats: g.Seats}
+	setup := game.Setup{Seed: 1, Round: 1, Hz: g.Hz, Seats: g.Seats}
 	if g.Static != nil {
 		setup.Static = g.Static(setup)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -17,88 +16,29 @@ import (
 )
 
 const (
-	collectEvery    = 250 * time.Millisecond
-	saveEvery       = 10 * time.Second // while a player is connected
 	retryEvery      = time.Second
 	handOverTimeout = 5 * time.Second
-	roundWriters    = 4  // matches whose rounds are delivered at once
-	saveWriters     = 3  // and whose saves are
+	spoolWriters    = 4  // writes of the spool that are delivered at once
 	copies          = 2  // other nodes that keep a spooled write
 	copyBatch       = 16 // writes in one call
 
 	holdBackFailures = 10 // after more, a spooled result no longer holds back later ones of its players
 )
 
-// delivery is the last one of a running match.
-type delivery struct {
-	tick    uint32
-	at      time.Time // zero if it failed
-	running bool
-}
-
-func roundsDue(i *loop.Info, _ delivery) bool { return len(i.Pending.Rounds) > 0 }
-
-func (s *Service) savesDue(i *loop.Info, last delivery) bool {
-	return len(i.Pending.Rounds) == 0 && (last.at.IsZero() && !s.health.down() ||
-		slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return !slices.Contains(i.Playing, x.ID) }))
-}
-
-// collector returns a function that starts to deliver what running matches have pending, for up to writers matches at
-// once. Their Info shows only ticks that survive this node. Rounds have a collector of their own, so that they do not
-// wait behind saves when the database is far away.
-func (s *Service) collector(writers int, due func(*loop.Info, delivery) bool) func(context.Context) {
-	var mu sync.Mutex // guards last
-	last := map[*host.Match]delivery{}
-	note := func(m *host.Match, d delivery) {
-		mu.Lock()
-		defer mu.Unlock()
-		last[m] = d
-	}
-	slots := make(chan struct{}, writers)
-	return func(ctx context.Context) {
-		mu.Lock()
-		maps.DeleteFunc(last, func(_ *host.Match, d delivery) bool {
-			return !d.running &&
-				time.Since(d.at) > saveEvery
-		})
-		before := maps.Clone(last)
-		mu.Unlock()
-		for _, m := range s.host.All() {
-			i, d := m.Info(), before[m]
-			if i.Pending.Empty() || i.Outcome != 0 || d.running || i.Tick == d.tick || !due(i, d) {
-				continue
-			}
-			slots <- struct{}{}
-			note(m, delivery{running: true})
-			started := s.cfg.Peers.Go(func() {
-				if s.deliver(ctx, m, i) == nil && m.Stored(i.Tick) == nil {
-					d = delivery{tick: i.Tick, at: time.Now()}
-				}
-				note(m, d)
-				<-slots
-			})
-			if !started {
-				<-slots
-				return
-			}
-		}
-	}
-}
+// Down reports whether the database is known to be unreachable.
+func (s *Service) Down() bool { return s.health.down() }
 
 // Ended delivers what a match had pending at its end. Call it before other nodes are told of the end: until then, the
 // standby would deliver it if this node died.
 func (s *Service) Ended(m *host.Match) {
-	if s == nil {
-		return
-	}
-	if err := s.deliver(s.cfg.Peers.Life(), m, m.Info()); err != nil {
+	if err := s.Deliver(s.cfg.Peers.Life(), m, m.Info()); err != nil {
 		s.lost.Add(1)
 		s.cfg.Log.Error("results and saves of a match lost", "match", m.ID(), "err", err)
 	}
 }
 
-// deliver returns once the pending writes are in the database or in the spool.
-func (s *Service) deliver(ctx context.Context, m *host.Match, i *loop.Info) error {
+// Deliver returns once the pending writes of a match are in the database or in the spool.
+func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) error {
 	var writes []write
 	for _, standings := range i.Pending.Rounds {
 		round := &Round{i.ID, i.Game, m.Labels, mergeLines(standings, s.players,
@@ -173,7 +113,7 @@ func (s *Service) drain(ctx context.Context) {
 	var stuck error
 	waiting := heldBack{}
 	for list := s.spool.all(); len(list) > 0; {
-		count := independent(list[:min(len(list), roundWriters)])
+		count := independent(list[:min(len(list), spoolWriters)])
 		batch := slices.DeleteFunc(list[:count], waiting.holds)
 		errs := s.drainAtOnce(ctx, batch)
 		if list = list[count:]; ctx.Err() != nil || s.health.down() {

@@ -121,8 +121,6 @@ func (s *Service) Start() {
 	if s == nil {
 		return
 	}
-	s.every(collectEvery, s.collector(roundWriters, roundsDue))
-	s.every(collectEvery, s.collector(saveWriters, s.savesDue))
 	s.every(retryEvery, s.watcher())
 	s.every(retryEvery, func(ctx context.Context) {
 		if !s.health.down() {

@@ -10,9 +10,12 @@ const maxWaitingEvents = maxWaiting * 8 / 10
 
 // SpoolEvent delivers an event of a match, and returns when it is in the spool. Unlike a result, it is kept by this
 // node only.
-func (s *Store) SpoolEvent(e Event) {
+func (s *Store) SpoolEvent(e Event) { s.spoolEvent(e, func() {}) }
+
+func (s *Store) spoolEvent(e Event, settled func()) {
 	w := s.hook
 	if w == nil {
+		settled()
 		return
 	}
 	w.mu.Lock()
@@ -24,10 +27,11 @@ func (s *Store) SpoolEvent(e Event) {
 	}
 	if full {
 		w.dropped.Add(1)
+		settled()
 		return
 	}
 	body, _ := json.Marshal(e) // its data was validated
-	w.enqueue(body, copyOf{event: e.Match})
+	w.enqueue(body, copyOf{event: e.Match, settled: settled})
 }
 
 // eventOf returns the match of a stored event, or "" for a result.

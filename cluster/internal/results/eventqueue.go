@@ -46,19 +46,19 @@ type eventQueue struct {
 
 type queuedEvent struct {
 	Event
-	done func()
+	spooled, settled func()
 }
 
-// QueueEvent is SpoolEvent for callers that must not block. Events keep their order. It calls done when the event has
-// been spooled or dropped.
-func (s *Store) QueueEvent(e Event, done func()) {
+// QueueEvent is SpoolEvent for callers that must not block. Events keep their order. It calls spooled when the event is
+// in the spool, and settled when the webhook has taken it; both also if it is dropped. They must not block.
+func (s *Store) QueueEvent(e Event, spooled, settled func()) {
 	q := &s.events
 	q.mu.Lock()
 	full := len(q.queue) >= maxEvents
 	if !full {
-		if q.queue = append(q.queue, queuedEvent{e, done}); !q.running {
+		if q.queue = append(q.queue, queuedEvent{e, spooled, settled}); !q.running {
 			q.running = true
-			go q.run(s.SpoolEvent)
+			go q.run(s.spoolEvent)
 		}
 	} else if q.dropped++; time.Since(q.warned) >= time.Minute {
 		q.warned = time.Now()
@@ -66,11 +66,12 @@ func (s *Store) QueueEvent(e Event, done func()) {
 	}
 	q.mu.Unlock()
 	if full {
-		done()
+		spooled()
+		settled()
 	}
 }
 
-func (q *eventQueue) run(spool func(Event)) {
+func (q *eventQueue) run(spool func(Event, func())) {
 	for {
 		q.mu.Lock()
 		if len(q.queue) == 0 {
@@ -81,7 +82,7 @@ func (q *eventQueue) run(spool func(Event)) {
 		next := q.queue[0]
 		q.queue = q.queue[1:]
 		q.mu.Unlock()
-		spool(next.Event)
-		next.done()
+		spool(next.Event, next.settled)
+		next.spooled()
 	}
 }

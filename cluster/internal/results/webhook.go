@@ -86,6 +86,14 @@ type copyOf struct {
 	match string
 	node  string // "": nowhere
 	event string // instead of the others: the match of an event
+
+	settled func() // called when an event has been delivered or given up; may be nil
+}
+
+func (x copyOf) settle() {
+	if x.settled != nil {
+		x.settled()
+	}
 }
 
 // openWebhook goes on with what an earlier process has not delivered. released hears of results that a backup node need not keep any more,
@@ -169,6 +177,7 @@ func (w *webhook) enqueue(body []byte, x copyOf) {
 		w.dropped.Add(1)
 		w.log.Error("result dropped: it will not be delivered to the webhook",
 			"match", cmp.Or(x.match, x.event), "err", err)
+		x.settle()
 		return
 	}
 	w.mu.Lock()
@@ -205,6 +214,7 @@ func (w *webhook) forget(seq uint64) {
 	delete(w.failing, seq)
 	w.mu.Unlock()
 	w.release(x)
+	x.settle()
 	w.spool.Remove(spoolName(seq))
 	if err := w.spool.Commit(spoolName(seq)); err != nil {
 		// it will be delivered again after a restart

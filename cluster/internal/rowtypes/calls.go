@@ -57,7 +57,7 @@ func newCalls(def game.Def, taken names) *calls {
 		return c
 	}
 	def = def.WithDefaults()
-	setup := game.Setup{Seed: 1, Hz: def.Hz, Seats: def.Seats}
+	setup := game.Setup{Seed: 1, Round: 1, Hz: def.Hz, Seats: def.Seats}
 	if def.Static != nil {
 		setup.Static = def.Static(setup)
 	}

@@ -111,6 +111,12 @@ func (h Host) FinalScore(player uint32, points int32) { h.tick().FinalScore(play
 // Emit implements game.Emitter.
 func (h Host) Emit(name string, data []byte) { h.tick().Emit(name, data) }
 
+// Call implements game.Caller.
+func (h Host) Call(c game.Call) error { return h.tick().Call(c) }
+
+// Log implements game.Logger.
+func (h Host) Log(message string, args ...any) { h.tick().Log(message, args...) }
+
 // Saw implements game.Rewinder.
 func (h Host) Saw(player, row uint32) []int32 { return h.tick().Saw(player, row) }
 

@@ -1,0 +1,81 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+type invokeRequest struct {
+	Match    string `json:"match"`
+	Method   string `json:"method"`
+	Argument []byte `json:"argument"`
+}
+
+type invokeResponse struct {
+	Reply     []byte  `json:"reply"`
+	Error     *string `json:"error,omitempty"`
+	Unhandled bool    `json:"unhandled,omitempty"` // Error is not the game's
+}
+
+func (h *Host) handleInvoke(ctx context.Context, _ string, in invokeRequest) (out invokeResponse, err error) {
+	m, err := h.Find(in.Match)
+	if err != nil {
+		return out, err
+	}
+	var replies <-chan loop.Reply
+	err = m.Submit(ctx, func() (err error) {
+		replies, err = m.Invoke(in.Method, in.Argument)
+		return err
+	})
+	if err != nil {
+		return out, err
+	}
+	select {
+	case r := <-replies:
+		switch {
+		case errors.Is(r.Err, loop.ErrOver):
+			return out, m.apiError(r.Err)
+		case errors.Is(r.Err, loop.ErrUnreleased):
+			return out, errUncertain
+		case r.Err != nil:
+			return invokeResponse{Error: new(r.Err.Error()), Unhandled: errors.Is(r.Err, loop.ErrNotInvoked)}, nil
+		}
+		return invokeResponse{Reply: r.Data}, nil
+	case <-ctx.Done():
+		return out, errUncertain
+	}
+}
+
+// Invoke calls a method of the game in a match, wherever it runs; see cluster.Node.Invoke.
+func (h *Host) Invoke(ctx context.Context, match, method string, argument []byte) ([]byte, error) {
+	if len(argument) > game.MaxCallData {
+		return nil, fmt.Errorf("%w: the argument has %d bytes, the maximum is %d", game.ErrCallRefused, len(argument),
+			game.MaxCallData)
+	}
+	if _, err := h.cfg.Router.Running(ctx, match); err != nil {
+		return nil, fmt.Errorf("%w: match %s: %w", game.ErrCallRefused, match, err)
+	}
+	in := invokeRequest{match, method, argument}
+	out, err := routing.CallOwner[invokeResponse](ctx, h.cfg.Router, match, "invoke", in)
+	switch {
+	case err == nil && out.Error == nil:
+		return out.Reply, nil
+	case err == nil && out.Unhandled:
+		return nil, fmt.Errorf("%w: %s", game.ErrCallRefused, *out.Error)
+	case err == nil:
+		return nil, errors.New(*out.Error)
+	}
+	for _, unsent := range []error{admin.ErrNotFound, admin.ErrOver, admin.ErrMoved, admin.ErrBusy, admin.ErrTooLarge} {
+		if errors.Is(err, unsent) || peers.Unsupported(err) {
+			return nil, fmt.Errorf("%w: match %s: %w", game.ErrCallRefused, match, err)
+		}
+	}
+	return nil, fmt.Errorf("%w: match %s: %w", game.ErrCallUnknown, match, err)
+}

@@ -1,0 +1,96 @@
+package outbox
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+const (
+	collectEvery = 250 * time.Millisecond
+	saveEvery    = 10 * time.Second // while a player is connected
+	roundWriters = 4                // matches whose rounds are delivered at once
+	saveWriters  = 3                // and whose saves are
+)
+
+// Store takes the rounds and saves of matches; see package progress.
+type Store interface {
+	// Deliver returns once those of an Info are safe.
+	Deliver(ctx context.Context, m *host.Match, i *loop.Info) error
+	// Ended delivers those of a match that has left.
+	Ended(m *host.Match)
+	// Down reports whether the database is known to be unreachable.
+	Down() bool
+}
+
+// Start starts to deliver rounds and saves of the matches that all returns, until the node ends. They are collected
+// periodically, because a game may save in every tick. Rounds have a collector of their own, so that they do not wait
+// behind saves when the database is far away.
+func (d *Dispatcher) Start(all func() []*host.Match) {
+	if d.cfg.Store != nil {
+		d.cfg.Peers.Go(func() { d.collect(all, roundWriters, roundsDue) })
+		d.cfg.Peers.Go(func() { d.collect(all, saveWriters, d.savesDue) })
+	}
+}
+
+// delivery is the last one of a running match.
+type delivery struct {
+	tick    uint32
+	at      time.Time // zero if it failed
+	running bool
+}
+
+func roundsDue(i *loop.Info, _ delivery) bool { return len(i.Pending.Rounds) > 0 }
+
+func (d *Dispatcher) savesDue(i *loop.Info, last delivery) bool {
+	return len(i.Pending.Rounds) == 0 && (last.at.IsZero() && !d.cfg.Store.Down() ||
+		slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return !slices.Contains(i.Playing, x.ID) }))
+}
+
+// collect delivers what is due, for up to writers matches at once.
+func (d *Dispatcher) collect(all func() []*host.Match, writers int, due func(*loop.Info, delivery) bool) {
+	var mu sync.Mutex // guards last
+	last := map[*host.Match]delivery{}
+	note := func(m *host.Match, x delivery) {
+		mu.Lock()
+		defer mu.Unlock()
+		last[m] = x
+	}
+	ctx, slots := d.cfg.Peers.Life(), make(chan struct{}, writers)
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(collectEvery):
+		}
+		mu.Lock()
+		maps.DeleteFunc(last, func(_ *host.Match, x delivery) bool {
+			return !x.running && time.Since(x.at) > saveEvery
+		})
+		before := maps.Clone(last)
+		mu.Unlock()
+		for _, m := range all() {
+			i, x := m.Info(), before[m]
+			if i.Pending.Empty() || i.Outcome != 0 || x.running || i.Tick == x.tick || !due(i, x) {
+				continue
+			}
+			slots <- struct{}{}
+			note(m, delivery{running: true})
+			started := d.cfg.Peers.Go(func() {
+				if d.cfg.Store.Deliver(ctx, m, i) == nil && m.Stored(i.Tick) == nil {
+					x = delivery{tick: i.Tick, at: time.Now()}
+				}
+				note(m, x)
+				<-slots
+			})
+			if !started {
+				return
+			}
+		}
+	}
+}

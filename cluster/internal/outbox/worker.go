@@ -1,0 +1,202 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+const (
+	// retryEvery is how often an answer or a confirmation is offered to a match whose inbox is full.
+	retryEvery = 20 * time.Millisecond
+	// maxUndelivered is how many spooled events stay in a match until the webhook has taken them, so that they survive
+	// this node. The rest is confirmed, to keep the state small during an outage.
+	maxUndelivered = 64
+)
+
+// worker delivers the calls and events of one match. It exists while there are any.
+type worker struct {
+	// static
+	d       *Dispatcher
+	match   *host.Match
+	wake    chan struct{} // room for one
+	flushed chan struct{} // closed when the match is over and nothing is left to do
+	done    chan struct{} // closed when run has returned
+
+	spooling sync.WaitGroup
+
+	// owned by run
+	calls  map[uint32]*attempt // by number, for as long as the match lists the call
+	events []*event            // that are not confirmed, oldest first
+	queued uint32              // tick of the newest event that was queued
+}
+
+// attempt is a call that this node has started.
+type attempt struct {
+	cancel   context.CancelFunc
+	returned atomic.Bool
+}
+
+// event is the progress of an emitted event.
+type event struct {
+	tick             uint32
+	spooled, settled atomic.Bool
+}
+
+func newWorker(d *Dispatcher, m *host.Match) *worker {
+	return &worker{
+		d: d, match: m, calls: map[uint32]*attempt{},
+		wake: make(chan struct{}, 1), flushed: make(chan struct{}), done: make(chan struct{}),
+	}
+}
+
+func (w *worker) signal() {
+	select {
+	case w.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (w *worker) run() {
+	defer close(w.done)
+	stopped := w.match.Done()
+	for {
+		over := closed(w.match.Done()) // first: the Info is then the last one
+		pending := w.match.Info().Pending
+		w.queueEvents(pending.Events)
+		w.startCalls(pending.Calls, w.match.Synced())
+		var retry <-chan time.Time
+		switch {
+		case over:
+			if stopped = nil; w.finished(pending.Calls) && !closed(w.flushed) {
+				close(w.flushed)
+			}
+		case !w.confirmEvents():
+			retry = time.After(retryEvery)
+		case len(w.events)+len(w.calls) == 0 && w.d.retire(w, false):
+			close(w.flushed)
+			return
+		}
+		select {
+		case <-w.wake:
+		case <-retry:
+		case <-stopped:
+		case <-w.match.Gone():
+			w.leave()
+			return
+		}
+	}
+}
+
+// leave ends the work for a match that is gone. The calls of one that is over run to their end.
+func (w *worker) leave() {
+	pending := w.match.Info().Pending
+	w.queueEvents(pending.Events)
+	if w.match.Exit().Remains() == host.Nothing {
+		w.startCalls(pending.Calls, math.MaxUint32) // no file is left to wait for
+	} else {
+		w.startCalls(nil, 0)
+	}
+	w.spooling.Wait()
+	w.d.retire(w, true)
+}
+
+// finished reports whether all calls have returned, and all events are in the spool.
+func (w *worker) finished(calls []loop.Call) bool {
+	return !slices.ContainsFunc(w.events, func(e *event) bool { return !e.spooled.Load() }) &&
+		!slices.ContainsFunc(calls, func(c loop.Call) bool {
+			a := w.calls[c.Number]
+			return a == nil || !a.returned.Load()
+		})
+}
+
+// startCalls starts the new calls whose ticks are synced, and cancels those that are no longer pending.
+func (w *worker) startCalls(pending []loop.Call, synced uint32) {
+	running := make(map[uint32]*attempt, len(pending))
+	for _, c := range pending {
+		a := w.calls[c.Number]
+		if a == nil && (c.ReadOnly || c.Tick <= synced) {
+			a = new(attempt)
+			var ctx context.Context
+			ctx, a.cancel = context.WithCancel(w.d.cfg.Peers.Life())
+			go w.call(ctx, c, a) // ends with the service's function
+		}
+		if delete(w.calls, c.Number); a != nil {
+			running[c.Number] = a
+		}
+	}
+	for _, a := range w.calls {
+		a.cancel()
+	}
+	w.calls = running
+}
+
+// call runs a call and gives the match its answer. An error that the end of ctx has caused is no answer: the call has
+// timed out, or another node runs it again.
+func (w *worker) call(ctx context.Context, c loop.Call, a *attempt) {
+	defer w.signal()
+	defer a.returned.Store(true)
+	defer a.cancel()
+	cfg := w.match.Config()
+	var reply []byte
+	err := fmt.Errorf("%w: this server has no service %s", game.ErrCallUnknown, c.Service)
+	if s := w.d.services[c.Service]; s != nil {
+		key := fmt.Sprintf("%s-%016x-%d", cfg.ID, c.Owner, c.Number)
+		reply, err = s.run(ctx, Call{Key: key, Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
+	}
+	for ctx.Err() == nil && errors.Is(w.match.Resolve(c.Number, reply, err), loop.ErrBusy) {
+		time.Sleep(retryEvery)
+	}
+}
+
+// queueEvents passes on the events that are new. Those of one tick appear together.
+func (w *worker) queueEvents(pending []loop.Emitted) {
+	last := w.queued
+	for _, e := range pending {
+		if e.Tick <= last {
+			continue
+		}
+		x := &event{tick: e.Tick}
+		w.events, w.queued = append(w.events, x), e.Tick
+		if w.d.cfg.Events == nil {
+			x.spooled.Store(true)
+			x.settled.Store(true)
+			continue
+		}
+		w.spooling.Add(1)
+		w.d.cfg.Events(results.NewEvent(w.match.ID(), w.match.Config().Game.Name, e),
+			func() { x.spooled.Store(true); w.spooling.Done(); w.signal() },
+			func() { x.settled.Store(true); w.signal() })
+	}
+}
+
+// confirmEvents takes the events that are safe out of the match. It reports false if the match's inbox is full.
+func (w *worker) confirmEvents() bool {
+	safe, alone := 0, w.d.cfg.Peers.Alone() // a single node's spool is as safe as its match
+	for i, e := range w.events {
+		if !e.spooled.Load() || !e.settled.Load() && !alone && len(w.events)-i <= maxUndelivered {
+			break
+		}
+		if i+1 == len(w.events) || w.events[i+1].tick != e.tick {
+			safe = i + 1
+		}
+	}
+	if safe == 0 {
+		return true
+	}
+	if errors.Is(w.match.Spooled(w.events[safe-1].tick), loop.ErrBusy) {
+		return false
+	}
+	w.events = slices.Delete(w.events, 0, safe)
+	return true
+}

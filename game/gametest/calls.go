@@ -1,0 +1,130 @@
+package gametest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+)
+
+// Service stands in for a service in a test; see [Fake].
+type Service func(request []byte) (reply []byte, err error)
+
+// Fake returns a Service for a structs.Service with the same types.
+func Fake[Q, A any](f func(request Q) (A, error)) Service {
+	return func(data []byte) ([]byte, error) {
+		var request Q
+		if err := json.Unmarshal(data, &request); err != nil {
+			return nil, err
+		}
+		reply, err := f(request)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(reply)
+	}
+}
+
+// Call is a call that the game has made, and that has no answer yet.
+type Call struct {
+	game.Call
+	Tick uint32 // in which it was made
+}
+
+// Call implements game.Caller, with the limits of a server.
+func (s *Sim) Call(c game.Call) error {
+	err := calls.Admit(&s.Def, &c, func(yield func(*game.Call) bool) {
+		for i := range s.Calls {
+			if !yield(&s.Calls[i].Call) {
+				return
+			}
+		}
+	})
+	if err != nil {
+		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
+	}
+	c.Request, c.Note = slices.Clone(c.Request), slices.Clone(c.Note)
+	s.Calls = append(s.Calls, Call{c, s.Tick})
+	s.called++
+	return nil
+}
+
+// Answer removes Calls[i], and queues its answer for the next tick. As on a server, the game gets only the text of err,
+// and whether it wraps game.ErrCallRefused or game.ErrCallUnknown.
+func (s *Sim) Answer(i int, reply []byte, err error) {
+	a := game.Answer{Call: s.Calls[i].Call, Reply: reply}
+	if err != nil {
+		a.Reply, a.Err = nil, calls.Flatten(err)
+	}
+	s.answers, s.Calls = append(s.answers, a), slices.Delete(s.Calls, i, i+1)
+}
+
+// answerCalls answers the calls that have timed out, or whose service has a fake.
+func (s *Sim) answerCalls() {
+	for i := 0; i < len(s.Calls); {
+		switch c := &s.Calls[i]; {
+		case s.Services[c.Service] != nil:
+			reply, err := s.Services[c.Service](c.Request)
+			s.Answer(i, reply, err)
+		case c.Timeout > 0 && s.Tick-c.Tick >= c.Timeout:
+			s.Answer(i, nil, calls.Error{Text: calls.TimedOut(c.Service), Kind: game.ErrCallUnknown})
+		default:
+			i++
+		}
+	}
+}
+
+// Invoke runs the next tick with an invocation of a method, and returns the game's reply. For a structs.Method, the
+// argument and the reply are JSON.
+func (s *Sim) Invoke(method string, argument []byte) ([]byte, error) {
+	s.invocations = append(s.invocations, game.Invocation{Method: method, Argument: argument})
+	s.Step()
+	in := s.handed.Invocations[len(s.handed.Invocations)-1]
+	if in.Err == nil && in.Reply == nil {
+		return nil, errors.New("the game has no method " + method)
+	}
+	return in.Reply, in.Err
+}
+
+// Log implements game.Logger.
+func (s *Sim) Log(message string, args ...any) {
+	for i := 0; i+1 < len(args); i += 2 {
+		message += fmt.Sprintf(" %v=%+v", args[i], args[i+1])
+	}
+	s.Logged = append(s.Logged, message)
+}
+
+// answer lets the driver answer a pending call now and then: late, in any order, and sometimes with an error.
+func (d *driver) answer(s *Sim) {
+	for n := len(s.Calls); n > 0 && len(s.Calls) > 0; n-- {
+		if !d.rand.Chance(1, 10) {
+			continue
+		}
+		a := act{kind: actAnswer, call: d.rand.IntN(len(s.Calls))}
+		call := &s.Calls[a.call]
+		typed, ok := s.Match.(interface {
+			RandomReply(string, *game.Rand) []byte
+		})
+		switch fake := d.services[call.Service]; {
+		case d.rand.Chance(1, 4):
+			a.err = []error{errors.New("the service failed"), game.ErrCallRefused, game.ErrCallUnknown}[d.rand.IntN(3)]
+		case fake != nil:
+			a.data, a.err = fake(call.Request)
+		case ok:
+			a.data = typed.RandomReply(call.Service, d.rand)
+		default:
+			a.data = d.garbage(200)
+		}
+		d.do(s, a)
+	}
+	if typed, ok := s.Match.(interface {
+		RandomInvocation(*game.Rand) (string, []byte)
+	}); ok && s.Tick%16 == 0 {
+		if method, argument := typed.RandomInvocation(d.rand); method != "" {
+			d.do(s, act{kind: actInvoke, method: method, data: argument})
+		}
+	}
+}

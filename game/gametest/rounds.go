@@ -1,0 +1,45 @@
+package gametest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// NextRound starts the next round with the next Step, in which everybody joins again. In a game with Def.Intermission,
+// it first runs the last tick of the intermission, and the new round gets the state after it. The error is that of
+// Def.New.
+func (s *Sim) NextRound() error {
+	setup := s.Setup
+	setup.Seed, setup.Round = game.NewRand(setup.Seed).Uint64(), setup.Round+1
+	next := setup
+	if s.Def.Intermission {
+		s.Ended = true
+		s.Step()
+		next.Previous = s.Match.Save(nil)
+	}
+	m, err := s.Def.New(next)
+	if err != nil {
+		return fmt.Errorf("new round: %w", err)
+	}
+	s.Setup, s.Match, s.rand = setup, m, *game.NewRand(setup.Seed)
+	s.Ended, s.Finished, s.FinalScores = false, false, nil
+	s.events = slices.DeleteFunc(s.events, func(e game.Event) bool {
+		return e.Kind != game.EventAdmin && (e.Kind != game.EventCommand || s.index(e.Player) < 0)
+	})
+	for i, p := range s.Players {
+		s.events = slices.Insert(s.events, i, game.Event{Kind: game.EventJoin, Player: p.Number})
+	}
+	if s.past != nil {
+		s.past.Clear()
+	}
+	return nil
+}
+
+// rounds lets a game with an intermission go on to its next round after a while.
+func (d *driver) rounds(s *Sim) {
+	if s.Def.Intermission && s.Ended && d.rand.Chance(1, 20) {
+		d.do(s, act{kind: actNextRound})
+	}
+}

@@ -1,0 +1,60 @@
+// Package calls has the limits and errors of game.Tick.Call, which the match loop and package gametest share.
+package calls
+
+import (
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Admit returns why a game cannot make a call while others are pending, or nil. Its texts become part of match states.
+func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
+	count, bytes := 1, size(call)
+	if !slices.Contains(def.Services, call.Service) {
+		return errors.New("the game does not declare service " + call.Service)
+	}
+	if bytes > game.MaxCallData {
+		return fmt.Errorf("the request has %d bytes, the maximum is %d", bytes, game.MaxCallData)
+	}
+	for other := range pending {
+		if other.Service == call.Service {
+			count, bytes = count+1, bytes+size(other)
+		}
+	}
+	if count > game.MaxPendingCalls || bytes > game.MaxPendingData {
+		return fmt.Errorf("too many calls are waiting for service %s: the maximum is %d, with %d bytes", call.Service,
+			game.MaxPendingCalls, game.MaxPendingData)
+	}
+	return nil
+}
+
+func size(c *game.Call) int { return len(c.Request) + len(c.Note) }
+
+// maxError bounds the text of an error, in bytes.
+const maxError = 1024
+
+// Error is what the game learns of an error: its text, and whether it is game.ErrCallRefused or game.ErrCallUnknown.
+type Error struct {
+	Text string
+	Kind error // one of the two, or nil
+}
+
+func (e Error) Error() string { return e.Text }
+func (e Error) Unwrap() error { return e.Kind }
+
+// Flatten reduces an error to what a journal keeps of it.
+func Flatten(err error) Error {
+	flat := Error{Text: game.CutText(err.Error(), maxError)}
+	for _, kind := range []error{game.ErrCallRefused, game.ErrCallUnknown} {
+		if errors.Is(err, kind) {
+			flat.Kind = kind
+		}
+	}
+	return flat
+}
+
+// TimedOut returns the text of the error after a call's timeout.
+func TimedOut(service string) string { return "service " + service + " timed out" }

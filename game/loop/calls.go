@@ -1,0 +1,196 @@
+package loop
+
+import (
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// Call is a game.Tick.Call that waits for its answer. Its bytes must not be changed.
+type Call struct {
+	game.Call
+	Number uint32 // in its match, from 1
+	Tick   uint32 // in which it was made
+	Owner  uint64 // random number of the node's term as the owner in that tick; with Number, it identifies the call
+
+	// Inherited is set in Info.Pending if an earlier owner made the call, so that the service may have run already.
+	Inherited bool
+
+	status callStatus
+	reply  []byte // or the text of an error
+}
+
+// callStatus is stored, and is the first byte of a journal.EventAnswer.
+type callStatus uint8
+
+const (
+	callWaiting callStatus = iota
+	callReplied
+	callFailed
+	callRefused
+	callUnknown
+	callPanicked // the game panicked on its first answer
+)
+
+// errorKinds are the calls.Error.Kind of each status.
+var errorKinds = [...]error{
+	callRefused: game.ErrCallRefused, callUnknown: game.ErrCallUnknown, callPanicked: game.ErrCallUnknown,
+}
+
+func (c *Call) answer() game.Answer {
+	if c.status == callReplied {
+		return game.Answer{Call: c.Call, Reply: c.reply}
+	}
+	return game.Answer{Call: c.Call, Err: calls.Error{Text: string(c.reply), Kind: errorKinds[c.status]}}
+}
+
+func (c *Call) answered() bool { return c.status != callWaiting }
+
+// Resolve gives a match the outcome of a call of Info.Pending; the bytes are copied. The game gets the text of err, and
+// can tell whether it wraps game.ErrCallRefused or game.ErrCallUnknown. An answer to a call that is no longer pending is
+// ignored. Errors are ErrOver and ErrBusy. Any goroutine.
+func (m *Match) Resolve(number uint32, reply []byte, err error) error {
+	if err == nil && len(reply) > game.MaxCallData {
+		err = fmt.Errorf("%w: the reply has %d bytes, the maximum is %d", game.ErrCallUnknown, len(reply),
+			game.MaxCallData)
+	}
+	status := callReplied
+	if err != nil {
+		flat := calls.Flatten(err)
+		status, reply = max(callFailed, callStatus(slices.Index(errorKinds[:], flat.Kind))), []byte(flat.Text)
+	}
+	return m.put(item{kind: itemCallAnswer, number: number, data: append([]byte{byte(status)}, reply...)})
+}
+
+// Call implements game.Caller.
+func (h host) Call(call game.Call) error {
+	c := h.c
+	if err := c.admitCall(&call); err != nil {
+		c.remark("call refused", "service %s: %v", call.Service, err)
+		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
+	}
+	call.Request, call.Note = slices.Clone(call.Request), slices.Clone(call.Note)
+	c.progress.lastCall++
+	c.progress.Calls = append(c.progress.Calls,
+		Call{Call: call, Number: c.progress.lastCall, Tick: c.tick, Owner: c.progress.owner})
+	c.outboxChanged, c.mustSync = true, c.mustSync || !call.ReadOnly
+	return nil
+}
+
+func (c *Core) admitCall(call *game.Call) error {
+	if !c.head.Outbox {
+		return errors.New("the match began while a node ran an older release of Overtime, or without a server")
+	}
+	return calls.Admit(&c.def, call, func(yield func(*game.Call) bool) {
+		for i := range c.progress.Calls {
+			if !yield(&c.progress.Calls[i].Call) {
+				return
+			}
+		}
+	})
+}
+
+// noteAnswer applies a journal.EventAnswer.
+func (c *Core) noteAnswer(e *journal.Event) error {
+	if len(e.Data) == 0 || callStatus(e.Data[0]) == callWaiting || callStatus(e.Data[0]) > callUnknown {
+		return fmt.Errorf("tick %d: malformed answer", c.tick)
+	}
+	for i := range c.progress.Calls {
+		if call := &c.progress.Calls[i]; call.Number == e.Number && !call.answered() {
+			call.status, call.reply, c.outboxChanged = callStatus(e.Data[0]), slices.Clone(e.Data[1:]), true
+		}
+	}
+	return nil
+}
+
+// expireCalls answers the calls whose timeout has passed.
+func (c *Core) expireCalls() {
+	for i := range c.progress.Calls {
+		if call := &c.progress.Calls[i]; !call.answered() && call.Timeout > 0 && c.tick-call.Tick >= call.Timeout {
+			call.status, call.reply, c.outboxChanged = callUnknown, []byte(calls.TimedOut(call.Service)), true
+		}
+	}
+}
+
+// A retry is the Number of a journal.EventRetry: what a tick leaves out when it is run again after a panic. Answers that
+// are left out wait for the next tick.
+type retry uint32
+
+const (
+	retryNone          retry = iota
+	retryNoInvocations       // they fail
+	retryOneAnswer           // the game gets only the first answer
+	retryFailAnswer          // the first answer is replaced by an error; if it is that error, it is dropped
+)
+
+// takeAnswers removes the answered calls, and returns their answers for this tick's Step.
+func (c *Core) takeAnswers() []game.Answer {
+	pending := &c.progress.Calls
+	first := slices.IndexFunc(*pending, func(call Call) bool { return call.answered() })
+	if first < 0 {
+		return nil
+	}
+	call := &(*pending)[first]
+	switch c.retry {
+	case retryOneAnswer:
+		answers := []game.Answer{call.answer()}
+		*pending = slices.Delete(*pending, first, first+1)
+		return answers
+	case retryFailAnswer:
+		if call.status == callPanicked {
+			*pending = slices.Delete(*pending, first, first+1)
+		} else {
+			call.status, call.reply = callPanicked, []byte("the game could not handle the answer of "+call.Service)
+		}
+		return nil
+	}
+	var answers []game.Answer
+	*pending = slices.DeleteFunc(*pending, func(call Call) bool {
+		if call.answered() {
+			answers = append(answers, call.answer())
+		}
+		return call.answered()
+	})
+	return answers
+}
+
+// retryWithout runs a tick that has failed again with fewer answers or without its invocations, and reports whether one
+// attempt succeeded.
+func (m *Match) retryWithout(rec *journal.Record) bool {
+	events := rec.Events
+	has := func(kind journal.EventKind) bool {
+		return slices.ContainsFunc(events, func(e journal.Event) bool { return e.Kind == kind })
+	}
+	var attempts []retry
+	if has(journal.EventInvoke) {
+		attempts = append(attempts, retryNoInvocations)
+	}
+	if m.hadCalls {
+		attempts = append(attempts, retryOneAnswer, retryFailAnswer)
+	}
+	for _, r := range attempts {
+		rec.Events = slices.Insert(slices.Clone(events), 0, journal.Event{Kind: journal.EventRetry, Number: uint32(r)})
+		if m.again(rec) == nil {
+			return true
+		}
+	}
+	rec.Events = events
+	return false
+}
+
+// announceOwner makes the next record start a term of this node, in which calls get keys that no other term has. Ticks,
+// call numbers and epochs can all repeat after a restore.
+func (m *Match) announceOwner() {
+	if m.core.head.Outbox && len(m.cfg.Game.Services) > 0 {
+		data := make([]byte, 8)
+		_, _ = rand.Read(data) // it never fails
+		m.owner = binary.LittleEndian.Uint64(data)
+		_ = m.put(item{kind: itemOwner, data: data}) // the inbox is empty
+	}
+}

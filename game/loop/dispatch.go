@@ -1,0 +1,112 @@
+package loop
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// This file has the entries of Pending that journal.Header.Outbox adds: how they are saved, and when the node sees them.
+
+// outboxEvent applies an event that only a match with an outbox has.
+func (c *Core) outboxEvent(e *journal.Event) error {
+	switch e.Kind {
+	case journal.EventAnswer:
+		return c.noteAnswer(e)
+	case journal.EventInvoke:
+		return c.noteInvocation(e)
+	case journal.EventOwner:
+		r := reader{b: e.Data}
+		c.progress.owner = r.u64()
+	case journal.EventSpooled:
+		c.progress.Events = slices.DeleteFunc(c.progress.Events, func(x Emitted) bool { return x.Tick <= e.Number })
+		c.outboxChanged = true
+	case journal.EventRetry:
+		c.retry = retry(e.Number)
+	}
+	return nil
+}
+
+// NeedsSync reports whether the last tick has emitted an event or made a call with side effects. A node that keeps the
+// match on its disk should then sync it.
+func (c *Core) NeedsSync() bool { return c.mustSync }
+
+// Spooled confirms that the events of Info.Pending up to a tick are safe. Errors are ErrOver and ErrBusy. Any goroutine.
+func (m *Match) Spooled(tick uint32) error { return m.put(item{kind: itemSpooled, number: tick}) }
+
+// dispatchState is what a match has shown of its outbox. Owned by the match's goroutine.
+type dispatchState struct {
+	changed uint32 // tick of the last change
+	shown   uint32 // entries up to this tick are in Info.Pending
+	stale   bool   // Info.Pending lacks a change
+}
+
+// withReleased returns p with the events and the unanswered calls of the ticks that have been released.
+func (m *Match) withReleased(p Pending) Pending {
+	all := &m.core.progress
+	m.dispatch.shown = max(m.dispatch.shown, m.released())
+	p.Events, p.Calls = nil, nil
+	for _, e := range all.Events {
+		if e.Tick <= m.dispatch.shown {
+			p.Events = append(p.Events, e)
+		}
+	}
+	for _, call := range all.Calls {
+		if call.Tick <= m.dispatch.shown && !call.answered() {
+			call.Inherited = call.Owner != m.owner
+			p.Calls = append(p.Calls, call)
+		}
+	}
+	return p
+}
+
+// publishOutbox shows the node what has been released. Unlike the rest of Info, it does not wait until the standby has
+// caught up with the newest tick.
+func (m *Match) publishOutbox() {
+	d := &m.dispatch
+	if !d.stale || m.released() <= d.shown && d.shown < d.changed {
+		return
+	}
+	i := *m.info.Load()
+	i.Pending = m.withReleased(i.Pending)
+	m.info.Store(&i)
+	if d.stale = d.shown < d.changed; m.cfg.Dispatch != nil {
+		m.cfg.Dispatch()
+	}
+}
+
+func (c *Core) appendOutbox(b []byte) []byte {
+	le, p := binary.LittleEndian, &c.progress
+	b = le.AppendUint32(le.AppendUint64(b, p.owner), p.lastCall)
+	b = le.AppendUint32(b, uint32(len(p.Events)))
+	for _, e := range p.Events {
+		b = append(le.AppendUint32(b, e.Tick), byte(e.Index))
+		b = appendBytes(appendText(b, e.Name), e.Data)
+	}
+	b = le.AppendUint32(b, uint32(len(p.Calls)))
+	for i := range p.Calls {
+		call := &p.Calls[i]
+		b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, call.Number), call.Tick), call.Timeout)
+		b = append(le.AppendUint64(b, call.Owner), flags(call.ReadOnly), byte(call.status))
+		b = appendBytes(appendBytes(appendBytes(appendText(b, call.Service), call.Request), call.Note), call.reply)
+	}
+	return b
+}
+
+func (c *Core) loadOutbox(r *reader) {
+	p := &c.progress
+	p.owner, p.lastCall, p.Events, p.Calls = r.u64(), r.u32(), nil, nil
+	for n := r.count(13); n > 0; n-- {
+		p.Events = append(p.Events, Emitted{r.u32(), int(r.u8()), string(r.bytes()), slices.Clone(r.bytes())})
+	}
+	for n := r.count(38); n > 0; n-- {
+		call := Call{Number: r.u32(), Tick: r.u32(), Call: game.Call{Timeout: r.u32()}, Owner: r.u64()}
+		call.ReadOnly, call.status, call.Service = r.u8()&1 != 0, callStatus(r.u8()), string(r.bytes())
+		call.Request, call.Note, call.reply = slices.Clone(r.bytes()), slices.Clone(r.bytes()), slices.Clone(r.bytes())
+		r.bad = r.bad || call.status > callPanicked || call.Number > p.lastCall
+		p.Calls = append(p.Calls, call)
+	}
+	r.bad = r.bad || len(p.Events) > maxEmitted
+}

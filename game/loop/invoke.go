@@ -1,0 +1,121 @@
+package loop
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// Errors of a Reply, besides those of the game.
+var (
+	// ErrNotInvoked is wrapped if the game has not handled the invocation, which has had no effect.
+	ErrNotInvoked = errors.New("the game did not handle the invocation")
+	// ErrUnreleased means that the match left this node before the tick of the invocation was released. Another node
+	// may continue with that tick.
+	ErrUnreleased = errors.New("the match left this node before the invocation was confirmed")
+)
+
+// Reply is the outcome of Match.Invoke.
+type Reply struct {
+	Data []byte
+	Err  error
+}
+
+// heldReply is a Reply that waits for the release of its tick.
+type heldReply struct {
+	Reply
+	tick uint32
+	to   chan<- Reply
+}
+
+// Invoke hands the game a game.Invocation in the next tick; the bytes are copied. The channel gets one Reply, once that
+// tick is released or the match has left. Its error is ErrOver if the match left before that tick. Errors are ErrSize,
+// ErrOver and ErrBusy. Any goroutine.
+func (m *Match) Invoke(method string, argument []byte) (<-chan Reply, error) {
+	if len(method) > journal.MaxString || len(argument) > game.MaxCallData {
+		return nil, ErrSize
+	}
+	reply := make(chan Reply, 1)
+	data := append([]byte(method), argument...)
+	return reply, m.put(item{kind: itemInvoke, number: uint32(len(method)), data: data, reply: reply})
+}
+
+func (p *planner) invoke(it *item) {
+	if !p.core.head.Outbox {
+		it.reply <- Reply{Err: fmt.Errorf("%w: the match began while a node ran an older release", ErrNotInvoked)}
+		return
+	}
+	p.invokers = append(p.invokers, it.reply)
+	p.event(journal.Event{Kind: journal.EventInvoke, Number: it.number, Data: it.data})
+}
+
+// noteInvocation applies a journal.EventInvoke.
+func (c *Core) noteInvocation(e *journal.Event) error {
+	if int64(e.Number) > int64(len(e.Data)) {
+		return fmt.Errorf("tick %d: malformed invocation", c.tick)
+	}
+	c.invocations = append(c.invocations,
+		game.Invocation{Method: string(e.Data[:e.Number]), Argument: e.Data[e.Number:]})
+	return nil
+}
+
+// replyTo returns the outcome of an invocation of the last tick.
+func (c *Core) replyTo(in *game.Invocation) Reply {
+	why := "it has no method " + in.Method
+	switch {
+	case c.void || c.retry == retryNoInvocations:
+		why = "it panicked, or its state grew too large"
+	case !c.stepped && c.paused:
+		why = "the match is paused"
+	case !c.stepped && c.phase == Waiting:
+		why = "the match waits for its first player"
+	case !c.stepped:
+		why = "the round is over"
+	case in.Err != nil:
+		return Reply{Err: errors.New(calls.Flatten(in.Err).Text)}
+	case len(in.Reply) > game.MaxCallData:
+		return Reply{Err: fmt.Errorf("the invocation was handled, but its reply has more than %d bytes",
+			game.MaxCallData)}
+	case in.Reply != nil:
+		return Reply{Data: slices.Clone(in.Reply)}
+	}
+	return Reply{Err: fmt.Errorf("%w: %s", ErrNotInvoked, why)}
+}
+
+// holdReplies keeps the replies of the tick that was just applied until it is released.
+func (m *Match) holdReplies() {
+	for i, to := range m.plan.invokers {
+		m.replies = append(m.replies, heldReply{m.core.replyTo(&m.core.invocations[i]), m.core.tick, to})
+	}
+	m.plan.invokers = nil
+}
+
+// sendReplies sends the replies whose ticks have been released.
+func (m *Match) sendReplies() {
+	if len(m.replies) == 0 {
+		return
+	}
+	released := m.released()
+	m.replies = slices.DeleteFunc(m.replies, func(r heldReply) bool {
+		if r.tick <= released {
+			r.to <- r.Reply
+		}
+		return r.tick <= released
+	})
+}
+
+// failReplies answers all who still wait when the match leaves.
+func (m *Match) failReplies() {
+	m.sendReplies()
+	for _, r := range m.replies {
+		r.to <- Reply{Err: ErrUnreleased}
+	}
+	for _, to := range m.plan.invokers { // of the tick that failed
+		to <- Reply{Err: ErrOver}
+	}
+	m.replies, m.plan.invokers = nil, nil
+}

@@ -1,0 +1,55 @@
+package loop
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+)
+
+// maxLogRate is how many lines of game.Tick.Log a match prints per second.
+const maxLogRate = 100
+
+// gameLog collects the lines of game.Tick.Log for the owner of a match. It is not match state.
+type gameLog struct {
+	on      bool
+	lines   []logLine // of the tick in progress
+	second  uint32    // of game time
+	printed int       // in that second
+}
+
+type logLine struct {
+	message string
+	args    []any
+}
+
+// Log implements game.Logger.
+func (h host) Log(message string, args ...any) {
+	l := &h.c.log
+	if !l.on {
+		return
+	}
+	if second := h.c.tick / uint32(h.c.head.Hz); second != l.second {
+		l.second, l.printed = second, 0
+	}
+	if l.printed+len(l.lines) >= maxLogRate {
+		h.c.remark("game log lines dropped", "the maximum is %d per second", maxLogRate)
+		return
+	}
+	args = slices.Clone(args)
+	for i, arg := range args { // the rest of the tick may change what they point to
+		if _, isAttr := arg.(slog.Attr); !isAttr && slog.AnyValue(arg).Kind() == slog.KindAny {
+			args[i] = fmt.Sprintf("%+v", arg)
+		}
+	}
+	l.lines = append(l.lines, logLine{message, args})
+}
+
+// printLog prints the lines of the tick that was just applied.
+func (m *Match) printLog() {
+	l := &m.core.log
+	for _, line := range l.lines {
+		attrs := []any{"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick}
+		m.cfg.Log.Info(line.message, append(attrs, line.args...)...)
+	}
+	l.printed, l.lines = l.printed+len(l.lines), nil
+}

@@ -1,0 +1,294 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// This file runs Rules.Handlers: answers of services, methods and timers.
+
+const maxTimers = 100_000
+
+// declareHandlers checks Rules.Handlers, and names the services in the definition.
+func (p *program[S]) declareHandlers(def *game.Def) error {
+	p.timers, p.services = map[reflect.Type]string{}, map[string]reflect.Type{}
+	def.Services = slices.Clip(def.Services)
+	for i := range p.rules.Handlers {
+		h := &p.rules.Handlers[i]
+		path := fmt.Sprintf("%s %q", h.trigger, h.name)
+		switch {
+		case h.trigger == onCommand:
+			return mistake(path, "move it from Rules.Handlers to Rules.Commands")
+		case h.trigger == onTimer && (h.argument.PkgPath() == "" || !isIdentifier(h.name)):
+			return mistake("timer "+h.argument.String(), "its event must have a named type, like Explode")
+		case h.trigger != onService && !isIdentifier(h.name):
+			return mistake(path, "a name has only letters, digits and underscores")
+		case p.handler(h.trigger, h.name) != h:
+			return mistake(path, "it has two handlers; remove or rename one")
+		case h.spectators || h.duringPause:
+			return mistake(path, "AllowSpectators and DuringPause are for commands; remove the call")
+		case h.trigger == onTimer:
+			p.timers[h.argument] = h.name
+		case h.trigger == onService:
+			p.services[h.name], def.Services = h.argument, append(def.Services, h.name)
+		}
+		if err := errors.Join(checkJSON(h.argument, path, nil), checkJSON(h.reply, path, nil)); err != nil {
+			return err
+		}
+	}
+	for _, h := range p.rules.Commands {
+		if h.awaits != nil && p.services[h.awaits.Name] == nil {
+			return mistake(fmt.Sprintf("command %q", h.name),
+				"add a structs.Answer for service "+h.awaits.Name+" to Rules.Handlers")
+		}
+	}
+	return nil
+}
+
+// checkJSON reports a part of a type that does not survive its way through JSON. t may be nil.
+func checkJSON(t reflect.Type, path string, outer []reflect.Type) error {
+	if t == nil || encodesItself(t) || slices.Contains(outer, t) {
+		return nil
+	}
+	switch outer = append(outer, t); t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		return checkJSON(t.Elem(), path, outer)
+	case reflect.Map:
+		key := node{kind: t.Key().Kind()}
+		if !key.isInteger() && key.kind != reflect.String && !encodesItself(t.Key()) {
+			return mistake(path, "JSON has no "+t.String()+"; use strings or integers as keys")
+		}
+		return checkJSON(t.Elem(), path, outer)
+	case reflect.Func, reflect.Chan, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
+		return mistake(path, "JSON has no "+t.String())
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if f.Name == "_" || f.Tag.Get("json") == "-" {
+				continue
+			}
+			if !f.IsExported() && (!f.Anonymous || f.Type.Kind() != reflect.Struct) {
+				return mistake(path+": "+t.Name()+"."+f.Name, "it travels as JSON, which would lose it; export it")
+			}
+			if err := checkJSON(f.Type, path, outer); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (p *program[S]) handler(r trigger, name string) *Handler[S] {
+	for i := range p.rules.Handlers {
+		if h := &p.rules.Handlers[i]; h.trigger == r && h.name == name {
+			return h
+		}
+	}
+	return nil
+}
+
+// errStored is worded here and not by the Go release, because it can become part of the state.
+var errStored = errors.New("the value does not fit its type")
+
+// decodeStored decodes what another version of the game or of a service may have encoded.
+func decodeStored(data []byte, v any) error {
+	if json.Unmarshal(data, v) != nil {
+		return errStored
+	}
+	return nil
+}
+
+// decodeAnswer fills in as much as it can, and returns the error for the handler.
+func decodeAnswer(a *game.Answer, request, reply any) error {
+	err := decodeStored(a.Request, request)
+	if a.Err != nil {
+		return a.Err
+	}
+	if err == nil {
+		err = decodeStored(a.Reply, reply)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: service %s: %w", game.ErrCallUnknown, a.Service, err)
+	}
+	return nil
+}
+
+// ticks converts seconds to at least one tick. NaN is one tick.
+func (t *Tick) ticks(seconds float64) uint32 {
+	const slack = 1e-6 // so that 0.1 s at 30 Hz is 3 ticks
+	if n := math.Ceil(float64(seconds*float64(t.Hz)) - slack); n >= 1 {
+		return uint32(min(n, float64(math.MaxUint32-t.N)))
+	}
+	return 1
+}
+
+func (t *Tick) call(s service, request any, note []byte) {
+	if t.server.services[s.Name] == nil {
+		panic("structs: service " + s.Name + " has no handler; add a structs.Answer for it to Rules.Handlers")
+	}
+	c := game.Call{Service: s.Name, Note: note, ReadOnly: s.ReadOnly}
+	if s.Timeout > 0 {
+		c.Timeout = t.ticks(s.Timeout)
+	}
+	var err error
+	if c.Request, err = json.Marshal(request); err != nil {
+		err = errors.New("the request cannot be encoded as JSON, which has no NaN or infinity")
+	} else {
+		err = t.Tick.Call(c)
+	}
+	if err != nil {
+		reason := strings.TrimPrefix(err.Error(), game.ErrCallRefused.Error()+": ")
+		t.deferred.Refused = append(t.deferred.Refused, refusal{s.Name, string(c.Request), string(note), reason})
+	}
+}
+
+// await calls a service for a command. The note says whom to reply to: the player's number, and what follows the
+// command's name. A client that waits is told {"pending":ID}, so that it does not give up.
+func (t *Tick) await(s service, request any, player uint32, id []byte, awaited bool) {
+	note := binary.LittleEndian.AppendUint32(nil, player)
+	if awaited {
+		text := game.CutText(string(id), maxCallID)
+		note = append(append(note, '#'), text...)
+		t.buffer = append(appendString(append(t.buffer[:0], `{"pending":`...), text), '}')
+		t.Tick.Send(game.Own(player), t.buffer)
+	}
+	t.call(s, request, note)
+}
+
+func (m *match[S]) answer(a *game.Answer) {
+	var reply any
+	var err error = serviceFailed(a.Service)
+	if h := m.handler(onService, a.Service); h != nil {
+		reply, err = h.answer(&m.state, &m.tick, a)
+	} else if !slices.Contains(m.rules.Def.Services, a.Service) { // else Step reads it
+		m.tick.Log("answer dropped: this version of the game has no handler", "service", a.Service)
+	}
+	if len(a.Note) >= 4 && !slices.Contains(m.rules.Def.Services, a.Service) {
+		id, awaited := strings.CutPrefix(string(a.Note[4:]), "#")
+		m.reply(binary.LittleEndian.Uint32(a.Note), id, awaited, reply, err)
+	}
+}
+
+// answerRefused tells the handlers of the calls that have been refused so far. Calls that they make and that are refused
+// wait for the next tick, so that a handler which retries does not loop for ever.
+func (m *match[S]) answerRefused() {
+	list := m.deferred.Refused
+	m.deferred.Refused = nil
+	for _, r := range list {
+		m.answer(&game.Answer{
+			Call: game.Call{Service: r.Service, Request: []byte(r.Request), Note: []byte(r.Note)},
+			Err:  fmt.Errorf("%w: %s", game.ErrCallRefused, r.Reason),
+		})
+	}
+}
+
+func (m *match[S]) invoke(in *game.Invocation) {
+	h := m.handler(onMethod, in.Method)
+	if h == nil {
+		return
+	}
+	reply, err := h.run(&m.state, &m.tick, 0, in.Argument)
+	if e, ok := err.(malformed); ok {
+		err = fmt.Errorf("malformed argument: %w", e.cause)
+	}
+	if in.Err = err; err != nil {
+		return
+	}
+	if in.Reply, err = json.Marshal(reply); err != nil {
+		in.Err = errors.New("the method has run, but its reply cannot be encoded as JSON")
+	}
+}
+
+func (t *Tick) startTimer(seconds float64, event any) uint32 {
+	d, name := t.deferred, ""
+	if v := reflect.Indirect(reflect.ValueOf(event)); v.IsValid() {
+		name = t.server.timers[v.Type()]
+	}
+	data, err := json.Marshal(event)
+	switch {
+	case name == "":
+		panic(fmt.Sprintf("structs: %T has no handler; add a structs.Timer for it to Rules.Handlers", event))
+	case err != nil:
+		panic("structs: the event of a timer must be valid as JSON: " + err.Error())
+	case len(d.Timers) >= maxTimers:
+		panic(fmt.Sprintf("structs: %d timers are running, which is the maximum", maxTimers))
+	}
+	d.LastTimer++
+	due := t.N + t.ticks(seconds)
+	at := sort.Search(len(d.Timers), func(i int) bool { return d.Timers[i].Due > due })
+	d.Timers = slices.Insert(d.Timers, at, timer{due, d.LastTimer, name, string(data)})
+	return d.LastTimer
+}
+
+func (t *Tick) cancelTimer(id uint32) bool {
+	i := slices.IndexFunc(t.deferred.Timers, func(x timer) bool { return x.ID == id })
+	if i >= 0 {
+		t.deferred.Timers = slices.Delete(t.deferred.Timers, i, i+1)
+	}
+	return i >= 0
+}
+
+func (m *match[S]) fireTimers() {
+	for d := &m.deferred; len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N; {
+		x := d.Timers[0]
+		d.Timers = d.Timers[1:]
+		err := errStored
+		if h := m.handler(onTimer, x.Type); h != nil {
+			_, err = h.run(&m.state, &m.tick, 0, []byte(x.Event))
+		}
+		if err != nil {
+			m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.Type)
+		}
+	}
+}
+
+// runHandlers runs the handlers that are due in this tick.
+func (m *match[S]) runHandlers(t *game.Tick) {
+	for i := range t.Answers {
+		m.answer(&t.Answers[i])
+	}
+	for i := range t.Invocations {
+		m.invoke(&t.Invocations[i])
+	}
+	if !t.Intermission {
+		m.fireTimers()
+	}
+}
+
+// RandomReply returns a well-formed reply of a service with random values, or nil. Package gametest answers with these.
+func (m *match[S]) RandomReply(service string, r *game.Rand) []byte {
+	if h := m.handler(onService, service); h != nil {
+		return m.randomJSON(h.reply, r)
+	}
+	return nil
+}
+
+// RandomInvocation returns a method with a random argument, or "". Package gametest invokes these.
+func (m *match[S]) RandomInvocation(r *game.Rand) (method string, argument []byte) {
+	if !slices.ContainsFunc(m.rules.Handlers, func(h Handler[S]) bool { return h.trigger == onMethod }) {
+		return "", nil
+	}
+	if h := &m.rules.Handlers[r.IntN(len(m.rules.Handlers))]; h.trigger == onMethod {
+		return h.name, m.randomJSON(h.argument, r)
+	}
+	return "", nil
+}
+
+func (m *match[S]) randomJSON(t reflect.Type, r *game.Rand) []byte {
+	v, types := reflect.New(t).Elem(), wireTypes{}
+	if types.declare(t, "", nil) == nil { // else the zero value has to do
+		types.randomize(v, r)
+	}
+	data, _ := json.Marshal(v.Interface()) // nil is a malformed value, which is worth trying too
+	return data
+}

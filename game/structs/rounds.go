@@ -1,0 +1,70 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// declareRounds finds the fields that are tagged round:"keep". A game that has any, or a command for the pause, runs
+// during the intermission.
+func (p *program[S]) declareRounds(def *game.Def) error {
+	state := p.layout.state
+	for _, f := range state.fields {
+		path := state.typ.Name() + "." + f.name
+		if value, tagged := lookup(f.tag, "round"); tagged && value != "keep" {
+			return mistake(path, `the only round tag is round:"keep"`)
+		} else if tagged {
+			p.kept, def.Intermission = append(p.kept, f), true
+		}
+		if err := checkNotKept(f.node, path); err != nil {
+			return err
+		}
+	}
+	for f := range state.typ.Fields() {
+		_, tagged := lookup(f.Tag, "round")
+		if tagged && (tagValue(f.Tag, "save") == "-" || tagValue(f.Tag, "json") == "-") {
+			return mistake(state.typ.Name()+"."+f.Name, `a kept field must be saved; remove the tag "-"`)
+		}
+	}
+	for _, h := range p.rules.Commands {
+		def.Intermission = def.Intermission || h.duringPause
+	}
+	return nil
+}
+
+// checkNotKept reports a round tag inside a field, where it would have no effect.
+func checkNotKept(n *node, path string) error {
+	if n.elem != nil {
+		return checkNotKept(n.elem, path+"[]")
+	}
+	for _, f := range n.fields {
+		if _, tagged := lookup(f.tag, "round"); tagged {
+			return mistake(path+"."+f.name, `round:"keep" is for the fields of the state itself; `+
+				`keep the whole field that contains this one, and reset the rest in Start`)
+		}
+		if err := checkNotKept(f.node, path+"."+f.name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// carryOver copies what outlasts a round from the last state of the previous one.
+func (m *match[S]) carryOver(previous []byte) error {
+	if previous == nil {
+		return nil
+	}
+	old := new(world[S])
+	if err := m.format.load(previous, unsafe.Pointer(old)); err != nil {
+		return err
+	}
+	for _, f := range m.kept {
+		f.value(unsafe.Add(unsafe.Pointer(&m.state), f.offset)).Set(
+			f.value(unsafe.Add(unsafe.Pointer(&old.state), f.offset)))
+	}
+	m.deferred.LastTimer, m.deferred.Refused = old.deferred.LastTimer, old.deferred.Refused
+	return nil
+}

@@ -1,0 +1,102 @@
+package structs
+
+import (
+	"reflect"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Service names a Go function outside the game that takes a Q and returns an A. Both travel as JSON. The server is given
+// the function with cluster.Serve, and the game declares a handler for its answers with [Answer].
+//
+//	var Shop = structs.Service[Order, Receipt]{Name: "shop"}
+type Service[Q, A any] struct {
+	Name string // lower-case letters, digits and hyphens
+
+	// Timeout is the time in seconds after which the handler gets game.ErrCallUnknown. The default is to wait for as
+	// long as it takes, which is what a service with side effects needs.
+	Timeout float64
+	// ReadOnly promises that the function has no side effects, so that a durable node need not sync before a call.
+	ReadOnly bool
+}
+
+// service is a Service without its types.
+type service struct {
+	Name     string
+	Timeout  float64
+	ReadOnly bool
+}
+
+// Call starts a call and returns at once. The function runs at least once, and the handler of [Answer] runs exactly
+// once, with the reply or an error; see [game.Tick.Call]. Call panics if Rules.Handlers has no such handler. In
+// prediction it does nothing.
+func (s Service[Q, A]) Call(t *Tick, request Q) {
+	if !inBrowser && !t.Predicting {
+		t.call(service(s), request, nil)
+	}
+}
+
+// Answer declares the handler for the answers of a service. It gets the request of the call, and either the reply or an
+// error. It may run in a later round than the call, and after the player who caused it has left.
+//
+// The handler's result matters only to a player whose [Await] command made the call. They are sent the text of a
+// returned error; otherwise the reply, or if there is none, a message that does not reveal the cause.
+func Answer[S, Q, A any](s Service[Q, A], handler func(s *S, t *Tick, request Q, reply A, err error) error) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	answer := func(state *S, t *Tick, a *game.Answer) (any, error) {
+		var request Q
+		var reply A
+		failure := decodeAnswer(a, &request, &reply)
+		if failure != nil {
+			reply = *new(A)
+		}
+		err := handler(state, t, request, reply, failure)
+		if err == nil && failure != nil {
+			err = serviceFailed(s.Name)
+		}
+		return reply, err
+	}
+	return Handler[S]{
+		trigger: onService, name: s.Name, argument: reflect.TypeFor[Q](), reply: reflect.TypeFor[A](), answer: answer,
+	}
+}
+
+// serviceFailed is what a player is told of an error that the game has not passed on.
+type serviceFailed string
+
+func (e serviceFailed) Error() string { return "service " + string(e) + " failed" }
+
+// Await declares a [Command] whose reply comes from a service. The handler checks the command and returns the request.
+// Unless it returns an error, the service is called, and the sender's call resolves after the handler of [Answer] has
+// run.
+func Await[S, C, Q, A any](
+	name string, s Service[Q, A], handler func(s *S, t *Tick, player uint32, argument C) (Q, error),
+) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	h, awaits := Request(name, handler), service(s)
+	h.reply, h.awaits = reflect.TypeFor[A](), &awaits
+	return h
+}
+
+// Method names a function of the game that takes a Q and returns an A. Both travel as JSON. The game declares it with
+// [Handle], and the server's own code calls it in a running match with cluster.Invoke. Players cannot call it.
+//
+//	var Grant = structs.Method[Gift, Balance]{Name: "grant"}
+type Method[Q, A any] struct {
+	Name string // letters, digits and underscores
+}
+
+// Handle declares the handler of a method. The text of its error goes to the caller. Changes to the state are not
+// undone, so check first.
+func Handle[S, Q, A any](m Method[Q, A], handler func(s *S, t *Tick, argument Q) (A, error)) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	h := Request(m.Name, func(s *S, t *Tick, _ uint32, argument Q) (A, error) { return handler(s, t, argument) })
+	h.trigger = onMethod
+	return h
+}

@@ -1,0 +1,52 @@
+package structs
+
+import (
+	"reflect"
+)
+
+// Timer declares the handler for the timers whose event has type E, which must be a named type; see [Tick.After].
+func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	run := func(s *S, t *Tick, _ uint32, data []byte) (any, error) {
+		var event E
+		err := decodeStored(data, &event)
+		if err == nil {
+			handler(s, t, event)
+		}
+		return nil, err
+	}
+	typ := reflect.TypeFor[E]()
+	return Handler[S]{trigger: onTimer, name: typ.Name(), argument: typ, run: run}
+}
+
+// After starts a timer, and returns its id for Cancel. After so many seconds, rounded up to at least one tick, the
+// [Timer] handler for the type of event gets a copy of it. Timers that are due together run in the order of their start.
+//
+// A timer is part of the state: it survives a failover, and wakes a hibernated match. It ends with its round. After
+// panics if Rules.Handlers has no such handler, or if 100,000 timers are running. In prediction it does nothing.
+func (t *Tick) After(seconds float64, event any) (id uint32) {
+	if inBrowser || t.Predicting {
+		return 0
+	}
+	return t.startTimer(seconds, event)
+}
+
+// Cancel stops a timer, and reports whether it was still running.
+func (t *Tick) Cancel(id uint32) bool { return !inBrowser && t.cancelTimer(id) }
+
+// deferred is what a match has put off until a later tick. It is saved only if the game has timers or services.
+type deferred struct {
+	Timers    []timer // in the order in which they are due
+	LastTimer uint32  // id
+	Refused   []refusal
+}
+
+type timer struct {
+	Due, ID     uint32
+	Type, Event string
+}
+
+// refusal is a call that was refused at once, and whose handler has not been told.
+type refusal struct{ Service, Request, Note, Reason string }

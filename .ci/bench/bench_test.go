@@ -137,7 +137,7 @@ func TestClientFigures(t *testing.T) {
 	var web, native string
 	for _, shape := range clientShapes {
 		web += `{"shape":"` + shape[0] + `","receive_us":12.3,"state_us":4.5,"frame_us":6.7,"join_us":12345}` + "\n"
-		native += "BenchmarkFrame/" + shape[0] + "/decode-2 \t 300\t 2500 ns/op\t 0 B/op\n"
+		native += "BenchmarkShapes/" + shape[0] + "/decode-2 \t 300\t 2500 ns/op\t 0 B/op\n"
 	}
 	w, webErr := webFigures(web)
 	g, goErr := goFigures(native)

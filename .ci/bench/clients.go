@@ -66,14 +66,14 @@ func measureGoClient(ctx context.Context, l *lab, s *side) (sample, error) {
 		return nil, err
 	}
 	out, err := output(ctx, s.checkout, nil, "go", "test", "-overlay", l.path("overlay.json"), "-trimpath", "-vet=off",
-		"./netcode/client", "-run", "^$", "-bench", "^BenchmarkFrame$", "-benchtime", "300x")
+		"./netcode/client", "-run", "^$", "-bench", "^BenchmarkShapes$", "-benchtime", "300x")
 	if err != nil {
 		return nil, err
 	}
 	return goFigures(out)
 }
 
-var goFrameLine = regexp.MustCompile(`BenchmarkFrame/(\w+/\w+)\S*\s+\d+\s+([\d.]+) ns/op`)
+var goFrameLine = regexp.MustCompile(`BenchmarkShapes/(\w+/\w+)\S*\s+\d+\s+([\d.]+) ns/op`)
 
 func goFigures(out string) (sample, error) {
 	got := sample{}

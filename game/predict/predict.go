@@ -2,7 +2,6 @@ package predict
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -101,7 +100,11 @@ func (p *Player) step(tick uint32) {
 
 func (p *Player) collect(r *game.Rows) {
 	r.Reset()
-	p.match.Rows(r)
+	if m, ok := p.match.(interface{ PredictedRows(*game.Rows) }); ok { // of package structs
+		m.PredictedRows(r)
+	} else {
+		p.match.Rows(r)
+	}
 	r.Sort()
 }
 
@@ -148,12 +151,29 @@ func (p *Player) own(s *State) []Row {
 	return p.rows
 }
 
+// find returns the first row with an id. It searches channel by channel, since rows are sorted by channel and id.
 func find(rows *game.Rows, id uint32) *game.Row {
-	all := rows.All()
-	if i := slices.IndexFunc(all, func(r game.Row) bool { return r.ID == id }); i >= 0 {
-		return &all[i]
+	for all := rows.All(); len(all) > 0; {
+		c := all[0].Channel
+		if i := search(all, c, uint64(id)); i < len(all) && all[i].Channel == c && all[i].ID == id {
+			return &all[i]
+		}
+		all = all[search(all, c, 1<<32):]
 	}
 	return nil
+}
+
+// search counts the rows at the start of a list that are in a channel and have an id below a limit.
+func search(rows []game.Row, c game.Channel, limit uint64) int {
+	low, high := 0, len(rows)
+	for low < high {
+		if middle := (low + high) / 2; rows[middle].Channel == c && uint64(rows[middle].ID) < limit {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low
 }
 
 // host is what the rules can reach: the controls of one player, and nobody to tell anything.

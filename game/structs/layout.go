@@ -140,6 +140,16 @@ func (c cursor) number(r *ref) uint32 {
 	return 0
 }
 
+// hasPredicted reports whether the table or one in it is predicted.
+func (t *table) hasPredicted() bool {
+	for _, child := range t.children {
+		if child.hasPredicted() {
+			return true
+		}
+	}
+	return t.predict
+}
+
 // follow returns the element in a slot of the container, or nil.
 func (t *table) follow(slot unsafe.Pointer) unsafe.Pointer {
 	if t.indirect {

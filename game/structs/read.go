@@ -16,6 +16,7 @@ type reader struct {
 	sight *game.Sight // is told which rows are predicted; nil for bots
 	// received has the ids from the server that look provisional, such as negative ones; see cursor.provisionalID.
 	received keySet
+	memos    []memo // by kind
 }
 
 type row struct {
@@ -26,6 +27,7 @@ type row struct {
 func (r *reader) reset(l *layout) {
 	if r.at == nil {
 		r.at, r.rows, r.bits = make(cursor, l.depth), make([][]row, len(l.kinds)), l.bits
+		r.memos = make([]memo, len(l.kinds))
 	}
 	r.received.reset()
 	for kind := range r.rows {
@@ -95,6 +97,7 @@ func (r *reader) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	}
 	p := unsafe.Add(parent, t.offset)
 	switch {
+	case len(rows) >= memoRows && t.fitsMemo() && r.readByMemo(t, p, rows):
 	case t.packed > 0:
 		r.packed(t, p, rows)
 	case t.of.kind == reflect.Slice:
@@ -144,11 +147,16 @@ func (r *reader) element(t *table, first *row, slot entry) {
 			}
 		}
 	}
-	if id, ok := r.at.provisionalID(t); ok && first.key&madeBit == 0 {
-		r.received.add(id)
-	}
+	r.noteReceived(t, first)
 	for _, child := range t.children {
 		r.table(child, elem, first.key)
+	}
+}
+
+// noteReceived notes the id of the element that is being visited, if it looks provisional but is the server's.
+func (r *reader) noteReceived(t *table, first *row) {
+	if id, ok := r.at.provisionalID(t); ok && first.key&madeBit == 0 {
+		r.received.add(id)
 	}
 }
 

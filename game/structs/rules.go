@@ -227,14 +227,19 @@ type seer[S any] struct {
 	reader  reader
 }
 
+// PredictedRows is Rows for package predict, which needs only the predicted tables and those that they are in.
+func (m *seer[S]) PredictedRows(r *game.Rows) {
+	m.writer.predictedOnly = true
+	defer func() { m.writer.predictedOnly = false }()
+	m.writer.write(m.layout, unsafe.Pointer(&m.state), m.seats, r)
+}
+
 // See implements game.Seer. Hidden fields are as Start left them.
 func (m *seer[S]) See(s *game.Sight) {
 	if m.initial == nil {
 		m.initial = new(S)
 		*m.initial = m.state
 	}
-	m.state = *m.initial
-	m.layout.state.unshare(unsafe.Pointer(&m.state))
 	m.writer.received = &m.reader.received
 	m.reader.reset(m.layout)
 	m.reader.sight, m.reader.text = s, s.Text
@@ -243,5 +248,13 @@ func (m *seer[S]) See(s *game.Sight) {
 			m.reader.add(r.Kind, r.ID, r.Values)
 		}
 	}
-	m.reader.read(m.layout, unsafe.Pointer(&m.state))
+	m.state = *m.initial
+	state, root := unsafe.Pointer(&m.state), m.layout.root
+	for _, t := range root.children {
+		if len(m.reader.rows[root.parts[0].kind]) > 0 && (t.of.kind == reflect.Slice || t.of.kind == reflect.Map) {
+			t.of.value(unsafe.Add(state, t.offset)).SetZero() // the reader replaces it, so it need not be copied
+		}
+	}
+	m.layout.state.unshare(state)
+	m.reader.read(m.layout, state)
 }

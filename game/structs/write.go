@@ -22,6 +22,8 @@ type writer struct {
 	received   *keySet                  // in prediction, reader.received; nil on the server
 	maps       mapCopies
 	look       func(player uint32, x, y float64) // for Rules.Look
+
+	predictedOnly bool // tables with nothing predicted in them are left out
 	cache
 }
 
@@ -93,6 +95,9 @@ func (w *writer) rankInChannel(t *table, s *siblings, to game.Channel, key uint3
 }
 
 func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
+	if w.predictedOnly && !t.hasPredicted() {
+		return
+	}
 	w.visits++
 	c := &container{table: t, siblings: siblings{parentKey, ranking{visit: w.visits}}}
 	var length int

@@ -58,9 +58,57 @@ func TestOrigins(t *testing.T) {
 			t.Errorf("host %s, TLS %v, origin %q: %v", tt.host, tt.secure, tt.origin, got)
 		}
 	}
-	for _, bad := range []string{"", "*", "play.example.com", "https://", "https://A.com", "https://a.com/", "ftp://a.com", "https://u@a.com", "https://a.com?x"} {
+	for _, bad := range []string{"", "play.example.com", "https://", "https://A.com", "https://a.com/", "ftp://a.com", "https://u@a.com", "https://a.com?x"} {
 		if _, err := NewOrigins([]string{bad}); err == nil {
 			t.Errorf("%q is taken for an origin", bad)
+		}
+	}
+}
+
+func TestOriginPatterns(t *testing.T) {
+	const pattern = "https://*.itch.zone"
+	for _, tt := range []struct {
+		list, origin     string
+		allowed, cookies bool
+	}{
+		{pattern, "https://html.itch.zone", true, false},
+		{pattern, "https://a-1.b.itch.zone", true, false},
+		{pattern + ":443", "https://html.itch.zone", true, false},
+		{pattern + " https://own.itch.zone", "https://own.itch.zone", true, true},
+		{"http://*.localhost:5173", "http://a.localhost:5173", true, false},
+		{pattern, "https://itch.zone", false, false},
+		{pattern, "https://.itch.zone", false, false},
+		{pattern, "https://notitch.zone", false, false},
+		{pattern, "http://html.itch.zone", false, false},
+		{pattern, "https://html.itch.zone:8443", false, false},
+		{pattern, "https://html.itch.zone.other.example", false, false},
+		{pattern, "https://other.example/.itch.zone", false, false},
+		{pattern, "null", false, false},
+		{"*", "https://other.example", true, false},
+		{"*", "null", true, false},
+		{"*", "https://game.example", true, true}, // the server's own page
+	} {
+		o, err := NewOrigins(strings.Fields(tt.list))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o = o.With(func(string) bool { return false })
+		r, w := httptest.NewRequest(http.MethodPost, "https://game.example/shop", nil), httptest.NewRecorder()
+		r.Header.Set("Origin", tt.origin)
+		r.Header.Set("Cookie", "session=1")
+		var served, cookies bool
+		o.CORS(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			served, cookies = true, len(r.Cookies()) > 0
+		})).ServeHTTP(w, r)
+		credentials := w.Header().Get("Access-Control-Allow-Credentials") != ""
+		if o.Allowed(r) != tt.allowed || served != tt.allowed || cookies != tt.cookies || credentials != tt.cookies {
+			t.Errorf("%+v: served %v, cookies %v, credentials %v", tt, served, cookies, credentials)
+		}
+	}
+	for _, bad := range []string{"https://*", "https://*.com", "https://a*.b.com", "https://a.*.com", "*.a.com",
+		"https://*.*.a.com", "https://*a.b.com", "https://a.com:*"} {
+		if _, err := NewOrigins([]string{bad}); err == nil {
+			t.Errorf("%q is accepted", bad)
 		}
 	}
 }

@@ -50,7 +50,8 @@ func (o *options) listenerFlags(f *flag.FlagSet) {
 		"`ADDRESS` of the admin API and console; outside loopback it requires an admin key")
 	f.StringVar(&o.Public, "public-url", o.Public,
 		"`ADDRESS` at which clients reach this node; by default derived from the request or the advertised address")
-	f.Var(listOf(&o.Origins), "origins", "comma-separated web `ORIGINS` allowed besides the server's own")
+	f.Var(listOf(&o.Origins), "origins",
+		"comma-separated web `ORIGINS` allowed besides the server's own; also https://*.example.com or *")
 	for _, p := range o.TrustedProxies {
 		o.proxies = append(o.proxies, p.String())
 	}

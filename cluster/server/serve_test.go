@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/game/tag"
 )
 
@@ -39,6 +40,21 @@ func TestServeWithOwnFlags(t *testing.T) {
 	code := p.Run(process, []string{"--log-level=warn", "--log-format=json"})
 	if code != exitOK || atSetup != "live" || atStart != "live" || strings.Count(log.String(), "OVERTIME_DATAB") != 1 {
 		t.Errorf("exit code %d, flag %q and %q, log:\n%s", code, atSetup, atStart, log.String())
+	}
+}
+
+func TestTypesRefusesAnInvalidGame(t *testing.T) {
+	type match struct {
+		Gold int32 `show:"al"`
+	}
+	def := structs.Rules[match]{Def: game.Def{Name: "broken", Version: 1}}.Game()
+	p := Program{Config: cluster.Config{Games: []game.Def{def}}}
+	for lang := range generators {
+		var out, log bytes.Buffer
+		code := p.Run(Process{Stdout: &out, Stderr: &log}, []string{"types", "--lang", lang})
+		if code == exitOK || out.Len() > 0 || !strings.Contains(log.String(), "Gold") {
+			t.Errorf("%s: exit code %d, %d bytes of output, log: %s", lang, code, out.Len(), &log)
+		}
 	}
 }
 

@@ -37,6 +37,9 @@ func types(c *Call) error {
 	if err != nil {
 		return err
 	}
+	if err := g.WithDefaults().Validate(); err != nil {
+		return err
+	}
 	_, err = c.Stdout.Write(generate(g))
 	return err
 }

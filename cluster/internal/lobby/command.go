@@ -18,6 +18,8 @@ type Command struct {
 	Rules   *Rules       `json:"rules,omitempty"`
 	Sweep   *Sweep       `json:"sweep,omitempty"`
 	Merge   *Merge       `json:"merge,omitempty"`
+
+	Used []Reservation `json:"used,omitempty"` // their players have arrived
 }
 
 // Encode returns what State.Apply takes.

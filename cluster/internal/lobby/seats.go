@@ -119,8 +119,8 @@ func (s *Seats) Close(match string) {
 	}
 }
 
-// Report takes a node's open matches at a time.
-func (s *Seats) Report(now int64, list []OpenMatch) {
+// Report takes a node's open matches at a time, and returns the reservations that their players have now used.
+func (s *Seats) Report(now int64, list []OpenMatch) (used []Reservation) {
 	for _, m := range list {
 		p := s.places[m.Match]
 		if p == nil {
@@ -128,9 +128,13 @@ func (s *Seats) Report(now int64, list []OpenMatch) {
 		}
 		p.OpenMatch, p.closed, p.reported = m, false, now
 		for _, player := range m.Arrived {
-			s.Release(m.Game, player, m.Match)
+			if r := s.held[seatKey{m.Game, player}]; r != nil && r.Match == m.Match {
+				used = append(used, *r)
+				s.Release(m.Game, player, m.Match)
+			}
 		}
 	}
+	return used
 }
 
 // Prune forgets the matches that no node has reported since a time. One with reservations is kept: it may be being

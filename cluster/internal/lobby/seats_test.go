@@ -51,6 +51,24 @@ func TestReservationsLast(t *testing.T) {
 	}
 }
 
+// The next leader does not hold a seat for a player who has come and gone, but does for one who has asked again.
+func TestUsedReservationsAreNotRestored(t *testing.T) {
+	var state State
+	reserved := []Reservation{{"tag", "gone", "m", 1}, {"tag", "again", "m", 2}, {"tag", "coming", "m", 3}}
+	for _, r := range reserved {
+		state.Apply((&Command{Reserve: &r}).Encode())
+	}
+	m := open("m", 0)
+	m.Arrived = []string{"gone", "again"}
+	used := NewSeats(state.Reservations()).Report(4, []OpenMatch{m})
+	again := Reservation{"tag", "again", "m", 5}
+	state.Apply((&Command{Reserve: &again}).Encode())
+	state.Apply((&Command{Used: used}).Encode())
+	if got, want := state.Reservations(), []Reservation{reserved[2], again}; !slices.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+}
+
 func TestNeverOverbooked(t *testing.T) {
 	rng, s := rand.New(rand.NewPCG(1, 0)), NewSeats(nil)
 	present, coming := map[string][]string{}, map[string]string{}

@@ -76,6 +76,8 @@ func (s *State) Apply(command []byte) any {
 		return s.putKey(*c.Key)
 	case c.Reserve != nil:
 		s.reserve(*c.Reserve)
+	case c.Used != nil:
+		s.use(c.Used)
 	case c.Rules != nil:
 		s.rules = c.Rules
 	case c.Sweep != nil:
@@ -222,6 +224,15 @@ func (s *State) reserve(r Reservation) {
 	s.reservations.limit(maxReservations)
 }
 
+// use marks reservations as used, by an empty match. They expire like the others.
+func (s *State) use(list []Reservation) {
+	for _, r := range list {
+		if e := s.reservations.byID[r.Game+" "+r.Player]; e != nil && e.At == r.At && e.Match == r.Match {
+			e.Match = ""
+		}
+	}
+}
+
 func (s *State) sweep(w *Sweep) {
 	running := map[string]bool{}
 	for _, match := range w.Running {
@@ -313,9 +324,12 @@ func (s *State) Key(id []byte) (Key, bool) {
 	return Key{ID: id, Sum: e.Data, Match: e.Match, At: e.At, Pending: s.keys.byID[e.ID] == nil}, true
 }
 
-// Reservations returns the reservations, oldest first. Their players may have arrived already.
+// Reservations returns the reservations, oldest first, without those that are known to be used.
 func (s *State) Reservations() (list []Reservation) {
 	for e := range s.reservations.all() {
+		if e.Match == "" {
+			continue
+		}
 		i := strings.LastIndexByte(e.ID, ' ') // a player's id has no space
 		list = append(list, Reservation{Game: e.ID[:i], Player: e.ID[i+1:], Match: e.Match, At: e.At})
 	}

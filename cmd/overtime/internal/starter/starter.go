@@ -160,7 +160,23 @@ func (g *Game) Write() error {
 	if err := g.copy("go.sum", "go.sum"); err != nil { // so that no checksum database has to be reached
 		return err
 	}
-	return g.write("go.mod", g.goMod())
+	own, err := os.ReadFile(filepath.Join(g.Source, "go.mod"))
+	if err != nil {
+		return err
+	}
+	return g.write("go.mod", append(g.goMod(), indirectRequirements(own)...))
+}
+
+var requirement = regexp.MustCompile(`(?m)^(?:\t|require )([^\s/]\S* v\S+)(?: //.*)?\r?$`)
+
+// indirectRequirements returns what a go.mod requires, as a block for a module that depends on it. The go command
+// would add only the modules that this platform imports, and go mod vendor needs those of all platforms.
+func indirectRequirements(goMod []byte) []byte {
+	block := []byte("\nrequire (\n")
+	for _, m := range requirement.FindAllSubmatch(goMod, -1) {
+		block = fmt.Appendf(block, "\t%s // indirect\n", m[1])
+	}
+	return append(block, ")\n"...)
 }
 
 func (g *Game) goMod() []byte {

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"slices"
+	"strconv"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
@@ -78,6 +79,9 @@ func Game() game.Def {
 }
 
 func (m *Match) join(_ *structs.Tick, p game.Player) {
+	if p.Name == "Guest" { // the name of everybody who has not chosen one
+		p.Name = "Guest " + strconv.Itoa(int(p.Number))
+	}
 	if m.Turn == 0 {
 		m.Players = append(m.Players, Player{Number: p.Number, Name: p.Name, Count: diceEach})
 	}

@@ -17,7 +17,7 @@ const place = await server.enter().catch((error) => {
 const match = connect(place);
 
 match.on('status', (s) => {
-  element('status').textContent = s.text; // empty while the connection is fine
+  element('status').textContent = s.text === 'finished' ? '' : s.text; // empty while all is well
   element('again').hidden = s.next !== 'join' && s.next !== 'stop';
 });
 
@@ -52,7 +52,8 @@ requestAnimationFrame(function draw() {
     const item = document.createElement('li');
     const count = player.cards === 1 ? '1 card' : `${player.cards} cards`;
     const turn = player.id === table.turn && player.cards > 0 ? ' (to play)' : '';
-    item.textContent = `${match.text(player.name)}: ${count}${turn}`;
+    const who = player.id === match.player ? 'you' : `player ${player.id}`; // all guests have the same name
+    item.textContent = `${match.text(player.name)} (${who}): ${count}${turn}`;
     return item;
   }));
 });

@@ -16,7 +16,8 @@ const place = await server.enter().catch((error) => {
 const match = bind(connect(place));
 
 match.client.on('status', (s) => {
-  status.textContent = s.next === 'play' ? 'Connected' : s.text || 'Connecting…';
+  if (s.phase === 'ended' && result.textContent) status.textContent = ''; // the result says it all
+  else status.textContent = s.next === 'play' ? 'Connected' : s.text || 'Connecting…';
   status.className = s.next;
   again.hidden = s.next !== 'join' && s.next !== 'stop';
 });

@@ -20,7 +20,7 @@ export function App() {
       <header>
         <h1>Liar’s dice</h1>
         <span role="status" className={connected ? 'online' : 'offline'}>
-          {connected ? 'Connected' : status.text || 'Connecting…'}
+          {connected ? 'Connected' : result ? 'Game over' : status.text || 'Connecting…'}
         </span>
       </header>
       <p className="hint">Bid how many dice on the whole table show a face, or doubt the last bid. Whoever is wrong

@@ -31,6 +31,14 @@ type Project struct {
 	Main string // absolute folder of the main package
 }
 
+// RealRoot returns Root without symbolic links, for walking and watching it.
+func (p *Project) RealRoot() string {
+	if resolved, err := filepath.EvalSymlinks(p.Root); err == nil {
+		return resolved
+	}
+	return p.Root
+}
+
 // Root returns the folder of the go.mod that dir belongs to, or "".
 func Root(dir string) string {
 	for {
@@ -49,12 +57,23 @@ func Root(dir string) string {
 // Overtime below dir, or else the only one in dir's module.
 func Open(ctx context.Context, dir string, env []string) (*Project, error) {
 	dir, err := filepath.Abs(dir)
-	if err == nil {
-		dir, err = filepath.EvalSymlinks(dir) // as the go command sees it
-	}
 	if err != nil {
 		return nil, err
 	}
+	resolved, err := filepath.EvalSymlinks(dir)
+	if err != nil {
+		return nil, err
+	}
+	p, err := open(ctx, resolved, env)
+	if err != nil && resolved != dir { // a go.work knows its modules only under the paths that it names
+		if linked, errLinked := open(ctx, dir, env); errLinked == nil {
+			return linked, nil
+		}
+	}
+	return p, err
+}
+
+func open(ctx context.Context, dir string, env []string) (*Project, error) {
 	p := &Project{Root: Root(dir)}
 	if p.Root == "" {
 		return nil, fmt.Errorf("%w: %s is not in a Go module (overtime new creates a game)", ErrNoGame, dir)

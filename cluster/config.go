@@ -122,11 +122,14 @@ type Config struct {
 
 	net        network        // tests put a simulated one here
 	disk       durable.Config // tests set SleepAfter and Create
-	sharedFile bool           // tests let the nodes of a cluster share an SQLite file
+	sharedFile bool           // the nodes share an SQLite file: in tests and under overtime dev
 	recordLast time.Duration  // of each match Record keeps only so much; 0: all
 
 	moved func()            // called when a stop has moved the matches away; may be nil
 	ahead map[string]string // hashes of the games' rules for browsers, where overtime dev serves them; nil: they are in Rules
+
+	devURL   string // where overtime dev takes players' connections, for the admin API's answers; "" outside of it
+	lateBots bool   // Run starts Bots once this is the only node, so that they take the seats of the previous build's
 }
 
 // Webhook says where the results of matches are delivered, at least once each and in any order. The node on which the match ended delivers its

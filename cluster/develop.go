@@ -3,16 +3,20 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strconv"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/address"
 	devel "github.com/overtime-server/overtime/cluster/internal/devtools/develop"
 	"github.com/overtime-server/overtime/cluster/internal/modules"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	_ "github.com/overtime-server/overtime/game/page" // so that go mod vendor keeps what prediction modules need
 )
@@ -38,9 +42,19 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 			},
 		}))
 	}
+	cfg.clean()
+	cfg.Log = o.Logger(cfg.Log)
+	if err := announceAdmin(&cfg, &o); err != nil {
+		return ctx, cfg, err
+	}
+	if err := keepPlayers(&cfg, &o); err != nil {
+		return ctx, cfg, err
+	}
+	cfg.devURL, cfg.lateBots = o.PlayURL, cfg.Bots > 0 && len(o.Join) > 0
 	cfg.Listen, cfg.Admin, cfg.Gossip, cfg.Link, cfg.Join = o.Listen, o.Admin, o.Gossip, o.Link, o.Join
 	cfg.SecretFile, cfg.Proxy, cfg.Public, cfg.EmptyAfter = o.Secret, true, "", time.Minute
 	cfg.Advertise, cfg.AdvertiseLink, cfg.TLSCert, cfg.TLSKey, cfg.Domains = "", "", "", "", nil
+	cfg.AdminTLSCert, cfg.AdminTLSKey = "", ""
 	for _, dir := range []*string{&cfg.Data, &cfg.Record} { // the build before still has its own
 		if *dir != "" {
 			*dir = filepath.Join(*dir, "dev", strconv.Itoa(int(o.Build)))
@@ -54,7 +68,6 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 			_ = os.WriteFile(o.Matches(), []byte(at), 0o600)
 		}
 	}
-	cfg.Log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 	cfg.moved = func() { o.Report(devel.Moved, "") }
 	cfg.ahead = map[string]string{}
 	for i, g := range cfg.Games {
@@ -70,4 +83,46 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	ctx, end := context.WithCancel(ctx)
 	go o.Follow(end)
 	return ctx, cfg, nil
+}
+
+// announceAdmin tells the command where to serve the admin API. The node itself listens on loopback, behind the
+// command, so the address is checked here.
+func announceAdmin(cfg *Config, o *devel.Order) error {
+	at, err := address.Listen(cmp.Or(o.Console, cfg.Admin, "127.0.0.1:8081"))
+	if err != nil {
+		return fmt.Errorf("--admin: %w", err)
+	}
+	if !admin.IsLoopback(address.Host(at)) {
+		if cfg.AdminKey == "" && cfg.AdminKeyFile == "" {
+			return fmt.Errorf("--admin %s is not a loopback address and requires a key: "+
+				"set OVERTIME_ADMIN_KEY or --admin-key-file", at)
+		}
+		cfg.Log.Warn("admin API has no TLS under overtime dev: keys and player tokens are sent unencrypted", "admin", at)
+	}
+	return o.AnnounceAdmin(at)
+}
+
+// keepPlayers gives all builds one store. With a data folder, the store and the signing key also outlast the command.
+func keepPlayers(cfg *Config, o *devel.Order) error {
+	dir, keyFile := o.States, cfg.SecretFile
+	if cfg.Data != "" {
+		dir = filepath.Join(cfg.Data, "dev")
+		keyFile = cmp.Or(keyFile, filepath.Join(dir, "secret"))
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			return fmt.Errorf("--data: %w", err)
+		}
+	}
+	first := len(o.Join) == 0 // later builds must have the key of the one that they join
+	if first && keyFile != "" {
+		if err := o.AdoptKey(keyFile, cfg.SecretFile == ""); err != nil {
+			return fmt.Errorf("--secret-file: %w", err)
+		}
+	}
+	if first && cfg.Store == "" && cfg.Data == "" && store.HasSQLite() {
+		cfg.Log.Warn("player progress is only stored until overtime dev ends: a server needs --data or --store")
+	}
+	if cfg.sharedFile = true; cfg.Store == "" {
+		cfg.Store = store.Choose("", dir, false)
+	}
+	return nil
 }

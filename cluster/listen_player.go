@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"time"
 
 	"github.com/overtime-server/overtime/bots"
 	"github.com/overtime-server/overtime/cluster/internal/address"
@@ -66,6 +67,18 @@ func (n *Node) servePlayers(secure *tls.Config) {
 // certificate names, and as guests they have nothing to protect.
 func (n *Node) startBots() *bots.Residents {
 	return bots.ResideTLS(n.localURL(), n.cfg.Games[0], n.cfg.Bots, &tls.Config{InsecureSkipVerify: true}, n.cfg.Log)
+}
+
+// startBotsWhenAlone waits until no other node is alive, and starts the bots unless ctx is done by then.
+func (n *Node) startBotsWhenAlone(ctx context.Context) {
+	for !n.peers.Joined() || len(n.peers.Others()) > 0 {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+	n.bots = n.startBots()
 }
 
 // behindProxies gives h the address and scheme of the client rather than those of a trusted proxy.

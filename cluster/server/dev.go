@@ -36,3 +36,6 @@ func (p *Program) arguments(signals chan<- os.Signal) []string {
 	}()
 	return o.Command
 }
+
+// noteLogLevel keeps overtime dev from overriding a log level that the program was given.
+func (c *Call) noteLogLevel() { develop.LevelChosen = c.given("log-level") }

@@ -7,3 +7,5 @@ import "os"
 const devBuild = false
 
 func (p *Program) arguments(chan<- os.Signal) []string { return os.Args[1:] }
+
+func (c *Call) noteLogLevel() {}

@@ -28,6 +28,7 @@ func serve(c *Call) error {
 		}
 	}
 	if devBuild && c.Getenv("OVERTIME_DEV") != "" {
+		c.noteLogLevel()
 		return cluster.Run(c.Context, cfg) // which takes its orders from overtime dev
 	}
 	for _, name := range c.unknownVariables() {

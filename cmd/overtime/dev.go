@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"cmp"
+	"flag"
 	"fmt"
 	"net"
 	"os"
@@ -20,6 +21,9 @@ func dev(c *server.Call) error {
 	listen := f.String("listen", "127.0.0.1:8080", "`ADDRESS` to serve the game at")
 	phones := f.Bool("phones", false, "accept players from the local network, and print its address and a QR code")
 	hosts := f.String("allow-hosts", "", "comma-separated additional host `NAMES` to accept, such as that of a tunnel")
+	admin := f.String("admin", "", "`ADDRESS` of the admin API and console; by default the program's, or 127.0.0.1:8081")
+	level := f.Lookup("log-level")
+	level.DefValue, level.Usage = "", level.Usage+"; by default warnings, errors and what the game logs"
 	var programArgs []string
 	if i := slices.Index(c.Args, "--"); i >= 0 {
 		c.Args, programArgs = c.Args[:i], c.Args[i+1:]
@@ -28,6 +32,15 @@ func dev(c *server.Call) error {
 	if err != nil {
 		return err
 	}
+	if _, err := c.Logger(); err != nil {
+		return err
+	}
+	var logLevel string
+	f.Visit(func(given *flag.Flag) {
+		if given == level {
+			logLevel = strings.TrimSuffix(strings.ToLower(level.Value.String()), "ing") // "warning" is "warn"
+		}
+	})
 	p, err := project.Open(c.Context, cmp.Or(strings.Join(args, ""), "."), c.Env)
 	if err != nil {
 		return err
@@ -50,6 +63,6 @@ func dev(c *server.Call) error {
 	}()
 	return develop.Run(c.Context, develop.Config{
 		Project: p, Args: programArgs, Listen: *listen, Hosts: strings.Fields(strings.ReplaceAll(*hosts, ",", " ")),
-		Lines: lines, Log: c.Stderr, Now: c.Force,
+		Admin: *admin, LogLevel: logLevel, Lines: lines, Log: c.Stderr, Now: c.Force,
 	})
 }

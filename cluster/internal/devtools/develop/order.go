@@ -3,6 +3,7 @@ package develop
 import (
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -46,6 +47,12 @@ type Order struct {
 	Replay  string // recording that is to be played at Listen, in place of a node
 	Answer  string // file for what a replay of Replay finds out, in place of playing it at Listen
 
+	PlayURL  string // where players connect to the command
+	Console  string // address of the admin API, if the command was given one
+	LogLevel string // if the command was given one
+	Mute     string // written to standard output or error, it makes the command discard that stream until Unmute
+	Unmute   string
+
 	Command []string // command of package cluster/server to run in place of a node, with its arguments
 	Game    string   // if set and not among the program's games, the program exits with NoSuchGame instead
 }
@@ -88,6 +95,25 @@ func (o *Order) Ahead(game, at string) (hash string) {
 	hash = fmt.Sprintf("%s-%d-%s", game, o.Build, rand.Text()) // never the same again: browsers keep what they get
 	_ = os.WriteFile(filepath.Join(o.States, "rules-"+hash), []byte(at), 0o600)
 	return hash
+}
+
+// AnnounceAdmin tells the command at which address it is to serve this build's admin API.
+func (o *Order) AnnounceAdmin(address string) error {
+	return os.WriteFile(filepath.Join(o.States, fmt.Sprint("admin-", o.Build)), []byte(address), 0o600)
+}
+
+// AdoptKey replaces the key that the command has generated with the keys in a file. With create, a missing file gets
+// the command's key instead.
+func (o *Order) AdoptKey(file string, create bool) error {
+	from, to := file, o.Secret
+	if _, err := os.Stat(file); create && errors.Is(err, os.ErrNotExist) {
+		from, to = to, from
+	}
+	keys, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(to, keys, 0o600)
 }
 
 // note leaves for later builds which version of the rules a build has, as the author numbers them; version reads it.

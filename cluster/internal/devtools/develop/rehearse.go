@@ -36,6 +36,7 @@ func (o *Order) keeper(name string, version uint32, s game.Setup) func(*game.Tic
 
 // Rehearse plays on from the states of the running matches, before anybody sees it. A state that does not load is no error: Guard deals with it.
 func Rehearse(def game.Def, o Order) error {
+	defer o.mute()()
 	for _, build := range o.Loads {
 		files, _ := filepath.Glob(filepath.Join(o.States, fmt.Sprintf("%s-%d-*", def.Name, build)))
 		for _, file := range files {

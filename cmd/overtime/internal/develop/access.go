@@ -83,6 +83,17 @@ func allowOrigin(w http.ResponseWriter, r *http.Request, origin string) (answere
 	return false
 }
 
+// developerOnly refuses requests from other machines, and those that pages of other origins have caused.
+func developerOnly(next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if !isDeveloper(r) || !isSameOrigin(r) {
+			http.Error(w, "open this address directly, on the machine that runs overtime dev", http.StatusForbidden)
+			return
+		}
+		next(w, r)
+	}
+}
+
 // isDeveloper reports whether a request comes from this machine, and not through a tunnel or from a phone.
 func isDeveloper(r *http.Request) bool {
 	from, err := netip.ParseAddrPort(r.RemoteAddr)

@@ -28,6 +28,9 @@ type Config struct {
 	Lines   <-chan struct{} // each restarts the round; may be nil
 	Log     io.Writer       // what the author reads
 	Now     context.Context // done: end at once
+
+	Admin    string // address of the admin API; "": what the program is configured with
+	LogLevel string // of the program; "": warnings, and what the game logs
 }
 
 // developer is one run of the command. Its methods are called by the goroutine of Run, but for those of the page.
@@ -39,7 +42,10 @@ type developer struct {
 	began     time.Time
 	news      news
 	past      past
-	compiling sync.Mutex     // held while a prediction module is compiled
+	console   console
+	players   players
+	compiling sync.Mutex     // held while a prediction module is compiled; guards compiled
+	compiled  bool           // one has been
 	moved     chan struct{}  // of size 1: the matches are with the newest program
 	ended     sync.WaitGroup // programs before that are on their way out
 
@@ -78,8 +84,11 @@ func Run(ctx context.Context, c Config) error {
 		page.Close()
 		<-served
 		d.past.end()
+		d.console.close()
+		d.players.close()
 	}()
 	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.url)
+	d.say("", "%s/_dev/players shows up to four players side by side, with latency and stalls", d.url)
 	if everywhere && len(others) == 0 {
 		d.say("", "phones cannot connect: this machine has no network address")
 	}
@@ -104,7 +113,7 @@ func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 
 // watch builds and starts the program, and replaces it whenever its sources change, until ctx is done.
 func (d *developer) watch(ctx context.Context) {
-	w := newWatcher(sources{root: d.Project.Root})
+	w := newWatcher(sources{root: d.Project.RealRoot()})
 	defer w.close()
 	reload := false // embedded files have changed since the last build that started
 	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = w.wait(ctx) {
@@ -144,7 +153,10 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 	began := time.Now()
 	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
 	exe := filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
-	if err := compile(ctx, d.Project, exe, nil); err != nil {
+	done := d.progress("building the game", d.playing() == nil)
+	err := compile(ctx, d.Project, exe, nil)
+	done()
+	if err != nil {
 		if ctx.Err() == nil {
 			d.say("build", "%v", err)
 		}
@@ -184,6 +196,7 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 		case <-old.gone:
 		}
 	}
+	d.serveAdmin(next)
 	ms := func(a, b time.Time) int64 { return b.Sub(a).Milliseconds() }
 	if old == nil {
 		d.say("", "playing, %.1f s after the start", time.Since(d.began).Seconds())
@@ -205,6 +218,29 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 func compile(ctx context.Context, p *project.Project, exe string, overlay map[string][]byte) error {
 	return p.ForHost().Build(ctx, overlay, "-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w",
 		"-o", exe, p.Main)
+}
+
+// progressEvery is the time between two messages about work that takes long.
+const progressEvery = 10 * time.Second
+
+// progress says that something is being done, at once if announce is set, and again until done is called.
+func (d *developer) progress(what string, announce bool) (done func()) {
+	if announce {
+		d.say("", "%s; the first time can take a minute", what)
+	}
+	stop := make(chan struct{})
+	var reporter sync.WaitGroup
+	reporter.Go(func() {
+		for {
+			select {
+			case <-stop:
+				return
+			case <-time.After(progressEvery):
+				d.say("", "still %s", what)
+			}
+		}
+	})
+	return func() { close(stop); reporter.Wait() }
 }
 
 // playing is the newest program that takes matches; nil before the first. Any goroutine.

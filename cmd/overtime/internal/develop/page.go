@@ -56,7 +56,9 @@ func (d *developer) routes() http.Handler {
 	mux.HandleFunc("/", pass)
 	mux.Handle("POST /_dev/report/{key}", new(http.CrossOriginProtection).Handler(http.HandlerFunc(d.report)))
 	mux.HandleFunc("GET /_dev/news", d.news.serve)
-	mux.HandleFunc("GET /_dev/replay", d.replay)
+	mux.HandleFunc("GET /_dev/replay", developerOnly(d.replay))
+	mux.HandleFunc("GET /_dev/players", developerOnly(d.showPlayers))
+	mux.HandleFunc("POST /_dev/players/{number}", developerOnly(d.setNetwork))
 	mux.HandleFunc("/_dev/", http.NotFound)
 	mux.HandleFunc("GET /v1/rules/{hash}", func(w http.ResponseWriter, r *http.Request) {
 		if !d.serveModule(w, r) {
@@ -86,10 +88,6 @@ func (d *developer) report(w http.ResponseWriter, r *http.Request) {
 
 // replay answers GET /_dev/replay: the page in which the last minute of a match is played, or a list where there are several matches.
 func (d *developer) replay(w http.ResponseWriter, r *http.Request) {
-	if !isDeveloper(r) || !isSameOrigin(r) {
-		http.Error(w, "open this address directly, on the machine that runs overtime dev", http.StatusForbidden)
-		return
-	}
 	all, name := d.recordings(), r.URL.Query().Get("match")
 	i := slices.IndexFunc(all, func(x recording) bool { return x.name == name })
 	if len(all) == 1 && name == "" {
@@ -138,7 +136,7 @@ func (d *developer) addOverlay(a *http.Response) error {
 	a.Body, a.ContentLength = io.NopCloser(bytes.NewReader(page)), int64(len(page))
 	a.Header.Set("Content-Length", strconv.Itoa(len(page)))
 	a.Header.Set("Cache-Control", "no-store")
-	for _, name := range []string{"Content-Security-Policy", "ETag", "Last-Modified"} {
+	for _, name := range []string{"Content-Security-Policy", "X-Frame-Options", "ETag", "Last-Modified"} {
 		a.Header.Del(name)
 	}
 	return nil

@@ -49,7 +49,14 @@ func (d *developer) module(ctx context.Context, hash, hint string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	return out, modules.Builder{Go: d.Project.Go}.Compile(ctx, pkg, out)
+	done := d.progress("compiling the prediction module", !d.compiled)
+	err = modules.Builder{Go: d.Project.Go}.Compile(ctx, pkg, out)
+	done()
+	if err == nil && !d.compiled {
+		d.compiled = true
+		d.say("", "client-side prediction is ready")
+	}
+	return out, err
 }
 
 // gamePackage finds the package whose func Game defines the game of a hash, which is GAME-BUILD-RANDOM. The hint is

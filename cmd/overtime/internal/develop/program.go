@@ -50,12 +50,15 @@ func (d *developer) start(ctx context.Context, build uint32, exe string, old *pr
 	order := map[string]any{
 		"Build": build, "Listen": ports[0], "Admin": ports[1], "Gossip": ports[2], "Link": ports[3],
 		"Secret": d.secret(), "Reports": d.url + "/_dev/report/" + d.reportKey,
-		"States": d.tmp, "Look": d.url + "/_dev/replay",
+		"States": d.tmp, "Look": d.url + "/_dev/replay", "PlayURL": "ws" + strings.TrimPrefix(d.url, "http") + "/v1/play",
+		"Console": d.Admin, "LogLevel": d.LogLevel, "Mute": muteMark, "Unmute": unmuteMark,
 	}
 	if old != nil {
 		order["Loads"], order["Join"] = []uint32{old.build}, []string{old.gossip}
 	}
-	p, err := launch(d.launchConfig(exe, order, d.Log))
+	c := d.launchConfig(exe, order, d.Log)
+	c.stdout, c.stderr = &muter{to: d.Log}, &muter{to: d.Log}
+	p, err := launch(c)
 	if err != nil {
 		return nil, err
 	}
@@ -206,4 +209,7 @@ func (t *tail) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func (t *tail) text() string { return strings.TrimSpace(string(bytes.ToValidUTF8(t.buf, nil))) }
+func (t *tail) text() string {
+	text := string(bytes.ToValidUTF8(t.buf, nil))
+	return strings.TrimSpace(strings.NewReplacer(muteMark, "", unmuteMark, "").Replace(text))
+}

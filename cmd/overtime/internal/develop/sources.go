@@ -29,7 +29,7 @@ type sources struct {
 
 // findSources asks the go command what a program is built from.
 func findSources(ctx context.Context, p *project.Project) (sources, error) {
-	s := sources{root: p.Root}
+	s := sources{root: p.RealRoot()}
 	packages, err := p.Packages(ctx)
 	if err != nil {
 		return s, err

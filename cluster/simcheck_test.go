@@ -306,5 +306,5 @@ func (w *simWorld) beliefs(m *simMatch) (text string) {
 		text += fmt.Sprintf("\n%s %s: record %v %+v, finds %+v %v, isolated %v, sees %v, misses %v", n.name, n.id, known, r, got, err,
 			n.peers.Isolated(), n.peers.Others(), n.peers.Missing())
 	}
-	return text
+	return text + w.dump(m)
 }

@@ -66,3 +66,26 @@ func TestStopWaitsOnlyForRecentPlayers(t *testing.T) {
 		})
 	}
 }
+
+// A node stops on a bad network, so that hand-overs are decided without their targets hearing of it. Afterwards every
+// match runs, or its players are told that it is lost.
+func TestSimStopOnABadNetwork(t *testing.T) {
+	seeds(t, 2, func(w *simWorld) {
+		w.grow(5)
+		for range 20 {
+			w.create(w.anyNode(w.rng), 1)
+		}
+		time.Sleep(3 * time.Second)
+		w.stop(w.pick(1), 10*time.Second)
+		time.Sleep(w.upTo(400 * time.Millisecond))
+		w.net.Loss(0.1 + 0.2*w.rng.Float64())
+		time.Sleep(time.Second + w.upTo(2*time.Second))
+		heal := w.split(w.rng.IntN(4) > 0)
+		time.Sleep(500*time.Millisecond + w.upTo(time.Second))
+		w.net.Loss(0)
+		heal()
+		time.Sleep(40 * time.Second)
+		w.t.Logf("%d matches lost", w.checkCalm(false))
+		w.checkHistories()
+	})
+}

@@ -50,22 +50,25 @@ const (
 // rules has a line for every package; imports point one way. A package that is not here fails the test: adding one, or
 // an import, is a decision. Tests of a package may import more, see testModules.
 var rules = map[string]rule{
-	"game":          {not: impure},
-	"game/arena":    {own: []string{"game"}, not: impure},
-	"game/cards":    {own: []string{"game"}, not: impure},
-	"game/tag":      {own: []string{"game"}, not: impure},
-	"game/journal":  {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
-	"game/loop":     {own: []string{"game", "game/internal/past", "game/journal"}, modules: []string{xxhash}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
-	"game/page":     {own: []string{"game", "game/predict"}, not: impure},
-	"game/predict":  {own: []string{"game"}, not: impure},
-	"game/gametest": {own: []string{"game", "game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
-	"game/structs":  {own: []string{"game", "game/predict"}, not: append([]string{"time"}, remote...)},
+	"game":         {not: impure},
+	"game/arena":   {own: []string{"game"}, not: impure},
+	"game/cards":   {own: []string{"game"}, not: impure},
+	"game/tag":     {own: []string{"game"}, not: impure},
+	"game/journal": {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
+	"game/loop": {own: []string{"game", "game/internal/calls",
+		"game/internal/past", "game/journal"}, modules: []string{xxhash}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
+	"game/page":    {own: []string{"game", "game/predict"}, not: impure},
+	"game/predict": {own: []string{"game"}, not: impure},
+	"game/gametest": {own: []string{"game", "game/internal/calls",
+		"game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
+	"game/structs": {own: []string{"game", "game/predict"}, not: append([]string{"time"}, remote...)},
 
 	"game/structs/internal/sketch":     {own: []string{"game", "game/structs"}, not: impure},
 	"game/structs/internal/sketchrows": {own: []string{"game"}, not: impure},
 	"game/structs/internal/tag":        {own: []string{"game", "game/structs"}, not: impure},
 
-	"game/internal/past": {own: []string{"game"}, not: impure},
+	"game/internal/calls": {own: []string{"game"}, not: impure},
+	"game/internal/past":  {own: []string{"game"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
 	"schema":      {own: []string{"schema/wire"}, modules: []string{flatbuffers}, not: remote},
@@ -166,6 +169,10 @@ var rules = map[string]rule{
 		"cluster/internal/disk", "cluster/internal/identity", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/internal/store", "cluster/admin", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},
+	"cluster/internal/outbox": {own: []string{
+		"cluster/admin", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/results", "game",
+		"game/loop",
+	}},
 	"cluster/internal/playerapi": {own: []string{
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lobby", "cluster/internal/text", "cluster/matchmaker",
@@ -194,6 +201,7 @@ var rules = map[string]rule{
 		"cluster/internal/listener",
 		"cluster/internal/devtools/replay",
 		"cluster/internal/modules",
+		"cluster/internal/outbox", "game/structs",
 		"cluster/internal/address",
 		"cluster/internal/playerapi",
 		"cluster/internal/identity",

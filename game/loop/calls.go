@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -17,7 +16,7 @@ type Call struct {
 	game.Call
 	Number uint32 // in its match, from 1
 	Tick   uint32 // in which it was made
-	Owner  uint64 // random number of the node's term as the owner in that tick; with Number, it identifies the call
+	Owner  uint64 // Config.Owner in that tick; with Number, it identifies the call
 
 	// Inherited is set in Info.Pending if an earlier owner made the call, so that the service may have run already.
 	Inherited bool
@@ -188,9 +187,7 @@ func (m *Match) retryWithout(rec *journal.Record) bool {
 // call numbers and epochs can all repeat after a restore.
 func (m *Match) announceOwner() {
 	if m.core.head.Outbox && len(m.cfg.Game.Services) > 0 {
-		data := make([]byte, 8)
-		_, _ = rand.Read(data) // it never fails
-		m.owner = binary.LittleEndian.Uint64(data)
+		data := binary.LittleEndian.AppendUint64(nil, m.cfg.Owner)
 		_ = m.put(item{kind: itemOwner, data: data}) // the inbox is empty
 	}
 }

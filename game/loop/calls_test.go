@@ -133,7 +133,7 @@ func startScribe(t *testing.T, change func(*Config)) (*Match, *link) {
 		}
 	})
 	m, _ := startTest(t, func(c *Config) {
-		c.Game, c.Dispatch, c.Record = scribeDef(), func() {}, &recording
+		c.Game, c.Dispatch, c.Record, c.Owner = scribeDef(), func() {}, &recording, 1
 		if change != nil {
 			change(c)
 		}
@@ -212,7 +212,8 @@ func TestKeysDifferAfterARestore(t *testing.T) {
 		for i := range calls {
 			core, err := Upgrade(scribeDef(), m.Header(), m.Core().Save())
 			ok(t, err)
-			cfg := Config{ID: "m", Game: scribeDef(), Dispatch: func() {}, Log: slog.New(slog.DiscardHandler)}
+			cfg := Config{ID: "m", Game: scribeDef(), Dispatch: func() {}, Owner: uint64(2 + i),
+				Log: slog.New(slog.DiscardHandler)}
 			next, err := Continue(cfg, core, &sink{t: t, cfg: cfg})
 			ok(t, err)
 			tell(t, next, enter(t, next, "a", resume(l)), "buy b")

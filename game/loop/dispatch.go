@@ -55,7 +55,7 @@ func (m *Match) withReleased(p Pending) Pending {
 	}
 	for _, call := range all.Calls {
 		if call.Tick <= m.dispatch.shown && !call.answered() {
-			call.Inherited = call.Owner != m.owner
+			call.Inherited = call.Owner != m.cfg.Owner
 			p.Calls = append(p.Calls, call)
 		}
 	}

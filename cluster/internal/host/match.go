@@ -143,8 +143,10 @@ func asJSON(result []byte) json.RawMessage {
 }
 
 // randomSeed stays below 2^53, so that a script that reads it as a floating-point number can give it back.
-func randomSeed() uint64 {
+func randomSeed() uint64 { return randomBits() >> 11 }
+
+func randomBits() uint64 {
 	var b [8]byte
 	_, _ = rand.Read(b[:])
-	return binary.LittleEndian.Uint64(b[:]) >> 11
+	return binary.LittleEndian.Uint64(b[:])
 }

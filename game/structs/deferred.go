@@ -32,12 +32,17 @@ func (p *program[S]) declareHandlers(def *game.Def) error {
 			return mistake(path, "move it from Rules.Handlers to Rules.Commands")
 		case h.trigger == onTimer && (h.argument.PkgPath() == "" || !isIdentifier(h.name)):
 			return mistake("timer "+h.argument.String(), "its event must have a named type, like Explode")
-		case h.trigger != onService && !isIdentifier(h.name):
+		case h.trigger == onMethod && !isIdentifier(h.name):
 			return mistake(path, "a name has only letters, digits and underscores")
 		case p.handler(h.trigger, h.name) != h:
 			return mistake(path, "it has two handlers; remove or rename one")
 		case h.spectators || h.duringPause:
 			return mistake(path, "AllowSpectators and DuringPause are for commands; remove the call")
+		case h.trigger == onSight:
+			if err := p.layout.declareSees(h.argument, h.sees); err != nil {
+				return err
+			}
+			continue
 		case h.trigger == onTimer:
 			p.timers[h.argument] = h.name
 		case h.trigger == onService:

@@ -7,7 +7,7 @@ import (
 )
 
 // Handler is a function that reacts to something. [Command], [Request] and [Await] make those of Rules.Commands;
-// [Answer], [Timer] and [Handle] make those of Rules.Handlers.
+// [Answer], [Timer], [Handle] and [Sees] make those of Rules.Handlers.
 type Handler[S any] struct {
 	trigger     trigger
 	name        string
@@ -18,6 +18,7 @@ type Handler[S any] struct {
 	awaits      *service // that a command leaves its reply to; run then returns the request
 	run         func(s *S, t *Tick, player uint32, argument []byte) (reply any, err error)
 	answer      func(s *S, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
+	sees        seesFunc                                                   // likewise
 }
 
 // trigger is what a Handler reacts to.
@@ -28,6 +29,7 @@ const (
 	onService trigger = "service"
 	onTimer   trigger = "timer"
 	onMethod  trigger = "method"
+	onSight   trigger = "Sees for"
 )
 
 // Command declares a command with its argument A; use struct{} if it needs none. Commands are applied exactly once and

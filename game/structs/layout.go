@@ -65,6 +65,7 @@ type table struct {
 	rankPart *part
 
 	viewpoints []*viewpoint
+	sees       seesFunc // nil: the tags alone say who is sent an element
 
 	packed int // scalars in a row; 0 if elements have rows of their own
 

@@ -36,7 +36,8 @@ type Rules[S any] struct {
 	Leave func(s *S, t *Tick, player uint32)
 	// Commands are what players can send; see [Command], [Request] and [Await].
 	Commands []Handler[S]
-	// Handlers react to services, timers and the server's own code; see [Answer], [Timer] and [Handle].
+	// Handlers react to services, timers and the server's own code; see [Answer], [Timer] and [Handle]. [Sees]
+	// limits what players are sent.
 	Handlers []Handler[S]
 	// Input takes each player's input; see [Input].
 	Input InputHandler[S]

@@ -20,6 +20,7 @@ type writer struct {
 	eyes       [][]eye                  // by viewpoint
 	x, y       int32                    // of the element that is being visited, in a table that is near
 	received   *keySet                  // in prediction, reader.received; nil on the server
+	viewer     uint32                   // for whom a table with a function of Sees is being written; else 0
 	maps       mapCopies
 	look       func(player uint32, x, y float64) // for Rules.Look
 
@@ -38,7 +39,7 @@ func (w *writer) write(l *layout, state unsafe.Pointer, seats []seat, r *game.Ro
 		w.at, w.bits, w.eyes = make(cursor, l.depth), l.bits, make([][]eye, len(l.viewpoints))
 		w.look = func(player uint32, x, y float64) { w.rows.Look(player, place(x), place(y)) }
 	}
-	w.rows, w.seats = r, seats
+	w.rows, w.seats, w.viewer = r, seats, 0
 	if r.AcceptsBlocks() && l.cached {
 		w.writeCached(l, state)
 	} else {
@@ -107,9 +108,12 @@ func (w *writer) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	} else {
 		c.first, length, c.stride = t.slots(parent)
 	}
-	if t.cached && w.usesCache(t, length) {
+	switch {
+	case !inBrowser && t.sees != nil && w.received == nil: // prediction has only what the player sees
+		w.spanSeen(c, length)
+	case t.cached && w.viewer == 0 && w.usesCache(t, length):
 		w.cachedList(c, length)
-	} else {
+	default:
 		w.span(c, 0, length)
 	}
 }
@@ -248,6 +252,13 @@ func (w *writer) put(t *table, to game.Channel, id uint32, kind uint8) []int32 {
 
 // audience returns the channel that a guard lets through; ok is false if that is nobody.
 func (w *writer) audience(g *guard) (to game.Channel, ok bool) {
+	if to, ok = w.guarded(g); ok && !inBrowser && w.viewer != 0 {
+		return w.narrow(to)
+	}
+	return to, ok
+}
+
+func (w *writer) guarded(g *guard) (to game.Channel, ok bool) {
 	if g == nil {
 		return game.All, true
 	}

@@ -1,0 +1,117 @@
+package structs
+
+import (
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Sees declares who is sent the elements of type E, for line of sight, fog of war or stealth. It applies to every shown
+// slice, array, map and pointer of E, in addition to their tags. Players always see the elements that name them in a
+// player field, and spectators see none.
+//
+// sees runs for each player and element in every state frame, so make the cheapest test first. It must not change
+// anything.
+func Sees[S, E any](sees func(s *S, player uint32, element *E) bool) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	typ := reflect.TypeFor[E]()
+	return Handler[S]{trigger: onSight, name: typ.String(), argument: typ,
+		sees: func(state unsafe.Pointer, player uint32, element unsafe.Pointer) bool {
+			return sees((*S)(state), player, (*E)(element))
+		}}
+}
+
+// seesFunc is the function of Sees without its types.
+type seesFunc func(state unsafe.Pointer, player uint32, element unsafe.Pointer) bool
+
+// declareSees gives the tables of a type their function.
+func (l *layout) declareSees(typ reflect.Type, sees seesFunc) error {
+	if typ.Kind() != reflect.Struct || typ == l.state.typ {
+		return mistake("Sees for "+typ.String(), "it needs a struct that is the element of a shown list")
+	}
+	found, err := l.root.declareSees(typ, sees)
+	if err == nil && !found {
+		return mistake("Sees for "+typ.String(), "no shown slice, array, map or pointer has such elements")
+	}
+	return err
+}
+
+func (t *table) declareSees(typ reflect.Type, sees seesFunc) (found bool, err error) {
+	if name := t.shown.inlined(typ); name != "" {
+		return false, mistake(t.path+"."+name, "Sees cannot hide a struct that is part of another; make it a pointer")
+	}
+	if found = t.elem.typ == typ; found {
+		if t.sees = sees; t.hasNear() {
+			return false, mistake(t.path, "Sees replaces the tag near; remove the tag, and test the distance in Sees")
+		}
+	}
+	for _, child := range t.children {
+		below, err := child.declareSees(typ, sees)
+		if found = found || below; err != nil {
+			return false, err
+		}
+	}
+	t.cached = t.cached && !found // who sees its rows can change while it does not
+	return found, nil
+}
+
+// inlined returns the name of a member of a type that is flattened into its table's rows, or "".
+func (s *shown) inlined(typ reflect.Type) string {
+	for _, m := range s.members {
+		if m.table != nil {
+			continue
+		}
+		if m.typ == typ {
+			return m.name
+		}
+		if name := m.inlined(typ); name != "" {
+			return m.name + "." + name
+		}
+	}
+	return ""
+}
+
+func (t *table) hasNear() bool {
+	for _, child := range t.children {
+		if child.hasNear() {
+			return true
+		}
+	}
+	return t.near
+}
+
+// spanSeen writes a container once for each player, into that player's own channel.
+func (w *writer) spanSeen(c *container, length int) {
+	if w.viewer != 0 { // inside another such container
+		w.spanFor(c, length)
+		return
+	}
+	for _, s := range w.seats {
+		w.visits++
+		w.viewer, c.ranking = s.Number, ranking{visit: w.visits}
+		w.spanFor(c, length)
+	}
+	w.viewer = 0
+}
+
+func (w *writer) spanFor(c *container, length int) {
+	for i := range length {
+		e := c.entry(i)
+		if w.at[c.depth] = e; e.value == nil {
+			continue
+		}
+		own := c.owner != nil && c.owner.depth == c.depth && w.at.number(c.owner) == w.viewer
+		if own || c.sees(w.at[0].value, w.viewer, e.value) {
+			w.element(c.table, &c.siblings, i, e)
+		}
+	}
+}
+
+// narrow returns the part of an audience that is the viewer.
+func (w *writer) narrow(to game.Channel) (game.Channel, bool) {
+	team, isTeam := to.IsTeam()
+	return game.Own(w.viewer), to == game.All || to == game.Own(w.viewer) || isTeam && team == w.teamOf(w.viewer)
+}

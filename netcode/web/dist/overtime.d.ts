@@ -384,10 +384,10 @@ interface ConnectionOptions {
     /** Gives up when a reconnection takes longer than this, ms; 5 minutes by default. */
     giveUpMs?: number;
 }
-/** The client's numbers by the numbers of one node. */
+/** The client's numbers by the numbers of one node. It only gains entries, so what was read from it stays valid. */
 type TextTable = ReadonlyMap<number, number>;
 declare class Texts {
-    /** The table for frames of the current connection. A later connection does not change it. */
+    /** The table for the next frames. A later connection starts another one, and so does a text that replaces one. */
     get table(): TextTable;
     /** Takes a text that the server sent. */
     define(id: number, text: string): void;

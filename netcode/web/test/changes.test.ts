@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { SightEncoder } from '../src/client/sight.js';
 import * as current from '../src/index.js';
+import { texts } from './frames.js';
 import { repo } from './repo.js';
 import { kindSpec, random, type Value, Viewer, World } from './world.js';
 
@@ -192,7 +193,7 @@ function largeMatch(t: TestContext) {
     viewer.socket.say(...world.messages(viewer.client.tick === 0));
   };
   step();
-  return { client: viewer.client, match: current.bind<any>(viewer.client), all, step };
+  return { client: viewer.client, match: current.bind<any>(viewer.client), all, step, socket: viewer.socket };
 }
 
 test('a frame of a large match decodes only the rows that have changed', (t) => {
@@ -219,4 +220,20 @@ test('a page may change what rows returns, and sort the lists of a frame', (t) =
   step();
   assert.deepEqual(match.frame(client.tick), match.state);
   assert.deepEqual([match.state.units[0].pos.x, match.state.tiles.slice(0, 4)], [0, [5, 1, 2, 0]]);
+});
+
+test('a text that replaces another one reaches the rows that rest', (t) => {
+  const { client, match, step, socket } = largeMatch(t);
+  const names = () => [
+    match.state.units[0].name,
+    match.frame(client.tick).units[0].name,
+    client.text(client.state.each('state/units[]')[0]!['name:s']!),
+    client.text(client.rows('state/units[]', client.tick)[0]!['name:s']!),
+  ];
+  assert.deepEqual(names(), ['a', 'a', 'a', 'a']);
+  for (const name of ['b', 'a']) {
+    socket.say(texts({ 1: name }));
+    step();
+    assert.deepEqual(names(), [name, name, name, name]);
+  }
 });

@@ -1,7 +1,7 @@
 // The strings behind Text fields. Every node numbers them in its own way, so the rows that a page sees carry numbers of
 // the client's own: these stay the same across a failover, and a row keeps its text.
 
-/** The client's numbers by the numbers of one node. */
+/** The client's numbers by the numbers of one node. It only gains entries, so what was read from it stays valid. */
 export type TextTable = ReadonlyMap<number, number>;
 
 /** The client's numbers start above any that a node gives, so that both kinds can be looked up. */
@@ -12,10 +12,12 @@ export class Texts {
   private readonly strings = new Map<number, string>();
   private readonly numbers = new Map<string, number>();
   private nextNumber = FIRST_NUMBER;
+  /** The table that was last handed out. */
+  private shared: TextTable | undefined;
 
-  /** The table for frames of the current connection. A later connection does not change it. */
+  /** The table for the next frames. A later connection starts another one, and so does a text that replaces one. */
   get table(): TextTable {
-    return this.wire;
+    return (this.shared = this.wire);
   }
 
   /** Takes a text that the server sent. */
@@ -23,6 +25,7 @@ export class Texts {
     const number = this.numbers.get(text) ?? this.nextNumber++;
     this.numbers.set(text, number);
     this.strings.set(number, text);
+    if (this.wire === this.shared && (this.wire.get(id) ?? number) !== number) this.wire = new Map(this.wire);
     this.wire.set(id, number);
   }
 

@@ -189,3 +189,21 @@ func TestStatesShareWhatRests(t *testing.T) {
 		t.Errorf("%d of %d rows were copied", copied, after.kinds[0].len())
 	}
 }
+
+func TestReplacedTextReachesRestingRows(t *testing.T) {
+	w := newEditedWorld(t, 1, 4)
+	w.rows[2][100] = []int32{3, 0, 0}
+	kinds := delta.KindsToWire(editedKinds)
+	var newest state
+	for i := range 10 {
+		w.step()
+		w.deliver()
+		want := fmt.Sprint("text ", i)
+		w.state.SetText(3, want)
+		newest = newest.after(w.state, kinds)
+		signs := slices.Concat(newest.kinds[1]...)
+		if got := signs[len(signs)-1].Text("text"); got != want {
+			t.Fatalf("tick %d: the sign says %q, want %q", w.tick, got, want)
+		}
+	}
+}

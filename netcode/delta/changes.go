@@ -22,7 +22,7 @@ type changeLog struct {
 // id. An id has one entry for each channel that has it, in the order of Each. The slice is valid until the next call.
 //
 // If ok is false the changes are not known, and the caller must read all rows. That is so at the first call, after a
-// keyframe, a dropped channel or ForgetTexts, and after more than MaxRows changes.
+// keyframe, a dropped channel, a replaced text or ForgetTexts, and after more than MaxRows changes.
 func (s *State) Changes() (changes []Change, ok bool) {
 	l := &s.log
 	touched, ok := l.touched, l.on

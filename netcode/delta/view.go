@@ -133,6 +133,9 @@ func (s *State) SetText(v int32, text string) {
 	if s.texts == nil {
 		s.texts = map[int32]string{}
 	}
+	if old, ok := s.texts[v]; ok && old != text {
+		s.log.on = false // any row may show it
+	}
 	s.texts[v] = text
 }
 

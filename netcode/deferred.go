@@ -50,14 +50,17 @@ func (m *Match) startDeferred() {
 	m.deferred = nil
 }
 
-// compress sends a deferred frame. No more goroutines than there are processors compress at a time.
+// compress sends a deferred frame. No more goroutines than there are processors compress at a time. A frame whose
+// connections have closed is skipped, so that players who give up and return do not lengthen the wait.
 func (s *Server) compress(d *deferredFrame) {
 	frame := d.plain
 	select {
 	case s.compressing <- struct{}{}:
-		msg, _ := cutFrame(d.plain)
-		if out, ok := cohort.AppendInBackground(nil, msg); ok {
-			frame = AppendFrame(nil, true, out)
+		if slices.ContainsFunc(d.to, func(c *Conn) bool { return !c.closing.Load() }) {
+			msg, _ := cutFrame(d.plain)
+			if out, ok := cohort.AppendInBackground(nil, msg); ok {
+				frame = AppendFrame(nil, true, out)
+			}
 		}
 		<-s.compressing
 	case <-s.ctx.Done():

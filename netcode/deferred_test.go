@@ -104,7 +104,7 @@ func TestLargeJoinDelaysNobody(t *testing.T) {
 // deferredBytes is less than one keyframe of the estate takes without compression.
 const deferredBytes = 32 << 10
 
-// The end of a match waits for a keyframe, and a close sends it uncompressed.
+// The end of a match waits for a keyframe, and a close sends it uncompressed, after which nobody compresses it.
 func TestEndWhileAKeyframeWaits(t *testing.T) {
 	for _, closes := range []bool{false, true} {
 		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
@@ -123,6 +123,9 @@ func TestEndWhileAKeyframeWaits(t *testing.T) {
 			if seen.sum.Load() == 0 || s.HashMismatches+s.DecodeErrors+s.Reconnects > 0 ||
 				c.Status().Phase != client.Ended || s.BytesIn > deferredBytes != closes {
 				t.Errorf("closes is %t; at tick %d: %+v, %+v", closes, seen.sum.Load(), c.Status(), s)
+			}
+			if sent := e.srv.stats.DeflatedBytes.Load(); sent > deferredBytes != closes {
+				t.Errorf("closes is %t, and the keyframes have %d bytes after compression", closes, sent)
 			}
 		})
 	}

@@ -41,6 +41,18 @@ test('a state frame ends a transfer', (t) => {
   assert.equal(r.sockets.length, 2);
 });
 
+test('the time that a page takes for a large state is not silence of the server', (t) => {
+  const r = new Rig(t).join();
+  r.pass(995); // the client checks for silence once per second
+  const { socket } = r;
+  const stop = r.client.on('frame', () => (r.now += 7000));
+  socket.say(follows(1_000_000), frame({ tick: 101 }));
+  stop();
+  r.pass(10);
+  socket.say(frame({ tick: 102 }));
+  assert.deepEqual([r.client.phase, r.client.state.received], ['playing', 102]);
+});
+
 test('acknowledges large messages without waiting for a frame', (t) => {
   const r = new Rig(t).join();
   r.socket.say(messages([1, 2].map((number) => ({ number, text: 'x'.repeat(10_000) }))));

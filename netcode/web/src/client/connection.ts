@@ -245,6 +245,7 @@ export class Connection {
       received: (data) => {
         this.watchdog.hears();
         this.redundancy!.fromMain(data);
+        this.watchdog.hears(); // a large state can take seconds, in which nothing else could be read
       },
       settled: (failures) => this.race === race && this.settle(race, failures),
       closed: (f, compressed) => this.closed(f, compressed),

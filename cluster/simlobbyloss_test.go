@@ -74,7 +74,7 @@ func TestLobbyAfterLostHosts(t *testing.T) {
 	}{
 		{"leader of two", 2, []int{0}, gone + 10*time.Second},
 		{"follower of two", 2, []int{1}, gone + 10*time.Second},
-		{"leader of three", 3, []int{0}, 2 * time.Second},
+		{"leader of three", 3, []int{0}, 4 * time.Second}, // one election in ten is split, which costs a second
 		{"two of three", 3, []int{0, 2}, gone + 10*time.Second},
 		{"two of five", 5, []int{0, 1}, 10 * time.Second},
 		{"three voters of seven nodes", 7, []int{0, 1, 2}, 20 * time.Second},

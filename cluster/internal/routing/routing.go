@@ -68,6 +68,7 @@ type Router struct {
 
 	mu    sync.Mutex        // guards the following
 	pulls map[string]string // by owner whose records differ: node to ask for them; at most maxPulls
+	named map[string]naming // by match; only of those in which this node has a part
 }
 
 // New makes the Router of a node.
@@ -75,7 +76,7 @@ func New(cfg Config) *Router {
 	self := cfg.Peers.ID()
 	return &Router{
 		cfg: cfg, disk: noDisk{}, peers: cfg.Peers, self: self, log: cfg.Log, dir: directory.New(self),
-		slots: make(chan struct{}, maxSearches), pulls: map[string]string{},
+		slots: make(chan struct{}, maxSearches), pulls: map[string]string{}, named: map[string]naming{},
 	}
 }
 
@@ -140,6 +141,7 @@ func (r *Router) Maintain() {
 			r.dir.Dead(now, c.Node, c.Majority)
 		}
 	}
+	r.settleNamed()
 	r.publish(r.dir.Expire(time.Now())...)
 	r.pull()
 }

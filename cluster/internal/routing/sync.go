@@ -54,10 +54,10 @@ func (r *Router) Relay(rec directory.Record) {
 
 // Learn takes records from others.
 func (r *Router) Learn(recs []directory.Record) {
-	recs = slices.DeleteFunc(recs, func(rec directory.Record) bool {
-		// Others heard before this node itself that it is the owner: it will say so when it serves the match.
-		return rec.Owner == r.self && rec.Live() && r.local.MayOwn(rec.Match)
-	})
+	r.apply(slices.DeleteFunc(recs, r.deferOwn))
+}
+
+func (r *Router) apply(recs []directory.Record) {
 	changed, lost := r.dir.Apply(time.Now(), recs)
 	for _, rec := range changed {
 		if rec.Owner == r.self {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
@@ -115,6 +116,15 @@ func (c *Core) expireCalls() {
 			call.status, call.reply, c.outboxChanged = callUnknown, []byte(calls.TimedOut(call.Service)), true
 		}
 	}
+}
+
+// awaitsAnswer reports whether an empty match should go on for the sake of a call, which it does for a minute.
+func (m *Match) awaitsAnswer() bool {
+	if len(m.core.progress.Calls) == 0 || m.lingered >= ticks(time.Minute, m.cfg.Hz) {
+		return false
+	}
+	m.lingered++
+	return true
 }
 
 // A retry is the Number of a journal.EventRetry: what a tick leaves out when it is run again after a panic. Answers that

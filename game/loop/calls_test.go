@@ -355,3 +355,18 @@ func TestLogPrintsOnceWithMatchAndTick(t *testing.T) {
 		}
 	})
 }
+
+func TestEmptyMatchWaitsForAnswers(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, l := startScribe(t, nil)
+		tell(t, m, l, "buy a,buy never")
+		ok(t, m.Leave(l))
+		wait(30 * 50)
+		ok(t, m.Resolve(1, []byte("A"), nil))
+		wantSeen(t, m, "left 1", "a: A")
+		wait(30 * 20)
+		if i := m.Info(); i.Outcome != OverEmpty || len(i.Pending.Calls) != 1 {
+			t.Errorf("after 70 s: outcome %v, pending %+v", i.Outcome, i.Pending.Calls)
+		}
+	})
+}

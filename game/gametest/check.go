@@ -100,8 +100,8 @@ func Check(t testing.TB, def game.Def, o Options) {
 //   - the same events and inputs give the same Save bytes and the same rows in every tick;
 //   - so they do when the match is saved and loaded into a new one at random ticks;
 //   - Load of truncated, extended or random bytes returns an error (flipped bits may load), and never panics;
-//   - where the match is a game.Seer: what See leads a player's client to foresee 200 ms ahead comes true, alone in every field, and among 16 players
-//     in where they are, 10,000 times;
+//   - where the match is a game.Seer: a client has what it needs to predict 200 ms ahead, alone every field, and among
+//     16 players their positions; chance, timers and the hidden state of other entities are allowed for;
 //   - where the match is a game.Sleeper: while no player is connected, nothing happens before NextDeadline;
 //   - all of that holds for matches that begin with what another version of the rules saved, for every version in Def.Loads.
 //

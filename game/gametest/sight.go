@@ -1,7 +1,7 @@
 package gametest
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,6 +16,9 @@ const (
 	aloneTicks  = 2_000
 	foresights  = 10_000 // in company
 	companySize = 16
+
+	// In company, a player who is sent n times so many rows predicts only in every nth tick.
+	rowsPerTurn = 100
 )
 
 // verifySight checks that a match's See is the inverse of Rows: what a player's client foresees with it comes true. It is played as
@@ -28,14 +31,18 @@ func verifySight(def game.Def, setup game.Setup, o Options) error {
 	if _, ok := m.(game.Seer); !ok {
 		return nil
 	}
-	for _, players := range []int{1, min(companySize, setup.Seats)} {
+	for _, players := range slices.Compact([]int{1, min(companySize, setup.Seats)}) {
 		if players > 1 && o.Contact {
 			continue
 		}
 		f := &foresight{def: def.WithDefaults(), alone: players == 1, ticks: max(1, aheadMS*setup.Hz/1000)}
-		f.tolerance = int64(o.Tolerance)
+		f.tolerance, f.tallies, f.rows = int64(o.Tolerance), map[column]*tally{}, map[uint8]int{}
 		if err := f.run(setup, players); err != nil {
-			return fmt.Errorf("See, %d players: %w", players, err)
+			who := "one player"
+			if players > 1 {
+				who = fmt.Sprint(players, " players")
+			}
+			return fmt.Errorf("client-side prediction with %s: %w", who, err)
 		}
 	}
 	return nil
@@ -60,8 +67,12 @@ type foresight struct {
 	player *predict.Player
 	before map[rowKey][]int32 // the rows of the tick before
 	past   []moment
-	rows   int // that were compared
-	seen   int // foresights
+	rows   map[uint8]int // that were compared, by kind
+	seen   int           // foresights
+
+	compared int // of those; see rowsPerTurn
+	tallies  map[column]*tally
+	empty    any // the state that See makes without entities, as JSON; nil until it is needed
 }
 
 type rowKey struct {
@@ -74,6 +85,7 @@ type moment struct {
 	sights map[uint32]game.Sight
 	inputs map[uint32][]game.Input // that led to it
 	people []game.Player
+	rows   []game.SightRow // of all channels
 	state  []byte
 }
 
@@ -99,17 +111,21 @@ func (f *foresight) run(setup game.Setup, players int) error {
 		}
 		f.past = f.past[1:]
 	}
-	if f.rows == 0 {
-		return errors.New("it never marks the player's own row (Sight.Mine), so nothing is predicted")
+	switch {
+	case len(f.rows) > 0:
+		return f.checkTallies()
+	case f.def.TypeInfo != "":
+		return errors.New(`no player ever has an element of their own in a field tagged predict, so nothing is ` +
+			`predicted: set the element's field that is tagged player or owner to their number`)
 	}
-	return nil
+	return errors.New("the match's See never marks the player's own row (Sight.Mine), so nothing is predicted")
 }
 
 func (f *foresight) begin(setup game.Setup, players int) (err error) {
 	if f.sim, err = New(f.def, setup); err != nil {
 		return err
 	}
-	f.past, f.before = nil, nil
+	f.past, f.before, f.empty = nil, nil, nil
 	if f.player, err = predict.New(f.def, f.publicSetup()); err != nil {
 		return fmt.Errorf("with the settings that players are sent (Def.PublicSettings): %w", err)
 	}
@@ -138,54 +154,66 @@ func (f *foresight) step() {
 		m.inputs[p.Number] = slices.Clone(s.Pending(p.Number))
 	}
 	s.Step()
+	rows := s.sightRows(f.before)
 	for _, p := range s.Players {
-		m.sights[p.Number] = s.sight(p, f.before)
+		m.sights[p.Number] = s.sight(p, rows)
 		m.people = append(m.people, game.Player{Number: p.Number, Team: p.Team, Name: p.Name, Online: p.Online, Bot: p.Bot, Spectator: p.Spectator})
 	}
-	if f.alone {
-		m.state = s.Match.Save(nil)
+	m.state = s.Match.Save(nil)
+	if f.before == nil {
+		f.before = map[rowKey][]int32{}
+	}
+	clear(f.before)
+	m.rows = make([]game.SightRow, len(rows))
+	for i, r := range rows {
+		f.before[rowKey{r.Channel, r.ID}], m.rows[i] = r.Values, r.SightRow
 	}
 	f.past = append(f.past, m)
-	f.before = map[rowKey][]int32{}
+}
+
+// sentRow is a row as clients get it.
+type sentRow struct {
+	game.SightRow
+	source game.Row
+}
+
+// sightRows returns all rows of the last tick, ascending by id. The sights of all players share their values.
+func (s *Sim) sightRows(before map[rowKey][]int32) []sentRow {
+	rows := make([]sentRow, 0, len(s.Rows.All()))
 	for _, r := range s.Rows.All() {
-		f.before[rowKey{r.Channel, r.ID}] = slices.Clone(s.Rows.Values(r))
+		row := game.SightRow{Channel: r.Channel, ID: r.ID, Kind: r.Kind, Values: slices.Clone(s.Rows.Values(r))}
+		old := before[rowKey{r.Channel, r.ID}]
+		for i, x := range s.Def.Kinds[r.Kind].Fields {
+			if !x.Linear {
+				continue
+			}
+			d := int32(0)
+			if len(old) == len(row.Values) {
+				d = change(x, old[i], row.Values[i])
+			}
+			if x.Jump != 0 && max(d, -d) > x.Jump {
+				d = 0
+			}
+			row.Moved = append(row.Moved, d)
+		}
+		rows = append(rows, sentRow{row, r})
 	}
+	slices.SortStableFunc(rows, func(a, b sentRow) int { return cmp.Compare(a.ID, b.ID) })
+	return rows
 }
 
 // sight returns what a player's client has after the last tick.
-func (s *Sim) sight(p game.Player, before map[rowKey][]int32) game.Sight {
+func (s *Sim) sight(p game.Player, rows []sentRow) game.Sight {
 	v := game.Sight{Tick: s.Tick, Me: p.Number, Texts: s.Rows.TextOf}
-	channels := []game.Channel{game.All, game.Own(p.Number)}
-	if p.Team != 0 {
-		channels = append(channels, game.Team(p.Team))
-	}
-	if s.Rows.Placed() {
-		channels = append(channels, game.Near, game.NearTeam(p.Team))
-	}
-	for _, c := range channels {
-		for _, r := range s.Rows.Channel(c) {
-			if c.IsNear() && !s.Rows.Sees(s.Def.Near, p.Number, p.Team, r) {
-				continue
-			}
-			row := game.SightRow{Channel: c, ID: r.ID, Kind: r.Kind, Values: slices.Clone(s.Rows.Values(r))}
-			old := before[rowKey{c, r.ID}]
-			for i, x := range s.Def.Kinds[r.Kind].Fields {
-				if !x.Linear {
-					continue
-				}
-				d := int32(0)
-				if len(old) == len(row.Values) {
-					d = change(x, old[i], row.Values[i])
-				}
-				if x.Jump != 0 && max(d, -d) > x.Jump {
-					d = 0
-				}
-				row.Moved = append(row.Moved, d)
-			}
-			v.Rows = append(v.Rows, row)
+	for i := range rows {
+		r := &rows[i]
+		c := r.Channel
+		near := (c == game.Near || c == game.NearTeam(p.Team)) && s.Rows.Placed()
+		if c == game.All || c == game.Own(p.Number) || p.Team != 0 && c == game.Team(p.Team) ||
+			near && s.Rows.Sees(s.Def.Near, p.Number, p.Team, r.source) {
+			v.Rows = append(v.Rows, r.SightRow)
 		}
 	}
-	slices.SortStableFunc(v.Rows, func(a, b game.SightRow) int { return int(int64(a.ID) - int64(b.ID)) })
 	return v
 }
 
@@ -220,33 +248,38 @@ func (f *foresight) compare(me uint32) error {
 		return nil
 	}
 	f.seen++
-	if f.seen%64 == 0 {
+	if turns := uint32(max(1, len(then.Rows)/rowsPerTurn)); !f.alone && (f.sim.Tick+me)%turns != 0 {
+		return nil
+	}
+	if f.compared++; f.compared%64 == 0 {
 		if err := f.drift(me); err != nil {
 			return err
 		}
 	}
-	rows, own := f.play(f.player, me)
+	predicted, own := f.play(f.player, me)
+	own = slices.DeleteFunc(own, func(id uint32) bool { return sightRow(&then, id) == nil }) // made on the way
+	slices.Sort(own)
+	own = slices.Compact(own)
+	now := f.past[len(f.past)-1].sights[me]
+	var actual []predict.Row
 	for _, id := range own {
-		if !slices.ContainsFunc(then.Rows, func(r game.SightRow) bool { return r.ID == id }) {
-			continue // the rules made it on the way
+		f.rows[sightRow(&then, id).Kind]++
+		if r := sightRow(&now, id); r != nil {
+			actual = append(actual, predict.Row{ID: id, Kind: r.Kind, Is: r.Values})
 		}
-		f.rows++
-		wrong := f.wrong(me, id, rows)
-		if wrong == "" {
-			continue
-		}
-		missing := ""
-		if f.alone {
-			missing = f.missing(me, id)
-		}
-		if missing == "" {
-			missing = "probably Step uses a field of the state that Rows does not show to the player, " +
-				"or that See does not restore"
-		}
-		return fmt.Errorf("%d ticks ahead, %s: %s (to allow rounding errors, set Options.Tolerance)",
-			f.ticks, wrong, missing)
+	}
+	if wrong := f.mismatches(own, actual, predicted); len(wrong) > 0 {
+		return f.judge(&inquiry{foresight: f, me: me, own: own, predicted: predicted}, wrong)
 	}
 	return nil
+}
+
+func sightRow(s *game.Sight, id uint32) *game.SightRow {
+	i, found := slices.BinarySearchFunc(s.Rows, id, func(r game.SightRow, id uint32) int { return cmp.Compare(r.ID, id) })
+	if !found {
+		return nil
+	}
+	return &s.Rows[i]
 }
 
 // drift gives See what a client on a slow line has: rows that went on as they moved last.
@@ -256,7 +289,7 @@ func (f *foresight) drift(me uint32) (err error) {
 	defer func() {
 		then.sights[me] = was
 		if p := recover(); p != nil {
-			err = fmt.Errorf("extrapolated rows, as a player on a slow connection sees them, cause a panic: %v", p)
+			err = fmt.Errorf("extrapolated positions, as a player on a slow connection sees them, cause a panic: %v", p)
 			f.player, _ = predict.New(f.def, f.publicSetup())
 		}
 	}()
@@ -270,7 +303,7 @@ func (f *foresight) drift(me uint32) (err error) {
 			if !x.Linear {
 				continue
 			}
-			r.Values[j] += int32(f.seen/64%40) * r.Moved[k]
+			r.Values[j] += int32(f.compared/64%40) * r.Moved[k]
 			if x.Wrap {
 				r.Values[j] = change(x, 0, r.Values[j])
 				if !x.Signed {
@@ -285,78 +318,49 @@ func (f *foresight) drift(me uint32) (err error) {
 	return nil
 }
 
-// wrong says in what a row differs from what was foreseen; "" if in nothing that counts.
-func (f *foresight) wrong(me, id uint32, rows []predict.Row) string {
-	var is *game.SightRow
-	now := f.past[len(f.past)-1].sights[me].Rows
-	if i := slices.IndexFunc(now, func(r game.SightRow) bool { return r.ID == id }); i >= 0 {
-		is = &now[i]
-	}
-	i := slices.IndexFunc(rows, func(r predict.Row) bool { return r.ID == id && r.Is != nil })
-	switch {
-	case is == nil && i < 0 || !f.alone && (is == nil || i < 0): // who is hit in company cannot foresee it
-		return ""
-	case is == nil:
-		return fmt.Sprintf("row %d of kind %s was removed, but was predicted to remain",
-			id, f.def.Kinds[rows[i].Kind].Name)
-	case i < 0:
-		return fmt.Sprintf("row %d of kind %s remains, but was predicted to be removed", id, f.def.Kinds[is.Kind].Name)
-	}
-	for k, x := range f.def.Kinds[is.Kind].Fields {
-		want, got := is.Values[k], rows[i].Is[k]
-		if off := int64(change(x, want, got)); !x.Text && (f.alone || x.Linear) && max(off, -off) > f.tolerance {
-			return fmt.Sprintf("%s.%s of the player's own row %d is %d, but was predicted as %d",
-				f.def.Kinds[is.Kind].Name, x.Name, id, want, got)
-		}
-	}
-	return ""
+// mismatch is a difference between two outcomes for one of the player's rows.
+type mismatch struct {
+	id uint32
+	column
+	want, got int32 // for the field exists: 1 or 0
 }
 
-// missing finds the field of a state in JSON without which the row cannot be foreseen: with it taken from the server's state all is right.
-func (f *foresight) missing(me, id uint32) string {
-	m, err := f.def.New(f.publicSetup())
-	if err != nil {
-		return ""
-	}
-	then := f.past[0].sights[me]
-	m.(game.Seer).See(&then)
-	var want any
-	seen := m.Save(nil)
-	if !decode(f.past[0].state, &want) {
-		return ""
-	}
-	for at := range leaves(want, nil) {
-		var state any
-		decode(seen, &state)
-		if !graft(state, want, at) {
-			continue
-		}
-		b, _ := json.Marshal(state)
-		def := f.def
-		def.New = func(s game.Setup) (game.Match, error) {
-			m, err := f.def.New(s)
-			return &grafted{Match: m, state: b}, err
-		}
-		p, err := predict.New(def, f.publicSetup())
-		if err != nil {
-			return ""
-		}
-		if rows, _ := f.play(p, me); f.wrong(me, id, rows) == "" {
-			return fmt.Sprintf("Step needs %s of the state, which See does not restore from the rows", pathOf(at))
-		}
-	}
-	return ""
+// column is a field of a kind of row.
+type column struct {
+	kind  uint8
+	field int
 }
 
-// grafted is a match that sees a state with one field more.
-type grafted struct {
-	game.Match
-	state []byte
+// exists is the column.field that stands for the row itself.
+const exists = -1
+
+// mismatches compares outcomes: alone in every field, and in company in those that move.
+func (f *foresight) mismatches(ids []uint32, want, got []predict.Row) (list []mismatch) {
+	for _, id := range ids {
+		a, b := rowWith(want, id), rowWith(got, id)
+		switch {
+		case a == nil && b == nil || !f.alone && (a == nil || b == nil): // who is hit in company cannot foresee it
+		case a == nil:
+			list = append(list, mismatch{id, column{b.Kind, exists}, 0, 1})
+		case b == nil:
+			list = append(list, mismatch{id, column{a.Kind, exists}, 1, 0})
+		default:
+			for k, x := range f.def.Kinds[a.Kind].Fields {
+				off := int64(change(x, a.Is[k], b.Is[k]))
+				if !x.Text && (f.alone || x.Linear) && max(off, -off) > f.tolerance {
+					list = append(list, mismatch{id, column{a.Kind, k}, a.Is[k], b.Is[k]})
+				}
+			}
+		}
+	}
+	return list
 }
 
-func (g *grafted) See(s *game.Sight) {
-	g.Match.(game.Seer).See(s)
-	_ = g.Match.Load(g.state) // if it cannot, nothing is found
+func rowWith(rows []predict.Row, id uint32) *predict.Row {
+	if i := slices.IndexFunc(rows, func(r predict.Row) bool { return r.ID == id && r.Is != nil }); i >= 0 {
+		return &rows[i]
+	}
+	return nil
 }
 
 // presser holds random controls for a while.

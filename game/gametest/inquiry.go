@@ -1,0 +1,379 @@
+package gametest
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/predict"
+)
+
+// A wrong prediction is not always a mistake: no client knows the server's random numbers, its timers or what enemies
+// intend. This file finds the reason by predicting again with more knowledge.
+
+// reason is why a prediction was wrong.
+type reason uint8
+
+const (
+	unforeseeable reason = iota // chance, timers, commands, or code that prediction skips
+	hiddenEntity                // what the player is not sent of other entities
+	otherPlayers                // their input
+	mistake                     // the client lacks something about the player's own entities or the world
+	reasons
+)
+
+const (
+	// Inquiries are slow, so a column's mismatches get fewer and fewer: after n, the next n/thinning are skipped.
+	// Twice as many are for a state of largeState bytes or more.
+	thinning   = 4
+	largeState = 8 << 10
+
+	// Movement that is wrong in more than these shares of the predictions is a failure although it has a reason.
+	maxHiddenShare  = 0.5
+	maxContactShare = 0.02
+
+	reseeds = 4 // other generators with which a value is tested for chance
+)
+
+// tally counts the mismatches of a column.
+type tally struct {
+	total    int
+	next     int // total at which the next inquiry is due
+	inquired int
+	by       [reasons]int // of those inquired into
+	example  [reasons]string
+}
+
+// judge returns an error if one of the mismatches is a mistake in the game.
+func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
+	for _, m := range wrong {
+		t := f.tallies[m.column]
+		if t == nil {
+			t = new(tally)
+			f.tallies[m.column] = t
+		}
+		if t.total++; t.total < t.next {
+			continue
+		}
+		if t.next = t.total + 1 + t.total/thinning; len(f.past[0].state) >= largeState {
+			t.next += t.total / thinning
+		}
+		why := q.reason(m)
+		if why == mistake {
+			return fmt.Errorf("%s: %s (to allow rounding errors, set Options.Tolerance)", f.describe(m), q.advice(m))
+		}
+		t.inquired++
+		t.by[why]++
+		t.example[why] = f.describe(m)
+	}
+	return nil
+}
+
+// checkTallies fails for movement that is wrong too often.
+func (f *foresight) checkTallies() error {
+	for _, c := range slices.SortedFunc(maps.Keys(f.tallies), func(a, b column) int {
+		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.field, b.field))
+	}) {
+		t := f.tallies[c]
+		share := func(r reason) float64 {
+			return float64(t.total) * float64(t.by[r]) / float64(t.inquired) / float64(max(1, f.rows[c.kind]))
+		}
+		switch {
+		case !f.moves(c):
+		case share(hiddenEntity) > maxHiddenShare:
+			return fmt.Errorf("%s: most of the time, the movement depends on fields of other entities that the "+
+				"player is not sent; show them", t.example[hiddenEntity])
+		case share(otherPlayers) > maxContactShare:
+			return fmt.Errorf("%s: it depends on other players' input; if players are meant to push or block each "+
+				"other, set Options.Contact", t.example[otherPlayers])
+		}
+	}
+	return nil
+}
+
+func (f *foresight) moves(c column) bool {
+	return c.field != exists && f.def.Kinds[c.kind].Fields[c.field].Linear
+}
+
+// describer is a match of package structs.
+type describer interface {
+	DescribeColumn(kind uint8, field int, value int32) (goPath, text string)
+}
+
+// describe words a mismatch, for a game on structs with the names of its Go fields.
+func (f *foresight) describe(m mismatch) string {
+	kind := f.def.Kinds[m.kind]
+	name, want, got := fmt.Sprintf("row %d of kind %s", m.id, kind.Name), fmt.Sprint(m.want), fmt.Sprint(m.got)
+	if d, ok := f.sim.Match.(describer); ok {
+		_, got = d.DescribeColumn(m.kind, m.field, m.got)
+		if name, want = d.DescribeColumn(m.kind, m.field, m.want); m.field == exists {
+			name = "an element of " + name
+		}
+	} else if m.field != exists {
+		name = fmt.Sprintf("%s.%s of the player's own row %d", kind.Name, kind.Fields[m.field].Name, m.id)
+	}
+	what := fmt.Sprintf("is %s, but was predicted as %s", want, got)
+	if m.field == exists {
+		what = [...]string{"was removed, but was predicted to remain", "remains, but was predicted to be removed"}[m.want]
+	}
+	return fmt.Sprintf("%d ticks ahead, %s %s", f.ticks, name, what)
+}
+
+// inquiry examines one player's prediction from the oldest moment that is remembered.
+type inquiry struct {
+	*foresight
+	me        uint32
+	own       []uint32
+	predicted []predict.Row
+
+	outcomes map[trial]*outcome
+
+	// Made when they are first needed.
+	omniscient, withInputs *experiment
+	docs                   *documents
+}
+
+// experiment is a prediction under other conditions.
+type experiment struct {
+	state  []byte // loaded after See
+	secret bool   // with the settings that players are not sent
+	inputs bool   // with the other players' input
+}
+
+// trial is one run of an experiment.
+type trial struct {
+	*experiment
+	reseed uint64 // if not 0, with other random numbers
+}
+
+type outcome struct {
+	rows  []predict.Row
+	draws []game.Rand // the generator after each tick
+}
+
+// documents are an inquiry's states as JSON.
+type documents struct {
+	server, informed any         // informed is what the client has, with all about other entities
+	ideal, client    *experiment // start from those
+}
+
+func (q *inquiry) reason(m mismatch) reason {
+	if q.omniscient == nil {
+		q.omniscient = &experiment{state: q.past[0].state, secret: true}
+		q.withInputs = &experiment{state: q.past[0].state, secret: true, inputs: true}
+	}
+	if q.run(q.omniscient) == nil {
+		return mistake
+	}
+	if !q.differ(m, q.run(q.omniscient).rows, q.predicted) { // knowing the whole state would not have helped
+		if !q.alone && q.disagree(m, q.withInputs, q.omniscient) {
+			return otherPlayers
+		}
+		return unforeseeable
+	}
+	d := q.documents()
+	switch {
+	case d.client == nil && q.random(m, q.omniscient), d.client == nil && q.random(m, &experiment{}):
+		return unforeseeable
+	case d.client == nil || q.disagree(m, d.ideal, d.client):
+		return mistake
+	case !q.differ(m, q.run(d.ideal).rows, q.predicted),
+		q.moves(m.column) && q.variations(m, d.ideal) > reseeds/2:
+		return unforeseeable
+	}
+	return hiddenEntity
+}
+
+// differ reports whether two outcomes differ in the place of a mismatch.
+func (q *inquiry) differ(m mismatch, a, b []predict.Row) bool {
+	return slices.ContainsFunc(q.mismatches([]uint32{m.id}, a, b), func(x mismatch) bool {
+		return x.field == m.field || x.field == exists
+	})
+}
+
+// disagree is differ for experiments, except if they only draw their random numbers in another order.
+func (q *inquiry) disagree(m mismatch, a, b *experiment) bool {
+	x, y := q.run(a), q.run(b)
+	if x == nil || y == nil {
+		return true
+	}
+	return q.differ(m, x.rows, y.rows) && (slices.Equal(x.draws, y.draws) || !q.random(m, a) && !q.random(m, b))
+}
+
+// random reports whether other random numbers change an experiment's outcome in the place of a mismatch.
+func (q *inquiry) random(m mismatch, e *experiment) bool { return q.variations(m, e) > 0 }
+
+// variations counts the generators that do so.
+func (q *inquiry) variations(m mismatch, e *experiment) (n int) {
+	for first, seed := q.run(e), uint64(1); first != nil && seed <= reseeds; seed++ {
+		if o := q.once(trial{e, seed}); o != nil && q.differ(m, first.rows, o.rows) {
+			n++
+		}
+	}
+	return n
+}
+
+func (q *inquiry) run(e *experiment) *outcome { return q.once(trial{e, 0}) }
+
+// once is try, once for each trial.
+func (q *inquiry) once(e trial) *outcome {
+	o, done := q.outcomes[e]
+	if !done {
+		if q.outcomes == nil {
+			q.outcomes = map[trial]*outcome{}
+		}
+		o = q.try(e)
+		q.outcomes[e] = o
+	}
+	return o
+}
+
+// try returns the outcome of an experiment, or nil if the game cannot load or play its state.
+func (q *inquiry) try(e trial) (o *outcome) {
+	defer func() {
+		if recover() != nil { // the state may be one that the game itself never reaches
+			o = nil
+		}
+	}()
+	subject := &subject{trial: e, inquiry: q}
+	def, setup := q.def, q.publicSetup()
+	if e.secret {
+		setup = q.sim.Setup
+	}
+	def.New = func(s game.Setup) (_ game.Match, err error) {
+		subject.Match, err = q.def.New(s)
+		return subject, err
+	}
+	p, err := predict.New(def, setup)
+	if err != nil {
+		return nil
+	}
+	rows, _ := q.play(p, q.me)
+	if subject.err != nil {
+		return nil
+	}
+	return &outcome{rows, subject.draws}
+}
+
+// subject is a predicting match under the conditions of an experiment.
+type subject struct {
+	game.Match
+	trial
+	inquiry *inquiry
+	draws   []game.Rand
+	err     error
+}
+
+// See implements game.Seer.
+func (s *subject) See(sight *game.Sight) {
+	if s.Match.(game.Seer).See(sight); s.state != nil && s.draws == nil {
+		s.err = s.Match.Load(s.state)
+	}
+}
+
+// PredictedRows passes on what package predict prefers to Rows.
+func (s *subject) PredictedRows(r *game.Rows) {
+	if m, ok := s.Match.(interface{ PredictedRows(*game.Rows) }); ok {
+		m.PredictedRows(r)
+	} else {
+		s.Match.Rows(r)
+	}
+}
+
+// Step implements game.Match.
+func (s *subject) Step(t *game.Tick) {
+	own, q := *t, s.inquiry
+	if s.reseed != 0 {
+		own.Rand = game.NewRand(s.reseed<<32 | uint64(t.N))
+	}
+	if i := len(s.draws) + 1; s.inputs && i < len(q.past) {
+		own.Host = everybody{t.Host, q.past[i].inputs}
+	}
+	s.Match.Step(&own)
+	s.draws = append(s.draws, *own.Rand)
+}
+
+// everybody is a host that has the input of all players.
+type everybody struct {
+	game.Host
+	inputs map[uint32][]game.Input
+}
+
+func (h everybody) Inputs(player uint32) []game.Input { return h.inputs[player] }
+
+// seen returns the state that See makes of rows, as JSON. It is nil if there is no such form.
+func (q *inquiry) seen(rows []game.SightRow, withOwn bool) (doc any) {
+	defer func() { _ = recover() }() // See need not cope with rows that no client has
+	m, err := q.def.New(q.publicSetup())
+	if err != nil {
+		return nil
+	}
+	sight := q.past[0].sights[q.me]
+	sight.Rows, sight.Own = slices.DeleteFunc(slices.Clone(rows), func(r game.SightRow) bool {
+		return !withOwn && slices.Contains(q.own, r.ID)
+	}), nil
+	m.(game.Seer).See(&sight)
+	decode(m.Save(nil), &doc)
+	return doc
+}
+
+// documents has no experiments if the state has no form in JSON that the game loads.
+func (q *inquiry) documents() *documents {
+	if q.docs != nil {
+		return q.docs
+	}
+	d, then := new(documents), &q.past[0]
+	q.docs = d
+	rows := then.sights[q.me].Rows
+	v := views{client: q.seen(rows, true)}
+	if v.client == nil || !decode(then.state, &v.server) {
+		return d
+	}
+	d.server, d.informed = v.server, v.client
+	if q.empty == nil {
+		// Package structs leaves the lists as Start has made them unless it gets the rows of the state itself.
+		q.empty = q.seen(slices.DeleteFunc(slices.Clone(rows), func(r game.SightRow) bool {
+			return q.def.TypeInfo == "" || strings.Contains(q.def.Kinds[r.Kind].Name, "/")
+		}), true)
+	}
+	v.withoutOwn, v.others, v.empty = q.seen(rows, false), q.seen(then.rows, false), q.empty
+	if v.withoutOwn != nil && v.others != nil && v.empty != nil {
+		d.informed = v.withOthers()
+	}
+	if ideal := (&experiment{state: encode(d.server), secret: true}); q.run(ideal) != nil {
+		d.ideal, d.client = ideal, &experiment{state: encode(d.informed)}
+	}
+	return d
+}
+
+func encode(doc any) []byte {
+	b, _ := json.Marshal(doc) // it was decoded from JSON
+	return b
+}
+
+// advice says what the client lacks for a mismatch that is a mistake.
+func (q *inquiry) advice(m mismatch) string {
+	_, onStructs := q.sim.Match.(describer)
+	var path string
+	if d := q.documents(); d.client != nil {
+		fails := func(doc any) bool { return q.disagree(m, d.ideal, &experiment{state: encode(doc)}) }
+		if fails(d.server) {
+			return "it depends on settings that players are not sent; make them public"
+		}
+		path = needed(d.server, d.informed, fails)
+	}
+	switch {
+	case onStructs && path != "":
+		return fmt.Sprintf(`it depends on the field %s, which the player is not sent, or not exactly; give it a show `+
+			`tag (own is enough), or skip the code that uses it if Tick.Predicting is set`, path[1:])
+	case onStructs:
+		return "probably it depends on a field without a show tag"
+	case path != "":
+		return fmt.Sprintf("Step needs %s of the state, which See does not restore from the rows", path)
+	}
+	return "probably Step uses a field of the state that Rows does not show to the player, or that See does not restore"
+}

@@ -103,13 +103,15 @@ func TestDevTimes(t *testing.T) {
 type developed struct {
 	t       *testing.T
 	url     string
+	match   string
 	rules   string // file
 	log     *buffer
 	h       *stayer
 	longest time.Duration // between two frames, before the last call of plays
 }
 
-func developGame(t *testing.T) *developed {
+// developGame starts the default template. prepare may change it first.
+func developGame(t *testing.T, prepare ...func(*developed)) *developed {
 	t.Helper()
 	source, err := filepath.Abs("../..")
 	if err != nil {
@@ -123,10 +125,13 @@ func developGame(t *testing.T) *developed {
 	}
 	g := &developed{t: t, rules: filepath.Join(dir, "game.go"), log: &buffer{}, h: &stayer{}}
 	g.edit("goal = 20", "goal = 60000") // the match must outlast the test
+	for _, f := range prepare {
+		f(g)
+	}
 	signals, ended := make(chan os.Signal, 2), make(chan int, 1)
 	go func() {
 		ended <- overtime().Run(server.Process{Stdout: io.Discard, Stderr: g.log, Signals: signals},
-			[]string{"dev", dir, "--listen", "127.0.0.1:0"})
+			[]string{"dev", dir, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"})
 	}()
 	t.Cleanup(func() {
 		signals <- os.Interrupt
@@ -139,10 +144,14 @@ func developGame(t *testing.T) *developed {
 	})
 	g.says("playing, ", 1)
 	g.url = regexp.MustCompile(`http://\S+`).FindString(g.log.String())
-	var place struct{ URL, Token string }
+	var place struct {
+		URL, Token string
+		Match      string `json:"match_id"`
+	}
 	if status := ask("POST", g.url+"/v1/quickplay", "", &place); status != http.StatusOK {
 		t.Fatalf("quickplay: %d", status)
 	}
+	g.match = place.Match
 	c, err := client.New(client.Config{URL: place.URL, Token: place.Token, Handler: g.h, Gap: func(d time.Duration) { g.h.gap.Store(max(g.h.gap.Load(), int64(d))) }})
 	if err != nil {
 		t.Fatal(err)

@@ -169,6 +169,29 @@ func (c *Core) takeAnswers() []game.Answer {
 	return answers
 }
 
+// A staller is a game.Match whose Step can fail or be skipped without a panic, as under overtime dev. The answers of
+// such a Step are handed to the next one again, and its calls are dropped.
+type staller interface {
+	// Stalled reports whether the last Step has left the state as it was before.
+	Stalled() bool
+}
+
+func (c *Core) stalled() bool {
+	s, ok := c.world.(staller)
+	return ok && s.Stalled()
+}
+
+// callsToRestore returns a copy of the pending calls, or nil if the next Step cannot stall with calls.
+func (c *Core) callsToRestore() []Call {
+	if len(c.def.Services) == 0 && len(c.progress.Calls) == 0 {
+		return nil
+	}
+	if _, ok := c.world.(staller); !ok {
+		return nil
+	}
+	return append([]Call{}, c.progress.Calls...)
+}
+
 // retryWithout runs a tick that has failed again with fewer answers or without its invocations, and reports whether one
 // attempt succeeded.
 func (m *Match) retryWithout(rec *journal.Record) bool {

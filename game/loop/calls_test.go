@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -173,6 +174,51 @@ func TestAnswersReachTheGameOnce(t *testing.T) {
 		wantSeen(t, m, "b: B", "a: error sold out", "c: refused", "d: unknown", "e: unknown")
 		if left := m.Info().Pending.Calls; len(left) > 0 {
 			t.Errorf("still pending: %+v", left)
+		}
+	})
+}
+
+// stalling is a scribe that undoes its Steps while stall is set.
+type stalling struct {
+	scribe
+	stall *atomic.Bool
+}
+
+func (m *stalling) Stalled() bool { return m.stall.Load() }
+
+func (m *stalling) Step(t *game.Tick) {
+	before := slices.Clone(m.seen)
+	if m.scribe.Step(t); m.Stalled() {
+		m.seen = before
+	}
+}
+
+func TestAnswersWaitWhileTheGameIsStalled(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var stall atomic.Bool
+		m, _ := startTest(t, func(c *Config) {
+			c.Game, c.Dispatch = scribeDef(), func() {}
+			c.Game.Exact = false
+			c.Game.New = func(game.Setup) (game.Match, error) { return &stalling{stall: &stall}, nil }
+		})
+		m.Release(Solo)
+		l := enter(t, m, "a", who("a"))
+		tell(t, m, l, "buy a")
+		stall.Store(true)
+		ok(t, m.Resolve(1, []byte("A"), nil))
+		tell(t, m, l, "buy undone")
+		replies, err := m.Invoke("echo", []byte("hi"))
+		ok(t, err)
+		if r := <-replies; !errors.Is(r.Err, ErrNotInvoked) {
+			t.Errorf("an invocation gets %+v", r)
+		}
+		wait(3)
+		stall.Store(false)
+		wait(3)
+		var seen []string
+		ok(t, m.Look(func(_ uint32, w game.Match) { seen = slices.Clone(w.(*stalling).seen) }))
+		if pending := m.Info().Pending.Calls; !slices.Equal(seen, []string{"a: A"}) || len(pending) > 0 {
+			t.Errorf("the game has seen %q, and %+v is pending", seen, pending)
 		}
 	})
 }

@@ -69,6 +69,8 @@ func (c *Core) replyTo(in *game.Invocation) Reply {
 	switch {
 	case c.void || c.retry == retryNoInvocations:
 		why = "it panicked, or its state grew too large"
+	case c.stalled():
+		why = "its code has failed, and the match waits for a fix"
 	case !c.stepped && c.paused:
 		why = "the match is paused"
 	case !c.stepped && c.phase == Waiting:

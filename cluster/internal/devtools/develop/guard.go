@@ -111,17 +111,21 @@ func (g *guarded) Step(t *game.Tick) {
 	g.keep(t, state)
 }
 
+// Stalled tells package loop that the last Step had no effect, so that the answers of services wait for a later one.
+func (g *guarded) Stalled() bool { return g.still }
+
 // attempt runs a tick in a goroutine that can be given up, and returns the state after it, or what went wrong. What cannot be shown or saved is no
 // good tick either.
 func (g *guarded) attempt(t *game.Tick) ([]byte, error) {
 	var givenUp atomic.Bool // then a Step that still runs must not reach the match
 	host := t.Host
-	t.Host = sandbox.Host{To: func() game.Host {
+	effects := &tentative{Host: sandbox.Host{To: func() game.Host {
 		if givenUp.Load() {
 			panic("given up")
 		}
 		return host
-	}}
+	}}}
+	t.Host = effects
 	if g.rows == nil {
 		g.rows = game.NewRows(g.kinds)
 	}
@@ -138,6 +142,7 @@ func (g *guarded) attempt(t *game.Tick) ([]byte, error) {
 		return nil
 	})
 	if err == nil {
+		effects.commit()
 		return saved, nil
 	}
 	if errors.Is(err, sandbox.ErrStuck) {

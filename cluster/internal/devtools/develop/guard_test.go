@@ -179,3 +179,24 @@ func TestGuardPassesCallsOn(t *testing.T) {
 		t.Errorf("told %q, %d messages, locked %v, finished %v", told, s.Messages, s.Locked, s.Finished)
 	}
 }
+
+// A failed tick tells nobody anything, except the log.
+func TestFailedTickHasNoEffects(t *testing.T) {
+	def := definition(func(r *rules, t *game.Tick) {
+		t.Save(1, append(t.Saved(1), 'a'))
+		t.Save(1, append(t.Saved(1), 'b'))
+		t.Send(game.All, []byte("hello"))
+		t.Emit("event", []byte("1"))
+		t.Log("tick")
+		if r.Ticks == 1 {
+			t.End(nil)
+			panic("boom")
+		}
+	})
+	def.Saves = true
+	s, _ := developed(t, def, order(t, 1), nil, 5)
+	if string(s.Saves[1]) != "ab" || s.Messages != 1 || len(s.Emitted) != 1 || s.Ended || len(s.Logged) != 2 {
+		t.Errorf("save %q, %d messages, %d events, ended %v, log %q", s.Saves[1], s.Messages, len(s.Emitted), s.Ended,
+			s.Logged)
+	}
+}

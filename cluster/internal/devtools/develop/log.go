@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 	"os"
+	"slices"
+	"strings"
 )
 
 // LevelChosen says that the program itself was given a log level. Package cluster/server sets it before cluster.Run.
@@ -24,14 +26,30 @@ func (o *Order) Logger(own *slog.Logger) *slog.Logger {
 	return slog.New(quiet{own.Handler()})
 }
 
-// quiet passes on warnings and errors.
+// reloadWarnings begin the messages that only say that each build is a node of its own, with another game version.
+var reloadWarnings = []string{"standby cannot replicate the match", "match not migrated: no other node remains"}
+
+// quiet passes on warnings, errors and the lines of game.Tick.Log.
 type quiet struct{ slog.Handler }
 
 func (q quiet) Handle(ctx context.Context, r slog.Record) error {
-	if r.Level < slog.LevelWarn {
+	ofReload := func(prefix string) bool { return strings.HasPrefix(r.Message, prefix) }
+	if !isGameLine(r) && (r.Level < slog.LevelWarn || slices.ContainsFunc(reloadWarnings, ofReload)) {
 		return nil
 	}
 	return q.Handler.Handle(ctx, r)
+}
+
+// isGameLine recognises a line of game.Tick.Log by its first attributes.
+func isGameLine(r slog.Record) bool {
+	want := []string{"match", "game", "tick"}
+	for attr := range r.Attrs {
+		if len(want) == 0 || attr.Key != want[0] {
+			break
+		}
+		want = want[1:]
+	}
+	return len(want) == 0
 }
 
 func (q quiet) WithAttrs(attrs []slog.Attr) slog.Handler { return quiet{q.Handler.WithAttrs(attrs)} }

@@ -22,9 +22,9 @@ const (
 // keeper returns what writes a match's state down from time to time.
 func (o *Order) keeper(name string, version uint32, s game.Setup) func(*game.Tick, []byte) {
 	file := filepath.Join(o.States, fmt.Sprintf("%s-%d-%x", name, o.Build, s.Seed))
-	s.Static, s.Saved = nil, 0
+	s.Static, s.Saved, s.Previous = nil, 0, nil
 	return func(t *game.Tick, state []byte) {
-		if t.N%keepEvery != 0 {
+		if t.N%keepEvery != 0 || t.Intermission { // a rehearsal would play on in a round that is over
 			return
 		}
 		b, err := json.Marshal(gametest.Saved{Version: version, Setup: s, Tick: t.N, LastID: lastID, Players: slices.Clone(t.Players), State: state})

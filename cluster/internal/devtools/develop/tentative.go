@@ -1,0 +1,65 @@
+package develop
+
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
+	"github.com/overtime-server/overtime/game"
+)
+
+// tentative is a host that holds back what a tick tells players, the backend and the store, until the tick has
+// succeeded. A failed tick is undone, and the handlers of its answers and timers run again after the fix.
+type tentative struct {
+	sandbox.Host
+	held  []func()
+	saves map[uint32][]byte // of this tick, by player
+}
+
+func (h *tentative) commit() {
+	for _, effect := range h.held {
+		effect()
+	}
+}
+
+func (h *tentative) hold(data []byte, effect func(data []byte)) {
+	data = slices.Clone(data)
+	h.held = append(h.held, func() { effect(data) })
+}
+
+// Send implements game.Host.
+func (h *tentative) Send(to game.Channel, msg []byte) {
+	h.hold(msg, func(msg []byte) { h.Host.Send(to, msg) })
+}
+
+// End implements game.Host.
+func (h *tentative) End(result []byte) { h.hold(result, h.Host.End) }
+
+// Finish implements game.Finisher.
+func (h *tentative) Finish(result []byte) { h.hold(result, h.Host.Finish) }
+
+// FinalScore implements game.Finalizer.
+func (h *tentative) FinalScore(player uint32, points int32) {
+	h.hold(nil, func([]byte) { h.Host.FinalScore(player, points) })
+}
+
+// Emit implements game.Emitter.
+func (h *tentative) Emit(name string, data []byte) {
+	h.hold(data, func(data []byte) { h.Host.Emit(name, data) })
+}
+
+// Save implements game.Saver.
+func (h *tentative) Save(player uint32, data []byte) {
+	if h.saves == nil {
+		h.saves = map[uint32][]byte{}
+	}
+	h.saves[player] = slices.Clone(data)
+	h.hold(data, func(data []byte) { h.Host.Save(player, data) })
+}
+
+// Saved implements game.Saver.
+func (h *tentative) Saved(player uint32) []byte {
+	if data, ok := h.saves[player]; ok {
+		return slices.Clone(data)
+	}
+	return h.Host.Saved(player)
+}

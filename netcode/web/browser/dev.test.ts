@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, before } from 'node:test';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Frame, Page } from 'playwright-core';
 import type { Client } from '../src/index.js';
 import { repo } from '../test/repo.js';
 import { until } from './rig.js';
@@ -27,7 +27,7 @@ before(async () => {
   edit('page/game.js', 'bind(connect(place))', 'bind(window.match = connect(place))');
   edit('game.go', 'goal = 20', 'goal = 60000'); // the match must outlast the test
   edit('game.go', '`show:"predict"`', '`show:"all"` /* not yet */'); // it starts without prediction
-  dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0'], { stdio: ['pipe', 'ignore', 'pipe'] });
+  dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0', '--admin', '127.0.0.1:0', '--', '--seats', '16'], { stdio: ['pipe', 'ignore', 'pipe'] });
   dev.stderr!.on('data', (d) => (said += String(d)));
   browser = await launch();
 });
@@ -50,7 +50,7 @@ function edit(file: string, from: string, to: string): void {
 }
 
 const times = (what: string) => said.split(what).length - 1;
-const look = (page: Page) =>
+const look = (page: Page | Frame) =>
   page.evaluate(() => {
     const { match } = window as unknown as { match?: Client };
     return { tick: match?.tick ?? 0, player: match?.player ?? 0, ahead: match?.foresight !== undefined };
@@ -96,6 +96,36 @@ test('what is wrong is said over the game, which goes on', async () => {
   await until('reloaded, ', () => times('reloaded, ') === 3, BUILD_MS);
   for (const p of pages) await until('no mistake', async () => (await p.page.locator('pre').count()) === 0);
   await play();
+});
+
+test('four players side by side each have a network of their own', async () => {
+  const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
+  await page.goto(`${/http:\S+\/_dev\/players/.exec(said)![0]}?n=4`);
+  const frames = page.mainFrame().childFrames();
+  const players = await Promise.all(frames.map((f) => until('a seat', async () => (await look(f)).player)));
+  assert.equal(new Set(players).size, 4);
+  const [first, second] = frames as [Frame, Frame];
+  const lead = async () => {
+    const [a, b] = await Promise.all([look(first), look(second)]);
+    return a.tick - b.tick;
+  };
+  const controls = page.getByRole('region', { name: 'Player 2' });
+  const roundTrip = (frame: Frame) =>
+    frame.evaluate(async () => {
+      const start = performance.now();
+      await fetch('/healthz', { cache: 'no-store' });
+      return performance.now() - start;
+    });
+
+  await controls.getByLabel('Round trip').selectOption('400');
+  await until('a slow player', async () => (await roundTrip(second)) >= 400);
+  await until('a fast one', async () => (await roundTrip(first)) < 200);
+  await controls.getByLabel('Round trip').selectOption('0');
+  await controls.getByLabel('Stall every').selectOption('1000');
+  await until('a stall', async () => (await lead()) > 20);
+  await until('its end', async () => Math.abs(await lead()) < 5);
+  assert.equal((await look(second)).player, players[1]);
+  await page.close();
 });
 
 test('eight tabs load, and all reload when the page is saved', async () => {

@@ -287,7 +287,7 @@ func TestGametestNamesFields(t *testing.T) {
 	}
 	rules.Step = func(m *shooter, t *structs.Tick) { step(m, t); m.Speeds[0] = float64(t.N%3 + 1) }
 	err = gametest.Verify(define(t, rules), gametest.Options{Runs: 1, Ticks: 20})
-	if err == nil || !strings.Contains(err.Error(), "Step needs .Speeds[0]") {
+	if err == nil || !strings.Contains(err.Error(), "depends on the field Speeds[0]") {
 		t.Errorf("with a hidden speed: %v", err)
 	}
 }

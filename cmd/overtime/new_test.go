@@ -117,6 +117,11 @@ func TestNewFromAClone(t *testing.T) {
 		t.Errorf("go.mod:\n%s", mod)
 	}
 	sh.run(game, "go", "list", "-deps", "-test", "./...", "tool") // fails if a package or an embedded file is missing
+	for _, module := range []string{"github.com/mattn/go-isatty ", "github.com/ncruces/go-strftime "} {
+		if !strings.Contains(readFile(t, game, "go.mod"), module) {
+			t.Errorf("go.mod lacks %s, which other platforms and go mod vendor need", module)
+		}
+	}
 	for _, name := range []string{"Dockerfile", "README.md", ".gitignore", ".dockerignore", "game.go",
 		"page/index.html"} {
 		if text := readFile(t, game, name); strings.Contains(text, "mygame") || !strings.Contains(text, "space-race") {

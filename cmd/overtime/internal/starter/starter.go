@@ -195,8 +195,14 @@ func (g *Game) goMod() []byte {
 	if !filepath.IsAbs(replace) && !strings.HasPrefix(replace+"/", "../") {
 		replace = "./" + replace
 	}
-	return fmt.Appendf(mod, "\nreplace %s => %s\n", project.Overtime, strconv.Quote(replace))
+	if !plainPath.MatchString(replace) {
+		replace = strconv.Quote(replace)
+	}
+	return fmt.Appendf(mod, "\nreplace %s => %s\n", project.Overtime, replace)
 }
+
+// plainPath matches the paths that go.mod takes without quotes.
+var plainPath = regexp.MustCompile(`^[\w.:-]*(/[\w.-]+)*$`)
 
 func (g *Game) write(name string, content []byte) error {
 	file := filepath.Join(g.Dir, filepath.FromSlash(name))

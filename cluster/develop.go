@@ -97,7 +97,8 @@ func announceAdmin(cfg *Config, o *devel.Order) error {
 			return fmt.Errorf("--admin %s is not a loopback address and requires a key: "+
 				"set OVERTIME_ADMIN_KEY or --admin-key-file", at)
 		}
-		cfg.Log.Warn("admin API has no TLS under overtime dev: keys and player tokens are sent unencrypted", "admin", at)
+		cfg.Log.Warn("admin API has no TLS under overtime dev: keys and player tokens are sent unencrypted",
+			"admin", at)
 	}
 	return o.AnnounceAdmin(at)
 }

@@ -21,7 +21,8 @@ func dev(c *server.Call) error {
 	listen := f.String("listen", "127.0.0.1:8080", "`ADDRESS` to serve the game at")
 	phones := f.Bool("phones", false, "accept players from the local network, and print its address and a QR code")
 	hosts := f.String("allow-hosts", "", "comma-separated additional host `NAMES` to accept, such as that of a tunnel")
-	admin := f.String("admin", "", "`ADDRESS` of the admin API and console; by default the program's, or 127.0.0.1:8081")
+	admin := f.String("admin", "",
+		"`ADDRESS` of the admin API and console; by default the program's, or 127.0.0.1:8081")
 	level := f.Lookup("log-level")
 	level.DefValue, level.Usage = "", level.Usage+"; by default warnings, errors and what the game logs"
 	var programArgs []string

@@ -63,7 +63,8 @@ func main() {
 	open := sync.OnceFunc(func() { close(opened) })
 	server.Main(cluster.Config{
 		Games: []game.Def{Game()},
-		Services: []cluster.Service{cluster.Serve(shop, func(ctx context.Context, _ cluster.Call, item string) (string, error) {
+		Services: []cluster.Service{cluster.Serve(shop, func(ctx context.Context, _ cluster.Call,
+			item string) (string, error) {
 			select {
 			case <-opened:
 				fmt.Println("charged for", item)
@@ -121,7 +122,8 @@ func TestDevRunsCalls(t *testing.T) {
 
 	var created struct{ URL string }
 	status := ask("POST", console+"/v1/matches", `{}`, &created)
-	if want := "ws" + strings.TrimPrefix(g.url, "http") + "/v1/play"; status != http.StatusCreated || created.URL != want {
+	want := "ws" + strings.TrimPrefix(g.url, "http") + "/v1/play"
+	if status != http.StatusCreated || created.URL != want {
 		t.Errorf("the admin API answers %d with the URL %q, want %q", status, created.URL, want)
 	}
 	log := g.log.String()

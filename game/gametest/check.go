@@ -230,10 +230,12 @@ func replay(def game.Def, setup game.Setup, tr trace, rnd *game.Rand) error {
 			s.Collect()
 		}
 		if got := s.Match.Save(nil); !bytes.Equal(tr.saves[i], got) {
-			return fmt.Errorf("tick %d: saved bytes differ%s: %s", s.Tick, difference(tr.saves[i], got), cause(rnd != nil))
+			return fmt.Errorf("tick %d: saved bytes differ%s: %s", s.Tick, difference(tr.saves[i], got),
+				cause(&def, rnd != nil))
 		}
 		if !bytes.Equal(tr.rows[i], encodeRows(s.Rows, nil)) {
-			return fmt.Errorf("tick %d: rows differ although the saved bytes are equal: %s", s.Tick, cause(true))
+			return fmt.Errorf("tick %d: rows differ although the saved bytes are equal: %s", s.Tick,
+				cause(&def, true))
 		}
 	}
 	return nil

@@ -6,11 +6,15 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
 // cause is what usually makes two runs of the same events differ.
-func cause(loaded bool) string {
+func cause(def *game.Def, loaded bool) string {
+	if loaded && def.TypeInfo != "" { // a game on structs
+		return `probably a field tagged save:"-" changes after Start, or two pointers or slices refer to one value`
+	}
 	if loaded {
 		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it, " +
 			"or two saved pointers refer to one value"

@@ -78,7 +78,9 @@ func (v views) mixedList(server []any) any {
 func covers(whole, part any) bool {
 	switch part.(type) {
 	case map[string]any, []any:
-		return !slices.ContainsFunc(keys(part), func(key any) bool { return !covers(child(whole, key), child(part, key)) })
+		return !slices.ContainsFunc(keys(part), func(key any) bool {
+			return !covers(child(whole, key), child(part, key))
+		})
 	}
 	return part == whole || slices.Contains([]string{"0", "false", "", "<nil>"}, fmt.Sprint(part))
 }

@@ -117,8 +117,10 @@ func (f *foresight) describe(m mismatch) string {
 		name = fmt.Sprintf("%s.%s of the player's own row %d", kind.Name, kind.Fields[m.field].Name, m.id)
 	}
 	what := fmt.Sprintf("is %s, but was predicted as %s", want, got)
-	if m.field == exists {
-		what = [...]string{"was removed, but was predicted to remain", "remains, but was predicted to be removed"}[m.want]
+	if m.field == exists && m.want == 0 {
+		what = "was removed, but was predicted to remain"
+	} else if m.field == exists {
+		what = "remains, but was predicted to be removed"
 	}
 	return fmt.Sprintf("%d ticks ahead, %s %s", f.ticks, name, what)
 }

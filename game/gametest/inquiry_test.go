@@ -61,7 +61,8 @@ type dungeonRules struct {
 
 func (r dungeonRules) game(seats int) game.Def {
 	return structs.Rules[dungeon]{
-		Def: game.Def{Name: "dungeon", Version: 1, Exact: true, Seats: seats, Near: game.Interest{Cell: 128, Reach: 256}},
+		Def: game.Def{Name: "dungeon", Version: 1, Exact: true, Seats: seats,
+			Near: game.Interest{Cell: 128, Reach: 256}},
 		Start: func(m *dungeon, s game.Setup) error {
 			random := game.NewRand(s.Seed)
 			for range r.side * r.side {
@@ -130,7 +131,9 @@ func (r dungeonRules) step(m *dungeon, t *structs.Tick) {
 		if s.X, s.Left, s.Age = s.X+12, s.Left-1, s.Age+1; r.variant == "age" && s.Age > 9 {
 			s.Left = 0
 		}
-		hit := slices.IndexFunc(m.Monsters, func(x monster) bool { return max(x.X-s.X, s.X-x.X, x.Y-s.Y, s.Y-x.Y) < 16 })
+		hit := slices.IndexFunc(m.Monsters, func(x monster) bool {
+			return max(x.X-s.X, s.X-x.X, x.Y-s.Y, s.Y-x.Y) < 16
+		})
 		if h := m.hero(s.Owner); hit >= 0 && h != nil {
 			m.Monsters, s.Left = slices.Delete(m.Monsters, hit, hit+1), 0
 			h.Gold += int32(t.Rand.Range(10, 100))

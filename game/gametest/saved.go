@@ -72,7 +72,8 @@ func verifyOne(def game.Def, k *Saved, o Options) error {
 			return fmt.Errorf("tick %d: %w", first.Tick, err)
 		}
 		if def.Exact && !bytes.Equal(save, second.Match.Save(nil)) {
-			return fmt.Errorf("tick %d: saved bytes differ%s: %s", first.Tick, difference(save, second.Match.Save(nil)), cause(true))
+			return fmt.Errorf("tick %d: saved bytes differ%s: %s", first.Tick, difference(save, second.Match.Save(nil)),
+				cause(&def, true))
 		}
 		if err := second.reload(); err != nil {
 			return fmt.Errorf("tick %d: %w", first.Tick, err)

@@ -275,7 +275,9 @@ func (f *foresight) compare(me uint32) error {
 }
 
 func sightRow(s *game.Sight, id uint32) *game.SightRow {
-	i, found := slices.BinarySearchFunc(s.Rows, id, func(r game.SightRow, id uint32) int { return cmp.Compare(r.ID, id) })
+	i, found := slices.BinarySearchFunc(s.Rows, id, func(r game.SightRow, id uint32) int {
+		return cmp.Compare(r.ID, id)
+	})
 	if !found {
 		return nil
 	}

@@ -34,7 +34,8 @@ func TestDelay(t *testing.T) {
 		b := make([]byte, 1)
 		for i, step := range script {
 			if _, err := receiver.Read(b); err != nil || int(b[0]) != i || time.Since(start) != step.arrives {
-				t.Errorf("byte %d: got %d after %v (%v), want it after %v", i, b[0], time.Since(start), err, step.arrives)
+				t.Errorf("byte %d: got %d after %v (%v), want it after %v",
+					i, b[0], time.Since(start), err, step.arrives)
 			}
 		}
 		if _, err := receiver.Read(b); err != io.EOF {

@@ -172,7 +172,8 @@ func (d *developer) showPlayers(w http.ResponseWriter, r *http.Request) {
 func clientURL(own *url.URL, text string) (*url.URL, error) {
 	u, err := own.Parse(cmp.Or(text, "/"))
 	if err != nil || u.Scheme != "http" || u.Port() == "" || u.Host != own.Host && !isLoopback(u.Hostname()) {
-		return nil, fmt.Errorf("web client %.100q: want an address on this machine, such as http://localhost:5173", text)
+		return nil, fmt.Errorf("web client %.100q: want an address on this machine, such as http://localhost:5173",
+			text)
 	}
 	return u, nil
 }
@@ -190,7 +191,8 @@ func (d *developer) setNetwork(w http.ResponseWriter, r *http.Request) {
 	switch delay := &d.players.delays[number-1]; {
 	case r.FormValue("now") != "":
 		delay.stall(singleStall)
-	case errLatency != nil || errStall != nil || !slices.Contains(latencies, latency) || !slices.Contains(stalls, stall):
+	case errLatency != nil || errStall != nil,
+		!slices.Contains(latencies, latency) || !slices.Contains(stalls, stall):
 		http.Error(w, fmt.Sprintf("latency must be one of %v, and stall one of %v", latencies, stalls),
 			http.StatusBadRequest)
 		return

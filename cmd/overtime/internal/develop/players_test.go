@@ -42,7 +42,8 @@ func TestPlayersPage(t *testing.T) {
 		{"GET", "?client=nonsense:", "", "none", http.StatusBadRequest},
 		{"GET", "?client=http://" + frames[0][1], "", "none", http.StatusServiceUnavailable},
 	} {
-		status, _, body := g.do(tt.method, "/_dev/players"+tt.path, tt.body, "Content-Type", form, "Sec-Fetch-Site", tt.site)
+		status, _, body := g.do(tt.method, "/_dev/players"+tt.path, tt.body,
+			"Content-Type", form, "Sec-Fetch-Site", tt.site)
 		if status != tt.want {
 			t.Errorf("%+v: %d %s", tt, status, body)
 		}

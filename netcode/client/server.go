@@ -64,6 +64,33 @@ func (s *Server) Join(ctx context.Context, match string) (Place, error) {
 	return s.place(ctx, "v1/join", map[string]any{"match_id": match})
 }
 
+// Fetch calls a route of the game's own (cluster.Config.Handler) as the player: with POST if body is not nil, else with
+// GET. Body and answer are JSON. answer may be nil, and an empty response leaves it as it is.
+func (s *Server) Fetch(ctx context.Context, path string, body, answer any) error {
+	method := http.MethodPost
+	if body == nil {
+		method = http.MethodGet
+	}
+	var raw json.RawMessage
+	if err := s.asPlayer(ctx, method, strings.TrimLeft(path, "/"), body, &raw); err != nil || raw == nil {
+		return err
+	}
+	var renewed placeAnswer
+	if json.Unmarshal(raw, &renewed) == nil {
+		s.take(renewed)
+	}
+	if answer == nil {
+		return nil
+	}
+	if err := json.Unmarshal(raw, answer); err != nil {
+		return fmt.Errorf("server: the response of %s: %w", path, err)
+	}
+	return nil
+}
+
+// isOwnRoute reports whether a path is the game's, which may answer with any JSON, with nothing, or with plain text.
+func isOwnRoute(path string) bool { return !strings.HasPrefix(path, "v1/") }
+
 // Resume returns the place of before (Client.Place) if its match still runs, and where it is played now. Otherwise the error is a *ServerError
 // with status 404.
 func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
@@ -135,6 +162,9 @@ func (s *Server) asPlayer(ctx context.Context, method, path string, body, answer
 		if !known || !errors.As(err, &refused) || refused.Status != http.StatusUnauthorized {
 			return err
 		}
+		if isOwnRoute(path) && refused.Type != "unauthorized" { // it objects to something else than the token
+			return err
+		}
 		if s.Token = ""; s.SignedIn { // the token has expired; an account must not turn into a guest unnoticed
 			s.SignedIn = false
 			return err
@@ -199,12 +229,18 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 		return fmt.Errorf("server: %w", err)
 	}
 	if resp.StatusCode >= 300 {
-		return refusal(resp, text)
+		e := refusal(resp, text)
+		if isOwnRoute(path) && len(text) > 0 && strings.HasPrefix(resp.Header.Get("Content-Type"), "text/plain") {
+			e.Detail = fmt.Sprintf("%.300s", bytes.TrimSpace(text))
+		}
+		return e
 	}
-	if answer == nil {
+	if answer == nil || isOwnRoute(path) && len(text) == 0 {
 		return nil
 	}
-	if err := json.Unmarshal(text, answer); err != nil {
+	if err := json.Unmarshal(text, answer); err != nil && isOwnRoute(path) {
+		return fmt.Errorf("server: the response of %s is not JSON: %w", path, err)
+	} else if err != nil {
 		return fmt.Errorf("server: %s is not an Overtime server: %w", s.URL, err)
 	}
 	return nil

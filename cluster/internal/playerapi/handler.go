@@ -1,7 +1,12 @@
 package playerapi
 
 import (
+	"context"
+	"errors"
 	"net/http"
+
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
 // guarded puts the checks of the player API in front of the game's own handler: allowed origins, the rate limit and the
@@ -34,3 +39,33 @@ func (a *API) guarded(handler http.Handler) http.Handler {
 }
 
 func readOnly(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
+
+// Caller is cluster.Caller.
+type Caller struct {
+	ID, Name string
+	Account  bool
+}
+
+// Who is cluster.Node.Who.
+func (a *API) Who(r *http.Request) (Caller, error) {
+	g, err := a.known(r, "")
+	if err == nil {
+		err = a.checkBan(g.ID)
+	}
+	if err != nil {
+		return Caller{}, err
+	}
+	return Caller{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID)}, nil
+}
+
+// Fail is cluster.Node.Fail.
+func (a *API) Fail(w http.ResponseWriter, err error) {
+	if refusal, ok := errors.AsType[Refusal](err); ok {
+		err = httpapi.NewProblem(http.StatusForbidden, "refused", string(refusal))
+	} else if errors.Is(err, ErrGuestToken) {
+		err = errUnauthorized
+	} else if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
+		err = peers.Unavailable("the request timed out")
+	}
+	a.fail(w, err)
+}

@@ -18,6 +18,7 @@ func _initialize() -> void:
 	_ann.player_name = "Ann \"é\""
 	_bo.player_name = "Bo"
 	await _test_guests()
+	await _test_own_routes()
 	await _test_queues(await _test_rooms())
 	await _test_progress()
 	await _test_sign_in()
@@ -114,6 +115,21 @@ func _test_guests() -> void:
 	_bo.guest_token = "expired"
 	_bo.tokens_changed.connect(func(guest: String, _account: String) -> void: saved.append(guest))
 	_check((await _bo.get_profile()).name == "Bo" and saved == [_bo.guest_token], "an expired guest is replaced")
+
+
+func _test_own_routes() -> void:
+	var cy := OvertimeServer.new(_url)
+	cy.guest_token = "expired"
+	var got := await cy.fetch("own/who", {"n": 0})
+	var id := (await cy.get_profile()).player_id
+	var token := cy.guest_token
+	_check(str(got.value) == str([id, "POST", {"n": 0.0}]), "a route knows who calls: %s" % got)
+	_check(str((await cy.fetch("/own/who")).value) == str([id, "GET", null]), "a route is read")
+	got = await cy.fetch("own/empty")
+	_check(not got.error and got.value == null, "a route answers with nothing")
+	_refused(await cy.fetch("own/refuse"), 403, "refused")
+	got = await cy.fetch("own/plain")
+	_check(got.error.text == "wrong password" and cy.guest_token == token, "a route's own status 401 keeps the guest")
 
 
 func _test_rooms() -> String:
@@ -242,9 +258,13 @@ func _test_generated_calls() -> void:
 	sent.ratio = NAN
 	_check((await calls.send_echo(sent)).error.type == "refused", "NaN is refused")
 	_check((await calls.send_sum([2, 3])).value == 5, "a reply has its type")
+	var slow: Array[OvertimeCalls.Reply] = []
+	_begin(calls.send_twice.bind(21), slow)
 	var error := (await calls.send_refuse()).error
 	_check(error.type == "refused" and error.text == "not now", "a command is refused")
 	_check((await calls.send_panic()).error.type == "dropped", "a command is dropped")
+	await _until(func() -> bool: return slow.size() == 1, "a service answers")
+	_check(not slow[0].error and str(slow[0].get("value")) == "42", "a call waits for a slow service")
 	_check(not (await calls.send_win()).error, "a command without a reply succeeds")
 	await _until(func() -> bool: return heard == ["a", str(game.player)], "messages and the result")
 	_check((await calls.send_sum([1])).value == 1, "a call between rounds is answered in the next one")

@@ -155,6 +155,15 @@ class SumReply extends OvertimeCalls.Reply:
 		value = OvertimeCalls._int(_json)
 
 
+## The reply to the command twice.
+class TwiceReply extends OvertimeCalls.Reply:
+	## What the handler has returned.
+	var value: int
+
+	func _read(_json: Variant) -> void:
+		value = OvertimeCalls._int(_json)
+
+
 ## The game's commands, messages and result in one match: [code]Calls.new(game)[/code].
 class Calls extends OvertimeCalls:
 	## A round has ended.
@@ -181,6 +190,10 @@ class Calls extends OvertimeCalls:
 	## Sends the command win. Await it to get the reply.
 	func send_win() -> OvertimeCalls.Reply:
 		return await _send("win", {}, OvertimeCalls.Reply.new())
+
+	## Sends the command twice. Await it to get the reply.
+	func send_twice(_argument: int) -> TwiceReply:
+		return await _send("twice", _argument, TwiceReply.new())
 
 	func _on_result(_json: Variant) -> void:
 		var _value := ResultValue.new()

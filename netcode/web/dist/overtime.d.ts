@@ -96,6 +96,8 @@ interface Call {
     signal?: AbortSignal | undefined;
     /** Status 429 is thrown at once, for a caller that retries by itself. */
     once?: boolean;
+    /** For a route of the game's own, whose errors need not be problem documents. */
+    own?: boolean;
 }
 /** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
 declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
@@ -762,6 +764,11 @@ declare class Server {
      * every time, so that they have the same seat after a reload.
      */
     from(path: string, o?: Omit<PlayOptions, 'game'>): Promise<Place>;
+    /**
+     * Calls a route of the game's own (Config.Handler) as the player, who is a new guest if need be: with POST if there
+     * is a body, else with GET. Body and result are JSON; the result of an empty response is undefined.
+     */
+    fetch<T = unknown>(path: string, body?: object, o?: Omit<PlayOptions, 'game'>): Promise<T>;
     /**
      * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
      * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once.

@@ -217,3 +217,32 @@ test('waits out status 429, unless the wait is too long or is aborted', async ()
   setTimeout(() => left.abort(), 10);
   await assert.rejects(server.rooms({ signal: left.signal }), { name: 'AbortError' });
 });
+
+test('fetch calls a route of the game as the player', async () => {
+  const backend = new Backend();
+  const answers: Record<string, () => Response> = {
+    '/game/buy': () => json([1]),
+    '/game/empty': () => new Response(''),
+    '/game/null': () => json(null),
+    '/game/page': () => new Response('<html>'),
+    '/game/plain': () => new Response('wrong password', { status: 401 }),
+    '/game/v1/guest': () => json({ token: `guest${++backend.guests}` }),
+  };
+  const fetch = async (url: string, init?: RequestInit) => {
+    assert.equal(new URL(url).host, 'one');
+    const r = await backend.fetch(url, init);
+    return r.status === 404 ? (answers[new URL(url).pathname]?.() ?? r) : r;
+  };
+  const server = new Server('http://one/game/', { players: memory(), seats: memory(), fetch });
+  assert.deepEqual(await server.fetch('buy', { count: 0 }), [1]);
+  assert.equal(backend.asked.at(-1), '/game/buy guest1 {"count":0}');
+  assert.deepEqual([await server.fetch('/empty'), await server.fetch('null')], [undefined, null]);
+  await assert.rejects(server.fetch('page'), { name: 'ServerError', message: 'the response is not JSON' });
+  await assert.rejects(server.fetch('plain', {}), { status: 401, message: 'wrong password' });
+  assert.equal(backend.asked.filter((a) => a.includes('plain')).length, 1);
+  for (const path of ['//two/x', 'http://two/x']) await assert.rejects(server.fetch(path), { status: 404 });
+  assert.equal(backend.guests, 1);
+  backend.expired = 'guest1';
+  await server.fetch('buy');
+  assert.equal(backend.asked.at(-1), '/game/buy guest2');
+});

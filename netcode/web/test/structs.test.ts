@@ -138,6 +138,28 @@ test('a call gets its reply or its error, and never hangs', async () => {
   assert.equal(match.send('wave'), false);
 });
 
+test('a call to a service waits for its reply, unless messages are lost', async () => {
+  const client = new FakeClient(table);
+  const match = client.bind();
+  const outcomes: unknown[] = [];
+  for (const i of [0, 1]) match.call('wave').then((v) => (outcomes[i] = v), (e) => (outcomes[i] = e.code));
+  const ids = client.sent.map((c) => /#(\w+)/.exec(c)![1]);
+  const say = (json: object, missed: number) =>
+    client.fire('message', { kind: 0, data: new TextEncoder().encode(JSON.stringify(json)), missed });
+  const wait = async () => {
+    for (let i = 0; i < 500; i++) client.step({ 'overtime.ack': [{ command: 2 }] });
+    await settled();
+  };
+  say({ pending: ids[0] }, 5); // what was lost before it cannot be its reply
+  say({ pending: ids[1] }, 0);
+  say({ pending: 'of an earlier page' }, 0);
+  await wait();
+  assert.equal(outcomes.length, 0);
+  say({ id: ids[0], value: 7 }, 1);
+  await wait();
+  assert.deepEqual(outcomes, [7, 'ended']);
+});
+
 test('bigints are exact in commands, replies, messages and results', async () => {
   const item = { id: true, parts: [[true]] };
   const client = new FakeClient(table, { replies: { use: item }, messages: { found: [item] }, result: { by: true } });

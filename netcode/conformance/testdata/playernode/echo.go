@@ -1,8 +1,11 @@
 package main
 
 import (
+	"context"
 	"errors"
+	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -33,6 +36,14 @@ type everything struct {
 
 type result struct{ Winner uint32 }
 
+var slow = structs.Service[int32, int32]{Name: "slow"}
+
+// doubleSlowly answers later than the clients wait for an ordinary reply.
+func doubleSlowly(_ context.Context, _ cluster.Call, n int32) (int32, error) {
+	time.Sleep(6 * time.Second)
+	return 2 * n, nil
+}
+
 // echo is a game with every type of command, reply and message, for testing the generated calls.
 func echo() game.Def {
 	return structs.Rules[state]{
@@ -58,6 +69,12 @@ func echo() game.Def {
 				t.End(result{player})
 				return nil
 			}),
+			structs.Await("twice", slow, func(_ *state, _ *structs.Tick, _ uint32, n int32) (int32, error) {
+				return n, nil
+			}),
+		},
+		Handlers: []structs.Handler[state]{
+			structs.Answer(slow, func(_ *state, _ *structs.Tick, _, _ int32, err error) error { return err }),
 		},
 		Messages: []any{Node{}},
 		Result:   result{},

@@ -77,5 +77,5 @@ func main() {
 		PublicSettings: func(all []byte) []byte { return all },
 		Kinds:          []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New:            func(game.Setup) (game.Match, error) { return &names{map[uint32]int32{}}, nil },
-	}, echo()}})
+	}, echo()}, Services: []cluster.Service{cluster.Serve(slow, doubleSlowly)}, Handler: routes})
 }

@@ -104,7 +104,8 @@ func _on_ticked(tick: int) -> void:
 		var reply: Reply = _pending.get(id)
 		if reply == null:
 			continue
-		if not _game._running or not _game._outbox.is_answered(reply._number):
+		var is_promised := reply._is_deferred and not reply._is_doubtful
+		if is_promised or not _game._running or not _game._outbox.is_answered(reply._number):
 			reply._due = 0
 		elif reply._due == 0:
 			reply._due = tick + _REPLY_SECONDS * _game.welcome.ticks_per_second
@@ -122,6 +123,11 @@ func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, missed
 		_on_result(json)
 	elif kind == OvertimeMatch.MessageKind.GAME and _member(json, "type") != null:
 		_on_message(_string(_member(json, "type")), _member(json, "value"))
+	elif kind == OvertimeMatch.MessageKind.GAME and _member(json, "pending") != null:
+		var deferred: Reply = _pending.get(_string(_member(json, "pending")))
+		if deferred:
+			deferred._is_deferred = true
+			deferred._is_doubtful = false # the reply follows this message, so it is not among those lost so far
 	elif kind == OvertimeMatch.MessageKind.GAME:
 		var reason: Variant = _member(json, "error")
 		var error := OvertimeError.new(_string(reason), 0, "refused") if reason != null else null
@@ -219,6 +225,7 @@ class Reply:
 	var _number := 0 # counts the commands of the outbox
 	var _due := 0 # the tick from which the reply is overdue
 	var _is_doubtful := false # messages were lost while it waited, perhaps this reply
+	var _is_deferred := false # it will come from a service, however long that takes
 
 	func _read(_json: Variant) -> void:
 		pass

@@ -158,6 +158,14 @@ func delete_profile() -> OvertimeResult:
 	return OvertimeResult.new(answer)
 
 
+## Calls a route of the game's own (Config.Handler) as the player: with POST if there is a [param body], which is sent
+## as JSON, else with GET.
+func fetch(path: String, body: Variant = null) -> OvertimeResponse:
+	var json := "" if body == null else JSON.stringify(body, "", false, true)
+	var method := _Session.POST if json else _Session.GET
+	return OvertimeResponse.new(await _session.as_player(method, path.lstrip("/"), json))
+
+
 ## Returns the WebSocket address at which a match is played now, or an empty string.
 func _route(match_id: String) -> String:
 	var answer := await _session.send(_Session.GET, "v1/route?match=" + match_id.uri_encode())

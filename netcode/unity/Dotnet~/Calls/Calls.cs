@@ -65,6 +65,19 @@ async Task Guests()
     Check((await bo.GetProfileAsync()).Name == "Bo" && saved != "expired", "an expired guest is replaced");
 }
 
+async Task OwnRoutes()
+{
+    var cy = new Server(url) { GuestToken = "expired" };
+    string got = (await cy.FetchAsync("own/who", JsonValue.FromMembers(("n", JsonValue.From(0))))).ToString();
+    string id = (await cy.GetProfileAsync()).PlayerId, token = cy.GuestToken;
+    Check(got == $"[\"{id}\",\"POST\",{{\"n\":0}}]", $"a route knows who calls: {got}");
+    Check((await cy.FetchAsync("/own/who")).ToString() == $"[\"{id}\",\"GET\",null]", "a route is read");
+    Check((await cy.FetchAsync("own/empty")).IsNull, "a route answers with nothing");
+    await Refused(cy.FetchAsync("own/refuse"), 403, "refused");
+    Check(await Failure(cy.FetchAsync("own/plain")) is ServerException { Status: 401, Message: "wrong password" } &&
+        cy.GuestToken == token, "a route's own status 401 keeps the guest");
+}
+
 async Task<string> Rooms()
 {
     const string Settings = "{\"map\":\"dunes\",\"laps\":[3,0.5,true,null]}";
@@ -168,6 +181,7 @@ async Task GeneratedCalls()
     };
     Task<Echo.Everything> echo = calls.EchoAsync(sent);
     Task<long> sum = calls.SumAsync(new() { 2, 3 });
+    Task<int> slow = calls.TwiceAsync(21);
     Task refused = calls.RefuseAsync();
     await Soon(() => refused.IsCompleted, "commands are answered");
     Task notFinite = calls.EchoAsync(new() { Ratio = double.NaN });
@@ -178,6 +192,8 @@ async Task GeneratedCalls()
         $"generated types make the round trip: {(await echo).ToJson()}");
     Check(await Failure(refused) is CommandException { Failure: CommandFailure.Refused, Message: "not now" } &&
         await Failure(dropped) is CommandException { Failure: CommandFailure.Dropped }, "commands fail with reasons");
+    await Soon(() => slow.IsCompleted, "a service answers");
+    Check(slow.IsCompletedSuccessfully && await slow == 42, "a call waits for a slow service");
     Task won = calls.WinAsync();
     await Soon(() => won.IsCompletedSuccessfully && string.Join(" ", heard) == "a won", "messages and the result");
     Task<long> early = calls.SumAsync(new() { 1 });
@@ -190,6 +206,7 @@ async Task GeneratedCalls()
 }
 
 await Guests();
+await OwnRoutes();
 await Queues(await Rooms());
 await Progress();
 await SignIn();

@@ -228,6 +228,10 @@ public static partial class Echo
         public System.Threading.Tasks.Task WinAsync() =>
             Send("win", Overtime.JsonValue.FromMembers(), _ => true);
 
+        /// <summary>Sends the command twice. It fails with a CommandException.</summary>
+        public System.Threading.Tasks.Task<int> TwiceAsync(int argument) =>
+            Send<int>("twice", Overtime.JsonValue.From(argument), reply => (int)reply.Number);
+
         /// <summary>A round has ended.</summary>
         public event System.Action<global::Echo.Result>? ResultReceived;
 

@@ -109,7 +109,8 @@ namespace Overtime
         {
             foreach (Pending call in pending)
             {
-                bool counts = match.IsRunning && match.Outbox.IsAnswered(call.Number);
+                bool counts = match.IsRunning && match.Outbox.IsAnswered(call.Number) &&
+                    (!call.IsDeferred || call.IsDoubtful);
                 call.Due = counts ? call.Due ?? tick + ((long)ReplySeconds * seat!.TicksPerSecond) : null;
             }
             while (FindOverdue(tick) is Pending call)
@@ -148,6 +149,12 @@ namespace Overtime
                 OnMessage(json["type"].Text, json["value"]);
                 return;
             }
+            if (pending.Find(call => call.Id == json["pending"].Text) is Pending deferred)
+            {
+                // The reply follows this message, so it is not among those lost so far.
+                (deferred.IsDeferred, deferred.IsDoubtful) = (true, false);
+                return;
+            }
             Settle(pending.Find(call => call.Id == json["id"].Text), json["value"],
                 json["error"].IsNull ? null : new CommandException(json["error"].Text, CommandFailure.Refused));
         }
@@ -166,6 +173,8 @@ namespace Overtime
             public long? Due { get; set; } // the tick from which the reply is overdue
 
             public bool IsDoubtful { get; set; } // messages were lost while it waited, perhaps its reply
+
+            public bool IsDeferred { get; set; } // the reply will come from a service, however long that takes
         }
     }
 }

@@ -144,7 +144,9 @@ namespace Overtime
     {
         private readonly Dictionary<string, object?> members;
 
-        public JsonObject(object? value) => members = value as Dictionary<string, object?> ?? new();
+        public JsonObject(object? value) => (Value, members) = (value, value as Dictionary<string, object?> ?? new());
+
+        public object? Value { get; } // as it was parsed; a route of the game's own need not answer with an object
 
         public bool Has(string name) => members.GetValueOrDefault(name) != null;
 

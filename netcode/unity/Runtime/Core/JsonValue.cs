@@ -14,7 +14,7 @@ namespace Overtime
     {
         private readonly object? value;
 
-        private JsonValue(object? value) => this.value = value;
+        internal JsonValue(object? value) => this.value = value;
 
         /// <summary>Whether the value is null or missing.</summary>
         public bool IsNull => value == null;

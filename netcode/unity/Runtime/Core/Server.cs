@@ -155,6 +155,16 @@ namespace Overtime
             session.SetTokens(isAccount ? GuestToken : "", isAccount ? "" : AccountToken);
         }
 
+        /// <summary>
+        /// Calls a route of the game's own (Config.Handler) as the player: with POST if there is a body, else with GET.
+        /// </summary>
+        /// <returns>The response, which is null in JSON if it is empty.</returns>
+        public async Task<JsonValue> FetchAsync(string path, JsonValue? body = null)
+        {
+            string relative = "./" + path.TrimStart('/'); // the token must not reach another host
+            return new((await session.AsPlayerAsync(body == null ? "GET" : "POST", relative, body?.ToString())).Value);
+        }
+
         internal async Task<string> RouteAsync(string matchId) =>
             (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId))).Text("url");
 

@@ -9,6 +9,7 @@ namespace Overtime
     internal sealed class Session
     {
         private const int NoContent = 204, Unauthorized = 401, TooManyRequests = 429;
+        private const int MaxErrorText = 300;
         private const double PatienceSeconds = 60; // with rate limits
 
         private readonly Uri address;
@@ -55,7 +56,7 @@ namespace Overtime
             {
                 if (token.Length > 0) return Renew(token, await SendAsync(method, path, body, token, once));
             }
-            catch (ServerException e) when (e.Status == Unauthorized)
+            catch (ServerException e) when (e.Status == Unauthorized && (!IsOwn(path) || e.Type == "unauthorized"))
             {
                 if (isAccount)
                 {
@@ -87,6 +88,9 @@ namespace Overtime
             }
         }
 
+        /// <summary>A route of the game's own may answer with any JSON, with nothing, or with plain text.</summary>
+        private static bool IsOwn(string path) => !path.StartsWith("v1/", StringComparison.Ordinal);
+
         private async Task<JsonObject> AttemptAsync(string method, string path, string? body, string token)
         {
             (int status, string content) = await Http.SendAsync(method, new Uri(address, path), body, token);
@@ -94,7 +98,13 @@ namespace Overtime
             JsonObject answer;
             try
             {
-                answer = new JsonObject(status == NoContent ? null : Json.ParseObject(content));
+                if (IsOwn(path)) answer = new JsonObject(content.Length > 0 ? Json.Parse(content) : null);
+                else answer = new JsonObject(status == NoContent ? null : Json.ParseObject(content));
+            }
+            catch (FormatException) when (IsOwn(path))
+            {
+                string text = status < 300 ? "the response is not JSON" : content.Trim();
+                throw new ServerException(text[..Math.Min(text.Length, MaxErrorText)], status, "");
             }
             catch (FormatException)
             {

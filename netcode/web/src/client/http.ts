@@ -37,6 +37,8 @@ export interface Call {
   signal?: AbortSignal | undefined;
   /** Status 429 is thrown at once, for a caller that retries by itself. */
   once?: boolean;
+  /** For a route of the game's own, whose errors need not be problem documents. */
+  own?: boolean;
 }
 
 /** Waits, or rejects as soon as the signal is aborted. */
@@ -73,11 +75,13 @@ async function attempt(fetcher: Fetch, base: string | URL, path: string, c: Call
   const top = new URL(`/${path}`, base);
   let r = await send(fetcher, below, c);
   // A page that is not at the top of its server gives its own address as the base.
-  if (below.href !== top.href && r.status >= 400 && !isType(r, 'application/problem+json')) r = await send(fetcher, top, c);
+  const unrouted = c.own ? r.status === 404 || r.status === 405 : r.status >= 400;
+  if (below.href !== top.href && unrouted && !isType(r, 'application/problem+json')) r = await send(fetcher, top, c);
   if (r.ok) return r;
   const { text, type } = await problem(r);
   const after = Number(r.headers.get('Retry-After')) * 1000 || (r.status >= 500 || r.status === 429 ? 1000 : 0);
-  throw new ServerError(text || nobody(below.host, r.status), r.status, type, after);
+  const fallback = c.own ? `${below.pathname} responded with HTTP ${r.status}` : nobody(below.host, r.status);
+  throw new ServerError(text || fallback, r.status, type, after);
 }
 
 /** What a body says; what is empty is left out. */

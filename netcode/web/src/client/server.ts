@@ -267,6 +267,15 @@ export class Server {
   }
 
   /**
+   * Calls a route of the game's own (Config.Handler) as the player, who is a new guest if need be: with POST if there
+   * is a body, else with GET. Body and result are JSON; the result of an empty response is undefined.
+   */
+  fetch<T = unknown>(path: string, body?: object, o: Omit<PlayOptions, 'game'> = {}): Promise<T> {
+    const relative = `./${path.replace(/^\/+/, '')}`; // the token must not reach another host
+    return this.asPlayer(relative, { ...(body && { body }), signal: o.signal, own: true }, o.name);
+  }
+
+  /**
    * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
    * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once.
    */
@@ -312,13 +321,14 @@ export class Server {
   private async asPlayer<T>(path: string, c: Call, name?: string): Promise<T> {
     const send = async (token: string) => {
       const a = await this.json<T & Partial<Answer> & { place?: Answer }>(path, { ...c, token });
-      this.renewGuest(token, a.place ?? a);
+      if (a) this.renewGuest(token, a.place ?? a);
       return a;
     };
     const account = this.signedIn.get()?.token;
     const known = account ?? this.guest.get()?.token;
     return send(known ?? (await this.newGuest(name))).catch(async (err) => {
       if (!known || !(err instanceof ServerError) || err.status !== 401) throw err;
+      if (c.own && err.type !== 'unauthorized') throw err; // the route objects to something else than the token
       if (!account) return send(await this.newGuest(name, known));
       if (this.signedIn.get()?.token === account) this.signOut();
       throw new ServerError('your sign-in has expired: sign in again', 401, err.type, 0);
@@ -332,7 +342,13 @@ export class Server {
 
   private async json<T>(path: string, c: Call): Promise<T> {
     const r = await call(this.fetcher, this.base, path, c);
-    return (r.status === 204 ? {} : await r.json()) as T;
+    if (!c.own) return (r.status === 204 ? {} : await r.json()) as T;
+    const text = await r.text();
+    try {
+      return (text ? JSON.parse(text) : undefined) as T;
+    } catch {
+      throw new ServerError('the response is not JSON', r.status, '', 0);
+    }
   }
 
   /** Returns the token of a new guest, or of the one that another call or tab has just stored. */

@@ -25,6 +25,8 @@ interface Pending {
   due?: number | undefined;
   /** Messages were lost while it waited, perhaps its reply. */
   doubtful?: boolean;
+  /** The reply will come from a service, however long that takes. */
+  deferred?: boolean;
   resolve(reply: unknown): void;
   reject(error: CommandError): void;
 }
@@ -49,10 +51,17 @@ export class Calls {
     else call?.reject(new CommandError(error, 'refused'));
   }
 
-  /** Fails the calls whose commands the server acknowledged more than grace ticks ago. */
+  /** The server has announced a late reply. It follows this message, so it is not among those lost so far. */
+  defer(id: string): void {
+    const call = this.pending.get(id);
+    if (call) [call.deferred, call.doubtful] = [true, false];
+  }
+
+  /** Fails the calls whose commands were acknowledged more than grace ticks ago, unless a reply is sure to come. */
   expire(acknowledged: number, tick: number, grace: number): void {
     for (const [id, call] of this.pending) {
-      call.due = call.number <= acknowledged ? (call.due ?? tick + grace) : undefined;
+      const counts = call.number <= acknowledged && (!call.deferred || call.doubtful);
+      call.due = counts ? (call.due ?? tick + grace) : undefined;
       if (call.due === undefined || tick < call.due) continue;
       this.pending.delete(id);
       if (call.doubtful) call.reject(new CommandError('the reply was lost while the player was offline', 'ended'));

@@ -51,6 +51,8 @@ interface Envelope {
   id?: string;
   value?: unknown;
   error?: string;
+  /** The id of a call whose reply will come from a service. */
+  pending?: string;
 }
 
 /** Returns the value of a reply. Its envelope does not name the command, on which the type depends. */
@@ -252,12 +254,13 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
       notify(this.resultListeners, json);
     }
     if (m.kind !== FROM_GAME || typeof json !== 'object' || json === null) return;
-    const { type, id, value, error } = json as Envelope;
+    const { type, id, value, error, pending } = json as Envelope;
     if (type !== undefined) {
       const message = { type, value: exactValue(m.data, layout?.messageBigints.get(type), value) };
       if (this.unheard.push(message) > MAX_WAITING) this.unheard.shift();
       this.deliverMessages();
-    } else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
+    } else if (pending !== undefined) this.calls.defer(pending);
+    else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
     else if (id !== undefined) {
       const read: ReplyReader = (command) => exactValue(m.data, layout?.replyBigints.get(command), value);
       this.calls.settle(id, read, error);

@@ -5,6 +5,7 @@ const Answer := preload("answer.gd")
 
 var error: OvertimeError
 var fields := {}
+var json: Variant # the whole response of a route of the game's own, which need not be an object
 var retry_after := 1.0 # seconds
 
 

@@ -5,12 +5,14 @@ signal tokens_changed(new_guest: String, new_account: String)
 signal _guest_answered(answer: Answer)
 
 const Answer := preload("answer.gd")
+const Json := preload("exact_json.gd")
 
 const GET := HTTPClient.METHOD_GET
 const POST := HTTPClient.METHOD_POST
 const DELETE := HTTPClient.METHOD_DELETE
 const TIMEOUT := 10.0
 const PATIENCE := 60.0 # seconds, with rate limits
+const MAX_ERROR_TEXT := 300
 const FAILURES: Dictionary[int, String] = {
 	HTTPRequest.RESULT_CANT_RESOLVE: "its name is unknown",
 	HTTPRequest.RESULT_TLS_HANDSHAKE_ERROR: "the TLS handshake failed",
@@ -34,6 +36,11 @@ static func tree() -> SceneTree:
 
 static func normalized(address: String) -> String:
 	return address.strip_edges().trim_suffix("/")
+
+
+## A route of the game's own may answer with any JSON, with nothing, or with plain text.
+static func is_own(path: String) -> bool:
+	return not path.begins_with("v1/")
 
 
 func set_tokens(new_guest: String, new_account: String) -> void:
@@ -67,6 +74,8 @@ func as_player(method: HTTPClient.Method, path: String, json := "", once := fals
 		var answer := await send(method, path, json, used, once)
 		if not answer.error or answer.error.status != HTTPClient.RESPONSE_UNAUTHORIZED:
 			return _renew(used, answer)
+		if is_own(path) and answer.error.type != "unauthorized": # it objects to something else than the token
+			return answer
 		if is_account:
 			if account == used:
 				set_tokens(guest, "")
@@ -120,7 +129,8 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 		return Answer.new(OvertimeError.new("%s is not responding: %s" % [url, FAILURES.get(result[0], "no connection")]))
 	var status: int = result[1]
 	var content: PackedByteArray = result[3]
-	var answer := _parse(status, content.get_string_from_utf8())
+	var response := content.get_string_from_utf8()
+	var answer := _parse_own(status, response) if is_own(path) else _parse(status, response)
 	for header: String in result[2]:
 		if header.to_lower().begins_with("retry-after:"):
 			answer.retry_after = maxf(1.0, header.get_slice(":", 1).strip_edges().to_float())
@@ -138,6 +148,21 @@ func _parse(status: int, content: String) -> Answer:
 		return answer
 	var text := answer.text("detail") if answer.text("detail") else "%s responded with HTTP %d" % [url, status]
 	return Answer.new(OvertimeError.new(text, status, answer.text("type").trim_prefix("urn:overtime:problem:")))
+
+
+func _parse_own(status: int, content: String) -> Answer:
+	var is_json := JSON.new().parse(content) == OK
+	var json: Variant = Json.parse(content)
+	if status >= HTTPClient.RESPONSE_MULTIPLE_CHOICES:
+		if json is Dictionary:
+			return _parse(status, content)
+		var text := content.strip_edges().left(MAX_ERROR_TEXT)
+		return Answer.new(OvertimeError.new(text if text else "%s responded with HTTP %d" % [url, status], status))
+	if content and not is_json:
+		return Answer.new(OvertimeError.new("the response is not JSON", status))
+	var answer := Answer.new(json)
+	answer.json = json
+	return answer
 
 
 ## Concurrent calls get the same new guest.

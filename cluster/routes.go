@@ -1,6 +1,11 @@
 package cluster
 
-import "net/http"
+import (
+	"errors"
+	"net/http"
+
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+)
 
 // Caller is the player who has sent a request to Config.Handler.
 type Caller struct {
@@ -18,6 +23,11 @@ func (n *Node) Who(r *http.Request) (Caller, error) {
 }
 
 // Fail answers a request to Config.Handler with an error, as a problem document that the clients understand. An error
-// of [Node.Who] has status 401 or 403, and one of [Refuse] 403. An error that is not the server's own is logged, and the
-// player gets status 500 without its text. Any goroutine may call it.
-func (n *Node) Fail(w http.ResponseWriter, err error) { n.players.Fail(w, err) }
+// of [Node.Who] has status 401 or 403, one of [Refuse] 403, a [*SaveHeldError] 409, and an outage 503. An unknown error
+// is logged, and the player gets status 500 without its text. Any goroutine may call it.
+func (n *Node) Fail(w http.ResponseWriter, err error) {
+	if _, held := errors.AsType[*SaveHeldError](err); held {
+		err = httpapi.NewProblem(http.StatusConflict, "save-held", "this is not possible during a match")
+	}
+	n.players.Fail(w, err)
+}

@@ -89,6 +89,12 @@ func TestPlayerScripts(t *testing.T) {
 		{"a return to its own seat does not delay a deferred save",
 			"queue 3 2; quickplay 1 2; queue 0 2; backend 1 1; signIn 3 2; save 3 2; signIn 1 2; quickplay 3 2; " +
 				"save 3 1; leave 1 2"},
+		{"a route changes a save between matches",
+			"updateSave 0 0; quickplay 0 0; save 0 0; updateSave 0 1; closeTab 0 0; updateSave 0 2; join 0 0; " +
+				"leave 0 0; updateSave 0 0; join 0 0; save 0 0; wait 0 0"},
+		{"a route does not take the save from an earlier seat",
+			"quickplay 0 0; room 0 0; leave 0 0; updateSave 0 0; quickplay 0 0; save 0 0"},
+		{"a route finds the account of a guest after a deletion", "signIn 0 0; delete 0 0; updateSave 0 1"},
 		{"an outdated seat cannot undo a save",
 			"room 0 0; quickplay 0 0; quickplay 0 0; join 0 1; save 0 0; join 0 0; save 0 0"},
 	} {

@@ -23,8 +23,8 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// playersRun takes the steps of TestSimPlayers on real nodes and on the model. It uses only the HTTP APIs and the
-// client.
+// playersRun takes the steps of TestSimPlayers on real nodes and on the model. It uses only the HTTP APIs, the
+// client and Node.UpdateSave.
 type playersRun struct {
 	*diskWorld
 	model       playersModel

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -48,6 +49,7 @@ var playersActions = []playersAction{
 	{"unban", 4, (*playersRun).unban},
 	{"delete", 1, (*playersRun).delete},
 	{"restart", 1, (*playersRun).restart},
+	{"updateSave", 3, (*playersRun).updateSave},
 	{"wait", 1, (*playersRun).wait},
 }
 
@@ -330,6 +332,34 @@ func (r *playersRun) save(d *playersTab, _ int) bool {
 	case mayStore:
 		s.player.owner().deferred = s
 	}
+	return true
+}
+
+// updateSave checks that a route changes the newest save, unless it is told of a match in which the player has a seat.
+func (r *playersRun) updateSave(d *playersTab, n int) bool {
+	r.saves++
+	p, nodes, save, seen := d.anyID(n).owner(), r.alive(), fmt.Sprint("bought", r.saves), ""
+	err := nodes[n%len(nodes)].UpdateSave(r.ctx, r.ids[d.anyID(n)], "puppet", func(old []byte) ([]byte, error) {
+		seen = string(old)
+		return []byte(save), nil
+	})
+	if held, ok := errors.AsType[*SaveHeldError](err); ok {
+		r.want("the player has a seat in "+held.Match, slices.ContainsFunc(r.model.seats(), func(s *modelSeat) bool {
+			return !s.left && s.player.person() == p.person() && r.places[s.match].Match == held.Match
+		}), true)
+		return true
+	}
+	r.want("UpdateSave", err, nil)
+	for _, s := range r.model.seats() {
+		if mayStore, _ := r.model.mayStore(s); mayStore && !s.left && s.player.owner() == p {
+			r.failf("a route has taken the save from %s", s.match.name)
+		}
+	}
+	if s := p.deferredSeat(); s != nil {
+		s.store(time.Time{})
+	}
+	r.want("the save that a route sees", seen, p.save)
+	p.save, p.savedAt, p.holder, p.deferred = save, time.Time{}, nil, nil
 	return true
 }
 

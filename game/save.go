@@ -9,8 +9,9 @@ type Saver interface {
 	Save(player uint32, data []byte)
 }
 
-// Saved returns a copy of what Save last kept for a player, in this match or an earlier one of the same game. It is
-// empty for a new player, and always in client-side prediction. It requires Def.Saves and a server with a store.
+// Saved returns a copy of what Save last kept for a player, in this match or an earlier one of the same game or
+// Def.SaveName. It is empty for a new player, and always in client-side prediction. It requires Def.Saves and a server
+// with a store.
 func (t *Tick) Saved(player uint32) []byte {
 	if h, ok := t.Host.(Saver); ok {
 		return h.Saved(player)

@@ -70,3 +70,6 @@ func (*mapCopies) sorted(t *table, p unsafe.Pointer) []entry {
 	}, func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 	return entries
 }
+
+func (*Tick) readSave(uint32, any) error       { return nil }
+func (*Tick) writeSave(uint32, any, any) error { return nil }

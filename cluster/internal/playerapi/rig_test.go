@@ -99,7 +99,10 @@ func file(t testing.TB, content string) string {
 }
 
 func complete(cfg cluster.Config) cluster.Config {
-	cfg.Games, cfg.Listen, cfg.Admin, cfg.EmptyAfter = []game.Def{visitsGame()}, "127.0.0.1:0", "127.0.0.1:0", time.Hour
+	if cfg.Games == nil {
+		cfg.Games = []game.Def{visitsGame()}
+	}
+	cfg.Listen, cfg.Admin, cfg.EmptyAfter = "127.0.0.1:0", "127.0.0.1:0", time.Hour
 	cfg.Log = slog.New(slog.DiscardHandler)
 	return cfg
 }

@@ -102,7 +102,7 @@ func (s *Service) loadSave(ctx context.Context, i *loop.Info, who *journal.Join,
 	if seated {
 		limit = absent
 	}
-	if err := s.flushSave(ctx, who.ID, i.Game, limit); err != nil {
+	if err := s.flushSave(ctx, who.ID, s.saveName(i), limit); err != nil {
 		return err
 	}
 	m, name := s.host.Get(i.ID), who.Name
@@ -111,7 +111,7 @@ func (s *Service) loadSave(ctx context.Context, i *loop.Info, who *journal.Join,
 		name = ""
 	}
 	return s.change(ctx, queryTimeout, func(ctx context.Context) error {
-		data, lease, err := s.db.Enter(ctx, who.ID, name, i.Game, i.ID, private)
+		data, lease, err := s.db.Enter(ctx, who.ID, name, s.saveName(i), i.ID, private)
 		who.Save, who.Lease = string(data), uint64(lease)
 		return err
 	})

@@ -86,7 +86,7 @@ func (s *Service) settle(ctx context.Context) {
 			err = s.use(ctx, func(ctx context.Context) error { return s.db.Return(ctx, *a.visit) })
 		case slices.Contains(a.m.Info().Present, a.player):
 			err = s.change(ctx, queryTimeout, func(ctx context.Context) error {
-				return s.db.Seat(ctx, a.player, a.m.Info().Game, a.lease)
+				return s.db.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
 			})
 		default:
 			return false

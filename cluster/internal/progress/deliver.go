@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -49,7 +51,7 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		}
 	}
 	for _, x := range i.Pending.Saves {
-		writes = append(writes, saveWrite(i, x))
+		writes = append(writes, s.saveWrite(i, x))
 	}
 	var left []*spooled
 	for _, w := range writes {
@@ -66,9 +68,17 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 	return nil
 }
 
-func saveWrite(i *loop.Info, x loop.Save) write {
+// SaveName returns the name under which a game's saves are stored. The store calls it their game.
+func SaveName(def game.Def) string { return cmp.Or(def.SaveName, def.Name) }
+
+func (s *Service) saveName(i *loop.Info) string {
+	def, _ := s.host.Games().Find(i.Game) // the match runs here
+	return SaveName(def)
+}
+
+func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 	version := int64(i.Epoch)<<32 | int64(x.Tick) // ticks can repeat after a power loss
-	return write{Save: &store.Save{Player: x.ID, Game: i.Game, Lease: int64(x.Lease), Version: version,
+	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
 		Data: []byte(x.Data)}}
 }
 

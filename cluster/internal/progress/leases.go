@@ -60,21 +60,27 @@ func (s *Service) flushHolders(ctx context.Context, player, game string,
 		return online, false, err
 	}
 	own.Match = cmp.Or(own.Match, waiting)
-	found, errs := make([]presence, len(holders)), make([]error, len(holders))
-	var flushes sync.WaitGroup
+	// A lease without a match is that of UpdateSave.
+	holders = slices.DeleteFunc(holders, func(x store.Lease) bool { return x.Lease == own.Lease || x.Match == "" })
+	found, err := s.flushAll(ctx, player, holders)
+	there = absent
 	for k, held := range holders {
-		if held.Lease == own.Lease {
-			continue
+		if held.Match != own.Match { // a player who returns to a seat leaves an unused offer for its match
+			there = max(there, found[k])
 		}
-		flushes.Go(func() {
-			// A player who returns to a seat leaves an unused offer for its match.
-			if found[k], errs[k] = s.flush(ctx, flushRequest{held, player}); held.Match == own.Match {
-				found[k] = absent
-			}
-		})
+	}
+	return there, waiting != "", err
+}
+
+// flushAll is flush for several leases at once. It returns the player's presence in the match of each.
+func (s *Service) flushAll(ctx context.Context, player string, leases []store.Lease) ([]presence, error) {
+	found, errs := make([]presence, len(leases)), make([]error, len(leases))
+	var flushes sync.WaitGroup
+	for k, held := range leases {
+		flushes.Go(func() { found[k], errs[k] = s.flush(ctx, flushRequest{held, player}) })
 	}
 	flushes.Wait()
-	return slices.Max(append(found, absent)), waiting != "", errors.Join(errs...)
+	return found, errors.Join(errs...)
 }
 
 // flushSave brings a stored save up to date. That includes a deferred one, unless the player's presence in a match that
@@ -152,7 +158,7 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 		i := m.Info()
 		out.Failed, out.Presence = ctx.Err() != nil || m.Moved(), s.presenceIn(i, in.Player)
 		for _, x := range i.Pending.Saves {
-			if int64(x.Lease) == in.Lease.Lease && s.apply(lasting, saveWrite(i, x)) != nil {
+			if int64(x.Lease) == in.Lease.Lease && s.apply(lasting, s.saveWrite(i, x)) != nil {
 				out.Failed = true
 			}
 		}

@@ -1,0 +1,121 @@
+package progress
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+)
+
+const (
+	updateTimeout  = seatTimeout + 3*time.Second // after which UpdateSave starts no further attempt
+	maxUpdatePause = 500 * time.Millisecond      // between attempts
+)
+
+var errContended = peers.Unavailable("the save is being changed by other requests")
+
+// ReadSave returns a player's save, including what their matches have not written yet.
+func (s *Service) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
+	player = s.owner(ctx, player)
+	if err := s.flushSave(ctx, player, name, absent); err != nil {
+		return nil, err
+	}
+	return s.storedSave(ctx, player, name)
+}
+
+// owner returns who has the progress of an id. After a deletion, the store no longer knows that.
+func (s *Service) owner(ctx context.Context, player string) string {
+	s.players.Load(ctx, player)
+	return s.players.Owner(player)
+}
+
+func (s *Service) storedSave(ctx context.Context, player, name string) (data []byte, err error) {
+	err = s.use(ctx, func(ctx context.Context) (err error) {
+		data, err = s.db.Saved(ctx, player, name)
+		return err
+	})
+	return data, err
+}
+
+// UpdateSave replaces a player's save by what change returns, unless they have a seat in a match that may write it.
+// It returns that match then. change may be called again if something else comes first.
+func (s *Service) UpdateSave(ctx context.Context, player, name string,
+	change func([]byte) ([]byte, error)) (holder string, err error) {
+	player = s.owner(ctx, player)
+	end := time.Now().Add(updateTimeout)
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, maxUpdatePause) {
+		holder, err = s.tryUpdate(ctx, player, name, change)
+		if err != errAgain {
+			return holder, err
+		}
+		if time.Now().After(end) {
+			return "", errContended
+		}
+		select {
+		case <-ctx.Done():
+			return "", ctx.Err()
+		case <-time.After(pause/2 + rand.N(pause/2)):
+		}
+	}
+}
+
+// errAgain never leaves UpdateSave.
+var errAgain = errors.New("try again")
+
+func (s *Service) tryUpdate(ctx context.Context, player, name string,
+	change func([]byte) ([]byte, error)) (holder string, err error) {
+	var claim store.Claim
+	err = s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
+		claim, err = s.db.Claim(ctx, player, name, seatTimeout)
+		return err
+	})
+	if err != nil {
+		return "", err
+	}
+	if holder, err = s.seatedIn(ctx, player, claim.Matches); holder != "" || err != nil {
+		return holder, err
+	}
+	if claim.Entering {
+		return "", errAgain
+	}
+	if len(claim.Matches) > 0 {
+		err = s.change(ctx, queryTimeout, func(ctx context.Context) error { return s.db.WriteDeferred(ctx, player, name) })
+		if err != nil {
+			return "", err
+		}
+	}
+	old, err := s.storedSave(ctx, player, name)
+	if err != nil {
+		return "", err
+	}
+	data, err := change(slices.Clone(old))
+	if err != nil || bytes.Equal(data, old) {
+		return "", err
+	}
+	var replaced bool
+	err = s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
+		replaced, err = s.db.Replace(ctx, &claim, old, data)
+		return err
+	})
+	if err == nil && !replaced {
+		return "", errAgain
+	}
+	return "", err
+}
+
+// seatedIn has matches write what they have of a save, and returns the first in which the player has a seat, or "".
+func (s *Service) seatedIn(ctx context.Context, player string, leases []store.Lease) (string, error) {
+	found, err := s.flushAll(ctx, player, leases)
+	if err != nil {
+		return "", err
+	}
+	if k := slices.IndexFunc(found, func(p presence) bool { return p > absent }); k >= 0 {
+		return leases[k].Match, nil
+	}
+	return "", nil
+}

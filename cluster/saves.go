@@ -1,0 +1,105 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// SaveHeldError says that a save was not changed, because the player has a seat in a match that uses it. The seat may
+// be one that is kept after a disconnect. Ask that match to make the change, with [Invoke].
+type SaveHeldError struct {
+	Match string // id
+}
+
+func (e *SaveHeldError) Error() string { return "the save is in use by match " + e.Match }
+
+// ReadSave returns a player's save, including what their matches have not stored yet. It is empty for a new player.
+// name is a game's Def.SaveName, or else its Def.Name. Errors say that the server has no store or no such saves, or that
+// the store or the player's match cannot be reached. Any goroutine may call it.
+func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
+	if _, err := n.saveLimit(player, name); err != nil {
+		return nil, err
+	}
+	return n.progress.ReadSave(ctx, player, name)
+}
+
+// UpdateSave replaces a player's save by what change returns. After a success, no match can overwrite it with an older
+// one. change runs again if another update or a match comes first, so it must have no other effects. While the player
+// is entering a match, the call waits for up to 5 s. Any goroutine may call it.
+//
+// Errors are that of change, a [*SaveHeldError], a save that is too large, and those of [Node.ReadSave]. If the store
+// fails or ctx ends during the write, the save may have changed nevertheless.
+func (n *Node) UpdateSave(ctx context.Context, player, name string, change func(save []byte) ([]byte, error)) error {
+	limit, err := n.saveLimit(player, name)
+	if err != nil {
+		return err
+	}
+	holder, err := n.progress.UpdateSave(ctx, player, name, func(save []byte) ([]byte, error) {
+		save, err := change(save)
+		if err == nil && len(save) > limit {
+			err = fmt.Errorf("save %s is too large: %d bytes, the maximum is %d", name, len(save), limit)
+		}
+		return save, err
+	})
+	if holder != "" {
+		return &SaveHeldError{holder}
+	}
+	return err
+}
+
+// saveLimit checks the arguments of a call for a save, and returns its maximum size in bytes.
+func (n *Node) saveLimit(player, name string) (int, error) {
+	if n.progress == nil {
+		return 0, errors.New("saves require a store: see --store")
+	}
+	if !token.ValidID(player) {
+		return 0, fmt.Errorf("invalid player id %.64q", player)
+	}
+	for _, def := range n.cfg.Games {
+		if def.Saves && progress.SaveName(def) == name {
+			return game.MaxSave, nil
+		}
+	}
+	return 0, fmt.Errorf("no game has Def.Saves with the name or SaveName %.40q", name)
+}
+
+// ReadSave is [Node.ReadSave] for a save in JSON, as structs.SetSaved writes it. It returns the zero value for a new
+// player, and an error if the save does not fit the type.
+func ReadSave[T any](ctx context.Context, n *Node, player, name string) (save T, err error) {
+	data, err := n.ReadSave(ctx, player, name)
+	if err != nil {
+		return save, err
+	}
+	return decodeSave[T](data, player, name)
+}
+
+// UpdateSave is [Node.UpdateSave] for a save in JSON, as structs.SetSaved writes it. A save that does not fit the type
+// is an error, and stays as it is.
+func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
+	return n.UpdateSave(ctx, player, name, func(data []byte) ([]byte, error) {
+		save, err := decodeSave[T](data, player, name)
+		if err == nil {
+			err = change(&save)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(&save)
+	})
+}
+
+func decodeSave[T any](data []byte, player, name string) (T, error) {
+	var save, zero T
+	if len(data) > 0 {
+		if err := json.Unmarshal(data, &save); err != nil {
+			return zero, fmt.Errorf("save %s of player %s does not fit the type %T: %w", name, player, save, err)
+		}
+	}
+	return save, nil
+}

@@ -1,0 +1,48 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"reflect"
+)
+
+// These are worded here and not by the Go release, because they can become part of the state.
+var (
+	errSaveUnreadable = errors.New("the player's save does not fit the game's type")
+	errSaveUnwritable = errors.New("the save cannot be encoded as JSON, which has no NaN or infinity")
+	errSaveNotKept    = errors.New("the save was not kept: it is too large, or there is no such player or no store")
+)
+
+// readSave decodes a player's save into a pointer.
+func (t *Tick) readSave(player uint32, save any) error {
+	if err := checkJSON(reflect.TypeOf(save), "save", nil); err != nil {
+		panic(err)
+	}
+	if data := t.Tick.Saved(player); len(data) > 0 && decodeStored(data, save) != nil {
+		return errSaveUnreadable
+	}
+	return nil
+}
+
+// writeSave takes two pointers of one type. It decodes the present save into the second.
+func (t *Tick) writeSave(player uint32, save, present any) (err error) {
+	defer func() {
+		if err != nil {
+			t.Log("save unchanged", "player", player, "err", err)
+		}
+	}()
+	if err := t.readSave(player, present); err != nil {
+		return err
+	}
+	data, err := json.Marshal(save)
+	if err != nil {
+		return errSaveUnwritable
+	}
+	if t.Tick.Save(player, data); !bytes.Equal(t.Tick.Saved(player), data) {
+		return errSaveNotKept
+	}
+	return nil
+}

@@ -319,6 +319,9 @@ func (c Config) validate() error {
 		return errors.New("--empty-after, --seat-hold and --grace must not be negative")
 	}
 	seen := map[string]bool{}
+	if err := checkSharedSaves(c.Games); err != nil {
+		return err
+	}
 	for _, g := range c.Games {
 		if err := g.WithDefaults().Validate(); err != nil {
 			return err

@@ -20,8 +20,8 @@ type SaveHeldError struct {
 func (e *SaveHeldError) Error() string { return "the save is in use by match " + e.Match }
 
 // ReadSave returns a player's save, including what their matches have not stored yet. It is empty for a new player.
-// name is a game's Def.SaveName, or else its Def.Name. Errors say that the server has no store or no such saves, or that
-// the store or the player's match cannot be reached. Any goroutine may call it.
+// name is a game's Def.SaveName, or else its Def.Name. Errors say that the server has no store or no such saves, or
+// that the store or the player's match cannot be reached. Any goroutine may call it.
 func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
 	if _, err := n.saveLimit(player, name); err != nil {
 		return nil, err
@@ -62,11 +62,27 @@ func (n *Node) saveLimit(player, name string) (int, error) {
 		return 0, fmt.Errorf("invalid player id %.64q", player)
 	}
 	for _, def := range n.cfg.Games {
-		if def.Saves && progress.SaveName(def) == name {
+		switch {
+		case !def.Saves || progress.SaveName(def) != name:
+		case def.LargeSaves:
+			return game.MaxLargeSave, nil
+		default:
 			return game.MaxSave, nil
 		}
 	}
 	return 0, fmt.Errorf("no game has Def.Saves with the name or SaveName %.40q", name)
+}
+
+// checkSharedSaves reports games that share saves which one of them could not load.
+func checkSharedSaves(games []game.Def) error {
+	for _, a := range games {
+		for _, b := range games {
+			if a.LargeSaves && b.Saves && !b.LargeSaves && progress.SaveName(a) == progress.SaveName(b) {
+				return fmt.Errorf("game %s shares its saves with %s, so it needs Def.LargeSaves too", b.Name, a.Name)
+			}
+		}
+	}
+	return nil
 }
 
 // ReadSave is [Node.ReadSave] for a save in JSON, as structs.SetSaved writes it. It returns the zero value for a new

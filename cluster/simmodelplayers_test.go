@@ -94,7 +94,8 @@ func TestPlayerScripts(t *testing.T) {
 				"leave 0 0; updateSave 0 0; join 0 0; save 0 0; wait 0 0"},
 		{"a route does not take the save from an earlier seat",
 			"quickplay 0 0; room 0 0; leave 0 0; updateSave 0 0; quickplay 0 0; save 0 0"},
-		{"a route finds the account of a guest after a deletion", "signIn 0 0; delete 0 0; updateSave 0 1"},
+		{"a route finds the account of a guest after a deletion",
+			"signIn 0 0; delete 0 0; updateSave 0 1; oldToken 0 0; quickplay 0 0; updateSave 0 0; save 0 0; wait 0 0"},
 		{"an outdated seat cannot undo a save",
 			"room 0 0; quickplay 0 0; quickplay 0 0; join 0 1; save 0 0; join 0 0; save 0 0"},
 	} {
@@ -105,6 +106,15 @@ func TestPlayerScripts(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestSimLargeSaves(t *testing.T) {
+	script := "updateSave 0 0; updateSave 1 0; quickplay 0 0; quickplay 1 0; save 1 0; " +
+		"restart 0 1; restart 1 1; restart 2 1; restart 0 0; save 0 0; leave 0 0; updateSave 0 0; quickplay 0 0"
+	large := func(r *playersRun) { r.padding = strings.Repeat("x", 10_000) }
+	if _, failure := runPlayers(t, 3, strings.Split(script, "; "), large); failure != "" {
+		t.Error(strings.ReplaceAll(failure, "xxxxxxxxxx", ""))
 	}
 }
 
@@ -151,7 +161,7 @@ func setFlags(t *testing.T, values map[string]any) {
 
 // runPlayers takes steps of the form "ACTION TAB N" on new nodes; see playersAction. All tabs begin as guests. It
 // returns the first violation, if any, and the number of steps up to it.
-func runPlayers(t *testing.T, nodes int, script []string) (steps int, failure string) {
+func runPlayers(t *testing.T, nodes int, script []string, options ...func(*playersRun)) (steps int, failure string) {
 	simulate(t, *simSeed, func(w *simWorld) {
 		ctx, cancel := context.WithCancel(context.Background())
 		r := &playersRun{
@@ -170,6 +180,9 @@ func runPlayers(t *testing.T, nodes int, script []string) (steps int, failure st
 				panic(v)
 			}
 		}()
+		for _, option := range options {
+			option(r)
+		}
 		r.startNodes(nodes)
 		r.accounts = []*modelPlayer{r.newPlayer("ann", false), r.newPlayer("bob", false)}
 		r.member = r.newPlayer("member", false)

@@ -37,6 +37,7 @@ type playersRun struct {
 	memberToken string
 	memberSince time.Time
 	saves       int
+	padding     string       // of the saves that routes write; with it, the game has LargeSaves
 	taken       []string     // steps so far
 	turn        atomic.Int64 // of the node that is asked next
 
@@ -120,6 +121,7 @@ func (r *playersRun) startNodes(nodes int) {
 	}
 	r.adjust = func(c *Config) {
 		c.Games[0], c.Players, c.Queues, c.Store, c.sharedFile = puppetGame(), players, queues, address, true
+		c.Games[0].LargeSaves = r.padding != ""
 		c.Webhook, c.SeatHold, c.PlayerRate, c.AdminRate = Webhook{}, time.Hour, 1000, 1000
 		c.SignIn = map[string]SignIn{"test": func(ctx context.Context, token string) (Account, error) {
 			a, err := verify(ctx, token, "")

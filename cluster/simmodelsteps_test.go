@@ -338,7 +338,7 @@ func (r *playersRun) save(d *playersTab, _ int) bool {
 // updateSave checks that a route changes the newest save, unless it is told of a match in which the player has a seat.
 func (r *playersRun) updateSave(d *playersTab, n int) bool {
 	r.saves++
-	p, nodes, save, seen := d.anyID(n).owner(), r.alive(), fmt.Sprint("bought", r.saves), ""
+	p, nodes, save, seen := d.anyID(n).owner(), r.alive(), fmt.Sprint("bought", r.saves, r.padding), ""
 	err := nodes[n%len(nodes)].UpdateSave(r.ctx, r.ids[d.anyID(n)], "puppet", func(old []byte) ([]byte, error) {
 		seen = string(old)
 		return []byte(save), nil

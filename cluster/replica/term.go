@@ -36,7 +36,7 @@ func (s *Standby) upgrades() bool { return s.def.Version != s.header.Version }
 // adopt notes that what is held is the owner's, byte by byte: by a message that continues from its hash.
 func (s *Standby) adopt() {
 	if s.head.Version != s.header.Version || s.head.Format != s.header.Format ||
-		s.head.Outbox != s.header.Outbox || s.rules.New == nil {
+		s.head.Outbox != s.header.Outbox || s.head.LargeSaves != s.header.LargeSaves || s.rules.New == nil {
 		s.core = nil // of other rules
 	}
 	s.head, s.rules = s.header, s.def
@@ -68,7 +68,7 @@ func (h *Handover) upgrade(core *loop.Core) error {
 	now := core.Header()
 	h.Hash, h.Inexact = loop.StateHash(saved), h.Inexact && h.Header.Version == now.Version
 	h.Header.Version, h.Header.Format = now.Version, now.Format
-	h.Header.Store, h.Header.Outbox = now.Store, now.Outbox
+	h.Header.Store, h.Header.Outbox, h.Header.LargeSaves = now.Store, now.Outbox, now.LargeSaves
 	h.History = History{}
 	h.History.Put(h.Tick, h.Hash)
 	return nil

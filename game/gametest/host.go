@@ -57,9 +57,13 @@ func (s *Sim) Saved(player uint32) []byte { return append([]byte(nil), s.Saves[p
 
 // Save implements game.Saver. It panics where a server would log that the save is not kept.
 func (s *Sim) Save(player uint32, data []byte) {
-	if !s.Def.Saves || len(data) > game.MaxSave {
+	limit := game.MaxSave
+	if s.Def.LargeSaves {
+		limit = game.MaxLargeSave
+	}
+	if !s.Def.Saves || len(data) > limit {
 		panic(fmt.Sprintf("player save of %d bytes: saves require Def.Saves, and the maximum is %d bytes",
-			len(data), game.MaxSave))
+			len(data), limit))
 	}
 	if s.Saves == nil {
 		s.Saves = map[uint32][]byte{}

@@ -124,6 +124,7 @@ func decodeHeader(b []byte) (Header, error) {
 				ErrVersion, features, knownFeatures)
 		}
 		h.Store, h.Outbox = features&featureStore != 0, features&featureOutbox != 0
+		h.LargeSaves = features&featureLargeSaves != 0
 	}
 	if !d.done() {
 		return Header{}, errContent
@@ -177,7 +178,7 @@ func decodeEvent(d *decoder) Event {
 		e.Join.Claims = d.string()
 	}
 	if flags&flagSave != 0 {
-		e.Join.Lease, e.Join.Save = d.uint64(), string(d.bytes(game.MaxSave))
+		e.Join.Lease, e.Join.Save = d.uint64(), string(d.bytes(game.MaxLargeSave))
 	}
 	return e
 }

@@ -56,14 +56,18 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.Outbox {
 		features |= featureOutbox
 	}
+	if h.LargeSaves {
+		features |= featureLargeSaves
+	}
 	return binary.AppendUvarint(b, features)
 }
 
 // The bits of a header's features, from Format5 on.
 const (
-	featureStore  = 1 << 0
-	featureOutbox = 1 << 1
-	knownFeatures = featureStore | featureOutbox
+	featureStore      = 1 << 0
+	featureOutbox     = 1 << 1
+	featureLargeSaves = 1 << 2
+	knownFeatures     = featureStore | featureOutbox | featureLargeSaves
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs. The tick is in the block's head.

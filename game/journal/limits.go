@@ -60,7 +60,7 @@ func (r *Record) check() error {
 	for i := range r.Events {
 		e := &r.Events[i]
 		if e.Kind == 0 || len(e.Data) > MaxData || len(e.Join.ID) > MaxString || len(e.Join.Name) > MaxString || len(e.Join.Claims) > MaxString ||
-			len(e.Join.Save) > game.MaxSave {
+			len(e.Join.Save) > game.MaxLargeSave {
 			return fmt.Errorf("%w: tick %d: event %d of kind %d, %d bytes", ErrLimit, r.Tick, i, e.Kind, len(e.Data))
 		}
 	}

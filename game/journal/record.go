@@ -20,6 +20,18 @@ type Header struct {
 	Rounds   uint32 // after which the match is over; 0: it goes on, or ends with its first round where Pause is negative. From Format2 on
 	Store    bool   // the match collects results and saves for a store. From Format5 on; see HasStore
 	Outbox   bool   // emitted events and calls to services are part of the state. From Format5 on
+
+	// LargeSaves says that players' saves have up to game.MaxLargeSave bytes, and that the state hash covers them by
+	// their digests. From Format5 on.
+	LargeSaves bool
+}
+
+// SaveLimit returns the maximum size of a player's save in the match, in bytes.
+func (h *Header) SaveLimit() int {
+	if h.LargeSaves {
+		return game.MaxLargeSave
+	}
+	return game.MaxSave
 }
 
 // HasStore reports whether the match collects results and saves for a store, which Format4 always does.

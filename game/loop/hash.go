@@ -4,7 +4,12 @@ import "github.com/cespare/xxhash/v2"
 
 // StateHash is the 64-bit state hash of saved bytes: what [Core.Hash] returns for those of [Core.Save]. It lets a holder of
 // bytes alone prove them.
-func StateHash(state []byte) uint64 { return xxhash.Sum64(state) }
+func StateHash(state []byte) uint64 {
+	if r := (reader{b: state}); hasSaveTable(state) && readSaveTable(&r, func(digest, []byte) {}) {
+		state = r.b
+	}
+	return xxhash.Sum64(state)
+}
 
 // rowsHash collects and hashes the rows between two ticks. ok is false if the game code panics; the next tick deals
 // with that.

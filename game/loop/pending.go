@@ -36,6 +36,13 @@ const (
 	maxPendingSaves  = 2 * game.MostSeats
 )
 
+func (c *Core) pendingSaveLimit() int {
+	if c.head.LargeSaves {
+		return 2 * game.MaxSeats // so that they fit into journal.MaxState
+	}
+	return maxPendingSaves
+}
+
 // progress is the outbox, with the state from which its entries are made.
 type progress struct {
 	Pending
@@ -94,8 +101,8 @@ func (h host) Save(number uint32, data []byte) {
 	case !c.def.Saves || !c.head.HasStore():
 		c.remark("player save discarded", "saves require Def.Saves and a store on every node")
 		return
-	case len(data) > game.MaxSave:
-		c.remark("player save too large", "%d bytes, the maximum is %d", len(data), game.MaxSave)
+	case len(data) > c.head.SaveLimit():
+		c.remark("player save too large", "%d bytes, the maximum is %d", len(data), c.head.SaveLimit())
 		return
 	case p == nil || p.who.Save == string(data):
 		return
@@ -109,8 +116,8 @@ func (h host) Save(number uint32, data []byte) {
 	save, saves := Save{p.who.ID, p.who.Lease, c.tick, p.who.Save}, &c.progress.Saves
 	if i := slices.IndexFunc(*saves, func(s Save) bool { return s.Lease == save.Lease }); i >= 0 {
 		(*saves)[i] = save
-	} else if *saves = append(*saves, save); len(*saves) > maxPendingSaves {
-		c.remark("player save lost", "more than %d are waiting for the store", maxPendingSaves)
+	} else if *saves = append(*saves, save); len(*saves) > c.pendingSaveLimit() {
+		c.remark("player save lost", "more than %d are waiting for the store", c.pendingSaveLimit())
 		*saves = slices.Delete(*saves, 0, 1)
 	}
 }
@@ -142,7 +149,7 @@ func (c *Core) appendProgress(b []byte) []byte {
 	}
 	b = le.AppendUint32(b, uint32(len(c.progress.Saves)))
 	for _, s := range c.progress.Saves {
-		b = appendText(le.AppendUint32(le.AppendUint64(appendText(b, s.ID), s.Lease), s.Tick), s.Data)
+		b = c.appendSave(le.AppendUint32(le.AppendUint64(appendText(b, s.ID), s.Lease), s.Tick), s.Data)
 	}
 	b = appendLines(b, c.progress.leavers)
 	var owners uint32
@@ -150,7 +157,7 @@ func (c *Core) appendProgress(b []byte) []byte {
 	b = le.AppendUint32(b, 0)
 	for _, p := range c.players {
 		if p.who.Lease != 0 || p.who.Save != "" {
-			b = appendText(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.Save)
+			b = c.appendSave(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.Save)
 			owners++
 		}
 	}
@@ -184,13 +191,13 @@ func (c *Core) loadProgress(r *reader) {
 		g.Rounds = append(g.Rounds, Standings{round, tick, f&1 != 0, slices.Clone(r.bytes()), r.lines(), f&2 != 0})
 	}
 	for n := r.count(20); n > 0; n-- {
-		g.Saves = append(g.Saves, Save{string(r.bytes()), r.u64(), r.u32(), string(r.bytes())})
+		g.Saves = append(g.Saves, Save{string(r.bytes()), r.u64(), r.u32(), c.loadSave(r)})
 	}
 	g.leavers = r.lines()
 	for n := r.count(16); n > 0 && !r.bad; n-- {
 		p := c.find(r.u32())
 		if r.bad = r.bad || p == nil; !r.bad {
-			p.who.Lease, p.who.Save = r.u64(), string(r.bytes())
+			p.who.Lease, p.who.Save = r.u64(), c.loadSave(r)
 		}
 	}
 	r.bad = r.bad || len(g.Rounds) > maxPendingRounds || len(g.Saves) > maxPendingSaves

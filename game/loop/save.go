@@ -17,6 +17,7 @@ const (
 	saveVersionPast     = 4 // and then the past
 	saveVersionProgress = 5 // and then the progress
 	saveVersionBacklog  = 6 // the progress only with a store, and then the backlogs
+	saveVersionLarge    = 7 // the players' saves, and then a state of another version; see largesaves.go
 )
 
 func (c *Core) saveVersion() byte {
@@ -110,6 +111,9 @@ var errState = errors.New("saved state is malformed")
 // Load replaces the state by one that Save returned.
 func (c *Core) Load(b []byte) error {
 	r := reader{b: b}
+	if c.head.LargeSaves && !c.large.load(&r) {
+		return errState
+	}
 	if v := r.u8(); v != c.saveVersion() {
 		return fmt.Errorf("%w: version %d", errState, v)
 	}
@@ -147,6 +151,7 @@ func (c *Core) Load(b []byte) error {
 	}
 	if c.head.HasStore() {
 		c.loadProgress(&r)
+		c.large.loaded = nil
 	}
 	if c.has(journal.Format5) {
 		c.loadBacklogs(&r)

@@ -30,18 +30,19 @@ func Upgrade(def game.Def, head journal.Header, state []byte) (*Core, error) {
 	return c, err
 }
 
-// Raise changes the match to a later format with an outbox, and reports whether it did. It does nothing for a format
-// before journal.Format5, in which the choice of format also meant a choice of features. The saved state and its hash
-// change, so the journal that follows must begin with a checkpoint. Call it before Continue with Config.Dispatch, with a
-// format that every node knows.
+// Raise changes the match to a later format with an outbox, and with large saves if the game has them by now. It
+// reports whether it did. It does nothing for a format before journal.Format5, in which the choice of format also meant
+// a choice of features. The saved state and its hash change, so the journal that follows must begin with a checkpoint.
+// Call it before Continue with Config.Dispatch, with a format that every node knows.
 func (c *Core) Raise(f journal.Format) bool {
-	if f < journal.Format5 || f > journal.Latest() || c.has(f) && c.head.Outbox {
+	large := c.head.LargeSaves || c.def.LargeSaves && c.head.HasStore()
+	if f < journal.Format5 || f > journal.Latest() || c.has(f) && c.head.Outbox && c.head.LargeSaves == large {
 		return false
 	}
 	if !c.has(f) {
 		c.head.Format, c.head.Store = f, c.head.HasStore()
 		c.startPast()
 	}
-	c.head.Outbox, c.savedFor = true, 0
+	c.head.Outbox, c.head.LargeSaves, c.savedFor = true, large, 0
 	return true
 }

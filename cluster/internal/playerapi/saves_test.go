@@ -104,3 +104,56 @@ func TestRouteUpdatesASave(t *testing.T) {
 		awaitSave(t, ada, "no number")
 	})
 }
+
+func TestLargeSaves(t *testing.T) {
+	t.Parallel()
+	ctx, play := t.Context(), connect(t)
+	large := visitsGame()
+	large.LargeSaves = true
+	large.New = func(game.Setup) (game.Match, error) { return &growing{visits{map[uint32]int32{}}}, nil }
+	cfg := cluster.Config{Data: t.TempDir(), Durable: true, Games: []game.Def{large}}
+	n, own := startOwn(t, cfg)
+	ada, save := n.player("Ada"), strings.Repeat("x", game.MaxLargeSave-2)
+	p, err := ada.Profile(ctx)
+	check(t, err)
+	check(t, own.UpdateSave(ctx, p.Player, "visits", func([]byte) ([]byte, error) { return []byte(save), nil }))
+	match := play(ada.Quickplay(ctx, "")).Match
+	awaitSave(t, ada, save+"+")
+	n.stop()
+
+	n, own = startOwn(t, cfg) // continues the match from its file
+	ada.URL = n.url
+	n.event(t, match, "grow")
+	eventually(t, "the save grows", func() bool {
+		got, _ := own.ReadSave(ctx, p.Player, "visits")
+		return string(got) == save+"++"
+	})
+	n.event(t, match, "finish")
+	n.stop()
+
+	cfg.Games, cfg.Durable = nil, false
+	ada.URL = start(t, cfg).url
+	place, err := ada.CreateRoom(ctx, client.RoomOptions{})
+	check(t, err)
+	dial(t, place).wantEnd(t, "too large")
+
+	small := visitsGame()
+	small.Name, small.SaveName = "small", "visits"
+	_, err = cluster.Start(complete(cluster.Config{Games: []game.Def{large, small}}))
+	if err == nil || !strings.Contains(err.Error(), "LargeSaves") {
+		t.Errorf("games that share saves of two sizes: %v", err)
+	}
+}
+
+// growing adds a byte to the first player's save when somebody joins, and at the event "grow".
+type growing struct{ visits }
+
+func (g *growing) Step(t *game.Tick) {
+	for _, e := range t.Events {
+		if e.Kind == game.EventJoin || string(e.Data) == `"grow"` {
+			t.Save(1, append(t.Saved(1), '+'))
+		} else if e.Kind == game.EventAdmin {
+			t.Finish(nil)
+		}
+	}
+}

@@ -37,7 +37,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		s.noteVisit(ctx, s.visit(m.Info(), a.Who.ID))
 		return nil
 	}
-	return s.enter(ctx, func(ctx context.Context) error {
+	err := s.enter(ctx, func(ctx context.Context) error {
 		i, id := m.Info(), a.Who.ID
 		s.noteVisit(ctx, s.visit(i, id))
 		seated := slices.Contains(i.Present, id)
@@ -54,6 +54,12 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		}
 		return err
 	})
+	if head := m.Header(); err == nil && len(a.Who.Save) > head.SaveLimit() {
+		s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves, and a match that no node of v0.3.0 "+
+			"could continue", "match", m.ID(), "player", a.Who.ID, "bytes", len(a.Who.Save))
+		return errors.New("your saved progress is too large for this match")
+	}
+	return err
 }
 
 func (s *Service) visit(i *loop.Info, id string) store.Visit {

@@ -84,7 +84,9 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string,
 		return "", errAgain
 	}
 	if len(claim.Matches) > 0 {
-		err = s.change(ctx, queryTimeout, func(ctx context.Context) error { return s.db.WriteDeferred(ctx, player, name) })
+		err = s.change(ctx, queryTimeout, func(ctx context.Context) error {
+			return s.db.WriteDeferred(ctx, player, name)
+		})
 		if err != nil {
 			return "", err
 		}

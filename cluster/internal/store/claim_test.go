@@ -15,7 +15,8 @@ func (x *saver) replace(c *Claim, old, data string, want bool) {
 	x.Helper()
 	replaced, err := x.s.Replace(x.Context(), c, []byte(old), []byte(data))
 	check(x, err)
-	if stored, err := x.s.Saved(x.Context(), "p", "g"); err != nil || replaced != want || (string(stored) == data) != want {
+	stored, err := x.s.Saved(x.Context(), "p", "g")
+	if err != nil || replaced != want || (string(stored) == data) != want {
 		x.Fatalf("replacing %q by %q: %v, %v; stored %q", old, data, replaced, err, stored)
 	}
 }

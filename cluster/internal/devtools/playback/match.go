@@ -35,7 +35,7 @@ func (p *playback) def() game.Def {
 	d := p.recording.def
 	d.Loads, d.Unattended, d.Brain, d.Rounds = nil, true, nil, 0
 	d.Hz, d.Every = p.recording.head.Hz, p.recording.head.Every
-	d.MostSeats = game.MostSeats
+	d.MostSeats, d.LargeSaves = game.MostSeats, false
 	d.Kinds = slices.Clone(d.Kinds)
 	for i := range d.Kinds {
 		d.Kinds[i].Past = false

@@ -29,9 +29,12 @@ func (c *Core) outboxEvent(e *journal.Event) error {
 	return nil
 }
 
-// NeedsSync reports whether the last tick has emitted an event or made a call with side effects. A node that keeps the
-// match on its disk should then sync it.
-func (c *Core) NeedsSync() bool { return c.mustSync }
+// NeedsSync reports whether the last tick has made a call with side effects, or has emitted an event on a node that
+// delivers events. A node that keeps the match on its disk should then sync it.
+func (c *Core) NeedsSync(deliversEvents bool) bool {
+	return c.mustSync ||
+		deliversEvents && len(c.EmittedAfter(c.tick-1))+len(eventsAfter(c.progress.Events, c.tick-1)) > 0
+}
 
 // Spooled confirms that the events of Info.Pending up to a tick are safe. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Spooled(tick uint32) error { return m.put(item{kind: itemSpooled, number: tick}) }

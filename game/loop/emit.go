@@ -43,7 +43,7 @@ func (h host) Emit(name string, data []byte) {
 			}
 		}
 		*list = append(*list, Emitted{c.tick, index, name, slices.Clone(data)})
-		c.outboxChanged, c.mustSync = c.head.Outbox, true
+		c.outboxChanged = c.head.Outbox
 	}
 }
 

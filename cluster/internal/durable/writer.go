@@ -92,7 +92,8 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 			emitted = append(emitted, results.NewEvent(w.id, w.game, e))
 		}
 	}
-	sync := rec == nil || c.RoundEnded() || c.NeedsSync() || sleeps && acted(rec)
+	effects := c.NeedsSync(w.store.cfg.Events)
+	sync := rec == nil || c.RoundEnded() || effects || sleeps && acted(rec)
 
 	w.mu.Lock()
 	w.events = append(w.events, emitted...)
@@ -105,7 +106,8 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		for _, e := range emitted { // first, so that no file has the tick without them
 			w.buf = appendJSON(w.buf, kindEvent, e)
 		}
-		w.buf = w.encoder.appendTick(w.buf, rec, state, c.RoundEnded())
+		// A replay under changed game code could leave out calls and events, or give the calls each other's keys.
+		w.buf = w.encoder.appendTick(w.buf, rec, state, c.RoundEnded() || effects && c.Header().Outbox)
 		if tick%w.encoder.hz == 0 {
 			w.buf = appendClock(w.buf, now)
 		}

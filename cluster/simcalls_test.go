@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -265,6 +266,120 @@ func TestBrokenServices(t *testing.T) {
 		}
 		if _, err := n.Invoke(context.Background(), "mnone", "start", nil); !errors.Is(err, admin.ErrNotFound) {
 			w.fail("a match that does not exist: %v", err)
+		}
+	})
+}
+
+// A match that is over counts no ticks, but its calls must still time out, or they hold the service's slots for ever.
+func TestCallTimesOutAfterItsMatch(t *testing.T) {
+	simulate(t, *simSeed, func(w *simWorld) {
+		service := structs.Service[bool, int]{Name: "hangs", Timeout: 5}
+		n, m := w.callOnce(service, true, func(ctx context.Context, _ Call, _ bool) (int, error) {
+			<-ctx.Done()
+			return 0, ctx.Err()
+		})
+		running := func() int { return n.outbox.Counters()[service.Name].Running }
+		if time.Sleep(4 * time.Second); running() != 1 {
+			w.fail("%d calls run before the timeout", running())
+		}
+		if time.Sleep(2 * time.Second); running() != 0 || n.Node.host.Get(m.id) != nil {
+			w.fail("%d calls run after the timeout, or the result still waits", running())
+		}
+	})
+}
+
+// A function that has run and passes on the error of an Invoke must not make the game believe that it has not run.
+func TestErrorOfAServiceIsNoRefusal(t *testing.T) {
+	simulate(t, *simSeed, func(w *simWorld) {
+		n, m := w.callOnce(structs.Service[bool, int]{Name: "relay"}, false,
+			func(ctx context.Context, c Call, _ bool) (int, error) {
+				_, err := c.Node.Invoke(ctx, "mnone", "any", nil)
+				return 0, err
+			})
+		time.Sleep(10 * time.Second)
+		got, err := Invoke(context.Background(), n.Node, m.id, lastAnswer, struct{}{})
+		if err != nil || !strings.Contains(got.Text, "mnone") || got.Refused {
+			w.fail("the handler got %+v; %v", got, err)
+		}
+	})
+}
+
+type answerSeen struct {
+	Text    string `show:"all"`
+	Refused bool
+}
+
+var lastAnswer = structs.Method[struct{}, answerSeen]{Name: "last"}
+
+// callOnce starts a node with a match that calls a service once, and finishes in that tick if finish is set.
+func (w *simWorld) callOnce(
+	s structs.Service[bool, int], finish bool, f func(context.Context, Call, bool) (int, error),
+) (*simNode, *simMatch) {
+	start := structs.Method[bool, bool]{Name: "start"}
+	def := structs.Rules[answerSeen]{
+		Def: game.Def{Name: "caller", Version: 1, Unattended: true},
+		Handlers: []structs.Handler[answerSeen]{
+			structs.Handle(start, func(_ *answerSeen, t *structs.Tick, finish bool) (bool, error) {
+				if s.Call(t, true); finish {
+					t.Finish(nil)
+				}
+				return true, nil
+			}),
+			structs.Answer(s, func(m *answerSeen, _ *structs.Tick, _ bool, _ int, err error) error {
+				*m = answerSeen{fmt.Sprint(err), errors.Is(err, game.ErrCallRefused)}
+				return nil
+			}),
+			structs.Handle(lastAnswer, func(m *answerSeen, _ *structs.Tick, _ struct{}) (answerSeen, error) {
+				return *m, nil
+			}),
+		},
+	}.Game()
+	w.change = func(c *Config) { c.Games, c.Services = []game.Def{def}, []Service{Serve(s, f)} }
+	n := w.add()
+	m := w.create(n, 0)
+	if _, err := Invoke(context.Background(), n.Node, m.id, start, finish); err != nil {
+		w.t.Fatal(err)
+	}
+	return n, m
+}
+
+// After a crash, a changed game replays the last ticks. It must not give their calls other numbers, and so other keys.
+func TestCallKeepsItsKeyUnderChangedCode(t *testing.T) {
+	singleNode(t, 1, func(w *diskWorld) {
+		order, changed := structs.Method[string, bool]{Name: "order"}, false
+		db := &till{keys: map[string][]string{}}
+		w.adjust = func(c *Config) {
+			changed := changed
+			c.Games = []game.Def{structs.Rules[bazaar]{
+				Def: game.Def{Name: "bazaar", Version: 1, Hz: 10, Exact: true, Unattended: true},
+				Handlers: []structs.Handler[bazaar]{
+					structs.Answer(cashier, func(*bazaar, *structs.Tick, string, string, error) error { return nil }),
+					structs.Handle(order, func(_ *bazaar, t *structs.Tick, item string) (bool, error) {
+						if changed {
+							cashier.Call(t, "wrapping")
+						}
+						cashier.Call(t, item)
+						return true, nil
+					}),
+				},
+			}.Game()}
+			c.Services = []Service{Serve(cashier, func(ctx context.Context, c Call, item string) (string, error) {
+				db.charge(item, c.Key)
+				<-ctx.Done()
+				return "", ctx.Err()
+			})}
+		}
+		n := w.boot("")
+		m := w.create(n, 0)
+		if _, err := Invoke(context.Background(), n.Node, m.id, order, "hat"); err != nil {
+			w.t.Fatal(err)
+		}
+		time.Sleep(200 * time.Millisecond)
+		changed = true
+		w.boot(w.crash(n)[0])
+		time.Sleep(3 * time.Second)
+		if db.charges("hat") != 1 || db.runs != 2 {
+			w.fail("%d runs, with the keys %q", db.runs, db.keys)
 		}
 	})
 }

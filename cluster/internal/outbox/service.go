@@ -3,6 +3,7 @@ package outbox
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -99,7 +100,10 @@ func (s *service) protect(ctx context.Context, c Call, request []byte, done chan
 	}()
 	reply, err := s.Func(ctx, c, append([]byte(nil), request...)) // the match keeps the original
 	if err != nil {
-		_ = err.Error() // which may panic too
+		text := err.Error() // which may panic too
+		if errors.Is(err, game.ErrCallRefused) && !errors.Is(err, game.ErrCallUnknown) {
+			err = errors.New(text) // such as that of an Invoke: this function has run
+		}
 	}
 	returned = true
 	switch {

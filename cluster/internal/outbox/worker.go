@@ -45,6 +45,7 @@ type worker struct {
 type attempt struct {
 	cancel   context.CancelFunc
 	returned atomic.Bool
+	timed    bool // a timer cancels it; see timeCalls
 }
 
 // event is the progress of an emitted event.
@@ -78,6 +79,7 @@ func (w *worker) run() {
 		var retry <-chan time.Time
 		switch {
 		case over:
+			w.timeCalls()
 			if stopped = nil; w.finished(pending.Calls) && !closed(w.flushed) {
 				close(w.flushed)
 			}
@@ -104,6 +106,7 @@ func (w *worker) leave() {
 	w.queueEvents(pending.Events)
 	if w.match.Exit().Remains() == host.Nothing {
 		w.startCalls(pending.Calls, math.MaxUint32) // no file is left to wait for
+		w.timeCalls()
 	} else {
 		w.startCalls(nil, 0)
 	}
@@ -139,6 +142,18 @@ func (w *worker) startCalls(pending []loop.Call, synced uint32) {
 		a.cancel()
 	}
 	w.calls = running
+}
+
+// timeCalls takes over the timeouts of a match that has stopped, and so counts no more ticks.
+func (w *worker) timeCalls() {
+	i := w.match.Info()
+	for _, c := range i.Pending.Calls {
+		if a := w.calls[c.Number]; a != nil && c.Timeout > 0 && !a.timed {
+			left := int64(c.Tick) + int64(c.Timeout) - int64(max(i.Tick, c.Tick))
+			a.timed = true
+			time.AfterFunc(time.Duration(left)*time.Second/time.Duration(i.Hz), a.cancel)
+		}
+	}
 }
 
 // call runs a call and gives the match its answer. An error that the end of ctx has caused is no answer: the call has

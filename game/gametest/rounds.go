@@ -16,7 +16,9 @@ func (s *Sim) NextRound() error {
 	next := setup
 	if s.Def.Intermission {
 		s.Ended = true
-		s.Step()
+		for s.Step(); len(s.events) > 0; { // the leaves of whom it has kicked
+			s.Step()
+		}
 		next.Previous = s.Match.Save(nil)
 	}
 	m, err := s.Def.New(next)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -69,6 +70,8 @@ func (m *scribe) Step(t *game.Tick) {
 			in.Err = errors.New("no")
 		case "boom":
 			panic("boom")
+		case "nil":
+			in.Err = (*strconv.NumError)(nil) // whose Error panics
 		}
 	}
 }
@@ -92,6 +95,8 @@ func (m *scribe) obey(t *game.Tick, order string) {
 		}
 	case "say":
 		m.note("%s, intermission %t", object, t.Intermission)
+	case "kick":
+		t.Kick(2, "bye")
 	case "end":
 		t.End([]byte("1"))
 	case "finish":
@@ -274,6 +279,19 @@ func TestKeysDifferAfterARestore(t *testing.T) {
 	})
 }
 
+func TestWhichTicksNeedASync(t *testing.T) {
+	for order, want := range map[string][2]bool{"buy a": {true, true}, "ask a": {}, "emit a": {false, true}} {
+		bubble(t, func(t *testing.T) {
+			m, l := startScribe(t, nil)
+			tell(t, m, l, order+",finish")
+			<-m.Done()
+			if got := [2]bool{m.Core().NeedsSync(false), m.Core().NeedsSync(true)}; got != want {
+				t.Errorf("%s: %v without and with a webhook for events, want %v", order, got, want)
+			}
+		})
+	}
+}
+
 func TestCallsThatAreRefused(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, l := startScribe(t, nil)
@@ -337,7 +355,7 @@ func TestInvoke(t *testing.T) {
 		if r := <-invoke("refuse"); r.Err == nil || r.Err.Error() != "no" {
 			t.Errorf("refuse: %+v", r)
 		}
-		for _, method := range []string{"missing", "boom", "boom", "boom"} {
+		for _, method := range []string{"missing", "boom", "boom", "boom", "nil"} {
 			if r := <-invoke(method); !errors.Is(r.Err, ErrNotInvoked) {
 				t.Errorf("%s: %+v", method, r)
 			}
@@ -380,6 +398,18 @@ func TestIntermission(t *testing.T) {
 		if i := m.Info(); i.Outcome != OverFinished || len(i.Results) != 2 || string(i.Result) != "1" {
 			t.Errorf("%+v", i)
 		}
+	})
+}
+
+// The state that a round passes on must not list a player who was kicked in the last tick before it.
+func TestKickAtTheEndOfAnIntermission(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, l := startScribe(t, func(c *Config) { c.Game.Intermission, c.Game.Pause = true, 60 })
+		enter(t, m, "b", who("b"))
+		tell(t, m, l, "end")
+		tell(t, m, l, "end") // the round starts with the next tick
+		tell(t, m, l, "kick")
+		wantSeen(t, m, "left 2", "round 2")
 	})
 }
 

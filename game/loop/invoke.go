@@ -63,6 +63,15 @@ func (c *Core) noteInvocation(e *journal.Event) error {
 	return nil
 }
 
+// flattenErrors reduces the game's errors to their texts. Their methods are game code, which may panic only in a tick.
+func flattenErrors(list []game.Invocation) {
+	for i := range list {
+		if in := &list[i]; in.Err != nil {
+			in.Err = errors.New(calls.Flatten(in.Err).Text)
+		}
+	}
+}
+
 // replyTo returns the outcome of an invocation of the last tick.
 func (c *Core) replyTo(in *game.Invocation) Reply {
 	why := "it has no method " + in.Method
@@ -78,7 +87,7 @@ func (c *Core) replyTo(in *game.Invocation) Reply {
 	case !c.stepped:
 		why = "the round is over"
 	case in.Err != nil:
-		return Reply{Err: errors.New(calls.Flatten(in.Err).Text)}
+		return Reply{Err: in.Err}
 	case len(in.Reply) > game.MaxCallData:
 		return Reply{Err: fmt.Errorf("the invocation was handled, but its reply has more than %d bytes",
 			game.MaxCallData)}

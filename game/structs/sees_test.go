@@ -3,6 +3,7 @@ package structs_test
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -160,5 +161,45 @@ func TestMistakesWithSees(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+// secretRows returns how many rows of a state hold the number 77, if nobody sees a trace.
+func secretRows[S any](t *testing.T, state S) (count int) {
+	t.Helper()
+	s := play(t, define(t, structs.Rules[S]{
+		Start:    func(s *S, _ game.Setup) error { *s = state; return nil },
+		Handlers: []structs.Handler[S]{structs.Sees(func(*S, uint32, *trace) bool { return false })},
+	}))
+	s.Join(game.Player{})
+	s.Run(2)
+	rows := game.NewRows(s.Def.Kinds)
+	rows.Collect(s.Match)
+	for _, r := range rows.Loose() {
+		if slices.Contains(rows.Values(r), 77) {
+			count++
+		}
+	}
+	return count
+}
+
+func TestSeesHidesInEveryContainer(t *testing.T) {
+	type wrapped struct {
+		Traces [1]trace `show:"all"`
+	}
+	type state struct {
+		Array    [2]trace          `show:"all"`
+		Map      map[string]trace  `show:"all"`
+		Pointers map[int32]*trace  `show:"all"`
+		List     []*trace          `show:"all"`
+		Grid     [][]trace         `show:"all"`
+		Inner    wrapped           `show:"all"`
+		Groups   map[int32][]trace `show:"all"`
+		Shown    int32             `show:"all"`
+	}
+	x := trace{77}
+	if n := secretRows(t, state{[2]trace{x, x}, map[string]trace{"a": x}, map[int32]*trace{1: {77}}, []*trace{{77}},
+		[][]trace{{x}}, wrapped{[1]trace{x}}, map[int32][]trace{1: {x}}, 77}); n != 1 {
+		t.Errorf("%d rows have the number, want only that of Shown", n)
 	}
 }

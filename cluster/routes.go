@@ -4,7 +4,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/playerapi"
 )
 
 // Caller is the player who has sent a request to Config.Handler.
@@ -27,7 +27,7 @@ func (n *Node) Who(r *http.Request) (Caller, error) {
 // is logged, and the player gets status 500 without its text. Any goroutine may call it.
 func (n *Node) Fail(w http.ResponseWriter, err error) {
 	if _, held := errors.AsType[*SaveHeldError](err); held {
-		err = httpapi.NewProblem(http.StatusConflict, "save-held", "this is not possible during a match")
+		err = playerapi.ErrSaveHeld
 	}
 	n.players.Fail(w, err)
 }

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -63,7 +63,7 @@ func (n *Node) saveLimit(player, name string) (int, error) {
 	}
 	for _, def := range n.cfg.Games {
 		switch {
-		case !def.Saves || progress.SaveName(def) != name:
+		case !def.Saves || host.SaveName(def) != name:
 		case def.LargeSaves:
 			return game.MaxLargeSave, nil
 		default:
@@ -77,7 +77,7 @@ func (n *Node) saveLimit(player, name string) (int, error) {
 func checkSharedSaves(games []game.Def) error {
 	for _, a := range games {
 		for _, b := range games {
-			if a.LargeSaves && b.Saves && !b.LargeSaves && progress.SaveName(a) == progress.SaveName(b) {
+			if a.LargeSaves && b.Saves && !b.LargeSaves && host.SaveName(a) == host.SaveName(b) {
 				return fmt.Errorf("game %s shares its saves with %s, so it needs Def.LargeSaves too", b.Name, a.Name)
 			}
 		}

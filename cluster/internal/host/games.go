@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -32,3 +33,6 @@ func (l Games) Loading(name string, version uint32) (game.Def, bool) {
 	}
 	return game.Def{}, false
 }
+
+// SaveName returns the name under which a game's saves are stored. The store calls it their game.
+func SaveName(def game.Def) string { return cmp.Or(def.SaveName, def.Name) }

@@ -58,6 +58,9 @@ func (a *API) Who(r *http.Request) (Caller, error) {
 	return Caller{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID)}, nil
 }
 
+// ErrSaveHeld is what a player is told of a cluster.SaveHeldError.
+var ErrSaveHeld = httpapi.NewProblem(http.StatusConflict, "save-held", "this is not possible during a match")
+
 // Fail is cluster.Node.Fail.
 func (a *API) Fail(w http.ResponseWriter, err error) {
 	if refusal, ok := errors.AsType[Refusal](err); ok {

@@ -1,7 +1,6 @@
 package progress
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -68,12 +66,9 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 	return nil
 }
 
-// SaveName returns the name under which a game's saves are stored. The store calls it their game.
-func SaveName(def game.Def) string { return cmp.Or(def.SaveName, def.Name) }
-
 func (s *Service) saveName(i *loop.Info) string {
 	def, _ := s.host.Games().Find(i.Game) // the match runs here
-	return SaveName(def)
+	return host.SaveName(def)
 }
 
 func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {

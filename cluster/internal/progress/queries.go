@@ -3,6 +3,7 @@ package progress
 import (
 	"context"
 
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
@@ -29,7 +30,7 @@ func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
 func (s *Service) Move(ctx context.Context, guest, account, name string) (moved bool, err error) {
 	for _, def := range s.host.Games() { // a save that a match has not written yet is progress too
 		if def.Saves {
-			if err := s.flushSave(ctx, account, SaveName(def), absent); err != nil {
+			if err := s.flushSave(ctx, account, host.SaveName(def), absent); err != nil {
 				return false, err
 			}
 		}

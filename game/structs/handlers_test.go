@@ -280,6 +280,9 @@ func TestMistakesInHandlers(t *testing.T) {
 		}),
 		"add a structs.Answer for service shop": with(func(r *structs.Rules[market]) { r.Handlers = nil }),
 		`Players[].Gold: round:"keep" is for`:   stateError[nested](),
+		".B: the only round tag": stateError[struct {
+			B int `show:"all" rounds:"keep"`
+		}](),
 		"the only round tag": stateError[struct {
 			A int `show:"all" round:"reset"`
 		}](),

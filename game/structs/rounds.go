@@ -3,10 +3,14 @@
 package structs
 
 import (
+	"regexp"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
+
+// almostKept matches misspellings of the tag, which would otherwise reset the field without a word.
+var almostKept = regexp.MustCompile(`(?i)rounds?\s*[:=]\s*["']?keep`)
 
 // declareRounds finds the fields that are tagged round:"keep". A game that has any, or a command for the pause, runs
 // during the intermission.
@@ -14,8 +18,9 @@ func (p *program[S]) declareRounds(def *game.Def) error {
 	state := p.layout.state
 	for _, f := range state.fields {
 		path := state.typ.Name() + "." + f.name
-		if value, tagged := lookup(f.tag, "round"); tagged && value != "keep" {
-			return mistake(path, `the only round tag is round:"keep"`)
+		if value, tagged := lookup(f.tag, "round"); tagged && value != "keep" ||
+			!tagged && almostKept.MatchString(string(f.tag)) {
+			return mistake(path, `the only round tag is round:"keep", with a space between it and other tags`)
 		} else if tagged {
 			p.kept, def.Intermission = append(p.kept, f), true
 		}

@@ -94,6 +94,9 @@ func (s *Sim) Log(message string, args ...any) {
 	for i := 0; i+1 < len(args); i += 2 {
 		message += fmt.Sprintf(" %v=%+v", args[i], args[i+1])
 	}
+	if len(args)%2 == 1 { // as package slog shows it
+		message += fmt.Sprintf(" !BADKEY=%+v", args[len(args)-1])
+	}
 	s.Logged = append(s.Logged, message)
 }
 

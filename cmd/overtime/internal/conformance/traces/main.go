@@ -1,4 +1,4 @@
-// Command traces writes recorded connections for the tests and benchmarks of the C# and Godot clients. The frames come
+// Traces writes recorded connections for the tests and benchmarks of the C# and Godot clients. The frames come
 // from the server's own encoder.
 //
 //	traces random DIR   seeded traces of random edits and faults, with the complete state after each step

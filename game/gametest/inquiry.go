@@ -19,7 +19,8 @@ import (
 type reason uint8
 
 const (
-	unforeseeable reason = iota // chance, timers, commands, or code that prediction skips
+	unforeseeable reason = iota // chance, or anything that only the server runs unless it is movement
+	serverOnly                  // movement by timers, commands, saves, or code that prediction skips
 	hiddenEntity                // what the player is not sent of other entities
 	otherPlayers                // their input
 	mistake                     // the client lacks something about the player's own entities or the world
@@ -87,6 +88,10 @@ func (f *foresight) checkTallies() error {
 		case share(hiddenEntity) > maxHiddenShare:
 			return fmt.Errorf("%s: most of the time, the movement depends on fields of other entities that the "+
 				"player is not sent; show them", t.example[hiddenEntity])
+		case share(serverOnly) > maxHiddenShare:
+			return fmt.Errorf("%s: most of the time, the movement depends on what prediction lacks, such as "+
+				"Tick.Saved, a timer, or code that Tick.Predicting skips; keep what it needs in shown fields",
+				t.example[serverOnly])
 		case share(otherPlayers) > maxContactShare:
 			return fmt.Errorf("%s: it depends on other players' input; if players are meant to push or block each "+
 				"other, set Options.Contact", t.example[otherPlayers])
@@ -174,6 +179,9 @@ func (q *inquiry) reason(m mismatch) reason {
 	if !q.differ(m, q.run(q.omniscient).rows, q.predicted) { // knowing the whole state would not have helped
 		if !q.alone && q.disagree(m, q.withInputs, q.omniscient) {
 			return otherPlayers
+		}
+		if q.moves(m.column) && !q.random(m, q.omniscient) {
+			return serverOnly
 		}
 		return unforeseeable
 	}

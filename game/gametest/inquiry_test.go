@@ -234,3 +234,27 @@ func TestTurretsAreNoMistake(t *testing.T) {
 		},
 	}.Game(), gametest.Options{Runs: 1, Ticks: 20})
 }
+
+// Prediction has no saves, so even the server's whole state does not make this movement right.
+func TestMovementFromASaveIsAMistake(t *testing.T) {
+	type track struct {
+		Heroes []hero `show:"predict"`
+	}
+	err := gametest.Verify(structs.Rules[track]{
+		Def: game.Def{Name: "track", Version: 1, Exact: true, Seats: 1, Saves: true},
+		Join: func(m *track, t *structs.Tick, p game.Player) {
+			m.Heroes = []hero{{Number: p.Number}}
+			t.Save(p.Number, []byte("boots"))
+		},
+		Leave: func(m *track, _ *structs.Tick, _ uint32) { m.Heroes = nil },
+		Input: structs.Input(func(m *track, t *structs.Tick, number uint32, in heroInput) {
+			if len(m.Heroes) > 0 {
+				m.Heroes[0].X += int32(in.X * float64(8+len(t.Saved(number))))
+			}
+		}),
+		Step: func(*track, *structs.Tick) {},
+	}.Game(), gametest.Options{Runs: 1, Ticks: 20})
+	if err == nil || !strings.Contains(err.Error(), "Tick.Saved") {
+		t.Errorf("got %v, want advice about Tick.Saved", err)
+	}
+}

@@ -91,6 +91,28 @@ func (s *Server) Fetch(ctx context.Context, path string, body, answer any) error
 // isOwnRoute reports whether a path is the game's, which may answer with any JSON, with nothing, or with plain text.
 func isOwnRoute(path string) bool { return !strings.HasPrefix(path, "v1/") }
 
+// maxRedirects is the limit of net/http, which applies only to a client without CheckRedirect.
+const maxRedirects = 10
+
+// withinOrigin returns a client that drops the token when it is redirected to another origin. Package net/http keeps
+// it for other ports, schemes and subdomains.
+func withinOrigin(c http.Client) *http.Client {
+	check := c.CheckRedirect
+	c.CheckRedirect = func(r *http.Request, via []*http.Request) error {
+		if first := via[0].URL; r.URL.Scheme != first.Scheme || !strings.EqualFold(r.URL.Host, first.Host) {
+			r.Header.Del("Authorization")
+		}
+		switch {
+		case check != nil:
+			return check(r, via)
+		case len(via) >= maxRedirects:
+			return fmt.Errorf("stopped after %d redirects", maxRedirects)
+		}
+		return nil
+	}
+	return &c
+}
+
 // Resume returns the place of before (Client.Place) if its match still runs, and where it is played now. Otherwise the error is a *ServerError
 // with status 404.
 func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
@@ -202,6 +224,9 @@ func (s *Server) attempt(ctx context.Context, method, path string, body, answer 
 	c := s.HTTP
 	if c == nil {
 		c = &http.Client{Timeout: 10 * time.Second}
+	}
+	if isOwnRoute(path) {
+		c = withinOrigin(*c)
 	}
 	var b bytes.Buffer
 	if body != nil {

@@ -130,6 +130,8 @@ func _test_own_routes() -> void:
 	_refused(await cy.fetch("own/refuse"), 403, "refused")
 	got = await cy.fetch("own/plain")
 	_check(got.error.text == "wrong password" and cy.guest_token == token, "a route's own status 401 keeps the guest")
+	got = await cy.fetch("own/away")
+	_check(got.error != null and got.error.status == 302, "the token does not follow a redirect: %s" % got)
 
 
 func _test_rooms() -> String:

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"net/http"
+	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
 )
@@ -24,6 +25,9 @@ func routes(node *cluster.Node) http.Handler {
 	mux.HandleFunc("/own/refuse", func(w http.ResponseWriter, _ *http.Request) { node.Fail(w, cluster.Refuse("no")) })
 	mux.HandleFunc("/own/plain", func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "wrong password", http.StatusUnauthorized)
+	})
+	mux.HandleFunc("/own/away", func(w http.ResponseWriter, r *http.Request) { // to this node, as another origin
+		http.Redirect(w, r, "http://"+strings.Replace(r.Host, "127.0.0.1", "localhost", 1)+"/own/who", http.StatusFound)
 	})
 	return mux
 }

@@ -111,6 +111,8 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 	request.timeout = TIMEOUT
 	request.accept_gzip = false # on the web, it would inflate what the browser has inflated
 	request.process_mode = Node.PROCESS_MODE_ALWAYS
+	if is_own(path):
+		request.max_redirects = 0 # Godot would send the token to any host
 	if tls:
 		request.set_tls_options(tls)
 	request.request_completed.connect(request.queue_free.unbind(4)) # also if this session is freed first
@@ -125,6 +127,9 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 		result = await request.request_completed
 	else:
 		request.queue_free()
+	if result[0] == HTTPRequest.RESULT_REDIRECT_LIMIT_REACHED and is_own(path):
+		var redirect: int = result[1]
+		return Answer.new(OvertimeError.new("%s responded with a redirect" % path, redirect))
 	if result[0] != HTTPRequest.RESULT_SUCCESS:
 		return Answer.new(OvertimeError.new("%s is not responding: %s" % [url, FAILURES.get(result[0], "no connection")]))
 	var status: int = result[1]

@@ -168,10 +168,17 @@ func (w *writer) release() {
 	if m == nil {
 		return
 	}
+	if w.releaseStored(m) {
+		m.Dispatch()
+	}
+}
+
+// releaseStored does the work of release, and reports whether a tick that needed it has been synced.
+func (w *writer) releaseStored(m *host.Match) (synced bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.ended {
-		return
+		return false
 	}
 	p, now := w.stream.Progress(), time.Now()
 	overdue := func(i int) bool { return i < len(w.waiting) && now.Sub(w.waiting[i].since) >= maxDelay }
@@ -202,11 +209,12 @@ func (w *writer) release() {
 		w.released = tick
 		m.Release(tick)
 	}
-	if slices.ContainsFunc(w.waiting[:done], func(t waitingTick) bool { return t.sync }) {
-		m.SetSynced(w.waiting[done-1].tick) // it does not block either
+	if synced = slices.ContainsFunc(w.waiting[:done], func(t waitingTick) bool { return t.sync }); synced {
+		m.SetSynced(w.waiting[done-1].tick)
 	}
 	w.waiting = slices.Delete(w.waiting, 0, done)
 	w.armLocked(now)
+	return synced
 }
 
 // protectLocked shows whether the disk protects the match.

@@ -96,11 +96,12 @@ func (m *Match) Release(tick uint32) {
 // nothing unless the match may continue from a file; see SetSynced.
 func (m *Match) Synced() uint32 { return m.synced.Load() }
 
-// SetSynced says up to which tick the match's file is synced wherever loop.Core.NeedsSync asked for it. It does not block.
-func (m *Match) SetSynced(tick uint32) {
-	m.synced.Store(tick)
-	m.dispatch()
-}
+// SetSynced says up to which tick the match's file is synced wherever loop.Core.NeedsSync asked for it. Call Dispatch
+// afterwards.
+func (m *Match) SetSynced(tick uint32) { m.synced.Store(tick) }
+
+// Dispatch tells Config.Dispatch that there may be something to do. It does not block.
+func (m *Match) Dispatch() { m.dispatch() }
 
 // Hold lets players see nothing new until the next Release.
 func (m *Match) Hold() { m.released.Store(m.Match.Hold()) }

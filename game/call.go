@@ -51,8 +51,8 @@ type Invocation struct {
 type Caller interface{ Call(c Call) error }
 
 // Call starts a call and returns at once; the bytes are copied. The service runs at least once, also if the match moves
-// to another node or ends with this tick. The answer is in Tick.Answers of exactly one later Step, which may belong to a
-// later round. Answers come in any order.
+// to another node or ends with this tick. The answer is in Tick.Answers of exactly one later Step, which may belong to
+// a later round. Answers come in any order.
 //
 // An error wraps [ErrCallRefused], and no answer follows it. In client-side prediction, Call does nothing.
 func (t *Tick) Call(c Call) error {

@@ -58,7 +58,8 @@ func TestOrigins(t *testing.T) {
 			t.Errorf("host %s, TLS %v, origin %q: %v", tt.host, tt.secure, tt.origin, got)
 		}
 	}
-	for _, bad := range []string{"", "play.example.com", "https://", "https://A.com", "https://a.com/", "ftp://a.com", "https://u@a.com", "https://a.com?x"} {
+	for _, bad := range []string{"", "play.example.com", "https://", "https://A.com", "https://a.com/",
+		"ftp://a.com", "https://u@a.com", "https://a.com?x"} {
 		if _, err := NewOrigins([]string{bad}); err == nil {
 			t.Errorf("%q is taken for an origin", bad)
 		}

@@ -35,7 +35,8 @@ var clientShapes = [][2]string{
 }
 
 func measureWebClient(ctx context.Context, l *lab, s *side) (sample, error) {
-	out, err := output(ctx, l.root, nil, "node", webBenchmark, filepath.Join(s.checkout, "netcode/web/dist/overtime.js"))
+	out, err := output(ctx, l.root, nil, "node", webBenchmark,
+		filepath.Join(s.checkout, "netcode/web/dist/overtime.js"))
 	if err != nil {
 		return nil, err
 	}

@@ -53,8 +53,8 @@ func (c *Call) answer() game.Answer {
 func (c *Call) answered() bool { return c.status != callWaiting }
 
 // Resolve gives a match the outcome of a call of Info.Pending; the bytes are copied. The game gets the text of err, and
-// can tell whether it wraps game.ErrCallRefused or game.ErrCallUnknown. An answer to a call that is no longer pending is
-// ignored. Errors are ErrOver and ErrBusy. Any goroutine.
+// can tell whether it wraps game.ErrCallRefused or game.ErrCallUnknown. An answer to a call that is no longer pending
+// is ignored. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Resolve(number uint32, reply []byte, err error) error {
 	if err == nil && len(reply) > game.MaxCallData {
 		err = fmt.Errorf("%w: the reply has %d bytes, the maximum is %d", game.ErrCallUnknown, len(reply),
@@ -127,8 +127,8 @@ func (m *Match) awaitsAnswer() bool {
 	return true
 }
 
-// A retry is the Number of a journal.EventRetry: what a tick leaves out when it is run again after a panic. Answers that
-// are left out wait for the next tick.
+// A retry is the Number of a journal.EventRetry: what a tick leaves out when it is run again after a panic. Answers
+// that are left out wait for the next tick.
 type retry uint32
 
 const (

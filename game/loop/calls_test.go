@@ -426,7 +426,8 @@ func TestLogPrintsOnceWithMatchAndTick(t *testing.T) {
 			t.Errorf("want %q once in\n%s", want, &out)
 		}
 		tell(t, m, l, "log "+strings.Repeat("x", 3*maxLogRate))
-		if n := strings.Count(out.String(), "msg=hello"); n != 1+maxLogRate || !strings.Contains(out.String(), "dropped") {
+		if n := strings.Count(out.String(), "msg=hello"); n != 1+maxLogRate ||
+			!strings.Contains(out.String(), "dropped") {
 			t.Errorf("%d lines", n)
 		}
 	})

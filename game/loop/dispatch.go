@@ -8,7 +8,8 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// This file has the entries of Pending that journal.Header.Outbox adds: how they are saved, and when the node sees them.
+// This file has the entries of Pending that journal.Header.Outbox adds: how they are saved, and when the node sees
+// them.
 
 // outboxEvent applies an event that only a match with an outbox has.
 func (c *Core) outboxEvent(e *journal.Event) error {
@@ -36,7 +37,8 @@ func (c *Core) NeedsSync(deliversEvents bool) bool {
 		deliversEvents && len(c.EmittedAfter(c.tick-1))+len(eventsAfter(c.progress.Events, c.tick-1)) > 0
 }
 
-// Spooled confirms that the events of Info.Pending up to a tick are safe. Errors are ErrOver and ErrBusy. Any goroutine.
+// Spooled confirms that the events of Info.Pending up to a tick are safe. Errors are ErrOver and ErrBusy. Any
+// goroutine.
 func (m *Match) Spooled(tick uint32) error { return m.put(item{kind: itemSpooled, number: tick}) }
 
 // dispatchState is what a match has shown of its outbox. Owned by the match's goroutine.

@@ -87,7 +87,8 @@ func TestTicksLeaveLargeSavesAlone(t *testing.T) {
 		tick()
 	}
 	if hashed := len(c.Save()) - c.large.size; c.large.hashed+c.large.copied > 0 || hashed > 2000 {
-		t.Errorf("%d bytes of saves hashed, %d copied; the state hash covers %d", c.large.hashed, c.large.copied, hashed)
+		t.Errorf("%d bytes of saves hashed, %d copied; the state hash covers %d",
+			c.large.hashed, c.large.copied, hashed)
 	}
 	tick(journal.Event{Kind: game.EventCommand, Player: 1, Number: 1, Data: []byte("x")})
 	if c.large.hashed != 60_001 {

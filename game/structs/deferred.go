@@ -184,8 +184,8 @@ func (m *match[S]) answer(a *game.Answer) {
 	}
 }
 
-// answerRefused tells the handlers of the calls that have been refused so far. Calls that they make and that are refused
-// wait for the next tick, so that a handler which retries does not loop for ever.
+// answerRefused tells the handlers of the calls that have been refused so far. Calls that they make and that are
+// refused wait for the next tick, so that a handler which retries does not loop for ever.
 func (m *match[S]) answerRefused() {
 	list := m.deferred.Refused
 	m.deferred.Refused = nil

@@ -226,7 +226,8 @@ func TestCheckAnswersCallsAndPlaysRounds(t *testing.T) {
 	for name, unsaved := range map[string]func(*structs.Rules[market]){
 		"answers": func(r *structs.Rules[market]) {
 			count := 0
-			r.Handlers[0] = structs.Answer(store, func(m *market, _ *structs.Tick, _ purchase, _ ticket, err error) error {
+			r.Handlers[0] = structs.Answer(store, func(m *market, _ *structs.Tick, _ purchase, _ ticket,
+				err error) error {
 				if count++; err != nil {
 					m.note("%d", count)
 				}
@@ -271,8 +272,10 @@ func TestMistakesInHandlers(t *testing.T) {
 	for want, err := range map[string]error{
 		`service "shop": it has two handlers`:   add(base.Handlers[0]),
 		"from Rules.Handlers to Rules.Commands": add(base.Commands[0]),
-		"secretive.id: it travels as JSON":      add(structs.Timer(func(_ *market, _ *structs.Tick, s secretive) { _ = s.id })),
-		"must have a named type":                add(structs.Timer(func(*market, *structs.Tick, int) {})),
+		"secretive.id: it travels as JSON": add(structs.Timer(func(_ *market, _ *structs.Tick, s secretive) {
+			_ = s.id
+		})),
+		"must have a named type": add(structs.Timer(func(*market, *structs.Tick, int) {})),
 		`service "My Shop" must have 1 to 32`: add(structs.Answer(structs.Service[int, int]{Name: "My Shop"},
 			func(*market, *structs.Tick, int, int, error) error { return nil })),
 		"from Rules.Commands to Rules.Handlers": with(func(r *structs.Rules[market]) {

@@ -6,8 +6,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Service names a Go function outside the game that takes a Q and returns an A. Both travel as JSON. The server is given
-// the function with cluster.Serve, and the game declares a handler for its answers with [Answer].
+// Service names a Go function outside the game that takes a Q and returns an A. Both travel as JSON. The server is
+// given the function with cluster.Serve, and the game declares a handler for its answers with [Answer].
 //
 //	var Shop = structs.Service[Order, Receipt]{Name: "shop"}
 type Service[Q, A any] struct {

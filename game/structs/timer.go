@@ -22,7 +22,8 @@ func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
 }
 
 // After starts a timer, and returns its id for Cancel. After so many seconds, rounded up to at least one tick, the
-// [Timer] handler for the type of event gets a copy of it. Timers that are due together run in the order of their start.
+// [Timer] handler for the type of event gets a copy of it. Timers that are due together run in the order of their
+// start.
 //
 // A timer is part of the state: it survives a failover, and wakes a hibernated match. It ends with its round. After
 // panics if Rules.Handlers has no such handler, or if 100,000 timers are running. In prediction it does nothing.

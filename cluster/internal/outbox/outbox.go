@@ -49,7 +49,8 @@ func New(cfg Config) *Dispatcher {
 	return d
 }
 
-// Notify says that the calls or events of a match have changed, or that more of its ticks are synced. It does not block.
+// Notify says that the calls or events of a match have changed, or that more of its ticks are synced. It does not
+// block.
 func (d *Dispatcher) Notify(m *host.Match) { d.notify(m) }
 
 // notify returns the match's worker, or nil if it has nothing to do.

@@ -8,8 +8,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// unityClasses are types of the namespace UnityEngine whose names a game might have too. A class in the global namespace
-// would hide them from every script of the project.
+// unityClasses are types of the namespace UnityEngine whose names a game might have too. A class in the global
+// namespace would hide them from every script of the project.
 const unityClasses = `Animation Animator Application Avatar Bounds Camera Canvas Cloth Collider Collision Color Compass
 	Component Cursor Debug Display Event Flare Font Gradient Grid Joint Light Material Mesh Motion Object Physics
 	Physics2D Ping Plane Pose Projector Quaternion Random Ray Rect Renderer Resources Rigidbody Screen Shader Skybox

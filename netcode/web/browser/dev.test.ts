@@ -27,7 +27,9 @@ before(async () => {
   edit('page/game.js', 'bind(connect(place))', 'bind(window.match = connect(place))');
   edit('game.go', 'goal = 20', 'goal = 60000'); // the match must outlast the test
   edit('game.go', '`show:"predict"`', '`show:"all"` /* not yet */'); // it starts without prediction
-  dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0', '--admin', '127.0.0.1:0', '--', '--seats', '16'], { stdio: ['pipe', 'ignore', 'pipe'] });
+  dev = spawn(binary, ['dev', game, '--listen', '127.0.0.1:0', '--admin', '127.0.0.1:0', '--', '--seats', '16'], {
+    stdio: ['pipe', 'ignore', 'pipe'],
+  });
   dev.stderr!.on('data', (d) => (said += String(d)));
   browser = await launch();
 });

@@ -17,6 +17,19 @@ type Sight struct {
 	Own  []uint32   // ids that Mine was called with; whoever calls See empties it before
 
 	Texts func(value int32) string // behind Text; nil if the client has none
+
+	Revisions Revisions // optional; with them, See can skip what it has read before
+}
+
+// Revisions tell a reader of consecutive states what it has read before. Revisions are only compared for equality, and
+// 0 means unknown. A [View] can offer them with a method Revisions() Revisions, whose result is valid as long as the
+// view is.
+type Revisions struct {
+	// Kinds has a revision for each kind of row, or for the first ones. Two states with the same revision of a kind
+	// have the same ids and values in that kind. Channels and displacements may differ.
+	Kinds []uint64
+	// Texts is the same in two states only if each number that has a text in both has the same text.
+	Texts uint64
 }
 
 // Text returns what a field with Text means by a value in one of the rows; "" if the client does not know.

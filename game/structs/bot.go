@@ -27,10 +27,17 @@ func (p *program[S]) newBrain(s game.BrainSetup) game.Brain {
 
 func (b *brain[S]) Think(v game.View, me uint32) game.Input {
 	l := b.program.layout
-	b.reader.reset(l)
+	var revisions game.Revisions
+	if v, ok := v.(interface{ Revisions() game.Revisions }); ok {
+		revisions = v.Revisions()
+	}
+	b.reader.reset(l, revisions)
 	b.reader.text = func(value int32) string { return game.TextOf(v, value) }
 	b.values = b.values[:0]
 	for kind := range uint8(len(l.kinds)) {
+		if b.reader.remembers(kind) {
+			continue
+		}
 		v.Each(kind, func(id uint32, row []int32) {
 			b.values = append(b.values, row...)
 			b.reader.add(kind, id, b.values[len(b.values)-len(row):])

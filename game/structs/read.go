@@ -16,7 +16,11 @@ type reader struct {
 	sight *game.Sight // is told which rows are predicted; nil for bots
 	// received has the ids from the server that look provisional, such as negative ones; see cursor.provisionalID.
 	received keySet
-	memos    []memo // by kind
+
+	memos     []memo // by kind
+	revisions game.Revisions
+	// reusesLists says that a state is not used after the next one is read, so that its long lists can be overwritten.
+	reusesLists bool
 }
 
 type row struct {
@@ -24,18 +28,20 @@ type row struct {
 	values      []int32
 }
 
-func (r *reader) reset(l *layout) {
+func (r *reader) reset(l *layout, revisions game.Revisions) {
 	if r.at == nil {
 		r.at, r.rows, r.bits = make(cursor, l.depth), make([][]row, len(l.kinds)), l.bits
 		r.memos = make([]memo, len(l.kinds))
 	}
+	r.revisions = revisions
 	r.received.reset()
 	for kind := range r.rows {
 		r.rows[kind] = r.rows[kind][:0]
 	}
 }
 
-// add takes a row. The rows of one kind must come in ascending order of id.
+// add takes a row. The rows of one kind must come in ascending order of id. A kind that the reader remembers
+// needs none.
 func (r *reader) add(kind uint8, id uint32, values []int32) {
 	r.rows[kind] = append(r.rows[kind], row{key: r.bits.keyOf(id), values: values})
 }
@@ -97,7 +103,8 @@ func (r *reader) table(t *table, parent unsafe.Pointer, parentKey uint32) {
 	}
 	p := unsafe.Add(parent, t.offset)
 	switch {
-	case len(rows) >= memoRows && t.fitsMemo() && r.readByMemo(t, p, rows):
+	case r.remembers(t.parts[0].kind), len(rows) >= memoRows && t.fitsMemo() && r.memorize(t, rows):
+		r.recall(t, p)
 	case t.packed > 0:
 		r.packed(t, p, rows)
 	case t.of.kind == reflect.Slice:

@@ -242,10 +242,14 @@ func (m *seer[S]) See(s *game.Sight) {
 		*m.initial = m.state
 	}
 	m.writer.received = &m.reader.received
-	m.reader.reset(m.layout)
-	m.reader.sight, m.reader.text = s, s.Text
-	for i := range s.Rows {
-		if r := &s.Rows[i]; int(r.Kind) < len(m.layout.kinds) {
+	m.reader.reset(m.layout, s.Revisions)
+	m.reader.sight, m.reader.text, m.reader.reusesLists = s, s.Text, true
+	for i := 0; i < len(s.Rows); i++ {
+		switch r := &s.Rows[i]; {
+		case int(r.Kind) >= len(m.layout.kinds):
+		case m.reader.remembers(r.Kind):
+			i = lastUpTo(s.Rows, i, r.ID|m.layout.bits.mask()) // the kind is in the high bits of the id
+		default:
 			m.reader.add(r.Kind, r.ID, r.Values)
 		}
 	}
@@ -258,4 +262,16 @@ func (m *seer[S]) See(s *game.Sight) {
 	}
 	m.layout.state.unshare(state)
 	m.reader.read(m.layout, state)
+}
+
+// lastUpTo returns the index of the last row whose id is at most id. The row at low is such a row.
+func lastUpTo(rows []game.SightRow, low int, id uint32) int {
+	for high := len(rows) - 1; low < high; {
+		if middle := (low + high + 1) / 2; rows[middle].ID <= id {
+			low = middle
+		} else {
+			high = middle - 1
+		}
+	}
+	return low
 }

@@ -1,6 +1,9 @@
 package client
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/predict"
 	"github.com/overtime-server/overtime/schema"
@@ -27,6 +30,7 @@ func (c *Client) Foresee(p *predict.Player, tick uint32, now game.Input) []predi
 		kinds = len(c.welcome.Kinds)
 	}
 	c.state.Sight(&s.Sight, kinds)
+	s.Texts, s.Revisions = c.state.Text, c.state.Revisions()
 	s.Me, s.Players, s.Waiting = c.welcome.Player, s.Players[:0], s.Waiting[:0]
 	for _, r := range c.roster {
 		s.Players = append(s.Players, game.Player{Number: r.Number, Name: r.Name, Team: r.Team, Online: r.Online, Bot: r.Bot, Spectator: r.Spectator})
@@ -51,13 +55,32 @@ func (c *Client) ViewAhead(p *predict.Player) game.View {
 	if c.state == nil || target <= c.state.Tick() || target > c.state.Tick()+uint32(c.welcome.Hz) {
 		return c.View()
 	}
-	return &foreseen{c.state, c.Foresee(p, target-1, game.Input{})}
+	own := c.Foresee(p, target-1, game.Input{})
+	return &foreseen{c.state, own, revisionsWithout(&c.ahead.Sight, own)}
 }
 
 // foreseen is a view in which some rows are others.
 type foreseen struct {
 	game.View
-	own []predict.Row
+	own       []predict.Row
+	revisions game.Revisions
+}
+
+// Revisions is described at game.Revisions.
+func (f *foreseen) Revisions() game.Revisions { return f.revisions }
+
+// revisionsWithout returns the revisions of a sight, with 0 for the kinds that have predicted rows.
+func revisionsWithout(s *game.Sight, own []predict.Row) game.Revisions {
+	revisions := game.Revisions{Kinds: slices.Clone(s.Revisions.Kinds), Texts: s.Revisions.Texts}
+	for _, r := range own {
+		i, _ := slices.BinarySearchFunc(s.Rows, r.ID, func(r game.SightRow, id uint32) int {
+			return cmp.Compare(r.ID, id)
+		})
+		for ; i < len(s.Rows) && s.Rows[i].ID == r.ID; i++ {
+			revisions.Kinds[s.Rows[i].Kind] = 0
+		}
+	}
+	return revisions
 }
 
 // Each implements game.View.

@@ -1,6 +1,11 @@
 package delta
 
-import "slices"
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/overtime-server/overtime/game"
+)
 
 // Change is a row that may differ from what it was; see State.Changes.
 type Change struct {
@@ -16,6 +21,47 @@ type changeLog struct {
 	on      bool
 	touched []uint64 // kind above id
 	changes []Change
+
+	revisions game.Revisions // empty until somebody asks for them; 0 for what has changed since
+}
+
+// lastRevision is shared by all states, so that a reader that is given another state does not mistake it for the first.
+var lastRevision atomic.Uint64
+
+// Revisions returns the revisions of all kinds and of the texts. Unlike Changes, it serves any number of readers. The
+// result must not be modified, and is valid until the state changes.
+func (s *State) Revisions() game.Revisions {
+	r, fresh := &s.log.revisions, lastRevision.Add(1)
+	if r.Kinds == nil {
+		r.Kinds = make([]uint64, len(s.tables.kinds))
+	}
+	for kind, revision := range r.Kinds {
+		if revision == 0 {
+			r.Kinds[kind] = fresh
+		}
+	}
+	if r.Texts == 0 {
+		r.Texts = fresh
+	}
+	return *r
+}
+
+// loseRows notes that any row may have changed.
+func (l *changeLog) loseRows() {
+	l.on = false
+	clear(l.revisions.Kinds)
+}
+
+// loseTexts notes that any text may have changed.
+func (l *changeLog) loseTexts() { l.on, l.revisions.Texts = false, 0 }
+
+func (l *changeLog) touch(r *row) {
+	if l.on {
+		l.touched = append(l.touched, uint64(r.kind)<<32|uint64(r.id))
+	}
+	if l.revisions.Kinds != nil {
+		l.revisions.Kinds[r.kind] = 0
+	}
 }
 
 // Changes returns the rows that frames have added, changed, moved or removed since the last call, ascending by kind and
@@ -65,16 +111,16 @@ func (l *changeLog) note(c *channel) {
 		has := len(old) == 0 || len(fresh) > 0 && fresh[0].id <= old[0].id
 		l.compare(c, take(&old, had), take(&fresh, has))
 	}
-	l.on = len(l.touched) <= MaxRows
+	l.on = l.on && len(l.touched) <= MaxRows
 }
 
 // compare notes a row of cur and the row of next with its id, unless they are equal. One of them may be nil.
 func (l *changeLog) compare(c *channel, was, is *row) {
 	sameKind := was != nil && is != nil && was.kind == is.kind
 	if was != nil && !sameKind {
-		l.touched = append(l.touched, uint64(was.kind)<<32|uint64(was.id))
+		l.touch(was)
 	}
 	if is != nil && (!sameKind || !slices.Equal(c.cur.values(was), c.next.values(is))) {
-		l.touched = append(l.touched, uint64(is.kind)<<32|uint64(is.id))
+		l.touch(is)
 	}
 }

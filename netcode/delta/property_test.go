@@ -2,6 +2,7 @@ package delta
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -42,6 +43,7 @@ func TestReceiversHaveTheModel(t *testing.T) {
 		resting := uint32(rapid.SampledFrom([]int{0, fewRows - 2, fewRows + 20}).Draw(t, "resting rows"))
 		rows := game.NewRows(kinds)
 		var enc Encoder
+		revised := map[[2]uint64]string{}
 		for frame := uint32(20000); frame < 20012; frame++ {
 			tick := frame * uint32(every)
 			rows.Reset()
@@ -88,6 +90,7 @@ func TestReceiversHaveTheModel(t *testing.T) {
 				}
 				r.base = frame
 				same(t, kinds, r.state, models...)
+				checkRevisions(t, r.state, revised)
 				for _, ch := range r.state.live {
 					checkChannel(t, ch)
 				}
@@ -135,4 +138,45 @@ func TestPredictedMeansNothingToSay(t *testing.T) {
 			}
 		}
 	})
+}
+
+// checkRevisions fails if a kind has other rows than it had with the same revision, in any state. seen has those.
+func checkRevisions(t *rapid.T, s *State, seen map[[2]uint64]string) {
+	for kind, revision := range s.Revisions().Kinds {
+		var rows []byte
+		s.Each(uint8(kind), func(id uint32, row []int32) { rows = fmt.Append(rows, id, row) })
+		key := [2]uint64{uint64(kind), revision}
+		if before, ok := seen[key]; revision == 0 || ok && before != string(rows) {
+			t.Fatalf("kind %d has changed, but has revision %d", kind, revision)
+		}
+		seen[key] = string(rows)
+	}
+}
+
+func TestRevisionsStayWithTheirRowsAndTexts(t *testing.T) {
+	field := []game.Field{{Name: "x", Bits: 16}}
+	kinds := []game.Kind{{Name: "resting", Fields: field}, {Name: "moving", Fields: field}}
+	state, ring, rows := mustState(kinds, 1), NewRing(mustTables(kinds), game.All, 4), game.NewRows(kinds)
+	frame := func(n uint32) game.Revisions {
+		rows.Reset()
+		rows.Put(game.All, 1, 0)[0] = 5
+		rows.Put(game.All, 2, 1)[0] = int32(n)
+		rows.Sort()
+		now := ring.Add(n, n, rows.Channel(game.All), rows)
+		apply(t, state, new(Encoder).Encode(ring.At(n-1), now, Options{}))
+		r := state.Revisions()
+		return game.Revisions{Kinds: slices.Clone(r.Kinds), Texts: r.Texts}
+	}
+	first := frame(10)
+	state.SetText(1, "new")
+	second := frame(11)
+	if second.Kinds[0] != first.Kinds[0] || second.Kinds[1] == first.Kinds[1] || second.Texts != first.Texts {
+		t.Errorf("revisions %v after %v", second, first)
+	}
+	state.SetText(1, "replaced")
+	third := frame(12)
+	state.ForgetTexts()
+	if fourth := frame(13); third.Texts == second.Texts || fourth.Texts == third.Texts {
+		t.Errorf("the texts have changed, but their revisions are %d, %d, %d", second.Texts, third.Texts, fourth.Texts)
+	}
 }

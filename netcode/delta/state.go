@@ -168,7 +168,9 @@ func (s *State) accept(ch *channel, res *Result) {
 }
 
 func (s *State) commit(ch *channel, keyframe bool) {
-	if s.log.on = s.log.on && !keyframe; s.log.on {
+	if keyframe {
+		s.log.loseRows()
+	} else if s.log.on || s.log.revisions.Kinds != nil {
 		s.log.note(ch)
 	}
 	ch.commit(keyframe)
@@ -241,7 +243,8 @@ func (s *State) blank(c game.Channel) *channel {
 // drop forgets the i-th live channel and keeps its memory.
 func (s *State) drop(i int) {
 	ch := s.live[i]
-	ch.live, s.log.on = false, false
+	ch.live = false
+	s.log.loseRows()
 	s.live = slices.Delete(s.live, i, i+1)
 	s.spare = append(s.spare, ch)
 }

@@ -134,7 +134,7 @@ func (s *State) SetText(v int32, text string) {
 		s.texts = map[int32]string{}
 	}
 	if old, ok := s.texts[v]; ok && old != text {
-		s.log.on = false // any row may show it
+		s.log.loseTexts() // any row may show it
 	}
 	s.texts[v] = text
 }
@@ -142,7 +142,7 @@ func (s *State) SetText(v int32, text string) {
 // ForgetTexts forgets all of them: a new connection numbers them anew.
 func (s *State) ForgetTexts() {
 	clear(s.texts)
-	s.log.on = false
+	s.log.loseTexts()
 }
 
 // Text implements game.Texts.

@@ -15,6 +15,9 @@
 //	setup()              ticks per second, seats, the game's kinds as numbers of fields and of linear ones, map and settings, each as its number of bytes and the bytes; returns 0 if the rules take them
 //	see()                tick, player, players (number, team, flags 1 online, 2 bot, 4 spectator), rows (channel, id, kind, values, displacements);
 //	                     then, optionally, the texts of those rows (number, and bytes as above)
+//	patch()              what changed since the last see or patch: tick, player and players as above; ids in ascending
+//	                     order, each with the list of rows that have it now; texts of numbers that had none. Older
+//	                     modules lack it, and older clients do not call it
 //	play(to)             the last sample answered and those that are not: (tick, seq, buttons, four axes) each; then buttons and axes of now. Returns the number
 //	                     of words at result()
 //	result()             rows: id, kind, 1 if it is there after tick to and 2 if after the next, and the values of each of these

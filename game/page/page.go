@@ -13,34 +13,10 @@ import (
 var (
 	def    game.Def
 	player *predict.Player
-	state  predict.State
-	in     words   // what the client has written
-	seen   []int32 // the rows of state point into it
+	state  received
+	in     words // what the client has written
 	out    []int32
-	texts  = map[int32]string{} // that the rows refer to
 )
-
-// words are read from the front.
-type words struct {
-	b  []int32
-	at int
-}
-
-func (w *words) next() int32 { w.at++; return w.b[w.at-1] }
-
-// take returns the next n words.
-func (w *words) take(n int) []int32 { w.at += n; return w.b[w.at-n : w.at] }
-
-// bytes returns a number of bytes and as many bytes.
-func (w *words) bytes() []byte {
-	n := int(w.next())
-	if n == 0 {
-		return nil
-	}
-	b := unsafe.Slice((*byte)(unsafe.Pointer(&w.b[w.at])), n)
-	w.at += (n + 3) / 4
-	return append([]byte(nil), b...)
-}
 
 // Play names the game. It is to be called by an init function, once.
 func Play(d game.Def) { def = d.WithDefaults() }
@@ -84,44 +60,10 @@ func setup() int32 {
 }
 
 //go:wasmexport see
-func see() {
-	seen = append(seen[:0], in.b...)
-	w := words{b: seen}
-	state.Tick, state.Me = uint32(w.next()), uint32(w.next())
-	state.Players = state.Players[:0]
-	for n := w.next(); n > 0; n-- {
-		p := game.Player{Number: uint32(w.next()), Team: uint32(w.next())}
-		flags := w.next()
-		p.Online, p.Bot, p.Spectator = flags&1 != 0, flags&2 != 0, flags&4 != 0
-		state.Players = append(state.Players, p)
-	}
-	state.Rows = state.Rows[:0]
-	for n := w.next(); n > 0; n-- {
-		r := game.SightRow{Channel: game.Channel(w.next()), ID: uint32(w.next()), Kind: uint8(w.next())}
-		r.Values, r.Moved = w.take(len(def.Kinds[r.Kind].Fields)), w.take(linear(&def.Kinds[r.Kind]))
-		state.Rows = append(state.Rows, r)
-	}
-	clear(texts)
-	state.Texts = textOf
-	if w.at < len(w.b) { // older clients send no texts
-		for n := w.next(); n > 0; n-- {
-			number := w.next()
-			texts[number] = string(w.bytes())
-		}
-	}
-}
+func see() { state.replace(def.Kinds, in.b) }
 
-func textOf(value int32) string { return texts[value] }
-
-// linear counts the linear fields of a kind.
-func linear(k *game.Kind) (n int) {
-	for i := range k.Fields {
-		if k.Fields[i].Linear {
-			n++
-		}
-	}
-	return n
-}
+//go:wasmexport patch
+func patch() { state.patch(def.Kinds, in.b) }
 
 //go:wasmexport play
 func play(to int32) int32 {
@@ -131,7 +73,7 @@ func play(to int32) int32 {
 		state.Waiting = append(state.Waiting, sample())
 	}
 	out = append(out[:0], 0)
-	for _, r := range player.Play(&state, uint32(to), controls()) {
+	for _, r := range player.Play(&state.State, uint32(to), controls()) {
 		flags := int32(0)
 		if r.Is != nil {
 			flags |= 1

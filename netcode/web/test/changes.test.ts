@@ -1,7 +1,8 @@
 // A client that works from changes shows what one shows that rebuilds everything: version 0.3, which did that.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { SightEncoder } from '../src/client/sight.js';
+import type { Playing } from '../src/client/ahead.js';
+import { SightEncoder, SightFeed, type Update } from '../src/client/sight.js';
 import * as current from '../src/index.js';
 import { texts } from './frames.js';
 import { repo } from './repo.js';
@@ -102,6 +103,31 @@ function plainSight(view: current.View): number[] {
   return rows.flatMap(({ channel, row }) => [channel | 0, row.id, row.kind.number, ...row.values, ...row.moved]);
 }
 
+/** Keeps what a prediction module keeps of its updates. */
+class Module {
+  private readonly rows = new Map<number, number[]>();
+  readonly texts = new Map<number, string>();
+  patches = 0;
+
+  take({ whole, count, pieces, texts }: Update, kinds: readonly current.Kind[]): void {
+    const words = pieces.flatMap((piece) => [...piece]);
+    const row = () => words.splice(0, 3 + kinds[words[2]!]!.fields.length + kinds[words[2]!]!.linear.length);
+    if (whole) for (const map of [this.rows, this.texts]) map.clear();
+    else this.patches++;
+    for (let i = 0; i < count; i++) {
+      const id = words[whole ? 1 : 0]!;
+      if (whole) this.rows.set(id, [...(this.rows.get(id) ?? []), ...row()]);
+      else this.rows.set(id, Array.from({ length: words.splice(0, 2)[1]! }, row).flat());
+    }
+    assert.deepEqual(words, []);
+    for (const [value, text] of texts) this.texts.set(value, new TextDecoder().decode(text));
+  }
+
+  get words(): number[] {
+    return [...this.rows].sort((a, b) => a[0] - b[0]).flatMap(([, words]) => words);
+  }
+}
+
 function playAtRandom(t: TestContext, seed: number): void {
   t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
   const roll = random(seed);
@@ -113,6 +139,7 @@ function playAtRandom(t: TestContext, seed: number): void {
   const say = (messages: ArrayBuffer[]) => viewers.forEach((v) => v.socket.say(...messages));
   const open = (newNode: boolean) => (viewers.forEach((v) => v.socket.open()), say([world.welcome(newNode)]));
   const encoder = new SightEncoder(LOOSE);
+  const modules = [true, false].map((patches) => ({ feed: new SightFeed(LOOSE, patches), module: new Module() }));
 
   const watched = new Map<number, current.Entity>();
   client.onAdd('state/units[]', (row, id) => watched.set(id, row));
@@ -149,6 +176,13 @@ function playAtRandom(t: TestContext, seed: number): void {
     const { rows } = [...client.state.parts].at(-1)!;
     earlier = { rows, text: JSON.stringify([...rows].map(([id, r]) => [id, r.values.join()])) };
     assert.deepEqual(encoder.encode(client.state).flatMap((piece) => [...piece.words]), plainSight(client.state));
+    for (const { feed, module } of modules) {
+      const { picture, welcome } = client as unknown as Playing;
+      module.take(feed.next(client.state, picture.texts), welcome.kinds);
+      assert.deepEqual(module.words, plainSight(client.state));
+      const values = encoder.encode(client.state).flatMap((piece) => piece.texts);
+      assert.deepEqual(values.map((v) => module.texts.get(v)), values.map((v) => client.text(v)));
+    }
     for (const row of client.state.each('state/units[]')) assert.deepEqual(watched.get(row.id), row);
     if (roll(4) === 0) continue; // a page need not look at every state
 
@@ -168,6 +202,7 @@ function playAtRandom(t: TestContext, seed: number): void {
       assert.deepEqual(newest(client), newest(plainClient));
     }
   }
+  assert.deepEqual(modules.map(({ module }) => module.patches > 70), [true, false]);
   for (const v of viewers) v.client.close();
 }
 
@@ -195,6 +230,16 @@ function largeMatch(t: TestContext) {
   step();
   return { client: viewer.client, match: current.bind<any>(viewer.client), all, step, socket: viewer.socket };
 }
+
+test('the prediction module gets only the rows that have changed', (t) => {
+  const { client, step } = largeMatch(t);
+  const feed = new SightFeed(LOOSE, true);
+  const next = () => feed.next(client.state, (client as unknown as Playing).picture.texts);
+  assert.equal(next().count, 6001);
+  step();
+  const { whole, count, texts } = next();
+  assert.deepEqual([whole, count, texts.size], [false, 1, 0]);
+});
 
 test('a frame of a large match decodes only the rows that have changed', (t) => {
   const { client, match, all, step } = largeMatch(t);

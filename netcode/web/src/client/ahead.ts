@@ -10,7 +10,7 @@ import { type Field, type Kind, toDiff, toGame } from './kinds.js';
 import type { Controls, Member, SampleData, Welcome } from './messages.js';
 import type { Samples } from './outbox.js';
 import type { Foresight } from './predict.js';
-import { findRow, SightEncoder } from './sight.js';
+import { findRow, SightFeed } from './sight.js';
 import { type RowTable, tableOf } from './table.js';
 import type { Texts, TextTable } from './texts.js';
 import type { View } from './view.js';
@@ -38,7 +38,6 @@ const PAST_MS = 2000;
 const MADE = 2 ** 31;
 /** How the two talk: page.Version. */
 const VERSION = 1;
-const UTF8 = new TextEncoder();
 const EBADF = 8; // there are no files
 
 /** What package game/page exports. */
@@ -49,6 +48,8 @@ export interface Exports {
   room(words: number): number;
   setup(): number;
   see(): void;
+  /** Modules of older releases lack it. */
+  patch?(): void;
   play(to: number): number;
   result(): number;
 }
@@ -209,9 +210,7 @@ export class Ahead implements Foresight {
   private tick = 0;
   /** The newest state's rows. */
   private there: RowTable[] = [];
-  private readonly encoder: SightEncoder;
-  /** The texts of that state in UTF-8, by their content. */
-  private encodedTexts = new Map<string, Uint8Array>();
+  private readonly feed: SightFeed;
   private rows = new Map<number, Foreseen>();
   /** The ids in rows by the number of their kind, in ascending order. */
   private idsByKind = new Map<number, number[]>();
@@ -240,7 +239,7 @@ export class Ahead implements Foresight {
     private readonly kinds: number,
   ) {
     this.ids = player.picture?.ids ?? new Ids();
-    this.encoder = new SightEncoder(kinds);
+    this.feed = new SightFeed(kinds, x.patch !== undefined);
   }
 
   /** Rules that fail are asked no more. */
@@ -331,37 +330,25 @@ export class Ahead implements Foresight {
     if (this.mine.has(predicted)) this.ids.confirm(kind.name, id, predicted);
   }
 
-  /** Hands the newest state to the rules. */
+  /** Hands the newest state to the rules: only what changed, if the module takes that. */
   private see(v: View): void {
     this.there = Array.from(v.parts, (c) => tableOf(c.rows));
-    const pieces = this.encoder.encode(v);
-    const texts = new Map<number, Uint8Array>();
-    const known = this.encodedTexts;
-    this.encodedTexts = new Map();
-    let size = 5;
-    for (const piece of pieces) {
-      size += piece.words.length;
-      for (const value of piece.texts) {
-        if (texts.has(value)) continue;
-        const text = this.player.picture?.texts.lookUp(value) ?? '';
-        const bytes = known.get(text) ?? UTF8.encode(text);
-        this.encodedTexts.set(text, bytes);
-        texts.set(value, bytes);
-        size += 2 + Math.ceil(bytes.length / 4);
-      }
-    }
+    const { whole, count, pieces, texts } = this.feed.next(v, this.player.picture?.texts);
     const people = this.player.roster();
-    const w = new Words(this.x, size + 3 * people.length);
+    let size = 5 + 3 * people.length;
+    for (const piece of pieces) size += piece.length;
+    for (const text of texts.values()) size += 2 + Math.ceil(text.length / 4);
+    const w = new Words(this.x, size);
     w.put(v.tick, this.w.player, people.length);
     for (const m of people) w.put(m.number, m.team, (m.online ? 1 : 0) | (m.bot ? 2 : 0) | (m.spectator ? 4 : 0));
-    w.put(pieces.reduce((count, piece) => count + piece.count, 0));
-    for (const piece of pieces) w.all(piece.words);
+    w.put(count);
+    for (const piece of pieces) w.all(piece);
     w.put(texts.size);
     for (const [value, text] of texts) {
       w.put(value);
       w.bytes(text);
     }
-    this.ask(() => this.x.see());
+    this.ask(() => (whole ? this.x.see() : this.x.patch!()));
     this.tick = v.tick;
     this.made = '';
   }

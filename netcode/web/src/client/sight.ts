@@ -1,9 +1,14 @@
 // The rows of a state as the words that the prediction module reads. Chunks that a state shares with an earlier one
-// are not encoded again.
+// are not encoded again, and a module that takes patches is not sent them again.
 
 import type { Row } from './channel.js';
 import { type Chunk, type RowTable, tableOf } from './table.js';
+import type { Texts, TextTable } from './texts.js';
 import type { View } from './view.js';
+
+const UTF8 = new TextEncoder();
+/** The module keeps every text until it gets a whole state. It gets one when it has twice as many, plus these. */
+const SPARE_TEXTS = 1024;
 
 /** Some rows in ascending order of id. */
 export interface Encoded {
@@ -12,6 +17,12 @@ export interface Encoded {
   readonly words: Int32Array;
   /** The values other than 0 of their text fields. */
   readonly texts: readonly number[];
+}
+
+/** The rows of one channel. */
+interface Part {
+  readonly channel: number;
+  readonly table: RowTable;
 }
 
 interface Placed {
@@ -47,22 +58,107 @@ export class SightEncoder {
     return pieces;
   }
 
+  /** The rows that some ids have in the channels: for each id, the id, the number of its rows, and those. */
+  encodeIds(ids: readonly number[], channels: readonly Part[]): Encoded {
+    const words: number[] = [];
+    const texts: number[] = [];
+    for (const id of ids) {
+      const countAt = words.push(id, 0) - 1;
+      for (const { channel, table } of channels) {
+        const row = table.get(id);
+        if (!row || row.kind.number >= this.kinds) continue;
+        words[countAt]!++;
+        writeRow(words, texts, channel, row);
+      }
+    }
+    return { count: ids.length, words: Int32Array.from(words), texts };
+  }
+
   private piece(all: readonly Placed[]): Encoded {
     const rows = all.filter(({ row }) => row.kind.number < this.kinds);
-    const words = new Int32Array(rows.reduce((size, { row }) => size + 3 + row.values.length + row.moved.length, 0));
+    const words: number[] = [];
     const texts: number[] = [];
-    let n = 0;
-    for (const { channel, row: { id, kind, values, moved } } of rows) {
-      words[n++] = channel;
-      words[n++] = id;
-      words[n++] = kind.number;
-      for (let i = 0; i < values.length; i++) {
-        words[n++] = values[i]!;
-        if (kind.fields[i]!.text && values[i] !== 0) texts.push(values[i]!);
-      }
-      for (let i = 0; i < moved.length; i++) words[n++] = moved[i]!;
+    for (const { channel, row } of rows) writeRow(words, texts, channel, row);
+    return { count: rows.length, words: Int32Array.from(words), texts };
+  }
+}
+
+function writeRow(words: number[], texts: number[], channel: number, { id, kind, values, moved }: Row): void {
+  words.push(channel, id, kind.number);
+  for (let i = 0; i < values.length; i++) {
+    words.push(values[i]!);
+    if (kind.fields[i]!.text && values[i] !== 0) texts.push(values[i]!);
+  }
+  for (let i = 0; i < moved.length; i++) words.push(moved[i]!);
+}
+
+/** The rows and texts for one call of the module. */
+export interface Update {
+  /** Whether it is for see; otherwise it is for patch. */
+  readonly whole: boolean;
+  /** Of the rows in a whole state, and of the ids in a patch. */
+  readonly count: number;
+  readonly pieces: readonly Int32Array[];
+  /** In UTF-8, by their numbers. */
+  readonly texts: ReadonlyMap<number, Uint8Array>;
+}
+
+/** Turns consecutive states into updates for one module, which must get them all. */
+export class SightFeed {
+  private readonly encoder: SightEncoder;
+  /** What the module has; undefined if the next update must be whole. */
+  private sent: { readonly channels: readonly Part[]; readonly table: TextTable | undefined } | undefined;
+  private readonly sentTexts = new Set<number>();
+  private maxTexts = 0;
+  /** The texts of the last whole state in UTF-8, by their content. */
+  private encodedTexts = new Map<string, Uint8Array>();
+
+  constructor(
+    kinds: number,
+    private readonly patches: boolean,
+  ) {
+    this.encoder = new SightEncoder(kinds);
+  }
+
+  next(v: View, source: Texts | undefined): Update {
+    const channels = Array.from(v.parts, (c): Part => ({ channel: c.number, table: tableOf(c.rows) }));
+    const table = source?.table;
+    const ids = this.changedIds(channels, table);
+    const pieces = ids ? [this.encoder.encodeIds(ids, channels)] : this.encoder.encode(v);
+    this.sent = this.patches ? { channels, table } : undefined;
+    const known = this.encodedTexts;
+    if (!ids) {
+      this.sentTexts.clear();
+      this.encodedTexts = new Map();
     }
-    return { count: rows.length, words, texts };
+    const texts = new Map<number, Uint8Array>();
+    for (const piece of pieces) {
+      for (const value of piece.texts) {
+        if (texts.has(value) || this.sentTexts.has(value)) continue;
+        const text = source?.lookUp(value) ?? '';
+        if (text === '') this.sent = undefined; // it may still arrive
+        const bytes = known.get(text) ?? UTF8.encode(text);
+        if (!ids) this.encodedTexts.set(text, bytes);
+        if (this.patches) this.sentTexts.add(value);
+        texts.set(value, bytes);
+      }
+    }
+    if (!ids) this.maxTexts = 2 * texts.size + SPARE_TEXTS;
+    const count = pieces.reduce((sum, piece) => sum + piece.count, 0);
+    return { whole: !ids, count, pieces: pieces.map((piece) => piece.words), texts };
+  }
+
+  /** The ids whose rows differ from the module's, in ascending order; undefined if it needs a whole state. */
+  private changedIds(channels: readonly Part[], table: TextTable | undefined): number[] | undefined {
+    const { sent } = this;
+    if (!sent || sent.table !== table || this.sentTexts.size > this.maxTexts) return undefined;
+    const before = sent.channels;
+    if (before.length !== channels.length || before.some((c, i) => c.channel !== channels[i]!.channel)) {
+      return undefined;
+    }
+    const ids = new Set<number>();
+    before.forEach((c, i) => c.table.compare(channels[i]!.table, (was, is) => ids.add((is ?? was)!.id)));
+    return Array.from(ids).sort((a, b) => a - b);
   }
 }
 

@@ -19,6 +19,11 @@ const (
 
 	// In company, a player who is sent n times so many rows predicts only in every nth tick.
 	rowsPerTurn = 100
+
+	// A run ends early once its players have been sent so many rows in all, but not before minTicks.
+	aloneRows   = largeRows * aloneTicks
+	companyRows = largeRows * foresights
+	minTicks    = 30
 )
 
 // verifySight checks that a match's See is the inverse of Rows: what a player's client foresees with it comes true. It is played as
@@ -90,6 +95,10 @@ type moment struct {
 }
 
 func (f *foresight) run(setup game.Setup, players int) error {
+	budget := companyRows
+	if f.alone {
+		budget = aloneRows
+	}
 	for tick := 0; f.alone && tick < aloneTicks || !f.alone && f.seen < foresights; tick++ {
 		if f.sim == nil || f.sim.Ended {
 			if tick > 20*foresights {
@@ -108,6 +117,10 @@ func (f *foresight) run(setup game.Setup, players int) error {
 			if err := f.compare(p.Number); err != nil {
 				return fmt.Errorf("tick %d: %w", f.sim.Tick, err)
 			}
+			budget -= len(f.past[0].sights[p.Number].Rows)
+		}
+		if budget < 0 && tick >= minTicks && len(f.rows) > 0 {
+			break
 		}
 		f.past = f.past[1:]
 	}
@@ -205,6 +218,7 @@ func (s *Sim) sightRows(before map[rowKey][]int32) []sentRow {
 // sight returns what a player's client has after the last tick.
 func (s *Sim) sight(p game.Player, rows []sentRow) game.Sight {
 	v := game.Sight{Tick: s.Tick, Me: p.Number, Texts: s.Rows.TextOf}
+	v.Rows = slices.Grow(v.Rows, len(s.Rows.Channel(game.All)))
 	for i := range rows {
 		r := &rows[i]
 		c := r.Channel

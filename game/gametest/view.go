@@ -38,8 +38,11 @@ func (v *View) Each(kind uint8, f func(id uint32, row []int32)) {
 	}
 	for {
 		next := -1
-		for i, l := range lists {
-			if len(l) > 0 && (next < 0 || l[0].ID < lists[next][0].ID) {
+		for i, l := range &lists {
+			for len(l) > 0 && l[0].Kind != kind {
+				l = l[1:]
+			}
+			if lists[i] = l; len(l) > 0 && (next < 0 || l[0].ID < lists[next][0].ID) {
 				next = i
 			}
 		}
@@ -48,7 +51,7 @@ func (v *View) Each(kind uint8, f func(id uint32, row []int32)) {
 		}
 		row := lists[next][0]
 		lists[next] = lists[next][1:]
-		if row.Kind == kind && (!row.Channel.IsNear() || rows.Sees(v.sim.Def.Near, v.player, team, row)) {
+		if !row.Channel.IsNear() || rows.Sees(v.sim.Def.Near, v.player, team, row) {
 			f(row.ID, rows.Values(row))
 		}
 	}

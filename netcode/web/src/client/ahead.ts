@@ -108,11 +108,18 @@ export async function load(c: Playing, message: Table): Promise<void> {
     controls: () => c.steering.controls(),
     picture: c.picture,
   };
-  try {
-    const rules = await start(hash, message.data(1)?.slice() ?? new Uint8Array(), c.connection.url, welcome, player);
-    if (all.loading === key) all.foresight = rules;
-  } catch (err) {
-    console.warn('overtime: client-side prediction is off:', err);
+  const settings = message.data(1)?.slice() ?? new Uint8Array();
+  while (all.loading === key) {
+    const { url } = c.connection;
+    try {
+      const rules = await start(hash, settings, url, welcome, player);
+      if (all.loading === key) all.foresight = rules;
+      return;
+    } catch (err) {
+      if (c.connection.url !== url) continue; // the match has moved during the download
+      console.warn('overtime: client-side prediction is off:', err);
+      if (all.loading === key) all.loading = ''; // the next connection tries again
+    }
   }
 }
 

@@ -281,7 +281,7 @@ func flagsOf(t *testing.T, command string) (names []string) {
 }
 
 // otherFlags are flags of other programs that pages show.
-var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha"}
+var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha", "experimental-websocket"}
 
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}

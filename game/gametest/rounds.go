@@ -19,6 +19,8 @@ func (s *Sim) NextRound() error {
 		for s.Step(); len(s.events) > 0; { // the leaves of whom it has kicked
 			s.Step()
 		}
+	}
+	if s.Def.Intermission || len(s.Def.Services) > 0 {
 		next.Previous = s.Match.Save(nil)
 	}
 	m, err := s.Def.New(next)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/schema"
 )
 
 // Seat is one bot's place in one match.
@@ -38,7 +39,8 @@ func Play(ctx context.Context, s Seat) error {
 	cache := &maps{api: api, nodes: &nodes{api: api, known: []string{base}}, log: s.Log, have: map[string][]byte{}}
 	c, err := client.New(client.Config{
 		URL: s.URL, Token: s.Token, Locate: s.Locate, Seed: s.Seed, Log: s.Log, TLS: s.TLS,
-		Handler: &mind{def: s.Def, seed: s.Seed, skill: s.Skill, static: cache.get, ahead: true},
+		ClientVersion: schema.AnyClientVersion,
+		Handler:       &mind{def: s.Def, seed: s.Seed, skill: s.Skill, static: cache.get, ahead: true},
 	})
 	if err != nil {
 		return err

@@ -102,7 +102,8 @@ func (b *Residents) quickplay(ctx context.Context, name string) (Seat, error) {
 	if err != nil {
 		return seat, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, b.target+"/v1/quickplay", bytes.NewReader(ask))
+	address := fmt.Sprint(b.target, "/v1/quickplay?client_version=", b.def.ClientVersion())
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(ask))
 	if err != nil {
 		return seat, err
 	}

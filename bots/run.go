@@ -330,9 +330,10 @@ func (r *run) launch(ctx context.Context, m *match, ended chan<- *bot) error {
 		}
 		cfg := client.Config{
 			URL: m.url, Token: m.tokens[p.ID], Handler: b, Seed: seed, Dial: r.dial,
-			Locate:  func(ctx context.Context, attempt int) (string, error) { return r.nodes.locate(ctx, m.id, attempt) },
-			Deflate: !r.cfg.Plain,
-			Gap:     r.gaps.add, Ack: r.acks.add, Log: r.cfg.Log,
+			Locate:        func(ctx context.Context, attempt int) (string, error) { return r.nodes.locate(ctx, m.id, attempt) },
+			ClientVersion: schema.AnyClientVersion,
+			Deflate:       !r.cfg.Plain,
+			Gap:           r.gaps.add, Ack: r.acks.add, Log: r.cfg.Log,
 		}
 		if r.cfg.Spread {
 			rng := rand.New(rand.NewPCG(seed, 3))

@@ -1,6 +1,9 @@
 package cluster
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/web"
@@ -10,8 +13,12 @@ import (
 // else those of its rows, the server's own kinds included. GET /v1/types/{game} of the player
 // listener answers with the same.
 func Types(def game.Def) []byte {
+	var types []byte
 	if def.TypeScript != nil {
-		return def.TypeScript()
+		types = def.TypeScript()
+	} else {
+		types = web.Types(def.Name, loop.Kinds(def))
 	}
-	return web.Types(def.Name, loop.Kinds(def))
+	const version = "\n/** The game's Def.Version, for the option clientVersion. */\nexport const version = %d;\n"
+	return fmt.Appendf(slices.Clip(types), version, def.ClientVersion())
 }

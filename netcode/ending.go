@@ -93,7 +93,7 @@ func (x *session) tellEnding(match string) bool {
 	player := game.Player{Number: seat.Number, Name: seat.Name, Team: seat.Team, Spectator: seat.Spectator}
 	cfg := loop.Config{ID: match, Game: def, Epoch: e.Epoch, Hz: e.Hz, Every: e.Every, Seats: e.MaxSeats}
 	return x.tellFrom(&farewell{
-		code: schema.CloseMatchOver, reason: loop.OverFinished.String(),
+		code: schema.CloseMatchOver, reason: loop.OverFinished.String(), minClient: def.MinClient,
 		welcome: s.commonWelcome(&cfg, delta.KindsToWire(loop.Kinds(def))),
 		entries: &buckets{size: 1}, // no second limit
 		seats: map[string]*lastSeat{seat.ID: {

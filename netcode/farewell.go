@@ -25,6 +25,8 @@ type farewell struct {
 	entries *buckets             // of the match: limits how often one player is told
 	expires time.Time
 	size    int // estimated bytes
+
+	minClient uint32 // of the game
 }
 
 // lastSeat is one player's part of a farewell.
@@ -65,6 +67,7 @@ func (m *Match) newFarewell(code schema.CloseCode, reason string) *farewell {
 	return &farewell{
 		code: code, reason: reason, welcome: m.commonWelcome(), seats: map[string]*lastSeat{}, entries: m.entries,
 		expires: time.Now().Add(min(m.Config().SeatHold, resumeLife)), size: farewellBytes,
+		minClient: m.Config().Game.MinClient,
 	}
 }
 
@@ -243,7 +246,7 @@ func (x *session) tellFrom(w *farewell) bool {
 		x.member.sent, x.member.had = had.Message, had.Message
 	}
 	switch {
-	case !x.supports(w.welcome.Kinds):
+	case !x.supports(w.welcome.Kinds, w.minClient):
 	case x.match.Load() == nil && !w.entries.take(x.player, int64(time.Since(x.srv.began)), 1):
 		x.refuse(schema.CloseRateLimit, "entries")
 	case w.state == nil && len(seat.messages) == 0 && !x.live.Load():

@@ -23,7 +23,7 @@ func (x *session) join(h *schema.Hello) {
 		return
 	}
 	x.changes, x.knowsQuiet = h.RosterChanges, h.Quiet
-	x.extendedKinds = h.ExtendedKinds
+	x.extendedKinds, x.clientVersion = h.ExtendedKinds, h.ClientVersion
 	if h.Resume != "" {
 		x.resume(h)
 		return
@@ -70,6 +70,7 @@ func (x *session) refuse(code schema.CloseCode, reason string) {
 var refusals = map[string]string{
 	"version":                        "this client's version does not match the server's: reload the page",
 	tooManyKinds:                     "this game needs a newer client: update the game or reload the page",
+	outdated:                         schema.OutdatedText,
 	tokenExpired:                     "your reservation has expired: join again",
 	tokenWrong:                       "the player token is not valid on this server: join again",
 	"resume " + tokenExpired:         "you were disconnected for too long: join again",
@@ -93,6 +94,7 @@ const (
 	tokenWrong   = "token wrong"
 	tokenLost    = "resume token of before a restart"
 	tooManyKinds = "client supports only 32 kinds"
+	outdated     = "client outdated"
 )
 
 // tokenProblem names what is wrong with a token without saying more than the client knows already.
@@ -175,7 +177,7 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.attachRedundant(m, e)
 		return true
 	}
-	if !x.supports(m.kinds) {
+	if !x.supports(m.kinds, m.Config().Game.MinClient) {
 		return true
 	}
 	if why, full := x.srv.full(); full && !e.attach.Resume { // who resumes has a seat
@@ -210,8 +212,12 @@ func (x *session) attach(m *Match, e *entry) bool {
 // builtinKinds is the number of kinds that follow a game's own in a welcome.
 var builtinKinds = len(loop.Kinds(game.Def{}))
 
-// supports reports whether the client can read rows of the kinds of a welcome, and refuses it otherwise.
-func (x *session) supports(kinds []schema.Kind) bool {
+// supports reports whether the client is new enough for a game and can read its kinds, and refuses it otherwise.
+func (x *session) supports(kinds []schema.Kind, minClient uint32) bool {
+	if x.clientVersion < minClient {
+		x.refuse(schema.CloseVersion, outdated)
+		return false
+	}
 	if !x.extendedKinds && len(kinds) > game.MaxKinds+builtinKinds {
 		x.refuse(schema.CloseVersion, tooManyKinds)
 		return false

@@ -21,7 +21,7 @@ const (
 	CloseNoHeartbeat  CloseCode = 4009 // nothing heard for too long
 	CloseMoved        CloseCode = 4010 // the match is elsewhere; the reason carries the address
 	CloseTooSlow      CloseCode = 4011 // too slow for too long
-	CloseVersion      CloseCode = 4012 // the protocol version is not supported
+	CloseVersion      CloseCode = 4012 // the client is outdated: its version of the protocol or of the game
 	CloseUnavailable  CloseCode = 4013 // the server is full or draining
 	CloseRemoved      CloseCode = 4014 // removed by an operator or by the game
 	CloseNormal       CloseCode = 1000 // RFC 6455: the purpose is fulfilled
@@ -32,6 +32,9 @@ const (
 	CloseTooBig       CloseCode = 1009 // RFC 6455: message too big
 	CloseInternal     CloseCode = 1011 // RFC 6455: unexpected condition
 )
+
+// OutdatedText is what a player is told whose client was built for a version of the game that is no longer accepted.
+const OutdatedText = "this version of the game is too old: update the game or reload the page"
 
 // Action is what a client does about the end of a connection.
 type Action uint8

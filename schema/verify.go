@@ -46,6 +46,7 @@ func VerifyClient(b []byte) (wire.ClientMessage, error) {
 		v.vector(h, 8, 1, MaxToken) // redundant
 		v.inline(h, 9, 1)           // quiet
 		v.inline(h, 10, 1)          // extended_kinds
+		v.inline(h, 11, 4)          // client_version
 	}
 	if v.bad {
 		return m, ErrMalformed

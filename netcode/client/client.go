@@ -111,7 +111,10 @@ func New(cfg Config) (*Client, error) {
 	return &Client{
 		cfg: cfg.withDefaults(), start: time.Now(), left: make(chan struct{}), token: cfg.Token, resume: cfg.Resume,
 		status: Status{Phase: Connecting, Next: NextConnect},
-		place:  Place{Server: cfg.place.Server, Match: cfg.place.Match, URL: cfg.URL, Token: cfg.Token, Resume: cfg.Resume, Player: cfg.place.Player},
+		place: Place{
+			Server: cfg.place.Server, Match: cfg.place.Match, URL: cfg.URL, Token: cfg.Token, Resume: cfg.Resume,
+			Player: cfg.place.Player, ClientVersion: cfg.ClientVersion,
+		},
 	}, nil
 }
 

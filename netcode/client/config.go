@@ -17,6 +17,9 @@ type Config struct {
 	Token string
 	// Resume is the newest resume token of an earlier run: its seat is taken again. Optional.
 	Resume string
+	// ClientVersion is the version of the game that this program was built for. A game refuses versions below its
+	// Def.MinClient; see Status.Outdated. Optional.
+	ClientVersion uint32
 	// Renew gets another player token for the match when those that are known are refused. Optional.
 	Renew func(ctx context.Context) (token string, err error)
 	// Locate finds the URL anew: for the first connection (attempt 0) if URL is empty, and for every attempt after a loss,

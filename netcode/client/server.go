@@ -27,6 +27,8 @@ type Server struct {
 	SignedIn bool
 	// Name is shown to others.
 	Name string
+	// ClientVersion is the version of the game that this program was built for, as in Config. Places pass it on.
+	ClientVersion uint32
 	// HTTP makes the calls; nil means one that waits 10 s at most.
 	HTTP *http.Client
 }
@@ -40,6 +42,9 @@ type Place struct {
 	Player string `json:"player_id"`        // the player's id, the same in every match
 	Resume string `json:"resume,omitempty"` // newest resume token; "" before the first welcome
 	Code   string `json:"code,omitempty"`   // if the match is a room
+
+	// ClientVersion is that of the Server. It is not stored, because a later run may be a newer program.
+	ClientVersion uint32 `json:"-"`
 }
 
 // ServerError is what a server has against a call.
@@ -53,6 +58,9 @@ type ServerError struct {
 func (e *ServerError) Error() string {
 	return fmt.Sprintf("server: %s (HTTP status %d)", e.Detail, e.Status)
 }
+
+// Outdated reports whether the client is too old for the game; see Server.ClientVersion.
+func (e *ServerError) Outdated() bool { return e.Type == "outdated" }
 
 // Quickplay returns a place in a match that has room, or in a new one; game may be "" for the server's first.
 func (s *Server) Quickplay(ctx context.Context, game string) (Place, error) {
@@ -124,6 +132,7 @@ func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
 	if err == nil {
 		p.URL = at
 	}
+	p.ClientVersion = s.ClientVersion
 	return p, nil // whoever does not answer now may when the client asks
 }
 
@@ -131,7 +140,7 @@ func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
 func (p Place) Config(h Handler) Config {
 	s := Server{URL: p.Server}
 	return Config{
-		URL: p.URL, Token: p.Token, Resume: p.Resume, Handler: h, place: p,
+		URL: p.URL, Token: p.Token, Resume: p.Resume, Handler: h, ClientVersion: p.ClientVersion, place: p,
 		Locate: func(ctx context.Context, _ int) (string, error) { return s.route(ctx, p.Match) },
 	}
 }
@@ -163,7 +172,7 @@ type placeAnswer struct {
 
 // take keeps the renewed token that comes with a place.
 func (s *Server) take(a placeAnswer) Place {
-	if a.Server = s.URL; a.Bearer != "" {
+	if a.Server, a.ClientVersion = s.URL, s.ClientVersion; a.Bearer != "" {
 		s.Token = a.Bearer
 	}
 	return a.Place
@@ -171,6 +180,13 @@ func (s *Server) take(a placeAnswer) Place {
 
 // asPlayer makes a call as the player of the token, or as a new guest.
 func (s *Server) asPlayer(ctx context.Context, method, path string, body, answer any) error {
+	if s.ClientVersion != 0 && !isOwnRoute(path) {
+		separator := "?"
+		if strings.Contains(path, "?") {
+			separator = "&"
+		}
+		path += fmt.Sprint(separator, "client_version=", s.ClientVersion)
+	}
 	for known := s.Token != ""; ; known = false {
 		if s.Token == "" {
 			var guest struct{ Token string }

@@ -42,6 +42,9 @@ type Status struct {
 	In    time.Duration // when that happens, from now; 0: now, or nobody knows
 }
 
+// Outdated reports whether the client has ended because it is too old for the server. Ask the player to update.
+func (s Status) Outdated() bool { return s.Code == schema.CloseVersion }
+
 // StatusHandler is a Handler that is told of every change of the client's status, by the goroutine that calls its other methods.
 type StatusHandler interface {
 	Status(c *Client, s Status)

@@ -10,9 +10,14 @@ const task = JSON.parse(process.env.CONFORMANCE_TASK);
 const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
 
 const drawing = ['interpolation', 'prediction', 'row-events'];
-emit('ready', { features: [...drawing, 'state', 'large-states'] });
+emit('ready', { features: [...drawing, 'state', 'large-states', 'versions'] });
 
-const place = task.server ? await new Server(task.server).quickplay({ game: 'drill' }) : task;
+const clientVersion = task.client_version;
+const quickplay = () => new Server(task.server, { clientVersion }).quickplay({ game: 'drill' }).catch((error) => {
+  emit('status', { phase: 'ended', text: error.message, outdated: error.outdated });
+  return new Promise(() => {});
+});
+const place = task.server ? await quickplay() : { ...task, clientVersion };
 const tls = task.ca ? { ca: readFileSync(task.ca) } : {};
 const match = connect({ ...place, log: false, socket: (url, protocol) => new WebSocket(url, protocol, tls) });
 
@@ -30,10 +35,10 @@ function rows(list) {
 const newest = () => rows((kind) => match.state.each(kind));
 
 match.controls(() => ({ axes: [16384, -32767, 1, -2], buttons: 0x8001 }));
-match.on('welcome', ({ player }) => emit('welcome', { player }));
+match.on('welcome', ({ player, gameVersion }) => emit('welcome', { player, game_version: gameVersion }));
 match.on('tick', (view) => emit('frame', { tick: view.tick, rows: rows((kind) => view.each(kind)) }));
 match.on('roster', (members) => emit('roster', { members }));
-match.on('status', ({ phase, code, text }) => emit('status', { phase, code, text }));
+match.on('status', ({ phase, code, text, outdated }) => emit('status', { phase, code, text, outdated }));
 match.on('message', ({ kind, data }) => {
   const text = new TextDecoder().decode(data);
   emit('message', { kind, text, rows: task.feature === 'state' ? newest() : undefined });

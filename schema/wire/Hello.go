@@ -161,8 +161,20 @@ func (rcv *Hello) MutateExtendedKinds(n bool) bool {
 	return rcv._tab.MutateBoolSlot(24, n)
 }
 
+func (rcv *Hello) ClientVersion() uint32 {
+	o := flatbuffers.UOffsetT(rcv._tab.Offset(26))
+	if o != 0 {
+		return rcv._tab.GetUint32(o + rcv._tab.Pos)
+	}
+	return 0
+}
+
+func (rcv *Hello) MutateClientVersion(n uint32) bool {
+	return rcv._tab.MutateUint32Slot(26, n)
+}
+
 func HelloStart(builder *flatbuffers.Builder) {
-	builder.StartObject(11)
+	builder.StartObject(12)
 }
 func HelloAddVersion(builder *flatbuffers.Builder, version uint16) {
 	builder.PrependUint16Slot(0, version, 0)
@@ -196,6 +208,9 @@ func HelloAddQuiet(builder *flatbuffers.Builder, quiet bool) {
 }
 func HelloAddExtendedKinds(builder *flatbuffers.Builder, extendedKinds bool) {
 	builder.PrependBoolSlot(10, extendedKinds, false)
+}
+func HelloAddClientVersion(builder *flatbuffers.Builder, clientVersion uint32) {
+	builder.PrependUint32Slot(11, clientVersion, 0)
 }
 func HelloEnd(builder *flatbuffers.Builder) flatbuffers.UOffsetT {
 	return builder.EndObject()

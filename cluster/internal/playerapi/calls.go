@@ -25,24 +25,26 @@ type call struct {
 type none struct{}
 
 func (a *API) calls() []call {
-	const seat = "refused banned unknown-game full unreachable"
+	const seat = "refused banned outdated unknown-game full unreachable"
 	return []call{
 		op(a, "getRoute", "GET /v1/route", 200, "Find the node that runs a match", "not-found unreachable", a.route),
 		op(a, "getFeatures", "GET /v1/features", 200, "Get the server's games and features", "", a.features),
 		op(a, "createGuest", "POST /v1/guest", 200, "Get a guest identity, or renew a bearer token", "", post(a.guest)),
 		op(a, "signIn", "POST /v1/signin", 200, "Exchange a provider's token for a bearer token",
 			"no-such-provider sign-in-failed refused banned unreachable", post(a.signIn)),
-		op(a, "quickplay", "POST /v1/quickplay", 200, "Get a place in the fullest open match", seat, post(a.quickplay)),
+		op(a, "quickplay", "POST /v1/quickplay", 200, "Get a place in the fullest open match", seat,
+			postVersioned(a.quickplay)),
 		op(a, "join", "POST /v1/join", 200, "Get a place in a room or match",
 			"not-found match-over match-full match-locked match-closed player-removed "+seat, a.joinMatch),
-		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", seat, post(a.createRoom)),
+		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", seat,
+			postVersioned(a.createRoom)),
 		op(a, "listRooms", "GET /v1/rooms", 200, "List public rooms with a free seat", "", a.listRooms),
 		op(a, "listMatches", "GET /v1/me/matches", 200, "List the matches in which the caller has a seat", "",
 			a.myMatches),
 		op(a, "listResults", "GET /v1/me/results", 200, "List the results of the caller's matches, for the seat hold",
 			"", a.myResults),
 		op(a, "queue", "POST /v1/queue", 200, "Enter a queue, alone or as a party",
-			"no-such-queue account-required player-busy not-found "+seat, post(a.enqueue)),
+			"no-such-queue account-required player-busy not-found "+seat, postVersioned(a.enqueue)),
 		op(a, "getTicket", "GET /v1/queue/{ticket}", 200, "Wait for a match; keeps the ticket alive",
 			"no-such-ticket not-found "+seat, a.ticket),
 		op(a, "cancelTicket", "DELETE /v1/queue/{ticket}", 204, "Take a ticket out of its queue",

@@ -179,6 +179,8 @@ func (a *API) poll(r *http.Request, id, player string, wait time.Duration) (
 type ticketQuery struct {
 	Ticket string `path:"ticket"`
 	Wait   string `query:"wait" doc:"how long to wait for a match, such as 5s; at most 30s"`
+
+	ClientVersion int `query:"client_version" min:"0" max:"4294967295" doc:"game version of the client"`
 }
 
 func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
@@ -201,6 +203,12 @@ func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
 	}
 	if err != nil {
 		return ticket{}, err
+	}
+	if t.State == matchmaker.Waiting { // a deploy may have raised the minimum meanwhile
+		if err := checkClient(r, a.minClient(t.Game)); err != nil {
+			_ = a.cfg.Lobby.Remove(r.Context(), t.ID) // otherwise it ends because nobody polls it
+			return ticket{}, err
+		}
 	}
 	out := waiting(t.ID)
 	out.Waited = t.Waited.Round(time.Millisecond).Seconds()

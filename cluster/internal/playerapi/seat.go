@@ -68,6 +68,11 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) error {
 	if err := a.checkBan(g.ID); err != nil {
 		return err
 	}
+	if v.Match == "" { // a match that exists may run another version than this node
+		if err := checkClient(r, a.minClient(v.Game)); err != nil {
+			return err
+		}
+	}
 	if v.Action != "ticket" { // which may be from before the sign-in
 		a.cfg.Players.Release(r.Context(), g.ID)
 	}

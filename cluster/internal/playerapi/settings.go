@@ -146,12 +146,14 @@ type features struct {
 	Progress  bool     `json:"progress" doc:"leaderboards, ratings and saves are stored"`
 	Queues    []string `json:"queues"`
 	Providers []string `json:"providers" doc:"for signing in"`
+
+	Games []gameVersion `json:"games" doc:"the first is the default"`
 }
 
 func (a *API) features(*http.Request, none) (features, error) {
 	s := a.cfg.Settings()
 	return features{!a.cfg.NoGuests, a.cfg.MaxRooms > 0, a.cfg.Progress != nil, names(s.Queues),
-		names(s.Providers)}, nil
+		names(s.Providers), a.gameVersions()}, nil
 }
 
 func names[V any](m map[string]V) []string { return append([]string{}, slices.Sorted(maps.Keys(m))...) }

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"errors"
 	"log"
 	"os"
 	"strings"
@@ -32,7 +33,7 @@ type driver struct {
 
 func (d *driver) Welcome(c *client.Client, w *schema.Welcome, _ bool) {
 	d.kinds = w.Kinds
-	emit("welcome", object{"player": w.Player})
+	emit("welcome", object{"player": w.Player, "game_version": w.GameVersion})
 	if d.feature == "state" {
 		emit("state", object{"rows": d.rows(c)})
 	}
@@ -83,19 +84,25 @@ func (d *driver) Roster(_ *client.Client, all []schema.RosterEntry) {
 }
 
 func (d *driver) Status(_ *client.Client, s client.Status) {
-	emit("status", object{"phase": s.Phase, "code": s.Code, "text": s.Text})
+	emit("status", object{"phase": s.Phase, "code": s.Code, "text": s.Text, "outdated": s.Outdated()})
 }
 
 func run(ctx context.Context) error {
-	var task struct{ URL, Token, Server, CA, Feature string }
+	var task struct {
+		URL, Token, Server, CA, Feature string
+		ClientVersion                   uint32 `json:"client_version"`
+	}
 	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
 		return err
 	}
-	emit("ready", object{"features": []string{"state", "large-states"}})
+	emit("ready", object{"features": []string{"state", "large-states", "versions"}})
 	handler := &driver{feature: task.Feature}
-	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler}
+	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
 	if task.Server != "" {
-		place, err := (&client.Server{URL: task.Server}).Quickplay(ctx, "drill")
+		place, err := (&client.Server{URL: task.Server, ClientVersion: task.ClientVersion}).Quickplay(ctx, "drill")
+		if refused, ok := errors.AsType[*client.ServerError](err); ok {
+			emit("status", object{"phase": client.Ended, "text": refused.Detail, "outdated": refused.Outdated()})
+		}
 		if err != nil {
 			return err
 		}

@@ -9,10 +9,11 @@ var _task: Dictionary = JSON.parse_string(OS.get_environment("CONFORMANCE_TASK")
 
 func _initialize() -> void:
 	Engine.max_fps = 60
-	_emit("ready", {"features": _DRAWING + ["state", "large-states"]})
+	_emit("ready", {"features": _DRAWING + ["state", "large-states", "versions"]})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
-	_game.welcomed.connect(func(w: OvertimeWelcome) -> void: _emit("welcome", {"player": w.player}))
+	_game.client_version = _task.get("client_version", 0)
+	_game.welcomed.connect(_on_welcomed)
 	_game.ticked.connect(func(tick: int) -> void: _emit("frame", {"tick": tick, "rows": _list(&"latest")}))
 	_game.status_changed.connect(_on_status)
 	_game.roster_changed.connect(_on_roster)
@@ -55,9 +56,13 @@ func _step(row: OvertimeRow, _before: OvertimeRow, controls: OvertimeControls) -
 	row.set(&"x", row.get(&"x") + int(controls.axes.x * 60 / 32767.0))
 
 
+func _on_welcomed(welcome: OvertimeWelcome) -> void:
+	_emit("welcome", {"player": welcome.player, "game_version": welcome.game_version})
+
+
 func _on_status(status: OvertimeStatus) -> void:
 	var phase := str(OvertimeStatus.Phase.find_key(status.phase)).to_lower()
-	_emit("status", {"phase": phase, "code": status.code, "text": status.text})
+	_emit("status", {"phase": phase, "code": status.code, "text": status.text, "outdated": status.is_outdated})
 
 
 func _on_roster(roster: Array[OvertimeMember]) -> void:

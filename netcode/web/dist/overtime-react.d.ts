@@ -7,7 +7,7 @@ export interface MatchHandle<G extends GameTypes> {
     readonly state: G['state'] | undefined;
     /** The number of the player; 0 until connected. */
     readonly player: number;
-    /** The state of the connection. If no place was found, its text says why and next is 'join'. */
+    /** The state of the connection. If no place was found, its text says why and next is 'join' or 'stop'. */
     readonly status: Status;
     /** The result of the round that has ended; undefined again once the next one runs. */
     readonly result: G['result'] | undefined;

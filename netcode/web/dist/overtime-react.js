@@ -1,7 +1,8 @@
 // React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { bind, connect } from './overtime.js';
+import { bind, connect, ServerError, } from './overtime.js';
 const CONNECTING = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
+const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true };
 /** The state of the row overtime.match during a round. */
 const RUNNING = 1;
 const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
@@ -59,8 +60,10 @@ function join(enter, report) {
     };
     run().catch((error) => {
         const text = error instanceof Error ? error.message : String(error);
+        const ended = { ...CONNECTING, phase: 'ended', text, next: 'join' };
+        const status = error instanceof ServerError && error.outdated ? { ...ended, ...OUTDATED } : ended;
         if (active)
-            report({ ...EMPTY, status: { ...CONNECTING, phase: 'ended', text, next: 'join' } });
+            report({ ...EMPTY, status });
     });
     return () => {
         active = false;

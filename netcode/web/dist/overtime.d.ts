@@ -21,6 +21,11 @@ interface Features {
     readonly queues: readonly string[];
     /** For signIn. */
     readonly providers: readonly string[];
+    /** The server's games with their Def.Version; the first is the default. */
+    readonly games?: readonly {
+        readonly name: string;
+        readonly version: number;
+    }[];
 }
 interface PageOptions {
     /** The next of the previous page. */
@@ -85,6 +90,8 @@ declare class ServerError extends Error {
     type: string, 
     /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
     retryMs: number);
+    /** Whether this page is too old for the game. Only a reload helps. */
+    get outdated(): boolean;
 }
 interface Call {
     /** By default POST with a body, and GET without. */
@@ -259,6 +266,8 @@ interface Welcome {
     readonly redundancy?: boolean;
     /** JSON about the types of a game of package structs; empty or absent if there is none. */
     readonly description?: string;
+    /** The Def.Version of the game that runs the match; 0 or absent if the server does not say. */
+    readonly gameVersion?: number;
 }
 /** One participant of the match. */
 interface Member {
@@ -370,6 +379,10 @@ interface Trouble {
 }
 interface Status extends Trouble {
     readonly phase: Phase;
+    /** The client has ended because this page is too old for the server. Only a reload helps. */
+    readonly outdated?: true;
+    /** The server has a newer version of the game than the page's clientVersion, or the page is outdated. */
+    readonly updateAvailable?: true;
 }
 interface ConnectionOptions {
     /** WebSocket address. */
@@ -481,6 +494,8 @@ interface Options extends ConnectionOptions {
     token: string;
     /** The newest resume token of an earlier page: its seat is taken again. */
     resume?: string;
+    /** The version of the game that this page was built for; see ServerOptions. A place from a Server has it. */
+    clientVersion?: number;
     /** Gets another token for the match when those that are known are refused. */
     renew?: () => Promise<{
         url: string;
@@ -666,6 +681,7 @@ interface Ticket {
     /** Player token. */
     readonly token: string;
     readonly matchId: string;
+    readonly clientVersion?: number;
 }
 interface QuickplayOptions {
     /** Which game; the server's first by default. */
@@ -674,10 +690,12 @@ interface QuickplayOptions {
     token?: string;
     /** Name to show, if the server lets guests choose. */
     name?: string;
+    /** The version of the game that this page was built for; see ServerOptions. */
+    clientVersion?: number;
     signal?: AbortSignal;
 }
 /** Asks a server (its base URL) for a place in any match. Throws a ServerError. */
-declare function quickplay(base: string | URL, { game, name, token, signal }?: QuickplayOptions): Promise<Ticket>;
+declare function quickplay(base: string | URL, o?: QuickplayOptions): Promise<Ticket>;
 /** Asks a server, any of a cluster, where a match is played. Throws a ServerError. */
 declare function route(base: string | URL, matchId: string): Promise<string>;
 /** Fetches the part of a match that never changes: JSON as its value, anything else as bytes; undefined if it has none. Throws a ServerError. */
@@ -689,6 +707,11 @@ interface ServerOptions {
     playerPerTab?: boolean;
     /** Where the seat is; sessionStorage by default, so that each tab has its own. */
     seats?: Store;
+    /**
+     * The version of the game that this page was built for: the constant version of its generated types. A game refuses
+     * versions below its Def.MinClient; see ServerError.outdated and Status.outdated.
+     */
+    clientVersion?: number;
     fetch?: Fetch;
 }
 interface PlayOptions {
@@ -717,6 +740,11 @@ interface Place extends Options {
 declare class Server {
     /** The server's address: that of the page, if it serves it. */
     constructor(base: string | URL, o?: ServerOptions);
+    /**
+     * Takes the version that a game has on the server now, by default its first game, as the page's clientVersion. It is
+     * for a page without generated types that this server has just served, so call it when the page loads.
+     */
+    useServedVersion(game?: string): Promise<this>;
     /**
      * What a page does when it opens: into the match of an invite link, else back to the seat that the tab had in this
      * game, else into any match. It skips a match that is over, is locked or has kicked the player; only a player who

@@ -1,7 +1,9 @@
 // React hooks for games of package structs: import { useMatch } from 'overtime-client/react'.
 
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { type AnyGame, bind, connect, type GameTypes, type Options, type Status, type TypedMatch } from './index.js';
+import {
+  type AnyGame, bind, connect, type GameTypes, type Options, ServerError, type Status, type TypedMatch,
+} from './index.js';
 
 /** What useMatch returns. */
 export interface MatchHandle<G extends GameTypes> {
@@ -11,7 +13,7 @@ export interface MatchHandle<G extends GameTypes> {
   readonly state: G['state'] | undefined;
   /** The number of the player; 0 until connected. */
   readonly player: number;
-  /** The state of the connection. If no place was found, its text says why and next is 'join'. */
+  /** The state of the connection. If no place was found, its text says why and next is 'join' or 'stop'. */
   readonly status: Status;
   /** The result of the round that has ended; undefined again once the next one runs. */
   readonly result: G['result'] | undefined;
@@ -22,6 +24,7 @@ export interface MatchHandle<G extends GameTypes> {
 type Snapshot<G extends GameTypes> = Omit<MatchHandle<G>, 'rejoin'>;
 
 const CONNECTING: Status = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
+const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true } as const;
 /** The state of the row overtime.match during a round. */
 const RUNNING = 1;
 const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
@@ -81,7 +84,9 @@ function join<G extends GameTypes>(enter: Parameters<typeof useMatch>[0], report
   };
   run().catch((error: unknown) => {
     const text = error instanceof Error ? error.message : String(error);
-    if (active) report({ ...EMPTY, status: { ...CONNECTING, phase: 'ended', text, next: 'join' } });
+    const ended: Status = { ...CONNECTING, phase: 'ended', text, next: 'join' };
+    const status = error instanceof ServerError && error.outdated ? { ...ended, ...OUTDATED } : ended;
+    if (active) report({ ...EMPTY, status });
   });
   return () => {
     active = false;

@@ -83,8 +83,13 @@ extendedKinds():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+clientVersion():number {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(11);
+  builder.startObject(12);
 }
 
 static addVersion(builder:flatbuffers.Builder, version:number) {
@@ -131,12 +136,16 @@ static addExtendedKinds(builder:flatbuffers.Builder, extendedKinds:boolean) {
   builder.addFieldInt8(10, +extendedKinds, +false);
 }
 
+static addClientVersion(builder:flatbuffers.Builder, clientVersion:number) {
+  builder.addFieldInt32(11, clientVersion, 0);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean, redundantOffset:flatbuffers.Offset, quiet:boolean, extendedKinds:boolean):flatbuffers.Offset {
+static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, epoch:number, tick:number, viewHash:number, message:number, rosterChanges:boolean, redundantOffset:flatbuffers.Offset, quiet:boolean, extendedKinds:boolean, clientVersion:number):flatbuffers.Offset {
   Hello.startHello(builder);
   Hello.addVersion(builder, version);
   Hello.addToken(builder, tokenOffset);
@@ -149,6 +158,7 @@ static createHello(builder:flatbuffers.Builder, version:number, tokenOffset:flat
   Hello.addRedundant(builder, redundantOffset);
   Hello.addQuiet(builder, quiet);
   Hello.addExtendedKinds(builder, extendedKinds);
+  Hello.addClientVersion(builder, clientVersion);
   return Hello.endHello(builder);
 }
 }

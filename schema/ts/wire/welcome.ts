@@ -173,8 +173,13 @@ description(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+gameVersion():number {
+  const offset = this.bb!.__offset(this.bb_pos, 54);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(25);
+  builder.startObject(26);
 }
 
 static addMatch(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset) {
@@ -289,12 +294,16 @@ static addDescription(builder:flatbuffers.Builder, descriptionOffset:flatbuffers
   builder.addFieldOffset(24, descriptionOffset, 0);
 }
 
+static addGameVersion(builder:flatbuffers.Builder, gameVersion:number) {
+  builder.addFieldInt32(25, gameVersion, 0);
+}
+
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number, commandRate:number, redundancy:boolean, descriptionOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset, player:number, playerIdOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, team:number, spectator:boolean, epoch:number, tick:number, hz:number, every:number, gameOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, resumeOffset:flatbuffers.Offset, mapHashOffset:flatbuffers.Offset, seats:number, sample:number, command:number, message:number, nodeOffset:flatbuffers.Offset, standbyOffset:flatbuffers.Offset, window:number, seatsWide:number, commandRate:number, redundancy:boolean, descriptionOffset:flatbuffers.Offset, gameVersion:number):flatbuffers.Offset {
   Welcome.startWelcome(builder);
   Welcome.addMatch(builder, matchOffset);
   Welcome.addPlayer(builder, player);
@@ -321,6 +330,7 @@ static createWelcome(builder:flatbuffers.Builder, matchOffset:flatbuffers.Offset
   Welcome.addCommandRate(builder, commandRate);
   Welcome.addRedundancy(builder, redundancy);
   Welcome.addDescription(builder, descriptionOffset);
+  Welcome.addGameVersion(builder, gameVersion);
   return Welcome.endWelcome(builder);
 }
 }

@@ -21,7 +21,8 @@ const stuck = time.Second
 // Guard returns a definition whose matches survive what authors do. say tells them what happened, once each; any goroutine calls it.
 func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	inner, kinds, version, name := def.New, def.Kinds, def.Version, def.Name
-	def.Version, def.Loads, def.Exact = o.Build, o.Loads, false
+	def = def.WithBuild(o.Build)
+	def.Loads, def.Exact = o.Loads, false
 	o.note(name, version)
 	var told sync.Map // rehearsals load the same state again and again
 	once := func(kind, text string) {

@@ -69,7 +69,7 @@ func (o *Order) answer(r *Recording) error {
 		return err
 	}
 	for i := range r.Games {
-		r.Games[i].Version = head.Header().Version
+		r.Games[i] = r.Games[i].WithBuild(head.Header().Version)
 	}
 	var found struct {
 		Report any

@@ -170,7 +170,7 @@ func (t *recording) find(tick uint32) (int, bool) {
 // check plays the whole recording again, notes what differs, and keeps states on the way. file is the recording from its beginning.
 func (t *recording) check(ctx context.Context, file io.Reader) {
 	def := t.def
-	def.Version = t.recorded
+	def = def.WithBuild(t.recorded)
 	_, err := replay.Watch(ctx, file, []game.Def{def}, replay.Hooks{
 		After: t.keep,
 		Differ: func(tick uint32, what string) {

@@ -51,6 +51,9 @@ func (s *server) routes() http.Handler {
 		}
 		_, _ = w.Write(s.match.Static())
 	})
+	mux.HandleFunc("GET /v1/features", func(w http.ResponseWriter, _ *http.Request) {
+		admin.JSON(w, http.StatusOK, map[string]any{"guests": true, "queues": []string{}, "providers": []string{}})
+	})
 	mux.HandleFunc("POST /v1/guest", func(w http.ResponseWriter, _ *http.Request) {
 		signed, err := s.keys.SignGuest(token.Guest{ID: "watcher", Name: "Watcher", Expiry: time.Now().Add(time.Hour)})
 		if err != nil {

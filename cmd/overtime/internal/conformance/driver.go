@@ -25,6 +25,8 @@ type task struct {
 	Server  string `json:"server,omitempty"` // instead of URL and Token: enter through quickplay
 	CA      string `json:"ca,omitempty"`     // file with the certificate to trust
 	Feature string `json:"feature,omitempty"`
+
+	ClientVersion uint32 `json:"client_version,omitempty"`
 }
 
 // The controls that every driver sends.
@@ -45,6 +47,9 @@ type event struct {
 	Members  []member `json:"members,omitempty"`  // roster
 	Phase    string   `json:"phase,omitempty"`    // status
 	Code     int      `json:"code,omitempty"`     // status
+
+	GameVersion uint32 `json:"game_version,omitempty"` // welcome
+	Outdated    bool   `json:"outdated,omitempty"`     // status
 
 	at time.Time // when it was read
 }

@@ -40,15 +40,20 @@ type nodeConfig struct {
 	Secret    string // file; empty for a single node
 	Join      []string
 	Cert, Key string
-	Vault     bool // the game is the vault instead of the drill
-	Every     int  // of the vault
+	Vault     bool   // the game is the vault instead of the drill
+	Every     int    // of the vault
+	MinClient uint32 // of the drill, whose version is then one more
 }
 
 func (nc nodeConfig) game() game.Def {
 	if nc.Vault {
 		return vault(nc.Every)
 	}
-	return drill()
+	def := drill()
+	if nc.MinClient > 0 {
+		def.Version, def.MinClient = nc.MinClient+1, nc.MinClient
+	}
+	return def
 }
 
 // IsNode reports whether this process was started by the suite as one of its nodes.

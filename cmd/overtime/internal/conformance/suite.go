@@ -23,7 +23,8 @@ type Scenario struct {
 
 // Scenarios returns all scenarios, the slowest first.
 func Scenarios() []Scenario {
-	return slices.Concat(nodeScenarios, stateScenarios, connectionScenarios, streamScenarios, displayScenarios)
+	return slices.Concat(nodeScenarios, stateScenarios, versionScenarios,
+		connectionScenarios, streamScenarios, displayScenarios)
 }
 
 // Config says what [Run] tests.

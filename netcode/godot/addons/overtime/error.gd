@@ -8,6 +8,9 @@ var text: String
 var status: int
 ## A stable name for the problem, such as not-found; empty if there is none.
 var type: String
+## Whether this build is too old for the server; see [member OvertimeServer.client_version].
+var is_outdated: bool:
+	get: return type == "outdated"
 ## Whether the same call may succeed in a few seconds.
 var is_transient: bool:
 	get: return (status == 0 and type == "") or status == 429 or status >= 500 or type == "player-busy"

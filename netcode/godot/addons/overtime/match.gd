@@ -71,6 +71,9 @@ const _PAUSED := 3
 ## Identifies the player. [method enter] creates a guest and sets it. The player gets their seat back with it while
 ## the match keeps the seat. If it is empty, it is taken from [member profile], or else from a node that was freed.
 var guest_token := ""
+## The version of the game that this build was made for, from the generated types; see
+## [member OvertimeServer.client_version]. If it is 0, that of the server that has issued the place counts.
+var client_version := 0
 ## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
 var tls_options: TLSOptions
 ## Returns the player's input as [OvertimeControls]. It is called every frame, and one result per tick is sent.
@@ -137,6 +140,8 @@ func _process(_delta: float) -> void:
 		return
 	_now = Time.get_ticks_usec() / 1e6
 	var connection := _connection # a signal's receiver may start another one
+	if client_version:
+		connection.client_version = client_version
 	connection.poll(_now)
 	if welcome == null:
 		return
@@ -170,6 +175,8 @@ func server_at(server_url: String) -> OvertimeServer:
 	_server.guest_token = guest_token
 	if player_name:
 		_server.player_name = player_name
+	if client_version:
+		_server.client_version = client_version
 	if tls_options:
 		_server.tls_options = tls_options
 	return _server
@@ -219,6 +226,12 @@ func leave() -> void:
 ## Ends the client. The server keeps the seat for a while, one minute by default.
 func close() -> void:
 	_connection.end(_Code.NORMAL, "the client was closed")
+
+
+## Gives up the seat and ends the client as outdated, because it cannot read this game.
+func _end_outdated(text: String) -> void:
+	_connection.send(_Writer.leave())
+	_connection.end(_Code.OUTDATED, text)
 
 
 ## Ends the current connection and returns the next, which has no place yet.
@@ -271,10 +284,11 @@ func _on_tokens_changed(guest: String, _account: String) -> void:
 
 func _take(connection: _Connection, place: OvertimePlace) -> bool:
 	if place.error:
-		connection.end(place.error.status, place.error.text)
+		connection.end(_Code.OUTDATED if place.error.is_outdated else place.error.status, place.error.text)
 		return false
 	connection.server = place.server
 	connection.match_id = place.match_id
+	connection.client_version = place.server.client_version
 	if connection.tls == null:
 		connection.tls = place.server.tls_options
 	return _start(connection, place.url, place.token, "")

@@ -17,6 +17,8 @@ enum Next {
 	STOP, ## Trying again would not help.
 }
 
+const _Code := preload("internal/close_code.gd")
+
 ## Where the client stands.
 var phase: Phase
 ## What happens next.
@@ -25,6 +27,9 @@ var next: Next
 var text: String
 ## The WebSocket close code, the HTTP status of a refused request, or 0.
 var code: int
+## Whether the client has ended because this build is too old for the server. Ask the player to update.
+var is_outdated: bool:
+	get: return code == _Code.OUTDATED
 
 
 func _init(new_phase: Phase, new_next: Next, new_text := "", new_code := 0) -> void:
@@ -35,5 +40,5 @@ func _init(new_phase: Phase, new_next: Next, new_text := "", new_code := 0) -> v
 
 
 func _to_string() -> String:
-	var word := str(Phase.find_key(phase)).to_lower()
+	var word := "outdated" if is_outdated else str(Phase.find_key(phase)).to_lower()
 	return word + ": " + text if text else word

@@ -25,6 +25,8 @@ var ticks_per_second: int
 var ticks_per_frame: int
 ## The name of the game.
 var game: String
+## The Def.Version of the game that runs the match; 0 if the server does not say.
+var game_version: int
 ## The game's kinds of rows, followed by overtime.match and overtime.ack.
 var kinds: Array[OvertimeKind] = []
 ## Names the game's map at /v1/maps/HASH; empty if it has none.
@@ -52,6 +54,7 @@ func _init(message: _Reader, w: int) -> void:
 	ticks_per_second = message.u8(w, 8)
 	ticks_per_frame = message.u8(w, 9)
 	game = message.text(w, 10)
+	game_version = message.u32(w, 25)
 	resume_token = message.text(w, 12)
 	map_hash = message.text(w, 13)
 	seats = maxi(message.u8(w, 14), message.u32(w, 21))

@@ -15,7 +15,8 @@ var task = Json.ParseObject(Environment.GetEnvironmentVariable("CONFORMANCE_TASK
 string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
-Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"]");
+Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
+    "\"versions\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -24,10 +25,21 @@ if (Task("ca") != "")
     options.CreateSocket = url => new DotNetSocket(url, o => o.RemoteCertificateValidationCallback =
         (_, certificate, _, _) => certificate?.GetRawCertData().SequenceEqual(trusted) == true);
 }
-Place place = Task("server") != ""
-    ? await new Server(Task("server")).EnterAsync("drill")
-    : new Place(Task("url"), Task("token"));
+uint version = Convert.ToUInt32(task.GetValueOrDefault("client_version"), CultureInfo.InvariantCulture);
+Place place;
+try
+{
+    place = Task("server") != ""
+        ? await new Server(Task("server")) { ClientVersion = version }.EnterAsync("drill")
+        : new Place(Task("url"), Task("token"));
+}
+catch (ServerException e)
+{
+    Emit("status", $"\"phase\":\"ended\",\"text\":{Json.Quote(e.Message)},\"outdated\":{Json.Format(e.IsOutdated)}");
+    return;
+}
 using var match = new Match(place, options);
+if (Task("server") == "") match.ClientVersion = version;
 
 string ListRows(Func<Rows, RowList.Enumerator> select)
 {
@@ -48,10 +60,11 @@ string ListRows(Func<Rows, RowList.Enumerator> select)
 string Newest() => ListRows(rows => rows.Latest.GetEnumerator());
 
 match.Controls = () => new Controls(16384, -32767, 1, -2, buttons: 0x8001);
-match.Welcomed += welcome => Emit("welcome", $"\"player\":{welcome.Player}");
+match.Welcomed += welcome => Emit("welcome", $"\"player\":{welcome.Player},\"game_version\":{welcome.GameVersion}");
 match.Ticked += tick => Emit("frame", $"\"tick\":{tick},{Newest()}");
 match.StatusChanged += s => Emit("status",
-    $"\"phase\":\"{s.Phase.ToString().ToLowerInvariant()}\",\"code\":{s.Code},\"text\":{Json.Quote(s.Text)}");
+    $"\"phase\":\"{s.Phase.ToString().ToLowerInvariant()}\",\"code\":{s.Code},\"text\":{Json.Quote(s.Text)}," +
+    $"\"outdated\":{Json.Format(s.IsOutdated)}");
 match.RosterChanged += members => Emit("roster", "\"members\":[" + string.Join(",", members.Select(m =>
     $"{{\"number\":{m.Number},\"name\":{Json.Quote(m.Name)},\"team\":{m.Team}," +
     $"\"online\":{(m.IsOnline ? "true" : "false")}}}")) + "]");

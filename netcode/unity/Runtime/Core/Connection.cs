@@ -335,7 +335,8 @@ namespace Overtime
             }
             else
             {
-                End(CloseCode.Token, task.Exception?.InnerException?.Message ?? "");
+                Exception? e = task.Exception?.InnerException;
+                End(e is ServerException { IsOutdated: true } ? CloseCode.Outdated : CloseCode.Token, e?.Message ?? "");
             }
         }
 

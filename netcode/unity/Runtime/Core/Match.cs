@@ -44,6 +44,7 @@ namespace Overtime
             this.options = options ?? new MatchOptions();
             Callbacks = new Callbacks(this.options.OnException);
             connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
+            ClientVersion = place.Issuer?.ClientVersion ?? 0;
         }
 
         /// <summary>The server has let the player in, for the first time or again.</summary>
@@ -74,6 +75,12 @@ namespace Overtime
 
         /// <summary>Returns the player's input. It is called at every Poll, and one result per tick is sent.</summary>
         public Func<Controls>? Controls { get; set; }
+
+        /// <summary>
+        /// The version of the game that this build was made for; by default the <see cref="Server.ClientVersion"/> of
+        /// the server that has issued the place. Set it before the first <see cref="Poll"/>.
+        /// </summary>
+        public uint ClientVersion { get; set; }
 
         /// <summary>The current status.</summary>
         public Status Status { get; private set; } = new(Phase.Connecting, NextStep.Connect);
@@ -225,7 +232,8 @@ namespace Overtime
         }
 
         ReadOnlySpan<byte> IConnectionOwner.Hello(string token, bool resume) =>
-            writer.Hello(token, resume, connection.Epoch, state?.Tick ?? 0, state?.Hash ?? 0, lastMessage);
+            writer.Hello(
+                token, resume, connection.Epoch, state?.Tick ?? 0, state?.Hash ?? 0, lastMessage, ClientVersion);
 
         void IConnectionOwner.Welcomed(Welcome welcome)
         {
@@ -275,6 +283,13 @@ namespace Overtime
 
         void IConnectionOwner.Ended(int code, string text) =>
             Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
+
+        /// <summary>Gives up the seat and ends the client as outdated, because it cannot read this game.</summary>
+        internal void EndOutdated(string text)
+        {
+            connection.Send(writer.Leave());
+            connection.End(CloseCode.Outdated, text);
+        }
 
         internal void Warn(string text) =>
             Callbacks.Raise(options.OnWarning ?? Console.Error.WriteLine, "overtime: " + text);

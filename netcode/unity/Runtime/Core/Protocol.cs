@@ -22,11 +22,11 @@ namespace Overtime
     internal static class CloseCode
     {
         public const int None = 0, Normal = 1000, MatchFailed = 4000, Token = 4001, MatchOver = 4004, Replaced = 4005;
-        public const int ResumeToken = 4006, RateLimit = 4008, Moved = 4010, Unavailable = 4013;
+        public const int ResumeToken = 4006, RateLimit = 4008, Moved = 4010, Outdated = 4012, Unavailable = 4013;
 
         /// <summary>Whether connecting again with the same token would be pointless.</summary>
         public static bool IsFinal(int code) =>
-            code is 1002 or 1003 or 1007 or 1009 or (>= MatchFailed and <= ResumeToken) or 4012 or 4014;
+            code is 1002 or 1003 or 1007 or 1009 or (>= MatchFailed and <= ResumeToken) or Outdated or 4014;
 
         /// <summary>Whether the player can look for another match.</summary>
         public static bool AllowsJoin(int code) => code is None or MatchFailed or Token or MatchOver or ResumeToken;
@@ -41,7 +41,7 @@ namespace Overtime
             ResumeToken => "the seat is no longer reserved",
             RateLimit => "the client has sent too much",
             Moved => "the match has moved to another node",
-            4012 => "the server does not support this protocol version",
+            Outdated => "this version of the game is too old: update the game",
             Unavailable => "the server is full or shutting down",
             4014 => "removed from the match",
             _ => $"the server closed the connection with code {code}",

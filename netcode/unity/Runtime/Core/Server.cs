@@ -36,6 +36,12 @@ namespace Overtime
         /// <summary>The name that other players see. If it is empty, the player keeps their last name.</summary>
         public string PlayerName { get => session.Name; set => session.Name = value; }
 
+        /// <summary>
+        /// The version of the game that this build was made for, from the generated types. A game refuses versions
+        /// below its Def.MinClient; see <see cref="ServerException.IsOutdated"/> and <see cref="Status.IsOutdated"/>.
+        /// </summary>
+        public uint ClientVersion { get => session.ClientVersion; set => session.ClientVersion = value; }
+
         /// <summary>Identifies the guest. A call that needs a player creates one if it is empty or expired.</summary>
         public string GuestToken { get => session.Guest; set => session.Guest = value; }
 

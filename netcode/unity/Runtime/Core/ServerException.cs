@@ -15,6 +15,9 @@ namespace Overtime
         /// <summary>A stable name for the problem, such as not-found; empty if the server gave none.</summary>
         public string Type { get; }
 
+        /// <summary>Whether this build is too old for the server; see <see cref="Server.ClientVersion"/>.</summary>
+        public bool IsOutdated => Type == "outdated";
+
         /// <summary>Whether the same call may succeed in a few seconds.</summary>
         public bool IsTransient => Status is 0 or 429 or >= 500 || Type == "player-busy";
     }

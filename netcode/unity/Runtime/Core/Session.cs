@@ -28,6 +28,8 @@ namespace Overtime
 
         public string Account { get; set; } = "";
 
+        public uint ClientVersion { get; set; }
+
         public string Token => Account.Length > 0 ? Account : Guest;
 
         public void SetTokens(string guest, string account)
@@ -52,6 +54,8 @@ namespace Overtime
         {
             string token = Token;
             bool isAccount = Account.Length > 0;
+            if (ClientVersion != 0 && !IsOwn(path))
+                path += $"{(path.Contains('?') ? '&' : '?')}client_version={ClientVersion}";
             try
             {
                 if (token.Length > 0) return Renew(token, await SendAsync(method, path, body, token, once));

@@ -56,8 +56,14 @@ namespace Overtime
         /// <summary>The WebSocket close code, or 0.</summary>
         public int Code { get; }
 
+        /// <summary>
+        /// Whether the client has ended because this build is too old for the server. Ask the player to update.
+        /// </summary>
+        public bool IsOutdated => Code == CloseCode.Outdated;
+
         /// <inheritdoc/>
-        public override string ToString() => Text.Length == 0 ? Phase.ToString() : $"{Phase}: {Text}";
+        public override string ToString() =>
+            IsOutdated ? $"Outdated: {Text}" : Text.Length == 0 ? Phase.ToString() : $"{Phase}: {Text}";
 
         internal bool SameAs(Status o) => (Phase, Next, Text, Code) == (o.Phase, o.Next, o.Text, o.Code);
     }

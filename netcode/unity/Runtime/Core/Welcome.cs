@@ -20,6 +20,7 @@ namespace Overtime
             (IsSpectator, Epoch, TicksPerSecond, TicksPerFrame) = (w.U8(5) != 0, w.U32(6), w.U8(8), w.U8(9));
             (Game, Resume, MapHash, Standby) = (w.Text(10), w.Text(12), w.Text(13), w.Text(19));
             (Seats, Sample, Command, Message) = (Math.Max(w.U8(14), w.U32(21)), w.U32(15), w.U32(16), w.U32(17));
+            GameVersion = w.U32(25);
             if (TicksPerSecond == 0 || TicksPerFrame == 0) throw new InvalidDataException("the tick rate is 0");
             Tables = new Kind[w.Count(11, Limits.Kinds)];
             for (int i = 0; i < Tables.Length; i++) Tables[i] = Kind.Read(w.Element(11, i));
@@ -51,6 +52,9 @@ namespace Overtime
 
         /// <summary>The name of the game.</summary>
         public string Game { get; }
+
+        /// <summary>The Def.Version of the game that runs the match; 0 if the server does not say.</summary>
+        public uint GameVersion { get; }
 
         /// <summary>Names the game's map at /v1/maps/HASH; empty if it has none.</summary>
         public string MapHash { get; }

@@ -17,12 +17,13 @@ namespace Overtime
         private int vtable;
         private int table;
 
-        public ReadOnlySpan<byte> Hello(string token, bool resume, uint epoch, uint tick, uint hash, uint message)
+        public ReadOnlySpan<byte> Hello(
+            string token, bool resume, uint epoch, uint tick, uint hash, uint message, uint clientVersion)
         {
             BeginRoot(9);
             int hello = Field(8, 0);
             EndTable();
-            BeginTable(11, hello);
+            BeginTable(12, hello);
             Field(0, 1); // version
             int text = Field(resume ? 2 : 1, 0);
             if (resume)
@@ -35,6 +36,7 @@ namespace Overtime
             Field(7, 1); // roster_changes
             Field(9, 1); // quiet
             Field(10, 1); // extended_kinds
+            if (clientVersion != 0) Field(11, clientVersion);
             EndTable();
             Bytes(text, Encoding.UTF8.GetBytes(token));
             buffer[length++] = 0;

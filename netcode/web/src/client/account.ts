@@ -24,4 +24,6 @@ export interface Features {
   readonly queues: readonly string[];
   /** For signIn. */
   readonly providers: readonly string[];
+  /** The server's games with their Def.Version; the first is the default. */
+  readonly games?: readonly { readonly name: string; readonly version: number }[];
 }

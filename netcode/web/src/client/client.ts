@@ -2,7 +2,7 @@
 
 import { FrameError } from './channel.js';
 import { Clock } from './clock.js';
-import type { Action } from './close.js';
+import { type Action, OUTDATED } from './close.js';
 import { Connection } from './connection.js';
 import { Emitter, guarded } from './emitter.js';
 import { copyOf } from './entity.js';
@@ -336,7 +336,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     clearInterval(this.beatTimer);
     clearTimeout(this.flushTimer);
     this.endQuiet();
-    if (!this.closing && code !== REPLACED) this.entry.end(); // a newer client of this tab may have the seat
+    // A newer client of this tab may have the seat, or take it after a reload.
+    if (!this.closing && code !== REPLACED && code !== OUTDATED) this.entry.end();
     this.all.freeze();
     if (code !== 1000 && this.tick > 0) { // pages that draw here show the final state
       this.emit('frame', this.state);
@@ -356,7 +357,11 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** Says how it stands if that is news. */
   private tell(t: Trouble = FINE): void {
     if (this.leaving) return;
-    const s: Status = { phase: this.phase, ...t };
+    const outdated = t.code === OUTDATED;
+    const updateAvailable = outdated || (this.welcome?.gameVersion ?? 0) > (this.o.clientVersion || Infinity);
+    const s: Status = {
+      phase: this.phase, ...t, ...(outdated && { outdated }), ...(updateAvailable && { updateAvailable }),
+    };
     if (sameStatus(s, this.status)) return;
     this.status = s;
     if (this.log) warn(s);

@@ -8,6 +8,9 @@ export type Action =
   | 'lobby' // back to the lobby: this match is lost
   | 'stop'; // do not connect again
 
+/** The close code for a client that is too old for the server. */
+export const OUTDATED = 4012;
+
 /** Those of WebSockets (RFC 6455), and the product's own from 4000 on. */
 const codes: Readonly<Record<number, readonly [Action, string]>> = {
   1000: ['stop', 'normal closure'],

@@ -2,9 +2,10 @@
 
 import { address, type Attempt, BROKEN, type Failure, host } from './attempt.js';
 import { Backoff, type BackoffOptions } from './backoff.js';
-import { type Action, actionFor, closeText } from './close.js';
+import { type Action, actionFor, closeText, OUTDATED } from './close.js';
 import { guarded } from './emitter.js';
 import type { Entry } from './entry.js';
+import { ServerError } from './http.js';
 import { type ServerMessage, SUBPROTOCOL } from './messages.js';
 import { Plain } from './plain.js';
 import { isFinal, Race, REPLACED, type Target, UNKNOWN } from './race.js';
@@ -320,6 +321,7 @@ export class Connection {
       }
     } catch (err) {
       if (err instanceof Error) text = err.message;
+      if (err instanceof ServerError && err.outdated) return this.finish(OUTDATED, 'stop', text);
     }
     if (this.everIn && code === TOKEN) { // it refuses its own token
       text = 'your seat is gone: you were disconnected for too long, or the server was restarted';

@@ -40,8 +40,8 @@ export class Entry {
 
   /** The first message of a connection. */
   hello(): Uint8Array<ArrayBuffer> {
-    const { resume, token } = this;
-    return encode({ hello: resume ? { ...this.has(), resume } : { token } });
+    const { resume, token, o: { clientVersion } } = this;
+    return encode({ hello: { ...(resume ? { ...this.has(), resume } : { token }), clientVersion } });
   }
 
   /** Takes a new resume token, if there is one. */

@@ -25,6 +25,11 @@ export class ServerError extends Error {
   ) {
     super(message);
   }
+
+  /** Whether this page is too old for the game. Only a reload helps. */
+  get outdated(): boolean {
+    return this.type === 'outdated';
+  }
 }
 
 export interface Call {
@@ -82,6 +87,11 @@ async function attempt(fetcher: Fetch, base: string | URL, path: string, c: Call
   const after = Number(r.headers.get('Retry-After')) * 1000 || (r.status >= 500 || r.status === 429 ? 1000 : 0);
   const fallback = c.own ? `${below.pathname} responded with HTTP ${r.status}` : nobody(below.host, r.status);
   throw new ServerError(text || fallback, r.status, type, after);
+}
+
+/** Adds a client's version to a path of the player API. */
+export function stating(path: string, version: number | undefined): string {
+  return version && path.startsWith('v1/') ? `${path}${path.includes('?') ? '&' : '?'}client_version=${version}` : path;
 }
 
 /** What a body says; what is empty is left out. */

@@ -22,6 +22,7 @@ export interface HelloData {
   message?: number;
   /** In place of all else: the resume token of the connection that this one is redundant to. */
   redundant?: string;
+  clientVersion?: number | undefined;
 }
 
 /** The controls for one tick; the game says what axes and buttons mean. */
@@ -99,7 +100,7 @@ function samplesOf(samples: readonly SampleData[]): Slot {
 function helloOf(h: HelloData): Slot {
   const fields = [VERSION, textOf(h.token), textOf(h.resume), h.epoch, h.tick, h.viewHash, h.message];
   const knows = true; // changes of the roster, quiet matches and extended kinds
-  return (w) => w.table([...fields, knows, textOf(h.redundant), knows, knows]);
+  return (w) => w.table([...fields, knows, textOf(h.redundant), knows, knows, h.clientVersion]);
 }
 
 /** What the server says about the match and the player's place in it. */
@@ -130,6 +131,8 @@ export interface Welcome {
   readonly redundancy?: boolean;
   /** JSON about the types of a game of package structs; empty or absent if there is none. */
   readonly description?: string;
+  /** The Def.Version of the game that runs the match; 0 or absent if the server does not say. */
+  readonly gameVersion?: number;
 }
 
 function readWelcome(w: Table): Welcome {
@@ -157,6 +160,7 @@ function readWelcome(w: Table): Welcome {
     commandRate: w.u32(22),
     redundancy: w.u8(23) !== 0,
     description: w.string(24),
+    gameVersion: w.u32(25),
   };
 }
 

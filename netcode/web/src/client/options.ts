@@ -12,6 +12,8 @@ export interface Options extends ConnectionOptions {
   token: string;
   /** The newest resume token of an earlier page: its seat is taken again. */
   resume?: string;
+  /** The version of the game that this page was built for; see ServerOptions. A place from a Server has it. */
+  clientVersion?: number;
   /** Gets another token for the match when those that are known are refused. */
   renew?: () => Promise<{ url: string; token: string }>;
   /**

@@ -1,6 +1,6 @@
 // HTTP calls of the player listener, for pages that keep guest and seat themselves. Server does that for them.
 
-import { call, find, post } from './http.js';
+import { call, find, post, stating } from './http.js';
 import { isType } from './reach.js';
 
 /** Where to play, and the right to. */
@@ -10,6 +10,7 @@ export interface Ticket {
   /** Player token. */
   readonly token: string;
   readonly matchId: string;
+  readonly clientVersion?: number;
 }
 
 export interface QuickplayOptions {
@@ -19,13 +20,17 @@ export interface QuickplayOptions {
   token?: string;
   /** Name to show, if the server lets guests choose. */
   name?: string;
+  /** The version of the game that this page was built for; see ServerOptions. */
+  clientVersion?: number;
   signal?: AbortSignal;
 }
 
 /** Asks a server (its base URL) for a place in any match. Throws a ServerError. */
-export async function quickplay(base: string | URL, { game, name, token, signal }: QuickplayOptions = {}): Promise<Ticket> {
-  const t = await post<{ match_id: string; url: string; token: string }>(fetch, base, 'v1/quickplay', { game, name }, token, signal);
-  return { url: t.url, token: t.token, matchId: t.match_id };
+export async function quickplay(base: string | URL, o: QuickplayOptions = {}): Promise<Ticket> {
+  const { game, name, token, clientVersion, signal } = o;
+  const path = stating('v1/quickplay', clientVersion);
+  const t = await post<{ match_id: string; url: string; token: string }>(fetch, base, path, { game, name }, token, signal);
+  return { url: t.url, token: t.token, matchId: t.match_id, ...(clientVersion && { clientVersion }) };
 }
 
 /** Asks a server, any of a cluster, where a match is played. Throws a ServerError. */

@@ -2,7 +2,7 @@
 
 import type { Options } from './options.js';
 import type { Account, Features, SignInOptions } from './account.js';
-import { type Call, call, type Fields, find, post, ServerError } from './http.js';
+import { type Call, call, type Fields, find, post, ServerError, stating } from './http.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
 import {
@@ -28,6 +28,11 @@ export interface ServerOptions {
   playerPerTab?: boolean;
   /** Where the seat is; sessionStorage by default, so that each tab has its own. */
   seats?: Store;
+  /**
+   * The version of the game that this page was built for: the constant version of its generated types. A game refuses
+   * versions below its Def.MinClient; see ServerError.outdated and Status.outdated.
+   */
+  clientVersion?: number;
   fetch?: Fetch;
 }
 
@@ -79,6 +84,7 @@ export class Server {
   private readonly waits = new Set<(token: string) => void>();
   private readonly seat: Kept<Seat>;
   private readonly fetcher: Fetch;
+  private clientVersion: number | undefined;
 
   /** The server's address: that of the page, if it serves it. */
   constructor(
@@ -87,11 +93,21 @@ export class Server {
   ) {
     const at = new URL('.', base).href;
     this.fetcher = o.fetch ?? ((url, init) => fetch(url, init));
+    this.clientVersion = o.clientVersion;
     const players = () => o.players ?? (o.playerPerTab ? tab() : browser());
     const hasToken = (v: Guest | Seat) => typeof v.token === 'string';
     this.guest = new Kept<Guest>(players, `overtime.player ${at}`, hasToken);
     this.signedIn = new Kept<SignedIn>(players, `overtime.account ${at}`, hasToken);
     this.seat = new Kept<Seat>(() => o.seats ?? tab(), `overtime.seat ${at}`, hasToken);
+  }
+
+  /**
+   * Takes the version that a game has on the server now, by default its first game, as the page's clientVersion. It is
+   * for a page without generated types that this server has just served, so call it when the page loads.
+   */
+  async useServedVersion(game?: string): Promise<this> {
+    this.clientVersion = (await this.features()).games?.find(({ name }) => !game || name === game)?.version;
+    return this;
   }
 
   /**
@@ -119,12 +135,13 @@ export class Server {
     if (!guest || !this.isPlayer(seat.player)) return this.resume(); // the game's own handler has named the player
     try {
       const fields = { match_id: seat.match, name };
-      const a = await post<Answer>(this.fetcher, this.base, 'v1/join', fields, guest.token, signal);
+      const path = stating('v1/join', this.clientVersion);
+      const a = await post<Answer>(this.fetcher, this.base, path, fields, guest.token, signal);
       this.renewGuest(guest.token, a);
       // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
       return this.place({ ...seat, url: a.url });
     } catch (err) {
-      if (signal?.aborted) throw err;
+      if (signal?.aborted || (err instanceof ServerError && err.outdated)) throw err;
       if (!(err instanceof ServerError) || ![...SHUT_OUT, 'match-full'].includes(err.type)) return this.resume();
       this.seat.set(undefined);
       return undefined;
@@ -319,8 +336,9 @@ export class Server {
 
   /** Makes a call as the account or guest whom this browser knows, or as a new guest. */
   private async asPlayer<T>(path: string, c: Call, name?: string): Promise<T> {
+    const versioned = stating(path, this.clientVersion);
     const send = async (token: string) => {
-      const a = await this.json<T & Partial<Answer> & { place?: Answer }>(path, { ...c, token });
+      const a = await this.json<T & Partial<Answer> & { place?: Answer }>(versioned, { ...c, token });
       if (a) this.renewGuest(token, a.place ?? a);
       return a;
     };
@@ -379,6 +397,7 @@ export class Server {
       matchId: match,
       link: linkTo(match),
       ...(seat.code && { code: seat.code }),
+      ...(this.clientVersion && { clientVersion: this.clientVersion }),
       locate: () => this.route(match),
       renew: () => this.join({ match }),
       keep: (newest, game) => {

@@ -28,6 +28,10 @@ export interface Trouble {
 
 export interface Status extends Trouble {
   readonly phase: Phase;
+  /** The client has ended because this page is too old for the server. Only a reload helps. */
+  readonly outdated?: true;
+  /** The server has a newer version of the game than the page's clientVersion, or the page is outdated. */
+  readonly updateAvailable?: true;
 }
 
 /** By default the client connects again by itself. */
@@ -38,7 +42,8 @@ export const FINE = trouble('', 0, 'play');
 
 /** Whether two statuses say the same to a reader. */
 export function sameStatus(a: Status, b: Status): boolean {
-  return a.phase === b.phase && a.text === b.text && a.code === b.code && a.next === b.next;
+  return a.phase === b.phase && a.text === b.text && a.code === b.code && a.next === b.next &&
+    a.updateAvailable === b.updateAvailable;
 }
 
 /** Whether a server at this address is somebody's own machine or network: there the console says what goes wrong. */

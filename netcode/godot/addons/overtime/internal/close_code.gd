@@ -10,6 +10,7 @@ const REPLACED := 4005
 const RESUME_TOKEN := 4006
 const RATE_LIMIT := 4008
 const MOVED := 4010
+const OUTDATED := 4012
 const UNAVAILABLE := 4013
 
 const TEXTS: Dictionary[int, String] = {
@@ -21,7 +22,7 @@ const TEXTS: Dictionary[int, String] = {
 	RESUME_TOKEN: "the seat is no longer reserved",
 	RATE_LIMIT: "the client has sent too much",
 	MOVED: "the match has moved to another node",
-	4012: "the server does not support this protocol version",
+	OUTDATED: "this version of the game is too old: update the game",
 	UNAVAILABLE: "the server is full or shutting down",
 	4014: "removed from the match",
 }
@@ -29,7 +30,7 @@ const TEXTS: Dictionary[int, String] = {
 
 ## Whether connecting again with the same token would be pointless.
 static func is_final(code: int) -> bool:
-	return (code >= MATCH_FAILED and code <= RESUME_TOKEN) or code in [1002, 1003, 1007, 1009, 4012, 4014]
+	return (code >= MATCH_FAILED and code <= RESUME_TOKEN) or code in [1002, 1003, 1007, 1009, OUTDATED, 4014]
 
 
 ## Whether the player can look for another match.

@@ -33,6 +33,7 @@ const STALE := "the node no longer owns the match"
 var url := ""
 var token := ""
 var resume_token := ""
+var client_version := 0
 var tls: TLSOptions
 var give_up_after := 300.0
 ## The server that has issued the token for [member match_id], or null.
@@ -259,9 +260,9 @@ func _poll_candidate(link: Link) -> void:
 		link.greeted = true
 		if resume_token:
 			var held: PackedInt64Array = progress.call()
-			socket.send(Writer.hello(resume_token, PackedInt64Array([_epoch]) + held))
+			socket.send(Writer.hello(resume_token, PackedInt64Array([_epoch]) + held, client_version))
 		else:
-			socket.send(Writer.hello(token, []))
+			socket.send(Writer.hello(token, [], client_version))
 	var message := socket.receive()
 	while message:
 		_note(socket, message)
@@ -346,7 +347,7 @@ func _try_another_token(code: int, text: String) -> void:
 	_close_all()
 	var place := await server.join(match_id)
 	if place.error:
-		end(code, place.error.text)
+		end(Code.OUTDATED if place.error.is_outdated else code, place.error.text)
 	elif not _ended:
 		url = place.url
 		token = place.token

@@ -22,6 +22,7 @@ const FAILURES: Dictionary[int, String] = {
 var url := ""
 var tls: TLSOptions
 var player_name := ""
+var client_version := 0
 var guest := ""
 var account := ""
 var token: String:
@@ -70,6 +71,8 @@ func read(path: String) -> Answer:
 func as_player(method: HTTPClient.Method, path: String, json := "", once := false) -> Answer:
 	var used := token
 	var is_account := account != ""
+	if client_version and not is_own(path):
+		path += "%sclient_version=%d" % ["&" if "?" in path else "?", client_version]
 	if used:
 		var answer := await send(method, path, json, used, once)
 		if not answer.error or answer.error.status != HTTPClient.RESPONSE_UNAUTHORIZED:

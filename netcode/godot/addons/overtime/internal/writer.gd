@@ -8,7 +8,7 @@ var _out := StreamPeerBuffer.new()
 
 
 ## [param resumed] holds the epoch, tick, view hash and last message of a resume; it is empty for a player token.
-static func hello(token: String, resumed: PackedInt64Array) -> PackedByteArray:
+static func hello(token: String, resumed: PackedInt64Array, client_version := 0) -> PackedByteArray:
 	var w := Writer.new()
 	var fields: Dictionary[int, int] = {0: 1}
 	for i: int in resumed.size():
@@ -16,6 +16,8 @@ static func hello(token: String, resumed: PackedInt64Array) -> PackedByteArray:
 	fields[7] = 1 # roster_changes
 	fields[9] = 1 # quiet
 	fields[10] = 1 # extended_kinds
+	if client_version:
+		fields[11] = client_version
 	fields[2 if resumed else 1] = 0
 	var pointer := w._table(w._root({8: 0}), fields)
 	var text := token.to_utf8_buffer()

@@ -9,7 +9,8 @@ const cardName = (card) => `${SUITS[card >> 3]} ${RANKS[card & 7]}`;
 // Join a match. After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
 const server = new Server(location.origin, { playerPerTab: true });
 element('again').onclick = () => location.assign(location.pathname);
-const place = await server.enter().catch((error) => {
+element('reload').onclick = () => location.reload();
+const place = await server.useServedVersion().then(() => server.enter()).catch((error) => {
   element('status').textContent = error.message;
   element('again').hidden = false;
   throw error;
@@ -18,7 +19,8 @@ const match = connect(place);
 
 match.on('status', (s) => {
   element('status').textContent = s.text === 'finished' ? '' : s.text; // empty while all is well
-  element('again').hidden = s.next !== 'join' && s.next !== 'stop';
+  element('again').hidden = s.phase !== 'ended' || s.outdated;
+  element('reload').hidden = !s.updateAvailable; // a deploy has raised Def.Version
 });
 
 const RESULT = 1; // the kind of message that carries what the game passed to Finish; kind 0 comes from Send

@@ -4,11 +4,13 @@ const field = document.getElementById('field');
 const status = document.getElementById('status');
 const result = document.getElementById('result');
 const again = document.getElementById('again');
+const reload = document.getElementById('reload');
 
 // Join a match. After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
 const server = new Server(location.origin, { playerPerTab: true });
 again.onclick = () => location.assign(location.pathname);
-const place = await server.enter().catch((error) => {
+reload.onclick = () => location.reload();
+const place = await server.useServedVersion().then(() => server.enter()).catch((error) => {
   status.textContent = error.message;
   again.hidden = false;
   throw error;
@@ -19,7 +21,8 @@ match.client.on('status', (s) => {
   if (s.phase === 'ended' && result.textContent) status.textContent = ''; // the result says it all
   else status.textContent = s.next === 'play' ? 'Connected' : s.text || 'Connecting…';
   status.className = s.next;
-  again.hidden = s.next !== 'join' && s.next !== 'stop';
+  again.hidden = s.phase !== 'ended' || s.outdated;
+  reload.hidden = !s.updateAvailable; // a deploy has raised Def.Version
 });
 
 match.onResult(({ winner }) => {

@@ -56,3 +56,6 @@ export interface Result {
   readonly red: number;
   readonly blue: number;
 }
+
+/** The game's Def.Version, for the option clientVersion. */
+export const version = 1;

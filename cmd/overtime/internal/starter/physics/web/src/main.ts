@@ -1,6 +1,6 @@
 import { bind, connect, Server } from 'overtime-client';
 import Phaser from 'phaser';
-import type { Game } from './game.gen'; // overtime dev rewrites it from game.go
+import { type Game, version } from './game.gen'; // overtime dev rewrites it from game.go
 import { HEIGHT, Pitch, WIDTH } from './pitch';
 
 const element = (id: string) => document.getElementById(id)!;
@@ -12,9 +12,10 @@ function showStatus(text: string, ended: boolean): void {
   element('kick').hidden = ended;
 }
 element('again').onclick = () => location.assign(location.pathname);
+element('reload').onclick = () => location.reload();
 
 // After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
-const server = new Server(location.origin, { playerPerTab: true });
+const server = new Server(location.origin, { playerPerTab: true, clientVersion: version });
 const place = await server.enter().catch((error: Error) => {
   showStatus(error.message, true);
   throw error;
@@ -22,6 +23,7 @@ const place = await server.enter().catch((error: Error) => {
 const match = bind<Game>(connect(place));
 
 match.client.on('status', (s) => showStatus(s.text || (s.next === 'play' ? '' : 'Connecting…'), s.phase === 'ended'));
+match.client.on('status', (s) => (element('reload').hidden = !s.updateAvailable)); // a deploy has raised Def.Version
 match.subscribe((state) => {
   element('red').textContent = String(state.red);
   element('blue').textContent = String(state.blue);

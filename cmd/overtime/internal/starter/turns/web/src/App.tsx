@@ -1,10 +1,11 @@
 import { Server, type TypedMatch } from 'overtime-client';
 import { useMatch, useMessage } from 'overtime-client/react';
 import { memo, useState } from 'react';
-import type { Game, Player, Reveal, State } from './game.gen'; // overtime dev rewrites it from game.go
+// overtime dev rewrites this file from game.go.
+import { type Game, type Player, type Reveal, type State, version } from './game.gen';
 
 // After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
-const server = new Server(location.origin, { playerPerTab: true });
+const server = new Server(location.origin, { playerPerTab: true, clientVersion: version });
 
 export function App() {
   const { match, state, player, status, result, rejoin } = useMatch<Game>(() => server.enter());
@@ -32,7 +33,8 @@ export function App() {
       </ul>
       {state?.last && <LastRound reveal={state.last} />}
       {result && <h2>{result.winner === player ? 'You win!' : `${result.name} wins.`}</h2>}
-      {status.phase === 'ended' && <button onClick={rejoin}>Play again</button>}
+      {status.updateAvailable && <button onClick={() => location.reload()}>Load the new version</button>}
+      {status.phase === 'ended' && !status.outdated && <button onClick={rejoin}>Play again</button>}
       {match && state && status.phase !== 'ended' && <Moves match={match} state={state} attempt={attempt} />}
       <p role="alert">{notice}</p>
     </main>

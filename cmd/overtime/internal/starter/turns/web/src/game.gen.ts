@@ -59,3 +59,6 @@ export interface Result {
   readonly winner: number;
   readonly name: string;
 }
+
+/** The game's Def.Version, for the option clientVersion. */
+export const version = 1;

@@ -46,7 +46,9 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 		if err != nil {
 			return nil, err
 		}
-		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, kinds: kinds, say: once, look: o.Look, keep: o.keeper(name, version, s)}, nil
+		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, kinds: kinds, say: once,
+			look: o.Look, keep: o.keeper(name, version, s),
+			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: once}}, nil
 	}
 	return def
 }
@@ -72,6 +74,7 @@ type guarded struct {
 	say   func(kind, text string)
 	look  string // where the author sees what led to a failure; "" if nowhere
 	keep  func(t *game.Tick, state []byte)
+	held  held
 }
 
 // Step implements game.Match.
@@ -82,22 +85,26 @@ func (g *guarded) Step(t *game.Tick) {
 		}
 	}
 	if g.still {
+		g.held.add(t)
 		return
 	}
-	own := *t
-	if g.anew {
-		g.anew = false
-		own.Events = nil
+	fresh := *t
+	if g.anew { // what waits was meant for the old round
+		g.anew, fresh.Events = false, nil
+		g.held.clear()
 		for _, p := range t.Players {
-			own.Events = append(own.Events, game.Event{Kind: game.EventJoin, Player: p.Number})
+			fresh.Events = append(fresh.Events, game.Event{Kind: game.EventJoin, Player: p.Number})
 		}
 	}
+	own := fresh
+	own.Events = g.held.before(fresh.Events)
 	if g.last == nil {
 		g.last = g.Match.Save(nil)
 	}
 	state, err := g.attempt(&own)
 	if err != nil {
 		g.still = true
+		g.held.add(&fresh)
 		if m, err := g.begin(); err == nil && m.Load(g.last) == nil {
 			g.Match, g.write = m, nil
 		}
@@ -109,6 +116,7 @@ func (g *guarded) Step(t *game.Tick) {
 		return
 	}
 	g.last = state
+	g.held.clear()
 	g.keep(t, state)
 }
 

@@ -14,8 +14,8 @@ import (
 // Options say how long and with what Check plays. Zero values get the defaults named.
 type Options struct {
 	Seed     uint64 // of everything random; default 1
-	Runs     int    // different matches; default 3, and fewer for a game that starts with over 1,000 rows
-	Ticks    int    // ticks of each; default 600, and likewise fewer
+	Runs     int    // different matches; default 3
+	Ticks    int    // ticks of each; default 600
 	Players  int    // players to keep in the match; default 8, at most the game's seats
 	Hz       int    // default the game's
 	Seats    int    // default the game's
@@ -55,8 +55,8 @@ func (o Options) withDefaults(def game.Def) Options {
 			*v = d
 		}
 	}
-	set(&o.Runs, defaultRuns)
-	set(&o.Ticks, defaultTicks)
+	set(&o.Runs, 3)
+	set(&o.Ticks, 600)
 	set(&o.Seats, def.Seats)
 	set(&o.Hz, def.Hz)
 	set(&o.Players, 8)
@@ -64,34 +64,6 @@ func (o Options) withDefaults(def game.Def) Options {
 	if o.Seed == 0 {
 		o.Seed = 1
 	}
-	return o
-}
-
-const (
-	defaultRuns  = 3
-	defaultTicks = 600
-
-	// A game with more rows than largeRows is played for fewer ticks, so that checking it costs about the same.
-	largeRows   = 1_000
-	fewestTicks = 100
-)
-
-// sizedFor sets Runs and Ticks for a large game, unless one of them is set.
-func (o Options) sizedFor(def game.Def) Options {
-	if o.Runs != 0 || o.Ticks != 0 {
-		return o
-	}
-	d := o.withDefaults(def)
-	s, err := New(def, game.Setup{Seed: d.Seed, Hz: d.Hz, Seats: d.Seats, Settings: d.Settings})
-	if err != nil { // the first run reports it
-		return o
-	}
-	if s.Step(); len(s.Rows.All()) <= largeRows {
-		return o
-	}
-	ticks := max(fewestTicks, defaultRuns*defaultTicks*largeRows/len(s.Rows.All()))
-	o.Runs = (ticks + defaultTicks - 1) / defaultTicks
-	o.Ticks = ticks / o.Runs
 	return o
 }
 
@@ -104,11 +76,6 @@ func Check(t testing.TB, def game.Def, o Options) {
 	t.Helper()
 	if err := Verify(def, o); err != nil {
 		t.Fatal(err)
-	}
-	if sized := o.sizedFor(def); sized.Ticks != o.Ticks {
-		o = sized
-		t.Logf("game %s is large, so it was checked with Runs: %d, Ticks: %d; set these options to check more",
-			def.Name, o.Runs, o.Ticks)
 	}
 	if !def.Exact {
 		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
@@ -136,7 +103,7 @@ func Check(t testing.TB, def game.Def, o Options) {
 //   - so they do when the match is saved and loaded into a new one at random ticks;
 //   - Load of truncated, extended or random bytes returns an error (flipped bits may load), and never panics;
 //   - where the match is a game.Seer: a client has what it needs to predict 200 ms ahead, alone every field, and among
-//     16 players their positions; chance, timers and the hidden state of other entities are allowed for;
+//     16 players their positions; chance, timers and the hidden state of enemies are allowed for;
 //   - where the match is a game.Sleeper: while no player is connected, nothing happens before NextDeadline;
 //   - all of that holds for matches that begin with what another version of the rules saved, for every version in Def.Loads.
 //
@@ -145,7 +112,7 @@ func Verify(def game.Def, o Options) error {
 	if err := errors.Join(def.WithDefaults().Validate(), def.Vet()); err != nil {
 		return err
 	}
-	o = o.sizedFor(def).withDefaults(def)
+	o = o.withDefaults(def)
 	for i := range o.Runs {
 		setup := game.Setup{Seed: o.Seed + uint64(i), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings}
 		if !def.Intermission { // else the runs reach later rounds by themselves

@@ -13,7 +13,7 @@ import (
 type views struct {
 	server     any
 	client     any // of what the player is sent
-	withoutOwn any // of that without the rows that the player predicts
+	withoutOwn any // of that without the rows that count as the player's own
 	others     any // of all other rows, whoever is sent them
 	empty      any // of no rows of entities
 }
@@ -23,7 +23,7 @@ func (v views) at(key any) views {
 		child(v.empty, key)}
 }
 
-// withOthers returns the client's state with the server's version of every entity that the player does not predict.
+// withOthers returns the client's state with the server's version of every entity that is not the player's own.
 // An entity is an element of a list or map that comes from rows, or the target of such a pointer.
 func (v views) withOthers() any {
 	server, isList := v.server.([]any)
@@ -88,9 +88,39 @@ func covers(whole, part any) bool {
 // maxTries bounds the parts of one list or object that needed tests.
 const maxTries = 64
 
-// needed returns the path of the smallest part that a state cannot take from lacking without failing; "" if there is
+// statePath leads to a part of a state: names of members, and indices.
+type statePath []any
+
+func (p statePath) String() (text string) {
+	for _, key := range p {
+		if i, ok := key.(int); ok {
+			text += fmt.Sprintf("[%d]", i)
+		} else {
+			text += fmt.Sprint(".", key)
+		}
+	}
+	return text
+}
+
+// in returns the part of a state, or nil.
+func (p statePath) in(state any) any {
+	for _, key := range p {
+		state = child(state, key)
+	}
+	return state
+}
+
+// set returns a copy of a state with another value for the part, which must exist.
+func (p statePath) set(state, value any) any {
+	if len(p) == 0 {
+		return value
+	}
+	return with(state, p[0], p[1:].set(child(state, p[0]), value))
+}
+
+// needed returns the path of the smallest part that a state cannot take from lacking without failing; nil if there is
 // none.
-func needed(state, lacking any, fails func(state any) bool) (path string) {
+func needed(state, lacking any, fails func(state any) bool) statePath {
 	tries := 0
 	for _, key := range keys(state) {
 		good, bad := child(state, key), child(lacking, key)
@@ -104,15 +134,12 @@ func needed(state, lacking any, fails func(state any) bool) (path string) {
 		if !failsWith(bad) {
 			continue
 		}
-		if path = fmt.Sprint(".", key); reflect.TypeOf(key).Kind() == reflect.Int {
-			path = fmt.Sprintf("[%d]", key)
+		if len(keys(good)) != len(keys(bad)) {
+			return statePath{key}
 		}
-		if len(keys(good)) == len(keys(bad)) {
-			path += needed(good, bad, failsWith)
-		}
-		return path
+		return append(statePath{key}, needed(good, bad, failsWith)...)
 	}
-	return ""
+	return nil
 }
 
 // keys returns the names of an object or the indices of a list, in order.

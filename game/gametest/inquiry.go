@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/predict"
@@ -21,7 +20,7 @@ type reason uint8
 const (
 	unforeseeable reason = iota // chance, or anything that only the server runs unless it is movement
 	serverOnly                  // movement by timers, commands, saves, or code that prediction skips
-	hiddenEntity                // what the player is not sent of other entities
+	hiddenEntity                // what the player is not sent of entities that are not their own
 	otherPlayers                // their input
 	mistake                     // the client lacks something about the player's own entities or the world
 	reasons
@@ -32,6 +31,10 @@ const (
 	// Twice as many are for a state of largeState bytes or more.
 	thinning   = 4
 	largeState = 8 << 10
+
+	// That would lose a rare mistake among frequent chance. So for a player alone, nothing is skipped in a series of
+	// predictions that covers each tick once, until its inquiries have looked at states of so many bytes in all.
+	seriesBytes = 8 << 20
 
 	// Movement that is wrong in more than these shares of the predictions is a failure although it has a reason.
 	maxHiddenShare  = 0.5
@@ -51,13 +54,17 @@ type tally struct {
 
 // judge returns an error if one of the mismatches is a mistake in the game.
 func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
+	inSeries := f.alone && (f.sim.Tick-1)%uint32(f.ticks) == 0 && f.examined < seriesBytes
+	if inSeries {
+		f.examined += len(f.past[0].state)
+	}
 	for _, m := range wrong {
 		t := f.tallies[m.column]
 		if t == nil {
 			t = new(tally)
 			f.tallies[m.column] = t
 		}
-		if t.total++; t.total < t.next {
+		if t.total++; t.total < t.next && !inSeries {
 			continue
 		}
 		if t.next = t.total + 1 + t.total/thinning; len(f.past[0].state) >= largeState {
@@ -67,6 +74,9 @@ func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
 		if why == mistake {
 			return fmt.Errorf("%s: %s (to allow rounding errors, set Options.Tolerance)", f.describe(m), q.advice(m))
 		}
+		if why == hiddenEntity && f.moves(m.column) {
+			q.suspectFixtures(m)
+		}
 		t.inquired++
 		t.by[why]++
 		t.example[why] = f.describe(m)
@@ -74,8 +84,11 @@ func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
 	return nil
 }
 
-// checkTallies fails for movement that is wrong too often.
+// checkTallies fails for movement that is wrong too often, or because of a fixture.
 func (f *foresight) checkTallies() error {
+	if len(f.suspects) > 0 {
+		return f.suspects[0].err
+	}
 	for _, c := range slices.SortedFunc(maps.Keys(f.tallies), func(a, b column) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.field, b.field))
 	}) {
@@ -160,12 +173,14 @@ type trial struct {
 type outcome struct {
 	rows  []predict.Row
 	draws []game.Rand // the generator after each tick
+	match game.Match  // after the last tick
 }
 
 // documents are an inquiry's states as JSON.
 type documents struct {
-	server, informed any         // informed is what the client has, with all about other entities
-	ideal, client    *experiment // start from those
+	views
+	informed      any         // what the client has, with all about other entities
+	ideal, client *experiment // start from server and informed
 }
 
 func (q *inquiry) reason(m mismatch) reason {
@@ -266,7 +281,7 @@ func (q *inquiry) try(e trial) (o *outcome) {
 	if subject.err != nil {
 		return nil
 	}
-	return &outcome{rows, subject.draws}
+	return &outcome{rows, subject.draws, subject.Match}
 }
 
 // subject is a predicting match under the conditions of an experiment.
@@ -315,8 +330,9 @@ type everybody struct {
 
 func (h everybody) Inputs(player uint32) []game.Input { return h.inputs[player] }
 
-// seen returns the state that See makes of rows, as JSON. It is nil if there is no such form.
-func (q *inquiry) seen(rows []game.SightRow, withOwn bool) (doc any) {
+// seen returns the state that See makes of rows, as JSON, without those that omit selects if it is not nil. It is nil if
+// there is no such form.
+func (q *inquiry) seen(rows []game.SightRow, omit func(game.SightRow) bool) (doc any) {
 	defer func() { _ = recover() }() // See need not cope with rows that no client has
 	m, err := q.def.New(q.publicSetup())
 	if err != nil {
@@ -324,7 +340,7 @@ func (q *inquiry) seen(rows []game.SightRow, withOwn bool) (doc any) {
 	}
 	sight := q.past[0].sights[q.me]
 	sight.Rows, sight.Own = slices.DeleteFunc(slices.Clone(rows), func(r game.SightRow) bool {
-		return !withOwn && slices.Contains(q.own, r.ID)
+		return omit != nil && omit(r)
 	}), nil
 	m.(game.Seer).See(&sight)
 	decode(m.Save(nil), &doc)
@@ -339,25 +355,29 @@ func (q *inquiry) documents() *documents {
 	d, then := new(documents), &q.past[0]
 	q.docs = d
 	rows := then.sights[q.me].Rows
-	v := views{client: q.seen(rows, true)}
-	if v.client == nil || !decode(then.state, &v.server) {
+	d.views.client = q.seen(rows, nil)
+	if d.views.client == nil || !decode(then.state, &d.server) {
 		return d
 	}
-	d.server, d.informed = v.server, v.client
 	if q.empty == nil {
 		// Package structs leaves the lists as Start has made them unless it gets the rows of the state itself.
-		q.empty = q.seen(slices.DeleteFunc(slices.Clone(rows), func(r game.SightRow) bool {
-			return q.def.TypeInfo == "" || strings.Contains(q.def.Kinds[r.Kind].Name, "/")
-		}), true)
+		q.empty = q.seen(rows, q.isEntity)
 	}
-	v.withoutOwn, v.others, v.empty = q.seen(rows, false), q.seen(then.rows, false), q.empty
-	if v.withoutOwn != nil && v.others != nil && v.empty != nil {
-		d.informed = v.withOthers()
-	}
+	d.informed = q.informed(d.views, q.isOwn)
 	if ideal := (&experiment{state: encode(d.server), secret: true}); q.run(ideal) != nil {
 		d.ideal, d.client = ideal, &experiment{state: encode(d.informed)}
 	}
 	return d
+}
+
+// informed returns the client's state with the server's version of every entity whose rows own does not select.
+func (q *inquiry) informed(v views, own func(game.SightRow) bool) any {
+	then := &q.past[0]
+	v.withoutOwn, v.others, v.empty = q.seen(then.sights[q.me].Rows, own), q.seen(then.rows, own), q.empty
+	if v.withoutOwn == nil || v.others == nil || v.empty == nil {
+		return v.client
+	}
+	return v.withOthers()
 }
 
 func encode(doc any) []byte {
@@ -367,15 +387,21 @@ func encode(doc any) []byte {
 
 // advice says what the client lacks for a mismatch that is a mistake.
 func (q *inquiry) advice(m mismatch) string {
-	_, onStructs := q.sim.Match.(describer)
-	var path string
+	var at statePath
 	if d := q.documents(); d.client != nil {
 		fails := func(doc any) bool { return q.disagree(m, d.ideal, &experiment{state: encode(doc)}) }
 		if fails(d.server) {
 			return "it depends on settings that players are not sent; make them public"
 		}
-		path = needed(d.server, d.informed, fails)
+		at = needed(d.server, d.informed, fails)
 	}
+	return q.adviceAbout(at)
+}
+
+// adviceAbout says that the client lacks a part of the state, which is nil if it is unknown.
+func (q *inquiry) adviceAbout(at statePath) string {
+	_, onStructs := q.sim.Match.(describer)
+	path := at.String()
 	switch {
 	case onStructs && path != "":
 		return fmt.Sprintf(`it depends on the field %s, which the player is not sent, or not exactly; give it a show `+

@@ -20,10 +20,8 @@ const (
 	// In company, a player who is sent n times so many rows predicts only in every nth tick.
 	rowsPerTurn = 100
 
-	// A run ends early once its players have been sent so many rows in all, but not before minTicks.
-	aloneRows   = largeRows * aloneTicks
-	companyRows = largeRows * foresights
-	minTicks    = 30
+	// With more rows than this, a prediction starts only where the last one has ended. Each tick is still in one.
+	largeRows = 1_000
 )
 
 // verifySight checks that a match's See is the inverse of Rows: what a player's client foresees with it comes true. It is played as
@@ -36,12 +34,14 @@ func verifySight(def game.Def, setup game.Setup, o Options) error {
 	if _, ok := m.(game.Seer); !ok {
 		return nil
 	}
+	personal := personalKinds(def.WithDefaults(), setup)
 	for _, players := range slices.Compact([]int{1, min(companySize, setup.Seats)}) {
 		if players > 1 && o.Contact {
 			continue
 		}
 		f := &foresight{def: def.WithDefaults(), alone: players == 1, ticks: max(1, aheadMS*setup.Hz/1000)}
 		f.tolerance, f.tallies, f.rows = int64(o.Tolerance), map[column]*tally{}, map[uint8]int{}
+		f.personal, f.census = personal, census{actors: map[uint8]bool{}, states: map[cell][]int32{}}
 		if err := f.run(setup, players); err != nil {
 			who := "one player"
 			if players > 1 {
@@ -70,14 +70,19 @@ type foresight struct {
 
 	sim    *Sim
 	player *predict.Player
-	before map[rowKey][]int32 // the rows of the tick before
+	before map[rowKey][]int32 // the rows of the tick before that can move
 	past   []moment
 	rows   map[uint8]int // that were compared, by kind
 	seen   int           // foresights
 
 	compared int // of those; see rowsPerTurn
 	tallies  map[column]*tally
-	empty    any // the state that See makes without entities, as JSON; nil until it is needed
+	empty    any    // the state that See makes without entities, as JSON; nil until it is needed
+	examined int    // bytes; see seriesBytes
+	stride   uint32 // ticks between two predictions; see largeRows
+
+	personal map[uint8]int // see personalKinds
+	census
 }
 
 type rowKey struct {
@@ -85,7 +90,7 @@ type rowKey struct {
 	id      uint32
 }
 
-// moment is one tick of a match.
+// moment is one tick of a match. It has only inputs unless a prediction starts or ends with it.
 type moment struct {
 	sights map[uint32]game.Sight
 	inputs map[uint32][]game.Input // that led to it
@@ -95,10 +100,6 @@ type moment struct {
 }
 
 func (f *foresight) run(setup game.Setup, players int) error {
-	budget := companyRows
-	if f.alone {
-		budget = aloneRows
-	}
 	for tick := 0; f.alone && tick < aloneTicks || !f.alone && f.seen < foresights; tick++ {
 		if f.sim == nil || f.sim.Ended {
 			if tick > 20*foresights {
@@ -117,10 +118,9 @@ func (f *foresight) run(setup game.Setup, players int) error {
 			if err := f.compare(p.Number); err != nil {
 				return fmt.Errorf("tick %d: %w", f.sim.Tick, err)
 			}
-			budget -= len(f.past[0].sights[p.Number].Rows)
 		}
-		if budget < 0 && tick >= minTicks && len(f.rows) > 0 {
-			break
+		if f.past[0].sights != nil {
+			f.observe(f.def.Kinds, f.past[0].rows, f.past[f.ticks].rows)
 		}
 		f.past = f.past[1:]
 	}
@@ -138,7 +138,8 @@ func (f *foresight) begin(setup game.Setup, players int) (err error) {
 	if f.sim, err = New(f.def, setup); err != nil {
 		return err
 	}
-	f.past, f.before, f.empty = nil, nil, nil
+	f.past, f.before, f.empty, f.stride = nil, map[rowKey][]int32{}, nil, 0
+	clear(f.states)
 	if f.player, err = predict.New(f.def, f.publicSetup()); err != nil {
 		return fmt.Errorf("with the settings that players are sent (Def.PublicSettings): %w", err)
 	}
@@ -162,24 +163,34 @@ func (f *foresight) publicSetup() game.Setup {
 func (f *foresight) step() {
 	s := f.sim
 	s.Think()
-	m := moment{sights: map[uint32]game.Sight{}, inputs: map[uint32][]game.Input{}}
+	m := moment{inputs: map[uint32][]game.Input{}}
 	for _, p := range s.Players {
 		m.inputs[p.Number] = slices.Clone(s.Pending(p.Number))
 	}
-	s.Step()
-	rows := s.sightRows(f.before)
-	for _, p := range s.Players {
-		m.sights[p.Number] = s.sight(p, rows)
-		m.people = append(m.people, game.Player{Number: p.Number, Team: p.Team, Name: p.Name, Online: p.Online, Bot: p.Bot, Spectator: p.Spectator})
+	if s.Step(); f.stride == 0 {
+		if f.stride = 1; len(s.Rows.All()) > largeRows {
+			f.stride = uint32(f.ticks)
+		}
 	}
-	m.state = s.Match.Save(nil)
-	if f.before == nil {
-		f.before = map[rowKey][]int32{}
+	if (s.Tick-1)%f.stride == 0 {
+		rows := s.sightRows(f.before)
+		m.sights, m.rows, m.state = map[uint32]game.Sight{}, make([]game.SightRow, len(rows)), s.Match.Save(nil)
+		for i, r := range rows {
+			m.rows[i] = r.SightRow
+		}
+		for _, p := range s.Players {
+			m.sights[p.Number] = s.sight(p, rows)
+			m.people = append(m.people, game.Player{Number: p.Number, Team: p.Team, Name: p.Name, Online: p.Online,
+				Bot: p.Bot, Spectator: p.Spectator})
+		}
 	}
-	clear(f.before)
-	m.rows = make([]game.SightRow, len(rows))
-	for i, r := range rows {
-		f.before[rowKey{r.Channel, r.ID}], m.rows[i] = r.Values, r.SightRow
+	if s.Tick%f.stride == 0 {
+		clear(f.before)
+		for _, r := range s.Rows.All() {
+			if slices.ContainsFunc(f.def.Kinds[r.Kind].Fields, func(x game.Field) bool { return x.Linear }) {
+				f.before[rowKey{r.Channel, r.ID}] = slices.Clone(s.Rows.Values(r))
+			}
+		}
 	}
 	f.past = append(f.past, m)
 }
@@ -257,12 +268,13 @@ func (f *foresight) play(p *predict.Player, me uint32) (rows []predict.Row, own 
 
 // compare holds a player's rows against what was foreseen: alone all of them and every field, in company where they are.
 func (f *foresight) compare(me uint32) error {
+	f.seen++
 	then, ok := f.past[0].sights[me]
 	if !ok {
 		return nil
 	}
-	f.seen++
-	if turns := uint32(max(1, len(then.Rows)/rowsPerTurn)); !f.alone && (f.sim.Tick+me)%turns != 0 {
+	turns := max(1, uint32(len(then.Rows)/rowsPerTurn)/f.stride)
+	if !f.alone && (f.sim.Tick/f.stride+me)%turns != 0 {
 		return nil
 	}
 	if f.compared++; f.compared%64 == 0 {

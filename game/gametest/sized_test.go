@@ -23,16 +23,16 @@ type stone struct {
 	Weight int32 `show:"all"`
 }
 
-// quarryGame has 10,000 rows, and counts the ticks that are not predicted.
+// quarryGame has 1,500 rows, and counts the ticks that are predicted.
 func quarryGame(speed int32, ticks *int) game.Def {
 	return structs.Rules[quarry]{
 		Def:   game.Def{Name: "quarry", Version: 1, Seats: 1},
-		Start: func(q *quarry, _ game.Setup) error { q.Stones = make([]stone, 10_000); return nil },
+		Start: func(q *quarry, _ game.Setup) error { q.Stones = make([]stone, 1_500); return nil },
 		Join: func(q *quarry, _ *structs.Tick, p game.Player) {
 			q.Miners = append(q.Miners, miner{Number: p.Number, Speed: speed})
 		},
 		Step: func(q *quarry, t *structs.Tick) {
-			if !t.Predicting {
+			if t.Predicting {
 				*ticks++
 			}
 			for i := range q.Miners {
@@ -42,13 +42,13 @@ func quarryGame(speed int32, ticks *int) game.Def {
 	}.Game()
 }
 
-func TestLargeGameIsCheckedInFewerTicks(t *testing.T) {
+func TestLargeGameHasEachTickPredictedOnce(t *testing.T) {
 	var ticks int
-	if err := gametest.Verify(quarryGame(0, &ticks), gametest.Options{}); err != nil {
+	if err := gametest.Verify(quarryGame(0, &ticks), gametest.Options{Runs: 1, Ticks: 1}); err != nil {
 		t.Fatal(err)
 	}
-	if ticks < 300 || ticks > 1000 {
-		t.Errorf("played %d ticks, want 300 to 1000", ticks)
+	if ticks < 1990 || ticks > 2500 {
+		t.Errorf("predicted %d ticks, want about 2,000", ticks)
 	}
 	if gametest.Verify(quarryGame(1, &ticks), gametest.Options{Runs: 1, Ticks: 1}) == nil {
 		t.Error("movement that depends on a hidden field has passed")

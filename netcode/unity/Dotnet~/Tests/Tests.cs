@@ -25,6 +25,8 @@ void Check(bool ok, string what)
     Console.WriteLine($"{(ok ? "ok  " : "FAIL")}  {what}");
 }
 
+Redirects.Run(Check);
+
 static IEnumerable<Object> Items(Object parent, string name) => ((List<object?>)parent[name]!).Cast<Object>();
 
 Object vectors = Json.ParseObject(File.ReadAllText("netcode/delta/testdata/mistakes.json"));

@@ -66,6 +66,8 @@ namespace UnityEngine.Networking
         public DownloadHandler downloadHandler { get; set; }
         public UploadHandler uploadHandler { get; set; }
         public int timeout { get; set; }
+        public int redirectLimit { get; set; }
+        public string GetResponseHeader(string name) => null;
         public Result result => default;
         public string error => null;
         public long responseCode => 0;

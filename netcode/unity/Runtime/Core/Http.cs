@@ -3,8 +3,11 @@ using System;
 using System.IO;
 using System.Net.Http;
 using System.Net.Http.Headers;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Tasks;
+
+[assembly: InternalsVisibleTo("Overtime.Unity")]
 
 namespace Overtime
 {
@@ -12,11 +15,45 @@ namespace Overtime
     public interface IHttp
     {
         /// <summary>Sends a request. json is null if it has no body, and bearer empty if it has no token.</summary>
+        /// <remarks>The token must not follow a redirect to another origin.</remarks>
         /// <returns>The status and the body; or status 0 and the cause if no answer came within 10 s.</returns>
         Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer);
 
         /// <summary>Waits between two requests. Task.Delay never completes in WebGL.</summary>
         Task DelayAsync(TimeSpan time);
+    }
+
+    /// <summary>One request in a chain of redirects, for an IHttp that has to follow them itself.</summary>
+    internal sealed class HttpHop
+    {
+        private const int MaxRedirects = 10;
+        private int redirects;
+
+        public HttpHop(string method, Uri url, string? json, string bearer) =>
+            (Method, Url, Json, Bearer) = (method, url, json, bearer);
+
+        public string Method { get; }
+        public Uri Url { get; }
+        public string? Json { get; }
+        public string Bearer { get; }
+
+        public static bool IsRedirect(int status) => status is 301 or 302 or 303 or 307 or 308;
+
+        /// <summary>Returns the request that a response asks for, or null if the response is final.</summary>
+        public HttpHop? Follow(int status, string? location)
+        {
+            if (!IsRedirect(status) || redirects == MaxRedirects || string.IsNullOrEmpty(location) ||
+                !Uri.TryCreate(Url, location, out Uri? to) || to.Scheme != "https" && to.Scheme != Url.Scheme)
+                return null;
+            // The same host may also move from http to https.
+            bool trusted = to.IdnHost == Url.IdnHost &&
+                (to.Scheme == Url.Scheme ? to.Port == Url.Port : to.IsDefaultPort && Url.IsDefaultPort);
+            bool get = status == 303 || status < 303 && Method == "POST";
+            return new HttpHop(get ? "GET" : Method, to, get ? null : Json, trusted ? Bearer : "")
+            {
+                redirects = redirects + 1,
+            };
+        }
     }
 
     /// <summary>Makes requests with an <see cref="HttpClient"/>.</summary>

@@ -13,25 +13,45 @@ namespace Overtime
     public sealed class UnityHttp : IHttp
     {
         /// <inheritdoc/>
-        public Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
+        public async Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
         {
-            var request = new UnityWebRequest(url, method)
+            for (var request = new HttpHop(method, url, json, bearer); ;)
+            {
+                var (status, body, location) = await SendOnceAsync(request);
+                if (request.Follow(status, location) is not { } next) return (status, body);
+                request = next;
+            }
+        }
+
+        private static Task<(int Status, string Body, string? Location)> SendOnceAsync(HttpHop hop)
+        {
+            var request = new UnityWebRequest(hop.Url, hop.Method)
             {
                 downloadHandler = new DownloadHandlerBuffer(),
                 timeout = 10,
             };
-            if (json != null)
+            if (hop.Json != null)
             {
-                request.uploadHandler = new UploadHandlerRaw(Encoding.UTF8.GetBytes(json));
+                request.uploadHandler = new UploadHandlerRaw(Encoding.UTF8.GetBytes(hop.Json));
                 request.SetRequestHeader("Content-Type", "application/json");
             }
-            if (bearer.Length > 0) request.SetRequestHeader("Authorization", "Bearer " + bearer);
-            var done = new TaskCompletionSource<(int, string)>();
+            if (hop.Bearer.Length > 0)
+            {
+                request.SetRequestHeader("Authorization", "Bearer " + hop.Bearer);
+#if !UNITY_WEBGL || UNITY_EDITOR
+                request.redirectLimit = 0; // Unity would send the token to any host; a browser drops it by itself
+#endif
+            }
+            var done = new TaskCompletionSource<(int, string, string?)>();
             request.SendWebRequest().completed += _ =>
             {
-                var answer = request.result == UnityWebRequest.Result.ConnectionError
-                    ? (0, request.error)
-                    : ((int)request.responseCode, request.downloadHandler.text);
+                int status = (int)request.responseCode;
+                // Unity reports a redirect beyond the limit as a connection error.
+                (int, string, string?) answer = HttpHop.IsRedirect(status)
+                    ? (status, "", request.GetResponseHeader("Location"))
+                    : request.result == UnityWebRequest.Result.ConnectionError
+                        ? (0, request.error, null)
+                        : (status, request.downloadHandler.text, null);
                 request.Dispose();
                 done.SetResult(answer);
             };

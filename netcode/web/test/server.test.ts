@@ -226,6 +226,7 @@ test('fetch calls a route of the game as the player', async () => {
     '/game/null': () => json(null),
     '/game/page': () => new Response('<html>'),
     '/game/plain': () => new Response('wrong password', { status: 401 }),
+    '/game/v1/features': () => json({}),
     '/game/v1/guest': () => json({ token: `guest${++backend.guests}` }),
   };
   const fetch = async (url: string, init?: RequestInit) => {
@@ -245,4 +246,24 @@ test('fetch calls a route of the game as the player', async () => {
   backend.expired = 'guest1';
   await server.fetch('buy');
   assert.equal(backend.asked.at(-1), '/game/buy guest2');
+});
+
+test('fetch sends a request to one route only', async () => {
+  for (const root of ['/game/', '/']) {
+    const asked: string[] = [];
+    let proxyFails = true;
+    const fetch = async (url: string, init?: RequestInit) => {
+      const path = new URL(url).pathname;
+      if (path === `${root}v1/guest`) return json({ token: 'guest' });
+      if (!path.endsWith('v1/guest')) asked.push(`${init?.method} ${path}`);
+      if (path.endsWith('v1/features') && proxyFails) return new Response('bad gateway', { status: 502 });
+      return path === `${root}v1/features` ? json({}) : new Response('no such item', { status: 404 });
+    };
+    const server = new Server('http://one/game/', { players: memory(), seats: memory(), fetch });
+    await assert.rejects(server.fetch('buy', {}), { status: 502 });
+    proxyFails = false;
+    for (let i = 0; i < 2; i++) await assert.rejects(server.fetch('buy', {}), { status: 404 });
+    const [probe, buy] = ['GET /game/v1/features', `POST ${root}buy`];
+    assert.deepEqual(asked, [probe, probe, buy, buy]);
+  }
 });

@@ -75,17 +75,42 @@ export async function call(fetcher: Fetch, base: string | URL, path: string, c: 
   }
 }
 
+/** By fetcher, and by the address of a probe: whether the server is there. */
+const probed = new WeakMap<Fetch, Map<string, boolean>>();
+
+/** Whether the server is below a base address, and not at the top of its host. It asks once, without side effects. */
+async function isBelow(fetcher: Fetch, base: string | URL, signal?: AbortSignal): Promise<boolean> {
+  const url = new URL('v1/features', base);
+  const known = probed.get(fetcher) ?? new Map<string, boolean>();
+  probed.set(fetcher, known);
+  let below = known.get(url.href);
+  if (below === undefined) {
+    const r = await send(fetcher, url, { signal });
+    below = isType(r, 'application/problem+json') || (r.ok && isType(r, 'application/json'));
+    void r.body?.cancel().catch(() => undefined);
+    // A proxy's failure says nothing about where the server is.
+    if (!below && (r.status >= 500 || r.status === 429)) {
+      throw new ServerError(nobody(url.host, r.status), r.status, '', 1000);
+    }
+    known.set(url.href, below);
+  }
+  return below;
+}
+
 async function attempt(fetcher: Fetch, base: string | URL, path: string, c: Call): Promise<Response> {
-  const below = new URL(path, base);
-  const top = new URL(`/${path}`, base);
-  let r = await send(fetcher, below, c);
   // A page that is not at the top of its server gives its own address as the base.
-  const unrouted = c.own ? r.status === 404 || r.status === 405 : r.status >= 400;
-  if (below.href !== top.href && unrouted && !isType(r, 'application/problem+json')) r = await send(fetcher, top, c);
+  const top = new URL(`/${path}`, base);
+  let url = new URL(path, base);
+  // A route of the game's own may act and still answer 404, so its request is never repeated elsewhere.
+  if (c.own && url.href !== top.href && !(await isBelow(fetcher, base, c.signal))) url = top;
+  let r = await send(fetcher, url, c);
+  if (!c.own && url.href !== top.href && r.status >= 400 && !isType(r, 'application/problem+json')) {
+    r = await send(fetcher, top, c);
+  }
   if (r.ok) return r;
   const { text, type } = await problem(r);
   const after = Number(r.headers.get('Retry-After')) * 1000 || (r.status >= 500 || r.status === 429 ? 1000 : 0);
-  const fallback = c.own ? `${below.pathname} responded with HTTP ${r.status}` : nobody(below.host, r.status);
+  const fallback = c.own ? `${url.pathname} responded with HTTP ${r.status}` : nobody(url.host, r.status);
   throw new ServerError(text || fallback, r.status, type, after);
 }
 

@@ -175,6 +175,7 @@ var rules = map[string]rule{
 		"game/loop",
 	}},
 	"cluster/internal/playerapi": {own: []string{
+		"schema",
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lobby", "cluster/internal/text", "cluster/matchmaker",
 		"cluster/internal/address", "cluster/internal/host", "cluster/internal/lobby/controller", "cluster/internal/peers", "cluster/internal/routing",

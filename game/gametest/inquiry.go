@@ -330,8 +330,8 @@ type everybody struct {
 
 func (h everybody) Inputs(player uint32) []game.Input { return h.inputs[player] }
 
-// seen returns the state that See makes of rows, as JSON, without those that omit selects if it is not nil. It is nil if
-// there is no such form.
+// seen returns the state that See makes of rows, as JSON, without those that omit selects if it is not nil. It is nil
+// if there is no such form.
 func (q *inquiry) seen(rows []game.SightRow, omit func(game.SightRow) bool) (doc any) {
 	defer func() { _ = recover() }() // See need not cope with rows that no client has
 	m, err := q.def.New(q.publicSetup())

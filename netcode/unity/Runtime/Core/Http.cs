@@ -3,11 +3,8 @@ using System;
 using System.IO;
 using System.Net.Http;
 using System.Net.Http.Headers;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Tasks;
-
-[assembly: InternalsVisibleTo("Overtime.Unity")]
 
 namespace Overtime
 {

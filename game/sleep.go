@@ -5,7 +5,7 @@ const (
 	MaxSeatHold  = 90 * 24 * 3600 // seconds
 	MaxEventName = 64             // bytes
 	MaxEventData = 4 << 10        // bytes
-	MaxEmits     = 16             // events in one tick
+	MaxEmits     = 16             // events in one tick; each of its Events, Answers and Invocations adds as many
 )
 
 // Sleeper is a [Match] that can hibernate. On a durable single node, such a match stops ticking while no player is

@@ -59,6 +59,11 @@ func (m *scribe) Step(t *game.Tick) {
 		if string(a.Reply) == "boom" || string(a.Request) == "cursed" {
 			panic("boom")
 		}
+		if string(a.Reply) == "emit" {
+			t.Emit("first", nil)
+			t.Emit("second", nil)
+			continue
+		}
 		m.note("%s: %s%s", a.Request, a.Reply, kindOf(a.Err))
 	}
 	for i := range t.Invocations {
@@ -179,6 +184,22 @@ func TestAnswersReachTheGameOnce(t *testing.T) {
 		wantSeen(t, m, "b: B", "a: error sold out", "c: refused", "d: unknown", "e: unknown")
 		if left := m.Info().Pending.Calls; len(left) > 0 {
 			t.Errorf("still pending: %+v", left)
+		}
+	})
+}
+
+// Answers that have piled up arrive in one tick. That must not cost the game their events.
+func TestEventsOfManyAnswersInOneTick(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, l := startScribe(t, nil)
+		tell(t, m, l, "flood")
+		for _, call := range m.Info().Pending.Calls {
+			ok(t, m.Resolve(call.Number, []byte("emit"), nil))
+		}
+		wait(3)
+		events := m.Info().Pending.Events
+		if len(events) != 2*game.MaxPendingCalls || events[len(events)-1].Index != len(events)-1 {
+			t.Errorf("%d events of %d answers", len(events), game.MaxPendingCalls)
 		}
 	})
 }

@@ -104,7 +104,11 @@ func (c *Core) loadOutbox(r *reader) {
 	p := &c.progress
 	p.owner, p.lastCall, p.Events, p.Calls = r.u64(), r.u32(), nil, nil
 	for n := r.count(13); n > 0; n-- {
-		p.Events = append(p.Events, Emitted{r.u32(), int(r.u8()), string(r.bytes()), slices.Clone(r.bytes())})
+		e := Emitted{r.u32(), int(r.u8()), string(r.bytes()), slices.Clone(r.bytes())}
+		if last := len(p.Events) - 1; last >= 0 && p.Events[last].Tick == e.Tick {
+			e.Index = p.Events[last].Index + 1 // only its low byte is stored
+		}
+		p.Events = append(p.Events, e)
 	}
 	for n := r.count(38); n > 0; n-- {
 		call := Call{Number: r.u32(), Tick: r.u32(), Call: game.Call{Timeout: r.u32()}, Owner: r.u64()}
@@ -113,5 +117,5 @@ func (c *Core) loadOutbox(r *reader) {
 		r.bad = r.bad || call.status > callPanicked || call.Number > p.lastCall
 		p.Calls = append(p.Calls, call)
 	}
-	r.bad = r.bad || len(p.Events) > maxEmitted
+	r.bad = r.bad || len(p.Events) > maxOutboxEvents
 }

@@ -15,8 +15,13 @@ type Emitted struct {
 	Data  []byte // JSON or nil; must not be changed
 }
 
-// maxEmitted is how many events a core keeps. Older ones give way.
-const maxEmitted = 256
+// How many events a core keeps. Older ones give way.
+const (
+	maxEmitted = 256
+	// An outbox keeps more of them, if they are small.
+	maxOutboxEvents = 2048
+	maxOutboxBytes  = maxEmitted * game.MaxEventData
+)
 
 // Emit implements game.Emitter.
 func (h host) Emit(name string, data []byte) {
@@ -26,25 +31,47 @@ func (h host) Emit(name string, data []byte) {
 	if c.head.Outbox {
 		list = &c.progress.Events
 	}
-	switch index := len(eventsAfter(*list, c.tick-1)); {
+	index := 0
+	if n := len(*list); n > 0 && (*list)[n-1].Tick == c.tick {
+		index = (*list)[n-1].Index + 1
+	}
+	switch {
 	case name == "" || len(name) > game.MaxEventName:
 		c.remark(dropped, "the name is %d bytes long, must be 1 to %d", len(name), game.MaxEventName)
 	case len(data) > game.MaxEventData:
 		c.remark(dropped, "the data of %s is %d bytes, the maximum is %d", name, len(data), game.MaxEventData)
 	case len(data) > 0 && !json.Valid(data):
 		c.remark(dropped, "the data of %s is not valid JSON", name)
-	case index >= game.MaxEmits:
-		c.remark(dropped, "the maximum is %d events per tick", game.MaxEmits)
+	case index >= c.emitLimit():
+		c.remark(dropped, "the maximum is %d events in this tick", c.emitLimit())
 	default:
-		if len(*list) == maxEmitted {
-			*list = slices.Delete(*list, 0, 1)
+		for len(*list) >= maxEmitted && !(c.head.Outbox && hasRoom(*list, len(data))) {
 			if c.head.Outbox {
-				c.remark("game events may be lost", "more than %d are waiting for the webhook's queue", maxEmitted)
+				c.remark("game events may be lost", "%d are waiting for the webhook's queue", len(*list))
 			}
+			*list = slices.Delete(*list, 0, 1)
 		}
 		*list = append(*list, Emitted{c.tick, index, name, slices.Clone(data)})
 		c.outboxChanged = c.head.Outbox
 	}
+}
+
+// emitLimit returns how many events this tick may emit. Commands, answers and invocations pile up during an
+// interruption and then arrive in one tick, so each of them adds to the limit.
+func (c *Core) emitLimit() int {
+	if !c.head.Outbox {
+		return game.MaxEmits
+	}
+	causes := 1 + len(c.t.Events) + len(c.t.Answers) + len(c.t.Invocations)
+	return min(game.MaxEmits*causes, maxOutboxEvents/2)
+}
+
+// hasRoom reports whether an outbox can take another event with so many bytes of data.
+func hasRoom(events []Emitted, size int) bool {
+	for _, e := range events {
+		size += len(e.Data)
+	}
+	return len(events) < maxOutboxEvents && size <= maxOutboxBytes
 }
 
 // EmittedAfter returns the recent events of later ticks, oldest first. The slice is valid until the next Apply. A

@@ -29,6 +29,7 @@ type Session struct {
 	picture picture
 	now     news
 	welcome *schema.Welcome
+	latest  uint32 // tick
 
 	newest state // owned by the client's goroutine
 
@@ -147,6 +148,7 @@ func (s *Session) Update() {
 		s.picture.start(s.welcome)
 	}
 	for _, a := range s.now.states {
+		s.latest = a.tick
 		if a.resumes {
 			s.picture.holdUntil(a.tick)
 		}
@@ -194,6 +196,9 @@ func (s *Session) Command(data []byte) error {
 	s.client.unsent.Add(1)
 	return nil
 }
+
+// Tick returns the tick of the newest state frame, 0 before the first.
+func (s *Session) Tick() uint32 { return s.latest }
 
 // Messages returns the reliable messages that came before the last Update and after the one before, in order.
 func (s *Session) Messages() []Message { return s.now.messages }

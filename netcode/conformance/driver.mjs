@@ -10,7 +10,7 @@ const task = JSON.parse(process.env.CONFORMANCE_TASK);
 const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
 
 const drawing = ['interpolation', 'prediction', 'row-events'];
-emit('ready', { features: [...drawing, 'state', 'large-states', 'versions'] });
+emit('ready', { features: [...drawing, 'state', 'large-states', 'versions', 'redundancy'] });
 
 const clientVersion = task.client_version;
 const quickplay = () => new Server(task.server, { clientVersion }).quickplay({ game: 'drill' }).catch((error) => {

@@ -18,6 +18,8 @@ import (
 
 type object = map[string]any
 
+var input = game.Input{Axes: [game.NumAxes]int16{16384, -32767, 1, -2}, Buttons: 0x8001}
+
 func emit(event string, fields object) {
 	fields["event"] = event
 	if err := json.NewEncoder(os.Stdout).Encode(fields); err != nil {
@@ -57,7 +59,7 @@ func (d *driver) rows(c *client.Client) (rows []object) {
 
 func (d *driver) Frame(c *client.Client, tick uint32) {
 	emit("frame", object{"tick": tick, "rows": d.rows(c)})
-	c.Send(game.Input{Axes: [game.NumAxes]int16{16384, -32767, 1, -2}, Buttons: 0x8001})
+	c.Send(input)
 }
 
 func (d *driver) Message(c *client.Client, kind uint8, data []byte) {
@@ -95,7 +97,7 @@ func run(ctx context.Context) error {
 	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
 		return err
 	}
-	emit("ready", object{"features": []string{"state", "large-states", "versions"}})
+	emit("ready", object{"features": []string{"state", "large-states", "versions", "redundancy"}})
 	handler := &driver{feature: task.Feature}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
 	if task.Server != "" {
@@ -115,6 +117,9 @@ func run(ctx context.Context) error {
 		}
 		cfg.TLS = &tls.Config{RootCAs: x509.NewCertPool()}
 		cfg.TLS.RootCAs.AppendCertsFromPEM(pem)
+	}
+	if task.Feature == "redundancy" {
+		return playSession(ctx, cfg)
 	}
 	c, err := client.New(cfg)
 	if err != nil {

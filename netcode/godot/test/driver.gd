@@ -9,7 +9,7 @@ var _task: Dictionary = JSON.parse_string(OS.get_environment("CONFORMANCE_TASK")
 
 func _initialize() -> void:
 	Engine.max_fps = 60
-	_emit("ready", {"features": _DRAWING + ["state", "large-states", "versions"]})
+	_emit("ready", {"features": _DRAWING + ["state", "large-states", "versions", "redundancy"]})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
 	_game.client_version = _task.get("client_version", 0)

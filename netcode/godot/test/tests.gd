@@ -2,6 +2,7 @@ extends SceneTree
 ## What "overtime conformance" cannot see from outside. It reads test data from the rest of the repository.
 ## Its argument is a folder with the folders random and bench from "traces".
 
+const Loss := preload("loss.gd")
 const Movement := preload("../sample/movement.gd")
 const Outbox := preload("../addons/overtime/internal/outbox.gd")
 const Reader := preload("../addons/overtime/internal/reader.gd")
@@ -17,6 +18,7 @@ func _initialize() -> void:
 	await process_frame
 	_test_damaged_frames()
 	_test_command_pacing()
+	Loss.run(_check)
 	_test_rows_equal_the_plain_model()
 	_test_resting_rows_are_left_alone()
 	_test_failed_calls()

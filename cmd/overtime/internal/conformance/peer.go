@@ -30,7 +30,8 @@ type peer struct {
 	writer   schema.ServerWriter
 	deflater *flate.Writer
 	packed   bytes.Buffer
-	sent     int // messages
+	sent     int                  // messages
+	divert   func(message []byte) // if set, it gets the messages instead of the client
 
 	greeted, welcomed, closed bool
 	silent                    bool // nothing is sent, as by a frozen node
@@ -115,7 +116,7 @@ func (p *peer) OnMessage(_ *gws.Conn, message *gws.Message) {
 		case isHello && hello.Version != schema.Version:
 			t.notice("the hello has version %d, want %d", hello.Version, schema.Version)
 		case isHello:
-			p.greeted, p.hello = true, hello
+			p.greeted, p.welcomed, p.hello = true, hello.Redundant != "", hello // a redundant one gets no welcome
 			p.home.waiting = append(p.home.waiting, p)
 		case !p.welcomed:
 			t.notice("the client sent a message between its hello and the welcome; a server closes with 4003")
@@ -181,6 +182,14 @@ func (p *peer) enqueue(write func()) {
 
 // write queues a message. The caller holds the mutex.
 func (p *peer) write(b []byte) {
+	if p.divert != nil {
+		p.divert(bytes.Clone(b))
+	} else {
+		p.transmit(b)
+	}
+}
+
+func (p *peer) transmit(b []byte) {
 	p.sent++
 	switch {
 	case !p.marked:

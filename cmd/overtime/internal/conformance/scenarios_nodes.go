@@ -157,11 +157,11 @@ func playTLS(t *trial) {
 
 func cutConnection(t *trial) {
 	r := t.single(nodeConfig{}, 0)
-	url, cut := t.relay(r.owner)
-	d := r.join(task{URL: url})
-	d.awaitWelcome(cut, "the client did not resume after its connection broke")
+	link := t.relay(r.owner)
+	d := r.join(task{URL: link.url})
+	d.awaitWelcome(link.cut, "the client did not resume after its connection broke")
 	for range 3 { // the client may now use the node's own address, so these need not hit
-		cut()
+		link.cut()
 		d.awaitPlaying("the client did not resume after its connection broke again")
 	}
 	r.conclude(d)

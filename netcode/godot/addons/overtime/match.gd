@@ -67,6 +67,8 @@ const _PAUSED := 3
 @export var profile := ""
 ## How long the client tries to connect or reconnect.
 @export_range(1, 3600, 1, "suffix:s") var give_up_after := 300.0
+## Whether the client opens redundant connections when it sees packet loss.
+@export var redundancy := true
 
 ## Identifies the player. [method enter] creates a guest and sets it. The player gets their seat back with it while
 ## the match keeps the seat. If it is empty, it is taken from [member profile], or else from a node that was freed.
@@ -94,6 +96,9 @@ var tick: int:
 ## The shortest recent round-trip time, in seconds.
 var round_trip: float:
 	get: return _clock.round_trip if _clock else 0.0
+## How many redundant connections hide packet loss now, from 0 to 3.
+var redundant_connections: int:
+	get: return _connection.redundancy.working()
 ## The newest resume token, with which [method play] takes the same seat in a later run.
 var resume_token: String:
 	get: return _connection.resume_token
@@ -240,6 +245,7 @@ func _reset() -> _Connection:
 	var connection := _Connection.new()
 	connection.tls = tls_options
 	connection.give_up_after = give_up_after
+	connection.allows_redundancy = redundancy
 	connection.progress = _progress
 	connection.welcomed.connect(_on_welcomed)
 	connection.received.connect(_on_received)
@@ -433,7 +439,7 @@ func _apply_frame(frame: _Reader) -> void:
 	if _quiet.resumed:
 		_history.hold(completed - welcome.ticks_per_frame)
 	_ack_due = _ack_due or absi(completed - _acked_tick) >= _ACK_TICKS
-	_connection.progressed()
+	_connection.progressed(completed)
 	_history.push(_state)
 	_timeline.arrived(_now)
 	_clock.arrived(completed, _now)
@@ -507,6 +513,7 @@ func _flush() -> void:
 	while (_outbox.has_unsent_samples() or _ack_due
 			or (_acked_message != _last_message and _now - _acked_at >= _ACK_DELAY)):
 		_connection.send(_outbox.take_samples(_state.tick(), _last_message))
+		_connection.redundancy.send_copy(_outbox, _state.tick())
 		_ack_due = false
 		_unacked_bytes = 0
 		_acked_tick = _state.tick()

@@ -38,6 +38,7 @@ var seats: int
 var epoch: int
 var resume_token: String
 var standby: String
+var redundancy: bool
 var sample: int
 var command: int
 var last_message: int
@@ -62,6 +63,7 @@ func _init(message: _Reader, w: int) -> void:
 	command = message.u32(w, 16)
 	last_message = message.u32(w, 17)
 	standby = message.text(w, 19)
+	redundancy = message.u8(w, 23)
 	var tables := message.list(w, 11)
 	if ticks_per_second == 0 or ticks_per_frame == 0 or tables.size() > _MAX_KINDS:
 		message.malformed = true

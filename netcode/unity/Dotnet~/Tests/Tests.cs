@@ -359,6 +359,7 @@ void ConsoleProgramsCanWait()
 RowsEqualThePlainModel();
 RestingRowsCostNothing();
 DecodingAllocatesNothing();
+LossTests.Run(Check);
 PollingAllocatesNothing();
 EventsSeeWholeTicks();
 LargeMessagesAreAcknowledgedAtOnce();

@@ -31,6 +31,7 @@ namespace Overtime
         private const double WelcomeTimeout = 8;
         private const double SilenceWithStandby = 0.7, SilenceAlone = 3, NoFramesWithStandby = 2;
         private const double Stall = 0.3;      // a longer gap between polls says nothing about the server
+        private const double Hitch = 0.05;     // a longer gap between polls looks like packet loss
         private const double DoubtUnknown = 3; // after a loss, a node may not know the match yet
         private const double ReplacedEcho = 5; // the loser of a race can briefly replace the winner
         private const double HeadStart = 0.3, LocateInterval = 2;
@@ -47,6 +48,7 @@ namespace Overtime
         private Task<Place>? renewing;
         private string standby = "";
         private bool raced, renewed, ended;
+        private int ticksPerFrame;
         private int setbacks; // connections since state last arrived
         private double now, lostAt, welcomedAt, heardAt, frameAt, locatedAt, frameInterval;
         private double transferUntil; // by when the bytes that the server has announced must have arrived
@@ -62,6 +64,9 @@ namespace Overtime
 
         public bool IsOpen => active != null;
 
+        /// <summary>The redundant connections of the current connection.</summary>
+        public Redundancy Redundancy { get; private set; } = new(null);
+
         /// <summary>Silence before this time does not count, because the match is quiet.</summary>
         public double RestUntil { get; set; }
 
@@ -73,7 +78,11 @@ namespace Overtime
         public void Send(ReadOnlySpan<byte> message) => active?.Socket!.Send(message);
 
         /// <summary>Notes that a state frame was applied.</summary>
-        public void Progressed() => (frameAt, transferUntil, setbacks, renewed) = (now, now, 0, false);
+        public void Progressed(uint tick)
+        {
+            (frameAt, transferUntil, setbacks, renewed) = (now, now, 0, false);
+            Redundancy.Policy.NoteFrame(now, tick, ticksPerFrame, frameInterval);
+        }
 
         public void Poll(double time)
         {
@@ -81,6 +90,7 @@ namespace Overtime
             double gap = time - now;
             now = time;
             if (double.IsNaN(gap)) Race(lostAt = now);
+            if (gap > Hitch) Redundancy.Policy.Excuse(now);
             if (gap > Stall) ExcuseStall(gap - (Stall / 2));
             if (active == null) PollCandidates();
             if (active != null) PollActive(active);
@@ -111,11 +121,10 @@ namespace Overtime
                 while (active == link && socket.TryReceive(out var bytes))
                 {
                     heardAt = now;
-                    Table message = Table.Root(bytes);
-                    Note(link, message);
-                    if (IsStale(message)) Lose("the node no longer owns the match");
-                    else owner.Received(message);
+                    Redundancy.Policy.NoteMessage(now, bytes.Length);
+                    if (Redundancy.Order.Direct()) Receive(link, bytes);
                 }
+                if (active == link && !closed) PollRedundant(link);
             }
             catch (InvalidDataException e)
             {
@@ -127,6 +136,21 @@ namespace Overtime
             else if (now - Math.Max(heardAt, ExcusedUntil) > patience) Lose("the server is not responding");
             else if (HasStandby && now - Math.Max(frameAt, ExcusedUntil) > patience + NoFramesWithStandby)
                 Lose("the server sends no state");
+        }
+
+        private void PollRedundant(Link link)
+        {
+            Redundancy.Poll(now, Place.Resume);
+            while (active == link && Redundancy.Order.TryTake(out var copy)) Receive(link, copy);
+            Redundancy.Policy.Compared(now, Redundancy.Order.CopiesAhead);
+        }
+
+        private void Receive(Link link, ReadOnlySpan<byte> bytes)
+        {
+            Table message = Table.Root(bytes);
+            Note(link, message);
+            if (IsStale(message)) Lose("the node no longer owns the match");
+            else owner.Received(message);
         }
 
         private bool IsStale(in Table message)
@@ -162,6 +186,7 @@ namespace Overtime
         {
             if (active == null) return;
             (int code, string text) = active.Close();
+            Redundancy.Close();
             (active, lostAt) = (null, now);
             if (code == CloseCode.Replaced && raced && now - welcomedAt < ReplacedEcho) (code, text) = (0, "");
             if (CloseCode.IsFinal(code))
@@ -260,6 +285,9 @@ namespace Overtime
             (active, Epoch, Place) = (link, welcome.Epoch, Place.With(link.Url, Place.Resume));
             RestUntil = transferUntil = welcomedAt = heardAt = frameAt = now;
             frameInterval = (double)welcome.TicksPerFrame / welcome.TicksPerSecond;
+            ticksPerFrame = welcome.TicksPerFrame;
+            bool allowed = options.Redundancy && welcome.Redundancy && !welcome.IsSpectator;
+            Redundancy = new Redundancy(allowed ? () => options.CreateSocket(new Uri(link.Url)) : null);
             KeepToken(welcome.Resume);
             KeepStandby(welcome.Standby);
             owner.Welcomed(welcome);
@@ -336,7 +364,8 @@ namespace Overtime
             else
             {
                 Exception? e = task.Exception?.InnerException;
-                End(e is ServerException { IsOutdated: true } ? CloseCode.Outdated : CloseCode.Token, e?.Message ?? "");
+                bool outdated = e is ServerException { IsOutdated: true };
+                End(outdated ? CloseCode.Outdated : CloseCode.Token, e?.Message ?? "");
             }
         }
 
@@ -344,6 +373,7 @@ namespace Overtime
         {
             active?.Close();
             active = null;
+            Redundancy.Close();
             foreach (Link link in candidates) link.Close();
             candidates.Clear();
         }

@@ -100,6 +100,9 @@ namespace Overtime
         /// <summary>The shortest recent round-trip time.</summary>
         public TimeSpan RoundTrip => TimeSpan.FromSeconds(clock?.RoundTrip ?? 0);
 
+        /// <summary>How many redundant connections hide packet loss now, from 0 to 3.</summary>
+        public int RedundantConnections => connection.Redundancy.Working;
+
         /// <summary>The address and the newest tokens, with which a later run takes the same seat.</summary>
         public Place Place => connection.Place;
 
@@ -334,7 +337,7 @@ namespace Overtime
             if (applied != Applied.Tick) return;
 
             frameAt = Now;
-            connection.Progressed();
+            connection.Progressed(state.Tick);
             bool report = quiet.Arrived(state.Tick, Now);
             if (quiet.Resumed) History!.Hold(state.Tick - (uint)Welcome!.TicksPerFrame);
             History!.Push(state);
@@ -401,6 +404,7 @@ namespace Overtime
             while (Outbox.HasUnsentSamples || ackDue || (ackedMessage != lastMessage && Now - ackedAt >= AckDelay))
             {
                 connection.Send(Outbox.TakeSamples(writer, state!.Tick, lastMessage));
+                connection.Redundancy.SendCopy(Outbox.Samples, state.Tick);
                 (ackDue, unackedBytes, ackedTick, ackedMessage, ackedAt) = (false, 0, state.Tick, lastMessage, Now);
             }
             for (var next = Outbox.TakeCommand(writer, Now); !next.IsEmpty; next = Outbox.TakeCommand(writer, Now))

@@ -13,6 +13,9 @@ namespace Overtime
         /// <summary>Starts to connect to an address; by default with a <see cref="DotNetSocket"/>.</summary>
         public Func<Uri, ISocket> CreateSocket { get; set; } = url => new DotNetSocket(url);
 
+        /// <summary>Whether the client opens redundant connections when it sees packet loss; by default true.</summary>
+        public bool Redundancy { get; set; } = true;
+
         /// <summary>Receives hints for the developer, such as outdated types; by default standard error.</summary>
         public Action<string>? OnWarning { get; set; }
 

@@ -13,6 +13,7 @@ namespace Overtime
         internal readonly Kind[] Tables;
         internal readonly uint Epoch, Sample, Command, Message;
         internal readonly string Resume, Standby;
+        internal readonly bool Redundancy;
 
         internal Welcome(Table w)
         {
@@ -20,7 +21,7 @@ namespace Overtime
             (IsSpectator, Epoch, TicksPerSecond, TicksPerFrame) = (w.U8(5) != 0, w.U32(6), w.U8(8), w.U8(9));
             (Game, Resume, MapHash, Standby) = (w.Text(10), w.Text(12), w.Text(13), w.Text(19));
             (Seats, Sample, Command, Message) = (Math.Max(w.U8(14), w.U32(21)), w.U32(15), w.U32(16), w.U32(17));
-            GameVersion = w.U32(25);
+            (Redundancy, GameVersion) = (w.U8(23) != 0, w.U32(25));
             if (TicksPerSecond == 0 || TicksPerFrame == 0) throw new InvalidDataException("the tick rate is 0");
             Tables = new Kind[w.Count(11, Limits.Kinds)];
             for (int i = 0; i < Tables.Length; i++) Tables[i] = Kind.Read(w.Element(11, i));

@@ -43,6 +43,21 @@ namespace Overtime
             return Result;
         }
 
+        /// <summary>The hello of a redundant connection, with the main connection's resume token.</summary>
+        public ReadOnlySpan<byte> RedundantHello(string token)
+        {
+            BeginRoot(9);
+            int hello = Field(8, 0);
+            EndTable();
+            BeginTable(9, hello);
+            Field(0, 1); // version
+            int text = Field(8, 0);
+            EndTable();
+            Bytes(text, Encoding.UTF8.GetBytes(token));
+            buffer[length++] = 0;
+            return Result;
+        }
+
         /// <summary>Acknowledgements, with count samples from the index first on.</summary>
         public ReadOnlySpan<byte> Samples(List<Sample> samples, int first, int count, uint ackTick, uint ackMessage)
         {

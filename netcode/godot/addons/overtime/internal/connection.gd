@@ -11,6 +11,7 @@ signal ended(code: int, text: String)
 
 const Code := preload("close_code.gd")
 const Reader := preload("reader.gd")
+const Redundancy := preload("redundancy.gd")
 const Socket := preload("socket.gd")
 const Writer := preload("writer.gd")
 
@@ -20,6 +21,7 @@ const SILENCE_WITH_STANDBY := 0.7
 const SILENCE_ALONE := 3.0
 const NO_FRAMES_WITH_STANDBY := 2.0
 const STALL := 0.3 # a longer gap between polls says nothing about the server
+const HITCH := 0.05 # a longer gap between polls looks like packet loss
 const DOUBT_UNKNOWN := 3.0 # after a loss, a node may not know the match yet
 const REPLACED_ECHO := 5.0 # the loser of a race can briefly replace the winner
 const HEAD_START := 0.3
@@ -43,6 +45,9 @@ var match_id := ""
 var progress: Callable
 ## Silence before this time does not count, because the match is quiet.
 var rest_until := 0.0
+var allows_redundancy := true
+## The redundant connections of the current connection.
+var redundancy := Redundancy.new()
 
 var _epoch := 0 # the highest seen; nodes of an earlier one no longer own the match
 var _standby := ""
@@ -62,6 +67,7 @@ var _frame_at := 0.0
 var _transfer_until := 0.0 # by when the announced bytes must have arrived
 var _locate_at := 0.0
 var _frame_interval := 0.0
+var _ticks_per_frame := 1
 
 
 static func is_address(text: String) -> bool:
@@ -83,7 +89,8 @@ func excused_until() -> float:
 
 
 ## Notes that a state frame was applied.
-func progressed() -> void:
+func progressed(tick: int) -> void:
+	redundancy.policy.note_frame(_now, tick, _ticks_per_frame, _frame_interval)
 	_frame_at = _now
 	_transfer_until = _now
 	_setbacks = 0
@@ -104,6 +111,8 @@ func poll(now: float) -> void:
 		_race(now)
 	elif gap > STALL:
 		_excuse_stall(gap - STALL / 2)
+	if gap > HITCH:
+		redundancy.policy.excuse(now)
 	if _active == null:
 		_poll_candidates()
 	if _active:
@@ -135,14 +144,11 @@ func _poll_active(socket: Socket) -> void:
 		if message == null:
 			break
 		_heard_at = _now
-		if not message.field(message.root, Reader.HEAD, 2):
-			_note(socket, message)
-		elif _is_stale(message):
-			_lose(STALE)
-			return
-		received.emit(message)
-		if message.malformed:
-			_lose(MALFORMED)
+		redundancy.policy.note_message(_now, message.bytes.size())
+		if redundancy.order.direct():
+			_receive(socket, message)
+	if _active == socket and not socket.is_closed():
+		_poll_redundant(socket)
 	if _active != socket:
 		return
 	var has_standby := _standby != "" and _standby != url
@@ -153,6 +159,27 @@ func _poll_active(socket: Socket) -> void:
 		_lose("the server is not responding")
 	elif has_standby and _now - maxf(_frame_at, excused_until()) > patience + NO_FRAMES_WITH_STANDBY:
 		_lose("the server sends no state")
+
+
+func _poll_redundant(socket: Socket) -> void:
+	redundancy.poll(_now, resume_token)
+	while _active == socket:
+		var copy := redundancy.order.take()
+		if copy == null:
+			break
+		_receive(socket, copy)
+	redundancy.policy.compared(_now, redundancy.order.copies_ahead())
+
+
+func _receive(socket: Socket, message: Reader) -> void:
+	if not message.field(message.root, Reader.HEAD, 2):
+		_note(socket, message)
+	elif _is_stale(message):
+		_lose(STALE)
+		return
+	received.emit(message)
+	if message.malformed:
+		_lose(MALFORMED)
 
 
 func _is_stale(frame: Reader) -> bool:
@@ -292,6 +319,10 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 	rest_until = _now
 	_transfer_until = _now
 	_frame_interval = float(welcome.ticks_per_frame) / welcome.ticks_per_second
+	_ticks_per_frame = welcome.ticks_per_frame
+	var allowed := allows_redundancy and welcome.redundancy and not welcome.is_spectator
+	redundancy = Redundancy.new(url if allowed else "", tls)
+	redundancy.retired.connect(_retire)
 	_keep_token(welcome.resume_token)
 	_keep_standby(welcome.standby)
 	welcomed.emit(welcome)
@@ -369,6 +400,7 @@ func _retire(socket: Socket) -> void:
 func _close_all() -> void:
 	_retire(_active)
 	_active = null
+	redundancy.close()
 	for link: Link in _candidates:
 		_hang_up(link)
 	_candidates.clear()

@@ -21,9 +21,9 @@ var _bye_reason := ""
 var _move_url := ""
 
 
-func _init(url: String, tls: TLSOptions) -> void:
+func _init(url: String, tls: TLSOptions, inbound_bytes := INBOUND_BYTES) -> void:
 	_peer.supported_protocols = [COMPRESSED, "overtime.v1"]
-	_peer.inbound_buffer_size = INBOUND_BYTES
+	_peer.inbound_buffer_size = inbound_bytes
 	_peer.max_queued_packets = INBOUND_MESSAGES
 	_peer.outbound_buffer_size = 1 << 18
 	_peer.connect_to_url(url, tls) # a failure leaves it closed

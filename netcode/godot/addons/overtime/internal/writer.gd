@@ -25,6 +25,14 @@ static func hello(token: String, resumed: PackedInt64Array, client_version := 0)
 	return w._out.data_array
 
 
+## The hello of a redundant connection, with the main connection's resume token.
+static func redundant_hello(token: String) -> PackedByteArray:
+	var w := Writer.new()
+	var text := token.to_utf8_buffer()
+	w._vector(w._table(w._root({8: 0}), {0: 1, 8: 0}), text.size(), text + PackedByteArray([0]))
+	return w._out.data_array
+
+
 ## Acknowledgements, with [param count] encoded samples.
 static func samples(count: int, encoded: PackedByteArray, ack_tick: int, ack_message: int) -> PackedByteArray:
 	var w := Writer.new()

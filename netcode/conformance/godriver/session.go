@@ -1,0 +1,55 @@
+package main
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/overtime-server/overtime/netcode/client"
+	"github.com/overtime-server/overtime/schema"
+)
+
+// playSession plays with a game loop, because only a Session opens redundant connections. Its frames have the rows as
+// they are drawn.
+func playSession(ctx context.Context, cfg client.Config) error {
+	s, err := client.PlayConfig(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	var welcome *schema.Welcome
+	for tick := uint32(0); s.Err() == nil; time.Sleep(time.Second / 60) {
+		s.Update()
+		s.Control(input)
+		if s.Welcome() != welcome {
+			welcome = s.Welcome()
+			emit("welcome", object{"player": welcome.Player})
+		}
+		if s.Tick() != tick {
+			tick = s.Tick()
+			emit("frame", object{"tick": tick, "rows": drawnRows(s)})
+		}
+		for _, m := range s.Messages() {
+			emit("message", object{"kind": m.Kind, "text": string(m.Data)})
+			if command, ok := strings.CutPrefix(string(m.Data), "command "); ok {
+				if err := s.Command([]byte(command)); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return s.Err()
+}
+
+func drawnRows(s *client.Session) (rows []object) {
+	for _, kind := range s.Welcome().Kinds {
+		for _, row := range s.Rows(kind.Name) {
+			var values []float64
+			for _, f := range kind.Fields {
+				values = append(values, row.Get(f.Name))
+			}
+			rows = append(rows, object{"id": row.ID, "kind": kind.Name, "values": values})
+		}
+	}
+	return rows
+}

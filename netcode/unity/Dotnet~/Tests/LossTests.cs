@@ -1,0 +1,41 @@
+using System;
+using Overtime;
+
+/// <summary>The times of redundant connections, which are too long for the conformance suite.</summary>
+internal static class LossTests
+{
+    public static void Run(Action<bool, string> check)
+    {
+        var policy = new LossPolicy();
+        Stall(policy, 0);
+        Stall(policy, 31);
+        check(!policy.IsWanted(32), "stalls that are 31 s apart open no redundant connections");
+        Stall(policy, 60);
+        check(policy.IsWanted(61) && policy.IsWanted(120) && !policy.IsWanted(121), "they close after a calm minute");
+
+        double now = 200;
+        foreach (double rest in new[] { 20, 80, 320, 1280, 1800, 1800 })
+        {
+            policy.BackOff(now);
+            now += rest;
+            Stall(policy, now - 3);
+            Stall(policy, now - 2);
+            check(!policy.IsWanted(now - 1) && policy.IsWanted(now), $"after a failure they rest for {rest} s");
+        }
+
+        var order = new Reorder();
+        order.Copied(2, new byte[] { 1, 0, 22, 1, 0, 33, 9, 0, 44 });
+        order.Copied(257, new byte[] { 1, 0, 55 });
+        bool waits = !order.TryTake(out _) && order.Direct();
+        bool follows = order.TryTake(out var two) && two[0] == 22 && order.TryTake(out var three) && three[0] == 33;
+        bool once = !order.TryTake(out _) && order.CopiesAhead && !order.Direct() && !order.Direct() && order.Direct();
+        check(waits && follows && once, "copies wait for a gap to be filled, and each message is taken once");
+    }
+
+    private static void Stall(LossPolicy policy, double at)
+    {
+        policy.NoteFrame(at, 10, 1, 0.033);
+        policy.NoteFrame(at + 0.2, 11, 1, 0.033);
+        policy.NoteFrame(at + 0.2, 12, 1, 0.033);
+    }
+}

@@ -180,6 +180,8 @@ func (p *Program) commands() []Command {
 		{"replay", "FILE [flags]", "verify a recorded match tick by tick, or watch it with --page",
 			"--page recordings/MATCH.otj", replay},
 		{"types", "[GAME] [flags]", "print the types of a game's state for a client", "> game.ts", types},
+		{"check-clients", "OLD... [flags]", "say what this version of a game would break in clients of older ones",
+			"testdata/clients-v1.json", checkClients},
 		{"copy-store", "FROM TO", "copy players' progress into an empty database, as from SQLite to PostgreSQL",
 			"data/players.db postgres://overtime@db.example.com/game", copyStore},
 		{"check-matches", "[flags]", "list the stored matches that this program could not load; takes the flags of serve",

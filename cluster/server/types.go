@@ -6,25 +6,27 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/contract"
 	"github.com/overtime-server/overtime/cluster/internal/rowtypes"
 	"github.com/overtime-server/overtime/game"
 )
 
 // generators write the types of a game, by language.
 var generators = map[string]func(game.Def) []byte{
-	"typescript": cluster.Types, "csharp": rowtypes.CSharp, "gdscript": rowtypes.GDScript,
+	"typescript": cluster.Types, "csharp": rowtypes.CSharp, "gdscript": rowtypes.GDScript, "json": contract.JSON,
 }
 
 // types prints the types of a game's state for a client.
 func types(c *Call) error {
-	lang := c.Flags.String("lang", "typescript", "`LANGUAGE` of the client: typescript, csharp or gdscript")
+	lang := c.Flags.String("lang", "typescript",
+		"`LANGUAGE` of the client: typescript, csharp or gdscript; or json, for check-clients")
 	args, err := c.Parse(0, 1)
 	if err != nil {
 		return err
 	}
 	generate := generators[strings.ToLower(*lang)]
 	if generate == nil {
-		return fmt.Errorf("unknown language %q for --lang: use typescript, csharp or gdscript", *lang)
+		return fmt.Errorf("unknown language %q for --lang: use typescript, csharp, gdscript or json", *lang)
 	}
 	name := strings.Join(args, "")
 	if done, err := c.delegate(name); done || err != nil {

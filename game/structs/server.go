@@ -65,6 +65,7 @@ func (p *program[S]) prepareServer(def *game.Def) (err error) {
 		def.Brain = p.newBrain
 	}
 	def.TypeScript, def.TypeInfo = p.typeScript, p.typeInfo()
+	def.ClientTypes = p.clientTypes
 	return nil
 }
 

@@ -1,0 +1,97 @@
+package contract
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Breaks returns a line for each change that a client of old would not survive on a server of current, sorted by path.
+// What lies inside a removed value, or inside one whose type has changed, gets no line of its own.
+func Breaks(old, current Contract) (lines []string) {
+	settled := map[string]bool{} // paths whose contents do not matter
+	for _, path := range slices.Sorted(maps.Keys(old.Types)) {
+		if settled[parent(path)] {
+			settled[path] = true
+			continue
+		}
+		was, is := parseType(old.Types[path]), parseType(current.Types[path])
+		fromClient := strings.HasPrefix(path, "commands.")
+		switch {
+		case is.base == "":
+			lines, settled[path] = append(lines, path+": "+removal(path, old, current)), true
+		case fromClient && is.base == "any", !fromClient && was.base == "any":
+			settled[path] = true
+		case !compatible(path, was, is):
+			lines = append(lines, fmt.Sprintf("%s: changed from %s to %s", path, was.text, is.text))
+			settled[path] = was.base != is.base
+		}
+	}
+	return lines
+}
+
+// parent returns the path of the value around a value.
+func parent(path string) string {
+	if list, ok := strings.CutSuffix(path, "[]"); ok {
+		return list
+	}
+	return path[:max(0, strings.LastIndexByte(path, '.'))]
+}
+
+// removal describes a path that is gone. A single new neighbor of the same type is probably its new name.
+func removal(path string, old, current Contract) string {
+	var candidates []string
+	for other, t := range current.Types {
+		if old.Types[other] == "" && parent(other) == parent(path) && t == old.Types[path] {
+			candidates = append(candidates, other[strings.LastIndexByte(other, '.')+1:])
+		}
+	}
+	if len(candidates) == 1 {
+		return "removed, or renamed to " + candidates[0]
+	}
+	return "removed"
+}
+
+type valueType struct {
+	text     string // all of it
+	base     string
+	optional bool
+	audience int // 0 everybody who sees the value around it, 1 a team, 2 one player
+}
+
+func parseType(text string) valueType {
+	t := valueType{text: text}
+	base, audience, _ := strings.Cut(text, ", shown to ")
+	t.base, t.optional = strings.CutPrefix(base, "optional ")
+	t.audience = slices.Index([]string{"", "team", "own"}, audience)
+	return t
+}
+
+// compatible reports whether the receiver of a value accepts all that its sender may send.
+func compatible(path string, was, is valueType) bool {
+	switch root, _, _ := strings.Cut(path, "."); root {
+	case "commands": // null is a valid argument of any type
+		return fits(was.base, is.base) || bits(was.base) > 0 && is.base == "float"
+	case "input":
+		return fits(was.base, is.base)
+	case "state": // an optional value has another layout
+		return was.optional == is.optional && is.audience <= was.audience && fits(is.base, was.base)
+	}
+	return (was.optional || !is.optional) && fits(is.base, was.base)
+}
+
+// fits reports whether every value of one type is also a value of another.
+func fits(from, to string) bool {
+	if from == to || bits(from) == 0 || bits(to) == 0 {
+		return from == to
+	}
+	return bits(from) < bits(to) && (from[0] == 'u' || to[0] != 'u')
+}
+
+// bits returns the size of an integer type, and 0 for any other.
+func bits(name string) int {
+	size, _ := strconv.Atoi(strings.TrimPrefix(strings.TrimPrefix(name, "u"), "int"))
+	return size
+}

@@ -1,0 +1,81 @@
+// Package contract describes what the clients of a game depend on, and finds what a new version breaks. It is pure.
+package contract
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"unicode/utf16"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// format numbers the meaning of a contract's paths and types. Authors keep contracts, so every format stays readable.
+const format = 1
+
+// Contract is what clients of one version of a game read and send.
+type Contract struct {
+	Format    int    `json:"format"`
+	Game      string `json:"game"`
+	Version   uint32 `json:"version"`
+	MinClient uint32 `json:"min_client"`
+
+	// Types has the type of each value by its path, such as state.players[].name. A path begins with state, input,
+	// commands, replies, messages or result; in a game on rows, with rows. [] stands for any element of a list or map.
+	//
+	// A type is bool, string, float, angle, int8 to uint64, bigint, biguint, struct, list, "map by string", "map by
+	// number" or any; on rows, it is kind, number or text. It may begin with "optional ", and end with ", shown to own"
+	// or ", shown to team".
+	Types map[string]string `json:"types"`
+}
+
+// Of returns the contract of a valid game.
+func Of(def game.Def) Contract {
+	c := Contract{Format: format, Game: def.Name, Version: def.ClientVersion(), MinClient: def.MinClient}
+	if def.ClientTypes != nil {
+		c.Types = def.ClientTypes()
+		return c
+	}
+	c.Types = map[string]string{}
+	for _, k := range def.Kinds {
+		c.Types["rows."+k.Name] = "kind"
+		for _, f := range k.Fields {
+			path := "rows." + k.Name + "." + f.Name
+			if c.Types[path] = "number"; f.Text {
+				c.Types[path] = "text"
+			}
+		}
+	}
+	return c
+}
+
+// JSON returns the contract of a valid game as a file, with one line for each type.
+func JSON(def game.Def) []byte {
+	text, _ := json.MarshalIndent(Of(def), "", "  ") // it has only strings and numbers
+	return append(text, '\n')
+}
+
+// Parse reads what JSON has written, also after Windows PowerShell has redirected it as UTF-16.
+func Parse(file []byte) (c Contract, err error) {
+	switch err := json.Unmarshal(asUTF8(file), &c); {
+	case err != nil || c.Format == 0 || c.Game == "" || len(c.Types) == 0:
+		return c, errors.New(`not the output of "types --lang json"`)
+	case c.Format > format:
+		return c, fmt.Errorf("format %d needs a newer version of Overtime", c.Format)
+	}
+	return c, nil
+}
+
+func asUTF8(file []byte) []byte {
+	rest, isUTF16 := bytes.CutPrefix(file, []byte{0xff, 0xfe})
+	if !isUTF16 {
+		return bytes.TrimPrefix(file, []byte("\ufeff"))
+	}
+	units := make([]uint16, len(rest)/2)
+	for i := range units {
+		units[i] = binary.LittleEndian.Uint16(rest[2*i:])
+	}
+	return []byte(string(utf16.Decode(units)))
+}

@@ -1,0 +1,121 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"encoding/json"
+	"reflect"
+	"strconv"
+)
+
+// clientTypes lists what clients read and send, without what they learn from the welcome: order, scales and lengths.
+// Package cluster/internal/contract describes the paths and types.
+func (p *program[S]) clientTypes() map[string]string {
+	types := typeList{}
+	types.addShown("state", p.layout.root.shown, "")
+	for _, f := range p.rules.Input.controls.fields {
+		name := scalarName(f.typ, tag{})
+		if f.code == "a" {
+			name = "angle"
+		}
+		types["input."+jsonName(f.name, f.tag)] = name
+	}
+	for _, h := range p.rules.Commands {
+		types.addSent(p.wire, "commands."+h.name, h.argument, tag{})
+		if h.reply != nil {
+			types.addSent(p.wire, "replies."+h.name, h.reply, tag{})
+		}
+	}
+	for t, name := range p.messages {
+		types.addSent(p.wire, "messages."+name, t, tag{})
+	}
+	if p.rules.Result != nil {
+		types.addSent(p.wire, "result", reflect.TypeOf(p.rules.Result), tag{})
+	}
+	return types
+}
+
+type typeList map[string]string
+
+// addShown adds a value of the state. prefix is empty or "optional ".
+func (l typeList) addShown(path string, s *shown, prefix string) {
+	switch {
+	case s.table != nil && s.kind == reflect.Pointer:
+		l.addShown(path, s.table.shown, "optional ")
+	case s.table != nil && s.kind == reflect.Struct:
+		l.addShown(path, s.table.shown, prefix)
+	case s.table != nil:
+		l[path] = prefix + containerName(s.typ)
+		l.addShown(path+"[]", s.table.shown, "")
+	case s.kind == reflect.Array:
+		l[path], l[path+"[]"] = prefix+containerName(s.typ), scalarName(s.elem.typ, s.tag)
+	case s.kind == reflect.Struct:
+		l[path] = prefix + "struct"
+		for _, m := range s.members {
+			l.addShown(path+"."+m.name, m, "")
+			if audience := m.tag.words & (wordOwn | wordTeam); audience != 0 {
+				l[path+"."+m.name] += ", shown to " + audience.first()
+			}
+		}
+	default:
+		l[path] = prefix + scalarName(s.typ, s.tag)
+	}
+}
+
+// addSent adds a value that is sent as JSON.
+func (l typeList) addSent(wire wireTypes, path string, t reflect.Type, show tag) {
+	switch kind := t.Kind(); {
+	case kind == reflect.Pointer:
+		for t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+		l.addSent(wire, path, t, show)
+		l[path] = "optional " + l[path]
+	case kind == reflect.Interface || t.Implements(reflect.TypeFor[json.Marshaler]()):
+		l[path] = "any"
+	case encodesItself(t):
+		l[path] = "string"
+	case kind == reflect.Slice || kind == reflect.Array || kind == reflect.Map:
+		l[path] = containerName(t)
+		l.addSent(wire, path+"[]", t.Elem(), show)
+	case kind == reflect.Struct:
+		l[path] = "struct"
+		for _, f := range wire[t] {
+			l.addSent(wire, path+"."+f.name, f.typ, f.show)
+		}
+	default:
+		l[path] = scalarName(t, show)
+	}
+}
+
+func containerName(t reflect.Type) string {
+	switch {
+	case t.Kind() != reflect.Map:
+		return "list"
+	case t.Key().Kind() == reflect.String:
+		return "map by string"
+	}
+	return "map by number"
+}
+
+// scalarName is the same on all platforms.
+func scalarName(t reflect.Type, show tag) string {
+	n, name := node{kind: t.Kind(), size: t.Size()}, t.Kind().String()
+	switch {
+	case n.isFloat():
+		return "float"
+	case !n.isInteger():
+		return name
+	case n.kind <= reflect.Int64:
+		name = "int"
+	default:
+		name = "uint"
+	}
+	if isBigint(t, show) {
+		return "big" + name
+	}
+	if n.isWide() {
+		return name + "64"
+	}
+	return name + strconv.Itoa(t.Bits())
+}

@@ -225,10 +225,12 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 
+	"cluster/internal/contract": {own: []string{"game"}, not: remote},
 	"cluster/internal/rowtypes": {own: []string{"game", "game/loop"}, not: remote},
 
 	"cluster/server": {own: []string{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
+		"cluster/internal/contract",
 		"cluster/internal/hugepages", "cluster/internal/rowtypes", "cluster/internal/text", "game",
 		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store",
 	}, not: []string{"os/exec"}},
@@ -245,7 +247,8 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/demo": {own: []string{"bots", "cmd/overtime/internal/history",
 		"cmd/overtime/internal/launch", "game"}},
 	"cmd/overtime/internal/launch":  {},
-	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
+	"cmd/overtime/internal/engines": {not: []string{"net", "log"}},
+	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
 	"cmd/overtime/internal/enums":   {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
@@ -254,7 +257,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project", "netcode/web"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
-	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
+	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag"}},
 }
 

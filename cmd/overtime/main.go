@@ -26,6 +26,10 @@ func overtime() *server.Program {
 				Summary: "create a game with its server, web client, test and Dockerfile",
 			},
 			{
+				Name: "client", Args: "ENGINE DIR [flags]", Example: "godot ../mygame-godot", Run: setUpClient,
+				Summary: "set up a Godot or Unity project for the game in this folder",
+			},
+			{
 				Name: "dev", Args: "[DIR] [flags]",
 				Example: "--phones -- --bots 0    (flags after -- go to the game's program)", Run: dev,
 				Summary: "run a game and hot-reload it on every save, without disconnecting players",

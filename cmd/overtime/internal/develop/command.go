@@ -23,12 +23,16 @@ const noSuchGameCode = 4
 type Command struct {
 	Args           []string // including the command's name
 	Game           string   // if set, the command runs only if the program has this game
+	Built          string   // the program as "overtime dev" has built it, with package cluster/server; "": Run builds it
 	Stdout, Stderr io.Writer
 }
 
 // Run builds the game, runs the command in the current directory and returns its exit code. It also works for a
 // program that calls cluster.Run.
 func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err error) {
+	if c.Built != "" {
+		return c.run(ctx, p, c.Built)
+	}
 	if list, err := p.List(ctx, project.ServerPackage); err != nil || len(list) != 1 || list[0].Error != nil {
 		return 0, fmt.Errorf("%w: it depends on an older version of Overtime", ErrNotRun)
 	}
@@ -43,6 +47,10 @@ func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err
 	if err := compile(ctx, p, exe, overlay); err != nil {
 		return 0, err
 	}
+	return c.run(ctx, p, exe)
+}
+
+func (c Command) run(ctx context.Context, p *project.Project, exe string) (exitCode int, err error) {
 	dir, err := os.Getwd() // the arguments may name files
 	if err != nil {
 		return 0, err

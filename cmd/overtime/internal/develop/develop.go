@@ -204,7 +204,9 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 		d.say("", "reloaded, %d ms after you saved (build %d, start %d, migrate %d)",
 			ms(saved, time.Now()), ms(began, built), ms(built, ready), ms(ready, time.Now()))
 	}
-	changed, err := rewriteTypes(ctx, d.Project, next.listen)
+	changed, err := rewriteTypes(d.Project, func(game, lang string) ([]byte, error) {
+		return typesOf(ctx, d.Project, next, game, lang)
+	})
 	for _, path := range changed {
 		d.say("", "wrote the types in %s", path)
 	}

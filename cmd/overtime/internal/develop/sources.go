@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
@@ -114,7 +115,7 @@ func (s *sources) scan() (files map[string]stamp, dirs map[string]bool) {
 		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 			switch {
 			case err != nil: // removed meanwhile
-			case d.IsDir() && path != root && !enter(d.Name()):
+			case d.IsDir() && path != root && (!enter(d.Name()) || engines.IsCache(path)):
 				return fs.SkipDir
 			case d.IsDir():
 				dirs[path] = true

@@ -13,6 +13,7 @@ namespace UnityEngine
     public struct Vector3 { public Vector3(float x, float y, float z) { } }
     public enum PrimitiveType { Sphere, Cube }
     public sealed class SerializeField : Attribute { }
+    public sealed class RuntimeInitializeOnLoadMethodAttribute : Attribute { }
     public sealed class AddComponentMenu : Attribute { public AddComponentMenu(string menuName) { } }
     public sealed class DefaultExecutionOrder : Attribute { public DefaultExecutionOrder(int order) { } }
     public static class Time { public static float deltaTime => 0; }
@@ -30,6 +31,7 @@ namespace UnityEngine
 
     public sealed class GameObject : Object
     {
+        public GameObject(string name) { }
         public Transform transform => null;
         public static GameObject CreatePrimitive(PrimitiveType type) => null;
         public T AddComponent<T>() where T : Component => null;

@@ -1,0 +1,116 @@
+package engines
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const checkout = "../../../.."
+
+func read(t *testing.T, elem ...string) string {
+	t.Helper()
+	b, err := os.ReadFile(filepath.Join(elem...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+// starter returns a project for the starter game under another name.
+func starter(t *testing.T, e *Engine) *Project {
+	types := read(t, checkout, e.source, e.sampleFrom, e.starterTypes)
+	types = strings.NewReplacer("mygame", "space-race", "Mygame", "SpaceRace").Replace(types)
+	return &Project{Engine: e, Dir: filepath.Join(t.TempDir(), "client"), Overtime: checkout, Types: []byte(types)}
+}
+
+func install(t *testing.T, p *Project) Installed {
+	t.Helper()
+	done, err := p.Install()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return done
+}
+
+func write(t *testing.T, p *Project, files fileSet) {
+	t.Helper()
+	if err := p.write(files); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestNewProjects(t *testing.T) {
+	for e, want := range map[*Engine]struct{ types, client, script, movement string }{
+		Godot: {"space-race.gd", "match.gd", "main.gd", "movement.gd"},
+		Unity: {"Assets/SpaceRace.cs", "Runtime/Core/Match.cs", "StarterGame.cs", "Movement.cs"},
+	} {
+		p := starter(t, e)
+		write(t, p, fileSet{".gitignore": []byte("mine")})
+		done := install(t, p)
+		if done.Types != want.types || read(t, p.Dir, done.Types) != string(p.Types) {
+			t.Errorf("%s: the types are in %s", e.Name, done.Types)
+		}
+		if read(t, p.Dir, done.Client, want.client) != read(t, checkout, e.source, e.clientFrom, want.client) {
+			t.Errorf("%s: the client differs from its source", e.Name)
+		}
+		if text := read(t, p.Dir, done.Sample, want.movement); !strings.Contains(text, "SpaceRace.") {
+			t.Errorf("%s: the sample does not use the game's types:\n%s", e.Name, text)
+		}
+		if !exists(p.path(e.marker)) || read(t, p.Dir, ".gitignore") != "mine" || len(FindGenerated(p.Dir)) != 1 {
+			t.Errorf("%s: no project, another .gitignore, or the types twice: %v", e.Name, FindGenerated(p.Dir))
+		}
+
+		other := starter(t, e)
+		other.Types = []byte(strings.ReplaceAll(string(other.Types), "Coins", "Gems"))
+		done = install(t, other)
+		text := read(t, other.Dir, done.Sample, want.script)
+		if !strings.Contains(text, "SpaceRace.") || exists(other.path(done.Sample+"/"+want.movement)) {
+			t.Errorf("%s: another game did not get the sample that fits any:\n%s", e.Name, text)
+		}
+	}
+}
+
+func TestUpdateKeepsTheAuthorsFiles(t *testing.T) {
+	p := starter(t, Godot)
+	write(t, p, fileSet{
+		"project.godot": []byte("mine"), "net/types.gd": p.Types[:headerSize], "sample/main.gd": []byte("mine"),
+		"addons/overtime/obsolete.gd": nil, "addons/other/plugin.gd": nil,
+	})
+	p.Sample = true
+	if _, err := p.Install(); err == nil || !exists(p.path("addons/overtime/obsolete.gd")) {
+		t.Errorf("a sample over the author's files: %v", err)
+	}
+	p.Sample = false
+	if done := install(t, p); done.Types != "net/types.gd" || read(t, p.Dir, done.Types) != string(p.Types) {
+		t.Errorf("the types are in %s", done.Types)
+	}
+	if read(t, p.Dir, "project.godot")+read(t, p.Dir, "sample/main.gd") != "minemine" ||
+		!exists(p.path("addons/other/plugin.gd")) || exists(p.path("addons/overtime/obsolete.gd")) {
+		t.Error("the author's files have changed, or an obsolete file of the addon is left")
+	}
+}
+
+func TestOtherFoldersAreRefused(t *testing.T) {
+	p := starter(t, Unity)
+	write(t, p, fileSet{"project.godot": nil})
+	if _, err := p.Install(); err == nil || !strings.Contains(err.Error(), "no unity project") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestList(t *testing.T) {
+	root := t.TempDir()
+	a, b := filepath.Join(filepath.Dir(root), "a"), filepath.Join(filepath.Dir(root), "with space")
+	for _, dir := range []string{a, b, a} {
+		if err := AddToList(root, dir); err != nil {
+			t.Fatal(err)
+		}
+	}
+	text := read(t, root, ListFile)
+	if !slices.Equal(Listed(root), []string{a, b}) || text != listHeader+"../a\n../with space\n" {
+		t.Errorf("listed %q in\n%s", Listed(root), text)
+	}
+}

@@ -1,0 +1,19 @@
+#nullable enable
+using Overtime;
+using UnityEngine;
+
+/// <summary>Joins a match of mygame and logs what happens in it. Start the server with "overtime dev".</summary>
+public sealed class StarterGame : MonoBehaviour
+{
+    [SerializeField] private string serverUrl = "http://127.0.0.1:8080";
+
+    private async void Start()
+    {
+        Application.runInBackground = true;
+        var server = new Server(serverUrl, new UnityHttp());
+        Match match = gameObject.Connect(await server.EnterAsync(Mygame.GameName));
+        match.StatusChanged += status => Debug.Log(status);
+        match.RosterChanged += members => Debug.Log($"{members.Count} in the match");
+        match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");
+    }
+}

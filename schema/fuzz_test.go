@@ -39,6 +39,7 @@ func serverMessages() (all [][]byte) {
 	add(w.Resume("tok"))
 	add(w.Move(Move{URL: "ws://c", Token: "t"}))
 	add(w.Bye(Bye{Code: 4010, Reason: "drain"}))
+	add(w.Bye(Bye{Code: 4014, Match: "m2", Game: "dungeon", Token: "t"}))
 	add(w.Standby("ws://b"))
 	add(w.Standby(""))
 	add(w.Texts([]Text{{7, "a question"}, {8, ""}}))

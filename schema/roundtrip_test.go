@@ -103,7 +103,7 @@ func TestServerRoundTrip(t *testing.T) {
 			t.Errorf("standby: %q %v", x, ok)
 		}
 	}
-	bye := Bye{Code: 4010, Reason: "drain"}
+	bye := Bye{Code: 4014, Reason: "transferred", Match: "m2", Game: "dungeon", Token: "t"}
 	m := server(t, w.Bye(bye))
 	if x, ok := ReadBye(m); !ok || x != bye {
 		t.Errorf("bye: %+v %v", x, ok)

@@ -156,10 +156,12 @@ export function copies(first: number, list: ArrayBuffer[]): ArrayBuffer {
   return finish(b, ServerMessage.endServerMessage(b));
 }
 
-export function bye(code: number, reason: string): ArrayBuffer {
+/** onward has the match, game and token of a transfer. */
+export function bye(code: number, reason: string, ...onward: string[]): ArrayBuffer {
   const b = new flatbuffers.Builder(64);
   const r = b.createString(reason);
-  const at = Bye.createBye(b, code, r);
+  const [match = 0, game = 0, token = 0] = onward.map((text) => b.createString(text));
+  const at = Bye.createBye(b, code, r, match, game, token);
   ServerMessage.startServerMessage(b);
   ServerMessage.addBye(b, at);
   return finish(b, ServerMessage.endServerMessage(b));

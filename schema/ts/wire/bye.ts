@@ -34,8 +34,29 @@ reason(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+matchId():string|null
+matchId(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+matchId(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+game():string|null
+game(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+game(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+token():string|null
+token(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+token(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
 static startBye(builder:flatbuffers.Builder) {
-  builder.startObject(2);
+  builder.startObject(5);
 }
 
 static addCode(builder:flatbuffers.Builder, code:number) {
@@ -46,15 +67,30 @@ static addReason(builder:flatbuffers.Builder, reasonOffset:flatbuffers.Offset) {
   builder.addFieldOffset(1, reasonOffset, 0);
 }
 
+static addMatchId(builder:flatbuffers.Builder, matchIdOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, matchIdOffset, 0);
+}
+
+static addGame(builder:flatbuffers.Builder, gameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, gameOffset, 0);
+}
+
+static addToken(builder:flatbuffers.Builder, tokenOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, tokenOffset, 0);
+}
+
 static endBye(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createBye(builder:flatbuffers.Builder, code:number, reasonOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createBye(builder:flatbuffers.Builder, code:number, reasonOffset:flatbuffers.Offset, matchIdOffset:flatbuffers.Offset, gameOffset:flatbuffers.Offset, tokenOffset:flatbuffers.Offset):flatbuffers.Offset {
   Bye.startBye(builder);
   Bye.addCode(builder, code);
   Bye.addReason(builder, reasonOffset);
+  Bye.addMatchId(builder, matchIdOffset);
+  Bye.addGame(builder, gameOffset);
+  Bye.addToken(builder, tokenOffset);
   return Bye.endBye(builder);
 }
 }

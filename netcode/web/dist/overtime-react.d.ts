@@ -5,6 +5,8 @@ export interface MatchHandle<G extends GameTypes> {
     readonly match: TypedMatch<G> | undefined;
     /** The newest state; undefined before the first. Unchanged parts keep their identity, so memo works on them. */
     readonly state: G['state'] | undefined;
+    /** The name of the game; absent until connected. After a transfer, match and state are those of the new game. */
+    readonly game?: string | undefined;
     /** The number of the player; 0 until connected. */
     readonly player: number;
     /** The state of the connection. If no place was found, its text says why and next is 'join' or 'stop'. */

@@ -31,28 +31,41 @@ function join(enter, report) {
     const unmounted = new AbortController();
     let active = true;
     let match;
+    let game;
     let result;
     const update = () => {
         if (!active || !match)
             return;
-        report({ match, state: match.state, player: match.player, status: match.client.status, result });
+        report({ match, game, state: match.state, player: match.player, status: match.client.status, result });
+    };
+    const watch = (typed) => {
+        typed.subscribe(update);
+        typed.onResult((r) => {
+            result = r;
+            update();
+        });
+        return typed;
     };
     const run = async () => {
         await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
         const place = active ? await enter({ signal: unmounted.signal }) : undefined;
         if (!active || !place)
             return;
-        match = bind(connect(place));
-        const { client } = match;
+        const client = connect(place);
+        const byGame = new Map();
+        match = watch(bind(client));
+        client.on('welcome', (w) => byGame.set((game = w.game), match));
+        client.on('moved', (to) => {
+            game = to.game;
+            if (byGame.size > 0)
+                byGame.set(game, (match = byGame.get(game) ?? watch(bind(client, game))));
+            result = undefined;
+            update();
+        });
         client.on('frame', () => {
             if (result === undefined || client.state.one('overtime.match')?.['state'] !== RUNNING)
                 return;
             result = undefined;
-            update();
-        });
-        match.subscribe(update);
-        match.onResult((r) => {
-            result = r;
             update();
         });
         client.on('status', update);

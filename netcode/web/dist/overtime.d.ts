@@ -506,12 +506,28 @@ interface Options extends ConnectionOptions {
      * want the seat back after a reload.
      */
     keep?: (resume: string, game?: string) => void;
+    /**
+     * Is told when the game has transferred the player, and returns locate, renew, keep and follow for the new match.
+     * Without it, only keep stays in use.
+     */
+    follow?: (to: Onward) => Pick<Options, 'locate' | 'renew' | 'keep' | 'follow'>;
     /** false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown as the server had them, or as predict says. */
     rules?: boolean;
     /** false: no redundant connections are opened when the client sees packet loss. */
     redundancy?: boolean;
     /** Whether trouble is written to the console; by default where the server is on this machine or in a private network. */
     log?: boolean;
+}
+/** The match that the game has transferred the player to. */
+interface Moved {
+    readonly matchId: string;
+    readonly game: string;
+}
+/** The same, with the way in. */
+interface Onward extends Moved {
+    readonly url: string;
+    /** Player token. */
+    readonly token: string;
 }
 /** Why a client ended. */
 interface End {
@@ -537,6 +553,11 @@ interface Events {
     /** A reliable message, once each and in order. Those that come before anybody listens wait for the first listener. */
     message: GameMessage;
     roster: readonly Member[];
+    /**
+     * The game has transferred the player to another match, which may be of another game. The client has dropped the
+     * state and the unanswered commands of the old match, and connects to the new one.
+     */
+    moved: Moved;
     end: End;
 }
 /** The kinds of a game with their fields, as "overtime types GAME" writes them. */
@@ -603,7 +624,7 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     phase: Phase;
     /** How it stands now. */
     status: Status;
-    /** Undefined until the first welcome. */
+    /** Undefined until the first welcome, and from a transfer until that of the new match. */
     welcome: Welcome | undefined;
     roster: readonly Member[];
     constructor(o: Options);
@@ -721,6 +742,10 @@ interface PlayOptions {
     name?: string;
     signal?: AbortSignal;
 }
+interface EnterOptions extends PlayOptions {
+    /** The name of a match, in a game with Def.Named. All who enter a name meet in one match. */
+    matchName?: string;
+}
 interface JoinOptions {
     /** Id of the match. */
     match: string;
@@ -749,9 +774,10 @@ declare class Server {
      * What a page does when it opens: into the match of an invite link, else back to the seat that the tab had in this
      * game, else into any match. It skips a match that is over, is locked or has kicked the player; only a player who
      * missed the end is led to the result, once. Calls at the same time, as in React's StrictMode, get the same guest and
-     * seat.
+     * seat. With matchName, it leads to the match of that name. A seat that transfers have led to counts as one in the
+     * match where they began.
      */
-    enter(o?: PlayOptions): Promise<Place>;
+    enter(o?: EnterOptions): Promise<Place>;
     /** A place in a match that has room, or in a new one. */
     quickplay(o?: PlayOptions): Promise<Place>;
     /**
@@ -812,7 +838,8 @@ declare class CommandError extends Error {
     /**
      * - refused: the handler returned an error, or the command was malformed
      * - dropped: the command had no effect: its handler panicked, or too many commands were waiting
-     * - ended: the client ended, lost its seat or was offline for too long; the command may have been applied
+     * - ended: the client ended, lost its seat, was transferred or was offline for too long; the command may have been
+     *   applied
      */
     readonly code: 'refused' | 'dropped' | 'ended';
     readonly name = "CommandError";
@@ -820,7 +847,8 @@ declare class CommandError extends Error {
     /**
      * - refused: the handler returned an error, or the command was malformed
      * - dropped: the command had no effect: its handler panicked, or too many commands were waiting
-     * - ended: the client ended, lost its seat or was offline for too long; the command may have been applied
+     * - ended: the client ended, lost its seat, was transferred or was offline for too long; the command may have been
+     *   applied
      */
     code: 'refused' | 'dropped' | 'ended');
 }
@@ -854,15 +882,20 @@ type ReplyOf<C> = C extends {
 type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[keyof L];
 /** The index in a list, or the key in a map. */
 type KeyOf<L> = unknown extends L ? number | string : string extends keyof L ? string : number;
-/** Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect. */
-declare function bind<G extends GameTypes = AnyGame>(client: Client): TypedMatch<G>;
+/**
+ * Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect.
+ *
+ * If players are transferred between games, call it once for each, with the game's name. While the player is in another
+ * game, a typed match has no state, hears nothing and sends nothing.
+ */
+declare function bind<G extends GameTypes = AnyGame>(client: Client, game?: string): TypedMatch<G>;
 /** See bind. What a listener throws reaches the console and does no other harm. */
 declare class TypedMatch<G extends GameTypes = AnyGame> {
     readonly client: Client;
     /** The result of the last round that ended; undefined before, and if the game gave none. */
     result: G['result'] | undefined;
     /** The client has the connection: status, roster, leave and so on. */
-    constructor(client: Client);
+    constructor(client: Client, game?: string | undefined);
     /** The number of the player in the match; 0 until connected. */
     get player(): number;
     /**
@@ -888,8 +921,9 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     input(f: () => G['input']): void;
     /**
      * Sends a command, which is applied exactly once and in order. A refusal goes to the console; use call to handle it.
-     * Returns false if it was not sent, because the client has ended, too many commands are unacknowledged, or the
-     * argument has NaN or an infinity. Throws a RangeError if its JSON has more than about 1,000 bytes.
+     * Returns false if it was not sent, because the client has ended or is in another game, too many commands are
+     * unacknowledged, or the argument has NaN or an infinity. Throws a RangeError if its JSON has more than about 1,000
+     * bytes.
      */
     send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean;
     /** Sends a command and waits for its reply, also across a failover. Rejects with a CommandError. */
@@ -899,4 +933,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type JoinOptions, type Place, type PlayOptions, Server, type ServerOptions, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };
+export { type Account, type Features, type SignInOptions, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };

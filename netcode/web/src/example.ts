@@ -55,3 +55,28 @@ export async function playTag(stick: Stick, screen: Screen): Promise<void> {
     requestAnimationFrame(draw);
   });
 }
+
+type Town = Game;
+
+interface Dungeon extends Omit<Game, 'state' | 'input'> {
+  state: { heroes: { x: number }[] };
+  input: { run: number };
+}
+
+export async function playTownAndDungeon(stick: Stick, screen: Screen): Promise<void> {
+  const server = new Server(location.origin);
+  const client = connect(await server.enter({ game: 'town', matchName: 'harbor' }));
+  const town = bind<Town>(client, 'town');
+  const dungeon = bind<Dungeon>(client, 'dungeon');
+
+  client.on('moved', ({ game }) => screen.showStatus(`Entering the ${game}`));
+  town.input(() => ({ x: stick.x, y: stick.y }));
+  dungeon.input(() => ({ run: stick.x }));
+
+  requestAnimationFrame(function draw() {
+    screen.clear();
+    for (const player of town.frame()?.players ?? []) screen.drawPlayer(player.x, player.y);
+    for (const hero of dungeon.frame()?.heroes ?? []) screen.drawPlayer(hero.x, 0);
+    requestAnimationFrame(draw);
+  });
+}

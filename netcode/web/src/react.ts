@@ -11,6 +11,8 @@ export interface MatchHandle<G extends GameTypes> {
   readonly match: TypedMatch<G> | undefined;
   /** The newest state; undefined before the first. Unchanged parts keep their identity, so memo works on them. */
   readonly state: G['state'] | undefined;
+  /** The name of the game; absent until connected. After a transfer, match and state are those of the new game. */
+  readonly game?: string | undefined;
   /** The number of the player; 0 until connected. */
   readonly player: number;
   /** The state of the connection. If no place was found, its text says why and next is 'join' or 'stop'. */
@@ -58,25 +60,37 @@ function join<G extends GameTypes>(enter: Parameters<typeof useMatch>[0], report
   const unmounted = new AbortController();
   let active = true;
   let match: TypedMatch<G> | undefined;
+  let game: string | undefined;
   let result: G['result'] | undefined;
   const update = () => {
     if (!active || !match) return;
-    report({ match, state: match.state, player: match.player, status: match.client.status, result });
+    report({ match, game, state: match.state, player: match.player, status: match.client.status, result });
+  };
+  const watch = (typed: TypedMatch<G>) => {
+    typed.subscribe(update);
+    typed.onResult((r) => {
+      result = r;
+      update();
+    });
+    return typed;
   };
   const run = async () => {
     await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
     const place = active ? await enter({ signal: unmounted.signal }) : undefined;
     if (!active || !place) return;
-    match = bind<G>(connect(place));
-    const { client } = match;
-    client.on('frame', () => {
-      if (result === undefined || client.state.one('overtime.match')?.['state'] !== RUNNING) return;
+    const client = connect(place);
+    const byGame = new Map<string, TypedMatch<G>>();
+    match = watch(bind<G>(client));
+    client.on('welcome', (w) => byGame.set((game = w.game), match!));
+    client.on('moved', (to) => {
+      game = to.game;
+      if (byGame.size > 0) byGame.set(game, (match = byGame.get(game) ?? watch(bind<G>(client, game))));
       result = undefined;
       update();
     });
-    match.subscribe(update);
-    match.onResult((r) => {
-      result = r;
+    client.on('frame', () => {
+      if (result === undefined || client.state.one('overtime.match')?.['state'] !== RUNNING) return;
+      result = undefined;
       update();
     });
     client.on('status', update);

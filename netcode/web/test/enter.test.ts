@@ -24,6 +24,8 @@ class Tab {
   /** Problem types by match or by guest token. */
   refuses: Record<string, string> = {};
   renews = false;
+  /** Ends the ids of named matches. */
+  reset = '';
 
   constructor(readonly players = memory(), readonly seats = memory()) {}
 
@@ -46,7 +48,8 @@ class Tab {
     if (pathname === '/v1/guest') return Response.json({ player_id: `g${++this.guests}`, token: `guest${this.guests}` });
     const bearer = new Headers(init.headers).get('Authorization')!.slice(7);
     this.bearers.push(bearer);
-    const asked = JSON.parse(init.body as string).match_id;
+    const body = JSON.parse(init.body as string);
+    const asked = pathname === '/v1/enter' ? `${body.game}/${body.match_name}${this.reset}` : body.match_id;
     const type = this.refuses[bearer] ?? this.refuses[asked];
     const headers = { 'Content-Type': 'application/problem+json' };
     const problem = JSON.stringify({ type: `urn:overtime:problem:${type}`, detail: type });
@@ -79,6 +82,39 @@ for (const type of ['match-over', 'match-locked', 'player-removed']) {
     assert.equal(await tab.sit(), 'm3');
   });
 }
+
+test('a name leads to its match, and a reload to the seat there', async (t) => {
+  const tab = new Tab();
+  await tab.sit('town');
+  at(t, 'http://one/?match=friend');
+  const enter = (matchName: string) => tab.page().enter({ game: 'town', matchName });
+  const east = await enter('east');
+  east.keep!('resume', 'town');
+  assert.deepEqual([east.matchId, east.resume, (await enter('east')).resume], ['town/east', '', 'resume']);
+  assert.equal((await enter('west')).matchId, 'town/west');
+  assert.equal((await east.renew!()).token, 'player');
+  tab.reset = '2';
+  await assert.rejects(east.renew!(), { type: 'match-over' });
+});
+
+test('after a transfer, a reload leads to the new match', async (t) => {
+  for (const [href, asked] of [['', {}], ['', { matchName: 'east' }], ['?match=friend', {}]] as const) {
+    at(t, `http://one/${href}`);
+    const tab = new Tab();
+    const enter = (game = 'town') => tab.page().enter({ game, ...asked });
+    const first = await enter();
+    first.keep!('resume', 'town');
+    const to = (matchId: string) => ({ matchId, game: 'dungeon', url: 'ws://one/v1/play', token: `for ${matchId}` });
+    const floor = first.follow!(to('floor1'));
+    const during = await enter();
+    assert.deepEqual([during.matchId, during.token, during.resume], ['floor1', 'for floor1', '']);
+    floor.follow!(to('floor2')).keep!('deeper', 'dungeon');
+    first.keep!('');
+    const after = await enter();
+    assert.deepEqual([after.matchId, after.resume], ['floor2', 'deeper']);
+    if (!href) assert.notEqual((await enter('cards')).matchId, 'floor2');
+  }
+});
 
 test('a match that is locked after the place was given ends the client', async (t) => {
   const r = new Rig(t, await new Tab().page().enter());

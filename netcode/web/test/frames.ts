@@ -51,7 +51,7 @@ export function frame(f: FrameSpec): ArrayBuffer {
 export interface WelcomeSpec {
   match?: string; player?: number; hz?: number; every?: number; kinds?: KindSpec[]; resume?: string; sample?: number;
   command?: number; message?: number; standby?: string; tick?: number; epoch?: number; commandRate?: number;
-  redundancy?: boolean;
+  redundancy?: boolean; game?: string;
 }
 
 export function welcome(w: WelcomeSpec): ArrayBuffer {
@@ -67,7 +67,9 @@ export function welcome(w: WelcomeSpec): ArrayBuffer {
   const match = b.createString(w.match ?? 'm1');
   const resume = b.createString(w.resume ?? 'r1');
   const standby = b.createString(w.standby ?? '');
+  const game = b.createString(w.game ?? '');
   Welcome.startWelcome(b);
+  Welcome.addGame(b, game);
   Welcome.addMatch(b, match);
   Welcome.addPlayer(b, w.player ?? 7);
   Welcome.addHz(b, w.hz ?? 30);

@@ -6,7 +6,7 @@ import { createRoot } from 'react-dom/client';
 import { rowHash } from '../src/client/channel.js';
 import type { AnyGame, Options } from '../src/index.js';
 import { type MatchHandle, useMatch, useMessage } from '../src/react.js';
-import { frame, messages, tables, welcome } from './frames.js';
+import { bye, frame, messages, tables, welcome } from './frames.js';
 import { FakeSocket } from './rig.js';
 
 // The component renders nothing, so React needs next to no DOM.
@@ -85,4 +85,27 @@ test('aborts the search for a place on unmount', async () => {
   assert.deepEqual(signals.map((s) => s.aborted), [false]);
   await unmount();
   assert.ok(signals[0]!.aborted);
+});
+
+test('shows the match of another game after a transfer', async () => {
+  const sockets: FakeSocket[] = [];
+  const socket = (url: string) => sockets[sockets.push(new FakeSocket(url)) - 1]!;
+  const { view, unmount } = await mount(async () => ({ url: 'ws://one/', token: 't', log: false, socket }));
+  const kinds = [{ name: 'state', fields: [{ name: '$input', bits: 1 }] }];
+  const seen: unknown[] = [];
+  for (const game of ['town', 'dungeon', 'town']) {
+    await act(async () => {
+      if (seen.length > 0) {
+        sockets.at(-1)!.say(bye(4014, '', game, game, 'token'));
+        sockets.at(-1)!.lose(4014);
+      }
+      sockets.at(-1)!.open();
+      sockets.at(-1)!.say(welcome({ match: game, game, kinds }), frame({ tick: 1, keyframe: true, epoch: 1 }));
+    });
+    await act(async () => sockets.at(-1)!.say(messages([{ number: 1, text: `{"type":"hint","value":"${game}"}` }])));
+    assert.equal(view.handle.game, game);
+    seen.push(view.handle.match);
+  }
+  assert.deepEqual([view.heard, seen[0] === seen[1], seen[0] === seen[2]], [['town', 'dungeon', 'town'], false, true]);
+  await unmount();
 });

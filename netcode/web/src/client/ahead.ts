@@ -102,7 +102,7 @@ export async function load(c: Playing, message: Table): Promise<void> {
   all.loading = key;
   if (all.foresight?.whole) all.foresight = undefined; // the rules of before would move the player otherwise than the server does
   const player: Player = {
-    here: () => c.welcome.match === welcome.match,
+    here: () => c.welcome?.match === welcome.match, // there is none during a transfer
     samples: () => c.samples,
     roster: () => c.roster,
     controls: () => c.steering.controls(),

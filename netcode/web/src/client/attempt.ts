@@ -2,6 +2,7 @@
 
 import { actionFor } from './close.js';
 import { open, type ServerMessage } from './messages.js';
+import type { Onward } from './options.js';
 import type { SocketLike } from './socket.js';
 
 /** Reason of a close with 4001 for want of a hello, as the server words it. */
@@ -17,6 +18,8 @@ export interface Failure {
   readonly text: string;
   /** Where the server sends us, '' if nowhere. */
   readonly moveTo: string;
+  /** The other match in which the player has a seat now. */
+  readonly onward?: Onward | undefined;
 }
 
 /** Nothing is known but that it is over. */
@@ -163,7 +166,12 @@ export class Attempt {
     const left = playing && code === 1000 && !bye; // a server says goodbye first; Firefox does not when it leaves a page, and the seat is wanted there again
     const why = late || left ? 1006 : (bye?.code ?? code);
     const moved = actionFor(why) === 'move';
-    const f = { code: why, text: moved || why === 1006 ? '' : bye?.text || reason, moveTo: moved ? address(this.moveTo || reason) : '' };
+    const f = {
+      code: why,
+      text: moved || why === 1006 ? '' : bye?.text || reason,
+      moveTo: moved ? address(this.moveTo || reason) : '',
+      onward: bye?.matchId ? { matchId: bye.matchId, game: bye.game, token: bye.token, url: this.url } : undefined,
+    };
     if (playing) this.events.closed(f, code === 1006 && reason === '' && Boolean(ws.extensions?.includes('deflate')));
     else this.events.failed(f);
   }

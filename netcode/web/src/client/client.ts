@@ -7,8 +7,9 @@ import { Connection } from './connection.js';
 import { Emitter, guarded } from './emitter.js';
 import { copyOf } from './entity.js';
 import { Entry } from './entry.js';
+import type { Table } from './flat.js';
 import { type Controls, encode, type HelloData, type Member, open, type Outgoing, type ServerMessage, type Welcome } from './messages.js';
-import type { AnyKinds, Events, Kinds, Options, RowOf } from './options.js';
+import type { AnyKinds, Events, Kinds, Moved, Options, RowOf } from './options.js';
 import { Commands, Inbox, Samples } from './outbox.js';
 import { CommandPacer, MESSAGE_MS } from './pacing.js';
 import { Picture } from './picture.js';
@@ -55,7 +56,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   phase: Phase = 'connecting';
   /** How it stands now. */
   status: Status = { phase: 'connecting', ...trouble('') };
-  /** Undefined until the first welcome. */
+  /** Undefined until the first welcome, and from a transfer until that of the new match. */
   welcome: Welcome | undefined;
   roster: readonly Member[] = [];
 
@@ -73,6 +74,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private clock = new Clock(30);
   private readonly steering: Steering;
   private lostAt = -GAP_MS; // when a connection that worked was
+  private predictor: (() => Foresight) | undefined; // makes what predict has asked for
   private runs = false; // the rules do: no pause, no waiting for players
 
   // The present connection.
@@ -99,6 +101,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       probe: () => this.ping(),
       received: (data) => this.received(data),
       lost: (code, text) => this.lost(code, text),
+      moved: (to) => this.moved(to),
       trouble: (t) => this.tell(t),
       ended: (code, action, text) => this.ended(code, action, text),
     });
@@ -227,10 +230,10 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   async predict<K extends keyof G & string>(kind: K, own: Own<RowOf<G, K>>): Promise<void> {
     this.all.check(kind);
     const { Predictor } = await import('./predict.js');
-    if (this.foresight?.whole) return;
     const controls = () => this.steering.controls();
     const rules = own as unknown as Own<Entity>;
-    this.all.foresight = new Predictor(kind, rules, () => this.samples, controls, this.picture.texts);
+    this.predictor = () => new Predictor(kind, rules, () => this.samples, controls, this.picture.texts);
+    if (!this.foresight?.whole) this.all.foresight = this.predictor();
   }
 
   /** Also smooths fields of a kind that are not linear (angles). */
@@ -327,6 +330,27 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.tell(trouble(text || 'the connection was lost', code));
   }
 
+  private moved(to: Moved): void {
+    if (this.leaving) return;
+    this.steering.stop();
+    this.endQuiet();
+    if (to.game !== (this.welcome ?? to).game) this.predictor = undefined;
+    this.welcome = undefined;
+    this.roster = [];
+    this.samples = new Samples();
+    this.commands = new Commands();
+    this.inbox = new Inbox();
+    this.lostAt = -Infinity;
+    this.runs = false;
+    this.ackedTick = this.foreseen = 0;
+    this.picture.build({ kinds: [], every: 1, hz: 30 });
+    this.phaseIs('connecting');
+    this.all.move(this.predictor?.());
+    this.emit('roster', this.roster);
+    this.emit('moved', to);
+    if (this.phase === 'connecting') this.tell(trouble('')); // unless a listener has ended the client
+  }
+
   private ended(code: number, action: Action, text: string): void {
     if (this.leaving) {
       clearTimeout(this.leaveTimer);
@@ -418,7 +442,13 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.entry.renewed(m.move?.token);
     if (standby !== undefined) this.connection.standbyIs(standby);
     const rules = m.table(21); // the game's own: from then on the player's rows are where the controls of this moment take them
-    if (rules) void import('./predict.js').then((p) => p.load(this as never, rules));
+    if (rules) void this.loadRules(rules);
+  }
+
+  private async loadRules(rules: Table): Promise<void> {
+    const { match } = this.welcome!;
+    const { load } = await import('./predict.js');
+    if (this.welcome?.match === match) await load(this as never, rules);
   }
 
   private welcomeIn(w: Welcome): void {

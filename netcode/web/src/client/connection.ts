@@ -7,6 +7,7 @@ import { guarded } from './emitter.js';
 import type { Entry } from './entry.js';
 import { ServerError } from './http.js';
 import { type ServerMessage, SUBPROTOCOL } from './messages.js';
+import type { Moved, Onward } from './options.js';
 import { Plain } from './plain.js';
 import { isFinal, Race, REPLACED, type Target, UNKNOWN } from './race.js';
 import { answers, ask, type Fetch, nobody } from './reach.js';
@@ -32,6 +33,8 @@ const ECHO_MS = 5000;
 const SHORT_MS = 500;
 /** Time without a welcome after which the player is told, ms. */
 const TELL_MS = 1500;
+/** Transfers that are followed without a state in between; more are a loop. */
+const MAX_TRANSFERS = 8;
 /** The token, and the resume token, is wrong or used. */
 const TOKEN = 4001;
 const RESUME = 4006;
@@ -62,6 +65,8 @@ export interface ConnectionEvents {
   received(data: ArrayBuffer): void;
   /** A connection that had worked is lost, for a reason; the next attempt is on its way. */
   lost(code: number, text: string): void;
+  /** The player is in another match now; the connection to it follows. */
+  moved(to: Moved): void;
   /** Something is the matter; undefined: no more. */
   trouble(t?: Trouble): void;
   /** Nothing more will be tried. */
@@ -90,6 +95,7 @@ export class Connection {
   private raced = false; // the present connection, or the last one, has won against others
   private rounds = 0; // races since the last welcome
   private slow = 0; // races in a row that were too short for an address to answer
+  private transfers = 0; // since state last came
   private since = 0; // when the present attempts began, or the connection was made
   private lostAt: number;
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -176,7 +182,7 @@ export class Connection {
   proved(): void {
     this.watchdog.frame();
     this.backoff.reset();
-    this.rounds = this.slow = 0;
+    this.rounds = this.slow = this.transfers = 0;
     this.plain.works();
     this.entry.works();
   }
@@ -208,6 +214,12 @@ export class Connection {
   finish(code: number, action: Action, text = ''): void {
     if (this.over) return;
     this.over = true;
+    this.dropAll();
+    this.watchNetwork('removeEventListener');
+    this.events.ended(code, action, text || closeText(code));
+  }
+
+  private dropAll(): void {
     clearTimeout(this.timer);
     clearTimeout(this.tellTimer);
     this.race?.drop();
@@ -215,8 +227,22 @@ export class Connection {
     this.redundancy?.stop();
     this.active = this.race = undefined;
     this.watchdog.stop();
-    this.watchNetwork('removeEventListener');
-    this.events.ended(code, action, text || closeText(code));
+  }
+
+  /** Turns to the match that the player was transferred to, if a connection has ended for that. */
+  private follow(to: Onward | undefined): boolean {
+    if (!to || ++this.transfers > MAX_TRANSFERS) return false;
+    this.dropAll();
+    if (to.url === this.standby) this.standby = this.url; // every node knows the way to the new match too
+    this.url = to.url;
+    this.located = '';
+    this.epoch = this.rounds = this.slow = 0;
+    this.lostAt = this.now();
+    this.everIn = true;
+    this.entry.follow(to);
+    this.events.moved({ matchId: to.matchId, game: to.game });
+    if (!this.over) this.begin(this.targets(to.url));
+    return true;
   }
 
   // ------------------------------------------------------------------------------------------------- trying
@@ -292,6 +318,7 @@ export class Connection {
     this.race = undefined;
     this.slow = race.answered ? 0 : this.slow + 1;
     clearTimeout(this.tellTimer);
+    if (this.follow(failures.find((f) => f.onward)?.onward)) return;
     if (this.active) { // beside one that is silent, which check ends if it stays so
       this.timer = setTimeout(() => this.begin(this.targets()), SHORT_MS);
       return;
@@ -356,7 +383,7 @@ export class Connection {
 
   /** Whether it is true that nobody knows the match: all who may have said so, or time has passed. */
   private believed(race: Race, all: boolean): boolean {
-    const others = this.everIn && (this.standby !== '' || this.o.locate !== undefined);
+    const others = this.everIn && (this.standby !== '' || this.entry.locate !== undefined);
     return (all && (race.contested || !others)) || this.now() - this.lostAt > BELIEVE_MS;
   }
 
@@ -391,6 +418,7 @@ export class Connection {
 
   /** The connection on which we played is over. */
   private closed(f: Failure, compressed: boolean): void {
+    if (this.follow(f.onward)) return;
     const lasted = this.now() - this.since;
     if (compressed) this.plain.failed(lasted);
     const { code, text, moveTo } = this.raced && f.code === REPLACED && lasted < ECHO_MS ? BROKEN : f;
@@ -427,7 +455,7 @@ export class Connection {
     }
     let ms = 0;
     if (why) {
-      const { locate } = this.o;
+      const { locate } = this.entry;
       const found = locate && guarded(locate);
       found?.then((url) => (this.located = address(url)), () => (this.located = ''));
       ms = Math.min(this.backoff.next(), SHORT_MS + away / 8);

@@ -2,7 +2,7 @@
 
 import { guarded } from './emitter.js';
 import { encode, type HelloData } from './messages.js';
-import type { Options } from './options.js';
+import type { Onward, Options } from './options.js';
 
 export class Entry {
   /** Name of the match's game, once it is known. */
@@ -13,6 +13,8 @@ export class Entry {
   private triedToken = false;
   private triedRenew = false;
   private left = false;
+  /** The page's functions for the present match. */
+  private place: ReturnType<NonNullable<Options['follow']>>;
 
   constructor(
     private readonly o: Options,
@@ -21,6 +23,7 @@ export class Entry {
   ) {
     this.resume = o.resume ?? '';
     this.token = o.token;
+    this.place = o;
   }
 
   /** Whether a server has let the player in before. */
@@ -35,7 +38,22 @@ export class Entry {
 
   /** Whether the page gets its places by itself, and so can get one in another match. */
   get selfServed(): boolean {
-    return this.o.renew !== undefined;
+    return this.place.renew !== undefined;
+  }
+
+  /** Finds the address of the match anew, if the page can. */
+  get locate(): Options['locate'] {
+    return this.place.locate;
+  }
+
+  /** The player has a seat in another match now. */
+  follow(to: Onward): void {
+    const { follow, keep } = this.place;
+    this.resume = '';
+    this.token = to.token;
+    this.game = to.game;
+    this.place = (!this.left && guarded(() => follow?.(to))) || { ...(keep && { keep }) };
+    this.works();
   }
 
   /** The first message of a connection. */
@@ -63,7 +81,7 @@ export class Entry {
   }
 
   private keep(resume: string): void {
-    if (!this.left) guarded(() => this.o.keep?.(resume, this.game));
+    if (!this.left) guarded(() => this.place.keep?.(resume, this.game));
   }
 
   /** The seat may be gone, or the resume token overtaken by a newer one that got lost: the player token may lead in again. */
@@ -76,9 +94,9 @@ export class Entry {
 
   /** Gets another token, and resolves to where it is good; undefined if the game has no way to, or it was no use. */
   another(): Promise<string> | undefined {
-    if (this.triedRenew || this.left || !this.o.renew) return undefined;
+    if (this.triedRenew || this.left || !this.place.renew) return undefined;
     this.triedRenew = true;
-    return guarded(this.o.renew)?.then((t) => {
+    return guarded(this.place.renew)?.then((t) => {
       this.resume = '';
       this.token = t.token;
       return t.url;

@@ -307,9 +307,10 @@ export class ServerMessage extends Table implements Frame {
     return m && { url: m.string(0), token: m.string(1) };
   }
 
-  get bye(): { code: number; text: string } | undefined {
+  /** matchId, game and token are '' unless the game has transferred the player. */
+  get bye(): { code: number; text: string; matchId: string; game: string; token: string } | undefined {
     const b = this.table(16);
-    return b && { code: b.u16(0), text: b.string(1) };
+    return b && { code: b.u16(0), text: b.string(1), matchId: b.string(2), game: b.string(3), token: b.string(4) };
   }
 
   /** Copies of the main connection's messages, on a redundant one, and the number of the first. */

@@ -21,12 +21,30 @@ export interface Options extends ConnectionOptions {
    * want the seat back after a reload.
    */
   keep?: (resume: string, game?: string) => void;
+  /**
+   * Is told when the game has transferred the player, and returns locate, renew, keep and follow for the new match.
+   * Without it, only keep stays in use.
+   */
+  follow?: (to: Onward) => Pick<Options, 'locate' | 'renew' | 'keep' | 'follow'>;
   /** false: the game's own rules are not loaded (half a megabyte, in the background), so the player's rows are shown as the server had them, or as predict says. */
   rules?: boolean;
   /** false: no redundant connections are opened when the client sees packet loss. */
   redundancy?: boolean;
   /** Whether trouble is written to the console; by default where the server is on this machine or in a private network. */
   log?: boolean;
+}
+
+/** The match that the game has transferred the player to. */
+export interface Moved {
+  readonly matchId: string;
+  readonly game: string;
+}
+
+/** The same, with the way in. */
+export interface Onward extends Moved {
+  readonly url: string;
+  /** Player token. */
+  readonly token: string;
 }
 
 /** Why a client ended. */
@@ -54,6 +72,11 @@ export interface Events {
   /** A reliable message, once each and in order. Those that come before anybody listens wait for the first listener. */
   message: GameMessage;
   roster: readonly Member[];
+  /**
+   * The game has transferred the player to another match, which may be of another game. The client has dropped the
+   * state and the unanswered commands of the old match, and connects to the new one.
+   */
+  moved: Moved;
   end: End;
 }
 

@@ -24,7 +24,7 @@ export class Picture {
   private outdated = false;
 
   /** Begins anew for a match of other kinds. */
-  build(w: Welcome): void {
+  build(w: Pick<Welcome, 'kinds' | 'every' | 'hz'>): void {
     const { checks, mismatches } = this.view; // go on
     this.view = Object.assign(new View(w.kinds, w.every, this.ids, this.texts), { checks, mismatches });
     this.smoother = new Smoother(w.every, this.smoother.extra);

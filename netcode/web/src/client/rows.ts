@@ -9,7 +9,11 @@ import { type Listener, Watch } from './watch.js';
 export class GameRows {
   /** Shows the player's rows ahead of the server: by the game's own rules, or by what the page knows of them. */
   foresight: Foresight | undefined;
+  /** The match and module that are being loaded for that. */
+  loading = '';
   private kinds: readonly string[] | undefined;
+  /** The player was transferred, so the page may name the kinds of several games. */
+  private moved = false;
   /** By kind. */
   private readonly watches = new Map<string, Watch>();
   /** Kinds that were asked for in vain. */
@@ -25,7 +29,7 @@ export class GameRows {
 
   /** Throws for a kind that the match does not have. */
   check(kind: string): void {
-    if (this.kinds?.includes(kind) === false) {
+    if (!this.moved && this.kinds?.includes(kind) === false) {
       throw new Error(`the match has no rows of kind ${kind}; its kinds are ${this.kinds.join(', ')}`);
     }
   }
@@ -90,6 +94,14 @@ export class GameRows {
   freeze(): void {
     this.picture.frozen = true;
     this.forAll((w) => w.removeRows(false));
+  }
+
+  /** The player is transferred, and the picture is empty. */
+  move(foresight: Foresight | undefined): void {
+    this.moved = true;
+    this.loading = '';
+    this.foresight = foresight;
+    this.forgetRows();
   }
 
   /** Another match follows, whose ids mean other rows. */

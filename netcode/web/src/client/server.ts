@@ -1,6 +1,6 @@
 // A server as a game's page knows it: who the player is there, and which seat this tab has.
 
-import type { Options } from './options.js';
+import type { Onward, Options } from './options.js';
 import type { Account, Features, SignInOptions } from './account.js';
 import { type Call, call, type Fields, find, post, ServerError, stating } from './http.js';
 import { stringify } from './json.js';
@@ -44,6 +44,11 @@ export interface PlayOptions {
   signal?: AbortSignal;
 }
 
+export interface EnterOptions extends PlayOptions {
+  /** The name of a match, in a game with Def.Named. All who enter a name meet in one match. */
+  matchName?: string;
+}
+
 export interface JoinOptions {
   /** Id of the match. */
   match: string;
@@ -66,6 +71,8 @@ interface SignedIn extends Guest {
   /** Id of the guest who signed in, and whose seats the account has. */
   readonly guest?: string | undefined;
 }
+
+type Named = Pick<Seat, 'game' | 'matchName'>;
 
 interface Answer {
   match_id: string;
@@ -114,11 +121,18 @@ export class Server {
    * What a page does when it opens: into the match of an invite link, else back to the seat that the tab had in this
    * game, else into any match. It skips a match that is over, is locked or has kicked the player; only a player who
    * missed the end is led to the result, once. Calls at the same time, as in React's StrictMode, get the same guest and
-   * seat.
+   * seat. With matchName, it leads to the match of that name. A seat that transfers have led to counts as one in the
+   * match where they began.
    */
-  async enter(o: PlayOptions = {}): Promise<Place> {
+  async enter(o: EnterOptions = {}): Promise<Place> {
+    const { game, matchName, name } = o;
+    const seat = this.ownSeat();
+    if (matchName !== undefined) {
+      const back = seat?.matchName === matchName ? await this.back(o, game) : undefined;
+      return back ?? this.ask('v1/enter', { game, match_name: matchName, name }, o, { game, matchName });
+    }
     const invited = invitation();
-    const backFirst = !invited || invited === this.ownSeat()?.match;
+    const backFirst = !invited || invited === seat?.match || invited === seat?.origin?.match;
     return (
       (backFirst ? await this.back(o, invited ? undefined : o.game) : undefined) ??
       (await this.joinLink(undefined, o)) ??
@@ -130,7 +144,8 @@ export class Server {
   /** As resume, but only for a seat in this game whose match still takes the player. */
   private async back({ name, signal }: PlayOptions, game: string | undefined): Promise<Place | undefined> {
     const seat = this.ownSeat();
-    if (!seat || Date.now() - seat.at > SEAT_MS || (game && seat.game && game !== seat.game)) return undefined;
+    if (!seat || Date.now() - seat.at > SEAT_MS) return undefined;
+    if (game && ![seat, seat.origin].some((s) => s && (s.game ?? game) === game)) return undefined;
     const guest = this.signedIn.get() ?? this.guest.get();
     if (!guest || !this.isPlayer(seat.player)) return this.resume(); // the game's own handler has named the player
     try {
@@ -321,16 +336,17 @@ export class Server {
   }
 
   /** Asks for a place as the player whom this browser knows, or as a new guest. */
-  private async ask(path: string, body: Fields, { name, signal }: Omit<PlayOptions, 'game'>): Promise<Place> {
+  private async ask(path: string, body: Fields, o: Omit<PlayOptions, 'game'>, named?: Named): Promise<Place> {
+    const { name, signal } = o;
     signal?.throwIfAborted();
     // The request is shared, so one caller's signal must not cancel it.
     const fields = Object.fromEntries(Object.entries(body).filter(([, v]) => v));
     const request = this.guest.once(stringify([path, body]), () => this.asPlayer<Answer>(path, { body: fields }, name));
-    return this.fresh(await unlessAborted(request, signal));
+    return this.fresh(await unlessAborted(request, signal), named);
   }
 
-  private fresh(a: Answer): Place {
-    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code };
+  private fresh(a: Answer, named?: Named): Place {
+    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code, ...named };
     return this.place({ ...seat, owner: (this.signedIn.get() ?? this.guest.get())?.id, resume: '', at: Date.now() });
   }
 
@@ -399,12 +415,30 @@ export class Server {
       ...(seat.code && { code: seat.code }),
       ...(this.clientVersion && { clientVersion: this.clientVersion }),
       locate: () => this.route(match),
-      renew: () => this.join({ match }),
+      renew: () => this.renew(seat),
+      follow: (to) => this.follow(seat, to),
       keep: (newest, game) => {
         if (newest) this.seat.set({ ...seat, game: game ?? seat.game, resume: newest, at: Date.now() });
         else if (this.seat.get()?.match === match) this.seat.set(undefined); // the tab may have another seat by now
       },
     };
+  }
+
+  /** Another place in the match of a seat. A named match is entered by its name, which may be another's by now. */
+  private async renew({ match, game, matchName, origin }: Seat): Promise<Place> {
+    if (matchName === undefined || origin) return this.join({ match });
+    const place = await this.ask('v1/enter', { game, match_name: matchName }, {});
+    if (place.matchId !== match) throw new ServerError('the match is over', 409, 'match-over', 0);
+    return place;
+  }
+
+  /** Replaces a seat with the one that the player was transferred to. */
+  private follow(old: Seat, { matchId: match, game, url, token }: Onward): Place {
+    const stored = this.seat.get();
+    const origin = old.origin ?? { match: old.match, game: stored?.match === old.match ? stored.game : old.game };
+    const seat = { ...old, match, game, url, token, resume: '', code: undefined, at: Date.now(), origin };
+    this.seat.set(seat);
+    return this.place(seat);
   }
 }
 

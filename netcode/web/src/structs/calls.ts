@@ -10,7 +10,8 @@ export class CommandError extends Error {
     /**
      * - refused: the handler returned an error, or the command was malformed
      * - dropped: the command had no effect: its handler panicked, or too many commands were waiting
-     * - ended: the client ended, lost its seat or was offline for too long; the command may have been applied
+     * - ended: the client ended, lost its seat, was transferred or was offline for too long; the command may have been
+     *   applied
      */
     readonly code: 'refused' | 'dropped' | 'ended',
   ) {

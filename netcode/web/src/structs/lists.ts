@@ -44,8 +44,18 @@ export class ListWatch {
       this.warned = true;
       console.warn(`overtime: onAdd and onRemove need a list or map of the state, and ${this.path} is none`);
     }
+    this.become(found ?? EMPTY);
+  }
+
+  /** Reports the removal of all elements. */
+  clear(): void {
+    this.tree = undefined;
+    this.become(EMPTY);
+  }
+
+  private become(after: Content): void {
     const before = this.known;
-    const after = (this.known = found ?? EMPTY);
+    this.known = after;
     const { removed, added } = compare(before, after);
     // A callback that is registered meanwhile has been given the new content by replay.
     const [onRemove, onAdd] = [Array.from(this.removed), Array.from(this.added)];

@@ -3,7 +3,7 @@
 import type { Client } from '../client/client.js';
 import { guarded } from '../client/emitter.js';
 import { type Bigints, parse, stringify } from '../client/json.js';
-import { type GameMessage, MAX_COMMAND, type Welcome } from '../client/messages.js';
+import { type Controls, type GameMessage, MAX_COMMAND, type Welcome } from '../client/messages.js';
 import { Calls, CommandError } from './calls.js';
 import { type Layout, parseLayout } from './layout.js';
 import { ListWatch } from './lists.js';
@@ -60,9 +60,14 @@ type ReplyReader = (command: string) => unknown;
 
 type Callback = (value: never) => void;
 
-/** Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect. */
-export function bind<G extends GameTypes = AnyGame>(client: Client): TypedMatch<G> {
-  return new TypedMatch<G>(client);
+/**
+ * Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect.
+ *
+ * If players are transferred between games, call it once for each, with the game's name. While the player is in another
+ * game, a typed match has no state, hears nothing and sends nothing.
+ */
+export function bind<G extends GameTypes = AnyGame>(client: Client, game?: string): TypedMatch<G> {
+  return new TypedMatch<G>(client, game);
 }
 
 /** See bind. What a listener throws reaches the console and does no other harm. */
@@ -72,6 +77,9 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
 
   private layout: Layout | undefined;
   private seatName = '';
+  /** The game that the player is in, once it is known. */
+  private current: string | undefined;
+  private controls: (() => Controls) | undefined;
   private builders: { readonly newest: TreeBuilder; readonly drawn: TreeBuilder } | undefined;
   /** The moment that frame was last called for. */
   private drawnAt = 0;
@@ -88,13 +96,19 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   private readonly lists = new Map<string, ListWatch>();
 
   /** The client has the connection: status, roster, leave and so on. */
-  constructor(readonly client: Client) {
+  constructor(readonly client: Client, private game?: string) {
     if (client.welcome) this.welcomed(client.welcome);
     client.on('welcome', (w) => this.welcomed(w));
-    client.on('frame', () => this.ticked());
-    client.on('message', (m) => this.receive(m));
+    client.on('moved', (to) => this.moved(to.game));
+    client.on('frame', () => this.here && this.ticked());
+    client.on('message', (m) => this.here && this.receive(m));
     // Later, because the client may still have messages to deliver.
     client.on('end', (e) => queueMicrotask(() => this.calls.failAll(e.text || 'the client has ended')));
+  }
+
+  /** False while the player is in another game. */
+  private get here(): boolean {
+    return !this.game || !this.current || this.game === this.current;
   }
 
   /** The number of the player in the match; 0 until connected. */
@@ -161,13 +175,15 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
 
   /** Sends what f returns in every tick. With prediction f also runs for every frame: it must have no side effects. */
   input(f: () => G['input']): void {
-    this.client.controls(() => this.layout?.encodeInput(f() as Record<string, unknown>) ?? {});
+    this.controls = () => this.layout?.encodeInput(f() as Record<string, unknown>) ?? {};
+    if (this.here) this.client.controls(this.controls);
   }
 
   /**
    * Sends a command, which is applied exactly once and in order. A refusal goes to the console; use call to handle it.
-   * Returns false if it was not sent, because the client has ended, too many commands are unacknowledged, or the
-   * argument has NaN or an infinity. Throws a RangeError if its JSON has more than about 1,000 bytes.
+   * Returns false if it was not sent, because the client has ended or is in another game, too many commands are
+   * unacknowledged, or the argument has NaN or an infinity. Throws a RangeError if its JSON has more than about 1,000
+   * bytes.
    */
   send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean {
     let command: Uint8Array;
@@ -194,6 +210,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
       const number = this.sendCommand(command);
       if (number !== 0) return number;
       if (this.client.phase === 'ended') throw new CommandError('the client has ended', 'ended');
+      if (!this.here) throw new CommandError('the player is in another game', 'ended');
       throw new CommandError('too many commands are waiting for the server', 'dropped');
     });
     return reply.then((read) => (read as ReplyReader)(name) as ReplyOf<G['commands'][K]>);
@@ -212,7 +229,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   }
 
   private sendCommand(command: Uint8Array): number {
-    return this.client.phase === 'ended' ? 0 : this.client.command(command);
+    return this.client.phase === 'ended' || !this.here ? 0 : this.client.command(command);
   }
 
   private buildersFor(layout: Layout): typeof this.builders {
@@ -225,7 +242,21 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     };
   }
 
+  /** Drops all that is of the old match. Without a name, the types are those of the first game that was played. */
+  private moved(game: string): void {
+    if (this.layout) this.game ??= this.current;
+    this.current = game;
+    this.seatName = '';
+    this.layout = this.builders = this.newestTree = this.drawnTree = this.result = undefined;
+    this.unheard = [];
+    this.calls.failAll('the player has moved to another match');
+    for (const watch of this.lists.values()) watch.clear();
+  }
+
   private welcomed(w: Welcome): void {
+    this.current = w.game;
+    if (!this.here) return;
+    if (this.controls && this.game && !this.layout) this.client.controls(this.controls); // instead of another game's
     const seat = `${w.match} ${w.player}`;
     if (this.seatName !== '' && this.seatName !== seat) this.calls.failAll('the seat was lost');
     this.seatName = seat;

@@ -36,7 +36,7 @@ var (
 	ErrCommand = errors.New("client: command too long")
 )
 
-// Client is one player's connection to one match, across losses and moves. Make it with New, serve it with Run.
+// Client is one player's connection, across losses, moves and transfers. Make it with New, serve it with Run.
 type Client struct {
 	cfg   Config // static after construction
 	start time.Time
@@ -75,6 +75,8 @@ type Client struct {
 	playing   bool            // state has come on this connection
 	lostRaces int             // since state last came
 	token     string          // player token
+	transfers int             // since state last came
+	arriving  bool            // the player was transferred, and the new match has not welcomed them yet
 	// What was tried since state last came, after a token was refused.
 	triedToken, triedRenew bool
 	wantKey                time.Duration // when a keyframe was asked for; 0 if none is on its way
@@ -113,7 +115,7 @@ func New(cfg Config) (*Client, error) {
 		status: Status{Phase: Connecting, Next: NextConnect},
 		place: Place{
 			Server: cfg.place.Server, Match: cfg.place.Match, URL: cfg.URL, Token: cfg.Token, Resume: cfg.Resume,
-			Player: cfg.place.Player, ClientVersion: cfg.ClientVersion,
+			Player: cfg.place.Player, Game: cfg.place.Game, ClientVersion: cfg.ClientVersion,
 		},
 	}, nil
 }
@@ -138,9 +140,15 @@ func (c *Client) run(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		followed := c.follow(end.onward)
 		if c.isLeaving() {
-			c.quit(ctx, end.said() != 0)
+			c.quit(ctx, end.said() != 0 && !followed)
 			return nil
+		}
+		if followed {
+			plan.start(c.now())
+			plan.losses, attempt = 0, -1
+			continue
 		}
 		c.move = end.move
 		step := plan.next(end, c.now())
@@ -205,6 +213,7 @@ func (c *Client) resumeBy(token string) {
 	c.place.Resume, c.place.Token = token, c.token
 	if c.welcome.Match != "" {
 		c.place.Match, c.place.URL, c.place.Player = c.welcome.Match, c.url, c.welcome.PlayerID
+		c.place.Game = c.welcome.Game
 	}
 }
 

@@ -20,7 +20,8 @@ type Config struct {
 	// ClientVersion is the version of the game that this program was built for. A game refuses versions below its
 	// Def.MinClient; see Status.Outdated. Optional.
 	ClientVersion uint32
-	// Renew gets another player token for the match when those that are known are refused. Optional.
+	// Renew gets another player token for the match when those that are known are refused. Optional. After a transfer
+	// to another match, neither it nor Locate is called any more.
 	Renew func(ctx context.Context) (token string, err error)
 	// Locate finds the URL anew: for the first connection (attempt 0) if URL is empty, and for every attempt after a loss,
 	// counted from 1. With a standby that the server named, the first attempt is a race between the last URL and the standby, and

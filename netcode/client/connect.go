@@ -79,7 +79,7 @@ func (c *Client) ended(l *link) ending {
 	if !l.welcomed && e.code == schema.CloseToken && e.reason == noHello {
 		e.code = 1006 // the hello did not get there in time: that says nothing about the token
 	}
-	e.move = l.move
+	e.move, e.onward = l.move, onward{l.bye, l.addr}
 	if e.code == schema.CloseMoved && e.move.URL == "" {
 		e.move.URL = e.reason
 	}

@@ -5,8 +5,8 @@ import "github.com/overtime-server/overtime/schema"
 // Handler is a player's program. Its methods are called by one goroutine at a time, between the begin and the end of [Client.Run]; what they are
 // handed is valid during the call only.
 type Handler interface {
-	// Welcome is called when a connection is ready: resumed is false for the first one, and true when the client is back. No
-	// state is there at first.
+	// Welcome is called when a connection is ready: resumed is false for the first one to a match, and true when the
+	// client is back. No state is there at first.
 	Welcome(c *Client, w *schema.Welcome, resumed bool)
 	// Frame is called when a state frame was applied: c.View() is the state of the tick. It is also called, by the
 	// client's own clock, for the unchanged frames that a quiet match leaves out; see Client.Synthetic.

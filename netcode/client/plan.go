@@ -16,8 +16,9 @@ type ending struct {
 	refused  int  // HTTP status of a refusal, 0 if there was none
 	moved    bool // the server said where to go
 	move     schema.Move
-	doubt    bool  // another node may know better
-	err      error // what went wrong, for the log and for ErrGaveUp
+	onward   onward // its Match is empty unless the player was transferred
+	doubt    bool   // another node may know better
+	err      error  // what went wrong, for the log and for ErrGaveUp
 }
 
 // step is what to do next: end with err, or wait and connect again. wait counts the doublings of the back-off; negative

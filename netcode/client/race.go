@@ -62,7 +62,9 @@ func (c *Client) race(ctx context.Context, to []target) ending {
 	for won, left := r.won, c.left; len(ends) < len(to); {
 		select {
 		case e := <-results:
-			ends = append(ends, e)
+			if ends = append(ends, e); e.onward.Match != "" {
+				cancel()
+			}
 		case <-won:
 			won = nil
 			limit.Stop()
@@ -99,7 +101,7 @@ func outcome(ends []ending) ending {
 	best, unknown, silent := ends[0], 0, 0
 	for _, e := range ends {
 		switch {
-		case e.welcomed:
+		case e.welcomed, e.onward.Match != "":
 			return e
 		case e.code == schema.CloseMatchOver:
 			unknown++

@@ -228,7 +228,8 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	if l.welcomed || w.Hz == 0 {
 		return false
 	}
-	resumed := c.count.connects.Load() > 0
+	resumed := c.count.connects.Load() > 0 && !c.arriving
+	c.arriving = false
 	same := w.Match == c.welcome.Match && w.Player == c.welcome.Player
 	if c.state == nil || !same || w.Every != c.welcome.Every || !reflect.DeepEqual(w.Kinds, c.welcome.Kinds) {
 		state, err := delta.NewState(delta.KindsFromWire(w.Kinds), int(w.Every))

@@ -42,6 +42,7 @@ type Place struct {
 	Player string `json:"player_id"`        // the player's id, the same in every match
 	Resume string `json:"resume,omitempty"` // newest resume token; "" before the first welcome
 	Code   string `json:"code,omitempty"`   // if the match is a room
+	Game   string `json:"game,omitempty"`   // known once a client has played there, or was transferred there
 
 	// ClientVersion is that of the Server. It is not stored, because a later run may be a newer program.
 	ClientVersion uint32 `json:"-"`
@@ -65,6 +66,12 @@ func (e *ServerError) Outdated() bool { return e.Type == "outdated" }
 // Quickplay returns a place in a match that has room, or in a new one; game may be "" for the server's first.
 func (s *Server) Quickplay(ctx context.Context, game string) (Place, error) {
 	return s.place(ctx, "v1/quickplay", map[string]any{"game": game})
+}
+
+// Enter returns a place in the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
+// game may be "" for the server's first.
+func (s *Server) Enter(ctx context.Context, game, matchName string) (Place, error) {
+	return s.place(ctx, "v1/enter", map[string]any{"game": game, "match_name": matchName})
 }
 
 // Join returns a place in a room, in a match that quickplay made, or in one in which the player has a seat.

@@ -63,6 +63,7 @@ type server struct {
 	// What to do wrong.
 	refuse  schema.CloseCode
 	reason  string                                 // of refuse
+	onward  bool                                   // answer every hello with a transfer
 	mute    bool                                   // take the hello and say nothing
 	mangle  func(tick uint32, frame []byte) []byte // changes frames of All
 	deflate bool
@@ -266,6 +267,11 @@ func (p *peer) hello(h schema.Hello) {
 	s.hellos = append(s.hellos, h)
 	if s.refuse != 0 {
 		p.ws.WriteClose(uint16(s.refuse), []byte(s.reason))
+		return
+	}
+	if s.onward {
+		p.send(s.out.Bye(schema.Bye{Code: uint16(schema.CloseRemoved), Match: "m", Token: "onward"}))
+		p.ws.WriteClose(uint16(schema.CloseRemoved), nil)
 		return
 	}
 	if s.mute {

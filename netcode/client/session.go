@@ -35,6 +35,7 @@ type Session struct {
 
 	mu           sync.Mutex // guards the following, which the client's goroutine shares
 	next         news
+	parting      []Message // of matches that the player was transferred from; they are due before next
 	controls     game.Input
 	buttons      buttonLatch
 	delay        time.Duration // of the screen
@@ -46,6 +47,7 @@ type Session struct {
 // news is what has come since the last Update.
 type news struct {
 	welcome  *schema.Welcome // the last, nil if there was none
+	moved    *Place          // the last transfer, nil if there was none
 	states   []arrived
 	messages []Message
 	roster   []schema.RosterEntry
@@ -135,7 +137,16 @@ func PlayConfig(ctx context.Context, cfg Config) (*Session, error) {
 func (s *Session) Update() {
 	s.mu.Lock()
 	roster, err := s.now.roster, s.now.err
-	s.now, s.next = s.next, news{}
+	if len(s.parting) > 0 {
+		s.now, s.parting = news{messages: s.parting}, nil
+	} else {
+		s.now, s.next = s.next, news{}
+	}
+	if s.now.moved != nil { // until now, the loop has steered and commanded for the old match
+		s.client.unsent.Add(-int32(len(s.commands)))
+		s.commands, s.commandBytes, s.controls, s.buttons = nil, 0, game.Input{}, buttonLatch{}
+		s.welcome, s.latest, s.picture = nil, 0, picture{smooth: s.picture.smooth}
+	}
 	s.mu.Unlock()
 	if s.now.roster == nil {
 		s.now.roster = roster
@@ -200,6 +211,16 @@ func (s *Session) Command(data []byte) error {
 // Tick returns the tick of the newest state frame, 0 before the first.
 func (s *Session) Tick() uint32 { return s.latest }
 
+// Moved reports whether the last Update has found the player transferred to another match, and to which. The session
+// has then dropped the rows, the controls and the unanswered commands of the old match, and follows by itself. The
+// messages of the old match came with earlier calls of Update.
+func (s *Session) Moved() (to Place, ok bool) {
+	if s.now.moved == nil {
+		return Place{}, false
+	}
+	return *s.now.moved, true
+}
+
 // Messages returns the reliable messages that came before the last Update and after the one before, in order.
 func (s *Session) Messages() []Message { return s.now.messages }
 
@@ -241,6 +262,15 @@ func (f *feeder) Welcome(_ *Client, w *schema.Welcome, _ bool) {
 	f.buttons.pressed = 0 // while there was no connection
 }
 
+func (f *feeder) Moved(_ *Client, to Place) {
+	f.newest = state{}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.parting = append(f.parting, f.next.messages...)
+	f.parting = f.parting[max(0, len(f.parting)-maxMessages):]
+	f.next = news{moved: &to, roster: []schema.RosterEntry{}}
+}
+
 func (f *feeder) Frame(c *Client, _ uint32) {
 	f.newest = f.newest.after(c.state, c.welcome.Kinds)
 	f.mu.Lock()
@@ -256,7 +286,7 @@ func (f *feeder) Frame(c *Client, _ uint32) {
 func (f *feeder) tick(c *Client) {
 	f.mu.Lock()
 	f.queueCommands(c)
-	in, steers := f.controls, f.steers
+	in, steers := f.controls, f.steers && f.next.moved == nil
 	in.Buttons = f.buttons.sample()
 	c.clock.lead.screen = c.clock.lead.of(f.delay)
 	f.mu.Unlock()
@@ -267,6 +297,9 @@ func (f *feeder) tick(c *Client) {
 
 // queueCommands hands the client as many commands as it has room for. Called with mu held.
 func (f *feeder) queueCommands(c *Client) {
+	if f.next.moved != nil {
+		return
+	}
 	n := 0
 	for ; n < len(f.commands) && c.commands.add(f.commands[n]); n++ {
 		f.commandBytes -= len(f.commands[n])

@@ -15,7 +15,7 @@ type Phase string
 
 // Phases.
 const (
-	Connecting   Phase = "connecting"   // for the first time
+	Connecting   Phase = "connecting"   // to this match, for the first time
 	Playing      Phase = "playing"      // state arrives
 	Reconnecting Phase = "reconnecting" // the connection is lost, and comes back by itself
 	Ended        Phase = "ended"        // Run has returned, or is about to
@@ -89,7 +89,7 @@ func (c *Client) tell(s Status) {
 // lost tells what ended a connection or an attempt, and when the next follows.
 func (c *Client) lost(e *ending, wait time.Duration) {
 	phase := Connecting
-	if c.count.connects.Load() > 0 {
+	if c.count.connects.Load() > 0 && !c.arriving {
 		phase = Reconnecting
 	}
 	c.heard.Store(int64(c.now() + wait))
@@ -126,7 +126,7 @@ func (c *Client) played(tick uint32) {
 	if c.playing && tick%uint32(max(1, c.welcome.Hz)) != 0 {
 		return
 	}
-	c.playing, c.lostRaces, c.triedToken, c.triedRenew = true, 0, false, false
+	c.playing, c.lostRaces, c.triedToken, c.triedRenew, c.transfers = true, 0, false, false, 0
 	s := Status{Phase: Playing, Next: NextPlay}
 	if row := c.single(game.All, c.matchKind); len(row) > 0 && row[0] == paused {
 		s.Text, s.Next = "the match is paused", NextWait

@@ -10,14 +10,15 @@ const task = JSON.parse(process.env.CONFORMANCE_TASK);
 const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
 
 const drawing = ['interpolation', 'prediction', 'row-events'];
-emit('ready', { features: [...drawing, 'state', 'large-states', 'versions', 'redundancy'] });
+emit('ready', { features: [...drawing, 'state', 'large-states', 'versions', 'redundancy', 'transfers'] });
 
 const clientVersion = task.client_version;
-const quickplay = () => new Server(task.server, { clientVersion }).quickplay({ game: 'drill' }).catch((error) => {
+const asked = { game: 'drill', matchName: task.match_name };
+const enter = () => new Server(task.server, { clientVersion }).enter(asked).catch((error) => {
   emit('status', { phase: 'ended', text: error.message, outdated: error.outdated });
   return new Promise(() => {});
 });
-const place = task.server ? await quickplay() : { ...task, clientVersion };
+const place = task.server ? await enter() : { ...task, clientVersion };
 const tls = task.ca ? { ca: readFileSync(task.ca) } : {};
 const match = connect({ ...place, log: false, socket: (url, protocol) => new WebSocket(url, protocol, tls) });
 
@@ -37,6 +38,9 @@ const newest = () => rows((kind) => match.state.each(kind));
 match.controls(() => ({ axes: [16384, -32767, 1, -2], buttons: 0x8001 }));
 match.on('welcome', ({ player, gameVersion }) => emit('welcome', { player, game_version: gameVersion }));
 match.on('tick', (view) => emit('frame', { tick: view.tick, rows: rows((kind) => view.each(kind)) }));
+match.on('moved', ({ matchId, game }) => {
+  emit('moved', { match_id: matchId, game, rows: match.state.each('runner').map(({ id }) => ({ id })) });
+});
 match.on('roster', (members) => emit('roster', { members }));
 match.on('status', ({ phase, code, text, outdated }) => emit('status', { phase, code, text, outdated }));
 match.on('message', ({ kind, data }) => {
@@ -46,7 +50,7 @@ match.on('message', ({ kind, data }) => {
   else if (text === 'leave') match.leave();
 });
 
-if (task.feature === 'row-events') {
+if (['row-events', 'transfers'].includes(task.feature)) {
   match.onAdd('runner', (_row, id) => emit('added', { id }));
   match.onChange('runner', (_row, _before, id) => emit('changed', { id }));
   match.onRemove('runner', (_row, id) => emit('removed', { id }));

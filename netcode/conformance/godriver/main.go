@@ -77,6 +77,14 @@ func (d *driver) Message(c *client.Client, kind uint8, data []byte) {
 	}
 }
 
+func (d *driver) Moved(c *client.Client, to client.Place) {
+	moved := object{"match_id": to.Match, "game": to.Game}
+	if c.View() != nil {
+		moved["rows"] = d.rows(c)
+	}
+	emit("moved", moved)
+}
+
 func (d *driver) Roster(_ *client.Client, all []schema.RosterEntry) {
 	var members []object
 	for _, m := range all {
@@ -93,15 +101,23 @@ func run(ctx context.Context) error {
 	var task struct {
 		URL, Token, Server, CA, Feature string
 		ClientVersion                   uint32 `json:"client_version"`
+		MatchName                       string `json:"match_name"`
 	}
 	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
 		return err
 	}
-	emit("ready", object{"features": []string{"state", "large-states", "versions", "redundancy"}})
+	emit("ready", object{"features": []string{"state", "large-states", "versions", "redundancy", "transfers"}})
 	handler := &driver{feature: task.Feature}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
 	if task.Server != "" {
-		place, err := (&client.Server{URL: task.Server, ClientVersion: task.ClientVersion}).Quickplay(ctx, "drill")
+		server := &client.Server{URL: task.Server, ClientVersion: task.ClientVersion}
+		enter := server.Quickplay
+		if task.MatchName != "" {
+			enter = func(ctx context.Context, game string) (client.Place, error) {
+				return server.Enter(ctx, game, task.MatchName)
+			}
+		}
+		place, err := enter(ctx, "drill")
 		if refused, ok := errors.AsType[*client.ServerError](err); ok {
 			emit("status", object{"phase": client.Ended, "text": refused.Detail, "outdated": refused.Outdated()})
 		}

@@ -27,6 +27,7 @@ type task struct {
 	Feature string `json:"feature,omitempty"`
 
 	ClientVersion uint32 `json:"client_version,omitempty"`
+	MatchName     string `json:"match_name,omitempty"` // with Server: enter this match instead of any
 }
 
 // The controls that every driver sends.
@@ -48,6 +49,8 @@ type event struct {
 	Phase    string   `json:"phase,omitempty"`    // status
 	Code     int      `json:"code,omitempty"`     // status
 
+	Match       string `json:"match_id,omitempty"`     // moved
+	Game        string `json:"game,omitempty"`         // moved
 	GameVersion uint32 `json:"game_version,omitempty"` // welcome
 	Outdated    bool   `json:"outdated,omitempty"`     // status
 

@@ -35,6 +35,7 @@ type peer struct {
 
 	greeted, welcomed, closed bool
 	silent                    bool // nothing is sent, as by a frozen node
+	departed                  bool // the player was transferred, so the script is another match now
 	hello                     schema.Hello
 	issued                    schema.Welcome
 
@@ -120,7 +121,7 @@ func (p *peer) OnMessage(_ *gws.Conn, message *gws.Message) {
 			p.home.waiting = append(p.home.waiting, p)
 		case !p.welcomed:
 			t.notice("the client sent a message between its hello and the welcome; a server closes with 4003")
-		default:
+		case !p.departed:
 			p.receive(&m)
 		}
 	})
@@ -248,10 +249,14 @@ func (p *peer) sync(d *driver) (open bool) {
 
 // close ends the connection as a server does: with a bye and a close frame.
 func (p *peer) close(code schema.CloseCode, reason string) {
+	p.closeWith(schema.Bye{Code: uint16(code), Reason: reason})
+}
+
+func (p *peer) closeWith(bye schema.Bye) {
 	p.s.t.locked(func() {
 		p.streaming = false
-		p.write(p.writer.Bye(schema.Bye{Code: uint16(code), Reason: reason}))
-		frame := append([]byte{byte(code >> 8), byte(code)}, reason...)
+		p.write(p.writer.Bye(bye))
+		frame := append([]byte{byte(bye.Code >> 8), byte(bye.Code)}, bye.Reason...)
 		frame = append([]byte{0x88, byte(len(frame))}, frame...)
 		// The library would also close the socket, and a reset can discard what the client has not read.
 		p.enqueue(func() {

@@ -34,20 +34,21 @@ type script struct {
 	began time.Time
 	home  *endpoint
 
-	kinds    []game.Kind                     // with the two that every server adds
-	populate func(r *game.Rows, tick uint32) // adds the game's rows of a tick
-	epoch    uint32
-	standby  string
-	compress bool
-	deaf     bool   // samples and commands are not answered
-	sample   uint32 // last one answered
-	command  uint32 // last one applied
-	message  uint32 // last reliable message sent
-	tokens   int    // resume tokens issued
+	match, game string
+	kinds       []game.Kind                     // with the two that every server adds
+	populate    func(r *game.Rows, tick uint32) // adds the game's rows of a tick
+	epoch       uint32
+	standby     string
+	compress    bool
+	deaf        bool   // samples and commands are not answered
+	sample      uint32 // last one answered
+	command     uint32 // last one applied
+	message     uint32 // last reliable message sent
+	tokens      int    // resume tokens issued
 }
 
 func (t *trial) script() *script {
-	s := &script{t: t, began: time.Now(), kinds: loop.Kinds(drill()), epoch: 1}
+	s := &script{t: t, began: time.Now(), match: "scripted", game: "drill", kinds: loop.Kinds(drill()), epoch: 1}
 	s.populate = func(r *game.Rows, tick uint32) {
 		r.Add(game.All, runnerID, kindRunner, scriptPlayer, runnerX(tick), 500)
 	}
@@ -89,7 +90,7 @@ func (s *script) nextToken() string {
 func (s *script) welcomeMessage(node string) schema.Welcome {
 	tick, _ := s.tick()
 	return schema.Welcome{
-		Match: "scripted", Player: scriptPlayer, PlayerID: "ann", Name: "ann", Game: "drill", Seats: 8,
+		Match: s.match, Player: scriptPlayer, PlayerID: "ann", Name: "ann", Game: s.game, Seats: 8,
 		Epoch: s.epoch, Tick: tick, Hz: scriptHz, Every: 1, Kinds: delta.KindsToWire(s.kinds), Resume: s.nextToken(),
 		Sample: s.sample, Command: s.command, Message: s.message, Node: node, Standby: s.standby,
 	}
@@ -99,13 +100,14 @@ func (s *script) welcomeMessage(node string) schema.Welcome {
 type endpoint struct {
 	s       *script
 	url     string
+	stop    func()  // refuses new connections
 	waiting []*peer // have sent a hello and were not accepted yet
 }
 
 func (s *script) listen() *endpoint {
 	ln, err := net.Listen("tcp", anyPort)
 	s.t.must(err)
-	e := &endpoint{s: s, url: "ws://" + ln.Addr().String() + "/v1/play"}
+	e := &endpoint{s: s, url: "ws://" + ln.Addr().String() + "/v1/play", stop: func() { ln.Close() }}
 	server := &http.Server{Handler: e, ReadHeaderTimeout: setUpTimeout}
 	s.t.cleanup(func() { server.Close() })
 	s.t.background.Go(func() { _ = server.Serve(ln) }) // until Close

@@ -1,0 +1,132 @@
+package conformance
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/schema"
+)
+
+// transferScenarios check that a client follows its player into another match.
+var transferScenarios = []Scenario{
+	{Name: "transfer", About: "follows a transfer, and takes nothing of the old match along", run: transfer},
+	{Name: "transfer-resume", About: "follows a transfer that it learns of as it resumes", run: transferResume},
+}
+
+const featureTransfers = "transfers"
+
+// transfer ends the connection as for a transferred player. The script then plays the other match from its start.
+func (p *peer) transfer(match, game string) {
+	s := p.s
+	s.t.locked(func() {
+		p.departed, p.streaming = true, false
+		s.match, s.game, s.began, s.epoch = match, game, time.Now(), 1
+		s.deaf, s.sample, s.command, s.message, s.standby = false, 0, 0, 0, ""
+	})
+	p.closeWith(schema.Bye{
+		Code: uint16(schema.CloseRemoved), Reason: "transferred", Match: match, Game: game, Token: "token of " + match,
+	})
+}
+
+// follow waits until the client has reported the script's match, and has asked an endpoint for its seat there.
+func (d *driver) follow(e *endpoint) *peer {
+	t, s := d.t, e.s
+	p := e.accept("the client did not connect after a transfer")
+	h := p.hello
+	if h.Token != "token of "+s.match || h.Resume != "" || h.Epoch+h.Tick+h.Message != 0 {
+		t.fail("after a transfer the hello has token %q, resume %q, epoch %d, tick %d and message %d, "+
+			"want only the token of the bye", h.Token, h.Resume, h.Epoch, h.Tick, h.Message)
+	}
+	t.await("the client did not report the new match and its game", func() bool {
+		moved := d.last("moved")
+		if len(moved.Rows) > 0 {
+			t.fail("the client reports a transfer while it still shows the state of the old match")
+		}
+		return moved.Match == s.match && moved.Game == s.game
+	})
+	return p
+}
+
+// arrive welcomes a connection, and waits until the client reports its frames.
+func (d *driver) arrive(p *peer) {
+	p.welcome()
+	p.stream()
+	d.t.await("the client reports no state frames of the match that it was transferred to", func() bool {
+		tick := d.last("frame").Tick
+		return tick > p.issued.Tick+2 && tick <= p.tick && d.last("status").Phase == "playing"
+	})
+}
+
+func transfer(t *trial) {
+	s := t.script()
+	s.began, s.epoch, s.deaf = time.Now().Add(-time.Hour), 5, true
+	d, p := s.play(featureTransfers)
+	p.say("command old")
+	p.expectCommands("a command was not sent", "1 old")
+	p.say("last words")
+	p.transfer("floor", "drill") // with the same field tables and row ids
+	p = d.follow(s.home)
+	d.awaitMessage("last words", "a message that came before a transfer was not delivered")
+	d.arrive(p)
+	p.say("command new")
+	p.expectCommands("after a transfer, messages or commands do not start at 1", "1 new")
+	t.await("the client sends no samples after a transfer", func() bool { return len(p.samples) > 0 })
+	t.locked(func() {
+		if first := p.samples[0]; len(p.commands) > 1 || first.Seq != 1 || first.Tick > first.at+scriptHz {
+			t.fail("the new match got the commands %q, and first sample %d for tick %d at tick %d",
+				p.commands, first.Seq, first.Tick, first.at)
+		}
+	})
+
+	p.transfer("cave", "dungeon")
+	t.locked(func() {
+		s.kinds = loop.Kinds(game.Def{Kinds: []game.Kind{{Name: "bat", Fields: []game.Field{{Name: "n", Bits: 8}}}}})
+		s.populate = func(r *game.Rows, _ uint32) { r.Add(game.All, runnerID, 0, 42) }
+	})
+	p = d.follow(s.home)
+	d.arrive(p)
+	p.cut()
+	s.home.accept("the client did not reconnect to the new match").expectToken(p.issued.Resume, "in the new match")
+	t.locked(func() {
+		if bats := d.last("frame").rows("bat"); len(bats) != 1 || bats[0].number(0) != 42 {
+			t.fail("in another game the rows are %v, want one bat with n 42", d.last("frame").Rows)
+		}
+		var got []string
+		for _, e := range d.all {
+			if e.Event == "added" || e.Event == "removed" || e.Event == "moved" {
+				got = append(got, e.Event)
+			}
+		}
+		want := []string{"moved", "moved"}
+		if slices.Contains(d.last("ready").Features, "row-events") {
+			want = []string{"added", "removed", "moved", "added", "removed", "moved"}
+		}
+		if !slices.Equal(got, want) {
+			t.fail("two transfers cause the events %q, want %q", got, want)
+		}
+	})
+}
+
+func transferResume(t *trial) {
+	s := t.script()
+	d, p := s.play(featureTransfers)
+	p.cut()
+	p = s.home.accept("the client did not reconnect after its connection broke")
+	for i := range 2 { // the second match has passed the player on meanwhile
+		p.transfer(fmt.Sprint("floor-", i), "drill")
+		p = d.follow(s.home)
+	}
+	other := s.listen()
+	p.send(func(w *schema.ServerWriter) []byte { return w.Move(schema.Move{URL: other.url}) })
+	p.close(schema.CloseMoved, other.url)
+	p = d.follow(other)
+
+	t.locked(func() { s.standby = s.home.url })
+	d.arrive(p)
+	other.stop() // the node fails right after its bye
+	p.transfer("last", "drill")
+	d.arrive(d.follow(s.home))
+}

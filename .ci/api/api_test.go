@@ -112,10 +112,10 @@ func TestWire(t *testing.T) {
 		texts  []string
 		broken bool
 	}{
-		"a field at the end":   {[]string{"table Bye { code:ushort (id: 0);", "table Bye { more:uint (id: 2); code:ushort (id: 0);"}, false},
+		"a field at the end":   {[]string{"table Move { url:string (id: 0);", "table Move { more:uint (id: 2); url:string (id: 0);"}, false},
 		"a table":              {[]string{"root_type", "table New { x:uint (id: 0); }\nroot_type"}, false},
 		"another type":         {[]string{"ping:uint (id: 5)", "ping:ulong (id: 5)"}, true},
-		"another place":        {[]string{"code:ushort (id: 0); reason:string (id: 1)", "code:ushort (id: 1); reason:string (id: 0)"}, true},
+		"another place":        {[]string{"url:string (id: 0); token:string (id: 1)", "url:string (id: 1); token:string (id: 0)"}, true},
 		"a field that is gone": {[]string{"leave:bool (id: 7);", ""}, true},
 		"a struct that grows":  {[]string{"held_us:ushort;", "held_us:ushort; more:ushort;"}, true},
 	} {

@@ -24,8 +24,8 @@ class Tab {
   /** Problem types by match or by guest token. */
   refuses: Record<string, string> = {};
   renews = false;
-  /** Ends the ids of named matches. */
-  reset = '';
+  /** Where transfers that the player has not followed lead, by match. */
+  onward: Record<string, string> = {};
 
   constructor(readonly players = memory(), readonly seats = memory()) {}
 
@@ -49,12 +49,13 @@ class Tab {
     const bearer = new Headers(init.headers).get('Authorization')!.slice(7);
     this.bearers.push(bearer);
     const body = JSON.parse(init.body as string);
-    const asked = pathname === '/v1/enter' ? `${body.game}/${body.match_name}${this.reset}` : body.match_id;
+    const asked = pathname === '/v1/enter' ? `${body.game}/${body.match_name}` : body.match_id;
     const type = this.refuses[bearer] ?? this.refuses[asked];
     const headers = { 'Content-Type': 'application/problem+json' };
     const problem = JSON.stringify({ type: `urn:overtime:problem:${type}`, detail: type });
     if (type) return new Response(problem, { status: type === 'unauthorized' ? 401 : 409, headers });
-    const place = { match_id: asked ?? `m${++this.matches}`, url: 'ws://two/v1/play', token: 'player' };
+    const id = this.onward[asked] ?? asked ?? `m${++this.matches}`;
+    const place = { match_id: id, url: 'ws://two/v1/play', token: 'player' };
     return Response.json({ ...place, player_id: `g${bearer[5]}`, guest_token: this.renews ? `${bearer}+` : undefined });
   };
 }
@@ -92,9 +93,19 @@ test('a name leads to its match, and a reload to the seat there', async (t) => {
   east.keep!('resume', 'town');
   assert.deepEqual([east.matchId, east.resume, (await enter('east')).resume], ['town/east', '', 'resume']);
   assert.equal((await enter('west')).matchId, 'town/west');
-  assert.equal((await east.renew!()).token, 'player');
-  tab.reset = '2';
-  await assert.rejects(east.renew!(), { type: 'match-over' });
+});
+
+test('the server may answer with the match that the player was transferred to', async () => {
+  const tab = new Tab();
+  const enter = () => tab.page().enter({ game: 'town', matchName: 'east' });
+  const east = await enter();
+  tab.onward = { 'town/east': 'floor' };
+  await assert.rejects(east.renew!(), /moved/);
+  const floor = await enter();
+  assert.deepEqual([floor.matchId, floor.resume], ['floor', '']);
+  floor.keep!('there', 'dungeon');
+  tab.onward = {};
+  assert.equal((await enter()).resume, 'there');
 });
 
 test('after a transfer, a reload leads to the new match', async (t) => {

@@ -29,8 +29,8 @@ export interface Seat {
   readonly owner?: string | undefined;
   /** The match's code, if it is a room. */
   readonly code?: string | undefined;
-  /** The name of the match that the page has entered, if it asked for one. */
-  readonly matchName?: string | undefined;
+  /** The game and the match's name that the page has asked for, if it asked for a name. */
+  readonly named?: string | undefined;
   /** The match that the page has entered, if transfers have led from there to this seat. */
   readonly origin?: Pick<Seat, 'match' | 'game'> | undefined;
 }

@@ -72,8 +72,6 @@ interface SignedIn extends Guest {
   readonly guest?: string | undefined;
 }
 
-type Named = Pick<Seat, 'game' | 'matchName'>;
-
 interface Answer {
   match_id: string;
   url: string;
@@ -128,8 +126,9 @@ export class Server {
     const { game, matchName, name } = o;
     const seat = this.ownSeat();
     if (matchName !== undefined) {
-      const back = seat?.matchName === matchName ? await this.back(o, game) : undefined;
-      return back ?? this.ask('v1/enter', { game, match_name: matchName, name }, o, { game, matchName });
+      const named = stringify([game ?? '', matchName]);
+      const back = seat?.named === named ? await this.back(o, undefined) : undefined;
+      return back ?? this.ask('v1/enter', { game, match_name: matchName, name }, o, named);
     }
     const invited = invitation();
     const backFirst = !invited || invited === seat?.match || invited === seat?.origin?.match;
@@ -336,7 +335,7 @@ export class Server {
   }
 
   /** Asks for a place as the player whom this browser knows, or as a new guest. */
-  private async ask(path: string, body: Fields, o: Omit<PlayOptions, 'game'>, named?: Named): Promise<Place> {
+  private async ask(path: string, body: Fields, o: Omit<PlayOptions, 'game'>, named?: string): Promise<Place> {
     const { name, signal } = o;
     signal?.throwIfAborted();
     // The request is shared, so one caller's signal must not cancel it.
@@ -345,8 +344,8 @@ export class Server {
     return this.fresh(await unlessAborted(request, signal), named);
   }
 
-  private fresh(a: Answer, named?: Named): Place {
-    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code, ...named };
+  private fresh(a: Answer, named?: string): Place {
+    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code, named };
     return this.place({ ...seat, owner: (this.signedIn.get() ?? this.guest.get())?.id, resume: '', at: Date.now() });
   }
 
@@ -415,7 +414,7 @@ export class Server {
       ...(seat.code && { code: seat.code }),
       ...(this.clientVersion && { clientVersion: this.clientVersion }),
       locate: () => this.route(match),
-      renew: () => this.renew(seat),
+      renew: () => this.renew(match),
       follow: (to) => this.follow(seat, to),
       keep: (newest, game) => {
         if (newest) this.seat.set({ ...seat, game: game ?? seat.game, resume: newest, at: Date.now() });
@@ -424,11 +423,10 @@ export class Server {
     };
   }
 
-  /** Another place in the match of a seat. A named match is entered by its name, which may be another's by now. */
-  private async renew({ match, game, matchName, origin }: Seat): Promise<Place> {
-    if (matchName === undefined || origin) return this.join({ match });
-    const place = await this.ask('v1/enter', { game, match_name: matchName }, {});
-    if (place.matchId !== match) throw new ServerError('the match is over', 409, 'match-over', 0);
+  /** Another place in the same match. If the player was transferred meanwhile, only entering again leads there. */
+  private async renew(match: string): Promise<Place> {
+    const place = await this.join({ match });
+    if (place.matchId !== match) throw new ServerError('you have moved to another match', 409, '', 0);
     return place;
   }
 

@@ -8,10 +8,12 @@ import (
 )
 
 // typeInfo tells clients what the names of kinds and fields cannot. It is sent as JSON in each welcome, and read by
-// netcode/web/src/structs/layout.ts.
+// netcode/web/src/structs/layout.ts and by the C# and Godot clients.
 type typeInfo struct {
 	// IDs names the field that identifies an element, by the name of the table's first kind.
 	IDs map[string]string `json:"ids,omitempty"`
+	// Restricted names the kinds whose rows a player may lack although they have the element or the struct around it.
+	Restricted []string `json:"restricted,omitempty"`
 	// The following say where the values that are tagged bigint are; see bigints.
 	Replies  map[string]any `json:"replies,omitempty"`
 	Messages map[string]any `json:"messages,omitempty"`
@@ -21,6 +23,7 @@ type typeInfo struct {
 func (p *program[S]) typeInfo() string {
 	info := typeInfo{IDs: map[string]string{}, Replies: map[string]any{}, Messages: map[string]any{}}
 	info.addIDs(p.layout.root)
+	info.addRestricted(p.layout.root)
 	for _, h := range p.rules.Commands {
 		if shape := p.wire.bigints(h.reply, tag{}); shape != nil {
 			info.Replies[h.name] = shape
@@ -46,6 +49,20 @@ func (info *typeInfo) addIDs(t *table) {
 	}
 	for _, child := range t.children {
 		info.addIDs(child)
+	}
+}
+
+func (info *typeInfo) addRestricted(t *table) {
+	for i, p := range t.parts {
+		if p.guard != t.parts[0].guard {
+			info.Restricted = append(info.Restricted, t.kindOf(i).Name)
+		}
+	}
+	for _, child := range t.children {
+		if child.of.kind == reflect.Struct && (child.parts[0].guard != t.parts[0].guard || child.x != nil) {
+			info.Restricted = append(info.Restricted, child.name)
+		}
+		info.addRestricted(child)
 	}
 }
 

@@ -96,13 +96,10 @@ func (ts *tsModule) declare(t reflect.Type, body string, write func(name string)
 // members declares the fields of a struct of the state. seen is the guard of whoever has the struct at all.
 func (ts *tsModule) members(s *shown, seen *guard) (list []string) {
 	for _, m := range s.members {
-		optional, inner := m.guard != seen && !m.alwaysPresent(), seen
-		if m.table != nil && m.table.of.kind == reflect.Struct && m.table.x != nil {
-			optional = true
-		}
+		optional, inner := m.visibility(seen)
 		mark := ""
 		if optional {
-			mark, inner = "?", m.guard
+			mark = "?"
 		}
 		list = append(list, "readonly "+m.name+mark+": "+ts.stateType(m, inner)+";")
 	}
@@ -142,8 +139,8 @@ func (ts *tsModule) stateType(s *shown, seen *guard) string {
 	case reflect.Map:
 		return "{ readonly [key: string]: " + elem + " }"
 	case reflect.Array:
-		if t.indirect || t.x != nil || t.packed == 0 && s.guard != nil && s.guard.ref.depth == t.depth {
-			elem += " | null" // nil, or not visible to this player
+		if s.hasEmptySlots() {
+			elem += " | null"
 		}
 	}
 	return "readonly " + parenthesize(elem) + "[]"

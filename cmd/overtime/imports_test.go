@@ -237,11 +237,13 @@ var rules = map[string]rule{
 	"cluster/internal/hugepages": {modules: []string{syscalls}, not: []string{"net", "log"}},
 
 	"cmd/overtime/internal/conformance": {
-		own: []string{"bots/relay", "cluster", "cmd/overtime/internal/launch", "game", "game/loop", "netcode/delta",
-			"schema", "schema/wire"},
+		own: []string{"bots/relay", "cluster", "cmd/overtime/internal/conformance/tavern",
+			"cmd/overtime/internal/launch", "game", "game/loop", "netcode/delta", "schema", "schema/wire"},
 		modules: []string{gws, flatbuffers},
 	},
-	"cmd/overtime/internal/conformance/traces": {own: []string{"game", "game/loop", "netcode/delta", "schema"}},
+	"cmd/overtime/internal/conformance/tavern": {own: []string{"game", "game/structs"}},
+	"cmd/overtime/internal/conformance/traces": {own: []string{"cmd/overtime/internal/conformance/tavern", "game",
+		"game/gametest", "game/loop", "netcode/delta", "schema"}},
 
 	"cmd/overtime/internal/history": {own: []string{"bots", "game", "game/journal", "game/loop"}},
 	"cmd/overtime/internal/demo": {own: []string{"bots", "cmd/overtime/internal/history",

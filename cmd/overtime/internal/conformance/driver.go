@@ -54,6 +54,12 @@ type event struct {
 	GameVersion uint32 `json:"game_version,omitempty"` // welcome
 	Outdated    bool   `json:"outdated,omitempty"`     // status
 
+	State map[string]any `json:"state,omitempty"` // tree, tree-draw, typed-rows
+	Path  string         `json:"path,omitempty"`  // tree-add, tree-remove, tree-change
+	Key   any            `json:"key,omitempty"`
+	Value any            `json:"value,omitempty"`
+	Old   any            `json:"old,omitempty"`
+
 	at time.Time // when it was read
 }
 
@@ -157,7 +163,7 @@ func (d *driver) read(r io.Reader, events bool) {
 			case e.Event != "":
 				d.all, d.events[e.Event] = append(d.all, e), append(d.events[e.Event], e)
 			}
-			if line != "" && e.Event != "frame" && e.Event != "draw" && e.Event != "state" {
+			if line != "" && e.Event != "frame" && e.Event != "draw" && e.Event != "state" && e.State == nil {
 				d.output = append(d.output[max(0, len(d.output)-keptLines+1):], fmt.Sprintf("%.200s", line))
 			}
 		})

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/conformance/tavern"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/launch"
 	"github.com/overtime-server/overtime/game"
 )
@@ -43,11 +44,19 @@ type nodeConfig struct {
 	Vault     bool   // the game is the vault instead of the drill
 	Every     int    // of the vault
 	MinClient uint32 // of the drill, whose version is then one more
+	Tavern    bool   // the game is the tavern
+	Change    string // of the tavern, in a later version
 }
 
 func (nc nodeConfig) game() game.Def {
 	if nc.Vault {
 		return vault(nc.Every)
+	}
+	if nc.Change != "" {
+		return tavern.Later(nc.Change)
+	}
+	if nc.Tavern {
+		return tavern.Game()
 	}
 	def := drill()
 	if nc.MinClient > 0 {

@@ -3,6 +3,7 @@
 //
 //	traces random DIR   seeded traces of random edits and faults, with the complete state after each step
 //	traces bench DIR    traces of small and large matches, without the states
+//	traces trees DIR    likewise, of the game tavern
 //
 // Each file is a JSON array of steps.
 package main
@@ -41,9 +42,9 @@ func main() {
 }
 
 func run(args []string) error {
-	sets := map[string]func() map[string][]step{"random": randomTraces, "bench": benchTraces}
+	sets := map[string]func() map[string][]step{"random": randomTraces, "bench": benchTraces, "trees": treeTraces}
 	if len(args) != 2 || sets[args[0]] == nil {
-		return fmt.Errorf("got the arguments %q, want random or bench, and a directory", args)
+		return fmt.Errorf("got the arguments %q, want random, bench or trees, and a directory", args)
 	}
 	if err := os.MkdirAll(args[1], 0o755); err != nil {
 		return err

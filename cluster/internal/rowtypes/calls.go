@@ -13,6 +13,7 @@ import (
 type declarer interface {
 	VisitDeclared(visit func(role, name string, t reflect.Type))
 	VisitFields(t reflect.Type, visit func(name string, t reflect.Type))
+	StateShape() []byte
 }
 
 // value is the type of something that is sent as JSON.
@@ -63,7 +64,7 @@ func newCalls(def game.Def, taken names) *calls {
 	}
 	m, err := def.New(setup)
 	if err != nil {
-		c.note = "Commands and messages are missing: no match starts with the default settings: " + quote(err.Error())
+		c.note = "State and Calls are missing: no match starts with the default settings: " + quote(err.Error())
 		return c
 	}
 	var ok bool

@@ -10,7 +10,7 @@ const csharpJSON = "Overtime.JsonValue"
 
 // csharpCalls writes a class per struct, and the class Calls. owner names the class that contains them,
 // in a way that no member can hide.
-func csharpCalls(s *source, c *calls, owner string) {
+func csharpCalls(s *source, c *calls, owner, types string) {
 	if c.note != "" {
 		s.line("\n    // %s", c.note)
 	}
@@ -23,7 +23,7 @@ func csharpCalls(s *source, c *calls, owner string) {
 	s.line("\n    /// <summary>The game's commands, messages and result in one match.</summary>")
 	s.line("    public sealed partial class Calls : Overtime.GameCalls\n    {")
 	s.line("        /// <summary>Create it before the match is first polled, so that it misses no message.</summary>")
-	s.line("        public Calls(Overtime.Match match) : base(match) { }")
+	s.line("        public Calls(Overtime.Match match) : base(match, %s) { }", types)
 	taken := names{}
 	for _, cmd := range c.commands {
 		task, parameter, argument, read := "", "", csharpJSON+".FromMembers()", "_ => true"

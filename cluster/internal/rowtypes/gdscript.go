@@ -23,7 +23,8 @@ const (
 		Slider String Texture Theme Thread Time Timer Translation Tree Tween Variant Viewport Window`
 )
 
-// GDScript returns a Godot 4 script with one subclass of OvertimeRow per kind of row.
+// GDScript returns a Godot 4 script with one subclass of OvertimeRow per kind of row, and the classes of the state
+// and the calls.
 func GDScript(def game.Def) []byte {
 	m := newModel(def)
 	var s source
@@ -32,9 +33,15 @@ func GDScript(def game.Def) []byte {
 	s.line("## The types of the game %s.\n", m.game)
 	s.line("@warning_ignore_start(\"shadowed_global_identifier\")\n")
 	s.line("## The game's name, for [method OvertimeMatch.enter].\nconst GAME_NAME := %s", quote(m.game))
+	s.line("## The Def.Version that these types were made from, for [member OvertimeServer.client_version].")
+	s.line("const GAME_VERSION := %d", m.version)
+	gdNames(&s, m.tree)
+	s.line("\n\nstatic func _static_init() -> void:")
+	s.line("\tOvertimeMatch._register_types(GAME_NAME, GAME_VERSION, %s)", quote(m.inputNames))
 	if len(m.input) > 0 {
 		gdInput(&s, m.input)
 	}
+	gdTree(&s, m)
 	for _, r := range m.rows {
 		gdRow(&s, r)
 	}
@@ -63,7 +70,8 @@ func gdRow(s *source, r rowType) {
 	taken := reserve(gdKeywords, gdRowMembers)
 	if r.keyed {
 		s.line("\t## Identifies the element in all of its rows.")
-		s.line("\tvar %s: int:\n\t\tget: return id & %#x", taken.unique("key"), r.keyMask)
+		s.line("\tvar %s: int:\n\t\tget: return id & (kind.key_mask if kind else %#x)", taken.unique("key"),
+			r.keyMask)
 	}
 	for _, p := range r.properties {
 		typ, get, set := gdProperty(p)
@@ -75,6 +83,11 @@ func gdRow(s *source, r rowType) {
 	}
 	s.line("\n\t## Returns these rows of a match.\n\tstatic func rows(_game: OvertimeMatch) -> OvertimeRows:")
 	s.line("\t\treturn _game.rows(%s, %s)", quote(r.kind.Name), r.name)
+	fields := []string{"GAME_NAME"}
+	for _, f := range r.kind.Fields {
+		fields = append(fields, quote(f.Name))
+	}
+	s.line("\n\tfunc _origin() -> PackedStringArray:\n\t\treturn [%s]", strings.Join(fields, ", "))
 }
 
 // gdProperty returns a property's type, the expression that reads it, and the statement that sets it to _new.

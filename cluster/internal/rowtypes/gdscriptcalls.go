@@ -54,6 +54,7 @@ func gdCalls(s *source, c *calls) {
 		handlers.line("\t\tif _type == %s:", quote(m.name))
 		signal(m.name, "The message "+m.name+" has arrived.", "\t\t\t", m.value)
 	}
+	s.line("\n\tfunc _init(game: OvertimeMatch) -> void:\n\t\tsuper(game)\n\t\t_game_name = GAME_NAME")
 	s.WriteString(methods.String() + handlers.String())
 }
 

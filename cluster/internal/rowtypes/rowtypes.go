@@ -1,8 +1,8 @@
 // Package rowtypes generates C# and GDScript types for the rows of a game, for "overtime types --lang".
 //
 // Each kind of row becomes one type. A game written with package structs has one kind per list, and the names of its
-// fields say how they are encoded; the generated properties decode them. Its commands, messages and result become the
-// class Calls.
+// fields say how they are encoded; the generated properties decode them. Its state also becomes a tree of classes with
+// the root State, and its commands, messages and result become the class Calls.
 package rowtypes
 
 import (
@@ -57,9 +57,15 @@ type control struct {
 
 type model struct {
 	game, name string
+	// The C# names of the version, and of what the types tell a match.
+	versionName, typesName string
+
 	rows       []rowType
+	version    uint32
 	input      []control
+	inputNames string // as in the name of the field $input
 	calls      *calls
+	tree       *tree // nil if the game does not use package structs
 }
 
 // keyMask selects the key of an element from the id of its row; see keyBits in package structs.
@@ -82,7 +88,7 @@ var links = map[string]struct{ name, doc string }{
 }
 
 func newModel(def game.Def) model {
-	m := model{game: def.Name, name: identifier(pascal(words(def.Name)), "Game")}
+	m := model{game: def.Name, name: identifier(pascal(words(def.Name)), "Game"), version: def.ClientVersion()}
 	taken := names{m.name: true}
 	kinds := loop.Kinds(def)
 	for i, kind := range kinds {
@@ -100,6 +106,7 @@ func newModel(def game.Def) model {
 			case !r.keyed:
 				r.properties = append(r.properties, plainProperty(f, j))
 			case isInput:
+				m.inputNames = strings.TrimSpace(input)
 				for _, c := range strings.Fields(input) {
 					name, code, _ := strings.Cut(c, ":")
 					m.input = append(m.input, control{words(name), code})
@@ -116,6 +123,10 @@ func newModel(def game.Def) model {
 		taken[name] = true
 	}
 	m.calls = newCalls(def, taken)
+	if m.calls.match != nil {
+		m.tree = newTree(m.calls.match.StateShape(), taken) // after the calls, whose names are released
+	}
+	m.versionName, m.typesName = taken.unique("GameVersion"), taken.unique("GameTypes")
 	return m
 }
 

@@ -1,79 +1,100 @@
-extends Node2D
-## Plays the starter game; steer with the arrow keys. After "--", the command line may have the server's address, and
-## "autopilot" to chase coins and quit at the end.
+extends Control
+## The menu, and what is shown around the field. It owns the match, which therefore outlives the scene of the field. In
+## a game that changes its main scene, make the OvertimeMatch an autoload.
+##
+## After "--", the command line may have the server's address, and "autopilot" to play one match without a player.
 
-const Movement := preload("movement.gd")
+const Autopilot := preload("autopilot.gd")
+const FIELD := preload("field.tscn")
+const Field := preload("field.gd")
 
 @export var server_url := "http://127.0.0.1:8080"
 
-var _autopilot := "autopilot" in OS.get_cmdline_user_args()
-var _result := ""
+var _field: Field
 
 @onready var _game: OvertimeMatch = $OvertimeMatch
-@onready var _players := Mygame.PlayersRow.rows(_game)
-@onready var _coins := Mygame.CoinsRow.rows(_game)
+@onready var _calls := Mygame.Calls.new(_game)
+@onready var _menu: Control = %Menu
+@onready var _playing: Control = %Playing
+@onready var _name: LineEdit = %Name
+@onready var _code: LineEdit = %Code
+@onready var _room: Label = %Room
+@onready var _notice: Label = %Notice
+@onready var _result: Label = %Result
+@onready var _again: Button = %Again
 
 
 func _ready() -> void:
+	_game.status_changed.connect(_on_status_changed)
+	_calls.result_received.connect(_on_result_received)
+	_game.controls = func() -> OvertimeControls:
+		var direction := Input.get_vector("ui_left", "ui_right", "ui_up", "ui_down")
+		return Mygame.input(direction.x, direction.y)
 	for argument: String in OS.get_cmdline_user_args():
 		if argument.begins_with("http"):
 			server_url = argument
-	_game.controls = _chase if _autopilot else _steer
-	_game.status_changed.connect(_on_status_changed)
-	_game.message_received.connect(_on_message_received)
-	_players.predict(_is_mine, Movement.step)
-	_game.enter(server_url)
+	if "autopilot" in OS.get_cmdline_user_args():
+		add_child(Autopilot.new(_game, _calls))
+		_on_play_pressed()
 
 
-func _process(_delta: float) -> void:
-	queue_redraw()
+func _on_play_pressed() -> void:
+	_play(await _server().enter(Mygame.GAME_NAME))
 
 
-func _draw() -> void:
-	for coin: Mygame.CoinsRow in _coins.all():
-		draw_circle(Vector2(coin.x, coin.y), 10, Color.GOLD)
-	for player: Mygame.PlayersRow in _players.all():
-		var color := Color.TOMATO if _is_mine(player) else Color.SKY_BLUE
-		draw_circle(Vector2(player.x, player.y), 20, color)
-		_write(Vector2(player.x + 20, player.y - 20), "%s: %d" % [_name_of(player), player.points], color)
-	_write(Vector2(16, 40), "%s  %s" % [_game.status, _result], Color.WHITE)
+func _on_create_pressed() -> void:
+	_play(await _server().create_room())
 
 
-func _write(at: Vector2, text: String, color: Color) -> void:
-	draw_string(ThemeDB.fallback_font, at, text, HORIZONTAL_ALIGNMENT_LEFT, -1, 28, color)
+func _on_join_pressed() -> void:
+	_play(await _server().join_code(_code.text))
 
 
-func _name_of(player: Mygame.PlayersRow) -> String:
-	for member: OvertimeMember in _game.roster:
-		if member.number == player.number:
-			return member.name
-	return ""
+func _on_shuffle_pressed() -> void:
+	var reply := await _calls.send_shuffle()
+	_notice.text = reply.error.text if reply.error else ""
 
 
-func _is_mine(player: Mygame.PlayersRow) -> bool:
-	return player.number == _game.player
+func _on_leave_pressed() -> void:
+	_game.leave()
+	_show_menu(true)
+	_notice.text = ""
 
 
-func _steer() -> OvertimeControls:
-	return OvertimeControls.stick(Input.get_vector("ui_left", "ui_right", "ui_up", "ui_down"))
+func _server() -> OvertimeServer:
+	_notice.text = "Connecting…"
+	_game.player_name = _name.text
+	return _game.server_at(server_url)
 
 
-func _chase() -> OvertimeControls:
-	var way := Vector2.INF
-	for me: Mygame.PlayersRow in _players.all().filter(_is_mine):
-		for coin: Mygame.CoinsRow in _coins.latest():
-			var to_coin := Vector2(coin.x - me.x, coin.y - me.y)
-			way = to_coin if to_coin.length() < way.length() else way
-	return OvertimeControls.stick(way / 20 if way.is_finite() else Vector2.ZERO)
+func _play(place: OvertimePlace) -> void:
+	if place.error:
+		_notice.text = place.error.text # the player can try again
+		return
+	_room.text = "Room code: " + place.code if place.code else ""
+	_game.play_at(place)
+	_show_menu(false)
+
+
+func _show_menu(is_shown: bool) -> void:
+	_menu.visible = is_shown
+	_playing.visible = not is_shown
+	_result.text = ""
+	_again.hide()
+	if _field:
+		_field.queue_free()
+		_field = null
 
 
 func _on_status_changed(status: OvertimeStatus) -> void:
-	print(status)
-	if _autopilot and status.phase == OvertimeStatus.Phase.ENDED:
-		get_tree().quit()
+	var has_ended := status.phase == OvertimeStatus.Phase.ENDED
+	_notice.text = "" if has_ended and _result.text else status.text
+	_again.visible = has_ended and not status.is_outdated # an outdated build needs an update, as the text says
+	if status.phase == OvertimeStatus.Phase.PLAYING and _field == null:
+		_field = FIELD.instantiate()
+		_field.game = _game
+		%Stage.add_child(_field)
 
 
-func _on_message_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:
-	if kind == OvertimeMatch.MessageKind.RESULT:
-		_result = "Result: " + data.get_string_from_utf8()
-		print(_result)
+func _on_result_received(result: Mygame.ResultValue) -> void:
+	_result.text = "You win!" if result.winner == _game.player else "%s wins." % Field.name_of(_game, result.winner)

@@ -5,6 +5,6 @@ const SIDE := 1000
 const SPEED := 10
 
 
-static func step(player: Mygame.PlayersRow, _before: Mygame.PlayersRow, controls: OvertimeControls) -> void:
-	player.x = clampf(player.x + controls.axes.x / 32767.0 * SPEED, 0, SIDE)
-	player.y = clampf(player.y + controls.axes.y / 32767.0 * SPEED, 0, SIDE)
+static func step(me: Mygame.PlayerState, _before: Mygame.PlayerState, input: Mygame.PlayerInput) -> void:
+	me.x = clampf(me.x + input.x * SPEED, 0, SIDE)
+	me.y = clampf(me.y + input.y * SPEED, 0, SIDE)

@@ -7,6 +7,16 @@ extends RefCounted
 
 ## The game's name, for [method OvertimeMatch.enter].
 const GAME_NAME := "mygame"
+## The Def.Version that these types were made from, for [member OvertimeServer.client_version].
+const GAME_VERSION := 1
+
+const PlayerState := _PlayerState
+const CoinState := _CoinState
+const State := _State
+
+
+static func _static_init() -> void:
+	OvertimeMatch._register_types(GAME_NAME, GAME_VERSION, "x:f y:f")
 
 
 ## Encodes the game's input, for [member OvertimeMatch.controls].
@@ -14,11 +24,126 @@ static func input(x := 0.0, y := 0.0) -> OvertimeControls:
 	return OvertimeControls.new(Vector4i(OvertimeControls.axis(x), OvertimeControls.axis(y), 0, 0), 0)
 
 
+## The struct Player of the state.
+class _PlayerState extends OvertimeState:
+	## The field number.
+	var number: int
+	## The field x.
+	var x: float
+	## The field y.
+	var y: float
+	## The field points.
+	var points: int
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member number] changes.
+	func on_number_changed(_f: Callable) -> void:
+		_listen(&"number", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member x] changes.
+	func on_x_changed(_f: Callable) -> void:
+		_listen(&"x", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member y] changes.
+	func on_y_changed(_f: Callable) -> void:
+		_listen(&"y", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member points] changes.
+	func on_points_changed(_f: Callable) -> void:
+		_listen(&"points", _f)
+
+	static func _describe() -> _Type:
+		return _Type.of_struct(_PlayerState, "number", [
+			["number", &"number", _Type.new(TYPE_INT)],
+			["x", &"x", _Type.new(TYPE_FLOAT)],
+			["y", &"y", _Type.new(TYPE_FLOAT)],
+			["points", &"points", _Type.new(TYPE_INT)],
+		])
+
+
+## The struct Coin of the state.
+class _CoinState extends OvertimeState:
+	## The field id.
+	var id: int
+	## The field x.
+	var x: float
+	## The field y.
+	var y: float
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member id] changes.
+	func on_id_changed(_f: Callable) -> void:
+		_listen(&"id", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member x] changes.
+	func on_x_changed(_f: Callable) -> void:
+		_listen(&"x", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member y] changes.
+	func on_y_changed(_f: Callable) -> void:
+		_listen(&"y", _f)
+
+	static func _describe() -> _Type:
+		return _Type.of_struct(_CoinState, "id", [
+			["id", &"id", _Type.new(TYPE_INT)],
+			["x", &"x", _Type.new(TYPE_FLOAT)],
+			["y", &"y", _Type.new(TYPE_FLOAT)],
+		])
+
+
+## The state of a match, as a tree.
+class _State extends OvertimeStateRoot:
+	## The field players.
+	var players: Array[_PlayerState] = []
+	## The field coins.
+	var coins: Array[_CoinState] = []
+	## The player's own element; null while they have none.
+	var me: _PlayerState
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member me] changes.
+	func on_me_changed(_f: Callable) -> void:
+		_listen(&"me", _f)
+
+	static func _describe() -> _Type:
+		return _Type.of_struct(_State, "", [
+			["players", &"players", _Type.of_list(_PlayerState._describe().as_mine(false))],
+			["coins", &"coins", _Type.of_list(_CoinState._describe())],
+			["$me", &"me", _PlayerState._describe().or_null()],
+		])
+
+	## Returns the state to draw: interpolated, and predicted if that is turned on.
+	static func of(_game: OvertimeMatch) -> _State:
+		return _game._open_tree(GAME_NAME, _State, false)
+
+	## Returns the newest state, as the server has sent it.
+	static func latest(_game: OvertimeMatch) -> _State:
+		return _game._open_tree(GAME_NAME, _State, true)
+
+	## Predicts [member me]. [code]step(me, before, input)[/code] does what the game does in one tick.
+	func predict(_function: Callable) -> void:
+		_predict(_function, _PlayerInput)
+
+	## Checks a step function; see [OvertimeStepVectors].
+	static func check_steps(_json: String, _function: Callable) -> String:
+		return _check_steps(_json, _PlayerState._describe(), _function, _PlayerInput)
+
+
+const PlayerInput := _PlayerInput
+
+
+## The input of one tick, as the game receives it.
+class _PlayerInput:
+	var x: float
+	var y: float
+
+	func _init(_controls := OvertimeControls.new()) -> void:
+		x = _controls.axes[0] / 32767.0
+		y = _controls.axes[1] / 32767.0
+
+
 ## A row of the kind "state/players[]".
 class PlayersRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 	## A slice is sorted by this, then by key. In an array it is the index.
 	var order: int:
 		get: return int(get_number(&"$at"))
@@ -44,23 +169,29 @@ class PlayersRow extends OvertimeRow:
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state/players[]", PlayersRow)
 
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$at", "number", "x:10", "y:10", "points"]
+
 
 ## A row of the kind "state".
 class StateRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state", StateRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$input x:f y:f"]
 
 
 ## A row of the kind "state/coins[]".
 class CoinsRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 	## A slice is sorted by this, then by key. In an array it is the index.
 	var order: int:
 		get: return int(get_number(&"$at"))
@@ -81,6 +212,9 @@ class CoinsRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state/coins[]", CoinsRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$at", "id:", "x:1", "y:1"]
 
 
 ## A row of the kind "overtime.match".
@@ -106,6 +240,9 @@ class OvertimeMatchRow extends OvertimeRow:
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("overtime.match", OvertimeMatchRow)
 
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "state", "round", "since", "until"]
+
 
 ## A struct of the game's commands, messages or result.
 class ResultValue:
@@ -127,6 +264,14 @@ class ResultValue:
 class Calls extends OvertimeCalls:
 	## A round has ended.
 	signal result_received(value: ResultValue)
+
+	func _init(game: OvertimeMatch) -> void:
+		super(game)
+		_game_name = GAME_NAME
+
+	## Sends the command shuffle. Await it to get the reply.
+	func send_shuffle() -> OvertimeCalls.Reply:
+		return await _send("shuffle", {}, OvertimeCalls.Reply.new())
 
 	func _on_result(_json: Variant) -> void:
 		var _value := ResultValue.new()

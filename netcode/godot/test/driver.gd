@@ -1,15 +1,18 @@
 extends SceneTree
 ## The driver with which "overtime conformance" tests the addon; see netcode/conformance/README.md.
 
+const TavernDriver := preload("tavern_driver.gd")
+
 const _DRAWING := ["interpolation", "prediction", "row-events"]
 
 var _game := OvertimeMatch.new()
 var _task: Dictionary = JSON.parse_string(OS.get_environment("CONFORMANCE_TASK"))
+var _tavern: TavernDriver
 
 
 func _initialize() -> void:
 	Engine.max_fps = 60
-	_emit("ready", {"features": _DRAWING + ["state", "large-states", "versions", "redundancy"]})
+	_emit("ready", {"features": _DRAWING + ["state", "large-states", "versions", "tree", "typed-rows", "redundancy"]})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
 	_game.client_version = _task.get("client_version", 0)
@@ -28,6 +31,7 @@ func _initialize() -> void:
 	if _text("feature") == "state":
 		for event: Signal in [_game.status_changed, _game.rows("ledger").changed, _game.rows("bag").added]:
 			event.connect(_emit_state.unbind(1))
+	_tavern = TavernDriver.new(_game, _text("feature"), _emit)
 	if _text("ca"):
 		var certificate := X509Certificate.new()
 		certificate.load(_text("ca"))
@@ -35,12 +39,13 @@ func _initialize() -> void:
 
 	await process_frame
 	if _text("server"):
-		_game.enter(_text("server"), "drill")
+		_game.enter(_text("server"))
 	else:
 		_game.play(_text("url"), _text("token"))
 
 
 func _process(_delta: float) -> bool:
+	_tavern.draw()
 	if _text("feature") in _DRAWING:
 		_emit("draw", {"rows": _list(&"all")})
 	if _text("feature") == "state" and Engine.get_process_frames() % 3 == 0:

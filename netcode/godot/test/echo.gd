@@ -6,13 +6,44 @@ extends RefCounted
 
 ## The game's name, for [method OvertimeMatch.enter].
 const GAME_NAME := "echo"
+## The Def.Version that these types were made from, for [member OvertimeServer.client_version].
+const GAME_VERSION := 1
+
+const State := _State
+
+
+static func _static_init() -> void:
+	OvertimeMatch._register_types(GAME_NAME, GAME_VERSION, "")
+
+
+## The state of a match, as a tree.
+class _State extends OvertimeStateRoot:
+	## The field echoes.
+	var echoes: int
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member echoes] changes.
+	func on_echoes_changed(_f: Callable) -> void:
+		_listen(&"echoes", _f)
+
+	static func _describe() -> _Type:
+		return _Type.of_struct(_State, "", [
+			["echoes", &"echoes", _Type.new(TYPE_INT)],
+		])
+
+	## Returns the state to draw: interpolated, and predicted if that is turned on.
+	static func of(_game: OvertimeMatch) -> _State:
+		return _game._open_tree(GAME_NAME, _State, false)
+
+	## Returns the newest state, as the server has sent it.
+	static func latest(_game: OvertimeMatch) -> _State:
+		return _game._open_tree(GAME_NAME, _State, true)
 
 
 ## A row of the kind "state".
 class StateRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 	## From 0 to 4294967295.
 	var echoes: int:
 		get: return int(get_number(&"echoes"))
@@ -21,6 +52,9 @@ class StateRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state", StateRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$input", "echoes"]
 
 
 ## A row of the kind "overtime.match".
@@ -45,6 +79,9 @@ class OvertimeMatchRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("overtime.match", OvertimeMatchRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "state", "round", "since", "until"]
 
 
 ## A struct of the game's commands, messages or result.
@@ -170,6 +207,10 @@ class Calls extends OvertimeCalls:
 	signal result_received(value: ResultValue)
 	## The message node has arrived.
 	signal node_received(value: NodeValue)
+
+	func _init(game: OvertimeMatch) -> void:
+		super(game)
+		_game_name = GAME_NAME
 
 	## Sends the command echo. Await it to get the reply.
 	func send_echo(_argument: EverythingValue) -> EchoReply:

@@ -1,6 +1,6 @@
 extends SceneTree
 ## What "overtime conformance" cannot see from outside. It reads test data from the rest of the repository.
-## Its argument is a folder with the folders random and bench from "traces".
+## Its argument is a folder with the folders random, bench and trees from "traces".
 
 const Loss := preload("loss.gd")
 const Movement := preload("../sample/movement.gd")
@@ -10,6 +10,7 @@ const RowsModel := preload("rows_model.gd")
 const Session := preload("../addons/overtime/internal/session.gd")
 const State := preload("../addons/overtime/internal/state.gd")
 const Trace := preload("trace.gd")
+const TreeTests := preload("tree.gd")
 
 var _failures := 0
 
@@ -24,6 +25,7 @@ func _initialize() -> void:
 	_test_failed_calls()
 	_test_step_functions()
 	_test_generated_types()
+	TreeTests.test_match(OS.get_cmdline_user_args()[0].path_join("trees"), _check)
 	await _test_bad_addresses()
 	await _test_queue_outlasts_failures()
 	await _test_rate_limits()
@@ -169,7 +171,7 @@ func _test_failed_calls() -> void:
 
 func _test_step_functions() -> void:
 	var steps := _read("netcode/conformance/testdata/starter-steps.json")
-	var mistake := OvertimeStepVectors.check(steps, Movement.step, Mygame.PlayersRow)
+	var mistake := Mygame.State.check_steps(steps, Movement.step)
 	_check(mistake == "", "the sample moves as the starter game does " + mistake)
 	mistake = OvertimeStepVectors.check(steps, _step_without_walls, Mygame.PlayersRow)
 	_check(mistake.begins_with("step"), "a step function without walls is found out: " + mistake)
@@ -199,6 +201,8 @@ static func step(s: ShipsRow, _before: ShipsRow, c: OvertimeControls) -> void:
 	_check(mistake == "", "generated types read and write every encoding of a structs game " + mistake)
 	var input: OvertimeControls = fleet.call(&"input", false, -1.0, PI / 2, true, 3)
 	_check(input.axes == Vector4i(-32767, 16384, 3, 0) and input.buttons == 2, "generated input is encoded")
+	fleet = _compile(_read(FOLDER + "fleet.gd") + TreeTests.FLEET_STEP)
+	TreeTests.test_types(fleet, _read(FOLDER + "fleet.json"), _check)
 
 
 func _test_bad_addresses() -> void:

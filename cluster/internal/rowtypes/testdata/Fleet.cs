@@ -3,24 +3,206 @@
 // </auto-generated>
 #nullable enable
 
+using __Type = Overtime.StateType;
+
 /// <summary>The types of the game fleet.</summary>
 public static partial class Fleet
 {
     /// <summary>The game's name, for Server.EnterAsync.</summary>
     public const string GameName = "fleet";
 
+    /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
+    public const uint GameVersion = 1;
+
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "fire:b thrust:f aim:a lock:b slot:i");
+
+#if UNITY_5_3_OR_NEWER
+    [global::UnityEngine.RuntimeInitializeOnLoadMethod(
+        global::UnityEngine.RuntimeInitializeLoadType.SubsystemRegistration)]
+#elif NET5_0_OR_GREATER
+#pragma warning disable CA2255
+    [global::System.Runtime.CompilerServices.ModuleInitializer]
+#pragma warning restore CA2255
+#endif
+    internal static void __Register() => GameTypes.Register();
+
     /// <summary>Encodes the game's input, for Match.Controls.</summary>
     public static Overtime.Controls Input(bool @fire = default, double @thrust = default, double @aim = default, bool @lock = default, short @slot = default) =>
         new Overtime.Controls(Overtime.Controls.Axis(@thrust), Overtime.Controls.Angle(@aim), (@slot), 0, (ushort)((@fire ? 1 : 0) | (@lock ? 2 : 0)));
 
+    /// <summary>The struct ship of the state.</summary>
+    public sealed partial class ShipState : Overtime.StateObject
+    {
+        internal static readonly Overtime.StateType<global::Fleet.ShipState> Descriptor = __Type.Struct(
+            () => new global::Fleet.ShipState(), "number",
+            ("number", __Type.U32),
+            ("x", __Type.F64),
+            ("aim", __Type.F64),
+            ("mass", __Type.F32),
+            ("fuel", __Type.F64),
+            ("gold", __Type.I64),
+            ("seed", __Type.U64),
+            ("alive", __Type.Bool),
+            ("name", __Type.Text),
+            ("hand", __Type.List(__Type.I32)),
+            ("cargo", __Type.Map(__Type.Text, __Type.I64)));
+
+        /// <summary>Creates an object that belongs to no match, for tests.</summary>
+        public ShipState() : base(Descriptor) { }
+
+        /// <summary>The field number.</summary>
+        public uint Number { get => GetField<uint>(0); set => SetField(0, value); }
+
+        /// <summary>Passes the new and the old Number. A new handler is called at once.</summary>
+        public event System.Action<uint, uint>? NumberChanged
+        { add => Subscribe(0, value); remove => Unsubscribe(0, value); }
+
+        /// <summary>The field x.</summary>
+        public double X { get => GetField<double>(1); set => SetField(1, value); }
+
+        /// <summary>Passes the new and the old X. A new handler is called at once.</summary>
+        public event System.Action<double, double>? XChanged
+        { add => Subscribe(1, value); remove => Unsubscribe(1, value); }
+
+        /// <summary>The field aim.</summary>
+        public double Aim { get => GetField<double>(2); set => SetField(2, value); }
+
+        /// <summary>Passes the new and the old Aim. A new handler is called at once.</summary>
+        public event System.Action<double, double>? AimChanged
+        { add => Subscribe(2, value); remove => Unsubscribe(2, value); }
+
+        /// <summary>The field mass.</summary>
+        public float Mass { get => GetField<float>(3); set => SetField(3, value); }
+
+        /// <summary>Passes the new and the old Mass. A new handler is called at once.</summary>
+        public event System.Action<float, float>? MassChanged
+        { add => Subscribe(3, value); remove => Unsubscribe(3, value); }
+
+        /// <summary>The field fuel.</summary>
+        public double Fuel { get => GetField<double>(4); set => SetField(4, value); }
+
+        /// <summary>Passes the new and the old Fuel. A new handler is called at once.</summary>
+        public event System.Action<double, double>? FuelChanged
+        { add => Subscribe(4, value); remove => Unsubscribe(4, value); }
+
+        /// <summary>The field gold.</summary>
+        public long Gold { get => GetField<long>(5); set => SetField(5, value); }
+
+        /// <summary>Passes the new and the old Gold. A new handler is called at once.</summary>
+        public event System.Action<long, long>? GoldChanged
+        { add => Subscribe(5, value); remove => Unsubscribe(5, value); }
+
+        /// <summary>The field seed.</summary>
+        public ulong Seed { get => GetField<ulong>(6); set => SetField(6, value); }
+
+        /// <summary>Passes the new and the old Seed. A new handler is called at once.</summary>
+        public event System.Action<ulong, ulong>? SeedChanged
+        { add => Subscribe(6, value); remove => Unsubscribe(6, value); }
+
+        /// <summary>The field alive.</summary>
+        public bool Alive { get => GetField<bool>(7); set => SetField(7, value); }
+
+        /// <summary>Passes the new and the old Alive. A new handler is called at once.</summary>
+        public event System.Action<bool, bool>? AliveChanged
+        { add => Subscribe(7, value); remove => Unsubscribe(7, value); }
+
+        /// <summary>The field name.</summary>
+        public string Name { get => GetField<string>(8); set => SetField(8, value); }
+
+        /// <summary>Passes the new and the old Name. A new handler is called at once.</summary>
+        public event System.Action<string, string>? NameChanged
+        { add => Subscribe(8, value); remove => Unsubscribe(8, value); }
+
+        /// <summary>The field hand.</summary>
+        public Overtime.StateList<int> Hand =>
+            GetField<Overtime.StateList<int>>(9);
+
+        /// <summary>The field cargo.</summary>
+        public Overtime.StateMap<string, long> Cargo =>
+            GetField<Overtime.StateMap<string, long>>(10);
+    }
+
+    /// <summary>The state of a match, as a tree.</summary>
+    public sealed partial class State : Overtime.StateRoot
+    {
+        internal static readonly Overtime.StateType<global::Fleet.State> Descriptor = __Type.Struct(
+            () => new global::Fleet.State(), "",
+            ("ships", __Type.List(__Type.Mine(global::Fleet.ShipState.Descriptor, byKey: false))),
+            ("$me", __Type.OrNull(global::Fleet.ShipState.Descriptor)));
+
+        /// <summary>Creates an object that belongs to no match, for tests.</summary>
+        public State() : base(Descriptor) { }
+
+        /// <summary>The field ships.</summary>
+        public Overtime.StateList<global::Fleet.ShipState> Ships =>
+            GetField<Overtime.StateList<global::Fleet.ShipState>>(0);
+
+        /// <summary>The player's own element; null while they have none.</summary>
+        public global::Fleet.ShipState? Me =>
+            GetField<global::Fleet.ShipState?>(1);
+
+        /// <summary>Passes the new and the old Me. A new handler is called at once.</summary>
+        public event System.Action<global::Fleet.ShipState?, global::Fleet.ShipState?>? MeChanged
+        { add => Subscribe(1, value); remove => Unsubscribe(1, value); }
+
+        /// <summary>The state to draw: interpolated, and predicted if that is turned on.</summary>
+        public static State Of(Overtime.Match match) =>
+            OpenTree(match, global::Fleet.GameTypes, Descriptor, latest: false);
+
+        /// <summary>The newest state, as the server has sent it.</summary>
+        public static State Latest(Overtime.Match match) =>
+            OpenTree(match, global::Fleet.GameTypes, Descriptor, latest: true);
+
+        /// <summary>Predicts Me. step(me, before, input) does what the game does in one tick.</summary>
+        public void Predict(System.Action<global::Fleet.ShipState, global::Fleet.ShipState, global::Fleet.PlayerInput> step) =>
+            PredictMine<global::Fleet.ShipState>((me, before, c) => step(me, before, new global::Fleet.PlayerInput(c)));
+
+        /// <summary>Checks a step function; see Overtime.StepVectors.</summary>
+        public static string? CheckSteps(
+            string json, System.Action<global::Fleet.ShipState, global::Fleet.ShipState, global::Fleet.PlayerInput> step) =>
+            CheckMine(json, global::Fleet.ShipState.Descriptor,
+                (me, before, c) => step(me, before, new global::Fleet.PlayerInput(c)));
+    }
+
+    /// <summary>The input of one tick, as the game receives it.</summary>
+    public readonly partial struct PlayerInput
+    {
+        /// <summary>A field of the Go struct.</summary>
+        public readonly bool Fire;
+
+        /// <summary>A field of the Go struct.</summary>
+        public readonly double Thrust;
+
+        /// <summary>A field of the Go struct.</summary>
+        public readonly double Aim;
+
+        /// <summary>A field of the Go struct.</summary>
+        public readonly bool Lock;
+
+        /// <summary>A field of the Go struct.</summary>
+        public readonly int Slot;
+
+        /// <summary>Decodes input.</summary>
+        public PlayerInput(Overtime.Controls controls)
+        {
+            Fire = (controls.Buttons & 1) != 0;
+            Thrust = controls.Axis0 / 32767.0;
+            Aim = controls.Axis1 / 10430.378350470453;
+            Lock = (controls.Buttons & 2) != 0;
+            Slot = controls.Axis2;
+        }
+    }
+
     /// <summary>A row of the kind &#34;state/ships[]&#34;.</summary>
-    public partial struct ShipsRow : Overtime.IRow
+    public partial struct ShipsRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
 
         /// <summary>A slice is sorted by this, then by key. In an array it is the index.</summary>
         public uint Order;
@@ -52,6 +234,8 @@ public static partial class Fleet
         /// <summary>A text.</summary>
         public string Name;
 
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Fleet.GameTypes;
+
         readonly string Overtime.IRow.KindName => "state/ships[]";
 
         readonly string[] Overtime.IRow.FieldNames() => new[] { "$at", "number", "x:1000", "aim:a", "mass:f", "fuel:d", "$high fuel", "gold:l", "$high gold", "seed:u", "$high seed", "alive:b", "name:s" };
@@ -59,6 +243,7 @@ public static partial class Fleet
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
             Order = (uint)row[0];
             Number = (uint)row[1];
             X = row[2] / 1000;
@@ -86,13 +271,17 @@ public static partial class Fleet
     }
 
     /// <summary>A row of the kind &#34;state&#34;.</summary>
-    public partial struct StateRow : Overtime.IRow
+    public partial struct StateRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Fleet.GameTypes;
 
         readonly string Overtime.IRow.KindName => "state";
 
@@ -101,6 +290,7 @@ public static partial class Fleet
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
         }
 
         readonly void Overtime.IRow.Write(Overtime.Row row)
@@ -109,13 +299,15 @@ public static partial class Fleet
     }
 
     /// <summary>A row of the kind &#34;state/ships[]/hand[]&#34;.</summary>
-    public partial struct ShipsHandRow : Overtime.IRow
+    public partial struct ShipsHandRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
 
         /// <summary>The key of the element that this one belongs to.</summary>
         public uint ParentKey;
@@ -189,6 +381,8 @@ public static partial class Fleet
         /// <summary>From -32768 to 32767.</summary>
         public int Value21;
 
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Fleet.GameTypes;
+
         readonly string Overtime.IRow.KindName => "state/ships[]/hand[]";
 
         readonly string[] Overtime.IRow.FieldNames() => new[] { "$in", "$end", "0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "13", "14", "15", "16", "17", "18", "19", "20", "21" };
@@ -196,6 +390,7 @@ public static partial class Fleet
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
             ParentKey = (uint)row[0];
             End = (uint)row[1];
             Value0 = (int)row[2];
@@ -252,13 +447,15 @@ public static partial class Fleet
     }
 
     /// <summary>A row of the kind &#34;state/ships[]/cargo{}&#34;.</summary>
-    public partial struct ShipsCargoRow : Overtime.IRow
+    public partial struct ShipsCargoRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
 
         /// <summary>The key of the element that this one belongs to.</summary>
         public uint ParentKey;
@@ -269,6 +466,8 @@ public static partial class Fleet
         /// <summary>The field &#34;&#34;.</summary>
         public long Value;
 
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Fleet.GameTypes;
+
         readonly string Overtime.IRow.KindName => "state/ships[]/cargo{}";
 
         readonly string[] Overtime.IRow.FieldNames() => new[] { "$in", "$key:s", ":l", "$high " };
@@ -276,6 +475,7 @@ public static partial class Fleet
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
             ParentKey = (uint)row[0];
             MapKey = row.Text(1);
             Value = row.Wide(2);
@@ -289,7 +489,7 @@ public static partial class Fleet
     }
 
     /// <summary>A row of the kind &#34;overtime.match&#34;.</summary>
-    public partial struct OvertimeMatchRow : Overtime.IRow
+    public partial struct OvertimeMatchRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
@@ -305,6 +505,8 @@ public static partial class Fleet
 
         /// <summary>From 0 to 4294967295.</summary>
         public uint Until;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Fleet.GameTypes;
 
         readonly string Overtime.IRow.KindName => "overtime.match";
 
@@ -352,7 +554,7 @@ public static partial class Fleet
     public sealed partial class Calls : Overtime.GameCalls
     {
         /// <summary>Create it before the match is first polled, so that it misses no message.</summary>
-        public Calls(Overtime.Match match) : base(match) { }
+        public Calls(Overtime.Match match) : base(match, global::Fleet.GameTypes) { }
 
         /// <summary>Sends the command hail. It fails with a CommandException.</summary>
         public System.Threading.Tasks.Task<System.Collections.Generic.List<global::Fleet.Hail>> HailAsync(global::Fleet.Hail argument) =>

@@ -9,6 +9,8 @@ using __Game = Physics_;
 using __Game = Physics;
 #endif
 
+using __Type = Overtime.StateType;
+
 /// <summary>The types of the game physics.</summary>
 #if UNITY_5_3_OR_NEWER
 public static partial class Physics_
@@ -19,17 +21,62 @@ public static partial class Physics
     /// <summary>The game's name, for Server.EnterAsync.</summary>
     public const string GameName = "physics";
 
+    /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
+    public const uint GameVersion = 1;
+
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "");
+
+#if UNITY_5_3_OR_NEWER
+    [global::UnityEngine.RuntimeInitializeOnLoadMethod(
+        global::UnityEngine.RuntimeInitializeLoadType.SubsystemRegistration)]
+#elif NET5_0_OR_GREATER
+#pragma warning disable CA2255
+    [global::System.Runtime.CompilerServices.ModuleInitializer]
+#pragma warning restore CA2255
+#endif
+    internal static void __Register() => GameTypes.Register();
+
+    /// <summary>The state of a match, as a tree.</summary>
+    public sealed partial class State : Overtime.StateRoot
+    {
+        internal static readonly Overtime.StateType<__Game.State> Descriptor = __Type.Struct(
+            () => new __Game.State(), "",
+            ("n", __Type.I32));
+
+        /// <summary>Creates an object that belongs to no match, for tests.</summary>
+        public State() : base(Descriptor) { }
+
+        /// <summary>The field n.</summary>
+        public int N { get => GetField<int>(0); set => SetField(0, value); }
+
+        /// <summary>Passes the new and the old N. A new handler is called at once.</summary>
+        public event System.Action<int, int>? NChanged
+        { add => Subscribe(0, value); remove => Unsubscribe(0, value); }
+
+        /// <summary>The state to draw: interpolated, and predicted if that is turned on.</summary>
+        public static State Of(Overtime.Match match) =>
+            OpenTree(match, __Game.GameTypes, Descriptor, latest: false);
+
+        /// <summary>The newest state, as the server has sent it.</summary>
+        public static State Latest(Overtime.Match match) =>
+            OpenTree(match, __Game.GameTypes, Descriptor, latest: true);
+    }
+
     /// <summary>A row of the kind &#34;state&#34;.</summary>
-    public partial struct StateRow : Overtime.IRow
+    public partial struct StateRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
 
         /// <summary>From -2147483648 to 2147483647.</summary>
         public int N;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => __Game.GameTypes;
 
         readonly string Overtime.IRow.KindName => "state";
 
@@ -38,6 +85,7 @@ public static partial class Physics
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
             N = (int)row[1];
         }
 
@@ -48,7 +96,7 @@ public static partial class Physics
     }
 
     /// <summary>A row of the kind &#34;overtime.match&#34;.</summary>
-    public partial struct OvertimeMatchRow : Overtime.IRow
+    public partial struct OvertimeMatchRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
@@ -64,6 +112,8 @@ public static partial class Physics
 
         /// <summary>From 0 to 4294967295.</summary>
         public uint Until;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => __Game.GameTypes;
 
         readonly string Overtime.IRow.KindName => "overtime.match";
 
@@ -111,7 +161,7 @@ public static partial class Physics
     public sealed partial class Calls : Overtime.GameCalls
     {
         /// <summary>Create it before the match is first polled, so that it misses no message.</summary>
-        public Calls(Overtime.Match match) : base(match) { }
+        public Calls(Overtime.Match match) : base(match, __Game.GameTypes) { }
 
         /// <summary>The message hail has arrived.</summary>
         public event System.Action<__Game.Hail>? HailReceived;

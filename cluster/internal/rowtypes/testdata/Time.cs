@@ -3,6 +3,12 @@
 // </auto-generated>
 #nullable enable
 
+#if UNITY_5_3_OR_NEWER
+using __Game = Time_;
+#else
+using __Game = Time;
+#endif
+
 /// <summary>The types of the game time.</summary>
 #if UNITY_5_3_OR_NEWER
 public static partial class Time_
@@ -13,8 +19,23 @@ public static partial class Time
     /// <summary>The game's name, for Server.EnterAsync.</summary>
     public const string GameName = "time";
 
+    /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
+    public const uint GameVersion = 0;
+
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "");
+
+#if UNITY_5_3_OR_NEWER
+    [global::UnityEngine.RuntimeInitializeOnLoadMethod(
+        global::UnityEngine.RuntimeInitializeLoadType.SubsystemRegistration)]
+#elif NET5_0_OR_GREATER
+#pragma warning disable CA2255
+    [global::System.Runtime.CompilerServices.ModuleInitializer]
+#pragma warning restore CA2255
+#endif
+    internal static void __Register() => GameTypes.Register();
+
     /// <summary>A row of the kind &#34;node&#34;.</summary>
-    public partial struct NodeRow : Overtime.IRow
+    public partial struct NodeRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
@@ -58,6 +79,8 @@ public static partial class Time
         /// <summary>From 0 to 255.</summary>
         public int Round;
 
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => __Game.GameTypes;
+
         readonly string Overtime.IRow.KindName => "node";
 
         readonly string[] Overtime.IRow.FieldNames() => new[] { "id", "class", "match", "hit_points", "hitPoints", "2d", "größe", "a\"b\\<", "", "kind", "range", "ToString", "round" };
@@ -99,7 +122,7 @@ public static partial class Time
     }
 
     /// <summary>A row of the kind &#34;Node&#34;.</summary>
-    public partial struct NodeRow_ : Overtime.IRow
+    public partial struct NodeRow_ : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
@@ -109,6 +132,8 @@ public static partial class Time
 
         /// <summary>A text.</summary>
         public string Says;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => __Game.GameTypes;
 
         readonly string Overtime.IRow.KindName => "Node";
 
@@ -128,7 +153,7 @@ public static partial class Time
     }
 
     /// <summary>A row of the kind &#34;overtime.match&#34;.</summary>
-    public partial struct OvertimeMatchRow : Overtime.IRow
+    public partial struct OvertimeMatchRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
@@ -144,6 +169,8 @@ public static partial class Time
 
         /// <summary>From 0 to 4294967295.</summary>
         public uint Until;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => __Game.GameTypes;
 
         readonly string Overtime.IRow.KindName => "overtime.match";
 

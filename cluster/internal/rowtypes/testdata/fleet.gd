@@ -7,6 +7,15 @@ extends RefCounted
 
 ## The game's name, for [method OvertimeMatch.enter].
 const GAME_NAME := "fleet"
+## The Def.Version that these types were made from, for [member OvertimeServer.client_version].
+const GAME_VERSION := 1
+
+const ShipState := _ShipState
+const State := _State
+
+
+static func _static_init() -> void:
+	OvertimeMatch._register_types(GAME_NAME, GAME_VERSION, "fire:b thrust:f aim:a lock:b slot:i")
 
 
 ## Encodes the game's input, for [member OvertimeMatch.controls].
@@ -14,11 +23,141 @@ static func input(fire := false, thrust := 0.0, aim := 0.0, lock := false, slot 
 	return OvertimeControls.new(Vector4i(OvertimeControls.axis(thrust), OvertimeControls.angle(aim), (slot), 0), (1 if fire else 0) | (2 if lock else 0))
 
 
+## The struct ship of the state.
+class _ShipState extends OvertimeState:
+	## The field number.
+	var number: int
+	## The field x.
+	var x: float
+	## The field aim.
+	var aim: float
+	## The field mass.
+	var mass: float
+	## The field fuel.
+	var fuel: float
+	## The field gold.
+	var gold: int
+	## The field seed.
+	var seed: int
+	## The field alive.
+	var alive: bool
+	## The field name.
+	var name: String
+	## The field hand.
+	var hand: Array[int] = []
+	## The field cargo.
+	var cargo: Dictionary[String, int] = {}
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member number] changes.
+	func on_number_changed(_f: Callable) -> void:
+		_listen(&"number", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member x] changes.
+	func on_x_changed(_f: Callable) -> void:
+		_listen(&"x", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member aim] changes.
+	func on_aim_changed(_f: Callable) -> void:
+		_listen(&"aim", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member mass] changes.
+	func on_mass_changed(_f: Callable) -> void:
+		_listen(&"mass", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member fuel] changes.
+	func on_fuel_changed(_f: Callable) -> void:
+		_listen(&"fuel", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member gold] changes.
+	func on_gold_changed(_f: Callable) -> void:
+		_listen(&"gold", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member seed] changes.
+	func on_seed_changed(_f: Callable) -> void:
+		_listen(&"seed", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member alive] changes.
+	func on_alive_changed(_f: Callable) -> void:
+		_listen(&"alive", _f)
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member name] changes.
+	func on_name_changed(_f: Callable) -> void:
+		_listen(&"name", _f)
+
+	static func _describe() -> _Type:
+		return _Type.of_struct(_ShipState, "number", [
+			["number", &"number", _Type.new(TYPE_INT)],
+			["x", &"x", _Type.new(TYPE_FLOAT)],
+			["aim", &"aim", _Type.new(TYPE_FLOAT)],
+			["mass", &"mass", _Type.new(TYPE_FLOAT)],
+			["fuel", &"fuel", _Type.new(TYPE_FLOAT)],
+			["gold", &"gold", _Type.new(TYPE_INT)],
+			["seed", &"seed", _Type.new(TYPE_INT)],
+			["alive", &"alive", _Type.new(TYPE_BOOL)],
+			["name", &"name", _Type.new(TYPE_STRING)],
+			["hand", &"hand", _Type.of_list(_Type.new(TYPE_INT))],
+			["cargo", &"cargo", _Type.of_map(_Type.new(TYPE_STRING), _Type.new(TYPE_INT))],
+		])
+
+
+## The state of a match, as a tree.
+class _State extends OvertimeStateRoot:
+	## The field ships.
+	var ships: Array[_ShipState] = []
+	## The player's own element; null while they have none.
+	var me: _ShipState
+
+	## Calls [code]f(value, old)[/code] at once, and whenever [member me] changes.
+	func on_me_changed(_f: Callable) -> void:
+		_listen(&"me", _f)
+
+	static func _describe() -> _Type:
+		return _Type.of_struct(_State, "", [
+			["ships", &"ships", _Type.of_list(_ShipState._describe().as_mine(false))],
+			["$me", &"me", _ShipState._describe().or_null()],
+		])
+
+	## Returns the state to draw: interpolated, and predicted if that is turned on.
+	static func of(_game: OvertimeMatch) -> _State:
+		return _game._open_tree(GAME_NAME, _State, false)
+
+	## Returns the newest state, as the server has sent it.
+	static func latest(_game: OvertimeMatch) -> _State:
+		return _game._open_tree(GAME_NAME, _State, true)
+
+	## Predicts [member me]. [code]step(me, before, input)[/code] does what the game does in one tick.
+	func predict(_function: Callable) -> void:
+		_predict(_function, _PlayerInput)
+
+	## Checks a step function; see [OvertimeStepVectors].
+	static func check_steps(_json: String, _function: Callable) -> String:
+		return _check_steps(_json, _ShipState._describe(), _function, _PlayerInput)
+
+
+const PlayerInput := _PlayerInput
+
+
+## The input of one tick, as the game receives it.
+class _PlayerInput:
+	var fire: bool
+	var thrust: float
+	var aim: float
+	var lock: bool
+	var slot: int
+
+	func _init(_controls := OvertimeControls.new()) -> void:
+		fire = (_controls.buttons & 1) != 0
+		thrust = _controls.axes[0] / 32767.0
+		aim = _controls.axes[1] / 10430.378350470453
+		lock = (_controls.buttons & 2) != 0
+		slot = _controls.axes[2]
+
+
 ## A row of the kind "state/ships[]".
 class ShipsRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 	## A slice is sorted by this, then by key. In an array it is the index.
 	var order: int:
 		get: return int(get_number(&"$at"))
@@ -63,23 +202,29 @@ class ShipsRow extends OvertimeRow:
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state/ships[]", ShipsRow)
 
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$at", "number", "x:1000", "aim:a", "mass:f", "fuel:d", "$high fuel", "gold:l", "$high gold", "seed:u", "$high seed", "alive:b", "name:s"]
+
 
 ## A row of the kind "state".
 class StateRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state", StateRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$input fire:b thrust:f aim:a lock:b slot:i"]
 
 
 ## A row of the kind "state/ships[]/hand[]".
 class ShipsHandRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 	## The key of the element that this one belongs to.
 	var parent_key: int:
 		get: return int(get_number(&"$in"))
@@ -181,12 +326,15 @@ class ShipsHandRow extends OvertimeRow:
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state/ships[]/hand[]", ShipsHandRow)
 
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$in", "$end", "0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "13", "14", "15", "16", "17", "18", "19", "20", "21"]
+
 
 ## A row of the kind "state/ships[]/cargo{}".
 class ShipsCargoRow extends OvertimeRow:
 	## Identifies the element in all of its rows.
 	var key: int:
-		get: return id & 0x3ffffff
+		get: return id & (kind.key_mask if kind else 0x3ffffff)
 	## The key of the element that this one belongs to.
 	var parent_key: int:
 		get: return int(get_number(&"$in"))
@@ -202,6 +350,9 @@ class ShipsCargoRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state/ships[]/cargo{}", ShipsCargoRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "$in", "$key:s", ":l", "$high "]
 
 
 ## A row of the kind "overtime.match".
@@ -226,6 +377,9 @@ class OvertimeMatchRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("overtime.match", OvertimeMatchRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "state", "round", "since", "until"]
 
 
 ## A struct of the game's commands, messages or result.
@@ -259,6 +413,10 @@ class HailReply extends OvertimeCalls.Reply:
 class Calls extends OvertimeCalls:
 	## The message hail has arrived.
 	signal hail_received(value: HailValue)
+
+	func _init(game: OvertimeMatch) -> void:
+		super(game)
+		_game_name = GAME_NAME
 
 	## Sends the command hail. Await it to get the reply.
 	func send_hail(_argument: HailValue) -> HailReply:

@@ -7,6 +7,12 @@ extends RefCounted
 
 ## The game's name, for [method OvertimeMatch.enter].
 const GAME_NAME := "time"
+## The Def.Version that these types were made from, for [member OvertimeServer.client_version].
+const GAME_VERSION := 0
+
+
+static func _static_init() -> void:
+	OvertimeMatch._register_types(GAME_NAME, GAME_VERSION, "")
 
 
 ## A row of the kind "node".
@@ -68,6 +74,9 @@ class NodeRow extends OvertimeRow:
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("node", NodeRow)
 
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "id", "class", "match", "hit_points", "hitPoints", "2d", "größe", "a\"b\\<", "", "kind", "range", "ToString", "round"]
+
 
 ## A row of the kind "Node".
 class NodeRow_ extends OvertimeRow:
@@ -82,6 +91,9 @@ class NodeRow_ extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("Node", NodeRow_)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "nodeRow", "says"]
 
 
 ## A row of the kind "overtime.match".
@@ -106,3 +118,6 @@ class OvertimeMatchRow extends OvertimeRow:
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("overtime.match", OvertimeMatchRow)
+
+	func _origin() -> PackedStringArray:
+		return [GAME_NAME, "state", "round", "since", "until"]

@@ -1,4 +1,4 @@
-// Package enums turns the named Go types in generated TypeScript into unions of their constants.
+// Package enums turns the named Go types in generated code into enums: unions of their constants in TypeScript.
 //
 // A game's program writes its types by reflection, which cannot see constants. It declares each named string or integer
 // type as an alias that names the Go type, and this package reads the constants from the source.
@@ -20,12 +20,15 @@ import (
 // alias matches what package structs writes for a named type: its name in TypeScript, its Go package and its Go name.
 var alias = regexp.MustCompile(`(?m)^export type (\S+) = (?:string|number); // (\S+)\.([^.\s]+)$`)
 
-// Resolve returns a module with a union for each alias that stands for an enum. Any other alias stays as it is, and so
-// do all if the source cannot be read.
+// Resolve returns a file of any language with an enum for each alias that stands for one. Any other alias stays as it
+// is, and so do all if the source cannot be read.
 func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 	var paths []string
 	for _, m := range alias.FindAllSubmatch(module, -1) {
 		paths = append(paths, string(m[2]))
+	}
+	for _, m := range declaration.FindAllSubmatch(module, -1) {
+		paths = append(paths, string(m[4]))
 	}
 	if len(paths) == 0 {
 		return module
@@ -34,7 +37,7 @@ func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 	if err != nil {
 		return module
 	}
-	return alias.ReplaceAllFunc(module, func(line []byte) []byte {
+	return alias.ReplaceAllFunc(resolveEngines(src, module), func(line []byte) []byte {
 		m := alias.FindSubmatch(line)
 		name := string(m[2]) + "." + string(m[3])
 		literals := union(src.constants[name])

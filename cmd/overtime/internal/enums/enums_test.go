@@ -55,6 +55,26 @@ export type Suit2 = 0 | 1 | 2 | 9;
 	if got := string(Resolve(t.Context(), p, []byte(module))); got != want {
 		t.Errorf("got\n%swant\n%s", got, strings.TrimPrefix(want, plain))
 	}
+	for file, wanted := range map[string][]string{
+		"using __Suit_ = System.UInt32; // example.com/my.game/rules.Suit as Game.Suit\n" +
+			"using __Gold_ = System.Int32; // main.Gold as Game.Gold\n" +
+			"    // type Suit uint is example.com/my.game/rules.Suit\n    // type Gold int is main.Gold\n" +
+			"    // type Phase string is main.Phase\n": {
+			"using __Suit_ = Game.Suit;", "using __Gold_ = System.Int32;", "public enum Suit : uint", "Joker = 9,",
+			"public static class Phase", `public const string Over = "it's over";`,
+		},
+		"# type Suit int is example.com/my.game/rules.Suit\n# type Gold int is main.Gold\n" +
+			"\tvar prices: Dictionary[int, int] = {} # as Suit Gold\n": {
+			"enum Suit {", "HEARTS = 2,", "\tvar prices: Dictionary[Suit, int] = {}\n",
+		},
+	} {
+		got := string(Resolve(t.Context(), p, []byte(file)))
+		for _, text := range wanted {
+			if !strings.Contains(got, text) {
+				t.Errorf("%s lacks %s", got, text)
+			}
+		}
+	}
 	p.Go.Dir = filepath.Join(root, "missing")
 	if got := string(Resolve(t.Context(), p, []byte(module))); got != module {
 		t.Errorf("without the source, got\n%s", got)

@@ -14,6 +14,7 @@ var _game: OvertimeMatch
 var _pending: Dictionary[String, Reply] = {}
 var _next_id := randi() # replies to an earlier run may still arrive
 var _seat := ""
+var _game_name := "" # that the generated class was made from
 
 
 func _init(game: OvertimeMatch) -> void:
@@ -131,7 +132,11 @@ func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, missed
 	elif kind == OvertimeMatch.MessageKind.GAME:
 		var reason: Variant = _member(json, "error")
 		var error := OvertimeError.new(_string(reason), 0, "refused") if reason != null else null
-		_settle(_string(_member(json, "id")), _member(json, "value"), error)
+		var id := _string(_member(json, "id"))
+		if error and _game_name and id in _pending and (error.text.begins_with("unknown command: ")
+				or error.text.begins_with("malformed command: unknown field ")):
+			_game._misfit(_game_name, error.text)
+		_settle(id, _member(json, "value"), error)
 
 
 ## Describes the first NaN or infinity, which JSON cannot express; empty if there is none.

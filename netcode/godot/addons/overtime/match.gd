@@ -35,6 +35,7 @@ const _Channel := preload("internal/channel.gd")
 const _Clock := preload("internal/clock.gd")
 const _Code := preload("internal/close_code.gd")
 const _Connection := preload("internal/connection.gd")
+const _GameTypes := preload("internal/game_types.gd")
 const _Guests := preload("internal/guests.gd")
 const _History := preload("internal/history.gd")
 const _Outbox := preload("internal/outbox.gd")
@@ -42,6 +43,7 @@ const _Quiet := preload("internal/quiet.gd")
 const _Reader := preload("internal/reader.gd")
 const _Session := preload("internal/session.gd")
 const _State := preload("internal/state.gd")
+const _StateTree := preload("internal/state_tree.gd")
 const _Timeline := preload("internal/timeline.gd")
 const _Writer := preload("internal/writer.gd")
 const _Phase := OvertimeStatus.Phase
@@ -73,8 +75,8 @@ const _PAUSED := 3
 ## Identifies the player. [method enter] creates a guest and sets it. The player gets their seat back with it while
 ## the match keeps the seat. If it is empty, it is taken from [member profile], or else from a node that was freed.
 var guest_token := ""
-## The version of the game that this build was made for, from the generated types; see
-## [member OvertimeServer.client_version]. If it is 0, that of the server that has issued the place counts.
+## The version of the game that this build was made for; see [member OvertimeServer.client_version].
+## If it is 0, that of the server that has issued the place counts, or else that of the generated types.
 var client_version := 0
 ## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
 var tls_options: TLSOptions
@@ -113,6 +115,8 @@ var _history: _History
 var _timeline: _Timeline
 var _clock: _Clock
 var _rows: Dictionary[Array, OvertimeRows] = {} # by kind and type
+var _trees: Dictionary[Array, _StateTree] = {} # by class, and whether it is the newest state
+var _misfit_text := "" # why the client must end as outdated
 @warning_ignore("unused_private_class_variable")
 var _calls: Array[RefCounted] = [] # keeps the OvertimeCalls of this match alive
 var _members: Dictionary[int, OvertimeMember] = {}
@@ -148,6 +152,7 @@ func _process(_delta: float) -> void:
 	if client_version:
 		connection.client_version = client_version
 	connection.poll(_now)
+	_end_if_misfit()
 	if welcome == null:
 		return
 	while _connection.is_open() and _quiet.advance(_now):
@@ -158,6 +163,12 @@ func _process(_delta: float) -> void:
 	_flush()
 	if _timeline.from:
 		_show()
+
+
+func _notification(what: int) -> void:
+	if what == NOTIFICATION_PREDELETE:
+		for tree: _StateTree in _trees.values():
+			tree.dispose()
 
 
 ## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default
@@ -199,7 +210,7 @@ func play(url: String, token: String, resume := "") -> void:
 
 
 ## Returns the rows of a kind. [param type] is the subclass of [OvertimeRow] to create for them. A kind that the match
-## does not have is empty and causes a warning.
+## does not have is empty and causes a warning. If a generated class does not fit, the client ends as outdated.
 func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 	var key := [kind, type]
 	if key not in _rows:
@@ -207,6 +218,8 @@ func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 		if welcome:
 			_rows[key]._bind(welcome, _history)
 			_rows[key]._start()
+			_misfit(_rows[key]._game_name, _rows[key]._misfit)
+			_bind_input()
 	return _rows[key]
 
 
@@ -233,10 +246,49 @@ func close() -> void:
 	_connection.end(_Code.NORMAL, "the client was closed")
 
 
-## Gives up the seat and ends the client as outdated, because it cannot read this game.
-func _end_outdated(text: String) -> void:
-	_connection.send(_Writer.leave())
-	_connection.end(_Code.OUTDATED, text)
+## Generated types call this when they are loaded.
+static func _register_types(game: String, version: int, input: String) -> void:
+	_GameTypes.register(game, version, input)
+
+
+## Returns a tree of the state, which the first call creates.
+func _open_tree(game: String, type: GDScript, is_latest: bool) -> OvertimeStateRoot:
+	var key := [type, is_latest]
+	if key not in _trees:
+		var description: OvertimeStateType = type.call(&"_describe")
+		var tree := _StateTree.new(self, game, description, is_latest)
+		_trees[key] = tree
+		if welcome:
+			_bind_input()
+			tree.bind()
+			tree.take()
+			if _timeline.from:
+				tree.show()
+	return _trees[key].root
+
+
+## Reports that types do not fit the server, unless the reason is empty. If they were made from this game, the client
+## ends as outdated during this or the next frame.
+func _misfit(game: String, reason: String) -> void:
+	if reason and (not game or game != welcome.game):
+		push_warning("overtime: %s; generate the types again" % reason)
+	elif reason and _seated and not _misfit_text:
+		_misfit_text = _GameTypes.misfit_text(welcome, reason)
+
+
+func _end_if_misfit() -> void:
+	if _misfit_text and status.phase != _Phase.ENDED:
+		_connection.send(_Writer.leave())
+		_connection.end(_Code.OUTDATED, _misfit_text)
+
+
+func _bind_input() -> void:
+	var built := _GameTypes.input_for(welcome.game)
+	var served := welcome._input_fields()
+	var map := _GameTypes.InputBinding.new(built, served)
+	if _GameTypes.has(welcome.game):
+		_misfit(welcome.game, map.misfit)
+	_outbox.bind(map if built and built != served and not map.misfit else null)
 
 
 ## Ends the current connection and returns the next, which has no place yet.
@@ -252,7 +304,9 @@ func _reset() -> _Connection:
 	connection.troubled.connect(_on_troubled)
 	connection.ended.connect(_on_ended)
 	_connection = connection
+	connection.client_version = _GameTypes.default_version()
 	_outbox = _Outbox.new()
+	_misfit_text = ""
 	_started = false
 	_seated = false
 	_last_message = 0
@@ -315,16 +369,24 @@ func _start(connection: _Connection, url: String, token: String, resume: String)
 ## Moves the rows on screen. No signal is emitted while some kinds have moved and others have not.
 func _show() -> void:
 	var lists := _rows.values()
-	var predicted_tick := _clock.input_tick if _running else -INF
+	var trees := _trees.values()
 	for list: OvertimeRows in lists:
 		list._update() # of those that the game has just asked for
 	for list: OvertimeRows in lists:
 		list._show(_timeline)
 		if _is_resting():
 			list._rest(_quiet.tick)
-		list._show_prediction(predicted_tick, _outbox, _input, _now)
+		list._show_prediction(_predicted_tick(), _outbox, _input, _now)
+	for tree: _StateTree in trees:
+		tree.show()
+	for tree: _StateTree in trees:
+		tree.emit()
 	for list: OvertimeRows in lists:
 		list._sweep()
+
+
+func _predicted_tick() -> float:
+	return _clock.input_tick if _running else -INF
 
 
 func _progress() -> PackedInt64Array:
@@ -361,11 +423,24 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	_heard_at = _now
 	_pinged_at = -INF
 	_keyframe_asked_at = -INF
-	for list: OvertimeRows in [] if same_layout else _rows.values():
-		list._bind(fresh, _history)
+	if not same_layout:
+		_rebind()
+	if _misfit_text:
+		_end_if_misfit()
+		return
 	if previous and not same_seat:
 		seat_lost.emit()
 	welcomed.emit(fresh)
+
+
+## Starts over after a welcome with other field tables.
+func _rebind() -> void:
+	_bind_input()
+	for tree: _StateTree in _trees.values():
+		tree.bind()
+	for list: OvertimeRows in _rows.values():
+		list._bind(welcome, _history)
+		_misfit(list._game_name, list._misfit)
 
 
 func _on_received(message: _Reader) -> void:
@@ -447,12 +522,17 @@ func _apply_frame(frame: _Reader) -> void:
 	_connection.rest_until = _now + (_quiet.heartbeat if _is_resting() else 0.0)
 	var phase := _built_in("overtime.match", &"state", _RUNNING)
 	_running = phase == _RUNNING
+	var trees := _trees.values()
+	for tree: _StateTree in trees:
+		tree.take()
 	if phase == _PAUSED:
 		_tell(_Phase.PLAYING, _Next.WAIT, "the match is paused")
 	else:
 		_tell(_Phase.PLAYING, _Next.PLAY)
 	for list: OvertimeRows in _rows.values():
 		list._update()
+	for tree: _StateTree in trees:
+		tree.emit()
 	if report:
 		ticked.emit(completed)
 

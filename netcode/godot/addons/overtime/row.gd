@@ -4,6 +4,7 @@ extends RefCounted
 ##
 ## [code]overtime types --lang gdscript[/code] generates subclasses with typed properties.
 
+const _Column := preload("internal/column.gd")
 const _Describe := preload("internal/describe.gd")
 
 ## Identifies the row within its kind for as long as it exists.
@@ -20,17 +21,27 @@ var _edits: Variant # a Dictionary of keys, or null
 var _key := 0
 
 
-## Returns a number by the name of its field; 0 if the kind has no such field.
+## Returns a number by the name of its field; 0 if the kind has no such field. If the name has another scale than the
+## server's, the number is converted.
 func get_number(field: StringName) -> float:
-	return values[kind.index[field]] if field in kind.index else 0.0
+	if field in kind.index:
+		return values[kind.index[field]]
+	var actual := _converted(field)
+	if actual == null:
+		return 0.0
+	var wanted: _Column = kind._stand_in(field)[0]
+	var number := actual.number(values) * wanted.scale
+	return roundf(number) if wanted.code == "i" and actual.index not in kind.linear else number
 
 
 ## Sets a number. This is for step functions: the client overwrites the rows on screen.
 func set_number(field: StringName, value: float) -> void:
 	if field in kind.index:
 		values[kind.index[field]] = value
-		if _edits != null:
-			_edits[_key] = true
+	elif _converted(field):
+		var wanted: _Column = kind._stand_in(field)[0]
+		_converted(field).store(values, 0, value / wanted.scale)
+	_note_edit()
 
 
 ## Returns a text by the name of its field; empty if the kind has no such field.
@@ -40,11 +51,17 @@ func get_text(field: StringName) -> String:
 
 ## Returns a 64-bit integer that a game written with structs has split into two fields.
 func get_wide(low: StringName, high: StringName) -> int:
+	if _converted(low):
+		return _converted(low).integer(values)
 	return int(get_number(low)) + (int(get_number(high)) << 32)
 
 
 ## The inverse of [method get_wide].
 func set_wide(low: StringName, high: StringName, value: int) -> void:
+	if _converted(low):
+		_converted(low).store_integer(values, 0, value)
+		_note_edit()
+		return
 	var lower := ((value + 0x80000000) & 0xffffffff) - 0x80000000
 	set_number(low, lower)
 	set_number(high, (value - lower) >> 32)
@@ -52,12 +69,18 @@ func set_wide(low: StringName, high: StringName, value: int) -> void:
 
 ## Returns a float that is sent as its bits: in one field if [param high] is empty, else split into two.
 func get_float(low: StringName, high: StringName) -> float:
+	if _converted(low):
+		return _converted(low).number(values)
 	var bytes := PackedInt64Array([get_wide(low, high)]).to_byte_array()
 	return bytes.decode_double(0) if high else bytes.decode_float(0)
 
 
 ## The inverse of [method get_float].
 func set_float(low: StringName, high: StringName, value: float) -> void:
+	if _converted(low):
+		_converted(low).store(values, 0, value)
+		_note_edit()
+		return
 	var bytes := PackedFloat64Array([value]).to_byte_array() if high else PackedFloat32Array([value, 0]).to_byte_array()
 	set_wide(low, high, bytes.decode_s64(0))
 
@@ -71,6 +94,21 @@ func copy() -> OvertimeRow:
 	other.values = values.duplicate()
 	other.texts = texts
 	return other
+
+
+## A generated class returns the name of its game, and of the fields that it reads.
+func _origin() -> PackedStringArray:
+	return []
+
+
+## Returns the column that has the number of a field in another encoding, or null.
+func _converted(field: StringName) -> _Column:
+	return kind._stand_in(field)[1] if field not in kind.index and kind._stand_in(field) else null
+
+
+func _note_edit() -> void:
+	if _edits != null:
+		_edits[_key] = true
 
 
 func _to_string() -> String:

@@ -13,6 +13,7 @@ signal changed(latest: OvertimeRow)
 signal removed(row: OvertimeRow)
 
 const _Channel := preload("internal/channel.gd")
+const _GameTypes := preload("internal/game_types.gd")
 const _History := preload("internal/history.gd")
 const _Interpolator := preload("internal/interpolator.gd")
 const _Outbox := preload("internal/outbox.gd")
@@ -42,10 +43,25 @@ var _copies := _SortedRows.new() # for latest()
 var _copied := 0 # the scene that they are of
 var _edited_copies: Dictionary[int, bool] = {}
 
+var _game_name := "" # that the generated class was made from
+var _fields := PackedStringArray() # that it reads
+var _misfit := "" # why it does not fit the server's game
+
+# For a tree of the state that owns this list: its rows, and the keys of those that have changed or only moved.
+var _followed: Dictionary[int, OvertimeRow]
+var _touched: Dictionary
+var _moved: Dictionary
+var _is_followed := false
+
 
 func _init(kind_name: String, type: GDScript) -> void:
 	_name = kind_name
 	_type = type if type else OvertimeRow
+	var row: OvertimeRow = _type.new()
+	var origin := row._origin()
+	if origin:
+		_game_name = origin[0]
+		_fields = origin.slice(1)
 
 
 ## Returns the rows on screen, ascending by id. Linear fields are interpolated, slightly behind the newest state.
@@ -95,9 +111,12 @@ func stop_predicting() -> void:
 ## Starts over with a welcome's field tables.
 func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 	var gone := _known.values()
-	var index := welcome.find_kind(_name)
+	var index := _GameTypes.find_kind(welcome, _name, _fields)
+	_misfit = _GameTypes.check_fields(welcome.kinds[index], _fields) if index >= 0 else "the game has no kind " + _name
+	if index < 0 and not _game_name:
+		_misfit += ", only " + ", ".join(welcome.kinds.map(func(k: OvertimeKind) -> String: return k.name))
 	_history = history
-	_store = history.stores[index] if index >= 0 else null
+	_store = history.stores[index] if index >= 0 and not (_misfit and _game_name == welcome.game) else null
 	_ticks_per_frame = welcome.ticks_per_frame
 	_mine = -1
 	_searched = false
@@ -111,11 +130,17 @@ func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 	if _store:
 		_screen = _Interpolator.new(history, _store, _known)
 		_screen.smooth(_smoothed)
-	else:
-		var kinds := ", ".join(welcome.kinds.map(func(k: OvertimeKind) -> String: return k.name))
-		push_warning("overtime: the game has no kind %s, only %s; are the generated types outdated?" % [_name, kinds])
 	for row: OvertimeRow in gone:
 		removed.emit(row)
+
+
+## Hands the bound list to a tree, which follows the newest rows or those on screen.
+func _follow(is_latest: bool) -> void:
+	_is_followed = true
+	_followed = _copies.rows if is_latest else _screen.shown.rows
+	_screen.is_followed = true
+	_touched = _screen.loaded
+	_moved = _screen.moved
 
 
 ## Shows the newest state until the next frame. The list must be new: its receivers learn of these rows by the replay.
@@ -276,6 +301,8 @@ func _copy_changes() -> void:
 
 
 func _copy(key: int) -> void:
+	if _is_followed:
+		_touched[key] = true
 	if key not in _store.rows:
 		_copies.erase(key)
 		return

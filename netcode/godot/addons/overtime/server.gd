@@ -21,8 +21,8 @@ const _Ticket := preload("internal/ticket.gd")
 var player_name: String:
 	get: return _session.player_name
 	set(value): _session.player_name = value
-## The version of the game that this build was made for, from the generated types. A game refuses versions below its
-## Def.MinClient; see [member OvertimeError.is_outdated] and [member OvertimeStatus.is_outdated].
+## The version of the game that this build was made for; by default that of the generated types. A game refuses
+## versions below its Def.MinClient; see [member OvertimeError.is_outdated] and [member OvertimeStatus.is_outdated].
 var client_version: int:
 	get: return _session.client_version
 	set(value): _session.client_version = value

@@ -6,6 +6,9 @@ const _Reader := preload("internal/reader.gd")
 const _MAX_KINDS := 256
 const _MAX_FIELDS := 32
 const _MAX_MASK_BITS := 62
+const _MAX_DESCRIPTION := 4 << 20
+const _BASIC_KINDS := 32 # a game with more has shorter keys; see game/structs/keys.go
+const _EXTENDED_KEY_MASK := (1 << 23) - 1
 
 ## The match's id, with which others can join it.
 var match_id: String
@@ -43,6 +46,8 @@ var sample: int
 var command: int
 var last_message: int
 
+var _description: String
+
 
 func _init(message: _Reader, w: int) -> void:
 	match_id = message.text(w, 0)
@@ -64,12 +69,17 @@ func _init(message: _Reader, w: int) -> void:
 	last_message = message.u32(w, 17)
 	standby = message.text(w, 19)
 	redundancy = message.u8(w, 23)
+	_description = message.data(w, 24, _MAX_DESCRIPTION).get_string_from_utf8()
 	var tables := message.list(w, 11)
 	if ticks_per_second == 0 or ticks_per_frame == 0 or tables.size() > _MAX_KINDS:
 		message.malformed = true
 	for table: int in tables:
 		if not message.malformed:
 			kinds.append(_read_kind(message, table))
+	var own := kinds.filter(func(kind: OvertimeKind) -> bool: return OvertimeKind._is_of_structs(kind.name))
+	if own.size() > _BASIC_KINDS:
+		for kind: OvertimeKind in kinds:
+			kind.key_mask = _EXTENDED_KEY_MASK
 
 
 ## Returns the index of a kind, or -1.
@@ -81,6 +91,13 @@ func find_kind(kind_name: String) -> int:
 func layout() -> Array:
 	var tables := kinds.map(func(k: OvertimeKind) -> Array: return [k.name, k.fields, k.bits, k.flags, k.jumps])
 	return [match_id, ticks_per_second, ticks_per_frame, tables]
+
+
+## The fields of the input of a game written with structs, as in "x:f fire:b".
+func _input_fields() -> String:
+	var root := find_kind("state")
+	var field := kinds[root].fields[0] if root >= 0 and kinds[root].fields else ""
+	return field.trim_prefix("$input").strip_edges() if field.begins_with("$input") else ""
 
 
 static func _read_kind(message: _Reader, table: int) -> OvertimeKind:

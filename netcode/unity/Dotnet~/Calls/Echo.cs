@@ -3,23 +3,70 @@
 // </auto-generated>
 #nullable enable
 
+using __Type = Overtime.StateType;
+
 /// <summary>The types of the game echo.</summary>
 public static partial class Echo
 {
     /// <summary>The game's name, for Server.EnterAsync.</summary>
     public const string GameName = "echo";
 
+    /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
+    public const uint GameVersion = 1;
+
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "");
+
+#if UNITY_5_3_OR_NEWER
+    [global::UnityEngine.RuntimeInitializeOnLoadMethod(
+        global::UnityEngine.RuntimeInitializeLoadType.SubsystemRegistration)]
+#elif NET5_0_OR_GREATER
+#pragma warning disable CA2255
+    [global::System.Runtime.CompilerServices.ModuleInitializer]
+#pragma warning restore CA2255
+#endif
+    internal static void __Register() => GameTypes.Register();
+
+    /// <summary>The state of a match, as a tree.</summary>
+    public sealed partial class State : Overtime.StateRoot
+    {
+        internal static readonly Overtime.StateType<global::Echo.State> Descriptor = __Type.Struct(
+            () => new global::Echo.State(), "",
+            ("echoes", __Type.U32));
+
+        /// <summary>Creates an object that belongs to no match, for tests.</summary>
+        public State() : base(Descriptor) { }
+
+        /// <summary>The field echoes.</summary>
+        public uint Echoes { get => GetField<uint>(0); set => SetField(0, value); }
+
+        /// <summary>Passes the new and the old Echoes. A new handler is called at once.</summary>
+        public event System.Action<uint, uint>? EchoesChanged
+        { add => Subscribe(0, value); remove => Unsubscribe(0, value); }
+
+        /// <summary>The state to draw: interpolated, and predicted if that is turned on.</summary>
+        public static State Of(Overtime.Match match) =>
+            OpenTree(match, global::Echo.GameTypes, Descriptor, latest: false);
+
+        /// <summary>The newest state, as the server has sent it.</summary>
+        public static State Latest(Overtime.Match match) =>
+            OpenTree(match, global::Echo.GameTypes, Descriptor, latest: true);
+    }
+
     /// <summary>A row of the kind &#34;state&#34;.</summary>
-    public partial struct StateRow : Overtime.IRow
+    public partial struct StateRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
 
         /// <summary>From 0 to 4294967295.</summary>
         public uint Echoes;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Echo.GameTypes;
 
         readonly string Overtime.IRow.KindName => "state";
 
@@ -28,6 +75,7 @@ public static partial class Echo
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
             Echoes = (uint)row[1];
         }
 
@@ -38,7 +86,7 @@ public static partial class Echo
     }
 
     /// <summary>A row of the kind &#34;overtime.match&#34;.</summary>
-    public partial struct OvertimeMatchRow : Overtime.IRow
+    public partial struct OvertimeMatchRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
@@ -54,6 +102,8 @@ public static partial class Echo
 
         /// <summary>From 0 to 4294967295.</summary>
         public uint Until;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Echo.GameTypes;
 
         readonly string Overtime.IRow.KindName => "overtime.match";
 
@@ -206,7 +256,7 @@ public static partial class Echo
     public sealed partial class Calls : Overtime.GameCalls
     {
         /// <summary>Create it before the match is first polled, so that it misses no message.</summary>
-        public Calls(Overtime.Match match) : base(match) { }
+        public Calls(Overtime.Match match) : base(match, global::Echo.GameTypes) { }
 
         /// <summary>Sends the command echo. It fails with a CommandException.</summary>
         public System.Threading.Tasks.Task<global::Echo.Everything> EchoAsync(global::Echo.Everything argument) =>

@@ -16,7 +16,7 @@ string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
-    "\"versions\",\"redundancy\"]");
+    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -30,7 +30,7 @@ Place place;
 try
 {
     place = Task("server") != ""
-        ? await new Server(Task("server")) { ClientVersion = version }.EnterAsync("drill")
+        ? await new Server(Task("server")) { ClientVersion = version }.EnterAsync()
         : new Place(Task("url"), Task("token"));
 }
 catch (ServerException e)
@@ -39,7 +39,7 @@ catch (ServerException e)
     return;
 }
 using var match = new Match(place, options);
-if (Task("server") == "") match.ClientVersion = version;
+if (version != 0) match.ClientVersion = version;
 
 string ListRows(Func<Rows, RowList.Enumerator> select)
 {
@@ -93,9 +93,12 @@ if (Task("feature") == "state")
     match.Rows("bag").Added += _ => Emit("state", Newest());
 }
 
+var tavern = new TavernDriver(match, Task("feature"), Emit);
+
 for (int frame = 0; match.Status.Phase != Phase.Ended; frame++)
 {
     match.Poll();
+    tavern.Draw();
     if (Task("feature") is "interpolation" or "prediction" or "row-events")
         Emit("draw", ListRows(rows => rows.GetEnumerator()));
     if (Task("feature") == "state" && frame % 3 == 0) Emit("state", Newest());

@@ -16,6 +16,12 @@ internal static class Benchmark
     public static void Run(string folder)
     {
         Console.WriteLine($"{"C#",-36}{"us/frame",10}{"bytes/frame",13}{"ms/join",10}");
+        Run(Path.Combine(folder, "bench"), steps => Measure(steps));
+        Run(Path.Combine(folder, "trees"), TreeTests.Measure);
+    }
+
+    private static void Run(string folder, Func<Trace.Step[], (double, double, double)> measure)
+    {
         foreach (string path in Directory.GetFiles(folder).Order())
         {
             Trace.Step[] steps = Trace.Read(path);
@@ -23,7 +29,7 @@ internal static class Benchmark
             var watch = Stopwatch.StartNew();
             for (int run = 0; run < MinRuns || watch.Elapsed.TotalSeconds < SecondsPerTrace; run++)
             {
-                (double frame, double bytes, double join) = Measure(steps);
+                (double frame, double bytes, double join) = measure(steps);
                 best = (Math.Min(best.Frame, frame), bytes, Math.Min(best.Join, join));
             }
             string name = Path.GetFileNameWithoutExtension(path)[2..];
@@ -71,5 +77,5 @@ internal static class Benchmark
         return (time / frames, (Allocated() - allocated) / frames, join);
     }
 
-    private static long Allocated() => GC.GetAllocatedBytesForCurrentThread();
+    public static long Allocated() => GC.GetAllocatedBytesForCurrentThread();
 }

@@ -1,6 +1,6 @@
 // What "overtime conformance" cannot see from outside. Run it in the root of the repository.
 //
-//   Tests TRACES         runs the tests; TRACES has the folders random and bench from "traces"
+//   Tests TRACES         runs the tests; TRACES has the folders random, bench and trees from "traces"
 //   Tests TRACES bench   runs the benchmark
 
 using System;
@@ -14,7 +14,7 @@ using Object = System.Collections.Generic.Dictionary<string, object?>;
 
 if (args.Length == 2)
 {
-    Benchmark.Run(Path.Combine(args[0], "bench"));
+    Benchmark.Run(args[0]);
     return 0;
 }
 
@@ -26,6 +26,7 @@ void Check(bool ok, string what)
 }
 
 Redirects.Run(Check);
+TreeTests.Run(Path.Combine(args[0], "trees"), Check);
 
 static IEnumerable<Object> Items(Object parent, string name) => ((List<object?>)parent[name]!).Cast<Object>();
 
@@ -96,7 +97,7 @@ void CommandsArePaced()
 void StepFunctionsAreChecked()
 {
     string starter = File.ReadAllText("netcode/conformance/testdata/starter-steps.json");
-    string? mistake = StepVectors.Check<Mygame.PlayersRow>(starter, Movement.Step);
+    string? mistake = Mygame.State.CheckSteps(starter, Movement.Step);
     Check(mistake == null, $"the sample moves as the starter game does {mistake}");
     mistake = StepVectors.Check(starter, (row, _, controls) =>
     {

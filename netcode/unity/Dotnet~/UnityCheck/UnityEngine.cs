@@ -6,21 +6,47 @@ using System;
 namespace UnityEngine
 {
     public class Object { public static void Destroy(Object obj) { } }
-    public class Component : Object { public GameObject gameObject => null; }
+    public class Component : Object { public GameObject gameObject => null; public Transform transform => null; }
     public class MonoBehaviour : Component { }
-    public class Transform : Component { public Vector3 position, localScale; }
+    public class Transform : Component { public Vector3 position, localScale; public void SetParent(Transform p) { } }
     public class AsyncOperation { public event Action<AsyncOperation> completed { add { } remove { } } }
     public struct Vector3 { public Vector3(float x, float y, float z) { } }
     public enum PrimitiveType { Sphere, Cube }
     public sealed class SerializeField : Attribute { }
-    public sealed class RuntimeInitializeOnLoadMethodAttribute : Attribute { }
     public sealed class AddComponentMenu : Attribute { public AddComponentMenu(string menuName) { } }
     public sealed class DefaultExecutionOrder : Attribute { public DefaultExecutionOrder(int order) { } }
+    public enum RuntimeInitializeLoadType { SubsystemRegistration = 4 }
+    public sealed class RuntimeInitializeOnLoadMethodAttribute : Attribute
+    {
+        public RuntimeInitializeOnLoadMethodAttribute() { }
+        public RuntimeInitializeOnLoadMethodAttribute(RuntimeInitializeLoadType loadType) { }
+    }
     public static class Time { public static float deltaTime => 0; }
-    public static class Application { public static bool runInBackground { get; set; } }
+    public static class Application
+    {
+        public static bool runInBackground { get; set; }
+        public static string persistentDataPath => null;
+    }
 #if !ENABLE_INPUT_SYSTEM // where it would throw
     public static class Input { public static float GetAxisRaw(string axisName) => 0; }
 #endif
+
+    public struct Color { public static readonly Color red, cyan, yellow; }
+    public class Material : Object { public Color color { get; set; } }
+    public class Renderer : Component { public Material material => null; }
+    public struct Rect { public Rect(float x, float y, float width, float height) { } }
+    public sealed class GUIStyle { public bool richText { get; set; } }
+    public sealed class GUISkin { public GUIStyle label => null; }
+    public class GUI { public static GUISkin skin => null; }
+
+    public class GUILayout
+    {
+        public static void BeginArea(Rect screenRect) { }
+        public static void EndArea() { }
+        public static void Label(string text) { }
+        public static bool Button(string text) => false;
+        public static string TextField(string text) => text;
+    }
 
     public static class Debug
     {
@@ -34,6 +60,7 @@ namespace UnityEngine
         public GameObject(string name) { }
         public Transform transform => null;
         public static GameObject CreatePrimitive(PrimitiveType type) => null;
+        public T GetComponent<T>() => default;
         public T AddComponent<T>() where T : Component => null;
     }
 }

@@ -39,6 +39,7 @@ namespace Overtime
         private const int ReplySeconds = 5; // of a running round, after the server has acknowledged a command
 
         private readonly Match match;
+        private readonly GameTypes? types;
         private readonly List<Pending> pending = new();
         private long nextId = new Random().Next(); // replies to an earlier run may still arrive
         private Welcome? seat;
@@ -62,6 +63,9 @@ namespace Overtime
             match.Ticked += Expire;
             match.MessageReceived += Receive;
         }
+
+        /// <summary>Also ends the match as outdated if the server does not know a command or its fields.</summary>
+        protected GameCalls(Match match, GameTypes types) : this(match) => (this.types = types).Register();
 
         /// <summary>Handles one of the game's messages.</summary>
         protected virtual void OnMessage(string type, JsonValue json) { }
@@ -155,8 +159,12 @@ namespace Overtime
                 (deferred.IsDeferred, deferred.IsDoubtful) = (true, false);
                 return;
             }
-            Settle(pending.Find(call => call.Id == json["id"].Text), json["value"],
-                json["error"].IsNull ? null : new CommandException(json["error"].Text, CommandFailure.Refused));
+            Pending? answered = pending.Find(call => call.Id == json["id"].Text);
+            string error = json["error"].Text;
+            bool isUnknown = error.StartsWith("unknown command: ", StringComparison.Ordinal) ||
+                error.StartsWith("malformed command: unknown field ", StringComparison.Ordinal);
+            if (isUnknown && answered != null && types != null) match.Misfit(types, error);
+            Settle(answered, json["value"], json["error"].IsNull ? null : new(error, CommandFailure.Refused));
         }
 
         private sealed class Pending

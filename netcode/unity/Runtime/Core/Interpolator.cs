@@ -79,7 +79,8 @@ namespace Overtime
         private void Load(RowStore store, bool[] known, int slot, long number)
         {
             RowVersion row = store.At(slot, number);
-            if (known[slot] && row.Exists) Rows.Load(slot, store.Key(slot), row);
+            bool isWanted = known[slot] || Rows.Touched != null; // a tree shows even the shortest-lived rows
+            if (isWanted && row.Exists) Rows.Load(slot, store.Key(slot), row);
             else Rows.Include(slot, false);
         }
 
@@ -125,6 +126,8 @@ namespace Overtime
         {
             double[] values = Rows.Values;
             foreach (var (position, start, step) in motions) values[position] = start + (step * progress);
+            if (Rows.Touched == null) return;
+            foreach (var (position, _, _) in motions) Rows.Touch(position / Rows.Width);
         }
     }
 }

@@ -68,6 +68,9 @@ namespace Overtime
         /// <summary>The number of values and displacements in a row.</summary>
         internal readonly int Width;
 
+        /// <summary>Selects the key of an element from the id of its row, in a game written with structs.</summary>
+        internal uint KeyMask = (1 << 26) - 1;
+
         internal Kind(string name, Field[] fields)
         {
             (Name, Columns) = (name, fields);
@@ -83,6 +86,8 @@ namespace Overtime
         /// <summary>The fields, in the order of a row's values.</summary>
         public IReadOnlyList<Field> Fields => Columns;
 
+        internal bool IsOfStructs => IsNameOfStructs(Name);
+
         /// <summary>Returns the index of a field, or -1 if the kind has none of that name.</summary>
         public int IndexOf(string field)
         {
@@ -92,6 +97,8 @@ namespace Overtime
             }
             return -1;
         }
+
+        internal static bool IsNameOfStructs(string name) => name.Split('/', '~')[0] == "state";
 
         internal bool SameAs(Kind o) =>
             Name == o.Name && Columns.Length == o.Columns.Length &&

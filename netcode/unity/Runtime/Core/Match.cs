@@ -11,7 +11,7 @@ namespace Overtime
     /// A player's seat in a match, across as many connections as it takes. Call <see cref="Poll"/> once per frame:
     /// events are raised and rows change only there. Use a match from one thread only.
     /// </summary>
-    public sealed class Match : IDisposable, IConnectionOwner
+    public sealed partial class Match : IDisposable, IConnectionOwner
     {
         private const double PingInterval = 1, ProbeInterval = 0.25, KeyframeInterval = 1; // seconds
         private const double InputAfterLoss = 1; // seconds for which the player moves on, as a failover is that quick
@@ -44,7 +44,7 @@ namespace Overtime
             this.options = options ?? new MatchOptions();
             Callbacks = new Callbacks(this.options.OnException);
             connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
-            ClientVersion = place.Issuer?.ClientVersion ?? 0;
+            ClientVersion = place.Issuer?.ClientVersion ?? GameTypes.DefaultVersion;
         }
 
         /// <summary>The server has let the player in, for the first time or again.</summary>
@@ -78,7 +78,7 @@ namespace Overtime
 
         /// <summary>
         /// The version of the game that this build was made for; by default the <see cref="Server.ClientVersion"/> of
-        /// the server that has issued the place. Set it before the first <see cref="Poll"/>.
+        /// the server that has issued the place, or that of the generated types. Set it before the first Poll.
         /// </summary>
         public uint ClientVersion { get; set; }
 
@@ -139,7 +139,7 @@ namespace Overtime
         {
             foreach (Rows rows in watched)
             {
-                if (rows.KindName == kind && !rows.IsTyped) return rows;
+                if (rows.KindName == kind && !rows.IsTyped && !rows.IsOfTree) return rows;
             }
             return Watch(kind, null);
         }
@@ -148,8 +148,11 @@ namespace Overtime
         public Rows<T> Rows<T>()
             where T : struct, IRow
         {
-            if (!typed.TryGetValue(typeof(T), out object? rows))
-                typed[typeof(T)] = rows = new Rows<T>(Watch(default(T).KindName, default(T).FieldNames()));
+            if (typed.TryGetValue(typeof(T), out object? rows)) return (Rows<T>)rows;
+            GameTypes? types = (default(T) as IGenerated)?.Types;
+            types?.Register();
+            BindInput();
+            typed[typeof(T)] = rows = new Rows<T>(Watch(default(T).KindName, default(T).FieldNames(), types));
             return (Rows<T>)rows;
         }
 
@@ -196,6 +199,7 @@ namespace Overtime
             try
             {
                 Now = options.Now();
+                EndIfMisfit();
                 connection.Poll(Now);
                 Now = options.Now();
                 while (connection.IsOpen && quiet.Advance(Now)) Callbacks.Raise(Ticked, Tick);
@@ -205,7 +209,10 @@ namespace Overtime
                 Flush();
                 for (int i = 0; i < watched.Count; i++) watched[i].Update(); // those that the game has just asked for
                 for (int i = 0; i < watched.Count; i++) watched[i].Show();
+                UpdateTrees(latest: false);
+                RaiseTreeEvents();
                 for (int i = 0; i < watched.Count; i++) watched[i].Sweep();
+                EndIfMisfit();
                 History?.Collect();
             }
             finally
@@ -255,6 +262,8 @@ namespace Overtime
             (ackedMessage, ackedTick, sampledTick, pings, heardAt) = (0, 0, 0, 0, Now);
             quiet = new Quiet(welcome.TicksPerSecond, welcome.TicksPerFrame);
             pingedAt = keyframeAskedAt = double.NegativeInfinity;
+            EndIfMisfit();
+            if (Status.Phase == Phase.Ended) return;
             if (!sameSeat && previous != null) Callbacks.Raise(handler => handler?.Invoke(), SeatLost);
             Callbacks.Raise(Welcomed, welcome);
         }
@@ -288,7 +297,7 @@ namespace Overtime
             Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
 
         /// <summary>Gives up the seat and ends the client as outdated, because it cannot read this game.</summary>
-        internal void EndOutdated(string text)
+        private void EndOutdated(string text)
         {
             connection.Send(writer.Leave());
             connection.End(CloseCode.Outdated, text);
@@ -297,13 +306,6 @@ namespace Overtime
         internal void Warn(string text) =>
             Callbacks.Raise(options.OnWarning ?? Console.Error.WriteLine, "overtime: " + text);
 
-        private Rows Watch(string kind, string[]? fields)
-        {
-            var rows = new Rows(this, kind, fields);
-            watched.Add(rows);
-            return rows;
-        }
-
         private void Rebuild(Welcome welcome)
         {
             state = new State(welcome.Tables, welcome.TicksPerFrame);
@@ -311,7 +313,7 @@ namespace Overtime
             timeline = new Timeline(welcome.TicksPerSecond, welcome.TicksPerFrame);
             clock = new Clock(welcome.TicksPerSecond);
             (ackKind, matchKind) = (welcome.IndexOf("overtime.ack"), welcome.IndexOf("overtime.match"));
-            for (int i = 0, n = watched.Count; i < n; i++) watched[i].Rebind();
+            Rebind();
         }
 
         private void Deliver(in Table message)
@@ -349,10 +351,12 @@ namespace Overtime
             ackDue |= unchecked(state.Tick - ackedTick) >= AckTicks;
             connection.RestUntil = Now + (IsResting ? quiet.Heartbeat : 0);
             foreach (Rows rows in watched) rows.Take(); // all of them, before an event can read another kind
+            UpdateTrees(latest: true);
             Tell(phase == Paused
                 ? new Status(Phase.Playing, NextStep.Wait, "the match is paused")
                 : new Status(Phase.Playing, NextStep.Play));
             for (int i = 0; i < watched.Count; i++) watched[i].Update();
+            RaiseTreeEvents();
             if (report) Callbacks.Raise(Ticked, Tick);
         }
 
@@ -388,7 +392,7 @@ namespace Overtime
             (Scene from, Scene? to) = History!.Around(ShownTick);
             double way = to == null ? 0 : (ShownTick - from.Tick) / (to.Value.Tick - from.Tick);
             byte part = (byte)Math.Clamp(way * 256, 0, 255);
-            Outbox.Add(new Sample { Tick = sampledTick, Shown = from.Tick, Fraction = part, Controls = Input });
+            Outbox.Add(new Sample { Tick = sampledTick, Shown = from.Tick, Fraction = part, Input = Input });
         }
 
         private void Flush()

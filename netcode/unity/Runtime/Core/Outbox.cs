@@ -10,7 +10,8 @@ namespace Overtime
         public uint Number, Tick;
         public uint Shown;    // the state tick on screen
         public byte Fraction; // of the way to the next state frame, in 1/256
-        public Controls Controls;
+        public Controls Input;    // as the game has given it
+        public Controls Controls; // with the axes and buttons where the server expects them
     }
 
     /// <summary>
@@ -29,6 +30,7 @@ namespace Overtime
         private uint answeredSample, answeredCommand;
         private int sentSamples, sentCommands; // how many of each list the current connection has sent
         private double paidUntil;              // when the commands sent so far are within the rate
+        private InputMap? inputMap;
 
         /// <summary>The unanswered samples, oldest first.</summary>
         public List<Sample> Samples => samples;
@@ -54,7 +56,14 @@ namespace Overtime
         public void Add(Sample sample)
         {
             sample.Number = answeredSample + (uint)samples.Count + 1;
-            if (samples.Count < MaxSamples) samples.Add(sample);
+            if (samples.Count < MaxSamples) samples.Add(Mapped(sample));
+        }
+
+        /// <summary>Rearranges all input for the server, or sends it as it is if the map is null.</summary>
+        public void Bind(InputMap? map)
+        {
+            inputMap = map;
+            for (int i = 0; i < samples.Count; i++) samples[i] = Mapped(samples[i]);
         }
 
         public bool TryAdd(ReadOnlySpan<byte> command)
@@ -68,7 +77,7 @@ namespace Overtime
         public void Acknowledge(uint sample, uint command)
         {
             int n = (int)Math.Clamp((long)sample - answeredSample, 0, samples.Count);
-            if (n > 0) Answered = samples[n - 1].Controls;
+            if (n > 0) Answered = samples[n - 1].Input;
             samples.RemoveRange(0, n);
             (answeredSample, sentSamples) = (Math.Max(answeredSample, sample), Math.Max(0, sentSamples - n));
 
@@ -107,6 +116,12 @@ namespace Overtime
             paidUntil = Math.Max(paidUntil, now) +
                 Math.Max(1 / CommandsPerSecond, (command.Length + CommandOverhead) / CommandBytesPerSecond);
             return writer.Command(answeredCommand + (uint)sentCommands, command);
+        }
+
+        private Sample Mapped(Sample sample)
+        {
+            sample.Controls = inputMap?.Apply(sample.Input) ?? sample.Input;
+            return sample;
         }
     }
 }

@@ -1,6 +1,5 @@
 #nullable enable
 using System;
-using System.Collections.Generic;
 
 namespace Overtime
 {
@@ -15,59 +14,62 @@ namespace Overtime
     {
         private const int MaxTicks = 30;     // a server that is further behind stands still
         private const double FadeTime = 0.06; // seconds in which an error shrinks to a third
-        private const int MaxSearched = 64;   // rows of a list that is searched whole in every tick
 
         // The slots of the list "work".
-        private const int Server = 0, ServerBefore = 1, Current = 2, Before = 3, Next = 4, Size = 5;
+        private const int Server = 0, ServerBefore = 1, Current = 2, Before = 3, Next = 4, Shown = 5, Size = 6;
 
         private readonly Match match;
-        private readonly Func<Row, bool> isMine;
         private readonly StepFunction step;
-        private RowList? work;
-        private double[] error = Array.Empty<double>();
+        private readonly RowList work;
+        private readonly double[] error;
         private double errorAt;
         private uint serverTick;
-        private int mine = -1; // the slot of the player's row
         private bool displayed; // the row Current is what the screen showed last, without the error
         private double displayedTick;
         private Controls displayedInput;
         private bool corrected;
 
-        public Predictor(Match match, Func<Row, bool> isMine, StepFunction step) =>
-            (this.match, this.isMine, this.step) = (match, isMine, step);
-
-        /// <summary>Takes the player's row from a new state, given the handles of the rows that changed.</summary>
-        public void Reconcile(RowStore store, RowList latest, List<long> changed, string[]? fieldNames)
+        public Predictor(Match match, Kind kind, FieldMap? map, StepFunction step)
         {
-            bool isFirst = work?.Kind != latest.Kind;
-            if (isFirst)
+            (this.match, this.step, work) = (match, step, new RowList(kind, map));
+            error = new double[work.Width];
+            work.Reserve(Size);
+        }
+
+        public Kind Kind => work.Kind;
+
+        /// <summary>Starts from the newest state. <see cref="Take"/> supplies the row.</summary>
+        public void Correct(bool isSameRow) =>
+            (serverTick, corrected, displayed) = (match.History!.Newest.Tick, true, displayed && isSameRow);
+
+        /// <summary>Copies a row of the newest state into the predicted row, from a field on.</summary>
+        public void Take(RowStore store, RowList latest, int slot, int offset)
+        {
+            work.Keys[Server] = latest.Keys[slot];
+            Array.Copy(latest.Values, slot * latest.Width, work.Values, (Server * work.Width) + offset, latest.Width);
+            Array.Copy(latest.Texts, slot * latest.Width, work.Texts, (Server * work.Width) + offset, latest.Width);
+            work.Keys[ServerBefore] = latest.Keys[slot];
+            int before = (ServerBefore * work.Width) + offset, displacement = latest.Width;
+            Array.Copy(latest.Values, slot * latest.Width, work.Values, before, latest.Width);
+            Array.Copy(latest.Texts, slot * latest.Width, work.Texts, before, latest.Width);
+            ReadOnlySpan<int> data = store.Newest(slot).Data;
+            foreach (int f in latest.Kind.Linear)
             {
-                (work, error, displayed) = (new RowList(latest.Kind, fieldNames), new double[latest.Width], false);
-                work.Reserve(Size);
-            }
-            mine = FindMine(latest, isFirst ? null : changed);
-            displayed &= mine >= 0 && latest.At(mine).Id == work!.At(Server).Id;
-            if (mine < 0) return;
-            (serverTick, corrected) = (match.History!.Newest.Tick, true);
-            work!.Copy(Server, latest, mine);
-            work.Copy(ServerBefore, latest, mine);
-            ReadOnlySpan<int> data = store.Newest(mine).Data;
-            int displacement = work.Width;
-            foreach (int f in work.Kind.Linear)
-            {
-                Value(ServerBefore, f) -= (double)data[displacement++] / match.Welcome!.TicksPerFrame;
+                work.Values[before + f] -= (double)data[displacement++] / match.Welcome!.TicksPerFrame;
             }
         }
 
-        /// <summary>Replaces the player's row among those on screen. Returns its slot, or -1.</summary>
-        public int Show(RowList shown)
+        /// <summary>Notes that a frame shows no prediction.</summary>
+        public void Pause() => displayed = false;
+
+        /// <summary>Returns the row to show in this frame, or null if it is not predicted now.</summary>
+        public Row? Predict()
         {
             serverTick = Math.Max(serverTick, match.RestingTick);
-            bool isShown = work?.Kind == shown.Kind && shown.Has(mine);
-            if (!isShown || match.PredictedTick is not double tick || tick - serverTick > MaxTicks)
+            if (match.PredictedTick is not double tick || tick - serverTick > MaxTicks)
             {
                 displayed = false;
-                return -1;
+                return null;
             }
             Fade();
             try
@@ -79,39 +81,15 @@ namespace Overtime
             {
                 displayed = false;
                 match.Callbacks.Caught(e);
-                return -1;
+                return null;
             }
             (displayed, displayedTick, displayedInput, corrected) = (true, tick, match.Input, false);
-            shown.Copy(mine, work!, Current);
-            foreach (int f in shown.Kind.Linear) shown.Values[(mine * shown.Width) + f] += error[f];
-            return mine;
+            work.Copy(Shown, work, Current);
+            foreach (int f in work.Kind.Linear) Value(Shown, f) += error[f];
+            return work.At(Shown);
         }
 
-        private ref double Value(int row, int field) => ref work!.Values[(row * work.Width) + field];
-
-        /// <summary>
-        /// Returns the slot of the player's row, or -1. A long list is searched whole only at first and when the player
-        /// has lost their row; otherwise only a row that has changed can become theirs.
-        /// </summary>
-        private int FindMine(RowList rows, List<long>? changed)
-        {
-            try
-            {
-                bool isIncremental = changed != null && rows.Count > MaxSearched;
-                if (isIncremental && rows.Has(mine) && isMine(rows.At(mine))) return mine;
-                bool isPartial = isIncremental && mine < 0;
-                for (int i = 0, n = isPartial ? changed!.Count : rows.Count; i < n; i++)
-                {
-                    int slot = isPartial ? RowStore.SlotOf(changed![i]) : rows.SlotAt(i);
-                    if (rows.Has(slot) && isMine(rows.At(slot))) return slot;
-                }
-            }
-            catch (Exception e)
-            {
-                match.Callbacks.Caught(e);
-            }
-            return -1;
-        }
+        private ref double Value(int row, int field) => ref work.Values[(row * work.Width) + field];
 
         private void Fade()
         {
@@ -126,7 +104,7 @@ namespace Overtime
         private void MeasureError()
         {
             if (displayedTick < serverTick) return;
-            foreach (int f in work!.Kind.Linear) error[f] += Value(Current, f);
+            foreach (int f in work.Kind.Linear) error[f] += Value(Current, f);
             Replay(displayedTick, displayedInput);
             bool teleport = false;
             foreach (int f in work.Kind.Linear)
@@ -145,14 +123,14 @@ namespace Overtime
         /// </summary>
         private void Replay(double tick, Controls unsent)
         {
-            work!.Copy(Current, work, Server);
+            work.Copy(Current, work, Server);
             work.Copy(Before, work, ServerBefore);
             var samples = match.Outbox.Samples;
             Controls controls = match.Outbox.Answered;
             int next = 0;
             for (long t = serverTick + 1L; t <= tick; t++)
             {
-                while (next < samples.Count && samples[next].Tick <= t) controls = samples[next++].Controls;
+                while (next < samples.Count && samples[next].Tick <= t) controls = samples[next++].Input;
                 Step(controls);
                 work.Copy(Before, work, Current);
                 work.Copy(Current, work, Next);
@@ -166,7 +144,7 @@ namespace Overtime
 
         private void Step(Controls controls)
         {
-            work!.Copy(Next, work, Current);
+            work.Copy(Next, work, Current);
             step(work.At(Next), work.At(Before), controls);
         }
     }

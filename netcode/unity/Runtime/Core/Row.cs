@@ -17,13 +17,25 @@ namespace Overtime
         /// <summary>Identifies the row within its kind for as long as it exists.</summary>
         public uint Id => RowStore.IdOf(list.Keys[slot]);
 
+        /// <summary>Selects the key of an element from <see cref="Id"/>, in a game written with structs.</summary>
+        public uint KeyMask => list.Kind.KeyMask;
+
+        internal RowList List => list;
+
+        internal int Slot => slot;
+
+        /// <summary>The position of the row's first value in its list.</summary>
+        internal int Start => slot * list.Width;
+
         /// <summary>A field by its index. Setting it is for step functions.</summary>
         public double this[int field]
         {
-            get => list.Column(field) is >= 0 and int c ? list.Values[(slot * list.Width) + c] : 0;
+            get => list.Map?.Read(list.Values, Start, field) ?? (field < list.Width ? list.Values[Start + field] : 0);
             set
             {
-                if (list.Column(field) is >= 0 and int c) list.Edit((slot * list.Width) + c, value);
+                list.IsEdited = true;
+                if (list.Map != null) list.Map.Write(list.Values, Start, field, value);
+                else if (field < list.Width) list.Values[Start + field] = value;
             }
         }
 
@@ -66,7 +78,8 @@ namespace Overtime
 
         /// <summary>
         /// The fields that Read and Write use, in the order of their indexes. They are bound by name at every
-        /// welcome, so an installed game keeps working when the server adds or reorders fields. Missing ones are 0.
+        /// welcome, so an installed game keeps working when the server adds or reorders fields. Missing ones are 0,
+        /// unless the type is an <see cref="IGenerated"/>: then the client ends as outdated.
         /// </summary>
         string[] FieldNames();
 

@@ -18,19 +18,21 @@ namespace Overtime
         /// <summary>The game has written to a row, so the values no longer equal those that were loaded.</summary>
         internal bool IsEdited;
 
-        private readonly int[]? columns; // by the field indexes of a generated type
+        /// <summary>Binds the fields of a generated type; null without one.</summary>
+        internal readonly FieldMap? Map;
+
         private readonly List<long> toggled = new(); // handles of rows that have joined or left since Commit
         private bool[] included = Array.Empty<bool>();
         private int[] order = Array.Empty<int>(), spare = Array.Empty<int>(); // slots by position
+        private bool[] isTouched = Array.Empty<bool>();
 
-        internal RowList(Kind kind, string[]? fieldNames)
-        {
-            (Kind, Width) = (kind, kind.Columns.Length);
-            if (fieldNames != null) columns = Array.ConvertAll(fieldNames, kind.IndexOf);
-        }
+        internal RowList(Kind kind, FieldMap? map) => (Kind, Width, Map) = (kind, kind.Columns.Length, map);
 
         /// <summary>The number of rows.</summary>
         public int Count { get; private set; }
+
+        /// <summary>The slots that have changed since ClearTouched; null unless a tree follows the list.</summary>
+        internal List<int>? Touched { get; private set; }
 
         /// <summary>A row by its position in the list.</summary>
         public Row this[int index] =>
@@ -39,7 +41,7 @@ namespace Overtime
         /// <summary>Supports foreach.</summary>
         public Enumerator GetEnumerator() => new(this);
 
-        internal int Column(int field) => columns?[field] ?? (field < Width ? field : -1);
+        internal int Column(int field) => Map?.Column(field) ?? (field < Width ? field : -1);
 
         internal Row At(int slot) => new(this, slot);
 
@@ -49,6 +51,26 @@ namespace Overtime
 
         internal void Edit(int position, double value) => (Values[position], IsEdited) = (value, true);
 
+        /// <summary>Starts to collect the slots that change. All rows count as changed.</summary>
+        internal void Follow()
+        {
+            Touched = new List<int>();
+            for (int i = 0; i < Count; i++) Touch(order[i]);
+        }
+
+        internal void Touch(int slot)
+        {
+            if (Touched == null || isTouched[slot]) return;
+            isTouched[slot] = true;
+            Touched.Add(slot);
+        }
+
+        internal void ClearTouched()
+        {
+            foreach (int slot in Touched!) isTouched[slot] = false;
+            Touched.Clear();
+        }
+
         /// <summary>Makes room for a number of slots.</summary>
         internal void Reserve(int slots)
         {
@@ -57,6 +79,7 @@ namespace Overtime
             Array.Resize(ref Values, slots * Width);
             Array.Resize(ref Texts, slots * Width);
             Array.Resize(ref included, slots);
+            Array.Resize(ref isTouched, slots);
             Array.Resize(ref order, slots);
             spare = new int[slots];
         }
@@ -80,6 +103,7 @@ namespace Overtime
                 Values[at] = value;
             }
             Keys[slot] = key;
+            if (differs) Touch(slot);
             Include(slot, true);
             return differs;
         }
@@ -96,6 +120,7 @@ namespace Overtime
         {
             if (included[slot] == include) return;
             included[slot] = include;
+            Touch(slot);
             toggled.Add(RowStore.Handle(Keys[slot], slot));
         }
 

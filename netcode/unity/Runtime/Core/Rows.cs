@@ -14,6 +14,7 @@ namespace Overtime
     {
         private readonly Match match;
         private readonly string[]? fieldNames;
+        private readonly GameTypes? types; // that the field names are from
         private readonly HashSet<string> smoothed = new();
         private readonly List<long> changed = new(); // handles of the rows whose Added or Changed is due
         private readonly List<long> gone = new();    // handles of known rows that have left the newest state
@@ -22,13 +23,14 @@ namespace Overtime
         private Interpolator screen = null!;
         private bool[] known = null!; // by slot: the row is between Added and Removed
         private Action<Row>? added;
-        private Predictor? predictor;
+        private RowPredictor? predictor;
+        private bool isMisfitReported;
         private bool updated;
         private bool drawn; // the game has asked for the rows on screen
 
-        internal Rows(Match match, string kind, string[]? fieldNames)
+        internal Rows(Match match, string kind, string[]? fieldNames, GameTypes? types)
         {
-            (this.match, KindName, this.fieldNames) = (match, kind, fieldNames);
+            (this.match, KindName, this.fieldNames, this.types) = (match, kind, fieldNames, types);
             Bind();
         }
 
@@ -68,7 +70,12 @@ namespace Overtime
 
         internal bool IsTyped => fieldNames != null;
 
-        private RowList OnScreen
+        /// <summary>Whether a tree of the state owns this list.</summary>
+        internal bool IsOfTree { get; private set; }
+
+        internal RowStore? Store => store;
+
+        internal RowList OnScreen
         {
             get
             {
@@ -94,10 +101,27 @@ namespace Overtime
         /// <param name="isMine">Recognizes that row.</param>
         /// <param name="step">The game logic's movement for one tick; check it with <see cref="StepVectors"/>.</param>
         public void Predict(Func<Row, bool> isMine, StepFunction step) =>
-            predictor = new Predictor(match, isMine, step);
+            predictor = new RowPredictor(match, isMine, step);
 
         /// <summary>Turns prediction off, for example before the scene that owns its functions ends.</summary>
         public void StopPredicting() => predictor = null;
+
+        /// <summary>Hands the list to a tree, and returns the newest rows or those on screen.</summary>
+        internal RowList Follow(bool isLatest)
+        {
+            RowList list = isLatest ? latest : OnScreen;
+            IsOfTree = true;
+            list.Follow();
+            return list;
+        }
+
+        /// <summary>Returns the rows on screen, of which the caller overwrites one until the next Show.</summary>
+        internal RowList Overwrite(int slot)
+        {
+            screen.Invalidate(slot);
+            screen.Rows.Touch(slot);
+            return screen.Rows;
+        }
 
         /// <summary>Starts over after a welcome with other field tables.</summary>
         internal void Rebind()
@@ -137,7 +161,7 @@ namespace Overtime
             if (updated || store == null) return;
             updated = true;
             changed.Sort();
-            predictor?.Reconcile(store, latest, changed, fieldNames);
+            predictor?.Reconcile(store, latest, changed);
             for (int i = 0; i < changed.Count; i++)
             {
                 int slot = RowStore.SlotOf(changed[i]);
@@ -162,6 +186,7 @@ namespace Overtime
         /// <summary>Removes the rows that are neither in the newest state nor on screen.</summary>
         internal void Sweep()
         {
+            ReportMisfit(store == null ? null : latest.Map?.Misfit); // a value was beyond the range of its type
             if (gone.Count == 0) return;
             gone.Sort();
             int kept = 0;
@@ -207,28 +232,35 @@ namespace Overtime
 
         private void Bind()
         {
-            int index = match.Welcome?.IndexOf(KindName) ?? -1;
+            Welcome? welcome = match.Welcome;
+            int index = welcome == null ? -1
+                : fieldNames == null ? welcome.IndexOf(KindName) : FieldMap.FindKind(welcome, KindName, fieldNames);
             store = index < 0 ? null : match.History!.Stores[index];
             Kind kind = store?.Kind ?? new Kind(KindName, Array.Empty<Field>());
-            (latest, known) = (new RowList(kind, fieldNames), Array.Empty<bool>());
-            screen = new Interpolator(new RowList(kind, fieldNames));
+            FieldMap? map = fieldNames == null ? null : new FieldMap(kind, fieldNames);
+            (latest, known, isMisfitReported) = (new RowList(kind, map), Array.Empty<bool>(), false);
+            screen = new Interpolator(new RowList(kind, map));
             screen.Smooth(smoothed);
             changed.Clear();
             gone.Clear();
-            if (match.Welcome == null) return;
-            if (store == null)
-            {
-                string kinds = string.Join(", ", match.Welcome.Kinds.Select(k => k.Name));
-                match.Warn($"the game has no kind {KindName}, only {kinds}; are the generated types outdated?");
-                return;
-            }
+            if (welcome == null) return;
+            string? misfit = store == null ? $"the game has no kind {KindName}"
+                : map == null ? null : map.Misfit ?? FieldMap.CheckWidth(kind, fieldNames!);
+            if (store == null && types == null)
+                misfit += ", only " + string.Join(", ", welcome.Kinds.Select(k => k.Name));
+            ReportMisfit(misfit);
+            if (misfit != null && types?.Game == welcome.Game) store = null;
+            if (store == null) return;
             Reserve();
             for (int slot = 0; slot < store.Capacity; slot++) Take(slot);
             latest.Commit();
-            foreach (string field in fieldNames ?? Array.Empty<string>())
-            {
-                if (kind.IndexOf(field) < 0) match.Warn($"{KindName} has no field {field}; generate the types again");
-            }
+        }
+
+        private void ReportMisfit(string? reason)
+        {
+            if (reason == null || isMisfitReported) return;
+            isMisfitReported = true;
+            match.Misfit(types, reason);
         }
     }
 }

@@ -37,8 +37,9 @@ namespace Overtime
         public string PlayerName { get => session.Name; set => session.Name = value; }
 
         /// <summary>
-        /// The version of the game that this build was made for, from the generated types. A game refuses versions
-        /// below its Def.MinClient; see <see cref="ServerException.IsOutdated"/> and <see cref="Status.IsOutdated"/>.
+        /// The version of the game that this build was made for; by default that of the generated types. A game
+        /// refuses versions below its Def.MinClient; see <see cref="ServerException.IsOutdated"/> and
+        /// <see cref="Status.IsOutdated"/>.
         /// </summary>
         public uint ClientVersion { get => session.ClientVersion; set => session.ClientVersion = value; }
 

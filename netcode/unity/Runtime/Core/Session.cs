@@ -16,6 +16,7 @@ namespace Overtime
         private readonly Action tokensChanged;
         private readonly object gate = new(); // without a synchronization context, calls continue on any thread
         private Task<JsonObject>? creating;
+        private uint version;
 
         public Session(Uri address, IHttp http, Action tokensChanged) =>
             (this.address, Http, this.tokensChanged) = (address, http, tokensChanged);
@@ -28,7 +29,7 @@ namespace Overtime
 
         public string Account { get; set; } = "";
 
-        public uint ClientVersion { get; set; }
+        public uint ClientVersion { get => version != 0 ? version : GameTypes.DefaultVersion; set => version = value; }
 
         public string Token => Account.Length > 0 ? Account : Guest;
 

@@ -13,17 +13,19 @@ namespace Overtime
     {
         /// <summary>Returns a description of the first step that differs, or null if all agree.</summary>
         /// <exception cref="FormatException">The text is not a file of step vectors.</exception>
-        public static string? Check(string json, StepFunction step) => Check(json, step, null);
+        public static string? Check(string json, StepFunction step) => Check(json, _ => step, null);
 
         /// <inheritdoc cref="Check(string, StepFunction)"/>
         public static string? Check<T>(string json, StepFunction<T> step)
-            where T : struct, IRow => Check(json, Rows<T>.Untyped(step), default(T).FieldNames());
+            where T : struct, IRow => Check(json, _ => Rows<T>.Untyped(step), default(T).FieldNames());
 
-        private static string? Check(string json, StepFunction step, string[]? fieldNames)
+        internal static string? Check(string json, Func<Kind, StepFunction> bind, string[]? fieldNames)
         {
             var file = Json.ParseObject(json);
             Field[] fields = Items<string>(file, "fields").Select(name => new Field(name, 32, 1, 0)).ToArray();
-            var rows = new RowList(new Kind(file.GetValueOrDefault("kind") as string ?? "", fields), fieldNames);
+            var kind = new Kind(file.GetValueOrDefault("kind") as string ?? "", fields);
+            var rows = new RowList(kind, fieldNames == null ? null : new FieldMap(kind, fieldNames));
+            StepFunction step = bind(kind);
             rows.Reserve(3);
             (Row row, Row before, Row after) = (rows.At(0), rows.At(1), rows.At(2));
             var compared = Items<string>(file, "compare");

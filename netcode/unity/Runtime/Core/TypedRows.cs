@@ -1,5 +1,7 @@
 #nullable enable
 using System;
+using System.Collections;
+using System.Collections.Generic;
 
 namespace Overtime
 {
@@ -9,8 +11,10 @@ namespace Overtime
     /// <param name="controls">The input for the tick.</param>
     public delegate void StepFunction<T>(ref T row, in T before, Controls controls);
 
+#pragma warning disable CA1710 // the name is released
     /// <summary>Like <see cref="Rows"/>, with a generated struct for each row. These copies can be kept.</summary>
-    public sealed class Rows<T>
+    public sealed class Rows<T> : IEnumerable<T>
+#pragma warning restore CA1710
         where T : struct, IRow
     {
         private readonly Rows rows;
@@ -62,6 +66,13 @@ namespace Overtime
 
         /// <inheritdoc cref="Rows.StopPredicting"/>
         public void StopPredicting() => rows.StopPredicting();
+
+        IEnumerator<T> IEnumerable<T>.GetEnumerator()
+        {
+            foreach (T row in this) yield return row;
+        }
+
+        IEnumerator IEnumerable.GetEnumerator() => ((IEnumerable<T>)this).GetEnumerator();
 
         internal static StepFunction Untyped(StepFunction<T> step) => (row, before, controls) =>
         {

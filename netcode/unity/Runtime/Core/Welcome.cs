@@ -10,9 +10,13 @@ namespace Overtime
     /// <summary>What the server says about the match and the player when it lets them in.</summary>
     public sealed class Welcome
     {
+        private const int BasicKinds = 32; // a game with more has shorter keys; see game/structs/keys.go
+        private const uint ExtendedKeyMask = (1 << 23) - 1;
+        private const string InputMark = "$input";
+
         internal readonly Kind[] Tables;
         internal readonly uint Epoch, Sample, Command, Message;
-        internal readonly string Resume, Standby;
+        internal readonly string Resume, Standby, Description;
         internal readonly bool Redundancy;
 
         internal Welcome(Table w)
@@ -25,6 +29,8 @@ namespace Overtime
             if (TicksPerSecond == 0 || TicksPerFrame == 0) throw new InvalidDataException("the tick rate is 0");
             Tables = new Kind[w.Count(11, Limits.Kinds)];
             for (int i = 0; i < Tables.Length; i++) Tables[i] = Kind.Read(w.Element(11, i));
+            Description = Encoding.UTF8.GetString(w.Bytes(24, int.MaxValue));
+            if (Tables.Count(k => k.IsOfStructs) > BasicKinds) Array.ForEach(Tables, k => k.KeyMask = ExtendedKeyMask);
         }
 
         /// <summary>The match's id, with which others can join it.</summary>
@@ -65,6 +71,11 @@ namespace Overtime
 
         /// <summary>The game's kinds of rows, followed by overtime.match and overtime.ack.</summary>
         public IReadOnlyList<Kind> Kinds => Tables;
+
+        /// <summary>The fields of the input of a game written with structs, as in "x:f fire:b".</summary>
+        internal string InputFields => Tables.Where(k => k.Name == "state").SelectMany(k => k.Columns)
+            .FirstOrDefault(f => f.Name.StartsWith(InputMark, StringComparison.Ordinal))
+            ?.Name[InputMark.Length..].Trim() ?? "";
 
         internal int IndexOf(string kind) => Array.FindIndex(Tables, k => k.Name == kind);
 

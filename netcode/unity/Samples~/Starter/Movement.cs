@@ -1,5 +1,4 @@
 using System;
-using Overtime;
 
 /// <summary>A copy of how the game logic in game.go moves a player, for client-side prediction.</summary>
 public static class Movement
@@ -7,9 +6,9 @@ public static class Movement
     public const int Side = 1000;
     private const int Speed = 10;
 
-    public static void Step(ref Mygame.PlayersRow player, in Mygame.PlayersRow before, Controls controls)
+    public static void Step(Mygame.PlayerState me, Mygame.PlayerState before, Mygame.PlayerInput input)
     {
-        player.X = Math.Clamp(player.X + (controls.Axis0 / 32767.0 * Speed), 0, Side);
-        player.Y = Math.Clamp(player.Y + (controls.Axis1 / 32767.0 * Speed), 0, Side);
+        me.X = Math.Clamp(me.X + (input.X * Speed), 0, Side);
+        me.Y = Math.Clamp(me.Y + (input.Y * Speed), 0, Side);
     }
 }

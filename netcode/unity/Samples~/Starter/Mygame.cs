@@ -3,24 +3,183 @@
 // </auto-generated>
 #nullable enable
 
+using __Type = Overtime.StateType;
+
 /// <summary>The types of the game mygame.</summary>
 public static partial class Mygame
 {
     /// <summary>The game's name, for Server.EnterAsync.</summary>
     public const string GameName = "mygame";
 
+    /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
+    public const uint GameVersion = 1;
+
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "x:f y:f");
+
+#if UNITY_5_3_OR_NEWER
+    [global::UnityEngine.RuntimeInitializeOnLoadMethod(
+        global::UnityEngine.RuntimeInitializeLoadType.SubsystemRegistration)]
+#elif NET5_0_OR_GREATER
+#pragma warning disable CA2255
+    [global::System.Runtime.CompilerServices.ModuleInitializer]
+#pragma warning restore CA2255
+#endif
+    internal static void __Register() => GameTypes.Register();
+
     /// <summary>Encodes the game's input, for Match.Controls.</summary>
     public static Overtime.Controls Input(double @x = default, double @y = default) =>
         new Overtime.Controls(Overtime.Controls.Axis(@x), Overtime.Controls.Axis(@y), 0, 0, (ushort)(0));
 
+    /// <summary>The struct Player of the state.</summary>
+    public sealed partial class PlayerState : Overtime.StateObject
+    {
+        internal static readonly Overtime.StateType<global::Mygame.PlayerState> Descriptor = __Type.Struct(
+            () => new global::Mygame.PlayerState(), "number",
+            ("number", __Type.U32),
+            ("x", __Type.F64),
+            ("y", __Type.F64),
+            ("points", __Type.I32));
+
+        /// <summary>Creates an object that belongs to no match, for tests.</summary>
+        public PlayerState() : base(Descriptor) { }
+
+        /// <summary>The field number.</summary>
+        public uint Number { get => GetField<uint>(0); set => SetField(0, value); }
+
+        /// <summary>Passes the new and the old Number. A new handler is called at once.</summary>
+        public event System.Action<uint, uint>? NumberChanged
+        { add => Subscribe(0, value); remove => Unsubscribe(0, value); }
+
+        /// <summary>The field x.</summary>
+        public double X { get => GetField<double>(1); set => SetField(1, value); }
+
+        /// <summary>Passes the new and the old X. A new handler is called at once.</summary>
+        public event System.Action<double, double>? XChanged
+        { add => Subscribe(1, value); remove => Unsubscribe(1, value); }
+
+        /// <summary>The field y.</summary>
+        public double Y { get => GetField<double>(2); set => SetField(2, value); }
+
+        /// <summary>Passes the new and the old Y. A new handler is called at once.</summary>
+        public event System.Action<double, double>? YChanged
+        { add => Subscribe(2, value); remove => Unsubscribe(2, value); }
+
+        /// <summary>The field points.</summary>
+        public int Points { get => GetField<int>(3); set => SetField(3, value); }
+
+        /// <summary>Passes the new and the old Points. A new handler is called at once.</summary>
+        public event System.Action<int, int>? PointsChanged
+        { add => Subscribe(3, value); remove => Unsubscribe(3, value); }
+    }
+
+    /// <summary>The struct Coin of the state.</summary>
+    public sealed partial class CoinState : Overtime.StateObject
+    {
+        internal static readonly Overtime.StateType<global::Mygame.CoinState> Descriptor = __Type.Struct(
+            () => new global::Mygame.CoinState(), "id",
+            ("id", __Type.U32),
+            ("x", __Type.F64),
+            ("y", __Type.F64));
+
+        /// <summary>Creates an object that belongs to no match, for tests.</summary>
+        public CoinState() : base(Descriptor) { }
+
+        /// <summary>The field id.</summary>
+        public uint Id { get => GetField<uint>(0); set => SetField(0, value); }
+
+        /// <summary>Passes the new and the old Id. A new handler is called at once.</summary>
+        public event System.Action<uint, uint>? IdChanged
+        { add => Subscribe(0, value); remove => Unsubscribe(0, value); }
+
+        /// <summary>The field x.</summary>
+        public double X { get => GetField<double>(1); set => SetField(1, value); }
+
+        /// <summary>Passes the new and the old X. A new handler is called at once.</summary>
+        public event System.Action<double, double>? XChanged
+        { add => Subscribe(1, value); remove => Unsubscribe(1, value); }
+
+        /// <summary>The field y.</summary>
+        public double Y { get => GetField<double>(2); set => SetField(2, value); }
+
+        /// <summary>Passes the new and the old Y. A new handler is called at once.</summary>
+        public event System.Action<double, double>? YChanged
+        { add => Subscribe(2, value); remove => Unsubscribe(2, value); }
+    }
+
+    /// <summary>The state of a match, as a tree.</summary>
+    public sealed partial class State : Overtime.StateRoot
+    {
+        internal static readonly Overtime.StateType<global::Mygame.State> Descriptor = __Type.Struct(
+            () => new global::Mygame.State(), "",
+            ("players", __Type.List(__Type.Mine(global::Mygame.PlayerState.Descriptor, byKey: false))),
+            ("coins", __Type.List(global::Mygame.CoinState.Descriptor)),
+            ("$me", __Type.OrNull(global::Mygame.PlayerState.Descriptor)));
+
+        /// <summary>Creates an object that belongs to no match, for tests.</summary>
+        public State() : base(Descriptor) { }
+
+        /// <summary>The field players.</summary>
+        public Overtime.StateList<global::Mygame.PlayerState> Players =>
+            GetField<Overtime.StateList<global::Mygame.PlayerState>>(0);
+
+        /// <summary>The field coins.</summary>
+        public Overtime.StateList<global::Mygame.CoinState> Coins =>
+            GetField<Overtime.StateList<global::Mygame.CoinState>>(1);
+
+        /// <summary>The player's own element; null while they have none.</summary>
+        public global::Mygame.PlayerState? Me =>
+            GetField<global::Mygame.PlayerState?>(2);
+
+        /// <summary>Passes the new and the old Me. A new handler is called at once.</summary>
+        public event System.Action<global::Mygame.PlayerState?, global::Mygame.PlayerState?>? MeChanged
+        { add => Subscribe(2, value); remove => Unsubscribe(2, value); }
+
+        /// <summary>The state to draw: interpolated, and predicted if that is turned on.</summary>
+        public static State Of(Overtime.Match match) =>
+            OpenTree(match, global::Mygame.GameTypes, Descriptor, latest: false);
+
+        /// <summary>The newest state, as the server has sent it.</summary>
+        public static State Latest(Overtime.Match match) =>
+            OpenTree(match, global::Mygame.GameTypes, Descriptor, latest: true);
+
+        /// <summary>Predicts Me. step(me, before, input) does what the game does in one tick.</summary>
+        public void Predict(System.Action<global::Mygame.PlayerState, global::Mygame.PlayerState, global::Mygame.PlayerInput> step) =>
+            PredictMine<global::Mygame.PlayerState>((me, before, c) => step(me, before, new global::Mygame.PlayerInput(c)));
+
+        /// <summary>Checks a step function; see Overtime.StepVectors.</summary>
+        public static string? CheckSteps(
+            string json, System.Action<global::Mygame.PlayerState, global::Mygame.PlayerState, global::Mygame.PlayerInput> step) =>
+            CheckMine(json, global::Mygame.PlayerState.Descriptor,
+                (me, before, c) => step(me, before, new global::Mygame.PlayerInput(c)));
+    }
+
+    /// <summary>The input of one tick, as the game receives it.</summary>
+    public readonly partial struct PlayerInput
+    {
+        /// <summary>A field of the Go struct.</summary>
+        public readonly double X;
+
+        /// <summary>A field of the Go struct.</summary>
+        public readonly double Y;
+
+        /// <summary>Decodes input.</summary>
+        public PlayerInput(Overtime.Controls controls)
+        {
+            X = controls.Axis0 / 32767.0;
+            Y = controls.Axis1 / 32767.0;
+        }
+    }
+
     /// <summary>A row of the kind &#34;state/players[]&#34;.</summary>
-    public partial struct PlayersRow : Overtime.IRow
+    public partial struct PlayersRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
 
         /// <summary>A slice is sorted by this, then by key. In an array it is the index.</summary>
         public uint Order;
@@ -37,6 +196,8 @@ public static partial class Mygame
         /// <summary>From -2147483648 to 2147483647.</summary>
         public int Points;
 
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Mygame.GameTypes;
+
         readonly string Overtime.IRow.KindName => "state/players[]";
 
         readonly string[] Overtime.IRow.FieldNames() => new[] { "$at", "number", "x:10", "y:10", "points" };
@@ -44,6 +205,7 @@ public static partial class Mygame
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
             Order = (uint)row[0];
             Number = (uint)row[1];
             X = row[2] / 10;
@@ -62,13 +224,17 @@ public static partial class Mygame
     }
 
     /// <summary>A row of the kind &#34;state&#34;.</summary>
-    public partial struct StateRow : Overtime.IRow
+    public partial struct StateRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Mygame.GameTypes;
 
         readonly string Overtime.IRow.KindName => "state";
 
@@ -77,6 +243,7 @@ public static partial class Mygame
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
         }
 
         readonly void Overtime.IRow.Write(Overtime.Row row)
@@ -85,13 +252,15 @@ public static partial class Mygame
     }
 
     /// <summary>A row of the kind &#34;state/coins[]&#34;.</summary>
-    public partial struct CoinsRow : Overtime.IRow
+    public partial struct CoinsRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
 
         /// <summary>Identifies the element in all of its rows.</summary>
-        public readonly uint Key => Id & 0x3ffffff;
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
 
         /// <summary>A slice is sorted by this, then by key. In an array it is the index.</summary>
         public uint Order;
@@ -105,6 +274,8 @@ public static partial class Mygame
         /// <summary>In steps of 1/1.</summary>
         public double Y;
 
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Mygame.GameTypes;
+
         readonly string Overtime.IRow.KindName => "state/coins[]";
 
         readonly string[] Overtime.IRow.FieldNames() => new[] { "$at", "id:", "x:1", "y:1" };
@@ -112,6 +283,7 @@ public static partial class Mygame
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
             Order = (uint)row[0];
             Id_ = (uint)row[1];
             X = row[2] / 1;
@@ -128,7 +300,7 @@ public static partial class Mygame
     }
 
     /// <summary>A row of the kind &#34;overtime.match&#34;.</summary>
-    public partial struct OvertimeMatchRow : Overtime.IRow
+    public partial struct OvertimeMatchRow : Overtime.IRow, Overtime.IGenerated
     {
         /// <summary>Identifies the row within its kind.</summary>
         public uint Id;
@@ -144,6 +316,8 @@ public static partial class Mygame
 
         /// <summary>From 0 to 4294967295.</summary>
         public uint Until;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Mygame.GameTypes;
 
         readonly string Overtime.IRow.KindName => "overtime.match";
 
@@ -186,7 +360,11 @@ public static partial class Mygame
     public sealed partial class Calls : Overtime.GameCalls
     {
         /// <summary>Create it before the match is first polled, so that it misses no message.</summary>
-        public Calls(Overtime.Match match) : base(match) { }
+        public Calls(Overtime.Match match) : base(match, global::Mygame.GameTypes) { }
+
+        /// <summary>Sends the command shuffle. It fails with a CommandException.</summary>
+        public System.Threading.Tasks.Task ShuffleAsync() =>
+            Send("shuffle", Overtime.JsonValue.FromMembers(), _ => true);
 
         /// <summary>A round has ended.</summary>
         public event System.Action<global::Mygame.Result>? ResultReceived;

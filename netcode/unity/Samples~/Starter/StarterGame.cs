@@ -1,5 +1,6 @@
-#nullable disable
-using System.Collections.Generic;
+#nullable enable
+using System.Linq;
+using System.Threading.Tasks;
 using Overtime;
 using UnityEngine;
 #if ENABLE_INPUT_SYSTEM
@@ -7,39 +8,18 @@ using UnityEngine.InputSystem;
 #endif
 
 /// <summary>
-/// Plays the starter game. Add it to an empty game object in a scene with the default camera, and steer with the arrow
-/// keys. It works with the Input System and with the older Input Manager.
+/// The menu of the starter game, and what is shown around the field. Add it to an empty game object in a scene with the
+/// default camera. The arrow keys steer, with the Input System or with the older Input Manager.
 /// </summary>
 public sealed class StarterGame : MonoBehaviour
 {
     [SerializeField] private string serverUrl = "http://127.0.0.1:8080";
 
-    private readonly Dictionary<uint, GameObject> shapes = new(); // by the id of their row
-    private Rows<Mygame.PlayersRow> players;
-
-    private async void Start()
-    {
-        Application.runInBackground = true;
-        Match match = gameObject.Connect(await new Server(serverUrl, new UnityHttp()).EnterAsync());
-        match.StatusChanged += status => Debug.Log(status);
-        match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");
-        match.Controls = Steer;
-
-        players = match.Rows<Mygame.PlayersRow>();
-        players.Added += p => Spawn(p.Id, PrimitiveType.Cube, 0.4f, p.X, p.Y);
-        players.Removed += p => Despawn(p.Id);
-        players.Predict(p => p.Number == match.Player, Movement.Step);
-
-        var coins = match.Rows<Mygame.CoinsRow>();
-        coins.Added += c => Spawn(c.Id, PrimitiveType.Sphere, 0.2f, c.X, c.Y);
-        coins.Removed += c => Despawn(c.Id);
-    }
-
-    private void Update()
-    {
-        if (players == null) return;
-        foreach (var p in players) shapes[p.Id].transform.position = ToWorld(p.X, p.Y);
-    }
+    private Server server = null!;
+    private GameObject? session; // has the match and the field; null in the menu
+    private Match match = null!;
+    private Mygame.Calls calls = null!;
+    private string playerName = "Unity", code = "", room = "", notice = "", result = "";
 
     private static Controls Steer()
     {
@@ -54,17 +34,94 @@ public sealed class StarterGame : MonoBehaviour
 #endif
     }
 
-    private static Vector3 ToWorld(double x, double y) => new((float)(x / 100) - 5, 6 - (float)(y / 100), 0);
-
-    private void Spawn(uint id, PrimitiveType type, float size, double x, double y)
+    private void Start()
     {
-        GameObject shape = shapes[id] = GameObject.CreatePrimitive(type);
-        shape.transform.localScale = new Vector3(size, size, size);
-        shape.transform.position = ToWorld(x, y);
+        Application.runInBackground = true;
+        server = new Server(serverUrl, new UnityHttp()).UseProfile(Application.persistentDataPath, perInstance: true);
     }
 
-    private void Despawn(uint id)
+    private void OnGUI()
     {
-        if (shapes.Remove(id, out GameObject shape)) Destroy(shape);
+        GUI.skin.label.richText = false; // players choose their names
+        GUILayout.BeginArea(new Rect(20, 20, 240, 500));
+        if (session == null) DrawMenu();
+        else DrawMatch();
+        GUILayout.Label(notice);
+        GUILayout.EndArea();
+    }
+
+    private void DrawMenu()
+    {
+        server.PlayerName = playerName = GUILayout.TextField(playerName);
+        if (GUILayout.Button("Play")) Play(server.EnterAsync(Mygame.GameName));
+        if (GUILayout.Button("Create a room")) Play(server.CreateRoomAsync());
+        code = GUILayout.TextField(code);
+        if (GUILayout.Button("Join the room with this code")) Play(server.JoinCodeAsync(code));
+    }
+
+    private void DrawMatch()
+    {
+        GUILayout.Label(room);
+        foreach (Mygame.PlayerState player in Mygame.State.Of(match).Players)
+        {
+            GUILayout.Label($"{NameOf(player.Number)}: {player.Points}");
+        }
+        if (GUILayout.Button("Shuffle the coins (1 point)")) Shuffle();
+        GUILayout.Label(result);
+        // An outdated build needs an update, as the text of its status says.
+        if (match.Status is { Phase: Phase.Ended, IsOutdated: false } && GUILayout.Button("Play again"))
+            Play(server.EnterAsync(Mygame.GameName));
+        if (!GUILayout.Button("Back to the menu")) return;
+        match.Leave();
+        Destroy(session);
+        notice = "";
+    }
+
+    private string NameOf(uint number) =>
+        match.Roster.FirstOrDefault(member => member.Number == number)?.Name ?? $"Player {number}";
+
+    private async void Play(Task<Place> request)
+    {
+        notice = "Connecting…";
+        try
+        {
+            Place place = await request;
+            if (this != null) Open(place); // the scene may have ended meanwhile
+        }
+        catch (ServerException e)
+        {
+            notice = e.Message; // the player can try again
+        }
+    }
+
+    private void Open(Place place)
+    {
+        if (session != null)
+        {
+            match.Dispose();
+            Destroy(session);
+        }
+        (room, result) = (place.Code == "" ? "" : $"Room code: {place.Code}", "");
+        session = new GameObject("Match");
+        session.transform.SetParent(transform);
+        match = session.Connect(place);
+        match.Controls = Steer;
+        match.StatusChanged += status => notice = result == "" ? status.Text : "";
+        calls = new Mygame.Calls(match);
+        calls.ResultReceived += r => result = r.Winner == match.Player ? "You win!" : $"{NameOf(r.Winner)} wins.";
+        session.AddComponent<StarterField>().Show(Mygame.State.Of(match));
+    }
+
+    private async void Shuffle()
+    {
+        try
+        {
+            await calls.ShuffleAsync();
+            notice = "";
+        }
+        catch (CommandException e)
+        {
+            notice = e.Message;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"math"
 	"slices"
 
@@ -49,6 +50,8 @@ func Game() game.Def {
 		Input:  structs.Input((*Match).move),
 		Step:   (*Match).step,
 		Result: Result{},
+
+		Commands: []structs.Handler[Match]{structs.Command("shuffle", (*Match).shuffle)},
 	}.Game()
 }
 
@@ -67,6 +70,18 @@ func (m *Match) move(_ *structs.Tick, number uint32, in Input) {
 			p.Y = min(max(p.Y+in.Y*speed, 0), side)
 		}
 	}
+}
+
+// shuffle is a command: for one point, a player has all coins replaced. An error goes back to that player.
+func (m *Match) shuffle(_ *structs.Tick, number uint32, _ struct{}) error {
+	for i := range m.Players {
+		if p := &m.Players[i]; p.Number == number && p.Points > 0 {
+			p.Points--
+			m.Coins = nil
+			return nil
+		}
+	}
+	return errors.New("you need a point for that")
 }
 
 // step runs once per tick, after the input.

@@ -15,6 +15,11 @@ var shown := SortedRows.new()
 var invalid: Dictionary[int, bool] = {}
 ## The fields that are interpolated.
 var blended := PackedInt32Array()
+## For a tree, all rows of a scene are shown, known or not, in objects that the interpolator creates.
+var is_followed := false
+## These two then collect the keys of the rows that were loaded, and of those that have moved.
+var loaded := {}
+var moved := {}
 
 var _history: History
 var _store: RowStore
@@ -25,6 +30,7 @@ var _past := {} # by key: the rows of _scene that differ in _newest
 var _past_texts := {}
 var _is_blending := false # the motions lead to the next scene; otherwise they extrapolate
 var _is_planned := false
+var _moving := {} # the keys of the rows with a motion, if they are followed
 
 # By motion.
 var _rows: Array[PackedFloat64Array] = [] # the values of row objects, which are shared by reference
@@ -59,7 +65,7 @@ func show(timeline: Timeline) -> void:
 		if _store.text_fields:
 			_past_texts = _store.text_changes(scene + 1, _newest)
 	if scene != _scene:
-		outdated = _store.changes(mini(scene, _scene) + 1, maxi(scene, _scene)) if _history.reaches(_scene) else _known
+		outdated = _store.changes(mini(scene, _scene) + 1, maxi(scene, _scene)) if _history.reaches(_scene) else _all()
 	if scene != _scene or _is_blending != (timeline.to != null) or not _is_planned:
 		_stop()
 	_scene = scene
@@ -76,15 +82,30 @@ func show(timeline: Timeline) -> void:
 		_move(timeline.fraction() if _is_blending else clampf(timeline.frames(), 0, MAX_EXTRAPOLATION))
 
 
+## Returns a dictionary with the keys of all rows that may be on screen.
+func _all() -> Dictionary:
+	return {}.merged(shown.rows).merged(_store.rows).merged(_past) if is_followed else _known
+
+
+func _create(key: int) -> OvertimeRow:
+	var row := OvertimeRow.new()
+	row.kind = _store.kind
+	row.values.resize(row.kind.fields.size())
+	row._key = key
+	return row
+
+
 func _load(keys: Dictionary) -> void:
 	var newest := _store.rows
 	var has_texts := not _store.text_fields.is_empty()
+	if is_followed:
+		loaded.merge(keys)
 	for key: int in keys:
 		var source: PackedInt32Array = _past[key] if key in _past else newest.get(key, Channel.ABSENT)
-		if source.is_empty() or key not in _known:
+		if source.is_empty() or not (is_followed or key in _known):
 			shown.erase(key)
 			continue
-		var row := _known[key]
+		var row := _known[key] if not is_followed else shown.rows[key] if key in shown.rows else _create(key)
 		_store.fill(row, source)
 		if has_texts:
 			row.texts = _past_texts[key] if key in _past_texts else _store.texts[key]
@@ -128,12 +149,15 @@ func _plan(frames: float) -> void:
 				_fields.append(f)
 				_starts.append(values[f])
 				_steps.append(step)
+				if is_followed:
+					_moving[key] = true
 
 
 ## Ends all motions, with their fields back at the start.
 func _stop() -> void:
 	_move(0.0)
 	_is_planned = false
+	_moving.clear()
 	_rows.clear()
 	_fields.clear()
 	_starts.clear()
@@ -141,6 +165,7 @@ func _stop() -> void:
 
 
 func _move(progress: float) -> void:
+	moved.merge(_moving)
 	for i: int in _rows.size():
 		var values := _rows[i]
 		values[_fields[i]] = _starts[i] + _steps[i] * progress

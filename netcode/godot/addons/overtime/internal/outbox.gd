@@ -1,11 +1,13 @@
 extends RefCounted
 ## Keeps samples and commands until the server has answered them, to send them again after a resume.
 
+const GameTypes := preload("game_types.gd")
 const Writer := preload("writer.gd")
 
 const MAX_SAMPLES := 128
 const MAX_COMMANDS := 64
 const SAMPLES_PER_MESSAGE := 32
+const CONTROLS_AT := 12 # in an encoded sample
 # Commands are paced, so that the server's rate limits never close the connection.
 const COMMANDS_PER_SECOND := 50.0
 const COMMAND_BYTES_PER_SECOND := 15000.0
@@ -19,6 +21,7 @@ var answered := OvertimeControls.new()
 ## How many commands have been added. Unlike their numbers on the wire, it never restarts.
 var added_commands := 0
 
+var _input_map: GameTypes.InputBinding
 var _commands: Array[PackedByteArray] = []
 var _answered_sample := 0
 var _answered_command := 0
@@ -37,12 +40,19 @@ func add_sample(tick: int, shown: int, fraction: float, controls: OvertimeContro
 	var out := StreamPeerBuffer.new()
 	for value: int in [_answered_sample + samples.size() + 1, tick, shown]:
 		out.put_u32(value)
-	for axis: int in 4:
-		out.put_16(sample.controls.axes[axis])
-	out.put_u16(sample.controls.buttons)
+	out.put_64(0) # the axes and the buttons, which _encode_controls sets
+	out.put_u16(0)
 	out.put_u16(mini(int(fraction * 256), 255))
 	sample.encoded = out.data_array
+	_encode_controls(sample)
 	samples.append(sample)
+
+
+## Rearranges all input for the server, or sends it as it is if the map is null.
+func bind(map: GameTypes.InputBinding) -> void:
+	_input_map = map
+	for sample: Sample in samples:
+		_encode_controls(sample)
 
 
 func add_command(content: PackedByteArray) -> bool:
@@ -121,6 +131,13 @@ func take_command(now: float) -> PackedByteArray:
 	_paid_until = maxf(_paid_until, now) + cost
 	_sent_commands += 1
 	return Writer.command(_answered_command + _sent_commands, content)
+
+
+func _encode_controls(sample: Sample) -> void:
+	var controls := _input_map.apply(sample.controls) if _input_map else sample.controls
+	for axis: int in 4:
+		sample.encoded.encode_s16(CONTROLS_AT + 2 * axis, controls.axes[axis])
+	sample.encoded.encode_u16(CONTROLS_AT + 8, controls.buttons)
 
 
 class Sample:

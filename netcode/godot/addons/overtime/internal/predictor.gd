@@ -41,11 +41,11 @@ func rest(tick: int) -> void:
 	_server_tick = maxi(_server_tick, tick)
 
 
-## Moves the row on screen to where the player's input takes it by a tick.
-func show(shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeControls, now: float) -> void:
+## Moves the row on screen to where the player's input takes it by a tick. Returns false if it is not predicted.
+func show(shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeControls, now: float) -> bool:
 	if tick < 0 or tick - _server_tick > MAX_TICKS:
 		_shown.clear()
-		return
+		return false
 	if _shown.is_empty():
 		_error.resize(row.values.size())
 		_error.fill(0)
@@ -63,6 +63,7 @@ func show(shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeContro
 	_shown_input = input
 	_shown_at = now
 	_corrected = false
+	return true
 
 
 ## Predicts the moment that was last on screen again, from the new state, and keeps the difference.

@@ -5,6 +5,7 @@ signal tokens_changed(new_guest: String, new_account: String)
 signal _guest_answered(answer: Answer)
 
 const Answer := preload("answer.gd")
+const GameTypes := preload("game_types.gd")
 const Json := preload("exact_json.gd")
 
 const GET := HTTPClient.METHOD_GET
@@ -22,7 +23,8 @@ const FAILURES: Dictionary[int, String] = {
 var url := ""
 var tls: TLSOptions
 var player_name := ""
-var client_version := 0
+var client_version := 0:
+	get: return client_version if client_version else GameTypes.default_version()
 var guest := ""
 var account := ""
 var token: String:

@@ -5,6 +5,8 @@ const status = document.getElementById('status');
 const result = document.getElementById('result');
 const again = document.getElementById('again');
 const reload = document.getElementById('reload');
+const shuffle = document.getElementById('shuffle');
+const refusal = document.getElementById('refusal');
 
 // Join a match. After a reload, enter returns the same seat. With playerPerTab, a second tab is a second player.
 const server = new Server(location.origin, { playerPerTab: true });
@@ -28,6 +30,12 @@ match.client.on('status', (s) => {
 match.onResult(({ winner }) => {
   result.textContent = winner === match.player ? 'You win!' : `Player ${winner} wins.`;
 });
+
+// Send a command. The call fails if its handler in game.go returns an error.
+shuffle.onclick = () => {
+  refusal.textContent = '';
+  match.call('shuffle', {}).catch((error) => (refusal.textContent = error.message));
+};
 
 // Keep one sprite for each player and each coin.
 const players = new Map();

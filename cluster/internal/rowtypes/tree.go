@@ -1,0 +1,214 @@
+package rowtypes
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+)
+
+// node is a value of the state; game/structs/shape.go defines the exported fields.
+type node struct {
+	Field, Package, Type string
+	Kind                 reflect.Kind
+	Optional, Linear     bool
+	ID, Player, Predict  bool
+	Members              []*node
+	Key, Elem            *node
+
+	class *class // of a struct
+	enum  *enum  // of a named integer or string
+	mine  string // on the elements among which the player has their own: "id" or "key" says where their number is
+}
+
+// class is one form in which clients see a struct.
+type class struct {
+	name, goName string
+	members      []*node
+	id           string // the member that identifies an element
+}
+
+// enum is a named type, which package cmd/overtime/internal/enums replaces if it has constants.
+type enum struct {
+	name, goName string
+	kind         reflect.Kind
+}
+
+// tree is the state of a structs game.
+type tree struct {
+	root    *class
+	classes []*class // each after those that it contains; the root is the last
+	enums   []*enum
+	me      *node  // the player's own element, or nil
+	input   string // the name of the decoded input
+
+	rank  int // of me
+	known map[string]*class
+	byGo  map[string]*enum
+	taken names
+}
+
+func newTree(shape []byte, taken names) *tree {
+	var root *node
+	if err := json.Unmarshal(shape, &root); err != nil {
+		panic(err) // package structs has written it
+	}
+	t := &tree{known: map[string]*class{}, byGo: map[string]*enum{}, taken: taken}
+	t.root = &class{name: taken.unique("State"), goName: root.Type}
+	t.input = taken.unique("PlayerInput")
+	t.root.members = t.members(root, "")
+	t.classes = append(t.classes, t.root)
+	return t
+}
+
+func (t *tree) members(n *node, hint string) (list []*node) {
+	for _, m := range n.Members {
+		if m.Elem != nil && m.Kind != reflect.Pointer && m.Kind != reflect.Struct {
+			m.Optional = false // a hidden list is empty
+		}
+		if v := t.resolve(m, hint+" "+m.Field); v != nil {
+			list = append(list, v)
+		}
+	}
+	return list
+}
+
+// resolve names the classes and enums in a value, and replaces pointers and the tables of structs by their elements.
+// It returns nil for a pointer to a pointer, which the clients cannot represent.
+func (t *tree) resolve(n *node, hint string) *node {
+	if n.Key != nil {
+		t.resolve(n.Key, hint)
+	}
+	switch {
+	case n.Elem != nil:
+		if n.Elem.Kind == reflect.Pointer || t.resolve(n.Elem, hint) == nil {
+			return nil
+		}
+		t.offerAsMine(n)
+		if n.Kind == reflect.Pointer || n.Kind == reflect.Struct {
+			n.Elem.Field, n.Elem.Optional = n.Field, n.Elem.Optional || n.Optional
+			return n.Elem
+		}
+	case n.Kind == reflect.Struct:
+		n.class = t.classOf(n, hint)
+	case n.Package != "" && !n.Linear && n.Kind != reflect.Bool && !n.isFloat():
+		n.enum = t.enumOf(n)
+	}
+	return n
+}
+
+// offerAsMine makes the elements of a container the candidates for State.me, unless an earlier one is as good.
+func (t *tree) offerAsMine(container *node) {
+	elem, rank, by := container.Elem, 0, "key"
+	if container.Player && elem.class != nil {
+		rank = 1
+	}
+	for _, m := range elem.Members {
+		if m.Player && m.ID {
+			rank, by = 2, "id"
+		}
+	}
+	if rank > 0 && container.Predict {
+		rank += 2
+	}
+	if rank > t.rank {
+		if t.me != nil {
+			t.me.mine = ""
+		}
+		t.me, t.rank, elem.mine = elem, rank, by
+	}
+}
+
+func (t *tree) classOf(n *node, hint string) *class {
+	name, _, _ := strings.Cut(n.Type, "[")
+	if name == "" {
+		name = hint
+	}
+	c := &class{goName: strings.TrimSpace(name), members: t.members(n, name)}
+	form := n.Package + "." + name
+	for _, m := range c.members {
+		if form += " " + m.form(); m.ID {
+			c.id = m.Field
+		}
+	}
+	if t.known[form] == nil {
+		base := identifier(pascal(words(name)), "Value")
+		c.name = base + "State"
+		for i := 2; t.taken[c.name]; i++ {
+			c.name = fmt.Sprint(base, "State", i)
+		}
+		t.taken[c.name], t.known[form], t.classes = true, c, append(t.classes, c)
+	}
+	return t.known[form]
+}
+
+// form is equal for values that can share their generated code.
+func (n *node) form() string {
+	if n == nil {
+		return ""
+	}
+	own := ""
+	if n.mine != "" {
+		own = fmt.Sprintf("%p", n) // only one list has the player's element
+	}
+	return fmt.Sprintf("(%s %d %t %t %t %p %p %s %s %s)", n.Field, n.Kind, n.Optional, n.Linear, n.ID, n.class, n.enum,
+		own, n.Key.form(), n.Elem.form())
+}
+
+// engineNames cannot be the names of enums in GDScript.
+var engineNames = reserve(gdClasses, `Error Key Side Corner Orientation ClockDirection MouseButton JoyButton JoyAxis
+	KeyLocation EulerOrder Vector2 Vector3 Vector4 Rect2 Bone2D Timeout Expression Marshalls Translation World2D`)
+
+func (t *tree) enumOf(n *node) *enum {
+	goName := n.Package + "." + n.Type
+	if strings.Contains(n.Type, "[") {
+		return nil
+	}
+	if t.byGo[goName] == nil {
+		name := identifier(pascal(words(n.Type)), "Value")
+		if engineNames[name] {
+			name += "_"
+		}
+		t.byGo[goName] = &enum{name: t.taken.unique(name), goName: goName, kind: n.Kind}
+		t.enums = append(t.enums, t.byGo[goName])
+	}
+	return t.byGo[goName]
+}
+
+// isFloat reports whether clients have a number as a float. An interpolated integer has fractions too.
+func (n *node) isFloat() bool {
+	return n.Kind == reflect.Float32 || n.Kind == reflect.Float64 || n.Linear && n.Elem == nil
+}
+
+// isCollection reports whether a value is a list or a map that always exists.
+func (n *node) isCollection() bool { return n.Elem != nil && !n.Optional }
+
+// ownElement returns the member State.me.
+func (t *tree) ownElement() *node {
+	return &node{Field: "$me", Kind: reflect.Struct, Optional: true, class: t.me.class}
+}
+
+// memberDoc describes a member of a class.
+func memberDoc(m *node) string {
+	switch {
+	case m.Field == "$me":
+		return "The player's own element; null while they have none."
+	case m.Optional:
+		return "The field " + m.Field + "; null if it is nil, or hidden from this player."
+	}
+	return "The field " + m.Field + "."
+}
+
+// inputTerms returns the expression that decodes each field of the input.
+func inputTerms(input []control, axis func(index int) string, buttons string) (terms []string) {
+	axes, bit := 0, 1
+	for _, c := range input {
+		if c.code == "b" {
+			terms, bit = append(terms, fmt.Sprintf("(%s & %d) != 0", buttons, bit)), bit<<1
+			continue
+		}
+		divisor := map[string]string{"f": " / 32767.0", "a": " / 10430.378350470453"}[c.code]
+		terms, axes = append(terms, axis(axes)+divisor), axes+1
+	}
+	return terms
+}

@@ -1,0 +1,193 @@
+extends RefCounted
+## Binds the type that a build has for the elements of a container to the server's layout, by name. The nodes of an
+## element are numbered: it is 0, and the structs and short arrays that share its rows follow. A node is an
+## OvertimeState or a Collection.
+
+const Binding := preload("binding.gd")
+const BoundValue := preload("bound_value.gd")
+const Collection := preload("collection.gd")
+const Events := preload("state_events.gd")
+const Layout := preload("layout.gd")
+
+var layout: Layout
+var type: OvertimeStateType
+## By part: the BoundValues of the element's nodes, and those of them that are interpolated.
+var values: Array[Array] = []
+var linear: Array[Array] = []
+## The containers in the element, and where each belongs.
+var children: Array[Binding] = []
+var child_cells: Array[BoundValue] = []
+## The element itself, if it is a plain value.
+var plain: BoundValue
+## The values in each row of a list of plain values; empty for other containers.
+var packed: Array[BoundValue] = []
+var key: BoundValue
+var id: BoundValue
+
+var _misfits: Array[String]
+var _is_partial: bool
+var _inner: Array[BoundValue] = [] # the places of the nodes from 1 on
+var _optionals: Dictionary[int, int] = {} # by node: the part with which a struct exists
+
+
+## It appends to [param misfits] what the layout lacks or has with another type. A partial binding leaves that out.
+func _init(to_layout: Layout, of_type: OvertimeStateType, key_type: OvertimeStateType, misfits: Array[String],
+		is_partial := false) -> void:
+	layout = to_layout
+	type = of_type
+	_misfits = misfits
+	_is_partial = is_partial
+	for kind: OvertimeKind in layout.parts:
+		values.append([])
+		linear.append([])
+	if key_type:
+		key = _find("$key", BoundValue.new(key_type, 0))
+	if "$end" in layout.columns:
+		while packed.is_empty() or str(packed.size()) in layout.columns:
+			packed.append(_find(str(packed.size()), BoundValue.new(type, 0)))
+	elif type._is_plain():
+		plain = _find("", BoundValue.new(type, 0))
+	else:
+		_bind_node("", BoundValue.new(type, -1), null)
+
+
+## Returns the nodes of an element. [param around] is the nearest object around it, if it is part of a tree.
+func open(element: Variant, around: OvertimeState, is_live: bool) -> Array:
+	var nodes := [element]
+	if type._class == null:
+		nodes[0] = around._adopt(element)
+	elif is_live:
+		var object: OvertimeState = element
+		object._parent = around
+	for cell: BoundValue in _inner:
+		var parent: OvertimeState = nodes[cell.node]
+		var node: Variant = parent.get(cell.property)
+		if cell.type._class == null:
+			var collection := parent._member(node)
+			collection.is_fixed = true
+			nodes.append(collection)
+			continue
+		var object: OvertimeState = node if node else cell.type._create()
+		object._parent = parent if is_live else null
+		nodes.append(object)
+	return nodes
+
+
+## Sets the values of a part from a row, in which the part starts at a field.
+func load_part(nodes: Array, part: int, row: OvertimeRow, offset: int, events: Events) -> void:
+	load_values(nodes, values[part], row, offset, events)
+	for node: int in _optionals:
+		if _optionals[node] == part:
+			var parent: OvertimeState = nodes[_inner[node - 1].node]
+			parent._put(_inner[node - 1].property, nodes[node], events)
+
+
+func load_values(nodes: Array, list: Array, row: OvertimeRow, offset: int, events: Events) -> void:
+	for v: BoundValue in list:
+		var value: Variant = row.values[offset + v.column.index] / v.divisor if v.divisor else v.read(row, offset)
+		if v.property:
+			var object: OvertimeState = nodes[v.node]
+			object._put(v.property, value, events)
+		else:
+			var collection: Collection = nodes[v.node]
+			collection.put(v.index, value, events)
+
+
+## Clears the values of a part that the player does not receive.
+func hide_part(nodes: Array, part: int, events: Events) -> void:
+	for v: BoundValue in values[part]:
+		if not v.property:
+			var collection: Collection = nodes[v.node]
+			collection.truncate(0, events)
+		elif v.type._is_optional:
+			var object: OvertimeState = nodes[v.node]
+			object._put(v.property, null, events)
+	for node: int in _optionals:
+		if _optionals[node] == part:
+			var parent: OvertimeState = nodes[_inner[node - 1].node]
+			parent._put(_inner[node - 1].property, null, events)
+
+
+static func _join(path: String, name: String) -> String:
+	return path + "." + name if path else name
+
+
+## [param scope] is an array that collects the parts of the optional struct around the member; it is null without one.
+func _bind_member(path: String, cell: BoundValue, scope: Variant) -> void:
+	var child: Layout = layout.children.get(path)
+	if child and child.is_single():
+		var may_lack: bool = child.shape == Layout.Shape.POINTER or (0 in child.restricted and scope == null)
+		if may_lack and not cell.type._is_optional:
+			_misfit(path, "has become optional")
+		_add_child(cell, Binding.new(child, cell.type, null, _misfits))
+	elif not cell.type._is_plain():
+		_bind_node(path, cell, scope)
+	elif not _is_partial or path in layout.columns:
+		_add_value(path, cell, null if cell.type._is_optional else scope)
+		if scope == null and not cell.type._is_optional and cell.part in layout.restricted:
+			_misfit(path, "has become hidden")
+
+
+func _bind_node(path: String, cell: BoundValue, outer_scope: Variant) -> void:
+	var node_type := cell.type
+	var is_optional := node_type._is_optional and cell.node >= 0
+	var child: Layout = layout.children.get(path)
+	if child:
+		var wanted := TYPE_DICTIONARY if child.shape == Layout.Shape.MAP else TYPE_ARRAY
+		if child.is_single() or is_optional or node_type._builtin != wanted:
+			_misfit(path, "has another type")
+		else:
+			_add_child(cell, Binding.new(child, node_type._element, node_type._key, _misfits))
+		return
+	if node_type._key or (node_type._element and _join(path, "0") not in layout.columns):
+		_misfit(path, "is missing")
+		return
+	if cell.node >= 0:
+		_inner.append(cell)
+	var node := _inner.size() if cell.node >= 0 else 0
+	var parts := []
+	var scope: Variant = parts if is_optional else outer_scope
+	for member: Array in node_type._members:
+		var name: String = member[0]
+		var property: StringName = member[1]
+		var member_type: OvertimeStateType = member[2]
+		if name != "$me":
+			_bind_member(_join(path, name), BoundValue.new(member_type, node, property), scope)
+	var i := 0
+	while node_type._element and _join(path, str(i)) in layout.columns:
+		_add_value(_join(path, str(i)), BoundValue.new(node_type._element, node, &"", i), scope)
+		i += 1
+	if is_optional:
+		_optionals[node] = parts[0] if parts else 0
+
+
+func _add_child(cell: BoundValue, child: Binding) -> void:
+	child_cells.append(cell)
+	children.append(child)
+
+
+func _add_value(path: String, cell: BoundValue, scope: Variant) -> void:
+	if _find(path, cell).column == null:
+		return
+	values[cell.part].append(cell)
+	if cell.column.index in layout.parts[cell.part].linear:
+		linear[cell.part].append(cell)
+	if path == type._id:
+		id = cell
+	if scope != null:
+		var parts: Array = scope
+		parts.append(cell.part)
+
+
+func _find(path: String, cell: BoundValue) -> BoundValue:
+	if path not in layout.columns:
+		_misfit(path, "is missing")
+	elif layout.columns[path].builtin != (TYPE_FLOAT if cell.type._builtin == TYPE_INT else cell.type._builtin):
+		_misfit(path, "has another type")
+	else:
+		cell.bind(layout.part_of[path], layout.columns[path])
+	return cell
+
+
+func _misfit(path: String, problem: String) -> void:
+	_misfits.append("%s %s %s" % [path + " in" if path else "an element of", layout.name, problem])

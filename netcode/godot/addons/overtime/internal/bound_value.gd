@@ -1,0 +1,52 @@
+extends RefCounted
+## A place in an element: a property or an index in one of its nodes. For a plain value, it also has the column.
+
+const Column := preload("column.gd")
+
+## The node -1 stands for the element itself.
+var node: int
+## Empty in a list.
+var property: StringName
+var index := 0
+var type: OvertimeStateType
+var part := 0
+var column: Column
+## If it is not 0, the value is the field divided by this.
+var divisor := 0.0
+
+
+func _init(of_type: OvertimeStateType, in_node: int, at_property := &"", at_index := 0) -> void:
+	type = of_type
+	node = in_node
+	property = at_property
+	index = at_index
+
+
+func bind(in_part: int, to_column: Column) -> void:
+	part = in_part
+	column = to_column
+	divisor = column.scale if type._builtin == TYPE_FLOAT else 0.0
+
+
+## Decodes the value from a row, in which its part starts at a field.
+func read(row: OvertimeRow, offset := 0) -> Variant:
+	match type._builtin:
+		TYPE_INT:
+			return int(row.values[offset + column.index]) if column.code == "i" else column.integer(row.values, offset)
+		TYPE_FLOAT:
+			return column.number(row.values, offset)
+		TYPE_BOOL:
+			return row.values[offset + column.index] != 0
+	return row.texts.get(offset + column.index, "")
+
+
+## Stores a number or a bool that a step function may have changed.
+func write(row: OvertimeRow, offset: int, value: Variant) -> void:
+	if value == null or value is String or is_same(value, read(row, offset)):
+		return
+	if value is float:
+		var number: float = value
+		column.store(row.values, offset, number)
+	else:
+		var integer: int = type_convert(value, TYPE_INT)
+		column.store_integer(row.values, offset, integer)

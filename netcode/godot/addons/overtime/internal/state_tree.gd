@@ -1,0 +1,112 @@
+extends RefCounted
+## One tree of a match's state: that on screen, or the newest.
+
+const Binding := preload("binding.gd")
+const BoundValue := preload("bound_value.gd")
+const Branch := preload("branch.gd")
+const ElementPredictor := preload("element_predictor.gd")
+const Events := preload("state_events.gd")
+const Layout := preload("layout.gd")
+const Table := preload("state_table.gd")
+
+var root: OvertimeStateRoot
+
+var _game: OvertimeMatch
+var _game_name: String
+var _type: OvertimeStateType
+var _events := Events.new()
+var _table: Table # of the root; null while the types are not bound
+var _own: Table # that has the player's element
+var _lists: Array[OvertimeRows] = [] # of all tables
+var _top: Branch
+var _predictor: ElementPredictor
+
+
+func _init(game: OvertimeMatch, game_name: String, type: OvertimeStateType, is_latest: bool) -> void:
+	_game = game
+	_game_name = game_name
+	_type = type
+	root = type._create()
+	root._is_latest = is_latest
+	if type._members and type._members[-1][0] == "$me":
+		root._me = type._members[-1][1]
+
+
+## Binds the types to the welcome. The tree keeps its content until the new state is there.
+func bind() -> void:
+	_table = null
+	_own = null
+	_predictor = null
+	_lists = []
+	var layout := Layout.of(_game.welcome)
+	var misfits: Array[String] = []
+	var binding := Binding.new(layout, _type, null, misfits) if layout else null
+	if layout == null or misfits:
+		_game._misfit(_game_name, misfits[0] if layout else "the game has no state tree")
+		return
+	_table = Table.new(binding, _game.welcome, _game._history, root._is_latest, _events)
+	for table: Table in _table.all():
+		_lists.append_array(table.parts)
+		if table.binding.type._is_mine:
+			_own = table
+
+
+## Takes in the newest state, without calling the game.
+func take() -> void:
+	if root._is_latest:
+		for list: OvertimeRows in _lists:
+			list._copy_changes()
+		_update()
+
+
+## Moves to the tick on screen, without calling the game's receivers.
+func show() -> void:
+	if root._is_latest:
+		return
+	for list: OvertimeRows in _lists:
+		list._show(_game._timeline)
+	if _own and root._step.is_valid():
+		if _predictor == null or _predictor.step.step != root._step:
+			_predictor = ElementPredictor.new(_own, root._step, root._input_class)
+		_predictor.show(_game)
+	else:
+		_predictor = null
+	_update()
+
+
+func emit() -> void:
+	_events.emit()
+
+
+## Ends all cycles of references. The objects keep their last values.
+func dispose() -> void:
+	if _top:
+		for element: Table.Element in _top.elements:
+			_top.table.drop(element, null)
+		_dispose_tables()
+	_events.discard()
+	root._step = Callable()
+	root._release()
+
+
+func _update() -> void:
+	if _table == null:
+		return
+	if _top == null or _top.table != _table:
+		if _table.parts[0]._followed.is_empty():
+			return
+		if _top:
+			_top.clear()
+			_dispose_tables()
+		_top = Branch.new(_table, [root], BoundValue.new(_type, -1), null)
+		_table.attach(_top, Table.ROOT_KEY)
+	_table.update(_game.player)
+	if _own:
+		root._put(root._me, _own.mine.value if _own.mine else null, _events)
+	root.is_loaded = true
+	_events.end_update()
+
+
+func _dispose_tables() -> void:
+	for table: Table in _top.table.all():
+		table.dispose()

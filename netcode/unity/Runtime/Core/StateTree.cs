@@ -1,0 +1,91 @@
+#nullable enable
+using System;
+using System.Linq;
+
+namespace Overtime
+{
+    /// <summary>One tree of a match's state: that on screen, or the newest.</summary>
+    internal sealed class StateTree
+    {
+        private readonly Match match;
+        private readonly GameTypes types;
+        private readonly StateEvents events = new();
+        private StateTable? table; // of the root; null while the types are not bound
+        private StateTable? own;   // that has the player's element
+        private Branch? top;
+        private Action<StateObject, StateObject, Controls>? step;
+        private ElementPredictor? predictor;
+
+        public StateTree(Match match, GameTypes types, StateType type, bool isLatest)
+        {
+            this.types = types;
+            (this.match, Type, IsLatest, Root) = (match, type, isLatest, (StateRoot)type.Create!());
+            (Root.Tree, Root.IsLive) = (this, true);
+        }
+
+        public StateType Type { get; }
+
+        public bool IsLatest { get; }
+
+        public StateRoot Root { get; }
+
+        /// <summary>Binds the types to the welcome. The tree keeps its content until the new state is there.</summary>
+        public void Bind()
+        {
+            (table, own, predictor) = (null, null, null);
+            try
+            {
+                Layout layout = Layout.Of(match.Welcome!) ?? throw new MisfitException("the game has no state tree");
+                table = new StateTable(new Binding(layout, Type), match, IsLatest, events);
+                own = table.All.FirstOrDefault(t => t.Binding.Type.IsMine);
+            }
+            catch (MisfitException e)
+            {
+                match.Misfit(types, e.Message);
+            }
+        }
+
+        /// <summary>Fills a tree that is created during a match.</summary>
+        public void Start()
+        {
+            Bind();
+            if (table == null || match.Tick == 0) return;
+            foreach (Rows rows in table.All.SelectMany(t => t.Parts))
+            {
+                rows.Update();
+                rows.Show();
+            }
+            Update();
+        }
+
+        public void Predict(Action<StateObject, StateObject, Controls>? function) =>
+            (step, predictor) = (function, null);
+
+        /// <summary>Takes in the rows that have changed, without calling the game's handlers.</summary>
+        public void Update()
+        {
+            if (table == null || (top?.Table != table && !table.HasRows)) return;
+            try
+            {
+                if (top?.Table != table)
+                {
+                    top?.Clear();
+                    top = new Branch(table, new StateNode[] { Root }, new Cell(-1, 0));
+                    table.Attach(top, StateTable.RootKey);
+                }
+                if (step != null && own != null) (predictor ??= new ElementPredictor(match, own, step)).Show();
+                table.Update(match.Player);
+                if (own != null) Root.Put(Type.Members.Length - 1, own.Mine?.Value ?? StateValue.None, events);
+                Root.IsLoaded = true;
+            }
+            catch (MisfitException e)
+            {
+                table = null;
+                match.Misfit(types, e.Message);
+            }
+            events.EndUpdate();
+        }
+
+        public void Raise() => events.Raise(match.Callbacks);
+    }
+}

@@ -20,6 +20,7 @@ const (
 
 // typeScenarios check clients that are built with the generated types of the game tavern.
 var typeScenarios = []Scenario{
+	{Name: "tree-failover", About: "keeps its elements over a failover (optional)", run: treeFailover, heavy: true},
 	{Name: "tree", About: "has a tree with events and prediction (optional)", run: sameTypes, timed: true},
 	{Name: "added-fields", About: "binds its types by name after fields are added (optional)", run: changed("added")},
 	{Name: "tuned-fields", About: "reads other scales, lengths and number types (optional)", run: changed("tuned")},
@@ -38,6 +39,22 @@ func sameTypes(t *trial) {
 		d.checkTrees("")
 		d.checkTreeEvents()
 		d.checkMotion()
+	})
+}
+
+func treeFailover(t *trial) {
+	r := t.cluster(nodeConfig{Tavern: true})
+	d := t.start(task{Feature: featureTree, URL: r.owner.playURL(), Token: r.token("ada")})
+	d.awaitMove("tree", tavern.Moves/4)
+	r.protected(d)
+	_ = r.owner.Kill()
+	r.owner.down = true
+	d.await("welcome", 1, "the client did not continue on the standby after its node was killed")
+	d.awaitFrames(10, "the client did not continue after a failover")
+	d.awaitMove("tree-draw", tavern.Moves)
+	t.locked(func() {
+		d.checkTrees("")
+		d.checkTreeEvents()
 	})
 }
 

@@ -15,6 +15,7 @@ internal static class TreeTests
         double bytes = Measure(steps).Bytes;
         check(bytes == 0, $"a frame of two trees in which only numbers change allocates {bytes} bytes");
         OpensLate(steps, check);
+        OutlivesLayout(steps, Trace.Read(Path.Combine(folder, "../bench/1-16-moving.json")), check);
 
         string fleet = File.ReadAllText("cluster/internal/rowtypes/testdata/fleet.json");
         string? mistake = Fleet.State.CheckSteps(fleet, (s, _, input) =>
@@ -62,6 +63,22 @@ internal static class TreeTests
     {
         trace.Deliver(step);
         for (int frame = 0; frame < 2; frame++, trace.Now += 1 / 61.0) trace.Match.Poll();
+    }
+
+    private static void OutlivesLayout(Trace.Step[] steps, Trace.Step[] other, Action<bool, string> check)
+    {
+        using var trace = new Trace();
+        Tavern.State state = Tavern.State.Of(trace.Match);
+        var (added, removed) = (0, 0);
+        state.Props.ItemAdded += (_, _) => added++;
+        state.Props.ItemRemoved += (prop, _) => removed += prop.IsRemoved ? 1 : 0;
+        foreach (Trace.Step[] layout in new[] { steps, other, steps })
+        {
+            trace.Reconnect(trace.Match.Poll);
+            foreach (Trace.Step step in layout[..5]) Play(trace, step);
+        }
+        check((added, removed, state.Props.Count) == (4200, 2100, 2100) && state.Me == state.Players.Single(),
+            $"after other field tables, a tree has replaced {removed} elements");
     }
 
     private static void OpensLate(Trace.Step[] steps, Action<bool, string> check)

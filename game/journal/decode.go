@@ -124,7 +124,11 @@ func decodeHeader(b []byte) (Header, error) {
 				ErrVersion, features, knownFeatures)
 		}
 		h.Store, h.Outbox = features&featureStore != 0, features&featureOutbox != 0
-		h.LargeSaves = features&featureLargeSaves != 0
+		h.LargeSaves, h.World = features&featureLargeSaves != 0, features&featureWorld != 0
+		if features&featureName != 0 {
+			h.Name = d.string()
+			d.bad = d.bad || h.Name == ""
+		}
 	}
 	if !d.done() {
 		return Header{}, errContent

@@ -59,7 +59,13 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.LargeSaves {
 		features |= featureLargeSaves
 	}
-	return binary.AppendUvarint(b, features)
+	if h.World {
+		features |= featureWorld
+	}
+	if h.Name == "" {
+		return binary.AppendUvarint(b, features)
+	}
+	return appendString(binary.AppendUvarint(b, features|featureName), h.Name)
 }
 
 // The bits of a header's features, from Format5 on.
@@ -67,7 +73,9 @@ const (
 	featureStore      = 1 << 0
 	featureOutbox     = 1 << 1
 	featureLargeSaves = 1 << 2
-	knownFeatures     = featureStore | featureOutbox | featureLargeSaves
+	featureName       = 1 << 3 // it follows the features
+	featureWorld      = 1 << 4
+	knownFeatures     = featureStore | featureOutbox | featureLargeSaves | featureName | featureWorld
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs. The tick is in the block's head.

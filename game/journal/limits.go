@@ -17,7 +17,7 @@ const (
 	MaxReason   = 1 << 10  // bytes of the reason in the end block
 	MaxRecord   = 4 << 20  // bytes of one encoded record
 	MaxState    = 64 << 20 // bytes of one checkpoint
-	maxHeader   = MaxSettings + 4*MaxString
+	maxHeader   = MaxSettings + 5*MaxString
 	mostEvents  = 4 * MaxEvents // of a larger match
 )
 
@@ -38,7 +38,8 @@ var ErrOrder = errors.New("journal entry out of order")
 // Validate reports the first thing wrong with a header, or nil. Writer and Reader call it.
 func (h *Header) Validate() error {
 	switch {
-	case len(h.Match) > MaxString || len(h.Game) > MaxString || len(h.Settings) > MaxSettings:
+	case len(h.Match) > MaxString || len(h.Game) > MaxString || len(h.Name) > MaxString ||
+		len(h.Settings) > MaxSettings:
 		return fmt.Errorf("%w: match id, game name or settings too long", ErrLimit)
 	case h.Game == "":
 		return errors.New("journal header: game name is missing")

@@ -24,6 +24,9 @@ type Header struct {
 	// LargeSaves says that players' saves have up to game.MaxLargeSave bytes, and that the state hash covers them by
 	// their digests. From Format5 on.
 	LargeSaves bool
+
+	Name  string // of a named match. From Format5 on
+	World bool   // the match sleeps instead of ending when it is empty. From Format5 on
 }
 
 // SaveLimit returns the maximum size of a player's save in the match, in bytes.
@@ -97,6 +100,10 @@ const (
 	EventSpooled // the emitted events up to the tick in Number are safe outside the match
 	EventInvoke  // Data is the name of a method, of the length in Number, and its argument
 	EventRetry   // first in its record: the game panicked, and Number says which answers or invocations it is spared
+	EventOffer   // another match offers a transfer, which Data describes together with this match's answer
+	EventSettle  // the sender of the transfer whose key is in Data has stored its outcome; Number is its serial
+	EventSync    // the node is to store this tick, so that no crash can undo it
+	EventRevived // the match continues from a checkpoint
 )
 
 // Event is one event of a tick as it is journaled.

@@ -76,16 +76,22 @@ func (h host) Call(call game.Call) error {
 		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
 	}
 	call.Request, call.Note = slices.Clone(call.Request), slices.Clone(call.Note)
+	c.addCall(call)
+	return nil
+}
+
+func (c *Core) addCall(call game.Call) {
 	c.progress.lastCall++
 	c.progress.Calls = append(c.progress.Calls,
 		Call{Call: call, Number: c.progress.lastCall, Tick: c.tick, Owner: c.progress.owner})
 	c.outboxChanged, c.mustSync = true, c.mustSync || !call.ReadOnly
-	return nil
 }
+
+var errNoOutbox = errors.New("the match began while a node ran an older release of Overtime, or without a server")
 
 func (c *Core) admitCall(call *game.Call) error {
 	if !c.head.Outbox {
-		return errors.New("the match began while a node ran an older release of Overtime, or without a server")
+		return errNoOutbox
 	}
 	return calls.Admit(&c.def, call, func(yield func(*game.Call) bool) {
 		for i := range c.progress.Calls {
@@ -118,8 +124,11 @@ func (c *Core) expireCalls() {
 	}
 }
 
-// awaitsAnswer reports whether an empty match should go on for the sake of a call, which it does for a minute.
+// awaitsAnswer reports whether an empty match should go on for the sake of a transfer or, for a minute, of a call.
 func (m *Match) awaitsAnswer() bool {
+	if m.core.awaitsTransfers() {
+		return true
+	}
 	if len(m.core.progress.Calls) == 0 || m.lingered >= ticks(time.Minute, m.cfg.Hz) {
 		return false
 	}
@@ -203,7 +212,7 @@ func (m *Match) retryWithout(rec *journal.Record) bool {
 	if has(journal.EventInvoke) {
 		attempts = append(attempts, retryNoInvocations)
 	}
-	if m.hadCalls {
+	if m.hadCalls || has(journal.EventOffer) {
 		attempts = append(attempts, retryOneAnswer, retryFailAnswer)
 	}
 	for _, r := range attempts {

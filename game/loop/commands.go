@@ -155,7 +155,7 @@ func (p *planner) commandRoom() *commandRoom {
 	r.delayed = eventRoom(c.head.Seats)
 	for i := range r.items {
 		if r.items[i].journaled() {
-			r.delayed--
+			r.delayed -= 1 + len(r.items[i].joins)
 		}
 	}
 	r.delayed = min(r.delayed, maxDelayedCommands)

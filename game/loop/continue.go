@@ -61,7 +61,7 @@ func (c Config) follow(core *Core) (Config, error) {
 	c.Hz, c.Every, c.Seats, c.Seed, c.Settings = h.Hz, h.Every, h.Seats, h.Seed, h.Settings
 	c.SeatHold = span(h.SeatHold, h.Hz)
 	c.Rounds, c.Pause, c.Format = RoundsOne, 0, max(h.Format, journal.Format1)
-	c.Progress = h.HasStore()
+	c.Progress, c.Name, c.World = h.HasStore(), h.Name, h.World
 	if h.Pause >= 0 {
 		c.Rounds, c.Pause = RoundsEndless, span(uint32(h.Pause), h.Hz)
 		if h.Rounds > 0 && h.Rounds < uint32(RoundsEndless) {

@@ -26,6 +26,14 @@ func (c *Core) outboxEvent(e *journal.Event) error {
 		c.outboxChanged = true
 	case journal.EventRetry:
 		c.retry = retry(e.Number)
+	case journal.EventOffer:
+		return c.noteOffer(e)
+	case journal.EventSettle:
+		c.noteSettled(e)
+	case journal.EventSync:
+		c.mustSync = true
+	case journal.EventRevived:
+		c.revived = true
 	}
 	return nil
 }
@@ -36,6 +44,10 @@ func (c *Core) NeedsSync(deliversEvents bool) bool {
 	return c.mustSync ||
 		deliversEvents && len(c.EmittedAfter(c.tick-1))+len(eventsAfter(c.progress.Events, c.tick-1)) > 0
 }
+
+// Sync makes the next tick one for which NeedsSync is true, and after which there is a new Info. Errors are ErrOver
+// and ErrBusy. Any goroutine.
+func (m *Match) Sync() error { return m.put(item{kind: itemSync}) }
 
 // Spooled confirms that the events of Info.Pending up to a tick are safe. Errors are ErrOver and ErrBusy. Any
 // goroutine.
@@ -82,10 +94,17 @@ func (m *Match) publishOutbox() {
 	}
 }
 
+// withArrivals is set in the saved number of events if the state of arrival.go follows it.
+const withArrivals = 1 << 31
+
 func (c *Core) appendOutbox(b []byte) []byte {
 	le, p := binary.LittleEndian, &c.progress
 	b = le.AppendUint32(le.AppendUint64(b, p.owner), p.lastCall)
-	b = le.AppendUint32(b, uint32(len(p.Events)))
+	if c.arrivals.serial == 0 {
+		b = le.AppendUint32(b, uint32(len(p.Events)))
+	} else {
+		b = c.arrivals.append(le.AppendUint32(b, uint32(len(p.Events))|withArrivals))
+	}
 	for _, e := range p.Events {
 		b = append(le.AppendUint32(b, e.Tick), byte(e.Index))
 		b = appendBytes(appendText(b, e.Name), e.Data)
@@ -103,7 +122,11 @@ func (c *Core) appendOutbox(b []byte) []byte {
 func (c *Core) loadOutbox(r *reader) {
 	p := &c.progress
 	p.owner, p.lastCall, p.Events, p.Calls = r.u64(), r.u32(), nil, nil
-	for n := r.count(13); n > 0; n-- {
+	n := r.u32()
+	if c.arrivals = (arrivals{}); n&withArrivals != 0 {
+		c.arrivals = r.arrivals()
+	}
+	for n &^= withArrivals; n > 0 && !r.bad; n-- {
 		e := Emitted{r.u32(), int(r.u8()), string(r.bytes()), slices.Clone(r.bytes())}
 		if last := len(p.Events) - 1; last >= 0 && p.Events[last].Tick == e.Tick {
 			e.Index = p.Events[last].Index + 1 // only its low byte is stored

@@ -75,7 +75,7 @@ func (m *Match) close(text string, refusal Refusal) {
 	for _, it := range m.inbox.close() {
 		if it.kind == itemAttach {
 			m.sink.Refused(it.link, refusal)
-		} else if it.kind == itemInvoke {
+		} else if it.reply != nil {
 			it.reply <- Reply{Err: ErrOver}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 // Ender is a Sink that tells players how the match ended for them, including those who are offline at that moment.
 // Its methods are called by the match's goroutine and must not block.
 type Ender interface {
-	// Removed reports a kicked player and the messages that they have not acknowledged, which the sink may keep. It is
+	// Removed reports a kicked or transferred player and their unacknowledged messages, which the sink may keep. It is
 	// called before Gone, and also if the player has no link.
 	Removed(s Seat, why string, messages []Message)
 	// Ending passes the final state, before Over, unless the match failed, moved or stops with its node. f.Tick may lie
@@ -45,7 +45,7 @@ func (p *planner) removed(r Removal, rows func() *game.Rows) {
 		Removed(Seat, string, []Message)
 	})
 	i := slices.IndexFunc(p.core.departed, func(x *player) bool { return x.number == r.Player })
-	if !ok || !r.Kicked || i < 0 {
+	if !ok || !r.Kicked && r.To.Match == "" || i < 0 {
 		return
 	}
 	gone := p.core.departed[i]
@@ -54,7 +54,7 @@ func (p *planner) removed(r Removal, rows func() *game.Rows) {
 		messages = append(messages, Message{number, kind, slices.Clone(data)})
 	})
 	seat := gone.lastSeat(p.core.tick)
-	if len(messages) > 0 {
+	if seat.To = r.To; len(messages) > 0 {
 		seat.Rows = rows()
 	}
 	e.Removed(seat, r.Why, messages)

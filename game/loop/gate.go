@@ -36,6 +36,17 @@ func (m *Match) Release(tick uint32) {
 	}
 }
 
+// Limit holds back the output of the ticks after one, even if they are released; [Solo] ends that. The last call
+// counts. It does nothing without a Replica. Any goroutine.
+func (m *Match) Limit(tick uint32) {
+	if g := m.gate; g != nil {
+		g.mu.Lock()
+		g.limit = tick
+		g.mu.Unlock()
+		m.signal()
+	}
+}
+
 // released returns the last tick whose output may leave. Called by the match's goroutine.
 func (m *Match) released() uint32 {
 	if m.gate == nil {
@@ -93,6 +104,7 @@ type gate struct {
 
 	mu       sync.Mutex // guards the following
 	released uint32     // ticks up to here may leave
+	limit    uint32     // see Match.Limit
 	stepped  uint32     // as recorded, for other goroutines
 
 	// owned by the match's goroutine
@@ -132,7 +144,7 @@ func (g *gate) record(tick uint32) {
 func (g *gate) allow(newest uint32) uint32 {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return min(g.released, newest)
+	return min(g.released, g.limit, newest)
 }
 
 func (g *gate) Joined(l Link, s Seat) { g.add(output{kind: outJoined, link: l, seat: s}) }

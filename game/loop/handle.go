@@ -160,6 +160,7 @@ func (m *Match) publish() {
 		Outcome: m.outcome, Started: m.started, Entered: c.lastNum, TickTime: m.load.took, TickMost: m.load.slowest(),
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withReleased(c.progress.forStore())
+	c.showArrivals(i)
 	for _, s := range c.progress.leavers {
 		if s.Absent {
 			i.Expected = append(i.Expected, Participant{ID: s.ID, Name: s.Name, Team: s.Team, Bot: s.Bot})

@@ -12,15 +12,16 @@ import (
 type host struct{ c *Core }
 
 var (
-	_ game.Host      = host{}
-	_ game.Finisher  = host{}
-	_ game.Locker    = host{}
-	_ game.Rewinder  = host{}
-	_ game.Emitter   = host{}
-	_ game.Finalizer = host{}
-	_ game.Saver     = host{}
-	_ game.Caller    = host{}
-	_ game.Logger    = host{}
+	_ game.Host       = host{}
+	_ game.Finisher   = host{}
+	_ game.Locker     = host{}
+	_ game.Rewinder   = host{}
+	_ game.Emitter    = host{}
+	_ game.Finalizer  = host{}
+	_ game.Saver      = host{}
+	_ game.Caller     = host{}
+	_ game.Logger     = host{}
+	_ game.Transferer = host{}
 )
 
 // Inputs returns this tick's samples of a player.
@@ -153,7 +154,7 @@ func anonymous(k journal.EventKind) bool {
 
 // event applies one journaled event to the players and passes on what the rules see.
 func (c *Core) event(e *journal.Event) error {
-	if c.head.Outbox && e.Kind >= journal.EventOwner && e.Kind <= journal.EventRetry {
+	if c.head.Outbox && e.Kind >= journal.EventOwner && e.Kind <= journal.EventRevived {
 		return c.outboxEvent(e)
 	}
 	p := c.find(e.Player)

@@ -53,6 +53,12 @@ const (
 	itemCallAnswer // number is that of the call
 	itemSpooled    // number is the tick
 	itemInvoke     // number is the length of the method's name in data
+	itemOffer      // data is the transfer
+	itemSettle     // number is the serial, and data the key
+	itemArrive     // number is that of the call
+	itemRevoke     // attach has the lease; number 1 evicts
+	itemSync
+	itemRevived
 )
 
 // item is one thing that somebody left for a match.
@@ -65,6 +71,7 @@ type item struct {
 	data   []byte
 	id     string
 	reply  chan<- Reply
+	joins  []journal.Join // of a transfer
 }
 
 // inbox is where other goroutines leave things for a match; the match empties it at every tick.
@@ -90,7 +97,8 @@ const maxEventBytes = journal.MaxRecord / 2
 func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
-		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke:
+		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
+		itemArrive, itemRevoke, itemSync, itemRevived:
 		return true
 	}
 	return false
@@ -110,10 +118,13 @@ func (b *inbox) put(it item) error {
 		if it.attach != nil {
 			size += len(it.attach.Who.Save)
 		}
-		if b.events >= b.room || b.bytes+size > maxEventBytes {
+		for _, who := range it.joins {
+			size += len(who.Save)
+		}
+		if b.events+len(it.joins) >= b.room || b.bytes+size > maxEventBytes {
 			return ErrBusy
 		}
-		b.events++
+		b.events += 1 + len(it.joins)
 		b.bytes += size
 	}
 	b.items = append(b.items, it)

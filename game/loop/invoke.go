@@ -23,13 +23,13 @@ var (
 type Reply struct {
 	Data []byte
 	Err  error
+	Tick uint32 // in which the match has handled the request; 0 if it has not
 }
 
 // heldReply is a Reply that waits for the release of its tick.
 type heldReply struct {
 	Reply
-	tick uint32
-	to   chan<- Reply
+	to chan<- Reply
 }
 
 // Invoke hands the game a game.Invocation in the next tick; the bytes are copied. The channel gets one Reply, once that
@@ -100,9 +100,11 @@ func (c *Core) replyTo(in *game.Invocation) Reply {
 // holdReplies keeps the replies of the tick that was just applied until it is released.
 func (m *Match) holdReplies() {
 	for i, to := range m.plan.invokers {
-		m.replies = append(m.replies, heldReply{m.core.replyTo(&m.core.invocations[i]), m.core.tick, to})
+		r := m.core.replyTo(&m.core.invocations[i])
+		r.Tick = m.core.tick
+		m.replies = append(m.replies, heldReply{r, to})
 	}
-	m.plan.invokers = nil
+	m.replies, m.plan.invokers, m.plan.decided = append(m.replies, m.plan.decided...), nil, nil
 }
 
 // sendReplies sends the replies whose ticks have been released.
@@ -112,10 +114,10 @@ func (m *Match) sendReplies() {
 	}
 	released := m.released()
 	m.replies = slices.DeleteFunc(m.replies, func(r heldReply) bool {
-		if r.tick <= released {
+		if r.Tick <= released {
 			r.to <- r.Reply
 		}
-		return r.tick <= released
+		return r.Tick <= released
 	})
 }
 
@@ -128,5 +130,8 @@ func (m *Match) failReplies() {
 	for _, to := range m.plan.invokers { // of the tick that failed
 		to <- Reply{Err: ErrOver}
 	}
-	m.replies, m.plan.invokers = nil, nil
+	for _, r := range m.plan.decided {
+		r.to <- Reply{Err: ErrOver}
+	}
+	m.replies, m.plan.invokers, m.plan.decided = nil, nil, nil
 }

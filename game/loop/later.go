@@ -94,7 +94,7 @@ func (c *Core) withhold(p *player, e *journal.Event) error {
 		c.players = append(c.players, c.newPlayer(e))
 		c.ban(e.Player)
 		c.remove(e.Player)
-		c.later.locked = true
+		c.later.locked = c.later.locked || !c.head.World // which would stay locked for ever
 		c.removed = append(c.removed, Removal{Player: e.Player, Kicked: true, Why: "the game cannot take another player"})
 	case p == nil: // came with this tick
 	case e.Kind == game.EventCommand:

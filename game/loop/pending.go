@@ -113,6 +113,10 @@ func (h host) Save(number uint32, data []byte) {
 		}
 		return
 	}
+	c.queueSave(p)
+}
+
+func (c *Core) queueSave(p *player) {
 	save, saves := Save{p.who.ID, p.who.Lease, c.tick, p.who.Save}, &c.progress.Saves
 	if i := slices.IndexFunc(*saves, func(s Save) bool { return s.Lease == save.Lease }); i >= 0 {
 		(*saves)[i] = save

@@ -42,6 +42,9 @@ func (m *Match) replicateState(rec *journal.Record) {
 	if r, ok := m.cfg.Replica.(StateReplica); ok {
 		r.State(m.core, rec)
 	}
+	if m.cfg.Observe != nil {
+		m.cfg.Observe(m.core, rec)
+	}
 }
 
 // rollback is what a seat of a restored match still tolerates. After a power loss the state is older than what the

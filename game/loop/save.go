@@ -37,7 +37,7 @@ func (c *Core) saveVersion() byte {
 // append writes the whole state. Fixed-width little-endian numbers, so that the size is steady from tick to tick.
 func (c *Core) append(b []byte) []byte {
 	le := binary.LittleEndian
-	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused))
+	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived))
 	for _, v := range [...]uint32{c.tick, c.lastID, c.lastNum, c.since, c.until, c.round} {
 		b = le.AppendUint32(b, v)
 	}
@@ -120,6 +120,7 @@ func (c *Core) Load(b []byte) error {
 	c.phase = Phase(r.u8())
 	f := r.u8()
 	stopped, fresh, paused := f&1 != 0, f&2 != 0, f&4 != 0
+	c.closing, c.revived = f&8 != 0, f&16 != 0
 	for _, v := range [...]*uint32{&c.tick, &c.lastID, &c.lastNum, &c.since, &c.until, &c.round} {
 		*v = r.u32()
 	}

@@ -41,6 +41,8 @@ type Seat struct {
 	// Rows is set only for Ender.Removed, if there are messages: the state after Tick, sorted. It is valid during the
 	// call.
 	Rows *game.Rows
+	// To is set only for Ender.Removed, if the player has been transferred.
+	To Onward
 }
 
 // Refusal says why a link was not let in.

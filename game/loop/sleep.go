@@ -6,23 +6,26 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// CanSleep reports whether the game is a game.Sleeper.
+// CanSleep reports whether the match is a world, or its game is a game.Sleeper.
 func (c *Core) CanSleep() bool {
 	_, ok := game.AsSleeper(c.world)
-	return ok
+	return ok || c.head.World && !c.def.Unattended
 }
+
+// CanSleep is Core.CanSleep. Any goroutine.
+func (m *Match) CanSleep() bool { return m.canSleep }
 
 // IdleUntil returns the first tick that changes anything if no player or operator acts: the game's next deadline, or
 // the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot hibernate now.
 func (c *Core) IdleUntil() uint32 {
-	w, ok := game.AsSleeper(c.world)
-	if !ok || c.stopped || c.phase == Ended || len(c.late) > 0 || !c.progress.idle() {
+	if !c.CanSleep() || c.stopped || c.phase == Ended || len(c.late)+len(c.arrivals.inbound) > 0 ||
+		!c.progress.idle() {
 		return 0
 	}
-	if c.phase == Waiting && c.lastNum == 0 {
+	if c.phase == Waiting && c.lastNum == 0 && !c.head.World {
 		return c.head.SeatHold // see awaitsFirstPlayer
 	}
-	until, kept := uint32(math.MaxUint32), c.def.Unattended
+	until, kept := uint32(math.MaxUint32), c.def.Unattended || c.head.World
 	for _, p := range c.players {
 		if p.online {
 			return 0
@@ -32,7 +35,7 @@ func (c *Core) IdleUntil() uint32 {
 	if !kept { // it is about to stop as empty
 		return 0
 	}
-	if !c.paused {
+	if w, ok := c.world.(game.Sleeper); ok && !c.paused {
 		if at := w.NextDeadline(); at != 0 {
 			until = min(until, at)
 		}
@@ -46,12 +49,15 @@ func (c *Core) awaitsFirstPlayer() bool {
 	return c.lastNum == 0 && c.tick < c.head.SeatHold && c.CanSleep()
 }
 
+// LateTick is the last tick to which a sleeping match skips. It leaves room for the longest seat hold.
+const LateTick = math.MaxUint32 / 4 * 3
+
 // Sleep skips up to n ticks of a match that has hibernated, and stops before IdleUntil. The journal that follows must
-// begin with a checkpoint.
+// begin with a checkpoint. A world that waits for nothing skips none, so that its ticks last longer.
 func (c *Core) Sleep(n uint32) {
-	const lastTick = math.MaxUint32 / 4 * 3 // leaves room for the longest seat hold
-	until := min(c.IdleUntil(), lastTick)
-	if until <= c.tick+1 || n == 0 {
+	idle := c.IdleUntil()
+	until := min(idle, LateTick)
+	if until <= c.tick+1 || n == 0 || c.head.World && idle == math.MaxUint32 {
 		return
 	}
 	c.tick, c.savedFor, c.shownAt = c.tick+min(n, until-1-c.tick), 0, 0

@@ -26,6 +26,7 @@ func (*match[S]) runHandlers(*game.Tick)          {}
 func (*match[S]) answerRefused()                  {}
 func (*match[S]) carryOver([]byte) error          { return nil }
 func (*Tick) call(service, any, []byte)           {}
+func (*Tick) transfer(game.Transfer, any)         {}
 func (*Tick) startTimer(float64, any) uint32      { return 0 }
 func (*Tick) cancelTimer(uint32) bool             { return false }
 func (*Bot) setInput(any)                         {}

@@ -23,7 +23,7 @@ const maxTimers = 100_000
 // declareHandlers checks Rules.Handlers, and names the services in the definition.
 func (p *program[S]) declareHandlers(def *game.Def) error {
 	p.timers, p.services = map[reflect.Type]string{}, map[string]reflect.Type{}
-	def.Services = slices.Clip(def.Services)
+	def.Services, def.Arrivals = slices.Clip(def.Services), slices.Clip(def.Arrivals)
 	for i := range p.rules.Handlers {
 		h := &p.rules.Handlers[i]
 		path := fmt.Sprintf("%s %q", h.trigger, h.name)
@@ -45,6 +45,10 @@ func (p *program[S]) declareHandlers(def *game.Def) error {
 			continue
 		case h.trigger == onTimer:
 			p.timers[h.argument] = h.name
+		case h.trigger == onOutcome:
+			p.transfers = append(p.transfers, h.name)
+		case h.trigger == onArrival:
+			def.Arrivals = append(def.Arrivals, h.name)
 		case h.trigger == onService:
 			p.services[h.name], def.Services = h.argument, append(def.Services, h.name)
 		}
@@ -190,6 +194,10 @@ func (m *match[S]) answerRefused() {
 	list := m.deferred.Refused
 	m.deferred.Refused = nil
 	for _, r := range list {
+		if r.Service == refusedTransfer {
+			m.transferRefused(r)
+			continue
+		}
 		m.answer(&game.Answer{
 			Call: game.Call{Service: r.Service, Request: []byte(r.Request), Note: []byte(r.Note)},
 			Err:  fmt.Errorf("%w: %s", game.ErrCallRefused, r.Reason),
@@ -261,6 +269,12 @@ func (m *match[S]) fireTimers() {
 func (m *match[S]) runHandlers(t *game.Tick) {
 	for i := range t.Answers {
 		m.answer(&t.Answers[i])
+	}
+	for _, r := range t.Transferred {
+		m.handleTransfer(onOutcome, r.Kind, r.Data, r)
+	}
+	for _, a := range t.Arrivals {
+		m.handleTransfer(onArrival, a.Kind, a.Data, a)
 	}
 	for i := range t.Invocations {
 		m.invoke(&t.Invocations[i])

@@ -7,7 +7,7 @@ import (
 )
 
 // Handler is a function that reacts to something. [Command], [Request] and [Await] make those of Rules.Commands;
-// [Answer], [Timer], [Handle] and [Sees] make those of Rules.Handlers.
+// [Answer], [Timer], [Handle], [Outcome], [Arrival] and [Sees] make those of Rules.Handlers.
 type Handler[S any] struct {
 	trigger     trigger
 	name        string
@@ -18,6 +18,7 @@ type Handler[S any] struct {
 	awaits      *service // that a command leaves its reply to; run then returns the request
 	run         func(s *S, t *Tick, player uint32, argument []byte) (reply any, err error)
 	answer      func(s *S, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
+	transfer    func(s *S, t *Tick, data []byte, event any)                // likewise
 	sees        seesFunc                                                   // likewise
 }
 
@@ -29,6 +30,8 @@ const (
 	onService trigger = "service"
 	onTimer   trigger = "timer"
 	onMethod  trigger = "method"
+	onOutcome trigger = "outcome of transfer"
+	onArrival trigger = "arrival of transfer"
 	onSight   trigger = "Sees for"
 )
 

@@ -12,7 +12,7 @@ import (
 // as (*Match).name.
 //
 // In each tick, Join, Leave and the command handlers run in the order of their events. Then come the handlers of
-// answers, methods and timers, Input for each player, and Step. Last, the shown floats are rounded. All of them must be
+// answers, transfers, methods and timers, Input for each player, and Step. Last, the shown floats are rounded. All of them must be
 // deterministic; see package game.
 //
 // Each round starts from a new state, except for the fields of S that have the tag round:"keep". A game with such a

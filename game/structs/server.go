@@ -23,6 +23,7 @@ type server struct {
 	arguments map[string]reflect.Type // by command
 	services  map[string]reflect.Type // requests, by service
 	timers    map[reflect.Type]string // names of their events
+	transfers []string                // that the game sends
 	kept      []field                 // of the state, from one round to the next
 }
 
@@ -44,7 +45,7 @@ func (p *program[S]) prepareServer(def *game.Def) (err error) {
 	if err := errors.Join(p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
 	}
-	if len(p.timers)+len(p.services) > 0 {
+	if len(p.timers)+len(p.services)+len(p.transfers) > 0 {
 		later, _ := describe(reflect.TypeFor[deferred](), "", nil) // the type is supported
 		offset = unsafe.Offsetof(world[S]{}.deferred)
 		root.fields = append(root.fields, field{node: later, name: "$deferred", offset: offset})

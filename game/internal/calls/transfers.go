@@ -1,0 +1,52 @@
+package calls
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// AdmitTransfer returns what is wrong with a transfer, or nil. find returns a player of the sending match and whether
+// they are in another transfer; its Number is 0 if there is none. The texts become part of match states.
+func AdmitTransfer(x *game.Transfer, find func(number uint32) (p game.Player, moving bool)) error {
+	switch size := len(x.Data) + len(x.To.Settings); {
+	case x.Kind == "" || len(x.Kind) > 32 || len(x.To.Game) > 32:
+		return errors.New("the kind of a transfer and the name of a game have 1 to 32 bytes")
+	case len(x.To.Name) > game.MaxMatchName:
+		return fmt.Errorf("the name of the match has %d bytes, the maximum is %d", len(x.To.Name), game.MaxMatchName)
+	case size > game.MaxTransferData:
+		return fmt.Errorf("the data has %d bytes, the maximum is %d", size, game.MaxTransferData)
+	case len(x.Players) > game.MaxTransferPlayers:
+		return fmt.Errorf("there are %d players, the maximum is %d", len(x.Players), game.MaxTransferPlayers)
+	case len(x.Players) == 0 && x.To.Name == "":
+		return errors.New("a transfer without players needs the name of a match")
+	case len(x.To.Settings) > 0 && x.To.Name != "":
+		return errors.New("a named match gets its settings from Def.Named")
+	case len(x.To.Settings) > 0 && !json.Valid(x.To.Settings):
+		return errors.New("the settings are not valid JSON")
+	}
+	for i, number := range x.Players {
+		switch p, moving := find(number); {
+		case p.Number == 0 || p.Spectator:
+			return fmt.Errorf("player %d has no seat in this match", number)
+		case moving || slices.Index(x.Players, number) < i:
+			return fmt.Errorf("player %d is already on the way to another match", number)
+		}
+	}
+	return nil
+}
+
+// Reasons for which a match refuses a transfer. They become part of match states.
+const (
+	RefusedFull    = "the match is full"
+	RefusedLocked  = "the match is locked"
+	RefusedRemoved = "a player has been removed from the match"
+	RefusedOver    = "the match is over"
+	RefusedSelf    = "a match cannot transfer to itself"
+)
+
+// RefusedKind returns the reason for a transfer that a game does not declare.
+func RefusedKind(game, kind string) string { return "game " + game + " accepts no transfer " + kind }

@@ -1,0 +1,53 @@
+package loop
+
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// A world has the only lease on a seated player's save, and gets a new one for each seat. When the player leaves, their
+// last save is pending even if it has not changed. The node returns the lease when it stores that save.
+
+// maxRevoked bounds planner.revoked. An entry matters only while one player is being admitted.
+const maxRevoked = 1024
+
+// Revoke makes sure that no player takes a seat with a lease from now on. With evict, a player who has such a seat
+// leaves it, unless they are in a transfer. The channel gets one Reply, as for Invoke, and the node is asked to sync
+// that tick. Errors are ErrOver and ErrBusy. Any goroutine.
+func (m *Match) Revoke(lease uint64, evict bool) (<-chan Reply, error) {
+	reply := make(chan Reply, 1)
+	it := item{kind: itemRevoke, attach: &Attach{Who: journal.Join{Lease: lease}}, reply: reply}
+	if evict {
+		it.number = 1
+	}
+	return reply, m.put(it)
+}
+
+func (p *planner) revoke(lease uint64, evict bool) {
+	p.revoked = append(p.revoked[max(0, len(p.revoked)+1-maxRevoked):], lease)
+	i := slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.who.Lease == lease })
+	if i >= 0 && evict && !slices.Contains(p.core.moving(), p.seats[i].number) {
+		p.kick(p.seats[i].id, []byte("you have entered another match"), false)
+	}
+	p.event(journal.Event{Kind: journal.EventSync})
+}
+
+// mayHold reports whether a player who takes a new seat has the lease that it needs.
+func (p *planner) mayHold(who journal.Join) bool {
+	c := p.core
+	if !c.head.World || !c.def.Saves || !c.head.HasStore() || who.Bot || who.Spectator {
+		return true
+	}
+	return who.Lease != 0 && !slices.Contains(p.revoked, who.Lease)
+}
+
+// returnLeases follows the game's step.
+func (c *Core) returnLeases() {
+	for _, p := range c.departed {
+		if c.head.World && p.who.Lease != 0 {
+			c.queueSave(p)
+			c.mustSync = true
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package structs
+
+import (
+	"reflect"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Transfer names a way to send players and a T to another match; see [game.Tick.Transfer]. The T travels as JSON. The
+// sending game declares a handler with [Outcome], and the receiving one with [Arrival].
+//
+//	var Descend = structs.Transfer[Party]{Name: "descend"}
+type Transfer[T any] struct {
+	Name string // lower-case letters, digits and hyphens
+}
+
+// Send starts a transfer and returns at once. Without players it is a message to a named match. Take the data out of
+// the state in the same tick: the handler of [Outcome] runs exactly once, and gets it back if it is refused. Send
+// panics if Rules.Handlers has no such handler. In prediction it does nothing.
+func (x Transfer[T]) Send(t *Tick, to game.Destination, data T, players ...uint32) {
+	if !inBrowser && !t.Predicting {
+		t.transfer(game.Transfer{Kind: x.Name, To: to, Players: players}, data)
+	}
+}
+
+// Outcome declares the handler for the outcomes of the game's own transfers. If r.Err is nil, the receiver has the data,
+// and Rules.Leave has run for the players. If it wraps game.ErrCallRefused, put the data back into the state. After any
+// other error the receiver may have had it.
+func Outcome[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, r game.TransferResult)) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	return transferHandler(onOutcome, x, handler)
+}
+
+// Arrival declares that the game accepts a transfer. The handler runs once for each, after Rules.Join has run for its
+// players.
+func Arrival[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, a game.Arrival)) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	return transferHandler(onArrival, x, handler)
+}
+
+func transferHandler[S, T, E any](r trigger, x Transfer[T], handler func(*S, *Tick, T, E)) Handler[S] {
+	run := func(s *S, t *Tick, encoded []byte, event any) {
+		var data T
+		if len(encoded) > 0 && decodeStored(encoded, &data) != nil {
+			t.Log("a part of the data of a transfer does not fit its type, and is left out", "transfer", x.Name)
+		}
+		handler(s, t, data, event.(E))
+	}
+	return Handler[S]{trigger: r, name: x.Name, argument: reflect.TypeFor[T](), transfer: run}
+}

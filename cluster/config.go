@@ -105,6 +105,7 @@ type Config struct {
 	NoForcedRecovery bool
 
 	MaxMatches   int           // running at once; default 1,000
+	MaxWorlds    int           // that exist in the whole cluster, asleep or not; default 100,000
 	MaxPlayers   int           // connections; default 20,000
 	MaxRedundant int           // redundant connections of players who see packet loss; default 1,500, negative: none
 	PlayerRate   int           // HTTP requests per second of one player, with a burst of six times that; default 10
@@ -303,8 +304,8 @@ func (c Config) validate() error {
 		return errors.New("an admin key is set both directly and as a file: remove one of them")
 	case c.Bots < 0:
 		return errors.New("--bots must not be negative")
-	case c.MaxMatches < 0 || c.MaxPlayers < 0:
-		return errors.New("--max-matches and --max-players must not be negative")
+	case c.MaxMatches < 0 || c.MaxPlayers < 0 || c.MaxWorlds < 0:
+		return errors.New("--max-matches, --max-worlds and --max-players must not be negative")
 	case c.PlayerRate < 0 || c.AdminRate < 0:
 		return errors.New("--player-rate and --admin-rate must not be negative")
 	case c.AddressRate < 0 || c.AddressCodes < 0 || c.AddressMatches < 0:

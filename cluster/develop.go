@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -49,6 +50,13 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	}
 	if err := keepPlayers(&cfg, &o); err != nil {
 		return ctx, cfg, err
+	}
+	for i := range cfg.Games {
+		if g := &cfg.Games[i]; g.Worlds && (cfg.Store == "" || strings.EqualFold(cfg.Store, "off")) {
+			g.Worlds = false
+			cfg.Log.Warn("worlds end when they are empty: under overtime dev they require a store, "+
+				`for which the program must import _ "modernc.org/sqlite"`, "game", g.Name)
+		}
 	}
 	cfg.devURL, cfg.lateBots = o.PlayURL, cfg.Bots > 0 && len(o.Join) > 0
 	cfg.Listen, cfg.Admin, cfg.Gossip, cfg.Link, cfg.Join = o.Listen, o.Admin, o.Gossip, o.Link, o.Join

@@ -5,6 +5,7 @@ import (
 	"net"
 
 	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -16,6 +17,7 @@ type network struct {
 	gossip func(*member.Config)  // gives membership another transport
 	alarm  func() *netcode.Alarm // wakes the process for ticks; nil where the system has none
 	files  uint64                // that the process may have open
+	store  progress.Route        // stands between the node and its database; nil: nothing does
 	id     string                // of the node; "": a random one
 }
 

@@ -22,6 +22,10 @@ type Match struct {
 	Settings []byte            // the game's own, JSON
 	Labels   map[string]string // the caller's own; open: true lets quickplay send players here
 	Key      string            // a call with the key of an earlier one returns that one's match; default: none
+
+	// Name asks for the one match of the game that has this name; see game.Def.Named. The other fields count only if
+	// it has to be created.
+	Name string
 }
 
 // Player is somebody to let into a match.
@@ -53,7 +57,7 @@ var ErrGuestToken = playerapi.ErrGuestToken
 func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 	spec := admin.MatchSpec{
 		Game: m.Game, Seats: m.Seats, Rounds: m.Rounds, PauseSeconds: int(m.Pause / time.Second), Labels: map[string]string{},
-		SeatHoldSeconds: int((m.SeatHold + time.Second - 1) / time.Second),
+		SeatHoldSeconds: int((m.SeatHold + time.Second - 1) / time.Second), Name: m.Name,
 	}
 	maps.Copy(spec.Labels, m.Labels)
 	if len(m.Settings) > 0 {

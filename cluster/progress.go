@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/durable"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -133,7 +136,7 @@ func (w *Writes) Default() {
 // privateMatch reports whether only the backend leads players to a match.
 func (n *Node) privateMatch(match string, labels map[string]string) bool {
 	_, openQueue := n.playerSettings.Load().Queues[labels[controller.QueueLabel]]
-	return !openQueue && rooms.Code(match) == "" && labels[host.OpenLabel] != "true"
+	return !openQueue && rooms.Code(match) == "" && names.PrefixOf(match) == "" && labels[host.OpenLabel] != "true"
 }
 
 // writes decides what a round writes.
@@ -196,6 +199,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	}
 	return progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
+		Route:  c.net.store,
 		Boards: func() progress.Boards { return n.playerSettings.Load().Boards },
 		Deleting: func(ctx context.Context, ids []string) {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)
@@ -206,7 +210,8 @@ func (n *Node) openProgress() (*progress.Service, error) {
 }
 
 // CopyStore copies all players' progress into an empty store, all or nothing, and returns the number of rows. Both
-// addresses are as in Config.Store. No node may use either meanwhile.
+// addresses are as in Config.Store. No node may use either meanwhile. The store of a cluster includes its
+// worlds and sleeping matches. Those of a single node are copied to PostgreSQL from the folder of its SQLite file.
 func CopyStore(ctx context.Context, from, to string) (rows int, err error) {
 	source, err := store.OpenExisting(text.Path(from))
 	if err != nil {
@@ -218,5 +223,12 @@ func CopyStore(ctx context.Context, from, to string) (rows int, err error) {
 		return 0, fmt.Errorf("target: %w", err)
 	}
 	defer target.Close()
-	return store.Copy(ctx, source, target)
+	if rows, err = store.Copy(ctx, source, target); err != nil || store.IsPostgres(from) || !store.IsPostgres(to) {
+		return rows, err
+	}
+	matches, err := durable.Upload(ctx, filepath.Dir(text.Path(from)), target)
+	if err != nil {
+		err = fmt.Errorf("the store was copied, but not all sleeping matches: %w", err)
+	}
+	return rows + matches, err
 }

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/outbox"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -105,6 +107,9 @@ func (c *Config) checkServices() error {
 
 func (n *Node) newDispatcher() *outbox.Dispatcher {
 	cfg := outbox.Config{Peers: n.peers, Log: n.cfg.Log}
+	cfg.Transfer = func(ctx context.Context, m *host.Match, c loop.Call) ([]byte, error) {
+		return n.worlds.Transfer(ctx, m, c)
+	}
 	if n.progress != nil {
 		cfg.Store = n.progress
 	}

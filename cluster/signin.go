@@ -8,6 +8,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/signin"
+	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -30,13 +31,15 @@ var ErrProviderUnavailable = signin.ErrUnavailable
 // Visit is what a player asks for, as Config.OnAuth sees it. OnAuth may change Skill, and Player except for its ID.
 type Visit struct {
 	Request *http.Request // its body has been read
-	Action  string        // signin, quickplay, room (creating one), join, queue, or ticket (taking a queue's seat)
+	Action  string        // signin, quickplay, room (creating one), join, enter, queue or ticket (taking its seat)
 	Player  Player
 	Account bool    // the player has signed in
 	Game    string  // empty for signin
 	Match   string  // for join and ticket
 	Queue   string  // for queue and ticket
 	Skill   float64 // for queue: the stored rating, or 0 without a store
+
+	MatchName string // for enter, and for join if the match has a name
 }
 
 // Refuse returns an error for Config.OnAuth whose reason the player is shown, with status 403. Any other error is
@@ -47,7 +50,7 @@ func (c *Config) onAuth(ctx context.Context, v *playerapi.Visit) error {
 	p := v.Player
 	visit := Visit{
 		v.Request, v.Action, Player{p.ID, p.Name, p.Team, p.Bot, p.Spectator, p.Claims}, v.Account,
-		v.Game, v.Match, v.Queue, v.Skill,
+		v.Game, v.Match, v.Queue, v.Skill, v.MatchName,
 	}
 	err := c.OnAuth(ctx, &visit)
 	q := visit.Player
@@ -106,6 +109,9 @@ func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) erro
 		n.identities.Load(ctx, a.Who.ID)
 		if hosted := n.host.Get(m.ID()); hosted != nil {
 			a.Who.ID = hosted.SeatID(a.Who.ID)
+		}
+		if !worlds.AwaitSeat(ctx, m.Match, a.Who.ID) {
+			return netcode.ErrBusy
 		}
 	}
 	return n.progress.Admit(ctx, m, a)

@@ -7,6 +7,7 @@ import (
 	"net"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -38,6 +39,11 @@ type Config struct {
 	// match's game and a stored Match.Ended, which needs only this player's seat, or nil. It is called like Route, and
 	// may be nil.
 	Ended func(ctx context.Context, match, player string) (game.Def, *Ending)
+
+	// Onward is asked about a player who returns to a match in which they have no seat, or which is over. It reports
+	// whether a transfer has taken them from there to another match, and returns that with their seat's name and
+	// claims. It is called like Route, and may be nil.
+	Onward func(ctx context.Context, match, player string) (to loop.Onward, who journal.Join, ok bool)
 
 	// Admit is called for every hello whose token is valid and whose match is here, on the connection's own goroutine,
 	// and may take until ctx ends (7 s). It may fill in the player's save, and replace their id with another of theirs.

@@ -7,6 +7,7 @@ import (
 	"unique"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/cohort"
 	"github.com/overtime-server/overtime/netcode/internal/fanout"
@@ -244,6 +245,12 @@ func (x *session) tellFrom(w *farewell) bool {
 			return false
 		}
 		x.member.sent, x.member.had = had.Message, had.Message
+	}
+	if p := seat.Player; seat.To.Match != "" {
+		if x.live.Load() && x.member.seat.Player.Number != p.Number { // they have come back since
+			return false
+		}
+		x.lead(seat.To, journal.Join{ID: seat.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims})
 	}
 	switch {
 	case !x.supports(w.welcome.Kinds, w.minClient):

@@ -66,7 +66,12 @@ func (x *session) endGently(code schema.CloseCode, reason string, message uint32
 func (x *session) sayBye(code schema.CloseCode, reason string) bool {
 	w := writers.Get().(*schema.ServerWriter)
 	defer writers.Put(w)
-	if !x.sendLast(AppendFrame(nil, false, w.Bye(schema.Bye{Code: uint16(code), Reason: reason}))) {
+	var bye schema.Bye
+	if onward := x.onward.Load(); onward != nil && code == schema.CloseRemoved {
+		bye = *onward
+	}
+	bye.Code, bye.Reason = uint16(code), reason
+	if !x.sendLast(AppendFrame(nil, false, w.Bye(bye))) {
 		return false
 	}
 	x.srv.stats.MessagesOut.Add(1)

@@ -150,6 +150,8 @@ func (x *session) enter(e *entry) {
 		case errors.Is(err, errPendingRoutes):
 			x.refuse(schema.CloseUnavailable, err.Error())
 			return
+		case err != nil && x.tellOnward(nil, e):
+			return
 		case err != nil && e.redundant == nil && x.tellEnding(e.match):
 			return
 		case err != nil:
@@ -188,7 +190,7 @@ func (x *session) attach(m *Match, e *entry) bool {
 		x.refuse(schema.CloseRateLimit, "entries")
 		return true
 	}
-	if !x.admitted(m, &e.attach) {
+	if x.tellOnward(m, e) || !x.admitted(m, &e.attach) {
 		return true
 	}
 	x.player = e.attach.Who.ID // Config.Admit may have chosen another of the player's ids

@@ -27,7 +27,8 @@ type Directory struct {
 	mu         sync.RWMutex // guards the following
 	now        time.Time    // latest time told
 	matches    map[string]*entry
-	rooms      map[string][]string // ids of live rooms, by their first RoomPrefix bytes
+	rooms      prefixIndex
+	names      prefixIndex
 	owners     map[string]*owner
 	order      []string  // ids of owners with records, sorted: the digest's order
 	lastChange time.Time // when a node died or came back, or there was a majority again, for the last time
@@ -58,7 +59,9 @@ type entry struct {
 
 // New returns an empty directory of the node self.
 func New(self string) *Directory {
-	d := &Directory{self: self, matches: map[string]*entry{}, rooms: map[string][]string{}, owners: map[string]*owner{}}
+	d := &Directory{
+		self: self, matches: map[string]*entry{}, rooms: prefixIndex{}, names: prefixIndex{}, owners: map[string]*owner{},
+	}
 	d.owner(self).state = alive
 	return d
 }

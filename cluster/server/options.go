@@ -131,6 +131,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 	f.IntVar(&o.MaxMatches, "max-matches", cmp.Or(o.MaxMatches, 1000), "maximum number of concurrent matches")
 	f.Float64Var(&o.Rooms, "rooms", max(0, cmp.Or(o.Rooms, 0.5)),
 		"`SHARE` of --max-matches that players may create as rooms; 0 turns rooms off")
+	f.IntVar(&o.MaxWorlds, "max-worlds", cmp.Or(o.MaxWorlds, 100_000),
+		"maximum number of worlds in the whole cluster, asleep or not")
 	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000), "maximum number of concurrent connections")
 	f.IntVar(&o.MaxRedundant, "max-redundant", cmp.Or(o.MaxRedundant, 1500),
 		"maximum number of redundant connections, three for each player who sees packet loss; 0 turns them off")

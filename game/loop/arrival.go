@@ -44,8 +44,9 @@ type receipt struct {
 
 // inbound is a player who has been seated by a transfer, and has not connected yet.
 type inbound struct {
-	id, from string
-	tick     uint32
+	Traveler
+	from string
+	tick uint32
 }
 
 // arrivals is the state of a receiver. It is saved only once there has been an offer.
@@ -59,7 +60,7 @@ type arrivals struct {
 
 // Inbound is a player who is on the way from another match.
 type Inbound struct {
-	ID     string
+	Traveler
 	From   string // id of that match
 	Seated bool   // false while their save is being loaded
 }
@@ -213,7 +214,7 @@ func (p *planner) seatOffline(who journal.Join) {
 	if s := p.ids[who.ID]; s != nil && !s.who.Spectator {
 		return
 	}
-	p.kick(who.ID, []byte(transferred), false)
+	p.kick(who.ID, []byte(TransferredText), false)
 	p.join(nil, who)
 	p.drop(p.ids[who.ID])
 }
@@ -258,8 +259,8 @@ func (c *Core) noteOffer(e *journal.Event) error {
 		c.progress.Calls[len(c.progress.Calls)-1].status = callReplied
 	}
 	for _, p := range x.Players {
-		a.inbound = slices.DeleteFunc(a.inbound, func(in inbound) bool { return in.id == p.ID })
-		a.inbound = append(a.inbound, inbound{p.ID, x.From.Match, c.tick})
+		a.inbound = slices.DeleteFunc(a.inbound, func(in inbound) bool { return in.ID == p.ID })
+		a.inbound = append(a.inbound, inbound{p, x.From.Match, c.tick})
 	}
 	return nil
 }
@@ -303,8 +304,8 @@ func (c *Core) tidyArrivals(rec *journal.Record) {
 	}
 	arriving := c.arriving()
 	a.inbound = slices.DeleteFunc(a.inbound, func(in inbound) bool {
-		p := c.findID(in.id)
-		return !slices.Contains(arriving, in.id) &&
+		p := c.findID(in.ID)
+		return !slices.Contains(arriving, in.ID) &&
 			(p == nil || p.online && in.tick < c.tick || c.tick-in.tick >= ticks(inboundFor, c.head.Hz))
 	})
 }
@@ -323,7 +324,7 @@ func (c *Core) arrival(x *Transfer) game.Arrival {
 func (c *Core) showArrivals(i *Info) {
 	i.Serial = c.arrivals.serial
 	for _, in := range c.arrivals.inbound {
-		i.Inbound = append(i.Inbound, Inbound{in.id, in.from, c.findID(in.id) != nil})
+		i.Inbound = append(i.Inbound, Inbound{in.Traveler, in.from, c.findID(in.ID) != nil})
 	}
 	for x := range c.transfers(StageArrive) {
 		if r := c.arrivals.find(x.Target.Key); r != nil && !r.settled {
@@ -341,7 +342,7 @@ func (a *arrivals) append(b []byte) []byte {
 	}
 	b = le.AppendUint32(b, uint32(len(a.inbound)))
 	for _, in := range a.inbound {
-		b = le.AppendUint32(appendText(appendText(b, in.id), in.from), in.tick)
+		b = le.AppendUint32(appendText(in.append(b), in.from), in.tick)
 	}
 	return b
 }
@@ -353,7 +354,7 @@ func (r *reader) arrivals() arrivals {
 		a.receipts = append(a.receipts, receipt{key, refusal, serial, f&1 != 0, f&2 != 0})
 	}
 	for n := r.count(12); n > 0; n-- {
-		a.inbound = append(a.inbound, inbound{string(r.bytes()), string(r.bytes()), r.u32()})
+		a.inbound = append(a.inbound, inbound{r.traveler(), string(r.bytes()), r.u32()})
 	}
 	return a
 }

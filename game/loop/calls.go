@@ -190,11 +190,8 @@ func (c *Core) stalled() bool {
 	return ok && s.Stalled()
 }
 
-// callsToRestore returns a copy of the pending calls, or nil if the next Step cannot stall with calls.
+// callsToRestore returns a copy of the pending calls, or nil if the next Step cannot stall.
 func (c *Core) callsToRestore() []Call {
-	if len(c.def.Services) == 0 && len(c.progress.Calls) == 0 {
-		return nil
-	}
 	if _, ok := c.world.(staller); !ok {
 		return nil
 	}

@@ -67,6 +67,15 @@ func (t Traveler) Join() journal.Join {
 	return journal.Join{ID: t.ID, Name: t.Name, Claims: t.Claims, Bot: t.Bot}
 }
 
+func (t Traveler) append(b []byte) []byte {
+	b = appendText(appendText(appendText(binary.LittleEndian.AppendUint32(b, t.Number), t.ID), t.Name), t.Claims)
+	return append(b, flags(t.Bot))
+}
+
+func (r *reader) traveler() Traveler {
+	return Traveler{r.u32(), string(r.bytes()), string(r.bytes()), string(r.bytes()), r.u8()&1 != 0}
+}
+
 // Transfer is the request of a call to TransferService.
 type Transfer struct {
 	Stage   Stage
@@ -94,8 +103,7 @@ func (x *Transfer) Append(b []byte) []byte {
 	b = le.AppendUint32(append(appendBytes(appendBytes(b, x.To.Settings), x.Data), x.Target.Reply()...), x.Oldest)
 	b = le.AppendUint32(b, uint32(len(x.Players)))
 	for _, p := range x.Players {
-		b = appendText(appendText(appendText(le.AppendUint32(b, p.Number), p.ID), p.Name), p.Claims)
-		b = append(b, flags(p.Bot))
+		b = p.append(b)
 	}
 	return b
 }
@@ -111,8 +119,7 @@ func ParseTransfer(b []byte) (x Transfer, err error) {
 	}
 	x.To.Settings, x.Data, x.Target, x.Oldest = r.bytes(), r.bytes(), r.target(), r.u32()
 	for n := r.count(17); n > 0; n-- {
-		x.Players = append(x.Players,
-			Traveler{r.u32(), string(r.bytes()), string(r.bytes()), string(r.bytes()), r.u8()&1 != 0})
+		x.Players = append(x.Players, r.traveler())
 	}
 	if r.bad || len(r.b) > 0 || x.Stage < StageFind || x.Stage > stageDone {
 		return Transfer{}, errors.New("malformed transfer")
@@ -249,7 +256,7 @@ func (c *Core) advanceTransfer(call Call, x Transfer) {
 	}
 	for _, p := range x.Players {
 		if call.status == callReplied && c.find(p.Number) != nil {
-			c.leave(p.Number, Removal{Player: p.Number, Why: transferred, To: Onward{x.Target.Match, x.Target.Game}})
+			c.leave(p.Number, Removal{Player: p.Number, Why: TransferredText, To: Onward{x.Target.Match, x.Target.Game}})
 		}
 	}
 	x.Stage = stageDone
@@ -260,8 +267,8 @@ func (c *Core) advanceTransfer(call Call, x Transfer) {
 	}
 }
 
-// transferred is what a client shows that does not follow by itself.
-const transferred = "you have moved to another match: enter again to continue there"
+// TransferredText is what a client shows that does not follow a transfer by itself.
+const TransferredText = "you have moved to another match: enter again to continue there"
 
 // Onward is the match to which a player has been transferred.
 type Onward struct{ Match, Game string }

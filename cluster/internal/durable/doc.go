@@ -1,4 +1,5 @@
-// Package durable keeps matches in a node's data folder, so that they survive a restart and can hibernate.
+// Package durable keeps matches in a node's data folder or in the store, so that they survive a restart and can
+// hibernate.
 //
 // Every match that runs on the node has one file. What the file holds depends on the node:
 //
@@ -10,6 +11,10 @@
 // cluster the other nodes are asked about such a file until it can be removed, continued or reported as lost
 // (settle.go, verdict.go). A state becomes a marker again before its match continues there (resume.go). Nodes recognize
 // each other's data folders across restarts (roster.go). A state that the game cannot load is kept (versions.go).
+//
+// In a cluster with a store, a world or turn-based match has a row there instead of a file, which holds a match file
+// with one state. Its owner writes checkpoints (checkpoint.go) and renews the row (rows.go). Any node can claim the row
+// of a match that sleeps, or that no node has any more (recall.go). Files move to the store at a start (adopt.go).
 //
 // A single node also logs the commands of its lobby (lobby.go).
 //

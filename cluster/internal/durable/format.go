@@ -57,6 +57,11 @@ type description struct {
 	Nodes   int      `json:"nodes,omitempty"`      // size of the cluster
 	Members []string `json:"members,omitempty"`    // data folders of its standby and witness, or else their node ids
 	Epoch   uint32   `json:"next_epoch,omitempty"` // in which a parked match continues
+
+	// Of a checkpoint; see store.Checkpoint.
+	Generation int64  `json:"generation,omitempty"`
+	First      uint32 `json:"first_tick,omitempty"`
+	Synced     uint32 `json:"synced_tick,omitempty"`
 }
 
 // contents is what a match file says, as of its last intact block.
@@ -198,19 +203,28 @@ const (
 
 // appendStart appends the start of a file with a state.
 func (e *encoder) appendStart(b []byte, d *description, h *journal.Header, tick uint32, state []byte) []byte {
+	e.hz, e.base, e.tick, e.size, e.since = uint32(h.Hz), append(e.base[:0], state...), tick, len(state), 0
+	return appendState(b, d, h, tick, state)
+}
+
+// appendState appends a file that has one state.
+func appendState(b []byte, d *description, h *journal.Header, tick uint32, state []byte) []byte {
 	b = appendMarker(b, d)
 	b = appendBlock(b, kindHeader, func(b []byte) []byte { return journal.AppendHeader(b, h) })
-	e.hz, e.base, e.tick, e.size, e.since = uint32(h.Hz), append(e.base[:0], state...), tick, len(state), 0
 	return appendBlock(b, kindSnapshot, func(b []byte) []byte {
 		return append(binary.LittleEndian.AppendUint32(b, tick), state...)
 	})
+}
+
+func appendRecord(b []byte, rec *journal.Record) []byte {
+	return appendBlock(b, kindRecord, func(b []byte) []byte { return journal.AppendRecord(b, rec) })
 }
 
 // appendTick appends a tick. With checkpoint, reading it back does not depend on the game's code.
 func (e *encoder) appendTick(b []byte, rec *journal.Record, state []byte, checkpoint bool) []byte {
 	start, age := len(b), rec.Tick-e.tick
 	if e.records && !checkpoint && age < maxCheckpoint*e.hz && (age < minCheckpoint*e.hz || e.since < e.size) {
-		b = appendBlock(b, kindRecord, func(b []byte) []byte { return journal.AppendRecord(b, rec) })
+		b = appendRecord(b, rec)
 		e.since += len(b) - start
 		return b
 	}

@@ -168,7 +168,12 @@ func (k *keeper) finish(m *host.Match) {
 	case host.Marker:
 		left, err = &contents{description: k.lastDescription(m, statusMarker), alive: time.Now()}, k.stream.Close(true)
 	case host.State:
-		image, wake := k.image(m, k.statusAfter(exit))
+		if exit == host.Crashed {
+			err = k.stream.Close(true)
+			defer s.recover(k.id)
+			break
+		}
+		image, wake := k.image(m, s.statusAfter(exit))
 		if err = save(k.stream, image); err != nil {
 			unsaved = image
 		}
@@ -201,13 +206,13 @@ func (k *keeper) finish(m *host.Match) {
 }
 
 // statusAfter returns the status of a file with the state that a match has left.
-func (k *keeper) statusAfter(exit host.Exit) status {
+func (s *Store) statusAfter(exit host.Exit) status {
 	switch {
 	case exit == host.Asleep:
 		return statusSleeping
 	case exit == host.GivenUp:
 		return statusGivenUp
-	case k.store.cfg.Peers.Alone():
+	case s.cfg.Peers.Alone():
 		return statusSuspended
 	}
 	return statusParked
@@ -243,7 +248,7 @@ func (k *keeper) image(m *host.Match, as status) (file []byte, wake time.Time) {
 	if as == statusSleeping {
 		d.Wake = wakeTime(d.Time, core.Tick(), k.writer.idleUntil, header.Hz)
 	}
-	file = new(encoder).appendStart(nil, &d, &header, core.Tick(), core.Save())
+	file = appendState(nil, &d, &header, core.Tick(), core.Save())
 	if k.writer != nil {
 		file = k.writer.appendEvents(file)
 	}

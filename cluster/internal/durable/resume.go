@@ -67,7 +67,11 @@ func (s *Store) resume(id string, c *contents) (proven <-chan struct{}, err erro
 func (s *Store) attempt(id string, c *contents) (m *host.Match, tick uint32, err error) {
 	attempts := s.attempts(id)
 	if attempts >= maxAttempts {
-		s.giveUp(id, c, fmt.Errorf("the server has crashed %d times right after loading it", attempts))
+		why := fmt.Errorf("the server has crashed %d times right after loading it", attempts)
+		if c.header.World {
+			return nil, 0, unloadable{fmt.Errorf("%w: delete %s to try again", why, s.path(id)+attemptSuffix)}
+		}
+		s.giveUp(id, c, why)
 		return nil, 0, nil
 	}
 	_ = os.WriteFile(s.path(id)+attemptSuffix, make([]byte, attempts+1), 0o600) // a full disk must not stop the match
@@ -85,20 +89,13 @@ func (s *Store) attempt(id string, c *contents) (m *host.Match, tick uint32, err
 		s.lose(id, c, fmt.Sprintf("the server was down for %v", down.Round(time.Second)))
 		return nil, 0, nil
 	}
-	cfg := loop.Config{ID: id, Epoch: max(c.Epoch, c.header.Epoch+1), Game: def, Restored: true}
+	cfg := loop.Config{ID: id, Epoch: max(c.Epoch, c.header.Epoch+1)}
+	if err = s.prepare(&cfg, core, c); err != nil {
+		return nil, 0, err
+	}
 	level, event := slog.LevelInfo, "match resumed"
 	if c.Status == statusSleeping {
 		level, event = slog.LevelDebug, "match woken"
-		ticks := math.Round(time.Since(c.Time).Seconds() * float64(c.header.Hz))
-		err = sandbox.Run(loadTime, func() error {
-			core.Sleep(uint32(min(max(ticks, 0), math.MaxUint32)))
-			return nil
-		})
-	} else {
-		cfg.Phase = float64(1+rand.IntN(32)) / 32
-	}
-	if err != nil {
-		return nil, 0, unloadable{err}
 	}
 	tick = core.Tick()
 	switch m, err = s.start(cfg, core, c); {
@@ -110,11 +107,30 @@ func (s *Store) attempt(id string, c *contents) (m *host.Match, tick uint32, err
 	return m, tick, err
 }
 
+// prepare completes the configuration of a stored match that is about to continue, and lets one that has slept catch up
+// with the clock. The error is an unloadable.
+func (s *Store) prepare(cfg *loop.Config, core *loop.Core, c *contents) error {
+	cfg.Game, _ = s.cfg.Host.Loading(c.header.Game, c.header.Version)
+	if cfg.Restored = true; c.Status != statusSleeping {
+		cfg.Phase = float64(1+rand.IntN(32)) / 32
+		return nil
+	}
+	ticks := math.Round(time.Since(c.Time).Seconds() * float64(c.header.Hz))
+	err := sandbox.Run(loadTime, func() error {
+		core.Sleep(uint32(min(max(ticks, 0), math.MaxUint32)))
+		return nil
+	})
+	if err != nil {
+		return unloadable{err}
+	}
+	return nil
+}
+
 // start continues a match. In a cluster other nodes may continue it from then on, so the state must be gone from the
 // disk first.
 func (s *Store) start(cfg loop.Config, core *loop.Core, c *contents) (*host.Match, error) {
 	if s.cfg.Peers.Alone() {
-		return s.cfg.Failover.Resume(cfg, core, c.Spec, c.Key)
+		return s.cfg.Failover.Resume(cfg, core, host.Origin{Spec: c.Spec, Key: c.Key})
 	}
 	path, marker := s.path(cfg.ID), c.description
 	file, unread := os.ReadFile(path)
@@ -124,7 +140,7 @@ func (s *Store) start(cfg loop.Config, core *loop.Core, c *contents) (*host.Matc
 			return nil, fmt.Errorf("%w: %w", admin.ErrUnreachable, err)
 		}
 	}
-	m, err := s.cfg.Failover.Resume(cfg, core, c.Spec, c.Key)
+	m, err := s.cfg.Failover.Resume(cfg, core, host.Origin{Spec: c.Spec, Key: c.Key})
 	if err != nil && unread == nil { // no node has it: the file is still the only copy
 		_ = replaceFile(path, file) // else the next start reports it as lost
 	}

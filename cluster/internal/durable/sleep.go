@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -33,31 +34,31 @@ type drowsiness struct {
 }
 
 // doze puts a match to sleep that has been idle for Config.SleepAfter. It is called after each tick. saved says that
-// the disk has kept up.
-func (w *writer) doze(m *host.Match, c *loop.Core, rec *journal.Record, saved bool) {
-	if w.decided {
+// its storage has kept up. admit has the last word.
+func (d *drowsiness) doze(s *Store, m *host.Match, c *loop.Core, rec *journal.Record, saved bool, admit func() bool) {
+	if d.decided {
 		return
 	}
 	hz := uint32(c.Header().Hz)
-	patience := uint32(w.store.cfg.SleepAfter.Seconds() * float64(hz))
-	w.idleUntil = idleUntil(c)
-	switch w.quiet++; {
-	case w.idleUntil == 0 || len(rec.Events) > 0:
-		w.quiet = 0
-	case w.quiet == 1 && w.store.wokeByItself(w.id): // nobody is about to come
-		w.quiet = patience - min(patience, hz)
+	patience := uint32(s.cfg.SleepAfter.Seconds() * float64(hz))
+	d.idleUntil = idleUntil(c)
+	switch d.quiet++; {
+	case d.idleUntil == 0 || len(rec.Events) > 0:
+		d.quiet = 0
+	case d.quiet == 1 && s.wokeByItself(m.ID()): // nobody is about to come
+		d.quiet = patience - min(patience, hz)
 	}
-	ready := saved && w.quiet > patience && w.idleUntil > rec.Tick+patience
+	ready := saved && d.quiet > patience && d.idleUntil > rec.Tick+patience
 	switch {
-	case ready && !w.holding: // the next tick takes what is in the inbox
+	case ready && !d.holding: // the next tick takes what is in the inbox
 		m.HoldOrders()
-		w.holding = true
-	case ready && w.store.addSleeper(w.keeper, m):
-		w.decided = true
+		d.holding = true
+	case ready && admit():
+		d.decided = true
 		m.Leave(host.Asleep)
-	case w.holding:
+	case d.holding:
 		m.TakeOrders()
-		w.holding, w.quiet = false, 0
+		d.holding, d.quiet = false, 0
 	}
 }
 
@@ -122,7 +123,7 @@ func (s *Store) addSleeper(k *keeper, m *host.Match) bool {
 	z.busy = make(chan struct{})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.stopped || len(s.asleep) >= maxSleeping || s.asleep[k.id] != nil {
+	if s.stopped || len(s.asleep)-s.worldsAsleep >= maxSleeping && !m.Config().World || s.asleep[k.id] != nil {
 		return false
 	}
 	s.addSleeperLocked(k.id, z)
@@ -140,8 +141,18 @@ func (s *Store) restoreSleeper(id string, c *contents) {
 	s.restLocked(id, z, c.Wake)
 }
 
+// recover lets a world whose game code has failed continue from its file, when somebody asks for it.
+func (s *Store) recover(id string) {
+	s.cfg.Log.Error("world goes back to its last stored tick: its game code has failed", "match", id)
+	if c, _ := s.load(id, nil, admin.Match{}); c != nil {
+		s.restoreSleeper(id, c)
+	}
+}
+
 func (s *Store) addSleeperLocked(match string, z *sleeper) {
-	s.asleep[match] = z
+	if s.asleep[match] = z; names.IsWorld(match) {
+		s.worldsAsleep++
+	}
 	for _, p := range z.players {
 		s.seats[p] = append(s.seats[p], match)
 	}
@@ -171,7 +182,9 @@ func (s *Store) restLocked(match string, z *sleeper, wake time.Time) {
 func (s *Store) forgetSleeper(match string, z *sleeper) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.asleep, match)
+	if delete(s.asleep, match); names.IsWorld(match) {
+		s.worldsAsleep--
+	}
 	s.forgetSeatsLocked(match, z)
 	z.stopTimer()
 	close(z.busy)
@@ -188,7 +201,7 @@ func (s *Store) forgetSeatsLocked(match string, z *sleeper) {
 
 // deadline is called by the timer of a sleeper.
 func (s *Store) deadline(match string) {
-	if s.Discard(match) || s.wake(s.life, match, true) == nil {
+	if !names.IsWorld(match) && s.discard(match) || s.wake(s.life, match, true) == nil {
 		return
 	}
 	s.mu.Lock()

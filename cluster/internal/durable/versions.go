@@ -17,28 +17,34 @@ import (
 type unloadable struct{ error }
 
 // shelve keeps a match that cannot be loaded as a sleeper that does not wake, so that starting the right version
-// undoes a wrong deploy. It is lost once it would have been down for too long anyway.
+// undoes a wrong deploy. Unless it is a world, it is lost once it would have been down for too long anyway.
 func (s *Store) shelve(id string, c *contents, why unloadable) {
 	s.mu.Lock()
 	z := s.asleep[id]
 	if z == nil {
 		z = newSleeper(c.Match)
-		s.asleep[id] = z
+		s.addSleeperLocked(id, z)
 	}
 	s.forgetSeatsLocked(id, z)
 	m := c.Match
 	m.Protected, m.Unprotected = false, "the match cannot be loaded: "+why.Error()
 	z.problem, z.summary = why, summarize(m)
 	until := time.Now().Add(max(time.Until(c.alive.Add(c.maxDowntime())), maxDowntime))
+	attrs := []any{"match", id, "kept_until", until.UTC().Round(time.Second)}
+	if c.header.World {
+		until, attrs = time.Time{}, attrs[:2]
+	}
 	s.restLocked(id, z, until)
 	s.mu.Unlock()
 	s.announce(id, c)
 	s.cfg.Log.Error("match cannot be loaded: it is kept until a version of the game starts that loads it",
-		"match", id, "kept_until", until.UTC().Round(time.Second), "err", why.error)
+		append(attrs, "err", why.error)...)
 }
 
 // Discard loses a match that waits for another version of its game, and reports whether there is one.
-func (s *Store) Discard(match string) bool {
+func (s *Store) Discard(match string) bool { return s.discard(match) || s.rows.discard(match) }
+
+func (s *Store) discard(match string) bool {
 	s.mu.Lock()
 	z := s.asleep[match]
 	if z == nil || z.problem == nil || z.busy != nil || s.stopped {
@@ -108,20 +114,29 @@ func (s *Store) upgrade(id string) {
 	s.restLocked(id, z, c.wakeTime())
 }
 
-// rewrite replaces the file of c by one with the state of core, and sets c's version to that of core.
+// rewrite replaces the file of c by one with the state of core.
 func (s *Store) rewrite(id string, c *contents, core *loop.Core) error {
-	earlier := new(encoder).appendStart(nil, &c.description, &c.header, c.tick, c.state)
-	header := core.Header()
-	state, err := saveState(core)
+	file, err := c.upgraded(core)
 	if err != nil {
 		return err
 	}
+	return replaceFile(s.path(id), file)
+}
+
+// upgraded returns the file of c with the state of core, and sets c's version to that of core.
+func (c *contents) upgraded(core *loop.Core) ([]byte, error) {
+	earlier := appendState(nil, &c.description, &c.header, c.tick, c.state)
+	header := core.Header()
+	state, err := saveState(core)
+	if err != nil {
+		return nil, err
+	}
 	c.Match.Version = header.Version
-	file := new(encoder).appendStart(nil, &c.description, &header, c.tick, state)
+	file := appendState(nil, &c.description, &header, core.Tick(), state)
 	if header.Version != c.header.Version {
 		file = appendRaw(file, kindEarlier, earlier)
 	}
-	return replaceFile(s.path(id), file)
+	return file, nil
 }
 
 // Checked is a stored match, as Check finds it.
@@ -140,7 +155,7 @@ func Check(data string, games host.Games) ([]Checked, error) {
 	ids, err := listMatches(data)
 	var list []Checked
 	for _, id := range ids {
-		c, err := peek(matchPath(data, id))
+		c, _, err := peek(matchPath(data, id))
 		if errors.Is(err, os.ErrNotExist) { // it has just ended
 			continue
 		}
@@ -159,10 +174,9 @@ func Check(data string, games host.Games) ([]Checked, error) {
 }
 
 // peek reads a match file that a server may be writing.
-func peek(path string) (c *contents, err error) {
+func peek(path string) (c *contents, file []byte, err error) {
 	for _, name := range []string{path + disk.NewSuffix, path} {
 		c = &contents{}
-		var file []byte
 		if file, err = os.ReadFile(name); err == nil {
 			c, err = decode(file)
 		}
@@ -170,5 +184,5 @@ func peek(path string) (c *contents, err error) {
 			break
 		}
 	}
-	return c, err
+	return c, file, err
 }

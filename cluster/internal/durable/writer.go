@@ -23,7 +23,7 @@ const maxWaiting = 256
 
 // writer is the disk as the standby of a match. It releases a tick when the tick has been written, which is enough to
 // survive the process. Ticks that must survive a power loss are released after a sync: the first one, the end of a
-// round, one that emits an event or calls a service, and in a game that can hibernate every one in which a player or
+// round, one that emits an event or calls a service, and in a turn-based game every one in which a player or
 // operator acted.
 // If a write fails or takes longer than maxDelay, ticks are released without it and the match is unprotected. If only
 // a sync takes longer, ticks still wait for their writes.
@@ -93,13 +93,13 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		}
 	}
 	effects := c.NeedsSync(w.store.cfg.Events)
-	sync := rec == nil || c.RoundEnded() || effects || sleeps && acted(rec)
+	sync := rec == nil || c.RoundEnded() || effects || turnBased(c) && acted(rec)
 
 	w.mu.Lock()
 	w.events = append(w.events, emitted...)
 	if rec == nil || !w.defers && w.stream.NeedsStart() {
 		header := c.Header()
-		w.described.Time, w.encoder.records = now, w.exact && !sleeps
+		w.described.Time, w.encoder.records = now, w.exact && !turnBased(c)
 		w.buf = w.appendEvents(w.encoder.appendStart(w.buf[:0], &w.described, &header, tick, state))
 		w.awaitLocked(waitingTick{tick, w.stream.Start(w.buf), sync, now})
 	} else {
@@ -122,7 +122,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		w.release()
 	}
 	if m := w.match.Load(); m != nil && sleeps && rec != nil {
-		w.doze(m, c, rec, settled && !behind)
+		w.doze(w.store, m, c, rec, settled && !behind, func() bool { return w.store.addSleeper(w.keeper, m) })
 	}
 }
 

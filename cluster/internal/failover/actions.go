@@ -103,7 +103,7 @@ func (g *group) publish(r guard.Record) {
 	g.show()
 	g.forgetOffers(r)
 	if g.source != nil {
-		g.source.Enter(r.Epoch, g.config.encode())
+		g.source.Enter(r.Epoch, g.encodeOrigin())
 	}
 	if g.finished {
 		return

@@ -37,7 +37,7 @@ type group struct {
 	running          *host.Match       // owner: the match; nil otherwise
 	source           *replica.Source   // owner: the journal's way out
 	standby          *replica.Standby  // follower: the copy
-	config           matchConfig       // follower: what the owner's node knows besides the state
+	config           host.Origin       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
 	stepped          time.Time         // follower: when its last tick came, about when the owner stepped it
 	tickTime         time.Duration     // follower: that its last tick took

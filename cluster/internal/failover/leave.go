@@ -75,6 +75,8 @@ func (f *Failover) logUnmigrated(h *host.Match, why error) {
 	p, _ := h.Protection()
 	attrs := []any{"match", h.ID(), "standby", p.Standby, "protected", p.Protected, "err", why}
 	switch {
+	case h.Checkpointed:
+		f.log.Info("match not migrated: it continues from the store", attrs...)
 	case f.host.Durable():
 		f.log.Info("match not migrated: its state stays in the data folder", attrs...)
 	case len(f.peers.Staying()) == 0:
@@ -97,12 +99,12 @@ func (g *group) release(c *exitCheck) (done bool) {
 	g.releasing = true
 	exited := func(id string) bool { return g.f.peers.Status(id) == peers.Exited }
 	switch deserted := exited(l.Standby) && exited(l.Witness); {
-	case deserted && g.f.host.Stores(): // no vote is possible, so Leave gives it up
+	case deserted && (g.f.host.Stores() || g.running.Lasts()): // no vote is possible, so Leave gives it up
 		return true
 	case l.Witness != "" && !deserted: // the other two could outvote this node, until they have agreed to leave
 		g.guard.Shrink(g.now())
 		return false
-	case g.f.host.Durable():
+	case g.f.host.Parks(g.running):
 		g.running.Leave(host.Parked)
 		g.f.log.Info("match parked", "match", g.match, "epoch", l.Epoch)
 	case l.Standby == "":

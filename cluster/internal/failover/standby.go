@@ -5,19 +5,14 @@ import (
 	"errors"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/replica"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// matchConfig is what a node knows of its match besides the state: it goes to the standby with the journal.
-type matchConfig struct {
-	Spec admin.MatchSpec `json:"spec"`          // that it was made from
-	Key  []byte          `json:"key,omitempty"` // hash of the idempotency key that made it
-}
-
-func (m *matchConfig) encode() []byte {
-	b, _ := json.Marshal(m) // it was decoded, so it encodes
+// encodeOrigin returns what goes to the standby with the journal.
+func (g *group) encodeOrigin() []byte {
+	b, _ := json.Marshal(&g.config) // it was decoded, so it encodes
 	return b
 }
 
@@ -51,7 +46,7 @@ func (g *group) follow(from string, m *replica.Message) {
 		return
 	}
 	if m.Kind == replica.KindBegin {
-		var config matchConfig // a new one: a match that this node hands out shares what it was made from
+		var config host.Origin // a new one: a match that this node hands out shares what it was made from
 		if json.Unmarshal(m.Config, &config) != nil {
 			g.f.malformed.Add(1)
 			return

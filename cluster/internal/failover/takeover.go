@@ -77,9 +77,9 @@ func (g *group) giveUp() {
 	switch {
 	case h == nil: // endOrphaned says that it is over
 		g.f.log.Warn("match given up: it was handed to this node without its state", "match", g.match)
-	case g.f.host.Stores() || g.f.peers.Isolated(): // the other two may have continued it
+	case g.f.host.Stores() || h.Lasts() || g.f.peers.Isolated(): // the other two may have continued it
 		g.f.log.Warn("match given up: no quorum, its standby and witness are unreachable",
-			"match", g.match, "state_kept", g.f.host.Stores())
+			"match", g.match, "state_kept", g.f.host.Stores() || h.Lasts())
 		h.Leave(host.GivenUp)
 	default:
 		g.f.log.Error("match lost: no quorum, two of its three nodes are gone", "match", g.match)
@@ -170,8 +170,9 @@ func (g *group) continueMatch(r guard.Record) error {
 		return replica.ErrGame
 	}
 	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped}
+	g.config = g.f.withGeneration(g.config, core.Header().Format)
 	err = g.own(&over, func(hooks host.Hooks) (*host.Match, error) {
-		return g.f.host.Continue(cfg, core, g.config.Spec, hooks)
+		return g.f.host.Continue(cfg, core, g.config, hooks)
 	})
 	if err == nil && was != def.Version {
 		g.f.log.Info("match continues with another version of the game",

@@ -1,17 +1,34 @@
 package host
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/pages"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// Disk keeps the matches of a node in files; see package durable.
+// Origin is what a node knows of a match besides its state. It is sent to the standby as JSON.
+type Origin struct {
+	Spec admin.MatchSpec `json:"spec"`          // that the match was made from
+	Key  []byte          `json:"key,omitempty"` // hash of the idempotency key that made it
+	// Generation lets the match write checkpoints to the store, if it is of a kind that has them; 0: it writes none.
+	Generation int64 `json:"generation,omitempty"`
+}
+
+// Disk keeps the matches of a node in files and in the store; see package durable.
 type Disk interface {
 	// Keep is called before a match starts or continues, and may give it a replica. started is called once it runs.
-	Keep(cfg *loop.Config, spec admin.MatchSpec, key []byte) (started func(*Match))
+	Keep(cfg *loop.Config, o Origin) (started func(*Match))
+	// Seal is called for a match with checkpoints that has ended, before anything follows from that. It returns Ended
+	// once the store has the last state, or else the Exit that counts instead.
+	Seal(m *Match) Exit
+	// SleepingShared returns a page of the matches that sleep in the store.
+	SleepingShared(ctx context.Context, q admin.MatchQuery) (pages.Page, error)
+	// SeatedShared returns those of them in which any of a player's ids has a seat.
+	SeatedShared(ctx context.Context, ids []string) ([]admin.Match, error)
 	// Await returns when a new match has its file, or the disk has taken too long.
 	Await(match string)
 	// Sleeping calls yield for the sleeping matches whose ids come after one, in order, until it returns false.
@@ -25,11 +42,18 @@ type Disk interface {
 // noDisk is the Disk until UseDisk.
 type noDisk struct{}
 
-func (noDisk) Keep(*loop.Config, admin.MatchSpec, []byte) func(*Match) { return func(*Match) {} }
-func (noDisk) Await(string)                                            {}
-func (noDisk) Sleeping(string, func(admin.Match) bool)                 {}
-func (noDisk) Seated(string) []admin.Match                             { return nil }
-func (noDisk) Discard(string) bool                                     { return false }
+func (noDisk) Keep(*loop.Config, Origin) func(*Match)  { return func(*Match) {} }
+func (noDisk) Seal(*Match) Exit                        { return Ended }
+func (noDisk) Await(string)                            {}
+func (noDisk) Sleeping(string, func(admin.Match) bool) {}
+func (noDisk) Seated(string) []admin.Match             { return nil }
+func (noDisk) Discard(string) bool                     { return false }
+
+func (noDisk) SeatedShared(context.Context, []string) ([]admin.Match, error) { return nil, nil }
+
+func (noDisk) SleepingShared(context.Context, admin.MatchQuery) (pages.Page, error) {
+	return pages.Page{}, nil
+}
 
 // UseDisk must be called before the first match starts.
 func (h *Host) UseDisk(d Disk) { h.disk = d }
@@ -44,6 +68,12 @@ func (h *Host) SeatedAsleep(player string) (list []admin.Match) {
 	}
 	slices.SortStableFunc(list, func(a, b admin.Match) int { return strings.Compare(a.ID, b.ID) })
 	return slices.CompactFunc(list, func(a, b admin.Match) bool { return a.ID == b.ID })
+}
+
+// SeatedShared is SeatedAsleep for the matches that sleep in the store, which belong to no node. The error is an
+// admin.ErrUnreachable.
+func (h *Host) SeatedShared(ctx context.Context, player string) ([]admin.Match, error) {
+	return h.disk.SeatedShared(ctx, h.cfg.Players.IDs(player))
 }
 
 // Summary shows a match as the API does, with its roster and the results of its rounds.

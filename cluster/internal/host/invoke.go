@@ -29,27 +29,38 @@ func (h *Host) handleInvoke(ctx context.Context, _ string, in invokeRequest) (ou
 	if err != nil {
 		return out, err
 	}
+	r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.Invoke(in.Method, in.Argument) })
+	switch {
+	case err != nil:
+		return out, err
+	case r.Err != nil:
+		return invokeResponse{Error: new(r.Err.Error()), Unhandled: errors.Is(r.Err, loop.ErrNotInvoked)}, nil
+	}
+	return invokeResponse{Reply: r.Data}, nil
+}
+
+// Ask is Submit for a request that has a reply, and waits for that. After an admin.ErrUnreachable the match may have
+// handled the request; after other errors it has not. Any goroutine.
+func (m *Match) Ask(ctx context.Context, request func() (<-chan loop.Reply, error)) (loop.Reply, error) {
 	var replies <-chan loop.Reply
-	err = m.Submit(ctx, func() (err error) {
-		replies, err = m.Invoke(in.Method, in.Argument)
+	err := m.Submit(ctx, func() (err error) {
+		replies, err = request()
 		return err
 	})
 	if err != nil {
-		return out, err
+		return loop.Reply{}, err
 	}
 	select {
 	case r := <-replies:
 		switch {
 		case errors.Is(r.Err, loop.ErrOver):
-			return out, m.apiError(r.Err)
+			return r, m.apiError(r.Err)
 		case errors.Is(r.Err, loop.ErrUnreleased):
-			return out, errUncertain
-		case r.Err != nil:
-			return invokeResponse{Error: new(r.Err.Error()), Unhandled: errors.Is(r.Err, loop.ErrNotInvoked)}, nil
+			return r, errUncertain
 		}
-		return invokeResponse{Reply: r.Data}, nil
+		return r, nil
 	case <-ctx.Done():
-		return out, errUncertain
+		return loop.Reply{}, errUncertain
 	}
 }
 

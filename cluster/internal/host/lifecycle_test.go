@@ -59,7 +59,7 @@ func (h *rig) stop() {
 }
 
 func (h *rig) start(id string) *Match {
-	m, err := h.Start(loop.Config{ID: id, Game: tag.Game()}, admin.MatchSpec{}, Hooks{})
+	m, err := h.Start(loop.Config{ID: id, Game: tag.Game()}, Origin{}, Hooks{})
 	if err != nil {
 		h.t.Fatal(err)
 	}

@@ -23,17 +23,19 @@ type Match struct {
 	*netcode.Match
 
 	// static
-	Labels     map[string]string
-	Sum        [sha256.Size]byte // of the spec that it was made from, see Sum
-	Key        []byte            // hash of the idempotency key that made it; nil: none
-	Began      time.Time         // when it started or resumed on this node
-	reserved   *reservations     // locks itself
-	players    *identity.Registry
-	replicated bool          // other nodes may continue it
-	gone       chan struct{} // closed when the match is over and its result is kept
-	dispatch   func()        // tells Config.Dispatch
+	Labels       map[string]string
+	Sum          [sha256.Size]byte // of the spec that it was made from, see Sum
+	Key          []byte            // hash of the idempotency key that made it; nil: none
+	Began        time.Time         // when it started or resumed on this node
+	First        uint32            // the last tick before that
+	Checkpointed bool              // set by Disk.Keep: it writes checkpoints to the store, and so outlives its nodes
+	reserved     *reservations     // locks itself
+	players      *identity.Registry
+	replicated   bool          // other nodes may continue it
+	gone         chan struct{} // closed when the match is over and its result is kept
+	dispatch     func()        // tells Config.Dispatch
 
-	synced     atomic.Uint32              // see Synced
+	synced     syncPoint                  // locks itself
 	asked      atomic.Uint32              // the Exit that Leave was given first
 	exit       atomic.Uint32              // the Exit by which it has left
 	gate       gate                       // for what operators want of the match; locks itself
@@ -53,7 +55,7 @@ type Protection struct {
 
 func newMatch(m *netcode.Match, spec admin.MatchSpec, replicated bool) *Match {
 	x := &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
-	x.synced.Store(math.MaxUint32)
+	x.synced.tick = math.MaxUint32
 	return x
 }
 
@@ -92,14 +94,6 @@ func (m *Match) Release(tick uint32) {
 	m.Match.Release(tick)
 }
 
-// Synced returns the tick up to which no crash can take the match back to before a call with side effects. It limits
-// nothing unless the match may continue from a file; see SetSynced.
-func (m *Match) Synced() uint32 { return m.synced.Load() }
-
-// SetSynced says up to which tick the match's file is synced wherever loop.Core.NeedsSync asked for it. Call Dispatch
-// afterwards.
-func (m *Match) SetSynced(tick uint32) { m.synced.Store(tick) }
-
 // Dispatch tells Config.Dispatch that there may be something to do. It does not block.
 func (m *Match) Dispatch() { m.dispatch() }
 
@@ -113,6 +107,7 @@ func (h *Host) describe(m *Match) admin.Match {
 		ID: i.ID, Game: i.Game, State: i.Phase.String(), Paused: i.Paused, Epoch: i.Epoch, Tick: i.Tick, TickHz: i.Hz, Round: i.Round,
 		Seats: i.Seats, Players: i.Taken, Online: i.Online, Owner: h.cfg.Peers.ID(), Scores: i.Scores, Labels: m.Labels,
 		Started: i.Started.UTC().Round(time.Millisecond), Result: asJSON(i.Result), Version: m.Header().Version,
+		Name: m.Config().Name, World: m.Config().World,
 	}
 	if out.Scores == nil {
 		out.Scores = []loop.PlayerScore{}

@@ -83,7 +83,7 @@ func (m *Match) ended(ctx context.Context) error {
 	select {
 	case <-m.gone:
 		switch {
-		case m.Moved():
+		case m.Moved(), m.Exit() == Fenced:
 			return admin.ErrMoved
 		case m.Stopped() && m.replicated:
 			return errUncertain
@@ -99,7 +99,7 @@ func (m *Match) ended(ctx context.Context) error {
 // apiError translates why a match refused an order into an error of the API.
 func (m *Match) apiError(err error) error {
 	switch {
-	case errors.Is(err, loop.ErrOver) && m.Moved():
+	case errors.Is(err, loop.ErrOver) && (m.Moved() || m.interrupted() || m.Checkpointed && m.Exit() != Ended):
 		return admin.ErrMoved
 	case errors.Is(err, loop.ErrOver):
 		return admin.ErrOver

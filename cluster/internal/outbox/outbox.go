@@ -6,6 +6,7 @@
 package outbox
 
 import (
+	"context"
 	"log/slog"
 	"sync"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // flushTime is how long the result of a match waits for its last calls. They go on after that, but only on this node.
@@ -25,6 +27,9 @@ type Config struct {
 	Log      *slog.Logger
 	Services []Service
 	Store    Store // nil: the node has none
+
+	// Transfer runs a call to loop.TransferService, like a Service's Func.
+	Transfer func(ctx context.Context, m *host.Match, c loop.Call) ([]byte, error)
 
 	// Events queues an event for the webhook; see results.Store.QueueEvent. nil: events are discarded.
 	Events func(e results.Event, spooled, settled func())

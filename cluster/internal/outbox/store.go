@@ -20,7 +20,7 @@ const (
 
 // Store takes the rounds and saves of matches; see package progress.
 type Store interface {
-	// Deliver returns once those of an Info are safe.
+	// Deliver returns once those of an Info are safe. That of a world must be synced.
 	Deliver(ctx context.Context, m *host.Match, i *loop.Info) error
 	// Ended delivers those of a match that has left.
 	Ended(m *host.Match)
@@ -79,13 +79,24 @@ func (d *Dispatcher) collect(all func() []*host.Match, writers int, due func(*lo
 			if i.Pending.Empty() || i.Outcome != 0 || x.running || i.Tick == x.tick || !due(i, x) {
 				continue
 			}
-			slots <- struct{}{}
+			world := m.Config().World
+			if !world {
+				slots <- struct{}{}
+			} else if d.cfg.Store.Down() {
+				continue
+			}
 			note(m, delivery{running: true})
 			started := d.cfg.Peers.Go(func() {
+				defer func() { note(m, x) }()
+				if world { // it takes no slot while it waits for its checkpoint
+					if m.SyncThrough(ctx, i.Tick) != nil {
+						return
+					}
+					slots <- struct{}{}
+				}
 				if d.cfg.Store.Deliver(ctx, m, i) == nil && m.Stored(i.Tick) == nil {
 					x = delivery{tick: i.Tick, at: time.Now()}
 				}
-				note(m, x)
 				<-slots
 			})
 			if !started {

@@ -165,7 +165,9 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt) {
 	cfg := w.match.Config()
 	var reply []byte
 	err := fmt.Errorf("%w: this server has no service %s", game.ErrCallUnknown, c.Service)
-	if s := w.d.services[c.Service]; s != nil {
+	if c.Service == loop.TransferService {
+		reply, err = w.d.cfg.Transfer(ctx, w.match, c)
+	} else if s := w.d.services[c.Service]; s != nil {
 		key := fmt.Sprintf("%s-%016x-%d", cfg.ID, c.Owner, c.Number)
 		reply, err = s.run(ctx, Call{Key: key, Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
 	}

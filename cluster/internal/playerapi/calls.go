@@ -36,6 +36,8 @@ func (a *API) calls() []call {
 			postVersioned(a.quickplay)),
 		op(a, "join", "POST /v1/join", 200, "Get a place in a room or match",
 			"not-found match-over match-full match-locked match-closed player-removed "+seat, a.joinMatch),
+		op(a, "enter", "POST /v1/enter", 200, "Get a place in the match that has a name, and create it if necessary",
+			"match-full match-locked player-removed old-nodes "+seat, postVersioned(a.enter)),
 		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", seat,
 			postVersioned(a.createRoom)),
 		op(a, "listRooms", "GET /v1/rooms", 200, "List public rooms with a free seat", "", a.listRooms),

@@ -3,6 +3,7 @@ package playerapi
 import (
 	"context"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -21,6 +22,8 @@ type gotKept struct {
 // keptSeat returns the open match in which a player has a seat already: who loads a page anew goes back there. "" if there is none.
 func (a *API) keptSeat(ctx context.Context, in askKept) (match string, rec directory.Record) {
 	all, _ := peers.CallAll[gotKept](ctx, a.peers, "kept", in) // a node that does not answer cannot take the player back either
+	asleep, _ := a.host.SeatedShared(ctx, in.Player)
+	all = append(all, gotKept{openMatch(asleep, in.Game)})
 	for _, got := range all {
 		if got.Match == "" {
 			continue
@@ -32,12 +35,18 @@ func (a *API) keptSeat(ctx context.Context, in askKept) (match string, rec direc
 	return "", rec
 }
 
-func (a *API) handleKept(_ context.Context, _ string, in askKept) (got gotKept, err error) {
-	for _, m := range a.host.SeatedAsleep(in.Player) {
-		if m.Labels[host.OpenLabel] == "true" && m.Game == in.Game {
-			got.Match = m.ID
+// openMatch returns the id of the last open match of a game in a list, or "".
+func openMatch(list []admin.Match, game string) (id string) {
+	for _, m := range list {
+		if m.Labels[host.OpenLabel] == "true" && m.Game == game {
+			id = m.ID
 		}
 	}
+	return id
+}
+
+func (a *API) handleKept(_ context.Context, _ string, in askKept) (got gotKept, err error) {
+	got.Match = openMatch(a.host.SeatedAsleep(in.Player), in.Game)
 	for _, m := range a.host.Seated(in.Player) {
 		if i := m.Info(); m.Open() && i.Game == in.Game && i.Outcome == 0 {
 			got.Match = m.ID()

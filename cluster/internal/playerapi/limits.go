@@ -39,6 +39,10 @@ const (
 var (
 	playerRooms = pace{every: 5 * time.Second, burst: 10}
 	playerCodes = pace{every: 6 * time.Second, burst: 10}
+
+	// Worlds stay, so they count for longer.
+	playerWorlds  = pace{every: 10 * time.Minute, burst: 10}
+	addressWorlds = pace{every: time.Minute, burst: 200}
 )
 
 // Limits are the operator's settings. Zero values stand for the defaults; see cluster.Config.
@@ -64,10 +68,10 @@ func (p pace) spend(full *time.Time) { *full = time.Now().Add(max(0, time.Until(
 
 // usage is what a player or an address has used. The times are buckets; see pace.wait.
 type usage struct {
-	asked, created, guessed time.Time
-	codes                   []string // tried lately by an address, oldest first
-	matches                 []string // ids of the matches that it has started
-	starting                int      // requests in progress that may start one
+	asked, created, guessed, founded time.Time
+	codes                            []string // tried lately by an address, oldest first
+	matches                          []string // ids of the matches that it has started
+	starting                         int      // requests in progress that may start one
 
 	since time.Time // when a player is known to have existed
 	// When an address began to need its reserve, and when it last did.
@@ -305,20 +309,43 @@ func (l *limits) start(c caller) (allowed bool, done func(match string)) {
 	}
 }
 
+// createNamed is createRoom for a named match.
+func (l *limits) createNamed(c caller, free int, world bool) (done func(id string), err error) {
+	l.prune()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	player, addr := l.usageLocked(c)
+	if wait := playerWorlds.wait(player.founded); world && wait > 0 {
+		return nil, l.refuse(wait, "too many new worlds from this player")
+	}
+	if wait := addressWorlds.wait(addr.founded); world && wait > 0 {
+		return nil, l.refuse(wait, "too many new worlds from this address")
+	}
+	if done, err = l.createLocked(player, addr, free, "named matches"); err == nil && world {
+		playerWorlds.spend(&player.founded)
+		addressWorlds.spend(&addr.founded)
+	}
+	return done, err
+}
+
 // createRoom admits one more room if free are left in all. done takes the id of the new room, or "".
 func (l *limits) createRoom(c caller, free int) (done func(id string), err error) {
 	l.prune()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	player, addr := l.usageLocked(c)
+	return l.createLocked(player, addr, free, "rooms")
+}
+
+func (l *limits) createLocked(player, addr *usage, free int, kind string) (done func(id string), err error) {
 	switch wait := playerRooms.wait(player.created); {
 	case l.rooms >= free:
 		return nil, httpapi.NewProblem(http.StatusServiceUnavailable, "full",
-			"the server has reached its limit of rooms").RetryAfter(playerRooms.every)
+			"the server has reached its limit of "+kind).RetryAfter(playerRooms.every)
 	case l.countLocked(player) >= roomsPerPlayer:
-		return nil, l.refuse(time.Minute, "this player already has %d rooms", roomsPerPlayer)
+		return nil, l.refuse(time.Minute, "this player already has %d %s", roomsPerPlayer, kind)
 	case wait > 0:
-		return nil, l.refuse(wait, "too many new rooms from this player")
+		return nil, l.refuse(wait, "too many new %s from this player", kind)
 	case !l.mayStartLocked(player, addr):
 		return nil, l.tooManyMatches()
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -36,6 +37,7 @@ type Config struct {
 	Router  *routing.Router
 	Lobby   *controller.Controller
 	Results *results.Store
+	Worlds  *worlds.Service
 	Keys    *token.Keyring
 	Log     *slog.Logger
 	Origins *netcode.Origins // web origins that may ask

@@ -30,6 +30,9 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	}
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
 	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
+		if rec, ok := a.onward(r, "", g.ID); ok {
+			return rec.Match, rec, nil
+		}
 		if r.Header.Get("Authorization") != "" { // new guests have no seat anywhere
 			if match, rec = a.keptSeat(r.Context(), askKept{def.Name, g.ID}); match != "" {
 				return match, rec, nil

@@ -111,7 +111,7 @@ type ownMatch struct {
 
 type ownMatches struct {
 	Matches []ownMatch `json:"matches"`
-	Partial bool       `json:"partial,omitempty" doc:"true if some nodes did not respond"`
+	Partial bool       `json:"partial,omitempty" doc:"true if some nodes, or the store, did not respond"`
 }
 
 func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
@@ -121,9 +121,13 @@ func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
 	}
 	parts, silent := peers.CallAll[[]ownMatch](r.Context(), a.peers, "seated", g.ID)
 	all := append([]ownMatch{}, slices.Concat(parts...)...)
+	asleep, err := a.host.SeatedShared(r.Context(), g.ID)
+	for _, m := range asleep {
+		all = append(all, ownMatch{m.ID, rooms.Code(m.ID), m.Game, m.Players, m.Seats})
+	}
 	slices.SortFunc(all, func(x, y ownMatch) int { return strings.Compare(x.Match, y.Match) })
 	return ownMatches{slices.CompactFunc(all, func(x, y ownMatch) bool { return x.Match == y.Match }),
-		len(silent) > 0}, nil
+		len(silent) > 0 || err != nil}, nil
 }
 
 func (a *API) handleSeated(_ context.Context, _ string, player string) (list []ownMatch, _ error) {

@@ -61,7 +61,7 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 	})
 }
 
-// freeRooms returns how many more rooms fit. Hibernating rooms, which only a single node has, do not count.
+// freeRooms returns how many more rooms fit. Hibernating rooms do not count.
 func (a *API) freeRooms() int {
 	if !a.peers.Alone() {
 		return a.cfg.MaxRooms*(1+len(a.peers.Others())) - a.router.Directory().Rooms()
@@ -130,9 +130,13 @@ func (a *API) findRoom(r *http.Request, text string) (string, error) {
 			break
 		}
 	}
-	// Find knows whether this node is cut off or has just started, and so cannot be sure.
-	if _, err := a.router.Find(r.Context(), rooms.Prefix(code)); errors.Is(err, admin.ErrUnreachable) {
+	// Find wakes a room that sleeps in the store. It also knows whether this node is cut off or has just started.
+	switch l, err := a.router.Find(r.Context(), rooms.Prefix(code)); {
+	case errors.Is(err, admin.ErrUnreachable):
 		return "", peers.Unavailable("rooms cannot be looked up right now")
+	case err == nil && l.Record.Match != "":
+		refund()
+		return l.Record.Match, nil
 	}
 	return "", httpapi.NewProblem(http.StatusNotFound, "not-found", "no room has the code "+code)
 }

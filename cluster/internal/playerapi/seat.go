@@ -22,6 +22,7 @@ type Visit struct {
 	Account            bool
 	Game, Match, Queue string
 	Skill              float64
+	MatchName          string
 }
 
 // Refusal is an error of Config.OnAuth whose text the player is shown.

@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -47,12 +49,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 			}
 			seated = a.Replace == 0
 		}
-		err := s.loadSave(ctx, i, &a.Who, seated)
-		// A seat keeps the save and the lease that it has. The offer matters only if the seat expires in this instant.
-		if err == nil && !seated {
-			s.arrivals.add(arrival{m: m, player: id, lease: int64(a.Who.Lease), until: time.Now().Add(seatTimeout)})
-		}
-		return err
+		return s.loadSave(ctx, m, &a.Who, seated)
 	})
 	if head := m.Header(); err == nil && len(a.Who.Save) > head.SaveLimit() {
 		s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves, and a match that no node of v0.3.0 "+
@@ -103,22 +100,77 @@ func (s *Service) replaceDeletedSeat(ctx context.Context, i *loop.Info, a *loop.
 	})
 }
 
-func (s *Service) loadSave(ctx context.Context, i *loop.Info, who *journal.Join, seated bool) error {
-	limit := offline // a new seat takes the lease from one that is only held
-	if seated {
-		limit = absent
+// LoadSaves fills in the saves and leases of the players that a transfer brings to a match. The error is an
+// admin.ErrUnreachable.
+func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []journal.Join) error {
+	errs := make([]error, len(players))
+	var loads sync.WaitGroup
+	for k := range players {
+		if who, i := &players[k], m.Info(); !who.Bot && !slices.Contains(i.Present, who.ID) {
+			loads.Go(func() {
+				errs[k] = s.enter(ctx, func(ctx context.Context) error {
+					s.noteVisit(ctx, s.visit(i, who.ID))
+					return s.loadSave(ctx, m, who, false)
+				})
+			})
+		}
 	}
-	if err := s.flushSave(ctx, who.ID, s.saveName(i), limit); err != nil {
-		return err
+	if loads.Wait(); cmp.Or(errs...) != nil {
+		return errDown
 	}
-	m, name := s.host.Get(i.ID), who.Name
+	return nil
+}
+
+// loadSave fills in a player's save and lease. A seat keeps those that it has, so for a seated player they matter only
+// if the seat expires in this instant. A world then makes the player enter again.
+func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, seated bool) error {
+	i, world := m.Info(), m.Config().World
+	var err error
+	switch {
+	case world && seated:
+		return nil
+	case world:
+		var here bool
+		if here, err = s.evictHolders(ctx, who.ID, i); here {
+			return nil
+		}
+	case seated:
+		err = s.flushSave(ctx, who.ID, s.saveName(i), absent)
+	default: // a new seat takes the lease from one that is only held
+		err = s.flushSave(ctx, who.ID, s.saveName(i), offline)
+	}
+	if err == nil {
+		err = s.takeLease(ctx, i, who, seated)
+	}
+	if held, ok := errors.AsType[store.HeldError](err); ok && held.Match != i.ID {
+		if _, err = s.reclaim(ctx, flushRequest{store.Lease(held), who.ID, s.saveName(i), true}); err == nil {
+			err = s.takeLease(ctx, i, who, seated)
+		}
+	}
+	if err == nil && !seated && !world {
+		s.arrivals.add(arrival{m: m, player: who.ID, lease: int64(who.Lease), until: time.Now().Add(seatTimeout)})
+	}
+	return err
+}
+
+// takeLease fails with a store.HeldError while a world holds the save.
+func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join, seated bool) error {
+	m, name, take := s.host.Get(i.ID), who.Name, s.db.Enter
 	private := m == nil || s.cfg.Private(i.ID, m.Labels)
 	if seated { // the token, and so the name, may be of another id than the seat
 		name = ""
 	}
-	return s.change(ctx, queryTimeout, func(ctx context.Context) error {
-		data, lease, err := s.db.Enter(ctx, who.ID, name, s.saveName(i), i.ID, private)
+	if names.IsWorld(i.ID) {
+		take = s.db.Hold
+	}
+	var held error
+	err := s.change(ctx, queryTimeout, func(ctx context.Context) error {
+		data, lease, err := take(ctx, who.ID, name, s.saveName(i), i.ID, private)
+		if _, ok := errors.AsType[store.HeldError](err); ok {
+			held, err = err, nil
+		}
 		who.Save, who.Lease = string(data), uint64(lease)
 		return err
 	})
+	return cmp.Or(err, held)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
@@ -31,13 +32,17 @@ func (s *Service) Down() bool { return s.health.down() }
 // Ended delivers what a match had pending at its end. Call it before other nodes are told of the end: until then, the
 // standby would deliver it if this node died.
 func (s *Service) Ended(m *host.Match) {
+	if m.Config().World && m.Exit() != host.Ended { // its stored state has them, or they are undone
+		return
+	}
 	if err := s.Deliver(s.cfg.Peers.Life(), m, m.Info()); err != nil {
 		s.lost.Add(1)
 		s.cfg.Log.Error("results and saves of a match lost", "match", m.ID(), "err", err)
 	}
 }
 
-// Deliver returns once the pending writes of a match are in the database or in the spool.
+// Deliver returns once the pending writes of a match are in the database or in the spool. A world that goes on keeps
+// its saves instead of spooling them, since its checkpoints are safer. Its Info must be synced.
 func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) error {
 	var writes []write
 	for _, standings := range i.Pending.Rounds {
@@ -56,6 +61,10 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		if w.Time = time.Now().UnixNano(); len(left) == 0 && s.applyFrom(ctx, i, w) == nil {
 			continue
 		}
+		if w.Save != nil && w.Save.Held && i.Outcome == 0 {
+			s.replicate(ctx, left)
+			return errDown
+		}
 		kept, err := s.spool.put(w)
 		if err != nil {
 			return err
@@ -73,8 +82,9 @@ func (s *Service) saveName(i *loop.Info) string {
 
 func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 	version := int64(i.Epoch)<<32 | int64(x.Tick) // ticks can repeat after a power loss
+	held := names.IsWorld(i.ID)
 	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
-		Data: []byte(x.Data)}}
+		Data: []byte(x.Data), Held: held, Release: held && !slices.Contains(i.Leases, x.Lease)}}
 }
 
 // result asks the game what a round writes. After a panic it writes nothing.

@@ -195,7 +195,7 @@ func (s *Service) runTurn(ctx context.Context, timeout time.Duration, query func
 	defer s.queries.release()
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	switch err := query(limited); {
+	switch err := s.cfg.Route.run(limited, query); {
 	case err == nil:
 		return nil
 	case errors.Is(err, store.ErrCursor):
@@ -222,7 +222,7 @@ func (s *Service) ping(ctx context.Context, timeout time.Duration) error {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	began := time.Now()
-	err := s.db.Ping(limited)
+	err := s.cfg.Route.run(limited, s.db.Ping)
 	if ctx.Err() == nil {
 		s.health.set(pinging, explain(err, "a ping", began))
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
@@ -37,6 +38,8 @@ func (s *Service) presenceIn(i *loop.Info, player string) presence {
 type flushRequest struct {
 	store.Lease
 	Player string `json:"player,omitempty"`
+	Game   string `json:"game,omitempty"`
+	Evict  bool   `json:"evict,omitempty"` // see reclaim
 }
 
 type flushResponse struct {
@@ -47,9 +50,9 @@ type flushResponse struct {
 
 // flushHolders has all matches that may write a save do so now, except with the caller's own lease. It returns the
 // player's greatest presence in those other than the caller's match, and whether a save is deferred. Without a lease,
-// the caller speaks for the match whose save is deferred.
-func (s *Service) flushHolders(ctx context.Context, player, game string,
-	own store.Lease) (there presence, deferred bool, err error) {
+// the caller speaks for the match whose save is deferred. evict applies to worlds; see reclaim.
+func (s *Service) flushHolders(ctx context.Context, player, game string, own store.Lease,
+	evict bool) (there presence, deferred bool, err error) {
 	var holders []store.Lease
 	var waiting string
 	err = s.use(ctx, func(ctx context.Context) (err error) {
@@ -62,7 +65,7 @@ func (s *Service) flushHolders(ctx context.Context, player, game string,
 	own.Match = cmp.Or(own.Match, waiting)
 	// A lease without a match is that of UpdateSave.
 	holders = slices.DeleteFunc(holders, func(x store.Lease) bool { return x.Lease == own.Lease || x.Match == "" })
-	found, err := s.flushAll(ctx, player, holders)
+	found, err := s.flushAll(ctx, flushRequest{Player: player, Game: game, Evict: evict}, holders)
 	there = absent
 	for k, held := range holders {
 		if held.Match != own.Match { // a player who returns to a seat leaves an unused offer for its match
@@ -73,11 +76,13 @@ func (s *Service) flushHolders(ctx context.Context, player, game string,
 }
 
 // flushAll is flush for several leases at once. It returns the player's presence in the match of each.
-func (s *Service) flushAll(ctx context.Context, player string, leases []store.Lease) ([]presence, error) {
+func (s *Service) flushAll(ctx context.Context, save flushRequest, leases []store.Lease) ([]presence, error) {
 	found, errs := make([]presence, len(leases)), make([]error, len(leases))
 	var flushes sync.WaitGroup
 	for k, held := range leases {
-		flushes.Go(func() { found[k], errs[k] = s.flush(ctx, flushRequest{held, player}) })
+		in := save
+		in.Lease = held
+		flushes.Go(func() { found[k], errs[k] = s.flush(ctx, in) })
 	}
 	flushes.Wait()
 	return found, errors.Join(errs...)
@@ -86,13 +91,13 @@ func (s *Service) flushAll(ctx context.Context, player string, leases []store.Le
 // flushSave brings a stored save up to date. That includes a deferred one, unless the player's presence in a match that
 // may write the save is above the limit.
 func (s *Service) flushSave(ctx context.Context, player, game string, limit presence) error {
-	there, deferred, err := s.flushHolders(ctx, player, game, store.Lease{})
+	there, deferred, err := s.flushHolders(ctx, player, game, store.Lease{}, limit == offline)
 	if err != nil || !deferred || there > limit {
 		return err
 	}
 	err = s.change(ctx, queryTimeout, func(ctx context.Context) error { return s.db.WriteDeferred(ctx, player, game) })
 	if err == nil { // its match may have saved again
-		_, _, err = s.flushHolders(ctx, player, game, store.Lease{})
+		_, _, err = s.flushHolders(ctx, player, game, store.Lease{}, false)
 	}
 	return err
 }
@@ -127,6 +132,21 @@ func (s *Service) presenceHere(match, player string) presence {
 
 // flush has all nodes write what they have of a save. It fails if the match that holds the save is out of reach.
 func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) {
+	if names.IsWorld(in.Match) {
+		return s.reclaim(ctx, in)
+	}
+	found, err := s.flushNodes(ctx, in)
+	if rec, known := s.router.Record(in.Match); err != nil || found > absent || known && rec.Live() {
+		return found, err
+	}
+	asleep, err := s.host.SeatedShared(ctx, in.Player)
+	if slices.ContainsFunc(asleep, func(m admin.Match) bool { return m.ID == in.Match }) {
+		return offline, nil
+	}
+	return absent, err
+}
+
+func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, error) {
 	before, _ := s.router.Record(in.Match)
 	answers, _ := peers.CallAll[flushResponse](ctx, s.cfg.Peers, "store_flush", in)
 	rec, known := s.router.Record(in.Match)
@@ -148,8 +168,10 @@ func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) 
 
 func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (flushResponse, error) {
 	out := flushResponse{Node: s.cfg.Peers.ID(), Presence: absent}
-	lasting := urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
-	if m := s.host.Get(in.Match); m != nil {
+	lasting := urgently(s.cfg.Peers.Life())                      // the call's deadline is too short for a distant database
+	if m := s.host.Get(in.Match); m != nil && m.Config().World { // reclaim has found it over, and Ended is at work
+		out.Failed = true
+	} else if m != nil {
 		// The player may have left an instant ago. An event makes the match publish a new Info.
 		for tick := m.Tick(); m.Info().Tick < tick+2 && m.Info().Outcome == 0 && ctx.Err() == nil; {
 			_ = m.Stored(0) // tried again if the inbox is full
@@ -180,7 +202,8 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 	if leased, err := s.save(ctx, queryTimeout, w.Save, false); leased || err != nil {
 		return err
 	}
-	there, _, err := s.flushHolders(ctx, w.Save.Player, w.Save.Game, store.Lease{Match: i.ID, Lease: w.Save.Lease})
+	own := store.Lease{Match: i.ID, Lease: w.Save.Lease}
+	there, _, err := s.flushHolders(ctx, w.Save.Player, w.Save.Game, own, false)
 	reclaim := err == nil && (there == absent || there == offline && s.presenceIn(i, w.Save.Player) == online)
 	return s.saveOrReject(ctx, queryTimeout, w.Save, reclaim)
 }

@@ -39,6 +39,18 @@ type Config struct {
 	Private func(match string, labels map[string]string) bool // see store.Result; called from any goroutine
 	// Deleting, if set, is given all ids of a player before their data is deleted. It is called from any goroutine.
 	Deleting func(ctx context.Context, ids []string)
+
+	Route Route // may be nil
+}
+
+// A Route runs each query on its way to the database. Simulations delay and lose queries there.
+type Route func(ctx context.Context, query func(context.Context) error) error
+
+func (r Route) run(ctx context.Context, query func(context.Context) error) error {
+	if r == nil {
+		return query(ctx)
+	}
+	return r(ctx, query)
 }
 
 // Service is a node's access to the store. Its methods may be called from any goroutine. Those that the node calls
@@ -112,7 +124,7 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.host, s.router, s.players = h, r, players
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
-		"store_bans": peers.Handle(s.handleBans),
+		"store_bans": peers.Handle(s.handleBans), "store_reclaim": peers.Handle(s.handleReclaim),
 	})
 }
 

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"context"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -72,4 +73,14 @@ func (s *Service) SetName(ctx context.Context, player, name string) {
 	if s != nil {
 		_ = s.change(ctx, queryTimeout, func(ctx context.Context) error { return s.db.SetName(ctx, player, name) })
 	}
+}
+
+// Query runs f when a connection is free, and gives it the usual timeout plus extra. An urgent query does not wait
+// behind others. Errors are admin.ErrUnreachable; while the database is down it fails at once.
+func (s *Service) Query(ctx context.Context, urgent bool, extra time.Duration,
+	f func(context.Context, *store.Store) error) error {
+	if urgent {
+		ctx = urgently(ctx)
+	}
+	return s.attempt(ctx, queryTimeout+extra, func(ctx context.Context) error { return f(ctx, s.db) })
 }

@@ -77,7 +77,7 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string,
 	if err != nil {
 		return "", err
 	}
-	if holder, err = s.seatedIn(ctx, player, claim.Matches); holder != "" || err != nil {
+	if holder, err = s.seatedIn(ctx, player, name, claim.Matches); holder != "" || err != nil {
 		return holder, err
 	}
 	if claim.Entering {
@@ -111,8 +111,8 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string,
 }
 
 // seatedIn has matches write what they have of a save, and returns the first in which the player has a seat, or "".
-func (s *Service) seatedIn(ctx context.Context, player string, leases []store.Lease) (string, error) {
-	found, err := s.flushAll(ctx, player, leases)
+func (s *Service) seatedIn(ctx context.Context, player, name string, leases []store.Lease) (string, error) {
+	found, err := s.flushAll(ctx, flushRequest{Player: player, Game: name}, leases)
 	if err != nil {
 		return "", err
 	}

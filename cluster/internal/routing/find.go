@@ -92,7 +92,10 @@ func (r *Router) Owner(ctx context.Context, match string) (string, error) {
 		return "", nil
 	}
 	l, err := r.Find(ctx, match)
+	_, unloadable := errors.AsType[UnloadableError](err)
 	switch node := l.Node(); {
+	case unloadable: // any node can discard it
+		return "", nil
 	case err != nil:
 		return "", err
 	case node == r.self:
@@ -105,10 +108,34 @@ func (r *Router) Owner(ctx context.Context, match string) (string, error) {
 }
 
 // Search is Find, but trusts that there is no match that no node knows, also where this one is isolated.
-func (r *Router) Search(ctx context.Context, match string) (l Location, err error) {
+func (r *Router) Search(ctx context.Context, match string) (Location, error) {
 	if !token.ValidID(match) {
-		return l, admin.ErrNotFound
+		return Location{}, admin.ErrNotFound
 	}
+	l, err := r.searchNodes(ctx, match)
+	if l.Result != "" || err == nil && l.Record.Live() || err != nil && !errors.Is(err, admin.ErrNotFound) {
+		return l, err
+	}
+	if rec, recallErr := r.disk.Recall(ctx, match); !errors.Is(recallErr, admin.ErrNotFound) {
+		return Location{Record: rec}, recallErr
+	}
+	return l, err
+}
+
+// Live returns the record of a match if it runs, without waking it. It asks the other nodes if this one has none.
+func (r *Router) Live(ctx context.Context, match string) (directory.Record, bool) {
+	rec, ok := r.dir.Get(match)
+	if !ok || !rec.Live() {
+		rec = r.trace(ctx, directory.Record{Match: match, State: directory.Lost}).Record
+	}
+	if known, ok := r.dir.Get(match); ok && directory.Newer(&known, &rec) {
+		rec = known
+	}
+	return rec, rec.Live()
+}
+
+// searchNodes is Search without the store.
+func (r *Router) searchNodes(ctx context.Context, match string) (l Location, err error) {
 	if err := r.Wake(ctx, match); err != nil {
 		return l, err
 	}
@@ -134,25 +161,21 @@ func (r *Router) Search(ctx context.Context, match string) (l Location, err erro
 	default:
 		return l, errSearches
 	}
-	if rec.State == directory.Lost || r.lacksResult(ctx, rec) {
+	if rec.State == directory.Lost || r.peers.Status(rec.Owner) >= peers.Dead {
+		return r.trace(ctx, rec), nil
+	}
+	// The node that announced the end may only have removed a record that was out of date, or put the match to sleep.
+	limited, cancel := context.WithTimeout(ctx, askFirst)
+	defer cancel()
+	if has, err := r.HasResult(limited, rec.Owner, rec.Match); has {
+		l.Result = rec.Owner
+	} else if err == nil {
 		l = r.trace(ctx, rec)
 	}
 	return l, nil
 }
 
 var errSearches = peers.Unavailable("too many match lookups are in progress")
-
-// lacksResult reports whether the node that announced the end of a match is gone, or says that it has no result. It
-// may only have removed a record that was out of date.
-func (r *Router) lacksResult(ctx context.Context, rec directory.Record) bool {
-	if r.peers.Status(rec.Owner) >= peers.Dead {
-		return true
-	}
-	ctx, cancel := context.WithTimeout(ctx, askFirst)
-	defer cancel()
-	has, err := r.HasResult(ctx, rec.Owner, rec.Match)
-	return err == nil && !has
-}
 
 // ask asks the other nodes about a match of which this one has no record.
 func (r *Router) ask(ctx context.Context, match string) (l Location, err error) {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
@@ -45,14 +46,33 @@ type Disk interface {
 	Stored(match string) (stored, asleep bool)
 	// Awaiting reports whether a node is away whose data folder may hold matches.
 	Awaiting() bool
+	// Recall wakes the match that has an id or a prefix if it sleeps in the store, and returns its record. Errors are
+	// admin.ErrNotFound if the store has no such match, and admin.ErrUnreachable, which may be an UnloadableError.
+	Recall(ctx context.Context, key string) (directory.Record, error)
+	// Shared reports whether the store has a match, or may have it.
+	Shared(ctx context.Context, match string) bool
 }
+
+// UnloadableError says why no version of the game in the cluster can continue a stored match.
+type UnloadableError string
+
+func (UnloadableError) Error() string {
+	return "the match is stored, and waits for a version of the game that can load it"
+}
+
+func (UnloadableError) Unwrap() error { return admin.ErrUnreachable }
 
 // noDisk is the Disk until UseDisk.
 type noDisk struct{}
 
-func (noDisk) Wake(context.Context, string) error { return nil }
-func (noDisk) Stored(string) (bool, bool)         { return false, false }
-func (noDisk) Awaiting() bool                     { return false }
+func (noDisk) Wake(context.Context, string) error  { return nil }
+func (noDisk) Stored(string) (bool, bool)          { return false, false }
+func (noDisk) Awaiting() bool                      { return false }
+func (noDisk) Shared(context.Context, string) bool { return false }
+
+func (noDisk) Recall(context.Context, string) (directory.Record, error) {
+	return directory.Record{}, admin.ErrNotFound
+}
 
 // Router finds matches. All methods may be called from any goroutine.
 type Router struct {
@@ -101,10 +121,14 @@ func (r *Router) Stored(match string) bool {
 	return stored
 }
 
+// Shared reports whether the store has a match, or may have it.
+func (r *Router) Shared(ctx context.Context, match string) bool { return r.disk.Shared(ctx, match) }
+
 // Methods are what other nodes may call.
 func (r *Router) Methods() map[string]peers.Method {
 	return map[string]peers.Method{
 		"where": peers.Handle(r.handleWhere), "records": peers.Handle(r.handleRecords), "digest": peers.Handle(r.handleDigest),
+		"named": peers.Handle(r.handleNamed),
 	}
 }
 

@@ -195,9 +195,12 @@ func (r *Router) Enter(rec directory.Record) {
 }
 
 // End says that a match of this node is over, unless it belongs to another node by now.
-func (r *Router) End(match string) {
+func (r *Router) End(match string) { r.EndTerm(match, directory.MaxCount) }
+
+// EndTerm is End, unless this node has become the owner again since an epoch.
+func (r *Router) EndTerm(match string, epoch uint32) {
 	rec, ok := r.dir.Get(match)
-	if !ok || rec.Owner != r.self || !rec.Live() {
+	if !ok || rec.Owner != r.self || !rec.Live() || rec.Since > epoch {
 		return
 	}
 	rec.State, rec.Standby, rec.Witness = directory.Ended, "", ""

@@ -114,6 +114,9 @@ func (h Host) Emit(name string, data []byte) { h.tick().Emit(name, data) }
 // Call implements game.Caller.
 func (h Host) Call(c game.Call) error { return h.tick().Call(c) }
 
+// Transfer implements game.Transferer.
+func (h Host) Transfer(x game.Transfer) error { return h.tick().Transfer(x) }
+
 // Log implements game.Logger.
 func (h Host) Log(message string, args ...any) { h.tick().Log(message, args...) }
 

@@ -80,7 +80,8 @@ func (s *Store) Move(ctx context.Context, guest, account, name string) (moved bo
 			return
 		}
 		if c.row(`SELECT 1 FROM overtime_scores WHERE player = $1
-			UNION ALL SELECT 1 FROM overtime_saves WHERE player = $1 AND length(data) > 0`, []any{account}, new(int)) {
+			UNION ALL SELECT 1 FROM overtime_saves WHERE player = $1 AND length(data) > 0`, []any{account}, new(int)) ||
+			c.holdsAnySave(account) {
 			return
 		}
 		c.yieldSaves(account, guest)

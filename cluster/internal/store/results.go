@@ -233,5 +233,6 @@ func (s *Store) Prune(ctx context.Context) error {
 	return s.update(ctx, func(c *conn) {
 		c.exec(`DELETE FROM overtime_applied WHERE applied < $1`, now()-appliedLife.Milliseconds())
 		c.exec(`DELETE FROM overtime_deleted WHERE deleted < $1`, now()-deletedLife.Milliseconds())
+		c.pruneMatches()
 	})
 }

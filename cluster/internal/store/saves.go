@@ -2,8 +2,9 @@ package store
 
 import (
 	"context"
-	"math/rand/v2"
 	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/names"
 )
 
 // Save is a write of a player's save. Its JSON form is stored in the spool.
@@ -13,6 +14,9 @@ type Save struct {
 	Lease   int64  `json:"lease"`   // from Enter
 	Version int64  `json:"version"` // grows within a lease
 	Data    []byte `json:"data"`
+
+	Held    bool `json:"held,omitempty"`    // the lease is from Hold
+	Release bool `json:"release,omitempty"` // and ends with this write
 }
 
 // A match needs a lease to replace a save, and overtime_saves has the current one. The table overtime_leases has the
@@ -125,21 +129,28 @@ func (c *conn) readSave(owner, game string) saveRow {
 }
 
 // Enter returns a player's save, and offers a match the lease. The current holder keeps it until Seat or Save.
-// private is as in Result.
+// private is as in Result. The error is a HeldError while a world holds the save.
 func (s *Store) Enter(ctx context.Context, player, name, game, match string,
 	private bool) (data []byte, lease int64, err error) {
 	err = s.update(ctx, func(c *conn) {
 		owner := c.lockFor(map[string]string{player: name}, private)[player]
 		var last, count, deleted int64 // offers are ordered, whatever the clocks of the nodes say
 		const where = ` WHERE player = $1 AND game = $2`
+		var holder Lease
 		c.row(`SELECT (SELECT data FROM overtime_saves`+where+`),
+			COALESCE((SELECT match_id FROM overtime_saves`+where+`), ''),
+			COALESCE((SELECT lease FROM overtime_saves`+where+`), 0),
 			COALESCE((SELECT lease FROM overtime_saves`+where+` AND match_id = $3),
 				(SELECT MAX(lease) FROM overtime_leases`+where+` AND match_id = $3 AND base = ''), 0),
 			COALESCE((SELECT deleted FROM overtime_deleted WHERE hash = $4 AND match_id = ''), 0),
 			COALESCE(MAX(offered), 0), COUNT(*) FROM overtime_leases`+where,
-			[]any{owner, game, match, hash([]byte(player))}, &data, &lease, &deleted, &last, &count)
+			[]any{owner, game, match, hash([]byte(player))},
+			&data, &holder.Match, &holder.Lease, &lease, &deleted, &last, &count)
+		if names.IsWorld(holder.Match) {
+			c.fail(HeldError(holder))
+		}
 		if lease == 0 {
-			lease = (1<<62|rand.Int64())&^deletionBits | deleted&deletionBits
+			lease = newLease(deleted)
 		}
 		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
 			owner, game, lease, match, max(now(), last+1))
@@ -222,6 +233,9 @@ func (c *conn) writeSave(owner string, x *Save) {
 // Save writes a save, unless a later version is stored. It reports false if the lease has been revoked. With reclaim,
 // a revoked lease becomes current again if no other match has changed the save; without, the save is deferred.
 func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (leased bool, err error) {
+	if x.Held {
+		return true, s.saveHeld(ctx, x)
+	}
 	if leased, err = s.saveAtOnce(ctx, x); leased || err != nil {
 		return leased, err
 	}

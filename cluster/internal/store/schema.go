@@ -38,7 +38,17 @@ var migrations = []string{`
 		hash TEXT NOT NULL, match_id TEXT NOT NULL, round BIGINT NOT NULL, deleted BIGINT NOT NULL,
 		PRIMARY KEY (hash, match_id));
 	ALTER TABLE overtime_players ADD COLUMN private_name BIGINT NOT NULL DEFAULT 0;
-	ALTER TABLE overtime_scores ADD COLUMN private BIGINT NOT NULL DEFAULT 0`,
+	ALTER TABLE overtime_scores ADD COLUMN private BIGINT NOT NULL DEFAULT 0`, `
+	CREATE TABLE overtime_matches (
+		id TEXT PRIMARY KEY, game TEXT NOT NULL, region TEXT NOT NULL, prefix TEXT NOT NULL, name TEXT NOT NULL,
+		version BIGINT NOT NULL, generation BIGINT NOT NULL, term BIGINT NOT NULL, tick BIGINT NOT NULL,
+		status TEXT NOT NULL, due BIGINT NOT NULL, summary TEXT NOT NULL, state BYTEA);
+	CREATE UNIQUE INDEX overtime_matches_name ON overtime_matches (game, name) WHERE name <> '';
+	CREATE INDEX overtime_matches_prefix ON overtime_matches (prefix) WHERE prefix <> '';
+	CREATE INDEX overtime_matches_due ON overtime_matches (due) WHERE due > 0;
+	CREATE INDEX overtime_matches_version ON overtime_matches (game, version, id) WHERE status = 'sleeping';
+	CREATE TABLE overtime_seats (player TEXT NOT NULL, match_id TEXT NOT NULL, PRIMARY KEY (player, match_id));
+	CREATE INDEX overtime_seats_match ON overtime_seats (match_id)`,
 }
 
 // tables lists every column that Export writes.
@@ -52,6 +62,8 @@ var tables = []struct{ name, columns string }{
 	{"overtime_counters", "name, value"},
 	{"overtime_leases", "player, game, lease, match_id, version, offered, base, deferred, data"},
 	{"overtime_deleted", "hash, match_id, round, deleted"},
+	{"overtime_matches", "due, " + matchColumns + ", state"},
+	{"overtime_seats", "player, match_id"},
 }
 
 const migrateAdvice = "run the migrate command as the database's owner, with --grant and this role's name"

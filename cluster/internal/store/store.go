@@ -1,5 +1,5 @@
-// Package store keeps what outlasts a match: leaderboards, ratings, saves and bans. One SQL text serves SQLite and
-// PostgreSQL. The program links the drivers; this package imports only database/sql.
+// Package store keeps what outlasts a match: leaderboards, ratings, saves, bans and checkpoints. One SQL text
+// serves SQLite and PostgreSQL. The program links the drivers; this package imports only database/sql.
 //
 // Every transaction that changes a player's rows first locks their row in the table players, in the order of ids. That
 // serializes writers without deadlocks.
@@ -244,6 +244,15 @@ func parameters(first, count int) string {
 // view runs queries outside a transaction.
 func (s *Store) view(ctx context.Context, f func(*conn)) error {
 	return s.run(ctx, s.read, func(c *conn) {
+		if s.migrate(c); c.err == nil {
+			f(c)
+		}
+	})
+}
+
+// autocommit runs statements that write outside a transaction.
+func (s *Store) autocommit(ctx context.Context, f func(*conn)) error {
+	return s.run(ctx, s.write, func(c *conn) {
 		if s.migrate(c); c.err == nil {
 			f(c)
 		}

@@ -157,7 +157,7 @@ func TestSavesNeverRollBack(t *testing.T) {
 		}
 		save := func(lease, version int64, data string, want bool) {
 			t.Helper()
-			ok, err := s.Save(t.Context(), &Save{"p", "g", lease, version, []byte(data)}, false)
+			ok, err := s.Save(t.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: version, Data: []byte(data)}, false)
 			if err != nil || ok != want {
 				t.Fatalf("saving %q: %v, %v", data, ok, err)
 			}
@@ -197,7 +197,7 @@ func TestMove(t *testing.T) {
 		move("g1", "u2", false)
 		move("g2", "u1", false)
 		check(t, s.Apply(t.Context(), duel("m2", "g1", "g2")))
-		_, err = s.Save(t.Context(), &Save{"g1", "g", lease, 1, []byte("level 2")}, false)
+		_, err = s.Save(t.Context(), &Save{Player: "g1", Game: "g", Lease: lease, Version: 1, Data: []byte("level 2")}, false)
 		check(t, err)
 		if p := profile(t, s, "u1"); p.Name != "Ada" || p.Scores["wins"] != 2 || p.Ratings["ranked"] < 1100 ||
 			string(p.Saves["g"]) != "level 2" {
@@ -245,7 +245,7 @@ func TestCopy(t *testing.T) {
 		check(t, err)
 		_, _, err = from.Enter(ctx, "b", "", "g", "m1", false)
 		check(t, err)
-		_, err = from.Save(ctx, &Save{"a", "g", lease, 1, []byte{0, 255}}, false)
+		_, err = from.Save(ctx, &Save{Player: "a", Game: "g", Lease: lease, Version: 1, Data: []byte{0, 255}}, false)
 		check(t, err)
 		ban := Ban{"cheating", time.Now().Add(time.Hour).UTC().Truncate(time.Second)}
 		check(t, from.SetBan(ctx, []string{"b"}, &ban))

@@ -108,6 +108,10 @@ func (f *fakeMatches) Find(_ context.Context, match string) (routing.Location, e
 	return routing.Location{}, admin.ErrNotFound
 }
 
+func (f *fakeMatches) Named(context.Context, string, bool) (directory.Record, error) {
+	return directory.Record{}, admin.ErrNotFound
+}
+
 func (f *fakeMatches) Search(ctx context.Context, match string) (routing.Location, error) {
 	return f.Find(ctx, match)
 }

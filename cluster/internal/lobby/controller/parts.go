@@ -18,6 +18,7 @@ type Router interface {
 	Record(match string) (directory.Record, bool)
 	Find(ctx context.Context, match string) (routing.Location, error)
 	Search(ctx context.Context, match string) (routing.Location, error)
+	Named(ctx context.Context, prefix string, thorough bool) (directory.Record, error)
 	HasResult(ctx context.Context, node, match string) (bool, error)
 }
 

@@ -1,0 +1,74 @@
+package directory
+
+import "slices"
+
+// Lengths of the prefixes by which live matches are indexed.
+const (
+	RoomPrefix = 7  // of a room, whose id begins with "r"
+	NamePrefix = 21 // of a named match, whose id begins with "w" or "x"
+)
+
+// prefixIndex has the ids of live matches by their prefix.
+type prefixIndex map[string][]string
+
+// first returns the id that all nodes choose, or "".
+func (x prefixIndex) first(prefix string) string {
+	if ids := x[prefix]; len(ids) > 0 {
+		return slices.Min(ids)
+	}
+	return ""
+}
+
+// Room returns the id of the live room with a prefix, or "". If there are several, all nodes choose the same.
+func (d *Directory) Room(prefix string) string {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.rooms.first(prefix)
+}
+
+// Rooms returns how many prefixes have a live room.
+func (d *Directory) Rooms() int {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return len(d.rooms)
+}
+
+// Named is Room for named matches.
+func (d *Directory) Named(prefix string) string {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.names.first(prefix)
+}
+
+// Names is Rooms for named matches.
+func (d *Directory) Names() int {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return len(d.names)
+}
+
+// indexOf returns nil for a record that is not indexed.
+func (d *Directory) indexOf(r *Record) (x prefixIndex, prefix string) {
+	switch id := r.Match; {
+	case !r.Live():
+	case len(id) > RoomPrefix && id[0] == 'r':
+		return d.rooms, id[:RoomPrefix]
+	case len(id) > NamePrefix && (id[0] == 'w' || id[0] == 'x'):
+		return d.names, id[:NamePrefix]
+	}
+	return nil, ""
+}
+
+func (d *Directory) index(r *Record) {
+	if x, prefix := d.indexOf(r); x != nil {
+		x[prefix] = append(x[prefix], r.Match)
+	}
+}
+
+func (d *Directory) unindex(r *Record) {
+	if x, prefix := d.indexOf(r); x != nil {
+		if x[prefix] = slices.DeleteFunc(x[prefix], func(id string) bool { return id == r.Match }); len(x[prefix]) == 0 {
+			delete(x, prefix)
+		}
+	}
+}

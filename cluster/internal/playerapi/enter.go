@@ -1,0 +1,73 @@
+package playerapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// enterRequest is the body of POST /v1/enter.
+type enterRequest struct {
+	Game      string `json:"game,omitempty" doc:"default: the node's first game"`
+	MatchName string `json:"match_name" doc:"name of the match, which the game's Def.Named must accept"`
+	Name      string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
+	Bot       bool   `json:"bot,omitempty" doc:"shown as a bot"`
+}
+
+func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
+	g, err := a.identify(r, in.Name)
+	if err != nil {
+		return Place{}, err
+	}
+	def, err := a.host.Games().Find(in.Game)
+	if err != nil {
+		return Place{}, err
+	}
+	spec, err := worlds.Spec(def, in.MatchName)
+	if err != nil {
+		return Place{}, err
+	}
+	permit := func() (func(string), error) {
+		return a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), def.Worlds)
+	}
+	v := Visit{Action: "enter", Game: def.Name, MatchName: spec.Name, Player: token.Player{Bot: in.Bot}}
+	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
+		ctx, cancel := context.WithTimeout(r.Context(), seatTime)
+		defer cancel()
+		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
+			if rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit); err == nil {
+				if onward, ok := a.onward(r, rec.Match, g.ID); ok {
+					return onward.Match, onward, nil
+				}
+				rec, err = a.reserveSeat(ctx, rec.Match, g.ID)
+			}
+			ending := errors.Is(err, admin.ErrOver) || errors.Is(err, admin.ErrNotFound)
+			if !ending && !errors.Is(err, admin.ErrMoved) {
+				return rec.Match, rec, err
+			}
+			if ctx.Err() != nil {
+				return "", rec, ctx.Err()
+			}
+		}
+	})
+}
+
+// onward returns the match to which a transfer has taken a player who has not followed it. from may be "" for a
+// transfer from any match.
+func (a *API) onward(r *http.Request, from, player string) (rec directory.Record, ok bool) {
+	if _, known := bearerToken(r); !known { // new guests have no seat anywhere
+		return rec, false
+	}
+	to, ok := a.cfg.Worlds.Inbound(r.Context(), from, a.cfg.Players.IDs(player)...)
+	if !ok {
+		return rec, false
+	}
+	rec, err := a.router.Running(r.Context(), to.Match)
+	return rec, err == nil
+}

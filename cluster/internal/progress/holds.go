@@ -1,0 +1,146 @@
+package progress
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// A world can go back to its last checkpoint. So that nothing is then both in the world and in a save, a world writes a
+// save only after a checkpoint that has it, and nobody else gets the save until the world has released its lease. It
+// does that after a checkpoint in which the player has no seat.
+
+// reclaim has a match write a save, and returns the player's presence there. A world is woken or revived for that, and
+// releases its lease unless the player has a seat. With in.Evict they lose the seat, unless they are in a transfer.
+func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error) {
+	found, err := routing.CallOwner[presence](ctx, s.router, in.Match, "store_reclaim", in)
+	if !errors.Is(err, admin.ErrNotFound) && !errors.Is(err, admin.ErrOver) {
+		return found, err
+	}
+	if _, err = s.flushNodes(ctx, in); err != nil || !names.IsWorld(in.Match) { // the spool may have its last write
+		return absent, err
+	}
+	return absent, s.apply(ctx, release(in))
+}
+
+func release(in flushRequest) write {
+	return write{Save: &store.Save{Player: in.Player, Game: in.Game, Lease: in.Lease.Lease, Held: true, Release: true}}
+}
+
+func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) (presence, error) {
+	m, err := s.host.Find(in.Match)
+	if err != nil {
+		return 0, err
+	}
+	lease := uint64(in.Lease.Lease)
+	r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.Revoke(lease, in.Evict) })
+	if err != nil || r.Err != nil { // the latter from a match of an older format, which keeps its player
+		return online, err
+	}
+	i, err := m.AwaitInfo(ctx, r.Tick)
+	switch {
+	case err != nil:
+		return 0, admin.ErrBusy
+	case i.Outcome != 0:
+		return 0, admin.ErrMoved
+	case i.Tick == r.Tick:
+		err = m.AwaitSync(ctx, i.Tick)
+	default:
+		err = m.SyncThrough(ctx, i.Tick)
+	}
+	found := absent
+	if k := slices.Index(i.Leases, lease); k >= 0 {
+		found = s.presenceIn(i, i.Present[k])
+	}
+	lasting := urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
+	switch k := slices.IndexFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease }); {
+	case err != nil:
+	case k >= 0:
+		err = s.apply(lasting, s.saveWrite(i, i.Pending.Saves[k]))
+	case found == absent && m.Config().World:
+		err = s.apply(lasting, release(in))
+	}
+	return found, err
+}
+
+// evictHolders brings the stored save of a player who enters a world up to date, and takes them out of other matches
+// that have it. here says that they have a seat in this world after all.
+func (s *Service) evictHolders(ctx context.Context, player string, world *loop.Info) (here bool, err error) {
+	in := flushRequest{Player: player, Game: s.saveName(world)}
+	var holders []store.Lease
+	var deferred string
+	err = s.use(ctx, func(ctx context.Context) (err error) {
+		holders, deferred, err = s.db.Holders(ctx, player, in.Game)
+		return err
+	})
+	for _, in.Lease = range holders {
+		if err != nil || in.Match == "" {
+			continue
+		}
+		var found presence
+		in.Evict = in.Match != world.ID
+		if found, err = s.flush(ctx, in); err != nil || found == absent {
+			continue
+		}
+		if !in.Evict {
+			return true, nil
+		}
+		if !names.IsWorld(in.Match) {
+			_, err = s.reclaim(ctx, in)
+		}
+	}
+	if err == nil && deferred != "" {
+		err = s.flushSave(ctx, player, in.Game, offline)
+	}
+	return false, err
+}
+
+// ErrLeaseLost means that another match has taken a player's save.
+var ErrLeaseLost = errors.New("the save of a player is in use by another match")
+
+// StoreSaves returns when the database has the saves that a match which is no world has made up to a tick, so that a
+// transfer of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless the match
+// may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
+func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
+	_ = m.Sync() // for a new Info, which otherwise comes within a second
+	i, err := m.AwaitInfo(ctx, tick)
+	if err != nil {
+		return errDown
+	}
+	for k, lease := range i.Leases {
+		if w := s.spool.get(saveKey(int64(lease))); w != nil {
+			err = cmp.Or(err, s.apply(ctx, w.write))
+		}
+		pending := slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease })
+		if err == nil && lease != 0 && !pending && slices.Contains(players, i.Present[k]) {
+			probe := store.Save{Player: i.Present[k], Game: s.saveName(i), Lease: int64(lease)} // version 0 writes nothing
+			err = s.saveLeased(ctx, &probe)
+		}
+	}
+	for _, x := range i.Pending.Saves {
+		if err != nil {
+			break
+		}
+		err = s.saveLeased(ctx, s.saveWrite(i, x).Save)
+		if errors.Is(err, ErrLeaseLost) && x.Tick < tick && !slices.Contains(players, x.ID) {
+			err = nil
+		}
+	}
+	return err
+}
+
+func (s *Service) saveLeased(ctx context.Context, x *store.Save) error {
+	leased, err := s.save(ctx, queryTimeout, x, false)
+	if err == nil && !leased {
+		return ErrLeaseLost
+	}
+	return err
+}

@@ -1,0 +1,41 @@
+package routing
+
+import (
+	"context"
+	"errors"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+)
+
+func (r *Router) handleNamed(_ context.Context, _ string, prefix string) (got whereResponse, _ error) {
+	if rec, ok := r.dir.Get(r.dir.Named(prefix)); ok {
+		got.Record = directory.Append(nil, rec)
+	}
+	got.Stored = r.Stored(prefix)
+	return got, nil
+}
+
+// Named finds the match whose name has a prefix, and wakes it if it sleeps. With thorough it asks all nodes, whose
+// directories may be ahead of this one's. Errors are admin.ErrNotFound and admin.ErrUnreachable.
+func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (directory.Record, error) {
+	stored := false
+	if thorough && r.dir.Named(prefix) == "" {
+		answers, _ := peers.CallAll[whereResponse](ctx, r.peers, "named", prefix)
+		for _, got := range answers {
+			recs, _ := directory.Parse(got.Record) // none if it is malformed
+			r.Learn(recs)
+			stored = stored || got.Stored
+		}
+	}
+	if match := r.dir.Named(prefix); match != "" {
+		if rec, err := r.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) {
+			return rec, err
+		}
+	}
+	if stored {
+		return directory.Record{}, peers.Unavailable("the match is stored, and waits for other nodes")
+	}
+	return r.disk.Recall(ctx, prefix)
+}

@@ -1,0 +1,236 @@
+package worlds
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+const (
+	// findTime is how long a transfer looks for its receiver before it is refused.
+	findTime = 15 * time.Second
+	// orphanTime is how long the transfers of a match that an operator has ended go on.
+	orphanTime = time.Minute
+
+	firstPause = 20 * time.Millisecond // between attempts; it doubles
+	maxPause   = time.Second
+)
+
+// Transfer is outbox.Config.Transfer: it runs one stage of a transfer.
+func (s *Service) Transfer(ctx context.Context, m *host.Match, c loop.Call) (reply []byte, err error) {
+	x, err := loop.ParseTransfer(c.Request)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", game.ErrCallUnknown, err)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() { // ends with ctx
+		select {
+		case <-ctx.Done():
+		case <-m.Done():
+			if x.Stage == loop.StageOffer || x.Stage == loop.StageSettle {
+				sleep(ctx, orphanTime)
+			}
+			cancel()
+		}
+	}()
+	switch x.Stage {
+	case loop.StageFind:
+		reply, err = s.find(ctx, m, &x, c.Tick)
+	case loop.StageOffer:
+		reply, err = s.offer(ctx, m, &x, c.Tick > m.First)
+	case loop.StageSettle:
+		return nil, s.settle(ctx, x.Target)
+	default:
+		return nil, s.arrive(ctx, m, &x, c.Number)
+	}
+	switch {
+	case ctx.Err() != nil || len(reply) > 0:
+	case err == nil:
+		s.accepted.Add(1)
+	case errors.Is(err, game.ErrCallRefused):
+		s.refused.Add(1)
+	default:
+		s.unknown.Add(1)
+		s.cfg.Log.Warn("outcome of a transfer unknown: its receiver has ended without an answer",
+			"match", m.ID(), "transfer", x.Kind, "receiver", x.Target.Match)
+	}
+	return reply, err
+}
+
+// Counters returns the transfers by outcome, or nil if no game accepts any.
+func (s *Service) Counters() map[string]uint64 {
+	if !s.Transfers() {
+		return nil
+	}
+	return map[string]uint64{"accepted": s.accepted.Load(), "refused": s.refused.Load(), "unknown": s.unknown.Load()}
+}
+
+// Transfers reports whether any game of this node accepts transfers.
+func (s *Service) Transfers() bool {
+	return slices.ContainsFunc(s.cfg.Host.Games(), func(g game.Def) bool { return len(g.Arrivals) > 0 })
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// retry calls f until its error is not one that may pass, or ctx ends. It returns the last error.
+func retry(ctx context.Context, passes func(error) bool, f func() error) error {
+	for pause := firstPause; ; pause = min(2*pause, maxPause) {
+		err := f()
+		if err == nil || !passes(err) {
+			return err
+		}
+		if sleep(ctx, pause); ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+func gone(err error) bool    { return errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) }
+func notGone(err error) bool { return !gone(err) }
+
+// transient reports whether finding a match may succeed in a moment.
+func transient(err error) bool {
+	return gone(err) || errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrBusy) ||
+		errors.Is(err, admin.ErrDraining)
+}
+
+func refusal(why error) error { return fmt.Errorf("%w: %w", game.ErrCallRefused, why) }
+
+// find runs loop.StageFind of a transfer that a match has made in a tick. Nothing has been offered, so every failure is
+// a refusal.
+func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tick uint32) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, findTime)
+	defer cancel()
+	cfg := m.Config()
+	def, err := s.cfg.Host.Games().Find(cmp.Or(x.To.Game, cfg.Game.Name))
+	if err == nil && !slices.Contains(def.Arrivals, x.Kind) {
+		err = fmt.Errorf("game %s accepts no transfer %s", def.Name, x.Kind)
+	}
+	if err != nil {
+		return nil, refusal(err)
+	}
+	stored := make(chan error, 1)
+	go func() { stored <- s.storeSaves(ctx, m, x, tick) }() // ends with ctx
+	target := loop.Target{Game: def.Name, Key: rand.Text()}
+	if x.To.Name == "" {
+		target.Match, err = s.createAnonymous(ctx, admin.MatchSpec{Game: def.Name, Settings: x.To.Settings})
+	} else {
+		target.Match, target.Serial, err = s.findNamed(ctx, def, x.To.Name)
+	}
+	if err == nil && target.Match == m.ID() {
+		err = errors.New("a match cannot transfer to itself")
+	}
+	if err == nil {
+		err = <-stored
+	}
+	if err != nil {
+		return nil, refusal(err)
+	}
+	return target.Reply(), nil
+}
+
+// storeSaves waits until the saves of a sender are stored. Those of a world are in the checkpoint of the transfer.
+func (s *Service) storeSaves(ctx context.Context, m *host.Match, x *loop.Transfer, tick uint32) error {
+	if cfg := m.Config(); !cfg.Game.Saves || !cfg.Progress || cfg.World {
+		return nil
+	}
+	var players []string
+	for _, p := range x.Players {
+		players = append(players, p.ID)
+	}
+	return retry(ctx, transient, func() error { return s.cfg.Progress.StoreSaves(ctx, m, tick, players) })
+}
+
+// permit is the Permit of transfers.
+func (s *Service) permit() (func(string), error) {
+	if s.Free() <= 0 {
+		return nil, errLimit("the server has reached its limit of matches that players and transfers may create")
+	}
+	return Unlimited()
+}
+
+func (s *Service) createAnonymous(ctx context.Context, spec admin.MatchSpec) (match string, err error) {
+	if s.cfg.Scheduler.Format() < journal.Format5 {
+		return "", errOldNodes
+	}
+	if _, err = s.permit(); err != nil {
+		return "", err
+	}
+	err = retry(ctx, transient, func() error { // a match that an attempt leaves behind ends by itself
+		match = names.NewAnonymousID()
+		_, err := s.cfg.Failover.Create(ctx, failover.Order{Match: match, Spec: spec})
+		return err
+	})
+	return match, err
+}
+
+func (s *Service) findNamed(ctx context.Context, def game.Def, name string) (match string, serial uint32, err error) {
+	spec, err := Spec(def, name)
+	if err != nil {
+		return "", 0, err
+	}
+	err = retry(ctx, transient, func() error {
+		rec, err := s.Enter(ctx, def, spec, s.permit)
+		if match = rec.Match; err == nil {
+			serial, err = routing.CallOwner[uint32](ctx, s.cfg.Router, match, serialMethod, match)
+		}
+		return err
+	})
+	return match, serial, err
+}
+
+// offer runs loop.StageOffer. first says that no earlier run of the match can have made this offer.
+func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, first bool) ([]byte, error) {
+	cfg := m.Config()
+	x.From, x.Lasting = game.Origin{Match: cfg.ID, Game: cfg.Game.Name, Name: cfg.Name}, m.Lasts()
+	in := offerRequest{x.Target.Match, x.Append(nil)}
+	var got offerResponse
+	err := retry(ctx, notGone, func() error {
+		return routing.Follow(ctx, s.cfg.Router, in.Match, func(ctx context.Context, owner string) (err error) {
+			got, err = peers.Call[offerResponse](ctx, s.cfg.Peers, owner, offerMethod, in)
+			first = first && (gone(err) || errors.Is(err, admin.ErrBusy))
+			return err
+		})
+	})
+	switch {
+	case err != nil && first:
+		return nil, refusal(admin.ErrOver)
+	case err != nil:
+		return nil, fmt.Errorf("%w: the receiver has ended without an answer", game.ErrCallUnknown)
+	case got.Refusal != "":
+		return nil, refusal(errors.New(got.Refusal))
+	case got.Forgotten:
+		return nil, loop.ErrForgotten
+	case got.Serial != nil:
+		x.Target.Serial = *got.Serial
+		return x.Target.Reply(), nil
+	}
+	return nil, nil
+}
+
+func (s *Service) settle(ctx context.Context, target loop.Target) error {
+	return retry(ctx, notGone, func() error {
+		_, err := routing.CallOwner[peers.Nothing](ctx, s.cfg.Router, target.Match, settleMethod, target)
+		return err
+	})
+}

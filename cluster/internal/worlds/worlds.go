@@ -1,0 +1,209 @@
+// Package worlds finds and creates matches by their names, carries transfers between matches, and has the operations of
+// the admin API about worlds. Package durable stores worlds, and package loop has the protocol of a transfer.
+//
+// The store's unique index decides which match has the name of a world in a cluster. The lobby's leader decides about
+// all other names.
+package worlds
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// Config is what a Service is made from.
+type Config struct {
+	Peers     *peers.Peers
+	Router    *routing.Router
+	Host      *host.Host
+	Scheduler *scheduler.Scheduler
+	Failover  *failover.Failover
+	Durable   *durable.Store
+	Lobby     *controller.Controller
+	Progress  *progress.Service // nil: the node has no store
+	Log       *slog.Logger
+
+	MaxWorlds int // in the whole cluster
+	MaxAwake  int // for each node: matches that players and transfers have created by this package, and that run
+}
+
+// Service is a node's part in names and transfers. Its methods may be called from any goroutine.
+type Service struct {
+	cfg                        Config // static
+	accepted, refused, unknown atomic.Uint64
+
+	mu       sync.Mutex               // guards the following
+	creating map[string]chan struct{} // by prefix; closed when the attempt is over
+}
+
+// New returns the Service of a node.
+func New(cfg Config) *Service { return &Service{cfg: cfg, creating: map[string]chan struct{}{}} }
+
+// Methods are what other nodes may call.
+func (s *Service) Methods() map[string]peers.Method {
+	return map[string]peers.Method{
+		serialMethod: peers.Handle(s.handleSerial), offerMethod: peers.Handle(s.handleOffer),
+		settleMethod: peers.Handle(s.handleSettle), inboundMethod: peers.Handle(s.handleInbound),
+	}
+}
+
+var errOldNodes = httpapi.NewProblem(http.StatusServiceUnavailable, "old-nodes",
+	"named matches and worlds cannot be created while the cluster has nodes of Overtime v0.3.0 or earlier").
+	RetryAfter(time.Minute)
+
+func errLimit(format string, args ...any) error {
+	return httpapi.NewProblem(http.StatusServiceUnavailable, "full", fmt.Sprintf(format, args...)).
+		RetryAfter(5 * time.Second)
+}
+
+// Spec returns the spec of a game's match with a name, as Def.Named makes it. Errors wrap admin.ErrInvalid, unless they
+// are the game's fault.
+func Spec(def game.Def, name string) (spec admin.MatchSpec, err error) {
+	if def.Named == nil {
+		return spec, invalid{fmt.Errorf("game %s has no named matches (it has no Def.Named)", def.Name)}
+	}
+	if name, err = names.Normalize(name); err != nil {
+		return spec, invalid{err}
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("game %s: Def.Named panicked: %v", def.Name, p)
+		}
+	}()
+	spec = admin.MatchSpec{Game: def.Name, Name: name}
+	switch settings, err := def.Named(name); {
+	case err != nil:
+		return spec, invalid{err}
+	case len(settings) == 0:
+	case !json.Valid(settings):
+		return spec, fmt.Errorf("game %s: Def.Named returned settings that are not valid JSON", def.Name)
+	default:
+		spec.Settings = settings
+	}
+	return spec, nil
+}
+
+// invalid is an admin.ErrInvalid that has only the text of its cause.
+type invalid struct{ error }
+
+func (invalid) Unwrap() error { return admin.ErrInvalid }
+
+// A Permit decides whether a match may be created. done is called with its id, or with "" if that has failed.
+type Permit func() (done func(match string), err error)
+
+// Unlimited is the Permit of operators.
+func Unlimited() (func(string), error) { return func(string) {}, nil }
+
+// Free returns how many more matches players and transfers may create.
+func (s *Service) Free() int {
+	if !s.cfg.Peers.Alone() {
+		return s.cfg.MaxAwake*(1+len(s.cfg.Peers.Others())) - s.cfg.Router.Directory().Names()
+	}
+	free := s.cfg.MaxAwake // the directory of a single node also has the matches that sleep
+	for _, m := range s.cfg.Host.All() {
+		if names.PrefixOf(m.ID()) != "" {
+			free--
+		}
+	}
+	return free
+}
+
+// Enter returns the record of the one match with the name of a spec, which has come from Spec. It wakes the match if it
+// sleeps, and creates it if there is none and permit allows that. Errors are those of permit, an *httpapi.Problem for a
+// limit, and those of creating a match.
+func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record, error) {
+	for prefix := names.Prefix(def, spec.Name); ; {
+		rec, err := s.cfg.Router.Named(ctx, prefix, false)
+		if !errors.Is(err, admin.ErrNotFound) {
+			return rec, err
+		}
+		s.mu.Lock()
+		other, joined := s.creating[prefix] // so that only one of many callers is charged
+		if !joined {
+			s.creating[prefix] = make(chan struct{})
+		}
+		s.mu.Unlock()
+		if !joined {
+			return s.create(ctx, def, prefix, spec, permit)
+		}
+		select {
+		case <-other:
+		case <-ctx.Done():
+			return rec, ctx.Err()
+		}
+	}
+}
+
+func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
+	permit Permit) (rec directory.Record, err error) {
+	defer func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		close(s.creating[prefix])
+		delete(s.creating, prefix)
+	}()
+	if s.cfg.Scheduler.Format() < journal.Format5 {
+		return rec, errOldNodes
+	}
+	if def.Worlds {
+		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
+			return rec, err
+		} else if count >= s.cfg.MaxWorlds {
+			return rec, errLimit("the server has reached its limit of %d worlds", s.cfg.MaxWorlds)
+		}
+	}
+	done, err := permit()
+	if err != nil {
+		return rec, err
+	}
+	defer func() { done(rec.Match) }()
+	if def.Worlds && s.cfg.Durable.KeepsRows() {
+		if err = s.cfg.Durable.CreateWorld(ctx, names.NewID(prefix), spec); err != nil {
+			return rec, err
+		}
+		return s.cfg.Router.Named(ctx, prefix, false)
+	}
+	made, err := s.cfg.Lobby.CreateNamed(ctx, prefix, spec)
+	if err != nil {
+		return rec, err
+	}
+	return s.cfg.Router.Running(ctx, made.ID)
+}
+
+// Create is Enter for the admin API, whose spec may have more than a name. Def.Named still checks the name.
+func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Created, error) {
+	def, err := s.cfg.Host.Games().Find(spec.Game)
+	if err != nil {
+		return admin.Created{}, err
+	}
+	named, err := Spec(def, spec.Name)
+	if err != nil {
+		return admin.Created{}, err
+	}
+	if spec.Game, spec.Name = named.Game, named.Name; len(spec.Settings) == 0 {
+		spec.Settings = named.Settings
+	}
+	rec, err := s.Enter(ctx, def, spec, Unlimited)
+	return admin.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
+}

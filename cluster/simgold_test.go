@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -50,7 +51,7 @@ func TestSimGoldThroughFaults(t *testing.T) {
 				for range 2 {
 					f := severe[w.rng.IntN(len(severe))]
 					mends, names = append(mends, f.do(sim)), append(names, f.name)
-					time.Sleep([]time.Duration{w.upTo(3 * time.Second), w.upTo(45 * time.Second)}[w.rng.IntN(2)])
+					time.Sleep(w.upTo(10*time.Second) + time.Duration(w.rng.IntN(3)/2)*store.RenewalLife)
 				}
 				w.rng.Shuffle(2, func(i, j int) { mends[i], mends[j] = mends[j], mends[i] })
 				for _, mend := range mends {
@@ -78,7 +79,7 @@ func TestSimGoldOnOneNode(t *testing.T) {
 					n = w.boot(w.crash(n)[0])
 				}
 				mend()
-				time.Sleep(w.upTo(5 * time.Second))
+				time.Sleep(2*time.Second + w.upTo(5*time.Second))
 			}
 		}), nil)
 	})

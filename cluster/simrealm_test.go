@@ -332,7 +332,7 @@ func (w *simWorld) awake() (count int) {
 
 // goldRun is the outcome of moving gold through some faults.
 type goldRun struct {
-	surplus                               int32
+	surplus                              int32
 	arrived, refunded, unknown, revivals int
 }
 

@@ -19,7 +19,8 @@ type Options struct {
 	Players  int    // players to keep in the match; default 8, at most the game's seats
 	Hz       int    // default the game's
 	Seats    int    // default the game's
-	Settings []byte // the game's settings
+	Settings []byte // the game's settings; default with a Name: what Def.Named returns
+	Name     string // of the matches, for a game with Def.Named
 
 	// Commands makes a command that a player may send, for games that are told things: Check sends many of them, some damaged. Brains
 	// that are a game.Commander send their own besides. Optional; for a game of package structs, the default is its
@@ -113,8 +114,14 @@ func Verify(def game.Def, o Options) error {
 		return err
 	}
 	o = o.withDefaults(def)
+	if o.Name != "" && o.Settings == nil && def.Named != nil {
+		var err error
+		if o.Settings, err = def.Named(o.Name); err != nil {
+			return fmt.Errorf("game %s, name %q: %w", def.Name, o.Name, err)
+		}
+	}
 	for i := range o.Runs {
-		setup := game.Setup{Seed: o.Seed + uint64(i), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings}
+		setup := game.Setup{Seed: o.Seed + uint64(i), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name}
 		if !def.Intermission { // else the runs reach later rounds by themselves
 			setup.Round = uint32(i + 1)
 		}
@@ -126,7 +133,7 @@ func Verify(def game.Def, o Options) error {
 			return fmt.Errorf("game %s, seed %d: %w", def.Name, setup.Seed, err)
 		}
 	}
-	if err := verifySight(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings}, o); err != nil {
+	if err := verifySight(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name}, o); err != nil {
 		return fmt.Errorf("game %s: %w", def.Name, err)
 	}
 	if err := verifySaved(def, o); err != nil {

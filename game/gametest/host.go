@@ -7,14 +7,15 @@ import (
 )
 
 var (
-	_ game.Host      = (*Sim)(nil)
-	_ game.Finisher  = (*Sim)(nil)
-	_ game.Locker    = (*Sim)(nil)
-	_ game.Rewinder  = (*Sim)(nil)
-	_ game.Finalizer = (*Sim)(nil)
-	_ game.Saver     = (*Sim)(nil)
-	_ game.Caller    = (*Sim)(nil)
-	_ game.Logger    = (*Sim)(nil)
+	_ game.Host       = (*Sim)(nil)
+	_ game.Finisher   = (*Sim)(nil)
+	_ game.Locker     = (*Sim)(nil)
+	_ game.Rewinder   = (*Sim)(nil)
+	_ game.Finalizer  = (*Sim)(nil)
+	_ game.Saver      = (*Sim)(nil)
+	_ game.Caller     = (*Sim)(nil)
+	_ game.Transferer = (*Sim)(nil)
+	_ game.Logger     = (*Sim)(nil)
 )
 
 // Inputs implements game.Host.

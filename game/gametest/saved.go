@@ -22,7 +22,7 @@ type Saved struct {
 // Snapshot plays one match as Verify does, and returns what it is after the last tick: to be kept for the tests of later versions.
 func Snapshot(def game.Def, o Options) (Saved, error) {
 	o = o.withDefaults(def)
-	s, err := New(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings})
+	s, err := New(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name})
 	if err != nil {
 		return Saved{}, err
 	}

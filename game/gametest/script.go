@@ -13,9 +13,9 @@ type act struct {
 	join   game.Player
 	data   []byte
 	input  game.Input
-	call   int // index into Sim.Calls
+	call   int // index into Sim.Calls, or Sim.Transfers
 	err    error
-	method string
+	method string // or the kind of an arrival
 }
 
 type actKind uint8
@@ -32,6 +32,8 @@ const (
 	actAnswer
 	actInvoke
 	actNextRound
+	actSettle
+	actArrive
 )
 
 func (a act) apply(s *Sim) {
@@ -58,6 +60,17 @@ func (a act) apply(s *Sim) {
 		}
 	case actInvoke:
 		s.invocations = append(s.invocations, game.Invocation{Method: a.method, Argument: a.data})
+	case actSettle:
+		if a.call < len(s.Transfers) {
+			s.Settle(a.call, a.err)
+		}
+	case actArrive:
+		arrival := game.Arrival{Kind: a.method, From: game.Origin{Match: "m1", Game: s.Def.Name}, Data: a.data}
+		if a.join.ID == "" {
+			s.Arrive(arrival)
+		} else {
+			s.Arrive(arrival, a.join)
+		}
 	case actNextRound:
 		if err := s.NextRound(); err != nil {
 			panic(err) // as in a match: the same settings made the first round
@@ -86,6 +99,7 @@ func (d *driver) drive(s *Sim) []act {
 	d.acts = nil
 	d.rounds(s)
 	d.answer(s)
+	d.transfer(s)
 	d.people(s)
 	for _, p := range append([]game.Player(nil), s.Players...) {
 		if p.Online && !p.Spectator {

@@ -38,6 +38,11 @@ type Sim struct {
 	Calls    []Call
 	Logged   []string // by Tick.Log, in all ticks: the message, and key=value for each pair
 
+	// Transfers are those without an outcome, oldest first, until Settle. A Cluster settles them by itself.
+	Transfers []game.Transfer
+
+	arrivals    []game.Arrival
+	transferred []game.TransferResult
 	answers     []game.Answer
 	invocations []game.Invocation
 	called      int // calls so far
@@ -212,9 +217,10 @@ func (s *Sim) Step() {
 	s.answerCalls()
 	s.handed = game.Tick{
 		N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s,
-		Answers: s.answers, Invocations: s.invocations, Intermission: s.Def.Intermission && s.Ended,
+		Answers: s.answers, Invocations: s.invocations, Arrivals: s.arrivals, Transferred: s.transferred,
+		Intermission: s.Ended && (s.Def.Intermission || len(s.transferred)+len(s.arrivals) > 0),
 	}
-	s.answers, s.invocations = nil, nil
+	s.answers, s.invocations, s.arrivals, s.transferred = nil, nil, nil, nil
 	s.Match.Step(&s.handed)
 	s.events = s.events[:0]
 	for _, p := range s.Kicked {

@@ -60,7 +60,7 @@ func (s *Sim) checkAbsence() error {
 	for s.Step(); len(s.events) > 0; {
 		s.Step()
 	}
-	if len(s.Calls) > 0 || s.Ended { // such a match stays awake
+	if len(s.Calls)+len(s.Transfers) > 0 || s.Ended { // such a match stays awake
 		return nil
 	}
 	sleeper, _ := game.AsSleeper(s.Match)

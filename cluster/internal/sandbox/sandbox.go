@@ -126,6 +126,17 @@ func (h Host) Saw(player, row uint32) []int32 { return h.tick().Saw(player, row)
 // Match passes on whatever a server asks of a match.
 type Match struct{ game.Match }
 
+// CanSleep keeps turn-based matches awake. Worlds sleep nevertheless.
+func (m Match) CanSleep() bool { return false }
+
+// NextDeadline implements game.Sleeper, for worlds.
+func (m Match) NextDeadline() uint32 {
+	if x, ok := m.Match.(game.Sleeper); ok {
+		return x.NextDeadline()
+	}
+	return 0
+}
+
 // Scores implements game.Scorer.
 func (m Match) Scores(s []game.Score) []game.Score {
 	if x, ok := m.Match.(game.Scorer); ok {

@@ -123,17 +123,6 @@ func (g *guarded) Step(t *game.Tick) {
 // Stalled tells package loop that the last Step had no effect, so that the answers of services wait for a later one.
 func (g *guarded) Stalled() bool { return g.still }
 
-// CanSleep keeps turn-based matches awake, so that they move to the next build like any other. Worlds sleep.
-func (g *guarded) CanSleep() bool { return false }
-
-// NextDeadline implements game.Sleeper, for worlds.
-func (g *guarded) NextDeadline() uint32 {
-	if s, ok := g.Match.Match.(game.Sleeper); ok {
-		return s.NextDeadline()
-	}
-	return 0
-}
-
 // attempt runs a tick in a goroutine that can be given up, and returns the state after it, or what went wrong. What cannot be shown or saved is no
 // good tick either.
 func (g *guarded) attempt(t *game.Tick) ([]byte, error) {

@@ -1,0 +1,219 @@
+package gametest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+)
+
+// Cluster plays several matches together, and carries their transfers and their players' saves between them. All of
+// them take one tick with each Step, whatever their tick rates, and none sleeps. A transfer that is made in one Step
+// has its outcome in the next, and arrives in the one after that. Names are compared as they are.
+type Cluster struct {
+	Games   []game.Def
+	Matches []*Sim // in the order of their creation, including those that have ended
+
+	// Saves are the players' saves after the last Step. A test may set one before its player enters a match.
+	Saves map[SaveKey][]byte
+
+	// Refuse, if set, is asked about each transfer. An error refuses it, as a full server would.
+	Refuse func(from *Sim, x game.Transfer) error
+
+	seats    map[*Sim]map[uint32]string // ids of the players whose saves each match has
+	accepted []accepted
+}
+
+// SaveKey names a save.
+type SaveKey struct {
+	Name   string // Def.SaveName, or else Def.Name
+	Player string // game.Player.ID
+}
+
+// accepted is a transfer whose sender is about to learn that.
+type accepted struct {
+	to      *Sim
+	arrival game.Arrival
+	players []game.Player
+}
+
+// NewCluster returns a Cluster of some games, without matches.
+func NewCluster(games ...game.Def) *Cluster {
+	return &Cluster{Games: games, Saves: map[SaveKey][]byte{}, seats: map[*Sim]map[uint32]string{}}
+}
+
+// Match returns the match of a destination. It is a new one unless a match with that name is running. The default game
+// is the first. Errors are those of Def.Named and Def.New, or say that there is no such game.
+func (c *Cluster) Match(to game.Destination) (*Sim, error) {
+	i := slices.IndexFunc(c.Games, func(g game.Def) bool { return g.Name == to.Game || to.Game == "" })
+	if i < 0 {
+		return nil, fmt.Errorf("no such game: %q", to.Game)
+	}
+	def, setup := c.Games[i], game.Setup{Seed: uint64(len(c.Matches) + 1), Name: to.Name, Settings: to.Settings}
+	if to.Name != "" {
+		for _, s := range c.Matches {
+			if s.Def.Name == def.Name && s.Setup.Name == to.Name && !s.over() {
+				return s, nil
+			}
+		}
+		if def.Named == nil {
+			return nil, fmt.Errorf("game %s has no named matches (it has no Def.Named)", def.Name)
+		}
+		var err error
+		if setup.Settings, err = def.Named(to.Name); err != nil {
+			return nil, err
+		}
+	}
+	s, err := New(def, setup)
+	if err == nil {
+		c.Matches, c.seats[s] = append(c.Matches, s), map[uint32]string{}
+	}
+	return s, err
+}
+
+// over reports whether a server would have ended the match.
+func (s *Sim) over() bool { return s.Finished || s.Ended && s.Def.Pause == 0 }
+
+// Enter seats a player with their save in the match of a destination, and returns that and their number in it. The
+// player needs an ID. Errors are those of Match.
+func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
+	if p.ID == "" {
+		return nil, 0, errors.New("a player of a Cluster needs an ID")
+	}
+	s, err := c.Match(to)
+	if err != nil {
+		return nil, 0, err
+	}
+	number := s.numberOf(p.ID)
+	if number == 0 {
+		number = s.Join(p)
+		c.load(s, number)
+	}
+	return s, number, nil
+}
+
+// Where returns the newest match in which a player has a seat, and their number in it. It is nil if there is none, as
+// in the tick between leaving one match and arriving in the next.
+func (c *Cluster) Where(id string) (*Sim, uint32) {
+	for _, s := range slices.Backward(c.Matches) {
+		if number := s.numberOf(id); number != 0 && !s.over() {
+			return s, number
+		}
+	}
+	return nil, 0
+}
+
+func saveKey(s *Sim, id string) SaveKey { return SaveKey{cmp.Or(s.Def.SaveName, s.Def.Name), id} }
+
+func (c *Cluster) load(s *Sim, number uint32) {
+	id := s.Player(number).ID
+	if _, seated := c.seats[s][number]; seated || !s.Def.Saves || id == "" {
+		return
+	}
+	if s.Saves == nil {
+		s.Saves = map[uint32][]byte{}
+	}
+	s.Saves[number], c.seats[s][number] = c.Saves[saveKey(s, id)], id
+}
+
+// Step runs Think and Step of every match that has not ended. One that has ended takes ticks only for the outcomes of
+// its transfers.
+func (c *Cluster) Step() {
+	for _, s := range c.Matches {
+		if !s.over() || len(s.transferred)+len(s.arrivals) > 0 {
+			s.Think()
+			s.Step()
+			c.store(s)
+		}
+	}
+	for _, a := range c.accepted {
+		for _, number := range a.to.Arrive(a.arrival, a.players...) {
+			c.load(a.to, number)
+		}
+	}
+	c.accepted = nil
+	for i, s := range c.Matches {
+		for len(s.Transfers) > 0 {
+			err := c.offer(s, game.Origin{Match: fmt.Sprint("m", i+1), Game: s.Def.Name, Name: s.Setup.Name})
+			if err != nil {
+				err = fmt.Errorf("%w: %w", game.ErrCallRefused, err)
+			}
+			s.Settle(0, err)
+		}
+	}
+}
+
+// Run is Step n times.
+func (c *Cluster) Run(n int) {
+	for range n {
+		c.Step()
+	}
+}
+
+// store keeps the saves of a match's players, including those who have just left.
+func (c *Cluster) store(s *Sim) {
+	for number, id := range c.seats[s] {
+		if save := s.Saves[number]; len(save) > 0 {
+			c.Saves[saveKey(s, id)] = save
+		} else {
+			delete(c.Saves, saveKey(s, id))
+		}
+		if s.Player(number) == nil {
+			delete(c.seats[s], number)
+		}
+	}
+}
+
+// offer accepts the oldest transfer of a match, or returns why it is refused.
+func (c *Cluster) offer(s *Sim, from game.Origin) error {
+	x := s.Transfers[0]
+	if c.Refuse != nil {
+		if err := c.Refuse(s, x); err != nil {
+			return err
+		}
+	}
+	x.To.Game = cmp.Or(x.To.Game, s.Def.Name)
+	to, err := c.Match(x.To)
+	if err != nil {
+		return err
+	}
+	a, free := accepted{to: to, arrival: game.Arrival{Kind: x.Kind, From: from, Data: x.Data}}, c.freeSeats(to)
+	newcomers := 0
+	for _, number := range x.Players {
+		if p := s.Player(number); p != nil {
+			if a.players = append(a.players, game.Player{ID: p.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims}); to.numberOf(p.ID) == 0 {
+				newcomers++
+			}
+		}
+	}
+	switch {
+	case to == s:
+		return errors.New(calls.RefusedSelf)
+	case !slices.Contains(to.Def.Arrivals, x.Kind):
+		return errors.New(calls.RefusedKind(to.Def.Name, x.Kind))
+	case newcomers > 0 && to.Locked:
+		return errors.New(calls.RefusedLocked)
+	case newcomers > max(0, free):
+		return errors.New(calls.RefusedFull)
+	}
+	c.accepted = append(c.accepted, a)
+	return nil
+}
+
+func (c *Cluster) freeSeats(s *Sim) int {
+	free := s.Setup.Seats
+	for _, p := range s.Players {
+		if !p.Spectator {
+			free--
+		}
+	}
+	for _, a := range c.accepted {
+		if a.to == s {
+			free -= len(a.players)
+		}
+	}
+	return free
+}

@@ -1,0 +1,86 @@
+package gametest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+)
+
+// Transfer implements game.Transferer, with the limits of a server. The transfer waits in Transfers.
+func (s *Sim) Transfer(x game.Transfer) error {
+	err := calls.AdmitTransfer(&x, func(number uint32) (p game.Player, moving bool) {
+		if seated := s.Player(number); seated != nil {
+			p = *seated
+		}
+		return p, slices.ContainsFunc(s.Transfers, func(x game.Transfer) bool { return slices.Contains(x.Players, number) })
+	})
+	if len(s.Transfers) >= game.MaxPendingCalls {
+		err = fmt.Errorf("too many transfers are pending: the maximum is %d", game.MaxPendingCalls)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
+	}
+	x.Players, x.Data, x.To.Settings = slices.Clone(x.Players), slices.Clone(x.Data), slices.Clone(x.To.Settings)
+	s.Transfers = append(s.Transfers, x)
+	s.called++
+	return nil
+}
+
+// Settle removes Transfers[i], and queues its outcome for the next tick. If err is nil, its players leave. Otherwise
+// err should wrap game.ErrCallRefused or game.ErrCallUnknown.
+func (s *Sim) Settle(i int, err error) {
+	r := game.TransferResult{Transfer: s.Transfers[i]}
+	if err != nil {
+		r.Err = calls.Flatten(err)
+	} else {
+		for _, player := range r.Players {
+			s.Leave(player)
+		}
+	}
+	s.transferred, s.Transfers = append(s.transferred, r), slices.Delete(s.Transfers, i, i+1)
+}
+
+// Arrive queues a transfer from another match for the next tick, and returns the numbers of its players. a.Players is
+// ignored. Those whose IDs have no seat here join, and are online.
+func (s *Sim) Arrive(a game.Arrival, players ...game.Player) []uint32 {
+	a.Players = nil
+	for _, p := range players {
+		number := s.numberOf(p.ID)
+		if number == 0 {
+			number = s.Join(p)
+		}
+		a.Players = append(a.Players, number)
+	}
+	s.arrivals = append(s.arrivals, a)
+	return a.Players
+}
+
+// numberOf returns 0 if no player has the id.
+func (s *Sim) numberOf(id string) uint32 {
+	if i := slices.IndexFunc(s.Players, func(p game.Player) bool { return p.ID == id }); i >= 0 && id != "" {
+		return s.Players[i].Number
+	}
+	return 0
+}
+
+// transfer lets the driver settle a pending transfer now and then, and makes up arrivals.
+func (d *driver) transfer(s *Sim) {
+	if len(s.Transfers) > 0 && d.rand.Chance(1, 4) {
+		outcomes := []error{nil, nil, game.ErrCallRefused, game.ErrCallUnknown}
+		d.do(s, act{kind: actSettle, call: d.rand.IntN(len(s.Transfers)), err: outcomes[d.rand.IntN(len(outcomes))]})
+	}
+	if kinds := s.Def.Arrivals; len(kinds) > 0 && d.rand.Chance(1, 40) {
+		a := act{kind: actArrive, method: kinds[d.rand.IntN(len(kinds))], data: d.garbage(200)}
+		if typed, ok := s.Match.(interface {
+			RandomArrival(string, *game.Rand) []byte
+		}); ok {
+			a.data = typed.RandomArrival(a.method, d.rand)
+		}
+		if len(s.Players) < s.Setup.Seats && d.rand.Chance(1, 2) {
+			a.join = game.Player{Name: "traveler", ID: fmt.Sprint("player-", s.numbers+1)}
+		}
+		d.do(s, a)
+	}
+}

@@ -182,6 +182,9 @@ func (f *fuzzer) ask(method, path string, spec object) {
 		v, isBad := bad(s)
 		if !isBad {
 			v = f.valid(s, 0)
+			if spec["operationId"] == "createMatch" && f.rand.IntN(8) > 0 {
+				delete(v.(object), "name") // the node's games refuse names, and the other operations need matches
+			}
 		}
 		raw, err := json.Marshal(v)
 		if err != nil {

@@ -51,12 +51,12 @@ func TestSimGoldThroughFaults(t *testing.T) {
 				for range 2 {
 					f := severe[w.rng.IntN(len(severe))]
 					mends, names = append(mends, f.do(sim)), append(names, f.name)
-					time.Sleep(w.upTo(10*time.Second) + time.Duration(w.rng.IntN(3)/2)*store.RenewalLife)
+					w.endure(w.upTo(10*time.Second) + time.Duration(w.rng.IntN(3)/2)*store.RenewalLife)
 				}
 				w.rng.Shuffle(2, func(i, j int) { mends[i], mends[j] = mends[j], mends[i] })
 				for _, mend := range mends {
 					mend()
-					time.Sleep(w.upTo(25 * time.Second))
+					w.endure(w.upTo(25 * time.Second))
 				}
 			}
 		}), names)

@@ -196,6 +196,15 @@ func (w *realmWorld) loseAll() (mend func()) {
 	}
 }
 
+// endure waits while a fault is in force, during which the lobby need not serve.
+func (w *simWorld) endure(d time.Duration) {
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(min(time.Second, time.Until(end))) {
+		w.mu.Lock()
+		w.resized = time.Now()
+		w.mu.Unlock()
+	}
+}
+
 func (w *realmWorld) databaseFaults() []simFault {
 	toggle := func(flag *bool) func(*simWorld) func() {
 		return func(*simWorld) func() {

@@ -139,16 +139,18 @@ var rules = map[string]rule{
 	"cluster/internal/results": {own: []string{"cluster/admin", "cluster/internal/address",
 		"cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "game/loop", "netcode", "netcode/token"}},
 
-	"cluster/internal/host": {own: []string{"cluster/directory", "cluster/internal/identity",
+	"cluster/internal/host": {own: []string{"cluster/directory", "cluster/internal/identity", "cluster/internal/names",
 		"cluster/internal/results", "cluster/internal/routing",
 		"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
 	"cluster/internal/durable": {own: []string{
+		"cluster/internal/names", "cluster/internal/pages", "cluster/internal/rooms", "cluster/internal/scheduler", "cluster/internal/store", "netcode",
 		"cluster/directory", "cluster/internal/failover", "cluster/internal/peers", "cluster/internal/results",
 		"cluster/internal/routing", "cluster/member",
 		"cluster/admin", "cluster/internal/sandbox", "cluster/internal/disk", "cluster/internal/host",
 		"cluster/internal/statediff", "game", "game/journal", "game/loop",
 	}, not: []string{"net"}},
 	"cluster/internal/failover": {own: []string{
+		"cluster/internal/store",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/member", "cluster/replica",
 		"game", "game/journal", "game/loop", "netcode",
@@ -162,11 +164,12 @@ var rules = map[string]rule{
 	"cluster/internal/rooms":             {},
 	"cluster/internal/signin":            {modules: []string{"github.com/coreos/go-oidc/v3"}},
 	"cluster/internal/signin/signintest": {},
-	"cluster/internal/store":             {modules: []string{"golang.org/x/text"}},
+	"cluster/internal/store":             {own: []string{"cluster/internal/names"}, modules: []string{"golang.org/x/text"}},
 	"cluster/internal/store/storetest":   {modules: []string{sqlite, pgx}},
 	"cluster/internal/backup":            {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
 	"cluster/internal/identity":          {own: []string{"cluster/internal/disk", "cluster/internal/peers"}},
 	"cluster/internal/progress": {own: []string{
+		"cluster/internal/names",
 		"cluster/internal/disk", "cluster/internal/identity", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/internal/store", "cluster/admin", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},
@@ -175,6 +178,7 @@ var rules = map[string]rule{
 		"game/loop",
 	}},
 	"cluster/internal/playerapi": {own: []string{
+		"cluster/internal/worlds",
 		"schema",
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lobby", "cluster/internal/text", "cluster/matchmaker",
@@ -185,10 +189,19 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/directory", "cluster/internal/peers", "cluster/place", "netcode/token"}},
 
 	"cluster/internal/lobby/controller": {own: []string{
+		"cluster/internal/names",
 		"game/journal",
 		"cluster/internal/consensus", "cluster/internal/failover", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/peers",
 		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/link", "cluster/matchmaker", "cluster/member", "game/loop",
+	}},
+
+	"cluster/internal/names": {own: []string{"cluster/directory", "game"}, modules: []string{"golang.org/x/text"}},
+	"cluster/internal/worlds": {own: []string{
+		"cluster/admin", "cluster/directory", "cluster/internal/durable", "cluster/internal/failover",
+		"cluster/internal/host", "cluster/internal/httpapi", "cluster/internal/lobby/controller",
+		"cluster/internal/names", "cluster/internal/peers", "cluster/internal/progress", "cluster/internal/routing",
+		"cluster/internal/scheduler", "game", "game/journal", "game/loop", "game/structs",
 	}},
 
 	"cluster/internal/sandbox": {own: []string{"game"}, not: remote},
@@ -197,6 +210,7 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster": {own: []string{
+		"cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds
 		"cluster/internal/devtools/playback",
 		"cluster/internal/files",

@@ -279,9 +279,9 @@ func (k *checkpointer) finish(m *host.Match) {
 		}, nil)
 	case host.Fenced:
 		s.cfg.Router.EndTerm(id, m.Config().Epoch)
-	case host.Asleep, host.Parked, host.GivenUp, host.Crashed:
+	case host.Asleep, host.Parked, host.GivenUp, host.Failed:
 		x := k.encode(m, s.statusAfter(exit), last(m))
-		if exit == host.Crashed {
+		if exit == host.Failed {
 			x.Wake = time.Now().Add(store.RenewalLife)
 			s.cfg.Log.Error("world goes back to its last checkpoint: its game code has failed", "match", id)
 		}

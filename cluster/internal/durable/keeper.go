@@ -168,7 +168,7 @@ func (k *keeper) finish(m *host.Match) {
 	case host.Marker:
 		left, err = &contents{description: k.lastDescription(m, statusMarker), alive: time.Now()}, k.stream.Close(true)
 	case host.State:
-		if exit == host.Crashed {
+		if exit == host.Failed {
 			err = k.stream.Close(true)
 			defer s.recover(k.id)
 			break

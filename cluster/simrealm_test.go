@@ -231,7 +231,8 @@ func (w *simWorld) enterAs(from *simnet.Host, n *simNode, player, game, name str
 	r, _ := http.NewRequest(http.MethodPost, "http://"+n.host.Addr(8080)+"/v1/enter", bytes.NewReader(body))
 	r.Header.Set("Authorization", "Bearer "+bearer)
 	r.Header.Set("Content-Type", "application/json")
-	c := http.Client{Transport: &http.Transport{DialContext: from.Dial, DisableKeepAlives: true}, Timeout: 12 * time.Second}
+	c := http.Client{Transport: &http.Transport{DialContext: from.Dial, DisableKeepAlives: true},
+		Timeout: 12 * time.Second}
 	resp, err := c.Do(r)
 	if err != nil {
 		return place, err

@@ -17,15 +17,16 @@ const onwardLife = 5 * time.Minute
 // lead makes the session's bye name the match to which its player has been transferred. Any goroutine.
 func (x *session) lead(to loop.Onward, who journal.Join) {
 	signed, err := x.srv.cfg.Keys.SignPlayer(token.Player{
-		Match: to.Match, ID: who.ID, Name: who.Name, Bot: who.Bot, Claims: who.Claims, Expiry: time.Now().Add(onwardLife),
+		Match: to.Match, ID: who.ID, Name: who.Name, Bot: who.Bot, Claims: who.Claims,
+		Expiry: time.Now().Add(onwardLife),
 	})
 	if err == nil { // the player has come with a token that had the same values
 		x.onward.Store(&schema.Bye{Match: to.Match, Game: to.Game, Token: signed})
 	}
 }
 
-// tellOnward sends a player who resumes a seat that a transfer has ended to their new match, and reports whether it did.
-// m is nil if the match is not here. It is called by the read goroutine.
+// tellOnward sends a player who resumes a seat that a transfer has ended to their new match, and reports whether it
+// did. m is nil if the match is not here. It is called by the read goroutine.
 func (x *session) tellOnward(m *Match, e *entry) bool {
 	s := x.srv
 	if s.cfg.Onward == nil || !e.attach.Resume || m != nil && slices.Contains(m.Info().Present, x.player) {

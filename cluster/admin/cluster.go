@@ -11,10 +11,12 @@ var (
 	mUnprotected = gauge("matches_unprotected",
 		"Running matches that would not survive the loss of their node, by reason.", "reason")
 
-	mExits       = counter("match_exits_total", "Matches that have left this node, by the way in which they left.", "exit")
+	mExits = counter("match_exits_total", "Matches that have left this node, by the way in which they left.",
+		"exit")
 	mCheckpoints = counter("checkpoints_total", "Checkpoints sent to the store: stored, failed or fenced.", "outcome")
 	mClaims      = counter("matches_claimed_total", "Matches continued from the store: woken or revived.", "how")
-	mTransfers   = counter("transfers_total", "Transfers sent to other matches: accepted, refused or unknown.", "outcome")
+	mTransfers   = counter("transfers_total", "Transfers sent to other matches: accepted, refused or unknown.",
+		"outcome")
 
 	mStored = gauge("matches_stored", "Parked and abandoned matches whose state waits for other nodes.", "state")
 	mAway   = gauge("data_folders_away", "Data folders of stopped nodes that may hold parked matches.")

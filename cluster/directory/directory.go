@@ -60,7 +60,8 @@ type entry struct {
 // New returns an empty directory of the node self.
 func New(self string) *Directory {
 	d := &Directory{
-		self: self, matches: map[string]*entry{}, rooms: prefixIndex{}, names: prefixIndex{}, owners: map[string]*owner{},
+		self: self, matches: map[string]*entry{}, rooms: prefixIndex{}, names: prefixIndex{},
+		owners: map[string]*owner{},
 	}
 	d.owner(self).state = alive
 	return d

@@ -67,7 +67,8 @@ func (d *Directory) index(r *Record) {
 
 func (d *Directory) unindex(r *Record) {
 	if x, prefix := d.indexOf(r); x != nil {
-		if x[prefix] = slices.DeleteFunc(x[prefix], func(id string) bool { return id == r.Match }); len(x[prefix]) == 0 {
+		if x[prefix] = slices.DeleteFunc(x[prefix],
+			func(id string) bool { return id == r.Match }); len(x[prefix]) == 0 {
 			delete(x, prefix)
 		}
 	}

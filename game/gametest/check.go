@@ -133,7 +133,8 @@ func Verify(def game.Def, o Options) error {
 			return fmt.Errorf("game %s, seed %d: %w", def.Name, setup.Seed, err)
 		}
 	}
-	if err := verifySight(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name}, o); err != nil {
+	if err := verifySight(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name},
+		o); err != nil {
 		return fmt.Errorf("game %s: %w", def.Name, err)
 	}
 	if err := verifySaved(def, o); err != nil {

@@ -184,7 +184,8 @@ func (c *Cluster) offer(s *Sim, from game.Origin) error {
 	newcomers := 0
 	for _, number := range x.Players {
 		if p := s.Player(number); p != nil {
-			if a.players = append(a.players, game.Player{ID: p.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims}); to.numberOf(p.ID) == 0 {
+			if a.players = append(a.players, game.Player{ID: p.ID, Name: p.Name, Bot: p.Bot,
+				Claims: p.Claims}); to.numberOf(p.ID) == 0 {
 				newcomers++
 			}
 		}

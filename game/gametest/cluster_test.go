@@ -57,13 +57,15 @@ func TestClusterCarriesPlayersDataAndSaves(t *testing.T) {
 	}
 	home.Command(ada, []byte(`go "full"`))
 	c.Run(3)
-	if s, _ := c.Where("ada"); s != home || *structs.State[inn](home.Match) != (inn{10, "call refused: the match is full"}) {
+	if s, _ := c.Where("ada"); s != home || *structs.State[inn](home.Match) != (inn{10,
+		"call refused: the match is full"}) {
 		t.Fatalf("after a refusal: %+v", structs.State[inn](home.Match))
 	}
 	home.Command(ada, []byte(`go "away"`))
 	c.Run(3)
 	away, number := c.Where("ada")
-	if away == nil || *structs.State[inn](away.Match) != (inn{20, "from home"}) || structs.State[inn](home.Match).Gold != 0 {
+	if away == nil || *structs.State[inn](away.Match) != (inn{20, "from home"}) ||
+		structs.State[inn](home.Match).Gold != 0 {
 		t.Fatalf("ada is in %+v", away)
 	}
 	if got := string(away.Saves[number]); got != "1" {

@@ -14,7 +14,10 @@ func (s *Sim) Transfer(x game.Transfer) error {
 		if seated := s.Player(number); seated != nil {
 			p = *seated
 		}
-		return p, slices.ContainsFunc(s.Transfers, func(x game.Transfer) bool { return slices.Contains(x.Players, number) })
+		return p, slices.ContainsFunc(s.Transfers, func(x game.Transfer) bool {
+			return slices.Contains(x.Players,
+				number)
+		})
 	})
 	if len(s.Transfers) >= game.MaxPendingCalls {
 		err = fmt.Errorf("too many transfers are pending: the maximum is %d", game.MaxPendingCalls)

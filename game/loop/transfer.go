@@ -256,7 +256,8 @@ func (c *Core) advanceTransfer(call Call, x Transfer) {
 	}
 	for _, p := range x.Players {
 		if call.status == callReplied && c.find(p.Number) != nil {
-			c.leave(p.Number, Removal{Player: p.Number, Why: TransferredText, To: Onward{x.Target.Match, x.Target.Game}})
+			c.leave(p.Number, Removal{Player: p.Number, Why: TransferredText, To: Onward{x.Target.Match,
+				x.Target.Game}})
 		}
 	}
 	x.Stage = stageDone

@@ -12,8 +12,8 @@ import (
 // as (*Match).name.
 //
 // In each tick, Join, Leave and the command handlers run in the order of their events. Then come the handlers of
-// answers, transfers, methods and timers, Input for each player, and Step. Last, the shown floats are rounded. All of them must be
-// deterministic; see package game.
+// answers, transfers, methods and timers, Input for each player, and Step. Last, the shown floats are rounded. All of
+// them must be deterministic; see package game.
 //
 // Each round starts from a new state, except for the fields of S that have the tag round:"keep". A game with such a
 // field, or with a command for [Handler.DuringPause], also runs between its rounds, but without timers, Input and Step.

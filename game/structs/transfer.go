@@ -23,9 +23,9 @@ func (x Transfer[T]) Send(t *Tick, to game.Destination, data T, players ...uint3
 	}
 }
 
-// Outcome declares the handler for the outcomes of the game's own transfers. If r.Err is nil, the receiver has the data,
-// and Rules.Leave has run for the players. If it wraps game.ErrCallRefused, put the data back into the state. After any
-// other error the receiver may have had it.
+// Outcome declares the handler for the outcomes of the game's own transfers. If r.Err is nil, the receiver has the
+// data, and Rules.Leave has run for the players. If it wraps game.ErrCallRefused, put the data back into the state.
+// After any other error the receiver may have had it.
 func Outcome[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, r game.TransferResult)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

@@ -99,7 +99,8 @@ func (r *rows) find(ctx context.Context, key string) (row *store.Match, err erro
 }
 
 func (r *rows) read(ctx context.Context, id string) (row *store.Match, err error) {
-	err = r.db.Query(ctx, false, transferTime(journal.MaxState/4), func(ctx context.Context, db *store.Store) (err error) {
+	err = r.db.Query(ctx, false, transferTime(journal.MaxState/4), func(ctx context.Context,
+		db *store.Store) (err error) {
 		row, err = db.ReadMatch(ctx, id)
 		return err
 	})
@@ -301,7 +302,8 @@ func (r *rows) launch(cfg loop.Config, core *loop.Core, origin host.Origin, in c
 	switch {
 	case err == nil && cfg.Revived:
 		r.revived.Add(1)
-		s.cfg.Log.Warn("match revived from its last checkpoint", "match", cfg.ID, "epoch", m.Config().Epoch, "tick", m.First)
+		s.cfg.Log.Warn("match revived from its last checkpoint", "match", cfg.ID, "epoch", m.Config().Epoch, "tick",
+			m.First)
 	case err == nil:
 		r.woken.Add(1)
 		s.cfg.Log.Debug("match woken", "match", cfg.ID, "epoch", m.Config().Epoch, "tick", m.First)

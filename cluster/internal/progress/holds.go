@@ -121,7 +121,7 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 		}
 		pending := slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease })
 		if err == nil && lease != 0 && !pending && slices.Contains(players, i.Present[k]) {
-			probe := store.Save{Player: i.Present[k], Game: s.saveName(i), Lease: int64(lease)} // version 0 writes nothing
+			probe := store.Save{Player: i.Present[k], Game: s.saveName(i), Lease: int64(lease)} // writes nothing
 			err = s.saveLeased(ctx, &probe)
 		}
 	}

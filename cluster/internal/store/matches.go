@@ -153,7 +153,8 @@ func (s *Store) AddMatch(ctx context.Context, x *Checkpoint) (exists bool, err e
 func (s *Store) RewriteMatch(ctx context.Context, x *Match) error {
 	return s.autocommit(ctx, func(c *conn) {
 		c.exec(`UPDATE overtime_matches SET version = $3, summary = $4, state = $5
-			WHERE id = $1 AND generation = $2 AND status = 'sleeping'`, x.ID, x.Generation, x.Version, x.Summary, x.State)
+			WHERE id = $1 AND generation = $2 AND status = 'sleeping'`,
+			x.ID, x.Generation, x.Version, x.Summary, x.State)
 	})
 }
 
@@ -201,7 +202,8 @@ func (s *Store) RenewMatches(ctx context.Context, list []Match) (renewed map[str
 			}
 			var id string
 			c.each(`UPDATE overtime_matches SET due = `+due+` WHERE id IN (`+parameters(2, n)+`)
-				AND generation IN (`+parameters(2+n, n)+`) RETURNING id`, args, []any{&id}, func() { renewed[id] = true })
+				AND generation IN (`+parameters(2+n, n)+`) RETURNING id`,
+				args, []any{&id}, func() { renewed[id] = true })
 		}
 	})
 	return renewed, err

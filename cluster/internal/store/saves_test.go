@@ -23,7 +23,8 @@ func (x *saver) seat(lease int64) int64 {
 func (x *saver) save(lease int64, data string, reclaim, want bool) {
 	x.Helper()
 	x.version++
-	leased, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: x.version, Data: []byte(data)}, reclaim)
+	leased, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: x.version,
+		Data: []byte(data)}, reclaim)
 	if stored := string(profile(x.T, x.s, "p").Saves["g"]); err != nil || leased != want || (stored == data) != want {
 		x.Fatalf("saving %q: %v, %v; stored %q", data, leased, err, stored)
 	}

@@ -157,7 +157,8 @@ func TestSavesNeverRollBack(t *testing.T) {
 		}
 		save := func(lease, version int64, data string, want bool) {
 			t.Helper()
-			ok, err := s.Save(t.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: version, Data: []byte(data)}, false)
+			ok, err := s.Save(t.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: version,
+				Data: []byte(data)}, false)
 			if err != nil || ok != want {
 				t.Fatalf("saving %q: %v, %v", data, ok, err)
 			}
@@ -197,7 +198,8 @@ func TestMove(t *testing.T) {
 		move("g1", "u2", false)
 		move("g2", "u1", false)
 		check(t, s.Apply(t.Context(), duel("m2", "g1", "g2")))
-		_, err = s.Save(t.Context(), &Save{Player: "g1", Game: "g", Lease: lease, Version: 1, Data: []byte("level 2")}, false)
+		_, err = s.Save(t.Context(), &Save{Player: "g1", Game: "g", Lease: lease, Version: 1,
+			Data: []byte("level 2")}, false)
 		check(t, err)
 		if p := profile(t, s, "u1"); p.Name != "Ada" || p.Scores["wins"] != 2 || p.Ratings["ranked"] < 1100 ||
 			string(p.Saves["g"]) != "level 2" {

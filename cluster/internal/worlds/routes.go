@@ -39,7 +39,8 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("exportWorld", "GET /v1/worlds/{id}/export", ok, "Get the last stored state of a world", s.export).
 			Fails(missing...).Only(admin.RoleOperate),
 		admin.Op("resetWorld", "POST /v1/worlds/{id}/reset", http.StatusCreated,
-			"End a world, and create a new one with its name", s.reset).Fails(admin.ErrNotFound, admin.ErrBusy).At(owner),
+			"End a world, and create a new one with its name", s.reset).Fails(admin.ErrNotFound,
+			admin.ErrBusy).At(owner),
 		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent, "End a world, and delete its state",
 			s.delete).Fails(admin.ErrNotFound, admin.ErrBusy).At(owner),
 	}

@@ -132,7 +132,8 @@ func (s *Service) Free() int {
 // Enter returns the record of the one match with the name of a spec, which has come from Spec. It wakes the match if it
 // sleeps, and creates it if there is none and permit allows that. Errors are those of permit, an *httpapi.Problem for a
 // limit, and those of creating a match.
-func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record, error) {
+func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record,
+	error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
 		rec, err := s.cfg.Router.Named(ctx, prefix, false)
 		if !errors.Is(err, admin.ErrNotFound) {

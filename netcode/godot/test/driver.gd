@@ -12,7 +12,8 @@ var _tavern: TavernDriver
 
 func _initialize() -> void:
 	Engine.max_fps = 60
-	_emit("ready", {"features": _DRAWING + ["state", "large-states", "versions", "tree", "typed-rows", "redundancy"]})
+	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
+	_emit("ready", {"features": _DRAWING + features})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
 	_game.client_version = _task.get("client_version", 0)
@@ -23,7 +24,9 @@ func _initialize() -> void:
 	_game.message_received.connect(_on_message)
 
 	var runners := _game.rows("runner")
-	if _text("feature") == "row-events":
+	_game.moved.connect(func(match_id: String, game: String) -> void:
+		_emit("moved", {"match_id": match_id, "game": game, "rows": [{}] if runners.latest() else []}))
+	if _text("feature") in ["row-events", "transfers"]:
 		for event: String in ["added", "changed", "removed"]:
 			runners.connect(event, func(row: OvertimeRow) -> void: _emit(event, {"id": row.id}))
 	if _text("feature") == "prediction":
@@ -38,7 +41,9 @@ func _initialize() -> void:
 		_game.tls_options = TLSOptions.client(certificate)
 
 	await process_frame
-	if _text("server"):
+	if _text("match_name"):
+		_game.enter_named(_text("server"), "drill", _text("match_name"))
+	elif _text("server"):
 		_game.enter(_text("server"))
 	else:
 		_game.play(_text("url"), _text("token"))

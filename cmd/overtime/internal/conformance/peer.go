@@ -30,7 +30,8 @@ type peer struct {
 	writer   schema.ServerWriter
 	deflater *flate.Writer
 	packed   bytes.Buffer
-	sent     int                  // messages
+	sent     int // messages
+	onPong   func()
 	divert   func(message []byte) // if set, it gets the messages instead of the client
 
 	greeted, welcomed, closed bool
@@ -96,6 +97,13 @@ func (p *peer) serve(conn *gws.Conn) {
 func (p *peer) OnPing(conn *gws.Conn, payload []byte) {
 	payload = bytes.Clone(payload)
 	p.s.t.locked(func() { p.enqueue(func() { _ = conn.WritePong(payload) }) })
+}
+
+func (p *peer) OnPong(*gws.Conn, []byte) {
+	var f func()
+	if p.s.t.locked(func() { f, p.onPong = p.onPong, nil }); f != nil {
+		f()
+	}
 }
 
 func (p *peer) OnMessage(_ *gws.Conn, message *gws.Message) {
@@ -259,10 +267,16 @@ func (p *peer) closeWith(bye schema.Bye) {
 		frame := append([]byte{byte(bye.Code >> 8), byte(bye.Code)}, bye.Reason...)
 		frame = append([]byte{0x88, byte(len(frame))}, frame...)
 		// The library would also close the socket, and a reset can discard what the client has not read.
-		p.enqueue(func() {
+		finish := func() {
 			_, _ = p.conn.NetConn().Write(frame)
 			_ = p.conn.SetReadDeadline(time.Now().Add(2 * time.Second))
-		})
+		}
+		if bye.Match == "" {
+			p.enqueue(finish)
+		} else { // some libraries would discard a bye that arrives with the close frame
+			p.onPong = finish
+			p.enqueue(func() { _ = p.conn.WritePing(nil) })
+		}
 		p.silent = true
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/conformance/tavern"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/schema"
@@ -14,6 +15,7 @@ import (
 var transferScenarios = []Scenario{
 	{Name: "transfer", About: "follows a transfer, and takes nothing of the old match along", run: transfer},
 	{Name: "transfer-resume", About: "follows a transfer that it learns of as it resumes", run: transferResume},
+	{Name: "transfer-tree", About: "has a game's tree only while the player is in that game", run: transferTree},
 }
 
 const featureTransfers = "transfers"
@@ -129,4 +131,54 @@ func transferResume(t *trial) {
 	other.stop() // the node fails right after its bye
 	p.transfer("last", "drill")
 	d.arrive(d.follow(s.home))
+}
+
+// transferTree leads from a tavern to another, into a game that has the same tables under another name, and back.
+func transferTree(t *trial) {
+	s, def := t.script(), tavern.Crowd(scriptPlayer, 1, 1)
+	m, err := def.New(game.Setup{Seed: 1, Hz: scriptHz})
+	t.must(err)
+	s.game, s.kinds = def.Name, loop.Kinds(def)
+	s.populate = func(r *game.Rows, tick uint32) {
+		m.Step(&game.Tick{N: tick, Rand: new(game.Rand)})
+		m.Rows(r)
+	}
+	d, p := s.play(featureTree)
+	if !slices.Contains(d.await("ready", 0, "").Features, featureTransfers) {
+		t.skip("the client does not have the feature " + featureTransfers)
+	}
+	var want []string
+	expect := func(events ...string) {
+		want = append(want, events...)
+		t.await(fmt.Sprintf("the events of the tree's players are not %q", want), func() bool {
+			var got []string
+			for _, e := range d.all {
+				if e.Path == "players" || e.Event == "moved" {
+					got = append(got, e.Event)
+				}
+			}
+			return slices.Equal(got, want)
+		})
+	}
+	visit := func(match, game string, events ...string) {
+		p.transfer(match, game)
+		p = d.follow(s.home)
+		var before int
+		t.locked(func() { before = len(d.events["tree"]) + len(d.events["tree-draw"]) })
+		d.arrive(p)
+		d.awaitFrames(10, "state frames stopped")
+		expect(events...)
+		t.locked(func() {
+			if shown := len(d.events["tree"])+len(d.events["tree-draw"]) > before; shown != (game == def.Name) {
+				t.fail("in the game %s, the tree of %s is loaded: %t", game, def.Name, shown)
+			}
+			if player := d.last("tree-draw").Player; player != scriptPlayer {
+				t.fail("after a transfer the player's own element has the number %d, want %d", player, scriptPlayer)
+			}
+		})
+	}
+	expect("tree-add")
+	visit("second", def.Name, "tree-remove", "moved", "tree-add")
+	visit("cave", "dungeon", "tree-remove", "moved")
+	visit("third", def.Name, "moved", "tree-add")
 }

@@ -26,6 +26,7 @@ func _init(game: OvertimeMatch) -> void:
 	if game.welcome and game.status.phase == OvertimeStatus.Phase.PLAYING:
 		_on_welcomed(game.welcome)
 	game.welcomed.connect(_on_welcomed)
+	game._moving.connect(_on_moving)
 	game.ticked.connect(_on_ticked)
 	game.message_received.connect(_on_received)
 	game.status_changed.connect(_on_status_changed)
@@ -62,6 +63,8 @@ func _send(command: String, argument: Variant, reply: Reply) -> Reply:
 		reply.error = OvertimeError.new(text, 0, "refused")
 	elif not is_instance_valid(_game) or _game.status.phase == OvertimeStatus.Phase.ENDED:
 		reply.error = OvertimeError.new("the client has ended", 0, "ended")
+	elif _game._is_away(_game_name):
+		reply.error = OvertimeError.new("the player is in another game", 0, "ended")
 	elif not _game.command(data):
 		reply.error = OvertimeError.new("too many commands are waiting", 0, "dropped")
 	else:
@@ -94,6 +97,11 @@ func _on_welcomed(welcome: OvertimeWelcome) -> void:
 		reply._due = 0 # a reply follows the connection's first state
 
 
+func _on_moving() -> void:
+	_seat = ""
+	_fail_all("the player has moved to another match")
+
+
 func _on_status_changed(status: OvertimeStatus) -> void:
 	if status.phase == OvertimeStatus.Phase.ENDED:
 		_seat = ""
@@ -117,6 +125,8 @@ func _on_ticked(tick: int) -> void:
 
 
 func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, missed: int) -> void:
+	if _game._is_away(_game_name):
+		return
 	for reply: Reply in _pending.values() if missed else []:
 		reply._is_doubtful = true
 	var json: Variant = _Json.parse(data.get_string_from_utf8())
@@ -224,7 +234,8 @@ class Reply:
 	signal _settled
 
 	## Null on success. Its type is refused (by the handler, or as malformed), dropped (it had no effect) or ended
-	## (the client ended, lost its seat or was offline for too long; the command may have been applied).
+	## (the client ended, lost its seat, was transferred or was offline for too long; the command may have been
+	## applied).
 	var error: OvertimeError
 
 	var _number := 0 # counts the commands of the outbox

@@ -10,6 +10,9 @@ signal welcomed(welcome: OvertimeWelcome)
 ## The seat expired while the client was away, and the server has given it a new one: [member player] has changed, and
 ## the game has dropped what the old player had. [signal welcomed] follows.
 signal seat_lost
+## The game has transferred the player to another match, which may be of another game. The client has dropped the state
+## and the unanswered commands of the old match, and connects to the new one by itself.
+signal moved(match_id: String, game: String)
 ## The state of a tick is complete; see [method OvertimeRows.latest]. It is also emitted for the unchanged frames that a
 ## quiet match leaves out.
 signal ticked(tick: int)
@@ -20,6 +23,7 @@ signal message_received(kind: MessageKind, data: PackedByteArray, missed: int)
 signal roster_changed(roster: Array[OvertimeMember])
 ## The status has changed. The last one always has the phase ENDED.
 signal status_changed(status: OvertimeStatus)
+signal _moving # precedes the game's own signals of a transfer
 
 ## Who has sent a reliable message.
 enum MessageKind {
@@ -85,7 +89,7 @@ var controls: Callable
 
 ## The current status.
 var status := OvertimeStatus.new(_Phase.ENDED, _Next.JOIN)
-## The last welcome; null before the first.
+## The last welcome; null before the first, and from a transfer until the next.
 var welcome: OvertimeWelcome
 ## Everybody in the match, ascending by number.
 var roster: Array[OvertimeMember] = []
@@ -116,6 +120,9 @@ var _timeline: _Timeline
 var _clock: _Clock
 var _rows: Dictionary[Array, OvertimeRows] = {} # by kind and type
 var _trees: Dictionary[Array, _StateTree] = {} # by class, and whether it is the newest state
+var _game_name := "" # of the game that the player is in, once it is known
+var _home_game := "" # that they were in before the first transfer
+var _was_moved := false
 var _misfit_text := "" # why the client must end as outdated
 @warning_ignore("unused_private_class_variable")
 var _calls: Array[RefCounted] = [] # keeps the OvertimeCalls of this match alive
@@ -177,6 +184,12 @@ func enter(server_url: String, game := "") -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace: return await server.enter(game))
 
 
+## Like [method enter], for the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
+func enter_named(server_url: String, game: String, match_name: String) -> bool:
+	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace:
+		return await server.enter_named(game, match_name))
+
+
 ## Like [method enter], for a certain match, such as a friend's.
 func join(server_url: String, match_id: String) -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace: return await server.join(match_id))
@@ -216,9 +229,8 @@ func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 	if key not in _rows:
 		_rows[key] = OvertimeRows.new(kind, type)
 		if welcome:
-			_rows[key]._bind(welcome, _history)
+			_bind_rows(_rows[key])
 			_rows[key]._start()
-			_misfit(_rows[key]._game_name, _rows[key]._misfit)
 			_bind_input()
 	return _rows[key]
 
@@ -276,6 +288,23 @@ func _misfit(game: String, reason: String) -> void:
 		_misfit_text = _GameTypes.misfit_text(welcome, reason)
 
 
+## Whether types that were made from a game are of another one than the player is in. Until a transfer, they also serve
+## a variant with another name, unless the program has types for that.
+func _is_away(game: String) -> bool:
+	if not game or not _game_name or game == _game_name:
+		return false
+	return _game_name != _home_game or _GameTypes.has(_game_name)
+
+
+func _bind_rows(list: OvertimeRows) -> void:
+	if _is_away(list._game_name):
+		list._unbind()
+		return
+	list._bind(welcome, _history)
+	if list._store or list._game_name or not _was_moved: # otherwise it may be a kind of another game
+		_misfit(list._game_name, list._misfit)
+
+
 func _end_if_misfit() -> void:
 	if _misfit_text and status.phase != _Phase.ENDED:
 		_connection.send(_Writer.leave())
@@ -283,7 +312,8 @@ func _end_if_misfit() -> void:
 
 
 func _bind_input() -> void:
-	var built := _GameTypes.input_for(welcome.game)
+	var is_known := welcome.game == _home_game or _GameTypes.has(welcome.game)
+	var built := _GameTypes.input_for(welcome.game) if is_known else ""
 	var served := welcome._input_fields()
 	var map := _GameTypes.InputBinding.new(built, served)
 	if _GameTypes.has(welcome.game):
@@ -302,11 +332,14 @@ func _reset() -> _Connection:
 	connection.welcomed.connect(_on_welcomed)
 	connection.received.connect(_on_received)
 	connection.troubled.connect(_on_troubled)
+	connection.moved.connect(_on_moved)
 	connection.ended.connect(_on_ended)
 	_connection = connection
 	connection.client_version = _GameTypes.default_version()
 	_outbox = _Outbox.new()
 	_misfit_text = ""
+	_game_name = ""
+	_was_moved = false
 	_started = false
 	_seated = false
 	_last_message = 0
@@ -398,6 +431,9 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	var same_seat := previous != null and previous.match_id == fresh.match_id and previous.player == fresh.player
 	var same_layout := previous != null and previous.layout() == fresh.layout()
 	welcome = fresh
+	_game_name = fresh.game
+	if not _was_moved:
+		_home_game = fresh.game
 	_seated = true
 	if not same_seat:
 		_last_message = fresh.last_message
@@ -439,8 +475,41 @@ func _rebind() -> void:
 	for tree: _StateTree in _trees.values():
 		tree.bind()
 	for list: OvertimeRows in _rows.values():
-		list._bind(welcome, _history)
-		_misfit(list._game_name, list._misfit)
+		_bind_rows(list)
+
+
+func _on_moved(match_id: String, game: String) -> void:
+	var connection := _connection # a signal's receiver may end it, or start another one
+	var is_other_game := _game_name != "" and _game_name != game
+	_game_name = game
+	_was_moved = true
+	welcome = null
+	_state = null
+	_history = null
+	_timeline = null
+	_clock = null
+	_quiet = _Quiet.new()
+	_outbox = _Outbox.new()
+	_misfit_text = ""
+	_seated = false
+	_running = false
+	_last_message = 0
+	_members.clear()
+	roster = []
+	var trees := _trees.values()
+	for tree: _StateTree in trees:
+		tree.clear()
+	_moving.emit()
+	for list: OvertimeRows in _rows.values():
+		if is_other_game and not list._game_name:
+			list.stop_predicting()
+		list._unbind()
+	for tree: _StateTree in trees:
+		tree.emit()
+	roster_changed.emit(roster)
+	moved.emit(match_id, game)
+	if connection == _connection and status.phase != _Phase.ENDED:
+		_tell(_Phase.CONNECTING, _Next.CONNECT)
 
 
 func _on_received(message: _Reader) -> void:

@@ -110,7 +110,6 @@ func stop_predicting() -> void:
 
 ## Starts over with a welcome's field tables.
 func _bind(welcome: OvertimeWelcome, history: _History) -> void:
-	var gone := _known.values()
 	var index := _GameTypes.find_kind(welcome, _name, _fields)
 	_misfit = _GameTypes.check_fields(welcome.kinds[index], _fields) if index >= 0 else "the game has no kind " + _name
 	if index < 0 and not _game_name:
@@ -118,6 +117,18 @@ func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 	_history = history
 	_store = history.stores[index] if index >= 0 and not (_misfit and _game_name == welcome.game) else null
 	_ticks_per_frame = welcome.ticks_per_frame
+	_restart()
+
+
+## Empties the list until it is bound again.
+func _unbind() -> void:
+	_store = null
+	_misfit = ""
+	_restart()
+
+
+func _restart() -> void:
+	var gone := _known.values()
 	_mine = -1
 	_searched = false
 	_updated = 0
@@ -128,7 +139,7 @@ func _bind(welcome: OvertimeWelcome, history: _History) -> void:
 	_copied = 0
 	_edited_copies = {}
 	if _store:
-		_screen = _Interpolator.new(history, _store, _known)
+		_screen = _Interpolator.new(_history, _store, _known)
 		_screen.smooth(_smoothed)
 	for row: OvertimeRow in gone:
 		removed.emit(row)

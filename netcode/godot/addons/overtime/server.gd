@@ -65,6 +65,11 @@ func enter(game := "") -> OvertimePlace:
 	return await _place("v1/quickplay", {"game": game})
 
 
+## Finds a place in the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
+func enter_named(game: String, match_name: String) -> OvertimePlace:
+	return await _place("v1/enter", {"game": game, "match_name": match_name})
+
+
 ## Finds a place in a certain match, such as a friend's.
 func join(match_id: String) -> OvertimePlace:
 	return await _place("v1/join", {"match_id": match_id})

@@ -16,7 +16,7 @@ string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
-    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\"]");
+    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -29,9 +29,9 @@ uint version = Convert.ToUInt32(task.GetValueOrDefault("client_version"), Cultur
 Place place;
 try
 {
-    place = Task("server") != ""
-        ? await new Server(Task("server")) { ClientVersion = version }.EnterAsync()
-        : new Place(Task("url"), Task("token"));
+    Server? server = Task("server") != "" ? new(Task("server")) { ClientVersion = version } : null;
+    place = server == null ? new Place(Task("url"), Task("token"))
+        : await (Task("match_name") != "" ? server.EnterAsync("drill", Task("match_name")) : server.EnterAsync());
 }
 catch (ServerException e)
 {
@@ -77,7 +77,9 @@ match.MessageReceived += message =>
 };
 
 Rows runners = match.Rows("runner");
-if (Task("feature") == "row-events")
+match.Moved += to => Emit("moved", $"\"match_id\":{Json.Quote(to.MatchId)},\"game\":{Json.Quote(to.Game)}," +
+    $"\"rows\":[{(runners.Latest.Count > 0 ? "{}" : "")}]");
+if (Task("feature") is "row-events" or "transfers")
 {
     runners.Added += row => Emit("added", $"\"id\":{row.Id}");
     runners.Changed += row => Emit("changed", $"\"id\":{row.Id}");

@@ -19,6 +19,9 @@ namespace Overtime
         /// <summary>Something is wrong, and the connection is dealing with it.</summary>
         void Troubled(int code, string text);
 
+        /// <summary>The player is in another match now; the connection to it follows.</summary>
+        void Moved(Place place);
+
         void Ended(int code, string text);
     }
 
@@ -37,6 +40,7 @@ namespace Overtime
         private const double HeadStart = 0.3, LocateInterval = 2;
         private const double SlowestRate = 2000, LongestTransfer = 300; // of announced bytes; the rate is per second
         private const int MaxLinks = 6;
+        private const int MaxTransfers = 8; // without a state in between; more are a loop
         private const string NoHelloReason = "no hello";
 
         private readonly IConnectionOwner owner;
@@ -49,7 +53,7 @@ namespace Overtime
         private string standby = "";
         private bool raced, renewed, ended;
         private int ticksPerFrame;
-        private int setbacks; // connections since state last arrived
+        private int setbacks, transfers; // connections and transfers since state last arrived
         private double now, lostAt, welcomedAt, heardAt, frameAt, locatedAt, frameInterval;
         private double transferUntil; // by when the bytes that the server has announced must have arrived
 
@@ -80,7 +84,7 @@ namespace Overtime
         /// <summary>Notes that a state frame was applied.</summary>
         public void Progressed(uint tick)
         {
-            (frameAt, transferUntil, setbacks, renewed) = (now, now, 0, false);
+            (frameAt, transferUntil, setbacks, transfers, renewed) = (now, now, 0, 0, false);
             Redundancy.Policy.NoteFrame(now, tick, ticksPerFrame, frameInterval);
         }
 
@@ -182,9 +186,23 @@ namespace Overtime
             if (Link.IsAddress(url)) (standby, frameAt) = (url, now);
         }
 
+        /// <summary>Turns to the match that the player was transferred to, if a link has ended for that.</summary>
+        private bool Follow(Link link)
+        {
+            if (link.Onward is not Place onward || transfers == MaxTransfers) return false;
+            CloseAll();
+            if (link.Url == standby) standby = Place.Url; // every node knows the way to the new match too
+            (onward.Issuer, Place, Epoch, lostAt) = (Place.Issuer, onward, 0, now);
+            (locating, renewed, setbacks, transfers) = (null, false, 0, transfers + 1);
+            Try(link.Url, now);
+            Try(standby, now + HeadStart);
+            owner.Moved(Place);
+            return true;
+        }
+
         private void Lose(string why)
         {
-            if (active == null) return;
+            if (active == null || Follow(active)) return;
             (int code, string text) = active.Close();
             Redundancy.Close();
             (active, lostAt) = (null, now);
@@ -296,6 +314,7 @@ namespace Overtime
         /// <summary>Decides what follows an attempt that was not welcomed.</summary>
         private void Fail(Link link, string why)
         {
+            if (Follow(link)) return;
             (int code, string text) = link.Close();
             link.Due = now + Backoff(++link.Failures + (code == CloseCode.Moved ? 4 : 0));
             link.DeniesMatch = code == CloseCode.MatchOver;
@@ -356,7 +375,11 @@ namespace Overtime
         private void FinishRenewal(Task<Place> task)
         {
             renewing = null;
-            if (task.Status == TaskStatus.RanToCompletion)
+            if (task.Status == TaskStatus.RanToCompletion && task.Result.MatchId != Place.MatchId)
+            {
+                End(CloseCode.Token, ""); // the player was transferred meanwhile; entering again leads there
+            }
+            else if (task.Status == TaskStatus.RanToCompletion)
             {
                 Place = task.Result;
                 Race(now);

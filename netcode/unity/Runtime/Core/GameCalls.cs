@@ -16,7 +16,8 @@ namespace Overtime
         Dropped,
 
         /// <summary>
-        /// The client ended, lost its seat or was offline for too long. The command may have been applied.
+        /// The client ended, lost its seat, was transferred or was offline for too long. The command may have been
+        /// applied.
         /// </summary>
         Ended,
     }
@@ -60,6 +61,11 @@ namespace Overtime
             {
                 if (status.Phase == Phase.Ended) FailAll(status.Text.Length > 0 ? status.Text : "the client has ended");
             };
+            match.Moving += () =>
+            {
+                seat = null;
+                FailAll("the player has moved to another match");
+            };
             match.Ticked += Expire;
             match.MessageReceived += Receive;
         }
@@ -81,6 +87,11 @@ namespace Overtime
             {
                 return Task.FromException<T>(
                     new CommandException($"malformed command: {found}; send a finite number", CommandFailure.Refused));
+            }
+            if (match.IsAway(types))
+            {
+                return Task.FromException<T>(
+                    new CommandException("the player is in another game", CommandFailure.Ended));
             }
             string id = (nextId++).ToString(CultureInfo.InvariantCulture);
             if (!match.Command($"{command}#{id} {argument}"))
@@ -136,6 +147,7 @@ namespace Overtime
 
         private void Receive(Message message)
         {
+            if (match.IsAway(types)) return;
             foreach (Pending call in pending) call.IsDoubtful |= message.Missed > 0;
             JsonValue json = default;
             try

@@ -13,6 +13,9 @@ namespace Overtime
         public bool Greeted;     // the hello is sent
         public bool DeniesMatch; // its last answer was that the match is unknown
 
+        /// <summary>The seat in another match that the server has named in its bye.</summary>
+        public Place? Onward;
+
         private int byeCode;
         private string byeReason = "", moveUrl = "";
 
@@ -28,6 +31,8 @@ namespace Overtime
             if (!message.Has(Slot.Bye)) return;
             Table bye = message.Child(Slot.Bye);
             (byeCode, byeReason) = (bye.U16(0), bye.Text(1));
+            if (bye.Text(2).Length > 0 && bye.Text(4).Length > 0)
+                Onward = new Place(Url, bye.Text(4)) { MatchId = bye.Text(2), Game = bye.Text(3) };
         }
 
         /// <summary>Closes the socket and returns why it has ended. For a move, the text is the new address.</summary>
@@ -38,7 +43,7 @@ namespace Overtime
             string text = byeReason.Length > 0 ? byeReason : closed ? Socket!.CloseReason : "";
             if (code == CloseCode.Moved && moveUrl.Length > 0) text = moveUrl;
             Socket?.Dispose();
-            (Socket, Greeted, byeCode, byeReason, moveUrl) = (null, false, 0, "", "");
+            (Socket, Greeted, Onward, byeCode, byeReason, moveUrl) = (null, false, null, 0, "", "");
             return (code is CloseCode.Normal or 1005 or 1006 ? CloseCode.None : code, text);
         }
     }

@@ -26,9 +26,9 @@ namespace Overtime
         private readonly MatchOptions options;
         private readonly Connection connection;
         private readonly Writer writer = new();
-        private readonly Roster roster = new();
         private readonly List<Rows> watched = new();
         private readonly Dictionary<Type, object> typed = new();
+        private Roster roster = new();
         private State? state;
         private Timeline? timeline;
         private Clock? clock;
@@ -55,6 +55,15 @@ namespace Overtime
         /// changed, and the game has dropped what the old player had. <see cref="Welcomed"/> follows.
         /// </summary>
         public event Action? SeatLost;
+
+        /// <summary>
+        /// The game has transferred the player to another match, which may be of another game. The client has dropped
+        /// the state and the unanswered commands of the old match, and connects to the new place by itself.
+        /// </summary>
+        public event Action<Place>? Moved;
+
+        /// <summary>Precedes the game's own events of a transfer.</summary>
+        internal event Action? Moving;
 
         /// <summary>
         /// The state of a tick is complete; see <see cref="Overtime.Rows.Latest"/>. It is also raised for the unchanged
@@ -85,7 +94,7 @@ namespace Overtime
         /// <summary>The current status.</summary>
         public Status Status { get; private set; } = new(Phase.Connecting, NextStep.Connect);
 
-        /// <summary>The last welcome; null before the first.</summary>
+        /// <summary>The last welcome; null before the first, and from a transfer until the next.</summary>
         public Welcome? Welcome { get; private set; }
 
         /// <summary>The player's number in the match; 0 before the welcome.</summary>
@@ -248,7 +257,8 @@ namespace Overtime
         void IConnectionOwner.Welcomed(Welcome welcome)
         {
             Welcome? previous = Welcome;
-            Welcome = welcome;
+            (Welcome, game) = (welcome, welcome.Game);
+            if (!WasMoved) homeGame = game;
             bool sameSeat = previous?.MatchId == welcome.MatchId && previous.Player == welcome.Player;
             if (!sameSeat) lastMessage = welcome.Message;
             if (!sameSeat && previous != null) Outbox.ClearCommands();
@@ -288,6 +298,26 @@ namespace Overtime
             {
                 Deliver(message.Element(Slot.Messages, i));
             }
+        }
+
+        void IConnectionOwner.Moved(Place place)
+        {
+            bool isOtherGame = game != null && game != place.Game;
+            (Welcome, game, WasMoved, misfit) = (null, place.Game, true, null);
+            (state, History, timeline, clock, quiet, roster) = (null, null, null, null, new(1, 1), new());
+            (lastMessage, unackedBytes, ackDue, IsRunning) = (0, 0, false, false);
+            Outbox.Clear();
+            foreach (StateTree tree in trees) tree.Clear();
+            foreach (Rows rows in watched)
+            {
+                if (isOtherGame && rows.Types == null) rows.StopPredicting();
+            }
+            Callbacks.Raise(handler => handler?.Invoke(), Moving);
+            Rebind();
+            RaiseTreeEvents();
+            Callbacks.Raise(RosterChanged, Roster);
+            Callbacks.Raise(Moved, place);
+            Tell(new Status(Phase.Connecting, NextStep.Connect));
         }
 
         void IConnectionOwner.Troubled(int code, string text) =>

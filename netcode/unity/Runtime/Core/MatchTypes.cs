@@ -8,6 +8,19 @@ namespace Overtime
     {
         private readonly List<StateTree> trees = new();
         private string? misfit;
+        private string? game;     // that the player is in, once it is known
+        private string? homeGame; // that they were in before the first transfer
+
+        /// <summary>Whether the player has been transferred.</summary>
+        internal bool WasMoved { get; private set; }
+
+        /// <summary>
+        /// Whether types are of another game than the player is in. Until a transfer, they also serve a variant with
+        /// another name, unless the program has types for that.
+        /// </summary>
+        internal bool IsAway(GameTypes? types) =>
+            types != null && game != null && types.Game != game &&
+            (game != homeGame || GameTypes.For(game)?.Game == game);
 
         internal StateRoot Tree(GameTypes types, StateType type, bool latest)
         {
@@ -28,8 +41,8 @@ namespace Overtime
         /// </summary>
         internal void Misfit(GameTypes? types, string? reason)
         {
-            if (reason == null) return;
-            if (types == null || types.Game != Welcome!.Game) Warn($"{reason}; generate the types again");
+            if (reason == null || Welcome == null) return;
+            if (types == null || types.Game != Welcome.Game) Warn($"{reason}; generate the types again");
             else if (types.Version > Welcome.GameVersion && Welcome.GameVersion > 0)
                 misfit ??= $"the server has an older version of the game: try again later ({reason})";
             else misfit ??= $"this version of the game does not fit the server: update the game ({reason})";
@@ -49,13 +62,14 @@ namespace Overtime
 
         private void BindInput()
         {
-            if (Welcome == null || GameTypes.For(Welcome.Game) is not GameTypes types) return;
+            Outbox.Bind(null);
+            if (Welcome == null || GameTypes.For(Welcome.Game) is not GameTypes types || IsAway(types)) return;
             var map = types.Input == Welcome.InputFields ? null : new InputMap(types.Input, Welcome.InputFields);
             if (types.Game == Welcome.Game) Misfit(types, map?.Misfit);
             Outbox.Bind(types.Input == "" || map?.Misfit != null ? null : map);
         }
 
-        /// <summary>Starts over after a welcome with other field tables.</summary>
+        /// <summary>Starts over after a transfer, or a welcome with other field tables.</summary>
         private void Rebind()
         {
             BindInput();

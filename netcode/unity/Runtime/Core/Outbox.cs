@@ -100,6 +100,14 @@ namespace Overtime
         /// <summary>Drops the commands that were meant for a seat which is lost.</summary>
         public void ClearCommands() => commands.Clear();
 
+        /// <summary>Drops all that was meant for the match that the player is transferred from.</summary>
+        public void Clear()
+        {
+            samples.Clear();
+            commands.Clear();
+            (Answered, sentSamples, sentCommands) = (default, 0, 0);
+        }
+
         /// <summary>The next message with samples, possibly none, and acknowledgements.</summary>
         public ReadOnlySpan<byte> TakeSamples(Writer writer, uint ackTick, uint ackMessage)
         {

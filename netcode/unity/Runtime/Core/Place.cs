@@ -30,8 +30,11 @@ namespace Overtime
         /// <summary>The newest resume token; empty before the first welcome.</summary>
         public string Resume { get; private set; }
 
-        /// <summary>The match's id, if a <see cref="Server"/> has issued the place.</summary>
+        /// <summary>The match's id, if a <see cref="Server"/> or a transfer has led to the place.</summary>
         public string MatchId { get; internal set; } = "";
+
+        /// <summary>The name of the match's game, if a transfer has led to the place; otherwise empty.</summary>
+        public string Game { get; internal set; } = "";
 
         /// <summary>What others type to join, if the match is a room; otherwise empty.</summary>
         public string Code { get; internal set; } = "";

@@ -68,6 +68,8 @@ namespace Overtime
         /// <summary>The number of rows on screen.</summary>
         public int Count => OnScreen.Count;
 
+        internal GameTypes? Types => types;
+
         internal bool IsTyped => fieldNames != null;
 
         /// <summary>Whether a tree of the state owns this list.</summary>
@@ -232,7 +234,7 @@ namespace Overtime
 
         private void Bind()
         {
-            Welcome? welcome = match.Welcome;
+            Welcome? welcome = match.IsAway(types) ? null : match.Welcome;
             int index = welcome == null ? -1
                 : fieldNames == null ? welcome.IndexOf(KindName) : FieldMap.FindKind(welcome, KindName, fieldNames);
             store = index < 0 ? null : match.History!.Stores[index];
@@ -248,7 +250,8 @@ namespace Overtime
                 : map == null ? null : map.Misfit ?? FieldMap.CheckWidth(kind, fieldNames!);
             if (store == null && types == null)
                 misfit += ", only " + string.Join(", ", welcome.Kinds.Select(k => k.Name));
-            ReportMisfit(misfit);
+            // After a transfer, a kind that is missing may be that of another game.
+            if (store != null || !match.WasMoved || types != null) ReportMisfit(misfit);
             if (misfit != null && types?.Game == welcome.Game) store = null;
             if (store == null) return;
             Reserve();

@@ -77,6 +77,14 @@ namespace Overtime
         /// <param name="game">The game's name; by default the server's first game.</param>
         public Task<Place> EnterAsync(string game = "") => PlaceAsync("v1/quickplay", session.Body(("game", game)));
 
+        /// <summary>
+        /// Finds a place in the match that has a name, in a game with Def.Named. All who enter a name meet there.
+        /// </summary>
+        /// <param name="game">The game's name; empty for the server's first game.</param>
+        /// <param name="matchName">The match's name.</param>
+        public Task<Place> EnterAsync(string game, string matchName) =>
+            PlaceAsync("v1/enter", session.Body(("game", game), ("match_name", matchName)));
+
         /// <summary>Finds a place in a certain match, such as a friend's.</summary>
         public Task<Place> JoinAsync(string matchId) => PlaceAsync("v1/join", session.Body(("match_id", matchId)));
 

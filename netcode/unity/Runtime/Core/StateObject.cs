@@ -111,7 +111,10 @@ namespace Overtime
         /// <inheritdoc/>
         protected StateRoot(StateType type) : base(type) { }
 
-        /// <summary>Whether a state has arrived. Until then, values are zero and lists are empty.</summary>
+        /// <summary>
+        /// Whether a state has arrived. Until then, values are zero and lists are empty. A transfer to another match
+        /// clears it and the lists, until the player is in this game again.
+        /// </summary>
         public bool IsLoaded { get; internal set; }
 
         /// <summary>Turns prediction off, for example before the scene that owns the step function ends.</summary>

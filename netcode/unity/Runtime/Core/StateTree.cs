@@ -33,9 +33,10 @@ namespace Overtime
         public void Bind()
         {
             (table, own, predictor) = (null, null, null);
+            if (match.Welcome == null || match.IsAway(types)) return;
             try
             {
-                Layout layout = Layout.Of(match.Welcome!) ?? throw new MisfitException("the game has no state tree");
+                Layout layout = Layout.Of(match.Welcome) ?? throw new MisfitException("the game has no state tree");
                 table = new StateTable(new Binding(layout, Type), match, IsLatest, events);
                 own = table.All.FirstOrDefault(t => t.Binding.Type.IsMine);
             }
@@ -56,6 +57,15 @@ namespace Overtime
                 rows.Show();
             }
             Update();
+        }
+
+        /// <summary>Removes all elements, without calling the game's handlers.</summary>
+        public void Clear()
+        {
+            top?.Clear();
+            if (own != null) Root.Put(Type.Members.Length - 1, StateValue.None, events);
+            (top, table, Root.IsLoaded) = (null, null, false);
+            events.EndUpdate();
         }
 
         public void Predict(Action<StateObject, StateObject, Controls>? function) =>

@@ -7,6 +7,8 @@ signal welcomed(welcome: OvertimeWelcome)
 signal received(message: Reader)
 ## Something is wrong, and the connection is dealing with it.
 signal troubled(code: int, text: String)
+## The player is in another match now; the connection to it follows.
+signal moved(match_id: String, game: String)
 signal ended(code: int, text: String)
 
 const Code := preload("close_code.gd")
@@ -29,6 +31,7 @@ const LOCATE_INTERVAL := 2.0
 const SLOWEST_RATE := 2000.0 # bytes per second, of a transfer that the server announces
 const LONGEST_TRANSFER := 300.0
 const MAX_LINKS := 6
+const MAX_TRANSFERS := 8 # without a state in between; more are a loop
 const MALFORMED := "the server sent a malformed message"
 const STALE := "the node no longer owns the match"
 
@@ -59,6 +62,7 @@ var _raced := false
 var _renewed := false
 var _ended := false
 var _setbacks := 0 # connections since state last arrived
+var _transfers := 0 # likewise
 var _now := NAN
 var _lost_at := 0.0
 var _welcomed_at := 0.0
@@ -94,6 +98,7 @@ func progressed(tick: int) -> void:
 	_frame_at = _now
 	_transfer_until = _now
 	_setbacks = 0
+	_transfers = 0
 	_renewed = false
 
 
@@ -212,8 +217,30 @@ func _keep_standby(address: String) -> void:
 		_frame_at = _now
 
 
+## Turns to the match that the player was transferred to, if a socket to an address has ended for that.
+func _follow(socket: Socket, address: String) -> bool:
+	if not socket.onward_match or not socket.onward_token or _transfers == MAX_TRANSFERS:
+		return false
+	_close_all()
+	if address == _standby: # every node knows the way to the new match too
+		_standby = url
+	url = address
+	token = socket.onward_token
+	resume_token = ""
+	match_id = socket.onward_match
+	_epoch = 0
+	_lost_at = _now
+	_renewed = false
+	_setbacks = 0
+	_transfers += 1
+	_try(url, _now)
+	_try(_standby, _now + HEAD_START)
+	moved.emit(match_id, socket.onward_game)
+	return true
+
+
 func _lose(why: String) -> void:
-	if _active == null:
+	if _active == null or _follow(_active, url):
 		return
 	var code := _active.close_code()
 	var text := _active.close_reason()
@@ -330,6 +357,8 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 
 ## Decides what follows an attempt that was not welcomed.
 func _fail(link: Link, why: String) -> void:
+	if _follow(link.socket, link.url):
+		return
 	var code := link.socket.close_code()
 	var text := link.socket.close_reason()
 	_hang_up(link)
@@ -379,6 +408,8 @@ func _try_another_token(code: int, text: String) -> void:
 	var place := await server.join(match_id)
 	if place.error:
 		end(Code.OUTDATED if place.error.is_outdated else code, place.error.text)
+	elif place.match_id != match_id: # the player was transferred meanwhile; entering again leads there
+		end(code, text)
 	elif not _ended:
 		url = place.url
 		token = place.token

@@ -14,6 +14,11 @@ const TAIL: PackedByteArray = [0, 0, 0xff, 0xff]
 ## The engine has no raw deflate, so the stream is given a zlib header.
 const ZLIB_HEADER: PackedByteArray = [0x78, 0x01]
 
+## The seat in another match that the server has named in its bye; empty if it has named none.
+var onward_match := ""
+var onward_game := ""
+var onward_token := ""
+
 var _peer := WebSocketPeer.new()
 var _inflater: StreamPeerGZIP
 var _bye_code := 0
@@ -63,6 +68,9 @@ func note(message: Reader) -> void:
 	if bye:
 		_bye_code = message.u16(bye, 0)
 		_bye_reason = message.text(bye, 1)
+		onward_match = message.text(bye, 2)
+		onward_game = message.text(bye, 3)
+		onward_token = message.text(bye, 4)
 
 
 ## The code with which the server has closed the connection; 0 if it just broke.

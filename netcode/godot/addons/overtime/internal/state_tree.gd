@@ -38,6 +38,8 @@ func bind() -> void:
 	_own = null
 	_predictor = null
 	_lists = []
+	if _game.welcome == null or _game._is_away(_game_name):
+		return
 	var layout := Layout.of(_game.welcome)
 	var misfits: Array[String] = []
 	var binding := Binding.new(layout, _type, null, misfits) if layout else null
@@ -49,6 +51,19 @@ func bind() -> void:
 		_lists.append_array(table.parts)
 		if table.binding.type._is_mine:
 			_own = table
+
+
+## Removes all elements, without calling the game's receivers.
+func clear() -> void:
+	if _top:
+		_top.clear()
+		_dispose_tables()
+	if _own:
+		root._put(root._me, null, _events)
+	_top = null
+	root.is_loaded = false
+	_events.end_update()
+	bind()
 
 
 ## Takes in the newest state, without calling the game.

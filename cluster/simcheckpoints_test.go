@@ -1,0 +1,299 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/cards"
+)
+
+// everywhere runs a test on a single node, and on a cluster of three.
+func everywhere(t *testing.T, f func(w *realmWorld)) {
+	for name, size := range map[string]int{"single": 1, "cluster": 3} {
+		t.Run(name, func(t *testing.T) {
+			seeds(t, 1, func(sim *simWorld) {
+				w := sim.openRealm(size == 1, false)
+				if size == 1 {
+					w.boot("")
+				} else {
+					w.grow(size)
+				}
+				f(w)
+			})
+		})
+	}
+}
+
+// found creates a world with some more gold, and returns its id.
+func (w *realmWorld) found(name string, gold int32) string {
+	w.t.Helper()
+	id, _, err := w.inspect(name)
+	if err == nil {
+		_, err = Invoke(context.Background(), w.anyNode(w.rng).Node, id, endow, gold)
+	}
+	if err != nil {
+		w.t.Fatalf("world %s: %v", name, err)
+	}
+	return id
+}
+
+func (w *realmWorld) wantWorld(name, id string, gold int32) realm {
+	w.t.Helper()
+	got, m, err := w.inspect(name)
+	if err != nil || got != id || m.Vault != realmGold+gold || m.Name != name {
+		w.fail("world %s is %s with %+v, %v; want %s with %d more gold", name, got, m, err, id, gold)
+	}
+	return m
+}
+
+func (w *simWorld) untilAllSleep() {
+	w.t.Helper()
+	if !w.eventually(2*time.Minute, func() bool { return w.awake() == 0 }) {
+		w.fail("matches do not fall asleep:%s", w.dumpPending())
+	}
+	time.Sleep(time.Second)
+}
+
+// redeploy kills all nodes, and starts as many after a while. Those of a cluster get empty data folders.
+func (w *realmWorld) redeploy(after time.Duration) {
+	data := w.crash(w.alive()...)
+	time.Sleep(after)
+	if w.single {
+		w.boot(data[0])
+	} else {
+		w.grow(len(data))
+	}
+}
+
+func realmVersion(version uint32, loads ...uint32) []game.Def {
+	rules := realmRules(false)
+	rules.Def.Version, rules.Def.Loads = version, loads
+	return []game.Def{rules.Game()}
+}
+
+// Each version loads only the one before it, and one that loads nothing destroys nothing.
+func TestSimWorldSleepsThroughDaysAndVersions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
+	everywhere(t, func(w *realmWorld) {
+		id := w.found("north", 7)
+		w.untilAllSleep()
+		w.games = realmVersion(9)
+		w.redeploy(day)
+		w.wantRefusal("ga", "north", "503")
+		if _, got := w.call(w.alive()[0], "GET", "/v1/worlds/"+id, "", ""); got["problem"] == nil {
+			w.fail("a world that cannot be loaded: %v", got)
+		}
+		time.Sleep(11 * time.Minute)
+		for version := range uint32(2) {
+			w.games = realmVersion(version+2, version+1)
+			w.redeploy(3 * day)
+			time.Sleep(70 * time.Second)
+		}
+		if m := w.wantWorld("north", id, 7); m.Revivals != 0 {
+			w.fail("a world that slept was told of %d revivals", m.Revivals)
+		}
+		w.wantOutcomes(id)
+	})
+}
+
+func TestSimOperatorsManageWorlds(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		ids := []string{w.found("north", 1), w.found("south", 2), w.found("east", 3)}
+		w.untilAllSleep()
+		call := func(method, path string, want int) map[string]any {
+			status, got := w.call(w.anyNode(w.rng), method, "/v1/worlds"+path, "", "")
+			if status != want {
+				t.Fatalf("%s %s: %d %v", method, path, status, got)
+			}
+			return got
+		}
+		list := func(query string) (found []string, next any) {
+			got := call("GET", query, http.StatusOK)
+			for _, m := range got["worlds"].([]any) {
+				found = append(found, m.(map[string]any)["match_id"].(string))
+			}
+			return found, got["next"]
+		}
+		page, next := list("?limit=2")
+		rest, _ := list(fmt.Sprint("?after=", next))
+		if named, _ := list("?name=south"); !slices.Equal(append(page, rest...), slices.Sorted(slices.Values(ids))) ||
+			!slices.Equal(named, ids[1:2]) {
+			w.fail("the pages are %v and %v, and south is %v; want %v", page, rest, named, ids)
+		}
+		state, _ := call("GET", "/"+ids[1]+"/export", http.StatusOK)["state"].(map[string]any)
+		if state["Vault"] != float64(realmGold+2) || w.awake() > 0 {
+			w.fail("the export has %v, and %d worlds are awake", state, w.awake())
+		}
+		fresh := call("POST", "/"+ids[0]+"/reset", http.StatusCreated)["match_id"].(string)
+		w.wantWorld("north", fresh, 0)
+		call("DELETE", "/"+ids[1], http.StatusNoContent)
+		w.untilAllSleep()
+		w.redeploy(time.Hour)
+		call("GET", "/"+ids[0], http.StatusNotFound)
+		call("GET", "/"+ids[1], http.StatusNotFound)
+		if all, _ := list(""); len(all) != 2 || fresh == ids[0] {
+			w.fail("after a reset and a deletion the worlds are %v", all)
+		}
+		w.wantWorld("east", ids[2], 3)
+	})
+}
+
+func TestSimFailingWorldKeepsItsStoredState(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		id := w.found("north", 5)
+		w.untilAllSleep()
+		for range 30 {
+			_, _ = Invoke(context.Background(), w.anyNode(w.rng).Node, id, endow, 0) // it panics
+		}
+		time.Sleep(time.Minute)
+		w.wantWorld("north", id, 5)
+		w.wantOutcomes(id)
+	})
+}
+
+// Players who are cut off with the owner and its standby come to the revived world, and the old copy writes nothing.
+func TestSimOldCopyIsFenced(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.grow(5)
+		_, v := w.stay("ga", "realm", "north")
+		id := w.found("north", 1)
+		time.Sleep(12 * time.Second)
+		var old *simNode
+		var side []string
+		for _, n := range w.alive() {
+			if m := n.Node.host.Get(id); m != nil {
+				p, _ := m.Protection()
+				old, side = n, []string{n.id, p.Standby}
+			}
+		}
+		w.part(side...)
+		w.setDatabase(func() { w.cutOff[old.name], w.cutOff[w.byID(side[1]).name] = true, true })
+		if _, err := Invoke(context.Background(), old.Node, id, endow, 50); err != nil {
+			w.fail("the old copy does not run: %v", err)
+		}
+		if !w.eventually(3*time.Minute, func() bool { return w.awake() == 2 }) {
+			w.fail("the world is not revived")
+		}
+		w.setDatabase(func() { clear(w.cutOff) })
+		if !w.eventually(15*time.Second, func() bool { return old.Node.host.Get(id) == nil }) {
+			w.fail("the old copy still runs")
+		}
+		w.net.Heal()
+		time.Sleep(20 * time.Second)
+		frames := v.frames.Load()
+		if time.Sleep(3 * time.Second); w.wantWorld("north", id, 1).Revivals != 1 || v.frames.Load() == frames {
+			w.fail("the game was not told once, or the player is not back")
+		}
+		w.wantOutcomes(id)
+	})
+}
+
+func TestSimTurnBasedMatchOutlivesTheCluster(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.games = []game.Def{cards.Game()}
+		w.grow(3)
+		_, made := w.call(w.alive()[0], "POST", "/v1/matches", "", slowGame)
+		id := made["match_id"].(string)
+		visit := func(player string, draw bool) *cardVisit { return w.visit(w.anyNode(w.rng), id, player, draw) }
+		visit("ada", false)
+		w.untilAllSleep()
+		visit("bob", false)
+		w.endure(time.Minute)
+		player := map[uint32]string{1: "ada", 2: "bob"}
+		mover := player[visit("ada", false).turn]
+		moved := visit(mover, true)
+		w.redeploy(0)
+		time.Sleep(store.RenewalLife + 10*time.Second)
+		after := visit(mover, false)
+		if len(moved.hand) == 0 || !slices.Equal(slices.Sorted(slices.Values(after.hand)),
+			slices.Sorted(slices.Values(moved.hand))) || after.turn != moved.turn || moved.turn == moved.number {
+			w.fail("%s had the hand %v at turn %d, and now has %v at %d", mover, moved.hand, moved.turn, after.hand,
+				after.turn)
+		}
+
+		w.setDatabase(func() { w.outage = true })
+		if v := visit(player[after.turn], true); v.turn != after.number {
+			w.fail("no move is confirmed while the database is down")
+		}
+		if time.Sleep(2 * time.Minute); w.awake() != 1 {
+			w.fail("the match has stopped running during the outage")
+		}
+		w.setDatabase(func() { w.outage = false })
+		w.untilAllSleep()
+
+		turns := len(w.turns(id))
+		w.redeploy(3*day + time.Hour)
+		if !w.eventually(time.Minute, func() bool { return len(w.turns(id)) == turns+1 }) {
+			w.fail("the deadline has not woken the match: turns %v, %d before", w.turns(id), turns)
+		}
+		w.wantOutcomes(id)
+	})
+}
+
+// A single node's worlds come along, whether the node joins the cluster or its folder is copied into the store.
+func TestSimWorldsMoveFromOneNodeToACluster(t *testing.T) {
+	for _, copied := range []bool{false, true} {
+		seeds(t, 1, func(sim *simWorld) {
+			w := sim.openRealm(true, false)
+			n := w.boot("")
+			asleep := w.found("north", 1)
+			w.untilAllSleep()
+			running := w.found("south", 2)
+			data := w.shutDown(0, n)[0]
+			if w.single = false; copied {
+				db, err := store.Open(w.store)
+				count, failed := durable.Upload(context.Background(), data, db)
+				if err = errors.Join(err, failed, db.Close()); err != nil || count != 2 {
+					t.Fatalf("%d copied: %v", count, err)
+				}
+				data = ""
+			}
+			w.boot(data)
+			w.grow(2)
+			time.Sleep(20 * time.Second)
+			w.untilAllSleep()
+			w.redeploy(time.Minute)
+			w.wantWorld("north", asleep, 1)
+			w.wantWorld("south", running, 2)
+		})
+	}
+}
+
+func TestSimPartyFollowsToANewMatch(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		_, ada := w.stay("ga", "realm", "north")
+		gone, bob := w.stay("gb", "realm", "north")
+		id := *ada.match.Load()
+		gone.cancel() // a reload
+		<-gone.done
+		n := w.anyNode(w.rng)
+		if _, err := Invoke(context.Background(), n.Node, id, dispatch, game.Destination{}); err != nil {
+			w.fail("dispatch: %v", err)
+		}
+		if !w.eventually(3*time.Second, func() bool { return *ada.match.Load() != id }) {
+			w.fail("the client has not followed")
+		}
+		next := *ada.match.Load()
+		if _, bob = w.stay("gb", "realm", "north"); *bob.match.Load() != next {
+			w.fail("after a reload the player is in %s, and the party in %s", *bob.match.Load(), next)
+		}
+		m, err := Invoke(context.Background(), n.Node, next, audit, struct{}{})
+		if err != nil || m.Arrived != 1 || m.Vault != realmGold+100 || m.Name != "" || strings.HasPrefix(next, id[:2]) {
+			w.fail("match %s has %+v, %v", next, m, err)
+		}
+		w.wantWorld("north", id, -100)
+	})
+}

@@ -21,6 +21,7 @@ type scribe struct{ seen []string }
 func scribeDef() game.Def {
 	return game.Def{
 		Name: "scribe", Version: 1, Exact: true, Pause: 1, Services: []string{"shop", "oracle"},
+		Arrivals: []string{"gift"},
 		Kinds: []game.Kind{{Name: "none", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New: func(s game.Setup) (game.Match, error) {
 			m := new(scribe)
@@ -66,6 +67,12 @@ func (m *scribe) Step(t *game.Tick) {
 		}
 		m.note("%s: %s%s", a.Request, a.Reply, kindOf(a.Err))
 	}
+	for _, r := range t.Transferred {
+		m.note("sent %s%v: %s", r.Data, r.Players, kindOf(r.Err))
+	}
+	for _, a := range t.Arrivals {
+		m.note("got %s%v from %s", a.Data, a.Players, a.From.Match)
+	}
 	for i := range t.Invocations {
 		switch in := &t.Invocations[i]; in.Method {
 		case "echo":
@@ -88,6 +95,10 @@ func (m *scribe) obey(t *game.Tick, order string) {
 		err = t.Call(game.Call{Service: "shop", Request: []byte(object), Note: []byte("note")})
 	case "ask":
 		err = t.Call(game.Call{Service: "oracle", Request: []byte(object), Timeout: 10, ReadOnly: true})
+	case "send":
+		err = t.Transfer(game.Transfer{Kind: "gift", To: game.Destination{Name: "far"}, Data: []byte(object)})
+	case "travel":
+		err = t.Transfer(game.Transfer{Kind: "gift", Players: []uint32{1}, Data: []byte(object)})
 	case "flood":
 		for err == nil {
 			err = t.Call(game.Call{Service: "shop"})

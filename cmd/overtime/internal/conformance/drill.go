@@ -43,6 +43,7 @@ func drill() game.Def {
 			kindPost:   {Name: "post", Fields: []game.Field{x, y}},
 			kindSecret: {Name: "secret", Fields: []game.Field{number}},
 		},
+		Named: func(string) ([]byte, error) { return nil, nil }, Arrivals: []string{"travel"},
 		New: func(game.Setup) (game.Match, error) { return &drillMatch{}, nil },
 	}
 }
@@ -116,6 +117,14 @@ func (m *drillMatch) obey(t *game.Tick, order string) {
 	switch {
 	case strings.Contains(order, "finish"):
 		t.Finish([]byte(drillResult))
+	case strings.Contains(order, "travel"):
+		x := game.Transfer{Kind: "travel"}
+		for _, r := range m.Runners {
+			x.Players = append(x.Players, r.Number)
+		}
+		if err := t.Transfer(x); err != nil {
+			t.Send(game.All, []byte(err.Error()))
+		}
 	case strings.Contains(order, "rest"):
 		m.Rest = &rest{}
 	case strings.Contains(order, "wake") && m.Rest != nil:

@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -11,8 +12,10 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// transferScenarios check that a client follows its player into another match.
+// transferScenarios check that a client enters named matches, and follows its player into another match.
 var transferScenarios = []Scenario{
+	{Name: "travel", About: "follows transfers on a real node", run: travel},
+	{Name: "named", About: "meets those who enter the same name, and no others", run: named},
 	{Name: "transfer", About: "follows a transfer, and takes nothing of the old match along", run: transfer},
 	{Name: "transfer-resume", About: "follows a transfer that it learns of as it resumes", run: transferResume},
 	{Name: "transfer-tree", About: "has a game's tree only while the player is in that game", run: transferTree},
@@ -181,4 +184,49 @@ func transferTree(t *trial) {
 	visit("second", def.Name, "tree-remove", "moved", "tree-add")
 	visit("cave", "dungeon", "tree-remove", "moved")
 	visit("third", def.Name, "moved", "tree-add")
+}
+
+func named(t *trial) {
+	n := t.startNode(nodeConfig{})
+	for i, c := range []struct {
+		name    string
+		members int
+	}{{"Häfen 1", 1}, {"cave", 1}, {"Häfen 1", 2}} {
+		d := t.start(task{Feature: featureTransfers, Server: n.Players, MatchName: c.name})
+		d.awaitFrames(5, "the client did not enter a named match")
+		t.await(fmt.Sprintf("client %d is not one of %d in the match %q", i+1, c.members, c.name), func() bool {
+			return len(d.last("roster").Members) == c.members
+		})
+	}
+}
+
+// travel has the game send its players to a new match, and waits until that has seated them.
+func (r *rig) travel() {
+	r.order("travel")
+	r.retry(func() error {
+		var m struct{ Players int }
+		if err := r.request(r.owner, "matches/"+r.match, nil, &m); err != nil || m.Players == 0 {
+			return err
+		}
+		return errors.New("the game has not transferred its players")
+	})
+}
+
+// awaitArrival waits until the client plays after a transfer with the given index, and turns to that match.
+func (r *rig) awaitArrival(d *driver, index int, mistake string) {
+	moved := d.await("moved", index, mistake)
+	if moved.Match == r.match || moved.Game != "drill" {
+		r.t.fail("the client reports a transfer to the match %q of the game %q", moved.Match, moved.Game)
+	}
+	r.match = moved.Match
+	d.awaitPlaying(mistake)
+}
+
+func travel(t *trial) {
+	r := t.single(nodeConfig{}, 0)
+	d := r.join(task{Feature: featureTransfers})
+	r.travel()
+	r.awaitArrival(d, 0, "the client did not follow a transfer")
+	r.travel()
+	r.awaitArrival(d, 1, "the client did not follow a second transfer")
 }

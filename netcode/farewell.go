@@ -257,7 +257,12 @@ func (x *session) tellFrom(w *farewell) bool {
 	case x.match.Load() == nil && !w.entries.take(x.player, int64(time.Since(x.srv.began)), 1):
 		x.refuse(schema.CloseRateLimit, "entries")
 	case w.state == nil && len(seat.messages) == 0 && !x.live.Load():
-		x.end(w.code, w.reason) // a welcome would lead to nothing
+		// A welcome would lead to nothing. The close frame cannot stand in for a bye that names another match.
+		if seat.To.Match != "" {
+			x.endGently(w.code, w.reason, 0)
+		} else {
+			x.end(w.code, w.reason)
+		}
 	default:
 		w.tell([]*session{x}, func(*session) (*lastSeat, bool) { return seat, false })
 	}

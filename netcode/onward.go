@@ -43,7 +43,7 @@ func (x *session) tellOnward(m *Match, e *entry) bool {
 	to, who, ok := s.cfg.Onward(ctx, e.match, x.player)
 	if ok {
 		x.lead(to, who)
-		x.end(schema.CloseRemoved, loop.TransferredText)
+		x.endGently(schema.CloseRemoved, loop.TransferredText, 0)
 	}
 	return ok
 }

@@ -14,7 +14,8 @@ import (
 
 // transferScenarios check that a client enters named matches, and follows its player into another match.
 var transferScenarios = []Scenario{
-	{Name: "travel", About: "follows transfers on a real node", run: travel},
+	{Name: "travel-kill", About: "follows a transfer whose node is killed before the bye", run: travelKill, heavy: true},
+	{Name: "travel", About: "follows transfers on a real node, also if it misses the bye", run: travel},
 	{Name: "named", About: "meets those who enter the same name, and no others", run: named},
 	{Name: "transfer", About: "follows a transfer, and takes nothing of the old match along", run: transfer},
 	{Name: "transfer-resume", About: "follows a transfer that it learns of as it resumes", run: transferResume},
@@ -227,6 +228,27 @@ func travel(t *trial) {
 	d := r.join(task{Feature: featureTransfers})
 	r.travel()
 	r.awaitArrival(d, 0, "the client did not follow a transfer")
+	_ = d.process.Kill()
+
+	r.create(nodeConfig{}, 0)
+	link := t.relay(r.owner)
+	d = r.join(task{Feature: featureTransfers, URL: link.url})
+	link.stallFirst(func() { r.travel(); link.cut() })
+	r.awaitArrival(d, 0, "the client did not follow a transfer whose bye it had missed")
 	r.travel()
 	r.awaitArrival(d, 1, "the client did not follow a second transfer")
+}
+
+func travelKill(t *trial) {
+	r := t.cluster(nodeConfig{})
+	link := t.relay(r.owner)
+	d := r.join(task{Feature: featureTransfers, URL: link.url})
+	r.protected(d)
+	link.stallFirst(func() {
+		r.travel()
+		r.owner.down = true
+		t.must(r.owner.Kill())
+		link.cut()
+	})
+	r.awaitArrival(d, 0, "the client did not follow a transfer after its node was killed")
 }

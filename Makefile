@@ -202,10 +202,11 @@ demo: build
 	@bin/overtime demo --fault $(FAULT)
 
 # SIEGES (6) clusters run at once. As root with nftables, faults include network partitions.
-# CELLS="kill owner;" selects one kind of fault.
+# CELLS="kill owner;" selects one kind of fault. CELLS="gold;" selects worlds and saves with PostgreSQL.
 # Inject every fault into real clusters RUNS (50) times, then random ones for MINUTES (10)
 soak:
-	SOAK_RUNS=$(RUNS) SOAK_MINUTES=$(MINUTES) SOAK_CELLS="$(CELLS)" go test -run '^TestSoak' -count=1 -timeout 0 -parallel $(SIEGES) -v ./cmd/overtime
+	SOAK_RUNS=$(RUNS) SOAK_MINUTES=$(MINUTES) SOAK_CELLS="$(CELLS)" .ci/postgres \
+		go test -run '^TestSoak' -count=1 -timeout 0 -parallel $(SIEGES) -v ./cmd/overtime
 
 # Small simulations run with every seed, those of players and tickets with a part, and that of 20 nodes with one in 50.
 # Each process has one core, because passing goroutines between cores would take more than half of the time.

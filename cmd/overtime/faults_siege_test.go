@@ -28,6 +28,7 @@ type siege struct {
 	lost    map[string]time.Duration     // matches that were lost as they must be, and when, on the clock of sights
 	starts  int                          // processes so far
 	outside func(*demo.Node) demo.Launch // starts a node elsewhere than here; nil: here
+	env     func(*demo.Node) []string    // returns further variables of a node; may be nil
 }
 
 // part is what a node has to do with a match; parts of several nodes are added up.
@@ -224,6 +225,9 @@ func (s *siege) add(ctx context.Context, old *demo.Node) (*demo.Node, error) {
 		if err := lasting(&n.Player, &n.Admin, &n.Gossip, &n.Link); err != nil {
 			return nil, err
 		}
+	}
+	if s.env != nil {
+		n.Env = s.env(n)
 	}
 	l := s.Launch
 	if s.outside != nil {

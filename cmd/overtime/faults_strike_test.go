@@ -109,6 +109,16 @@ func (s *siege) hurt(n *demo.Node, fault string) error {
 	return n.Suspend()
 }
 
+// awaitExit waits for the end of a node that was told to stop.
+func awaitExit(n *demo.Node) error {
+	select {
+	case <-n.Exited:
+		return nil
+	case <-time.After(patience):
+		return fmt.Errorf("node %s did not end within %v", n.Name, patience)
+	}
+}
+
 // heal waits for what happens by itself, then brings back the nodes, or new ones in their places.
 func (s *siege) heal(ctx context.Context, k *strike, victims []*demo.Node) error {
 	began := time.Now()
@@ -132,10 +142,8 @@ func (s *siege) heal(ctx context.Context, k *strike, victims []*demo.Node) error
 		return well(noticeWithin)
 	case "restart":
 		for _, v := range victims {
-			select {
-			case <-v.Exited:
-			case <-time.After(patience):
-				return fmt.Errorf("node %s did not end within %v", v.Name, patience)
+			if err := awaitExit(v); err != nil {
+				return err
 			}
 		}
 	default:

@@ -22,7 +22,9 @@ import (
 
 // TestMain lets the test binary be the program: processes that tests start from it find the variable set.
 func TestMain(m *testing.M) {
-	if os.Getenv(asProgram) != "" {
+	if as := os.Getenv(asProgram); as == goldGame {
+		goldProgram().Main()
+	} else if as != "" {
 		main()
 	}
 	os.Setenv(asProgram, "1")

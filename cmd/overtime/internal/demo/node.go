@@ -21,6 +21,7 @@ type Node struct {
 	// static after start
 	Name         string        // for people: A, B, C
 	Dir          string        // its recordings
+	Env          []string      // further variables of its process, as NAME=value
 	proxied      bool          // cut: others reach its gossip and link through a proxy, whose addresses they have
 	*launch.Node               // nil until it has started
 	serves       chan struct{} // closed when the addresses are known: the process listens
@@ -85,6 +86,7 @@ func (l *Launch) Start(ctx context.Context, n *Node, join []string) error {
 			cmd.Env = append(cmd.Env, v)
 		}
 	}
+	cmd.Env = append(cmd.Env, n.Env...)
 	file, err := os.Create(filepath.Join(l.dir, n.Name+".log"))
 	if err != nil {
 		return err

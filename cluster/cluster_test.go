@@ -14,7 +14,7 @@ import (
 )
 
 // startCluster runs nodes on loopback that know each other.
-func startCluster(t *testing.T, count int, change func(i int, c *Config)) []*Node {
+func startCluster(t testing.TB, count int, change func(i int, c *Config)) []*Node {
 	t.Helper()
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte(token.GenerateKey().Line()), 0o600); err != nil {
@@ -44,7 +44,7 @@ func startCluster(t *testing.T, count int, change func(i int, c *Config)) []*Nod
 }
 
 // eventually waits until something holds.
-func eventually(t *testing.T, what string, holds func() bool) {
+func eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(5 * time.Millisecond) {
 		if holds() {

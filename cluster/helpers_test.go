@@ -44,7 +44,7 @@ func TestMain(m *testing.M) {
 const patience = time.Minute
 
 // startNode runs a node on free ports of loopback until the test ends. Its matches do not end for want of players, however long a test takes.
-func startNode(t *testing.T, change func(*Config)) *Node {
+func startNode(t testing.TB, change func(*Config)) *Node {
 	t.Helper()
 	cfg := Config{
 		Games: testGames(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
@@ -62,7 +62,7 @@ func startNode(t *testing.T, change func(*Config)) *Node {
 }
 
 // stopNode stops a node once.
-func stopNode(t *testing.T, n *Node) {
+func stopNode(t testing.TB, n *Node) {
 	t.Helper()
 	if n.peers.Life().Err() != nil {
 		return

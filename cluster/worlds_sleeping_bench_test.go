@@ -1,0 +1,170 @@
+//go:build unix
+
+package cluster
+
+import (
+	"bytes"
+	"database/sql"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/client"
+)
+
+// BenchmarkSleepingWorlds starts nodes that have many sleeping worlds. It measures them while they are idle, and then
+// wakes random worlds by /v1/enter.
+func BenchmarkSleepingWorlds(b *testing.B) {
+	def := plazaGame("world", true, false, 1000)
+	for _, count := range []int{10_000, 100_000} {
+		b.Run(fmt.Sprint("cluster/", count), func(b *testing.B) {
+			store := storetest.Postgres(b)
+			start := func(sleepAfter time.Duration) []*Node {
+				return startCluster(b, 3, func(_ int, c *Config) {
+					c.Games, c.Store, c.Data, c.disk.SleepAfter = []game.Def{def}, store, b.TempDir(), sleepAfter
+				})
+			}
+			copyRows(b, store, firstSleeper(b, def, start(time.Second)), count)
+			benchSleeping(b, count, start)
+		})
+	}
+	for _, count := range []int{10_000, 100_000} {
+		b.Run(fmt.Sprint("single/", count), func(b *testing.B) {
+			data := b.TempDir()
+			start := func(sleepAfter time.Duration) []*Node {
+				return []*Node{startNode(b, func(c *Config) {
+					c.Games, c.Store, c.Data, c.disk.SleepAfter = []game.Def{def}, "off", data, sleepAfter
+				})}
+			}
+			copyFiles(b, data, firstSleeper(b, def, start(time.Second)), count)
+			benchSleeping(b, count, start)
+		})
+	}
+}
+
+func benchSleeping(b *testing.B, count int, start func(sleepAfter time.Duration) []*Node) {
+	const settle, idle = 3 * time.Second, 20 * time.Second
+	heap := func() float64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return float64(m.HeapAlloc) / 1e6
+	}
+	before, used := heap(), processTime()
+	nodes := start(time.Hour)
+	starting := processTime() - used
+	time.Sleep(settle)
+	memory, used := heap()-before, processTime()
+	time.Sleep(idle)
+	used = processTime() - used
+
+	var wakes []time.Duration
+	for order := rand.Perm(count); b.Loop(); order = order[1:] {
+		server, began := client.Server{URL: nodes[rand.IntN(len(nodes))].URL()}, time.Now()
+		place, err := server.Enter(b.Context(), "world", sleeperName(order[0]))
+		if wakes = append(wakes, time.Since(began)); err != nil {
+			b.Fatal(err)
+		}
+		if ownerOf(nodes, place.Match).host.Get(place.Match).First == 0 {
+			b.Fatal("a new world was created")
+		}
+		time.Sleep(plazaTick)
+	}
+	reportQuantile(b, "wake-ms", 0.5, wakes)
+	b.ReportMetric(memory/float64(len(nodes)), "heap-MB/node")
+	b.ReportMetric(used.Seconds()*1000/idle.Seconds()/float64(len(nodes)), "idle-cpu-ms/s/node")
+	b.ReportMetric(starting.Seconds()/float64(len(nodes)), "start-cpu-s/node")
+	b.ReportMetric(0, "ns/op")
+}
+
+func sleeperName(i int) string { return fmt.Sprintf("sleeper-%06d", i) }
+
+// sleeper is a world to make copies of, which is much faster than letting each one run and fall asleep.
+type sleeper struct {
+	def game.Def
+	id  string
+}
+
+// firstSleeper lets world 0 fall asleep, and stops the nodes.
+func firstSleeper(b *testing.B, def game.Def, nodes []*Node) sleeper {
+	z := sleeper{def: def}
+	eventually(b, "the world runs", func() bool {
+		z.id, _ = nodes[0].Create(b.Context(), Match{Name: sleeperName(0)})
+		return ownerOf(nodes, z.id) != nil
+	})
+	eventually(b, "the world sleeps", func() bool {
+		x, err := nodes[0].durable.ReadWorld(b.Context(), z.id)
+		return err == nil && x.Match.Sleeping
+	})
+	for _, n := range nodes {
+		stopNode(b, n)
+	}
+	return z
+}
+
+// copy returns the id and the match file of world i, given the file of world 0. Package durable has the format.
+func (z sleeper) copy(file []byte, i int) (id string, _ []byte) {
+	const magic, head = 8, 13
+	id = names.NewID(names.Prefix(z.def, sleeperName(i)))
+	file = bytes.ReplaceAll(file, []byte(z.id), []byte(id))
+	file = bytes.ReplaceAll(file, []byte(sleeperName(0)), []byte(sleeperName(i)))
+	le, table := binary.LittleEndian, crc32.MakeTable(crc32.Castagnoli)
+	for block := file[magic:]; len(block) > 0; block = block[head+le.Uint32(block):] {
+		le.PutUint32(block[5:], crc32.Checksum(block[head:head+le.Uint32(block)], table))
+		le.PutUint32(block[9:], crc32.Checksum(block[:9], table))
+	}
+	return id, file
+}
+
+func copyFiles(b *testing.B, data string, z sleeper, count int) {
+	path := func(id string) string { return filepath.Join(data, "matches", id+".match") }
+	first, err := os.ReadFile(path(z.id))
+	for i := 1; i < count && err == nil; i++ {
+		id, file := z.copy(first, i)
+		err = os.WriteFile(path(id), file, 0o600)
+	}
+	if err != nil {
+		b.Fatal(err)
+	}
+}
+
+func copyRows(b *testing.B, store string, z sleeper, count int) {
+	db, err := sql.Open("pgx", store)
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer db.Close()
+	var first []byte
+	if err := db.QueryRow(`SELECT state FROM overtime_matches`).Scan(&first); err != nil {
+		b.Fatal(err)
+	}
+	for batch := range slices.Chunk(rand.Perm(count-1), 1000) {
+		var ids, prefixes, worlds []string
+		var files [][]byte
+		for _, i := range batch {
+			id, file := z.copy(first, i+1)
+			ids, prefixes = append(ids, id), append(prefixes, names.PrefixOf(id))
+			worlds, files = append(worlds, sleeperName(i+1)), append(files, file)
+		}
+		if _, err := db.Exec(`INSERT INTO overtime_matches
+			(id, prefix, name, state, summary, game, region, version, generation, term, tick, status, due)
+			SELECT c.*, replace(replace(summary, m.id, c.id), m.name, c.name), game, region, version, generation, term,
+				tick, status, due
+			FROM overtime_matches m, unnest($2::text[], $3::text[], $4::text[], $5::bytea[]) c(id, prefix, name, state)
+			WHERE m.id = $1`, z.id, ids, prefixes, worlds, files); err != nil {
+			b.Fatal(err)
+		}
+	}
+	storetest.Exec(b, store, `VACUUM ANALYZE overtime_matches`) // autovacuum would do it during the measurement
+}

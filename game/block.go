@@ -6,11 +6,12 @@ import (
 	"slices"
 )
 
-// Block is a group of rows of one channel that have not changed for a while. A [Rows] holds it by reference, so that
-// those rows are neither written, sorted nor compared again in each tick. Package structs and Rows.Settle make blocks,
-// and a server's fan-out reads them. Game code has no use for them: Rows.All and Rows.Channel include their rows.
+// A Block is a group of rows in one channel that have not changed recently. A [Rows] holds blocks by reference, so
+// their rows are not written, sorted or compared again in every tick. Package structs and [Rows.Settle] create blocks,
+// and the server reads them when it encodes state frames. Game code does not need them: [Rows.All] and [Rows.Channel]
+// include their rows.
 //
-// A Block does not change until its last reference is released. It belongs to the goroutine of its Rows.
+// A Block is immutable until its last reference is released. It may be used only by the goroutine that uses its Rows.
 type Block struct {
 	serial  uint64
 	channel Channel
@@ -23,19 +24,19 @@ type Block struct {
 	refs    int
 }
 
-// Serial identifies the block and its content among all that a Rows and its copies have held.
+// Serial returns a number that identifies the block and its content among all blocks of a [Rows] and its copies.
 func (b *Block) Serial() uint64 { return b.serial }
 
 // Channel returns the channel of the block's rows.
 func (b *Block) Channel() Channel { return b.channel }
 
-// Rows returns the block's rows, sorted. They must not be changed.
+// Rows returns the block's rows, sorted. The caller must not modify them.
 func (b *Block) Rows() *Rows { return &b.rows }
 
-// Texts returns the values other than 0 of the text fields in the block, in no order.
+// Texts returns the nonzero values of the block's text fields, in no particular order.
 func (b *Block) Texts() []int32 { return b.texts }
 
-// Release gives up the reference that Rows.Seal has returned.
+// Release releases the reference that [Rows.Seal] returned.
 func (b *Block) Release() {
 	if b.refs--; b.refs == 0 {
 		b.owner.spare = append(b.owner.spare, b)
@@ -44,21 +45,26 @@ func (b *Block) Release() {
 
 func (r *Rows) hasBlocks() bool { return withBlocks && len(r.blocks) > 0 }
 
-// AcceptBlocks lets r hold blocks from now on. Its reader then saves time by using Loose and Blocks instead of All.
+// AcceptBlocks allows r to hold blocks. To benefit from them, read r with [Rows.Loose] and [Rows.Blocks] instead of
+// [Rows.All].
 func (r *Rows) AcceptBlocks() { r.accepts = withBlocks }
 
-// AcceptsBlocks reports whether a match may put blocks: AcceptBlocks was called, and Collect has not ruled them out.
+// AcceptsBlocks reports whether a match may add blocks to r: [Rows.AcceptBlocks] was called, and [Rows.Collect] has not
+// disabled them.
 func (r *Rows) AcceptsBlocks() bool { return r.accepts && !r.wrapped }
 
-// Vouch says that the caller, who makes blocks, has put all rows after a mark.
+// Vouch declares that the caller, which creates blocks, added all rows from the mark on. [Rows.Collect] uses this to
+// detect a match that wraps another.
 func (r *Rows) Vouch(from Mark) {
 	if from == (Mark{}) {
 		r.vouched = r.Mark()
 	}
 }
 
-// Collect resets r and has a match put its rows. If the match wraps one that puts blocks, and reads the rows or adds
-// some, its changes would not reach those in a block. It is then asked again, and gets no blocks from now on.
+// Collect resets r and calls m.Rows to fill it.
+//
+// If m wraps a match that adds blocks, and also reads or adds rows itself, its changes would miss the rows in those
+// blocks. Collect then disables blocks for r permanently, and calls m.Rows again.
 func (r *Rows) Collect(m Match) {
 	r.Reset()
 	if m.Rows(r); r.hasBlocks() && (r.read || r.vouched != r.Mark()) {
@@ -68,13 +74,13 @@ func (r *Rows) Collect(m Match) {
 	}
 }
 
-// Mark is a position in the rows that are being put.
+// A Mark is a position in a [Rows] that is being filled. The zero Mark is the beginning.
 type Mark struct{ rows, vals, blocks int }
 
 // Mark returns the current position. It is valid until Sort or Reset.
 func (r *Rows) Mark() Mark { return Mark{len(r.rows), len(r.vals), len(r.blocks)} }
 
-// Rewind removes the rows and blocks that were put after a mark.
+// Rewind removes the rows and blocks that were added after m.
 func (r *Rows) Rewind(m Mark) {
 	for _, b := range r.blocks[m.blocks:] {
 		r.held -= len(b.rows.rows)
@@ -83,10 +89,11 @@ func (r *Rows) Rewind(m Mark) {
 	r.rows, r.vals, r.blocks, r.merged = r.rows[:m.rows], r.vals[:m.vals], r.blocks[:m.blocks], r.merged[:0]
 }
 
-// Seal turns the rows that were put after a mark into a block, which r then holds. The caller must Release it, make
-// sure that none of its other rows has one of those ids while it is held, and call Vouch. Seal returns nil and leaves
-// the rows as they are unless they are valid and of one channel that is shared (All, Near or a team's), and no kind of
-// theirs is Past.
+// Seal replaces the rows that were added after from with a block, and returns the block. The caller must release it
+// with [Block.Release], must not use its row ids for other rows while r holds it, and must call [Rows.Vouch].
+//
+// Seal returns nil and changes nothing unless r accepts blocks and the rows are valid, are all in the same shared
+// channel ([All], [Near] or a [Team]), and have no kind with Past set.
 func (r *Rows) Seal(from Mark) *Block {
 	rows := r.rows[from.rows:]
 	if !r.AcceptsBlocks() || len(rows) == 0 || len(r.blocks) != from.blocks || r.texts.cut > 0 {
@@ -153,8 +160,9 @@ func (t *texts) newBlock(rows int) (b *Block) {
 	return b
 }
 
-// Repeat puts the rows of a block again, at most once between two calls of Reset. It reports false, and puts nothing,
-// if the block was sealed by unrelated Rows, or so long ago that its texts may have other numbers.
+// Repeat adds the rows of b again, and reports whether it did. It fails if r does not accept blocks, if b was sealed by
+// an unrelated Rows, or if b has been unused for so long that its texts may have been renumbered. A block may be
+// repeated at most once between two calls of Reset.
 func (r *Rows) Repeat(b *Block) bool {
 	age := r.texts.now - b.touched
 	if !r.AcceptsBlocks() || b.owner != r.texts || age > textLife {
@@ -176,19 +184,19 @@ func (r *Rows) hold(b *Block) {
 	r.placed = r.placed || b.channel == Near
 }
 
-// Len returns the number of rows.
+// Len returns the number of rows, including those in blocks.
 func (r *Rows) Len() int { return len(r.rows) + r.held }
 
-// Loose returns the rows that are in no block, in order after Sort. The slice is valid until Reset.
+// Loose returns the rows that are not in a block. They are in order after Sort. The slice is valid until Reset.
 func (r *Rows) Loose() []Row { return r.rows }
 
-// Split returns the rows of one channel after Sort: the loose ones by id, and the blocks by serial. Both slices are
-// valid until Reset.
+// Split returns the contents of channel c: the rows that are not in a block, ordered by id, and the blocks, ordered by
+// serial number. Call Sort first. Both slices are valid until Reset.
 func (r *Rows) Split(c Channel) (loose []Row, blocks []*Block) {
 	return inChannel(r.rows, c, func(x Row) Channel { return x.Channel }), inChannel(r.blocks, c, (*Block).Channel)
 }
 
-// Blocks returns the blocks, by channel and serial after Sort. The slice is valid until Reset.
+// Blocks returns the blocks. After Sort, they are ordered by channel and serial number. The slice is valid until Reset.
 func (r *Rows) Blocks() []*Block { return r.blocks }
 
 // inChannel returns the part of a list, which is sorted by channel, that is in c.
@@ -226,8 +234,8 @@ func (r *Rows) whole() []Row {
 	return r.merged
 }
 
-// Digest returns a hash of all rows and their values, to tell whether they have changed. It depends neither on their
-// order nor on blocks, and is not stable across releases.
+// Digest returns a hash of all rows and their values, for detecting changes. The hash does not depend on the order of
+// the rows or on which of them are in blocks. It is not stable across releases.
 func (r *Rows) Digest() (sum uint64) {
 	for _, row := range r.rows {
 		sum += digest(row, r.Values(row))

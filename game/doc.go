@@ -1,14 +1,37 @@
-// Package game is the contract between a game's rules and the server that runs them, together with the
-// fixed-point maths and the seeded random numbers that rules need to be reproducible.
+// Package game defines the interface between a game's logic and the server that runs it.
 //
-// A game is rules over a world; the loop (package game/loop) owns time. The loop calls [Match.Step] once a tick;
-// nothing else may change the world. Everything Step sees (inputs, joins, drops, commands, the random generator) is in
-// the match's journal, so the same journal gives the same state, byte for byte, on every machine. To keep that promise a
-// game uses integers or fixed point in its state, takes randomness from [Tick.Rand] only, never ranges over a map where
-// the order matters, and looks at no clock.
+// A game is a [Def], which creates one [Match] for each round. The server calls the match's Step method once per tick,
+// with a [Tick] that holds the players, their input and the events since the previous tick. Only Step may change the
+// state.
 //
-// What players may see are rows of int32 ([Match.Rows]), each in exactly one [Channel]. The network layer knows only
-// rows and the field tables in [Def.Kinds]; it never knows the game.
+// Most games do not implement Match themselves. Package [github.com/overtime-server/overtime/game/structs] builds a Def
+// from tagged Go structs, package [github.com/overtime-server/overtime/game/gametest] tests it, and package
+// [github.com/overtime-server/overtime/cluster/server] runs it.
 //
-// The package is pure: no network, clock, files, locks, logging or global randomness (a test holds this).
+// # Determinism
+//
+// The server records everything that Step can observe in the match's journal. Standby nodes and replays run the same
+// code on that journal, so the same journal should produce the same state, byte for byte, on every machine. Game code
+// must therefore:
+//
+//   - measure time with Tick.N, not with a clock;
+//   - take random numbers from Tick.Rand only;
+//   - not depend on the iteration order of a map;
+//   - not use files, the network, goroutines or mutable global variables. [Tick.Call] reaches code that does.
+//
+// A game that follows these rules sets Def.Exact. The state may contain floating-point numbers; game/PHYSICS.md in the
+// manual explains when their results can differ between machines. [Sin], [Cos], [Atan2] and [Sqrt] use only integers,
+// and give the same results everywhere.
+//
+// # State synchronization
+//
+// Clients receive the state as rows of int32 values, which the match writes to a [Rows]. Each row has an id, a [Kind]
+// that describes its fields, and a [Channel] that selects its recipients. The server sends each client only the changes
+// to the rows that it may see. Package structs derives the rows from struct tags.
+//
+// # Concurrency
+//
+// The server calls a match from one goroutine at a time, so game code needs no locks. Different matches run
+// concurrently, and share only their Def. This package itself does no I/O, reads no clock and has no mutable global
+// state.
 package game

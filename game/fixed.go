@@ -2,10 +2,11 @@ package game
 
 import "math/bits"
 
-// Angle is a 16-bit binary angle: 65536 to the full circle, 0 along +x, growing towards +y. It wraps by itself.
+// An Angle is a direction in units of 1/65536 of a full turn. Zero points along +x, and angles increase towards +y.
+// Arithmetic on angles wraps around.
 type Angle uint16
 
-// One is 1.0 in the 16.16 fixed point that Sin and Cos return.
+// One is 1.0 in the 16.16 fixed-point format that [Sin] and [Cos] return.
 const One = 1 << 16
 
 // quarter holds sin(i/256 * 90 degrees) in 16.16 for i = 0 to 256, made by makeQuarter so that it is the same everywhere.
@@ -29,7 +30,7 @@ func makeQuarter() (q [257]int32) {
 	return q
 }
 
-// Sin returns the sine of an angle in 16.16 fixed point, interpolated from a table of 256 steps a quadrant.
+// Sin returns the sine of a in 16.16 fixed point. It interpolates in a table with 256 steps per quadrant.
 func Sin(a Angle) int32 {
 	i := uint32(a) & 0x3fff
 	if a&0x4000 != 0 {
@@ -49,8 +50,8 @@ func Sin(a Angle) int32 {
 // Cos returns the cosine of an angle in 16.16 fixed point.
 func Cos(a Angle) int32 { return Sin(a + 0x4000) }
 
-// Atan2 returns the angle of the vector (x, y); of the null vector it is 0. The error is below 0.1 degrees. It bisects
-// on Sin and Cos, so it agrees with them on every machine.
+// Atan2 returns the angle of the vector (x, y), with an error of less than 0.1 degrees. Atan2(0, 0) is 0. The result is
+// the same on every machine.
 func Atan2(y, x int32) Angle {
 	if x == 0 && y == 0 {
 		return 0
@@ -78,10 +79,10 @@ func Atan2(y, x int32) Angle {
 	return base + lo
 }
 
-// Turn returns the shortest way from one angle to another: -32768 to 32767.
+// Turn returns the shortest signed rotation from one angle to another, in the range [-32768, 32767].
 func Turn(from, to Angle) int32 { return int32(int16(to - from)) }
 
-// Sqrt returns the integer square root, rounded down, of a number that is not negative.
+// Sqrt returns the square root of n, rounded down. It returns 0 if n is negative.
 func Sqrt(n int64) int64 {
 	if n <= 0 {
 		return 0
@@ -103,5 +104,5 @@ func Sqrt(n int64) int64 {
 // Length returns the length of the vector (x, y), rounded down.
 func Length(x, y int32) int32 { return int32(Sqrt(int64(x)*int64(x) + int64(y)*int64(y))) }
 
-// Clamp returns v limited to lo..hi.
+// Clamp returns v limited to the range [lo, hi].
 func Clamp(v, lo, hi int32) int32 { return max(lo, min(hi, v)) }

@@ -2,37 +2,53 @@ package game
 
 import "slices"
 
-// Limits of a game's field tables.
+// Limits of Def.Kinds.
 const (
 	MaxKinds         = 32  // kinds of rows that every client supports
-	MaxExtendedKinds = 248 // kinds of rows a game may have; beyond MaxKinds, clients up to v0.3.0 are refused
+	MaxExtendedKinds = 248 // kinds of rows in a game; above MaxKinds, clients up to v0.3.0 are refused
 	MaxFields        = 24  // fields of one kind
 )
 
-// Kind is the field table of one sort of row.
+// A Kind describes the fields of one type of row.
 type Kind struct {
-	Name   string // unique within the game
-	Fields []Field
-	Past   bool // its rows are remembered for Def.Rewind: see Tick.Saw
+	Name   string  // unique within the game
+	Fields []Field // 1 to MaxFields fields, in the order of a row's values
+	Past   bool    // keep a history of these rows for lag compensation; see Tick.Saw
 }
 
-// Field describes one column of a row to the delta codec and to clients.
+// A Field describes one value of a row: its range, and how it is compressed and interpolated.
 type Field struct {
-	Name   string
-	Bits   uint8 // value range: 1 to 32 bits, two's complement if Signed
+	// Name is the field's name in clients. It should be unique within the kind, and must not be "id".
+	Name string
+
+	// Bits is the width of the value, from 1 to 32.
+	Bits uint8
+
+	// Signed makes the value a two's complement number.
 	Signed bool
-	Wrap   bool  // values live on a circle of 2^Bits (angles); differences take the short way round
-	Linear bool  // predicted by the last displacement; otherwise predicted to hold its value
-	Jump   int32 // a larger step is a teleport: no displacement, no interpolation across it; 0 means none is
-	Text   bool  // values are what Rows.Text returned, and clients show the text; Bits is 32 then
+
+	// Wrap makes the value wrap around at 2^Bits, like an angle. Differences take the shorter way around.
+	Wrap bool
+
+	// Linear marks a value that tends to change at a constant rate. Clients interpolate it, and steady movement costs
+	// no bytes. Other fields are expected to keep their value.
+	Linear bool
+
+	// Jump is the largest change that counts as movement. A larger one is a teleport, which is neither interpolated nor
+	// extrapolated. Zero means no limit.
+	Jump int32
+
+	// Text marks a string field, whose values come from Rows.Text or Rows.PrivateText. It requires 32 Bits and no other
+	// option.
+	Text bool
 }
 
-// Remembers reports whether a kind of the game has Past.
+// Remembers reports whether any of the game's kinds has Past set.
 func (d Def) Remembers() bool {
 	return slices.ContainsFunc(d.Kinds, func(k Kind) bool { return k.Past })
 }
 
-// Validate reports the first thing wrong with a field table, or nil.
+// Validate returns an error if k has an invalid number of fields or an invalid field.
 func (k Kind) Validate() error {
 	if len(k.Fields) == 0 || len(k.Fields) > MaxFields {
 		return errorf("kind %s has %d fields, must have 1 to %d", k.Name, len(k.Fields), MaxFields)

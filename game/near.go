@@ -5,20 +5,26 @@ import (
 	"slices"
 )
 
-// Interest is how far players see the rows that have a place ([Rows.PutAt]). The map is cut into squares, and all who look from the same square are
-// sent the same rows, made once for all of them. All lengths are in units of the places. The zero value shows every such row to everybody.
+// Interest configures interest management, which sends each player only the rows near their viewpoint; see [Rows.PutAt]
+// and [Rows.Look]. The map is divided into square cells. All players whose viewpoints are in the same cell receive the
+// same rows, which are encoded once.
+//
+// Lengths are in the units of the rows' positions. The zero value sends every row with a position to everybody.
 type Interest struct {
-	// Cell is the side of the squares, 1 to MaxPlace. With larger ones more players share what they are sent, and see further than they need:
-	// up to 5/4 of Cell beyond Reach.
+	// Cell is the side length of a cell, from 1 to MaxPlace. Larger cells let more players share the encoding, but send
+	// more rows than necessary: up to 5/4 of Cell beyond Reach.
 	Cell int32
-	// Reach is how far a player sees at least, in x and in y, 0 to MaxPlace. It should be more than fits on a screen, so that rows come and go out of sight.
+
+	// Reach is the distance along each axis within which a player receives rows, from 0 to MaxPlace. It should exceed
+	// the visible area, so that rows appear and disappear off screen.
 	Reach int32
-	// Most is how many rows are sent to a square at most, the nearest ones; 0: all. It bounds what a crowd costs, and in a crowd players then see less far
-	// than Reach.
+
+	// Most is the maximum number of rows sent to a cell, up to MaxRows. The nearest rows are chosen, so players in a
+	// crowd may see less far than Reach. Zero means no limit.
 	Most int32
 }
 
-// MaxPlace bounds the lengths of an [Interest].
+// MaxPlace is the maximum of Interest.Cell and Interest.Reach.
 const MaxPlace = 1 << 28
 
 // validate reports what is wrong with an interest.
@@ -36,7 +42,8 @@ func (i Interest) validate() error {
 	return nil
 }
 
-// Near is the channel of the rows with a place: who looks from near it receives them, see [Rows.PutAt] and [Rows.Look]. No message can be sent to it.
+// Near is the channel of rows that have a position, which are sent to the players nearby; see [Rows.PutAt] and
+// [Rows.Look]. Messages cannot be sent to it.
 const Near = nearBit
 
 const nearBit Channel = 1 << 29
@@ -44,11 +51,11 @@ const nearBit Channel = 1 << 29
 // maxNearTeam is the highest team that NearTeam has a channel for.
 const maxNearTeam = uint32(nearBit) - 2
 
-// NearTeam is the channel of the rows with a place that only the players of one team receive, see [Rows.PutTeamAt]. Clients have them in Near, with
-// the others.
+// NearTeam returns the channel of the rows with a position that only one team receives; see [Rows.PutTeamAt]. Clients
+// see these rows as part of [Near].
 func NearTeam(team uint32) Channel { return nearBit + 1 + Channel(min(team, maxNearTeam)) }
 
-// IsNear reports whether the rows of the channel have a place.
+// IsNear reports whether c is [Near] or a [NearTeam] channel.
 func (c Channel) IsNear() bool { return c >= nearBit && c < teamBit }
 
 // eye is where a player looks from.
@@ -57,11 +64,13 @@ type eye struct {
 	x, y   int32
 }
 
-// PutAt adds a row that has a place, as Put does: who looks from near there receives it, see [Def.Near]. Its id is unique among all rows with a place.
+// PutAt is like [Rows.Put], but adds a row at the position (x, y). Only nearby players receive it; see [Interest]. The
+// id must be unique among all rows with a position.
 func (r *Rows) PutAt(x, y int32, id uint32, kind uint8) []int32 { return r.putAt(Near, x, y, id, kind) }
 
-// PutTeamAt adds a row that has a place and that only the players of one team receive, with 0 those without a team. Its id is unique among all rows
-// with a place that the team receives; another team may have one with the same id. Teams are at most 1<<29 - 2.
+// PutTeamAt is like [Rows.PutAt], but only the players of one team receive the row. Team 0 means the players without a
+// team. The id must be unique among the rows with a position that the team receives; another team may use the same id.
+// PutTeamAt panics if team is greater than 1<<29 - 2.
 func (r *Rows) PutTeamAt(team uint32, x, y int32, id uint32, kind uint8) []int32 {
 	if team > maxNearTeam {
 		panic(sprintf("row %d: team %d exceeds the maximum of %d", id, team, maxNearTeam))
@@ -77,8 +86,9 @@ func (r *Rows) putAt(c Channel, x, y int32, id uint32, kind uint8) []int32 {
 	return r.vals[at : at+n : at+n]
 }
 
-// Look says where a player or spectator looks from in this tick; the last call for one counts. Player 0 stands for everybody for whom it is not called.
-// Whoever looks from nowhere receives no row with a place.
+// Look sets the viewpoint of a player or spectator for this tick. The last call for a player wins. Player 0 sets the
+// default for everybody who has no viewpoint of their own. If the game sets Def.Near, a player without a viewpoint
+// receives no rows with a position.
 func (r *Rows) Look(player uint32, x, y int32) {
 	n := len(r.eyes)
 	r.unsorted = r.unsorted || n > 0 && r.eyes[n-1].player >= player
@@ -101,7 +111,7 @@ func (r *Rows) sortEyes() {
 	r.eyes, r.unsorted = r.eyes[:k], false
 }
 
-// Eye returns where a player looks from, after Sort; ok is false if that is nowhere.
+// Eye returns a player's viewpoint as set by [Rows.Look], and whether there is one. Call Sort first.
 func (r *Rows) Eye(player uint32) (x, y int32, ok bool) {
 	i, ok := slices.BinarySearchFunc(r.eyes, player, func(e eye, n uint32) int { return cmp.Compare(e.player, n) })
 	if !ok {
@@ -112,14 +122,15 @@ func (r *Rows) Eye(player uint32) (x, y int32, ok bool) {
 	return r.eyes[i].x, r.eyes[i].y, true
 }
 
-// Placed reports whether there are rows with a place.
+// Placed reports whether any row has a position.
 func (r *Rows) Placed() bool { return r.placed }
 
-// Looked reports whether Look was called.
+// Looked reports whether [Rows.Look] has been called since the last Reset.
 func (r *Rows) Looked() bool { return len(r.eyes) > 0 }
 
-// Sees reports whether a player or spectator of a team is sent a row with a place wherever the squares of the map are: it is theirs to see, and within Reach
-// in x and in y. Players may be sent more than that, and where Most bounds it less.
+// Sees reports whether a row with a position is visible to a player or spectator of the given team: it is in one of
+// their channels, and within i.Reach of their viewpoint along both axes. A server may send more rows than that,
+// depending on the cell boundaries, or fewer if i.Most applies.
 func (r *Rows) Sees(i Interest, player, team uint32, row Row) bool {
 	if row.Channel != Near && row.Channel != NearTeam(team) {
 		return false
@@ -158,7 +169,7 @@ func (r *Rows) checkTeams() error {
 	return nil
 }
 
-// Place returns the place of a row for whose channel IsNear holds.
+// Place returns the position of a row, which must be in a channel for which [Channel.IsNear] is true.
 func (r *Rows) Place(row Row) (x, y int32) {
 	at := int(row.at) + int(row.n)
 	return r.vals[at], r.vals[at+1]

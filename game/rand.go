@@ -2,12 +2,15 @@ package game
 
 import "math/bits"
 
-// Rand is a small seeded generator (PCG-XSL-RR 128/64 of M. O'Neill, "PCG: A Family of Simple Fast Space-Efficient
-// Statistically Good Algorithms for Random Number Generation", 2014). Its 16 bytes of state are part of the match's
-// state; the same seed gives the same numbers on every machine. Not for secrets.
+// Rand is a deterministic pseudo-random number generator: the same seed produces the same numbers on every machine. Hi
+// and Lo are its whole state, so it can be saved with a match. It is not cryptographically secure, and not safe for
+// concurrent use.
+//
+// The algorithm is PCG-XSL-RR 128/64, from M. O'Neill, "PCG: A Family of Simple Fast Space-Efficient Statistically Good
+// Algorithms for Random Number Generation", 2014.
 type Rand struct{ Hi, Lo uint64 }
 
-// NewRand returns a generator for a seed.
+// NewRand returns a generator with the given seed.
 func NewRand(seed uint64) *Rand {
 	r := &Rand{Hi: seed ^ 0x9e3779b97f4a7c15, Lo: seed*0xbf58476d1ce4e5b9 + 1}
 	r.Uint64()
@@ -27,7 +30,7 @@ func (r *Rand) Uint64() uint64 {
 	return bits.RotateLeft64(hi^lo, -int(hi>>58))
 }
 
-// IntN returns a number from 0 to n-1. It panics if n is not positive.
+// IntN returns a random number in the range [0, n). It panics if n <= 0.
 func (r *Rand) IntN(n int) int {
 	if n <= 0 {
 		panic("game: IntN requires a positive argument")
@@ -36,8 +39,8 @@ func (r *Rand) IntN(n int) int {
 	return int(hi)
 }
 
-// Range returns a number from lo to hi, both included.
+// Range returns a random number in the range [lo, hi], including both ends. It panics if hi < lo.
 func (r *Rand) Range(lo, hi int) int { return lo + r.IntN(hi-lo+1) }
 
-// Chance reports true with probability num in den.
+// Chance returns true with probability num/den. It panics if den <= 0.
 func (r *Rand) Chance(num, den int) bool { return r.IntN(den) < num }

@@ -1,29 +1,32 @@
 package game
 
-// Score is one line of a match's score table.
+// A Score is one entry in a match's scoreboard.
 type Score struct {
-	Player uint32 // number of the player, or 0 for a team's line
+	Player uint32 // the player's number, or 0 if this is a team's score
 	Team   uint32
 	Points int32
 }
 
-// Scorer is implemented by a [Match] that keeps a score. Scores appends the lines to s, best first, and must not change any
-// state; the loop calls it between ticks for the API.
+// Scorer is implemented by a [Match] that keeps scores. The server reads them for the admin API, leaderboards and
+// ratings.
 type Scorer interface {
+	// Scores appends the current scores to s, best first, and returns the extended slice. It must not change the state.
 	Scores(s []Score) []Score
 }
 
-// Finalizer is a [Host] that knows Tick.FinalScore. game/loop and gametest.Sim do.
+// Finalizer is implemented by a [Host] that supports [Tick.FinalScore].
 type Finalizer interface {
 	FinalScore(player uint32, points int32)
 }
 
-// FinalScore fixes a player's points for this round's leaderboards and ratings, for example at a finish line. They
-// replace the player's line in [Scorer], and count as if the player had stayed, also if they leave or disconnect.
+// FinalScore fixes a player's points for this round's leaderboards and ratings, for example when they cross the finish
+// line. The points override the player's entry from [Scorer], and count as if the player had stayed to the end, even if
+// they leave or disconnect.
 //
-// It works up to the tick of the player's EventLeave. Another call for the same number replaces the points. A new seat
-// after leaving cannot change them, nor make up for having left earlier in the round. It has no effect without a store,
-// or in a match that began on a cluster with nodes of v0.3.0.
+// FinalScore can be called up to and including the tick of the player's EventLeave. A later call for the same player
+// number replaces the points. Leaving and rejoining neither changes a final score nor makes up for having left earlier
+// in the round. FinalScore has no effect for spectators, during an intermission, without a store, or in a match that
+// started while the cluster had nodes of v0.3.0.
 func (t *Tick) FinalScore(player uint32, points int32) {
 	if h, ok := t.Host.(Finalizer); ok {
 		h.FinalScore(player, points)

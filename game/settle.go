@@ -34,8 +34,9 @@ type settledRow struct {
 	group int32
 }
 
-// Settle replaces the loose rows that have not changed for a while by blocks, at the cost of one comparison for each.
-// It serves matches that put every row in every tick. Call it once, after Sort; it has no effect without AcceptBlocks.
+// Settle moves rows that have not changed recently into blocks, at the cost of one comparison per row. It is meant for
+// matches that write every row in every tick. Call it once per tick, after Sort. It has no effect unless
+// [Rows.AcceptBlocks] was called.
 func (r *Rows) Settle() {
 	s := &r.settler
 	if !withBlocks || !r.accepts || len(s.index) == 0 && len(r.rows) < minSettled {

@@ -1,38 +1,44 @@
 package game
 
-// Seer is implemented by a [Match] that can go on from what one player sees. Then that player's own client plays the rules ahead of the
-// server, and shows what the controls of this moment do at once. Package gametest checks it.
+// Seer is implemented by a [Match] that supports client-side prediction. The client rebuilds the match from the rows
+// that it has received, and runs Step ahead of the server, so that the player's input takes effect immediately. Package
+// gametest checks the implementation.
 type Seer interface {
-	// See replaces the whole state by one that gives this player the same rows: the inverse of Rows, as far as the player can know. What they
-	// cannot know is left as it is in a new match. Rows may be where no match of the server's has them: over a slow line a client lets them go on as they moved
-	// last, through walls too. It is called on a match that New made with the same Setup (the seed excepted), many times.
+	// See replaces the whole state with one that would produce the rows in s. It is the inverse of Rows, as far as the
+	// player's rows allow; state that the player cannot see should be as in a new match.
+	//
+	// See is called many times on the same match, which Def.New created with the server's Setup, except for the seed
+	// and the settings that are not public. On a slow link the client extrapolates rows, so See must accept positions
+	// that cannot occur on the server, such as inside a wall.
 	See(s *Sight)
 }
 
-// Sight is the state of a match as one player's client has it after a tick.
+// A Sight is the state that one player's client has received, as passed to a [Seer].
 type Sight struct {
-	Tick uint32
-	Me   uint32     // number of the player
-	Rows []SightRow // of all channels that they receive, ascending by id
-	Own  []uint32   // ids that Mine was called with; whoever calls See empties it before
+	Tick uint32     // the tick that produced the state
+	Me   uint32     // the player's number
+	Rows []SightRow // the rows of all of the player's channels, in ascending order of id
+	Own  []uint32   // the ids passed to Mine; the caller of See clears it first
 
-	Texts func(value int32) string // behind Text; nil if the client has none
+	Texts func(value int32) string // resolves text values for Text; nil if the client has no texts
 
-	Revisions Revisions // optional; with them, See can skip what it has read before
+	Revisions Revisions // optional; lets See skip data that has not changed
 }
 
-// Revisions tell a reader of consecutive states what it has read before. Revisions are only compared for equality, and
-// 0 means unknown. A [View] can offer them with a method Revisions() Revisions, whose result is valid as long as the
-// view is.
+// Revisions lets a reader of consecutive states skip the parts that have not changed. Revisions can only be compared
+// for equality, and 0 means unknown. A [View] can provide them with a method Revisions() Revisions, whose result is
+// valid for as long as the view is.
 type Revisions struct {
-	// Kinds has a revision for each kind of row, or for the first ones. Two states with the same revision of a kind
-	// have the same ids and values in that kind. Channels and displacements may differ.
+	// Kinds holds the revision of each kind of row; it may be shorter than Def.Kinds. If two states have the same
+	// revision of a kind, its rows have the same ids and values. Their channels and displacements may differ.
 	Kinds []uint64
-	// Texts is the same in two states only if each number that has a text in both has the same text.
+
+	// Texts is the revision of the texts. If two states have the same one, every text value that is defined in both
+	// stands for the same string.
 	Texts uint64
 }
 
-// Text returns what a field with Text means by a value in one of the rows; "" if the client does not know.
+// Text returns the string for the value of a text field, or "" if the client does not have it.
 func (s *Sight) Text(value int32) string {
 	if s.Texts == nil || value == 0 {
 		return ""
@@ -40,16 +46,19 @@ func (s *Sight) Text(value int32) string {
 	return s.Texts(value)
 }
 
-// SightRow is one row with the way that it came since the state frame before.
+// A SightRow is a row of a [Sight], with its movement since the previous state frame.
 type SightRow struct {
 	Channel Channel
 	ID      uint32
 	Kind    uint8
 	Values  []int32
-	Moved   []int32 // last change of each linear field, in their order; 0 after a teleport (Field.Jump) and where the row is new
+
+	// Moved holds the last change of each Linear field, in the order of those fields. It is 0 in a new row and after a
+	// teleport; see Field.Jump.
+	Moved []int32
 }
 
-// Each calls f for every row of a kind, ascending by id. What f is given is valid during the call only.
+// Each calls f for every row of a kind, in ascending order of id. The slices are valid only during the call.
 func (s *Sight) Each(kind uint8, f func(id uint32, row, moved []int32)) {
 	for i := range s.Rows {
 		if r := &s.Rows[i]; r.Kind == kind {
@@ -58,5 +67,6 @@ func (s *Sight) Each(kind uint8, f func(id uint32, row, moved []int32)) {
 	}
 }
 
-// Mine says that a row is the player's own: their client draws it as the rules foresee it, and all others as the server had them.
+// Mine marks a row as predicted. The client draws such rows as the local simulation computes them, and all others as
+// the server sent them.
 func (s *Sight) Mine(id uint32) { s.Own = append(s.Own, id) }

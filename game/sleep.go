@@ -1,24 +1,25 @@
 package game
 
-// Limits of seat hold and of Tick.Emit.
+// Limits of Def.SeatHold and [Tick.Emit].
 const (
 	MaxSeatHold  = 90 * 24 * 3600 // seconds
 	MaxEventName = 64             // bytes
 	MaxEventData = 4 << 10        // bytes
-	MaxEmits     = 16             // events in one tick; each of its Events, Answers and Invocations adds as many
+	MaxEmits     = 16             // per tick, and as many again for each of its Events, Answers and Invocations
 )
 
-// Sleeper is a [Match] that can hibernate. On a durable single node, such a match stops ticking while no player is
-// connected, and exists only as a file. When it wakes, Tick.N skips the ticks that it slept through, so timeouts that
-// compare Tick.N work unchanged. Package gametest checks that skipping equals stepping.
+// Sleeper is implemented by a [Match] that can hibernate. On a durable single node, such a match stops ticking while no
+// player is connected, and exists only as a file. When it wakes, Tick.N skips the ticks that it slept through, so
+// deadlines expressed in Tick.N still work. Package gametest checks that skipping ticks has the same result as running
+// them.
 type Sleeper interface {
-	// NextDeadline returns the first tick at which Step changes the state although there is no event and no input,
-	// or 0 if there is no such tick. It must not change any state.
+	// NextDeadline returns the first tick at which Step would change the state without any event or input, or 0 if
+	// there is no such tick. It must not change the state.
 	NextDeadline() uint32
 }
 
-// AsSleeper returns m as a Sleeper if it can hibernate. A type that wraps several games can decline for some of them
-// with a method CanSleep() bool.
+// AsSleeper returns m as a [Sleeper], and reports whether it can hibernate. A type that implements Sleeper on behalf of
+// several games can opt out with a method CanSleep() bool that returns false.
 func AsSleeper(m Match) (Sleeper, bool) {
 	if w, ok := m.(interface{ CanSleep() bool }); ok && !w.CanSleep() {
 		return nil, false
@@ -27,15 +28,16 @@ func AsSleeper(m Match) (Sleeper, bool) {
 	return s, ok
 }
 
-// Emitter is a [Host] that knows Tick.Emit.
+// Emitter is implemented by a [Host] that supports [Tick.Emit].
 type Emitter interface {
 	Emit(name string, data []byte)
 }
 
-// Emit sends an event such as "turn" to the game's backend, through the webhook of a server that runs with
-// --webhook-events. data is JSON or nil, and is copied. The event leaves when players see this tick, and is delivered at
-// least once. An event beyond MaxEventName, MaxEventData or MaxEmits is not sent, and the server logs that. Events are
-// not part of the match's state.
+// Emit sends an event, such as "turn", to the game's backend through the webhook of a server that runs with
+// --webhook-events. The data must be JSON or nil, and is copied. The event is sent when this tick becomes visible to
+// players, and is delivered at least once. Events are not part of the match's state.
+//
+// An event that exceeds [MaxEventName], [MaxEventData] or [MaxEmits] is dropped, and the server logs that.
 func (t *Tick) Emit(name string, data []byte) {
 	if h, ok := t.Host.(Emitter); ok {
 		h.Emit(name, data)

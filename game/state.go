@@ -9,14 +9,17 @@ import (
 	"strings"
 )
 
-// SaveJSON is a [Match] Save for a state whose exported fields are all of it:
+// SaveJSON appends the JSON encoding of m to b and returns the extended slice. With [LoadJSON], it implements saving
+// for a [Match] whose whole state is in exported fields:
 //
 //	func (m *match) Save(b []byte) []byte { return game.SaveJSON(b, m) }
 //	func (m *match) Load(b []byte) error  { return game.LoadJSON(b, m) }
 //
-// Strings are restored exactly, even if they are not valid UTF-8. It panics for what JSON does not know: channels,
-// functions, infinite numbers. The state is saved in every tick: from about 10 kB on, use Save and Load of package
-// game/structs, which are many times faster.
+// Strings are restored exactly, even if they are not valid UTF-8. SaveJSON panics on values that JSON cannot represent,
+// such as channels, functions, NaN and infinities.
+//
+// The state is saved in every tick. For states larger than about 10 kB, use Save and Load of package structs, which are
+// many times faster.
 func SaveJSON(b []byte, m any) []byte {
 	state := marshal(m)
 	if bytes.Contains(state, []byte(`\ufffd`)) { // how encoding/json writes a byte that is not UTF-8
@@ -35,7 +38,8 @@ func marshal(m any) []byte {
 	return state
 }
 
-// LoadJSON makes the match that m points to what SaveJSON saved. Nothing of before is left, fields that are not exported included.
+// LoadJSON decodes a state that [SaveJSON] saved into m, which must be a pointer. It first sets *m to its zero value,
+// including unexported fields.
 func LoadJSON(b []byte, m any) error {
 	v := reflect.ValueOf(m).Elem()
 	v.SetZero()

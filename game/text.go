@@ -2,7 +2,7 @@ package game
 
 import "unicode/utf8"
 
-// MaxText is the number of bytes of a text that a row may refer to.
+// MaxText is the maximum length of a text field's string, in bytes.
 const MaxText = 1024
 
 // CutText returns the longest prefix of s that has at most n bytes and does not end inside a UTF-8 character. Use it
@@ -20,13 +20,13 @@ func CutText(s string, n int) string {
 	return s[:n] // not UTF-8 here
 }
 
-// Texts is a [View] that knows the texts of fields. Those of clients and of package gametest do.
+// Texts is implemented by a [View] that can resolve text fields, as the views of clients and of package gametest can.
 type Texts interface {
-	// Text returns what a field with Text means by a value; "" for 0 and for values that no row of the view has.
+	// Text returns the string for the value of a text field. It returns "" for 0 and for unknown values.
 	Text(value int32) string
 }
 
-// TextOf returns what a field with Text means by a value that a row of v has.
+// TextOf returns the string for the value of a text field in v. It returns "" if v does not implement [Texts].
 func TextOf(v View, value int32) string {
 	if t, ok := v.(Texts); ok {
 		return t.Text(value)
@@ -55,14 +55,16 @@ type text struct {
 // textLife is how many times the rows may be collected without a text before its number is forgotten.
 const textLife = 1024
 
-// Text returns the value for a field with Text that shows s; "" is 0. The text itself belongs into the state of the match, which saves it: the
-// number is the collector's own, and another one on another node. Players are sent s once, with the first row of theirs that refers to it. Of
-// more than MaxText bytes the rest is cut at a character; servers log that, tests fail.
+// Text returns the value that represents s in a text field. The value of "" is 0. Each player is sent the string once,
+// with the first row that uses it.
+//
+// Keep the string in the match's state, not the value: values are local to r, and differ between nodes. A string longer
+// than [MaxText] bytes is truncated at a character boundary, and [Rows.Check] reports an error.
 func (r *Rows) Text(s string) int32 { return r.texts.number(s, false) }
 
-// PrivateText is Text for rows that not everybody receives. Text counts its numbers up, so a player could tell from
-// them whether two hidden texts, such as two players' roles, are equal. The number that PrivateText returns depends on
-// s alone. It costs about three more bytes whenever a field changes.
+// PrivateText is like [Rows.Text], but for rows that not everybody receives. Text assigns consecutive values, from
+// which a player could deduce whether two hidden strings, such as two players' roles, are equal. PrivateText derives
+// the value from a hash of s instead. That costs about three more bytes whenever the field changes.
 func (r *Rows) PrivateText(s string) int32 { return r.texts.number(s, true) }
 
 // firstPrivate is the lowest number of a private text; the numbers go up to twice that.
@@ -111,7 +113,8 @@ func (t *texts) hashed(s string) int32 {
 	}
 }
 
-// TextOf returns the text of a value that Text returned; "" if rows have not used it for long.
+// TextOf returns the string for a value that [Rows.Text] or [Rows.PrivateText] returned. It returns "" if the value is
+// unknown or has expired because no row has used it recently.
 func (r *Rows) TextOf(value int32) string {
 	if x := r.texts.known[value]; x != nil {
 		return x.text

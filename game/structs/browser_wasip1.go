@@ -36,10 +36,10 @@ func decodeJSON([]byte, any) error              { return errBrowser }
 func decodeStored([]byte, any) error            { return errBrowser }
 func decodeAnswer(*game.Answer, any, any) error { return errBrowser }
 
-// Save is for servers.
+// Save returns b unchanged. A prediction module never saves its state.
 func Save(b []byte, _ any) []byte { return b }
 
-// Load is for servers.
+// Load returns an error. A prediction module never loads a state.
 func Load([]byte, any) error { return errBrowser }
 
 // Prediction keeps no rows.

@@ -20,19 +20,19 @@
 //
 // # Tags
 //
-// A field is sent only if it and all fields around it have a show tag. The tag is a list of words:
+// A field is sent only if it and all enclosing fields have a show tag. The tag is a comma-separated list of words:
 //
 //	all       everybody who sees the enclosing struct; the default if the tag has only other words
 //	own       only the owner
 //	team      only the owner's team, or the team that a teamid field names
 //	near      on a list: each element goes to the players near its X and Y; see game.Def.Near
-//	player    this field is a player's number; it identifies the element and is its owner. On a map: the keys are
+//	player    this field, or each key of this map, is a player's number, which identifies the element and its owner
 //	id        this field identifies the element, usually from Tick.NewID
 //	owner     this field is the number of the player who owns the struct
 //	teamid    this field is the number of the team that owns the struct
 //	x, y      this field is the position for near, in place of the field named X or Y
 //	predict   on a list or struct: the owner's client predicts it
-//	past      on a list or struct: it is remembered for [Saw]
+//	past      on a list or struct: its history is kept for lag compensation; see Saw
 //	linear    the number moves steadily: it is interpolated, and costs fewer bytes
 //	scale=N   the float is rounded to 1/N after every tick; linear implies scale=1000
 //	jump=N    a change of more than N in one state frame is a teleport and is not interpolated
@@ -40,7 +40,13 @@
 //	bigint    the 64-bit integer is a bigint in TypeScript
 //
 // Every field is saved, exported or not, unless it has the tag save:"-" or json:"-". The tag save:"Name" saves a field
-// under another name, so that a renamed field still loads.
+// under another name, so that a renamed field still loads. A field of the state with the tag round:"keep" keeps its
+// value from one round to the next.
+//
+// The state must have at least one shown field. It must be a tree of bools, numbers, strings, structs, slices, arrays,
+// maps and pointers. Interfaces, functions, channels, recursive types and [time.Time] cannot be saved.
+//
+// # Performance
 //
 // Reflection runs once, in [Rules.Game]. Ticks then allocate nothing in this package, except for maps, commands and
 // messages.

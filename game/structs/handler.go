@@ -6,8 +6,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Handler is a function that reacts to something. [Command], [Request] and [Await] make those of Rules.Commands;
-// [Answer], [Timer], [Handle], [Outcome], [Arrival] and [Sees] make those of Rules.Handlers.
+// A Handler is a typed callback for a game with the state S. [Command], [Request] and [Await] create the handlers for
+// Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival] and [Sees] create those for Rules.Handlers.
 type Handler[S any] struct {
 	trigger     trigger
 	name        string
@@ -35,11 +35,13 @@ const (
 	onSight   trigger = "Sees for"
 )
 
-// Command declares a command with its argument A; use struct{} if it needs none. Commands are applied exactly once and
-// in order, also across a failover. They are not predicted.
+// Command declares a command that players can send, with an argument of type A. Use struct{} if it needs none. The name
+// has only letters, digits and underscores. Commands are applied exactly once and in order, even across a failover.
+// They are not predicted.
 //
-// The text of the handler's error goes to the sender. Changes to the state are not undone, so check first. A command
-// with an unknown name, or an argument that does not decode into A, is refused without calling a handler.
+// If the handler returns an error, its text is sent to the player, truncated to 512 bytes. Changes to the state are not
+// undone, so validate the argument first. A command with an unknown name, or an argument that does not decode into A,
+// is refused without calling a handler. [game.MaxCommand] limits the size of the name and the JSON argument together.
 func Command[S, A any](name string, handler func(s *S, t *Tick, player uint32, argument A) error) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -51,7 +53,8 @@ func Command[S, A any](name string, handler func(s *S, t *Tick, player uint32, a
 	return h
 }
 
-// Request is a [Command] whose handler also returns a reply, which only the sender receives.
+// Request is like [Command], but the handler also returns a reply, which only the sender receives. If the encoded reply
+// exceeds [game.MaxSend], the sender gets an error although the command was applied.
 func Request[S, A, R any](name string, handler func(s *S, t *Tick, player uint32, argument A) (R, error)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -68,14 +71,16 @@ func Request[S, A, R any](name string, handler func(s *S, t *Tick, player uint32
 	}
 }
 
-// AllowSpectators returns the handler with spectators allowed to send it. By default they are refused.
+// AllowSpectators returns a copy of a command's handler that also accepts the command from spectators. By default they
+// are refused.
 func (h Handler[S]) AllowSpectators() Handler[S] {
 	h.spectators = true
 	return h
 }
 
-// DuringPause returns the handler of a command that also runs in the pause between two rounds, as for chat or a shop.
-// A game with such a command refuses its other commands during the pause, where they would otherwise wait.
+// DuringPause returns a copy of a command's handler that also runs in the pause between rounds, for example for chat or
+// a shop. A game with such a command refuses its other commands during the pause, instead of holding them until the
+// next round.
 func (h Handler[S]) DuringPause() Handler[S] {
 	h.duringPause = true
 	return h
@@ -86,15 +91,15 @@ type malformed struct{ cause error }
 
 func (e malformed) Error() string { return "malformed command: " + e.cause.Error() }
 
-// Bot is one bot player; see Rules.Bot. It is used by one goroutine.
+// A Bot is the handle through which Rules.Bot controls one bot. It is not safe for concurrent use.
 type Bot struct {
-	Player uint32     // its number in the match
-	Tick   uint32     // of the state that it sees
+	Player uint32     // the bot's player number
+	Tick   uint32     // the tick of the state that the bot sees
 	Hz     int        // ticks per second
-	Skill  int        // from 0 to 100
-	Rand   *game.Rand // its own generator
-	Static []byte     // what game.Def.Static returned
-	Memory any        // for what it wants to remember between calls
+	Skill  int        // from 0 (worst) to 100 (best)
+	Rand   *game.Rand // the bot's own random number generator
+	Static []byte     // the result of game.Def.Static
+	Memory any        // any value that the bot wants to keep between calls
 
 	controls *controls
 	server   *server

@@ -8,18 +8,18 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// InputHandler is what [Input] returns.
+// An InputHandler is the value of Rules.Input. Create one with [Input].
 type InputHandler[S any] struct {
 	controls controls
 	apply    func(s *S, t *Tick, player uint32, sample game.Input)
 	err      error
 }
 
-// Input declares the struct I that clients send in every tick, and its handler. The handler runs once per tick for
-// each player, with the zero I if they sent nothing. It also runs in client-side prediction.
+// Input declares the struct I that clients send in every tick, and its handler. The handler runs once per tick for each
+// player, with the zero I if the player has no input. It also runs in client-side prediction.
 //
-// I has up to 16 bools, and up to four numbers: a float goes from -1 to 1, a float with the tag input:"angle" is in
-// radians, and an int8, uint8 or int16 is sent as it is. Players can send any value in those ranges.
+// I may have up to 16 bools and up to four numbers. A float ranges from -1 to 1, a float with the tag input:"angle" is
+// in radians, and an int8, uint8 or int16 is sent unchanged. Players can send any value in those ranges.
 func Input[S, I any](handler func(s *S, t *Tick, player uint32, input I)) InputHandler[S] {
 	c, err := newControls(reflect.TypeFor[I]())
 	return InputHandler[S]{controls: c, err: err, apply: func(s *S, t *Tick, player uint32, sample game.Input) {

@@ -11,9 +11,12 @@ import (
 	"strings"
 )
 
-// JSON returns a saved state as a JSON document with the Go names of its fields, hidden ones included. It needs no
-// knowledge of the game. A state that is JSON already is returned as it is; any other is an error. Tools use it to name
-// the fields in which two states differ.
+// JSON converts a state that [Save] or a game built by [Rules] has saved into a JSON document, without needing the
+// game's types. The document has the saved names of all fields, including hidden ones. Tools use it to show where two
+// states differ.
+//
+// A state that is already JSON is returned unchanged. JSON returns an error for any other format, and if the document
+// would exceed 64 MiB.
 func JSON(saved []byte) ([]byte, error) {
 	if json.Valid(saved) {
 		return saved, nil

@@ -17,17 +17,17 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Load replaces the struct that state points to by what [Save] or [game.SaveJSON] has saved, possibly from another
-// version of the struct. Fields are matched by name:
+// Load decodes a state that [Save] or [game.SaveJSON] produced into the struct that state points to. The state may come
+// from another version of the struct. Fields are matched by name:
 //
 //   - a field that was removed is skipped;
-//   - a field that was added keeps the value that it has; in the elements of slices and maps that is zero;
+//   - a field that was added keeps its current value, which is zero in the elements of slices and maps;
 //   - a number may change its type if its value fits, and a slice may become an array or the reverse;
 //   - any other change of type is an error that names the field.
 //
-// A state in JSON is read as by [game.LoadJSON], but unexported fields keep their values.
+// A state in JSON is read as by [game.LoadJSON], except that unexported fields keep their values.
 //
-// Load never panics, whatever b is. After an error, the state may be partly overwritten.
+// Load does not panic on malformed data. After an error, the state may be partly overwritten.
 func Load(b []byte, state any) error {
 	f, p, err := formatOf(state)
 	if err != nil {

@@ -8,63 +8,75 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Rules is a game whose state is the struct S. Everything but Def is optional. Handlers are usually methods, written
-// as (*Match).name.
+// Rules defines a game whose state is the struct S. Every field except Def is optional. The functions are usually
+// method expressions, such as (*Match).step. They are never called concurrently for the same state.
 //
-// In each tick, Join, Leave and the command handlers run in the order of their events. Then come the handlers of
-// answers, transfers, methods and timers, Input for each player, and Step. Last, the shown floats are rounded. All of
-// them must be deterministic; see package game.
+// In each tick, Join, Leave and the command handlers run first, in the order of their events. The handlers of answers,
+// transfers, methods and timers follow, then Input for each player, and then Step. Finally, floats are rounded as their
+// tags specify. All of these functions must be deterministic; see package game.
 //
 // Each round starts from a new state, except for the fields of S that have the tag round:"keep". A game with such a
-// field, or with a command for [Handler.DuringPause], also runs between its rounds, but without timers, Input and Step.
+// field, or with a command marked [Handler.DuringPause], also runs between its rounds, but without timers, Input and
+// Step.
 //
-// If *S implements [game.Scorer], the admin API shows its scores.
+// If *S implements [game.Scorer], its scores are used for the admin API, leaderboards and ratings.
 type Rules[S any] struct {
-	// Def has the game's name, version, tick rate, seats and the like. Kinds and New must be unset.
+	// Def holds the game's name, version, tick rate and other properties. Kinds and New must be nil.
 	Def game.Def
 
-	// Settings takes the match's settings before Start; see [Settings].
+	// Settings applies the match's settings before Start; see [Settings].
 	Settings SettingsHandler[S]
-	// Start prepares the state for a round. The state is zero but for the kept fields of the previous round. Start also
-	// runs before a saved state is loaded, and in each predicting client, there with another seed; in both cases the
-	// kept fields are zero too.
+
+	// Start initializes the state for a round. It receives the zero state, apart from what Settings has set and the
+	// fields kept from the previous round. Start also runs before a saved state is loaded, and in each predicting
+	// client, where the seed differs. In those two cases no fields are kept.
 	Start func(s *S, setup game.Setup) error
+
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
 	Join func(s *S, t *Tick, p game.Player)
-	// Leave is called when a player who has joined leaves for good. A lost connection keeps the seat: see
-	// game.Player.Online and Tick.Events.
+
+	// Leave is called when a player who has joined leaves the match. It is not called for a lost connection while the
+	// seat is held; see game.Player.Online and Tick.Events.
 	Leave func(s *S, t *Tick, player uint32)
-	// Commands are what players can send; see [Command], [Request] and [Await].
+
+	// Commands lists the commands that players can send; see [Command], [Request] and [Await].
 	Commands []Handler[S]
-	// Handlers react to services, timers and the server's own code; see [Answer], [Timer] and [Handle]. [Sees]
-	// limits what players are sent.
+
+	// Handlers lists all other handlers: [Answer] for services, [Timer] for timers, [Handle] for methods, [Outcome] and
+	// [Arrival] for transfers, and [Sees] for visibility.
 	Handlers []Handler[S]
-	// Input takes each player's input; see [Input].
+
+	// Input applies each player's input; see [Input].
 	Input InputHandler[S]
+
 	// Step advances the state by one tick.
 	Step func(s *S, t *Tick)
+
 	// NextDeadline lets matches hibernate while no player is connected; see [game.Sleeper]. It returns the first tick
-	// at which Step changes anything by itself, or 0 if there is none. Timers need not be counted, and a game that has
-	// timers but neither Input nor Step hibernates without it.
+	// at which Step would change the state without any event or input, or 0 if there is none. It can ignore timers. A
+	// game that has timers, but neither Input nor Step, hibernates without it.
 	NextDeadline func(s *S) uint32
 
-	// Messages has one value of each type that Tick.Send is given. Clients know a message by the name of its type in
-	// lower camel case.
+	// Messages holds one value of each named type that the game passes to Tick.Send. Clients identify a message by the
+	// name of its type in lower camel case.
 	Messages []any
-	// Result is a value of the type that Tick.End and Tick.Finish are given, for the TypeScript types.
+
+	// Result is a value of the type that the game passes to Tick.End and Tick.Finish. It is used to generate the
+	// clients' types.
 	Result any
 
-	// Look says where players look from, for lists tagged near. By default they look from the shown element that has a
-	// position and their number in its player field. Player 0 stands for everybody else, such as spectators. Look must
-	// not change s.
+	// Look sets the players' viewpoints for lists tagged near, by calling from for each. By default, a player's
+	// viewpoint is the shown element that has a position and their number in its player field. Player 0 sets the
+	// viewpoint of everybody who has none, such as spectators. Look must not change s.
 	Look func(s *S, from func(player uint32, x, y float64))
-	// Bot plays for a bot once per state frame. view has only what that player is sent. Without it, bots send random
-	// input.
+
+	// Bot controls a bot. It is called once per state frame, with the part of the state that the bot's player receives.
+	// If it is nil, bots send random input.
 	Bot func(view *S, b *Bot)
 }
 
-// Game returns the definition of the game. A mistake in the structs or the rules is in its field Err, with the name of
-// the field and the fix; servers and package gametest refuse such a definition.
+// Game returns the definition of the game. If the structs, tags or handlers are invalid, the definition's Err field
+// names the problem and how to fix it. Servers and package gametest refuse such a definition.
 func (r Rules[S]) Game() game.Def {
 	def := r.Def
 	p, err := r.prepare(&def)
@@ -211,8 +223,8 @@ func (m *match[S]) writeRows(w *writer, r *game.Rows) {
 
 func (m *match[S]) current() any { return &m.state }
 
-// State returns the state of a match of a game that Rules[S] has built, for tests: pass it gametest.Sim.Match. It
-// returns nil for any other match.
+// State returns a pointer to the state of m, or nil if m is not a match of a game built by Rules[S]. It is meant for
+// tests, which pass it the Match field of a gametest.Sim.
 func State[S any](m game.Match) *S {
 	if m, ok := m.(interface{ current() any }); ok {
 		s, _ := m.current().(*S)

@@ -1,9 +1,9 @@
 package structs
 
-// Saved returns a player's save, which is stored as JSON; see [game.Tick.Saved]. It is the zero value for a new player,
-// and in prediction. It is also the zero value with an error, which says that the save does not fit the type.
+// Saved returns a player's save, decoded from JSON; see [game.Tick.Saved]. It returns the zero value for a new player,
+// and in client-side prediction. If the save does not decode into T, it returns the zero value and an error.
 //
-// Saved and SetSaved panic for a type of which JSON would lose a part, such as an unexported field.
+// Saved and [SetSaved] panic if JSON cannot preserve all of T, for example because it has an unexported field.
 func Saved[T any](t *Tick, player uint32) (T, error) {
 	var save, zero T
 	if err := t.readSave(player, &save); err != nil {
@@ -12,9 +12,11 @@ func Saved[T any](t *Tick, player uint32) (T, error) {
 	return save, nil
 }
 
-// SetSaved replaces a player's save; see [game.Tick.Save]. After an error, which is also logged, the save is unchanged:
-// the present one does not fit the type, or the new one is too large or has a NaN, or the server has no store. To
-// replace a save that does not fit, use [game.Tick.Save].
+// SetSaved replaces a player's save with the JSON encoding of save; see [game.Tick.Save].
+//
+// It logs and returns an error, and leaves the save unchanged, if the existing save does not decode into T, if the new
+// one is too large or contains a NaN or an infinity, or if there is no such player or no store. To overwrite a save
+// that does not decode, use [game.Tick.Save].
 func SetSaved[T any](t *Tick, player uint32, save T) error {
 	return t.writeSave(player, &save, new(T))
 }

@@ -7,12 +7,12 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Sees declares who is sent the elements of type E, for line of sight, fog of war or stealth. It applies to every shown
-// slice, array, map and pointer of E, in addition to their tags. Players always see the elements that name them in a
-// player field, and spectators see none.
+// Sees declares which players receive each element of the struct type E, for line of sight, fog of war or stealth. It
+// applies to every shown slice, array, map and pointer of E, in addition to their tags, and cannot be combined with the
+// tag near. Players always see the elements that have their number in a player field. Spectators see none.
 //
-// sees runs for each player and element in every state frame, so make the cheapest test first. It must not change
-// anything.
+// The function runs for each player and element in every state frame, so do the cheapest test first. It must not change
+// the state.
 func Sees[S, E any](sees func(s *S, player uint32, element *E) bool) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

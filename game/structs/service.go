@@ -6,17 +6,18 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Service names a Go function outside the game that takes a Q and returns an A. Both travel as JSON. The server is
-// given the function with cluster.Serve, and the game declares a handler for its answers with [Answer].
+// A Service identifies a Go function that runs outside the match, takes a Q and returns an A. Both are encoded as JSON.
+// The server registers the function with cluster.Serve, and the game declares a handler for its answers with [Answer].
 //
 //	var Shop = structs.Service[Order, Receipt]{Name: "shop"}
 type Service[Q, A any] struct {
-	Name string // lower-case letters, digits and hyphens
+	Name string // 1 to 32 lower-case letters, digits and hyphens
 
-	// Timeout is the time in seconds after which the handler gets game.ErrCallUnknown. The default is to wait for as
-	// long as it takes, which is what a service with side effects needs.
+	// Timeout is the number of seconds after which the handler gets game.ErrCallUnknown. Zero means no timeout, which
+	// is the right choice for a service with side effects.
 	Timeout float64
-	// ReadOnly promises that the function has no side effects, so that a durable node need not sync before a call.
+
+	// ReadOnly declares that the function has no side effects, so that a durable node need not sync before a call.
 	ReadOnly bool
 }
 
@@ -36,11 +37,11 @@ func (s Service[Q, A]) Call(t *Tick, request Q) {
 	}
 }
 
-// Answer declares the handler for the answers of a service. It gets the request of the call, and either the reply or an
-// error. It may run in a later round than the call, and after the player who caused it has left.
+// Answer declares the handler for the answers of a service. The handler receives the call's request, and either the
+// reply or an error. It may run in a later round than the call, and after the player who caused it has left.
 //
-// The handler's result matters only to a player whose [Await] command made the call. They are sent the text of a
-// returned error; otherwise the reply, or if there is none, a message that does not reveal the cause.
+// The handler's result is used only if an [Await] command made the call. If the handler returns an error, the player
+// gets its text. Otherwise the player gets the reply or, if the call failed, an error that does not reveal the cause.
 func Answer[S, Q, A any](s Service[Q, A], handler func(s *S, t *Tick, request Q, reply A, err error) error) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -82,16 +83,17 @@ func Await[S, C, Q, A any](
 	return h
 }
 
-// Method names a function of the game that takes a Q and returns an A. Both travel as JSON. The game declares it with
-// [Handle], and the server's own code calls it in a running match with cluster.Invoke. Players cannot call it.
+// A Method identifies a function of the game that takes a Q and returns an A. Both are encoded as JSON. The game
+// implements it with [Handle], and the server's own code calls it in a running match with cluster.Invoke. Players
+// cannot call it.
 //
 //	var Grant = structs.Method[Gift, Balance]{Name: "grant"}
 type Method[Q, A any] struct {
 	Name string // letters, digits and underscores
 }
 
-// Handle declares the handler of a method. The text of its error goes to the caller. Changes to the state are not
-// undone, so check first.
+// Handle declares the handler of a method. If the handler returns an error, the caller gets its text. Changes to the
+// state are not undone, so validate the argument first.
 func Handle[S, Q, A any](m Method[Q, A], handler func(s *S, t *Tick, argument Q) (A, error)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

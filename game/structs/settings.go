@@ -7,7 +7,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// SettingsHandler is what [Settings] returns.
+// A SettingsHandler is the value of Rules.Settings. Create one with [Settings].
 type SettingsHandler[S any] struct {
 	typ    reflect.Type
 	decode func(settings []byte) (any, error)
@@ -15,11 +15,11 @@ type SettingsHandler[S any] struct {
 	err    error
 }
 
-// Settings declares the struct C that a match's JSON settings are decoded into, on top of the defaults. The handler
-// checks the values and copies what the game needs into the state. An unknown field, a wrong type or an error of the
-// handler refuses the match.
+// Settings declares the struct C into which a match's JSON settings are decoded, on top of defaults. The handler
+// validates the values and copies what the game needs into the state. If the settings have an unknown field or a wrong
+// type, or the handler fails, the match is refused with an error that wraps [game.ErrSettings].
 //
-// Only fields with the tag show:"all" are sent to predicting clients; there, the others keep their defaults.
+// Only fields with the tag show:"all" are public. Predicting clients have the defaults for the others.
 func Settings[S, C any](defaults C, handler func(s *S, settings C) error) SettingsHandler[S] {
 	typ := reflect.TypeFor[C]()
 	if typ.Kind() != reflect.Struct {

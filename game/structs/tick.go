@@ -7,7 +7,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Tick is a [game.Tick] whose Send, End and Finish take Go values. It is valid during the call only.
+// Tick extends [game.Tick] with timers, and with versions of Send, Emit, End and Finish that take Go values. It is
+// valid only during the call of the handler that receives it.
 type Tick struct {
 	*game.Tick
 	Hz int     // ticks per second
@@ -29,12 +30,12 @@ func (t *Tick) Send(to game.Channel, message any) { t.send(to, message) }
 // End ends the round after this tick; see [game.Tick.End]. The result is sent and stored as JSON, and may be nil.
 func (t *Tick) End(result any) { t.Tick.End(t.encodeResult(result)) }
 
-// Finish ends the match after this tick; see [game.Tick.Finish] and End.
+// Finish ends the match after this tick; see [game.Tick.Finish]. The result is encoded as for [Tick.End].
 func (t *Tick) Finish(result any) { t.Tick.Finish(t.encodeResult(result)) }
 
-// Saw is lag compensation: it returns a copy of an element with the numbers and bools that a player had on screen when
-// they made this tick's input. If the player did not see the element, or in prediction, the copy is unchanged. Saw
-// panics unless T is the element type of a list or struct that is tagged past.
+// Saw provides lag compensation. It returns a copy of element with the numbers and bools that were on a player's screen
+// when the player produced this tick's input. If the player did not see the element, and in client-side prediction, the
+// copy is unchanged. Saw panics unless T is the element type of a list or struct that is tagged past.
 //
 //	target := structs.Saw(t, shooter, m.Players[i])
 func Saw[T any](t *Tick, player uint32, element T) T {

@@ -21,12 +21,13 @@ func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
 	return Handler[S]{trigger: onTimer, name: typ.Name(), argument: typ, run: run}
 }
 
-// After starts a timer, and returns its id for Cancel. After so many seconds, rounded up to at least one tick, the
-// [Timer] handler for the type of event gets a copy of it. Timers that are due together run in the order of their
-// start.
+// After starts a timer and returns its id for [Tick.Cancel]. When the given number of seconds has passed, rounded up to
+// at least one tick, the [Timer] handler for the type of event receives a copy of event. Timers that are due in the
+// same tick run in the order in which they were started.
 //
-// A timer is part of the state: it survives a failover, and wakes a hibernated match. It ends with its round. After
-// panics if Rules.Handlers has no such handler, or if 100,000 timers are running. In prediction it does nothing.
+// Timers are part of the state: they survive a failover, and wake a hibernating match. They are discarded when the
+// round ends. After panics if Rules.Handlers has no handler for the event, if the event cannot be encoded as JSON, or
+// if 100,000 timers are running. In client-side prediction, it does nothing and returns 0.
 func (t *Tick) After(seconds float64, event any) (id uint32) {
 	if inBrowser || t.Predicting {
 		return 0

@@ -10,10 +10,10 @@ import (
 	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
-// Service stands in for a service in a test; see [Fake].
+// A Service is a fake implementation of a game's service; see [Fake].
 type Service func(request []byte) (reply []byte, err error)
 
-// Fake returns a Service for a structs.Service with the same types.
+// Fake adapts f to a [Service] for a structs.Service with the same request and reply types.
 func Fake[Q, A any](f func(request Q) (A, error)) Service {
 	return func(data []byte) ([]byte, error) {
 		var request Q
@@ -28,10 +28,10 @@ func Fake[Q, A any](f func(request Q) (A, error)) Service {
 	}
 }
 
-// Call is a call that the game has made, and that has no answer yet.
+// A Call is a service call that the game has made and that has not been answered.
 type Call struct {
 	game.Call
-	Tick uint32 // in which it was made
+	Tick uint32 // the tick in which the call was made
 }
 
 // Call implements game.Caller, with the limits of a server.
@@ -77,8 +77,8 @@ func (s *Sim) answerCalls() {
 	}
 }
 
-// Invoke runs the next tick with an invocation of a method, and returns the game's reply. For a structs.Method, the
-// argument and the reply are JSON.
+// Invoke runs one tick in which it calls a method of the game, and returns the game's reply or error. It also returns
+// an error if the game does not answer. For a structs.Method, the argument and the reply are JSON.
 func (s *Sim) Invoke(method string, argument []byte) ([]byte, error) {
 	s.invocations = append(s.invocations, game.Invocation{Method: method, Argument: argument})
 	s.Step()
@@ -89,7 +89,7 @@ func (s *Sim) Invoke(method string, argument []byte) ([]byte, error) {
 	return in.Reply, in.Err
 }
 
-// Log implements game.Logger.
+// Log implements [game.Logger] by appending to Logged.
 func (s *Sim) Log(message string, args ...any) {
 	for i := 0; i+1 < len(args); i += 2 {
 		message += fmt.Sprintf(" %v=%+v", args[i], args[i+1])

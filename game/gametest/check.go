@@ -11,32 +11,32 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// Options say how long and with what Check plays. Zero values get the defaults named.
+// Options configures [Check], [Verify] and [Snapshot]. The zero value is ready to use.
 type Options struct {
-	Seed     uint64 // of everything random; default 1
-	Runs     int    // different matches; default 3
-	Ticks    int    // ticks of each; default 600
-	Players  int    // players to keep in the match; default 8, at most the game's seats
-	Hz       int    // default the game's
-	Seats    int    // default the game's
-	Settings []byte // the game's settings; default with a Name: what Def.Named returns
-	Name     string // of the matches, for a game with Def.Named
+	Seed     uint64 // the seed for all random choices; default 1
+	Runs     int    // the number of matches to play; default 3
+	Ticks    int    // ticks per match; default 600
+	Players  int    // the number of players to aim for; default 8, at most Seats
+	Hz       int    // default Def.Hz
+	Seats    int    // default Def.Seats
+	Settings []byte // the match's settings; if it is nil and Name is set, the result of Def.Named
+	Name     string // the name of the matches, for a game with Def.Named
 
-	// Commands makes a command that a player may send, for games that are told things: Check sends many of them, some damaged. Brains
-	// that are a game.Commander send their own besides. Optional; for a game of package structs, the default is its
-	// declared commands with random arguments.
+	// Commands generates a command that a player might send. Check sends many of them and corrupts some, in addition to
+	// the commands of bots that implement game.Commander. For a game built with package structs, the default generates
+	// its declared commands with random arguments.
 	Commands func(r *game.Rand, player uint32) []byte
 
-	// Services make the replies of the game's services, by name; see Fake. Check answers calls late, in any order, and
-	// one in four with an error. Optional; for a game of package structs, the default is a reply with random values.
+	// Services holds fakes for the game's services, by name; see Fake. Check answers calls late and in any order, and
+	// fails one in four. For a game built with package structs, a service without a fake replies with random values.
 	Services map[string]Service
 
-	// Lines has Check run the test once more with go test -coverprofile, and log (go test -v shows it) the lines of the package under test that nothing reached: what no
-	// brain does and no command asks for was not checked. It takes as long as go test takes to build. Optional.
+	// Lines makes Check run the test again with go test -coverprofile, and log the lines of the package under test that
+	// were never reached, and therefore not checked. Use go test -v to see them. It adds the time of one build.
 	Lines bool
 
-	// Contact says that players can push each other or be in each other's way. Then nobody can foresee where they will be among others, and the
-	// match's See is proven for a player alone.
+	// Contact declares that players can push or block each other, which clients cannot predict. Prediction is then
+	// checked only for a player who is alone.
 	Contact bool
 
 	// Tolerance is how far a predicted field may be from the server's value, in steps of the field (1/scale for a
@@ -44,8 +44,8 @@ type Options struct {
 	// engine keep more precision than players are sent.
 	Tolerance int
 
-	// Saved are states that other versions of the rules saved, see Snapshot: at least one of every version that Def.Loads names. States
-	// of the definition's own version may be among them, to notice when its format changes and its version does not.
+	// Saved holds states from Snapshot, at least one for every version in Def.Loads. Include a state of the current
+	// version to detect a change of format without a change of Def.Version.
 	Saved []Saved
 }
 
@@ -71,8 +71,8 @@ func (o Options) withDefaults(def game.Def) Options {
 // largeJSON is the size in bytes from which saving a state as JSON costs more than the rest of a small match's tick.
 const largeJSON = 10_000
 
-// Check plays matches of a game with brains and with random players who join, leave, drop, return and send garbage, and
-// fails the test if the game breaks a promise of package game; see Verify.
+// Check runs [Verify] and fails the test if it returns an error. It also logs advice, for example if the game does not
+// set Def.Exact.
 func Check(t testing.TB, def game.Def, o Options) {
 	t.Helper()
 	if err := Verify(def, o); err != nil {
@@ -95,20 +95,20 @@ func Check(t testing.TB, def game.Def, o Options) {
 	}
 }
 
-// Verify is Check as a function. It returns the first broken promise:
+// Verify plays matches with bots and with random players who join, leave, disconnect, reconnect and send malformed
+// data. It returns an error for the first of these requirements that the game does not meet:
 //
-//   - the definition is valid, and Static is a pure function;
-//   - rows have unique ids per channel and values in their fields' ranges;
-//   - Rows, Scores and Save change nothing;
-//   - the same events and inputs give the same Save bytes and the same rows in every tick;
-//   - so they do when the match is saved and loaded into a new one at random ticks;
-//   - Load of truncated, extended or random bytes returns an error (flipped bits may load), and never panics;
-//   - where the match is a game.Seer: a client has what it needs to predict 200 ms ahead, alone every field, and among
-//     16 players their positions; chance, timers and the hidden state of enemies are allowed for;
-//   - where the match is a game.Sleeper: while no player is connected, nothing happens before NextDeadline;
-//   - all of that holds for matches that begin with what another version of the rules saved, for every version in Def.Loads.
-//
-// A game with Def.Exact unset is not held to equal bytes in two runs, all else is checked.
+//   - The definition passes Validate and Vet, and Static is a pure function.
+//   - Rows pass [game.Rows.Check], and the saved state has at most 64 MiB.
+//   - Rows, Scores and Save do not change the state.
+//   - With Def.Exact, the same events and input produce the same saved state and rows in every tick, even if the match
+//     is saved and loaded into a new one at random ticks.
+//   - Load returns an error for truncated, extended or random data, and never panics. Data with flipped bits may load.
+//   - If the match is a [game.Seer], a client can predict 200 ms ahead: every field if the player is alone, and
+//     positions among 16 players. Differences caused by randomness, timers and the hidden state of enemies are
+//     tolerated.
+//   - If the match is a [game.Sleeper], nothing happens before NextDeadline while no player is connected.
+//   - Matches can continue from the saved states of every version in Def.Loads.
 func Verify(def game.Def, o Options) error {
 	if err := errors.Join(def.WithDefaults().Validate(), def.Vet()); err != nil {
 		return err

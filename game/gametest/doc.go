@@ -1,13 +1,15 @@
-// Package gametest checks that a game keeps the promises of package game, and runs games without a server.
+// Package gametest runs games without a server, and checks that they meet the requirements of package game.
 //
-// [Check] is one line in a game's tests:
+// [Check] plays random matches to test determinism, saving and loading, prediction and hibernation:
 //
 //	func TestContract(t *testing.T) { gametest.Check(t, mygame.Game(), gametest.Options{}) }
 //
-// Rules that load what other versions of them saved (game.Def.Loads) are checked with such states: [Snapshot] makes them, once for each
-// version that is released, to be kept as JSON in testdata and handed to later versions' tests in Options.Saved.
+// To test upgrades, create a saved state of each released version with [Snapshot], keep it as JSON in testdata, and
+// pass it to the tests of later versions in Options.Saved.
 //
-// [Sim] is a match in memory: it plays the loop's part, one tick per call, with bots that see only what their clients
-// would. Tests of rules, measurements of fun and benchmarks are built on it. Everything here is deterministic: equal
-// seeds give equal runs. Nothing here is safe for use by several goroutines at once.
+// [Sim] runs one match in memory, a tick at a time, for unit tests, balancing and benchmarks. Its bots see only what
+// their clients would receive. [Cluster] runs several matches that transfer players to each other.
+//
+// Everything in this package is deterministic: the same seed produces the same run. Its types are not safe for
+// concurrent use.
 package gametest

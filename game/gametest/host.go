@@ -18,7 +18,7 @@ var (
 	_ game.Logger     = (*Sim)(nil)
 )
 
-// Inputs implements game.Host.
+// Inputs implements [game.Host]. It returns a player's samples for the current tick.
 func (s *Sim) Inputs(player uint32) []game.Input {
 	if i := s.index(player); i >= 0 {
 		return s.seats[i].spent
@@ -29,7 +29,8 @@ func (s *Sim) Inputs(player uint32) []game.Input {
 // NewID implements game.Host.
 func (s *Sim) NewID() uint32 { s.lastID++; return s.lastID }
 
-// Send implements game.Host: the message is in Sent until the next tick. One that is too long panics, where a server logs it.
+// Send implements [game.Host]. The message is in Sent until the next tick. Send panics if the message is too long or
+// addressed to [game.Near], where a server would log an error.
 func (s *Sim) Send(to game.Channel, msg []byte) {
 	if len(msg) > game.MaxSend {
 		panic(fmt.Sprintf("message is %d bytes, the maximum is %d", len(msg), game.MaxSend))
@@ -56,7 +57,8 @@ func (s *Sim) Lock(on bool) { s.Locked = on }
 // Saved implements game.Saver.
 func (s *Sim) Saved(player uint32) []byte { return append([]byte(nil), s.Saves[player]...) }
 
-// Save implements game.Saver. It panics where a server would log that the save is not kept.
+// Save implements [game.Saver]. It panics if the game does not set Def.Saves or the data is too large, where a server
+// would log an error.
 func (s *Sim) Save(player uint32, data []byte) {
 	limit := game.MaxSave
 	if s.Def.LargeSaves {
@@ -97,7 +99,8 @@ func (s *Sim) End(result []byte) {
 	}
 }
 
-// Saw implements game.Rewinder. What a player sees is what Input was told, by default the tick before.
+// Saw implements [game.Rewinder]. It rewinds to the Seen tick of the player's input, by default the previous tick; see
+// [Sim.Input].
 func (s *Sim) Saw(player, row uint32) []int32 {
 	i := s.index(player)
 	if i < 0 || s.past == nil || len(s.seats[i].spent) == 0 {

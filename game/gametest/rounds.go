@@ -7,9 +7,9 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// NextRound starts the next round with the next Step, in which everybody joins again. In a game with Def.Intermission,
-// it first runs the last tick of the intermission, and the new round gets the state after it. The error is that of
-// Def.New.
+// NextRound starts the next round. In its first Step, everybody joins again. If the game has Def.Intermission,
+// NextRound first runs the last tick of the intermission, and passes the resulting state to the new round. It returns
+// an error if Def.New fails.
 func (s *Sim) NextRound() error {
 	setup := s.Setup
 	setup.Seed, setup.Round = game.NewRand(setup.Seed).Uint64(), setup.Round+1

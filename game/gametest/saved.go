@@ -9,17 +9,19 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Saved is a match as a version of the rules left it. It goes through encoding/json unchanged.
+// Saved is a snapshot of a match, for testing that later versions of the game can load it. It can be stored with
+// encoding/json.
 type Saved struct {
-	Version uint32        // of the rules
-	Setup   game.Setup    // that the match was made with; Static is left out
-	Tick    uint32        // last that ran
-	LastID  uint32        // last row id given
-	Players []game.Player // who has a seat or watches
-	State   []byte        // what Save returned
+	Version uint32        // the Def.Version that saved the state
+	Setup   game.Setup    // the setup of the match, without Static
+	Tick    uint32        // the last tick that ran
+	LastID  uint32        // the last id that Tick.NewID returned
+	Players []game.Player // the players and spectators
+	State   []byte        // the result of Match.Save
 }
 
-// Snapshot plays one match as Verify does, and returns what it is after the last tick: to be kept for the tests of later versions.
+// Snapshot plays one match as [Verify] does, and returns its state after the last tick. Keep the result for the tests
+// of later versions; see Options.Saved.
 func Snapshot(def game.Def, o Options) (Saved, error) {
 	o = o.withDefaults(def)
 	s, err := New(def, game.Setup{Seed: o.Seed, Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name})
@@ -89,11 +91,12 @@ func verifyOne(def game.Def, k *Saved, o Options) error {
 	return checkLoads(&old, k.State, d.rand)
 }
 
-// ErrLoad says that the rules refuse a saved state.
+// ErrLoad is wrapped by the errors of [Rehearse] and [Verify] if the game cannot load a saved state.
 var ErrLoad = errors.New("load")
 
-// Rehearse goes on from a saved state for some ticks, with random players in the places of those who are there, and returns the first thing that
-// is wrong; ErrLoad if the rules refuse the state. Rules that panic let the panic through.
+// Rehearse loads a saved state and runs it for the given number of ticks, with random actions for its players. It
+// returns the first problem that it finds. If the game cannot load the state, the error wraps [ErrLoad]. Rehearse does
+// not recover from a panic in Step.
 func Rehearse(def game.Def, k Saved, ticks int) error {
 	def = def.WithDefaults()
 	s, err := resume(def, &k)

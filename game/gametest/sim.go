@@ -8,37 +8,46 @@ import (
 	"github.com/overtime-server/overtime/game/internal/past"
 )
 
-// Sim is one match without a server. It implements game.Host for the rules that it runs. Change a Sim only through its
-// methods; the exported fields are for reading.
+// A Sim runs one match without a server, and acts as its [game.Host]. Create one with [New]. Methods such as Join,
+// Input and Command queue something for the next tick, and [Sim.Step] runs that tick.
+//
+// The exported fields are read-only, except where noted.
 type Sim struct {
-	Def   game.Def
-	Setup game.Setup
-	Match game.Match
+	Def   game.Def   // with defaults applied
+	Setup game.Setup // the setup of the current round
+	Match game.Match // the state of the current round
 
-	Tick     uint32 // last tick that ran
-	Players  []game.Player
-	Rows     *game.Rows // public rows after that tick, sorted
-	Result   []byte     // what the rules gave to Tick.End, nil before
-	Ended    bool
-	Messages int       // reliable messages sent, one per recipient channel
-	Sent     []Message // those of the last tick
-	Emitted  []Emitted // events for the backend, of all ticks
-	Locked   bool      // what the rules gave to Tick.Lock
-	Finished bool      // ended by Tick.Finish: no further round would follow
-	Kicked   []uint32  // players whom the rules asked to remove; they are gone after the tick
+	Tick     uint32        // the last tick that ran
+	Players  []game.Player // in ascending order of Number
+	Rows     *game.Rows    // the rows after the last tick, sorted
+	Result   []byte        // the last result passed to Tick.End or Tick.Finish, or nil
+	Ended    bool          // the round has ended
+	Messages int           // the number of calls of Tick.Send so far
+	Sent     []Message     // the messages of the last tick
+	Emitted  []Emitted     // the events passed to Tick.Emit so far
+	Locked   bool          // the last value passed to Tick.Lock
+	Finished bool          // Tick.Finish has ended the match
+	Kicked   []uint32      // the players kicked in the running tick; Step removes them before it returns
 
-	// Saves are the players' saves, by number. A test may set them before the tick in which a player joins.
+	// Saves holds the players' saves, by player number. A test may set a save before the tick in which the player
+	// joins.
 	Saves map[uint32][]byte
 
-	FinalScores map[uint32]int32 // by player: what the rules gave to Tick.FinalScore
+	FinalScores map[uint32]int32 // the points passed to Tick.FinalScore in this round, by player number
 
-	// Services are fakes by name, which a test may set. Each Step first answers the calls to them. Other calls stay in
-	// Calls, oldest first, until Answer or their timeout.
+	// Services holds fake services by name, and may be set by a test. Each Step first answers the pending calls to
+	// them.
 	Services map[string]Service
-	Calls    []Call
-	Logged   []string // by Tick.Log, in all ticks: the message, and key=value for each pair
 
-	// Transfers are those without an outcome, oldest first, until Settle. A Cluster settles them by itself.
+	// Calls holds the unanswered calls, oldest first. A call without a fake stays until Answer is called or it times
+	// out.
+	Calls []Call
+
+	// Logged holds all lines passed to Tick.Log, each as the message followed by key=value pairs.
+	Logged []string
+
+	// Transfers holds the pending transfers, oldest first, until Settle is called. A Cluster settles them
+	// automatically.
 	Transfers []game.Transfer
 
 	arrivals    []game.Arrival
@@ -56,7 +65,7 @@ type Sim struct {
 	past    *past.Past // for Saw; nil if no kind has one
 }
 
-// Message is what the rules gave to Tick.Send.
+// A Message records a call of Tick.Send.
 type Message struct {
 	To   game.Channel
 	Data []byte
@@ -71,7 +80,8 @@ type seat struct {
 	seq    uint32
 }
 
-// New makes a match of a game for a setup; Static is filled in, zero Hz and Seats get the game's defaults.
+// New returns a Sim with a new match of the game. If the setup's Hz, Seats or Static are unset, they are taken from
+// def. New returns an error if def is invalid or def.New fails.
 func New(def game.Def, setup game.Setup) (*Sim, error) {
 	def = def.WithDefaults()
 	if err := def.Validate(); err != nil {
@@ -96,7 +106,8 @@ func New(def game.Def, setup game.Setup) (*Sim, error) {
 	return s, nil
 }
 
-// Join seats a player and returns their number; p.Number is ignored. They are online.
+// Join adds an online player and returns their number. It ignores p.Number and p.Online, and does not enforce the
+// number of seats or a lock.
 func (s *Sim) Join(p game.Player) uint32 {
 	s.numbers++
 	p.Number, p.Online = s.numbers, true
@@ -106,7 +117,7 @@ func (s *Sim) Join(p game.Player) uint32 {
 	return p.Number
 }
 
-// Bots seats n players with the game's brains at a skill and returns the first one's number.
+// Bots adds n bots without a team, as [Sim.Bot] does, and returns the number of the first.
 func (s *Sim) Bots(n, skill int) uint32 {
 	first := s.numbers + 1
 	for range n {
@@ -115,7 +126,8 @@ func (s *Sim) Bots(n, skill int) uint32 {
 	return first
 }
 
-// Bot seats a player with the game's brain at a skill, in a team or 0, and returns their number.
+// Bot adds a bot with a skill from 0 to 100 and a team, or 0 for none, and returns its player number. It panics if the
+// game has no Def.Brain.
 func (s *Sim) Bot(skill int, team uint32) uint32 {
 	number := s.Join(game.Player{Name: fmt.Sprintf("bot %d", s.numbers+1), Bot: true, Team: team})
 	s.Drive(number, s.Def.Brain(game.BrainSetup{
@@ -124,7 +136,7 @@ func (s *Sim) Bot(skill int, team uint32) uint32 {
 	return number
 }
 
-// Drive lets a brain think for a player before every tick; nil takes it away.
+// Drive makes b control a player whenever [Sim.Think] is called. A nil b removes the player's brain.
 func (s *Sim) Drive(player uint32, b game.Brain) {
 	if i := s.index(player); i >= 0 {
 		s.seats[i].brain = b
@@ -132,7 +144,7 @@ func (s *Sim) Drive(player uint32, b game.Brain) {
 	}
 }
 
-// Leave removes a player for good.
+// Leave removes a player from the match.
 func (s *Sim) Leave(player uint32) {
 	if i := s.index(player); i >= 0 {
 		s.Players = slices.Delete(s.Players, i, i+1)
@@ -141,13 +153,13 @@ func (s *Sim) Leave(player uint32) {
 	}
 }
 
-// Drop breaks a player's connection; the seat is kept.
+// Drop disconnects a player, who keeps their seat.
 func (s *Sim) Drop(player uint32) { s.setOnline(player, false, game.EventDrop) }
 
-// Return brings a dropped player back.
+// Return reconnects a disconnected player.
 func (s *Sim) Return(player uint32) { s.setOnline(player, true, game.EventReturn) }
 
-// Reload brings a player back, dropped or not, whose page was loaded again.
+// Reload simulates a page reload: the player is disconnected if they were online, and returns with a new client.
 func (s *Sim) Reload(player uint32) {
 	s.Drop(player)
 	if i := s.index(player); i >= 0 {
@@ -163,13 +175,15 @@ func (s *Sim) setOnline(player uint32, on bool, kind game.EventKind) {
 	}
 }
 
-// Command queues one command of a player for the next tick.
+// Command queues a player's command for the next tick. It does not copy data. For a game built with package structs,
+// data is the command's name, a space, and the argument as JSON.
 func (s *Sim) Command(player uint32, data []byte) { s.event(game.EventCommand, player, data) }
 
-// Admin queues an operator's event for the next tick.
+// Admin queues a [game.EventAdmin] for the next tick.
 func (s *Sim) Admin(data []byte) { s.event(game.EventAdmin, 0, data) }
 
-// Input queues a sample of a player for the next tick. Seen is kept where it is set, else it is the last tick; of more than two the oldest are lost, as with the server's credits.
+// Input queues a player's input sample for the next tick, and assigns its Seq. If in.Seen is zero or in the future, it
+// is set to the last tick. Only the newest [game.MaxInputsTick] samples are kept.
 func (s *Sim) Input(player uint32, in game.Input) {
 	i := s.index(player)
 	if i < 0 {
@@ -191,8 +205,8 @@ func (s *Sim) event(kind game.EventKind, player uint32, data []byte) {
 	s.events = append(s.events, game.Event{Kind: kind, Player: player, Data: data})
 }
 
-// Think lets the brains of all online players choose their controls and commands for the next tick. Step does not: a benchmark may
-// time the two apart.
+// Think queues the input and commands of all online players who have a brain. It is separate from [Sim.Step] so that
+// benchmarks can time the two individually.
 func (s *Sim) Think() {
 	for i := range s.seats {
 		if b := s.seats[i].brain; b != nil && s.Players[i].Online {
@@ -206,7 +220,7 @@ func (s *Sim) Think() {
 	}
 }
 
-// Step runs one tick of the rules and collects the rows.
+// Step runs one tick and updates Rows. It does not recover from a panic in the game.
 func (s *Sim) Step() {
 	s.Tick++
 	s.Sent = s.Sent[:0]
@@ -233,14 +247,14 @@ func (s *Sim) Step() {
 	}
 }
 
-// Collect fills Rows anew from the match.
+// Collect rebuilds Rows from the match's current state.
 func (s *Sim) Collect() {
 	s.Rows.Reset()
 	s.Match.Rows(s.Rows)
 	s.Rows.Sort()
 }
 
-// Run is Think and Step n times, or until the match has ended.
+// Run calls [Sim.Think] and [Sim.Step] n times, or until the round ends.
 func (s *Sim) Run(n int) {
 	for ; n > 0 && !s.Ended; n-- {
 		s.Think()
@@ -248,7 +262,7 @@ func (s *Sim) Run(n int) {
 	}
 }
 
-// Player returns a player's entry, or nil.
+// Player returns a pointer to the element of Players with the given number, or nil.
 func (s *Sim) Player(number uint32) *game.Player {
 	if i := s.index(number); i >= 0 {
 		return &s.Players[i]
@@ -264,7 +278,7 @@ func (s *Sim) index(number uint32) int {
 	return i
 }
 
-// Pending returns the samples of a player that wait for the next tick. The slice is valid until Step.
+// Pending returns the input samples that are queued for a player. The slice is valid until the next Step.
 func (s *Sim) Pending(player uint32) []game.Input {
 	if i := s.index(player); i >= 0 {
 		return s.seats[i].inputs

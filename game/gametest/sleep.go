@@ -8,7 +8,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Emitted is what the game gave to Tick.Emit.
+// Emitted records a call of Tick.Emit.
 type Emitted struct {
 	Tick uint32
 	Name string

@@ -2,8 +2,9 @@ package gametest
 
 import "github.com/overtime-server/overtime/game"
 
-// View is what one player's client sees of a Sim: the rows of channel All, of their team, of their own, and those with a place that are within Def.Near's
-// Reach. It implements game.View, and follows the Sim as it goes on.
+// A View is the part of a [Sim] that one player's client receives: the rows in [game.All], in the player's team channel
+// and own channel, and the rows with a position within Def.Near.Reach. It implements [game.View], and always reflects
+// the Sim's latest tick.
 type View struct {
 	sim    *Sim
 	player uint32
@@ -14,7 +15,7 @@ var (
 	_ game.Texts = (*View)(nil)
 )
 
-// ViewOf returns the view of a player. One who is not in the match sees channel All.
+// ViewOf returns a player's view. For a number that is not in the match, the view has only the public rows.
 func (s *Sim) ViewOf(player uint32) *View { return &View{sim: s, player: player} }
 
 // Tick implements game.View.

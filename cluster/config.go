@@ -21,105 +21,241 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Config is what a node is made from. The zero value of a field means its default. Addresses are HOST:PORT or a URL;
-// port 0 takes a free one.
+// Config configures a [Node]. Only Games is required; the zero value of any other field selects its default.
+//
+// Listener addresses are HOST:PORT or a URL, and port 0 selects a free port. Most fields correspond to a flag of the
+// serve command, and errors refer to them by the flag's name. The functions in a Config are called concurrently.
 type Config struct {
-	Games []game.Def // what the node hosts; at least one, the first is quickplay's default
+	// Games lists the games that the node hosts. The first is the default, for example for quickplay.
+	Games []game.Def
 
-	Services []Service // the functions that the games call; see Serve
+	// Services provides the functions that the games call; see Serve. It must have every service that a game lists in
+	// Def.Services.
+	Services []Service
 
-	Listen       string   // for players; default 127.0.0.1:8080
-	Admin        string   // for operators; default 127.0.0.1:8081; elsewhere than on loopback it needs AdminKey
-	AdminKey     string   // bearer token for the admin listener; default: none, on loopback only
-	AdminReadKey string   // bearer token with which one may only read there; default: none. It needs AdminKey
-	AdminKeyFile string   // file with AdminKey, instead of it; read anew by Reload
-	ReadKeyFile  string   // the same for AdminReadKey
-	Public       string   // how clients reach the player listener, HOST:PORT or URL; default: under the name that their request names
-	Origins      []string // web origins that may use the player listener besides its own, such as https://play.example.com
-	TLSCert      string   // file with the certificate chain, PEM; with TLSKey the player listener speaks TLS
-	TLSKey       string   // file with the private key, PEM
-	AdminTLSCert string   // the same for the admin listener, which then speaks TLS
+	// Listen is the address of the player listener. The default is 127.0.0.1:8080.
+	Listen string
+
+	// Admin is the address of the admin listener. The default is 127.0.0.1:8081. An address other than loopback
+	// requires an admin key.
+	Admin string
+
+	// AdminKey is the bearer token for the admin API. Without a key, any user of the machine can call the API.
+	AdminKey string
+
+	// AdminReadKey is an optional bearer token for read-only access. It requires an admin key.
+	AdminReadKey string
+
+	// AdminKeyFile names a file with the admin key, as an alternative to AdminKey. Node.Reload reloads it.
+	AdminKeyFile string
+
+	// ReadKeyFile names a file with the read-only key, as an alternative to AdminReadKey. Node.Reload reloads it.
+	ReadKeyFile string
+
+	// Public is the HOST:PORT or URL at which clients reach the player listener. By default, it is derived from each
+	// request or, in a cluster, from the advertised address.
+	Public string
+
+	// Origins lists the web origins that may use the player listener in addition to its own, such as
+	// https://play.example.com. The patterns https://*.example.com and * are allowed.
+	Origins []string
+
+	// TLSCert names a PEM file with a certificate chain. Together with TLSKey, it enables TLS on the player listener.
+	TLSCert string
+
+	// TLSKey names a PEM file with the private key for TLSCert.
+	TLSKey string
+
+	// AdminTLSCert and AdminTLSKey are like TLSCert and TLSKey, but for the admin listener.
+	AdminTLSCert string
 	AdminTLSKey  string
 
-	// With Domains, in place of TLSCert, the node obtains and renews its certificate by ACME and accepts the CA's terms
-	// of service. It needs Data, and the CA must reach the player listener on port 443. Listen then defaults to :443.
-	Domains   []string
-	ACMEURL   string // of the CA's directory; default: Let's Encrypt
-	ACMEEmail string // contact address given to the CA; default: none
+	// Domains lists DNS names for which the node obtains and renews a certificate with ACME, as an alternative to
+	// TLSCert. Setting it accepts the CA's terms of service, and changes the default of Listen to :443. It requires
+	// Data, and the CA must be able to reach the player listener on port 443.
+	Domains []string
 
-	// The game's own website, on Listen besides the server's routes (/v1/, /overtime.js, /healthz and /readyz). A request for a file of Page gets that
-	// file, every other one goes to the handler that Handler returns. Without both, the page that plays the arena is served.
-	Page    fs.FS                    // with index.html at its top, or in its only folder
-	Handler func(*Node) http.Handler // called once, before Start returns
-	Rules   fs.FS                    // what overtime page has made: with it browsers play the rules ahead of the server. It may come later
-	Bots    int                      // bots that play the first game here, round after round, as quickplay sends them; they need guests
+	// ACMEURL is the URL of the CA's directory. The default is Let's Encrypt.
+	ACMEURL string
 
-	Data           string        // directory for the node's key and for results; default: nothing is kept
-	Durable        bool          // matches survive a restart and can hibernate, see DURABLE.md; it needs Data
-	SecretFile     string        // keys that sign players' tokens, one base64 key of 32 bytes a line; default: the node's own, kept in Data
-	Record         string        // directory for journals of all matches, one file each; default: none are written
-	RecordMaxBytes int64         // of all recordings in Record: beyond, the oldest are removed; default: none are
-	RecordMaxAge   time.Duration // after which a recording is removed; default: none are
-	Queues         string        // file with the rules of queues, see package matchmaker; default: every queue has the default rules
-	NoGuests       bool          // only players with a token may play
-	Webhook        Webhook       // where results are delivered; default: nowhere
+	// ACMEEmail is an optional contact address for the CA.
+	ACMEEmail string
 
-	// A game without a backend; see ROOMS.md, SIGNIN.md and PROGRESS.md. The functions are called concurrently.
-	Rooms   float64           // share of MaxMatches that players may create as rooms; default 0.5; negative: none
-	Players string            // file with the queues and sign-in providers that players may use; default: none
-	SignIn  map[string]SignIn // further providers, by name
-	// OnAuth is asked before a player signs in, or gets a seat or a ticket from the player API. It is not asked for
-	// Node.Place or the admin API. See Refuse.
+	// Page holds the game's web client, with index.html at its root or in its only folder. The player listener serves
+	// its files beside the built-in routes (/v1/, /overtime.js, /healthz and /readyz). If Page and Handler are both
+	// nil, the node serves the client of the arena example.
+	Page fs.FS
+
+	// Handler returns the handler for requests that match neither a built-in route nor a file of Page. It is called
+	// once, before Start returns.
+	Handler func(*Node) http.Handler
+
+	// Rules holds the WebAssembly modules for client-side prediction, as written by "overtime page". Modules that
+	// appear after Start are loaded too. If it is nil, browsers do not predict.
+	Rules fs.FS
+
+	// Bots is the number of bots that keep playing the first game. They join through quickplay as guests, so Bots
+	// cannot be combined with NoGuests.
+	Bots int
+
+	// Data is the directory for the node's signing key, match results and other persistent data. Only one process can
+	// use it at a time. If it is empty, none of these are stored.
+	Data string
+
+	// Durable saves running matches in Data, which it requires, so that they survive a restart and can hibernate. See
+	// DURABLE.md.
+	Durable bool
+
+	// SecretFile names a file with the keys for player tokens, one base64-encoded 32-byte key per line. The first key
+	// signs, and all keys verify. By default, the node generates a key and keeps it in Data.
+	SecretFile string
+
+	// Record is a directory in which every match is recorded, one file each; see Replay. If it is empty, matches are
+	// not recorded.
+	Record string
+
+	// RecordMaxBytes is the total size of the recordings above which the oldest are deleted. Zero means no limit.
+	RecordMaxBytes int64
+
+	// RecordMaxAge is the age at which a recording is deleted. Zero means no limit.
+	RecordMaxAge time.Duration
+
+	// Queues names a file with the configuration of the matchmaking queues; see package matchmaker. Without it, every
+	// queue has the default configuration.
+	Queues string
+
+	// NoGuests refuses guests, so that players must sign in or have a token from the game's backend.
+	NoGuests bool
+
+	// Webhook configures the delivery of match results to a backend.
+	Webhook Webhook
+
+	// Rooms is the share of MaxMatches that players may create as rooms. The default is 0.5, and a negative value
+	// disables rooms. See ROOMS.md.
+	Rooms float64
+
+	// Players names an optional file with the queues and sign-in providers that players may use. See SIGNIN.md.
+	Players string
+
+	// SignIn holds additional sign-in providers, by name.
+	SignIn map[string]SignIn
+
+	// OnAuth, if not nil, is called before a player signs in, or gets a seat or a ticket from the player API. An error
+	// refuses the request; see Refuse. It is not called for Node.Place or the admin API.
 	OnAuth func(ctx context.Context, v *Visit) error
-	// Store keeps players' progress: a postgres:// URL, an SQLite file or "off". The program must import the driver.
-	// Default: players.db in Data, on a single node that has the driver for SQLite.
+
+	// Store is the database for players' progress: a postgres:// URL, the path of an SQLite file, or "off". The program
+	// must import the driver, and a cluster requires PostgreSQL. On a single node that has the SQLite driver, the
+	// default is players.db in Data. See PROGRESS.md.
 	Store string
-	// OnResult decides what a finished round writes to the store; default: Writes.Default. It may be called again for
-	// a round after a failover, and must return quickly.
+
+	// OnResult decides what a round writes to the store. If it is nil, Writes.Default is used. It must return quickly,
+	// and may be called again for the same round after a failover.
 	OnResult func(r Result, w *Writes)
+
 	// Boards declares leaderboards, by name or by a prefix followed by "*". A board has every option that any matching
 	// entry sets, here or under "boards" in the file Players. It must not be changed after Start.
 	Boards map[string]Board
 
-	// Cluster mode, with Gossip. All nodes of a cluster have the same SecretFile, which is then required.
-	Gossip string // listener for gossip, TCP and UDP; default: none, a node alone
-	// only nodes with the same name join each other; up to 32 printable ASCII characters, default "overtime"
-	ClusterName string
-	// HOST:PORT under which other nodes reach Gossip; default: Gossip, or the address from which Join is reached
-	Advertise      string
-	AdvertiseLink  string         // HOST:PORT under which other nodes reach Link; default: its port under the host of Advertise
-	Join           []string       // HOST:PORT of nodes that are probably there; names may stand for many addresses
-	Link           string         // listener for calls between nodes; default: Gossip's host, and its port plus one
-	Region         string         // where this node is; matches can ask for it
-	Zone           string         // failure domain within the region; a match's three nodes are placed in different ones
-	Proxy          bool           // players cannot reach this node directly: the node that they reach passes their bytes on
-	Version        string         // of the program, shown to operators
-	NoCompression  bool           // no permessage-deflate for anybody, where a proxy breaks it; clients can decline it for themselves
-	TrustedProxies []netip.Prefix // reverse proxies whose forwarding headers are trusted; loopback always is
-	ProxyHeader    string         // in which they write the client's address; default: X-Forwarded-For, else Forwarded
-	TwoNodes       TwoNodes       // what a match does that only two nodes know when one of them dies; default TwoNodesSafe
+	// Gossip is the TCP and UDP address for membership gossip. Setting it enables cluster mode, which requires a
+	// SecretFile with the same keys on all nodes.
+	Gossip string
 
-	// NoForcedRecovery lets a minority of the nodes wait for the others, or for an operator, however long that takes.
-	// By default it resumes matchmaking after 10 minutes, and a partition that lasts longer has a lobby on each side.
-	// Nor is a match reported as lost while nodes that may run it are silent.
+	// ClusterName keeps clusters apart: only nodes with the same name join each other. It has up to 32 printable ASCII
+	// characters. The default is "overtime".
+	ClusterName string
+
+	// Advertise is the HOST:PORT at which other nodes reach Gossip. The default is Gossip, or the local address from
+	// which Join is reached.
+	Advertise string
+
+	// AdvertiseLink is the HOST:PORT at which other nodes reach Link. The default is the host of Advertise with the
+	// port of Link.
+	AdvertiseLink string
+
+	// Join lists seed nodes as HOST:PORT. A DNS name may resolve to several nodes. It requires Gossip.
+	Join []string
+
+	// Link is the address for traffic between nodes. The default is the host of Gossip with the next higher port.
+	Link string
+
+	// Region is the node's region, which matches can request. It has up to 64 bytes.
+	Region string
+
+	// Zone is the node's failure domain within its region. A match's owner, standby and witness are placed in different
+	// zones where possible.
+	Zone string
+
+	// Proxy declares that players cannot reach this node directly. The node that they do reach then forwards their
+	// connections instead of redirecting them. It requires Gossip.
+	Proxy bool
+
+	// Version is the version of the program, which is shown to operators.
+	Version string
+
+	// NoCompression disables WebSocket compression (permessage-deflate) for all clients. Use it if a proxy breaks
+	// compression.
+	NoCompression bool
+
+	// TrustedProxies lists the reverse proxies whose forwarding headers are trusted. Loopback is always trusted.
+	TrustedProxies []netip.Prefix
+
+	// ProxyHeader is the header in which trusted proxies send the client's address. The default is X-Forwarded-For, or
+	// Forwarded if that is absent.
+	ProxyHeader string
+
+	// TwoNodes is the failover policy for a match that has only two nodes. The default is TwoNodesSafe.
+	TwoNodes TwoNodes
+
+	// NoForcedRecovery makes nodes without a quorum wait indefinitely for the other nodes, or for an operator. They
+	// then also do not report a match as lost while a node that may be running it is unreachable. By default, they
+	// resume matchmaking after 10 minutes, so each side of a longer network partition has its own lobby.
 	NoForcedRecovery bool
 
-	MaxMatches   int           // running at once; default 1,000
-	MaxWorlds    int           // that exist in the whole cluster, asleep or not; default 100,000
-	MaxPlayers   int           // connections; default 20,000
-	MaxRedundant int           // redundant connections of players who see packet loss; default 1,500, negative: none
-	PlayerRate   int           // HTTP requests per second of one player, with a burst of six times that; default 10
-	AdminRate    int           // requests that one address may make a second on the admin listener, and four times as many at once; default 50
-	EmptyAfter   time.Duration // a match ends after so long without anybody; default 5 s
-	SeatHold     time.Duration // for which a dropped player's seat is kept; default 60 s
-	StopWithin   time.Duration // Run gives a graceful stop so long; default 10 s
+	// MaxMatches limits the matches that run on this node at once. The default is 1,000.
+	MaxMatches int
 
-	// Limits of one client address, which many players may share. See ROOMS.md.
-	AddressRate    int // HTTP requests per second; default 30 times PlayerRate, or PlayerRate if that is below 10
-	AddressCodes   int // burst of wrong room codes; default 400
-	AddressMatches int // matches that it has started and that still exist; default a third of MaxMatches
+	// MaxWorlds limits the worlds in the whole cluster, including sleeping ones. The default is 100,000.
+	MaxWorlds int
 
-	Log *slog.Logger // default: slog.Default
+	// MaxPlayers limits the player connections to this node. The default is 20,000.
+	MaxPlayers int
+
+	// MaxRedundant limits the additional connections that players open to hide packet loss. The default is 1,500, and a
+	// negative value disables them.
+	MaxRedundant int
+
+	// PlayerRate limits each player's HTTP requests per second, with a burst of six times the rate. The default is 10.
+	PlayerRate int
+
+	// AdminRate limits the admin requests per second from each client address, with a burst of four times the rate. The
+	// default is 50.
+	AdminRate int
+
+	// EmptyAfter is how long a match continues without a connected player or a held seat. The default is 5 seconds.
+	EmptyAfter time.Duration
+
+	// SeatHold is how long a disconnected player keeps their seat, unless the game or the match specifies it. The
+	// default is 60 seconds.
+	SeatHold time.Duration
+
+	// StopWithin is the timeout for a graceful shutdown. The default is 10 seconds for Run, and 30 seconds for package
+	// server.
+	StopWithin time.Duration
+
+	// AddressRate limits the HTTP requests per second from each client address, which many players may share. The
+	// default is 30 times PlayerRate, or PlayerRate itself if that is below 10.
+	AddressRate int
+
+	// AddressCodes is the burst of wrong room codes allowed from each client address. The default is 400.
+	AddressCodes int
+
+	// AddressMatches limits the existing matches that were started from each client address. The default is a third of
+	// MaxMatches.
+	AddressMatches int
+
+	// Log receives the node's log. The default is slog.Default().
+	Log *slog.Logger
 
 	net        network        // tests put a simulated one here
 	disk       durable.Config // tests set SleepAfter and Create
@@ -133,27 +269,41 @@ type Config struct {
 	lateBots bool   // Run starts Bots once this is the only node, so that they take the seats of the previous build's
 }
 
-// Webhook says where the results of matches are delivered, at least once each and in any order. The node on which the match ended delivers its
-// result; if that node dies, the one that keeps a copy of the result does. The request is a POST of the match as GET /v1/matches/{id} shows it, with
-// an "id" that is the same in every repeat. Its header Overtime-Signature is t=UNIX,v1=HEX, where HEX is the HMAC-SHA256 of UNIX, a point and the
-// body under the secret. A status of 200 to 299 means that the result has arrived.
+// Webhook configures the delivery of match results to a backend. Each result is delivered at least once, in no
+// particular order, by the node on which the match ended. If that node fails, the node that has a copy of the result
+// takes over.
+//
+// The request is a POST whose body is the match as GET /v1/matches/{id} returns it, with an "id" that is the same in
+// every retry. Its Overtime-Signature header has the form t=UNIX,v1=HEX, where HEX is the HMAC-SHA256 of UNIX, a period
+// and the body, keyed with the secret. Any 2xx status acknowledges the result.
 type Webhook struct {
-	URL        string // http or https; "": results are delivered nowhere. It needs Config.Data, where they are kept until then
-	SecretFile string // file with the secret, at least 16 bytes; white space around it is ignored
-	AtOnce     int    // deliveries on their way at a time, 1 to 4; default 2
-	Events     bool   // also deliver the events of game.Tick.Emit, whose bodies have "type": "event"
+	// URL is the http or https endpoint. If it is empty, nothing is delivered. It requires SecretFile, and Config.Data,
+	// where results wait for delivery.
+	URL string
+
+	// SecretFile names a file with the signing secret, which has at least 16 bytes. Surrounding white space is ignored.
+	SecretFile string
+
+	// AtOnce is the maximum number of concurrent requests, from 1 to 4. The default is 2.
+	AtOnce int
+
+	// Events also delivers the events of game.Tick.Emit. Their bodies have "type": "event".
+	Events bool
 
 	transport http.RoundTripper // tests put one here; nil: the machine's
 }
 
-// TwoNodes says what to do where two nodes, or the last one of three, cannot know whether the other is dead or only out of reach.
+// TwoNodes is the failover policy for a match that has only an owner and a standby. Without a third node, neither can
+// tell whether the other has failed or is only unreachable.
 type TwoNodes string
 
 const (
-	// TwoNodesSafe never lets a match run twice: it ends when its owner dies and no third node can tell.
+	// TwoNodesSafe guarantees that a match never runs twice. The match ends if its owner fails and no third node can
+	// confirm the failure.
 	TwoNodesSafe TwoNodes = "safe"
-	// TwoNodesAvailable lets the standby go on by itself when the owner's process is gone. After a split of the network a match may run
-	// twice.
+
+	// TwoNodesAvailable lets the standby take over on its own when the owner's process is gone. After a network
+	// partition, a match may run twice.
 	TwoNodesAvailable TwoNodes = "available"
 )
 

@@ -1,20 +1,27 @@
-// Package cluster is one running node: it hosts matches of the games it is given, lets players in through one HTTP listener and
-// operators through another, and keeps every match on two more nodes, so that it survives the death of any one of them. A game developer's
-// own main is a few lines around [Run]; the command overtime is another such main.
+// Package cluster runs a game server node, alone or as part of a cluster.
 //
-// This package makes the parts of a node and connects them (wiring.go). The work is done below it, in cluster/internal:
+// A [Node] hosts matches of the games in its [Config]. It serves players on one HTTP listener, and the admin API on
+// another. In cluster mode, each match also has a standby and a witness on other nodes, so that it survives the failure
+// of any one node. A node without a quorum reports that it cannot locate a match, not that the match is gone.
 //
-//	playerapi   what players may ask over HTTP
-//	lobby       tickets, seat reservations and idempotency keys, replicated with Raft
-//	failover    keeps each match on three nodes: owner, standby and witness
-//	scheduler   which nodes take a match
-//	host        the matches that run here, and orders to them
-//	routing     which node has which match, and where its players connect
-//	results     what became of matches
-//	peers       the other nodes: who they are, calls to them, whether they live
+// Most programs call [github.com/overtime-server/overtime/cluster/server.Main], which adds flags, signal handling and
+// maintenance commands. To embed a node in another program, use [Run], or [Start] and [Node.Stop].
 //
-// What these do when a node dies is told step by step in [ARCHITECTURE.md]. A node that does not see most of the cluster does not say that a match
-// is gone: it answers that it cannot know. Package playerapi documents the player listener, cluster/admin the other one.
+// # Extending a node
+//
+//   - Config.Handler adds HTTP routes. They can identify a player with [Node.Who], create a match with [Node.Create],
+//     and admit a player to it with [Node.Place].
+//   - Config.SignIn adds identity providers, and Config.OnAuth decides who may play.
+//   - [Serve] provides a function that game logic can call, and [Invoke] calls a method of a running match.
+//   - Config.OnResult writes leaderboards and ratings. [ReadSave] and [UpdateSave] access players' saves.
+//
+// # Persistence
+//
+// With Config.Data, a node stores its signing key and the results of matches. With Config.Durable, running matches also
+// survive a restart. Config.Store is the database for players' progress.
+//
+// Package [github.com/overtime-server/overtime/cluster/admin] documents the admin API. [ARCHITECTURE.md] describes the
+// internal packages, and what happens when a node fails.
 //
 // [ARCHITECTURE.md]: https://github.com/overtime-server/overtime/blob/main/.github/ARCHITECTURE.md#data-flows
 package cluster

@@ -12,48 +12,52 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// Match says what match to make. The zero value of a field means the game's default.
+// Match holds the options for [Node.Create]. The zero value of a field selects the game's default.
 type Match struct {
-	Game     string            // one of Config.Games; default: the first
-	Seats    int               // players that fit, up to 255, or more if the game takes more
-	Rounds   int               // after which the match is over; 255: it goes on for as long as somebody is there
-	Pause    time.Duration     // between two rounds, whole seconds
-	SeatHold time.Duration     // for which the seat of a player without a connection is kept, whole seconds
-	Settings []byte            // the game's own, JSON
-	Labels   map[string]string // the caller's own; open: true lets quickplay send players here
-	Key      string            // a call with the key of an earlier one returns that one's match; default: none
+	Game     string            // the name of one of Config.Games; the default is the first
+	Seats    int               // the number of players, up to the game's Def.SeatLimit
+	Rounds   int               // the number of rounds; 255 means until all players have left
+	Pause    time.Duration     // the time between rounds: whole seconds, up to an hour
+	SeatHold time.Duration     // how long a disconnected player keeps their seat; rounded up to seconds
+	Settings []byte            // the game's settings, as JSON
+	Labels   map[string]string // up to 16 labels of your own; "open": "true" admits quickplay players
+	Key      string            // an optional idempotency key: calls with the same key return the same match
 
-	// Name asks for the one match of the game that has this name; see game.Def.Named. The other fields count only if
-	// it has to be created.
+	// Name selects the game's one match with this name; see game.Def.Named. The other options apply only if that match
+	// has to be created.
 	Name string
 }
 
-// Player is somebody to let into a match.
+// Player describes a player who is being admitted to a match.
 type Player struct {
-	ID        string // the caller's own name for the player, 1 to 64 printable ASCII characters without spaces; default: that of the guest whose token the request has, or a new guest's
-	Name      string // that others see
-	Team      uint32 // from 1; 0: none
+	// ID identifies the player, with 1 to 64 printable ASCII characters and no spaces. If it is empty, Node.Place uses
+	// the guest whose token is in the request, or creates a new guest.
+	ID string
+
+	Name      string // the display name
+	Team      uint32 // starting at 1; 0 means no team
 	Bot       bool
 	Spectator bool   // takes no seat, and receives no player's private state
-	Claims    string // what the rules are to know of the player: JSON of at most 256 bytes
+	Claims    string // passed to the game as game.Player.Claims: JSON of at most 256 bytes
 }
 
-// Place is where a player plays. As JSON it is what the clients take, and what POST /v1/quickplay answers.
+// A Place tells a client where and how to join a match. Its JSON encoding is what the clients expect, and what POST
+// /v1/quickplay returns.
 type Place struct {
 	Match  string `json:"match_id"`
-	URL    string `json:"url"`
-	Token  string `json:"token"` // lets the player in for 10 minutes
+	URL    string `json:"url"`   // the WebSocket URL
+	Token  string `json:"token"` // the player token, valid for 10 minutes
 	Player string `json:"player_id"`
 	Guest  string `json:"guest_token,omitempty"` // the renewed guest token, if the request had one
 	Code   string `json:"code,omitempty"`        // if the match is a room
 }
 
-// ErrGuestToken is returned by [Node.Place] when the request's guest token is invalid or has expired. Answer it with
-// status 401, and the clients get a new guest. Requests to Config.Handler are checked before they reach it.
+// ErrGuestToken is returned by [Node.Place] when the request's guest token is invalid or has expired. Respond with
+// status 401, which makes clients create a new guest. Requests to Config.Handler are checked before they reach it.
 var ErrGuestToken = playerapi.ErrGuestToken
 
-// Create makes a match, on the node of the cluster that suits it best, and returns its id. It ends when nobody has come for a minute. Errors say
-// what is wrong with m, or that no node has room.
+// Create creates a match on the most suitable node of the cluster, and returns its id. If nobody joins within a minute,
+// the match ends. Create returns an error if m is invalid or no node has capacity.
 func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 	spec := admin.MatchSpec{
 		Game: m.Game, Seats: m.Seats, Rounds: m.Rounds, PauseSeconds: int(m.Pause / time.Second), Labels: map[string]string{},
@@ -76,8 +80,12 @@ func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 	return made.ID, nil
 }
 
-// Place signs a token for a player to join a running match, and says where to connect. It reserves no seat. r is the player's request that is being
-// answered: from it follows under which address the player reaches this server.
+// Place signs a token with which p can join a running match, and returns it with the URL to connect to. It does not
+// reserve a seat. r is the player's request, from which Place derives the address at which the player reaches the
+// server.
+//
+// Place returns an error if the match is not running or p is invalid, and [ErrGuestToken] if p has no ID and the
+// request has an invalid guest token.
 func (n *Node) Place(r *http.Request, match string, p Player) (Place, error) {
 	place, err := n.players.Place(r, match, token.Player{
 		ID: p.ID, Name: p.Name, Team: p.Team, Bot: p.Bot, Spectator: p.Spectator, Claims: p.Claims,

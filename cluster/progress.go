@@ -24,50 +24,59 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// Result is a finished or abandoned round, as Config.OnResult sees it.
+// Result describes a finished or abandoned round for Config.OnResult.
 type Result struct {
-	Match   string
-	Game    string
-	Round   uint32    // from 1
-	Ended   time.Time // in UTC; after a failover, when the next node noticed
-	Queue   string    // that the match came from, if any
-	Room    bool      // a player created the match, and may have chosen its settings
-	Labels  map[string]string
-	Result  []byte     // what the game gave to Tick.End or Tick.Finish
-	Players []Standing // once each: everybody who had a seat in the round or was assigned one, without spectators
+	Match  string
+	Game   string
+	Round  uint32    // starting at 1
+	Ended  time.Time // in UTC; after a failover, when the new owner processed the round
+	Queue  string    // the matchmaking queue that created the match, if any
+	Room   bool      // a player created the match, and may have chosen its settings
+	Labels map[string]string
+	Result []byte // the value passed to Tick.End or Tick.Finish
 
-	// Abandoned says that the match ended during the round, because all players had left. Writes.Add then counts only
-	// for players with a game.Tick.FinalScore, and Writes.Best also for those with positive points where higher is
-	// better. Without such a player, only a queue's match has a result.
+	// Players has one entry for each player who had a seat in the round or was assigned one, excluding spectators. A
+	// round remembers up to 4,000 players who have left, or fewer in a match that started while the cluster had nodes
+	// of v0.3.0.
+	Players []Standing
+
+	// Abandoned is true if the match ended during the round because all players had left. Writes.Add then applies only
+	// to players with a game.Tick.FinalScore. Writes.Best also applies to players with positive points, if higher is
+	// better. If there is no such player, OnResult is called only for a match from a queue.
 	Abandoned bool
 }
 
-// Standing is a player's outcome of a round.
+// A Standing is one player's outcome in a round.
 type Standing struct {
 	ID     string
 	Name   string
 	Team   uint32
-	Points int64 // from game.Scorer; 0 without it
+	Points int64 // from game.Scorer or game.Tick.FinalScore; otherwise 0
 	Bot    bool
-	// Left says that the player gave up their seat during the round, or never came. Points are those of that moment.
-	// If they returned, Points are those of the seat that is further from 0. Leaving after game.Tick.FinalScore does
-	// not set it.
-	Left     bool
-	Unscored bool // game.Scorer had no line for the player
+
+	// Left is true if the player gave up their seat during the round, or never joined. Points is then the score at the
+	// time of leaving. If they joined again, Points is whichever score is further from 0. Leaving after
+	// game.Tick.FinalScore does not set Left.
+	Left bool
+
+	// Unscored is true if game.Scorer had no entry for the player.
+	Unscored bool
 }
 
-// Board is what a game declares about a leaderboard; see Config.Boards.
+// Board holds the options of a leaderboard; see Config.Boards.
 type Board struct {
 	// LowerIsBetter ranks the lowest points first, and makes Writes.Best keep them. On the board that has a game's
 	// name, it also decides who has won a round for the ratings. Boards of ratings ignore it.
 	LowerIsBetter bool
-	// Public shows everybody the ids and names of a backend's players.
+
+	// Public shows everybody the ids and names of players whose tokens come from the game's backend.
 	Public bool
 }
 
-// Writes collects what a round changes in the store. All of it is applied in one transaction, once. It is valid during
-// the call of Config.OnResult only. A board's name is up to 128 bytes of text, and points are limited to ±(2^53-1).
-// An invalid write is logged and skipped.
+// Writes collects a round's changes to the store. They are applied exactly once, in one transaction. A Writes is valid
+// only during the call of Config.OnResult, and is not safe for concurrent use.
+//
+// A board's name has up to 128 bytes. Points are clamped to ±(2^53-1). An invalid write is logged and skipped.
 type Writes struct {
 	round  *progress.Round
 	result store.Result
@@ -80,8 +89,8 @@ type Writes struct {
 // Add adds points to a player's entry on a board.
 func (w *Writes) Add(board, player string, points int64) { w.score(board, player, points, false) }
 
-// Best sets a player's entry on a board to points, unless it is better already. It ignores the 0 points of a player who
-// is Unscored.
+// Best sets a player's entry on a board to points, unless the entry is already better. It ignores 0 points for a player
+// who is Unscored.
 func (w *Writes) Best(board, player string, points int64) {
 	if points != 0 || !w.lines[player].Unscored || !w.round.Scored {
 		w.score(board, player, points, true)
@@ -105,7 +114,8 @@ func (w *Writes) score(board, player string, points int64, best bool) {
 	w.result.Scores = append(w.result.Scores, store.Score{Board: board, Player: player, Points: points, Best: best})
 }
 
-// Rate updates the players' ratings in a queue by the round's scores. A round rates one queue; the last call counts.
+// Rate updates the players' ratings in a queue from the round's scores. A round can rate only one queue, so the last
+// call wins.
 func (w *Writes) Rate(queue string) {
 	if !token.ValidID(queue) {
 		w.log.Error("OnResult: invalid queue name", "queue", fmt.Sprintf("%.64s", queue))
@@ -115,8 +125,8 @@ func (w *Writes) Rate(queue string) {
 	w.result.Teams, w.result.Left = w.round.Teams(w.boards.For(w.round.Game).LowerIsBetter)
 }
 
-// Default writes what a round writes without Config.OnResult: personal bests on the board that has the game's name,
-// and the ratings of the match's queue. Rooms, bots and games without scores write nothing.
+// Default makes the writes that apply when Config.OnResult is nil: personal bests on the board that has the game's
+// name, and ratings in the match's queue. It writes nothing for rooms, for bots, or for games without scores.
 func (w *Writes) Default() {
 	r := w.round
 	if !r.Scored || rooms.Code(r.Match) != "" {
@@ -209,9 +219,11 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	})
 }
 
-// CopyStore copies all players' progress into an empty store, all or nothing, and returns the number of rows. Both
-// addresses are as in Config.Store. No node may use either meanwhile. The store of a cluster includes its
-// worlds and sleeping matches. Those of a single node are copied to PostgreSQL from the folder of its SQLite file.
+// CopyStore copies all players' progress into an empty store, atomically, and returns the number of rows copied. The
+// addresses have the format of Config.Store. No node may use either store during the copy.
+//
+// A cluster's store includes its worlds and sleeping matches. When copying from SQLite to PostgreSQL, CopyStore takes
+// those from the folder of the SQLite file afterwards. If only that step fails, the error says so.
 func CopyStore(ctx context.Context, from, to string) (rows int, err error) {
 	source, err := store.OpenExisting(text.Path(from))
 	if err != nil {

@@ -7,8 +7,11 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/files"
 )
 
-// Reload reads all files with secrets, certificates and rules anew, and logs each. So keys can be rotated while the node runs: tokens and
-// gossip are signed with the first key, and accepted with all. Any goroutine may call it. After an error in a file everything is as it was.
+// Reload reloads and logs the files with keys, certificates, the webhook secret, and the queue and player
+// configuration. If a file is invalid, Reload returns an error and changes nothing.
+//
+// Use it to rotate keys without a restart: tokens and gossip are signed with the first key in Config.SecretFile, and
+// verified with all of them.
 func (n *Node) Reload() error {
 	_, err := n.files.Reload()
 	return err

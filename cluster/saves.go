@@ -11,17 +11,19 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// SaveHeldError says that a save was not changed, because the player has a seat in a match that uses it. The seat may
-// be one that is kept after a disconnect. Ask that match to make the change, with [Invoke].
+// A SaveHeldError reports that a save was not changed because the player has a seat in a match that uses it. That
+// includes a seat that is held after a disconnection. Use [Invoke] to have that match make the change.
 type SaveHeldError struct {
-	Match string // id
+	Match string // the id of that match
 }
 
 func (e *SaveHeldError) Error() string { return "the save is in use by match " + e.Match }
 
-// ReadSave returns a player's save, including what their matches have not stored yet. It is empty for a new player.
-// name is a game's Def.SaveName, or else its Def.Name. Errors say that the server has no store or no such saves, or
-// that the store or the player's match cannot be reached. Any goroutine may call it.
+// ReadSave returns a player's save, including changes that their match has not stored yet. It is empty for a new
+// player. name is the game's Def.SaveName, or its Def.Name if it has none.
+//
+// ReadSave returns an error if the server has no store, the player id is invalid, no game has saves with that name, or
+// the store or the player's match is unreachable.
 func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
 	if _, err := n.saveLimit(player, name); err != nil {
 		return nil, err
@@ -29,12 +31,12 @@ func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error
 	return n.progress.ReadSave(ctx, player, name)
 }
 
-// UpdateSave replaces a player's save by what change returns. After a success, no match can overwrite it with an older
-// one. change runs again if another update or a match comes first, so it must have no other effects. While the player
-// is entering a match, the call waits for up to 5 s. Any goroutine may call it.
+// UpdateSave replaces a player's save with the result of change. Once it has succeeded, no match can overwrite the save
+// with an older one. If another update or a match changes the save first, change is called again, so it must have no
+// side effects. If the player is joining a match, UpdateSave waits for up to 5 seconds.
 //
-// Errors are that of change, a [*SaveHeldError], a save that is too large, and those of [Node.ReadSave]. If the store
-// fails or ctx ends during the write, the save may have changed nevertheless.
+// UpdateSave returns the error from change, a [*SaveHeldError], an error for a save that is too large, or any error of
+// [Node.ReadSave]. If the store fails or ctx is done during the write, the save may still have changed.
 func (n *Node) UpdateSave(ctx context.Context, player, name string, change func(save []byte) ([]byte, error)) error {
 	limit, err := n.saveLimit(player, name)
 	if err != nil {
@@ -85,8 +87,8 @@ func checkSharedSaves(games []game.Def) error {
 	return nil
 }
 
-// ReadSave is [Node.ReadSave] for a save in JSON, as structs.SetSaved writes it. It returns the zero value for a new
-// player, and an error if the save does not fit the type.
+// ReadSave is like [Node.ReadSave], but decodes a JSON save such as structs.SetSaved writes. It returns the zero value
+// for a new player, and an error if the save does not decode into T.
 func ReadSave[T any](ctx context.Context, n *Node, player, name string) (save T, err error) {
 	data, err := n.ReadSave(ctx, player, name)
 	if err != nil {
@@ -95,8 +97,8 @@ func ReadSave[T any](ctx context.Context, n *Node, player, name string) (save T,
 	return decodeSave[T](data, player, name)
 }
 
-// UpdateSave is [Node.UpdateSave] for a save in JSON, as structs.SetSaved writes it. A save that does not fit the type
-// is an error, and stays as it is.
+// UpdateSave is like [Node.UpdateSave], but for a JSON save such as structs.SetSaved writes. If the save does not
+// decode into T, UpdateSave returns an error and leaves it unchanged.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
 	return n.UpdateSave(ctx, player, name, func(data []byte) ([]byte, error) {
 		save, err := decodeSave[T](data, player, name)

@@ -13,31 +13,36 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// Service is a function that game logic can call; see game/CALLS.md. [Serve] makes one for a game of package structs.
+// A Service is a function that game logic can call; see game/CALLS.md. [Serve] creates one for a game built with
+// package structs.
 type Service struct {
-	Name string // as in game.Def.Services
+	// Name is the name in game.Def.Services.
+	Name string
 
-	// Func handles a call, on a goroutine of its own. It runs at least once for each call, and may run on two nodes at
-	// the same time: use Call.Key to make its side effects happen once. ctx ends when the call times out, or the match
-	// leaves this node before it is over. The game gets the text of the error. It is not retried.
+	// Func handles a call, on its own goroutine. It runs at least once for each call, and may run on two nodes at the
+	// same time, so use Call.Key to make side effects idempotent. ctx is canceled when the call times out, or when the
+	// match leaves this node before it has ended. If Func returns an error, the game gets its text, and the call is not
+	// retried.
 	Func func(ctx context.Context, c Call, request []byte) (reply []byte, err error)
 
-	// Concurrency is how many calls run at once on a node; default 64. Up to 4,096 more wait, and further ones are
-	// refused.
+	// Concurrency is the number of calls that can run at once on a node. The default is 64. Up to 4,096 more calls
+	// wait, and any further ones are refused.
 	Concurrency int
 }
 
-// Call describes a call to the function of its [Service].
+// Call describes one call of a [Service].
 type Call struct {
-	// Key is the same whenever this call runs again, and differs from that of every other call. It has at most 100
-	// printable ASCII characters, and suits an Idempotency-Key header or a unique column.
-	Key   string
-	Match string // id
-	Game  string // name
-	Node  *Node  // on which the function runs
+	// Key is an idempotency key: it is the same whenever this call runs again, and differs from that of every other
+	// call. It has at most 100 printable ASCII characters, and suits an Idempotency-Key header or a unique column.
+	Key string
+
+	Match string // the id of the calling match
+	Game  string // the name of its game
+	Node  *Node  // the node on which the function runs
 }
 
-// Serve returns the Service that answers the calls of s with f.
+// Serve returns a [Service] that answers the calls of s with f, converting requests and replies from and to JSON. If
+// that conversion fails, the game gets [game.ErrCallUnknown].
 func Serve[Q, A any](s structs.Service[Q, A], f func(ctx context.Context, c Call, request Q) (A, error)) Service {
 	return Service{Name: s.Name, Func: func(ctx context.Context, c Call, data []byte) ([]byte, error) {
 		var request Q
@@ -55,7 +60,7 @@ func Serve[Q, A any](s structs.Service[Q, A], f func(ctx context.Context, c Call
 	}}
 }
 
-// Invoke calls a method of a game of package structs in a running match; see [Node.Invoke].
+// Invoke is like [Node.Invoke], but calls a typed method of a game built with package structs.
 func Invoke[Q, A any](ctx context.Context, n *Node, match string, m structs.Method[Q, A], argument Q) (A, error) {
 	var reply A
 	data, err := json.Marshal(argument)
@@ -71,12 +76,12 @@ func Invoke[Q, A any](ctx context.Context, n *Node, match string, m structs.Meth
 	return reply, nil
 }
 
-// Invoke hands the game of a match a [game.Invocation] in its next tick, on whichever node it runs, and wakes the match
-// if it sleeps. It returns the reply once a failover can no longer undo that tick. Any goroutine may call it.
+// Invoke passes a [game.Invocation] to a match in its next tick, on whichever node the match runs, and wakes the match
+// if it is sleeping. It returns the reply once a failover can no longer undo that tick.
 //
 // The method runs at most once. An error that wraps [game.ErrCallRefused] means that it did not run, for example
-// because the match is over (admin.ErrNotFound or admin.ErrOver) or between two rounds. After [game.ErrCallUnknown] it
-// may have. Any other error has the text of the game's own.
+// because the match is over (admin.ErrNotFound or admin.ErrOver) or between two rounds. An error that wraps
+// [game.ErrCallUnknown] means that it may have run. Any other error has the text of the game's error.
 func (n *Node) Invoke(ctx context.Context, match, method string, argument []byte) ([]byte, error) {
 	return n.host.Invoke(ctx, match, method, argument)
 }

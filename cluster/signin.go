@@ -14,23 +14,24 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// Account is an identity that a provider has confirmed.
+// An Account is an identity that a sign-in provider has verified.
 type Account struct {
-	Issuer  string // names the provider in the player's id; default: its key in Config.SignIn
-	Subject string // the provider's permanent id of the player
-	Name    string // shown to others unless the player chooses one; optional
+	Issuer  string // identifies the provider in the player's id; the default is its key in Config.SignIn
+	Subject string // the provider's permanent id for the player
+	Name    string // optional; the display name, unless the player chooses one
 }
 
-// SignIn checks the token that a player got from a provider. Many goroutines call it at once. An error refuses the
-// player and is logged, so it must not contain the token.
+// A SignIn function verifies a token that a player got from an identity provider. It must be safe for concurrent use.
+// An error refuses the player and is logged, so it must not contain the token.
 type SignIn func(ctx context.Context, token string) (Account, error)
 
-// ErrProviderUnavailable is for a [SignIn] to wrap when its provider does not answer. The player may then try again.
+// ErrProviderUnavailable should be wrapped by a [SignIn] function whose provider does not respond. It tells the player
+// that they can try again.
 var ErrProviderUnavailable = signin.ErrUnavailable
 
-// Visit is what a player asks for, as Config.OnAuth sees it. OnAuth may change Skill, and Player except for its ID.
+// A Visit describes a player's request for Config.OnAuth. OnAuth may change Skill, and any field of Player except ID.
 type Visit struct {
-	Request *http.Request // its body has been read
+	Request *http.Request // its body has already been read
 	Action  string        // signin, quickplay, room (creating one), join, enter, queue or ticket (taking its seat)
 	Player  Player
 	Account bool    // the player has signed in
@@ -42,8 +43,8 @@ type Visit struct {
 	MatchName string // for enter, and for join if the match has a name
 }
 
-// Refuse returns an error for Config.OnAuth whose reason the player is shown, with status 403. Any other error is
-// logged, and the player is told to try again.
+// Refuse returns an error with which Config.OnAuth refuses a player. The player gets status 403 and is shown the
+// reason. Any other error from OnAuth is logged, and the player is told to try again.
 func Refuse(reason string) error { return playerapi.Refusal(reason) }
 
 func (c *Config) onAuth(ctx context.Context, v *playerapi.Visit) error {

@@ -9,9 +9,9 @@ import (
 	"github.com/overtime-server/overtime/netcode/web"
 )
 
-// Types writes the TypeScript types of a game for the browser client: those of its structs (game.Def.TypeScript), or
-// else those of its rows, the server's own kinds included. GET /v1/types/{game} of the player
-// listener answers with the same.
+// Types returns a TypeScript module with a game's version and types for the browser client. The types come from
+// def.TypeScript or, if that is nil, describe the game's rows and the built-in ones. The player listener serves the
+// same module at GET /v1/types/{game}.
 func Types(def game.Def) []byte {
 	var types []byte
 	if def.TypeScript != nil {

@@ -148,8 +148,8 @@ func explain(f *flag.Flag, err error) error {
 
 func (c *Call) flagValue(name string) string { return c.Flags.Lookup(name).Value.String() }
 
-// Logger returns the logger that --log-level and --log-format ask for. If neither was given and the program's Config
-// has a logger, it returns that one. Call it after Parse.
+// Logger returns a logger configured by --log-level and --log-format, or an error if either is invalid. If neither was
+// given and the program's Config has a logger, it returns that one. Call it after [Call.Parse].
 func (c *Call) Logger() (*slog.Logger, error) {
 	if log := c.program.Config.Log; log != nil && !c.given("log-level") && !c.given("log-format") {
 		return log, nil

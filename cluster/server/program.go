@@ -18,9 +18,9 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-// Main runs the command that the process's arguments name, serve by default, and exits. cfg supplies the games, the
-// web client and the default of every flag. If the variable PORT is set, as on most hosting platforms, the default
-// of --listen is that port on all interfaces.
+// Main runs the command named by the process's arguments, serve by default, and then exits the process. cfg supplies
+// the games, the web client and the default of every flag. If the environment variable PORT is set, as it is on most
+// hosting platforms, --listen defaults to that port on all interfaces.
 func Main(cfg cluster.Config) { (&Program{Config: cfg}).Main() }
 
 // Program is a server program with additional commands or flags.
@@ -32,8 +32,9 @@ type Program struct {
 	// Flags defines additional flags of serve. Each is also an environment variable, like the built-in ones. Optional.
 	Flags func(*flag.FlagSet)
 
-	// Setup is called after the flags are parsed by serve, check-matches, migrate, backup, verify and restore. It may
-	// change the node's configuration. Open databases here: main also runs for every health check. Optional.
+	// Setup, if not nil, is called after serve, check-matches, migrate, backup, verify or restore has parsed its flags.
+	// It may change the node's configuration. Open databases here and not in main, which also runs for every health
+	// check.
 	Setup func(context.Context, *cluster.Config) error
 
 	// Tool is set by the overtime command, which works on the source of other games. It is nil in a game's program.
@@ -48,8 +49,8 @@ type Command struct {
 	Summary string // one line, without a final period
 	Example string // arguments of an example for the help; optional
 
-	// Run defines its flags in Call.Flags and calls [Call.Parse] before it does anything else. An error is printed
-	// and gives exit code 2, unless it is an [ExitError].
+	// Run executes the command. It must first define its flags in Call.Flags and call [Call.Parse]. If it returns an
+	// error, the error is printed and the exit code is 2, unless it is an [ExitError] or [flag.ErrHelp].
 	Run func(*Call) error
 }
 
@@ -76,7 +77,7 @@ func (p *Process) Getenv(name string) string {
 	return ""
 }
 
-// Call is one run of a command.
+// A Call holds the arguments, flags and environment of one invocation of a [Command].
 type Call struct {
 	Process
 	Args    []string        // after the command's name
@@ -89,7 +90,7 @@ type Call struct {
 	groups  []flagGroup
 }
 
-// ExitError sets the exit code of a command. Err is printed unless it is nil.
+// An ExitError makes a command exit with the given code. Err is printed unless it is nil.
 type ExitError struct {
 	Code int
 	Err  error
@@ -112,7 +113,7 @@ const (
 	exitUsage   = 2
 )
 
-// Failure marks err as a problem that a command found while it ran, which gives exit code 1.
+// Failure wraps err in an [ExitError] with code 1, which means that the command ran and found a problem.
 func Failure(err error) error { return &ExitError{Code: exitFailure, Err: err} }
 
 // Main runs the program with the arguments, environment and signals of the process, and exits.
@@ -129,7 +130,8 @@ func (p *Program) Main() {
 	}, p.arguments(signals)))
 }
 
-// Run runs the command that args name and returns its exit code.
+// Run runs the command named by args, which do not include the program's name, and returns its exit code. Unlike
+// [Program.Main], it neither installs signal handlers nor exits, so tests can call it.
 func (p *Program) Run(process Process, args []string) int {
 	name := ""
 	if len(args) > 0 {

@@ -11,11 +11,14 @@ import (
 type Tool interface {
 	// Find returns the folder of the game in the current directory, or "" if there is none.
 	Find(c *Call) string
-	// Delegate builds the game in dir and has it run the call's command. If optional names a game that dir does
-	// not have, nothing is run and done is false.
+
+	// Delegate builds the game in dir and runs the call's command with it. If optional names a game that is not in dir,
+	// nothing is run and done is false.
 	Delegate(c *Call, dir, optional string) (done bool, err error)
+
 	// Replay is [cluster.Replay] with the games in dir.
 	Replay(c *Call, dir, file string) (*cluster.ReplayReport, error)
+
 	// ServeReplay is [cluster.ServeReplay] with the games and the web client in dir.
 	ServeReplay(c *Call, dir, file, listen string, ready func(url string)) error
 }

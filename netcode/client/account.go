@@ -5,20 +5,21 @@ import (
 	"net/http"
 )
 
-// Account is a player who has signed in.
+// An Account describes a player who has signed in.
 type Account struct {
 	Player string `json:"player_id"`
 	Name   string
-	Kept   bool // the progress of the guest in Server.Token now belongs to the account
+	Kept   bool // the account has taken over the progress of the guest in Server.Token
 }
 
-// SignIn exchanges a provider's token for the account's, which replaces Token. A guest's seats go to the account, and
-// so does their progress if the account has none; clear Token first to prevent that.
+// SignIn exchanges an identity provider's token for an account token, which it stores in s.Token, and sets s.SignedIn.
+// If s.Token was a guest's, the account takes over the guest's seats, and also the guest's progress unless it has its
+// own. Clear s.Token first to prevent that.
 func (s *Server) SignIn(ctx context.Context, provider, token string) (Account, error) {
 	return s.SignInWithNonce(ctx, provider, token, "")
 }
 
-// SignInWithNonce is SignIn for an ID token that was requested with the SHA-256 of nonce.
+// SignInWithNonce is like [Server.SignIn], for an ID token that was requested with the SHA-256 hash of nonce.
 func (s *Server) SignInWithNonce(ctx context.Context, provider, token, nonce string) (Account, error) {
 	var answer struct {
 		Account
@@ -35,15 +36,15 @@ func (s *Server) SignInWithNonce(ctx context.Context, provider, token, nonce str
 	return answer.Account, nil
 }
 
-// Features are what a server offers.
+// Features describes what a server offers to players.
 type Features struct {
 	Guests, Rooms bool
-	Progress      bool // leaderboards, ratings and saves
-	Queues        []string
-	Providers     []string // for SignIn
+	Progress      bool     // the server stores leaderboards, ratings and saves
+	Queues        []string // the queues for Server.Queue
+	Providers     []string // the providers for Server.SignIn
 }
 
-// Features returns what the server offers.
+// Features returns the server's features. It does not need a token.
 func (s *Server) Features(ctx context.Context) (f Features, err error) {
 	err = s.call(ctx, http.MethodGet, "v1/features", nil, &f)
 	return f, err

@@ -9,17 +9,21 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Target returns the tick that controls sent now are for. For use inside handlers.
+// Target returns the tick in which input that is sent now should be applied. Call it only from the Handler.
 func (c *Client) Target() uint32 {
 	look := c.clock // which notes what it gives away
 	return look.target(c.now())
 }
 
-// Settings returns the settings of the match, where the server tells them: for games whose rules clients may play ahead (game.Seer). For use inside handlers.
+// Settings returns the match's public settings, and whether the server has sent them. It does so for games that support
+// client-side prediction; see [game.Seer]. Call it only from the Handler.
 func (c *Client) Settings() (settings []byte, ok bool) { return c.settings, c.knows }
 
-// Foresee plays the match ahead of the server and returns the player's rows after a tick, and after the next one with the controls now. p is made with the
-// welcome's Hz and Seats, the match's map and its settings, and serves this client alone. For use inside handlers; valid until the next call.
+// Foresee runs client-side prediction. It returns the player's own rows as they will be after the given tick, and after
+// the next tick if the input now is applied. It returns nil if there is no state yet.
+//
+// p must have been created with the welcome's Hz and Seats and the match's static data and settings, and must not be
+// shared with another client. The result is valid until the next call. Call Foresee only from the Handler.
 func (c *Client) Foresee(p *predict.Player, tick uint32, now game.Input) []predict.Row {
 	if c.state == nil {
 		return nil
@@ -48,8 +52,9 @@ func sampleOf(s *schema.Sample) predict.Sample {
 	return predict.Sample{Tick: s.Tick, Input: game.Input{Seq: s.Seq, Seen: s.Shown, Frac: s.Frac, Buttons: s.Buttons, Axes: s.Axes}}
 }
 
-// ViewAhead is View with the player's own rows where they will be when what is sent now takes effect: as a person at a browser sees the match. For use inside
-// handlers; valid until the next call of this or of Foresee.
+// ViewAhead is like [Client.View], but the player's own rows are predicted up to the tick in which input sent now takes
+// effect, as they are in a browser. It does not predict if that is more than a second ahead. p is as for
+// [Client.Foresee]. The result is valid until the next call of ViewAhead or Foresee. Call it only from the Handler.
 func (c *Client) ViewAhead(p *predict.Player) game.View {
 	target := c.Target()
 	if c.state == nil || target <= c.state.Tick() || target > c.state.Tick()+uint32(c.welcome.Hz) {

@@ -18,7 +18,8 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// CloseError is how Run ends when the server closed the connection for good.
+// A CloseError is returned by [Client.Run] when the server has closed the connection with a code that rules out
+// reconnecting, for example because the match is over.
 type CloseError struct {
 	Code   schema.CloseCode
 	Reason string
@@ -28,15 +29,23 @@ func (e *CloseError) Error() string {
 	return fmt.Sprintf("closed by the server: %d %s (%s)", uint16(e.Code), e.Code, e.Reason)
 }
 
-// Errors of Run and of the methods for handlers.
+// Errors returned by [Client.Run] and [Client.Command].
 var (
-	ErrGaveUp  = errors.New("client: reconnection timed out")
-	ErrRefused = errors.New("client: the server refused the connection") // an HTTP status in place of a WebSocket
-	ErrBusy    = errors.New("client: too many pending commands")
+	// ErrGaveUp means that the client could not connect within Config.GiveUp.
+	ErrGaveUp = errors.New("client: reconnection timed out")
+
+	// ErrRefused means that the server rejected the WebSocket handshake with an HTTP status.
+	ErrRefused = errors.New("client: the server refused the connection")
+
+	// ErrBusy means that 1,024 commands, or 64 KiB of commands, are waiting to be acknowledged.
+	ErrBusy = errors.New("client: too many pending commands")
+
+	// ErrCommand means that a command is longer than game.MaxCommand bytes.
 	ErrCommand = errors.New("client: command too long")
 )
 
-// Client is one player's connection, across losses, moves and transfers. Make it with New, serve it with Run.
+// A Client is one player's connection to a match. It reconnects after a connection loss, and follows migrations and
+// transfers. Create one with [New], and then call [Client.Run].
 type Client struct {
 	cfg   Config // static after construction
 	start time.Time
@@ -105,7 +114,7 @@ type Client struct {
 	transferUntil atomic.Int64 // until when a large message may take
 }
 
-// New returns a client that Run has to be called on, once.
+// New returns a client that has not connected yet. It returns an error if cfg is invalid; see [Config.Validate].
 func New(cfg Config) (*Client, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -123,8 +132,12 @@ func New(cfg Config) (*Client, error) {
 // now is the time since the client began; never 0.
 func (c *Client) now() time.Duration { return time.Since(c.start) + 1 }
 
-// Run plays until the client has left (nil), ctx ends (its error), the server closes for good (*CloseError), or the client
-// cannot come back (ErrGaveUp, ErrRefused).
+// Run connects to the match, and calls the Handler until the client ends. It must be called only once. It returns:
+//
+//   - nil after [Client.Leave];
+//   - ctx.Err() when ctx is done, in which case the server holds the seat;
+//   - a [*CloseError] if the server ends the connection permanently;
+//   - [ErrGaveUp] or [ErrRefused] if the client cannot connect or reconnect.
 func (c *Client) Run(ctx context.Context) error {
 	err := c.run(ctx)
 	c.over(err)
@@ -217,8 +230,8 @@ func (c *Client) resumeBy(token string) {
 	}
 }
 
-// Place returns where the client plays, with its newest resume token: what Server.Resume needs after a restart of the program. Any goroutine may
-// call it.
+// Place returns the client's current place, with its newest resume token. Store it to return to the same seat with
+// [Server.Resume] after the program restarts. It is safe to call from any goroutine.
 func (c *Client) Place() Place {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -238,7 +251,7 @@ func (c *Client) sleep(ctx context.Context, d time.Duration) bool {
 	return false
 }
 
-// View is the state of the match as of the last state frame, for use inside handlers. It is nil before the first welcome.
+// View returns the state as of the last state frame, or nil before the first welcome. Call it only from the Handler.
 func (c *Client) View() game.View {
 	if c.state == nil {
 		return nil
@@ -246,10 +259,11 @@ func (c *Client) View() game.View {
 	return c.state
 }
 
-// Player returns the player's number in the match, 0 before the first welcome. For use inside handlers.
+// Player returns the player's number in the match, or 0 before the first welcome. Call it only from the Handler.
 func (c *Client) Player() uint32 { return c.welcome.Player }
 
-// Kind returns the index and the field table of a kind of row by its name. For use inside handlers.
+// Kind returns the index and description of the kind of row with the given name, and whether it exists. Call it only
+// from the Handler.
 func (c *Client) Kind(name string) (uint8, schema.Kind, bool) {
 	for i, k := range c.welcome.Kinds {
 		if k.Name == name {
@@ -259,12 +273,12 @@ func (c *Client) Kind(name string) (uint8, schema.Kind, bool) {
 	return 0, schema.Kind{}, false
 }
 
-// Unanswered counts the samples that were sent at least age ago and that the server has not answered. For use inside
-// handlers, and after Run has returned.
+// Unanswered returns the number of input samples that were sent at least age ago and have not been acknowledged. Call
+// it only from the Handler, or after Run has returned.
 func (c *Client) Unanswered(age time.Duration) int { return c.pending.before(c.now() - age) }
 
-// Cut breaks the connection without a word, as a network would; the client then comes back by itself. Any goroutine may
-// call it.
+// Cut drops the connection without notifying the server, to simulate a network failure. The client then reconnects. It
+// is safe to call from any goroutine.
 func (c *Client) Cut() {
 	c.mu.Lock()
 	conn := c.conn

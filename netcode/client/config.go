@@ -9,67 +9,93 @@ import (
 	"time"
 )
 
-// Config is what a client needs. URL or Locate, Token and Handler are required.
+// Config configures a [Client]. It requires a Handler, either URL or Locate, and either Token or Resume. [Place.Config]
+// fills these in.
 type Config struct {
-	// URL is where the match is played (ws://host:port/v1/play, or wss).
+	// URL is the match's WebSocket URL, such as wss://example.com/v1/play.
 	URL string
+
 	// Token is the player token.
 	Token string
-	// Resume is the newest resume token of an earlier run: its seat is taken again. Optional.
+
+	// Resume is the newest resume token of an earlier run, with which the client returns to the same seat.
 	Resume string
+
 	// ClientVersion is the version of the game that this program was built for. A game refuses versions below its
-	// Def.MinClient; see Status.Outdated. Optional.
+	// Def.MinClient; see Status.Outdated.
 	ClientVersion uint32
-	// Renew gets another player token for the match when those that are known are refused. Optional. After a transfer
-	// to another match, neither it nor Locate is called any more.
+
+	// Renew, if not nil, returns a new player token for the match after the server has refused the existing tokens.
+	// After a transfer to another match, neither Renew nor Locate is called again.
 	Renew func(ctx context.Context) (token string, err error)
-	// Locate finds the URL anew: for the first connection (attempt 0) if URL is empty, and for every attempt after a loss,
-	// counted from 1. With a standby that the server named, the first attempt is a race between the last URL and the standby, and
-	// later ones have what Locate finds run with them. If it fails, or is nil, they run without it.
+
+	// Locate, if not nil, looks up the match's URL. It is called with attempt 0 for the first connection if URL is
+	// empty, and with attempts from 1 after a connection loss. If the server has named a standby, the first
+	// reconnection tries only the last URL and the standby, and later ones also try the result of Locate. If Locate
+	// fails, the client continues with the addresses that it knows.
 	Locate func(ctx context.Context, attempt int) (url string, err error)
-	// Roam has Locate asked for every attempt, also where the client knows better: what it finds gets a head start.
+
+	// Roam calls Locate for every attempt, and tries its result before the addresses that the client knows. It requires
+	// Locate.
 	Roam bool
-	// Dial makes connections, several at once; nil means plain TCP.
+
+	// Dial opens network connections, and may be called concurrently. If it is nil, a net.Dialer is used.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
-	// TLS is used for wss; nil means the defaults.
+
+	// TLS is the configuration for wss URLs. If it is nil, the defaults are used.
 	TLS *tls.Config
-	// NoCompression stops offering permessage-deflate.
+
+	// NoCompression disables WebSocket compression (permessage-deflate).
 	NoCompression bool
+
 	// NoRedundancy stops a Session from opening redundant connections when it sees packet loss.
 	NoRedundancy bool
-	// NoQuietFrames stops the calls of Handler.Frame for the frames that the server leaves out of a quiet match. The
-	// program then sleeps until something changes, or a heartbeat comes, which is every 3 s at the latest.
+
+	// NoQuietFrames stops the calls of Handler.Frame for the unchanged frames that the server omits in an idle match.
+	// The program can then sleep until the state changes or a heartbeat arrives, which happens at least every 3
+	// seconds.
 	NoQuietFrames bool
-	// NoQuiet asks the server for a frame at least every 300 ms in a quiet match, which costs it more. A Silence below
-	// 5 s does the same.
+
+	// NoQuiet asks the server for a frame at least every 300 ms even in an idle match, which increases its load. A
+	// Silence below 5 seconds has the same effect.
 	NoQuiet bool
-	// Deflate compresses what the client sends, as browsers do. It serves load tests: the bytes that it saves cost more CPU than they are worth.
+
+	// Deflate compresses outgoing messages, as browsers do. It is meant for realistic load tests: otherwise the bytes
+	// saved are not worth the CPU time.
 	Deflate bool
-	// Handler is called by one goroutine at a time.
+
+	// Handler receives the match's state and messages.
 	Handler Handler
-	// Gap and Ack observe the time between successive state frames, and from sending a sample to the first frame that answers it.
-	// Frames that a quiet match leaves out do not count towards a gap.
-	// They are called where Handler is. Optional.
+
+	// Gap and Ack, if not nil, receive measurements. Gap gets the time between consecutive state frames, not counting
+	// frames omitted in an idle match. Ack gets the time from sending an input sample to the first frame that
+	// acknowledges it. They are never called concurrently with the Handler.
 	Gap, Ack func(time.Duration)
-	// Seed decides the jitter of back-offs.
+
+	// Seed seeds the jitter of the reconnection delays.
 	Seed uint64
-	// Log receives what goes wrong; nil means silence.
+
+	// Log receives connection problems. If it is nil, nothing is logged.
 	Log *slog.Logger
 
-	// DialTimeout bounds one attempt to connect up to the end of the WebSocket handshake; default 5 s.
+	// DialTimeout limits one connection attempt, including the WebSocket handshake. The default is 5 seconds.
 	DialTimeout time.Duration
-	// Silence is how long nothing may come from the server, which pings every 5 s, before the connection is given up; default 10 s.
+
+	// Silence is how long the client waits without receiving anything before it drops the connection. The server pings
+	// every 5 seconds. The default is 10 seconds.
 	Silence time.Duration
-	// GiveUp is how long the client tries to come back before Run returns ErrGaveUp; default 5 minutes.
+
+	// GiveUp is how long the client tries to reconnect before Run returns ErrGaveUp. The default is 5 minutes.
 	GiveUp time.Duration
-	// BackOff is the upper bound of the first wait, MaxBackOff that of any: wait n is uniform in 0 to BackOff*2^n; defaults 50 ms and 5 s.
-	// A wait is also at most half a second plus an eighth of the outage so far.
+
+	// BackOff and MaxBackOff control the delay between attempts. Delay n is random between 0 and BackOff*2^n. It never
+	// exceeds MaxBackOff, or half a second plus an eighth of the outage so far. The defaults are 50 ms and 5 seconds.
 	BackOff, MaxBackOff time.Duration
 
 	place Place // that it was made from
 }
 
-// Validate reports the first thing wrong, or nil.
+// Validate returns an error if a required field is missing or a duration is negative.
 func (c *Config) Validate() error {
 	switch {
 	case c.URL == "" && c.Locate == nil:

@@ -1,30 +1,33 @@
-// Package client is the Go half of the protocol: what a player's program needs to take part in a match. Bots and tests
-// are its first users.
+// Package client connects Go programs to an Overtime server as players. It is used for native game clients, bots and
+// tests.
 //
-// # Flow
+// A [Server] finds a match through the player API, by quickplay, room code or matchmaking, and returns a [Place]. There
+// are two ways to play there:
 //
-// [Client.Run] connects, says hello with the player token and then serves the connection until it ends. From the welcome on it
-// decodes every state frame into one state, compares the view hash of each with the server's (which is of the rows that this client was sent: a slow one may have some
-// as they are and others as predicted, and then no other client's hash equals its own), and calls the [Handler]: Frame
-// once per state frame, right after channel All was applied. The handler answers in the same call with [Client.Send], so a tick costs
-// one wake-up to read and one write.
+//   - [Play] returns a [Session], which a game loop polls once per frame. It interpolates rows for drawing.
+//   - [New] returns a [Client], which calls a [Handler] for every state frame and message.
 //
-// When the connection ends, the close code says what to do (schema.CloseCode.Action): stop, go elsewhere, or resume with the
-// newest resume token, at first at once and then after exponential back-off with full jitter. After a resume the samples and
-// commands that the server has not answered are sent again under their old numbers; reliable messages are handed out once and in
-// order, whatever the server repeats.
+// # Reconnection
 //
-// # Nodes that die
+// When the connection is lost, the client reconnects and resumes its seat: first immediately, and then with exponential
+// backoff and jitter. Unacknowledged input and commands are sent again. Commands are applied exactly once, and reliable
+// messages are delivered once and in order. The server's close code decides whether the client retries, connects to
+// another node or stops; see [schema.CloseCode.Action].
 //
-// A server names the node that stands by for the match. When the connection is lost, or nothing has come for 700 ms in spite of a ping, or no
-// state frame for 2 s, the client tries both at once; the first that welcomes it wins, the other connection is closed (race.go). One that does
-// not know the match, or is busy, is asked again while the other still may have it. Every welcome has an epoch: the client remembers the highest, leaves
-// nodes of a lower one, and takes a higher one only with a keyframe.
+// The client compares a hash of its state with the server's for every state frame, to detect divergence.
 //
-// # Goroutines and memory
+// # Failover
 //
-// A client is one goroutine, the caller of Run: it reads, decodes, calls the handler and writes. In a race every address has a goroutine, and
-// the winner's goes on to do all that while Run waits for it. Leave, Cut and Stats may
-// be called from any goroutine, everything else from handlers only. Compression is negotiated for messages that stand alone
-// (server_no_context_takeover) and done by pooled inflaters, so a connection holds no window: it costs about 8 KiB.
+// The server tells the client which node is the match's standby. If the connection breaks, or nothing arrives for 700
+// ms despite a ping, or no state frame arrives for 2 seconds, the client tries both nodes at once and keeps the first
+// that accepts it. Longer timeouts apply in an idle match. Each failover increases the match's epoch, and the client
+// disconnects from any node with an older epoch than it has seen.
+//
+// # Concurrency
+//
+// A Client calls its Handler from one goroutine at a time, though not always the same one. The methods Cut, Leave,
+// Place, Stats and Status are safe to call from any goroutine. The other methods, apart from Run, may be called only
+// from the Handler. A Server or Session must be used by one goroutine at a time.
+//
+// Decompressors are shared between connections, so a connection needs only about 8 KiB of memory besides the state.
 package client

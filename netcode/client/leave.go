@@ -13,8 +13,10 @@ import (
 // new one.
 const leaveWait = 2 * time.Second
 
-// Leave gives up the seat and ends Run. Where there is no connection just now, one is made for that alone: Run waits 2 s for it at most, and it
-// goes on in the background for as long as a seat may be kept (a minute, or Config.GiveUp if that is less). Any goroutine may call it.
+// Leave gives up the seat and makes [Client.Run] return nil. It is safe to call from any goroutine.
+//
+// If the client is disconnected, it reconnects in order to tell the server. Run waits up to 2 seconds for that. The
+// attempt then continues in the background for up to a minute, or Config.GiveUp if that is shorter.
 func (c *Client) Leave() {
 	c.mu.Lock()
 	if c.leaving {

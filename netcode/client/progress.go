@@ -6,20 +6,23 @@ import (
 	"net/url"
 )
 
-// BoardEntry is a line of a leaderboard.
+// A BoardEntry is one player's entry on a leaderboard.
 type BoardEntry struct {
-	Rank   int    // from 1; 0 for the player's own entry beyond rank 10,000, and for those around it
-	Player string `json:"player_id"` // "", as is Name, for a backend's player who is not public
+	// Rank starts at 1. It is 0 for the player's own entry, and those around it, beyond rank 10,000.
+	Rank int
+
+	// Player and Name are empty for a player of the game's backend, unless the board is public.
+	Player string `json:"player_id"`
 	Name   string
 	Points int64
-	Rounds int64 // that have counted
+	Rounds int64 // the number of rounds that have counted towards the entry
 }
 
 // Board is a page of a leaderboard.
 type Board struct {
 	Entries []BoardEntry
-	Me      *BoardEntry // nil if the player has no entry
-	Next    string      // "" after the last page
+	Me      *BoardEntry // the player's own entry, or nil
+	Next    string      // the Page.After of the next page, or "" on the last page
 }
 
 // Board returns a page of a leaderboard.
@@ -28,8 +31,8 @@ func (s *Server) Board(ctx context.Context, name string, page Page) (b Board, er
 	return b, err
 }
 
-// BoardAround returns up to limit entries of a leaderboard with the player in the middle, or the first page if the
-// player has no entry. A limit of 0 stands for 20.
+// BoardAround returns up to limit entries of a leaderboard, centered on the player's entry, or the first page if the
+// player has none. A limit of 0 means 20.
 func (s *Server) BoardAround(ctx context.Context, name string, limit int) (b Board, err error) {
 	query := Page{Limit: limit}.query()
 	query.Set("around", "me")

@@ -37,8 +37,8 @@ type quiet struct {
 	ask       bool       // it has yet to be asked to
 }
 
-// Synthetic reports whether Handler.Frame was called by the client's own clock, for a tick of a quiet match that the
-// server has left out. The view is then the last one from the server. For use inside handlers.
+// Synthetic reports whether the current call of Handler.Frame is for a frame that the server omitted because the match
+// is idle. The view then has the last state that the server sent. Call it only from the Handler.
 func (c *Client) Synthetic() bool { return c.link != nil && c.link.quiet.local }
 
 // span returns how long some ticks take.

@@ -10,11 +10,11 @@ import (
 	"time"
 )
 
-// RoomOptions describe a room to create. The zero value is a private room of the server's first game.
+// RoomOptions holds the options for [Server.CreateRoom]. The zero value is a private room of the server's first game.
 type RoomOptions struct {
 	Game     string
-	Public   bool // it shows in Server.Rooms
-	Seats    int  // 0: the game's number
+	Public   bool // list the room in Server.Rooms
+	Seats    int  // 0 means the game's default
 	Settings any  // sent as JSON; the game's Def.Room must accept them
 }
 
@@ -24,15 +24,15 @@ func (s *Server) CreateRoom(ctx context.Context, o RoomOptions) (Place, error) {
 		"settings": o.Settings})
 }
 
-// JoinCode returns a place in the room with a code, as a player has typed or pasted it.
+// JoinCode returns a place in the room with the given code, which may be passed as the player typed or pasted it.
 func (s *Server) JoinCode(ctx context.Context, code string) (Place, error) {
 	return s.place(ctx, "v1/join", map[string]any{"code": code})
 }
 
 // Page selects a part of a list. The zero value is the first 20 items.
 type Page struct {
-	After string // the next of the previous page
-	Limit int    // up to 100
+	After string // the cursor that came with the previous page
+	Limit int    // the number of items, up to 100; 0 means 20
 }
 
 func (p Page) query() url.Values {
@@ -46,12 +46,13 @@ func (p Page) query() url.Values {
 // Room is a public room with a free seat.
 type Room struct {
 	Code, Game     string
-	Host           string // name of the player who has been there longest
+	Host           string // the name of the player who has been in the room longest
 	Players, Seats int
-	Settings       json.RawMessage
+	Settings       json.RawMessage // the room's public settings; see game.Def.PublicSettings
 }
 
-// Rooms lists the public rooms of a game, or with "" of all games. next is "" after the last page.
+// Rooms lists the public rooms of a game, or of all games if game is "". next is the Page.After of the next page, or ""
+// on the last page.
 func (s *Server) Rooms(ctx context.Context, game string, page Page) (rooms []Room, next string, err error) {
 	var answer struct {
 		Rooms []Room
@@ -63,7 +64,7 @@ func (s *Server) Rooms(ctx context.Context, game string, page Page) (rooms []Roo
 	return answer.Rooms, answer.Next, err
 }
 
-// OwnMatch is a match in which the player has a seat. Server.Join leads back to it.
+// An OwnMatch is a match in which the player has a seat. Use [Server.Join] to return to it.
 type OwnMatch struct {
 	Match          string `json:"match_id"`
 	Code           string // if it is a room
@@ -87,27 +88,28 @@ type OwnResult struct {
 	Ended   time.Time
 	Player  uint32 // the player's number in a finished match
 	Team    uint32
-	Result  json.RawMessage // as players were sent it; a base64 string if it is not JSON; nil if there is none
+	Result  json.RawMessage // as sent to players; a base64 string if it is not JSON; nil if there is none
 }
 
-// Results lists the player's matches that have ended, the newest first. Each is listed for its seat hold.
+// Results lists the player's matches that have ended, newest first. Each stays in the list for the match's seat hold
+// time.
 func (s *Server) Results(ctx context.Context) ([]OwnResult, error) {
 	var answer struct{ Results []OwnResult }
 	err := s.asPlayer(ctx, http.MethodGet, "v1/me/results", nil, &answer)
 	return answer.Results, err
 }
 
-// QueueOptions are for Server.Queue.
+// QueueOptions holds the options for [Server.Queue].
 type QueueOptions struct {
-	Party   string             // code of a room that the player is in; each of its players must call Queue with it
+	Party   string             // the code of the player's room, to queue together; all its players must pass it
 	Latency map[string]float64 // round-trip time to each region, in ms; nil: any region
 	Status  func(QueueStatus)  // called on the goroutine of Queue while the player waits; may be nil
 }
 
-// QueueStatus says why a player waits.
+// QueueStatus describes the progress of [Server.Queue].
 type QueueStatus struct {
 	State  string  // gathering (the party is not ready) or waiting
-	Text   string  // may be shown
+	Text   string  // a description that can be shown to the player
 	Waited float64 `json:"waited_s"` // seconds
 }
 
@@ -117,8 +119,9 @@ const (
 	leaveTime     = 2 * time.Second // for each request after the player has given up
 )
 
-// Queue waits in a queue until it has a place. When ctx ends, it leaves the queue. A ticket that expires is a
-// *ServerError of type "ticket-expired".
+// Queue joins a matchmaking queue, and blocks until the player has a place in a match. If ctx is done first, it leaves
+// the queue and returns ctx.Err(). It retries temporary failures for up to a minute. If the ticket expires, the error
+// is a [*ServerError] of type "ticket-expired".
 func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
 	body := map[string]any{"queue": queue, "name": s.Name, "party": o.Party, "latency_ms": o.Latency}
 	ticket, wait, reached := "", "0s", time.Now()

@@ -16,9 +16,10 @@ const (
 	pingExpiry = 5 * time.Second        // after which a ping is taken for lost
 )
 
-// Send sends the player's controls. The client sets Seq and Seen (the tick on the screen, unless it is set); it works out
-// the tick they are for. They leave in one message when the handler returns. In a quiet match the server repeats
-// controls that are sent unchanged for every frame, and nothing leaves. For use inside handlers.
+// Send queues the player's input, which is sent when the Handler returns. The client assigns Seq and the target tick,
+// and sets Seen to the tick of the current state if it is zero. While the client is disconnected, input is discarded.
+// In an idle match, input that stays the same in every frame is not transmitted, and the server repeats it instead.
+// Call Send only from the Handler.
 func (c *Client) Send(in game.Input) {
 	if c.link == nil || !c.link.welcomed {
 		return
@@ -47,9 +48,9 @@ func (c *Client) Send(in game.Input) {
 	c.staged = append(c.staged, s)
 }
 
-// Command sends a command: it is applied exactly once, in order. Frequent commands are batched.
-// ErrBusy says that 1,024 commands or 64 KiB are unanswered; ErrCommand that
-// it is longer than game.MaxCommand bytes. data is copied. For use inside handlers.
+// Command sends a copy of data as a command, which the game applies exactly once and in order. Frequent commands are
+// batched. It returns [ErrCommand] if data is too long, and [ErrBusy] if too many commands are unacknowledged. Call it
+// only from the Handler.
 func (c *Client) Command(data []byte) error {
 	switch {
 	case len(data) > game.MaxCommand:

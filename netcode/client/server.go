@@ -14,46 +14,56 @@ import (
 	"time"
 )
 
-// Server is a game server as a player's program knows it. One goroutine at a time may use it. Its calls wait out
-// status 429 for up to a minute.
+// A Server is a client for a game server's player API, acting as one player. Only URL is required. A Server is not safe
+// for concurrent use.
+//
+// Its methods return a [*ServerError] if the server responds with an error. After status 429, they wait and retry for
+// up to a minute.
 type Server struct {
-	// URL is its address, as in http://127.0.0.1:8080.
+	// URL is the base URL of the server, such as http://127.0.0.1:8080.
 	URL string
-	// Token is who the player is there. The first call makes a guest and sets it, and later calls renew it. Store it
-	// after each call, and the next start is the same player. An expired token is replaced by that of a new guest.
+
+	// Token identifies the player. If it is empty, the first call that needs a player creates a guest and sets it.
+	// Later calls renew it. Store it after each call to remain the same player across restarts. An expired guest token
+	// is replaced with that of a new guest.
 	Token string
-	// SignedIn says that Token is an account's; store the two together. When that token has expired, one call fails
-	// with status 401 and clears both.
+
+	// SignedIn is true if Token belongs to an account; store the two together. When such a token has expired, one call
+	// fails with status 401 and clears both fields.
 	SignedIn bool
-	// Name is shown to others.
+
+	// Name is the player's display name.
 	Name string
-	// ClientVersion is the version of the game that this program was built for, as in Config. Places pass it on.
+
+	// ClientVersion is as in Config. It is sent with requests, and copied to the places that they return.
 	ClientVersion uint32
-	// HTTP makes the calls; nil means one that waits 10 s at most.
+
+	// HTTP is the client for requests. If it is nil, a client with a timeout of 10 seconds is used.
 	HTTP *http.Client
 }
 
-// Place is a place in a match, and the right to it. Kept as JSON it leads back to the same seat after a restart (Server.Resume).
+// A Place holds the address of a match and the tokens for joining it. It can be stored as JSON, and passed to
+// [Server.Resume] to return to the same seat after the program restarts.
 type Place struct {
-	Server string `json:"server"`
+	Server string `json:"server"` // the base URL of the server
 	Match  string `json:"match_id"`
-	URL    string `json:"url"`              // of the match's WebSocket
-	Token  string `json:"token"`            // player token, good for 10 minutes
+	URL    string `json:"url"`              // the match's WebSocket URL
+	Token  string `json:"token"`            // the player token, valid for 10 minutes
 	Player string `json:"player_id"`        // the player's id, the same in every match
 	Resume string `json:"resume,omitempty"` // newest resume token; "" before the first welcome
 	Code   string `json:"code,omitempty"`   // if the match is a room
 	Game   string `json:"game,omitempty"`   // known once a client has played there, or was transferred there
 
-	// ClientVersion is that of the Server. It is not stored, because a later run may be a newer program.
+	// ClientVersion is copied from the Server. It is not stored, because the program may be updated before it resumes.
 	ClientVersion uint32 `json:"-"`
 }
 
-// ServerError is what a server has against a call.
+// A ServerError is an error response from the player API.
 type ServerError struct {
-	Status int           // of HTTP
-	Type   string        // a word that never changes, as in "not-found"; "" if there is none
-	Detail string        // in words that a player may read
-	Retry  time.Duration // when to ask again; 0: that is no use
+	Status int           // the HTTP status code
+	Type   string        // a stable identifier such as "not-found", or ""
+	Detail string        // a description that can be shown to the player
+	Retry  time.Duration // how long to wait before retrying; 0 if retrying will not help
 }
 
 func (e *ServerError) Error() string {
@@ -63,24 +73,27 @@ func (e *ServerError) Error() string {
 // Outdated reports whether the client is too old for the game; see Server.ClientVersion.
 func (e *ServerError) Outdated() bool { return e.Type == "outdated" }
 
-// Quickplay returns a place in a match that has room, or in a new one; game may be "" for the server's first.
+// Quickplay returns a place in an open match of a game, creating a match if none has a free seat. If game is "", it
+// uses the server's first game.
 func (s *Server) Quickplay(ctx context.Context, game string) (Place, error) {
 	return s.place(ctx, "v1/quickplay", map[string]any{"game": game})
 }
 
-// Enter returns a place in the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
-// game may be "" for the server's first.
+// Enter returns a place in the match with the given name, creating the match if necessary. The game must set Def.Named.
+// If game is "", Enter uses the server's first game.
 func (s *Server) Enter(ctx context.Context, game, matchName string) (Place, error) {
 	return s.place(ctx, "v1/enter", map[string]any{"game": game, "match_name": matchName})
 }
 
-// Join returns a place in a room, in a match that quickplay made, or in one in which the player has a seat.
+// Join returns a place in the match with the given id. It must be a room, a quickplay match, or a match in which the
+// player already has a seat.
 func (s *Server) Join(ctx context.Context, match string) (Place, error) {
 	return s.place(ctx, "v1/join", map[string]any{"match_id": match})
 }
 
-// Fetch calls a route of the game's own (cluster.Config.Handler) as the player: with POST if body is not nil, else with
-// GET. Body and answer are JSON. answer may be nil, and an empty response leaves it as it is.
+// Fetch calls one of the game's own routes (cluster.Config.Handler) with the player's token. It sends body as JSON in a
+// POST request, or makes a GET request if body is nil. It decodes the JSON response into answer, unless answer is nil
+// or the response is empty.
 func (s *Server) Fetch(ctx context.Context, path string, body, answer any) error {
 	method := http.MethodPost
 	if body == nil {
@@ -128,8 +141,9 @@ func withinOrigin(c http.Client) *http.Client {
 	return &c
 }
 
-// Resume returns the place of before (Client.Place) if its match still runs, and where it is played now. Otherwise the error is a *ServerError
-// with status 404.
+// Resume updates a place from [Client.Place] with the match's current URL. If the match no longer exists, it returns a
+// [*ServerError] with status 404. After any other failure it returns the place with its old URL, because the client may
+// still be able to connect.
 func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
 	at, err := s.route(ctx, p.Match)
 	var refused *ServerError
@@ -143,7 +157,8 @@ func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
 	return p, nil // whoever does not answer now may when the client asks
 }
 
-// Config returns what New needs to play there: the client finds the match wherever it goes, and asks for another token when its own are refused.
+// Config returns a configuration for [New] that joins the place with the handler h. The client looks the match up again
+// if it moves to another node. Renew is not set.
 func (p Place) Config(h Handler) Config {
 	s := Server{URL: p.Server}
 	return Config{

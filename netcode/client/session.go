@@ -11,8 +11,10 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Session plays a match for a program with a game loop. The connection has goroutines of its own; all methods belong to the loop's, need no
-// mutex, and never wait. Call Update once a frame; what the other methods return changes with it alone.
+// A Session plays a match for a program with a game loop. The connection runs in the background, and [Session.Update]
+// takes over what has arrived. Call Update once per frame: rows, messages and the roster change only then.
+//
+// A Session must be used by one goroutine at a time. Call [Session.Close] when done.
 //
 //	s, err := client.Play(ctx, place)
 //	// in Update:
@@ -61,20 +63,20 @@ type arrived struct {
 	resumes bool          // the frames before it were left out, because nothing changed
 }
 
-// Message is a reliable message: from the rules (schema.MessageGame), or a result (schema.MessageResult).
+// A Message is a reliable message from the server.
 type Message struct {
-	Kind   uint8
+	Kind   uint8 // schema.MessageGame, schema.MessageResult or schema.MessageAdmin
 	Data   []byte
-	Missed int // messages before this one that were lost: server and session keep a bounded number
+	Missed int // the number of messages before this one that the server or the session had to drop
 }
 
-// Row is what the game shows about one thing, at the moment on screen.
+// A Row is a replicated entity, interpolated for drawing; see [Session.Rows].
 type Row struct {
 	ID uint32
 	of *rowValues
 }
 
-// Get returns a field by its name, 0 if the kind has none.
+// Get returns the value of the named field, or 0 if there is no such field.
 func (r Row) Get(field string) float64 {
 	i := r.index(field)
 	switch {
@@ -86,7 +88,7 @@ func (r Row) Get(field string) float64 {
 	return value(&r.of.kind.Fields[i], r.of.values[i])
 }
 
-// Text returns the text of a field that the game declares with Text; "" for any other field.
+// Text returns the string in the named text field, or "" if there is no such text field.
 func (r Row) Text(field string) string {
 	if i := r.index(field); i >= 0 && r.of.texts != nil {
 		return r.of.texts[i]
@@ -110,10 +112,11 @@ const (
 	maxMessages = 1024
 )
 
-// Play joins the match of a place and plays until the session is left or closed, or ctx ends.
+// Play starts a session at p, and returns without waiting for the connection. The session runs until it is left or
+// closed, the client ends, or ctx is done. Connection errors are reported by [Session.Status] and [Session.Err].
 func Play(ctx context.Context, p Place) (*Session, error) { return PlayConfig(ctx, p.Config(nil)) }
 
-// PlayConfig is Play for a configuration of one's own; its Handler is not used.
+// PlayConfig is like [Play], but takes a configuration, whose Handler it ignores.
 func PlayConfig(ctx context.Context, cfg Config) (*Session, error) {
 	s := &Session{done: make(chan struct{}), picture: picture{smooth: map[string]map[string]bool{}}}
 	cfg.Handler = (*feeder)(s)
@@ -133,7 +136,8 @@ func PlayConfig(ctx context.Context, cfg Config) (*Session, error) {
 	return s, nil
 }
 
-// Update takes in what has come, and moves the picture on.
+// Update applies everything that has arrived since the previous call, and advances the interpolation to the current
+// time.
 func (s *Session) Update() {
 	s.mu.Lock()
 	roster, err := s.now.roster, s.now.err
@@ -169,11 +173,11 @@ func (s *Session) Update() {
 	s.picture.pass(s.client.now())
 }
 
-// Rows returns the rows of a kind at the moment on screen, ascending by id. Linear fields move smoothly from one state to the next.
-// After the session has ended they are the final state.
+// Rows returns the rows of a kind as they should be drawn now, in ascending order of id. Linear fields are interpolated
+// between state frames. After the session has ended, Rows returns the final state.
 func (s *Session) Rows(kind string) []Row { return s.picture.rows(nil, kind) }
 
-// Smooth has fields of a kind move smoothly that are not linear, angles for instance.
+// Smooth enables interpolation for fields of a kind that are not linear, such as angles.
 func (s *Session) Smooth(kind string, fields ...string) {
 	if s.picture.smooth[kind] == nil {
 		s.picture.smooth[kind] = map[string]bool{}
@@ -183,8 +187,8 @@ func (s *Session) Smooth(kind string, fields ...string) {
 	}
 }
 
-// Control sets the player's controls: they are sent once a tick until they are set again. A button that is
-// down in only one call between two ticks still counts once.
+// Control sets the player's input, which is sent once per tick until the next call. A button that is pressed and
+// released between two ticks still counts once.
 func (s *Session) Control(in game.Input) {
 	in.Seen, in.Frac = s.picture.seen()
 	s.mu.Lock()
@@ -193,7 +197,8 @@ func (s *Session) Control(in game.Input) {
 	s.buttons.observe(in.Buttons)
 }
 
-// Command sends a command: it is applied exactly once, in order. Errors are ErrCommand and ErrBusy.
+// Command queues a copy of data as a command, which the game applies exactly once and in order. It returns [ErrCommand]
+// if data is too long, and [ErrBusy] if too many commands are waiting.
 func (s *Session) Command(data []byte) error {
 	if len(data) > game.MaxCommand {
 		return ErrCommand
@@ -211,9 +216,9 @@ func (s *Session) Command(data []byte) error {
 // Tick returns the tick of the newest state frame, 0 before the first.
 func (s *Session) Tick() uint32 { return s.latest }
 
-// Moved reports whether the last Update has found the player transferred to another match, and to which. The session
-// has then dropped the rows, the controls and the unanswered commands of the old match, and follows by itself. The
-// messages of the old match came with earlier calls of Update.
+// Moved reports whether the last Update found that the player was transferred to another match, and returns the new
+// place. The session follows the transfer automatically, and discards the old match's rows, input and unacknowledged
+// commands. Earlier calls of Update have delivered the old match's messages.
 func (s *Session) Moved() (to Place, ok bool) {
 	if s.now.moved == nil {
 		return Place{}, false
@@ -221,28 +226,32 @@ func (s *Session) Moved() (to Place, ok bool) {
 	return *s.now.moved, true
 }
 
-// Messages returns the reliable messages that came before the last Update and after the one before, in order.
+// Messages returns the reliable messages that the last Update received, in order. The session keeps the newest 1,024
+// between two calls of Update.
 func (s *Session) Messages() []Message { return s.now.messages }
 
-// Roster returns everybody in the match.
+// Roster returns the match's players and spectators.
 func (s *Session) Roster() []schema.RosterEntry { return s.now.roster }
 
-// Welcome returns what the server said about the match last, nil before it let the player in.
+// Welcome returns the server's latest welcome message, which describes the match, or nil before the player has been
+// admitted.
 func (s *Session) Welcome() *schema.Welcome { return s.welcome }
 
-// Status says how it stands.
+// Status returns the current connection status. It does not depend on Update.
 func (s *Session) Status() Status { return s.client.Status() }
 
-// Err returns why the session has ended, as Client.Run does; nil while it has not, and after Leave.
+// Err returns the error that ended the session, as [Client.Run] does. It is nil while the session is running, and after
+// Leave.
 func (s *Session) Err() error { return s.now.err }
 
-// Place returns what Server.Resume needs for the same seat after a restart of the program.
+// Place returns the current place; see [Client.Place].
 func (s *Session) Place() Place { return s.client.Place() }
 
-// Leave gives up the seat and returns at once; Close waits for it.
+// Leave gives up the seat without waiting for the server. [Session.Close] waits for that.
 func (s *Session) Leave() { s.client.Leave() }
 
-// Close ends the session and waits until the connection is gone. Without Leave before, the seat is kept for who comes back soon.
+// Close ends the session, and waits until the connection is closed. Unless Leave was called first, the server holds the
+// seat for the player's return.
 func (s *Session) Close() {
 	if !s.client.isLeaving() {
 		s.cancel()

@@ -9,39 +9,45 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Stats is what a client has counted since it began. Numbers only grow.
+// Stats holds a client's statistics since it was created. The counters never decrease.
 type Stats struct {
-	BytesIn, BytesOut uint64 // on the socket: after compression, headers and handshakes included
+	BytesIn, BytesOut uint64 // on the socket: compressed, including headers and handshakes
 	MessagesIn        uint64 // data messages received
 	Frames            uint64 // state frames applied, keyframes included
-	Keyframes         uint64 // of these, keyframes
-	Changed           uint64 // rows mentioned in state frames of channel All
-	HashChecks        uint64 // frames whose view hash was compared, of all channels
+	Keyframes         uint64 // keyframes applied
+	Changed           uint64 // rows changed by state frames of channel All
+	HashChecks        uint64 // frames of any channel whose state hash was compared
 	HashMismatches    uint64
-	DecodeErrors      uint64 // messages that were malformed or could not be inflated
+	DecodeErrors      uint64 // messages that were malformed or could not be decompressed
 	KeyframeRequests  uint64
-	Sent              uint64 // samples, each counted once
-	Answered          uint64 // samples that the server has answered
-	Abandoned         uint64 // samples given up unanswered, because too many were waiting
-	Resent            uint64 // samples sent again after a resume
+	Sent              uint64 // input samples sent, not counting retransmissions
+	Answered          uint64 // samples that the server acknowledged
+	Abandoned         uint64 // samples dropped because too many were unacknowledged
+	Resent            uint64 // samples sent again after a reconnection
 	Commands          uint64 // commands accepted from the handler
-	Messages          uint64 // reliable messages handed to the handler
-	Missed            uint64 // reliable messages that never came: the server keeps a bounded number for a player who is away
-	Repeated          uint64 // reliable messages that came again and were left out
-	Connects          uint64 // connections that got a welcome
-	Reconnects        uint64 // of these, all but the first
-	Moves             uint64 // times that the server sent the client elsewhere
-	Races             uint64 // times that several nodes were tried at once
-	Silences          uint64 // connections given up since nothing came any more, with a standby to go to
-	Stale             uint64 // connections given up since they were of an epoch that is over
-	FailedAttempts    uint64 // attempts to connect that did not get a welcome
-	// Answers by name, from the server's own row since the player joined.
+	Messages          uint64 // reliable messages delivered to the handler
+	Missed            uint64 // reliable messages that the server dropped while the player was away
+	Repeated          uint64 // duplicate reliable messages that were ignored
+	Connects          uint64 // connections that the server accepted
+	Reconnects        uint64 // accepted connections after the first
+	Moves             uint64 // redirects to another node
+	Races             uint64 // attempts in which several nodes were tried at once
+	Silences          uint64 // silent connections that were dropped in order to try the standby
+	Stale             uint64 // connections dropped because the node had an old epoch
+	FailedAttempts    uint64 // connection attempts that were not accepted
+
+	// Applied, Merged, Late and Refused count what the server did with the player's input samples since the player
+	// joined: applied them, merged them with another in one tick, skipped them as too late, or refused them because its
+	// buffer was full.
 	Applied, Merged, Late, Refused uint64
-	// RTT is the shortest of the last round trips of clock pings.
+
+	// RTT is the minimum round-trip time of the recent pings.
 	RTT time.Duration
-	// Quiet says that the server now leaves out the state frames in which nothing changes. Frames does not count those.
+
+	// Quiet is true while the match is idle and the server omits unchanged state frames. Frames does not count those.
 	Quiet bool
-	// Closes counts close codes received; 1006 stands for a connection that broke without one.
+
+	// Closes counts the close codes received. Code 1006 means that the connection broke without one.
 	Closes map[schema.CloseCode]uint64
 }
 
@@ -68,7 +74,7 @@ func (c *counters) closed(code schema.CloseCode) {
 	c.closes[code]++
 }
 
-// Stats returns the counters. Any goroutine may call it.
+// Stats returns a snapshot of the client's statistics. It is safe to call from any goroutine.
 func (c *Client) Stats() Stats {
 	n := &c.count
 	s := Stats{

@@ -10,42 +10,43 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Phase is where a client stands: one of the constants below.
+// Phase is the connection state of a client.
 type Phase string
 
-// Phases.
+// The phases of a client.
 const (
-	Connecting   Phase = "connecting"   // to this match, for the first time
-	Playing      Phase = "playing"      // state arrives
-	Reconnecting Phase = "reconnecting" // the connection is lost, and comes back by itself
+	Connecting   Phase = "connecting"   // connecting to this match for the first time
+	Playing      Phase = "playing"      // receiving state frames
+	Reconnecting Phase = "reconnecting" // the connection was lost, and the client is retrying
 	Ended        Phase = "ended"        // Run has returned, or is about to
 )
 
-// Next is what comes next: one of the constants below.
+// Next says what will happen next, or what the program should do.
 type Next string
 
-// What comes next.
+// The values of Status.Next.
 const (
-	NextPlay    Next = "play"    // nothing is the matter
-	NextWait    Next = "wait"    // the connection stands and the match does not go on; nothing need be done
-	NextConnect Next = "connect" // the client connects again by itself
-	NextJoin    Next = "join"    // this place is lost; a new one is to be had
-	NextStop    Next = "stop"    // trying again would not help
+	NextPlay    Next = "play"    // the match is running normally
+	NextWait    Next = "wait"    // the client is connected, but the match is paused
+	NextConnect Next = "connect" // the client will connect automatically
+	NextJoin    Next = "join"    // this place is no longer usable; ask the Server for a new one
+	NextStop    Next = "stop"    // the client has ended, and retrying would not help
 )
 
-// Status says how it stands with a client, in words that a player may read.
+// Status describes the connection state of a client, for display to the player.
 type Status struct {
 	Phase Phase
-	Text  string           // what is the matter, in the server's own words where it said any; "" while all is well
-	Code  schema.CloseCode // that the server closed with; 0: it did not
+	Text  string           // the problem, in the server's words if it gave any; "" if there is none
+	Code  schema.CloseCode // the server's close code, or 0
 	Next  Next
-	In    time.Duration // when that happens, from now; 0: now, or nobody knows
+	In    time.Duration // the time until Next happens; 0 if it is immediate or unknown
 }
 
 // Outdated reports whether the client has ended because it is too old for the server. Ask the player to update.
 func (s Status) Outdated() bool { return s.Code == schema.CloseVersion }
 
-// StatusHandler is a Handler that is told of every change of the client's status, by the goroutine that calls its other methods.
+// StatusHandler is implemented by a [Handler] that wants to be notified when the client's status changes. Status is
+// never called concurrently with the Handler's other methods.
 type StatusHandler interface {
 	Status(c *Client, s Status)
 }
@@ -53,8 +54,8 @@ type StatusHandler interface {
 // tellAfter is how long a client may wait for an answer before its status says so.
 const tellAfter = 1500 * time.Millisecond
 
-// Status returns how it stands now; it notices silence before the client gives a connection up. Any goroutine may call it, in every frame of a
-// game loop if it likes.
+// Status returns the current status. It reports an unresponsive server after 1.5 seconds, even if the client has not
+// dropped the connection. It is safe to call from any goroutine, and cheap enough to call in every frame.
 func (c *Client) Status() Status {
 	c.mu.Lock()
 	s, retry := c.status, c.retryAt

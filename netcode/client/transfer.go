@@ -4,9 +4,10 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// MovedHandler is a Handler that is told when the game has transferred the player to another match, by the goroutine
-// that calls its other methods. The client has then dropped the state and the unanswered commands of the old match. The
-// Welcome of the new one follows, and commands can be sent from there on.
+// MovedHandler is implemented by a [Handler] that wants to be notified when the game transfers the player to another
+// match. By then, the client has discarded the old match's state and unacknowledged commands. Welcome follows for the
+// new match, and commands can be sent from then on. Moved is never called concurrently with the Handler's other
+// methods.
 type MovedHandler interface {
 	Moved(c *Client, to Place)
 }

@@ -13,56 +13,81 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Config is what a run needs.
+// Config configures a load test. Target, Admin, Matches, Players, Duration, Game and Games are required.
 type Config struct {
-	// Target and Admin are the player and the admin listener of any node: HOST:PORT or a URL. Admin may name several, a,b: tickets
-	// go to the next where one does not answer.
+	// Target and Admin are the player listener and the admin listener of any node, as HOST:PORT or a URL. Admin may be
+	// a comma-separated list; ticket requests then fail over to the next address.
 	Target, Admin string
-	// Key is the admin listener's key, "" if it has none.
+
+	// Key is the admin key, if the admin API requires one.
 	Key string
-	// Matches is how many matches to make, Players how many bots play in each.
+
+	// Matches is the number of matches to create, up to 10,000, and Players the number of bots in each. One run has at
+	// most 20,000 bots.
 	Matches, Players int
-	// Duration is how long to count.
+
+	// Duration is how long to measure.
 	Duration time.Duration
-	// Warmup is how long the bots play between the last join and the counting.
+
+	// Warmup is how long to wait after the last bot has joined before measuring.
 	Warmup time.Duration
-	// Game is the name of the game, Games the games that the bots know, by name.
+
+	// Game is the name of the game to play. It must be a key of Games, which holds the known games by name.
 	Game  string
 	Games map[string]game.Def
-	// Matchmake has the bots look for matches with tickets, in parties of 1 to 4.
+
+	// Matchmake makes the bots find their matches with matchmaking tickets, in parties of 1 to 4.
 	Matchmake bool
-	// TickHz is the tick rate to ask for, 0 for the game's own.
+
+	// TickHz is the tick rate of the matches. Zero means the game's default.
 	TickHz int
-	// Plain bots do not compress what they send; browsers do, and so do the others.
+
+	// Plain disables the compression of outgoing messages. By default, bots compress them as browsers do.
 	Plain bool
-	// Churn is the share of connections, 0 to 1, that is cut once every 5 s.
+
+	// Churn is the share of the connections, from 0 to 1, that is dropped every 5 seconds.
 	Churn float64
-	// Spread has every bot enter at a random node, first and whenever it comes back, in place of the one that plays its match.
+
+	// Spread makes each bot connect through a random node instead of the match's owner, also when it reconnects.
 	Spread bool
-	// Scatter has every bot enter at a random node the first time only; it comes back where a player would.
+
+	// Scatter is like Spread, but only for the first connection.
 	Scatter bool
-	// Network is the name of a profile of package relay, "" for none.
+
+	// Network is the name of a network profile to simulate: lan, wifi, 4g, lossy or bad. If it is empty, none is
+	// simulated.
 	Network string
-	// Light has all but a fortieth of the players read, acknowledge and press random controls without looking at what they are sent: then a thousand of
-	// them fit on one core.
+
+	// Light makes 39 of every 40 bots acknowledge frames without decoding them, and send random input. About 1,000 such
+	// bots fit on one core.
 	Light bool
-	// Open is how many seats of every match are left for players who come by quickplay.
+
+	// Open is the number of additional seats in each match for players who join through quickplay.
 	Open int
-	// Skill of the bots, 0 to 100; 0 means 50.
+
+	// Skill is the skill of the bots, up to 100. Zero means 50.
 	Skill int
-	// Seed decides what the bots do, whose connections are cut, and what the network does; 0 means 1.
+
+	// Seed seeds the bots' decisions, the churn and the simulated network. Zero means 1.
 	Seed uint64
-	// Settle is how long after the end a player may take to be heard of once more, and an answer to come; default 5 s.
+
+	// Settle is how long to wait after the measurement for each bot's next frame and outstanding acknowledgements. The
+	// default is 5 seconds.
 	Settle time.Duration
-	// JoinTimeout is how long all may take to join; default 30 s and 20 ms for every player.
+
+	// JoinTimeout limits the time for all bots to join. The default is 30 seconds plus 20 ms per bot.
 	JoinTimeout time.Duration
-	// End, if it is not nil, ends the counting before Duration is over, when it is closed.
+
+	// End, if not nil, ends the measurement early when it is closed.
 	End <-chan struct{}
-	// Sights, if it is not nil, receives every state frame that the bots see.
+
+	// Sights, if not nil, records the state frames that the bots receive.
 	Sights *Sights
-	// Others are admin listeners of other nodes of the cluster: they are asked to delete a match where Admin cannot.
+
+	// Others lists the admin listeners of other nodes, which are used to delete a match if Admin fails to.
 	Others []string
-	// Progress receives one line a second, Log what goes wrong; both may be nil.
+
+	// Progress receives one line of progress per second, and Log receives problems. Either may be nil.
 	Progress io.Writer
 	Log      *slog.Logger
 }
@@ -73,7 +98,7 @@ const (
 	maxBots    = 20_000
 )
 
-// Validate reports the first thing wrong with a configuration, or nil.
+// Validate returns an error for the first invalid field of c, or nil.
 func (c *Config) Validate() error {
 	if _, err := baseURL(c.Target); err != nil {
 		return fmt.Errorf("--target: %w", err)

@@ -1,8 +1,9 @@
-// Package bots plays matches through the public protocol, as many as wanted, and reports what the players saw. It is the
-// load generator, the measuring instrument, and what plays with people who are alone on a server.
+// Package bots plays matches with simulated players, to load-test a server or to give people opponents.
 //
-// [Run] makes matches through the admin listener, fills them with bots that follow the route to where each match is played,
-// counts from the moment all have joined, and cleans up. Every bot is a client of its own (package netcode/client): it
-// decodes every frame, keeps its own state, compares its own hashes and thinks with the game's brain. [Play] is one bot.
-// [Ramp] raises the load in steps to find out how many players fit.
+// [Run] creates matches through the admin API, fills them with bots, and reports what the bots measured. [Ramp]
+// increases the load in steps to find a server's capacity. [Main] is a command-line program for both. [Play] runs a
+// single bot, and [Reside] keeps a number of bots playing through quickplay.
+//
+// Each bot is a real client (package netcode/client) that uses the public protocol. It decodes every state frame,
+// verifies the state hash, and chooses its input with the game's Def.Brain, or at random if there is none.
 package bots

@@ -13,7 +13,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Flags adds the flags of overtime bots to f; parsing them fills c in. Their default game is c.Game.
+// Flags defines the flags of "overtime bots" in f, and binds them to c. It sets the bound fields to the flags'
+// defaults, except for Game, whose current value becomes the default.
 func (c *Config) Flags(f *flag.FlagSet) {
 	f.StringVar(&c.Target, "target", "http://127.0.0.1:8080", "`ADDRESS` of a node's player listener")
 	f.StringVar(&c.Admin, "admin", "http://127.0.0.1:8081",
@@ -32,9 +33,12 @@ func (c *Config) Flags(f *flag.FlagSet) {
 	f.StringVar(&c.Network, "network", "", "network `PROFILE` to simulate: lan, wifi, 4g, lossy or bad")
 }
 
-// Main is overtime bots for games of one's own: a program that loads their server with bots, and reports what they saw. It reads flags from
-// the command line (-help lists them), takes the admin listener's key from OVERTIME_ADMIN_KEY, and exits with 0 if all was well, with 1 if the
-// players saw something wrong, and with 2 if there was nothing to see. The first game is the default.
+// Main runs the equivalent of "overtime bots" for the given games, the first of which is the default. It reads flags
+// from the command line (-help lists them) and the admin key from OVERTIME_ADMIN_KEY, runs the load test, and prints
+// the report.
+//
+// Main returns if the test passes. It exits with code 1 if the bots found a problem, and with code 2 if the test could
+// not run.
 //
 //	func main() { bots.Main(mygame.Game()) }
 func Main(games ...game.Def) {

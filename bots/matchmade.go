@@ -7,28 +7,33 @@ import (
 	"time"
 )
 
-// Matchmaking is what tickets got. Waits are in seconds, from sending the ticket to having the answer with the match, counted once for
-// each player. The spread of a match is the mean skill of its best party less that of its worst.
+// Matchmaking holds the results of a run with Config.Matchmake.
 type Matchmaking struct {
-	Tickets  int       `json:"tickets"`
-	Matched  int       `json:"matched"` // tickets
-	Expired  int       `json:"expired"`
-	Matches  int       `json:"matches"`
-	Complete int       `json:"complete"` // matches with as many players as asked for
-	Twice    int       `json:"twice"`    // players who are in two matches
-	Wait     Quantiles `json:"wait_s"`
-	Spread   MeanMax   `json:"skill_spread"`
-	Uneven   MeanMax   `json:"team_difference"` // mean skill of a match's best team less that of its worst; 0 without teams
+	Tickets  int `json:"tickets"`
+	Matched  int `json:"matched"` // tickets that were assigned a match
+	Expired  int `json:"expired"`
+	Matches  int `json:"matches"`
+	Complete int `json:"complete"` // matches with the requested number of players
+	Twice    int `json:"twice"`    // players who were assigned to two matches
+
+	// Wait is the time from creating a ticket to receiving its match, in seconds, counted once per player.
+	Wait Quantiles `json:"wait_s"`
+
+	// Spread is the difference in mean skill between the best and the worst party of a match.
+	Spread MeanMax `json:"skill_spread"`
+
+	// Uneven is the difference in mean skill between the best and the worst team of a match, or 0 without teams.
+	Uneven MeanMax `json:"team_difference"`
 }
 
-// Quantiles of something.
+// Quantiles holds the median, 99th percentile and maximum of a measurement.
 type Quantiles struct {
 	P50 float64 `json:"p50"`
 	P99 float64 `json:"p99"`
 	Max float64 `json:"max"`
 }
 
-// MeanMax of something.
+// MeanMax holds the mean and maximum of a measurement.
 type MeanMax struct {
 	Mean float64 `json:"mean"`
 	Max  float64 `json:"max"`

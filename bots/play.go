@@ -12,19 +12,20 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// Seat is one bot's place in one match.
+// A Seat configures one bot for [Play].
 type Seat struct {
-	URL    string // of the match's WebSocket
-	Token  string // player token
-	Def    game.Def
-	Skill  int // 0 to 100
+	URL    string   // the match's WebSocket URL
+	Token  string   // the player token
+	Def    game.Def // the game, whose Brain controls the bot
+	Skill  int      // from 0 to 100
 	Seed   uint64
 	Locate func(ctx context.Context, attempt int) (string, error) // see client.Config; optional
-	Log    *slog.Logger
-	TLS    *tls.Config // for wss and https; nil means the defaults
+	Log    *slog.Logger                                           // if nil, nothing is logged
+	TLS    *tls.Config                                            // for wss and https; nil means the defaults
 }
 
-// Play takes a seat and plays until ctx ends (then it leaves and returns nil) or the client ends (its error).
+// Play runs one bot in a match. When ctx is done, the bot leaves and Play returns nil. If the client ends first, for
+// example because the match is over, Play returns the error of [client.Client.Run].
 func Play(ctx context.Context, s Seat) error {
 	base, err := baseURL(s.URL)
 	if err != nil {

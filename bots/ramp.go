@@ -15,19 +15,25 @@ import (
 	"github.com/overtime-server/overtime/bots/internal/capacity"
 )
 
-// Ramp is the part of the bots command that finds out how many players fit. It raises the load in steps until the gaps
-// between frames exceed a limit, or merges the reports of processes that have done so together.
+// A Ramp finds the number of players that a server can handle. It increases the load in steps until the gaps between
+// state frames exceed a limit. It can also merge the reports of several processes that loaded a server together.
 type Ramp struct {
-	// Enabled asks for a ramp, and Merge for a merge.
+	// Enabled and Merge are set by the flags --ramp and --merge. They tell the caller to use Run or MergeFiles.
 	Enabled, Merge bool
-	// Step is the number of matches that each step adds; by default a quarter, or more under a light load.
+
+	// Step is the number of matches to add in each step. By default, each step adds a quarter of the current number, or
+	// more while the load is light.
 	Step int
-	// Max is the number of players at which the ramp ends; 0 means 20,000, the maximum of one process.
+
+	// Max is the number of players at which the ramp ends. Zero means 20,000, the maximum for one process.
 	Max int
-	// MaxGap is the limit for the 99th percentile of the gaps; 0 means two frame intervals.
+
+	// MaxGap is the limit for the 99th percentile of the gaps. Zero means two frame intervals.
 	MaxGap time.Duration
-	// Report is the HTML file to write; "" means a new one in the current directory.
+
+	// Report is the path of the HTML report. If it is empty, a new file is created in the current directory.
 	Report string
+
 	// JSON prints the report as one line of JSON instead of a table.
 	JSON bool
 }
@@ -35,7 +41,7 @@ type Ramp struct {
 // stepDuration is how long a ramp measures each step by default.
 const stepDuration = 5 * time.Second
 
-// Flags adds the flags of the ramp to f; parsing them fills r in.
+// Flags defines the ramp's flags in f, and binds them to r.
 func (r *Ramp) Flags(f *flag.FlagSet) {
 	f.BoolVar(&r.Enabled, "ramp", false,
 		"raise the load from --matches until the frame gaps exceed --max-gap; "+
@@ -49,8 +55,8 @@ func (r *Ramp) Flags(f *flag.FlagSet) {
 	f.BoolVar(&r.Merge, "merge", false, "merge the ramp reports that the arguments name, instead of playing")
 }
 
-// Check reports flags that do not go together. Call it after parsing f, with the remaining arguments. It also gives
-// cfg.Duration the ramp's default, unless --duration was set.
+// Check returns an error for an invalid combination of flags. Call it after parsing f, with the remaining arguments.
+// For a ramp without --duration, it also sets cfg.Duration to 5 seconds.
 func (r *Ramp) Check(f *flag.FlagSet, args []string, cfg *Config) error {
 	given := map[string]bool{}
 	f.Visit(func(f *flag.Flag) { given[f.Name] = true })
@@ -75,9 +81,12 @@ func (r *Ramp) Check(f *flag.FlagSet, args []string, cfg *Config) error {
 	return nil
 }
 
-// Run raises the load from cfg.Matches, and measures each step for cfg.Duration. It writes the HTML report, and prints
-// the result to stdout. When ctx ends, it reports the steps so far. ok is false if no step kept the limit, the bots saw
-// errors, or ctx ended. An error means that there is no report.
+// Run increases the load, starting from cfg.Matches, and measures each step for cfg.Duration, which must be at least
+// 100 ms. It writes the HTML report and prints the result to stdout. If ctx is done, it reports the steps completed so
+// far. It does not support cfg.Matchmake.
+//
+// ok is false if no step stayed within the limit, the bots found errors, or ctx was done. An error means that the
+// report could not be produced or written.
 func (r *Ramp) Run(ctx context.Context, cfg Config, stdout io.Writer) (ok bool, err error) {
 	if err := cfg.Validate(); err != nil {
 		return false, err
@@ -117,8 +126,9 @@ func (r *Ramp) Run(ctx context.Context, cfg Config, stdout io.Writer) (ok bool, 
 // maxReport bounds the files that MergeFiles reads. A run of 1,000 steps has about 3 MB.
 const maxReport = 256 << 20
 
-// MergeFiles merges the reports of ramps that loaded a server at the same time. A file is an HTML report or the output
-// of JSON. The name of the new report goes to progress; the rest is as for Run.
+// MergeFiles merges the reports of ramps that loaded a server at the same time. Each file is an HTML report or the JSON
+// output of a ramp. It writes the name of the merged report to progress. Its output and results are otherwise those of
+// [Ramp.Run].
 func (r *Ramp) MergeFiles(files []string, stdout, progress io.Writer) (ok bool, err error) {
 	target, _ := os.Stat(r.Report) // nil if it is new
 	var all []capacity.Named

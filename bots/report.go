@@ -9,45 +9,63 @@ import (
 	"text/tabwriter"
 )
 
-// Report is what the players of a run saw, counted from the moment all had joined.
+// A Report holds the measurements of [Run], which start after all bots have joined and the warm-up has passed.
 type Report struct {
 	Matches int `json:"matches"`
-	Players int `json:"players"` // of all matches together
-	// Seconds that were counted.
-	Seconds             float64 `json:"seconds"`
-	FramesPerPlayerS    float64 `json:"frames_per_player_s"`     // state frames, keyframes included
-	WireBytesPerPlayerS float64 `json:"wire_bytes_per_player_s"` // server to client on the socket, after compression, headers included
-	InputsSent          uint64  `json:"inputs_sent"`
-	InputsAnswered      uint64  `json:"inputs_answered"`
-	InputsLost          uint64  `json:"inputs_lost"` // sent more than 2 s before the end and never answered
-	SeatsLost           uint64  `json:"seats_lost"`
-	Gap                 Gap     `json:"gap_ms"` // between successive state frames of one player
-	Ack                 Ack     `json:"ack_ms"` // from sending a sample to the first frame that answers it
-	HashChecks          uint64  `json:"hash_checks"`
-	HashMismatches      uint64  `json:"hash_mismatches"`
-	DecodeErrors        uint64  `json:"decode_errors"`
-	JoinsFailed         uint64  `json:"joins_failed"`
-	Reconnects          uint64  `json:"reconnects"`
-	Moves               uint64  `json:"moves"`
-	Closes              Closes  `json:"closes"` // close codes received; 1006 is a connection that broke without one
-	Activity            Action  `json:"activity"`
+	Players int `json:"players"` // in all matches together
 
-	Matchmaking *Matchmaking `json:"matchmaking,omitempty"` // with Config.Matchmake
-	Join        Ack          `json:"join_ms"`               // from the first attempt to the first state frame, of all who joined
-	JoinMoves   uint64       `json:"join_moves_most"`       // times that a bot was sent to another node until then, at most
+	// Seconds is the length of the measurement.
+	Seconds float64 `json:"seconds"`
+
+	// FramesPerPlayerS is the number of state frames, including keyframes, per player and second.
+	FramesPerPlayerS float64 `json:"frames_per_player_s"`
+
+	// WireBytesPerPlayerS is the number of bytes received per player and second, compressed and including headers.
+	WireBytesPerPlayerS float64 `json:"wire_bytes_per_player_s"`
+
+	// InputsSent and InputsAnswered count the input samples sent and acknowledged.
+	InputsSent     uint64 `json:"inputs_sent"`
+	InputsAnswered uint64 `json:"inputs_answered"`
+
+	// InputsLost counts the samples that were sent more than 2 seconds before the end and never acknowledged.
+	InputsLost uint64 `json:"inputs_lost"`
+
+	SeatsLost      uint64 `json:"seats_lost"`
+	Gap            Gap    `json:"gap_ms"` // between consecutive state frames of one player
+	Ack            Ack    `json:"ack_ms"` // from sending a sample to its acknowledgement
+	HashChecks     uint64 `json:"hash_checks"`
+	HashMismatches uint64 `json:"hash_mismatches"`
+	DecodeErrors   uint64 `json:"decode_errors"`
+	JoinsFailed    uint64 `json:"joins_failed"`
+	Reconnects     uint64 `json:"reconnects"`
+	Moves          uint64 `json:"moves"`
+	Closes         Closes `json:"closes"` // close codes received
+	Activity       Action `json:"activity"`
+
+	// Matchmaking is nil unless Config.Matchmake is set.
+	Matchmaking *Matchmaking `json:"matchmaking,omitempty"`
+
+	// Join is the time from a bot's first connection attempt to its first state frame.
+	Join Ack `json:"join_ms"`
+
+	// JoinMoves is the largest number of redirects that a bot followed while joining.
+	JoinMoves uint64 `json:"join_moves_most"`
 
 	// Quiet counts the players whose match was idle at the end. The server leaves out its unchanged frames.
 	Quiet int `json:"quiet_players,omitempty"`
 }
 
-// Gap and Ack are quantiles in ms.
+// Distributions of durations.
 type (
+	// Gap holds percentiles of the time between state frames, in milliseconds.
 	Gap struct {
 		P50  float64 `json:"p50"`
 		P99  float64 `json:"p99"`
 		P999 float64 `json:"p999"`
 		Max  float64 `json:"max"`
 	}
+
+	// Ack holds percentiles of a latency, in milliseconds.
 	Ack struct {
 		P50 float64 `json:"p50"`
 		P99 float64 `json:"p99"`
@@ -55,18 +73,20 @@ type (
 	}
 )
 
-// Closes counts close codes.
+// Closes counts connections by close code. Code 1006 means that the connection broke without one.
 type Closes map[uint16]uint64
 
-// Action says how much was going on, from the state that one bot of each match saw.
+// Action measures the activity in the matches, as seen by one bot in each.
 type Action struct {
 	Moving             float64 `json:"moving"`                // share of bodies that moved, per state frame
 	Turning            float64 `json:"turning"`               // share of bodies that turned
-	ShotsPerPlayerS    float64 `json:"shots_per_player_s"`    //
-	ChangedRowsPerTick float64 `json:"changed_rows_per_tick"` // rows mentioned in a state frame
+	ShotsPerPlayerS    float64 `json:"shots_per_player_s"`    // shots fired per player and second
+	ChangedRowsPerTick float64 `json:"changed_rows_per_tick"` // rows changed per state frame
 }
 
-// OK reports whether nothing went wrong: no input and no seat lost, nobody kept out, no state that differs from the server's.
+// OK reports whether the run passed: every bot joined and kept its seat, no input was lost, and all frames decoded to
+// the server's state. State frames must have arrived, unless the matches were idle. With matchmaking, every ticket must
+// have been matched, and no player twice.
 func (r *Report) OK() bool { return r.problems() == nil }
 
 func (r *Report) problems() (all []string) {
@@ -90,10 +110,10 @@ func (r *Report) problems() (all []string) {
 	return all
 }
 
-// WriteJSON writes the report as one line.
+// WriteJSON writes the report to w as one line of JSON.
 func (r *Report) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
 
-// WriteTable writes the report for people.
+// WriteTable writes the report to w as a human-readable table.
 func (r *Report) WriteTable(w io.Writer) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	row := func(name, format string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...)) }
@@ -130,7 +150,7 @@ func (r *Report) WriteTable(w io.Writer) error {
 	return t.Flush()
 }
 
-// String lists the codes in order.
+// String lists the codes and their counts in ascending order of code, or returns "none".
 func (c Closes) String() string {
 	var codes []uint16
 	for code := range c {

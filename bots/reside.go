@@ -17,7 +17,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Residents are bots that play on a server all the time. They come in by quickplay and through the player listener, as people do.
+// Residents is a group of bots that keep playing on a server. They join through quickplay, as guests.
 type Residents struct {
 	// static
 	target string // base URL
@@ -39,12 +39,13 @@ const (
 	botSkill  = 50
 )
 
-// Reside sends n bots to a server, where they play its game g, match after match, until Stop. server is the URL of its player listener.
+// Reside starts n bots that play g, match after match, until [Residents.Stop] is called. server is the base URL of the
+// player listener. Bots that fail to join keep retrying. log must not be nil.
 func Reside(server string, g game.Def, n int, log *slog.Logger) *Residents {
 	return ResideTLS(server, g, n, nil, log)
 }
 
-// ResideTLS is Reside with a TLS configuration; nil means the defaults.
+// ResideTLS is like [Reside], but uses the TLS configuration t. If t is nil, the defaults are used.
 func ResideTLS(server string, g game.Def, n int, t *tls.Config, log *slog.Logger) *Residents {
 	b := &Residents{target: server, def: g, http: &http.Client{Timeout: askWithin}, tls: t, log: log}
 	if t != nil {
@@ -58,7 +59,7 @@ func ResideTLS(server string, g game.Def, n int, t *tls.Config, log *slog.Logger
 	return b
 }
 
-// Stop makes the bots leave, and does not wait for them longer than 2 s or until now is over.
+// Stop makes the bots leave. It waits for them for up to 2 seconds, or until the context is done.
 func (b *Residents) Stop(now context.Context) {
 	b.cancel()
 	gone := make(chan struct{})

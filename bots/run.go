@@ -75,9 +75,11 @@ type match struct {
 	watcher *bot              // looks around for all
 }
 
-// Run makes the matches, plays them for cfg.Duration and reports. An error means that there is nothing to report: a bad
-// configuration, a server that cannot be reached, matches that could not be made, or ctx ended. Whatever happens, the
-// matches are deleted.
+// Run creates the matches, measures them for cfg.Duration, and returns the report. Use [Report.OK] to check for
+// problems during the run. Run tries to delete the matches before it returns, even after an error.
+//
+// It returns an error, and no report, if cfg is invalid, the server is unreachable, the matches cannot be created, or
+// ctx is done.
 func Run(ctx context.Context, cfg Config) (Report, error) {
 	if err := cfg.Validate(); err != nil {
 		return Report{}, err

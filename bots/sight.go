@@ -11,8 +11,9 @@ import (
 // maxSeen bounds the frames kept of one player: five minutes at 60 a second. Later ones are counted, not kept.
 const maxSeen = 18_000
 
-// Sights is where the bots of a run write down every state frame, for whoever compares it with what the servers say they
-// did. It is handed over as Config.Sights, used for one run, and may be read meanwhile from any goroutine.
+// Sights records the state frames that the bots of one run receive, so that a test can compare them with what the
+// servers report. Create one with [NewSights] and set it as Config.Sights. It is safe to read from any goroutine during
+// the run.
 type Sights struct {
 	began time.Time // static
 
@@ -20,16 +21,16 @@ type Sights struct {
 	all []*Sight
 }
 
-// NewSights returns an empty collection; times in it count from now.
+// NewSights returns an empty Sights whose times are relative to now.
 func NewSights() *Sights { return &Sights{began: time.Now()} }
 
-// Began is when the times of frames count from.
+// Began returns the time to which the times of frames are relative.
 func (s *Sights) Began() time.Time { return s.began }
 
-// Sight is what one player saw.
+// A Sight identifies one bot in a [Sights]. Its exported fields never change.
 type Sight struct {
-	Match string // id; static, as is the next
-	ID    string // of the player, from the token
+	Match string // the match's id
+	ID    string // the player's id
 
 	mu    sync.Mutex // guards the following
 	saw   Saw
@@ -38,32 +39,32 @@ type Sight struct {
 	field int   // in it: the last sample answered; -1: there is none
 }
 
-// Saw is what a Sight has so far.
+// Saw holds what one bot has received so far.
 type Saw struct {
-	Player uint32 // number in the match, 0 before the first welcome
-	Frames []Seen // in the order in which they came
-	Missed uint64 // frames that there was no room for
-	Others int    // welcomes that named another match, or another player, than the first
-	Stale  uint64 // connections that the client gave up since they were of an epoch that was over
-	Light  bool   // the player looks at no row: of their frames View and Ack are not known
+	Player uint32 // the player's number, or 0 before the first welcome
+	Frames []Seen // the first 18,000 frames, in order of arrival
+	Missed uint64 // further frames, which were not recorded
+	Others int    // welcomes that named an unexpected match or player number
+	Stale  uint64 // connections dropped because the node had an old epoch
+	Light  bool   // the bot does not decode frames, so their View and Ack are unknown
 }
 
-// Seen is one state frame that a player has decoded and checked. The frames that a client counts by its own clock in a
-// quiet match are not among them: they only extend Until of the server's last frame.
+// Seen describes one state frame that a bot received. Frames that the client synthesizes in an idle match are not
+// recorded separately; they extend Until of the server's last frame.
 type Seen struct {
-	At    time.Duration // since Sights.Began
+	At    time.Duration // the time of arrival, relative to Sights.Began
 	Tick  uint32
-	Epoch uint32 // of whoever sent it
-	View  uint32 // hash of the rows that all players of the match see, as they have them: a slow player, sent over a gap, may lack some
-	Ack   uint32 // last of the player's samples that the state says is answered; 0: none
+	Epoch uint32 // the epoch of the node that sent it
+	View  uint32 // a hash of the bot's copy of the public rows, which may be partial on a slow link
+	Ack   uint32 // the last input sample that the frame acknowledges, or 0
 
-	Until time.Duration // since Sights.Began: when the client last repeated this frame in a quiet match; 0: it did not
+	Until time.Duration // when the client last repeated the frame, relative to Sights.Began; 0 if never
 }
 
-// Last returns when the player last saw the frame, since Sights.Began.
+// Last returns when the bot last saw the frame, relative to [Sights.Began].
 func (s Seen) Last() time.Duration { return max(s.At, s.Until) }
 
-// All calls f for every player. What f is given is locked and valid during the call.
+// All calls f for every bot. saw is locked during the call, which blocks that bot, and must not be retained.
 func (s *Sights) All(f func(x *Sight, saw *Saw)) {
 	s.mu.Lock()
 	all := s.all[:len(s.all):len(s.all)]

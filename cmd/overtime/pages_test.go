@@ -191,7 +191,7 @@ func TestReadmeLinksToEveryPage(t *testing.T) {
 // The table of close codes is what the code says.
 func TestPageCloseCodes(t *testing.T) {
 	words := map[schema.Action]string{schema.ActionResume: "resume", schema.ActionBackOff: "resume after back-off", schema.ActionMove: "resume there",
-		schema.ActionRetry: "retry after back-off", schema.ActionLobby: "back to the lobby", schema.ActionStop: "stop"}
+		schema.ActionRetry: "retry after back-off", schema.ActionLobby: "find another match", schema.ActionStop: "stop"}
 	b, err := os.ReadFile(root + "/schema/README.md")
 	if err != nil {
 		t.Fatal(err)
@@ -278,6 +278,37 @@ func flagsOf(t *testing.T, command string) (names []string) {
 		names = append(names, m[1])
 	}
 	return names
+}
+
+// The table of serve's flags has the flags of its help, in the same groups.
+func TestPageServeFlags(t *testing.T) {
+	var help bytes.Buffer
+	overtime().Run(server.Process{Stdout: &help, Stderr: io.Discard}, []string{"help", "serve"})
+	page, err := os.ReadFile("README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(page), "\n| flag | default | |\n")
+	table, _, _ = strings.Cut(table, "\n\n")
+	table = regexp.MustCompile(`(?m)^\| ([^|]*) \|.*$`).ReplaceAllString(table, "$1") // the first column
+
+	// grouped lists "group flag" for a pattern that matches either the name of a group or that of a flag.
+	grouped := func(text, pattern string) (list []string) {
+		group := ""
+		for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+			if m[1] != "" {
+				group = m[1]
+			} else {
+				list = append(list, group+" "+m[2])
+			}
+		}
+		slices.Sort(list)
+		return list
+	}
+	got, want := grouped(table, `\*\*(\w+)\*\*|(--\w[\w-]*)`), grouped(help.String(), `(?m)^(\w+):$|^  (--[\w-]+)`)
+	if len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("the table has\n%q\nand the help has\n%q", got, want)
+	}
 }
 
 // otherFlags are flags of other programs that pages show.

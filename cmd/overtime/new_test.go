@@ -122,7 +122,7 @@ func TestNewFromAClone(t *testing.T) {
 			t.Errorf("go.mod lacks %s, which other platforms and go mod vendor need", module)
 		}
 	}
-	for _, name := range []string{"Dockerfile", "README.md", ".gitignore", ".dockerignore", "game.go",
+	for _, name := range []string{"Dockerfile", "README.md", "AGENTS.md", ".gitignore", ".dockerignore", "game.go",
 		"page/index.html"} {
 		if text := readFile(t, game, name); strings.Contains(text, "mygame") || !strings.Contains(text, "space-race") {
 			t.Errorf("%s does not have the game's name:\n%s", name, text)

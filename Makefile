@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race race-sim race-rest fuzz lint vuln cross determinism api generate check-generated check-bundle browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
+.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race race-sim race-rest fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -19,7 +19,7 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint vuln api cross check-generated check-bundle test test-long new acme helm race-rest fuzz browser \
+CI_STEPS := lint site vuln api cross check-generated check-bundle test test-long new acme helm race-rest fuzz browser \
 	journey engines
 CI_BACKGROUND := determinism race-sim
 
@@ -164,6 +164,18 @@ check-generated: .ci/node_modules/.package-lock.json
 .ci/node_modules/.package-lock.json: .ci/package.json .ci/package-lock.json
 	cd .ci && npm ci && touch node_modules/.package-lock.json
 
+# SITE_BASE=/overtime/ builds it for that path of a host.
+# Build the manual as a site with search and llms.txt in bin/site, and check its links (needs Node.js)
+site: .ci/site/node_modules/.package-lock.json
+	cd .ci/site && node_modules/.bin/tsc && node_modules/.bin/vitepress build
+
+# Build the site, and serve it on http://127.0.0.1:4173
+site-preview: site
+	cd .ci/site && node_modules/.bin/vite preview --host 127.0.0.1 --outDir ../../bin/site --base "$(or $(SITE_BASE),/)"
+
+.ci/site/node_modules/.package-lock.json: .ci/site/package.json .ci/site/package-lock.json
+	cd .ci/site && npm ci --ignore-scripts && touch node_modules/.package-lock.json
+
 # Test the web client in headless Chromium, and other WebSocket clients, against real servers
 browser: rules
 	.ci/web test:browser
@@ -220,7 +232,7 @@ sim:
 
 # Remove the output of builds and tests
 clean:
-	rm -rf bin .ci/node_modules netcode/web/node_modules netcode/web/build
+	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
 
 # With the same flags, all steps share the build cache. Together, race-sim and race-rest are make race.
 # Run every check that a change must pass; KEEP_GOING=1 continues after a failure

@@ -1,0 +1,78 @@
+// The manual as a site, built by make site.
+import { fileURLToPath } from 'node:url';
+import { renderMermaidSVG } from 'beautiful-mermaid';
+import { defineConfig, type MarkdownRenderer } from 'vitepress';
+import llms from 'vitepress-plugin-llms';
+import { checkLinks } from './links';
+import { contents, copyPages, REPOSITORY, siteName } from './pages';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+const srcDir = fileURLToPath(new URL('../pages', import.meta.url));
+
+const parts = contents(root);
+copyPages(root, srcDir, parts);
+
+const route = (file: string): string => `/${siteName(file).replace('.md', '')}`;
+
+const sidebar = parts.map(({ title, links }) => ({
+  text: title,
+  collapsed: false,
+  items: links.map(({ text, file }) => ({ text, link: route(file) })),
+}));
+
+/** Makes VitePress render what GitHub does: indented code, braces in inline code, and Mermaid diagrams. */
+function likeGitHub(md: MarkdownRenderer): void {
+  md.core.ruler.push('github', ({ tokens }) => {
+    for (const token of tokens) {
+      if (token.type === 'code_block') Object.assign(token, { type: 'fence', info: 'text' });
+      if (token.type === 'fence' && token.info === 'mermaid') {
+        Object.assign(token, { type: 'html_block', content: diagram(token.content) });
+      }
+      for (const child of token.children ?? []) {
+        if (child.type === 'code_inline') child.attrSet('v-pre', '');
+      }
+    }
+  });
+}
+
+/** Renders a diagram as an image, without the web fonts that the renderer would load from another site. */
+function diagram(source: string): string {
+  const svg = renderMermaidSVG(source, { font: 'Arial', muted: '#444' }).replace(/@import url\([^)]*\);/g, '');
+  return `<img class="diagram" alt="Diagram" src="data:image/svg+xml;base64,${Buffer.from(svg).toString('base64')}">\n`;
+}
+
+export default defineConfig({
+  title: 'Overtime',
+  description: 'An authoritative multiplayer game server in Go, whose matches outlive their servers.',
+  srcDir,
+  outDir: `${root}/bin/site`,
+  base: process.env.SITE_BASE || '/',
+  markdown: {
+    config: likeGitHub,
+    attrs: { disable: true }, // braces are text, as in /v1/queue/{ticket}
+    anchor: { slugify: (heading) => heading.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-') },
+  },
+  themeConfig: {
+    sidebar,
+    nav: [
+      { text: 'Tutorial', link: route('game/TUTORIAL.md') },
+      { text: 'Go reference', link: 'https://pkg.go.dev/github.com/overtime-server/overtime' },
+      { text: 'Changelog', link: route('.github/CHANGELOG.md') },
+      { text: 'GitHub', link: REPOSITORY },
+    ],
+    outline: [2, 3],
+    search: {
+      provider: 'local',
+      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: 'AND', fuzzy: 0.1 } } },
+    },
+    editLink: { pattern: `${REPOSITORY}/edit/main/:path` },
+  },
+  transformPageData(page) {
+    page.filePath = page.frontmatter.source ?? page.filePath; // for the edit link
+  },
+  vite: {
+    plugins: [llms({ excludeIndexPage: false, injectLLMHint: false })],
+    build: { chunkSizeWarningLimit: 1000 }, // the search index, which is loaded on demand
+  },
+  buildEnd: ({ outDir, site }) => checkLinks(outDir, site.base),
+});

@@ -71,7 +71,13 @@ export default defineConfig({
     page.filePath = page.frontmatter.source ?? page.filePath; // for the edit link
   },
   vite: {
-    plugins: [llms({ excludeIndexPage: false, injectLLMHint: false })],
+    plugins: [
+      llms({
+        sidebar: sidebar.map((part) => ({ ...part, items: part.items.filter(({ link }) => !link.includes('#')) })),
+        excludeIndexPage: false,
+        injectLLMHint: false,
+      }),
+    ],
     build: { chunkSizeWarningLimit: 1000 }, // the search index, which is loaded on demand
   },
   buildEnd: ({ outDir, site }) => checkLinks(outDir, site.base),

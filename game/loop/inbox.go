@@ -20,6 +20,9 @@ type Attach struct {
 	// Replace is a lease, or 0. If the player has a seat with it, they leave that seat and take a new one in its team,
 	// even in a locked match.
 	Replace uint64
+
+	// Seated says that Who has no save, because the player has a seat. If that is gone, they get RefusedMoved.
+	Seated bool
 }
 
 // Errors of the methods of Match that edges call.

@@ -130,3 +130,28 @@ func FuzzParseTransfer(f *testing.F) {
 		}
 	})
 }
+
+// Who was admitted without a save must not get a new seat with none.
+func TestSeatedAttachNeedsItsSeat(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startScribe(t, nil)
+		wantOffer(t, m, gift("party", 0, "b"), nil)
+		b, c, late := who("b"), who("c"), &link{name: "c"}
+		b.Seated, c.Seated = true, true
+		enter(t, m, "b", b)
+		ok(t, m.Attach(late, c))
+		if wait(2); late.refused != RefusedMoved {
+			t.Errorf("without a seat: %+v", late)
+		}
+	})
+}
+
+func TestTransferWithSavesIsInTheInfoOfItsTick(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, l := startScribe(t, func(c *Config) { c.Game.Saves = true })
+		tell(t, m, l, "travel x")
+		if i := m.Info(); len(i.Pending.Calls) != 1 || i.Tick != i.Pending.Calls[0].Tick {
+			t.Errorf("the Info of tick %d has the calls %+v", i.Tick, i.Pending.Calls)
+		}
+	})
+}

@@ -49,6 +49,10 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 			}
 			seated = a.Replace == 0
 		}
+		arrived := slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id })
+		if a.Seated = seated && arrived; a.Seated { // a transfer has loaded the save
+			return nil
+		}
 		return s.loadSave(ctx, m, &a.Who, seated)
 	})
 	if head := m.Header(); err == nil && len(a.Who.Save) > head.SaveLimit() {

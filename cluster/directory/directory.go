@@ -27,6 +27,7 @@ type Directory struct {
 	mu         sync.RWMutex // guards the following
 	now        time.Time    // latest time told
 	matches    map[string]*entry
+	tombstones map[*entry]struct{} // among matches, so that Expire need not visit the live records
 	rooms      prefixIndex
 	names      prefixIndex
 	owners     map[string]*owner
@@ -61,7 +62,7 @@ type entry struct {
 func New(self string) *Directory {
 	d := &Directory{
 		self: self, matches: map[string]*entry{}, rooms: prefixIndex{}, names: prefixIndex{},
-		owners: map[string]*owner{},
+		owners: map[string]*owner{}, tombstones: map[*entry]struct{}{},
 	}
 	d.owner(self).state = alive
 	return d

@@ -79,13 +79,13 @@ func (d *Directory) Expire(now time.Time) (lost []Record) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.tick(now)
+	for e := range d.tombstones {
+		if d.now.Sub(e.born) >= lifetime(e.rec.State) {
+			d.remove(e)
+		}
+	}
 	for _, o := range d.owners {
 		lost = d.settle(o, lost)
-		for _, e := range o.records {
-			if !e.rec.Live() && d.now.Sub(e.born) >= lifetime(e.rec.State) {
-				d.remove(e)
-			}
-		}
 		if o.state != alive && len(o.records) == 0 && d.now.Sub(o.since) >= ForgetAfter {
 			delete(d.owners, o.id)
 		}
@@ -151,7 +151,9 @@ func (d *Directory) store(r Record, born time.Time) {
 	r.Age = 0
 	e := &entry{rec: r, born: born, hash: r.hash()}
 	d.matches[r.Match] = e
-	d.index(&r)
+	if d.index(&r); !r.Live() {
+		d.tombstones[e] = struct{}{}
+	}
 	o := d.owner(r.Owner)
 	if len(o.records) == 0 {
 		if i, found := slices.BinarySearch(d.order, o.id); !found {
@@ -167,6 +169,7 @@ func (d *Directory) store(r Record, born time.Time) {
 func (d *Directory) remove(e *entry) {
 	o := d.owners[e.rec.Owner]
 	delete(d.matches, e.rec.Match)
+	delete(d.tombstones, e)
 	d.unindex(&e.rec)
 	delete(o.records, e.rec.Match)
 	o.sum ^= e.hash

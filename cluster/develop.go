@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -51,6 +52,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	if err := keepPlayers(&cfg, &o); err != nil {
 		return ctx, cfg, err
 	}
+	cfg.Games = slices.Clone(cfg.Games)
 	for i := range cfg.Games {
 		if g := &cfg.Games[i]; g.Worlds && (cfg.Store == "" || strings.EqualFold(cfg.Store, "off")) {
 			g.Worlds = false

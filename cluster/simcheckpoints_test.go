@@ -7,13 +7,16 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/cards"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // everywhere runs a test on a single node, and on a cluster of three.
@@ -162,6 +165,146 @@ func TestSimFailingWorldKeepsItsStoredState(t *testing.T) {
 	})
 }
 
+// After a deploy, a world may fail in its first tick, or not load at all. Operators can still replace it.
+func TestSimBrokenWorldsCanBeReset(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		failing := w.found("north", 5)
+		w.untilAllSleep()
+		rules := realmRules(false)
+		rules.Step = func(m *realm, _ *structs.Tick) {
+			if m.Vault == realmGold+5 {
+				panic("a state that this version did not expect")
+			}
+		}
+		w.games = []game.Def{rules.Game()}
+		w.redeploy(time.Second)
+		if _, _, err := w.inspect("north"); err == nil || !w.eventually(5*time.Second,
+			func() bool { return w.awake() == 0 }) {
+			w.fail("the failing world: %v%s", err, w.dumpPending())
+		}
+		reset := func(name, id string) {
+			status, got := w.call(w.anyNode(w.rng), "POST", "/v1/worlds/"+id+"/reset", "", "")
+			if fresh, _ := got["match_id"].(string); status == http.StatusCreated {
+				w.wantWorld(name, fresh, 0)
+			} else {
+				w.fail("reset of %s: %d %v", name, status, got)
+			}
+		}
+		reset("north", failing)
+
+		p, _ := w.stay("ga", "realm", "south")
+		unloadable := w.found("south", 1)
+		time.Sleep(2 * time.Second)
+		w.games = realmVersion(9)
+		p.cancel()
+		w.redeploy(time.Second)
+		time.Sleep(time.Minute)
+		reset("south", unloadable)
+		if _, err := ReadSave[purse](context.Background(), w.alive()[0].Node, "ga", "realm"); err != nil {
+			w.fail("the save that the deleted world held: %v", err)
+		}
+	})
+}
+
+// The game hears late of a player whom it kicks, or who leaves during a pause. What it saves then must be stored.
+func TestSimLateLeavesKeepTheirSaves(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		rules := realmRules(false)
+		rules.Step = func(m *realm, t *structs.Tick) {
+			if m.Vault == realmGold+1 && len(t.Players) > 0 {
+				t.Kick(t.Players[0].Number, "out")
+			}
+		}
+		rules.Leave = func(m *realm, t *structs.Tick, player uint32) {
+			m.Vault -= 10
+			_ = structs.SetSaved(t, player, purse{Gold: 10})
+		}
+		w.games = []game.Def{rules.Game()}
+		w.redeploy(time.Second)
+		w.stay("kicked", "realm", "north")
+		north := w.found("north", 1)
+		w.stay("paused", "realm", "south")
+		south := w.found("south", 2)
+		w.call(w.alive()[0], "POST", "/v1/matches/"+south+"/pause", "", `{"paused":true}`)
+		w.call(w.alive()[0], "POST", "/v1/matches/"+south+"/kick", "", `{"player":"paused"}`)
+		_, _ = ReadSave[purse](context.Background(), w.alive()[0].Node, "paused", "realm") // it asks for the lease
+		w.redeploy(time.Second)
+		time.Sleep(store.RenewalLife + 10*time.Second)
+		w.call(w.alive()[0], "POST", "/v1/matches/"+south+"/pause", "", `{"paused":false}`)
+		time.Sleep(time.Second)
+		w.wantWorld("north", north, -9)
+		w.wantWorld("south", south, -8)
+		for _, id := range []string{"kicked", "paused"} {
+			if save, err := ReadSave[purse](context.Background(), w.alive()[0].Node, id, "realm"); save.Gold != 10 {
+				w.fail("the save of %s is %+v, %v", id, save, err)
+			}
+		}
+	})
+}
+
+func TestSimWorldEndsThoughItsRowOutlivesTheNodes(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.grow(3)
+		id := w.found("north", 5)
+		w.exec(`CREATE TRIGGER late BEFORE UPDATE ON overtime_matches WHEN NEW.status = 'ended'
+			BEGIN SELECT RAISE(FAIL, 'down'); END`)
+		w.call(w.alive()[0], "POST", "/v1/matches/"+id+"/end", "", `{"result":1}`)
+		time.Sleep(time.Second)
+		w.redeploy(time.Second)
+		w.exec(`DROP TRIGGER late`)
+		time.Sleep(store.RenewalLife + 10*time.Second)
+		if fresh, m, err := w.inspect("north"); err != nil || fresh == id || m.Vault != realmGold {
+			w.fail("the name leads to %s with %+v, %v", fresh, m, err)
+		}
+		w.wantOutcomes(id, "finished")
+	})
+}
+
+// A world that continues first must not take its receiver for gone while the node still reads the other files.
+func TestSimTransferSurvivesASlowRestart(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w, rules := sim.openRealm(true, false), realmRules(false)
+		var slow atomic.Bool
+		start := rules.Start
+		rules.Start = func(m *realm, s game.Setup) error {
+			if slow.Load() && s.Name == "south" {
+				time.Sleep(3 * time.Second)
+			}
+			return start(m, s)
+		}
+		w.games = []game.Def{rules.Game()}
+		n := w.boot("")
+		north, south := w.found("north", 1), w.found("south", 1)
+		n.peers.Serve(map[string]peers.Method{"transfer_offer": func(context.Context, string, []byte) ([]byte, error) {
+			return nil, peers.Unavailable("not yet")
+		}})
+		_, _ = Invoke(context.Background(), n.Node, north, dispatch, game.Destination{Name: "south"})
+		time.Sleep(1500 * time.Millisecond)
+		slow.Store(true)
+		w.redeploy(0)
+		slow.Store(false)
+		time.Sleep(5 * time.Second)
+		w.wantWorld("north", north, -99)
+		w.wantWorld("south", south, 101)
+	})
+}
+
+func TestSimTransferOutwaitsSlowCheckpoints(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.grow(3)
+		_, v := w.stay("ga", "realm", "north")
+		w.stay("gb", "realm", "south")
+		north := *v.match.Load()
+		w.setDatabase(func() { w.latency = 2100 * time.Millisecond })
+		_, _ = Invoke(context.Background(), w.alive()[0].Node, north, dispatch, game.Destination{Name: "south"})
+		if !w.eventually(2*time.Minute, func() bool { return *v.match.Load() != north }) {
+			w.fail("the player has not arrived%s", w.dumpPending())
+		}
+	})
+}
+
 // Players who are cut off with the owner and its standby come to the revived world, and the old copy writes nothing.
 func TestSimOldCopyIsFenced(t *testing.T) {
 	seeds(t, 1, func(sim *simWorld) {
@@ -275,7 +418,7 @@ func TestSimWorldsMoveFromOneNodeToACluster(t *testing.T) {
 func TestSimPartyFollowsToANewMatch(t *testing.T) {
 	everywhere(t, func(w *realmWorld) {
 		_, ada := w.stay("ga", "realm", "north")
-		gone, bob := w.stay("gb", "realm", "north")
+		gone, _ := w.stay("gb", "realm", "north")
 		id := *ada.match.Load()
 		gone.cancel() // a reload
 		<-gone.done
@@ -287,7 +430,7 @@ func TestSimPartyFollowsToANewMatch(t *testing.T) {
 			w.fail("the client has not followed")
 		}
 		next := *ada.match.Load()
-		if _, bob = w.stay("gb", "realm", "north"); *bob.match.Load() != next {
+		if _, bob := w.stay("gb", "realm", "north"); *bob.match.Load() != next {
 			w.fail("after a reload the player is in %s, and the party in %s", *bob.match.Load(), next)
 		}
 		m, err := Invoke(context.Background(), n.Node, next, audit, struct{}{})

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"crypto/rand"
-	"database/sql"
 	"encoding/json"
 	"math"
 	"slices"
@@ -95,14 +94,6 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 			f()
 		}
 	}
-	exec := func(w *realmWorld, statement string) {
-		db, err := sql.Open("sqlite", w.store)
-		if err != nil {
-			w.t.Fatal(err)
-		}
-		defer db.Close()
-		_, _ = db.Exec(statement) // it fails while a node writes
-	}
 	for name, breakRule := range map[string]func(w *realmWorld){
 		"transfers do not wait for checkpoints": func(w *realmWorld) {
 			w.setDatabase(func() { w.cutOff[w.alive()[0].name], w.cutOff[w.alive()[1].name] = true, true })
@@ -117,7 +108,7 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 			w.loseAll()()
 		},
 		"a world does not hold its saves": func(w *realmWorld) {
-			repeat(20*time.Second, func() { exec(w, `UPDATE overtime_saves SET match_id = ''`) })
+			repeat(20*time.Second, func() { w.exec(`UPDATE overtime_saves SET match_id = ''`) })
 		},
 		"a receiver keeps no receipts": func(w *realmWorld) {
 			for _, n := range w.alive() {
@@ -145,7 +136,7 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 			}
 		},
 		"the database loses commits": func(w *realmWorld) {
-			exec(w, `CREATE TRIGGER lose BEFORE UPDATE OF data ON overtime_saves BEGIN SELECT RAISE(IGNORE); END`)
+			w.exec(`CREATE TRIGGER lose BEFORE UPDATE OF data ON overtime_saves BEGIN SELECT RAISE(IGNORE); END`)
 			time.Sleep(10 * time.Second)
 		},
 	} {

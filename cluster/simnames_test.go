@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -105,6 +106,50 @@ func TestSimNamesAndWorldsAreBounded(t *testing.T) {
 		if _, m, _ := w.inspect("w0"); m.Refunded != 1 || m.Vault != realmGold {
 			w.fail("after a transfer to one world too many: %+v", m)
 		}
+	})
+}
+
+// Players wake no more worlds than they could create, and none by what anybody can compute.
+func TestSimWakingIsBounded(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		adjust := w.adjust
+		w.adjust = func(c *Config) { adjust(c); c.MaxMatches = 2 }
+		w.grow(3)
+		var ids []string
+		for i := range 5 {
+			ids = append(ids, w.found(fmt.Sprint("w", i), 1))
+		}
+		w.untilAllSleep()
+		n := w.alive()[0]
+		route := func(key string, want int) {
+			c := http.Client{Transport: &http.Transport{DialContext: n.host.Dial, DisableKeepAlives: true}}
+			resp, err := c.Get("http://" + n.host.Addr(8080) + "/v1/route?match=" + key)
+			if err != nil || resp.Body.Close() != nil || resp.StatusCode != want {
+				t.Fatalf("route of %s: %+v, %v; want %d", key, resp, err, want)
+			}
+		}
+		route(ids[0][:directory.NamePrefix], http.StatusNotFound)
+		for i := range 3 {
+			w.stay(fmt.Sprint("g", i), "realm", fmt.Sprint("w", i))
+		}
+		w.wantRefusal("ga", "w3", "503: the server has reached its limit")
+		route(ids[4], http.StatusServiceUnavailable)
+		if status, got := w.call(n, "POST", "/v1/matches", "", "{}"); status != http.StatusCreated {
+			w.fail("the backend has no room left: %d %v", status, got)
+		}
+	})
+}
+
+func TestSimNamesNeedNoDatabase(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w, chat := sim.openRealm(false, false), plainRealm()
+		chat.Name = "chat"
+		w.games = append(w.games, chat)
+		w.grow(3)
+		w.setDatabase(func() { w.outage = true })
+		time.Sleep(5 * time.Second)
+		w.stay("ga", "chat", "lobby")
 	})
 }
 

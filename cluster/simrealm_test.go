@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"database/sql"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -127,11 +128,12 @@ type realmWorld struct {
 	games []game.Def // of the nodes that start from now on
 	store string
 
-	dbMu   sync.Mutex // guards the following
-	dbRand *rand.Rand
-	outage bool
-	cutOff map[string]bool // nodes that cannot reach the database
-	flaky  bool            // queries are slow, and some fail before or after their commit
+	dbMu    sync.Mutex // guards the following
+	dbRand  *rand.Rand
+	outage  bool
+	latency time.Duration   // of every query
+	cutOff  map[string]bool // nodes that cannot reach the database
+	flaky   bool            // queries are slow, and some fail before or after their commit
 }
 
 var errNoDatabase = errors.New("no route to the database")
@@ -157,8 +159,9 @@ func (w *realmWorld) route(ctx context.Context, node string, query func(context.
 	if w.flaky {
 		delay, fate = delay*200, w.dbRand.IntN(8)
 	}
+	latency := w.latency
 	w.dbMu.Unlock()
-	time.Sleep(delay)
+	time.Sleep(latency + delay)
 	for ; !w.runs(node); time.Sleep(50 * time.Millisecond) {
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -181,6 +184,16 @@ func (w *realmWorld) setDatabase(change func()) {
 	w.dbMu.Lock()
 	defer w.dbMu.Unlock()
 	change()
+}
+
+// exec changes the database behind the nodes' backs. It has no effect while a node writes.
+func (w *realmWorld) exec(statement string) {
+	db, err := sql.Open("sqlite", w.store)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	defer db.Close()
+	_, _ = db.Exec(statement)
 }
 
 // loseAll kills all nodes, and returns what starts as many with empty data folders.

@@ -47,6 +47,11 @@ func (d *Directory) Names() int {
 	return len(d.names)
 }
 
+// IsPrefix reports whether a text is the prefix of a room or a named match, and not the id of a match.
+func IsPrefix(key string) bool {
+	return len(key) == RoomPrefix && key[0] == 'r' || len(key) == NamePrefix && (key[0] == 'w' || key[0] == 'x')
+}
+
 // indexOf returns nil for a record that is not indexed.
 func (d *Directory) indexOf(r *Record) (x prefixIndex, prefix string) {
 	switch id := r.Match; {

@@ -195,6 +195,8 @@ func (c *Cluster) offer(s *Sim, from game.Origin) error {
 		return errors.New(calls.RefusedSelf)
 	case !slices.Contains(to.Def.Arrivals, x.Kind):
 		return errors.New(calls.RefusedKind(to.Def.Name, x.Kind))
+	case to.Def.Saves && to.Def.LargeSaves && len(x.Players) > calls.MaxLargeParty:
+		return errors.New(calls.RefusedLargeParty)
 	case newcomers > 0 && to.Locked:
 		return errors.New(calls.RefusedLocked)
 	case newcomers > max(0, free):

@@ -45,7 +45,7 @@ type receipt struct {
 // inbound is a player who has been seated by a transfer, and has not connected yet.
 type inbound struct {
 	Traveler
-	from string
+	from game.Origin // without its Name
 	tick uint32
 }
 
@@ -61,8 +61,8 @@ type arrivals struct {
 // Inbound is a player who is on the way from another match.
 type Inbound struct {
 	Traveler
-	From   string // id of that match
-	Seated bool   // false while their save is being loaded
+	From   game.Origin // without its Name
+	Seated bool        // false while their save is being loaded
 }
 
 func (a *arrivals) find(key string) *receipt {
@@ -126,7 +126,7 @@ func (m *Match) Settle(t Target) error {
 }
 
 // Arrive seats the players of a pending call in StageArrive, and answers that call. The channel gets one Reply, whose
-// error is ErrBusy if a lease has been revoked meanwhile. Errors are ErrOver and ErrBusy. Any goroutine.
+// error is ErrBusy if a new seat has no lease, or a revoked one. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Arrive(call uint32, players []journal.Join) (<-chan Reply, error) {
 	reply := make(chan Reply, 1)
 	return reply, m.put(item{kind: itemArrive, number: call, joins: players, reply: reply})
@@ -181,6 +181,8 @@ func (p *planner) refuse(x *Transfer) string {
 		return calls.RefusedOver
 	case !slices.Contains(c.def.Arrivals, x.Kind):
 		return calls.RefusedKind(c.def.Name, x.Kind)
+	case c.def.Saves && c.def.LargeSaves && len(x.Players) > calls.MaxLargeParty:
+		return calls.RefusedLargeParty
 	}
 	for _, t := range x.Players {
 		switch s := p.ids[t.ID]; {
@@ -227,7 +229,7 @@ func (p *planner) arrive(it *item) error {
 		return nil
 	}
 	for _, who := range it.joins {
-		if s := p.ids[who.ID]; (s == nil || s.who.Spectator) && !p.mayHold(who) {
+		if s := p.ids[who.ID]; (s == nil || s.who.Spectator) && (!p.mayHold(who) || !who.Bot && who.Lease == 0) {
 			return ErrBusy
 		}
 	}
@@ -260,7 +262,7 @@ func (c *Core) noteOffer(e *journal.Event) error {
 	}
 	for _, p := range x.Players {
 		a.inbound = slices.DeleteFunc(a.inbound, func(in inbound) bool { return in.ID == p.ID })
-		a.inbound = append(a.inbound, inbound{p, x.From.Match, c.tick})
+		a.inbound = append(a.inbound, inbound{p, game.Origin{Match: x.From.Match, Game: x.From.Game}, c.tick})
 	}
 	return nil
 }
@@ -342,7 +344,7 @@ func (a *arrivals) append(b []byte) []byte {
 	}
 	b = le.AppendUint32(b, uint32(len(a.inbound)))
 	for _, in := range a.inbound {
-		b = le.AppendUint32(appendText(in.append(b), in.from), in.tick)
+		b = le.AppendUint32(appendText(appendText(in.append(b), in.from.Match), in.from.Game), in.tick)
 	}
 	return b
 }
@@ -354,7 +356,8 @@ func (r *reader) arrivals() arrivals {
 		a.receipts = append(a.receipts, receipt{key, refusal, serial, f&1 != 0, f&2 != 0})
 	}
 	for n := r.count(12); n > 0; n-- {
-		a.inbound = append(a.inbound, inbound{r.traveler(), string(r.bytes()), r.u32()})
+		who, from := r.traveler(), game.Origin{Match: string(r.bytes()), Game: string(r.bytes())}
+		a.inbound = append(a.inbound, inbound{who, from, r.u32()})
 	}
 	return a
 }

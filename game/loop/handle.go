@@ -181,6 +181,9 @@ func (m *Match) publish() {
 			}
 		}
 	}
+	for _, p := range c.parting {
+		i.Parting = append(i.Parting, p.who.Lease)
+	}
 	table := m.scores()
 	i.Scores = make([]PlayerScore, 0, len(table))
 	for _, s := range table {

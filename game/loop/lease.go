@@ -1,8 +1,10 @@
 package loop
 
 import (
+	"encoding/binary"
 	"slices"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -42,12 +44,47 @@ func (p *planner) mayHold(who journal.Join) bool {
 	return who.Lease != 0 && !slices.Contains(p.revoked, who.Lease)
 }
 
-// returnLeases follows the game's step.
+// returnLeases follows the game's step. The game may write a save when it learns that the player has left, which is a
+// tick later after Tick.Kick, and may be much later in a paused match. Until then the player is parting, and the match
+// keeps their save and its lease.
 func (c *Core) returnLeases() {
-	for _, p := range c.departed {
-		if c.head.World && p.who.Lease != 0 {
+	if len(c.parting)+len(c.departed) == 0 {
+		return
+	}
+	gone := slices.Concat(c.parting, c.departed)
+	c.parting = nil
+	for _, p := range gone {
+		leaves := func(e game.Event) bool { return e.Kind == game.EventLeave && e.Player == p.number }
+		waits := slices.ContainsFunc(c.late, leaves) || slices.ContainsFunc(c.kept, leaves)
+		switch {
+		case p.who.Lease == 0:
+		case waits && !c.stopped && c.has(journal.Format5):
+			c.parting = append(c.parting, p)
+		case c.head.World:
 			c.queueSave(p)
-			c.mustSync = true
+			c.mustSync, c.outboxChanged = true, true
 		}
 	}
+}
+
+// appendParting appends nothing if nobody is parting; a flag of the state says whether anybody is.
+func (c *Core) appendParting(b []byte) []byte {
+	if len(c.parting) == 0 {
+		return b
+	}
+	le := binary.LittleEndian
+	b = le.AppendUint32(b, uint32(len(c.parting)))
+	for _, p := range c.parting {
+		b = appendText(appendText(le.AppendUint64(le.AppendUint32(b, p.number), p.who.Lease), p.who.ID), p.who.Save)
+	}
+	return b
+}
+
+func (r *reader) parting() (list []*player) {
+	for n := r.count(20); n > 0; n-- {
+		p := &player{number: r.u32()}
+		p.who.Lease, p.who.ID, p.who.Save = r.u64(), string(r.bytes()), string(r.bytes())
+		list = append(list, p)
+	}
+	return list
 }

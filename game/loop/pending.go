@@ -128,8 +128,10 @@ func (c *Core) queueSave(p *player) {
 
 // presentOrLeaving also finds a player whose game.EventLeave is in this tick.
 func (c *Core) presentOrLeaving(number uint32) *player {
-	if i := slices.IndexFunc(c.departed, func(p *player) bool { return p.number == number }); i >= 0 {
-		return c.departed[i]
+	for _, list := range [...][]*player{c.departed, c.parting} {
+		if i := slices.IndexFunc(list, func(p *player) bool { return p.number == number }); i >= 0 {
+			return list[i]
+		}
 	}
 	return c.find(number)
 }

@@ -37,7 +37,8 @@ func (c *Core) saveVersion() byte {
 // append writes the whole state. Fixed-width little-endian numbers, so that the size is steady from tick to tick.
 func (c *Core) append(b []byte) []byte {
 	le := binary.LittleEndian
-	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived))
+	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived,
+		len(c.parting) > 0))
 	for _, v := range [...]uint32{c.tick, c.lastID, c.lastNum, c.since, c.until, c.round} {
 		b = le.AppendUint32(b, v)
 	}
@@ -73,6 +74,7 @@ func (c *Core) append(b []byte) []byte {
 	if c.head.Outbox {
 		b = c.appendOutbox(b)
 	}
+	b = c.appendParting(b)
 	c.worldAt = len(b)
 	return c.world.Save(b)
 }
@@ -159,6 +161,9 @@ func (c *Core) Load(b []byte) error {
 	}
 	if c.head.Outbox {
 		c.loadOutbox(&r)
+	}
+	if c.parting = nil; f&32 != 0 {
+		c.parting = r.parting()
 	}
 	if r.bad || c.phase > Ended || c.round == 0 {
 		return errState

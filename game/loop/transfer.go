@@ -36,7 +36,7 @@ const (
 	stageDone // the game has yet to get the outcome
 )
 
-// settleTimeout bounds StageSettle. Without it the receiver only keeps a receipt for longer.
+// settleTimeout bounds StageSettle, unless the sender may last: a receiver never drops the unsettled receipts of those.
 const settleTimeout = 10 * time.Minute
 
 // Target is the receiver of a transfer.
@@ -220,7 +220,7 @@ func (c *Core) crowded(stages ...Stage) bool {
 
 func (c *Core) transferCall(x *Transfer) game.Call {
 	call := game.Call{Service: TransferService, Request: x.Append(nil), ReadOnly: x.Stage == StageFind}
-	if x.Stage == StageSettle {
+	if x.Stage == StageSettle && !c.CanSleep() && !c.head.World {
 		call.Timeout = ticks(settleTimeout, c.head.Hz)
 	}
 	return call

@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,10 @@ import (
 // This file moves matches from a data folder into the store: last checkpoints that the database did not take before
 // their node stopped, and the sleeping matches and worlds of a single node that has joined a cluster.
 
-var errNameTaken = errors.New("the cluster has another world of this name")
+// rejection says why the store does not take a file.
+type rejection string
+
+func (r rejection) Error() string { return string(r) }
 
 // belongsInStore reports whether a file of a node in a cluster with a store is moved there.
 func (c *contents) belongsInStore() bool {
@@ -25,6 +29,11 @@ func (c *contents) belongsInStore() bool {
 
 // upload writes a match file to the store.
 func upload(ctx context.Context, db *store.Store, c *contents, file []byte) error {
+	if c.Generation != 0 && time.Since(c.alive) > store.TombstoneLife {
+		if row, err := db.FindMatch(ctx, c.header.Match); row == nil {
+			return cmp.Or[error](err, rejection("the match has no row, and may have been deleted since"))
+		}
+	}
 	if c.Generation != 0 {
 		_, err := db.WriteMatch(ctx, c.checkpoint(file)) // if it is refused, the row has a later state
 		return err
@@ -36,7 +45,7 @@ func upload(ctx context.Context, db *store.Store, c *contents, file []byte) erro
 	}
 	exists, err := db.AddMatch(ctx, d.checkpoint(file))
 	if err == nil && !exists {
-		return errNameTaken
+		return rejection("the cluster has another world of this name")
 	}
 	return err
 }
@@ -56,11 +65,12 @@ func (r *rows) adopt(id string) {
 			return nil // a running copy has superseded it
 		}
 		return r.db.Query(ctx, false, transferTime(len(file)), func(ctx context.Context, db *store.Store) error {
-			if err := upload(ctx, db, c, file); !errors.Is(err, errNameTaken) {
-				return err
+			err := upload(ctx, db, c, file)
+			if why, ok := errors.AsType[rejection](err); ok {
+				s.setAside(id, file, why)
+				return nil
 			}
-			s.setAside(id, file, errNameTaken)
-			return nil
+			return err
 		})
 	}}
 }

@@ -224,10 +224,34 @@ func (s *Store) standalone(c *contents) (file, saved []byte, err error) {
 	return file, state, nil
 }
 
-// discard loses a match in the store that this node's version of the game cannot load, and reports whether it did.
+// deleteWorld ends a world that runs nowhere, and reports whether it did. It runs no game code, which may be why an
+// operator deletes the world.
+func (r *rows) deleteWorld(id string) bool {
+	s := r.store
+	row, _ := r.read(s.life, id) // after an error the caller finds out that the match is out of reach
+	if row == nil {
+		return false
+	}
+	if _, live := s.cfg.Router.Live(s.life, id); live && !row.Asleep {
+		return false
+	}
+	if ended, _ := r.end(s.life, id, row.Generation); !ended {
+		return false
+	}
+	c, _ := r.open(row) // nil if it is unreadable
+	m := summaryOf(row)
+	m.Owner, c = s.cfg.Peers.ID(), cmp.Or(c, &contents{})
+	s.cfg.Host.Deleted(m, c.Spec, c.Key)
+	return true
+}
+
+// discard is Store.Discard for a match in the store.
 func (r *rows) discard(id string) bool {
 	if r == nil || r.unused.Load() || r.store.cfg.Host.Get(id) != nil {
 		return false
+	}
+	if names.IsWorld(id) {
+		return r.deleteWorld(id)
 	}
 	s := r.store
 	row, err := r.read(s.life, id)

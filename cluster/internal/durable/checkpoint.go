@@ -3,6 +3,7 @@ package durable
 import (
 	"context"
 	"encoding/json"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -235,8 +236,8 @@ func (d *description) checkpoint(file []byte) *store.Checkpoint {
 	}
 	m.Roster, m.Rounds, m.TickMS, m.TickMaxMS, m.Online = nil, nil, 0, 0, 0
 	m.Owner, m.Standby, m.Witness, m.Protected, m.Unprotected = "", "", "", true, ""
-	summary, _ := json.Marshal(m) // plain data, and JSON that was validated
-	x.Summary = string(summary)
+	summary, _ := json.Marshal(m)                              // plain data, and JSON that was validated
+	x.Summary = strings.ToValidUTF8(string(summary), "\uFFFD") // a result may have any bytes, which PostgreSQL rejects
 	return x
 }
 

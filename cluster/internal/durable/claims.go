@@ -125,7 +125,7 @@ func (in *inquiry) call(node string, questions []question) (claims []claim) {
 
 // handleClaim says what this node knows of some matches.
 func (s *Store) handleClaim(_ context.Context, from string, q question) (claim, error) {
-	if !s.restored.Load() {
+	if !closed(s.restored) {
 		return claim{}, admin.ErrBusy
 	}
 	common, forgotten := claim{Node: s.cfg.Peers.ID(), Folder: s.roster.own()}, s.cfg.Results.ForgottenUntil()

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
@@ -88,7 +89,7 @@ func (r *rows) find(ctx context.Context, key string) (row *store.Match, err erro
 		return nil, nil
 	case r.waits(key):
 		return nil, peers.Unavailable("the match is being written to the store")
-	case r.unused.Load():
+	case r.unused.Load(), names.IsPlainPrefix(key) && !r.namedSleep():
 		return nil, nil
 	}
 	err = r.query(ctx, func(ctx context.Context, db *store.Store) (err error) {

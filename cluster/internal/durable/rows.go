@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -36,6 +39,8 @@ type rows struct {
 	// static
 	store *Store
 	db    Database
+	// namedSleep reports whether named matches that are no worlds may have rows.
+	namedSleep func() bool
 
 	unused                 atomic.Bool // the store is known to have no rows, and no game has worlds
 	stored, failed, fenced atomic.Uint64
@@ -62,7 +67,28 @@ func newRows(s *Store) *rows {
 	return &rows{
 		store: s, db: s.cfg.Database, running: map[*checkpointer]chan struct{}{}, late: map[string]*lateWrite{},
 		recalls: map[string]*recall{}, claims: map[string]*recall{}, warned: map[string]time.Time{},
+		namedSleep: sync.OnceValue(func() bool {
+			return slices.ContainsFunc(s.cfg.Host.Games(), func(g game.Def) bool {
+				return g.Named != nil && !g.Worlds && maySleep(g.WithDefaults())
+			})
+		}),
 	}
+}
+
+// maySleep reports whether the matches of a game can hibernate. It is true if one with the default settings does not
+// tell.
+func maySleep(def game.Def) bool {
+	var sleeps bool
+	err := sandbox.Run(loadTime, func() error {
+		setup := game.Setup{Seed: 1, Round: 1, Hz: def.Hz, Seats: def.Seats}
+		if def.Static != nil {
+			setup.Static = def.Static(setup)
+		}
+		m, err := def.New(setup)
+		_, sleeps = game.AsSleeper(m)
+		return err
+	})
+	return err != nil || sleeps
 }
 
 func (r *rows) query(ctx context.Context, f func(context.Context, *store.Store) error) error {
@@ -200,10 +226,16 @@ func (r *rows) flush(ctx context.Context) (atRisk []string) {
 
 // waits reports whether the match with an id or a prefix has a late write.
 func (r *rows) waits(key string) bool {
+	if r == nil {
+		return false
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if !directory.IsPrefix(key) {
+		return r.late[key] != nil
+	}
 	for id := range r.late {
-		if len(id) >= len(key) && id[:len(key)] == key {
+		if strings.HasPrefix(id, key) {
 			return true
 		}
 	}
@@ -301,7 +333,9 @@ func (r *rows) countSleepers() {
 		if !k.match.Load().Config().World {
 			_ = r.query(r.store.life, func(ctx context.Context, db *store.Store) error { // it reports outages itself
 				n, err := db.CountMatches(ctx, false)
-				r.sleepers.Store(int64(n))
+				if err == nil {
+					r.sleepers.Store(int64(n))
+				}
 				return err
 			})
 			return

@@ -103,6 +103,14 @@ func (s *Store) ask(ctx context.Context, id string, c *contents) (claims []claim
 
 // carryOut reports whether a verdict has dealt with a file.
 func (s *Store) carryOut(v verdict, id string, u *unsettled) bool {
+	if v != drop && v != wait { // the match may have got a row since this node had it
+		switch row, err := s.rows.find(s.life, id); {
+		case err != nil:
+			v = wait
+		case row != nil:
+			v = drop
+		}
+	}
 	switch {
 	case v == drop:
 		if u.state != nil {

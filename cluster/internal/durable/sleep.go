@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -222,8 +223,31 @@ func (s *Store) wokeByItself(match string) bool {
 }
 
 // Wake continues a match if it sleeps, and returns when it runs or has been given up. The error is an
-// admin.ErrUnreachable if the match exists but cannot run now.
-func (s *Store) Wake(ctx context.Context, match string) error { return s.wake(ctx, match, false) }
+// admin.ErrUnreachable if the match exists but cannot run now. It first waits for Restore: matches that have been
+// continued look for others, and must not take one whose file is still unread for gone.
+func (s *Store) Wake(ctx context.Context, match string) error {
+	if !closed(s.restored) {
+		select {
+		case <-s.restored:
+		case <-ctx.Done():
+			return fmt.Errorf("%w: the node is still reading its matches", admin.ErrUnreachable)
+		}
+	}
+	return s.wake(ctx, match, false)
+}
+
+// Sleeps reports whether finding the match with an id or a prefix would wake it. It is false if that is not known.
+func (s *Store) Sleeps(ctx context.Context, key string) bool {
+	match := cmp.Or(s.cfg.Router.Directory().Named(key), key)
+	if _, asleep := s.Stored(match); asleep {
+		return true
+	}
+	if rec, ok := s.cfg.Router.Record(match); ok && rec.Live() {
+		return false
+	}
+	row, _ := s.rows.find(ctx, key) // whoever goes on to find the match gets the error
+	return row != nil && row.Asleep
+}
 
 func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 	for tried := false; ; {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -41,20 +42,26 @@ func (s *Store) shelve(id string, c *contents, why unloadable) {
 		append(attrs, "err", why.error)...)
 }
 
-// Discard loses a match that waits for another version of its game, and reports whether there is one.
+// Discard deletes a world that does not run, or loses a match that waits for another version of its game. It reports
+// whether there was one.
 func (s *Store) Discard(match string) bool { return s.discard(match) || s.rows.discard(match) }
 
 func (s *Store) discard(match string) bool {
 	s.mu.Lock()
 	z := s.asleep[match]
-	if z == nil || z.problem == nil || z.busy != nil || s.stopped {
+	if z == nil || z.problem == nil && !names.IsWorld(match) || z.busy != nil || s.stopped {
 		s.mu.Unlock()
 		return false
 	}
 	z.busy = make(chan struct{})
 	s.mu.Unlock()
-	if c, _ := s.load(match, z.image, z.match()); c != nil {
+	switch c, _ := s.load(match, z.image, z.match()); {
+	case c == nil:
+	case z.problem != nil:
 		s.giveUp(match, c, z.problem)
+	default:
+		s.cfg.Host.Deleted(c.Match, c.Spec, c.Key)
+		s.removeEnded(match)
 	}
 	s.forgetSleeper(match, z)
 	return true

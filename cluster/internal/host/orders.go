@@ -83,7 +83,7 @@ func (m *Match) ended(ctx context.Context) error {
 	select {
 	case <-m.gone:
 		switch {
-		case m.Moved(), m.Exit() == Fenced:
+		case m.Moved(), m.Exit() == Fenced, m.Exit() == Failed:
 			return admin.ErrMoved
 		case m.Stopped() && m.replicated:
 			return errUncertain

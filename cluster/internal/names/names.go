@@ -70,3 +70,6 @@ func PrefixOf(match string) string {
 
 // IsWorld reports whether an id is that of a world.
 func IsWorld(match string) bool { return strings.HasPrefix(PrefixOf(match), worldLetter) }
+
+// IsPlainPrefix reports whether a text is the prefix of named matches that are no worlds.
+func IsPlainPrefix(key string) bool { return directory.IsPrefix(key) && key[:1] == matchLetter }

@@ -33,8 +33,8 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	permit := func() (func(string), error) {
-		return a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), def.Worlds)
+	permit := func(creates bool) (func(string), error) {
+		return a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), creates && def.Worlds)
 	}
 	v := Visit{Action: "enter", Game: def.Name, MatchName: spec.Name, Player: token.Player{Bot: in.Bot}}
 	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
@@ -42,7 +42,7 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 		defer cancel()
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
 			if rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit); err == nil {
-				if onward, ok := a.onward(r, rec.Match, g.ID); ok {
+				if onward, ok := a.onward(r, rec.Match, "", g.ID); ok {
 					return onward.Match, onward, nil
 				}
 				rec, err = a.reserveSeat(ctx, rec.Match, g.ID)
@@ -58,14 +58,14 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 	})
 }
 
-// onward returns the match to which a transfer has taken a player who has not followed it. from may be "" for a
-// transfer from any match.
-func (a *API) onward(r *http.Request, from, player string) (rec directory.Record, ok bool) {
+// onward returns the match to which a transfer has taken a player who has not followed it. from is its sender.
+// If that is "", the sender or the receiver must be of a game.
+func (a *API) onward(r *http.Request, from, game, player string) (rec directory.Record, ok bool) {
 	if _, known := bearerToken(r); !known { // new guests have no seat anywhere
 		return rec, false
 	}
 	to, ok := a.cfg.Worlds.Inbound(r.Context(), from, a.cfg.Players.IDs(player)...)
-	if !ok {
+	if !ok || from == "" && to.Game != game && to.From.Game != game {
 		return rec, false
 	}
 	rec, err := a.router.Running(r.Context(), to.Match)

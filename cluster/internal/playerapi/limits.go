@@ -309,7 +309,7 @@ func (l *limits) start(c caller) (allowed bool, done func(match string)) {
 	}
 }
 
-// createNamed is createRoom for a named match.
+// createNamed is createRoom for a named match that is created or woken. world says that it is a new world.
 func (l *limits) createNamed(c caller, free int, world bool) (done func(id string), err error) {
 	l.prune()
 	l.mu.Lock()

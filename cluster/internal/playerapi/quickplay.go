@@ -30,7 +30,7 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	}
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
 	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
-		if rec, ok := a.onward(r, "", g.ID); ok {
+		if rec, ok := a.onward(r, "", def.Name, g.ID); ok {
 			return rec.Match, rec, nil
 		}
 		if r.Header.Get("Authorization") != "" { // new guests have no seat anywhere

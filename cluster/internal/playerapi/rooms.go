@@ -1,6 +1,7 @@
 package playerapi
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -51,14 +52,23 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 			return "", rec, err
 		}
 		defer func() { done(id) }()
-		for id == "" || a.router.Directory().Room(id[:directory.RoomPrefix]) != "" {
-			id = rooms.NewID()
-		}
+		id = a.newRoomID(r.Context())
 		if err = a.cfg.Create(r.Context(), id, spec); err == nil {
 			rec, err = a.reserveSeat(r.Context(), id, g.ID)
 		}
 		return id, rec, err
 	})
+}
+
+// newRoomID returns an id whose code is free. While the database is down, a room that sleeps there may have it.
+func (a *API) newRoomID(ctx context.Context) string {
+	for tries := 0; ; tries++ {
+		id := rooms.NewID()
+		prefix := id[:directory.RoomPrefix]
+		if a.router.Directory().Room(prefix) == "" && (tries >= 2 || !a.router.Shared(ctx, prefix)) {
+			return id
+		}
+	}
 }
 
 // freeRooms returns how many more rooms fit. Hibernating rooms do not count.
@@ -130,13 +140,16 @@ func (a *API) findRoom(r *http.Request, text string) (string, error) {
 			break
 		}
 	}
-	// Find wakes a room that sleeps in the store. It also knows whether this node is cut off or has just started.
-	switch l, err := a.router.Find(r.Context(), rooms.Prefix(code)); {
-	case errors.Is(err, admin.ErrUnreachable):
-		return "", peers.Unavailable("rooms cannot be looked up right now")
-	case err == nil && l.Record.Match != "":
+	rec, err := a.router.Named(r.Context(), rooms.Prefix(code), false)
+	if err == nil {
 		refund()
-		return l.Record.Match, nil
+		return rec.Match, nil
+	}
+	if errors.Is(err, admin.ErrNotFound) { // Find knows whether this node is cut off or has just started
+		_, err = a.router.Find(r.Context(), rooms.Prefix(code))
+	}
+	if errors.Is(err, admin.ErrUnreachable) {
+		return "", peers.Unavailable("rooms cannot be looked up right now")
 	}
 	return "", httpapi.NewProblem(http.StatusNotFound, "not-found", "no room has the code "+code)
 }

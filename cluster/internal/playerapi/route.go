@@ -20,11 +20,14 @@ type routeQuery struct {
 
 // route answers GET /v1/route: where a match is played.
 func (a *API) route(r *http.Request, in routeQuery) (out routeResponse, err error) {
-	// Only unknown matches count against the rate limit, because other nodes are asked about them.
-	if _, known := a.router.Record(in.Match); !known {
+	// Running matches do not count against the rate limit. About the others, other nodes and the store are asked.
+	if rec, known := a.router.Record(in.Match); !known || !rec.Live() {
 		if refusal := a.limits.request(a.caller(r), r); refusal != nil {
 			return out, refusal
 		}
+	}
+	if err := a.cfg.Worlds.MayWake(r.Context(), in.Match); err != nil {
+		return out, err
 	}
 	rec, err := a.router.Running(r.Context(), in.Match)
 	if err != nil {

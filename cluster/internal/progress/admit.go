@@ -55,12 +55,10 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		}
 		return s.loadSave(ctx, m, &a.Who, seated)
 	})
-	if head := m.Header(); err == nil && len(a.Who.Save) > head.SaveLimit() {
-		s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves, and a match that no node of v0.3.0 "+
-			"could continue", "match", m.ID(), "player", a.Who.ID, "bytes", len(a.Who.Save))
-		return errors.New("your saved progress is too large for this match")
+	if err != nil {
+		return err
 	}
-	return err
+	return s.checkSize(m, &a.Who)
 }
 
 func (s *Service) visit(i *loop.Info, id string) store.Visit {
@@ -104,13 +102,14 @@ func (s *Service) replaceDeletedSeat(ctx context.Context, i *loop.Info, a *loop.
 	})
 }
 
-// LoadSaves fills in the saves and leases of the players that a transfer brings to a match. The error is an
-// admin.ErrUnreachable.
-func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []journal.Join) error {
+// LoadSaves fills in the saves and leases of the players that a transfer brings to a match, and returns those whom the
+// match can seat. The error is an admin.ErrUnreachable.
+func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []journal.Join) ([]journal.Join, error) {
 	errs := make([]error, len(players))
 	var loads sync.WaitGroup
 	for k := range players {
-		if who, i := &players[k], m.Info(); !who.Bot && !slices.Contains(i.Present, who.ID) {
+		who, i := &players[k], m.Info()
+		if seat := slices.Index(i.Present, who.ID); !who.Bot && (seat < 0 || i.Roster[seat].Spectator) {
 			loads.Go(func() {
 				errs[k] = s.enter(ctx, func(ctx context.Context) error {
 					s.noteVisit(ctx, s.visit(i, who.ID))
@@ -120,9 +119,18 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 		}
 	}
 	if loads.Wait(); cmp.Or(errs...) != nil {
-		return errDown
+		return nil, errDown
 	}
-	return nil
+	return slices.DeleteFunc(players, func(who journal.Join) bool { return s.checkSize(m, &who) != nil }), nil
+}
+
+func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
+	if head := m.Header(); len(who.Save) <= head.SaveLimit() {
+		return nil
+	}
+	s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves, and a match that no node of v0.3.0 "+
+		"could continue", "match", m.ID(), "player", who.ID, "bytes", len(who.Save))
+	return errors.New("your saved progress is too large for this match")
 }
 
 // loadSave fills in a player's save and lease. A seat keeps those that it has, so for a seated player they matter only

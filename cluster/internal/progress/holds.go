@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
@@ -18,10 +19,17 @@ import (
 // save only after a checkpoint that has it, and nobody else gets the save until the world has released its lease. It
 // does that after a checkpoint in which the player has no seat.
 
+// reclaimTime leaves room for a slow checkpoint and the write of the save.
+const reclaimTime = 3 * queryTimeout
+
 // reclaim has a match write a save, and returns the player's presence there. A world is woken or revived for that, and
 // releases its lease unless the player has a seat. With in.Evict they lose the seat, unless they are in a transfer.
 func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error) {
-	found, err := routing.CallOwner[presence](ctx, s.router, in.Match, "store_reclaim", in)
+	var found presence
+	err := routing.FollowFor(ctx, s.router, in.Match, reclaimTime, func(ctx context.Context, owner string) (err error) {
+		found, err = peers.Call[presence](ctx, s.cfg.Peers, owner, "store_reclaim", in)
+		return err
+	})
 	if !errors.Is(err, admin.ErrNotFound) && !errors.Is(err, admin.ErrOver) {
 		return found, err
 	}
@@ -59,6 +67,8 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	found := absent
 	if k := slices.Index(i.Leases, lease); k >= 0 {
 		found = s.presenceIn(i, i.Present[k])
+	} else if slices.Contains(i.Parting, lease) {
+		found = offline
 	}
 	lasting := urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
 	switch k := slices.IndexFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease }); {
@@ -117,7 +127,10 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 	}
 	for k, lease := range i.Leases {
 		if w := s.spool.get(saveKey(int64(lease))); w != nil {
-			err = cmp.Or(err, s.apply(ctx, w.write))
+			failed := s.saveLeased(ctx, w.Save)
+			if !errors.Is(failed, ErrLeaseLost) || slices.Contains(players, i.Present[k]) {
+				err = cmp.Or(err, failed)
+			}
 		}
 		pending := slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease })
 		if err == nil && lease != 0 && !pending && slices.Contains(players, i.Present[k]) {

@@ -116,6 +116,9 @@ func (r *Router) Search(ctx context.Context, match string) (Location, error) {
 	if l.Result != "" || err == nil && l.Record.Live() || err != nil && !errors.Is(err, admin.ErrNotFound) {
 		return l, err
 	}
+	if directory.IsPrefix(match) { // anybody can compute or guess one, so only Named wakes a match by it
+		return l, err
+	}
 	if rec, recallErr := r.disk.Recall(ctx, match); !errors.Is(recallErr, admin.ErrNotFound) {
 		return Location{Record: rec}, recallErr
 	}

@@ -22,8 +22,8 @@ const (
 	RenewalLife = 30 * time.Second
 	// postponeFor is how long a due match is left to the node that has taken it.
 	postponeFor = 10 * time.Second
-	// tombstoneLife is how long the row of an ended match keeps forgotten copies from writing it again.
-	tombstoneLife = 7 * 24 * time.Hour
+	// TombstoneLife is how long the row of an ended match keeps forgotten copies from writing it again.
+	TombstoneLife = 7 * 24 * time.Hour
 )
 
 // Match is a row of overtime_matches, unless the match has ended.
@@ -173,7 +173,7 @@ func (s *Store) ClaimMatch(ctx context.Context, x *Match, term uint32) (generati
 // EndMatch replaces a match of a generation by a tombstone, which frees its name. It reports whether there was one.
 func (s *Store) EndMatch(ctx context.Context, id string, generation int64) (ended bool, err error) {
 	err = s.update(ctx, func(c *conn) {
-		due, offset := c.clock(tombstoneLife)
+		due, offset := c.clock(TombstoneLife)
 		ended = c.exec(`UPDATE overtime_matches SET due = `+due+`, status = 'ended', generation = 0, prefix = '',
 			name = '', summary = '', state = NULL WHERE id = $2 AND generation = $3`, offset, id, generation) == 1
 		if ended {

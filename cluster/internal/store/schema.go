@@ -47,6 +47,7 @@ var migrations = []string{`
 	CREATE INDEX overtime_matches_prefix ON overtime_matches (prefix) WHERE prefix <> '';
 	CREATE INDEX overtime_matches_due ON overtime_matches (due) WHERE due > 0;
 	CREATE INDEX overtime_matches_version ON overtime_matches (game, version, id) WHERE status = 'sleeping';
+	CREATE INDEX overtime_matches_turns ON overtime_matches (id) WHERE name = '' AND status = 'sleeping';
 	CREATE TABLE overtime_seats (player TEXT NOT NULL, match_id TEXT NOT NULL, PRIMARY KEY (player, match_id));
 	CREATE INDEX overtime_seats_match ON overtime_seats (match_id)`,
 }

@@ -104,7 +104,8 @@ func (s *Service) arrive(ctx context.Context, m *host.Match, x *loop.Transfer, c
 		if s.cfg.Progress == nil {
 			return errors.New("this node has no store")
 		}
-		if err := s.cfg.Progress.LoadSaves(ctx, m.Match, players); err != nil {
+		players, err := s.cfg.Progress.LoadSaves(ctx, m.Match, players)
+		if err != nil {
 			return err
 		}
 		r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.Arrive(call, players) })
@@ -128,7 +129,7 @@ func AwaitSeat(ctx context.Context, m *loop.Match, player string) bool {
 type Arrival struct {
 	Match string       `json:"match"`
 	Game  string       `json:"game"`
-	From  string       `json:"from"` // id of the sender
+	From  game.Origin  `json:"from"`
 	Who   journal.Join `json:"who"`
 }
 
@@ -152,7 +153,7 @@ func (s *Service) Inbound(ctx context.Context, from string, ids ...string) (Arri
 	}
 	parts, _ := peers.CallAll[[]Arrival](ctx, s.cfg.Peers, inboundMethod, ids) // a silent node cannot seat them either
 	for _, a := range slices.Concat(parts...) {
-		if from == "" || a.From == from {
+		if from == "" || a.From.Match == from {
 			return a, true
 		}
 	}

@@ -46,11 +46,15 @@ func (s *Service) Routes() []admin.Route {
 	}
 }
 
+// owner is Router.Owner without waking the world: any node can delete one that does not run.
 func (s *Service) owner(ctx context.Context, id string) (string, error) {
 	if !names.IsWorld(id) {
 		return "", admin.ErrNotFound
 	}
-	return s.cfg.Router.Owner(ctx, id)
+	if rec, live := s.cfg.Router.Live(ctx, id); live && rec.Owner != s.cfg.Peers.ID() {
+		return rec.Owner, nil
+	}
+	return "", nil
 }
 
 type worldPath struct {

@@ -25,6 +25,8 @@ const (
 	findTime = 15 * time.Second
 	// orphanTime is how long the transfers of a match that an operator has ended go on.
 	orphanTime = time.Minute
+	// maxAttempt is the longest that one call to a receiver waits for its checkpoint.
+	maxAttempt = 32 * time.Second
 
 	firstPause = 20 * time.Millisecond // between attempts; it doubles
 	maxPause   = time.Second
@@ -162,18 +164,18 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, x *loop.Transfe
 }
 
 // permit is the Permit of transfers.
-func (s *Service) permit() (func(string), error) {
+func (s *Service) permit(bool) (func(string), error) {
 	if s.Free() <= 0 {
-		return nil, errLimit("the server has reached its limit of matches that players and transfers may create")
+		return nil, errAwake
 	}
-	return Unlimited()
+	return func(string) {}, nil
 }
 
 func (s *Service) createAnonymous(ctx context.Context, spec admin.MatchSpec) (match string, err error) {
 	if s.cfg.Scheduler.Format() < journal.Format5 {
 		return "", errOldNodes
 	}
-	if _, err = s.permit(); err != nil {
+	if _, err = s.permit(true); err != nil {
 		return "", err
 	}
 	err = retry(ctx, transient, func() error { // a match that an attempt leaves behind ends by itself
@@ -205,12 +207,10 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 	x.From, x.Lasting = game.Origin{Match: cfg.ID, Game: cfg.Game.Name, Name: cfg.Name}, m.Lasts()
 	in := offerRequest{x.Target.Match, x.Append(nil)}
 	var got offerResponse
-	err := retry(ctx, notGone, func() error {
-		return routing.Follow(ctx, s.cfg.Router, in.Match, func(ctx context.Context, owner string) (err error) {
-			got, err = peers.Call[offerResponse](ctx, s.cfg.Peers, owner, offerMethod, in)
-			first = first && (gone(err) || errors.Is(err, admin.ErrBusy))
-			return err
-		})
+	err := s.insist(ctx, in.Match, func(ctx context.Context, owner string) (err error) {
+		got, err = peers.Call[offerResponse](ctx, s.cfg.Peers, owner, offerMethod, in)
+		first = first && (gone(err) || errors.Is(err, admin.ErrBusy))
+		return err
 	})
 	switch {
 	case err != nil && first:
@@ -229,8 +229,22 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 }
 
 func (s *Service) settle(ctx context.Context, target loop.Target) error {
+	return s.insist(ctx, target.Match, func(ctx context.Context, owner string) error {
+		_, err := peers.Call[peers.Nothing](ctx, s.cfg.Peers, owner, settleMethod, target)
+		return err
+	})
+}
+
+// insist calls f with the owner of a match until it succeeds or the match is gone. The first attempt is short, in case
+// the owner is frozen. After one has timed out the next gets longer, since each waits for a checkpoint of its own.
+func (s *Service) insist(ctx context.Context, match string, f func(ctx context.Context, owner string) error) error {
+	limit := peers.CallTime
 	return retry(ctx, notGone, func() error {
-		_, err := routing.CallOwner[peers.Nothing](ctx, s.cfg.Router, target.Match, settleMethod, target)
+		began := time.Now()
+		err := routing.FollowFor(ctx, s.cfg.Router, match, limit, f)
+		if time.Since(began) > limit/2 {
+			limit = min(2*limit, maxAttempt)
+		}
 		return err
 	})
 }

@@ -72,6 +72,8 @@ var errOldNodes = httpapi.NewProblem(http.StatusServiceUnavailable, "old-nodes",
 	"named matches and worlds cannot be created while the cluster has nodes of Overtime v0.3.0 or earlier").
 	RetryAfter(time.Minute)
 
+var errAwake = errLimit("the server has reached its limit of matches that players and transfers may start")
+
 func errLimit(format string, args ...any) error {
 	return httpapi.NewProblem(http.StatusServiceUnavailable, "full", fmt.Sprintf(format, args...)).
 		RetryAfter(5 * time.Second)
@@ -109,13 +111,23 @@ type invalid struct{ error }
 
 func (invalid) Unwrap() error { return admin.ErrInvalid }
 
-// A Permit decides whether a match may be created. done is called with its id, or with "" if that has failed.
-type Permit func() (done func(match string), err error)
+// A Permit decides whether a match may be created, or else woken. done is called with its id, or with "" if that has
+// failed.
+type Permit func(creates bool) (done func(match string), err error)
 
 // Unlimited is the Permit of operators.
-func Unlimited() (func(string), error) { return func(string) {}, nil }
+func Unlimited(bool) (func(string), error) { return func(string) {}, nil }
 
-// Free returns how many more matches players and transfers may create.
+// MayWake returns an error for players if a named match sleeps and Free has no place for it. Those who have a token of
+// the match are not asked this. s may be nil.
+func (s *Service) MayWake(ctx context.Context, match string) error {
+	if s == nil || names.PrefixOf(match) == "" || s.Free() > 0 || !s.cfg.Durable.Sleeps(ctx, match) {
+		return nil
+	}
+	return errAwake
+}
+
+// Free returns how many more matches players and transfers may create or wake.
 func (s *Service) Free() int {
 	if !s.cfg.Peers.Alone() {
 		return s.cfg.MaxAwake*(1+len(s.cfg.Peers.Others())) - s.cfg.Router.Directory().Names()
@@ -129,15 +141,17 @@ func (s *Service) Free() int {
 	return free
 }
 
-// Enter returns the record of the one match with the name of a spec, which has come from Spec. It wakes the match if it
-// sleeps, and creates it if there is none and permit allows that. Errors are those of permit, an *httpapi.Problem for a
-// limit, and those of creating a match.
+// Enter returns the record of the one match with the name of a spec, which has come from Spec. If permit allows that,
+// it wakes the match if it sleeps, and creates it if there is none. Errors are those of permit, an *httpapi.Problem for
+// a limit, and those of creating a match.
 func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record,
 	error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
-		rec, err := s.cfg.Router.Named(ctx, prefix, false)
-		if !errors.Is(err, admin.ErrNotFound) {
-			return rec, err
+		sleeps := s.cfg.Durable.Sleeps(ctx, prefix)
+		if !sleeps {
+			if rec, err := s.cfg.Router.Named(ctx, prefix, false); !errors.Is(err, admin.ErrNotFound) {
+				return rec, err
+			}
 		}
 		s.mu.Lock()
 		other, joined := s.creating[prefix] // so that only one of many callers is charged
@@ -145,25 +159,39 @@ func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 			s.creating[prefix] = make(chan struct{})
 		}
 		s.mu.Unlock()
-		if !joined {
-			return s.create(ctx, def, prefix, spec, permit)
+		if joined {
+			select {
+			case <-other:
+				continue
+			case <-ctx.Done():
+				return directory.Record{}, ctx.Err()
+			}
 		}
-		select {
-		case <-other:
-		case <-ctx.Done():
-			return rec, ctx.Err()
+		defer func() {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			close(s.creating[prefix])
+			delete(s.creating, prefix)
+		}()
+		if sleeps {
+			return s.wake(ctx, prefix, permit)
 		}
+		return s.create(ctx, def, prefix, spec, permit)
 	}
+}
+
+func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (directory.Record, error) {
+	done, err := permit(false)
+	if err != nil {
+		return directory.Record{}, err
+	}
+	rec, err := s.cfg.Router.Named(ctx, prefix, false)
+	done(rec.Match)
+	return rec, err
 }
 
 func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
 	permit Permit) (rec directory.Record, err error) {
-	defer func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		close(s.creating[prefix])
-		delete(s.creating, prefix)
-	}()
 	if s.cfg.Scheduler.Format() < journal.Format5 {
 		return rec, errOldNodes
 	}
@@ -174,12 +202,16 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 			return rec, errLimit("the server has reached its limit of %d worlds", s.cfg.MaxWorlds)
 		}
 	}
-	done, err := permit()
+	done, err := permit(true)
 	if err != nil {
 		return rec, err
 	}
 	defer func() { done(rec.Match) }()
 	if def.Worlds && s.cfg.Durable.KeepsRows() {
+		// A single node that has joined the cluster may still be moving the world into the store.
+		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, admin.ErrNotFound) {
+			return rec, err
+		}
 		if err = s.cfg.Durable.CreateWorld(ctx, names.NewID(prefix), spec); err != nil {
 			return rec, err
 		}

@@ -46,7 +46,12 @@ const (
 	RefusedRemoved = "a player has been removed from the match"
 	RefusedOver    = "the match is over"
 	RefusedSelf    = "a match cannot transfer to itself"
+
+	RefusedLargeParty = "at most 24 players with large saves can arrive together"
 )
+
+// MaxLargeParty is the most players of a transfer to a game with large saves, all of which must fit into one tick.
+const MaxLargeParty = 24
 
 // RefusedKind returns the reason for a transfer that a game does not declare.
 func RefusedKind(game, kind string) string { return "game " + game + " accepts no transfer " + kind }

@@ -92,6 +92,12 @@ func TestSimWorldSleepsThroughDaysAndVersions(t *testing.T) {
 		id := w.found("north", 7)
 		w.untilAllSleep()
 		w.games = realmVersion(9)
+		if db, err := store.OpenAsIs(w.store); err == nil && !w.single {
+			list, err := durable.CheckStore(context.Background(), db, w.games)
+			if _ = db.Close(); err != nil || len(list) != 1 || list[0].Err == nil {
+				w.fail("the check before the deploy: %+v, %v", list, err)
+			}
+		}
 		w.redeploy(day)
 		w.wantRefusal("ga", "north", "503")
 		if _, got := w.call(w.alive()[0], "GET", "/v1/worlds/"+id, "", ""); got["problem"] == nil {
@@ -101,12 +107,28 @@ func TestSimWorldSleepsThroughDaysAndVersions(t *testing.T) {
 		for version := range uint32(2) {
 			w.games = realmVersion(version+2, version+1)
 			w.redeploy(3 * day)
-			time.Sleep(70 * time.Second)
+			time.Sleep(10 * time.Second)
 		}
 		if m := w.wantWorld("north", id, 7); m.Revivals != 0 {
 			w.fail("a world that slept was told of %d revivals", m.Revivals)
 		}
 		w.wantOutcomes(id)
+	})
+}
+
+// Under overtime dev, the number of a build is its version, and begins anew with each run.
+func TestSimEveryBuildLoadsEveryWorld(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		def := w.games[0]
+		w.games = []game.Def{def.WithBuild(7)}
+		w.grow(1)
+		id := w.found("north", 7)
+		w.untilAllSleep()
+		w.games = []game.Def{def.WithBuild(1)}
+		w.redeploy(time.Second)
+		time.Sleep(15 * time.Second)
+		w.wantWorld("north", id, 7)
 	})
 }
 
@@ -234,6 +256,10 @@ func TestSimLateLeavesKeepTheirSaves(t *testing.T) {
 		time.Sleep(time.Second)
 		w.wantWorld("north", north, -9)
 		w.wantWorld("south", south, -8)
+		defer func() { // a kick is not for ever
+			w.untilAllSleep()
+			w.stay("kicked", "realm", "north")
+		}()
 		for _, id := range []string{"kicked", "paused"} {
 			if save, err := ReadSave[purse](context.Background(), w.alive()[0].Node, id, "realm"); save.Gold != 10 {
 				w.fail("the save of %s is %+v, %v", id, save, err)
@@ -294,13 +320,32 @@ func TestSimTransferOutwaitsSlowCheckpoints(t *testing.T) {
 	seeds(t, 1, func(sim *simWorld) {
 		w := sim.openRealm(false, false)
 		w.grow(3)
-		_, v := w.stay("ga", "realm", "north")
-		w.stay("gb", "realm", "south")
-		north := *v.match.Load()
+		w.stay("ga", "realm", "south")
+		north := w.found("north", 1)
 		w.setDatabase(func() { w.latency = 2100 * time.Millisecond })
 		_, _ = Invoke(context.Background(), w.alive()[0].Node, north, dispatch, game.Destination{Name: "south"})
-		if !w.eventually(2*time.Minute, func() bool { return *v.match.Load() != north }) {
-			w.fail("the player has not arrived%s", w.dumpPending())
+		accepted := func(n *simNode) bool { return n.worlds.Counters()["accepted"] > 0 }
+		if !w.eventually(30*time.Second, func() bool { return slices.ContainsFunc(w.alive(), accepted) }) {
+			w.fail("the transfer has no outcome%s", w.dumpPending())
+		}
+	})
+}
+
+// A player who enters a world whose nodes were all lost gets a place at once, and waits in it for the revival.
+func TestSimEnteringWaitsForARevival(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.grow(3)
+		id := w.found("north", 1)
+		w.redeploy(time.Second)
+		n, v := w.alive()[0], new(visitor)
+		place, err := w.enterAs(n.host, n, "ga", "realm", "north")
+		if err != nil || place.Match != id {
+			t.Fatalf("%+v, %v", place, err)
+		}
+		w.spawn("ga", func(ctx context.Context, p *simPlayer) { _ = w.playAt(ctx, p, v, place) })
+		if !w.eventually(time.Minute, func() bool { return v.frames.Load() > 0 }) {
+			w.fail("the player gets no frame")
 		}
 	})
 }

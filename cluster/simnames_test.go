@@ -106,6 +106,9 @@ func TestSimNamesAndWorldsAreBounded(t *testing.T) {
 		if _, m, _ := w.inspect("w0"); m.Refunded != 1 || m.Vault != realmGold {
 			w.fail("after a transfer to one world too many: %+v", m)
 		}
+		if status, got := w.call(n, "POST", "/v1/worlds/"+id+"/reset", "", ""); status != http.StatusCreated {
+			w.fail("a reset at the limit: %d %v", status, got)
+		}
 	})
 }
 
@@ -114,7 +117,7 @@ func TestSimWakingIsBounded(t *testing.T) {
 	seeds(t, 1, func(sim *simWorld) {
 		w := sim.openRealm(false, false)
 		adjust := w.adjust
-		w.adjust = func(c *Config) { adjust(c); c.MaxMatches = 2 }
+		w.adjust = func(c *Config) { adjust(c); c.MaxMatches, c.AddressMatches = 2, 10 }
 		w.grow(3)
 		var ids []string
 		for i := range 5 {

@@ -1,10 +1,14 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/cluster/internal/text"
 )
 
@@ -22,22 +26,44 @@ func (c *Call) parseNode(arguments int) (args []string, cfg cluster.Config, err 
 	return args, cfg, err
 }
 
-// checkMatches lists the matches in a data folder that this program's games could not continue.
+// checkMatches lists the matches in a data folder and a store that this program's games could not continue.
 func checkMatches(c *Call) error {
 	_, cfg, err := c.parseNode(0)
 	if err != nil {
 		return err
 	}
-	if cfg.Data == "" {
-		return errors.New("--data DIR is required")
+	var shared []cluster.StoredMatch
+	if cfg.Store != "" && !strings.EqualFold(cfg.Store, "off") {
+		if shared, err = checkStore(c.Context, cfg); err != nil {
+			return fmt.Errorf("--store: %w", err)
+		}
+	} else if cfg.Data == "" {
+		return errors.New("--data DIR is required, or --store DATABASE")
 	}
-	return c.reportMatches(cfg.Data, cfg)
+	return c.reportMatches(cfg.Data, cfg, shared...)
 }
 
-func (c *Call) reportMatches(data string, cfg cluster.Config) error {
-	list, err := cluster.CheckMatches(data, cfg.Games)
+func checkStore(ctx context.Context, cfg cluster.Config) (list []cluster.StoredMatch, err error) {
+	db, err := store.OpenAsIs(cfg.Store)
 	if err != nil {
-		return fmt.Errorf("--data: %w", err)
+		return nil, err
+	}
+	defer db.Close()
+	checked, err := durable.CheckStore(ctx, db, cfg.Games)
+	for _, x := range checked {
+		list = append(list, cluster.StoredMatch{ID: x.Match, Game: x.Game, Version: x.Version, Err: x.Err})
+	}
+	return list, err
+}
+
+// reportMatches checks a data folder, unless that is "", and prints the outcome together with that of other matches.
+func (c *Call) reportMatches(data string, cfg cluster.Config, list ...cluster.StoredMatch) (err error) {
+	if data != "" {
+		inFolder, err := cluster.CheckMatches(data, cfg.Games)
+		if err != nil {
+			return fmt.Errorf("--data: %w", err)
+		}
+		list = append(list, inFolder...)
 	}
 	failed := 0
 	for _, m := range list {

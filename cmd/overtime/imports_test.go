@@ -246,7 +246,7 @@ var rules = map[string]rule{
 
 	"cluster/server": {own: []string{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
-		"cluster/internal/contract",
+		"cluster/internal/contract", "cluster/internal/durable",
 		"cluster/internal/hugepages", "cluster/internal/rowtypes", "cluster/internal/text", "game",
 		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store",
 	}, not: []string{"os/exec"}},

@@ -188,7 +188,7 @@ func (p *planner) refuse(x *Transfer) string {
 		switch s := p.ids[t.ID]; {
 		case s != nil && !s.who.Spectator, slices.Contains(p.reserved, t.ID):
 		case slices.Contains(c.later.banned, t.ID) || slices.Contains(p.kicked, t.ID):
-			return calls.RefusedRemoved
+			return calls.RefusedRemoved(t.Number)
 		case c.later.locked:
 			return calls.RefusedLocked
 		case free <= 0:

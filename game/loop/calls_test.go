@@ -22,7 +22,7 @@ func scribeDef() game.Def {
 	return game.Def{
 		Name: "scribe", Version: 1, Exact: true, Pause: 1, Services: []string{"shop", "oracle"},
 		Arrivals: []string{"gift"},
-		Kinds: []game.Kind{{Name: "none", Fields: []game.Field{{Name: "x", Bits: 8}}}},
+		Kinds:    []game.Kind{{Name: "none", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New: func(s game.Setup) (game.Match, error) {
 			m := new(scribe)
 			if s.Previous != nil {

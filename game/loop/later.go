@@ -51,6 +51,14 @@ func (c *Core) ban(number uint32) {
 	c.later.banned = append(c.later.banned, p.who.ID)
 }
 
+// pardon lets the kicked players of a world back in, once an hour and when it sleeps. It never ends, and so would keep
+// them out for ever.
+func (c *Core) pardon() {
+	if c.head.World && c.tick%(3600*uint32(c.head.Hz)) == 0 {
+		c.later.banned = nil
+	}
+}
+
 // keepResult remembers what the round has ended with.
 func (c *Core) keepResult() {
 	l := &c.later

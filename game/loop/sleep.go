@@ -55,6 +55,9 @@ const LateTick = math.MaxUint32 / 4 * 3
 // Sleep skips up to n ticks of a match that has hibernated, and stops before IdleUntil. The journal that follows must
 // begin with a checkpoint. A world that waits for nothing skips none, so that its ticks last longer.
 func (c *Core) Sleep(n uint32) {
+	if c.head.World { // see pardon
+		c.later.banned, c.savedFor = nil, 0
+	}
 	idle := c.IdleUntil()
 	until := min(idle, LateTick)
 	if until <= c.tick+1 || n == 0 || c.head.World && idle == math.MaxUint32 {

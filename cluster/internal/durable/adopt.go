@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
@@ -58,7 +59,7 @@ func (r *rows) adopt(id string) {
 	defer r.mu.Unlock()
 	r.late[id] = &lateWrite{inFile: true, write: func(ctx context.Context) error {
 		if r.db.Down() {
-			return errRestoring
+			return admin.ErrUnreachable
 		}
 		c, file, err := peek(s.path(id))
 		if err != nil {
@@ -102,7 +103,7 @@ func (s *Store) supersede(m *host.Match) {
 }
 
 // upgradeEvery is how often a node looks for sleeping matches of an earlier version of a game.
-const upgradeEvery = time.Minute
+const upgradeEvery = 5 * time.Second
 
 // upgrader returns a function that does Store.upgrade for the rows.
 func (r *rows) upgrader() func() {

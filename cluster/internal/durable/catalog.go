@@ -31,6 +31,22 @@ func summaryOf(row *store.Match) (m admin.Match) {
 	return m
 }
 
+// describe is summaryOf with the nodes of a match that runs.
+func (r *rows) describe(row *store.Match) admin.Match {
+	m := summaryOf(row)
+	if row.Asleep {
+		return m
+	}
+	m.Unprotected = "no node runs it: it is about to continue from its checkpoint"
+	if rec, ok := r.store.cfg.Router.Record(row.ID); ok && rec.Live() {
+		if m.Owner, m.Standby, m.Unprotected = rec.Owner, rec.Standby, ""; rec.Standby == "" {
+			m.Unprotected = "no standby"
+		}
+	}
+	m.Protected = m.Unprotected == ""
+	return m
+}
+
 func summariesOf(list []store.Match) (all []admin.Match) {
 	for i := range list {
 		all = append(all, summaryOf(&list[i]))
@@ -141,7 +157,10 @@ func (s *Store) CreateWorld(ctx context.Context, id string, spec admin.MatchSpec
 func (s *Store) Worlds(ctx context.Context, game, after string, limit int) (list []admin.Match, err error) {
 	if s.rows != nil {
 		rows, err := s.rows.list(ctx, store.MatchQuery{After: after, Limit: limit, Game: game, Worlds: true})
-		return summariesOf(rows), err
+		for i := range rows {
+			list = append(list, s.rows.describe(&rows[i]))
+		}
+		return list, err
 	}
 	add := func(m admin.Match) bool {
 		if m.World && m.ID > after && (game == "" || m.Game == game) {
@@ -183,7 +202,7 @@ func (s *Store) ReadWorld(ctx context.Context, id string) (x Snapshot, err error
 		if c, x.Problem = s.rows.open(row); x.Problem != nil {
 			return Snapshot{Match: summaryOf(row), File: row.State, Problem: x.Problem}, nil
 		}
-		x.Match = summaryOf(row)
+		x.Match = s.rows.describe(row)
 	} else if c, _, err = peek(s.path(id)); s.cfg.Data == "" || errors.Is(err, os.ErrNotExist) {
 		return x, admin.ErrNotFound
 	} else if err != nil {

@@ -234,7 +234,9 @@ func (d *description) checkpoint(file []byte) *store.Checkpoint {
 	for _, p := range m.Roster {
 		x.Seats = append(x.Seats, p.ID)
 	}
-	m.Roster, m.Rounds, m.TickMS, m.TickMaxMS, m.Online = nil, nil, 0, 0, 0
+	if m.Roster, m.Rounds, m.TickMS, m.TickMaxMS = nil, nil, 0, 0; x.Asleep {
+		m.Online = 0
+	}
 	m.Owner, m.Standby, m.Witness, m.Protected, m.Unprotected = "", "", "", true, ""
 	summary, _ := json.Marshal(m)                              // plain data, and JSON that was validated
 	x.Summary = strings.ToValidUTF8(string(summary), "\uFFFD") // a result may have any bytes, which PostgreSQL rejects

@@ -37,10 +37,7 @@ const (
 	maxRecalls = 256
 )
 
-var (
-	errRestoring = peers.Unavailable("the match is about to continue from its checkpoint")
-	errClaimed   = errors.New("another node has claimed the match")
-)
+var errClaimed = errors.New("another node has claimed the match")
 
 // recall is work for a match that several callers share.
 type recall struct {
@@ -124,12 +121,14 @@ func (s *Store) Recall(ctx context.Context, key string) (directory.Record, error
 		return directory.Record{}, admin.ErrNotFound
 	}
 	return r.share(ctx, r.recalls, key, func(ctx context.Context) (rec directory.Record, err error) {
+		var match string
+		var live bool
 		for began, pause := time.Now(), 5*time.Millisecond; time.Since(began) < announceTime; pause *= 2 {
 			row, err := r.find(ctx, key)
 			if row == nil {
 				return rec, cmp.Or(err, admin.ErrNotFound)
 			}
-			live := false
+			match, live = row.ID, false
 			if row.Asleep {
 				if rec, err = r.place(ctx, row, false); !errors.Is(err, errClaimed) {
 					return rec, err
@@ -139,7 +138,7 @@ func (s *Store) Recall(ctx context.Context, key string) (directory.Record, error
 			}
 			time.Sleep(pause)
 		}
-		return directory.Record{}, errRestoring
+		return directory.Record{}, routing.RevivingError(match)
 	})
 }
 

@@ -2,6 +2,7 @@ package durable
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -11,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -166,18 +168,44 @@ func Check(data string, games host.Games) ([]Checked, error) {
 		if errors.Is(err, os.ErrNotExist) { // it has just ended
 			continue
 		}
-		version := cmp.Or(c.header.Version, c.Match.Version)
-		switch c = preferEarlier(c, games); {
-		case err != nil:
-			err = fmt.Errorf("unreadable file: %w", err)
-		case c.state != nil:
-			_, err = rebuild(games, c, slog.New(slog.DiscardHandler))
-		case version != 0:
-			_, err = gameFor(games, c.Match.Game, version)
-		}
-		list = append(list, Checked{id, cmp.Or(c.Match.Game, c.header.Game), version, err})
+		list = append(list, check(id, c, err, games))
 	}
 	return list, err
+}
+
+// CheckStore is Check for the matches that have rows in a store.
+func CheckStore(ctx context.Context, db *store.Store, games host.Games) (list []Checked, err error) {
+	more, err := db.KeepsMatches(ctx)
+	for q := (store.MatchQuery{Limit: 1000}); more && err == nil; {
+		var page []store.Match
+		page, err = db.ListMatches(ctx, q)
+		for _, x := range page {
+			row, err := db.ReadMatch(ctx, x.ID)
+			if err != nil {
+				return list, err
+			}
+			if q.After = x.ID; row != nil { // else it has just ended
+				c, err := decode(row.State)
+				list = append(list, check(x.ID, c, cmp.Or(err, c.damage), games))
+			}
+		}
+		more = len(page) == q.Limit
+	}
+	return list, err
+}
+
+// check loads one match. err is that of reading it.
+func check(id string, c *contents, err error, games host.Games) Checked {
+	version := cmp.Or(c.header.Version, c.Match.Version)
+	switch c = preferEarlier(c, games); {
+	case err != nil:
+		err = fmt.Errorf("unreadable file: %w", err)
+	case c.state != nil:
+		_, err = rebuild(games, c, slog.New(slog.DiscardHandler))
+	case version != 0:
+		_, err = gameFor(games, c.Match.Game, version)
+	}
+	return Checked{id, cmp.Or(c.Match.Game, c.header.Game), version, err}
 }
 
 // peek reads a match file that a server may be writing.

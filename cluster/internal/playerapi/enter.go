@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -46,6 +47,9 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 					return onward.Match, onward, nil
 				}
 				rec, err = a.reserveSeat(ctx, rec.Match, g.ID)
+			}
+			if match, ok := errors.AsType[routing.RevivingError](err); ok { // clients wait longer for a connection
+				return string(match), directory.Record{Match: string(match), Owner: a.peers.ID()}, nil
 			}
 			ending := errors.Is(err, admin.ErrOver) || errors.Is(err, admin.ErrNotFound)
 			if !ending && !errors.Is(err, admin.ErrMoved) {

@@ -9,7 +9,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
@@ -19,17 +18,10 @@ import (
 // save only after a checkpoint that has it, and nobody else gets the save until the world has released its lease. It
 // does that after a checkpoint in which the player has no seat.
 
-// reclaimTime leaves room for a slow checkpoint and the write of the save.
-const reclaimTime = 3 * queryTimeout
-
 // reclaim has a match write a save, and returns the player's presence there. A world is woken or revived for that, and
 // releases its lease unless the player has a seat. With in.Evict they lose the seat, unless they are in a transfer.
 func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error) {
-	var found presence
-	err := routing.FollowFor(ctx, s.router, in.Match, reclaimTime, func(ctx context.Context, owner string) (err error) {
-		found, err = peers.Call[presence](ctx, s.cfg.Peers, owner, "store_reclaim", in)
-		return err
-	})
+	found, err := routing.CallOwner[presence](ctx, s.router, in.Match, "store_reclaim", in)
 	if !errors.Is(err, admin.ErrNotFound) && !errors.Is(err, admin.ErrOver) {
 		return found, err
 	}

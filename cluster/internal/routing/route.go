@@ -94,13 +94,7 @@ type Finder interface {
 // Follow calls f with the node that runs a match, again for as long as f returns admin.ErrMoved. It gives up after
 // peers.CallTime.
 func Follow(ctx context.Context, r Finder, match string, f func(ctx context.Context, owner string) error) error {
-	return FollowFor(ctx, r, match, peers.CallTime, f)
-}
-
-// FollowFor is Follow with another limit.
-func FollowFor(ctx context.Context, r Finder, match string, limit time.Duration,
-	f func(ctx context.Context, owner string) error) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
 	for {
 		rec, err := r.Running(ctx, match)

@@ -62,6 +62,12 @@ func (UnloadableError) Error() string {
 
 func (UnloadableError) Unwrap() error { return admin.ErrUnreachable }
 
+// RevivingError has the id of a match that continues from its checkpoint once its renewal has run out.
+type RevivingError string
+
+func (RevivingError) Error() string { return "the match is about to continue from its checkpoint" }
+func (RevivingError) Unwrap() error { return admin.ErrUnreachable }
+
 // noDisk is the Disk until UseDisk.
 type noDisk struct{}
 

@@ -87,6 +87,12 @@ func (s *Store) SeatedAsleep(ctx context.Context, ids []string, limit int) (list
 	return list, err
 }
 
+// KeepsMatches reports whether the database has the table of matches, which that of an earlier release lacks.
+func (s *Store) KeepsMatches(ctx context.Context) (found bool, err error) {
+	err = s.view(ctx, func(c *conn) { found = s.hasTable(c, "overtime_matches") })
+	return found, err
+}
+
 // HasMatches reports whether any match has had a row lately.
 func (s *Store) HasMatches(ctx context.Context) (found bool, err error) {
 	err = s.view(ctx, func(c *conn) { found = c.row(`SELECT 1 FROM overtime_matches LIMIT 1`, nil, new(int)) })

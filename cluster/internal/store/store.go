@@ -54,6 +54,15 @@ func Open(address string) (*Store, error) { return openStore(address, true) }
 // OpenExisting is Open, but fails for an SQLite file that does not exist.
 func OpenExisting(address string) (*Store, error) { return openStore(address, false) }
 
+// OpenAsIs is OpenExisting for reading: it does not migrate the tables.
+func OpenAsIs(address string) (*Store, error) {
+	s, err := OpenExisting(address)
+	if err == nil {
+		s.migrated.Store(true)
+	}
+	return s, err
+}
+
 func openStore(address string, create bool) (*Store, error) {
 	t, err := parseAddress(address)
 	if err != nil {

@@ -7,11 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
@@ -136,8 +138,17 @@ func (s *Service) export(c *admin.Call, in worldPath) (WorldExport, error) {
 	return out, err
 }
 
-func (s *Service) delete(_ *admin.Call, in worldPath) (admin.Nothing, error) {
-	return admin.Nothing{}, s.cfg.Host.DeleteMatch(in.ID)
+func (s *Service) delete(c *admin.Call, in worldPath) (admin.Nothing, error) {
+	if err := s.cfg.Host.DeleteMatch(in.ID); err != nil {
+		return admin.Nothing{}, err
+	}
+	ctx, cancel := context.WithTimeout(c, peers.CallTime)
+	defer cancel()
+	_ = retry(ctx, notGone, func() error { // its state is removed just after its end, or when the database is back
+		_, err := s.cfg.Durable.ReadWorld(ctx, in.ID)
+		return cmp.Or(err, admin.ErrBusy)
+	})
+	return admin.Nothing{}, nil
 }
 
 type resetWorld struct {
@@ -165,7 +176,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	ctx, cancel := context.WithTimeout(c, resetTime)
 	defer cancel()
 	err = retry(ctx, transient, func() error {
-		rec, err := s.Enter(ctx, def, spec, Unlimited)
+		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt) // it takes the place of the old one
 		if out.ID = rec.Match; err == nil && out.ID == in.ID {
 			return admin.ErrBusy
 		}

@@ -25,8 +25,6 @@ const (
 	findTime = 15 * time.Second
 	// orphanTime is how long the transfers of a match that an operator has ended go on.
 	orphanTime = time.Minute
-	// maxAttempt is the longest that one call to a receiver waits for its checkpoint.
-	maxAttempt = 32 * time.Second
 
 	firstPause = 20 * time.Millisecond // between attempts; it doubles
 	maxPause   = time.Second
@@ -66,6 +64,9 @@ func (s *Service) Transfer(ctx context.Context, m *host.Match, c loop.Call) (rep
 		s.accepted.Add(1)
 	case errors.Is(err, game.ErrCallRefused):
 		s.refused.Add(1)
+		if now := time.Now().Unix(); s.refusalLogged.Swap(now) != now {
+			s.cfg.Log.Warn("transfer refused", "match", m.ID(), "transfer", x.Kind, "to", x.To.Game, "err", err)
+		}
 	default:
 		s.unknown.Add(1)
 		s.cfg.Log.Warn("outcome of a transfer unknown: its receiver has ended without an answer",
@@ -235,16 +236,7 @@ func (s *Service) settle(ctx context.Context, target loop.Target) error {
 	})
 }
 
-// insist calls f with the owner of a match until it succeeds or the match is gone. The first attempt is short, in case
-// the owner is frozen. After one has timed out the next gets longer, since each waits for a checkpoint of its own.
+// insist calls f with the owner of a match until it succeeds or the match is gone.
 func (s *Service) insist(ctx context.Context, match string, f func(ctx context.Context, owner string) error) error {
-	limit := peers.CallTime
-	return retry(ctx, notGone, func() error {
-		began := time.Now()
-		err := routing.FollowFor(ctx, s.cfg.Router, match, limit, f)
-		if time.Since(began) > limit/2 {
-			limit = min(2*limit, maxAttempt)
-		}
-		return err
-	})
+	return retry(ctx, notGone, func() error { return routing.Follow(ctx, s.cfg.Router, match, f) })
 }

@@ -52,6 +52,7 @@ type Config struct {
 type Service struct {
 	cfg                        Config // static
 	accepted, refused, unknown atomic.Uint64
+	refusalLogged              atomic.Int64 // Unix time; one is logged each second
 
 	mu       sync.Mutex               // guards the following
 	creating map[string]chan struct{} // by prefix; closed when the attempt is over
@@ -62,9 +63,10 @@ func New(cfg Config) *Service { return &Service{cfg: cfg, creating: map[string]c
 
 // Methods are what other nodes may call.
 func (s *Service) Methods() map[string]peers.Method {
+	patient := s.cfg.Peers.Patient // they wait for checkpoints
 	return map[string]peers.Method{
-		serialMethod: peers.Handle(s.handleSerial), offerMethod: peers.Handle(s.handleOffer),
-		settleMethod: peers.Handle(s.handleSettle), inboundMethod: peers.Handle(s.handleInbound),
+		serialMethod: peers.Handle(s.handleSerial), offerMethod: patient(peers.Handle(s.handleOffer)),
+		settleMethod: patient(peers.Handle(s.handleSettle)), inboundMethod: peers.Handle(s.handleInbound),
 	}
 }
 
@@ -146,6 +148,11 @@ func (s *Service) Free() int {
 // a limit, and those of creating a match.
 func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record,
 	error) {
+	return s.enter(ctx, def, spec, permit, s.cfg.MaxWorlds)
+}
+
+func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
+	maxWorlds int) (directory.Record, error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
 		sleeps := s.cfg.Durable.Sleeps(ctx, prefix)
 		if !sleeps {
@@ -176,7 +183,7 @@ func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 		if sleeps {
 			return s.wake(ctx, prefix, permit)
 		}
-		return s.create(ctx, def, prefix, spec, permit)
+		return s.create(ctx, def, prefix, spec, permit, maxWorlds)
 	}
 }
 
@@ -191,15 +198,15 @@ func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (direc
 }
 
 func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
-	permit Permit) (rec directory.Record, err error) {
+	permit Permit, maxWorlds int) (rec directory.Record, err error) {
 	if s.cfg.Scheduler.Format() < journal.Format5 {
 		return rec, errOldNodes
 	}
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
 			return rec, err
-		} else if count >= s.cfg.MaxWorlds {
-			return rec, errLimit("the server has reached its limit of %d worlds", s.cfg.MaxWorlds)
+		} else if count >= maxWorlds {
+			return rec, errLimit("the server has reached its limit of %d worlds", maxWorlds)
 		}
 	}
 	done, err := permit(true)

@@ -32,7 +32,9 @@ func AdmitTransfer(x *game.Transfer, find func(number uint32) (p game.Player, mo
 		switch p, moving := find(number); {
 		case p.Number == 0 || p.Spectator:
 			return fmt.Errorf("player %d has no seat in this match", number)
-		case moving || slices.Index(x.Players, number) < i:
+		case slices.Index(x.Players, number) < i:
+			return fmt.Errorf("player %d is named twice", number)
+		case moving:
 			return fmt.Errorf("player %d is already on the way to another match", number)
 		}
 	}
@@ -41,11 +43,10 @@ func AdmitTransfer(x *game.Transfer, find func(number uint32) (p game.Player, mo
 
 // Reasons for which a match refuses a transfer. They become part of match states.
 const (
-	RefusedFull    = "the match is full"
-	RefusedLocked  = "the match is locked"
-	RefusedRemoved = "a player has been removed from the match"
-	RefusedOver    = "the match is over"
-	RefusedSelf    = "a match cannot transfer to itself"
+	RefusedFull   = "the match is full"
+	RefusedLocked = "the match is locked"
+	RefusedOver   = "the match is over"
+	RefusedSelf   = "a match cannot transfer to itself"
 
 	RefusedLargeParty = "at most 24 players with large saves can arrive together"
 )
@@ -55,3 +56,8 @@ const MaxLargeParty = 24
 
 // RefusedKind returns the reason for a transfer that a game does not declare.
 func RefusedKind(game, kind string) string { return "game " + game + " accepts no transfer " + kind }
+
+// RefusedRemoved returns the reason for a transfer of a player whom the receiver has kicked, by the sender's number.
+func RefusedRemoved(player uint32) string {
+	return fmt.Sprintf("player %d has been removed from the match", player)
+}

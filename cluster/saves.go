@@ -15,6 +15,9 @@ import (
 // includes a seat that is held after a disconnection. Use [Invoke] to have that match make the change.
 type SaveHeldError struct {
 	Match string // the id of that match
+
+	// Player is the game.Player.ID of the seat. After a sign-in it may still be that of the guest who took the seat.
+	Player string
 }
 
 func (e *SaveHeldError) Error() string { return "the save is in use by match " + e.Match }
@@ -50,7 +53,7 @@ func (n *Node) UpdateSave(ctx context.Context, player, name string, change func(
 		return save, err
 	})
 	if holder != "" {
-		return &SaveHeldError{holder}
+		return &SaveHeldError{Match: holder, Player: n.progress.SeatID(ctx, holder, player)}
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -203,6 +204,15 @@ func TestSimBrokenWorldsCanBeReset(t *testing.T) {
 		if _, _, err := w.inspect("north"); err == nil || !w.eventually(5*time.Second,
 			func() bool { return w.awake() == 0 }) {
 			w.fail("the failing world: %v%s", err, w.dumpPending())
+		}
+		for range 20 {
+			_, _, _ = w.inspect("north")
+		}
+		w.mu.Lock()
+		failures := bytes.Count(w.log.Bytes(), []byte("world goes back"))
+		w.mu.Unlock()
+		if failures > len(w.alive()) {
+			w.fail("the world was woken and failed %d times", failures)
 		}
 		reset := func(name, id string) {
 			status, got := w.call(w.anyNode(w.rng), "POST", "/v1/worlds/"+id+"/reset", "", "")

@@ -14,7 +14,7 @@ func TestOverloadIsShownEvenly(t *testing.T) {
 		bubble(t, func(t *testing.T) {
 			def := counterDef(func(*counter, *game.Tick) { time.Sleep(time.Duration(over * float64(time.Second) / 30)) })
 			m, s := startTest(t, func(c *Config) { c.Game = def })
-			enter(t, m, "a", who("a"))
+			ok(t, m.Attach(&link{name: "a"}, who("a"))) // enter would wait for only two ticks' time
 			wait(60)
 			frames, tick := s.frames, m.Tick()
 			wait(300) // 10 s

@@ -285,6 +285,7 @@ func (k *checkpointer) finish(m *host.Match) {
 	case host.Asleep, host.Parked, host.GivenUp, host.Failed:
 		x := k.encode(m, s.statusAfter(exit), last(m))
 		if exit == host.Failed {
+			s.noteFailure(id)
 			x.Wake = time.Now().Add(store.RenewalLife)
 			s.cfg.Log.Error("world goes back to its last checkpoint: its game code has failed", "match", id)
 		}

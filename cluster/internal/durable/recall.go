@@ -248,6 +248,12 @@ func (r *rows) open(row *store.Match) (*contents, error) {
 // leaves the row alone.
 func (r *rows) claim(ctx context.Context, in continueRequest) error {
 	s := r.store
+	s.mu.Lock()
+	failed := s.failed[in.Match]
+	s.mu.Unlock()
+	if time.Since(failed) < failurePause {
+		return peers.Unavailable(failedText)
+	}
 	row, err := r.read(ctx, in.Match)
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -24,6 +25,9 @@ const (
 	maxSleeping = 100_000
 	// wakeAgain is about how long a deadline waits when the node is full or the file cannot be read.
 	wakeAgain = 5 * time.Second
+	// failurePause is how long a world is not woken after its game code has failed.
+	failurePause = 10 * time.Second
+	failedText   = "the game code of the world has failed; it is tried again in a moment"
 )
 
 // drowsiness decides when a match falls asleep.
@@ -145,9 +149,18 @@ func (s *Store) restoreSleeper(id string, c *contents) {
 // recover lets a world whose game code has failed continue from its file, when somebody asks for it.
 func (s *Store) recover(id string) {
 	s.cfg.Log.Error("world goes back to its last stored tick: its game code has failed", "match", id)
+	s.noteFailure(id)
 	if c, _ := s.load(id, nil, admin.Match{}); c != nil {
 		s.restoreSleeper(id, c)
 	}
+}
+
+// noteFailure keeps this node from waking a world for failurePause. The same state may well fail again.
+func (s *Store) noteFailure(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.failed, func(_ string, at time.Time) bool { return time.Since(at) >= failurePause })
+	s.failed[id] = time.Now()
 }
 
 func (s *Store) addSleeperLocked(match string, z *sleeper) {
@@ -264,6 +277,8 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 			busy = z.busy
 		case z.problem != nil:
 			why = "the match is stored, and waits for a version of the game that can load it"
+		case time.Since(s.failed[match]) < failurePause:
+			why = failedText
 		case s.stopped:
 			why = "the server is stopping"
 		case tried:

@@ -124,6 +124,7 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.host, s.router, s.players = h, r, players
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
+		"store_seat": peers.Handle(s.handleSeat),
 		"store_bans": peers.Handle(s.handleBans), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
 	})
 }

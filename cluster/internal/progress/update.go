@@ -2,6 +2,7 @@ package progress
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
@@ -118,6 +120,33 @@ func (s *Service) seatedIn(ctx context.Context, player, name string, leases []st
 	}
 	if k := slices.IndexFunc(found, func(p presence) bool { return p > absent }); k >= 0 {
 		return leases[k].Match, nil
+	}
+	return "", nil
+}
+
+type seatRequest struct {
+	Match  string `json:"match"`
+	Player string `json:"player"`
+}
+
+// SeatID returns the id under which a match knows a player, which may be that of a guest who has since signed in. It
+// is player itself if the match cannot be asked.
+func (s *Service) SeatID(ctx context.Context, match, player string) string {
+	if len(s.players.IDs(player)) < 2 {
+		return player
+	}
+	id, _ := routing.CallOwner[string](ctx, s.router, match, "store_seat", seatRequest{match, player})
+	return cmp.Or(id, player)
+}
+
+func (s *Service) handleSeat(_ context.Context, _ string, in seatRequest) (string, error) {
+	m, err := s.host.Find(in.Match)
+	if err != nil {
+		return "", err
+	}
+	present := m.Info().Present
+	if k := s.players.Index(present, in.Player); k >= 0 {
+		return present[k], nil
 	}
 	return "", nil
 }

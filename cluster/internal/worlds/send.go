@@ -23,6 +23,8 @@ import (
 const (
 	// findTime is how long a transfer looks for its receiver before it is refused.
 	findTime = 15 * time.Second
+	// storeTime is how long it waits for the database to take the saves of its sender.
+	storeTime = 5 * time.Minute
 	// orphanTime is how long the transfers of a match that an operator has ended go on.
 	orphanTime = time.Minute
 
@@ -122,6 +124,8 @@ func refusal(why error) error { return fmt.Errorf("%w: %w", game.ErrCallRefused,
 // find runs loop.StageFind of a transfer that a match has made in a tick. Nothing has been offered, so every failure is
 // a refusal.
 func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tick uint32) ([]byte, error) {
+	storing, stop := context.WithTimeout(ctx, storeTime)
+	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, findTime)
 	defer cancel()
 	cfg := m.Config()
@@ -133,7 +137,7 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 		return nil, refusal(err)
 	}
 	stored := make(chan error, 1)
-	go func() { stored <- s.storeSaves(ctx, m, x, tick) }() // ends with ctx
+	go func() { stored <- s.storeSaves(storing, m, x, tick) }() // ends with storing
 	target := loop.Target{Game: def.Name, Key: rand.Text()}
 	if x.To.Name == "" {
 		target.Match, err = s.createAnonymous(ctx, admin.MatchSpec{Game: def.Name, Settings: x.To.Settings})

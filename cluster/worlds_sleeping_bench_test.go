@@ -22,12 +22,12 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// BenchmarkSleepingWorlds starts nodes that have many sleeping worlds. It measures them while they are idle, and then
-// wakes random worlds by /v1/enter.
+// BenchmarkSleepingWorlds compares nodes with 10,000 and 100,000 sleeping worlds. It measures each while it is idle,
+// and then wakes random worlds of both in turns.
 func BenchmarkSleepingWorlds(b *testing.B) {
 	def := plazaGame("world", true, false, 1000)
-	for _, count := range []int{10_000, 100_000} {
-		b.Run(fmt.Sprint("cluster/", count), func(b *testing.B) {
+	b.Run("cluster", func(b *testing.B) {
+		benchSleeping(b, func(count int) starter {
 			store := storetest.Postgres(b)
 			start := func(sleepAfter time.Duration) []*Node {
 				return startCluster(b, 3, func(_ int, c *Config) {
@@ -35,11 +35,11 @@ func BenchmarkSleepingWorlds(b *testing.B) {
 				})
 			}
 			copyRows(b, store, firstSleeper(b, def, start(time.Second)), count)
-			benchSleeping(b, count, start)
+			return start
 		})
-	}
-	for _, count := range []int{10_000, 100_000} {
-		b.Run(fmt.Sprint("single/", count), func(b *testing.B) {
+	})
+	b.Run("single", func(b *testing.B) {
+		benchSleeping(b, func(count int) starter {
 			data := b.TempDir()
 			start := func(sleepAfter time.Duration) []*Node {
 				return []*Node{startNode(b, func(c *Config) {
@@ -47,13 +47,48 @@ func BenchmarkSleepingWorlds(b *testing.B) {
 				})}
 			}
 			copyFiles(b, data, firstSleeper(b, def, start(time.Second)), count)
-			benchSleeping(b, count, start)
+			return start
 		})
-	}
+	})
 }
 
-func benchSleeping(b *testing.B, count int, start func(sleepAfter time.Duration) []*Node) {
-	const settle, idle = 3 * time.Second, 20 * time.Second
+// starter starts nodes on stored worlds.
+type starter func(sleepAfter time.Duration) []*Node
+
+func benchSleeping(b *testing.B, store func(count int) starter) {
+	const few, many = 10_000, 100_000
+	metrics := map[string]float64{} // b.Loop deletes those that are reported before it
+	small := store(few)
+	for _, n := range measureIdle(small, "-10k", metrics) {
+		stopNode(b, n)
+	}
+	large := measureIdle(store(many), "-100k", metrics)
+	sides := []struct {
+		nodes []*Node
+		order []int
+		wakes []time.Duration
+	}{{nodes: small(time.Hour), order: rand.Perm(few)}, {nodes: large, order: rand.Perm(many)}}
+	time.Sleep(settleIdle)
+	for i := 0; b.Loop(); i++ {
+		for k := range sides {
+			x := &sides[(i+k)%2]
+			x.wakes = append(x.wakes, timeWake(b, x.nodes, sleeperName(x.order[i])))
+		}
+	}
+	reportQuantile(b, "wake-ms-10k", 0.5, sides[0].wakes)
+	reportQuantile(b, "wake-ms-100k", 0.5, sides[1].wakes)
+	for unit, value := range metrics {
+		b.ReportMetric(value, unit)
+	}
+	b.ReportMetric(0, "ns/op")
+}
+
+// settleIdle is how long nodes get to finish their start.
+const settleIdle = 3 * time.Second
+
+// measureIdle starts nodes, and adds to metrics what each of them uses.
+func measureIdle(start starter, suffix string, metrics map[string]float64) []*Node {
+	const idle = 20 * time.Second
 	heap := func() float64 {
 		var m runtime.MemStats
 		runtime.GC()
@@ -63,29 +98,28 @@ func benchSleeping(b *testing.B, count int, start func(sleepAfter time.Duration)
 	}
 	before, used := heap(), processTime()
 	nodes := start(time.Hour)
-	starting := processTime() - used
-	time.Sleep(settle)
-	memory, used := heap()-before, processTime()
+	count := float64(len(nodes))
+	metrics["start-cpu-s"+suffix] = (processTime() - used).Seconds() / count
+	time.Sleep(settleIdle)
+	metrics["heap-MB"+suffix], used = (heap()-before)/count, processTime()
 	time.Sleep(idle)
-	used = processTime() - used
+	metrics["idle-cpu-ms/s"+suffix] = (processTime() - used).Seconds() * 1000 / idle.Seconds() / count
+	return nodes
+}
 
-	var wakes []time.Duration
-	for order := rand.Perm(count); b.Loop(); order = order[1:] {
-		server, began := client.Server{URL: nodes[rand.IntN(len(nodes))].URL()}, time.Now()
-		place, err := server.Enter(b.Context(), "world", sleeperName(order[0]))
-		if wakes = append(wakes, time.Since(began)); err != nil {
-			b.Fatal(err)
-		}
-		if ownerOf(nodes, place.Match).host.Get(place.Match).First == 0 {
-			b.Fatal("a new world was created")
-		}
-		time.Sleep(plazaTick)
+// timeWake returns how long a random node takes to answer /v1/enter for a sleeping world.
+func timeWake(b *testing.B, nodes []*Node, name string) time.Duration {
+	time.Sleep(rand.N(plazaTick))
+	server, began := client.Server{URL: nodes[rand.IntN(len(nodes))].URL()}, time.Now()
+	place, err := server.Enter(b.Context(), "world", name)
+	took := time.Since(began)
+	if err != nil {
+		b.Fatal(err)
 	}
-	reportQuantile(b, "wake-ms", 0.5, wakes)
-	b.ReportMetric(memory/float64(len(nodes)), "heap-MB/node")
-	b.ReportMetric(used.Seconds()*1000/idle.Seconds()/float64(len(nodes)), "idle-cpu-ms/s/node")
-	b.ReportMetric(starting.Seconds()/float64(len(nodes)), "start-cpu-s/node")
-	b.ReportMetric(0, "ns/op")
+	if ownerOf(nodes, place.Match).host.Get(place.Match).First == 0 {
+		b.Fatal("a new world was created")
+	}
+	return took
 }
 
 func sleeperName(i int) string { return fmt.Sprintf("sleeper-%06d", i) }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -50,10 +49,7 @@ func TestDurableRestarts(t *testing.T) {
 
 // TestSoakDurable is the cell "durable" of make soak.
 func TestSoakDurable(t *testing.T) {
-	runs := number(t, "SOAK_RUNS")
-	if !strings.Contains("durable;", os.Getenv("SOAK_CELLS")) {
-		t.Skip("another cell is asked for")
-	}
+	runs := soakRuns(t, "durable")
 	t.Parallel()
 	for ; runs > 0; runs -= perSiege {
 		restartDurable(t, min(runs, perSiege), 10, 4)

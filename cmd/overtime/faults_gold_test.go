@@ -38,10 +38,7 @@ type goldSiege struct {
 // TestSoakGold is the cell "gold" of make soak: players move gold between worlds and saves through faults of the nodes
 // and the database, and its total must not change. Each siege has every fault once, in random order.
 func TestSoakGold(t *testing.T) {
-	runs := number(t, "SOAK_RUNS")
-	if !strings.Contains("gold;", os.Getenv("SOAK_CELLS")) {
-		t.Skip("another cell is asked for")
-	}
+	runs := soakRuns(t, "gold")
 	if os.Getenv("TEST_POSTGRES_RUN") == "" {
 		t.Skip("no TEST_POSTGRES_RUN: run the test with .ci/postgres")
 	}

@@ -122,7 +122,7 @@ func unfit(t *testing.T, r *siegeReport) {
 
 // TestSoakDrain drains a node that has 60 matches.
 func TestSoakDrain(t *testing.T) {
-	number(t, "SOAK_RUNS")
+	soakRuns(t, "drain")
 	const matches = 60
 	cfg := siegeOf(t, 3, matches, 2)
 	cfg.first = 1 // gets all matches
@@ -152,7 +152,7 @@ func TestSoakDrain(t *testing.T) {
 
 // TestSoakRolling restarts three nodes one after the other under load.
 func TestSoakRolling(t *testing.T) {
-	number(t, "SOAK_RUNS")
+	soakRuns(t, "rolling")
 	var m moving
 	r, err := besiege(t.Context(), siegeOf(t, 3, 20, 8), t.Logf, func(ctx context.Context, s *siege) (err error) {
 		m, err = s.measure(func() error { return s.roll(ctx) })

@@ -186,7 +186,7 @@ func partitions() []partition {
 
 // TestSoakPartitions cuts three nodes apart in namespaces of their own: with real kernels, and packets that vanish.
 func TestSoakPartitions(t *testing.T) {
-	number(t, "SOAK_RUNS")
+	soakRuns(t, "partitions")
 	for _, p := range partitions() {
 		t.Run(p.name, func(t *testing.T) { part3(t, &p, p.lasts()) })
 	}

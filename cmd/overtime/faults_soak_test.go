@@ -30,6 +30,16 @@ func number(t *testing.T, name string) int {
 	return n
 }
 
+// soakRuns returns SOAK_RUNS, and skips the test unless SOAK_CELLS selects the cell with a name.
+func soakRuns(t *testing.T, name string) int {
+	t.Helper()
+	runs := number(t, "SOAK_RUNS")
+	if !strings.Contains(name+";", os.Getenv("SOAK_CELLS")) {
+		t.Skip("another cell is asked for")
+	}
+	return runs
+}
+
 // load is how many processes want to run, on average of the last minute, as the system says it.
 func machineLoad() string {
 	b, err := os.ReadFile("/proc/loadavg")
@@ -111,12 +121,9 @@ func soakCell(t *testing.T, c cell, runs int, all tallies) {
 // TestSoakThousand kills the owner of one match of SOAK_PLAYERS (1,000) players, most of them light, up to five times: the longest gap of
 // everybody is in the table at the end. It is to be read on a machine with a core for each node.
 func TestSoakThousand(t *testing.T) {
-	runs, players := number(t, "SOAK_RUNS"), 1000
+	runs, players := soakRuns(t, "thousand"), 1000
 	if os.Getenv("SOAK_PLAYERS") != "" {
 		players = number(t, "SOAK_PLAYERS")
-	}
-	if only := os.Getenv("SOAK_CELLS"); !strings.Contains("thousand;", only) {
-		t.Skip("another cell is asked for")
 	}
 	all := tallies{}
 	cfg := siegeOf(t, 3, 1, players)
@@ -134,6 +141,7 @@ func TestSoakThousand(t *testing.T) {
 
 // TestSoakRandom hits random nodes in random ways for SOAK_MINUTES, each as soon as every match is protected.
 func TestSoakRandom(t *testing.T) {
+	soakRuns(t, "random")
 	all := tallies{}
 	limit := time.Duration(number(t, "SOAK_MINUTES")) * time.Minute
 	seed := uint64(time.Now().UnixNano())

@@ -112,13 +112,20 @@ func timeWake(b *testing.B, nodes []*Node, name string) time.Duration {
 	time.Sleep(rand.N(plazaTick))
 	server, began := client.Server{URL: nodes[rand.IntN(len(nodes))].URL()}, time.Now()
 	place, err := server.Enter(b.Context(), "world", name)
+	for ; err != nil && time.Since(began) < patience; place, err = server.Enter(b.Context(), "world", name) {
+		b.Log(err) // nodes that are short of CPU take no match; the wait counts
+		time.Sleep(time.Second)
+	}
 	took := time.Since(began)
 	if err != nil {
 		b.Fatal(err)
 	}
-	if ownerOf(nodes, place.Match).host.Get(place.Match).First == 0 {
+	owner := ownerOf(nodes, place.Match)
+	if owner.host.Get(place.Match).First == 0 {
 		b.Fatal("a new world was created")
 	}
+	_ = owner.host.DeleteMatch(place.Match) // it would only add load
+	time.Sleep(2 * plazaTick)
 	return took
 }
 

@@ -75,7 +75,9 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 }
 
 // over reports whether a server would have ended the match.
-func (s *Sim) over() bool { return s.Finished || s.Ended && s.Def.Pause == 0 }
+func (s *Sim) over() bool {
+	return s.Finished || s.Ended && s.Def.Rounds > 0 && int(s.Setup.Round) >= s.Def.Rounds
+}
 
 // Enter seats a player with their save in the match of a destination, and returns that and their number in it. The
 // player needs an ID. Errors are those of Match.
@@ -120,9 +122,14 @@ func (c *Cluster) load(s *Sim, number uint32) {
 }
 
 // Step runs Think and Step of every match that has not ended. One that has ended takes ticks only for the outcomes of
-// its transfers.
+// its transfers. After a round, the next one starts without a pause.
 func (c *Cluster) Step() {
 	for _, s := range c.Matches {
+		if s.Ended && !s.over() {
+			if err := s.NextRound(); err != nil {
+				panic(err) // the same settings made the first round
+			}
+		}
 		if !s.over() || len(s.transferred)+len(s.arrivals) > 0 {
 			s.Think()
 			s.Step()

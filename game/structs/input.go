@@ -29,6 +29,16 @@ func Input[S, I any](handler func(s *S, t *Tick, player uint32, input I)) InputH
 	}}
 }
 
+// Sample returns what a client sends for a value of a game's input struct, for tests: pass it to gametest.Sim.Input. It
+// panics for a type that [Input] does not accept.
+func Sample[I any](input I) game.Input {
+	c, err := newControls(reflect.TypeFor[I]())
+	if err != nil {
+		panic(err)
+	}
+	return c.encode(unsafe.Pointer(&input))
+}
+
 // controls maps an input struct to the buttons and axes of a sample, each in the order of the fields.
 type controls struct {
 	node   *node // nil: the game has no typed input

@@ -17,7 +17,7 @@ FAULT    ?= kill
 BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
-PURE     := arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
+PURE     := dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 CI_STEPS := lint site vuln api cross check-generated check-bundle test test-long new acme helm race-rest fuzz browser \
 	journey engines
@@ -180,9 +180,9 @@ site-preview: site
 browser: rules
 	.ci/web test:browser
 
-# Follow the tutorial from an empty folder to a failover, and play the templates in Chromium
+# Follow the tutorial from an empty folder to a failover, and play the templates in Chromium (needs PostgreSQL)
 journey: build
-	.ci/web test:journey
+	.ci/postgres .ci/web test:journey
 
 # Play for two minutes through reloads, network outages and a failover (BROWSER=chromium or firefox)
 browser-outage: build

@@ -16,6 +16,8 @@ import (
 
 const ownModule = "github.com/overtime-server/overtime/"
 
+const dungeon = "cmd/overtime/internal/starter/dungeon"
+
 // rule says what a package may import.
 type rule struct {
 	own     []string // packages of this module
@@ -272,7 +274,15 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop": {own: []string{"cluster/internal/sandbox", "game", "game/gametest",
 		"game/journal", "game/structs"}},
-	"cmd/overtime/internal/starter":        {own: []string{"cmd/overtime/internal/project", "netcode/web"}, not: []string{"net", "log"}},
+	"cmd/overtime/internal/starter": {own: []string{"cmd/overtime/internal/project", "netcode/web"},
+		not: []string{"net", "log"}},
+	dungeon: {own: []string{"cluster", "cluster/server", "game", dungeon + "/crypt", dungeon + "/town"},
+		modules: []string{sqlite, pgx}},
+	dungeon + "/crypt": {own: []string{"game", "game/structs", dungeon + "/hero", dungeon + "/level"}, not: impure},
+	dungeon + "/town":  {own: []string{"game", "game/structs", dungeon + "/hero", dungeon + "/level"}, not: impure},
+	dungeon + "/hero":  {own: []string{"game/structs"}, not: impure},
+	dungeon + "/level": {not: impure},
+
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",

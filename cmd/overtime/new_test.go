@@ -241,6 +241,9 @@ func playBuiltGame(sh shell, exe string, predicted bool) {
 		Match string `json:"match_id"`
 	}
 	status := ask("POST", url+"/v1/quickplay", "", &place)
+	if status == http.StatusForbidden { // the dungeon
+		status = ask("POST", url+"/v1/enter", `{"match_name":"harbor"}`, &place)
+	}
 	if _, page := get(t, url); status != http.StatusOK || place.Match == "" || !strings.Contains(page, "<title>") {
 		t.Errorf("quickplay %d, page %.200s", status, page)
 	}

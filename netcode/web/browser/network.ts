@@ -9,11 +9,11 @@ export class Network {
   private readonly pairs = new Set<{ ends: net.Socket[]; dead: boolean }>();
   private readonly listeners: net.Server[] = [];
 
-  /** Listens at a port and passes on to another. */
-  async link(port: number, to: number): Promise<void> {
+  /** Listens at a port and passes on to another, or to the one that a function picks for each connection. */
+  async link(port: number, to: number | (() => number)): Promise<void> {
     const server = net.createServer((a) => {
       if (this.down) return void a.destroy();
-      const b = net.connect(to, '127.0.0.1');
+      const b = net.connect(typeof to === 'number' ? to : to(), '127.0.0.1');
       const pair = { ends: [a, b], dead: false };
       this.pairs.add(pair);
       for (const [x, y] of [[a, b], [b, a]] as const) {
@@ -25,7 +25,8 @@ export class Network {
         });
         x.on('error', () => {}); // close follows
         x.on('close', () => {
-          if (!pair.dead) y.destroy();
+          if (!pair.dead && this.delayMs > 0) setTimeout(() => y.destroy(), this.delayMs); // after what is held up
+          else if (!pair.dead) y.destroy();
           this.pairs.delete(pair);
         });
       }

@@ -17,7 +17,7 @@ import (
 	"github.com/overtime-server/overtime/netcode/web"
 )
 
-//go:embed all:common all:mygame all:cards all:arena all:turns all:physics
+//go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon
 var files embed.FS
 
 // Template is a game to start from.
@@ -34,6 +34,7 @@ var Templates = []Template{
 	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame"},
 	{Name: "turns", Summary: "turn-based, with React", Dir: "turns", Vite: true},
 	{Name: "physics", Summary: "Box2D, with Phaser", Dir: "physics", Vite: true},
+	{Name: "dungeon", Summary: "a whole game: a lasting town, parties and saves", Dir: "dungeon", Vite: true},
 	{Name: "cards", Summary: "turn-based, on rows", Dir: "cards", Example: "cards"},
 	{Name: "arena", Summary: "the built-in shooter", Dir: "arena", Example: "arena"},
 }

@@ -1,0 +1,136 @@
+// Package crypt is the dungeon. Each party gets a match of its own, in which each floor is a round.
+package crypt
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/level"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// Floors is the number of files level/maps/floorN.tmj.
+const Floors = 5
+
+// sight is how far heroes and monsters see, in tiles.
+const sight = 7.5
+
+// Crypt is the state. Each round starts with a new one, except for the fields that are kept.
+type Crypt struct {
+	level.Map
+	Floor  uint32 `show:"all"`
+	Sealed bool   `show:"all"` // the stairs open when the floor's boss is dead
+
+	Heroes   []Hero    `show:"predict" round:"keep"`
+	Monsters []Monster `show:"past"`
+	Bolts    []Bolt    `show:"all"`
+	Loot     []Loot    `show:"all"`
+
+	Town  string `round:"keep"` // where the party came from
+	Party string `round:"keep"`
+
+	entrance level.Point
+	unplaced []level.Object // until the first Step, which can give them ids
+}
+
+// Game returns the definition of the crypt.
+func Game() game.Def {
+	return structs.Rules[Crypt]{
+		Def: game.Def{
+			Name: "crypt", Version: 1, Exact: true, Seats: hero.PartySize, Pause: 1,
+			Saves: true, SaveName: hero.SaveName,
+		},
+		Start: (*Crypt).start,
+		Join:  (*Crypt).join,
+		Leave: (*Crypt).leave,
+		Input: structs.Input((*Crypt).act),
+		Step:  (*Crypt).step,
+		Commands: []structs.Handler[Crypt]{
+			structs.Command("drink", (*Crypt).drink),
+			structs.Command("flee", (*Crypt).flee),
+		},
+		Handlers: []structs.Handler[Crypt]{
+			structs.Arrival(hero.Descend, (*Crypt).arrived),
+			structs.Outcome(hero.Return, (*Crypt).returned),
+			structs.Timer((*Crypt).carryHome),
+			// What is out of sight is not sent, so a changed client cannot show it.
+			structs.Sees(func(m *Crypt, player uint32, e *Monster) bool { return m.sees(player, e.Point) }),
+			structs.Sees(func(m *Crypt, player uint32, e *Bolt) bool { return m.sees(player, e.Point) }),
+			structs.Sees(func(m *Crypt, player uint32, e *Loot) bool { return m.sees(player, e.Point) }),
+		},
+		Messages: []any{hero.Notice{}, Hit{}, Found{}},
+	}.Game()
+}
+
+func (m *Crypt) start(s game.Setup) (err error) {
+	m.Floor = min(s.Round, Floors)
+	m.Map, m.entrance, m.unplaced, err = level.Load("floor" + strconv.Itoa(int(m.Floor)))
+	for _, o := range m.unplaced {
+		if kindOf(o.Class) == "" && o.Class != string(Chest) {
+			return errors.New("floor " + strconv.Itoa(int(m.Floor)) + " has an object of unknown class " + o.Class)
+		}
+	}
+	return err
+}
+
+func (m *Crypt) arrived(_ *structs.Tick, trip hero.Trip, a game.Arrival) {
+	m.Town, m.Party = a.From.Name, trip.Party
+}
+
+func (m *Crypt) sees(player uint32, p level.Point) bool {
+	h := m.hero(player)
+	return h != nil && m.InSight(h.Point, p, sight)
+}
+
+func (m *Crypt) step(t *structs.Tick) {
+	if t.Predicting { // a browser predicts only its own hero
+		return
+	}
+	for _, o := range m.unplaced {
+		m.place(t, o)
+	}
+	m.unplaced = nil
+	for i := range m.Monsters {
+		m.think(t, &m.Monsters[i])
+	}
+	m.moveBolts(t)
+	m.bury(t)
+	for i := range m.Heroes {
+		m.pickUp(t, &m.Heroes[i])
+		m.helpUp(&m.Heroes[i])
+	}
+	m.Sealed = slices.ContainsFunc(m.Monsters, func(e Monster) bool { return breeds[e.Kind].boss })
+	if !m.Sealed && m.gatheredAtStairs() {
+		m.takeStairs(t)
+	}
+}
+
+// gatheredAtStairs reports whether one hero is on the stairs, and all others who can walk are near.
+func (m *Crypt) gatheredAtStairs() bool {
+	i := slices.IndexFunc(m.Heroes, func(h Hero) bool { return h.active() && m.At(h.Point) == level.Stairs })
+	return i >= 0 && !slices.ContainsFunc(m.Heroes, func(h Hero) bool {
+		return h.active() && !h.Within(m.Heroes[i].Point, 3)
+	})
+}
+
+func (m *Crypt) takeStairs(t *structs.Tick) {
+	for i := range m.Heroes {
+		m.Heroes[i].Score += 100 * int32(m.Floor)
+	}
+	if m.Floor < Floors {
+		t.End(nil)
+	} else {
+		m.sendHome(t, true, m.everybody()...)
+	}
+}
+
+// Scores implements game.Scorer. The server keeps each player's best on the leaderboard "crypt".
+func (m *Crypt) Scores(scores []game.Score) []game.Score {
+	for _, h := range m.Heroes {
+		scores = append(scores, game.Score{Player: h.Number, Points: h.Score})
+	}
+	return scores
+}

@@ -1,0 +1,64 @@
+package crypt
+
+import (
+	"errors"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// everybody returns the heroes who are not on their way home yet.
+func (m *Crypt) everybody() (players []uint32) {
+	for _, h := range m.Heroes {
+		if !h.Leaving {
+			players = append(players, h.Number)
+		}
+	}
+	return players
+}
+
+// sendHome transfers players to their town. The match ends by itself when the last one has left.
+func (m *Crypt) sendHome(t *structs.Tick, victory bool, players ...uint32) {
+	if len(players) == 0 {
+		return
+	}
+	for _, number := range players {
+		h := m.hero(number)
+		h.Leaving = true
+		t.FinalScore(number, h.Score)
+	}
+	report := hero.Report{Party: m.Party, Floor: m.Floor, Victory: victory}
+	hero.Return.Send(t, game.Destination{Game: "town", Name: m.Town}, report, players...)
+}
+
+// returned gets the outcome. After a failure the players are still here, and can flee.
+func (m *Crypt) returned(t *structs.Tick, _ hero.Report, r game.TransferResult) {
+	if r.Err == nil {
+		return
+	}
+	t.Log("a party cannot go home", "err", r.Err)
+	for _, number := range r.Players {
+		if h := m.hero(number); h != nil {
+			h.Leaving, h.Point = false, m.entrance
+			t.Send(game.Own(number), hero.Notice{Text: "The way home is blocked. Try again in a moment."})
+		}
+	}
+}
+
+func (m *Crypt) flee(t *structs.Tick, number uint32, _ struct{}) error {
+	if m.hero(number).Leaving {
+		return errors.New("you are on your way")
+	}
+	m.sendHome(t, false, number)
+	return nil
+}
+
+// Defeat is the event of the timer that starts when the last hero falls.
+type Defeat struct{}
+
+func (m *Crypt) carryHome(t *structs.Tick, _ Defeat) {
+	if !m.anybodyActive() {
+		m.sendHome(t, false, m.everybody()...)
+	}
+}

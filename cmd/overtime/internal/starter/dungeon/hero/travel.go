@@ -1,0 +1,27 @@
+package hero
+
+import "github.com/overtime-server/overtime/game/structs"
+
+// PartySize is the most players who go into the crypt together.
+const PartySize = 4
+
+// Trip is what a party takes into the crypt. Their belongings travel in their saves.
+type Trip struct {
+	Party string // its code, so that it is still a party when it returns
+}
+
+// Report is what players bring back to the town.
+type Report struct {
+	Party   string
+	Floor   uint32
+	Victory bool
+}
+
+// The transfers between the two games.
+var (
+	Descend = structs.Transfer[Trip]{Name: "descend"}
+	Return  = structs.Transfer[Report]{Name: "return"}
+)
+
+// Notice is a message that a player's screen shows for a moment.
+type Notice struct{ Text string }

@@ -1,0 +1,39 @@
+// Mygame is a game and its server. Run it with --help to list its commands and flags.
+package main
+
+import (
+	"context"
+	"embed"
+
+	_ "github.com/jackc/pgx/v5/stdlib" // the store of a cluster
+	_ "modernc.org/sqlite"             // the store of a single node
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/crypt"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/town"
+	"github.com/overtime-server/overtime/game"
+)
+
+// page is the web client. The prefix all: includes names that begin with _ or a dot, which bundlers write.
+//
+//go:embed all:page
+var page embed.FS
+
+func main() {
+	server.Main(cluster.Config{
+		Games:   []game.Def{town.Game(), crypt.Game()},
+		Page:    page,
+		Data:    "data", // the default of --data: a single node keeps the town and the saves there
+		Durable: true,   // and its running crypts, across a restart
+		OnAuth:  admit,
+	})
+}
+
+// admit makes the town the only way in.
+func admit(_ context.Context, v *cluster.Visit) error {
+	if v.Action == "quickplay" || v.Action == "room" {
+		return cluster.Refuse("enter the town first")
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+package town
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// foundParty makes a villager the only member of a new party.
+func (v *Villager) foundParty(t *structs.Tick) {
+	v.Party, v.Leader = strconv.FormatUint(t.Rand.Uint64()>>24, 36), t.NewID()
+}
+
+func (m *Town) members(party string) (list []*Villager) {
+	for i := range m.Villagers {
+		if v := &m.Villagers[i]; v.Party == party {
+			list = append(list, v)
+		}
+	}
+	return list
+}
+
+func (m *Town) joinParty(_ *structs.Tick, number uint32, party string) error {
+	switch v, members := m.villager(number), m.members(party); {
+	case v.Party == party:
+	case len(members) == 0:
+		return errors.New("that party is not in town")
+	case len(members) >= hero.PartySize:
+		return errors.New("that party is full")
+	default:
+		v.Party, v.Leader = party, members[0].Leader
+	}
+	return nil
+}
+
+func (m *Town) leaveParty(t *structs.Tick, number uint32, _ struct{}) error {
+	m.villager(number).foundParty(t)
+	return nil
+}
+
+// descend sends a party into a new crypt. Members who are offline stay behind.
+func (m *Town) descend(t *structs.Tick, number uint32, _ struct{}) error {
+	v := m.villager(number)
+	if !v.Within(m.Gate, reach) {
+		return errors.New("go to the gate first")
+	}
+	var players []uint32
+	for _, member := range m.members(v.Party) {
+		if t.Player(member.Number).Online {
+			players = append(players, member.Number)
+		}
+	}
+	if len(players) > 0 {
+		hero.Descend.Send(t, game.Destination{Game: "crypt"}, hero.Trip{Party: v.Party}, players...)
+	}
+	return nil
+}
+
+// descended gets the outcome. After a failure the party is still here, and can try again.
+func (m *Town) descended(t *structs.Tick, _ hero.Trip, r game.TransferResult) {
+	if r.Err == nil {
+		return
+	}
+	t.Log("a party cannot descend", "err", r.Err)
+	for _, player := range r.Players {
+		t.Send(game.Own(player), hero.Notice{Text: "The gate is stuck. Try again."})
+	}
+}
+
+// returned runs after join for players who come back from the crypt.
+func (m *Town) returned(t *structs.Tick, report hero.Report, a game.Arrival) {
+	var names []string
+	for _, number := range a.Players {
+		v := m.villager(number)
+		if len(m.members(report.Party)) == 0 {
+			v.Party = report.Party
+		}
+		_ = m.joinParty(t, number, report.Party) // if it has filled up meanwhile, they are on their own
+		v.Point = m.Gate
+		names = append(names, v.Name)
+	}
+	news := " came back from floor " + strconv.Itoa(int(report.Floor))
+	if report.Victory {
+		m.Victories++
+		news = " defeated the Lich!"
+	}
+	m.write(t, Line{Text: strings.Join(names, " and ") + news})
+}

@@ -1,0 +1,151 @@
+// Package town is where players meet, chat, shop and form parties. It is a world: it outlasts its players and servers.
+package town
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/level"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// Name is that of the only town. Each further name that Game accepts is a town of its own.
+const Name = "harbor"
+
+const (
+	chatLines = 40
+	lineBytes = 200
+	reach     = 2.5 // tiles within which one can use the shop, the gate or another player
+)
+
+// Town is the state.
+type Town struct {
+	level.Map
+	Shop level.Point `show:"all"`
+	Gate level.Point `show:"all"`
+
+	Villagers []Villager `show:"predict"`
+	Stock     []Offer    `show:"all"`
+	Chat      []Line     `show:"all"`
+	Victories int32      `show:"all"`
+
+	square level.Point // where players appear
+}
+
+// Villager is a player in the town.
+type Villager struct {
+	Number uint32 `show:"player"`
+	level.Point
+	Name   string `show:"all"`
+	Online bool   `show:"all"`
+	Leader uint32 `show:"all"` // equal for the members of a party
+
+	Party string     `show:"own"` // the code in the party's invite link
+	Sheet hero.Sheet `show:"own"`
+}
+
+// Line is an entry of the chat. The town's own lines have no name.
+type Line struct {
+	ID     uint32 `show:"id"`
+	Player uint32 `show:"all"`
+	Name   string `show:"all"`
+	Text   string `show:"all"`
+}
+
+// Game returns the definition of the town.
+func Game() game.Def {
+	return structs.Rules[Town]{
+		Def: game.Def{
+			Name: "town", Version: 1, Exact: true, Seats: 100, SeatHold: 30,
+			Saves: true, SaveName: hero.SaveName,
+			Worlds: true, Named: checkName,
+		},
+		Start: (*Town).start,
+		Join:  (*Town).join,
+		Leave: (*Town).leave,
+		Input: structs.Input((*Town).walk),
+		Commands: []structs.Handler[Town]{
+			structs.Command("say", (*Town).say),
+			structs.Command("buy", (*Town).buy),
+			structs.Command("sell", (*Town).sell),
+			structs.Command("give", (*Town).give),
+			structs.Command("joinParty", (*Town).joinParty),
+			structs.Command("leaveParty", (*Town).leaveParty),
+			structs.Command("descend", (*Town).descend),
+		},
+		Handlers: []structs.Handler[Town]{
+			structs.Outcome(hero.Descend, (*Town).descended),
+			structs.Arrival(hero.Return, (*Town).returned),
+		},
+		Messages: []any{hero.Notice{}},
+	}.Game()
+}
+
+func checkName(name string) (settings []byte, err error) {
+	if name != Name {
+		return nil, errors.New("there is no such town")
+	}
+	return nil, nil
+}
+
+func (m *Town) start(game.Setup) (err error) {
+	var objects []level.Object
+	m.Map, m.square, objects, err = level.Load("town")
+	for _, o := range objects {
+		switch o.Class {
+		case "shop":
+			m.Shop = o.Point
+		case "gate":
+			m.Gate = o.Point
+		}
+	}
+	m.Stock = stock()
+	return err
+}
+
+func (m *Town) villager(number uint32) *Villager {
+	if i := slices.IndexFunc(m.Villagers, func(v Villager) bool { return v.Number == number }); i >= 0 {
+		return &m.Villagers[i]
+	}
+	return nil
+}
+
+func (m *Town) join(t *structs.Tick, p game.Player) {
+	v := Villager{Number: p.Number, Point: m.square, Name: p.Name, Sheet: hero.Load(t, p.Number)}
+	m.Move(&v.Point, float64(t.Rand.Range(-9, 9))/10, float64(t.Rand.Range(-9, 9))/10)
+	if v.Sheet.Visits++; v.Sheet.Visits == 1 {
+		v.Sheet.Gold, v.Sheet.Potions = 30, 2
+	}
+	v.Sheet.Save(t, p.Number)
+	v.foundParty(t)
+	m.Villagers = append(m.Villagers, v)
+}
+
+func (m *Town) leave(_ *structs.Tick, number uint32) {
+	m.Villagers = slices.DeleteFunc(m.Villagers, func(v Villager) bool { return v.Number == number })
+}
+
+func (m *Town) walk(t *structs.Tick, number uint32, in hero.Input) {
+	if v := m.villager(number); v != nil {
+		x, y := in.Direction()
+		m.Move(&v.Point, x*hero.Speed*t.Dt, y*hero.Speed*t.Dt)
+		v.Online = t.Player(number).Online
+	}
+}
+
+func (m *Town) say(t *structs.Tick, number uint32, text string) error {
+	if text = strings.TrimSpace(text); text == "" {
+		return errors.New("say something")
+	}
+	m.write(t, Line{Player: number, Name: m.villager(number).Name, Text: game.CutText(text, lineBytes)})
+	return nil
+}
+
+// write adds a line to the chat, and drops the oldest if that is full.
+func (m *Town) write(t *structs.Tick, line Line) {
+	line.ID = t.NewID()
+	m.Chat = append(slices.Delete(m.Chat, 0, max(0, len(m.Chat)+1-chatLines)), line)
+}

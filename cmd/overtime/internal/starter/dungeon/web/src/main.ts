@@ -1,0 +1,55 @@
+// Connects to the town, follows the player into crypts and back, and starts the screen.
+
+import { bind, connect, Server, ServerError, type TypedMatch } from 'overtime-client';
+import { finishSignIn, playerName } from './account';
+import { input } from './controls';
+import type { Game as Crypt } from './crypt.gen';
+import { showCrypt } from './crypt';
+import { byId, notify } from './dom';
+import { type Game as Town, version } from './town.gen';
+import { showTown } from './town';
+
+const server = new Server(location.origin, { clientVersion: version });
+const status = byId('status');
+const reload = byId('reload');
+reload.onclick = () => location.reload();
+
+/** Plays until the place is lost, as when all servers of a crypt fail. */
+async function play(name: string): Promise<void> {
+  // After a reload, this leads back to the player's seat, also if that is in a crypt.
+  const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name }));
+
+  // One client follows all transfers. Each typed match is active while the player is in its game.
+  const town: TypedMatch<Town> = bind(client, 'town');
+  const crypt: TypedMatch<Crypt> = bind(client, 'crypt');
+  client.on('moved', () => document.querySelector<HTMLDialogElement>('dialog[open]')?.close());
+  town.input(input);
+  crypt.input(input);
+  const screens = [showTown(town, server), showCrypt(crypt)];
+  let frame = requestAnimationFrame(function draw(now) {
+    frame = requestAnimationFrame(draw);
+    for (const screen of screens) screen(now);
+  });
+
+  await new Promise<void>((lost) => {
+    client.on('status', (s) => {
+      status.textContent = s.text;
+      reload.hidden = !s.updateAvailable && !s.outdated;
+      if (s.next === 'join') lost();
+    });
+  });
+  cancelAnimationFrame(frame);
+}
+
+await finishSignIn(server).catch(notify);
+const name = server.account?.name ?? (await playerName());
+for (;;) {
+  try {
+    await play(name);
+  } catch (error) {
+    status.textContent = (error as Error).message;
+    if (error instanceof ServerError && error.outdated) reload.hidden = false;
+    if (error instanceof ServerError && error.status >= 400 && error.status < 500) break; // trying again would not help
+  }
+  await new Promise((done) => setTimeout(done, 2000));
+}

@@ -1,0 +1,130 @@
+// The town: its scene, the chat, the shop, parties and the leaderboard.
+
+import type { Server, TypedMatch } from 'overtime-client';
+import { pageAddress, signIn } from './account';
+import { type Action, showBag, showStock } from './bag';
+import { byId, element, notify, onChange } from './dom';
+import { distance, paintGround } from './ground';
+import { beginFrame, endFrame, figure, label, walking } from './scene';
+import { playerColor, sprite } from './sprites';
+import type { Game, Item, Line, Sheet, State, Villager } from './town.gen';
+
+type Town = TypedMatch<Game>;
+
+/** A little less than package town allows, because the server sees the player slightly later. */
+const REACH = 2;
+
+/** Sets the town's part of the page up, and returns a function that draws a frame while the player is there. */
+export function showTown(town: Town, server: Server): (now: number) => void {
+  town.on('notice', ({ text }) => notify(text));
+  const bubbles = setUpChat(town);
+  const showParty = setUpParty(town);
+  const showTrade = onChange((sheet: Sheet, atShop: boolean, neighbor?: number) => {
+    setUpTrade(town, sheet, atShop, neighbor);
+  });
+  setUpBoard(town, server);
+  let ground: HTMLCanvasElement | undefined;
+
+  return (now) => {
+    const state = town.frame();
+    const me = state?.villagers.find((v) => v.number === town.player);
+    if (!state || !me) return;
+    document.body.className = 'town';
+    byId('place').textContent = 'Harbor';
+
+    const [atShop, atGate] = [distance(me, state.shop) < REACH, distance(me, state.gate) < REACH];
+    const neighbor = state.villagers.find((v) => v !== me && v.online && distance(me, v) < REACH);
+    showTrade(me.sheet, atShop, neighbor?.number);
+    showParty(me.party ?? '', state.villagers.filter((v) => v.leader === me.leader).map((v) => v.name).join('\n'));
+    const use = byId('use');
+    use.hidden = !atShop && !atGate;
+    use.textContent = atShop ? 'Shop (E)' : 'Descend (E)';
+    use.onclick = () => (atShop ? byId<HTMLDialogElement>('bag').showModal() : town.call('descend').catch(notify));
+
+    beginFrame((ground ??= paintGround(state, 35, true)), me, true);
+    drawTown(state, me, bubbles, now);
+    endFrame();
+  };
+}
+
+function drawTown(state: State, me: Villager, bubbles: Map<number, string>, now: number): void {
+  figure(sprite('hero', '#8a5a38'), state.shop, { lift: 0.03 * Math.sin(now / 400) });
+  figure(sprite('chest'), { x: state.shop.x - 1, y: state.shop.y });
+  label('Shop', state.shop, 0.8, '#ffd257', 0.4);
+  label('▲ To the Crypt', state.gate, -2.6, '#ffd257', 0.4);
+  for (const v of state.villagers.toSorted((a, b) => a.y - b.y)) {
+    figure(sprite('hero', playerColor(v.number)), v, { ...walking(v.number, v, now), faint: !v.online });
+    label(v.name, v, 0.75, v.leader === me.leader ? '#9fffb0' : 'white');
+    label(bubbles.get(v.number) ?? '', v, 1.15, '#fff3c4', 0.34);
+  }
+}
+
+/** Returns what each player has just said. */
+function setUpChat(town: Town): Map<number, string> {
+  const bubbles = new Map<number, string>();
+  const say = byId<HTMLInputElement>('say');
+  byId('chat').onsubmit = (event) => {
+    event.preventDefault();
+    if (say.value.trim()) town.call('say', say.value).catch(notify);
+    say.value = '';
+    say.blur();
+  };
+
+  let newest = Infinity; // what was said before the player came gets no bubble
+  const show = onChange((chat: readonly Line[]) => {
+    for (const { player, text } of chat.filter((line) => line.id > newest)) {
+      const short = text.length > 32 ? `${text.slice(0, 31)}…` : text;
+      bubbles.set(player, short);
+      setTimeout(() => bubbles.get(player) === short && bubbles.delete(player), 5000);
+    }
+    newest = chat.at(-1)?.id ?? 0;
+    const lines = chat.slice(-6).map(({ name, text }) =>
+      element('li', { className: name ? '' : 'news' }, element('b', {}, name && `${name}: `), text));
+    byId('lines').replaceChildren(...lines);
+  });
+  town.subscribe((state) => show(state.chat));
+  return bubbles;
+}
+
+function setUpTrade(town: Town, sheet: Sheet, atShop: boolean, neighbor: number | undefined): void {
+  const to = town.state?.villagers.find((v) => v.number === neighbor);
+  const sell = (item: Item): Action => ({ text: 'Sell', run: () => town.call('sell', item).catch(notify) });
+  const give = (item: Item, { number, name }: Villager): Action => ({
+    text: `Give to ${name}`,
+    run: () => town.call('give', { to: number, item }).catch(notify),
+  });
+  showBag(sheet, (item) => [...(atShop ? [sell(item)] : []), ...(to ? [give(item, to)] : [])]);
+  showStock(atShop ? (town.state?.stock ?? []) : [], (offer) => ({
+    text: `${offer.price} gold`,
+    disabled: offer.price > (sheet.gold ?? 0),
+    run: () => town.call('buy', offer).catch(notify),
+  }));
+}
+
+/** Joins the party of the page's invite link. Returns a function that shows a party: its code and its names. */
+function setUpParty(town: Town): (code: string, names: string) => void {
+  const invite = byId<HTMLInputElement>('invite');
+  invite.onfocus = () => invite.select();
+  byId('leave-party').onclick = () => town.call('leaveParty').catch(notify);
+  return onChange((code: string, names: string) => {
+    const invited = new URLSearchParams(location.search).get('party');
+    if (invited) {
+      history.replaceState(null, '', pageAddress());
+      town.call('joinParty', invited).then(() => notify('You have joined the party'), notify);
+    }
+    invite.value = `${pageAddress()}?party=${code}`;
+    byId('members').replaceChildren(...names.split('\n').map((name) => element('li', {}, name)));
+  });
+}
+
+function setUpBoard(town: Town, server: Server): void {
+  const leave = signIn(server);
+  Object.assign(byId('sign-in'), { hidden: !leave, onclick: leave });
+  document.querySelector<HTMLElement>('[data-opens=board]')!.onclick = async () => {
+    byId('victories').textContent = `Victories over the Lich: ${town.state?.victories ?? 0}`;
+    const board = await server.board('crypt', { limit: 10 }).catch(notify);
+    const ranks = board?.entries.map(({ rank, name, points }) =>
+      element('li', {}, element('span', {}, `${rank}. ${name}`), `${points}`));
+    byId('ranks').replaceChildren(...(ranks ?? []));
+  };
+}

@@ -1,0 +1,252 @@
+// The dungeon template, from overtime new to two players on three nodes with PostgreSQL: through a sign-in, a killed
+// node, a deploy, and the loss of all nodes with their disks. It needs the npm registry, and .ci/postgres.
+// SCREENSHOTS=folder keeps pictures of it.
+import assert from 'node:assert/strict';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { repo } from '../test/repo.js';
+import { startIssuer } from './issuer.js';
+import { Network } from './network.js';
+import { freePort, until } from './rig.js';
+import { launch } from './tab.js';
+
+/** For any one step, on a busy machine. A revival alone takes 30 s. */
+const STEP_MS = 150_000;
+
+const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
+const home = mkdtempSync(path.join(tmpdir(), 'overtime-dungeon-'));
+const game = path.join(home, 'mygame');
+
+/** Builds the game as its README says, as v1, and a later version of its server, as v2. */
+function build(signInURL: string): void {
+  const env = { ...process.env, VITE_SIGN_IN_URL: signInURL };
+  const run = (cwd: string, command: string, ...args: string[]) =>
+    execFileSync(command, args, { cwd, env, encoding: 'utf8' });
+  run(home, overtime, 'new', 'mygame', '--template', 'dungeon', '--overtime', repo('.'));
+  for (const name of ['town', 'crypt']) {
+    const types = readFileSync(path.join(game, `web/src/${name}.gen.ts`), 'utf8');
+    assert.equal(types, run(game, overtime, 'types', name), 'the types of the template are out of date');
+  }
+  run(path.join(game, 'web'), 'npm', 'install');
+  run(path.join(game, 'web'), 'npm', 'run', 'build');
+  run(game, overtime, 'build', '--out', path.join(home, 'v1'));
+  for (const name of ['town', 'crypt']) {
+    const file = path.join(game, name, `${name}.go`);
+    writeFileSync(file, readFileSync(file, 'utf8').replace('Version: 1', 'Version: 2, Loads: []uint32{1}'));
+  }
+  run(game, 'go', 'build', '-o', path.join(home, 'v2'));
+}
+
+interface Match {
+  match_id: string;
+  game: string;
+  game_version: number;
+  owner: string;
+  protected: boolean;
+}
+
+class Node {
+  log = '';
+  /** Whether the load balancer sends players here. */
+  ready = false;
+  private child: ChildProcess | undefined;
+
+  constructor(readonly ports: Record<'listen' | 'admin' | 'gossip' | 'link', number>) {}
+
+  /** Starts the node, always with an empty data folder. */
+  async start(version: string): Promise<void> {
+    const flags = Object.entries(this.ports).flatMap(([flag, port]) => [`--${flag}`, `127.0.0.1:${port}`]);
+    const join = nodes.map((n) => `127.0.0.1:${n.ports.gossip}`).join();
+    const data = mkdtempSync(path.join(home, 'data-'));
+    flags.push('--join', join, '--data', data, '--route', 'proxy', '--secret-file', 'secret', '--players', 'players');
+    const env = { ...process.env, OVERTIME_STORE: process.env['TEST_POSTGRES_URL'] };
+    this.child = spawn(path.join(home, version), flags, { cwd: home, env, stdio: ['ignore', 'ignore', 'pipe'] });
+    this.child.stderr!.on('data', (text) => (this.log += String(text)));
+    await until('a node', async () => (await fetch(`http://127.0.0.1:${this.ports.listen}/readyz`)).ok, STEP_MS);
+    this.ready = true;
+  }
+
+  async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    this.ready = false;
+    if (this.child?.kill(signal)) await once(this.child, 'exit');
+  }
+}
+
+const nodes: Node[] = [];
+let turn = 0;
+const anyNode = (): Node => {
+  const ready = nodes.filter((n) => n.ready);
+  return ready[turn++ % ready.length] ?? nodes[0]!;
+};
+
+async function admin<T>(route: string): Promise<T> {
+  return (await (await fetch(`http://127.0.0.1:${anyNode().ports.admin}/v1/${route}`)).json()) as T;
+}
+
+/** Waits until a match of a game runs, and all matches have their standbys. */
+function protectedMatch(name: string): Promise<Match> {
+  return until(`a protected ${name}`, async () => {
+    const { matches } = await admin<{ matches: Match[] }>('matches?state=running');
+    return matches.every((m) => m.protected) && matches.find((m) => m.game === name);
+  }, STEP_MS);
+}
+
+class Player {
+  private constructor(readonly name: string, readonly page: Page) {}
+
+  /** Opens the game through a load balancer on the player's own network. */
+  static async open(browser: Browser, name: string, network: Network, o: BrowserContextOptions, search = '') {
+    const port = await freePort();
+    await network.link(port, () => anyNode().ports.listen);
+    const page = await browser.newPage(o);
+    page.setDefaultTimeout(STEP_MS);
+    page.on('pageerror', (error) => pageErrors.push(error));
+    await page.goto(`http://127.0.0.1:${port}/${search}`);
+    await page.getByLabel('Your name').fill(name);
+    await page.getByText('Enter the town').click();
+    const player = new Player(name, page);
+    await player.playsIn('town');
+    return player;
+  }
+
+  async playsIn(where: 'town' | 'crypt'): Promise<void> {
+    await this.page.locator(`body.${where}`).waitFor();
+    await this.page.locator('#status').waitFor({ state: 'hidden' });
+  }
+
+  /** Walks with the keys, in short steps, since a busy machine reports the position late. */
+  async walk(town: string, x: number, y: number): Promise<void> {
+    type State = { state: { Villagers: { Name: string; X?: number; Y?: number; Point?: { X: number; Y: number } }[] } };
+    await until(`${this.name} to reach ${x}, ${y}`, async () => {
+      const me = (await admin<State>(`matches/${town}/state`)).state.Villagers.find((v) => v.Name === this.name)!;
+      const [dx, dy] = [x - (me.Point ?? me).X!, y - (me.Point ?? me).Y!];
+      const key = Math.abs(dx) > Math.abs(dy) ? (dx > 0 ? 'KeyD' : 'KeyA') : dy > 0 ? 'KeyS' : 'KeyW';
+      const far = Math.max(Math.abs(dx), Math.abs(dy));
+      if (far < 0.6) return true;
+      await this.page.keyboard.press(key, { delay: Math.min(600, 120 * far) });
+      await sleep(300);
+      return false;
+    }, STEP_MS);
+  }
+
+  /** Opens a dialog, does something in it, and closes it. */
+  async inDialog(button: string, use: (page: Page) => Promise<unknown>): Promise<void> {
+    await this.page.getByRole('button', { name: button, exact: true }).click();
+    await use(this.page);
+    await this.page.keyboard.press('Escape');
+  }
+
+  async picture(name: string): Promise<void> {
+    const folder = process.env['SCREENSHOTS'];
+    if (folder) await this.page.screenshot({ path: path.join(folder, `${name}.png`) });
+  }
+}
+
+const pageErrors: Error[] = [];
+
+async function play(browser: Browser, fast: Network, slow: Network): Promise<void> {
+  const ada = await Player.open(browser, 'Ada', fast, { viewport: { width: 800, height: 500 } });
+  const town = (await protectedMatch('town')).match_id;
+  await ada.walk(town, 7.2, 7.2);
+  await ada.inDialog('Bag', (page) => page.locator('#stock li', { hasText: 'Rusty sword' }).locator('button').click());
+  await ada.page.getByText('10 gold', { exact: true }).first().waitFor();
+
+  await ada.page.getByRole('button', { name: 'Heroes' }).click();
+  await Promise.all([ada.page.waitForEvent('load'), ada.page.getByText('Sign in to keep your hero').click()]);
+  await ada.playsIn('town');
+  await ada.inDialog('Heroes', async (page) => assert.ok(await page.locator('#sign-in').isHidden(), 'not signed in'));
+
+  const invite = new URL(await ada.page.locator('#invite').inputValue());
+  const phone = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
+  const bob = await Player.open(browser, 'Bob', slow, phone, invite.search);
+  const both = (f: (player: Player) => Promise<unknown>) => Promise.all([ada, bob].map(f));
+  await ada.inDialog('Party', (page) => page.locator('#members', { hasText: 'Bob' }).waitFor());
+  await bob.page.getByLabel('Chat').fill('<b>Hello</b>');
+  await bob.page.keyboard.press('Enter');
+  await ada.page.getByText('Bob: <b>Hello</b>').waitFor();
+  await both((player) => player.walk(town, 13.5, 7.5));
+  await ada.inDialog('Bag', (page) => page.getByText('Give to Bob').click());
+  await ada.walk(town, 13.5, 3.2);
+  await bob.picture('town');
+
+  const { owner } = await protectedMatch('town');
+  const victim = nodes.find((n) => n.log.includes(`msg=serving node=${owner} `))!;
+  await ada.page.getByText('Descend').click();
+  await sleep(60);
+  await victim.stop('SIGKILL');
+  await until('the party to descend', async () => { // a transfer to a crypt that was on that node is refused
+    if (await ada.page.getByText('The gate is stuck').isVisible()) await ada.page.keyboard.press('KeyE');
+    return (await ada.page.locator('body.crypt').count()) > 0;
+  }, STEP_MS);
+  await both((player) => player.playsIn('crypt'));
+  await victim.start('v1');
+  await ada.picture('crypt');
+
+  const crypt = (await protectedMatch('crypt')).match_id;
+  for (const node of nodes) {
+    await protectedMatch('crypt');
+    await node.stop('SIGTERM');
+    await node.start('v2');
+  }
+  const deployed = await protectedMatch('crypt');
+  assert.deepEqual([deployed.match_id, deployed.game_version], [crypt, 2]);
+  await Promise.all([bob.page.waitForEvent('load'), bob.page.getByText('Load the new version').click()]);
+  await both(async (player) => {
+    await player.playsIn('crypt');
+    await player.page.getByText('Flee').click();
+    await player.playsIn('town');
+  });
+  await until('both players on the leaderboard', async () => {
+    let names = '';
+    await ada.inDialog('Heroes', async (page) => (names = await sleep(500).then(() => page.innerText('#ranks'))));
+    return names.includes('Ada') && names.includes('Bob');
+  }, STEP_MS);
+
+  await ada.page.getByText('Descend').click();
+  await both((player) => player.playsIn('crypt'));
+  await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
+  await Promise.all(nodes.map((node) => node.start('v2')));
+  await both((player) => player.playsIn('town'));
+  assert.equal((await protectedMatch('town')).match_id, town);
+  await bob.page.getByText('Bob: <b>Hello</b>').waitFor();
+  const belongings = await both(({ page }) => Promise.all(['#gold', '#items'].map((id) => page.textContent(id))));
+  assert.deepEqual(belongings[0], ['10 gold', '']);
+  assert.match(String(belongings[1]), /^30 gold,Rusty sword \+1 damage, in use(Give to Ada)?$/);
+  assert.deepEqual(pageErrors, []);
+}
+
+const skip = !process.env['TEST_POSTGRES_URL'] && 'it needs .ci/postgres';
+
+test('dungeon: two heroes and their sword outlive every server', { skip }, async (t) => {
+  const issuer = await startIssuer('ada');
+  const [fast, slow] = [new Network(), new Network()];
+  slow.delayMs = 120;
+  const browser = await launch();
+  try {
+    build(`${issuer.url}/authorize?client_id=game`);
+    const players = { sign_in: { login: { issuer: issuer.url, audience: ['game'] } } };
+    writeFileSync(path.join(home, 'players'), JSON.stringify(players));
+    writeFileSync(path.join(home, 'secret'), randomBytes(32).toString('base64'), { mode: 0o600 });
+    const ports = new Set<number>();
+    while (ports.size < 12) ports.add(await freePort());
+    for (const left = [...ports]; left.length > 0; ) {
+      nodes.push(new Node({ listen: left.pop()!, admin: left.pop()!, gossip: left.pop()!, link: left.pop()! }));
+    }
+    await Promise.all(nodes.map((node) => node.start('v1')));
+    await play(browser, fast, slow);
+  } catch (error) {
+    for (const node of nodes) t.diagnostic(node.log);
+    throw error;
+  } finally {
+    await Promise.all([browser.close(), ...nodes.map((node) => node.stop('SIGKILL'))]);
+    for (const listener of [fast, slow, issuer.server]) listener.close();
+    rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+  }
+});

@@ -47,7 +47,7 @@ var (
 // A Client is one player's connection to a match. It reconnects after a connection loss, and follows migrations and
 // transfers. Create one with [New], and then call [Client.Run].
 type Client struct {
-	cfg   Config // static after construction
+	cfg   Config // only follow changes it: URL, Locate, Roam and Renew, between two connections
 	start time.Time
 	count counters
 	spare spare // locks itself

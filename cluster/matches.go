@@ -41,8 +41,8 @@ type Player struct {
 	Claims    string // passed to the game as game.Player.Claims: JSON of at most 256 bytes
 }
 
-// A Place tells a client where and how to join a match. Its JSON encoding is what the clients expect, and what POST
-// /v1/quickplay returns.
+// A Place tells a client where and how to join a match. Its JSON encoding is what the clients expect, as from POST
+// /v1/quickplay.
 type Place struct {
 	Match  string `json:"match_id"`
 	URL    string `json:"url"`   // the WebSocket URL
@@ -90,5 +90,8 @@ func (n *Node) Place(r *http.Request, match string, p Player) (Place, error) {
 	place, err := n.players.Place(r, match, token.Player{
 		ID: p.ID, Name: p.Name, Team: p.Team, Bot: p.Bot, Spectator: p.Spectator, Claims: p.Claims,
 	})
-	return Place(place), err
+	return Place{
+		Match: place.Match, URL: place.URL, Token: place.Token,
+		Player: place.Player, Guest: place.Guest, Code: place.Code,
+	}, err
 }

@@ -15,6 +15,7 @@ import (
 // Place is the response that sends a player to a match.
 type Place struct {
 	Match  string `json:"match_id"`
+	Game   string `json:"game,omitempty" doc:"name of the game, in a response to a player"`
 	URL    string `json:"url"`
 	Token  string `json:"token"`
 	Player string `json:"player_id"`

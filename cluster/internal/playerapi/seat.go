@@ -54,7 +54,7 @@ func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation)
 		return Place{}, err
 	}
 	owner, _ := a.router.PlayedOn(rec)
-	place := Place{Match: p.Match, Player: p.ID, Code: rooms.Code(p.Match)}
+	place := Place{Match: p.Match, Game: v.Game, Player: p.ID, Code: rooms.Code(p.Match)}
 	place.URL, _ = a.playersURL(owner, r) // the request's host was checked above
 	p.Expiry = time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err == nil {

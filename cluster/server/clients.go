@@ -44,11 +44,14 @@ func checkClients(c *Call) error {
 func (c *Call) reportBreaks(old, current contract.Contract) (ok bool) {
 	say := func(format string, args ...any) { fmt.Fprintln(c.Stdout, escapeControls(fmt.Sprintf(format, args...))) }
 	clients, breaks := fmt.Sprintf("clients of %s version %d", old.Game, old.Version), contract.Breaks(old, current)
-	switch {
-	case old.Version < current.MinClient:
+	if old.Version < current.MinClient {
 		say("ok: %s are told to update (Def.MinClient is %d)", clients, current.MinClient)
 		return true
-	case len(breaks) == 0:
+	}
+	for _, goType := range contract.Unchecked(old, current) {
+		say("warning: the constants of %s are not compared: only the overtime command reads them", goType)
+	}
+	if len(breaks) == 0 {
 		say("ok: %s work with version %d", clients, current.Version)
 		return true
 	}

@@ -18,7 +18,7 @@ func (p *program[S]) clientTypes() map[string]string {
 		if f.code == "a" {
 			name = "angle"
 		}
-		types["input."+jsonName(f.name, f.tag)] = name
+		types.add("input."+jsonName(f.name, f.tag), name, f.typ)
 	}
 	for _, h := range p.rules.Commands {
 		types.addSent(p.wire, "commands."+h.name, h.argument, tag{})
@@ -37,6 +37,16 @@ func (p *program[S]) clientTypes() map[string]string {
 
 type typeList map[string]string
 
+// add sets the type of a path. For a named integer or string, or such a key of a map, it also notes the Go type.
+func (l typeList) add(path, name string, t reflect.Type) {
+	if l[path] = name; t.Kind() == reflect.Map {
+		path, t = path+"{}", t.Key()
+	}
+	if n := (node{kind: t.Kind()}); t.PkgPath() != "" && (n.isInteger() || n.kind == reflect.String) {
+		l["#"+path] = t.PkgPath() + "." + t.Name()
+	}
+}
+
 // addShown adds a value of the state. prefix is empty or "optional ".
 func (l typeList) addShown(path string, s *shown, prefix string) {
 	switch {
@@ -45,10 +55,11 @@ func (l typeList) addShown(path string, s *shown, prefix string) {
 	case s.table != nil && s.kind == reflect.Struct:
 		l.addShown(path, s.table.shown, prefix)
 	case s.table != nil:
-		l[path] = prefix + containerName(s.typ)
+		l.add(path, prefix+containerName(s.typ), s.typ)
 		l.addShown(path+"[]", s.table.shown, "")
 	case s.kind == reflect.Array:
-		l[path], l[path+"[]"] = prefix+containerName(s.typ), scalarName(s.elem.typ, s.tag)
+		l[path] = prefix + containerName(s.typ)
+		l.add(path+"[]", scalarName(s.elem.typ, s.tag), s.elem.typ)
 	case s.kind == reflect.Struct:
 		l[path] = prefix + "struct"
 		for _, m := range s.members {
@@ -58,7 +69,7 @@ func (l typeList) addShown(path string, s *shown, prefix string) {
 			}
 		}
 	default:
-		l[path] = prefix + scalarName(s.typ, s.tag)
+		l.add(path, prefix+scalarName(s.typ, s.tag), s.typ)
 	}
 }
 
@@ -76,7 +87,7 @@ func (l typeList) addSent(wire wireTypes, path string, t reflect.Type, show tag)
 	case encodesItself(t):
 		l[path] = "string"
 	case kind == reflect.Slice || kind == reflect.Array || kind == reflect.Map:
-		l[path] = containerName(t)
+		l.add(path, containerName(t), t)
 		l.addSent(wire, path+"[]", t.Elem(), show)
 	case kind == reflect.Struct:
 		l[path] = "struct"
@@ -84,7 +95,7 @@ func (l typeList) addSent(wire wireTypes, path string, t reflect.Type, show tag)
 			l.addSent(wire, path+"."+f.name, f.typ, f.show)
 		}
 	default:
-		l[path] = scalarName(t, show)
+		l.add(path, scalarName(t, show), t)
 	}
 }
 

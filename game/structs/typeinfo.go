@@ -4,7 +4,9 @@ package structs
 
 import (
 	"encoding/json"
+	"maps"
 	"reflect"
+	"strings"
 )
 
 // typeInfo tells clients what the names of kinds and fields cannot. It is sent as JSON in each welcome, and read by
@@ -14,6 +16,9 @@ type typeInfo struct {
 	IDs map[string]string `json:"ids,omitempty"`
 	// Restricted names the kinds whose rows a player may lack although they have the element or the struct around it.
 	Restricted []string `json:"restricted,omitempty"`
+	// Types is the part of clientTypes that the kinds do not show: what is sent as JSON, and the fields that are shown
+	// to own or team. Clients with generated types compare it with their own.
+	Types map[string]string `json:"types"`
 	// The following say where the values that are tagged bigint are; see bigints.
 	Replies  map[string]any `json:"replies,omitempty"`
 	Messages map[string]any `json:"messages,omitempty"`
@@ -24,6 +29,11 @@ func (p *program[S]) typeInfo() string {
 	info := typeInfo{IDs: map[string]string{}, Replies: map[string]any{}, Messages: map[string]any{}}
 	info.addIDs(p.layout.root)
 	info.addRestricted(p.layout.root)
+	info.Types = p.clientTypes()
+	maps.DeleteFunc(info.Types, func(path, name string) bool {
+		root, _, _ := strings.Cut(path, ".")
+		return path[0] == '#' || root == "input" || root == "state" && !strings.Contains(name, ", shown to ")
+	})
 	for _, h := range p.rules.Commands {
 		if shape := p.wire.bigints(h.reply, tag{}); shape != nil {
 			info.Replies[h.name] = shape

@@ -28,8 +28,43 @@ func Breaks(old, current Contract) (lines []string) {
 			lines = append(lines, fmt.Sprintf("%s: changed from %s to %s", path, was.text, is.text))
 			settled[path] = was.base != is.base
 		}
+		if !settled[path] {
+			lines = slices.Concat(lines, constantBreaks(path, old, current), constantBreaks(path+"{}", old, current))
+		}
 	}
 	return lines
+}
+
+// constantBreaks reports the constants of an enum that have another value now, and those that old clients may send
+// although the game no longer has them. A constant that only has another name does no harm.
+func constantBreaks(path string, old, current Contract) (lines []string) {
+	was, is := old.Named[path], current.Named[path]
+	if !was.Enum || is.Constants == nil {
+		return nil
+	}
+	fromClient := strings.HasPrefix(path, "commands.") || strings.HasPrefix(path, "input.")
+	for _, name := range slices.Sorted(maps.Keys(was.Constants)) {
+		before := was.Constants[name]
+		switch now, exists := is.Constants[name]; {
+		case exists && now != before:
+			lines = append(lines, fmt.Sprintf("%s: the constant %s changed from %s to %s", path, name, before, now))
+		case fromClient && !slices.Contains(slices.Collect(maps.Values(is.Constants)), before):
+			lines = append(lines, fmt.Sprintf("%s: the constant %s was removed", path, name))
+		}
+	}
+	return lines
+}
+
+// Unchecked returns the Go types, sorted, whose constants Breaks cannot compare because a contract lacks them.
+func Unchecked(old, current Contract) (goTypes []string) {
+	for path, was := range old.Named {
+		is, isNamed := current.Named[path]
+		if isNamed && (was.Enum && is.Constants == nil || is.Enum && was.Constants == nil) {
+			goTypes = append(goTypes, was.GoType)
+		}
+	}
+	slices.Sort(goTypes)
+	return slices.Compact(goTypes)
 }
 
 // parent returns the path of the value around a value.

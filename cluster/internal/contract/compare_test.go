@@ -2,6 +2,7 @@ package contract
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -108,6 +109,41 @@ func TestBreaksInMessages(t *testing.T) {
 	want := []string{"messages.hit.damage: changed from int32 to optional int32", "result: removed"}
 	if got := Breaks(old, current); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestBreaksInEnums(t *testing.T) {
+	type phase int32
+	withConstants := func(names string) Contract {
+		c := of[state[player, map[phase][]phase], stick, struct{ Next *phase }](t)
+		for path, named := range c.Named {
+			named.Enum, named.Constants = true, map[string]string{}
+			for i, name := range strings.Fields(names) {
+				named.Constants[name] = strconv.Itoa(i)
+			}
+			c.Named[path] = named
+		}
+		return c
+	}
+	old := withConstants("Lobby Over")
+	for names, want := range map[string][]string{
+		"Lobby Over Paused": nil,
+		"Lobby Ended":       nil,
+		"Lobby":             {"commands.buy.next: the constant Over was removed"},
+		"Lobby Paused Over": {
+			"commands.buy.next: the constant Over changed from 1 to 2",
+			"state.board{}: the constant Over changed from 1 to 2",
+			"state.board[][]: the constant Over changed from 1 to 2",
+		},
+	} {
+		current := withConstants(names)
+		if got := Breaks(old, current); !slices.Equal(got, want) || Unchecked(old, current) != nil {
+			t.Errorf("%s: got %q, want %q", names, got, want)
+		}
+	}
+	unread := of[state[player, map[phase][]phase], stick, struct{ Next *phase }](t)
+	if Breaks(old, unread) != nil || len(Unchecked(old, unread)) != 1 || len(Unchecked(unread, old)) != 1 {
+		t.Errorf("without constants: breaks %q, unchecked %q", Breaks(old, unread), Unchecked(old, unread))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"unicode/utf16"
 
 	"github.com/overtime-server/overtime/game"
@@ -29,13 +30,30 @@ type Contract struct {
 	// number" or any; on rows, it is kind, number or text. It may begin with "optional ", and end with ", shown to own"
 	// or ", shown to team".
 	Types map[string]string `json:"types"`
+
+	// Named has the values whose Go type is a named integer or string, by path. {} stands for the keys of a map.
+	Named map[string]Named `json:"named,omitempty"`
+}
+
+// Named is a type that may have constants. A program cannot see those, so the overtime command adds them from the
+// source; see package cmd/overtime/internal/enums.
+type Named struct {
+	GoType    string            `json:"go_type"`
+	Enum      bool              `json:"enum,omitempty"`      // generated types have its constants
+	Constants map[string]string `json:"constants,omitempty"` // Go literals by name; nil if the source was not read
 }
 
 // Of returns the contract of a valid game.
 func Of(def game.Def) Contract {
 	c := Contract{Format: format, Game: def.Name, Version: def.ClientVersion(), MinClient: def.MinClient}
 	if def.ClientTypes != nil {
-		c.Types = def.ClientTypes()
+		c.Types, c.Named = def.ClientTypes(), map[string]Named{}
+		for key, goType := range c.Types {
+			if path, ok := strings.CutPrefix(key, "#"); ok {
+				c.Named[path] = Named{GoType: goType}
+				delete(c.Types, key)
+			}
+		}
 		return c
 	}
 	c.Types = map[string]string{}

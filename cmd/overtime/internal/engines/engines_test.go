@@ -67,8 +67,14 @@ func TestNewProjects(t *testing.T) {
 		other.Types = []byte(strings.ReplaceAll(string(other.Types), "Coins", "Gems"))
 		done = install(t, other)
 		text := read(t, other.Dir, done.Sample, want.script)
-		if !strings.Contains(text, "SpaceRace.") || exists(other.path(done.Sample+"/"+want.movement)) {
+		if !strings.Contains(text, "SpaceRace.State.") || exists(other.path(done.Sample+"/"+want.movement)) {
 			t.Errorf("%s: another game did not get the sample that fits any:\n%s", e.Name, text)
+		}
+
+		rows := starter(t, e)
+		rows.Types = []byte(strings.ReplaceAll(string(rows.Types), "StateRoot", "Row"))
+		if text := read(t, rows.Dir, install(t, rows).Sample, want.script); strings.Contains(text, ".State.") {
+			t.Errorf("%s: a game on rows got a sample with a tree:\n%s", e.Name, text)
 		}
 	}
 }

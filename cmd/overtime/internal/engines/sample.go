@@ -12,7 +12,8 @@ import (
 	"unicode/utf8"
 )
 
-// templates has, for each engine, the files of a new project, and a sample that fits any game.
+// templates has, for each engine, the files of a new project, a sample that fits any game, and the files that replace
+// its own for a game with a state tree.
 //
 //go:embed all:templates
 var templates embed.FS
@@ -21,6 +22,7 @@ var (
 	classLine   = regexp.MustCompile(`(?m)^(?:class_name|public static (?:partial )?class) (\w+)`)
 	comment     = regexp.MustCompile(`(?m)^\s*(?:#|//).*$|"(?:[^"\\\n]|\\.)*"`) // or a string
 	identifier  = regexp.MustCompile(`\b[A-Za-z_]\w*`)
+	treeRoot    = regexp.MustCompile(`class (?:_State extends OvertimeStateRoot|State : Overtime.StateRoot)`)
 	starterWord = regexp.MustCompile(`\b[Mm]ygame\b`)
 )
 
@@ -52,8 +54,14 @@ func (p *Project) addSample(files fileSet, typesFile string) error {
 	}
 	if !p.declaresAllOf(p.rename(sample[starterTypes])) {
 		clear(sample)
-		if err := readTree(sample, templates, path.Join("templates", p.Name, "sample"), p.sampleTo); err != nil {
-			return err
+		folders := []string{"sample"}
+		if treeRoot.Match(p.Types) {
+			folders = append(folders, "tree")
+		}
+		for _, folder := range folders {
+			if err := readTree(sample, templates, path.Join("templates", p.Name, folder), p.sampleTo); err != nil {
+				return err
+			}
 		}
 	}
 	for name, content := range sample {

@@ -1,0 +1,24 @@
+#nullable enable
+using Overtime;
+using UnityEngine;
+
+/// <summary>Joins a match of mygame and shows its state as text. Start the server with "overtime dev".</summary>
+public sealed class StarterGame : MonoBehaviour
+{
+    [SerializeField] private string serverUrl = "http://127.0.0.1:8080";
+
+    private string text = "";
+
+    private async void Start()
+    {
+        Application.runInBackground = true;
+        var server = new Server(serverUrl, new UnityHttp());
+        Match match = gameObject.Connect(await server.EnterAsync(Mygame.GameName));
+        match.StatusChanged += status => Debug.Log(status);
+        match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");
+        Mygame.State state = Mygame.State.Of(match);
+        state.Changed += () => text = state.ToString(); // a game would create an object for each element, in ItemAdded
+    }
+
+    private void OnGUI() => GUILayout.Label(text);
+}

@@ -27,6 +27,7 @@ func csharpAliases(s *source, t *tree, name, inUnity string) {
 			}
 		}
 	}
+	s.line("#pragma warning disable CS0108 // a field may have the name of an internal member of the client")
 	s.line("using __Type = Overtime.StateType;")
 	if name == inUnity || len(t.enums) == 0 {
 		aliases(name)
@@ -151,7 +152,7 @@ func csharpState(n *node, owner string) (typ, descriptor string) {
 		}
 	}
 	if n.mine != "" {
-		descriptor = fmt.Sprintf("__Type.Mine(%s, byKey: %t)", descriptor, n.mine == "key")
+		descriptor = fmt.Sprintf("__Type.Mine(%s, byKey: %t, rank: %d)", descriptor, n.mine == "key", n.rank)
 	}
 	switch {
 	case n.Optional && isReference:

@@ -168,7 +168,7 @@ func gdDescriptor(n *node) (descriptor string) {
 		descriptor = "_Type.new(" + constant + ")"
 	}
 	if n.mine != "" {
-		descriptor += fmt.Sprintf(".as_mine(%t)", n.mine == "key")
+		descriptor += fmt.Sprintf(".as_mine(%t, %d)", n.mine == "key", n.rank)
 	}
 	if n.Optional {
 		descriptor += ".or_null()"

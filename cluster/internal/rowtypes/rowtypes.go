@@ -7,6 +7,7 @@ package rowtypes
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -65,7 +66,8 @@ type model struct {
 	input      []control
 	inputNames string // as in the name of the field $input
 	calls      *calls
-	tree       *tree // nil if the game does not use package structs
+	contract   map[string]string // see Def.ClientTypes
+	tree       *tree             // nil if the game does not use package structs
 }
 
 // keyMask selects the key of an element from the id of its row; see keyBits in package structs.
@@ -87,7 +89,8 @@ var links = map[string]struct{ name, doc string }{
 	"$key": {"map key", "The key of the map's entry."},
 }
 
-func newModel(def game.Def) model {
+// newModel keeps the names of the tree clear of the reserved ones, which are separated by spaces.
+func newModel(def game.Def, reserved string) model {
 	m := model{game: def.Name, name: identifier(pascal(words(def.Name)), "Game"), version: def.ClientVersion()}
 	taken := names{m.name: true}
 	kinds := loop.Kinds(def)
@@ -124,10 +127,28 @@ func newModel(def game.Def) model {
 	}
 	m.calls = newCalls(def, taken)
 	if m.calls.match != nil {
+		maps.Copy(taken, reserve(reserved))
 		m.tree = newTree(m.calls.match.StateShape(), taken) // after the calls, whose names are released
+	}
+	if def.ClientTypes != nil {
+		m.contract = def.ClientTypes()
 	}
 	m.versionName, m.typesName = taken.unique("GameVersion"), taken.unique("GameTypes")
 	return m
+}
+
+// contractEntries formats each path and type that a client compares with the welcome. end follows the last.
+func (m model) contractEntries(format, end string) string {
+	var b strings.Builder
+	for _, path := range slices.Sorted(maps.Keys(m.contract)) {
+		if path[0] != '#' && !strings.HasPrefix(path, "input.") {
+			fmt.Fprintf(&b, format, quote(path), quote(m.contract[path]))
+		}
+	}
+	if b.Len() == 0 {
+		return ""
+	}
+	return b.String() + end
 }
 
 func plainProperty(f game.Field, index int) property {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -93,6 +94,49 @@ func fleet() game.Def {
 			}
 		}),
 	}.Game()
+}
+
+func TestNamesOfGodotAreAvoidedOnlyThere(t *testing.T) {
+	type noise int32
+	type scene struct {
+		Noise noise `show:"all"`
+	}
+	type state struct {
+		Scenes []scene `show:"all"`
+	}
+	def := structs.Rules[state]{Def: game.Def{Name: "sky", Version: 1}, Step: func(*state, *structs.Tick) {}}.Game()
+	wantIn(t, GDScript(def), "class_name Sky_\n", "# type Noise_ int", "const SceneState2 :=")
+	wantIn(t, CSharp(def), "// type Noise int", "class SceneState :")
+}
+
+func TestOwnElementIsInAnyListOfItsClass(t *testing.T) {
+	type friend struct {
+		Number uint32 `show:"player"`
+	}
+	type hero struct {
+		Number  uint32   `show:"player"`
+		Friends []friend `show:"all"`
+	}
+	type team struct {
+		Heroes []hero `show:"all"`
+	}
+	type state struct {
+		Dealer    *hero `show:"all"`
+		Red, Blue team  `show:"all"`
+	}
+	def := structs.Rules[state]{Def: game.Def{Name: "duel", Version: 1}, Step: func(*state, *structs.Tick) {}}.Game()
+	wantIn(t, GDScript(def), "var me: _HeroState\n", "var red: _TeamState =", "var blue: _TeamState =",
+		"_HeroState._describe().as_mine(false, 2).or_null()", "of_list(_HeroState._describe().as_mine(false, 6))",
+		"of_list(_FriendState._describe())")
+}
+
+func wantIn(t *testing.T, source []byte, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(string(source), text) {
+			t.Errorf("the generated code lacks %q", text)
+		}
+	}
 }
 
 // The tests of the C# and Godot clients compile these files, and check the types of fleet against its steps.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -19,6 +20,7 @@ type node struct {
 	class *class // of a struct
 	enum  *enum  // of a named integer or string
 	mine  string // on the elements among which the player has their own: "id" or "key" says where their number is
+	rank  int    // of such elements: State.me is taken from those with the highest that have the player
 }
 
 // class is one form in which clients see a struct.
@@ -42,7 +44,6 @@ type tree struct {
 	me      *node  // the player's own element, or nil
 	input   string // the name of the decoded input
 
-	rank  int // of me
 	known map[string]*class
 	byGo  map[string]*enum
 	taken names
@@ -58,6 +59,7 @@ func newTree(shape []byte, taken names) *tree {
 	t.input = taken.unique("PlayerInput")
 	t.root.members = t.members(root, "")
 	t.classes = append(t.classes, t.root)
+	t.chooseMine()
 	return t
 }
 
@@ -84,7 +86,7 @@ func (t *tree) resolve(n *node, hint string) *node {
 		if n.Elem.Kind == reflect.Pointer || t.resolve(n.Elem, hint) == nil {
 			return nil
 		}
-		t.offerAsMine(n)
+		offerAsMine(n)
 		if n.Kind == reflect.Pointer || n.Kind == reflect.Struct {
 			n.Elem.Field, n.Elem.Optional = n.Field, n.Elem.Optional || n.Optional
 			return n.Elem
@@ -97,25 +99,62 @@ func (t *tree) resolve(n *node, hint string) *node {
 	return n
 }
 
-// offerAsMine makes the elements of a container the candidates for State.me, unless an earlier one is as good.
-func (t *tree) offerAsMine(container *node) {
-	elem, rank, by := container.Elem, 0, "key"
-	if container.Player && elem.class != nil {
-		rank = 1
+// What adds to the rank of elements among which the player may have their own.
+const (
+	rankByKey = 1 << iota // the key of the map is a player's number
+	rankByID              // the element has a player field
+	rankInList
+	rankPredicted
+)
+
+// offerAsMine makes the elements of a container candidates for State.me, if they belong to players.
+func offerAsMine(container *node) {
+	elem := container.Elem
+	switch {
+	case slices.ContainsFunc(elem.Members, func(m *node) bool { return m.Player && m.ID }):
+		elem.mine, elem.rank = "id", rankByID
+	case container.Player && elem.class != nil:
+		elem.mine, elem.rank = "key", rankByKey
+	default:
+		return
 	}
-	for _, m := range elem.Members {
-		if m.Player && m.ID {
-			rank, by = 2, "id"
+	if container.Kind != reflect.Pointer && container.Kind != reflect.Struct {
+		elem.rank += rankInList
+	}
+	if container.Predict {
+		elem.rank += rankPredicted
+	}
+}
+
+// chooseMine gives State.me the class of the first candidate with the highest rank, and drops those of other classes.
+func (t *tree) chooseMine() {
+	var candidates []*node
+	var visit func(inCandidate bool, nodes ...*node)
+	best := 0
+	visit = func(inCandidate bool, nodes ...*node) {
+		for _, n := range nodes {
+			rank := n.rank
+			if inCandidate {
+				rank &^= rankInList // such as a player's friends
+			}
+			if rank > best {
+				t.me, best = n, rank
+			}
+			if rank > 0 {
+				candidates = append(candidates, n)
+			}
+			if n.class != nil {
+				visit(inCandidate || rank > 0, n.class.members...)
+			} else if n.Elem != nil {
+				visit(inCandidate, n.Elem)
+			}
 		}
 	}
-	if rank > 0 && container.Predict {
-		rank += 2
-	}
-	if rank > t.rank {
-		if t.me != nil {
-			t.me.mine = ""
+	visit(false, t.root.members...)
+	for _, n := range candidates {
+		if n.class != t.me.class {
+			n.mine = ""
 		}
-		t.me, t.rank, elem.mine = elem, rank, by
 	}
 }
 
@@ -147,17 +186,9 @@ func (n *node) form() string {
 	if n == nil {
 		return ""
 	}
-	own := ""
-	if n.mine != "" {
-		own = fmt.Sprintf("%p", n) // only one list has the player's element
-	}
-	return fmt.Sprintf("(%s %d %t %t %t %p %p %s %s %s)", n.Field, n.Kind, n.Optional, n.Linear, n.ID, n.class, n.enum,
-		own, n.Key.form(), n.Elem.form())
+	return fmt.Sprintf("(%s %d %t %t %t %p %p %d %s %s)", n.Field, n.Kind, n.Optional, n.Linear, n.ID, n.class, n.enum,
+		n.rank, n.Key.form(), n.Elem.form())
 }
-
-// engineNames cannot be the names of enums in GDScript.
-var engineNames = reserve(gdClasses, `Error Key Side Corner Orientation ClockDirection MouseButton JoyButton JoyAxis
-	KeyLocation EulerOrder Vector2 Vector3 Vector4 Rect2 Bone2D Timeout Expression Marshalls Translation World2D`)
 
 func (t *tree) enumOf(n *node) *enum {
 	goName := n.Package + "." + n.Type
@@ -166,9 +197,6 @@ func (t *tree) enumOf(n *node) *enum {
 	}
 	if t.byGo[goName] == nil {
 		name := identifier(pascal(words(n.Type)), "Value")
-		if engineNames[name] {
-			name += "_"
-		}
 		t.byGo[goName] = &enum{name: t.taken.unique(name), goName: goName, kind: n.Kind}
 		t.enums = append(t.enums, t.byGo[goName])
 	}

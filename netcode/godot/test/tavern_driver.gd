@@ -39,15 +39,16 @@ func draw() -> void:
 func _on_ticked(state: Tavern.State) -> void:
 	if not _is_subscribed and state.moves >= SUBSCRIBE_AT:
 		_subscribe(state)
-		_buy()
+		_buy(2)
+		_buy(-1)
 	_print("tree", state)
 
 
-func _buy() -> void:
+func _buy(count: int) -> void:
 	var argument := Tavern.BuyValue.new()
-	argument.count = 2
+	argument.count = count
 	var reply := await Tavern.Calls.new(_game).send_buy(argument)
-	_emit.call("reply", {"text": str(reply.value)})
+	_emit.call("reply", {"text": reply.error.text if reply.error else str(reply.value)})
 
 
 func _print(event: String, state: Tavern.State) -> void:

@@ -11,6 +11,7 @@ const Session := preload("../addons/overtime/internal/session.gd")
 const State := preload("../addons/overtime/internal/state.gd")
 const Trace := preload("trace.gd")
 const TreeTests := preload("tree.gd")
+const Versions := preload("versions.gd")
 
 var _failures := 0
 
@@ -24,7 +25,12 @@ func _initialize() -> void:
 	_test_resting_rows_are_left_alone()
 	_test_failed_calls()
 	_test_step_functions()
+	Versions.test_versions(_check)
+	Versions.test_contracts(_read("netcode/conformance/testdata/contracts.json"), _check)
 	_test_generated_types()
+	_test_reserved_names()
+	_test_state_example()
+	TreeTests.test_other_game(OS.get_cmdline_user_args()[0].path_join("trees"), _check)
 	TreeTests.test_match(OS.get_cmdline_user_args()[0].path_join("trees"), _check)
 	await _test_bad_addresses()
 	await _test_queue_outlasts_failures()
@@ -33,6 +39,7 @@ func _initialize() -> void:
 	_test_prediction_ends()
 	_test_lost_seats()
 	await _test_inflated_responses()
+	await _test_timeouts()
 	_test_new_lists()
 	_test_unheld_calls()
 	_test_printing()
@@ -205,6 +212,38 @@ static func step(s: ShipsRow, _before: ShipsRow, c: OvertimeControls) -> void:
 	TreeTests.test_types(fleet, _read(FOLDER + "fleet.json"), _check)
 
 
+func _test_reserved_names() -> void:
+	var reserved := _read("cluster/internal/rowtypes/godot-classes.txt").replace("\n", " ").split(" ")
+	var missing := Array(ClassDB.get_class_list()).filter(func(name: String) -> bool: return name not in reserved)
+	_check(missing.is_empty(), "the generator knows all native classes %s" % [missing])
+	# The name of a global class of this project, for an enum of each kind.
+	for name: String in ["Phase", "Mood"]:
+		var source := RegEx.create_from_string("(?<![A-Za-z])%s(?![A-Za-z])" % name).sub(
+				_read("netcode/godot/test/tavern.gd"), "Mygame", true)
+		var type: GDScript = _compile(source).get(&"_State")
+		var state: Object = type.new()
+		state.set(&"phase", 2)
+		_check(is_same(state.get(&"phase"), 2), "the enum %s can have the name of a global class" % name)
+
+
+## A handler that outlives its scene makes the engine print an error, which fails the run.
+func _test_state_example() -> void:
+	var example := _read("netcode/godot/README.md").get_slice("## State\n", 1).get_slice("```", 1)
+	var scene: Node = _compile("extends Node\nvar game: OvertimeMatch" + example.trim_prefix("gdscript")).new()
+	var player := Mygame.PlayerState.new()
+	var events := OvertimeState._Events.new()
+	scene.call(&"spawn", player)
+	var label: Label = scene.get_child(0)
+	for points: int in [1, 2]:
+		player._put(&"points", points, events)
+		events.end_update()
+		events.emit()
+		if points == 1:
+			_check(label.text == "1", "the manual's example shows a change")
+			scene.free()
+	_check(not player.changed.has_connections(), "its handlers end with its scene")
+
+
 func _test_bad_addresses() -> void:
 	var game := OvertimeMatch.new()
 	root.add_child(game)
@@ -303,6 +342,23 @@ func _test_inflated_responses() -> void:
 			var head := "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 15\r\n\r\n"
 			peer.put_data((head + '{"guests":true}').to_utf8_buffer()) # as a browser passes it on
 	_check(results[0].guests, "a response that the browser has inflated is read")
+
+
+func _test_timeouts() -> void:
+	var listener := TCPServer.new() # never answers
+	listener.listen(0, "127.0.0.1")
+	var server := OvertimeServer.new("http://127.0.0.1:%d" % listener.get_local_port())
+	var results: Array[OvertimeFeatures] = []
+	var ask := func() -> void: results.append(await server.get_features())
+	ask.call()
+	await process_frame
+	await process_frame
+	var request: Session.Request = root.get_children(true)[-1]
+	request.count_frame(60)
+	_check(results.is_empty(), "a request outlasts a long frame")
+	for frame: int in 100:
+		request.count_frame(0.1)
+	_check(results.size() == 1 and "timeout" in results[0].error.text, "it times out after ten seconds of short ones")
 
 
 func _test_new_lists() -> void:

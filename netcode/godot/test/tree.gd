@@ -51,6 +51,25 @@ static func test_match(folder: String, check: Callable) -> void:
 	check.call(props.get_ref() == null, "the tree is freed with its match, although receivers hold on to it")
 
 
+static func test_other_game(folder: String, check: Callable) -> void:
+	var trace := Trace.new(folder.path_join(DirAccess.get_files_at(folder)[0]))
+	var state := Tavern.State.of(trace.game)
+	trace.play(0, 5)
+	var removed: Array[int] = []
+	state.on_remove(state.players, func(player: Tavern.PlayerState) -> void: removed.append(player.number))
+	var welcome := trace.game.welcome
+	var other := OvertimeWelcome.new(Trace.Reader.new([]), 0)
+	other.game = "mygame"
+	other.kinds = welcome.kinds
+	other.ticks_per_second = welcome.ticks_per_second
+	other.ticks_per_frame = welcome.ticks_per_frame
+	trace.game.play("ws://127.0.0.1:1/v1/play", "token")
+	trace.game._on_welcomed(other)
+	check.call(not state.is_loaded and state.me == null and state.props.is_empty() and removed == [welcome.player],
+			"entering another game clears the tree of the old one")
+	trace.game.free()
+
+
 ## [param fleet] is the generated script of that game, with FLEET_STEP.
 static func test_types(fleet: GDScript, steps: String, check: Callable) -> void:
 	var mistake: String = fleet.call(&"check", steps, Callable(fleet, &"step"))

@@ -3,6 +3,7 @@
 // </auto-generated>
 #nullable enable
 
+#pragma warning disable CS0108 // a field may have the name of an internal member of the client
 using __Type = Overtime.StateType;
 
 /// <summary>The types of the game fleet.</summary>
@@ -14,7 +15,33 @@ public static partial class Fleet
     /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
     public const uint GameVersion = 1;
 
-    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "fire:b thrust:f aim:a lock:b slot:i");
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "fire:b thrust:f aim:a lock:b slot:i",
+        ("commands.hail", "struct"),
+        ("commands.hail.text", "string"),
+        ("commands.hail.to", "optional uint32"),
+        ("messages.hail", "struct"),
+        ("messages.hail.text", "string"),
+        ("messages.hail.to", "optional uint32"),
+        ("replies.hail", "list"),
+        ("replies.hail[]", "struct"),
+        ("replies.hail[].text", "string"),
+        ("replies.hail[].to", "optional uint32"),
+        ("state", "struct"),
+        ("state.ships", "list"),
+        ("state.ships[]", "struct"),
+        ("state.ships[].aim", "float"),
+        ("state.ships[].alive", "bool"),
+        ("state.ships[].cargo", "map by string"),
+        ("state.ships[].cargo[]", "int64"),
+        ("state.ships[].fuel", "float"),
+        ("state.ships[].gold", "int64"),
+        ("state.ships[].hand", "list, shown to own"),
+        ("state.ships[].hand[]", "int16"),
+        ("state.ships[].mass", "float"),
+        ("state.ships[].name", "string"),
+        ("state.ships[].number", "uint32"),
+        ("state.ships[].seed", "uint64"),
+        ("state.ships[].x", "float"));
 
 #if UNITY_5_3_OR_NEWER
     [global::UnityEngine.RuntimeInitializeOnLoadMethod(
@@ -127,7 +154,7 @@ public static partial class Fleet
     {
         internal static readonly Overtime.StateType<global::Fleet.State> Descriptor = __Type.Struct(
             () => new global::Fleet.State(), "",
-            ("ships", __Type.List(__Type.Mine(global::Fleet.ShipState.Descriptor, byKey: false))),
+            ("ships", __Type.List(__Type.Mine(global::Fleet.ShipState.Descriptor, byKey: false, rank: 14))),
             ("$me", __Type.OrNull(global::Fleet.ShipState.Descriptor)));
 
         /// <summary>Creates an object that belongs to no match, for tests.</summary>

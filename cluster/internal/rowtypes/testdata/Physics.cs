@@ -9,6 +9,7 @@ using __Game = Physics_;
 using __Game = Physics;
 #endif
 
+#pragma warning disable CS0108 // a field may have the name of an internal member of the client
 using __Type = Overtime.StateType;
 
 /// <summary>The types of the game physics.</summary>
@@ -24,7 +25,12 @@ public static partial class Physics
     /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
     public const uint GameVersion = 1;
 
-    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "");
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "",
+        ("messages.hail", "struct"),
+        ("messages.hail.text", "string"),
+        ("messages.hail.to", "optional uint32"),
+        ("state", "struct"),
+        ("state.n", "int32"));
 
 #if UNITY_5_3_OR_NEWER
     [global::UnityEngine.RuntimeInitializeOnLoadMethod(

@@ -2,7 +2,6 @@ package conformance
 
 import (
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -65,9 +64,7 @@ func (m *mirror) apply(e event) bool {
 	}
 	delete(m.values, key)
 	if m.left[key] = list != "stats"; list == "players" {
-		maps.DeleteFunc(m.values, func(path string, _ any) bool {
-			return strings.Contains(path+"/", fmt.Sprint(" ", e.Value, "/"))
-		})
+		delete(m.values, fmt.Sprint("gold ", e.Value)) // what is in its lists and maps has events of its own
 	}
 	return exists && reflect.DeepEqual(old, value)
 }

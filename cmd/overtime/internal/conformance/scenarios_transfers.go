@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/conformance/tavern"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/launch"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/schema"
@@ -19,6 +20,7 @@ var transferScenarios = []Scenario{
 	{Name: "named", About: "meets those who enter the same name, and no others", run: named},
 	{Name: "transfer", About: "follows a transfer, and takes nothing of the old match along", run: transfer},
 	{Name: "transfer-resume", About: "follows a transfer that it learns of as it resumes", run: transferResume},
+	{Name: "transfer-stall", About: "follows a transfer that happens during a long frame", run: transferStall},
 	{Name: "transfer-tree", About: "has a game's tree only while the player is in that game", run: transferTree},
 }
 
@@ -135,6 +137,33 @@ func transferResume(t *trial) {
 	other.stop() // the node fails right after its bye
 	p.transfer("last", "drill")
 	d.arrive(d.follow(s.home))
+}
+
+// transferStall has the bye and the close frame wait together for a client that does not run. If its library then
+// discards the bye, it must resume to hear it again.
+func transferStall(t *trial) {
+	if !launch.CanSuspend {
+		t.skip("this system cannot suspend a process")
+	}
+	s := t.script()
+	d, p := s.play(featureTransfers)
+	bye := schema.Bye{
+		Code: uint16(schema.CloseRemoved), Reason: loop.TransferredText, Match: "floor", Game: "drill", Token: "onward",
+	}
+	t.must(d.process.Suspend())
+	p.closeWith(bye)
+	t.pause(100 * time.Millisecond)
+	p.OnPong(nil, nil) // sends the close frame, as a server does that has waited long enough
+	t.pause(100 * time.Millisecond)
+	t.must(d.process.Resume())
+	const mistake = "the client did not follow a transfer that happened while it did not run"
+	if p = s.home.accept(mistake); p.hello.Token != bye.Token {
+		p.closeWith(bye)
+		p = s.home.accept(mistake)
+	}
+	if p.hello.Token != bye.Token {
+		t.fail("%s: its hello has the token %q", mistake, p.hello.Token)
+	}
 }
 
 // transferTree leads from a tavern to another, into a game that has the same tables under another name, and back.

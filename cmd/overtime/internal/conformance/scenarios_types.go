@@ -24,6 +24,9 @@ var typeScenarios = []Scenario{
 	{Name: "tree", About: "has a tree with events and prediction (optional)", run: sameTypes, timed: true},
 	{Name: "added-fields", About: "binds its types by name after fields are added (optional)", run: changed("added")},
 	{Name: "tuned-fields", About: "reads other scales, lengths and number types (optional)", run: changed("tuned")},
+	{Name: "own-element", About: "finds and predicts the player in any list (optional)", run: ownElement, timed: true},
+	{Name: "unfit-seat", About: "keeps its seat when its types stop fitting (optional)", run: unfitSeat},
+	{Name: "older-server", About: "is not outdated if the server is the older one (optional)", run: olderServer},
 	{Name: "unfit-types", About: "is outdated if its types cannot be bound (optional)", run: unfitTypes},
 }
 
@@ -73,6 +76,10 @@ func changed(change string) func(*trial) {
 		if reply := d.await("reply", 0, "the command buy got no reply"); reply.Text != "4" {
 			t.fail("the reply to the command buy is %q, want 4", reply.Text)
 		}
+		if refused := d.await("reply", 1, "the refused command buy got no reply"); refused.Text != tavern.Refusal {
+			t.fail("the error of the refused command buy is %q, want %q", refused.Text, tavern.Refusal)
+		}
+		d.awaitFrames(5, "the client did not continue after the game had refused a command")
 		t.locked(func() { d.checkTrees(change) })
 		_ = d.process.Kill()
 
@@ -88,6 +95,9 @@ func unfitTypes(t *trial) {
 		{"renamed", featureTree, "a list has another name"},
 		{"renamed", featureTypedRows, "a kind has another name"},
 		{"hidden", featureTree, "a field has become hidden"},
+		{"private", featureTree, "a list has become hidden"},
+		{"message", featureTree, "a field of a message has another name"},
+		{"reply", featureTree, "a reply has another type"},
 		{"retyped", featureTree, "a list has another type"},
 		{"retyped", featureTypedRows, "a field has another type"},
 		{"input", featureTree, "a field of the input has another name"},
@@ -102,12 +112,64 @@ func unfitTypes(t *trial) {
 				c.what, e.Outdated, e.Text)
 		}
 		t.locked(func() {
-			if c.change != "command" && slices.ContainsFunc(d.all, func(e event) bool { return e.Phase == "playing" }) {
+			sendsFirst := c.change == "command" || c.change == "reply"
+			if !sendsFirst && slices.ContainsFunc(d.all, func(e event) bool { return e.Phase == "playing" }) {
 				t.fail("the client was playing although %s", c.what)
 			}
 		})
 		_ = d.process.Kill()
 	}
+}
+
+// unfitSeat has a player return whose client has ended in the middle of the match, as they would after an update.
+func unfitSeat(t *trial) {
+	r := t.single(nodeConfig{Tavern: true, Change: "command"}, 0)
+	job := task{Feature: featureTree, URL: r.owner.playURL(), Token: r.token("ada")}
+	for range 2 {
+		d := t.start(job)
+		if got := d.await("welcome", 0, "the driver printed no welcome").Player; got != tavern.Me {
+			t.fail("the player has returned as number %d, want %d: the client gave up its seat", got, tavern.Me)
+		}
+		t.await("the client did not end although a command has changed", func() bool { _, ok := d.ended(); return ok })
+	}
+}
+
+func olderServer(t *trial) {
+	d := t.start(task{Feature: featureTree, Server: t.startNode(nodeConfig{Tavern: true, Change: "older"}).Players})
+	var e event
+	t.await("the client did not end although its types do not fit", func() (ok bool) { e, ok = d.ended(); return ok })
+	if e.Outdated {
+		t.fail("the client asks for an update, although it is newer than the server: %s", e.Text)
+	}
+}
+
+// ownElement has the player move between two lists of the same type.
+func ownElement(t *trial) {
+	r := t.single(nodeConfig{Tavern: true, Change: "benched"}, 0)
+	d := t.start(task{Feature: featureTree, URL: r.owner.playURL(), Token: r.token("ada")})
+	t.await("the player is not predicted in both lists", func() bool {
+		newest, ahead := 0.0, map[string]bool{}
+		for _, e := range d.all {
+			if e.Event != "tree" && e.Event != "tree-draw" {
+				continue
+			}
+			list := "players"
+			if at(e.State, "bench", 0) != nil {
+				list = "bench"
+			}
+			if e.Player != tavern.Me {
+				t.fail("in a %s event, the player is in %s, but their own element has the number %d",
+					e.Event, list, e.Player)
+			}
+			x, _ := at(mine(map[string]any{"players": e.State[list]}), "pos", "x").(float64)
+			if e.Event == "tree" {
+				newest = x
+			} else if x > newest {
+				ahead[list] = true
+			}
+		}
+		return len(ahead) == 2
+	})
 }
 
 func (e event) moves() int {

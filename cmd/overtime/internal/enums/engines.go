@@ -30,7 +30,7 @@ func resolveEngines(src *source, file []byte) []byte {
 		m := declaration.FindStringSubmatch(string(line))
 		name, plain, goName := m[2], m[3], m[4]+"."+m[5]
 		constants := src.constants[goName]
-		if union(constants) == nil || src.isOpen(goName) {
+		if !src.isEnum(goName) {
 			return line
 		}
 		integers[name] = !strings.EqualFold(plain, "string")
@@ -54,7 +54,7 @@ func resolveEngines(src *source, file []byte) []byte {
 			}
 			name := names[0]
 			if names = names[1:]; integers[string(name)] {
-				return name
+				return []byte(gdPrivate(string(name)))
 			}
 			return plain
 		}))
@@ -82,12 +82,16 @@ func csharpEnum(name, plain, goName string, constants []*types.Const) []byte {
 	return append(b, "    }"...)
 }
 
+// gdPrivate returns the name under which an enum is declared. Its public name is a constant, because a global class of
+// the project would hide an enum of the same name, and forbid a class.
+func gdPrivate(name string) string { return "_" + name + "_" }
+
 func gdEnum(name, goName string, constants []*types.Const) []byte {
-	head, format, end := "enum "+name+" {", "\n\t%s = %s,", "\n}"
+	head, format, end := "enum "+gdPrivate(name)+" {", "\n\t%s = %s,", "\n}"
 	if constants[0].Val().Kind() == constant.String {
-		head, format, end = "class "+name+":", "\n\tconst %s := %s", ""
+		head, format, end = "class "+gdPrivate(name)+":", "\n\tconst %s := %s", ""
 	}
-	b := fmt.Appendf(nil, "## The constants of the type %s.\n%s", goName, head)
+	b := fmt.Appendf(nil, "## The constants of the type %s.\nconst %s := %s\n%s", goName, name, gdPrivate(name), head)
 	upper := func(words []string) string { return strings.ToUpper(strings.Join(words, "_")) }
 	for i, member := range memberNames(name, goName, constants, upper) {
 		b = fmt.Appendf(b, format, member, engineLiteral(constants[i].Val()))

@@ -20,8 +20,8 @@ import (
 // alias matches what package structs writes for a named type: its name in TypeScript, its Go package and its Go name.
 var alias = regexp.MustCompile(`(?m)^export type (\S+) = (?:string|number); // (\S+)\.([^.\s]+)$`)
 
-// Resolve returns a file of any language with an enum for each alias that stands for one. Any other alias stays as it
-// is, and so do all if the source cannot be read.
+// Resolve returns a file of any language with an enum for each alias that stands for one, or a contract with the
+// constants of its named types. Any other alias stays as it is, and so do all if the source cannot be read.
 func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 	var paths []string
 	for _, m := range alias.FindAllSubmatch(module, -1) {
@@ -30,6 +30,9 @@ func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 	for _, m := range declaration.FindAllSubmatch(module, -1) {
 		paths = append(paths, string(m[4]))
 	}
+	for _, m := range contractType.FindAllSubmatch(module, -1) {
+		paths = append(paths, string(m[2]))
+	}
 	if len(paths) == 0 {
 		return module
 	}
@@ -37,14 +40,13 @@ func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 	if err != nil {
 		return module
 	}
-	return alias.ReplaceAllFunc(resolveEngines(src, module), func(line []byte) []byte {
+	return alias.ReplaceAllFunc(resolveEngines(src, resolveContract(src, module)), func(line []byte) []byte {
 		m := alias.FindSubmatch(line)
 		name := string(m[2]) + "." + string(m[3])
-		literals := union(src.constants[name])
-		if literals == nil || src.isOpen(name) {
+		if !src.isEnum(name) {
 			return line
 		}
-		return fmt.Appendf(nil, "export type %s = %s;", m[1], strings.Join(literals, " | "))
+		return fmt.Appendf(nil, "export type %s = %s;", m[1], strings.Join(union(src.constants[name]), " | "))
 	})
 }
 

@@ -1,6 +1,7 @@
 package enums
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -65,7 +66,7 @@ export type Suit2 = 0 | 1 | 2 | 9;
 		},
 		"# type Suit int is example.com/my.game/rules.Suit\n# type Gold int is main.Gold\n" +
 			"\tvar prices: Dictionary[int, int] = {} # as Suit Gold\n": {
-			"enum Suit {", "HEARTS = 2,", "\tvar prices: Dictionary[Suit, int] = {}\n",
+			"const Suit := _Suit_\nenum _Suit_ {", "HEARTS = 2,", "\tvar prices: Dictionary[_Suit_, int] = {}\n",
 		},
 	} {
 		got := string(Resolve(t.Context(), p, []byte(file)))
@@ -74,6 +75,16 @@ export type Suit2 = 0 | 1 | 2 | 9;
 				t.Errorf("%s lacks %s", got, text)
 			}
 		}
+	}
+	const contract = "{\"a\": {\n \"go_type\": \"main.Phase\"\n}, \"b\": {\n \"go_type\": \"main.Gold\"\n}}"
+	var named map[string]struct {
+		Enum      bool
+		Constants map[string]string
+	}
+	err := json.Unmarshal(Resolve(t.Context(), p, []byte(contract)), &named)
+	if a, b := named["a"], named["b"]; err != nil || !a.Enum || a.Constants["Lobby"] != `"lobby"` ||
+		b.Enum || b.Constants["Price"] != "5" {
+		t.Errorf("the contract has %v (%v)", named, err)
 	}
 	p.Go.Dir = filepath.Join(root, "missing")
 	if got := string(Resolve(t.Context(), p, []byte(module))); got != module {

@@ -65,9 +65,12 @@ func _send(command: String, argument: Variant, reply: Reply) -> Reply:
 		reply.error = OvertimeError.new("the client has ended", 0, "ended")
 	elif _game._is_away(_game_name):
 		reply.error = OvertimeError.new("the player is in another game", 0, "ended")
+	elif _game._check_command(_game_name, command):
+		reply.error = OvertimeError.new(_game._misfit_text, 0, "refused")
 	elif not _game.command(data):
 		reply.error = OvertimeError.new("too many commands are waiting", 0, "dropped")
 	else:
+		reply._command = command
 		reply._number = _game._outbox.added_commands
 		_pending[id] = reply
 		await reply._settled
@@ -95,6 +98,7 @@ func _on_welcomed(welcome: OvertimeWelcome) -> void:
 		_fail_all("the seat was lost")
 	for reply: Reply in _pending.values():
 		reply._due = 0 # a reply follows the connection's first state
+		_game._check_command(_game_name, reply._command)
 
 
 func _on_moving() -> void:
@@ -142,11 +146,7 @@ func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, missed
 	elif kind == OvertimeMatch.MessageKind.GAME:
 		var reason: Variant = _member(json, "error")
 		var error := OvertimeError.new(_string(reason), 0, "refused") if reason != null else null
-		var id := _string(_member(json, "id"))
-		if error and _game_name and id in _pending and (error.text.begins_with("unknown command: ")
-				or error.text.begins_with("malformed command: unknown field ")):
-			_game._misfit(_game_name, error.text)
-		_settle(id, _member(json, "value"), error)
+		_settle(_string(_member(json, "id")), _member(json, "value"), error)
 
 
 ## Describes the first NaN or infinity, which JSON cannot express; empty if there is none.
@@ -238,6 +238,7 @@ class Reply:
 	## applied).
 	var error: OvertimeError
 
+	var _command := ""
 	var _number := 0 # counts the commands of the outbox
 	var _due := 0 # the tick from which the reply is overdue
 	var _is_doubtful := false # messages were lost while it waited, perhaps this reply

@@ -65,6 +65,8 @@ const _ACK_BYTES := 16 << 10 # of messages; the server takes no commands at twic
 const _MAX_MESSAGE_DATA := 1 << 16
 const _RUNNING := 1 # states in the row overtime.match
 const _PAUSED := 3
+const _UPDATE_TEXT := "this version of the game does not fit the server: update the game"
+const _OLDER_SERVER_TEXT := "the server has an older version of the game: try again later"
 
 ## The name that other players see.
 @export var player_name := ""
@@ -80,7 +82,8 @@ const _PAUSED := 3
 ## the match keeps the seat. If it is empty, it is taken from [member profile], or else from a node that was freed.
 var guest_token := ""
 ## The version of the game that this build was made for; see [member OvertimeServer.client_version].
-## If it is 0, that of the server that has issued the place counts, or else that of the generated types.
+## If it is 0, one that was set on the server that has issued the place counts, or else that of the generated types of
+## the match's game.
 var client_version := 0
 ## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
 var tls_options: TLSOptions
@@ -123,7 +126,9 @@ var _trees: Dictionary[Array, _StateTree] = {} # by class, and whether it is the
 var _game_name := "" # of the game that the player is in, once it is known
 var _home_game := "" # that they were in before the first transfer
 var _was_moved := false
-var _misfit_text := "" # why the client must end as outdated
+var _misfit_text := "" # why the client must end: its types do not fit
+var _has_played := false
+var _place_game := "" # as the server that has issued the place says
 @warning_ignore("unused_private_class_variable")
 var _calls: Array[RefCounted] = [] # keeps the OvertimeCalls of this match alive
 var _members: Dictionary[int, OvertimeMember] = {}
@@ -156,8 +161,6 @@ func _process(_delta: float) -> void:
 		return
 	_now = Time.get_ticks_usec() / 1e6
 	var connection := _connection # a signal's receiver may start another one
-	if client_version:
-		connection.client_version = client_version
 	connection.poll(_now)
 	_end_if_misfit()
 	if welcome == null:
@@ -231,7 +234,7 @@ func rows(kind: String, type: GDScript = null) -> OvertimeRows:
 		if welcome:
 			_bind_rows(_rows[key])
 			_rows[key]._start()
-			_bind_input()
+			_bind_types()
 	return _rows[key]
 
 
@@ -258,11 +261,6 @@ func close() -> void:
 	_connection.end(_Code.NORMAL, "the client was closed")
 
 
-## Generated types call this when they are loaded.
-static func _register_types(game: String, version: int, input: String) -> void:
-	_GameTypes.register(game, version, input)
-
-
 ## Returns a tree of the state, which the first call creates.
 func _open_tree(game: String, type: GDScript, is_latest: bool) -> OvertimeStateRoot:
 	var key := [type, is_latest]
@@ -271,7 +269,7 @@ func _open_tree(game: String, type: GDScript, is_latest: bool) -> OvertimeStateR
 		var tree := _StateTree.new(self, game, description, is_latest)
 		_trees[key] = tree
 		if welcome:
-			_bind_input()
+			_bind_types()
 			tree.bind()
 			tree.take()
 			if _timeline.from:
@@ -280,12 +278,30 @@ func _open_tree(game: String, type: GDScript, is_latest: bool) -> OvertimeStateR
 
 
 ## Reports that types do not fit the server, unless the reason is empty. If they were made from this game, the client
-## ends as outdated during this or the next frame.
+## ends during this or the next frame: as outdated, unless the server is the older one.
 func _misfit(game: String, reason: String) -> void:
 	if reason and (not game or game != welcome.game):
 		push_warning("overtime: %s; generate the types again" % reason)
 	elif reason and _seated and not _misfit_text:
-		_misfit_text = _GameTypes.misfit_text(welcome, reason)
+		_misfit_text = "%s (%s)" % [_OLDER_SERVER_TEXT if _GameTypes.is_newer(welcome) else _UPDATE_TEXT, reason]
+
+
+## Reports a misfit if a command or its reply has changed, and returns why it must not be sent.
+func _check_command(game: String, command_name: String) -> String:
+	if not _seated or game != welcome.game:
+		return ""
+	var reason := _GameTypes.check_values(welcome, ["commands." + command_name, "replies." + command_name])
+	_misfit(game, reason)
+	return _misfit_text if reason else ""
+
+
+func _stated_version() -> int:
+	if client_version:
+		return client_version
+	if _connection.server and _connection.server._session.client_version:
+		return _connection.server._session.client_version
+	var used := (_trees.values() + _rows.values()).map(func(user: Object) -> String: return user.get(&"_game_name"))
+	return _GameTypes.version_for_match(_game_name if _game_name else _place_game, used)
 
 
 ## Whether types that were made from a game are of another one than the player is in. Until a transfer, they also serve
@@ -305,19 +321,24 @@ func _bind_rows(list: OvertimeRows) -> void:
 		_misfit(list._game_name, list._misfit)
 
 
+## A player who has played keeps their seat, so that they can update and return.
 func _end_if_misfit() -> void:
-	if _misfit_text and status.phase != _Phase.ENDED:
+	if not _misfit_text or status.phase == _Phase.ENDED:
+		return
+	if not _has_played and not _was_moved:
 		_connection.send(_Writer.leave())
-		_connection.end(_Code.OUTDATED, _misfit_text)
+	_connection.end(_Code.NONE if _GameTypes.is_newer(welcome) else _Code.OUTDATED, _misfit_text)
 
 
-func _bind_input() -> void:
+## Binds the input, and checks what neither trees nor rows can.
+func _bind_types() -> void:
 	var is_known := welcome.game == _home_game or _GameTypes.has(welcome.game)
 	var built := _GameTypes.input_for(welcome.game) if is_known else ""
 	var served := welcome._input_fields()
 	var map := _GameTypes.InputBinding.new(built, served)
 	if _GameTypes.has(welcome.game):
 		_misfit(welcome.game, map.misfit)
+		_misfit(welcome.game, _GameTypes.check_values(welcome, ["state", "messages", "result"]))
 	_outbox.bind(map if built and built != served and not map.misfit else null)
 
 
@@ -335,10 +356,12 @@ func _reset() -> _Connection:
 	connection.moved.connect(_on_moved)
 	connection.ended.connect(_on_ended)
 	_connection = connection
-	connection.client_version = _GameTypes.default_version()
+	connection.client_version = _stated_version
 	_outbox = _Outbox.new()
 	_misfit_text = ""
 	_game_name = ""
+	_place_game = ""
+	_has_played = false
 	_was_moved = false
 	_started = false
 	_seated = false
@@ -381,7 +404,8 @@ func _take(connection: _Connection, place: OvertimePlace) -> bool:
 		return false
 	connection.server = place.server
 	connection.match_id = place.match_id
-	connection.client_version = place.server.client_version
+	if connection == _connection:
+		_place_game = place.game
 	if connection.tls == null:
 		connection.tls = place.server.tls_options
 	return _start(connection, place.url, place.token, "")
@@ -430,7 +454,9 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	var previous := welcome if _seated else null
 	var same_seat := previous != null and previous.match_id == fresh.match_id and previous.player == fresh.player
 	var same_layout := previous != null and previous.layout() == fresh.layout()
+	var is_other_game := welcome != null and welcome.game != fresh.game
 	welcome = fresh
+	_has_played = _has_played or fresh.sample > 0 or fresh.command > 0 # in an earlier run
 	_game_name = fresh.game
 	if not _was_moved:
 		_home_game = fresh.game
@@ -459,23 +485,29 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	_heard_at = _now
 	_pinged_at = -INF
 	_keyframe_asked_at = -INF
+	_bind_types() # also with the same tables: the description may be another
 	if not same_layout:
-		_rebind()
+		_rebind(is_other_game)
 	if _misfit_text:
 		_end_if_misfit()
 		return
 	if previous and not same_seat:
 		seat_lost.emit()
 	welcomed.emit(fresh)
+	_end_if_misfit()
 
 
 ## Starts over after a welcome with other field tables.
-func _rebind() -> void:
-	_bind_input()
-	for tree: _StateTree in _trees.values():
+func _rebind(is_other_game: bool) -> void:
+	var trees := _trees.values()
+	for tree: _StateTree in trees:
+		if is_other_game:
+			tree.clear()
 		tree.bind()
 	for list: OvertimeRows in _rows.values():
 		_bind_rows(list)
+	for tree: _StateTree in trees:
+		tree.emit()
 
 
 func _on_moved(match_id: String, game: String) -> void:
@@ -499,6 +531,7 @@ func _on_moved(match_id: String, game: String) -> void:
 	var trees := _trees.values()
 	for tree: _StateTree in trees:
 		tree.clear()
+		tree.bind()
 	_moving.emit()
 	for list: OvertimeRows in _rows.values():
 		if is_other_game and not list._game_name:
@@ -579,6 +612,7 @@ func _apply_frame(frame: _Reader) -> void:
 		return
 	var completed := _state.tick()
 	_frame_at = _now
+	_has_played = true
 	var report := _quiet.arrived(completed, _now)
 	if _quiet.resumed:
 		_history.hold(completed - welcome.ticks_per_frame)

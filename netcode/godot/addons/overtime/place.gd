@@ -4,6 +4,8 @@ extends OvertimeResult
 
 ## The match's id.
 var match_id: String
+## The name of the match's game; empty if the server does not say.
+var game: String
 ## What others type to join, if the match is a room; otherwise empty.
 var code: String
 ## The WebSocket address.
@@ -17,6 +19,7 @@ var server: OvertimeServer
 func _init(answer: _Answer, issuer: OvertimeServer) -> void:
 	super(answer)
 	match_id = answer.text("match_id")
+	game = answer.text("game")
 	code = answer.text("code")
 	url = answer.text("url")
 	token = answer.text("token")

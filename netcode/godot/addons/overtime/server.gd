@@ -24,7 +24,7 @@ var player_name: String:
 ## The version of the game that this build was made for; by default that of the generated types. A game refuses
 ## versions below its Def.MinClient; see [member OvertimeError.is_outdated] and [member OvertimeStatus.is_outdated].
 var client_version: int:
-	get: return _session.client_version
+	get: return _session.version_for("")
 	set(value): _session.client_version = value
 ## Identifies the guest. A call that needs a player creates one if it is empty or expired.
 var guest_token: String:
@@ -187,4 +187,5 @@ func _on_tokens_changed(guest: String, account: String) -> void:
 
 
 func _place(path: String, fields: Dictionary) -> OvertimePlace:
-	return OvertimePlace.new(await _session.as_player(_Session.POST, path, _session.body(fields)), self)
+	var game: String = fields.get("game", "")
+	return OvertimePlace.new(await _session.as_player(_Session.POST, path, _session.body(fields), false, game), self)

@@ -5,7 +5,8 @@ extends RefCounted
 ## It is the same object for as long as its element exists, and so are its arrays and dictionaries. Only the server
 ## changes them: do not set, sort or append anything, except in a step function.
 ## [br]
-## A callable may leave out the last of its arguments. It is dropped when its object is freed.
+## A callable may leave out the last of its arguments. It is dropped when its object is freed, so pass a method of a
+## node. A lambda that uses no member of its node belongs to the script, and outlives the node.
 
 ## Something in it has changed, at any depth. It follows the other events of the same update.
 signal changed

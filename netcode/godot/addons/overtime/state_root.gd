@@ -6,8 +6,8 @@ const _Binding := preload("internal/binding.gd")
 const _ElementStep := preload("internal/element_step.gd")
 const _Layout := preload("internal/layout.gd")
 
-## Whether a state has arrived. Until then, values are zero and lists are empty. A transfer to another match clears it
-## and the lists, until the player is in this game again.
+## Whether a state has arrived. Until then, values are zero and lists are empty. A transfer to another match, or
+## entering another game, clears it and the lists, until the player is in this game again.
 var is_loaded := false
 
 var _is_latest := false

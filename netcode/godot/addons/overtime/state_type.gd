@@ -11,6 +11,7 @@ var _element: OvertimeStateType
 var _is_optional := false
 var _is_mine := false
 var _is_mine_by_key := false
+var _mine_rank := 0
 
 
 func _init(builtin: int) -> void:
@@ -41,10 +42,12 @@ static func of_map(key: OvertimeStateType, element: OvertimeStateType) -> Overti
 	return map
 
 
-## Marks the elements among which the player has their own, by its id or by its key in a map.
-func as_mine(by_key: bool) -> OvertimeStateType:
+## Marks elements among which the player may have their own, by its id or by its key in a map. Those with a higher rank
+## are searched first, and only those with the highest are predicted.
+func as_mine(by_key: bool, rank: int) -> OvertimeStateType:
 	_is_mine = true
 	_is_mine_by_key = by_key
+	_mine_rank = rank
 	return self
 
 

@@ -3,6 +3,7 @@
 // </auto-generated>
 #nullable enable
 
+#pragma warning disable CS0108 // a field may have the name of an internal member of the client
 using __Type = Overtime.StateType;
 
 /// <summary>The types of the game echo.</summary>
@@ -14,7 +15,69 @@ public static partial class Echo
     /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
     public const uint GameVersion = 1;
 
-    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "");
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "",
+        ("commands.echo", "struct"),
+        ("commands.echo.big", "int64"),
+        ("commands.echo.byName", "map by string"),
+        ("commands.echo.byName[]", "struct"),
+        ("commands.echo.byName[].class", "string"),
+        ("commands.echo.free", "any"),
+        ("commands.echo.grid", "list"),
+        ("commands.echo.grid[]", "list"),
+        ("commands.echo.grid[][]", "int16"),
+        ("commands.echo.in-line", "struct"),
+        ("commands.echo.in-line.x", "float"),
+        ("commands.echo.maybe", "optional int32"),
+        ("commands.echo.names", "list"),
+        ("commands.echo.names[]", "optional string"),
+        ("commands.echo.next", "optional struct"),
+        ("commands.echo.next.class", "string"),
+        ("commands.echo.node", "struct"),
+        ("commands.echo.node.class", "string"),
+        ("commands.echo.on", "bool"),
+        ("commands.echo.ratio", "float"),
+        ("commands.echo.serial", "list"),
+        ("commands.echo.serial[]", "uint64"),
+        ("commands.echo.small", "uint8"),
+        ("commands.echo.text", "string"),
+        ("commands.panic", "struct"),
+        ("commands.refuse", "struct"),
+        ("commands.sum", "list"),
+        ("commands.sum[]", "int64"),
+        ("commands.twice", "int32"),
+        ("commands.win", "struct"),
+        ("messages.node", "struct"),
+        ("messages.node.class", "string"),
+        ("replies.echo", "struct"),
+        ("replies.echo.big", "int64"),
+        ("replies.echo.byName", "map by string"),
+        ("replies.echo.byName[]", "struct"),
+        ("replies.echo.byName[].class", "string"),
+        ("replies.echo.free", "any"),
+        ("replies.echo.grid", "list"),
+        ("replies.echo.grid[]", "list"),
+        ("replies.echo.grid[][]", "int16"),
+        ("replies.echo.in-line", "struct"),
+        ("replies.echo.in-line.x", "float"),
+        ("replies.echo.maybe", "optional int32"),
+        ("replies.echo.names", "list"),
+        ("replies.echo.names[]", "optional string"),
+        ("replies.echo.next", "optional struct"),
+        ("replies.echo.next.class", "string"),
+        ("replies.echo.node", "struct"),
+        ("replies.echo.node.class", "string"),
+        ("replies.echo.on", "bool"),
+        ("replies.echo.ratio", "float"),
+        ("replies.echo.serial", "list"),
+        ("replies.echo.serial[]", "uint64"),
+        ("replies.echo.small", "uint8"),
+        ("replies.echo.text", "string"),
+        ("replies.sum", "int64"),
+        ("replies.twice", "int32"),
+        ("result", "struct"),
+        ("result.winner", "uint32"),
+        ("state", "struct"),
+        ("state.echoes", "uint32"));
 
 #if UNITY_5_3_OR_NEWER
     [global::UnityEngine.RuntimeInitializeOnLoadMethod(

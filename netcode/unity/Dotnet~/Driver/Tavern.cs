@@ -3,6 +3,7 @@
 // </auto-generated>
 #nullable enable
 
+#pragma warning disable CS0108 // a field may have the name of an internal member of the client
 using __Type = Overtime.StateType;
 using __Phase_ = Tavern.Phase;
 
@@ -15,7 +16,103 @@ public static partial class Tavern
     /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
     public const uint GameVersion = 3;
 
-    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "x:f y:f run:b");
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "x:f y:f run:b",
+        ("commands.buy", "struct"),
+        ("commands.buy.count", "int32"),
+        ("messages.toast", "struct"),
+        ("messages.toast.text", "string"),
+        ("replies.buy", "int32"),
+        ("state", "struct"),
+        ("state.bench", "list"),
+        ("state.bench[]", "struct"),
+        ("state.bench[].gold", "int32"),
+        ("state.bench[].hand", "list, shown to own"),
+        ("state.bench[].hand[]", "int32"),
+        ("state.bench[].inventory", "list"),
+        ("state.bench[].inventory[]", "struct"),
+        ("state.bench[].inventory[].count", "int32"),
+        ("state.bench[].inventory[].id", "uint32"),
+        ("state.bench[].inventory[].name", "string"),
+        ("state.bench[].name", "string"),
+        ("state.bench[].number", "uint32"),
+        ("state.bench[].pos", "struct"),
+        ("state.bench[].pos.x", "float"),
+        ("state.bench[].pos.y", "float"),
+        ("state.bench[].purse", "struct"),
+        ("state.bench[].purse.spent", "float"),
+        ("state.bench[].secret", "string, shown to own"),
+        ("state.bench[].stats", "map by string"),
+        ("state.bench[].stats[]", "int32"),
+        ("state.bench[].weapon", "optional struct"),
+        ("state.bench[].weapon.count", "int32"),
+        ("state.bench[].weapon.id", "uint32"),
+        ("state.bench[].weapon.name", "string"),
+        ("state.board", "list"),
+        ("state.board[]", "int32"),
+        ("state.boss", "optional struct"),
+        ("state.boss.hp", "int32"),
+        ("state.boss.name", "string"),
+        ("state.corner", "list"),
+        ("state.corner[]", "int16"),
+        ("state.grid", "list"),
+        ("state.grid[]", "list"),
+        ("state.grid[][]", "int32"),
+        ("state.heard", "struct"),
+        ("state.heard.run", "bool"),
+        ("state.heard.x", "int32"),
+        ("state.heard.y", "int32"),
+        ("state.log", "list"),
+        ("state.log[]", "string"),
+        ("state.mood", "string"),
+        ("state.moves", "int32"),
+        ("state.path", "list"),
+        ("state.path[]", "int32"),
+        ("state.phase", "int32"),
+        ("state.players", "list"),
+        ("state.players[]", "struct"),
+        ("state.players[].gold", "int32"),
+        ("state.players[].hand", "list, shown to own"),
+        ("state.players[].hand[]", "int32"),
+        ("state.players[].inventory", "list"),
+        ("state.players[].inventory[]", "struct"),
+        ("state.players[].inventory[].count", "int32"),
+        ("state.players[].inventory[].id", "uint32"),
+        ("state.players[].inventory[].name", "string"),
+        ("state.players[].name", "string"),
+        ("state.players[].number", "uint32"),
+        ("state.players[].pos", "struct"),
+        ("state.players[].pos.x", "float"),
+        ("state.players[].pos.y", "float"),
+        ("state.players[].purse", "struct"),
+        ("state.players[].purse.spent", "float"),
+        ("state.players[].secret", "string, shown to own"),
+        ("state.players[].stats", "map by string"),
+        ("state.players[].stats[]", "int32"),
+        ("state.players[].weapon", "optional struct"),
+        ("state.players[].weapon.count", "int32"),
+        ("state.players[].weapon.id", "uint32"),
+        ("state.players[].weapon.name", "string"),
+        ("state.prices", "map by string"),
+        ("state.prices[]", "int32"),
+        ("state.props", "list"),
+        ("state.props[]", "struct"),
+        ("state.props[].id", "uint32"),
+        ("state.props[].x", "float"),
+        ("state.props[].y", "float"),
+        ("state.shelves", "map by number"),
+        ("state.shelves[]", "list"),
+        ("state.shelves[][]", "struct"),
+        ("state.shelves[][].count", "int32"),
+        ("state.shelves[][].id", "uint32"),
+        ("state.shelves[][].name", "string"),
+        ("state.spare", "optional list"),
+        ("state.spare[]", "int32"),
+        ("state.stools", "list"),
+        ("state.stools[]", "struct"),
+        ("state.stools[].count", "int32"),
+        ("state.stools[].id", "uint32"),
+        ("state.stools[].name", "string"),
+        ("state.tally", "optional int64"));
 
 #if UNITY_5_3_OR_NEWER
     [global::UnityEngine.RuntimeInitializeOnLoadMethod(
@@ -322,7 +419,8 @@ public static partial class Tavern
             ("spare", __Type.OrNull(__Type.List(__Type.I32))),
             ("tally", __Type.Nullable(__Type.I64)),
             ("props", __Type.List(global::Tavern.PropState.Descriptor)),
-            ("players", __Type.List(__Type.Mine(global::Tavern.PlayerState.Descriptor, byKey: false))),
+            ("bench", __Type.List(__Type.Mine(global::Tavern.PlayerState.Descriptor, byKey: false, rank: 14))),
+            ("players", __Type.List(__Type.Mine(global::Tavern.PlayerState.Descriptor, byKey: false, rank: 14))),
             ("board", __Type.List(__Type.I32)),
             ("boss", __Type.OrNull(global::Tavern.BossState.Descriptor)),
             ("$me", __Type.OrNull(global::Tavern.PlayerState.Descriptor)));
@@ -402,29 +500,33 @@ public static partial class Tavern
         public Overtime.StateList<global::Tavern.PropState> Props =>
             GetField<Overtime.StateList<global::Tavern.PropState>>(13);
 
+        /// <summary>The field bench.</summary>
+        public Overtime.StateList<global::Tavern.PlayerState> Bench =>
+            GetField<Overtime.StateList<global::Tavern.PlayerState>>(14);
+
         /// <summary>The field players.</summary>
         public Overtime.StateList<global::Tavern.PlayerState> Players =>
-            GetField<Overtime.StateList<global::Tavern.PlayerState>>(14);
+            GetField<Overtime.StateList<global::Tavern.PlayerState>>(15);
 
         /// <summary>The field board.</summary>
         public Overtime.StateList<int> Board =>
-            GetField<Overtime.StateList<int>>(15);
+            GetField<Overtime.StateList<int>>(16);
 
         /// <summary>The field boss; null if it is nil, or hidden from this player.</summary>
         public global::Tavern.BossState? Boss =>
-            GetField<global::Tavern.BossState?>(16);
+            GetField<global::Tavern.BossState?>(17);
 
         /// <summary>Passes the new and the old Boss. A new handler is called at once.</summary>
         public event System.Action<global::Tavern.BossState?, global::Tavern.BossState?>? BossChanged
-        { add => Subscribe(16, value); remove => Unsubscribe(16, value); }
+        { add => Subscribe(17, value); remove => Unsubscribe(17, value); }
 
         /// <summary>The player's own element; null while they have none.</summary>
         public global::Tavern.PlayerState? Me =>
-            GetField<global::Tavern.PlayerState?>(17);
+            GetField<global::Tavern.PlayerState?>(18);
 
         /// <summary>Passes the new and the old Me. A new handler is called at once.</summary>
         public event System.Action<global::Tavern.PlayerState?, global::Tavern.PlayerState?>? MeChanged
-        { add => Subscribe(17, value); remove => Unsubscribe(17, value); }
+        { add => Subscribe(18, value); remove => Unsubscribe(18, value); }
 
         /// <summary>The state to draw: interpolated, and predicted if that is turned on.</summary>
         public static State Of(Overtime.Match match) =>
@@ -511,6 +613,100 @@ public static partial class Tavern
             row[1] = Id_;
             row[2] = System.Math.Round(X * 10);
             row[3] = System.Math.Round(Y * 10);
+        }
+    }
+
+    /// <summary>A row of the kind &#34;state/bench[]&#34;.</summary>
+    public partial struct BenchRow : Overtime.IRow, Overtime.IGenerated
+    {
+        /// <summary>Identifies the row within its kind.</summary>
+        public uint Id;
+
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        /// <summary>A slice is sorted by this, then by key. In an array it is the index.</summary>
+        public uint Order;
+
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint Number;
+
+        /// <summary>A text.</summary>
+        public string Name;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Gold;
+
+        /// <summary>In steps of 1/10.</summary>
+        public double PosX;
+
+        /// <summary>In steps of 1/10.</summary>
+        public double PosY;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Tavern.GameTypes;
+
+        readonly string Overtime.IRow.KindName => "state/bench[]";
+
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$at", "number", "name:s", "gold", "pos.x:10", "pos.y:10" };
+
+        void Overtime.IRow.Read(Overtime.Row row)
+        {
+            Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
+            Order = (uint)row[0];
+            Number = (uint)row[1];
+            Name = row.Text(2);
+            Gold = (int)row[3];
+            PosX = row[4] / 10;
+            PosY = row[5] / 10;
+        }
+
+        readonly void Overtime.IRow.Write(Overtime.Row row)
+        {
+            row[0] = Order;
+            row[1] = Number;
+            row[3] = Gold;
+            row[4] = System.Math.Round(PosX * 10);
+            row[5] = System.Math.Round(PosY * 10);
+        }
+    }
+
+    /// <summary>A row of the kind &#34;state/bench[]~1&#34;.</summary>
+    public partial struct BenchPart1Row : Overtime.IRow, Overtime.IGenerated
+    {
+        /// <summary>Identifies the row within its kind.</summary>
+        public uint Id;
+
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        /// <summary>A text.</summary>
+        public string Secret;
+
+        /// <summary>In steps of 1/10.</summary>
+        public double PurseSpent;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Tavern.GameTypes;
+
+        readonly string Overtime.IRow.KindName => "state/bench[]~1";
+
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "secret:s", "purse.spent:10" };
+
+        void Overtime.IRow.Read(Overtime.Row row)
+        {
+            Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
+            Secret = row.Text(0);
+            PurseSpent = row[1] / 10;
+        }
+
+        readonly void Overtime.IRow.Write(Overtime.Row row)
+        {
+            row[1] = System.Math.Round(PurseSpent * 10);
         }
     }
 
@@ -1512,6 +1708,295 @@ public static partial class Tavern
         }
     }
 
+    /// <summary>A row of the kind &#34;state/bench[]/inventory[]&#34;.</summary>
+    public partial struct BenchInventoryRow : Overtime.IRow, Overtime.IGenerated
+    {
+        /// <summary>Identifies the row within its kind.</summary>
+        public uint Id;
+
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        /// <summary>The key of the element that this one belongs to.</summary>
+        public uint ParentKey;
+
+        /// <summary>A slice is sorted by this, then by key. In an array it is the index.</summary>
+        public uint Order;
+
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint Id_;
+
+        /// <summary>A text.</summary>
+        public string Name;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Count;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Tavern.GameTypes;
+
+        readonly string Overtime.IRow.KindName => "state/bench[]/inventory[]";
+
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$in", "$at", "id:", "name:s", "count" };
+
+        void Overtime.IRow.Read(Overtime.Row row)
+        {
+            Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
+            ParentKey = (uint)row[0];
+            Order = (uint)row[1];
+            Id_ = (uint)row[2];
+            Name = row.Text(3);
+            Count = (int)row[4];
+        }
+
+        readonly void Overtime.IRow.Write(Overtime.Row row)
+        {
+            row[0] = ParentKey;
+            row[1] = Order;
+            row[2] = Id_;
+            row[4] = Count;
+        }
+    }
+
+    /// <summary>A row of the kind &#34;state/bench[]/stats{}&#34;.</summary>
+    public partial struct BenchStatsRow : Overtime.IRow, Overtime.IGenerated
+    {
+        /// <summary>Identifies the row within its kind.</summary>
+        public uint Id;
+
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        /// <summary>The key of the element that this one belongs to.</summary>
+        public uint ParentKey;
+
+        /// <summary>The key of the map&#39;s entry.</summary>
+        public string MapKey;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Tavern.GameTypes;
+
+        readonly string Overtime.IRow.KindName => "state/bench[]/stats{}";
+
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$in", "$key:s", ":" };
+
+        void Overtime.IRow.Read(Overtime.Row row)
+        {
+            Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
+            ParentKey = (uint)row[0];
+            MapKey = row.Text(1);
+            Value = (int)row[2];
+        }
+
+        readonly void Overtime.IRow.Write(Overtime.Row row)
+        {
+            row[0] = ParentKey;
+            row[2] = Value;
+        }
+    }
+
+    /// <summary>A row of the kind &#34;state/bench[]/weapon?&#34;.</summary>
+    public partial struct BenchWeaponRow : Overtime.IRow, Overtime.IGenerated
+    {
+        /// <summary>Identifies the row within its kind.</summary>
+        public uint Id;
+
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        /// <summary>The key of the element that this one belongs to.</summary>
+        public uint ParentKey;
+
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint Id_;
+
+        /// <summary>A text.</summary>
+        public string Name;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Count;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Tavern.GameTypes;
+
+        readonly string Overtime.IRow.KindName => "state/bench[]/weapon?";
+
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$in", "id:", "name:s", "count" };
+
+        void Overtime.IRow.Read(Overtime.Row row)
+        {
+            Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
+            ParentKey = (uint)row[0];
+            Id_ = (uint)row[1];
+            Name = row.Text(2);
+            Count = (int)row[3];
+        }
+
+        readonly void Overtime.IRow.Write(Overtime.Row row)
+        {
+            row[0] = ParentKey;
+            row[1] = Id_;
+            row[3] = Count;
+        }
+    }
+
+    /// <summary>A row of the kind &#34;state/bench[]/hand[]&#34;.</summary>
+    public partial struct BenchHandRow : Overtime.IRow, Overtime.IGenerated
+    {
+        /// <summary>Identifies the row within its kind.</summary>
+        public uint Id;
+
+        /// <summary>Identifies the element in all of its rows.</summary>
+        public readonly uint Key => Id & (0x3ffffff ^ maskChange);
+
+        private uint maskChange;
+
+        /// <summary>The key of the element that this one belongs to.</summary>
+        public uint ParentKey;
+
+        /// <summary>The row holds several values of a list, which end before this index.</summary>
+        public uint End;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value0;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value1;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value2;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value3;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value4;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value5;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value6;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value7;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value8;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value9;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value10;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value11;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value12;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value13;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value14;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value15;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value16;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value17;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value18;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value19;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value20;
+
+        /// <summary>From -2147483648 to 2147483647.</summary>
+        public int Value21;
+
+        readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Tavern.GameTypes;
+
+        readonly string Overtime.IRow.KindName => "state/bench[]/hand[]";
+
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$in", "$end", "0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "13", "14", "15", "16", "17", "18", "19", "20", "21" };
+
+        void Overtime.IRow.Read(Overtime.Row row)
+        {
+            Id = row.Id;
+            maskChange = row.KeyMask ^ 0x3ffffff;
+            ParentKey = (uint)row[0];
+            End = (uint)row[1];
+            Value0 = (int)row[2];
+            Value1 = (int)row[3];
+            Value2 = (int)row[4];
+            Value3 = (int)row[5];
+            Value4 = (int)row[6];
+            Value5 = (int)row[7];
+            Value6 = (int)row[8];
+            Value7 = (int)row[9];
+            Value8 = (int)row[10];
+            Value9 = (int)row[11];
+            Value10 = (int)row[12];
+            Value11 = (int)row[13];
+            Value12 = (int)row[14];
+            Value13 = (int)row[15];
+            Value14 = (int)row[16];
+            Value15 = (int)row[17];
+            Value16 = (int)row[18];
+            Value17 = (int)row[19];
+            Value18 = (int)row[20];
+            Value19 = (int)row[21];
+            Value20 = (int)row[22];
+            Value21 = (int)row[23];
+        }
+
+        readonly void Overtime.IRow.Write(Overtime.Row row)
+        {
+            row[0] = ParentKey;
+            row[1] = End;
+            row[2] = Value0;
+            row[3] = Value1;
+            row[4] = Value2;
+            row[5] = Value3;
+            row[6] = Value4;
+            row[7] = Value5;
+            row[8] = Value6;
+            row[9] = Value7;
+            row[10] = Value8;
+            row[11] = Value9;
+            row[12] = Value10;
+            row[13] = Value11;
+            row[14] = Value12;
+            row[15] = Value13;
+            row[16] = Value14;
+            row[17] = Value15;
+            row[18] = Value16;
+            row[19] = Value17;
+            row[20] = Value18;
+            row[21] = Value19;
+            row[22] = Value20;
+            row[23] = Value21;
+        }
+    }
+
     /// <summary>A row of the kind &#34;state/players[]/inventory[]&#34;.</summary>
     public partial struct PlayersInventoryRow : Overtime.IRow, Overtime.IGenerated
     {
@@ -1973,6 +2458,21 @@ public static partial class Tavern
             ("count", Overtime.JsonValue.From(Count)));
     }
 
+    /// <summary>A struct of the game's commands, messages or result.</summary>
+    public sealed partial class Toast
+    {
+        /// <summary>A field of the Go struct.</summary>
+        public string Text { get; set; } = "";
+
+        internal static Toast FromJson(Overtime.JsonValue json) => new()
+        {
+            Text = json["text"].Text,
+        };
+
+        internal Overtime.JsonValue ToJson() => Overtime.JsonValue.FromMembers(
+            ("text", Overtime.JsonValue.From(Text)));
+    }
+
     /// <summary>The game's commands, messages and result in one match.</summary>
     public sealed partial class Calls : Overtime.GameCalls
     {
@@ -1982,5 +2482,14 @@ public static partial class Tavern
         /// <summary>Sends the command buy. It fails with a CommandException.</summary>
         public System.Threading.Tasks.Task<int> BuyAsync(global::Tavern.Buy argument) =>
             Send<int>("buy", argument.ToJson(), reply => (int)reply.Number);
+
+        /// <summary>The message toast has arrived.</summary>
+        public event System.Action<global::Tavern.Toast>? ToastReceived;
+
+        /// <inheritdoc/>
+        protected override void OnMessage(string type, Overtime.JsonValue json)
+        {
+            if (type == "toast") ToastReceived?.Invoke(global::Tavern.Toast.FromJson(json));
+        }
     }
 }

@@ -31,9 +31,8 @@ internal sealed class TavernDriver
             if (!isSubscribed && latest.Moves >= SubscribeAt)
             {
                 Subscribe(latest);
-                calls.BuyAsync(new Tavern.Buy { Count = 2 }).ContinueWith(
-                    reply => emit("reply", $"\"text\":\"{reply.Result}\""),
-                    TaskContinuationOptions.ExecuteSynchronously);
+                Buy(calls, 2);
+                Buy(calls, -1);
             }
             Print("tree", latest);
         };
@@ -43,6 +42,10 @@ internal sealed class TavernDriver
     {
         if (screen != null) Print("tree-draw", screen);
     }
+
+    private void Buy(Tavern.Calls calls, int count) => calls.BuyAsync(new Tavern.Buy { Count = count }).ContinueWith(
+        reply => emit("reply", "\"text\":" + Json.Quote(reply.Exception?.InnerException?.Message ?? $"{reply.Result}")),
+        TaskContinuationOptions.ExecuteSynchronously);
 
     private void Print(string name, Tavern.State state)
     {

@@ -2,9 +2,11 @@
 //
 //   Tests TRACES         runs the tests; TRACES has the folders random, bench and trees from "traces"
 //   Tests TRACES bench   runs the benchmark
+//   Tests FOLDER claim   exits with the number of the instance that it gets in that folder
 
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.IO;
 using System.IO.Compression;
 using System.Linq;
@@ -12,6 +14,7 @@ using System.Threading.Tasks;
 using Overtime;
 using Object = System.Collections.Generic.Dictionary<string, object?>;
 
+if (args.Last() == "claim") return TokenFile.ClaimInstance(args[0]).Number;
 if (args.Length == 2)
 {
     Benchmark.Run(args[0]);
@@ -26,6 +29,7 @@ void Check(bool ok, string what)
 }
 
 Redirects.Run(Check);
+await VersionTests.Run(Check);
 TreeTests.Run(Path.Combine(args[0], "trees"), Check);
 
 static IEnumerable<Object> Items(Object parent, string name) => ((List<object?>)parent[name]!).Cast<Object>();
@@ -335,6 +339,14 @@ async Task ProfilesAreStored()
     {
         Check(Guest("http://one", perInstance: true) == "", "a second instance is another player");
     }
+    using (FileStream? running = TokenFile.ClaimInstance(folder).Lock)
+    {
+        var start = new ProcessStartInfo("dotnet", new[] { typeof(Bag).Assembly.Location, folder, "claim" });
+        start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1"; // as in Mono and IL2CPP
+        using Process other = Process.Start(start)!;
+        await other.WaitForExitAsync();
+        Check(other.ExitCode == 2, $"a process that ignores FileShare is instance {other.ExitCode}");
+    }
     Directory.Delete(folder, true);
 }
 
@@ -401,9 +413,13 @@ internal sealed class ScriptedHttp : IHttp
 
     public List<string> Requests { get; } = new();
 
+    /// <summary>Of the last request.</summary>
+    public string Query { get; private set; } = "";
+
     public Task<(int Status, string Body)> SendAsync(string method, Uri url, string? json, string bearer)
     {
         Requests.Add($"{method} {url.AbsolutePath}");
+        Query = url.Query;
         return Task.FromResult(answers.Dequeue());
     }
 

@@ -10,9 +10,12 @@ internal sealed class Trace : IDisposable
 
     private ScriptedSocket socket = new();
 
-    public Trace()
+    public Trace(Action<Exception>? onException = null)
     {
-        var options = new MatchOptions { Now = () => Now, CreateSocket = _ => socket = new() };
+        var options = new MatchOptions
+        {
+            Now = () => Now, CreateSocket = _ => socket = new(), OnException = onException,
+        };
         Match = new Match(new Place("ws://127.0.0.1:1/v1/play", "token"), options) { Controls = () => default };
     }
 

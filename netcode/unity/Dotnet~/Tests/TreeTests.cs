@@ -15,6 +15,7 @@ internal static class TreeTests
         double bytes = Measure(steps).Bytes;
         check(bytes == 0, $"a frame of two trees in which only numbers change allocates {bytes} bytes");
         OpensLate(steps, check);
+        OutlivesHandlers(steps, check);
         OutlivesLayout(steps, Trace.Read(Path.Combine(folder, "../bench/1-16-moving.json")), check);
 
         string fleet = File.ReadAllText("cluster/internal/rowtypes/testdata/fleet.json");
@@ -79,6 +80,25 @@ internal static class TreeTests
         }
         check((added, removed, state.Props.Count) == (4200, 2100, 2100) && state.Me == state.Players.Single(),
             $"after other field tables, a tree has replaced {removed} elements");
+    }
+
+    private static void OutlivesHandlers(Trace.Step[] steps, Action<bool, string> check)
+    {
+        var (thrown, heard) = (0, new int[4]);
+        using var trace = new Trace(_ => thrown++);
+        static void Throw() => throw new InvalidDataException();
+        Tavern.State state = Tavern.State.Latest(trace.Match);
+        Rows<Tavern.PlayersRow> rows = trace.Match.Rows<Tavern.PlayersRow>();
+        foreach (Action<int> handle in new Action<int>[] { _ => Throw(), i => heard[i]++ })
+        {
+            state.Players.ItemAdded += (_, _) => handle(0);
+            state.Changed += () => handle(1);
+            rows.Added += _ => handle(2);
+            trace.Match.Welcomed += _ => handle(3);
+        }
+        trace.Reconnect(trace.Match.Poll);
+        Play(trace, steps[0]);
+        check(thrown == 4 && heard.All(n => n == 1), $"after {thrown} handlers have thrown, the next ones are called");
     }
 
     private static void OpensLate(Trace.Step[] steps, Action<bool, string> check)

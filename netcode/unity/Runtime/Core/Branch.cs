@@ -146,8 +146,8 @@ namespace Overtime
                 return;
             }
             if (Container != Container.Slice) Collection?.Set(element.Identity.Key, StateValue.None);
-            Collection?.Report(Events, StateEventKind.Removed, KeyOf(element, at), element.Value);
             Table.Drop(element);
+            Collection?.Report(Events, StateEventKind.Removed, KeyOf(element, at), element.Value);
         }
 
         private void Insert(RowSet set)

@@ -1,5 +1,6 @@
 #nullable enable
 using System;
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 
 namespace Overtime
@@ -8,15 +9,27 @@ namespace Overtime
     internal sealed class Callbacks
     {
         private readonly Action<Exception>? report;
+        private readonly ConditionalWeakTable<Delegate, Delegate[]> split = new(); // asking a delegate allocates
         private ExceptionDispatchInfo? first;
 
         public Callbacks(Action<Exception>? report) => this.report = report;
 
-        public void Raise<T>(Action<T>? handler, T argument)
+        /// <summary>Calls each handler of an event, also after one has thrown.</summary>
+        public void Raise<T>(Action<T>? handlers, T argument)
+        {
+            foreach (Delegate handler in Split(handlers)) Call((Action<T>)handler, argument);
+        }
+
+        public void Raise(Action? handlers)
+        {
+            foreach (Delegate handler in Split(handlers)) Call(action => action(), (Action)handler);
+        }
+
+        public void Call<T>(Action<T> handler, T argument)
         {
             try
             {
-                handler?.Invoke(argument);
+                handler(argument);
             }
             catch (Exception e)
             {
@@ -49,5 +62,27 @@ namespace Overtime
             first = null;
             pending?.Throw();
         }
+
+        private Delegate[] Split(Delegate? handlers) =>
+            handlers == null ? Array.Empty<Delegate>() : split.GetValue(handlers, all => all.GetInvocationList());
+    }
+
+    /// <summary>
+    /// The handlers of an event of the tree. They are split when they subscribe, so that even the first change of a
+    /// resting object allocates nothing.
+    /// </summary>
+    internal readonly struct Handlers
+    {
+        private readonly Delegate[]? each;
+
+        private Handlers(Delegate? all) => each = all?.GetInvocationList();
+
+        public bool IsEmpty => each == null;
+
+        public Delegate[] Each => each ?? Array.Empty<Delegate>();
+
+        public Handlers With(Delegate? handler) => new(Delegate.Combine(Delegate.Combine(Each), handler));
+
+        public Handlers Without(Delegate? handler) => new(Delegate.Remove(Delegate.Combine(Each), handler));
     }
 }

@@ -81,6 +81,8 @@ namespace Overtime
             predictor = new Predictor(match, step.Kind, null, step.Run);
         }
 
+        public StateTable Table => table;
+
         public void Show()
         {
             int[]? slots = table.Mine?.Rows?.Slots;

@@ -55,7 +55,11 @@ namespace Overtime
                 seat = welcome;
                 if (previous != null && (previous.MatchId, previous.Player) != (welcome.MatchId, welcome.Player))
                     FailAll("the seat was lost");
-                foreach (Pending call in pending) call.Due = null; // a reply follows the connection's first state
+                foreach (Pending call in pending)
+                {
+                    call.Due = null; // a reply follows the connection's first state
+                    match.CheckCommand(types, call.Command);
+                }
             };
             match.StatusChanged += status =>
             {
@@ -70,8 +74,12 @@ namespace Overtime
             match.MessageReceived += Receive;
         }
 
-        /// <summary>Also ends the match as outdated if the server does not know a command or its fields.</summary>
-        protected GameCalls(Match match, GameTypes types) : this(match) => (this.types = types).Register();
+        /// <summary>Also ends the match as outdated instead of sending a command that has changed.</summary>
+        protected GameCalls(Match match, GameTypes types) : this(match)
+        {
+            (this.types = types).Register();
+            match.BindTypes();
+        }
 
         /// <summary>Handles one of the game's messages.</summary>
         protected virtual void OnMessage(string type, JsonValue json) { }
@@ -93,6 +101,8 @@ namespace Overtime
                 return Task.FromException<T>(
                     new CommandException("the player is in another game", CommandFailure.Ended));
             }
+            if (match.CheckCommand(types, command) is string misfit)
+                return Task.FromException<T>(new CommandException(misfit, CommandFailure.Refused));
             string id = (nextId++).ToString(CultureInfo.InvariantCulture);
             if (!match.Command($"{command}#{id} {argument}"))
             {
@@ -101,7 +111,7 @@ namespace Overtime
                     : new CommandException("too many commands are waiting", CommandFailure.Dropped));
             }
             var reply = new TaskCompletionSource<T>();
-            pending.Add(new Pending(id, match.Outbox.AddedCommands, (json, error) =>
+            pending.Add(new Pending(id, command, match.Outbox.AddedCommands, (json, error) =>
             {
                 if (error != null) reply.SetException(error);
                 else reply.SetResult(read(json));
@@ -173,18 +183,17 @@ namespace Overtime
             }
             Pending? answered = pending.Find(call => call.Id == json["id"].Text);
             string error = json["error"].Text;
-            bool isUnknown = error.StartsWith("unknown command: ", StringComparison.Ordinal) ||
-                error.StartsWith("malformed command: unknown field ", StringComparison.Ordinal);
-            if (isUnknown && answered != null && types != null) match.Misfit(types, error);
             Settle(answered, json["value"], json["error"].IsNull ? null : new(error, CommandFailure.Refused));
         }
 
         private sealed class Pending
         {
-            public Pending(string id, long number, Action<JsonValue, CommandException?> complete) =>
-                (Id, Number, Complete) = (id, number, complete);
+            public Pending(string id, string command, long number, Action<JsonValue, CommandException?> complete) =>
+                (Id, Command, Number, Complete) = (id, command, number, complete);
 
             public string Id { get; }
+
+            public string Command { get; }
 
             public long Number { get; } // counts the commands of the outbox
 

@@ -1,5 +1,6 @@
 #nullable enable
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 
@@ -10,11 +11,14 @@ namespace Overtime
     {
         private static GameTypes[] all = Array.Empty<GameTypes>(); // of this program; replaced, never changed
 
-        /// <summary>Takes the game's name, its Def.Version and the fields of its input, as in "x:f fire:b".</summary>
-        public GameTypes(string game, uint version, string input) => (Game, Version, Input) = (game, version, input);
+        /// <summary>
+        /// Takes the game's name, its Def.Version, the fields of its input, as in "x:f fire:b", and the types of its
+        /// values, as "overtime types --lang json" lists them.
+        /// </summary>
+        public GameTypes(string game, uint version, string input, params (string Path, string Type)[] values) =>
+            (Game, Version, Input, Values) = (game, version, input, values);
 
-        /// <summary>The version that clients state by default: the lowest of this program's types, or 0.</summary>
-        internal static uint DefaultVersion => all.Length == 0 ? 0 : all.Min(types => types.Version);
+        internal (string Path, string Type)[] Values { get; }
 
         internal string Game { get; }
 
@@ -30,6 +34,18 @@ namespace Overtime
                 Interlocked.CompareExchange(ref all, old.Append(this).ToArray(), old);
             }
         }
+
+        /// <summary>
+        /// The version to state in a request: that of the game, else the highest, or 0. The match checks it again.
+        /// </summary>
+        internal static uint VersionForRequest(string game) =>
+            For(game)?.Version ?? all.Select(types => types.Version).DefaultIfEmpty().Max();
+
+        /// <summary>
+        /// The version to state to a match: that of its game, else the lowest of the types in use or of all, or 0.
+        /// </summary>
+        internal static uint VersionForMatch(string game, IReadOnlyCollection<GameTypes> used) =>
+            For(game)?.Version ?? (used.Count > 0 ? used : all).Select(types => types.Version).DefaultIfEmpty().Min();
 
         /// <summary>The types of a game. A program's only ones also serve its variants with other names.</summary>
         internal static GameTypes? For(string game) =>

@@ -52,7 +52,7 @@ namespace Overtime
         /// <summary>Returns the root, or null if the game does not use package structs.</summary>
         public static Layout? Of(Welcome welcome)
         {
-            HashSet<string> restricted = RestrictedKinds(welcome.Description);
+            HashSet<string> restricted = new(welcome.Description["restricted"].ToList(kind => kind.Text));
             var all = new Dictionary<string, Layout>();
             // Parents and first parts come first.
             foreach (Kind kind in welcome.Tables.Where(k => k.IsOfStructs).OrderBy(k => k.Name.Length))
@@ -72,18 +72,6 @@ namespace Overtime
             var layout = new Layout(kind.Name, "");
             layout.Add(kind);
             return layout;
-        }
-
-        private static HashSet<string> RestrictedKinds(string description)
-        {
-            try
-            {
-                return new(JsonValue.Parse(description == "" ? "{}" : description)["restricted"].ToList(k => k.Text));
-            }
-            catch (FormatException)
-            {
-                return new(); // the description is optional
-            }
         }
 
         private static Layout Open(string name, Dictionary<string, Layout> all)

@@ -37,6 +37,7 @@ namespace Overtime
         private uint lastMessage, ackedMessage, ackedTick, sampledTick;
         private double ackedAt, pingedAt, heardAt, frameAt, keyframeAskedAt;
         private bool polling, ackDue;
+        private uint? chosenVersion;
 
         /// <summary>Creates a client, which starts to connect at the first <see cref="Poll"/>.</summary>
         public Match(Place place, MatchOptions? options = null)
@@ -44,7 +45,7 @@ namespace Overtime
             this.options = options ?? new MatchOptions();
             Callbacks = new Callbacks(this.options.OnException);
             connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
-            ClientVersion = place.Issuer?.ClientVersion ?? GameTypes.DefaultVersion;
+            if (place.Issuer is { ChosenVersion: > 0 } issuer) ClientVersion = issuer.ChosenVersion;
         }
 
         /// <summary>The server has let the player in, for the first time or again.</summary>
@@ -86,10 +87,11 @@ namespace Overtime
         public Func<Controls>? Controls { get; set; }
 
         /// <summary>
-        /// The version of the game that this build was made for; by default the <see cref="Server.ClientVersion"/> of
-        /// the server that has issued the place, or that of the generated types. Set it before the first Poll.
+        /// The version of the game that this build was made for; by default a <see cref="Server.ClientVersion"/> that
+        /// was set on the server that has issued the place, or that of the generated types of the match's game. Set it
+        /// before the first Poll.
         /// </summary>
-        public uint ClientVersion { get; set; }
+        public uint ClientVersion { get => chosenVersion ?? GeneratedVersion(); set => chosenVersion = value; }
 
         /// <summary>The current status.</summary>
         public Status Status { get; private set; } = new(Phase.Connecting, NextStep.Connect);
@@ -160,8 +162,9 @@ namespace Overtime
             if (typed.TryGetValue(typeof(T), out object? rows)) return (Rows<T>)rows;
             GameTypes? types = (default(T) as IGenerated)?.Types;
             types?.Register();
-            BindInput();
-            typed[typeof(T)] = rows = new Rows<T>(Watch(default(T).KindName, default(T).FieldNames(), types));
+            BindTypes();
+            Rows untyped = Watch(default(T).KindName, default(T).FieldNames(), types);
+            typed[typeof(T)] = rows = new Rows<T>(untyped, Callbacks);
             return (Rows<T>)rows;
         }
 
@@ -258,6 +261,7 @@ namespace Overtime
         {
             Welcome? previous = Welcome;
             (Welcome, game) = (welcome, welcome.Game);
+            hasPlayed |= welcome.Sample > 0 || welcome.Command > 0; // in an earlier run
             if (!WasMoved) homeGame = game;
             bool sameSeat = previous?.MatchId == welcome.MatchId && previous.Player == welcome.Player;
             if (!sameSeat) lastMessage = welcome.Message;
@@ -265,6 +269,7 @@ namespace Overtime
             Outbox.Restart(welcome, sameSeat);
             if (previous == null || !welcome.SameLayout(previous)) Rebuild(welcome);
             else if (welcome.Epoch != previous.Epoch) state!.Reset(); // another node starts with keyframes
+            BindTypes(); // also with the same tables: the description may be another
             state!.Resume();
             timeline!.Restart();
             clock!.Restart();
@@ -274,8 +279,9 @@ namespace Overtime
             pingedAt = keyframeAskedAt = double.NegativeInfinity;
             EndIfMisfit();
             if (Status.Phase == Phase.Ended) return;
-            if (!sameSeat && previous != null) Callbacks.Raise(handler => handler?.Invoke(), SeatLost);
+            if (!sameSeat && previous != null) Callbacks.Raise(SeatLost);
             Callbacks.Raise(Welcomed, welcome);
+            EndIfMisfit();
         }
 
         void IConnectionOwner.Received(in Table message)
@@ -307,12 +313,13 @@ namespace Overtime
             (state, History, timeline, clock, quiet, roster) = (null, null, null, null, new(1, 1), new());
             (lastMessage, unackedBytes, ackDue, IsRunning) = (0, 0, false, false);
             Outbox.Clear();
+            BindTypes();
             foreach (StateTree tree in trees) tree.Clear();
             foreach (Rows rows in watched)
             {
                 if (isOtherGame && rows.Types == null) rows.StopPredicting();
             }
-            Callbacks.Raise(handler => handler?.Invoke(), Moving);
+            Callbacks.Raise(Moving);
             Rebind();
             RaiseTreeEvents();
             Callbacks.Raise(RosterChanged, Roster);
@@ -326,15 +333,8 @@ namespace Overtime
         void IConnectionOwner.Ended(int code, string text) =>
             Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
 
-        /// <summary>Gives up the seat and ends the client as outdated, because it cannot read this game.</summary>
-        private void EndOutdated(string text)
-        {
-            connection.Send(writer.Leave());
-            connection.End(CloseCode.Outdated, text);
-        }
-
         internal void Warn(string text) =>
-            Callbacks.Raise(options.OnWarning ?? Console.Error.WriteLine, "overtime: " + text);
+            Callbacks.Call(options.OnWarning ?? Console.Error.WriteLine, "overtime: " + text);
 
         private void Rebuild(Welcome welcome)
         {
@@ -368,7 +368,7 @@ namespace Overtime
             }
             if (applied != Applied.Tick) return;
 
-            frameAt = Now;
+            (frameAt, hasPlayed) = (Now, true);
             connection.Progressed(state.Tick);
             bool report = quiet.Arrived(state.Tick, Now);
             if (quiet.Resumed) History!.Hold(state.Tick - (uint)Welcome!.TicksPerFrame);

@@ -33,7 +33,7 @@ namespace Overtime
         /// <summary>The match's id, if a <see cref="Server"/> or a transfer has led to the place.</summary>
         public string MatchId { get; internal set; } = "";
 
-        /// <summary>The name of the match's game, if a transfer has led to the place; otherwise empty.</summary>
+        /// <summary>The name of the match's game, if a <see cref="Server"/> or a transfer has said it.</summary>
         public string Game { get; internal set; } = "";
 
         /// <summary>What others type to join, if the match is a room; otherwise empty.</summary>

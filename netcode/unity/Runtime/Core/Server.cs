@@ -41,7 +41,10 @@ namespace Overtime
         /// refuses versions below its Def.MinClient; see <see cref="ServerException.IsOutdated"/> and
         /// <see cref="Status.IsOutdated"/>.
         /// </summary>
-        public uint ClientVersion { get => session.ClientVersion; set => session.ClientVersion = value; }
+        public uint ClientVersion { get => session.VersionFor(""); set => session.ClientVersion = value; }
+
+        /// <summary>The version that the program has set; 0 if the generated types decide.</summary>
+        internal uint ChosenVersion => session.ClientVersion;
 
         /// <summary>Identifies the guest. A call that needs a player creates one if it is empty or expired.</summary>
         public string GuestToken { get => session.Guest; set => session.Guest = value; }
@@ -75,7 +78,8 @@ namespace Overtime
 
         /// <summary>Finds a place in a match that has room, or in a new one.</summary>
         /// <param name="game">The game's name; by default the server's first game.</param>
-        public Task<Place> EnterAsync(string game = "") => PlaceAsync("v1/quickplay", session.Body(("game", game)));
+        public Task<Place> EnterAsync(string game = "") =>
+            PlaceAsync("v1/quickplay", session.Body(("game", game)), game);
 
         /// <summary>
         /// Finds a place in the match that has a name, in a game with Def.Named. All who enter a name meet there.
@@ -83,7 +87,7 @@ namespace Overtime
         /// <param name="game">The game's name; empty for the server's first game.</param>
         /// <param name="matchName">The match's name.</param>
         public Task<Place> EnterAsync(string game, string matchName) =>
-            PlaceAsync("v1/enter", session.Body(("game", game), ("match_name", matchName)));
+            PlaceAsync("v1/enter", session.Body(("game", game), ("match_name", matchName)), game);
 
         /// <summary>Finds a place in a certain match, such as a friend's.</summary>
         public Task<Place> JoinAsync(string matchId) => PlaceAsync("v1/join", session.Body(("match_id", matchId)));
@@ -97,7 +101,7 @@ namespace Overtime
             RoomOptions o = options ?? new RoomOptions();
             return PlaceAsync("v1/rooms", session.Body(
                 ("game", o.Game), ("public", o.IsPublic), ("seats", (double)o.Seats),
-                ("settings", string.IsNullOrWhiteSpace(o.Settings) ? null : new RawJson(o.Settings))));
+                ("settings", string.IsNullOrWhiteSpace(o.Settings) ? null : new RawJson(o.Settings))), o.Game);
         }
 
         /// <summary>Returns a page of the public rooms that have a free seat.</summary>
@@ -194,8 +198,8 @@ namespace Overtime
             TokensChanged?.Invoke();
         }
 
-        private async Task<Place> PlaceAsync(string path, string body) =>
-            ToPlace(await session.AsPlayerAsync("POST", path, body));
+        private async Task<Place> PlaceAsync(string path, string body, string game = "") =>
+            ToPlace(await session.AsPlayerAsync("POST", path, body, game: game));
 
         private Place ToPlace(JsonObject answer)
         {
@@ -204,6 +208,7 @@ namespace Overtime
                 return new Place(answer.Text("url"), answer.Text("token"))
                 {
                     MatchId = answer.Text("match_id"),
+                    Game = answer.Text("game"),
                     Code = answer.Text("code"),
                     Issuer = this,
                 };

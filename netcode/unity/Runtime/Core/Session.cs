@@ -16,7 +16,6 @@ namespace Overtime
         private readonly Action tokensChanged;
         private readonly object gate = new(); // without a synchronization context, calls continue on any thread
         private Task<JsonObject>? creating;
-        private uint version;
 
         public Session(Uri address, IHttp http, Action tokensChanged) =>
             (this.address, Http, this.tokensChanged) = (address, http, tokensChanged);
@@ -29,9 +28,12 @@ namespace Overtime
 
         public string Account { get; set; } = "";
 
-        public uint ClientVersion { get => version != 0 ? version : GameTypes.DefaultVersion; set => version = value; }
+        /// <summary>The version that the program has set; 0 if the generated types decide.</summary>
+        public uint ClientVersion { get; set; }
 
         public string Token => Account.Length > 0 ? Account : Guest;
+
+        public uint VersionFor(string game) => ClientVersion != 0 ? ClientVersion : GameTypes.VersionForRequest(game);
 
         public void SetTokens(string guest, string account)
         {
@@ -51,12 +53,13 @@ namespace Overtime
             Token.Length > 0 ? AsPlayerAsync("GET", path) : SendAsync("GET", path);
 
         /// <summary>Makes a request as the account, else as the known guest, else as a new guest.</summary>
-        public async Task<JsonObject> AsPlayerAsync(string method, string path, string? body = null, bool once = false)
+        public async Task<JsonObject> AsPlayerAsync(
+            string method, string path, string? body = null, bool once = false, string game = "")
         {
             string token = Token;
             bool isAccount = Account.Length > 0;
-            if (ClientVersion != 0 && !IsOwn(path))
-                path += $"{(path.Contains('?') ? '&' : '?')}client_version={ClientVersion}";
+            if (VersionFor(game) is > 0 and uint version && !IsOwn(path))
+                path += $"{(path.Contains('?') ? '&' : '?')}client_version={version}";
             try
             {
                 if (token.Length > 0) return Renew(token, await SendAsync(method, path, body, token, once));

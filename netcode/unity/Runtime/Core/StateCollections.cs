@@ -11,7 +11,7 @@ namespace Overtime
     /// <summary>A list or a map of the state.</summary>
     public abstract class StateCollection : StateNode
     {
-        private protected Delegate? added, removed, replaced;
+        private protected Handlers added, removed, replaced;
 
         private protected StateCollection() { }
 
@@ -25,6 +25,9 @@ namespace Overtime
             Report(events, StateEventKind.Added, key, value);
             events.Add(this, replaced, StateEventKind.Changed, key, value, old);
         }
+
+        /// <summary>Reports each element as removed, because the collection leaves the state. It keeps them.</summary>
+        internal abstract void ReportAllRemoved(StateEvents events);
 
         /// <summary>Sets the element at an index or a key, or removes it if the value is none.</summary>
         internal abstract void Set(StateValue key, StateValue value);
@@ -61,6 +64,14 @@ namespace Overtime
             Items[index] = value;
         }
 
+        internal override void ReportAllRemoved(StateEvents events)
+        {
+            for (int i = Items.Count - 1; i >= 0 && !removed.IsEmpty; i--)
+            {
+                if (!Items[i].IsNone) Report(events, StateEventKind.Removed, new StateValue(i), Items[i]);
+            }
+        }
+
         /// <summary>Drops the plain values from an index on.</summary>
         internal void Truncate(int count, StateEvents? events)
         {
@@ -72,7 +83,7 @@ namespace Overtime
         {
             ListDiff diff = events.Diff;
             List<int> indexes = diff.Removed;
-            bool byIndex = IsArray || (added == null && removed == null);
+            bool byIndex = IsArray || (added.IsEmpty && removed.IsEmpty);
             if (!byIndex)
             {
                 diff.Before.Clear();
@@ -117,7 +128,7 @@ namespace Overtime
         private void Edit(int index, StateEvents? events)
         {
             events?.Touch(this);
-            if (events == null || (added == null && removed == null && replaced == null)) return;
+            if (events == null || (added.IsEmpty && removed.IsEmpty && replaced.IsEmpty)) return;
             if (formerCount < 0) events.Edited(this);
             if (formerCount < 0) (formerCount, former) = (Items.Count, former ?? new());
             if (index < Math.Min(formerCount, Items.Count)) former!.TryAdd(index, Items[index]);
@@ -141,27 +152,27 @@ namespace Overtime
         {
             add
             {
-                added = Delegate.Combine(added, value);
+                added = added.With(value);
                 for (int i = 0; i < Count; i++)
                 {
                     if (!Items[i].IsNone) value?.Invoke(this[i], i);
                 }
             }
-            remove => added = Delegate.Remove(added, value);
+            remove => added = added.Without(value);
         }
 
         /// <summary>An element has left the list. It is passed with its last index.</summary>
         public event Action<T, int>? ItemRemoved
         {
-            add => removed = Delegate.Combine(removed, value);
-            remove => removed = Delegate.Remove(removed, value);
+            add => removed = removed.With(value);
+            remove => removed = removed.Without(value);
         }
 
         /// <summary>An index has another plain value. It passes the new one, the old one and the index.</summary>
         public event Action<T, T, int>? ItemChanged
         {
-            add => replaced = Delegate.Combine(replaced, value);
-            remove => replaced = Delegate.Remove(replaced, value);
+            add => replaced = replaced.With(value);
+            remove => replaced = replaced.Without(value);
         }
 
         /// <summary>An element. A step function can set those of an array of up to four plain values.</summary>
@@ -222,24 +233,24 @@ namespace Overtime
         {
             add
             {
-                added = Delegate.Combine(added, value);
+                added = added.With(value);
                 foreach (var item in items) value?.Invoke(item.Value, item.Key);
             }
-            remove => added = Delegate.Remove(added, value);
+            remove => added = added.Without(value);
         }
 
         /// <summary>An element has left the map. It is passed with its key.</summary>
         public event Action<T, TKey>? ItemRemoved
         {
-            add => removed = Delegate.Combine(removed, value);
-            remove => removed = Delegate.Remove(removed, value);
+            add => removed = removed.With(value);
+            remove => removed = removed.Without(value);
         }
 
         /// <summary>A key has another plain value: the handler gets the new one, the old one and the key.</summary>
         public event Action<T, T, TKey>? ItemChanged
         {
-            add => replaced = Delegate.Combine(replaced, value);
-            remove => replaced = Delegate.Remove(replaced, value);
+            add => replaced = replaced.With(value);
+            remove => replaced = replaced.Without(value);
         }
 
         /// <inheritdoc/>
@@ -276,6 +287,15 @@ namespace Overtime
 
         internal override void Put(int index, StateValue value, StateEvents? events) =>
             throw new NotSupportedException();
+
+        internal override void ReportAllRemoved(StateEvents events)
+        {
+            if (removed.IsEmpty) return;
+            foreach (var (key, value) in items)
+            {
+                Report(events, StateEventKind.Removed, keyType.Write(key), type.Write(value));
+            }
+        }
 
         internal override void Set(StateValue key, StateValue value)
         {

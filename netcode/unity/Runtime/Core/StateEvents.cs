@@ -32,9 +32,9 @@ namespace Overtime
         public ListDiff Diff { get; } = new();
 
         public void Add(
-            StateNode node, Delegate? handler, StateEventKind kind, StateValue key, StateValue value, StateValue old)
+            StateNode node, Handlers handlers, StateEventKind kind, StateValue key, StateValue value, StateValue old)
         {
-            if (handler != null) queue.Add(new StateEvent(node, handler, kind, key, value, old));
+            foreach (Delegate handler in handlers.Each) queue.Add(new StateEvent(node, handler, kind, key, value, old));
         }
 
         /// <summary>Notes a change in a node, and so in all around it.</summary>
@@ -43,13 +43,15 @@ namespace Overtime
             for (; node != null && node.Stamp != stamp; node = node.Parent)
             {
                 node.Stamp = stamp;
-                if (node.OnChanged is Action handler) last.Add(handler);
+                foreach (Delegate handler in node.OnChanged.Each) last.Add((Action)handler);
             }
         }
 
         public void Remove(StateNode node)
         {
-            if (!node.IsRemoved && node.OnRemoved is Action handler) last.Add(handler);
+            if (node.IsRemoved) return;
+            (node as StateCollection)?.ReportAllRemoved(this);
+            foreach (Delegate handler in node.OnRemoved.Each) last.Add((Action)handler);
             node.IsRemoved = true;
         }
 
@@ -65,9 +67,9 @@ namespace Overtime
 
         public void Raise(Callbacks callbacks)
         {
-            for (int i = 0; i < queue.Count; i++) callbacks.Raise(e => e.Node.Raise(e), queue[i]);
+            for (int i = 0; i < queue.Count; i++) callbacks.Call(e => e.Node.Raise(e), queue[i]);
             queue.Clear();
-            for (int i = 0; i < last.Count; i++) callbacks.Raise(handler => handler(), last[i]);
+            for (int i = 0; i < last.Count; i++) callbacks.Call(handler => handler(), last[i]);
             last.Clear();
         }
     }

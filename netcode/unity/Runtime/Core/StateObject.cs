@@ -10,21 +10,26 @@ namespace Overtime
         internal StateNode? Parent;
         internal long Stamp; // the last update in which it or something in it has changed
         internal bool IsLive; // it belongs to a match
+        internal Handlers OnChanged, OnRemoved;
 
         private protected StateNode() { }
 
         /// <summary>Something in it has changed, at any depth. It follows the other events of an update.</summary>
-        public event Action? Changed;
+        public event Action? Changed
+        {
+            add => OnChanged = OnChanged.With(value);
+            remove => OnChanged = OnChanged.Without(value);
+        }
 
         /// <summary>It has left the state, alone or with an element around it. It keeps its last values.</summary>
-        public event Action? Removed;
+        public event Action? Removed
+        {
+            add => OnRemoved = OnRemoved.With(value);
+            remove => OnRemoved = OnRemoved.Without(value);
+        }
 
         /// <summary>Whether <see cref="Removed"/> has been raised or is about to be.</summary>
         public bool IsRemoved { get; internal set; }
-
-        internal Action? OnChanged => Changed;
-
-        internal Action? OnRemoved => Removed;
 
         internal abstract StateValue At(int index);
 
@@ -47,7 +52,7 @@ namespace Overtime
     {
         private readonly (string Name, StateType Type)[] members;
         private readonly StateValue[] cells;
-        private Delegate?[]? handlers;
+        private Handlers[]? handlers;
 
         /// <summary>Creates an object with zero values.</summary>
         protected StateObject(StateType type)
@@ -69,7 +74,8 @@ namespace Overtime
             if (old.Equals(value)) return;
             cells[index] = value;
             events?.Touch(this);
-            events?.Add(this, handlers?[index], StateEventKind.Changed, new StateValue(index), value, old);
+            if (handlers == null) return;
+            events?.Add(this, handlers[index], StateEventKind.Changed, new StateValue(index), value, old);
         }
 
         internal override void Raise(in StateEvent e) => members[e.Key.Bits].Type.Call(e.Handler, e.Value, e.Old);
@@ -89,15 +95,15 @@ namespace Overtime
         protected void Subscribe(int index, Delegate? handler)
         {
             if (handler == null) return;
-            handlers ??= new Delegate[cells.Length];
-            handlers[index] = Delegate.Combine(handlers[index], handler);
+            handlers ??= new Handlers[cells.Length];
+            handlers[index] = handlers[index].With(handler);
             members[index].Type.Call(handler, cells[index], cells[index]);
         }
 
         /// <summary>Removes a handler.</summary>
         protected void Unsubscribe(int index, Delegate? handler)
         {
-            if (handlers != null) handlers[index] = Delegate.Remove(handlers[index], handler);
+            if (handlers != null) handlers[index] = handlers[index].Without(handler);
         }
     }
 

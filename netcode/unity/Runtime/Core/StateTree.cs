@@ -8,20 +8,21 @@ namespace Overtime
     internal sealed class StateTree
     {
         private readonly Match match;
-        private readonly GameTypes types;
         private readonly StateEvents events = new();
         private StateTable? table; // of the root; null while the types are not bound
-        private StateTable? own;   // that has the player's element
+        private StateTable[] own = Array.Empty<StateTable>(); // that may have the player's element, by rank
         private Branch? top;
         private Action<StateObject, StateObject, Controls>? step;
         private ElementPredictor? predictor;
 
         public StateTree(Match match, GameTypes types, StateType type, bool isLatest)
         {
-            this.types = types;
+            Types = types;
             (this.match, Type, IsLatest, Root) = (match, type, isLatest, (StateRoot)type.Create!());
             (Root.Tree, Root.IsLive) = (this, true);
         }
+
+        public GameTypes Types { get; }
 
         public StateType Type { get; }
 
@@ -32,17 +33,17 @@ namespace Overtime
         /// <summary>Binds the types to the welcome. The tree keeps its content until the new state is there.</summary>
         public void Bind()
         {
-            (table, own, predictor) = (null, null, null);
-            if (match.Welcome == null || match.IsAway(types)) return;
+            (table, own, predictor) = (null, Array.Empty<StateTable>(), null);
+            if (match.Welcome == null || match.IsAway(Types)) return;
             try
             {
                 Layout layout = Layout.Of(match.Welcome) ?? throw new MisfitException("the game has no state tree");
                 table = new StateTable(new Binding(layout, Type), match, IsLatest, events);
-                own = table.All.FirstOrDefault(t => t.Binding.Type.IsMine);
+                own = table.All.Where(t => t.Binding.Type.IsMine).OrderByDescending(Rank).ToArray();
             }
             catch (MisfitException e)
             {
-                match.Misfit(types, e.Message);
+                match.Misfit(Types, e.Message);
             }
         }
 
@@ -63,7 +64,7 @@ namespace Overtime
         public void Clear()
         {
             top?.Clear();
-            if (own != null) Root.Put(Type.Members.Length - 1, StateValue.None, events);
+            ShowMine(null);
             (top, table, Root.IsLoaded) = (null, null, false);
             events.EndUpdate();
         }
@@ -83,19 +84,40 @@ namespace Overtime
                     top = new Branch(table, new StateNode[] { Root }, new Cell(-1, 0));
                     table.Attach(top, StateTable.RootKey);
                 }
-                if (step != null && own != null) (predictor ??= new ElementPredictor(match, own, step)).Show();
+                ShowPrediction();
                 table.Update(match.Player);
-                if (own != null) Root.Put(Type.Members.Length - 1, own.Mine?.Value ?? StateValue.None, events);
+                ShowMine(FindOwn()?.Mine);
                 Root.IsLoaded = true;
             }
             catch (MisfitException e)
             {
                 table = null;
-                match.Misfit(types, e.Message);
+                match.Misfit(Types, e.Message);
             }
             events.EndUpdate();
         }
 
         public void Raise() => events.Raise(match.Callbacks);
+
+        private static int Rank(StateTable table) => table.Binding.Type.MineRank;
+
+        private StateTable? FindOwn() => Array.Find(own, t => t.Mine != null);
+
+        private void ShowMine(Element? mine)
+        {
+            if (Type.Members.Length > 0 && Type.Members[^1].Name == StateRoot.MeName)
+                Root.Put(Type.Members.Length - 1, mine?.Value ?? StateValue.None, events);
+        }
+
+        private void ShowPrediction()
+        {
+            if (step == null || FindOwn() is not StateTable found || Rank(found) < Rank(own[0]))
+            {
+                predictor = null;
+                return;
+            }
+            if (predictor?.Table != found) predictor = new ElementPredictor(match, found, step);
+            predictor.Show();
+        }
     }
 }

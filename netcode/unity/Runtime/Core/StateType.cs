@@ -62,6 +62,7 @@ namespace Overtime
 
         internal Shape Shape;
         internal bool IsOptional, IsInteger, IsMine, IsMineByKey;
+        internal int MineRank;
         internal double Min, Max; // of an integer
         internal StateType? Key, Element;
         internal (string Name, StateType Type)[] Members = Array.Empty<(string, StateType)>();
@@ -111,11 +112,14 @@ namespace Overtime
             where T : struct =>
             type.Like<T?>(v => v.IsNone ? null : type.Read(v), x => x is T y ? type.Write(y) : StateValue.None, true);
 
-        /// <summary>The elements among which the player has their own, by its id or by its key in a map.</summary>
-        public static StateType<T> Mine<T>(StateType<T> type, bool byKey)
+        /// <summary>
+        /// Elements among which the player may have their own, by its id or by its key in a map. Those with a higher
+        /// rank are searched first, and only those with the highest are predicted.
+        /// </summary>
+        public static StateType<T> Mine<T>(StateType<T> type, bool byKey, int rank = 0)
         {
             StateType<T> mine = type.Like(type.Read, type.Write, optional: false);
-            (mine.IsMine, mine.IsMineByKey) = (true, byKey);
+            (mine.IsMine, mine.IsMineByKey, mine.MineRank) = (true, byKey, rank);
             return mine;
         }
 
@@ -149,6 +153,7 @@ namespace Overtime
             {
                 IsOptional = optional, IsInteger = IsInteger, IsMine = IsMine, IsMineByKey = IsMineByKey, Min = Min,
                 Max = Max, Key = Key, Element = Element, Members = Members, Id = Id, Create = Create,
+                MineRank = MineRank,
             };
     }
 

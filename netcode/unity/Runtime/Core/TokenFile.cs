@@ -34,14 +34,21 @@ namespace Overtime
         {
             for (int number = 1; number <= MaxInstances; number++)
             {
+                FileStream? file = null;
                 try
                 {
                     string name = Path.Combine(folder, $"instance-{number}.lock");
-                    return (number, new FileStream(name, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None));
+                    file = new FileStream(name, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+                    file.Lock(0, 1); // on Unix, Mono and IL2CPP apply FileShare only within the process
+                    return (number, file);
+                }
+                catch (PlatformNotSupportedException) when (file != null)
+                {
+                    return (number, file); // .NET on macOS, where FileShare is enough
                 }
                 catch (IOException)
                 {
-                    // Another instance has it.
+                    file?.Dispose(); // another instance has it
                 }
             }
             return (1, null);

@@ -20,12 +20,17 @@ namespace Overtime
         private readonly Rows rows;
         private Action<T>? added;
 
-        internal Rows(Rows rows)
+        internal Rows(Rows rows, Callbacks callbacks)
         {
             this.rows = rows;
-            rows.Added += row => added?.Invoke(Read(row));
-            rows.Changed += row => Changed?.Invoke(Read(row));
-            rows.Removed += row => Removed?.Invoke(Read(row));
+            rows.Added += row => Raise(added, row);
+            rows.Changed += row => Raise(Changed, row);
+            rows.Removed += row => Raise(Removed, row);
+
+            void Raise(Action<T>? handlers, Row row)
+            {
+                if (handlers != null) callbacks.Raise(handlers, Read(row));
+            }
         }
 
         /// <inheritdoc cref="Rows.Added"/>

@@ -16,7 +16,13 @@ namespace Overtime
 
         internal readonly Kind[] Tables;
         internal readonly uint Epoch, Sample, Command, Message;
-        internal readonly string Resume, Standby, Description;
+        internal readonly string Resume, Standby;
+
+        /// <summary>What the kinds do not tell about the game's types; see game/structs/typeinfo.go.</summary>
+        internal readonly JsonValue Description;
+
+        /// <summary>The types that <see cref="Contract"/> compares, by path; null if the server does not say.</summary>
+        internal readonly Dictionary<string, string>? Types;
         internal readonly bool Redundancy;
 
         internal Welcome(Table w)
@@ -29,7 +35,15 @@ namespace Overtime
             if (TicksPerSecond == 0 || TicksPerFrame == 0) throw new InvalidDataException("the tick rate is 0");
             Tables = new Kind[w.Count(11, Limits.Kinds)];
             for (int i = 0; i < Tables.Length; i++) Tables[i] = Kind.Read(w.Element(11, i));
-            Description = Encoding.UTF8.GetString(w.Bytes(24, int.MaxValue));
+            try
+            {
+                if (w.Has(24)) Description = JsonValue.Parse(Encoding.UTF8.GetString(w.Bytes(24, int.MaxValue)));
+            }
+            catch (FormatException)
+            {
+                // The description is optional.
+            }
+            Types = Description["types"].IsNull ? null : Description["types"].ToDictionary(type => type.Text);
             if (Tables.Count(k => k.IsOfStructs) > BasicKinds) Array.ForEach(Tables, k => k.KeyMask = ExtendedKeyMask);
         }
 

@@ -3,6 +3,7 @@
 // </auto-generated>
 #nullable enable
 
+#pragma warning disable CS0108 // a field may have the name of an internal member of the client
 using __Type = Overtime.StateType;
 
 /// <summary>The types of the game mygame.</summary>
@@ -14,7 +15,22 @@ public static partial class Mygame
     /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>
     public const uint GameVersion = 1;
 
-    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "x:f y:f");
+    private static readonly Overtime.GameTypes GameTypes = new(GameName, GameVersion, "x:f y:f",
+        ("commands.shuffle", "struct"),
+        ("result", "struct"),
+        ("result.winner", "uint32"),
+        ("state", "struct"),
+        ("state.coins", "list"),
+        ("state.coins[]", "struct"),
+        ("state.coins[].id", "uint32"),
+        ("state.coins[].x", "float"),
+        ("state.coins[].y", "float"),
+        ("state.players", "list"),
+        ("state.players[]", "struct"),
+        ("state.players[].number", "uint32"),
+        ("state.players[].points", "int32"),
+        ("state.players[].x", "float"),
+        ("state.players[].y", "float"));
 
 #if UNITY_5_3_OR_NEWER
     [global::UnityEngine.RuntimeInitializeOnLoadMethod(
@@ -111,7 +127,7 @@ public static partial class Mygame
     {
         internal static readonly Overtime.StateType<global::Mygame.State> Descriptor = __Type.Struct(
             () => new global::Mygame.State(), "",
-            ("players", __Type.List(__Type.Mine(global::Mygame.PlayerState.Descriptor, byKey: false))),
+            ("players", __Type.List(__Type.Mine(global::Mygame.PlayerState.Descriptor, byKey: false, rank: 14))),
             ("coins", __Type.List(global::Mygame.CoinState.Descriptor)),
             ("$me", __Type.OrNull(global::Mygame.PlayerState.Descriptor)));
 

@@ -4,6 +4,7 @@ package tavern
 
 import (
 	"encoding/json"
+	"errors"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
@@ -63,6 +64,7 @@ type Common struct {
 	Spare   *[]int32         `show:"all"`
 	Tally   *int64           `show:"all"`
 	Props   []Prop           `show:"all"`
+	Bench   []Player         `show:"predict"` // empty, except in the version "benched"
 
 	Walked float64 // by the player Me
 }
@@ -127,22 +129,28 @@ type Input struct {
 	Run  bool
 }
 
-// Buy is the argument of the command buy, whose reply is twice the count.
+// Buy is the argument of the command buy, whose reply is twice the count. A negative count is refused.
 type Buy struct{ Count int32 }
+
+// Toast is a message, which is declared but never sent.
+type Toast struct{ Text string }
+
+// Refusal is the game's own error for a negative count. It reads like that for a command which the game does not have.
+const Refusal = "unknown command: buy"
 
 func (c *Common) common() *Common { return c }
 func (in Input) input() Input     { return in }
 func (b Buy) count() int32        { return b.Count }
 
 // Game returns the game as the clients' types know it.
-func Game() game.Def { return define[Match, Input, Buy](Version) }
+func Game() game.Def { return define[Match, Input, Buy](Version).Game() }
 
 // define makes a version of the game with its own types of the state, the input and the command's argument. It accepts
 // only clients that state a version.
-func define[S any, I interface{ input() Input }, B interface{ count() int32 }](version uint32) game.Def {
+func define[S any, I interface{ input() Input }, B interface{ count() int32 }](version uint32) structs.Rules[S] {
 	common := func(s *S) *Common { return any(s).(interface{ common() *Common }).common() }
 	return structs.Rules[S]{
-		Def: game.Def{Name: "tavern", Version: version, MinClient: Version, Exact: true},
+		Def: game.Def{Name: "tavern", Version: version, MinClient: min(version, Version), Exact: true},
 		Input: structs.Input(func(s *S, _ *structs.Tick, _ uint32, sent I) {
 			c, in := common(s), sent.input()
 			if c.Walked += in.X * Speed; in != (Input{}) {
@@ -151,9 +159,13 @@ func define[S any, I interface{ input() Input }, B interface{ count() int32 }](v
 		}),
 		Commands: []structs.Handler[S]{
 			structs.Request("buy", func(_ *S, _ *structs.Tick, _ uint32, b B) (int32, error) {
+				if b.count() < 0 {
+					return 0, errors.New(Refusal)
+				}
 				return 2 * b.count(), nil
 			}),
 		},
+		Messages: []any{Toast{}},
 		Step: func(s *S, t *structs.Tick) {
 			c := common(s)
 			next := At(min(int(c.Moves)+min(len(t.Players), 1), Moves))
@@ -164,7 +176,7 @@ func define[S any, I interface{ input() Input }, B interface{ count() int32 }](v
 			*s = *new(S)
 			_ = json.Unmarshal(text, s) // a field of another type stays empty
 		},
-	}.Game()
+	}
 }
 
 // Crowd returns a game with the same types for benchmarks. Some props move, and one of those that rest changes in each

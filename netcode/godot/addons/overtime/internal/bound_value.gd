@@ -32,7 +32,7 @@ func bind(in_part: int, to_column: Column) -> void:
 func read(row: OvertimeRow, offset := 0) -> Variant:
 	match type._builtin:
 		TYPE_INT:
-			return int(row.values[offset + column.index]) if column.code == "i" else column.integer(row.values, offset)
+			return column.integer(row.values, offset)
 		TYPE_FLOAT:
 			return column.number(row.values, offset)
 		TYPE_BOOL:

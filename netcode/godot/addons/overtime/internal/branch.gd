@@ -162,9 +162,9 @@ func _remove(element: Table.Element) -> void:
 	elif _shape == Layout.Shape.MAP:
 		var map: Dictionary = _collection.value
 		map.erase(element.key)
+	table.drop(element, around)
 	if _collection:
 		table.events.add(_collection.removed, [element.value, _key_of(element, at)])
-	table.drop(element, around)
 
 
 func _insert(row_set: Table.RowSet) -> void:

@@ -64,6 +64,15 @@ func report_replaced(key: Variant, item: Variant, old: Variant, events: Events) 
 	events.add(replaced, [item, old, key])
 
 
+## Reports each element as removed, because the collection leaves the state. It keeps them.
+func report_all_removed(events: Events) -> void:
+	if removed.is_empty():
+		return
+	for key: Variant in range(list.size() - 1, -1, -1) if value is Array else value:
+		if value[key] != null:
+			events.add(removed, [value[key], key])
+
+
 func _edit(index: int, events: Events) -> void:
 	if events == null:
 		return

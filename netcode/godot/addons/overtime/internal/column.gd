@@ -58,6 +58,8 @@ func number(values: PackedFloat64Array, row := 0) -> float:
 
 ## Like [method number], rounded to the nearest integer, and with all 64 bits.
 func integer(values: PackedFloat64Array, row := 0) -> int:
+	if code == "i":
+		return roundi(values[row + index])
 	if is_wide and code != "d":
 		return roundi(values[row + index]) + (int(values[row + index + 1]) << 32)
 	return roundi(number(values, row))

@@ -38,7 +38,8 @@ const STALE := "the node no longer owns the match"
 var url := ""
 var token := ""
 var resume_token := ""
-var client_version := 0
+## Returns the version to state in a hello.
+var client_version := func() -> int: return 0
 var tls: TLSOptions
 var give_up_after := 300.0
 ## The server that has issued the token for [member match_id], or null.
@@ -239,11 +240,19 @@ func _follow(socket: Socket, address: String) -> bool:
 	return true
 
 
+## A transfer whose bye was lost counts as a broken connection: the server repeats the bye when the client resumes.
+func _close_code(socket: Socket) -> int:
+	if socket.has_lost_transfer() and _transfers < MAX_TRANSFERS - 1:
+		_transfers += 1
+		return Code.NONE
+	return socket.close_code()
+
+
 func _lose(why: String) -> void:
 	if _active == null or _follow(_active, url):
 		return
-	var code := _active.close_code()
-	var text := _active.close_reason()
+	var code := _close_code(_active)
+	var text := _active.close_reason() if code or not _active.has_lost_transfer() else ""
 	_close_all()
 	_lost_at = _now
 	if code == Code.REPLACED and _raced and _now - _welcomed_at < REPLACED_ECHO:
@@ -312,11 +321,12 @@ func _poll_candidate(link: Link) -> void:
 	socket.poll()
 	if socket.is_open() and not link.greeted:
 		link.greeted = true
+		var version: int = client_version.call()
 		if resume_token:
 			var held: PackedInt64Array = progress.call()
-			socket.send(Writer.hello(resume_token, PackedInt64Array([_epoch]) + held, client_version))
+			socket.send(Writer.hello(resume_token, PackedInt64Array([_epoch]) + held, version))
 		else:
-			socket.send(Writer.hello(token, [], client_version))
+			socket.send(Writer.hello(token, [], version))
 	var message := socket.receive()
 	while message:
 		_note(socket, message)
@@ -359,8 +369,8 @@ func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 func _fail(link: Link, why: String) -> void:
 	if _follow(link.socket, link.url):
 		return
-	var code := link.socket.close_code()
-	var text := link.socket.close_reason()
+	var code := _close_code(link.socket)
+	var text := link.socket.close_reason() if code or not link.socket.has_lost_transfer() else ""
 	_hang_up(link)
 	link.failures += 1
 	link.due = _now + _backoff(link.failures + (4 if code == Code.MOVED else 0))

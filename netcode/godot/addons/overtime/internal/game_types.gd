@@ -1,27 +1,47 @@
 extends RefCounted
 ## What the generated types of this program were made from, and how they are bound to a server's game by name.
 
+const Contract := preload("contract.gd")
+
 const AXES := 4
 
 static var _versions: Dictionary[String, int] = {} # by game
 static var _inputs: Dictionary[String, String] = {} # fields, as in "x:f fire:b"
+static var _values: Dictionary[String, Dictionary] = {} # types by path
+static var _is_complete := false
 
 
-static func register(game: String, version: int, input: String) -> void:
+static func register(game: String, version: int, input: String, values: Dictionary) -> void:
 	_versions[game] = version
 	_inputs[game] = input
+	_values[game] = values
 
 
-## The version that clients state by default: the lowest of this program's types, or 0.
-static func default_version() -> int:
-	return _versions.values().min() if _versions else 0
+## The version to state in a request: that of the game, else the highest, or 0. The match checks it again.
+static func version_for_request(game: String) -> int:
+	_load_all()
+	return _versions.get(game, _versions.values().max()) if _versions else 0
 
 
-## The text of the status of a client whose types do not fit the server.
-static func misfit_text(welcome: OvertimeWelcome, reason: String) -> String:
-	if _versions.get(welcome.game, 0) > welcome.game_version and welcome.game_version > 0:
-		return "the server has an older version of the game: try again later (%s)" % reason
-	return "this version of the game does not fit the server: update the game (%s)" % reason
+## The version to state to a match: that of its game, else the lowest of the games in use or of all, or 0.
+static func version_for_match(game: String, used: Array) -> int:
+	_load_all()
+	var known := ([game] if game in _versions else used).filter(has)
+	var versions := known.map(func(name: String) -> int: return _versions[name]) if known else _versions.values()
+	return versions.min() if versions else 0
+
+
+## Whether the server runs an earlier version of its game than this program's types were made from.
+static func is_newer(welcome: OvertimeWelcome) -> bool:
+	return _versions.get(welcome.game, 0) > welcome.game_version and welcome.game_version > 0
+
+
+## Returns why the types of the welcome's game do not fit within the roots, such as "messages", or an empty string.
+static func check_values(welcome: OvertimeWelcome, roots: Array[String]) -> String:
+	if welcome.game not in _values or welcome._description.get("types") is not Dictionary:
+		return ""
+	var served: Dictionary = welcome._description.types
+	return Contract.misfit(_values[welcome.game], served, roots)
 
 
 ## Returns the input that this program has for a game. A program's only types also serve its variants with other names.
@@ -60,6 +80,16 @@ static func check_fields(kind: OvertimeKind, fields: PackedStringArray) -> Strin
 	if "$end" in fields and width != _count_values(fields) and not kind.name.ends_with("[%d]" % width):
 		return "the rows of %s have another width" % kind.name
 	return ""
+
+
+## Has the project's generated types register themselves, also those that no scene has needed yet.
+static func _load_all() -> void:
+	if _is_complete:
+		return
+	_is_complete = true
+	for global: Dictionary in ProjectSettings.get_global_class_list():
+		if global.base == &"OvertimeTypes":
+			load(str(global.path))
 
 
 static func _count_values(fields: PackedStringArray) -> int:

@@ -34,8 +34,7 @@ func _init(kind_name: String, mark: String) -> void:
 
 ## Returns the root, or null if the game does not use package structs.
 static func of(welcome: OvertimeWelcome) -> Layout:
-	var parser := JSON.new()
-	var info: Dictionary = parser.data if parser.parse(welcome._description) == OK and parser.data is Dictionary else {}
+	var info := welcome._description
 	var hidden: Array = info.restricted if info.get("restricted") is Array else []
 	var kinds := welcome.kinds.filter(func(kind: OvertimeKind) -> bool: return OvertimeKind._is_of_structs(kind.name))
 	# Parents and first parts come first.

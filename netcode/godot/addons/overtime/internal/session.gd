@@ -7,11 +7,11 @@ signal _guest_answered(answer: Answer)
 const Answer := preload("answer.gd")
 const GameTypes := preload("game_types.gd")
 const Json := preload("exact_json.gd")
+const Request := preload("request.gd")
 
 const GET := HTTPClient.METHOD_GET
 const POST := HTTPClient.METHOD_POST
 const DELETE := HTTPClient.METHOD_DELETE
-const TIMEOUT := 10.0
 const PATIENCE := 60.0 # seconds, with rate limits
 const MAX_ERROR_TEXT := 300
 const FAILURES: Dictionary[int, String] = {
@@ -23,8 +23,7 @@ const FAILURES: Dictionary[int, String] = {
 var url := ""
 var tls: TLSOptions
 var player_name := ""
-var client_version := 0:
-	get: return client_version if client_version else GameTypes.default_version()
+var client_version := 0 # that the program has set; 0 if the generated types decide
 var guest := ""
 var account := ""
 var token: String:
@@ -44,6 +43,10 @@ static func normalized(address: String) -> String:
 ## A route of the game's own may answer with any JSON, with nothing, or with plain text.
 static func is_own(path: String) -> bool:
 	return not path.begins_with("v1/")
+
+
+func version_for(game: String) -> int:
+	return client_version if client_version else GameTypes.version_for_request(game)
 
 
 func set_tokens(new_guest: String, new_account: String) -> void:
@@ -70,11 +73,11 @@ func read(path: String) -> Answer:
 
 
 ## Makes a request as the account, else as the known guest, else as a new guest.
-func as_player(method: HTTPClient.Method, path: String, json := "", once := false) -> Answer:
+func as_player(method: HTTPClient.Method, path: String, json := "", once := false, game := "") -> Answer:
 	var used := token
 	var is_account := account != ""
-	if client_version and not is_own(path):
-		path += "%sclient_version=%d" % ["&" if "?" in path else "?", client_version]
+	if version_for(game) and not is_own(path):
+		path += "%sclient_version=%d" % ["&" if "?" in path else "?", version_for(game)]
 	if used:
 		var answer := await send(method, path, json, used, once)
 		if not answer.error or answer.error.status != HTTPClient.RESPONSE_UNAUTHORIZED:
@@ -112,8 +115,7 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 	if not url.begins_with("http://") and not url.begins_with("https://"):
 		var text := "\"%s\" is not an address like https://play.example.com" % url
 		return Answer.new(OvertimeError.new(text, 0, "invalid"))
-	var request := HTTPRequest.new()
-	request.timeout = TIMEOUT
+	var request := Request.new()
 	request.accept_gzip = false # on the web, it would inflate what the browser has inflated
 	request.process_mode = Node.PROCESS_MODE_ALWAYS
 	if is_own(path):

@@ -4,6 +4,7 @@ extends RefCounted
 const Reader := preload("reader.gd")
 
 const COMPRESSED := "overtime.v1.z"
+const TRANSFERRED := "you have moved to another match: enter again to continue there"
 const MAX_MESSAGE := 4 << 20
 ## The engine closes the connection for a message above its buffer's size. The web export cannot pause reading, and so
 ## drops what does not fit between two polls.
@@ -77,6 +78,12 @@ func note(message: Reader) -> void:
 func close_code() -> int:
 	var code := _bye_code if _bye_code else _peer.get_close_code()
 	return 0 if code in [-1, 1000, 1005, 1006] else code
+
+
+## Whether the close frame says that the player was transferred, but the bye with their seat is missing. The engine
+## drops the messages that it reads in one poll with the close frame, as after a long frame of the game.
+func has_lost_transfer() -> bool:
+	return _bye_code == 0 and _peer.get_close_reason() == TRANSFERRED
 
 
 ## The server's reason; for a move, the new address.

@@ -119,11 +119,15 @@ func drop(element: Element, around: OvertimeState) -> void:
 		if node is OvertimeState and not node.is_removed:
 			var object: OvertimeState = node
 			object.is_removed = true
+			for collection: Collection in object._collections:
+				collection.report_all_removed(events)
 			events.last.append(object.removed)
 			events.releases.append(object._release)
 			events.gone.append(object)
 	if element.nodes and element.nodes[0] is Collection:
-		around._collections.erase(element.nodes[0])
+		var collection: Collection = element.nodes[0]
+		collection.report_all_removed(events)
+		around._collections.erase(collection)
 
 
 func read(value: BoundValue, row_set: RowSet) -> Variant:

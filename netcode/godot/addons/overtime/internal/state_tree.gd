@@ -16,7 +16,7 @@ var _game_name: String
 var _type: OvertimeStateType
 var _events := Events.new()
 var _table: Table # of the root; null while the types are not bound
-var _own: Table # that has the player's element
+var _own: Array[Table] = [] # that may have the player's element, by rank
 var _lists: Array[OvertimeRows] = [] # of all tables
 var _top: Branch
 var _predictor: ElementPredictor
@@ -35,7 +35,7 @@ func _init(game: OvertimeMatch, game_name: String, type: OvertimeStateType, is_l
 ## Binds the types to the welcome. The tree keeps its content until the new state is there.
 func bind() -> void:
 	_table = null
-	_own = null
+	_own = []
 	_predictor = null
 	_lists = []
 	if _game.welcome == null or _game._is_away(_game_name):
@@ -50,20 +50,19 @@ func bind() -> void:
 	for table: Table in _table.all():
 		_lists.append_array(table.parts)
 		if table.binding.type._is_mine:
-			_own = table
+			_own.insert(_own.filter(func(other: Table) -> bool: return _rank(other) >= _rank(table)).size(), table)
 
 
-## Removes all elements, without calling the game's receivers.
+## Removes all elements, without calling the game's receivers. Call [method bind] next.
 func clear() -> void:
 	if _top:
 		_top.clear()
 		_dispose_tables()
-	if _own:
+	if root._me:
 		root._put(root._me, null, _events)
 	_top = null
 	root.is_loaded = false
 	_events.end_update()
-	bind()
 
 
 ## Takes in the newest state, without calling the game.
@@ -80,9 +79,10 @@ func show() -> void:
 		return
 	for list: OvertimeRows in _lists:
 		list._show(_game._timeline)
-	if _own and root._step.is_valid():
-		if _predictor == null or _predictor.step.step != root._step:
-			_predictor = ElementPredictor.new(_own, root._step, root._input_class)
+	var own := _find_own()
+	if own and _rank(own) == _rank(_own[0]) and root._step.is_valid():
+		if _predictor == null or _predictor.step.step != root._step or _predictor._table != own:
+			_predictor = ElementPredictor.new(own, root._step, root._input_class)
 		_predictor.show(_game)
 	else:
 		_predictor = null
@@ -101,7 +101,16 @@ func dispose() -> void:
 		_dispose_tables()
 	_events.discard()
 	root._step = Callable()
-	root._release()
+	_release(root)
+
+
+## The structs that are part of the root stay in it when the tree is cleared.
+static func _release(object: OvertimeState) -> void:
+	object._release()
+	for field: Variant in object._fields().values():
+		if field is OvertimeState:
+			var inner: OvertimeState = field
+			_release(inner)
 
 
 func _update() -> void:
@@ -116,10 +125,22 @@ func _update() -> void:
 		_top = Branch.new(_table, [root], BoundValue.new(_type, -1), null)
 		_table.attach(_top, Table.ROOT_KEY)
 	_table.update(_game.player)
-	if _own:
-		root._put(root._me, _own.mine.value if _own.mine else null, _events)
+	if root._me:
+		var own := _find_own()
+		root._put(root._me, own.mine.value if own else null, _events)
 	root.is_loaded = true
 	_events.end_update()
+
+
+static func _rank(table: Table) -> int:
+	return table.binding.type._mine_rank
+
+
+func _find_own() -> Table:
+	for table: Table in _own:
+		if table.mine:
+			return table
+	return null
 
 
 func _dispose_tables() -> void:

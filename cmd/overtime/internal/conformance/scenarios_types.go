@@ -20,7 +20,8 @@ const (
 
 // typeScenarios check clients that are built with the generated types of the game tavern.
 var typeScenarios = []Scenario{
-	{Name: "tree-failover", About: "keeps its elements over a failover (optional)", run: treeFailover, heavy: true},
+	{Name: "tree-failover", About: "keeps its elements over a failover (optional)", run: treeFailover, heavy: true,
+		timed: true},
 	{Name: "tree", About: "has a tree with events and prediction (optional)", run: sameTypes, timed: true},
 	{Name: "added-fields", About: "binds its types by name after fields are added (optional)", run: changed("added")},
 	{Name: "tuned-fields", About: "reads other scales, lengths and number types (optional)", run: changed("tuned")},

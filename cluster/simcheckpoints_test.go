@@ -93,7 +93,11 @@ func TestSimWorldSleepsThroughDaysAndVersions(t *testing.T) {
 		id := w.found("north", 7)
 		w.untilAllSleep()
 		w.games = realmVersion(9)
-		if db, err := store.OpenAsIs(w.store); err == nil && !w.single {
+		if !w.single {
+			db, err := store.OpenAsIs(w.store)
+			if err != nil {
+				w.t.Fatal(err)
+			}
 			list, err := durable.CheckStore(context.Background(), db, w.games)
 			if _ = db.Close(); err != nil || len(list) != 1 || list[0].Err == nil {
 				w.fail("the check before the deploy: %+v, %v", list, err)

@@ -253,13 +253,14 @@ func last(m *host.Match) *capture {
 	return &capture{tick: c.Tick()}
 }
 
-// Seal implements host.Disk. It waits for as long as the database is down, unless the node stops.
+// Seal implements host.Disk. While the database is down it waits, unless the node stops. A turn-based match does not
+// wait if this node sees most of the cluster: like its moves, its result goes ahead, and keeps it from being revived.
 func (s *Store) Seal(m *host.Match) host.Exit {
 	k := s.rows.checkpointerOf(m)
 	<-k.stopped
 	for x := last(m); ; time.Sleep(writeAgain) {
 		switch written, err := s.rows.write(s.life, k.encode(m, statusRunning, x)); {
-		case written:
+		case written, err != nil && !m.Config().World && !s.cfg.Peers.Isolated():
 			m.SetSynced(x.tick)
 			return host.Ended
 		case err == nil:

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -20,8 +21,8 @@ type routeQuery struct {
 
 // route answers GET /v1/route: where a match is played.
 func (a *API) route(r *http.Request, in routeQuery) (out routeResponse, err error) {
-	// Running matches do not count against the rate limit. About the others, other nodes and the store are asked.
-	if rec, known := a.router.Record(in.Match); !known || !rec.Live() {
+	// Only unknown matches and stored worlds count against the rate limit, because nodes and the store are asked.
+	if rec, known := a.router.Record(in.Match); !known || !rec.Live() && worlds.Is(in.Match) {
 		if refusal := a.limits.request(a.caller(r), r); refusal != nil {
 			return out, refusal
 		}

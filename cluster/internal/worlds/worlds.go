@@ -81,6 +81,9 @@ func errLimit(format string, args ...any) error {
 		RetryAfter(5 * time.Second)
 }
 
+// Is reports whether an id is that of a world.
+func Is(match string) bool { return names.IsWorld(match) }
+
 // Spec returns the spec of a game's match with a name, as Def.Named makes it. Errors wrap admin.ErrInvalid, unless they
 // are the game's fault.
 func Spec(def game.Def, name string) (spec admin.MatchSpec, err error) {

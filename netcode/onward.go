@@ -35,7 +35,7 @@ func (x *session) tellOnward(m *Match, e *entry) bool {
 	if x.tellTransferred(e.match) {
 		return true
 	}
-	if m == nil && !s.lateEntries.take(x.player, int64(time.Since(s.began)), 1) { // other nodes are asked
+	if m == nil && !s.lateResumes.take(x.player, int64(time.Since(s.began)), 1) { // other nodes are asked
 		return false
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, routeTimeout)

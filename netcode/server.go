@@ -47,6 +47,7 @@ type Server struct {
 
 	farewells   farewells // locks itself
 	lateEntries buckets   // by player: how often Config.Ended is asked; locks itself
+	lateResumes buckets   // the same for Config.Onward
 
 	rules atomic.Pointer[map[string]string] // hashes of the games' rules for browsers; a change is a new map
 
@@ -81,6 +82,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.compressing = make(chan struct{}, runtime.GOMAXPROCS(0))
 	s.lateEntries.limit, s.lateEntries.size = entryLimit, maxPendingRoutes
+	s.lateResumes.limit, s.lateResumes.size = entryLimit, maxPendingRoutes
 	s.governor.SetQuota(cpuquota.Cores())
 	s.farewells.dropped = &s.stats.FarewellsDropped
 	s.ctx, s.cancel = context.WithCancel(context.Background())

@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -147,6 +148,11 @@ func (t *trial) start(job task) *driver {
 func (d *driver) read(r io.Reader, events bool) {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, 16<<20)
+	whole := true // a driver that is killed may be in the middle of a line
+	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		whole = bytes.IndexByte(data, '\n') >= 0
+		return bufio.ScanLines(data, atEOF)
+	})
 	for lines.Scan() {
 		line := strings.TrimSpace(strings.TrimPrefix(lines.Text(), "\ufeff"))
 		e := event{at: time.Now()}
@@ -156,6 +162,7 @@ func (d *driver) read(r io.Reader, events bool) {
 		}
 		d.t.locked(func() {
 			switch {
+			case err != nil && !whole:
 			case err != nil:
 				d.t.notice("the driver printed an invalid event (%v): %.200s", err, line)
 			case len(d.all) == maxEvents:

@@ -23,7 +23,8 @@ const (
 // stateScenarios check that a game sees only states that existed, and sees them before their messages.
 var stateScenarios = []Scenario{
 	{Name: "state-failover", About: "has the state first after a failover (optional)", run: stateFailover, heavy: true},
-	{Name: "thin-link", About: "shows whole states and plays on at 64 kbit/s (optional)", run: thinLink},
+	{Name: "thin-link", About: "shows whole states and plays on at 64 kbit/s (optional)", run: thinLink,
+		timed: true},
 	{Name: "state-first", About: "has a message's state first, with Every or idle too (optional)", run: stateFirst},
 	{Name: "state-kick", About: "has the state of the last message before a kick (optional)", run: stateKick},
 	{Name: "partial-tick", About: "shows no part of a tick, also after a reconnect (optional)", run: partialTick},

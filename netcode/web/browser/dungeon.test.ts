@@ -227,7 +227,7 @@ const skip = !process.env['TEST_POSTGRES_URL'] && 'it needs .ci/postgres';
 test('dungeon: two heroes and their sword outlive every server', { skip }, async (t) => {
   const issuer = await startIssuer('ada');
   const [fast, slow] = [new Network(), new Network()];
-  slow.delayMs = 120;
+  [slow.delayMs, slow.drains] = [120, true];
   const browser = await launch();
   try {
     build(`${issuer.url}/authorize?client_id=game`);

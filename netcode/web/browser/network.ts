@@ -5,6 +5,8 @@ import net from 'node:net';
 export class Network {
   /** For how long bytes are held up, each way, ms. */
   delayMs = 0;
+  /** Whether a close waits for the bytes that are held up. Otherwise it drops them, as a reset does. */
+  drains = false;
   private down = false;
   private readonly pairs = new Set<{ ends: net.Socket[]; dead: boolean }>();
   private readonly listeners: net.Server[] = [];
@@ -25,7 +27,7 @@ export class Network {
         });
         x.on('error', () => {}); // close follows
         x.on('close', () => {
-          if (!pair.dead && this.delayMs > 0) setTimeout(() => y.destroy(), this.delayMs); // after what is held up
+          if (!pair.dead && this.drains) setTimeout(() => y.destroy(), this.delayMs);
           else if (!pair.dead) y.destroy();
           this.pairs.delete(pair);
         });

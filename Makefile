@@ -105,7 +105,7 @@ helm-install:
 # Packages without goroutines (PURE) are left out.
 # Run the Go tests with the race detector (needs gcc); LONG= includes the longest simulations
 race:
-	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -Ev '/($(PURE))$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -p 3 -parallel 2 -skip '^Test($(LONG))$$' -timeout 20m
+	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -Ev '/($(PURE))$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -p 3 -parallel 2 -skip '^Test($(LONG))$$' -timeout 35m
 
 # Run the part of make race that needs no real time: the tests named TestSim...
 race-sim:

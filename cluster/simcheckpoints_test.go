@@ -121,7 +121,7 @@ func TestSimWorldSleepsThroughDaysAndVersions(t *testing.T) {
 	})
 }
 
-// Under overtime dev, the number of a build is its version, and begins anew with each run.
+// Under overtime dev, the number of a build is its version, and restarts at 1 with each run.
 func TestSimEveryBuildLoadsEveryWorld(t *testing.T) {
 	seeds(t, 1, func(sim *simWorld) {
 		w := sim.openRealm(false, false)

@@ -130,12 +130,12 @@ func (s *goldSiege) play(ctx context.Context) (players []*wanderer, err error) {
 		if err = f.inject(); err != nil {
 			return nil, fmt.Errorf("%s: %w", f.name, err)
 		}
-		mended := time.Now()
+		repaired := time.Now()
 		if err = s.awaitTrade(ctx); err != nil {
 			return nil, fmt.Errorf("after %s: %w", f.name, err)
 		}
-		s.say("%s: lasted %.1f s, and all worlds traded again %.1f s later", f.name, mended.Sub(began).Seconds(),
-			time.Since(mended).Seconds())
+		s.say("%s: lasted %.1f s, and all worlds traded again %.1f s later", f.name, repaired.Sub(began).Seconds(),
+			time.Since(repaired).Seconds())
 	}
 	return players, nil
 }

@@ -23,7 +23,7 @@ type attempt struct {
 }
 
 // Patient lets a method take longer than a call may. If the caller gives up, the work goes on, and the next call with
-// the same body waits for its outcome instead of starting anew. An outcome waits for that call for twice CallTime.
+// the same body waits for its outcome instead of starting again. An outcome waits for that call for twice CallTime.
 func (p *Peers) Patient(method Method) Method {
 	var mu sync.Mutex // guards abandoned
 	abandoned := map[string]*attempt{}

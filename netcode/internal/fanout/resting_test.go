@@ -56,6 +56,9 @@ func TestRestingRowsChangeNoByte(t *testing.T) {
 
 // A frame builds and encodes only the rows in sight that have changed lately, and allocates nothing.
 func TestRestingRowsInSightAreShared(t *testing.T) {
+	if raceDetector {
+		t.Skip("with the race detector, sync.Pool drops values, so frames allocate")
+	}
 	w := newRestingSteppe(t, game.Interest{Cell: 4000, Reach: 2000}, 1, 3000, true)
 	p, fresh := &w.members[0].Member, 0
 	count := func(uint8, []int32) { fresh++ }
@@ -68,11 +71,11 @@ func TestRestingRowsInSightAreShared(t *testing.T) {
 		w.Sent(p, key)
 		w.members[0].seen = w.tick
 	}
-	for range 300 {
+	for range 2000 { // the recycled buffers grow to their final sizes
 		frame()
 	}
 	fresh = 0
-	if allocs := testing.AllocsPerRun(99, frame); allocs > 0 || fresh/100 > w.InSight(p).Len()/2 {
-		t.Errorf("%v allocations, and %d of %d rows in a frame", allocs, fresh/100, w.InSight(p).Len())
+	if allocs := testing.AllocsPerRun(999, frame); allocs > 0 || fresh/1000 > w.InSight(p).Len()/2 {
+		t.Errorf("%v allocations, and %d of %d rows in a frame", allocs, fresh/1000, w.InSight(p).Len())
 	}
 }

@@ -2,9 +2,11 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/crypt"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/level"
@@ -38,6 +40,24 @@ func newWorld(t *testing.T, players ...string) *world {
 	return w
 }
 
+// newParty returns a world whose players stand at the gate as one party.
+func newParty(t *testing.T, players ...string) *world {
+	w := newWorld(t, players...)
+	m := w.state()
+	for i, player := range players {
+		m.Villagers[i].Point = m.Gate
+		w.send(player, "joinParty", m.Villagers[0].Party)
+	}
+	return w
+}
+
+// descend sends ada's party into the crypt.
+func (w *world) descend() (*gametest.Sim, *crypt.Crypt) {
+	w.send("ada", "descend", struct{}{})
+	sim, _ := w.Where("ada")
+	return sim, structs.State[crypt.Crypt](sim.Match)
+}
+
 func (w *world) state() *town.Town { return structs.State[town.Town](w.town.Match) }
 
 func (w *world) send(player, command string, argument any) {
@@ -69,9 +89,128 @@ func TestBuyAndGive(t *testing.T) {
 	}
 }
 
+func TestTheTownIsTheOnlyWayIn(t *testing.T) {
+	for action, want := range map[string]bool{"signin": true, "enter": true, "join": true,
+		"quickplay": false, "room": false, "queue": false} {
+		if err := admit(t.Context(), &cluster.Visit{Action: action}); (err == nil) != want {
+			t.Errorf("%s: %v", action, err)
+		}
+	}
+}
+
+func TestADeployUpdatesTheTown(t *testing.T) {
+	old, deployed := newWorld(t, "ada"), newWorld(t)
+	m := old.state()
+	tiles, stock := slices.Clone(m.Tiles), slices.Clone(m.Stock)
+	m.Tiles[0], m.Stock[0].Price, m.Villagers[0].Point = level.Stone, 1, level.Point{X: 0.5, Y: 0.5}
+
+	deployed.town, _ = deployed.Match(game.Destination{Name: town.Name})
+	if err := deployed.town.Match.Load(old.town.Match.Save(nil)); err != nil {
+		t.Fatal(err)
+	}
+	deployed.Step()
+	if m = deployed.state(); !slices.Equal(m.Tiles, tiles) || !slices.Equal(m.Stock, stock) {
+		t.Errorf("the town still has its old map, or the stock %v", m.Stock)
+	}
+	if p := m.Villagers[0].Point; !m.At(p).Walkable() {
+		t.Errorf("ada is stuck at %v", p)
+	}
+}
+
+func TestOnePlayerCannotFloodTheChat(t *testing.T) {
+	w := newWorld(t, "ada")
+	for range 20 {
+		w.town.Command(1, []byte(`say "spam"`))
+	}
+	w.Run(30)
+	w.send("ada", "say", "sorry")
+	if chat := w.state().Chat; len(chat) != 6 || chat[5].Text != "sorry" {
+		t.Errorf("the chat has %+v", chat)
+	}
+}
+
+func TestHeroesSlideAlongWalls(t *testing.T) {
+	w := newWorld(t, "ada")
+	m := w.state()
+	for i := range m.Tiles {
+		m.Tiles[i] = level.Stone
+	}
+	ada := &m.Villagers[0]
+	ada.Point = level.Point{X: float64(m.Width) - 0.301, Y: 1}
+	for range 10 {
+		w.town.Input(ada.Number, structs.Sample(hero.Input{X: 0.005, Y: 0.9})) // as with a finger
+		w.Step()
+	}
+	if ada.Y < 2 {
+		t.Errorf("ada sticks to the wall at %v", ada.Point)
+	}
+}
+
+func TestDescendingTwiceIsHarmless(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	w.Refuse = func(*gametest.Sim, game.Transfer) error { return errors.New("full") }
+	w.send("ada", "descend", struct{}{})
+	w.Refuse, w.town.Logged = nil, nil
+	w.town.Command(2, []byte("descend"))
+	if _, m := w.descend(); len(m.Heroes) != 2 || len(w.town.Logged) > 0 {
+		t.Errorf("the crypt has %d heroes, and the town has logged %q", len(m.Heroes), w.town.Logged)
+	}
+}
+
+func TestMonstersAreTougherForAParty(t *testing.T) {
+	_, alone := newParty(t, "ada").descend()
+	_, together := newParty(t, "ada", "bob").descend()
+	if one, two := alone.Monsters[0].Health, together.Monsters[0].Health; two <= one {
+		t.Errorf("a monster has %d health against one hero, and %d against two", one, two)
+	}
+}
+
+func TestAFallenHeroIsNotLeftBehind(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	_, m := w.descend()
+	m.Heroes[1].Health = 0
+	m.Heroes[0].X++ // too far away to help
+	w.send("ada", "flee", struct{}{})
+	w.Run(4 * 30)
+	if sim, _ := w.Where("bob"); sim != w.town {
+		t.Error("bob is still in the crypt")
+	}
+}
+
+// An offline player may be in another crypt by now. A seat in the town would take their save away from that crypt.
+func TestOfflineHeroesAreNotSentHome(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	sim, m := w.descend()
+	sim.Drop(m.Heroes[1].Number)
+	m.Floor, m.Monsters, m.Heroes[0].Point = crypt.Floors, nil, stairs(m)
+	w.Run(4)
+	if in := w.state().Villagers; len(in) != 1 || in[0].Name != "ada" {
+		t.Errorf("the town has %+v", in)
+	}
+}
+
+func TestTheLastStairsScoreOnce(t *testing.T) {
+	w := newParty(t, "ada")
+	_, m := w.descend()
+	w.Refuse = func(*gametest.Sim, game.Transfer) error { return errors.New("the town is full") }
+	for range 2 {
+		m.Floor, m.Monsters, m.Heroes[0].Point = crypt.Floors, nil, stairs(m)
+		w.Run(4)
+	}
+	if score := m.Heroes[0].Score; score != 100*crypt.Floors {
+		t.Errorf("ada has %d points", score)
+	}
+}
+
+func stairs(m *crypt.Crypt) level.Point { return center(&m.Map, slices.Index(m.Tiles, level.Stairs)) }
+
+func center(m *level.Map, tile int) level.Point {
+	return level.Point{X: float64(tile%int(m.Width)) + 0.5, Y: float64(tile/int(m.Width)) + 0.5}
+}
+
 // Two well-equipped heroes who never dodge get through all floors, and come home as one party.
 func TestAPartyDefeatsTheLich(t *testing.T) {
-	w := newWorld(t, "ada", "bob")
+	w := newParty(t, "ada", "bob")
 	m := w.state()
 	for i := range m.Villagers {
 		v := &m.Villagers[i]
@@ -81,9 +220,7 @@ func TestAPartyDefeatsTheLich(t *testing.T) {
 		}
 	}
 	m.Villagers[0].Point = m.Gate
-	w.send("bob", "joinParty", m.Villagers[0].Party)
-	w.send("ada", "descend", struct{}{})
-	sim, _ := w.Where("bob")
+	sim, _ := w.descend()
 	ticks := 0
 	for ; m.Victories == 0 && ticks < 20*60*30 && len(m.Villagers) == 0; ticks++ {
 		state := structs.State[crypt.Crypt](sim.Match)
@@ -112,8 +249,7 @@ func fight(sim *gametest.Sim, m *crypt.Crypt, h crypt.Hero) {
 		goals[cell(friend.Point)] = goals[cell(friend.Point)] || friend.Health == 0
 	}
 	goals[slices.Index(m.Tiles, level.Stairs)] = len(m.Monsters) == 0
-	next := firstStep(&m.Map, cell(h.Point), goals)
-	x, y, _ := h.Toward(level.Point{X: float64(next%int(m.Width)) + 0.5, Y: float64(next/int(m.Width)) + 0.5})
+	x, y, _ := h.Toward(center(&m.Map, firstStep(&m.Map, cell(h.Point), goals)))
 	sim.Input(h.Number, structs.Sample(hero.Input{X: x, Y: y, Attack: true}))
 	if h.Health > 0 && h.Health < h.MaxHealth/3 && h.Sheet.Potions > 0 {
 		sim.Command(h.Number, []byte("drink"))

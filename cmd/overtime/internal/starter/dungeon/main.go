@@ -32,8 +32,9 @@ func main() {
 
 // admit makes the town the only way in.
 func admit(_ context.Context, v *cluster.Visit) error {
-	if v.Action == "quickplay" || v.Action == "room" {
-		return cluster.Refuse("enter the town first")
+	switch v.Action {
+	case "signin", "enter", "join": // join leads back to a seat
+		return nil
 	}
-	return nil
+	return cluster.Refuse("enter the town first")
 }

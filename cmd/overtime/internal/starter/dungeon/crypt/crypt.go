@@ -33,7 +33,7 @@ type Crypt struct {
 	Party string `round:"keep"`
 
 	entrance level.Point
-	unplaced []level.Object // until the first Step, which can give them ids
+	unplaced []level.Object // until Step can give them ids, and knows the size of the party
 }
 
 // Game returns the definition of the crypt.
@@ -69,7 +69,7 @@ func (m *Crypt) start(s game.Setup) (err error) {
 	m.Floor = min(s.Round, Floors)
 	m.Map, m.entrance, m.unplaced, err = level.Load("floor" + strconv.Itoa(int(m.Floor)))
 	for _, o := range m.unplaced {
-		if kindOf(o.Class) == "" && o.Class != string(Chest) {
+		if _, monster := breeds[Kind(o.Class)]; !monster && o.Class != string(Chest) {
 			return errors.New("floor " + strconv.Itoa(int(m.Floor)) + " has an object of unknown class " + o.Class)
 		}
 	}
@@ -87,6 +87,9 @@ func (m *Crypt) sees(player uint32, p level.Point) bool {
 
 func (m *Crypt) step(t *structs.Tick) {
 	if t.Predicting { // a browser predicts only its own hero
+		return
+	}
+	if len(m.Heroes) == 0 { // the match starts before its party arrives
 		return
 	}
 	for _, o := range m.unplaced {
@@ -118,7 +121,10 @@ func (m *Crypt) gatheredAtStairs() bool {
 
 func (m *Crypt) takeStairs(t *structs.Tick) {
 	for i := range m.Heroes {
-		m.Heroes[i].Score += 100 * int32(m.Floor)
+		if h := &m.Heroes[i]; h.cleared < m.Floor { // the last stairs are taken again if the way home was blocked
+			h.cleared = m.Floor
+			h.Score += 100 * int32(m.Floor)
+		}
 	}
 	if m.Floor < Floors {
 		t.End(nil)

@@ -35,6 +35,7 @@ type Hero struct {
 	Sheet hero.Sheet `show:"own"`
 
 	safeUntil uint32 // tick
+	cleared   uint32 // the last floor whose stairs have scored
 }
 
 // Hit is a message that lets pages show a blow.
@@ -77,8 +78,9 @@ func (m *Crypt) join(t *structs.Tick, p game.Player) {
 	m.Move(&h.Point, float64(p.Number%2)*0.8, float64(p.Number/2%2)*0.8)
 }
 
-func (m *Crypt) leave(_ *structs.Tick, number uint32) {
+func (m *Crypt) leave(t *structs.Tick, number uint32) {
 	m.Heroes = slices.DeleteFunc(m.Heroes, func(h Hero) bool { return h.Number == number })
+	m.checkDefeat(t)
 }
 
 func (m *Crypt) act(t *structs.Tick, number uint32, in hero.Input) {
@@ -137,9 +139,7 @@ func (m *Crypt) hurt(t *structs.Tick, h *Hero, damage int32) bool {
 	if h.Health = max(0, h.Health-damage); h.Health == 0 {
 		h.Sheet.Gold -= h.Sheet.Gold / 5
 		h.Sheet.Save(t, h.Number)
-		if !m.anybodyActive() {
-			t.After(3, Defeat{})
-		}
+		m.checkDefeat(t)
 	}
 	return true
 }

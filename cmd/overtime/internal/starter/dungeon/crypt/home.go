@@ -8,10 +8,11 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// everybody returns the heroes who are not on their way home yet.
+// everybody returns the heroes to send home. Those who are offline stay: they may be playing elsewhere by now, and a
+// seat in the town would take over their save.
 func (m *Crypt) everybody() (players []uint32) {
 	for _, h := range m.Heroes {
-		if !h.Leaving {
+		if h.Online && !h.Leaving {
 			players = append(players, h.Number)
 		}
 	}
@@ -54,8 +55,14 @@ func (m *Crypt) flee(t *structs.Tick, number uint32, _ struct{}) error {
 	return nil
 }
 
-// Defeat is the event of the timer that starts when the last hero falls.
+// Defeat is the event of the timer that starts when the last active hero falls or leaves.
 type Defeat struct{}
+
+func (m *Crypt) checkDefeat(t *structs.Tick) {
+	if !m.anybodyActive() {
+		t.After(3, Defeat{})
+	}
+}
 
 func (m *Crypt) carryHome(t *structs.Tick, _ Defeat) {
 	if !m.anybodyActive() {

@@ -36,16 +36,6 @@ var breeds = map[Kind]breed{
 	Lich:   {health: 110, damage: 2, speed: 1.5, reach: 7, windUp: 26, bolts: 12, boss: true},
 }
 
-// kindOf returns "" for a class that is no monster.
-func kindOf(class string) Kind {
-	for kind := range breeds {
-		if string(kind) == class {
-			return kind
-		}
-	}
-	return ""
-}
-
 const (
 	restTicks = 18  // after a blow
 	boltSpeed = 6.5 // tiles per second
@@ -77,13 +67,13 @@ type Bolt struct {
 func (m *Crypt) onThisFloor(n int32) int32 { return n * (2 + int32(m.Floor)) / 3 }
 
 func (m *Crypt) place(t *structs.Tick, o level.Object) {
-	kind := kindOf(o.Class)
-	b := breeds[kind]
-	if kind == "" {
+	kind := Kind(o.Class)
+	b, monster := breeds[kind]
+	if !monster {
 		m.drop(t, o.Point, Loot{Kind: Chest})
 		return
 	}
-	health := m.onThisFloor(b.health) * int32(1+max(1, len(m.Heroes))) / 2 // more for a larger party
+	health := m.onThisFloor(b.health) * int32(1+len(m.Heroes)) / 2 // more for a larger party
 	e := Monster{ID: t.NewID(), Point: o.Point, Kind: kind, Health: health, MaxHealth: health, goal: o.Point}
 	if b.bolts == 0 {
 		e.Reach = b.reach
@@ -148,7 +138,7 @@ func (m *Crypt) attack(t *structs.Tick, e *Monster, x, y float64) {
 	for i := range b.bolts {
 		// Unlike math.Sin, these give the same result on every machine.
 		turn := game.Angle(i * (1 << 16) / b.bolts)
-		sin, cos := float64(game.Sin(turn))/float64(game.Cos(0)), float64(game.Cos(turn))/float64(game.Cos(0))
+		sin, cos := float64(game.Sin(turn))/game.One, float64(game.Cos(turn))/game.One
 		m.Bolts = append(m.Bolts, Bolt{t.NewID(), e.Point, x*cos - y*sin, x*sin + y*cos, damage})
 	}
 }

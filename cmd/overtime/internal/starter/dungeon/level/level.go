@@ -65,13 +65,16 @@ func (m *Map) fits(x, y float64) bool {
 
 // Move moves a point by less than a tile, and lets it slide along walls.
 func (m *Map) Move(p *Point, dx, dy float64) {
-	if m.fits(p.X+dx, p.Y) {
-		p.X += dx
+	if x := round(p.X + dx); m.fits(x, p.Y) {
+		p.X = x
 	}
-	if m.fits(p.X, p.Y+dy) {
-		p.Y += dy
+	if y := round(p.Y + dy); m.fits(p.X, y) {
+		p.Y = y
 	}
 }
+
+// round does what the tag linear does after each tick, which could otherwise push a point into a wall.
+func round(v float64) float64 { return math.Round(v*1000) / 1000 }
 
 // InSight reports whether to is at most a distance from from, with no wall between them.
 func (m *Map) InSight(from, to Point, distance float64) bool {

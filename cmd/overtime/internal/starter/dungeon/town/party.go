@@ -50,7 +50,8 @@ func (m *Town) descend(t *structs.Tick, number uint32, _ struct{}) error {
 	}
 	var players []uint32
 	for _, member := range m.members(v.Party) {
-		if t.Player(member.Number).Online {
+		if t.Player(member.Number).Online && !member.descending {
+			member.descending = true
 			players = append(players, member.Number)
 		}
 	}
@@ -66,8 +67,11 @@ func (m *Town) descended(t *structs.Tick, _ hero.Trip, r game.TransferResult) {
 		return
 	}
 	t.Log("a party cannot descend", "err", r.Err)
-	for _, player := range r.Players {
-		t.Send(game.Own(player), hero.Notice{Text: "The gate is stuck. Try again."})
+	for _, number := range r.Players {
+		if v := m.villager(number); v != nil {
+			v.descending = false
+			t.Send(game.Own(number), hero.Notice{Text: "The gate is stuck. Try again."})
+		}
 	}
 }
 

@@ -12,12 +12,13 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// Name is that of the only town. Each further name that Game accepts is a town of its own.
+// Name is the name of the only town. Any other name that checkName accepted would be a separate town.
 const Name = "harbor"
 
 const (
 	chatLines = 40
 	lineBytes = 200
+	chatBurst = 5   // lines that a player can say at once; after that, one per second
 	reach     = 2.5 // tiles within which one can use the shop, the gate or another player
 )
 
@@ -32,7 +33,8 @@ type Town struct {
 	Chat      []Line     `show:"all"`
 	Victories int32      `show:"all"`
 
-	square level.Point // where players appear
+	square  level.Point // where players appear
+	current bool        `save:"-"` // the map and the stock are those of this version; see step
 }
 
 // Villager is a player in the town.
@@ -45,6 +47,9 @@ type Villager struct {
 
 	Party string     `show:"own"` // the code in the party's invite link
 	Sheet hero.Sheet `show:"own"`
+
+	descending bool   // a transfer to the crypt is pending
+	talksUntil uint32 // a tick; each line of chat adds a second
 }
 
 // Line is an entry of the chat. The town's own lines have no name.
@@ -63,10 +68,11 @@ func Game() game.Def {
 			Saves: true, SaveName: hero.SaveName,
 			Worlds: true, Named: checkName,
 		},
-		Start: (*Town).start,
+		Start: func(m *Town, _ game.Setup) error { return m.build() },
 		Join:  (*Town).join,
 		Leave: (*Town).leave,
 		Input: structs.Input((*Town).walk),
+		Step:  (*Town).step,
 		Commands: []structs.Handler[Town]{
 			structs.Command("say", (*Town).say),
 			structs.Command("buy", (*Town).buy),
@@ -91,7 +97,8 @@ func checkName(name string) (settings []byte, err error) {
 	return nil, nil
 }
 
-func (m *Town) start(game.Setup) (err error) {
+// build sets the map and the stock.
+func (m *Town) build() (err error) {
 	var objects []level.Object
 	m.Map, m.square, objects, err = level.Load("town")
 	for _, o := range objects {
@@ -104,6 +111,21 @@ func (m *Town) start(game.Setup) (err error) {
 	}
 	m.Stock = stock()
 	return err
+}
+
+// step builds the town again after its state was loaded. Otherwise it would keep its first map and prices forever.
+func (m *Town) step(t *structs.Tick) {
+	if m.current || t.Predicting {
+		return
+	}
+	m.current = true
+	before := m.Tiles
+	_ = m.build() // it has succeeded in Start
+	if !slices.Equal(m.Tiles, before) {
+		for i := range m.Villagers {
+			m.Villagers[i].Point = m.square // they may be inside a new wall
+		}
+	}
 }
 
 func (m *Town) villager(number uint32) *Villager {
@@ -140,7 +162,13 @@ func (m *Town) say(t *structs.Tick, number uint32, text string) error {
 	if text = strings.TrimSpace(text); text == "" {
 		return errors.New("say something")
 	}
-	m.write(t, Line{Player: number, Name: m.villager(number).Name, Text: game.CutText(text, lineBytes)})
+	v, second := m.villager(number), uint32(t.Hz)
+	until := max(v.talksUntil, t.N) + second
+	if until > t.N+chatBurst*second {
+		return errors.New("you are talking too fast")
+	}
+	v.talksUntil = until
+	m.write(t, Line{Player: number, Name: v.Name, Text: game.CutText(text, lineBytes)})
 	return nil
 }
 

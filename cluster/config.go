@@ -146,7 +146,7 @@ type Config struct {
 
 	// Store is the database for players' progress: a postgres:// URL, the path of an SQLite file, or "off". The program
 	// must import the driver, and a cluster requires PostgreSQL. On a single node that has the SQLite driver, the
-	// default is players.db in Data. See PROGRESS.md.
+	// default is players.db in Data. A cluster also keeps its worlds and sleeping matches there. See PROGRESS.md.
 	Store string
 
 	// OnResult decides what a round writes to the store. If it is nil, Writes.Default is used. It must return quickly,

@@ -18,7 +18,8 @@
 // # Persistence
 //
 // With Config.Data, a node stores its signing key and the results of matches. With Config.Durable, running matches also
-// survive a restart. Config.Store is the database for players' progress.
+// survive a restart. Config.Store is the database for players' progress and, in a cluster, for worlds and sleeping
+// matches.
 //
 // Package [github.com/overtime-server/overtime/cluster/admin] documents the admin API. [ARCHITECTURE.md] describes the
 // internal packages, and what happens when a node fails.

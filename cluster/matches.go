@@ -57,7 +57,8 @@ type Place struct {
 var ErrGuestToken = playerapi.ErrGuestToken
 
 // Create creates a match on the most suitable node of the cluster, and returns its id. If nobody joins within a minute,
-// the match ends. Create returns an error if m is invalid or no node has capacity.
+// the match ends, unless it is unattended, can hibernate or is a world. Create returns an error if m is invalid or no
+// node has capacity.
 func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 	spec := admin.MatchSpec{
 		Game: m.Game, Seats: m.Seats, Rounds: m.Rounds, PauseSeconds: int(m.Pause / time.Second), Labels: map[string]string{},

@@ -26,7 +26,8 @@ func (t *Tick) Saved(player uint32) []byte {
 // [MaxLargeSave] with Def.LargeSaves, is not saved: a server logs the error, and package gametest panics.
 //
 // Only the match that the player joined last can change the stored save. A save from an earlier match is written after
-// the player has left the later one, unless the stored save has changed in the meantime.
+// the player has left the later one, unless the stored save has changed in the meantime. A world instead
+// removes a player who enters another match with the same save.
 func (t *Tick) Save(player uint32, data []byte) {
 	if h, ok := t.Host.(Saver); ok {
 		h.Save(player, data)

@@ -10,7 +10,8 @@ type Score struct {
 // Scorer is implemented by a [Match] that keeps scores. The server reads them for the admin API, leaderboards and
 // ratings.
 type Scorer interface {
-	// Scores appends the current scores to s, best first, and returns the extended slice. It must not change the state.
+	// Scores appends the current scores to s and returns the extended slice. It must not change the state. The admin
+	// API shows the scores in this order, usually best first; leaderboards and ratings do not depend on it.
 	Scores(s []Score) []Score
 }
 

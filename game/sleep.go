@@ -8,10 +8,10 @@ const (
 	MaxEmits     = 16             // per tick, and as many again for each of its Events, Answers and Invocations
 )
 
-// Sleeper is implemented by a [Match] that can hibernate. On a durable single node, such a match stops ticking while no
-// player is connected, and exists only as a file. When it wakes, Tick.N skips the ticks that it slept through, so
-// deadlines expressed in Tick.N still work. Package gametest checks that skipping ticks has the same result as running
-// them.
+// Sleeper is implemented by a [Match] that can hibernate. On a durable single node, or in a cluster with a store, such
+// a match stops ticking while no player is connected, and exists only on disk or in the store. When it wakes, Tick.N
+// skips the ticks that it slept through, so deadlines expressed in Tick.N still work. Package gametest checks that
+// skipping ticks has the same result as running them.
 type Sleeper interface {
 	// NextDeadline returns the first tick at which Step would change the state without any event or input, or 0 if
 	// there is no such tick. It must not change the state.

@@ -7,63 +7,72 @@ const (
 	MaxTransferPlayers = 64
 )
 
-// Destination is the match that a [Transfer] goes to.
+// A Destination selects the match that receives a [Transfer].
 type Destination struct {
-	Game string // default: the sender's
+	// Game is the name of the receiving game. The default is the sender's game.
+	Game string
 
-	// Name is that of a match of a game with Def.Named, which is created or woken if necessary. Without a name, the
-	// transfer goes to a new match.
+	// Name selects a named match, which is created or woken if necessary. The game must set Def.Named. If Name is
+	// empty, the transfer goes to a new match.
 	Name string
-	// Settings are those of a new match, as JSON; default: the game's. A named match gets them from Def.Named.
+
+	// Settings holds the settings of a new match as JSON, or nil for the game's defaults. A named match gets its
+	// settings from Def.Named instead.
 	Settings []byte
 }
 
-// Transfer moves players and data to another match. Without players it is a message, and needs a named match.
+// A Transfer moves players and data to another match; see [Tick.Transfer]. A transfer without players is a message,
+// which must be addressed to a named match.
 type Transfer struct {
 	Kind    string // one of the receiver's Def.Arrivals
 	To      Destination
-	Players []uint32 // numbers in the sending match
+	Players []uint32 // the players' numbers in the sending match
 	Data    []byte
 }
 
-// TransferResult is the outcome of a [Transfer]. Its bytes are valid during Step only.
+// A TransferResult is the outcome of a [Transfer]. Its byte slices are valid only during Step.
 type TransferResult struct {
 	Transfer
 
 	// Err is nil if the receiver has accepted the transfer. The players have then left this match.
 	//
-	// If it wraps ErrCallRefused, the receiver has not got the data and never will, so the sender can take it back. If
-	// it wraps ErrCallUnknown, the receiver has ended and may have had it. In both cases the players stay.
+	// If Err wraps ErrCallRefused, the receiver never gets the data, so the sender can safely take it back. If it wraps
+	// ErrCallUnknown, the receiver has ended, and may have received the data before that. In both cases the players
+	// stay in this match.
 	Err error
 }
 
-// Arrival is a [Transfer] as its receiver sees it. Its bytes are valid during Step only.
+// An Arrival is an incoming [Transfer]. Its Data is valid only during Step.
 type Arrival struct {
-	Kind string
+	Kind string // one of Def.Arrivals
 	From Origin
-	// Players are numbers in this match. They have joined in this tick or before, and are offline until their clients
-	// have followed them.
+
+	// Players holds the arriving players' numbers in this match. They have joined in this tick, or already had a seat.
+	// Those who have just joined are offline until their clients connect.
 	Players []uint32
-	Data    []byte
+
+	Data []byte
 }
 
-// Origin is the match that has sent a [Transfer].
+// An Origin identifies the match that sent a [Transfer].
 type Origin struct {
-	Match string // id
-	Game  string
-	Name  string // "" unless it is a named match
+	Match string // the match's id
+	Game  string // the name of its game
+	Name  string // the match's name, or "" if it has none
 }
 
-// Transferer is a [Host] that supports Tick.Transfer.
+// Transferer is implemented by a [Host] that supports [Tick.Transfer].
 type Transferer interface{ Transfer(x Transfer) error }
 
-// Transfer starts a transfer and returns at once; the bytes are copied. Take the data out of the state in the same
-// tick. The receiver seats all of the players or none, and gets the data at most once, in Tick.Arrivals. The outcome is
-// in Tick.Transferred of exactly one later Step. Until then the players keep their seats.
+// Transfer starts a transfer and returns immediately. It copies the data and the settings. Remove whatever the data
+// represents from the state in the same tick, so that it never exists in both matches.
 //
-// A match that the game ends waits for these outcomes. Its Step then runs only for them, with Tick.Intermission set.
+// The receiver seats either all of the players or none, and gets the data at most once, in Tick.Arrivals. The outcome
+// is delivered in Tick.Transferred of exactly one later Step, and the players keep their seats until then. If the game
+// ends the match in the meantime, Step is still called for the pending outcomes, with Tick.Intermission set.
 //
-// An error wraps [ErrCallRefused], and no outcome follows it. In client-side prediction, Transfer does nothing.
+// If Transfer returns an error, the error wraps [ErrCallRefused] and no outcome follows. In client-side prediction,
+// Transfer does nothing.
 func (t *Tick) Transfer(x Transfer) error {
 	if h, ok := t.Host.(Transferer); ok {
 		return h.Transfer(x)

@@ -45,7 +45,7 @@ const (
 	ActionBackOff               // resume, but wait first
 	ActionMove                  // resume there now; the reason carries the address
 	ActionRetry                 // connect again after back-off; the seat, if any, is kept
-	ActionLobby                 // back to the lobby: this match is lost
+	ActionLobby                 // this match is lost: ask the server for another one
 	ActionStop                  // do not connect again
 )
 

@@ -10,24 +10,27 @@ import (
 	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
-// Cluster plays several matches together, and carries their transfers and their players' saves between them. All of
-// them take one tick with each Step, whatever their tick rates, and none sleeps. A transfer that is made in one Step
-// has its outcome in the next, and arrives in the one after that. Names are compared as they are.
+// A Cluster runs several matches together, and delivers transfers and players' saves between them. Create one with
+// [NewCluster].
+//
+// Each call of [Cluster.Step] advances every match by one tick, regardless of its tick rate, and no match sleeps. If a
+// transfer starts in one step, the sender gets its outcome in the next, and it arrives in the step after that. Unlike
+// on a server, the names of matches are not trimmed or normalized.
 type Cluster struct {
 	Games   []game.Def
 	Matches []*Sim // in the order of their creation, including those that have ended
 
-	// Saves are the players' saves after the last Step. A test may set one before its player enters a match.
+	// Saves holds the players' saves after the last Step. A test may set one before its player enters a match.
 	Saves map[SaveKey][]byte
 
-	// Refuse, if set, is asked about each transfer. An error refuses it, as a full server would.
+	// Refuse, if not nil, is called for each transfer. An error refuses the transfer, as a full server would.
 	Refuse func(from *Sim, x game.Transfer) error
 
 	seats    map[*Sim]map[uint32]string // ids of the players whose saves each match has
 	accepted []accepted
 }
 
-// SaveKey names a save.
+// A SaveKey identifies one player's save in Cluster.Saves.
 type SaveKey struct {
 	Name   string // Def.SaveName, or else Def.Name
 	Player string // game.Player.ID
@@ -40,13 +43,13 @@ type accepted struct {
 	players []game.Player
 }
 
-// NewCluster returns a Cluster of some games, without matches.
+// NewCluster returns a Cluster that hosts the given games, and has no matches yet.
 func NewCluster(games ...game.Def) *Cluster {
 	return &Cluster{Games: games, Saves: map[SaveKey][]byte{}, seats: map[*Sim]map[uint32]string{}}
 }
 
-// Match returns the match of a destination. It is a new one unless a match with that name is running. The default game
-// is the first. Errors are those of Def.Named and Def.New, or say that there is no such game.
+// Match returns the running match with the destination's name, or else creates a match. The default game is the first.
+// It returns an error if there is no such game, or if Def.Named or Def.New fails.
 func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 	i := slices.IndexFunc(c.Games, func(g game.Def) bool { return g.Name == to.Game || to.Game == "" })
 	if i < 0 {
@@ -79,8 +82,8 @@ func (s *Sim) over() bool {
 	return s.Finished || s.Ended && s.Def.Rounds > 0 && int(s.Setup.Round) >= s.Def.Rounds
 }
 
-// Enter seats a player with their save in the match of a destination, and returns that and their number in it. The
-// player needs an ID. Errors are those of Match.
+// Enter adds a player and their save to the match that [Cluster.Match] returns for the destination, unless they have a
+// seat there. It returns the match and the player's number. It returns an error if p.ID is empty or Match fails.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
 	if p.ID == "" {
 		return nil, 0, errors.New("a player of a Cluster needs an ID")
@@ -97,8 +100,8 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 	return s, number, nil
 }
 
-// Where returns the newest match in which a player has a seat, and their number in it. It is nil if there is none, as
-// in the tick between leaving one match and arriving in the next.
+// Where returns the newest match in which the player with the given ID has a seat, and their number in that match. It
+// returns nil and 0 if there is none.
 func (c *Cluster) Where(id string) (*Sim, uint32) {
 	for _, s := range slices.Backward(c.Matches) {
 		if number := s.numberOf(id); number != 0 && !s.over() {
@@ -121,8 +124,8 @@ func (c *Cluster) load(s *Sim, number uint32) {
 	s.Saves[number], c.seats[s][number] = c.Saves[saveKey(s, id)], id
 }
 
-// Step runs Think and Step of every match that has not ended. One that has ended takes ticks only for the outcomes of
-// its transfers. After a round, the next one starts without a pause.
+// Step calls [Sim.Think] and [Sim.Step] for every running match, and then delivers their transfers. A match that has
+// ended is stepped only to receive its pending outcomes and arrivals. There is no pause between rounds.
 func (c *Cluster) Step() {
 	for _, s := range c.Matches {
 		if s.Ended && !s.over() {
@@ -153,7 +156,7 @@ func (c *Cluster) Step() {
 	}
 }
 
-// Run is Step n times.
+// Run calls [Cluster.Step] n times.
 func (c *Cluster) Run(n int) {
 	for range n {
 		c.Step()

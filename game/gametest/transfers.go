@@ -15,8 +15,7 @@ func (s *Sim) Transfer(x game.Transfer) error {
 			p = *seated
 		}
 		return p, slices.ContainsFunc(s.Transfers, func(x game.Transfer) bool {
-			return slices.Contains(x.Players,
-				number)
+			return slices.Contains(x.Players, number)
 		})
 	})
 	if len(s.Transfers) >= game.MaxPendingCalls {

@@ -29,7 +29,8 @@ type Rules[S any] struct {
 
 	// Start initializes the state for a round. It receives the zero state, apart from what Settings has set and the
 	// fields kept from the previous round. Start also runs before a saved state is loaded, and in each predicting
-	// client, where the seed differs. In those two cases no fields are kept.
+	// client, where the seed differs. In those two cases no fields are kept. Loading overwrites the saved fields that
+	// Start has set, also with the values of an earlier version.
 	Start func(s *S, setup game.Setup) error
 
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.

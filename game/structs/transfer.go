@@ -6,26 +6,28 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Transfer names a way to send players and a T to another match; see [game.Tick.Transfer]. The T travels as JSON. The
-// sending game declares a handler with [Outcome], and the receiving one with [Arrival].
+// A Transfer identifies a kind of transfer, which moves players and a value of type T to another match; see
+// [game.Tick.Transfer]. The value is encoded as JSON. The sending game declares a handler with [Outcome], and the
+// receiving game declares one with [Arrival].
 //
 //	var Descend = structs.Transfer[Party]{Name: "descend"}
 type Transfer[T any] struct {
-	Name string // lower-case letters, digits and hyphens
+	Name string // 1 to 32 lower-case letters, digits and hyphens
 }
 
-// Send starts a transfer and returns at once. Without players it is a message to a named match. Take the data out of
-// the state in the same tick: the handler of [Outcome] runs exactly once, and gets it back if it is refused. Send
-// panics if Rules.Handlers has no such handler. In prediction it does nothing.
+// Send starts a transfer and returns at once. A transfer without players must be addressed to a named match. Remove
+// whatever data represents from the state in the same tick. The handler of [Outcome] runs exactly once and receives
+// data, so it can restore the state after a refusal. Send panics if Rules.Handlers has no such handler, or if data
+// cannot be encoded as JSON. In client-side prediction, it does nothing.
 func (x Transfer[T]) Send(t *Tick, to game.Destination, data T, players ...uint32) {
 	if !inBrowser && !t.Predicting {
 		t.transfer(game.Transfer{Kind: x.Name, To: to, Players: players}, data)
 	}
 }
 
-// Outcome declares the handler for the outcomes of the game's own transfers. If r.Err is nil, the receiver has the
-// data, and Rules.Leave has run for the players. If it wraps game.ErrCallRefused, put the data back into the state.
-// After any other error the receiver may have had it.
+// Outcome declares the handler for the outcomes of the transfers that the game sends. If r.Err is nil, the receiver has
+// accepted the data, and Rules.Leave has run for the players. If r.Err wraps [game.ErrCallRefused], put the data back
+// into the state. After any other error, the receiver may have received the data, so taking it back could duplicate it.
 func Outcome[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, r game.TransferResult)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -33,8 +35,8 @@ func Outcome[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, r game
 	return transferHandler(onOutcome, x, handler)
 }
 
-// Arrival declares that the game accepts a transfer. The handler runs once for each, after Rules.Join has run for its
-// players.
+// Arrival declares that the game accepts transfers of the kind x. The handler runs once for each of them, after
+// Rules.Join has run for its players.
 func Arrival[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, a game.Arrival)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

@@ -47,7 +47,7 @@ type Profile struct {
 	Account bool               // false for a guest
 	Scores  map[string]int64   // by board
 	Ratings map[string]float64 // by queue
-	Saves   map[string][]byte  // by game
+	Saves   map[string][]byte  // by the game's Def.SaveName, or else by its name
 }
 
 // Profile returns the player's progress.

@@ -85,8 +85,8 @@ func (s *Server) Enter(ctx context.Context, game, matchName string) (Place, erro
 	return s.place(ctx, "v1/enter", map[string]any{"game": game, "match_name": matchName})
 }
 
-// Join returns a place in the match with the given id. It must be a room, a quickplay match, or a match in which the
-// player already has a seat.
+// Join returns a place in the match with the given id. It must be a room, a quickplay match, a named match, or a match
+// in which the player already has a seat.
 func (s *Server) Join(ctx context.Context, match string) (Place, error) {
 	return s.place(ctx, "v1/join", map[string]any{"match_id": match})
 }

@@ -80,7 +80,8 @@ func (c Config) withDefaults() (Config, error) {
 	return c, c.Conn.Validate()
 }
 
-// Route says how a player reaches a match that is not here. The first field that is set counts, in this order.
+// Route says how a player reaches a match that is not here. The first field that is set counts, in this order. For a
+// client that has connected with ?route=proxy, Dial comes before URL.
 type Route struct {
 	// Here: the match is played on this node by now; look again.
 	Here bool

@@ -27,6 +27,7 @@ type handshakeCopy struct {
 	protocols  string
 	extensions string
 	hops       int
+	noRedirect bool // ?route=proxy: the client can reach no other address
 }
 
 // copyHandshake takes the parts of a request that CheckUpgrade has accepted.
@@ -38,6 +39,7 @@ func copyHandshake(r *http.Request) *handshakeCopy {
 	return &handshakeCopy{
 		host: r.Host, key: r.Header.Get("Sec-WebSocket-Key"), protocols: strings.Join(r.Header.Values("Sec-WebSocket-Protocol"), ", "),
 		extensions: strings.Join(r.Header.Values("Sec-WebSocket-Extensions"), ", "), hops: hops,
+		noRedirect: r.URL.Query().Get("route") == "proxy",
 	}
 }
 

@@ -158,7 +158,7 @@ func (x *session) enter(e *entry) {
 			x.refuse(schema.CloseMatchOver, ErrUnknownMatch.Error())
 			return
 		case r.Here:
-		case r.URL != "":
+		case r.URL != "" && (r.Dial == nil || !x.handshake.noRedirect):
 			x.redirect(r.URL)
 			return
 		default:

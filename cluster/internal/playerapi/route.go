@@ -87,13 +87,14 @@ func (a *API) Route(ctx context.Context, match string, epoch uint32) (netcode.Ro
 // wayTo is how players get to another node.
 func (a *API) wayTo(node string) (netcode.Route, error) {
 	x, ok := a.peers.Node(node)
-	switch url := a.peers.DirectURL(node); {
-	case !ok:
+	if !ok {
 		return netcode.Route{}, netcode.ErrBusy
-	case url != "" && !a.cfg.Proxy:
-		return netcode.Route{URL: url}, nil
 	}
-	return netcode.Route{Dial: func(ctx context.Context) (net.Conn, error) {
+	url := a.peers.DirectURL(node)
+	if a.cfg.Proxy {
+		url = ""
+	}
+	return netcode.Route{URL: url, Dial: func(ctx context.Context) (net.Conn, error) {
 		t, err := a.peers.Links().TLSFor(node)
 		if err != nil {
 			return nil, err

@@ -69,7 +69,7 @@ func (c *Config) readPlayers(keys *signin.KeyCache) (*playerapi.Settings, error)
 			if a.Issuer == "" {
 				a.Issuer = name
 			}
-			return signin.Account(a), err
+			return signin.Account{Issuer: a.Issuer, Subject: a.Subject, Name: a.Name}, err
 		}
 	}
 	settings, err := playerapi.ReadSettings(c.Players, own, keys)

@@ -74,6 +74,9 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) error {
 			return err
 		}
 	}
+	if err := a.checkInstance(r.Context(), v); err != nil {
+		return err
+	}
 	if v.Action != "ticket" { // which may be from before the sign-in
 		a.cfg.Players.Release(r.Context(), g.ID)
 	}

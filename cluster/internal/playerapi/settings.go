@@ -23,7 +23,8 @@ type Settings struct {
 	Providers map[string]signin.Verifier
 	Boards    progress.Boards
 
-	keys *signin.KeyCache // may be nil
+	keys       *signin.KeyCache           // may be nil
+	activities map[string]*signin.Discord // by the provider's name
 }
 
 // OpenQueue is a queue that players may enter by themselves.
@@ -43,11 +44,14 @@ type providerSettings struct {
 	Identity string `json:"identity"`
 	KeyFile  string `json:"key_file"` // relative to the settings file
 	URL      string `json:"url"`
+
+	ClientID   string `json:"client_id"`
+	BotKeyFile string `json:"bot_key_file"`
 }
 
 // ReadSettings reads the file of --players, if a name is given, and adds the program's own providers.
 func ReadSettings(name string, own map[string]signin.Verifier, keys *signin.KeyCache) (*Settings, error) {
-	s := &Settings{Providers: map[string]signin.Verifier{}, keys: keys}
+	s := &Settings{Providers: map[string]signin.Verifier{}, keys: keys, activities: map[string]*signin.Discord{}}
 	maps.Copy(s.Providers, own)
 	if name == "" {
 		return s, nil
@@ -72,7 +76,7 @@ func (s *Settings) parse(b []byte, dir string) error {
 		return err
 	}
 	for name, p := range file.SignIn {
-		verify, err := p.verifier(dir, s.keys)
+		verify, err := s.verifier(name, p, dir)
 		if s.Providers[name] != nil {
 			err = errors.New("Config.SignIn has a provider of the same name")
 		}
@@ -112,32 +116,49 @@ func (s *Settings) AddBoards(boards progress.Boards) error {
 	return nil
 }
 
-func (p providerSettings) verifier(dir string, keys *signin.KeyCache) (signin.Verifier, error) {
-	if p.App == 0 && p.KeyFile == "" {
+func (s *Settings) verifier(name string, p providerSettings, dir string) (signin.Verifier, error) {
+	isDiscord := p.ClientID != "" || p.BotKeyFile != ""
+	if !isDiscord && p.App == 0 && p.KeyFile == "" {
 		audience := []string{""}
 		if p.Audience != nil && json.Unmarshal(p.Audience, &audience[0]) != nil &&
 			json.Unmarshal(p.Audience, &audience) != nil {
 			return nil, errors.New("audience must be a string or a list of strings")
 		}
 		return signin.OIDC{
-			Issuer: p.Issuer, Audience: audience, Keys: p.Keys, Anonymous: p.Anonymous, Nonce: p.Nonce, Cache: keys,
+			Issuer: p.Issuer, Audience: audience, Keys: p.Keys, Anonymous: p.Anonymous, Nonce: p.Nonce, Cache: s.keys,
 		}.Verifier()
 	}
+	if isDiscord && p.Issuer != "" {
+		return nil, errors.New("client_id and bot_key_file are settings for Discord; with an issuer, use audience")
+	}
 	if p.Nonce || p.Anonymous {
-		return nil, errors.New("nonce and anonymous are settings for OpenID Connect, not for Steam")
+		return nil, errors.New("nonce and anonymous are settings for OpenID Connect, not for Steam or Discord")
 	}
-	steam := signin.Steam{App: p.App, Identity: p.Identity, URL: p.URL}
-	if p.KeyFile != "" {
-		if !filepath.IsAbs(p.KeyFile) {
-			p.KeyFile = filepath.Join(dir, p.KeyFile)
-		}
-		key, err := text.Secret(p.KeyFile)
-		if err != nil {
-			return nil, fmt.Errorf("key_file: %w", err)
-		}
-		steam.Key = strings.TrimSpace(string(key))
+	key, err := readKey(dir, p.KeyFile)
+	if err != nil {
+		return nil, fmt.Errorf("key_file: %w", err)
 	}
-	return steam.Verifier()
+	if !isDiscord {
+		return signin.Steam{App: p.App, Identity: p.Identity, Key: key, URL: p.URL}.Verifier()
+	}
+	botKey, err := readKey(dir, p.BotKeyFile)
+	if err != nil {
+		return nil, fmt.Errorf("bot_key_file: %w", err)
+	}
+	s.activities[name] = &signin.Discord{ClientID: p.ClientID, Secret: key, BotToken: botKey, URL: p.URL}
+	return s.activities[name].Verifier()
+}
+
+// readKey returns the secret in a file whose name may be relative to dir, or "" if there is no name.
+func readKey(dir, name string) (string, error) {
+	if name == "" {
+		return "", nil
+	}
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(dir, name)
+	}
+	key, err := text.Secret(name)
+	return strings.TrimSpace(string(key)), err
 }
 
 type features struct {

@@ -19,7 +19,7 @@ const accountLife = 30 * 24 * time.Hour
 
 type signInRequest struct {
 	Provider string `json:"provider" need:"yes"`
-	Token    string `json:"token" need:"yes" doc:"an ID token, or a Steam ticket in hexadecimal"`
+	Token    string `json:"token" need:"yes" doc:"an ID token, a Steam ticket in hexadecimal, or a Discord code"`
 	Nonce    string `json:"nonce,omitempty" doc:"the ID token's nonce claim must be its SHA-256, or equal to it"`
 	Name     string `json:"name,omitempty" doc:"display name; default: the stored one, the provider's or the guest's"`
 }
@@ -29,6 +29,8 @@ type account struct {
 	Name   string `json:"name"`
 	Token  string `json:"token" doc:"the bearer token for all other calls"`
 	Kept   bool   `json:"kept" doc:"whether the calling guest and their progress now belong to the account"`
+
+	AccessToken string `json:"access_token,omitempty" doc:"Discord's, for the authenticate command of its SDK"`
 }
 
 // isAccount reports whether a bearer token came from signing in. A backend may sign guests with any id, so the form of
@@ -51,9 +53,7 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 		err = errors.New("the provider returned no subject")
 	}
 	if errors.Is(err, signin.ErrUnavailable) {
-		a.log.Warn("sign-in provider unavailable", "provider", in.Provider, "err", err)
-		return out, httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable", signin.ErrUnavailable.Error()).
-			RetryAfter(time.Second)
+		return out, a.providerUnavailable(in.Provider, err)
 	}
 	if err != nil {
 		a.log.Info("sign-in refused", "provider", in.Provider, "err", fmt.Sprintf("%.300v", err))
@@ -85,9 +85,16 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 	} else if g.Name != cmp.Or(stored, defaultName) {
 		a.cfg.Progress.SetName(ctx, g.ID, g.Name)
 	}
-	out.Player, out.Name = g.ID, g.Name
+	out.Player, out.Name, out.AccessToken = g.ID, g.Name, who.AccessToken
 	out.Token, err = a.signGuest(g)
 	return out, err
+}
+
+// providerUnavailable logs why a provider cannot be asked, and returns the error for the player.
+func (a *API) providerUnavailable(provider string, err error) error {
+	a.log.Warn("sign-in provider unavailable", "provider", provider, "err", err)
+	return httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable", signin.ErrUnavailable.Error()).
+		RetryAfter(time.Second)
 }
 
 // link makes a guest and an account one player. The link is permanent unless the account has progress of its own, in

@@ -156,7 +156,11 @@ func TestBadSettings(t *testing.T) {
 		`{"queues": {"a": {"accounts": true}}}`:               "no provider",
 		`{"sign_in": {"a": {"issuer": "a.test"}}}`:            "https://",
 		`{"sign_in": {"a": {"issuer": "https://127.0.0.1"}}}`: "audience is missing",
-		`{"sign_in": {"a": {"app": 1, "identity": "x", "key_file": "none"}}}`: "key_file",
+		`{"sign_in": {"a": {"app": 1, "identity": "x", "key_file": "none"}}}`:   "key_file",
+		`{"sign_in": {"a": {"client_id": "1"}}}`:                                "bot_key_file are required",
+		`{"sign_in": {"a": {"client_id": "../1"}}}`:                             "digits",
+		`{"sign_in": {"a": {"client_id": 1}}}`:                                  "client_id must be a string",
+		`{"sign_in": {"a": {"client_id": "1", "issuer": "https://127.0.0.1"}}}`: "use audience",
 	} {
 		_, err := cluster.Start(complete(cluster.Config{Players: file(t, content)}))
 		if err == nil || !strings.Contains(err.Error(), want) {

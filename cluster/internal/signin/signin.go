@@ -1,5 +1,5 @@
-// Package signin turns the token of an identity provider into an account. It supports any OpenID Connect provider, and
-// Steam. A player id is a hash of the provider's identity, so all nodes agree on it without a database.
+// Package signin turns the token of an identity provider into an account. It supports any OpenID Connect provider,
+// Steam and Discord. A player id is a hash of the provider's identity, so all nodes agree on it without a database.
 package signin
 
 import (
@@ -26,6 +26,8 @@ type Account struct {
 	Issuer  string
 	Subject string // unique and permanent within Issuer
 	Name    string // may be empty
+
+	AccessToken string // for the client, if the server has redeemed a code
 }
 
 // Verifier checks a provider's token, and the nonce that the client has sent with it, if any. Many goroutines call it

@@ -270,6 +270,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/engines": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
 	"cmd/overtime/internal/enums":   {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
+	"cmd/overtime/internal/portal":  {modules: []string{"golang.org/x/net"}, not: []string{"os", "net/http", "log"}},
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop": {own: []string{"cluster/internal/sandbox", "game", "game/gametest",
@@ -286,7 +287,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
-		"game/tag"}},
+		"game/tag", "cmd/overtime/internal/portal", "netcode/web"}},
 }
 
 // testModules are the modules that tests alone may import.

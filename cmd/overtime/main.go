@@ -39,6 +39,10 @@ func overtime() *server.Program {
 				Summary: "compile a game into one executable, with its web client and prediction module",
 			},
 			{
+				Name: "zip", Args: "[DIR] --server URL [flags]", Example: "--server https://play.example.com",
+				Summary: "pack a game's web client for itch.io and similar portals", Run: zipClient,
+			},
+			{
 				Name: "page", Args: "PACKAGE... [flags]", Example: "--out rules .", Run: makeRules,
 				Summary: "compile only the prediction modules (WebAssembly) of games",
 			},

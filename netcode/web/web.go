@@ -59,6 +59,12 @@ func Precompressed(contentType, hash string, body, gzipped, brotli []byte) http.
 	return &static.File{Type: contentType, Hash: hash, Body: body, Gzip: gzipped, Brotli: brotli}
 }
 
+// Dist returns the arena's page and the client's modules, as a static host would need them.
+func Dist() fs.FS {
+	dist, _ := fs.Sub(files, "dist") // the name is valid
+	return dist
+}
+
 // ClientPaths returns the paths under which Handler serves the client, as opposed to the arena's page.
 func ClientPaths() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(served)), func(at string) bool { return !isClient(at) })

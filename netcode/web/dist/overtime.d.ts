@@ -4,6 +4,12 @@ interface Account {
     readonly playerId: string;
     readonly name: string;
 }
+interface SignInResult extends Account {
+    /** Whether the guest's progress now belongs to the account. */
+    kept: boolean;
+    /** Discord's access token, for the authenticate command of its SDK. */
+    readonly accessToken?: string;
+}
 interface SignInOptions {
     /** Name to show; by default the stored one, the provider's or the guest's. */
     name?: string;
@@ -733,6 +739,11 @@ interface ServerOptions {
      * versions below its Def.MinClient; see ServerError.outdated and Status.outdated.
      */
     clientVersion?: number;
+    /**
+     * Connects only through the base address, also after a failover, and never to the address of a node. It is for pages
+     * that may reach nothing else, such as a Discord Activity. The base must be the folder that has v1/.
+     */
+    singleUrl?: boolean;
     fetch?: Fetch;
 }
 interface PlayOptions {
@@ -763,11 +774,14 @@ interface Place extends Options {
 }
 /** All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. */
 declare class Server {
-    /** The server's address: that of the page, if it serves it. */
+    /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
+    readonly url: string;
+    /** The server's address: that of the page, if it serves it. That also holds for a page packed by overtime zip. */
     constructor(base: string | URL, o?: ServerOptions);
     /**
      * Takes the version that a game has on the server now, by default its first game, as the page's clientVersion. It is
-     * for a page without generated types that this server has just served, so call it when the page loads.
+     * for a page without generated types that this server has just served, so call it when the page loads. On a
+     * portal, it takes the version that the game had when the page was packed.
      */
     useServedVersion(game?: string): Promise<this>;
     /**
@@ -801,10 +815,8 @@ declare class Server {
     features(): Promise<Features>;
     /** Who has signed in here, if anybody. */
     get account(): Account | undefined;
-    /** Signs in with a provider's token. kept says whether the guest's progress now belongs to the account. */
-    signIn(provider: string, token: string, o?: SignInOptions): Promise<Account & {
-        kept: boolean;
-    }>;
+    /** Signs in with a provider's token, or with the code of a Discord Activity. */
+    signIn(provider: string, token: string, o?: SignInOptions): Promise<SignInResult>;
     /** Forgets the account and its seat, and aborts its queue; the player is a guest again. */
     signOut(): void;
     /** A page of a leaderboard, and the player's own entry. */
@@ -933,4 +945,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };

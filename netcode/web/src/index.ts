@@ -11,7 +11,7 @@
 //     requestAnimationFrame(draw);
 //   });
 
-export type { Account, Features, SignInOptions } from './client/account.js';
+export type { Account, Features, SignInOptions, SignInResult } from './client/account.js';
 export type { Board, BoardEntry, BoardOptions, PageOptions, Profile } from './client/progress.js';
 export type { JoinCodeOptions, OwnMatch, OwnResult, QueueOptions, QueueStatus, Room, RoomOptions, RoomPage } from './client/rooms.js';
 export { Backoff, type BackoffOptions } from './client/backoff.js';

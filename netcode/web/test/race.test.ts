@@ -228,3 +228,17 @@ test('a race lasts longer where the way is long, and longer each time', (t) => {
   r.pass(9000);
   assert.equal(r.sockets.length, n);
 });
+
+test('with route=proxy, the addresses of standbys and moves are never dialled', (t) => {
+  const only = `${ONE}?route=proxy`;
+  const r = new Rig(t, { url: only, locate: async () => THREE }).join({ standby: TWO });
+  r.socket.say(standby(THREE), move(TWO, ''));
+  r.socket.lose(4010, TWO);
+  for (let i = 0; i < 3; i++) {
+    r.pass(1000);
+    r.socket.open();
+    r.socket.lose(4010, THREE);
+  }
+  assert.ok(r.sockets.length > 3);
+  assert.deepEqual([...new Set(r.sockets.map((s) => s.url))], [only]);
+});

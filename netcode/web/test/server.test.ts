@@ -267,3 +267,30 @@ test('fetch sends a request to one route only', async () => {
     assert.deepEqual(asked, [probe, probe, buy, buy]);
   }
 });
+
+test('with singleUrl, every place is below the base address', async () => {
+  const b = new Backend();
+  const fetch = (url: string, init?: RequestInit) => b.fetch(url.replace('/game/', '/'), init);
+  const o = { fetch, players: memory(), seats: memory(), singleUrl: true };
+  const place = await new Server('https://proxy/game/', o).enter();
+  const urls = [place.url, await place.locate!(), (await place.renew!()).url];
+  place.keep!('r1');
+  urls.push((await new Server('https://proxy/game/', o).resume())!.url);
+  assert.deepEqual([...new Set(urls)], ['wss://proxy/game/v1/play?route=proxy']);
+});
+
+test('on a portal, the own origin stands for the server that the page was packed for', async (t) => {
+  const content: Record<string, string> = { server: 'https://play/', version: '3' };
+  const querySelector = (selector: string) => ({ content: content[/overtime-(\w+)/.exec(selector)![1]!] });
+  const page = { location: new URL('https://portal/html/1/index.html'), document: { querySelector } };
+  Object.assign(globalThis, page);
+  t.after(() => Object.keys(page).forEach((name) => Reflect.deleteProperty(globalThis, name)));
+  const b = new Backend();
+  const hosts = new Set<string>();
+  const fetch = (url: string, init?: RequestInit) => (hosts.add(new URL(url).host), b.fetch(url, init));
+  const server = await new Server('https://portal', { fetch }).useServedVersion();
+  const place = await server.enter();
+  assert.deepEqual([server.url, place.link, place.clientVersion], ['https://play/', 'https://play/?match=m1', 3]);
+  assert.deepEqual([...hosts], ['play']);
+  assert.equal(new Server('https://other').url, 'https://other/');
+});

@@ -6,6 +6,13 @@ export interface Account {
   readonly name: string;
 }
 
+export interface SignInResult extends Account {
+  /** Whether the guest's progress now belongs to the account. */
+  kept: boolean;
+  /** Discord's access token, for the authenticate command of its SDK. */
+  readonly accessToken?: string;
+}
+
 export interface SignInOptions {
   /** Name to show; by default the stored one, the provider's or the guest's. */
   name?: string;

@@ -10,6 +10,9 @@ const NO_HELLO = 'no hello';
 /** How long after an error the end of a connection may take, ms: Node's own WebSocket (versions 20 to 22) reports none where it never opened. */
 const AFTER_ERROR_MS = 100;
 
+/** With this parameter in its address, a client is proxied to its match, and ignores the addresses of nodes. */
+export const SINGLE_URL = 'route=proxy';
+
 /** How a connection ended, or an attempt that was not let in. */
 export interface Failure {
   /** Close code; 1006 if there was none; 0: no socket can be made at all. */
@@ -169,7 +172,7 @@ export class Attempt {
     const f = {
       code: why,
       text: moved || why === 1006 ? '' : bye?.text || reason,
-      moveTo: moved ? address(this.moveTo || reason) : '',
+      moveTo: moved ? namedAddress(this.url, this.moveTo || reason) : '',
       onward: bye?.matchId ? { matchId: bye.matchId, game: bye.game, token: bye.token, url: this.url } : undefined,
     };
     if (playing) this.events.closed(f, code === 1006 && reason === '' && Boolean(ws.extensions?.includes('deflate')));
@@ -180,6 +183,11 @@ export class Attempt {
 /** The address if it is one of a WebSocket, else ''. */
 export function address(url: string): string {
   return /^wss?:\/\/[^/]/.test(url) ? url : '';
+}
+
+/** An address that a server has named, if a client that is connected to url may go there; else ''. */
+export function namedAddress(url: string, named: string): string {
+  return url.split(/[?&]/).includes(SINGLE_URL) ? '' : address(named);
 }
 
 /** The host of an address, with its port. */

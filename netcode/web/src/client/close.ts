@@ -5,7 +5,7 @@ export type Action =
   | 'backoff' // resume, but wait first
   | 'move' // resume there now; the reason carries the address
   | 'retry' // connect again after back-off; the seat, if any, is kept
-  | 'lobby' // back to the lobby: this match is lost
+  | 'lobby' // this match is lost: find another
   | 'stop'; // do not connect again
 
 /** The close code for a client that is too old for the server. */

@@ -1,6 +1,6 @@
 // The connections of one client: the first, noticing that one is dead, the next, and giving up.
 
-import { address, type Attempt, BROKEN, type Failure, host } from './attempt.js';
+import { address, type Attempt, BROKEN, type Failure, host, namedAddress } from './attempt.js';
 import { Backoff, type BackoffOptions } from './backoff.js';
 import { type Action, actionFor, closeText, OUTDATED } from './close.js';
 import { guarded } from './emitter.js';
@@ -164,7 +164,7 @@ export class Connection {
 
   /** Who stands by; '' for nobody: then who did is still worth a try, as every node knows the way to the match. */
   standbyIs(url: string): void {
-    this.standby = address(url) || this.standby;
+    this.standby = namedAddress(this.url, url) || this.standby;
     if (this.works) this.watchdog.guard(this.elsewhere);
   }
 
@@ -342,7 +342,7 @@ export class Connection {
     try {
       const url = token ? this.entry.another() : undefined;
       if (url) {
-        this.url = address(await url) || this.url;
+        this.url = namedAddress(this.url, await url) || this.url;
         if (!this.over) this.begin(this.targets());
         return;
       }
@@ -457,7 +457,7 @@ export class Connection {
     if (why) {
       const { locate } = this.entry;
       const found = locate && guarded(locate);
-      found?.then((url) => (this.located = address(url)), () => (this.located = ''));
+      found?.then((url) => (this.located = namedAddress(this.url, url)), () => (this.located = ''));
       ms = Math.min(this.backoff.next(), SHORT_MS + away / 8);
       this.events.trouble(trouble(text, code, 'connect', Math.round(ms)));
     }

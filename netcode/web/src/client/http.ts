@@ -1,6 +1,7 @@
 // HTTP calls to a server, with errors that name their cause.
 
 import { stringify } from './json.js';
+import { serverAt } from './portal.js';
 import { type Fetch, isType, nobody, problem } from './reach.js';
 
 /** How long an answer may take to begin, ms: a connection that a change of network has left behind says nothing at all. */
@@ -65,7 +66,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
 export async function call(fetcher: Fetch, base: string | URL, path: string, c: Call = {}): Promise<Response> {
   for (let waited = 0; ; ) {
     try {
-      return await attempt(fetcher, base, path, c);
+      return await attempt(fetcher, serverAt(base), path, c);
     } catch (err) {
       if (c.once || !(err instanceof ServerError) || err.status !== 429) throw err;
       const ms = err.retryMs + Math.random() * (1000 + waited / 4); // so that a crowd does not return all at once
@@ -149,7 +150,7 @@ async function send(fetcher: Fetch, url: URL, { method, body, token, signal }: C
     });
   } catch (err) {
     if (signal?.aborted) throw err;
-    const page = typeof location === 'object' ? location.origin : url.origin;
+    const page = typeof location === 'object' ? (globalThis.origin ?? location.origin) : url.origin;
     const hint = page === url.origin ? '' : `, or does not allow the origin ${page} (see --origins)`;
     throw new ServerError(`${url.host} is not responding${hint}`, 0, '', 1000);
   } finally {

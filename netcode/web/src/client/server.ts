@@ -1,10 +1,12 @@
 // A server as a game's page knows it: who the player is there, and which seat this tab has.
 
 import type { Onward, Options } from './options.js';
-import type { Account, Features, SignInOptions } from './account.js';
+import { SINGLE_URL } from './attempt.js';
+import type { Account, Features, SignInOptions, SignInResult } from './account.js';
 import { type Call, call, type Fields, find, post, ServerError, stating } from './http.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
+import { portalServer, portalVersion, serverAt } from './portal.js';
 import {
   type Board, type BoardOptions, type PageOptions, type Profile, query, readBoard, readProfile,
 } from './progress.js';
@@ -33,6 +35,11 @@ export interface ServerOptions {
    * versions below its Def.MinClient; see ServerError.outdated and Status.outdated.
    */
   clientVersion?: number;
+  /**
+   * Connects only through the base address, also after a failover, and never to the address of a node. It is for pages
+   * that may reach nothing else, such as a Discord Activity. The base must be the folder that has v1/.
+   */
+  singleUrl?: boolean;
   fetch?: Fetch;
 }
 
@@ -84,6 +91,10 @@ interface Answer {
 
 /** All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. */
 export class Server {
+  /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
+  readonly url: string;
+  /** The only WebSocket address, with the option singleUrl. */
+  private readonly playUrl: string | undefined;
   private readonly guest: Kept<Guest>;
   private readonly signedIn: Kept<SignedIn>;
   private readonly waits = new Set<(token: string) => void>();
@@ -91,12 +102,13 @@ export class Server {
   private readonly fetcher: Fetch;
   private clientVersion: number | undefined;
 
-  /** The server's address: that of the page, if it serves it. */
+  /** The server's address: that of the page, if it serves it. That also holds for a page packed by overtime zip. */
   constructor(
     private readonly base: string | URL,
     o: ServerOptions = {},
   ) {
-    const at = new URL('.', base).href;
+    const at = (this.url = new URL('.', serverAt(base)).href);
+    this.playUrl = o.singleUrl ? `${at.replace(/^http/, 'ws')}v1/play?${SINGLE_URL}` : undefined;
     this.fetcher = o.fetch ?? ((url, init) => fetch(url, init));
     this.clientVersion = o.clientVersion;
     const players = () => o.players ?? (o.playerPerTab ? tab() : browser());
@@ -108,10 +120,12 @@ export class Server {
 
   /**
    * Takes the version that a game has on the server now, by default its first game, as the page's clientVersion. It is
-   * for a page without generated types that this server has just served, so call it when the page loads.
+   * for a page without generated types that this server has just served, so call it when the page loads. On a
+   * portal, it takes the version that the game had when the page was packed.
    */
   async useServedVersion(game?: string): Promise<this> {
-    this.clientVersion = (await this.features()).games?.find(({ name }) => !game || name === game)?.version;
+    this.clientVersion =
+      portalVersion() ?? (await this.features()).games?.find(({ name }) => !game || name === game)?.version;
     return this;
   }
 
@@ -244,10 +258,11 @@ export class Server {
     return a && { playerId: a.id, name: a.name };
   }
 
-  /** Signs in with a provider's token. kept says whether the guest's progress now belongs to the account. */
-  async signIn(provider: string, token: string, o: SignInOptions = {}): Promise<Account & { kept: boolean }> {
+  /** Signs in with a provider's token, or with the code of a Discord Activity. */
+  async signIn(provider: string, token: string, o: SignInOptions = {}): Promise<SignInResult> {
     const guest = o.keepProgress === false ? undefined : this.guest.get();
-    const a = await this.json<{ player_id: string; name: string; token: string; kept: boolean }>('v1/signin', {
+    type SignIn = { player_id: string; name: string; token: string; kept: boolean; access_token?: string };
+    const a = await this.json<SignIn>('v1/signin', {
       body: { provider, token, name: o.name, nonce: o.nonce },
       token: guest?.token,
       signal: o.signal,
@@ -258,7 +273,8 @@ export class Server {
     const earlier = before?.id === a.player_id ? before.guest : undefined;
     this.signedIn.set({ id: a.player_id, token: a.token, name: a.name, guest: guest?.id ?? earlier });
     if (a.kept) this.guest.set(undefined); // it stands for the account from now on
-    return { playerId: a.player_id, name: a.name, kept: a.kept };
+    const accessToken = a.access_token;
+    return { playerId: a.player_id, name: a.name, kept: a.kept, ...(accessToken && { accessToken }) };
   }
 
   /** Forgets the account and its seat, and aborts its queue; the player is a guest again. */
@@ -330,8 +346,9 @@ export class Server {
   }
 
   /** Where a match is played now. */
-  route(match: string): Promise<string> {
-    return find(this.fetcher, this.base, match);
+  async route(match: string): Promise<string> {
+    const url = await find(this.fetcher, this.base, match);
+    return this.playUrl ?? url;
   }
 
   /** Asks for a place as the player whom this browser knows, or as a new guest. */
@@ -406,7 +423,7 @@ export class Server {
   private place(seat: Seat): Place {
     const { match, url, token, resume } = seat;
     return {
-      url,
+      url: this.playUrl ?? url,
       token,
       resume,
       matchId: match,
@@ -459,10 +476,13 @@ function invitation(href = typeof location === 'object' ? location.href : ''): s
   return new URLSearchParams(/\?([^#]*)/.exec(href)?.[1]).get(LINK);
 }
 
-/** The page's address with a match in it. Other parameters and the fragment stay exactly as they are. */
+/**
+ * The page's address with a match in it. Other parameters and the fragment stay exactly as they are. Portals pass no
+ * parameters to their frames, so there the link leads to the page on the server.
+ */
 function linkTo(match: string): string {
   if (typeof location !== 'object') return '';
-  const u = new URL(location.href);
+  const u = new URL(portalServer() ?? location.href);
   const others = u.search.slice(1).split('&').filter((p) => p !== '' && p.split('=')[0] !== LINK);
   u.search = [...others, `${LINK}=${encodeURIComponent(match)}`].join('&');
   return u.href;

@@ -1,0 +1,136 @@
+// Package portal packs a game's web client into a zip file for itch.io and similar portals. These serve it from a
+// folder of their own host, in a frame, so its paths must be relative and it must be told where its server is.
+package portal
+
+import (
+	"archive/zip"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"net/netip"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// The limits of itch.io, for the extracted files.
+const (
+	maxFiles     = 1000
+	maxPath      = 240 // characters
+	maxFileBytes = 200e6
+	maxBytes     = 500e6
+)
+
+// Site is a web client. It is not safe for concurrent use.
+type Site struct {
+	files map[string][]byte // by path, without a leading slash
+}
+
+// ParseServer returns the base URL of a server, from what an author may type: a host, or an HTTPS or WebSocket URL.
+func ParseServer(address string) (*url.URL, error) {
+	address = strings.TrimSpace(address)
+	if !strings.Contains(address, "://") {
+		address = "https://" + address
+	}
+	u, err := url.Parse(address)
+	if err == nil {
+		u.Scheme = strings.Replace(u.Scheme, "ws", "http", 1)
+	}
+	if err != nil || u.Hostname() == "" || u.Scheme != "https" && u.Scheme != "http" ||
+		u.User != nil || u.RawQuery != "" || u.Fragment != "" {
+		return nil, errors.New("want your server's address, such as https://play.example.com")
+	}
+	ip, _ := netip.ParseAddr(u.Hostname())
+	if u.Scheme == "http" && !ip.IsLoopback() && u.Hostname() != "localhost" {
+		return nil, errors.New("want https://, because browsers let the pages of portals reach no other server")
+	}
+	u.Path, u.RawPath = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), "/v1/play")+"/", ""
+	return u, nil
+}
+
+// Read loads a web client, without hidden files such as .git or .env. It adds those files of client, which are the
+// ones that a server provides, that the web client needs.
+func Read(page, client fs.FS) (*Site, error) {
+	s := &Site{files: map[string][]byte{}}
+	var total int64
+	if err := s.add(page, ".", &total); err != nil {
+		return nil, err
+	}
+	if s.files["index.html"] == nil {
+		return nil, errors.New("it has no index.html")
+	}
+	if !s.mentions("overtime.js") {
+		return s, s.checkCount()
+	}
+	scripts, err := fs.Glob(client, "overtime*.js")
+	for _, name := range scripts {
+		if err == nil && !strings.Contains(name, "react") {
+			s.files[name], err = fs.ReadFile(client, name) // a server prefers its own files too
+		}
+	}
+	return s, errors.Join(err, s.checkCount())
+}
+
+// add reads a file or a folder. It follows symbolic links, whose loops end at the limits.
+func (s *Site) add(page fs.FS, name string, total *int64) error {
+	info, err := fs.Stat(page, name)
+	switch {
+	case err != nil:
+		return err
+	case utf8.RuneCountInString(name) > maxPath:
+		return fmt.Errorf("the path %s has more than the %d characters that itch.io allows", name, maxPath)
+	case info.IsDir():
+		entries, err := fs.ReadDir(page, name)
+		for _, e := range entries {
+			if err == nil && !strings.HasPrefix(e.Name(), ".") {
+				err = s.add(page, path.Join(name, e.Name()), total)
+			}
+		}
+		return err
+	case !info.Mode().IsRegular():
+		return fmt.Errorf("%s is not a regular file", name)
+	case info.Size() > maxFileBytes:
+		return fmt.Errorf("%s is larger than the %d MB that itch.io allows", name, int(maxFileBytes/1e6))
+	}
+	if *total += info.Size(); *total > maxBytes {
+		return fmt.Errorf("it is larger than the %d MB that itch.io allows", int(maxBytes/1e6))
+	}
+	if s.files[name], err = fs.ReadFile(page, name); err != nil {
+		return err
+	}
+	return s.checkCount()
+}
+
+func (s *Site) checkCount() error {
+	if len(s.files) > maxFiles {
+		return fmt.Errorf("it has more than the %d files that itch.io allows", maxFiles)
+	}
+	return nil
+}
+
+// Len returns the number of files.
+func (s *Site) Len() int { return len(s.files) }
+
+func (s *Site) names() []string { return slices.Sorted(maps.Keys(s.files)) }
+
+// WriteZip writes the files, with index.html at the top. The same files give the same bytes.
+func (s *Site) WriteZip(w io.Writer) error {
+	z, modified := zip.NewWriter(w), time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+	for _, name := range s.names() {
+		header := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: modified}
+		header.SetMode(0o644)
+		file, err := z.CreateHeader(header)
+		if err == nil {
+			_, err = file.Write(s.files[name])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return z.Close()
+}

@@ -1,0 +1,220 @@
+package portal
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/html"
+)
+
+// Names of the meta elements that the web client reads.
+const (
+	serverMeta  = "overtime-server"
+	versionMeta = "overtime-version"
+)
+
+// Each pattern has two groups: the text before an absolute path, and that path.
+var (
+	stylePath  = regexp.MustCompile(`(\burl\(\s*['"]?|@import\s*['"])(/[^'"()\n]*)`)
+	importPath = regexp.MustCompile("((?:\\bfrom|\\bimport\\s*\\(?)\\s*['\"`])(/[^'\"`\\n]*)")
+	stringPath = regexp.MustCompile("(['\"`])(/[^'\"`$\\n]+)")
+	srcsetPath = regexp.MustCompile(`((?:^|,)\s*)(/[^\s,]*)`)
+)
+
+// vitePreload finds the function with which a Vite build for the base "/" loads the styles and scripts of a chunk.
+var vitePreload = regexp.MustCompile("function\\(\\w+\\)\\{return[\"`]/[\"`]\\+\\w+\\}")
+
+func isPage(name string) bool   { return hasExtension(name, ".html", ".htm") }
+func isScript(name string) bool { return hasExtension(name, ".js", ".mjs") }
+
+func hasExtension(name string, extensions ...string) bool {
+	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
+}
+
+// mentions reports whether a page or a script contains a text.
+func (s *Site) mentions(text string) bool {
+	return slices.ContainsFunc(s.names(), func(name string) bool {
+		return (isPage(name) || isScript(name)) && bytes.Contains(s.files[name], []byte(text))
+	})
+}
+
+// NeedsVersion reports whether the web client takes its version from the server, which is wrong for a copy that stays
+// on a portal while the server is updated.
+func (s *Site) NeedsVersion() bool { return s.mentions(".useServedVersion(") }
+
+// Point makes the web client use a server, and makes its absolute paths relative. version is that of the game, or 0
+// unless NeedsVersion. The warnings name paths that will not work, and that only the author can correct.
+func (s *Site) Point(server *url.URL, version uint32) (warnings []string, err error) {
+	if s.mentions("v1/quickplay") && !s.mentions(serverMeta) {
+		return nil, errors.New("it was built with an overtime-client that cannot be pointed at a server: " +
+			"update that package, and build it again")
+	}
+	if !s.mentions(serverMeta) {
+		return nil, errors.New("it does not contain Overtime's client: if it has a build step, build it first")
+	}
+	meta := fmt.Sprintf(`<meta name="%s" content="%s">`, serverMeta, html.EscapeString(server.String()))
+	if version != 0 {
+		meta += fmt.Sprintf(`<meta name="%s" content="%d">`, versionMeta, version)
+	}
+	for _, name := range s.names() {
+		r := rewriter{site: s, server: server, name: name}
+		switch text := string(s.files[name]); {
+		case isPage(name):
+			s.files[name] = []byte(r.page(text, meta))
+		case isScript(name):
+			s.files[name] = []byte(r.script(text))
+		case hasExtension(name, ".css"):
+			s.files[name] = []byte(r.replace(stylePath, text))
+		}
+		warnings = append(warnings, r.warnings...)
+	}
+	return warnings, nil
+}
+
+// rewriter changes the paths in one file.
+type rewriter struct {
+	site     *Site
+	server   *url.URL
+	name     string
+	warnings []string
+}
+
+// relative returns what stands for a URL on a portal. An absolute path becomes relative if it names a file. Otherwise
+// it is a route, and becomes a URL of the server.
+func (r *rewriter) relative(ref string) string {
+	u, err := url.Parse(strings.TrimSpace(ref))
+	if err != nil || u.Host != "" || u.Scheme != "" || !strings.HasPrefix(u.Path, "/") {
+		return ref
+	}
+	if strings.HasSuffix(u.Path, "/") && r.site.files[u.Path[1:]+"index.html"] != nil {
+		u.Path, u.RawPath = u.Path+"index.html", "" // portals serve no folders
+		ref = u.String()
+	}
+	below := strings.TrimSpace(ref)[1:]
+	if r.site.files[u.Path[1:]] == nil && !r.isFolder(u.Path[1:]) {
+		return r.server.String() + below
+	}
+	if depth := strings.Count(r.name, "/"); depth > 0 {
+		return strings.Repeat("../", depth) + below
+	}
+	return "./" + below
+}
+
+// isFolder reports whether a path, such as "sprites/", begins the name of a file.
+func (r *rewriter) isFolder(prefix string) bool {
+	for name := range r.site.files {
+		if strings.HasSuffix(prefix, "/") && strings.HasPrefix(name, prefix) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *rewriter) replace(paths *regexp.Regexp, text string) string {
+	return paths.ReplaceAllStringFunc(text, func(found string) string {
+		parts := paths.FindStringSubmatch(found)
+		return parts[1] + r.relative(parts[2])
+	})
+}
+
+// script rewrites imports. Any other string may be relative to the page or to the script, or no path at all, so it only
+// gets a warning.
+func (r *rewriter) script(text string) string {
+	text = importPath.ReplaceAllStringFunc(text, func(found string) string {
+		parts := importPath.FindStringSubmatch(found)
+		if !isScript(strings.SplitN(parts[2], "?", 2)[0]) {
+			return found // such as the text "from '/'"
+		}
+		return parts[1] + r.relative(parts[2])
+	})
+	for _, parts := range stringPath.FindAllStringSubmatch(text, -1) {
+		file, _, _ := strings.Cut(parts[2][1:], "?")
+		if r.site.files[file] != nil || r.isFolder(file) || r.isFolder(path.Dir(file)+"/") {
+			r.warn(fmt.Sprintf("the path %q will not be found on a portal: make it relative", parts[2]))
+		}
+	}
+	if strings.Contains(text, "__vite__mapDeps") && vitePreload.MatchString(text) {
+		r.warn("its chunks will not be found on a portal: set base: './' in vite.config.js")
+	}
+	return text
+}
+
+func (r *rewriter) warn(text string) {
+	if text = r.name + ": " + text; !slices.Contains(r.warnings, text) {
+		r.warnings = append(r.warnings, text)
+	}
+}
+
+// page rewrites the attributes, styles and scripts of an HTML page, and adds meta before its first script or content.
+// Everything else keeps its bytes.
+func (r *rewriter) page(text, meta string) string {
+	var out strings.Builder
+	var open html.Token // the tag whose text follows
+	for z := html.NewTokenizer(strings.NewReader(text)); ; {
+		kind := z.Next()
+		raw := string(z.Raw()) // Token changes it
+		switch kind {
+		case html.ErrorToken:
+			return out.String() + raw + meta
+		case html.StartTagToken, html.SelfClosingTagToken:
+			open = z.Token()
+			if !slices.Contains([]string{"html", "head", "meta", "title"}, open.Data) {
+				out.WriteString(meta)
+				meta = ""
+			}
+			if open.Data == "meta" && slices.Contains([]string{serverMeta, versionMeta}, attribute(open, "name")) {
+				raw = ""
+			} else if r.attributes(&open) {
+				raw = open.String()
+			}
+		case html.TextToken:
+			raw = r.content(open, raw)
+		default:
+			open = html.Token{}
+		}
+		out.WriteString(raw)
+	}
+}
+
+func (r *rewriter) content(of html.Token, text string) string {
+	switch {
+	case of.Data == "style":
+		return r.replace(stylePath, text)
+	case of.Data == "script" && attribute(of, "type") == "importmap":
+		return r.replace(stringPath, text)
+	case of.Data == "script":
+		return r.script(text)
+	}
+	return text
+}
+
+// attributes rewrites the paths in a tag, and reports whether there were any.
+func (r *rewriter) attributes(tag *html.Token) (changed bool) {
+	for i, a := range tag.Attr {
+		switch a.Key {
+		case "src", "href", "xlink:href", "poster", "action":
+			tag.Attr[i].Val = r.relative(a.Val)
+		case "srcset", "imagesrcset":
+			tag.Attr[i].Val = r.replace(srcsetPath, a.Val)
+		case "style":
+			tag.Attr[i].Val = r.replace(stylePath, a.Val)
+		}
+		changed = changed || tag.Attr[i].Val != a.Val
+	}
+	return changed
+}
+
+func attribute(tag html.Token, key string) string {
+	for _, a := range tag.Attr {
+		if a.Key == key {
+			return a.Val
+		}
+	}
+	return ""
+}

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test from 'node:test';
+import test, { after } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { repo } from '../test/repo.js';
@@ -23,6 +23,7 @@ const STEP_MS = 150_000;
 const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const home = mkdtempSync(path.join(tmpdir(), 'overtime-dungeon-'));
 const game = path.join(home, 'mygame');
+after(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
 /** Builds the game as its README says, as v1, and a later version of its server, as v2. */
 function build(signInURL: string): void {
@@ -231,7 +232,7 @@ test('dungeon: two heroes and their sword outlive every server', { skip }, async
   const browser = await launch();
   try {
     build(`${issuer.url}/authorize?client_id=game`);
-    const players = { sign_in: { login: { issuer: issuer.url, audience: ['game'] } } };
+    const players = { sign_in: { login: { issuer: issuer.url, audience: ['game'], nonce: true } } };
     writeFileSync(path.join(home, 'players'), JSON.stringify(players));
     writeFileSync(path.join(home, 'secret'), randomBytes(32).toString('base64'), { mode: 0o600 });
     const ports = new Set<number>();
@@ -247,6 +248,5 @@ test('dungeon: two heroes and their sword outlive every server', { skip }, async
   } finally {
     await Promise.all([browser.close(), ...nodes.map((node) => node.stop('SIGKILL'))]);
     for (const listener of [fast, slow, issuer.server]) listener.close();
-    rmSync(home, { recursive: true, force: true, maxRetries: 5 });
   }
 });

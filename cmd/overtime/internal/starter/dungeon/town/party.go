@@ -12,7 +12,7 @@ import (
 
 // foundParty makes a villager the only member of a new party.
 func (v *Villager) foundParty(t *structs.Tick) {
-	v.Party, v.Leader = strconv.FormatUint(t.Rand.Uint64()>>24, 36), t.NewID()
+	v.Party, v.PartyID = strconv.FormatUint(t.Rand.Uint64()>>24, 36), t.NewID()
 }
 
 func (m *Town) members(party string) (list []*Villager) {
@@ -32,7 +32,7 @@ func (m *Town) joinParty(_ *structs.Tick, number uint32, party string) error {
 	case len(members) >= hero.PartySize:
 		return errors.New("that party is full")
 	default:
-		v.Party, v.Leader = party, members[0].Leader
+		v.Party, v.PartyID = party, members[0].PartyID
 	}
 	return nil
 }

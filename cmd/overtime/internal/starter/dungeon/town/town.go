@@ -41,9 +41,9 @@ type Town struct {
 type Villager struct {
 	Number uint32 `show:"player"`
 	level.Point
-	Name   string `show:"all"`
-	Online bool   `show:"all"`
-	Leader uint32 `show:"all"` // equal for the members of a party
+	Name    string `show:"all"`
+	Online  bool   `show:"all"`
+	PartyID uint32 `show:"all"` // equal for the members of a party
 
 	Party string     `show:"own"` // the code in the party's invite link
 	Sheet hero.Sheet `show:"own"`

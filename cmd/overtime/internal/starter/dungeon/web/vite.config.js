@@ -13,6 +13,7 @@ const gameServer = {
 };
 
 export default defineConfig({
+  base: './', // a portal serves the page from a folder
   server: { proxy: { '^/(?!$|[?@]|__|src/|node_modules/)': gameServer } },
   // main.go embeds this folder.
   build: { outDir: '../page', emptyOutDir: true },

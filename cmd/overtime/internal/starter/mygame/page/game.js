@@ -85,7 +85,10 @@ requestAnimationFrame(function draw() {
 
 // Read the controls. Key codes name positions on the keyboard, so WASD works with every layout.
 const keys = new Set();
-addEventListener('keydown', (event) => keys.add(event.code));
+addEventListener('keydown', (event) => {
+  keys.add(event.code);
+  if (event.code.startsWith('Arrow')) event.preventDefault(); // it would scroll the page of a portal
+});
 addEventListener('keyup', (event) => keys.delete(event.code));
 addEventListener('blur', () => keys.clear());
 const held = (...codes) => Number(codes.some((code) => keys.has(code)));

@@ -14,6 +14,7 @@ const gameServer = {
 };
 
 export default defineConfig({
+  base: './', // a portal serves the page from a folder
   plugins: [react()],
   server: { proxy: { '^/(?!$|[?@]|__|src/|node_modules/)': gameServer } },
   // main.go embeds this folder.

@@ -27,11 +27,14 @@ export async function playerName(): Promise<string> {
 }
 
 /** Returns a function that leaves for the provider's page, or undefined if the player cannot sign in. */
-export function signIn(server: Server): (() => void) | undefined {
-  if (!provider || server.account) return undefined;
-  return () => {
+export function signIn(server: Server): (() => Promise<void>) | undefined {
+  if (!provider || server.account || top !== self) return undefined; // providers refuse to be shown in a frame
+  return async () => {
     const url = new URL(provider);
-    const nonce = stored('nonce', crypto.randomUUID()) ?? '';
+    // The token gets only the hash of this secret, so it is useless to anybody who intercepts it.
+    const secret = new TextEncoder().encode(stored('nonce', crypto.randomUUID()));
+    const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', secret));
+    const nonce = Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('');
     const request = { response_type: 'id_token', scope: 'openid', redirect_uri: pageAddress(), nonce };
     for (const [key, value] of Object.entries(request)) url.searchParams.set(key, value);
     location.assign(url);

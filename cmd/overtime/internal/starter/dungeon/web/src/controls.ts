@@ -13,6 +13,8 @@ const shortcuts: Record<string, string> = { KeyQ: 'drink', KeyE: 'use' };
 addEventListener('keydown', (event) => {
   if (event.target instanceof HTMLInputElement || document.querySelector('dialog[open]')) return;
   down.add(event.code);
+  const scrolls = event.code.startsWith('Arrow') || (event.code === 'Space' && event.target === document.body);
+  if (scrolls) event.preventDefault(); // or the page of a portal would move
   const button = document.getElementById(shortcuts[event.code] ?? '');
   if (button?.offsetParent && !event.repeat) button.click();
   if (event.code === 'Enter' && event.target === document.body) {

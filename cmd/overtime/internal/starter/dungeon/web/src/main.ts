@@ -49,7 +49,8 @@ for (;;) {
   } catch (error) {
     status.textContent = (error as Error).message;
     if (error instanceof ServerError && error.outdated) reload.hidden = false;
-    if (error instanceof ServerError && error.status >= 400 && error.status < 500) break; // trying again would not help
+    // A ban or an old page lasts. A full town does not, and after an expired sign-in the player is a guest again.
+    if (error instanceof ServerError && (error.outdated || error.status === 403)) break;
   }
   await new Promise((done) => setTimeout(done, 2000));
 }

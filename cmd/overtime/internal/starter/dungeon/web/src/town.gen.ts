@@ -61,7 +61,7 @@ export interface Villager {
   readonly y: number;
   readonly name: string;
   readonly online: boolean;
-  readonly leader: number;
+  readonly partyID: number;
   readonly party?: string;
   readonly sheet: Sheet;
 }

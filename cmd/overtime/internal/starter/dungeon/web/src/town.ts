@@ -18,12 +18,13 @@ const REACH = 2;
 export function showTown(town: Town, server: Server): (now: number) => void {
   town.on('notice', ({ text }) => notify(text));
   const bubbles = setUpChat(town);
-  const showParty = setUpParty(town);
+  const showParty = setUpParty(town, server);
   const showTrade = onChange((sheet: Sheet, atShop: boolean, neighbor?: number) => {
     setUpTrade(town, sheet, atShop, neighbor);
   });
   setUpBoard(town, server);
-  let ground: HTMLCanvasElement | undefined;
+  let ground: HTMLCanvasElement;
+  let painted: State['tiles'] | undefined; // the same object until a deploy changes the map
 
   return (now) => {
     const state = town.frame();
@@ -35,13 +36,14 @@ export function showTown(town: Town, server: Server): (now: number) => void {
     const [atShop, atGate] = [distance(me, state.shop) < REACH, distance(me, state.gate) < REACH];
     const neighbor = state.villagers.find((v) => v !== me && v.online && distance(me, v) < REACH);
     showTrade(me.sheet, atShop, neighbor?.number);
-    showParty(me.party ?? '', state.villagers.filter((v) => v.leader === me.leader).map((v) => v.name).join('\n'));
+    showParty(me.party ?? '', state.villagers.filter((v) => v.partyID === me.partyID).map((v) => v.name).join('\n'));
     const use = byId('use');
     use.hidden = !atShop && !atGate;
     use.textContent = atShop ? 'Shop (E)' : 'Descend (E)';
     use.onclick = () => (atShop ? byId<HTMLDialogElement>('bag').showModal() : town.call('descend').catch(notify));
 
-    beginFrame((ground ??= paintGround(state, 35, true)), me, true);
+    if (state.tiles !== painted) [ground, painted] = [paintGround(state, 35, true), state.tiles];
+    beginFrame(ground, me, true);
     drawTown(state, me, bubbles, now);
     endFrame();
   };
@@ -54,7 +56,7 @@ function drawTown(state: State, me: Villager, bubbles: Map<number, string>, now:
   label('▲ To the Crypt', state.gate, -2.6, '#ffd257', 0.4);
   for (const v of state.villagers.toSorted((a, b) => a.y - b.y)) {
     figure(sprite('hero', playerColor(v.number)), v, { ...walking(v.number, v, now), faint: !v.online });
-    label(v.name, v, 0.75, v.leader === me.leader ? '#9fffb0' : 'white');
+    label(v.name, v, 0.75, v.partyID === me.partyID ? '#9fffb0' : 'white');
     label(bubbles.get(v.number) ?? '', v, 1.15, '#fff3c4', 0.34);
   }
 }
@@ -102,7 +104,7 @@ function setUpTrade(town: Town, sheet: Sheet, atShop: boolean, neighbor: number 
 }
 
 /** Joins the party of the page's invite link. Returns a function that shows a party: its code and its names. */
-function setUpParty(town: Town): (code: string, names: string) => void {
+function setUpParty(town: Town, server: Server): (code: string, names: string) => void {
   const invite = byId<HTMLInputElement>('invite');
   invite.onfocus = () => invite.select();
   byId('leave-party').onclick = () => town.call('leaveParty').catch(notify);
@@ -112,7 +114,7 @@ function setUpParty(town: Town): (code: string, names: string) => void {
       history.replaceState(null, '', pageAddress());
       town.call('joinParty', invited).then(() => notify('You have joined the party'), notify);
     }
-    invite.value = `${pageAddress()}?party=${code}`;
+    invite.value = `${server.url}?party=${code}`; // not the page's address, which may be that of a portal's frame
     byId('members').replaceChildren(...names.split('\n').map((name) => element('li', {}, name)));
   });
 }

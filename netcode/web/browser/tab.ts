@@ -1,6 +1,6 @@
 // One page in a browser: what the browser test asks of any of them, and Chromium, driven by Playwright.
 
-import { chromium, type Browser } from 'playwright-core';
+import { chromium, type Browser, type BrowserContext } from 'playwright-core';
 import { firefox } from './firefox.js';
 
 /** A page of 1280 x 720 pixels in a headless browser of its own. */
@@ -38,8 +38,15 @@ const FLAGS = [
   '--disable-component-update', '--disable-sync', '--force-color-profile=srgb',
 ];
 
+const executablePath = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
+
 export async function launch(): Promise<Browser> {
-  return chromium.launch({ executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium', headless: true, args: FLAGS });
+  return chromium.launch({ executablePath, headless: true, args: FLAGS });
+}
+
+/** Starts Chromium with the settings in a profile's folder, and with more flags. */
+export async function launchProfile(folder: string, flags: string[]): Promise<BrowserContext> {
+  return chromium.launchPersistentContext(folder, { executablePath, headless: true, args: [...FLAGS, ...flags] });
 }
 
 async function open(browser: Browser): Promise<Tab> {

@@ -9,13 +9,15 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
 import { repo } from '../test/repo.js';
+import { Internet } from './internet.js';
+import { ORIGINS, publish } from './itch.js';
 import { freePort, until } from './rig.js';
 import { launch } from './tab.js';
 
 const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const run = (cwd: string, command: string, ...args: string[]) => execFileSync(command, args, { cwd, encoding: 'utf8' });
 
-/** Creates, builds and starts a game as its README says, and plays it. */
+/** Creates, builds and starts a game as its README says, and plays it. Then it opens the game on a portal. */
 async function play(t: TestContext, template: string, steps: (page: Page) => Promise<void>): Promise<void> {
   const dir = mkdtempSync(path.join(tmpdir(), 'overtime-template-'));
   t.after(() => rmSync(dir, { recursive: true, force: true, maxRetries: 5 }));
@@ -26,9 +28,14 @@ async function play(t: TestContext, template: string, steps: (page: Page) => Pro
   run(path.join(game, 'web'), 'npm', 'install');
   run(path.join(game, 'web'), 'npm', 'run', 'build');
   run(game, overtime, 'build');
+  run(game, overtime, 'zip', '--server', 'play.example.com');
 
-  const address = `127.0.0.1:${await freePort()}`;
-  const flags = ['--listen', address, '--admin', `127.0.0.1:${await freePort()}`];
+  const port = await freePort();
+  const address = `127.0.0.1:${port}`;
+  const internet = new Internet();
+  t.after(() => internet.close());
+  internet.hosts.set('play.example.com', { port: () => port });
+  const flags = ['--listen', address, '--admin', `127.0.0.1:${await freePort()}`, '--origins', ORIGINS];
   const server = spawn(path.join(game, 'mygame'), flags, { cwd: dir, stdio: 'ignore' });
   const browser = await launch();
   try {
@@ -42,9 +49,12 @@ async function play(t: TestContext, template: string, steps: (page: Page) => Pro
     const folder = process.env['SCREENSHOTS'];
     if (folder) await page.screenshot({ path: path.join(folder, `${template}.png`) });
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'wider than the screen');
+    const problems: string[] = [];
+    const [, frame] = await publish(internet, path.join(game, 'web.zip'), problems);
+    await frame.getByText('Connected').waitFor();
     server.kill('SIGKILL');
     await page.getByText('Connected').waitFor({ state: 'hidden' });
-    assert.deepEqual(errors, []);
+    assert.deepEqual([errors, problems], [[], []]);
   } finally {
     server.kill('SIGKILL');
     await browser.close();

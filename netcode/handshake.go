@@ -46,7 +46,12 @@ func copyHandshake(r *http.Request) *handshakeCopy {
 // request is the handshake as the next node gets it. net/http has let no line break into the values.
 func (h *handshakeCopy) request() []byte {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "GET /v1/play HTTP/1.1\r\nHost: %s\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"+
+	b.WriteString("GET /v1/play")
+	if h.noRedirect {
+		b.WriteString("?route=proxy")
+	}
+	fmt.Fprintf(&b, " HTTP/1.1\r\nHost: %s\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"+
+		"Sec-WebSocket-Version: 13\r\n"+
 		"Sec-WebSocket-Key: %s\r\nSec-WebSocket-Protocol: %s\r\n%s: %d\r\n", h.host, h.key, h.protocols, hopsHeader, h.hops+1)
 	if h.extensions != "" {
 		fmt.Fprintf(&b, "Sec-WebSocket-Extensions: %s\r\n", h.extensions)

@@ -220,3 +220,25 @@ func TestRetire(t *testing.T) {
 		})
 	}
 }
+
+// A client that asks to be proxied is not redirected, by the second node either.
+func TestRouteProxyParameter(t *testing.T) {
+	for query, want := range map[string][2]uint64{"": {0, 2}, "?route=proxy": {2, 0}} {
+		inTown(t, []string{"door", "hall", "owner"}, func(t *testing.T, w *town) {
+			w.edges["owner"].match("m", nil)
+			var got [2]uint64 // connections that were proxied, and redirected
+			for node, next := range map[string]string{"door": "hall", "hall": "owner"} {
+				w.answer(node, always(Route{URL: playURL(next), Dial: w.through(next).Dial}, nil))
+			}
+			w.play("door", "m", "a", func(c *client.Config) { c.URL += query })
+			after(5 * time.Second)
+			for _, node := range []string{"door", "hall"} {
+				stats := w.edges[node].srv.stats
+				got[0], got[1] = got[0]+stats.Passed.Load(), got[1]+stats.Moved.Load()
+			}
+			if players := w.edges["owner"].srv.Players(); got != want || players != 1 {
+				t.Errorf("%q: proxied and redirected %v, want %v; %d players", query, got, want, players)
+			}
+		})
+	}
+}

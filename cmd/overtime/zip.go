@@ -59,10 +59,7 @@ func zipClient(c *server.Call) error {
 			return server.Failure(err)
 		}
 	}
-	warnings, err := site.Point(base, types.Version)
-	if err != nil {
-		return server.Failure(fmt.Errorf("the web client in %s: %w", *page, err))
-	}
+	warnings := site.Point(base, types.Version)
 	var packed bytes.Buffer
 	if err := site.WriteZip(&packed); err != nil {
 		return err
@@ -85,8 +82,14 @@ func readSite(folder, out string) (*portal.Site, error) {
 	if isDir(out) {
 		return nil, fmt.Errorf("--out: %s is a folder", out)
 	}
+	served := map[string][]byte{}
+	for _, at := range web.ClientPaths() {
+		if strings.HasSuffix(at, ".js") {
+			served[at[1:]], _ = fs.ReadFile(web.Dist(), at[1:]) // it is embedded
+		}
+	}
 	if folder == "" {
-		return portal.Read(web.Dist(), web.Dist())
+		return portal.Read(web.Dist(), served)
 	}
 	dir, errDir := filepath.Abs(folder)
 	file, errFile := filepath.Abs(out)
@@ -98,7 +101,7 @@ func readSite(folder, out string) (*portal.Site, error) {
 	case project.Within(dir, file):
 		return nil, fmt.Errorf("%s would become a part of the web client: name another place with --out", out)
 	}
-	site, err := portal.Read(os.DirFS(dir), web.Dist())
+	site, err := portal.Read(os.DirFS(dir), served)
 	if err != nil {
 		return nil, server.Failure(fmt.Errorf("the web client in %s: %w", folder, err))
 	}

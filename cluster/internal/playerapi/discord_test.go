@@ -1,6 +1,7 @@
 package playerapi_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -38,17 +39,25 @@ func (d *discordAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func TestDiscordInstanceAdmitsOnlyItsUsers(t *testing.T) {
-	t.Parallel()
-	ctx, api := t.Context(), &discordAPI{}
-	mock := httptest.NewServer(api)
-	defer mock.Close()
+func namedGame() []game.Def {
 	def := visitsGame()
 	def.Named = func(string) ([]byte, error) { return nil, nil }
+	return []game.Def{def}
+}
+
+func startWithDiscord(t *testing.T) (node, *discordAPI) {
+	api := &discordAPI{}
+	mock := httptest.NewServer(api)
+	t.Cleanup(mock.Close)
 	const settings = `{"sign_in": {"discord": {"client_id": "42", "key_file": %q, "bot_key_file": %q, "url": %q}}}`
 	players := file(t, fmt.Sprintf(settings, file(t, "secret\r\n"), file(t, "bot\n"), mock.URL))
-	n := start(t, cluster.Config{Games: []game.Def{def}, Players: players})
+	return start(t, cluster.Config{Games: namedGame(), Players: players}), api
+}
 
+func TestDiscordInstanceAdmitsOnlyItsUsers(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	n, _ := startWithDiscord(t)
 	_, answer := do(t, "POST", n.url+"/v1/signin", `{"provider": "discord", "token": "code1"}`)
 	if !strings.Contains(answer, `"access_token":"token1"`) || !strings.Contains(answer, `"name":"Ada"`) {
 		t.Errorf("sign-in: %s", answer)
@@ -76,13 +85,50 @@ func TestDiscordInstanceAdmitsOnlyItsUsers(t *testing.T) {
 		check(t, err)
 	}
 
-	for _, status := range []int64{500, 401, 429, 0} { // the last request comes during the rate limit
+	_, err = start(t, cluster.Config{Games: namedGame()}).player("").Enter(ctx, "", "discord:i-1")
+	wantProblem(t, err, "refused", "no Discord provider")
+}
+
+func TestDiscordIsLeftAloneAfterARefusal(t *testing.T) {
+	t.Parallel()
+	for status, want := range map[int64]int64{500: 3, 401: 1, 403: 1, 429: 1} {
+		n, api := startWithDiscord(t)
+		p := n.player("")
+		_, err := p.SignIn(t.Context(), "discord", "code1")
+		check(t, err)
 		api.failWith.Store(status)
-		before := api.requests.Load()
-		_, err = member.Enter(ctx, "", "discord:i-1")
-		wantProblem(t, err, "unreachable", "provider")
-		if asked := api.requests.Load() > before; asked != (status != 0) {
-			t.Errorf("status %d: Discord was asked: %v", status, asked)
+		api.requests.Store(0)
+		for range 3 {
+			_, err = p.Enter(t.Context(), "", "discord:i-1")
+			wantProblem(t, err, "unreachable", "provider")
 		}
+		if got := api.requests.Load(); got != want {
+			t.Errorf("status %d: %d requests, want %d", status, got, want)
+		}
+	}
+}
+
+func TestOnePlayerCannotUseUpDiscordsLimit(t *testing.T) {
+	t.Parallel()
+	n, api := startWithDiscord(t)
+	from := []string{"X-Forwarded-For", "192.0.2.1"} // loopback has no limits
+	var account struct{ Token string }
+	_, answer := do(t, "POST", n.url+"/v1/signin", `{"provider": "discord", "token": "code1"}`, from...)
+	check(t, json.Unmarshal([]byte(answer), &account))
+	from = append(from, "Authorization", "Bearer "+account.Token)
+	api.requests.Store(0)
+	statuses := map[int]int{}
+	for _, call := range [][2]string{
+		{"enter", `{"match_name": "discord:i-1"}`}, {"enter", `{"match_name": "discord:i-2"}`},
+		{"signin", `{"provider": "discord", "token": "wrong"}`},
+	} {
+		for range 15 {
+			status, _ := do(t, "POST", n.url+"/v1/"+call[0], call[1], from...)
+			statuses[status]++
+		}
+	}
+	// One request confirms the player, and ten may fail. A slow run has a few more.
+	if got := api.requests.Load(); got > 15 || statuses[200] != 15 || statuses[429] < 15 {
+		t.Errorf("%d requests to Discord; statuses %v", got, statuses)
 	}
 }

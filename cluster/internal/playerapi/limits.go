@@ -208,7 +208,7 @@ func (l *limits) request(c caller, r *http.Request) *httpapi.Problem {
 }
 
 // guess charges for a code before it is looked up. refund is for a right one. A code that the address has tried lately
-// is free, because trying it again searches nothing.
+// is free, because trying it again searches nothing. The code "" is never free.
 func (l *limits) guess(c caller, code string) (refund func(), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -229,7 +229,9 @@ func (l *limits) guess(c caller, code string) (refund func(), err error) {
 	}
 	playerCodes.spend(&player.guessed)
 	l.addressCodes.spend(&addr.guessed)
-	addr.codes = append(slices.Delete(addr.codes, 0, max(0, len(addr.codes)+1-rememberCodes)), code)
+	if code != "" {
+		addr.codes = append(slices.Delete(addr.codes, 0, max(0, len(addr.codes)+1-rememberCodes)), code)
+	}
 	return func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()

@@ -74,7 +74,7 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) error {
 			return err
 		}
 	}
-	if err := a.checkInstance(r.Context(), v); err != nil {
+	if err := a.checkInstance(r, v); err != nil {
 		return err
 	}
 	if v.Action != "ticket" { // which may be from before the sign-in

@@ -141,6 +141,9 @@ func (s *Settings) verifier(name string, p providerSettings, dir string) (signin
 	if !isDiscord {
 		return signin.Steam{App: p.App, Identity: p.Identity, Key: key, URL: p.URL}.Verifier()
 	}
+	if strings.Contains(name, ":") {
+		return nil, errors.New("the name of a Discord provider must have no colon")
+	}
 	botKey, err := readKey(dir, p.BotKeyFile)
 	if err != nil {
 		return nil, fmt.Errorf("bot_key_file: %w", err)

@@ -48,7 +48,16 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 	if in.Token = strings.TrimSpace(in.Token); in.Token == "" {
 		return out, httpapi.Invalid("token is missing")
 	}
-	who, err := verify(r.Context(), in.Token, in.Nonce)
+	var who signin.Account
+	check := func() (err error) {
+		who, err = verify(r.Context(), in.Token, in.Nonce)
+		return err
+	}
+	if a.cfg.Settings().activities[in.Provider] == nil {
+		err = check()
+	} else if err = a.askDiscord(r, check); isProblem(err) {
+		return out, err
+	}
 	if err == nil && who.Subject == "" {
 		err = errors.New("the provider returned no subject")
 	}

@@ -13,19 +13,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 )
 
-// discordAgent has the form that Discord's API requires.
-const discordAgent = "DiscordBot (https://github.com/overtime-server/overtime, 1)"
+const (
+	discordAgent = "DiscordBot (https://github.com/overtime-server/overtime, 1)" // the API requires this form
+
+	wrongKeyPause = 30 * time.Second // Discord blocks an address that keeps sending a wrong key
+	confirmedFor  = 10 * time.Second // a player who is in an instance is not looked up again for so long
+	maxConfirmed  = 4096             // players; when there are more, all are forgotten
+)
 
 var (
 	discordID       = regexp.MustCompile(`^[0-9]{1,20}$`)
 	discordInstance = regexp.MustCompile(`^[A-Za-z0-9_-]{1,128}$`)
-
-	// errDiscordRefused means that the player's code or instance is unknown to Discord.
-	errDiscordRefused = errors.New("refused by Discord")
 )
 
 // Discord describes the application of a Discord Activity. Players sign in with the code from the authorize command of
@@ -36,8 +38,10 @@ type Discord struct {
 	BotToken string
 	URL      string // of the API; default: Discord's
 
-	// Until when Discord wants no requests, in Unix nanoseconds. It blocks addresses that ignore its rate limits.
-	signInsWait, instancesWait atomic.Int64
+	signIns, instances throttle
+
+	mu        sync.Mutex
+	confirmed map[[2]string]time.Time // by instance and player
 }
 
 // Verifier returns the check of authorization codes, which makes two requests to Discord for each.
@@ -62,7 +66,7 @@ func (d *Discord) verify(ctx context.Context, code, _ string) (Account, error) {
 	var grant struct {
 		AccessToken string `json:"access_token"`
 	}
-	if err := d.request(ctx, &d.signInsWait, "/oauth2/token", "", form, &grant); err != nil {
+	if err := d.request(ctx, &d.signIns, "/oauth2/token", "", form, &grant); err != nil {
 		return Account{}, fmt.Errorf("redeeming the code with the secret of key_file: %w", err)
 	}
 	var current struct {
@@ -71,7 +75,8 @@ func (d *Discord) verify(ctx context.Context, code, _ string) (Account, error) {
 			GlobalName   string `json:"global_name"`
 		}
 	}
-	if err := d.request(ctx, &d.signInsWait, "/oauth2/@me", "Bearer "+grant.AccessToken, nil, &current); err != nil {
+	// The limits of this request are those of one user's token, so they must not hold up others.
+	if err := d.request(ctx, &throttle{}, "/oauth2/@me", "Bearer "+grant.AccessToken, nil, &current); err != nil {
 		return Account{}, fmt.Errorf("reading the user: %w", err)
 	}
 	if current.User.ID == "" {
@@ -84,26 +89,41 @@ func (d *Discord) verify(ctx context.Context, code, _ string) (Account, error) {
 
 func discordAccount(user string) Account { return Account{Issuer: "discord", Subject: user} }
 
-// InInstance reports whether the account with a player id is connected to an instance of the Activity. It makes one
-// request to Discord. Its errors wrap ErrUnavailable.
-func (d *Discord) InInstance(ctx context.Context, instance, player string) (bool, error) {
+// CheckInstance returns nil if the account with a player id is connected to an instance of the Activity. It makes at
+// most one request to Discord. An error that does not wrap ErrUnavailable refuses the player.
+func (d *Discord) CheckInstance(ctx context.Context, instance, player string) error {
 	if !discordInstance.MatchString(instance) {
-		return false, nil
+		return errors.New("malformed instance id")
+	}
+	key := [2]string{instance, player}
+	d.mu.Lock()
+	known := time.Since(d.confirmed[key]) < confirmedFor
+	d.mu.Unlock()
+	if known {
+		return nil
 	}
 	var found struct{ Users []string }
 	path := "/applications/" + d.ClientID + "/activity-instances/" + instance
-	err := d.request(ctx, &d.instancesWait, path, "Bot "+d.BotToken, nil, &found)
-	if err != nil && !errors.Is(err, errDiscordRefused) {
-		return false, fmt.Errorf("reading the instance with the token of bot_key_file: %w", err)
+	if err := d.request(ctx, &d.instances, path, "Bot "+d.BotToken, nil, &found); err != nil {
+		return fmt.Errorf("reading the instance with the token of bot_key_file: %w", err)
 	}
-	return slices.ContainsFunc(found.Users, func(user string) bool { return discordAccount(user).ID() == player }), nil
+	if !slices.ContainsFunc(found.Users, func(user string) bool { return discordAccount(user).ID() == player }) {
+		return errors.New("the player is not among the instance's users")
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.confirmed == nil || len(d.confirmed) >= maxConfirmed {
+		d.confirmed = map[[2]string]time.Time{}
+	}
+	d.confirmed[key] = time.Now()
+	return nil
 }
 
-// request posts a form, or gets a path if form is nil, and decodes the response into out. After status 429, it fails
-// without a request for as long as Discord has asked.
-func (d *Discord) request(ctx context.Context, wait *atomic.Int64, path, auth string, form url.Values, out any) error {
-	if time.Now().UnixNano() < wait.Load() {
-		return fmt.Errorf("%w: waiting for Discord's rate limit", ErrUnavailable)
+// request posts a form, or gets a path if form is nil, and decodes the response into out. A rate limit or a wrong key
+// pauses the throttle.
+func (d *Discord) request(ctx context.Context, t *throttle, path, auth string, form url.Values, out any) error {
+	if !t.allow(time.Now()) {
+		return fmt.Errorf("%w: requests are held back by a rate limit, or after a wrong key", ErrUnavailable)
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, d.URL+path, strings.NewReader(form.Encode()))
 	if err != nil {
@@ -121,19 +141,23 @@ func (d *Discord) request(ctx context.Context, wait *atomic.Int64, path, auth st
 		return withoutURL(err)
 	}
 	defer resp.Body.Close()
+	body := json.NewDecoder(io.LimitReader(resp.Body, maxDocument))
 	switch resp.StatusCode {
 	case http.StatusOK:
-		if err := json.NewDecoder(io.LimitReader(resp.Body, maxDocument)).Decode(out); err != nil {
+		if err := body.Decode(out); err != nil {
 			return fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}
 		return nil
 	case http.StatusBadRequest, http.StatusNotFound:
-		return fmt.Errorf("%w with status %d", errDiscordRefused, resp.StatusCode)
+		var reason struct{ Error, Message string }
+		_ = body.Decode(&reason) // the status alone will do
+		return fmt.Errorf("status %d %.64q", resp.StatusCode, cmp.Or(reason.Error, reason.Message))
 	case http.StatusTooManyRequests:
 		seconds, _ := strconv.ParseFloat(resp.Header.Get("Retry-After"), 64) // without it, wait a second
-		wait.Store(time.Now().Add(time.Duration(min(max(seconds, 1), 3600) * float64(time.Second))).UnixNano())
-	case http.StatusUnauthorized:
-		return fmt.Errorf("%w: status 401, so the key is wrong", ErrUnavailable)
+		t.pause(time.Now().Add(time.Duration(min(max(seconds, 1), 3600) * float64(time.Second))))
+	case http.StatusUnauthorized, http.StatusForbidden:
+		t.pause(time.Now().Add(wrongKeyPause))
+		return fmt.Errorf("%w: status %d, so the key is probably wrong", ErrUnavailable, resp.StatusCode)
 	}
 	return fmt.Errorf("%w: status %d", ErrUnavailable, resp.StatusCode)
 }

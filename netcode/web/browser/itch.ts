@@ -42,6 +42,7 @@ export async function publish(internet: Internet, zip: string, problems: string[
 
   const tab = await (await internet.browser()).newPage();
   tab.on('pageerror', (error) => problems.push(error.message));
+  tab.on('console', (line) => line.text().includes('prediction') && problems.push(line.text()));
   await tab.goto('https://author.itch.io/mygame');
   const game = tab.frames()[1]!;
   await assert.rejects(game.evaluate(() => localStorage.length), /SecurityError/);

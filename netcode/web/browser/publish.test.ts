@@ -57,9 +57,10 @@ before(async () => {
   const files = { 'players.json': players, 'discord.secret': SECRET, 'discord.token': `${BOT_TOKEN}\n` };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(home, name), text);
   writeFileSync(path.join(home, 'secret'), randomBytes(32).toString('base64'));
-  for (let i = 0; i < 3; i++) {
-    const [listen, admin, gossip, link] = [await freePort(), await freePort(), await freePort(), await freePort()];
-    nodes.push({ ports: { listen, admin, gossip, link } });
+  const free = new Set<number>();
+  while (free.size < 12) free.add(await freePort());
+  for (const left = [...free]; left.length > 0; ) {
+    nodes.push({ ports: { listen: left.pop()!, admin: left.pop()!, gossip: left.pop()!, link: left.pop()! } });
   }
   // Each node has an address of its own, to which it redirects players by default.
   internet.hosts.set('play.example.com', { port: balance });
@@ -68,9 +69,10 @@ before(async () => {
     const flags = [
       ...Object.entries(node.ports).flatMap(([flag, port]) => [`--${flag}`, `127.0.0.1:${port}`]),
       '--join', nodes.map(({ ports }) => `127.0.0.1:${ports.gossip}`).join(), '--secret-file', 'secret', '--bots', '0',
+      '--log-level', 'warn',
       '--public-url', `wss://node${i}.example.com`, '--origins', ORIGINS, ...recipe('sh').trim().split(' '),
     ];
-    node.child = spawn(path.join(game, 'mygame'), flags, { cwd: home, stdio: 'ignore' });
+    node.child = spawn(path.join(game, 'mygame'), flags, { cwd: home, stdio: ['ignore', 'ignore', 'inherit'] });
   }
   for (const { ports } of nodes) {
     await until('a node', async () => (await fetch(`http://127.0.0.1:${ports.listen}/readyz`)).ok);
@@ -112,7 +114,7 @@ test('the zip plays on itch.io', async () => {
 test('an instance of the Activity is one match, for its users only, through a failover', async () => {
   const browser = await internet.browser();
   const blocked: string[] = [];
-  browser.on('console', (line) => line.text().includes('Content Security Policy') && blocked.push(line.text()));
+  browser.on('console', (line) => /Content Security Policy|prediction/.test(line.text()) && blocked.push(line.text()));
   internet.requests.length = 0;
   const friends = [await discord.open(browser, '1', 'i-1-gc-5-6'), await discord.open(browser, '2', 'i-1-gc-5-6')];
   const other = await discord.open(browser, '3', 'i-2-gc-5-7');

@@ -53,9 +53,9 @@ func ParseServer(address string) (*url.URL, error) {
 	return u, nil
 }
 
-// Read loads a web client, without hidden files such as .git or .env. It adds those files of client, which are the
-// ones that a server provides, that the web client needs.
-func Read(page, client fs.FS) (*Site, error) {
+// Read loads a web client, without hidden files such as .git or .env. served are the scripts of Overtime's client by
+// name, which a server provides beside the page. They are added if the page needs them.
+func Read(page fs.FS, served map[string][]byte) (*Site, error) {
 	s := &Site{files: map[string][]byte{}}
 	var total int64
 	if err := s.add(page, ".", &total); err != nil {
@@ -64,16 +64,19 @@ func Read(page, client fs.FS) (*Site, error) {
 	if s.files["index.html"] == nil {
 		return nil, errors.New("it has no index.html")
 	}
-	if !s.mentions("overtime.js") {
-		return s, s.checkCount()
-	}
-	scripts, err := fs.Glob(client, "overtime*.js")
-	for _, name := range scripts {
-		if err == nil && !strings.Contains(name, "react") {
-			s.files[name], err = fs.ReadFile(client, name) // a server prefers its own files too
+	for _, name := range s.names() {
+		if served[name] == nil && isOldClient(name, s.files[name]) {
+			return nil, fmt.Errorf("%s has an overtime-client that cannot be pointed at a server: "+
+				"update that package, and build again", name)
 		}
 	}
-	return s, errors.Join(err, s.checkCount())
+	if s.mentions("overtime.js") {
+		maps.Copy(s.files, served) // a server prefers these to the page's own too
+	}
+	if !s.mentions(serverMeta) {
+		return nil, errors.New("it does not contain Overtime's client: if it has a build step, build it first")
+	}
+	return s, s.checkCount()
 }
 
 // add reads a file or a folder. It follows symbolic links, whose loops end at the limits.

@@ -19,19 +19,15 @@ func folder(files map[string]string) fstest.MapFS {
 	return all
 }
 
-var client = folder(map[string]string{
-	"overtime.js": "v1/quickplay " + serverMeta, "overtime-predict.js": "", "overtime-react.js": "", "app.js": "",
-})
+var client = map[string][]byte{"overtime.js": []byte("overtime.seat " + serverMeta), "overtime-predict.js": {}}
 
 // pack returns the contents of the zip file of a web client.
 func pack(files map[string]string) (packed map[string]string, warnings []string, err error) {
 	server, _ := ParseServer("play.example.com/a&b")
+	var b bytes.Buffer
 	site, err := Read(folder(files), client)
 	if err == nil {
-		warnings, err = site.Point(server, 7)
-	}
-	var b bytes.Buffer
-	if err == nil {
+		warnings = site.Point(server, 7)
 		err = site.WriteZip(&b)
 	}
 	if err != nil {
@@ -77,8 +73,12 @@ func TestPathsBecomeRelative(t *testing.T) {
 			`@import "/lib/a.css"; p{background:url( '/a b.png' ), url(data:,/x)}`,
 			`@import "../lib/a.css"; p{background:url( '../a b.png' ), url(data:,/x)}`,
 		},
-		"a b.png": {`"/game.js"`, `"/game.js"`},
-		"empty":   {},
+		"help/more.html": {`<base href="/"><img src=/a(1).png>`, meta + `<base href="../"><img src="./a(1).png">`},
+		"help/a.js":      {"import(`/lib/${name}.js`)", "import(`../lib/${name}.js`)"},
+		"help/a.css":     {`p{background:URL("/a(1).png")}`, `p{background:URL("../a(1).png")}`},
+		"a(1).png":       {},
+		"a b.png":        {`"/game.js"`, `"/game.js"`},
+		"empty":          {},
 	}
 	page := map[string]string{".env": "secret", ".git/config": "", "lib/.DS_Store": ""}
 	for name, f := range files {
@@ -101,10 +101,15 @@ func TestPathsBecomeRelative(t *testing.T) {
 func TestPathsInScriptsGetAWarning(t *testing.T) {
 	_, warnings, err := pack(map[string]string{
 		"index.html": "<script src=/overtime.js></script>", "map.json": "{}", "art/1.png": "x",
-		"game.js": "fetch('/map.json?v=2'); load(`/art/${n}.png`); fetch('/map.json?v=2'); post('/shop'); s.split('/')",
-		"vite.js": "__vite__mapDeps([0]); var u=function(e){return`/`+e}",
+		"game.js": "fetch('/map.json?v=2'); load(`/art/${n}.png`); fetch('/map.json?v=2'); s.split('/');" +
+			"fetch('/shop'); server.fetch('/mine')",
+		"old.html": `<base href="/game/">`,
+		"vite.js":  "__vite__mapDeps([0]); var u=function(e){return`/`+e}",
 	})
-	want := []string{`game.js: the path "/map.json?v=2"`, `game.js: the path "/art/"`, "vite.js: its chunks"}
+	want := []string{
+		`game.js: the path "/map.json?v=2"`, `game.js: the path "/art/"`,
+		`game.js: the request for "/shop"`, "old.html: its paths", "vite.js: its chunks",
+	}
 	if err != nil || !slices.EqualFunc(warnings, want, strings.HasPrefix) {
 		t.Errorf("%v, %q", err, warnings)
 	}
@@ -120,7 +125,7 @@ func TestUnfitClientsAreRefused(t *testing.T) {
 		"no index.html":       {"dist/index.html": index},
 		"1000 files":          many, // with the two of the client
 		"240 characters":      {"index.html": index, strings.Repeat("a/", 120) + "b": ""},
-		"update that package": {"index.html": "<p>", "old.js": "v1/quickplay"},
+		"update that package": {"index.html": index, "lib/overtime.js": "overtime.seat"},
 		"build it first":      {"index.html": "<h1>The web client is not built yet</h1>"},
 	} {
 		if _, _, err := pack(files); err == nil || !strings.Contains(err.Error(), want) {

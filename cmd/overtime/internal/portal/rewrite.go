@@ -2,7 +2,7 @@ package portal
 
 import (
 	"bytes"
-	"errors"
+	"cmp"
 	"fmt"
 	"net/url"
 	"path"
@@ -21,7 +21,9 @@ const (
 
 // Each pattern has two groups: the text before an absolute path, and that path.
 var (
-	stylePath  = regexp.MustCompile(`(\burl\(\s*['"]?|@import\s*['"])(/[^'"()\n]*)`)
+	stylePath  = regexp.MustCompile(`(?i)(\burl\(\s*)(/[^)\s]*)`)
+	quotedPath = regexp.MustCompile(`(?i)((?:\burl\(|@import)\s*['"])(/[^'"\n]*)`)
+	fetchPath  = regexp.MustCompile("((?:^|[^.\\w])fetch\\(\\s*['\"`])(/[^/'\"`$\\n][^'\"`$\\n]*)")
 	importPath = regexp.MustCompile("((?:\\bfrom|\\bimport\\s*\\(?)\\s*['\"`])(/[^'\"`\\n]*)")
 	stringPath = regexp.MustCompile("(['\"`])(/[^'\"`$\\n]+)")
 	srcsetPath = regexp.MustCompile(`((?:^|,)\s*)(/[^\s,]*)`)
@@ -44,37 +46,36 @@ func (s *Site) mentions(text string) bool {
 	})
 }
 
+// isOldClient reports whether a file contains Overtime's client in a version that does not read the meta elements.
+func isOldClient(name string, content []byte) bool {
+	has := func(text string) bool { return bytes.Contains(content, []byte(text)) }
+	return (isPage(name) || isScript(name)) && has("overtime.seat") && !has(serverMeta)
+}
+
 // NeedsVersion reports whether the web client takes its version from the server, which is wrong for a copy that stays
 // on a portal while the server is updated.
 func (s *Site) NeedsVersion() bool { return s.mentions(".useServedVersion(") }
 
 // Point makes the web client use a server, and makes its absolute paths relative. version is that of the game, or 0
 // unless NeedsVersion. The warnings name paths that will not work, and that only the author can correct.
-func (s *Site) Point(server *url.URL, version uint32) (warnings []string, err error) {
-	if s.mentions("v1/quickplay") && !s.mentions(serverMeta) {
-		return nil, errors.New("it was built with an overtime-client that cannot be pointed at a server: " +
-			"update that package, and build it again")
-	}
-	if !s.mentions(serverMeta) {
-		return nil, errors.New("it does not contain Overtime's client: if it has a build step, build it first")
-	}
+func (s *Site) Point(server *url.URL, version uint32) (warnings []string) {
 	meta := fmt.Sprintf(`<meta name="%s" content="%s">`, serverMeta, html.EscapeString(server.String()))
 	if version != 0 {
 		meta += fmt.Sprintf(`<meta name="%s" content="%d">`, versionMeta, version)
 	}
 	for _, name := range s.names() {
-		r := rewriter{site: s, server: server, name: name}
+		r := rewriter{site: s, server: server, name: name, depth: strings.Count(name, "/")}
 		switch text := string(s.files[name]); {
 		case isPage(name):
 			s.files[name] = []byte(r.page(text, meta))
 		case isScript(name):
 			s.files[name] = []byte(r.script(text))
 		case hasExtension(name, ".css"):
-			s.files[name] = []byte(r.replace(stylePath, text))
+			s.files[name] = []byte(r.style(text))
 		}
 		warnings = append(warnings, r.warnings...)
 	}
-	return warnings, nil
+	return warnings
 }
 
 // rewriter changes the paths in one file.
@@ -82,6 +83,7 @@ type rewriter struct {
 	site     *Site
 	server   *url.URL
 	name     string
+	depth    int // folders between the top and what the file's paths are relative to
 	warnings []string
 }
 
@@ -100,11 +102,11 @@ func (r *rewriter) relative(ref string) string {
 	if r.site.files[u.Path[1:]] == nil && !r.isFolder(u.Path[1:]) {
 		return r.server.String() + below
 	}
-	if depth := strings.Count(r.name, "/"); depth > 0 {
-		return strings.Repeat("../", depth) + below
-	}
-	return "./" + below
+	return r.top() + below
 }
+
+// top returns the relative path of the web client's folder.
+func (r *rewriter) top() string { return cmp.Or(strings.Repeat("../", r.depth), "./") }
 
 // isFolder reports whether a path, such as "sprites/", begins the name of a file.
 func (r *rewriter) isFolder(prefix string) bool {
@@ -123,26 +125,43 @@ func (r *rewriter) replace(paths *regexp.Regexp, text string) string {
 	})
 }
 
+func (r *rewriter) style(text string) string {
+	return r.replace(quotedPath, r.replace(stylePath, text))
+}
+
 // script rewrites imports. Any other string may be relative to the page or to the script, or no path at all, so it only
 // gets a warning.
 func (r *rewriter) script(text string) string {
 	text = importPath.ReplaceAllStringFunc(text, func(found string) string {
 		parts := importPath.FindStringSubmatch(found)
+		if strings.Contains(parts[2], "${") && !strings.HasPrefix(parts[2], "//") {
+			return parts[1] + r.top() + parts[2][1:]
+		}
 		if !isScript(strings.SplitN(parts[2], "?", 2)[0]) {
 			return found // such as the text "from '/'"
 		}
 		return parts[1] + r.relative(parts[2])
 	})
 	for _, parts := range stringPath.FindAllStringSubmatch(text, -1) {
-		file, _, _ := strings.Cut(parts[2][1:], "?")
-		if r.site.files[file] != nil || r.isFolder(file) || r.isFolder(path.Dir(file)+"/") {
+		if r.isLocal(parts[2]) {
 			r.warn(fmt.Sprintf("the path %q will not be found on a portal: make it relative", parts[2]))
+		}
+	}
+	for _, parts := range fetchPath.FindAllStringSubmatch(text, -1) {
+		if !r.isLocal(parts[2]) {
+			r.warn(fmt.Sprintf("the request for %q will go to the portal: use server.fetch or server.url", parts[2]))
 		}
 	}
 	if strings.Contains(text, "__vite__mapDeps") && vitePreload.MatchString(text) {
 		r.warn("its chunks will not be found on a portal: set base: './' in vite.config.js")
 	}
 	return text
+}
+
+// isLocal reports whether an absolute path, or the beginning of one, leads to the web client's files.
+func (r *rewriter) isLocal(ref string) bool {
+	file, _, _ := strings.Cut(ref[1:], "?")
+	return r.site.files[file] != nil || r.isFolder(file) || r.isFolder(path.Dir(file)+"/")
 }
 
 func (r *rewriter) warn(text string) {
@@ -185,7 +204,7 @@ func (r *rewriter) page(text, meta string) string {
 func (r *rewriter) content(of html.Token, text string) string {
 	switch {
 	case of.Data == "style":
-		return r.replace(stylePath, text)
+		return r.style(text)
 	case of.Data == "script" && attribute(of, "type") == "importmap":
 		return r.replace(stringPath, text)
 	case of.Data == "script":
@@ -196,14 +215,24 @@ func (r *rewriter) content(of html.Token, text string) string {
 
 // attributes rewrites the paths in a tag, and reports whether there were any.
 func (r *rewriter) attributes(tag *html.Token) (changed bool) {
+	if strings.EqualFold(attribute(*tag, "http-equiv"), "Content-Security-Policy") {
+		r.warn("its Content-Security-Policy must allow connections to the server")
+	}
 	for i, a := range tag.Attr {
 		switch a.Key {
-		case "src", "href", "xlink:href", "poster", "action":
-			tag.Attr[i].Val = r.relative(a.Val)
+		case "src", "href", "xlink:href", "poster", "action", "data":
+			switch {
+			case tag.Data != "base":
+				tag.Attr[i].Val = r.relative(a.Val)
+			case a.Val == "/":
+				tag.Attr[i].Val, r.depth = r.top(), 0
+			case a.Val != "./" && a.Val != ".":
+				r.warn(fmt.Sprintf("its paths will not be found on a portal: remove <base href=%q>", a.Val))
+			}
 		case "srcset", "imagesrcset":
 			tag.Attr[i].Val = r.replace(srcsetPath, a.Val)
 		case "style":
-			tag.Attr[i].Val = r.replace(stylePath, a.Val)
+			tag.Attr[i].Val = r.style(a.Val)
 		}
 		changed = changed || tag.Attr[i].Val != a.Val
 	}

@@ -50,7 +50,7 @@ for (;;) {
     status.textContent = (error as Error).message;
     if (error instanceof ServerError && error.outdated) reload.hidden = false;
     // A ban or an old page lasts. A full town does not, and after an expired sign-in the player is a guest again.
-    if (error instanceof ServerError && (error.outdated || error.status === 403)) break;
+    if (error instanceof ServerError && (error.outdated || [400, 403, 404].includes(error.status))) break;
   }
   await new Promise((done) => setTimeout(done, 2000));
 }

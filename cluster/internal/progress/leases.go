@@ -222,10 +222,20 @@ func (s *Service) save(ctx context.Context, timeout time.Duration, x *store.Save
 
 func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) error {
 	leased, err := s.save(ctx, timeout, x, reclaim)
-	if err == nil && !leased {
+	if err == nil && !leased && !s.isRepeat(ctx, x) {
 		s.refusedSaves.Add(1)
 		s.cfg.Log.Warn("save rejected or deferred: the player has entered another match or deleted their data",
 			"player", x.Player, "game", x.Game)
 	}
 	return err
+}
+
+// isRepeat reports whether a rejected save is already stored. The player's next match has it flushed, so the match that
+// they have left often delivers it a second time.
+func (s *Service) isRepeat(ctx context.Context, x *store.Save) (repeat bool) {
+	_ = s.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
+		repeat, err = s.db.IsRepeat(ctx, x)
+		return err
+	})
+	return repeat
 }

@@ -97,6 +97,16 @@ func (c *conn) deferSave(row saveRow, x *Save) {
 	}
 }
 
+// IsRepeat reports whether a save with a revoked lease is no later than what that lease has already stored.
+func (s *Store) IsRepeat(ctx context.Context, x *Save) (repeat bool, err error) {
+	err = s.view(ctx, func(c *conn) {
+		repeat = c.row(`SELECT 1 FROM overtime_leases WHERE game = $2 AND lease = $3 AND base <> '' AND version >= $4
+			AND player IN ($1, (SELECT moved_to FROM overtime_players WHERE id = $1))`,
+			[]any{x.Player, x.Game, x.Lease, x.Version}, new(int))
+	})
+	return repeat, err
+}
+
 // discardDeferred keeps the version, so that a repeated delivery does not defer the save again.
 func (c *conn) discardDeferred(row saveRow, except int64) {
 	c.exec(`UPDATE overtime_leases SET version = deferred, deferred = 0, data = NULL

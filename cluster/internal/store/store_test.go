@@ -171,6 +171,12 @@ func TestSavesNeverRollBack(t *testing.T) {
 		}
 		second := enter("m2", "\x00\xfftwo")
 		save(first, 1<<41, "stale", false)
+		for version, want := range map[int64]bool{1 << 40: true, 1 << 41: false} {
+			repeat, err := s.IsRepeat(t.Context(), &Save{Player: "p", Game: "g", Lease: first, Version: version})
+			if err != nil || repeat != want {
+				t.Errorf("version %d is a repeat: %v, %v", version, repeat, err)
+			}
+		}
 		save(second, 1, "three", true)
 		third := enter("m1", "three")
 		save(first, 1<<42, "stale", false)

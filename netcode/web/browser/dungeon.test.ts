@@ -189,6 +189,9 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
   await both((player) => player.playsIn('crypt'));
   await victim.start('v1');
   await ada.picture('crypt');
+  await ada.page.evaluate(() => sessionStorage.clear()); // as in a new tab
+  await ada.page.reload();
+  await ada.playsIn('crypt');
 
   const crypt = (await protectedMatch('crypt')).match_id;
   for (const node of nodes) {

@@ -66,6 +66,7 @@ func (m *Crypt) checkDefeat(t *structs.Tick) {
 
 func (m *Crypt) carryHome(t *structs.Tick, _ Defeat) {
 	if !m.anybodyActive() {
+		t.Send(game.All, hero.Notice{Text: "Defeated! The villagers carry you home."})
 		m.sendHome(t, false, m.everybody()...)
 	}
 }

@@ -71,7 +71,8 @@ export function showCrypt(crypt: TypedMatch<Game>): (now: number) => void {
       disc(bolt, 0.11, '#ffe3c4');
     }
     darkness.draw(me, now);
-    for (const hero of state.heroes) drawHero(hero, hero === me, now); // friends show through the dark
+    for (const hero of state.heroes) if (hero !== me) drawHero(hero, false, now); // friends show through the dark
+    drawHero(me, true, now);
     for (const f of floaters) label(f.text, f, 0.7 + (now - f.born) / 1100, f.color, 0.42);
     endFrame();
   };

@@ -1,6 +1,6 @@
 // Connects to the town, follows the player into crypts and back, and starts the screen.
 
-import { bind, connect, Server, ServerError, type TypedMatch } from 'overtime-client';
+import { bind, connect, type Place, Server, ServerError, type TypedMatch } from 'overtime-client';
 import { finishSignIn, playerName } from './account';
 import { input } from './controls';
 import type { Game as Crypt } from './crypt.gen';
@@ -14,10 +14,17 @@ const status = byId('status');
 const reload = byId('reload');
 reload.onclick = () => location.reload();
 
+/** Returns the hero's seat in a crypt, which a closed tab or another device may have left, or else one in the town. */
+async function findPlace(name: string): Promise<Place> {
+  const crypt = (await server.matches()).find(({ game }) => game === 'crypt');
+  const seat = crypt && (await server.join({ match: crypt.match, name }).catch(() => undefined)); // it may be over
+  return seat ?? server.enter({ game: 'town', matchName: 'harbor', name });
+}
+
 /** Plays until the place is lost, as when all servers of a crypt fail. */
 async function play(name: string): Promise<void> {
-  // After a reload, this leads back to the player's seat, also if that is in a crypt.
-  const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name }));
+  status.textContent ||= 'Connecting…';
+  const client = connect(await findPlace(name));
 
   // One client follows all transfers. Each typed match is active while the player is in its game.
   const town: TypedMatch<Town> = bind(client, 'town');
@@ -34,7 +41,9 @@ async function play(name: string): Promise<void> {
   await new Promise<void>((lost) => {
     client.on('status', (s) => {
       status.textContent = s.text;
-      reload.hidden = !s.updateAvailable && !s.outdated;
+      const isOld = s.updateAvailable || s.outdated;
+      reload.hidden = !isOld && s.next !== 'stop'; // a newer tab has taken over, for example
+      reload.textContent = isOld ? 'Load the new version' : 'Play here';
       if (s.next === 'join') lost();
     });
   });

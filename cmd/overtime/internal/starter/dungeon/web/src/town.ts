@@ -39,7 +39,7 @@ export function showTown(town: Town, server: Server): (now: number) => void {
     showParty(me.party ?? '', state.villagers.filter((v) => v.partyID === me.partyID).map((v) => v.name).join('\n'));
     const use = byId('use');
     use.hidden = !atShop && !atGate;
-    use.textContent = atShop ? 'Shop (E)' : 'Descend (E)';
+    byId('usage').textContent = atShop ? 'Shop' : 'Descend';
     use.onclick = () => (atShop ? byId<HTMLDialogElement>('bag').showModal() : town.call('descend').catch(notify));
 
     if (state.tiles !== painted) [ground, painted] = [paintGround(state, 35, true), state.tiles];
@@ -107,6 +107,7 @@ function setUpTrade(town: Town, sheet: Sheet, atShop: boolean, neighbor: number 
 function setUpParty(town: Town, server: Server): (code: string, names: string) => void {
   const invite = byId<HTMLInputElement>('invite');
   invite.onfocus = () => invite.select();
+  byId('share').onclick = () => share(invite.value).catch(() => invite.focus()); // it can still be copied by hand
   byId('leave-party').onclick = () => town.call('leaveParty').catch(notify);
   return onChange((code: string, names: string) => {
     const invited = new URLSearchParams(location.search).get('party');
@@ -117,6 +118,12 @@ function setUpParty(town: Town, server: Server): (code: string, names: string) =
     invite.value = `${server.url}?party=${code}`; // not the page's address, which may be that of a portal's frame
     byId('members').replaceChildren(...names.split('\n').map((name) => element('li', {}, name)));
   });
+}
+
+async function share(url: string): Promise<void> {
+  if (navigator.share) return navigator.share({ url });
+  await navigator.clipboard.writeText(url);
+  notify('The link is copied');
 }
 
 function setUpBoard(town: Town, server: Server): void {

@@ -76,6 +76,7 @@ func TestPathsBecomeRelative(t *testing.T) {
 		"help/more.html": {`<base href="/"><img src=/a(1).png>`, meta + `<base href="../"><img src="./a(1).png">`},
 		"help/a.js":      {"import(`/lib/${name}.js`)", "import(`../lib/${name}.js`)"},
 		"help/a.css":     {`p{background:URL("/a(1).png")}`, `p{background:URL("../a(1).png")}`},
+		"links.html":     {`<a href="/help#top">`, meta + `<a href="./help/index.html#top">`},
 		"a(1).png":       {},
 		"a b.png":        {`"/game.js"`, `"/game.js"`},
 		"empty":          {},

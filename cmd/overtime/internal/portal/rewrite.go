@@ -22,7 +22,7 @@ const (
 // Each pattern has two groups: the text before an absolute path, and that path.
 var (
 	stylePath  = regexp.MustCompile(`(?i)(\burl\(\s*)(/[^)\s]*)`)
-	quotedPath = regexp.MustCompile(`(?i)((?:\burl\(|@import)\s*['"])(/[^'"\n]*)`)
+	quotedPath = regexp.MustCompile(`(?i)((?:\burl\(|\bimage-set\(|@import)\s*['"])(/[^'"\n]*)`)
 	fetchPath  = regexp.MustCompile("((?:^|[^.\\w])fetch\\(\\s*['\"`])(/[^/'\"`$\\n][^'\"`$\\n]*)")
 	importPath = regexp.MustCompile("((?:\\bfrom|\\bimport\\s*\\(?)\\s*['\"`])(/[^'\"`\\n]*)")
 	stringPath = regexp.MustCompile("(['\"`])(/[^'\"`$\\n]+)")
@@ -94,8 +94,8 @@ func (r *rewriter) relative(ref string) string {
 	if err != nil || u.Host != "" || u.Scheme != "" || !strings.HasPrefix(u.Path, "/") {
 		return ref
 	}
-	if strings.HasSuffix(u.Path, "/") && r.site.files[u.Path[1:]+"index.html"] != nil {
-		u.Path, u.RawPath = u.Path+"index.html", "" // portals serve no folders
+	if index := path.Join(u.Path, "index.html"); r.site.files[index[1:]] != nil {
+		u.Path, u.RawPath = index, "" // portals serve no folders
 		ref = u.String()
 	}
 	below := strings.TrimSpace(ref)[1:]

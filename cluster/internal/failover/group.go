@@ -209,6 +209,8 @@ func (g *group) handle(e *event) {
 		g.replaceDraining()
 	case eventSharedZone:
 		g.respread()
+	case eventDump:
+		e.dump <- g.describe()
 	case eventSnapshotFailed:
 		if g.source != nil {
 			g.source.BulkFailed(e.from)

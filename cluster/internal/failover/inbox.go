@@ -12,15 +12,16 @@ const inboxLimit = 1024
 // event is one thing that a group has to look at. Which fields count is at the kind.
 type event struct {
 	kind  eventKind
-	from  string     // node
-	body  []byte     // eventOwnership, eventJournal; both and eventSnapshot are the mail of other nodes
-	tick  uint32     // eventTick, eventFrozen
-	text  string     // eventCandidates: standby. eventMove: target
-	also  string     // eventCandidates: witness
-	unfit bool       // eventCandidates: a node that was asked to stand by has not got the rules
-	err   error      // eventLinkDown
-	snap  any        // eventSnapshot: *replica.Snapshot
-	check *exitCheck // eventExitCheck
+	from  string      // node
+	body  []byte      // eventOwnership, eventJournal; both and eventSnapshot are the mail of other nodes
+	tick  uint32      // eventTick, eventFrozen
+	text  string      // eventCandidates: standby. eventMove: target
+	also  string      // eventCandidates: witness
+	unfit bool        // eventCandidates: a node that was asked to stand by has not got the rules
+	err   error       // eventLinkDown
+	snap  any         // eventSnapshot: *replica.Snapshot
+	check *exitCheck  // eventExitCheck
+	dump  chan string // eventDump
 	done  chan error
 }
 
@@ -46,6 +47,7 @@ const (
 	eventMemberDraining                      // a member of the list is about to leave
 	eventSharedZone                          // two members of the list are in one zone
 	eventSnapshotFailed                      // a snapshot did not reach a follower
+	eventDump                                // a test wants a description of the group
 )
 
 // inbox is a queue with one reader. Everybody may put.

@@ -2,6 +2,7 @@ package failover
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 )
@@ -27,12 +28,25 @@ func (f *Failover) Count(c *admin.ClusterCounters) {
 	c.Errors["replica_refused"], c.Errors["replica_malformed"] = r.Refused.Load(), r.Malformed.Load()
 }
 
-// Dump shows what this node believes about a match, for tests that fail: the group may be changing it.
+// Dump describes this node's part in a match, for the messages of tests. It asks the group's goroutine, and waits for
+// up to a second.
 func (f *Failover) Dump(match string) string {
+	reply := make(chan string, 1)
 	g := f.get([]byte(match))
-	if g == nil {
+	if g == nil || !g.inbox.put(event{kind: eventDump, dump: reply}) {
 		return "no role"
 	}
-	return fmt.Sprintf("seeking %v, finished %v, running %v, source %v, standby %v, guard %+v", g.seeking, g.finished, g.running != nil, g.source != nil,
-		g.standby != nil, g.guard)
+	select {
+	case text := <-reply:
+		return text
+	case <-g.done:
+		return "no role"
+	case <-time.After(time.Second):
+		return "the group's goroutine is blocked"
+	}
+}
+
+func (g *group) describe() string {
+	return fmt.Sprintf("seeking %v, finished %v, running %v, source %v, standby %v, guard %+v",
+		g.seeking, g.finished, g.running != nil, g.source != nil, g.standby != nil, g.guard)
 }

@@ -69,7 +69,7 @@ func (m *Crypt) start(s game.Setup) (err error) {
 	m.Floor = min(s.Round, Floors)
 	m.Map, m.entrance, m.unplaced, err = level.Load("floor" + strconv.Itoa(int(m.Floor)))
 	for _, o := range m.unplaced {
-		if _, monster := breeds[Kind(o.Class)]; !monster && o.Class != string(Chest) {
+		if kindOf(o.Class) == "" && o.Class != string(Chest) {
 			return errors.New("floor " + strconv.Itoa(int(m.Floor)) + " has an object of unknown class " + o.Class)
 		}
 	}

@@ -138,7 +138,7 @@ func (m *Crypt) hurt(t *structs.Tick, h *Hero, damage int32) bool {
 	t.Send(game.All, Hit{X: h.X, Y: h.Y, Damage: damage, Player: h.Number})
 	if h.Health = max(0, h.Health-damage); h.Health == 0 {
 		h.Sheet.Gold -= h.Sheet.Gold / 5
-		t.Send(game.Own(h.Number), hero.Notice{Text: "You have fallen, and lost a fifth of your gold."})
+		t.Send(game.Own(h.Number), hero.Notice{Text: "You lose a fifth of your gold. Wait for a friend, or flee."})
 		h.Sheet.Save(t, h.Number)
 		m.checkDefeat(t)
 	}

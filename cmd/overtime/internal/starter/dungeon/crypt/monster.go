@@ -1,6 +1,7 @@
 package crypt
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/level"
@@ -66,8 +67,18 @@ type Bolt struct {
 // onThisFloor scales a monster's health or damage.
 func (m *Crypt) onThisFloor(n int32) int32 { return n * (2 + int32(m.Floor)) / 3 }
 
+// kindOf returns "" for a class that is no monster. With a conversion, Kind would be a plain string in TypeScript.
+func kindOf(class string) Kind {
+	for _, kind := range slices.Sorted(maps.Keys(breeds)) {
+		if string(kind) == class {
+			return kind
+		}
+	}
+	return ""
+}
+
 func (m *Crypt) place(t *structs.Tick, o level.Object) {
-	kind := Kind(o.Class)
+	kind := kindOf(o.Class)
 	b, monster := breeds[kind]
 	if !monster {
 		m.drop(t, o.Point, Loot{Kind: Chest})

@@ -125,7 +125,7 @@ func (r *playersRun) startNodes(nodes int) {
 		c.Webhook, c.SeatHold, c.PlayerRate, c.AdminRate = Webhook{}, time.Hour, 1000, 1000
 		c.SignIn = map[string]SignIn{"test": func(ctx context.Context, token string) (Account, error) {
 			a, err := verify(ctx, token, "")
-			return Account(a), err
+			return Account{Issuer: a.Issuer, Subject: a.Subject, Name: a.Name}, err
 		}}
 		c.OnAuth = func(_ context.Context, v *Visit) error {
 			v.Skill = 1000 // or ratings would delay matches

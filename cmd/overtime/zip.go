@@ -79,8 +79,8 @@ func zipClient(c *server.Call) error {
 
 // readSite reads the web client in a folder, or the arena's if that is "". out is where the zip file will be written.
 func readSite(folder, out string) (*portal.Site, error) {
-	if isDir(out) {
-		return nil, fmt.Errorf("--out: %s is a folder", out)
+	if isDir(out) || !isDir(filepath.Dir(out)) || !strings.EqualFold(filepath.Ext(out), ".zip") {
+		return nil, fmt.Errorf("--out %s: want a file that ends in .zip, in a folder that exists", out)
 	}
 	served := map[string][]byte{}
 	for _, at := range web.ClientPaths() {

@@ -30,6 +30,12 @@ var (
 	discordInstance = regexp.MustCompile(`^[A-Za-z0-9_-]{1,128}$`)
 )
 
+// unavailable is ErrUnavailable for a provider that does respond.
+type unavailable string
+
+func (u unavailable) Error() string { return string(u) }
+func (unavailable) Unwrap() error   { return ErrUnavailable }
+
 // Discord describes the application of a Discord Activity. Players sign in with the code from the authorize command of
 // the Embedded App SDK. Set the fields and call Verifier first. Its methods are then safe for concurrent use.
 type Discord struct {
@@ -123,7 +129,7 @@ func (d *Discord) CheckInstance(ctx context.Context, instance, player string) er
 // pauses the throttle.
 func (d *Discord) request(ctx context.Context, t *throttle, path, auth string, form url.Values, out any) error {
 	if !t.allow(time.Now()) {
-		return fmt.Errorf("%w: requests are held back by a rate limit, or after a wrong key", ErrUnavailable)
+		return unavailable("requests are held back by a rate limit, or after a wrong key")
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, d.URL+path, strings.NewReader(form.Encode()))
 	if err != nil {
@@ -155,9 +161,10 @@ func (d *Discord) request(ctx context.Context, t *throttle, path, auth string, f
 	case http.StatusTooManyRequests:
 		seconds, _ := strconv.ParseFloat(resp.Header.Get("Retry-After"), 64) // without it, wait a second
 		t.pause(time.Now().Add(time.Duration(min(max(seconds, 1), 3600) * float64(time.Second))))
+		return unavailable("Discord is limiting the rate of requests")
 	case http.StatusUnauthorized, http.StatusForbidden:
 		t.pause(time.Now().Add(wrongKeyPause))
-		return fmt.Errorf("%w: status %d, so the key is probably wrong", ErrUnavailable, resp.StatusCode)
+		return unavailable(resp.Status + ", so the key is probably wrong")
 	}
 	return fmt.Errorf("%w: status %d", ErrUnavailable, resp.StatusCode)
 }

@@ -47,6 +47,7 @@ function build(): void {
   cpSync(sdk, path.join(game, 'page/discord'), { recursive: true });
   const client = recipe('js').replace('@discord/embedded-app-sdk', './discord/index.mjs');
   edit('page/game.js', ['server.enter()', 'enter()'], [/const server = .*/, client]);
+  edit('page/index.html', ['<title>', `${recipe('html')}<title>`]);
   edit('game.go', ['import (', 'import (\n"strings"'], ['Version: 1,', `Version: 1,\n${recipe('go')}`]);
   run(game, overtime, 'build');
 }
@@ -138,6 +139,9 @@ test('an instance of the Activity is one match, for its users only, through a fa
   nodes[Number(/node(\d)/.exec(url)![1])]!.child!.kill('SIGKILL');
   const moved = await until('the failover', async () => [await theirMatch()].find((m) => m?.owner !== match.owner));
   assert.equal(moved.match_id, match.match_id);
+  const reloaded = friends[0]!.page().waitForEvent('framenavigated');
+  await friends[0]!.evaluate(() => void setTimeout(() => location.reload()));
+  await reloaded;
   for (const frame of friends) await walk(frame);
 
   assert.deepEqual(blocked, []);

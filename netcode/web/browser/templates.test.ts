@@ -52,9 +52,10 @@ async function play(t: TestContext, template: string, steps: (page: Page) => Pro
     const problems: string[] = [];
     const [, frame] = await publish(internet, path.join(game, 'web.zip'), problems);
     await frame.getByText('Connected').waitFor();
+    assert.deepEqual(problems, []);
     server.kill('SIGKILL');
     await page.getByText('Connected').waitFor({ state: 'hidden' });
-    assert.deepEqual([errors, problems], [[], []]);
+    assert.deepEqual(errors, []);
   } finally {
     server.kill('SIGKILL');
     await browser.close();

@@ -51,7 +51,7 @@ export function frame(f: FrameSpec): ArrayBuffer {
 export interface WelcomeSpec {
   match?: string; player?: number; hz?: number; every?: number; kinds?: KindSpec[]; resume?: string; sample?: number;
   command?: number; message?: number; standby?: string; tick?: number; epoch?: number; commandRate?: number;
-  redundancy?: boolean; game?: string;
+  redundancy?: boolean; game?: string; gameVersion?: number;
 }
 
 export function welcome(w: WelcomeSpec): ArrayBuffer {
@@ -70,6 +70,7 @@ export function welcome(w: WelcomeSpec): ArrayBuffer {
   const game = b.createString(w.game ?? '');
   Welcome.startWelcome(b);
   Welcome.addGame(b, game);
+  Welcome.addGameVersion(b, w.gameVersion ?? 0);
   Welcome.addMatch(b, match);
   Welcome.addPlayer(b, w.player ?? 7);
   Welcome.addHz(b, w.hz ?? 30);

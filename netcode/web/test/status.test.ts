@@ -209,3 +209,10 @@ test('development is on this machine or in a private network', () => {
   for (const u of ['ws://localhost:8080/v1/play', 'ws://127.0.0.1/', 'ws://192.168.1.5:8080/', 'ws://[::1]:8080/', 'ws://box.local/']) assert.ok(inDevelopment(u), u);
   for (const u of ['wss://play.example.com/', 'wss://10.example.com/', 'wss://localhost.example.com/', '']) assert.ok(!inDevelopment(u), u);
 });
+
+test('a page on a portal is offered no reload for a newer version', (t) => {
+  Object.assign(globalThis, { document: { querySelector: () => ({ content: 'https://play/' }) } });
+  t.after(() => Reflect.deleteProperty(globalThis, 'document'));
+  const r = new Rig(t, { clientVersion: 1 }).join({ gameVersion: 2 });
+  assert.deepEqual([r.client.welcome?.gameVersion, r.client.status.updateAvailable], [2, undefined]);
+});

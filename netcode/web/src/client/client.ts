@@ -13,6 +13,7 @@ import type { AnyKinds, Events, Kinds, Moved, Options, RowOf } from './options.j
 import { Commands, Inbox, Samples } from './outbox.js';
 import { CommandPacer, MESSAGE_MS } from './pacing.js';
 import { Picture } from './picture.js';
+import { portalServer } from './portal.js';
 import type { Foresight, Own } from './predict.js';
 import { QuietClock } from './quiet.js';
 import { REPLACED } from './race.js';
@@ -382,7 +383,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private tell(t: Trouble = FINE): void {
     if (this.leaving) return;
     const outdated = t.code === OUTDATED;
-    const updateAvailable = outdated || (this.welcome?.gameVersion ?? 0) > (this.o.clientVersion || Infinity);
+    const isBehind = (this.welcome?.gameVersion ?? 0) > (this.o.clientVersion || Infinity);
+    const updateAvailable = outdated || (isBehind && !portalServer()); // on a portal, a reload brings the same files
     const s: Status = {
       phase: this.phase, ...t, ...(outdated && { outdated }), ...(updateAvailable && { updateAvailable }),
     };

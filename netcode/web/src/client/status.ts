@@ -30,7 +30,7 @@ export interface Status extends Trouble {
   readonly phase: Phase;
   /** The client has ended because this page is too old for the server. Only a reload helps. */
   readonly outdated?: true;
-  /** The server has a newer version of the game than the page's clientVersion, or the page is outdated. */
+  /** The page is outdated, or is not on a portal and has a lower clientVersion than the server's game. */
   readonly updateAvailable?: true;
 }
 

@@ -1,6 +1,8 @@
 package playerapi_test
 
 import (
+	"encoding/json"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -54,10 +56,16 @@ func TestSaveReturnsFromAMatchThatDidNotChangeIt(t *testing.T) {
 		room := play(n.player("Bo").CreateRoom(ctx, client.RoomOptions{}))
 		n.operate(t, "POST", "/v1/matches/"+room.Match+"/pause", `{"paused":true}`) // so that it does not count the visit
 		play(ada.JoinCode(ctx, room.Code))
-		n.event(t, own.Match, "save 8")
 		own.disconnect()
+		tries := 0 // the room takes the lease a moment after Ada has joined, and until then saves succeed
 		eventually(t, "a save is rejected while Ada is in the room", func() bool {
-			return strings.Contains(n.operate(t, "GET", "/v1/store", ""), `"refused_saves":1`)
+			tries++
+			n.event(t, own.Match, "save 8."+strconv.Itoa(tries))
+			var status struct {
+				RefusedSaves int `json:"refused_saves"`
+			}
+			check(t, json.Unmarshal([]byte(n.operate(t, "GET", "/v1/store", "")), &status))
+			return status.RefusedSaves > 0
 		})
 		n.operate(t, "POST", "/v1/matches/"+room.Match+"/kick", `{"player":"`+own.Player+`"}`)
 		n.event(t, own.Match, "save 9")

@@ -49,7 +49,7 @@ func TestBatchesSurviveFailoverAndRollingUpgrade(t *testing.T) {
 			w.stop(old, 10*time.Second)
 		}
 		check("after a rolling upgrade")
-		w.checkCalm(true)
+		w.settle(func() { w.checkCalm(true) }) // gossip may still take the killed node for alive
 		w.checkHistories()
 	})
 }

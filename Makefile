@@ -17,7 +17,7 @@ FAULT    ?= kill
 BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
-PURE     := dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
+PURE     := game|structs|dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 CI_STEPS := lint site vuln api cross check-generated check-bundle test test-long new acme helm race-rest fuzz browser \
 	journey engines

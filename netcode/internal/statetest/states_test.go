@@ -160,7 +160,7 @@ func settle(t *testing.T, sc *scenario, all []*player, owner *node) {
 func TestSimStates(t *testing.T) {
 	d, runs := startDriver(t), *seeds
 	if runs == 0 {
-		if runs = 24; testing.Short() {
+		if runs = 24; testing.Short() || raceDetector {
 			runs = 6
 		}
 	}
@@ -192,7 +192,7 @@ func TestSimThinLinkPlays(t *testing.T) {
 		"a large map":       {crowd: 100, tiles: 20_000, loading: 18},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && c.loading > 2 {
+			if (testing.Short() || raceDetector) && c.loading > 2 {
 				t.Skip("takes seconds")
 			}
 			const playing = 15 // seconds

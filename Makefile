@@ -23,6 +23,10 @@ CI_STEPS := lint site vuln api cross check-generated check-bundle test test-long
 	journey engines
 CI_BACKGROUND := determinism race-sim
 
+# Without debug information, Go compiles an eighth faster. With the same flags, these targets share the build cache.
+run test-go test-long ci: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+run test-go test-long ci: export CGO_ENABLED := 0
+
 # List the targets
 help:
 	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# /{c=""}' Makefile
@@ -234,8 +238,7 @@ sim:
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
 
-# With the same flags, all steps share the build cache. Together, race-sim and race-rest are make race.
+# Together, race-sim and race-rest are make race.
 # Run every check that a change must pass; KEEP_GOING=1 continues after a failure
 ci:
-	@GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false" CGO_ENABLED=0 \
-		.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
+	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'

@@ -165,6 +165,9 @@ func TestDrainedNodeAdmitsItsPlayers(t *testing.T) {
 
 // A node whose drain is undone, during it or afterwards, is a full member again: it can be the only one that stays.
 func TestSimUndrain(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	for _, after := range []time.Duration{0, 20 * time.Millisecond, 90 * time.Second} {
 		seeds(t, 1, func(w *simWorld) {
 			w.busyCluster(3)

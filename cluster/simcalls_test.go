@@ -34,6 +34,9 @@ func (w *diskWorld) shopThrough(db *till, faults func(m *simMatch)) {
 
 // A shop charges once for each purchase, whatever happens to the owner of its match.
 func TestSimCallsThroughFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 2, func(sim *simWorld) {
 		w := sim.useDisks(sim.rng.IntN(2) == 0)
 		db := w.openBazaar(w.upTo(time.Second))

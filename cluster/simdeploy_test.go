@@ -70,6 +70,9 @@ func TestStopWaitsOnlyForRecentPlayers(t *testing.T) {
 // A node stops on a bad network, so that hand-overs are decided without their targets hearing of it. Afterwards every
 // match runs, or its players are told that it is lost.
 func TestSimStopOnABadNetwork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 2, func(w *simWorld) {
 		w.grow(5)
 		for range 20 {

@@ -500,6 +500,9 @@ func (w *diskWorld) populateCluster(size int) []*simNode {
 
 // Every match of a cluster that stops as a whole is parked exactly once, and continues.
 func TestSimParking(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	seeds(t, 4, func(sim *simWorld) {
 		w := &diskWorld{simWorld: sim}
 		nodes := w.populateCluster([]int{2, 3, 3, 4}[w.seed%4])

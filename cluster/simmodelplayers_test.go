@@ -19,6 +19,9 @@ const playersTabs = 4
 // TestSimPlayers takes random steps of players and operators on real nodes, and compares the nodes with a model after
 // each. rapid shrinks a failure to a short script, which can be added to TestPlayerScripts.
 func TestSimPlayers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	for _, c := range []struct {
 		name       string
 		nodes      int
@@ -28,9 +31,6 @@ func TestSimPlayers(t *testing.T) {
 			runs := c.few
 			if *simSeeds > 0 {
 				runs = max(1, *simSeeds/c.share)
-			}
-			if testing.Short() {
-				runs *= 5 // rapid divides by that
 			}
 			setFlags(t, map[string]any{
 				"rapid.checks": runs, "rapid.steps": 150, "rapid.seed": *simSeed<<32 + uint64(c.nodes),

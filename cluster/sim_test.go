@@ -28,6 +28,9 @@ func share(t *testing.T, few, of uint64, f func(w *simWorld)) {
 
 // these runs a simulation with so many seeds.
 func these(t *testing.T, n uint64, f func(w *simWorld)) {
+	if raceDetector && *simSeeds == 0 {
+		n = 1
+	}
 	for i := range n {
 		seed := *simSeed + i
 		if n == 1 {

@@ -55,6 +55,9 @@ func TestSimPlayers(t *testing.T) {
 
 // TestPlayerScripts has the scripts with which TestSimPlayers has found faults.
 func TestPlayerScripts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
 	for _, c := range []struct{ name, script string }{
 		{"a player who returns to an earlier seat can save", "quickplay 0 0; room 0 0; quickplay 0 0; save 0 0"},
 		{"a guest's token does not rename the account",

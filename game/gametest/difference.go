@@ -13,7 +13,8 @@ import (
 // cause is what usually makes two runs of the same events differ.
 func cause(def *game.Def, loaded bool) string {
 	if loaded && def.TypeInfo != "" { // a game on structs
-		return `probably a field tagged save:"-" changes after Start, or two pointers or slices refer to one value`
+		return `probably a field tagged save:"-" changes after Start, or two pointers or slices refer to one value, ` +
+			"or Rules.Loaded changes a state that is already up to date"
 	}
 	if loaded {
 		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it, " +

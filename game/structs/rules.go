@@ -30,8 +30,13 @@ type Rules[S any] struct {
 	// Start initializes the state for a round. It receives the zero state, apart from what Settings has set and the
 	// fields kept from the previous round. Start also runs before a saved state is loaded, and in each predicting
 	// client, where the seed differs. In those two cases no fields are kept. Loading overwrites the saved fields that
-	// Start has set, also with the values of an earlier version.
+	// Start has set, also with the values of an earlier version; see Loaded.
 	Start func(s *S, setup game.Setup) error
+
+	// Loaded brings a saved state up to date, for example with this version's map or prices. It runs before everything
+	// else in the first tick after a load. Servers load states at any time, and replicas at different ticks, so Loaded
+	// must not change a state that is already up to date. gametest.Check verifies that.
+	Loaded func(s *S, t *Tick)
 
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
 	Join func(s *S, t *Tick, p game.Player)
@@ -145,6 +150,7 @@ type match[S any] struct {
 	*program[S]
 	tick   Tick
 	writer writer
+	loaded bool // no tick has run since Load
 }
 
 func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
@@ -178,6 +184,10 @@ func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
 // Step implements game.Match.
 func (m *match[S]) Step(t *game.Tick) {
 	m.tick.Tick = t
+	if m.loaded && m.rules.Loaded != nil {
+		m.rules.Loaded(&m.state, &m.tick)
+	}
+	m.loaded = false
 	for i := range t.Events {
 		m.event(&t.Events[i])
 	}

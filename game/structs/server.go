@@ -270,7 +270,7 @@ func (m *match[S]) Save(b []byte) []byte { return m.format.save(b, unsafe.Pointe
 
 // Load implements game.Match.
 func (m *match[S]) Load(b []byte) error {
-	m.seats, m.deferred = nil, deferred{}
+	m.seats, m.deferred, m.loaded = nil, deferred{}, true
 	if isJSON(b) {
 		return Load(b, &m.state)
 	}

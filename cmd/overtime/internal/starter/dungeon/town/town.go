@@ -33,8 +33,7 @@ type Town struct {
 	Chat      []Line     `show:"all"`
 	Victories int32      `show:"all"`
 
-	square  level.Point // where players appear
-	current bool        `save:"-"` // the map and the stock are those of this version; see step
+	square level.Point // where players appear
 }
 
 // Villager is a player in the town.
@@ -68,11 +67,11 @@ func Game() game.Def {
 			Saves: true, SaveName: hero.SaveName,
 			Worlds: true, Named: checkName,
 		},
-		Start: func(m *Town, _ game.Setup) error { return m.build() },
-		Join:  (*Town).join,
-		Leave: (*Town).leave,
-		Input: structs.Input((*Town).walk),
-		Step:  (*Town).step,
+		Start:  func(m *Town, _ game.Setup) error { return m.build() },
+		Loaded: (*Town).rebuild,
+		Join:   (*Town).join,
+		Leave:  (*Town).leave,
+		Input:  structs.Input((*Town).walk),
 		Commands: []structs.Handler[Town]{
 			structs.Command("say", (*Town).say),
 			structs.Command("buy", (*Town).buy),
@@ -113,12 +112,8 @@ func (m *Town) build() (err error) {
 	return err
 }
 
-// step builds the town again after its state was loaded. Otherwise it would keep its first map and prices forever.
-func (m *Town) step(t *structs.Tick) {
-	if m.current || t.Predicting {
-		return
-	}
-	m.current = true
+// rebuild gives a town that an earlier version has saved the current map and prices.
+func (m *Town) rebuild(*structs.Tick) {
 	before := m.Tiles
 	_ = m.build() // it has succeeded in Start
 	if !slices.Equal(m.Tiles, before) {

@@ -177,6 +177,22 @@ func TestAFallenHeroIsNotLeftBehind(t *testing.T) {
 	}
 }
 
+func TestAFallenHeroWaitsBrieflyForAnOfflineFriend(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	sim, m := w.descend()
+	m.Heroes[1].Health = 0
+	m.Heroes[0].X++ // too far away to help
+	sim.Drop(m.Heroes[0].Number)
+	w.Run(10 * 30)
+	if at, _ := w.Where("bob"); at != sim {
+		t.Error("bob has gone before ada could reload her page")
+	}
+	w.Run(6 * 30)
+	if at, _ := w.Where("bob"); at != w.town {
+		t.Error("bob is still in the crypt")
+	}
+}
+
 // An offline player may be in another crypt by now. A seat in the town would take their save away from that crypt.
 func TestOfflineHeroesAreNotSentHome(t *testing.T) {
 	w := newParty(t, "ada", "bob")

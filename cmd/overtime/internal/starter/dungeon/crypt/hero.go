@@ -80,7 +80,7 @@ func (m *Crypt) join(t *structs.Tick, p game.Player) {
 
 func (m *Crypt) leave(t *structs.Tick, number uint32) {
 	m.Heroes = slices.DeleteFunc(m.Heroes, func(h Hero) bool { return h.Number == number })
-	m.checkDefeat(t)
+	m.checkDefeat(t, 3)
 }
 
 func (m *Crypt) act(t *structs.Tick, number uint32, in hero.Input) {
@@ -88,7 +88,11 @@ func (m *Crypt) act(t *structs.Tick, number uint32, in hero.Input) {
 	if h == nil {
 		return
 	}
-	h.Online, h.Swing, h.Dodge = t.Player(number).Online, max(0, h.Swing-1), max(0, h.Dodge-1)
+	if online := t.Player(number).Online; online != h.Online {
+		h.Online = online
+		m.checkDefeat(t, 15) // time for a reload
+	}
+	h.Swing, h.Dodge = max(0, h.Swing-1), max(0, h.Dodge-1)
 	if !h.active() {
 		return
 	}
@@ -140,7 +144,7 @@ func (m *Crypt) hurt(t *structs.Tick, h *Hero, damage int32) bool {
 		h.Sheet.Gold -= h.Sheet.Gold / 5
 		t.Send(game.Own(h.Number), hero.Notice{Text: "You lose a fifth of your gold. Wait for a friend, or flee."})
 		h.Sheet.Save(t, h.Number)
-		m.checkDefeat(t)
+		m.checkDefeat(t, 3)
 	}
 	return true
 }

@@ -55,18 +55,22 @@ func (m *Crypt) flee(t *structs.Tick, number uint32, _ struct{}) error {
 	return nil
 }
 
-// Defeat is the event of the timer that starts when the last active hero falls or leaves.
+// Defeat is the event of the timer that starts when the last active hero falls, leaves or loses the connection.
 type Defeat struct{}
 
-func (m *Crypt) checkDefeat(t *structs.Tick) {
+func (m *Crypt) checkDefeat(t *structs.Tick, seconds float64) {
 	if !m.anybodyActive() {
-		t.After(3, Defeat{})
+		t.After(seconds, Defeat{})
 	}
 }
 
 func (m *Crypt) carryHome(t *structs.Tick, _ Defeat) {
-	if !m.anybodyActive() {
-		t.Send(game.All, hero.Notice{Text: "Defeated! The villagers carry you home."})
-		m.sendHome(t, false, m.everybody()...)
+	if m.anybodyActive() {
+		return
 	}
+	fallen := m.everybody()
+	for _, number := range fallen {
+		t.Send(game.Own(number), hero.Notice{Text: "Defeated! The villagers carry you home."})
+	}
+	m.sendHome(t, false, fallen...)
 }

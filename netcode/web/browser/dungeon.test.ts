@@ -169,6 +169,15 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
   const bob = await Player.open(browser, 'Bob', slow, phone, invite.search);
   const both = (f: (player: Player) => Promise<unknown>) => Promise.all([ada, bob].map(f));
   await ada.inDialog('Party', (page) => page.locator('#members', { hasText: 'Bob' }).waitFor());
+  const code = await ada.page.locator('#code').textContent();
+  await bob.inDialog('Party', async (page) => {
+    await page.getByText('Leave the party').click();
+    await page.locator('#members', { hasNotText: 'Ada' }).waitFor();
+    await page.getByLabel('enter it here').fill(` ${code?.toUpperCase()}`);
+    await page.getByRole('button', { name: 'Join', exact: true }).click();
+    await page.locator('#members', { hasText: 'Ada' }).waitFor();
+    await bob.picture('party');
+  });
   await bob.page.getByLabel('Chat').fill('<b>Hello</b>');
   await bob.page.keyboard.press('Enter');
   await ada.page.getByText('Bob: <b>Hello</b>').waitFor();

@@ -103,18 +103,24 @@ function setUpTrade(town: Town, sheet: Sheet, atShop: boolean, neighbor: number 
   }));
 }
 
-/** Joins the party of the page's invite link. Returns a function that shows a party: its code and its names. */
+/** Joins a party by link or by code. Returns a function that shows a party: its code and its names. */
 function setUpParty(town: Town, server: Server): (code: string, names: string) => void {
   const invite = byId<HTMLInputElement>('invite');
   invite.onfocus = () => invite.select();
   byId('share').onclick = () => share(invite.value).catch(() => invite.focus()); // it can still be copied by hand
   byId('leave-party').onclick = () => town.call('leaveParty').catch(notify);
+  const join = (code: string) => town.call('joinParty', code).then(() => notify('You have joined the party'), notify);
+  byId('join-party').onsubmit = (event) => { // for portals and Discord, whose frames a link cannot reach
+    event.preventDefault();
+    void join(byId<HTMLInputElement>('friend').value.trim().toLowerCase());
+  };
   return onChange((code: string, names: string) => {
     const invited = new URLSearchParams(location.search).get('party');
     if (invited) {
       history.replaceState(null, '', pageAddress());
-      town.call('joinParty', invited).then(() => notify('You have joined the party'), notify);
+      void join(invited);
     }
+    byId('code').textContent = code;
     invite.value = `${server.url}?party=${code}`; // not the page's address, which may be that of a portal's frame
     byId('members').replaceChildren(...names.split('\n').map((name) => element('li', {}, name)));
   });

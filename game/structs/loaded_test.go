@@ -19,7 +19,7 @@ func tollRoadRules(toll int32) structs.Rules[tollRoad] {
 	return structs.Rules[tollRoad]{
 		Def:    game.Def{Name: "road", Version: 1, Exact: true},
 		Start:  func(r *tollRoad, _ game.Setup) error { r.Toll = toll; return nil },
-		Loaded: func(r *tollRoad, _ *structs.Tick) { r.Toll = toll },
+		Loaded: func(r *tollRoad) { r.Toll = toll },
 		Join:   func(r *tollRoad, _ *structs.Tick, _ game.Player) { r.Takings += r.Toll },
 	}
 }
@@ -56,8 +56,21 @@ func TestLoadedRunsOnceBeforeTheEventsOfTheNextTick(t *testing.T) {
 func TestCheckRejectsALoadedThatChangesACurrentState(t *testing.T) {
 	rules := tollRoadRules(1)
 	gametest.Check(t, rules.Game(), gametest.Options{})
-	rules.Loaded = func(r *tollRoad, _ *structs.Tick) { r.Toll++ }
+	rules.Loaded = func(r *tollRoad) { r.Toll++ }
 	if err := gametest.Verify(rules.Game(), gametest.Options{}); !strings.Contains(fmt.Sprint(err), "Rules.Loaded") {
 		t.Errorf("got %v", err)
 	}
+}
+
+func TestLoadedRoundsFloatsAsStartDoes(t *testing.T) {
+	type belt struct {
+		Speed float64 `show:"scale=10"`
+		Moved float64 `show:"scale=100"`
+	}
+	gametest.Check(t, structs.Rules[belt]{
+		Def:    game.Def{Name: "belt", Version: 1, Exact: true},
+		Start:  func(b *belt, _ game.Setup) error { b.Speed = 1.25; return nil },
+		Loaded: func(b *belt) { b.Speed = 1.25 },
+		Step:   func(b *belt, _ *structs.Tick) { b.Moved += b.Speed },
+	}.Game(), gametest.Options{})
 }

@@ -35,8 +35,8 @@ type Rules[S any] struct {
 
 	// Loaded brings a saved state up to date, for example with this version's map or prices. It runs before everything
 	// else in the first tick after a load. Servers load states at any time, and replicas at different ticks, so Loaded
-	// must not change a state that is already up to date. gametest.Check verifies that.
-	Loaded func(s *S, t *Tick)
+	// must not change a state that is already up to date. With Def.Exact, gametest.Check verifies that.
+	Loaded func(s *S)
 
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
 	Join func(s *S, t *Tick, p game.Player)
@@ -185,7 +185,8 @@ func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
 func (m *match[S]) Step(t *game.Tick) {
 	m.tick.Tick = t
 	if m.loaded && m.rules.Loaded != nil {
-		m.rules.Loaded(&m.state, &m.tick)
+		m.rules.Loaded(&m.state)
+		m.layout.root.round(unsafe.Pointer(&m.state), &m.writer.maps) // as after Start
 	}
 	m.loaded = false
 	for i := range t.Events {

@@ -113,7 +113,7 @@ func (m *Town) build() (err error) {
 }
 
 // rebuild gives a town that an earlier version has saved the current map and prices.
-func (m *Town) rebuild(*structs.Tick) {
+func (m *Town) rebuild() {
 	before := m.Tiles
 	_ = m.build() // it has succeeded in Start
 	if !slices.Equal(m.Tiles, before) {

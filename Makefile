@@ -25,7 +25,7 @@ CI_BACKGROUND := determinism race-sim
 
 # Without debug information, Go compiles an eighth faster. With the same flags, these targets share the build cache.
 run test-go test-long ci: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
-run test-go test-long ci: export CGO_ENABLED := 0
+run test-go test-long ci: export CGO_ENABLED ?= 0
 
 # List the targets
 help:

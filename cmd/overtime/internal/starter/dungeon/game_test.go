@@ -183,6 +183,10 @@ func TestAFallenHeroWaitsBrieflyForAnOfflineFriend(t *testing.T) {
 	m.Heroes[1].Health = 0
 	m.Heroes[0].X++ // too far away to help
 	sim.Drop(m.Heroes[0].Number)
+	w.Run(8 * 30)
+	sim.Return(m.Heroes[0].Number)
+	w.Step()
+	sim.Drop(m.Heroes[0].Number) // the wait begins again
 	w.Run(10 * 30)
 	if at, _ := w.Where("bob"); at != sim {
 		t.Error("bob has gone before ada could reload her page")

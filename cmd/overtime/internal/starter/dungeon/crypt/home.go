@@ -60,7 +60,8 @@ type Defeat struct{}
 
 func (m *Crypt) checkDefeat(t *structs.Tick, seconds float64) {
 	if !m.anybodyActive() {
-		t.After(seconds, Defeat{})
+		t.Cancel(m.defeat)
+		m.defeat = t.After(seconds, Defeat{})
 	}
 }
 

@@ -16,6 +16,8 @@ const (
 	standingAfter  = 300 * time.Millisecond // of running time in which the queue of late ticks never emptied
 	maxStretch     = 8                      // a match runs at no less than this fraction of its tick rate
 
+	burstGrowth   = 1.4             // of the allowance in each calm window after an isolated overload
+	isolatedAfter = 5 * time.Second // without a stretched tick, the next overload counts as isolated
 	releaseAfter  = time.Second     // without a stretched tick, the governor is inactive again
 	futileAfter   = 10              // windows at the greatest slowdown without a shorter wait, before it is undone
 	overloadAfter = time.Second     // of slowing down most players or starving, before the node counts as overloaded
@@ -41,6 +43,7 @@ type Governor struct {
 
 	late      time.Duration // greatest lateness in the last window
 	starved   time.Time     // since when every window has been overloaded; zero if the last one was not
+	isolated  bool          // the latest overload came long after the one before it, so it may be only a burst
 	calm      int           // calm windows in a row
 	allowance float64       // share of a core per player; 0: unlimited
 	since     time.Time     // when the allowance was introduced
@@ -71,9 +74,13 @@ func (g *Governor) pressure() *pressure {
 type tickSample struct {
 	wait    time.Duration // for a core, from when the tick could have started
 	late    time.Duration // behind the schedule
-	busy    time.Duration // since the last sample, if the match has had no break; else 0
 	demand  float64       // share of a core per player at the full tick rate
 	players int           // at least 1
+
+	// Since the last sample:
+	ran, dropped int64         // ticks; dropped does not count those that the governor left out ahead of time
+	busy         time.Duration // duration of the ticks that ran
+	losing       bool          // the match has had no break, and is not catching up
 }
 
 // pace is the governor's answer to a sample.
@@ -105,7 +112,9 @@ func (g *Governor) stretch(now time.Time, s tickSample) pace {
 	if g.allowance > 0 {
 		intervals = min(max(s.demand/g.allowance, 1), maxStretch)
 	}
-	g.pressure().use.add(now, s.busy)
+	if g.pressure().loss.add(s); s.losing {
+		g.pressure().use.add(now, s.busy)
+	}
 	w, players := &g.window, float64(s.players)
 	w.ticks++
 	w.wait += s.wait
@@ -137,30 +146,32 @@ func (g *Governor) advanceLocked(now time.Time) {
 	if g.pressure().use.cores = cores; g.quota == 0 || w.greatest <= g.quota {
 		g.withinQuota = now
 	}
-	g.pressure().use.advance(now)
+	saturated := g.pressure().use.endWindow(now)
 	wait := w.wait / time.Duration(max(1, w.ticks))
-	draining := w.late < g.late*3/4 && g.starved.IsZero() // the backlog of a stall
+	draining := w.late < g.late-calmWait && g.starved.IsZero() // the backlog of a stall
 	g.late = w.late
 	limit := standingAfter
 	if g.allowance > 0 { // the overload is known, so the governor reacts faster
 		limit /= 2
 	}
-	if w.standing > limit && wait > starvedWait && !draining || g.pressure().use.saturated() {
-		g.tightenLocked(now, w, wait)
+	if w.standing > limit && wait > starvedWait && !draining || saturated {
+		g.tightenLocked(now, w, wait, saturated)
 	} else {
 		g.relaxLocked(now, w.standing > longestStep && wait >= calmWait)
 	}
 	slowing := g.allowance > 0 && 2*w.slowed > w.players && now.Sub(g.since) >= overloadAfter
 	starving := !g.starved.IsZero() && now.Sub(g.starved) >= overloadAfter
-	if (slowing || starving || now.Sub(g.withinQuota) >= overloadAfter) && length < overloadFor {
+	lossy := g.pressure().loss.advance(now, cores)
+	dropping := lossy > 1 || lossy == 1 && now.Before(g.until) // one period may be a single stall
+	if (slowing || starving || dropping || now.Sub(g.withinQuota) >= overloadAfter) && length < overloadFor {
 		g.until = now.Add(overloadFor)
 	}
 }
 
 // tightenLocked follows an overloaded window.
-func (g *Governor) tightenLocked(now time.Time, w tickSums, wait time.Duration) {
+func (g *Governor) tightenLocked(now time.Time, w tickSums, wait time.Duration, saturated bool) {
 	if g.calm = 0; g.starved.IsZero() {
-		g.starved = now
+		g.starved, g.isolated = now, now.Sub(g.slowed) > isolatedAfter
 	}
 	if w.work == 0 { // all ticks are longer than the window
 		return
@@ -173,7 +184,7 @@ func (g *Governor) tightenLocked(now time.Time, w tickSums, wait time.Duration) 
 		if now.Sub(g.until) > overloadFor { // else the same overload continues
 			g.since = now
 		}
-	case g.allowance*0.75 > least || wait < g.before*3/4 || g.pressure().use.saturated():
+	case g.allowance*0.75 > least || wait < g.before*3/4 || saturated:
 		g.allowance, g.futile = max(min(g.allowance, typical)*0.75, least), 0
 	default: // something other than ticks keeps the process busy
 		if g.futile++; g.futile >= futileAfter {
@@ -187,6 +198,8 @@ func (g *Governor) relaxLocked(now time.Time, tight bool) {
 	g.starved, g.futile = time.Time{}, 0
 	if g.calm++; tight {
 		g.calm = 1
+	} else if g.isolated { // if the load is still there, the next overload is not isolated
+		g.allowance *= burstGrowth
 	}
 	g.allowance *= 1 + 0.02*float64(g.calm) // faster the longer it has been calm
 	if now.Sub(g.slowed) > releaseAfter {
@@ -195,8 +208,8 @@ func (g *Governor) relaxLocked(now time.Time, tight bool) {
 }
 
 // Overloaded reports whether for a second most players' matches have been slowed down, ticks have been queuing
-// without a break, or one match has needed more than the CPU quota. It stays true for 2 s after that ends. A node
-// should then take no new matches.
+// without a break, or one match has needed more than the CPU quota; or whether for two seconds matches have kept the
+// cores busy and still dropped ticks. It stays true for 2 s after that ends. A node should then take no new matches.
 func (g *Governor) Overloaded() bool {
 	if g == nil {
 		return false

@@ -58,6 +58,12 @@ func (c *modelCore) add(count int, cost time.Duration) {
 	}
 }
 
+func (c *modelCore) setCost(cost time.Duration) {
+	for _, m := range c.matches {
+		m.cost = cost
+	}
+}
+
 // run plays for some time, and returns the mean wait of a tick.
 func (c *modelCore) run(length time.Duration) time.Duration {
 	var waited, samples time.Duration
@@ -145,6 +151,11 @@ func randomly() func(time.Duration) bool {
 	}
 }
 
+// subtest runs a case in virtual time, so that its failure does not end the other cases.
+func subtest(t *testing.T, name string, f func(*testing.T)) {
+	t.Run(name, func(t *testing.T) { bubble(t, f) })
+}
+
 // A process that gets the CPU it needs is not slowed down, however unevenly it gets it.
 func TestGovernorIgnoresStalls(t *testing.T) {
 	const ms = time.Millisecond
@@ -170,14 +181,22 @@ func TestGovernorIgnoresStalls(t *testing.T) {
 		"quota, two":         {2, 2, 4 * ms, 30 * ms, nil, 29.5},
 		"quota, one, stalls": {2, 1, 8 * ms, 50 * ms, every(200, 90), 29.5},
 		"one slow match":     {2, 1, 65 * ms, 0, every(200, 20), 13},
+		"one large match":    {1, 1, 28 * ms, 0, every(3000, 150), 29},
+		"two large matches":  {2, 2, 30 * ms, 0, every(3000, 150), 29},
+		"quota, large match": {2, 1, 28 * ms, 100 * ms, every(3000, 150), 29},
+		"two share a core":   {1, 2, 14 * ms, 0, every(3000, 150), 29},
+		"four share a core":  {1, 4, 7 * ms, 0, every(3000, 150), 29},
+		"four share two":     {2, 4, 14 * ms, 0, every(3000, 150), 29},
+		"eight share a core": {1, 8, 3400 * time.Microsecond, 0, every(3000, 150), 29},
+		"many nearly fill":   {1, 28, ms, 0, every(3000, 150), 29},
 	} {
-		bubble(t, func(t *testing.T) {
+		subtest(t, name, func(t *testing.T) {
 			c := newModel(x.cores)
 			c.limit(x.stalled, x.quota)
 			c.add(x.matches, x.cost)
 			if c.run(12 * time.Second); c.hz() < x.hz || c.overloaded > 0 || !c.governor.slowed.IsZero() {
-				t.Errorf("%s: %.1f Hz, overloaded in %d polls, slowed down: %v",
-					name, c.hz(), c.overloaded, !c.governor.slowed.IsZero())
+				t.Errorf("%.1f Hz, overloaded in %d polls, slowed down: %v",
+					c.hz(), c.overloaded, !c.governor.slowed.IsZero())
 			}
 		})
 	}
@@ -205,31 +224,67 @@ func TestGovernorShowsOverload(t *testing.T) {
 		"quota of one core":       {2, 1, 65 * ms, 100 * ms, nil, 1},
 		"stalls":                  {1, 30, ms, 0, every(200, 90), 0.55},
 		"random stalls":           {2, 60, ms, 0, randomly(), 1},
+		"one match, slight":       {1, 1, 35 * ms, 0, nil, 1},
+		"one match, twofold":      {1, 1, 65 * ms, 0, nil, 1},
+		"one match per core":      {4, 4, 40 * ms, 0, nil, 4},
+		"two matches, stalls":     {2, 2, 26 * ms, 0, every(200, 90), 1.1},
+		"two matches, 1.5 cores":  {2, 2, 29 * ms, 150 * ms, nil, 1.5},
+		"two matches, slight":     {2, 2, 35 * ms, 0, nil, 2},
 		"ticks of 20 ms":          {2, 6, 20 * ms, 0, nil, 2},
 		"ticks of 65 ms":          {2, 6, 65 * ms, 0, nil, 2},
 		"ticks of 65 ms, 1 core":  {1, 6, 65 * ms, 0, nil, 1},
 		"ticks of 65 ms, starved": {2, 6, 65 * ms, 0, every(20, 17), 0.3},
 		"ticks of 65 ms, stalls":  {2, 6, 65 * ms, 0, every(20, 10), 1},
 	} {
-		bubble(t, func(t *testing.T) {
+		subtest(t, name, func(t *testing.T) {
 			c := newModel(x.cores)
 			c.limit(x.stalled, x.quota)
 			c.add(x.matches, x.cost)
 			c.run(5 * time.Second)
 			wait := c.run(15 * time.Second)
 			used := c.hz() * float64(x.matches) * x.cost.Seconds() / x.gets
-			t.Logf("%s: %.1f Hz, %.2f of the CPU, ticks wait %v", name, c.hz(), used, wait)
-			if c.overloaded < c.polls || used < 0.6 {
-				t.Errorf("%s: overloaded in %d of %d polls, %.2f of the CPU is used", name, c.overloaded, c.polls, used)
+			t.Logf("%.1f Hz, %.2f of the CPU, ticks wait %v", c.hz(), used, wait)
+			if c.overloaded < c.polls || used < 0.6 || x.stalled == nil && used < 0.8 {
+				t.Errorf("overloaded in %d of %d polls, %.2f of the CPU is used", c.overloaded, c.polls, used)
 			}
-			for _, m := range c.matches {
-				m.cost = time.Duration(x.gets / 4 * float64(time.Second) / 30 / float64(x.matches))
-			}
+			c.setCost(time.Duration(x.gets / 4 * float64(time.Second) / 30 / float64(x.matches)))
 			c.run(8 * time.Second)
 			if c.run(3 * time.Second); c.hz() < 28 || c.overloaded > 0 || c.governor.allowance > 0 {
-				t.Errorf("%s, afterwards: %.1f Hz, overloaded in %d polls", name, c.hz(), c.overloaded)
+				t.Errorf("afterwards: %.1f Hz, overloaded in %d polls", c.hz(), c.overloaded)
 			}
 		})
+	}
+}
+
+// A burst of work, such as many joins at once, slows matches down for little longer than it lasts.
+func TestGovernorRecoversFromBurst(t *testing.T) {
+	const ms = time.Millisecond
+	for name, x := range map[string]struct {
+		cores, matches int
+		cost           time.Duration
+	}{
+		"one match":    {1, 1, 28 * ms},
+		"two cores":    {2, 2, 28 * ms},
+		"four matches": {1, 4, 6 * ms},
+		"many matches": {1, 25, ms},
+	} {
+		for _, burst := range []time.Duration{400 * ms, 800 * ms, 2 * time.Second} {
+			subtest(t, name+"/"+burst.String(), func(t *testing.T) {
+				c := newModel(x.cores)
+				c.add(x.matches, x.cost)
+				c.run(2 * time.Second)
+				c.setCost(3 * x.cost)
+				c.run(burst)
+				c.setCost(x.cost)
+				c.run(time.Second)
+				if c.run(time.Second); c.hz() < 29 {
+					t.Errorf("%.1f Hz from 1 s to 2 s after the burst", c.hz())
+				}
+				if burst < overloadAfter && c.overloaded > 0 {
+					t.Errorf("overloaded in %d polls", c.overloaded)
+				}
+			})
+		}
 	}
 }
 

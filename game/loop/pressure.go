@@ -10,10 +10,11 @@ const (
 	maxPeriods  = 256                   // that a tickQueue remembers; the older half is forgotten
 )
 
-// pressure holds the two signs of overload.
+// pressure holds the signs of overload.
 type pressure struct {
 	queue tickQueue
 	use   coreUse
+	loss  tickLoss
 }
 
 // tickQueue finds a standing queue: a period in which at every instant some tick was late. A process with CPU to spare
@@ -56,19 +57,17 @@ const (
 )
 
 // coreUse finds an overload by few, long ticks. Those do not queue, because they preempt each other and only take
-// longer. It shows as at least one match per core that runs tick after tick without a break.
+// longer. It shows as at least one match per core that runs tick after tick without a break, and still falls behind.
 type coreUse struct {
 	cores  int
 	last   time.Time     // up to which excess is known
 	ends   []time.Time   // of the ticks that such matches are expected to run; at most 4 per core
 	excess time.Duration // a leaky bucket: their time beyond all but half a core
+	before time.Duration // excess at the end of the last window
 }
 
-// add notes that a match has been busy without a break since its last sample, and expects it to go on for as long.
+// add notes that such a match has been busy since its last sample, and expects it to go on for as long.
 func (u *coreUse) add(now time.Time, busy time.Duration) {
-	if busy == 0 {
-		return
-	}
 	if u.advance(now); len(u.ends) < 4*u.cores {
 		u.ends = append(u.ends, now.Add(busy))
 	}
@@ -86,4 +85,46 @@ func (u *coreUse) advance(now time.Time) {
 	u.ends = slices.DeleteFunc(u.ends, func(end time.Time) bool { return !end.After(now) })
 }
 
-func (u *coreUse) saturated() bool { return u.excess > saturatedAfter*time.Duration(u.cores) }
+// endWindow reports whether the cores were saturated in the window that ends now. They were not if the bucket is
+// draining, however full it still is: the slowdown has worked, and more of it would leave the cores idle.
+func (u *coreUse) endWindow(now time.Time) (saturated bool) {
+	u.advance(now)
+	saturated = u.excess > saturatedAfter*time.Duration(u.cores) && u.excess >= u.before
+	u.before = u.excess
+	return saturated
+}
+
+const (
+	lossPeriod = time.Second
+	lossShare  = 0.05 // of the ticks that were due
+	busyShare  = 0.75 // of the cores' time
+)
+
+// tickLoss finds an overload that slowing down would not relieve: a few heavy matches that keep the cores busy and
+// cannot keep their rate, but have short breaks because they drop their backlog. A stalled process with CPU to spare
+// drops ticks too, but its cores are mostly idle.
+type tickLoss struct {
+	start        time.Time // of the current period
+	busy         time.Duration
+	ran, dropped int64
+	periods      int // in a row with such a loss
+}
+
+func (l *tickLoss) add(s tickSample) {
+	l.busy, l.ran, l.dropped = l.busy+s.busy, l.ran+s.ran, l.dropped+s.dropped
+}
+
+// advance ends the current period if its time is up. It then returns how many in a row have had a loss, and else 0.
+func (l *tickLoss) advance(now time.Time, cores int) int {
+	length := now.Sub(l.start)
+	if length < lossPeriod {
+		return 0
+	}
+	next := tickLoss{start: now}
+	if l.busy.Seconds() > busyShare*float64(cores)*length.Seconds() &&
+		float64(l.dropped) > lossShare*float64(l.ran+l.dropped) {
+		next.periods = l.periods + 1
+	}
+	*l = next
+	return l.periods
+}

@@ -13,14 +13,18 @@ const longestTick = 500 * time.Millisecond
 type throttle struct {
 	free    time.Duration    // since when the match has been waiting for its next tick
 	recent  [4]time.Duration // durations of the last ticks, newest first
-	busy    time.Duration    // duration of the ticks since the last sample
+	ran     int64            // ticks since the last sample
+	busy    time.Duration    // their duration
+	dropped int64            // ticks that were due at that sample, and did not run
 	hurried bool             // the tick of that sample was due before the one before it had ended
+	peak    time.Duration    // greatest lateness since the match last had a break or dropped a tick
 	debt    float64          // intervals to leave out; the fraction carries over
 }
 
 // stepped notes a tick's duration, and when it ended.
 func (t *throttle) stepped(took, end time.Duration) {
 	copy(t.recent[1:], t.recent[:])
+	t.ran++
 	t.recent[0], t.free, t.busy = took, end, t.busy+min(took, max(longestBusy, 2*t.recent[1]))
 }
 
@@ -34,10 +38,13 @@ func (t *throttle) sample(now time.Duration, sched *schedule, players int) tickS
 		s.late = s.wait
 	}
 	hurried := due <= t.free
-	if hurried && t.hurried { // a single stall hurries a match only once
-		s.busy = t.busy
+	if !hurried || t.dropped > 0 {
+		t.peak = 0
 	}
-	t.busy, t.hurried = 0, hurried
+	// A single stall hurries a light match only once. A heavy one has no break for long, but it gains on its schedule.
+	s.losing = hurried && t.hurried && now-due >= t.peak
+	s.ran, s.busy, s.dropped = t.ran, t.busy, t.dropped
+	t.ran, t.busy, t.hurried, t.peak = 0, 0, hurried, max(t.peak, now-due)
 	return s
 }
 
@@ -55,7 +62,8 @@ func (t *throttle) take(now time.Duration, sched *schedule, p pace, slow bool) (
 		covered += 1 + int64(t.debt)
 		t.debt -= float64(int64(t.debt))
 	}
-	return run, due - int64(run), max(0, covered-due)
+	t.dropped = due - int64(run)
+	return run, t.dropped, max(0, covered-due)
 }
 
 // govern reports to the governor before the ticks that are due.

@@ -95,7 +95,7 @@ func New(cfg Config) (*Server, error) {
 // Stats returns the server's counters.
 func (s *Server) Stats() *Stats { return s.stats }
 
-// Overloaded reports whether the matches are being slowed down for lack of CPU; see loop.Governor.
+// Overloaded reports whether the matches need more CPU than the process gets; see loop.Governor.
 func (s *Server) Overloaded() bool { return s.governor.Overloaded() }
 
 // reportOverload logs when an overload begins and ends. Called by the sweeper.

@@ -16,19 +16,20 @@ const (
 	standingAfter  = 300 * time.Millisecond // of running time in which the queue of late ticks never emptied
 	maxStretch     = 8                      // a match runs at no less than this fraction of its tick rate
 
-	burstGrowth   = 1.4             // of the allowance in each calm window after an isolated overload
-	isolatedAfter = 5 * time.Second // without a stretched tick, the next overload counts as isolated
-	releaseAfter  = time.Second     // without a stretched tick, the governor is inactive again
-	futileAfter   = 10              // windows at the greatest slowdown without a shorter wait, before it is undone
-	overloadAfter = time.Second     // of slowing down most players or starving, before the node counts as overloaded
-	overloadFor   = 2 * time.Second // and for so long afterwards
+	burstGrowth   = 1.4              // of the allowance in each calm window after an isolated overload
+	isolatedAfter = 15 * time.Second // without a stretched tick, the next overload counts as isolated
+	releaseAfter  = time.Second      // without a stretched tick, the governor is inactive again
+	futileAfter   = 10               // windows at the greatest slowdown without a shorter wait, before it is undone
+	overloadAfter = time.Second      // of slowing down most players or starving, before the node counts as overloaded
+	overloadFor   = 2 * time.Second  // and for so long afterwards
 )
 
 // A Governor slows the matches of a process down while they need more CPU than it gets. Without one, overloaded matches
 // try to catch up, and starve the goroutines that keep links and connections alive.
 //
 // Late ticks alone do not make it act, because a stalled process (steal time, busy neighbours, SIGSTOP) has them too.
-// It acts when the process never catches up: see tickQueue and coreUse.
+// It acts when the process never catches up: see tickQueue and coreUse. A node that is only full is reported, but not
+// slowed down: see cpuBudget.
 //
 // It limits the CPU time per player, so the matches that cost the most per player leave out ticks first. The zero value
 // is ready to use, and a nil Governor slows nothing. Safe for concurrent use.
@@ -51,8 +52,6 @@ type Governor struct {
 	futile    int           // windows in a row in which the greatest slowdown has not shortened it
 	slowed    time.Time     // when a tick was last stretched
 	until     time.Time     // end of the overload
-
-	withinQuota time.Time // end of the last window in which no match needed more than the whole CPU quota
 }
 
 // SetQuota tells the governor how many cores' worth of CPU time the process may use; 0 is no limit.
@@ -78,8 +77,9 @@ type tickSample struct {
 	players int           // at least 1
 
 	// Since the last sample:
-	ran, dropped int64         // ticks; dropped does not count those that the governor left out ahead of time
+	ran, dropped int64         // ticks; those that the governor has left out are neither
 	busy         time.Duration // duration of the ticks that ran
+	need         time.Duration // estimated CPU time for both kinds
 	losing       bool          // the match has had no break, and is not catching up
 }
 
@@ -96,7 +96,6 @@ type tickSums struct {
 	wait            time.Duration
 	late, standing  time.Duration // maxima
 	work, demand    float64       // the sums of w and of w times the demand, where w is the demand of all players
-	greatest        float64       // w of one match
 	players, slowed float64       // each counted for every interval that their tick lasts
 }
 
@@ -112,14 +111,15 @@ func (g *Governor) stretch(now time.Time, s tickSample) pace {
 	if g.allowance > 0 {
 		intervals = min(max(s.demand/g.allowance, 1), maxStretch)
 	}
-	if g.pressure().loss.add(s); s.losing {
+	g.pressure().budget.add(s)
+	if s.losing {
 		g.pressure().use.add(now, s.busy)
 	}
 	w, players := &g.window, float64(s.players)
 	w.ticks++
 	w.wait += s.wait
 	w.late, w.standing = max(w.late, s.late), max(w.standing, g.pressure().queue.add(now, s.late))
-	w.work, w.greatest = w.work+s.demand*players, max(w.greatest, s.demand*players)
+	w.work += s.demand * players
 	w.demand += s.demand * players * s.demand
 	if w.players += players * intervals; intervals > 1 {
 		w.slowed += players * intervals
@@ -143,9 +143,7 @@ func (g *Governor) advanceLocked(now time.Time) {
 	if g.quota > 0 && g.quota <= 1 { // GOMAXPROCS follows a quota, but never goes below 2
 		cores = 1
 	}
-	if g.pressure().use.cores = cores; g.quota == 0 || w.greatest <= g.quota {
-		g.withinQuota = now
-	}
+	g.pressure().use.cores = cores
 	saturated := g.pressure().use.endWindow(now)
 	wait := w.wait / time.Duration(max(1, w.ticks))
 	draining := w.late < g.late-calmWait && g.starved.IsZero() // the backlog of a stall
@@ -161,9 +159,9 @@ func (g *Governor) advanceLocked(now time.Time) {
 	}
 	slowing := g.allowance > 0 && 2*w.slowed > w.players && now.Sub(g.since) >= overloadAfter
 	starving := !g.starved.IsZero() && now.Sub(g.starved) >= overloadAfter
-	lossy := g.pressure().loss.advance(now, cores)
-	dropping := lossy > 1 || lossy == 1 && now.Before(g.until) // one period may be a single stall
-	if (slowing || starving || dropping || now.Sub(g.withinQuota) >= overloadAfter) && length < overloadFor {
+	exceeded := g.pressure().budget.advance(now, min(float64(cores), cmp.Or(g.quota, float64(cores))))
+	full := exceeded > 1 || exceeded == 1 && now.Before(g.until) // one period may hold the backlog of a stall
+	if (slowing || starving || full) && length < overloadFor {
 		g.until = now.Add(overloadFor)
 	}
 }
@@ -207,9 +205,9 @@ func (g *Governor) relaxLocked(now time.Time, tight bool) {
 	}
 }
 
-// Overloaded reports whether for a second most players' matches have been slowed down, ticks have been queuing
-// without a break, or one match has needed more than the CPU quota; or whether for two seconds matches have kept the
-// cores busy and still dropped ticks. It stays true for 2 s after that ends. A node should then take no new matches.
+// Overloaded reports whether for a second most players' matches have been slowed down or ticks have been queuing
+// without a break, or whether for two seconds the matches have needed all cores or the whole CPU quota and have dropped
+// ticks. It stays true for 2 s after that ends. A node should then take no new matches.
 func (g *Governor) Overloaded() bool {
 	if g == nil {
 		return false

@@ -188,6 +188,9 @@ func TestGovernorIgnoresStalls(t *testing.T) {
 		"four share a core":  {1, 4, 7 * ms, 0, every(3000, 150), 29},
 		"four share two":     {2, 4, 14 * ms, 0, every(3000, 150), 29},
 		"eight share a core": {1, 8, 3400 * time.Microsecond, 0, every(3000, 150), 29},
+		"drops, one core":    {1, 4, 5 * ms, 0, every(1010, 250), 26},
+		"drops, two cores":   {2, 8, 5 * ms, 0, every(770, 230), 26},
+		"drops, many":        {2, 16, 2 * ms, 0, every(1000, 250), 26},
 		"many nearly fill":   {1, 28, ms, 0, every(3000, 150), 29},
 	} {
 		subtest(t, name, func(t *testing.T) {
@@ -227,6 +230,8 @@ func TestGovernorShowsOverload(t *testing.T) {
 		"one match, slight":       {1, 1, 35 * ms, 0, nil, 1},
 		"one match, twofold":      {1, 1, 65 * ms, 0, nil, 1},
 		"one match per core":      {4, 4, 40 * ms, 0, nil, 4},
+		"three share two cores":   {2, 3, 23 * ms, 0, nil, 2},
+		"twelve share eight":      {8, 12, 24 * ms, 0, nil, 8},
 		"two matches, stalls":     {2, 2, 26 * ms, 0, every(200, 90), 1.1},
 		"two matches, 1.5 cores":  {2, 2, 29 * ms, 150 * ms, nil, 1.5},
 		"two matches, slight":     {2, 2, 35 * ms, 0, nil, 2},
@@ -344,6 +349,18 @@ func TestGovernorSlowsExpensiveMatchesFirst(t *testing.T) {
 		if cheap < 29 || expensive > 15 || c.governor.Overloaded() {
 			t.Errorf("cheap matches run at %d Hz and expensive ones at %d Hz, overloaded: %v",
 				cheap, expensive, c.governor.Overloaded())
+		}
+	})
+}
+
+// A match that is too slow for one core does not close a node that has CPU left beside it.
+func TestGovernorIgnoresSlowMatch(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := newModel(2)
+		c.add(3, 6*time.Millisecond)
+		c.add(1, 65*time.Millisecond)
+		if c.run(10 * time.Second); c.matches[0].ticks < 295 || c.overloaded > 0 {
+			t.Errorf("%d ticks of a light match, overloaded in %d polls", c.matches[0].ticks, c.overloaded)
 		}
 	})
 }

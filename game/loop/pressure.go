@@ -12,9 +12,9 @@ const (
 
 // pressure holds the signs of overload.
 type pressure struct {
-	queue tickQueue
-	use   coreUse
-	loss  tickLoss
+	queue  tickQueue
+	use    coreUse
+	budget cpuBudget
 }
 
 // tickQueue finds a standing queue: a period in which at every instant some tick was late. A process with CPU to spare
@@ -95,36 +95,38 @@ func (u *coreUse) endWindow(now time.Time) (saturated bool) {
 }
 
 const (
-	lossPeriod = time.Second
-	lossShare  = 0.05 // of the ticks that were due
-	busyShare  = 0.75 // of the cores' time
+	budgetPeriod = time.Second
+	fullShare    = 0.95 // of the CPU time that the process may use
+	droppedShare = 0.02 // of the players' ticks
 )
 
-// tickLoss finds an overload that slowing down would not relieve: a few heavy matches that keep the cores busy and
-// cannot keep their rate, but have short breaks because they drop their backlog. A stalled process with CPU to spare
-// drops ticks too, but its cores are mostly idle.
-type tickLoss struct {
+// cpuBudget compares the CPU time that the matches need with what the process may use. The other signs say when
+// slowing down helps. This one only reports a node that is full, where ticks neither queue nor run back to back because
+// matches drop their backlog or a quota pauses them. The need is an estimate, so dropped ticks have to confirm it.
+type cpuBudget struct {
 	start        time.Time // of the current period
-	busy         time.Duration
-	ran, dropped int64
-	periods      int // in a row with such a loss
+	need         time.Duration
+	ran, dropped int64 // ticks times players
+	exceeded     int   // periods in a row
 }
 
-func (l *tickLoss) add(s tickSample) {
-	l.busy, l.ran, l.dropped = l.busy+s.busy, l.ran+s.ran, l.dropped+s.dropped
+func (b *cpuBudget) add(s tickSample) {
+	b.need += s.need
+	b.ran += s.ran * int64(s.players)
+	b.dropped += s.dropped * int64(s.players)
 }
 
-// advance ends the current period if its time is up. It then returns how many in a row have had a loss, and else 0.
-func (l *tickLoss) advance(now time.Time, cores int) int {
-	length := now.Sub(l.start)
-	if length < lossPeriod {
+// advance ends the current period if its time is up. It then returns how many in a row were over budget, and else 0.
+func (b *cpuBudget) advance(now time.Time, cores float64) int {
+	length := now.Sub(b.start)
+	if length < budgetPeriod {
 		return 0
 	}
-	next := tickLoss{start: now}
-	if l.busy.Seconds() > busyShare*float64(cores)*length.Seconds() &&
-		float64(l.dropped) > lossShare*float64(l.ran+l.dropped) {
-		next.periods = l.periods + 1
+	next := cpuBudget{start: now}
+	if b.need.Seconds() > fullShare*cores*length.Seconds() &&
+		float64(b.dropped) > droppedShare*float64(b.ran+b.dropped) {
+		next.exceeded = b.exceeded + 1
 	}
-	*l = next
-	return l.periods
+	*b = next
+	return b.exceeded
 }

@@ -15,7 +15,7 @@ type throttle struct {
 	recent  [4]time.Duration // durations of the last ticks, newest first
 	ran     int64            // ticks since the last sample
 	busy    time.Duration    // their duration
-	dropped int64            // ticks that were due at that sample, and did not run
+	dropped int64            // ticks that take dropped after that sample; waiting for a standby is no lack of CPU
 	hurried bool             // the tick of that sample was due before the one before it had ended
 	peak    time.Duration    // greatest lateness since the match last had a break or dropped a tick
 	debt    float64          // intervals to leave out; the fraction carries over
@@ -43,9 +43,21 @@ func (t *throttle) sample(now time.Duration, sched *schedule, players int) tickS
 	}
 	// A single stall hurries a light match only once. A heavy one has no break for long, but it gains on its schedule.
 	s.losing = hurried && t.hurried && now-due >= t.peak
-	s.ran, s.busy, s.dropped = t.ran, t.busy, t.dropped
+	s.ran, s.dropped, s.busy, s.need = t.ran, t.dropped, t.busy, t.need(cost, sched)
 	t.ran, t.busy, t.hurried, t.peak = 0, 0, hurried, max(t.peak, now-due)
 	return s
+}
+
+// need estimates the CPU time for the ticks that were due at the last sample. cost is that of one undisturbed tick.
+func (t *throttle) need(cost time.Duration, sched *schedule) time.Duration {
+	switch share := float64(cost) / sched.interval(); {
+	case share > 1: // a match cannot use more than one core
+		return t.busy
+	case share > 0.5: // few such matches fit, so it is stalls and not each other that lengthen their ticks
+		return t.busy + time.Duration(t.dropped)*cost
+	default:
+		return time.Duration(t.ran+t.dropped) * cost
+	}
 }
 
 // take removes the ticks that are due from a schedule, and decides how many of them run. dropped counts the others,

@@ -80,6 +80,7 @@ type tickSample struct {
 	ran, dropped int64         // ticks; those that the governor has left out are neither
 	busy         time.Duration // duration of the ticks that ran
 	need         time.Duration // estimated CPU time for both kinds
+	awaited      bool          // the match has left out a tick to wait for its standby
 	losing       bool          // the match has had no break, and is not catching up
 }
 
@@ -124,6 +125,11 @@ func (g *Governor) stretch(now time.Time, s tickSample) pace {
 	if w.players += players * intervals; intervals > 1 {
 		w.slowed += players * intervals
 		g.slowed = now
+	} else if s.awaited { // a slowdown too, but it must not keep the governor active: the standby may be slow for good
+		w.slowed += 2 * players // the interval that was left out, and that of the tick
+	}
+	if s.awaited { // the calm is no sign that a burst is over
+		g.isolated = false
 	}
 	// Without jitter, matches that were slowed down together would go on ticking together, and wait for each other.
 	intervals += (intervals - 1) * (float64(g.jitter.Uint64()>>11)/(1<<53) - 0.5)
@@ -157,11 +163,12 @@ func (g *Governor) advanceLocked(now time.Time) {
 	} else {
 		g.relaxLocked(now, w.standing > longestStep && wait >= calmWait)
 	}
+	few := w.slowed > 0 && 2*w.slowed <= w.players // expensive matches give way, and the others have room
 	slowing := g.allowance > 0 && 2*w.slowed > w.players && now.Sub(g.since) >= overloadAfter
 	starving := !g.starved.IsZero() && now.Sub(g.starved) >= overloadAfter
 	exceeded := g.pressure().budget.advance(now, min(float64(cores), cmp.Or(g.quota, float64(cores))))
 	full := exceeded > 1 || exceeded == 1 && now.Before(g.until) // one period may hold the backlog of a stall
-	if (slowing || starving || full) && length < overloadFor {
+	if (slowing || starving || full && !few) && length < overloadFor {
 		g.until = now.Add(overloadFor)
 	}
 }

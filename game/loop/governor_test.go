@@ -353,6 +353,19 @@ func TestGovernorSlowsExpensiveMatchesFirst(t *testing.T) {
 	})
 }
 
+// The node stays open without a break while a few heavy matches are slowed down, again and again, for the others.
+func TestGovernorDoesNotFlapBesideHeavyMatches(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := newModel(2)
+		c.add(20, 50*time.Microsecond)
+		c.add(2, 65*time.Millisecond)
+		c.run(5 * time.Second)
+		if c.run(20 * time.Second); c.overloaded > 0 {
+			t.Errorf("overloaded in %d of %d polls", c.overloaded, c.polls)
+		}
+	})
+}
+
 // A match that is too slow for one core does not close a node that has CPU left beside it.
 func TestGovernorIgnoresSlowMatch(t *testing.T) {
 	bubble(t, func(t *testing.T) {
@@ -389,6 +402,28 @@ func TestGovernorRecoversWithoutMatches(t *testing.T) {
 		}
 		if time.Sleep(2 * overloadFor); c.governor.Overloaded() {
 			t.Error("still overloaded")
+		}
+	})
+}
+
+// Matches that wait for their standbys leave the cores calm, but the overload is not over. It ends with the slowdown.
+func TestGovernorCountsWaitingForStandbys(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var g Governor
+		play := func(length time.Duration, s tickSample) (p pace) {
+			for range length / (10 * time.Millisecond) {
+				time.Sleep(10 * time.Millisecond)
+				s.demand, s.players = 0.01, 2
+				p = g.stretch(time.Now(), s)
+			}
+			return p
+		}
+		play(500*time.Millisecond, tickSample{wait: 40 * time.Millisecond, late: 40 * time.Millisecond})
+		if play(1500*time.Millisecond, tickSample{awaited: true}); !g.Overloaded() {
+			t.Error("not overloaded")
+		}
+		if p := play(4*time.Second, tickSample{awaited: true}); p.limited {
+			t.Error("slow standbys keep the governor active")
 		}
 	})
 }

@@ -62,6 +62,7 @@ func (m *Match) catchUp() bool {
 	p, slow := m.govern(now), m.load.took > m.interval()
 	n, dropped, skip := m.throttle.take(time.Since(m.began), &m.sched, p, slow)
 	if p.limited && m.awaitsStandby(now) {
+		m.throttle.awaited = true
 		m.cfg.Stats.Dropped.Add(uint64(dropped) + uint64(n))
 		return true
 	}

@@ -15,7 +15,8 @@ type throttle struct {
 	recent  [4]time.Duration // durations of the last ticks, newest first
 	ran     int64            // ticks since the last sample
 	busy    time.Duration    // their duration
-	dropped int64            // ticks that take dropped after that sample; waiting for a standby is no lack of CPU
+	dropped int64            // ticks that take dropped after that sample
+	awaited bool             // the ticks of that sample were left out for the standby
 	hurried bool             // the tick of that sample was due before the one before it had ended
 	peak    time.Duration    // greatest lateness since the match last had a break or dropped a tick
 	debt    float64          // intervals to leave out; the fraction carries over
@@ -44,6 +45,7 @@ func (t *throttle) sample(now time.Duration, sched *schedule, players int) tickS
 	// A single stall hurries a light match only once. A heavy one has no break for long, but it gains on its schedule.
 	s.losing = hurried && t.hurried && now-due >= t.peak
 	s.ran, s.dropped, s.busy, s.need = t.ran, t.dropped, t.busy, t.need(cost, sched)
+	s.awaited, t.awaited = t.awaited, false
 	t.ran, t.busy, t.hurried, t.peak = 0, 0, hurried, max(t.peak, now-due)
 	return s
 }

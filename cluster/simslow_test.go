@@ -1,11 +1,13 @@
 package cluster
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/simnet"
+	"github.com/overtime-server/overtime/game"
 )
 
 // TestSimSlowStandby: two nodes, and for a while (a round trip takes longer than a tick) each is too far from the other for a standby. The match goes on alone, says why, and is
@@ -66,4 +68,92 @@ func (w *simWorld) laggards() (count uint64) {
 		count += clusterErrors(n.Node)["duty_laggard"]
 	}
 	return count
+}
+
+// costlyLedger is a ledger whose steps take time while it is loaded.
+type costlyLedger struct {
+	game.Match
+	cost   time.Duration
+	loaded *atomic.Bool
+}
+
+func (m costlyLedger) Step(t *game.Tick) {
+	if m.loaded.Load() {
+		time.Sleep(m.cost)
+	}
+	m.Match.Step(t)
+}
+
+// costlyMatch starts a node with a match, and two more nodes. A step takes the given times on them until relieve is
+// called. With early, it does so before the two have joined.
+func (w *simWorld) costlyMatch(owner, others time.Duration, early bool) (m *simMatch, relieve func()) {
+	var loaded atomic.Bool
+	w.change = func(config *Config) {
+		def, cost := &config.Games[0], others
+		if w.started == 1 {
+			cost = owner
+		}
+		create := def.New
+		def.New = func(s game.Setup) (game.Match, error) {
+			match, err := create(s)
+			return costlyLedger{match, cost, &loaded}, err
+		}
+	}
+	w.grow(1)
+	m = w.create(w.nodes[0], 2)
+	if loaded.Store(early); early {
+		time.Sleep(3*time.Second + w.upTo(3*time.Second))
+	}
+	w.grow(2)
+	loaded.Store(true)
+	return m, func() { loaded.Store(false) }
+}
+
+// A stop migrates a match even if the other nodes replay its ticks no faster than the owner steps them, as in an
+// overloaded cluster. Its players see only a short pause.
+func TestSimStopBesideSlowNodes(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct{ owner, others time.Duration }{ // of a tick of 100 ms
+		"all too slow":      {150 * ms, 150 * ms},
+		"others too slow":   {50 * ms, 130 * ms},
+		"others far slower": {50 * ms, 300 * ms},
+	} {
+		t.Run(name, func(t *testing.T) {
+			share(t, 1, 10, func(w *simWorld) {
+				m, relieve := w.costlyMatch(c.owner, c.others, w.rng.IntN(2) == 0)
+				time.Sleep(5*time.Second + w.upTo(20*time.Second))
+				began := time.Now()
+				w.stop(w.nodes[0], 30*time.Second)
+				<-w.nodes[0].exited
+				if relieve(); len(w.hosts(m)) != 1 {
+					w.fail("the match was not migrated in %v", time.Since(began))
+				}
+				time.Sleep(5 * time.Second)
+				w.checkPlaying(m, false)
+				w.checkHistories()
+				p := m.players[0]
+				p.mu.Lock()
+				defer p.mu.Unlock()
+				for i, f := range p.frames[1:] {
+					if gap := f.at.Sub(p.frames[i].at); f.at.After(began) && gap > 2*time.Second {
+						w.fail("no frame for %v", gap)
+					}
+				}
+			})
+		})
+	}
+}
+
+// A node that replays a match exactly as fast as its owner steps it becomes its standby, however old its first
+// snapshot was.
+func TestSimEquallySlowStandby(t *testing.T) {
+	share(t, 3, 10, func(w *simWorld) {
+		m, relieve := w.costlyMatch(150*time.Millisecond, 150*time.Millisecond, true)
+		if !w.eventually(5*time.Second, func() bool { return w.allProtected() == nil }) {
+			w.fail("%v%s", w.allProtected(), w.dump(m))
+		}
+		relieve()
+		time.Sleep(3 * time.Second)
+		w.checkHistories()
+	})
 }

@@ -101,6 +101,20 @@ func (s *Source) BulkFailed(peer string) {
 	}
 }
 
+// SkipAhead sends a streaming receiver a new snapshot, so that it need not replay the ticks that it is behind. It
+// returns the tick up to which the match has to step for that snapshot, or 0 if the peer is no such receiver.
+func (s *Source) SkipAhead(peer string) uint32 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.receiver(peer)
+	if r == nil || r.phase != Streaming {
+		return 0
+	}
+	r.phase, r.sent, r.snap = Waiting, true, s.tick // serve sends only a newer one
+	s.pump(r)
+	return s.tick + uint32(len(s.deferred)) + 2 // a tick in progress may have missed the request
+}
+
 // Progress says how far a receiver is; ok is false for a peer that is none.
 func (s *Source) Progress(peer string) (p Progress, ok bool) {
 	s.mu.Lock()

@@ -57,11 +57,9 @@ func (g *group) runAction(a *guard.Action) {
 	case guard.ActPublish:
 		g.publish(a.Record)
 	case guard.ActFreeze:
-		g.freeze(a.Index)
-	case guard.ActThaw:
-		if g.running != nil {
-			g.running.Thaw()
-		}
+		g.pacer.last, g.pacer.limit = a.Index, noLimit
+		g.pace()
+	case guard.ActThaw: // ActMoveFailed follows, which also ends a wait before the last tick
 	case guard.ActMoveReady:
 		g.moveReady(a.Peer)
 	case guard.ActMoveFailed:
@@ -123,13 +121,6 @@ func (g *group) publish(r guard.Record) {
 func (g *group) send(peer string, m *guard.Message) {
 	g.buf = guard.Append(g.buf[:0], g.match, m)
 	_ = g.f.peers.Send(peer, KindOwnership, g.buf)
-}
-
-// freeze lets the match take no step after a tick.
-func (g *group) freeze(tick uint32) {
-	if g.running != nil {
-		g.running.Freeze(tick, func(at uint32) { g.inbox.put(event{kind: eventFrozen, tick: at}) })
-	}
 }
 
 // show tells the match which nodes protect it.

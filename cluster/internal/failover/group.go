@@ -40,7 +40,7 @@ type group struct {
 	config           host.Origin       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
 	stepped          time.Time         // follower: when its last tick came, about when the owner stepped it
-	tickTime         time.Duration     // follower: that its last tick took
+	tickTime         time.Duration     // follower: that its last tick took; 0 before the first
 	batch            []replica.Message // memory of followBatch
 	seeking          bool              // a question for candidates is on its way
 	unfit            bool              // owner: a node that was asked to stand by last has not got the rules
@@ -67,6 +67,9 @@ type ownerTerm struct {
 	releasing      bool         // the match is to stop with this node, and takes no new members
 	refusedBy      string       // the last node that could not load the match
 	delay          standbyDelay // of the standby
+	pacer          pacer        // of moves
+	candidateLag   lagTrend     // of the next standby
+	nextSkip       int64        // see skipEvery
 }
 
 // Kinds of one-way messages on links.
@@ -159,6 +162,8 @@ func (g *group) read() {
 		rest = rest[n:]
 	}
 	g.dropSlowStandby()
+	g.helpCandidate()
+	g.pace()
 	clear(events)
 	g.spare = events
 }
@@ -175,6 +180,7 @@ func (g *group) handle(e *event) {
 	case eventJournal:
 		g.replica(e.from, e.body)
 	case eventSnapshot:
+		g.inbox.snapshots.Add(-1)
 		g.swap(e.from, e.snap.(*replica.Snapshot))
 	case eventLinkUp:
 		g.guard.Up(now, e.from)
@@ -252,9 +258,16 @@ func (g *group) replica(from string, b []byte) {
 		}
 	default:
 		start := time.Since(g.began)
+		if m.Kind == replica.KindRecord && g.snapshotWaits() {
+			g.hold.Release(0)
+			return
+		}
 		g.follow(from, &m)
 		g.runActions()
-		g.tickTime = time.Since(g.began) - start
-		g.hold.Release(g.tickTime)
+		took := time.Since(g.began) - start
+		if m.Kind == replica.KindRecord {
+			g.tickTime = max(took, 1)
+		}
+		g.hold.Release(took)
 	}
 }

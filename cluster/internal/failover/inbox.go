@@ -3,6 +3,7 @@ package failover
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 // inboxLimit is how many events from other nodes may wait for one group: 10 s of a match at 30 Hz with all that the guards say. What comes
@@ -52,7 +53,8 @@ const (
 
 // inbox is a queue with one reader. Everybody may put.
 type inbox struct {
-	wake chan struct{} // room for one
+	wake      chan struct{} // room for one
+	snapshots atomic.Int32  // that were put; the reader subtracts those that it has handled
 
 	mu     sync.Mutex // guards the following
 	events []event
@@ -79,6 +81,9 @@ func (m *inbox) put(l event) bool {
 	}
 	if inbox {
 		m.inbox++
+	}
+	if l.kind == eventSnapshot {
+		m.snapshots.Add(1)
 	}
 	if l.body != nil {
 		start := len(m.bodies)

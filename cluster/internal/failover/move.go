@@ -22,6 +22,7 @@ func (g *group) startMove(target string, done chan error) {
 		done <- errors.New("the match cannot be migrated right now")
 	default:
 		g.move = done
+		g.pacer.begin(g.now(), target)
 	}
 }
 
@@ -38,6 +39,9 @@ func (g *group) moveReady(target string) {
 
 // moveFailed reports that the match did not reach the target.
 func (g *group) moveFailed(target string) {
+	if g.pacer.failed = g.now(); g.running != nil {
+		g.running.Thaw()
+	}
 	if target == g.refusedBy {
 		g.moveDone(replica.ErrRefused)
 		return

@@ -59,6 +59,10 @@ func (g *group) follow(from string, m *replica.Message) {
 	g.answer(from, answer, err)
 }
 
+// snapshotWaits reports whether a snapshot is queued. It replaces the records before it, whose replay could take many
+// seconds. If it turns out to be of no use, the standby asks for the ticks that it has missed.
+func (g *group) snapshotWaits() bool { return g.inbox.snapshots.Load() > 0 }
+
 // maxBatchWork bounds by how much a batch of records delays the acknowledgement of the first.
 const maxBatchWork = 2 * time.Millisecond
 
@@ -66,7 +70,7 @@ const maxBatchWork = 2 * time.Millisecond
 // at least 1. If taken is false, so many events are left to be handled one by one.
 func (g *group) followBatch(events []event) (n int, taken bool) {
 	from := events[0].from
-	if g.standby == nil || len(events) == 1 || !g.guard.Take(from, g.term) {
+	if g.standby == nil || len(events) == 1 || g.tickTime == 0 || g.snapshotWaits() || !g.guard.Take(from, g.term) {
 		return 1, false
 	}
 	g.batch = g.batch[:0]
@@ -86,7 +90,7 @@ func (g *group) followBatch(events []event) (n int, taken bool) {
 		g.answer(from, answer, nil)
 		g.runActions()
 		took := time.Since(start)
-		g.stepped, g.tickTime = start, took/time.Duration(n)
+		g.stepped, g.tickTime = start, max(took/time.Duration(n), 1)
 		g.hold.Release(took)
 	}
 	return n, taken

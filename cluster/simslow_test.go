@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -70,18 +71,39 @@ func (w *simWorld) laggards() (count uint64) {
 	return count
 }
 
-// costlyLedger is a ledger whose steps take time while it is loaded.
+// costlyLedger is a ledger whose steps take time.
 type costlyLedger struct {
 	game.Match
-	cost   time.Duration
-	loaded *atomic.Bool
+	cost func() time.Duration
 }
 
 func (m costlyLedger) Step(t *game.Tick) {
-	if m.loaded.Load() {
-		time.Sleep(m.cost)
-	}
+	time.Sleep(m.cost())
 	m.Match.Step(t)
+}
+
+// withCost makes the steps of a node's game take time. cost gets the number of copies that the node has made so far.
+func withCost(config *Config, cost func(copies int32) time.Duration) {
+	var copies atomic.Int32
+	create := config.Games[0].New
+	config.Games[0].New = func(s game.Setup) (game.Match, error) {
+		copies.Add(1)
+		match, err := create(s)
+		return costlyLedger{match, func() time.Duration { return cost(copies.Load()) }}, err
+	}
+}
+
+// longestGap returns the longest time without a frame that ended after since, or has not ended.
+func (p *simPlayer) longestGap(since time.Time) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	gap := time.Since(p.frames[len(p.frames)-1].at)
+	for i, f := range p.frames[1:] {
+		if f.at.After(since) {
+			gap = max(gap, f.at.Sub(p.frames[i].at))
+		}
+	}
+	return gap
 }
 
 // costlyMatch starts a node with a match, and two more nodes. A step takes the given times on them until relieve is
@@ -89,15 +111,16 @@ func (m costlyLedger) Step(t *game.Tick) {
 func (w *simWorld) costlyMatch(owner, others time.Duration, early bool) (m *simMatch, relieve func()) {
 	var loaded atomic.Bool
 	w.change = func(config *Config) {
-		def, cost := &config.Games[0], others
+		cost := others
 		if w.started == 1 {
 			cost = owner
 		}
-		create := def.New
-		def.New = func(s game.Setup) (game.Match, error) {
-			match, err := create(s)
-			return costlyLedger{match, cost, &loaded}, err
-		}
+		withCost(config, func(int32) time.Duration {
+			if !loaded.Load() {
+				return 0
+			}
+			return cost
+		})
 	}
 	w.grow(1)
 	m = w.create(w.nodes[0], 2)
@@ -131,13 +154,8 @@ func TestSimStopBesideSlowNodes(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				w.checkPlaying(m, false)
 				w.checkHistories()
-				p := m.players[0]
-				p.mu.Lock()
-				defer p.mu.Unlock()
-				for i, f := range p.frames[1:] {
-					if gap := f.at.Sub(p.frames[i].at); f.at.After(began) && gap > 2*time.Second {
-						w.fail("no frame for %v", gap)
-					}
+				if gap := m.players[0].longestGap(began); gap > 2*time.Second {
+					w.fail("no frame for %v", gap)
 				}
 			})
 		})
@@ -154,6 +172,40 @@ func TestSimEquallySlowStandby(t *testing.T) {
 		}
 		relieve()
 		time.Sleep(3 * time.Second)
+		w.checkHistories()
+	})
+}
+
+// A match that waits for a slow target runs on if that target hangs.
+func TestSimMoveToHangingTarget(t *testing.T) {
+	share(t, 2, 10, func(w *simWorld) {
+		w.grow(3)
+		m := w.create(w.nodes[0], 2)
+		time.Sleep(2 * time.Second)
+		var first atomic.Int32
+		var hung atomic.Bool
+		w.change = func(config *Config) {
+			withCost(config, func(copies int32) time.Duration {
+				if first.CompareAndSwap(0, copies); copies > first.Load() && !hung.Swap(true) { // the second snapshot
+					return 12 * time.Second
+				}
+				return 130 * time.Millisecond
+			})
+		}
+		w.grow(1)
+		owner := w.hosts(m)[0].Node
+		match := owner.host.Get(m.id)
+		if !w.eventually(5*time.Second, func() bool { tick, _ := match.Clock(); return tick%20 == 15 }) {
+			w.fail("the last checkpoint is never 15 ticks old")
+		}
+		began := time.Now()
+		ctx, cancel := context.WithTimeout(context.Background(), failover.MoveTime)
+		defer cancel()
+		err := owner.failover.Move(ctx, match, w.nodes[3].id)
+		time.Sleep(20 * time.Second)
+		if gap := m.players[0].longestGap(began); !hung.Load() || gap > 2500*time.Millisecond {
+			w.fail("the target hung: %v; no frame for %v; the move returned %v", hung.Load(), gap, err)
+		}
 		w.checkHistories()
 	})
 }

@@ -101,8 +101,9 @@ func (s *Source) BulkFailed(peer string) {
 	}
 }
 
-// SkipAhead sends a streaming receiver a new snapshot, so that it need not replay the ticks that it is behind. It
-// returns the tick up to which the match has to step for that snapshot, or 0 if the peer is no such receiver.
+// SkipAhead sends a streaming receiver a new snapshot, so that it need not replay the ticks that it is behind. It gets
+// no further ticks until it has acknowledged the snapshot. SkipAhead returns the tick up to which the match has to step
+// for the snapshot, or 0 if the peer is no such receiver.
 func (s *Source) SkipAhead(peer string) uint32 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

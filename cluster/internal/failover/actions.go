@@ -59,7 +59,8 @@ func (g *group) runAction(a *guard.Action) {
 	case guard.ActFreeze:
 		g.pacer.last, g.pacer.limit = a.Index, noLimit
 		g.pace()
-	case guard.ActThaw: // ActMoveFailed follows, which also ends a wait before the last tick
+	case guard.ActThaw:
+		g.thaw()
 	case guard.ActMoveReady:
 		g.moveReady(a.Peer)
 	case guard.ActMoveFailed:
@@ -121,6 +122,13 @@ func (g *group) publish(r guard.Record) {
 func (g *group) send(peer string, m *guard.Message) {
 	g.buf = guard.Append(g.buf[:0], g.match, m)
 	_ = g.f.peers.Send(peer, KindOwnership, g.buf)
+}
+
+// thaw lets a frozen match run on.
+func (g *group) thaw() {
+	if g.running != nil {
+		g.running.Thaw()
+	}
 }
 
 // show tells the match which nodes protect it.

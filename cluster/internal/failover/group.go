@@ -68,8 +68,7 @@ type ownerTerm struct {
 	refusedBy      string       // the last node that could not load the match
 	delay          standbyDelay // of the standby
 	pacer          pacer        // of moves
-	candidateLag   lagTrend     // of the next standby
-	nextSkip       int64        // see skipEvery
+	help           candidateHelp
 }
 
 // Kinds of one-way messages on links.
@@ -95,13 +94,14 @@ func (g *group) run() {
 	for {
 		now := g.now()
 		wait := time.Minute
-		if at := g.guard.Deadline(); at != math.MaxInt64 {
+		if at := min(g.guard.Deadline(), g.paceDeadline()); at != math.MaxInt64 {
 			wait = min(wait, max(0, time.Duration(at-now)*time.Millisecond))
 		}
 		if !g.await(wait) {
 			return
 		}
 		g.runActions()
+		g.pace()
 		if g.evicted || g.guard.Done(g.now()) { // not before the first event: a new guard has no part yet
 			return
 		}
@@ -163,7 +163,6 @@ func (g *group) read() {
 	}
 	g.dropSlowStandby()
 	g.helpCandidate()
-	g.pace()
 	clear(events)
 	g.spare = events
 }

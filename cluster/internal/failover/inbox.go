@@ -54,7 +54,7 @@ const (
 // inbox is a queue with one reader. Everybody may put.
 type inbox struct {
 	wake      chan struct{} // room for one
-	snapshots atomic.Int32  // that were put; the reader subtracts those that it has handled
+	snapshots atomic.Int32  // how many are queued, or taken and not handled yet
 
 	mu     sync.Mutex // guards the following
 	events []event

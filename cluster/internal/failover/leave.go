@@ -26,6 +26,7 @@ func (f *Failover) Leave(ctx context.Context) {
 	if f.peers.Alone() {
 		return
 	}
+	f.leaving.Store(true)
 	limit, reserve := drainTime, shutdownTime
 	if at, ok := ctx.Deadline(); ok {
 		reserve = min(shutdownTime, time.Until(at)*4/10)

@@ -39,9 +39,8 @@ func (g *group) moveReady(target string) {
 
 // moveFailed reports that the match did not reach the target.
 func (g *group) moveFailed(target string) {
-	if g.pacer.failed = g.now(); g.running != nil {
-		g.running.Thaw()
-	}
+	g.pacer.failed = g.now()
+	g.thaw() // it may have been waiting for the target
 	if target == g.refusedBy {
 		g.moveDone(replica.ErrRefused)
 		return

@@ -7,47 +7,58 @@ import (
 )
 
 // A node has to catch up with a running match before it can become its standby or its owner. It never does if it
-// replays ticks no faster than the owner steps them, as in an overloaded cluster. This file helps it.
+// replays ticks no faster than the owner steps them, as in an overloaded cluster. Such a follower gets a new snapshot,
+// and a match that is being moved waits for it.
 
 const (
-	trendPeriod = 1000   // ms in which a follower has to cut its lag by a quarter
-	seriesGap   = 2000   // ms after a failed attempt to move within which the next one continues its series
-	skipEvery   = 10_000 // ms between two snapshots for a candidate that is not the target of a move
-	replayLimit = 4      // ticks that a slow follower replays; further behind, it gets a snapshot
+	trendPeriod = 1000 // ms between two measurements of a follower's lag
+	seriesGap   = 2000 // ms after a failed attempt to move within which the next one continues its series
+	firstHold   = 2000 // ms for which a match stands still for a follower; during a stop, it doubles twice
+
+	closeLag    = 2 // ticks that a follower may be behind for the guard to count it as caught up
+	replayLimit = 4 // ticks that a slow follower replays; further behind, it gets a snapshot
 
 	noLimit = math.MaxUint32
 )
 
-// lagTrend says whether a follower catches up. Times are in ms. Pure; the zero value is ready to use.
+// lagTrend measures a follower's lag once per period. Times are in ms. Pure; the zero value is ready to use.
 type lagTrend struct {
 	measured int64 // when lag was measured; 0: not yet
 	lag      uint32
 }
 
-// stuck takes the lag in ticks of a follower that has a state. At the end of a period it reports whether the lag has
-// failed to shrink.
-func (t *lagTrend) stuck(now int64, lag uint32) bool {
+// stuck takes the lag in ticks. At the end of a period it reports whether the lag is still at least the given share of
+// what it was at the start.
+func (t *lagTrend) stuck(now int64, lag uint32, share float64) bool {
 	if t.measured != 0 && now-t.measured < trendPeriod {
 		return false
 	}
-	stuck := t.measured != 0 && 4*lag > 3*t.lag
+	stuck := t.measured != 0 && float64(lag) >= share*float64(t.lag)
 	t.measured, t.lag = now, lag
 	return stuck
 }
 
-// helpCandidate sends the next standby a new snapshot if it is stuck behind. Its first one may have been 2 s old.
+// candidateHelp is what helpCandidate knows about the next standby.
+type candidateHelp struct {
+	id      string
+	trend   lagTrend
+	skipped bool
+}
+
+// helpCandidate sends the next standby a new snapshot if it does not gain on the match, because its first one may have
+// been 2 s old. It does so once: a further snapshot would be no newer on arrival.
 func (g *group) helpCandidate() {
-	id, _ := g.guard.Candidates()
-	if id == "" || g.source == nil || g.move != nil {
-		g.candidateLag = lagTrend{}
+	h := &g.help
+	if id, _ := g.guard.Candidates(); id != h.id {
+		*h = candidateHelp{id: id}
+	}
+	if h.id == "" || h.skipped || g.source == nil || g.move != nil {
 		return
 	}
-	now := g.now()
-	if at, _ := g.source.Progress(id); at.Phase != replica.Streaming {
-		g.candidateLag = lagTrend{}
-	} else if g.candidateLag.stuck(now, at.Lag) && at.Lag > replayLimit && now >= g.nextSkip {
-		g.nextSkip = now + skipEvery
-		g.source.SkipAhead(id)
+	at, _ := g.source.Progress(h.id)
+	if at.Phase == replica.Streaming && h.trend.stuck(g.now(), at.Lag, 1) && at.Lag > replayLimit {
+		h.skipped = true
+		g.source.SkipAhead(h.id)
 	}
 }
 
@@ -55,15 +66,17 @@ func (g *group) helpCandidate() {
 // followers after each tick until it has moved. Times are in ms.
 type pacer struct {
 	// of a series of attempts
-	failed int64 // when the last attempt failed
-	trend  lagTrend
-	waits  bool
+	failed   int64 // when the last attempt failed
+	trend    lagTrend
+	waits    bool
+	timeouts int // waits that took too long
 
 	// of one attempt
 	target  string
 	skipped map[string]uint32 // followers that get a snapshot, and the tick by which it is made
 	last    uint32            // last tick on this node; noLimit until it is fixed
 	limit   uint32            // after which the match is frozen; noLimit if it is not
+	until   int64             // when a limit before the last tick is given up
 }
 
 // begin starts an attempt.
@@ -74,14 +87,30 @@ func (p *pacer) begin(now int64, target string) {
 	p.target, p.skipped, p.last, p.limit = target, map[string]uint32{}, noLimit, noLimit
 }
 
-// pace freezes a moving match at its last tick here, or earlier if it has to wait for a follower. The guard ends the
-// attempt, and with it the wait, if a follower makes no progress.
+// paceDeadline returns when pace has to be called at the latest, or math.MaxInt64. The guard's timers do not end a
+// wait, and a frozen match causes no events.
+func (g *group) paceDeadline() int64 {
+	if g.move == nil || g.running == nil || g.pacer.limit >= g.pacer.last {
+		return math.MaxInt64
+	}
+	return g.pacer.until
+}
+
+// pace freezes a moving match at its last tick here, or earlier if it has to wait for a follower. After a wait that
+// took too long the match runs on, which also repairs lost messages. It waits again only if this node is stopping,
+// because a longer pause is then better than a lost match.
 func (g *group) pace() {
 	if g.move == nil || g.running == nil {
 		return
 	}
-	p := &g.pacer
-	if at, _ := g.source.Progress(p.target); at.Phase == replica.Streaming && p.trend.stuck(g.now(), at.Lag) {
+	p, now := &g.pacer, g.now()
+	if now >= g.paceDeadline() {
+		p.waits, p.trend, p.timeouts = false, lagTrend{}, p.timeouts+1
+		clear(p.skipped)
+	}
+	at, _ := g.source.Progress(p.target)
+	stuck := at.Phase == replica.Streaming && p.trend.stuck(now, at.Lag, 0.75) && at.Lag > closeLag
+	if stuck && (p.timeouts == 0 || g.f.leaving.Load()) {
 		p.waits = true
 	}
 	limit := p.last
@@ -90,6 +119,10 @@ func (g *group) pace() {
 	}
 	if limit == p.limit {
 		return
+	}
+	if tick, _, _ := g.source.Last(); p.limit >= p.last || limit > tick { // a wait begins, or the match steps again
+		twoTicks := 2000 / int64(g.running.Config().Hz) // that it may step before it stands still
+		p.until = now + twoTicks + firstHold<<min(p.timeouts, 2)
 	}
 	switch p.limit = limit; limit {
 	case noLimit:
@@ -102,7 +135,7 @@ func (g *group) pace() {
 }
 
 // reach returns the tick up to which a match may step that waits for a follower. If that is far behind, it gets a
-// snapshot. Players do not wait for a follower's first snapshot, which may be large.
+// snapshot. A follower that has no state yet is not waited for.
 func (g *group) reach(follower string) uint32 {
 	p := &g.pacer
 	tick, _, _ := g.source.Last() // before the lag, so that a tick in between cannot raise the result

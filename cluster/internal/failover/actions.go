@@ -57,8 +57,7 @@ func (g *group) runAction(a *guard.Action) {
 	case guard.ActPublish:
 		g.publish(a.Record)
 	case guard.ActFreeze:
-		g.pacer.last, g.pacer.limit = a.Index, noLimit
-		g.pace()
+		g.freezeAtLast(a.Index)
 	case guard.ActThaw:
 		g.thaw()
 	case guard.ActMoveReady:

@@ -134,6 +134,14 @@ func (g *group) pace() {
 	}
 }
 
+// freezeAtLast fixes the match's last tick on this node. A wait before that tick keeps its deadline.
+func (g *group) freezeAtLast(tick uint32) {
+	if g.pacer.last = tick; g.pacer.limit >= tick {
+		g.pacer.limit = noLimit // so that pace freezes anew, and the guard hears when the match stands still
+	}
+	g.pace()
+}
+
 // reach returns the tick up to which a match may step that waits for a follower. If that is far behind, it gets a
 // snapshot. A follower that has no state yet is not waited for.
 func (g *group) reach(follower string) uint32 {

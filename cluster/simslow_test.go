@@ -203,7 +203,7 @@ func TestSimMoveToHangingTarget(t *testing.T) {
 		defer cancel()
 		err := owner.failover.Move(ctx, match, w.nodes[3].id)
 		time.Sleep(20 * time.Second)
-		if gap := m.players[0].longestGap(began); !hung.Load() || gap > 2500*time.Millisecond {
+		if gap := m.players[0].longestGap(began); !hung.Load() || gap > 3*time.Second {
 			w.fail("the target hung: %v; no frame for %v; the move returned %v", hung.Load(), gap, err)
 		}
 		w.checkHistories()

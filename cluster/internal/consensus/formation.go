@@ -36,6 +36,10 @@ func (n *Node) Leave() {
 	}
 }
 
+// Retire says that this node no longer waits for the group, and exits in a moment. It then founds no group: the others
+// stop reporting to it, so it would take their silence and an outdated list of voters for a lost quorum.
+func (n *Node) Retire() { n.retired = true }
+
 // staying reports whether a node is reachable and does not leave.
 func (n *Node) staying(id string) bool {
 	if id == n.cfg.ID {
@@ -181,7 +185,7 @@ func (n *Node) form() bool {
 		}
 	}
 	why := n.recovery()
-	if why == "" || !agreed || n.anyPeer(outranked) {
+	if why == "" || n.retired || !agreed || n.anyPeer(outranked) {
 		return false
 	}
 	candidates := n.candidates()

@@ -236,3 +236,6 @@ func (g *Group) SetTag(tag string) { _ = g.post(context.Background(), func(n *No
 
 // Leave is Node.Leave.
 func (g *Group) Leave() { _ = g.post(context.Background(), (*Node).Leave) }
+
+// Retire is Node.Retire.
+func (g *Group) Retire() { _ = g.post(context.Background(), (*Node).Retire) }

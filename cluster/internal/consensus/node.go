@@ -84,6 +84,7 @@ type Node struct {
 	unsteady int64 // when a peer last became reachable, or was seen to exit
 	orphaned int64 // when the leader was found to have exited; 0 after the campaign that follows
 	leftAt   int64 // when Leave was first called
+	retired  bool  // see Retire
 }
 
 // NewNode returns a node that is in no group yet.

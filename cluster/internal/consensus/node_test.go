@@ -443,6 +443,23 @@ func TestHandedOverCopyYieldsToItsGroup(t *testing.T) {
 	}
 }
 
+// A node that is about to exit founds no group, whatever it believes about the voters.
+func TestRetiredNodeDoesNotRecover(t *testing.T) {
+	for retired, generation := range map[bool]uint64{false: 2, true: 1} {
+		s, nodes := seeded(t, 3)
+		nodes[2].lingers = true
+		s.kill(nodes[0], false)
+		s.kill(nodes[1], false)
+		if nodes[2].Leave(); retired {
+			nodes[2].Retire()
+		}
+		s.add()
+		if s.run(time.Second); nodes[2].Status().Generation != generation {
+			t.Errorf("retired: %v%s", retired, s.dump())
+		}
+	}
+}
+
 // The node that outlasts the others in a stop of the whole cluster founds no group.
 func TestLastToLeaveDoesNotRecover(t *testing.T) {
 	s, nodes := seeded(t, 3)

@@ -209,3 +209,36 @@ func TestSimMoveToHangingTarget(t *testing.T) {
 		w.checkHistories()
 	})
 }
+
+// A match that is waiting for a slow target when the grace period runs out continues or gets a result.
+func TestSimGraceEndsWhileWaiting(t *testing.T) {
+	share(t, 2, 10, func(w *simWorld) {
+		w.useDisks(false)
+		disks := w.change
+		var loaded atomic.Bool
+		w.change = func(config *Config) {
+			disks(config)
+			owner := w.started == 1
+			var first atomic.Int32
+			withCost(config, func(copies int32) time.Duration {
+				switch first.CompareAndSwap(0, copies); {
+				case owner || !loaded.Load():
+					return 0
+				case copies > first.Load()+2:
+					return 4 * time.Second
+				}
+				return 300 * time.Millisecond
+			})
+		}
+		w.grow(1)
+		w.create(w.nodes[0], 2)
+		loaded.Store(true)
+		time.Sleep(3 * time.Second)
+		w.grow(2)
+		time.Sleep(w.upTo(5 * time.Second))
+		w.stop(w.nodes[0], 3*time.Second+w.upTo(9*time.Second))
+		<-w.nodes[0].exited
+		loaded.Store(false)
+		w.disks.checkAccounts()
+	})
+}

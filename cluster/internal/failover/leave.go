@@ -90,6 +90,7 @@ func (f *Failover) logUnmigrated(h *host.Match, why error) {
 // release takes the next step towards stopping a match that cannot be migrated, and reports whether none is left. A
 // match is parked or ended only once no other node can continue it.
 func (g *group) release(c *exitCheck) (done bool) {
+	g.pacer.waits, g.pacer.over = false, true // a frozen match cannot step to its end, and would get no result
 	l := g.guard.List()
 	switch {
 	case l.Witness != "" && g.guard.Record().Protected && c.stays[l.Standby]:

@@ -69,7 +69,8 @@ type pacer struct {
 	failed   int64 // when the last attempt failed
 	trend    lagTrend
 	waits    bool
-	timeouts int // waits that took too long
+	timeouts int  // waits that took too long
+	over     bool // the node has given up moving the match
 
 	// of one attempt
 	target  string
@@ -110,7 +111,7 @@ func (g *group) pace() {
 	}
 	at, _ := g.source.Progress(p.target)
 	stuck := at.Phase == replica.Streaming && p.trend.stuck(now, at.Lag, 0.75) && at.Lag > closeLag
-	if stuck && (p.timeouts == 0 || g.f.leaving.Load()) {
+	if stuck && !p.over && (p.timeouts == 0 || g.f.leaving.Load()) {
 		p.waits = true
 	}
 	limit := p.last

@@ -212,7 +212,10 @@ func TestSimMoveToHangingTarget(t *testing.T) {
 
 // A match that is waiting for a slow target when the grace period runs out continues or gets a result.
 func TestSimGraceEndsWhileWaiting(t *testing.T) {
-	share(t, 2, 10, func(w *simWorld) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
+	share(t, 8, 10, func(w *simWorld) {
 		w.useDisks(false)
 		disks := w.change
 		var loaded atomic.Bool

@@ -138,7 +138,7 @@ func (g *group) pace() {
 // freezeAtLast fixes the match's last tick on this node. A wait before that tick keeps its deadline.
 func (g *group) freezeAtLast(tick uint32) {
 	if g.pacer.last = tick; g.pacer.limit >= tick {
-		g.pacer.limit = noLimit // so that pace freezes anew, and the guard hears when the match stands still
+		g.pacer.limit = noLimit // so that pace calls Freeze again, with the callback that notifies the guard
 	}
 	g.pace()
 }

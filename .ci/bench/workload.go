@@ -57,9 +57,10 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 		return nil, err
 	}
 	defer players.kill()
-	before, err := scrape(ctx, nodes)
+	unprotected := func(m map[string]float64) bool { return w.nodes >= 3 && m["overtime_matches_unprotected"] > 0 }
+	before, err := scrapeUntil(ctx, nodes, func(m map[string]float64) bool { return !unprotected(m) })
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("waiting for the standbys of new matches: %w", err)
 	}
 	got, err := w.watch(ctx, l, servers, players)
 	if err != nil {
@@ -69,8 +70,8 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 	if err != nil {
 		return nil, err
 	}
-	if n := max(before["overtime_matches_unprotected"], after["overtime_matches_unprotected"]); w.nodes >= 3 && n > 0 {
-		return nil, fmt.Errorf("%.0f matches had no standby", n)
+	if unprotected(after) {
+		return nil, fmt.Errorf("%.0f matches had no standby", after["overtime_matches_unprotected"])
 	}
 	if before["overtime_overloaded"]+after["overtime_overloaded"] > 0 {
 		got["overloaded"] = 1
@@ -119,17 +120,14 @@ func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node
 		url, admin, _ := strings.Cut(p.ready, " ")
 		nodes = append(nodes, node{p, url, admin})
 	}
-	for {
-		m, err := scrape(ctx, nodes)
-		if err != nil {
-			return nodes, fmt.Errorf("waiting for the nodes: %w", err)
-		}
-		n := float64(w.nodes)
-		if m["overtime_ready"] == n && (n == 1 || m[`overtime_cluster_members{state="alive"}`] == n*n) {
-			return nodes, nil
-		}
-		time.Sleep(50 * time.Millisecond)
+	n := float64(w.nodes)
+	_, err = scrapeUntil(ctx, nodes, func(m map[string]float64) bool {
+		return m["overtime_ready"] == n && (n == 1 || m[`overtime_cluster_members{state="alive"}`] == n*n)
+	})
+	if err != nil {
+		return nodes, fmt.Errorf("waiting for the nodes: %w", err)
 	}
+	return nodes, nil
 }
 
 // times returns the warm-up and the window. Idle matches have so few events that they need longer ones.
@@ -251,6 +249,16 @@ func scrape(ctx context.Context, nodes []node) (map[string]float64, error) {
 		}
 	}
 	return sums, nil
+}
+
+// scrapeUntil repeats scrape until the metrics are ready, or ctx ends.
+func scrapeUntil(ctx context.Context, nodes []node, ready func(map[string]float64) bool) (map[string]float64, error) {
+	for {
+		if m, err := scrape(ctx, nodes); err != nil || ready(m) {
+			return m, err
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
 }
 
 func toJSON(v map[string]any) string {

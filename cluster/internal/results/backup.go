@@ -59,6 +59,8 @@ type backups struct {
 	all   map[string]backup
 	bytes int
 	done  map[string][]string // by node: matches whose results are delivered, which it has not been told yet
+
+	uncopied []string // this node's matches whose results no other node took; the last keepRecent, as in recent
 }
 
 // put keeps a result; false if there is no room.
@@ -126,6 +128,23 @@ func (b *backups) untold() map[string][]string {
 	return done
 }
 
+// copyLater notes results that have no second copy.
+func (b *backups) copyLater(matches ...string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.uncopied = append(b.uncopied, matches...)
+	b.uncopied = b.uncopied[max(0, len(b.uncopied)-keepRecent):]
+}
+
+// takeUncopied removes and returns up to backupsAtOnce of them.
+func (b *backups) takeUncopied() (matches []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	n := min(len(b.uncopied), backupsAtOnce)
+	matches, b.uncopied = b.uncopied[:n:n], b.uncopied[n:]
+	return matches
+}
+
 func (b *backups) count() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -160,11 +179,12 @@ func (s *Store) Delivered(from string, d Delivered) {
 }
 
 // replicate gives a result to a backup node, to first if that is possible, and returns its id; "" if there is none.
-func (s *Store) replicate(m Result, first string) string {
+// With deliver, that node stands in for the delivery too.
+func (s *Store) replicate(m Result, first string, deliver bool) string {
 	if s.peers == nil {
 		return ""
 	}
-	in := m.backup(s.hook != nil && !m.Unused)
+	in := m.backup(deliver && s.hook != nil && !m.Unused)
 	for _, node := range s.backupNodes(m.ID, first) {
 		ctx, cancel := context.WithTimeout(s.life, backupTime)
 		err := s.peers.Keep(ctx, node, in)
@@ -234,9 +254,15 @@ func (s *Store) syncBackups() {
 		if !ok {
 			continue // it has just arrived
 		}
-		node := s.replicate(s.recent.held.complete(m), "")
+		node := s.replicate(s.recent.held.complete(m), "", true)
 		if s.hook.replicated(seq, m.ID, node); node == "" {
 			return // there is nobody, or nobody answers
+		}
+	}
+	for list := s.backups.takeUncopied(); len(list) > 0; list = list[1:] {
+		if m, ok := s.recent.get(list[0]); ok && s.replicate(m, "", false) == "" {
+			s.backups.copyLater(list...)
+			return
 		}
 	}
 }

@@ -45,6 +45,30 @@ func TestHandOverOfPendingDeliveries(t *testing.T) {
 	})
 }
 
+// A result that no node took when its match ended gets its second copy later, although it has been delivered by then.
+func TestFailedBackupIsRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &receiver{t: t, got: map[string]int{}, answer: fine}
+		f := &fleet{}
+		a := f.open(t, "a", r)
+		m := match("m1")
+		m.Ended = time.Now()
+		a.Ended(End{Result: m})
+		pass(time.Second)
+		a.Sync()
+		pass(time.Second)
+		b := f.open(t, "b", r)
+		a.Sync()
+		pass(time.Second)
+		if !b.Has("m1") || b.Backups() != 0 || r.got["result-m1"] != 1 {
+			t.Errorf("copied: %v, pending there: %d, delivered: %v", b.Has("m1"), b.Backups(), r.got)
+		}
+		if err := errors.Join(a.Close(), b.Close()); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 func TestInheritedResultsPushNoNewerOneOut(t *testing.T) {
 	var r recent
 	at := func(i int) Result {

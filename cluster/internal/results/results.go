@@ -134,8 +134,12 @@ func (s *Store) Ended(e End) admin.Match {
 	if !again {
 		written.Go(func() { s.file.add(e.Result) })
 	}
-	if backup := s.replicate(e.Result, e.Standby); !e.Unused {
+	backup := s.replicate(e.Result, e.Standby, true)
+	if !e.Unused {
 		s.hook.add(e.Result, backup)
+	}
+	if backup == "" && s.peers != nil {
+		s.backups.copyLater(e.ID)
 	}
 	written.Wait()
 	return e.Match

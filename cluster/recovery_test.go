@@ -146,6 +146,48 @@ func TestFinishedMatchIsNotLostAfterAllNodesWereReplaced(t *testing.T) {
 	})
 }
 
+// The first owner's marker must not stand in for a later owner's folder, which may have the result.
+func TestMarkerWaitsForTheFolderOfALaterOwner(t *testing.T) {
+	for name, finish := range map[string]bool{"it has the result": true, "it stays away": false} {
+		t.Run(name, func(t *testing.T) {
+			if !finish && testing.Short() {
+				t.Skip("long simulation: make test-long")
+			}
+			seeds(t, 1, func(sim *simWorld) {
+				w := sim.useDisks(sim.seed%2 == 0)
+				w.bootCluster(make([]string, 5)...)
+				m := w.create(w.anyNode(w.rng), 2)
+				time.Sleep(4 * time.Second)
+				first := w.crash(w.hosts(m)...)[0]
+				time.Sleep(5 * time.Second)
+				owner := w.hosts(m)[0]
+				standby := w.byID(owner.failover.Record(m.id).Standby)
+				var want []string
+				if finish {
+					want = []string{"finished"}
+					if err := w.end(owner, m.id, simOver); err != nil {
+						w.fail("end: %v", err)
+					}
+					time.Sleep(time.Second)
+				}
+				away := w.crash(owner, standby)
+				w.bootCluster("", "", first)
+				time.Sleep(2 * time.Minute)
+				if w.wantOutcomes(m.id, want...); finish {
+					w.bootCluster(away[0])
+					time.Sleep(15 * time.Second)
+				} else {
+					want = []string{"lost"}
+					time.Sleep(absenceLimit)
+				}
+				if w.wantOutcomes(m.id, want...); w.stored(m.id) {
+					w.fail("the marker stays")
+				}
+			})
+		})
+	}
+}
+
 // cardsVersion makes nodes run a version of the card game that loads some others.
 func (w *diskWorld) cardsVersion(version uint32, loads ...uint32) []game.Def {
 	def := cards.Game()

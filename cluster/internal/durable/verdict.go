@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -87,11 +88,8 @@ func judge(e evidence) verdict {
 		return wait
 	}
 	superseded := some(func(c claim) bool { return c.Term > term })
-	laterOwnerAway := func(c claim) bool {
-		return c.Term > term && c.Owner != "" && e.absent(c.Owner) && !e.restarted(c.Owner)
-	}
 	back := !slices.ContainsFunc(e.file.Members, e.absent) && 2*alive > size && !awaiting &&
-		!some(laterOwnerAway) && (len(e.file.Members) > 0 || e.file.Status == statusGivenUp || alive >= size)
+		!e.laterOwnerAway() && (len(e.file.Members) > 0 || e.file.Status == statusGivenUp || alive >= size)
 	neverContinued := some(func(c claim) bool {
 		return c.Lost || !superseded && c.Term == term && c.Node == e.file.Match.Standby
 	})
@@ -121,6 +119,15 @@ func (e *evidence) restarted(node string) bool {
 	})
 }
 
+// laterOwnerAway reports whether a node has taken the match over since the file was written, and its data folder is not
+// back. That folder may hold the only copy of the result. Where no node remembers the owner, it was the standby.
+func (e *evidence) laterOwnerAway() bool {
+	return slices.ContainsFunc(e.claims, func(c claim) bool {
+		owner := cmp.Or(c.Owner, e.file.Match.Standby)
+		return c.Term > e.file.Match.Epoch && owner != "" && e.absent(owner) && !e.restarted(owner)
+	})
+}
+
 // othersGone reports whether the nodes that are not back count as gone for good.
 func (e *evidence) othersGone() bool {
 	switch {
@@ -130,7 +137,7 @@ func (e *evidence) othersGone() bool {
 		return false // after a restart this node cannot tell that they are silent
 	case e.silent:
 		return !e.strict && e.waited >= e.patience
-	case slices.ContainsFunc(e.claims, func(c claim) bool { return c.Parked }):
+	case e.laterOwnerAway(), slices.ContainsFunc(e.claims, func(c claim) bool { return c.Parked }):
 		return e.waited >= e.patience
 	}
 	return e.exited && e.major || e.restored >= lossDelay || e.waited >= e.patience

@@ -32,6 +32,17 @@ func TestJudge(t *testing.T) {
 			statusGivenUp, evidence{claims: back(func(c *claim) { c.Term, c.Owner = 4, "z" }),
 				waited: time.Minute}, wait,
 		},
+		"the later owner was replaced": {
+			statusMarker, evidence{claims: back(func(c *claim) { c.Term, c.Owner = 4, "z" }),
+				waited: time.Minute, restored: time.Minute}, wait,
+		},
+		"the later owner has exited": {
+			statusMarker, evidence{claims: append(fresh[:2:2], claim{Node: "y", Term: 4}), exited: true, major: true,
+				waited: time.Minute}, wait,
+		},
+		"the later owner stays away": {
+			statusMarker, evidence{claims: back(func(c *claim) { c.Term, c.Owner = 4, "z" }), waited: long}, lose,
+		},
 		"the later owner has restarted": {
 			statusMarker, evidence{claims: back(func(c *claim) { c.Term, c.Owner = 4, "s" }), waited: lossDelay}, lose,
 		},

@@ -256,7 +256,7 @@ func (s *Store) syncBackups() {
 		}
 		node := s.replicate(s.recent.held.complete(m), "", true)
 		if s.hook.replicated(seq, m.ID, node); node == "" {
-			return // there is nobody, or nobody answers
+			break // there is nobody, or nobody can deliver it
 		}
 	}
 	for list := s.backups.takeUncopied(); len(list) > 0; list = list[1:] {

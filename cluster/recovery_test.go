@@ -188,6 +188,71 @@ func TestMarkerWaitsForTheFolderOfALaterOwner(t *testing.T) {
 	}
 }
 
+// finishAndCrash ends a match at its owner, and crashes that node and the one that has the copy of the result.
+func (w *diskWorld) finishAndCrash(m *simMatch) (data []string) {
+	owner := w.hosts(m)[0]
+	standby := w.byID(owner.failover.Record(m.id).Standby)
+	if err := w.end(owner, m.id, simOver); err != nil {
+		w.fail("end: %v", err)
+	}
+	time.Sleep(time.Second)
+	return w.crash(owner, standby)
+}
+
+// The first owner crashes in the match's first second, and returns when the directory has forgotten the later one.
+func TestMarkerOfANewMatchWaitsForALaterOwner(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.useDisks(sim.seed%2 == 0)
+		w.bootCluster(make([]string, 5)...)
+		m := w.create(w.anyNode(w.rng), 2)
+		time.Sleep(600 * time.Millisecond)
+		first := w.crash(w.hosts(m)...)[0]
+		time.Sleep(5 * time.Second)
+		w.finishAndCrash(m)
+		time.Sleep(70 * time.Second)
+		w.bootCluster("", "", first)
+		time.Sleep(30 * time.Second)
+		w.wantOutcomes(m.id, "finished")
+	})
+}
+
+func TestIsolationDoesNotUseUpThePatience(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.useDisks(true)
+		w.bootCluster(make([]string, 5)...)
+		m := w.create(w.anyNode(w.rng), 2)
+		time.Sleep(4 * time.Second)
+		w.hosts(m)[0].host.Isolate()
+		time.Sleep(absenceLimit + 30*time.Second)
+		away := w.finishAndCrash(m)
+		w.net.Heal()
+		time.Sleep(45 * time.Second)
+		w.bootCluster(away...)
+		time.Sleep(15 * time.Second)
+		w.wantOutcomes(m.id, "finished")
+	})
+}
+
+// The node that a match has just come from is its standby, and exits within a second. The new owner must recognize its
+// folder later.
+func TestMatchContinuesAfterAStopAndAFrozenWitness(t *testing.T) {
+	durableCluster(t, func(w *diskWorld, _ []*simNode) {
+		m := w.matches[0]
+		data := w.shutDown(0, w.hosts(m)...)
+		witness := w.byID(w.hosts(m)[0].failover.Record(m.id).Witness)
+		w.pause(witness, true)
+		time.Sleep(22 * time.Second)
+		w.boot(data[0])
+		w.pause(witness, false)
+		time.Sleep(40 * time.Second)
+		w.wantOutcomes(m.id)
+		w.checkPlaying(m, true)
+	})
+}
+
 // cardsVersion makes nodes run a version of the card game that loads some others.
 func (w *diskWorld) cardsVersion(version uint32, loads ...uint32) []game.Def {
 	def := cards.Game()

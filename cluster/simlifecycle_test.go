@@ -131,6 +131,11 @@ var severeFaults = []simFault{
 	{"cut in two", func(w *simWorld) func() { return w.split(false) }},
 }
 
+// outage lets a fault last for a moment, or until owners without a quorum have given their matches up.
+func (w *simWorld) outage() {
+	time.Sleep([]time.Duration{w.upTo(8 * time.Second), 22 * time.Second}[w.rng.IntN(2)])
+}
+
 // A second fault hits a durable cluster during the first, or while it recovers from that. Afterwards every match runs
 // or has one result, and nothing that a player saw was taken back.
 func TestSimTwoFaults(t *testing.T) {
@@ -141,14 +146,13 @@ func TestSimTwoFaults(t *testing.T) {
 		w := sim.useDisks(true)
 		w.populateCluster(3 + w.rng.IntN(5)/3*2)
 		first, second := severeFaults[w.rng.IntN(len(severeFaults))], severeFaults[w.rng.IntN(len(severeFaults))]
-		outage := func() { time.Sleep([]time.Duration{w.upTo(8 * time.Second), 22 * time.Second}[w.rng.IntN(2)]) }
 		mend, during := first.do(sim), w.rng.IntN(2) == 0
-		if outage(); !during {
+		if w.outage(); !during {
 			mend()
 			time.Sleep(w.upTo(8 * time.Second))
 		}
 		mendSecond := second.do(sim)
-		if outage(); during {
+		if w.outage(); during {
 			mend()
 		}
 		mendSecond()
@@ -166,4 +170,37 @@ func TestSimTwoFaults(t *testing.T) {
 		w.t.Logf("%s virtual, %q and then %q (during: %v), %d matches lost", w.clock(), first.name, second.name, during,
 			lost)
 	})
+}
+
+// Matches end between two faults and during the second one. None gets a second result.
+func TestSimEndingsBetweenTwoFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
+	seeds(t, 2, func(sim *simWorld) {
+		w := sim.useDisks(sim.seed%2 == 0)
+		w.populateCluster(3 + w.rng.IntN(2)*2)
+		var mends []func()
+		for range 2 {
+			mends = append(mends, severeFaults[w.rng.IntN(len(severeFaults))].do(sim))
+			w.endSome()
+			w.outage()
+			w.endSome()
+		}
+		for _, mend := range mends {
+			mend()
+			time.Sleep(w.upTo(20 * time.Second))
+		}
+		w.checkAccounts()
+	})
+}
+
+// endSome asks the owners of about a third of the running matches to end them.
+func (w *simWorld) endSome() {
+	for _, m := range w.matches {
+		if hosts := w.hosts(m); len(hosts) > 0 && !hosts[0].paused && w.rng.IntN(3) == 0 {
+			w.quiet.Go(func() { _ = w.end(hosts[0], m.id, simOver) }) // the accounts hold whether it succeeds or not
+		}
+	}
+	time.Sleep(w.upTo(2 * time.Second))
 }

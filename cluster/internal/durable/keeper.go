@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -55,12 +56,15 @@ func (k *keeper) run(before []<-chan struct{}) {
 	m := k.match.Load()
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
-	for seconds := 1; ; seconds++ {
+	for seconds := 0; ; {
 		select {
 		case now := <-ticker.C:
+			seconds++
 			if k.describe(m); k.writer == nil && !k.store.cfg.Peers.Alone() && seconds%markerClock == 0 {
 				k.stream.Append(appendClock(nil, now), false)
 			}
+		case <-m.MembersChanged(): // at once: their folders are known only while they run
+			k.describe(m)
 		case <-m.Gone(): // its result, if it has one, is on the disk
 			k.finish(m)
 			return
@@ -72,17 +76,20 @@ func (k *keeper) run(before []<-chan struct{}) {
 // match says as much as possible.
 func (k *keeper) describe(m *host.Match) {
 	i := m.Info()
+	p, _ := m.Protection()
 	k.mu.Lock()
 	was := k.described
 	k.mu.Unlock()
-	nodes, members := k.companions(m, &was)
+	nodes, members := k.companions(p, &was)
 	restart := k.writer == nil && k.stream.NeedsStart()
 	same := was.Match.Round == i.Round && was.Match.State == i.Phase.String() && was.Match.Players == i.Taken &&
-		was.Nodes == nodes && slices.Equal(was.Members, members)
+		was.Nodes == nodes && slices.Equal(was.Members, members) &&
+		was.Match.Standby == p.Standby && was.Match.Witness == p.Witness
 	if same && !restart || i.Outcome != 0 && was.Match.ID != "" {
 		return
 	}
 	summary := k.store.cfg.Host.Summary(m)
+	summary.Standby, summary.Witness = p.Standby, p.Witness // those of members, even if they have just changed
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.described.Match, k.described.Nodes, k.described.Members, k.described.Time = summary, nodes, members, time.Now()
@@ -94,24 +101,18 @@ func (k *keeper) describe(m *host.Match) {
 }
 
 // companions returns the size of the cluster and description.Members. Nodes that are out of sight still count.
-func (k *keeper) companions(m *host.Match, was *description) (nodes int, members []string) {
+func (k *keeper) companions(p host.Protection, was *description) (nodes int, members []string) {
 	cluster := k.store.cfg.Peers
 	if cluster.Alone() {
 		return 0, nil
 	}
-	p, _ := m.Protection()
 	others := slices.DeleteFunc(cluster.Others(), func(id string) bool { return cluster.Status(id) == peers.Exited })
 	nodes, members = 1+len(others), k.store.roster.identities(p.Standby, p.Witness)
-	if p.Standby != was.Match.Standby || p.Witness != was.Match.Witness {
-		return nodes, members
-	}
-	if !p.Protected && p.Witness != "" {
+	if p.Standby == was.Match.Standby && p.Witness == was.Match.Witness && !p.Protected && p.Witness != "" {
 		nodes = max(nodes, was.Nodes)
 	}
 	for i, id := range members {
-		if (id == p.Standby || id == p.Witness) && i < len(was.Members) { // its folder is no longer known
-			members[i] = was.Members[i]
-		}
+		members[i] = cmp.Or(was.folderOf(id), id) // the roster forgets the folder of a node that is gone
 	}
 	return nodes, members
 }
@@ -223,10 +224,11 @@ func (k *keeper) lastDescription(m *host.Match, as status) description {
 	k.mu.Lock()
 	d := k.described
 	k.mu.Unlock()
-	d.Nodes, d.Members = k.companions(m, &d)
+	p, _ := m.Protection()
+	d.Nodes, d.Members = k.companions(p, &d)
 	d.Status, d.Time, d.Match = as, time.Now(), k.store.cfg.Host.Summary(m)
 	d.Match.Outcome, d.Match.State = "", m.Info().Phase.String()
-	if p, _ := m.Protection(); p.Epoch != 0 {
+	if p.Epoch != 0 {
 		d.Epoch = p.Epoch + 2 // others may declare the match lost in the next epoch
 	}
 	return d

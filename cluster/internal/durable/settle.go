@@ -60,6 +60,7 @@ func (s *Store) settle(ctx context.Context, id string, u *unsettled) bool {
 	}
 	witnessed := len(members) > 0
 	began, calm, short := time.Now(), time.Now(), time.Now() // short: when the cluster last lacked a node
+	cutOff := began                                          // when this node last was
 	for first := true; ; first = false {
 		changed := s.roster.changes()
 		e.claims, e.complete = s.ask(ctx, id, u.contents)
@@ -75,7 +76,10 @@ func (s *Store) settle(ctx context.Context, id string, u *unsettled) bool {
 		}
 		e.silent = slices.ContainsFunc(members, func(id string) bool { return p.Status(id) != peers.Alive })
 		e.exited, e.waited, e.restored = witnessed && len(members) == 0, time.Since(began), time.Since(short)
-		if ctx.Err() != nil {
+		if e.cutOff() {
+			cutOff = time.Now()
+		}
+		if e.missed = time.Since(cutOff); ctx.Err() != nil {
 			return false
 		}
 		if s.carryOut(judge(e), id, u) {

@@ -1,7 +1,6 @@
 package durable
 
 import (
-	"cmp"
 	"slices"
 	"time"
 )
@@ -45,6 +44,7 @@ type evidence struct {
 	strict bool // silent nodes never count as gone
 
 	waited   time.Duration // since the node began to ask
+	missed   time.Duration // the part of that since this node itself was last cut off
 	restored time.Duration // for which the cluster has had its former size again
 	patience time.Duration // for nodes that do not come back
 }
@@ -113,38 +113,56 @@ func (e *evidence) absent(id string) bool {
 // restarted reports whether a node was the standby or the witness, and another process now uses its data folder. That
 // proves its exit even if it was silent before.
 func (e *evidence) restarted(node string) bool {
-	i := slices.Index([]string{e.file.Match.Standby, e.file.Match.Witness}, node)
-	return i >= 0 && i < len(e.file.Members) && slices.ContainsFunc(e.claims, func(c claim) bool {
-		return c.Folder == e.file.Members[i] && c.Node != node
+	folder := e.file.folderOf(node)
+	return folder != "" && slices.ContainsFunc(e.claims, func(c claim) bool {
+		return c.Folder == folder && c.Node != node
 	})
 }
 
 // laterOwnerAway reports whether a node has taken the match over since the file was written, and its data folder is not
-// back. That folder may hold the only copy of the result. Where no node remembers the owner, it was the standby.
+// back. That folder may hold the only copy of the result. If no node remembers the owner, it may be any member, or any
+// node if the file names none.
 func (e *evidence) laterOwnerAway() bool {
 	return slices.ContainsFunc(e.claims, func(c claim) bool {
-		owner := cmp.Or(c.Owner, e.file.Match.Standby)
-		return c.Term > e.file.Match.Epoch && owner != "" && e.absent(owner) && !e.restarted(owner)
+		switch {
+		case c.Term <= e.file.Match.Epoch:
+			return false
+		case c.Owner == "":
+			return len(e.file.Members) == 0 || slices.ContainsFunc(e.file.Members, e.absent)
+		}
+		return e.absent(c.Owner) && !e.restarted(c.Owner)
 	})
 }
+
+// cutOff reports whether it is most likely this node that is away, and not the others.
+func (e *evidence) cutOff() bool { return !e.exited && 2*len(e.claims) <= e.file.size() }
 
 // othersGone reports whether the nodes that are not back count as gone for good.
 func (e *evidence) othersGone() bool {
 	switch {
-	case !e.exited && 2*len(e.claims) <= e.file.size(): // most likely it is this node that is cut off
+	case e.cutOff():
 		return false
 	case e.strict && !e.exited && e.restored < lossDelay && slices.ContainsFunc(e.file.Members, e.absent):
 		return false // after a restart this node cannot tell that they are silent
 	case e.silent:
-		return !e.strict && e.waited >= e.patience
+		return !e.strict && e.missed >= e.patience
 	case e.laterOwnerAway(), slices.ContainsFunc(e.claims, func(c claim) bool { return c.Parked }):
-		return e.waited >= e.patience
+		return e.missed >= e.patience
 	}
-	return e.exited && e.major || e.restored >= lossDelay || e.waited >= e.patience
+	return e.exited && e.major || e.restored >= lossDelay || e.missed >= e.patience
 }
 
 // size returns the number of nodes that the cluster had.
 func (d *description) size() int { return max(d.Nodes, 1+len(d.Members)) }
+
+// folderOf returns the entry of Members for the standby or the witness, and "" for other nodes.
+func (d *description) folderOf(node string) string {
+	nodes := slices.DeleteFunc([]string{d.Match.Standby, d.Match.Witness}, func(id string) bool { return id == "" })
+	if i := slices.Index(nodes, node); i >= 0 && i < len(d.Members) {
+		return d.Members[i]
+	}
+	return ""
+}
 
 // onlyCopy reports whether no other node can have continued the match.
 func (d *description) onlyCopy() bool { return d.Status != statusMarker && d.Status != statusGivenUp }

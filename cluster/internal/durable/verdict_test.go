@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -56,6 +57,7 @@ func TestJudge(t *testing.T) {
 		},
 		"the witness is away": {statusGivenUp, evidence{claims: all[:2], waited: time.Minute}, wait},
 		"and stays away":      {statusGivenUp, evidence{claims: all[:2], waited: long}, lose},
+		"back after an hour":  {statusGivenUp, evidence{claims: all[:2], waited: time.Hour, missed: time.Minute}, wait},
 		"cut off for an hour": {statusGivenUp, evidence{claims: all[:1], silent: true, waited: time.Hour}, wait},
 		"both were replaced": {statusGivenUp, evidence{claims: fresh, waited: time.Minute, restored: lossDelay},
 			lose},
@@ -78,7 +80,7 @@ func TestJudge(t *testing.T) {
 		"parked, alone for long": {statusParked, evidence{claims: all[:1], waited: parkedPatience}, resume},
 		"parked in a backup":     {statusParked, evidence{claims: back(func(c *claim) { c.Has = true })}, drop},
 	} {
-		c.e.complete, c.e.patience = true, absencePatience
+		c.e.complete, c.e.patience, c.e.missed = true, absencePatience, cmp.Or(c.e.missed, c.e.waited)
 		c.e.file = &description{
 			Status: c.status, Nodes: 3, Members: []string{"fs", "fw"}, Match: admin.Match{Epoch: 3, Standby: "s",
 				Witness: "w"},

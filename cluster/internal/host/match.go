@@ -33,6 +33,7 @@ type Match struct {
 	players      *identity.Registry
 	replicated   bool          // other nodes may continue it
 	gone         chan struct{} // closed when the match is over and its result is kept
+	regrouped    chan struct{} // see MembersChanged
 	dispatch     func()        // tells Config.Dispatch
 
 	synced     syncPoint                  // locks itself
@@ -55,7 +56,7 @@ type Protection struct {
 
 func newMatch(m *netcode.Match, spec admin.MatchSpec, replicated bool) *Match {
 	x := &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
-	x.synced.tick = math.MaxUint32
+	x.synced.tick, x.regrouped = math.MaxUint32, make(chan struct{}, 1)
 	return x
 }
 
@@ -78,7 +79,18 @@ func (m *Match) Moved() bool { return m.Info().Outcome == loop.OverMoved }
 func (m *Match) Stopped() bool { return m.Info().Outcome == loop.OverShutdown }
 
 // SetProtection says which nodes protect the match.
-func (m *Match) SetProtection(p Protection) { m.protection.Store(&p) }
+func (m *Match) SetProtection(p Protection) {
+	was, _ := m.Protection()
+	if m.protection.Store(&p); p.Standby != was.Standby || p.Witness != was.Witness {
+		select {
+		case m.regrouped <- struct{}{}:
+		default: // the last signal has not been taken yet
+		}
+	}
+}
+
+// MembersChanged signals to one goroutine that the standby or the witness has changed.
+func (m *Match) MembersChanged() <-chan struct{} { return m.regrouped }
 
 // Protection returns what SetProtection was told last.
 func (m *Match) Protection() (p Protection, ok bool) {

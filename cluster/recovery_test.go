@@ -216,6 +216,32 @@ func TestMarkerOfANewMatchWaitsForALaterOwner(t *testing.T) {
 	})
 }
 
+// The standby finishes the match. Then it and the witness crash and are replaced, so no node remembers the takeover.
+func TestNoLossIsReportedWhileTheStandbyMayHaveContinued(t *testing.T) {
+	for name, crash := range map[string]bool{"the owner crashed": true, "the owner was cut off": false} {
+		t.Run(name, func(t *testing.T) {
+			durableCluster(t, func(w *diskWorld, _ []*simNode) {
+				m, data := w.matches[0], []string{"", ""}
+				if owner := w.hosts(m)[0]; crash {
+					data = append(data, w.crash(owner)...)
+				} else {
+					owner.host.Isolate()
+				}
+				time.Sleep(20 * time.Second)
+				away := w.finishAndCrash(m)
+				w.net.Heal()
+				w.bootCluster(data...)
+				time.Sleep(time.Minute)
+				w.bootCluster(away...)
+				time.Sleep(15 * time.Second)
+				if w.wantOutcomes(m.id, "finished"); w.stored(m.id) {
+					w.fail("the first owner's file stays")
+				}
+			})
+		})
+	}
+}
+
 func TestIsolationDoesNotUseUpThePatience(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long simulation: make test-long")
@@ -428,6 +454,9 @@ func TestStaleMarkerWaitsForAParkedMatch(t *testing.T) {
 func TestCrashWithReplacedNodesIsReported(t *testing.T) {
 	for name, both := range map[string]bool{"all nodes": false, "owner and standby": true} {
 		t.Run(name, func(t *testing.T) {
+			if !both && testing.Short() {
+				t.Skip("long simulation: make test-long")
+			}
 			durableCluster(t, func(w *diskWorld, nodes []*simNode) {
 				m := w.matches[0]
 				owner := w.hosts(m)[0]
@@ -438,6 +467,10 @@ func TestCrashWithReplacedNodesIsReported(t *testing.T) {
 				time.Sleep(10 * time.Second)
 				w.bootCluster(append(make([]string, len(victims)), data[len(victims)])...)
 				time.Sleep(30 * time.Second)
+				if !both { // no node can say whether the standby went on
+					w.wantOutcomes(m.id)
+					time.Sleep(absenceLimit)
+				}
 				w.wantOutcomes(m.id, "lost")
 			})
 		})

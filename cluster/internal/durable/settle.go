@@ -68,14 +68,14 @@ func (s *Store) settle(ctx context.Context, id string, u *unsettled) bool {
 			return p.Status(id) == peers.Exited ||
 				e.restarted(id)
 		})
-		if first {
-			e.major = 2*len(e.claims) > u.size()
-		}
 		if len(e.claims) < u.size() || !e.complete {
 			short = time.Now()
 		}
 		e.silent = slices.ContainsFunc(members, func(id string) bool { return p.Status(id) != peers.Alive })
 		e.exited, e.waited, e.restored = witnessed && len(members) == 0, time.Since(began), time.Since(short)
+		if first {
+			e.major, e.blind = 2*len(e.claims) > u.size(), u.own && e.cutOff()
+		}
 		if e.cutOff() {
 			cutOff = time.Now()
 		}

@@ -41,6 +41,7 @@ type evidence struct {
 	silent bool // the standby or the witness is unreachable, and may still run
 	exited bool // this process has seen both exit
 	major  bool // and it saw most of the cluster when the match left
+	blind  bool // this process was cut off when the match left, so it knows nothing of a takeover
 	strict bool // silent nodes never count as gone
 
 	waited   time.Duration // since the node began to ask
@@ -134,6 +135,15 @@ func (e *evidence) laterOwnerAway() bool {
 	})
 }
 
+// standbyMayHaveContinued reports whether the standby's data folder is away, and no node can say whether it took the
+// match over. Nodes that have restarted or are new know no term.
+func (e *evidence) standbyMayHaveContinued() bool {
+	term, folder := e.file.Match.Epoch, e.file.folderOf(e.file.Match.Standby)
+	return folder != "" && e.absent(folder) && !slices.ContainsFunc(e.claims, func(c claim) bool {
+		return c.Term > term || c.Term == term && (!e.blind || c.Lost || c.Node == e.file.Match.Witness)
+	})
+}
+
 // cutOff reports whether it is most likely this node that is away, and not the others.
 func (e *evidence) cutOff() bool { return !e.exited && 2*len(e.claims) <= e.file.size() }
 
@@ -146,7 +156,8 @@ func (e *evidence) othersGone() bool {
 		return false // after a restart this node cannot tell that they are silent
 	case e.silent:
 		return !e.strict && e.missed >= e.patience
-	case e.laterOwnerAway(), slices.ContainsFunc(e.claims, func(c claim) bool { return c.Parked }):
+	case e.laterOwnerAway(), e.standbyMayHaveContinued(),
+		slices.ContainsFunc(e.claims, func(c claim) bool { return c.Parked }):
 		return e.missed >= e.patience
 	}
 	return e.exited && e.major || e.restored >= lossDelay || e.missed >= e.patience

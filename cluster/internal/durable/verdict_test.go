@@ -11,6 +11,7 @@ import (
 func TestJudge(t *testing.T) {
 	self, standby, witness := claim{Node: "o"}, claim{Node: "s2", Folder: "fs"}, claim{Node: "w2", Folder: "fw"}
 	fresh := []claim{self, {Node: "x", Folder: "fx"}, {Node: "y", Folder: "fy"}}
+	aware := append([]claim{{Node: "o", Term: 3}}, fresh[1:]...) // the owner has not restarted
 	back := func(change func(standby *claim)) []claim {
 		s := standby
 		change(&s)
@@ -59,11 +60,17 @@ func TestJudge(t *testing.T) {
 		"and stays away":      {statusGivenUp, evidence{claims: all[:2], waited: long}, lose},
 		"back after an hour":  {statusGivenUp, evidence{claims: all[:2], waited: time.Hour, missed: time.Minute}, wait},
 		"cut off for an hour": {statusGivenUp, evidence{claims: all[:1], silent: true, waited: time.Hour}, wait},
-		"both were replaced": {statusGivenUp, evidence{claims: fresh, waited: time.Minute, restored: lossDelay},
+		"both were replaced": {statusGivenUp, evidence{claims: aware, waited: time.Minute, restored: lossDelay},
 			lose},
+		"while the owner was cut off": {statusGivenUp, evidence{claims: aware, blind: true, waited: time.Minute,
+			restored: lossDelay}, wait},
+		"or down": {statusMarker, evidence{claims: fresh, waited: time.Minute, restored: lossDelay}, wait},
+		"but the witness has run all along": {statusGivenUp, evidence{
+			claims: append(aware[:2:2], claim{Node: "w", Folder: "fw", Term: 3}), blind: true, waited: time.Minute,
+			restored: lossDelay}, lose},
 		"but may still run": {statusGivenUp, evidence{claims: fresh, silent: true, waited: long / 2,
 			restored: long / 2}, wait},
-		"both have exited": {statusGivenUp, evidence{claims: fresh[:2], exited: true, major: true,
+		"both have exited": {statusGivenUp, evidence{claims: aware[:2], exited: true, major: true,
 			waited: lossDelay}, lose},
 		"silent for long": {statusGivenUp, evidence{claims: fresh, silent: true, waited: long}, lose},
 		"silent, and strict": {statusGivenUp, evidence{claims: fresh, silent: true, strict: true, waited: long},

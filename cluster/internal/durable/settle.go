@@ -149,8 +149,13 @@ func (s *Store) keepState(id string, u *unsettled) {
 }
 
 // confirm waits until other nodes answer for the matches that this process has handed to them, or for confirmTime.
+// It leaves at least half of the remaining time to the rest of the stop.
 func (s *Store) confirm(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, confirmTime)
+	limit := confirmTime
+	if at, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(at)/2)
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	var open []*unsettled
 	s.mu.Lock()

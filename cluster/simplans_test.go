@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -103,7 +104,7 @@ func TestSimEndings(t *testing.T) {
 		names := w.trouble(15*time.Second, "kill", "stop", "cut", "loss", "isolate", "partition")
 		all.Wait()
 		done := 0
-		w.settle(func() {
+		checkEndings := func() {
 			done = 0
 			for i, m := range w.matches {
 				if ended[i] {
@@ -111,14 +112,17 @@ func TestSimEndings(t *testing.T) {
 					w.checkEnding(m)
 				}
 			}
-		})
+		}
+		w.settle(checkEndings)
 		w.disks.checkAccounts()
+		w.settle(checkEndings) // with all data folders back
 		w.checkHistories()
 		w.t.Logf("%s virtual, %d of %d ends were answered, faults %v", w.clock(), done, len(w.matches), names)
 	})
 }
 
-// checkEnding checks a match whose end was answered.
+// checkEnding checks a match whose end was answered. Its players may wait while its result is only in a folder that is
+// away.
 func (w *simWorld) checkEnding(m *simMatch) {
 	if hosts := w.hosts(m); len(hosts) > 0 {
 		w.fail("match %s still runs on %d nodes%s", m.id, len(hosts), w.dump(m))
@@ -128,8 +132,11 @@ func (w *simWorld) checkEnding(m *simMatch) {
 			w.fail("match %s: %s has the record %+v", m.id, n.name, r)
 		}
 	}
+	known := len(w.disks.away) == 0 || slices.ContainsFunc(w.alive(), func(n *simNode) bool {
+		return n.results.HasEnded(m.id)
+	})
 	for _, p := range m.players {
-		if over, _ := p.over(); !over {
+		if over, _ := p.over(); !over && known {
 			w.fail("match %s is over, player %s was not told", m.id, p.id)
 		}
 	}

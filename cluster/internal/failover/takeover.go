@@ -20,7 +20,7 @@ func (g *group) takeOver(a *guard.Action) {
 	start := time.Now()
 	if err := g.continueMatch(a.Record); err != nil {
 		level := slog.LevelError
-		if g.f.scheduler.Draining() {
+		if g.f.scheduler.Draining() && len(g.f.peers.Staying()) == 0 {
 			level = slog.LevelInfo // all nodes stop: there is none to continue it
 		}
 		g.f.log.Log(context.Background(), level, "failover failed: cannot take over the match",

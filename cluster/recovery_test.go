@@ -262,6 +262,27 @@ func TestIsolationDoesNotUseUpThePatience(t *testing.T) {
 	})
 }
 
+// A node that is alone asks less and less often. The time since its last question is no part of the patience.
+func TestHoursAloneDoNotUseUpThePatience(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.useDisks(true)
+		w.bootCluster("", "", "")
+		m := w.create(w.anyNode(w.rng), 1)
+		time.Sleep(4 * time.Second)
+		first := w.crash(w.hosts(m)...)[0]
+		time.Sleep(5 * time.Second)
+		w.finishAndCrash(m)
+		w.boot(first)
+		time.Sleep(time.Hour)
+		w.bootCluster("", "")
+		time.Sleep(absenceLimit - 15*time.Second)
+		w.wantOutcomes(m.id, "finished")
+	})
+}
+
 // The node that a match has just come from is its standby, and exits within a second. The new owner must recognize its
 // folder later.
 func TestMatchContinuesAfterAStopAndAFrozenWitness(t *testing.T) {

@@ -59,8 +59,8 @@ func (s *Store) settle(ctx context.Context, id string, u *unsettled) bool {
 			func(id string) bool { return id == "" })
 	}
 	witnessed := len(members) > 0
-	began, calm, short := time.Now(), time.Now(), time.Now() // short: when the cluster last lacked a node
-	cutOff := began                                          // when this node last was
+	began, calm := time.Now(), time.Now()
+	var whole, connected streak // the cluster has its former size; this node is not cut off
 	for first := true; ; first = false {
 		changed := s.roster.changes()
 		e.claims, e.complete = s.ask(ctx, id, u.contents)
@@ -68,18 +68,13 @@ func (s *Store) settle(ctx context.Context, id string, u *unsettled) bool {
 			return p.Status(id) == peers.Exited ||
 				e.restarted(id)
 		})
-		if len(e.claims) < u.size() || !e.complete {
-			short = time.Now()
-		}
 		e.silent = slices.ContainsFunc(members, func(id string) bool { return p.Status(id) != peers.Alive })
-		e.exited, e.waited, e.restored = witnessed && len(members) == 0, time.Since(began), time.Since(short)
+		e.exited, e.waited = witnessed && len(members) == 0, time.Since(began)
+		e.restored, e.missed = whole.observe(len(e.claims) >= u.size() && e.complete), connected.observe(!e.cutOff())
 		if first {
 			e.major, e.blind = 2*len(e.claims) > u.size(), u.own && e.cutOff()
 		}
-		if e.cutOff() {
-			cutOff = time.Now()
-		}
-		if e.missed = time.Since(cutOff); ctx.Err() != nil {
+		if ctx.Err() != nil {
 			return false
 		}
 		if s.carryOut(judge(e), id, u) {
@@ -94,6 +89,21 @@ func (s *Store) settle(ctx context.Context, id string, u *unsettled) bool {
 		case <-time.After(askEvery + time.Since(calm)/10):
 		}
 	}
+}
+
+// streak measures for how long a condition has held. It counts from the first observation, because the one before that
+// may be minutes old.
+type streak struct{ since time.Time }
+
+func (s *streak) observe(holds bool) time.Duration {
+	if !holds {
+		s.since = time.Time{}
+		return 0
+	}
+	if s.since.IsZero() {
+		s.since = time.Now()
+	}
+	return time.Since(s.since)
 }
 
 // ask asks all nodes about a file.

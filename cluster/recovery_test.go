@@ -283,6 +283,30 @@ func TestHoursAloneDoNotUseUpThePatience(t *testing.T) {
 	})
 }
 
+// The owner crashes while it waits for a silent node to take a result that is already in its own folder.
+func TestResultIsDeliveredAfterACrashDuringItsBackup(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.useDisks(sim.seed%2 == 0)
+		nodes := w.bootCluster("", "")
+		m := w.create(nodes[0], 2)
+		time.Sleep(4 * time.Second)
+		owner := w.hosts(m)[0]
+		other := nodes[1-slices.Index(nodes, owner)]
+		other.host.Isolate()
+		time.Sleep(time.Second)
+		w.quiet.Go(func() { _ = w.end(owner, m.id, simOver) }) // the crash prevents an answer
+		if !w.eventually(5*time.Second, func() bool { return owner.results.Has(m.id) }) {
+			w.fail("the match has not ended")
+		}
+		data := w.crash(owner, other)
+		w.wantOutcomes(m.id)
+		w.net.Heal()
+		w.bootCluster(data...)
+		time.Sleep(15 * time.Second)
+		w.wantOutcomes(m.id, "finished")
+	})
+}
+
 // The node that a match has just come from is its standby, and exits within a second. The new owner must recognize its
 // folder later.
 func TestMatchContinuesAfterAStopAndAFrozenWitness(t *testing.T) {

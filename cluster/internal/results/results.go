@@ -134,15 +134,27 @@ func (s *Store) Ended(e End) admin.Match {
 	if !again {
 		written.Go(func() { s.file.add(e.Result) })
 	}
-	backup := s.replicate(e.Result, e.Standby, true)
-	if !e.Unused {
-		s.hook.add(e.Result, backup)
-	}
-	if backup == "" && s.peers != nil {
-		s.backups.copyLater(e.ID)
-	}
+	s.publish(e.Result, s.replicate(e.Result, e.Standby, true))
 	written.Wait()
 	return e.Match
+}
+
+// Republish completes a call of Ended during which an earlier process may have died. The webhook may get the result
+// twice.
+func (s *Store) Republish(match string) {
+	if m, ok := s.recent.get(match); ok {
+		s.publish(m, "")
+	}
+}
+
+// publish queues the delivery of a stored result, and its backup if no node has taken it.
+func (s *Store) publish(m Result, backup string) {
+	if !m.Unused {
+		s.hook.add(m, backup)
+	}
+	if backup == "" && s.peers != nil {
+		s.backups.copyLater(m.ID)
+	}
 }
 
 // Get returns the result of a match, if this node has it.

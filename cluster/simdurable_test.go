@@ -32,6 +32,8 @@ type diskWorld struct {
 	next   string   // data folder of the next node; "": a new one
 	away   []string // data folders that no node uses
 
+	refusing atomic.Bool // the webhook's receiver is down
+
 	hookMu sync.Mutex
 	hooked []hookBody
 }
@@ -45,6 +47,9 @@ type hookBody struct {
 
 // RoundTrip is the webhook's receiver.
 func (w *diskWorld) RoundTrip(r *http.Request) (*http.Response, error) {
+	if w.refusing.Load() {
+		return nil, errors.New("the receiver is down")
+	}
 	var body hookBody
 	if err := json.NewDecoder(r.Body).Decode(&body); err != nil {
 		return nil, err
@@ -55,12 +60,12 @@ func (w *diskWorld) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, nil
 }
 
-// delivered returns what the webhook has received of a match, without repeats.
+// delivered returns what the webhook has received of a match, as a receiver does that drops repeated ids.
 func (w *diskWorld) delivered(match string) (list []hookBody) {
 	w.hookMu.Lock()
 	defer w.hookMu.Unlock()
 	for _, b := range w.hooked {
-		repeat := func(x hookBody) bool { return x.ID == b.ID && x.Outcome == b.Outcome }
+		repeat := func(x hookBody) bool { return x.ID == b.ID }
 		if b.Match == match && !slices.ContainsFunc(list, repeat) {
 			list = append(list, b)
 		}
@@ -88,7 +93,7 @@ func (w *diskWorld) configure(c *Config) {
 	if c.Data, c.Durable = w.next, true; c.Data == "" {
 		c.Data = w.t.TempDir()
 	}
-	w.next = ""
+	w.next, w.atEnd = "", w.checkReceiver
 	name := fmt.Sprint("n", w.started)
 	c.Webhook = Webhook{URL: "http://backend.test/", SecretFile: w.secret, Events: true}
 	c.Webhook.transport = transport(func(r *http.Request) (*http.Response, error) {

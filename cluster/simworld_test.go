@@ -69,6 +69,7 @@ type simWorld struct {
 	change func(*Config)
 	plans  []simFault // what operators do besides
 	disks  *diskWorld // nil: the faults of the schedule know of no data folders
+	atEnd  func()     // a last check; may be nil
 	exact  bool
 	quiet  sync.WaitGroup // killed nodes whose goroutines are ended
 
@@ -107,6 +108,9 @@ func simulate(t *testing.T, seed uint64, f func(w *simWorld)) {
 		defer w.close()
 		check := w.watchLobby()
 		f(w)
+		if w.atEnd != nil {
+			w.atEnd()
+		}
 		check()
 	})
 }

@@ -51,6 +51,12 @@ func Cut(list []admin.Match, most int) Page {
 // Merge returns the first matches of all pages, at most limit, each once, and whether there are more. A node that has more than limit may leave that
 // unsaid if its page has one match above it.
 func Merge(all []Page, limit int, order func(a, b admin.Match) int) (list []admin.Match, more bool) {
+	return MergeBest(all, limit, order, func(_, _ admin.Match) bool { return false })
+}
+
+// MergeBest is Merge, but of two entries for one match it keeps the later one if that beats the first.
+func MergeBest(all []Page, limit int, order func(a, b admin.Match) int,
+	beats func(a, b admin.Match) bool) (list []admin.Match, more bool) {
 	var end *admin.Match // where the first page ends whose node has more
 	for _, p := range all {
 		list = append(list, p.Matches...)
@@ -62,16 +68,21 @@ func Merge(all []Page, limit int, order func(a, b admin.Match) int) (list []admi
 		}
 	}
 	slices.SortStableFunc(list, order)
-	seen := map[string]bool{} // two nodes may have one match: on its way, or after its end
-	list = slices.DeleteFunc(list, func(m admin.Match) bool {
-		again := seen[m.ID]
-		seen[m.ID] = true
-		return again
-	})
-	page := Cut(list, limit)
-	list = page.Matches
-	for n := len(list); end != nil && n > 0 && order(list[n-1], *end) > 0; n-- {
-		list = list[:n-1]
+	if end != nil {
+		list = slices.DeleteFunc(list, func(m admin.Match) bool { return order(m, *end) > 0 })
 	}
-	return list, more || page.More
+	best := map[string]int{} // two nodes may have one match: on its way, or after its end
+	for i, m := range list {
+		if j, seen := best[m.ID]; !seen || beats(m, list[j]) {
+			best[m.ID] = i
+		}
+	}
+	once := list[:0]
+	for i, m := range list {
+		if best[m.ID] == i {
+			once = append(once, m)
+		}
+	}
+	page := Cut(once, limit)
+	return page.Matches, more || page.More
 }

@@ -60,11 +60,16 @@ func (a *API) ownResults(ctx context.Context, in askEnded) (list []results.Own, 
 	for _, part := range parts {
 		partial = partial || part.More
 		for _, own := range part.Results {
-			if i, seen := at[own.Match]; seen {
-				list[i].Offered = list[i].Offered || own.Offered
+			i, seen := at[own.Match]
+			if !seen {
+				at[own.Match], list = len(list), append(list, own)
 				continue
 			}
-			at[own.Match], list = len(list), append(list, own)
+			offered := own.Offered && !own.Lost() || list[i].Offered && !list[i].Lost()
+			if own.Beats(list[i].Rank) {
+				list[i] = own
+			}
+			list[i].Offered = offered
 		}
 	}
 	slices.SortFunc(list, results.NewestFirst)

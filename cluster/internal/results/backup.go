@@ -41,8 +41,13 @@ func (m Result) backup(deliver bool) Backup {
 	return Backup{Result: m.Match, Spec: m.Spec, Key: m.Key, Deliver: deliver, Unused: m.Unused, Ending: m.Ending}
 }
 
+func (b Backup) result() Result {
+	return Result{Match: b.Result, Key: b.Key, Spec: b.Spec, Unused: b.Unused, Ending: b.Ending}
+}
+
 // Delivered tells a node that results which it keeps have been delivered.
 type Delivered struct {
+	IDs     []string `json:"ids,omitempty"` // of the deliveries; nodes of v0.4.0 neither send nor read them
 	Matches []string `json:"matches"`
 }
 
@@ -55,20 +60,20 @@ type backup struct {
 
 // backups are the results that this node delivers if others cannot. It locks itself; the zero value is ready.
 type backups struct {
-	mu    sync.Mutex // guards the following
-	all   map[string]backup
+	mu    sync.Mutex        // guards the following
+	all   map[string]backup // by delivery id
 	bytes int
-	done  map[string][]string // by node: matches whose results are delivered, which it has not been told yet
+	done  map[string][]subject // by node: what is delivered, which it has not been told yet
 
 	uncopied []string // this node's matches whose results no other node took; the last keepRecent, as in recent
 }
 
 // put keeps a result; false if there is no room.
 func (b *backups) put(node string, m Result) bool {
-	size := pages.Size(&m.Match)
+	id, size := subjectOf(m).id(), pages.Size(&m.Match)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	was, again := b.all[m.ID]
+	was, again := b.all[id]
 	if !again && len(b.all) >= maxBackups || b.bytes-was.size+size > maxBackupBytes {
 		return false
 	}
@@ -76,15 +81,15 @@ func (b *backups) put(node string, m Result) bool {
 		b.all = map[string]backup{}
 	}
 	b.bytes += size - was.size
-	b.all[m.ID] = backup{node, m, size}
+	b.all[id] = backup{node, m, size}
 	return true
 }
 
 // drop forgets results that a node has delivered.
-func (b *backups) drop(node string, matches []string) {
+func (b *backups) drop(node string, ids []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for _, id := range matches {
+	for _, id := range ids {
 		if x, ok := b.all[id]; ok && x.node == node {
 			b.bytes -= x.size
 			delete(b.all, id)
@@ -107,20 +112,20 @@ func (b *backups) orphaned(alive func(node string) bool) (list []Result) {
 	return list
 }
 
-// tell notes that a node may forget the result of a match.
-func (b *backups) tell(node, match string) {
+// tell notes that a node may forget a result.
+func (b *backups) tell(node string, x subject) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.done == nil {
-		b.done = map[string][]string{}
+		b.done = map[string][]subject{}
 	}
 	if len(b.done[node]) < maxBackups { // else it delivers it once more after this node's end
-		b.done[node] = append(b.done[node], match)
+		b.done[node] = append(b.done[node], x)
 	}
 }
 
 // untold takes out what other nodes are still to be told, by node.
-func (b *backups) untold() map[string][]string {
+func (b *backups) untold() map[string][]subject {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	done := b.done
@@ -156,16 +161,14 @@ func (s *Store) Backups() int { return s.backups.count() }
 
 // Keep takes a result that another node asks this one to keep. Errors are those of package admin.
 func (s *Store) Keep(from string, b Backup) error {
-	m := Result{Match: b.Result, Key: b.Key, Spec: b.Spec, Unused: b.Unused, Ending: b.Ending}
+	m := b.result()
 	if !token.ValidID(m.ID) || m.Ended.IsZero() {
 		return fmt.Errorf("%w: no result", admin.ErrInvalid)
 	}
 	if b.Deliver && (s.hook == nil || !s.backups.put(from, m)) {
 		return admin.ErrFull
 	}
-	if s.recent.learn(m) {
-		s.file.add(m)
-	}
+	s.learn(m)
 	if s.leaving.Load() { // checked last: if it is false, HandOver will see the result
 		return admin.ErrDraining
 	}
@@ -174,8 +177,13 @@ func (s *Store) Keep(from string, b Backup) error {
 
 // Delivered forgets what another node has delivered.
 func (s *Store) Delivered(from string, d Delivered) {
-	s.backups.drop(from, d.Matches)
-	s.hook.cancel(d.Matches) // of a node that was believed to be gone
+	s.backups.drop(from, d.IDs)
+	s.hook.cancel(d.IDs) // of a node that was believed to be gone
+	if len(d.IDs) == 0 { // it may mean lost, so it cancels no delivery
+		for _, match := range d.Matches {
+			s.backups.drop(from, []string{subject{match, false}.id(), subject{match, true}.id()})
+		}
+	}
 }
 
 // replicate gives a result to a backup node, to first if that is possible, and returns its id; "" if there is none.
@@ -208,14 +216,14 @@ func (s *Store) backupNodes(match, first string) (list []string) {
 }
 
 // release notes that a result has arrived, or was given up: its backup need not keep it.
-func (s *Store) release(node, match string) {
-	s.backups.tell(node, match)
+func (s *Store) release(node string, x subject) {
+	s.backups.tell(node, x)
 	s.Sync()
 }
 
 // Sync is called once a second, and when something was delivered. What there is to do is done by a goroutine, one at a time: it writes what
-// the disk did not take before, tells backup nodes what they need not keep, delivers for nodes that are gone, and finds backups for results that
-// lack one.
+// the disk did not take before, tells backup nodes what they need not keep, delivers for nodes that are gone, finds backups for results that
+// lack one, and looks for the real results of lost matches.
 func (s *Store) Sync() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -227,6 +235,7 @@ func (s *Store) Sync() {
 		_ = s.Retry() // a failing disk has been logged
 		if s.peers != nil {
 			s.syncBackups()
+			s.replaceLost()
 		}
 		s.mu.Lock()
 		s.syncing = false
@@ -235,13 +244,17 @@ func (s *Store) Sync() {
 }
 
 func (s *Store) syncBackups() {
-	for node, matches := range s.backups.untold() {
+	for node, done := range s.backups.untold() {
+		var d Delivered
+		for _, x := range done {
+			d.IDs, d.Matches = append(d.IDs, x.id()), append(d.Matches, x.match)
+		}
 		ctx, cancel := context.WithTimeout(s.life, backupTime)
-		err := s.peers.Delivered(ctx, node, Delivered{matches})
+		err := s.peers.Delivered(ctx, node, d)
 		cancel()
 		if err != nil && s.peers.Alive(node) {
-			for _, id := range matches { // the next time
-				s.backups.tell(node, id)
+			for _, x := range done { // the next time
+				s.backups.tell(node, x)
 			}
 		}
 	}
@@ -255,7 +268,8 @@ func (s *Store) syncBackups() {
 			continue // it has just arrived
 		}
 		node := s.replicate(s.recent.held.complete(m), "", true)
-		if s.hook.replicated(seq, m.ID, node); node == "" {
+		s.hook.replicated(seq, subjectOf(m), node)
+		if node == "" {
 			break // there is nobody, or nobody can deliver it
 		}
 	}

@@ -114,12 +114,13 @@ func (x *file) load(r *recent) (unread int, err error) {
 	}
 }
 
-// add appends a result, and returns when it is on the disk, or the disk does not take it.
-func (x *file) add(m Result) {
-	if x == nil {
+// add writes a result that has changed something, and returns when it is on the disk, or the disk does not take it. One
+// that replaces another has the file rewritten, because v0.4.0 reads only the first line about a match.
+func (x *file) add(m Result, c change) {
+	if x == nil || c == unchanged {
 		return
 	}
-	number, added := x.append(m)
+	number, added := x.append(m, c == replaced || c == found)
 	if x.out.Wait(context.Background(), number) == nil {
 		x.settle(added, nil)
 	} else {
@@ -128,13 +129,14 @@ func (x *file) add(m Result) {
 }
 
 // append queues a result. It returns its number in out, and how many results have been added.
-func (x *file) append(m Result) (number uint64, added int) {
+func (x *file) append(m Result, compact bool) (number uint64, added int) {
 	line := x.encode([]Result{m})
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.behind = append(x.behind[max(0, len(x.behind)+1-keepRecent):], m)
 	x.added++
-	if x.lines++; x.lines > keepRecent {
+	x.lines++
+	if compact || x.lines > keepRecent {
 		x.lines, x.last = 0, x.out.Start(x.encode(x.from()))
 	} else if len(line) > 0 {
 		x.last = x.out.Append(line, true)

@@ -28,7 +28,7 @@ func TestResultsSurviveARestart(t *testing.T) {
 	for i := range n {
 		m := match(fmt.Sprintf("m%05d", i))
 		last.put(m)
-		r.append(m)
+		r.append(m, false)
 	}
 	if err := r.close(); err != nil {
 		t.Fatal(err)
@@ -83,9 +83,9 @@ func TestResultsOutliveAFullDisk(t *testing.T) {
 		m := match(fmt.Sprintf("m%05d", i))
 		last.put(m)
 		if i < keepRecent-1 {
-			r.append(m) // without waiting for a sync each time
+			r.append(m, false) // without waiting for a sync each time
 		} else {
-			r.add(m)
+			r.add(m, added)
 		}
 	}
 	if err := r.close(); err != nil {
@@ -110,7 +110,7 @@ func TestResultsCatchUp(t *testing.T) {
 			m := match(id)
 			m.Match.Result = []byte(`"` + strings.Repeat("x", 3<<20) + `"`)
 			last.put(m)
-			x.add(m)
+			x.add(m, added)
 		}
 	}
 	add("m1")

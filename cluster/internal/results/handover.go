@@ -58,12 +58,12 @@ func (s *Store) estate() (list []Backup) {
 			pending = append(pending, s.recent.held.complete(m))
 		}
 	}
-	listed := map[string]bool{}
+	listed := map[subject]bool{}
 	for _, m := range pending {
-		list, listed[m.ID] = append(list, m.backup(true)), true
+		list, listed[subjectOf(m)] = append(list, m.backup(true)), true
 	}
 	for _, m := range slices.Backward(s.recent.kept()) {
-		if !listed[m.ID] {
+		if !listed[subjectOf(m)] {
 			list = append(list, m.backup(false))
 		}
 	}

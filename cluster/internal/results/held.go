@@ -35,21 +35,30 @@ type heldResult struct {
 	offered []string // players who have been sent to it; not stored
 }
 
-// put adds or replaces a result, if it has seats that are still held.
+// size estimates the bytes of a result.
+func (m Result) size() int {
+	size := pages.Size(&m.Match)
+	if m.Ending != nil {
+		size += len(m.Ending.Result) + heldSeatBytes*len(m.Ending.Seats)
+	}
+	return size
+}
+
+// put replaces the result of a match. It keeps the new one only if that has seats that are still held.
 func (h *held) put(m Result) {
 	now := time.Now()
-	if m.Ending == nil || !m.Ending.Until.After(now) {
-		return
-	}
-	x := &heldResult{Result: m, size: pages.Size(&m.Match) + len(m.Ending.Result) + heldSeatBytes*len(m.Ending.Seats)}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.byID == nil {
-		h.byID, h.byPlayer = map[string]*heldResult{}, map[string][]*heldResult{}
-	}
 	if old := h.byID[m.ID]; old != nil {
 		h.removeLocked(slices.Index(h.order, old))
 	}
+	if m.Ending == nil || !m.Ending.Until.After(now) {
+		return
+	}
+	if h.byID == nil {
+		h.byID, h.byPlayer = map[string]*heldResult{}, map[string][]*heldResult{}
+	}
+	x := &heldResult{Result: m, size: m.size()}
 	at := sort.Search(len(h.order), func(i int) bool { return h.order[i].Ending.Until.After(m.Ending.Until) })
 	h.order, h.byID[m.ID], h.bytes = slices.Insert(h.order, at, x), x, h.bytes+x.size
 	for _, seat := range m.Ending.Seats {
@@ -78,6 +87,15 @@ func (h *held) removeLocked(i int) {
 	}
 }
 
+func (h *held) get(match string) (Result, bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if x := h.byID[match]; x != nil {
+		return x.Result, true
+	}
+	return Result{}, false
+}
+
 // except returns the held results that are not in byID, the oldest first.
 func (h *held) except(byID map[string]Result) (list []Result) {
 	h.mu.Lock()
@@ -96,7 +114,7 @@ func (h *held) except(byID map[string]Result) (list []Result) {
 func (h *held) complete(m Result) Result {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if x := h.byID[m.ID]; x != nil {
+	if x := h.byID[m.ID]; x != nil && x.Rank() == m.Rank() {
 		m.Ending = x.Ending
 	}
 	return m
@@ -104,9 +122,9 @@ func (h *held) complete(m Result) Result {
 
 // Own is what one player may learn of a match that has ended.
 type Own struct {
+	Rank
 	Match   string         `json:"match"`
 	Game    string         `json:"game"`
-	Outcome string         `json:"outcome"`
 	Ended   time.Time      `json:"ended"`
 	Ending  netcode.Ending `json:"ending"`            // with the player's seat only
 	Offered bool           `json:"offered,omitempty"` // by an earlier call of Store.Own
@@ -123,7 +141,7 @@ func (s *Store) Own(player string, wanted func(match string) bool, offer bool) (
 		if !wanted(x.ID) {
 			continue
 		}
-		own := Own{x.ID, x.Game, x.Outcome, x.Ended, *x.Ending, slices.Contains(x.offered, player)}
+		own := Own{x.Rank(), x.ID, x.Game, x.Ended, *x.Ending, slices.Contains(x.offered, player)}
 		i := slices.IndexFunc(x.Ending.Seats, func(seat netcode.EndedSeat) bool { return seat.ID == player })
 		own.Ending.Seats = x.Ending.Seats[i : i+1]
 		if list = append(list, own); offer && !own.Offered {

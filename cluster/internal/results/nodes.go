@@ -2,6 +2,7 @@ package results
 
 import (
 	"context"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -45,6 +46,11 @@ func (p nodes) Delivered(ctx context.Context, node string, d Delivered) error {
 	return err
 }
 
+func (p nodes) Real(ctx context.Context, matches []string) []Backup {
+	parts, _ := peers.CallAll[[]Backup](ctx, p.Peers, "results_real", matches) // silent nodes are asked the next time
+	return slices.Concat(parts...)
+}
+
 func (p nodes) Results(ctx context.Context, q admin.ResultQuery) (pages []Page, silent []string) {
 	return peers.CallAll[Page](ctx, p.Peers, "results", q)
 }
@@ -54,6 +60,9 @@ func (s *Store) Methods(self string) map[string]peers.Method {
 	return map[string]peers.Method{
 		"results": peers.Handle(func(_ context.Context, _ string, q admin.ResultQuery) (Page, error) {
 			return s.Page(q), nil
+		}),
+		"results_real": peers.Handle(func(_ context.Context, _ string, matches []string) ([]Backup, error) {
+			return s.Real(matches), nil
 		}),
 		"deliveries": peers.Handle(func(_ context.Context, _ string, in listDeliveriesIn) ([]Delivery, error) {
 			return s.deliveries(self, in), nil

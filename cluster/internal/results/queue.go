@@ -108,6 +108,9 @@ func (d *deliveries) done(now time.Time, x *delivery, v outcome, asked time.Dura
 	}
 }
 
+// withdraw is done for a result that was not sent after all.
+func (d *deliveries) withdraw() { d.flying-- }
+
 // insert puts a result back where its number belongs.
 func (d *deliveries) insert(x *delivery) {
 	i := 0

@@ -19,14 +19,62 @@ type recent struct {
 	count [2]int   // of them, those that somebody entered, and the others; each at most keepRecent
 }
 
-// put adds a result, or replaces it; beyond keepRecent the oldest is forgotten.
-func (r *recent) put(m Result) {
+// change is what a result has done to those that were known.
+type change uint8
+
+const (
+	unchanged change = iota // one is known that is no worse
+	added                   // it is the first of its match
+	replaced                // it has beaten one of its own kind
+	found                   // it is a real one, and has beaten lost
+)
+
+// mergeLocked removes the known result of a match if m beats it. It returns the result that counts.
+func (r *recent) mergeLocked(m Result) (Result, change) {
+	was, known := r.byID[m.ID]
+	if !known {
+		was, known = r.held.get(m.ID)
+	}
+	switch {
+	case !known:
+		return m, added
+	case !m.Rank().Beats(was.Rank()):
+		return was, unchanged
+	}
+	r.removeLocked(m.ID)
+	if m.Key == nil && was.Key != nil {
+		m.Key, m.Spec = was.Key, was.Spec
+	}
+	if was.Rank().Lost() && !m.Rank().Lost() {
+		m.Unused = false // lost was listed and delivered
+		return m, found
+	}
+	return m, replaced
+}
+
+// put adds the result of a match that has just ended here, and returns the one that counts. Beyond keepRecent the
+// oldest is forgotten.
+func (r *recent) put(m Result) (Result, change) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, again := r.byID[m.ID]; again {
-		r.forgetLocked(slices.Index(r.order, m.ID))
+	kept, c := r.mergeLocked(m)
+	if c == unchanged {
+		r.removeLocked(m.ID)
+		if kept.Key == nil && m.Key != nil {
+			kept.Key, kept.Spec = m.Key, m.Spec
+		}
+		if m.Ending != nil && m.Rank().Lost() == kept.Rank().Lost() { // this node has seen the players last
+			kept.Ending = m.Ending
+		}
 	}
-	r.insertLocked(len(r.order), m)
+	r.insertLocked(len(r.order), kept)
+	return kept, c
+}
+
+func (r *recent) removeLocked(match string) {
+	if _, known := r.byID[match]; known {
+		r.forgetLocked(slices.Index(r.order, match))
+	}
 }
 
 func (r *recent) insertLocked(i int, m Result) {
@@ -57,12 +105,13 @@ func (r *recent) forgetLocked(i int) {
 	r.order = slices.Delete(r.order, i, i+1)
 }
 
-// learn adds a result of another node; false if the match's end is known already.
-func (r *recent) learn(m Result) bool {
+// learn adds a result of another node or an earlier process, and returns the one that counts.
+func (r *recent) learn(m Result) (Result, change) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, known := r.byID[m.ID]; known {
-		return false
+	m, c := r.mergeLocked(m)
+	if c == unchanged {
+		return m, c
 	}
 	// It may be older than others, as in a handover, and must not push a newer one out.
 	i := len(r.order)
@@ -70,7 +119,19 @@ func (r *recent) learn(m Result) bool {
 		i--
 	}
 	r.insertLocked(i, m)
-	return true
+	return m, c
+}
+
+// lost returns the matches whose result is lost.
+func (r *recent) lost() (matches []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, id := range r.order {
+		if r.byID[id].Rank().Lost() {
+			matches = append(matches, id)
+		}
+	}
+	return matches
 }
 
 func (r *recent) get(match string) (Result, bool) {

@@ -24,10 +24,26 @@ type document struct {
 	Result
 }
 
-// newDocument names a delivery after its match: a match ends once, so that two nodes that both believe to have ended it repeat each other.
+// subject is what a delivery is about. A match ends once, so two nodes that both believe to have ended it repeat each
+// other. But lost is a subject of its own, or a receiver that drops repeats would drop the real result after it.
+type subject struct {
+	match string
+	lost  bool
+}
+
+func subjectOf(m Result) subject { return subject{m.ID, m.Rank().Lost()} }
+
+// id returns the id of the delivery.
+func (s subject) id() string {
+	if s.lost {
+		return "lost-" + s.match
+	}
+	return "result-" + s.match
+}
+
 func newDocument(m Result) document {
 	m.Ending = nil
-	return document{"result-" + m.ID, m}
+	return document{subjectOf(m).id(), m}
 }
 
 // outgoing returns the id of a document in the spool, and the body that the receiver gets.

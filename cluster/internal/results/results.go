@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/disk"
@@ -46,6 +47,8 @@ type Peers interface {
 	Keep(ctx context.Context, node string, b Backup) error
 	// Delivered tells a node that results which it keeps have been delivered, see Store.Delivered.
 	Delivered(ctx context.Context, node string, d Delivered) error
+	// Real asks all nodes that are alive for the real results of matches, see Store.Real.
+	Real(ctx context.Context, matches []string) []Backup
 	// Results asks all nodes that are alive, this one too, for a page, and says who did not answer.
 	Results(ctx context.Context, q admin.ResultQuery) (pages []Page, silent []string)
 }
@@ -83,6 +86,7 @@ type Store struct {
 	events  eventQueue  // locks itself
 	backups backups     // locks itself
 	leaving atomic.Bool // HandOver has begun: results of other nodes are refused
+	asked   time.Time   // when replaceLost last ran; owned by the goroutine of Sync
 
 	mu      sync.Mutex // guards the following
 	syncing bool       // a goroutine is at syncBackups
@@ -100,7 +104,7 @@ func Open(cfg Config) (*Store, error) {
 		s.end()
 		return nil, err
 	}
-	if s.hook, err = openWebhook(cfg.Webhook, cfg.Dir, s.release, cfg.Log); err != nil {
+	if s.hook, err = openWebhook(cfg.Webhook, cfg.Dir, s, cfg.Log); err != nil {
 		s.end()
 		_ = s.file.close() // the first error counts
 		return nil, fmt.Errorf("webhook: %w", err)
@@ -116,27 +120,20 @@ type End struct {
 }
 
 // Ended keeps a result, and returns when it survives this node if anything can be done for that: until then the standby must be ready to end
-// the match itself. It returns the result that counts: that of a node where the match ended before, if that one knew no less.
+// the match itself. It returns the result that counts: an earlier one, unless this one beats it.
 func (s *Store) Ended(e End) admin.Match {
-	was, again := s.recent.get(e.ID)
-	if again = again && was.Tick >= e.Tick; again { // the node where it ended has told before it died
-		e.Match = was.Match
-		if e.Key == nil {
-			e.Key = was.Key
-		}
-		s.backups.drop(was.Owner, []string{e.ID})
+	kept, change := s.recent.put(e.Result)
+	if change == unchanged { // the node where it ended has told before it died
+		s.backups.drop(kept.Owner, []string{subjectOf(kept).id()})
 	}
-	s.recent.put(e.Result)
 	if e.Listed != nil {
 		e.Listed()
 	}
 	var written sync.WaitGroup // disks take long, and so do other nodes
-	if !again {
-		written.Go(func() { s.file.add(e.Result) })
-	}
-	s.publish(e.Result, s.replicate(e.Result, e.Standby, true))
+	written.Go(func() { s.file.add(kept, change) })
+	s.publish(kept, s.replicate(kept, e.Standby, true))
 	written.Wait()
-	return e.Match
+	return kept.Match
 }
 
 // Republish completes a call of Ended during which an earlier process may have died. The webhook may get the result

@@ -76,6 +76,16 @@ func (p peer) Delivered(_ context.Context, node string, d Delivered) error {
 	return err
 }
 
+func (p peer) Real(_ context.Context, matches []string) (list []Backup) {
+	stay, _ := p.Others()
+	for _, name := range stay {
+		if s, err := p.get(name); err == nil {
+			list = append(list, s.Real(matches)...)
+		}
+	}
+	return list
+}
+
 func (p peer) Results(_ context.Context, q admin.ResultQuery) (pages []Page, silent []string) {
 	stay, _ := p.Others()
 	for _, name := range append(stay, p.name) {

@@ -66,8 +66,8 @@ type webhook struct {
 	stop   chan struct{}
 	over   chan struct{} // closed when its goroutines have ended
 
-	once     sync.Once                // closes stop
-	released func(node, match string) // the backup node need not keep a result any more; nil: there is none
+	once  sync.Once // closes stop
+	store *Store    // whose results it delivers; nil in tests of the webhook alone
 
 	delivered, attempts, dropped atomic.Uint64
 	signer                       atomic.Pointer[signer]
@@ -83,7 +83,7 @@ type webhook struct {
 
 // copyOf says where a result is besides.
 type copyOf struct {
-	match string
+	subject
 	node  string // "": nowhere
 	event string // instead of the others: the match of an event
 
@@ -96,9 +96,8 @@ func (x copyOf) settle() {
 	}
 }
 
-// openWebhook goes on with what an earlier process has not delivered. released hears of results that a backup node need not keep any more,
-// from any goroutine; it may be nil. It returns nil where there is no webhook.
-func openWebhook(cfg Webhook, data string, released func(node, match string), log *slog.Logger) (*webhook, error) {
+// openWebhook goes on with what an earlier process has not delivered. It returns nil where there is no webhook.
+func openWebhook(cfg Webhook, data string, store *Store, log *slog.Logger) (*webhook, error) {
 	if err := cfg.validate(data); err != nil || cfg.URL == "" {
 		return nil, err
 	}
@@ -111,7 +110,7 @@ func openWebhook(cfg Webhook, data string, released func(node, match string), lo
 		return nil, err
 	}
 	w := &webhook{
-		cfg: cfg, spool: files, log: log, released: released, also: map[uint64]copyOf{}, failures: map[string]uint64{}, failing: map[uint64]Failing{},
+		cfg: cfg, spool: files, log: log, store: store, also: map[uint64]copyOf{}, failures: map[string]uint64{}, failing: map[uint64]Failing{},
 		wake: make(chan struct{}, 1), stop: make(chan struct{}), over: make(chan struct{}),
 		list: deliveries{rand: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), limit: cmp.Or(cfg.AtOnce, 2), most: maxWaiting},
 	}
@@ -154,7 +153,7 @@ func spoolName(seq uint64) string { return fmt.Sprintf("%016x", seq) }
 // add keeps a result until it is delivered, unless it is kept already. backup is another node that keeps it too; "": none. It is called
 // by a goroutine that may wait for the disk.
 func (w *webhook) add(m Result, backup string) {
-	if w == nil || w.has(m.ID) {
+	if w == nil || w.has(subjectOf(m)) {
 		return
 	}
 	body, err := json.Marshal(newDocument(m.stored()))
@@ -163,7 +162,7 @@ func (w *webhook) add(m Result, backup string) {
 		w.log.Error("result dropped: it will not be delivered to the webhook", "match", m.ID, "err", err)
 		return
 	}
-	w.enqueue(body, copyOf{match: m.ID, node: backup})
+	w.enqueue(body, copyOf{subject: subjectOf(m), node: backup})
 }
 
 // enqueue puts a result or an event into the spool.
@@ -266,6 +265,14 @@ func (w *webhook) run() {
 
 // try delivers a result once.
 func (w *webhook) try(x *delivery) {
+	if w.withdrawn(x.seq) {
+		w.forget(x.seq)
+		w.mu.Lock()
+		w.list.withdraw()
+		w.mu.Unlock()
+		w.signal()
+		return
+	}
 	a := w.attempt(x)
 	if a.outcome == delivered {
 		w.delivered.Add(1)
@@ -301,6 +308,18 @@ func (w *webhook) try(x *delivery) {
 		w.log.Info("webhook receiver has recovered", "answers", true, "pending", w.counters().Pending)
 	}
 	w.signal()
+}
+
+// withdrawn reports whether a delivery says lost, and the real result has become known while it waited.
+func (w *webhook) withdrawn(seq uint64) bool {
+	w.mu.Lock()
+	x, known := w.also[seq]
+	w.mu.Unlock()
+	if w.store == nil || known && !x.lost {
+		return false
+	}
+	m, ok := w.read(seq)
+	return ok && w.store.withdrawn(m)
 }
 
 // close delivers what can be delivered within a grace and keeps the rest on disk. It may be called again.
@@ -340,12 +359,12 @@ func (w *webhook) reasons() map[string]uint64 {
 	return maps.Clone(w.failures)
 }
 
-// has says whether the result of a match waits here, as far as that is known: of those of an earlier process it is not.
-func (w *webhook) has(match string) bool {
+// has says whether a result waits here, as far as that is known: of those of an earlier process it is not.
+func (w *webhook) has(what subject) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, x := range w.also {
-		if x.match == match {
+		if x.subject == what {
 			return true
 		}
 	}
@@ -383,27 +402,27 @@ func (w *webhook) read(seq uint64) (m Result, ok bool) {
 }
 
 // replicated notes that a node keeps a result too; "": none could.
-func (w *webhook) replicated(seq uint64, match, node string) {
+func (w *webhook) replicated(seq uint64, what subject, node string) {
 	w.mu.Lock()
 	waits := w.list.holds(seq)
 	if waits {
-		w.also[seq] = copyOf{match: match, node: node}
+		w.also[seq] = copyOf{subject: what, node: node}
 	}
 	w.mu.Unlock()
 	if !waits {
-		w.release(copyOf{match: match, node: node})
+		w.release(copyOf{subject: what, node: node})
 	}
 }
 
 // cancel gives up results that another node has delivered, unless they are just on their way.
-func (w *webhook) cancel(matches []string) {
+func (w *webhook) cancel(ids []string) {
 	if w == nil {
 		return
 	}
 	var gone []uint64
 	w.mu.Lock()
 	for seq, x := range w.also {
-		if slices.Contains(matches, x.match) && w.list.take(seq) {
+		if slices.Contains(ids, x.id()) && w.list.take(seq) {
 			gone = append(gone, seq)
 		}
 	}
@@ -415,7 +434,7 @@ func (w *webhook) cancel(matches []string) {
 
 // release lets the backup node of a result forget it.
 func (w *webhook) release(x copyOf) {
-	if x.node != "" && w.released != nil {
-		w.released(x.node, x.match)
+	if x.node != "" && w.store != nil {
+		w.store.release(x.node, x.subject)
 	}
 }

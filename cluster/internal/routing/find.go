@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/place"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -32,13 +33,15 @@ type whereResponse struct {
 	Coming bool   `json:"coming,omitempty"` // the node is having it made, or keeps room for it
 	Unsure bool   `json:"unsure,omitempty"` // the node does not see most of the cluster: that it knows nothing says nothing
 	Stored bool   `json:"stored,omitempty"` // the match is in the node's data folder, or may be in one that is away
+
+	Rank results.Rank `json:"rank,omitzero"` // of the result
 }
 
 func (r *Router) handleWhere(_ context.Context, _ string, in whereRequest) (got whereResponse, err error) {
 	if rec, ok := r.dir.Get(in.Match); ok {
 		got.Record = directory.Append(nil, rec)
 	}
-	got.Result = r.hasResult(in.Match)
+	got.Rank, got.Result = r.result(in.Match)
 	got.Coming = r.local.Coming(in.Match)
 	got.Unsure = r.peers.Isolated()
 	got.Stored = r.mayBeStored(in.Match)
@@ -52,6 +55,18 @@ type Location struct {
 	Record directory.Record // Match is "" if there is none
 	Result string           // node that has the result of a match that is over; "" if none is known
 	Stored bool             // no node runs the match, but a data folder may hold it
+
+	rank results.Rank // of the result
+}
+
+// settled reports whether the match has a result that no other one is likely to replace.
+func (l *Location) settled() bool { return l.Result != "" && !l.rank.Lost() }
+
+// offer notes a node that has a result, unless one is known that is no worse.
+func (l *Location) offer(node string, rank results.Rank) {
+	if l.Result == "" || rank.Beats(l.rank) {
+		l.Result, l.rank = node, rank
+	}
 }
 
 // Node is where the match is, or its result.
@@ -129,7 +144,7 @@ func (r *Router) Search(ctx context.Context, match string) (Location, error) {
 func (r *Router) Live(ctx context.Context, match string) (directory.Record, bool) {
 	rec, ok := r.dir.Get(match)
 	if !ok || !rec.Live() {
-		rec = r.trace(ctx, directory.Record{Match: match, State: directory.Lost}).Record
+		rec = r.trace(ctx, match, Location{Record: directory.Record{Match: match, State: directory.Lost}}).Record
 	}
 	if known, ok := r.dir.Get(match); ok && directory.Newer(&known, &rec) {
 		rec = known
@@ -142,40 +157,56 @@ func (r *Router) searchNodes(ctx context.Context, match string) (l Location, err
 	if err := r.Wake(ctx, match); err != nil {
 		return l, err
 	}
-	if r.hasResult(match) {
-		l.Result = r.self
-	}
 	rec, known := r.dir.Get(match)
-	if l.Record = rec; l.Result != "" {
+	l = r.own(match, rec)
+	if l.settled() {
 		return l, nil
 	}
-	if !known {
+	if !known && l.Result == "" {
 		if l, err = r.ask(ctx, match); err != nil {
 			l.Stored = errors.Is(err, admin.ErrNotFound) && (l.Stored || r.mayBeStored(match))
 			return l, err
 		}
 	}
-	if rec = l.Record; rec.Match == "" || rec.Live() {
+	rec = l.Record
+	if rec.Match != "" && rec.Live() {
+		return Location{Record: rec}, nil // it has turned up, if it was reported as lost
+	}
+	if l.settled() {
 		return l, nil
 	}
 	select {
 	case r.slots <- struct{}{}:
 		defer func() { <-r.slots }()
 	default:
+		if l.Result != "" {
+			return l, nil
+		}
 		return l, errSearches
 	}
-	if rec.State == directory.Lost || r.peers.Status(rec.Owner) >= peers.Dead {
-		return r.trace(ctx, rec), nil
+	if l.Result != "" || rec.State == directory.Lost || r.peers.Status(rec.Owner) >= peers.Dead {
+		return r.trace(ctx, match, l), nil
 	}
 	// The node that announced the end may only have removed a record that was out of date, or put the match to sleep.
 	limited, cancel := context.WithTimeout(ctx, askFirst)
 	defer cancel()
-	if has, err := r.HasResult(limited, rec.Owner, rec.Match); has {
-		l.Result = rec.Owner
-	} else if err == nil {
-		l = r.trace(ctx, rec)
+	got, err := peers.Call[whereResponse](limited, r.peers, rec.Owner, "where", whereRequest{match})
+	if got.Result {
+		l.offer(rec.Owner, got.Rank)
+	}
+	if err == nil && !l.settled() {
+		l = r.trace(ctx, match, l)
 	}
 	return l, nil
+}
+
+// own returns a Location with a record, and with this node's result if it has one.
+func (r *Router) own(match string, rec directory.Record) Location {
+	l := Location{Record: rec}
+	if rank, ok := r.result(match); ok {
+		l.offer(r.self, rank)
+	}
+	return l
 }
 
 var errSearches = peers.Unavailable("too many match lookups are in progress")
@@ -250,7 +281,7 @@ func (r *Router) askWhere(ctx context.Context, match string, nodes []string, lim
 			return l, 0, true
 		}
 		if x.got.Result {
-			return Location{Result: x.node}, 0, true
+			return Location{Result: x.node, rank: x.got.Rank}, 0, true
 		}
 		if x.got.Unsure {
 			silent++
@@ -266,21 +297,25 @@ func (r *Router) HasResult(ctx context.Context, node, match string) (bool, error
 	return got.Result, err
 }
 
-// trace asks all nodes what has become of a match whose node cannot say. One of them may have its result. A match that
-// was declared lost may also be in a data folder, or have continued from one.
-func (r *Router) trace(ctx context.Context, rec directory.Record) Location {
-	stored := r.mayBeStored(rec.Match)
-	for x := range r.where(ctx, rec.Match, r.peers.Others(), askAll) {
+// trace asks all nodes what has become of a match whose node cannot say. One of them may have its result, or a
+// better one than l. A match that was declared lost may also be in a data folder, or have continued from one.
+func (r *Router) trace(ctx context.Context, match string, l Location) Location {
+	rec, stored := l.Record, r.mayBeStored(match)
+	for x := range r.where(ctx, match, r.peers.Others(), askAll) {
 		if x.got.Result {
-			return Location{Record: rec, Result: x.node}
+			l.offer(x.node, x.got.Rank)
+		}
+		if l.settled() {
+			return l
 		}
 		recs, _ := directory.Parse(x.got.Record) // none if it is malformed
 		if len(recs) == 1 && recs[0].Live() && directory.Newer(&recs[0], &rec) {
-			l := Location{Record: recs[0]}
+			live := Location{Record: recs[0]}
 			r.Learn(recs)
-			return l
+			return live
 		}
 		stored = stored || x.got.Stored
 	}
-	return Location{Record: rec, Stored: stored && !rec.Over()}
+	l.Stored = stored && l.Result == "" && !rec.Over()
+	return l
 }

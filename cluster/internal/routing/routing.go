@@ -138,9 +138,13 @@ func (r *Router) Methods() map[string]peers.Method {
 	}
 }
 
-// hasResult reports whether this node has the result of a match.
-func (r *Router) hasResult(match string) bool {
-	return r.cfg.Results != nil && r.cfg.Results.Has(match)
+// result returns the rank of a match's result, if this node has one.
+func (r *Router) result(match string) (results.Rank, bool) {
+	if r.cfg.Results == nil {
+		return results.Rank{}, false
+	}
+	m, ok := r.cfg.Results.Get(match)
+	return m.Rank(), ok
 }
 
 // Record returns what this node knows of a match.

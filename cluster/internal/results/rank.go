@@ -1,0 +1,28 @@
+package results
+
+import "github.com/overtime-server/overtime/cluster/admin"
+
+// Rank is what decides between two results of one match. The zero value, which is all that nodes of v0.4.0 say of
+// theirs, counts as a real result.
+type Rank struct {
+	Outcome string `json:"outcome,omitempty"`
+	Tick    uint32 `json:"tick,omitempty"`
+}
+
+// RankOf returns the rank of a result.
+func RankOf(m admin.Match) Rank { return Rank{m.Outcome, m.Tick} }
+
+// Lost reports whether the result only says that no node could find the match.
+func (r Rank) Lost() bool { return r.Outcome == admin.OutcomeLost }
+
+// Beats reports whether a result replaces another one of the same match: a real one beats lost, and otherwise the later
+// tick wins.
+func (r Rank) Beats(other Rank) bool {
+	if r.Lost() != other.Lost() {
+		return other.Lost()
+	}
+	return r.Tick > other.Tick
+}
+
+// Rank returns the rank of the result.
+func (m Result) Rank() Rank { return RankOf(m.Match) }

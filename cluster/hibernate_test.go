@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"math"
 	"net/http"
 	"runtime"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/cards"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -115,7 +117,7 @@ func TestSleepingSeatFollowsIntoTheAccount(t *testing.T) {
 		n.identities.Link(context.Background(), "guest", "account", true)
 		n = w.pass(n, day)
 		w.wantAsleep(n, id)
-		if seats := n.Node.host.SeatedAsleep("account"); len(seats) != 1 {
+		if seats, _ := n.Node.host.SeatedAsleep(t.Context(), host.ThisNode, "account"); len(seats) != 1 {
 			w.fail("the account has the seats %v", seats)
 		}
 		if account := w.visit(n, id, "account", false); guest.number == 0 || account.number != guest.number {
@@ -140,7 +142,7 @@ func TestCardsOverDays(t *testing.T) {
 		n = w.pass(n, day)
 		w.visit(n, id, "bob", false) // the cards are dealt
 		w.wantAsleep(n, id)
-		if seats := n.Node.host.SeatedAsleep("ada"); len(seats) != 1 || seats[0].ID != id {
+		if seats, _ := n.Node.host.SeatedAsleep(t.Context(), host.ThisNode, "ada"); len(seats) != 1 || seats[0].ID != id {
 			w.fail("ada has the seats %v", seats)
 		}
 
@@ -213,7 +215,7 @@ func TestWakingRespectsMaxMatches(t *testing.T) {
 			got["next"] == nil {
 			w.fail("first page: %v", got)
 		}
-		if status, got := w.call(n, "DELETE", path, "", ""); status >= 300 || n.durable.CountSleeping() != 1 {
+		if status, got := w.call(n, "DELETE", path, "", ""); status >= 300 || countSleeping(n.Node) != 1 {
 			w.fail("delete: %d %v", status, got)
 		}
 	})
@@ -282,7 +284,7 @@ func BenchmarkSleepingMatches(b *testing.B) {
 	warmUp := min(b.N, 600) // grows the buffers that do not depend on the number of sleeping matches
 	before := fill(0, warmUp)
 	b.ReportMetric((fill(warmUp, warmUp+b.N)-before)/float64(b.N), "B/match")
-	b.ReportMetric(float64(n.durable.CountSleeping()), "asleep")
+	b.ReportMetric(float64(countSleeping(n)), "asleep")
 }
 
 // leaver disconnects as soon as it is welcome.
@@ -318,4 +320,10 @@ func playAndLeave(n *Node, table int) error {
 		}
 	}
 	return err
+}
+
+// countSleeping counts the matches that sleep on a node.
+func countSleeping(n *Node) int {
+	list, _ := n.durable.Sleeping(context.Background(), host.ThisNode, admin.MatchQuery{Limit: math.MaxInt})
+	return len(list)
 }

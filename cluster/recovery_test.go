@@ -58,7 +58,7 @@ func TestIsolatedOwnerReportsNothing(t *testing.T) {
 		w.net.Heal()
 		time.Sleep(time.Minute)
 		w.checkAllPlay()
-		if stored, _ := owner.durable.Stored(w.matches[0].id); stored && owner.Node.host.Get(w.matches[0].id) == nil {
+		if stored, _ := owner.durable.Holds(w.matches[0].id); stored && owner.Node.host.Get(w.matches[0].id) == nil {
 			w.fail("the stale state stays")
 		}
 		w.checkHistories()
@@ -421,8 +421,8 @@ func TestSleepingMatchesJoinAClusterAsleep(t *testing.T) {
 		w.wantStatus(nodes[1], ids[0], http.StatusServiceUnavailable)
 		n = w.boot(data)
 		time.Sleep(10 * time.Second)
-		if n.durable.CountSleeping() != len(ids) {
-			w.fail("%d matches sleep", n.durable.CountSleeping())
+		if countSleeping(n.Node) != len(ids) {
+			w.fail("%d matches sleep", countSleeping(n.Node))
 		}
 		for _, id := range ids { // more than may run on one node
 			w.wantStatus(nodes[1], id, http.StatusOK)

@@ -178,7 +178,7 @@ func TestTimerWakesAMatchAndACallKeepsItAwake(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		w.players[0].cancel()
 		time.Sleep(10 * time.Second)
-		asleep := func() bool { return n.durable.CountSleeping() == 1 }
+		asleep := func() bool { return countSleeping(n.Node) == 1 }
 		if _, err := Invoke(context.Background(), n.Node, m.id, remind, 60); err != nil || asleep() {
 			w.fail("a method does not wake the match: %v", err)
 		}

@@ -106,6 +106,14 @@ func Replace(path string, write func(io.Writer) error) error {
 	return SyncFolder(dir)
 }
 
+// ReplaceBytes is Replace for content that is at hand.
+func ReplaceBytes(path string, content []byte) error {
+	return Replace(path, func(w io.Writer) error {
+		_, err := w.Write(content)
+		return err
+	})
+}
+
 // SyncFolder returns when the names in a folder are on the disk.
 func SyncFolder(dir string) error {
 	if runtime.GOOS == "windows" { // where a folder cannot be synced, and names are journaled

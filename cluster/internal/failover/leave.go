@@ -76,7 +76,7 @@ func (f *Failover) logUnmigrated(h *host.Match, why error) {
 	p, _ := h.Protection()
 	attrs := []any{"match", h.ID(), "standby", p.Standby, "protected", p.Protected, "err", why}
 	switch {
-	case h.Checkpointed:
+	case h.Revives():
 		f.log.Info("match not migrated: it continues from the store", attrs...)
 	case f.host.Durable():
 		f.log.Info("match not migrated: its state stays in the data folder", attrs...)

@@ -170,7 +170,7 @@ func (g *group) continueMatch(r guard.Record) error {
 		return replica.ErrGame
 	}
 	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped}
-	g.config = g.f.withGeneration(g.config, core.Header().Format)
+	g.config = g.config.WithToken(core.Header().Format)
 	err = g.own(&over, func(hooks host.Hooks) (*host.Match, error) {
 		return g.f.host.Continue(cfg, core, g.config, hooks)
 	})

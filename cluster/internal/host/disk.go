@@ -2,11 +2,9 @@ package host
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/pages"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -14,66 +12,85 @@ import (
 type Origin struct {
 	Spec admin.MatchSpec `json:"spec"`          // that the match was made from
 	Key  []byte          `json:"key,omitempty"` // hash of the idempotency key that made it
-	// Generation lets the match write checkpoints to the store, if it is of a kind that has them; 0: it writes none.
-	Generation int64 `json:"generation,omitempty"`
+	// FencingToken lets the match write checkpoints, if it is of a kind that has them; 0: it writes none.
+	FencingToken int64 `json:"generation,omitempty"`
 }
 
-// Disk keeps the matches of a node in files and in the store; see package durable.
+// WithToken returns the origin with a fencing token, unless the match has a format whose nodes would take it over and
+// write no checkpoints.
+func (o Origin) WithToken(format journal.Format) Origin {
+	if o.FencingToken == 0 && format >= journal.Format5 {
+		o.FencingToken = int64(1<<62 | randomBits()>>1)
+	}
+	return o
+}
+
+// Disk stores the matches of a node; see package durable. Its errors are admin.ErrUnreachable.
 type Disk interface {
-	// Keep is called before a match starts or continues, and may give it a replica. started is called once it runs.
-	Keep(cfg *loop.Config, o Origin) (started func(*Match))
-	// Seal is called for a match with checkpoints that has ended, before anything follows from that. It returns Ended
-	// once the store has the last state, or else the Exit that counts instead.
-	Seal(m *Match) Exit
-	// SleepingShared returns a page of the matches that sleep in the store.
-	SleepingShared(ctx context.Context, q admin.MatchQuery) (pages.Page, error)
-	// SeatedShared returns those of them in which any of a player's ids has a seat.
-	SeatedShared(ctx context.Context, ids []string) ([]admin.Match, error)
-	// Await returns when a new match has its file, or the disk has taken too long.
-	Await(match string)
-	// Sleeping calls yield for the sleeping matches whose ids come after one, in order, until it returns false.
-	Sleeping(after string, yield func(admin.Match) bool)
-	// Seated returns the sleeping matches in which a player has a seat.
-	Seated(player string) []admin.Match
-	// Discard loses a match that waits for another version of its game, and reports whether there is one.
-	Discard(match string) bool
+	// Keep is called before a match starts or continues, and may give it a replica. started is called once it runs, and
+	// returns nil if the match is not stored.
+	Keep(cfg *loop.Config, o Origin) (started func(*Match) Keeper)
+	// Sleeping returns sleeping matches in the order of their ids. After an error it returns those that it could find.
+	Sleeping(ctx context.Context, scope Scope, q admin.MatchQuery) ([]admin.Match, error)
+	// Seated is Sleeping for the matches in which any of a player's ids has a seat.
+	Seated(ctx context.Context, scope Scope, ids []string) ([]admin.Match, error)
+	// Delete ends a world that runs nowhere, or loses a match that cannot be loaded. It reports whether there was one.
+	Delete(ctx context.Context, match string) bool
 }
 
-// noDisk is the Disk until UseDisk.
+// Scope says which sleeping matches a node answers for, when one node asks all of them.
+type Scope uint8
+
+const (
+	// ThisNode is for a node that is asked: the matches that no other node can find. That never waits or fails.
+	ThisNode Scope = iota
+	// Anywhere is for the node that asks: also those that belong to no node.
+	Anywhere
+)
+
+// Keeper stores one match while it runs on this node. Its methods may be called from any goroutine.
+type Keeper interface {
+	// Await returns when a new match would outlast a crash, at least as a lost match, or the disk has taken too long.
+	Await()
+	// Seal is called for a match that has ended, before anything follows from that. It returns Ended once the match
+	// cannot come back in an earlier state, or else the Exit that counts instead.
+	Seal() Exit
+	// Revives reports whether another node continues the match if all that have it are lost.
+	Revives() bool
+}
+
+// noDisk is the Disk until UseDisk, and the Keeper of a match that is not stored.
 type noDisk struct{}
 
-func (noDisk) Keep(*loop.Config, Origin) func(*Match)  { return func(*Match) {} }
-func (noDisk) Seal(*Match) Exit                        { return Ended }
-func (noDisk) Await(string)                            {}
-func (noDisk) Sleeping(string, func(admin.Match) bool) {}
-func (noDisk) Seated(string) []admin.Match             { return nil }
-func (noDisk) Discard(string) bool                     { return false }
-
-func (noDisk) SeatedShared(context.Context, []string) ([]admin.Match, error) { return nil, nil }
-
-func (noDisk) SleepingShared(context.Context, admin.MatchQuery) (pages.Page, error) {
-	return pages.Page{}, nil
+func (noDisk) Keep(*loop.Config, Origin) func(*Match) Keeper {
+	return func(*Match) Keeper { return nil }
 }
+func (noDisk) Delete(context.Context, string) bool { return false }
+func (noDisk) Await()                              {}
+func (noDisk) Seal() Exit                          { return Ended }
+func (noDisk) Revives() bool                       { return false }
+
+func (noDisk) Sleeping(context.Context, Scope, admin.MatchQuery) ([]admin.Match, error) {
+	return nil, nil
+}
+func (noDisk) Seated(context.Context, Scope, []string) ([]admin.Match, error) { return nil, nil }
 
 // UseDisk must be called before the first match starts.
 func (h *Host) UseDisk(d Disk) { h.disk = d }
 
-// AwaitStored returns when a new match would outlast a crash, at least as a lost match, or the disk has taken too long.
-func (h *Host) AwaitStored(match string) { h.disk.Await(match) }
-
-// SeatedAsleep returns the sleeping matches in which a player has a seat, without waking them.
-func (h *Host) SeatedAsleep(player string) (list []admin.Match) {
-	for _, id := range h.cfg.Players.IDs(player) {
-		list = append(list, h.disk.Seated(id)...)
+// AwaitStored is Keeper.Await for a match, if it runs here.
+func (h *Host) AwaitStored(match string) {
+	if m := h.Get(match); m != nil {
+		m.keeper.Await()
 	}
-	slices.SortStableFunc(list, func(a, b admin.Match) int { return strings.Compare(a.ID, b.ID) })
-	return slices.CompactFunc(list, func(a, b admin.Match) bool { return a.ID == b.ID })
 }
 
-// SeatedShared is SeatedAsleep for the matches that sleep in the store, which belong to no node. The error is an
-// admin.ErrUnreachable.
-func (h *Host) SeatedShared(ctx context.Context, player string) ([]admin.Match, error) {
-	return h.disk.SeatedShared(ctx, h.cfg.Players.IDs(player))
+// Revives is Keeper.Revives.
+func (m *Match) Revives() bool { return m.keeper.Revives() }
+
+// SeatedAsleep is Disk.Seated for a player. It wakes no match.
+func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]admin.Match, error) {
+	return h.disk.Seated(ctx, scope, h.cfg.Players.IDs(player))
 }
 
 // Summary shows a match as the API does, with its roster and the results of its rounds.

@@ -23,18 +23,18 @@ type Match struct {
 	*netcode.Match
 
 	// static
-	Labels       map[string]string
-	Sum          [sha256.Size]byte // of the spec that it was made from, see Sum
-	Key          []byte            // hash of the idempotency key that made it; nil: none
-	Began        time.Time         // when it started or resumed on this node
-	First        uint32            // the last tick before that
-	Checkpointed bool              // set by Disk.Keep: it writes checkpoints to the store, and so outlives its nodes
-	reserved     *reservations     // locks itself
-	players      *identity.Registry
-	replicated   bool          // other nodes may continue it
-	gone         chan struct{} // closed when the match is over and its result is kept
-	regrouped    chan struct{} // see MembersChanged
-	dispatch     func()        // tells Config.Dispatch
+	Labels     map[string]string
+	Sum        [sha256.Size]byte // of the spec that it was made from, see Sum
+	Key        []byte            // hash of the idempotency key that made it; nil: none
+	Began      time.Time         // when it started or resumed on this node
+	First      uint32            // the last tick before that
+	keeper     Keeper
+	reserved   *reservations // locks itself
+	players    *identity.Registry
+	replicated bool          // other nodes may continue it
+	gone       chan struct{} // closed when the match is over and its result is kept
+	regrouped  chan struct{} // see MembersChanged
+	dispatch   func()        // tells Config.Dispatch
 
 	synced     syncPoint                  // locks itself
 	asked      atomic.Uint32              // the Exit that Leave was given first
@@ -56,7 +56,7 @@ type Protection struct {
 
 func newMatch(m *netcode.Match, spec admin.MatchSpec, replicated bool) *Match {
 	x := &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
-	x.synced.tick, x.regrouped = math.MaxUint32, make(chan struct{}, 1)
+	x.synced.tick, x.regrouped, x.keeper = math.MaxUint32, make(chan struct{}, 1), noDisk{}
 	return x
 }
 

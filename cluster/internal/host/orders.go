@@ -99,7 +99,7 @@ func (m *Match) ended(ctx context.Context) error {
 // apiError translates why a match refused an order into an error of the API.
 func (m *Match) apiError(err error) error {
 	switch {
-	case errors.Is(err, loop.ErrOver) && (m.Moved() || m.interrupted() || m.Checkpointed && m.Exit() != Ended):
+	case errors.Is(err, loop.ErrOver) && (m.Moved() || m.interrupted() || m.Revives() && m.Exit() != Ended):
 		return admin.ErrMoved
 	case errors.Is(err, loop.ErrOver):
 		return admin.ErrOver

@@ -22,7 +22,7 @@ type gotKept struct {
 // keptSeat returns the open match in which a player has a seat already: who loads a page anew goes back there. "" if there is none.
 func (a *API) keptSeat(ctx context.Context, in askKept) (match string, rec directory.Record) {
 	all, _ := peers.CallAll[gotKept](ctx, a.peers, "kept", in) // a node that does not answer cannot take the player back either
-	asleep, _ := a.host.SeatedShared(ctx, in.Player)
+	asleep, _ := a.host.SeatedAsleep(ctx, host.Anywhere, in.Player)
 	all = append(all, gotKept{openMatch(asleep, in.Game)})
 	for _, got := range all {
 		if got.Match == "" {
@@ -45,8 +45,9 @@ func openMatch(list []admin.Match, game string) (id string) {
 	return id
 }
 
-func (a *API) handleKept(_ context.Context, _ string, in askKept) (got gotKept, err error) {
-	got.Match = openMatch(a.host.SeatedAsleep(in.Player), in.Game)
+func (a *API) handleKept(ctx context.Context, _ string, in askKept) (got gotKept, err error) {
+	asleep, _ := a.host.SeatedAsleep(ctx, host.ThisNode, in.Player)
+	got.Match = openMatch(asleep, in.Game)
 	for _, m := range a.host.Seated(in.Player) {
 		if i := m.Info(); m.Open() && i.Game == in.Game && i.Outcome == 0 {
 			got.Match = m.ID()

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 )
@@ -121,7 +122,7 @@ func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
 	}
 	parts, silent := peers.CallAll[[]ownMatch](r.Context(), a.peers, "seated", g.ID)
 	all := append([]ownMatch{}, slices.Concat(parts...)...)
-	asleep, err := a.host.SeatedShared(r.Context(), g.ID)
+	asleep, err := a.host.SeatedAsleep(r.Context(), host.Anywhere, g.ID)
 	for _, m := range asleep {
 		all = append(all, ownMatch{m.ID, rooms.Code(m.ID), m.Game, m.Players, m.Seats})
 	}
@@ -130,7 +131,7 @@ func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
 		len(silent) > 0 || err != nil}, nil
 }
 
-func (a *API) handleSeated(_ context.Context, _ string, player string) (list []ownMatch, _ error) {
+func (a *API) handleSeated(ctx context.Context, _ string, player string) (list []ownMatch, _ error) {
 	matches := a.host.Seated(player)
 	for _, m := range a.host.All() {
 		if seat, _, ok := a.assignedSeat(m, player); ok && m.Admits(seat.Player) == nil {
@@ -142,7 +143,8 @@ func (a *API) handleSeated(_ context.Context, _ string, player string) (list []o
 			list = append(list, ownMatch{i.ID, rooms.Code(i.ID), i.Game, i.Taken, i.Seats})
 		}
 	}
-	for _, m := range a.host.SeatedAsleep(player) {
+	asleep, _ := a.host.SeatedAsleep(ctx, host.ThisNode, player)
+	for _, m := range asleep {
 		list = append(list, ownMatch{m.ID, rooms.Code(m.ID), m.Game, m.Players, m.Seats})
 	}
 	return list[:min(len(list), maxOwnMatches)], nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -111,7 +112,7 @@ func (s *Service) writeDeferred(ctx context.Context) {
 		return err
 	})
 	for _, x := range list {
-		if !s.router.Elsewhere(x.Holder) && s.presenceHere(x.Holder, x.Player) == absent {
+		if !s.router.Elsewhere(x.Holder) && s.presenceHere(ctx, x.Holder, x.Player) == absent {
 			limited, cancel := context.WithTimeout(ctx, queryTimeout)
 			_ = s.flushSave(limited, x.Player, x.Game, absent) // it stays in the list
 			cancel()
@@ -120,14 +121,21 @@ func (s *Service) writeDeferred(ctx context.Context) {
 }
 
 // presenceHere is absent for a match that neither runs nor sleeps on this node.
-func (s *Service) presenceHere(match, player string) presence {
+func (s *Service) presenceHere(ctx context.Context, match, player string) presence {
 	if m := s.host.Get(match); m != nil {
 		return s.presenceIn(m.Info(), player)
 	}
-	if slices.ContainsFunc(s.host.SeatedAsleep(player), func(m admin.Match) bool { return m.ID == match }) {
-		return offline
+	found, _ := s.presenceAsleep(ctx, host.ThisNode, match, player)
+	return found
+}
+
+// presenceAsleep is offline if a match sleeps in which the player has a seat, and otherwise absent.
+func (s *Service) presenceAsleep(ctx context.Context, scope host.Scope, match, player string) (presence, error) {
+	asleep, err := s.host.SeatedAsleep(ctx, scope, player)
+	if slices.ContainsFunc(asleep, func(m admin.Match) bool { return m.ID == match }) {
+		return offline, nil
 	}
-	return absent
+	return absent, err
 }
 
 // flush has all nodes write what they have of a save. It fails if the match that holds the save is out of reach.
@@ -139,11 +147,7 @@ func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) 
 	if rec, known := s.router.Record(in.Match); err != nil || found > absent || known && rec.Live() {
 		return found, err
 	}
-	asleep, err := s.host.SeatedShared(ctx, in.Player)
-	if slices.ContainsFunc(asleep, func(m admin.Match) bool { return m.ID == in.Match }) {
-		return offline, nil
-	}
-	return absent, err
+	return s.presenceAsleep(ctx, host.Anywhere, in.Match, in.Player)
 }
 
 func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, error) {
@@ -185,7 +189,7 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 			}
 		}
 	} else {
-		out.Presence = s.presenceHere(in.Match, in.Player)
+		out.Presence = s.presenceHere(ctx, in.Match, in.Player)
 	}
 	if w := s.spool.get(saveKey(in.Lease.Lease)); w != nil && s.apply(lasting, w.write) != nil {
 		out.Failed = true

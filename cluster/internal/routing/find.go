@@ -103,7 +103,7 @@ func (r *Router) Running(ctx context.Context, match string) (directory.Record, e
 
 // Owner returns the node to ask about a match, running or over; "" is this one. It implements a method of admin.Node.
 func (r *Router) Owner(ctx context.Context, match string) (string, error) {
-	if _, asleep := r.disk.Stored(match); r.local.Runs(match, 0) || asleep && !r.Elsewhere(match) {
+	if _, asleep := r.disk.Holds(match); r.local.Runs(match, 0) || asleep && !r.Elsewhere(match) {
 		return "", nil
 	}
 	l, err := r.Find(ctx, match)
@@ -134,8 +134,8 @@ func (r *Router) Search(ctx context.Context, match string) (Location, error) {
 	if directory.IsPrefix(match) { // anybody can compute or guess one, so only Named wakes a match by it
 		return l, err
 	}
-	if rec, recallErr := r.disk.Recall(ctx, match); !errors.Is(recallErr, admin.ErrNotFound) {
-		return Location{Record: rec}, recallErr
+	if rec, wakeErr := r.disk.Wake(ctx, match); !errors.Is(wakeErr, admin.ErrNotFound) {
+		return Location{Record: rec}, wakeErr
 	}
 	return l, err
 }
@@ -152,7 +152,7 @@ func (r *Router) Live(ctx context.Context, match string) (directory.Record, bool
 	return rec, rec.Live()
 }
 
-// searchNodes is Search without the store.
+// searchNodes is Search among the matches that a node runs or holds.
 func (r *Router) searchNodes(ctx context.Context, match string) (l Location, err error) {
 	if err := r.Wake(ctx, match); err != nil {
 		return l, err

@@ -17,13 +17,10 @@ func (r *Router) handleNamed(_ context.Context, _ string, prefix string) (got wh
 	return got, nil
 }
 
-// Named finds the match whose name has a prefix, and wakes it if it sleeps. It also wakes a room that sleeps in the
-// store. With thorough it asks all nodes, whose directories may be ahead of this one's. Errors are admin.ErrNotFound
-// and admin.ErrUnreachable.
+// Named finds the match whose name has a prefix, and wakes it if it sleeps. It also wakes a room that the
+// directory does not list. With thorough it asks all nodes, whose directories may be ahead of this one's. Errors are
+// admin.ErrNotFound and admin.ErrUnreachable.
 func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (directory.Record, error) {
-	if err := r.disk.Wake(ctx, prefix); err != nil { // it wakes nothing, but waits until the data folder has been read
-		return directory.Record{}, err
-	}
 	stored := false
 	if thorough && r.dir.Named(prefix) == "" {
 		answers, _ := peers.CallAll[whereResponse](ctx, r.peers, "named", prefix)
@@ -41,5 +38,5 @@ func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (direc
 	if stored {
 		return directory.Record{}, peers.Unavailable("the match is stored, and waits for other nodes")
 	}
-	return r.disk.Recall(ctx, prefix)
+	return r.disk.Wake(ctx, prefix)
 }

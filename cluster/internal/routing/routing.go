@@ -1,7 +1,9 @@
 package routing
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -38,19 +40,18 @@ type Local interface {
 	Lost(r directory.Record)
 }
 
-// Disk is what this node knows of matches in data folders; see package durable. Its methods are called like Local's.
+// Disk is what this node knows of stored matches; see package durable. Its methods are called like Local's. A key is
+// the id of a match, or a prefix. Errors are admin.ErrNotFound, and admin.ErrUnreachable.
 type Disk interface {
-	// Wake continues a match if it sleeps here. It fails if the match is stored here but cannot run now.
-	Wake(ctx context.Context, match string) error
-	// Stored reports whether this node has the state of a match that does not run, and whether that match sleeps.
-	Stored(match string) (stored, asleep bool)
-	// Awaiting reports whether a node is away whose data folder may hold matches.
+	// Holds reports, without waiting, whether this node has a state of a match that no other node can find, and whether
+	// that match sleeps.
+	Holds(key string) (held, asleep bool)
+	// Awaiting reports whether a node is away that may hold matches.
 	Awaiting() bool
-	// Recall wakes the match that has an id or a prefix if it sleeps in the store, and returns its record. Errors are
-	// admin.ErrNotFound if the store has no such match, and admin.ErrUnreachable, which may be an UnloadableError.
-	Recall(ctx context.Context, key string) (directory.Record, error)
-	// Shared reports whether the store has a match, or may have it.
-	Shared(ctx context.Context, match string) bool
+	// Find reports whether a stored match sleeps, without waking it.
+	Find(ctx context.Context, key string) (asleep bool, err error)
+	// Wake continues a match that sleeps, and returns its record. The error may be an UnloadableError.
+	Wake(ctx context.Context, key string) (directory.Record, error)
 }
 
 // UnloadableError says why no version of the game in the cluster can continue a stored match.
@@ -71,12 +72,11 @@ func (RevivingError) Unwrap() error { return admin.ErrUnreachable }
 // noDisk is the Disk until UseDisk.
 type noDisk struct{}
 
-func (noDisk) Wake(context.Context, string) error  { return nil }
-func (noDisk) Stored(string) (bool, bool)          { return false, false }
-func (noDisk) Awaiting() bool                      { return false }
-func (noDisk) Shared(context.Context, string) bool { return false }
+func (noDisk) Holds(string) (bool, bool)                  { return false, false }
+func (noDisk) Awaiting() bool                             { return false }
+func (noDisk) Find(context.Context, string) (bool, error) { return false, admin.ErrNotFound }
 
-func (noDisk) Recall(context.Context, string) (directory.Record, error) {
+func (noDisk) Wake(context.Context, string) (directory.Record, error) {
 	return directory.Record{}, admin.ErrNotFound
 }
 
@@ -112,23 +112,42 @@ func (r *Router) UseLocal(l Local) { r.local = l }
 // UseDisk may be called before the node serves.
 func (r *Router) UseDisk(d Disk) { r.disk = d }
 
-// Wake continues a match that sleeps on this node. The error is an admin.ErrUnreachable if the match is stored here but
-// cannot run now.
+// Wake continues a match that this node holds. The error is an admin.ErrUnreachable if it cannot run now.
 func (r *Router) Wake(ctx context.Context, match string) error {
-	if r.Elsewhere(match) {
+	if !r.Stored(match) || directory.IsPrefix(match) || r.local.Runs(match, 0) || r.Elsewhere(match) {
 		return nil
 	}
-	return r.disk.Wake(ctx, match)
+	if _, over := r.result(match); over {
+		return nil
+	}
+	if _, err := r.disk.Wake(ctx, match); !errors.Is(err, admin.ErrNotFound) {
+		return err
+	}
+	return nil
 }
 
-// Stored reports whether this node has the state of a match that does not run.
+// Stored reports whether this node has a state of a match that no other node can find.
 func (r *Router) Stored(match string) bool {
-	stored, _ := r.disk.Stored(match)
-	return stored
+	held, _ := r.disk.Holds(match)
+	return held
 }
 
-// Shared reports whether the store has a match, or may have it.
-func (r *Router) Shared(ctx context.Context, match string) bool { return r.disk.Shared(ctx, match) }
+// MayExist reports whether a match with an id or a prefix is stored, or that cannot be ruled out. It wakes nothing.
+func (r *Router) MayExist(ctx context.Context, key string) bool {
+	_, err := r.disk.Find(ctx, key)
+	return !errors.Is(err, admin.ErrNotFound)
+}
+
+// Sleeps reports whether finding the match with an id or a prefix would wake it. It is false if that is not known.
+func (r *Router) Sleeps(ctx context.Context, key string) bool {
+	match := cmp.Or(r.dir.Named(key), key)
+	if rec, ok := r.dir.Get(match); ok && rec.Live() {
+		_, asleep := r.disk.Holds(match)
+		return asleep
+	}
+	asleep, _ := r.disk.Find(ctx, key) // whoever goes on to find the match gets the error
+	return asleep
+}
 
 // Methods are what other nodes may call.
 func (r *Router) Methods() map[string]peers.Method {

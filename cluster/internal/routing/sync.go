@@ -74,7 +74,7 @@ func (r *Router) apply(recs []directory.Record) {
 func (r *Router) lost(recs ...directory.Record) {
 	var kept []directory.Record
 	for _, rec := range recs {
-		if _, asleep := r.disk.Stored(rec.Match); asleep && rec.State == directory.Lost { // while its node was away
+		if _, asleep := r.disk.Holds(rec.Match); asleep && rec.State == directory.Lost { // while its node was away
 			kept = append(kept, r.dir.Put(time.Now(),
 				directory.Record{Match: rec.Match, Epoch: rec.Epoch, Since: rec.Since}))
 		} else {

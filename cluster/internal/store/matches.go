@@ -10,9 +10,9 @@ import (
 
 // The table overtime_matches has the checkpoints of a cluster's worlds and turn-based matches; see package durable.
 //
-// Only the copy of a match that knows the row's generation may write it. Every claim, and falling asleep, changes the
-// generation. It is random, so that a restored database does not issue one twice. Within a generation, writes are
-// ordered by the term of their owner and by their tick.
+// Only the copy of a match that knows the row's fencing token (the column generation) may write it. Every claim, and
+// falling asleep, changes the token. It is random, so that a restored database does not issue one twice. Writes with one
+// token are ordered by the term of their owner and by their tick.
 //
 // The column due is a time of the database's clock, or 0. A running match counts as lost then, a sleeping one has a
 // deadline, and the row of an ended one is deleted.
@@ -32,7 +32,7 @@ type Match struct {
 	Prefix           string // of a room or a named match
 	World            string // name
 	Version          uint32 // of the game
-	Generation       int64
+	FencingToken     int64
 	Term             uint32 // epoch in which the writer became the owner
 	Tick             uint32 // the last one that may have had effects outside the match
 	Asleep           bool
@@ -53,8 +53,8 @@ type Checkpoint struct {
 	Seats []string  // ids of the players
 }
 
-// NewGeneration returns a generation, which is never 0.
-func NewGeneration() int64 { return 1<<62 | rand.Int64() }
+// newToken returns a fencing token, which is never 0.
+func newToken() int64 { return 1<<62 | rand.Int64() }
 
 // clock returns an expression for a time after now by the database's clock, and the argument $1 that it needs.
 func (c *conn) clock(after time.Duration) (expression string, argument int64) {
@@ -65,21 +65,21 @@ func (c *conn) clock(after time.Duration) (expression string, argument int64) {
 }
 
 // status returns the columns status, generation and due as a write leaves them. due refers to $1, which is offset.
-func (x *Checkpoint) status(c *conn) (status string, generation int64, due string, offset int64) {
+func (x *Checkpoint) status(c *conn) (status string, token int64, due string, offset int64) {
 	switch {
 	case !x.Asleep:
 		due, offset = c.clock(RenewalLife)
-		return "running", x.Generation, due, offset
+		return "running", x.FencingToken, due, offset
 	case x.Wake.IsZero():
-		return "sleeping", NewGeneration(), `$1`, 0
+		return "sleeping", newToken(), `$1`, 0
 	}
 	due, offset = c.clock(time.Until(x.Wake))
-	return "sleeping", NewGeneration(), due, offset
+	return "sleeping", newToken(), due, offset
 }
 
 // updateMatch writes an existing row under a condition, whose parameters are numbered from $10.
 func (c *conn) updateMatch(x *Checkpoint, condition string, args ...any) bool {
-	status, generation, due, offset := x.status(c)
+	status, token, due, offset := x.status(c)
 	version := any(x.Version)
 	summary, state := any(x.Summary), any(x.State)
 	if x.State == nil {
@@ -88,14 +88,14 @@ func (c *conn) updateMatch(x *Checkpoint, condition string, args ...any) bool {
 	return c.exec(`UPDATE overtime_matches SET due = `+due+`, status = $3, generation = $4, term = $5, tick = $6,
 		version = COALESCE($7, version), summary = COALESCE($8, summary), state = COALESCE($9, state)
 		WHERE id = $2 AND `+condition,
-		append([]any{offset, x.ID, status, generation, x.Term, x.Tick, version, summary, state}, args...)...) == 1
+		append([]any{offset, x.ID, status, token, x.Term, x.Tick, version, summary, state}, args...)...) == 1
 }
 
 func (c *conn) insertMatch(x *Checkpoint) bool {
-	status, generation, due, offset := x.status(c)
+	status, token, due, offset := x.status(c)
 	return c.exec(`INSERT INTO overtime_matches (due, `+matchColumns+`, state)
 		VALUES (`+due+`, `+parameters(2, 12)+`) ON CONFLICT DO NOTHING`,
-		offset, x.ID, x.Game, x.Region, x.Prefix, x.World, x.Version, generation, x.Term, x.Tick, status, x.Summary,
+		offset, x.ID, x.Game, x.Region, x.Prefix, x.World, x.Version, token, x.Term, x.Tick, status, x.Summary,
 		x.State) == 1
 }
 
@@ -109,12 +109,12 @@ func (c *conn) writeSeats(x *Checkpoint) {
 }
 
 // WriteMatch stores a checkpoint, and creates the row if there is none. It reports false if the writer has been fenced
-// off: the row has another generation, or a state that the writer's does not follow from.
+// off: the row has another token, or a state that the writer's does not follow from.
 func (s *Store) WriteMatch(ctx context.Context, x *Checkpoint) (written bool, err error) {
 	write := func(c *conn) {
 		update := func() bool {
 			return c.updateMatch(x, `generation = $10 AND (term = $5 AND tick <= $6 OR term < $5 AND tick <= $11)`,
-				x.Generation, x.First)
+				x.FencingToken, x.First)
 		}
 		switch {
 		case update():
@@ -154,28 +154,28 @@ func (s *Store) RewriteMatch(ctx context.Context, x *Match) error {
 	return s.autocommit(ctx, func(c *conn) {
 		c.exec(`UPDATE overtime_matches SET version = $3, summary = $4, state = $5
 			WHERE id = $1 AND generation = $2 AND status = 'sleeping'`,
-			x.ID, x.Generation, x.Version, x.Summary, x.State)
+			x.ID, x.FencingToken, x.Version, x.Summary, x.State)
 	})
 }
 
-// ClaimMatch gives a match a new generation and term. It returns 0 if the row has been claimed, written or renewed
+// ClaimMatch gives a match a new fencing token and term. It returns 0 if the row has been claimed, written or renewed
 // since it was read.
-func (s *Store) ClaimMatch(ctx context.Context, x *Match, term uint32) (generation int64, err error) {
-	claim := Checkpoint{Match: Match{ID: x.ID, Generation: NewGeneration(), Term: term}}
+func (s *Store) ClaimMatch(ctx context.Context, x *Match, term uint32) (token int64, err error) {
+	claim := Checkpoint{Match: Match{ID: x.ID, FencingToken: newToken(), Term: term}}
 	err = s.autocommit(ctx, func(c *conn) {
-		if c.updateMatch(&claim, `generation = $10 AND (status = 'sleeping' OR due = $11)`, x.Generation, x.Due) {
-			generation = claim.Generation
+		if c.updateMatch(&claim, `generation = $10 AND (status = 'sleeping' OR due = $11)`, x.FencingToken, x.Due) {
+			token = claim.FencingToken
 		}
 	})
-	return generation, err
+	return token, err
 }
 
-// EndMatch replaces a match of a generation by a tombstone, which frees its name. It reports whether there was one.
-func (s *Store) EndMatch(ctx context.Context, id string, generation int64) (ended bool, err error) {
+// EndMatch replaces a match that has a fencing token by a tombstone, which frees its name. It reports whether there was one.
+func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended bool, err error) {
 	err = s.update(ctx, func(c *conn) {
 		due, offset := c.clock(TombstoneLife)
 		ended = c.exec(`UPDATE overtime_matches SET due = `+due+`, status = 'ended', generation = 0, prefix = '',
-			name = '', summary = '', state = NULL WHERE id = $2 AND generation = $3`, offset, id, generation) == 1
+			name = '', summary = '', state = NULL WHERE id = $2 AND generation = $3`, offset, id, token) == 1
 		if ended {
 			c.writeSeats(&Checkpoint{Match: Match{ID: id}})
 		}
@@ -188,7 +188,7 @@ func (c *conn) pruneMatches() {
 	c.exec(`DELETE FROM overtime_matches WHERE due > 0 AND due < `+clock+` AND status = 'ended'`, offset)
 }
 
-// RenewMatches protects running matches from being revived, and returns the ids of those whose generations still hold.
+// RenewMatches protects running matches from being revived, and returns the ids of those whose tokens still hold.
 func (s *Store) RenewMatches(ctx context.Context, list []Match) (renewed map[string]bool, err error) {
 	renewed = map[string]bool{}
 	err = s.autocommit(ctx, func(c *conn) {
@@ -198,7 +198,7 @@ func (s *Store) RenewMatches(ctx context.Context, list []Match) (renewed map[str
 			args := make([]any, 1+2*n)
 			for i := range n {
 				x := &batch[min(i, len(batch)-1)]
-				args[0], args[1+i], args[1+n+i] = offset, x.ID, x.Generation
+				args[0], args[1+i], args[1+n+i] = offset, x.ID, x.FencingToken
 			}
 			var id string
 			c.each(`UPDATE overtime_matches SET due = `+due+` WHERE id IN (`+parameters(2, n)+`)

@@ -31,8 +31,8 @@ func running(t *testing.T, s *Store, name string) *Checkpoint {
 	if check(t, err); !added {
 		t.Fatalf("world %s was not added", name)
 	}
-	x.Generation, err = s.ClaimMatch(t.Context(), readMatch(t, s, x.ID), 10)
-	if check(t, err); x.Generation == 0 {
+	x.FencingToken, err = s.ClaimMatch(t.Context(), readMatch(t, s, x.ID), 10)
+	if check(t, err); x.FencingToken == 0 {
 		t.Fatalf("world %s was not claimed", name)
 	}
 	x.Asleep, x.Term = false, 10
@@ -48,7 +48,7 @@ func TestOneWorldForEachName(t *testing.T) {
 		if found, err := s.FindMatch(t.Context(), first.Prefix); err != nil || found.ID != first.ID {
 			t.Fatalf("the name leads to %+v, %v", found, err)
 		}
-		if ended, err := s.EndMatch(t.Context(), first.ID, first.Generation); !ended || err != nil {
+		if ended, err := s.EndMatch(t.Context(), first.ID, first.FencingToken); !ended || err != nil {
 			t.Fatalf("end: %v, %v", ended, err)
 		}
 		if written, err := s.WriteMatch(t.Context(), first); written || err != nil {

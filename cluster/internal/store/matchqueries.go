@@ -16,7 +16,7 @@ func (c *conn) readMatches(state, condition string, args []any) (list []Match) {
 	var x Match
 	var status string
 	c.each(`SELECT due, `+matchColumns+`, `+state+` FROM overtime_matches WHERE `+condition, args,
-		[]any{&x.Due, &x.ID, &x.Game, &x.Region, &x.Prefix, &x.World, &x.Version, &x.Generation, &x.Term, &x.Tick,
+		[]any{&x.Due, &x.ID, &x.Game, &x.Region, &x.Prefix, &x.World, &x.Version, &x.FencingToken, &x.Term, &x.Tick,
 			&status, &x.Summary, &x.State}, func() {
 			x.Asleep = status == "sleeping"
 			list = append(list, x)

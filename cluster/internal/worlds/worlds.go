@@ -1,8 +1,7 @@
 // Package worlds finds and creates matches by their names, carries transfers between matches, and has the operations of
 // the admin API about worlds. Package durable stores worlds, and package loop has the protocol of a transfer.
 //
-// The store's unique index decides which match has the name of a world in a cluster. The lobby's leader decides about
-// all other names.
+// Package durable decides which match has the name of a world. The lobby's leader decides about all other names.
 package worlds
 
 import (
@@ -39,7 +38,7 @@ type Config struct {
 	Host      *host.Host
 	Scheduler *scheduler.Scheduler
 	Failover  *failover.Failover
-	Durable   *durable.Store
+	Durable   *durable.Service
 	Lobby     *controller.Controller
 	Progress  *progress.Service // nil: the node has no store
 	Log       *slog.Logger
@@ -126,7 +125,7 @@ func Unlimited(bool) (func(string), error) { return func(string) {}, nil }
 // MayWake returns an error for players if a named match sleeps and Free has no place for it. Those who have a token of
 // the match are not asked this. s may be nil.
 func (s *Service) MayWake(ctx context.Context, match string) error {
-	if s == nil || names.PrefixOf(match) == "" || s.Free() > 0 || !s.cfg.Durable.Sleeps(ctx, match) {
+	if s == nil || names.PrefixOf(match) == "" || s.Free() > 0 || !s.cfg.Router.Sleeps(ctx, match) {
 		return nil
 	}
 	return errAwake
@@ -157,7 +156,7 @@ func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
 	maxWorlds int) (directory.Record, error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
-		sleeps := s.cfg.Durable.Sleeps(ctx, prefix)
+		sleeps := s.cfg.Router.Sleeps(ctx, prefix)
 		if !sleeps {
 			if rec, err := s.cfg.Router.Named(ctx, prefix, false); !errors.Is(err, admin.ErrNotFound) {
 				return rec, err
@@ -217,12 +216,12 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		return rec, err
 	}
 	defer func() { done(rec.Match) }()
-	if def.Worlds && s.cfg.Durable.KeepsRows() {
+	if def.Worlds {
 		// A single node that has joined the cluster may still be moving the world into the store.
 		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, admin.ErrNotFound) {
 			return rec, err
 		}
-		if err = s.cfg.Durable.CreateWorld(ctx, names.NewID(prefix), spec); err != nil {
+		if err = s.cfg.Durable.AddWorld(ctx, names.NewID(prefix), spec); err != nil {
 			return rec, err
 		}
 		return s.cfg.Router.Named(ctx, prefix, false)

@@ -1,0 +1,189 @@
+package folder
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"sync"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/disk"
+	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/results"
+)
+
+// Restore deals with the files of an earlier process, and returns the matches among them that have an idempotency key.
+// On a single node it returns when the matches run, sleep or have been reported as lost. In a cluster that is decided
+// in the background. Problems are logged: no file keeps a node from starting.
+func (s *Store) Restore() (keyed []results.Result) {
+	defer close(s.restored)
+	if s.cfg.Data == "" {
+		return nil
+	}
+	all, err := IDs(s.cfg.Data)
+	if err != nil {
+		s.cfg.Log.Error("matches from the previous run not restored", "err", err)
+	}
+	var mu sync.Mutex // guards keyed and outdated
+	var outdated []string
+	restore := func(id string) {
+		f := s.restore(id)
+		if f == nil {
+			return
+		}
+		def, err := f.Game(s.cfg.Host.Games())
+		sum, asleep := host.Sum(f.Spec), s.FileOf(id).Exists && f.Status == matchfile.Sleeping
+		mu.Lock()
+		defer mu.Unlock()
+		if f.Key != nil {
+			keyed = append(keyed,
+				results.Result{Match: admin.Match{ID: id, Started: f.Match.Started}, Key: f.Key, Spec: sum[:]})
+		}
+		if err == nil && asleep && (def.Version != f.Header.Version || f.Reverted) {
+			outdated = append(outdated, id)
+		}
+	}
+	var others []string
+	for _, id := range all {
+		if s.attempts(id) > 0 { // one at a time, so that a match that crashes the process takes no other one with it
+			restore(id)
+		} else {
+			others = append(others, id)
+		}
+	}
+	storage.InParallel(2*runtime.GOMAXPROCS(0), others, restore)
+	if len(all) > 0 {
+		s.mu.Lock()
+		sleeping := len(s.asleep)
+		s.mu.Unlock()
+		s.cfg.Log.Info("match files read", "files", len(all), "running", s.cfg.Host.Count(), "sleeping", sleeping)
+	}
+	if len(outdated) > 0 {
+		s.work.Go(func() {
+			storage.InParallel(2, outdated, s.upgrade)
+			if !s.isStopped() {
+				s.cfg.Log.Info("sleeping matches checked against this version of the game", "matches", len(outdated))
+			}
+		})
+	}
+	return keyed
+}
+
+// restore deals with one file, and returns what it holds, or nil.
+func (s *Store) restore(id string) *matchfile.File {
+	f := s.load(id, nil, admin.Match{})
+	if f == nil {
+		return nil
+	}
+	for _, e := range f.Events { // the earlier process may not have delivered them
+		if s.cfg.Events && e.Tick <= f.LastTick() {
+			s.cfg.Results.SpoolEvent(e)
+		}
+	}
+	var err error
+	switch {
+	case s.cfg.Results.Has(id): // the file is removed last, so the result may not be in the webhook's spool
+		s.cfg.Results.Republish(id)
+		s.Remove(id)
+	case s.cfg.Adopt(id, f):
+	case f.FencingToken != 0 && f.Status == matchfile.GivenUp:
+		s.cfg.Log.Error("checkpoint left in the data folder: it belongs to a cluster with a store", "match", id)
+	case f.Status == matchfile.Sleeping:
+		if _, err = f.Game(s.cfg.Host.Games()); err == nil {
+			s.restoreSleeper(id, f)
+		}
+	case !s.cfg.Peers.Alone():
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.settleLocked(id, f, false)
+	case f.Unreadable != nil:
+		err = f.Unreadable
+	case f.Status == matchfile.Marker:
+		s.lose(id, f, "the server crashed, and the match was not saved")
+	case f.Status == matchfile.GivenUp:
+		s.giveUp(id, f, errors.New("another node of its former cluster may have continued it"))
+	default:
+		suspect := s.attempts(id) > 0
+		var proven <-chan struct{}
+		proven, err = s.resume(id, f)
+		if suspect {
+			<-proven
+		}
+	}
+	if err != nil {
+		s.keepUnloadable(id, f, err)
+	}
+	return f
+}
+
+// announce enters a match that does not run into the directory.
+func (s *Store) announce(id string, f *matchfile.File) {
+	s.cfg.Router.Enter(directory.Record{Match: id, Epoch: max(f.Epoch, f.Match.Epoch, 1)})
+}
+
+// load reads the file of a match, unless image is given. known is what was known of the match before. It returns nil
+// if the match is gone for good, and has then reported it as lost. A file that is not damaged stays where it is, even
+// if it is Unreadable.
+func (s *Store) load(id string, image []byte, known admin.Match) *matchfile.File {
+	var err error
+	if image == nil {
+		image, err = disk.ReadLog(s.path(id), func(file []byte) bool {
+			_, err := matchfile.Decode(file)
+			return err == nil
+		})
+	}
+	f, damage := matchfile.Decode(image)
+	switch missing := errors.Is(err, os.ErrNotExist); {
+	case missing && known.ID == "": // only a torn first write; nobody has heard of the match
+		return nil
+	case err != nil && !missing:
+		f, damage = matchfile.Unreadable(diskError{err}), nil
+	case damage != nil:
+	case f.State != nil && f.Header.Match != id:
+		f, damage = &matchfile.File{}, fmt.Errorf("file contains a different match, %.64q", f.Header.Match)
+	default:
+		f = f.For(s.cfg.Host.Games())
+	}
+	if f.Match.ID == "" {
+		f.Match = known
+	}
+	f.Match.Game, f.Match.Version = f.Saver()
+	f.Match.ID, f.Match.Owner, f.Match.Epoch = id, s.cfg.Peers.ID(), max(f.Match.Epoch, f.Header.Epoch)
+	f.Match.World = names.IsWorld(id)
+	switch {
+	case damage != nil:
+		s.SetAside(id, image, cmp.Or(err, damage))
+		f.Status, f.State = matchfile.Marker, nil
+		if s.cfg.Peers.Alone() { // else another node may have the match
+			s.lose(id, f, "its file is damaged")
+			return nil
+		}
+	case f.Damage != nil:
+		s.SetAside(id, image, fmt.Errorf("intact only up to tick %d: %w", f.LastTick(), f.Damage))
+	}
+	return f
+}
+
+// diskError says why the disk does not yield a file. The next attempt may succeed.
+type diskError struct{ error }
+
+// lose gives a match that cannot continue its result, and removes its file.
+func (s *Store) lose(id string, f *matchfile.File, why string) {
+	m := f.Match
+	m.Tick = max(m.Tick, f.LastTick())
+	s.cfg.Host.Lose(m, f.Spec, f.Key, why)
+	s.removeEnded(id)
+}
+
+// giveUp reports a match as lost whose file is intact but cannot be used.
+func (s *Store) giveUp(id string, f *matchfile.File, why error) {
+	file, _ := os.ReadFile(s.path(id)) // without it there is no copy
+	s.SetAside(id, file, why)
+	s.lose(id, f, "it cannot be resumed")
+}

@@ -1,0 +1,132 @@
+package storage
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+const (
+	// MaxSleeping bounds the matches besides worlds that sleep, for each node. Further ones stay awake.
+	MaxSleeping = 100_000
+	// WakeAgain is about how long a deadline waits when the match cannot be woken.
+	WakeAgain = 5 * time.Second
+	// failurePause is how long a world is not woken after its game code has failed. The same state may fail again.
+	failurePause = 10 * time.Second
+)
+
+var errFailed = peers.Unavailable("the game code of the world has failed; it is tried again in a moment")
+
+// Sleep is what a node remembers between the waking of a match and its next sleep. Its methods may be called from any
+// goroutine.
+type Sleep struct {
+	after time.Duration // static
+
+	mu      sync.Mutex           // guards the following
+	unasked map[string]bool      // matches that were woken for a deadline
+	failed  map[string]time.Time // when worlds failed, for failurePause
+}
+
+// NewSleep returns the Sleep of a node whose matches fall asleep after some time without a connected player.
+func NewSleep(after time.Duration) *Sleep {
+	return &Sleep{after: after, unasked: map[string]bool{}, failed: map[string]time.Time{}}
+}
+
+// SetUnasked says whether a match is being woken for its deadline, so that nobody is about to come. It is called with
+// false when the match has left, or has not started.
+func (s *Sleep) SetUnasked(match string, unasked bool) (was bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	was = s.unasked[match]
+	if unasked {
+		s.unasked[match] = true
+	} else {
+		delete(s.unasked, match)
+	}
+	return was
+}
+
+// Fail notes that the game code of a world has failed.
+func (s *Sleep) Fail(match string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.failed, func(_ string, at time.Time) bool { return time.Since(at) >= failurePause })
+	s.failed[match] = time.Now()
+}
+
+// MayWake returns an admin.ErrUnreachable for a world that has just failed.
+func (s *Sleep) MayWake(match string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.failed[match]) < failurePause {
+		return errFailed
+	}
+	return nil
+}
+
+// IdleTimer decides when one match falls asleep. The zero value is ready. It belongs to the match's goroutine.
+type IdleTimer struct {
+	idle    uint32 // ticks for which the match could have slept
+	until   uint32 // loop.Core.IdleUntil after the last tick
+	holding bool   // operators' commands are held back
+	decided bool
+}
+
+// Tick puts a match to sleep that has been idle for long enough. It is called after each tick of a match that can sleep.
+// saved says that its store has kept up. admit has the last word.
+func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Record, saved bool, admit func() bool) {
+	if t.decided {
+		return
+	}
+	hz := uint32(c.Header().Hz)
+	timeout := uint32(s.after.Seconds() * float64(hz))
+	t.until = idleUntil(c)
+	t.idle++
+	switch {
+	case t.until == 0 || len(rec.Events) > 0:
+		t.idle = 0
+	case t.idle == 1 && s.SetUnasked(m.ID(), false):
+		t.idle = timeout - min(timeout, hz)
+	}
+	ready := saved && t.idle > timeout && t.until > rec.Tick+timeout
+	switch {
+	case ready && !t.holding: // the next tick takes what is in the inbox
+		m.HoldOrders()
+		t.holding = true
+	case ready && admit():
+		t.decided = true
+		m.Leave(host.Asleep)
+	case t.holding:
+		m.TakeOrders()
+		t.holding, t.idle = false, 0
+	}
+}
+
+// idleUntil keeps a match awake whose NextDeadline panics.
+func idleUntil(c *loop.Core) (tick uint32) {
+	defer func() { _ = recover() }()
+	return c.IdleUntil()
+}
+
+// Deadline returns when a match must wake that has fallen asleep now, after a tick. It is zero if it need not.
+func (t *IdleTimer) Deadline(now time.Time, tick uint32, hz int) time.Time {
+	if t.until == math.MaxUint32 {
+		return time.Time{}
+	}
+	return now.Add(time.Duration(t.until-tick) * time.Second / time.Duration(hz))
+}
+
+// TurnBased reports whether players must not see what they did before it is stored.
+func TurnBased(c *loop.Core) bool { return c.CanSleep() && !c.Header().World }
+
+// Acted reports whether a tick has events that a player or operator will see confirmed.
+func Acted(rec *journal.Record) bool {
+	return slices.ContainsFunc(rec.Events, func(e journal.Event) bool { return e.Kind != journal.EventSpend })
+}

@@ -1,0 +1,194 @@
+package matchfile
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"math/rand/v2"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/blockfile"
+	"github.com/overtime-server/overtime/cluster/internal/sandbox"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+const (
+	// LoadTime is how long a game's code may take to load a state and replay the records after it.
+	LoadTime = 30 * time.Second
+	// MinDowntime is how long any match may have been down and still continue.
+	MinDowntime = 10 * time.Minute
+)
+
+// Games are the games of a program.
+type Games interface {
+	// Loading returns the game that continues a match of a version.
+	Loading(name string, version uint32) (game.Def, bool)
+}
+
+// Unloadable is the error for an intact state that this program cannot load. Another version of it may.
+type Unloadable struct{ Cause error }
+
+func (e Unloadable) Error() string { return e.Cause.Error() }
+
+var discard = slog.New(slog.DiscardHandler)
+
+// MaxDowntime returns how long a real-time match may have been down and still continue.
+func (f *File) MaxDowntime() time.Duration {
+	return max(MinDowntime, time.Duration(f.Header.SeatHold)*time.Second/time.Duration(max(1, f.Header.Hz)))
+}
+
+// Saver returns the name and the version of the game that saved the match. The version is 0 if the file does not say.
+func (f *File) Saver() (name string, version uint32) {
+	return cmp.Or(f.Header.Game, f.Match.Game), cmp.Or(f.Header.Version, f.Match.Version)
+}
+
+// Game returns the game that continues the match. It runs no game code. The error is an Unloadable.
+func (f *File) Game(games Games) (game.Def, error) {
+	if f.Unreadable != nil {
+		return game.Def{}, Unloadable{f.Unreadable}
+	}
+	name, version := f.Saver()
+	def, ok := games.Loading(name, version)
+	if !ok {
+		return def, Unloadable{fmt.Errorf(
+			"this server has no game %s that loads version %d; list that version in Def.Loads", name, version)}
+	}
+	return def, nil
+}
+
+// For returns the state from which some games continue: f, or the one that f was made from by Upgrade, if the games
+// load that and did not upgrade it. That one is what players left, whatever another version has made of it.
+func (f *File) For(games Games) *File {
+	def, err := f.Game(games)
+	if f.earlier == nil || err == nil && def.Version == f.Header.Version {
+		return f
+	}
+	earlier, err := Decode(f.earlier)
+	if err == nil {
+		_, err = earlier.Game(games)
+	}
+	if err != nil {
+		return f
+	}
+	earlier.Reverted = true
+	return earlier
+}
+
+// Rebuild loads the last state and replays the records after it. Under changed game code the replay gives another
+// state, which is still closer to what players saw than the snapshot: their commands and input apply once. If a record
+// cannot be applied, the match continues from the tick before it. log may be nil. The error is an Unloadable.
+func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
+	def, err := f.Game(games)
+	if err != nil {
+		return nil, err
+	}
+	log = cmp.Or(log, discard)
+	for records := f.Records; ; {
+		var core *loop.Core
+		applied, diverged := -1, false
+		err := sandbox.Run(LoadTime, func() (err error) {
+			if core, err = loop.Upgrade(def, f.Header, f.State); err != nil {
+				return err
+			}
+			for applied = 0; applied < len(records) && !core.Over(); applied++ {
+				if err := core.Apply(&records[applied]); err != nil {
+					return err
+				}
+			}
+			diverged = applied > 0 && core.Hash() != records[applied-1].Hash
+			return nil
+		})
+		switch {
+		case err == nil:
+			if diverged && def.Version == f.Header.Version {
+				log.Warn("replay diverged from the saved match: the game changed without a new Version, "+
+					"or is not deterministic", "match", f.Header.Match, "game", def.Name)
+			}
+			return core, nil
+		case errors.Is(err, sandbox.ErrStuck), applied < 0, applied >= len(records):
+			return nil, Unloadable{err}
+		}
+		log.Warn("cannot replay the last ticks of a match: ticks dropped", "match", f.Header.Match,
+			"ticks", len(records)-applied, "err", err)
+		records = records[:applied]
+	}
+}
+
+// Prepare completes the configuration of a rebuilt match that is about to continue, and lets one that has slept catch up
+// with the clock. The error is an Unloadable.
+func (f *File) Prepare(cfg *loop.Config, core *loop.Core, games Games) (err error) {
+	if cfg.Game, err = f.Game(games); err != nil {
+		return err
+	}
+	cfg.Restored = true
+	if f.Status != Sleeping {
+		cfg.Phase = float64(1+rand.IntN(32)) / 32
+		return nil
+	}
+	ticks := math.Round(time.Since(f.Time).Seconds() * float64(f.Header.Hz))
+	err = sandbox.Run(LoadTime, func() error {
+		core.Sleep(uint32(min(max(ticks, 0), math.MaxUint32)))
+		return nil
+	})
+	if err != nil {
+		return Unloadable{err}
+	}
+	return nil
+}
+
+// Upgrade returns the file of a sleeping match as the games' version saves it, so that the next version need load only
+// that one. The earlier state stays in the file for a rollback. It sets f.Match.Version. The error is an Unloadable.
+func (f *File) Upgrade(games Games) ([]byte, error) {
+	core, err := f.Rebuild(games, nil)
+	if err != nil {
+		return nil, err
+	}
+	state, err := Save(core)
+	if err != nil {
+		return nil, Unloadable{err}
+	}
+	earlier := AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)
+	header := core.Header()
+	f.Match.Version = header.Version
+	file := AppendState(nil, &f.Description, &header, core.Tick(), state)
+	if header.Version != f.Header.Version {
+		file = blockfile.Append(file, kindEarlier, earlier)
+	}
+	return file, nil
+}
+
+// Check returns why some games cannot continue the match, as an Unloadable, or nil. Of a marker it checks the version.
+func (f *File) Check(games Games) (err error) {
+	if _, version := f.Saver(); f.HasState() {
+		_, err = f.Rebuild(games, nil)
+	} else if version != 0 {
+		_, err = f.Game(games)
+	}
+	return err
+}
+
+// GameState returns the game's part of the state, as game.Match.Save writes it.
+func (f *File) GameState(games Games) ([]byte, error) {
+	core, err := f.Rebuild(games, nil)
+	if err != nil {
+		return nil, err
+	}
+	return sandboxed(func() (state []byte) {
+		core.Look(func(_ uint32, m game.Match) { state = m.Save(nil) })
+		return state
+	})
+}
+
+// Save returns the state of a core whose game code may panic or hang.
+func Save(core *loop.Core) ([]byte, error) { return sandboxed(core.Save) }
+
+func sandboxed(save func() []byte) ([]byte, error) {
+	var state []byte
+	if err := sandbox.Run(LoadTime, func() error { state = save(); return nil }); err != nil {
+		return nil, err
+	}
+	return state, nil
+}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -38,6 +39,10 @@ func (n *Node) newWorlds() *worlds.Service {
 
 // onward is netcode.Config.Onward.
 func (n *Node) onward(ctx context.Context, match, player string) (loop.Onward, journal.Join, bool) {
-	to, ok := n.worlds.Inbound(ctx, match, player)
-	return loop.Onward{Match: to.Match, Game: to.Game}, to.Who, ok
+	for _, to := range n.host.Whereabouts(ctx, host.PlayerQuery{Player: player, Inbound: n.worlds.Transfers()}).Inbound {
+		if to.From.Match == match && to.Who.ID == player {
+			return loop.Onward{Match: to.Match, Game: to.Game}, to.Who, true
+		}
+	}
+	return loop.Onward{}, journal.Join{}, false
 }

@@ -141,9 +141,11 @@ var rules = map[string]rule{
 	"cluster/internal/results": {own: []string{"cluster/admin", "cluster/internal/address",
 		"cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "game/loop", "netcode", "netcode/token"}},
 
-	"cluster/internal/host": {own: []string{"cluster/directory", "cluster/internal/epoch", "cluster/internal/identity", "cluster/internal/names",
+	"cluster/internal/host": {own: []string{"cluster/directory", "cluster/internal/epoch", "cluster/internal/identity",
+		"cluster/internal/backoff", "cluster/internal/names", "cluster/internal/rooms",
 		"cluster/internal/results", "cluster/internal/routing",
 		"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
+	"cluster/internal/backoff":   {not: remote},
 	"cluster/internal/epoch":     {not: impure},
 	"cluster/internal/blockfile": {not: impure},
 	"cluster/internal/matchfile": {own: []string{
@@ -172,7 +174,7 @@ var rules = map[string]rule{
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/host",
 		"cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/peers", "cluster/internal/rooms",
 		"cluster/internal/routing", "cluster/internal/sandbox", "cluster/internal/scheduler", "cluster/internal/store",
-		"game", "game/journal", "game/loop", "netcode",
+		"cluster/internal/backoff", "game", "game/journal", "game/loop", "netcode",
 	}, modules: []string{"golang.org/x/sync"}, not: []string{"net", "os"}},
 	"cluster/internal/durable": {own: []string{
 		"cluster/admin", "cluster/directory", "cluster/internal/disk", "cluster/internal/durable/folder",
@@ -182,7 +184,7 @@ var rules = map[string]rule{
 		"cluster/internal/store", "game/loop", "netcode/token",
 	}, not: []string{"net"}},
 	"cluster/internal/failover": {own: []string{
-		"cluster/internal/epoch",
+		"cluster/internal/backoff", "cluster/internal/epoch",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/member", "cluster/replica",
 		"game", "game/journal", "game/loop", "netcode",
@@ -202,7 +204,7 @@ var rules = map[string]rule{
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
 	"cluster/internal/identity":        {own: []string{"cluster/internal/disk", "cluster/internal/peers"}},
 	"cluster/internal/progress": {own: []string{
-		"cluster/internal/names",
+		"cluster/internal/backoff", "cluster/internal/names",
 		"cluster/internal/disk", "cluster/internal/identity", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/internal/store", "cluster/admin", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},
@@ -231,6 +233,7 @@ var rules = map[string]rule{
 
 	"cluster/internal/names": {own: []string{"cluster/directory", "game"}, modules: []string{"golang.org/x/text"}},
 	"cluster/internal/worlds": {own: []string{
+		"cluster/internal/backoff",
 		"cluster/admin", "cluster/directory", "cluster/internal/durable", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/httpapi", "cluster/internal/lobby/controller",
 		"cluster/internal/names", "cluster/internal/peers", "cluster/internal/progress", "cluster/internal/routing",

@@ -88,7 +88,7 @@ func (m *Match) publishOutbox() {
 	}
 	i := *m.info.Load()
 	i.Pending = m.withReleased(i.Pending)
-	m.info.Store(&i)
+	m.setInfo(&i)
 	if d.stale = d.shown < d.changed; m.cfg.Dispatch != nil {
 		m.cfg.Dispatch()
 	}

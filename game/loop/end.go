@@ -66,7 +66,7 @@ func (m *Match) abandon() {
 	m.outcome = why
 	last := *m.info.Load() // what came after it was not released
 	last.Outcome, last.Pending = why, m.withReleased(m.core.progress.upTo(m.released(), last.Pending))
-	m.info.Store(&last)
+	m.setInfo(&last)
 	m.close(text, RefusedMoved)
 }
 

@@ -135,6 +135,19 @@ func (m *Match) Lateness(tick uint32) time.Duration {
 // not released.
 func (m *Match) Info() *Info { return m.info.Load() }
 
+// Changed returns a channel that is closed when there is a new Info. Call it before reading Info, or a change can be
+// missed. The last Info of a match has an Outcome. Any goroutine.
+func (m *Match) Changed() <-chan struct{} {
+	for {
+		if waiters := m.waiters.Load(); waiters != nil {
+			return *waiters
+		}
+		if fresh := make(chan struct{}); m.waiters.CompareAndSwap(nil, &fresh) {
+			return fresh
+		}
+	}
+}
+
 // scores returns the rules' score table. Rules that panic over it are not asked again: it is not worth a match.
 func (m *Match) scores() (table []game.Score) {
 	if m.noScores {
@@ -193,19 +206,38 @@ func (m *Match) publish() {
 		}
 		i.Scores = append(i.Scores, line)
 	}
-	m.present(i.Present)
-	m.info.Store(i)
+	m.present(i)
+	m.setInfo(i)
 }
 
 // publishClock moves the Info on to a quiet tick that is not released: all else that it says is as before.
 func (m *Match) publishClock() {
 	i := *m.info.Load()
 	i.Tick, i.TickTime, i.TickMost = m.core.tick, m.load.took, m.load.slowest()
-	m.info.Store(&i)
+	m.setInfo(&i)
 }
 
-func (m *Match) present(ids []string) {
-	if m.cfg.Present != nil {
-		m.cfg.Present(ids)
+func (m *Match) setInfo(i *Info) {
+	m.info.Store(i)
+	if waiters := m.waiters.Swap(nil); waiters != nil {
+		close(*waiters)
 	}
+}
+
+// present tells Config.Present and Config.Coming of an Info.
+func (m *Match) present(i *Info) {
+	if m.cfg.Present != nil {
+		m.cfg.Present(i.Present)
+	}
+	if m.cfg.Coming == nil {
+		return
+	}
+	var ids []string
+	for _, p := range i.Expected {
+		ids = append(ids, p.ID)
+	}
+	for _, in := range i.Inbound {
+		ids = append(ids, in.ID)
+	}
+	m.cfg.Coming(ids)
 }

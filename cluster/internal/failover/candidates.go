@@ -106,7 +106,7 @@ func (g *group) respread() {
 // with a zone that is too far away costs the players a gap.
 func (g *group) pauseRespread(now int64) {
 	if p := &g.respreadPause; now >= p.till {
-		*p = backoff{p.times + 1, now + time.Minute.Milliseconds()<<(2*min(p.times, 3))}
+		*p = penalty{p.times + 1, now + time.Minute.Milliseconds()<<(2*min(p.times, 3))}
 	}
 }
 

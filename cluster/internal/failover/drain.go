@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/replica"
@@ -83,7 +84,7 @@ func (f *Failover) MoveAway(ctx context.Context, h *host.Match) error {
 func (f *Failover) moveAway(ctx context.Context, h *host.Match, slots chan struct{}) error {
 	var unfit []string              // nodes that cannot load the match
 	last := errors.New("timed out") // of the last attempt that ctx did not cut short
-	for pause := moveAgain; ; pause = min(2*pause, maxPause) {
+	for range backoff.Attempts(ctx, moveAgain, maxPause) {
 		select {
 		case <-h.Gone(): // it ended, or another drain has moved it
 			return nil
@@ -112,12 +113,8 @@ func (f *Failover) moveAway(ctx context.Context, h *host.Match, slots chan struc
 		if ctx.Err() == nil {
 			last = err
 		}
-		select {
-		case <-ctx.Done():
-			return last
-		case <-time.After(pause):
-		}
 	}
+	return last
 }
 
 // tryMove makes one attempt to migrate a match to a node that is not in skip. It returns the nodes that turned out to be

@@ -51,7 +51,7 @@ type group struct {
 	out              guard.Message
 	unresponsiveTill map[string]int64 // owner: nodes that were offered and took no part, and until when they are left out
 	standbyBackoff   standbyBackoff   // owner: of those before
-	respreadPause    backoff          // owner: see pauseRespread
+	respreadPause    penalty          // owner: see pauseRespread
 	finished         bool             // the match is over: nothing more is done for it but answering
 	evicted          bool             // the goroutine is to end
 }

@@ -83,9 +83,9 @@ const (
 )
 
 // standbyBackoff says which nodes were too slow as standbys of a match, and until when these are not chosen again. Times are in ms. Pure.
-type standbyBackoff map[string]backoff
+type standbyBackoff map[string]penalty
 
-type backoff struct {
+type penalty struct {
 	times uint  // that it was too slow, lately
 	till  int64 // when it may be chosen again
 }
@@ -101,7 +101,7 @@ func (l standbyBackoff) add(id string, now int64) (long int64) {
 		x.times = 0
 	}
 	long = min(int64(BackoffFirst)<<min(x.times, 8), BackoffMax)
-	l[id] = backoff{x.times + 1, now + long}
+	l[id] = penalty{x.times + 1, now + long}
 	return long
 }
 

@@ -36,11 +36,11 @@ type Match struct {
 	regrouped  chan struct{} // see MembersChanged
 	dispatch   func()        // tells Config.Dispatch
 
-	synced     syncPoint                  // locks itself
+	synced     watermark                  // locks itself
 	asked      atomic.Uint32              // the Exit that Leave was given first
 	exit       atomic.Uint32              // the Exit by which it has left
 	gate       gate                       // for what operators want of the match; locks itself
-	released   atomic.Uint32              // ticks up to here survive this node, or there is no node that could continue with them
+	released   watermark                  // ticks up to here survive this node, or there is no node that could continue with them
 	protection atomic.Pointer[Protection] // what the API shows; nil: nothing yet
 }
 
@@ -102,7 +102,7 @@ func (m *Match) Protection() (p Protection, ok bool) {
 
 // Release lets players see ticks up to one: another node has them, or there is none that could continue the match.
 func (m *Match) Release(tick uint32) {
-	m.released.Store(tick)
+	m.released.set(tick)
 	m.Match.Release(tick)
 }
 
@@ -110,7 +110,7 @@ func (m *Match) Release(tick uint32) {
 func (m *Match) Dispatch() { m.dispatch() }
 
 // Hold lets players see nothing new until the next Release.
-func (m *Match) Hold() { m.released.Store(m.Match.Hold()) }
+func (m *Match) Hold() { m.released.set(m.Match.Hold()) }
 
 // describe shows a match as the API does.
 func (h *Host) describe(m *Match) admin.Match {

@@ -11,10 +11,9 @@ import (
 )
 
 const (
-	moveTime    = time.Second          // for which an order waits while its match is handed over
-	commitTime  = 2 * time.Second      // for which it waits until the match cannot lose it any more
-	commitEvery = 5 * time.Millisecond // how often that is checked
-	endTime     = 5 * time.Second      // for a match to end: a tick, and the end of the recording on a slow disk
+	moveTime   = time.Second     // for which an order waits while its match is handed over
+	commitTime = 2 * time.Second // for which it waits until the match cannot lose it any more
+	endTime    = 5 * time.Second // for a match to end: a tick, and the end of the recording on a slow disk
 )
 
 // errUncertain is the answer to an order of which another node may not know that continues the match.
@@ -58,24 +57,20 @@ func (m *Match) Commit(ctx context.Context, order func() error) error {
 	}
 	now, _ := m.Clock()
 	last := now + 2 // the next one may have emptied the inbox just before
-	look := time.NewTicker(commitEvery)
-	defer look.Stop()
-	limit := time.NewTimer(commitTime)
-	defer limit.Stop()
-	for m.Replicate(last); m.released.Load() < last; {
-		select {
-		case <-look.C:
-			continue
-		case <-m.gone:
-			if !m.Moved() && !m.Stopped() || m.released.Load() >= last {
-				return nil // the end was released
-			}
-		case <-limit.C:
-		case <-ctx.Done():
-		}
-		return errUncertain
+	ctx, cancel := context.WithTimeout(ctx, commitTime)
+	defer cancel()
+	m.Replicate(last)
+	if m.released.await(ctx, last, m.gone) {
+		return nil
 	}
-	return nil
+	select {
+	case <-m.gone:
+		if !m.Moved() && !m.Stopped() {
+			return nil // the end was released
+		}
+	default:
+	}
+	return errUncertain
 }
 
 // ended waits for a match to be over, which it is not where it continues elsewhere.

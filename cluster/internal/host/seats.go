@@ -5,10 +5,10 @@ import (
 	"sync"
 )
 
-// seatIndex knows in which matches of this node each player has a seat. It locks itself.
+// seatIndex knows in which matches of this node each player is. The zero value is ready. It locks itself.
 type seatIndex struct {
 	mu      sync.Mutex          // guards the following
-	matches map[string][]string // ids, by player; twice while a match comes back that is still on its way out
+	matches map[string][]string // ids, by player; a match may be there several times
 }
 
 // follow returns a function that takes all players of one run of a match whenever they may have changed, and nil at its end. Calls of it must not overlap.
@@ -31,6 +31,9 @@ func (x *seatIndex) follow(match string) func(players []string) {
 func (x *seatIndex) change(match string, gone, come []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	if x.matches == nil {
+		x.matches = map[string][]string{}
+	}
 	for _, p := range come {
 		x.matches[p] = append(x.matches[p], match)
 	}
@@ -49,9 +52,12 @@ func (x *seatIndex) of(player string) []string {
 }
 
 // Seated returns the matches of this node in which a player or spectator has a seat, also one that is kept for them.
-func (h *Host) Seated(player string) (list []*Match) {
-	for _, alias := range h.cfg.Players.IDs(player) {
-		for _, id := range h.seats.of(alias) {
+func (h *Host) Seated(player string) []*Match { return h.indexed(&h.seats, h.cfg.Players.IDs(player)) }
+
+// indexed returns the matches that an index has for any of a player's ids.
+func (h *Host) indexed(x *seatIndex, ids []string) (list []*Match) {
+	for _, alias := range ids {
+		for _, id := range x.of(alias) {
 			if m := h.Get(id); m != nil && !slices.Contains(list, m) {
 				list = append(list, m)
 			}

@@ -171,8 +171,8 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt) {
 		key := fmt.Sprintf("%s-%016x-%d", cfg.ID, c.Owner, c.Number)
 		reply, err = s.run(ctx, Call{Key: key, Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
 	}
-	for ctx.Err() == nil && errors.Is(w.match.Resolve(c.Number, reply, err), loop.ErrBusy) {
-		time.Sleep(retryEvery)
+	if ctx.Err() == nil {
+		_ = w.match.Insist(ctx, func() error { return w.match.Resolve(c.Number, reply, err) }) // else it is too late
 	}
 }
 

@@ -101,6 +101,14 @@ func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (ou
 
 // CallAll calls a method of every node that is alive, this one too, and returns the answers that came in time, and which nodes did not answer.
 func CallAll[Out any](ctx context.Context, p *Peers, method string, in any) (got []Out, silent []string) {
+	return AskAll(ctx, p, func(ctx context.Context, node string) (Out, error) {
+		return Call[Out](ctx, p, node, method, in)
+	})
+}
+
+// AskAll is CallAll with a function that calls one node.
+func AskAll[Out any](ctx context.Context, p *Peers,
+	call func(ctx context.Context, node string) (Out, error)) (got []Out, silent []string) {
 	nodes := append(p.Others(), p.cfg.ID)
 	outs, errs := make([]Out, len(nodes)), make([]error, len(nodes))
 	var asked sync.WaitGroup
@@ -108,7 +116,7 @@ func CallAll[Out any](ctx context.Context, p *Peers, method string, in any) (got
 		ask := func(limit time.Duration) {
 			ctx, cancel := context.WithTimeout(ctx, limit)
 			defer cancel()
-			outs[i], errs[i] = Call[Out](ctx, p, node, method, in)
+			outs[i], errs[i] = call(ctx, node)
 		}
 		asked.Go(func() {
 			if ask(listTime); errs[i] != nil && node != p.cfg.ID && p.Silent(node) < listTime {

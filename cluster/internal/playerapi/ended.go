@@ -4,11 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/directory"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/game"
@@ -17,64 +16,7 @@ import (
 )
 
 // A player who had a seat when a match ended can learn its result until the seat hold is over: from a list, or by
-// joining the match. Any node may have the result, so all are asked.
-
-// maxOwnResultBytes bounds the results in one node's response.
-const maxOwnResultBytes = 256 << 10
-
-// askEnded asks a node for a player's results: of one match, of one room, or all.
-type askEnded struct {
-	Player string `json:"player"`
-	Match  string `json:"match,omitempty"`
-	Code   string `json:"code,omitempty"`
-	Offer  bool   `json:"offer,omitempty"` // see results.Store.Own
-}
-
-type gotEnded struct {
-	Results []results.Own `json:"results"`
-	More    bool          `json:"more,omitempty"`
-}
-
-func (a *API) handleEnded(_ context.Context, _ string, in askEnded) (gotEnded, error) {
-	wanted := func(id string) bool {
-		return (in.Match == "" || id == in.Match) && (in.Code == "" || rooms.Code(id) == in.Code)
-	}
-	var list []results.Own
-	for _, id := range a.cfg.Players.IDs(in.Player) {
-		list = append(list, a.cfg.Results.Own(id, wanted, in.Offer)...)
-	}
-	slices.SortStableFunc(list, results.NewestFirst)
-	size := 0
-	for i := range list {
-		if size += len(list[i].Ending.Result); i == maxOwnMatches || size > maxOwnResultBytes {
-			return gotEnded{list[:i], true}, nil
-		}
-	}
-	return gotEnded{Results: list}, nil
-}
-
-// ownResults asks all nodes, and returns the newest result first. partial says that some may be missing.
-func (a *API) ownResults(ctx context.Context, in askEnded) (list []results.Own, partial bool) {
-	parts, silent := peers.CallAll[gotEnded](ctx, a.peers, "ended", in)
-	at := map[string]int{}
-	for _, part := range parts {
-		partial = partial || part.More
-		for _, own := range part.Results {
-			i, seen := at[own.Match]
-			if !seen {
-				at[own.Match], list = len(list), append(list, own)
-				continue
-			}
-			offered := own.Offered && !own.Lost() || list[i].Offered && !list[i].Lost()
-			if own.Beats(list[i].Rank) {
-				list[i] = own
-			}
-			list[i].Offered = offered
-		}
-	}
-	slices.SortFunc(list, results.NewestFirst)
-	return list, partial || len(silent) > 0
-}
+// joining the match.
 
 type ownResult struct {
 	Match   string          `json:"match_id"`
@@ -98,9 +40,9 @@ func (a *API) myResults(r *http.Request, _ none) (ownResults, error) {
 	if err != nil {
 		return ownResults{}, err
 	}
-	list, partial := a.ownResults(r.Context(), askEnded{Player: g.ID})
-	out := ownResults{[]ownResult{}, partial}
-	for _, own := range list {
+	where := a.host.Whereabouts(r.Context(), host.PlayerQuery{Player: g.ID, Endings: &host.EndingsQuery{}})
+	out := ownResults{[]ownResult{}, where.Partial}
+	for _, own := range where.Endings {
 		seat, result := own.Ending.Seats[0], own.Ending.Result
 		if len(result) > 0 && !json.Valid(result) {
 			result, _ = json.Marshal(result) // bytes always encode
@@ -116,15 +58,7 @@ func (a *API) myResults(r *http.Request, _ none) (ownResults, error) {
 //
 // Released clients join the match of an invite link whenever a page opens or a player asks for another match, and rely
 // on a refusal to move on. So unless the request asks for it, only a player who was absent gets the place, and once.
-func (a *API) joinEnded(r *http.Request, g token.Guest, in joinQuery, refusal error) (Place, error) {
-	ask := askEnded{Player: g.ID, Match: in.Body.Match, Offer: true}
-	if ask.Match == "" {
-		ask.Code = rooms.Parse(in.Body.Code)
-	}
-	if _, known := bearerToken(r); !known || ask.Match == "" && ask.Code == "" {
-		return Place{}, refusal
-	}
-	list, _ := a.ownResults(r.Context(), ask)
+func (a *API) joinEnded(r *http.Request, g token.Guest, in joinQuery, list []results.Own, refusal error) (Place, error) {
 	if len(list) == 0 {
 		return Place{}, refusal
 	}
@@ -138,7 +72,7 @@ func (a *API) joinEnded(r *http.Request, g token.Guest, in joinQuery, refusal er
 
 // Ended is netcode.Config.Ended.
 func (a *API) Ended(ctx context.Context, match, player string) (game.Def, *netcode.Ending) {
-	list, _ := a.ownResults(ctx, askEnded{Player: player, Match: match})
+	list := a.host.Whereabouts(ctx, host.PlayerQuery{Player: player, Endings: &host.EndingsQuery{Match: match}}).Endings
 	if len(list) == 0 {
 		return game.Def{}, nil
 	}

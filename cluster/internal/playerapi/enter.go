@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -41,9 +42,10 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
 		ctx, cancel := context.WithTimeout(r.Context(), seatTime)
 		defer cancel()
+		where := a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
 			if rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit); err == nil {
-				if onward, ok := a.onward(r, rec.Match, "", g.ID); ok {
+				if onward, ok := a.onward(ctx, where, from(rec.Match)); ok {
 					return onward.Match, onward, nil
 				}
 				rec, err = a.reserveSeat(ctx, rec.Match, g.ID)
@@ -60,18 +62,4 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 			}
 		}
 	})
-}
-
-// onward returns the match to which a transfer has taken a player who has not followed it. from is its sender.
-// If that is "", the sender or the receiver must be of a game.
-func (a *API) onward(r *http.Request, from, game, player string) (rec directory.Record, ok bool) {
-	if _, known := bearerToken(r); !known { // new guests have no seat anywhere
-		return rec, false
-	}
-	to, ok := a.cfg.Worlds.Inbound(r.Context(), from, a.cfg.Players.IDs(player)...)
-	if !ok || from == "" && to.Game != game && to.From.Game != game {
-		return rec, false
-	}
-	rec, err := a.router.Running(r.Context(), to.Match)
-	return rec, err == nil
 }

@@ -92,9 +92,9 @@ func New(cfg Config) *API {
 // Methods are what other nodes may call.
 func (a *API) Methods() map[string]peers.Method {
 	return map[string]peers.Method{
-		"admit": peers.Handle(a.handleAdmit), "kept": peers.Handle(a.handleKept), "map": peers.Handle(a.handleMap),
-		"rooms": peers.Handle(a.handleRooms), "seated": peers.Handle(a.handleSeated),
-		"party": peers.Handle(a.handleParty), "polled": peers.Handle(a.polls.handle), "ended": peers.Handle(a.handleEnded),
+		"admit": peers.Handle(a.handleAdmit), "map": peers.Handle(a.handleMap),
+		"rooms": peers.Handle(a.handleRooms),
+		"party": peers.Handle(a.handleParty), "polled": peers.Handle(a.polls.handle),
 	}
 }
 

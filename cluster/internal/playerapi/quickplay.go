@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -30,12 +31,14 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	}
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
 	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
-		if rec, ok := a.onward(r, "", def.Name, g.ID); ok {
+		where := a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
+		ofGame := func(to host.Arrival) bool { return to.Game == def.Name || to.From.Game == def.Name }
+		if rec, ok := a.onward(r.Context(), where, ofGame); ok {
 			return rec.Match, rec, nil
 		}
-		if r.Header.Get("Authorization") != "" { // new guests have no seat anywhere
-			if match, rec = a.keptSeat(r.Context(), askKept{def.Name, g.ID}); match != "" {
-				return match, rec, nil
+		for _, kept := range where().OpenSeats(def.Name) { // a player who reloads the page goes back there
+			if rec, err := a.router.Running(r.Context(), kept); err == nil {
+				return kept, rec, nil
 			}
 		}
 		mayStart, done := a.limits.start(a.caller(r))

@@ -18,7 +18,6 @@ const (
 	listLife          = time.Second // of the cached list
 	maxListedRooms    = 500         // of one node
 	maxListedSettings = 256         // bytes; larger settings are left out
-	maxOwnMatches     = 200         // of one player on one node
 )
 
 type room struct {
@@ -120,32 +119,10 @@ func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
 	if err != nil {
 		return ownMatches{}, err
 	}
-	parts, silent := peers.CallAll[[]ownMatch](r.Context(), a.peers, "seated", g.ID)
-	all := append([]ownMatch{}, slices.Concat(parts...)...)
-	asleep, err := a.host.SeatedAsleep(r.Context(), host.Anywhere, g.ID)
-	for _, m := range asleep {
-		all = append(all, ownMatch{m.ID, rooms.Code(m.ID), m.Game, m.Players, m.Seats})
+	where := a.host.Whereabouts(r.Context(), host.PlayerQuery{Player: g.ID, Seats: true})
+	out := ownMatches{[]ownMatch{}, where.Partial}
+	for _, seat := range where.Seats {
+		out.Matches = append(out.Matches, ownMatch{seat.Match, rooms.Code(seat.Match), seat.Game, seat.Players, seat.Seats})
 	}
-	slices.SortFunc(all, func(x, y ownMatch) int { return strings.Compare(x.Match, y.Match) })
-	return ownMatches{slices.CompactFunc(all, func(x, y ownMatch) bool { return x.Match == y.Match }),
-		len(silent) > 0 || err != nil}, nil
-}
-
-func (a *API) handleSeated(ctx context.Context, _ string, player string) (list []ownMatch, _ error) {
-	matches := a.host.Seated(player)
-	for _, m := range a.host.All() {
-		if seat, _, ok := a.assignedSeat(m, player); ok && m.Admits(seat.Player) == nil {
-			matches = append(matches, m)
-		}
-	}
-	for _, m := range matches {
-		if i := m.Info(); i.Outcome == 0 {
-			list = append(list, ownMatch{i.ID, rooms.Code(i.ID), i.Game, i.Taken, i.Seats})
-		}
-	}
-	asleep, _ := a.host.SeatedAsleep(ctx, host.ThisNode, player)
-	for _, m := range asleep {
-		list = append(list, ownMatch{m.ID, rooms.Code(m.ID), m.Game, m.Players, m.Seats})
-	}
-	return list[:min(len(list), maxOwnMatches)], nil
+	return out, nil
 }

@@ -45,7 +45,7 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	if err != nil || r.Err != nil { // the latter from a match of an older format, which keeps its player
 		return online, err
 	}
-	i, err := m.AwaitInfo(ctx, r.Tick)
+	i, err := m.AwaitTick(ctx, r.Tick)
 	switch {
 	case err != nil:
 		return 0, admin.ErrBusy
@@ -113,7 +113,7 @@ var ErrLeaseLost = errors.New("the save of a player is in use by another match")
 // may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
 func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
 	_ = m.Sync() // for a new Info, which otherwise comes within a second
-	i, err := m.AwaitInfo(ctx, tick)
+	i, err := m.AwaitTick(ctx, tick)
 	if err != nil {
 		return errDown
 	}

@@ -177,10 +177,13 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 		out.Failed = true
 	} else if m != nil {
 		// The player may have left an instant ago. An event makes the match publish a new Info.
-		for tick := m.Tick(); m.Info().Tick < tick+2 && m.Info().Outcome == 0 && ctx.Err() == nil; {
-			_ = m.Stored(0) // tried again if the inbox is full
-			time.Sleep(20 * time.Millisecond)
-		}
+		tick := m.Tick()
+		_, _ = host.AwaitInfo(ctx, m.Match.Match, func(i *loop.Info) bool {
+			if i.Tick < tick+2 {
+				_ = m.Insist(ctx, func() error { return m.Stored(0) }) // else the match is over, or ctx is
+			}
+			return i.Tick >= tick+2
+		})
 		i := m.Info()
 		out.Failed, out.Presence = ctx.Err() != nil || m.Moved(), s.presenceIn(i, in.Player)
 		for _, x := range i.Pending.Saves {

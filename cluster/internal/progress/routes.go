@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -65,10 +65,7 @@ func (s *Service) getPlayer(c *admin.Call, in playerPath) (playerRecord, error) 
 	for game, data := range p.Saves {
 		out.Saves[game] = base64.StdEncoding.EncodeToString(data)
 	}
-	seats, _ := peers.CallAll[[]struct {
-		Match string `json:"match_id"`
-	}](c, s.cfg.Peers, "seated", in.ID)
-	for _, seat := range slices.Concat(seats...) {
+	for _, seat := range s.host.Whereabouts(c, host.PlayerQuery{Player: in.ID, Seats: true}).Seats {
 		out.Matches = append(out.Matches, seat.Match)
 	}
 	if ban, ok := s.ban(in.ID); ok {

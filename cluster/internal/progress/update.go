@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -50,7 +50,7 @@ func (s *Service) UpdateSave(ctx context.Context, player, name string,
 	change func([]byte) ([]byte, error)) (holder string, err error) {
 	player = s.owner(ctx, player)
 	end := time.Now().Add(updateTimeout)
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, maxUpdatePause) {
+	for range backoff.Attempts(ctx, 10*time.Millisecond, maxUpdatePause) {
 		holder, err = s.tryUpdate(ctx, player, name, change)
 		if err != errAgain {
 			return holder, err
@@ -58,12 +58,8 @@ func (s *Service) UpdateSave(ctx context.Context, player, name string,
 		if time.Now().After(end) {
 			return "", errContended
 		}
-		select {
-		case <-ctx.Done():
-			return "", ctx.Err()
-		case <-time.After(pause/2 + rand.N(pause/2)):
-		}
 	}
+	return "", ctx.Err()
 }
 
 // errAgain never leaves UpdateSave.

@@ -16,15 +16,12 @@ import (
 )
 
 const (
-	serialMethod  = "transfer_serial"
-	offerMethod   = "transfer_offer"
-	settleMethod  = "transfer_settle"
-	inboundMethod = "transfer_inbound"
+	serialMethod = "transfer_serial"
+	offerMethod  = "transfer_offer"
+	settleMethod = "transfer_settle"
 
 	// settleTime is how long arriving players wait for their sender to let go of their saves, which it may never do.
 	settleTime = 10 * time.Second
-	// lookEvery is how often the Info of a match is read while its arrivals wait.
-	lookEvery = 4 * time.Millisecond
 )
 
 func (s *Service) handleSerial(_ context.Context, _ string, match string) (uint32, error) {
@@ -91,11 +88,11 @@ func (s *Service) handleSettle(ctx context.Context, _ string, in loop.Target) (o
 
 // arrive runs loop.StageArrive of a call.
 func (s *Service) arrive(ctx context.Context, m *host.Match, x *loop.Transfer, call uint32) error {
-	for end := time.Now().Add(settleTime); ctx.Err() == nil && time.Now().Before(end); time.Sleep(lookEvery) {
-		if i := m.Info(); i.Serial > x.Target.Serial && !slices.Contains(i.Unsettled, x.Target.Key) {
-			break
-		}
-	}
+	limited, cancel := context.WithTimeout(ctx, settleTime)
+	defer cancel()
+	_, _ = host.AwaitInfo(limited, m.Match.Match, func(i *loop.Info) bool {
+		return i.Serial > x.Target.Serial && !slices.Contains(i.Unsettled, x.Target.Key)
+	})
 	return retry(ctx, func(error) bool { return true }, func() error {
 		var players []journal.Join
 		for _, p := range x.Players {
@@ -117,45 +114,6 @@ func (s *Service) arrive(ctx context.Context, m *host.Match, x *loop.Transfer, c
 // ctx ends first.
 func AwaitSeat(ctx context.Context, m *loop.Match, player string) bool {
 	waits := func(in loop.Inbound) bool { return in.ID == player && !in.Seated }
-	for slices.ContainsFunc(m.Info().Inbound, waits) && m.Info().Outcome == 0 {
-		if time.Sleep(lookEvery); ctx.Err() != nil {
-			return false
-		}
-	}
-	return true
-}
-
-// Arrival is a seat that a transfer has given to a player who has not connected to it yet.
-type Arrival struct {
-	Match string       `json:"match"`
-	Game  string       `json:"game"`
-	From  game.Origin  `json:"from"`
-	Who   journal.Join `json:"who"`
-}
-
-func (s *Service) handleInbound(_ context.Context, _ string, ids []string) (list []Arrival, _ error) {
-	for _, m := range s.cfg.Host.All() {
-		i := m.Info()
-		for _, in := range i.Inbound {
-			if i.Outcome == 0 && slices.Contains(ids, in.ID) {
-				list = append(list, Arrival{i.ID, i.Game, in.From, in.Join()})
-			}
-		}
-	}
-	return list, nil
-}
-
-// Inbound returns where a transfer from a match has taken a player with some ids, unless they have connected there.
-// from may be "" for any match.
-func (s *Service) Inbound(ctx context.Context, from string, ids ...string) (Arrival, bool) {
-	if !s.Transfers() {
-		return Arrival{}, false
-	}
-	parts, _ := peers.CallAll[[]Arrival](ctx, s.cfg.Peers, inboundMethod, ids) // a silent node cannot seat them either
-	for _, a := range slices.Concat(parts...) {
-		if from == "" || a.From.Match == from {
-			return a, true
-		}
-	}
-	return Arrival{}, false
+	_, err := host.AwaitInfo(ctx, m, func(i *loop.Info) bool { return !slices.ContainsFunc(i.Inbound, waits) })
+	return err == nil
 }

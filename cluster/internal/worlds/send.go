@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
@@ -98,16 +99,13 @@ func sleep(ctx context.Context, d time.Duration) {
 }
 
 // retry calls f until its error is not one that may pass, or ctx ends. It returns the last error.
-func retry(ctx context.Context, passes func(error) bool, f func() error) error {
-	for pause := firstPause; ; pause = min(2*pause, maxPause) {
-		err := f()
-		if err == nil || !passes(err) {
-			return err
-		}
-		if sleep(ctx, pause); ctx.Err() != nil {
-			return err
+func retry(ctx context.Context, passes func(error) bool, f func() error) (err error) {
+	for range backoff.Attempts(ctx, firstPause, maxPause) {
+		if err = f(); err == nil || !passes(err) {
+			break
 		}
 	}
+	return err
 }
 
 func gone(err error) bool    { return errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) }

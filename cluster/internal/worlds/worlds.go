@@ -65,7 +65,7 @@ func (s *Service) Methods() map[string]peers.Method {
 	patient := s.cfg.Peers.Patient // they wait for checkpoints
 	return map[string]peers.Method{
 		serialMethod: peers.Handle(s.handleSerial), offerMethod: patient(peers.Handle(s.handleOffer)),
-		settleMethod: patient(peers.Handle(s.handleSettle)), inboundMethod: peers.Handle(s.handleInbound),
+		settleMethod: patient(peers.Handle(s.handleSettle)),
 	}
 }
 

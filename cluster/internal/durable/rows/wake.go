@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -91,7 +92,9 @@ func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) 
 	return s.share(ctx, &s.lookups, key, func(ctx context.Context) (rec directory.Record, err error) {
 		var match string
 		var live bool
-		for began, pause := time.Now(), 5*time.Millisecond; time.Since(began) < announceTime; pause *= 2 {
+		limited, cancel := context.WithTimeout(ctx, announceTime)
+		defer cancel()
+		for range backoff.Attempts(limited, 5*time.Millisecond, announceTime/4) {
 			row, err := s.find(ctx, key)
 			if err != nil {
 				return rec, err
@@ -104,7 +107,6 @@ func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) 
 			} else if rec, live = s.cfg.Router.Live(ctx, row.ID); live {
 				return rec, nil
 			}
-			time.Sleep(pause)
 		}
 		return directory.Record{}, routing.RevivingError(match)
 	})

@@ -1,0 +1,193 @@
+package host
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// Nothing records where a player is, so all nodes are asked. A request asks them once, for all that it needs, and each
+// node answers from its indexes.
+
+const (
+	playerMethod = "player"
+
+	// Bounds of one node's answer.
+	maxOwnMatches     = 200
+	maxOwnResultBytes = 256 << 10
+)
+
+// PlayerQuery says what to find out about a player, under any of their ids.
+type PlayerQuery struct {
+	Player  string        `json:"player"`
+	Seats   bool          `json:"seats,omitempty"`
+	Inbound bool          `json:"inbound,omitempty"`
+	Endings *EndingsQuery `json:"endings,omitempty"`
+}
+
+// EndingsQuery selects a player's results: of one match, of one room, or all.
+type EndingsQuery struct {
+	Match string `json:"match,omitempty"`
+	Code  string `json:"code,omitempty"`
+	Offer bool   `json:"offer,omitempty"` // see results.Store.Own
+}
+
+// Whereabouts is the answer to a PlayerQuery.
+type Whereabouts struct {
+	Seats   []Seat        `json:"seats,omitempty"` // in the order of their matches' ids
+	Inbound []Arrival     `json:"inbound,omitempty"`
+	Endings []results.Own `json:"endings,omitempty"` // the newest first
+	Partial bool          `json:"partial,omitempty"` // a node or the store did not answer, or old results were left out
+}
+
+// Seat is a player's place in a match that runs or sleeps.
+type Seat struct {
+	Match   string `json:"match_id"`
+	Game    string `json:"game"`
+	Players int    `json:"players"`
+	Seats   int    `json:"seats"`
+	Open    bool   `json:"open,omitempty"` // the player has taken it, in a match that is open to quickplay
+}
+
+// Arrival is a seat that a transfer has given to a player who has not connected to it yet.
+type Arrival struct {
+	Match string       `json:"match"`
+	Game  string       `json:"game"`
+	From  game.Origin  `json:"from"`
+	Who   journal.Join `json:"who"`
+}
+
+// OpenSeats returns the open matches of a game in which the player has taken a seat.
+func (w *Whereabouts) OpenSeats(game string) (matches []string) {
+	for _, seat := range w.Seats {
+		if seat.Open && seat.Game == game {
+			matches = append(matches, seat.Match)
+		}
+	}
+	return matches
+}
+
+// Whereabouts asks all nodes where a player is. It wakes no match.
+func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts) {
+	if !q.Seats && !q.Inbound && q.Endings == nil {
+		return all
+	}
+	parts, silent := peers.AskAll(ctx, h.cfg.Peers, func(ctx context.Context, node string) (Whereabouts, error) {
+		got, err := peers.Call[Whereabouts](ctx, h.cfg.Peers, node, playerMethod, q)
+		if peers.Unsupported(err) {
+			return h.askLegacy(ctx, node, q)
+		}
+		return got, err
+	})
+	if q.Seats {
+		asleep, err := h.seatsAsleep(ctx, Anywhere, q.Player)
+		parts = append(parts, Whereabouts{Seats: asleep, Partial: err != nil})
+	}
+	all = merge(parts)
+	all.Partial = all.Partial || len(silent) > 0
+	return all
+}
+
+// merge joins the answers of nodes. Two may have one match: while it moves, and after its end.
+func merge(parts []Whereabouts) (all Whereabouts) {
+	at := map[string]int{}
+	for _, part := range parts {
+		all.Seats, all.Inbound = append(all.Seats, part.Seats...), append(all.Inbound, part.Inbound...)
+		all.Partial = all.Partial || part.Partial
+		for _, own := range part.Endings {
+			i, seen := at[own.Match]
+			if !seen {
+				at[own.Match], all.Endings = len(all.Endings), append(all.Endings, own)
+				continue
+			}
+			kept := &all.Endings[i]
+			offered := own.Offered && !own.Lost() || kept.Offered && !kept.Lost()
+			if own.Beats(kept.Rank) {
+				*kept = own
+			}
+			kept.Offered = offered
+		}
+	}
+	slices.SortStableFunc(all.Seats, func(a, b Seat) int { return strings.Compare(a.Match, b.Match) })
+	all.Seats = slices.CompactFunc(all.Seats, func(a, b Seat) bool { return a.Match == b.Match })
+	slices.SortFunc(all.Endings, results.NewestFirst)
+	return all
+}
+
+func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out Whereabouts, _ error) {
+	ids := h.cfg.Players.IDs(q.Player)
+	if q.Seats {
+		asleep, _ := h.seatsAsleep(ctx, ThisNode, q.Player)
+		out.Seats = append(h.seatsAwake(q.Player, ids), asleep...)
+		out.Seats = out.Seats[:min(len(out.Seats), maxOwnMatches)]
+	}
+	if q.Inbound {
+		out.Inbound = h.inbound(ids)
+	}
+	if q.Endings != nil {
+		out.Endings, out.Partial = h.endings(ids, q.Endings)
+	}
+	return out, nil
+}
+
+// seatsAwake returns the seats that a player has taken, and those that a queue has assigned to them.
+func (h *Host) seatsAwake(player string, ids []string) (list []Seat) {
+	add := func(m *Match, open bool) {
+		if i := m.Info(); i.Outcome == 0 {
+			list = append(list, Seat{i.ID, i.Game, i.Taken, i.Seats, open})
+		}
+	}
+	for _, m := range h.Seated(player) {
+		add(m, m.Open())
+	}
+	for _, m := range h.indexed(&h.coming, ids) {
+		if seat, assigned := m.Assigned(player); assigned && m.Admits(seat.Player) == nil {
+			add(m, false)
+		}
+	}
+	return list
+}
+
+func (h *Host) seatsAsleep(ctx context.Context, scope Scope, player string) (list []Seat, err error) {
+	asleep, err := h.SeatedAsleep(ctx, scope, player)
+	for _, m := range asleep {
+		list = append(list, Seat{m.ID, m.Game, m.Players, m.Seats, m.Labels[OpenLabel] == "true"})
+	}
+	return list, err
+}
+
+func (h *Host) inbound(ids []string) (list []Arrival) {
+	for _, m := range h.indexed(&h.coming, ids) {
+		i := m.Info()
+		for _, in := range i.Inbound {
+			if i.Outcome == 0 && slices.Contains(ids, in.ID) {
+				list = append(list, Arrival{i.ID, i.Game, in.From, in.Join()})
+			}
+		}
+	}
+	return list
+}
+
+func (h *Host) endings(ids []string, q *EndingsQuery) (list []results.Own, more bool) {
+	wanted := func(id string) bool {
+		return (q.Match == "" || id == q.Match) && (q.Code == "" || rooms.Code(id) == q.Code)
+	}
+	for _, id := range ids {
+		list = append(list, h.cfg.Results.Own(id, wanted, q.Offer)...)
+	}
+	slices.SortStableFunc(list, results.NewestFirst)
+	size := 0
+	for i := range list {
+		size += len(list[i].Ending.Result)
+		if i == maxOwnMatches || size > maxOwnResultBytes {
+			return list[:i], true
+		}
+	}
+	return list, false
+}

@@ -19,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/text"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Config configures a [Node]. Only Games is required; the zero value of any other field selects its default.
@@ -211,6 +212,10 @@ type Config struct {
 	// then also do not report a match as lost while a node that may be running it is unreachable. By default, they
 	// resume matchmaking after 10 minutes, so each side of a longer network partition has its own lobby.
 	NoForcedRecovery bool
+
+	// ConfirmFormat confirms an upgrade of Overtime: it lets matches be stored in formats up to this one, which the
+	// previous release cannot read. By default, a match gets such a format only if its game uses a feature that needs it.
+	ConfirmFormat int
 
 	// MaxMatches limits the matches that run on this node at once. The default is 1,000.
 	MaxMatches int
@@ -452,6 +457,9 @@ func (c Config) validate() error {
 		return errors.New("no games: set Config.Games")
 	case c.AdminKey != "" && c.AdminKeyFile != "" || c.AdminReadKey != "" && c.ReadKeyFile != "":
 		return errors.New("an admin key is set both directly and as a file: remove one of them")
+	case c.ConfirmFormat < 0 || c.ConfirmFormat > int(journal.Latest()):
+		return fmt.Errorf("--confirm-format %d: the newest match format of this release is %d", c.ConfirmFormat,
+			journal.Latest())
 	case c.Bots < 0:
 		return errors.New("--bots must not be negative")
 	case c.MaxMatches < 0 || c.MaxPlayers < 0 || c.MaxWorlds < 0:

@@ -122,7 +122,7 @@ func TestMatchesOfThirdRelease(t *testing.T) {
 		} {
 			w.playTally(n, client.Config{Resume: names[match+" resume token"]}, "add 100")
 			w.wantFields(n, "/v1/matches/"+names[match], append(want, `"epoch":2`, `"name":"Ada"`, `"team":2`)...)
-			if head := n.Node.host.Get(names[match]).Header(); head.Format != journal.Latest() || !head.HasStore() {
+			if head := n.Node.host.Get(names[match]).Header(); head.Format != journal.Default() || !head.HasStore() {
 				w.t.Errorf("the %s match continues in format %d, with a store: %t", match, head.Format, head.HasStore())
 			}
 		}

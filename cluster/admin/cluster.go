@@ -20,6 +20,7 @@ var (
 
 	mStored = gauge("matches_stored", "Parked and abandoned matches whose state waits for other nodes.", "state")
 	mAway   = gauge("data_folders_away", "Data folders of stopped nodes that may hold parked matches.")
+	mFormat = gauge("match_format", "Format in which this node stores new matches.")
 	mUsed   = gauge("capacity_used", "Share of the node's capacity that is in use; at least 1 in an overload.")
 
 	mExpires = gauge("certificate_expiry_timestamp_seconds",
@@ -74,6 +75,7 @@ func (p putter) cluster(k *Counters) {
 	labelled(p, mClaims, k.Claims)
 	labelled(p, mTransfers, k.Transfers)
 	p.value(mAway, float64(k.FoldersAway))
+	p.value(mFormat, float64(k.MatchFormat))
 	p.value(mUsed, k.CapacityUsed)
 	for listener, c := range k.Certificates {
 		p.value(mExpires, float64(max(0, c.Expires.Unix())), listener)

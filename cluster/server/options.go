@@ -150,6 +150,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 
 func (o *options) storageFlags(f *flag.FlagSet) {
 	f.StringVar(&o.Data, "data", o.Data, "`DIR` for the signing key and match results; without it nothing is stored")
+	f.IntVar(&o.ConfirmFormat, "confirm-format", o.ConfirmFormat,
+		"after an upgrade, store matches in formats up to `N`, which rules out going back to the previous release")
 	f.BoolVar(&o.Durable, "durable", o.Durable,
 		"save running matches in --data, so that they continue after a restart and can hibernate")
 	f.StringVar(&o.store, "store", "", // not Config.Store, whose password the help would show

@@ -60,6 +60,9 @@ const (
 	// EventExclude also applies to commands that have waited, and structs.Saw tells colliding ids apart.
 	Format5 Format = 5
 
+	// Format6 takes every change to stored matches since v0.4.0, which cannot read it. So far it holds what Format5 does.
+	Format6 Format = 6
+
 	// FormatNewest is the highest format of v0.2.0.
 	FormatNewest = Format3
 	// FormatMax is the highest format of v0.3.0.
@@ -68,7 +71,11 @@ const (
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
 // releases.
-func Latest() Format { return Format5 }
+func Latest() Format { return Format6 }
+
+// Default returns the highest format that the previous release reads. A match gets a later one only if its game uses a
+// feature that needs it, or an operator has confirmed the upgrade: until then they can go back to that release.
+func Default() Format { return Format5 }
 
 // EventKind extends game.EventKind by what only the loop sees.
 type EventKind = game.EventKind

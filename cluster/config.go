@@ -214,7 +214,8 @@ type Config struct {
 	NoForcedRecovery bool
 
 	// ConfirmFormat confirms an upgrade of Overtime: it lets matches be stored in formats up to this one, which the
-	// previous release cannot read. By default, a match gets such a format only if its game uses a feature that needs it.
+	// previous release cannot read. By default, a match gets such a format only if its game uses a feature that needs
+	// it.
 	ConfirmFormat int
 
 	// MaxMatches limits the matches that run on this node at once. The default is 1,000.

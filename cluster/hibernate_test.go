@@ -142,7 +142,8 @@ func TestCardsOverDays(t *testing.T) {
 		n = w.pass(n, day)
 		w.visit(n, id, "bob", false) // the cards are dealt
 		w.wantAsleep(n, id)
-		if seats, _ := n.Node.host.SeatedAsleep(t.Context(), host.ThisNode, "ada"); len(seats) != 1 || seats[0].ID != id {
+		seats, _ := n.Node.host.SeatedAsleep(t.Context(), host.ThisNode, "ada")
+		if len(seats) != 1 || seats[0].ID != id {
 			w.fail("ada has the seats %v", seats)
 		}
 

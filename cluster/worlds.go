@@ -39,7 +39,8 @@ func (n *Node) newWorlds() *worlds.Service {
 
 // onward is netcode.Config.Onward.
 func (n *Node) onward(ctx context.Context, match, player string) (loop.Onward, journal.Join, bool) {
-	for _, to := range n.host.Whereabouts(ctx, host.PlayerQuery{Player: player, Inbound: n.worlds.Transfers()}).Inbound {
+	where := n.host.Whereabouts(ctx, host.PlayerQuery{Player: player, Inbound: n.worlds.Transfers()})
+	for _, to := range where.Inbound {
 		if to.From.Match == match && to.Who.ID == player {
 			return loop.Onward{Match: to.Match, Game: to.Game}, to.Who, true
 		}

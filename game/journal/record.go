@@ -60,7 +60,8 @@ const (
 	// EventExclude also applies to commands that have waited, and structs.Saw tells colliding ids apart.
 	Format5 Format = 5
 
-	// Format6 takes every change to stored matches since v0.4.0, which cannot read it. So far it holds what Format5 does.
+	// Format6 takes every change to stored matches since v0.4.0, which cannot read it. So far it holds what Format5
+	// does.
 	Format6 Format = 6
 
 	// FormatNewest is the highest format of v0.2.0.

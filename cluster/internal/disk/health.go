@@ -16,7 +16,8 @@ var ErrSlow = errors.New("the disk is too slow")
 
 // Health sums up whether the disk keeps up with a node's files. Its methods may be called from any goroutine.
 type Health struct {
-	// Report is told why the disk falls behind, at most once a minute, and nil when it has caught up. It must not block.
+	// Report is told why the disk falls behind, at most once a minute, and nil when it has caught up. It must not
+	// block.
 	Report func(why error)
 
 	mu       sync.Mutex // guards the following

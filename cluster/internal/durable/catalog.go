@@ -31,7 +31,8 @@ func first[T any](stores []storage.Store, ask func(storage.Store) (T, error)) (x
 
 // gather returns the matches that the stores in a scope list, each once and in the order of their ids. After an error
 // it has those of the other stores.
-func (s *Service) gather(scope host.Scope, list func(storage.Store) ([]admin.Match, error)) (all []admin.Match, err error) {
+func (s *Service) gather(scope host.Scope,
+	list func(storage.Store) ([]admin.Match, error)) (all []admin.Match, err error) {
 	stores := s.stores
 	if scope == host.ThisNode {
 		stores = stores[:1]

@@ -68,8 +68,9 @@ var (
 // before the node serves, and Stop and Close at its end.
 func New(cfg Config) *Service {
 	s := &Service{node: storage.Node{
-		Log: cfg.Log, Peers: cfg.Peers, Router: cfg.Router, Results: cfg.Results, Host: cfg.Host, Failover: cfg.Failover,
-		Scheduler: cfg.Scheduler, Sleep: storage.NewSleep(cmp.Or(cfg.SleepAfter, 30*time.Second)),
+		Log: cfg.Log, Peers: cfg.Peers, Router: cfg.Router, Results: cfg.Results, Host: cfg.Host,
+		Failover: cfg.Failover, Scheduler: cfg.Scheduler,
+		Sleep: storage.NewSleep(cmp.Or(cfg.SleepAfter, 30*time.Second)),
 	}}
 	s.inquiry = inquiry.New(inquiry.Config{Node: s.node, Data: cfg.Data, Durable: cfg.Durable, Strict: cfg.Strict})
 	s.folder = folder.New(folder.Config{

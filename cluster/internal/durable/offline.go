@@ -54,8 +54,8 @@ func CheckStore(ctx context.Context, db *store.Store, games host.Games) (list []
 	return list, err
 }
 
-// Upload copies the worlds and sleeping matches of a single node's data folder into a database, and returns their number.
-// No node may be using the folder.
+// Upload copies the worlds and sleeping matches of a single node's data folder into a database, and returns their
+// number. No node may be using the folder.
 func Upload(ctx context.Context, data string, db *store.Store) (count int, err error) {
 	return rows.Upload(ctx, data, db)
 }

@@ -74,7 +74,8 @@ type database struct{ *store.Store }
 
 func (database) Down() bool { return false }
 
-func (d database) Query(ctx context.Context, _ bool, _ time.Duration, f func(context.Context, *store.Store) error) error {
+func (d database) Query(ctx context.Context, _ bool, _ time.Duration,
+	f func(context.Context, *store.Store) error) error {
 	if err := f(ctx, d.Store); err != nil {
 		return fmt.Errorf("%w: %w", admin.ErrUnreachable, err)
 	}

@@ -25,8 +25,8 @@ import (
 func TestStores(t *testing.T) {
 	for name, test := range map[string]func(*rig){
 		"unknown": unknownMatch, "sleep and wake": sleepAndWake, "lists": listsAndSeats, "deadline": deadline,
-		"restart": restartKeepsAll, "upgrade": upgradeAndRollBack, "unloadable": unloadable, "later release": laterRelease,
-		"worlds": worldsByName, "delete": deleteWorld, "end": endedMatchIsGone,
+		"restart": restartKeepsAll, "upgrade": upgradeAndRollBack, "unloadable": unloadable,
+		"later release": laterRelease, "worlds": worldsByName, "delete": deleteWorld, "end": endedMatchIsGone,
 	} {
 		t.Run(name, func(t *testing.T) { withBothStores(t, test) })
 	}

@@ -14,6 +14,6 @@ func AfterLeaving(list uint32) uint32 { return list + 2 }
 // checkpoint, so the stored one may be a little behind.
 func AfterWaking(stored uint32) uint32 { return stored + 16 }
 
-// AfterReviving returns the epoch for a match that is revived from its checkpoint. A forgotten copy may still be running
-// behind a partition, with any number of failovers.
+// AfterReviving returns the epoch for a match that is revived from its checkpoint. A forgotten copy may still be
+// running behind a partition, with any number of failovers.
 func AfterReviving(stored uint32) uint32 { return stored + 1<<16 }

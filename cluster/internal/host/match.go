@@ -40,7 +40,7 @@ type Match struct {
 	asked      atomic.Uint32              // the Exit that Leave was given first
 	exit       atomic.Uint32              // the Exit by which it has left
 	gate       gate                       // for what operators want of the match; locks itself
-	released   watermark                  // ticks up to here survive this node, or there is no node that could continue with them
+	released   watermark                  // see Release; locks itself
 	protection atomic.Pointer[Protection] // what the API shows; nil: nothing yet
 }
 

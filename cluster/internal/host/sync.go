@@ -88,8 +88,8 @@ func (m *Match) SyncThrough(ctx context.Context, tick uint32) error {
 	return m.AwaitSync(ctx, tick)
 }
 
-// Insist calls put, which puts something into the match's inbox, until that is not full or ctx ends. It returns the last
-// error of put. Any goroutine.
+// Insist calls put, which puts something into the match's inbox, until that is not full or ctx ends. It returns the
+// last error of put. Any goroutine.
 func (m *Match) Insist(ctx context.Context, put func() error) (err error) {
 	for range backoff.Attempts(ctx, 5*time.Millisecond, 100*time.Millisecond) {
 		if err = put(); !errors.Is(err, loop.ErrBusy) {
@@ -99,8 +99,8 @@ func (m *Match) Insist(ctx context.Context, put func() error) (err error) {
 	return err
 }
 
-// AwaitInfo returns the first Info that wanted accepts, or the last one of a match that has stopped. The error is that of
-// ctx. Any goroutine.
+// AwaitInfo returns the first Info that wanted accepts, or the last one of a match that has stopped. The error is that
+// of ctx. Any goroutine.
 func AwaitInfo(ctx context.Context, m *loop.Match, wanted func(*loop.Info) bool) (*loop.Info, error) {
 	for {
 		changed := m.Changed()

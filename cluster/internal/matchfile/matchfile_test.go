@@ -91,7 +91,7 @@ func sampleFile(t testing.TB, as Status, records bool) (file []byte, ends []int,
 	}
 	file = appendJSON(file, kindEvent, results.Event{ID: "spooled", Tick: 49})
 	file = appendJSON(file, kindEvent, results.Event{ID: "pending", Tick: 50, Name: "turn", Data: []byte(`{"a":1}`)})
-	file = blockfile.Append(blockfile.Append(file, kindSpooled, []byte("spooled")), kindEarlier+1, []byte("of a later release"))
+	file = blockfile.Append(AppendSpooled(file, "spooled"), kindEarlier+1, []byte("of a later release"))
 	return AppendClock(file, sampleTime.Add(5*time.Second)), ends, hashes
 }
 
@@ -227,10 +227,14 @@ func TestLaterFormatsAreNotDamage(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	file, ends, _ := sampleFile(f, Running, true)
 	f.Add(file, byte(0))
-	_ = blockfile.Scan(file, magic, func(k blockfile.Kind, payload []byte) error { f.Add(payload, byte(k)); return nil })
+	_ = blockfile.Scan(file, magic, func(k blockfile.Kind, payload []byte) error {
+		f.Add(payload, byte(k))
+		return nil
+	})
 	f.Fuzz(func(t *testing.T, data []byte, k byte) {
 		for _, b := range [][]byte{
-			data, blockfile.Append([]byte(magic), blockfile.Kind(k), data), blockfile.Append(bytes.Clone(file[:ends[0]]), blockfile.Kind(k), data),
+			data, blockfile.Append([]byte(magic), blockfile.Kind(k), data),
+			blockfile.Append(bytes.Clone(file[:ends[0]]), blockfile.Kind(k), data),
 		} {
 			c, err := Decode(b)
 			if err == nil && (c.Status != Marker && !c.HasState() || c.State != nil && c.Header.Validate() != nil) {

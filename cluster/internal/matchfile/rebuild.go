@@ -117,8 +117,8 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 	}
 }
 
-// Prepare completes the configuration of a rebuilt match that is about to continue, and lets one that has slept catch up
-// with the clock. The error is an Unloadable.
+// Prepare completes the configuration of a rebuilt match that is about to continue, and lets one that has slept catch
+// up with the clock. The error is an Unloadable.
 func (f *File) Prepare(cfg *loop.Config, core *loop.Core, games Games) (err error) {
 	if cfg.Game, err = f.Game(games); err != nil {
 		return err

@@ -58,7 +58,8 @@ func (a *API) myResults(r *http.Request, _ none) (ownResults, error) {
 //
 // Released clients join the match of an invite link whenever a page opens or a player asks for another match, and rely
 // on a refusal to move on. So unless the request asks for it, only a player who was absent gets the place, and once.
-func (a *API) joinEnded(r *http.Request, g token.Guest, in joinQuery, list []results.Own, refusal error) (Place, error) {
+func (a *API) joinEnded(r *http.Request, g token.Guest, in joinQuery, list []results.Own,
+	refusal error) (Place, error) {
 	if len(list) == 0 {
 		return Place{}, refusal
 	}

@@ -122,7 +122,8 @@ func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
 	where := a.host.Whereabouts(r.Context(), host.PlayerQuery{Player: g.ID, Seats: true})
 	out := ownMatches{[]ownMatch{}, where.Partial}
 	for _, seat := range where.Seats {
-		out.Matches = append(out.Matches, ownMatch{seat.Match, rooms.Code(seat.Match), seat.Game, seat.Players, seat.Seats})
+		out.Matches = append(out.Matches,
+			ownMatch{seat.Match, rooms.Code(seat.Match), seat.Game, seat.Players, seat.Seats})
 	}
 	return out, nil
 }

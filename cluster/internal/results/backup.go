@@ -222,8 +222,8 @@ func (s *Store) release(node string, x subject) {
 }
 
 // Sync is called once a second, and when something was delivered. What there is to do is done by a goroutine, one at a time: it writes what
-// the disk did not take before, tells backup nodes what they need not keep, delivers for nodes that are gone, finds backups for results that
-// lack one, and looks for the real results of lost matches.
+// the disk did not take before, tells backup nodes what they need not keep, delivers for nodes that are gone, finds
+// backups for results that lack one, and looks for the real results of lost matches.
 func (s *Store) Sync() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,8 +11,8 @@ import (
 // The table overtime_matches has the checkpoints of a cluster's worlds and turn-based matches; see package durable.
 //
 // Only the copy of a match that knows the row's fencing token (the column generation) may write it. Every claim, and
-// falling asleep, changes the token. It is random, so that a restored database does not issue one twice. Writes with one
-// token are ordered by the term of their owner and by their tick.
+// falling asleep, changes the token. It is random, so that a restored database does not issue one twice. Writes with
+// one token are ordered by the term of their owner and by their tick.
 //
 // The column due is a time of the database's clock, or 0. A running match counts as lost then, a sleeping one has a
 // deadline, and the row of an ended one is deleted.
@@ -170,7 +170,8 @@ func (s *Store) ClaimMatch(ctx context.Context, x *Match, term uint32) (token in
 	return token, err
 }
 
-// EndMatch replaces a match that has a fencing token by a tombstone, which frees its name. It reports whether there was one.
+// EndMatch replaces a match that has a fencing token by a tombstone, which frees its name. It reports whether there was
+// one.
 func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended bool, err error) {
 	err = s.update(ctx, func(c *conn) {
 		due, offset := c.clock(TombstoneLife)

@@ -38,7 +38,8 @@ func IDs(data string) (ids []string, err error) {
 
 // validID tells match files from those that people and tools leave beside them, such as "._m1" or "m1 copy".
 func validID(id string) bool {
-	return id != "" && len(id) <= 64 && strings.Trim(strings.ToLower(id), "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
+	const allowed = "abcdefghijklmnopqrstuvwxyz0123456789-_"
+	return id != "" && len(id) <= 64 && strings.Trim(strings.ToLower(id), allowed) == ""
 }
 
 // Peek reads the file of a match in a data folder that a server may be using. f is never nil, and file is nil if the
@@ -67,7 +68,8 @@ func (s *Store) Exists(id string) bool {
 	return err == nil
 }
 
-// SetAside logs why the file of a match is about to be removed or replaced, and keeps a copy for an operator to look at.
+// SetAside logs why the file of a match is about to be removed or replaced, and keeps a copy for an operator to look
+// at.
 func (s *Store) SetAside(id string, file []byte, why error) {
 	attrs := []any{"match", id, "err", why}
 	if len(file) > 0 && s.cfg.Data != "" {

@@ -21,7 +21,8 @@ import (
 func TestInterruptedReplacement(t *testing.T) {
 	file := func(tick uint32) []byte {
 		header := journal.Header{Match: "m1", Game: "game", Version: 1, Hz: 10, Every: 1, Seats: 2}
-		return matchfile.AppendState(nil, &matchfile.Description{Status: matchfile.Running}, &header, tick, []byte("state"))
+		d := matchfile.Description{Status: matchfile.Running}
+		return matchfile.AppendState(nil, &d, &header, tick, []byte("state"))
 	}
 	next := matchfile.AppendClock(file(20), time.Now())
 	for size, want := range map[int]uint32{0: 7, len(file(20)) - 1: 7, len(file(20)) + 1: 20} {

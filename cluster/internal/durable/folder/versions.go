@@ -7,12 +7,13 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 )
 
-// keepUnloadable keeps a match that cannot be loaded as a sleeper that does not wake, so that starting the right version
-// undoes a wrong deploy. It is lost once it would have been down for too long anyway. That does not apply to a world,
-// nor to a file that is Unreadable, whose time limit this program cannot know.
+// keepUnloadable keeps a match that cannot be loaded as a sleeper that does not wake, so that starting the right
+// version undoes a wrong deploy. It is lost once it would have been down for too long anyway. That does not apply to a
+// world, nor to a file that is Unreadable, whose time limit this program cannot know.
 func (s *Store) keepUnloadable(id string, f *matchfile.File, why error) {
 	var until time.Time
-	event, attrs := "match cannot be loaded: it is kept until a version of the game starts that loads it", []any{"match", id}
+	event := "match cannot be loaded: it is kept until a version of the game starts that loads it"
+	attrs := []any{"match", id}
 	if f.Unreadable != nil {
 		event = "cannot read match file: left in place"
 	} else if !f.Header.World {

@@ -115,8 +115,8 @@ func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool) {
 	}
 }
 
-// continueSleeper continues a sleeping match from its file. If its single node has since joined a cluster, the file may be
-// out of date, and woken matches are spread so that this node has room to wake more.
+// continueSleeper continues a sleeping match from its file. If its single node has since joined a cluster, the file may
+// be out of date, and woken matches are spread so that this node has room to wake more.
 func (s *Store) continueSleeper(match string, f *matchfile.File) error {
 	if err, ok := errors.AsType[diskError](f.Unreadable); ok {
 		s.cfg.Log.Error("cannot read match file: left in place", "match", match, "err", err)

@@ -21,8 +21,8 @@ const maxWaiting = 256
 // survive the process. Ticks that must survive a power loss are released after a sync: the first one, the end of a
 // round, one that emits an event or calls a service, and in a turn-based game every one in which a player or
 // operator acted.
-// If a write fails or takes longer than disk.MaxDelay, ticks are released without it and the match is unprotected. If only
-// a sync takes longer, ticks still wait for their writes.
+// If a write fails or takes longer than disk.MaxDelay, ticks are released without it and the match is unprotected. If
+// only a sync takes longer, ticks still wait for their writes.
 type writer struct {
 	*keeper
 	exact bool

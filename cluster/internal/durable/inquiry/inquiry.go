@@ -1,6 +1,6 @@
 // Package inquiry finds out what has become of a match of which a node in a cluster has a file, but which does not run
-// there. It asks all nodes (claims.go), and a pure function decides (verdict.go). Nodes get new ids with every start, so
-// they recognize each other by their data folders (roster.go).
+// there. It asks all nodes (claims.go), and a pure function decides (verdict.go). Nodes get new ids with every start,
+// so they recognize each other by their data folders (roster.go).
 //
 // The inquiry has timeouts and no vote, so it can report a match as lost that turns up later. Its real result then
 // replaces that one. Only the decision to continue a match has to be exact.
@@ -87,7 +87,8 @@ func (in *Inquiry) Maintain() {
 	}
 }
 
-// Leave tells the other nodes what the data folder holds now that this one exits. empty says that it has no match files.
+// Leave tells the other nodes what the data folder holds now that this one exits. empty says that it has no match
+// files.
 func (in *Inquiry) Leave(ctx context.Context, empty bool) {
 	in.roster.leave(ctx, empty && len(in.cfg.Peers.Staying()) > 0) // else its results stay in this folder
 }
@@ -120,8 +121,8 @@ func questionFor(match string, f *matchfile.File) question {
 	return q
 }
 
-// Decide asks about a file again and again, until act reports that it has carried out a verdict. act never gets Wait. own
-// says that this process ran the match. Decide returns false if ctx ends first.
+// Decide asks about a file again and again, until act reports that it has carried out a verdict. act never gets Wait.
+// own says that this process ran the match. Decide returns false if ctx ends first.
 func (in *Inquiry) Decide(ctx context.Context, match string, f *matchfile.File, own bool, act func(Verdict) bool) bool {
 	p, e := in.cfg.Peers, evidence{file: &f.Description, patience: absencePatience, strict: in.cfg.Strict}
 	if f.HasState() {

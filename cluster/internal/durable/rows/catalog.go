@@ -135,8 +135,8 @@ func (s *Store) CountWorlds(ctx context.Context) (count int, err error) {
 	return count, err
 }
 
-// AddWorld implements storage.Store. The database's unique index decides between nodes. The world starts when it is first
-// woken.
+// AddWorld implements storage.Store. The database's unique index decides between nodes. The world starts when it is
+// first woken.
 func (s *Store) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error {
 	now := time.Now()
 	d := matchfile.Description{Status: matchfile.Marker, Time: now, Spec: spec, Match: admin.Match{

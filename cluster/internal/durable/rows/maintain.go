@@ -126,11 +126,12 @@ func (s *Store) countSleepers() {
 // upgrader returns a function that rewrites sleeping matches for this version of their games.
 func (s *Store) upgrader() func() {
 	failed := map[string]bool{} // up to storage.MaxSleeping matches that are not tried again
+	proceed := func() bool { return !s.unused.Load() && !s.stopped.Load() && len(failed) < storage.MaxSleeping }
 	return func() {
 		for _, def := range s.cfg.Host.Games() {
 			for _, version := range def.Loads {
 				q := store.MatchQuery{Game: def.Name, Version: version, Asleep: true, Limit: 100}
-				for version < def.Version && !s.unused.Load() && !s.stopped.Load() && len(failed) < storage.MaxSleeping {
+				for version < def.Version && proceed() {
 					list, _ := s.list(s.life, q) // it reports outages itself
 					if len(list) == 0 {
 						break

@@ -1,7 +1,7 @@
-// Package rows keeps the worlds and turn-based matches of a cluster in its database. Each has a row there, which holds a
-// match file with one state. Its owner writes checkpoints (checkpoint.go) and renews the row (maintain.go). Any node can
-// claim the row of a match that sleeps, or that no node has any more (wake.go). Only the copy of the match that has the
-// row's fencing token can write it. A write that the database has not taken waits in the data folder (late.go).
+// Package rows keeps the worlds and turn-based matches of a cluster in its database. Each has a row there, which holds
+// a match file with one state. Its owner writes checkpoints (checkpoint.go) and renews the row (maintain.go). Any node
+// can claim the row of a match that sleeps, or that no node has any more (wake.go). Only the copy of the match that has
+// the row's fencing token can write it. A write that the database has not taken waits in the data folder (late.go).
 package rows
 
 import (
@@ -60,7 +60,7 @@ type Store struct {
 	running  map[*checkpointer]chan struct{} // closed when its goroutine has ended
 	late     map[string]*lateWrite           // by match; at most one for each that has left this node
 	warned   map[string]time.Time            // by kind of trouble
-	worlds   int                             // in the store, when they were counted, plus those that this node has created since
+	worlds   int                             // as counted at worldsAt, plus those created here since
 	worldsAt time.Time
 }
 

@@ -79,8 +79,8 @@ type IdleTimer struct {
 	decided bool
 }
 
-// Tick puts a match to sleep that has been idle for long enough. It is called after each tick of a match that can sleep.
-// saved says that its store has kept up. admit has the last word.
+// Tick puts a match to sleep that has been idle for long enough. It is called after each tick of a match that can
+// sleep. saved says that its store has kept up. admit has the last word.
 func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Record, saved bool, admit func() bool) {
 	if t.decided {
 		return

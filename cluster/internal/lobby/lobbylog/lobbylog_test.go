@@ -14,7 +14,8 @@ import (
 
 func TestLobbyLogErasesForgottenTickets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg := Config{Data: t.TempDir(), Log: slog.New(slog.DiscardHandler), Health: &disk.Health{Report: func(error) {}}}
+		cfg := Config{Data: t.TempDir(), Log: slog.New(slog.DiscardHandler)}
+		cfg.Health = &disk.Health{Report: func(error) {}}
 		l := Open(cfg, nil, nil)
 		defer l.Close()
 		snapshot := func() []byte { return []byte("nobody") }

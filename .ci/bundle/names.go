@@ -38,6 +38,9 @@ func shortened(web string, types, module []byte, private map[string]any) (string
 	return "^(" + strings.Join(names, "|") + ")$", nil
 }
 
+// stored are properties that browsers keep, with the short names that a released bundle has written. They must stay.
+var stored = map[string]any{"guest": "w", "named": "vn", "owner": "ye"}
+
 // member is a property or a method in a declaration.
 var member = regexp.MustCompile(`(?m)^ +(?:readonly |private |protected |static |get |set )*(\w+)\??[:;(<]`)
 
@@ -117,10 +120,13 @@ func private(web string, module []byte) (map[string]any, error) {
 		}
 		return f
 	}
-	short := map[string]any{}
+	short := maps.Clone(stored)
 	taken := map[string]bool{} // short names by file
 	for _, w := range names {
 		for _, c := range letters {
+			if slices.Contains(slices.Collect(maps.Values(stored)), any(string(c))) {
+				continue
+			}
 			if uses[string(c)] > 0 || slices.ContainsFunc(in[w], func(f string) bool { return taken[string(c)+one(f)] }) {
 				continue
 			}

@@ -138,6 +138,10 @@ type Config struct {
 	// Players names an optional file with the queues and sign-in providers that players may use. See SIGNIN.md.
 	Players string
 
+	// UnpolledTickets lets a player's ticket be matched for 40 s after its creation or last poll, as scripts need that
+	// drive several players in turn. Real players then get opponents who have gone offline. See ROOMS.md.
+	UnpolledTickets bool
+
 	// SignIn holds additional sign-in providers, by name.
 	SignIn map[string]SignIn
 

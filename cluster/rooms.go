@@ -34,6 +34,7 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 	n.lobby.UseBans(func(player string) bool { return n.progress.Banned(player) != nil })
 	n.lobby.UseAliases(func(player string) []string { return n.identities.Related(player)[1:] })
 	c.QueueGame = func(queue string) string { return n.queues.Load().For(queue).Game }
+	c.UnpolledTickets = n.cfg.UnpolledTickets
 	c.MaxRooms = int(math.Ceil(max(0, cmp.Or(n.cfg.Rooms, 0.5)) * float64(n.cfg.maxMatches())))
 	c.Limits = playerapi.Limits{
 		PlayerRate: n.cfg.PlayerRate, AddressRate: n.cfg.AddressRate, AddressCodes: n.cfg.AddressCodes,

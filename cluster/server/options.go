@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -26,6 +27,8 @@ type options struct {
 	proxies  []string
 	guests   bool
 	seats    int
+
+	publicBoards bool
 }
 
 // serveOptions defines the flags of serve.
@@ -78,6 +81,8 @@ func (o *options) authenticationFlags(f *flag.FlagSet) {
 	f.BoolVar(&o.guests, "guests", !o.NoGuests, "allow players who have no token from your backend")
 	f.StringVar(&o.Players, "players", o.Players,
 		"`FILE` with the sign-in providers and queues that players may use, reloaded on SIGHUP")
+	f.BoolVar(&o.publicBoards, "public-boards", false,
+		"show everybody the ids and names of your backend's players on all leaderboards")
 	f.StringVar(&o.SecretFile, "secret-file", o.SecretFile,
 		"`FILE` with the signing keys for player tokens, one 32-byte key in base64 per line")
 	f.StringVar(&o.AdminKeyFile, "admin-key-file", o.AdminKeyFile,
@@ -90,6 +95,8 @@ func (o *options) gameFlags(f *flag.FlagSet) {
 	f.IntVar(&o.Bots, "bots", o.Bots, "number of bots that keep playing the first game on this node")
 	f.IntVar(&o.seats, "seats", 0, "default number of players per match of the first game; 0 uses the game's own")
 	f.StringVar(&o.Queues, "queues", o.Queues, "`FILE` with the matchmaking queue configuration, reloaded on SIGHUP")
+	f.BoolVar(&o.UnpolledTickets, "unpolled-tickets", o.UnpolledTickets,
+		"match a player's ticket for 40s after its creation or last poll, and not only while it is polled")
 	f.StringVar(&o.rulesDir, "rules", "",
 		"`DIR` with prediction modules; by default the embedded ones, or the folder rules next to this program")
 	f.DurationVar(&o.EmptyAfter, "empty-after", cmp.Or(o.EmptyAfter, 5*time.Second),
@@ -179,6 +186,13 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 	cfg.Store, cfg.Rooms = cmp.Or(o.store, cfg.Store), cmp.Or(cfg.Rooms, -1)
 	if cfg.NoGuests && !c.given("bots") {
 		cfg.Bots = 0 // the Config's bots are only a default, and they play as guests
+	}
+	if o.publicBoards {
+		cfg.Boards = map[string]cluster.Board{}
+		maps.Copy(cfg.Boards, o.Boards)
+		all := cfg.Boards["*"]
+		all.Public = true
+		cfg.Boards["*"] = all
 	}
 	c.adminKey("OVERTIME_ADMIN_KEY", "admin-key-file", &cfg.AdminKey, &cfg.AdminKeyFile)
 	c.adminKey("OVERTIME_ADMIN_READ_KEY", "admin-read-key-file", &cfg.AdminReadKey, &cfg.ReadKeyFile)

@@ -78,6 +78,16 @@ func TestConfigSuppliesDefaults(t *testing.T) {
 	}
 }
 
+// Earlier releases ignore these variables, so an operator can set them before an upgrade.
+func TestVariablesForEarlierBehaviour(t *testing.T) {
+	p := Program{Config: cluster.Config{Boards: map[string]cluster.Board{"*": {LowerIsBetter: true}, "cup": {}}}}
+	cfg := configure(t, p, []string{"OVERTIME_PUBLIC_BOARDS=true", "OVERTIME_UNPOLLED_TICKETS=true"})
+	if cfg.Boards["*"] != (cluster.Board{LowerIsBetter: true, Public: true}) || len(cfg.Boards) != 2 ||
+		p.Config.Boards["*"].Public || !cfg.UnpolledTickets {
+		t.Errorf("boards %v, the program's %v, unpolled tickets %v", cfg.Boards, p.Config.Boards, cfg.UnpolledTickets)
+	}
+}
+
 type noTool struct{ Tool }
 
 func TestPort(t *testing.T) {

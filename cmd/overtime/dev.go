@@ -24,7 +24,7 @@ func dev(c *server.Call) error {
 	admin := f.String("admin", "",
 		"`ADDRESS` of the admin API and console; by default the program's, or 127.0.0.1:8081")
 	level := f.Lookup("log-level")
-	level.DefValue, level.Usage = "", level.Usage+"; by default warnings, errors and what the game logs"
+	level.Usage += "; unless it is given, the node's routine events are left out"
 	var programArgs []string
 	if i := slices.Index(c.Args, "--"); i >= 0 {
 		c.Args, programArgs = c.Args[:i], c.Args[i+1:]

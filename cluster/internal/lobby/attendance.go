@@ -5,14 +5,24 @@ import (
 	"time"
 )
 
-// A ticket that players have made by themselves is matched only while all of them poll it. Attendance is not
-// replicated: a new leader takes everybody for absent until their nodes say otherwise.
+// A ticket that players have made by themselves is matched only while all of them poll it, or are excused from
+// that. Attendance is not replicated: a new leader takes everybody for absent until their nodes say otherwise.
 
 const (
-	// AbandonAfter is how long a ticket's players may be absent before it is cancelled.
+	// AbandonAfter is how long a ticket's players may fail to poll it before it is cancelled.
 	AbandonAfter = 40 * time.Second
 
 	attendEvery = time.Second // between two checks of a ticket
+)
+
+// Attention says how a player waits for a match. That of a ticket is the lowest of its players'.
+type Attention uint8
+
+// The degrees of attention.
+const (
+	Missing Attention = iota
+	Excused          // does not poll, but may be matched until the ticket is abandoned
+	Polling
 )
 
 // attendance is what is known about the players of a ticket with Polled set.
@@ -20,7 +30,7 @@ type attendance struct {
 	present bool
 	source  string // see Attend
 	checked time.Time
-	absent  time.Time // since when; zero while present, and before the first check
+	silent  time.Time // since when somebody does not poll; zero while all do, and before the first check
 }
 
 // never is how long the matchmaker skips an absent ticket.
@@ -45,27 +55,28 @@ func (m *Matcher) Absent(id string) bool {
 // Attend takes the result of a check, and reports whether the ticket is abandoned and has to be cancelled. source
 // is the address that it is polled from, or "" for one that is trusted or unknown. age is how long its newest player
 // is known to have existed.
-func (m *Matcher) Attend(now time.Time, id string, present bool, source string, age time.Duration) (abandoned bool) {
+func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, age time.Duration) (abandoned bool) {
 	a := m.attendance[id]
 	if a == nil {
 		return false
 	}
-	q := m.queues[m.tickets[id].Queue]
-	switch {
-	case !present:
-		q.Defer(never, id)
-		if a.absent.IsZero() {
-			a.absent = now
-		}
-	case !a.present:
-		q.Defer(now, id)
-		a.absent = time.Time{}
+	if p == Polling {
+		a.silent = time.Time{}
+	} else if a.silent.IsZero() {
+		a.silent = now
 	}
-	if a.present, a.checked = present, now; present {
+	q, present := m.queues[m.tickets[id].Queue], p != Missing
+	if !present {
+		q.Defer(never, id)
+	} else if !a.present {
+		q.Defer(now, id)
+	}
+	a.present, a.checked = present, now
+	if present {
 		a.source = m.turnout.account(now, source, age)
 		q.Isolate(id, m.turnout.pool(now, a.source, m.tickets[id]))
 	}
-	return !present && now.Sub(a.absent) >= AbandonAfter
+	return p != Polling && now.Sub(a.silent) >= AbandonAfter
 }
 
 // Withdraw dissolves a proposal because some of its players will not come.

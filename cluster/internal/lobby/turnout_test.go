@@ -47,7 +47,7 @@ func (d *duels) run(duration time.Duration, loop bool) {
 			d.add(fmt.Sprint("ghost", len(d.sources)), "school")
 		}
 		for _, x := range d.Unchecked(d.now) {
-			d.Attend(d.now, x.ID, true, d.sources[x.ID], d.now.Sub(d.born[x.Members[0].ID]))
+			d.Attend(d.now, x.ID, Polling, d.sources[x.ID], d.now.Sub(d.born[x.Members[0].ID]))
 		}
 		for _, p := range d.Cycle(d.now, "q") {
 			for i, id := range p.Tickets {

@@ -61,6 +61,8 @@ type Config struct {
 	QueueGame func(queue string) string                 // the game that a queue's configuration names, if any
 	MaxRooms  int                                       // per node; 0: players cannot create rooms
 	Create    func(ctx context.Context, match string, spec admin.MatchSpec) error
+
+	UnpolledTickets bool // see cluster.Config
 }
 
 // API answers what players may ask over HTTP. All methods may be called from any goroutine.
@@ -82,6 +84,7 @@ type API struct {
 // New makes the API of a node.
 func New(cfg Config) *API {
 	a := &API{cfg: cfg, peers: cfg.Peers, host: cfg.Host, router: cfg.Router, keys: cfg.Keys, log: cfg.Log}
+	a.polls.lenient = cfg.UnpolledTickets
 	a.limits = newLimits(cfg.Limits, func(id string) (live, awake bool) {
 		rec, ok := a.router.Record(id)
 		return ok && rec.Live(), rec.Owner != a.peers.ID() || a.host.Get(id) != nil

@@ -25,11 +25,15 @@ type poll struct {
 	grace  time.Duration
 	source string    // see controller.Poller
 	since  time.Time // see caller
+
+	excused bool // see controller.Poller
 }
 
 // polls remembers which players poll their tickets on this node. The lobby's leader asks, so that a closed tab is not
 // matched. The zero value is ready.
 type polls struct {
+	lenient bool // a poll excuses the player from further ones, unless they hang up; static
+
 	mu    sync.Mutex // guards the following, and their entries
 	all   map[controller.Poller]*poll
 	swept time.Time
@@ -37,10 +41,8 @@ type polls struct {
 
 func (x *poll) stale() bool { return x.open == 0 && time.Since(x.ended) > lobby.AbandonAfter }
 
-// begin notes a poll. The caller must call end when it is over; end is nil if there is no room.
-func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (end func(hungUp bool)) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// entry returns the entry of a player who has made a request, or nil if there is no room. The caller holds p.mu.
+func (p *polls) entry(who controller.Poller, from netip.Addr, since time.Time) *poll {
 	if p.all == nil {
 		p.all = map[controller.Poller]*poll{}
 	}
@@ -48,26 +50,54 @@ func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (
 		maps.DeleteFunc(p.all, func(_ controller.Poller, x *poll) bool { return x.stale() })
 		p.swept = time.Now()
 	}
-	who := controller.Poller{Ticket: ticket, Player: player}
-	x, grace := p.all[who], pollGrace
-	switch {
-	case x == nil && len(p.all) >= maxPolls:
-		return nil
-	case x == nil:
-		x = &poll{}
+	x := p.all[who]
+	if x == nil {
+		if len(p.all) >= maxPolls {
+			return nil
+		}
+		x = &poll{ended: time.Now()}
 		p.all[who] = x
-	case x.open == 0: // a client that pauses between its polls is expected to do so again
-		grace = max(grace, 2*time.Since(x.ended))
 	}
-	x.since = since
-	if x.open, x.source = x.open+1, ""; from.IsValid() && !from.IsLoopback() {
+	x.since, x.source = since, ""
+	if from.IsValid() && !from.IsLoopback() {
 		x.source = address.Network(from, 56).String()
 	}
+	return x
+}
+
+// excuse lets the players of a ticket be matched before their first poll. It has no effect on those who have polled.
+func (p *polls) excuse(ticket string, players []string, from netip.Addr, since time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, player := range players {
+		who := controller.Poller{Ticket: ticket, Player: player}
+		if p.all[who] != nil {
+			continue
+		}
+		if x := p.entry(who, from, since); x != nil {
+			x.excused = true
+		}
+	}
+}
+
+// begin notes a poll. The caller must call end when it is over; end is nil if there is no room.
+func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (end func(hungUp bool)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	x, grace := p.entry(controller.Poller{Ticket: ticket, Player: player}, from, since), pollGrace
+	if x == nil {
+		return nil
+	}
+	if x.open == 0 { // a client that pauses between its polls is expected to do so again
+		grace = max(grace, 2*time.Since(x.ended))
+	}
+	x.open++
 	return func(hungUp bool) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if x.open, x.ended, x.grace = x.open-1, time.Now(), grace; hungUp {
-			x.grace = 0
+		x.open, x.ended, x.grace, x.excused = x.open-1, time.Now(), grace, p.lenient
+		if hungUp {
+			x.grace, x.excused = 0, false
 		}
 	}
 }
@@ -81,7 +111,7 @@ func (p *polls) handle(_ context.Context, _ string, list []controller.Poller) ([
 		x := p.all[who]
 		if list[i].Source, list[i].Age = x.source, time.Since(x.since); x.open == 0 {
 			list[i].Idle = time.Since(x.ended)
-			list[i].Away = list[i].Idle >= x.grace
+			list[i].Away, list[i].Excused = list[i].Idle >= x.grace, x.excused
 		}
 	}
 	return list, nil

@@ -9,6 +9,29 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 )
 
+func TestExcuses(t *testing.T) {
+	for _, lenient := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			p := polls{lenient: lenient}
+			later := func(want bool, what string) {
+				t.Helper()
+				time.Sleep(30 * time.Second)
+				got, _ := p.handle(t.Context(), "", []controller.Poller{{Ticket: "t", Player: "ann"}})
+				if len(got) != 1 || got[0].Excused != want {
+					t.Errorf("lenient %v, %s: %+v", lenient, what, got)
+				}
+			}
+			p.excuse("t", []string{"ann"}, netip.Addr{}, time.Now())
+			later(true, "before the first poll")
+			p.begin("t", "ann", netip.Addr{}, time.Now())(false)
+			later(lenient, "after a poll")
+			p.begin("t", "ann", netip.Addr{}, time.Now())(true)
+			p.excuse("t", []string{"ann"}, netip.Addr{}, time.Now())
+			later(false, "after hanging up, although another member has asked for the ticket again")
+		})
+	}
+}
+
 func TestPresence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p polls

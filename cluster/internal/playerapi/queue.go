@@ -55,11 +55,29 @@ func (a *API) enqueue(r *http.Request, in queueRequest) (ticket, error) {
 	if done(""); !mayStart { // its match counts once it is assigned
 		return ticket{}, a.limits.tooManyMatches()
 	}
+	var out ticket
 	if in.Party != "" {
-		return a.gather(r, in.Party, askParty{Queue: in.Queue, Entrant: e})
+		out, err = a.gather(r, in.Party, askParty{Queue: in.Queue, Entrant: e})
+	} else {
+		out = waiting("")
+		out.ID, err = a.addTicket(r.Context(), in.Queue, []entrant{e})
 	}
-	id, err := a.addTicket(r.Context(), in.Queue, []entrant{e})
-	return waiting(id), err
+	if err == nil && out.ID != "" {
+		a.excuseScript(r, out.ID)
+	}
+	return out, err
+}
+
+// excuseScript lets a ticket be matched before it is polled, if it may come from a script that drives several players
+// in turn. Other tickets must wait for a poll, or a page that creates them in a loop would take all opponents.
+func (a *API) excuseScript(r *http.Request, id string) {
+	c := a.caller(r)
+	if !c.addr.IsLoopback() && !a.cfg.UnpolledTickets {
+		return
+	}
+	if t, err := a.cfg.Lobby.Ticket(r.Context(), id, 0); err == nil {
+		a.polls.excuse(id, t.Players(), c.addr, a.limits.since(c))
+	}
 }
 
 // awaited returns the ticket of a match that waits for a player, who may have reloaded the page as it was assigned.

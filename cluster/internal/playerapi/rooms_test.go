@@ -220,6 +220,43 @@ func TestQueue(t *testing.T) {
 	}
 }
 
+// A script creates the tickets of two players, and then polls one after the other.
+func TestScriptDrivesPlayersInTurn(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		from     string
+		unpolled bool
+		want     string
+	}{
+		{"127.0.0.1", false, "match found"},
+		{"198.51.100.7", true, "match found"},
+		{"198.51.100.7", false, "waiting for 1 more player"},
+	} {
+		n := start(t, cluster.Config{Players: file(t, `{"queues": {"duel": {}}}`), UnpolledTickets: c.unpolled})
+		var got struct {
+			Token, Text string
+			Ticket      string `json:"ticket_id"`
+		}
+		call := func(method, path, body string) {
+			headers := []string{"X-Forwarded-For", c.from}
+			if got.Token != "" {
+				headers = append(headers, "Authorization", "Bearer "+got.Token)
+			}
+			_, answer := do(t, method, n.url+path, body, headers...)
+			check(t, json.Unmarshal([]byte(answer), &got))
+		}
+		for range 2 {
+			got.Token = ""
+			call("POST", "/v1/guest", "{}")
+			call("POST", "/v1/queue", `{"queue":"duel"}`)
+		}
+		eventually(t, fmt.Sprintf("%+v", c), func() bool {
+			call("GET", "/v1/queue/"+got.Ticket+"?wait=2s", "")
+			return got.Text == c.want
+		})
+	}
+}
+
 func TestParty(t *testing.T) {
 	t.Parallel()
 	cfg := cluster.Config{

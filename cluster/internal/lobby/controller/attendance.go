@@ -21,12 +21,25 @@ type Poller struct {
 	Ticket string `json:"ticket"`
 	Player string `json:"player"`
 	Away   bool   `json:"away,omitempty"` // in the response: they have hung up, or their next poll is overdue
+	// Excused is in the response too: they may be matched although they are away. Leaders of v0.4.0 ignore it.
+	Excused bool `json:"excused,omitempty"`
 	// Idle is in the response too: the time since their last poll on that node, or 0 during a poll.
 	Idle time.Duration `json:"idle,omitempty"`
 	// Source is in the response too: the network of their last poll on that node, or "" for loopback.
 	Source string `json:"source,omitempty"`
 	// Age is in the response too: how long the player is known to have existed.
 	Age time.Duration `json:"age,omitempty"`
+}
+
+// attention interprets a response.
+func (p Poller) attention() lobby.Attention {
+	switch {
+	case !p.Away:
+		return lobby.Polling
+	case p.Excused:
+		return lobby.Excused
+	}
+	return lobby.Missing
 }
 
 // UseBans sets what says whether a player is banned. It is called from any goroutine, and must not block. Call UseBans
@@ -90,13 +103,19 @@ func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing m
 	}
 	missing = map[string]bool{}
 	sources, ages := map[string]string{}, map[string]time.Duration{}
+	attention := map[string]lobby.Attention{}
+	for _, x := range tickets {
+		attention[x.ID] = lobby.Polling
+	}
 	for _, p := range asked {
 		sources[p.Ticket] = max(sources[p.Ticket], latest[p].Source) // of a party, always the same one
 		answer, ok := latest[p]
 		if age, seen := ages[p.Ticket]; !seen || answer.Age < age {
 			ages[p.Ticket] = answer.Age
 		}
-		missing[p.Ticket] = missing[p.Ticket] || !ok || answer.Away
+		answer.Away = answer.Away || !ok
+		attention[p.Ticket] = min(attention[p.Ticket], answer.attention())
+		missing[p.Ticket] = attention[p.Ticket] == lobby.Missing
 	}
 	t.match(func(m *lobby.Matcher) {
 		for _, x := range tickets {
@@ -107,7 +126,7 @@ func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing m
 			case slices.ContainsFunc(rivals[x.ID], func(id string) bool { return !m.Absent(id) }):
 				missing[x.ID] = true
 				m.Expire(x.ID, TwiceReason)
-			case m.Attend(t.now(), x.ID, !missing[x.ID], sources[x.ID], ages[x.ID]):
+			case m.Attend(t.now(), x.ID, attention[x.ID], sources[x.ID], ages[x.ID]):
 				abandoned = append(abandoned, x.ID)
 			}
 		}

@@ -24,8 +24,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.3.0.
-const previousRelease = "474c762"
+// previousRelease is v0.4.0.
+const previousRelease = "ba55478c"
 
 // buildOld builds the program of a commit from the history of this checkout.
 func buildOld(t *testing.T, commit string) string {

@@ -24,6 +24,8 @@ import (
 func TestMain(m *testing.M) {
 	if as := os.Getenv(asProgram); as == goldGame {
 		goldProgram().Main()
+	} else if as == quarryName {
+		quarryProgram().Main()
 	} else if as != "" {
 		main()
 	}

@@ -36,8 +36,8 @@ func startProcess(t *testing.T, secret string, at *node, join []string) *node {
 	return startProgram(t, exe, secret, at, join)
 }
 
-// startProgram is startProcess with another build of the program.
-func startProgram(t *testing.T, exe, secret string, at *node, join []string) *node {
+// startProgram is startProcess with another build of the program, and changes to its command.
+func startProgram(t *testing.T, exe, secret string, at *node, join []string, changes ...func(*exec.Cmd)) *node {
 	t.Helper()
 	if at == nil {
 		at = &node{}
@@ -48,6 +48,9 @@ func startProgram(t *testing.T, exe, secret string, at *node, join []string) *no
 	n := &node{player: at.player, admin: at.admin, gossip: at.gossip, link: at.link}
 	cmd := exec.Command(exe, "serve", "--listen", n.player, "--admin", n.admin, "--gossip", n.gossip, "--link", n.link,
 		"--secret-file", secret, "--join", strings.Join(join, ","), "--empty-after", "10m")
+	for _, change := range changes {
+		change(cmd)
+	}
 	var err error
 	if n.Node, err = launch.StartNode(cmd, func(line string) { fmt.Fprintln(&n.log, line) }); err != nil {
 		t.Fatal(err)

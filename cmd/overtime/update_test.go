@@ -20,10 +20,22 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.3.0.
-const previousRelease = "474c762"
+// previousRelease is v0.4.0.
+const previousRelease = "ba55478c"
 
-// buildReleased builds the program of a commit from the history of this checkout.
+// startQuarry does for a released program what TestMain does for this one.
+const startQuarry = `package main
+
+import "os"
+
+func init() {
+	if os.Getenv("` + asProgram + `") == quarryName {
+		quarryProgram().Main()
+	}
+}
+`
+
+// buildReleased builds the program of a commit from the history of this checkout, and adds quarryProgram to it.
 func buildReleased(t *testing.T, released string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -34,6 +46,11 @@ func buildReleased(t *testing.T, released string) string {
 	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	games, err := os.ReadFile("update_game_test.go")
+	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "cmd/overtime/quarry.go"), games, 0o600),
+		os.WriteFile(filepath.Join(dir, "cmd/overtime/quarry_start.go"), []byte(startQuarry), 0o600)); err != nil {
+		t.Fatal(err)
+	}
 	exe := filepath.Join(dir, "overtime-"+released)
 	build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", exe, "./cmd/overtime")
 	build.Dir = dir
@@ -43,7 +60,7 @@ func buildReleased(t *testing.T, released string) string {
 	return exe
 }
 
-// upgrade is three processes of two releases. Each keeps its addresses when it is replaced.
+// upgrade is the processes of two releases. Each keeps its addresses when it is replaced.
 type upgrade struct {
 	*testing.T
 	secret  string
@@ -51,8 +68,20 @@ type upgrade struct {
 	admins  []string // static
 	matches []string // in which bots play
 
+	adjust func(node int, cmd *exec.Cmd) // changes the command of a node that starts
+
 	mu      sync.Mutex
 	tickets []string // that were accepted; each waits in a queue that is named by its index
+}
+
+func newUpgrade(t *testing.T, nodes int) *upgrade {
+	u := &upgrade{
+		T: t, secret: filepath.Join(t.TempDir(), "secret"), nodes: make([]*node, nodes), adjust: func(int, *exec.Cmd) {},
+	}
+	if err := os.WriteFile(u.secret, []byte(token.GenerateKey().Line()), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return u
 }
 
 // start starts the node at an index, and waits until it serves.
@@ -63,9 +92,9 @@ func (u *upgrade) start(i int, exe string) {
 			join = append(join, n.gossip)
 		}
 	}
-	u.nodes[i] = startProgram(u.T, exe, u.secret, u.nodes[i], join)
+	u.nodes[i] = startProgram(u.T, exe, u.secret, u.nodes[i], join, func(cmd *exec.Cmd) { u.adjust(i, cmd) })
 	within(u.T, "a node is ready", func() bool {
-		return ask("GET", "http://"+u.nodes[i].player+"/readyz", "", nil) == 200
+		return ask("GET", "http://"+u.nodes[i].player+"/readyz", "", nil) == 200 && u.id(i) != ""
 	})
 }
 
@@ -203,8 +232,7 @@ func (u *upgrade) play() (check func()) {
 	}
 }
 
-// TestUpdateNodeByNode upgrades three processes of the previous release under load. On the way all matches fail over
-// and migrate from each release to the other. No seat, input or ticket is lost, and no state differs.
+// TestUpdateNodeByNode runs the programs of the previous release and of this one on the same nodes and data.
 func TestUpdateNodeByNode(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds another version")
@@ -212,10 +240,24 @@ func TestUpdateNodeByNode(t *testing.T) {
 	t.Parallel()
 	old := buildReleased(t, previousRelease)
 	this, err := os.Executable()
-	u := &upgrade{T: t, secret: filepath.Join(t.TempDir(), "secret"), nodes: make([]*node, 3)}
-	if err := errors.Join(err, os.WriteFile(u.secret, []byte(token.GenerateKey().Line()), 0o600)); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
+	var tests sync.WaitGroup // they mostly wait, so -parallel need not limit them
+	for name, test := range map[string]func(t *testing.T){
+		"under load":           func(t *testing.T) { upgradeUnderLoad(t, old, this) },
+		"and back on one node": func(t *testing.T) { forwardAndBack(t, old, this, 1) },
+		"and back on three":    func(t *testing.T) { forwardAndBack(t, old, this, 3) },
+	} {
+		tests.Go(func() { t.Run(name, test) })
+	}
+	tests.Wait()
+}
+
+// upgradeUnderLoad upgrades three nodes while bots play. On the way all matches fail over and migrate from each release
+// to the other. No seat, input or ticket is lost, and no state differs.
+func upgradeUnderLoad(t *testing.T, old, this string) {
+	u := newUpgrade(t, 3)
 	for i := range u.nodes {
 		u.start(i, old)
 		u.admins = append(u.admins, u.nodes[i].admin)
@@ -228,7 +270,6 @@ func TestUpdateNodeByNode(t *testing.T) {
 	defer stopSeeking()
 	seeking.Go(func() { u.seek(ctx) })
 
-	// An old node remains until the last step: after it, matches are raised to a format that old nodes cannot continue.
 	for i, step := range []struct {
 		name string
 		do   func()

@@ -12,25 +12,42 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// thirdRelease holds files that v0.3.0 wrote; see its README.md. They were written in virtual time, which always starts
-// at the same date, so nothing in them expires.
-const thirdRelease = "testdata/474c762"
+// release is a folder with files that a release wrote; see its README.md. They were written in virtual time, which
+// always starts at the same date, so nothing in them expires.
+type release string
 
-// releasedNames returns the ids and tokens of the samples, and advances the clock to when they were written.
-func releasedNames(t *testing.T) (names map[string]string) {
-	file, err := os.ReadFile(thirdRelease + "/names.json")
+const (
+	thirdRelease  release = "testdata/474c762"
+	fourthRelease release = "testdata/ba55478c"
+)
+
+func (r release) path(names ...string) string {
+	return filepath.Join(string(r), filepath.Join(names...))
+}
+
+// eachRelease runs a test on the samples of the game tally, which these releases wrote in the same way.
+func eachRelease(t *testing.T, test func(t *testing.T, r release)) {
+	for _, r := range []release{thirdRelease, fourthRelease} {
+		t.Run(filepath.Base(string(r)), func(t *testing.T) { test(t, r) })
+	}
+}
+
+// names returns the ids and tokens of the samples, and advances the clock to the time that has the name when.
+func (r release) names(t *testing.T, when string) (names map[string]string) {
+	file, err := os.ReadFile(r.path("names.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := json.Unmarshal(file, &names); err != nil {
 		t.Fatal(err)
 	}
-	written, err := time.Parse(time.RFC3339, names["written"])
+	written, err := time.Parse(time.RFC3339, names[when])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,19 +67,38 @@ func (w *diskWorld) wantFields(n *simNode, path string, fields ...string) {
 	}
 }
 
-// openThirdRelease runs a test on a node whose data folder a crashed node of v0.3.0 has left.
-func openThirdRelease(t *testing.T, test func(w *diskWorld, n *simNode, names map[string]string)) {
+// open runs a test on a node whose data folder a crashed node of the release has left.
+func (r release) open(t *testing.T, test func(w *diskWorld, n *simNode, names map[string]string)) {
 	simulate(t, 2, func(sim *simWorld) {
 		w := &diskWorld{simWorld: sim, single: true, adjust: func(c *Config) {
-			c.Games, c.SecretFile, c.Queues = tallyGames(), "", thirdRelease+"/config/queues.json"
+			c.Games, c.SecretFile, c.Queues = tallyGames(), "", r.path("config/queues.json")
 		}}
-		names := releasedNames(w.t)
-		test(w, w.boot(w.backup(thirdRelease+"/data")), names)
+		names := r.names(w.t, "written")
+		test(w, w.boot(w.backup(r.path("data"))), names)
 	})
 }
 
-func TestResultsOfThirdRelease(t *testing.T) {
-	openThirdRelease(t, func(w *diskWorld, n *simNode, names map[string]string) {
+func openReleases(t *testing.T, test func(w *diskWorld, n *simNode, names map[string]string)) {
+	eachRelease(t, func(t *testing.T, r release) { r.open(t, test) })
+}
+
+// folders returns copies of the data folders of three nodes.
+func (w *diskWorld) folders(cluster string) (list []string) {
+	for _, node := range []string{"1", "2", "3"} {
+		list = append(list, w.backup(filepath.Join(cluster, node)))
+	}
+	return list
+}
+
+// admit returns what a player needs to connect to a match.
+func (w *diskWorld) admit(n *simNode, match, player string) client.Config {
+	_, signed := w.call(n, "POST", "/v1/matches/"+match+"/tokens", "", fmt.Sprintf(`{"players":[{"id":%q}]}`, player))
+	tokens, _ := signed["tokens"].(map[string]any)
+	return client.Config{Token: fmt.Sprint(tokens[player])}
+}
+
+func TestReleasedResults(t *testing.T) {
+	openReleases(t, func(w *diskWorld, n *simNode, names map[string]string) {
 		w.wantFields(n, "/v1/matches/"+names["finished"], `"outcome":"finished"`, `"labels":{"mode":"duel"}`,
 			`"rounds":[{"result":3,"round":1,"tick":22},{"result":5,"round":2,"tick":62}]`, `"points":5`)
 		w.wantFields(n, "/v1/matches/"+names["rated"], `"queue":"ranked"`, `"points":101`, `"points":120`)
@@ -85,8 +121,8 @@ func TestResultsOfThirdRelease(t *testing.T) {
 	})
 }
 
-func TestLobbyOfThirdRelease(t *testing.T) {
-	openThirdRelease(t, func(w *diskWorld, n *simNode, names map[string]string) {
+func TestReleasedLobby(t *testing.T) {
+	openReleases(t, func(w *diskWorld, n *simNode, names map[string]string) {
 		for key, spec := range map[string]string{
 			"finished": `{"game":"tally","rounds":2,"pause_seconds":1,"labels":{"mode":"duel"}}`,
 			"sleeping": `{"game":"slow-tally","seat_hold_seconds":86400}`,
@@ -112,9 +148,9 @@ func TestLobbyOfThirdRelease(t *testing.T) {
 	})
 }
 
-// A player resumes with the token that v0.3.0 gave them, and adds to the score that they had.
-func TestMatchesOfThirdRelease(t *testing.T) {
-	openThirdRelease(t, func(w *diskWorld, n *simNode, names map[string]string) {
+// A player resumes with the token that the release gave them, and adds to the score that they had.
+func TestReleasedMatches(t *testing.T) {
+	openReleases(t, func(w *diskWorld, n *simNode, names map[string]string) {
 		w.wantFields(n, "/v1/matches", `"sleeping":true`)
 		for match, want := range map[string][]string{
 			"running":  {`"points":111`, `"round":2`, `"result":40`},
@@ -129,31 +165,79 @@ func TestMatchesOfThirdRelease(t *testing.T) {
 	})
 }
 
-func TestParkedMatchOfThirdRelease(t *testing.T) {
-	simulate(t, 2, func(sim *simWorld) {
-		w := &diskWorld{simWorld: sim, adjust: func(c *Config) { c.Games = tallyGames() }}
-		path := "/v1/matches/" + releasedNames(w.t)["parked"]
-		var folders []string
-		for _, node := range []string{"1", "2", "3"} {
-			folders = append(folders, w.backup(filepath.Join(thirdRelease, "cluster", node)))
-		}
-		n := w.bootCluster(folders...)[2]
-		time.Sleep(10 * time.Second)
-		_, signed := w.call(n, "POST", path+"/tokens", "", `{"players":[{"id":"ada"}]}`)
-		tokens, _ := signed["tokens"].(map[string]any)
-		w.playTally(n, client.Config{Token: fmt.Sprint(tokens["ada"])}, "add 100")
-		time.Sleep(loop.MaxQuiet) // by which the scores that the API shows of a quiet match can lag
-		w.wantFields(n, path, `"points":113`, `"name":"Ada"`, `"labels":{"mode":"parked"}`, `"protected":true`)
+func TestReleasedParkedMatch(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		simulate(t, 2, func(sim *simWorld) {
+			w := &diskWorld{simWorld: sim, adjust: func(c *Config) { c.Games = tallyGames() }}
+			match := r.names(w.t, "written")["parked"]
+			n := w.bootCluster(w.folders(r.path("cluster"))...)[2]
+			time.Sleep(10 * time.Second)
+			w.playTally(n, w.admit(n, match, "ada"), "add 100")
+			time.Sleep(loop.MaxQuiet) // by which the scores that the API shows of a quiet match can lag
+			w.wantFields(n, "/v1/matches/"+match,
+				`"points":113`, `"name":"Ada"`, `"labels":{"mode":"parked"}`, `"protected":true`)
+		})
 	})
 }
 
-func TestReplaysThirdRelease(t *testing.T) {
-	file, err := os.ReadFile(thirdRelease + "/tally.otj")
+func TestReleasedSuspendedMatch(t *testing.T) {
+	simulate(t, 2, func(sim *simWorld) {
+		w := &diskWorld{simWorld: sim, single: true, adjust: func(c *Config) { c.Games = tallyGames() }}
+		match := fourthRelease.names(w.t, "written")["suspended"]
+		n := w.boot(w.backup(fourthRelease.path("stopped")))
+		w.playTally(n, w.admit(n, match, "ada"), "add 100")
+		time.Sleep(loop.MaxQuiet)
+		w.wantFields(n, "/v1/matches/"+match, `"points":117`, `"name":"Ada"`)
+	})
+}
+
+// The node has no store here, so only the data folder says that the account was the guest.
+func TestReleasedIdentitiesAndEndings(t *testing.T) {
+	fourthRelease.open(t, func(w *diskWorld, n *simNode, names map[string]string) {
+		web := &http.Client{Transport: &http.Transport{DialContext: n.host.Dial, DisableKeepAlives: true}}
+		bo := &client.Server{URL: "http://" + n.host.Addr(8080), Token: names["account token"], HTTP: web}
+		if got, err := bo.Matches(w.t.Context()); len(got) != 1 || got[0].Match != names["guests"] {
+			w.t.Errorf("the account's matches: %+v, error %v", got, err)
+		}
+		got, err := bo.Results(w.t.Context())
+		if len(got) != 1 || got[0].Match != names["rated"] || got[0].Team != 2 || string(got[0].Result) != "101" {
+			w.t.Errorf("the account's results: %+v, error %v", got, err)
+		}
+	})
+}
+
+// A ticket that a player has made still needs polls.
+func TestReleasedPolledTicket(t *testing.T) {
+	fourthRelease.open(t, func(w *diskWorld, n *simNode, names map[string]string) {
+		path := "/v1/tickets/" + names["polled ticket"]
+		w.wantFields(n, path, `"state":"waiting"`)
+		time.Sleep(time.Minute)
+		if status, got := w.call(n, "GET", path, "", ""); status != http.StatusNotFound {
+			w.t.Errorf("a ticket that nobody polls: status %d, %v", status, got)
+		}
+	})
+}
+
+func replayFile(t *testing.T, name string, games []game.Def) *ReplayReport {
+	file, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := Replay(t.Context(), bytes.NewReader(file), tallyGames())
-	if err != nil || !r.OK || r.Ticks != 62 || r.Players != 1 || r.Checkpoints == 0 || r.End != "finished" {
-		t.Errorf("%+v, error %v", r, err)
+	report, err := Replay(t.Context(), bytes.NewReader(file), games)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report
+}
+
+func TestReleasedRecordings(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		got := replayFile(t, r.path("tally.otj"), tallyGames())
+		if !got.OK || got.Ticks != 62 || got.Players != 1 || got.Checkpoints == 0 || got.End != "finished" {
+			t.Errorf("%+v", got)
+		}
+	})
+	if got := replayFile(t, fourthRelease.path("manor.otj"), manorGames(2)); !got.OK || got.Ticks < 80 {
+		t.Errorf("the recording of a world: %+v", got)
 	}
 }

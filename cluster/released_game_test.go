@@ -11,7 +11,7 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// tally is the game of the matches in testdata/474c762, so it must not change. A player scores what they add.
+// tally is the game of the matches of each release in testdata, so it must not change. A player scores what they add.
 type tally struct {
 	Players []tallyPlayer `show:"past"`
 	Start   int32

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,18 +15,22 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// chronicle is the game of testdata/474c762, so it must not change. It uses everything that a match format stores,
-// and notes in its state what it sees.
+// chronicle is the game of the releases in testdata, so it must not change. It uses everything that a match format
+// stores, and notes in its state what it sees.
 type chronicle struct {
 	X     int32
 	Notes []string
+
+	Named bool `json:",omitempty"` // as it is from Format5 on
 }
 
 func chronicleGame() game.Def {
 	return game.Def{
 		Name: "chronicle", Version: 1, Exact: true, Saves: true,
 		Kinds: []game.Kind{{Name: "dot", Past: true, Fields: []game.Field{{Name: "x", Bits: 16, Linear: true}}}},
-		New:   func(game.Setup) (game.Match, error) { return new(chronicle), nil },
+		New:   func(s game.Setup) (game.Match, error) { return &chronicle{Named: s.Name != ""}, nil },
+
+		Services: []string{"oracle"}, Arrivals: []string{"coach"},
 	}
 }
 
@@ -39,6 +44,19 @@ func (c *chronicle) Scores(s []game.Score) []game.Score {
 
 func (c *chronicle) Step(t *game.Tick) {
 	note := func(format string, args ...any) { c.Notes = append(c.Notes, fmt.Sprintf(format, args...)) }
+	for _, a := range t.Answers {
+		note("answer %s %s %v", a.Note, a.Reply, a.Err)
+	}
+	for i := range t.Invocations {
+		note("invoked %s", t.Invocations[i].Method)
+		t.Invocations[i].Reply = []byte("done")
+	}
+	for _, a := range t.Arrivals {
+		note("%s from %s", a.Data, a.From.Name)
+	}
+	if t.Revived {
+		note("revived")
+	}
 	for _, e := range t.Events {
 		switch p := t.Player(e.Player); e.Kind {
 		case game.EventJoin:
@@ -51,6 +69,11 @@ func (c *chronicle) Step(t *game.Tick) {
 			t.Save(e.Player, e.Data)
 			t.SetTeam(e.Player, 3)
 			t.Lock(true)
+			if c.Named {
+				t.Emit("noted", []byte("1"))
+				note("%v %v", t.Call(game.Call{Service: "oracle", Request: e.Data, Note: e.Data, Timeout: 99}),
+					t.Transfer(game.Transfer{Kind: "coach", To: game.Destination{Name: "mill"}, Data: e.Data}))
+			}
 		case game.EventAdmin:
 			result, _ := json.Marshal(c.Notes) // strings always encode
 			t.End(result)
@@ -108,14 +131,32 @@ func chronicleRecords(format journal.Format) []journal.Record {
 		{Events: stored},
 		{Events: events{{Kind: journal.EventFinish, Data: []byte(`"over"`)}, {Kind: journal.EventStop}}},
 	}
+	if format >= journal.Format5 {
+		offer := loop.Transfer{
+			Stage: loop.StageOffer, Kind: "coach", To: game.Destination{Game: "chronicle", Name: "hall"},
+			Data: []byte("gold"), Target: loop.Target{Match: "m1", Game: "chronicle", Key: "key"},
+			From: game.Origin{Match: "m0", Game: "chronicle", Name: "gate"}, Lasting: true,
+		}
+		for i, more := range []events{
+			{{Kind: journal.EventOwner, Data: []byte("owner123")},
+				{Kind: journal.EventExpect, Join: journal.Join{ID: "absent", Name: "Absent", Team: 2}}},
+			{{Kind: journal.EventInvoke, Number: 4, Data: []byte("peek{}")}},
+			{{Kind: journal.EventAnswer, Number: 1, Data: []byte("\x01yes")}, {Kind: journal.EventSync}},
+			{{Kind: journal.EventOffer, Number: 1, Data: offer.Append(nil)}, {Kind: journal.EventRevived}},
+			{{Kind: journal.EventSettle, Number: 1, Data: []byte("key")}, {Kind: journal.EventSpooled, Number: 2}},
+		} {
+			records[i].Events = append(records[i].Events, more...)
+		}
+		records[2].Events = slices.Insert(records[2].Events, 0, journal.Event{Kind: journal.EventRetry, Number: 2})
+	}
 	for i := range records {
 		records[i].Tick = uint32(i + 1)
 	}
 	return records
 }
 
-// recordChronicle plays the match, and returns its journal with a checkpoint after every tick. Run at commit 474c762,
-// it wrote the files of testdata/474c762.
+// recordChronicle plays the match, and returns its journal with a checkpoint after every tick. Run at the commit of a
+// release, it wrote the files in the folder of that name in testdata.
 func recordChronicle(t *testing.T, format journal.Format) []byte {
 	head := journal.Header{
 		Match: "m1", Epoch: 2, Game: "chronicle", Version: 1, Seed: 3, Hz: 30, Every: 1, Seats: 4, SeatHold: 99,
@@ -123,6 +164,9 @@ func recordChronicle(t *testing.T, format journal.Format) []byte {
 	}
 	if format >= journal.Format2 {
 		head.Rounds = 3
+	}
+	if format >= journal.Format5 {
+		head.Store, head.Outbox, head.LargeSaves, head.Name, head.World = true, true, true, "hall", true
 	}
 	var file bytes.Buffer
 	w, err := journal.NewWriter(&file, head)
@@ -146,17 +190,23 @@ func mustPass(t *testing.T, err error) {
 	}
 }
 
-// Matches in the formats of v0.3.0 keep their bytes and their behaviour, and continue from every stored state.
-func TestFormatsOfThirdRelease(t *testing.T) {
+// Matches in released formats keep their bytes and their behaviour, and continue from every stored state.
+func TestReleasedFormats(t *testing.T) {
 	const claims = `ann{"vip":true}`
 	for format, notes := range map[journal.Format]string{
 		journal.Format1: "ann|bot|fan|first 1 9|saw []|saw []|excluded 2 25|late|paused 3 1|left 2|left 3",
 		journal.Format2: claims + "|bot|fan|first 1 9|saw []|saw []|late|paused 2 25|left 2|left 3",
 		journal.Format3: claims + "|bot|fan|first 1 9|saw [0]|saw [5]|late|paused 2 25|left 2|left 3",
 		journal.Format4: claims + "saved|bot|fan|first 1 9|saw [0]|saw [5]|late|paused 2 25|left 2|left 3",
+		journal.Format5: claims + "saved|bot|fan|invoked peek|first 1 9|<nil> <nil>|answer first yes <nil>|saw [0]|" +
+			"gold from gate|revived|saw [5]|late|paused 2 25|<nil> <nil>|left 2|left 3",
 	} {
 		t.Run(fmt.Sprint(format), func(t *testing.T) {
-			file, err := os.ReadFile(fmt.Sprintf("testdata/474c762/format%d.otj", format))
+			release := "474c762"
+			if format == journal.Format5 {
+				release = "ba55478c"
+			}
+			file, err := os.ReadFile(fmt.Sprintf("testdata/%s/format%d.otj", release, format))
 			mustPass(t, err)
 			if !bytes.Equal(recordChronicle(t, format), file) {
 				t.Error("the same match now gives another journal")

@@ -1,6 +1,8 @@
 package token
 
 import (
+	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -35,21 +37,25 @@ func TestOpensWhatWasReleased(t *testing.T) {
 	}
 }
 
-// A node of v0.3.0 created the key file and signed the tokens; see cluster/testdata/474c762/README.md.
-func TestVerifiesTokensOfThirdRelease(t *testing.T) {
-	const (
-		guest = "o1g.iO650gMRZ3h1NG80anFic2xiNXV2cnkCQm8." +
-			"FeqA4lKQA8CzKgf22unIl_65hFnosvHIWFNfUygNFIg"
-		account = "o1g.jqHTxAMVdW9rMmhra2h5aG14ZmR0cmt0Z2kyAkJv." +
-			"tSOebsFh7XwrXwWUHpf9K2uqGDMlTZFbxxTem6QQLuQ"
-		player = "o1p.3KO1wwMRbXFpZGI2YzRhYWF4ajRnZ3ADYWRhA0FkYQIEDHsidmlwIjp0cnVlfQ." +
-			"5Qj3I1bNBWjqRkMLClqBHL_foUnrHFP4D6ShWuV44bk"
-		resume = "o1r.36O1wwMRbXFpZGI2YzRhYWF4ajRnZ3ADYWRhAQEC." +
-			"J3VH1goEkzPq0I-r-RS2UeobELqKY9d8TLqCv769g1M"
-		match = "mqidb6c4aaaxj4ggp"
-	)
-	signed := time.Date(2000, 1, 1, 0, 1, 26, 0, time.UTC)
-	file, err := os.ReadFile("../../cluster/testdata/474c762/data/secret")
+// A node of each release created the key file and signed the tokens; see README.md in their folder.
+func TestVerifiesReleasedTokens(t *testing.T) {
+	for _, commit := range []string{"474c762", "ba55478c"} {
+		t.Run(commit, func(t *testing.T) { verifyReleasedTokens(t, "../../cluster/testdata/"+commit) })
+	}
+}
+
+func verifyReleasedTokens(t *testing.T, release string) {
+	var names map[string]string
+	file, err := os.ReadFile(release + "/names.json")
+	if err := errors.Join(err, json.Unmarshal(file, &names)); err != nil {
+		t.Fatal(err)
+	}
+	match, player, resume := names["running"], names["player token"], names["running resume token"]
+	signed, err := time.Parse(time.RFC3339, names["written"])
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err = os.ReadFile(release + "/data/secret")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +64,8 @@ func TestVerifiesTokensOfThirdRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	k := newRing(t, keys...)
-	for token, id := range map[string]string{guest: "gxu4o4jqbslb5uvry", account: "uok2hkkhyhmxfdtrktgi2"} {
+	for _, who := range []string{"guest", "account"} {
+		token, id := names[who+" token"], names[who]
 		if g, err := k.VerifyGuest(token, signed); err != nil || g.ID != id || g.Name != "Bo" {
 			t.Errorf("bearer of %s: %+v, error %v", id, g, err)
 		}

@@ -207,21 +207,25 @@ func TestFormat1StaysReadable(t *testing.T) {
 	}
 }
 
-// overtime bots --ramp --report of commit 474c762 wrote the file, with two steps of the arena.
-func TestReportOfThirdRelease(t *testing.T) {
-	file, err := os.ReadFile("testdata/474c762/ramp.html")
-	if err != nil {
-		t.Fatal(err)
-	}
-	runs, err := Parse(file)
-	if err != nil || len(runs) != 1 || runs[0].Game != "arena" {
-		t.Fatalf("%+v, error %v", runs, err)
-	}
-	got := mustMerge(t, runs...)
-	steps, _ := json.Marshal(got.summaries())
-	if got.Result.Players != 4 || got.Result.Cause != "maximum" || len(got.summaries()) != 2 ||
-		!bytes.Contains(steps, []byte(`"players":4,"matches":2,"gap_mean_ms":33.38,"gap_p99_ms":35.33`)) {
-		t.Errorf("%+v\n%s", got.Result, steps)
+// overtime bots --ramp --report of each commit wrote its file, with two steps of the arena.
+func TestReleasedReports(t *testing.T) {
+	for commit, gaps := range map[string]string{
+		"474c762": `"gap_mean_ms":33.38,"gap_p99_ms":35.33`, "ba55478c": `"gap_mean_ms":33.9,"gap_p99_ms":76.8`,
+	} {
+		file, err := os.ReadFile("testdata/" + commit + "/ramp.html")
+		if err != nil {
+			t.Fatal(err)
+		}
+		runs, err := Parse(file)
+		if err != nil || len(runs) != 1 || runs[0].Game != "arena" {
+			t.Fatalf("%s: %+v, error %v", commit, runs, err)
+		}
+		got := mustMerge(t, runs...)
+		steps, _ := json.Marshal(got.summaries())
+		if got.Result.Players != 4 || got.Result.Cause != "maximum" || len(got.summaries()) != 2 ||
+			!bytes.Contains(steps, []byte(`"players":4,"matches":2,`+gaps)) {
+			t.Errorf("%s: %+v\n%s", commit, got.Result, steps)
+		}
 	}
 }
 

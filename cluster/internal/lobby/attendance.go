@@ -21,7 +21,7 @@ type Attention uint8
 // The degrees of attention.
 const (
 	Missing Attention = iota
-	Excused          // does not poll, but may be matched until the ticket is abandoned
+	Excused           // does not poll, but may be matched until the ticket is abandoned
 	Polling
 )
 

@@ -12,10 +12,18 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// A node opens the players file, the database and the store's spool of v0.3.0; see README.md in their folder.
-func TestProgressOfThirdRelease(t *testing.T) {
+// A node opens the players file, the database and the store's spool of each release; see README.md in their folder.
+func TestReleasedProgress(t *testing.T) {
 	t.Parallel()
-	const released = "../../testdata/474c762/"
+	t.Run("474c762", func(t *testing.T) { checkReleasedProgress(t, "474c762", "", "oidc", "own", "steam") })
+	t.Run("ba55478c", func(t *testing.T) {
+		checkReleasedProgress(t, "ba55478c", "ada", "discord", "oidc", "own", "steam") // its board is public
+	})
+}
+
+// checkReleasedProgress takes the id that a guest sees of a backend's player, and the providers of the players file.
+func checkReleasedProgress(t *testing.T, commit, shown string, providers ...string) {
+	released := "../../testdata/" + commit + "/"
 	ctx, data := t.Context(), t.TempDir()
 	db, err := os.ReadFile(released + "data/players.db")
 	check(t, err)
@@ -31,7 +39,7 @@ func TestProgressOfThirdRelease(t *testing.T) {
 	bo := n.player("Bo")
 	features, err := bo.Features(ctx)
 	if !slices.Equal(features.Queues, []string{"casual", "ranked"}) ||
-		!slices.Equal(features.Providers, []string{"oidc", "own", "steam"}) {
+		!slices.Equal(features.Providers, providers) {
 		t.Errorf("features %+v, error %v", features, err)
 	}
 	_, err = bo.Queue(ctx, "ranked", client.QueueOptions{})
@@ -48,6 +56,6 @@ func TestProgressOfThirdRelease(t *testing.T) {
 		board, err := bo.Board(ctx, "tally", client.Page{})
 		const save = "KzMrNSsxKzArNDArMTE=" // +3+5+1+0+40+11
 		return err == nil && len(board.Entries) == 2 && board.Entries[1].Rounds == 4 &&
-			strings.Contains(n.operate(t, "GET", "/v1/players/ada", ""), save)
+			board.Entries[1].Player == shown && strings.Contains(n.operate(t, "GET", "/v1/players/ada", ""), save)
 	})
 }

@@ -2,8 +2,11 @@ package store
 
 import (
 	"database/sql"
+	"encoding/json"
+	"errors"
 	"math"
 	"os"
+	"path"
 	"reflect"
 	"testing"
 
@@ -13,12 +16,19 @@ import (
 // thirdRelease holds databases of schema 1 that v0.3.0 wrote; see its README.md.
 const thirdRelease = "../../testdata/474c762/"
 
-func TestOpensSQLiteOfThirdRelease(t *testing.T) {
-	file, err := os.ReadFile(thirdRelease + "data/players.db")
-	check(t, err)
-	address := storetest.SQLite(t)
-	check(t, os.WriteFile(address, file, 0o600))
-	checkThirdRelease(t, open(t, address))
+// fourthRelease holds those of schema 3 that v0.4.0 wrote. Package cluster opens the ones with checkpoints.
+const fourthRelease = "../../testdata/ba55478c/"
+
+func TestOpensReleasedSQLite(t *testing.T) {
+	for _, release := range []string{thirdRelease, fourthRelease} {
+		t.Run(path.Base(release), func(t *testing.T) {
+			file, err := os.ReadFile(release + "data/players.db")
+			check(t, err)
+			address := storetest.SQLite(t)
+			check(t, os.WriteFile(address, file, 0o600))
+			checkRelease(t, open(t, address), release)
+		})
+	}
 }
 
 func TestOpensPostgresOfThirdRelease(t *testing.T) {
@@ -40,11 +50,15 @@ func TestOpensPostgresOfThirdRelease(t *testing.T) {
 		t.Errorf("a migration during a dump should give way, and be retried: %v", err)
 	}
 	check(t, dumping.Rollback())
-	checkThirdRelease(t, s)
+	checkRelease(t, s, thirdRelease)
 }
 
-func checkThirdRelease(t *testing.T, s *Store) {
-	const guest, account, rated = "gxu4o4jqbslb5uvry", "uok2hkkhyhmxfdtrktgi2", "mu3woef7ob2eqvjky"
+func checkRelease(t *testing.T, s *Store, release string) {
+	var names map[string]string
+	file, err := os.ReadFile(release + "names.json")
+	check(t, errors.Join(err, json.Unmarshal(file, &names)))
+	guest, account, rated := names["guest"], names["account"], names["rated"]
+	lease := map[string]int64{thirdRelease: 7748535150226358984, fourthRelease: 5054054038660710400}[release]
 	ctx := t.Context()
 	check(t, s.Apply(ctx, &Result{Match: rated, Round: 1, Scores: []Score{{"tally", "ada", 999, true}}})) // a repeat
 	entries, _, err := s.Board(ctx, Board{Name: "tally"}, "", 10)
@@ -58,7 +72,7 @@ func checkThirdRelease(t *testing.T, s *Store) {
 		t.Errorf("profile %+v", ada)
 	}
 	held, _, err := s.Holders(ctx, "ada", "tally")
-	if len(held) != 1 || held[0].Lease != 7748535150226358984 || held[0].Match == "" {
+	if len(held) != 1 || held[0].Lease != lease || held[0].Match == "" {
 		t.Errorf("leases %+v, error %v", held, err)
 	}
 	bans, version, err := s.Bans(ctx, 0)

@@ -6,6 +6,8 @@ import (
 	"encoding/pem"
 	"os"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // overtime serve --domain of commit 474c762 wrote testdata/474c762, with Pebble as the CA (see .ci/acme). The keys
@@ -33,4 +35,24 @@ func TestOpensFilesOfThirdRelease(t *testing.T) {
 	if err != nil || !key.(*ecdsa.PrivateKey).Equal(m.client.Key) {
 		t.Errorf("the stored account key is not used, error %v", err)
 	}
+}
+
+// A manager of commit ba55478c wrote testdata/ba55478c in virtual time: it got a certificate, and after 60 days the CA
+// refused the renewal for two hours.
+func TestKeepsRateLimitOfFourthRelease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := config(t)
+		cfg.Directory = "https://127.0.0.1:35431/dir"
+		if err := os.CopyFS(cfg.Data, os.DirFS("testdata/ba55478c")); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(60*day + time.Hour)
+		m := open(t, cfg)
+		if cert, err := m.TLS().GetCertificate(nil); err != nil || cert.Leaf.VerifyHostname("play.example.com") != nil {
+			t.Errorf("the stored certificate is not served: %+v, error %v", cert, err)
+		}
+		if orders := runFor(t, m, day, 0); len(orders) != 1 || orders[0] != time.Hour {
+			t.Errorf("orders after %v, want one after an hour", orders)
+		}
+	})
 }

@@ -293,8 +293,8 @@ func (r *rollback) wakeSleepers() {
 	}
 }
 
-// forwardAndBack upgrades a single node or a cluster, goes back, and upgrades again. Each release continues what the
-// other one has left running or asleep, and nothing is lost or counted twice.
+// forwardAndBack upgrades a single node or a cluster, goes back, upgrades again, and confirms that. Each release
+// continues what the other one has left running or asleep, and nothing is lost or counted twice.
 func forwardAndBack(t *testing.T, old, this string, nodes int) {
 	r := &rollback{upgrade: newUpgrade(t, nodes), sleeping: map[string]string{}, finished: map[string]string{}}
 	if nodes > 1 {
@@ -311,6 +311,7 @@ func forwardAndBack(t *testing.T, old, this string, nodes int) {
 		{name: "forward", exe: this},
 		{name: "back", exe: old},
 		{name: "forward again", exe: this},
+		{name: "confirmed", exe: this, flags: []string{"--confirm-format", "6"}},
 	} {
 		r.checkProgress()
 		r.checkMatches(d)

@@ -50,6 +50,7 @@ func (w *manorWorld) want(game, name string, notes ...string) {
 	var id, got string
 	var err error
 	if !w.eventually(2*time.Minute, func() bool {
+		time.Sleep(2 * time.Second) // asking more often only costs CPU
 		id, err = w.node.Create(w.t.Context(), Match{Game: game, Name: name})
 		if err == nil {
 			got, err = Invoke(w.t.Context(), w.node.Node, id, manorNotes, struct{}{})

@@ -18,6 +18,7 @@ type network struct {
 	alarm  func() *netcode.Alarm // wakes the process for ticks; nil where the system has none
 	files  uint64                // that the process may have open
 	store  progress.Route        // stands between the node and its database; nil: nothing does
+	frozen func()                // blocks while a simulation has the process stopped; nil: none does
 	id     string                // of the node; "": a random one
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
@@ -31,7 +32,28 @@ func (w *simWorld) settle(check func()) {
 			return w.passes(check)
 		})
 	}
+	if w.exitUnseen() { // then nobody may say yet that a match is over
+		w.eventually(directory.DoubtFor, func() bool {
+			if w.passes(check) {
+				return true
+			}
+			time.Sleep(5 * time.Second)
+			return false
+		})
+	}
 	check()
+}
+
+// exitUnseen reports whether a node was killed while another one could not tell that from a freeze.
+func (w *simWorld) exitUnseen() bool {
+	for _, n := range w.nodes {
+		for _, other := range n.survivors {
+			if !other.dead && !other.stopped && other.peers.Status(n.id) != peers.Exited {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // passes runs a check and forgets what it found.

@@ -45,7 +45,10 @@ type simNode struct {
 	dead    bool // killed
 	stopped bool // stopped in peace
 	paused  bool
-	exited  chan struct{} // closed when its stop is over
+	frozen  atomic.Pointer[chan struct{}] // closed at the thaw; nil: it is not frozen
+	exited  chan struct{}                 // closed when its stop is over
+
+	survivors []*simNode // the nodes that lived when it was killed
 }
 
 // simMatch is a match and who plays it.
@@ -174,8 +177,13 @@ func (w *simWorld) add() *simNode {
 			},
 			dial:   s.host.Dial,
 			gossip: func(c *member.Config) { c.Transport, c.Resolve = s.host.Transport(), w.net.Resolve },
-			alarm:  func() *netcode.Alarm { return nil },
-			id:     fmt.Sprintf("n%016x", rand.New(rand.NewPCG(w.seed, uint64(w.started))).Uint64()),
+			frozen: func() {
+				if thawed := s.frozen.Load(); thawed != nil {
+					<-*thawed
+				}
+			},
+			alarm: func() *netcode.Alarm { return nil },
+			id:    fmt.Sprintf("n%016x", rand.New(rand.NewPCG(w.seed, uint64(w.started))).Uint64()),
 		},
 	}
 	for _, x := range w.alive() {
@@ -301,6 +309,7 @@ func (w *simWorld) create(at *simNode, players int) *simMatch {
 
 // kill ends a node as kill -9 does. Its goroutines are ended without a word reaching anybody.
 func (w *simWorld) kill(n *simNode) {
+	n.survivors = w.alive()
 	w.mu.Lock()
 	n.dead = true
 	w.mu.Unlock()
@@ -354,7 +363,7 @@ func (w *simWorld) close() {
 		<-p.done
 	}
 	for _, n := range w.alive() {
-		w.pause(n, false)
+		w.freeze(n, false)
 		w.kill(n)
 	}
 	w.quiet.Wait()

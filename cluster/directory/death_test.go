@@ -243,3 +243,23 @@ func TestOwnersAreForgotten(t *testing.T) {
 		t.Fatalf("%d owners are kept", len(d.owners))
 	}
 }
+
+// A match whose owner is away is missing for DoubtFor, by the keys that no longer find it.
+func TestMissing(t *testing.T) {
+	const room = "rbcdfgh12345"
+	for _, majority := range []bool{false, true} {
+		d, now := New("self"), time.Unix(1e9, 0)
+		d.Alive("a")
+		d.Apply(now, []Record{{Match: room, Epoch: 1, Seq: 1, Since: 1, Owner: "a"}})
+		d.Dead(now, "a", majority)
+		for _, step := range []time.Duration{DropAfter, DoubtFor} {
+			now = now.Add(step)
+			d.Expire(now)
+			_, byID := d.Missing(room)
+			_, byPrefix := d.Missing(room[:RoomPrefix])
+			if want := step == DropAfter; byPrefix != want || byID != (want && !majority) {
+				t.Errorf("majority %v, after %v: missing by id %v, by prefix %v", majority, step, byID, byPrefix)
+			}
+		}
+	}
+}

@@ -14,6 +14,7 @@ const (
 	DropAfter   = 20 * time.Second // since the owner's death, or since the first record of an owner never seen alive: live records go
 	EndedFor    = 60 * time.Second // age at which Ended is forgotten
 	LostFor     = 10 * time.Minute // age at which Lost is forgotten: longer, for an owner that was only paused
+	DoubtFor    = 3 * time.Minute  // age up to which Lost, or a dropped record, may only mean that nodes are silent
 	ForgetAfter = time.Hour        // a dead or unknown owner without records is forgotten
 )
 
@@ -28,6 +29,7 @@ type Directory struct {
 	now        time.Time    // latest time told
 	matches    map[string]*entry
 	tombstones map[*entry]struct{} // among matches, so that Expire need not visit the live records
+	missing    map[string]entry    // by match or room prefix, see Missing; at most MaxRecords
 	rooms      prefixIndex
 	names      prefixIndex
 	owners     map[string]*owner
@@ -62,7 +64,7 @@ type entry struct {
 func New(self string) *Directory {
 	d := &Directory{
 		self: self, matches: map[string]*entry{}, rooms: prefixIndex{}, names: prefixIndex{},
-		owners: map[string]*owner{}, tombstones: map[*entry]struct{}{},
+		owners: map[string]*owner{}, tombstones: map[*entry]struct{}{}, missing: map[string]entry{},
 	}
 	d.owner(self).state = alive
 	return d

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -84,6 +85,7 @@ func (d *Directory) Expire(now time.Time) (lost []Record) {
 			d.remove(e)
 		}
 	}
+	maps.DeleteFunc(d.missing, func(_ string, e entry) bool { return d.now.Sub(e.born) >= DoubtFor })
 	for _, o := range d.owners {
 		lost = d.settle(o, lost)
 		if o.state != alive && len(o.records) == 0 && d.now.Sub(o.since) >= ForgetAfter {
@@ -111,6 +113,8 @@ func (d *Directory) settle(o *owner, lost []Record) []Record {
 		case d.gone(o):
 			d.remove(e)
 			d.stats.Dropped++
+			d.miss(e.rec.Match, e.rec, d.now)
+			d.miss(roomOf(e.rec.Match), e.rec, d.now)
 		}
 	}
 	return lost
@@ -147,6 +151,11 @@ func (d *Directory) owner(id string) *owner {
 func (d *Directory) store(r Record, born time.Time) {
 	if old := d.matches[r.Match]; old != nil {
 		d.remove(old)
+	}
+	delete(d.missing, r.Match)
+	delete(d.missing, roomOf(r.Match))
+	if r.State == Lost {
+		d.miss(roomOf(r.Match), r, born)
 	}
 	r.Age = 0
 	e := &entry{rec: r, born: born, hash: r.hash()}

@@ -14,7 +14,7 @@ func (g *Guard) learn(now int64, next List) {
 	g.sealed, g.rival, g.stalled, g.frozen, g.suspect = false, false, false, false, false
 	g.asked, g.waits = false, false
 	g.counts, g.ack, g.acked = false, 0, 0
-	g.shrinks = false
+	g.shrinks, g.renews = false, false
 	for _, k := range []timer{timerRetry, timerBallot, timerSuspect, timerProbe, timerStall, timerLost, timerClaim} {
 		g.stop(k)
 	}

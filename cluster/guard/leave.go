@@ -10,8 +10,9 @@ func (g *Guard) Shrink(now int64) {
 	g.settle(now)
 }
 
-// Abstain says whether a standby refrains from taking the match over, because its node is about to exit. The standby
-// still acknowledges and votes, and finishes a ballot that it has begun.
+// Abstain says whether a member refrains from becoming the only one with the match, because its node is about to exit.
+// A standby does not take the match over, and the owner of a list of three drops its standby only by Shrink. Both still
+// vote, and finish a proposal that they have made.
 func (g *Guard) Abstain(now int64, yes bool) {
 	g.abstains = yes
 	g.settle(now)

@@ -34,3 +34,23 @@ func TestAbstain(t *testing.T) {
 		t.Fatal("the standby does not ask for the match")
 	}
 }
+
+// A standby proposes nothing that a silent witness could still vote for when the standby has long exited.
+func TestNoProposalWaitsForASilentWitness(t *testing.T) {
+	for name, ownerLoss := range map[string]Loss{"owner silent": Silence, "owner hung up": EOF} {
+		s := newSim(t, 1, 3, Config{})
+		list := s.protected(300).g.list
+		s.run(200)
+		standby := s.nodes[s.node(list.Standby)].g
+		if ownerLoss == EOF { // else it has not noticed yet
+			standby.Down(s.now, list.Witness, Silence)
+		}
+		standby.Down(s.now, list.Owner, ownerLoss)
+		standby.Tick(s.now + standby.cfg.Suspect)
+		standby.Abstain(s.now, true)
+		standby.Receive(s.now, list.Witness, &Message{Kind: KindPromise, Epoch: list.Epoch, Ballot: 1})
+		if standby.prop.phase != prepared || standby.voted != 0 {
+			t.Errorf("%s: phase %d, voted in ballot %d", name, standby.prop.phase, standby.voted)
+		}
+	}
+}

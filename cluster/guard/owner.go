@@ -73,17 +73,17 @@ func (g *Guard) want() (v Value, ok bool) {
 	switch {
 	case l.Standby == "" || !l.voted() && lostS:
 		if !g.learned() || g.newW.id != "" && !g.newW.enlisted {
-			return Value{Base: v.Base, Owner: l.Owner}, l.Standby != ""
+			return Value{Base: v.Base, Owner: l.Owner}, l.Standby != "" || g.renews
 		}
 		v.Standby, v.Witness = g.newS.id, g.newW.id
 	case g.moveDue():
 		return g.moveValue(v), true
 	case lostS && g.learned() && !g.shrinks:
 		v.Standby = g.newS.id
-	case lostS, g.shrinks:
+	case lostS && !g.abstains, g.shrinks:
 		v.Standby, v.Witness = "", ""
-	case l.voted() && (g.rival || g.sealed): // the same list once more
-	case !g.counts || g.move.stage >= moveAt: // one planned change at a time
+	case l.voted() && (g.rival || g.sealed), g.renews: // the same list once more
+	case lostS || !g.counts || g.move.stage >= moveAt: // one planned change at a time
 		return v, false
 	case g.learned() && (!g.moves(g.newS.id) || !l.voted()):
 		v.Standby = g.newS.id

@@ -17,16 +17,18 @@ type votes struct {
 	prop    proposal // its own
 	request request  // witness: to answer later
 
-	abstains bool // begins no failover, see Abstain
+	abstains bool // proposes no list of itself alone, see Abstain
+	renews   bool // owner: wants a next epoch, see Renew
 
 	// Without a majority, see alone.go.
-	unsafe  bool   // continued by policy, without a vote
-	asked   bool   // whether it may continue alone, in this epoch
-	waits   bool   // named owner, starts when that is on record
-	claimed uint32 // epoch whose list this node has put on record
-	next    List   // that is to be put on record, while asked or waits
-	from    List   // that it follows
-	claims  int    // how often that was asked for
+	unsafe   bool   // continued by policy, without a vote
+	asked    bool   // whether it may continue alone, in this epoch
+	waits    bool   // named owner, starts when that is on record
+	claimed  uint32 // epoch whose list this node has put on record
+	next     List   // that is to be put on record, while asked or waits
+	from     List   // that it follows
+	overtime int64  // ms of Config.Await that are used up
+	claims   int    // how often that was asked for
 }
 
 type phase uint8
@@ -74,7 +76,7 @@ func (g *Guard) pursue(now int64) {
 
 // asks says whether the standby stands for election: it asked already, or the owner is gone and its own log counts.
 func (vs *votes) asks() bool {
-	if !vs.promotable() || vs.abstains && !vs.frozen {
+	if !vs.promotable() || vs.abstains {
 		return false
 	}
 	return vs.frozen || vs.g.gone(vs.g.list.Owner) || vs.g.suspect && vs.g.lost(vs.g.list.Owner)
@@ -116,7 +118,9 @@ func (vs *votes) begin(now int64, v Value) {
 	owner := vs.g.list.Owner == vs.g.cfg.Self
 	if !owner {
 		vs.frozen = true
-		if vs.promised == 0 { // nothing lower can exist: ballot 1 needs no promises
+		// Nothing lower can exist, so ballot 1 needs no promises. But a proposal cannot be taken back. One that waits
+		// for a frozen witness could make this node the owner after it has exited, in place of an owner that lives.
+		if vs.promised == 0 && vs.g.gone(vs.g.list.Owner) && !vs.g.lost(vs.g.list.Witness) {
 			vs.promised, vs.prop.ballot = 1, 1
 			vs.propose(now, v)
 			return

@@ -22,7 +22,7 @@ func (vs *votes) onRequest(now int64, from string, m *Message) {
 		if m.Suspect && vs.g.owning {
 			return // it is alive: the next list comes from here
 		}
-	case me == 2 && m.Suspect && !vs.g.gone(vs.g.list.Owner):
+	case me == 2 && m.Suspect && !vs.g.gone(vs.g.list.Owner) && m.Ballot != vs.promised: // once for each ballot
 		if m.Ballot >= vs.request.m.Ballot {
 			vs.request = request{from, *m}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/link"
 	"github.com/overtime-server/overtime/cluster/replica"
 )
@@ -53,6 +54,7 @@ type group struct {
 	standbyBackoff   standbyBackoff   // owner: of those before
 	respreadPause    penalty          // owner: see pauseRespread
 	finished         bool             // the match is over: nothing more is done for it but answering
+	dispensable      bool             // the node is about to exit, and the match does not need it
 	evicted          bool             // the goroutine is to end
 }
 
@@ -146,6 +148,9 @@ func (g *group) end() {
 
 // read looks at all events.
 func (g *group) read() {
+	if g.f.cfg.Frozen != nil {
+		g.f.cfg.Frozen()
+	}
 	events, tick := g.inbox.take(g.spare)
 	g.noteCaughtUp()
 	if tick != 0 {
@@ -187,6 +192,9 @@ func (g *group) handle(e *event) {
 		g.linkLost(e.from, e.err)
 	case eventExited:
 		g.guard.Down(now, e.from, guard.Gone)
+		g.tendAbstention()
+	case eventLate:
+		g.tendAbstention()
 	case eventFrozen:
 		g.guard.Frozen(now, e.tick)
 	case eventCandidates:
@@ -200,14 +208,22 @@ func (g *group) handle(e *event) {
 		if e.tick >= g.guard.List().Epoch { // else it went on since
 			g.guard.Ended(now)
 		}
+	case eventDeclaredLost:
+		if e.tick >= g.guard.List().Epoch {
+			g.guard.Renew(now)
+		}
 	case eventMoveAt:
 		g.guard.MoveAt(now, e.tick)
 	case eventShrink:
-		g.guard.Shrink(now)
+		if !g.leftToStandby() {
+			g.guard.Shrink(now)
+		}
 	case eventExitCheck:
 		g.checkExit(e.check)
 	case eventEvict:
-		g.evicted = g.guard.Role() == guard.RoleNone
+		role := g.guard.Role()
+		g.evicted = role == guard.RoleNone ||
+			role == guard.RoleWitness && g.f.peers.Status(g.guard.List().Owner) >= peers.Dead
 	case eventMove:
 		g.startMove(e.text, e.done)
 	case eventMemberDraining:

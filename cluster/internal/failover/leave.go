@@ -2,11 +2,13 @@ package failover
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/member"
 )
 
 const (
@@ -16,6 +18,8 @@ const (
 	voteTime = 2 * time.Second
 	// replaceTime is how long owners get to replace a member that leaves, if three nodes stay.
 	replaceTime = 3 * time.Second
+	// handOnTime is what a node needs to migrate a match that has just come to depend on it alone.
+	handOnTime = 2 * time.Second
 )
 
 // Leave prepares the stop of a node whose scheduler drains. It migrates the node's matches, and waits until no match of
@@ -36,6 +40,7 @@ func (f *Failover) Leave(ctx context.Context) {
 	defer cancel()
 	moving, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+	defer f.abstainAfter(limit - handOnTime)()
 	began, before := time.Now(), f.host.Count()
 	var redirectUntil time.Time
 	mayExit := func(failed map[*host.Match]error) bool {
@@ -72,6 +77,32 @@ func (f *Failover) Leave(ctx context.Context) {
 	}
 }
 
+// abstainAfter makes all groups abstain after a delay, or when the returned function is called. From then on, a member
+// that was silent and comes back cannot make this node the only one with a match that it has no time to migrate.
+func (f *Failover) abstainAfter(delay time.Duration) (now func()) {
+	abstain := func() {
+		f.late.Store(true)
+		for _, g := range f.list() {
+			g.inbox.put(event{kind: eventLate})
+		}
+	}
+	timer := time.AfterFunc(delay, abstain)
+	return func() {
+		timer.Stop()
+		abstain()
+	}
+}
+
+// tendAbstention tells the guard whether to abstain. It need not if the other copy of the match is gone.
+func (g *group) tendAbstention() {
+	l := g.guard.List()
+	other := l.Owner
+	if other == g.f.self {
+		other = l.Standby
+	}
+	g.guard.Abstain(g.now(), g.dispensable || g.f.late.Load() && g.f.peers.Status(other) != peers.Exited)
+}
+
 func (f *Failover) logUnmigrated(h *host.Match, why error) {
 	p, _ := h.Protection()
 	attrs := []any{"match", h.ID(), "standby", p.Standby, "protected", p.Protected, "err", why}
@@ -97,6 +128,8 @@ func (g *group) release(c *exitCheck) (done bool) {
 		return true
 	case g.move != nil:
 		return false
+	case g.leftToStandby():
+		return true
 	}
 	g.releasing = true
 	exited := func(id string) bool { return g.f.peers.Status(id) == peers.Exited }
@@ -117,6 +150,19 @@ func (g *group) release(c *exitCheck) (done bool) {
 	g.finished = true
 	g.guard.End(g.now())
 	return true
+}
+
+// leftToStandby reports whether a match of this node must keep its standby and its witness. They stay and can continue
+// it, even if they are silent now, whereas it would end here without them.
+func (g *group) leftToStandby() bool {
+	l := g.guard.List()
+	return g.f.late.Load() && g.running != nil && !g.f.host.Parks(g.running) &&
+		g.f.staying(l.Standby) && g.f.staying(l.Witness)
+}
+
+// staying reports whether a node has neither exited nor begun to leave. It may be silent.
+func (f *Failover) staying(node string) bool {
+	return slices.ContainsFunc(f.peers.Staying(), func(x member.Node) bool { return x.ID == node })
 }
 
 // exitCheck asks a group whether its match survives the exit of this node.
@@ -154,7 +200,8 @@ func (f *Failover) needed(ctx context.Context, check exitCheck) bool {
 
 func (g *group) checkExit(c *exitCheck) {
 	needed := g.needsThisNode(c)
-	g.guard.Abstain(g.now(), c.final && !needed)
+	g.dispensable = c.final && !needed
+	g.tendAbstention()
 	c.needed <- needed
 }
 

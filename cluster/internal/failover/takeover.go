@@ -181,8 +181,8 @@ func (g *group) continueMatch(r guard.Record) error {
 	return err
 }
 
-// Lost stops a match that another node owns, or that was declared lost while this node was not heard of. Its players are told
-// where it went, or that it is over.
+// Lost stops a match that another node owns, or that has ended there. Its players are told where it went. A match that
+// was declared lost only because this node was silent goes on, unless the store may have revived it.
 func (f *Failover) Lost(r directory.Record) {
 	h, g := f.host.Get(r.Match), f.get([]byte(r.Match))
 	if h == nil || g != nil && r.Live() {
@@ -193,7 +193,11 @@ func (f *Failover) Lost(r directory.Record) {
 		if r.State == directory.Lost { // as of the epoch before
 			epoch--
 		}
-		g.inbox.put(event{kind: eventEndedElsewhere, tick: epoch}) // its guard has the match stopped, unless it went on
+		kind := eventEndedElsewhere // its guard has the match stopped, unless it went on
+		if r.State == directory.Lost && r.Owner == f.self && !h.Revives() {
+			kind = eventDeclaredLost
+		}
+		g.inbox.put(event{kind: kind, tick: epoch})
 		return
 	}
 	f.log.Warn("ownership of a match lost: stopping the local copy",

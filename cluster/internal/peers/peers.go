@@ -53,19 +53,20 @@ type Peers struct {
 
 	work sync.WaitGroup // what Go runs
 
-	mu         sync.Mutex        // guards the following
-	view       member.View       // as of the last change
-	reported   map[string]bool   // nodes of which Changes has told: whether they were alive
-	up         map[string]bool   // nodes to which there is a link
-	broken     map[string]bool   // nodes to which the link broke, or that did not answer, until there is a new link or an answer
-	suspects   map[string]bool   // nodes that did not answer, and are being asked until they do
-	probing    map[string]bool   // nodes of which it is being found out whether they have exited
-	silenced   map[string]bool   // nodes of which the last link ended since nothing came any more, or nothing got there
-	exited     map[string]bool   // nodes whose process has ended
-	answers    map[string]answer // to pingAll, the last of each node
-	confirming bool              // pingAll is under way
-	majority   majority          // who was in the cluster
-	closed     bool              // Close waits for work: no more begins
+	mu         sync.Mutex           // guards the following
+	view       member.View          // as of the last change
+	reported   map[string]bool      // nodes of which Changes has told: whether they were alive
+	up         map[string]bool      // nodes to which there is a link
+	broken     map[string]bool      // nodes to which the link broke, or that did not answer, until there is a new link or an answer
+	suspects   map[string]bool      // nodes that did not answer, and are being asked until they do
+	probing    map[string]bool      // nodes of which it is being found out whether they have exited
+	silenced   map[string]bool      // nodes of which the last link ended since nothing came any more, or nothing got there
+	departed   map[string]time.Time // nodes that have exited, and when they were last in the view
+	exited     map[string]bool      // nodes whose process has ended
+	answers    map[string]answer    // to pingAll, the last of each node
+	confirming bool                 // pingAll is under way
+	majority   majority             // who was in the cluster
+	closed     bool                 // Close waits for work: no more begins
 }
 
 // New makes the peers of a node alone. Connect and Join make it part of a cluster.
@@ -81,7 +82,8 @@ func New(cfg Config) *Peers {
 	}
 	p := &Peers{
 		cfg: cfg, began: time.Now(), reported: map[string]bool{}, up: map[string]bool{},
-		broken: map[string]bool{}, suspects: map[string]bool{}, probing: map[string]bool{}, silenced: map[string]bool{}, exited: map[string]bool{}, answers: map[string]answer{},
+		departed: map[string]time.Time{},
+		broken:   map[string]bool{}, suspects: map[string]bool{}, probing: map[string]bool{}, silenced: map[string]bool{}, exited: map[string]bool{}, answers: map[string]answer{},
 	}
 	p.methods = map[string]Method{"here": Handle(p.here)}
 	p.life, p.end = context.WithCancel(context.Background())

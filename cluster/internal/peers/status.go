@@ -2,6 +2,7 @@ package peers
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -31,9 +32,13 @@ func (p *Peers) Status(node string) Status {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	return p.statusLocked(node)
+}
+
+func (p *Peers) statusLocked(node string) Status {
 	x, known := p.view.Node(node)
 	switch {
-	case p.exited[node], known && x.State == member.Left:
+	case !known && !p.departed[node].IsZero(), p.exited[node], known && x.State == member.Left:
 		return Exited
 	case known && (x.State == member.Dead || p.broken[node]) && p.succeededLocked(x):
 		return Exited
@@ -112,8 +117,21 @@ func (p *Peers) Changes(now time.Time, orphans func(node string) bool) (list []C
 			}
 		}
 	}
+	p.noteExitsLocked(now)
 	p.forgetLocked()
 	return list
+}
+
+// noteExitsLocked remembers exits for MajorityMemory after membership has forgotten the nodes. The caller holds mu.
+func (p *Peers) noteExitsLocked(now time.Time) {
+	for _, x := range p.view.Nodes {
+		if x.State != member.Alive && p.statusLocked(x.ID) == Exited {
+			p.departed[x.ID] = now
+		} else {
+			delete(p.departed, x.ID)
+		}
+	}
+	maps.DeleteFunc(p.departed, func(_ string, at time.Time) bool { return now.Sub(at) > MajorityMemory })
 }
 
 // drainPatience is how much longer the matches of a silent node are kept while another node drains.

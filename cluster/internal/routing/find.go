@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -24,7 +25,8 @@ const (
 
 // whereRequest asks where a match is, or was.
 type whereRequest struct {
-	Match string `json:"match"`
+	Match   string   `json:"match"`
+	Holders []string `json:"holders,omitempty"` // nodes that may have the match, if they still run
 }
 
 type whereResponse struct {
@@ -32,9 +34,10 @@ type whereResponse struct {
 	Result bool   `json:"result,omitempty"` // the match is over and the node has its result
 	Coming bool   `json:"coming,omitempty"` // the node is having it made, or keeps room for it
 	Unsure bool   `json:"unsure,omitempty"` // the node does not see most of the cluster: that it knows nothing says nothing
-	Stored bool   `json:"stored,omitempty"` // the match is in the node's data folder, or may be in one that is away
+	Stored bool   `json:"stored,omitempty"` // the match may continue, see mayContinue
 
-	Rank results.Rank `json:"rank,omitzero"` // of the result
+	Rank   results.Rank `json:"rank,omitzero"`    // of the result
+	Exited []string     `json:"exited,omitempty"` // the holders whose exit the node has seen
 }
 
 func (r *Router) handleWhere(_ context.Context, _ string, in whereRequest) (got whereResponse, err error) {
@@ -44,17 +47,35 @@ func (r *Router) handleWhere(_ context.Context, _ string, in whereRequest) (got 
 	got.Rank, got.Result = r.result(in.Match)
 	got.Coming = r.local.Coming(in.Match)
 	got.Unsure = r.peers.Isolated()
-	got.Stored = r.mayBeStored(in.Match)
+	got.Stored = r.mayContinue(in.Match)
+	got.Exited = slices.DeleteFunc(in.Holders, func(node string) bool { return !r.exited(node) })
 	return got, nil
 }
 
-func (r *Router) mayBeStored(match string) bool { return r.Stored(match) || r.disk.Awaiting() }
+func (r *Router) exited(node string) bool { return r.peers.Status(node) == peers.Exited }
+
+// mayContinue reports whether this node has a reason to expect a match back that has no live record. It has a copy or a
+// file of it, it misses a data folder, or the record is missing while a holder is silent. match may be a room's prefix.
+func (r *Router) mayContinue(match string) bool {
+	if r.local.Runs(match, 0) || r.local.Copied(match) || r.Stored(match) || r.disk.Awaiting() {
+		return true
+	}
+	rec, _ := r.dir.Missing(match)
+	return slices.ContainsFunc(r.holders(rec), func(node string) bool { return r.peers.Status(node) != peers.Alive })
+}
+
+// holders returns the other nodes that a record names as having the match, unless they have exited.
+func (r *Router) holders(rec directory.Record) []string {
+	return slices.DeleteFunc([]string{rec.Owner, rec.Standby}, func(node string) bool {
+		return node == "" || node == r.self || r.exited(node)
+	})
+}
 
 // Location is what is known of a match.
 type Location struct {
 	Record directory.Record // Match is "" if there is none
 	Result string           // node that has the result of a match that is over; "" if none is known
-	Stored bool             // no node runs the match, but a data folder may hold it
+	Stored bool             // no node runs the match, but a data folder or a silent node may hold it
 
 	rank results.Rank // of the result
 }
@@ -79,13 +100,13 @@ func (l *Location) Node() string {
 
 // Find returns what is known of a match, here or elsewhere, within askFirst and askAll. Errors: admin.ErrNotFound if no node
 // knows it; admin.ErrUnreachable if too many searches are on their way, if so many nodes are out of reach that one of them may know it, or if
-// this node has just started, or if the match may be in a data folder.
+// this node has just started, or if the match may be in a data folder or on a silent node.
 func (r *Router) Find(ctx context.Context, match string) (Location, error) {
 	l, err := r.Search(ctx, match)
 	unknown := errors.Is(err, admin.ErrNotFound) && token.ValidID(match)
 	switch {
 	case l.Stored:
-		err = peers.Unavailable("the match may be stored on a node that is not back yet")
+		err = peers.Unavailable("the match may be on a node that is not back yet")
 	case unknown && (r.peers.Isolated() || r.fresh()):
 		err = peers.Unavailable("too few nodes are reachable to tell whether the match exists")
 	}
@@ -164,7 +185,7 @@ func (r *Router) searchNodes(ctx context.Context, match string) (l Location, err
 	}
 	if !known && l.Result == "" {
 		if l, err = r.ask(ctx, match); err != nil {
-			l.Stored = errors.Is(err, admin.ErrNotFound) && (l.Stored || r.mayBeStored(match))
+			l.Stored = errors.Is(err, admin.ErrNotFound) && (l.Stored || r.mayContinue(match))
 			return l, err
 		}
 	}
@@ -190,7 +211,7 @@ func (r *Router) searchNodes(ctx context.Context, match string) (l Location, err
 	// The node that announced the end may only have removed a record that was out of date, or put the match to sleep.
 	limited, cancel := context.WithTimeout(ctx, askFirst)
 	defer cancel()
-	got, err := peers.Call[whereResponse](limited, r.peers, rec.Owner, "where", whereRequest{match})
+	got, err := peers.Call[whereResponse](limited, r.peers, rec.Owner, "where", whereRequest{Match: match})
 	if got.Result {
 		l.offer(rec.Owner, got.Rank)
 	}
@@ -248,14 +269,14 @@ type reply struct {
 }
 
 // where asks some nodes at once, and yields their replies as they come.
-func (r *Router) where(ctx context.Context, match string, nodes []string, limit time.Duration) iter.Seq[reply] {
+func (r *Router) where(ctx context.Context, in whereRequest, nodes []string, limit time.Duration) iter.Seq[reply] {
 	return func(yield func(reply) bool) {
 		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		replies := make(chan reply, len(nodes))
 		for _, node := range nodes {
 			go func() { // ends with ctx
-				got, err := peers.Call[whereResponse](ctx, r.peers, node, "where", whereRequest{match})
+				got, err := peers.Call[whereResponse](ctx, r.peers, node, "where", in)
 				replies <- reply{node, got, err}
 			}()
 		}
@@ -269,7 +290,7 @@ func (r *Router) where(ctx context.Context, match string, nodes []string, limit 
 
 // askWhere asks some nodes at once and returns the first that knows something; else how many of them did not answer, or could not say.
 func (r *Router) askWhere(ctx context.Context, match string, nodes []string, limit time.Duration) (l Location, silent int, found bool) {
-	for x := range r.where(ctx, match, nodes, limit) {
+	for x := range r.where(ctx, whereRequest{Match: match}, nodes, limit) {
 		if x.err != nil {
 			silent++
 			continue
@@ -293,15 +314,23 @@ func (r *Router) askWhere(ctx context.Context, match string, nodes []string, lim
 
 // HasResult says whether a node has the result of a match that is over.
 func (r *Router) HasResult(ctx context.Context, node, match string) (bool, error) {
-	got, err := peers.Call[whereResponse](ctx, r.peers, node, "where", whereRequest{match})
+	got, err := peers.Call[whereResponse](ctx, r.peers, node, "where", whereRequest{Match: match})
 	return got.Result, err
 }
 
 // trace asks all nodes what has become of a match whose node cannot say. One of them may have its result, or a
-// better one than l. A match that was declared lost may also be in a data folder, or have continued from one.
+// better one than l. A match that was declared lost may also be in a data folder, or have continued from one. And it
+// may be on its owner or its standby, until each has answered, some node has seen it exit, or DoubtFor is over.
 func (r *Router) trace(ctx context.Context, match string, l Location) Location {
-	rec, stored := l.Record, r.mayBeStored(match)
-	for x := range r.where(ctx, match, r.peers.Others(), askAll) {
+	rec, stored := l.Record, r.mayContinue(match)
+	var silent []string
+	if rec.State == directory.Lost && time.Duration(rec.Age)*time.Second < directory.DoubtFor {
+		silent = r.holders(rec)
+	}
+	for x := range r.where(ctx, whereRequest{match, slices.Clone(silent)}, r.peers.Others(), askAll) {
+		silent = slices.DeleteFunc(silent, func(node string) bool {
+			return x.err == nil && (node == x.node || slices.Contains(x.got.Exited, node))
+		})
 		if x.got.Result {
 			l.offer(x.node, x.got.Rank)
 		}
@@ -316,6 +345,6 @@ func (r *Router) trace(ctx context.Context, match string, l Location) Location {
 		}
 		stored = stored || x.got.Stored
 	}
-	l.Stored = stored && l.Result == "" && !rec.Over()
+	l.Stored = (stored || len(silent) > 0) && l.Result == "" && !rec.Over()
 	return l
 }

@@ -5,27 +5,26 @@ package structs
 import (
 	"fmt"
 	"reflect"
-	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
 
 // brain implements game.Brain and game.Commander with Rules.Bot.
-type brain[S any] struct {
-	program *program[S]
+type brain struct {
+	program *program
 	bot     Bot
 	reader  reader
 	values  []int32 // of the rows, which a view only lends
 }
 
-func (p *program[S]) newBrain(s game.BrainSetup) game.Brain {
-	return &brain[S]{program: p, bot: Bot{
+func (p *program) newBrain(s game.BrainSetup) game.Brain {
+	return &brain{program: p, bot: Bot{
 		Hz: s.Hz, Skill: s.Skill, Rand: game.NewRand(s.Seed), Static: s.Static,
 		controls: &p.rules.Input.controls, server: &p.server,
 	}}
 }
 
-func (b *brain[S]) Think(v game.View, me uint32) game.Input {
+func (b *brain) Think(v game.View, me uint32) game.Input {
 	l := b.program.layout
 	var revisions game.Revisions
 	if v, ok := v.(interface{ Revisions() game.Revisions }); ok {
@@ -45,14 +44,14 @@ func (b *brain[S]) Think(v game.View, me uint32) game.Input {
 	}
 	b.bot.Player, b.bot.Tick, b.bot.commands = me, v.Tick(), nil
 	if len(b.reader.rows[l.root.parts[0].kind]) > 0 { // otherwise no state has arrived yet
-		view := new(S)
-		b.reader.read(l, unsafe.Pointer(view))
+		view := l.state.alloc()
+		b.reader.read(l, view)
 		b.program.rules.Bot(view, &b.bot)
 	}
 	return b.bot.input
 }
 
-func (b *brain[S]) Commands(game.View, uint32) [][]byte { return b.bot.commands }
+func (b *brain) Commands(game.View, uint32) [][]byte { return b.bot.commands }
 
 func (b *Bot) setInput(input any) {
 	n := b.controls.node

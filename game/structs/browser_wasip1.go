@@ -16,21 +16,21 @@ var errBrowser = errors.New("structs: not available in a browser")
 
 type server struct{}
 
-func (*program[S]) prepareServer(*game.Def) error { return nil }
-func (*match[S]) event(*game.Event)               {}
-func (*match[S]) Save(b []byte) []byte            { return b }
-func (*match[S]) Load([]byte) error               { return errBrowser }
-func (*Tick) send(game.Channel, any)              {}
-func (*Tick) encodeResult(any) []byte             { return nil }
-func (*match[S]) runHandlers(*game.Tick)          {}
-func (*match[S]) answerRefused()                  {}
-func (*match[S]) carryOver([]byte) error          { return nil }
-func (*Tick) call(service, any, []byte)           {}
-func (*Tick) transfer(game.Transfer, any)         {}
-func (*Tick) startTimer(float64, any) uint32      { return 0 }
-func (*Tick) cancelTimer(uint32) bool             { return false }
-func (*Bot) setInput(any)                         {}
-func (*Bot) send(string, any)                     {}
+func (*program) prepareServer(*game.Def) error { return nil }
+func (*match) event(*game.Event)               {}
+func (*match) Save(b []byte) []byte            { return b }
+func (*match) Load([]byte) error               { return errBrowser }
+func (*Tick) send(game.Channel, any)           {}
+func (*Tick) encodeResult(any) []byte          { return nil }
+func (*match) runHandlers(*game.Tick)          {}
+func (*match) answerRefused()                  {}
+func (*match) carryOver([]byte) error          { return nil }
+func (*Tick) call(service, any, []byte)        {}
+func (*Tick) transfer(game.Transfer, any)      {}
+func (*Tick) startTimer(float64, any) uint32   { return 0 }
+func (*Tick) cancelTimer(uint32) bool          { return false }
+func (*Bot) setInput(any)                      {}
+func (*Bot) send(string, any)                  {}
 
 func decodeJSON([]byte, any) error              { return errBrowser }
 func decodeStored([]byte, any) error            { return errBrowser }

@@ -43,7 +43,7 @@ const (
 
 // RowsWriter returns a function like Rows with a cache of its own. It is for overtime dev, which collects the rows of a
 // tick twice: the blocks of one game.Rows are of no use to another.
-func (m *match[S]) RowsWriter() func(*game.Rows) {
+func (m *match) RowsWriter() func(*game.Rows) {
 	w := new(writer)
 	return func(r *game.Rows) { m.writeRows(w, r) }
 }

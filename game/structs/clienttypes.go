@@ -10,7 +10,7 @@ import (
 
 // clientTypes lists what clients read and send, without what they learn from the welcome: order, scales and lengths.
 // Package cluster/internal/contract describes the paths and types.
-func (p *program[S]) clientTypes() map[string]string {
+func (p *program) clientTypes() map[string]string {
 	types := typeList{}
 	types.addShown("state", p.layout.root.shown, "")
 	for _, f := range p.rules.Input.controls.fields {

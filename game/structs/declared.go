@@ -8,7 +8,7 @@ import "reflect"
 
 // VisitDeclared reports the types that are sent as JSON. The roles are command, reply (of the command before it),
 // message and result.
-func (m *match[S]) VisitDeclared(visit func(role, name string, t reflect.Type)) {
+func (m *match) VisitDeclared(visit func(role, name string, t reflect.Type)) {
 	for _, h := range m.rules.Commands {
 		visit("command", h.name, h.argument)
 		if h.reply != nil {
@@ -25,7 +25,7 @@ func (m *match[S]) VisitDeclared(visit func(role, name string, t reflect.Type)) 
 }
 
 // VisitFields reports the fields of a declared struct that are sent, with their names in JSON.
-func (m *match[S]) VisitFields(t reflect.Type, visit func(name string, t reflect.Type)) {
+func (m *match) VisitFields(t reflect.Type, visit func(name string, t reflect.Type)) {
 	for _, f := range m.wire[t] {
 		visit(f.name, f.typ)
 	}

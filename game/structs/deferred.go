@@ -21,7 +21,7 @@ import (
 const maxTimers = 100_000
 
 // declareHandlers checks Rules.Handlers, and names the services in the definition.
-func (p *program[S]) declareHandlers(def *game.Def) error {
+func (p *program) declareHandlers(def *game.Def) error {
 	p.timers, p.services = map[reflect.Type]string{}, map[string]reflect.Type{}
 	def.Services, def.Arrivals = slices.Clip(def.Services), slices.Clip(def.Arrivals)
 	for i := range p.rules.Handlers {
@@ -97,7 +97,7 @@ func checkJSON(t reflect.Type, path string, outer []reflect.Type) error {
 	return nil
 }
 
-func (p *program[S]) handler(r trigger, name string) *Handler[S] {
+func (p *program) handler(r trigger, name string) *callback {
 	for i := range p.rules.Handlers {
 		if h := &p.rules.Handlers[i]; h.trigger == r && h.name == name {
 			return h
@@ -174,11 +174,11 @@ func (t *Tick) await(s service, request any, player uint32, id []byte, awaited b
 	t.call(s, request, note)
 }
 
-func (m *match[S]) answer(a *game.Answer) {
+func (m *match) answer(a *game.Answer) {
 	var reply any
 	var err error = serviceFailed(a.Service)
 	if h := m.handler(onService, a.Service); h != nil {
-		reply, err = h.answer(&m.state, &m.tick, a)
+		reply, err = h.answer(m.state, &m.tick, a)
 	} else if !slices.Contains(m.rules.Def.Services, a.Service) { // else Step reads it
 		m.tick.Log("answer dropped: this version of the game has no handler", "service", a.Service)
 	}
@@ -190,7 +190,7 @@ func (m *match[S]) answer(a *game.Answer) {
 
 // answerRefused tells the handlers of the calls that have been refused so far. Calls that they make and that are
 // refused wait for the next tick, so that a handler which retries does not loop for ever.
-func (m *match[S]) answerRefused() {
+func (m *match) answerRefused() {
 	list := m.deferred.Refused
 	m.deferred.Refused = nil
 	for _, r := range list {
@@ -205,12 +205,12 @@ func (m *match[S]) answerRefused() {
 	}
 }
 
-func (m *match[S]) invoke(in *game.Invocation) {
+func (m *match) invoke(in *game.Invocation) {
 	h := m.handler(onMethod, in.Method)
 	if h == nil {
 		return
 	}
-	reply, err := h.run(&m.state, &m.tick, 0, in.Argument)
+	reply, err := h.run(m.state, &m.tick, 0, in.Argument)
 	if e, ok := err.(malformed); ok {
 		err = fmt.Errorf("malformed argument: %w", e.cause)
 	}
@@ -251,13 +251,13 @@ func (t *Tick) cancelTimer(id uint32) bool {
 	return i >= 0
 }
 
-func (m *match[S]) fireTimers() {
+func (m *match) fireTimers() {
 	for d := &m.deferred; len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N; {
 		x := d.Timers[0]
 		d.Timers = d.Timers[1:]
 		err := errStored
 		if h := m.handler(onTimer, x.Type); h != nil {
-			_, err = h.run(&m.state, &m.tick, 0, []byte(x.Event))
+			_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
 		}
 		if err != nil {
 			m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.Type)
@@ -266,7 +266,7 @@ func (m *match[S]) fireTimers() {
 }
 
 // runHandlers runs the handlers that are due in this tick.
-func (m *match[S]) runHandlers(t *game.Tick) {
+func (m *match) runHandlers(t *game.Tick) {
 	for i := range t.Answers {
 		m.answer(&t.Answers[i])
 	}
@@ -285,7 +285,7 @@ func (m *match[S]) runHandlers(t *game.Tick) {
 }
 
 // RandomReply returns a well-formed reply of a service with random values, or nil. Package gametest answers with these.
-func (m *match[S]) RandomReply(service string, r *game.Rand) []byte {
+func (m *match) RandomReply(service string, r *game.Rand) []byte {
 	if h := m.handler(onService, service); h != nil {
 		return m.randomJSON(h.reply, r)
 	}
@@ -293,8 +293,8 @@ func (m *match[S]) RandomReply(service string, r *game.Rand) []byte {
 }
 
 // RandomInvocation returns a method with a random argument, or "". Package gametest invokes these.
-func (m *match[S]) RandomInvocation(r *game.Rand) (method string, argument []byte) {
-	if !slices.ContainsFunc(m.rules.Handlers, func(h Handler[S]) bool { return h.trigger == onMethod }) {
+func (m *match) RandomInvocation(r *game.Rand) (method string, argument []byte) {
+	if !slices.ContainsFunc(m.rules.Handlers, func(h callback) bool { return h.trigger == onMethod }) {
 		return "", nil
 	}
 	if h := &m.rules.Handlers[r.IntN(len(m.rules.Handlers))]; h.trigger == onMethod {
@@ -303,7 +303,7 @@ func (m *match[S]) RandomInvocation(r *game.Rand) (method string, argument []byt
 	return "", nil
 }
 
-func (m *match[S]) randomJSON(t reflect.Type, r *game.Rand) []byte {
+func (m *match) randomJSON(t reflect.Type, r *game.Rand) []byte {
 	v, types := reflect.New(t).Elem(), wireTypes{}
 	if types.declare(t, "", nil) == nil { // else the zero value has to do
 		types.randomize(v, r)

@@ -2,6 +2,7 @@ package structs
 
 import (
 	"reflect"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -9,6 +10,12 @@ import (
 // A Handler is a typed callback for a game with the state S. [Command], [Request] and [Await] create the handlers for
 // Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival] and [Sees] create those for Rules.Handlers.
 type Handler[S any] struct {
+	_ [0]*S // so that the handlers of different games do not convert into each other
+	callback
+}
+
+// callback is a Handler without its type. Its functions take a pointer to the state.
+type callback struct {
 	trigger     trigger
 	name        string
 	argument    reflect.Type
@@ -16,10 +23,10 @@ type Handler[S any] struct {
 	spectators  bool
 	duringPause bool
 	awaits      *service // that a command leaves its reply to; run then returns the request
-	run         func(s *S, t *Tick, player uint32, argument []byte) (reply any, err error)
-	answer      func(s *S, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
-	transfer    func(s *S, t *Tick, data []byte, event any)                // likewise
-	sees        seesFunc                                                   // likewise
+	run         func(s unsafe.Pointer, t *Tick, player uint32, argument []byte) (reply any, err error)
+	answer      func(s unsafe.Pointer, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
+	transfer    func(s unsafe.Pointer, t *Tick, data []byte, event any)                // likewise
+	sees        seesFunc                                                               // likewise
 }
 
 // trigger is what a Handler reacts to.
@@ -59,16 +66,16 @@ func Request[S, A, R any](name string, handler func(s *S, t *Tick, player uint32
 	if inBrowser {
 		return Handler[S]{}
 	}
-	run := func(s *S, t *Tick, player uint32, data []byte) (any, error) {
+	run := func(s unsafe.Pointer, t *Tick, player uint32, data []byte) (any, error) {
 		var argument A
 		if err := decodeJSON(data, &argument); err != nil {
 			return nil, malformed{err}
 		}
-		return handler(s, t, player, argument)
+		return handler((*S)(s), t, player, argument)
 	}
-	return Handler[S]{
+	return Handler[S]{callback: callback{
 		trigger: onCommand, name: name, argument: reflect.TypeFor[A](), reply: reflect.TypeFor[R](), run: run,
-	}
+	}}
 }
 
 // AllowSpectators returns a copy of a command's handler that also accepts the command from spectators. By default they

@@ -10,8 +10,14 @@ import (
 
 // An InputHandler is the value of Rules.Input. Create one with [Input].
 type InputHandler[S any] struct {
+	_ [0]*S // as in Handler
+	inputCallback
+}
+
+// inputCallback is an InputHandler without its type.
+type inputCallback struct {
 	controls controls
-	apply    func(s *S, t *Tick, player uint32, sample game.Input)
+	apply    func(s unsafe.Pointer, t *Tick, player uint32, sample game.Input)
 	err      error
 }
 
@@ -22,11 +28,12 @@ type InputHandler[S any] struct {
 // in radians, and an int8, uint8 or int16 is sent unchanged. Players can send any value in those ranges.
 func Input[S, I any](handler func(s *S, t *Tick, player uint32, input I)) InputHandler[S] {
 	c, err := newControls(reflect.TypeFor[I]())
-	return InputHandler[S]{controls: c, err: err, apply: func(s *S, t *Tick, player uint32, sample game.Input) {
+	apply := func(s unsafe.Pointer, t *Tick, player uint32, sample game.Input) {
 		var input I
 		c.decode(unsafe.Pointer(&input), &sample)
-		handler(s, t, player, input)
-	}}
+		handler((*S)(s), t, player, input)
+	}
+	return InputHandler[S]{inputCallback: inputCallback{controls: c, apply: apply, err: err}}
 }
 
 // Sample returns what a client sends for a value of a game's input struct, for tests: pass it to gametest.Sim.Input. It

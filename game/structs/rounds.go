@@ -14,7 +14,7 @@ var almostKept = regexp.MustCompile(`(?i)rounds?\s*[:=]\s*["']?keep`)
 
 // declareRounds finds the fields that are tagged round:"keep". A game that has any, or a command for the pause, runs
 // during the intermission.
-func (p *program[S]) declareRounds(def *game.Def) error {
+func (p *program) declareRounds(def *game.Def) error {
 	state := p.layout.state
 	for _, f := range state.fields {
 		path := state.typ.Name() + "." + f.name
@@ -58,18 +58,17 @@ func checkNotKept(n *node, path string) error {
 }
 
 // carryOver copies what outlasts a round from the last state of the previous one.
-func (m *match[S]) carryOver(previous []byte) error {
+func (m *match) carryOver(previous []byte) error {
 	if previous == nil {
 		return nil
 	}
-	old := new(world[S])
-	if err := m.format.load(previous, unsafe.Pointer(old)); err != nil {
+	_, old, extras := m.rules.newWorld()
+	if err := m.format.load(previous, old); err != nil {
 		return err
 	}
 	for _, f := range m.kept {
-		f.value(unsafe.Add(unsafe.Pointer(&m.state), f.offset)).Set(
-			f.value(unsafe.Add(unsafe.Pointer(&old.state), f.offset)))
+		f.value(unsafe.Add(m.state, f.offset)).Set(f.value(unsafe.Add(old, f.offset)))
 	}
-	m.deferred.LastTimer, m.deferred.Refused = old.deferred.LastTimer, old.deferred.Refused
+	m.deferred.LastTimer, m.deferred.Refused = extras.deferred.LastTimer, extras.deferred.Refused
 	return nil
 }

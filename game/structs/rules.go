@@ -1,7 +1,6 @@
 package structs
 
 import (
-	"errors"
 	"reflect"
 	"unsafe"
 
@@ -84,156 +83,56 @@ type Rules[S any] struct {
 // Game returns the definition of the game. If the structs, tags or handlers are invalid, the definition's Err field
 // names the problem and how to fix it. Servers and package gametest refuse such a definition.
 func (r Rules[S]) Game() game.Def {
-	def := r.Def
-	p, err := r.prepare(&def)
-	if err != nil {
-		def.Err = err
-		def.New = func(game.Setup) (game.Match, error) { return nil, err }
-		return def
+	u := &rules{
+		Def: r.Def, Settings: r.Settings.settingsCallback, Input: r.Input.inputCallback,
+		state: reflect.TypeFor[S](), extrasOffset: unsafe.Offsetof(world[S]{}.extras),
+		newWorld: func() (any, unsafe.Pointer, *extras) {
+			w := new(world[S])
+			return &w.state, unsafe.Pointer(w), &w.extras
+		},
 	}
-	def.Kinds, def.New = p.layout.kinds, p.newMatch
-	def.Atomic = true
-	return def
+	if f := r.Start; f != nil {
+		u.Start = func(s unsafe.Pointer, setup game.Setup) error { return f((*S)(s), setup) }
+	}
+	if f := r.Step; f != nil {
+		u.Step = func(s unsafe.Pointer, t *Tick) { f((*S)(s), t) }
+	}
+	if f := r.Look; f != nil {
+		u.Look = func(s unsafe.Pointer, from func(uint32, float64, float64)) { f((*S)(s), from) }
+	}
+	if inBrowser { // prediction uses nothing else
+		return u.game()
+	}
+	u.Messages, u.Result = r.Messages, r.Result
+	for i := range r.Commands {
+		u.Commands = append(u.Commands, r.Commands[i].callback)
+	}
+	for i := range r.Handlers {
+		u.Handlers = append(u.Handlers, r.Handlers[i].callback)
+	}
+	if f := r.Loaded; f != nil {
+		u.Loaded = func(s unsafe.Pointer) { f((*S)(s)) }
+	}
+	if f := r.Join; f != nil {
+		u.Join = func(s unsafe.Pointer, t *Tick, p game.Player) { f((*S)(s), t, p) }
+	}
+	if f := r.Leave; f != nil {
+		u.Leave = func(s unsafe.Pointer, t *Tick, player uint32) { f((*S)(s), t, player) }
+	}
+	if f := r.NextDeadline; f != nil {
+		u.NextDeadline = func(s unsafe.Pointer) uint32 { return f((*S)(s)) }
+	}
+	if f := r.Bot; f != nil {
+		u.Bot = func(view unsafe.Pointer, b *Bot) { f((*S)(view), b) }
+	}
+	return u.game()
 }
 
-// program is what all matches of a game share. It does not change after prepare.
-type program[S any] struct {
-	rules  Rules[S]
-	layout *layout
-	server
-}
-
-func (r *Rules[S]) prepare(def *game.Def) (p *program[S], err error) {
-	switch {
-	case def.Kinds != nil || def.New != nil:
-		return nil, errors.New("structs.Rules: Def.Kinds and Def.New follow from the state; remove them")
-	case r.Input.err != nil:
-		return nil, r.Input.err
-	case r.Settings.err != nil:
-		return nil, r.Settings.err
-	}
-	p = &program[S]{rules: *r}
-	if p.layout, err = compile(reflect.TypeFor[S](), r.Input.controls.columnName()); err != nil {
-		return nil, err
-	}
-	return p, p.prepareServer(def)
-}
-
-// seat is a player who has joined. The state of a match includes them: rows for teams need their teams, and a player
-// who has left is no longer in the tick.
-type seat struct{ Number, Team uint32 }
-
-// findSeat returns where a player is, or belongs, in seats that are sorted by number.
-func findSeat(seats []seat, player uint32) (int, bool) {
-	low, high := 0, len(seats)
-	for low < high {
-		if middle := (low + high) / 2; seats[middle].Number < player {
-			low = middle + 1
-		} else {
-			high = middle
-		}
-	}
-	return low, low < len(seats) && seats[low].Number == player
-}
-
-// world is what a match saves.
+// world is what a match saves. The state comes first, so a pointer to one is a pointer to the other.
 type world[S any] struct {
-	state S
-	seats []seat // ascending by number; nil after loading a state that has none
-
-	deferred deferred
+	state  S
+	extras extras
 }
-
-// match implements game.Match.
-type match[S any] struct {
-	world[S]
-	*program[S]
-	tick   Tick
-	writer writer
-	loaded bool // no tick has run since Load
-}
-
-func (p *program[S]) newMatch(setup game.Setup) (game.Match, error) {
-	m := &match[S]{program: p}
-	m.seats = []seat{}
-	if setup.Hz == 0 {
-		setup.Hz = p.rules.Def.WithDefaults().Hz
-	}
-	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
-	setup.Round = max(setup.Round, 1)
-	if apply := p.rules.Settings.apply; apply != nil {
-		if err := apply(&m.state, setup.Settings); err != nil {
-			return nil, err
-		}
-	}
-	if err := m.carryOver(setup.Previous); err != nil {
-		return nil, err
-	}
-	if p.rules.Start != nil {
-		if err := p.rules.Start(&m.state, setup); err != nil {
-			return nil, err
-		}
-	}
-	p.layout.root.round(unsafe.Pointer(&m.state), &m.writer.maps)
-	if p.layout.predict {
-		return &seer[S]{match: m}, nil
-	}
-	return m, nil
-}
-
-// Step implements game.Match.
-func (m *match[S]) Step(t *game.Tick) {
-	m.tick.Tick = t
-	if m.loaded && m.rules.Loaded != nil {
-		m.rules.Loaded(&m.state)
-		m.layout.root.round(unsafe.Pointer(&m.state), &m.writer.maps) // as after Start
-	}
-	m.loaded = false
-	for i := range t.Events {
-		m.event(&t.Events[i])
-	}
-	m.runHandlers(t)
-	if input := m.rules.Input.apply; input != nil && !t.Intermission {
-		for i := range t.Players {
-			if p := &t.Players[i]; !p.Spectator {
-				sample, _ := t.Input(p.Number)
-				input(&m.state, &m.tick, p.Number, sample)
-			}
-		}
-	}
-	if m.rules.Step != nil && !t.Intermission {
-		m.rules.Step(&m.state, &m.tick)
-	}
-	m.answerRefused()
-	m.layout.root.round(unsafe.Pointer(&m.state), &m.writer.maps)
-	if m.seats == nil {
-		m.seats = []seat{}
-	}
-	m.seats = m.seats[:0]
-	for i := range t.Players {
-		if p := &t.Players[i]; !p.Spectator {
-			m.seats = append(m.seats, seat{p.Number, p.Team})
-		}
-	}
-}
-
-// seated reports whether a player has joined.
-func (m *match[S]) seated(player uint32) bool {
-	_, ok := findSeat(m.seats, player)
-	return ok || m.seats == nil
-}
-
-// Rows implements game.Match.
-func (m *match[S]) Rows(r *game.Rows) { m.writeRows(&m.writer, r) }
-
-func (m *match[S]) writeRows(w *writer, r *game.Rows) {
-	w.write(m.layout, unsafe.Pointer(&m.state), m.seats, r)
-	if m.rules.Look != nil {
-		m.rules.Look(&m.state, w.look)
-	}
-}
-
-func (m *match[S]) current() any { return &m.state }
 
 // State returns a pointer to the state of m, or nil if m is not a match of a game built by Rules[S]. It is meant for
 // tests, which pass it the Match field of a gametest.Sim.
@@ -243,59 +142,4 @@ func State[S any](m game.Match) *S {
 		return s
 	}
 	return nil
-}
-
-// seer is a match with predicted tables.
-type seer[S any] struct {
-	*match[S]
-	initial *S // the state before the first See
-	reader  reader
-}
-
-// PredictedRows is Rows for package predict, which needs only the predicted tables and those that they are in.
-func (m *seer[S]) PredictedRows(r *game.Rows) {
-	m.writer.predictedOnly = true
-	defer func() { m.writer.predictedOnly = false }()
-	m.writer.write(m.layout, unsafe.Pointer(&m.state), m.seats, r)
-}
-
-// See implements game.Seer. Hidden fields are as Start left them.
-func (m *seer[S]) See(s *game.Sight) {
-	if m.initial == nil {
-		m.initial = new(S)
-		*m.initial = m.state
-	}
-	m.writer.received = &m.reader.received
-	m.reader.reset(m.layout, s.Revisions)
-	m.reader.sight, m.reader.text, m.reader.reusesLists = s, s.Text, true
-	for i := 0; i < len(s.Rows); i++ {
-		switch r := &s.Rows[i]; {
-		case int(r.Kind) >= len(m.layout.kinds):
-		case m.reader.remembers(r.Kind):
-			i = lastUpTo(s.Rows, i, r.ID|m.layout.bits.mask()) // the kind is in the high bits of the id
-		default:
-			m.reader.add(r.Kind, r.ID, r.Values)
-		}
-	}
-	m.state = *m.initial
-	state, root := unsafe.Pointer(&m.state), m.layout.root
-	for _, t := range root.children {
-		if len(m.reader.rows[root.parts[0].kind]) > 0 && (t.of.kind == reflect.Slice || t.of.kind == reflect.Map) {
-			t.of.value(unsafe.Add(state, t.offset)).SetZero() // the reader replaces it, so it need not be copied
-		}
-	}
-	m.layout.state.unshare(state)
-	m.reader.read(m.layout, state)
-}
-
-// lastUpTo returns the index of the last row whose id is at most id. The row at low is such a row.
-func lastUpTo(rows []game.SightRow, low int, id uint32) int {
-	for high := len(rows) - 1; low < high; {
-		if middle := (low + high + 1) / 2; rows[middle].ID <= id {
-			low = middle
-		} else {
-			high = middle - 1
-		}
-	}
-	return low
 }

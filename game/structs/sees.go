@@ -18,10 +18,10 @@ func Sees[S, E any](sees func(s *S, player uint32, element *E) bool) Handler[S] 
 		return Handler[S]{}
 	}
 	typ := reflect.TypeFor[E]()
-	return Handler[S]{trigger: onSight, name: typ.String(), argument: typ,
+	return Handler[S]{callback: callback{trigger: onSight, name: typ.String(), argument: typ,
 		sees: func(state unsafe.Pointer, player uint32, element unsafe.Pointer) bool {
 			return sees((*S)(state), player, (*E)(element))
-		}}
+		}}}
 }
 
 // seesFunc is the function of Sees without its types.

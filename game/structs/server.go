@@ -27,7 +27,7 @@ type server struct {
 	kept      []field                 // of the state, from one round to the next
 }
 
-func (p *program[S]) prepareServer(def *game.Def) (err error) {
+func (p *program) prepareServer(def *game.Def) (err error) {
 	r := &p.rules
 	if p.layout.near && def.Near == (game.Interest{}) {
 		return errors.New(
@@ -40,14 +40,14 @@ func (p *program[S]) prepareServer(def *game.Def) (err error) {
 	// The seats are saved as one more field of the state, so that states of Save and of Rules load into each other.
 	root := *p.layout.state
 	seats, _ := describe(reflect.TypeFor[[]seat](), "", nil) // the type is supported
-	offset := unsafe.Offsetof(world[S]{}.seats)
+	offset := r.extrasOffset + unsafe.Offsetof(extras{}.seats)
 	root.fields = append(slices.Clip(root.fields), field{node: seats, name: "$seats", offset: offset})
 	if err := errors.Join(p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
 	}
 	if len(p.timers)+len(p.services)+len(p.transfers) > 0 {
 		later, _ := describe(reflect.TypeFor[deferred](), "", nil) // the type is supported
-		offset = unsafe.Offsetof(world[S]{}.deferred)
+		offset = r.extrasOffset + unsafe.Offsetof(extras{}.deferred)
 		root.fields = append(root.fields, field{node: later, name: "$deferred", offset: offset})
 	}
 	if p.format, err = newFormat(&root, root.typ.Name()); err != nil {
@@ -70,7 +70,7 @@ func (p *program[S]) prepareServer(def *game.Def) (err error) {
 	return nil
 }
 
-func (p *program[S]) declareCommands() error {
+func (p *program) declareCommands() error {
 	for _, h := range p.rules.Commands {
 		path := fmt.Sprintf("command %q", h.name)
 		switch {
@@ -94,7 +94,7 @@ func (p *program[S]) declareCommands() error {
 	return nil
 }
 
-func (p *program[S]) declareMessages() error {
+func (p *program) declareMessages() error {
 	names := map[string]bool{}
 	for i, message := range p.rules.Messages {
 		t := reflect.TypeOf(message)
@@ -114,7 +114,7 @@ func (p *program[S]) declareMessages() error {
 }
 
 // declareSettings keeps all settings on the server but those that are tagged.
-func (p *program[S]) declareSettings(def *game.Def) error {
+func (p *program) declareSettings(def *game.Def) error {
 	h := p.rules.Settings
 	if h.typ == nil {
 		if def.PublicSettings == nil {
@@ -149,7 +149,7 @@ func (p *program[S]) declareSettings(def *game.Def) error {
 	return nil
 }
 
-func (m *match[S]) event(e *game.Event) {
+func (m *match) event(e *game.Event) {
 	switch i, seated := findSeat(m.seats, e.Player); e.Kind {
 	case game.EventJoin:
 		p := m.tick.Player(e.Player) // the zero Player if they have left again within this tick
@@ -160,11 +160,11 @@ func (m *match[S]) event(e *game.Event) {
 			m.seats = slices.Insert(m.seats, i, seat{p.Number, p.Team})
 		}
 		if m.rules.Join != nil {
-			m.rules.Join(&m.state, &m.tick, p)
+			m.rules.Join(m.state, &m.tick, p)
 		}
 	case game.EventLeave:
 		if m.rules.Leave != nil && m.seated(e.Player) {
-			m.rules.Leave(&m.state, &m.tick, e.Player)
+			m.rules.Leave(m.state, &m.tick, e.Player)
 		}
 		if seated {
 			m.seats = slices.Delete(m.seats, i, i+1)
@@ -186,7 +186,7 @@ const (
 //
 // The reply is {"id":ID,"value":...} or {"id":ID,"error":"..."}. Without an id, only an error is answered. Replies are
 // reliable messages, which are part of the match's state, so they survive a failover.
-func (m *match[S]) command(player uint32, data []byte) {
+func (m *match) command(player uint32, data []byte) {
 	head, argument, _ := bytes.Cut(data, []byte(" "))
 	name, id, awaited := bytes.Cut(head, []byte("#"))
 	var reply any
@@ -195,7 +195,7 @@ func (m *match[S]) command(player uint32, data []byte) {
 		argument = []byte("null")
 	}
 	if err == nil {
-		reply, err = h.run(&m.state, &m.tick, player, argument)
+		reply, err = h.run(m.state, &m.tick, player, argument)
 	}
 	switch {
 	case err == nil && h.awaits != nil:
@@ -205,7 +205,7 @@ func (m *match[S]) command(player uint32, data []byte) {
 	}
 }
 
-func (m *match[S]) reply(player uint32, id string, awaited bool, reply any, err error) {
+func (m *match) reply(player uint32, id string, awaited bool, reply any, err error) {
 	if err == nil && !awaited {
 		return
 	}
@@ -226,7 +226,7 @@ func (m *match[S]) reply(player uint32, id string, awaited bool, reply any, err 
 }
 
 // commandOf returns the handler of a command, if the player may send it now.
-func (m *match[S]) commandOf(player uint32, name []byte) (*Handler[S], error) {
+func (m *match) commandOf(player uint32, name []byte) (*callback, error) {
 	for i := range m.rules.Commands {
 		h := &m.rules.Commands[i]
 		if h.name != string(name) {
@@ -266,30 +266,30 @@ func (t *Tick) encodeResult(result any) []byte {
 }
 
 // Save implements game.Match.
-func (m *match[S]) Save(b []byte) []byte { return m.format.save(b, unsafe.Pointer(&m.world)) }
+func (m *match) Save(b []byte) []byte { return m.format.save(b, m.state) }
 
 // Load implements game.Match.
-func (m *match[S]) Load(b []byte) error {
+func (m *match) Load(b []byte) error {
 	m.seats, m.deferred, m.loaded = nil, deferred{}, true
 	if isJSON(b) {
-		return Load(b, &m.state)
+		return Load(b, m.typed)
 	}
-	return m.format.load(b, unsafe.Pointer(&m.world))
+	return m.format.load(b, m.state)
 }
 
 // Scores implements game.Scorer.
-func (m *match[S]) Scores(scores []game.Score) []game.Score {
-	if s, ok := any(&m.state).(game.Scorer); ok {
+func (m *match) Scores(scores []game.Score) []game.Score {
+	if s, ok := m.typed.(game.Scorer); ok {
 		return s.Scores(scores)
 	}
 	return scores
 }
 
 // RulesPackage returns the import path of the game, from which its prediction module is built.
-func (m *match[S]) RulesPackage() string { return m.layout.state.typ.PkgPath() }
+func (m *match) RulesPackage() string { return m.layout.state.typ.PkgPath() }
 
 // RandomCommand returns a well-formed command with random values, or nil. Package gametest sends these.
-func (m *match[S]) RandomCommand(r *game.Rand) []byte {
+func (m *match) RandomCommand(r *game.Rand) []byte {
 	if len(m.rules.Commands) == 0 {
 		return nil
 	}

@@ -2,6 +2,7 @@ package structs
 
 import (
 	"reflect"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -46,22 +47,22 @@ func Answer[S, Q, A any](s Service[Q, A], handler func(s *S, t *Tick, request Q,
 	if inBrowser {
 		return Handler[S]{}
 	}
-	answer := func(state *S, t *Tick, a *game.Answer) (any, error) {
+	answer := func(state unsafe.Pointer, t *Tick, a *game.Answer) (any, error) {
 		var request Q
 		var reply A
 		failure := decodeAnswer(a, &request, &reply)
 		if failure != nil {
 			reply = *new(A)
 		}
-		err := handler(state, t, request, reply, failure)
+		err := handler((*S)(state), t, request, reply, failure)
 		if err == nil && failure != nil {
 			err = serviceFailed(s.Name)
 		}
 		return reply, err
 	}
-	return Handler[S]{
+	return Handler[S]{callback: callback{
 		trigger: onService, name: s.Name, argument: reflect.TypeFor[Q](), reply: reflect.TypeFor[A](), answer: answer,
-	}
+	}}
 }
 
 // serviceFailed is what a player is told of an error that the game has not passed on.

@@ -9,9 +9,15 @@ import (
 
 // A SettingsHandler is the value of Rules.Settings. Create one with [Settings].
 type SettingsHandler[S any] struct {
+	_ [0]*S // as in Handler
+	settingsCallback
+}
+
+// settingsCallback is a SettingsHandler without its type.
+type settingsCallback struct {
 	typ    reflect.Type
 	decode func(settings []byte) (any, error)
-	apply  func(s *S, settings []byte) error
+	apply  func(s unsafe.Pointer, settings []byte) error
 	err    error
 }
 
@@ -23,7 +29,8 @@ type SettingsHandler[S any] struct {
 func Settings[S, C any](defaults C, handler func(s *S, settings C) error) SettingsHandler[S] {
 	typ := reflect.TypeFor[C]()
 	if typ.Kind() != reflect.Struct {
-		return SettingsHandler[S]{err: mistake(typ.String(), "the settings must be a struct")}
+		err := mistake(typ.String(), "the settings must be a struct")
+		return SettingsHandler[S]{settingsCallback: settingsCallback{err: err}}
 	}
 	n, err := describe(typ, typ.Name(), nil)
 	decode := func(settings []byte) (C, error) {
@@ -39,21 +46,21 @@ func Settings[S, C any](defaults C, handler func(s *S, settings C) error) Settin
 		err := decodeJSON(settings, &c)
 		return c, err
 	}
-	return SettingsHandler[S]{
+	return SettingsHandler[S]{settingsCallback: settingsCallback{
 		typ:    typ,
 		err:    err,
 		decode: func(settings []byte) (any, error) { return decode(settings) },
-		apply: func(s *S, settings []byte) error {
+		apply: func(s unsafe.Pointer, settings []byte) error {
 			c, err := decode(settings)
 			if err == nil {
-				err = handler(s, c)
+				err = handler((*S)(s), c)
 			}
 			if err != nil {
 				return settingsError{err}
 			}
 			return nil
 		},
-	}
+	}}
 }
 
 type settingsError struct{ cause error }

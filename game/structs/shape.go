@@ -24,7 +24,7 @@ type shape struct {
 }
 
 // StateShape returns the shape of the state as JSON, for "overtime types".
-func (m *match[S]) StateShape() []byte {
+func (m *match) StateShape() []byte {
 	text, _ := json.Marshal(shapeOf(m.layout.root.shown, nil)) // it has only strings, numbers and bools
 	return text
 }

@@ -3,19 +3,19 @@ package structs
 import "slices"
 
 // CanSleep tells game.AsSleeper whether the game has Rules.NextDeadline, or nothing but timers that run by themselves.
-func (m *match[S]) CanSleep() bool {
+func (m *match) CanSleep() bool {
 	r := &m.rules
 	return r.NextDeadline != nil || r.Step == nil && r.Input.apply == nil &&
-		slices.ContainsFunc(r.Handlers, func(h Handler[S]) bool { return h.trigger == onTimer })
+		slices.ContainsFunc(r.Handlers, func(h callback) bool { return h.trigger == onTimer })
 }
 
 // NextDeadline implements game.Sleeper.
-func (m *match[S]) NextDeadline() (tick uint32) {
+func (m *match) NextDeadline() (tick uint32) {
 	if len(m.deferred.Refused) > 0 {
 		return 1 // which has passed
 	}
 	if m.rules.NextDeadline != nil {
-		tick = m.rules.NextDeadline(&m.state)
+		tick = m.rules.NextDeadline(m.state)
 	}
 	if timers := m.deferred.Timers; len(timers) > 0 && (tick == 0 || timers[0].Due < tick) {
 		return timers[0].Due

@@ -2,6 +2,7 @@ package structs
 
 import (
 	"reflect"
+	"unsafe"
 )
 
 // Timer declares the handler for the timers whose event has type E, which must be a named type; see [Tick.After].
@@ -9,16 +10,16 @@ func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
 	}
-	run := func(s *S, t *Tick, _ uint32, data []byte) (any, error) {
+	run := func(s unsafe.Pointer, t *Tick, _ uint32, data []byte) (any, error) {
 		var event E
 		err := decodeStored(data, &event)
 		if err == nil {
-			handler(s, t, event)
+			handler((*S)(s), t, event)
 		}
 		return nil, err
 	}
 	typ := reflect.TypeFor[E]()
-	return Handler[S]{trigger: onTimer, name: typ.Name(), argument: typ, run: run}
+	return Handler[S]{callback: callback{trigger: onTimer, name: typ.Name(), argument: typ, run: run}}
 }
 
 // After starts a timer and returns its id for [Tick.Cancel]. When the given number of seconds has passed, rounded up to

@@ -2,6 +2,7 @@ package structs
 
 import (
 	"reflect"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -45,12 +46,12 @@ func Arrival[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, a game
 }
 
 func transferHandler[S, T, E any](r trigger, x Transfer[T], handler func(*S, *Tick, T, E)) Handler[S] {
-	run := func(s *S, t *Tick, encoded []byte, event any) {
+	run := func(s unsafe.Pointer, t *Tick, encoded []byte, event any) {
 		var data T
 		if len(encoded) > 0 && decodeStored(encoded, &data) != nil {
 			t.Log("a part of the data of a transfer does not fit its type, and is left out", "transfer", x.Name)
 		}
-		handler(s, t, data, event.(E))
+		handler((*S)(s), t, data, event.(E))
 	}
-	return Handler[S]{trigger: r, name: x.Name, argument: reflect.TypeFor[T](), transfer: run}
+	return Handler[S]{callback: callback{trigger: r, name: x.Name, argument: reflect.TypeFor[T](), transfer: run}}
 }

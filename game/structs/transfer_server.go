@@ -30,16 +30,16 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 	}
 }
 
-func (m *match[S]) transferRefused(r refusal) {
+func (m *match) transferRefused(r refusal) {
 	result := game.TransferResult{Err: fmt.Errorf("%w: %w", game.ErrCallRefused, errors.New(r.Reason))}
 	if decodeStored([]byte(r.Request), &result.Transfer) == nil {
 		m.handleTransfer(onOutcome, result.Kind, result.Data, result)
 	}
 }
 
-func (m *match[S]) handleTransfer(r trigger, kind string, data []byte, event any) {
+func (m *match) handleTransfer(r trigger, kind string, data []byte, event any) {
 	if h := m.handler(r, kind); h != nil {
-		h.transfer(&m.state, &m.tick, data, event)
+		h.transfer(m.state, &m.tick, data, event)
 	} else if !slices.Contains(m.rules.Def.Arrivals, kind) { // else Step reads it
 		m.tick.Log("transfer dropped: this version of the game has no handler", "transfer", kind)
 	}
@@ -47,7 +47,7 @@ func (m *match[S]) handleTransfer(r trigger, kind string, data []byte, event any
 
 // RandomArrival returns the data of a transfer that the game accepts, with random values, or nil. Package gametest
 // sends these.
-func (m *match[S]) RandomArrival(kind string, r *game.Rand) []byte {
+func (m *match) RandomArrival(kind string, r *game.Rand) []byte {
 	if h := m.handler(onArrival, kind); h != nil {
 		return m.randomJSON(h.argument, r)
 	}

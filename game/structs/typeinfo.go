@@ -25,7 +25,7 @@ type typeInfo struct {
 	Result   any            `json:"result,omitempty"`
 }
 
-func (p *program[S]) typeInfo() string {
+func (p *program) typeInfo() string {
 	info := typeInfo{IDs: map[string]string{}, Replies: map[string]any{}, Messages: map[string]any{}}
 	info.addIDs(p.layout.root)
 	info.addRestricted(p.layout.root)

@@ -13,7 +13,7 @@ import (
 
 // typeScript returns a module that has only types. The client learns the layout from the server, so the module may be
 // older than the server without harm.
-func (p *program[S]) typeScript() []byte {
+func (p *program) typeScript() []byte {
 	r := &p.rules
 	ts := &tsModule{wire: p.wire, bodies: map[string]string{}}
 	for _, reserved := range []string{"Game", "State", "Commands", "Messages", "Record", "Readonly", "Partial"} {

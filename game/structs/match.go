@@ -1,0 +1,242 @@
+package structs
+
+import (
+	"errors"
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// rules is Rules without its type parameter; the functions take a pointer to the state. Go compiles generic code again
+// for every state type, so only what has to name that type is generic.
+type rules struct {
+	Def                game.Def
+	Settings           settingsCallback
+	Start              func(s unsafe.Pointer, setup game.Setup) error
+	Loaded             func(s unsafe.Pointer)
+	Join               func(s unsafe.Pointer, t *Tick, p game.Player)
+	Leave              func(s unsafe.Pointer, t *Tick, player uint32)
+	Commands, Handlers []callback
+	Input              inputCallback
+	Step               func(s unsafe.Pointer, t *Tick)
+	NextDeadline       func(s unsafe.Pointer) uint32
+	Messages           []any
+	Result             any
+	Look               func(s unsafe.Pointer, from func(player uint32, x, y float64))
+	Bot                func(view unsafe.Pointer, b *Bot)
+
+	state        reflect.Type
+	extrasOffset uintptr // in a world
+	newWorld     func() (typed any, state unsafe.Pointer, _ *extras)
+}
+
+func (r *rules) game() game.Def {
+	def := r.Def
+	p, err := r.prepare(&def)
+	if err != nil {
+		def.Err = err
+		def.New = func(game.Setup) (game.Match, error) { return nil, err }
+		return def
+	}
+	def.Kinds, def.New = p.layout.kinds, p.newMatch
+	def.Atomic = true
+	return def
+}
+
+// program is what all matches of a game share. It does not change after prepare.
+type program struct {
+	rules  rules
+	layout *layout
+	server
+}
+
+func (r *rules) prepare(def *game.Def) (p *program, err error) {
+	switch {
+	case def.Kinds != nil || def.New != nil:
+		return nil, errors.New("structs.Rules: Def.Kinds and Def.New follow from the state; remove them")
+	case r.Input.err != nil:
+		return nil, r.Input.err
+	case r.Settings.err != nil:
+		return nil, r.Settings.err
+	}
+	p = &program{rules: *r}
+	if p.layout, err = compile(r.state, r.Input.controls.columnName()); err != nil {
+		return nil, err
+	}
+	return p, p.prepareServer(def)
+}
+
+// seat is a player who has joined. The state of a match includes them: rows for teams need their teams, and a player
+// who has left is no longer in the tick.
+type seat struct{ Number, Team uint32 }
+
+// findSeat returns where a player is, or belongs, in seats that are sorted by number.
+func findSeat(seats []seat, player uint32) (int, bool) {
+	low, high := 0, len(seats)
+	for low < high {
+		if middle := (low + high) / 2; seats[middle].Number < player {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low, low < len(seats) && seats[low].Number == player
+}
+
+// extras is what a match saves besides the game's state.
+type extras struct {
+	seats []seat // ascending by number; nil after loading a state that has none
+
+	deferred deferred
+}
+
+// match implements game.Match.
+type match struct {
+	state   unsafe.Pointer // to a world
+	typed   any            // the same pointer, as that to the game's state
+	*extras                // of that world
+	*program
+	tick   Tick
+	writer writer
+	loaded bool // no tick has run since Load
+}
+
+func (p *program) newMatch(setup game.Setup) (game.Match, error) {
+	m := &match{program: p}
+	m.typed, m.state, m.extras = p.rules.newWorld()
+	m.seats = []seat{}
+	if setup.Hz == 0 {
+		setup.Hz = p.rules.Def.WithDefaults().Hz
+	}
+	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
+	setup.Round = max(setup.Round, 1)
+	if apply := p.rules.Settings.apply; apply != nil {
+		if err := apply(m.state, setup.Settings); err != nil {
+			return nil, err
+		}
+	}
+	if err := m.carryOver(setup.Previous); err != nil {
+		return nil, err
+	}
+	if p.rules.Start != nil {
+		if err := p.rules.Start(m.state, setup); err != nil {
+			return nil, err
+		}
+	}
+	p.layout.root.round(m.state, &m.writer.maps)
+	if p.layout.predict {
+		return &seer{match: m}, nil
+	}
+	return m, nil
+}
+
+// Step implements game.Match.
+func (m *match) Step(t *game.Tick) {
+	m.tick.Tick = t
+	if m.loaded && m.rules.Loaded != nil {
+		m.rules.Loaded(m.state)
+		m.layout.root.round(m.state, &m.writer.maps) // as after Start
+	}
+	m.loaded = false
+	for i := range t.Events {
+		m.event(&t.Events[i])
+	}
+	m.runHandlers(t)
+	if input := m.rules.Input.apply; input != nil && !t.Intermission {
+		for i := range t.Players {
+			if p := &t.Players[i]; !p.Spectator {
+				sample, _ := t.Input(p.Number)
+				input(m.state, &m.tick, p.Number, sample)
+			}
+		}
+	}
+	if m.rules.Step != nil && !t.Intermission {
+		m.rules.Step(m.state, &m.tick)
+	}
+	m.answerRefused()
+	m.layout.root.round(m.state, &m.writer.maps)
+	if m.seats == nil {
+		m.seats = []seat{}
+	}
+	m.seats = m.seats[:0]
+	for i := range t.Players {
+		if p := &t.Players[i]; !p.Spectator {
+			m.seats = append(m.seats, seat{p.Number, p.Team})
+		}
+	}
+}
+
+// seated reports whether a player has joined.
+func (m *match) seated(player uint32) bool {
+	_, ok := findSeat(m.seats, player)
+	return ok || m.seats == nil
+}
+
+// Rows implements game.Match.
+func (m *match) Rows(r *game.Rows) { m.writeRows(&m.writer, r) }
+
+func (m *match) writeRows(w *writer, r *game.Rows) {
+	w.write(m.layout, m.state, m.seats, r)
+	if m.rules.Look != nil {
+		m.rules.Look(m.state, w.look)
+	}
+}
+
+func (m *match) current() any { return m.typed }
+
+// seer is a match with predicted tables.
+type seer struct {
+	*match
+	initial reflect.Value // the state before the first See
+	reader  reader
+}
+
+// PredictedRows is Rows for package predict, which needs only the predicted tables and those that they are in.
+func (m *seer) PredictedRows(r *game.Rows) {
+	m.writer.predictedOnly = true
+	defer func() { m.writer.predictedOnly = false }()
+	m.writer.write(m.layout, m.state, m.seats, r)
+}
+
+// See implements game.Seer. Hidden fields are as Start left them.
+func (m *seer) See(s *game.Sight) {
+	current := m.layout.state.value(m.state)
+	if !m.initial.IsValid() {
+		m.initial = reflect.New(m.rules.state).Elem()
+		m.initial.Set(current)
+	}
+	m.writer.received = &m.reader.received
+	m.reader.reset(m.layout, s.Revisions)
+	m.reader.sight, m.reader.text, m.reader.reusesLists = s, s.Text, true
+	for i := 0; i < len(s.Rows); i++ {
+		switch r := &s.Rows[i]; {
+		case int(r.Kind) >= len(m.layout.kinds):
+		case m.reader.remembers(r.Kind):
+			i = lastUpTo(s.Rows, i, r.ID|m.layout.bits.mask()) // the kind is in the high bits of the id
+		default:
+			m.reader.add(r.Kind, r.ID, r.Values)
+		}
+	}
+	current.Set(m.initial)
+	state, root := m.state, m.layout.root
+	for _, t := range root.children {
+		if len(m.reader.rows[root.parts[0].kind]) > 0 && (t.of.kind == reflect.Slice || t.of.kind == reflect.Map) {
+			t.of.value(unsafe.Add(state, t.offset)).SetZero() // the reader replaces it, so it need not be copied
+		}
+	}
+	m.layout.state.unshare(state)
+	m.reader.read(m.layout, state)
+}
+
+// lastUpTo returns the index of the last row whose id is at most id. The row at low is such a row.
+func lastUpTo(rows []game.SightRow, low int, id uint32) int {
+	for high := len(rows) - 1; low < high; {
+		if middle := (low + high + 1) / 2; rows[middle].ID <= id {
+			low = middle
+		} else {
+			high = middle - 1
+		}
+	}
+	return low
+}

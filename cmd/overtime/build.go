@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -46,6 +47,8 @@ func build(c *server.Call) error {
 		"target `SYSTEM`, such as linux, windows or darwin; by default GOOS or this machine's")
 	goarch := c.Flags.String("arch", "", "target `CPU`, such as amd64 or arm64; by default GOARCH or this machine's")
 	prediction := c.Flags.Bool("prediction", true, "compile and embed the prediction modules")
+	release := c.Flags.Bool("release", false,
+		"leave this machine's paths out, as builds for other platforms do; the first such build compiles everything")
 	args, err := c.Parse(0, 1)
 	if err != nil {
 		return err
@@ -78,7 +81,11 @@ func build(c *server.Call) error {
 		return err
 	}
 	fmt.Fprintf(c.Stderr, "compiling the server for %s/%s\n", *goos, *goarch)
-	if err := p.Build(c.Context, overlay, "-trimpath", "-o", file, p.Main); err != nil {
+	var flags []string
+	if *release || *goos != runtime.GOOS || *goarch != runtime.GOARCH {
+		flags = []string{"-trimpath"} // with which no package of overtime dev's builds can be used again
+	}
+	if err := p.Build(c.Context, overlay, append(flags, "-o", file, p.Main)...); err != nil {
 		return server.Failure(err)
 	}
 	_, err = fmt.Fprintln(c.Stdout, *out)

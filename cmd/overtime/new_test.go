@@ -168,7 +168,7 @@ func TestNewFromAFolderOrGit(t *testing.T) {
 	}
 }
 
-// The last commit is published through a module proxy in a folder and installed with go install. Every template that
+// The work tree is published through a module proxy in a folder and installed with go install. Every template that
 // this command creates passes its test, builds and serves.
 func TestNewGames(t *testing.T) {
 	compiles(t)
@@ -177,9 +177,11 @@ func TestNewGames(t *testing.T) {
 	writeFiles(t, versions, map[string]string{
 		"list": "v0.9.0\n", "v0.9.0.info": `{"Version":"v0.9.0"}`, "v0.9.0.mod": readFile(t, root, "go.mod"),
 	})
-	sh := newShell(t)
+	sh := newShell(t, "GIT_INDEX_FILE="+filepath.Join(dir, "index"))
+	sh.run(root, "git", "read-tree", "HEAD")
+	sh.run(root, "git", "add", "--all")
 	sh.run(root, "git", "archive", "--format=zip", "--prefix="+project.Overtime+"@v0.9.0/",
-		"-o", filepath.Join(versions, "v0.9.0.zip"), "HEAD", ":!.ci")
+		"-o", filepath.Join(versions, "v0.9.0.zip"), sh.run(root, "git", "write-tree"), ":!.ci")
 	cache := filepath.Join(sh.run(".", "go", "env", "GOMODCACHE"), "cache", "download")
 	sh = newShell(t,
 		"GOPROXY=file://"+filepath.Join(dir, "proxy")+",file://"+cache+","+sh.run(".", "go", "env", "GOPROXY"),
@@ -203,7 +205,7 @@ func TestNewGames(t *testing.T) {
 			sh.run(game, "go", "vet", "./...")
 			sh.run(game, "go", "test", "./...")
 			if i == 0 { // as the Dockerfile does
-				sh.run(game, "go", "tool", "overtime", "build", "--out", "server")
+				sh.run(game, "go", "tool", "overtime", "build", "--release", "--out", "server")
 			} else {
 				sh.run(game, installed, "build", "--out", "server")
 			}

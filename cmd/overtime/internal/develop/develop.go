@@ -40,6 +40,7 @@ type developer struct {
 	url       string // of the page
 	reportKey string // secret part of the URL that programs send reports to
 	began     time.Time
+	cgo       bool // the last build needed it; only for the goroutine of watch
 	news      news
 	past      past
 	console   console
@@ -118,13 +119,16 @@ func (d *developer) watch(ctx context.Context) {
 	reload := false // embedded files have changed since the last build that started
 	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = w.wait(ctx) {
 		var listing sync.WaitGroup
+		cgo := d.cgo
 		listing.Go(func() { // the change may have added imports or embedded files
 			if s, err := findSources(ctx, d.Project); err == nil {
 				w.update(s)
+				cgo = s.cgo
 			}
 		})
+		listed := func() bool { listing.Wait(); return cgo }
 		reload = reload || c.embedded
-		if d.replace(ctx, build, c.seen) {
+		if d.replace(ctx, build, c.seen, listed) {
 			if reload && build > 1 {
 				d.news.reloadPages()
 			}
@@ -149,12 +153,12 @@ func (d *developer) restartRounds(ctx context.Context) {
 }
 
 // replace builds the source and lets the new program take over. Whatever fails, the one before plays on, and it returns false.
-func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) bool {
+func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, needsCgo func() bool) bool {
 	began := time.Now()
 	name := project.Executable(filepath.Base(d.Project.Root), runtime.GOOS) // which the program's errors begin with
 	exe := filepath.Join(d.tmp, "bin", fmt.Sprint(build), name)
 	done := d.progress("building the game", d.playing() == nil)
-	err := compile(ctx, d.Project, exe, nil)
+	err := d.recompile(ctx, exe, needsCgo)
 	done()
 	if err != nil {
 		if ctx.Err() == nil {
@@ -214,12 +218,6 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time) 
 		d.say("types", "%v", err)
 	}
 	return true
-}
-
-// compile builds a game with what it needs to be developed. The error is what the Go command says.
-func compile(ctx context.Context, p *project.Project, exe string, overlay map[string][]byte) error {
-	return p.ForHost().Build(ctx, overlay, "-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w",
-		"-o", exe, p.Main)
 }
 
 // progressEvery is the time between two messages about work that takes long.

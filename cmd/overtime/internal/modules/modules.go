@@ -95,7 +95,7 @@ func (b Builder) Name(ctx context.Context, pkg *project.Package) (string, error)
 // Compile writes a game's module to the file out.
 func (b Builder) Compile(ctx context.Context, pkg *project.Package, out string) error {
 	wasm := b.With("GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0")
-	return compile(ctx, wasm, pkg, moduleProgram, "-buildmode=c-shared", "-o", out)
+	return compile(ctx, wasm, pkg, moduleProgram, "-buildmode=c-shared", "-trimpath", "-o", out)
 }
 
 // compile builds one of the generated programs with a game's package.
@@ -128,5 +128,5 @@ func compile(ctx context.Context, g project.Go, pkg *project.Package, program st
 		dir = filepath.Join(dir, "overtime-rules")
 	}
 	overlay[filepath.Join(dir, "overtime_rules.go")] = []byte(source)
-	return g.Build(ctx, overlay, append(args, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", dir)...)
+	return g.Build(ctx, overlay, append(args, "-buildvcs=false", "-ldflags=-s -w", dir)...)
 }

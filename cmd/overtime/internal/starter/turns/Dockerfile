@@ -9,7 +9,7 @@ FROM golang:1.26 AS build
 WORKDIR /src
 COPY . .
 COPY --from=web /src/page page
-RUN go tool overtime build --out /out/mygame && mkdir /out/data
+RUN go tool overtime build --release --out /out/mygame && mkdir /out/data
 
 # The image has the server, the CA certificates for outgoing HTTPS, and nothing else.
 FROM scratch

@@ -1,0 +1,58 @@
+package develop
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+)
+
+// compile builds a game with what it needs to be developed. The error is what the Go command says.
+func compile(ctx context.Context, p *project.Project, exe string, overlay map[string][]byte) error {
+	packages, err := p.Packages(ctx)
+	if err != nil {
+		return err
+	}
+	return goBuild(ctx, p, needsCgo(packages), exe, overlay)
+}
+
+// recompile is compile for a program whose packages are being listed meanwhile; needsCgo waits for that. Only the first
+// build waits before it starts. The others assume that the answer has not changed, and start again if it has.
+func (d *developer) recompile(ctx context.Context, exe string, needsCgo func() bool) error {
+	if d.playing() != nil {
+		err := goBuild(ctx, d.Project, d.cgo, exe, nil)
+		if needsCgo() == d.cgo {
+			return err
+		}
+	}
+	d.cgo = needsCgo()
+	return goBuild(ctx, d.Project, d.cgo, exe, nil)
+}
+
+// goBuild runs the go command. Unless the program or the environment asks for cgo, it turns that off as overtime build
+// does, which can then use all compiled packages again.
+func goBuild(ctx context.Context, p *project.Project, cgo bool, exe string, overlay map[string][]byte) error {
+	g := p.ForHost()
+	chosen := ""
+	for _, e := range g.Env {
+		if value, ok := strings.CutPrefix(e, "CGO_ENABLED="); ok {
+			chosen = value // the last one counts
+		}
+	}
+	if !cgo && chosen == "" {
+		g = g.With("CGO_ENABLED=0")
+	}
+	return g.Build(ctx, overlay, "-tags", "overtimedev", "-buildvcs=false", "-ldflags=-s -w", "-o", exe, p.Main)
+}
+
+// cgoOnly holds the standard packages that do not work without cgo. GOFLAGS=-race and its like add the last three.
+var cgoOnly = []string{"plugin", "runtime/race", "runtime/msan", "runtime/asan"}
+
+// needsCgo reports whether a program with these packages, which are not standard ones, uses cgo.
+func needsCgo(packages []project.Package) bool {
+	return slices.ContainsFunc(packages, func(p project.Package) bool {
+		return len(p.CgoFiles) > 0 ||
+			slices.ContainsFunc(p.Deps, func(path string) bool { return slices.Contains(cgoOnly, path) })
+	})
+}

@@ -2,7 +2,7 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-go test-web new acme helm helm-install race race-sim race-rest fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci
+.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-rest test-tools test-go test-web new acme helm helm-install race race-sim race-rest failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci ci-full bin/cached
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
@@ -19,17 +19,22 @@ RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := game|structs|dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
-CI_STEPS := lint site vuln api cross check-generated check-bundle test test-long new acme helm race-rest fuzz browser \
-	journey engines
-CI_BACKGROUND := determinism race-sim
+
+# The packages whose tests match a regular expression.
+packages-with = $(sort $(patsubst %/,./%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=node_modules \
+	--exclude-dir=testdata '$(1)' $(filter-out .ci/%,$(GODIRS))))))
+LONG_PACKAGES = $(call packages-with,testing\.Short)
+SIM_PACKAGES  = $(call packages-with,^func TestSim[A-Z])
+FUZZ_PACKAGES = $(call packages-with,^func Fuzz)
+RACE_PACKAGES = $(shell go list -e ./... | grep -Ev '/($(PURE))$$' | sed 's|^github.com/overtime-server/overtime|.|')
 
 # Without debug information, Go compiles an eighth faster. With the same flags, these targets share the build cache.
-run test-go test-long ci: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
-run test-go test-long ci: export CGO_ENABLED ?= 0
+run test-go test-long test-sim test-rest ci ci-full: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+run test-go test-long test-sim test-rest ci ci-full: export CGO_ENABLED ?= 0
 
 # List the targets
 help:
-	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# /{c=""}' Makefile
+	@awk '/^# /{c=substr($$0,3)} /^[a-z][a-z-]*:[^=]*$$/{if(c!="")printf "make %-16s %s\n",substr($$1,1,length($$1)-1),c} !/^# /{c=""}' Makefile
 
 # Build bin/overtime (needs only Go)
 build:
@@ -71,10 +76,22 @@ test: test-go test-web
 test-go:
 	.ci/gotest -short -p 3 -parallel 8 -timeout 10m
 
-# Run all Go tests, including simulations, model checks, load tests and clusters of processes
-test-long:
-	.ci/gotest -p 3 -parallel 8 -timeout 20m
-	go test -C .ci -count=1 ./bench
+# Run all tests of the packages that have long ones: simulations, model checks, load tests and clusters of processes
+test-long: test-tools
+	PACKAGES="$(or $(PACKAGES),$(LONG_PACKAGES))" .ci/gotest -p 3 -parallel 8 -timeout 20m
+
+# Run the part of make test-long that needs no real time: the tests named TestSim...
+test-sim:
+	go test -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m -run '^TestSim[A-Z]' \
+		$(or $(PACKAGES),$(filter $(LONG_PACKAGES),$(SIM_PACKAGES)))
+
+# Run the other tests of those packages
+test-rest:
+	PACKAGES="$(or $(PACKAGES),$(LONG_PACKAGES))" .ci/gotest -p 3 -parallel 8 -skip '^TestSim[A-Z]' -timeout 20m
+
+# Test the programs behind make benchmarks and make ci
+test-tools:
+	go test -C .ci -count=1 $(SHORT) ./bench ./cached
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
@@ -107,23 +124,28 @@ helm-install:
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 -v ./helm -run TestInstall -install
 
 # Packages without goroutines (PURE) are left out.
-# Run the Go tests with the race detector (needs gcc); LONG= includes the longest simulations
+# Run the Go tests with the race detector (needs gcc); SHORT=-short runs the quick ones, LONG= also the longest
 race:
-	PACKAGES="./cluster ./netcode ./cmd/overtime $$(go list ./... | grep -Ev '/($(PURE))$$' | xargs)" CGO_ENABLED=1 RACE_PROCS=1 .ci/gotest -race -p 3 -parallel 2 -skip '^Test($(LONG))$$' -timeout 35m
+	PACKAGES="$(or $(PACKAGES),./cluster ./netcode ./cmd/overtime $(RACE_PACKAGES))" CGO_ENABLED=1 RACE_PROCS=1 \
+		.ci/gotest -race $(SHORT) -p 3 -parallel 2 -skip '^Test($(LONG))$$' -timeout 35m
 
 # Run the part of make race that needs no real time: the tests named TestSim...
 race-sim:
-	CGO_ENABLED=1 RACE_PROCS=1 go test -race -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m \
-		-run '^TestSim[A-Z]' -skip '^Test($(LONG))$$' \
-		$$(git grep -l '^func TestSim[A-Z]' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+	CGO_ENABLED=1 RACE_PROCS=1 go test -race $(SHORT) -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m \
+		-run '^TestSim[A-Z]' -skip '^Test($(LONG))$$' $(or $(PACKAGES),$(SIM_PACKAGES))
 
 # Run the rest of make race
 race-rest:
 	@$(MAKE) --no-print-directory race LONG='Sim[A-Z].*|$(LONG)'
 
-# Run every fuzz target for FUZZTIME (6s)
+# Kill, restart and freeze real nodes that run with the race detector; this is one test of make race
+failover:
+	@grep -q '^func TestFaults(' cmd/overtime/*_test.go || { echo 'TestFaults is missing'; exit 1; }
+	PACKAGES=./cmd/overtime CGO_ENABLED=1 .ci/gotest -race -run '^TestFaults$$' -timeout 10m
+
+# Run every fuzz target, or those of PACKAGES, for FUZZTIME (6s)
 fuzz:
-	.ci/fuzz $(FUZZTIME)
+	.ci/fuzz $(FUZZTIME) $(or $(PACKAGES),$(FUZZ_PACKAGES))
 
 # Run gofmt, go vet, staticcheck and oxlint, and check the manual (needs Node.js)
 lint: .ci/node_modules/.package-lock.json
@@ -154,7 +176,7 @@ determinism:
 api: build .ci/node_modules/.package-lock.json
 	go build -C .ci -o ../bin/apidiff golang.org/x/exp/cmd/apidiff
 	.ci/web build
-	go test -C .ci ./api
+	go test -C .ci -count=1 ./api
 	go run -C .ci ./api
 
 # Generate the Go and TypeScript code for schema/protocol.fbs (needs Node.js)
@@ -192,7 +214,7 @@ journey: build
 browser-outage: build
 	OVERTIME_BROWSER=$(BROWSER) .ci/web test:outage
 
-# Test the web client in headless Firefox (firefox-esr, or FIREFOX=PATH); not part of make ci
+# Test the web client in headless Firefox (firefox-esr, or FIREFOX=PATH); not part of make ci-full
 browser-firefox: build
 	.ci/web test:firefox
 
@@ -238,7 +260,51 @@ sim:
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
 
-# Together, race-sim and race-rest are make race.
-# Run every check that a change must pass; KEEP_GOING=1 continues after a failure
-ci:
+# The steps of make ci and make ci-full. Those in the background use the CPU time that the others leave.
+ci: CI_STEPS = lint api check-generated check-bundle test test-tools cached-browser journey cached-engines cached-new \
+	cached-acme cached-helm cached-race-rest cached-failover cached-test-rest cached-fuzz
+ci: CI_BACKGROUND = cached-race-sim cached-test-sim cached-determinism cached-site
+ci: export SHORT = -short
+ci-full: CI_STEPS = lint api check-generated check-bundle test test-tools test-rest browser journey engines new acme \
+	helm race-rest fuzz
+ci-full: CI_BACKGROUND = race-sim test-sim determinism site cross vuln
+ci-full: export SHORT =
+ci-full: export FUZZTIME = 8s
+ci ci-full: export PACKAGES =
+
+# Run the checks that every change must pass, but none that has passed with the same inputs; KEEP_GOING=1 continues
+ci: bin/cached
 	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
+
+# Run every check, as a release requires; KEEP_GOING=1 continues after a failure
+ci-full:
+	@.ci/steps '$(CI_STEPS)' '$(CI_BACKGROUND)'
+
+# Clients and games do not see the inside of the node: package cluster and below, except for what faces them.
+NODE := .github README.md cluster $(addprefix !cluster/,config.go develop.go server admin \
+	$(addprefix internal/,contract devtools httpapi modules playerapi rowtypes))
+
+# The change is what differs from the branch main. If nothing is uncommitted, it includes at least the last commit.
+SINCE ?= $(shell tip=HEAD; git diff --quiet HEAD && tip=HEAD^; \
+	for main in origin/main main HEAD; do git merge-base $$tip $$main 2>/dev/null && break; done)
+TOUCHED = $(shell { git diff --name-only --no-renames $(SINCE) --; git ls-files --others --exclude-standard; } | \
+	sed -n 's|/testdata/.*|/.go|; s|\(.*\)/[^/]*\.go$$|./\1|p')
+
+# The inputs of each step, as .ci/cached takes them: all files but those that are named, or those of Go packages.
+cached-browser cached-engines cached-new: INPUTS = files $(NODE)
+cached-acme: INPUTS = files $(NODE) !cluster/internal/listener
+cached-helm: INPUTS = files $(NODE) !cluster/helm !cluster/CONTAINERS.md
+cached-site: INPUTS = files
+cached-race-rest: INPUTS = packages $(RACE_PACKAGES)
+cached-race-sim: INPUTS = packages $(SIM_PACKAGES)
+cached-test-sim: INPUTS = packages $(filter $(LONG_PACKAGES),$(SIM_PACKAGES))
+cached-failover: INPUTS = packages ./cmd/overtime
+cached-determinism: INPUTS = packages ./game/arena ./cluster/matchmaker
+cached-test-rest: INPUTS = packages $(filter $(TOUCHED),$(LONG_PACKAGES))
+cached-fuzz: INPUTS = packages $(filter $(TOUCHED),$(FUZZ_PACKAGES))
+
+cached-%: bin/cached
+	@bin/cached $* $(or $(INPUTS),files) -- $(MAKE) --no-print-directory $*
+
+bin/cached:
+	@go build -C .ci -o ../bin/cached ./cached

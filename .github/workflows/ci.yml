@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call: # by a release
 
 permissions:
   contents: read
@@ -33,4 +34,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # .ci/run installs tools from conda-forge
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ github.event_name == 'pull_request' && 'ci' || 'ci-full' }}

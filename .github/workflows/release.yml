@@ -8,7 +8,12 @@ permissions:
   contents: write
 
 jobs:
+  ci-full:
+    uses: ./.github/workflows/ci.yml
+    permissions:
+      contents: read
   release:
+    needs: ci-full
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

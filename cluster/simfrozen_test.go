@@ -96,8 +96,11 @@ func TestSimStopBesideFrozenNodes(t *testing.T) {
 				}
 				for _, n := range frozen {
 					after := at + w.upTo(oneOf[time.Duration](w, 1, 8, 30)*time.Second)
-					if n == c.roles["witness"] && w.seed%2 == 1 { // it votes before the other one is back
-						after = at
+					if w.seed%2 == 1 { // the witness votes before the others are back
+						after += time.Second
+						if n == c.roles["witness"] {
+							after = at
+						}
 					}
 					story += fmt.Sprintf(", %s thaws after %v", n.name, after)
 					thaws.Go(func() {

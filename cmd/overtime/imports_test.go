@@ -145,7 +145,7 @@ var rules = map[string]rule{
 		"cluster/internal/backoff", "cluster/internal/names", "cluster/internal/rooms",
 		"cluster/internal/results", "cluster/internal/routing",
 		"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
-	"cluster/internal/backoff":   {not: remote},
+	"cluster/internal/backoff":   {not: []string{"net", "os", "log"}},
 	"cluster/internal/epoch":     {not: impure},
 	"cluster/internal/blockfile": {not: impure},
 	"cluster/internal/matchfile": {own: []string{

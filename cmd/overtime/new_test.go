@@ -204,10 +204,13 @@ func TestNewGames(t *testing.T) {
 			}
 			sh.run(game, "go", "vet", "./...")
 			sh.run(game, "go", "test", "./...")
-			if i == 0 { // as the Dockerfile does
-				sh.run(game, "go", "tool", "overtime", "build", "--release", "--out", "server")
-			} else {
+			switch {
+			case i > 0:
 				sh.run(game, installed, "build", "--out", "server")
+			case testing.Short(): // go tool ignores the build flags in GOFLAGS, so it compiles everything again
+				sh.run(game, "go", "run", sh.run(game, "go", "list", "tool"), "build", "--release", "--out", "server")
+			default: // as the Dockerfile does
+				sh.run(game, "go", "tool", "overtime", "build", "--release", "--out", "server")
 			}
 			playBuiltGame(sh, filepath.Join(game, "server"), i == 0)
 		})

@@ -35,7 +35,7 @@ func (s *Service) gather(scope host.Scope,
 	list func(storage.Store) ([]admin.Match, error)) (all []admin.Match, err error) {
 	stores := s.stores
 	if scope == host.ThisNode {
-		stores = stores[:1]
+		stores = []storage.Store{s.folder}
 	}
 	for _, store := range stores {
 		part, failed := list(store)
@@ -90,7 +90,10 @@ func (s *Service) Delete(ctx context.Context, id string) bool {
 
 // AddWorld creates a world, unless there is one of its name. Calls for one name must not overlap on a node.
 func (s *Service) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error {
-	return s.stores[len(s.stores)-1].AddWorld(ctx, id, spec)
+	if s.rows != nil {
+		return s.rows.AddWorld(ctx, id, spec)
+	}
+	return s.folder.AddWorld(ctx, id, spec)
 }
 
 // CountWorlds returns about how many worlds there are.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -70,9 +71,12 @@ func tallyGame(version uint32, loads ...uint32) game.Def {
 	}
 }
 
-type database struct{ *store.Store }
+type database struct {
+	*store.Store
+	down *atomic.Bool // may be nil
+}
 
-func (database) Down() bool { return false }
+func (d database) Down() bool { return d.down != nil && d.down.Load() }
 
 func (d database) Query(ctx context.Context, _ bool, _ time.Duration,
 	f func(context.Context, *store.Store) error) error {
@@ -89,6 +93,7 @@ type rig struct {
 	t    *testing.T
 	data string
 	db   *store.Store
+	down *atomic.Bool // see database
 	edge *netcode.Server
 }
 
@@ -147,7 +152,7 @@ func (r *rig) start(def game.Def) {
 		Peers: p, Router: cfg.Router, Host: cfg.Host, Scheduler: cfg.Scheduler, Log: log, MaxMatches: 10,
 	})
 	if r.db != nil {
-		cfg.Database = database{r.db}
+		cfg.Database = database{r.db, r.down}
 	}
 	r.Service = New(cfg)
 	for _, part := range []interface {

@@ -27,6 +27,7 @@ func TestStores(t *testing.T) {
 		"unknown": unknownMatch, "sleep and wake": sleepAndWake, "lists": listsAndSeats, "deadline": deadline,
 		"restart": restartKeepsAll, "upgrade": upgradeAndRollBack, "unloadable": unloadable,
 		"later release": laterRelease, "worlds": worldsByName, "delete": deleteWorld, "end": endedMatchIsGone,
+		"delete unloadable": deleteUnloadableWorld,
 	} {
 		t.Run(name, func(t *testing.T) { withBothStores(t, test) })
 	}
@@ -174,14 +175,16 @@ func unloadable(r *rig) {
 	r.wantCount("m1", 1)
 }
 
+func laterMatch(file []byte) []byte {
+	f, _ := matchfile.Decode(file)
+	f.Header.Format = journal.Latest() + 1
+	return matchfile.AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)
+}
+
+func laterFile(file []byte) []byte { return slices.Concat(file[:7], []byte{2}, file[8:]) }
+
 // laterRelease goes back from a release that has stored matches in formats which this one does not know.
 func laterRelease(r *rig) {
-	laterMatch := func(file []byte) []byte {
-		f, _ := matchfile.Decode(file)
-		f.Header.Format = journal.Latest() + 1
-		return matchfile.AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)
-	}
-	laterFile := func(file []byte) []byte { return slices.Concat(file[:7], []byte{2}, file[8:]) }
 	r.create("asleep")
 	town := r.addWorld("town")
 	r.sleep()
@@ -211,6 +214,19 @@ func laterRelease(r *rig) {
 	for _, id := range ids {
 		r.rewrite(id, tallyGame(1), func([]byte) []byte { return intact[id] })
 		r.wantCount(id, 1)
+	}
+}
+
+func deleteUnloadableWorld(r *rig) {
+	town := r.addWorld("town")
+	r.sleep()
+	file := r.rewrite(town, tallyGame(1), laterMatch)
+	if !r.Delete(r.t.Context(), town) {
+		r.t.Fatal("the world was not deleted")
+	}
+	r.wantOutcome(town, admin.OutcomeLost)
+	if kept, err := os.ReadFile(filepath.Join(r.data, "damaged", town+".match")); !bytes.Equal(kept, file) {
+		r.t.Fatalf("there is no copy: %v", err)
 	}
 }
 

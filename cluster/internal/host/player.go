@@ -43,7 +43,7 @@ type Whereabouts struct {
 	Seats   []Seat        `json:"seats,omitempty"` // in the order of their matches' ids
 	Inbound []Arrival     `json:"inbound,omitempty"`
 	Endings []results.Own `json:"endings,omitempty"` // the newest first
-	Partial bool          `json:"partial,omitempty"` // a node or the store did not answer, or old results were left out
+	Partial bool          `json:"partial,omitempty"` // a node or the store did not answer, or a list was cut
 }
 
 // Seat is a player's place in a match that runs or sleeps.
@@ -125,13 +125,18 @@ func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out W
 	if q.Seats {
 		asleep, _ := h.seatsAsleep(ctx, ThisNode, q.Player)
 		out.Seats = append(h.seatsAwake(q.Player, ids), asleep...)
-		out.Seats = out.Seats[:min(len(out.Seats), maxOwnMatches)]
+	}
+	if len(out.Seats) > maxOwnMatches { // quickplay needs the open ones
+		closed := slices.DeleteFunc(slices.Clone(out.Seats), func(x Seat) bool { return x.Open })
+		open := slices.DeleteFunc(out.Seats, func(x Seat) bool { return !x.Open })
+		out.Seats, out.Partial = slices.Concat(open, closed)[:maxOwnMatches], true
 	}
 	if q.Inbound {
 		out.Inbound = h.inbound(ids)
 	}
 	if q.Endings != nil {
-		out.Endings, out.Partial = h.endings(ids, q.Endings)
+		list, more := h.endings(ids, q.Endings)
+		out.Endings, out.Partial = list, out.Partial || more
 	}
 	return out, nil
 }

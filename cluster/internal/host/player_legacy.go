@@ -6,10 +6,16 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
 )
 
 // Nodes of v0.4.0 have a method for each part of a PlayerQuery. This file serves and calls those, for as long as such
 // nodes may be in the cluster.
+
+type seatedResponse struct {
+	Seat
+	Code string `json:"code,omitempty"` // of a room
+}
 
 type keptRequest struct {
 	Game   string `json:"game"`
@@ -32,9 +38,12 @@ type endedResponse struct {
 
 func (h *Host) legacyMethods() map[string]peers.Method {
 	return map[string]peers.Method{
-		"seated": peers.Handle(func(ctx context.Context, from, player string) ([]Seat, error) {
+		"seated": peers.Handle(func(ctx context.Context, from, player string) (list []seatedResponse, _ error) {
 			got, err := h.handlePlayer(ctx, from, PlayerQuery{Player: player, Seats: true})
-			return got.Seats, err
+			for _, seat := range got.Seats {
+				list = append(list, seatedResponse{seat, rooms.Code(seat.Match)})
+			}
+			return list, err
 		}),
 		"kept": peers.Handle(func(ctx context.Context, from string, in keptRequest) (keptResponse, error) {
 			got, err := h.handlePlayer(ctx, from, PlayerQuery{Player: in.Player, Seats: true})

@@ -3,9 +3,11 @@ package host
 import (
 	"math"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -53,6 +55,18 @@ func TestWhereaboutsOfAnAssignedPlayer(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Nodes of v0.4.0 pass this answer on to players as it is.
+func TestLegacyAnswerHasRoomCodes(t *testing.T) {
+	withHost(t, false, func(h *rig) {
+		id := rooms.NewID()
+		h.start(id).Reserve(Reservation{Player: "ada", Ticket: "t1", Until: time.Now().Add(time.Minute)})
+		got, err := h.Methods()["seated"](h.t.Context(), "old", []byte(`"ada"`))
+		if err != nil || !strings.Contains(string(got), `"code":"`+rooms.Code(id)+`"`) {
+			h.t.Fatalf("%s, %v", got, err)
+		}
+	})
 }
 
 func TestAwaitInfoEndsWithItsMatch(t *testing.T) {

@@ -35,11 +35,8 @@ type File struct {
 	spare   []byte
 }
 
-// Unreadable returns the File of a match of which nothing can be read. It counts as sleeping: whatever has become of
-// the match, it stays where it is.
-func Unreadable(why error) *File {
-	return &File{Description: Description{Status: Sleeping}, Unreadable: why}
-}
+// Unreadable returns the File of a match of which nothing can be read, not even its Status.
+func Unreadable(why error) *File { return &File{Unreadable: why} }
 
 // LastTick returns the tick that the match has reached after the Records.
 func (f *File) LastTick() uint32 { return f.Tick + uint32(len(f.Records)) }

@@ -174,10 +174,18 @@ func (r *Router) Live(ctx context.Context, match string) (directory.Record, bool
 }
 
 // searchNodes is Search among the matches that a node runs or holds.
-func (r *Router) searchNodes(ctx context.Context, match string) (l Location, err error) {
-	if err := r.Wake(ctx, match); err != nil {
+func (r *Router) searchNodes(ctx context.Context, match string) (Location, error) {
+	held := r.Wake(ctx, match)
+	l, err := r.locate(ctx, match)
+	elsewhere := l.Record.Match != "" && l.Record.Live() && l.Record.Owner != r.self
+	if held == nil || elsewhere || l.Result != "" { // what this node holds may be out of date
 		return l, err
 	}
+	return Location{}, held
+}
+
+// locate finds the record or the result of a match. It wakes nothing.
+func (r *Router) locate(ctx context.Context, match string) (l Location, err error) {
 	rec, known := r.dir.Get(match)
 	l = r.own(match, rec)
 	if l.settled() {

@@ -136,13 +136,7 @@ func (s *Service) Free() int {
 	if !s.cfg.Peers.Alone() {
 		return s.cfg.MaxAwake*(1+len(s.cfg.Peers.Others())) - s.cfg.Router.Directory().Names()
 	}
-	free := s.cfg.MaxAwake // the directory of a single node also has the matches that sleep
-	for _, m := range s.cfg.Host.All() {
-		if names.PrefixOf(m.ID()) != "" {
-			free--
-		}
-	}
-	return free
+	return s.cfg.MaxAwake - s.cfg.Host.CountNamed() // the directory of a single node also has the matches that sleep
 }
 
 // Enter returns the record of the one match with the name of a spec, which has come from Spec. If permit allows that,

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
@@ -168,6 +169,11 @@ func (s *Store) Delete(_ context.Context, id string) bool {
 	}
 	switch f := s.load(id, z.image, z.match()); {
 	case f == nil:
+	case isDiskError(f): // nothing is removed of which there is no copy
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.restLocked(id, z, time.Time{})
+		return false
 	case z.problem != nil:
 		s.giveUp(id, f, z.problem)
 	default:

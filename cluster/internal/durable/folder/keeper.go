@@ -200,7 +200,7 @@ func (k *keeper) finish(m *host.Match) {
 	if z != nil && exit != host.Asleep { // it was about to fall asleep
 		s.forgetSleeper(k.id, z)
 	}
-	s.cfg.Sleep.SetUnasked(k.id, false)
+	s.cfg.Sleep.ClearUnasked(k.id)
 	var left *matchfile.File // what the cluster must decide about
 	var unsaved []byte
 	var err error

@@ -91,6 +91,11 @@ func (s *Store) restore(id string) *matchfile.File {
 	case s.cfg.Results.Has(id): // the file is removed last, so the result may not be in the webhook's spool
 		s.cfg.Results.Republish(id)
 		s.Remove(id)
+	case f.Status == "" && !s.cfg.Peers.Alone(): // it may be no more than the marker of a match that is elsewhere
+		s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)
+	case isDiskError(f): // waking it reads it again
+		s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)
+		s.restoreSleeper(id, f)
 	case s.cfg.Adopt(id, f):
 	case f.FencingToken != 0 && f.Status == matchfile.GivenUp:
 		s.cfg.Log.Error("checkpoint left in the data folder: it belongs to a cluster with a store", "match", id)
@@ -133,10 +138,7 @@ func (s *Store) announce(id string, f *matchfile.File) {
 func (s *Store) load(id string, image []byte, known admin.Match) *matchfile.File {
 	var err error
 	if image == nil {
-		image, err = disk.ReadLog(s.path(id), func(file []byte) bool {
-			_, err := matchfile.Decode(file)
-			return err == nil
-		})
+		image, err = s.readLog(id)
 	}
 	f, damage := matchfile.Decode(image)
 	switch missing := errors.Is(err, os.ErrNotExist); {
@@ -173,6 +175,28 @@ func (s *Store) load(id string, image []byte, known admin.Match) *matchfile.File
 // diskError says why the disk does not yield a file. The next attempt may succeed.
 type diskError struct{ error }
 
+func isDiskError(f *matchfile.File) bool {
+	_, is := errors.AsType[diskError](f.Unreadable)
+	return is
+}
+
+// leftInPlace is logged for a file that is Unreadable.
+const leftInPlace = "cannot read match file: left in place"
+
+// readLog reads the file of a match, and resolves a replacement that a crash has interrupted. Only a later release can
+// tell whether its own replacement is whole, so both files then stay.
+func (s *Store) readLog(id string) ([]byte, error) {
+	if next, err := os.ReadFile(s.path(id) + disk.NewSuffix); err == nil {
+		if f, _ := matchfile.Decode(next); f.Unreadable != nil {
+			return next, nil
+		}
+	}
+	return disk.ReadLog(s.path(id), func(file []byte) bool {
+		_, err := matchfile.Decode(file)
+		return err == nil
+	})
+}
+
 // lose gives a match that cannot continue its result, and removes its file.
 func (s *Store) lose(id string, f *matchfile.File, why string) {
 	m := f.Match
@@ -183,7 +207,10 @@ func (s *Store) lose(id string, f *matchfile.File, why string) {
 
 // giveUp reports a match as lost whose file is intact but cannot be used.
 func (s *Store) giveUp(id string, f *matchfile.File, why error) {
-	file, _ := os.ReadFile(s.path(id)) // without it there is no copy
+	file, _ := os.ReadFile(s.path(id)) // it has just been read
+	if next, err := os.ReadFile(s.path(id) + disk.NewSuffix); err == nil {
+		disk.KeepDamaged(s.cfg.Data, id+matchSuffix+disk.NewSuffix, next)
+	}
 	s.SetAside(id, file, why)
 	s.lose(id, f, "it cannot be resumed")
 }

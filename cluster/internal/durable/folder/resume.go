@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -34,19 +35,13 @@ func (s *Store) attempts(id string) int {
 func (s *Store) resume(id string, f *matchfile.File) (proven <-chan struct{}, err error) {
 	done := make(chan struct{})
 	m, tick, err := s.attempt(id, f)
-	go func() { // ends within a tick
+	go func() { // ends within a second
 		defer close(done)
 		if m == nil {
 			return
 		}
-		defer os.Remove(s.path(id) + attemptSuffix)
-		for interval := time.Second / time.Duration(f.Header.Hz); m.Tick() == tick; {
-			select {
-			case <-m.Done():
-				return
-			case <-time.After(interval):
-			}
-		}
+		_, _ = m.AwaitTick(context.Background(), tick+1)
+		_ = os.Remove(s.path(id) + attemptSuffix) // it may not have been written
 	}()
 	return done, err
 }

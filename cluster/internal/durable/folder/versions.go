@@ -15,7 +15,7 @@ func (s *Store) keepUnloadable(id string, f *matchfile.File, why error) {
 	event := "match cannot be loaded: it is kept until a version of the game starts that loads it"
 	attrs := []any{"match", id}
 	if f.Unreadable != nil {
-		event = "cannot read match file: left in place"
+		event = leftInPlace
 	} else if !f.Header.World {
 		until = time.Now().Add(max(time.Until(f.Alive.Add(f.MaxDowntime())), matchfile.MinDowntime))
 		attrs = append(attrs, "kept_until", until.UTC().Round(time.Second))
@@ -49,7 +49,7 @@ func (s *Store) upgrade(id string) {
 		return
 	}
 	file, err := f.Upgrade(s.cfg.Host.Games())
-	if err != nil && f.Unreadable == nil {
+	if err != nil && !isDiskError(f) && f.Check(s.cfg.Host.Games()) != nil { // else it can still wake
 		s.keepUnloadable(id, f, err)
 		return
 	}

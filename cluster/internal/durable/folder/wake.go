@@ -91,14 +91,16 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 
 // loadSleeper continues the match of a sleeper that is busy.
 func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool) {
-	s.cfg.Sleep.SetUnasked(match, byTimer)
+	if byTimer {
+		s.cfg.Sleep.MarkUnasked(match)
+	}
 	var err error
 	f := s.load(match, z.image, z.match())
 	if f != nil {
 		err = s.continueSleeper(match, f)
 	}
 	if s.cfg.Host.Get(match) == nil {
-		s.cfg.Sleep.SetUnasked(match, false)
+		s.cfg.Sleep.ClearUnasked(match)
 	}
 	_, unloadable := errors.AsType[matchfile.Unloadable](err)
 	s.mu.Lock()
@@ -118,11 +120,14 @@ func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool) {
 // continueSleeper continues a sleeping match from its file. If its single node has since joined a cluster, the file may
 // be out of date, and woken matches are spread so that this node has room to wake more.
 func (s *Store) continueSleeper(match string, f *matchfile.File) error {
-	if err, ok := errors.AsType[diskError](f.Unreadable); ok {
-		s.cfg.Log.Error("cannot read match file: left in place", "match", match, "err", err)
-		return err
-	}
-	if s.cfg.Peers.Alone() {
+	switch alone := s.cfg.Peers.Alone(); {
+	case isDiskError(f):
+		s.cfg.Log.Error(leftInPlace, "match", match, "err", f.Unreadable)
+		return f.Unreadable
+	case alone && !f.OnlyCopy(): // its file could not be read at the start
+		s.giveUp(match, f, errors.New("the file has no state from which a single node may continue"))
+		return nil
+	case alone:
 		_, err := s.resume(match, f)
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -66,8 +67,11 @@ func (s *Store) Adopt(id string, f *matchfile.File) bool {
 			return admin.ErrUnreachable
 		}
 		f, file, err := s.cfg.Folder.Peek(id)
-		if err != nil {
+		if errors.Is(err, fs.ErrNotExist) || err == nil && !belongsInStore(f) {
 			return nil // a running copy has superseded it
+		}
+		if err != nil {
+			return err
 		}
 		return s.transfer(ctx, len(file), func(ctx context.Context, db *store.Store) error {
 			err := upload(ctx, db, f, file)

@@ -180,6 +180,9 @@ func (s *Store) Delete(ctx context.Context, id string) bool {
 		if _, live := s.cfg.Router.Live(ctx, id); live && !row.Asleep {
 			return false
 		}
+		if f.HasState() {
+			_, problem = f.Game(s.cfg.Host.Games())
+		}
 	} else if problem = f.Check(s.cfg.Host.Games()); problem == nil {
 		return false
 	}

@@ -268,7 +268,7 @@ func (k *checkpointer) Seal() host.Exit {
 // finish leaves what the exit of a match calls for in its row.
 func (k *checkpointer) finish(m *host.Match) {
 	s, id := k.store, m.ID()
-	s.cfg.Sleep.SetUnasked(id, false)
+	s.cfg.Sleep.ClearUnasked(id)
 	switch exit := m.Exit(); exit {
 	case host.Ended:
 		s.deliver(id, func(ctx context.Context) error {

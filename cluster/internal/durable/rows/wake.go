@@ -247,7 +247,9 @@ func (s *Store) claim(ctx context.Context, in continueRequest) error {
 
 // launch continues a match whose row this node has claimed. After a failure it gives the row back.
 func (s *Store) launch(cfg loop.Config, core *loop.Core, origin host.Origin, in continueRequest) error {
-	s.cfg.Sleep.SetUnasked(cfg.ID, in.Unasked && in.Due == 0)
+	if in.Unasked && in.Due == 0 {
+		s.cfg.Sleep.MarkUnasked(cfg.ID)
+	}
 	m, err := s.cfg.Failover.Resume(cfg, core, origin)
 	_ = s.cfg.Scheduler.Use(cfg.ID, func() error { return nil }) // it only ends the reservation
 	switch {
@@ -262,7 +264,7 @@ func (s *Store) launch(cfg loop.Config, core *loop.Core, origin host.Origin, in 
 	if err == nil && m.Revives() {
 		return nil
 	}
-	s.cfg.Sleep.SetUnasked(cfg.ID, false)
+	s.cfg.Sleep.ClearUnasked(cfg.ID)
 	busy := errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrDraining) ||
 		errors.Is(err, admin.ErrFull) || errors.Is(err, netcode.ErrFull) || errors.Is(err, netcode.ErrDraining)
 	s.deliver(cfg.ID, func(ctx context.Context) (failed error) {

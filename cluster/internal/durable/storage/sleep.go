@@ -39,17 +39,20 @@ func NewSleep(after time.Duration) *Sleep {
 	return &Sleep{after: after, unasked: map[string]bool{}, failed: map[string]time.Time{}}
 }
 
-// SetUnasked says whether a match is being woken for its deadline, so that nobody is about to come. It is called with
-// false when the match has left, or has not started.
-func (s *Sleep) SetUnasked(match string, unasked bool) (was bool) {
+// MarkUnasked notes that a match is being woken for its deadline, so that nobody is about to come.
+func (s *Sleep) MarkUnasked(match string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	was = s.unasked[match]
-	if unasked {
-		s.unasked[match] = true
-	} else {
-		delete(s.unasked, match)
-	}
+	s.unasked[match] = true
+}
+
+// ClearUnasked undoes MarkUnasked, and reports whether the match was marked. Call it when the match has left, or has
+// not started.
+func (s *Sleep) ClearUnasked(match string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	was := s.unasked[match]
+	delete(s.unasked, match)
 	return was
 }
 
@@ -92,7 +95,7 @@ func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Rec
 	switch {
 	case t.until == 0 || len(rec.Events) > 0:
 		t.idle = 0
-	case t.idle == 1 && s.SetUnasked(m.ID(), false):
+	case t.idle == 1 && s.ClearUnasked(m.ID()):
 		t.idle = timeout - min(timeout, hz)
 	}
 	ready := saved && t.idle > timeout && t.until > rec.Tick+timeout

@@ -20,10 +20,10 @@ GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .
 PURE     := game|structs|dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
-# The packages whose tests match a regular expression.
+# The packages whose tests match a regular expression. With -short, property tests run only a part of their checks.
 packages-with = $(sort $(patsubst %/,./%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=node_modules \
 	--exclude-dir=testdata '$(1)' $(filter-out .ci/%,$(GODIRS))))))
-LONG_PACKAGES = $(call packages-with,testing\.Short)
+LONG_PACKAGES = $(call packages-with,testing\.Short\|pgregory.net/rapid)
 SIM_PACKAGES  = $(call packages-with,^func TestSim[A-Z])
 FUZZ_PACKAGES = $(call packages-with,^func Fuzz)
 RACE_PACKAGES = $(shell go list -e ./... | grep -Ev '/($(PURE))$$' | sed 's|^github.com/overtime-server/overtime|.|')

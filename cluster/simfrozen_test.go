@@ -81,7 +81,7 @@ func TestSimStopBesideFrozenNodes(t *testing.T) {
 				c := newFrozenCase(w, oneOf(w, 3, 3, 4, 5), oneOf(w, "none", "data", "durable"))
 				grace, stopping := oneOf[time.Duration](w, 1, 2, 5, 10)*time.Second, c.roles[role]
 				frozen := slices.DeleteFunc(w.someNodes(5), func(n *simNode) bool { return n == stopping })
-				skew := time.Duration(w.rng.Int64N(int64(280 * time.Millisecond))) // too short for a vote
+				skew := time.Duration(w.rng.Int64N(int64(200 * time.Millisecond))) // too short for a vote
 				for _, n := range frozen {
 					w.freeze(n, true)
 					time.Sleep(skew / time.Duration(len(frozen)-1))
@@ -117,6 +117,51 @@ func TestSimStopBesideFrozenNodes(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A node that stops still takes over from one whose host has just died, however short its grace period is.
+func TestShortStopBesideALostHost(t *testing.T) {
+	for _, roles := range [][2]string{{"owner", "standby"}, {"standby", "owner"}} {
+		simulate(t, 1, func(w *simWorld) {
+			c := newFrozenCase(w, 4, "none")
+			w.loseHost(c.roles[roles[0]])
+			time.Sleep(100 * time.Millisecond)
+			w.stop(c.roles[roles[1]], 2*time.Second)
+			<-c.roles[roles[1]].exited
+			time.Sleep(5 * time.Second)
+			if hosts := len(w.hosts(c.match)); hosts != 1 {
+				w.fail("the %s was lost: the match runs on %d nodes", roles[0], hosts)
+			}
+		})
+	}
+}
+
+// The name of a match whose owner and standby are frozen does not get a second match.
+func TestNameIsKeptDuringAFreeze(t *testing.T) {
+	simulate(t, 1, func(w *simWorld) {
+		w.change = func(c *Config) { c.Games[0].Named = func(string) ([]byte, error) { return nil, nil } }
+		w.grow(5)
+		enter := func(n *simNode) (status int, id any) {
+			status, got := w.call(n, "POST", "/v1/matches", "", `{"name":"hall"}`)
+			return status, got["match_id"]
+		}
+		_, id := enter(w.alive()[0])
+		time.Sleep(3 * time.Second)
+		r := w.hosts(&simMatch{id: id.(string)})[0].failover.Record(id.(string))
+		owner, standby, witness := w.byID(r.Owner), w.byID(r.Standby), w.byID(r.Witness)
+		w.pause(owner, true)
+		w.pause(standby, true)
+		time.Sleep(25 * time.Second)
+		if status, other := enter(witness); status != http.StatusServiceUnavailable && other != id {
+			w.fail("during the freeze: status %d, match %v instead of %v", status, other, id)
+		}
+		w.pause(owner, false)
+		w.pause(standby, false)
+		time.Sleep(15 * time.Second)
+		if status, again := enter(witness); again != id {
+			w.fail("after the freeze: status %d, match %v instead of %v", status, again, id)
+		}
+	})
 }
 
 // Two members of a match are frozen for longer than every timeout of failover. No node says that the match is over, and

@@ -104,7 +104,8 @@ var stepChoice = regexp.MustCompile(`(^| )(--|(KEEP_GOING|CI_\w+)=(\\.|\S)*)( |$
 
 // environment describes what else decides a result, and which tests skip themselves: settings, servers and programs.
 func environment() ([]string, error) {
-	goEnv, err := output("go", "env", "GOVERSION", "GOOS", "GOARCH", "GOAMD64", "GOEXPERIMENT", "GOFLAGS", "CGO_ENABLED")
+	goEnv, err := output("go", "env", "GOVERSION", "GOOS", "GOARCH", "GOAMD64", "GOEXPERIMENT",
+		"GOFLAGS", "CGO_ENABLED")
 	if err != nil {
 		return nil, err
 	}

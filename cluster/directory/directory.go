@@ -29,7 +29,7 @@ type Directory struct {
 	now        time.Time    // latest time told
 	matches    map[string]*entry
 	tombstones map[*entry]struct{} // among matches, so that Expire need not visit the live records
-	missing    map[string]entry    // by match or room prefix, see Missing; at most MaxRecords
+	missing    map[string]entry    // by match or prefix, see Missing; at most MaxRecords
 	rooms      prefixIndex
 	names      prefixIndex
 	owners     map[string]*owner

@@ -2,9 +2,9 @@ package directory
 
 import "time"
 
-// Missing returns, for DoubtFor, the last record of a match that Get or Room no longer finds because its owner is away.
-// The key is the id of a match that was dropped without a tombstone, or the prefix of a room that was dropped or
-// declared lost. Such records are no part of digests.
+// Missing returns, for DoubtFor, the last record of a match that Get, Room or Named no longer finds because its owner
+// is away. The key is the id of a match that was dropped without a tombstone, or the prefix of a room or a name whose
+// match was dropped or declared lost. Such records are no part of digests.
 func (d *Directory) Missing(key string) (Record, bool) {
 	d.mu.RLock()
 	defer d.mu.RUnlock()

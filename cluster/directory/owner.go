@@ -114,7 +114,7 @@ func (d *Directory) settle(o *owner, lost []Record) []Record {
 			d.remove(e)
 			d.stats.Dropped++
 			d.miss(e.rec.Match, e.rec, d.now)
-			d.miss(roomOf(e.rec.Match), e.rec, d.now)
+			d.miss(prefixOf(e.rec.Match), e.rec, d.now)
 		}
 	}
 	return lost
@@ -153,9 +153,9 @@ func (d *Directory) store(r Record, born time.Time) {
 		d.remove(old)
 	}
 	delete(d.missing, r.Match)
-	delete(d.missing, roomOf(r.Match))
+	delete(d.missing, prefixOf(r.Match))
 	if r.State == Lost {
-		d.miss(roomOf(r.Match), r, born)
+		d.miss(prefixOf(r.Match), r, born)
 	}
 	r.Age = 0
 	e := &entry{rec: r, born: born, hash: r.hash()}

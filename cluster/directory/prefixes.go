@@ -52,24 +52,27 @@ func IsPrefix(key string) bool {
 	return len(key) == RoomPrefix && key[0] == 'r' || len(key) == NamePrefix && (key[0] == 'w' || key[0] == 'x')
 }
 
-// roomOf returns the prefix of a room, and "" for other matches.
-func roomOf(match string) string {
-	if len(match) > RoomPrefix && match[0] == 'r' {
-		return match[:RoomPrefix]
+// prefixOf returns the prefix of a room or a named match, and "" for other matches.
+func prefixOf(id string) string {
+	switch {
+	case len(id) > RoomPrefix && id[0] == 'r':
+		return id[:RoomPrefix]
+	case len(id) > NamePrefix && (id[0] == 'w' || id[0] == 'x'):
+		return id[:NamePrefix]
 	}
 	return ""
 }
 
 // indexOf returns nil for a record that is not indexed.
 func (d *Directory) indexOf(r *Record) (x prefixIndex, prefix string) {
-	switch id := r.Match; {
-	case !r.Live():
-	case roomOf(id) != "":
-		return d.rooms, roomOf(id)
-	case len(id) > NamePrefix && (id[0] == 'w' || id[0] == 'x'):
-		return d.names, id[:NamePrefix]
+	prefix = prefixOf(r.Match)
+	switch {
+	case !r.Live() || prefix == "":
+		return nil, ""
+	case prefix[0] == 'r':
+		return d.rooms, prefix
 	}
-	return nil, ""
+	return d.names, prefix
 }
 
 func (d *Directory) index(r *Record) {

@@ -76,7 +76,8 @@ type upgrade struct {
 
 func newUpgrade(t *testing.T, nodes int) *upgrade {
 	u := &upgrade{
-		T: t, secret: filepath.Join(t.TempDir(), "secret"), nodes: make([]*node, nodes), adjust: func(int, *exec.Cmd) {},
+		T: t, secret: filepath.Join(t.TempDir(), "secret"), nodes: make([]*node, nodes),
+		adjust: func(int, *exec.Cmd) {},
 	}
 	if err := os.WriteFile(u.secret, []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		t.Fatal(err)

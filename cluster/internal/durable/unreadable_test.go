@@ -44,6 +44,23 @@ func TestReplacementByALaterReleaseStays(t *testing.T) {
 	}
 }
 
+// A cluster cannot tell what has become of a match whose only file says nothing, so it must not deny the match.
+func TestUnreadableFileIsNotAbsence(t *testing.T) {
+	withBothStores(t, func(r *rig) {
+		r.create("m1")
+		r.sleep()
+		r.stop()
+		r.check(os.MkdirAll(filepath.Dir(r.path("m2")), 0o700))
+		r.check(os.WriteFile(r.path("m2"), laterFile(r.bytes("m1")), 0o600))
+		r.start(tallyGame(1))
+		time.Sleep(time.Hour)
+		_, err := r.node.Router.Running(r.t.Context(), "m2")
+		r.wantError(err, admin.ErrUnreachable)
+		_, err = os.Stat(r.path("m2"))
+		r.check(err)
+	})
+}
+
 // unplug makes the file of a match fail to read, until the function that it returns is called.
 func (r *rig) unplug(id string) (plug func()) {
 	r.check(os.Rename(r.path(id), r.path(id)+".away"))

@@ -18,7 +18,8 @@ const (
 	voteTime = 2 * time.Second
 	// replaceTime is how long owners get to replace a member that leaves, if three nodes stay.
 	replaceTime = 3 * time.Second
-	// handOnTime is what a node needs to migrate a match that has just come to depend on it alone.
+	// handOnTime is what a node needs to migrate a match that has just come to depend on it alone. A short
+	// stop sets aside only a third of its time for that, because it also has to take over from nodes that have died.
 	handOnTime = 2 * time.Second
 )
 
@@ -40,7 +41,7 @@ func (f *Failover) Leave(ctx context.Context) {
 	defer cancel()
 	moving, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	defer f.abstainAfter(limit - handOnTime)()
+	defer f.abstainAfter(limit - min(handOnTime, limit/3))()
 	began, before := time.Now(), f.host.Count()
 	var redirectUntil time.Time
 	mayExit := func(failed map[*host.Match]error) bool {

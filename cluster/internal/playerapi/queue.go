@@ -72,7 +72,8 @@ func (a *API) enqueue(r *http.Request, in queueRequest) (ticket, error) {
 // in turn. Other tickets must wait for a poll, or a page that creates them in a loop would take all opponents.
 func (a *API) excuseScript(r *http.Request, id string) {
 	c := a.caller(r)
-	if !c.addr.IsLoopback() && !a.cfg.UnpolledTickets {
+	script := c.addr.IsLoopback() && r.Header.Get("Origin") == "" // a local proxy passes on pages' requests too
+	if !script && !a.cfg.UnpolledTickets {
 		return
 	}
 	if t, err := a.cfg.Lobby.Ticket(r.Context(), id, 0); err == nil {

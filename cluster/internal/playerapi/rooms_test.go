@@ -224,13 +224,14 @@ func TestQueue(t *testing.T) {
 func TestScriptDrivesPlayersInTurn(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		from     string
-		unpolled bool
-		want     string
+		from           string
+		page, unpolled bool
+		want           string
 	}{
-		{"127.0.0.1", false, "match found"},
-		{"198.51.100.7", true, "match found"},
-		{"198.51.100.7", false, "waiting for 1 more player"},
+		{"127.0.0.1", false, false, "match found"},
+		{"127.0.0.1", true, false, "waiting for 1 more player"},
+		{"198.51.100.7", true, true, "match found"},
+		{"198.51.100.7", false, false, "waiting for 1 more player"},
 	} {
 		n := start(t, cluster.Config{Players: file(t, `{"queues": {"duel": {}}}`), UnpolledTickets: c.unpolled})
 		var got struct {
@@ -239,6 +240,9 @@ func TestScriptDrivesPlayersInTurn(t *testing.T) {
 		}
 		call := func(method, path, body string) {
 			headers := []string{"X-Forwarded-For", c.from}
+			if c.page {
+				headers = append(headers, "Origin", n.url)
+			}
 			if got.Token != "" {
 				headers = append(headers, "Authorization", "Bearer "+got.Token)
 			}

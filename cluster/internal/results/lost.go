@@ -11,8 +11,11 @@ import (
 // hold such a report ask for the real result, for as long as they keep the report.
 
 const (
-	askEvery = 5 * time.Second
-	askTime  = time.Second
+	// The pause between two questions is a hundredth of the newest report's age, within these bounds.
+	askEvery   = 5 * time.Second
+	askAtLeast = time.Minute
+
+	askTime = time.Second
 )
 
 // Real returns the real results that this node has of some matches, as many as fit into one response.
@@ -32,17 +35,14 @@ func (s *Store) Real(matches []string) (list []Backup) {
 	return list
 }
 
-// replaceLost asks the other nodes about the matches that are lost here, at most once in askEvery. Only the goroutine
-// of Sync calls it.
+// replaceLost asks the other nodes about the matches that are lost here, if that is due. Only the goroutine of Sync
+// calls it.
 func (s *Store) replaceLost() {
-	if time.Since(s.asked) < askEvery {
+	lost, newest := s.recent.lost()
+	if len(lost) == 0 || time.Since(s.asked) < min(max(time.Since(newest)/100, askEvery), askAtLeast) {
 		return
 	}
 	s.asked = time.Now()
-	lost := s.recent.lost()
-	if len(lost) == 0 {
-		return
-	}
 	ctx, cancel := context.WithTimeout(s.life, askTime)
 	defer cancel()
 	for _, b := range s.peers.Real(ctx, lost) {

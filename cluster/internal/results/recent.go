@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"sync"
+	"time"
 )
 
 // keepRecent is how many matches that are over can still be asked for, and besides how many that nobody entered.
@@ -122,16 +123,21 @@ func (r *recent) learn(m Result) (Result, change) {
 	return m, c
 }
 
-// lost returns the matches whose result is lost.
-func (r *recent) lost() (matches []string) {
+// lost returns the matches whose result is lost, and when the last of them was reported.
+func (r *recent) lost() (matches []string, newest time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range r.order {
-		if r.byID[id].Rank().Lost() {
-			matches = append(matches, id)
+		m := r.byID[id]
+		if !m.Rank().Lost() {
+			continue
+		}
+		matches = append(matches, id)
+		if m.Ended.After(newest) {
+			newest = m.Ended
 		}
 	}
-	return matches
+	return matches, newest
 }
 
 func (r *recent) get(match string) (Result, bool) {

@@ -38,6 +38,7 @@ type whereResponse struct {
 
 	Rank   results.Rank `json:"rank,omitzero"`    // of the result
 	Exited []string     `json:"exited,omitempty"` // the holders whose exit the node has seen
+	Silent []string     `json:"silent,omitempty"` // see silentHolders
 }
 
 func (r *Router) handleWhere(_ context.Context, _ string, in whereRequest) (got whereResponse, err error) {
@@ -47,21 +48,35 @@ func (r *Router) handleWhere(_ context.Context, _ string, in whereRequest) (got 
 	got.Rank, got.Result = r.result(in.Match)
 	got.Coming = r.local.Coming(in.Match)
 	got.Unsure = r.peers.Isolated()
-	got.Stored = r.mayContinue(in.Match)
+	got.Stored, got.Silent = r.mayContinue(in.Match), r.silentHolders(in.Match)
 	got.Exited = slices.DeleteFunc(in.Holders, func(node string) bool { return !r.exited(node) })
 	return got, nil
 }
 
 func (r *Router) exited(node string) bool { return r.peers.Status(node) == peers.Exited }
 
-// mayContinue reports whether this node has a reason to expect a match back that has no live record. It has a copy or a
-// file of it, it misses a data folder, or the record is missing while a holder is silent. match may be a room's prefix.
+// mayContinue reports whether this node has a reason to expect a match back that has no live record: it has a copy or a
+// file of it, or it misses a data folder. match may be a room's prefix.
 func (r *Router) mayContinue(match string) bool {
-	if r.local.Runs(match, 0) || r.local.Copied(match) || r.Stored(match) || r.disk.Awaiting() {
-		return true
-	}
+	return r.local.Runs(match, 0) || r.local.Copied(match) || r.Stored(match) || r.disk.Awaiting()
+}
+
+// silentHolders returns the nodes that may have a match whose record is missing here because they are silent.
+func (r *Router) silentHolders(match string) []string {
 	rec, _ := r.dir.Missing(match)
-	return slices.ContainsFunc(r.holders(rec), func(node string) bool { return r.peers.Status(node) != peers.Alive })
+	return slices.DeleteFunc(r.holders(rec), func(node string) bool { return r.peers.Status(node) == peers.Alive })
+}
+
+// anyInDoubt reports whether any of some holders of a match does not answer, and no node has seen it exit.
+func (r *Router) anyInDoubt(ctx context.Context, match string, holders []string) bool {
+	holders = slices.DeleteFunc(holders, func(node string) bool { return node == r.self || r.exited(node) })
+	if len(holders) == 0 {
+		return false
+	}
+	for x := range r.where(ctx, whereRequest{match, slices.Clone(holders)}, r.peers.Others(), askAll) {
+		holders = slices.DeleteFunc(holders, x.clears)
+	}
+	return len(holders) > 0
 }
 
 // holders returns the other nodes that a record names as having the match, unless they have exited.
@@ -77,7 +92,8 @@ type Location struct {
 	Result string           // node that has the result of a match that is over; "" if none is known
 	Stored bool             // no node runs the match, but a data folder or a silent node may hold it
 
-	rank results.Rank // of the result
+	rank   results.Rank // of the result
+	silent []string     // holders that other nodes have named
 }
 
 // settled reports whether the match has a result that no other one is likely to replace.
@@ -193,7 +209,9 @@ func (r *Router) locate(ctx context.Context, match string) (l Location, err erro
 	}
 	if !known && l.Result == "" {
 		if l, err = r.ask(ctx, match); err != nil {
-			l.Stored = errors.Is(err, admin.ErrNotFound) && (l.Stored || r.mayContinue(match))
+			silent := append(l.silent, r.silentHolders(match)...)
+			l.Stored = errors.Is(err, admin.ErrNotFound) &&
+				(l.Stored || r.mayContinue(match) || r.anyInDoubt(ctx, match, silent))
 			return l, err
 		}
 	}
@@ -256,9 +274,10 @@ func (r *Router) ask(ctx context.Context, match string) (l Location, err error) 
 	first := min(askedFirst, len(ranked))
 	l, silent, found := r.askWhere(ctx, match, ranked[:first], askFirst)
 	if !found && len(ranked) > first {
-		more, stored := 0, l.Stored
+		more, earlier := 0, l
 		l, more, found = r.askWhere(ctx, match, ranked[first:], askAll)
-		silent, l.Stored = silent+more, !found && (l.Stored || stored)
+		silent, l.Stored = silent+more, !found && (l.Stored || earlier.Stored)
+		l.silent = append(l.silent, earlier.silent...)
 	}
 	switch {
 	case found:
@@ -274,6 +293,11 @@ type reply struct {
 	node string
 	got  whereResponse
 	err  error
+}
+
+// clears reports whether a reply removes the doubt about a holder: it is that node's own, or confirms its exit.
+func (x reply) clears(holder string) bool {
+	return x.err == nil && (holder == x.node || slices.Contains(x.got.Exited, holder))
 }
 
 // where asks some nodes at once, and yields their replies as they come.
@@ -315,7 +339,7 @@ func (r *Router) askWhere(ctx context.Context, match string, nodes []string, lim
 		if x.got.Unsure {
 			silent++
 		}
-		l.Stored = l.Stored || x.got.Stored
+		l.Stored, l.silent = l.Stored || x.got.Stored, append(l.silent, x.got.Silent...)
 	}
 	return l, silent, false
 }
@@ -336,9 +360,7 @@ func (r *Router) trace(ctx context.Context, match string, l Location) Location {
 		silent = r.holders(rec)
 	}
 	for x := range r.where(ctx, whereRequest{match, slices.Clone(silent)}, r.peers.Others(), askAll) {
-		silent = slices.DeleteFunc(silent, func(node string) bool {
-			return x.err == nil && (node == x.node || slices.Contains(x.got.Exited, node))
-		})
+		silent = slices.DeleteFunc(silent, x.clears)
 		if x.got.Result {
 			l.offer(x.node, x.got.Rank)
 		}

@@ -35,6 +35,11 @@ func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (direc
 			return rec, err
 		}
 	}
+	if rec, ok := r.dir.Missing(prefix); ok { // its nodes may only be frozen, so the name is not free yet
+		if rec, err := r.Running(ctx, rec.Match); !errors.Is(err, admin.ErrNotFound) {
+			return rec, err
+		}
+	}
 	if stored {
 		return directory.Record{}, peers.Unavailable("the match is stored, and waits for other nodes")
 	}

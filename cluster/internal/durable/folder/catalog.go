@@ -34,9 +34,15 @@ func (s *Store) Holds(key string) (held, asleep bool) {
 				return true, false
 			}
 		}
+		for id := range s.unknown {
+			if strings.HasPrefix(id, key) {
+				return true, false
+			}
+		}
 	}
 	u, asleep := s.pending[key], s.asleep[key] != nil
-	return asleep || s.files[key] != nil || s.parked[key] != 0 || u != nil && u.HasState(), asleep
+	held = asleep || s.files[key] != nil || s.parked[key] != 0 || s.unknown[key] || u != nil && u.HasState()
+	return held, asleep
 }
 
 // resolve returns the id of the match with a key, as far as the directory knows it, once the folder has been read.

@@ -61,6 +61,7 @@ type Store struct {
 	unsaved      map[string][]byte // files with the state of a match that has left, which the disk did not take
 	asleep       map[string]*sleeper
 	seats        map[string][]string // sleeping matches by player
+	unknown      map[string]bool     // in a cluster: matches whose files are Unreadable even to their Status
 	ended        []string            // matches whose files wait for their results to be written
 	waking       int
 	worldsAsleep int
@@ -78,7 +79,7 @@ func New(cfg Config) *Store {
 	s := &Store{
 		cfg: cfg, restored: make(chan struct{}), files: map[string]*keeper{}, pending: map[string]*unsettled{},
 		parked: map[string]uint32{}, unsaved: map[string][]byte{}, asleep: map[string]*sleeper{},
-		seats: map[string][]string{},
+		seats: map[string][]string{}, unknown: map[string]bool{},
 	}
 	s.life, s.end = context.WithCancel(cfg.Peers.Life())
 	return s
@@ -115,7 +116,7 @@ func (s *Store) FileOf(match string) inquiry.FileInfo {
 func (s *Store) Empty() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.files)+len(s.pending)+len(s.parked)+len(s.asleep) == 0
+	return len(s.files)+len(s.pending)+len(s.parked)+len(s.asleep)+len(s.unknown) == 0
 }
 
 // waitingLocked counts the states that wait for other nodes.
@@ -148,6 +149,9 @@ func (s *Store) Tally(k *admin.Counters) {
 		} else {
 			k.Sleeping++
 		}
+	}
+	if len(s.unknown) > 0 {
+		k.Unprotected["cannot be loaded"] += len(s.unknown)
 	}
 	if n := s.waitingLocked(); n > 0 {
 		k.Unprotected["waits for other nodes"] = n

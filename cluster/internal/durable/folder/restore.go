@@ -87,12 +87,16 @@ func (s *Store) restore(id string) *matchfile.File {
 		}
 	}
 	var err error
+	result, over := s.cfg.Results.Get(id)
 	switch {
-	case s.cfg.Results.Has(id): // the file is removed last, so the result may not be in the webhook's spool
-		s.cfg.Results.Republish(id)
+	case over && (f.Unreadable == nil || !result.Rank().Lost()):
+		s.cfg.Results.Republish(id) // the file is removed last, so the result may not be in the webhook's spool
 		s.Remove(id)
 	case f.Status == "" && !s.cfg.Peers.Alone(): // it may be no more than the marker of a match that is elsewhere
 		s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.unknown[id] = true // it is not announced, so a record, a result or a row comes first
 	case isDiskError(f): // waking it reads it again
 		s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)
 		s.restoreSleeper(id, f)

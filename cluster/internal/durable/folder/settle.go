@@ -46,6 +46,7 @@ func (s *Store) settleLocked(id string, f *matchfile.File, own bool) {
 // cancelSettlingLocked stops the inquiry about an earlier file of a match that runs here again. The channels are closed
 // when that file is left alone.
 func (s *Store) cancelSettlingLocked(id string) (done []<-chan struct{}) {
+	delete(s.unknown, id)
 	if u := s.pending[id]; u != nil {
 		u.cancel()
 		delete(s.pending, id)

@@ -34,9 +34,10 @@ func TestFormatRisesOnlyWhenConfirmed(t *testing.T) {
 				}
 				time.Sleep(2 * time.Second)
 				w.checkAllPlay()
-				m := w.hosts(w.matches[0])[0].Node.host.Get(w.matches[0].id)
-				if got := m.Header().Format; got != step.want {
-					w.fail("%d nodes, format %d confirmed: the match has format %d", size, step.confirmed, got)
+				n := w.hosts(w.matches[0])[0].Node
+				got, shown := n.host.Get(w.matches[0].id).Header().Format, operator{n, n.host}.Counters().MatchFormat
+				if got != step.want || shown != int(got) {
+					w.fail("%d nodes, %d confirmed: format %d, shown as %d", size, step.confirmed, got, shown)
 				}
 			}
 			w.checkHistories()

@@ -20,7 +20,7 @@ var (
 
 	mStored = gauge("matches_stored", "Parked and abandoned matches whose state waits for other nodes.", "state")
 	mAway   = gauge("data_folders_away", "Data folders of stopped nodes that may hold parked matches.")
-	mFormat = gauge("match_format", "Format in which this node stores new matches.")
+	mFormat = gauge("match_format", "Highest format of this node's running and new matches.")
 	mUsed   = gauge("capacity_used", "Share of the node's capacity that is in use; at least 1 in an overload.")
 
 	mExpires = gauge("certificate_expiry_timestamp_seconds",

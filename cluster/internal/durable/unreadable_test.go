@@ -91,7 +91,7 @@ func TestReadErrorsPass(t *testing.T) {
 		} else {
 			r.down.Store(false)
 		}
-		time.Sleep(time.Minute)
+		time.Sleep(time.Minute + time.Second/2) // between two attempts, since the file is missing for a moment in plug
 		_, err := r.node.Router.Running(r.t.Context(), town)
 		r.wantError(err, admin.ErrUnreachable)
 		if r.Delete(r.t.Context(), town) {

@@ -2,6 +2,7 @@ package durable
 
 import (
 	"context"
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -37,12 +38,19 @@ import (
 )
 
 // tally counts operators' events. The event "alarm" sets a deadline in an hour, which counts too.
-type tally struct{ Count, Alarm uint32 }
+type tally struct {
+	Count, Alarm uint32
+	Ballast      []byte `json:",omitempty"` // the event "grow" adds 64 KiB
+}
 
 func (g *tally) Step(t *game.Tick) {
 	for _, e := range t.Events {
 		if e.Kind == game.EventAdmin && string(e.Data) == "alarm" {
 			g.Alarm = t.N + 3600*hz
+		} else if e.Kind == game.EventAdmin && string(e.Data) == "grow" {
+			for range 48 << 10 {
+				g.Ballast = append(g.Ballast, byte(t.Rand.Uint64()))
+			}
 		} else if e.Kind == game.EventAdmin {
 			g.Count++
 		}
@@ -90,32 +98,53 @@ func (d database) Query(ctx context.Context, _ bool, _ time.Duration,
 // node of a cluster.
 type rig struct {
 	*Service
-	t    *testing.T
-	data string
-	db   *store.Store
-	down *atomic.Bool // see database
-	edge *netcode.Server
+	t         *testing.T
+	data      string
+	db        *store.Store
+	down      *atomic.Bool // see database
+	conn      *sql.DB      // to the file of db
+	confirmed journal.Format
+	edge      *netcode.Server
 }
 
 // withBothStores runs a test in virtual time, once for the folder and once for the rows.
 func withBothStores(t *testing.T, test func(r *rig)) {
 	for _, name := range []string{"folder", "rows"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
-				r := &rig{t: t, data: t.TempDir()}
-				if name == "rows" {
-					var err error
-					r.db, err = store.Open(storetest.SQLite(t))
-					r.check(err)
-					defer r.db.Close()
-				}
-				r.start(tallyGame(1))
-				defer r.stop()
-				test(r)
-			})
-		})
+		t.Run(name, func(t *testing.T) { withStore(t, name == "rows", test) })
 	}
+}
+
+func withStore(t *testing.T, rows bool, test func(r *rig)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		r := &rig{t: t, data: t.TempDir()}
+		if rows {
+			defer r.openDatabase()()
+		}
+		r.start(tallyGame(1))
+		defer r.stop()
+		test(r)
+	})
+}
+
+// openDatabase makes the node that of a cluster from its next start on.
+func (r *rig) openDatabase() (closeIt func()) {
+	var err error
+	address := storetest.SQLite(r.t)
+	r.db, err = store.Open(address)
+	r.check(err)
+	r.conn, err = sql.Open("sqlite", address+"?_pragma=busy_timeout(5000)")
+	r.check(err)
+	return func() { r.check(errors.Join(r.conn.Close(), r.db.Close())) }
+}
+
+// count returns the result of a query, or 0 for a statement without one.
+func (r *rig) count(query string) (n int) {
+	r.t.Helper()
+	if err := r.conn.QueryRow(query).Scan(&n); !errors.Is(err, sql.ErrNoRows) {
+		r.check(err)
+	}
+	return n
 }
 
 func (r *rig) check(err error) {
@@ -146,7 +175,7 @@ func (r *rig) start(def game.Def) {
 	})
 	cfg.Scheduler = scheduler.New(scheduler.Config{
 		Peers: p, Host: cfg.Host, MaxMatches: 10, MaxPlayers: 100, Connections: func() int { return 0 },
-		Overloaded: func() bool { return false }, Copies: func() map[string]bool { return nil },
+		Overloaded: func() bool { return false }, Copies: func() map[string]bool { return nil }, Confirmed: r.confirmed,
 	})
 	cfg.Failover = failover.New(failover.Config{
 		Peers: p, Router: cfg.Router, Host: cfg.Host, Scheduler: cfg.Scheduler, Log: log, MaxMatches: 10,

@@ -103,11 +103,18 @@ func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state []byte, diff b
 		b = appendRecord(b, rec)
 		e.since += len(b) - start
 	} else {
-		b = blockfile.AppendFunc(b, kindDiff, func(b []byte) []byte {
-			return e.differ.Append(binary.LittleEndian.AppendUint32(b, rec.Tick), e.base, state)
-		})
-		e.base, e.tick, e.size, e.since = append(e.base[:0], state...), rec.Tick, len(b)-start, 0
+		b = e.AppendDiff(b, rec.Tick, state)
 	}
+	return b
+}
+
+// AppendDiff appends the state after any later tick.
+func (e *Encoder) AppendDiff(b []byte, tick uint32, state []byte) []byte {
+	start := len(b)
+	b = blockfile.AppendFunc(b, kindDiff, func(b []byte) []byte {
+		return e.differ.Append(binary.LittleEndian.AppendUint32(b, tick), e.base, state)
+	})
+	e.base, e.tick, e.size, e.since = append(e.base[:0], state...), tick, len(b)-start, 0
 	return b
 }
 

@@ -47,6 +47,8 @@ type Checkpoint struct {
 	Match // without State, only the status is written
 
 	First uint32 // tick with which the term began
+	Part  Part
+	After uint32 // with Change: the Tick of the previous write, which was lower and a Base or a Change
 
 	// With Asleep:
 	Wake  time.Time // zero if the match has no deadline
@@ -109,8 +111,18 @@ func (c *conn) writeSeats(x *Checkpoint) {
 }
 
 // WriteMatch stores a checkpoint, and creates the row if there is none. It reports false if the writer has been fenced
-// off: the row has another token, or a state that the writer's does not follow from.
+// off: the row has another token, or a state that the writer's does not follow from. For a Change it also reports false
+// if the row does not have the previous write, and then a Base may still succeed.
 func (s *Store) WriteMatch(ctx context.Context, x *Checkpoint) (written bool, err error) {
+	switch x.Part {
+	case Change:
+		return s.appendChange(ctx, x)
+	case Base:
+		marked := *x
+		marked.State = append([]byte(baseMark), x.State...)
+		x = &marked
+	}
+	restarts := x.Asleep || x.Part == Base // a Whole of a running match leaves the changes, which no longer count
 	write := func(c *conn) {
 		update := func() bool {
 			return c.updateMatch(x, `generation = $10 AND (term = $5 AND tick <= $6 OR term < $5 AND tick <= $11)`,
@@ -124,11 +136,17 @@ func (s *Store) WriteMatch(ctx context.Context, x *Checkpoint) (written bool, er
 		default:
 			written = c.insertMatch(x) || update() // the previous owner may just have created the row
 		}
-		if written && x.Asleep && x.State != nil {
+		if !written || !restarts {
+			return
+		}
+		if x.State == nil {
+			c.foldChanges(x.ID)
+		} else if x.Asleep {
 			c.writeSeats(x)
 		}
+		c.deleteChanges(x.ID)
 	}
-	if x.Asleep {
+	if restarts {
 		err = s.update(ctx, write)
 	} else {
 		err = s.autocommit(ctx, write)
@@ -179,12 +197,17 @@ func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended boo
 			name = '', summary = '', state = NULL WHERE id = $2 AND generation = $3`, offset, id, token) == 1
 		if ended {
 			c.writeSeats(&Checkpoint{Match: Match{ID: id}})
+			c.deleteChanges(id)
 		}
 	})
 	return ended && err == nil, err
 }
 
 func (c *conn) pruneMatches() {
+	for _, table := range []string{"overtime_changes", "overtime_history"} { // which v0.4.0 leaves when it ends a match
+		c.exec(`DELETE FROM ` + table + ` WHERE match_id IN (
+			SELECT id FROM overtime_matches WHERE due > 0 AND status = 'ended')`)
+	}
 	clock, offset := c.clock(0)
 	c.exec(`DELETE FROM overtime_matches WHERE due > 0 AND due < `+clock+` AND status = 'ended'`, offset)
 }

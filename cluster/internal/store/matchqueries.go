@@ -36,12 +36,24 @@ func (s *Store) FindMatch(ctx context.Context, key string) (found *Match, err er
 	return found, err
 }
 
-// ReadMatch returns a match with its state, or nil.
+// ReadMatch returns a match with its state, which includes its changes, or nil.
 func (s *Store) ReadMatch(ctx context.Context, id string) (found *Match, err error) {
-	err = s.view(ctx, func(c *conn) {
+	read := func(c *conn) (base bool) {
+		found = nil
 		for _, x := range c.readMatches(`state`, `id = $1 AND status <> 'ended'`, []any{id}) {
 			found = &x
 		}
+		return found != nil && isBase(found.State)
+	}
+	err = s.view(ctx, func(c *conn) {
+		if !read(c) { // the usual case needs no transaction
+			return
+		}
+		c.transact(beginSnapshot[s.driver], func(c *conn) {
+			if read(c) {
+				found.State = c.withChanges(id, found.State)
+			}
+		})
 	})
 	return found, err
 }

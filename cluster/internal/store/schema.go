@@ -49,7 +49,10 @@ var migrations = []string{`
 	CREATE INDEX overtime_matches_version ON overtime_matches (game, version, id) WHERE status = 'sleeping';
 	CREATE INDEX overtime_matches_turns ON overtime_matches (id) WHERE name = '' AND status = 'sleeping';
 	CREATE TABLE overtime_seats (player TEXT NOT NULL, match_id TEXT NOT NULL, PRIMARY KEY (player, match_id));
-	CREATE INDEX overtime_seats_match ON overtime_seats (match_id)`,
+	CREATE INDEX overtime_seats_match ON overtime_seats (match_id)`, `
+	CREATE TABLE overtime_changes (
+		match_id TEXT NOT NULL, tick BIGINT NOT NULL, data BYTEA NOT NULL, PRIMARY KEY (match_id, tick));
+	CREATE TABLE overtime_history (match_id TEXT PRIMARY KEY, revision BIGINT NOT NULL, data BYTEA NOT NULL)`,
 }
 
 // tables lists every column that Export writes.
@@ -65,6 +68,8 @@ var tables = []struct{ name, columns string }{
 	{"overtime_deleted", "hash, match_id, round, deleted"},
 	{"overtime_matches", "due, " + matchColumns + ", state"},
 	{"overtime_seats", "player, match_id"},
+	{"overtime_changes", "match_id, tick, data"},
+	{"overtime_history", "match_id, revision, data"},
 }
 
 const migrateAdvice = "run the migrate command as the database's owner, with --grant and this role's name"
@@ -94,7 +99,11 @@ func (s *Store) upgrade(c *conn) {
 		c.exec(`SET LOCAL lock_timeout = '300ms'`)
 	}
 	c.exec(`CREATE TABLE IF NOT EXISTS overtime_migrations (number BIGINT PRIMARY KEY)`)
-	for number := c.lastMigration() + 1; number <= len(migrations); number++ {
+	last := c.lastMigration()
+	if last == 0 {
+		c.exec(`INSERT INTO overtime_migrations VALUES (` + createdMark + `) ON CONFLICT DO NOTHING`)
+	}
+	for number := last + 1; number <= len(migrations); number++ {
 		c.exec(fmt.Sprintf("%s;\nINSERT INTO overtime_migrations VALUES (%d)", migrations[number-1], number))
 	}
 }

@@ -35,6 +35,9 @@ type checkpointer struct {
 
 	match  atomic.Pointer[host.Match] // nil until it runs
 	wanted atomic.Bool                // the next tick is to be written
+	based  atomic.Bool                // the row may have a store.Base
+
+	chain chain // owned by the checkpointer's goroutine
 
 	// owned by the match's goroutine
 	off     bool // the match does not last
@@ -108,6 +111,12 @@ func (k *checkpointer) observe(c *loop.Core, rec *journal.Record) {
 		k.mu.Unlock()
 		k.idle.Tick(k.store.cfg.Sleep, m, c, rec, saved, k.store.hasRoom(m))
 	}
+}
+
+// want asks for a checkpoint of the next tick. Any goroutine.
+func (k *checkpointer) want() {
+	k.wanted.Store(true)
+	_ = k.match.Load().Sync() // only so that an idle match takes a step
 }
 
 // capture replaces the state that waits to be written.
@@ -184,7 +193,7 @@ func (k *checkpointer) writeNext(m *host.Match) bool {
 		k.late = k.late || k.writing == x
 		k.limitLocked()
 	})
-	written, err := k.store.write(k.store.life, k.encode(m, matchfile.Running, x))
+	written, err := k.write(m, x)
 	slow.Stop()
 	switch {
 	case written:
@@ -209,9 +218,17 @@ func (k *checkpointer) writeNext(m *host.Match) bool {
 	return err == nil
 }
 
-// encode returns the write of a capture. Without a state it leaves the stored one as it is.
+// encode returns the write of a whole capture. Without a state it leaves the stored one as it is.
 func (k *checkpointer) encode(m *host.Match, as matchfile.Status, x *capture) *store.Checkpoint {
-	d := matchfile.Description{Status: as, Time: time.Now(), Spec: k.origin.Spec, Key: k.origin.Key,
+	d := k.describe(m, as, x)
+	if x.state == nil {
+		return checkpointOf(d, nil)
+	}
+	return checkpointOf(d, matchfile.AppendState(nil, d, &x.header, x.tick, x.state))
+}
+
+func (k *checkpointer) describe(m *host.Match, as matchfile.Status, x *capture) *matchfile.Description {
+	d := &matchfile.Description{Status: as, Time: time.Now(), Spec: k.origin.Spec, Key: k.origin.Key,
 		FencingToken: k.origin.FencingToken, First: m.First, Match: k.store.cfg.Host.Summary(m)}
 	d.Match.Outcome, d.Match.State, d.Match.Tick = "", m.Info().Phase.String(), x.tick
 	if p, _ := m.Protection(); p.Epoch != 0 {
@@ -224,10 +241,7 @@ func (k *checkpointer) encode(m *host.Match, as matchfile.Status, x *capture) *s
 	if as == matchfile.Sleeping {
 		d.Wake = k.idle.Deadline(d.Time, x.tick, x.header.Hz)
 	}
-	if x.state == nil {
-		return checkpointOf(&d, nil)
-	}
-	return checkpointOf(&d, matchfile.AppendState(nil, &d, &x.header, x.tick, x.state))
+	return d
 }
 
 // last returns the state in which the match has stopped. It has none if the game code has failed.

@@ -46,7 +46,8 @@ func (s *Store) Start() {
 	every(6*countEvery, s.countSleepers)
 }
 
-// renew protects the rows of the running matches from being revived.
+// renew protects the rows of the running matches from being revived. It has them written whole if a node has joined
+// that cannot read changes.
 func (s *Store) renew() {
 	var list []store.Match
 	running := s.checkpointers()
@@ -60,10 +61,11 @@ func (s *Store) renew() {
 	}) != nil {
 		return
 	}
+	whole := !s.allReadChanges()
 	for k := range running {
-		if m := k.match.Load(); !renewed[m.ID()] { // the write finds out whether the row is missing or another's
-			k.wanted.Store(true)
-			_ = m.Sync() // only so that an idle match takes a step
+		// The write finds out whether the row is missing or another's.
+		if !renewed[k.match.Load().ID()] || whole && k.based.Load() {
+			k.want()
 		}
 	}
 }

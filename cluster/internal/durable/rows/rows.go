@@ -1,7 +1,8 @@
 // Package rows keeps the worlds and turn-based matches of a cluster in its database. Each has a row there, which holds
-// a match file with one state. Its owner writes checkpoints (checkpoint.go) and renews the row (maintain.go). Any node
-// can claim the row of a match that sleeps, or that no node has any more (wake.go). Only the copy of the match that has
-// the row's fencing token can write it. A write that the database has not taken waits in the data folder (late.go).
+// a match file. Its owner writes checkpoints (checkpoint.go), those of a large state as changes (changes.go), and
+// renews the row (maintain.go). Any node can claim the row of a match that sleeps, or that no node has any more
+// (wake.go). Only the copy of the match that has the row's fencing token can write it. A write that the database has
+// not taken waits in the data folder (late.go).
 package rows
 
 import (
@@ -49,7 +50,8 @@ type Store struct {
 	namedSleep func() bool
 
 	stopped                atomic.Bool
-	unused                 atomic.Bool // the store is known to have no rows, and no game has worlds
+	unused                 atomic.Bool          // the store is known to have no rows, and no game has worlds
+	neverUpgraded          atomic.Pointer[bool] // store.Store.NeverUpgraded; nil until it has been asked
 	stored, failed, fenced atomic.Uint64
 	woken, revived         atomic.Uint64
 	sleepers               atomic.Int64 // that are no worlds, as last counted
@@ -156,7 +158,7 @@ func (s *Store) hasRoom(m *host.Match) func() bool {
 	}
 }
 
-// write reports false, and no error, if this copy of the match has been fenced off.
+// write is store.Store.WriteMatch.
 func (s *Store) write(ctx context.Context, x *store.Checkpoint) (written bool, err error) {
 	err = s.transfer(ctx, len(x.State), func(ctx context.Context, db *store.Store) (err error) {
 		written, err = db.WriteMatch(ctx, x)
@@ -167,7 +169,7 @@ func (s *Store) write(ctx context.Context, x *store.Checkpoint) (written bool, e
 		s.failed.Add(1)
 	case written:
 		s.stored.Add(1)
-	default:
+	case x.Part != store.Change:
 		s.fenced.Add(1)
 	}
 	if written && x.Tick > loop.LateTick && s.news("ticks", time.Hour) {

@@ -1,0 +1,103 @@
+package rows
+
+import (
+	"context"
+	"slices"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// This file writes the checkpoints of a large state as changes; see store.Part. The last write of a match is whole.
+
+const (
+	// minBase is the size in bytes from which a state is worth it. Each change has a description too.
+	minBase = 16 << 10
+	// maxChanges bounds the changes after a base, since reading each of them copies the state.
+	maxChanges = 256
+)
+
+// chain is a base and the changes after it, as far as the database has confirmed them.
+type chain struct {
+	encoder matchfile.Encoder
+	tick    uint32 // of the last write
+	room    int    // bytes that further changes may have; 0: the next write is no change
+	changes int
+	doubt   uint32 // the highest tick of a write that has failed, and so may still replace a base of the same tick
+}
+
+// allReadChanges reports whether no node of v0.4.0 is in the cluster.
+func (s *Store) allReadChanges() bool {
+	return !slices.ContainsFunc(s.cfg.Peers.Nodes(), func(n member.Node) bool {
+		return journal.Format(n.Meta.Format) < journal.Format6
+	})
+}
+
+// mayWriteChanges reports whether nobody needs v0.4.0 to read the rows of running matches: it is not in the cluster,
+// and it has never had this database or the operator has confirmed the upgrade.
+func (s *Store) mayWriteChanges() bool {
+	if s.neverUpgraded.Load() == nil {
+		_ = s.query(s.life, func(ctx context.Context, db *store.Store) error { // it reports outages itself
+			never, err := db.NeverUpgraded(ctx)
+			if err == nil {
+				s.neverUpgraded.Store(&never)
+			}
+			return err
+		})
+	}
+	never := s.neverUpgraded.Load()
+	return s.cfg.Scheduler.Format() >= journal.Format6 || never != nil && *never && s.allReadChanges()
+}
+
+// write stores a capture of a match that goes on. It reports false, and no error, if this copy has been fenced off.
+func (k *checkpointer) write(m *host.Match, x *capture) (written bool, err error) {
+	s, c := k.store, &k.chain
+	defer func() {
+		if c.tick = x.tick; err != nil {
+			c.room, c.doubt = 0, x.tick
+		}
+	}()
+	if len(x.state) < minBase || !s.mayWriteChanges() {
+		*c = chain{doubt: c.doubt}
+		if written, err = s.write(s.life, k.encode(m, matchfile.Running, x)); written {
+			k.based.Store(false)
+		}
+		return written, err
+	}
+	d := k.describe(m, matchfile.Running, x)
+	if change := c.next(d, x); change != nil {
+		if written, err = s.write(s.life, change); written || err != nil {
+			return written, err
+		}
+	}
+	k.based.Store(true)
+	return s.write(s.life, c.restart(d, x))
+}
+
+// next returns the write of a change, or nil if a base is due.
+func (c *chain) next(d *matchfile.Description, x *capture) *store.Checkpoint {
+	if c.room == 0 || c.changes == maxChanges || x.tick <= c.tick {
+		return nil
+	}
+	blocks := c.encoder.AppendDiff(matchfile.AppendDescription(nil, d), x.tick, x.state)
+	if len(blocks) > c.room {
+		return nil
+	}
+	c.room, c.changes = c.room-len(blocks), c.changes+1
+	change := checkpointOf(d, blocks)
+	change.Part, change.After = store.Change, c.tick
+	return change
+}
+
+// restart returns the write of a base.
+func (c *chain) restart(d *matchfile.Description, x *capture) *store.Checkpoint {
+	base := checkpointOf(d, c.encoder.AppendStart(nil, d, &x.header, x.tick, x.state))
+	base.Part, c.room, c.changes = store.Base, 0, 0
+	if x.tick > c.doubt || c.doubt == 0 {
+		c.room = len(base.State)
+	}
+	return base
+}

@@ -1,0 +1,80 @@
+package store
+
+import (
+	"bytes"
+	"context"
+)
+
+// A running match with a large state writes it once, as a base, and then only its changes: blocks that continue the
+// match file, in the table overtime_changes. The term and the tick of the match's row say which state they lead to.
+//
+// v0.4.0 knows only the column state, and must not continue from a base while saves are ahead of it. So a base begins
+// with baseMark, which makes it a match file of a later release: v0.4.0 refuses it, and keeps it. Changes count only
+// while the column has that mark, because v0.4.0 replaces a state without deleting them.
+const baseMark = "OVTMTCH\xff"
+
+// Part says what the State of a Checkpoint is.
+type Part uint8
+
+// A Base or a Change is for a match that runs.
+const (
+	Whole  Part = iota // a match file
+	Base               // a match file that changes may follow
+	Change             // blocks that continue the file which the row has as of Checkpoint.After
+)
+
+// createdMark is the row of overtime_migrations which says that the tables never had a schema of v0.4.0 or earlier.
+const createdMark = "0"
+
+// NeverUpgraded reports whether the tables were created by a later release than v0.4.0.
+func (s *Store) NeverUpgraded(ctx context.Context) (found bool, err error) {
+	err = s.view(ctx, func(c *conn) {
+		found = c.row(`SELECT 1 FROM overtime_migrations WHERE number = `+createdMark, nil, new(int))
+	})
+	return found, err
+}
+
+// appendChange is WriteMatch for a Change. For PostgreSQL it is one statement, which saves three round trips.
+func (s *Store) appendChange(ctx context.Context, x *Checkpoint) (written bool, err error) {
+	run := s.update
+	if s.driver == postgres {
+		run = s.autocommit
+	}
+	err = run(ctx, func(c *conn) {
+		due, offset := c.clock(RenewalLife)
+		update := `UPDATE overtime_matches SET due = ` + due + `, tick = $3, summary = $4
+			WHERE id = $2 AND generation = $5 AND term = $6 AND tick = $7`
+		args := []any{offset, x.ID, x.Tick, x.Summary, x.FencingToken, x.Term, x.After}
+		const insert = `INSERT INTO overtime_changes (match_id, tick, data) `
+		if c.postgres {
+			written = c.exec(`WITH m AS (`+update+` RETURNING id, tick) `+insert+
+				`SELECT id, tick, CAST($8 AS BYTEA) FROM m`, append(args, x.State)...) == 1
+		} else if written = c.exec(update, args...) == 1; written {
+			c.exec(insert+`VALUES ($1, $2, $3)`, x.ID, x.Tick, x.State)
+		}
+	})
+	return written && err == nil, err
+}
+
+// withChanges returns the match file that a base and its changes make. The transaction must see both at one instant.
+func (c *conn) withChanges(id string, base []byte) []byte {
+	file := bytes.TrimPrefix(base, []byte(baseMark))
+	var change []byte
+	c.each(`SELECT data FROM overtime_changes WHERE match_id = $1 ORDER BY tick`, []any{id}, []any{&change},
+		func() { file = append(file, change...) })
+	return file
+}
+
+func isBase(state []byte) bool { return bytes.HasPrefix(state, []byte(baseMark)) }
+
+// foldChanges replaces a base by a whole file. The transaction must have locked the row.
+func (c *conn) foldChanges(id string) {
+	var state []byte
+	if c.row(`SELECT state FROM overtime_matches WHERE id = $1`, []any{id}, &state); isBase(state) {
+		c.exec(`UPDATE overtime_matches SET state = $2 WHERE id = $1`, id, c.withChanges(id, state))
+	}
+}
+
+func (c *conn) deleteChanges(id string) {
+	c.exec(`DELETE FROM overtime_changes WHERE match_id = $1`, id)
+}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 )
 
 // freeze is pause, but also stops the node's guards. After a pause they have counted the time, as behind a partition.
@@ -155,6 +156,11 @@ func TestNameIsKeptDuringAFreeze(t *testing.T) {
 		if status, other := enter(witness); status != http.StatusServiceUnavailable && other != id {
 			w.fail("during the freeze: status %d, match %v instead of %v", status, other, id)
 		}
+		late := w.add()
+		time.Sleep(3 * time.Second)
+		if status, other := enter(late); status != http.StatusServiceUnavailable && other != id {
+			w.fail("on a new node: status %d, match %v instead of %v", status, other, id)
+		}
 		w.pause(owner, false)
 		w.pause(standby, false)
 		time.Sleep(15 * time.Second)
@@ -201,6 +207,10 @@ func (c frozenCase) wantNoDenial(story string) {
 	for _, n := range c.someNodes(1) {
 		if _, err := n.router.Running(c.t.Context(), c.match.id); errors.Is(err, admin.ErrNotFound) {
 			c.fail("%s: %s says that the match is over", story, n.name)
+		}
+		where := n.Node.host.Whereabouts(c.t.Context(), host.PlayerQuery{Player: c.match.players[0].id, Seats: true})
+		if len(where.Seats) == 0 && !where.Partial {
+			c.fail("%s: %s says that a player has no seat", story, n.name)
 		}
 	}
 }

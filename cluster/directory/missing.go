@@ -17,3 +17,15 @@ func (d *Directory) miss(key string, r Record, since time.Time) {
 		d.missing[key] = entry{rec: r, born: since}
 	}
 }
+
+// Absent returns the nodes that have gone silent within DoubtFor, and whose matches no other node has taken over.
+func (d *Directory) Absent() (nodes []string) {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	for id, o := range d.owners {
+		if o.state != alive && d.now.Sub(o.since) < DoubtFor && (o.live > 0 || o.missed) {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}

@@ -24,6 +24,8 @@ type owner struct {
 
 	records map[string]*entry // by match
 	sum     uint64            // exclusive or of their hashes
+	live    int               // how many of them are no tombstones
+	missed  bool              // since it was last alive, a live record has been dropped or declared lost
 }
 
 // Alive tells that a node is a member: call it for every member as it is first seen and when it comes back. Records of
@@ -35,7 +37,7 @@ func (d *Directory) Alive(id string) {
 	if o.state == dead { // others may be about to come back too
 		d.lastChange = d.now
 	}
-	o.state, o.suspect = alive, false
+	o.state, o.suspect, o.missed = alive, false, false
 }
 
 // Suspect marks that a ping to a node was missed, or takes it back. It is shown by Suspected and changes nothing else.
@@ -113,6 +115,7 @@ func (d *Directory) settle(o *owner, lost []Record) []Record {
 		case d.gone(o):
 			d.remove(e)
 			d.stats.Dropped++
+			o.missed = true
 			d.miss(e.rec.Match, e.rec, d.now)
 			d.miss(prefixOf(e.rec.Match), e.rec, d.now)
 		}
@@ -153,9 +156,12 @@ func (d *Directory) store(r Record, born time.Time) {
 		d.remove(old)
 	}
 	delete(d.missing, r.Match)
-	delete(d.missing, prefixOf(r.Match))
-	if r.State == Lost {
-		d.miss(prefixOf(r.Match), r, born)
+	prefix := prefixOf(r.Match)
+	if r.Live() || d.missing[prefix].rec.Match == r.Match { // else r is the end of an earlier match of that name
+		delete(d.missing, prefix)
+	}
+	if r.State == Lost && !born.Before(d.missing[prefix].born) {
+		d.miss(prefix, r, born)
 	}
 	r.Age = 0
 	e := &entry{rec: r, born: born, hash: r.hash()}
@@ -171,7 +177,8 @@ func (d *Directory) store(r Record, born time.Time) {
 	}
 	o.records[r.Match] = e
 	o.sum ^= e.hash
-	*d.held(e)++
+	o.missed = o.missed || r.State == Lost && o.state != alive
+	d.count(o, e, 1)
 }
 
 // remove forgets a record.
@@ -182,7 +189,7 @@ func (d *Directory) remove(e *entry) {
 	d.unindex(&e.rec)
 	delete(o.records, e.rec.Match)
 	o.sum ^= e.hash
-	*d.held(e)--
+	d.count(o, e, -1)
 	if len(o.records) == 0 {
 		if i, found := slices.BinarySearch(d.order, o.id); found {
 			d.order = slices.Delete(d.order, i, i+1)
@@ -190,9 +197,11 @@ func (d *Directory) remove(e *entry) {
 	}
 }
 
-func (d *Directory) held(e *entry) *int {
+func (d *Directory) count(o *owner, e *entry, change int) {
 	if e.rec.Live() {
-		return &d.stats.Live
+		d.stats.Live += change
+		o.live += change
+	} else {
+		d.stats.Tombstones += change
 	}
-	return &d.stats.Tombstones
 }

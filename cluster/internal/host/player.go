@@ -90,7 +90,10 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 		parts = append(parts, Whereabouts{Seats: asleep, Partial: err != nil})
 	}
 	all = merge(parts)
-	all.Partial = all.Partial || len(silent) > 0
+	all.Partial = all.Partial || len(silent) > 0 || q.Seats && h.cfg.Router.Incomplete()
+	all.Endings = slices.DeleteFunc(all.Endings, func(own results.Own) bool {
+		return h.cfg.Router.TurnedUp(own.Match, own.Rank)
+	})
 	return all
 }
 

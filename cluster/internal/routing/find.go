@@ -36,9 +36,10 @@ type whereResponse struct {
 	Unsure bool   `json:"unsure,omitempty"` // the node does not see most of the cluster: that it knows nothing says nothing
 	Stored bool   `json:"stored,omitempty"` // the match may continue, see mayContinue
 
-	Rank   results.Rank `json:"rank,omitzero"`    // of the result
-	Exited []string     `json:"exited,omitempty"` // the holders whose exit the node has seen
-	Silent []string     `json:"silent,omitempty"` // see silentHolders
+	Rank    results.Rank `json:"rank,omitzero"`     // of the result
+	Exited  []string     `json:"exited,omitempty"`  // the holders whose exit the node has seen
+	Silent  []string     `json:"silent,omitempty"`  // see silentHolders
+	Missing string       `json:"missing,omitempty"` // for a prefix: the match of directory.Missing
 }
 
 func (r *Router) handleWhere(_ context.Context, _ string, in whereRequest) (got whereResponse, err error) {
@@ -65,6 +66,17 @@ func (r *Router) mayContinue(match string) bool {
 func (r *Router) silentHolders(match string) []string {
 	rec, _ := r.dir.Missing(match)
 	return slices.DeleteFunc(r.holders(rec), func(node string) bool { return r.peers.Status(node) == peers.Alive })
+}
+
+// Incomplete reports whether matches may exist that no node which answers knows of, because their own are silent.
+func (r *Router) Incomplete() bool {
+	return r.disk.Awaiting() || slices.ContainsFunc(r.dir.Absent(), func(node string) bool { return !r.exited(node) })
+}
+
+// TurnedUp reports whether a result says that a match is lost which is running again.
+func (r *Router) TurnedUp(match string, rank results.Rank) bool {
+	rec, ok := r.dir.Get(match)
+	return rank.Lost() && ok && rec.Live()
 }
 
 // anyInDoubt reports whether any of some holders of a match does not answer, and no node has seen it exit.

@@ -3,6 +3,7 @@ package routing
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
@@ -13,7 +14,8 @@ func (r *Router) handleNamed(_ context.Context, _ string, prefix string) (got wh
 	if rec, ok := r.dir.Get(r.dir.Named(prefix)); ok {
 		got.Record = directory.Append(nil, rec)
 	}
-	got.Stored = r.Stored(prefix)
+	missing, _ := r.dir.Missing(prefix)
+	got.Stored, got.Missing = r.Stored(prefix), missing.Match
 	return got, nil
 }
 
@@ -21,13 +23,13 @@ func (r *Router) handleNamed(_ context.Context, _ string, prefix string) (got wh
 // directory does not list. With thorough it asks all nodes, whose directories may be ahead of this one's. Errors are
 // admin.ErrNotFound and admin.ErrUnreachable.
 func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (directory.Record, error) {
-	stored := false
+	stored, missing := false, []string(nil)
 	if thorough && r.dir.Named(prefix) == "" {
 		answers, _ := peers.CallAll[whereResponse](ctx, r.peers, "named", prefix)
 		for _, got := range answers {
 			recs, _ := directory.Parse(got.Record) // none if it is malformed
 			r.Learn(recs)
-			stored = stored || got.Stored
+			stored, missing = stored || got.Stored, append(missing, got.Missing)
 		}
 	}
 	if match := r.dir.Named(prefix); match != "" {
@@ -35,8 +37,11 @@ func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (direc
 			return rec, err
 		}
 	}
-	if rec, ok := r.dir.Missing(prefix); ok { // its nodes may only be frozen, so the name is not free yet
-		if rec, err := r.Running(ctx, rec.Match); !errors.Is(err, admin.ErrNotFound) {
+	own, _ := r.dir.Missing(prefix)
+	missing = append(missing, own.Match)
+	slices.Sort(missing)
+	for _, match := range slices.Compact(missing) { // its nodes may only be frozen, so the name is not free yet
+		if rec, err := r.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) { // which "" is
 			return rec, err
 		}
 	}

@@ -58,6 +58,32 @@ func TestUnreadableFileIsNotAbsence(t *testing.T) {
 		r.wantError(err, admin.ErrUnreachable)
 		_, err = os.Stat(r.path("m2"))
 		r.check(err)
+		if !r.Delete(r.t.Context(), "m2") {
+			r.t.Fatal("an operator cannot delete it")
+		}
+		if held, _ := r.Holds("m2"); held {
+			r.t.Fatal("it is still held")
+		}
+	})
+}
+
+// A node of a cluster cannot read a file at its start. It tries again.
+func TestUnreadableFileIsReadAgain(t *testing.T) {
+	withBothStores(t, func(r *rig) {
+		db := r.db
+		r.stop()
+		r.db = nil
+		r.start(tallyGame(1))
+		town := r.addWorld("town")
+		r.sleep()
+		r.stop()
+		plug := r.unplug(town)
+		r.db = db
+		r.start(tallyGame(1))
+		time.Sleep(time.Millisecond)
+		plug()
+		time.Sleep(2 * time.Minute)
+		r.wantCount(town, 1)
 	})
 }
 

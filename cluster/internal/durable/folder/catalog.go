@@ -169,6 +169,9 @@ func (s *Store) Read(_ context.Context, id string) (x storage.Stored, err error)
 
 // Delete implements storage.Store.
 func (s *Store) Delete(_ context.Context, id string) bool {
+	if s.isUnknown(id) && !s.cfg.Router.Elsewhere(id) {
+		return s.deleteUnknown(id)
+	}
 	z := s.seize(id, func(z *sleeper) bool { return z.problem != nil || names.IsWorld(id) })
 	if z == nil {
 		return false

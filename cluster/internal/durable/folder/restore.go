@@ -7,9 +7,11 @@ import (
 	"os"
 	"runtime"
 	"sync"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -89,7 +91,13 @@ func (s *Store) restore(id string) *matchfile.File {
 	var err error
 	result, over := s.cfg.Results.Get(id)
 	switch {
-	case over && (f.Unreadable == nil || !result.Rank().Lost()):
+	case over && result.Rank().Lost() && isDiskError(f): // nothing is removed of which there is no copy
+		s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)
+	case over:
+		if result.Rank().Lost() && f.Unreadable != nil {
+			file, _ := os.ReadFile(s.path(id)) // it has just been read
+			s.SetAside(id, file, f.Unreadable)
+		}
 		s.cfg.Results.Republish(id) // the file is removed last, so the result may not be in the webhook's spool
 		s.Remove(id)
 	case f.Status == "" && !s.cfg.Peers.Alone(): // it may be no more than the marker of a match that is elsewhere
@@ -97,6 +105,7 @@ func (s *Store) restore(id string) *matchfile.File {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.unknown[id] = true // it is not announced, so a record, a result or a row comes first
+		s.work.Go(func() { s.resolveUnknown(id) })
 	case isDiskError(f): // waking it reads it again
 		s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)
 		s.restoreSleeper(id, f)
@@ -174,6 +183,44 @@ func (s *Store) load(id string, image []byte, known admin.Match) *matchfile.File
 		s.SetAside(id, image, fmt.Errorf("intact only up to tick %d: %w", f.LastTick(), f.Damage))
 	}
 	return f
+}
+
+// resolveUnknown stops a file that says nothing from standing for its match, once the disk yields the file or another
+// node answers for the match.
+func (s *Store) resolveUnknown(id string) {
+	for range backoff.Attempts(s.life, time.Second, time.Minute) {
+		if !s.isUnknown(id) || s.isStopped() {
+			return
+		}
+		if f := s.load(id, nil, admin.Match{}); f == nil || f.Status != "" {
+			s.Disown(id)
+			s.restore(id) // which may find it unknown again
+			return
+		}
+		if taken, _ := s.cfg.Inquiry.Ask(s.life, id, nil); taken {
+			s.mu.Lock()
+			delete(s.unknown, id)
+			s.mu.Unlock()
+		}
+	}
+}
+
+func (s *Store) isUnknown(id string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unknown[id]
+}
+
+// deleteUnknown gives up a file that says nothing, and keeps a copy. It reports false if the disk does not yield one.
+func (s *Store) deleteUnknown(id string) bool {
+	file, err := s.readLog(id)
+	if err != nil {
+		return false
+	}
+	s.SetAside(id, file, errors.New("an operator has deleted it"))
+	s.Remove(id)
+	s.Disown(id)
+	return true
 }
 
 // diskError says why the disk does not yield a file. The next attempt may succeed.

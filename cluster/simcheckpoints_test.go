@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
@@ -98,8 +100,11 @@ func TestSimWorldSleepsThroughDaysAndVersions(t *testing.T) {
 			if err != nil {
 				w.t.Fatal(err)
 			}
-			list, err := durable.CheckStore(context.Background(), db, w.games)
-			if _ = db.Close(); err != nil || len(list) != 1 || list[0].Err == nil {
+			var list []error
+			err = durable.EachRow(context.Background(), db, w.games, func(_ string, f *matchfile.File) {
+				list = append(list, f.Check(host.Games(w.games)))
+			})
+			if _ = db.Close(); err != nil || len(list) != 1 || list[0] == nil {
 				w.fail("the check before the deploy: %+v, %v", list, err)
 			}
 		}

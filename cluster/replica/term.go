@@ -35,8 +35,9 @@ func (s *Standby) upgrades() bool { return s.def.Version != s.header.Version }
 
 // adopt notes that what is held is the owner's, byte by byte: by a message that continues from its hash.
 func (s *Standby) adopt() {
-	if s.head.Version != s.header.Version || s.head.Format != s.header.Format ||
-		s.head.Outbox != s.header.Outbox || s.head.LargeSaves != s.header.LargeSaves || s.rules.New == nil {
+	was, is := &s.head, &s.header
+	if was.Version != is.Version || was.Format != is.Format || was.Outbox != is.Outbox ||
+		was.LargeSaves != is.LargeSaves || was.SeatHold != is.SeatHold || s.rules.New == nil {
 		s.core = nil // of other rules
 	}
 	s.head, s.rules = s.header, s.def
@@ -58,7 +59,7 @@ func (s *Standby) tryLoad(from uint32) error {
 	return err
 }
 
-// upgrade gives a Handover the version and the format of its core. The state has another hash now, and the known hashes
+// upgrade gives a Handover the header of its core. The state has another hash now, and the known hashes
 // are of states that this core cannot have.
 func (h *Handover) upgrade(core *loop.Core) error {
 	saved, err := save(core)
@@ -67,8 +68,8 @@ func (h *Handover) upgrade(core *loop.Core) error {
 	}
 	now := core.Header()
 	h.Hash, h.Inexact = loop.StateHash(saved), h.Inexact && h.Header.Version == now.Version
-	h.Header.Version, h.Header.Format = now.Version, now.Format
-	h.Header.Store, h.Header.Outbox, h.Header.LargeSaves = now.Store, now.Outbox, now.LargeSaves
+	now.Epoch = h.Header.Epoch
+	h.Header = now
 	h.History = History{}
 	h.History.Put(h.Tick, h.Hash)
 	return nil

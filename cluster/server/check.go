@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/contract"
 	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/rehearsal"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/cluster/internal/text"
 )
@@ -26,44 +30,108 @@ func (c *Call) parseNode(arguments int) (args []string, cfg cluster.Config, err 
 	return args, cfg, err
 }
 
-// checkMatches lists the matches in a data folder and a store that this program's games could not continue.
+// checkMatches tries this program's games on the matches and saves in a data folder and a store.
 func checkMatches(c *Call) error {
+	var files []string
+	for len(c.Args) > 0 && !strings.HasPrefix(c.Args[0], "-") {
+		files, c.Args = append(files, c.Args[0]), c.Args[1:]
+	}
+	if err := c.checkConstants(files); err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(c.Args, isHelpFlag) {
+		if done, err := c.delegate(""); done || err != nil {
+			return err
+		}
+	}
+	strict := c.Flags.Bool("strict", false, "exit with 1 for warnings too")
 	_, cfg, err := c.parseNode(0)
 	if err != nil {
 		return err
 	}
-	var shared []cluster.StoredMatch
-	if cfg.Store != "" && !strings.EqualFold(cfg.Store, "off") {
-		if shared, err = checkStore(c.Context, cfg); err != nil {
-			return fmt.Errorf("--store: %w", err)
-		}
-	} else if cfg.Data == "" {
-		return errors.New("--data DIR is required, or --store DATABASE")
+	report, err := rehearse(c.Context, cfg)
+	if err != nil {
+		return err
 	}
-	return c.reportMatches(cfg.Data, cfg, shared...)
+	for _, line := range report.Lines() {
+		fmt.Fprintln(c.Stdout, escapeControls(line))
+	}
+	verdict, err := report.Verdict(*strict)
+	if err != nil {
+		return Failure(err)
+	}
+	_, err = fmt.Fprintln(c.Stdout, verdict)
+	return err
 }
 
-func checkStore(ctx context.Context, cfg cluster.Config) (list []cluster.StoredMatch, err error) {
-	db, err := store.OpenAsIs(cfg.Store)
+// checkConstants fails if an enum has been renumbered since the versions that some files of "types" describe.
+func (c *Call) checkConstants(files []string) error {
+	failed := false
+	for _, file := range files {
+		old, err := c.readContract(file, "")
+		if err != nil {
+			return fmt.Errorf("%s: %v", file, err) // without the exit code of a game's program
+		}
+		current, err := c.currentContract(old.Game)
+		if err != nil {
+			return fmt.Errorf("the current version: %v", err)
+		}
+		lines, known := contract.Renumbered(old, current)
+		if !known {
+			return fmt.Errorf("%s: only the overtime command reads constants; use it for this file and this check", file)
+		}
+		for _, line := range lines {
+			failed = true
+			fmt.Fprintln(c.Stdout, escapeControls(fmt.Sprintf("since %s version %d: %s", old.Game, old.Version, line)))
+		}
+	}
+	if failed {
+		return Failure(errors.New("stored values would be misread: give those constants their old values"))
+	}
+	return nil
+}
+
+// rehearse changes nothing, so a server may be using the folder and the store.
+func rehearse(ctx context.Context, cfg cluster.Config) (*rehearsal.Report, error) {
+	report, address := rehearsal.NewReport(cfg.Games), store.Choose(cfg.Store, cfg.Data, false)
+	if address == "" && cfg.Data == "" {
+		return nil, errors.New("--data DIR is required, or --store DATABASE")
+	}
+	if cfg.Data != "" {
+		if err := durable.Each(cfg.Data, cfg.Games, report.Match); err != nil {
+			return nil, fmt.Errorf("--data: %w", err)
+		}
+	}
+	if address == "" || cfg.Store == "" && !isFile(address) {
+		return report, nil
+	}
+	db, err := store.OpenAsIs(address)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("--store: %w", err)
 	}
 	defer db.Close()
-	checked, err := durable.CheckStore(ctx, db, cfg.Games)
-	for _, x := range checked {
-		list = append(list, cluster.StoredMatch{ID: x.Match, Game: x.Game, Version: x.Version, Err: x.Err})
+	err = durable.EachRow(ctx, db, cfg.Games, report.Match)
+	if err == nil {
+		err = report.Saves(func(name string, limit int) (map[string][]byte, error) {
+			return db.SampleSaves(ctx, name, limit)
+		})
 	}
-	return list, err
+	if err != nil {
+		return nil, fmt.Errorf("--store: %w", err)
+	}
+	return report, nil
 }
 
-// reportMatches checks a data folder, unless that is "", and prints the outcome together with that of other matches.
-func (c *Call) reportMatches(data string, cfg cluster.Config, list ...cluster.StoredMatch) (err error) {
-	if data != "" {
-		inFolder, err := cluster.CheckMatches(data, cfg.Games)
-		if err != nil {
-			return fmt.Errorf("--data: %w", err)
-		}
-		list = append(list, inFolder...)
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// reportMatches prints the matches in a data folder that this program cannot load.
+func (c *Call) reportMatches(data string, cfg cluster.Config) error {
+	list, err := cluster.CheckMatches(data, cfg.Games)
+	if err != nil {
+		return fmt.Errorf("--data: %w", err)
 	}
 	failed := 0
 	for _, m := range list {

@@ -164,6 +164,7 @@ var rules = map[string]rule{
 		"cluster/member",
 	}, not: []string{"net"}},
 	"cluster/internal/durable/folder": {own: []string{
+		"cluster/internal/backoff",
 		"cluster/admin", "cluster/directory", "cluster/internal/disk", "cluster/internal/durable/inquiry",
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/peers",
@@ -246,7 +247,7 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster": {own: []string{
-		"cluster/internal/names", "cluster/internal/worlds",
+		"cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds
 		"cluster/internal/devtools/playback",
 		"cluster/internal/files",
@@ -275,12 +276,15 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 
+	"cluster/internal/rehearsal": {own: []string{"cluster/internal/host", "cluster/internal/matchfile",
+		"cluster/internal/sandbox", "game", "game/journal", "game/loop"}, not: []string{"net", "os"}},
+
 	"cluster/internal/contract": {own: []string{"game"}, not: remote},
 	"cluster/internal/rowtypes": {own: []string{"game", "game/loop"}, not: remote},
 
 	"cluster/server": {own: []string{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
-		"cluster/internal/contract", "cluster/internal/durable",
+		"cluster/internal/contract", "cluster/internal/durable", "cluster/internal/rehearsal",
 		"cluster/internal/hugepages", "cluster/internal/rowtypes", "cluster/internal/text", "game",
 		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store",
 	}, not: []string{"os/exec"}},

@@ -2,6 +2,7 @@ package gametest
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -134,6 +135,13 @@ func resume(def game.Def, k *Saved) (*Sim, error) {
 	s.seats = make([]seat, len(k.Players))
 	for _, p := range k.Players {
 		s.numbers = max(s.numbers, p.Number)
+	}
+	if m, ok := s.Match.(game.Migrator); ok && setup.Saved != 0 {
+		change := game.Migration{From: k.Version, To: def.Version, Hz: cmp.Or(k.Setup.Hz, s.Setup.Hz)}
+		m.Migrate(&game.Tick{N: s.Tick, Rand: &s.rand, Players: s.Players, Host: s}, change)
+	}
+	if s.Ended || len(s.Kicked) > 0 {
+		return nil, errors.New("a migration must not end the round or kick a player; start a timer for that")
 	}
 	s.Collect()
 	return s, nil

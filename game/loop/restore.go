@@ -25,6 +25,12 @@ const maxLostMessages = 1 << 20
 // Header returns how a journal that continues from this state begins. Its settings must not be changed.
 func (c *Core) Header() journal.Header { return c.head }
 
+// NextPlayer returns the number of the next player who joins.
+func (c *Core) NextPlayer() uint32 { return c.lastNum + 1 }
+
+// Calls returns the pending calls, which must not be changed. The slice is valid until the next Apply.
+func (c *Core) Calls() []Call { return c.progress.Calls }
+
 // RoundEnded reports whether the last tick ended a round or the match.
 func (c *Core) RoundEnded() bool { return c.ended || c.stopped }
 

@@ -2,32 +2,127 @@ package loop
 
 import (
 	"fmt"
+	"math"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// Upgrade builds a match from a state that another version of its rules saved. head says how the match began under that
-// version; the core's header names def's, and so does the journal that goes on from it. Nothing that the other version journaled
-// can be applied to this core. Errors: the definition is of another game, its Loads does not name the version, or Load
-// refuses the state. Rules that panic let the panic through.
+// Upgrade builds a match from a state that this or another version of its game has saved. head is the header under that
+// version. The core's header names def's version, and so does the journal that follows: nothing that the other version
+// has journaled leads to the same hashes. If the version changes, a world gets def's seats, tick rate and, if def has
+// one, its seat hold; then a game.Migrator runs.
+//
+// Errors: the definition is of another game, its Loads does not name the version, Load refuses the state, or the
+// migration does what it must not. A panic of the game is not recovered.
 func Upgrade(def game.Def, head journal.Header, state []byte) (*Core, error) {
-	if def.Name != head.Game || !def.CanLoad(head.Version) {
+	return loadSaved(def, head, state, func(*Core) {})
+}
+
+// Wake is Upgrade for a match that has slept for some time, which passes before the version changes; see Core.Sleep.
+func Wake(def game.Def, head journal.Header, state []byte, slept time.Duration) (*Core, error) {
+	n := min(max(math.Round(slept.Seconds()*float64(head.Hz)), 0), math.MaxUint32)
+	return loadSaved(def, head, state, func(c *Core) { c.Sleep(uint32(n)) })
+}
+
+// loadSaved calls catchUp with a core that has the state and still the saved header.
+func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*Core)) (*Core, error) {
+	if def.Name != saved.Game || !def.CanLoad(saved.Version) {
 		return nil, fmt.Errorf("the match runs game %s version %d, which game %s version %d cannot load",
-			head.Game, head.Version, def.Name, def.Version)
+			saved.Game, saved.Version, def.Name, def.Version)
 	}
-	saved := head.Version
-	head.Version = def.Version
+	head := headerUnder(def.WithDefaults(), saved)
 	c, err := NewCore(def, head)
 	if err != nil {
 		return nil, err
 	}
-	if saved != def.Version {
-		c.savedBy = saved
+	if saved.Version != def.Version {
+		c.savedBy = saved.Version
 	}
 	err = c.Load(state)
 	c.savedBy = 0 // what follows is saved by def
-	return c, err
+	if err != nil {
+		return c, err
+	}
+	c.head = saved
+	catchUp(c)
+	c.head = head
+	if saved.Version == def.Version {
+		return c, nil
+	}
+	c.convertTicks(saved.Hz)
+	return c, c.migrate(game.Migration{From: saved.Version, To: def.Version, Hz: saved.Hz})
+}
+
+// headerUnder returns the header with which a match continues under a definition.
+func headerUnder(def game.Def, h journal.Header) journal.Header {
+	if h.World && h.Version != def.Version {
+		h.SeatHold = game.ConvertTicks(h.SeatHold, h.Hz, def.Hz)
+		if def.SeatHold > 0 {
+			h.SeatHold = uint32(def.SeatHold * def.Hz)
+		}
+		if h.Pause > 0 {
+			h.Pause = int32(game.ConvertTicks(uint32(h.Pause), h.Hz, def.Hz))
+		}
+		h.Seats, h.Hz, h.Every = def.Seats, def.Hz, min(def.Every, def.Hz)
+	}
+	h.Version = def.Version
+	return h
+}
+
+// convertTicks keeps the core's deadlines at the same number of seconds from now, after a change of the tick rate.
+func (c *Core) convertTicks(oldHz int) {
+	if oldHz == c.head.Hz {
+		return
+	}
+	past := func(tick *uint32) { // 0 means never
+		if *tick != 0 {
+			*tick = max(1, c.tick-min(c.tick, game.ConvertTicks(c.tick-*tick, oldHz, c.head.Hz)))
+		}
+	}
+	for _, p := range c.players {
+		past(&p.gone)
+		past(&p.out.overSince)
+	}
+	for i := range c.arrivals.inbound {
+		past(&c.arrivals.inbound[i].tick)
+	}
+	for i := range c.progress.Calls {
+		call := &c.progress.Calls[i]
+		if age := c.tick - call.Tick; call.Timeout > age {
+			call.Timeout = age + game.ConvertTicks(call.Timeout-age, oldHz, c.head.Hz)
+		}
+	}
+	if c.until > c.tick {
+		c.until = c.tick + game.ConvertTicks(c.until-c.tick, oldHz, c.head.Hz)
+	}
+	c.savedFor = 0
+}
+
+// migrate runs a game.Migrator. Its log lines are printed if the match continues from this core.
+func (c *Core) migrate(m game.Migration) error {
+	w, ok := c.world.(game.Migrator)
+	if !ok {
+		return nil
+	}
+	c.seats = c.Players()
+	c.t = game.Tick{N: c.tick, Rand: &c.rand, Players: c.seats, Host: host{c}}
+	stopped := c.stopped
+	c.log.on = true
+	w.Migrate(&c.t, m)
+	c.t, c.log.on, c.savedFor = game.Tick{}, false, 0
+	if c.ended || c.stopped != stopped || len(c.removed) > 0 {
+		return fmt.Errorf("game %s: a migration must not end the round or kick a player; start a timer for that",
+			c.def.Name)
+	}
+	return nil
+}
+
+// keepsLaterFields reports whether the game holds fields of a later version, which must outlast the round.
+func (c *Core) keepsLaterFields() bool {
+	w, ok := c.world.(interface{ KeepsLaterFields() bool })
+	return ok && w.KeepsLaterFields()
 }
 
 // Raise changes the match to a later format with an outbox, and with large saves if the game has them by now. It

@@ -23,6 +23,8 @@ func (*match) Load([]byte) error               { return errBrowser }
 func (*Tick) send(game.Channel, any)           {}
 func (*Tick) encodeResult(any) []byte          { return nil }
 func (*match) runHandlers(*game.Tick)          {}
+func (*match) dropUnsaved()                    {}
+func (*server) lastMigration() uint32          { return 0 }
 func (*match) answerRefused()                  {}
 func (*match) carryOver([]byte) error          { return nil }
 func (*Tick) call(service, any, []byte)        {}

@@ -43,6 +43,10 @@ func (p *program) declareHandlers(def *game.Def) error {
 				return err
 			}
 			continue
+		case h.trigger == onMigration:
+			if err := p.declareMigration(h.migration, path); err != nil {
+				return err
+			}
 		case h.trigger == onTimer:
 			p.timers[h.argument] = h.name
 		case h.trigger == onOutcome:

@@ -8,7 +8,8 @@ import (
 )
 
 // A Handler is a typed callback for a game with the state S. [Command], [Request] and [Await] create the handlers for
-// Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival] and [Sees] create those for Rules.Handlers.
+// Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival], [Sees] and [Migration] create those for
+// Rules.Handlers.
 type Handler[S any] struct {
 	_ [0]*S // so that the handlers of different games do not convert into each other
 	callback
@@ -27,19 +28,21 @@ type callback struct {
 	answer      func(s unsafe.Pointer, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
 	transfer    func(s unsafe.Pointer, t *Tick, data []byte, event any)                // likewise
 	sees        seesFunc                                                               // likewise
+	migration   *migration                                                             // likewise
 }
 
 // trigger is what a Handler reacts to.
 type trigger string
 
 const (
-	onCommand trigger = "command"
-	onService trigger = "service"
-	onTimer   trigger = "timer"
-	onMethod  trigger = "method"
-	onOutcome trigger = "outcome of transfer"
-	onArrival trigger = "arrival of transfer"
-	onSight   trigger = "Sees for"
+	onCommand   trigger = "command"
+	onService   trigger = "service"
+	onTimer     trigger = "timer"
+	onMethod    trigger = "method"
+	onOutcome   trigger = "outcome of transfer"
+	onArrival   trigger = "arrival of transfer"
+	onMigration trigger = "migration"
+	onSight     trigger = "Sees for"
 )
 
 // Command declares a command that players can send, with an argument of type A. Use struct{} if it needs none. The name

@@ -70,7 +70,9 @@ func isJSON(b []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(b, " \t\r\n")
 
 var errDamaged = errors.New("the saved state is damaged")
 
-func (f *format) load(b []byte, p unsafe.Pointer) error {
+func (f *format) load(b []byte, p unsafe.Pointer) error { return f.loadWith(b, p, nil) }
+
+func (f *format) loadWith(b []byte, p unsafe.Pointer, x *exchange) error {
 	s, d := f.schema, decoder{}
 	var same bool
 	if d.data, same = bytes.CutPrefix(b, f.header); !same {
@@ -85,6 +87,7 @@ func (f *format) load(b []byte, p unsafe.Pointer) error {
 	if check.skip(s); check.finish() != nil { // first, so that damage changes and allocates nothing
 		return check.err
 	}
+	d.exchange = x
 	d.value(s, p)
 	return d.err
 }
@@ -110,10 +113,13 @@ type schema struct {
 	fields    []*schema
 	key, elem *schema
 	length    int
+	encoded   []byte // of a field: its schema, as it was saved
 
-	target *node // nil: the value is skipped
-	offset uintptr
-	path   string
+	target  *node // nil: the value is skipped
+	offset  uintptr
+	path    string
+	role    int      // of a field; see field.identityRole
+	missing []*field // of a struct: the target's fields that were not saved
 }
 
 // bind connects a saved type with the type that it is loaded into.
@@ -155,10 +161,15 @@ func (s *schema) bindFields(n *node, path string) error {
 	for _, saved := range s.fields {
 		if f := byName[saved.name]; f != nil {
 			delete(byName, saved.name)
-			saved.offset = f.offset
+			saved.offset, saved.role = f.offset, f.identityRole()
 			if err := saved.bind(f.node, path+"."+f.name); err != nil {
 				return err
 			}
+		}
+	}
+	for i := range n.fields {
+		if byName[n.fields[i].savedName()] != nil {
+			s.missing = append(s.missing, &n.fields[i])
 		}
 	}
 	return nil
@@ -166,8 +177,9 @@ func (s *schema) bindFields(n *node, path string) error {
 
 // decoder reads from the front of data. After the first error, it reads only zeros.
 type decoder struct {
-	data []byte
-	err  error
+	data     []byte
+	err      error
+	exchange *exchange // may be nil
 }
 
 func (d *decoder) fail(err error) {
@@ -250,8 +262,9 @@ func (d *decoder) schema(depth int) *schema {
 		s.kind, s.length = reflect.Struct, d.count(len(d.data))
 		for i := 0; i < s.length && d.err == nil; i++ {
 			name := d.sized()
+			from := d.data
 			f := d.schema(depth + 1)
-			f.name = string(name)
+			f.name, f.encoded = string(name), from[:len(from)-len(d.data)]
 			s.fields = append(s.fields, f)
 		}
 		return s
@@ -311,6 +324,9 @@ func (d *decoder) value(s *schema, p unsafe.Pointer) {
 		d.skip(s)
 	case s.kind == reflect.String:
 		*(*string)(p) = string(d.sized())
+	case s.kind == reflect.Struct && d.exchange != nil:
+		d.length(s)
+		d.exchange.structure(d, s, p)
 	case s.kind == reflect.Struct:
 		d.length(s)
 		for _, f := range s.fields {
@@ -327,6 +343,8 @@ func (d *decoder) value(s *schema, p unsafe.Pointer) {
 
 func (d *decoder) container(s *schema, p unsafe.Pointer) {
 	n, length := s.target, d.length(s)
+	enter, leave := d.exchange.elements(s)
+	defer leave()
 	switch {
 	case length < 0:
 		n.value(p).SetZero()
@@ -337,6 +355,7 @@ func (d *decoder) container(s *schema, p unsafe.Pointer) {
 		n.makeMap(p)
 		for ; length > 0 && d.err == nil; length-- {
 			key, value := n.key.alloc(), n.elem.alloc()
+			enter(*d, 0)
 			d.value(s.key, key)
 			d.value(s.elem, value)
 			n.put(p, key, value)
@@ -348,6 +367,7 @@ func (d *decoder) container(s *schema, p unsafe.Pointer) {
 			p = n.makeSlice(p, length)
 		}
 		for i := 0; i < length && d.err == nil; i++ {
+			enter(*d, i)
 			d.value(s.elem, n.index(p, i))
 		}
 	}

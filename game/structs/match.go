@@ -40,7 +40,7 @@ func (r *rules) game() game.Def {
 		return def
 	}
 	def.Kinds, def.New = p.layout.kinds, p.newMatch
-	def.Atomic = true
+	def.Atomic, def.Reversible = true, true
 	return def
 }
 
@@ -89,6 +89,7 @@ type extras struct {
 	seats []seat // ascending by number; nil after loading a state that has none
 
 	deferred deferred
+	release  release
 }
 
 // match implements game.Match.
@@ -97,15 +98,16 @@ type match struct {
 	typed   any            // the same pointer, as that to the game's state
 	*extras                // of that world
 	*program
-	tick   Tick
-	writer writer
-	loaded bool // no tick has run since Load
+	tick    Tick
+	writer  writer
+	loaded  bool   // Rules.Loaded has yet to run
+	foreign []byte // the state that was just loaded, if it has other fields than this version's
 }
 
 func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 	m := &match{program: p}
 	m.typed, m.state, m.extras = p.rules.newWorld()
-	m.seats = []seat{}
+	m.seats, m.release.Highest = []seat{}, p.lastMigration()
 	if setup.Hz == 0 {
 		setup.Hz = p.rules.Def.WithDefaults().Hz
 	}
@@ -134,11 +136,11 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 // Step implements game.Match.
 func (m *match) Step(t *game.Tick) {
 	m.tick.Tick = t
-	if m.loaded && m.rules.Loaded != nil {
-		m.rules.Loaded(m.state)
-		m.layout.root.round(m.state, &m.writer.maps) // as after Start
+	if m.loaded {
+		m.foreign = nil
+		m.dropUnsaved()
+		m.runLoaded()
 	}
-	m.loaded = false
 	for i := range t.Events {
 		m.event(&t.Events[i])
 	}
@@ -165,6 +167,14 @@ func (m *match) Step(t *game.Tick) {
 			m.seats = append(m.seats, seat{p.Number, p.Team})
 		}
 	}
+}
+
+func (m *match) runLoaded() {
+	if m.rules.Loaded != nil {
+		m.rules.Loaded(m.state)
+		m.layout.root.round(m.state, &m.writer.maps) // as after Start
+	}
+	m.loaded = false
 }
 
 // seated reports whether a player has joined.

@@ -63,12 +63,14 @@ func (m *match) carryOver(previous []byte) error {
 		return nil
 	}
 	_, old, extras := m.rules.newWorld()
-	if err := m.format.load(previous, old); err != nil {
+	if err := m.formatFor(previous).load(previous, old); err != nil {
 		return err
 	}
 	for _, f := range m.kept {
 		f.value(unsafe.Add(m.state, f.offset)).Set(f.value(unsafe.Add(old, f.offset)))
 	}
 	m.deferred.LastTimer, m.deferred.Refused = extras.deferred.LastTimer, extras.deferred.Refused
+	m.release = extras.release
+	m.release.Timers, m.release.NewRound = nil, len(m.release.Fields) > 0
 	return nil
 }

@@ -33,8 +33,8 @@ type Rules[S any] struct {
 	Start func(s *S, setup game.Setup) error
 
 	// Loaded brings a saved state up to date, for example with this version's map or prices. It runs before everything
-	// else in the first tick after a load. Servers load states at any time, and replicas at different ticks, so Loaded
-	// must not change a state that is already up to date. With Def.Exact, gametest.Check verifies that.
+	// else after a load. Servers load states at any time, and replicas at different ticks, so Loaded must not change a
+	// state that is already up to date. With Def.Exact, gametest.Check verifies that. See also [Migration].
 	Loaded func(s *S)
 
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
@@ -48,7 +48,7 @@ type Rules[S any] struct {
 	Commands []Handler[S]
 
 	// Handlers lists all other handlers: [Answer] for services, [Timer] for timers, [Handle] for methods, [Outcome] and
-	// [Arrival] for transfers, and [Sees] for visibility.
+	// [Arrival] for transfers, [Sees] for visibility, and [Migration] for a new version.
 	Handlers []Handler[S]
 
 	// Input applies each player's input; see [Input].

@@ -21,6 +21,7 @@ func (t *Tick) readSave(player uint32, save any) error {
 	if err := checkJSON(reflect.TypeOf(save), "save", nil); err != nil {
 		panic(err)
 	}
+	t.server.saveTypes.LoadOrStore(reflect.TypeOf(save), true)
 	if data := t.Tick.Saved(player); len(data) > 0 && decodeStored(data, save) != nil {
 		return errSaveUnreadable
 	}

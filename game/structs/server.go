@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"sync"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -17,18 +18,23 @@ const inBrowser = false
 
 // server is the part of a program that prediction does without.
 type server struct {
-	format    *format
-	wire      wireTypes
-	messages  map[reflect.Type]string // names
-	arguments map[string]reflect.Type // by command
-	services  map[string]reflect.Type // requests, by service
-	timers    map[reflect.Type]string // names of their events
-	transfers []string                // that the game sends
-	kept      []field                 // of the state, from one round to the next
+	format     *format
+	full       *format      // with the extras that format lacks; see release
+	defers     bool         // format has the extra deferred
+	migrations []*migration // by version
+	wire       wireTypes
+	messages   map[reflect.Type]string // names
+	arguments  map[string]reflect.Type // by command
+	services   map[string]reflect.Type // requests, by service
+	timers     map[reflect.Type]string // names of their events
+	transfers  []string                // that the game sends
+	saveTypes  *sync.Map               // pointers to the types of saves that the game has used, as keys
+	kept       []field                 // of the state, from one round to the next
 }
 
-func (p *program) prepareServer(def *game.Def) (err error) {
+func (p *program) prepareServer(def *game.Def) error {
 	r := &p.rules
+	p.saveTypes = new(sync.Map)
 	if p.layout.near && def.Near == (game.Interest{}) {
 		return errors.New(
 			"a list is tagged near, but Def.Near is unset; set it like game.Interest{Cell: 800, Reach: 600}")
@@ -37,20 +43,10 @@ func (p *program) prepareServer(def *game.Def) (err error) {
 		return errors.New(`a list is tagged near, but players have no viewpoint; show a struct for each player ` +
 			`with a field like Number uint32 show:"player" and numbers named X and Y, or set Rules.Look`)
 	}
-	// The seats are saved as one more field of the state, so that states of Save and of Rules load into each other.
-	root := *p.layout.state
-	seats, _ := describe(reflect.TypeFor[[]seat](), "", nil) // the type is supported
-	offset := r.extrasOffset + unsafe.Offsetof(extras{}.seats)
-	root.fields = append(slices.Clip(root.fields), field{node: seats, name: "$seats", offset: offset})
 	if err := errors.Join(p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
 	}
-	if len(p.timers)+len(p.services)+len(p.transfers) > 0 {
-		later, _ := describe(reflect.TypeFor[deferred](), "", nil) // the type is supported
-		offset = r.extrasOffset + unsafe.Offsetof(extras{}.deferred)
-		root.fields = append(root.fields, field{node: later, name: "$deferred", offset: offset})
-	}
-	if p.format, err = newFormat(&root, root.typ.Name()); err != nil {
+	if err := p.declareFormats(); err != nil {
 		return err
 	}
 	p.wire, p.messages, p.arguments = wireTypes{}, map[reflect.Type]string{}, map[string]reflect.Type{}
@@ -68,6 +64,31 @@ func (p *program) prepareServer(def *game.Def) (err error) {
 	def.TypeScript, def.TypeInfo = p.typeScript, p.typeInfo()
 	def.ClientTypes = p.clientTypes
 	return nil
+}
+
+// declareFormats saves the extras as further fields of the state, so that states of Save and of Rules load into each
+// other.
+func (p *program) declareFormats() (err error) {
+	extra := func(name string, t reflect.Type, offset uintptr) field {
+		n, _ := describe(t, "", nil) // the type is supported
+		return field{node: n, name: name, offset: p.rules.extrasOffset + offset}
+	}
+	full := *p.layout.state
+	full.fields = append(slices.Clip(full.fields),
+		extra("$seats", reflect.TypeFor[[]seat](), unsafe.Offsetof(extras{}.seats)),
+		extra("$deferred", reflect.TypeFor[deferred](), unsafe.Offsetof(extras{}.deferred)),
+		extra("$release", reflect.TypeFor[release](), unsafe.Offsetof(extras{}.release)))
+	plain := full
+	plain.fields = full.fields[:len(full.fields)-1]
+	p.defers = len(p.timers)+len(p.services)+len(p.transfers) > 0
+	if !p.defers {
+		plain.fields = full.fields[:len(full.fields)-2]
+	}
+	if p.format, err = newFormat(&plain, plain.typ.Name()); err != nil {
+		return err
+	}
+	p.full, err = newFormat(&full, full.typ.Name())
+	return err
 }
 
 func (p *program) declareCommands() error {
@@ -266,15 +287,31 @@ func (t *Tick) encodeResult(result any) []byte {
 }
 
 // Save implements game.Match.
-func (m *match) Save(b []byte) []byte { return m.format.save(b, m.state) }
+func (m *match) Save(b []byte) []byte {
+	if m.release.Highest != 0 {
+		return m.full.save(b, m.state)
+	}
+	return m.format.save(b, m.state)
+}
 
 // Load implements game.Match.
 func (m *match) Load(b []byte) error {
-	m.seats, m.deferred, m.loaded = nil, deferred{}, true
-	if isJSON(b) {
+	m.seats, m.deferred, m.release, m.loaded, m.foreign = nil, deferred{}, release{}, true, nil
+	switch {
+	case isJSON(b):
 		return Load(b, m.typed)
+	case !bytes.HasPrefix(b, m.format.header) && !bytes.HasPrefix(b, m.full.header):
+		m.foreign = bytes.Clone(b)
 	}
-	return m.format.load(b, m.state)
+	return m.formatFor(b).load(b, m.state)
+}
+
+// formatFor returns the format that loads a saved state.
+func (s *server) formatFor(b []byte) *format {
+	if bytes.HasPrefix(b, s.format.header) {
+		return s.format
+	}
+	return s.full
 }
 
 // Scores implements game.Scorer.

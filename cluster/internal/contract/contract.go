@@ -33,6 +33,10 @@ type Contract struct {
 
 	// Named has the values whose Go type is a named integer or string, by path. {} stands for the keys of a map.
 	Named map[string]Named `json:"named,omitempty"`
+
+	// Enums has the constants of all enums in the game's module, by Go type, whether or not clients see them. Like
+	// those of Named, they are added by the overtime command.
+	Enums map[string]map[string]string `json:"enums,omitempty"`
 }
 
 // Named is a type that may have constants. A program cannot see those, so the overtime command adds them from the

@@ -16,23 +16,11 @@ import (
 
 // This file works on stored matches without a node.
 
-// Checked is a stored match, as Check finds it.
-type Checked struct {
-	Match, Game string
-	Version     uint32 // of the game that saved it; 0 if the file does not say
-	Err         error  // why the games cannot continue it; nil if they can
-}
-
-func check(id string, f *matchfile.File, games host.Games) Checked {
-	game, version := f.Saver()
-	return Checked{id, game, version, f.Check(games)}
-}
-
-// Check loads the matches in a data folder with some games. It changes nothing, so a server may be using the folder.
-// Of a match that runs in a cluster only the version can be checked.
-func Check(data string, games host.Games) (list []Checked, err error) {
+// Each calls visit for each match in a data folder, as some games would continue it. It changes nothing, so a server
+// may be using the folder. The file of a match that runs in a cluster is only a marker.
+func Each(data string, games host.Games, visit func(id string, f *matchfile.File)) error {
 	if _, err := os.ReadDir(data); err != nil {
-		return nil, err
+		return err
 	}
 	ids, err := folder.IDs(data)
 	for _, id := range ids {
@@ -43,15 +31,14 @@ func Check(data string, games host.Games) (list []Checked, err error) {
 		if err != nil {
 			f.Unreadable = fmt.Errorf("unreadable file: %w", err)
 		}
-		list = append(list, check(id, f.For(games), games))
+		visit(id, f.For(games))
 	}
-	return list, err
+	return err
 }
 
-// CheckStore is Check for the matches in a database.
-func CheckStore(ctx context.Context, db *store.Store, games host.Games) (list []Checked, err error) {
-	err = rows.Each(ctx, db, games, func(id string, f *matchfile.File) { list = append(list, check(id, f, games)) })
-	return list, err
+// EachRow is Each for the matches in a database.
+func EachRow(ctx context.Context, db *store.Store, games host.Games, visit func(id string, f *matchfile.File)) error {
+	return rows.Each(ctx, db, games, visit)
 }
 
 // Upload copies the worlds and sleeping matches of a single node's data folder into a database, and returns their

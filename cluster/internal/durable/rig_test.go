@@ -308,7 +308,7 @@ func (r *rig) rewrite(id string, def game.Def, change func(file []byte) []byte) 
 		row, err := r.db.FindMatch(r.t.Context(), id)
 		r.check(err)
 		row.State = file
-		r.check(r.db.RewriteMatch(r.t.Context(), row))
+		r.check(r.db.RewriteMatch(r.t.Context(), row, time.Time{}))
 	}
 	r.start(def)
 	return file

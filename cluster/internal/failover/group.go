@@ -38,6 +38,7 @@ type group struct {
 	running          *host.Match       // owner: the match; nil otherwise
 	source           *replica.Source   // owner: the journal's way out
 	standby          *replica.Standby  // follower: the copy
+	rollback         uint32            // see introduction
 	config           host.Origin       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
 	stepped          time.Time         // follower: when its last tick came, about when the owner stepped it

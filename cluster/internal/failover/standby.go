@@ -7,13 +7,27 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/replica"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// encodeOrigin returns what goes to the standby with the journal.
+// introduction is what goes to the standby with the journal.
+type introduction struct {
+	host.Origin
+	Rollback uint32 `json:"rollback,omitempty"` // game.Def.OldestRollback of the owner
+}
+
 func (g *group) encodeOrigin() []byte {
-	b, _ := json.Marshal(&g.config) // it was decoded, so it encodes
+	b, _ := json.Marshal(introduction{g.config, g.rollback}) // it was decoded, so it encodes
+	if len(b) > replica.MaxConfig {                          // the match may have begun without it
+		b, _ = json.Marshal(g.config)
+	}
 	return b
+}
+
+// loading is replica.StandbyConfig.Game, which is called while the Begin that has set g.config is received.
+func (g *group) loading(name string, version uint32) (game.Def, bool) {
+	return g.f.host.Loading(name, version, g.rollback, g.config.Spec)
 }
 
 // startFollowing begins to take the journal of a term. A copy of an earlier one is kept: the owner finds out whether it is of use.
@@ -27,7 +41,7 @@ func (g *group) startFollowing(term uint32) {
 	var err error
 	g.copied.Store(true)
 	g.standby, err = replica.NewStandby(replica.StandbyConfig{
-		Match: g.match, Game: g.f.host.Loading, Stats: &g.f.replicas, Format: g.f.scheduler.Format,
+		Match: g.match, Game: g.loading, Stats: &g.f.replicas, Format: g.f.scheduler.Format,
 	})
 	if err != nil {
 		g.f.log.Error("standby cannot replicate the match", "match", g.match, "err", err)
@@ -46,12 +60,12 @@ func (g *group) follow(from string, m *replica.Message) {
 		return
 	}
 	if m.Kind == replica.KindBegin {
-		var config host.Origin // a new one: a match that this node hands out shares what it was made from
-		if json.Unmarshal(m.Config, &config) != nil {
+		var in introduction // a new one: a match that this node hands out shares what it was made from
+		if json.Unmarshal(m.Config, &in) != nil {
 			g.f.malformed.Add(1)
 			return
 		}
-		g.config = config
+		g.config, g.rollback = in.Origin, in.Rollback
 	} else {
 		g.stepped = time.Now()
 	}

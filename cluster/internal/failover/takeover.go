@@ -11,7 +11,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/guard"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/cluster/replica"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -165,9 +164,9 @@ func (g *group) continueMatch(r guard.Record) error {
 	if err != nil {
 		return err
 	}
-	def, ok := g.f.host.Loading(over.Header.Game, over.Header.Version)
-	if !ok {
-		return replica.ErrGame
+	def, err := g.f.host.Games().Find(over.Header.Game)
+	if err != nil {
+		return err
 	}
 	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped}
 	g.config = g.config.WithToken(core.Header().Format)

@@ -24,14 +24,20 @@ func (l Games) Find(name string) (game.Def, error) {
 	return game.Def{}, fmt.Errorf("%w: %.40q (this node has %s)", admin.ErrGame, name, strings.Join(names, ", "))
 }
 
-// Loading finds the rules for a match of another node: of the version that it has, or of another one that loads its states.
-func (l Games) Loading(name string, version uint32) (game.Def, bool) {
-	for _, g := range l {
-		if g.Name == name && g.CanLoad(version) {
-			return g, true
-		}
+// Loading returns the definition with which loop.Upgrade takes over a match that was created from spec. version runs
+// the match or has stored it, and rollback is that version's game.Def.OldestRollback. Loading reports false if there is
+// no such game, or if it neither loads that version nor may take the match back.
+func (l Games) Loading(name string, version, rollback uint32, spec admin.MatchSpec) (game.Def, bool) {
+	def, err := l.Find(name)
+	if err != nil || def.Name != name {
+		return game.Def{}, false
 	}
-	return game.Def{}, false
+	if def.Reversible && rollback != 0 && rollback <= def.Version && def.Version < version {
+		def.Loads = []uint32{version}
+	}
+	def.Seats, def.Hz = cmp.Or(spec.Seats, def.Seats), cmp.Or(spec.TickHz, def.Hz)
+	def.SeatHold = cmp.Or(spec.SeatHoldSeconds, def.SeatHold)
+	return def, def.CanLoad(version)
 }
 
 // SaveName returns the name under which a game's saves are stored. The store calls it their game.

@@ -119,7 +119,7 @@ func (h *Host) describe(m *Match) admin.Match {
 		ID: i.ID, Game: i.Game, State: i.Phase.String(), Paused: i.Paused, Epoch: i.Epoch, Tick: i.Tick, TickHz: i.Hz, Round: i.Round,
 		Seats: i.Seats, Players: i.Taken, Online: i.Online, Owner: h.cfg.Peers.ID(), Scores: i.Scores, Labels: m.Labels,
 		Started: i.Started.UTC().Round(time.Millisecond), Result: asJSON(i.Result), Version: m.Header().Version,
-		Name: m.Config().Name, World: m.Config().World,
+		Name: m.Config().Name, World: m.Config().World, Rollback: m.Config().Game.OldestRollback(),
 	}
 	if out.Scores == nil {
 		out.Scores = []loop.PlayerScore{}

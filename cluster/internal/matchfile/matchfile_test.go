@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/blockfile"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -46,11 +47,7 @@ func adderGame(factor int) game.Def {
 	}
 }
 
-type games []game.Def
-
-func (g games) Loading(name string, version uint32) (game.Def, bool) {
-	return g[0], g[0].Name == name && g[0].CanLoad(version)
-}
+type games = host.Games
 
 const sampleTicks = 50
 

@@ -7,11 +7,14 @@ import (
 	"log/slog"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/blockfile"
 	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -24,8 +27,8 @@ const (
 
 // Games are the games of a program.
 type Games interface {
-	// Loading returns the game that continues a match of a version.
-	Loading(name string, version uint32) (game.Def, bool)
+	// Loading returns the definition that takes over a match; see host.Games.Loading.
+	Loading(name string, version, rollback uint32, spec admin.MatchSpec) (game.Def, bool)
 }
 
 // Unloadable is the error for an intact state that this program cannot load. Another version of it may.
@@ -51,12 +54,16 @@ func (f *File) Game(games Games) (game.Def, error) {
 		return game.Def{}, Unloadable{f.Unreadable}
 	}
 	name, version := f.Saver()
-	def, ok := games.Loading(name, version)
-	if !ok {
-		return def, Unloadable{fmt.Errorf(
-			"this server has no game %s that loads version %d; list that version in Def.Loads", name, version)}
+	def, ok := games.Loading(name, version, f.Match.Rollback, f.Spec)
+	switch {
+	case ok:
+		return def, nil
+	case def.Name != "" && def.Version < version:
+		return def, Unloadable{fmt.Errorf("version %d of game %s does not let version %d take its matches back; "+
+			"start it again, or list it in Def.Loads", version, name, def.Version)}
 	}
-	return def, nil
+	return def, Unloadable{fmt.Errorf(
+		"this server has no game %s that loads version %d; list that version in Def.Loads", name, version)}
 }
 
 // For returns the state from which some games continue: f, or the one that f was made from by Upgrade, if the games
@@ -77,20 +84,21 @@ func (f *File) For(games Games) *File {
 	return earlier
 }
 
-// Rebuild loads the last state and replays the records after it. Under changed game code the replay gives another
-// state, which is still closer to what players saw than the snapshot: their commands and input apply once. If a record
-// cannot be applied, the match continues from the tick before it. log may be nil. The error is an Unloadable.
+// Rebuild loads the last state, lets a sleeping match catch up with the clock, migrates it, and replays the records
+// after it. Under changed game code the replay gives another state, which is still closer to what players saw than the
+// snapshot: their commands and input apply once. If a record cannot be applied, the match continues from the tick
+// before it. log may be nil. The error is an Unloadable.
 func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 	def, err := f.Game(games)
 	if err != nil {
 		return nil, err
 	}
 	log = cmp.Or(log, discard)
-	for records := f.Records; ; {
+	for records := f.recordsFor(def); ; {
 		var core *loop.Core
 		applied, diverged := -1, false
 		err := sandbox.Run(LoadTime, func() (err error) {
-			if core, err = loop.Upgrade(def, f.Header, f.State); err != nil {
+			if core, err = f.load(def); err != nil {
 				return err
 			}
 			for applied = 0; applied < len(records) && !core.Over(); applied++ {
@@ -117,47 +125,79 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 	}
 }
 
-// Prepare completes the configuration of a rebuilt match that is about to continue, and lets one that has slept catch
-// up with the clock. The error is an Unloadable.
-func (f *File) Prepare(cfg *loop.Config, core *loop.Core, games Games) (err error) {
-	if cfg.Game, err = f.Game(games); err != nil {
-		return err
+func (f *File) load(def game.Def) (*loop.Core, error) {
+	if f.Status == Sleeping {
+		return loop.Wake(def, f.Header, f.State, time.Since(f.Time))
 	}
-	cfg.Restored = true
-	if f.Status != Sleeping {
-		cfg.Phase = float64(1+rand.IntN(32)) / 32
-		return nil
-	}
-	ticks := math.Round(time.Since(f.Time).Seconds() * float64(f.Header.Hz))
-	err = sandbox.Run(LoadTime, func() error {
-		core.Sleep(uint32(min(max(ticks, 0), math.MaxUint32)))
-		return nil
-	})
-	if err != nil {
-		return Unloadable{err}
-	}
-	return nil
+	return loop.Upgrade(def, f.Header, f.State)
 }
 
-// Upgrade returns the file of a sleeping match as the games' version saves it, so that the next version need load only
-// that one. The earlier state stays in the file for a rollback. It sets f.Match.Version. The error is an Unloadable.
-func (f *File) Upgrade(games Games) ([]byte, error) {
-	core, err := f.Rebuild(games, nil)
+// recordsFor returns the records that a definition replays. Another version does not get those that confirm saves and
+// events, because they would also confirm those of its migration.
+func (f *File) recordsFor(def game.Def) []journal.Record {
+	if def.Version == f.Header.Version {
+		return f.Records
+	}
+	records := slices.Clone(f.Records)
+	for i := range records {
+		records[i].Events = slices.DeleteFunc(slices.Clone(records[i].Events), func(e journal.Event) bool {
+			return e.Kind == journal.EventStored || e.Kind == journal.EventSpooled
+		})
+	}
+	return records
+}
+
+// Continue is Rebuild for a match that is about to continue, and completes its configuration.
+func (f *File) Continue(cfg *loop.Config, games Games, log *slog.Logger) (*loop.Core, error) {
+	core, err := f.Rebuild(games, log)
 	if err != nil {
 		return nil, err
 	}
-	state, err := Save(core)
+	cfg.Game, _ = games.Loading(f.Header.Game, core.Header().Version, 0, admin.MatchSpec{}) // as it is
+	cfg.Restored = true
+	if f.Status != Sleeping {
+		cfg.Phase = float64(1+rand.IntN(32)) / 32
+	}
+	return core, nil
+}
+
+// Upgrade returns the file of a sleeping match as the games' version saves it after its migrations, so that the next
+// version need load only that one. The earlier state stays in the file for a rollback. It updates f.Description, whose
+// deadline the new version may have changed. The error is an Unloadable.
+func (f *File) Upgrade(games Games) ([]byte, error) {
+	var cfg loop.Config
+	core, err := f.Continue(&cfg, games, nil)
+	if err != nil {
+		return nil, err
+	}
+	var until uint32
+	state, err := sandboxed(func() []byte { until = core.IdleUntil(); return core.Save() })
 	if err != nil {
 		return nil, Unloadable{err}
 	}
 	earlier := AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)
-	header := core.Header()
-	f.Match.Version = header.Version
+	header, m := core.Header(), &f.Match
+	m.Version, m.Rollback, m.Seats, m.TickHz = header.Version, cfg.Game.OldestRollback(), header.Seats, header.Hz
+	if f.Status == Sleeping {
+		f.Time, m.Tick = time.Now(), core.Tick()
+	}
+	if f.Status == Sleeping && core.CanSleep() {
+		f.Wake = Deadline(f.Time, core.Tick(), until, header.Hz)
+	}
 	file := AppendState(nil, &f.Description, &header, core.Tick(), state)
 	if header.Version != f.Header.Version {
 		file = blockfile.Append(file, kindEarlier, earlier)
 	}
 	return file, nil
+}
+
+// Deadline returns when a match must wake that sleeps from now on, after a tick. until is its loop.Core.IdleUntil. The
+// time is zero if it need not wake.
+func Deadline(now time.Time, tick, until uint32, hz int) time.Time {
+	if until == math.MaxUint32 {
+		return time.Time{}
+	}
+	return now.Add(time.Duration(max(until, tick)-tick) * time.Second / time.Duration(hz))
 }
 
 // Check returns why some games cannot continue the match, as an Unloadable, or nil. Of a marker it checks the version.

@@ -137,6 +137,13 @@ func (m Match) NextDeadline() uint32 {
 	return 0
 }
 
+// Migrate implements game.Migrator.
+func (m Match) Migrate(t *game.Tick, change game.Migration) {
+	if x, ok := m.Match.(game.Migrator); ok {
+		x.Migrate(t, change)
+	}
+}
+
 // Scores implements game.Scorer.
 func (m Match) Scores(s []game.Score) []game.Score {
 	if x, ok := m.Match.(game.Scorer); ok {

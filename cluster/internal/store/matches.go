@@ -166,13 +166,14 @@ func (s *Store) AddMatch(ctx context.Context, x *Checkpoint) (exists bool, err e
 	return exists, err
 }
 
-// RewriteMatch replaces the state of a sleeping match by one of another version, unless it has been woken since it was
-// read.
-func (s *Store) RewriteMatch(ctx context.Context, x *Match) error {
+// RewriteMatch replaces the state and the deadline of a sleeping match by those of another version, unless it has been
+// woken since it was read.
+func (s *Store) RewriteMatch(ctx context.Context, x *Match, wake time.Time) error {
 	return s.autocommit(ctx, func(c *conn) {
-		c.exec(`UPDATE overtime_matches SET version = $3, summary = $4, state = $5
-			WHERE id = $1 AND generation = $2 AND status = 'sleeping'`,
-			x.ID, x.FencingToken, x.Version, x.Summary, x.State)
+		_, _, due, offset := (&Checkpoint{Match: Match{Asleep: true}, Wake: wake}).status(c)
+		c.exec(`UPDATE overtime_matches SET due = `+due+`, version = $4, summary = $5, state = $6
+			WHERE id = $2 AND generation = $3 AND status = 'sleeping'`,
+			offset, x.ID, x.FencingToken, x.Version, x.Summary, x.State)
 	})
 }
 

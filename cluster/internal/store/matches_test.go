@@ -127,7 +127,7 @@ func TestSleepingMatchesHaveDeadlinesAndSeats(t *testing.T) {
 		}
 		x := readMatch(t, s, due)
 		x.Version, x.State = 2, []byte("upgraded")
-		check(t, s.RewriteMatch(t.Context(), x))
+		check(t, s.RewriteMatch(t.Context(), x, time.Time{}))
 		seated, err := s.SeatedAsleep(t.Context(), []string{"nobody", "due"}, 9)
 		if err != nil || len(seated) != 1 || seated[0].ID != due || seated[0].Version != 2 {
 			t.Errorf("seated in %+v, %v", seated, err)

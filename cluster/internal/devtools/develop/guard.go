@@ -46,8 +46,8 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 		if err != nil {
 			return nil, err
 		}
-		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, kinds: kinds, say: once,
-			look: o.Look, keep: o.keeper(name, version, s),
+		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, version: version,
+			kinds: kinds, say: once, look: o.Look, keep: o.keeper(name, version, s),
 			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: once}}, nil
 	}
 	return def
@@ -62,19 +62,20 @@ func Round() { rounds.Add(1) }
 // guarded is a match under guard.
 type guarded struct {
 	sandbox.Match
-	begin func() (sandbox.Match, error)
-	older bool   // what is loaded was saved by another build
-	last  []byte // state after the last good tick
-	still bool   // the rules have failed: nothing moves until other ones come
-	round uint32 // of those that the author began
-	anew  bool   // a new round under players who are there already
-	kinds []game.Kind
-	rows  *game.Rows       // nil: none yet, or a goroutine that was given up may still write to them
-	write func(*game.Rows) // puts the rows of Match into those; nil: not made yet
-	say   func(kind, text string)
-	look  string // where the author sees what led to a failure; "" if nowhere
-	keep  func(t *game.Tick, state []byte)
-	held  held
+	begin   func() (sandbox.Match, error)
+	older   bool   // what is loaded was saved by another build
+	version uint32 // the author's
+	last    []byte // state after the last good tick
+	still   bool   // the rules have failed: nothing moves until other ones come
+	round   uint32 // of those that the author began
+	anew    bool   // a new round under players who are there already
+	kinds   []game.Kind
+	rows    *game.Rows       // nil: none yet, or a goroutine that was given up may still write to them
+	write   func(*game.Rows) // puts the rows of Match into those; nil: not made yet
+	say     func(kind, text string)
+	look    string // where the author sees what led to a failure; "" if nowhere
+	keep    func(t *game.Tick, state []byte)
+	held    held
 }
 
 // Step implements game.Match.
@@ -101,18 +102,10 @@ func (g *guarded) Step(t *game.Tick) {
 	if g.last == nil {
 		g.last = g.Match.Save(nil)
 	}
-	state, err := g.attempt(&own)
+	state, err := g.attempt(&own, g.Match.Step)
 	if err != nil {
-		g.still = true
 		g.held.add(&fresh)
-		if m, err := g.begin(); err == nil && m.Load(g.last) == nil {
-			g.Match, g.write = m, nil
-		}
-		failed := err.Error() + "\nThe match is paused at the previous tick, and continues when you save a fix."
-		if g.look != "" {
-			failed += "\nReplay what led to it: " + g.look
-		}
-		g.say("rules", failed)
+		g.pause(err)
 		return
 	}
 	g.last = state
@@ -120,12 +113,38 @@ func (g *guarded) Step(t *game.Tick) {
 	g.keep(t, state)
 }
 
+// Migrate implements game.Migrator. After a failure the migration is left to the next build.
+func (g *guarded) Migrate(t *game.Tick, change game.Migration) {
+	change.From, change.To = 0, g.version
+	m, own := g.Match, *t
+	g.last = m.Save(nil)
+	state, err := g.attempt(&own, func(t *game.Tick) { m.Migrate(t, change) })
+	if err != nil {
+		g.pause(err)
+		return
+	}
+	g.last = state
+}
+
+// pause goes back to the last good state, and says why.
+func (g *guarded) pause(why error) {
+	g.still = true
+	if m, err := g.begin(); err == nil && m.Load(g.last) == nil {
+		g.Match, g.write = m, nil
+	}
+	failed := why.Error() + "\nThe match is paused at the previous tick, and continues when you save a fix."
+	if g.look != "" {
+		failed += "\nReplay what led to it: " + g.look
+	}
+	g.say("rules", failed)
+}
+
 // Stalled tells package loop that the last Step had no effect, so that the answers of services wait for a later one.
 func (g *guarded) Stalled() bool { return g.still }
 
 // attempt runs a tick in a goroutine that can be given up, and returns the state after it, or what went wrong. What cannot be shown or saved is no
 // good tick either.
-func (g *guarded) attempt(t *game.Tick) ([]byte, error) {
+func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
 	var givenUp atomic.Bool // then a Step that still runs must not reach the match
 	host := t.Host
 	effects := &tentative{Host: sandbox.Host{To: func() game.Host {
@@ -144,7 +163,7 @@ func (g *guarded) attempt(t *game.Tick) ([]byte, error) {
 	var saved []byte
 	m, rows, write, size := g.Match, g.rows, g.write, len(g.last)
 	err := sandbox.Run(stuck, func() error {
-		m.Step(t)
+		step(t)
 		rows.Reset()
 		write(rows)
 		saved = m.Save(make([]byte, 0, size+size/8))

@@ -48,8 +48,8 @@ func (s *Store) resume(id string, f *matchfile.File) (proven <-chan struct{}, er
 
 // attempt returns the match, if it runs, and the tick from which it continues.
 func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint32, err error) {
-	attempts, games := s.attempts(id), s.cfg.Host.Games()
-	def, err := f.Game(games)
+	attempts := s.attempts(id)
+	def, err := f.Game(s.cfg.Host)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -68,7 +68,8 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 			_ = os.Remove(s.path(id) + attemptSuffix)
 		}
 	}()
-	core, err := f.Rebuild(games, s.cfg.Log)
+	cfg := loop.Config{ID: id, Epoch: max(f.Epoch, epoch.After(f.Header.Epoch))}
+	core, err := f.Continue(&cfg, s.cfg.Host, s.cfg.Log)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -76,10 +77,6 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 	if down > f.MaxDowntime() && !core.CanSleep() && !core.Over() && !def.Unattended {
 		s.lose(id, f, fmt.Sprintf("the server was down for %v", down.Round(time.Second)))
 		return nil, 0, nil
-	}
-	cfg := loop.Config{ID: id, Epoch: max(f.Epoch, epoch.After(f.Header.Epoch))}
-	if err = f.Prepare(&cfg, core, games); err != nil {
-		return nil, 0, err
 	}
 	level, event := slog.LevelInfo, "match resumed"
 	if f.Status == matchfile.Sleeping {

@@ -48,7 +48,7 @@ func (s *Store) upgrade(id string) {
 		s.forgetSleeper(id, z)
 		return
 	}
-	file, err := f.Upgrade(s.cfg.Host.Games())
+	file, err := f.Upgrade(s.cfg.Host)
 	if err != nil && !isDiskError(f) && f.Check(s.cfg.Host.Games()) != nil { // else it can still wake
 		s.keepUnloadable(id, f, err)
 		return

@@ -161,11 +161,11 @@ func (s *Store) upgrade(id string) error {
 	if !f.HasState() {
 		return nil
 	}
-	if row.State, err = f.Upgrade(s.cfg.Host.Games()); err != nil {
+	if row.State, err = f.Upgrade(s.cfg.Host); err != nil {
 		return err
 	}
 	row.Version, row.Summary = f.Match.Version, checkpointOf(&f.Description, nil).Summary
 	return s.transfer(s.life, len(row.State), func(ctx context.Context, db *store.Store) error {
-		return db.RewriteMatch(ctx, row)
+		return db.RewriteMatch(ctx, row, f.Wake)
 	})
 }

@@ -142,8 +142,9 @@ type continueResponse struct {
 
 // place has the node that suits it best claim and continue a match.
 func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
-	spec := admin.MatchSpec{Game: row.Game, Region: row.Region, Seats: summaryOf(row).Seats}
-	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Format: journal.Format5}
+	m := summaryOf(row)
+	spec := admin.MatchSpec{Game: row.Game, Region: row.Region, Seats: m.Seats}
+	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback, Format: journal.Format5}
 	node, err := s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
 	if errors.Is(err, admin.ErrFull) { // the row may also have the state of an earlier version
 		rules.Version = 0
@@ -224,9 +225,7 @@ func (s *Store) claim(ctx context.Context, in continueRequest) error {
 		if cfg.Game, err = games.Find(row.Game); err != nil {
 			return matchfile.Unloadable{Cause: err}
 		}
-	} else if core, err = f.Rebuild(games, s.cfg.Log); err != nil {
-		return err
-	} else if err = f.Prepare(&cfg, core, games); err != nil {
+	} else if core, err = f.Continue(&cfg, s.cfg.Host, s.cfg.Log); err != nil {
 		return err
 	}
 	// A match that was woken may have run without writing a checkpoint.

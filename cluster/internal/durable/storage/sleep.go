@@ -2,12 +2,12 @@ package storage
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -120,10 +120,7 @@ func idleUntil(c *loop.Core) (tick uint32) {
 
 // Deadline returns when a match must wake that has fallen asleep now, after a tick. It is zero if it need not.
 func (t *IdleTimer) Deadline(now time.Time, tick uint32, hz int) time.Time {
-	if t.until == math.MaxUint32 {
-		return time.Time{}
-	}
-	return now.Add(time.Duration(t.until-tick) * time.Second / time.Duration(hz))
+	return matchfile.Deadline(now, tick, t.until, hz)
 }
 
 // TurnBased reports whether players must not see what they did before it is stored.

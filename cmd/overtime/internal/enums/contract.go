@@ -1,6 +1,7 @@
 package enums
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -10,16 +11,34 @@ import (
 // cluster/internal/contract defines the format.
 var contractType = regexp.MustCompile(`(?m)^( +)"go_type": "(\S+)\.([^.\s]+)"$`)
 
-// resolveContract adds the constants of each named type to a contract.
+// isContract reports whether a file is the output of "types --lang json".
+func isContract(file []byte) bool { return bytes.HasPrefix(file, []byte("{\n  \"format\": ")) }
+
+func (s *source) literals(goName string) map[string]string {
+	literals := map[string]string{}
+	for _, c := range s.constants[goName] {
+		literals[c.Name()] = c.Val().ExactString()
+	}
+	return literals
+}
+
+// resolveContract adds the constants of each named type to a contract, and those of all enums.
 func resolveContract(src *source, file []byte) []byte {
+	if !isContract(file) {
+		return file
+	}
+	enums := map[string]map[string]string{}
+	for goName, constants := range src.constants {
+		if goName != "" && len(constants) > 1 && (src.counted[goName] || src.isEnum(goName)) {
+			enums[goName] = src.literals(goName)
+		}
+	}
+	text, _ := json.MarshalIndent(enums, "  ", "  ") // strings always encode
+	file = fmt.Appendf(nil, "%s,\n  \"enums\": %s\n}\n", bytes.TrimSuffix(file, []byte("\n}\n")), text)
 	return contractType.ReplaceAllFunc(file, func(line []byte) []byte {
 		m := contractType.FindStringSubmatch(string(line))
 		indent, goName := m[1], m[2]+"."+m[3]
-		literals := map[string]string{}
-		for _, c := range src.constants[goName] {
-			literals[c.Name()] = c.Val().ExactString()
-		}
-		text, _ := json.MarshalIndent(literals, indent, "  ") // strings always encode
+		text, _ := json.MarshalIndent(src.literals(goName), indent, "  ") // strings always encode
 		return fmt.Appendf(nil, "%s,\n%s\"enum\": %t,\n%[2]s\"constants\": %[4]s", line, indent,
 			src.isEnum(goName), text)
 	})

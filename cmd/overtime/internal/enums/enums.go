@@ -33,7 +33,7 @@ func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 	for _, m := range contractType.FindAllSubmatch(module, -1) {
 		paths = append(paths, string(m[2]))
 	}
-	if len(paths) == 0 {
+	if len(paths) == 0 && !isContract(module) {
 		return module
 	}
 	src, err := load(ctx, p, paths)

@@ -76,15 +76,19 @@ export type Suit2 = 0 | 1 | 2 | 9;
 			}
 		}
 	}
-	const contract = "{\"a\": {\n \"go_type\": \"main.Phase\"\n}, \"b\": {\n \"go_type\": \"main.Gold\"\n}}"
-	var named map[string]struct {
-		Enum      bool
-		Constants map[string]string
+	const contract = "{\n  \"format\": 1, \"a\": {\n \"go_type\": \"main.Phase\"\n}, " +
+		"\"b\": {\n \"go_type\": \"main.Gold\"\n}\n}\n"
+	var got struct {
+		A, B struct {
+			Enum      bool
+			Constants map[string]string
+		}
+		Enums map[string]map[string]string
 	}
-	err := json.Unmarshal(Resolve(t.Context(), p, []byte(contract)), &named)
-	if a, b := named["a"], named["b"]; err != nil || !a.Enum || a.Constants["Lobby"] != `"lobby"` ||
-		b.Enum || b.Constants["Price"] != "5" {
-		t.Errorf("the contract has %v (%v)", named, err)
+	err := json.Unmarshal(Resolve(t.Context(), p, []byte(contract)), &got)
+	if a, b := got.A, got.B; err != nil || !a.Enum || a.Constants["Lobby"] != `"lobby"` ||
+		b.Enum || b.Constants["Price"] != "5" || got.Enums["main.Phase"] == nil || got.Enums["main.Gold"] != nil {
+		t.Errorf("the contract has %v (%v)", got, err)
 	}
 	p.Go.Dir = filepath.Join(root, "missing")
 	if got := string(Resolve(t.Context(), p, []byte(module))); got != module {

@@ -9,8 +9,9 @@ import (
 )
 
 // Simulated players join, leave and send random commands. The check fails if the game panics or is not deterministic.
+// It also fails if the game cannot continue from its earlier versions, whose states it keeps in testdata.
 func TestGame(t *testing.T) {
-	gametest.Check(t, Game(), gametest.Options{})
+	gametest.CheckVersions(t, Game(), "testdata", gametest.Options{})
 }
 
 func TestBotsPlayToTheEnd(t *testing.T) {

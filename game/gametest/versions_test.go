@@ -1,0 +1,61 @@
+package gametest_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// complaints is a test that only notes its failures.
+type complaints struct {
+	testing.TB
+	text string
+}
+
+func (c *complaints) Errorf(format string, args ...any) { c.text += fmt.Sprintf(format, args...) }
+func (c *complaints) Fatalf(format string, args ...any) { c.Errorf(format, args...) }
+func (c *complaints) Error(args ...any)                 { c.text += fmt.Sprint(args...) }
+func (c *complaints) Fatal(args ...any)                 { c.Error(args...) }
+func (c *complaints) Failed() bool                      { return c.text != "" }
+
+type vault[T any] struct {
+	Ticks int32 `show:"all"`
+	Gold  T
+}
+
+func vaultGame[T any](version uint32, loads []uint32, handlers ...structs.Handler[vault[T]]) game.Def {
+	return structs.Rules[vault[T]]{
+		Def: game.Def{Name: "vault", Version: version, Loads: loads, Exact: true}, Handlers: handlers,
+		Step: func(m *vault[T], _ *structs.Tick) { m.Ticks++ },
+	}.Game()
+}
+
+func TestCheckVersions(t *testing.T) {
+	dir := t.TempDir()
+	ending := structs.Migration(2, func(_ *vault[int], t *structs.Tick, _ game.Migration) { t.End(nil) })
+	for _, step := range []struct {
+		def   game.Def
+		want  string
+		files int
+	}{
+		{vaultGame[string](1, nil), "", 1},
+		{vaultGame[int](1, nil), "", 1}, // it has not been released
+		{vaultGame[int](2, nil), "add 1 to Def.Loads", 1},
+		{vaultGame[string](2, []uint32{1}), "Gold", 1},
+		{vaultGame(2, []uint32{1}, ending), "migration", 1},
+		{vaultGame[int](2, []uint32{1}), "", 2},
+		{vaultGame[int](3, []uint32{2}), "", 3},
+	} {
+		c := &complaints{TB: t}
+		gametest.CheckVersions(c, step.def, dir, gametest.Options{Runs: 1, Ticks: 20})
+		files, _ := os.ReadDir(dir)
+		if c.Failed() != (step.want != "") || !strings.Contains(c.text, step.want) || len(files) != step.files {
+			t.Fatalf("version %d, loading %v: %q, and %d files", step.def.Version, step.def.Loads, c.text, len(files))
+		}
+	}
+}

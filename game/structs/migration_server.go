@@ -1,0 +1,114 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"cmp"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// declareMigration adds a migration to those of the game, in the order of their versions.
+func (p *program) declareMigration(m *migration, path string) error {
+	if m.version < 2 || m.version > p.rules.Def.Version {
+		return mistake(path, "its version must be from 2 to Def.Version; raise Def.Version for a new migration")
+	}
+	p.migrations = append(p.migrations, m)
+	slices.SortFunc(p.migrations, func(a, b *migration) int { return cmp.Compare(a.version, b.version) })
+	return nil
+}
+
+// lastMigration returns the highest version that has a migration, or 0.
+func (s *server) lastMigration() uint32 {
+	if len(s.migrations) == 0 {
+		return 0
+	}
+	return s.migrations[len(s.migrations)-1].version
+}
+
+// Migrate implements game.Migrator.
+func (m *match) Migrate(t *game.Tick, change game.Migration) {
+	m.tick.Tick = t
+	had := max(m.release.Highest, change.From)
+	behind := change.To < had
+	m.exchangeFields(behind)
+	m.exchangeTimers(change.Hz, behind)
+	m.release.Highest, m.foreign = max(had, m.lastMigration()), nil
+	if !behind {
+		m.release = release{Highest: m.lastMigration()}
+	}
+	m.runLoaded()
+	for _, x := range m.migrations {
+		if x.version > had {
+			x.run(m.state, &m.tick, change)
+			m.loaded = true // as on any node that loads the result
+		}
+	}
+	m.layout.root.round(m.state, &m.writer.maps)
+	m.dropUnsaved()
+}
+
+// exchangeFields gives this version's fields the values that were set aside for them. If a later version may return,
+// it sets aside the fields that this one lacks.
+func (m *match) exchangeFields(setAside bool) {
+	kept := m.release.Fields
+	if m.foreign == nil || !setAside && len(kept) == 0 {
+		return
+	}
+	if m.release.NewRound {
+		kept = slices.DeleteFunc(kept, func(f laterField) bool { return !setAside && !m.outlastsRound(f.Path) })
+	}
+	x := newExchange(kept, setAside)
+	_ = m.full.loadWith(m.foreign, m.state, x) // it has been loaded before
+	m.release.Fields = x.fields()
+	for _, path := range x.misfits {
+		m.tick.Log("value of a later version dropped: it does not fit the field", "field", path[1:])
+	}
+}
+
+// outlastsRound reports whether a laterField is part of a field that is tagged round:"keep".
+func (m *match) outlastsRound(path string) bool {
+	top, _, _ := strings.Cut(path[1:], ".")
+	return slices.ContainsFunc(m.kept, func(f field) bool { return f.savedName() == top })
+}
+
+// exchangeTimers does the same for timers, and converts all of them from an earlier tick rate.
+func (m *match) exchangeTimers(oldHz int, setAside bool) {
+	running := m.deferred.Timers
+	if len(m.release.Timers) == 0 && !setAside && oldHz == m.tick.Hz {
+		return
+	}
+	all := slices.Concat(running, m.release.Timers)
+	slices.SortFunc(all, func(a, b timer) int { return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.ID, b.ID)) })
+	m.deferred.Timers, m.release.Timers = nil, nil
+	for _, x := range all {
+		if now := m.tick.N; x.Due > now {
+			x.Due = now + min(game.ConvertTicks(x.Due-now, oldHz, m.tick.Hz), math.MaxUint32-now)
+		}
+		if setAside && !m.handles(x) {
+			m.release.Timers = append(m.release.Timers, x)
+		} else {
+			m.deferred.Timers = append(m.deferred.Timers, x)
+		}
+	}
+}
+
+// handles reports whether a timer has a handler that can decode its event.
+func (m *match) handles(x timer) bool {
+	h := m.handler(onTimer, x.Type)
+	return h != nil && decodeStored([]byte(x.Event), reflect.New(h.argument).Interface()) == nil
+}
+
+// dropUnsaved forgets the timers of another version, unless Save would write them.
+func (m *match) dropUnsaved() {
+	if !m.defers && m.release.Highest == 0 {
+		m.deferred = deferred{}
+	}
+}
+
+// KeepsLaterFields tells package loop that the next round needs game.Setup.Previous.
+func (m *match) KeepsLaterFields() bool { return m.release.Highest > m.lastMigration() }

@@ -1,0 +1,206 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// These methods let the command check-matches say what a change of version loses. They change nothing.
+
+// Losses describes what this match has dropped, or will drop, of the stored state that it was loaded from.
+func (m *match) Losses(stored []byte) (lines []string) {
+	_, scratch, was := m.rules.newWorld()
+	x := newExchange(nil, true)
+	if m.KeepsLaterFields() || isJSON(stored) || m.full.loadWith(stored, scratch, x) != nil {
+		return nil
+	}
+	for path, v := range x.new {
+		if v.holdsData() {
+			lines = append(lines, "the field "+path[1:]+" is removed, and holds data")
+		}
+	}
+	timers := m.deferred.Timers // without those that a migration has canceled
+	if !m.defers {
+		timers = was.deferred.Timers
+	}
+	for _, x := range timers {
+		if !m.handles(x) {
+			lines = append(lines, "timers of type "+x.Type+" have no handler that can read them, and are dropped")
+		}
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
+}
+
+// holdsData reports whether any value is more than zero or an empty list.
+func (v *laterValues) holdsData() bool {
+	for _, value := range v.values {
+		emptyList := value == "\x01" && (v.schema[0] == '[' || v.schema[0] == 'm')
+		if !allZero([]byte(value)) && !emptyList {
+			return true
+		}
+	}
+	return false
+}
+
+// RollbackLosses describes what would not survive if this match went back to the version that saved a state, and then
+// returned. The error says why that version could not load it.
+func (m *match) RollbackLosses(stored []byte) (lines []string, err error) {
+	s, d := open(stored)
+	if d.err != nil || s.kind != reflect.Struct || s.bind(m.full.root, m.full.name) != nil {
+		return nil, nil // it is not a state of this package, or did not load
+	}
+	earlier, err := describe(s.goType(), "", nil)
+	if err != nil {
+		return nil, err
+	}
+	earlier.rename()
+	f, err := newFormat(earlier, m.full.name)
+	if err == nil {
+		err = f.load(m.Save(nil), earlier.alloc())
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.unmatched("", "", func(list, field string) {
+		lines = append(lines, fmt.Sprintf("after a rollback, elements of %s that move or change lose their field %s: "+
+			"they have no id", list[1:], field))
+	})
+	return lines, nil
+}
+
+// goType returns a type that is saved with this schema.
+func (s *schema) goType() reflect.Type {
+	switch s.kind {
+	case reflect.Struct:
+		var fields []reflect.StructField
+		for i, f := range s.fields {
+			fields = append(fields, reflect.StructField{
+				Name: "F" + strconv.Itoa(i), Type: f.goType(), Tag: reflect.StructTag("save:" + strconv.Quote(f.name)),
+			})
+		}
+		return reflect.StructOf(fields)
+	case reflect.Array:
+		return reflect.ArrayOf(s.length, s.elem.goType())
+	case reflect.Slice:
+		return reflect.SliceOf(s.elem.goType())
+	case reflect.Map:
+		return reflect.MapOf(s.key.goType(), s.elem.goType())
+	case reflect.Pointer:
+		return reflect.PointerTo(s.elem.goType())
+	}
+	for _, v := range []any{false, int8(0), int16(0), int32(0), int64(0), uint8(0), uint16(0), uint32(0), uint64(0),
+		float32(0), float64(0)} {
+		if t := reflect.TypeOf(v); t.Kind() == s.kind {
+			return t
+		}
+	}
+	return reflect.TypeFor[string]()
+}
+
+// rename gives fields their saved names, for errors.
+func (n *node) rename() {
+	for i := range n.fields {
+		n.fields[i].name = n.fields[i].savedName()
+		n.fields[i].rename()
+	}
+	if n.elem != nil {
+		n.elem.rename()
+	}
+}
+
+// unmatched visits the new fields that lie within a slice whose elements have no identity. s has been bound. list is
+// the path of such a slice around it, or "".
+func (s *schema) unmatched(path, list string, visit func(list, field string)) {
+	if s.target == nil {
+		return
+	}
+	if s.elem != nil {
+		if _, id := s.elem.identity(); id == nil && s.kind == reflect.Slice {
+			list = path
+		}
+		s.elem.unmatched(path, list, visit)
+	}
+	for _, f := range s.fields {
+		f.unmatched(path+"."+f.name, list, visit)
+	}
+	for _, f := range s.missing {
+		if list != "" {
+			visit(list, f.name)
+		}
+	}
+}
+
+// SaveLosses describes what the types that the game has passed to Saved and SetSaved so far lack of a save. The error
+// says that none of them decodes it. checked is false if there are no such types.
+func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error) {
+	var stored any
+	_ = json.Unmarshal(save, &stored) // then no type decodes it either
+	var lost map[string]bool          // under each type that decodes it
+	for key := range m.saveTypes.Range {
+		checked = true
+		t := key.(reflect.Type).Elem()
+		if failed := json.Unmarshal(save, reflect.New(t).Interface()); failed != nil {
+			err = failed
+			continue
+		}
+		unknown := map[string]bool{}
+		unknownMembers(t, stored, "", unknown)
+		if lost == nil {
+			lost = unknown
+		}
+		maps.DeleteFunc(lost, func(path string, _ bool) bool { return !unknown[path] })
+	}
+	if lost == nil {
+		return nil, checked, err
+	}
+	for _, path := range slices.Sorted(maps.Keys(lost)) {
+		lines = append(lines, "the member "+path[1:]+" is removed, and holds data")
+	}
+	return lines, true, nil
+}
+
+// unknownMembers notes the paths of the members in a JSON value that hold data, and that a type has no field for.
+func unknownMembers(t reflect.Type, value any, path string, found map[string]bool) {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if encodesItself(t) || t.Kind() == reflect.Interface {
+		return
+	}
+	list, _ := value.([]any)
+	for _, element := range list {
+		unknownMembers(t.Elem(), element, path, found)
+	}
+	members, _ := value.(map[string]any)
+	for name, member := range members {
+		if t.Kind() == reflect.Map {
+			unknownMembers(t.Elem(), member, path, found)
+		} else if f := jsonField(t, name); f != nil {
+			unknownMembers(f, member, path+"."+name, found)
+		} else if text, _ := json.Marshal(member); !slices.Contains(emptyJSON, string(text)) {
+			found[path+"."+name] = true
+		}
+	}
+}
+
+var emptyJSON = []string{"null", "false", "0", `""`, "[]", "{}"}
+
+// jsonField returns the type of the field that a member is decoded into, or nil.
+func jsonField(t reflect.Type, member string) reflect.Type {
+	for _, f := range reflect.VisibleFields(t) {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if f.IsExported() && strings.EqualFold(cmp.Or(name, f.Name), member) {
+			return f.Type
+		}
+	}
+	return nil
+}

@@ -222,6 +222,10 @@ type Config struct {
 	// it.
 	ConfirmFormat int
 
+	// History is how far back each world keeps earlier states, to which an operator can put it back. The default is 7
+	// days. If it is negative, worlds keep none, and each one's history is deleted when it next runs.
+	History time.Duration
+
 	// MaxMatches limits the matches that run on this node at once. The default is 1,000.
 	MaxMatches int
 

@@ -11,6 +11,9 @@ const (
 	maxBodies = 16 << 20  // bytes of all bodies that are read or answered at a time
 	readBody  = 10 * time.Second
 
+	maxLarge  = maxAnswers // bytes of all bodies to a Route.Large at a time
+	readLarge = time.Minute
+
 	freeAnswer = 64 << 10 // bytes of an answer that is always sent
 	longAnswer = 2 << 20  // of a long list
 	maxAnswers = 32 << 20 // of all answers above freeAnswer that are on their way at a time, to callers of one role

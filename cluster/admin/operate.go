@@ -112,24 +112,27 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, route *Route) (bod
 	if !route.op.HasBody() || r.Body == nil || r.Body == http.NoBody {
 		return nil, func() {}, nil
 	}
-	size := r.ContentLength
-	if size > maxBody {
+	size, bodies, one, all, patience := r.ContentLength, &s.bodies, int64(maxBody), int64(maxBodies), readBody
+	if route.large {
+		bodies, one, all, patience = &s.large, maxLarge, maxLarge, readLarge
+	}
+	if size > one {
 		return nil, nil, ErrTooLarge
 	}
 	if size < 0 {
-		size = maxBody
+		size = one
 	}
-	if !s.bodies.take(size, maxBodies) {
+	if !bodies.take(size, all) {
 		return nil, nil, ErrBusy
 	}
-	bodyTime(w, readBody)
-	if body, err = httpapi.ReadBody(w, r, maxBody); err == nil {
+	bodyTime(w, patience)
+	if body, err = httpapi.ReadBody(w, r, one); err == nil {
 		bodyTime(w, 0)
 		if body, err = httpapi.UTF8(r, body); err == nil {
-			return body, func() { s.bodies.give(size) }, nil
+			return body, func() { bodies.give(size) }, nil
 		}
 	}
-	s.bodies.give(size)
+	bodies.give(size)
 	return nil, nil, err
 }
 

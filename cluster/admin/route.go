@@ -38,6 +38,7 @@ type Route struct {
 	at      func(ctx context.Context, id string) (node string, err error) // nil: answered here
 	run     func(c *Call, bind func(in any) error) (out any, err error)
 	list    bool               // the answer may be long
+	large   bool               // the body may be as long as an answer
 	in, out reflect.Type       // out is nil for Nothing
 	op      *httpapi.Operation // made by New
 	raw     http.Handler       // instead of run
@@ -111,6 +112,12 @@ func (r Route) At(owner func(ctx context.Context, id string) (node string, err e
 // Only returns the route for a role.
 func (r Route) Only(role Role) Route {
 	r.role = role
+	return r
+}
+
+// Large returns the route as one whose body may be as large as any response. It cannot be combined with At.
+func (r Route) Large() Route {
+	r.large = true
 	return r
 }
 

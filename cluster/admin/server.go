@@ -55,6 +55,7 @@ type Server struct {
 	keys    atomic.Pointer[keys]
 
 	bodies  room                  // of requests that are being answered
+	large   room                  // of those to a Route.Large
 	answers [RoleOperate + 1]room // that are being sent, by role: whoever may only read does not keep operators from their lists
 	lists   chan struct{}         // has an entry for each list that is being made
 }

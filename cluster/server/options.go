@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/durable/history"
 )
 
 // options are the flags of serve. Most are bound to fields of the Config, whose values are their defaults.
@@ -161,6 +162,9 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 		"after an upgrade, store matches in formats up to `N`, which rules out going back to the previous release")
 	f.BoolVar(&o.Durable, "durable", o.Durable,
 		"save running matches in --data, so that they continue after a restart and can hibernate")
+	o.History = max(0, cmp.Or(o.History, history.DefaultSpan))
+	f.Var((*daysValue)(&o.History), "history",
+		"`TIME` for which worlds keep earlier states, such as 30d; 0 turns that off")
 	f.StringVar(&o.store, "store", "", // not Config.Store, whose password the help would show
 		"`DATABASE` for leaderboards, ratings, saves and bans: a postgres:// URL, an SQLite file or off; "+
 			"on a single node by default players.db in --data")
@@ -233,6 +237,7 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 	if cfg.Data == "" && !c.given("durable") {
 		cfg.Durable = false // a program's default applies where there is a data folder
 	}
+	cfg.History = cmp.Or(cfg.History, -1)
 	if cfg.MaxRedundant == 0 {
 		cfg.MaxRedundant = -1 // in a Config, 0 means the default
 	}

@@ -189,6 +189,8 @@ func (p *Program) commands() []Command {
 		{"check-matches", "[FILE...] [flags]",
 			"try this program on the stored matches and saves before a deploy; takes the flags of serve",
 			"--data /var/lib/mygame", checkMatches},
+		{"worlds", "ACTION [flags]", "list a running server's worlds and their history; export, restore or import one",
+			"restore harbor 12 --game town", worlds},
 		{"migrate", "[flags]", "create or update the store's tables as their owner; takes the flags of serve",
 			"--store postgres://owner@db.example.com/game --grant game", migrate},
 		{"backup", "FILE [flags]", "back up a running node's data folder and store; takes the flags of serve",

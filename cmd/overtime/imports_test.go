@@ -153,24 +153,29 @@ var rules = map[string]rule{
 		"cluster/internal/statediff", "game", "game/journal", "game/loop",
 	}, not: []string{"net", "os"}},
 	"cluster/internal/lobby/lobbylog": {own: []string{"cluster/internal/blockfile", "cluster/internal/disk"}},
+	"cluster/internal/durable/history": {own: []string{
+		"cluster/internal/blockfile", "cluster/internal/statediff", "game/journal",
+	}, not: remote},
 	"cluster/internal/durable/storage": {own: []string{
+		"cluster/internal/durable/history", "cluster/internal/names",
 		"cluster/admin", "cluster/directory", "cluster/internal/failover", "cluster/internal/host",
 		"cluster/internal/matchfile", "cluster/internal/peers", "cluster/internal/results", "cluster/internal/routing",
 		"cluster/internal/scheduler", "game/journal", "game/loop",
-	}, not: []string{"net", "os"}},
+	}, modules: []string{xxhash}, not: []string{"net", "os"}},
 	"cluster/internal/durable/inquiry": {own: []string{
 		"cluster/admin", "cluster/directory", "cluster/internal/disk", "cluster/internal/durable/storage",
 		"cluster/internal/matchfile", "cluster/internal/peers", "cluster/internal/results", "cluster/internal/routing",
 		"cluster/member",
 	}, not: []string{"net"}},
 	"cluster/internal/durable/folder": {own: []string{
-		"cluster/internal/backoff",
+		"cluster/internal/durable/history", "cluster/internal/backoff",
 		"cluster/admin", "cluster/directory", "cluster/internal/disk", "cluster/internal/durable/inquiry",
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/peers",
 		"cluster/internal/results", "cluster/internal/routing", "game/journal", "game/loop",
 	}, not: []string{"net"}},
 	"cluster/internal/durable/rows": {own: []string{
+		"cluster/internal/durable/history", "cluster/member",
 		"cluster/admin", "cluster/directory", "cluster/internal/durable/folder", "cluster/internal/durable/inquiry",
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/host",
 		"cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/peers", "cluster/internal/rooms",
@@ -182,7 +187,7 @@ var rules = map[string]rule{
 		"cluster/internal/durable/inquiry", "cluster/internal/durable/rows", "cluster/internal/durable/storage",
 		"cluster/internal/failover", "cluster/internal/host", "cluster/internal/matchfile", "cluster/internal/names",
 		"cluster/internal/peers", "cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
-		"cluster/internal/store", "game/loop", "netcode/token",
+		"cluster/internal/store", "cluster/internal/durable/history", "game/loop", "netcode/token",
 	}, not: []string{"net"}},
 	"cluster/internal/failover": {own: []string{
 		"cluster/internal/backoff", "cluster/internal/epoch",
@@ -234,7 +239,7 @@ var rules = map[string]rule{
 
 	"cluster/internal/names": {own: []string{"cluster/directory", "game"}, modules: []string{"golang.org/x/text"}},
 	"cluster/internal/worlds": {own: []string{
-		"cluster/internal/backoff",
+		"cluster/internal/backoff", "cluster/internal/durable/history", "cluster/internal/matchfile",
 		"cluster/admin", "cluster/directory", "cluster/internal/durable", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/httpapi", "cluster/internal/lobby/controller",
 		"cluster/internal/names", "cluster/internal/peers", "cluster/internal/progress", "cluster/internal/routing",
@@ -285,6 +290,7 @@ var rules = map[string]rule{
 	"cluster/server": {own: []string{
 		"bots", "cluster", "cluster/internal/address", "cluster/internal/devtools/develop", "cluster/internal/files",
 		"cluster/internal/contract", "cluster/internal/durable", "cluster/internal/rehearsal",
+		"cluster/admin", "cluster/internal/durable/history", "cluster/internal/names",
 		"cluster/internal/hugepages", "cluster/internal/rowtypes", "cluster/internal/text", "game",
 		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store",
 	}, not: []string{"os/exec"}},

@@ -3,6 +3,7 @@ package loop
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -44,6 +45,9 @@ func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*C
 	c.savedBy = 0 // what follows is saved by def
 	if err != nil {
 		return c, err
+	}
+	if saved.World && saved.Version != def.Version {
+		c.earlier = earlier{saved, c.tick, slices.Clone(state)}
 	}
 	c.head = saved
 	catchUp(c)

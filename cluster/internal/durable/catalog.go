@@ -90,10 +90,7 @@ func (s *Service) Delete(ctx context.Context, id string) bool {
 
 // AddWorld creates a world, unless there is one of its name. Calls for one name must not overlap on a node.
 func (s *Service) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error {
-	if s.rows != nil {
-		return s.rows.AddWorld(ctx, id, spec)
-	}
-	return s.folder.AddWorld(ctx, id, spec)
+	return s.worlds.AddWorld(ctx, id, spec)
 }
 
 // CountWorlds returns about how many worlds there are.
@@ -125,15 +122,21 @@ type Snapshot struct {
 	Problem error  // why this program cannot load the state
 }
 
+func isWorld(id string) bool { return names.IsWorld(id) && token.ValidID(id) }
+
 // ReadWorld returns the last stored state of a world.
 func (s *Service) ReadWorld(ctx context.Context, id string) (Snapshot, error) {
-	if !names.IsWorld(id) || !token.ValidID(id) {
+	if !isWorld(id) {
 		return Snapshot{}, admin.ErrNotFound
 	}
 	x, err := first(s.stores, func(store storage.Store) (storage.Stored, error) { return store.Read(ctx, id) })
 	if err != nil {
 		return Snapshot{}, err
 	}
+	return s.snapshot(x), nil
+}
+
+func (s *Service) snapshot(x storage.Stored) Snapshot {
 	f := x.File
 	out := Snapshot{Match: x.Match, Spec: f.Spec, Time: f.Alive}
 	switch {
@@ -143,5 +146,5 @@ func (s *Service) ReadWorld(ctx context.Context, id string) (Snapshot, error) {
 		out.File = f.Standalone()
 		out.Saved, out.Problem = f.GameState(s.node.Host.Games())
 	}
-	return out, nil
+	return out
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/durable/folder"
+	"github.com/overtime-server/overtime/cluster/internal/durable/history"
 	"github.com/overtime-server/overtime/cluster/internal/durable/inquiry"
 	"github.com/overtime-server/overtime/cluster/internal/durable/rows"
 	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
@@ -30,11 +31,12 @@ type Database = rows.Database
 
 // Config is what a Service is made from.
 type Config struct {
-	Data       string // the node's data folder, which it has locked; "": it has none
-	Durable    bool   // all matches outlast a stop; false: only worlds, and those in the Database
-	Events     bool   // events of games go to the webhook
-	Strict     bool   // a match is never reported as lost while nodes that may run it are silent
-	MaxMatches int    // awake at once
+	Data       string        // the node's data folder, which it has locked; "": it has none
+	Durable    bool          // all matches outlast a stop; false: only worlds, and those in the Database
+	Events     bool          // events of games go to the webhook
+	Strict     bool          // a match is never reported as lost while nodes that may run it are silent
+	MaxMatches int           // awake at once
+	History    time.Duration // how far back the history of a world reaches; 0: the default; negative: it has none
 	Log        *slog.Logger
 	Health     *disk.Health
 
@@ -52,11 +54,14 @@ type Config struct {
 
 // Service stores the matches of a node. Its methods may be called from any goroutine.
 type Service struct {
-	node    storage.Node
-	inquiry *inquiry.Inquiry
-	folder  *folder.Store
-	rows    *rows.Store     // nil without Config.Database
-	stores  []storage.Store // the folder, and the rows if there are any
+	node      storage.Node
+	inquiry   *inquiry.Inquiry
+	folder    *folder.Store
+	rows      *rows.Store     // nil without Config.Database
+	stores    []storage.Store // the folder, and the rows if there are any
+	worlds    storage.Store   // the last of them
+	historian *historian
+	events    bool // Config.Events
 }
 
 var (
@@ -67,10 +72,11 @@ var (
 // New returns a Service that has not touched the disk, and makes it the Disk of the host and the router. Call Restore
 // before the node serves, and Stop and Close at its end.
 func New(cfg Config) *Service {
-	s := &Service{node: storage.Node{
+	s := &Service{events: cfg.Events, node: storage.Node{
 		Log: cfg.Log, Peers: cfg.Peers, Router: cfg.Router, Results: cfg.Results, Host: cfg.Host,
 		Failover: cfg.Failover, Scheduler: cfg.Scheduler,
-		Sleep: storage.NewSleep(cmp.Or(cfg.SleepAfter, 30*time.Second)),
+		Sleep:   storage.NewSleep(cmp.Or(cfg.SleepAfter, 30*time.Second)),
+		History: cmp.Or(cfg.History, history.DefaultSpan),
 	}}
 	s.inquiry = inquiry.New(inquiry.Config{Node: s.node, Data: cfg.Data, Durable: cfg.Durable, Strict: cfg.Strict})
 	s.folder = folder.New(folder.Config{
@@ -83,6 +89,8 @@ func New(cfg Config) *Service {
 		s.rows = rows.New(rows.Config{Node: s.node, Database: cfg.Database, Inquiry: s.inquiry, Folder: s.folder})
 		s.stores = append(s.stores, s.rows)
 	}
+	s.worlds = s.stores[len(s.stores)-1]
+	s.historian = newHistorian(&s.node, s.worlds)
 	cfg.Host.UseDisk(s)
 	cfg.Router.UseDisk(s)
 	return s
@@ -139,7 +147,11 @@ func (s *Service) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Matc
 	}
 	return func(m *host.Match) host.Keeper {
 		for _, started := range slices.Backward(offers) {
-			if k := started(m); k != nil {
+			k := started(m)
+			if k != nil && m.Config().World {
+				s.historian.follow(m)
+			}
+			if k != nil {
 				return k
 			}
 		}
@@ -172,6 +184,7 @@ func (s *Service) Close(ctx context.Context) error {
 		for _, store := range slices.Backward(s.stores) { // the rows may still write to the folder
 			store.Close(ctx)
 		}
+		s.historian.close()
 	}()
 	select {
 	case <-done:

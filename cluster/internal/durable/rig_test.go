@@ -104,6 +104,7 @@ type rig struct {
 	down      *atomic.Bool // see database
 	conn      *sql.DB      // to the file of db
 	confirmed journal.Format
+	history   time.Duration
 	edge      *netcode.Server
 }
 
@@ -162,7 +163,7 @@ func (r *rig) start(def game.Def) {
 	r.edge, err = netcode.New(netcode.Config{Keys: keys, MaxMatches: 10, MaxPlayers: 10, Log: log})
 	r.check(err)
 	cfg := Config{
-		Data: r.data, Durable: true, MaxMatches: 10, Log: log, Peers: p, SleepAfter: sleepAfter,
+		Data: r.data, Durable: true, MaxMatches: 10, Log: log, Peers: p, SleepAfter: sleepAfter, History: r.history,
 		Health: &disk.Health{Report: func(why error) { r.t.Error(why) }},
 	}
 	cfg.Results, err = results.Open(results.Config{Dir: r.data, Log: log})

@@ -132,12 +132,16 @@ func CheckExport(r io.Reader) (rows int, err error) {
 	return readExport(r, func(string, []string, [][]any) error { return nil })
 }
 
+// maxBatchBytes keeps a statement with the states or histories of worlds well below PostgreSQL's limit of 1 GB.
+const maxBatchBytes = 32 << 20
+
 // readExport passes the rows of an export to insert, in batches. Tables and columns are among the known ones.
 func readExport(r io.Reader, insert func(table string, columns []string, batch [][]any) error) (rows int, err error) {
 	in := json.NewDecoder(r)
 	in.UseNumber()
 	var table exportLine
 	var batch [][]any
+	var start int64 // of the batch in the input
 	for number := 1; ; number++ {
 		var l exportLine
 		if err := in.Decode(&l); err == io.EOF {
@@ -145,11 +149,11 @@ func readExport(r io.Reader, insert func(table string, columns []string, batch [
 		} else if err != nil {
 			return 0, err
 		}
-		if len(batch) == insertBatch || l.Row == nil && len(batch) > 0 {
+		if len(batch) == insertBatch || len(batch) > 0 && (l.Row == nil || in.InputOffset()-start > maxBatchBytes) {
 			if err := insert(table.Table, table.Columns, batch); err != nil {
 				return 0, err
 			}
-			rows, batch = rows+len(batch), nil
+			rows, batch, start = rows+len(batch), nil, in.InputOffset()
 		}
 		switch {
 		case number == 1 && l.Schema > 0:

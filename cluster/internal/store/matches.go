@@ -180,9 +180,19 @@ func (s *Store) RewriteMatch(ctx context.Context, x *Match, wake time.Time) erro
 // ClaimMatch gives a match a new fencing token and term. It returns 0 if the row has been claimed, written or renewed
 // since it was read.
 func (s *Store) ClaimMatch(ctx context.Context, x *Match, term uint32) (token int64, err error) {
+	return s.claimMatch(ctx, x, term, `generation = $10 AND (status = 'sleeping' OR due = $11)`, x.FencingToken, x.Due)
+}
+
+// SeizeMatch is ClaimMatch that also takes a match from an owner which keeps writing it.
+func (s *Store) SeizeMatch(ctx context.Context, x *Match, term uint32) (token int64, err error) {
+	return s.claimMatch(ctx, x, term, `generation = $10`, x.FencingToken)
+}
+
+func (s *Store) claimMatch(ctx context.Context, x *Match, term uint32, condition string,
+	args ...any) (token int64, err error) {
 	claim := Checkpoint{Match: Match{ID: x.ID, FencingToken: newToken(), Term: term}}
 	err = s.autocommit(ctx, func(c *conn) {
-		if c.updateMatch(&claim, `generation = $10 AND (status = 'sleeping' OR due = $11)`, x.FencingToken, x.Due) {
+		if c.updateMatch(&claim, condition, args...) {
 			token = claim.FencingToken
 		}
 	})
@@ -199,6 +209,7 @@ func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended boo
 		if ended {
 			c.writeSeats(&Checkpoint{Match: Match{ID: id}})
 			c.deleteChanges(id)
+			c.exec(`DELETE FROM overtime_history WHERE match_id = $1`, id)
 		}
 	})
 	return ended && err == nil, err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/durable"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game"
@@ -33,7 +34,7 @@ func (s *Service) Routes() []admin.Route {
 	}
 	const ok = http.StatusOK
 	missing, owner := []error{admin.ErrNotFound, admin.ErrUnreachable}, s.owner
-	return []admin.Route{
+	return append([]admin.Route{
 		admin.Op("listWorlds", "GET /v1/worlds", ok, "List the worlds, sorted by id, without waking them", s.list).
 			Fails(admin.ErrGame, admin.ErrUnreachable),
 		admin.Op("getWorld", "GET /v1/worlds/{id}", ok, "Get a world as it was last stored, without waking it", s.get).
@@ -43,9 +44,10 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("resetWorld", "POST /v1/worlds/{id}/reset", http.StatusCreated,
 			"End a world, and create a new one with its name", s.reset).Fails(admin.ErrNotFound,
 			admin.ErrBusy).At(owner),
-		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent, "End a world, and delete its state",
-			s.delete).Fails(admin.ErrNotFound, admin.ErrBusy).At(owner),
-	}
+		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent,
+			"End a world, and delete its state and history", s.delete).
+			Fails(admin.ErrNotFound, admin.ErrBusy).At(owner),
+	}, s.historyRoutes()...)
 }
 
 // owner is Router.Owner without waking the world: any node can delete one that does not run.
@@ -112,7 +114,7 @@ type WorldExport struct {
 	World World           `json:"world"`
 	State json.RawMessage `json:"state,omitempty" doc:"all saved fields by their Go names, hidden ones included"`
 	Saved string          `json:"saved,omitempty" doc:"base64; replaces state if the game has its own save format"`
-	File  string          `json:"file,omitempty" doc:"base64 of a match file, which a single node can continue"`
+	File  string          `json:"file,omitempty" doc:"base64 of a match file, which an import takes"`
 }
 
 func (s *Service) get(c *admin.Call, in worldPath) (World, error) {
@@ -122,6 +124,10 @@ func (s *Service) get(c *admin.Call, in worldPath) (World, error) {
 
 func (s *Service) export(c *admin.Call, in worldPath) (WorldExport, error) {
 	x, err := s.cfg.Durable.ReadWorld(c, in.ID)
+	return exportOf(c, x), err
+}
+
+func exportOf(c *admin.Call, x durable.Snapshot) WorldExport {
 	if x.Match.Scores == nil {
 		x.Match.Scores = []loop.PlayerScore{}
 	}
@@ -135,7 +141,7 @@ func (s *Service) export(c *admin.Call, in worldPath) (WorldExport, error) {
 		out.Saved = base64.StdEncoding.EncodeToString(x.Saved)
 	}
 	c.Header.Set("Cache-Control", "no-store")
-	return out, err
+	return out
 }
 
 func (s *Service) delete(c *admin.Call, in worldPath) (admin.Nothing, error) {

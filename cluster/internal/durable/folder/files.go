@@ -119,11 +119,13 @@ func (s *Store) Replace(id string, file []byte) error {
 	return save(disk.NewLog(disk.LogConfig{Path: s.path(id), Create: s.cfg.Create}), file)
 }
 
-// Remove removes the file of a match.
+// Remove removes the file of a match, and its history.
 func (s *Store) Remove(id string) {
 	s.release(id)
 	_ = os.Remove(s.path(id) + attemptSuffix) // there rarely is one
 	if err := disk.RemoveLog(s.path(id)); err != nil {
 		s.cfg.Log.Error("cannot remove match file", "match", id, "err", err)
+		return
 	}
+	s.removeHistory(id)
 }

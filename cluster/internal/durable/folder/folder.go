@@ -8,10 +8,10 @@
 // When a match leaves the node, its host.Exit says what remains: nothing, the marker, or its state (keeper.go). In a
 // cluster the other nodes are asked about such a file until it can be removed, continued or reported as lost
 // (settle.go). A state becomes a marker again before its match continues there (resume.go). A state that this program
-// cannot load is kept (versions.go).
+// cannot load is kept (versions.go). A world also has a file with its history (history.go).
 //
-// Files are only appended to. To start over, a file is written under the suffix ".new", and renamed once it is synced.
-// A crash may leave both.
+// Match files are only appended to. To start over, one is written under the suffix ".new", and renamed once it is
+// synced. A crash may leave both.
 package folder
 
 import (
@@ -54,6 +54,8 @@ type Store struct {
 	end      context.CancelFunc
 	restored chan struct{} // closed when the files of the earlier process have been read
 
+	histories historyLocks
+
 	mu           sync.Mutex // guards the following
 	files        map[string]*keeper
 	pending      map[string]*unsettled
@@ -63,6 +65,7 @@ type Store struct {
 	seats        map[string][]string // sleeping matches by player
 	unknown      map[string]bool     // in a cluster: matches whose files are Unreadable even to their Status
 	ended        []string            // matches whose files wait for their results to be written
+	halting      map[string]int      // worlds that must not wake, by the number of rewrites that wait for them
 	waking       int
 	worldsAsleep int
 	stopped      bool
@@ -79,7 +82,7 @@ func New(cfg Config) *Store {
 	s := &Store{
 		cfg: cfg, restored: make(chan struct{}), files: map[string]*keeper{}, pending: map[string]*unsettled{},
 		parked: map[string]uint32{}, unsaved: map[string][]byte{}, asleep: map[string]*sleeper{},
-		seats: map[string][]string{}, unknown: map[string]bool{},
+		seats: map[string][]string{}, unknown: map[string]bool{}, halting: map[string]int{},
 	}
 	s.life, s.end = context.WithCancel(cfg.Peers.Life())
 	return s

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -31,6 +32,8 @@ func (s *Store) Restore() (keyed []results.Result) {
 	all, err := IDs(s.cfg.Data)
 	if err != nil {
 		s.cfg.Log.Error("matches from the previous run not restored", "err", err)
+	} else {
+		s.removeOrphans(slices.Sorted(slices.Values(all)))
 	}
 	var mu sync.Mutex // guards keyed and outdated
 	var outdated []string
@@ -176,6 +179,7 @@ func (s *Store) load(id string, image []byte, known admin.Match) *matchfile.File
 		s.SetAside(id, image, cmp.Or(err, damage))
 		f.Status, f.State = matchfile.Marker, nil
 		if s.cfg.Peers.Alone() { // else another node may have the match
+			s.rescueHistory(id)
 			s.lose(id, f, "its file is damaged")
 			return nil
 		}

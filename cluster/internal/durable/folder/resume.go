@@ -78,6 +78,9 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 		s.lose(id, f, fmt.Sprintf("the server was down for %v", down.Round(time.Second)))
 		return nil, 0, nil
 	}
+	if def.Version != f.Header.Version {
+		s.cfg.RememberVersion(s.life, s, f) // a full disk must not stop the match
+	}
 	level, event := slog.LevelInfo, "match resumed"
 	if f.Status == matchfile.Sleeping {
 		level, event = slog.LevelDebug, "match woken"

@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"errors"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
@@ -48,10 +49,14 @@ func (s *Store) upgrade(id string) {
 		s.forgetSleeper(id, z)
 		return
 	}
+	earlier := *f
 	file, err := f.Upgrade(s.cfg.Host)
 	if err != nil && !isDiskError(f) && f.Check(s.cfg.Host.Games()) != nil { // else it can still wake
 		s.keepUnloadable(id, f, err)
 		return
+	}
+	if err == nil && f.Match.Version != f.Header.Version && !s.cfg.RememberVersion(s.life, s, &earlier) {
+		f, err = &earlier, errors.New("its history cannot be written")
 	}
 	if err == nil {
 		err = disk.ReplaceBytes(s.path(id), file)

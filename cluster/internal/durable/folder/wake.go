@@ -61,6 +61,8 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 		case z == nil:
 		case z.busy != nil:
 			busy = z.busy
+		case s.halting[match] > 0:
+			err = peers.Unavailable("the world is being put back to an earlier state")
 		case z.problem != nil:
 			err = routing.UnloadableError(z.problem.Error())
 		case failed != nil:

@@ -3,6 +3,7 @@ package folder
 import (
 	"cmp"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
@@ -25,7 +26,8 @@ const maxWaiting = 256
 // only a sync takes longer, ticks still wait for their writes.
 type writer struct {
 	*keeper
-	exact bool
+	exact  bool
+	halted atomic.Bool // the match is to fall asleep with its next tick, whatever it does
 
 	// owned by the match's goroutine
 	encoder matchfile.Encoder
@@ -118,7 +120,14 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	if behind {
 		w.release()
 	}
-	if m := w.match.Load(); m != nil && sleeps && rec != nil {
+	switch m := w.match.Load(); {
+	case m == nil || rec == nil:
+	case w.halted.Load():
+		if w.store.addSleeper(w.keeper, m) {
+			w.idle = storage.IdleTimer{} // so that it is due at once
+			m.Leave(host.Asleep)
+		}
+	case sleeps:
 		admit := func() bool { return w.store.addSleeper(w.keeper, m) }
 		w.idle.Tick(w.store.cfg.Sleep, m, c, rec, settled && !behind, admit)
 	}

@@ -29,8 +29,8 @@ func belongsInStore(f *matchfile.File) bool {
 	return f.FencingToken != 0 && f.HasState() || f.State != nil && (f.Header.World || f.Status == matchfile.Sleeping)
 }
 
-// upload writes a match file to the store.
-func upload(ctx context.Context, db *store.Store, f *matchfile.File, file []byte) error {
+// upload writes a match file to the store, and the history that the data folder has of it.
+func upload(ctx context.Context, db *store.Store, f *matchfile.File, file, history []byte) error {
 	if f.FencingToken != 0 && time.Since(f.Alive) > store.TombstoneLife {
 		if row, err := db.FindMatch(ctx, f.Match.ID); row == nil {
 			return cmp.Or[error](err, rejection("the match has no row, and may have been deleted since"))
@@ -50,7 +50,10 @@ func upload(ctx context.Context, db *store.Store, f *matchfile.File, file []byte
 	if err == nil && !exists {
 		return rejection("the cluster has another world of this name")
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return uploadHistory(ctx, db, d.Match.ID, history)
 }
 
 // Adopt reports whether the file of a match belongs in the store, and then has it moved there. It is read again for
@@ -73,8 +76,12 @@ func (s *Store) Adopt(id string, f *matchfile.File) bool {
 		if err != nil {
 			return err
 		}
-		return s.transfer(ctx, len(file), func(ctx context.Context, db *store.Store) error {
-			err := upload(ctx, db, f, file)
+		history, err := s.cfg.Folder.ReadHistory(ctx, id, false)
+		if err != nil {
+			return err
+		}
+		return s.transfer(ctx, len(file)+len(history), func(ctx context.Context, db *store.Store) error {
+			err := upload(ctx, db, f, file, history)
 			if why, ok := errors.AsType[rejection](err); ok {
 				s.cfg.Folder.SetAside(id, file, why)
 				return nil
@@ -94,9 +101,13 @@ func Upload(ctx context.Context, data string, db *store.Store) (count int, err e
 		if err == nil {
 			err = f.Unreadable
 		}
+		var history []byte
+		if err == nil {
+			history, err = folder.History(data, id)
+		}
 		if err == nil && belongsInStore(f) {
 			count++
-			err = upload(ctx, db, f, file)
+			err = upload(ctx, db, f, file, history)
 		}
 		if err != nil {
 			return count, fmt.Errorf("match %s: %w", id, err)

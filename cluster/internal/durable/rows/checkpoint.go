@@ -33,9 +33,10 @@ type checkpointer struct {
 	wake    chan struct{} // room for one
 	stopped chan struct{} // closed when the loop of the match has stopped, and no write is in progress
 
-	match  atomic.Pointer[host.Match] // nil until it runs
-	wanted atomic.Bool                // the next tick is to be written
-	based  atomic.Bool                // the row may have a store.Base
+	match   atomic.Pointer[host.Match]     // nil until it runs
+	wanted  atomic.Bool                    // the next tick is to be written
+	based   atomic.Bool                    // the row may have a store.Base
+	earlier atomic.Pointer[matchfile.File] // see noteEarlier; nil once the history has it
 
 	chain chain // owned by the checkpointer's goroutine
 
@@ -90,6 +91,7 @@ func (k *checkpointer) start(m *host.Match) host.Keeper {
 func (k *checkpointer) observe(c *loop.Core, rec *journal.Record) {
 	if rec == nil {
 		k.off = !c.CanSleep() && !c.Header().World
+		k.noteEarlier(c)
 	}
 	if k.off {
 		return
@@ -187,6 +189,7 @@ func (k *checkpointer) writeNext(m *host.Match) bool {
 	if x == nil || !m.AwaitRelease(x.tick) {
 		return true
 	}
+	k.keepEarlier(m)
 	slow := time.AfterFunc(maxHold, func() {
 		k.mu.Lock()
 		defer k.mu.Unlock()
@@ -283,6 +286,7 @@ func (k *checkpointer) Seal() host.Exit {
 func (k *checkpointer) finish(m *host.Match) {
 	s, id := k.store, m.ID()
 	s.cfg.Sleep.ClearUnasked(id)
+	k.keepEarlier(m)
 	switch exit := m.Exit(); exit {
 	case host.Ended:
 		s.deliver(id, func(ctx context.Context) error {

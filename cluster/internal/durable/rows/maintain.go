@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -161,8 +162,12 @@ func (s *Store) upgrade(id string) error {
 	if !f.HasState() {
 		return nil
 	}
+	earlier := *f
 	if row.State, err = f.Upgrade(s.cfg.Host); err != nil {
 		return err
+	}
+	if f.Match.Version != f.Header.Version && !s.cfg.RememberVersion(s.life, s, &earlier) {
+		return admin.ErrUnreachable
 	}
 	row.Version, row.Summary = f.Match.Version, checkpointOf(&f.Description, nil).Summary
 	return s.transfer(s.life, len(row.State), func(ctx context.Context, db *store.Store) error {

@@ -85,7 +85,9 @@ func New(cfg Config) *Store {
 
 // Methods are what other nodes may call.
 func (s *Store) Methods() map[string]peers.Method {
-	return map[string]peers.Method{continueMethod: peers.Handle(s.handleContinue)}
+	return map[string]peers.Method{
+		continueMethod: peers.Handle(s.handleContinue), checkpointMethod: peers.Handle(s.handleCheckpoint),
+	}
 }
 
 // Stop implements storage.Store.

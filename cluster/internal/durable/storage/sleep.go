@@ -64,6 +64,13 @@ func (s *Sleep) Fail(match string) {
 	s.failed[match] = time.Now()
 }
 
+// Pardon undoes Fail, for a world that has another state now.
+func (s *Sleep) Pardon(match string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.failed, match)
+}
+
 // MayWake returns an admin.ErrUnreachable for a world that has just failed.
 func (s *Sleep) MayWake(match string) error {
 	s.mu.Lock()

@@ -1,11 +1,12 @@
 // Package storage has what the two stores of package durable have in common: their interface, the parts of the node
-// that they use, and the rules by which a match falls asleep (sleep.go).
+// that they use, the rules by which a match falls asleep (sleep.go), and how a state enters a history (history.go).
 package storage
 
 import (
 	"context"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
@@ -22,6 +23,8 @@ import (
 // Store is a place for matches. Its methods may be called from any goroutine. A key is the id of a match, or the prefix
 // of a name or a room. Errors are admin.ErrNotFound if the store has no such match, and otherwise admin.ErrUnreachable.
 type Store interface {
+	Histories
+
 	// Keep is called before a match starts or continues, and may add to its configuration. started is called once it
 	// runs, unless another store has taken it. It returns nil if this one does not take it.
 	Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match) host.Keeper)
@@ -44,6 +47,9 @@ type Store interface {
 	CountWorlds(ctx context.Context) (int, error)
 	// Read returns the last stored state of a match.
 	Read(ctx context.Context, id string) (Stored, error)
+	// Rewrite stops a world if it runs, and replaces what is stored of it. Afterwards the world continues soon, also
+	// after an error. That may be admin.ErrBusy, or the one of change.
+	Rewrite(ctx context.Context, id string, change Change) error
 	// Delete ends a world that runs nowhere, or loses a match that cannot be loaded. It reports whether there was one.
 	// For a world it runs no game code, which may be why an operator deletes it.
 	Delete(ctx context.Context, id string) bool
@@ -72,6 +78,10 @@ type Stored struct {
 	Bytes []byte          // that File was decoded from
 }
 
+// Change returns the file that replaces a world: one state, with which it sleeps for a moment. Without run, the
+// present state is known to be of no use to the game's code, which may even crash on it.
+type Change func(present Stored, run bool) (*matchfile.File, error)
+
 // Node is the node whose matches are stored.
 type Node struct {
 	Log       *slog.Logger
@@ -82,6 +92,7 @@ type Node struct {
 	Failover  *failover.Failover
 	Scheduler *scheduler.Scheduler
 	Sleep     *Sleep
+	History   time.Duration // how far back the history of a world reaches; 0 or less: it has none
 }
 
 // StatusAfter returns the status of a file with the state that a match has left.

@@ -1,0 +1,37 @@
+package history
+
+import "time"
+
+const (
+	// Interval is the time between two Periodic entries of a world that runs and changes.
+	Interval = time.Hour
+	// DefaultSpan is how far back a history reaches unless the operator says otherwise.
+	DefaultSpan = 7 * day
+
+	day = 24 * time.Hour
+	// maxMarked bounds the entries that are kept for another Reason than Periodic.
+	maxMarked = 16
+	// The oldest entries give way beyond maxBytes, unless there are only minEntries.
+	maxBytes, minEntries = 64 << 20, 2
+)
+
+// thin reports which entries, newest first, are kept: all of the last day, and before that the first of each day in UTC
+// and the marked ones. Of those before the span, only the newest is kept, which is the world at the start of the span.
+// So a world that is seldom visited keeps the state from before its last visit.
+func thin(entries []Entry, now time.Time, span time.Duration) []bool {
+	keep, marked := make([]bool, len(entries)), 0
+	for i, e := range entries {
+		age := now.Sub(e.Time)
+		recent := age <= day
+		if e.Reason != Periodic {
+			marked++
+			recent = marked <= maxMarked
+		}
+		firstOfDay := i+1 == len(entries) || !entries[i+1].Time.Truncate(day).Equal(e.Time.Truncate(day))
+		keep[i] = i == 0 || firstOfDay || recent
+		if keep[i] && age >= span {
+			break
+		}
+	}
+	return keep
+}

@@ -1,0 +1,40 @@
+package store
+
+import (
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+)
+
+func TestHistoryIsReplacedByRevision(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		ctx, x := t.Context(), running(t, s, "a")
+		write := func(data string, revision int64, wantDone bool, want string) int64 {
+			t.Helper()
+			done, err := s.WriteHistory(ctx, x.ID, []byte(data), revision)
+			check(t, err)
+			got, revision, err := s.ReadHistory(ctx, x.ID, 0)
+			if done != wantDone || string(got) != want || err != nil {
+				t.Fatalf("after %q: done %v, history %q, error %v", data, done, got, err)
+			}
+			return revision
+		}
+		first := write("one", 0, true, "one")
+		write("late", 0, false, "one")
+		second := write("two", first, true, "two")
+		write("late", first, false, "two")
+		copied := open(t, storetest.SQLite(t))
+		_, err := Copy(ctx, s, copied)
+		check(t, err)
+		for _, s := range []*Store{s, copied} {
+			if head, _, err := s.ReadHistory(ctx, x.ID, 2); string(head) != "tw" {
+				t.Errorf("the head is %q: %v", head, err)
+			}
+		}
+		write("", second, true, "")
+		write("three", 0, true, "three")
+		_, err = s.EndMatch(ctx, x.ID, x.FencingToken)
+		check(t, err)
+		write("of an ended world", 0, true, "")
+	})
+}

@@ -1,0 +1,163 @@
+package loop
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// keeper is a scribe that writes a player's save, and calls a service, when they leave.
+type keeper struct{ scribe }
+
+func (m *keeper) Step(t *game.Tick) {
+	for _, e := range t.Events {
+		if e.Kind == game.EventLeave {
+			t.Save(e.Player, append(t.Saved(e.Player), " after leaving"...))
+			m.obey(t, "buy farewell")
+		}
+	}
+	m.scribe.Step(t)
+}
+
+// timeline steps a world without a match.
+type timeline struct {
+	*Core
+	t *testing.T
+}
+
+func newTimeline(t *testing.T) timeline {
+	def := scribeDef()
+	def.Saves, def.New = true, func(game.Setup) (game.Match, error) { return new(keeper), nil }
+	c, err := NewCore(def, journal.Header{Match: "w", Game: def.Name, Version: 1, Hz: 10, Every: 1, Seats: 4,
+		SeatHold: 1000, Pause: 1, Format: journal.Format5, Store: true, Outbox: true, World: true, Name: "town"})
+	ok(t, err)
+	return timeline{c, t}
+}
+
+func (w timeline) step(events ...journal.Event) {
+	w.t.Helper()
+	ok(w.t, w.Apply(&journal.Record{Tick: w.tick + 1, Events: events}))
+}
+
+func (w timeline) join(id string, lease uint64) {
+	who := journal.Join{ID: id, Lease: lease, Save: id}
+	w.step(journal.Event{Kind: game.EventJoin, Player: w.lastNum + 1, Join: who})
+}
+
+func (w timeline) tell(orders string) {
+	w.step(journal.Event{Kind: game.EventCommand, Player: w.lastNum, Data: []byte(orders)})
+}
+
+// answer answers the oldest pending call.
+func (w timeline) answer(reply []byte) {
+	w.step(journal.Event{Kind: journal.EventAnswer, Number: w.progress.Calls[0].Number,
+		Data: append([]byte{byte(callReplied)}, reply...)})
+}
+
+func (w timeline) fork() timeline {
+	c, err := Upgrade(w.def, w.head, slices.Clone(w.Save()))
+	ok(w.t, err)
+	return timeline{c, w.t}
+}
+
+// replace puts w in the place of another state, and returns it as a node would load it.
+func (w timeline) replace(now timeline) (timeline, []Emitted) {
+	events, err := w.Replace(now.head, now.Save())
+	ok(w.t, err)
+	return w.fork(), events
+}
+
+func (w timeline) unanswered() (requests []string) {
+	for _, call := range w.progress.Calls {
+		if !call.answered() {
+			requests = append(requests, string(call.Request))
+		}
+	}
+	return requests
+}
+
+func (w timeline) want(what string, got []string, want ...string) {
+	w.t.Helper()
+	if !slices.Equal(got, want) {
+		w.t.Errorf("%s: %q, want %q", what, got, want)
+	}
+}
+
+func TestReplaceOwesOnlyPresentSaves(t *testing.T) {
+	for _, step := range []bool{true, false} {
+		now := newTimeline(t)
+		now.join("ada", 1)
+		earlier := now.fork()
+		now.step(journal.Event{Kind: game.EventLeave, Player: 1})
+		now.step(journal.Event{Kind: journal.EventStored, Number: now.tick})
+		now.join("bo", 2)
+		want := "bo"
+		if ok(t, earlier.Vacate(step)); step {
+			ok(t, now.Vacate(true))
+			want += " after leaving"
+		}
+		w, _ := earlier.replace(now)
+		tick := w.tick
+		w.step()
+		if saves := w.progress.Saves; !slices.Equal(saves, []Save{{"bo", 2, tick, want}}) {
+			t.Errorf("step %v: the pending saves are %+v", step, saves)
+		}
+		if seen := w.world.(*keeper).seen; len(w.players)+len(w.parting) > 0 || seen[0] != "left 1" || w.lastNum != 2 {
+			t.Errorf("step %v: players %v up to number %d, and the game has seen %q", step, w.Players(), w.lastNum, seen)
+		}
+	}
+}
+
+func TestReplaceRepeatsNothing(t *testing.T) {
+	now := newTimeline(t)
+	now.join("ada", 0)
+	now.tell("send done,buy done,buy slow,emit old")
+	now.players = nil // so that nobody's leaving adds a call
+	earlier := now.fork()
+	now.answer(far.Reply())
+	now.answer([]byte("yes"))
+	slow := now.progress.Calls[0]
+	now.progress.Calls = now.progress.Calls[:1] // the transfer has been completed
+	now.step(journal.Event{Kind: journal.EventSpooled, Number: now.tick},
+		journal.Event{Kind: journal.EventOffer, Number: 1, Data: gift("received", 0).Append(nil)})
+	now.join("bo", 0)
+	now.tell("buy new,emit new")
+
+	w, events := earlier.replace(now)
+	w.want("calls that run", w.unanswered(), "slow", "new")
+	kept := w.progress.Calls[2]
+	if kept.Number != slow.Number || kept.Tick > w.tick || w.progress.lastCall != now.progress.lastCall {
+		t.Errorf("the pending call is %+v, and the last number %d", kept, w.progress.lastCall)
+	}
+	if len(events) != 1 || events[0].Name != "new" || events[0].Tick != now.tick || len(w.progress.Events) > 0 {
+		t.Errorf("events to deliver: %+v and %+v", events, w.progress.Events)
+	}
+	w.step(journal.Event{Kind: journal.EventOffer, Number: 1, Data: gift("received", 0).Append(nil)})
+	w.want("the game has seen", w.world.(*keeper).seen, "done: unknown", "sent done[]: unknown")
+	w.want("calls that run", w.unanswered(), "slow", "new")
+}
+
+func TestReplaceUsesNoRoundNumberTwice(t *testing.T) {
+	now := newTimeline(t)
+	now.join("ada", 0)
+	earlier := now.fork()
+	nextRound := func(w timeline) {
+		for w.tell("end"); w.phase != Running; {
+			w.step()
+		}
+	}
+	for range 3 {
+		nextRound(now)
+	}
+	ok(t, earlier.Vacate(true))
+	w, _ := earlier.replace(now)
+	w.join("bo", 0)
+	if round := w.round; round != 1 {
+		t.Errorf("the world continues in round %d", round)
+	}
+	if nextRound(w); w.round != 4 {
+		t.Errorf("round %d follows, after three have been counted", w.round)
+	}
+}

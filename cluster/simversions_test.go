@@ -43,6 +43,23 @@ func TestSimMatchesGoBackLast(t *testing.T) {
 	}
 }
 
+// A later version may drop the migrations of one that all worlds have, whatever else it still loads.
+func TestSimRewrittenWorldKeepsItsMigration(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		id := w.found("north", 7)
+		w.untilAllSleep()
+		rules := realmRules(false)
+		rules.Def.Version, rules.Def.Loads = 2, []uint32{1}
+		rules.Handlers = append(rules.Handlers,
+			structs.Migration(2, func(m *realm, _ *structs.Tick, _ game.Migration) { m.Vault++ }))
+		for _, w.games = range [][]game.Def{{rules.Game()}, realmVersion(3, 1, 2)} {
+			w.redeploy(time.Second)
+			time.Sleep(20 * time.Second)
+		}
+		w.wantWorld("north", id, 8)
+	})
+}
+
 // A world that sleeps through a release gets its migration, and wakes for the timer that this has started. What its
 // creator has set stays, and the rest follows the release.
 func TestSimSleepingWorldIsMigrated(t *testing.T) {

@@ -21,9 +21,11 @@ import (
 type exchange struct {
 	setAside bool
 	old, new map[string]*laterValues // by path
+	ids      map[string]string       // see laterID
 	misfits  []string                // paths of old values that no longer fit their field
 
 	path, keys []byte // of the value that is being decoded
+	depth      int    // containers around it
 	fresh      int    // slices, maps and pointers around it; within those, a missing field is zero
 }
 
@@ -36,8 +38,12 @@ type laterValues struct {
 	bound *schema // for that field; nil if it does not fit
 }
 
-func newExchange(kept []laterField, setAside bool) *exchange {
+func newExchange(kept []laterField, ids []laterID, setAside bool) *exchange {
 	x := &exchange{setAside: setAside, old: map[string]*laterValues{}, new: map[string]*laterValues{}}
+	x.ids = map[string]string{}
+	for _, id := range ids {
+		x.ids[id.List] = id.Field
+	}
 	for _, f := range kept {
 		v := &laterValues{schema: f.Schema, values: map[string]string{}}
 		for d := (decoder{data: []byte(f.Values)}); len(d.data) > 0; {
@@ -49,11 +55,17 @@ func newExchange(kept []laterField, setAside bool) *exchange {
 	return x
 }
 
-// fields returns what is set aside now, in a fixed order.
-func (x *exchange) fields() (list []laterField) {
+// left returns what is set aside now, by path.
+func (x *exchange) left() map[string]*laterValues {
 	all := maps.Clone(x.old)
 	maps.DeleteFunc(all, func(_ string, v *laterValues) bool { return v.used })
 	maps.Copy(all, x.new)
+	return all
+}
+
+// fields is left in the form in which it is saved.
+func (x *exchange) fields() (list []laterField) {
+	all := x.left()
 	for _, path := range slices.Sorted(maps.Keys(all)) {
 		var b []byte
 		for _, keys := range slices.Sorted(maps.Keys(all[path].values)) {
@@ -62,6 +74,28 @@ func (x *exchange) fields() (list []laterField) {
 		list = append(list, laterField{path, all[path].schema, string(b)})
 	}
 	return list
+}
+
+func (x *exchange) identities() (list []laterID) {
+	for _, path := range slices.Sorted(maps.Keys(x.ids)) {
+		list = append(list, laterID{path, x.ids[path]})
+	}
+	return list
+}
+
+// identity returns the field by which the elements of the list at hand are known, or nil. The first choice counts.
+func (x *exchange) identity(elem *schema) *schema {
+	list := string(x.path) + "[" + strconv.Itoa(x.depth)
+	elem, id := elem.identity()
+	name, chosen := x.ids[list]
+	if !chosen && id != nil {
+		name = id.name
+	}
+	x.ids[list] = name
+	if i := slices.IndexFunc(elem.fields, func(f *schema) bool { return f.name == name }); i >= 0 {
+		return elem.fields[i]
+	}
+	return nil
 }
 
 // structure decodes the fields of a struct into p.
@@ -131,18 +165,19 @@ func (x *exchange) elements(s *schema) (enter func(d decoder, index int), leave 
 	if x == nil || !s.elem.hasStruct() {
 		return func(decoder, int) {}, func() {}
 	}
-	outer, fresh, seen := len(x.keys), x.fresh, map[string]int{}
+	outer, fresh, id, seen := len(x.keys), x.fresh, x.identity(s.elem), map[string]int{}
+	x.depth++
 	if s.target.kind != reflect.Array {
 		x.fresh++
 	}
 	enter = func(d decoder, index int) {
-		key := d.elementKey(s, index)
+		key := d.elementKey(s, id, index)
 		if seen[key]++; seen[key] > 1 {
 			key += "#" + strconv.Itoa(seen[key])
 		}
 		x.keys = appendSized(x.keys[:outer], key)
 	}
-	return enter, func() { x.keys, x.fresh = x.keys[:outer], fresh }
+	return enter, func() { x.keys, x.fresh, x.depth = x.keys[:outer], fresh, x.depth-1 }
 }
 
 func (s *schema) hasStruct() bool {
@@ -150,11 +185,11 @@ func (s *schema) hasStruct() bool {
 }
 
 // elementKey reads as much of the next element of a container as it needs to identify it.
-func (d *decoder) elementKey(s *schema, index int) string {
+func (d *decoder) elementKey(s, id *schema, index int) string {
 	if s.kind == reflect.Map {
 		return string(d.appendJSON(nil, s.key))
 	}
-	elem, id := s.elem.identity()
+	elem, _ := s.elem.identity()
 	switch {
 	case id == nil && s.kind == reflect.Array && s.target.kind == reflect.Array:
 		return strconv.Itoa(index)

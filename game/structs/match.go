@@ -141,6 +141,9 @@ func (m *match) Step(t *game.Tick) {
 		m.dropUnsaved()
 		m.runLoaded()
 	}
+	if t.N >= m.release.Until {
+		m.release.Until = 0
+	}
 	for i := range t.Events {
 		m.event(&t.Events[i])
 	}

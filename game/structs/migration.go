@@ -38,8 +38,10 @@ type release struct {
 
 	// What later versions have stored, while an earlier one runs the match.
 	Fields   []laterField
+	IDs      []laterID
 	Timers   []timer
-	NewRound bool // a round has begun since then
+	Until    uint32 // the tick by which those timers are due; 0 once it has passed
+	NewRound bool   // a round has begun since then
 }
 
 // laterField has the values that a field had in all the structs that have it.
@@ -47,4 +49,10 @@ type laterField struct {
 	Path   string // saved names from the root, each after a dot
 	Schema string
 	Values string // pairs of sized strings: the keys of the elements on the way to the struct, and the value
+}
+
+// laterID says by which field the elements of a list were identified, since versions may differ in their tags.
+type laterID struct {
+	List  string // its path, and how many lists are around it
+	Field string // "": by none
 }

@@ -62,9 +62,9 @@ func (m *match) exchangeFields(setAside bool) {
 	if m.release.NewRound {
 		kept = slices.DeleteFunc(kept, func(f laterField) bool { return !setAside && !m.outlastsRound(f.Path) })
 	}
-	x := newExchange(kept, setAside)
+	x := newExchange(kept, m.release.IDs, setAside)
 	_ = m.full.loadWith(m.foreign, m.state, x) // it has been loaded before
-	m.release.Fields = x.fields()
+	m.release.Fields, m.release.IDs = x.fields(), x.identities()
 	for _, path := range x.misfits {
 		m.tick.Log("value of a later version dropped: it does not fit the field", "field", path[1:])
 	}
@@ -84,13 +84,13 @@ func (m *match) exchangeTimers(oldHz int, setAside bool) {
 	}
 	all := slices.Concat(running, m.release.Timers)
 	slices.SortFunc(all, func(a, b timer) int { return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.ID, b.ID)) })
-	m.deferred.Timers, m.release.Timers = nil, nil
+	m.deferred.Timers, m.release.Timers, m.release.Until = nil, nil, 0
 	for _, x := range all {
 		if now := m.tick.N; x.Due > now {
 			x.Due = now + min(game.ConvertTicks(x.Due-now, oldHz, m.tick.Hz), math.MaxUint32-now)
 		}
 		if setAside && !m.handles(x) {
-			m.release.Timers = append(m.release.Timers, x)
+			m.release.Timers, m.release.Until = append(m.release.Timers, x), x.Due
 		} else {
 			m.deferred.Timers = append(m.deferred.Timers, x)
 		}

@@ -3,6 +3,7 @@ package structs_test
 import (
 	"bytes"
 	"maps"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -203,6 +204,45 @@ func TestLaterFieldsSurviveEveryWayBack(t *testing.T) {
 		if got := *stateOf[farm3](w); !reflect.DeepEqual(got, want) {
 			t.Errorf("by way of %v: %+v", way, got)
 		}
+	}
+}
+
+// The earlier version does not know which field is the id.
+func TestLaterVersionTagsAnID(t *testing.T) {
+	type before struct {
+		Gold  int32 `show:"all"`
+		Items []struct{ Serial uint32 }
+	}
+	type item struct {
+		Serial uint32 `show:"id"`
+		Level  int32
+	}
+	type after struct {
+		Gold  int32 `show:"all"`
+		Items []item
+	}
+	later := structs.Rules[after]{Def: farmDef(2, 1)}.Game()
+	w := newLasting(t, later)
+	stateOf[after](w).Items = []item{{4, 7}}
+	w.deploy(structs.Rules[before]{Def: farmDef(1)}.Game())
+	w.deploy(later)
+	if items := stateOf[after](w).Items; items[0].Level != 7 {
+		t.Errorf("%+v", items)
+	}
+}
+
+func TestLaterTimersRunDownInSleep(t *testing.T) {
+	w := newLasting(t, farmV1())
+	stateOf[farm1](w).Crops = []crop1{{Number: 7}}
+	w.deploy(farmV2())
+	w.deploy(farmV1())
+	w.Sleep(1000)
+	if w.run(1); w.IdleUntil() != math.MaxUint32 {
+		t.Errorf("the world still waits for tick %d", w.IdleUntil())
+	}
+	w.deploy(farmV2())
+	if w.run(1); stateOf[farm2](w).Gold != 7 {
+		t.Error("the timer has not fired")
 	}
 }
 

@@ -18,18 +18,19 @@ import (
 // Losses describes what this match has dropped, or will drop, of the stored state that it was loaded from.
 func (m *match) Losses(stored []byte) (lines []string) {
 	_, scratch, was := m.rules.newWorld()
-	x := newExchange(nil, true)
-	if m.KeepsLaterFields() || isJSON(stored) || m.full.loadWith(stored, scratch, x) != nil {
+	if m.KeepsLaterFields() || isJSON(stored) || m.full.load(stored, scratch) != nil {
 		return nil
 	}
-	for path, v := range x.new {
+	x := newExchange(was.release.Fields, was.release.IDs, true)
+	_ = m.full.loadWith(stored, scratch, x) // as it has just done
+	for path, v := range x.left() {
 		if v.holdsData() {
 			lines = append(lines, "the field "+path[1:]+" is removed, and holds data")
 		}
 	}
 	timers := m.deferred.Timers // without those that a migration has canceled
 	if !m.defers {
-		timers = was.deferred.Timers
+		timers = slices.Concat(was.deferred.Timers, was.release.Timers)
 	}
 	for _, x := range timers {
 		if !m.handles(x) {

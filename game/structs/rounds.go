@@ -71,6 +71,6 @@ func (m *match) carryOver(previous []byte) error {
 	}
 	m.deferred.LastTimer, m.deferred.Refused = extras.deferred.LastTimer, extras.deferred.Refused
 	m.release = extras.release
-	m.release.Timers, m.release.NewRound = nil, len(m.release.Fields) > 0
+	m.release.Timers, m.release.Until, m.release.NewRound = nil, 0, len(m.release.Fields) > 0
 	return nil
 }

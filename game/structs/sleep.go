@@ -17,6 +17,9 @@ func (m *match) NextDeadline() (tick uint32) {
 	if m.rules.NextDeadline != nil {
 		tick = m.rules.NextDeadline(m.state)
 	}
+	if until := m.release.Until; until != 0 && (tick == 0 || until < tick) { // so that time passes for those timers
+		tick = until
+	}
 	if timers := m.deferred.Timers; len(timers) > 0 && (tick == 0 || timers[0].Due < tick) {
 		return timers[0].Due
 	}

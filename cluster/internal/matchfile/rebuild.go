@@ -67,10 +67,10 @@ func (f *File) Game(games Games) (game.Def, error) {
 }
 
 // For returns the state from which some games continue: f, or the one that f was made from by Upgrade, if the games
-// load that and did not upgrade it. That one is what players left, whatever another version has made of it.
+// are of an earlier version or load only that one. A later version gets f, because it may lack the migrations of f's.
 func (f *File) For(games Games) *File {
 	def, err := f.Game(games)
-	if f.earlier == nil || err == nil && def.Version == f.Header.Version {
+	if f.earlier == nil || err == nil && def.Version >= f.Header.Version {
 		return f
 	}
 	earlier, err := Decode(f.earlier)
@@ -94,12 +94,15 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 		return nil, err
 	}
 	log = cmp.Or(log, discard)
-	for records := f.recordsFor(def); ; {
+	for records := f.Records; ; {
 		var core *loop.Core
 		applied, diverged := -1, false
 		err := sandbox.Run(LoadTime, func() (err error) {
 			if core, err = f.load(def); err != nil {
 				return err
+			}
+			if def.Version != f.Header.Version {
+				records = afterMigration(core, records)
 			}
 			for applied = 0; applied < len(records) && !core.Over(); applied++ {
 				if err := core.Apply(&records[applied]); err != nil {
@@ -132,16 +135,20 @@ func (f *File) load(def game.Def) (*loop.Core, error) {
 	return loop.Upgrade(def, f.Header, f.State)
 }
 
-// recordsFor returns the records that a definition replays. Another version does not get those that confirm saves and
-// events, because they would also confirm those of its migration.
-func (f *File) recordsFor(def game.Def) []journal.Record {
-	if def.Version == f.Header.Version {
-		return f.Records
+// afterMigration returns records without the node's responses to saves, events and calls, as far as the core could take
+// them for responses to those of its migration. The node gives them again.
+func afterMigration(core *loop.Core, records []journal.Record) []journal.Record {
+	firstCall := uint32(math.MaxUint32)
+	for _, call := range core.Calls() {
+		if call.Tick == core.Tick() {
+			firstCall = min(firstCall, call.Number)
+		}
 	}
-	records := slices.Clone(f.Records)
+	records = slices.Clone(records)
 	for i := range records {
 		records[i].Events = slices.DeleteFunc(slices.Clone(records[i].Events), func(e journal.Event) bool {
-			return e.Kind == journal.EventStored || e.Kind == journal.EventSpooled
+			return e.Kind == journal.EventStored || e.Kind == journal.EventSpooled ||
+				e.Kind == journal.EventAnswer && e.Number >= firstCall
 		})
 	}
 	return records

@@ -166,11 +166,14 @@ func (s *Store) AddMatch(ctx context.Context, x *Checkpoint) (exists bool, err e
 	return exists, err
 }
 
-// RewriteMatch replaces the state and the deadline of a sleeping match by those of another version, unless it has been
-// woken since it was read.
+// RewriteMatch replaces the state of a sleeping match by one of another version, unless it has been woken since it was
+// read. It keeps its deadline if wake is zero: a parked or failed match has one that its state does not show.
 func (s *Store) RewriteMatch(ctx context.Context, x *Match, wake time.Time) error {
 	return s.autocommit(ctx, func(c *conn) {
 		_, _, due, offset := (&Checkpoint{Match: Match{Asleep: true}, Wake: wake}).status(c)
+		if wake.IsZero() {
+			due += ` + due`
+		}
 		c.exec(`UPDATE overtime_matches SET due = `+due+`, version = $4, summary = $5, state = $6
 			WHERE id = $2 AND generation = $3 AND status = 'sleeping'`,
 			offset, x.ID, x.FencingToken, x.Version, x.Summary, x.State)

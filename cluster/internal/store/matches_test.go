@@ -128,6 +128,9 @@ func TestSleepingMatchesHaveDeadlinesAndSeats(t *testing.T) {
 		x := readMatch(t, s, due)
 		x.Version, x.State = 2, []byte("upgraded")
 		check(t, s.RewriteMatch(t.Context(), x, time.Time{}))
+		if after := readMatch(t, s, due); after.Due != x.Due || x.Due == 0 {
+			t.Errorf("the deadline was %d, and is %d", x.Due, after.Due)
+		}
 		seated, err := s.SeatedAsleep(t.Context(), []string{"nobody", "due"}, 9)
 		if err != nil || len(seated) != 1 || seated[0].ID != due || seated[0].Version != 2 {
 			t.Errorf("seated in %+v, %v", seated, err)

@@ -82,7 +82,10 @@ func (s *Store) Restore() (keyed []results.Result) {
 
 // restore deals with one file, and returns what it holds, or nil.
 func (s *Store) restore(id string) *matchfile.File {
-	f := s.load(id, nil, admin.Match{})
+	return s.restoreFile(id, s.load(id, nil, admin.Match{}))
+}
+
+func (s *Store) restoreFile(id string, f *matchfile.File) *matchfile.File {
 	if f == nil {
 		return nil
 	}
@@ -196,16 +199,15 @@ func (s *Store) resolveUnknown(id string) {
 		if !s.isUnknown(id) || s.isStopped() {
 			return
 		}
-		if f := s.load(id, nil, admin.Match{}); f == nil || f.Status != "" {
-			s.Disown(id)
-			s.restore(id) // which may find it unknown again
-			return
+		f := s.load(id, nil, admin.Match{})
+		if f == nil || f.Status != "" {
+			s.restoreFile(id, f)
+		} else if taken, _ := s.cfg.Inquiry.Ask(s.life, id, nil); !taken {
+			continue
 		}
-		if taken, _ := s.cfg.Inquiry.Ask(s.life, id, nil); taken {
-			s.mu.Lock()
-			delete(s.unknown, id)
-			s.mu.Unlock()
-		}
+		s.mu.Lock()
+		delete(s.unknown, id)
+		s.mu.Unlock()
 	}
 }
 

@@ -136,7 +136,8 @@ func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 			}
 		},
 		"the database loses commits": func(w *realmWorld) {
-			w.exec(`CREATE TRIGGER lose BEFORE UPDATE OF data ON overtime_saves BEGIN SELECT RAISE(IGNORE); END`)
+			w.exec(`CREATE TRIGGER lose AFTER UPDATE OF data ON overtime_saves BEGIN
+				UPDATE overtime_saves SET data = OLD.data WHERE player = OLD.player; END`)
 			time.Sleep(10 * time.Second)
 		},
 	} {

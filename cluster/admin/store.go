@@ -12,6 +12,10 @@ type StoreCounters struct {
 	RefusedSaves        uint64
 	RefusedEntries      uint64 // after which the player tries again
 	Lost                uint64 // matches that ended with writes that the spool did not take
+	Retaken             uint64 // leases of saves that the database had lost
+
+	// Results and saves that have changed nothing, by cause. RefusedSaves is the sum of the last three.
+	Repeated, Deferred, Taken, Deleted uint64
 }
 
 var (
@@ -22,8 +26,10 @@ var (
 	mStoreWritten   = counter("store_writes_total", "Results and saves that the database has taken.")
 	mStoreFailed    = counter("store_errors_total", "Database queries that failed or timed out.")
 	mStoreEntries   = counter("store_entries_refused_total", "Entries that were refused because no save was loaded.")
-	mStoreRefused   = counter("store_saves_refused_total", "Saves rejected because the player was in another match.")
+	mStoreRefused   = counter("store_saves_refused_total", "Saves that were deferred or rejected.")
 	mStoreLost      = counter("store_lost_total", "Matches whose last writes were lost because the spool was full.")
+	mStoreRetaken   = counter("store_leases_retaken_total", "Leases of saves that the database had lost.")
+	mStoreSkipped   = counter("store_writes_skipped_total", "Results and saves that changed nothing.", "cause")
 )
 
 func (p putter) store(s *StoreCounters) {
@@ -43,4 +49,9 @@ func (p putter) store(s *StoreCounters) {
 	p.value(mStoreEntries, float64(s.RefusedEntries))
 	p.value(mStoreRefused, float64(s.RefusedSaves))
 	p.value(mStoreLost, float64(s.Lost))
+	p.value(mStoreRetaken, float64(s.Retaken))
+	p.value(mStoreSkipped, float64(s.Repeated), "repeated")
+	p.value(mStoreSkipped, float64(s.Deferred), "deferred")
+	p.value(mStoreSkipped, float64(s.Taken), "taken")
+	p.value(mStoreSkipped, float64(s.Deleted), "deleted")
 }

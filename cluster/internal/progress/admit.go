@@ -44,7 +44,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		s.noteVisit(ctx, s.visit(i, id))
 		seated := slices.Contains(i.Present, id)
 		if seated {
-			if err := s.replaceDeletedSeat(ctx, i, a); err != nil {
+			if err := s.replaceStaleSeat(ctx, i, a); err != nil {
 				return err
 			}
 			seated = a.Replace == 0
@@ -89,13 +89,13 @@ func (s *Service) enter(ctx context.Context, load func(context.Context) error) e
 	return saveUnavailable{}
 }
 
-// replaceDeletedSeat asks for a new seat if the player's data has been deleted since they took theirs. A new lease
-// alone would let the game store what it has read from the deleted save.
-func (s *Service) replaceDeletedSeat(ctx context.Context, i *loop.Info, a *loop.Attach) error {
+// replaceStaleSeat asks for a new seat if the lease of the player's has ended for good. A new lease alone would let the
+// game store what it has read from a save that was deleted or has changed.
+func (s *Service) replaceStaleSeat(ctx context.Context, i *loop.Info, a *loop.Attach) error {
 	lease := i.Leases[slices.Index(i.Present, a.Who.ID)]
 	return s.use(ctx, func(ctx context.Context) error {
-		deleted, err := s.db.IsDeleted(ctx, a.Who.ID, int64(lease))
-		if deleted {
+		ended, err := s.db.HasEnded(ctx, a.Who.ID, s.saveName(i), store.Lease{Match: i.ID, Lease: int64(lease)})
+		if ended {
 			a.Replace = lease
 		}
 		return err

@@ -84,7 +84,7 @@ func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 	version := int64(i.Epoch)<<32 | int64(x.Tick) // ticks can repeat after a power loss
 	held, kept := names.IsWorld(i.ID), slices.Contains(i.Leases, x.Lease) || slices.Contains(i.Parting, x.Lease)
 	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
-		Data: []byte(x.Data), Held: held, Release: held && !kept}}
+		Data: []byte(x.Data), Match: i.ID, Held: held, Release: held && !kept}}
 }
 
 // result asks the game what a round writes. After a panic it writes nothing.
@@ -106,9 +106,16 @@ func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w writ
 	if w.Result == nil {
 		return s.saveOrReject(ctx, timeout, w.Save, false)
 	}
-	err := s.change(ctx, timeout, func(ctx context.Context) error { return s.db.Apply(ctx, w.Result) })
+	outcome := store.SaveWritten
+	err := s.change(ctx, timeout, func(ctx context.Context) error {
+		if err := s.db.Apply(ctx, w.Result); !errors.Is(err, store.ErrRepeat) {
+			return err
+		}
+		outcome = store.SaveRepeated
+		return nil
+	})
 	if err == nil {
-		s.written.Add(1)
+		s.outcomes[outcome].Add(1)
 	}
 	return err
 }

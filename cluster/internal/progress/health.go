@@ -43,6 +43,7 @@ type health struct {
 	causes      [checks]error
 	logged      time.Time // a failed query
 	busy, entry incident  // no free connection; a refused entry
+	rewind      incident
 }
 
 // incident is the latest failure of a kind that can occur while the store is available.
@@ -67,7 +68,7 @@ func (h *health) note(x *incident, message string, err error) {
 func (h *health) incidents() (list []string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, x := range []incident{h.busy, h.entry} {
+	for _, x := range []incident{h.busy, h.entry, h.rewind} {
 		if x.cause != nil && time.Since(x.at) < incidentLife {
 			list = append(list, x.cause.Error())
 		}
@@ -242,12 +243,12 @@ type storeStatus struct {
 	Problem        string  `json:"problem,omitempty" doc:"why it is not available"`
 	Spooled        int     `json:"spooled" doc:"results and saves queued for the database"`
 	Oldest         float64 `json:"oldest_s" doc:"how long the oldest of them has waited"`
-	RefusedSaves   uint64  `json:"refused_saves" doc:"saves rejected because the player had entered another match"`
+	RefusedSaves   uint64  `json:"refused_saves" doc:"saves that were deferred or rejected; the log says why"`
 	RefusedEntries uint64  `json:"refused_entries" doc:"times that a player had to try again because no save was loaded"`
 }
 
 func (s *Service) getStatus(*admin.Call, struct{}) (storeStatus, error) {
-	out := storeStatus{true, "", s.spool.len(), s.spool.age().Seconds(), s.refusedSaves.Load(), s.health.refused.Load()}
+	out := storeStatus{true, "", s.spool.len(), s.spool.age().Seconds(), s.refusedSaves(), s.health.refused.Load()}
 	if err := s.health.problem(); err != nil {
 		out.Available, out.Problem = false, err.Error()
 	}
@@ -277,7 +278,9 @@ func (s *Service) Counters() *admin.StoreCounters {
 	}
 	return &admin.StoreCounters{
 		Available: s.health.problem() == nil, Spooled: s.spool.len(), SpoolLimit: maxSpooled, Oldest: s.spool.age(),
-		Written: s.written.Load(), Failed: s.health.failures.Load(), RefusedSaves: s.refusedSaves.Load(),
-		Lost: s.lost.Load(), RefusedEntries: s.health.refused.Load(),
+		Written: s.outcomes[store.SaveWritten].Load(), Failed: s.health.failures.Load(), RefusedSaves: s.refusedSaves(),
+		Lost: s.lost.Load(), RefusedEntries: s.health.refused.Load(), Retaken: s.retaken.Load(),
+		Repeated: s.outcomes[store.SaveRepeated].Load(), Deferred: s.outcomes[store.SaveDeferred].Load(),
+		Taken: s.outcomes[store.SaveTaken].Load(), Deleted: s.outcomes[store.SaveDeleted].Load(),
 	}
 }

@@ -77,6 +77,9 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 // that have it. here says that they have a seat in this world after all.
 func (s *Service) evictHolders(ctx context.Context, player string, world *loop.Info) (here bool, err error) {
 	in := flushRequest{Player: player, Game: s.saveName(world)}
+	if err := s.retakeLeases(ctx, player, in.Game); err != nil {
+		return false, err
+	}
 	var holders []store.Lease
 	var deferred string
 	err = s.use(ctx, func(ctx context.Context) (err error) {
@@ -126,8 +129,8 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 		}
 		pending := slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease })
 		if err == nil && lease != 0 && !pending && slices.Contains(players, i.Present[k]) {
-			probe := store.Save{Player: i.Present[k], Game: s.saveName(i), Lease: int64(lease)} // writes nothing
-			err = s.saveLeased(ctx, &probe)
+			probe := store.Save{Player: i.Present[k], Game: s.saveName(i), Lease: int64(lease), Match: i.ID}
+			err = s.saveLeased(ctx, &probe) // without a version it writes nothing
 		}
 	}
 	for _, x := range i.Pending.Saves {
@@ -143,8 +146,8 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 }
 
 func (s *Service) saveLeased(ctx context.Context, x *store.Save) error {
-	leased, err := s.save(ctx, queryTimeout, x, false)
-	if err == nil && !leased {
+	r, err := s.save(ctx, queryTimeout, x, false)
+	if err == nil && !r.Leased {
 		return ErrLeaseLost
 	}
 	return err

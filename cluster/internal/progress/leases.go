@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -92,6 +91,9 @@ func (s *Service) flushAll(ctx context.Context, save flushRequest, leases []stor
 // flushSave brings a stored save up to date. That includes a deferred one, unless the player's presence in a match that
 // may write the save is above the limit.
 func (s *Service) flushSave(ctx context.Context, player, game string, limit presence) error {
+	if err := s.retakeLeases(ctx, player, game); err != nil {
+		return err
+	}
 	there, deferred, err := s.flushHolders(ctx, player, game, store.Lease{}, limit == offline)
 	if err != nil || !deferred || there > limit {
 		return err
@@ -203,46 +205,14 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 // applyFrom is apply for a write of a match on this node. A match that has lost the lease of a save gets it back if
 // no other match has changed the save, and the player is now rather here than there.
 func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
-	if w.Save == nil {
+	if w.Save == nil || w.Save.Held {
 		return s.apply(ctx, w)
 	}
-	if leased, err := s.save(ctx, queryTimeout, w.Save, false); leased || err != nil {
+	if r, err := s.save(ctx, queryTimeout, w.Save, false); r.Leased || err != nil {
 		return err
 	}
 	own := store.Lease{Match: i.ID, Lease: w.Save.Lease}
 	there, _, err := s.flushHolders(ctx, w.Save.Player, w.Save.Game, own, false)
 	reclaim := err == nil && (there == absent || there == offline && s.presenceIn(i, w.Save.Player) == online)
 	return s.saveOrReject(ctx, queryTimeout, w.Save, reclaim)
-}
-
-func (s *Service) save(ctx context.Context, timeout time.Duration, x *store.Save,
-	reclaim bool) (leased bool, err error) {
-	err = s.change(ctx, timeout, func(ctx context.Context) (err error) {
-		leased, err = s.db.Save(ctx, x, reclaim)
-		return err
-	})
-	if err == nil && leased {
-		s.written.Add(1)
-	}
-	return leased, err
-}
-
-func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) error {
-	leased, err := s.save(ctx, timeout, x, reclaim)
-	if err == nil && !leased && !s.isRepeat(ctx, x) {
-		s.refusedSaves.Add(1)
-		s.cfg.Log.Warn("save rejected or deferred: the player has entered another match or deleted their data",
-			"player", x.Player, "game", x.Game)
-	}
-	return err
-}
-
-// isRepeat reports whether a rejected save is already stored. The player's next match has it flushed, so the match that
-// they have left often delivers it a second time.
-func (s *Service) isRepeat(ctx context.Context, x *store.Save) (repeat bool) {
-	_ = s.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
-		repeat, err = s.db.IsRepeat(ctx, x)
-		return err
-	})
-	return repeat
 }

@@ -65,17 +65,18 @@ type Service struct {
 	queries *turns // one for each connection
 	entries *turns // of players whose saves are being loaded
 
-	spool        *spool      // locks itself
-	pages        pageCache   // locks itself
-	arrivals     arrivals    // locks itself
-	unerased     atomic.Bool // the files of SQLite may have copies of deleted rows
-	eraseFailed  atomic.Bool
-	bans         atomic.Pointer[banList]
-	health       health        // locks itself
-	retries      patience      // of spooled writes
-	written      atomic.Uint64 // results and saves
-	lost         atomic.Uint64 // matches that ended with writes that the spool did not take
-	refusedSaves atomic.Uint64
+	spool       *spool      // locks itself
+	pages       pageCache   // locks itself
+	arrivals    arrivals    // locks itself
+	unerased    atomic.Bool // the files of SQLite may have copies of deleted rows
+	eraseFailed atomic.Bool
+	bans        atomic.Pointer[banList]
+	health      health        // locks itself
+	retries     patience      // of spooled writes
+	lost        atomic.Uint64 // matches that ended with writes that the spool did not take
+	retaken     atomic.Uint64 // leases
+
+	outcomes [store.Outcomes]atomic.Uint64 // of results and saves
 }
 
 // Open opens the store. It fails if the database rejects the node, but not if it is merely unreachable.
@@ -124,7 +125,7 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.host, s.router, s.players = h, r, players
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
-		"store_seat": peers.Handle(s.handleSeat),
+		"store_seat": peers.Handle(s.handleSeat), "store_leases": peers.Handle(s.handleLeases),
 		"store_bans": peers.Handle(s.handleBans), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
 	})
 }

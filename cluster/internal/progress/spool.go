@@ -189,6 +189,18 @@ func (s *spool) all() []*spooled {
 	return list
 }
 
+// savesOf returns the saves that some players have in a game.
+func (s *spool) savesOf(ids []string, game string) (list []*store.Save) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range s.writes {
+		if w.Save != nil && w.Save.Game == game && slices.Contains(ids, w.Save.Player) {
+			list = append(list, w.Save)
+		}
+	}
+	return list
+}
+
 // age returns how long the oldest write has waited.
 func (s *spool) age() (longest time.Duration) {
 	now := time.Now()

@@ -67,6 +67,9 @@ var errAgain = errors.New("try again")
 
 func (s *Service) tryUpdate(ctx context.Context, player, name string,
 	change func([]byte) ([]byte, error)) (holder string, err error) {
+	if err := s.retakeLeases(ctx, player, name); err != nil {
+		return "", err
+	}
 	var claim store.Claim
 	err = s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
 		claim, err = s.db.Claim(ctx, player, name, seatTimeout)

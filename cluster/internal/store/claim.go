@@ -3,7 +3,6 @@ package store
 import (
 	"bytes"
 	"context"
-	"math/rand/v2"
 	"time"
 )
 
@@ -41,7 +40,7 @@ func (s *Store) Claim(ctx context.Context, player, game string, settled time.Dur
 		const where = ` WHERE player = $1 AND game = $2`
 		c.exec(`DELETE FROM overtime_leases`+where+` AND match_id = ''`, x.owner, game)
 		c.row(`SELECT COALESCE(MAX(offered), 0) FROM overtime_leases`+where, []any{x.owner, game}, &last)
-		x.lease = 1<<62 | rand.Int64()
+		x.lease = unorderedLease()
 		c.exec(insertLease+`VALUES ($1, $2, $3, '', 0, $4, '')`, x.owner, game, x.lease, max(now(), last+1))
 	})
 	return x, err
@@ -80,10 +79,9 @@ func (s *Store) Replace(ctx context.Context, x *Claim, old, data []byte) (replac
 		if replaced = row.owner == x.owner && lease != 0 && lease == x.lease && bytes.Equal(row.data, old); !replaced {
 			return
 		}
-		c.exec(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2`, x.owner, x.game)
-		c.exec(`INSERT INTO overtime_saves (player, game, data, match_id, lease, version) VALUES ($1, $2, $3, '', $4, 0)
-			ON CONFLICT (player, game) DO UPDATE SET data = excluded.data, match_id = '', lease = excluded.lease,
-			version = 0`, x.owner, x.game, data, x.lease)
+		lease = s.leases.next(row.latest(), 0)
+		c.assign(row, Lease{Lease: lease})
+		c.mustChange(`UPDATE overtime_saves SET data = $3 WHERE player = $1 AND game = $2`, x.owner, x.game, data)
 	})
 	return replaced && err == nil, err
 }

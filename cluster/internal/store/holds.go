@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"math/rand/v2"
 
 	"github.com/overtime-server/overtime/cluster/internal/names"
 )
@@ -23,29 +22,40 @@ func (s *Store) Hold(ctx context.Context, player, name, game, world string,
 		if names.IsWorld(row.Match) {
 			c.fail(HeldError(row.Lease))
 		}
-		var deleted int64
-		c.row(`SELECT deleted FROM overtime_deleted WHERE hash = $1 AND match_id = ''`,
-			[]any{hash([]byte(player))}, &deleted)
-		data, lease = row.data, newLease(deleted)
-		c.exec(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2`, row.owner, game)
-		c.exec(`INSERT INTO overtime_saves (player, game, match_id, lease, version) VALUES ($1, $2, $3, $4, 0)
-			ON CONFLICT (player, game) DO UPDATE SET match_id = excluded.match_id, lease = excluded.lease, version = 0`,
-			row.owner, game, world, lease)
+		data, lease = row.data, s.leases.next(row.latest(), c.deletedAt(player))
+		c.assign(row, Lease{world, lease})
 	})
 	return data, lease, err
 }
 
-func newLease(deleted int64) int64 { return (1<<62|rand.Int64())&^deletionBits | deleted&deletionBits }
+// assign makes a lease that is later than all others of a save the current one, and ends those for good.
+func (c *conn) assign(row saveRow, x Lease) {
+	c.exec(`DELETE FROM overtime_leases WHERE player = $1 AND game = $2`, row.owner, row.game)
+	if row.Match != "" && !names.IsWorld(row.Match) { // no save has this base; the version tells a repeat from a loss
+		c.exec(insertLease+`VALUES ($1, $2, $3, $4, $5, 0, 'ended')`, row.owner, row.game, row.Lease.Lease, row.Match,
+			row.version)
+	}
+	c.mustChange(insertSave+` VALUES ($1, $2, $3, $4, 0, $4, $5) `+onSave, row.owner, row.game, x.Match, x.Lease,
+		row.newest)
+}
 
-// saveHeld is Save for a world. A lease that has ended is ignored: a world repeats its writes after a revival.
-func (s *Store) saveHeld(ctx context.Context, x *Save) error {
-	return s.update(ctx, func(c *conn) {
-		owner := c.touch(x.Player)
-		if c.writeSave(owner, x); x.Release {
-			c.exec(`UPDATE overtime_saves SET match_id = '', lease = $4 WHERE player = $1 AND game = $2 AND lease = $3`,
-				owner, x.Game, x.Lease, newLease(0))
-		}
-	})
+// saveHeld is Save for a world, which repeats its writes after a revival.
+func (c *conn) saveHeld(row saveRow, x *Save) Outcome {
+	switch {
+	case row.Lease.Lease == x.Lease:
+	case c.isDeleted(x.Player, x.Lease):
+		return SaveDeleted
+	case row.hasSkipped(x.Lease):
+		return SaveTaken
+	default:
+		return SaveRepeated
+	}
+	outcome := c.writeSave(row, x)
+	if x.Release {
+		c.mustChange(`UPDATE overtime_saves SET match_id = '', lease = $3 WHERE player = $1 AND game = $2`,
+			row.owner, row.game, unorderedLease())
+	}
+	return outcome
 }
 
 // holdsAnySave reports whether a world holds one of a player's saves.

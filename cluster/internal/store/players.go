@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 )
 
@@ -101,8 +102,12 @@ type Ban struct {
 	Expires time.Time `json:"expires,omitzero" doc:"left out for a permanent ban"`
 }
 
-const countBans = `INSERT INTO overtime_counters AS c (name, value) VALUES ('bans', 1)
-	ON CONFLICT (name) DO UPDATE SET value = c.value + 1`
+// changeBans gives the list of bans a new version. It is random, since a database that has gone back would count to a
+// known one again.
+func (c *conn) changeBans() {
+	c.exec(`INSERT INTO overtime_counters (name, value) VALUES ('bans', $1)
+		ON CONFLICT (name) DO UPDATE SET value = excluded.value`, 1+rand.Int64N(1<<62))
+}
 
 // notBanned is a condition on the scores s.
 const notBanned = `NOT EXISTS (SELECT 1 FROM overtime_bans b WHERE b.player = s.player)`
@@ -110,7 +115,7 @@ const notBanned = `NOT EXISTS (SELECT 1 FROM overtime_bans b WHERE b.player = s.
 // EndBans deletes the bans that have expired, which puts their players back on the boards.
 func (s *Store) EndBans(ctx context.Context) error {
 	return s.update(ctx, func(c *conn) {
-		c.exec(countBans)
+		c.changeBans()
 		c.exec(`DELETE FROM overtime_bans WHERE expires > 0 AND expires <= $1`, now())
 	})
 }
@@ -118,7 +123,7 @@ func (s *Store) EndBans(ctx context.Context) error {
 // SetBan bans all ids of a player, or with nil lifts their ban.
 func (s *Store) SetBan(ctx context.Context, ids []string, ban *Ban) error {
 	return s.update(ctx, func(c *conn) {
-		c.exec(countBans)
+		c.changeBans()
 		for _, player := range ids {
 			if c.exec(`DELETE FROM overtime_bans WHERE player = $1`, player); ban != nil {
 				c.exec(`INSERT INTO overtime_bans (player, reason, expires) VALUES ($1, $2, $3)`,

@@ -175,7 +175,7 @@ func TestPingNoticesLostTablesAndPrivileges(t *testing.T) {
 		}
 		migrate()
 		check(t, c.s.Ping(ctx))
-		check(t, c.s.Apply(ctx, duel("m", "a", "b")))
+		check(t, c.s.Apply(ctx, duel(storetest.Name(), "a", "b")))
 	}
 }
 

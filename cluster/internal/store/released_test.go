@@ -60,7 +60,7 @@ func checkRelease(t *testing.T, s *Store, release string) {
 	guest, account, rated := names["guest"], names["account"], names["rated"]
 	lease := map[string]int64{thirdRelease: 7748535150226358984, fourthRelease: 5054054038660710400}[release]
 	ctx := t.Context()
-	check(t, s.Apply(ctx, &Result{Match: rated, Round: 1, Scores: []Score{{"tally", "ada", 999, true}}})) // a repeat
+	wantRepeat(t, s.Apply(ctx, &Result{Match: rated, Round: 1, Scores: []Score{{"tally", "ada", 999, true}}}))
 	entries, _, err := s.Board(ctx, Board{Name: "tally"}, "", 10)
 	want := []Entry{{1, account, "Bo", 120, 1, false}, {2, "ada", "Ada", 101, 3, true}}
 	if !reflect.DeepEqual(entries, want) {

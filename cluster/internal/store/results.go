@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -49,11 +50,15 @@ type Team struct {
 	Rank    int      `json:"rank"`
 }
 
-// Apply writes a result in one transaction, unless it has been written before.
+// ErrRepeat says that a result has been written before.
+var ErrRepeat = errors.New("the result is already stored")
+
+// Apply writes a result in one transaction, or returns ErrRepeat.
 func (s *Store) Apply(ctx context.Context, r *Result) error {
 	return s.updateWithoutDeleted(ctx, r, func(c *conn, r *Result) ([]insertion, []string) {
 		const claim = `INSERT INTO overtime_applied (match_id, round, applied) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`
 		if c.exec(claim, r.Match, r.Round, now()) == 0 {
+			c.fail(ErrRepeat)
 			return nil, nil
 		}
 		names := map[string]string{}

@@ -15,8 +15,31 @@ type Save struct {
 	Version int64  `json:"version"` // grows within a lease
 	Data    []byte `json:"data"`
 
+	Match string `json:"match,omitempty"` // that has the lease; without it, one that the database has lost stays so
+
 	Held    bool `json:"held,omitempty"`    // the lease is from Hold
 	Release bool `json:"release,omitempty"` // and ends with this write
+}
+
+// Outcome is what has become of a Save.
+type Outcome int
+
+// Only SaveWritten has changed the stored save.
+const (
+	SaveWritten  Outcome = iota
+	SaveRepeated         // this or a later version had been written
+	SaveDeferred         // its lease is revoked, and it waits for the player to leave the match that has the current one
+	SaveTaken            // another match or a route has taken the save
+	SaveDeleted          // the player has been deleted
+
+	Outcomes // their number
+)
+
+// Receipt is the result of a Save.
+type Receipt struct {
+	Outcome Outcome
+	Leased  bool // its lease was the current one, or has become so
+	Retaken bool // see Retake
 }
 
 // A match needs a lease to replace a save, and overtime_saves has the current one. The table overtime_leases has the
@@ -89,22 +112,25 @@ func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 }
 
 // deferSave keeps a save whose lease is revoked, if no other match has changed the save. It replaces an earlier one.
-func (c *conn) deferSave(row saveRow, x *Save) {
-	if c.exec(`UPDATE overtime_leases SET deferred = $5, data = $6 WHERE player = $1 AND game = $2 AND lease = $3
-		AND base = $4 AND version < $5 AND deferred < $5`,
-		row.owner, row.game, x.Lease, hash(row.data), x.Version, x.Data) == 1 {
+func (c *conn) deferSave(row saveRow, x *Save) Outcome {
+	const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
+	if c.exec(`UPDATE overtime_leases SET deferred = $5, data = $6`+where+` AND base = $4 AND version < $5
+		AND deferred < $5`, row.owner, row.game, x.Lease, hash(row.data), x.Version, x.Data) == 1 {
 		c.discardDeferred(row, x.Lease)
+		return SaveDeferred
 	}
-}
-
-// IsRepeat reports whether a save with a revoked lease is no later than what that lease has already stored.
-func (s *Store) IsRepeat(ctx context.Context, x *Save) (repeat bool, err error) {
-	err = s.view(ctx, func(c *conn) {
-		repeat = c.row(`SELECT 1 FROM overtime_leases WHERE game = $2 AND lease = $3 AND base <> '' AND version >= $4
-			AND player IN ($1, (SELECT moved_to FROM overtime_players WHERE id = $1))`,
-			[]any{x.Player, x.Game, x.Lease, x.Version}, new(int))
-	})
-	return repeat, err
+	var version, deferred int64
+	revoked := c.row(`SELECT version, deferred FROM overtime_leases`+where, []any{row.owner, row.game, x.Lease},
+		&version, &deferred)
+	switch {
+	case revoked && version >= x.Version:
+		return SaveRepeated
+	case revoked && deferred >= x.Version:
+		return SaveDeferred
+	case c.isDeleted(x.Player, x.Lease):
+		return SaveDeleted
+	}
+	return SaveTaken
 }
 
 // discardDeferred keeps the version, so that a repeated delivery does not defer the save again.
@@ -113,14 +139,30 @@ func (c *conn) discardDeferred(row saveRow, except int64) {
 		WHERE player = $1 AND game = $2 AND deferred > 0 AND lease <> $3`, row.owner, row.game, except)
 }
 
-// IsDeleted reports whether a lease is from before the deletion of its player.
-func (s *Store) IsDeleted(ctx context.Context, player string, lease int64) (bool, error) {
-	var deleted int64
-	err := s.view(ctx, func(c *conn) {
-		c.row(`SELECT deleted FROM overtime_deleted WHERE hash = $1 AND match_id = ''`,
-			[]any{hash([]byte(player))}, &deleted)
+// HasEnded reports whether a seat's lease is from before the deletion of its player or, in a world, whether another
+// match has had the save since.
+func (s *Store) HasEnded(ctx context.Context, player, game string, x Lease) (ended bool, err error) {
+	err = s.view(ctx, func(c *conn) {
+		if ended = c.isDeleted(player, x.Lease); !ended && x.Lease != 0 && names.IsWorld(x.Match) {
+			var owner string
+			c.row(`SELECT `+ownerOfFirst, []any{player}, &owner)
+			row := c.readSave(owner, game)
+			ended = row.Lease.Lease != x.Lease && !row.misses(x.Lease)
+		}
 	})
-	return deleted != 0 && (lease^deleted)&deletionBits != 0, err
+	return ended, err
+}
+
+// deletedAt returns when a player was last deleted, or 0.
+func (c *conn) deletedAt(player string) (deleted int64) {
+	c.row(`SELECT deleted FROM overtime_deleted WHERE hash = $1 AND match_id = ''`, []any{hash([]byte(player))}, &deleted)
+	return deleted
+}
+
+// isDeleted reports whether a lease is from before the deletion of its player.
+func (c *conn) isDeleted(player string, lease int64) bool {
+	deleted := c.deletedAt(player)
+	return deleted != 0 && (lease^deleted)&deletionBits != 0
 }
 
 // saveRow is a row of overtime_saves. Its lease is 0 if there is none.
@@ -129,12 +171,20 @@ type saveRow struct {
 	Lease
 	version int64
 	data    []byte
+
+	newest int64 // of the leases that had been issued when the current one became so; see rewind.go
+	prior  int64 // what newest was before
+	offer  int64 // see newestOffer
 }
+
+// fromSave has one row, also for a save that has none. Its player and game are $1 and $2.
+const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = $1 AND s.game = $2`
 
 func (c *conn) readSave(owner, game string) saveRow {
 	row := saveRow{owner: owner, game: game}
-	c.row(`SELECT match_id, lease, version, data FROM overtime_saves WHERE player = $1 AND game = $2`,
-		[]any{owner, game}, &row.Match, &row.Lease.Lease, &row.version, &row.data)
+	c.row(`SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), data, COALESCE(newest, 0),
+		COALESCE(prior, 0), `+newestOffer+fromSave, []any{owner, game},
+		&row.Match, &row.Lease.Lease, &row.version, &row.data, &row.newest, &row.prior, &row.offer)
 	return row
 }
 
@@ -146,21 +196,20 @@ func (s *Store) Enter(ctx context.Context, player, name, game, match string,
 		owner := c.lockFor(map[string]string{player: name}, private)[player]
 		var last, count, deleted int64 // offers are ordered, whatever the clocks of the nodes say
 		const where = ` WHERE player = $1 AND game = $2`
-		var holder Lease
-		c.row(`SELECT (SELECT data FROM overtime_saves`+where+`),
-			COALESCE((SELECT match_id FROM overtime_saves`+where+`), ''),
-			COALESCE((SELECT lease FROM overtime_saves`+where+`), 0),
-			COALESCE((SELECT lease FROM overtime_saves`+where+` AND match_id = $3),
-				(SELECT MAX(lease) FROM overtime_leases`+where+` AND match_id = $3 AND base = ''), 0),
+		var row saveRow
+		c.row(`SELECT s.data, COALESCE(s.match_id, ''), COALESCE(s.lease, 0), COALESCE(s.newest, 0), `+newestOffer+`,
+			(SELECT COALESCE(MAX(lease), 0) FROM overtime_leases`+where+` AND match_id = $3 AND base = ''),
 			COALESCE((SELECT deleted FROM overtime_deleted WHERE hash = $4 AND match_id = ''), 0),
-			COALESCE(MAX(offered), 0), COUNT(*) FROM overtime_leases`+where,
-			[]any{owner, game, match, hash([]byte(player))},
-			&data, &holder.Match, &holder.Lease, &lease, &deleted, &last, &count)
-		if names.IsWorld(holder.Match) {
-			c.fail(HeldError(holder))
-		}
-		if lease == 0 {
-			lease = newLease(deleted)
+			(SELECT COALESCE(MAX(offered), 0) FROM overtime_leases`+where+`),
+			(SELECT COUNT(*) FROM overtime_leases`+where+`)`+fromSave, []any{owner, game, match, hash([]byte(player))},
+			&data, &row.Match, &row.Lease.Lease, &row.newest, &row.offer, &lease, &deleted, &last, &count)
+		switch {
+		case names.IsWorld(row.Match):
+			c.fail(HeldError(row.Lease))
+		case row.Match == match:
+			lease = row.Lease.Lease
+		case lease == 0:
+			lease = s.leases.next(row.latest(), deleted)
 		}
 		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
 			owner, game, lease, match, max(now(), last+1))
@@ -175,6 +224,10 @@ func (s *Store) Enter(ctx context.Context, player, name, game, match string,
 const (
 	insertLease = `INSERT INTO overtime_leases (player, game, lease, match_id, version, offered, base) `
 	onLease     = ` ON CONFLICT (player, game, lease) DO UPDATE SET `
+
+	insertSave = `INSERT INTO overtime_saves (player, game, match_id, lease, version, newest, prior)`
+	onSave     = `ON CONFLICT (player, game) DO UPDATE SET match_id = excluded.match_id, lease = excluded.lease,
+		version = excluded.version, newest = excluded.newest, prior = excluded.prior`
 )
 
 // touch locks the row of a player's owner and returns the owner. It creates no row: a deleted player stays deleted.
@@ -209,16 +262,16 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 		return false
 	}
 	current := hash(row.data)
-	var writes []insertion
-	outdated := lease
-	if row.Lease.Lease != lease {
-		writes = []insertion{{`INSERT INTO overtime_saves (player, game, match_id, lease, version)`,
-			[][]any{{row.owner, row.game, match, lease, version}}, `ON CONFLICT (player, game) DO UPDATE
-			SET match_id = excluded.match_id, lease = excluded.lease, version = excluded.version`}}
-		if base != "" { // a return to the holder's seat has offered its lease again, which would let it undo this save
-			outdated = row.Lease.Lease
-		}
+	outdated, newest := lease, row.latest()
+	if row.misses(lease) {
+		newest = lease
 	}
+	if row.Lease.Lease == lease {
+		version = row.version
+	} else if base != "" { // a return to the holder's seat has offered its lease again, which would let it undo this save
+		outdated = row.Lease.Lease
+	}
+	writes := []insertion{{insertSave, [][]any{{row.owner, row.game, match, lease, version, newest, row.newest}}, onSave}}
 	with, args := c.with(writes, []any{row.owner, row.game, lease, outdated, current, offered})
 	c.exec(with+`DELETE FROM overtime_leases WHERE player = $1 AND game = $2
 		AND (lease IN ($3, $4) OR base <> '' AND base <> $5 OR base = '' AND offered < $6)`, args...)
@@ -230,57 +283,70 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 			row.owner, row.game, row.Lease.Lease, row.Match, row.version, offered, current)
 	}
 	if deferred > 0 {
-		c.writeSave(row.owner, &Save{Game: row.game, Lease: lease, Version: deferred, Data: data})
+		row.version = version
+		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: data})
 	}
 	return true
 }
 
-func (c *conn) writeSave(owner string, x *Save) {
-	c.exec(`UPDATE overtime_saves SET data = $5, version = $4
-		WHERE player = $1 AND game = $2 AND lease = $3 AND version < $4`, owner, x.Game, x.Lease, x.Version, x.Data)
+// writeSave writes a save whose lease is the current one.
+func (c *conn) writeSave(row saveRow, x *Save) Outcome {
+	if x.Version <= row.version {
+		return SaveRepeated
+	}
+	c.mustChange(`UPDATE overtime_saves SET `+setSave+` WHERE player = $1 AND game = $2 AND lease = $3`,
+		row.owner, row.game, x.Lease, x.Version, x.Data)
+	return SaveWritten
 }
 
-// Save writes a save, unless a later version is stored. It reports false if the lease has been revoked. With reclaim,
-// a revoked lease becomes current again if no other match has changed the save; without, the save is deferred.
-func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (leased bool, err error) {
-	if x.Held {
-		return true, s.saveHeld(ctx, x)
-	}
-	if leased, err = s.saveAtOnce(ctx, x); leased || err != nil {
-		return leased, err
+const setSave = `version = $4, data = $5`
+
+// Save writes a save, unless a later version is stored or its lease is not the current one. With reclaim, a revoked
+// lease becomes current again if no other match has changed the save; without, the save is deferred.
+func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err error) {
+	if r, err = s.saveAtOnce(ctx, x); r.Leased || err != nil {
+		return r, err
 	}
 	err = s.update(ctx, func(c *conn) {
 		row := c.readSave(c.touch(x.Player), x.Game)
-		leased = row.Lease.Lease == x.Lease || c.take(row, x.Lease, "") ||
-			reclaim && c.take(row, x.Lease, hash(row.data))
-		if leased {
-			c.writeSave(row.owner, x)
-		} else {
-			c.deferSave(row, x)
+		r.Retaken = c.retake(x.Player, &row, Lease{x.Match, x.Lease})
+		switch r.Leased = row.Lease.Lease == x.Lease; {
+		case x.Held:
+			r.Outcome = c.saveHeld(row, x)
+		case r.Leased:
+			r.Outcome = c.writeSave(row, x)
+		case c.take(row, x.Lease, "") || reclaim && c.take(row, x.Lease, hash(row.data)):
+			r.Leased, r.Outcome = true, c.writeSave(c.readSave(row.owner, row.game), x)
+		default:
+			r.Outcome = c.deferSave(row, x)
 		}
 	})
-	return leased, err
+	return r, err
 }
 
-// saveAtOnce is the usual case of Save in one round trip: the lease is the current one. PostgreSQL checks the
-// conditions again on a row that has changed while the statement waited for the player's lock.
-func (s *Store) saveAtOnce(ctx context.Context, x *Save) (written bool, err error) {
-	if s.driver != postgres {
-		return false, nil
+// saveAtOnce is the usual case of Save in one round trip: the lease is the current one, and stays so. PostgreSQL checks
+// the conditions again on a row that has changed while the statement waited for the player's lock.
+func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) {
+	if s.driver != postgres || x.Release {
+		return r, nil
 	}
+	var written bool
 	err = s.view(ctx, func(c *conn) {
-		written = c.row(`WITH p AS (UPDATE overtime_players SET seen = $6 WHERE id = $1 AND moved_to = '' AND EXISTS (
+		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $6 WHERE id = $1 AND moved_to = '' AND EXISTS (
 				SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3) RETURNING id),
-			s AS (UPDATE overtime_saves SET data = $5, version = $4
-				WHERE player = (SELECT id FROM p) AND game = $2 AND lease = $3 AND version < $4 RETURNING 1)
+			s AS (UPDATE overtime_saves SET `+setSave+`
+				WHERE player = (SELECT id FROM p) AND game = $2 AND lease = $3 AND version < $4 RETURNING true)
 			SELECT * FROM s UNION ALL
-			SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND version >= $4`,
-			[]any{x.Player, x.Game, x.Lease, x.Version, x.Data, now()}, new(int))
+			SELECT false FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND version >= $4`,
+			[]any{x.Player, x.Game, x.Lease, x.Version, x.Data, now()}, &written)
 	})
 	if sqlState(err) == serializationFailure { // the database's default isolation level is a stricter one
-		return false, nil
+		return Receipt{}, nil
 	}
-	return written, err
+	if !written {
+		r.Outcome = SaveRepeated
+	}
+	return r, err
 }
 
 // yieldSaves removes an account's empty saves of the games in which a guest has one. The account's running matches can
@@ -290,5 +356,8 @@ func (c *conn) yieldSaves(account, guest string) {
 	c.exec(insertLease+`SELECT player, game, lease, match_id, version, CAST($3 AS BIGINT), '' FROM overtime_saves`+
 		both+onLease+`version = excluded.version`, account, guest, now())
 	c.exec(`UPDATE overtime_leases SET base = $3`+both+` AND base = ''`, account, guest, hash(nil))
+	const ofAccount = `(SELECT a.newest FROM overtime_saves a WHERE a.player = $1 AND a.game = overtime_saves.game)`
+	c.exec(`UPDATE overtime_saves SET prior = newest, newest = `+ofAccount+` WHERE player = $2 AND newest < `+ofAccount,
+		account, guest)
 	c.exec(`DELETE FROM overtime_saves`+both, account, guest)
 }

@@ -23,10 +23,10 @@ func (x *saver) seat(lease int64) int64 {
 func (x *saver) save(lease int64, data string, reclaim, want bool) {
 	x.Helper()
 	x.version++
-	leased, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: x.version,
+	r, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: x.version, Match: "m",
 		Data: []byte(data)}, reclaim)
-	if stored := string(profile(x.T, x.s, "p").Saves["g"]); err != nil || leased != want || (stored == data) != want {
-		x.Fatalf("saving %q: %v, %v; stored %q", data, leased, err, stored)
+	if stored := string(profile(x.T, x.s, "p").Saves["g"]); err != nil || r.Leased != want || (stored == data) != want {
+		x.Fatalf("saving %q: %+v, %v; stored %q", data, r, err, stored)
 	}
 }
 

@@ -42,6 +42,7 @@ type Store struct {
 
 	file     os.FileInfo // of SQLite, when it was opened
 	migrated atomic.Bool
+	leases   leaseSource // locks itself
 }
 
 // HasSQLite reports whether the program links the driver for SQLite.
@@ -160,6 +161,16 @@ func (c *conn) exec(query string, args ...any) (changed int64) {
 		changed, c.err = result.RowsAffected()
 	}
 	return changed
+}
+
+// errIgnored means that a trigger, a rule or a policy has swallowed a write.
+var errIgnored = errors.New("the database has ignored a write: check the triggers and row security of its tables")
+
+// mustChange is exec for a statement whose row is known to exist, and is locked.
+func (c *conn) mustChange(query string, args ...any) {
+	if c.exec(query, args...) == 0 {
+		c.fail(errIgnored)
+	}
 }
 
 // each scans every row of a query into dest, and then calls f.

@@ -31,6 +31,13 @@ func check(t testing.TB, err error) {
 	}
 }
 
+func wantRepeat(t *testing.T, err error) {
+	t.Helper()
+	if !errors.Is(err, ErrRepeat) {
+		t.Errorf("a result that is stored already: %v", err)
+	}
+}
+
 func both(t *testing.T, test func(*testing.T, *Store)) {
 	storetest.Both(t, func(t *testing.T, address string) { test(t, open(t, address)) })
 	t.Run("pooled", func(t *testing.T) { test(t, open(t, storetest.Pooled(t))) })
@@ -63,7 +70,8 @@ func TestResultsCountOnce(t *testing.T) {
 				for i := range 10 {
 					i = (i + 3*node) % 10
 					players := []string{"a", "b", "a"}[i%2:]
-					if err := s.Apply(t.Context(), duel(fmt.Sprint("m", i), players[0], players[1])); err != nil {
+					err := s.Apply(t.Context(), duel(fmt.Sprint("m", i), players[0], players[1]))
+					if err != nil && !errors.Is(err, ErrRepeat) {
 						t.Error(err)
 					}
 				}
@@ -155,33 +163,29 @@ func TestSavesNeverRollBack(t *testing.T) {
 			check(t, s.Seat(t.Context(), "p", "g", lease))
 			return lease
 		}
-		save := func(lease, version int64, data string, want bool) {
+		save := func(lease, version int64, data string, want Outcome) {
 			t.Helper()
-			ok, err := s.Save(t.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: version,
+			r, err := s.Save(t.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: version, Match: "m1",
 				Data: []byte(data)}, false)
-			if err != nil || ok != want {
-				t.Fatalf("saving %q: %v, %v", data, ok, err)
+			if err != nil || r.Outcome != want {
+				t.Fatalf("saving %q: %+v, %v", data, r, err)
 			}
 		}
 		first := enter("m1", "")
-		save(first, 1<<40, "\x00\xfftwo", true)
-		save(first, 1, "late", true)
+		save(first, 1<<40, "\x00\xfftwo", SaveWritten)
+		save(first, 1, "late", SaveRepeated)
 		if enter("m1", "\x00\xfftwo") != first {
 			t.Error("entering again revoked the match's own lease")
 		}
 		second := enter("m2", "\x00\xfftwo")
-		save(first, 1<<41, "stale", false)
-		for version, want := range map[int64]bool{1 << 40: true, 1 << 41: false} {
-			repeat, err := s.IsRepeat(t.Context(), &Save{Player: "p", Game: "g", Lease: first, Version: version})
-			if err != nil || repeat != want {
-				t.Errorf("version %d is a repeat: %v, %v", version, repeat, err)
-			}
-		}
-		save(second, 1, "three", true)
+		save(first, 1<<41, "stale", SaveDeferred)
+		save(first, 1<<40, "again", SaveRepeated)
+		save(first, 1<<41, "stale", SaveDeferred)
+		save(second, 1, "three", SaveWritten)
 		third := enter("m1", "three")
-		save(first, 1<<42, "stale", false)
+		save(first, 1<<42, "stale", SaveTaken)
 		check(t, s.Delete(t.Context(), "p"))
-		save(third, 1, "deleted", false)
+		save(third, 1, "deleted", SaveDeleted)
 		if p := profile(t, s, "p"); !p.Seen.IsZero() || len(p.Saves) != 0 {
 			t.Errorf("after deletion: %+v", p)
 		}
@@ -259,7 +263,7 @@ func TestCopy(t *testing.T) {
 		check(t, from.SetBan(ctx, []string{"b"}, &ban))
 		_, err = Copy(ctx, from, to)
 		check(t, err)
-		check(t, to.Apply(ctx, duel("m1", "a", "b")))
+		wantRepeat(t, to.Apply(ctx, duel("m1", "a", "b")))
 		for _, id := range []string{"a", "b"} {
 			if got, want := profile(t, to, id), profile(t, from, id); !reflect.DeepEqual(got, want) {
 				t.Errorf("%+v, want %+v", got, want)

@@ -1,0 +1,74 @@
+package progress
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/store"
+)
+
+// warnings say why a save is not stored.
+var warnings = map[store.Outcome]string{
+	store.SaveDeferred: "save deferred: the player has entered another match",
+	store.SaveTaken:    "save rejected: another match or a route has taken it",
+	store.SaveDeleted:  "save rejected: the player has deleted their data",
+}
+
+// save writes a save, and counts that if it had the lease.
+func (s *Service) save(ctx context.Context, timeout time.Duration, x *store.Save,
+	reclaim bool) (r store.Receipt, err error) {
+	err = s.change(ctx, timeout, func(ctx context.Context) (err error) {
+		r, err = s.db.Save(ctx, x, reclaim)
+		return err
+	})
+	if err != nil {
+		return store.Receipt{}, err
+	}
+	if r.Retaken {
+		s.noteRetaken(x.Player, x.Game, x.Match)
+	}
+	if r.Leased {
+		s.count(x, r.Outcome)
+	}
+	return r, nil
+}
+
+// saveOrReject is the last attempt at a save.
+func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) error {
+	r, err := s.save(ctx, timeout, x, reclaim)
+	if err != nil || r.Leased {
+		return err
+	}
+	if x.Held && r.Outcome != store.SaveDeleted && s.unseat(x) {
+		r.Outcome = store.SaveTaken
+	}
+	s.count(x, r.Outcome)
+	return nil
+}
+
+// unseat removes a player from a world in which they still have a seat with a lease that has ended, since nothing that
+// they do there could be saved. It reports whether there is such a seat.
+func (s *Service) unseat(x *store.Save) bool {
+	m := s.host.Get(x.Match)
+	if m == nil || !slices.Contains(m.Info().Leases, uint64(x.Lease)) {
+		return false
+	}
+	_, _ = m.Revoke(uint64(x.Lease), true) // or else the next save does
+	return true
+}
+
+func (s *Service) count(x *store.Save, outcome store.Outcome) {
+	if x.Version == 0 { // it only tests or releases its lease
+		return
+	}
+	s.outcomes[outcome].Add(1)
+	if message := warnings[outcome]; message != "" {
+		s.cfg.Log.Warn(message, "player", x.Player, "game", x.Game, "match", x.Match)
+	}
+}
+
+func (s *Service) refusedSaves() uint64 {
+	return s.outcomes[store.SaveDeferred].Load() + s.outcomes[store.SaveTaken].Load() +
+		s.outcomes[store.SaveDeleted].Load()
+}

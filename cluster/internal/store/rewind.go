@@ -1,0 +1,124 @@
+package store
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"sync"
+
+	"github.com/overtime-server/overtime/cluster/internal/names"
+)
+
+// A database goes back when it fails over to a replica that lags, or is restored under running nodes. Matches then have
+// leases that it does not know, just as it does not know those that have ended. To tell them apart, the leases of a
+// save are ordered, and its row keeps the newest one. A lease above that has been lost, and can be taken again.
+//
+// A lease is a time followed by deletionBits, so a database that has gone back issues none twice. The random leases of
+// v0.4.0 and earlier, and those that no match has, are at least unordered.
+
+const (
+	unordered  = 1 << 62
+	leaseShift = 24 // the width of deletionBits
+	leaseUnit  = 16 // milliseconds, which lasts until the year 2109
+
+	// newestOffer is the newest lease in overtime_leases of the save whose player and game are $1 and $2.
+	newestOffer = `(SELECT COALESCE(MAX(lease), 0) FROM overtime_leases WHERE player = $1 AND game = $2
+		AND lease < 4611686018427387904)`
+)
+
+func unorderedLease() int64 { return unordered | rand.Int64() }
+
+// leaseSource issues leases that also differ from those of other saves. The zero value is ready.
+type leaseSource struct {
+	mu      sync.Mutex // guards the following
+	serial  int64      // fills the deletionBits of players who were never deleted
+	deleted int64      // the time in the last lease of another player
+}
+
+// next returns a lease above the newest one of a save. deleted is when its player was last deleted, or 0.
+func (s *leaseSource) next(newest, deleted int64) int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	at := max(now()/leaseUnit, newest>>leaseShift+1)
+	if deleted != 0 {
+		s.deleted = max(at, s.deleted+1)
+		return s.deleted<<leaseShift | deleted&deletionBits
+	}
+	if s.serial == 0 {
+		s.serial = rand.Int64N(deletionBits)
+	}
+	s.serial++
+	return at<<leaseShift | s.serial&deletionBits
+}
+
+// latest returns the newest lease of a save, whether or not it has been current.
+func (r *saveRow) latest() int64 { return max(r.newest, r.offer) }
+
+// misses reports whether a lease is later than all that the database has issued for a save.
+func (r *saveRow) misses(lease int64) bool { return lease > r.latest() && lease < unordered }
+
+// hasSkipped reports whether a lease that is not the current one has never been, as far as the row can tell.
+func (r *saveRow) hasSkipped(lease int64) bool {
+	return lease > r.prior && lease != r.newest && lease < unordered
+}
+
+// Retake makes a lease the current one if the database has lost it, and has issued no later one. It reports whether it
+// did. Otherwise it only reads.
+func (s *Store) Retake(ctx context.Context, player, game string, x Lease) (retaken bool, err error) {
+	var row saveRow
+	err = s.view(ctx, func(c *conn) {
+		c.row(`SELECT COALESCE(MAX(newest), 0) FROM overtime_saves WHERE game = $2 AND player = `+ownerOfFirst,
+			[]any{player, game}, &row.newest)
+	})
+	if err != nil || !row.misses(x.Lease) {
+		return false, err
+	}
+	err = s.update(ctx, func(c *conn) {
+		row := c.readSave(c.touch(player), game)
+		retaken = c.retake(player, &row, x)
+	})
+	return retaken && err == nil, err
+}
+
+// retake is Retake for a row whose owner has been touched. It brings the row up to date.
+func (c *conn) retake(player string, row *saveRow, x Lease) bool {
+	if x.Match == "" || !row.misses(x.Lease) || c.isDeleted(player, x.Lease) {
+		return false
+	}
+	const renamed = ` WHERE player = $1 AND game <> $2 AND lease = $3` // the game has got another SaveName
+	if c.row(`SELECT 1 FROM overtime_saves`+renamed+` UNION ALL SELECT 1 FROM overtime_leases`+renamed,
+		[]any{row.owner, row.game, x.Lease}, new(int)) {
+		return false
+	}
+	owner := c.lock(map[string]string{player: ""})[player] // touch has locked nothing if their row is lost too
+	if *row = c.readSave(owner, row.game); !row.misses(x.Lease) || c.isDeleted(player, x.Lease) {
+		return false
+	}
+	if names.IsWorld(x.Match) || names.IsWorld(row.Match) {
+		c.assign(*row, x)
+	} else {
+		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`, owner, row.game, x.Lease, x.Match,
+			x.Lease>>leaseShift*leaseUnit)
+		c.take(*row, x.Lease, "")
+	}
+	*row = c.readSave(owner, row.game)
+	return true
+}
+
+// RepeatMoves gives an account the progress of those of its guests whose Move the database has lost. It reports whether
+// there was one. Otherwise it usually only reads.
+func (s *Store) RepeatMoves(ctx context.Context, account string, guests []string) (repeated bool, err error) {
+	var id string
+	var unmoved []string
+	err = s.view(ctx, func(c *conn) {
+		c.each(`SELECT id FROM overtime_players WHERE moved_to = '' AND id IN (`+parameters(1, len(guests))+`)
+			ORDER BY seen DESC`, values(guests), []any{&id}, func() { unmoved = append(unmoved, id) })
+		unmoved = slices.DeleteFunc(unmoved, func(id string) bool { return c.deletedAt(id) != 0 })
+	})
+	for i := 0; i < len(unmoved) && err == nil; i++ {
+		var moved bool
+		moved, err = s.Move(ctx, unmoved[i], account, "")
+		repeated = repeated || moved
+	}
+	return repeated && err == nil, err
+}

@@ -1,0 +1,179 @@
+package store
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+)
+
+// rewinder is a saver whose database can go back. Its save is "old", and free.
+type rewinder struct {
+	*saver
+	address string
+}
+
+func rewinding(t *testing.T, test func(x rewinder)) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		x := rewinder{&saver{T: t, s: open(t, address)}, address}
+		x.write(x.enter("first"), "old", true, SaveWritten)
+		test(x)
+	})
+}
+
+func (x rewinder) mark() (rewind func()) { return storetest.Mark(x, x.address) }
+
+var north, south = newWorld("north").ID, newWorld("south").ID
+
+// enter seats the player in a world or an ordinary match.
+func (x rewinder) enter(match string) Lease {
+	if match != north && match != south {
+		return Lease{match, x.seat(x.offer(match))}
+	}
+	_, lease, err := x.s.Hold(x.Context(), "p", "P", "g", match, false)
+	check(x, err)
+	return Lease{match, lease}
+}
+
+func (x rewinder) write(l Lease, data string, leave bool, want Outcome) Receipt {
+	x.Helper()
+	x.version++
+	held := l.Match == north || l.Match == south
+	r, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "g", Lease: l.Lease, Match: l.Match, Version: x.version,
+		Data: []byte(data), Held: held, Release: held && leave}, false)
+	stored, failed := x.s.Saved(x.Context(), "p", "g")
+	if err = errors.Join(err, failed); err != nil || r.Outcome != want || (string(stored) == data) != (want == SaveWritten) {
+		x.Fatalf("saving %q: %+v, %v; stored %q; want outcome %d", data, r, err, stored, want)
+	}
+	return r
+}
+
+// pairs runs a test for each two kinds of matches.
+func pairs(t *testing.T, test func(x rewinder, earlier, later string)) {
+	for _, earlier := range []string{"a", north} {
+		for _, later := range []string{"b", south} {
+			t.Run(earlier[:1]+later[:1], func(t *testing.T) { rewinding(t, func(x rewinder) { test(x, earlier, later) }) })
+		}
+	}
+}
+
+func TestALostLeaseIsTakenAgain(t *testing.T) {
+	pairs(t, func(x rewinder, earlier, later string) {
+		first := x.enter(earlier)
+		rewind := x.mark()
+		x.write(first, "lost", true, SaveWritten)
+		second := x.enter(later)
+		rewind()
+		if r := x.write(second, "new", false, SaveWritten); !r.Retaken {
+			x.Errorf("receipt %+v", r)
+		}
+		if r := x.write(second, "newer", true, SaveWritten); r.Retaken {
+			x.Errorf("receipt %+v", r)
+		}
+		x.write(first, "stale", true, map[string]Outcome{"a": SaveTaken, north: SaveRepeated}[earlier])
+	})
+}
+
+func TestALostLeaseYieldsToALaterOne(t *testing.T) {
+	pairs(t, func(x rewinder, earlier, later string) {
+		rewind := x.mark()
+		lost := x.enter(earlier)
+		rewind()
+		second := x.enter(later)
+		x.write(lost, "stale", true, SaveTaken)
+		if ended, err := x.s.HasEnded(x.Context(), "p", "g", lost); err != nil || ended != (earlier == north) {
+			x.Errorf("the seat has ended: %v, %v", ended, err)
+		}
+		x.write(second, "new", true, SaveWritten)
+		x.write(lost, "stale", true, SaveTaken)
+	})
+}
+
+func TestTheLaterOfTwoLostLeasesWins(t *testing.T) {
+	pairs(t, func(x rewinder, earlier, later string) {
+		rewind := x.mark()
+		first := x.enter(earlier)
+		x.write(first, "lost", true, SaveWritten)
+		second := x.enter(later)
+		rewind()
+		x.write(first, "earlier", false, SaveWritten)
+		for _, want := range []bool{true, false} {
+			if retaken, err := x.s.Retake(x.Context(), "p", "g", second); err != nil || retaken != want {
+				x.Errorf("retaken: %v, %v; want %v", retaken, err, want)
+			}
+		}
+		x.write(second, "later", true, SaveWritten)
+	})
+}
+
+func TestALeaseThatHasEndedIsNotTakenAgain(t *testing.T) {
+	rewinding(t, func(x rewinder) {
+		held := x.enter(north)
+		x.write(held, "1", true, SaveWritten)
+		x.write(held, "repeat", true, SaveRepeated)
+		x.replace(x.claim(short), "1", "2", true)
+		x.write(held, "repeat", false, SaveRepeated)
+
+		unused := Lease{"full", x.offer("full")}
+		seat := x.enter("a")
+		x.write(unused, "stale", false, SaveTaken)
+		r, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "renamed", Lease: seat.Lease, Match: "a", Version: 1}, false)
+		if err != nil || r.Leased {
+			x.Errorf("under another name: %+v, %v", r, err)
+		}
+
+		held = x.enter(north)
+		check(x, x.s.Delete(x.Context(), "p"))
+		x.write(held, "deleted", false, SaveDeleted)
+		if p := profile(x.T, x.s, "p"); !p.Seen.IsZero() {
+			x.Errorf("after the deletion: %+v", p)
+		}
+		rewind := x.mark()
+		held = x.enter(north) // as a new player
+		rewind()
+		x.write(held, "new", false, SaveWritten)
+	})
+}
+
+func TestALostMoveIsRepeated(t *testing.T) {
+	rewinding(t, func(x rewinder) {
+		rewind := x.mark()
+		_, err := x.s.Move(x.Context(), "p", "account", "P")
+		check(x, err)
+		rewind()
+		for _, want := range []bool{true, false} {
+			if got, err := x.s.RepeatMoves(x.Context(), "account", []string{"p", "unknown"}); err != nil || got != want {
+				x.Errorf("repeated: %v, %v; want %v", got, err, want)
+			}
+		}
+		if save := profile(x.T, x.s, "account").Saves["g"]; string(save) != "old" {
+			x.Errorf("the account has %q", save)
+		}
+	})
+}
+
+func TestBansAfterARewindHaveANewVersion(t *testing.T) {
+	rewinding(t, func(x rewinder) {
+		rewind := x.mark()
+		check(x, x.s.SetBan(x.Context(), []string{"lost"}, &Ban{}))
+		_, known, err := x.s.Bans(x.Context(), 0)
+		check(x, err)
+		rewind()
+		check(x, x.s.SetBan(x.Context(), []string{"new"}, &Ban{Reason: "new"}))
+		if bans, _, err := x.s.Bans(x.Context(), known); err != nil || bans["new"].Reason == "" {
+			x.Errorf("bans %v, %v", bans, err)
+		}
+	})
+}
+
+func TestAnIgnoredSaveFails(t *testing.T) {
+	x := &saver{T: t, s: open(t, storetest.SQLite(t))}
+	lease := x.seat(x.offer("a"))
+	check(t, x.s.autocommit(t.Context(), func(c *conn) {
+		c.exec(`CREATE TRIGGER lose BEFORE UPDATE OF data ON overtime_saves BEGIN SELECT RAISE(IGNORE); END`)
+	}))
+	_, err := x.s.Save(t.Context(), &Save{Player: "p", Game: "g", Lease: lease, Version: 1}, false)
+	if !errors.Is(err, errIgnored) {
+		t.Errorf("the write returns %v", err)
+	}
+}

@@ -1,0 +1,202 @@
+package cluster
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// rewindLoss is what a database has lost, and no running match has.
+type rewindLoss struct {
+	saves  []struct{ lost, left []byte } // as they were just before the rewind, and as they are after it
+	worlds []string                      // that do not run, and whose rows have gone back
+}
+
+// goBack lets the database fail over to a replica that lacks all that is written while lag runs. It returns what that
+// costs the worlds, and the saves of some players. No other fault may be in force.
+func (w *realmWorld) goBack(saveName string, players []string, lag func()) (loss rewindLoss) {
+	ctx := context.Background()
+	db, err := store.OpenAsIs(w.store)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	defer db.Close()
+	rewind := storetest.Mark(w.t, w.store)
+	lag()
+	w.setDatabase(func() { w.outage = true })
+	defer w.setDatabase(func() { w.outage = false })
+	w.endure(3 * time.Second)
+
+	saves, holders := map[string][]byte{}, map[string][]store.Lease{}
+	for _, id := range players {
+		saves[id], _ = db.Saved(ctx, id, saveName)
+		holders[id], _, _ = db.Holders(ctx, id, saveName)
+	}
+	all := store.MatchQuery{Worlds: true, Limit: 1000}
+	worlds, _ := db.ListMatches(ctx, all)
+	rewind()
+	for _, id := range players {
+		left, _ := db.Saved(ctx, id, saveName)
+		if left, safe := w.saveOnNodes(id, holders[id], left); !safe && !bytes.Equal(left, saves[id]) {
+			loss.saves = append(loss.saves, struct{ lost, left []byte }{saves[id], left})
+		}
+	}
+	left, _ := db.ListMatches(ctx, all)
+	for _, x := range worlds {
+		same := func(y store.Match) bool { return y.ID == x.ID && y.FencingToken == x.FencingToken && y.Tick == x.Tick }
+		runs := func(n *simNode) bool { return n.Node.host.Get(x.ID) != nil }
+		if !slices.ContainsFunc(left, same) && !slices.ContainsFunc(w.alive(), runs) {
+			loss.worlds = append(loss.worlds, x.ID)
+		}
+	}
+	return loss
+}
+
+// saveOnNodes reports whether a running match has one of some leases of a player's save. If not, it returns the save
+// that a match is about to write again, or else stored.
+func (w *realmWorld) saveOnNodes(player string, leases []store.Lease, stored []byte) (save []byte, safe bool) {
+	for _, n := range w.alive() {
+		for _, m := range n.Node.host.All() {
+			i := m.Info()
+			known := slices.Clone(i.Leases)
+			for _, x := range i.Pending.Saves {
+				if known = append(known, x.Lease); x.ID == player {
+					stored = []byte(x.Data)
+				}
+			}
+			if slices.ContainsFunc(leases, func(x store.Lease) bool { return slices.Contains(known, uint64(x.Lease)) }) {
+				return nil, true
+			}
+		}
+	}
+	return stored, false
+}
+
+// gold returns how much the saves of the realm have lost.
+func (l rewindLoss) gold() (sum int32) {
+	for _, x := range l.saves {
+		var lost, left purse
+		_, _ = json.Unmarshal(x.lost, &lost), json.Unmarshal(x.left, &left) // a new player has none
+		sum += lost.Gold - left.Gold
+	}
+	return sum
+}
+
+// pay adds gold to the saves of all players of a match.
+var pay = structs.Method[int32, bool]{Name: "pay"}
+
+// paidRealm has the realm with the method pay, and a game of ordinary matches with the same saves.
+func paidRealm() (games []game.Def) {
+	for _, name := range []string{"realm", "inn"} {
+		rules := realmRules(false)
+		rules.Def.Name, rules.Def.SaveName, rules.Def.Worlds, rules.Def.SeatHold = name, "realm", name == "realm", 60
+		rules.Handlers = append(rules.Handlers, structs.Handle(pay, func(_ *realm, t *structs.Tick, gold int32) (bool, error) {
+			for _, p := range t.Players {
+				save, _ := structs.Saved[purse](t, p.Number)
+				save.Gold += gold
+				_ = structs.SetSaved(t, p.Number, save)
+			}
+			return true, nil
+		}))
+		games = append(games, rules.Game())
+	}
+	return games
+}
+
+func (w *realmWorld) pay(v *visitor, gold int32) {
+	w.t.Helper()
+	if _, err := Invoke(context.Background(), w.anyNode(w.rng).Node, *v.match.Load(), pay, gold); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *realmWorld) wantGold(player string, gold int32) {
+	w.t.Helper()
+	if save, err := ReadSave[purse](context.Background(), w.anyNode(w.rng).Node, player, "realm"); save.Gold != gold {
+		w.fail("%s has %+v, %v; want %d gold", player, save, err, gold)
+	}
+}
+
+// Players enter in the time that the database loses. Their matches take the saves again, whether they write first or
+// the players go on to another match.
+func TestSimSavesOutliveARewind(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		w.games = paidRealm()
+		w.redeploy(time.Second)
+		w.stay("keeper", "realm", "north")
+		time.Sleep(time.Second)
+		places := map[string]string{"ga": "realm", "gb": "realm", "gc": "inn", "gd": "inn"}
+		var visitors [2]*visitor
+		w.goBack("realm", nil, func() {
+			for _, id := range []string{"ga", "gb"} {
+				_, visitors[0] = w.stay(id, places[id], "north")
+			}
+			for _, id := range []string{"gc", "gd"} {
+				_, visitors[1] = w.stay(id, places[id], "north")
+			}
+		})
+		time.Sleep(2 * time.Second)
+		for _, v := range visitors {
+			w.pay(v, 5)
+		}
+		time.Sleep(time.Second)
+		for _, v := range visitors { // this one waits for the next periodic write
+			w.pay(v, 50)
+		}
+		for id := range places {
+			w.wantGold(id, 55)
+		}
+
+		var inn *visitor
+		w.goBack("realm", nil, func() {
+			_, inn = w.stay("ge", "inn", "south")
+			w.pay(inn, 5)
+			time.Sleep(time.Second)
+			w.pay(inn, 50)
+		})
+		time.Sleep(1500 * time.Millisecond)
+		_, south := w.stay("ge", "realm", "south")
+		w.pay(south, 100)
+		w.wantGold("ge", 155)
+		var retaken, refused uint64
+		for _, n := range w.alive() {
+			c := n.progress.Counters()
+			retaken, refused = retaken+c.Retaken, refused+c.Taken+c.Deleted
+		}
+		if retaken != 5 || refused != 0 {
+			w.fail("%d leases were taken again, and %d saves rejected", retaken, refused)
+		}
+	})
+}
+
+// A world does not let a player go on whose save it can no longer write.
+func TestSimWorldUnseatsAPlayerWhoseSaveIsTaken(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		w.games = paidRealm()
+		w.redeploy(time.Second)
+		p, v := w.stay("ga", "realm", "north")
+		w.exec(`UPDATE overtime_saves SET match_id = '', lease = lease + 1, newest = newest + 1`)
+		w.pay(v, 5)
+		select {
+		case <-p.done:
+		case <-time.After(15 * time.Second):
+			w.fail("the player plays on")
+		}
+		for _, n := range w.alive() {
+			if c := n.progress.Counters(); c.Written > 0 {
+				w.fail("%d saves count as written", c.Written)
+			}
+		}
+		_, v = w.stay("ga", "realm", "north")
+		w.pay(v, 7)
+		w.wantGold("ga", 7)
+	})
+}

@@ -154,6 +154,9 @@ type Config struct {
 	// default is players.db in Data. A cluster also keeps its worlds and sleeping matches there. See PROGRESS.md.
 	Store string
 
+	// NewStore lets a node start on an empty Store although players.db in Data has players. It is needed only once.
+	NewStore bool
+
 	// OnResult decides what a round writes to the store. If it is nil, Writes.Default is used. It must return quickly,
 	// and may be called again for the same round after a failover.
 	OnResult func(r Result, w *Writes)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"log/slog"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -39,5 +40,35 @@ func TestOriginsAsTheyAreCopied(t *testing.T) {
 	c, err := c.withDefaults()
 	if want := []string{"https://play.example.com", "http://localhost:5173"}; err != nil || !slices.Equal(c.Origins, want) {
 		t.Errorf("%q, %v; want %q", c.Origins, err, want)
+	}
+}
+
+func TestStartRefusesToLeavePlayersBehind(t *testing.T) {
+	cfg := Config{Games: testGames(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Data: t.TempDir(),
+		Log: slog.New(slog.DiscardHandler)}
+	run := func() error {
+		n, err := Start(cfg)
+		if err != nil {
+			return err
+		}
+		if cfg.Store == "" {
+			n.progress.SetName(t.Context(), "ada", "Ada")
+		}
+		return n.Stop(t.Context())
+	}
+	if err := run(); err != nil {
+		t.Fatal(err)
+	}
+	cfg.Store = filepath.Join(t.TempDir(), "other.db")
+	for range 2 {
+		err := run()
+		if err == nil || !strings.Contains(err.Error(), "copy-store") || !strings.Contains(err.Error(), "--new-store") {
+			t.Fatalf("a start on an empty store: %v", err)
+		}
+	}
+	for _, cfg.NewStore = range []bool{true, false} {
+		if err := run(); err != nil {
+			t.Errorf("with NewStore %v: %v", cfg.NewStore, err)
+		}
 	}
 }

@@ -202,12 +202,10 @@ func (n *Node) openProgress() (*progress.Service, error) {
 		return nil, errors.Join(store.CheckAddress(address),
 			errors.New("store: the nodes of a cluster need one shared database: want a postgres:// URL"))
 	}
-	if c.Data != "" && store.CheckAddress(address) == nil {
-		if err := store.NoteChoice(address, c.Data); err != nil {
-			c.Log.Warn("a backup without --store may not notice that it lacks the store", "err", err)
-		}
+	if err := c.checkStoreChoice(address); err != nil {
+		return nil, err
 	}
-	return progress.Open(progress.Config{
+	s, err := progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
 		Route:  c.net.store,
 		Boards: func() progress.Boards { return n.playerSettings.Load().Boards },
@@ -217,6 +215,33 @@ func (n *Node) openProgress() (*progress.Service, error) {
 			_ = n.lobby.Withdraw(ctx, ids) // a deletion must not depend on the lobby
 		},
 	})
+	if err == nil && c.Data != "" {
+		if err := store.NoteChoice(address, c.Data); err != nil {
+			c.Log.Warn("a backup without --store may not notice that it lacks the store", "err", err)
+		}
+	}
+	return s, err
+}
+
+// checkStoreChoice keeps a node from leaving the players of its default store behind by mistake.
+func (c *Config) checkStoreChoice(address string) error {
+	if c.Data == "" || c.NewStore || store.CheckAddress(address) != nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	file := filepath.Join(c.Data, store.DefaultFile)
+	switch lacking, err := store.CheckChoice(ctx, address, c.Data); {
+	case errors.Is(err, store.ErrLeftBehind):
+		return fmt.Errorf(`store: %w: stop all nodes and copy them with "overtime copy-store %s DATABASE", `+
+			"or give --new-store to start without them", err, file)
+	case err != nil:
+		return fmt.Errorf("store: cannot check that the database has the players in %s; try again, "+
+			"or give --new-store to skip the check: %w", file, err)
+	case lacking:
+		c.Log.Warn("the database lacks the players of this node's earlier store", "file", file)
+	}
+	return nil
 }
 
 // CopyStore copies all players' progress into an empty store, atomically, and returns the number of rows copied. The

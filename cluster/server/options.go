@@ -168,6 +168,8 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 	f.StringVar(&o.store, "store", "", // not Config.Store, whose password the help would show
 		"`DATABASE` for leaderboards, ratings, saves and bans: a postgres:// URL, an SQLite file or off; "+
 			"on a single node by default players.db in --data")
+	f.BoolVar(&o.NewStore, "new-store", o.NewStore,
+		"start on an empty --store although players.db in --data has players; copy-store would take them along")
 	f.StringVar(&o.Record, "record", o.Record, "`DIR` for match recordings, which the replay command reads")
 	f.Var((*bytesValue)(&o.RecordMaxBytes), "record-max-size",
 		"delete the oldest recordings above this total `SIZE`, such as 20GB")

@@ -4,46 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"unicode"
 )
 
 // An address may have a password anywhere, so no error in this file or in url.go quotes any part of it.
-
-// DefaultFile is the SQLite store of a single node, in its data folder.
-const DefaultFile = "players.db"
-
-// Choose returns the address that a node uses, or "" if it has no store.
-func Choose(address, data string, clustered bool) string {
-	switch {
-	case strings.EqualFold(address, "off"):
-		return ""
-	case address == "" && !clustered && data != "" && HasSQLite():
-		return filepath.Join(data, DefaultFile)
-	}
-	return address
-}
-
-// elsewhereFile marks a data folder whose node uses another store than DefaultFile. It is empty.
-const elsewhereFile = ".store-elsewhere"
-
-// NoteChoice records in a data folder whether its node uses the default store, so that a backup cannot miss another
-// one.
-func NoteChoice(address, data string) error {
-	marker := filepath.Join(data, elsewhereFile)
-	if address != filepath.Join(data, DefaultFile) {
-		return os.WriteFile(marker, nil, 0o600)
-	}
-	if err := os.Remove(marker); !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	return nil
-}
-
-// IsElsewhere reports whether the last store of a data folder's node was not the default one.
-func IsElsewhere(data string) bool { return isFile(filepath.Join(data, elsewhereFile)) }
 
 var postgresScheme = regexp.MustCompile(`^(?i)(jdbc:)?postgres(ql)?(\+\w+)?://`)
 

@@ -207,7 +207,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	}
 	s, err := progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
-		Route:  c.net.store,
+		Route: c.net.store, Barrier: n.barrier,
 		Boards: func() progress.Boards { return n.playerSettings.Load().Boards },
 		Deleting: func(ctx context.Context, ids []string) {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)

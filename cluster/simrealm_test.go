@@ -355,7 +355,7 @@ func (w *simWorld) awake() (count int) {
 
 // goldRun is the outcome of moving gold through some faults.
 type goldRun struct {
-	surplus                              int32
+	surplus, giftsGone                   int32
 	arrived, refunded, unknown, revivals int
 }
 
@@ -386,7 +386,7 @@ func (w *realmWorld) moveGold(faults func()) (run goldRun) {
 		if err != nil {
 			w.fail("world %s: %v", name, err)
 		}
-		run = goldRun{run.surplus + m.Vault - realmGold, run.arrived + m.Arrived, run.refunded + m.Refunded,
+		run = goldRun{run.surplus + m.Vault - realmGold, 0, run.arrived + m.Arrived, run.refunded + m.Refunded,
 			run.unknown + m.Unknown, run.revivals + m.Revivals}
 	}
 	for _, id := range players {
@@ -397,7 +397,8 @@ func (w *realmWorld) moveGold(faults func()) (run goldRun) {
 		run.surplus += save.Gold - save.Minted
 		minted.Add(-save.Minted)
 	}
-	run.surplus -= max(0, minted.Load()) // gifts that were confirmed and are gone
+	run.giftsGone = max(0, minted.Load()) // although they were confirmed
+	run.surplus -= run.giftsGone
 	return run
 }
 

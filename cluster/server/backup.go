@@ -74,6 +74,10 @@ func writeBackup(c *Call) error {
 		fmt.Fprintf(c.Stderr, "warning: left out %q, an SQLite database in use; if it is the store, give --store\n",
 			name)
 	}
+	if done.Overdue {
+		fmt.Fprintf(c.Stderr, "warning: opening the files and the store took over %v, so the backup may not be of "+
+			"one instant; repeat it\n", disk.MaxBarrier)
+	}
 	_, err = fmt.Fprintf(report, "backed up %s\n", describe(done, n.Store))
 	return err
 }

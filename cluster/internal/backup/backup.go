@@ -1,10 +1,13 @@
 // Package backup writes a node's data folder and store into one archive while the node runs, and restores them.
 // cluster/BACKUP.md describes the format.
 //
-// The node is not paused. Each of its files is replaced atomically or only appended to, so any read of one is what a
-// crash could have left. Between files, data moves in one direction, and leaves a place only when the next one has it:
-// from a match to the results, the webhook's spool and the store's spool, and from there to the store. Write reads them
-// in that order, so it may see something twice, which the node recognizes, but misses nothing.
+// Matches are not paused. Each of the node's files is replaced atomically or only appended to, so any read of one is
+// what a crash could have left. Between files, data moves in one direction, and leaves a place only when the next one has
+// it: from a match to the results, the webhook's spool and the store's spool, and from there to the store. Write takes
+// them in that order, so it may see something twice, which the node recognizes, but misses nothing.
+//
+// Meanwhile a disk.Barrier keeps saves and transfers from leaving the matches. So nothing in the archive follows from a
+// tick that the archive lacks. The matches that last in a cluster are in the store, whose export is one transaction.
 package backup
 
 import (
@@ -14,15 +17,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
-	"path"
-	"path/filepath"
-	"slices"
-	"strings"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
@@ -58,6 +57,7 @@ type Summary struct {
 	Store   bool
 	Rows    int
 	Skipped []string // SQLite databases in use, other than the store
+	Overdue bool     // the node has not waited until all was taken, so the archive may not be of one instant
 }
 
 // Node is where a node keeps its data.
@@ -66,10 +66,12 @@ type Node struct {
 	Store string // as for store.Open, or ""
 }
 
-// Write writes an archive that has everything that the node had stored when Write was called. It changes nothing.
+// Write writes an archive that has everything that the node had stored when Write was called. It changes nothing. The
+// node does not wait for w.
 func Write(ctx context.Context, w io.Writer, n Node, version string) (Summary, error) {
 	a := &writer{ctx: ctx, zip: zip.NewWriter(w), sums: map[string]string{}}
 	a.Created = time.Now().UTC().Truncate(time.Second)
+	folder := &snapshot{maxOpen: disk.MaxOpen()}
 	var db *store.Store
 	if n.Store != "" {
 		var err error
@@ -77,20 +79,43 @@ func Write(ctx context.Context, w io.Writer, n Node, version string) (Summary, e
 			return a.Summary, fmt.Errorf("store: %w", err)
 		}
 		defer db.Close()
-		a.storeFile, _ = os.Stat(n.Store) // nil for PostgreSQL
+		folder.storeFile, _ = os.Stat(n.Store) // nil for PostgreSQL
 	}
+	defer folder.close()
+	taken := func() {}
 	if n.Data != "" {
-		if err := a.addData(n.Data); err != nil {
+		open, err := disk.CloseBarrier(ctx, n.Data)
+		if err != nil {
+			return a.Summary, err
+		}
+		defer open()
+		closed := time.Now()
+		taken = sync.OnceFunc(func() {
+			open()
+			a.Overdue = time.Since(closed) >= disk.MaxBarrier
+		})
+		if err := folder.take(n.Data); err != nil {
 			return a.Summary, err
 		}
 	}
 	if a.Store = db != nil; a.Store {
 		err := a.add(storeName, func(w io.Writer) (err error) {
-			a.Rows, err = db.Export(ctx, w)
+			a.Rows, err = db.Export(ctx, noticeWriter{w, taken})
 			return err
 		})
 		if err != nil {
 			return a.Summary, fmt.Errorf("store: %w", err)
+		}
+	}
+	taken()
+	a.Files, a.Skipped = len(folder.files), folder.skipped
+	for _, p := range folder.files {
+		err := a.add(p.name, func(w io.Writer) error {
+			_, err := io.Copy(w, p.content)
+			return err
+		})
+		if err != nil {
+			return a.Summary, err
 		}
 	}
 	m := manifest{format, a.Created, version, maps.Clone(a.sums)}
@@ -100,12 +125,22 @@ func Write(ctx context.Context, w io.Writer, n Node, version string) (Summary, e
 	return a.Summary, a.zip.Close()
 }
 
+// noticeWriter calls a function before each write.
+type noticeWriter struct {
+	io.Writer
+	before func()
+}
+
+func (w noticeWriter) Write(b []byte) (int, error) {
+	w.before()
+	return w.Writer.Write(b)
+}
+
 type writer struct {
 	Summary
-	ctx       context.Context
-	zip       *zip.Writer
-	sums      map[string]string
-	storeFile os.FileInfo
+	ctx  context.Context
+	zip  *zip.Writer
+	sums map[string]string
 }
 
 func (a *writer) add(name string, write func(io.Writer) error) error {
@@ -119,78 +154,4 @@ func (a *writer) add(name string, write func(io.Writer) error) error {
 	err = write(io.MultiWriter(w, sum))
 	a.sums[name] = hex.EncodeToString(sum.Sum(nil))
 	return cmp.Or(err, a.ctx.Err())
-}
-
-// first lists what must be read before the rest of a data folder, in order. The lobby refers to matches.
-var first = []string{"lobby.log", matchFolder, "results.jsonl"}
-
-func (a *writer) addData(dir string) error {
-	if err := a.addAll(dir, dataPrefix, first); err != nil {
-		return err
-	}
-	return a.addFolder(dir, dataPrefix, append([]string{lockName, lostFound}, first...))
-}
-
-func (a *writer) addFolder(dir, prefix string, except []string) error {
-	found := map[string]bool{}
-	for range 2 { // one pass can miss a file that is being renamed
-		entries, err := os.ReadDir(dir)
-		if err != nil {
-			return err
-		}
-		for _, e := range entries {
-			name := strings.TrimSuffix(e.Name(), disk.NewSuffix)
-			if e.Name()[0] != '.' && !slices.Contains(except, name) { // disk.Replace writes hidden files
-				found[name] = true
-			}
-		}
-	}
-	return a.addAll(dir, prefix, slices.Sorted(maps.Keys(found)))
-}
-
-// addAll takes each name for that of a disk.Log, whose newer file may be renamed to the older one at any time.
-func (a *writer) addAll(dir, prefix string, names []string) error {
-	for _, name := range names {
-		for _, name := range []string{name + disk.NewSuffix, name} {
-			if err := a.addPath(filepath.Join(dir, name), prefix+name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// addPath adds a file or folder, unless it is gone.
-func (a *writer) addPath(file, name string) error {
-	info, err := os.Stat(file)
-	switch {
-	case errors.Is(err, os.ErrNotExist):
-		return nil
-	case err != nil:
-		return err
-	case info.IsDir():
-		return a.addFolder(file, name+"/", nil)
-	case !info.Mode().IsRegular() || os.SameFile(info, a.storeFile) ||
-		strings.HasSuffix(name, "-wal") || strings.HasSuffix(name, "-shm"):
-		return nil
-	}
-	if _, err := os.Stat(file + "-wal"); err == nil { // a copy of it could be corrupt
-		a.Skipped = append(a.Skipped, path.Base(name))
-		return nil
-	}
-	f, err := os.Open(file)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	defer f.Close()
-	if info, err = f.Stat(); err != nil {
-		return err
-	}
-	a.Files++
-	return a.add(name, func(w io.Writer) error {
-		_, err := io.Copy(w, io.LimitReader(f, info.Size())) // it may be growing
-		return err
-	})
 }

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -206,4 +207,53 @@ func TestStoreIsOfOneInstant(t *testing.T) {
 			}
 		}
 	})
+}
+
+// changingWriter changes files at its first write.
+type changingWriter struct {
+	bytes.Buffer
+	change func()
+}
+
+func (w *changingWriter) Write(b []byte) (int, error) {
+	if w.Len() == 0 {
+		w.change()
+	}
+	return w.Buffer.Write(b)
+}
+
+// A slow destination neither holds the node up, nor lets later data into the archive.
+func TestEverythingIsTakenBeforeTheFirstWrite(t *testing.T) {
+	from := thirdRelease(t)
+	barrier, last := disk.NewBarrier(from.Data), filepath.Join(from.Data, "zz")
+	check(t, os.WriteFile(last, []byte("before"), 0o600))
+	w := &changingWriter{change: func() {
+		if barrier.Closed() {
+			t.Error("the node waits for the destination")
+		}
+		check(t, disk.ReplaceBytes(last, []byte("after")))
+		check(t, openStore(t, from.Store).SetName(t.Context(), "latecomer", "Late"))
+	}}
+	_, err := Write(t.Context(), w, from, "test")
+	check(t, err)
+	z, err := zip.NewReader(bytes.NewReader(w.Bytes()), int64(w.Len()))
+	check(t, err)
+	if files := contents(t, z); files["data/zz"] != "before" || strings.Contains(files[storeName], "latecomer") {
+		t.Errorf("the archive has the file %q, or a later store", files["data/zz"])
+	}
+}
+
+func TestFilesBeyondTheOpenOnes(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"a", "b"} {
+		check(t, os.WriteFile(filepath.Join(dir, name), []byte(name), 0o600))
+	}
+	s := &snapshot{maxOpen: 1}
+	defer s.close()
+	check(t, s.take(dir))
+	for i, p := range s.files {
+		if b, err := io.ReadAll(p.content); err != nil || dataPrefix+string(b) != p.name || (p.file != nil) != (i == 0) {
+			t.Errorf("%s has %q, %v", p.name, b, err)
+		}
+	}
 }

@@ -18,3 +18,6 @@ func Free(string) (free, size uint64, err error) { return 0, 0, errors.ErrUnsupp
 func release(f *os.File) { _ = f.Close() }
 
 func owner(os.FileInfo) (uid int, ok bool) { return 0, false }
+
+// MaxOpen is not known here.
+func MaxOpen() int { return 0 }

@@ -43,3 +43,12 @@ func owner(info os.FileInfo) (uid int, ok bool) {
 	}
 	return 0, false
 }
+
+// MaxOpen returns how many of a node's files a process may keep open, and still have descriptors for other work.
+func MaxOpen() int {
+	var limit syscall.Rlimit
+	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) != nil {
+		return 0
+	}
+	return int(min(limit.Cur, 1<<20)) - 128
+}

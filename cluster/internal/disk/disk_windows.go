@@ -35,3 +35,6 @@ func Free(dir string) (free, size uint64, err error) {
 func release(f *os.File) { _ = f.Close() }
 
 func owner(os.FileInfo) (uid int, ok bool) { return 0, false }
+
+// MaxOpen is 0 here, because a node cannot replace a file that another process has open.
+func MaxOpen() int { return 0 }

@@ -39,6 +39,7 @@ type Config struct {
 	History    time.Duration // how far back the history of a world reaches; 0: the default; negative: it has none
 	Log        *slog.Logger
 	Health     *disk.Health
+	Barrier    *disk.Barrier // may be nil
 
 	Peers     *peers.Peers
 	Router    *routing.Router
@@ -82,6 +83,7 @@ func New(cfg Config) *Service {
 	s.folder = folder.New(folder.Config{
 		Node: s.node, Data: cfg.Data, Durable: cfg.Durable, Events: cfg.Events, MaxMatches: cfg.MaxMatches,
 		Inquiry: s.inquiry, Health: cfg.Health, Create: cfg.Create, Adopt: s.adopt, Moved: s.hasRow,
+		Barrier: cfg.Barrier,
 	})
 	s.inquiry.UseFiles(s.folder)
 	s.stores = []storage.Store{s.folder}

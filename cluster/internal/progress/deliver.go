@@ -56,6 +56,9 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 	for _, x := range i.Pending.Saves {
 		writes = append(writes, s.saveWrite(i, x))
 	}
+	if len(writes) > 0 {
+		_ = s.cfg.Barrier.Wait(ctx) // at a stop they go to the spool
+	}
 	var left []*spooled
 	for _, w := range writes {
 		if w.Time = time.Now().UnixNano(); len(left) == 0 && s.applyFrom(ctx, i, w) == nil {

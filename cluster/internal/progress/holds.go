@@ -117,7 +117,7 @@ var ErrLeaseLost = errors.New("the save of a player is in use by another match")
 func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
 	_ = m.Sync() // for a new Info, which otherwise comes within a second
 	i, err := m.AwaitTick(ctx, tick)
-	if err != nil {
+	if err != nil || s.cfg.Barrier.Wait(ctx) != nil {
 		return errDown
 	}
 	for k, lease := range i.Leases {

@@ -189,7 +189,8 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 		i := m.Info()
 		out.Failed, out.Presence = ctx.Err() != nil || m.Moved(), s.presenceIn(i, in.Player)
 		for _, x := range i.Pending.Saves {
-			if int64(x.Lease) == in.Lease.Lease && s.apply(lasting, s.saveWrite(i, x)) != nil {
+			if int64(x.Lease) == in.Lease.Lease &&
+				(s.cfg.Barrier.Wait(ctx) != nil || s.apply(lasting, s.saveWrite(i, x)) != nil) {
 				out.Failed = true
 			}
 		}

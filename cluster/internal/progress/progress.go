@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -40,7 +41,8 @@ type Config struct {
 	// Deleting, if set, is given all ids of a player before their data is deleted. It is called from any goroutine.
 	Deleting func(ctx context.Context, ids []string)
 
-	Route Route // may be nil
+	Route   Route         // may be nil
+	Barrier *disk.Barrier // at which the writes of matches wait during a backup; may be nil
 }
 
 // A Route runs each query on its way to the database. Simulations delay and lose queries there.

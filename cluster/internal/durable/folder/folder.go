@@ -38,6 +38,7 @@ type Config struct {
 	MaxMatches int    // awake at once
 	Inquiry    *inquiry.Inquiry
 	Health     *disk.Health
+	Barrier    *disk.Barrier                        // may be nil
 	Create     func(path string) (disk.File, error) // for tests of failing disks; default: the file system
 
 	// Adopt reports whether another store takes over a file of the earlier process. That store removes it.

@@ -40,6 +40,8 @@ type writer struct {
 	waiting  []waitingTick   // oldest first
 	released uint32          // tick
 	newest   uint32          // tick
+	synced   uint32          // tick
+	barred   bool            // a timer looks at the barrier again
 	events   []results.Event // that have not been spooled
 	timer    *time.Timer     // for the oldest waiting tick
 	armed    bool
@@ -211,13 +213,31 @@ func (w *writer) releaseStored(m *host.Match) (synced bool) {
 		w.released = tick
 		m.Release(tick)
 	}
-	synced = slices.ContainsFunc(w.waiting[:done], func(t waitingTick) bool { return t.sync })
-	if synced {
-		m.SetSynced(w.waiting[done-1].tick)
+	if slices.ContainsFunc(w.waiting[:done], func(t waitingTick) bool { return t.sync }) {
+		w.synced = w.waiting[done-1].tick
 	}
 	w.waiting = slices.Delete(w.waiting, 0, done)
 	w.armLocked(now)
-	return synced
+	return w.announceLocked(m)
+}
+
+// announceLocked lets the calls, transfers and saves of the synced ticks go, and reports whether there are new such
+// ticks. During a backup they wait, because it may have taken the file without them.
+func (w *writer) announceLocked(m *host.Match) bool {
+	if w.barred || w.synced == m.Synced() {
+		return false
+	}
+	if w.barred = w.store.cfg.Barrier.Closed(); !w.barred {
+		m.SetSynced(w.synced)
+		return true
+	}
+	time.AfterFunc(disk.BarrierPoll, func() {
+		w.mu.Lock()
+		w.barred = false
+		w.mu.Unlock()
+		w.release()
+	})
+	return false
 }
 
 // protectLocked shows whether the disk protects the match.

@@ -7,7 +7,9 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -41,12 +43,16 @@ func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error
 // UpdateSave returns the error from change, a [*SaveHeldError], an error for a save that is too large, or any error of
 // [Node.ReadSave]. If the store fails or ctx is done during the write, the save may still have changed.
 func (n *Node) UpdateSave(ctx context.Context, player, name string, change func(save []byte) ([]byte, error)) error {
+	return n.updateSave(ctx, player, name, func(save []byte, _ bool) ([]byte, error) { return change(save) })
+}
+
+func (n *Node) updateSave(ctx context.Context, player, name string, change progress.Change) error {
 	limit, err := n.saveLimit(player, name)
 	if err != nil {
 		return err
 	}
-	holder, err := n.progress.UpdateSave(ctx, player, name, func(save []byte) ([]byte, error) {
-		save, err := change(save)
+	holder, err := n.progress.UpdateSave(ctx, player, name, func(save []byte, later bool) ([]byte, error) {
+		save, err := change(save, later)
 		if err == nil && len(save) > limit {
 			err = fmt.Errorf("save %s is too large: %d bytes, the maximum is %d", name, len(save), limit)
 		}
@@ -101,15 +107,19 @@ func ReadSave[T any](ctx context.Context, n *Node, player, name string) (save T,
 }
 
 // UpdateSave is like [Node.UpdateSave], but for a JSON save such as structs.SetSaved writes. If the save does not
-// decode into T, UpdateSave returns an error and leaves it unchanged.
+// decode into T, UpdateSave returns an error and leaves it unchanged. If a later version of the game has written the
+// save, the members that T lacks are kept.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
-	return n.UpdateSave(ctx, player, name, func(data []byte) ([]byte, error) {
+	return n.updateSave(ctx, player, name, func(data []byte, later bool) ([]byte, error) {
 		save, err := decodeSave[T](data, player, name)
 		if err == nil {
 			err = change(&save)
 		}
 		if err != nil {
 			return nil, err
+		}
+		if later && len(data) > 0 {
+			return structs.MergeSave(data, save)
 		}
 		return json.Marshal(&save)
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -37,15 +38,16 @@ func (w *realmWorld) goBack(saveName string, players []string, lag func()) (loss
 
 	saves, holders := map[string][]byte{}, map[string][]store.Lease{}
 	for _, id := range players {
-		saves[id], _ = db.Saved(ctx, id, saveName)
+		stored, _ := db.Saved(ctx, id, saveName)
+		saves[id] = stored.Data
 		holders[id], _, _ = db.Holders(ctx, id, saveName)
 	}
 	all := store.MatchQuery{Worlds: true, Limit: 1000}
 	worlds, _ := db.ListMatches(ctx, all)
 	rewind()
 	for _, id := range players {
-		left, _ := db.Saved(ctx, id, saveName)
-		if left, safe := w.saveOnNodes(id, holders[id], left); !safe && !bytes.Equal(left, saves[id]) {
+		stored, _ := db.Saved(ctx, id, saveName)
+		if left, safe := w.saveOnNodes(id, holders[id], stored.Data); !safe && !bytes.Equal(left, saves[id]) {
 			loss.saves = append(loss.saves, struct{ lost, left []byte }{saves[id], left})
 		}
 	}
@@ -69,7 +71,8 @@ func (w *realmWorld) saveOnNodes(player string, leases []store.Lease, stored []b
 			known := slices.Clone(i.Leases)
 			for _, x := range i.Pending.Saves {
 				if known = append(known, x.Lease); x.ID == player {
-					stored = []byte(x.Data)
+					data, _ := journal.SplitSave(x.Data)
+					stored = []byte(data)
 				}
 			}
 			if slices.ContainsFunc(leases, func(x store.Lease) bool { return slices.Contains(known, uint64(x.Lease)) }) {
@@ -98,14 +101,15 @@ func paidRealm() (games []game.Def) {
 	for _, name := range []string{"realm", "inn"} {
 		rules := realmRules(false)
 		rules.Def.Name, rules.Def.SaveName, rules.Def.Worlds, rules.Def.SeatHold = name, "realm", name == "realm", 60
-		rules.Handlers = append(rules.Handlers, structs.Handle(pay, func(_ *realm, t *structs.Tick, gold int32) (bool, error) {
+		handler := structs.Handle(pay, func(_ *realm, t *structs.Tick, gold int32) (bool, error) {
 			for _, p := range t.Players {
 				save, _ := structs.Saved[purse](t, p.Number)
 				save.Gold += gold
 				_ = structs.SetSaved(t, p.Number, save)
 			}
 			return true, nil
-		}))
+		})
+		rules.Handlers = append(rules.Handlers, handler)
 		games = append(games, rules.Game())
 	}
 	return games

@@ -113,7 +113,12 @@ func rehearse(ctx context.Context, cfg cluster.Config) (*rehearsal.Report, error
 	err = durable.EachRow(ctx, db, cfg.Games, report.Match)
 	if err == nil {
 		err = report.Saves(func(name string, limit int) (map[string][]byte, error) {
-			return db.SampleSaves(ctx, name, limit)
+			sample, err := db.SampleSaves(ctx, name, limit)
+			saves := map[string][]byte{}
+			for player, x := range sample {
+				saves[player] = x.Data
+			}
+			return saves, err
 		})
 	}
 	if err != nil {

@@ -212,7 +212,7 @@ var rules = map[string]rule{
 	"cluster/internal/progress": {own: []string{
 		"cluster/internal/backoff", "cluster/internal/names",
 		"cluster/internal/disk", "cluster/internal/identity", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
-		"cluster/internal/store", "cluster/admin", "game/journal", "game/loop", "netcode", "netcode/token",
+		"cluster/internal/store", "cluster/admin", "game", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},
 	"cluster/internal/outbox": {own: []string{
 		"cluster/admin", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/results", "game",

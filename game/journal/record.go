@@ -132,7 +132,7 @@ type Join struct {
 	Spectator bool
 	Claims    string // what the player's token says besides, JSON; from Format2 on
 
-	// From Format4 on: the player's save, and the store's permission to replace it (0: none).
+	// From Format4 on: the player's save (see MarkSave), and the store's permission to replace it (0: none).
 	Save  string
 	Lease uint64
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Pending is a match's outbox: the work that it has left for its node. An entry is match state until the node confirms
@@ -27,7 +28,7 @@ type Save struct {
 	ID    string
 	Lease uint64 // see journal.Join
 	Tick  uint32
-	Data  string
+	Data  string // see journal.MarkSave
 }
 
 // Bounds of the pending state; the oldest entries give way, and the log says so.
@@ -88,15 +89,41 @@ func (p *progress) upTo(tick uint32, earlier Pending) Pending {
 
 // Saved implements game.Saver.
 func (h host) Saved(number uint32) []byte {
-	if p := h.c.presentOrLeaving(number); p != nil && p.who.Save != "" {
-		return []byte(p.who.Save)
+	if data, _ := h.c.presentOrLeaving(number).save(); data != "" {
+		return []byte(data)
 	}
 	return nil
+}
+
+// SaveIsLater tells package structs whether a later version of the game has written a player's save.
+func (h host) SaveIsLater(number uint32) bool {
+	_, later := h.c.presentOrLeaving(number).save()
+	return later != 0
+}
+
+// save is journal.SplitSave for a player, who may be nil.
+func (p *player) save() (data string, later uint32) {
+	if p == nil {
+		return "", 0
+	}
+	return journal.SplitSave(p.who.Save)
+}
+
+// remarkSaves is journal.RemarkSave for all saves of the match.
+func (c *Core) remarkSaves(from, to uint32) {
+	for _, p := range slices.Concat(c.players, c.parting) {
+		p.who.Save = journal.RemarkSave(p.who.Save, from, to)
+	}
+	for i := range c.progress.Saves {
+		x := &c.progress.Saves[i]
+		x.Data = journal.RemarkSave(x.Data, from, to)
+	}
 }
 
 // Save implements game.Saver.
 func (h host) Save(number uint32, data []byte) {
 	c, p := h.c, h.c.presentOrLeaving(number)
+	old, later := p.save()
 	switch {
 	case !c.def.Saves || !c.head.HasStore():
 		c.remark("player save discarded", "saves require Def.Saves and a store on every node")
@@ -104,10 +131,10 @@ func (h host) Save(number uint32, data []byte) {
 	case len(data) > c.head.SaveLimit():
 		c.remark("player save too large", "%d bytes, the maximum is %d", len(data), c.head.SaveLimit())
 		return
-	case p == nil || p.who.Save == string(data):
+	case p == nil || old == string(data):
 		return
 	}
-	if p.who.Save = string(data); p.who.Lease == 0 {
+	if p.who.Save = journal.MarkSave(string(data), later); p.who.Lease == 0 {
 		if !p.who.Bot {
 			c.remark("player save not stored", "player %d is a spectator, or joined before the game had saves", number)
 		}

@@ -57,6 +57,7 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 			now.queueSave(p)
 		}
 	}
+	now.remarkSaves(head.Version, c.head.Version)
 	g := &c.progress
 	g.Pending = Pending{Rounds: now.progress.Rounds, Saves: now.progress.Saves,
 		Calls: append(givenUp(g.Calls, now.progress.Calls), now.progress.Calls...)}

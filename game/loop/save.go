@@ -168,6 +168,9 @@ func (c *Core) Load(b []byte) error {
 	if r.bad || c.phase > Ended || c.round == 0 {
 		return errState
 	}
+	if c.savedBy != 0 && !c.def.CanLoad(0) { // the builds of overtime dev, which load every version, have no order
+		c.remarkSaves(c.savedBy, c.def.Version)
+	}
 	if err := c.begin(c.round, nil); err != nil {
 		return err
 	}

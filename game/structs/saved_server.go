@@ -38,7 +38,7 @@ func (t *Tick) writeSave(player uint32, save, present any) (err error) {
 	if err := t.readSave(player, present); err != nil {
 		return err
 	}
-	data, err := json.Marshal(save)
+	data, err := t.encodeSave(player, save, present)
 	if err != nil {
 		return errSaveUnwritable
 	}
@@ -46,4 +46,15 @@ func (t *Tick) writeSave(player uint32, save, present any) (err error) {
 		return errSaveNotKept
 	}
 	return nil
+}
+
+// A laterSaver is a game.Saver that knows which saves a later version of the game has written.
+type laterSaver interface{ SaveIsLater(player uint32) bool }
+
+// encodeSave keeps unknown members only for a later version. Those of an earlier one have been removed on purpose.
+func (t *Tick) encodeSave(player uint32, save, present any) ([]byte, error) {
+	if h, ok := t.Host.(laterSaver); ok && h.SaveIsLater(player) {
+		return mergeSave(t.Tick.Saved(player), present, save)
+	}
+	return json.Marshal(save)
 }

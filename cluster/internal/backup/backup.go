@@ -2,9 +2,9 @@
 // cluster/BACKUP.md describes the format.
 //
 // Matches are not paused. Each of the node's files is replaced atomically or only appended to, so any read of one is
-// what a crash could have left. Between files, data moves in one direction, and leaves a place only when the next one has
-// it: from a match to the results, the webhook's spool and the store's spool, and from there to the store. Write takes
-// them in that order, so it may see something twice, which the node recognizes, but misses nothing.
+// what a crash could have left. Between files, data moves in one direction, and leaves a place only when the next one
+// has it: from a match to the results, the webhook's spool and the store's spool, and from there to the store. Write
+// takes them in that order, so it may see something twice, which the node recognizes, but misses nothing.
 //
 // Meanwhile a disk.Barrier keeps saves and transfers from leaving the matches. So nothing in the archive follows from a
 // tick that the archive lacks. The matches that last in a cluster are in the store, whose export is one transaction.

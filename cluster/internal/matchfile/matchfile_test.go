@@ -198,6 +198,23 @@ func TestReplayUnderNewGameCode(t *testing.T) {
 	}
 }
 
+func TestReplayedJoinsKeepLaterMembers(t *testing.T) {
+	const save = `{"Pet":1}`
+	f := &File{Header: journal.Header{Version: 2}}
+	records := []journal.Record{{Events: []journal.Event{{Kind: game.EventJoin, Join: journal.Join{Save: save}}}}}
+	for version, later := range map[uint32]uint32{1: 2, 3: 0} {
+		def := adderGame(1)
+		def.Version = version
+		core, err := loop.NewCore(def, journal.Header{Game: def.Name, Version: version, Hz: 10})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := f.afterMigration(core, records)[0].Events[0].Join.Save; got != journal.MarkSave(save, later) {
+			t.Errorf("version %d gets %q", version, got)
+		}
+	}
+}
+
 // A later release may raise the version of the file, or the format of the match.
 func TestLaterFormatsAreNotDamage(t *testing.T) {
 	file, _, _ := sampleFile(t, Parked, true)

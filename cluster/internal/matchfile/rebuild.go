@@ -102,7 +102,7 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 				return err
 			}
 			if def.Version != f.Header.Version {
-				records = afterMigration(core, records)
+				records = f.afterMigration(core, records)
 			}
 			for applied = 0; applied < len(records) && !core.Over(); applied++ {
 				if err := core.Apply(&records[applied]); err != nil {
@@ -136,8 +136,8 @@ func (f *File) load(def game.Def) (*loop.Core, error) {
 }
 
 // afterMigration returns records without the node's responses to saves, events and calls, as far as the core could take
-// them for responses to those of its migration. The node gives them again.
-func afterMigration(core *loop.Core, records []journal.Record) []journal.Record {
+// them for responses to those of its migration. The node gives them again. Later saves in joins are marked.
+func (f *File) afterMigration(core *loop.Core, records []journal.Record) []journal.Record {
 	firstCall := uint32(math.MaxUint32)
 	for _, call := range core.Calls() {
 		if call.Tick == core.Tick() {
@@ -150,6 +150,10 @@ func afterMigration(core *loop.Core, records []journal.Record) []journal.Record 
 			return e.Kind == journal.EventStored || e.Kind == journal.EventSpooled ||
 				e.Kind == journal.EventAnswer && e.Number >= firstCall
 		})
+		for k := range records[i].Events {
+			who := &records[i].Events[k].Join
+			who.Save = journal.RemarkSave(who.Save, f.Header.Version, core.Header().Version)
+		}
 	}
 	return records
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
@@ -125,7 +126,8 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 }
 
 func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
-	if head := m.Header(); len(who.Save) <= head.SaveLimit() {
+	data, _ := journal.SplitSave(who.Save)
+	if head := m.Header(); len(data) <= head.SaveLimit() && len(who.Save) <= game.MaxLargeSave {
 		return nil
 	}
 	s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves, and a match that no node of v0.3.0 "+
@@ -177,11 +179,11 @@ func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join
 	}
 	var held error
 	err := s.change(ctx, queryTimeout, func(ctx context.Context) error {
-		data, lease, err := take(ctx, who.ID, name, s.saveName(i), i.ID, private)
+		save, lease, err := take(ctx, who.ID, name, s.saveName(i), i.ID, private)
 		if _, ok := errors.AsType[store.HeldError](err); ok {
 			held, err = err, nil
 		}
-		who.Save, who.Lease = string(data), uint64(lease)
+		who.Save, who.Lease = s.marked(i, save), uint64(lease)
 		return err
 	})
 	return cmp.Or(err, held)

@@ -86,8 +86,9 @@ func (s *Service) saveName(i *loop.Info) string {
 func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 	version := int64(i.Epoch)<<32 | int64(x.Tick) // ticks can repeat after a power loss
 	held, kept := names.IsWorld(i.ID), slices.Contains(i.Leases, x.Lease) || slices.Contains(i.Parting, x.Lease)
+	save := s.unmarked(i, x.Data)
 	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
-		Data: []byte(x.Data), Match: i.ID, Held: held, Release: held && !kept}}
+		Data: save.Data, Versions: save.Versions, Match: i.ID, Held: held, Release: held && !kept}}
 }
 
 // result asks the game what a round writes. After a panic it writes nothing.

@@ -62,7 +62,7 @@ func (s *Service) repeatMoves(ctx context.Context, player string) error {
 	return s.use(ctx, func(ctx context.Context) error {
 		repeated, err := s.db.RepeatMoves(ctx, owner, guests)
 		if repeated {
-			s.cfg.Log.Warn("progress of a guest moved to their account again: the database had lost that", "player", owner)
+			s.cfg.Log.Warn("guest moved to their account again: the database had lost that", "player", owner)
 		}
 		return err
 	})

@@ -27,7 +27,8 @@ func (s *Service) ReadSave(ctx context.Context, player, name string) ([]byte, er
 	if err := s.flushSave(ctx, player, name, absent); err != nil {
 		return nil, err
 	}
-	return s.storedSave(ctx, player, name)
+	save, err := s.storedSave(ctx, player, name)
+	return save.Data, err
 }
 
 // owner returns who has the progress of an id. After a deletion, the store no longer knows that.
@@ -36,18 +37,20 @@ func (s *Service) owner(ctx context.Context, player string) string {
 	return s.players.Owner(player)
 }
 
-func (s *Service) storedSave(ctx context.Context, player, name string) (data []byte, err error) {
+func (s *Service) storedSave(ctx context.Context, player, name string) (save store.Stored, err error) {
 	err = s.use(ctx, func(ctx context.Context) (err error) {
-		data, err = s.db.Saved(ctx, player, name)
+		save, err = s.db.Saved(ctx, player, name)
 		return err
 	})
-	return data, err
+	return save, err
 }
+
+// A Change returns what replaces a save. later says that a later version of its games has written it.
+type Change func(save []byte, later bool) ([]byte, error)
 
 // UpdateSave replaces a player's save by what change returns, unless they have a seat in a match that may write it.
 // It returns that match then. change may be called again if something else comes first.
-func (s *Service) UpdateSave(ctx context.Context, player, name string,
-	change func([]byte) ([]byte, error)) (holder string, err error) {
+func (s *Service) UpdateSave(ctx context.Context, player, name string, change Change) (holder string, err error) {
 	player = s.owner(ctx, player)
 	end := time.Now().Add(updateTimeout)
 	for range backoff.Attempts(ctx, 10*time.Millisecond, maxUpdatePause) {
@@ -65,8 +68,7 @@ func (s *Service) UpdateSave(ctx context.Context, player, name string,
 // errAgain never leaves UpdateSave.
 var errAgain = errors.New("try again")
 
-func (s *Service) tryUpdate(ctx context.Context, player, name string,
-	change func([]byte) ([]byte, error)) (holder string, err error) {
+func (s *Service) tryUpdate(ctx context.Context, player, name string, change Change) (holder string, err error) {
 	if err := s.retakeLeases(ctx, player, name); err != nil {
 		return "", err
 	}
@@ -96,13 +98,18 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string,
 	if err != nil {
 		return "", err
 	}
-	data, err := change(slices.Clone(old))
-	if err != nil || bytes.Equal(data, old) {
+	next := store.Stored{Versions: s.versions(name)}
+	later := old.Versions.After(next.Versions)
+	if later {
+		next.Versions = old.Versions
+	}
+	next.Data, err = change(slices.Clone(old.Data), later)
+	if err != nil || bytes.Equal(next.Data, old.Data) {
 		return "", err
 	}
 	var replaced bool
 	err = s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
-		replaced, err = s.db.Replace(ctx, &claim, old, data)
+		replaced, err = s.db.Replace(ctx, &claim, old.Data, next)
 		return err
 	})
 	if err == nil && !replaced {

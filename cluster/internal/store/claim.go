@@ -63,16 +63,18 @@ func (c *conn) openClaim(x *Claim) (lease int64, entering bool) {
 }
 
 // Saved returns a player's stored save.
-func (s *Store) Saved(ctx context.Context, player, game string) (data []byte, err error) {
-	err = s.view(ctx, func(c *conn) {
-		c.row(`SELECT data FROM overtime_saves WHERE game = $2 AND player = `+ownerOfFirst, []any{player, game}, &data)
+func (s *Store) Saved(ctx context.Context, player, game string) (Stored, error) {
+	var row saveRow
+	err := s.view(ctx, func(c *conn) {
+		c.row(`SELECT data, versions FROM overtime_saves WHERE game = $2 AND player = `+ownerOfFirst,
+			[]any{player, game}, &row.data, &row.versions)
 	})
-	return data, err
+	return row.stored(), err
 }
 
-// Replace changes a save from old to data, and ends all leases of matches for good. It reports false, and does nothing,
+// Replace changes a save from old to next, and ends all leases of matches for good. It reports false, and does nothing,
 // if the save is not old, or if the player has entered a match, moved to an account or been deleted since the claim.
-func (s *Store) Replace(ctx context.Context, x *Claim, old, data []byte) (replaced bool, err error) {
+func (s *Store) Replace(ctx context.Context, x *Claim, old []byte, next Stored) (replaced bool, err error) {
 	err = s.update(ctx, func(c *conn) {
 		row := c.readSave(c.touch(x.player), x.game)
 		lease, _ := c.openClaim(x)
@@ -81,7 +83,8 @@ func (s *Store) Replace(ctx context.Context, x *Claim, old, data []byte) (replac
 		}
 		lease = s.leases.next(row.latest(), 0)
 		c.assign(row, Lease{Lease: lease})
-		c.mustChange(`UPDATE overtime_saves SET data = $3 WHERE player = $1 AND game = $2`, x.owner, x.game, data)
+		c.mustChange(`UPDATE overtime_saves SET data = $3, versions = $4 WHERE player = $1 AND game = $2`,
+			x.owner, x.game, next.Data, next.Versions.text())
 	})
 	return replaced && err == nil, err
 }

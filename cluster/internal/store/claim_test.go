@@ -13,11 +13,11 @@ func (x *saver) claim(settled time.Duration) *Claim {
 
 func (x *saver) replace(c *Claim, old, data string, want bool) {
 	x.Helper()
-	replaced, err := x.s.Replace(x.Context(), c, []byte(old), []byte(data))
+	replaced, err := x.s.Replace(x.Context(), c, []byte(old), Stored{Data: []byte(data)})
 	check(x, err)
 	stored, err := x.s.Saved(x.Context(), "p", "g")
-	if err != nil || replaced != want || (string(stored) == data) != want {
-		x.Fatalf("replacing %q by %q: %v, %v; stored %q", old, data, replaced, err, stored)
+	if err != nil || replaced != want || (string(stored.Data) == data) != want {
+		x.Fatalf("replacing %q by %q: %v, %v; stored %q", old, data, replaced, err, stored.Data)
 	}
 }
 

@@ -16,16 +16,16 @@ func (e HeldError) Error() string { return "the save is held by world " + e.Matc
 
 // Hold is Enter for a world. The new lease is current at once, and all others end for good.
 func (s *Store) Hold(ctx context.Context, player, name, game, world string,
-	private bool) (data []byte, lease int64, err error) {
+	private bool) (save Stored, lease int64, err error) {
 	err = s.update(ctx, func(c *conn) {
 		row := c.readSave(c.lockFor(map[string]string{player: name}, private)[player], game)
 		if names.IsWorld(row.Match) {
 			c.fail(HeldError(row.Lease))
 		}
-		data, lease = row.data, s.leases.next(row.latest(), c.deletedAt(player))
+		save, lease = row.stored(), s.leases.next(row.latest(), c.deletedAt(player))
 		c.assign(row, Lease{world, lease})
 	})
-	return data, lease, err
+	return save, lease, err
 }
 
 // assign makes a lease that is later than all others of a save the current one, and ends those for good.

@@ -144,8 +144,8 @@ func TestAWorldHoldsASaveUntilItReleasesIt(t *testing.T) {
 		earlier := x.seat(x.offer("m"))
 		x.save(earlier, "1", false, true)
 		data, lease, err := s.Hold(t.Context(), "p", "P", "g", world, false)
-		if err != nil || string(data) != "1" {
-			t.Fatalf("the world gets %q, %v", data, err)
+		if err != nil || string(data.Data) != "1" {
+			t.Fatalf("the world gets %q, %v", data.Data, err)
 		}
 		x.save(earlier, "stale", true, false)
 		_, _, entering := s.Enter(t.Context(), "p", "P", "g", "other", false)

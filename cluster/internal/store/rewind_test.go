@@ -42,8 +42,9 @@ func (x rewinder) write(l Lease, data string, leave bool, want Outcome) Receipt 
 	r, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "g", Lease: l.Lease, Match: l.Match, Version: x.version,
 		Data: []byte(data), Held: held, Release: held && leave}, false)
 	stored, failed := x.s.Saved(x.Context(), "p", "g")
-	if err = errors.Join(err, failed); err != nil || r.Outcome != want || (string(stored) == data) != (want == SaveWritten) {
-		x.Fatalf("saving %q: %+v, %v; stored %q; want outcome %d", data, r, err, stored, want)
+	written := string(stored.Data) == data
+	if err = errors.Join(err, failed); err != nil || r.Outcome != want || written != (want == SaveWritten) {
+		x.Fatalf("saving %q: %+v, %v; stored %q; want outcome %d", data, r, err, stored.Data, want)
 	}
 	return r
 }
@@ -52,7 +53,9 @@ func (x rewinder) write(l Lease, data string, leave bool, want Outcome) Receipt 
 func pairs(t *testing.T, test func(x rewinder, earlier, later string)) {
 	for _, earlier := range []string{"a", north} {
 		for _, later := range []string{"b", south} {
-			t.Run(earlier[:1]+later[:1], func(t *testing.T) { rewinding(t, func(x rewinder) { test(x, earlier, later) }) })
+			t.Run(earlier[:1]+later[:1], func(t *testing.T) {
+				rewinding(t, func(x rewinder) { test(x, earlier, later) })
+			})
 		}
 	}
 }
@@ -117,7 +120,8 @@ func TestALeaseThatHasEndedIsNotTakenAgain(t *testing.T) {
 		unused := Lease{"full", x.offer("full")}
 		seat := x.enter("a")
 		x.write(unused, "stale", false, SaveTaken)
-		r, err := x.s.Save(x.Context(), &Save{Player: "p", Game: "renamed", Lease: seat.Lease, Match: "a", Version: 1}, false)
+		renamed := &Save{Player: "p", Game: "renamed", Lease: seat.Lease, Match: "a", Version: 1}
+		r, err := x.s.Save(x.Context(), renamed, false)
 		if err != nil || r.Leased {
 			x.Errorf("under another name: %+v, %v", r, err)
 		}

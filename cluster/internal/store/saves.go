@@ -15,7 +15,8 @@ type Save struct {
 	Version int64  `json:"version"` // grows within a lease
 	Data    []byte `json:"data"`
 
-	Match string `json:"match,omitempty"` // that has the lease; without it, one that the database has lost stays so
+	Match    string   `json:"match,omitempty"`    // that has the lease; Retake needs it
+	Versions Versions `json:"versions,omitempty"` // nil leaves the stored ones, and so does unchanged Data
 
 	Held    bool `json:"held,omitempty"`    // the lease is from Hold
 	Release bool `json:"release,omitempty"` // and ends with this write
@@ -114,8 +115,8 @@ func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 // deferSave keeps a save whose lease is revoked, if no other match has changed the save. It replaces an earlier one.
 func (c *conn) deferSave(row saveRow, x *Save) Outcome {
 	const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
-	if c.exec(`UPDATE overtime_leases SET deferred = $5, data = $6`+where+` AND base = $4 AND version < $5
-		AND deferred < $5`, row.owner, row.game, x.Lease, hash(row.data), x.Version, x.Data) == 1 {
+	if c.exec(`UPDATE overtime_leases SET deferred = $5, data = $6, versions = $7`+where+` AND base = $4 AND version < $5
+		AND deferred < $5`, row.owner, row.game, x.Lease, hash(row.data), x.Version, x.Data, x.Versions.text()) == 1 {
 		c.discardDeferred(row, x.Lease)
 		return SaveDeferred
 	}
@@ -155,7 +156,8 @@ func (s *Store) HasEnded(ctx context.Context, player, game string, x Lease) (end
 
 // deletedAt returns when a player was last deleted, or 0.
 func (c *conn) deletedAt(player string) (deleted int64) {
-	c.row(`SELECT deleted FROM overtime_deleted WHERE hash = $1 AND match_id = ''`, []any{hash([]byte(player))}, &deleted)
+	c.row(`SELECT deleted FROM overtime_deleted WHERE hash = $1 AND match_id = ''`, []any{hash([]byte(player))},
+		&deleted)
 	return deleted
 }
 
@@ -169,13 +171,16 @@ func (c *conn) isDeleted(player string, lease int64) bool {
 type saveRow struct {
 	owner, game string
 	Lease
-	version int64
-	data    []byte
+	version  int64
+	data     []byte
+	versions string
 
 	newest int64 // of the leases that had been issued when the current one became so; see rewind.go
 	prior  int64 // what newest was before
 	offer  int64 // see newestOffer
 }
+
+func (r *saveRow) stored() Stored { return Stored{r.data, parseVersions(r.versions)} }
 
 // fromSave has one row, also for a save that has none. Its player and game are $1 and $2.
 const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = $1 AND s.game = $2`
@@ -183,26 +188,29 @@ const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = 
 func (c *conn) readSave(owner, game string) saveRow {
 	row := saveRow{owner: owner, game: game}
 	c.row(`SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), data, COALESCE(newest, 0),
-		COALESCE(prior, 0), `+newestOffer+fromSave, []any{owner, game},
-		&row.Match, &row.Lease.Lease, &row.version, &row.data, &row.newest, &row.prior, &row.offer)
+		COALESCE(prior, 0), COALESCE(versions, ''), `+newestOffer+fromSave, []any{owner, game},
+		&row.Match, &row.Lease.Lease, &row.version, &row.data, &row.newest, &row.prior, &row.versions, &row.offer)
 	return row
 }
 
 // Enter returns a player's save, and offers a match the lease. The current holder keeps it until Seat or Save.
 // private is as in Result. The error is a HeldError while a world holds the save.
 func (s *Store) Enter(ctx context.Context, player, name, game, match string,
-	private bool) (data []byte, lease int64, err error) {
+	private bool) (save Stored, lease int64, err error) {
 	err = s.update(ctx, func(c *conn) {
 		owner := c.lockFor(map[string]string{player: name}, private)[player]
 		var last, count, deleted int64 // offers are ordered, whatever the clocks of the nodes say
 		const where = ` WHERE player = $1 AND game = $2`
 		var row saveRow
-		c.row(`SELECT s.data, COALESCE(s.match_id, ''), COALESCE(s.lease, 0), COALESCE(s.newest, 0), `+newestOffer+`,
+		c.row(`SELECT s.data, COALESCE(s.versions, ''), COALESCE(s.match_id, ''), COALESCE(s.lease, 0),
+			COALESCE(s.newest, 0), `+newestOffer+`,
 			(SELECT COALESCE(MAX(lease), 0) FROM overtime_leases`+where+` AND match_id = $3 AND base = ''),
 			COALESCE((SELECT deleted FROM overtime_deleted WHERE hash = $4 AND match_id = ''), 0),
 			(SELECT COALESCE(MAX(offered), 0) FROM overtime_leases`+where+`),
 			(SELECT COUNT(*) FROM overtime_leases`+where+`)`+fromSave, []any{owner, game, match, hash([]byte(player))},
-			&data, &row.Match, &row.Lease.Lease, &row.newest, &row.offer, &lease, &deleted, &last, &count)
+			&row.data, &row.versions, &row.Match, &row.Lease.Lease, &row.newest, &row.offer,
+			&lease, &deleted, &last, &count)
+		save = row.stored()
 		switch {
 		case names.IsWorld(row.Match):
 			c.fail(HeldError(row.Lease))
@@ -218,7 +226,7 @@ func (s *Store) Enter(ctx context.Context, player, name, game, match string,
 				ORDER BY offered DESC LIMIT $3)`, owner, game, maxLeases)
 		}
 	})
-	return data, lease, err
+	return save, lease, err
 }
 
 const (
@@ -253,12 +261,12 @@ func (s *Store) Seat(ctx context.Context, player, game string, lease int64) erro
 // take makes a lease with the given base the current one, and reports whether there is such a lease. It writes the
 // lease's deferred save.
 func (c *conn) take(row saveRow, lease int64, base string) bool {
-	var match string
+	var match, versions string
 	var version, offered, deferred int64
 	var data []byte
-	if !c.row(`SELECT match_id, version, offered, deferred, data FROM overtime_leases WHERE player = $1 AND game = $2
-		AND lease = $3 AND base = $4`, []any{row.owner, row.game, lease, base},
-		&match, &version, &offered, &deferred, &data) {
+	if !c.row(`SELECT match_id, version, offered, deferred, data, versions FROM overtime_leases
+		WHERE player = $1 AND game = $2 AND lease = $3 AND base = $4`, []any{row.owner, row.game, lease, base},
+		&match, &version, &offered, &deferred, &data, &versions) {
 		return false
 	}
 	current := hash(row.data)
@@ -268,10 +276,11 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 	}
 	if row.Lease.Lease == lease {
 		version = row.version
-	} else if base != "" { // a return to the holder's seat has offered its lease again, which would let it undo this save
+	} else if base != "" { // a return to the holder's seat has offered its lease again, with which it could undo this
 		outdated = row.Lease.Lease
 	}
-	writes := []insertion{{insertSave, [][]any{{row.owner, row.game, match, lease, version, newest, row.newest}}, onSave}}
+	next := []any{row.owner, row.game, match, lease, version, newest, row.newest}
+	writes := []insertion{{insertSave, [][]any{next}, onSave}}
 	with, args := c.with(writes, []any{row.owner, row.game, lease, outdated, current, offered})
 	c.exec(with+`DELETE FROM overtime_leases WHERE player = $1 AND game = $2
 		AND (lease IN ($3, $4) OR base <> '' AND base <> $5 OR base = '' AND offered < $6)`, args...)
@@ -284,7 +293,7 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 	}
 	if deferred > 0 {
 		row.version = version
-		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: data})
+		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: data, Versions: parseVersions(versions)})
 	}
 	return true
 }
@@ -295,11 +304,11 @@ func (c *conn) writeSave(row saveRow, x *Save) Outcome {
 		return SaveRepeated
 	}
 	c.mustChange(`UPDATE overtime_saves SET `+setSave+` WHERE player = $1 AND game = $2 AND lease = $3`,
-		row.owner, row.game, x.Lease, x.Version, x.Data)
+		row.owner, row.game, x.Lease, x.Version, x.Data, x.Versions.text())
 	return SaveWritten
 }
 
-const setSave = `version = $4, data = $5`
+const setSave = `version = $4, data = $5, versions = CASE WHEN $6 = '' OR data = $5 THEN versions ELSE $6 END`
 
 // Save writes a save, unless a later version is stored or its lease is not the current one. With reclaim, a revoked
 // lease becomes current again if no other match has changed the save; without, the save is deferred.
@@ -332,13 +341,13 @@ func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) 
 	}
 	var written bool
 	err = s.view(ctx, func(c *conn) {
-		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $6 WHERE id = $1 AND moved_to = '' AND EXISTS (
+		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $7 WHERE id = $1 AND moved_to = '' AND EXISTS (
 				SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3) RETURNING id),
 			s AS (UPDATE overtime_saves SET `+setSave+`
 				WHERE player = (SELECT id FROM p) AND game = $2 AND lease = $3 AND version < $4 RETURNING true)
 			SELECT * FROM s UNION ALL
 			SELECT false FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND version >= $4`,
-			[]any{x.Player, x.Game, x.Lease, x.Version, x.Data, now()}, &written)
+			[]any{x.Player, x.Game, x.Lease, x.Version, x.Data, x.Versions.text(), now()}, &written)
 	})
 	if sqlState(err) == serializationFailure { // the database's default isolation level is a stricter one
 		return Receipt{}, nil

@@ -52,6 +52,8 @@ var migrations = []string{`
 	CREATE INDEX overtime_seats_match ON overtime_seats (match_id)`, `
 	ALTER TABLE overtime_saves ADD COLUMN newest BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_saves ADD COLUMN prior BIGINT NOT NULL DEFAULT 0;
+	ALTER TABLE overtime_saves ADD COLUMN versions TEXT NOT NULL DEFAULT '';
+	ALTER TABLE overtime_leases ADD COLUMN versions TEXT NOT NULL DEFAULT '';
 	CREATE TABLE overtime_changes (
 		match_id TEXT NOT NULL, tick BIGINT NOT NULL, data BYTEA NOT NULL, PRIMARY KEY (match_id, tick));
 	CREATE TABLE overtime_history (match_id TEXT PRIMARY KEY, revision BIGINT NOT NULL, data BYTEA NOT NULL)`,
@@ -63,10 +65,10 @@ var tables = []struct{ name, columns string }{
 	{"overtime_applied", "match_id, round, applied"},
 	{"overtime_scores", "player, board, points, rounds, reached, private"},
 	{"overtime_ratings", "player, queue, mu, sigma, rounds"},
-	{"overtime_saves", "player, game, data, match_id, lease, version, newest, prior"},
+	{"overtime_saves", "player, game, data, match_id, lease, version, newest, prior, versions"},
 	{"overtime_bans", "player, reason, expires"},
 	{"overtime_counters", "name, value"},
-	{"overtime_leases", "player, game, lease, match_id, version, offered, base, deferred, data"},
+	{"overtime_leases", "player, game, lease, match_id, version, offered, base, deferred, data, versions"},
 	{"overtime_deleted", "hash, match_id, round, deleted"},
 	{"overtime_matches", "due, " + matchColumns + ", state"},
 	{"overtime_seats", "player, match_id"},

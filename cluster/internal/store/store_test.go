@@ -157,8 +157,8 @@ func TestSavesNeverRollBack(t *testing.T) {
 		enter := func(match, want string) int64 {
 			t.Helper()
 			data, lease, err := s.Enter(t.Context(), "p", "P", "g", match, false)
-			if err != nil || string(data) != want {
-				t.Fatalf("entering %s: %q, %v; want %q", match, data, err, want)
+			if err != nil || string(data.Data) != want {
+				t.Fatalf("entering %s: %q, %v; want %q", match, data.Data, err, want)
 			}
 			check(t, s.Seat(t.Context(), "p", "g", lease))
 			return lease

@@ -1,0 +1,44 @@
+package progress
+
+import (
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// The store notes which versions have written a save. A match knows only whether a later one has, by the mark of
+// journal.MarkSave. This file converts between the two.
+
+// versions returns those of this node's games that have a save name. A build of overtime dev counts as its author's
+// version.
+func (s *Service) versions(name string) store.Versions {
+	own := store.Versions{}
+	for _, def := range s.host.Games() {
+		if def.Saves && host.SaveName(def) == name {
+			own[def.Name] = def.ClientVersion()
+		}
+	}
+	return own
+}
+
+// marked returns a stored save as a match holds it. If only another game's version is later, the mark has this one's.
+func (s *Service) marked(i *loop.Info, x store.Stored) string {
+	var later uint32
+	if own := s.versions(s.saveName(i)); x.Versions.After(own) {
+		later = max(x.Versions[i.Game], own[i.Game])
+	}
+	return journal.MarkSave(string(x.Data), later)
+}
+
+// unmarked returns a save of a match as the store takes it.
+func (s *Service) unmarked(i *loop.Info, save string) store.Stored {
+	data, later := journal.SplitSave(save)
+	versions := s.versions(s.saveName(i))
+	if later > versions[i.Game] { // the match may have gone back before the store had what that version wrote
+		versions[i.Game] = later
+	} else if later != 0 {
+		versions = nil
+	}
+	return store.Stored{Data: []byte(data), Versions: versions}
+}

@@ -204,3 +204,78 @@ func TestSimWorldUnseatsAPlayerWhoseSaveIsTaken(t *testing.T) {
 		w.wantGold("ga", 7)
 	})
 }
+
+// The total of the gold changes only by what the database has lost of players who had left.
+func TestSimGoldThroughRewinds(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		w.games = []game.Def{realmRules(true).Game()}
+		w.redeploy(time.Second)
+		var lost int32
+		run := w.moveGold(func() {
+			for range 4 {
+				loss := w.goBack("realm", []string{"ga", "gb", "gc", "gd"}, func() {
+					for range 1 + w.rng.IntN(8) { // a world that fell asleep would go back with its row
+						for _, name := range realmNames {
+							_, _, _ = w.inspect(name)
+						}
+						time.Sleep(time.Second)
+					}
+				})
+				if lost += loss.gold(); len(loss.worlds) > 0 {
+					w.fail("worlds that have gone back: %v", loss.worlds)
+				}
+				time.Sleep(2*time.Second + w.upTo(10*time.Second))
+			}
+		})
+		if run.surplus += lost; run.revivals > 0 {
+			w.fail("%d revivals", run.revivals)
+		}
+		w.checkGold(run, nil)
+	})
+}
+
+// Worlds are woken, created and reset in the time that the database loses. Each goes on as the only copy.
+func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w, rules := sim.openRealm(false, false), realmRules(false)
+		type deadline struct{}
+		set := structs.Method[struct{}, bool]{Name: "set"}
+		rules.Handlers = append(rules.Handlers,
+			structs.Timer(func(*realm, *structs.Tick, deadline) {}),
+			structs.Handle(set, func(_ *realm, t *structs.Tick, _ struct{}) (bool, error) {
+				t.After(20, deadline{})
+				return true, nil
+			}))
+		w.games = []game.Def{rules.Game()}
+		w.grow(3)
+		ids := map[string]string{"north": w.found("north", 1), "east": w.found("east", 1)}
+		_, _ = Invoke(context.Background(), w.alive()[0].Node, ids["north"], set, struct{}{})
+		w.untilAllSleep()
+		var visitors []*visitor
+		w.goBack("realm", nil, func() {
+			w.call(w.alive()[0], "POST", "/v1/worlds/"+ids["east"]+"/reset", "", "")
+			for _, name := range realmNames {
+				_, v := w.stay("g"+name, "realm", name)
+				visitors, ids[name] = append(visitors, v), w.found(name, 7)
+			}
+			time.Sleep(20 * time.Second) // the row of north is due when it is back
+		})
+		time.Sleep(2 * store.RenewalLife)
+		check := func() {
+			for name, gold := range map[string]int32{"north": 8, "south": 7, "east": 7} {
+				if m := w.wantWorld(name, ids[name], gold); m.Revivals > 0 {
+					w.fail("%s was revived", name)
+				}
+			}
+		}
+		check()
+		for _, v := range visitors {
+			frames := v.frames.Load()
+			if time.Sleep(4 * time.Second); v.frames.Load() == frames || w.awake() != 3 {
+				w.fail("a player gets no frames, or %d worlds run", w.awake())
+			}
+		}
+		w.release(w.games)
+		check()
+	})
+}

@@ -204,7 +204,7 @@ var rules = map[string]rule{
 	"cluster/internal/rooms":             {},
 	"cluster/internal/signin":            {modules: []string{"github.com/coreos/go-oidc/v3"}},
 	"cluster/internal/signin/signintest": {},
-	"cluster/internal/store": {own: []string{"cluster/internal/names"},
+	"cluster/internal/store": {own: []string{"cluster/internal/epoch", "cluster/internal/names"},
 		modules: []string{"golang.org/x/text"}},
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},

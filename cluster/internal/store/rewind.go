@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/overtime-server/overtime/cluster/internal/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 )
 
@@ -121,4 +122,18 @@ func (s *Store) RepeatMoves(ctx context.Context, account string, guests []string
 		repeated = repeated || moved
 	}
 	return repeated && err == nil, err
+}
+
+// RetakeMatch gives a row the fencing token of a checkpoint that it has refused, if the database has lost the claim
+// from which that token is. It reports whether it did. Each claim raises the term by far more than failovers do between
+// two checkpoints, so a writer that is so far ahead of the row is not one that has been fenced off.
+func (s *Store) RetakeMatch(ctx context.Context, x *Checkpoint) (retaken bool, err error) {
+	err = s.autocommit(ctx, func(c *conn) {
+		due, offset := c.clock(RenewalLife)
+		retaken = c.exec(`UPDATE overtime_matches SET due = `+due+`, status = 'running', generation = $3, tick = 0
+			WHERE id = $2 AND status <> 'ended' AND generation <> $3
+				AND (term + $4 <= $5 AND tick <= $6 OR term + $7 <= $5)`, // a world that was put back has lower ticks
+			offset, x.ID, x.FencingToken, epoch.AfterWaking(0), x.Term, x.First, epoch.AfterReviving(0)) == 1
+	})
+	return retaken, err
 }

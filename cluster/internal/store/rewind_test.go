@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/internal/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 )
 
@@ -180,4 +181,41 @@ func TestAnIgnoredSaveFails(t *testing.T) {
 	if !errors.Is(err, errIgnored) {
 		t.Errorf("the write returns %v", err)
 	}
+}
+
+func TestALostClaimIsTakenAgain(t *testing.T) {
+	rewinding(t, func(x rewinder) {
+		ctx, world := x.Context(), newWorld("east")
+		_, err := x.s.AddMatch(ctx, world)
+		check(x, err)
+		wake := func() *Checkpoint {
+			row := readMatch(x.T, x.s, world.ID)
+			running := &Checkpoint{Match: *row}
+			running.Asleep, running.Term = false, epoch.AfterWaking(row.Term)
+			running.FencingToken, err = x.s.ClaimMatch(ctx, row, running.Term)
+			check(x, err)
+			return running
+		}
+		write := func(c *Checkpoint, want bool) {
+			x.Helper()
+			_, err := x.s.RetakeMatch(ctx, c)
+			written, failed := x.s.WriteMatch(ctx, c)
+			if err = errors.Join(err, failed); err != nil || written != want {
+				x.Errorf("written: %v, %v", written, err)
+			}
+		}
+		rewind := x.mark()
+		first := wake()
+		rewind()
+		write(first, true)
+
+		rewind()
+		second := wake() // as if no node had known of the first
+		first.Term += 3  // by failovers
+		write(first, false)
+		_, err = x.s.EndMatch(ctx, world.ID, second.FencingToken)
+		check(x, err)
+		second.Term = epoch.AfterReviving(second.Term)
+		write(second, false)
+	})
 }

@@ -37,7 +37,11 @@ func upload(ctx context.Context, db *store.Store, f *matchfile.File, file, histo
 		}
 	}
 	if f.FencingToken != 0 {
-		_, err := db.WriteMatch(ctx, checkpointOf(&f.Description, file)) // if it is refused, the row has a later state
+		x := checkpointOf(&f.Description, file)
+		if _, err := db.RetakeMatch(ctx, x); err != nil {
+			return err
+		}
+		_, err := db.WriteMatch(ctx, x) // if it is refused, the row has a later state
 		return err
 	}
 	d := f.Description

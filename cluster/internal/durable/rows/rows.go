@@ -162,13 +162,20 @@ func (s *Store) hasRoom(m *host.Match) func() bool {
 
 // write is store.Store.WriteMatch.
 func (s *Store) write(ctx context.Context, x *store.Checkpoint) (written bool, err error) {
-	err = s.transfer(ctx, len(x.State), func(ctx context.Context, db *store.Store) (err error) {
+	write := func(ctx context.Context, db *store.Store) (err error) {
 		written, err = db.WriteMatch(ctx, x)
 		return err
-	})
+	}
+	if err = s.transfer(ctx, len(x.State), write); err == nil && !written && x.Part != store.Change {
+		var retaken bool
+		if retaken, err = s.retake(ctx, x); retaken {
+			err = s.transfer(ctx, len(x.State), write)
+		}
+	}
 	switch {
 	case err != nil:
 		s.failed.Add(1)
+	case written && x.State == nil: // no checkpoint, and there may be no row
 	case written:
 		s.stored.Add(1)
 	case x.Part != store.Change:

@@ -211,14 +211,15 @@ func (s *Store) claim(ctx context.Context, in continueRequest) error {
 	if err != nil {
 		return err
 	}
-	if !row.Asleep && row.Due != in.Due || s.cfg.Host.Get(row.ID) != nil && row.Asleep {
+	last, runs := s.lastEpoch(row)
+	if runs || !row.Asleep && row.Due != in.Due || s.cfg.Host.Get(row.ID) != nil && row.Asleep {
 		return errClaimed
 	}
 	games := s.cfg.Host.Games()
 	f := fileOf(row, games)
-	cfg := loop.Config{ID: row.ID, Epoch: epoch.AfterWaking(max(row.Term, f.Epoch))}
+	cfg := loop.Config{ID: row.ID, Epoch: epoch.AfterWaking(max(last, f.Epoch))}
 	if !row.Asleep {
-		cfg.Epoch = epoch.AfterReviving(max(row.Term, f.Epoch))
+		cfg.Epoch = epoch.AfterReviving(max(last, f.Epoch))
 	}
 	var core *loop.Core
 	if !f.HasState() { // a new world

@@ -177,3 +177,27 @@ func TestImportOfReleasedWorld(t *testing.T) {
 		}
 	})
 }
+
+// Worlds are put back while players and gold travel between them. Gold is not conserved then, but nothing may get
+// stuck: moveGold fails unless all worlds fall asleep, wake, and give their saves back.
+func TestSimRestoreAmidTransfers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
+	everywhere(t, func(w *realmWorld) {
+		w.games = []game.Def{realmRules(true).Game()}
+		w.redeploy(time.Second)
+		w.moveGold(func() {
+			for i := range 9 {
+				id := w.found(realmNames[i%len(realmNames)], 1)
+				time.Sleep(time.Second)
+				export := w.operate(http.StatusOK, "GET", "/v1/worlds/"+id+"/export", nil)
+				time.Sleep(w.upTo(3 * time.Second))
+				undo := w.operate(http.StatusOK, "POST", "/v1/worlds/import?replace=true", export)["undo_entry"]
+				if i%2 == 0 {
+					w.putBack(id, undo)
+				}
+			}
+		})
+	})
+}

@@ -89,6 +89,38 @@ groups:
           summary: A stopped node may hold parked matches
           description: Start it on its data folder. A real-time match is lost after 10 minutes.
 
+      # Several nodes may know of the same match.
+      - alert: OvertimeMatchesStopped
+        expr: max by (job, reason) (overtime_matches_stopped) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} worlds or stored matches do not run: {{ $labels.reason }}"
+          description: GET /v1/problems names them and their errors. Deploy a fix, roll back, or restore an earlier state.
+
+      - alert: OvertimePlayersLockedOut
+        expr: sum by (job, reason) (increase(overtime_entries_refused_total{reason=~"world-failed|unloadable|save-held|save-too-large|join-failed|world-limit|server-full"}[5m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Players cannot enter their matches: {{ $labels.reason }}"
+          description: GET /v1/problems says what to do about each reason.
+
+      # A few of these refusals are normal.
+      - alert: OvertimeEntriesRefused
+        expr: sum by (job, reason) (increase(overtime_entries_refused_total{reason!~"world-failed|unloadable|save-held|save-too-large|join-failed|world-limit|server-full"}[5m])) > on (job) group_left 0.05 * sum by (job) (increase(overtime_joins_total[5m]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 5% of entries are refused: {{ $labels.reason }}"
+          description: GET /v1/problems says what to do about each reason.
+
+      - alert: OvertimeWorldsNearLimit
+        expr: max by (job) (overtime_worlds / overtime_worlds_limit) >= 0.9
+        labels: {severity: warning}
+        annotations:
+          summary: The worlds use {{ $value | humanizePercentage }} of --max-worlds
+          description: At the limit, players cannot enter a new name. Raise --max-worlds, or delete worlds.
+
       - alert: OvertimeCapacityLow
         expr: avg by (job) (overtime_capacity_used) > 0.8
         for: 10m
@@ -135,7 +167,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Game {{ $labels.game }} is failing ({{ $labels.kind }})
-          description: The log names the match and where the game panicked. With --record, overtime replay reproduces the match up to that tick.
+          description: The log names the match, where the game panicked, and the event that was dropped. With --record, overtime replay reproduces the match.
 
       - alert: OvertimeStateDiffers
         expr: sum by (job) (rate(overtime_keyframe_requests_total[10m])) > 0.001 * sum by (job) (overtime_players) and sum by (job) (rate(overtime_keyframe_requests_total[10m])) > 0.1

@@ -63,6 +63,26 @@ tests:
           - {labels: '{alertname="OvertimeResultsWait"}', value: 1}
           - {labels: '{alertname="OvertimeResultsLost"}', value: 1}
 
+  - name: players are locked out for twenty minutes, and the alerts end with that
+    interval: 1m
+    input_series:
+      - {series: 'up{job="overtime", instance="a"}', values: '1x60'}
+      - {series: 'overtime_joins_total{job="overtime", instance="a"}', values: '0+100x60'}
+      - {series: 'overtime_matches_stopped{job="overtime", instance="a", reason="failed"}', values: '0x10 1x20 0x30'}
+      - {series: 'overtime_entries_refused_total{job="overtime", instance="a", reason="save-held"}', values: '0x10 0+1x20 20x30'}
+      - {series: 'overtime_entries_refused_total{job="overtime", instance="a", reason="match-full"}', values: '0x10 0+30x20 600+1x30'}
+      - {series: 'overtime_worlds{job="overtime", instance="a"}', values: '10x10 95x20 50x30'}
+      - {series: 'overtime_worlds_limit{job="overtime", instance="a"}', values: '100x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="OvertimeMatchesStopped"}', value: 1}
+          - {labels: '{alertname="OvertimePlayersLockedOut"}', value: 1}
+          - {labels: '{alertname="OvertimeEntriesRefused"}', value: 1}
+          - {labels: '{alertname="OvertimeWorldsNearLimit"}', value: 1}
+      - {expr: 'count(ALERTS) or vector(0)', eval_time: 40m, exp_samples: [{labels: '{}', value: 0}]}
+
   - name: the only node is down, and later leaves service discovery
     interval: 1m
     input_series:

@@ -20,7 +20,7 @@ type nodePath struct {
 // nodeProblem is something that only one node knows of, and that its operator should see.
 type nodeProblem struct {
 	Node string `json:"node"`
-	Kind string `json:"kind" enum:"certificate,matches,store"`
+	Kind string `json:"kind" enum:"certificate,game,matches,players,store"`
 	Text string `json:"text"`
 }
 
@@ -36,7 +36,7 @@ func (o operator) nodeRoutes() []admin.Route {
 			"Undo a drain: the node accepts new matches again", o.undrain).
 			Fails(admin.ErrNoNode, admin.ErrDraining, admin.ErrUnreachable),
 		admin.Op("listProblems", "GET /v1/problems", http.StatusOK,
-			"List the problems with certificates, the store and stored matches on all nodes", o.listProblems),
+			"List what keeps players out, and the other problems of all nodes", o.listProblems),
 	}
 }
 
@@ -100,6 +100,7 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []nodeProb
 	if k.FoldersAway > 0 {
 		add("matches", "stopped nodes that may hold parked matches: %d", k.FoldersAway)
 	}
+	n.lockoutProblems(add)
 	return list, nil
 }
 

@@ -35,7 +35,7 @@ type ReplayReport struct {
 	// Speed is Seconds divided by ReplaySeconds.
 	Speed float64 `json:"speed"`
 
-	// VoidTicks counts the ticks that ran without input because the game had panicked.
+	// VoidTicks counts the ticks that ran without some of their events or input, because the game had panicked.
 	VoidTicks int `json:"void_ticks"`
 
 	// Checkpoints counts the recorded states that were compared with the replayed state.

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/internal/identity"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/signin"
@@ -115,5 +116,7 @@ func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) erro
 			return netcode.ErrBusy
 		}
 	}
-	return n.progress.Admit(ctx, m, a)
+	err := n.progress.Admit(ctx, m, a)
+	n.lockouts.Add(lockout.Of(err))
+	return err
 }

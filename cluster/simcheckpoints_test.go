@@ -218,7 +218,7 @@ func TestSimBrokenWorldsCanBeReset(t *testing.T) {
 			_, _, _ = w.inspect("north")
 		}
 		w.mu.Lock()
-		failures := bytes.Count(w.log.Bytes(), []byte("world goes back"))
+		failures := bytes.Count(w.log.Bytes(), []byte("stopping the world"))
 		w.mu.Unlock()
 		if failures > len(w.alive()) {
 			w.fail("the world was woken and failed %d times", failures)

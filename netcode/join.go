@@ -70,6 +70,7 @@ func (x *session) refuse(code schema.CloseCode, reason string) {
 var refusals = map[string]string{
 	"version":                        "this client's version does not match the server's: reload the page",
 	tooManyKinds:                     "this game needs a newer client: update the game or reload the page",
+	worldFailed:                      loop.FailedText,
 	outdated:                         schema.OutdatedText,
 	tokenExpired:                     "your reservation has expired: join again",
 	tokenWrong:                       "the player token is not valid on this server: join again",
@@ -81,6 +82,7 @@ var refusals = map[string]string{
 	"draining":                       "the server is shutting down and is not accepting new players",
 	"passed on too often":            "the match cannot be reached",
 	ErrBusy.Error():                  "the match cannot be reached right now",
+	ErrUnloadable.Error():            "this match is closed until the game's server has been fixed",
 	ErrUnknownMatch.Error():          "this match has ended or does not exist",
 	errPendingRoutes.Error():         "the server is busy",
 	"entries":                        "too many connection attempts: try again shortly",
@@ -94,6 +96,7 @@ const (
 	tokenWrong   = "token wrong"
 	tokenLost    = "resume token of before a restart"
 	tooManyKinds = "client supports only 32 kinds"
+	worldFailed  = "world failed"
 	outdated     = "client outdated"
 )
 
@@ -111,6 +114,14 @@ const (
 	maxPendingRoutes = 4096
 	// maxLooks is how often one hello looks for its match; an answer may be outdated when it arrives.
 	maxLooks = 3
+)
+
+// Errors of Config.Route for a stored match that does not run.
+var (
+	// ErrFailed ends the client: the game code of the world has failed, and its seats are gone.
+	ErrFailed = errors.New(worldFailed)
+	// ErrUnloadable lets the client try again: its seat waits for another version of the game.
+	ErrUnloadable = errors.New("match cannot be loaded")
 )
 
 var errPendingRoutes = errors.New("too many questions")
@@ -147,7 +158,10 @@ func (x *session) enter(e *entry) {
 		case errors.Is(err, ErrBusy), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 			x.refuse(schema.CloseUnavailable, ErrBusy.Error())
 			return
-		case errors.Is(err, errPendingRoutes):
+		case errors.Is(err, ErrFailed):
+			x.refuse(schema.CloseMatchFailed, worldFailed)
+			return
+		case errors.Is(err, errPendingRoutes), errors.Is(err, ErrUnloadable):
 			x.refuse(schema.CloseUnavailable, err.Error())
 			return
 		case err != nil && x.tellOnward(nil, e):
@@ -180,6 +194,10 @@ func (x *session) attach(m *Match, e *entry) bool {
 		return true
 	}
 	if !x.supports(m.kinds, m.Config().Game.MinClient) {
+		return true
+	}
+	if m.Config().World && m.Info().Failure != "" { // before Config.Admit gives it the player's save
+		x.refuse(schema.CloseMatchFailed, worldFailed)
 		return true
 	}
 	if why, full := x.srv.full(); full && !e.attach.Resume { // who resumes has a seat

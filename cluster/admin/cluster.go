@@ -11,6 +11,13 @@ var (
 	mUnprotected = gauge("matches_unprotected",
 		"Running matches that would not survive the loss of their node, by reason.", "reason")
 
+	mEntriesRefused = counter("entries_refused_total", "Attempts of players to enter a match that failed, by reason.",
+		"reason")
+	mStopped = gauge("matches_stopped",
+		"Stored matches that this node knows not to run, by reason: failed or unloadable.", "reason")
+	mWorlds      = gauge("worlds", "Worlds in the whole cluster.")
+	mWorldsLimit = gauge("worlds_limit", "Maximum number of worlds in the whole cluster.")
+
 	mExits = counter("match_exits_total", "Matches that have left this node, by the way in which they left.",
 		"exit")
 	mCheckpoints = counter("checkpoints_total", "Checkpoints sent to the store: stored, failed or fenced.", "outcome")
@@ -69,6 +76,13 @@ func (p putter) cluster(k *Counters) {
 	p.value(mCrowded, float64(k.Crowded))
 	p.value(mSleeping, float64(k.Sleeping))
 	labelled(p, mUnprotected, k.Unprotected)
+	if _, ok := k.Unprotected["no standby"]; !ok { // so that a healthy node has a series
+		p.value(mUnprotected, 0, "no standby")
+	}
+	labelled(p, mEntriesRefused, k.EntriesRefused)
+	labelled(p, mStopped, k.Stopped)
+	p.value(mWorlds, float64(k.Worlds))
+	p.value(mWorldsLimit, float64(k.MaxWorlds))
 	labelled(p, mExits, k.Exits)
 	labelled(p, mStored, k.Stored)
 	labelled(p, mCheckpoints, k.Checkpoints)

@@ -57,20 +57,22 @@ var rules = map[string]rule{
 	"game/cards":   {own: []string{"game"}, not: impure},
 	"game/tag":     {own: []string{"game"}, not: impure},
 	"game/journal": {own: []string{"game"}, not: []string{"net", "os", "time", "log", "math/rand", "crypto/rand"}},
-	"game/loop": {own: []string{"game", "game/internal/calls",
+	"game/loop": {own: []string{"game", "game/internal/calls", "game/internal/cause",
 		"game/internal/past", "game/journal"}, modules: []string{xxhash},
 		not: []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page":    {own: []string{"game", "game/predict"}, not: impure},
 	"game/predict": {own: []string{"game"}, not: impure},
 	"game/gametest": {own: []string{"game", "game/internal/calls",
 		"game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
-	"game/structs": {own: []string{"game", "game/predict"}, not: append([]string{"time"}, remote...)},
+	"game/structs": {own: []string{"game", "game/internal/cause", "game/predict"},
+		not: append([]string{"time"}, remote...)},
 
 	"game/structs/internal/sketch":     {own: []string{"game", "game/structs"}, not: impure},
 	"game/structs/internal/sketchrows": {own: []string{"game"}, not: impure},
 	"game/structs/internal/tag":        {own: []string{"game", "game/structs"}, not: impure},
 
 	"game/internal/calls": {own: []string{"game"}, not: impure},
+	"game/internal/cause": {own: []string{"game"}, not: impure},
 	"game/internal/past":  {own: []string{"game"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
@@ -209,8 +211,10 @@ var rules = map[string]rule{
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
 	"cluster/internal/identity":        {own: []string{"cluster/internal/disk", "cluster/internal/peers"}},
+	"cluster/internal/lockout": {own: []string{"cluster/admin", "cluster/internal/httpapi", "cluster/internal/routing",
+		"game/loop", "netcode"}},
 	"cluster/internal/progress": {own: []string{
-		"cluster/internal/backoff", "cluster/internal/names",
+		"cluster/internal/backoff", "cluster/internal/lockout", "cluster/internal/names",
 		"cluster/internal/disk", "cluster/internal/identity", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/internal/store", "cluster/admin", "game", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},
@@ -219,7 +223,7 @@ var rules = map[string]rule{
 		"game/loop",
 	}},
 	"cluster/internal/playerapi": {own: []string{
-		"cluster/internal/worlds",
+		"cluster/internal/lockout", "cluster/internal/worlds",
 		"schema",
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lobby", "cluster/internal/text", "cluster/matchmaker",
@@ -240,6 +244,7 @@ var rules = map[string]rule{
 	"cluster/internal/names": {own: []string{"cluster/directory", "game"}, modules: []string{"golang.org/x/text"}},
 	"cluster/internal/worlds": {own: []string{
 		"cluster/internal/backoff", "cluster/internal/durable/history", "cluster/internal/matchfile",
+		"cluster/internal/lockout",
 		"cluster/admin", "cluster/directory", "cluster/internal/durable", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/httpapi", "cluster/internal/lobby/controller",
 		"cluster/internal/names", "cluster/internal/peers", "cluster/internal/progress", "cluster/internal/routing",
@@ -252,7 +257,7 @@ var rules = map[string]rule{
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster": {own: []string{
-		"cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
+		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds
 		"cluster/internal/devtools/playback",
 		"cluster/internal/files",

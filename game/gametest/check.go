@@ -99,6 +99,8 @@ func Check(t testing.TB, def game.Def, o Options) {
 // data. It returns an error for the first of these requirements that the game does not meet:
 //
 //   - The definition passes Validate and Vet, and Static is a pure function.
+//   - Nothing panics, also when the players disconnect, their seats lapse, and the timers that they have started fire.
+//     A panic is not recovered.
 //   - Rows pass [game.Rows.Check], and the saved state has at most 64 MiB.
 //   - Rows, Scores and Save do not change the state.
 //   - With Def.Exact, the same events and input produce the same saved state and rows in every tick, even if the match
@@ -181,6 +183,7 @@ func verifyRun(def game.Def, setup game.Setup, o Options) error {
 	if err := checkLoads(first, first.Match.Save(nil), d.rand); err != nil {
 		return err
 	}
+	first.lapseSeats()
 	if !def.Exact {
 		return nil
 	}

@@ -112,6 +112,11 @@ const (
 	EventSettle  // the sender of the transfer whose key is in Data has stored its outcome; Number is its serial
 	EventSync    // the node is to store this tick, so that no crash can undo it
 	EventRevived // the match continues from a checkpoint
+
+	// EventSkip comes first in its record, in any format: Data lists the events that the game does not get, because it
+	// panicked on them. It replaces EventExclude, EventRetry and Record.Void, which only earlier releases write. Those
+	// cannot apply it, so their standbys ask for the state, and a match file has such a tick as a difference.
+	EventSkip
 )
 
 // Event is one event of a tick as it is journaled.
@@ -156,3 +161,6 @@ type Record struct {
 	Inputs []Inputs // ascending by player; players without samples, answers or acknowledgements are left out
 	Hash   uint64   // 64-bit state hash after the tick
 }
+
+// Skips reports whether the record has an EventSkip.
+func (r *Record) Skips() bool { return len(r.Events) > 0 && r.Events[0].Kind == EventSkip }

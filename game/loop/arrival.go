@@ -140,8 +140,9 @@ func (p *planner) offer(it *item) error {
 		return err
 	}
 	known := a.find(x.Target.Key)
+	_, repeated := p.offers[x.Target.Key]
 	switch {
-	case slices.Contains(p.offers, x.Target.Key):
+	case repeated:
 		return ErrBusy
 	case known != nil:
 		x.refusal = known.refusal
@@ -154,7 +155,10 @@ func (p *planner) offer(it *item) error {
 	default:
 		x.refusal = p.refuse(&x)
 	}
-	p.offers = append(p.offers, x.Target.Key)
+	if p.offers == nil {
+		p.offers = map[string]int{}
+	}
+	p.offers[x.Target.Key] = len(p.decided)
 	loads := c.def.Saves && c.head.HasStore() && slices.ContainsFunc(x.Players, func(t Traveler) bool { return !t.Bot })
 	e := journal.Event{Kind: journal.EventOffer, Data: x.Append(nil)}
 	if !loads {

@@ -136,8 +136,13 @@ func (m *Match) awaitsAnswer() bool {
 	return true
 }
 
-// A retry is the Number of a journal.EventRetry: what a tick leaves out when it is run again after a panic. Answers
-// that are left out wait for the next tick.
+// fail replaces an answer that the game has panicked on.
+func (c *Call) fail() {
+	c.status, c.reply = callPanicked, []byte("the game could not handle the answer of "+c.Service)
+}
+
+// A retry is the Number of a journal.EventRetry, which only v0.4.0 writes: what a tick leaves out when it is run again
+// after a panic. Answers that are left out wait for the next tick.
 type retry uint32
 
 const (
@@ -147,7 +152,7 @@ const (
 	retryFailAnswer          // the first answer is replaced by an error; if it is that error, it is dropped
 )
 
-// takeAnswers removes the answered calls, and returns their answers for this tick's Step.
+// takeAnswers is handAnswers, unless the record has a retry for answers.
 func (c *Core) takeAnswers() []game.Answer {
 	pending := &c.progress.Calls
 	first := slices.IndexFunc(*pending, func(call Call) bool { return call.answered() })
@@ -164,18 +169,11 @@ func (c *Core) takeAnswers() []game.Answer {
 		if call.status == callPanicked {
 			*pending = slices.Delete(*pending, first, first+1)
 		} else {
-			call.status, call.reply = callPanicked, []byte("the game could not handle the answer of "+call.Service)
+			call.fail()
 		}
 		return nil
 	}
-	var answers []game.Answer
-	*pending = slices.DeleteFunc(*pending, func(call Call) bool {
-		if call.answered() {
-			answers = append(answers, call.answer())
-		}
-		return call.answered()
-	})
-	return answers
+	return c.handAnswers()
 }
 
 // A staller is a game.Match whose Step can fail or be skipped without a panic, as under overtime dev. The answers of
@@ -196,30 +194,6 @@ func (c *Core) callsToRestore() []Call {
 		return nil
 	}
 	return append([]Call{}, c.progress.Calls...)
-}
-
-// retryWithout runs a tick that has failed again with fewer answers or without its invocations, and reports whether one
-// attempt succeeded.
-func (m *Match) retryWithout(rec *journal.Record) bool {
-	events := rec.Events
-	has := func(kind journal.EventKind) bool {
-		return slices.ContainsFunc(events, func(e journal.Event) bool { return e.Kind == kind })
-	}
-	var attempts []retry
-	if has(journal.EventInvoke) {
-		attempts = append(attempts, retryNoInvocations)
-	}
-	if m.hadCalls || has(journal.EventOffer) {
-		attempts = append(attempts, retryOneAnswer, retryFailAnswer)
-	}
-	for _, r := range attempts {
-		rec.Events = slices.Insert(slices.Clone(events), 0, journal.Event{Kind: journal.EventRetry, Number: uint32(r)})
-		if m.again(rec) == nil {
-			return true
-		}
-	}
-	rec.Events = events
-	return false
 }
 
 // announceOwner makes the next record start a term of this node, in which calls get keys that no other term has. Ticks,

@@ -366,7 +366,7 @@ func TestPanicsBesideAnswers(t *testing.T) {
 			ok(t, m.Resolve(uint32(number+1), []byte(reply), nil))
 		}
 		wait(10)
-		wantSeen(t, m, "e: E", "a: A", "b: unknown", "d: D")
+		wantSeen(t, m, "e: E", "a: A", "d: D", "b: unknown")
 		if i := m.Info(); i.Outcome != 0 || len(i.Pending.Calls) > 0 {
 			t.Errorf("outcome %v, pending %+v", i.Outcome, i.Pending.Calls)
 		}

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -187,13 +188,13 @@ func TestEndWaitsForItsRelease(t *testing.T) {
 // A match that fails says so when what was before it may leave.
 func TestFailureWaitsForItsRelease(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		m, s, f := startFollowed(t, 0, released)
-		a := enter(t, m, "a", who("a"))
-		tell(t, m, a, "panic")
+		var broken atomic.Bool
+		m, s, f := startFollowed(t, 0, func(c *Config) { c.Game = breakable(&broken) })
+		enter(t, m, "a", who("a"))
 		f.delay = time.Hour
 		m.Hold()
 		wait(1) // a tick that is not released
-		tell(t, m, a, "panic")
+		broken.Store(true)
 		time.Sleep(time.Minute)
 		if s.over != 0 {
 			t.Fatalf("over as %v", s.over)

@@ -13,8 +13,9 @@
 //
 // # Rules that fail
 //
-// A tick in which the rules panic is undone and run again without what one player did in it, or else without anything from outside; the
-// record says so, and so a standby and a replay do the same. Rules that are too slow slow the match: every tick that runs is shown.
+// A tick in which the game panics is undone, and run again without the events that caused it (isolate.go). The record
+// says so, and a standby and a replay do the same. If no event caused it, the match ends, or a world removes its
+// players and stops (failure.go). Rules that are too slow slow the match: every tick that runs is shown.
 //
 // # Formats
 //

@@ -21,15 +21,19 @@ func (m *Match) finish(why Outcome, text string) {
 		m.emit()                     // the release may have come after the last flush
 		m.gate.until(math.MaxUint32) // of the tick that failed
 	}
+	refusal := RefusedOver
+	if why == OverFailed && m.cfg.World {
+		refusal = RefusedFailed
+	}
 	for _, s := range m.plan.joined { // by the tick that failed
 		if s.link != nil {
-			m.sink.Refused(s.link, RefusedOver)
+			m.sink.Refused(s.link, refusal)
 		}
 	}
 	m.outcome = why
 	m.publish()
 	m.sendFinal()
-	m.close(text, RefusedOver)
+	m.close(text, refusal)
 }
 
 // settle waits until the last tick may leave. It reports false if it never will.

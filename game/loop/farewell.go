@@ -62,6 +62,9 @@ func (p *planner) removed(r Removal, rows func() *game.Rows) {
 
 // rowsForRemoved returns the rows of the last tick in memory of their own, or nil if the game code panics.
 func (m *Match) rowsForRemoved() *game.Rows {
+	if m.failure.halted {
+		return nil
+	}
 	rows := game.NewRows(nil)
 	m.rows.Copy(rows) // so that texts keep their numbers
 	if m.core.tick%uint32(m.cfg.Every) != 0 && !m.finalRows(rows) {

@@ -157,6 +157,9 @@ func (c *Core) event(e *journal.Event) error {
 	if c.head.Outbox && e.Kind >= journal.EventOwner && e.Kind <= journal.EventRevived {
 		return c.outboxEvent(e)
 	}
+	if e.Kind == journal.EventSkip {
+		return c.causes.ReadSkips(e.Data)
+	}
 	p := c.find(e.Player)
 	if e.Kind == journal.EventExclude {
 		c.excluded = append(c.excluded, e.Player)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -63,22 +64,25 @@ func (c *Core) noteInvocation(e *journal.Event) error {
 	return nil
 }
 
-// flattenErrors reduces the game's errors to their texts. Their methods are game code, which may panic only in a tick.
-func flattenErrors(list []game.Invocation) {
-	for i := range list {
-		if in := &list[i]; in.Err != nil {
+// collectReplies keeps what a Step has replied. Errors are reduced to their texts: their methods are game code, which
+// may panic only in a tick.
+func (c *Core) collectReplies() {
+	for i, in := range c.t.Invocations {
+		if in.Err != nil {
 			in.Err = errors.New(calls.Flatten(in.Err).Text)
 		}
+		c.invocations[c.causes.At(cause.Invocations, i).Number] = in
 	}
 }
 
 // replyTo returns the outcome of an invocation of the last tick.
-func (c *Core) replyTo(in *game.Invocation) Reply {
+func (c *Core) replyTo(index int) Reply {
+	in := &c.invocations[index]
 	why := "it has no method " + in.Method
 	switch {
-	case c.void || c.retry == retryNoInvocations:
+	case c.causes.Skips(methodID(index)):
 		why = "it panicked, or its state grew too large"
-	case c.stalled():
+	case c.stalled() || c.causes.Halted():
 		why = "its code has failed, and the match waits for a fix"
 	case !c.stepped && c.paused:
 		why = "the match is paused"
@@ -100,9 +104,14 @@ func (c *Core) replyTo(in *game.Invocation) Reply {
 // holdReplies keeps the replies of the tick that was just applied until it is released.
 func (m *Match) holdReplies() {
 	for i, to := range m.plan.invokers {
-		r := m.core.replyTo(&m.core.invocations[i])
+		r := m.core.replyTo(i)
 		r.Tick = m.core.tick
 		m.replies = append(m.replies, heldReply{r, to})
+	}
+	for key, i := range m.plan.offers {
+		if r := m.core.arrivals.find(key); r != nil && r.refusal != "" { // see refuseOffers
+			m.plan.decided[i].Err = calls.Error{Text: r.refusal, Kind: game.ErrCallRefused}
+		}
 	}
 	m.replies, m.plan.invokers, m.plan.decided = append(m.replies, m.plan.decided...), nil, nil
 }

@@ -2,29 +2,42 @@ package loop
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"log/slog"
 	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// faults is what a match remembers of panics of its rules. Owned by the match's goroutine.
+// This file is what a match does about a tick that fails: search.go finds the events that caused it, the record skips
+// them (skip.go), and the log and the counters say so. If no event did, the match fails (failure.go).
+
+// faults is what a match remembers of panics of its game. Owned by the match's goroutine.
 type faults struct {
-	void    int             // ticks that were run without anything from outside, less those forgiven
-	last    uint32          // tick of the last of them
-	players map[string]int  // panics by the id of the player who caused them
-	logged  map[string]bool // kinds of remarks that are in the log
-	limited time.Time       // when the log last said that the state is at a limit
+	since   uint32         // first tick of the faultWindow that the following two are about
+	players map[uint32]int // ticks in which a player's input or commands have panicked, by number
+	printed int            // log lines
+
+	unlogged   int             // dropped events that the log has not mentioned
+	joinFailed bool            // the last join was skipped
+	logged     map[string]bool // kinds of remarks that are in the log
+	limited    time.Time       // when the log last said that the state is at a limit
 }
 
 const (
-	forgive  = 10 * time.Minute // after which a void tick is forgotten
-	maxVoid  = 1                // void ticks that are survived within that time
-	maxFault = 3                // panics that one player may cause before they are removed
+	faultWindow = 10 * time.Second
+	// maxFault is in how many ticks of a faultWindow one player may cause panics, each of which costs several ticks of
+	// CPU time. Nobody reaches it by clicking.
+	maxFault = 100
+	// maxFaultLines bounds the log lines of a faultWindow, apart from those about something that is lost for good.
+	maxFaultLines = 10
+	// maxLostText bounds the data of a dropped event in the log, in bytes.
+	maxLostText = 2 * game.MaxTransferData
 )
 
 // panicError is a panic of the rules.
@@ -45,141 +58,146 @@ func (e *panicError) where() string {
 			break
 		}
 		file, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " ")
-		if !strings.Contains(lines[i], "runtime.") {
+		if !strings.Contains(lines[i], "runtime.") && !strings.Contains(lines[i], "/game/internal/cause.") {
 			at = append(at, file)
 		}
 	}
 	return strings.Join(at, " < ")
 }
 
-// apply applies a record. Where the rules panic over what one player did, the tick is run again without that; where over something
-// else from outside, without anything from outside. It reports false if the match has failed.
+// apply applies a record, to which it adds the events that the game must be spared. It reports false if the match
+// cannot continue.
 func (m *Match) apply(rec *journal.Record) bool {
-	m.before, m.hadCalls = m.core.takeSaved(m.before), len(m.core.progress.Calls) > 0
+	m.before = m.core.takeSaved(m.before)
+	if m.failure.halted {
+		return m.applyHalted(rec)
+	}
 	err := m.try(rec)
 	if err == nil {
+		m.noteJoins(rec)
 		return true
 	}
-	attrs := []any{"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", rec.Tick, "err", err}
-	if p := (*panicError)(nil); errors.As(err, &p) {
+	s := m.newSearch(rec)
+	skips, unexplained := s.isolate(err)
+	if unexplained != nil {
+		return m.fail(s, unexplained)
+	}
+	m.noteJoins(rec)
+	if m.reportSkips(s, skips) == 0 {
+		m.cfg.Stats.Panics.Add(1)
+		m.faultLog(err, false).Error(errorEvent(err)+", but not when the tick was run again",
+			m.errorAttrs(rec.Tick, err)...)
+	}
+	return true
+}
+
+// noteJoins remembers whether the game has taken the last player who came. The second one in a row that it cannot
+// take locks the match.
+func (m *Match) noteJoins(rec *journal.Record) {
+	for i := range rec.Events {
+		if e := &rec.Events[i]; e.Kind == game.EventJoin && !e.Join.Spectator {
+			m.faults.joinFailed = m.core.causes.Skips(cause.ID{Kind: cause.Join, Player: e.Player})
+		}
+	}
+}
+
+// errorAttrs describes the failure of the tick in progress for the log.
+func (m *Match) errorAttrs(tick uint32, err error) []any {
+	attrs := []any{"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", tick, "err", err}
+	if p, ok := errors.AsType[*panicError](err); ok {
 		attrs = append(attrs, "at", p.where())
 	}
-	if !m.outlive(rec, errors.Is(err, errStateLimit), attrs) {
-		m.cfg.Stats.Failed.Add(1)
-		return false
-	}
-	m.cfg.Stats.Panics.Add(1)
-	return true
+	return attrs
 }
 
-// outlive finds a way past a tick that failed. tooLarge says that it did not panic, but exceeded a limit.
-func (m *Match) outlive(rec *journal.Record, tooLarge bool, attrs []any) bool {
-	log, what := m.cfg.Log, "game code panicked"
-	if tooLarge {
-		log, what = m.limitLog(), "game state grew too large"
+// errorEvent begins the log line about a tick that has failed.
+func errorEvent(err error) string {
+	if errors.Is(err, errStateLimit) {
+		return "game state grew too large"
 	}
-	if err := m.restore(); err != nil {
-		m.cfg.Log.Error(what+" and the previous state cannot be restored: ending the match",
-			append(attrs, "restore", err)...)
-		return false
-	}
-	if m.core.has(journal.Format2) {
-		if player := m.exclude(rec); player != 0 {
-			if !tooLarge {
-				m.blame(player)
-			}
-			log.Error(what+" on one player's input: tick rerun without it",
-				append(attrs, "player", player)...)
-			return true
-		}
-	}
-	if m.retryWithout(rec) {
-		log.Error(what+" on an answer or an invocation: tick rerun without it", attrs...)
-		return true
-	}
-	if m.faults.void > 0 && rec.Tick-m.faults.last >= ticks(forgive, m.cfg.Hz) {
-		m.faults.void = 0
-	}
-	if !tooLarge {
-		if m.faults.void++; m.faults.void > maxVoid {
-			log.Error(what+" again: ending the match", attrs...)
-			return false
-		}
-		m.faults.last = rec.Tick
-	}
-	rec.Void = true
-	if err := m.again(rec); err != nil {
-		m.cfg.Log.Error(what+" even without commands and input: ending the match",
-			append(attrs, "again", err)...)
-		return false
-	}
-	log.Error(what+": tick rerun without commands and input", attrs...)
-	return true
+	return "game code panicked"
 }
 
-// exclude runs the tick without what one player did, for the first one with whom that goes well, and returns their number; 0 if there is
-// none. Each attempt costs a load and a tick.
-func (m *Match) exclude(rec *journal.Record) uint32 {
-	events := rec.Events
-	for _, player := range suspects(rec, m.core.heldCommands()) {
-		rec.Events = slices.Insert(slices.Clone(events), 0, journal.Event{Kind: journal.EventExclude, Player: player})
-		if err := m.again(rec); err == nil {
-			return player
+// reportSkips logs and counts the events that the last tick has skipped, and blames their players. It returns their
+// number.
+func (m *Match) reportSkips(s *search, skips []cause.ID) (count int) {
+	f, c := &m.faults, m.core
+	if f.since == 0 || c.tick-f.since >= ticks(faultWindow, m.cfg.Hz) {
+		f.since, f.players, f.printed = c.tick, nil, 0
+	}
+	blamed := map[uint32]bool{}
+	for _, id := range skips {
+		detail, skipped := c.causes.Skipped[id]
+		if !skipped { // another one that is skipped had led to it
+			continue
+		}
+		count++
+		m.logSkip(id, detail, s.why[id])
+		if id.Kind == cause.Join {
+			m.cfg.Stats.Unjoined.Add(1)
+		}
+		if id.Kind >= cause.Command && !errors.Is(s.why[id], errStateLimit) && !blamed[id.Player] {
+			blamed[id.Player] = true
+			m.blame(id.Player)
 		}
 	}
-	rec.Events = events
-	return 0
+	m.cfg.Stats.Panics.Add(uint64(count))
+	return count
 }
 
-// again restores the state before a tick, and applies the record.
-func (m *Match) again(rec *journal.Record) error {
-	if err := m.restore(); err != nil {
-		return err
+func (m *Match) logSkip(id cause.ID, d cause.Detail, why error) {
+	log := m.faultLog(why, d.Lost != "" || id.Kind == cause.Leave || id.Kind == cause.Join)
+	if !log.Enabled(context.Background(), slog.LevelError) {
+		m.faults.unlogged++
+		return
 	}
-	return m.try(rec)
+	attrs := append(m.errorAttrs(m.core.tick, why), "event", id.Kind.String())
+	if d.Name != "" {
+		attrs = append(attrs, "name", d.Name)
+	}
+	if p := m.core.presentOrLeaving(id.Player); p != nil {
+		attrs = append(attrs, "player", p.number, "player_id", p.who.ID)
+	} else if id.Player != 0 {
+		attrs = append(attrs, "player", id.Player)
+	}
+	if d.Lost != "" {
+		attrs = append(attrs, "lost", game.CutText(d.Lost, maxLostText))
+	}
+	if n := m.faults.unlogged; n > 0 {
+		attrs, m.faults.unlogged = append(attrs, "earlier_unlogged", n), 0
+	}
+	log.Error(errorEvent(why)+": event dropped", attrs...)
 }
 
-// suspects lists the players whose doings are in a record: who sent a command or came first, then everybody with an event or a sample.
-// held are the events of earlier ticks that may be applied with it.
-func suspects(rec *journal.Record, held []game.Event) (list []uint32) {
-	add := func(n uint32) {
-		if n != 0 && !slices.Contains(list, n) {
-			list = append(list, n)
-		}
+// faultLog returns the log for a line about an error, or one that discards it if there have been too many.
+func (m *Match) faultLog(err error, always bool) *slog.Logger {
+	switch {
+	case always:
+	case errors.Is(err, errStateLimit):
+		return m.limitLog()
+	case m.faults.printed >= maxFaultLines:
+		return slog.New(slog.DiscardHandler)
+	default:
+		m.faults.printed++
 	}
-	for _, e := range held {
-		if e.Kind == game.EventCommand {
-			add(e.Player)
-		}
-	}
-	for i := range rec.Events {
-		if e := &rec.Events[i]; e.Kind == game.EventCommand || e.Kind == game.EventJoin {
-			add(e.Player)
-		}
-	}
-	for i := range rec.Events {
-		add(rec.Events[i].Player)
-	}
-	for i := range rec.Inputs {
-		if len(rec.Inputs[i].Samples) > 0 {
-			add(rec.Inputs[i].Player)
-		}
-	}
-	return list
+	return m.cfg.Log
 }
 
-// blame counts a panic that a player caused, and has them removed when there are too many.
+// blame counts a tick in which a player has caused a panic, and has them removed when there are too many.
 func (m *Match) blame(number uint32) {
 	p := m.core.find(number)
 	if p == nil {
-		return // a newcomer, who was not let in
+		return
 	}
 	if m.faults.players == nil {
-		m.faults.players = map[string]int{}
+		m.faults.players = map[uint32]int{}
 	}
-	if m.faults.players[p.who.ID]++; m.faults.players[p.who.ID] >= maxFault {
-		// when there is no room, with the next one
-		_ = m.Kick(p.who.ID, "your input caused repeated errors in the game")
+	remove := m.Kick
+	if m.cfg.World { // which would keep them out after a fix
+		remove = m.Remove
+	}
+	if m.faults.players[number]++; m.faults.players[number] >= maxFault {
+		_ = remove(p.who.ID, "your input caused repeated errors in the game") // if the inbox is full, the next time
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// What one player sends costs them this command, in the end their seat, and the others nothing. The recording replays.
+// What one player sends costs them this command, in a flood their seat, and the others nothing. The recording replays.
 func TestPanicCostsWhoCausedIt(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		var file bytes.Buffer
@@ -48,7 +48,7 @@ func TestPanicCostsWhoCausedIt(t *testing.T) {
 	})
 }
 
-// Rules that cannot take another player keep those whom they have; who comes next finds the match locked.
+// Rules that cannot take another player keep those whom they have. The second in a row locks the match.
 func TestPanicOverANewcomer(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		def := counterDef(func(_ *counter, tick *game.Tick) {
@@ -59,8 +59,12 @@ func TestPanicOverANewcomer(t *testing.T) {
 		})
 		m, s := startTest(t, func(c *Config) { c.Game = def })
 		a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
-		c, d := &link{name: "c"}, &link{name: "d"}
+		c, second, d := &link{name: "c"}, &link{name: "second"}, &link{name: "d"}
 		ok(t, m.Attach(c, who("c")))
+		if wait(2); m.Info().Locked {
+			t.Error("one join has locked the match")
+		}
+		ok(t, m.Attach(second, who("second")))
 		wait(2)
 		ok(t, m.Attach(d, who("d")))
 		wait(2)
@@ -120,12 +124,12 @@ func TestPanicWithoutDeterminism(t *testing.T) {
 				return n
 			}
 			before := skipped()
-			for i := range uint32(maxFault - 1) {
+			for i := range uint32(2) {
 				wait(75)
 				ok(t, m.Command(a, i+1, []byte("use 99")))
 			}
 			wait(2)
-			if !a.holds() || !b.holds() || s.over != 0 || m.cfg.Stats.Panics.Load() != maxFault-1 {
+			if !a.holds() || !b.holds() || s.over != 0 || m.cfg.Stats.Panics.Load() != 2 {
 				t.Fatalf("a %v, b %v, outcome %v, %d panics", a.holds(), b.holds(), s.over, m.cfg.Stats.Panics.Load())
 			}
 			if after := skipped(); after != before {

@@ -93,8 +93,8 @@ func (c *Core) holdBetween() {
 	}
 }
 
-// withhold applies an event of a player whom the rules do not see in this tick. A newcomer is not let in, and the match is locked: whoever
-// comes next would meet the same fault. A command is answered.
+// withhold applies an event of a player whom a journal.EventExclude of an earlier release hides from the game. A
+// newcomer is not let in, and the match is locked. A command is answered.
 func (c *Core) withhold(p *player, e *journal.Event) error {
 	switch {
 	case e.Kind == game.EventJoin:

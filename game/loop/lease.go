@@ -58,7 +58,7 @@ func (c *Core) returnLeases() {
 		waits := slices.ContainsFunc(c.late, leaves) || slices.ContainsFunc(c.kept, leaves)
 		switch {
 		case p.who.Lease == 0:
-		case waits && !c.stopped && c.has(journal.Format5):
+		case waits && !c.stopped && !c.causes.Halted() && c.has(journal.Format5):
 			c.parting = append(c.parting, p)
 		case c.head.World:
 			c.queueSave(p)

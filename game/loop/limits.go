@@ -12,7 +12,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A tick that grows the state beyond a limit fails like one that panics: it is run again without the input that caused
+// A tick that grows the state beyond a limit fails like one that panics: it is run again without the event that caused
 // it, and if there is none, the match ends. Nobody is blamed, because others may have filled the state. A match that
 // comes from an older node beyond a limit can continue as long as it does not grow.
 

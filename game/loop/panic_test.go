@@ -3,6 +3,7 @@ package loop
 import (
 	"bytes"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -40,44 +41,53 @@ func clone(r *journal.Record) journal.Record {
 	return c
 }
 
-// released makes a match of the first release's format, whose ticks are void for all or for nobody.
+// released makes a match of the first release's format.
 func released(c *Config) { c.Format = journal.Format1 }
 
-// A tick that panics is restored and run without its samples and commands: the world is that of a match where they were
-// never sent. Nobody else misses a tick, and the recording replays.
-func TestPanickingTickRunsVoid(t *testing.T) {
-	bubble(t, func(t *testing.T) {
-		var file bytes.Buffer
-		m, s := startTest(t, func(c *Config) { c.Record, c.Format = &file, journal.Format1 })
-		_, neighbour := startTest(t, func(c *Config) { c.ID, c.Empty = "neighbour", -1 })
-		a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
-		for i := range 100 { // past a checkpoint
-			ok(t, m.Sample(a, Sample{Input: game.Input{Seq: uint32(i + 1), Axes: [4]int16{3}}}))
-			play(t, m, b, game.Input{Axes: [4]int16{int16(i)}})
+// breakable returns the counter, whose every Step panics once broken is set.
+func breakable(broken *atomic.Bool) game.Def {
+	return counterDef(func(*counter, *game.Tick) {
+		if broken.Load() {
+			panic("broken")
 		}
-		a.seat.Sample = 100
-		before := s.last
-		ok(t, m.Sample(b, Sample{Input: game.Input{Seq: 101, Axes: [4]int16{9}}}))
-		ok(t, m.Command(b, 1, []byte("say lost")))
-		c := &link{name: "c"}
-		ok(t, m.Attach(c, who("c"))) // who joins in that tick is let in all the same
-		play(t, m, a, game.Input{Buttons: btnPanic})
-		if st := m.cfg.Stats; st.Panics.Load() != 1 || st.Failed.Load() != 0 || s.last != before+1 || s.over != 0 {
-			t.Fatalf("%d panics, tick %d after %d, outcome %v", st.Panics.Load(), s.last, before, s.over)
-		}
-		if !c.holds() || s.ack[1][0] != 101 || s.ack[2][0] != 101 || s.ack[2][5] != 1 {
-			t.Errorf("the void tick's inputs were not answered: %v, %+v", s.ack, c)
-		}
-		for range 40 {
-			play(t, m, a, game.Input{Axes: [4]int16{1}})
-		}
-		stop(m)
-		wait(1)
-		if neighbour.frames != int(s.last)+1 || !onTime(neighbour.times) || !onTime(s.times) {
-			t.Errorf("%d frames of the neighbour, %d ticks here", neighbour.frames, s.last)
-		}
-		checkVoid(t, file.Bytes(), before+1)
 	})
+}
+
+// A tick that panics is restored and run without the one input that caused it, in every format. Nobody misses a tick,
+// and the recording replays.
+func TestPanickingTickRunsAgain(t *testing.T) {
+	for _, format := range []journal.Format{journal.Format1, journal.Default()} {
+		bubble(t, func(t *testing.T) {
+			var file bytes.Buffer
+			m, s := startTest(t, func(c *Config) { c.Record, c.Format = &file, format })
+			_, neighbour := startTest(t, func(c *Config) { c.ID, c.Empty = "neighbour", -1 })
+			a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
+			before := s.last
+			ok(t, m.Sample(b, Sample{Input: game.Input{Seq: 1, Axes: [4]int16{9}}}))
+			ok(t, m.Command(a, 1, []byte("say kept")))
+			c := &link{name: "c"}
+			ok(t, m.Attach(c, who("c")))
+			play(t, m, a, game.Input{Buttons: btnPanic, Axes: [4]int16{5}})
+			if st := m.cfg.Stats; st.Panics.Load() != 1 || st.Failed.Load() != 0 || s.last != before+1 || s.over != 0 {
+				t.Fatalf("%d panics, tick %d after %d, outcome %v", st.Panics.Load(), s.last, before, s.over)
+			}
+			if !c.holds() || s.ack[1][0] != 1 || s.rows[2][0] != 9 || heard(m) != "1:say kept;" {
+				t.Errorf("more than the input was lost: acks %v, rows %v, %+v", s.ack, s.rows, c)
+			}
+			if wait(40); s.rows[1] != nil {
+				t.Errorf("the input was repeated: %v", s.rows[1])
+			}
+			stop(m)
+			wait(1)
+			if neighbour.frames != int(s.last)+1 || !onTime(neighbour.times) || !onTime(s.times) {
+				t.Errorf("%d frames of the neighbour, %d ticks here", neighbour.frames, s.last)
+			}
+			head, recs, _ := readJournal(t, file.Bytes())
+			played, err := NewCore(counterDef(nil), head)
+			ok(t, err)
+			ok(t, played.Replay(recs))
+		})
+	}
 }
 
 // onTime reports whether frames at 30 Hz came without a gap.
@@ -90,45 +100,19 @@ func onTime(times []time.Duration) bool {
 	return true
 }
 
-// checkVoid replays a recording with one void tick, and compares its world with one in which nobody sent anything then.
-func checkVoid(t *testing.T, file []byte, tick uint32) {
-	t.Helper()
-	head, recs, _ := readJournal(t, file)
-	played, err := NewCore(counterDef(nil), head)
-	ok(t, err)
-	ok(t, played.Replay(recs))
-	quiet, err := NewCore(counterDef(nil), head)
-	ok(t, err)
-	for _, r := range recs {
-		if r.Void != (r.Tick == tick) {
-			t.Fatalf("tick %d: void is %v", r.Tick, r.Void)
-		}
-		if r.Void {
-			r.Void, r.Inputs = false, nil
-			r.Events = slices.DeleteFunc(r.Events, func(e journal.Event) bool { return e.Kind == game.EventCommand })
-		}
-		ok(t, quiet.Apply(&r))
-	}
-	if !bytes.Equal(played.world.Save(nil), quiet.world.Save(nil)) || played.rand != quiet.rand {
-		t.Error("the world differs from one in which nothing was sent in the void tick")
-	}
-}
-
-func TestSecondPanicEndsTheMatch(t *testing.T) {
+func TestPanicWithoutACauseEndsTheMatch(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		m, s := startTest(t, released)
+		var broken atomic.Bool
+		m, s := startTest(t, func(c *Config) { c.Game = breakable(&broken) })
 		_, neighbour := startTest(t, func(c *Config) { c.ID, c.Empty = "neighbour", -1 })
 		a := enter(t, m, "a", who("a"))
-		tell(t, m, a, "panic")
-		wait(30)
-		if s.over != 0 || !a.holds() || m.Info().Outcome != 0 {
-			t.Fatalf("outcome %v after the first panic", s.over)
-		}
 		pending := &link{name: "pending"}
 		ok(t, m.Attach(pending, who("b")))
-		ok(t, m.Command(a, a.seat.Command+1, []byte("panic")))
+		ok(t, m.Command(a, 1, []byte("say hi")))
+		broken.Store(true)
 		<-m.Done()
-		if st := m.cfg.Stats; s.over != OverFailed || st.Failed.Load() != 1 || st.Panics.Load() != 1 || m.Info().Outcome != OverFailed {
+		if st := m.cfg.Stats; s.over != OverFailed || st.Failed.Load() != 1 || st.Panics.Load() != 0 ||
+			m.Info().Outcome != OverFailed {
 			t.Errorf("outcome %v, %d failed, %d panics survived", s.over, st.Failed.Load(), st.Panics.Load())
 		}
 		if pending.refused != RefusedOver {
@@ -141,24 +125,21 @@ func TestSecondPanicEndsTheMatch(t *testing.T) {
 	})
 }
 
-// Every method of the rules that the loop calls may panic: once is survived.
+// A command that makes a later method of the game panic is dropped too.
 func TestPanicInRowsAndSave(t *testing.T) {
 	for name, arm := range map[string]string{"Rows": "arm 1", "Save": "arm 2"} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(t *testing.T) {
-				m, s := startTest(t, released)
+				m, s := startTest(t, nil)
 				a := enter(t, m, "a", who("a"))
 				play(t, m, a, game.Input{Axes: [4]int16{1}})
-				before := s.last
-				tell(t, m, a, arm)
-				wait(9)
-				if s.over != 0 || s.last != before+10 || m.cfg.Stats.Panics.Load() != 1 || heard(m) != "" {
-					t.Errorf("outcome %v, tick %d after %d, %d panics", s.over, s.last, before, m.cfg.Stats.Panics.Load())
-				}
-				tell(t, m, a, arm)
-				<-m.Done()
-				if s.over != OverFailed {
-					t.Errorf("outcome %v", s.over)
+				for i := range uint64(3) {
+					before := s.last
+					tell(t, m, a, arm)
+					wait(9)
+					if n := m.cfg.Stats.Panics.Load(); s.over != 0 || s.last != before+10 || n != i+1 || heard(m) != "" {
+						t.Errorf("outcome %v, tick %d after %d, %d panics", s.over, s.last, before, n)
+					}
 				}
 			})
 		})

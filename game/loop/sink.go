@@ -56,6 +56,7 @@ const (
 	RefusedMoved                          // the match has left this node while the link waited: it goes on elsewhere
 	RefusedRemoved                        // the player was removed from the match
 	RefusedLocked                         // the rules let nobody new in
+	RefusedFailed                         // the match is a world whose game code has failed
 )
 
 // Departure says why a link carries nobody any more.
@@ -67,6 +68,7 @@ const (
 	GoneLeft                          // the player gave up the seat
 	GoneRemoved                       // by the game or an operator
 	GoneSequence                      // a sequence number out of bounds
+	GoneFailed                        // the match is a world whose game code has failed
 )
 
 // Outcome says how a match ended.
@@ -76,7 +78,7 @@ type Outcome uint8
 const (
 	OverFinished Outcome = iota + 1 // its last round has a result, or it was deleted
 	OverEmpty                       // nobody was there
-	OverFailed                      // the rules panicked twice
+	OverFailed                      // the game panicked, whatever event it was spared
 	OverShutdown                    // the node stops
 	OverMoved                       // it goes on at another node; only by Match.Retire
 )

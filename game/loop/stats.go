@@ -13,8 +13,9 @@ type Stats struct {
 	Overruns atomic.Uint64 // ticks that took longer than their interval
 	Shed     atomic.Uint64 // state frames left out while catching up
 	Quiet    atomic.Uint64 // state frames left out because nothing had changed
-	Panics   atomic.Uint64 // panics of the rules that were survived
-	Failed   atomic.Uint64 // matches ended because their rules panicked twice
+	Panics   atomic.Uint64 // panics of the game that were survived: one for each event that was dropped
+	Failed   atomic.Uint64 // matches ended, and worlds stopped, because their game code failed
+	Unjoined atomic.Uint64 // players who were not admitted, because the game panicked on their join
 
 	Applied    atomic.Uint64 // samples applied, merged ones included
 	Merged     atomic.Uint64 // samples merged into another of the same tick

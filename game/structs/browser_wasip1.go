@@ -14,10 +14,17 @@ const inBrowser = true
 
 var errBrowser = errors.New("structs: not available in a browser")
 
-type server struct{}
+type (
+	server    struct{}
+	isolation struct{}
+)
+
+func (m *match) input(player uint32, in game.Input) {
+	m.rules.Input.apply(m.state, &m.tick, player, in)
+}
 
 func (*program) prepareServer(*game.Def) error { return nil }
-func (*match) event(*game.Event)               {}
+func (*match) handleEvents(*game.Tick) bool    { return true }
 func (*match) Save(b []byte) []byte            { return b }
 func (*match) Load([]byte) error               { return errBrowser }
 func (*Tick) send(game.Channel, any)           {}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
 // This file runs Rules.Handlers: answers of services, methods and timers.
@@ -186,6 +187,11 @@ func (m *match) answer(a *game.Answer) {
 	} else if !slices.Contains(m.rules.Def.Services, a.Service) { // else Step reads it
 		m.tick.Log("answer dropped: this version of the game has no handler", "service", a.Service)
 	}
+	m.replyAwaited(a, reply, err)
+}
+
+// replyAwaited replies to the command that has made a call, if one has.
+func (m *match) replyAwaited(a *game.Answer, reply any, err error) {
 	if len(a.Note) >= 4 && !slices.Contains(m.rules.Def.Services, a.Service) {
 		id, awaited := strings.CutPrefix(string(a.Note[4:]), "#")
 		m.reply(binary.LittleEndian.Uint32(a.Note), id, awaited, reply, err)
@@ -197,15 +203,23 @@ func (m *match) answer(a *game.Answer) {
 func (m *match) answerRefused() {
 	list := m.deferred.Refused
 	m.deferred.Refused = nil
-	for _, r := range list {
-		if r.Service == refusedTransfer {
-			m.transferRefused(r)
-			continue
-		}
-		m.answer(&game.Answer{
+	for i, r := range list {
+		a := game.Answer{
 			Call: game.Call{Service: r.Service, Request: []byte(r.Request), Note: []byte(r.Note)},
 			Err:  fmt.Errorf("%w: %s", game.ErrCallRefused, r.Reason),
-		})
+		}
+		handler := func() { m.answer(&a) }
+		if r.Service == refusedTransfer {
+			handler = func() { m.transferRefused(r) }
+		}
+		// The Step of an intermission and that of the next round may share a tick.
+		id := cause.ID{Kind: cause.Refusal, Number: uint32(2 * i)}
+		if m.tick.Intermission {
+			id.Number++
+		}
+		if !m.causes.Run(id, cause.Detail{Name: r.Service, Lost: r.Request}, handler) {
+			m.replyAwaited(&a, nil, serviceFailed(r.Service))
+		}
 	}
 }
 
@@ -259,33 +273,50 @@ func (m *match) fireTimers() {
 	for d := &m.deferred; len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N; {
 		x := d.Timers[0]
 		d.Timers = d.Timers[1:]
-		err := errStored
-		if h := m.handler(onTimer, x.Type); h != nil {
-			_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
-		}
-		if err != nil {
-			m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.Type)
-		}
+		m.causes.Run(cause.ID{Kind: cause.Timer, Number: x.ID}, cause.Detail{Name: x.Type}, func() { m.fire(x) })
+	}
+}
+
+func (m *match) fire(x timer) {
+	err := errStored
+	if h := m.handler(onTimer, x.Type); h != nil {
+		_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
+	}
+	if err != nil {
+		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.Type)
 	}
 }
 
 // runHandlers runs the handlers that are due in this tick.
 func (m *match) runHandlers(t *game.Tick) {
 	for i := range t.Answers {
-		m.answer(&t.Answers[i])
+		m.run(cause.Answers, i, func() { m.answer(&t.Answers[i]) })
 	}
-	for _, r := range t.Transferred {
-		m.handleTransfer(onOutcome, r.Kind, r.Data, r)
+	if m.causes != nil {
+		for _, a := range m.causes.Unanswered {
+			m.replyAwaited(&a, nil, serviceFailed(a.Service))
+		}
 	}
-	for _, a := range t.Arrivals {
-		m.handleTransfer(onArrival, a.Kind, a.Data, a)
+	for i, r := range t.Transferred {
+		m.run(cause.Transferred, i, func() { m.handleTransfer(onOutcome, r.Kind, r.Data, r) })
+	}
+	for i, a := range t.Arrivals {
+		m.run(cause.Arrivals, i, func() { m.handleTransfer(onArrival, a.Kind, a.Data, a) })
 	}
 	for i := range t.Invocations {
-		m.invoke(&t.Invocations[i])
+		m.run(cause.Invocations, i, func() { m.invoke(&t.Invocations[i]) })
 	}
 	if !t.Intermission {
 		m.fireTimers()
 	}
+}
+
+// LastTimerDue returns the tick by which all running timers have fired, or 0. Package gametest waits for it.
+func (m *match) LastTimerDue() uint32 {
+	if timers := m.deferred.Timers; len(timers) > 0 {
+		return timers[len(timers)-1].Due
+	}
+	return 0
 }
 
 // RandomReply returns a well-formed reply of a service with random values, or nil. Package gametest answers with these.

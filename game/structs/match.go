@@ -98,6 +98,7 @@ type match struct {
 	typed   any            // the same pointer, as that to the game's state
 	*extras                // of that world
 	*program
+	isolation
 	tick    Tick
 	writer  writer
 	loaded  bool   // Rules.Loaded has yet to run
@@ -144,22 +145,9 @@ func (m *match) Step(t *game.Tick) {
 	if t.N >= m.release.Until {
 		m.release.Until = 0
 	}
-	for i := range t.Events {
-		m.event(&t.Events[i])
+	if m.handleEvents(t) {
+		m.advance(t)
 	}
-	m.runHandlers(t)
-	if input := m.rules.Input.apply; input != nil && !t.Intermission {
-		for i := range t.Players {
-			if p := &t.Players[i]; !p.Spectator {
-				sample, _ := t.Input(p.Number)
-				input(m.state, &m.tick, p.Number, sample)
-			}
-		}
-	}
-	if m.rules.Step != nil && !t.Intermission {
-		m.rules.Step(m.state, &m.tick)
-	}
-	m.answerRefused()
 	m.layout.root.round(m.state, &m.writer.maps)
 	if m.seats == nil {
 		m.seats = []seat{}
@@ -178,6 +166,23 @@ func (m *match) runLoaded() {
 		m.layout.root.round(m.state, &m.writer.maps) // as after Start
 	}
 	m.loaded = false
+}
+
+// advance is the part of a tick that follows its events.
+func (m *match) advance(t *game.Tick) {
+	m.runHandlers(t)
+	if m.rules.Input.apply != nil && !t.Intermission {
+		for i := range t.Players {
+			if p := &t.Players[i]; !p.Spectator {
+				sample, _ := t.Input(p.Number)
+				m.input(p.Number, sample)
+			}
+		}
+	}
+	if m.rules.Step != nil && !t.Intermission {
+		m.rules.Step(m.state, &m.tick)
+	}
+	m.answerRefused()
 }
 
 // seated reports whether a player has joined.

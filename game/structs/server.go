@@ -12,6 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
 const inBrowser = false
@@ -168,6 +169,32 @@ func (p *program) declareSettings(def *game.Def) error {
 		return p.wire.appendFields(nil, reflect.ValueOf(v), public)
 	}
 	return nil
+}
+
+// isolation is how a match tells the loop which handler runs, so that a panic costs only that handler's event.
+type isolation struct {
+	causes *cause.Tracker // of the tick in progress; nil without a loop, so that tests see every panic
+}
+
+// handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
+// game has failed.
+func (m *match) handleEvents(t *game.Tick) bool {
+	m.causes = cause.Of(t)
+	for i := range t.Events {
+		m.run(cause.Events, i, func() { m.event(&t.Events[i]) })
+	}
+	return !m.causes.Halted()
+}
+
+// run calls the handler for an element of one of the tick's lists, from which the loop has removed what it skips.
+func (m *match) run(list cause.List, i int, handler func()) {
+	m.causes.Run(m.causes.At(list, i), cause.Detail{}, handler)
+}
+
+func (m *match) input(player uint32, in game.Input) {
+	m.causes.Run(cause.ID{Kind: cause.Input, Player: player}, cause.Detail{}, func() {
+		m.rules.Input.apply(m.state, &m.tick, player, in)
+	})
 }
 
 func (m *match) event(e *game.Event) {

@@ -4,11 +4,13 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Admits returns why a player cannot have a seat now, or nil. Seats that are reserved for others count as taken. The
-// errors are, in this order, admin.ErrMoved, ErrOver, ErrRemoved, ErrLocked and ErrMatchFull. Any goroutine.
+// errors are, in this order, admin.ErrMoved, ErrFailed, admin.ErrOver, ErrRemoved, ErrLocked and ErrMatchFull. Any
+// goroutine.
 func (m *Match) Admits(player string) error {
 	i := m.Info()
 	pending, _ := m.Reservations(i)
@@ -66,6 +68,8 @@ func refusal(i *loop.Info, moved bool, pending, wanted []Reservation) error {
 	switch {
 	case moved:
 		return admin.ErrMoved
+	case i.Failure != "" && names.IsWorld(i.ID):
+		return ErrFailed
 	case i.Outcome != 0:
 		return admin.ErrOver
 	}

@@ -34,6 +34,8 @@ type Disk interface {
 	Sleeping(ctx context.Context, scope Scope, q admin.MatchQuery) ([]admin.Match, error)
 	// Seated is Sleeping for the matches in which any of a player's ids has a seat.
 	Seated(ctx context.Context, scope Scope, ids []string) ([]admin.Match, error)
+	// Find reports whether a stored match sleeps, without loading it. The error is admin.ErrNotFound if there is none.
+	Find(ctx context.Context, match string) (asleep bool, err error)
 	// Delete ends a world that runs nowhere, or loses a match that cannot be loaded. It reports whether there was one.
 	Delete(ctx context.Context, match string) bool
 }
@@ -69,6 +71,8 @@ func (noDisk) Delete(context.Context, string) bool { return false }
 func (noDisk) Await()                              {}
 func (noDisk) Seal() Exit                          { return Ended }
 func (noDisk) Revives() bool                       { return false }
+
+func (noDisk) Find(context.Context, string) (bool, error) { return false, admin.ErrNotFound }
 
 func (noDisk) Sleeping(context.Context, Scope, admin.MatchQuery) ([]admin.Match, error) {
 	return nil, nil

@@ -182,6 +182,17 @@ func TestEveryFlippedByteIsNoticed(t *testing.T) {
 	}
 }
 
+// v0.4.0 cannot apply a record that skips events, so a file must not depend on one.
+func TestTickThatSkipsEventsIsADifference(t *testing.T) {
+	e, header := Encoder{Records: true}, journal.Header{Game: "adder", Hz: 10, Every: 1, Seats: 2}
+	file := e.AppendStart(nil, &Description{Status: Running}, &header, 0, []byte("before"))
+	rec := journal.Record{Tick: 1, Events: []journal.Event{{Kind: journal.EventSkip}}}
+	f, err := Decode(e.AppendTick(file, &rec, []byte("after"), false))
+	if err != nil || len(f.Records) > 0 || string(f.State) != "after" {
+		t.Errorf("state %q, %d records: %v", f.State, len(f.Records), err)
+	}
+}
+
 // New game code replays the records after the last checkpoint, so that no tick or command is taken back.
 func TestReplayUnderNewGameCode(t *testing.T) {
 	file, _, _ := sampleFile(t, Running, true)

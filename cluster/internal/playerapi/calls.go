@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
@@ -60,6 +61,12 @@ func (a *API) calls() []call {
 	}
 }
 
+// entries are the calls on a player's way into a match. Their failures count as lockouts.
+var entries = map[string]bool{
+	"createGuest": true, "signIn": true, "quickplay": true, "join": true, "enter": true, "createRoom": true,
+	"queue": true, "getTicket": true,
+}
+
 // serveCalls adds the calls and their OpenAPI document to mux.
 func (a *API) serveCalls(mux *http.ServeMux) {
 	api := httpapi.New(httpapi.Config{
@@ -95,6 +102,9 @@ func op[In, Out any](a *API, id, pattern string, status int, summary, problems s
 			err := bind(w, r, declared, &in)
 			if err == nil {
 				out, err = f(r, in)
+			}
+			if entries[id] {
+				a.cfg.Lockouts.Add(lockout.Of(err))
 			}
 			switch {
 			case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):

@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	playerid "github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/results"
@@ -32,19 +33,20 @@ const (
 
 // Config is what an API is made from.
 type Config struct {
-	Peers   *peers.Peers
-	Host    *host.Host
-	Router  *routing.Router
-	Lobby   *controller.Controller
-	Results *results.Store
-	Worlds  *worlds.Service
-	Keys    *token.Keyring
-	Log     *slog.Logger
-	Origins *netcode.Origins // web origins that may ask
-	Play    http.Handler     // the WebSocket; it checks the origin itself
-	Page    fs.FS            // the game's web client; may be nil
-	Handler http.Handler     // the game's own routes; may be nil
-	Rules   http.Handler     // the games' rules for browsers, by {hash}
+	Peers    *peers.Peers
+	Host     *host.Host
+	Router   *routing.Router
+	Lobby    *controller.Controller
+	Results  *results.Store
+	Worlds   *worlds.Service
+	Lockouts *lockout.Counter // may be nil
+	Keys     *token.Keyring
+	Log      *slog.Logger
+	Origins  *netcode.Origins // web origins that may ask
+	Play     http.Handler     // the WebSocket; it checks the origin itself
+	Page     fs.FS            // the game's web client; may be nil
+	Handler  http.Handler     // the game's own routes; may be nil
+	Rules    http.Handler     // the games' rules for browsers, by {hash}
 
 	Dial     func(ctx context.Context, network, addr string) (net.Conn, error) // to other nodes
 	Proxy    bool                                                              // players are not sent to other nodes: their bytes are passed on
@@ -126,7 +128,13 @@ func (a *API) Handler() http.Handler {
 	api.HandleFunc("GET /v1/types/{game}", a.types)
 	api.Handle("GET /v1/rules/{hash}", a.cfg.Rules)
 	api.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { admin.NotHere(w, r, api) })
-	mux.Handle("/v1/", a.cfg.Origins.CORS(api))
+	cors := a.cfg.Origins.CORS(api)
+	mux.HandleFunc("/v1/", func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost && !a.cfg.Origins.Allowed(r) {
+			a.cfg.Lockouts.Add(lockout.Origin)
+		}
+		cors.ServeHTTP(w, r)
+	})
 	mux.Handle("GET /v1/play", a.cfg.Play)
 	own := a.cfg.Handler
 	if own == nil && a.cfg.Page != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -76,6 +77,10 @@ func (a *API) Route(ctx context.Context, match string, epoch uint32) (netcode.Ro
 	switch {
 	case errors.Is(err, admin.ErrNotFound):
 		return netcode.Route{}, netcode.ErrUnknownMatch
+	case lockout.Of(err) == lockout.WorldFailed:
+		return netcode.Route{}, netcode.ErrFailed
+	case lockout.Of(err) == lockout.Unloadable:
+		return netcode.Route{}, netcode.ErrUnloadable
 	case err != nil:
 		return netcode.Route{}, netcode.ErrBusy
 	case node == a.peers.ID():

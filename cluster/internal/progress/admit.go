@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
@@ -24,6 +25,16 @@ type saveUnavailable struct{}
 
 func (saveUnavailable) Error() string { return "your saved progress cannot be loaded right now" }
 func (saveUnavailable) Unwrap() error { return netcode.ErrBusy }
+
+var (
+	errSaveHeld = lockout.Mark(lockout.SaveHeld, saveHeld{})
+	errSaveSize = lockout.Mark(lockout.SaveTooLarge, errors.New("your saved progress is too large for this match"))
+)
+
+// saveHeld makes a client try again.
+type saveHeld struct{ saveUnavailable }
+
+func (saveHeld) Error() string { return "your saved progress is in a world that is closed right now" }
 
 // Admit is netcode.Config.Admit: it keeps banned players out, and loads the save of everybody else.
 func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
@@ -84,10 +95,13 @@ func (s *Service) enter(ctx context.Context, load func(context.Context) error) e
 	if err == nil {
 		return nil
 	}
+	if reason := lockout.Of(err); reason == lockout.Unloadable || reason == lockout.WorldFailed {
+		return errSaveHeld
+	}
 	if !errors.Is(ctx.Err(), context.Canceled) { // by a shutdown
 		s.health.refuse(explain(cmp.Or(ctx.Err(), err), "an entry", began))
 	}
-	return saveUnavailable{}
+	return lockout.Mark(lockout.SaveUnavailable, saveUnavailable{})
 }
 
 // replaceStaleSeat asks for a new seat if the lease of the player's has ended for good. A new lease alone would let the
@@ -132,7 +146,7 @@ func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
 	}
 	s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves, and a match that no node of v0.3.0 "+
 		"could continue", "match", m.ID(), "player", who.ID, "bytes", len(who.Save))
-	return errors.New("your saved progress is too large for this match")
+	return errSaveSize
 }
 
 // loadSave fills in a player's save and lease. A seat keeps those that it has, so for a seated player they matter only

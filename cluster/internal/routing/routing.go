@@ -57,9 +57,10 @@ type Disk interface {
 // UnloadableError says why no version of the game in the cluster can continue a stored match.
 type UnloadableError string
 
-func (UnloadableError) Error() string {
-	return "the match is stored, and waits for a version of the game that can load it"
-}
+func (UnloadableError) Error() string { return UnloadableText }
+
+// UnloadableText is all that players are told of an UnloadableError.
+const UnloadableText = "the match is stored, and waits for a version of the game that can load it"
 
 func (UnloadableError) Unwrap() error { return admin.ErrUnreachable }
 

@@ -90,6 +90,7 @@ func (s *Service) list(c *admin.Call, in listWorldsIn) (worldList, error) {
 		in.Game, in.After, limit = def.Name, names.Prefix(def, name), 1
 	}
 	list, err := s.cfg.Durable.Worlds(c, in.Game, in.After, limit+1)
+	s.cfg.Host.ShowStopped(c, list)
 	for _, m := range list[:min(len(list), limit)] {
 		if m.Scores, m.Result = []loop.PlayerScore{}, nil; name == "" || m.Name == name {
 			out.Worlds = append(out.Worlds, m)
@@ -131,7 +132,9 @@ func exportOf(c *admin.Call, x durable.Snapshot) WorldExport {
 	if x.Match.Scores == nil {
 		x.Match.Scores = []loop.PlayerScore{}
 	}
-	out := WorldExport{World: World{Match: x.Match, Stored: x.Time.UTC().Round(time.Millisecond), Bytes: len(x.File)}}
+	shown := []admin.Match{x.Match}
+	s.cfg.Host.ShowStopped(c, shown)
+	out := WorldExport{World: World{Match: shown[0], Stored: x.Time.UTC().Round(time.Millisecond), Bytes: len(x.File)}}
 	if out.File = base64.StdEncoding.EncodeToString(x.File); x.Problem != nil {
 		out.World.Problem = x.Problem.Error()
 	}

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
@@ -52,6 +54,7 @@ type Service struct {
 	cfg                        Config // static
 	accepted, refused, unknown atomic.Uint64
 	refusalLogged              atomic.Int64 // Unix time; one is logged each second
+	counted                    atomic.Int64 // see Count
 
 	mu       sync.Mutex               // guards the following
 	creating map[string]chan struct{} // by prefix; closed when the attempt is over
@@ -78,6 +81,19 @@ var errAwake = errLimit("the server has reached its limit of matches that player
 func errLimit(format string, args ...any) error {
 	return httpapi.NewProblem(http.StatusServiceUnavailable, "full", fmt.Sprintf(format, args...)).
 		RetryAfter(5 * time.Second)
+}
+
+// Count returns about how many worlds the cluster has, and its limit. If the database does not answer within a second,
+// the count is the last one.
+func (s *Service) Count() (count, limit int) {
+	if slices.ContainsFunc(s.cfg.Host.Games(), func(g game.Def) bool { return g.Worlds }) {
+		ctx, cancel := s.cfg.Peers.Within(time.Second)
+		defer cancel()
+		if n, err := s.cfg.Durable.CountWorlds(ctx); err == nil {
+			s.counted.Store(int64(n))
+		}
+	}
+	return int(s.counted.Load()), s.cfg.MaxWorlds
 }
 
 // Is reports whether an id is that of a world.
@@ -202,7 +218,8 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
 			return rec, err
 		} else if count >= maxWorlds {
-			return rec, errLimit("the server has reached its limit of %d worlds", maxWorlds)
+			return rec, lockout.Mark(lockout.WorldLimit,
+				errLimit("the server has reached its limit of %d worlds", maxWorlds))
 		}
 	}
 	done, err := permit(true)

@@ -46,6 +46,7 @@ const (
 	RefusedFull   = "the match is full"
 	RefusedLocked = "the match is locked"
 	RefusedOver   = "the match is over"
+	RefusedFailed = "the game could not handle the transfer"
 	RefusedSelf   = "a match cannot transfer to itself"
 
 	RefusedLargeParty = "at most 24 players with large saves can arrive together"

@@ -45,7 +45,7 @@ export interface Participant {
 export interface Match {
   match_id: string;
   game: string;
-  state: 'waiting' | 'running' | 'ended';
+  state: 'waiting' | 'running' | 'ended' | 'failed';
   paused: boolean;
   epoch: number;
   tick: number;

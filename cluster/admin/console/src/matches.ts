@@ -52,6 +52,7 @@ const ENDS: Record<string, [text: string, kind: string]> = {
 /** How a match stands, in a word or two. */
 export function state(m: Match): [text: string, kind: string] {
   if (m.outcome) return ENDS[m.outcome] ?? [m.outcome, ''];
+  if (m.state === 'failed') return ['failed', 'bad'];
   if (m.paused) return ['paused', 'warn'];
   if (m.state === 'ended') return ['round over', 'dim'];
   return m.state === 'waiting' ? ['waiting', 'dim'] : ['running', 'good'];

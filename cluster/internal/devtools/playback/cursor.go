@@ -50,6 +50,14 @@ type host struct {
 	match *match
 }
 
+// Causes passes on what package loop and package structs tell each other, such as which timers a record skips.
+func (h host) Causes() any {
+	if to, ok := h.To().(interface{ Causes() any }); ok {
+		return to.Causes()
+	}
+	return nil
+}
+
 func (h host) Send(to game.Channel, data []byte) {
 	h.match.sent = append(h.match.sent, message{to, bytes.Clone(data)})
 	h.Host.Send(to, data)

@@ -160,7 +160,7 @@ func (p *run) record(rec *journal.Record) {
 		return
 	}
 	p.report.Ticks++
-	if rec.Void {
+	if rec.Void || rec.Skips() {
 		p.report.VoidTicks++
 	}
 	if p.core == nil {

@@ -80,7 +80,6 @@ func (s *Store) restoreSleeper(id string, f *matchfile.File) {
 
 // recoverWorld lets a world whose game code has failed continue from its file, when somebody asks for it.
 func (s *Store) recoverWorld(id string) {
-	s.cfg.Log.Error("world goes back to its last stored tick: its game code has failed", "match", id)
 	s.cfg.Sleep.Fail(id)
 	if f := s.load(id, nil, admin.Match{}); f != nil {
 		s.restoreSleeper(id, f)

@@ -22,6 +22,7 @@ func (s *Store) keepUnloadable(id string, f *matchfile.File, why error) {
 		attrs = append(attrs, "kept_until", until.UTC().Round(time.Second))
 	}
 	m := f.Match
+	s.cfg.Host.NoteUnloadable(id, m, why.Error())
 	m.Protected, m.Unprotected = false, "the match cannot be loaded: "+why.Error()
 	s.mu.Lock()
 	z := s.asleep[id]

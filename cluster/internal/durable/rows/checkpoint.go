@@ -247,10 +247,10 @@ func (k *checkpointer) describe(m *host.Match, as matchfile.Status, x *capture) 
 	return d
 }
 
-// last returns the state in which the match has stopped. It has none if the game code has failed.
+// last returns the state in which the match has stopped. It has none if the game code has left it undefined.
 func last(m *host.Match) *capture {
 	c := m.Core()
-	if x := (&capture{header: c.Header(), tick: c.Tick()}); m.Info().Outcome != loop.OverFailed {
+	if x := (&capture{header: c.Header(), tick: c.Tick()}); m.Info().Outcome != loop.OverFailed || m.Halted() {
 		x.state, _ = matchfile.Save(c) // nil after an error
 		return x
 	}
@@ -300,7 +300,6 @@ func (k *checkpointer) finish(m *host.Match) {
 		if exit == host.Failed {
 			s.cfg.Sleep.Fail(id)
 			x.Wake = time.Now().Add(store.RenewalLife)
-			s.cfg.Log.Error("world goes back to its last checkpoint: its game code has failed", "match", id)
 		}
 		s.deliver(id, func(ctx context.Context) error {
 			_, err := s.write(ctx, x)

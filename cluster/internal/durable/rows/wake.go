@@ -151,7 +151,7 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 		node, err = s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
 	}
 	if _, unknown := s.cfg.Host.Games().Find(row.Game); err != nil && unknown != nil {
-		return rec, routing.UnloadableError(unknown.Error())
+		return rec, s.unloadable(row, unknown.Error())
 	}
 	if err != nil {
 		return rec, peers.Unavailable("the match sleeps, and no node can take it: %v", err)
@@ -168,13 +168,19 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 	case err != nil:
 		return rec, err
 	case got.Unloadable != "":
-		return rec, routing.UnloadableError(got.Unloadable)
+		return rec, s.unloadable(row, got.Unloadable)
 	case len(recs) == 0:
 		return rec, errClaimed
 	}
 	rec = recs[0]
 	s.cfg.Router.Learn(recs)
 	return rec, nil
+}
+
+// unloadable tells the host why a match cannot be loaded, and returns the error for that.
+func (s *Store) unloadable(row *store.Match, why string) error {
+	s.cfg.Host.NoteUnloadable(row.ID, summaryOf(row), why)
+	return routing.UnloadableError(why)
 }
 
 func (s *Store) handleContinue(ctx context.Context, _ string, in continueRequest) (out continueResponse, _ error) {

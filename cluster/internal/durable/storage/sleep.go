@@ -8,7 +8,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -21,8 +20,6 @@ const (
 	// failurePause is how long a world is not woken after its game code has failed. The same state may fail again.
 	failurePause = 10 * time.Second
 )
-
-var errFailed = peers.Unavailable("the game code of the world has failed; it is tried again in a moment")
 
 // Sleep is what a node remembers between the waking of a match and its next sleep. Its methods may be called from any
 // goroutine.
@@ -71,12 +68,12 @@ func (s *Sleep) Pardon(match string) {
 	delete(s.failed, match)
 }
 
-// MayWake returns an admin.ErrUnreachable for a world that has just failed.
+// MayWake returns host.ErrFailed for a world that has just failed.
 func (s *Sleep) MayWake(match string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if time.Since(s.failed[match]) < failurePause {
-		return errFailed
+		return host.ErrFailed
 	}
 	return nil
 }

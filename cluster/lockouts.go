@@ -1,0 +1,84 @@
+package cluster
+
+import (
+	"fmt"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/worlds"
+)
+
+// This file gathers what keeps players out, for the metrics and GET /v1/problems.
+
+const (
+	maxStoppedLines = 20  // of one node in the list of problems
+	worldsNearLimit = 0.9 // as in alerts.yml
+)
+
+// entriesRefused returns the lockouts since the start, by reason. Those that another part counts are not kept twice.
+func (n *Node) entriesRefused() map[string]uint64 {
+	all := n.lockouts.Counts()
+	add := func(reason lockout.Reason, count uint64) { all[string(reason)] += count }
+	for why, count := range n.edge.Stats().Refused() {
+		if reason, ok := lockout.OfHandshake[why]; ok {
+			add(reason, count)
+		}
+	}
+	for _, s := range n.stats {
+		add(lockout.JoinFailed, s.Unjoined.Load())
+	}
+	add(lockout.RateLimited, n.players.Refused())
+	add(lockout.ServerFull, n.limiter.Refused())
+	add(lockout.TransferRefused, n.worlds.Counters()["refused"])
+	return all
+}
+
+// troubles returns the counters whose recent growth is a problem.
+func (n *Node) troubles() map[string]uint64 {
+	all := n.entriesRefused()
+	for game, s := range n.stats {
+		all["panics of "+game], all["failures of "+game] = s.Panics.Load(), s.Failed.Load()
+	}
+	return all
+}
+
+func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
+	all, minutes := n.troubles(), int(lockout.Recently.Minutes())
+	recent := func(name string) uint64 { return n.recent.Growth(name, all[name]) }
+	for reason, advice := range lockout.Advice {
+		if count := recent(string(reason)); count > 0 {
+			add("players", "entries refused as %s in the last %d minutes: %d (%s)", reason, minutes, count, advice)
+		}
+	}
+	for game := range n.stats {
+		if count := recent("panics of " + game); count > 0 {
+			add("game", "panics of game %s that were survived in the last %d minutes: %d (the log says where)",
+				game, minutes, count)
+		}
+		if count := recent("failures of " + game); count > 0 {
+			add("game", "failures of game %s that stopped a match in the last %d minutes: %d (the log says where)",
+				game, minutes, count)
+		}
+	}
+	stopped := n.host.Stopped()
+	for _, x := range stopped[:min(len(stopped), maxStoppedLines)] {
+		add("matches", "%s", describeStopped(x))
+	}
+	if more := len(stopped) - maxStoppedLines; more > 0 {
+		add("matches", "further matches that have failed or cannot be loaded: %d", more)
+	}
+	if count, limit := n.worlds.Count(); float64(count) >= worldsNearLimit*float64(limit) {
+		add("matches", "worlds: %d of the %d that --max-worlds allows", count, limit)
+	}
+}
+
+func describeStopped(x host.Stop) string {
+	if !worlds.Is(x.Match) {
+		return fmt.Sprintf("match %s of game %s %s", x.Match, x.Game, x.Text())
+	}
+	text := fmt.Sprintf("world %q (%s) of game %s %s", x.Name, x.Match, x.Game, x.Text())
+	if x.Saves > 0 {
+		text += fmt.Sprintf("; it holds the saves of up to %d players", x.Saves)
+	}
+	return text
+}

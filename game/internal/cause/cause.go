@@ -1,0 +1,206 @@
+// Package cause names what a game handles in a tick, so that package loop can run the tick again without the event
+// that made it panic. Package structs tells the loop which handler is running, and skips what only it knows of.
+package cause
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"math"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Kind is a kind of event. The values are stored. The lower the value, the more it costs to drop such an event.
+type Kind uint8
+
+// The comments say which fields of an ID are set.
+const (
+	Leave    Kind = iota + 1 // Player
+	Presence                 // a drop or a return: Player, and Number is its index in the tick's events
+	Join                     // Player
+	Arrival                  // Number is that of the call
+	Outcome                  // likewise
+	Answer                   // likewise
+	Refusal                  // of a call or a transfer: Number follows from its place among those of the tick
+	Timer                    // Number is its id
+	Method                   // Number is its index in the tick's invocations
+	Admin                    // Number is its index in the tick's events
+	Command                  // Player, and Number likewise
+	Input                    // Player
+
+	// The following are no events, but decisions that a record carries along with them.
+
+	Lock     // a join that is skipped locks the match
+	Farewell // everybody is removed, and the game gets only their leaves
+	Halt     // everybody is removed, and the game does not run
+)
+
+// String returns the name that logs use.
+func (k Kind) String() string {
+	return [...]string{"", "leave", "drop or return", "join", "arrival", "outcome of a transfer", "answer",
+		"refused call", "timer", "method", "admin event", "command", "input", "lock", "farewell", "halt"}[k]
+}
+
+// ID identifies an event within its tick. The zero ID is none.
+type ID struct {
+	Kind           Kind
+	Player, Number uint32
+}
+
+// Compare orders events by their kinds, and those of a kind as the game gets them.
+func Compare(a, b ID) int {
+	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Number, b.Number), cmp.Compare(a.Player, b.Player))
+}
+
+// MaxSize is the most bytes that Append appends.
+const MaxSize = 1 + 2*binary.MaxVarintLen32
+
+// Append appends the ID as a journal.EventSkip has it.
+func (id ID) Append(b []byte) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(append(b, byte(id.Kind)), uint64(id.Player)), uint64(id.Number))
+}
+
+var errMalformed = errors.New("malformed list of skipped events")
+
+// A List is one of the lists of a game.Tick.
+type List uint8
+
+// The lists.
+const (
+	Events List = iota
+	Answers
+	Transferred
+	Arrivals
+	Invocations
+)
+
+// Detail is what a log says of a skipped event.
+type Detail struct {
+	Name string // of the handler, service or transfer
+	Lost string // the data that is lost with it, if an operator may have to make up for that
+}
+
+// A Tracker follows the events of one tick. It belongs to the goroutine that runs the tick. A nil Tracker skips
+// nothing and records nothing.
+type Tracker struct {
+	Skipped map[ID]Detail // the events that the game has not got
+	Current ID            // whose handler is running, or has panicked
+
+	// Unanswered has the answers that the next Step does not get, and never will.
+	Unanswered []game.Answer
+
+	// With Trace, Seen collects the events that the game has got. It may have duplicates.
+	Trace bool
+	Seen  []ID
+
+	// If Recover is not nil, it is given the panics of handlers, and the tick continues with the next handler. It is
+	// called on the stack of the panic. The state after such a tick is of no use.
+	Recover func(id ID, what any)
+
+	skip   map[ID]bool
+	handed [Invocations + 1][]ID
+}
+
+// Host is a game.Host that has a Tracker. The result is no *Tracker, so that hosts outside this folder can pass it on.
+type Host interface{ Causes() any }
+
+// Of returns the Tracker of a tick, or nil.
+func Of(t *game.Tick) (tracker *Tracker) {
+	if h, ok := t.Host.(Host); ok {
+		tracker, _ = h.Causes().(*Tracker)
+	}
+	return tracker
+}
+
+// BeginTick forgets the last tick. Trace and Recover stay.
+func (t *Tracker) BeginTick() {
+	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
+}
+
+// BeginStep forgets the lists of the last Step. A tick that starts a round may have several.
+func (t *Tracker) BeginStep() {
+	for i := range t.handed {
+		t.handed[i] = t.handed[i][:0]
+	}
+	t.Unanswered = nil
+}
+
+// ReadSkips takes the data of a journal.EventSkip.
+func (t *Tracker) ReadSkips(b []byte) error {
+	if t.skip == nil {
+		t.skip, t.Skipped = map[ID]bool{}, map[ID]Detail{}
+	}
+	for len(b) > 0 {
+		id := ID{Kind: Kind(b[0])}
+		b = b[1:]
+		for _, field := range [...]*uint32{&id.Player, &id.Number} {
+			v, n := binary.Uvarint(b)
+			if n <= 0 || v > math.MaxUint32 || id.Kind < Leave || id.Kind > Halt {
+				return errMalformed
+			}
+			*field, b = uint32(v), b[n:]
+		}
+		t.skip[id] = true
+	}
+	return nil
+}
+
+// SkipsAny reports whether the tick skips anything.
+func (t *Tracker) SkipsAny() bool { return t != nil && len(t.skip) > 0 }
+
+// Skips reports whether the game must not get an event.
+func (t *Tracker) Skips(id ID) bool { return t.SkipsAny() && t.skip[id] }
+
+// Halted reports whether the game has failed, so that it handles nothing but leaves.
+func (t *Tracker) Halted() bool { return t.Skips(ID{Kind: Farewell}) || t.Skips(ID{Kind: Halt}) }
+
+// See notes that the game gets an event.
+func (t *Tracker) See(id ID) {
+	if t.Trace {
+		t.Seen = append(t.Seen, id)
+	}
+}
+
+// Hand is See for the next element of a list.
+func (t *Tracker) Hand(l List, id ID) {
+	t.See(id)
+	t.handed[l] = append(t.handed[l], id)
+}
+
+// At returns the ID of an element of a list, or the zero ID if it has none.
+func (t *Tracker) At(l List, i int) ID {
+	if t == nil || i >= len(t.handed[l]) {
+		return ID{}
+	}
+	return t.handed[l][i]
+}
+
+// Run calls the handler of an event, and reports false if it has skipped it instead.
+func (t *Tracker) Run(id ID, d Detail, handler func()) bool {
+	switch {
+	case t == nil || id.Kind == 0:
+		handler()
+		return true
+	case t.Skips(id):
+		t.Skipped[id] = d
+		return false
+	}
+	t.See(id)
+	if t.Current = id; t.Recover == nil {
+		handler()
+	} else {
+		t.runRecovering(handler)
+	}
+	t.Current = ID{}
+	return true
+}
+
+func (t *Tracker) runRecovering(handler func()) {
+	defer func() {
+		if p := recover(); p != nil {
+			t.Recover(t.Current, p)
+		}
+	}()
+	handler()
+}

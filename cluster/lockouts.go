@@ -78,7 +78,8 @@ func describeStopped(x host.Stop) string {
 	}
 	text := fmt.Sprintf("world %q (%s) of game %s %s", x.Name, x.Match, x.Game, x.Text())
 	if x.Saves > 0 {
-		text += fmt.Sprintf("; it holds the saves of up to %d players", x.Saves)
+		text += fmt.Sprintf("; it holds the saves of up to %d players, which POST /v1/worlds/%s/release-saves frees",
+			x.Saves, x.Match)
 	}
 	return text
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -214,6 +215,71 @@ func TestSimUnloadableWorldShows(t *testing.T) {
 		w.call(w.anyNode(w.rng), "DELETE", "/v1/worlds/"+id, "", "")
 		time.Sleep(lockout.Recently + time.Minute)
 		w.wantProblems()
+	})
+}
+
+// The operator frees the saves of a world that cannot be loaded. After the rollback, no gold is lost or doubled.
+func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
+	for name, crash := range map[string]bool{"stop": false, "crash": true} {
+		t.Run(name, func(t *testing.T) {
+			everywhere(t, func(w *realmWorld) {
+				w.restartWith(fragileRealm(false))
+				id := w.found("north", 1)
+				release := func(query string) (int, map[string]any) {
+					return w.call(w.anyNode(w.rng), "POST", "/v1/worlds/"+id+"/release-saves"+query, "", "")
+				}
+				p, _ := w.stay("ga", "realm", "north")
+				time.Sleep(time.Second)
+				if status, got := release(""); status != http.StatusConflict {
+					w.fail("while the world runs: %d %v", status, got)
+				}
+				bad := fragileRealm(false)
+				bad.Def.Version = 2
+				if w.games = []game.Def{bad.Game()}; crash {
+					w.redeploy(time.Second)
+					time.Sleep(time.Minute)
+				} else {
+					w.restartWith(bad)
+				}
+				p.cancel()
+				if status, got := release(""); crash && w.single && status != http.StatusConflict {
+					w.fail("with ticks to replay: %d %v", status, got)
+				}
+				if status, got := release("?drop_ticks=true"); status != http.StatusOK || got["saves"] != 1.0 {
+					w.fail("release: %d %v", status, got)
+				}
+				w.wantStopped(id, "unloadable", "cannot be loaded")
+				<-w.tryWorld("ga", "south", 3*time.Second)
+				save, err := ReadSave[purse](context.Background(), w.anyNode(w.rng).Node, "ga", "realm")
+				if err != nil || save.Gold < 10 {
+					w.fail("after a visit to the south: %+v, %v", save, err)
+				}
+				w.restartWith(fragileRealm(false))
+				w.wantWorld("north", id, 1-(save.Gold-10))
+			})
+		})
+	}
+}
+
+// A failed world can be put back to an earlier state, which clears its problem on all nodes.
+func TestSimFailedWorldCanBeRestored(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		w.restartWith(fragileRealm(false))
+		id := w.found("north", 1)
+		w.untilAllSleep()
+		_, export := w.call(w.anyNode(w.rng), "GET", "/v1/worlds/"+id+"/export", "", "")
+		w.sow(id, 13)
+		time.Sleep(5 * time.Second)
+		w.wantStopped(id, "failed", "a bad harvest")
+		body := fmt.Sprintf(`{"file":%q}`, export["file"])
+		if status, got := w.call(w.anyNode(w.rng), "POST", "/v1/worlds/import?replace=true", "", body); status != 200 {
+			w.fail("import: %d %v", status, got)
+		}
+		time.Sleep(10 * time.Second)
+		if _, got := w.call(w.anyNode(w.rng), "GET", "/v1/problems", "", ""); strings.Contains(fmt.Sprint(got), id) {
+			w.fail("after the import: %v", got)
+		}
+		w.wantWorld("north", id, 1)
 	})
 }
 

@@ -33,7 +33,7 @@ func (c *Core) Vacate(step bool) error {
 // saves as it has them. Replace returns its events that may not have been delivered, since their ids depend on its
 // ticks. After an error, which is about the present state, the core is unchanged.
 func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
-	now := &Core{head: head, def: game.Def{New: func(game.Setup) (game.Match, error) { return unloaded{}, nil }}}
+	now := &Core{head: head, def: opaqueGame}
 	if present == nil {
 		now.arrivals = c.arrivals
 	} else if err := now.Load(present); err != nil {
@@ -65,11 +65,6 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	c.redate()
 	return now.progress.Events, nil
 }
-
-// unloaded is a game whose state does not matter.
-type unloaded struct{ game.Match }
-
-func (unloaded) Load([]byte) error { return nil }
 
 // givenUp returns the calls of an earlier state, each with an answer, so that none runs again. It leaves out those that
 // are still pending in the present state, which will get their real answers.

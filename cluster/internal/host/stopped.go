@@ -29,6 +29,7 @@ const (
 
 const (
 	stoppedMethod = "stopped"
+	forgetMethod  = "stopped_forget"
 
 	maxStopped = 10_000 // beyond, further ones are only in the log
 	maxDetail  = 512    // bytes
@@ -192,6 +193,16 @@ func (h *Host) recovered(x Stop) bool {
 		return live
 	}
 	return errors.Is(err, admin.ErrNotFound)
+}
+
+// ForgetStopped tells all nodes that a match has another state now.
+func (h *Host) ForgetStopped(ctx context.Context, match string) {
+	_, _ = peers.CallAll[peers.Nothing](ctx, h.cfg.Peers, forgetMethod, match) // silent ones see it run, or restart
+}
+
+func (h *Host) handleForget(_ context.Context, _ string, match string) (peers.Nothing, error) {
+	h.stopped.forget(match)
+	return peers.Nothing{}, nil
 }
 
 func (h *Host) handleStopped(_ context.Context, _ string, ids []string) ([]Stop, error) {

@@ -73,6 +73,20 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	return found, err
 }
 
+// Release writes the pending saves of a world that does not run and whose stored state has no seats, and ends their
+// leases. s may be nil.
+func (s *Service) Release(ctx context.Context, world *loop.Info) error {
+	for _, x := range world.Pending.Saves {
+		if s == nil {
+			return errDown
+		}
+		if err := s.apply(ctx, s.saveWrite(world, x)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // evictHolders brings the stored save of a player who enters a world up to date, and takes them out of other matches
 // that have it. here says that they have a seat in this world after all.
 func (s *Service) evictHolders(ctx context.Context, player string, world *loop.Info) (here bool, err error) {

@@ -47,6 +47,7 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent,
 			"End a world, and delete its state and history", s.delete).
 			Fails(admin.ErrNotFound, admin.ErrBusy).At(owner),
+		s.releaseRoute(),
 	}, s.historyRoutes()...)
 }
 
@@ -125,6 +126,7 @@ func (s *Service) get(c *admin.Call, in worldPath) (World, error) {
 
 func (s *Service) export(c *admin.Call, in worldPath) (WorldExport, error) {
 	x, err := s.cfg.Durable.ReadWorld(c, in.ID)
+	x.Match = s.shown(c, x.Match)
 	return exportOf(c, x), err
 }
 
@@ -132,9 +134,7 @@ func exportOf(c *admin.Call, x durable.Snapshot) WorldExport {
 	if x.Match.Scores == nil {
 		x.Match.Scores = []loop.PlayerScore{}
 	}
-	shown := []admin.Match{x.Match}
-	s.cfg.Host.ShowStopped(c, shown)
-	out := WorldExport{World: World{Match: shown[0], Stored: x.Time.UTC().Round(time.Millisecond), Bytes: len(x.File)}}
+	out := WorldExport{World: World{Match: x.Match, Stored: x.Time.UTC().Round(time.Millisecond), Bytes: len(x.File)}}
 	if out.File = base64.StdEncoding.EncodeToString(x.File); x.Problem != nil {
 		out.World.Problem = x.Problem.Error()
 	}

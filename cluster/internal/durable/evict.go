@@ -1,0 +1,32 @@
+package durable
+
+import (
+	"context"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
+	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// Evict removes the players from the stored state of a world that does not run, and returns what the store must be
+// given for their saves by a version of the game. Errors are those of matchfile.File.Evict and storage.Store.Rewrite.
+func (s *Service) Evict(ctx context.Context, id string, version uint32,
+	dropTicks bool) (owed *loop.Info, err error) {
+	if !isWorld(id) {
+		return nil, admin.ErrNotFound
+	}
+	err = s.worlds.Rewrite(ctx, id, func(x storage.Stored, _ bool) (*matchfile.File, error) {
+		f := x.File
+		f.Match.Epoch = max(f.Match.Epoch, x.Match.Epoch)
+		saves, err := f.Evict(dropTicks)
+		for i := range saves {
+			saves[i].Data = journal.RemarkSave(saves[i].Data, f.Header.Version, version)
+		}
+		epoch := max(f.Header.Epoch, f.Match.Epoch) + 1 // so that these saves replace all that the world has written
+		owed = &loop.Info{ID: id, Game: f.Header.Game, Epoch: epoch, Pending: loop.Pending{Saves: saves}}
+		return f, err
+	})
+	return owed, err
+}

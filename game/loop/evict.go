@@ -1,0 +1,36 @@
+package loop
+
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// Evict removes the players from the stored state of a world, as a world that fails does, but runs no game code. It
+// returns the state one tick later, in which the game's part is unchanged, and the saves that the world has to return.
+// The game gets the leaves when the world continues, and with revived also game.Tick.Revived. Errors are about a
+// malformed state.
+func Evict(head journal.Header, state []byte, revived bool) (evicted []byte, saves []Save, err error) {
+	c := &Core{head: head, def: opaqueGame}
+	if err := c.Load(state); err != nil {
+		return nil, nil, err
+	}
+	c.revived = c.revived || revived
+	err = c.Apply(&journal.Record{Tick: c.tick + 1, Events: skipEvents([]cause.ID{{Kind: cause.Halt}}, false)})
+	if err != nil {
+		return nil, nil, err
+	}
+	return c.Save(), c.progress.Saves, nil
+}
+
+var opaqueGame = game.Def{New: func(game.Setup) (game.Match, error) { return new(opaque), nil }}
+
+// opaque is a game that only keeps its saved bytes.
+type opaque struct{ saved []byte }
+
+func (*opaque) Step(*game.Tick)        {}
+func (*opaque) Rows(*game.Rows)        {}
+func (o *opaque) Save(b []byte) []byte { return append(b, o.saved...) }
+func (o *opaque) Load(b []byte) error  { o.saved = slices.Clone(b); return nil }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 	"github.com/overtime-server/overtime/game"
@@ -237,19 +238,9 @@ func TestSimGoldThroughRewinds(t *testing.T) {
 // Worlds are woken, created and reset in the time that the database loses. Each goes on as the only copy.
 func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
 	seeds(t, 1, func(sim *simWorld) {
-		w, rules := sim.openRealm(false, false), realmRules(false)
-		type deadline struct{}
-		set := structs.Method[struct{}, bool]{Name: "set"}
-		rules.Handlers = append(rules.Handlers,
-			structs.Timer(func(*realm, *structs.Tick, deadline) {}),
-			structs.Handle(set, func(_ *realm, t *structs.Tick, _ struct{}) (bool, error) {
-				t.After(20, deadline{})
-				return true, nil
-			}))
-		w.games = []game.Def{rules.Game()}
+		w := sim.openRealm(false, false)
 		w.grow(3)
-		ids := map[string]string{"north": w.found("north", 1), "east": w.found("east", 1)}
-		_, _ = Invoke(context.Background(), w.alive()[0].Node, ids["north"], set, struct{}{})
+		ids := map[string]string{"north": w.found("north", 1), "east": w.found("east", 2)}
 		w.untilAllSleep()
 		var visitors []*visitor
 		w.goBack("realm", nil, func() {
@@ -258,8 +249,13 @@ func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
 				_, v := w.stay("g"+name, "realm", name)
 				visitors, ids[name] = append(visitors, v), w.found(name, 7)
 			}
-			time.Sleep(20 * time.Second) // the row of north is due when it is back
+			time.Sleep(2 * time.Second)
 		})
+		time.Sleep(1100 * time.Millisecond)
+		for _, n := range w.alive() { // in a larger cluster, a deadline may be given to any node
+			_, _ = peers.Call[any](context.Background(), n.peers, n.id, "durable_continue",
+				map[string]string{"match": ids["north"]})
+		}
 		time.Sleep(2 * store.RenewalLife)
 		check := func() {
 			for name, gold := range map[string]int32{"north": 8, "south": 7, "east": 7} {

@@ -64,6 +64,13 @@ func TestNeverUpgraded(t *testing.T) {
 			if got, err := s.NeverUpgraded(t.Context()); got != want || err != nil {
 				t.Errorf("got %v, want %v; error %v", got, want, err)
 			}
+			check(t, s.view(t.Context(), func(c *conn) {
+				var seen int // by v0.4.0
+				c.row(`SELECT MAX(number) FROM overtime_migrations`, nil, &seen)
+				if version := s.schemaVersion(c); version != len(all) || (seen > previousSchema) != want {
+					t.Errorf("the schema is %d, and %d for the previous release", version, seen)
+				}
+			}))
 		}
 	})
 }

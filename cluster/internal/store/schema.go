@@ -59,6 +59,10 @@ var migrations = []string{`
 	CREATE TABLE overtime_history (match_id TEXT PRIMARY KEY, revision BIGINT NOT NULL, data BYTEA NOT NULL)`,
 }
 
+// previousSchema is that of v0.4.0, which refuses to back up a database that has recorded a higher number. So that an
+// operator can go back to it, later migrations of an existing database are recorded as negative numbers.
+const previousSchema = 3
+
 // tables lists every column that Export writes.
 var tables = []struct{ name, columns string }{
 	{"overtime_players", "id, name, seen, moved_to, private_name"},
@@ -108,7 +112,11 @@ func (s *Store) upgrade(c *conn) {
 		c.exec(`INSERT INTO overtime_migrations VALUES (` + createdMark + `) ON CONFLICT DO NOTHING`)
 	}
 	for number := last + 1; number <= len(migrations); number++ {
-		c.exec(fmt.Sprintf("%s;\nINSERT INTO overtime_migrations VALUES (%d)", migrations[number-1], number))
+		recorded := number
+		if last > 0 && number > previousSchema {
+			recorded = -number
+		}
+		c.exec(fmt.Sprintf("%s;\nINSERT INTO overtime_migrations VALUES (%d)", migrations[number-1], recorded))
 	}
 }
 
@@ -132,7 +140,7 @@ func (s *Store) hasTable(c *conn, name string) bool {
 }
 
 func (c *conn) lastMigration() (number int) {
-	c.row(`SELECT COALESCE(MAX(number), 0) FROM overtime_migrations`, nil, &number)
+	c.row(`SELECT COALESCE(MAX(ABS(number)), 0) FROM overtime_migrations`, nil, &number)
 	return number
 }
 

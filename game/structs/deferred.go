@@ -182,9 +182,9 @@ func (t *Tick) await(s service, request any, player uint32, id []byte, awaited b
 func (m *match) answer(a *game.Answer) {
 	var reply any
 	var err error = serviceFailed(a.Service)
-	if h := m.handler(onService, a.Service); h != nil {
+	if h := m.handler(onService, a.Service); h != nil { // else Step may read it
 		reply, err = h.answer(m.state, &m.tick, a)
-	} else if !slices.Contains(m.rules.Def.Services, a.Service) { // else Step reads it
+	} else if !slices.Contains(m.rules.Def.Services, a.Service) && !m.setAside(onService, a.Service, *a) {
 		m.tick.Log("answer dropped: this version of the game has no handler", "service", a.Service)
 	}
 	m.replyAwaited(a, reply, err)
@@ -279,6 +279,10 @@ func (m *match) fireTimers() {
 
 func (m *match) fire(x timer) {
 	err := errStored
+	if x.Type == unhandledType && m.handles(x) {
+		m.resumed(x)()
+		return
+	}
 	if h := m.handler(onTimer, x.Type); h != nil {
 		_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
 	}

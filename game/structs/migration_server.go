@@ -99,6 +99,9 @@ func (m *match) exchangeTimers(oldHz int, setAside bool) {
 
 // handles reports whether a timer has a handler that can decode its event.
 func (m *match) handles(x timer) bool {
+	if x.Type == unhandledType {
+		return m.resumed(x) != nil
+	}
 	h := m.handler(onTimer, x.Type)
 	return h != nil && decodeStored([]byte(x.Event), reflect.New(h.argument).Interface()) == nil
 }

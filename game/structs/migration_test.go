@@ -2,6 +2,7 @@ package structs_test
 
 import (
 	"bytes"
+	"errors"
 	"maps"
 	"math"
 	"reflect"
@@ -243,6 +244,38 @@ func TestLaterTimersRunDownInSleep(t *testing.T) {
 	w.deploy(farmV2())
 	if w.run(1); stateOf[farm2](w).Gold != 7 {
 		t.Error("the timer has not fired")
+	}
+}
+
+// A purchase is under way when the game goes back to a version without the shop.
+func TestAnswersWaitForTheLaterVersion(t *testing.T) {
+	shop := structs.Service[int32, bool]{Name: "shop"}
+	later := structs.Rules[farm1]{
+		Def: farmDef(2, 1),
+		Step: func(m *farm1, t *structs.Tick) {
+			if t.N == 1 {
+				m.Gold = 3
+				shop.Call(t, 7)
+			}
+		},
+		Handlers: []structs.Handler[farm1]{
+			structs.Answer(shop, func(m *farm1, _ *structs.Tick, price int32, _ bool, err error) error {
+				if errors.Is(err, game.ErrCallRefused) {
+					m.Gold += price
+				}
+				return nil
+			}),
+		},
+	}.Game()
+	w := newLasting(t, later)
+	w.deploy(farmV1())
+	const refused = 3
+	w.run(2, journal.Event{Kind: journal.EventAnswer, Number: 1, Data: []byte{refused, '?'}})
+	for _, def := range []game.Def{later, farmV1(), later} {
+		w.deploy(def)
+	}
+	if w.run(1); stateOf[farm1](w).Gold != 10 || len(w.Calls()) > 0 {
+		t.Errorf("the gold is %d", stateOf[farm1](w).Gold)
 	}
 }
 

@@ -41,6 +41,9 @@ func (m *match) Losses(stored []byte) (lines []string) {
 	return slices.Compact(lines)
 }
 
+// Sends reports whether the game handles the outcomes of a kind of transfer.
+func (m *match) Sends(kind string) bool { return slices.Contains(m.transfers, kind) }
+
 // holdsData reports whether any value is more than zero or an empty list.
 func (v *laterValues) holdsData() bool {
 	for _, value := range v.values {

@@ -38,9 +38,9 @@ func (m *match) transferRefused(r refusal) {
 }
 
 func (m *match) handleTransfer(r trigger, kind string, data []byte, event any) {
-	if h := m.handler(r, kind); h != nil {
+	if h := m.handler(r, kind); h != nil { // else Step may read it
 		h.transfer(m.state, &m.tick, data, event)
-	} else if !slices.Contains(m.rules.Def.Arrivals, kind) { // else Step reads it
+	} else if !slices.Contains(m.rules.Def.Arrivals, kind) && !m.setAside(r, kind, event) {
 		m.tick.Log("transfer dropped: this version of the game has no handler", "transfer", kind)
 	}
 }

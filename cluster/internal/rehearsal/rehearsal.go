@@ -31,6 +31,7 @@ func (o *outcome) warn(format string, args ...any) {
 // reviewer is a match of package structs, which knows what its states and saves contain.
 type reviewer interface {
 	Losses(stored []byte) []string
+	Sends(kind string) bool
 	RollbackLosses(stored []byte) ([]string, error)
 	SaveLosses(save []byte) (lines []string, checked bool, err error)
 }
@@ -76,12 +77,20 @@ func rehearseMatch(f *matchfile.File, games host.Games) (o outcome) {
 
 // review compares a loaded match with the stored one.
 func (o *outcome) review(f *matchfile.File, def game.Def, core *loop.Core, rollback bool) {
+	r, ok := reviewerOf(core)
 	for _, call := range core.Calls() {
-		if call.Service != loop.TransferService && !slices.Contains(def.Services, call.Service) {
-			o.warn("calls to the service %s have no handler, and their answers are dropped", call.Service)
+		x, _ := loop.ParseTransfer(call.Request)
+		switch {
+		case ok && def.Version < f.Header.Version: // it sets them aside
+		case call.Service != loop.TransferService:
+			if !slices.Contains(def.Services, call.Service) {
+				o.warn("calls to the service %s have no handler, and their answers are dropped", call.Service)
+			}
+		case x.Stage == loop.StageArrive && !slices.Contains(def.Arrivals, x.Kind),
+			x.Stage != loop.StageArrive && x.Stage != loop.StageSettle && ok && !r.Sends(x.Kind):
+			o.warn("transfers of the kind %s have no handler, and are dropped", x.Kind)
 		}
 	}
-	r, ok := reviewerOf(core)
 	if !ok {
 		return
 	}

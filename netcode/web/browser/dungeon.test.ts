@@ -1,5 +1,6 @@
 // The dungeon template, from overtime new to two players on three nodes with PostgreSQL: through a sign-in, a killed
-// node, a deploy, and the loss of all nodes with their disks. It needs the npm registry, and .ci/postgres.
+// node, a release and its rollback, and the loss of all nodes with their disks. It needs the npm registry, and
+// .ci/postgres.
 // SCREENSHOTS=folder keeps pictures of it.
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
@@ -25,7 +26,7 @@ const home = mkdtempSync(path.join(tmpdir(), 'overtime-dungeon-'));
 const game = path.join(home, 'mygame');
 after(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
-/** Builds the game as its README says, as v1, and a later version of its server, as v2. */
+/** Builds the game as its README says, as v2, and a release of its server that adds to the town and the save, as v3. */
 function build(signInURL: string): void {
   const env = { ...process.env, VITE_SIGN_IN_URL: signInURL };
   const run = (cwd: string, command: string, ...args: string[]) =>
@@ -37,12 +38,20 @@ function build(signInURL: string): void {
   }
   run(path.join(game, 'web'), 'npm', 'install');
   run(path.join(game, 'web'), 'npm', 'run', 'build');
-  run(game, overtime, 'build', '--out', path.join(home, 'v1'));
-  for (const name of ['town', 'crypt']) {
-    const file = path.join(game, name, `${name}.go`);
-    writeFileSync(file, readFileSync(file, 'utf8').replace('Version: 1', 'Version: 2, Loads: []uint32{1}'));
-  }
-  run(game, 'go', 'build', '-o', path.join(home, 'v2'));
+  run(game, overtime, 'build', '--out', path.join(home, 'v2'));
+  const change = (name: string, from: string, to: string) => {
+    const source = readFileSync(path.join(game, name), 'utf8');
+    assert.ok(source.includes(from), `${name} lacks ${from}`);
+    writeFileSync(path.join(game, name), source.replace(from, to));
+  };
+  change('hero/version.go', 'Version = 2', 'Version = 3');
+  change('hero/version.go', '[]uint32{1}', '[]uint32{1, 2}');
+  change('hero/sheet.go', 'type Sheet struct {', 'type Sheet struct {\n\tPets int32');
+  change('town/town.go', 'type Town struct {', 'type Town struct {\n\tStatues int32');
+  change('town/town.go', 'v.Sheet.Save(t, p.Number)', 'v.Sheet.Pets++\n\tv.Sheet.Save(t, p.Number)');
+  const migration = 'structs.Migration(3, func(m *Town, _ *structs.Tick, _ game.Migration) { m.Statues++ }),';
+  change('town/town.go', 'structs.Migration(2,', `${migration}\nstructs.Migration(2,`);
+  run(game, 'go', 'build', '-o', path.join(home, 'v3'));
 }
 
 interface Match {
@@ -97,6 +106,15 @@ function protectedMatch(name: string): Promise<Match> {
     const { matches } = await admin<{ matches: Match[] }>('matches?state=running');
     return matches.every((m) => m.protected) && matches.find((m) => m.game === name);
   }, STEP_MS);
+}
+
+/** Replaces the nodes one by one, while a match of a game runs. */
+async function deploy(version: string, name: string): Promise<void> {
+  for (const node of nodes) {
+    await protectedMatch(name);
+    await node.stop('SIGTERM');
+    await node.start(version);
+  }
 }
 
 class Player {
@@ -196,20 +214,18 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
     return (await ada.page.locator('body.crypt').count()) > 0;
   }, STEP_MS);
   await both((player) => player.playsIn('crypt'));
-  await victim.start('v1');
+  await victim.start('v2');
   await ada.picture('crypt');
   await ada.page.evaluate(() => sessionStorage.clear()); // as in a new tab
   await ada.page.reload();
   await ada.playsIn('crypt');
 
   const crypt = (await protectedMatch('crypt')).match_id;
-  for (const node of nodes) {
-    await protectedMatch('crypt');
-    await node.stop('SIGTERM');
-    await node.start('v2');
-  }
+  const rehearsal = ['check-matches', '--store', process.env['TEST_POSTGRES_URL']!, '--strict'];
+  assert.match(execFileSync(path.join(home, 'v3'), rehearsal, { encoding: 'utf8' }), /^ok: .* saves\n$/);
+  await deploy('v3', 'crypt');
   const deployed = await protectedMatch('crypt');
-  assert.deepEqual([deployed.match_id, deployed.game_version], [crypt, 2]);
+  assert.deepEqual([deployed.match_id, deployed.game_version], [crypt, 3]);
   await Promise.all([bob.page.waitForEvent('load'), bob.page.getByText('Load the new version').click()]);
   await both(async (player) => {
     await player.playsIn('crypt');
@@ -222,16 +238,24 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
     return names.includes('Ada') && names.includes('Bob');
   }, STEP_MS);
 
+  await deploy('v2', 'town');
+  const { match_id: id, game_version: version } = await protectedMatch('town');
+  assert.deepEqual([id, version], [town, 2]);
+  await both((player) => player.playsIn('town'));
   await ada.page.getByText('Descend').click();
   await both((player) => player.playsIn('crypt'));
   await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
-  await Promise.all(nodes.map((node) => node.start('v2')));
+  await Promise.all(nodes.map((node) => node.start('v3')));
   await both((player) => player.playsIn('town'));
   assert.equal((await protectedMatch('town')).match_id, town);
   await bob.page.getByText('Bob: <b>Hello</b>').waitFor();
   const belongings = await both(({ page }) => Promise.all(['#gold', '#items'].map((id) => page.textContent(id))));
   assert.deepEqual(belongings[0], ['10 gold', '']);
   assert.match(String(belongings[1]), /^30 gold,Rusty sword \+1 damage, in use(Give to Ada)?$/);
+  type State = { state: { Statues: number; Villagers: { Sheet: { Pets: number } }[] } };
+  const { state } = await admin<State>(`matches/${town}/state`);
+  assert.equal(state.Statues, 1, 'the migration has run once, and the rollback has kept its field');
+  assert.deepEqual(state.Villagers.map((v) => v.Sheet.Pets >= 2), [true, true], 'the saves lack a visit under v3');
   assert.deepEqual(pageErrors, []);
 }
 
@@ -252,7 +276,7 @@ test('dungeon: two heroes and their sword outlive every server', { skip }, async
     for (const left = [...ports]; left.length > 0; ) {
       nodes.push(new Node({ listen: left.pop()!, admin: left.pop()!, gossip: left.pop()!, link: left.pop()! }));
     }
-    await Promise.all(nodes.map((node) => node.start('v1')));
+    await Promise.all(nodes.map((node) => node.start('v2')));
     await play(browser, fast, slow);
   } catch (error) {
     for (const node of nodes) t.diagnostic(node.log);

@@ -16,9 +16,13 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-func TestTown(t *testing.T) { gametest.Check(t, town.Game(), gametest.Options{Name: town.Name}) }
+// These also check that each game continues from the states of its earlier versions, which they keep in testdata.
+func TestTown(t *testing.T) {
+	gametest.CheckVersions(t, town.Game(), "testdata/town", gametest.Options{Name: town.Name})
+}
+
 func TestCrypt(t *testing.T) {
-	gametest.Check(t, crypt.Game(), gametest.Options{Players: hero.PartySize})
+	gametest.CheckVersions(t, crypt.Game(), "testdata/crypt", gametest.Options{Players: hero.PartySize})
 }
 
 // world plays the town and its crypts together.

@@ -41,7 +41,7 @@ type Crypt struct {
 func Game() game.Def {
 	return structs.Rules[Crypt]{
 		Def: game.Def{
-			Name: "crypt", Version: 1, Exact: true, Seats: hero.PartySize, Pause: 1,
+			Name: "crypt", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: hero.PartySize, Pause: 1,
 			Saves: true, SaveName: hero.SaveName,
 		},
 		Start: (*Crypt).start,

@@ -4,7 +4,6 @@ package town
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/level"
@@ -15,12 +14,8 @@ import (
 // Name is the name of the only town. Any other name that checkName accepted would be a separate town.
 const Name = "harbor"
 
-const (
-	chatLines = 40
-	lineBytes = 200
-	chatBurst = 5   // lines that a player can say at once; after that, one per second
-	reach     = 2.5 // tiles within which one can use the shop, the gate or another player
-)
+// reach is the number of tiles within which one can use the shop, the gate or another player.
+const reach = 2.5
 
 // Town is the state.
 type Town struct {
@@ -51,19 +46,11 @@ type Villager struct {
 	talksUntil uint32 // a tick; each line of chat adds a second
 }
 
-// Line is an entry of the chat. The town's own lines have no name.
-type Line struct {
-	ID     uint32 `show:"id"`
-	Player uint32 `show:"all"`
-	Name   string `show:"all"`
-	Text   string `show:"all"`
-}
-
 // Game returns the definition of the town.
 func Game() game.Def {
 	return structs.Rules[Town]{
 		Def: game.Def{
-			Name: "town", Version: 1, Exact: true, Seats: 100, SeatHold: 30,
+			Name: "town", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: 100, SeatHold: 30,
 			Saves: true, SaveName: hero.SaveName,
 			Worlds: true, Named: checkName,
 		},
@@ -84,6 +71,8 @@ func Game() game.Def {
 		Handlers: []structs.Handler[Town]{
 			structs.Outcome(hero.Descend, (*Town).descended),
 			structs.Arrival(hero.Return, (*Town).returned),
+			structs.Timer((*Town).expire),
+			structs.Migration(2, (*Town).expireOldLines),
 		},
 		Messages: []any{hero.Notice{}},
 	}.Game()
@@ -151,24 +140,4 @@ func (m *Town) walk(t *structs.Tick, number uint32, in hero.Input) {
 		m.Move(&v.Point, x*hero.Speed*t.Dt, y*hero.Speed*t.Dt)
 		v.Online = t.Player(number).Online
 	}
-}
-
-func (m *Town) say(t *structs.Tick, number uint32, text string) error {
-	if text = strings.TrimSpace(text); text == "" {
-		return errors.New("say something")
-	}
-	v, second := m.villager(number), uint32(t.Hz)
-	until := max(v.talksUntil, t.N) + second
-	if until > t.N+chatBurst*second {
-		return errors.New("you are talking too fast")
-	}
-	v.talksUntil = until
-	m.write(t, Line{Player: number, Name: v.Name, Text: game.CutText(text, lineBytes)})
-	return nil
-}
-
-// write adds a line to the chat, and drops the oldest if that is full.
-func (m *Town) write(t *structs.Tick, line Line) {
-	line.ID = t.NewID()
-	m.Chat = append(slices.Delete(m.Chat, 0, max(0, len(m.Chat)+1-chatLines)), line)
 }

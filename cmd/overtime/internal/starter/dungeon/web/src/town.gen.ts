@@ -95,4 +95,4 @@ export interface Input {
 }
 
 /** The game's Def.Version, for the option clientVersion. */
-export const version = 1;
+export const version = 2;

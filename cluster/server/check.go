@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -33,7 +34,7 @@ func (c *Call) parseNode(arguments int) (args []string, cfg cluster.Config, err 
 // checkMatches tries this program's games on the matches and saves in a data folder and a store.
 func checkMatches(c *Call) error {
 	var files []string
-	for len(c.Args) > 0 && !strings.HasPrefix(c.Args[0], "-") {
+	for len(c.Args) > 0 && !strings.HasPrefix(c.Args[0], "-") && filepath.Ext(c.Args[0]) == ".json" {
 		files, c.Args = append(files, c.Args[0]), c.Args[1:]
 	}
 	if err := c.checkConstants(files); err != nil {
@@ -112,13 +113,8 @@ func rehearse(ctx context.Context, cfg cluster.Config) (*rehearsal.Report, error
 	defer db.Close()
 	err = durable.EachRow(ctx, db, cfg.Games, report.Match)
 	if err == nil {
-		err = report.Saves(func(name string, limit int) (map[string][]byte, error) {
-			sample, err := db.SampleSaves(ctx, name, limit)
-			saves := map[string][]byte{}
-			for player, x := range sample {
-				saves[player] = x.Data
-			}
-			return saves, err
+		err = report.Saves(func(name string, limit int) (map[string]store.Stored, error) {
+			return db.SampleSaves(ctx, name, limit)
 		})
 	}
 	if err != nil {

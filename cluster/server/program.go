@@ -186,7 +186,7 @@ func (p *Program) commands() []Command {
 			"testdata/clients-v1.json", checkClients},
 		{"copy-store", "FROM TO", "copy players' progress into an empty database, as from SQLite to PostgreSQL",
 			"data/players.db postgres://overtime@db.example.com/game", copyStore},
-		{"check-matches", "[FILE...] [flags]",
+		{"check-matches", "[FILE.json...] [flags]",
 			"try this program on the stored matches and saves before a deploy; takes the flags of serve",
 			"--data /var/lib/mygame", checkMatches},
 		{"worlds", "ACTION [flags]", "list a running server's worlds and their history; export, restore or import one",

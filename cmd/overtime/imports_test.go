@@ -287,7 +287,8 @@ var rules = map[string]rule{
 	}},
 
 	"cluster/internal/rehearsal": {own: []string{"cluster/internal/host", "cluster/internal/matchfile",
-		"cluster/internal/sandbox", "game", "game/journal", "game/loop"}, not: []string{"net", "os"}},
+		"cluster/internal/sandbox", "cluster/internal/store", "game", "game/journal", "game/loop"},
+		not: []string{"net", "os"}},
 
 	"cluster/internal/contract": {own: []string{"game"}, not: remote},
 	"cluster/internal/rowtypes": {own: []string{"game", "game/loop"}, not: remote},

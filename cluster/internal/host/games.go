@@ -42,3 +42,15 @@ func (l Games) Loading(name string, version, rollback uint32, spec admin.MatchSp
 
 // SaveName returns the name under which a game's saves are stored. The store calls it their game.
 func SaveName(def game.Def) string { return cmp.Or(def.SaveName, def.Name) }
+
+// SaveVersions returns the versions of the games that have a save name, by game. A build of overtime dev counts as its
+// author's version.
+func (l Games) SaveVersions(name string) map[string]uint32 {
+	own := map[string]uint32{}
+	for _, def := range l {
+		if def.Saves && SaveName(def) == name {
+			own[def.Name] = def.ClientVersion()
+		}
+	}
+	return own
+}

@@ -1,7 +1,6 @@
 package progress
 
 import (
-	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -10,17 +9,7 @@ import (
 // The store notes which versions have written a save. A match knows only whether a later one has, by the mark of
 // journal.MarkSave. This file converts between the two.
 
-// versions returns those of this node's games that have a save name. A build of overtime dev counts as its author's
-// version.
-func (s *Service) versions(name string) store.Versions {
-	own := store.Versions{}
-	for _, def := range s.host.Games() {
-		if def.Saves && host.SaveName(def) == name {
-			own[def.Name] = def.ClientVersion()
-		}
-	}
-	return own
-}
+func (s *Service) versions(name string) store.Versions { return s.host.Games().SaveVersions(name) }
 
 // marked returns a stored save as a match holds it. If only another game's version is later, the mark has this one's.
 func (s *Service) marked(i *loop.Info, x store.Stored) string {

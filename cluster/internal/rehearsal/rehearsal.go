@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/sandbox"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -124,7 +125,8 @@ func (s *rawState) Load(b []byte) error  { *s = b; return nil }
 
 // rehearseSaves lets each player of a sample visit a match of a game with their save. That is the world in f, or a new
 // match if f is nil. The error says why the saves cannot be tried.
-func rehearseSaves(def game.Def, f *matchfile.File, saves map[string][]byte, found func(string, outcome)) error {
+func rehearseSaves(def game.Def, f *matchfile.File, saves map[string]store.Stored,
+	found func(string, outcome)) error {
 	s := stage{def: def.WithDefaults()}
 	for _, player := range slices.Sorted(maps.Keys(saves)) {
 		if s.core == nil || s.core.Over() || s.core.Phase() == loop.Ended {
@@ -134,11 +136,11 @@ func rehearseSaves(def game.Def, f *matchfile.File, saves map[string][]byte, fou
 		}
 		var o outcome
 		visited, checked := s, true
-		o.err = run(func() error { return visited.visit(saves[player]) })
+		o.err = run(func() error { return visited.visit(saves[player].Data) })
 		if o.err != nil {
 			s.core = nil
 		} else if r, ok := reviewerOf(s.core); ok {
-			o.warnings, checked, o.err = r.SaveLosses(saves[player])
+			o.warnings, checked, o.err = r.SaveLosses(saves[player].Data)
 		}
 		if !checked {
 			return errors.New("the game does not call structs.Saved when a player joins")

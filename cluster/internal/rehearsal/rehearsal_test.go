@@ -8,6 +8,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -141,9 +142,11 @@ func TestFindings(t *testing.T) {
 		r := NewReport(host.Games{c.new})
 		r.Match("m", stored(t, c.old))
 		if !c.fails || strings.HasPrefix(name, "saves") {
-			_ = r.Saves(func(string, int) (map[string][]byte, error) {
-				return map[string][]byte{"ada": []byte(`{"Gold":1,"Silver":2}`), "bob": []byte(`{"Gold":1,"Silver":0}`)},
-					nil
+			_ = r.Saves(func(string, int) (map[string]store.Stored, error) {
+				return map[string]store.Stored{
+					"ada": {Data: []byte(`{"Gold":1,"Silver":2}`)}, "bob": {Data: []byte(`{"Gold":1,"Silver":0}`)},
+					"eve": {Data: []byte(`{"Gold":1,"Pet":"cat"}`), Versions: store.Versions{"town": 3}},
+				}, nil
 			})
 		}
 		lines := r.Lines()

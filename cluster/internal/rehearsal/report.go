@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
 const (
@@ -57,8 +58,8 @@ func (r *Report) Match(id string, f *matchfile.File) {
 
 // Saves rehearses saves with each game that has any. sample returns some of those with a name, by player. Call it after
 // Match.
-func (r *Report) Saves(sample func(name string, limit int) (map[string][]byte, error)) error {
-	samples := map[string]map[string][]byte{}
+func (r *Report) Saves(sample func(name string, limit int) (map[string]store.Stored, error)) error {
+	samples := map[string]map[string]store.Stored{}
 	for _, def := range r.games {
 		name := host.SaveName(def)
 		if _, read := samples[name]; def.Saves && !read {
@@ -75,6 +76,9 @@ func (r *Report) Saves(sample func(name string, limit int) (map[string][]byte, e
 			if o.err != nil {
 				r.failedSaves++
 				r.add(fmt.Sprintf("saves in %s: %v", def.Name, o.err), player, false)
+			}
+			if samples[name][player].Versions.After(r.games.SaveVersions(name)) {
+				return // the members that this version lacks are kept
 			}
 			for _, text := range o.warnings {
 				r.add(fmt.Sprintf("saves in %s: %s", def.Name, text), player, true)

@@ -79,3 +79,17 @@ func TestNotReadyWithoutCertificate(t *testing.T) {
 		t.Errorf("not ready because of: %v", err)
 	}
 }
+
+// An operator who waits for a gauge to be 0, and a rule on the increase of a counter, need a series from the start.
+func TestHealthyNodeHasItsSeries(t *testing.T) {
+	t.Parallel()
+	metrics := string(do(t, "GET", startNode(t, nil).AdminURL()+"/metrics", "").body)
+	for _, series := range []string{
+		`overtime_matches_unprotected{reason="no standby"}`, `overtime_matches_stopped{reason="failed"}`,
+		`overtime_entries_refused_total{reason="save-held"}`, "overtime_worlds",
+	} {
+		if !strings.Contains(metrics, "\n"+series+" 0\n") {
+			t.Errorf("%s is not 0", series)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -178,7 +179,8 @@ func TestSimFailedWorldLetsItsPlayersGo(t *testing.T) {
 		}
 		elsewhere := w.tryWorld("ga", "south", 2*time.Second)
 		for range 20 { // while it halts, sleeps, and is tried again
-			if err := <-w.tryWorld("gb", "north", 5*time.Second); err == nil || !strings.Contains(err.Error(), loop.FailedText) {
+			err := <-w.tryWorld("gb", "north", 5*time.Second)
+			if err == nil || !strings.Contains(err.Error(), loop.FailedText) {
 				w.fail("who tries to enter is told %v", err)
 			}
 			w.wantStopped(id, "failed", "a bad harvest")
@@ -191,6 +193,35 @@ func TestSimFailedWorldLetsItsPlayersGo(t *testing.T) {
 		w.wantWorld("north", id, 1+13-11)
 		time.Sleep(lockout.Recently + time.Minute)
 		w.wantProblems()
+	})
+}
+
+// Worlds fail again and again while players trade, travel and send gold.
+func TestSimFailingWorldsConserveGold(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-long")
+	}
+	everywhere(t, func(w *realmWorld) {
+		var fixed atomic.Bool
+		rules := realmRules(true)
+		step := rules.Step
+		rules.Step = func(m *realm, t *structs.Tick) {
+			if step(m, t); t.N%83 == 0 && !fixed.Load() {
+				panic("a bad day")
+			}
+		}
+		w.restartWith(rules)
+		run := w.moveGold(func() {
+			time.Sleep(2 * time.Minute)
+			fixed.Store(true)
+		})
+		failures := uint64(0)
+		for _, n := range w.alive() {
+			failures += n.Node.stats["realm"].Failed.Load()
+		}
+		if run.surplus != 0 || run.unknown > 0 || run.arrived == 0 || failures < 5 {
+			w.fail("%+v after %d failures", run, failures)
+		}
 	})
 }
 

@@ -170,7 +170,8 @@ func (m *Match) publish() {
 	i := &Info{
 		ID: m.cfg.ID, Game: m.cfg.Game.Name, Epoch: m.cfg.Epoch, Phase: c.phase, Paused: c.paused, Round: c.round, Tick: c.tick,
 		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.later.locked,
-		Failure: m.failure.why, Outcome: m.outcome, Started: m.started, Entered: c.lastNum, TickTime: m.load.took, TickMost: m.load.slowest(),
+		Failure: m.failure.why, Outcome: m.outcome, Started: m.started, Entered: c.lastNum,
+		TickTime: m.load.took, TickMost: m.load.slowest(),
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withReleased(c.progress.forStore())
 	c.showArrivals(i)

@@ -100,7 +100,10 @@ func (f *farmRig) def() game.Def {
 			}
 		},
 		Commands: []structs.Handler[farm]{
-			structs.Command("say", func(m *farm, _ *tick, _ uint32, what string) error { m.see("%s", what); return nil }),
+			structs.Command("say", func(m *farm, _ *tick, _ uint32, what string) error {
+				m.see("%s", what)
+				return nil
+			}),
 			command("plant", func(t *tick, _ uint32, list string) {
 				for what := range strings.SplitSeq(list, ",") {
 					t.After(0.1, ripen{what})

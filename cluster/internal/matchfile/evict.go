@@ -21,8 +21,9 @@ func (f *File) Evict(dropTicks bool) ([]loop.Save, error) {
 	if f.State == nil {
 		return nil, Unloadable{cmp.Or(f.Unreadable, errors.New("the world has no state"))}
 	}
+	sampled := func(in journal.Inputs) bool { return len(in.Samples) > 0 }
 	acted := slices.ContainsFunc(f.Records, func(r journal.Record) bool {
-		return len(r.Events) > 0 || slices.ContainsFunc(r.Inputs, func(in journal.Inputs) bool { return len(in.Samples) > 0 })
+		return len(r.Events) > 0 || slices.ContainsFunc(r.Inputs, sampled)
 	})
 	if acted && !dropTicks {
 		return nil, ErrRecords

@@ -26,7 +26,7 @@ func (s *Service) releaseRoute() admin.Route {
 
 type releaseIn struct {
 	ID        string `path:"id" min:"1" max:"64" doc:"match id of the world"`
-	DropTicks string `query:"drop_ticks" enum:"true,false" doc:"whether the world and its saves may lose their last 10 s"`
+	DropTicks string `query:"drop_ticks" enum:"true,false" doc:"whether the world and its saves may go back"`
 }
 
 type releasedSaves struct {

@@ -1,10 +1,12 @@
 package store
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
@@ -17,18 +19,24 @@ func preparedStatements(t *testing.T, s *Store) (count int) {
 
 func TestBehindAPooler(t *testing.T) {
 	address := storetest.Pooled(t) + "&pgbouncer=true&schema=public"
+	var repeats atomic.Int32
 	var nodes sync.WaitGroup
 	for range 3 {
 		s := open(t, address)
 		nodes.Go(func() {
 			for i := range 20 {
-				if err := s.Apply(t.Context(), duel(fmt.Sprint("m", i), "a", "b")); err != nil {
+				if err := s.Apply(t.Context(), duel(fmt.Sprint("m", i), "a", "b")); errors.Is(err, ErrRepeat) {
+					repeats.Add(1)
+				} else if err != nil {
 					t.Error(err)
 				}
 			}
 		})
 	}
 	nodes.Wait()
+	if repeats.Load() != 40 {
+		t.Errorf("%d of 60 writes were repeats", repeats.Load())
+	}
 	s := open(t, address)
 	check(t, s.Ping(t.Context()))
 	if wins, prepared := profile(t, s, "a").Scores["wins"], preparedStatements(t, s); wins != 20 || prepared != 0 {

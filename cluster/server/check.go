@@ -50,6 +50,10 @@ func checkMatches(c *Call) error {
 	if err != nil {
 		return err
 	}
+	_, err = os.Stat(cfg.Data)
+	if errors.Is(err, os.ErrNotExist) && cfg.Store != "" && cfg.Data == c.program.Config.Data {
+		cfg.Data = "" // it is only the game's default, and this is not a node's machine
+	}
 	report, err := rehearse(c.Context, cfg)
 	if err != nil {
 		return err

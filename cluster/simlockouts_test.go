@@ -225,6 +225,52 @@ func TestSimFailingWorldsConserveGold(t *testing.T) {
 	})
 }
 
+// A world fails between accepting a transfer and seating its player, who plays on elsewhere until the fix.
+func TestSimArrivalWaitsForAFailedWorld(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		var broken atomic.Bool
+		rules := realmRules(false)
+		rules.Step = func(m *realm, _ *structs.Tick) {
+			if m.Name == "north" && broken.Load() {
+				panic("a bad day")
+			}
+		}
+		rules.Handlers[0] = structs.Arrival(caravan, func(_ *realm, t *structs.Tick, gold int32, a game.Arrival) {
+			for _, player := range a.Players {
+				_ = structs.SetSaved(t, player, purse{Gold: gold})
+			}
+		})
+		w.restartWith(rules)
+		north, south := w.found("north", 1), w.found("south", 1)
+		p, _ := w.stay("ga", "realm", "south")
+		_, err := Invoke(context.Background(), w.anyNode(w.rng).Node, south, dispatch, game.Destination{Name: "north"})
+		if err != nil {
+			w.fail("dispatch: %v", err)
+		}
+		for end := time.Now().Add(10 * time.Second); !broken.Load() && time.Now().Before(end); {
+			time.Sleep(time.Millisecond)
+			for _, n := range w.alive() {
+				if m := n.Node.host.Get(north); m != nil && len(m.Info().Inbound) > 0 {
+					broken.Store(true)
+				}
+			}
+		}
+		time.Sleep(15 * time.Second)
+		p.cancel()
+		p, _ = w.stay("ga", "realm", "east")
+		time.Sleep(70 * time.Second)
+		select {
+		case <-p.done:
+			w.fail("the failed world has taken the player out of another one")
+		default:
+		}
+		w.wantPurse("ga", 0)
+		broken.Store(false)
+		time.Sleep(time.Minute)
+		w.wantPurse("ga", 100)
+	})
+}
+
 func TestSimUnloadableWorldShows(t *testing.T) {
 	everywhere(t, func(w *realmWorld) {
 		w.restartWith(fragileRealm(false))

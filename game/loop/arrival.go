@@ -159,7 +159,7 @@ func (p *planner) offer(it *item) error {
 		p.offers = map[string]int{}
 	}
 	p.offers[x.Target.Key] = len(p.decided)
-	loads := c.def.Saves && c.head.HasStore() && slices.ContainsFunc(x.Players, func(t Traveler) bool { return !t.Bot })
+	loads := c.loadsSaves(&x)
 	e := journal.Event{Kind: journal.EventOffer, Data: x.Append(nil)}
 	if !loads {
 		e.Number = 1 // the players join in this record
@@ -175,6 +175,11 @@ func (p *planner) offer(it *item) error {
 		}
 	}
 	return nil
+}
+
+// loadsSaves reports whether the players of an accepted transfer wait for Match.Arrive.
+func (c *Core) loadsSaves(x *Transfer) bool {
+	return c.def.Saves && c.head.HasStore() && slices.ContainsFunc(x.Players, func(t Traveler) bool { return !t.Bot })
 }
 
 // refuse returns why a new offer cannot be accepted, or "".

@@ -42,7 +42,9 @@ func (f *failure) over(c *Core) bool {
 		return false
 	}
 	busy := !c.progress.Empty() || len(c.progress.Events) > 0 || c.tick-f.active < ticks(haltQuiet, c.head.Hz) ||
-		slices.ContainsFunc(c.progress.Calls, func(call Call) bool { return !call.answered() })
+		slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
+			return !call.answered() && stage(&call.Call) != StageArrive
+		})
 	return !busy || c.tick-f.tick >= ticks(maxHalt, c.head.Hz)
 }
 
@@ -74,15 +76,14 @@ func (m *Match) fail(s *search, err error) bool {
 		return false
 	}
 	log.Error(event+", and no event caused it: stopping the world", attrs...)
-	skips, err := s.attempt([]cause.ID{{Kind: cause.Farewell}})
+	_, err = s.attempt([]cause.ID{{Kind: cause.Farewell}})
 	if err != nil {
-		skips, err = s.attempt([]cause.ID{{Kind: cause.Halt}})
+		_, err = s.attempt([]cause.ID{{Kind: cause.Halt}})
 	}
 	if err != nil {
 		log.Error("cannot remove the players of a failed world", m.errorAttrs(s.rec.Tick, err)...)
 		return false
 	}
-	m.reportSkips(s, skips)
 	m.failure.halted, m.plan.failed = true, true
 	return true
 }

@@ -2,10 +2,12 @@ package loop
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // A world whose Step or Loaded fails sends its players away with their saves, and continues under a fix with everything
@@ -52,14 +54,87 @@ func TestFailedWorldReturnsTheSaves(t *testing.T) {
 				t.Errorf("outcome %v", f.sink.over)
 			}
 
-			fixed, cfg := &farmRig{t: t}, Config{ID: "m"}
-			fixed.configure(&cfg)
-			core, err := Upgrade(cfg.Game, f.Header(), f.Core().Save())
-			ok(t, err)
-			fixed.Match, err = Continue(cfg, core, &sink{t: t, cfg: cfg})
-			ok(t, err)
+			fixed := f.fix()
 			defer stop(fixed.Match)
-			fixed.want(0, "left away", "left a", "x: X", "got party", "timer")
+			fixed.want(0, "left away", "left a", "x: X", "timer")
+			fixed.arrive("t")
+			fixed.want(0, "left away", "left a", "x: X", "timer", "got party")
 		})
 	}
+}
+
+// fix continues a world that has failed with a game that does not.
+func (f *farmRig) fix() *farmRig {
+	wait(2)
+	_ = f.Stored(f.Tick()) // else it has left already
+	<-f.Done()
+	fixed, cfg := &farmRig{t: f.t, leases: f.leases}, Config{ID: "m"}
+	fixed.configure(&cfg)
+	core, err := Upgrade(cfg.Game, f.Header(), f.Core().Save())
+	ok(f.t, err)
+	fixed.Match, err = Continue(cfg, core, &sink{t: f.t, cfg: cfg})
+	ok(f.t, err)
+	return fixed
+}
+
+// arrive loads the save of the player whom a pending arrival waits for.
+func (f *farmRig) arrive(id string) {
+	f.t.Helper()
+	calls := f.Info().Pending.Calls
+	i := slices.IndexFunc(calls, func(c Call) bool { return stage(&c.Call) == StageArrive })
+	if i < 0 {
+		f.t.Fatalf("no arrival is pending: %+v", calls)
+	}
+	_, err := f.Arrive(calls[i].Number, []journal.Join{f.who(id).Who})
+	ok(f.t, err)
+}
+
+// A bug that Step and Leave share leaves no ghosts behind.
+func TestLeavesThatPanicInAFailedWorldWaitForTheFix(t *testing.T) {
+	inFarm(t, func(t *testing.T, f *farmRig) {
+		f.enter("a")
+		f.enter("fragile")
+		f.broken.Store(true)
+		wait(2)
+		f.wantReturned("a", "left")
+		f.wantReturned("fragile", "joined")
+		fixed := f.fix()
+		defer stop(fixed.Match)
+		fixed.want(0, "left a", "left fragile")
+	})
+}
+
+// An arrival whose players are seated in the very tick that fails gets them again after the fix. A refusal cannot, so
+// its data is logged.
+func TestFailureAmidTransfers(t *testing.T) {
+	inFarm(t, func(t *testing.T, f *farmRig) {
+		f.send(f.enter("a"), "travel", "5 gold")
+		ok(t, (<-f.offer("k", "loot", Traveler{ID: "t"})).Err)
+		wait(2)
+		f.arrive("t")
+		f.broken.Store(true)
+		resolveStage(t, f.Match, StageFind, nil, game.ErrCallRefused)
+		wait(2)
+		f.wantReturned("t", "")
+		fixed := f.fix()
+		defer stop(fixed.Match)
+		fixed.want(0, "left a", "sent 5 gold: refused")
+		fixed.wantLog(`players [a]; data \"5 gold\"`)
+		fixed.arrive("t")
+		fixed.want(0, "left a", "sent 5 gold: refused", "got loot")
+		if i := fixed.Info(); !slices.Contains(i.Present, "t") || strings.Contains(fixed.log.String(), "loot") {
+			t.Errorf("present %v\n%s", i.Present, &fixed.log)
+		}
+	})
+}
+
+func TestArrivalWithoutItsPlayersIsLogged(t *testing.T) {
+	inFarm(t, func(t *testing.T, f *farmRig) {
+		ok(t, (<-f.offer("k", "loot", Traveler{ID: "t"})).Err)
+		wait(2)
+		_, err := f.Arrive(f.Info().Pending.Calls[0].Number, nil)
+		ok(t, err)
+		f.want(0, "got loot")
+		f.wantLog(`players [t]; data \"loot\"`)
+	})
 }

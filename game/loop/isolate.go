@@ -201,8 +201,12 @@ func (m *Match) blame(number uint32) {
 	}
 }
 
-// report logs what is wrong with the rules, once for each kind.
+// report logs what the tick may have lost, and what is wrong with the rules, once for each kind.
 func (m *Match) report() {
+	for _, d := range m.core.stranded {
+		m.cfg.Log.Warn("transfer ended after one of its players had left", "match", m.cfg.ID, "game", m.cfg.Game.Name,
+			"tick", m.core.tick, "name", d.Name, "lost", game.CutText(d.Lost, maxLostText))
+	}
 	for _, r := range m.core.remarks {
 		if m.faults.logged[r.kind] {
 			continue

@@ -69,6 +69,8 @@ func (c *Core) handEvents() {
 	for i, e := range c.evs {
 		switch id := eventID(&e, i); {
 		case slices.Contains(unjoined, e.Player):
+		case c.causes.Skips(id) && c.causes.Halted(): // the leave waits for the fix that the world needs anyway
+			c.late = append(c.late, e)
 		case c.causes.Skips(id):
 			c.causes.Skipped[id] = cause.Detail{}
 		default:
@@ -143,6 +145,9 @@ func (c *Core) handAnswers() (answers []game.Answer) {
 		case !c.causes.Skips(id):
 			answers = append(answers, call.answer())
 			c.handAnswer(&call, id)
+			if c.lacksPlayers(&call) {
+				c.stranded = append(c.stranded, call.detail())
+			}
 		case id.Kind != cause.Arrival && call.status != callPanicked:
 			c.causes.Skipped[id] = call.detail()
 			call.fail()
@@ -170,7 +175,21 @@ func (c *Core) handAnswer(call *Call, id cause.ID) {
 	}
 }
 
-// detail describes an answer that the game does not get.
+// lacksPlayers reports whether an answer gives the game the data of a transfer after one of its players has gone, so
+// that the game cannot put it into their save.
+func (c *Core) lacksPlayers(call *Call) bool {
+	s := stage(&call.Call)
+	if s != StageArrive && (s != stageDone || call.status != callRefused) {
+		return false
+	}
+	x, _ := ParseTransfer(call.Request)
+	if s == StageArrive {
+		return len(c.arrival(&x).Players) < len(x.Players)
+	}
+	return slices.ContainsFunc(x.Players, func(t Traveler) bool { return c.presentOrLeaving(t.Number) == nil })
+}
+
+// detail describes an answer that the game does not get, or cannot use.
 func (call *Call) detail() cause.Detail {
 	result := "ok"
 	if call.status != callReplied {
@@ -211,8 +230,10 @@ func methodID(index int) cause.ID { return cause.ID{Kind: cause.Method, Number: 
 func (c *Core) halt() {
 	c.refuseOffers()
 	for i := range c.progress.Calls {
-		if call := &c.progress.Calls[i]; stage(&call.Call) == StageArrive && !call.answered() {
-			call.status, c.outboxChanged = callReplied, true // without its players, who would be locked in here
+		if call := &c.progress.Calls[i]; stage(&call.Call) == StageArrive && call.answered() {
+			if x, _ := ParseTransfer(call.Request); c.loadsSaves(&x) { // it seats its players when the game runs again
+				call.status, call.reply, c.outboxChanged = callWaiting, nil, true
+			}
 		}
 	}
 	c.arrivals.inbound = nil

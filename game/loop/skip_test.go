@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -87,7 +86,9 @@ func (f *farmRig) def() game.Def {
 		},
 		Leave: func(m *farm, t *tick, player uint32) {
 			t.Save(player, []byte("left"))
-			m.see("left %s", m.Names[player])
+			if m.see("left %s", m.Names[player]); m.Names[player] == "fragile" && f.broken.Load() {
+				panic("broken")
+			}
 		},
 		Input: structs.Input(func(m *farm, _ *tick, _ uint32, in tools) {
 			if in.Boom {
@@ -305,9 +306,7 @@ func TestLostDataIsLogged(t *testing.T) {
 			t.Fatal(r.Err)
 		}
 		wait(2)
-		calls := f.Info().Pending.Calls
-		_, err := f.Arrive(calls[len(calls)-1].Number, []journal.Join{f.who("t").Who})
-		ok(t, err)
+		f.arrive("t")
 		f.want(5)
 		f.wantLog("boom sword", "boom 5 gold", `from far; players [t]; data \"boom 9 gold\"`)
 		if i := f.Info(); !slices.Contains(a.texts(), `{"id":"7","error":"service shop failed"}`) ||

@@ -145,10 +145,14 @@ func (m *match) Step(t *game.Tick) {
 	if t.N >= m.release.Until {
 		m.release.Until = 0
 	}
-	if m.handleEvents(t) {
+	runs := m.handleEvents(t)
+	if runs {
 		m.advance(t)
 	}
 	m.layout.root.round(m.state, &m.writer.maps)
+	if !runs {
+		return // a player whose leave waits for a fix stays seated until then
+	}
 	if m.seats == nil {
 		m.seats = []seat{}
 	}

@@ -94,6 +94,10 @@ func (s *Service) arrive(ctx context.Context, m *host.Match, x *loop.Transfer, c
 		return i.Serial > x.Target.Serial && !slices.Contains(i.Unsettled, x.Target.Key)
 	})
 	return retry(ctx, func(error) bool { return true }, func() error {
+		// A world that has failed keeps the arrival for later, and must not take its players from where they are.
+		if i, err := m.AwaitTick(ctx, m.First+1); err != nil || i.Failure != "" {
+			return err
+		}
 		var players []journal.Join
 		for _, p := range x.Players {
 			players = append(players, p.Join())

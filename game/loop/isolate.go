@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,9 +21,7 @@ import (
 
 // faults is what a match remembers of panics of its game. Owned by the match's goroutine.
 type faults struct {
-	since   uint32         // first tick of the faultWindow that the following two are about
-	players map[uint32]int // ticks in which a player's input or commands have panicked, by number
-	printed int            // log lines
+	windowFaults
 
 	unlogged   int             // dropped events that the log has not mentioned
 	joinFailed bool            // the last join was skipped
@@ -29,10 +29,22 @@ type faults struct {
 	limited    time.Time       // when the log last said that the state is at a limit
 }
 
+// windowFaults is what has happened in the present faultWindow.
+type windowFaults struct {
+	since   uint32            // its first tick
+	runs    int               // that searches have spent
+	players map[uint32]int    // the share of those that a player's input and commands have caused, by number
+	recent  map[cause.ID]bool // sourceOf the input and commands that were dropped
+	printed int               // log lines
+}
+
+// sourceOf returns what the events of one kind from one player have in common.
+func sourceOf(id cause.ID) cause.ID { return cause.ID{Kind: id.Kind, Player: id.Player} }
+
 const (
 	faultWindow = 10 * time.Second
-	// maxFault is in how many ticks of a faultWindow one player may cause panics, each of which costs several ticks of
-	// CPU time. Nobody reaches it by clicking.
+	// maxFault is how many runs of a faultWindow one player may cause. Each costs a restore and a tick, and a command
+	// that panics takes one or two. Nobody reaches it by clicking.
 	maxFault = 100
 	// maxFaultLines bounds the log lines of a faultWindow, apart from those about something that is lost for good.
 	maxFaultLines = 10
@@ -77,8 +89,12 @@ func (m *Match) apply(rec *journal.Record) bool {
 		m.noteJoins(rec)
 		return true
 	}
+	if f := &m.faults; f.since == 0 || rec.Tick-f.since >= ticks(faultWindow, m.cfg.Hz) {
+		f.windowFaults = windowFaults{since: rec.Tick, players: map[uint32]int{}, recent: map[cause.ID]bool{}}
+	}
 	s := m.newSearch(rec)
 	skips, unexplained := s.isolate(err)
+	m.faults.runs += s.spent
 	if unexplained != nil {
 		return m.fail(s, unexplained)
 	}
@@ -121,11 +137,7 @@ func errorEvent(err error) string {
 // reportSkips logs and counts the events that the last tick has skipped, and blames their players. It returns their
 // number.
 func (m *Match) reportSkips(s *search, skips []cause.ID) (count int) {
-	f, c := &m.faults, m.core
-	if f.since == 0 || c.tick-f.since >= ticks(faultWindow, m.cfg.Hz) {
-		f.since, f.players, f.printed = c.tick, nil, 0
-	}
-	blamed := map[uint32]bool{}
+	c, caused := m.core, map[uint32]int{} // events, by player
 	for _, id := range skips {
 		detail, skipped := c.causes.Skipped[id]
 		if !skipped { // another one that is skipped had led to it
@@ -136,10 +148,16 @@ func (m *Match) reportSkips(s *search, skips []cause.ID) (count int) {
 		if id.Kind == cause.Join {
 			m.cfg.Stats.Unjoined.Add(1)
 		}
-		if id.Kind >= cause.Command && !errors.Is(s.why[id], errStateLimit) && !blamed[id.Player] {
-			blamed[id.Player] = true
-			m.blame(id.Player)
+		if id.Kind < cause.Command {
+			continue
 		}
+		m.faults.recent[sourceOf(id)] = true
+		if !s.untested[id] && !errors.Is(s.why[id], errStateLimit) {
+			caused[id.Player]++
+		}
+	}
+	for _, number := range slices.Sorted(maps.Keys(caused)) {
+		m.blame(number, max(1, s.spent*caused[number]/count))
 	}
 	m.cfg.Stats.Panics.Add(uint64(count))
 	return count
@@ -183,20 +201,17 @@ func (m *Match) faultLog(err error, always bool) *slog.Logger {
 	return m.cfg.Log
 }
 
-// blame counts a tick in which a player has caused a panic, and has them removed when there are too many.
-func (m *Match) blame(number uint32) {
+// blame counts the runs that a player has caused, and has them removed when there are too many.
+func (m *Match) blame(number uint32, runs int) {
 	p := m.core.find(number)
 	if p == nil {
 		return
-	}
-	if m.faults.players == nil {
-		m.faults.players = map[uint32]int{}
 	}
 	remove := m.Kick
 	if m.cfg.World { // which would keep them out after a fix
 		remove = m.Remove
 	}
-	if m.faults.players[number]++; m.faults.players[number] >= maxFault {
+	if m.faults.players[number] += runs; m.faults.players[number] >= maxFault {
 		_ = remove(p.who.ID, "your input caused repeated errors in the game") // if the inbox is full, the next time
 	}
 }

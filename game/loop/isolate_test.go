@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -17,7 +18,8 @@ func TestPanicCostsWhoCausedIt(t *testing.T) {
 		m, s, f := startFollowed(t, 0, func(c *Config) { c.Record = &file })
 		a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
 		sum := func() int32 { return slices.Concat(s.rows[1], []int32{0})[0] }
-		for i := range maxFault {
+		const attempts = maxFault / 2 // each takes two runs
+		for i := range attempts {
 			before := sum()
 			ok(t, m.Sample(a, Sample{Input: game.Input{Seq: uint32(i + 1), Axes: [4]int16{100}}}))
 			ok(t, m.Command(a, uint32(i+1), fmt.Append(nil, "say ", i)))
@@ -28,7 +30,7 @@ func TestPanicCostsWhoCausedIt(t *testing.T) {
 			}
 		}
 		wait(2)
-		if b.gone != GoneRemoved || !a.holds() || s.over != 0 || m.cfg.Stats.Panics.Load() != maxFault {
+		if b.gone != GoneRemoved || !a.holds() || s.over != 0 || m.cfg.Stats.Panics.Load() != attempts {
 			t.Errorf("b is gone as %v, outcome %v, %d panics", b.gone, s.over, m.cfg.Stats.Panics.Load())
 		}
 		back := &link{name: "b again"}
@@ -45,6 +47,70 @@ func TestPanicCostsWhoCausedIt(t *testing.T) {
 		again, err := NewCore(counterDef(nil), head)
 		ok(t, err)
 		ok(t, again.Replay(recs))
+	})
+}
+
+// crowd is a game on rows with 100 players, who all send input in every tick.
+type crowd struct {
+	*Match
+	t        *testing.T
+	links    []*link
+	restores atomic.Int32
+}
+
+func startCrowd(t *testing.T) *crowd {
+	c := &crowd{t: t}
+	c.Match, _ = startTest(t, func(cfg *Config) {
+		cfg.Game, cfg.Seats = counterDef(nil), 100
+		start := cfg.Game.New
+		cfg.Game.New = func(s game.Setup) (game.Match, error) { c.restores.Add(1); return start(s) }
+	})
+	for i := range 100 {
+		id := fmt.Sprint("p", i)
+		c.links = append(c.links, enter(t, c.Match, id, who(id)))
+	}
+	return c
+}
+
+// tick returns how often a tick is run again in which the first players' input panics.
+func (c *crowd) tick(panicking int) int32 {
+	for i, l := range c.links {
+		l.seat.Sample++
+		in := game.Input{Seq: l.seat.Sample, Axes: [4]int16{1}}
+		if i < panicking {
+			in.Buttons = btnPanic
+		}
+		ok(c.t, c.Sample(l, Sample{Input: in}))
+	}
+	before := c.restores.Load()
+	wait(1)
+	return c.restores.Load() - before
+}
+
+func TestSearchTriesTheLikelyEventsFirst(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := startCrowd(t)
+		ok(t, c.Command(c.links[70], 1, []byte("panic")))
+		command, first, again := c.tick(0), c.tick(1), c.tick(1)
+		if n := c.cfg.Stats.Panics.Load(); command != 2 || first > 17 || again != 2 || n != 3 {
+			t.Errorf("a command takes %d runs, input %d and then %d; %d events are dropped", command, first, again, n)
+		}
+	})
+}
+
+// The runs that a bug in everybody's input takes are bounded, and whoever is dropped untested is not blamed.
+func TestSearchesOfAWindowAreBounded(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := startCrowd(t)
+		c.tick(100)
+		for i := range 2 * maxFault {
+			if runs := c.tick(100 - i%2); runs != 2 {
+				t.Fatalf("tick %d takes %d runs", i, runs)
+			}
+		}
+		if i := c.Info(); i.Taken != 100 {
+			t.Errorf("%d players are left", i.Taken)
+		}
 	})
 }
 

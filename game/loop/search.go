@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"errors"
 	"runtime"
 	"runtime/debug"
@@ -14,8 +15,8 @@ import (
 // applies the record with some events skipped.
 //
 // A game on structs says which handler has panicked, so its event is skipped in the next run (attempt). A panic
-// anywhere else, and any in a game on rows, names no event. Then all events are skipped, and put back by halves for as
-// long as the tick succeeds (bisect).
+// anywhere else, and any in a game on rows, names no event. Then a group of events is skipped, the likeliest first, and
+// put back by halves for as long as the tick succeeds (bisect).
 type search struct {
 	m      *Match
 	rec    *journal.Record
@@ -24,6 +25,10 @@ type search struct {
 	why    map[cause.ID]error // for each event that a run has skipped
 	runs   int                // that are left before the search settles for less precision
 	broken error              // the state cannot be restored
+
+	spent    int               // runs
+	untested map[cause.ID]bool // events that are skipped only because the runs were used up
+	applied  []cause.ID        // that the last run has skipped, if it has succeeded
 }
 
 const (
@@ -32,14 +37,20 @@ const (
 	// the same line as its first. So 1,000 timers with one bug cost a few runs.
 	exactRuns = 8
 
-	// A search has as many runs as restore searchBytes, within these bounds.
+	// A search has as many runs as restore searchBytes, within these bounds. It has minRuns once the searches of a
+	// faultWindow have spent windowRuns.
 	minRuns, maxRuns = 32, 1024
 	searchBytes      = 256 << 20
+	windowRuns       = 256
 )
 
 func (m *Match) newSearch(rec *journal.Record) *search {
-	return &search{m: m, rec: rec, events: rec.Events, size: m.size, why: map[cause.ID]error{},
-		runs: min(max(searchBytes/max(1, len(m.before)), minRuns), maxRuns)}
+	s := &search{m: m, rec: rec, events: rec.Events, size: m.size, why: map[cause.ID]error{},
+		untested: map[cause.ID]bool{}, runs: minRuns}
+	if m.faults.runs < windowRuns {
+		s.runs = min(max(searchBytes/max(1, len(m.before)), minRuns), maxRuns)
+	}
+	return s
 }
 
 // isolate follows a run without skips that has failed. It leaves the tick applied, and returns the events that it has
@@ -58,16 +69,27 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 	suspects := slices.Compact(slices.SortedFunc(slices.Values(s.m.core.causes.Seen), cause.Compare))
 	// Which refusals a tick has depends on its other events, so each attempt finds them anew.
 	known := slices.DeleteFunc(skips, func(id cause.ID) bool { return id.Kind == cause.Refusal })
-	// A game may panic because it is spared a leave or a join, so those are skipped last.
-	tried := 0
-	for _, lowest := range []cause.Kind{cause.Arrival, cause.Join, cause.Leave} {
-		from, _ := slices.BinarySearchFunc(suspects, cause.ID{Kind: lowest}, cause.Compare)
-		if group := suspects[from:]; len(group) > tried {
-			tried = len(group)
-			if _, failed := s.attempt(slices.Concat(known, group)); failed == nil {
-				return s.bisect(known, group, err)
-			}
+	var tried []cause.ID
+	for i, takes := range []func(cause.ID) bool{
+		func(id cause.ID) bool { return s.m.faults.recent[sourceOf(id)] },
+		func(id cause.ID) bool { return id.Kind == cause.Command },
+		// A game may panic because it is spared a leave or a join, so those are skipped last.
+		func(id cause.ID) bool { return id.Kind >= cause.Arrival },
+		func(id cause.ID) bool { return id.Kind >= cause.Join },
+		func(cause.ID) bool { return true },
+	} {
+		group := slices.DeleteFunc(slices.Clone(suspects), func(id cause.ID) bool { return !takes(id) })
+		if len(group) == 0 || slices.Equal(group, tried) {
+			continue
 		}
+		tried = group
+		if _, failed := s.attempt(slices.Concat(known, group)); failed != nil {
+			continue
+		}
+		if i == 0 && group[0].Kind == cause.Input && s.m.faults.runs >= windowRuns {
+			s.runs = 0 // input comes in every tick, and costs the least to drop
+		}
+		return s.bisect(known, group, err)
 	}
 	return nil, err
 }
@@ -76,24 +98,27 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 // most valuable ones are put back first. why is the error that they are suspected of.
 func (s *search) bisect(known, suspects []cause.ID, why error) ([]cause.ID, error) {
 	var guilty []cause.ID
-	var try func(from, to int)
-	try = func(from, to int) { // those after to are still skipped
-		err := why
-		if s.runs > 0 && to-from < len(suspects) {
-			_, err = s.attempt(slices.Concat(known, guilty, suspects[to:]))
-		}
-		switch {
-		case err == nil:
-		case to-from > 1 && s.runs > 0:
-			try(from, (from+to)/2)
-			try((from+to)/2, to)
-		default:
-			for _, id := range suspects[from:to] {
-				guilty, s.why[id] = append(guilty, id), err
+	// try puts some back while those after them are still skipped. err is how that fails, if it is known.
+	var try func(from, to int, err error)
+	try = func(from, to int, err error) {
+		if err == nil && s.runs > 0 {
+			if _, err = s.attempt(slices.Concat(known, guilty, suspects[to:])); err == nil {
+				return
 			}
 		}
+		if to-from == 1 || s.runs <= 0 {
+			for _, id := range suspects[from:to] {
+				guilty, s.why[id], s.untested[id] = append(guilty, id), cmp.Or(err, why), err == nil || to-from > 1
+			}
+			return
+		}
+		half, before := (from+to)/2, len(guilty)
+		if try(from, half, nil); len(guilty) > before {
+			err = nil
+		}
+		try(half, to, err)
 	}
-	try(0, len(suspects))
+	try(0, len(suspects), why)
 	// An event may have failed only for lack of another one that was put back after it.
 	for i := 0; i < len(guilty) && len(guilty) > 1 && s.runs > 0; {
 		others := slices.Concat(guilty[:i], guilty[i+1:])
@@ -109,8 +134,15 @@ func (s *search) bisect(known, suspects []cause.ID, why error) ([]cause.ID, erro
 // attempt runs the tick without some events, and without those whose handlers then panic. It returns them all. The
 // error is one that names no event.
 func (s *search) attempt(skips []cause.ID) ([]cause.ID, error) {
+	if s.applied != nil && slices.Equal(skips, s.applied) {
+		return skips, nil
+	}
+	s.applied = nil
 	for found := 0; ; found++ {
 		culprits, err := s.run(skips, found >= exactRuns || s.runs <= 0)
+		if err == nil {
+			s.applied = skips
+		}
 		if len(culprits) == 0 || s.runs < -maxRuns {
 			return skips, err
 		}
@@ -130,7 +162,7 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 	if s.broken != nil {
 		return nil, s.broken
 	}
-	s.runs--
+	s.runs, s.spent = s.runs-1, s.spent+1
 	m.size = s.size
 	s.rec.Events = append(skipEvents(skips, m.faults.joinFailed), s.events...)
 	var first *panicError

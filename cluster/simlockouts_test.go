@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -295,6 +296,21 @@ func TestSimUnloadableWorldShows(t *testing.T) {
 	})
 }
 
+// hold gives a world the save of a player who never takes a seat.
+func (w *realmWorld) hold(player, world string) {
+	for _, n := range w.alive() {
+		m := n.Node.host.Get(world)
+		if m == nil {
+			continue
+		}
+		a := loop.Attach{Who: journal.Join{ID: player}}
+		if err := n.Node.progress.Admit(context.Background(), m.Match, &a); err == nil && a.Who.Lease != 0 {
+			return
+		}
+	}
+	w.fail("%s is not admitted", player)
+}
+
 // The operator frees the saves of a world that cannot be loaded. After the rollback, no gold is lost or doubled.
 func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
 	for name, crash := range map[string]bool{"stop": false, "crash": true} {
@@ -310,6 +326,7 @@ func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
 				if status, got := release(""); status != http.StatusConflict {
 					w.fail("while the world runs: %d %v", status, got)
 				}
+				w.hold("gb", id)
 				bad := fragileRealm(false)
 				bad.Def.Version = 2
 				if w.games = []game.Def{bad.Game()}; crash {
@@ -322,10 +339,14 @@ func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
 				if status, got := release(""); crash && w.single && status != http.StatusConflict {
 					w.fail("with ticks to replay: %d %v", status, got)
 				}
-				if status, got := release("?drop_ticks=true"); status != http.StatusOK || got["saves"] != 1.0 {
-					w.fail("release: %d %v", status, got)
+				w.wantStopped(id, "unloadable", "cannot be loaded")
+				for range 2 { // a repeat still has the save of a player whom only the dropped ticks had
+					if status, got := release("?drop_ticks=true"); status != http.StatusOK || got["saves"] == 0.0 {
+						w.fail("release: %d %v", status, got)
+					}
 				}
 				w.wantStopped(id, "unloadable", "cannot be loaded")
+				w.stay("gb", "realm", "east")
 				<-w.tryWorld("ga", "south", 3*time.Second)
 				save, err := ReadSave[purse](context.Background(), w.anyNode(w.rng).Node, "ga", "realm")
 				if err != nil || save.Gold < 10 {

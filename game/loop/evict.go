@@ -10,9 +10,10 @@ import (
 
 // Evict removes the players from the stored state of a world, as a world that fails does, but runs no game code. It
 // returns the state one tick later, in which the game's part is unchanged, and the saves that the world has to return.
-// The game gets the leaves when the world continues, and with revived also game.Tick.Revived. Errors are about a
-// malformed state.
-func Evict(head journal.Header, state []byte, revived bool) (evicted []byte, saves []Save, err error) {
+// Those include the saves of later, who joined after that state, as they brought them. The game gets the leaves when
+// the world continues, and with revived also game.Tick.Revived. Errors are about a malformed state.
+func Evict(head journal.Header, state []byte, later []journal.Join,
+	revived bool) (evicted []byte, saves []Save, err error) {
 	c := &Core{head: head, def: opaqueGame}
 	if err := c.Load(state); err != nil {
 		return nil, nil, err
@@ -21,6 +22,9 @@ func Evict(head journal.Header, state []byte, revived bool) (evicted []byte, sav
 	err = c.Apply(&journal.Record{Tick: c.tick + 1, Events: skipEvents([]cause.ID{{Kind: cause.Halt}}, false)})
 	if err != nil {
 		return nil, nil, err
+	}
+	for _, who := range later {
+		c.queueSave(&player{who: who})
 	}
 	return c.Save(), c.progress.Saves, nil
 }

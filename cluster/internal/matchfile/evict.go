@@ -28,22 +28,23 @@ func (f *File) Evict(dropTicks bool) ([]loop.Save, error) {
 	if acted && !dropTicks {
 		return nil, ErrRecords
 	}
-	fromCheckpoint := f.FencingToken != 0 && (f.Status == Running || f.Status == GivenUp)
-	state, saves, err := loop.Evict(f.Header, f.State, acted || fromCheckpoint)
-	if err != nil {
-		return nil, Unloadable{err}
-	}
-	for _, r := range f.Records { // who has joined since gets the save back as they brought it
+	var later []journal.Join
+	for _, r := range f.Records {
 		for _, e := range r.Events {
 			if e.Kind == game.EventJoin && e.Join.Lease != 0 {
-				saves = append(saves, loop.Save{ID: e.Join.ID, Lease: e.Join.Lease, Tick: f.Tick, Data: e.Join.Save})
+				later = append(later, e.Join)
 			}
 		}
 	}
-	if f.Status != Sleeping {
-		f.Status, f.Time, f.Wake = Sleeping, time.Now(), time.Now()
+	fromCheckpoint := f.FencingToken != 0 && (f.Status == Running || f.Status == GivenUp)
+	state, saves, err := loop.Evict(f.Header, f.State, later, acted || fromCheckpoint)
+	if err != nil {
+		return nil, Unloadable{err}
 	}
-	f.State, f.Tick, f.Records = state, f.Tick+1, nil
+	if f.Status != Sleeping {
+		f.Status, f.Time = Sleeping, time.Now()
+	}
+	f.State, f.Tick, f.Records, f.Wake = state, f.Tick+1, nil, time.Now()
 	f.Match.Tick, f.Match.Players, f.Match.Online, f.Match.Roster = f.Tick, 0, 0, nil
 	return saves, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -11,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -73,18 +75,59 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	return found, err
 }
 
-// Release writes the pending saves of a world that does not run and whose stored state has no seats, and ends their
-// leases. s may be nil.
-func (s *Service) Release(ctx context.Context, world *loop.Info) error {
-	for _, x := range world.Pending.Saves {
+// Release frees all saves that a world holds which does not run, and returns their number. evict must remove the seats
+// from its stored state, and return that state's pending saves. s may be nil.
+func (s *Service) Release(ctx context.Context, world string, def game.Def,
+	evict func() (*loop.Info, error)) (count int, err error) {
+	// The state lacks the leases of players who never got a seat in it. Any that is given after evict may be in use.
+	held, err := s.heldBy(ctx, world, host.SaveName(def))
+	if err != nil {
+		return 0, err
+	}
+	owed, err := evict()
+	if err != nil {
+		return 0, err
+	}
+	var writes []write
+	for _, x := range owed.Pending.Saves {
 		if s == nil {
-			return errDown
+			return 0, errDown
 		}
-		if err := s.apply(ctx, s.saveWrite(world, x)); err != nil {
-			return err
+		writes = append(writes, s.saveWrite(owed, x))
+		held = slices.DeleteFunc(held, func(in flushRequest) bool { return in.Lease.Lease == int64(x.Lease) })
+	}
+	for _, in := range held {
+		writes = append(writes, release(in))
+	}
+	for _, w := range writes {
+		if err := s.apply(ctx, w); err != nil {
+			return 0, err
 		}
 	}
-	return nil
+	return len(writes), nil
+}
+
+// heldBy returns the leases that the store has for a world, once no spool has a write for them. s may be nil.
+func (s *Service) heldBy(ctx context.Context, world, save string) (held []flushRequest, err error) {
+	if s == nil {
+		return nil, nil
+	}
+	var leases map[string]int64
+	err = s.attempt(ctx, maxTimeout, func(ctx context.Context) (err error) {
+		leases, err = s.db.HeldBy(ctx, world, save)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, player := range slices.Sorted(maps.Keys(leases)) {
+		in := flushRequest{Lease: store.Lease{Match: world, Lease: leases[player]}, Player: player, Game: save}
+		if _, err := s.flushNodes(ctx, in); err != nil {
+			return nil, err
+		}
+		held = append(held, in)
+	}
+	return held, nil
 }
 
 // evictHolders brings the stored save of a player who enters a world up to date, and takes them out of other matches

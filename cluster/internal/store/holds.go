@@ -58,6 +58,18 @@ func (c *conn) saveHeld(row saveRow, x *Save) Outcome {
 	return outcome
 }
 
+// HeldBy returns the leases of the saves of a game that a world holds, by player. It reads the whole table.
+func (s *Store) HeldBy(ctx context.Context, world, game string) (leases map[string]int64, err error) {
+	err = s.view(ctx, func(c *conn) {
+		var player string
+		var lease int64
+		leases = map[string]int64{}
+		c.each(`SELECT player, lease FROM overtime_saves WHERE match_id = $1 AND game = $2`, []any{world, game},
+			[]any{&player, &lease}, func() { leases[player] = lease })
+	})
+	return leases, err
+}
+
 // holdsAnySave reports whether a world holds one of a player's saves.
 func (c *conn) holdsAnySave(owner string) (held bool) {
 	var match string

@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 func errConflict(detail string) error {
@@ -47,13 +48,11 @@ func (s *Service) release(c *admin.Call, in releaseIn) (releasedSaves, error) {
 	if live && !s.cfg.Router.Sleeps(c, in.ID) || x.Problem == nil && s.shown(c, x.Match).Failure == "" {
 		return releasedSaves{}, errRuns
 	}
-	s.cfg.Host.ForgetStopped(c, in.ID)
-	owed, err := s.cfg.Durable.Evict(c, in.ID, def.Version, in.DropTicks == "true")
+	count, err := s.cfg.Progress.Release(c, in.ID, def, func() (*loop.Info, error) {
+		return s.cfg.Durable.Evict(c, in.ID, def.Version, in.DropTicks == "true")
+	})
 	if errors.Is(err, matchfile.ErrRecords) {
 		err = errConflict(err.Error() + ": start a version that loads it, or give them up with drop_ticks=true")
-	}
-	if err == nil {
-		err = s.cfg.Progress.Release(c, owed)
 	}
 	ctx, cancel := context.WithTimeout(c, peers.CallTime)
 	defer cancel()
@@ -61,8 +60,8 @@ func (s *Service) release(c *admin.Call, in releaseIn) (releasedSaves, error) {
 	if err != nil {
 		return releasedSaves{}, problemOf(err)
 	}
-	s.cfg.Log.Warn("saves released from a world that does not run", "match", in.ID, "saves", len(owed.Pending.Saves))
-	return releasedSaves{len(owed.Pending.Saves)}, nil
+	s.cfg.Log.Warn("saves released from a world that does not run", "match", in.ID, "saves", count)
+	return releasedSaves{count}, nil
 }
 
 // shown returns a stored world as lists show it.

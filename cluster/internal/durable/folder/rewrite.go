@@ -22,6 +22,9 @@ func (s *Store) Rewrite(ctx context.Context, id string, change storage.Change) e
 		return err
 	}
 	f, err := s.rewrite(ctx, id, z, change)
+	if err == nil { // together with z.problem, and before the world can fail again
+		s.cfg.Host.ForgetStopped(ctx, id)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil {

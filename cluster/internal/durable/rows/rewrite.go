@@ -47,10 +47,11 @@ func (s *Store) Rewrite(ctx context.Context, id string, change storage.Change) e
 			return err
 		}, nil)
 	}
-	if err == nil && !written {
-		return admin.ErrBusy
+	if err != nil || !written {
+		return cmp.Or(err, admin.ErrBusy)
 	}
-	return err
+	s.cfg.Host.ForgetStopped(ctx, id)
+	return nil
 }
 
 // rewritten returns the write of a changed world whose row has been seized.

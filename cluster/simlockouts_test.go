@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -294,6 +295,53 @@ func TestSimUnloadableWorldShows(t *testing.T) {
 		time.Sleep(lockout.Recently + time.Minute)
 		w.wantProblems()
 	})
+}
+
+// A node that cannot load a world says so until it is replaced, or another one has run the world, however briefly.
+func TestSimUnloadableWorldIsForgotten(t *testing.T) {
+	for name, replace := range map[string]bool{"replaced": true, "woken": false} {
+		t.Run(name, func(t *testing.T) {
+			seeds(t, 1, func(sim *simWorld) {
+				w := sim.openRealm(false, false)
+				var broken atomic.Bool
+				def := realmRules(false).Game()
+				start := def.New
+				def.New = func(s game.Setup) (game.Match, error) {
+					if s.Name != "" && broken.Load() {
+						return nil, errors.New("a bad node")
+					}
+					return start(s)
+				}
+				w.games = []game.Def{def}
+				w.grow(3)
+				id := w.found("north", 1)
+				w.untilAllSleep()
+				noters := func() []*simNode {
+					return slices.DeleteFunc(w.alive(), func(n *simNode) bool { return len(n.Node.host.Stopped()) == 0 })
+				}
+				broken.Store(true)
+				for _, n := range w.alive() {
+					_, _ = n.Node.router.Running(context.Background(), id)
+				}
+				broken.Store(false)
+				if len(noters()) == 0 {
+					w.fail("no node has noted the world")
+				}
+				if replace {
+					if len(noters()) > 1 {
+						w.fail("%d nodes have noted what one has failed at", len(noters()))
+					}
+					w.boot(w.crash(noters()...)[0])
+				} else {
+					w.wantWorld("north", id, 1)
+				}
+				time.Sleep(20 * time.Second)
+				if len(noters()) > 0 {
+					w.fail("the world is still noted: %+v", noters()[0].Node.host.Stopped())
+				}
+			})
+		})
+	}
 }
 
 // hold gives a world the save of a player who never takes a seat.

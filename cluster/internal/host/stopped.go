@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -48,7 +49,8 @@ type Stop struct {
 	Game, Name string `json:"-"`
 	Saves      int    `json:"-"` // seats of a world with saves, as it was last stored
 
-	due time.Time // of the next recheck
+	due   time.Time // of the next recheck
+	epoch uint32    // of an unloadable match: the last one in which it has run
 }
 
 // Text completes a sentence about the match.
@@ -138,6 +140,8 @@ func (h *Host) NoteUnloadable(id string, m admin.Match, why string) {
 	if def, err := h.cfg.Games.Find(m.Game); m.World && (err != nil || def.Saves) {
 		x.Saves = m.Players
 	}
+	rec, _ := h.cfg.Router.Record(id)
+	x.epoch = max(m.Epoch, rec.Epoch)
 	h.stopped.note(x)
 }
 
@@ -182,6 +186,8 @@ func (h *Host) recovered(x Stop) bool {
 	defer cancel()
 	if x.Reason == StopFailed {
 		_, _ = h.cfg.Router.Running(ctx, x.Match) // it wakes the world
+	} else if rec, ok := h.cfg.Router.Record(x.Match); ok && rec.State == directory.Ended && rec.Epoch > x.epoch {
+		return true // it has run since, and sleeps again
 	}
 	if m := h.Get(x.Match); m != nil {
 		i, err := m.AwaitTick(ctx, m.First+1)

@@ -143,7 +143,7 @@ func (s *Store) upgrader() func() {
 					for _, row := range slices.DeleteFunc(list, func(x store.Match) bool { return failed[x.ID] }) {
 						if why, ok := errors.AsType[matchfile.Unloadable](s.upgrade(row.ID)); ok {
 							failed[row.ID] = true
-							s.cfg.Host.NoteUnloadable(row.ID, summaryOf(&row), why.Error())
+							s.noteUnloadable(&row, why)
 							s.cfg.Log.Error("cannot upgrade a sleeping match: it keeps its version", "match", row.ID,
 								"err", why)
 						}

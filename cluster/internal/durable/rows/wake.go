@@ -151,7 +151,8 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 		node, err = s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
 	}
 	if _, unknown := s.cfg.Host.Games().Find(row.Game); err != nil && unknown != nil {
-		return rec, s.unloadable(row, unknown.Error())
+		s.noteUnloadable(row, unknown)
+		return rec, routing.UnloadableError(unknown.Error())
 	}
 	if err != nil {
 		return rec, peers.Unavailable("the match sleeps, and no node can take it: %v", err)
@@ -168,7 +169,7 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 	case err != nil:
 		return rec, err
 	case got.Unloadable != "":
-		return rec, s.unloadable(row, got.Unloadable)
+		return rec, routing.UnloadableError(got.Unloadable)
 	case len(recs) == 0:
 		return rec, errClaimed
 	}
@@ -177,10 +178,12 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 	return rec, nil
 }
 
-// unloadable tells the host why a match cannot be loaded, and returns the error for that.
-func (s *Store) unloadable(row *store.Match, why string) error {
-	s.cfg.Host.NoteUnloadable(row.ID, summaryOf(row), why)
-	return routing.UnloadableError(why)
+// noteUnloadable tells the host why this node cannot load a match. No other node notes that, so that the note goes with
+// the program that it is about.
+func (s *Store) noteUnloadable(row *store.Match, why error) {
+	m := summaryOf(row)
+	m.Epoch = max(m.Epoch, row.Term)
+	s.cfg.Host.NoteUnloadable(row.ID, m, why.Error())
 }
 
 func (s *Store) handleContinue(ctx context.Context, _ string, in continueRequest) (out continueResponse, _ error) {
@@ -209,7 +212,7 @@ func (s *Store) handleContinue(ctx context.Context, _ string, in continueRequest
 
 // claim loads a match, claims its row, and continues it here. The load comes first, so that a node which cannot do it
 // leaves the row alone.
-func (s *Store) claim(ctx context.Context, in continueRequest) error {
+func (s *Store) claim(ctx context.Context, in continueRequest) (err error) {
 	if err := s.cfg.Sleep.MayWake(in.Match); err != nil {
 		return err
 	}
@@ -217,6 +220,11 @@ func (s *Store) claim(ctx context.Context, in continueRequest) error {
 	if err != nil {
 		return err
 	}
+	defer func() {
+		if why, ok := errors.AsType[matchfile.Unloadable](err); ok {
+			s.noteUnloadable(row, why)
+		}
+	}()
 	last, runs := s.lastEpoch(row)
 	if runs || !row.Asleep && row.Due != in.Due || s.cfg.Host.Get(row.ID) != nil && row.Asleep {
 		return errClaimed

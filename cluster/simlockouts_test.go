@@ -111,9 +111,11 @@ func (w *realmWorld) wantStopped(id, reason, why string) {
 	count := 0
 	for _, n := range w.alive() {
 		count += operator{n.Node, n.Node.host}.Counters().Stopped[reason]
-		for _, path := range []string{"/v1/worlds", "/v1/worlds/" + id, "/v1/matches"} {
+		for _, path := range []string{"/v1/worlds", "/v1/worlds/" + id, "/v1/matches", "/v1/matches?state=running"} {
 			_, got := w.call(n, "GET", path, "", "")
-			if text := fmt.Sprint(got); strings.Count(text, "state:failed") != 1 || !strings.Contains(text, why) {
+			text := fmt.Sprint(got)
+			if strings.Count(text, "failure:") != 1 || !strings.Contains(text, why) ||
+				strings.Contains(text, "state:failed") || strings.Contains(text, "state:ended") {
 				w.fail("%s on %s: %s", path, n.name, text)
 			}
 		}

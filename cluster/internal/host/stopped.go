@@ -61,8 +61,12 @@ func (x Stop) Text() string {
 	return "has failed in its game code: " + x.Detail
 }
 
+// show adds no value to Match.State, because clients that were generated from a release's API reject unknown ones.
 func (x Stop) show(m *admin.Match) {
-	m.State, m.Outcome, m.Online, m.Failure = "failed", "", 0, "the match "+x.Text()
+	if m.Outcome != "" { // of the loop, while the world goes on
+		m.State, m.Outcome = loop.Running.String(), ""
+	}
+	m.Online, m.Failure = 0, "the match "+x.Text()
 	m.Protected, m.Unprotected = false, m.Failure
 }
 
@@ -218,7 +222,7 @@ func (h *Host) handleStopped(_ context.Context, _ string, ids []string) ([]Stop,
 	}), nil
 }
 
-// ShowStopped gives the matches of a list that any node knows not to run the state "failed".
+// ShowStopped sets the Failure of the matches of a list that any node knows not to run.
 func (h *Host) ShowStopped(ctx context.Context, list []admin.Match) {
 	var ids []string
 	at := map[string]int{}

@@ -45,7 +45,8 @@ export interface Participant {
 export interface Match {
   match_id: string;
   game: string;
-  state: 'waiting' | 'running' | 'ended' | 'failed';
+  state: 'waiting' | 'running' | 'ended';
+  failure?: string;
   paused: boolean;
   epoch: number;
   tick: number;

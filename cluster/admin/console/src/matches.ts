@@ -37,7 +37,7 @@ function newer(a: Match, b: Match): number {
 function found(m: Match, words: readonly string[]): boolean {
   if (words.length === 0) return true;
   const labels = Object.entries(m.labels ?? {}).map(([k, v]) => `${k}=${v}`);
-  const all = [m.match_id, m.game, m.owner, m.state, ...labels].join(' ').toLowerCase();
+  const all = [m.match_id, m.game, m.owner, m.failure ? 'failed' : m.state, ...labels].join(' ').toLowerCase();
   return words.every((w) => all.includes(w));
 }
 
@@ -52,7 +52,7 @@ const ENDS: Record<string, [text: string, kind: string]> = {
 /** How a match stands, in a word or two. */
 export function state(m: Match): [text: string, kind: string] {
   if (m.outcome) return ENDS[m.outcome] ?? [m.outcome, ''];
-  if (m.state === 'failed') return ['failed', 'bad'];
+  if (m.failure) return ['failed', 'bad'];
   if (m.paused) return ['paused', 'warn'];
   if (m.state === 'ended') return ['round over', 'dim'];
   return m.state === 'waiting' ? ['waiting', 'dim'] : ['running', 'good'];

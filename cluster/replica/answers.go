@@ -92,7 +92,12 @@ func (s *Source) need(r *receiver, m *Message) (err error) {
 			s.cfg.Stats.Upgrades.Add(1)
 		}
 	case WantDiff:
-		if !s.inexact {
+		switch {
+		case s.inexact:
+		case m.Hash == 0 && m.Tick <= s.skipped: // a release before journal.EventSkip could not apply the tick
+			s.inexact = true
+			s.cfg.Stats.Upgrades.Add(1)
+		default:
 			s.inexact = true
 			s.cfg.Stats.Divergences.Add(1)
 			want, _ := s.history.At(m.Tick)

@@ -127,7 +127,7 @@ func (c *Core) loadOutbox(r *reader) {
 		c.arrivals = r.arrivals()
 	}
 	for n &^= withArrivals; n > 0 && !r.bad; n-- {
-		e := Emitted{r.u32(), int(r.u8()), string(r.bytes()), slices.Clone(r.bytes())}
+		e := Emitted{r.u32(), int(r.u8()), string(r.bytes()), slices.Clone(r.bytes()), c.arrivals.timeline()}
 		if last := len(p.Events) - 1; last >= 0 && p.Events[last].Tick == e.Tick {
 			e.Index = p.Events[last].Index + 1 // only its low byte is stored
 		}

@@ -13,6 +13,9 @@ type Emitted struct {
 	Index int // among the events of its tick, from 0
 	Name  string
 	Data  []byte // JSON or nil; must not be changed
+
+	// Timeline is 0 until a world is put back, and rises whenever it is, because its ticks then come again.
+	Timeline uint32
 }
 
 // How many events a core keeps. Older ones give way.
@@ -51,7 +54,7 @@ func (h host) Emit(name string, data []byte) {
 			}
 			*list = slices.Delete(*list, 0, 1)
 		}
-		*list = append(*list, Emitted{c.tick, index, name, slices.Clone(data)})
+		*list = append(*list, Emitted{c.tick, index, name, slices.Clone(data), c.arrivals.timeline()})
 		c.outboxChanged = c.head.Outbox
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -14,18 +15,22 @@ import (
 // its receipts, and the numbers that it has used up.
 
 // Vacate removes all players. The game learns of that in the next tick, which runs at once if step is set, also in a
-// paused match. A panic of the game is not recovered. The journal that follows must begin with a checkpoint.
+// paused match. Answers and arrivals keep waiting, and held commands and admin events are dropped. A panic of the game
+// is not recovered. The journal that follows must begin with a checkpoint.
 func (c *Core) Vacate(step bool) error {
 	for _, p := range c.players {
 		c.late = append(c.late, game.Event{Kind: game.EventLeave, Player: p.number})
 	}
 	c.parting, c.players, c.savedFor = append(c.parting, c.players...), nil, 0
+	c.kept = slices.DeleteFunc(c.kept, fromOutside)
 	if !step || len(c.late)+len(c.parting)+len(c.kept) == 0 {
 		return nil
 	}
-	defer func(paused bool) { c.paused = paused }(c.paused)
-	c.paused = false
-	return c.Apply(&journal.Record{Tick: c.tick + 1})
+	rec := &journal.Record{Tick: c.tick + 1, Void: true}
+	if c.paused { // so that its timers keep waiting too
+		rec.Events = skipEvents([]cause.ID{{Kind: cause.Farewell}}, false)
+	}
+	return c.Apply(rec)
 }
 
 // Replace makes an earlier state of a world, after Vacate, the successor of the present one, and runs no game code.
@@ -62,8 +67,27 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	g.Pending = Pending{Rounds: now.progress.Rounds, Saves: now.progress.Saves,
 		Calls: append(givenUp(g.Calls, now.progress.Calls), now.progress.Calls...)}
 	g.lastCall, c.arrivals = max(g.lastCall, now.progress.lastCall), now.arrivals
+	c.arrivals.setTimeline(max(c.arrivals.timeline()+1, head.Epoch)) // the epoch rises even if the state is lost
 	c.redate()
 	return now.progress.Events, nil
+}
+
+// timelineKey is that of the receipt whose serial is Emitted.Timeline. The saved state has no other room for it that
+// v0.4.0 would keep. It is the first receipt, and is never settled and so never dropped.
+const timelineKey = "timeline"
+
+func (a *arrivals) timeline() uint32 {
+	if len(a.receipts) == 0 || a.receipts[0].key != timelineKey {
+		return 0
+	}
+	return a.receipts[0].serial
+}
+
+func (a *arrivals) setTimeline(n uint32) {
+	if a.timeline() == 0 {
+		a.receipts = slices.Insert(a.receipts, 0, receipt{key: timelineKey, lasting: true})
+	}
+	a.receipts[0].serial, a.serial = n, max(a.serial, 1) // else no receipt is saved
 }
 
 // givenUp returns the calls of an earlier state, each with an answer, so that none runs again. It leaves out those that

@@ -161,3 +161,46 @@ func TestReplaceUsesNoRoundNumberTwice(t *testing.T) {
 		t.Errorf("round %d follows, after three have been counted", w.round)
 	}
 }
+
+func TestVacateGivesAPausedWorldOnlyLeaves(t *testing.T) {
+	now := newTimeline(t)
+	now.join("ada", 1)
+	now.tell("buy slow")
+	now.step(journal.Event{Kind: journal.EventPause, Number: 1})
+	now.step(journal.Event{Kind: journal.EventOffer, Number: 1, Data: gift("first", 0).Append(nil)})
+	earlier := now.fork()
+	now.answer([]byte("yes"))
+	now.step(journal.Event{Kind: journal.EventOffer, Number: 1, Data: gift("second", 0).Append(nil)})
+	now.join("bo", 2)
+	now.step(journal.Event{Kind: game.EventCommand, Player: 1, Data: []byte("buy held")})
+	ok(t, earlier.Vacate(true))
+	ok(t, now.Vacate(true))
+	now.want("the replaced state has seen", now.world.(*keeper).seen, "left 1")
+
+	w, _ := earlier.replace(now)
+	w.want("calls that run", w.unanswered(), "farewell")
+	if len(w.progress.Saves) != 2 || !w.paused {
+		t.Errorf("paused %v, with the saves %+v", w.paused, w.progress.Saves)
+	}
+	w.step(journal.Event{Kind: journal.EventPause})
+	w.want("the restored state has seen", w.world.(*keeper).seen, "left 1", "slow: yes", "got first[] from home",
+		"got second[] from home")
+}
+
+func TestReplaceBeginsATimeline(t *testing.T) {
+	now := newTimeline(t)
+	start := now.fork()
+	for want := range uint32(3) {
+		now.join("ada", 0)
+		now.tell("emit ripe")
+		for _, w := range []timeline{now, now.fork()} {
+			if events := w.progress.Events; len(events) != 1 || events[0].Timeline != want {
+				t.Fatalf("events %+v, want the timeline %d", events, want)
+			}
+		}
+		var undelivered []Emitted
+		if now, undelivered = start.fork().replace(now); undelivered[0].Timeline != want {
+			t.Fatalf("undelivered events %+v, want the timeline %d", undelivered, want)
+		}
+	}
+}

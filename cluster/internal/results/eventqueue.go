@@ -1,6 +1,7 @@
 package results
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -25,6 +26,9 @@ type Event struct {
 func NewEvent(match, game string, e loop.Emitted) Event {
 	castagnoli := crc32.MakeTable(crc32.Castagnoli)
 	sum := crc32.Update(crc32.Checksum([]byte(e.Name), castagnoli), castagnoli, e.Data)
+	if e.Timeline != 0 { // other events have the ids that v0.4.0 gives them
+		sum = crc32.Update(sum, castagnoli, binary.LittleEndian.AppendUint32(nil, e.Timeline))
+	}
 	return Event{
 		ID:   fmt.Sprintf("event-%s-%d-%d-%08x", match, e.Tick, e.Index, sum),
 		Type: "event", Match: match, Game: game, Tick: e.Tick, Name: e.Name, Data: e.Data,

@@ -111,6 +111,20 @@ func TestSeldomVisitedWorldKeepsTheVisitBefore(t *testing.T) {
 	}
 }
 
+func TestReleasesLeaveTheStateBeforeTheLastVisit(t *testing.T) {
+	w := newWorld(t, 1000, 1)
+	w.add(Version, DefaultSpan)
+	before := w.add(Periodic, DefaultSpan)
+	for range 2 * maxMarked {
+		w.now = w.now.Add(DefaultSpan)
+		w.add(Version, DefaultSpan)
+	}
+	w.add(Periodic, DefaultSpan) // somebody finds the damage
+	if got := w.entries(); len(got) != 4 || got[3].Number != before.Number {
+		t.Errorf("kept %v", got)
+	}
+}
+
 func TestMarkedEntriesAreBounded(t *testing.T) {
 	w := newWorld(t, 1000, 1)
 	for range 3 * maxMarked {

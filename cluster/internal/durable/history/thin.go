@@ -1,6 +1,9 @@
 package history
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 const (
 	// Interval is the time between two Periodic entries of a world that runs and changes.
@@ -16,21 +19,26 @@ const (
 )
 
 // thin reports which entries, newest first, are kept: all of the last day, and before that the first of each day in UTC
-// and the marked ones. Of those before the span, only the newest is kept, which is the world at the start of the span.
-// So a world that is seldom visited keeps the state from before its last visit.
+// and the marked ones. Of those before the span, the newest is kept, which is the world at the start of the span, and
+// the newest Periodic one. So a world that is seldom visited keeps the state from before its last visit, however many
+// releases it has slept through since.
 func thin(entries []Entry, now time.Time, span time.Duration) []bool {
-	keep, marked := make([]bool, len(entries)), 0
+	keep, marked, spanned := make([]bool, len(entries)), 0, false
 	for i, e := range entries {
-		age := now.Sub(e.Time)
+		age, periodic := now.Sub(e.Time), e.Reason == Periodic
 		recent := age <= day
-		if e.Reason != Periodic {
+		if !periodic {
 			marked++
 			recent = marked <= maxMarked
 		}
-		firstOfDay := i+1 == len(entries) || !entries[i+1].Time.Truncate(day).Equal(e.Time.Truncate(day))
-		keep[i] = i == 0 || firstOfDay || recent
+		firstOfDay := !slices.ContainsFunc(entries[i+1:], func(older Entry) bool {
+			return older.Reason == e.Reason && older.Time.Truncate(day).Equal(e.Time.Truncate(day))
+		})
+		keep[i] = (i == 0 || firstOfDay || recent) && (periodic || !spanned)
 		if keep[i] && age >= span {
-			break
+			if spanned = true; periodic {
+				break
+			}
 		}
 	}
 	return keep

@@ -38,3 +38,20 @@ func TestHistoryIsReplacedByRevision(t *testing.T) {
 		write("of an ended world", 0, true, "")
 	})
 }
+
+func TestPruneDeletesHistoriesWithoutAWorld(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		ctx, lasting, gone := t.Context(), running(t, s, "a").ID, running(t, s, "b").ID
+		for _, id := range []string{lasting, gone} {
+			_, err := s.WriteHistory(ctx, id, []byte("one"), 0)
+			check(t, err)
+		}
+		check(t, s.update(ctx, func(c *conn) { c.exec(`DELETE FROM overtime_matches WHERE id = $1`, gone) }))
+		check(t, s.Prune(ctx))
+		for id, want := range map[string]string{lasting: "one", gone: ""} {
+			if got, _, err := s.ReadHistory(ctx, id, 0); string(got) != want || err != nil {
+				t.Errorf("world %s has the history %q: %v", id, got, err)
+			}
+		}
+	})
+}

@@ -220,8 +220,8 @@ func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended boo
 
 func (c *conn) pruneMatches() {
 	for _, table := range []string{"overtime_changes", "overtime_history"} { // which v0.4.0 leaves when it ends a match
-		c.exec(`DELETE FROM ` + table + ` WHERE match_id IN (
-			SELECT id FROM overtime_matches WHERE due > 0 AND status = 'ended')`)
+		c.exec(`DELETE FROM ` + table + ` WHERE NOT EXISTS (
+			SELECT 1 FROM overtime_matches WHERE id = match_id AND status <> 'ended')`)
 	}
 	clock, offset := c.clock(0)
 	c.exec(`DELETE FROM overtime_matches WHERE due > 0 AND due < `+clock+` AND status = 'ended'`, offset)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/backup"
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
@@ -142,6 +143,66 @@ func TestSimRestoreAfterABadRelease(t *testing.T) {
 		w.eventually(20*time.Second, func() bool { _, _, err := w.inspect("north"); return err == nil })
 		w.wantWorld("north", id, 7)
 		w.operate(http.StatusNotFound, "POST", "/v1/worlds/"+id+"/restore", map[string]int{"entry": 99})
+	})
+}
+
+// Of several imports under one new name, one creates the world, which never has another state.
+func TestSimImportsOfOneName(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		w.games = payingRealm()
+		w.redeploy(time.Second)
+		id := w.found("north", 7)
+		w.untilAllSleep()
+		export, _ := json.Marshal(w.operate(http.StatusOK, "GET", "/v1/worlds/"+id+"/export", nil))
+		created := make(chan string)
+		for range 4 {
+			n := w.anyNode(w.rng)
+			go func() {
+				status, got := w.call(n, "POST", "/v1/worlds/import?name=south", "", string(export))
+				if status != http.StatusOK && status != http.StatusConflict || got["undo_entry"] != nil {
+					w.t.Errorf("an import: %d %v", status, got)
+				}
+				id, _ := got["match_id"].(string)
+				created <- id
+			}()
+		}
+		ids := slices.DeleteFunc([]string{<-created, <-created, <-created, <-created},
+			func(id string) bool { return id == "" })
+		if len(ids) != 1 {
+			w.t.Fatalf("the imports have created %q", ids)
+		}
+		w.redeploy(time.Second)
+		w.eventually(time.Minute, func() bool { _, _, err := w.inspect("south"); return err == nil })
+		if got, m, err := w.inspect("south"); got != ids[0] || m.Vault != realmGold+7 {
+			w.fail("the imported world is %s with %+v, %v", got, m, err)
+		}
+		ada, _ := w.stay("ga", "realm", "south")
+		ada.cancel()
+		w.untilAllSleep()
+		w.wantPurse("ga", 11)
+	})
+}
+
+func TestSimHistoryThroughABackup(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		id := w.found("north", 7)
+		w.untilAllSleep()
+		export := w.operate(http.StatusOK, "GET", "/v1/worlds/"+id+"/export", nil)
+		w.found("north", 5)
+		undo := w.operate(http.StatusOK, "POST", "/v1/worlds/import?replace=true", export)["undo_entry"]
+		w.untilAllSleep()
+		var backups []func(string) string
+		for i, n := range w.alive() {
+			from := backup.Node{Data: n.cfg.Data}
+			if i == len(w.alive())-1 {
+				from.Store = w.store
+			}
+			backups = append(backups, w.backUp(from))
+		}
+		w.restoreAll(backups...)
+		time.Sleep(time.Minute)
+		w.putBack(id, undo)
+		w.wantWorld("north", id, 12)
 	})
 }
 

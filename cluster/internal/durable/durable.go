@@ -62,7 +62,7 @@ type Service struct {
 	stores    []storage.Store // the folder, and the rows if there are any
 	worlds    storage.Store   // the last of them
 	historian *historian
-	events    bool // Config.Events
+	spool     func(results.Event) // does nothing without Config.Events
 }
 
 var (
@@ -73,12 +73,15 @@ var (
 // New returns a Service that has not touched the disk, and makes it the Disk of the host and the router. Call Restore
 // before the node serves, and Stop and Close at its end.
 func New(cfg Config) *Service {
-	s := &Service{events: cfg.Events, node: storage.Node{
+	s := &Service{spool: func(results.Event) {}, node: storage.Node{
 		Log: cfg.Log, Peers: cfg.Peers, Router: cfg.Router, Results: cfg.Results, Host: cfg.Host,
 		Failover: cfg.Failover, Scheduler: cfg.Scheduler,
 		Sleep:   storage.NewSleep(cmp.Or(cfg.SleepAfter, 30*time.Second)),
 		History: cmp.Or(cfg.History, history.DefaultSpan),
 	}}
+	if cfg.Events {
+		s.spool = cfg.Results.SpoolEvent
+	}
 	s.inquiry = inquiry.New(inquiry.Config{Node: s.node, Data: cfg.Data, Durable: cfg.Durable, Strict: cfg.Strict})
 	s.folder = folder.New(folder.Config{
 		Node: s.node, Data: cfg.Data, Durable: cfg.Durable, Events: cfg.Events, MaxMatches: cfg.MaxMatches,
@@ -127,6 +130,7 @@ func (s *Service) Methods() map[string]peers.Method {
 // background. Problems are logged: no match keeps a node from starting.
 func (s *Service) Restore() (keyed []results.Result) {
 	s.inquiry.Load()
+	s.historian.start()
 	keyed = s.folder.Restore()
 	if s.rows != nil {
 		s.rows.Start()
@@ -151,7 +155,7 @@ func (s *Service) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Matc
 		for _, started := range slices.Backward(offers) {
 			k := started(m)
 			if k != nil && m.Config().World {
-				s.historian.follow(m)
+				s.historian.follow(m.ID(), m.First == 0)
 			}
 			if k != nil {
 				return k

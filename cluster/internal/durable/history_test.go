@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -12,8 +13,10 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/durable/history"
+	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -22,7 +25,7 @@ func TestHistory(t *testing.T) {
 	for name, test := range map[string]func(*rig){
 		"periodic": periodicEntries, "versions": entriesOfVersions, "put back": putBackAndUndo,
 		"unloadable": putBackUnloadable, "refused": refusedStates, "delete": historyEndsWithItsWorld, "off": historyOff,
-		"hourly": hourlyEntries,
+		"hourly": hourlyEntries, "events": putBackKeepsEvents,
 	} {
 		t.Run(name, func(t *testing.T) { withBothStores(t, test) })
 	}
@@ -150,6 +153,41 @@ func putBackAndUndo(r *rig) {
 	r.wantOutcome(town, "")
 }
 
+// uncertainStore reports an error for a rewrite that has succeeded.
+type uncertainStore struct{ storage.Store }
+
+func (s uncertainStore) Rewrite(ctx context.Context, id string, change storage.Change) error {
+	return errors.Join(s.Store.Rewrite(ctx, id, change), admin.ErrUnreachable)
+}
+
+func putBackKeepsEvents(r *rig) {
+	town := r.addVisitedWorld()
+	to, err := r.Load(r.entry(town, 1))
+	r.check(err)
+	r.wantCount(town, 2)
+	r.send(town, "emit") // which this node never delivers
+	var spooled []string
+	r.worlds, r.spool = uncertainStore{r.worlds}, func(e results.Event) { spooled = append(spooled, e.Name) }
+	_, err = r.PutBack(r.t.Context(), town, to)
+	r.wantError(err, admin.ErrUnreachable)
+	if r.wantCount(town, 1); !slices.Equal(spooled, []string{"news"}) {
+		r.t.Errorf("spooled %q", spooled)
+	}
+}
+
+func TestRestoredSleeperTakesItsRowAgain(t *testing.T) {
+	withStore(t, true, func(r *rig) {
+		town := r.addVisitedWorld()
+		r.count(`CREATE TABLE replica AS SELECT * FROM overtime_matches`)
+		r.putBack(town, r.entry(town, 1))
+		time.Sleep(time.Second)
+		r.count(`UPDATE overtime_matches SET (generation, term, tick, status, due, state) =
+			(SELECT generation, term, tick, status, due, state FROM replica)`)
+		r.sleep()
+		r.wantCount(town, 1)
+	})
+}
+
 func putBackUnloadable(r *rig) {
 	town := r.addVisitedWorld()
 	damage := func(file []byte) []byte { return file[:len(file)/2] }
@@ -213,16 +251,25 @@ func historyEndsWithItsWorld(r *rig) {
 			r.t.Fatal("the history is left")
 		}
 	}
-	town := r.addVisitedWorld()
-	r.stop()
-	if r.db == nil { // as v0.4.0 deletes a world
-		r.check(os.Remove(filepath.Join(r.data, "matches", town+".match")))
-	} else {
-		r.count(`UPDATE overtime_matches SET status = 'ended', due = 1 << 60`)
-		r.check(r.db.Prune(r.t.Context()))
-	}
-	if r.start(tallyGame(1)); r.histories() > 0 {
-		r.t.Fatal("the history of a world that v0.4.0 has deleted is left")
+	for _, statement := range []string{ // as v0.4.0 deletes a world, and later its tombstone
+		`UPDATE overtime_matches SET status = 'ended', name = '', prefix = '', due = 1 << 60`,
+		`DELETE FROM overtime_matches`,
+	} {
+		town := r.addVisitedWorld()
+		r.stop()
+		if r.db == nil {
+			r.check(os.Remove(filepath.Join(r.data, "matches", town+".match")))
+		} else {
+			r.check(r.db.Prune(r.t.Context()))
+			if r.histories() != 1 {
+				r.t.Error("the history of a world that lasts is pruned")
+			}
+			r.count(statement)
+			r.check(r.db.Prune(r.t.Context()))
+		}
+		if r.start(tallyGame(1)); r.histories() > 0 {
+			r.t.Fatal("the history of a world that v0.4.0 has deleted is left")
+		}
 	}
 }
 
@@ -249,6 +296,19 @@ func TestHistoryOfALostWorld(t *testing.T) {
 		r.send(town, "one")
 		r.putBack(town, file)
 		r.wantCount(town, 1)
+	})
+}
+
+func TestHistoryOfAMissingFile(t *testing.T) {
+	withStore(t, false, func(r *rig) {
+		lost := r.addVisitedWorld()
+		want := r.entry(lost, 1)
+		r.stop()
+		r.check(os.Remove(filepath.Join(r.data, "matches", lost+".match")))
+		r.start(tallyGame(1))
+		if file, err := os.ReadFile(filepath.Join(r.data, "damaged", lost+".earlier.match")); !slices.Equal(file, want) {
+			t.Errorf("the newest entry is not set aside: %v", err)
+		}
 	})
 }
 

@@ -51,6 +51,8 @@ func (g *tally) Step(t *game.Tick) {
 			for range 48 << 10 {
 				g.Ballast = append(g.Ballast, byte(t.Rand.Uint64()))
 			}
+		} else if e.Kind == game.EventAdmin && string(e.Data) == "emit" {
+			t.Emit("news", nil)
 		} else if e.Kind == game.EventAdmin {
 			g.Count++
 		}

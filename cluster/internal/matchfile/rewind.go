@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/sandbox"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -22,9 +23,9 @@ const (
 
 // Rewind is an earlier state of a world that is ready to take the place of the present one.
 type Rewind struct {
-	games    Games
-	core     *loop.Core
-	rollback uint32 // see admin.Match
+	games Games
+	def   game.Def
+	core  *loop.Core
 }
 
 // NewRewind loads a state of a world, and lets its players leave. The error is an Unloadable.
@@ -40,7 +41,7 @@ func NewRewind(f *File, games Games) (*Rewind, error) {
 		return nil, Unloadable{errors.New("the world is over in that state, or ends when its players leave")}
 	}
 	def, _ := f.Game(games) // it has loaded the state
-	return &Rewind{games, core, def.OldestRollback()}, nil
+	return &Rewind{games, def, core}, nil
 }
 
 // vacated returns the state without its players. If the game fails when it learns of that, it has yet to learn it.
@@ -83,7 +84,7 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 	now, h := time.Now(), &f.Header
 	f.Description = Description{Status: Sleeping, Time: now, Wake: now.Add(wakeAfter), Spec: present.Spec,
 		Key: present.Key, Epoch: present.Epoch, Match: admin.Match{
-			ID: h.Match, Game: h.Game, Name: h.Name, World: true, Version: h.Version, Rollback: r.rollback,
+			ID: h.Match, Game: h.Game, Name: h.Name, World: true, Version: h.Version, Rollback: r.def.OldestRollback(),
 			State: r.core.Phase().String(), Paused: r.core.Paused(), Epoch: h.Epoch, Tick: f.Tick, TickHz: h.Hz,
 			Round: r.core.Round(), Seats: h.Seats, Owner: m.Owner, Scores: []loop.PlayerScore{}, Labels: m.Labels,
 			Started: time.UnixMilli(h.Started).UTC(),
@@ -94,4 +95,24 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 		events = append(events, results.NewEvent(h.Match, h.Game, e))
 	}
 	return f, events, nil
+}
+
+// AsNew is Over for a world that does not exist yet. It gets a format, and with store it collects saves and results.
+func (r *Rewind) AsNew(id string, spec admin.MatchSpec, format journal.Format, store bool) (*File, error) {
+	head := r.core.Header()
+	head.Match, head.Name, head.Epoch, head.Started = id, spec.Name, 1, time.Now().UnixMilli()
+	head.Format, head.Store, head.Outbox, head.LargeSaves = format, store, true, store && r.def.LargeSaves
+	blank := &File{Description: Description{Spec: spec}, Header: head}
+	err := sandbox.Run(LoadTime, func() error {
+		core, err := loop.NewCore(r.def, head)
+		if err == nil {
+			blank.State = core.Save()
+		}
+		return err
+	})
+	if err != nil {
+		return nil, Unloadable{err}
+	}
+	f, _, err := r.Over(blank, admin.Match{ID: id, Labels: spec.Labels}, false)
+	return f, err
 }

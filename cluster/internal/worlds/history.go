@@ -2,6 +2,7 @@ package worlds
 
 import (
 	"cmp"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -173,12 +174,24 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 	if err := spec.Check(); err != nil {
 		return out, err
 	}
-	rec, err := s.Enter(c, def, spec, Unlimited)
-	if err != nil {
-		return out, err
+	add := func(ctx context.Context, id string, spec admin.MatchSpec) error {
+		created, err := s.cfg.Durable.ImportWorld(ctx, id, spec, to)
+		if created {
+			out = restoredWorld{ID: id, Note: savesNote}
+		}
+		return err
 	}
-	if out, err = s.putBack(c, rec.Match, to); err != nil {
-		err = fmt.Errorf("the world was created, but has its initial state; import it again, replacing that: %w", err)
+	rec, err := s.enter(c, def, spec, Unlimited, s.cfg.MaxWorlds, add)
+	switch {
+	case out.ID != "": // even if it cannot be woken right now
+		return out, nil
+	case err != nil:
+		return out, problemOf(err)
+	case in.Replace != "true": // somebody has just created it
+		return out, errExists
 	}
-	return out, err
+	if to, err = s.cfg.Durable.Load(file); err != nil { // add may have used the first one up
+		return out, problemOf(err)
+	}
+	return s.putBack(c, rec.Match, to)
 }

@@ -185,7 +185,8 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	ctx, cancel := context.WithTimeout(c, resetTime)
 	defer cancel()
 	err = retry(ctx, transient, func() error {
-		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt) // it takes the place of the old one
+		// It takes the place of the old one, so the limit does not apply.
+		rec, err := s.enter(ctx, def, spec, Unlimited, math.MaxInt, s.cfg.Durable.AddWorld)
 		if out.ID = rec.Match; err == nil && out.ID == in.ID {
 			return admin.ErrBusy
 		}

@@ -160,11 +160,14 @@ func (s *Service) Free() int {
 // a limit, and those of creating a match.
 func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record,
 	error) {
-	return s.enter(ctx, def, spec, permit, s.cfg.MaxWorlds)
+	return s.enter(ctx, def, spec, permit, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
 }
 
+// An adder stores a new world; see durable.Service.AddWorld.
+type adder func(ctx context.Context, id string, spec admin.MatchSpec) error
+
 func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
-	maxWorlds int) (directory.Record, error) {
+	maxWorlds int, add adder) (directory.Record, error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
 		sleeps := s.cfg.Router.Sleeps(ctx, prefix)
 		if !sleeps {
@@ -195,7 +198,7 @@ func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 		if sleeps {
 			return s.wake(ctx, prefix, permit)
 		}
-		return s.create(ctx, def, prefix, spec, permit, maxWorlds)
+		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add)
 	}
 }
 
@@ -210,7 +213,7 @@ func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (direc
 }
 
 func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
-	permit Permit, maxWorlds int) (rec directory.Record, err error) {
+	permit Permit, maxWorlds int, add adder) (rec directory.Record, err error) {
 	if s.cfg.Scheduler.Format() < journal.Format5 {
 		return rec, errOldNodes
 	}
@@ -232,7 +235,7 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, admin.ErrNotFound) {
 			return rec, err
 		}
-		if err = s.cfg.Durable.AddWorld(ctx, names.NewID(prefix), spec); err != nil {
+		if err = add(ctx, names.NewID(prefix), spec); err != nil {
 			return rec, err
 		}
 		return s.cfg.Router.Named(ctx, prefix, false)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
@@ -145,6 +146,21 @@ func (s *Store) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) e
 	}
 	_, err := s.cfg.Failover.Create(ctx, failover.Order{Match: id, Spec: spec})
 	return err
+}
+
+// ImportWorld implements storage.Store.
+func (s *Store) ImportWorld(_ context.Context, f *matchfile.File) (created bool, err error) {
+	id := f.Header.Match
+	if s.cfg.Router.Directory().Named(names.PrefixOf(id)) != "" {
+		return false, nil
+	}
+	if err := s.Replace(id, matchfile.AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)); err != nil {
+		_ = disk.RemoveLog(s.path(id)) // else the next start could find a second world of this name
+		return false, unreachable(err)
+	}
+	f.Match.Owner = s.cfg.Peers.ID()
+	s.restoreSleeper(id, f)
+	return true, nil
 }
 
 // Read implements storage.Store.

@@ -99,14 +99,17 @@ func (s *Store) removeHistory(id string) {
 	}
 }
 
-// removeOrphans removes the histories of worlds that have no file, which a crash or v0.4.0 has left, and the files of
-// replacements that a crash has interrupted. ids are sorted.
+// removeOrphans removes the histories of worlds that have no file, and the files of replacements that a crash has
+// interrupted. A world counts as lost unless its result says otherwise. ids are sorted.
 func (s *Store) removeOrphans(ids []string) {
 	dir := filepath.Join(s.cfg.Data, historyFolder)
 	entries, _ := os.ReadDir(dir) // there often is no such folder
 	for _, e := range entries {
 		id, whole := strings.CutSuffix(e.Name(), historySuffix)
 		if _, found := slices.BinarySearch(ids, id); whole && !found {
+			if result, over := s.cfg.Results.Get(id); !over || result.Rank().Lost() {
+				s.rescueHistory(id)
+			}
 			s.removeHistory(id)
 		} else if strings.HasPrefix(id, ".") && strings.Contains(id, historySuffix+"-") {
 			_ = os.Remove(filepath.Join(dir, e.Name())) // the next start tries again

@@ -143,17 +143,29 @@ func (s *Store) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) e
 		ID: id, Game: spec.Game, Name: spec.Name, World: true, State: "waiting", Seats: spec.Seats, Labels: spec.Labels,
 		Started: now.UTC().Round(time.Millisecond),
 	}}
-	created := false
-	err := s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
-		created, err = db.AddMatch(ctx, checkpointOf(&d, matchfile.AppendMarker(nil, &d)))
+	_, err := s.addWorld(ctx, checkpointOf(&d, matchfile.AppendMarker(nil, &d)))
+	return err
+}
+
+// ImportWorld implements storage.Store.
+func (s *Store) ImportWorld(ctx context.Context, f *matchfile.File) (created bool, err error) {
+	f.Synced = f.Tick
+	file := matchfile.AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)
+	return s.addWorld(ctx, checkpointOf(&f.Description, file))
+}
+
+func (s *Store) addWorld(ctx context.Context, x *store.Checkpoint) (created bool, err error) {
+	err = s.transfer(ctx, len(x.State), func(ctx context.Context, db *store.Store) (err error) {
+		created, err = db.AddMatch(ctx, x)
 		return err
 	})
+	if !created || err != nil {
+		return false, err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if created {
-		s.worlds++
-	}
-	return err
+	s.worlds++
+	return true, nil
 }
 
 // Read implements storage.Store.

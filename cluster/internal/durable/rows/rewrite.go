@@ -23,10 +23,8 @@ func (s *Store) Rewrite(ctx context.Context, id string, change storage.Change) e
 	if err != nil {
 		return err
 	}
-	seized := store.Match{ID: id, Term: epoch.AfterWaking(row.Term), Asleep: true}
-	if !row.Asleep {
-		seized.Term = epoch.AfterReviving(row.Term)
-	}
+	// Also for a sleeper: its ticks go back, so only the term can show later that a row is from before this.
+	seized := store.Match{ID: id, Term: epoch.AfterReviving(row.Term), Asleep: true}
 	ctx = s.life // the world is stopped from here on, whether or not the caller waits
 	err = s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
 		seized.FencingToken, err = db.SeizeMatch(ctx, row, seized.Term)

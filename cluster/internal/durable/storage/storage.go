@@ -30,6 +30,8 @@ type Store interface {
 	Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match) host.Keeper)
 	// AddWorld creates a world, unless the store has one of its name. Calls for one name must not overlap on a node.
 	AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error
+	// ImportWorld is AddWorld for a world that sleeps in a file with one state. It reports whether it has created it.
+	ImportWorld(ctx context.Context, f *matchfile.File) (created bool, err error)
 
 	// Holds reports, without waiting, whether this node has a state of a match that no other node can find, and whether
 	// that match sleeps.

@@ -70,6 +70,13 @@ func keepMembers(t reflect.Type, stored, known, next jsonObject) []byte {
 		}
 		parts = append(parts, m.encode())
 	}
+	for _, m := range known.list {
+		if old := stored.get(m.name, fold); old != nil && next.get(m.name, fold) == nil {
+			if m.value = keepInOmitted(t, m.name, old, m.value); m.value != nil {
+				parts = append(parts, m.encode())
+			}
+		}
+	}
 	for _, m := range stored.list {
 		if fold && known.get(m.name, fold) == nil && next.get(m.name, fold) == nil {
 			parts = append(parts, m.encode())
@@ -78,19 +85,42 @@ func keepMembers(t reflect.Type, stored, known, next jsonObject) []byte {
 	return slices.Concat([]byte("{"), bytes.Join(parts, []byte(",")), []byte("}"))
 }
 
+// keepInOmitted is keepUnknown for a member of t that is no longer encoded. A struct or an array has then not gone, but
+// is zero. It returns nil if there is nothing to keep.
+func keepInOmitted(t reflect.Type, name string, stored, known []byte) []byte {
+	for _, f := range visibleFields(t) {
+		kind := f.Type.Kind()
+		if memberName(f) != name || kind != reflect.Struct && kind != reflect.Array || encodesItself(f.Type) {
+			continue
+		}
+		field, err := reflect.New(t).Elem().FieldByIndexErr(f.Index)
+		if err != nil { // it is behind an embedded pointer, which may have gone
+			return nil
+		}
+		zero, err := json.Marshal(reflect.New(field.Type()).Interface())
+		if err != nil {
+			return nil
+		}
+		if kept := keepUnknown(f.Type, stored, known, zero); !bytes.Equal(kept, zero) {
+			return kept
+		}
+	}
+	return nil
+}
+
 func keepElements(t reflect.Type, stored, known, next [][]byte) []byte {
 	var elem reflect.Type
 	if t != nil && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array) {
 		elem = t.Elem()
 	}
-	count := min(len(stored), len(known))
 	if t != nil && t.Kind() == reflect.Array {
-		for i := range min(count, len(next)) {
+		known = append(known, make([][]byte, len(stored))...) // the type may have left out a zero array
+		for i := range min(len(stored), len(next)) {
 			next[i] = keepUnknown(elem, stored[i], known[i], next[i])
 		}
 		next = append(next, stored[min(len(stored), len(next)):]...)
 	} else {
-		for i, k := range pairElements(known[:count], next, idMember(elem)) {
+		for i, k := range pairElements(known[:min(len(stored), len(known))], next, idMember(elem)) {
 			next[i] = keepUnknown(elem, stored[k], known[k], next[i])
 		}
 	}

@@ -24,6 +24,7 @@ type olderHero struct {
 	Pets  []*olderPet          `json:",omitempty"`
 	Diary []olderNote          `json:",omitempty"`
 	Hands [2]olderNote         `json:",omitzero"`
+	Motto olderNote            `json:",omitzero"`
 }
 
 func TestMergeSave(t *testing.T) {
@@ -39,6 +40,14 @@ func TestMergeSave(t *testing.T) {
 		"a struct": {`{"Home":{"Text":"a","X":1}}`, func(h *olderHero) { h.Home.Text = "b" },
 			`{"Home":{"Text":"b","X":1}}`},
 		"a struct that has gone": {`{"Home":{"Text":"a","X":1}}`, func(h *olderHero) { h.Home = nil }, `{}`},
+		"a struct that is zero now": {`{"Motto":{"Text":"a","X":1}}`, func(h *olderHero) { h.Motto.Text = "" },
+			`{"Motto":{"Text":"","X":1}}`},
+		"a zero struct with nothing to keep": {`{"Motto":{"Text":"a"},"X":1}`, func(h *olderHero) { h.Motto.Text = "" },
+			`{"X":1}`},
+		"an array that is zero now": {`{"Hands":[{"Text":"a","X":1},{}]}`, func(h *olderHero) { h.Hands[0].Text = "" },
+			`{"Hands":[{"Text":"","X":1},{"Text":""}]}`},
+		"an array that was zero": {`{"Hands":[{"X":1},{}]}`, func(h *olderHero) { h.Hands[0].Text = "a" },
+			`{"Hands":[{"Text":"a","X":1},{"Text":""}]}`},
 		"a map": {`{"Bank":{"a":{"Text":"","X":1},"b":{"Text":"","X":2}}}`,
 			func(h *olderHero) { delete(h.Bank, "a"); h.Bank["A"] = olderNote{} },
 			`{"Bank":{"A":{"Text":""},"b":{"Text":"","X":2}}}`},

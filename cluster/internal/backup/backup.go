@@ -37,9 +37,10 @@ const (
 	dataPrefix   = "data/"
 
 	// Names in a data folder.
-	lockName    = "lock"
-	matchFolder = "matches"
-	lostFound   = "lost+found" // of the file system, at the root of a volume
+	lockName      = "lock"
+	matchFolder   = "matches"
+	historyFolder = "history"
+	lostFound     = "lost+found" // of the file system, at the root of a volume
 )
 
 // manifest is the last entry of an archive.
@@ -67,11 +68,11 @@ type Node struct {
 }
 
 // Write writes an archive that has everything that the node had stored when Write was called. It changes nothing. The
-// node does not wait for w.
+// node waits for w only if its files can be neither kept open nor held in memory.
 func Write(ctx context.Context, w io.Writer, n Node, version string) (Summary, error) {
 	a := &writer{ctx: ctx, zip: zip.NewWriter(w), sums: map[string]string{}}
 	a.Created = time.Now().UTC().Truncate(time.Second)
-	folder := &snapshot{maxOpen: disk.MaxOpen()}
+	folder := &snapshot{archive: a, maxOpen: disk.MaxOpen(), maxBytes: maxInMemory}
 	var db *store.Store
 	if n.Store != "" {
 		var err error
@@ -79,6 +80,9 @@ func Write(ctx context.Context, w io.Writer, n Node, version string) (Summary, e
 			return a.Summary, fmt.Errorf("store: %w", err)
 		}
 		defer db.Close()
+		if err := db.Connect(ctx); err != nil { // the node need not wait for that
+			return a.Summary, fmt.Errorf("store: %w", err)
+		}
 		folder.storeFile, _ = os.Stat(n.Store) // nil for PostgreSQL
 	}
 	defer folder.close()
@@ -108,15 +112,13 @@ func Write(ctx context.Context, w io.Writer, n Node, version string) (Summary, e
 		}
 	}
 	taken()
-	a.Files, a.Skipped = len(folder.files), folder.skipped
-	for _, p := range folder.files {
-		err := a.add(p.name, func(w io.Writer) error {
-			_, err := io.Copy(w, p.content)
-			return err
-		})
-		if err != nil {
+	if n.Data != "" { // no other file depends on a history, so it may be later
+		if err := folder.addAll(n.Data, dataPrefix, []string{historyFolder}); err != nil {
 			return a.Summary, err
 		}
+	}
+	if err := folder.flush(); err != nil {
+		return a.Summary, err
 	}
 	m := manifest{format, a.Created, version, maps.Clone(a.sums)}
 	if err := a.add(manifestName, func(w io.Writer) error { return json.NewEncoder(w).Encode(m) }); err != nil {

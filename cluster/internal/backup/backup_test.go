@@ -3,6 +3,7 @@ package backup
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"io/fs"
@@ -12,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -244,16 +247,57 @@ func TestEverythingIsTakenBeforeTheFirstWrite(t *testing.T) {
 }
 
 func TestFilesBeyondTheOpenOnes(t *testing.T) {
-	dir := t.TempDir()
-	for _, name := range []string{"a", "b"} {
+	dir, want := t.TempDir(), map[string]string{}
+	for _, name := range []string{"a", "b", "c", "d", "e"} {
 		check(t, os.WriteFile(filepath.Join(dir, name), []byte(name), 0o600))
+		want[dataPrefix+name] = name
 	}
-	s := &snapshot{maxOpen: 1}
+	var b bytes.Buffer
+	a := &writer{ctx: t.Context(), zip: zip.NewWriter(&b), sums: map[string]string{}}
+	s := &snapshot{archive: a, maxOpen: 1, maxBytes: 1}
 	defer s.close()
 	check(t, s.take(dir))
-	for i, p := range s.files {
-		if b, err := io.ReadAll(p.content); err != nil || dataPrefix+string(b) != p.name || (p.file != nil) != (i == 0) {
-			t.Errorf("%s has %q, %v", p.name, b, err)
-		}
+	if a.Files != 3 || len(s.files) != 2 || s.files[0].file == nil || s.files[1].file != nil {
+		t.Errorf("%d files are written, and these are kept: %v", a.Files, s.files)
 	}
+	check(t, s.flush())
+	check(t, a.zip.Close())
+	z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+	check(t, err)
+	if got := contents(t, z); !maps.Equal(got, want) {
+		t.Errorf("the archive has %v", got)
+	}
+}
+
+func TestHistoriesDoNotHoldTheNodeUp(t *testing.T) {
+	n := Node{Data: t.TempDir()}
+	check(t, os.Mkdir(filepath.Join(n.Data, historyFolder), 0o700))
+	check(t, os.WriteFile(filepath.Join(n.Data, historyFolder, "w.history"), []byte("earlier"), 0o600))
+	s := &snapshot{maxOpen: 10}
+	defer s.close()
+	if check(t, s.take(n.Data)); len(s.files) > 0 {
+		t.Errorf("the node waits for %v", s.files)
+	}
+	a, err := Open(write(t, n))
+	check(t, err)
+	defer a.Close()
+	if files := contents(t, a.zip); files["data/history/w.history"] != "earlier" {
+		t.Errorf("the archive has %v", files)
+	}
+}
+
+// Another backup has the barrier, so Write would wait there until its context ends.
+func TestTheStoreIsConnectedBeforeTheBarrier(t *testing.T) {
+	n := Node{t.TempDir(), filepath.Join(t.TempDir(), "players.db")}
+	check(t, os.Mkdir(n.Store, 0o700)) // which cannot be opened as a database
+	disk.NewBarrier(n.Data)
+	open, err := disk.CloseBarrier(t.Context(), n.Data)
+	check(t, err)
+	defer open()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		_, err := Write(ctx, io.Discard, n, "test")
+		wantError(t, err, "store: ")
+	})
 }

@@ -13,17 +13,22 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 )
 
-// maxListings bounds how often a folder is listed while files keep appearing in it.
-const maxListings = 5
+const (
+	maxListings = 5         // of a folder in which files keep appearing
+	maxInMemory = 256 << 20 // bytes of files
+)
 
 // snapshot is the files of a data folder as they were when it was taken. Taking it is quick, because it only opens them
-// and notes their sizes. Those that the process cannot keep open are read into memory.
+// and notes their sizes. Those that the process cannot keep open are read into memory. When that is full too, it
+// writes what it has to the archive.
 type snapshot struct {
+	archive   *writer
 	storeFile os.FileInfo // is left out; may be nil
 	maxOpen   int
+	maxBytes  int64
 
-	files   []pinned
-	skipped []string // see Summary
+	files []pinned // that the archive lacks
+	bytes int64    // of those in memory
 }
 
 // pinned is a file of a snapshot.
@@ -39,16 +44,34 @@ func (s *snapshot) close() {
 			_ = p.file.Close() // it was only read
 		}
 	}
+	s.files, s.bytes = nil, 0
+}
+
+// flush moves the files to the archive.
+func (s *snapshot) flush() error {
+	defer s.close()
+	for _, p := range s.files {
+		err := s.archive.add(p.name, func(w io.Writer) error {
+			_, err := io.Copy(w, p.content)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		s.archive.Files++
+	}
+	return nil
 }
 
 // first lists what must be read before the rest of a data folder, in order. The lobby refers to matches.
 var first = []string{"lobby.log", matchFolder, "results.jsonl"}
 
+// take leaves out the histories of worlds.
 func (s *snapshot) take(dir string) error {
 	if err := s.addAll(dir, dataPrefix, first); err != nil {
 		return err
 	}
-	return s.addFolder(dir, dataPrefix, append([]string{lockName, lostFound}, first...))
+	return s.addFolder(dir, dataPrefix, append([]string{lockName, lostFound, historyFolder}, first...))
 }
 
 // addFolder lists a folder until it has nothing new. One listing can miss a file that is being renamed, and a match
@@ -110,25 +133,17 @@ func (s *snapshot) addPath(file, name string) error {
 		return nil
 	}
 	if _, err := os.Stat(file + "-wal"); err == nil { // a copy of it could be corrupt
-		s.skipped = append(s.skipped, path.Base(name))
+		s.archive.Skipped = append(s.archive.Skipped, path.Base(name))
 		return nil
 	}
-	if err := s.pin(file, name); !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	return nil
+	return s.pin(file, name)
 }
 
 func (s *snapshot) pin(file, name string) error {
-	if len(s.files) >= s.maxOpen {
-		content, err := os.ReadFile(file)
-		if err == nil {
-			s.files = append(s.files, pinned{name: name, content: bytes.NewReader(content)})
-		}
-		return err
-	}
 	f, err := os.Open(file)
-	if err != nil {
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	} else if err != nil {
 		return err
 	}
 	info, err := f.Stat()
@@ -136,5 +151,14 @@ func (s *snapshot) pin(file, name string) error {
 		return errors.Join(err, f.Close())
 	}
 	s.files = append(s.files, pinned{name, io.LimitReader(f, info.Size()), f}) // it may be growing
-	return nil
+	if len(s.files) <= s.maxOpen {
+		return nil
+	}
+	if s.bytes += info.Size(); s.bytes > s.maxBytes {
+		return s.flush()
+	}
+	p := &s.files[len(s.files)-1]
+	content, err := io.ReadAll(p.content)
+	p.content, p.file = bytes.NewReader(content), nil
+	return errors.Join(err, f.Close())
 }

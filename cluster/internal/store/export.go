@@ -33,6 +33,11 @@ type blob struct {
 // beginSnapshot begins a transaction that sees one instant, and does not block writers.
 var beginSnapshot = map[string]string{sqlite: `BEGIN`, postgres: `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY`}
 
+// Connect opens the connection that Export will use. It does not migrate.
+func (s *Store) Connect(ctx context.Context) error {
+	return s.run(ctx, s.read, func(c *conn) { c.row(`SELECT 1`, nil, new(int)) })
+}
+
 // Export writes all data as of one instant before its first write, and returns the number of rows. Nodes may be using
 // the store. It does not migrate, so it also reads the store of an earlier release.
 func (s *Store) Export(ctx context.Context, w io.Writer) (rows int, err error) {

@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -182,6 +184,43 @@ func TestSimSavesOutliveARewind(t *testing.T) {
 	})
 }
 
+// The database loses confirmed writes of seated players, who then change nothing more.
+func TestSimConfirmedSavesAreWrittenAgain(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		w.games = paidRealm()
+		w.redeploy(time.Second)
+		_, world := w.stay("ga", "realm", "north")
+		_, inn := w.stay("gb", "inn", "north")
+		players := []string{"ga", "gb", "gc", "gd"}
+		lose := func(lag func()) {
+			w.goBack("realm", nil, func() {
+				lag()
+				w.pay(world, 5)
+				w.pay(inn, 5)
+				time.Sleep(12 * time.Second)
+			})
+		}
+		lose(func() { // their leases are lost too
+			w.stay("gc", "realm", "north")
+			w.stay("gd", "inn", "north")
+		})
+		time.Sleep(1100 * time.Millisecond)
+		for _, id := range players {
+			w.wantGold(id, 5)
+		}
+
+		lose(func() {})
+		time.Sleep(12 * time.Second)
+		for _, id := range players { // nobody has asked for it
+			p, err := w.anyNode(w.rng).progress.Profile(context.Background(), id)
+			var save purse
+			if _ = json.Unmarshal(p.Saves["realm"], &save); save.Gold != 10 {
+				w.fail("the stored save of %s is %s, %v", id, p.Saves["realm"], err)
+			}
+		}
+	})
+}
+
 // A world does not let a player go on whose save it can no longer write.
 func TestSimWorldUnseatsAPlayerWhoseSaveIsTaken(t *testing.T) {
 	everywhere(t, func(w *realmWorld) {
@@ -273,5 +312,63 @@ func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
 		}
 		w.release(w.games)
 		check()
+	})
+}
+
+// The database loses a sign-in, and a result of the account is the first thing to be written afterwards.
+func TestSimLostSignInIsRepeatedBeforeAResult(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		ctx, n := context.Background(), w.alive()[0]
+		if err := UpdateSave(ctx, n.Node, "ga", "realm", func(s *purse) error { s.Gold = 9; return nil }); err != nil {
+			w.t.Fatal(err)
+		}
+		w.goBack("realm", nil, func() {
+			if moved, err := n.progress.Move(ctx, "ga", "account", "A"); !moved {
+				w.t.Fatal(err)
+			}
+			n.identities.Link(ctx, "ga", "account", true)
+		})
+		result := store.Result{Match: "m", Round: 1, Scores: []store.Score{{Board: "b", Player: "account", Points: 1}}}
+		_, err := peers.Call[any](ctx, n.peers, n.id, "store_keep", []any{map[string]any{"result": result}})
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		time.Sleep(5 * time.Second)
+		w.wantGold("account", 9)
+	})
+}
+
+// Only the survey goes to all nodes, which answer from their indexes.
+func TestSimReadingASaveAsksAllNodesOnce(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.games = paidRealm()
+		w.grow(3)
+		_, inn := w.stay("ga", "inn", "north")
+		var flushes atomic.Int32
+		count := func(context.Context, string, []byte) ([]byte, error) { flushes.Add(1); return []byte("{}"), nil }
+		var owner *simNode
+		synctest.Wait()
+		for _, n := range w.alive() {
+			if n.Node.host.Get(*inn.match.Load()) != nil {
+				owner = n
+			} else {
+				n.peers.Serve(map[string]peers.Method{"store_flush": count})
+			}
+		}
+		for range 2 { // the second waits for the next periodic write
+			w.pay(inn, 5)
+			time.Sleep(1500 * time.Millisecond)
+		}
+		if saving := owner.Node.host.Saving("ga"); len(saving) != 1 {
+			w.fail("the index has %d matches", len(saving))
+		}
+		save, err := ReadSave[purse](context.Background(), owner.Node, "ga", "realm")
+		if save.Gold != 10 || flushes.Load() > 0 {
+			w.fail("%+v, %v, after %d calls to nodes that have nothing", save, err, flushes.Load())
+		}
+		if time.Sleep(15 * time.Second); len(owner.Node.host.Saving("ga")) > 0 {
+			w.fail("the index keeps a save that is written")
+		}
 	})
 }

@@ -225,8 +225,15 @@ func (m *Match) setInfo(i *Info) {
 	}
 }
 
-// present tells Config.Present and Config.Coming of an Info.
+// present tells Config.Present, Config.Saving and Config.Coming of an Info.
 func (m *Match) present(i *Info) {
+	if m.cfg.Saving != nil { // first, so that a player who leaves is always in one of the lists
+		var ids []string
+		for _, x := range i.Pending.Saves {
+			ids = append(ids, x.ID)
+		}
+		m.cfg.Saving(ids)
+	}
 	if m.cfg.Present != nil {
 		m.cfg.Present(i.Present)
 	}

@@ -54,6 +54,9 @@ func (x *seatIndex) of(player string) []string {
 // Seated returns the matches of this node in which a player or spectator has a seat, also one that is kept for them.
 func (h *Host) Seated(player string) []*Match { return h.indexed(&h.seats, h.cfg.Players.IDs(player)) }
 
+// Saving returns the matches of this node in which a save of a player waits for the store.
+func (h *Host) Saving(player string) []*Match { return h.indexed(&h.saving, h.cfg.Players.IDs(player)) }
+
 // indexed returns the matches that an index has for any of a player's ids.
 func (h *Host) indexed(x *seatIndex, ids []string) (list []*Match) {
 	for _, alias := range ids {

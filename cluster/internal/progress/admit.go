@@ -51,6 +51,10 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		s.noteVisit(ctx, s.visit(m.Info(), a.Who.ID))
 		return nil
 	}
+	ask := sync.OnceValue(func() survey { return s.survey(ctx, a.Who.ID) })
+	if !slices.Contains(m.Info().Present, a.Who.ID) { // a seated player may need none
+		ask() // before the turn, for which others wait
+	}
 	err := s.enter(ctx, func(ctx context.Context) error {
 		i, id := m.Info(), a.Who.ID
 		s.noteVisit(ctx, s.visit(i, id))
@@ -65,7 +69,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		if a.Seated = seated && arrived; a.Seated { // a transfer has loaded the save
 			return nil
 		}
-		return s.loadSave(ctx, m, &a.Who, seated)
+		return s.loadSave(ctx, m, &a.Who, seated, ask)
 	})
 	if err != nil {
 		return err
@@ -126,9 +130,10 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 		who, i := &players[k], m.Info()
 		if seat := slices.Index(i.Present, who.ID); !who.Bot && (seat < 0 || i.Roster[seat].Spectator) {
 			loads.Go(func() {
+				found := s.survey(ctx, who.ID)
 				errs[k] = s.enter(ctx, func(ctx context.Context) error {
 					s.noteVisit(ctx, s.visit(i, who.ID))
-					return s.loadSave(ctx, m, who, false)
+					return s.loadSave(ctx, m, who, false, func() survey { return found })
 				})
 			})
 		}
@@ -151,7 +156,8 @@ func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
 
 // loadSave fills in a player's save and lease. A seat keeps those that it has, so for a seated player they matter only
 // if the seat expires in this instant. A world then makes the player enter again.
-func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, seated bool) error {
+func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, seated bool,
+	ask func() survey) error {
 	i, world := m.Info(), m.Config().World
 	var err error
 	switch {
@@ -159,19 +165,20 @@ func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.J
 		return nil
 	case world:
 		var here bool
-		if here, err = s.evictHolders(ctx, who.ID, i); here {
+		if here, err = s.evictHolders(ctx, who.ID, i, ask()); here {
 			return nil
 		}
 	case seated:
-		err = s.flushSave(ctx, who.ID, s.saveName(i), absent)
+		err = s.flushSave(ctx, who.ID, s.saveName(i), absent, ask())
 	default: // a new seat takes the lease from one that is only held
-		err = s.flushSave(ctx, who.ID, s.saveName(i), offline)
+		err = s.flushSave(ctx, who.ID, s.saveName(i), offline, ask())
 	}
 	if err == nil {
 		err = s.takeLease(ctx, i, who, seated)
 	}
 	if held, ok := errors.AsType[store.HeldError](err); ok && held.Match != i.ID {
-		if _, err = s.reclaim(ctx, flushRequest{store.Lease(held), who.ID, s.saveName(i), true}); err == nil {
+		in := flushRequest{Lease: store.Lease(held), Player: who.ID, Game: s.saveName(i), Evict: true}
+		if _, err = s.reclaim(ctx, in); err == nil {
 			err = s.takeLease(ctx, i, who, seated)
 		}
 	}

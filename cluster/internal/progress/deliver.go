@@ -112,6 +112,9 @@ func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w writ
 	}
 	outcome := store.SaveWritten
 	err := s.change(ctx, timeout, func(ctx context.Context) error {
+		if err := s.repeatMoves(ctx, s.accounts(w.players()...)); err != nil {
+			return err
+		}
 		if err := s.db.Apply(ctx, w.Result); !errors.Is(err, store.ErrRepeat) {
 			return err
 		}

@@ -40,6 +40,8 @@ type flushRequest struct {
 	Player string `json:"player,omitempty"`
 	Game   string `json:"game,omitempty"`
 	Evict  bool   `json:"evict,omitempty"` // see reclaim
+
+	idle []string // nodes that need not be asked; see survey
 }
 
 type flushResponse struct {
@@ -50,13 +52,13 @@ type flushResponse struct {
 
 // flushHolders has all matches that may write a save do so now, except with the caller's own lease. It returns the
 // player's greatest presence in those other than the caller's match, and whether a save is deferred. Without a lease,
-// the caller speaks for the match whose save is deferred. evict applies to worlds; see reclaim.
-func (s *Service) flushHolders(ctx context.Context, player, game string, own store.Lease,
-	evict bool) (there presence, deferred bool, err error) {
+// the caller speaks for the match whose save is deferred. save has no lease.
+func (s *Service) flushHolders(ctx context.Context, save flushRequest,
+	own store.Lease) (there presence, deferred bool, err error) {
 	var holders []store.Lease
 	var waiting string
 	err = s.use(ctx, func(ctx context.Context) (err error) {
-		holders, waiting, err = s.db.Holders(ctx, player, game)
+		holders, waiting, err = s.db.Holders(ctx, save.Player, save.Game)
 		return err
 	})
 	if err != nil {
@@ -65,7 +67,7 @@ func (s *Service) flushHolders(ctx context.Context, player, game string, own sto
 	own.Match = cmp.Or(own.Match, waiting)
 	// A lease without a match is that of UpdateSave.
 	holders = slices.DeleteFunc(holders, func(x store.Lease) bool { return x.Lease == own.Lease || x.Match == "" })
-	found, err := s.flushAll(ctx, flushRequest{Player: player, Game: game, Evict: evict}, holders)
+	found, err := s.flushAll(ctx, save, holders)
 	there = absent
 	for k, held := range holders {
 		if held.Match != own.Match { // a player who returns to a seat leaves an unused offer for its match
@@ -90,17 +92,18 @@ func (s *Service) flushAll(ctx context.Context, save flushRequest, leases []stor
 
 // flushSave brings a stored save up to date. That includes a deferred one, unless the player's presence in a match that
 // may write the save is above the limit.
-func (s *Service) flushSave(ctx context.Context, player, game string, limit presence) error {
-	if err := s.retakeLeases(ctx, player, game); err != nil {
+func (s *Service) flushSave(ctx context.Context, player, game string, limit presence, found survey) error {
+	if err := s.restore(ctx, player, game, found); err != nil {
 		return err
 	}
-	there, deferred, err := s.flushHolders(ctx, player, game, store.Lease{}, limit == offline)
+	save := flushRequest{Player: player, Game: game, Evict: limit == offline, idle: found.idle}
+	there, deferred, err := s.flushHolders(ctx, save, store.Lease{})
 	if err != nil || !deferred || there > limit {
 		return err
 	}
 	err = s.change(ctx, queryTimeout, func(ctx context.Context) error { return s.db.WriteDeferred(ctx, player, game) })
 	if err == nil { // its match may have saved again
-		_, _, err = s.flushHolders(ctx, player, game, store.Lease{}, false)
+		_, _, err = s.flushHolders(ctx, flushRequest{Player: player, Game: game}, store.Lease{})
 	}
 	return err
 }
@@ -116,7 +119,7 @@ func (s *Service) writeDeferred(ctx context.Context) {
 	for _, x := range list {
 		if !s.router.Elsewhere(x.Holder) && s.presenceHere(ctx, x.Holder, x.Player) == absent {
 			limited, cancel := context.WithTimeout(ctx, queryTimeout)
-			_ = s.flushSave(limited, x.Player, x.Game, absent) // it stays in the list
+			_ = s.flushSave(limited, x.Player, x.Game, absent, s.survey(limited, x.Player)) // it stays in the list
 			cancel()
 		}
 	}
@@ -154,7 +157,13 @@ func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) 
 
 func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, error) {
 	before, _ := s.router.Record(in.Match)
-	answers, _ := peers.CallAll[flushResponse](ctx, s.cfg.Peers, "store_flush", in)
+	p := s.cfg.Peers
+	answers, _ := peers.AskAll(ctx, p, func(ctx context.Context, node string) (flushResponse, error) {
+		if node != before.Owner && node != p.ID() && slices.Contains(in.idle, node) {
+			return flushResponse{Node: node, Presence: absent}, nil
+		}
+		return peers.Call[flushResponse](ctx, p, node, "store_flush", in)
+	})
 	rec, known := s.router.Record(in.Match)
 	reached, found := !known || !rec.Live(), absent
 	for _, a := range answers {
@@ -213,7 +222,7 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 		return err
 	}
 	own := store.Lease{Match: i.ID, Lease: w.Save.Lease}
-	there, _, err := s.flushHolders(ctx, w.Save.Player, w.Save.Game, own, false)
+	there, _, err := s.flushHolders(ctx, flushRequest{Player: w.Save.Player, Game: w.Save.Game}, own)
 	reclaim := err == nil && (there == absent || there == offline && s.presenceIn(i, w.Save.Player) == online)
 	return s.saveOrReject(ctx, queryTimeout, w.Save, reclaim)
 }

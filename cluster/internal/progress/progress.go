@@ -67,10 +67,11 @@ type Service struct {
 	queries *turns // one for each connection
 	entries *turns // of players whose saves are being loaded
 
-	spool       *spool      // locks itself
-	pages       pageCache   // locks itself
-	arrivals    arrivals    // locks itself
-	unerased    atomic.Bool // the files of SQLite may have copies of deleted rows
+	spool       *spool         // locks itself
+	pages       pageCache      // locks itself
+	arrivals    arrivals       // locks itself
+	confirmed   confirmedSaves // locks itself
+	unerased    atomic.Bool    // the files of SQLite may have copies of deleted rows
 	eraseFailed atomic.Bool
 	bans        atomic.Pointer[banList]
 	health      health        // locks itself
@@ -127,7 +128,7 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 	s.host, s.router, s.players = h, r, players
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
-		"store_seat": peers.Handle(s.handleSeat), "store_leases": peers.Handle(s.handleLeases),
+		"store_seat": peers.Handle(s.handleSeat), "store_survey": peers.Handle(s.handleSurvey),
 		"store_bans": peers.Handle(s.handleBans), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
 	})
 }
@@ -148,6 +149,7 @@ func (s *Service) Start() {
 	s.every(retryEvery, s.protect)
 	s.every(retryEvery, s.writeDeferred)
 	s.every(retryEvery, s.endBans)
+	s.every(compareEvery, s.compareSaves)
 	s.unerased.Store(true) // the store knows whether the last process has left any
 	s.every(retryEvery, s.eraser())
 	s.every(bansEvery, func(ctx context.Context) { _ = s.refreshBans(ctx) }) // it reports outages itself

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -29,9 +30,10 @@ func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
 
 // Move gives a guest's progress to an account, see store.Store.Move.
 func (s *Service) Move(ctx context.Context, guest, account, name string) (moved bool, err error) {
+	ask := sync.OnceValue(func() survey { return s.survey(ctx, account) })
 	for _, def := range s.host.Games() { // a save that a match has not written yet is progress too
 		if def.Saves {
-			if err := s.flushSave(ctx, account, host.SaveName(def), absent); err != nil {
+			if err := s.flushSave(ctx, account, host.SaveName(def), absent, ask()); err != nil {
 				return false, err
 			}
 		}

@@ -5,105 +5,182 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-// After the database has gone back, a match takes its lost lease again with its next write; see store.Store.Retake.
-// Nothing announces that fault, so whoever reads a save before then asks all nodes for their leases on it.
+// After the database has gone back, a match takes its lost lease again with its next write; see store.Store.Retake. It
+// may never write again, so its node keeps the last confirmed write of each seat. Nothing announces that fault: the
+// node compares those writes with the database now and then, and so does whoever reads a save.
 
-// leaseQueryTime is how long a node has to name its leases. Those of a slower one may go to the reader.
-const leaseQueryTime = 500 * time.Millisecond
+const (
+	compareEvery = 10 * time.Second // a node looks for confirmed writes that the database has lost
+	compareBatch = 512              // saves in one use of a connection
+)
 
 var errRewound = errors.New("the database has lost commits, as after a failover to a lagging replica or a restore")
 
-type leaseQuery struct {
-	Player string `json:"player"`
-	Game   string `json:"game"`
+// confirmedSaves has the last confirmed write of each lease, until the first comparison after its seat is gone. That
+// bounds it. The zero value is ready.
+type confirmedSaves struct {
+	mu    sync.Mutex // guards the following
+	index saveIndex
 }
 
-type heldLease struct {
-	store.Lease
-	Player string `json:"player"` // the id of the seat
-}
-
-// retakeLeases restores what the database has lost of the right to a save.
-func (s *Service) retakeLeases(ctx context.Context, player, game string) error {
-	if err := s.repeatMoves(ctx, player); err != nil {
-		return err
+// note takes a save that the database has. One that releases its lease only removes the earlier one.
+func (c *confirmedSaves) note(x *store.Save) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.index == nil {
+		c.index = saveIndex{}
 	}
-	for _, x := range s.leasesOnNodes(ctx, leaseQuery{player, game}) {
-		var retaken bool
-		err := s.use(ctx, func(ctx context.Context) (err error) {
-			retaken, err = s.db.Retake(ctx, x.Player, game, x.Lease)
-			return err
-		})
-		if err != nil {
+	list := c.index[x.Player]
+	if k := slices.IndexFunc(list, func(y *store.Save) bool { return y.Lease == x.Lease }); k >= 0 {
+		if !x.Release && list[k].Version >= x.Version {
+			return
+		}
+		c.index.remove(list[k])
+	}
+	if !x.Release && x.Version != 0 {
+		c.index.add(x)
+	}
+}
+
+func (c *confirmedSaves) forget(list []*store.Save) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, x := range list {
+		c.index.remove(x)
+	}
+}
+
+func (c *confirmedSaves) of(ids []string) []*store.Save {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.index.of(ids)
+}
+
+// all returns the saves, those of the oldest leases first.
+func (c *confirmedSaves) all() (list []*store.Save) {
+	c.mu.Lock()
+	for _, saves := range c.index {
+		list = append(list, saves...)
+	}
+	c.mu.Unlock()
+	slices.SortFunc(list, func(a, b *store.Save) int { return cmp.Compare(a.Lease, b.Lease) })
+	return list
+}
+
+// hasSeat reports whether a match of this node has a seat with the lease of a save.
+func (s *Service) hasSeat(x *store.Save) bool {
+	m := s.host.Get(x.Match)
+	return m != nil && slices.Contains(m.Info().Leases, uint64(x.Lease))
+}
+
+// isVoid reports whether a confirmed write must not be repeated. A world that no longer runs goes back together with
+// its saves.
+func (s *Service) isVoid(x *store.Save) bool { return x.Held && !s.hasSeat(x) }
+
+// compareSaves writes those confirmed saves of this node again that the database has lost.
+func (s *Service) compareSaves(ctx context.Context) {
+	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
+		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
+		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))
+		if err != nil { // it reports outages itself
+			return
+		}
+		s.confirmed.forget(append(gone, refused...))
+	}
+}
+
+// rewrite writes those of some confirmed saves again that the database has lost. It returns the ones whose leases have
+// ended.
+func (s *Service) rewrite(ctx context.Context, saves []*store.Save) (refused []*store.Save, err error) {
+	var lost []*store.Save
+	err = s.use(ctx, func(ctx context.Context) (err error) {
+		lost, err = s.db.Unwritten(ctx, saves)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, x := range lost {
+		switch r, err := s.writeSave(ctx, queryTimeout, x, false); {
+		case err != nil:
+			return nil, err
+		case !r.Leased:
+			refused = append(refused, x)
+		case r.Outcome == store.SaveWritten:
+			s.count(x, r.Outcome)
+			s.health.noteRewind()
+			s.cfg.Log.Warn("save written again: the database had lost it", "player", x.Player, "game", x.Game,
+				"match", x.Match)
+		}
+	}
+	return refused, nil
+}
+
+// restore gives the database what it has lost of a save, and of the right to it.
+func (s *Service) restore(ctx context.Context, player, game string, found survey) error {
+	if accounts := s.accounts(player); len(accounts) > 0 {
+		if err := s.use(ctx, func(ctx context.Context) error { return s.repeatMoves(ctx, accounts) }); err != nil {
 			return err
 		}
-		if retaken {
-			s.noteRetaken(x.Player, game, x.Match)
+	}
+	for _, x := range found.saves {
+		var err error
+		switch {
+		case x.Game != game:
+		case x.Version != 0:
+			_, err = s.rewrite(ctx, []*store.Save{x})
+		default:
+			err = s.retake(ctx, x)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// repeatMoves keeps an account from starting over because the database has lost its first sign-in.
-func (s *Service) repeatMoves(ctx context.Context, player string) error {
-	owner := s.players.Owner(player)
-	guests := slices.DeleteFunc(s.players.IDs(owner), func(id string) bool {
-		return id == owner || s.players.Owner(id) != owner
-	})
-	if len(guests) == 0 {
-		return nil
-	}
+func (s *Service) retake(ctx context.Context, x *store.Save) error {
 	return s.use(ctx, func(ctx context.Context) error {
-		repeated, err := s.db.RepeatMoves(ctx, owner, guests)
-		if repeated {
-			s.cfg.Log.Warn("guest moved to their account again: the database had lost that", "player", owner)
+		retaken, err := s.db.Retake(ctx, x.Player, x.Game, store.Lease{Match: x.Match, Lease: x.Lease})
+		if retaken {
+			s.noteRetaken(x.Player, x.Game, x.Match)
 		}
 		return err
 	})
 }
 
-// leasesOnNodes returns the leases on a save that matches and spools have, the oldest first.
-func (s *Service) leasesOnNodes(ctx context.Context, in leaseQuery) []heldLease {
-	ctx, cancel := context.WithTimeout(ctx, leaseQueryTime)
-	defer cancel()
-	p := s.cfg.Peers
-	answers, _ := peers.AskAll(ctx, p, func(ctx context.Context, node string) ([]heldLease, error) {
-		if node != p.ID() && (!p.Linked(node) || p.Silent(node) > leaseQueryTime) {
-			return nil, nil
-		}
-		return peers.Call[[]heldLease](ctx, p, node, "store_leases", in)
-	})
-	all := slices.Concat(answers...)
-	slices.SortFunc(all, func(a, b heldLease) int { return cmp.Compare(a.Lease.Lease, b.Lease.Lease) })
-	return slices.Compact(all)
-}
-
-func (s *Service) handleLeases(_ context.Context, _ string, in leaseQuery) (list []heldLease, _ error) {
-	ids := s.players.IDs(in.Player)
-	for _, m := range s.host.All() {
-		i := m.Info()
-		add := func(id string, lease uint64) {
-			if lease != 0 && slices.Contains(ids, id) && s.saveName(i) == in.Game {
-				list = append(list, heldLease{store.Lease{Match: i.ID, Lease: int64(lease)}, id})
+// accounts returns the accounts of some players, by the guests whose progress has moved to them.
+func (s *Service) accounts(players ...string) map[string]string {
+	accounts := map[string]string{}
+	for _, player := range players {
+		owner := s.players.Owner(player)
+		for _, id := range s.players.IDs(owner) {
+			if id != owner && s.players.Owner(id) == owner {
+				accounts[id] = owner
 			}
 		}
-		for k, id := range i.Present {
-			add(id, i.Leases[k])
-		}
-		for _, x := range i.Pending.Saves {
-			add(x.ID, x.Lease)
-		}
 	}
-	for _, x := range s.spool.savesOf(ids, in.Game) {
-		list = append(list, heldLease{store.Lease{Match: x.Match, Lease: x.Lease}, x.Player})
+	return accounts
+}
+
+// repeatMoves is a query that keeps accounts from starting over because the database has lost their first sign-in.
+func (s *Service) repeatMoves(ctx context.Context, accounts map[string]string) error {
+	repeated, err := s.db.RepeatMoves(ctx, accounts)
+	if repeated {
+		s.noteMoved()
 	}
-	return list, nil
+	return err
+}
+
+func (s *Service) noteMoved() {
+	s.health.noteRewind()
+	s.cfg.Log.Warn("guest moved to their account again: the database had lost that")
 }
 
 func (s *Service) noteRetaken(player, game, match string) {

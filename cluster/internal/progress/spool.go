@@ -68,11 +68,12 @@ type spool struct {
 
 	mu     sync.Mutex // guards the following, and orders the changes of files
 	writes map[string]*spooled
+	saves  saveIndex // of writes
 }
 
 // openSpool loads the writes in dir. If dir is empty, the spool has no files.
 func openSpool(dir string, log *slog.Logger) (*spool, error) {
-	s := &spool{writes: map[string]*spooled{}}
+	s := &spool{writes: map[string]*spooled{}, saves: saveIndex{}}
 	if dir == "" {
 		return s, nil
 	}
@@ -97,9 +98,21 @@ func openSpool(dir string, log *slog.Logger) (*spool, error) {
 			log.Error("damaged spool file skipped", "file", files.Path(name))
 			continue
 		}
-		s.writes[w.key()] = &spooled{write: w}
+		s.setLocked(w.key(), &spooled{write: w})
 	}
 	return s, nil
+}
+
+// setLocked replaces a write, or with nil removes it.
+func (s *spool) setLocked(key string, w *spooled) {
+	if old := s.writes[key]; old != nil && old.Save != nil {
+		s.saves.remove(old.Save)
+	}
+	if w == nil {
+		delete(s.writes, key)
+	} else if s.writes[key] = w; w.Save != nil {
+		s.saves.add(w.Save)
+	}
 }
 
 // put adds a write, unless the spool has it or a later version. After a disk error it is in memory only, until retry
@@ -119,7 +132,7 @@ func (s *spool) put(w write) (*spooled, error) {
 	case old == nil && len(s.writes) >= maxSpooled:
 		return nil, errSpoolFull
 	}
-	if s.writes[key] = (&spooled{write: w}); s.files != nil {
+	if s.setLocked(key, &spooled{write: w}); s.files != nil {
 		s.files.Put(key, append(body, '\n'))
 	}
 	return s.writes[key], nil
@@ -132,7 +145,7 @@ func (s *spool) remove(w *spooled) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.writes[key] == w {
-		if delete(s.writes, key); s.files != nil {
+		if s.setLocked(key, nil); s.files != nil {
 			s.files.Remove(key)
 		}
 	}
@@ -189,16 +202,11 @@ func (s *spool) all() []*spooled {
 	return list
 }
 
-// savesOf returns the saves that some players have in a game.
-func (s *spool) savesOf(ids []string, game string) (list []*store.Save) {
+// savesOf returns the saves of some players.
+func (s *spool) savesOf(ids []string) []*store.Save {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, w := range s.writes {
-		if w.Save != nil && w.Save.Game == game && slices.Contains(ids, w.Save.Player) {
-			list = append(list, w.Save)
-		}
-	}
-	return list
+	return s.saves.of(ids)
 }
 
 // age returns how long the oldest write has waited.

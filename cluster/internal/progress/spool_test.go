@@ -129,3 +129,17 @@ func TestWritesOfOnePlayerStayInOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestSpoolFindsSavesByPlayer(t *testing.T) {
+	s, _ := openSpool("", slog.New(slog.DiscardHandler)) // only files can fail
+	var last *spooled
+	for version := range int64(2) {
+		last, _ = s.put(write{Save: &store.Save{Player: "p", Lease: 7, Version: version}}) // it has room
+	}
+	if got := s.savesOf([]string{"q", "p"}); len(got) != 1 || got[0] != last.Save {
+		t.Errorf("saves %v", got)
+	}
+	if s.remove(last); len(s.saves) > 0 {
+		t.Errorf("the index still has %v", s.saves)
+	}
+}

@@ -24,7 +24,7 @@ var errContended = peers.Unavailable("the save is being changed by other request
 // ReadSave returns a player's save, including what their matches have not written yet.
 func (s *Service) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
 	player = s.owner(ctx, player)
-	if err := s.flushSave(ctx, player, name, absent); err != nil {
+	if err := s.flushSave(ctx, player, name, absent, s.survey(ctx, player)); err != nil {
 		return nil, err
 	}
 	save, err := s.storedSave(ctx, player, name)
@@ -69,7 +69,8 @@ func (s *Service) UpdateSave(ctx context.Context, player, name string, change Ch
 var errAgain = errors.New("try again")
 
 func (s *Service) tryUpdate(ctx context.Context, player, name string, change Change) (holder string, err error) {
-	if err := s.retakeLeases(ctx, player, name); err != nil {
+	found := s.survey(ctx, player)
+	if err := s.restore(ctx, player, name, found); err != nil {
 		return "", err
 	}
 	var claim store.Claim
@@ -80,7 +81,11 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string, change Cha
 	if err != nil {
 		return "", err
 	}
-	if holder, err = s.seatedIn(ctx, player, name, claim.Matches); holder != "" || err != nil {
+	save := flushRequest{Player: player, Game: name}
+	if !slices.ContainsFunc(claim.Matches, store.Lease.IsRecent) { // else the player may have a seat since the survey
+		save.idle = found.idle
+	}
+	if holder, err = s.seatedIn(ctx, save, claim.Matches); holder != "" || err != nil {
 		return holder, err
 	}
 	if claim.Entering {
@@ -119,8 +124,8 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string, change Cha
 }
 
 // seatedIn has matches write what they have of a save, and returns the first in which the player has a seat, or "".
-func (s *Service) seatedIn(ctx context.Context, player, name string, leases []store.Lease) (string, error) {
-	found, err := s.flushAll(ctx, flushRequest{Player: player, Game: name}, leases)
+func (s *Service) seatedIn(ctx context.Context, save flushRequest, leases []store.Lease) (string, error) {
+	found, err := s.flushAll(ctx, save, leases)
 	if err != nil {
 		return "", err
 	}

@@ -15,21 +15,32 @@ var warnings = map[store.Outcome]string{
 	store.SaveDeleted:  "save rejected: the player has deleted their data",
 }
 
-// save writes a save, and counts that if it had the lease.
-func (s *Service) save(ctx context.Context, timeout time.Duration, x *store.Save,
+// save writes a save. If that had the lease, it counts and remembers it.
+func (s *Service) save(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) (store.Receipt, error) {
+	r, err := s.writeSave(ctx, timeout, x, reclaim)
+	if r.Leased {
+		s.count(x, r.Outcome)
+		s.confirmed.note(x)
+	}
+	return r, err
+}
+
+func (s *Service) writeSave(ctx context.Context, timeout time.Duration, x *store.Save,
 	reclaim bool) (r store.Receipt, err error) {
+	linked := *x
+	linked.Accounts = s.accounts(x.Player)
 	err = s.change(ctx, timeout, func(ctx context.Context) (err error) {
-		r, err = s.db.Save(ctx, x, reclaim)
+		r, err = s.db.Save(ctx, &linked, reclaim)
 		return err
 	})
 	if err != nil {
 		return store.Receipt{}, err
 	}
+	if r.Moved {
+		s.noteMoved()
+	}
 	if r.Retaken {
 		s.noteRetaken(x.Player, x.Game, x.Match)
-	}
-	if r.Leased {
-		s.count(x, r.Outcome)
 	}
 	return r, nil
 }

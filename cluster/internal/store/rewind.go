@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"maps"
+	"math/bits"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -55,8 +57,19 @@ func (s *leaseSource) next(newest, deleted int64) int64 {
 // latest returns the newest lease of a save, whether or not it has been current.
 func (r *saveRow) latest() int64 { return max(r.newest, r.offer) }
 
-// misses reports whether a lease is later than all that the database has issued for a save.
-func (r *saveRow) misses(lease int64) bool { return lease > r.latest() && lease < unordered }
+// issued returns the time of an ordered lease, in Unix milliseconds.
+func issued(lease int64) int64 { return lease >> leaseShift * leaseUnit }
+
+// IsRecent reports whether a lease may have been issued so lately that its match has only just seated the player.
+func (x Lease) IsRecent() bool {
+	return x.Lease < unordered && issued(x.Lease) > now()-offerLife.Milliseconds()
+}
+
+// misses reports whether a lease is later than all that the database has issued for a save. One that is older than a
+// tombstone lasts does not count, since its player may have been deleted.
+func (r *saveRow) misses(lease int64) bool {
+	return lease > r.latest() && lease < unordered && issued(lease) > now()-deletedLife.Milliseconds()
+}
 
 // hasSkipped reports whether a lease that is not the current one has never been, as far as the row can tell.
 func (r *saveRow) hasSkipped(lease int64) bool {
@@ -98,30 +111,76 @@ func (c *conn) retake(player string, row *saveRow, x Lease) bool {
 	if names.IsWorld(x.Match) || names.IsWorld(row.Match) {
 		c.assign(*row, x)
 	} else {
-		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`, owner, row.game, x.Lease, x.Match,
-			x.Lease>>leaseShift*leaseUnit)
+		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`, owner, row.game, x.Lease, x.Match, issued(x.Lease))
 		c.take(*row, x.Lease, "")
 	}
 	*row = c.readSave(owner, row.game)
 	return true
 }
 
-// RepeatMoves gives an account the progress of those of its guests whose Move the database has lost. It reports whether
-// there was one. Otherwise it usually only reads.
-func (s *Store) RepeatMoves(ctx context.Context, account string, guests []string) (repeated bool, err error) {
+// Unwritten returns those of some written saves that the database has lost, or whose players it does not have.
+func (s *Store) Unwritten(ctx context.Context, saves []*Save) (lost []*Save, err error) {
+	rows := map[[2]string]saveRow{}
+	err = s.view(ctx, func(c *conn) {
+		for batch := range slices.Chunk(saves, insertBatch) {
+			ids := make([]any, 1<<bits.Len(uint(len(batch)-1))) // few texts, so that they can be prepared
+			for i := range ids {
+				ids[i] = batch[min(i, len(batch)-1)].Player
+			}
+			var id string
+			var row saveRow
+			c.each(`SELECT p.id, s.game, s.lease, s.version, s.newest FROM overtime_players p JOIN overtime_saves s
+				ON s.player = COALESCE(NULLIF(p.moved_to, ''), p.id) WHERE p.id IN (`+parameters(1, len(ids))+`)`, ids,
+				[]any{&id, &row.game, &row.Lease.Lease, &row.version, &row.newest},
+				func() { rows[[2]string{id, row.game}] = row })
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(saves), func(x *Save) bool {
+		row := rows[[2]string{x.Player, x.Game}]
+		if row.Lease.Lease == x.Lease {
+			return row.version >= x.Version
+		}
+		return !row.misses(x.Lease)
+	}), nil
+}
+
+// RepeatMoves gives accounts the progress of those of their guests whose Move the database has lost. accounts is by
+// guest. It reports whether there was one. Otherwise it usually only reads. It must come before anything that gives an
+// account progress, after which Move refuses.
+func (s *Store) RepeatMoves(ctx context.Context, accounts map[string]string) (repeated bool, err error) {
+	if len(accounts) == 0 {
+		return false, nil
+	}
 	var id string
 	var unmoved []string
 	err = s.view(ctx, func(c *conn) {
-		c.each(`SELECT id FROM overtime_players WHERE moved_to = '' AND id IN (`+parameters(1, len(guests))+`)
-			ORDER BY seen DESC`, values(guests), []any{&id}, func() { unmoved = append(unmoved, id) })
+		for guests := range slices.Chunk(slices.Sorted(maps.Keys(accounts)), insertBatch) {
+			c.each(`SELECT id FROM overtime_players WHERE moved_to = '' AND id IN (`+parameters(1, len(guests))+`)
+				ORDER BY seen DESC`, values(guests), []any{&id}, func() { unmoved = append(unmoved, id) })
+		}
 		unmoved = slices.DeleteFunc(unmoved, func(id string) bool { return c.deletedAt(id) != 0 })
 	})
 	for i := 0; i < len(unmoved) && err == nil; i++ {
 		var moved bool
-		moved, err = s.Move(ctx, unmoved[i], account, "")
+		moved, err = s.Move(ctx, unmoved[i], accounts[unmoved[i]], "")
 		repeated = repeated || moved
 	}
 	return repeated && err == nil, err
+}
+
+// saveAfterMoves is Save for a lease that has to be taken again.
+func (s *Store) saveAfterMoves(ctx context.Context, x Save, reclaim bool) (r Receipt, err error) {
+	moved, err := s.RepeatMoves(ctx, x.Accounts)
+	if err != nil {
+		return r, err
+	}
+	x.Accounts = nil
+	r, err = s.Save(ctx, &x, reclaim)
+	r.Moved = moved
+	return r, err
 }
 
 // RetakeMatch gives a row the fencing token of a checkpoint that it has refused, if the database has lost the claim
@@ -136,4 +195,16 @@ func (s *Store) RetakeMatch(ctx context.Context, x *Checkpoint) (retaken bool, e
 			offset, x.ID, x.FencingToken, epoch.AfterWaking(0), x.Term, x.First, epoch.AfterReviving(0)) == 1
 	})
 	return retaken, err
+}
+
+// Namesake returns the world that has the name of another, or nil. It is also nil if the other has a row or a
+// tombstone: the database then knows of it, and has not lost the end of an earlier world of that name.
+func (s *Store) Namesake(ctx context.Context, x *Match) (found *Match, err error) {
+	err = s.view(ctx, func(c *conn) {
+		for _, row := range c.matches(`prefix = $1 AND prefix <> '' AND status <> 'ended'
+			AND NOT EXISTS (SELECT 1 FROM overtime_matches WHERE id = $2)`, x.Prefix, x.ID) {
+			found = &row
+		}
+	})
+	return found, err
 }

@@ -1,7 +1,9 @@
 package store
 
 import (
+	"cmp"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/epoch"
@@ -146,14 +148,91 @@ func TestALostMoveIsRepeated(t *testing.T) {
 		_, err := x.s.Move(x.Context(), "p", "account", "P")
 		check(x, err)
 		rewind()
+		accounts := map[string]string{"p": "account", "unknown": "account"}
 		for _, want := range []bool{true, false} {
-			if got, err := x.s.RepeatMoves(x.Context(), "account", []string{"p", "unknown"}); err != nil || got != want {
+			if got, err := x.s.RepeatMoves(x.Context(), accounts); err != nil || got != want {
 				x.Errorf("repeated: %v, %v; want %v", got, err, want)
 			}
 		}
 		if save := profile(x.T, x.s, "account").Saves["g"]; string(save) != "old" {
 			x.Errorf("the account has %q", save)
 		}
+	})
+}
+
+func TestALostMoveIsRepeatedBeforeALeaseIsTaken(t *testing.T) {
+	rewinding(t, func(x rewinder) {
+		ctx, rewind := x.Context(), x.mark()
+		_, err := x.s.Move(ctx, "p", "account", "P")
+		check(x, err)
+		_, lease, err := x.s.Hold(ctx, "account", "P", "other", north, false)
+		check(x, err)
+		rewind()
+		r, err := x.s.Save(ctx, &Save{Player: "account", Game: "other", Lease: lease, Match: north, Version: 1,
+			Data: []byte("new"), Held: true, Accounts: map[string]string{"p": "account"}}, false)
+		saves := profile(x.T, x.s, "account").Saves
+		if err != nil || !r.Moved || !r.Retaken || string(saves["g"]) != "old" || string(saves["other"]) != "new" {
+			x.Errorf("%+v, %v; the account has %q", r, err, saves)
+		}
+	})
+}
+
+func TestALeaseOlderThanATombstoneIsNotTakenAgain(t *testing.T) {
+	rewinding(t, func(x rewinder) {
+		check(x, x.s.Delete(x.Context(), "p"))
+		check(x, x.s.autocommit(x.Context(), func(c *conn) { c.exec(`DELETE FROM overtime_deleted`) })) // as Prune does
+		lease := (now() - deletedLife.Milliseconds() - 1000) / leaseUnit << leaseShift
+		for _, match := range []string{"a", north} {
+			x.write(Lease{match, lease}, "deleted", false, SaveTaken)
+		}
+		if p := profile(x.T, x.s, "p"); !p.Seen.IsZero() {
+			x.Errorf("the player is back: %+v", p)
+		}
+	})
+}
+
+func TestUnwrittenSaves(t *testing.T) {
+	pairs(t, func(x rewinder, earlier, later string) {
+		var written []*Save
+		write := func(l Lease, data string, leave bool) {
+			x.write(l, data, leave, SaveWritten)
+			written = append(written, &Save{Player: "p", Game: "g", Lease: l.Lease, Version: x.version})
+		}
+		want := func(saves []*Save) {
+			x.Helper()
+			if lost, err := x.s.Unwritten(x.Context(), written); err != nil || !slices.Equal(lost, saves) {
+				x.Errorf("%d saves are lost, %v; want %d", len(lost), err, len(saves))
+			}
+		}
+		first := x.enter(earlier)
+		write(first, "kept", false)
+		rewind := x.mark()
+		write(first, "lost", true)
+		write(x.enter(later), "lost with its lease", false)
+		want(nil)
+		rewind()
+		want(written[1:])
+	})
+}
+
+func TestOnlyAnUnknownWorldHasANamesake(t *testing.T) {
+	rewinding(t, func(x rewinder) {
+		ctx, earlier, later := x.Context(), newWorld("east"), newWorld("east")
+		later.ID += "2"
+		want := func(of *Checkpoint, id string) {
+			x.Helper()
+			if found, err := x.s.Namesake(ctx, &of.Match); err != nil || cmp.Or(found, &Match{}).ID != id {
+				x.Errorf("the namesake of %s is %+v, %v; want %q", of.ID, found, err, id)
+			}
+		}
+		_, err := x.s.AddMatch(ctx, earlier)
+		check(x, err)
+		want(later, earlier.ID)
+		_, err = x.s.EndMatch(ctx, earlier.ID, readMatch(x.T, x.s, earlier.ID).FencingToken)
+		check(x, err)
+		_, err = x.s.AddMatch(ctx, later)
+		check(x, err)
+		want(earlier, "") // a stale copy must not end the world that has replaced it
 	})
 }
 

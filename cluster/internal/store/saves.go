@@ -20,6 +20,8 @@ type Save struct {
 
 	Held    bool `json:"held,omitempty"`    // the lease is from Hold
 	Release bool `json:"release,omitempty"` // and ends with this write
+
+	Accounts map[string]string `json:"-"` // for RepeatMoves, if the database has lost the lease
 }
 
 // Outcome is what has become of a Save.
@@ -41,6 +43,7 @@ type Receipt struct {
 	Outcome Outcome
 	Leased  bool // its lease was the current one, or has become so
 	Retaken bool // see Retake
+	Moved   bool // see RepeatMoves
 }
 
 // A match needs a lease to replace a save, and overtime_saves has the current one. The table overtime_leases has the
@@ -316,8 +319,12 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 	if r, err = s.saveAtOnce(ctx, x); r.Leased || err != nil {
 		return r, err
 	}
+	var movesFirst bool
 	err = s.update(ctx, func(c *conn) {
 		row := c.readSave(c.touch(x.Player), x.Game)
+		if movesFirst = len(x.Accounts) > 0 && row.misses(x.Lease); movesFirst {
+			return
+		}
 		r.Retaken = c.retake(x.Player, &row, Lease{x.Match, x.Lease})
 		switch r.Leased = row.Lease.Lease == x.Lease; {
 		case x.Held:
@@ -330,6 +337,9 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 			r.Outcome = c.deferSave(row, x)
 		}
 	})
+	if movesFirst && err == nil {
+		return s.saveAfterMoves(ctx, *x, reclaim)
+	}
 	return r, err
 }
 

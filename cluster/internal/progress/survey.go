@@ -1,0 +1,101 @@
+package progress
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+)
+
+// Whoever reads a save first asks all nodes what they have of the player's. A request asks once, each node answers from
+// its indexes, and the flushes that follow leave out the nodes that have nothing.
+
+// surveyTime is how long a node has to answer. Leases that the database has lost of a slower one may go to the reader.
+const surveyTime = 500 * time.Millisecond
+
+// survey is what the nodes have of a player's saves.
+type survey struct {
+	// saves has one entry for each lease, the oldest first. It is the last confirmed write, or else has no Version.
+	saves []*store.Save
+	idle  []string // nodes with no seat of the player, and no save that waits for the store
+}
+
+// surveyAnswer is one node's part of a survey.
+type surveyAnswer struct {
+	Node      string        `json:"node"`
+	Leases    []*store.Save `json:"leases,omitempty"` // of seats and of saves that wait, without Version and Data
+	Confirmed []*store.Save `json:"confirmed,omitempty"`
+}
+
+// survey asks no node while the database is down.
+func (s *Service) survey(ctx context.Context, player string) (found survey) {
+	if s.health.down() {
+		return found
+	}
+	ctx, cancel := context.WithTimeout(ctx, surveyTime)
+	defer cancel()
+	p := s.cfg.Peers
+	answers, _ := peers.AskAll(ctx, p, func(ctx context.Context, node string) (surveyAnswer, error) {
+		if node != p.ID() && (!p.Linked(node) || p.Silent(node) > surveyTime) {
+			return surveyAnswer{}, nil
+		}
+		return peers.Call[surveyAnswer](ctx, p, node, "store_survey", player)
+	})
+	for _, a := range answers {
+		if found.saves = slices.Concat(found.saves, a.Leases, a.Confirmed); a.Node != "" && len(a.Leases) == 0 {
+			found.idle = append(found.idle, a.Node)
+		}
+	}
+	slices.SortFunc(found.saves, func(a, b *store.Save) int {
+		return cmp.Or(cmp.Compare(a.Lease, b.Lease), cmp.Compare(b.Version, a.Version))
+	})
+	found.saves = slices.CompactFunc(found.saves, func(a, b *store.Save) bool { return a.Lease == b.Lease })
+	return found
+}
+
+// handleSurvey follows a save on its way from a seat to the store, so that it is seen somewhere.
+func (s *Service) handleSurvey(_ context.Context, _ string, player string) (surveyAnswer, error) {
+	out, ids := surveyAnswer{Node: s.cfg.Peers.ID()}, s.players.IDs(player)
+	for _, m := range slices.Concat(s.host.Seated(player), s.host.Saving(player)) {
+		i := m.Info()
+		add := func(id string, lease uint64) {
+			if lease != 0 && slices.Contains(ids, id) {
+				x := &store.Save{Player: id, Game: s.saveName(i), Lease: int64(lease), Match: i.ID}
+				out.Leases = append(out.Leases, x)
+			}
+		}
+		for k, id := range i.Present {
+			add(id, i.Leases[k])
+		}
+		for _, x := range i.Pending.Saves {
+			add(x.ID, x.Lease)
+		}
+	}
+	for _, x := range s.spool.savesOf(ids) {
+		out.Leases = append(out.Leases, &store.Save{Player: x.Player, Game: x.Game, Lease: x.Lease, Match: x.Match})
+	}
+	out.Confirmed = slices.DeleteFunc(s.confirmed.of(ids), s.isVoid)
+	return out, nil
+}
+
+// saveIndex has saves by the ids of their players.
+type saveIndex map[string][]*store.Save
+
+func (index saveIndex) add(x *store.Save) { index[x.Player] = append(index[x.Player], x) }
+
+func (index saveIndex) remove(x *store.Save) {
+	index[x.Player] = slices.DeleteFunc(index[x.Player], func(y *store.Save) bool { return y == x })
+	if len(index[x.Player]) == 0 {
+		delete(index, x.Player)
+	}
+}
+
+func (index saveIndex) of(ids []string) (list []*store.Save) {
+	for _, id := range ids {
+		list = append(list, index[id]...)
+	}
+	return list
+}

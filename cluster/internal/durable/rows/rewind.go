@@ -3,6 +3,7 @@ package rows
 import (
 	"context"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
@@ -13,15 +14,15 @@ import (
 // retake makes room for a checkpoint that was refused only because the database has gone back, and reports whether it
 // did. The database has then lost either the claim of the match, or the end of the world that had its name before.
 func (s *Store) retake(ctx context.Context, x *store.Checkpoint) (retaken bool, err error) {
-	var named *store.Match
+	var rival *store.Match
 	err = s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
 		if retaken, err = db.RetakeMatch(ctx, x); err == nil && !retaken && x.World != "" {
-			named, err = db.FindMatch(ctx, x.Prefix)
+			rival, err = db.Namesake(ctx, &x.Match)
 		}
 		return err
 	})
-	if err == nil && named != nil && named.ID != x.ID && s.hasEnded(ctx, named.ID) {
-		retaken, err = s.endRow(ctx, named.ID, named.FencingToken)
+	if err == nil && rival != nil {
+		retaken, err = s.repeatEnd(ctx, rival)
 	}
 	if retaken && err == nil {
 		s.cfg.Log.Warn("row of a match taken again: the database had lost commits", "match", x.ID)
@@ -29,11 +30,16 @@ func (s *Store) retake(ctx context.Context, x *store.Checkpoint) (retaken bool, 
 	return retaken && err == nil, err
 }
 
-// hasEnded reports whether a node has the result of a match that does not run.
-func (s *Store) hasEnded(ctx context.Context, id string) bool {
-	taken, _ := s.cfg.Inquiry.Ask(ctx, id, nil)
-	rec, known := s.cfg.Router.Record(id)
-	return taken && !(known && rec.Live())
+// repeatEnd ends a row if a node has the result of its match, and none may run it. It fails while that is uncertain.
+func (s *Store) repeatEnd(ctx context.Context, row *store.Match) (ended bool, err error) {
+	taken, unsure := s.cfg.Inquiry.Ask(ctx, row.ID, nil)
+	switch rec, known := s.cfg.Router.Record(row.ID); {
+	case !taken || known && rec.Live():
+		return false, nil
+	case unsure: // taken may mean that it runs, and its record is on its way
+		return false, admin.ErrUnreachable
+	}
+	return s.endRow(ctx, row.ID, row.FencingToken)
 }
 
 // lastEpoch returns the highest epoch that a match is known to have had. runs says that it was woken after its row was

@@ -67,7 +67,7 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		return skips, nil
 	}
 	suspects := slices.Compact(slices.SortedFunc(slices.Values(s.m.core.causes.Seen), cause.Compare))
-	// Which refusals a tick has depends on its other events, so each attempt finds them anew.
+	// Which refusals a tick has depends on its other events, so each attempt finds them again.
 	known := slices.DeleteFunc(skips, func(id cause.ID) bool { return id.Kind == cause.Refusal })
 	var tried []cause.ID
 	for i, takes := range []func(cause.ID) bool{

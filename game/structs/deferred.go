@@ -273,7 +273,8 @@ func (m *match) fireTimers() {
 	for d := &m.deferred; len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N; {
 		x := d.Timers[0]
 		d.Timers = d.Timers[1:]
-		m.causes.Run(cause.ID{Kind: cause.Timer, Number: x.ID}, cause.Detail{Name: x.Type}, func() { m.fire(x) })
+		detail := cause.Detail{Name: x.Type, Lost: x.lost()}
+		m.causes.Run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) })
 	}
 }
 
@@ -287,7 +288,7 @@ func (m *match) fire(x timer) {
 		_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
 	}
 	if err != nil {
-		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.Type)
+		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.Type, "lost", x.Event)
 	}
 }
 

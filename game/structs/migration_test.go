@@ -247,10 +247,10 @@ func TestLaterTimersRunDownInSleep(t *testing.T) {
 	}
 }
 
-// A purchase is under way when the game goes back to a version without the shop.
-func TestAnswersWaitForTheLaterVersion(t *testing.T) {
+// shopFarm makes a purchase in its first tick, and refunds it if that is refused.
+func shopFarm() game.Def {
 	shop := structs.Service[int32, bool]{Name: "shop"}
-	later := structs.Rules[farm1]{
+	return structs.Rules[farm1]{
 		Def: farmDef(2, 1),
 		Step: func(m *farm1, t *structs.Tick) {
 			if t.N == 1 {
@@ -267,15 +267,34 @@ func TestAnswersWaitForTheLaterVersion(t *testing.T) {
 			}),
 		},
 	}.Game()
-	w := newLasting(t, later)
+}
+
+// refusedPurchase returns a farm that has gone back to a version without the shop while its purchase was under way.
+func refusedPurchase(t *testing.T) *lasting {
+	w := newLasting(t, shopFarm())
 	w.deploy(farmV1())
 	const refused = 3
 	w.run(2, journal.Event{Kind: journal.EventAnswer, Number: 1, Data: []byte{refused, '?'}})
+	return w
+}
+
+func TestAnswersWaitForTheLaterVersion(t *testing.T) {
+	w, later := refusedPurchase(t), shopFarm()
 	for _, def := range []game.Def{later, farmV1(), later} {
 		w.deploy(def)
 	}
 	if w.run(1); stateOf[farm1](w).Gold != 10 || len(w.Calls()) > 0 {
 		t.Errorf("the gold is %d", stateOf[farm1](w).Gold)
+	}
+}
+
+func TestWaitingAnswersOutlastARound(t *testing.T) {
+	w := refusedPurchase(t)
+	stateOf[farm1](w).Gold = -1
+	w.run(10)
+	w.deploy(shopFarm())
+	if w.run(1); w.Round() != 2 || stateOf[farm1](w).Gold != 7 {
+		t.Errorf("the gold is %d in round %d", stateOf[farm1](w).Gold, w.Round())
 	}
 }
 

@@ -71,6 +71,7 @@ func (m *match) carryOver(previous []byte) error {
 	}
 	m.deferred.LastTimer, m.deferred.Refused = extras.deferred.LastTimer, extras.deferred.Refused
 	m.release = extras.release
-	m.release.Timers, m.release.Until, m.release.NewRound = nil, 0, len(m.release.Fields) > 0
+	m.deferred.Timers, m.release.Timers = onlyUnhandled(extras.deferred.Timers), onlyUnhandled(m.release.Timers)
+	m.release.Until, m.release.NewRound = 0, len(m.release.Fields) > 0
 	return nil
 }

@@ -61,6 +61,19 @@ func (m *match) setAside(r trigger, name string, event any) bool {
 	return true
 }
 
+// onlyUnhandled removes the game's own timers. Those end with their round, but answers and transfers do not.
+func onlyUnhandled(timers []timer) []timer {
+	return append([]timer(nil), slices.DeleteFunc(timers, func(x timer) bool { return x.Type != unhandledType })...)
+}
+
+// lost returns what an operator has to make up for if the game does not get a timer.
+func (x *timer) lost() string {
+	if x.Type != unhandledType {
+		return ""
+	}
+	return x.Event
+}
+
 // resumed returns the call of the handler for an event that was set aside, or nil if there is no such handler.
 func (m *match) resumed(x timer) func() {
 	var u unhandled
@@ -72,12 +85,19 @@ func (m *match) resumed(x timer) func() {
 		err = u.Err
 	}
 	u.Answer.Err = err
-	u.Arrival.Players = slices.DeleteFunc(u.Arrival.Players, func(player uint32) bool { return !m.seated(player) })
-	return map[trigger]func(){
-		onService: func() { m.answer(&u.Answer) },
-		onArrival: func() { m.handleTransfer(onArrival, u.Name, u.Arrival.Data, u.Arrival) },
-		onOutcome: func() {
+	left := func(player uint32) bool { return !m.seated(player) }
+	return func() {
+		if slices.ContainsFunc(u.Arrival.Players, left) || err != nil && slices.ContainsFunc(u.Transfer.Players, left) {
+			m.tick.Log("transfer ended after one of its players had left", "name", u.Name, "lost", x.Event)
+		}
+		switch u.Trigger {
+		case onService:
+			m.answer(&u.Answer)
+		case onArrival:
+			u.Arrival.Players = slices.DeleteFunc(u.Arrival.Players, left)
+			m.handleTransfer(onArrival, u.Name, u.Arrival.Data, u.Arrival)
+		case onOutcome:
 			m.handleTransfer(onOutcome, u.Name, u.Transfer.Data, game.TransferResult{Transfer: u.Transfer, Err: err})
-		},
-	}[u.Trigger]
+		}
+	}
 }

@@ -114,6 +114,8 @@ func TestSeldomVisitedWorldKeepsTheVisitBefore(t *testing.T) {
 func TestReleasesLeaveTheStateBeforeTheLastVisit(t *testing.T) {
 	w := newWorld(t, 1000, 1)
 	w.add(Version, DefaultSpan)
+	w.add(Periodic, DefaultSpan)
+	w.now = w.now.Add(Interval) // a second visit on that day
 	before := w.add(Periodic, DefaultSpan)
 	for range 2 * maxMarked {
 		w.now = w.now.Add(DefaultSpan)

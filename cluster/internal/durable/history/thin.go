@@ -24,6 +24,7 @@ const (
 // releases it has slept through since.
 func thin(entries []Entry, now time.Time, span time.Duration) []bool {
 	keep, marked, spanned := make([]bool, len(entries)), 0, false
+	newestPeriodic := slices.IndexFunc(entries, func(e Entry) bool { return e.Reason == Periodic })
 	for i, e := range entries {
 		age, periodic := now.Sub(e.Time), e.Reason == Periodic
 		recent := age <= day
@@ -34,7 +35,7 @@ func thin(entries []Entry, now time.Time, span time.Duration) []bool {
 		firstOfDay := !slices.ContainsFunc(entries[i+1:], func(older Entry) bool {
 			return older.Reason == e.Reason && older.Time.Truncate(day).Equal(e.Time.Truncate(day))
 		})
-		keep[i] = (i == 0 || firstOfDay || recent) && (periodic || !spanned)
+		keep[i] = (i == 0 || i == newestPeriodic || firstOfDay || recent) && (periodic || !spanned)
 		if keep[i] && age >= span {
 			if spanned = true; periodic {
 				break

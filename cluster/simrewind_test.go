@@ -221,6 +221,38 @@ func TestSimConfirmedSavesAreWrittenAgain(t *testing.T) {
 	})
 }
 
+// The row of a world goes back with the saves. If only those were written again, a revival would duplicate gold.
+func TestSimRewrittenSaveFollowsACheckpoint(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.games = paidRealm()
+		w.grow(3)
+		_, v := w.stay("ga", "realm", "north")
+		db, err := store.OpenAsIs(w.store)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		defer db.Close()
+		storedTick := func() uint32 {
+			rows, err := db.ListMatches(context.Background(), store.MatchQuery{Worlds: true, Limit: 1})
+			if len(rows) != 1 {
+				w.t.Fatal(rows, err)
+			}
+			return rows[0].Tick
+		}
+		var lost uint32
+		w.goBack("realm", nil, func() {
+			w.pay(v, 5)
+			time.Sleep(22 * time.Second)
+			lost = storedTick()
+		})
+		time.Sleep(1100 * time.Millisecond)
+		if w.wantGold("ga", 5); storedTick() < lost {
+			w.fail("the row is at tick %d, and the save is of tick %d", storedTick(), lost)
+		}
+	})
+}
+
 // A world does not let a player go on whose save it can no longer write.
 func TestSimWorldUnseatsAPlayerWhoseSaveIsTaken(t *testing.T) {
 	everywhere(t, func(w *realmWorld) {

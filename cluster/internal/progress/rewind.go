@@ -88,10 +88,12 @@ func (s *Service) compareSaves(ctx context.Context) {
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
 		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))
-		if err != nil { // it reports outages itself
+		if err != nil && s.health.down() { // it reports outages itself
 			return
 		}
-		s.confirmed.forget(append(gone, refused...))
+		if err == nil {
+			s.confirmed.forget(append(gone, refused...))
+		}
 	}
 }
 
@@ -106,6 +108,7 @@ func (s *Service) rewrite(ctx context.Context, saves []*store.Save) (refused []*
 	if err != nil {
 		return nil, err
 	}
+	lost, unsynced := s.syncWorlds(ctx, lost)
 	for _, x := range lost {
 		switch r, err := s.writeSave(ctx, queryTimeout, x, false); {
 		case err != nil:
@@ -119,7 +122,27 @@ func (s *Service) rewrite(ctx context.Context, saves []*store.Save) (refused []*
 				"match", x.Match)
 		}
 	}
-	return refused, nil
+	return refused, unsynced
+}
+
+// syncWorlds has the worlds that hold some saves write a checkpoint, since their rows have gone back too. It returns
+// the saves that may then be written, and why the others may not.
+func (s *Service) syncWorlds(ctx context.Context, saves []*store.Save) (ready []*store.Save, err error) {
+	synced := map[string]error{}
+	for _, x := range saves {
+		failed, asked := synced[x.Match]
+		if x.Held && !asked {
+			lease := store.Lease{Match: x.Match, Lease: x.Lease}
+			limited, cancel := context.WithTimeout(ctx, queryTimeout)
+			_, failed = s.reclaim(limited, flushRequest{Lease: lease, Player: x.Player, Game: x.Game})
+			cancel()
+			synced[x.Match] = failed
+		}
+		if err = cmp.Or(err, failed); failed == nil {
+			ready = append(ready, x)
+		}
+	}
+	return ready, err
 }
 
 // restore gives the database what it has lost of a save, and of the right to it.

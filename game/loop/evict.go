@@ -12,9 +12,9 @@ import (
 // returns the state one tick later, in which the game's part is unchanged, and the saves that the world has to return.
 // Those include the saves of later, who joined after that state, as they brought them. The game gets the leaves when
 // the world continues, and with revived also game.Tick.Revived. Errors are about a malformed state.
-func Evict(head journal.Header, state []byte, later []journal.Join,
+func Evict(def game.Def, head journal.Header, state []byte, later []journal.Join,
 	revived bool) (evicted []byte, saves []Save, err error) {
-	c := &Core{head: head, def: opaqueGame}
+	c := &Core{head: head, def: game.Def{New: newOpaque, Saves: def.Saves}}
 	if err := c.Load(state); err != nil {
 		return nil, nil, err
 	}
@@ -29,7 +29,7 @@ func Evict(head journal.Header, state []byte, later []journal.Join,
 	return c.Save(), c.progress.Saves, nil
 }
 
-var opaqueGame = game.Def{New: func(game.Setup) (game.Match, error) { return new(opaque), nil }}
+func newOpaque(game.Setup) (game.Match, error) { return new(opaque), nil }
 
 // opaque is a game that only keeps its saved bytes.
 type opaque struct{ saved []byte }

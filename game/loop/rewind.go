@@ -38,7 +38,7 @@ func (c *Core) Vacate(step bool) error {
 // saves as it has them. Replace returns its events that may not have been delivered, since their ids depend on its
 // ticks. After an error, which is about the present state, the core is unchanged.
 func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
-	now := &Core{head: head, def: opaqueGame}
+	now := &Core{head: head, def: game.Def{New: newOpaque}}
 	if present == nil {
 		now.arrivals = c.arrivals
 	} else if err := now.Load(present); err != nil {

@@ -17,7 +17,7 @@ var ErrRecords = errors.New("the last seconds of the world are stored as input, 
 // Evict changes the file of a world into one in which it sleeps without players, and returns the saves that it owes
 // them. It runs no game code. With dropTicks, the world goes back to before its Records instead of failing with
 // ErrRecords. Other errors are an Unloadable.
-func (f *File) Evict(dropTicks bool) ([]loop.Save, error) {
+func (f *File) Evict(def game.Def, dropTicks bool) ([]loop.Save, error) {
 	if f.State == nil {
 		return nil, Unloadable{cmp.Or(f.Unreadable, errors.New("the world has no state"))}
 	}
@@ -37,7 +37,7 @@ func (f *File) Evict(dropTicks bool) ([]loop.Save, error) {
 		}
 	}
 	fromCheckpoint := f.FencingToken != 0 && (f.Status == Running || f.Status == GivenUp)
-	state, saves, err := loop.Evict(f.Header, f.State, later, acted || fromCheckpoint)
+	state, saves, err := loop.Evict(def, f.Header, f.State, later, acted || fromCheckpoint)
 	if err != nil {
 		return nil, Unloadable{err}
 	}

@@ -49,7 +49,7 @@ func (s *Service) release(c *admin.Call, in releaseIn) (releasedSaves, error) {
 		return releasedSaves{}, errRuns
 	}
 	count, err := s.cfg.Progress.Release(c, in.ID, def, func() (*loop.Info, error) {
-		return s.cfg.Durable.Evict(c, in.ID, def.Version, in.DropTicks == "true")
+		return s.cfg.Durable.Evict(c, in.ID, def, in.DropTicks == "true")
 	})
 	if errors.Is(err, matchfile.ErrRecords) {
 		err = errConflict(err.Error() + ": start a version that loads it, or give them up with drop_ticks=true")

@@ -164,7 +164,7 @@ func (m *Match) reportSkips(s *search, skips []cause.ID) (count int) {
 }
 
 func (m *Match) logSkip(id cause.ID, d cause.Detail, why error) {
-	log := m.faultLog(why, d.Lost != "" || id.Kind == cause.Leave || id.Kind == cause.Join)
+	log := m.faultLog(why, d.Lost != "" && !d.Many || id.Kind == cause.Leave || id.Kind == cause.Join)
 	if !log.Enabled(context.Background(), slog.LevelError) {
 		m.faults.unlogged++
 		return

@@ -273,7 +273,7 @@ func (m *match) fireTimers() {
 	for d := &m.deferred; len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N; {
 		x := d.Timers[0]
 		d.Timers = d.Timers[1:]
-		detail := cause.Detail{Name: x.Type, Lost: x.lost()}
+		detail := cause.Detail{Name: x.Type, Lost: x.Event, Many: x.Type != unhandledType}
 		m.causes.Run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) })
 	}
 }

@@ -66,14 +66,6 @@ func onlyUnhandled(timers []timer) []timer {
 	return append([]timer(nil), slices.DeleteFunc(timers, func(x timer) bool { return x.Type != unhandledType })...)
 }
 
-// lost returns what an operator has to make up for if the game does not get a timer.
-func (x *timer) lost() string {
-	if x.Type != unhandledType {
-		return ""
-	}
-	return x.Event
-}
-
 // resumed returns the call of the handler for an event that was set aside, or nil if there is no such handler.
 func (m *match) resumed(x timer) func() {
 	var u unhandled

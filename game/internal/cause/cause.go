@@ -79,6 +79,7 @@ const (
 type Detail struct {
 	Name string // of the handler, service or transfer
 	Lost string // the data that is lost with it, if an operator may have to make up for that
+	Many bool   // the game makes any number of such events itself, so not each one is logged
 }
 
 // A Tracker follows the events of one tick. It belongs to the goroutine that runs the tick. A nil Tracker skips

@@ -154,6 +154,12 @@ func TestSimDroppedTimersSurviveACrash(t *testing.T) {
 		id := w.found("north", 1)
 		w.sow(id, 2, 0, 4, 0)
 		w.wantProblems("panics of game realm that were survived in the last 5 minutes: 2")
+		w.mu.Lock()
+		logged := strings.Contains(w.log.String(), `lost="{\"Gold\":0}"`)
+		w.mu.Unlock()
+		if !logged {
+			w.fail("the log lacks the data of the dropped timer")
+		}
 		for _, n := range w.alive() {
 			if n.Node.host.Get(id) == nil {
 				continue
@@ -197,6 +203,24 @@ func TestSimFailedWorldLetsItsPlayersGo(t *testing.T) {
 		w.wantWorld("north", id, 1+13-11)
 		time.Sleep(lockout.Recently + time.Minute)
 		w.wantProblems()
+	})
+}
+
+func TestSimTransferToAFailedWorldIsRefusedAtOnce(t *testing.T) {
+	everywhere(t, func(w *realmWorld) {
+		w.restartWith(fragileRealm(false))
+		north, south := w.found("north", 1), w.found("south", 1)
+		w.sow(north, 13)
+		time.Sleep(5 * time.Second)
+		_, err := Invoke(context.Background(), w.anyNode(w.rng).Node, south, dispatch, game.Destination{Name: "north"})
+		time.Sleep(2 * time.Second)
+		refused := uint64(0)
+		for _, n := range w.alive() {
+			refused += n.Node.worlds.Counters()["refused"]
+		}
+		if err != nil || refused != 1 {
+			w.fail("%d transfers are refused: %v", refused, err)
+		}
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
@@ -113,6 +114,9 @@ func notGone(err error) bool { return !gone(err) }
 
 // transient reports whether finding a match may succeed in a moment.
 func transient(err error) bool {
+	if lockout.Of(err) == lockout.WorldFailed {
+		return false
+	}
 	return gone(err) || errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrBusy) ||
 		errors.Is(err, admin.ErrDraining)
 }

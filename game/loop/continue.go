@@ -52,7 +52,7 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		m.plan.restore()
 	}
 	m.visited, m.size = core.lastNum > 0, unknownSize
-	m.printLog() // of a migration
+	m.core.PrintLog(m.cfg.Log) // of a migration
 	return m, nil
 }
 

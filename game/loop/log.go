@@ -44,12 +44,13 @@ func (h host) Log(message string, args ...any) {
 	l.lines = append(l.lines, logLine{message, args})
 }
 
-// printLog prints the lines of the tick that was just applied.
-func (m *Match) printLog() {
-	l := &m.core.log
+// PrintLog prints the lines that the game has logged since the last call. Those of a migration are kept for it, and
+// those of ticks only in a core that a Match runs.
+func (c *Core) PrintLog(log *slog.Logger) {
+	l := &c.log
 	for _, line := range l.lines {
-		attrs := []any{"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick}
-		m.cfg.Log.Info(line.message, append(attrs, line.args...)...)
+		attrs := []any{"match", c.head.Match, "game", c.def.Name, "tick", c.tick}
+		log.Info(line.message, append(attrs, line.args...)...)
 	}
 	l.printed, l.lines = l.printed+len(l.lines), nil
 }

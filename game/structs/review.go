@@ -143,6 +143,14 @@ func (s *schema) unmatched(path, list string, visit func(list, field string)) {
 	}
 }
 
+// CommandNames returns the names of the game's commands.
+func (m *match) CommandNames() (names []string) {
+	for _, h := range m.rules.Commands {
+		names = append(names, h.name)
+	}
+	return names
+}
+
 // SaveLosses describes what the types that the game has passed to Saved and SetSaved so far lack of a save. The error
 // says that none of them decodes it. checked is false if there are no such types.
 func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error) {

@@ -174,8 +174,8 @@ func (f *File) Continue(cfg *loop.Config, games Games, log *slog.Logger) (*loop.
 
 // Upgrade returns the file of a sleeping match as the games' version saves it after its migrations, so that the next
 // version need load only that one. The earlier state stays in the file for a rollback. It updates f.Description, whose
-// deadline the new version may have changed. The error is an Unloadable.
-func (f *File) Upgrade(games Games) ([]byte, error) {
+// deadline the new version may have changed, and prints the migrations' log lines. The error is an Unloadable.
+func (f *File) Upgrade(games Games, log *slog.Logger) ([]byte, error) {
 	var cfg loop.Config
 	core, err := f.Continue(&cfg, games, nil)
 	if err != nil {
@@ -186,6 +186,7 @@ func (f *File) Upgrade(games Games) ([]byte, error) {
 	if err != nil {
 		return nil, Unloadable{err}
 	}
+	core.PrintLog(log)
 	earlier := AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)
 	header, m := core.Header(), &f.Match
 	m.Version, m.Rollback, m.Seats, m.TickHz = header.Version, cfg.Game.OldestRollback(), header.Seats, header.Hz
@@ -221,17 +222,36 @@ func (f *File) Check(games Games) (err error) {
 	return err
 }
 
-// GameState returns the game's part of the state, as game.Match.Save writes it.
+// GameState returns the game's part of the state, as game.Match.Save writes it. If the games have another version, or
+// cannot load the match, that is the StoredState; the error says why they cannot.
 func (f *File) GameState(games Games) ([]byte, error) {
+	def, _ := f.Game(games)
 	core, err := f.Rebuild(games, nil)
-	if err != nil {
-		return nil, err
+	if err != nil || def.Version != f.Header.Version {
+		return f.StoredState(def), err
 	}
 	return sandboxed(func() (state []byte) {
 		core.Look(func(_ uint32, m game.Match) { state = m.Save(nil) })
 		return state
 	})
 }
+
+// StoredState returns the game's part of the last snapshot, without running the game's code. def is any version of the
+// game. It returns nil if the snapshot cannot be read.
+func (f *File) StoredState(def game.Def) []byte {
+	var raw rawState
+	def.Version, def.Loads, def.MinRollback, def.Static = f.Header.Version, nil, 0, nil
+	def.New = func(game.Setup) (game.Match, error) { return &raw, nil }
+	_, _ = loop.Upgrade(def, f.Header, f.State)
+	return raw
+}
+
+type rawState []byte
+
+func (*rawState) Step(*game.Tick)        {}
+func (*rawState) Rows(*game.Rows)        {}
+func (s *rawState) Save(b []byte) []byte { return append(b, *s...) }
+func (s *rawState) Load(b []byte) error  { *s = b; return nil }
 
 // Save returns the state of a core whose game code may panic or hang.
 func Save(core *loop.Core) ([]byte, error) { return sandboxed(core.Save) }

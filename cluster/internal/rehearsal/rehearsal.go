@@ -33,6 +33,7 @@ func (o *outcome) warn(format string, args ...any) {
 type reviewer interface {
 	Losses(stored []byte) []string
 	Sends(kind string) bool
+	CommandNames() []string
 	RollbackLosses(stored []byte) ([]string, error)
 	SaveLosses(save []byte) (lines []string, checked bool, err error)
 }
@@ -95,7 +96,7 @@ func (o *outcome) review(f *matchfile.File, def game.Def, core *loop.Core, rollb
 	if !ok {
 		return
 	}
-	stored := gameState(f, def)
+	stored := f.StoredState(def)
 	o.warnings = append(o.warnings, r.Losses(stored)...)
 	if !rollback {
 		return
@@ -107,47 +108,54 @@ func (o *outcome) review(f *matchfile.File, def game.Def, core *loop.Core, rollb
 	o.warnings = append(o.warnings, lines...)
 }
 
-// gameState returns the game's part of a stored state, as it was saved.
-func gameState(f *matchfile.File, def game.Def) []byte {
-	var raw rawState
-	def.Loads, def.Static = []uint32{f.Header.Version}, nil
-	def.New = func(game.Setup) (game.Match, error) { return &raw, nil }
-	_, _ = loop.Upgrade(def, f.Header, f.State) // it has been loaded before
-	return raw
-}
-
-type rawState []byte
-
-func (*rawState) Step(*game.Tick)        {}
-func (*rawState) Rows(*game.Rows)        {}
-func (s *rawState) Save(b []byte) []byte { return append(b, *s...) }
-func (s *rawState) Load(b []byte) error  { *s = b; return nil }
-
 // rehearseSaves lets each player of a sample visit a match of a game with their save. That is the world in f, or a new
-// match if f is nil. The error says why the saves cannot be tried.
+// match if f is nil. The error says why the saves cannot be tried, or cannot be compared with the game's types.
 func rehearseSaves(def game.Def, f *matchfile.File, saves map[string]store.Stored,
-	found func(string, outcome)) error {
+	found func(string, outcome)) (err error) {
 	s := stage{def: def.WithDefaults()}
-	for _, player := range slices.Sorted(maps.Keys(saves)) {
+	for i, player := range slices.Sorted(maps.Keys(saves)) {
+		save := saves[player].Data
 		if s.core == nil || s.core.Over() || s.core.Phase() == loop.Ended {
 			if err := run(func() error { return s.open(f) }); err != nil {
-				return fmt.Errorf("no match can be started: %w", err)
+				return fmt.Errorf("a match without players cannot be prepared: %w", err)
 			}
+		}
+		if i == 0 {
+			s.probe(f, save)
 		}
 		var o outcome
 		visited, checked := s, true
-		o.err = run(func() error { return visited.visit(saves[player].Data) })
+		o.err = run(func() error { return visited.visit(save) })
 		if o.err != nil {
 			s.core = nil
 		} else if r, ok := reviewerOf(s.core); ok {
-			o.warnings, checked, o.err = r.SaveLosses(saves[player].Data)
+			o.warnings, checked, o.err = r.SaveLosses(save)
 		}
 		if !checked {
-			return errors.New("the game does not call structs.Saved when a player joins")
+			err = errors.New("their type is unknown, because no join, leave or command without arguments has called " +
+				"structs.Saved; call it in Join")
 		}
 		found(player, o)
 	}
-	return nil
+	return err
+}
+
+// probe sends each command without arguments, in a match of its own, so that the game shows with which types it reads
+// saves. No player has sent these commands, so their failures are no findings.
+func (s stage) probe(f *matchfile.File, save []byte) {
+	r, ok := reviewerOf(s.core)
+	if !ok {
+		return
+	}
+	for _, name := range r.CommandNames() {
+		scratch := stage{def: s.def}
+		_ = run(func() error {
+			if err := scratch.open(f); err != nil {
+				return err
+			}
+			return scratch.visit(save, name)
+		})
+	}
 }
 
 // open begins with a match that has no players.

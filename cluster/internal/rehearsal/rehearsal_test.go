@@ -1,6 +1,7 @@
 package rehearsal
 
 import (
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -135,6 +136,15 @@ func TestFindings(t *testing.T) {
 		"saves do not decode": {new: reshaped[town1, struct{ Gold, Silver string }](nil),
 			want: "saves in town: json: cannot unmarshal", fails: true},
 		"saves are not read": {new: second(func(r *rules) { r.Join = nil }), want: "not checked"},
+		"only a command reads saves": {new: second(func(r *rules) {
+			r.Join, r.Commands = nil, []structs.Handler[town1]{
+				structs.Command("crash", func(*town1, *structs.Tick, uint32, int) error { panic("boom") }),
+				structs.Command("buy", func(_ *town1, t *structs.Tick, player uint32, _ struct{ Item int }) error {
+					_, err := structs.Saved[struct{ Gold int }](t, player)
+					return err
+				}),
+			}
+		}), want: "the member Silver is removed"},
 	} {
 		if c.old.New == nil {
 			c.old = first().Game()
@@ -150,11 +160,37 @@ func TestFindings(t *testing.T) {
 			})
 		}
 		lines := r.Lines()
-		_, err := r.Verdict(false)
+		verdict, err := r.Verdict(false)
+		if err == nil && strings.Contains(verdict, "saves") == (c.want == "not checked") {
+			t.Errorf("%s: %s", name, verdict)
+		}
 		_, strict := r.Verdict(true)
 		if (err != nil) != c.fails || (strict != nil) != (c.want != "") ||
 			len(lines) != min(1, len(c.want)) || c.want != "" && !strings.Contains(lines[0], c.want) {
 			t.Errorf("%s: %q, %v", name, lines, err)
 		}
+	}
+}
+
+func TestStateOfAnotherVersionIsReadAsStored(t *testing.T) {
+	f := stored(t, first().Game())
+	migrating := func(migrate func(*town1, *structs.Tick, game.Migration)) host.Games {
+		return host.Games{second(func(r *structs.Rules[town1]) {
+			r.Handlers = append(r.Handlers, structs.Migration(2, migrate))
+		})}
+	}
+	burning := migrating(func(m *town1, t *structs.Tick, _ game.Migration) { m.Gold = 0; t.Log("burnt") })
+	failing := migrating(func(*town1, *structs.Tick, game.Migration) { panic("boom") })
+	unrelated := host.Games{second(func(r *structs.Rules[town1]) { r.Def.Loads = nil })}
+	for i, games := range []host.Games{burning, failing, unrelated} {
+		saved, err := f.GameState(games)
+		if doc, _ := structs.JSON(saved); !strings.Contains(string(doc), `"Gold":1,`) || (err != nil) != (i > 0) {
+			t.Errorf("case %d: %s, %v", i, doc, err)
+		}
+	}
+	var log strings.Builder
+	_, err := f.Upgrade(burning, slog.New(slog.NewTextHandler(&log, nil)))
+	if err != nil || strings.Count(log.String(), "msg=burnt match=m game=town") != 1 {
+		t.Errorf("the upgrade of a sleeping world logged %q, %v", log.String(), err)
 	}
 }

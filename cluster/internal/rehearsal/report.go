@@ -27,6 +27,7 @@ type Report struct {
 	groups         map[string]*group          // by text
 	matches, saves int
 	failedSaves    int
+	unchecked      bool // the saves of some game
 }
 
 // group has the matches or players with the same finding.
@@ -85,6 +86,7 @@ func (r *Report) Saves(sample func(name string, limit int) (map[string]store.Sto
 			}
 		})
 		if err != nil {
+			r.unchecked = true
 			r.groups[oneLine(fmt.Sprintf("saves in %s are not checked: %v", def.Name, err))] = &group{warning: true}
 		}
 	}
@@ -140,7 +142,7 @@ func (r *Report) Verdict(strict bool) (string, error) {
 		return "", errors.New("there are warnings")
 	}
 	verdict := fmt.Sprintf("ok: all %d stored matches can be loaded", r.matches)
-	if r.saves > 0 {
+	if r.saves > 0 && !r.unchecked {
 		verdict += fmt.Sprintf(", and a sample of %d saves", r.saves)
 	}
 	if len(r.groups) > 0 {

@@ -58,13 +58,19 @@ func (s stage) leave() error {
 	return s.tick(events...)
 }
 
-// visit lets a player with a save join a match that has no players, and leave again.
-func (s stage) visit(save []byte) error {
+// visit lets a player with a save join a match that has no players, send some commands, and leave again.
+func (s stage) visit(save []byte, commands ...string) error {
 	who := journal.Join{ID: "rehearsal", Name: "Rehearsal"}
 	if head := s.core.Header(); s.def.Saves && head.HasStore() {
 		who.Save, who.Lease = string(save), uint64(s.core.NextPlayer())
 	}
-	if err := s.tick(journal.Event{Kind: game.EventJoin, Player: s.core.NextPlayer(), Join: who}); err != nil {
+	player := s.core.NextPlayer()
+	events := []journal.Event{{Kind: game.EventJoin, Player: player, Join: who}}
+	for i, c := range commands {
+		events = append(events,
+			journal.Event{Kind: game.EventCommand, Player: player, Number: uint32(i + 1), Data: []byte(c)})
+	}
+	if err := s.tick(events...); err != nil {
 		return err
 	}
 	if err := s.play(0); err != nil {

@@ -51,7 +51,7 @@ func (s *Store) upgrade(id string) {
 		return
 	}
 	earlier := *f
-	file, err := f.Upgrade(s.cfg.Host)
+	file, err := f.Upgrade(s.cfg.Host, s.cfg.Log)
 	if err != nil && !isDiskError(f) && f.Check(s.cfg.Host.Games()) != nil { // else it can still wake
 		s.keepUnloadable(id, f, err)
 		return

@@ -164,7 +164,7 @@ func (s *Store) upgrade(id string) error {
 		return nil
 	}
 	earlier := *f
-	if row.State, err = f.Upgrade(s.cfg.Host); err != nil {
+	if row.State, err = f.Upgrade(s.cfg.Host, s.cfg.Log); err != nil {
 		return err
 	}
 	if f.Match.Version != f.Header.Version && !s.cfg.RememberVersion(s.life, s, &earlier) {

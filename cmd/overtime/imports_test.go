@@ -189,7 +189,8 @@ var rules = map[string]rule{
 		"cluster/internal/durable/inquiry", "cluster/internal/durable/rows", "cluster/internal/durable/storage",
 		"cluster/internal/failover", "cluster/internal/host", "cluster/internal/matchfile", "cluster/internal/names",
 		"cluster/internal/peers", "cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
-		"cluster/internal/store", "cluster/internal/durable/history", "game/journal", "game/loop", "netcode/token",
+		"cluster/internal/store", "cluster/internal/durable/history", "game", "game/journal", "game/loop",
+		"netcode/token",
 	}, not: []string{"net"}},
 	"cluster/internal/failover": {own: []string{
 		"cluster/internal/backoff", "cluster/internal/epoch",

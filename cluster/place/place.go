@@ -92,8 +92,15 @@ func Standbys(nodes []Node, owner, match string) (far, near []string) {
 // of the match. A witness only votes, so no node is asked for its load. Owner, standby and draining nodes are never
 // among them.
 func Witnesses(nodes []Node, owner, standby, match string) []string {
+	var out []string
+	for _, ids := range witnessTiers(nodes, owner, standby) {
+		out = append(out, Rendezvous(match, ids)...)
+	}
+	return out
+}
+
+func witnessTiers(nodes []Node, owner, standby string) (tiers [8][]string) {
 	o, s := find(nodes, owner), find(nodes, standby)
-	var tiers [8][]string
 	for i := range nodes {
 		n := &nodes[i]
 		if n.ID == owner || n.ID == standby || n.Draining {
@@ -114,11 +121,7 @@ func Witnesses(nodes []Node, owner, standby, match string) []string {
 		}
 		tiers[tier] = append(tiers[tier], n.ID)
 	}
-	var out []string
-	for _, ids := range tiers {
-		out = append(out, Rendezvous(match, ids)...)
-	}
-	return out
+	return tiers
 }
 
 // apart says whether two nodes are in different failure domains.

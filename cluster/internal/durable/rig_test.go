@@ -178,7 +178,7 @@ func (r *rig) start(def game.Def) {
 	})
 	cfg.Scheduler = scheduler.New(scheduler.Config{
 		Peers: p, Host: cfg.Host, MaxMatches: 10, MaxPlayers: 100, Connections: func() int { return 0 },
-		Overloaded: func() bool { return false }, Copies: func() map[string]bool { return nil }, Confirmed: r.confirmed,
+		Overloaded: func() bool { return false }, Copies: func() int { return 0 }, Confirmed: r.confirmed,
 	})
 	cfg.Failover = failover.New(failover.Config{
 		Peers: p, Router: cfg.Router, Host: cfg.Host, Scheduler: cfg.Scheduler, Log: log, MaxMatches: 10,

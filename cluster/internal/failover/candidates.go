@@ -9,22 +9,26 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 )
 
-// findCandidates looks for nodes that can stand by and be the witness, and offers them to the guard. If only is
-// given, it looks among those nodes.
-func (g *group) findCandidates(standby, witness bool, only ...string) {
+// findCandidates looks for nodes that can stand by and be the witness, and offers them to the guard.
+func (g *group) findCandidates(standby, witness bool) {
+	g.seek(scheduler.Want{Standby: standby, Witness: witness})
+}
+
+// seek is findCandidates with further conditions. It fills in what the group knows.
+func (g *group) seek(want scheduler.Want) {
 	if g.seeking || g.finished || g.releasing {
 		return
 	}
 	g.seeking = true
 	l := g.guard.List()
 	nextS, nextW := g.guard.Candidates()
-	taken := append([]string{l.Standby, l.Witness, nextS, nextW}, g.unresponsive(standby, witness)...)
+	taken := append([]string{l.Standby, l.Witness, nextS, nextW}, g.unresponsive(want.Standby, want.Witness)...)
 	slow := g.standbyBackoff.excluded(g.now())
 	g.anyExcluded = slices.ContainsFunc(slow, func(id string) bool { return g.f.peers.Status(id) < peers.Dead })
 	if l.Standby == "" {
 		l.Standby = nextS
 	}
-	want := scheduler.Want{Standby: standby, Witness: witness, Current: l.Standby, Taken: taken, Slow: slow, Only: only}
+	want.Current, want.Taken, want.Slow = l.Standby, taken, slow
 	if g.running != nil {
 		want.Rules = scheduler.RulesOf(g.running)
 	}
@@ -76,29 +80,49 @@ func (g *group) replaceDraining() {
 	}
 }
 
-// respreadEvery is how often matches whose nodes share a zone look for better ones.
-const respreadEvery = 10 * time.Second
+const (
+	// respreadEvery is how often matches look for better nodes, if theirs share a zone or their standby is no partner.
+	respreadEvery = 10 * time.Second
 
-// respread has the matches of this node check their zones.
+	// Each change to a partner costs a snapshot, so only regroupAtOnce matches and one in regroupShare do it at a time.
+	regroupAtOnce = 8
+	regroupShare  = 50
+)
+
+// respread has the matches of this node check their nodes. A match has a standby that is no partner after it has
+// migrated, or after nodes have come or gone.
 func (f *Failover) respread() {
-	if now := time.Now(); !now.Before(f.nextRespread) && !f.scheduler.Draining() {
-		f.nextRespread = now.Add(respreadEvery)
-		for _, g := range f.list() {
-			if r := g.record.Load(); r != nil && r.Owner == f.self && r.Protected {
-				if _, better := f.scheduler.Respread(r.Standby, r.Witness); better != nil {
-					g.inbox.put(event{kind: eventSharedZone})
-				}
-			}
+	now := time.Now()
+	if now.Before(f.nextRespread) || f.scheduler.Draining() {
+		return
+	}
+	f.nextRespread = now.Add(respreadEvery)
+	partners, regroup := f.scheduler.SettledPartners(), regroupAtOnce+f.host.Count()/regroupShare
+	for _, g := range f.list() {
+		r := g.record.Load()
+		if r == nil || r.Owner != f.self || !r.Protected {
+			continue
+		}
+		if _, better := f.scheduler.Respread(r.Standby, r.Witness); better != nil {
+			g.inbox.put(event{kind: eventSharedZone})
+		} else if regroup > 0 && partners != nil && !slices.Contains(partners, r.Standby) {
+			g.inbox.put(event{kind: eventSharedZone})
+			regroup--
 		}
 	}
 }
 
-// respread looks for a node in another zone, in place of a member that shares its zone.
+// respread looks for a node in another zone in place of a member that shares its zone, or else for a partner in place
+// of the standby.
 func (g *group) respread() {
-	l := g.guard.List()
+	l, paused := g.guard.List(), g.now() < g.respreadPause.till
 	standby, better := g.f.scheduler.Respread(l.Standby, l.Witness)
-	if better != nil && g.running != nil && (!standby || g.now() >= g.respreadPause.till) {
-		g.findCandidates(standby, !standby, better...)
+	switch partners := g.f.scheduler.SettledPartners(); {
+	case g.running == nil:
+	case better != nil && !(standby && paused):
+		g.seek(scheduler.Want{Standby: standby, Witness: !standby, Only: better})
+	case !paused && partners != nil && !slices.Contains(partners, l.Standby):
+		g.seek(scheduler.Want{Standby: true, Partner: true})
 	}
 }
 

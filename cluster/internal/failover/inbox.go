@@ -48,7 +48,7 @@ const (
 	eventEvict                               // the match is to start again from the disk, with a new group
 	eventMove                                // an operator wants the match on another node
 	eventMemberDraining                      // a member of the list is about to leave
-	eventSharedZone                          // two members of the list are in one zone
+	eventSharedZone                          // two members are in one zone, or the standby is no partner
 	eventSnapshotFailed                      // a snapshot did not reach a follower
 	eventDump                                // a test wants a description of the group
 )

@@ -39,7 +39,7 @@ func (g *group) startFollowing(term uint32) {
 		return
 	}
 	var err error
-	g.copied.Store(true)
+	g.setCopied(true)
 	g.standby, err = replica.NewStandby(replica.StandbyConfig{
 		Match: g.match, Game: g.loading, Stats: &g.f.replicas, Format: g.f.scheduler.Format,
 	})
@@ -51,7 +51,16 @@ func (g *group) startFollowing(term uint32) {
 // dropCopy throws the copy away.
 func (g *group) dropCopy() {
 	g.standby = nil
-	g.copied.Store(false)
+	g.setCopied(false)
+}
+
+func (g *group) setCopied(copied bool) {
+	switch was := g.copied.Swap(copied); {
+	case copied && !was:
+		g.f.copies.Add(1)
+	case was && !copied:
+		g.f.copies.Add(-1)
+	}
 }
 
 // follow takes journal.

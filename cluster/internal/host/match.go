@@ -28,6 +28,7 @@ type Match struct {
 	Key        []byte            // hash of the idempotency key that made it; nil: none
 	Began      time.Time         // when it started or resumed on this node
 	First      uint32            // the last tick before that
+	size       int               // seats
 	keeper     Keeper
 	reserved   *reservations // locks itself
 	players    *identity.Registry

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/member"
@@ -12,15 +13,41 @@ func (s *Scheduler) Measure(games map[string]*loop.Stats) { s.tickP99.Store(int6
 
 // Load is how busy this node is.
 func (s *Scheduler) Load() member.Load {
-	l := member.Load{Draining: s.draining.Load()}
-	for _, h := range s.host.All() {
-		l.Matches++
-		l.Players += h.Info().Taken
-	}
+	l := member.Load{Draining: s.draining.Load(), Matches: s.host.Count(), Players: s.countPlayers()}
 	l.FreeMatches = max(0, s.cfg.MaxMatches-l.Matches)
 	l.FreePlayers = max(0, s.cfg.MaxPlayers-l.Players)
 	l.TickP99 = time.Duration(s.tickP99.Load())
 	return l
+}
+
+// reusePerMatch is how long a count of the players stays in use, for each match that was visited. Every placement asks
+// for the load, and must not cost more on a node with many matches.
+const reusePerMatch = 20 * time.Microsecond
+
+// playerSum is a count of the seats that are taken.
+type playerSum struct {
+	mu    sync.Mutex // guards the following
+	count int
+	until time.Time
+}
+
+func (s *Scheduler) countPlayers() int {
+	p := &s.players
+	p.mu.Lock()
+	count, fresh := p.count, time.Now().Before(p.until)
+	p.mu.Unlock()
+	if fresh {
+		return count
+	}
+	all := s.host.All()
+	count = 0
+	for _, m := range all {
+		count += m.Info().Taken
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.count, p.until = count, time.Now().Add(time.Duration(len(all))*reusePerMatch)
+	return count
 }
 
 // tickTimes computes how long ticks took lately from the counters of all games. It belongs to one goroutine.

@@ -22,38 +22,40 @@ type reservation struct {
 type usage struct {
 	matches     int
 	seats       int // whether taken or not
-	weight      float64
+	weighed     int // the sum of the weights, times seatsPerMatch
 	connections int
 }
 
 func weight(seats int) float64 { return max(1, float64(seats)/seatsPerMatch) }
 
-func (u *usage) add(seats int) {
-	u.matches++
-	u.seats += seats
-	u.weight += weight(seats)
+// add counts some matches of one size.
+func (u *usage) add(matches, seats int) {
+	u.matches += matches
+	u.seats += matches * seats
+	u.weighed += matches * max(seatsPerMatch, seats)
 }
 
 // load ranks the node for a new match with so many seats; the lowest wins. Seats are no hard limit, because many
 // matches never fill up.
 func (u usage) load(seats, maxPlayers int) float64 {
+	weight := float64(u.weighed) / seatsPerMatch
 	switch {
 	case u.connections+seats > maxPlayers:
-		return crowdedPenalty + float64(u.connections-maxPlayers)/float64(maxPlayers)*overbookedPenalty + u.weight
+		return crowdedPenalty + float64(u.connections-maxPlayers)/float64(maxPlayers)*overbookedPenalty + weight
 	case u.seats+seats > maxPlayers:
-		return overbookedPenalty + u.weight
+		return overbookedPenalty + weight
 	}
-	return u.weight
+	return weight
 }
 
 // usageLocked adds up this node's matches. The caller holds making.
 func (s *Scheduler) usageLocked() usage {
 	u := usage{connections: s.cfg.Connections()}
-	for _, m := range s.host.All() {
-		u.add(m.Header().Seats)
+	for seats, matches := range s.host.Sizes() {
+		u.add(matches, seats)
 	}
 	for _, r := range s.reserved {
-		u.add(r.seats)
+		u.add(1, r.seats)
 	}
 	return u
 }

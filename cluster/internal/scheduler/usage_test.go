@@ -6,7 +6,7 @@ func TestLoadRanksBySeatsAndConnections(t *testing.T) {
 	node := func(connections int, matches ...int) usage {
 		u := usage{connections: connections}
 		for _, seats := range matches {
-			u.add(seats)
+			u.add(1, seats)
 		}
 		return u
 	}

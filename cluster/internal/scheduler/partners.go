@@ -1,0 +1,44 @@
+package scheduler
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/place"
+)
+
+// settleTime is how long the nodes must have stayed the same before running matches change to a node's partners.
+const settleTime = 30 * time.Second
+
+// partners remembers this node's place.Partners until nodes come, go or drain. The zero value is ready.
+type partners struct {
+	mu    sync.Mutex   // guards the following
+	nodes []place.Node // without their loads
+	since time.Time    // when they last changed
+	ids   []string     // never modified
+}
+
+// of returns the partners of self among nodes, and since when the nodes are the same.
+func (p *partners) of(self string, nodes []place.Node) (ids []string, since time.Time) {
+	nodes = slices.Clone(nodes)
+	for i := range nodes {
+		nodes[i].Load, nodes[i].Matches, nodes[i].Free = 0, 0, 0
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !slices.Equal(nodes, p.nodes) {
+		p.nodes, p.since, p.ids = nodes, time.Now(), place.Partners(nodes)[self]
+	}
+	return p.ids, p.since
+}
+
+// SettledPartners returns the nodes that should be the standbys of this node's matches, or nil while the cluster is
+// changing. The result must not be modified.
+func (s *Scheduler) SettledPartners() []string {
+	ids, since := s.partners.of(s.peers.ID(), s.nodes())
+	if time.Since(since) < settleTime {
+		return nil
+	}
+	return ids
+}

@@ -35,7 +35,7 @@ func (d *Directory) Diff(digest []byte) ([]string, error) {
 	defer d.mu.RUnlock()
 	var owners []string
 	for n := 0; c.Len() > 0; n++ {
-		id, count, sum := readID(&c), c.Uvarint(MaxRecords), c.Take(8)
+		id, count, sum := readID(&c), c.Uvarint(Capacity), c.Take(8)
 		if c.Require(validID(id) && count > 0 && n < MaxDigest); c.Failed() {
 			break
 		}
@@ -48,4 +48,56 @@ func (d *Directory) Diff(digest []byte) ([]string, error) {
 		return nil, err
 	}
 	return owners, nil
+}
+
+const (
+	bucketSize = 8 // records for each sum of Sums, on average
+	sumSize    = 4 // bytes
+)
+
+// Sums is a finer digest of one owner's records, for a peer's Unmatched: about half a byte for each record. While
+// matches start and end, the digests of two nodes nearly always differ, though only in a few records.
+func (d *Directory) Sums(owner string) []byte {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	o := d.owners[owner]
+	if o == nil {
+		return nil
+	}
+	var b []byte
+	for _, sum := range o.bucketSums(len(o.records) / bucketSize) {
+		b = binary.BigEndian.AppendUint32(b, sum)
+	}
+	return b
+}
+
+// Unmatched is Of without most of the records that a peer has, given its Sums of the owner. Without sums it is Of.
+func (d *Directory) Unmatched(owner string, sums []byte) (out []Record) {
+	buckets := len(sums) / sumSize
+	d.mu.RLock()
+	if o := d.owners[owner]; o != nil {
+		own := o.bucketSums(buckets)
+		for _, e := range o.records {
+			i := bucketOf(e, max(1, buckets))
+			if buckets == 0 || own[i] != binary.BigEndian.Uint32(sums[i*sumSize:]) {
+				out = append(out, d.read(e))
+			}
+		}
+	}
+	d.mu.RUnlock()
+	return sorted(out)
+}
+
+func bucketOf(e *entry, buckets int) int { return int(uint32(e.hash) % uint32(buckets)) }
+
+// bucketSums divides the records into buckets by one half of their hashes, and adds up the other half in each.
+func (o *owner) bucketSums(buckets int) []uint32 {
+	if buckets == 0 {
+		return nil
+	}
+	sums := make([]uint32, buckets)
+	for _, e := range o.records {
+		sums[bucketOf(e, buckets)] ^= uint32(e.hash >> 32)
+	}
+	return sums
 }

@@ -18,18 +18,24 @@ const (
 	ForgetAfter = time.Hour        // a dead or unknown owner without records is forgotten
 )
 
-// MaxRecords bounds the records of one directory. Records that would exceed it are refused and counted.
+// Capacity bounds the records of one directory. Beyond it, those of other nodes are refused and counted.
+const Capacity = 1 << 22
+
+// MaxRecords was the bound up to v0.4.0.
+//
+// Deprecated: use Capacity.
 const MaxRecords = 1 << 18
 
 // Directory is one node's copy of all records.
 type Directory struct {
-	self string // static
+	self     string // static
+	capacity int    // static
 
 	mu         sync.RWMutex // guards the following
 	now        time.Time    // latest time told
 	matches    map[string]*entry
-	tombstones map[*entry]struct{} // among matches, so that Expire need not visit the live records
-	missing    map[string]entry    // by match or prefix, see Missing; at most MaxRecords
+	tombstones expiries         // so that Expire visits only what is due; also those that have been replaced
+	missing    map[string]entry // by match or prefix, see Missing; at most capacity
 	rooms      prefixIndex
 	names      prefixIndex
 	owners     map[string]*owner
@@ -45,7 +51,7 @@ type Stats struct {
 	Changed          uint64 // records that Apply took
 	Stale            uint64 // records that Apply knew already or that were beaten
 	Invalid          uint64 // records refused: a field out of bounds
-	Full             uint64 // records refused: MaxRecords
+	Full             uint64 // records refused: Capacity
 	Gone             uint64 // live records refused: their owner has been dead or unknown for DropAfter
 	Conflicts        uint64 // two owners in one epoch
 	Answered         uint64 // tombstones made for live records that self was said to own and did not
@@ -58,13 +64,31 @@ type entry struct {
 	rec  Record
 	born time.Time // of a tombstone: when it was made
 	hash uint64
+	at   int // in its owner's records
+}
+
+func (e *entry) expiry() time.Time { return e.born.Add(lifetime(e.rec.State)) }
+
+// expiries is a heap of tombstones, with the first to expire on top.
+type expiries []*entry
+
+func (h expiries) Len() int           { return len(h) }
+func (h expiries) Less(i, j int) bool { return h[i].expiry().Before(h[j].expiry()) }
+func (h expiries) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *expiries) Push(e any)        { *h = append(*h, e.(*entry)) }
+
+func (h *expiries) Pop() any {
+	last := len(*h) - 1
+	e := (*h)[last]
+	*h = slices.Delete(*h, last, last+1)
+	return e
 }
 
 // New returns an empty directory of the node self.
 func New(self string) *Directory {
 	d := &Directory{
-		self: self, matches: map[string]*entry{}, rooms: prefixIndex{}, names: prefixIndex{},
-		owners: map[string]*owner{}, tombstones: map[*entry]struct{}{}, missing: map[string]entry{},
+		self: self, capacity: Capacity, matches: map[string]*entry{}, rooms: prefixIndex{}, names: prefixIndex{},
+		owners: map[string]*owner{}, missing: map[string]entry{},
 	}
 	d.owner(self).state = alive
 	return d
@@ -91,7 +115,7 @@ func (d *Directory) Put(now time.Time, r Record) Record {
 	if cur != nil {
 		r.Seq = min(cur.rec.Seq+1, MaxCount)
 	}
-	if r.valid() && (cur == nil || Newer(&r, &cur.rec)) && (cur != nil || d.room()) {
+	if r.valid() && (cur == nil || Newer(&r, &cur.rec)) {
 		d.store(r, d.now)
 		return r
 	}
@@ -167,9 +191,9 @@ func (d *Directory) read(e *entry) Record {
 	return r
 }
 
-// room says whether one more record may be held, and counts when not.
+// room says whether one more record of another node may be held, and counts when not.
 func (d *Directory) room() bool {
-	if len(d.matches) < MaxRecords {
+	if len(d.matches) < d.capacity {
 		return true
 	}
 	d.stats.Full++

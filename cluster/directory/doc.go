@@ -1,10 +1,10 @@
 // Package directory says which node owns which match. Every node holds a copy of all records; the package keeps the
 // copies equal but sends nothing itself.
 //
-// A record is written by the owner of its epoch alone, spread to every member at once in best-effort messages
-// (Append, Messages, Parse, Apply) and repaired by digests in push/pull (Digest, Diff, Of, Apply). Records of a match are
-// totally ordered (Newer), Apply keeps the greatest, so messages may be lost, doubled and come in any order. What a node
-// does not have says nothing about others: no digest ever deletes a record.
+// A record is written by the owner of its epoch alone, spread to every member in best-effort messages (Append,
+// Messages, Parse, Apply) and repaired by digests in push/pull (Digest, Diff, Sums, Unmatched, Apply). Records of a
+// match are totally ordered (Newer), Apply keeps the greatest, so messages may be lost, doubled and come in any order.
+// What a node does not have says nothing about others: no digest ever deletes a record.
 //
 // A record is a hint. Only a welcome of the owner proves that it owns a match; a wrong guess is answered "not mine" with
 // the record of the node that was asked.

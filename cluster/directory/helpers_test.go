@@ -79,7 +79,7 @@ func mustAgree(t rapid.TB, all []*Directory) {
 func mustBeSound(t rapid.TB, d *Directory) {
 	live, sums, counts := 0, map[string]uint64{}, map[string]int{}
 	for match, e := range d.matches {
-		if e.rec.Match != match || e.hash != e.rec.hash() || d.owners[e.rec.Owner].records[match] != e {
+		if e.rec.Match != match || e.hash != e.rec.hash() || d.owners[e.rec.Owner].records[e.at] != e {
 			t.Fatalf("%s is held wrongly", match)
 		}
 		if e.rec.Live() {

@@ -13,7 +13,7 @@ func (d *Directory) Missing(key string) (Record, bool) {
 }
 
 func (d *Directory) miss(key string, r Record, since time.Time) {
-	if key != "" && len(d.missing) < MaxRecords {
+	if key != "" && len(d.missing) < d.capacity {
 		d.missing[key] = entry{rec: r, born: since}
 	}
 }

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"container/heap"
 	"maps"
 	"slices"
 	"time"
@@ -22,10 +23,10 @@ type owner struct {
 	suspect bool
 	since   time.Time // dead: of the death; unknown: of its first record
 
-	records map[string]*entry // by match
-	sum     uint64            // exclusive or of their hashes
-	live    int               // how many of them are no tombstones
-	missed  bool              // since it was last alive, a live record has been dropped or declared lost
+	records []*entry // in no order
+	sum     uint64   // exclusive or of their hashes
+	live    int      // how many of them are no tombstones
+	missed  bool     // since it was last alive, a live record has been dropped or declared lost
 }
 
 // Alive tells that a node is a member: call it for every member as it is first seen and when it comes back. Records of
@@ -82,8 +83,8 @@ func (d *Directory) Expire(now time.Time) (lost []Record) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.tick(now)
-	for e := range d.tombstones {
-		if d.now.Sub(e.born) >= lifetime(e.rec.State) {
+	for len(d.tombstones) > 0 && !d.tombstones[0].expiry().After(d.now) {
+		if e := heap.Pop(&d.tombstones).(*entry); d.matches[e.rec.Match] == e {
 			d.remove(e)
 		}
 	}
@@ -99,11 +100,11 @@ func (d *Directory) Expire(now time.Time) (lost []Record) {
 
 // settle decides about the live records of an owner that is not alive.
 func (d *Directory) settle(o *owner, lost []Record) []Record {
-	if o.state == alive {
+	if o.state == alive || o.live == 0 {
 		return lost
 	}
 	declare := o.state == dead && d.majority && d.now.Sub(d.lastChange) >= SettleAfter
-	for _, e := range o.records {
+	for _, e := range slices.Clone(o.records) {
 		switch {
 		case !e.rec.Live():
 		case declare && (!d.isAlive(e.rec.Standby) || d.now.Sub(o.since) >= StandbyFor):
@@ -144,7 +145,7 @@ func lifetime(s State) time.Duration {
 func (d *Directory) owner(id string) *owner {
 	o := d.owners[id]
 	if o == nil {
-		o = &owner{id: id, since: d.now, records: map[string]*entry{}}
+		o = &owner{id: id, since: d.now}
 		d.owners[id] = o
 	}
 	return o
@@ -163,31 +164,40 @@ func (d *Directory) store(r Record, born time.Time) {
 	if r.State == Lost && !born.Before(d.missing[prefix].born) {
 		d.miss(prefix, r, born)
 	}
-	r.Age = 0
-	e := &entry{rec: r, born: born, hash: r.hash()}
+	o := d.owner(r.Owner)
+	r.Age, r.Owner, r.Standby, r.Witness = 0, o.id, d.shared(r.Standby), d.shared(r.Witness)
+	e := &entry{rec: r, born: born, hash: r.hash(), at: len(o.records)}
 	d.matches[r.Match] = e
 	if d.index(&r); !r.Live() {
-		d.tombstones[e] = struct{}{}
+		heap.Push(&d.tombstones, e)
 	}
-	o := d.owner(r.Owner)
 	if len(o.records) == 0 {
 		if i, found := slices.BinarySearch(d.order, o.id); !found {
 			d.order = slices.Insert(d.order, i, o.id)
 		}
 	}
-	o.records[r.Match] = e
+	o.records = append(o.records, e)
 	o.sum ^= e.hash
 	o.missed = o.missed || r.State == Lost && o.state != alive
 	d.count(o, e, 1)
+}
+
+// shared returns a node's id in memory that all records share.
+func (d *Directory) shared(id string) string {
+	if o := d.owners[id]; o != nil {
+		return o.id
+	}
+	return id
 }
 
 // remove forgets a record.
 func (d *Directory) remove(e *entry) {
 	o := d.owners[e.rec.Owner]
 	delete(d.matches, e.rec.Match)
-	delete(d.tombstones, e)
 	d.unindex(&e.rec)
-	delete(o.records, e.rec.Match)
+	last := len(o.records) - 1
+	o.records[e.at], o.records[last].at = o.records[last], e.at
+	o.records = slices.Delete(o.records, last, last+1)
 	o.sum ^= e.hash
 	d.count(o, e, -1)
 	if len(o.records) == 0 {

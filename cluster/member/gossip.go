@@ -43,8 +43,10 @@ func (m *Members) spread(e *envelope, b []byte) {
 func (m *Members) reach() int { return max(10, int(m.alive.Load())) }
 
 // direct sends a message to every living node, one packet each.
-func (m *Members) direct(b []byte) {
-	for _, peer := range *m.peers.Load() {
+func (m *Members) direct(b []byte) { m.directTo(*m.peers.Load(), b) }
+
+func (m *Members) directTo(to []*memberlist.Node, b []byte) {
+	for _, peer := range to {
 		if m.list.SendBestEffort(peer, b) != nil { // no route, or we are closing; memberlist's receivers cannot tell either
 			m.count.sendErrors.Add(1)
 			continue

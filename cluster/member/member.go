@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -168,7 +169,20 @@ func (m *Members) SetLoad(l Load) {
 
 // SendAll sends b to every node that is alive, in one packet each: milliseconds to all, but some may not get it, and
 // messages may overtake each other. ErrTooLong above MaxMessage.
-func (m *Members) SendAll(b []byte) error {
+func (m *Members) SendAll(b []byte) error { return m.send(*m.peers.Load(), b) }
+
+// SendTo is SendAll for those of some nodes that are alive.
+func (m *Members) SendTo(ids []string, b []byte) error {
+	var to []*memberlist.Node
+	for _, peer := range *m.peers.Load() {
+		if slices.Contains(ids, peer.Name) {
+			to = append(to, peer)
+		}
+	}
+	return m.send(to, b)
+}
+
+func (m *Members) send(to []*memberlist.Node, b []byte) error {
 	if len(b) > MaxMessage {
 		return ErrTooLong
 	}
@@ -176,7 +190,7 @@ func (m *Members) SendAll(b []byte) error {
 		return ErrClosed
 	}
 	e := envelope{kind: kindDirect, from: m.cfg.ID, seq: m.directSeq.Add(1), body: b}
-	m.direct(e.append(nil))
+	m.directTo(to, e.append(nil))
 	return nil
 }
 

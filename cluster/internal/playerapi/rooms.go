@@ -131,14 +131,15 @@ func (a *API) findRoom(r *http.Request, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for deadline := time.Now().Add(codeDelay); ; time.Sleep(10 * time.Millisecond) {
-		if id := a.router.Directory().Room(rooms.Prefix(code)); id != "" {
-			refund()
-			return id, nil
-		}
-		if a.peers.Alone() || time.Now().After(deadline) {
-			break
-		}
+	deadline := time.Now().Add(codeDelay)
+	id := a.router.Room(r.Context(), rooms.Prefix(code))
+	for id == "" && !a.peers.Alone() && time.Now().Before(deadline) {
+		time.Sleep(10 * time.Millisecond)
+		id = a.router.Directory().Room(rooms.Prefix(code))
+	}
+	if id != "" {
+		refund()
+		return id, nil
 	}
 	rec, err := a.router.Named(r.Context(), rooms.Prefix(code), false)
 	if err == nil {

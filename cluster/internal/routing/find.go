@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	askFirst    = 100 * time.Millisecond // the nodes that would know a match best
+	askFirst    = 100 * time.Millisecond // the homes of a match
 	askAll      = 200 * time.Millisecond // all others
 	askedFirst  = 3                      // how many are asked first
 	maxSearches = 64                     // that are on their way at a time
@@ -241,6 +241,7 @@ func (r *Router) locate(ctx context.Context, match string) (l Location, err erro
 		if l.Result != "" {
 			return l, nil
 		}
+		r.refused.Add(1)
 		return l, errSearches
 	}
 	if l.Result != "" || rec.State == directory.Lost || r.peers.Status(rec.Owner) >= peers.Dead {
@@ -279,13 +280,15 @@ func (r *Router) ask(ctx context.Context, match string) (l Location, err error) 
 	select {
 	case r.slots <- struct{}{}:
 		defer func() { <-r.slots }()
-	default:
+	case <-time.After(askFirst): // many players may come to new matches at once
+		r.refused.Add(1)
 		return l, errSearches
 	}
-	ranked := place.Rendezvous(match, others)
+	ranked := place.Rendezvous(homeKey(match), others)
 	first := min(askedFirst, len(ranked))
 	l, silent, found := r.askWhere(ctx, match, ranked[:first], askFirst)
 	if !found && len(ranked) > first {
+		r.askedAll.Add(1)
 		more, earlier := 0, l
 		l, more, found = r.askWhere(ctx, match, ranked[first:], askAll)
 		silent, l.Stored = silent+more, !found && (l.Stored || earlier.Stored)
@@ -354,6 +357,13 @@ func (r *Router) askWhere(ctx context.Context, match string, nodes []string, lim
 		l.Stored, l.silent = l.Stored || x.got.Stored, append(l.silent, x.got.Silent...)
 	}
 	return l, silent, false
+}
+
+// Refresh asks a node for its record of a match, which may be newer than this node's.
+func (r *Router) Refresh(ctx context.Context, node, match string) {
+	if node != r.self {
+		r.askWhere(ctx, match, []string{node}, askFirst)
+	}
 }
 
 // HasResult says whether a node has the result of a match that is over.

@@ -1,22 +1,47 @@
 package routing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/place"
 )
 
 func (r *Router) handleNamed(_ context.Context, _ string, prefix string) (got whereResponse, _ error) {
-	if rec, ok := r.dir.Get(r.dir.Named(prefix)); ok {
+	if rec, ok := r.dir.Get(cmp.Or(r.dir.Named(prefix), r.dir.Room(prefix))); ok {
 		got.Record = directory.Append(nil, rec)
 	}
 	missing, _ := r.dir.Missing(prefix)
 	got.Stored, got.Missing = r.Stored(prefix), missing.Match
 	return got, nil
+}
+
+// Room returns the id of the live room with a prefix, or "". A room that this node does not know yet is looked for at
+// its homes.
+func (r *Router) Room(ctx context.Context, prefix string) string {
+	if id := r.dir.Room(prefix); id != "" {
+		return id
+	}
+	ctx, cancel := context.WithTimeout(ctx, askFirst)
+	defer cancel()
+	var asked sync.WaitGroup
+	for _, node := range place.Homes(prefix, r.peers.Others()) {
+		asked.Go(func() {
+			got, _ := peers.Call[whereResponse](ctx, r.peers, node, "named", prefix) // the others may know
+			if recs, _ := directory.Parse(got.Record); len(recs) > 0 {
+				r.Learn(recs)
+				cancel()
+			}
+		})
+	}
+	asked.Wait()
+	return r.dir.Room(prefix)
 }
 
 // Named finds the match whose name has a prefix, and wakes it if it sleeps. It also wakes a room that the

@@ -89,6 +89,7 @@ func CallOwner[Out any](ctx context.Context, r *Router, match, method string, in
 type Finder interface {
 	Running(ctx context.Context, match string) (directory.Record, error)
 	PlayedOn(rec directory.Record) (node, next string)
+	Refresh(ctx context.Context, node, match string)
 }
 
 // Follow calls f with the node that runs a match, again for as long as f returns admin.ErrMoved. It gives up after
@@ -110,5 +111,6 @@ func Follow(ctx context.Context, r Finder, match string, f func(ctx context.Cont
 			return err
 		case <-time.After(waitAgain):
 		}
+		r.Refresh(ctx, owner, match) // the news of the move may have been lost
 	}
 }

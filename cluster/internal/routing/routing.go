@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -92,10 +93,15 @@ type Router struct {
 	log   *slog.Logger
 	dir   *directory.Directory // locks itself
 	slots chan struct{}        // has room for the searches that are on their way
+	batch batch                // locks itself
 
-	mu    sync.Mutex        // guards the following
-	pulls map[string]string // by owner whose records differ: node to ask for them; at most maxPulls
-	named map[string]naming // by match; only of those in which this node has a part
+	askedAll atomic.Uint64 // searches that went beyond the homes of a match
+	refused  atomic.Uint64 // searches that found no slot
+
+	mu      sync.Mutex        // guards the following
+	pulls   map[string]string // by owner whose records differ: node to ask for them; at most maxPulls
+	pulling map[string]bool   // owners whose records are being fetched
+	named   map[string]naming // by match; only of those in which this node has a part
 }
 
 // New makes the Router of a node.
@@ -103,7 +109,8 @@ func New(cfg Config) *Router {
 	self := cfg.Peers.ID()
 	return &Router{
 		cfg: cfg, disk: noDisk{}, peers: cfg.Peers, self: self, log: cfg.Log, dir: directory.New(self),
-		slots: make(chan struct{}, maxSearches), pulls: map[string]string{}, named: map[string]naming{},
+		slots: make(chan struct{}, maxSearches), pulls: map[string]string{}, pulling: map[string]bool{},
+		named: map[string]naming{},
 	}
 }
 
@@ -167,7 +174,8 @@ func (r *Router) result(match string) (results.Rank, bool) {
 	return m.Rank(), ok
 }
 
-// Record returns what this node knows of a match.
+// Record returns what this node knows of a match. In a large cluster, the start and the end of another node's match may
+// take a second to show.
 func (r *Router) Record(match string) (directory.Record, bool) { return r.dir.Get(match) }
 
 // Owned returns the records of a node's matches.

@@ -113,7 +113,7 @@ func (x *scribe) tend() {
 		x.pulls = map[string]string{}
 		x.mu.Unlock()
 		for owner, from := range pulls {
-			got, _ := x.all.byID[from].handleRecords(context.Background(), x.self, recordsRequest{[]string{owner}})
+			got, _ := x.all.byID[from].handleRecords(context.Background(), x.self, recordsRequest{Owners: []string{owner}})
 			time.Sleep(2 * time.Millisecond)
 			x.take(from, got.Records)
 		}

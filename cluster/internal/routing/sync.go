@@ -9,33 +9,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
-// publish tells everybody of records: at once in packets that may get lost, and by gossip, which is slower and nearly certain.
-// What both lose, push/pull repairs.
-func (r *Router) publish(recs ...directory.Record) {
-	if r.peers.Members() == nil || len(recs) == 0 {
-		return
-	}
-	for _, b := range directory.Messages(directory.MaxMessage, recs...) {
-		if err := r.peers.Members().SendAll(b); err != nil {
-			r.log.Warn("cannot send match records", "err", err)
-		}
-	}
-	if len(recs) > gossipAtOnce {
-		return // gossip is scarce: one digest costs less
-	}
-	for _, rec := range recs {
-		if err := r.peers.Members().Gossip(gossipName(rec.Match), directory.Append(nil, rec)); err != nil {
-			r.log.Warn("cannot gossip match record", "match", rec.Match, "err", err)
-		}
-	}
-}
-
-// gossipAtOnce bounds the records of one change that are gossiped besides being sent.
-const gossipAtOnce = 8
-
-// gossipName makes a newer record of a match replace an older one in the queue.
-func gossipName(match string) string { return match[:min(len(match), 48)] }
-
 // Receive takes a message of another node: records. Called by the goroutine of Members, as Merge is.
 func (r *Router) Receive(from string, b []byte) {
 	recs, err := directory.Parse(b)
@@ -139,40 +112,87 @@ func (r *Router) handleDigest(context.Context, string, struct{}) ([]byte, error)
 	return r.State(false), nil
 }
 
-// recordsRequest asks for all records of some owners.
+// recordsRequest asks for the records of some owners. Nodes of v0.4.0 know only Owners, in both directions.
 type recordsRequest struct {
 	Owners []string `json:"owners"`
+	Sums   []byte   `json:"sums,omitempty"`  // directory.Directory.Sums of the only owner
+	After  string   `json:"after,omitempty"` // from the response before
 }
 
 type recordsResponse struct {
-	Records []byte `json:"records"` // directory.Append
+	Records []byte `json:"records"`         // directory.Append
+	After   string `json:"after,omitempty"` // the last match, if the response is full
 }
 
-func (r *Router) handleRecords(_ context.Context, _ string, in recordsRequest) (recordsResponse, error) {
-	return recordsResponse{directory.Append(nil, r.dir.Of(in.Owners...)...)}, nil
+// pageSize is the number of bytes at which a recordsResponse is full.
+const pageSize = 2 << 20
+
+func (r *Router) handleRecords(_ context.Context, _ string, in recordsRequest) (out recordsResponse, _ error) {
+	for _, owner := range in.Owners {
+		for _, rec := range r.dir.Unmatched(owner, in.Sums) {
+			if rec.Match <= in.After {
+				continue
+			}
+			if out.Records = directory.Append(out.Records, rec); len(out.Records) >= pageSize {
+				out.After = rec.Match
+				return out, nil
+			}
+		}
+	}
+	return out, nil
 }
 
-// pull pulls the records that digests showed to differ. Each node is asked in a goroutine of its own, so that one that hangs
-// holds nothing up.
+// pull fetches the records that digests showed to differ. Each node is asked in a goroutine of its own, so that one
+// that hangs holds up no other. An owner's records come from one node at a time: a node that joins hears of them from
+// all.
 func (r *Router) pull() {
 	r.mu.Lock()
 	byNode := map[string][]string{}
 	for owner, from := range r.pulls {
-		byNode[from] = append(byNode[from], owner)
+		if !r.pulling[owner] {
+			byNode[from], r.pulling[owner] = append(byNode[from], owner), true
+			delete(r.pulls, owner)
+		}
 	}
-	clear(r.pulls)
 	r.mu.Unlock()
 	for from, owners := range byNode {
 		r.peers.Go(func() {
-			ctx, cancel := r.peers.Within(peers.CallTime)
-			defer cancel()
-			got, err := peers.Call[recordsResponse](ctx, r.peers, from, "records", recordsRequest{owners})
-			if err != nil {
-				r.log.Debug("cannot fetch match records from a node", "node", from, "err", err)
-				return
+			defer r.pulled(owners)
+			for _, owner := range owners {
+				if err := r.fetch(from, owner); err != nil {
+					r.log.Debug("cannot fetch match records from a node", "node", from, "err", err)
+					return
+				}
 			}
-			r.Receive(from, got.Records)
 		})
+	}
+}
+
+// pulled lets the next pull of some owners' records begin.
+func (r *Router) pulled(owners []string) {
+	r.mu.Lock()
+	for _, owner := range owners {
+		delete(r.pulling, owner)
+	}
+	more := len(r.pulls) > 0
+	r.mu.Unlock()
+	if more && r.cfg.Wake != nil {
+		r.cfg.Wake()
+	}
+}
+
+// fetch takes the records of an owner that a node has and this one lacks.
+func (r *Router) fetch(from, owner string) error {
+	for in := (recordsRequest{Owners: []string{owner}, Sums: r.dir.Sums(owner)}); ; {
+		ctx, cancel := r.peers.Within(peers.CallTime)
+		got, err := peers.Call[recordsResponse](ctx, r.peers, from, "records", in)
+		if cancel(); err != nil {
+			return err
+		}
+		if r.Receive(from, got.Records); got.After <= in.After {
+			return nil
+		}
+		in.After = got.After
 	}
 }
 
@@ -208,4 +228,4 @@ func (r *Router) EndTerm(match string, epoch uint32) {
 }
 
 // maxPulls bounds the repairs that wait. What is left out comes again with the next push/pull.
-const maxPulls = 256
+const maxPulls = 4096

@@ -121,6 +121,8 @@ func (f *fakeMatches) HasResult(_ context.Context, _, match string) (has bool, _
 	return has, nil
 }
 
+func (f *fakeMatches) Refresh(context.Context, string, string) {}
+
 func (f *fakeMatches) PlayedOn(r directory.Record) (node, next string) { return r.Owner, "" }
 
 // lockedMethod serves a call with the lock held.

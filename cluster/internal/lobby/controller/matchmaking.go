@@ -180,11 +180,17 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 // node.
 func (c *Controller) awaitStandby(ctx context.Context, match string) {
 	others := slices.DeleteFunc(c.peers.Others(), func(id string) bool { return c.peers.Status(id) != peers.Alive })
-	for end := time.Now().Add(standbyTime); len(others) > 1 && time.Now().Before(end) && ctx.Err() == nil; {
-		if r, ok := c.router.Record(match); ok && r.Standby != "" {
+	end := time.Now().Add(standbyTime)
+	for pause := 10 * time.Millisecond; len(others) > 1 && time.Now().Before(end) && ctx.Err() == nil; pause *= 2 {
+		time.Sleep(min(pause, time.Until(end)))
+		r, ok := c.router.Record(match)
+		if ok && r.Standby == "" { // the owner may be gathering its news
+			c.router.Refresh(ctx, r.Owner, match)
+			r, _ = c.router.Record(match)
+		}
+		if r.Standby != "" {
 			return
 		}
-		time.Sleep(10 * time.Millisecond)
 	}
 }
 

@@ -132,6 +132,7 @@ var rules = map[string]rule{
 	// The work of a node. The lowest is first: each may import those before it.
 	"cluster/internal/disk":                 {modules: []string{syscalls}, not: []string{"net", "log"}},
 	"cluster/internal/peers":                {own: []string{"cluster/admin", "cluster/link", "cluster/member"}},
+	"cluster/internal/locator":              {own: []string{"cluster/admin", "cluster/internal/peers"}},
 	"cluster/internal/pages":                {own: []string{"cluster/admin"}, not: []string{"os", "log"}},
 	"cluster/internal/text":                 {modules: []string{hujson}, not: []string{"net", "log"}},
 	"cluster/internal/listener/proxies":     {},
@@ -141,9 +142,11 @@ var rules = map[string]rule{
 	"cluster/internal/modules":              {own: []string{"game", "netcode/web"}, not: []string{"os"}},
 	"cluster/internal/recordings":           {own: []string{"cluster/internal/disk", "game/journal"}, not: []string{"net"}},
 	"cluster/internal/results": {own: []string{"cluster/admin", "cluster/internal/address",
+		"cluster/internal/locator",
 		"cluster/internal/disk", "cluster/internal/pages", "cluster/internal/peers", "cluster/member", "cluster/internal/text", "cluster/place", "game/loop", "netcode", "netcode/token"}},
 
 	"cluster/internal/host": {own: []string{"cluster/directory", "cluster/internal/epoch", "cluster/internal/identity",
+		"cluster/internal/locator",
 		"cluster/internal/backoff", "cluster/internal/names", "cluster/internal/rooms",
 		"cluster/internal/results", "cluster/internal/routing",
 		"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
@@ -200,6 +203,7 @@ var rules = map[string]rule{
 	}},
 	"cluster/internal/scheduler": {own: []string{
 		"cluster/internal/host", "cluster/internal/peers", "cluster/admin", "cluster/member", "cluster/place", "game/journal", "game/loop",
+		"game",
 	}},
 	"cluster/internal/address":           {not: []string{"log"}},
 	"cluster/internal/listener":          {own: []string{"netcode"}},
@@ -224,6 +228,7 @@ var rules = map[string]rule{
 		"game/loop",
 	}},
 	"cluster/internal/playerapi": {own: []string{
+		"cluster/internal/locator",
 		"cluster/internal/lockout", "cluster/internal/worlds",
 		"schema",
 		"cluster/internal/progress", "cluster/internal/results", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
@@ -235,6 +240,7 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/directory", "cluster/internal/peers", "cluster/place", "netcode/token"}},
 
 	"cluster/internal/lobby/controller": {own: []string{
+		"cluster/internal/locator",
 		"cluster/internal/names",
 		"game/journal",
 		"cluster/internal/consensus", "cluster/internal/failover", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/peers",
@@ -268,7 +274,7 @@ var rules = map[string]rule{
 		"cluster/internal/outbox", "game/structs",
 		"cluster/internal/address",
 		"cluster/internal/playerapi",
-		"cluster/internal/identity",
+		"cluster/internal/identity", "cluster/internal/locator",
 		"cluster/internal/progress", "cluster/internal/rooms", "cluster/internal/signin", "cluster/internal/store",
 		"cluster/internal/listener/autotls", "cluster/internal/listener/certificate",
 		"cluster/internal/lobby", "cluster/internal/lobby/controller", "cluster/internal/lobby/lobbylog",

@@ -80,11 +80,12 @@ type Node struct {
 	handOver handOver
 
 	peers    map[string]*peer
-	led      int64 // when a leader was last known
-	unsteady int64 // when a peer last became reachable, or was seen to exit
-	orphaned int64 // when the leader was found to have exited; 0 after the campaign that follows
-	leftAt   int64 // when Leave was first called
-	retired  bool  // see Retire
+	summary  *summary // of peers; nil after a change
+	led      int64    // when a leader was last known
+	unsteady int64    // when a peer last became reachable, or was seen to exit
+	orphaned int64    // when the leader was found to have exited; 0 after the campaign that follows
+	leftAt   int64    // when Leave was first called
+	retired  bool     // see Retire
 }
 
 // NewNode returns a node that is in no group yet.
@@ -99,6 +100,7 @@ func NewNode(cfg Config) *Node {
 // Tick advances time by TickInterval.
 func (n *Node) Tick() {
 	n.now++
+	n.summary = nil
 	if n.raft != nil {
 		n.raft.Tick()
 	}
@@ -166,6 +168,9 @@ func (n *Node) Receive(from string, body []byte) {
 	p := n.peers[from]
 	if p == nil || p.report == nil || p.exited != 0 { // a late message of an exited leader would undo ForgetLeader
 		return
+	}
+	if !n.reachable(from) {
+		n.summary = nil
 	}
 	p.heard, p.seen = n.now, n.now
 	switch {

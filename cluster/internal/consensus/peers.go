@@ -40,7 +40,7 @@ type View struct {
 
 // SetView takes the current view of membership.
 func (n *Node) SetView(v View) {
-	n.self.Bootstrap = v.Bootstrap && n.raft == nil
+	n.self.Bootstrap, n.summary = v.Bootstrap && n.raft == nil, nil
 	for _, p := range n.peers {
 		p.alive = false
 	}
@@ -85,7 +85,7 @@ func (n *Node) peer(id string) *peer {
 	p := n.peers[id]
 	if p == nil {
 		p = &peer{raftID: raftID(id), seen: n.now}
-		n.peers[id] = p
+		n.peers[id], n.summary = p, nil
 		n.send(id, n.encodeReport()) // also makes the link
 	}
 	return p
@@ -96,7 +96,7 @@ func (n *Node) markExited(id string) {
 		return
 	}
 	p := n.peer(id)
-	p.exited = n.now
+	p.exited, n.summary = n.now, nil
 	if n.raft != nil && n.raft.BasicStatus().Lead == p.raftID {
 		_ = n.raft.ForgetLeader() // so that a vote need not wait for the election timeout
 		n.orphaned = n.now
@@ -128,19 +128,53 @@ func count(ids []string, is func(string) bool) (n int) {
 
 // census counts all nodes, this one included.
 func (n *Node) census() (reachable, silent, undecided int) {
-	reachable = 1
+	s := n.summarize()
+	silent = s.silent + count(n.self.Voters, func(id string) bool { return id != n.cfg.ID && n.peers[id] == nil })
+	return 1 + s.reachable, silent, s.undecided
+}
+
+// summary is what each round of replication needs to know of the peers. It is kept until one of them changes or time
+// passes, so that a command costs no more in a larger cluster.
+type summary struct {
+	group                        groupID // of this node
+	reachable, silent, undecided int
+	merging                      bool     // a reachable peer has state that the group lacks
+	led                          bool     // a reachable peer of the group knows a leader
+	leader                       string   // the reachable peer that leads the group in the latest term
+	tags                         []string // of the peers that have not exited
+	fallen                       []string // peers that are alive but silent
+}
+
+func (n *Node) summarize() *summary {
+	if n.summary != nil && n.summary.group == n.self.Group {
+		return n.summary
+	}
+	s, term := &summary{group: n.self.Group}, uint64(0)
 	for id, p := range n.peers {
+		r := p.report
+		if r != nil && p.exited == 0 && !slices.Contains(s.tags, r.Tag) {
+			s.tags = append(s.tags, r.Tag)
+		}
+		if p.alive && n.silent(id) {
+			s.fallen = append(s.fallen, id)
+		}
 		switch {
 		case n.reachable(id):
-			reachable++
+			s.reachable++
+			s.merging = s.merging || r.Importing || r.Position.Index > 0 && r.Group != s.group
+			if r.Group == s.group && r.Leader != "" && !n.exited(r.Leader) {
+				if s.led = true; r.Leader == id && r.Term > term {
+					s.leader, term = id, r.Term
+				}
+			}
 		case n.silent(id):
-			silent++
+			s.silent++
 		case p.exited == 0:
-			undecided++
+			s.undecided++
 		}
 	}
-	silent += count(n.self.Voters, func(id string) bool { return id != n.cfg.ID && n.peers[id] == nil })
-	return reachable, silent, undecided
+	n.summary = s
+	return s
 }
 
 // anyPeer reports whether the report of some reachable peer meets a condition.
@@ -196,6 +230,7 @@ func (n *Node) receiveReport(from string, r *report) {
 	}
 	fresh := !n.reachable(from)
 	p.report, p.heard, p.seen, p.exited = r, n.now, n.now, 0
+	n.summary = nil
 	if r.Leaving && p.leaving == 0 {
 		p.leaving = n.now
 	}
@@ -233,6 +268,7 @@ func (n *Node) agePeers() {
 			delete(n.peers, id)
 		}
 	}
+	n.summary = nil
 }
 
 // refresh derives this node's report from Raft and from the peers.
@@ -257,15 +293,8 @@ func (n *Node) refresh() {
 		s.Leader, s.Reachable, s.Cause, n.led = n.cfg.ID, here, n.leaderCause(), n.now
 		return
 	}
-	var term uint64
-	for id, p := range n.peers {
-		if !n.reachable(id) || p.report.Group != s.Group || p.report.Leader == "" || n.exited(p.report.Leader) {
-			continue
-		}
-		n.led = n.now
-		if p.report.Leader == id && p.report.Term > term {
-			s.Leader, term = id, p.report.Term
-		}
+	if others := n.summarize(); others.led {
+		s.Leader, n.led = others.leader, n.now
 	}
 }
 
@@ -277,9 +306,7 @@ func (n *Node) leaderCause() string {
 	if !n.leading {
 		return causeElection
 	}
-	if n.self.Importing || n.anyPeer(func(_ string, r *report) bool {
-		return r.Importing || r.Position.Index > 0 && r.Group != n.self.Group
-	}) {
+	if n.self.Importing || n.summarize().merging {
 		return "the state of other nodes is being merged"
 	}
 	return ""
@@ -332,18 +359,13 @@ func (n *Node) Status() Status {
 		Founder: n.self.Group.Founder, HandedTo: n.handedTo(),
 	}
 	s.Serving = s.Cause == ""
-	for id, p := range n.peers {
-		if id == s.Leader {
-			s.Reachable = p.report.Reachable
-		}
-		if id == s.Leader || p.alive && n.silent(id) {
-			s.Watched = append(s.Watched, id)
-		}
-		if p.report != nil && p.exited == 0 && !slices.Contains(s.Tags, p.report.Tag) {
-			s.Tags = append(s.Tags, p.report.Tag)
-		}
+	others := n.summarize()
+	s.Tags, s.Watched = append(s.Tags, others.tags...), slices.Clone(others.fallen)
+	if p := n.peers[s.Leader]; p != nil {
+		s.Reachable, s.Watched = p.report.Reachable, append(s.Watched, s.Leader)
 	}
 	slices.Sort(s.Watched)
 	slices.Sort(s.Tags)
+	s.Tags, s.Watched = slices.Compact(s.Tags), slices.Compact(s.Watched)
 	return s
 }

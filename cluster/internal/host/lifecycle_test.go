@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
@@ -41,7 +42,7 @@ func withHost(t *testing.T, durable bool, test func(h *rig)) {
 		h.Host = New(Config{
 			Peers: p, Router: routing.New(routing.Config{Peers: p, Results: store,
 				Log: log}), Results: store, Edge: edge,
-			Keys: keys, Games: Games{tag.Game()}, Stats: map[string]*loop.Stats{"tag": loop.NewStats()}, Log: log,
+			Locator: locator.New(p, true), Keys: keys, Games: Games{tag.Game()}, Stats: map[string]*loop.Stats{"tag": loop.NewStats()}, Log: log,
 			Empty: time.Hour, Stores: durable, Durable: durable, Flush: func(*Match) { h.flushed.Add(1) },
 		})
 		defer p.Close()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
@@ -12,7 +13,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// Nothing records where a player is, so all nodes are asked. A request asks them once, for all that it needs, and each
+// The locator says which nodes have something of a player. A request asks them once, for all that it needs, and each
 // node answers from its indexes.
 
 const (
@@ -73,18 +74,19 @@ func (w *Whereabouts) OpenSeats(game string) (matches []string) {
 	return matches
 }
 
-// Whereabouts asks all nodes where a player is. It wakes no match.
+// Whereabouts finds out where a player is. It wakes no match.
 func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts) {
 	if !q.Seats && !q.Inbound && q.Endings == nil {
 		return all
 	}
-	parts, silent := peers.AskAll(ctx, h.cfg.Peers, func(ctx context.Context, node string) (Whereabouts, error) {
+	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) {
 		got, err := peers.Call[Whereabouts](ctx, h.cfg.Peers, node, playerMethod, q)
 		if peers.Unsupported(err) {
 			return h.askLegacy(ctx, node, q)
 		}
 		return got, err
-	})
+	}
+	parts, silent := locator.Ask(ctx, h.cfg.Locator, h.cfg.Players.IDs(q.Player), ask)
 	if q.Seats {
 		asleep, err := h.seatsAsleep(ctx, Anywhere, q.Player)
 		parts = append(parts, Whereabouts{Seats: asleep, Partial: err != nil})

@@ -3,10 +3,14 @@ package host
 import (
 	"slices"
 	"sync"
+
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 )
 
 // seatIndex knows in which matches of this node each player is. The zero value is ready. It locks itself.
 type seatIndex struct {
+	locator *locator.Index // static; is told of the players who come
+
 	mu      sync.Mutex          // guards the following
 	matches map[string][]string // ids, by player; a match may be there several times
 }
@@ -29,6 +33,7 @@ func (x *seatIndex) follow(match string) func(players []string) {
 }
 
 func (x *seatIndex) change(match string, gone, come []string) {
+	x.locator.Note(come...)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.matches == nil {
@@ -56,6 +61,31 @@ func (h *Host) Seated(player string) []*Match { return h.indexed(&h.seats, h.cfg
 
 // Saving returns the matches of this node in which a save of a player waits for the store.
 func (h *Host) Saving(player string) []*Match { return h.indexed(&h.saving, h.cfg.Players.IDs(player)) }
+
+// Involving returns the matches of this node in which any of some ids has a seat or is expected. Other ids of the same
+// players do not count.
+func (h *Host) Involving(ids []string) (list []*Match) {
+	var matches []string
+	for _, id := range ids {
+		matches = append(append(matches, h.seats.of(id)...), h.coming.of(id)...)
+	}
+	slices.Sort(matches)
+	for _, id := range slices.Compact(matches) {
+		if m := h.Get(id); m != nil {
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
+// knows reports whether any match of this node, awake or asleep, has something of a player with an id.
+func (h *Host) knows(id string) bool {
+	if len(h.seats.of(id)) > 0 || len(h.coming.of(id)) > 0 || len(h.saving.of(id)) > 0 {
+		return true
+	}
+	asleep, _ := h.disk.Seated(h.cfg.Peers.Life(), ThisNode, []string{id}) // that never fails
+	return len(asleep) > 0
+}
 
 // indexed returns the matches that an index has for any of a player's ids.
 func (h *Host) indexed(x *seatIndex, ids []string) (list []*Match) {

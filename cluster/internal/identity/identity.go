@@ -58,6 +58,13 @@ func Open(cfg Config) (*Registry, error) {
 	return r, r.read()
 }
 
+// Links returns how many links are in memory.
+func (r *Registry) Links() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.table.log)
+}
+
 // Owner returns the id under which a player's progress is stored.
 func (r *Registry) Owner(player string) string {
 	if r == nil {

@@ -212,7 +212,7 @@ func (m *Matcher) Due(now time.Time) (names []string) {
 type Proposal struct {
 	matchmaker.Proposal
 	Rules  matchmaker.QueueRules
-	Assign Assign // without Match and URL
+	Assign Assign // without Match and URL, until the caller has them
 	Held   []*Ticket
 
 	sources map[string]string // by ticket, for those that have one; see Matcher.Attend

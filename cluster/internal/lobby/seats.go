@@ -1,15 +1,15 @@
 package lobby
 
 import (
+	"cmp"
+	"container/heap"
 	"errors"
 	"slices"
 	"time"
 )
 
-const maxOpen = 10_000 // open matches of one game
-
-// ErrTooManyOpen means that all open matches of a game are full, and no other may be created.
-var ErrTooManyOpen = errors.New("too many open matches")
+// ErrNoSeat means that all open matches of a game are full, and the request may not create another one.
+var ErrNoSeat = errors.New("no open match has a free seat")
 
 // OpenMatch is a node's report of a running match that quickplay may send players to.
 type OpenMatch struct {
@@ -22,10 +22,40 @@ type OpenMatch struct {
 	Arrived []string `json:"arrived,omitempty"` // players who have used their reservation
 }
 
-// Seats picks the open match for each player of quickplay. It is not safe for concurrent use.
+// Pending has reservations that are not known to be used, by match and player, with the time left for each.
+type Pending map[string]map[string]time.Duration
+
+// Shortlist cuts a node's report down to what the leader needs: the matches in pending, and the fullest others that have
+// room, up to most of each game. It reuses list.
+func Shortlist(list []OpenMatch, pending Pending, most int) []OpenMatch {
+	list = slices.DeleteFunc(list, func(m OpenMatch) bool { return m.Taken >= m.Seats && pending[m.Match] == nil })
+	rank := func(m OpenMatch) int {
+		if m.Locked || m.Fading { // the leader may still take them for vacant
+			return -1
+		}
+		return m.Taken
+	}
+	slices.SortFunc(list, func(a, b OpenMatch) int {
+		return cmp.Or(cmp.Compare(rank(b), rank(a)), cmp.Compare(a.Match, b.Match))
+	})
+	listed, kept := map[string]int{}, list[:0]
+	for _, m := range list {
+		if pending[m.Match] == nil {
+			listed[m.Game]++
+		}
+		if pending[m.Match] != nil || listed[m.Game] <= most {
+			kept = append(kept, m)
+		}
+	}
+	return kept
+}
+
+// Seats picks the open match for each player of quickplay. It knows the matches that nodes have reported lately, and
+// those with reservations. It is not safe for concurrent use.
 type Seats struct {
-	places map[string]*place   // by match
-	games  map[string][]*place // oldest first
+	places map[string]*place  // by match
+	vacant map[string]*vacant // by game
+	added  uint64             // places so far
 	held   map[seatKey]*Reservation
 	order  []*Reservation // oldest first; may hold released ones
 }
@@ -34,16 +64,57 @@ type seatKey struct{ game, player string }
 
 type place struct {
 	OpenMatch
-	held     int   // reservations
-	closed   bool  // until its node reports it
-	reported int64 // when it was last known to exist
+	number   uint64 // see Seats.added
+	held     int    // reservations
+	closed   bool   // until its node reports it
+	reported int64  // when it was last known to exist
+	at       int    // in vacant; -1: it takes nobody new
 }
 
 func (p *place) filled() int { return p.Taken + p.held }
 
+// vacant is a heap of the matches of a game that take a new player: the fullest on top, and of those the oldest.
+type vacant []*place
+
+func (v vacant) Len() int { return len(v) }
+
+func (v vacant) Less(i, j int) bool {
+	return cmp.Or(cmp.Compare(v[j].filled(), v[i].filled()), cmp.Compare(v[i].number, v[j].number)) < 0
+}
+
+func (v vacant) Swap(i, j int) {
+	v[i], v[j] = v[j], v[i]
+	v[i].at, v[j].at = i, j
+}
+
+func (v *vacant) Push(p any) { p.(*place).at, *v = len(*v), append(*v, p.(*place)) }
+
+func (v *vacant) Pop() any {
+	last := len(*v) - 1
+	p := (*v)[last]
+	p.at, *v = -1, slices.Delete(*v, last, last+1)
+	return p
+}
+
+// best returns the first match in the order of the heap that is not in avoid, or nil. It looks at the entry i and those
+// below it.
+func (v vacant) best(i int, avoid []string) *place {
+	switch {
+	case i >= len(v):
+		return nil
+	case !slices.Contains(avoid, v[i].Match):
+		return v[i]
+	}
+	a, b := v.best(2*i+1, avoid), v.best(2*i+2, avoid)
+	if a == nil || b != nil && v.Less(b.at, a.at) {
+		return b
+	}
+	return a
+}
+
 // NewSeats returns a Seats that honours the reservations of a State. It knows no match before the first Report.
 func NewSeats(reservations []Reservation) *Seats {
-	s := &Seats{places: map[string]*place{}, games: map[string][]*place{}, held: map[seatKey]*Reservation{}}
+	s := &Seats{places: map[string]*place{}, vacant: map[string]*vacant{}, held: map[seatKey]*Reservation{}}
 	for _, r := range reservations {
 		if s.places[r.Match] == nil {
 			s.add(OpenMatch{Match: r.Match, Game: r.Game}).closed = true
@@ -53,16 +124,34 @@ func NewSeats(reservations []Reservation) *Seats {
 	return s
 }
 
+// add notes a match. The caller must call rank.
 func (s *Seats) add(m OpenMatch) *place {
-	p := &place{OpenMatch: m}
-	s.places[m.Match], s.games[m.Game] = p, append(s.games[m.Game], p)
+	s.added++
+	p := &place{OpenMatch: m, number: s.added, at: -1}
+	if s.places[m.Match] = p; s.vacant[m.Game] == nil {
+		s.vacant[m.Game] = new(vacant)
+	}
 	return p
+}
+
+// rank must follow each change of a place.
+func (s *Seats) rank(p *place) {
+	v := s.vacant[p.Game]
+	switch takes := !p.closed && p.filled() < p.Seats && !p.Locked && (!p.Fading || p.held > 0); {
+	case takes && p.at < 0:
+		heap.Push(v, p)
+	case takes:
+		heap.Fix(v, p.at)
+	case p.at >= 0:
+		heap.Remove(v, p.at)
+	}
 }
 
 func (s *Seats) hold(r Reservation) {
 	s.held[seatKey{r.Game, r.Player}] = &r
 	s.order = append(s.order, &r)
 	s.places[r.Match].held++
+	s.rank(s.places[r.Match])
 }
 
 // Release gives up a player's reservation, if it is for this match.
@@ -70,6 +159,7 @@ func (s *Seats) Release(game, player, match string) {
 	if r := s.held[seatKey{game, player}]; r != nil && r.Match == match {
 		delete(s.held, seatKey{game, player})
 		s.places[match].held--
+		s.rank(s.places[match])
 	}
 }
 
@@ -86,24 +176,19 @@ func (s *Seats) expire(now int64) {
 // seats, which the caller must create. If r.Match is "", it fails instead. It returns the reservation.
 func (s *Seats) Reserve(r Reservation, seats int, avoid []string) (Reservation, error) {
 	s.expire(r.At)
-	usable := func(p *place) bool { return !p.closed && !slices.Contains(avoid, p.Match) }
 	var best *place
 	if had := s.held[seatKey{r.Game, r.Player}]; had != nil {
-		if s.Release(r.Game, r.Player, had.Match); usable(s.places[had.Match]) {
-			best = s.places[had.Match]
+		s.Release(r.Game, r.Player, had.Match)
+		if p := s.places[had.Match]; !p.closed && !slices.Contains(avoid, p.Match) {
+			best = p
 		}
 	}
-	if best == nil {
-		for _, p := range s.games[r.Game] {
-			open := p.filled() < p.Seats && !p.Locked && (!p.Fading || p.held > 0)
-			if open && (best == nil || p.filled() > best.filled()) && usable(p) {
-				best = p
-			}
-		}
+	if v := s.vacant[r.Game]; best == nil && v != nil {
+		best = v.best(0, avoid)
 	}
 	if best == nil {
-		if r.Match == "" || len(s.games[r.Game]) >= maxOpen {
-			return r, ErrTooManyOpen
+		if r.Match == "" {
+			return r, ErrNoSeat
 		}
 		best = s.add(OpenMatch{Match: r.Match, Game: r.Game, Seats: max(1, seats)})
 	}
@@ -116,6 +201,7 @@ func (s *Seats) Reserve(r Reservation, seats int, avoid []string) (Reservation, 
 func (s *Seats) Close(match string) {
 	if p := s.places[match]; p != nil {
 		p.closed = true
+		s.rank(p)
 	}
 }
 
@@ -126,7 +212,9 @@ func (s *Seats) Report(now int64, list []OpenMatch) (used []Reservation) {
 		if p == nil {
 			p = s.add(m)
 		}
+		m.Game = p.Game // which names its heap
 		p.OpenMatch, p.closed, p.reported = m, false, now
+		s.rank(p)
 		for _, player := range m.Arrived {
 			if r := s.held[seatKey{m.Game, player}]; r != nil && r.Match == m.Match {
 				used = append(used, *r)
@@ -140,24 +228,21 @@ func (s *Seats) Report(now int64, list []OpenMatch) (used []Reservation) {
 // Prune forgets the matches that no node has reported since a time. One with reservations is kept: it may be being
 // created, or moving between nodes.
 func (s *Seats) Prune(before int64) {
-	for game, list := range s.games {
-		s.games[game] = slices.DeleteFunc(list, func(p *place) bool {
-			gone := p.reported < before && p.held == 0
-			if gone {
-				delete(s.places, p.Match)
-			}
-			return gone
-		})
-		if len(s.games[game]) == 0 {
-			delete(s.games, game)
+	for match, p := range s.places {
+		if p.reported < before && p.held == 0 {
+			s.Close(match)
+			delete(s.places, match)
 		}
 	}
 }
 
-// Pending returns the reservations that are not known to be used, by match and player, with the time left for each.
-func (s *Seats) Pending(now int64) map[string]map[string]time.Duration {
+// Len returns the number of matches that are known.
+func (s *Seats) Len() int { return len(s.places) }
+
+// Pending returns the reservations that are pending at a time.
+func (s *Seats) Pending(now int64) Pending {
 	s.expire(now)
-	all := map[string]map[string]time.Duration{}
+	all := Pending{}
 	for _, r := range s.held {
 		if all[r.Match] == nil {
 			all[r.Match] = map[string]time.Duration{}

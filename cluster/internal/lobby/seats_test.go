@@ -95,10 +95,10 @@ func TestNeverOverbooked(t *testing.T) {
 	}
 }
 
-// BenchmarkSeat finds seats among 1,000 open matches.
+// BenchmarkSeat finds seats among 100,000 open matches.
 func BenchmarkSeat(b *testing.B) {
 	s := NewSeats(nil)
-	for i := range 1000 {
+	for i := range 100_000 {
 		s.Report(0, []OpenMatch{{Match: fmt.Sprint("m", i), Game: "tag", Seats: 16, Taken: i % 16}})
 	}
 	for i := 0; b.Loop(); i++ {
@@ -107,5 +107,38 @@ func BenchmarkSeat(b *testing.B) {
 		if _, err := s.Reserve(r, 16, nil); err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+// Full matches take no memory on the leader, so there is no limit to them.
+func TestSeatsForgetFullMatches(t *testing.T) {
+	s := NewSeats(nil)
+	for i := range 60_000 {
+		now, player := int64(i)*int64(time.Millisecond), fmt.Sprint("p", i)
+		r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i), At: now}, 4, nil)
+		if err != nil || r.Match != fmt.Sprint("m", i-i%4) {
+			t.Fatalf("player %d: %+v, %v", i, r, err)
+		}
+		m := open(r.Match, 1+i%4)
+		m.Arrived = []string{player}
+		if s.Report(now, []OpenMatch{m}); i%250 == 0 {
+			s.Prune(now - int64(2*time.Second))
+		}
+	}
+	if s.Len() > 1000 {
+		t.Errorf("%d matches are known", s.Len())
+	}
+}
+
+func TestShortlist(t *testing.T) {
+	locked, other := open("locked", 3), open("other", 0)
+	locked.Locked, other.Game = true, "chess"
+	list := []OpenMatch{open("one", 1), locked, open("full", 4), open("awaited", 4), open("two", 2), open("empty", 0), other}
+	var got []string
+	for _, m := range Shortlist(list, Pending{"awaited": {"ann": time.Second}}, 2) {
+		got = append(got, m.Match)
+	}
+	if want := []string{"awaited", "two", "one", "other"}; !slices.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
 	}
 }

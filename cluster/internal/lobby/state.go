@@ -291,6 +291,11 @@ func (s *State) merge(m *Merge) {
 	}
 }
 
+// Sizes returns how many finished tickets, keys and reservations are kept.
+func (s *State) Sizes() (finished, keys, reservations int) {
+	return len(s.finished.byID), len(s.keys.byID), len(s.reservations.byID)
+}
+
 // Now returns the time of the latest command, in Unix nanoseconds.
 func (s *State) Now() int64 { return s.now }
 

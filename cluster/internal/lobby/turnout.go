@@ -74,6 +74,7 @@ func (d debt) add(now time.Time, x *Ticket, n, least int) debt {
 // arrival is a ticket that was assigned a moment ago.
 type arrival struct {
 	ticket   *Ticket
+	match    string
 	source   string // "" if it counts for its players alone
 	assigned time.Time
 	counted  int // 1 as unused, -1 as used, 0 not yet
@@ -146,15 +147,17 @@ func (t *turnout) pool(now time.Time, source string, x *Ticket) string {
 func (m *Matcher) Assigned(now time.Time, p *Proposal) {
 	for _, x := range p.Held {
 		if source := p.sources[x.ID]; source != "" && len(m.turnout.arrivals) < maxTurnout {
-			m.turnout.arrivals = append(m.turnout.arrivals, arrival{ticket: x, source: source, assigned: now})
+			a := arrival{ticket: x, match: p.Assign.Match, source: source, assigned: now}
+			m.turnout.arrivals = append(m.turnout.arrivals, a)
 		}
 	}
 }
 
-// Arriving returns the ids of the followed tickets.
-func (m *Matcher) Arriving() (tickets []string) {
+// Arriving returns the ids of the followed tickets, by match.
+func (m *Matcher) Arriving() map[string][]string {
+	tickets := map[string][]string{}
 	for _, a := range m.turnout.arrivals {
-		tickets = append(tickets, a.ticket.ID)
+		tickets[a.match] = append(tickets[a.match], a.ticket.ID)
 	}
 	return tickets
 }

@@ -57,7 +57,7 @@ func (d *duels) run(duration time.Duration, loop bool) {
 			d.Assigned(d.now, &p)
 		}
 		found := map[string]Presence{}
-		for _, id := range d.Arriving() {
+		for _, id := range d.Arriving()[""] {
 			switch since := d.now.Sub(d.assigned[id]); {
 			case strings.HasPrefix(id, "ghost") || since < d.delay:
 				found[id] = Awaited

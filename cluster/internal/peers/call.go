@@ -109,7 +109,13 @@ func CallAll[Out any](ctx context.Context, p *Peers, method string, in any) (got
 // AskAll is CallAll with a function that calls one node.
 func AskAll[Out any](ctx context.Context, p *Peers,
 	call func(ctx context.Context, node string) (Out, error)) (got []Out, silent []string) {
-	nodes := append(p.Others(), p.cfg.ID)
+	p.askedAll.Add(1)
+	return AskEach(ctx, p, append(p.Others(), p.cfg.ID), call)
+}
+
+// AskEach is AskAll for some nodes.
+func AskEach[Out any](ctx context.Context, p *Peers, nodes []string,
+	call func(ctx context.Context, node string) (Out, error)) (got []Out, silent []string) {
 	outs, errs := make([]Out, len(nodes)), make([]error, len(nodes))
 	var asked sync.WaitGroup
 	for i, node := range nodes {

@@ -6,6 +6,7 @@ import "github.com/overtime-server/overtime/cluster/admin"
 func (p *Peers) Count(c *admin.ClusterCounters) {
 	p.countMembers(c)
 	p.countLinks(c)
+	c.Totals["calls_to_all"] = p.askedAll.Load()
 }
 
 func (p *Peers) countMembers(c *admin.ClusterCounters) {

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/link"
@@ -51,7 +52,8 @@ type Peers struct {
 	meta    member.Meta     // of this node
 	cert    [32]byte
 
-	work sync.WaitGroup // what Go runs
+	work     sync.WaitGroup // what Go runs
+	askedAll atomic.Uint64  // calls of AskAll
 
 	mu         sync.Mutex           // guards the following
 	view       member.View          // as of the last change

@@ -86,7 +86,8 @@ type API struct {
 // New makes the API of a node.
 func New(cfg Config) *API {
 	a := &API{cfg: cfg, peers: cfg.Peers, host: cfg.Host, router: cfg.Router, keys: cfg.Keys, log: cfg.Log}
-	a.polls.lenient = cfg.UnpolledTickets
+	a.polls.lenient, a.polls.locator = cfg.UnpolledTickets, cfg.Host.Locator()
+	a.polls.locator.Keep(a.polls.has)
 	a.limits = newLimits(cfg.Limits, func(id string) (live, awake bool) {
 		rec, ok := a.router.Record(id)
 		return ok && rec.Live(), rec.Owner != a.peers.ID() || a.host.Get(id) != nil

@@ -8,9 +8,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 )
 
 const (
@@ -32,7 +34,8 @@ type poll struct {
 // polls remembers which players poll their tickets on this node. The lobby's leader asks, so that a closed tab is not
 // matched. The zero value is ready.
 type polls struct {
-	lenient bool // a poll excuses the player from further ones, unless they hang up; static
+	lenient bool           // a poll excuses the player from further ones, unless they hang up; static
+	locator *locator.Index // static; lets the leader find this node
 
 	mu    sync.Mutex // guards the following, and their entries
 	all   map[controller.Poller]*poll
@@ -67,6 +70,9 @@ func (p *polls) entry(who controller.Poller, from netip.Addr, since time.Time) *
 
 // excuse lets the players of a ticket be matched before their first poll. It has no effect on those who have polled.
 func (p *polls) excuse(ticket string, players []string, from netip.Addr, since time.Time) {
+	for _, player := range players {
+		p.locator.Note(controller.Poller{Ticket: ticket, Player: player}.Key())
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, player := range players {
@@ -82,6 +88,7 @@ func (p *polls) excuse(ticket string, players []string, from netip.Addr, since t
 
 // begin notes a poll. The caller must call end when it is over; end is nil if there is no room.
 func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (end func(hungUp bool)) {
+	p.locator.Note(controller.Poller{Ticket: ticket, Player: player}.Key())
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	x, grace := p.entry(controller.Poller{Ticket: ticket, Player: player}, from, since), pollGrace
@@ -100,6 +107,21 @@ func (p *polls) begin(ticket, player string, from netip.Addr, since time.Time) (
 			x.grace, x.excused = 0, false
 		}
 	}
+}
+
+// has reports whether the poller with a key has polled here lately.
+func (p *polls) has(key string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	x := p.all[controller.PollerOf(key)]
+	return x != nil && !x.stale()
+}
+
+// Count adds to the counters of a node that is in a cluster.
+func (a *API) Count(c *admin.ClusterCounters) {
+	a.polls.mu.Lock()
+	defer a.polls.mu.Unlock()
+	c.Gauges["ticket_pollers"] = len(a.polls.all)
 }
 
 // handle serves the method "polled"; see controller.Poller.

@@ -10,7 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 )
 
-// whereabouts returns where the player of a request is. The first call asks all nodes.
+// whereabouts returns where the player of a request is. The first call asks other nodes.
 type whereabouts func() *host.Whereabouts
 
 // whereabouts prepares the one question of a request, to which it adds the player's transfers.

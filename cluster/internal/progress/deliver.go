@@ -256,6 +256,7 @@ func (s *Service) replicate(ctx context.Context, list []*spooled) {
 func (s *Service) handleKeep(_ context.Context, _ string, writes []write) (out peers.Nothing, err error) {
 	for _, w := range writes {
 		if err == nil && w.valid() {
+			s.announce(w.Save)
 			_, err = s.spool.put(w)
 		}
 	}

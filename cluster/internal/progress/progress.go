@@ -126,6 +126,7 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 		return
 	}
 	s.host, s.router, s.players = h, r, players
+	s.announceSaves()
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
 		"store_seat": peers.Handle(s.handleSeat), "store_survey": peers.Handle(s.handleSurvey),

@@ -3,6 +3,7 @@ package progress
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,8 +11,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-// Whoever reads a save first asks all nodes what they have of the player's. A request asks once, each node answers from
-// its indexes, and the flushes that follow leave out the nodes that have nothing.
+// Whoever reads a save first asks the nodes that have something of the player's. A request asks once, each node answers
+// from its indexes, and the flushes that follow leave out the nodes that have nothing.
 
 // surveyTime is how long a node has to answer. Leases that the database has lost of a slower one may go to the reader.
 const surveyTime = 500 * time.Millisecond
@@ -38,7 +39,10 @@ func (s *Service) survey(ctx context.Context, player string) (found survey) {
 	ctx, cancel := context.WithTimeout(ctx, surveyTime)
 	defer cancel()
 	p := s.cfg.Peers
-	answers, _ := peers.AskAll(ctx, p, func(ctx context.Context, node string) (surveyAnswer, error) {
+	located := s.host.Locator().Locate(ctx, s.players.IDs(player))
+	found.idle = slices.DeleteFunc(p.Others(), func(node string) bool { return located[node] != nil })
+	nodes := slices.Collect(maps.Keys(located))
+	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (surveyAnswer, error) {
 		if node != p.ID() && (!p.Linked(node) || p.Silent(node) > surveyTime) {
 			return surveyAnswer{}, nil
 		}
@@ -54,6 +58,24 @@ func (s *Service) survey(ctx context.Context, player string) (found survey) {
 	})
 	found.saves = slices.CompactFunc(found.saves, func(a, b *store.Save) bool { return a.Lease == b.Lease })
 	return found
+}
+
+// announceSaves lets surveys find this node while it has a save of a player outside its matches.
+func (s *Service) announceSaves() {
+	s.host.Locator().Keep(func(id string) bool {
+		ids := []string{id}
+		return len(s.spool.savesOf(ids)) > 0 || len(s.confirmed.of(ids)) > 0
+	})
+	for _, w := range s.spool.all() {
+		s.announce(w.Save)
+	}
+}
+
+// announce takes a save that comes to this node, or nil.
+func (s *Service) announce(x *store.Save) {
+	if x != nil {
+		s.host.Locator().Note(x.Player)
+	}
 }
 
 // handleSurvey follows a save on its way from a seat to the store, so that it is seen somewhere.

@@ -20,6 +20,7 @@ func (s *Service) save(ctx context.Context, timeout time.Duration, x *store.Save
 	r, err := s.writeSave(ctx, timeout, x, reclaim)
 	if r.Leased {
 		s.count(x, r.Outcome)
+		s.announce(x)
 		s.confirmed.note(x)
 	}
 	return r, err

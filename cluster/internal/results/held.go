@@ -96,6 +96,14 @@ func (h *held) get(match string) (Result, bool) {
 	return Result{}, false
 }
 
+// has reports whether a result is held for a player.
+func (h *held) has(player string) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.expireLocked(time.Now())
+	return len(h.byPlayer[player]) > 0
+}
+
 // except returns the held results that are not in byID, the oldest first.
 func (h *held) except(byID map[string]Result) (list []Result) {
 	h.mu.Lock()

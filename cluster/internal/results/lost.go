@@ -54,6 +54,7 @@ func (s *Store) replaceLost() {
 // been sent lost, and the node that should deliver the real result may be gone.
 func (s *Store) learn(m Result) {
 	kept, change := s.recent.learn(m)
+	s.announce(kept)
 	if change == found { // before the file, so that a crash in between only repeats this
 		s.log.Info("the result of a lost match was found", "match", m.ID, "outcome", m.Outcome)
 		s.hook.add(kept, "")

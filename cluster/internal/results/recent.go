@@ -123,6 +123,18 @@ func (r *recent) learn(m Result) (Result, change) {
 	return m, c
 }
 
+// span returns the age of the oldest result that is listed, or 0.
+func (r *recent) span() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, id := range r.order {
+		if m := r.byID[id]; !m.Unused {
+			return time.Since(m.Ended)
+		}
+	}
+	return 0
+}
+
 // lost returns the matches whose result is lost, and when the last of them was reported.
 func (r *recent) lost() (matches []string, newest time.Time) {
 	r.mu.Lock()

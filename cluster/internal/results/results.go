@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/disk"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -57,7 +58,8 @@ type Peers interface {
 type Config struct {
 	Dir     string // data folder; "": results are kept in memory only
 	Webhook Webhook
-	Peers   Peers // nil: this node is alone, and always will be
+	Peers   Peers          // nil: this node is alone, and always will be
+	Locator *locator.Index // is told for which players results are held; may be nil
 	Log     *slog.Logger
 
 	Create func(path string) (disk.File, error) // see disk.LogConfig
@@ -74,12 +76,13 @@ type Webhook struct {
 // Store has the results that a node keeps. It is safe for concurrent use.
 type Store struct {
 	// static after Open
-	peers Peers
-	log   *slog.Logger
-	file  *file    // locks itself; nil: results are kept in memory only
-	hook  *webhook // locks itself; nil: results are delivered nowhere
-	life  context.Context
-	end   context.CancelFunc
+	peers   Peers
+	locator *locator.Index
+	log     *slog.Logger
+	file    *file    // locks itself; nil: results are kept in memory only
+	hook    *webhook // locks itself; nil: results are delivered nowhere
+	life    context.Context
+	end     context.CancelFunc
 
 	recent  recent      // locks itself
 	heard   heard       // locks itself
@@ -97,7 +100,7 @@ type Store struct {
 // Open reads what an earlier process left, and goes on with its deliveries. Errors are about the configuration or the disk. Close must be
 // called at the end.
 func Open(cfg Config) (*Store, error) {
-	s := &Store{peers: cfg.Peers, log: cfg.Log}
+	s := &Store{peers: cfg.Peers, locator: cfg.Locator, log: cfg.Log}
 	s.life, s.end = context.WithCancel(context.Background())
 	var err error
 	if s.file, err = openFile(cfg, &s.recent); err != nil {
@@ -109,7 +112,25 @@ func Open(cfg Config) (*Store, error) {
 		_ = s.file.close() // the first error counts
 		return nil, fmt.Errorf("webhook: %w", err)
 	}
+	s.locator.Keep(s.recent.held.has)
+	for _, m := range s.recent.kept() {
+		s.announce(m)
+	}
 	return s, nil
+}
+
+// announce lets the players of a result find it here.
+func (s *Store) announce(m Result) {
+	if m.Ending != nil && m.Ending.Until.After(time.Now()) {
+		for _, seat := range m.Ending.Seats {
+			s.locator.Note(seat.ID)
+		}
+	}
+}
+
+// Count adds to the counters of a node that is in a cluster.
+func (s *Store) Count(c *admin.ClusterCounters) {
+	c.Gauges["results_kept_seconds"] = int(s.recent.span().Seconds())
 }
 
 // End is a match that has ended on this node.
@@ -123,6 +144,7 @@ type End struct {
 // the match itself. It returns the result that counts: an earlier one, unless this one beats it.
 func (s *Store) Ended(e End) admin.Match {
 	kept, change := s.recent.put(e.Result)
+	s.announce(kept)
 	if change == unchanged { // the node where it ended has told before it died
 		s.backups.drop(kept.Owner, []string{subjectOf(kept).id()})
 	}

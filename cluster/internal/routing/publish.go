@@ -63,7 +63,7 @@ func (r *Router) publish(recs ...directory.Record) {
 		return
 	}
 	for _, rec := range recs {
-		if rec.Live() && !urgent(&rec) {
+		if rec.Live() && !urgent(&rec) && (rec.Seq == 1 || rec.Standby != "") { // where players are sent
 			homes := place.Homes(homeKey(rec.Match), others)
 			_ = r.peers.Members().SendTo(homes, directory.Append(nil, rec)) // it fails only when the node has stopped
 		}

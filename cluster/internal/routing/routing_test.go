@@ -2,11 +2,15 @@ package routing
 
 import (
 	"bytes"
+	"encoding/json"
+	"fmt"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/link"
 	"github.com/overtime-server/overtime/cluster/member"
 )
 
@@ -58,5 +62,28 @@ func TestPlayersOfADeadOwner(t *testing.T) {
 		if got, _ := r.PlayedOn(directory.Record{Owner: owner, Standby: "b"}); got != want {
 			t.Errorf("players of %s are sent to %s, want %s", owner, got, want)
 		}
+	}
+}
+
+// The records of one owner may be more than a link takes in one response.
+func TestRecordsComeInPages(t *testing.T) {
+	from, to := newRouter(t), directory.New("other")
+	const count = 100_000
+	for i := range count {
+		from.dir.Put(time.Now(), directory.Record{Match: fmt.Sprintf("m%040d", i), Epoch: 1})
+	}
+	for in := (recordsRequest{Owners: []string{"n"}}); ; {
+		got, _ := from.handleRecords(t.Context(), "other", in)
+		recs, err := directory.Parse(got.Records)
+		if body, _ := json.Marshal(got); err != nil || len(body) > link.MaxBody {
+			t.Fatalf("%d bytes: %v", len(body), err)
+		}
+		if to.Apply(time.Now(), recs); got.After == "" {
+			break
+		}
+		in.After = got.After
+	}
+	if live, _ := to.Len(); live != count {
+		t.Errorf("%d of %d records have come", live, count)
 	}
 }

@@ -72,6 +72,7 @@ func (s *Store) addSleeper(k *keeper, m *host.Match) bool {
 func (s *Store) restoreSleeper(id string, f *matchfile.File) {
 	z := newSleeper(f.Match)
 	s.announce(id, f)
+	s.cfg.Host.Locator().Note(z.players...)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.addSleeperLocked(id, z)

@@ -3,9 +3,11 @@ package controller
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
@@ -29,6 +31,24 @@ type Poller struct {
 	Source string `json:"source,omitempty"`
 	// Age is in the response too: how long the player is known to have existed.
 	Age time.Duration `json:"age,omitempty"`
+}
+
+// Key is what a node notes in its locator.Index for the poller. No player's id has a space.
+func (p Poller) Key() string { return p.Ticket + " " + p.Player }
+
+// PollerOf is the reverse of Poller.Key.
+func PollerOf(key string) Poller {
+	ticket, player, _ := strings.Cut(key, " ")
+	return Poller{Ticket: ticket, Player: player}
+}
+
+// polled asks a node about the pollers with some keys.
+func (c *Controller) polled(ctx context.Context, node string, keys []string) ([]Poller, error) {
+	list := make([]Poller, len(keys))
+	for i, key := range keys {
+		list[i] = PollerOf(key)
+	}
+	return peers.Call[[]Poller](ctx, c.peers, node, "polled", list)
 }
 
 // attention interprets a response.
@@ -78,6 +98,7 @@ func (t *term) attend() {
 // rollCall finds the tickets with a player who is banned, waits twice or does not poll, and tells the matcher.
 func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing map[string]bool, abandoned []string) {
 	var asked []Poller
+	var keys []string
 	banned, rivals := map[string]bool{}, map[string][]string{}
 	for _, x := range tickets {
 		if list := t.rivals(x); list != nil {
@@ -87,13 +108,14 @@ func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing m
 			if t.c.banned(m.ID) {
 				banned[x.ID] = true
 			} else if x.Polled {
-				asked = append(asked, Poller{Ticket: x.ID, Player: m.ID})
+				who := Poller{Ticket: x.ID, Player: m.ID}
+				asked, keys = append(asked, who), append(keys, who.Key())
 			}
 		}
 	}
 	latest := map[Poller]Poller{} // a load balancer may send each poll to another node
-	for part := range slices.Chunk(asked, 2*perCommand) {
-		answers, _ := peers.CallAll[[]Poller](ctx, t.c.peers, "polled", part) // a silent node serves no polls either
+	for part := range slices.Chunk(keys, 2*perCommand) {
+		answers, _ := locator.Ask(ctx, t.c.locator, part, t.c.polled) // a silent node serves no polls either
 		for _, p := range slices.Concat(answers...) {
 			who := Poller{Ticket: p.Ticket, Player: p.Player}
 			if old, ok := latest[who]; !ok || p.Idle < old.Idle || p.Idle == old.Idle && old.Away {
@@ -159,13 +181,15 @@ type awaitedRequest struct {
 
 // Awaited returns those tickets. Nodes of v0.3.0 report none.
 func (c *Controller) Awaited(ctx context.Context, queue string, ids []string) []string {
-	answers, _ := peers.CallAll[[]string](ctx, c.peers, "ticket_awaited", awaitedRequest{queue, ids})
+	answers, _ := locator.Ask(ctx, c.locator, ids, func(ctx context.Context, node string, _ []string) ([]string, error) {
+		return peers.Call[[]string](ctx, c.peers, node, "ticket_awaited", awaitedRequest{queue, ids})
+	})
 	return slices.Concat(answers...)
 }
 
 func (c *Controller) handleAwaited(_ context.Context, _ string, in awaitedRequest) (tickets []string, _ error) {
 	ids := slices.Sorted(slices.Values(in.IDs))
-	for _, m := range c.host.All() {
+	for _, m := range c.host.Involving(ids) {
 		if m.Labels[QueueLabel] != in.Queue {
 			continue
 		}

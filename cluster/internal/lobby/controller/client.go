@@ -75,7 +75,12 @@ func ask[Out any](ctx context.Context, c *Controller, method string, in any) (ou
 
 // lead makes a method that this node serves only while it is the leader and the lobby is complete.
 func lead[In, Out any](c *Controller, f func(*term, context.Context, In) (Out, error)) peers.Method {
-	return peers.Handle(func(ctx context.Context, _ string, in In) (out Out, err error) {
+	return leadFor(c, func(t *term, ctx context.Context, _ string, in In) (Out, error) { return f(t, ctx, in) })
+}
+
+// leadFor is lead for a function that takes the calling node too.
+func leadFor[In, Out any](c *Controller, f func(*term, context.Context, string, In) (Out, error)) peers.Method {
+	return peers.Handle(func(ctx context.Context, from string, in In) (out Out, err error) {
 		t := c.leading()
 		if t == nil {
 			return out, errNotLeader
@@ -83,7 +88,7 @@ func lead[In, Out any](c *Controller, f func(*term, context.Context, In) (Out, e
 		if err := t.paused(); err != nil {
 			return out, err
 		}
-		return f(t, ctx, in)
+		return f(t, ctx, from, in)
 	})
 }
 

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -19,6 +20,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/member"
@@ -194,6 +196,7 @@ func (f *fakeMatches) methods(node string) map[string]peers.Method {
 type emptyHost struct{}
 
 func (emptyHost) All() []*host.Match               { return nil }
+func (emptyHost) Involving([]string) []*host.Match { return nil }
 func (emptyHost) Get(string) *host.Match           { return nil }
 func (emptyHost) Find(string) (*host.Match, error) { return nil, admin.ErrNotFound }
 func (emptyHost) Draining() bool                   { return false }
@@ -247,32 +250,42 @@ func (c *testCluster) start(id, queues string) *testNode {
 		Exited:  func(string) { n.ViewChanged() },
 		View:    func([]string) { n.ViewChanged() },
 	})
-	n.Controller = New(Config{Peers: p, Log: log, Seeds: id != "n0"})
+	n.Controller = New(Config{Peers: p, Locator: locator.New(p, false), Log: log, Seeds: id != "n0"})
 	n.Connect(c.fakeMatches, emptyHost{}, emptyHost{}, c.fakeMatches)
 	n.UseBans(func(player string) bool { return player == "banned" })
 	n.SetRules([]byte(queues))
 	p.Serve(n.Methods())
 	p.Serve(c.methods(id))
-	c.must(p.Connect())
+	n.kill = join(c.T, c.net, n.machine, p, "")
+	p.Go(n.Run)
+	return n
+}
+
+// join lets a node join the host n0 in a simulated network, and returns what kills it.
+func join(t *testing.T, network *simnet.Net, machine *simnet.Host, p *peers.Peers, zone string) (kill func()) {
 	const port = 7947
-	links, err := listener.Open(func(_, _ string) (net.Listener, error) { return n.machine.Listen(port), nil }, "", "")
-	c.must(err)
+	links, err := listener.Open(func(_, _ string) (net.Listener, error) { return machine.Listen(port), nil }, "", "")
+	if err = errors.Join(err, p.Connect()); err != nil {
+		t.Fatal(err)
+	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /link/v1", p.Links())
-	links.ForNodes(mux, p.Links().TLS(), log)
+	links.ForNodes(mux, p.Links().TLS(), slog.New(slog.DiscardHandler))
 	go func() { _ = links.Serve() }() // ends with the node
-	c.must(p.Join(member.Config{
-		Label: "test", Keys: [][]byte{make([]byte, 32)}, Join: []string{c.net.Host("n0").Addr(simnet.GossipPort)},
-		Meta: member.Meta{Wire: 1, Link: n.machine.Addr(port), URL: "ws://" + id}, Transport: n.machine.Transport(),
-	}))
-	p.Go(n.Run)
-	n.kill = sync.OnceFunc(func() {
-		n.machine.Kill()
+	err = p.Join(member.Config{
+		Label: "test", Keys: [][]byte{make([]byte, 32)}, Join: []string{network.Host("n0").Addr(simnet.GossipPort)},
+		Meta:      member.Meta{Wire: 1, Link: machine.Addr(port), URL: "ws://" + machine.Name(), Zone: zone},
+		Transport: machine.Transport(),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sync.OnceFunc(func() {
+		machine.Kill()
 		p.End()
 		links.Close()
 		p.Close()
 	})
-	return n
 }
 
 func (c *testCluster) must(err error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 	"github.com/overtime-server/overtime/cluster/member"
@@ -33,8 +34,31 @@ const (
 	perCommand  = 1000             // tickets that one command expires, or one call asks about
 )
 
+// The number of matches that are created at a time. Each asks place.Width nodes, and a link takes 128 calls at once.
+const (
+	minCreating     = 32
+	creatingPerNode = 8
+	maxCreating     = 1024
+)
+
+// resizeSlots lets that number follow the size of the cluster.
+func (t *term) resizeSlots() {
+	want := min(max(creatingPerNode*t.c.peers.View().Alive(), minCreating), maxCreating)
+	for ; t.tokens < want; t.tokens++ {
+		t.slots <- struct{}{}
+	}
+	for ; t.tokens > want; t.tokens-- {
+		select {
+		case <-t.slots:
+		default:
+			return // the rest is in use
+		}
+	}
+}
+
 // cycle runs the matchmaker on the queues that are due, and starts what it proposes.
 func (t *term) cycle() {
+	t.resizeSlots()
 	var due []string
 	t.match(func(m *lobby.Matcher) { due = m.Due(t.now()) })
 	if len(due) > 0 {
@@ -88,12 +112,12 @@ func (t *term) start(proposals []lobby.Proposal) {
 			continue
 		}
 		select {
-		case t.slots <- struct{}{}:
+		case <-t.slots:
 		case <-t.ctx.Done():
 			return
 		}
 		t.c.peers.Go(func() {
-			defer func() { <-t.slots }()
+			defer func() { t.slots <- struct{}{} }()
 			t.play(p)
 		})
 	}
@@ -107,14 +131,21 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 	}
 	playing := map[string]bool{}
 	for part := range slices.Chunk(seats, 10*perCommand) {
-		var in playingRequest
+		tickets := map[string]string{}
 		for _, s := range part {
 			for _, id := range append(t.c.aliases(s.Player), s.Player) {
-				in.Players, in.Tickets = append(in.Players, id), append(in.Tickets, s.Ticket)
+				tickets[id] = s.Ticket
 			}
 		}
+		ask := func(ctx context.Context, node string, players []string) (playingResponse, error) {
+			in := playingRequest{Players: players}
+			for _, id := range players {
+				in.Tickets = append(in.Tickets, tickets[id])
+			}
+			return peers.Call[playingResponse](ctx, t.c.peers, node, "ticket_playing", in)
+		}
 		// A node that does not answer has no players either.
-		answers, _ := peers.CallAll[playingResponse](t.ctx, t.c.peers, "ticket_playing", in)
+		answers, _ := locator.Ask(t.ctx, t.c.locator, slices.Collect(maps.Keys(tickets)), ask)
 		for _, a := range answers {
 			for _, player := range a.Players {
 				for _, id := range append(t.c.aliases(player), player) {
@@ -134,7 +165,7 @@ func (t *term) play(p *lobby.Proposal) {
 	}
 	ctx, cancel := context.WithTimeout(t.ctx, createTime)
 	defer cancel()
-	c, a := t.c, p.Assign
+	c, a := t.c, &p.Assign
 	var err error
 	if a.Match = p.Match; a.Match != "" {
 		a.URL, err = c.expect(ctx, a.Match, p)
@@ -146,7 +177,7 @@ func (t *term) play(p *lobby.Proposal) {
 		t.match(func(m *lobby.Matcher) { m.Reject(p, err.Error()) })
 		return
 	}
-	refusal, err := t.commit(lobby.Command{Assign: &a})
+	refusal, err := t.commit(lobby.Command{Assign: a})
 	if err == nil && refusal == nil {
 		t.match(func(m *lobby.Matcher) { m.Assigned(t.now(), p) })
 	}

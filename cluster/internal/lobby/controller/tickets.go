@@ -133,7 +133,7 @@ func (t *term) check(x *lobby.Ticket, r matchmaker.Request, rules matchmaker.Que
 // apiError translates a refusal of the state.
 func apiError(refusal error) error {
 	for from, to := range map[error]error{
-		lobby.ErrKeyReused: admin.ErrKeyReused, matchmaker.ErrFull: admin.ErrFull, lobby.ErrTooManyOpen: admin.ErrFull,
+		lobby.ErrKeyReused: admin.ErrKeyReused, matchmaker.ErrFull: admin.ErrFull, lobby.ErrNoSeat: admin.ErrFull,
 		matchmaker.ErrNotFound: admin.ErrTicket, matchmaker.ErrAssigned: admin.ErrAssigned,
 	} {
 		if errors.Is(refusal, from) {
@@ -197,15 +197,21 @@ func (t *term) ticket(id string) *lobby.Ticket {
 	return x
 }
 
-// read is ticket, linearizable.
-func (t *term) read(id string) (*lobby.Ticket, error) {
+// read is ticket, linearizable. watcher, unless it is "", is a node that will be told of the ticket's end.
+func (t *term) read(id, watcher string) (*lobby.Ticket, error) {
 	if err := t.confirm(); err != nil {
 		return nil, err
 	}
-	if x := t.ticket(id); x != nil {
-		return x, nil
+	t.c.mu.Lock()
+	defer t.c.mu.Unlock()
+	x := t.c.state.Ticket(id)
+	if x == nil || x.State == lobby.Cancelled {
+		return nil, admin.ErrTicket
 	}
-	return nil, admin.ErrTicket
+	if x.State == matchmaker.Waiting && watcher != "" {
+		t.finals.watch(watcher, id)
+	}
+	return x, nil
 }
 
 // show adds what only the matcher knows. m may be nil for a finished ticket.
@@ -220,8 +226,8 @@ func (t *term) show(m *lobby.Matcher, x *lobby.Ticket) Ticket {
 	return out
 }
 
-func (t *term) get(_ context.Context, id string) (out Ticket, err error) {
-	x, err := t.read(id)
+func (t *term) get(_ context.Context, from, id string) (out Ticket, err error) {
+	x, err := t.read(id, from)
 	if err != nil {
 		return out, err
 	}
@@ -241,7 +247,7 @@ func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Exp
 }
 
 func (t *term) explain(ctx context.Context, id string) (out matchmaker.Explanation, err error) {
-	x, err := t.read(id)
+	x, err := t.read(id, "")
 	if err != nil {
 		return out, err
 	}

@@ -15,17 +15,23 @@ import (
 
 // countArrivals tells the matcher where the players of the tickets are that it has assigned lately.
 func (t *term) countArrivals() {
-	var due []string
+	var due map[string][]string
 	t.match(func(m *lobby.Matcher) { due = m.Arriving() })
-	found := map[string]lobby.Presence{}
-	for part := range slices.Chunk(due, perCommand) {
-		answers, _ := peers.CallAll[map[string]lobby.Presence](t.ctx, t.c.peers, "ticket_presence", part)
-		for _, id := range part {
+	found, byNode := map[string]lobby.Presence{}, map[string][]string{}
+	for match, tickets := range due {
+		for _, id := range tickets {
 			found[id] = lobby.Unknown
-			for _, answer := range answers {
-				found[id] = max(found[id], answer[id])
-			}
 		}
+		if r, ok := t.c.router.Record(match); ok && t.c.peers.Status(r.Owner) < peers.Dead {
+			byNode[r.Owner] = append(byNode[r.Owner], tickets...)
+		}
+	}
+	ask := func(ctx context.Context, node string) (map[string]lobby.Presence, error) {
+		return peers.Call[map[string]lobby.Presence](ctx, t.c.peers, node, "ticket_presence", byNode[node])
+	}
+	answers, _ := peers.AskEach(t.ctx, t.c.peers, slices.Collect(maps.Keys(byNode)), ask)
+	for _, answer := range answers {
+		maps.Copy(found, answer)
 	}
 	t.match(func(m *lobby.Matcher) { m.Arrived(t.now(), found, time.Duration(t.c.ticketHold.Load())) })
 }

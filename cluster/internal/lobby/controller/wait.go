@@ -12,7 +12,7 @@ import (
 )
 
 // Requests of a node that wait for tickets are woken by one question at a time to the leader: which tickets have ended
-// since.
+// since, of those that the node has read while they waited.
 
 const (
 	maxWaits  = 20_000                // requests that wait at a node
@@ -94,6 +94,12 @@ func (w *waits) leave(ticket string, woken chan struct{}) {
 	}
 }
 
+func (w *waits) len() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.count
+}
+
 // wakeLocked wakes those who wait for a ticket. The caller holds mu.
 func (w *waits) wakeLocked(ticket string) {
 	for _, x := range w.all[ticket] {
@@ -102,22 +108,57 @@ func (w *waits) wakeLocked(ticket string) {
 	delete(w.all, ticket)
 }
 
-// finals are the tickets that have finished in a term, numbered from 0.
+// finals tells nodes of the end of the tickets that they have read in a term.
 type finals struct {
+	watchers map[string][]string // nodes, by waiting ticket
+	byNode   map[string]*finalLog
+	logs     uint64 // so far
+}
+
+// finalLog has the finished tickets of one node.
+type finalLog struct {
 	first uint64        // number of ids[0]
-	ids   []string      // the last ones, at most maxFinals
+	ids   []string      // the last ones; a node that falls behind by maxFinals reads all its tickets again
 	news  chan struct{} // closed when there are more
 }
 
-const maxFinals = 1 << 16
+const maxFinals = 1 << 12
 
-func (f *finals) add(id string) {
-	if len(f.ids) == maxFinals {
-		f.first, f.ids = f.first+maxFinals/2, slices.Delete(f.ids, 0, maxFinals/2)
+func (f *finals) of(node string) *finalLog {
+	if f.byNode[node] == nil {
+		f.logs++
+		f.byNode[node] = &finalLog{first: f.logs << 40, news: make(chan struct{})} // no number is used twice
 	}
-	f.ids = append(f.ids, id)
-	close(f.news)
-	f.news = make(chan struct{})
+	return f.byNode[node]
+}
+
+// watch notes that a node has read a ticket that waits.
+func (f *finals) watch(node, id string) {
+	if !slices.Contains(f.watchers[id], node) {
+		f.watchers[id] = append(f.watchers[id], node)
+	}
+}
+
+// add notes that a ticket has finished.
+func (f *finals) add(id string) {
+	for _, node := range f.watchers[id] {
+		l := f.of(node)
+		if len(l.ids) == maxFinals {
+			l.first, l.ids = l.first+maxFinals/2, slices.Delete(l.ids, 0, maxFinals/2)
+		}
+		l.ids = append(l.ids, id)
+		close(l.news)
+		l.news = make(chan struct{})
+	}
+	delete(f.watchers, id)
+}
+
+// forgetFinals drops the logs of nodes that are gone.
+func (t *term) forgetFinals() {
+	alive := append(t.c.peers.Others(), t.c.peers.ID())
+	t.c.mu.Lock()
+	defer t.c.mu.Unlock()
+	maps.DeleteFunc(t.finals.byNode, func(node string, _ *finalLog) bool { return !slices.Contains(alive, node) })
 }
 
 // finalsRequest asks which tickets have finished in a term since a number.
@@ -159,11 +200,11 @@ func (c *Controller) askFinals() {
 }
 
 // finalsSince answers which tickets have finished, as soon as there are any.
-func (t *term) finalsSince(ctx context.Context, in finalsRequest) (got finalsResponse, err error) {
+func (t *term) finalsSince(ctx context.Context, from string, in finalsRequest) (got finalsResponse, err error) {
 	hold := time.After(holdFor)
 	for late := false; ; {
 		t.c.mu.Lock()
-		f := t.finals
+		f := *t.finals.of(from)
 		got = finalsResponse{Term: t.id, Next: f.first + uint64(len(f.ids))}
 		if got.Known = in.Term == t.id && in.From >= f.first && in.From <= got.Next; got.Known {
 			got.Tickets = slices.Clone(f.ids[in.From-f.first:])

@@ -1,0 +1,202 @@
+package locator
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/cluster/simnet"
+)
+
+type node struct {
+	*Index
+	machine *simnet.Host
+	keys    sync.Map
+	kill    func()
+}
+
+type cluster struct {
+	*testing.T
+	net   *simnet.Net
+	nodes []*node
+}
+
+// inCluster runs a test in virtual time. Node i is called "n" and i, and has the key "k" and i.
+func inCluster(t *testing.T, f func(c *cluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &cluster{T: t, net: simnet.New(1)}
+		defer func() {
+			for _, n := range c.nodes {
+				n.kill()
+			}
+			time.Sleep(time.Minute) // whatever still has a timer ends
+		}()
+		for range smallCluster + 2 {
+			c.add(false)
+		}
+		time.Sleep(4 * time.Second)
+		f(c)
+	})
+}
+
+// add starts a node. An old one has no locator, like one of v0.4.0.
+func (c *cluster) add(old bool) {
+	id, log := fmt.Sprint("n", len(c.nodes)), slog.New(slog.DiscardHandler)
+	machine := c.net.Host(id)
+	p := peers.New(peers.Config{ID: id, Log: log, Dial: machine.Dial, Probe: true})
+	n := &node{Index: New(p, false), machine: machine}
+	n.Keep(func(key string) bool { _, ok := n.keys.Load(key); return ok })
+	n.put(fmt.Sprint("k", len(c.nodes)))
+	if !old {
+		p.Serve(n.Methods())
+	}
+	const port = 7947
+	links, err := listener.Open(func(_, _ string) (net.Listener, error) { return machine.Listen(port), nil }, "", "")
+	if err = errors.Join(err, p.Connect()); err != nil {
+		c.Fatal(err)
+	}
+	mux := http.NewServeMux()
+	mux.Handle("GET /link/v1", p.Links())
+	links.ForNodes(mux, p.Links().TLS(), log)
+	go func() { _ = links.Serve() }() // ends with the node
+	if err := p.Join(member.Config{
+		Label: "test", Keys: [][]byte{make([]byte, 32)}, Join: []string{c.net.Host("n0").Addr(simnet.GossipPort)},
+		Meta: member.Meta{Wire: 1, Link: machine.Addr(port)}, Transport: machine.Transport(),
+	}); err != nil {
+		c.Fatal(err)
+	}
+	p.Go(func() {
+		for ; !old && p.Life().Err() == nil; time.Sleep(time.Second) {
+			n.Maintain()
+		}
+	})
+	n.kill = sync.OnceFunc(func() {
+		machine.Kill()
+		p.End()
+		links.Close()
+		p.Close()
+	})
+	c.nodes = append(c.nodes, n)
+}
+
+func (n *node) put(key string) {
+	n.keys.Store(key, true)
+	n.Note(key)
+}
+
+// locate asks the first node.
+func (c *cluster) locate(key string) []string {
+	return slices.Sorted(maps.Keys(c.nodes[0].Locate(c.Context(), []string{key})))
+}
+
+func (c *cluster) want(key string, nodes ...string) {
+	c.Helper()
+	if slices.Sort(nodes); !slices.Equal(c.locate(key), nodes) {
+		c.Errorf("%s is at %v, want %v", key, c.locate(key), nodes)
+	}
+}
+
+// neverMissing checks for some time that the keys of the first nodes are found.
+func (c *cluster) neverMissing(nodes int, d time.Duration) {
+	c.Helper()
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		for i := range nodes {
+			if got := c.locate(fmt.Sprint("k", i)); !slices.Contains(got, fmt.Sprint("n", i)) {
+				c.Fatalf("k%d is at %v", i, got)
+			}
+		}
+	}
+}
+
+func TestKeysComeAndGo(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		c.want("k3", "n3")
+		c.want("ann")
+		c.nodes[4].put("ann")
+		c.nodes[5].put("ann")
+		time.Sleep(10 * time.Millisecond)
+		c.want("ann", "n4", "n5")
+		c.nodes[4].keys.Delete("ann")
+		time.Sleep(sweepEvery)
+		c.want("ann", "n4", "n5")
+		time.Sleep(sweepEvery + 2*time.Second)
+		c.want("ann", "n5")
+	})
+}
+
+func TestKeysAreFoundWhileNodesComeAndGo(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		c.add(false)
+		c.neverMissing(10, 3*time.Second)
+		c.want("k10", "n10")
+		c.nodes[10].kill()
+		c.nodes[9].machine.Pause(true)
+		c.neverMissing(9, 12*time.Second)
+		c.want("k3", "n3")
+		c.nodes[9].machine.Pause(false)
+		c.neverMissing(9, 10*time.Second)
+		c.want("k9", "n9")
+	})
+}
+
+func TestAnnouncementsAreRepeated(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		l, key := c.nodes[1].current(), "ann"
+		for l.homeOf(key) != 2 {
+			key += "a"
+		}
+		c.net.Cut(c.nodes[1].machine, c.nodes[2].machine, true)
+		c.nodes[1].put(key)
+		time.Sleep(3 * time.Second)
+		c.net.Heal()
+		time.Sleep(6 * time.Second)
+		c.want(key, "n1")
+	})
+}
+
+func TestNodesOfTheLastReleaseAreAlwaysAsked(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		c.add(true)
+		c.neverMissing(11, 3*time.Second)
+		l := c.nodes[0].current()
+		for i := range 10 {
+			if key := fmt.Sprint("k", i); l.nodes[l.homeOf(key)] == "n10" {
+				c.want(key, slices.Clone(l.nodes)...)
+			} else {
+				c.want(key, fmt.Sprint("n", i), "n10")
+			}
+		}
+	})
+}
+
+func TestLateUpdatesAreRefused(t *testing.T) {
+	var h home
+	for i, step := range []struct {
+		update
+		taken bool
+	}{
+		{update{Number: 2, After: 1, Add: []string{"a"}}, false},
+		{update{Number: 4, Add: []string{"b"}}, true},
+		{update{Number: 3, Add: []string{"c"}}, false},
+		{update{Number: 2, After: 1, Remove: []string{"b"}}, false},
+		{update{Number: 7, After: 4, Add: []string{"d"}}, true},
+	} {
+		if taken, _ := h.handleUpdate(t.Context(), "n", step.update); taken != step.taken {
+			t.Errorf("step %d: taken %v", i, taken)
+		}
+	}
+	if got := slices.Sorted(maps.Keys(h.nodes)); !slices.Equal(got, []string{"b", "d"}) {
+		t.Errorf("keys %v", got)
+	}
+}

@@ -12,13 +12,16 @@ const (
 	// sweepEvery is how often keys are checked, at most. One is withdrawn when it has been missing twice, so a key may be
 	// absent for a moment, as between the end of a match and its result.
 	sweepEvery = 10 * time.Second
-	// sweepAtOnce bounds the keys that are checked in a second. A node may have 100,000 sleeping matches.
+	// A node may have 100,000 sleeping matches, so only sweepAtOnce keys are checked in a second. If a sweep would then
+	// take longer than sweepWithin, it goes faster: keys must go as fast as they come.
 	sweepAtOnce = 2000
+	sweepWithin = time.Minute
 )
 
 // sweeper is a check of all keys that is under way.
 type sweeper struct {
 	keys          []string // that are left
+	rate          float64  // keys a second
 	began, worked time.Time
 }
 
@@ -94,8 +97,9 @@ func (x *Index) sweep() {
 			s.keys = slices.AppendSeq(s.keys, maps.Keys(f.keys))
 		}
 		x.mu.Unlock()
+		s.rate = max(sweepAtOnce, float64(len(s.keys))/sweepWithin.Seconds())
 	}
-	n := min(len(s.keys), int(sweepAtOnce*min(1, time.Since(s.worked).Seconds())))
+	n := min(len(s.keys), int(s.rate*min(1, time.Since(s.worked).Seconds())))
 	keys := s.keys[:n]
 	s.keys, s.worked = s.keys[n:], time.Now()
 	for _, key := range keys {

@@ -47,7 +47,7 @@ func (h *home) arrange(l layout) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for node := range h.sources {
-		if l.small() || slices.Contains(h.layout.nodes, node) && !slices.Contains(l.nodes, node) {
+		if l.small() || !slices.Contains(l.nodes, node) {
 			h.forgetLocked(node)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -198,5 +200,32 @@ func TestLateUpdatesAreRefused(t *testing.T) {
 	}
 	if got := slices.Sorted(maps.Keys(h.nodes)); !slices.Equal(got, []string{"b", "d"}) {
 		t.Errorf("keys %v", got)
+	}
+}
+
+// However fast keys come, those that the node has no more do not pile up.
+func TestKeysGoAsFastAsTheyCome(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := New(peers.New(peers.Config{ID: "n"}), false)
+		const perSecond, seconds = sweepAtOnce, 480
+		for i := range perSecond * seconds {
+			if x.Note(strconv.Itoa(i)); i%perSecond == 0 {
+				time.Sleep(time.Second)
+				x.Maintain()
+			}
+		}
+		if kept, most := len(x.feeds[0].keys), perSecond*3*int(sweepWithin.Seconds()+1); kept > most {
+			t.Errorf("%d keys are kept, want at most %d", kept, most)
+		}
+	})
+}
+
+func TestAHomeForgetsALateUpdateOfANodeThatIsGone(t *testing.T) {
+	var h home
+	nodes := strings.Fields("a b c d e f g h i j")
+	h.arrange(newLayout(nodes))
+	_, _ = h.handleUpdate(t.Context(), "gone", update{Number: 1, Add: []string{"ann"}})
+	if h.arrange(newLayout(nodes[1:])); len(h.sources)+len(h.nodes) > 0 {
+		t.Errorf("the home keeps %v", h.nodes)
 	}
 }

@@ -3,15 +3,20 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/game"
 )
 
 // These simulations have more nodes than those up to which a node asks all others and tells them everything at once.
@@ -103,6 +108,71 @@ func TestSimNewMatchesAmongManyNodes(t *testing.T) {
 		}
 		if packets = at.peers.Members().Stats().MessagesOut - packets; packets > 12*count {
 			w.fail("%d packets for %d matches", packets, count)
+		}
+	})
+}
+
+// asked counts the calls of a method that the nodes get from other nodes from now on. They answer nothing.
+func (w *simWorld) asked(method string, nodes ...*simNode) *atomic.Int32 {
+	calls := new(atomic.Int32)
+	synctest.Wait()
+	for _, n := range nodes {
+		count := func(_ context.Context, from string, _ []byte) ([]byte, error) {
+			if from != n.id {
+				calls.Add(1)
+			}
+			return []byte("{}"), nil
+		}
+		n.peers.Serve(map[string]peers.Method{method: count})
+	}
+	return calls
+}
+
+// Most nodes of a large cluster have no link to a player's node, or a quiet one. They ask it all the same for what the
+// database may have lost, and ask no other node.
+func TestSimSavesAmongManyNodes(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w := sim.openRealm(false, false)
+		w.games = paidRealm()
+		w.grow(10)
+		_, inn := w.stay("ga", "inn", "north")
+		time.Sleep(5 * time.Second)
+		nodes := w.alive()
+		at := slices.IndexFunc(nodes, func(n *simNode) bool { return n.Node.host.Get(*inn.match.Load()) != nil })
+		others := slices.Delete(slices.Clone(nodes), at, at+1)
+		surveys := w.asked("store_survey", nodes[at])
+		strays := []*atomic.Int32{w.asked("store_survey", others...), w.asked("store_flush", others...)}
+		for _, n := range others {
+			if _, err := ReadSave[purse](context.Background(), n.Node, "ga", "realm"); err != nil {
+				w.fail("%s: %v", n.name, err)
+			}
+		}
+		if int(surveys.Load()) != len(others) || strays[0].Load()+strays[1].Load() > 0 {
+			w.fail("%d of %d nodes have asked the player's; other nodes got %d surveys and %d flushes",
+				surveys.Load(), len(others), strays[0].Load(), strays[1].Load())
+		}
+	})
+}
+
+// The map of a match is fetched from a node that has it, and no other node is asked.
+func TestSimMapsAmongManyNodes(t *testing.T) {
+	seeds(t, 1, func(w *simWorld) {
+		w.change = func(c *Config) { c.Games[0].Static = func(game.Setup) []byte { return []byte("walls") } }
+		w.grow(10)
+		m := w.create(w.nodes[0], 0)
+		time.Sleep(30 * time.Second) // several sweeps
+		owner := w.hosts(m)[0]
+		others := slices.DeleteFunc(w.alive(), func(n *simNode) bool { return n == owner })
+		strays := w.asked("map", others...)
+		for _, n := range others {
+			client := http.Client{Transport: &http.Transport{DialContext: n.host.Dial, DisableKeepAlives: true}}
+			resp, err := client.Get("http://" + n.host.Addr(8080) + "/v1/maps/" + owner.edge.Match(m.id).MapHash())
+			if err != nil {
+				w.t.Fatal(err)
+			}
+			if _ = resp.Body.Close(); resp.StatusCode != http.StatusOK || strays.Load() > 0 {
+				w.fail("%s answers %d, after %d calls to nodes without the map", n.name, resp.StatusCode, strays.Load())
+			}
 		}
 	})
 }

@@ -219,7 +219,7 @@ var rules = map[string]rule{
 	"cluster/internal/lockout": {own: []string{"cluster/admin", "cluster/internal/httpapi", "cluster/internal/routing",
 		"game/loop", "netcode"}},
 	"cluster/internal/progress": {own: []string{
-		"cluster/internal/backoff", "cluster/internal/lockout", "cluster/internal/names",
+		"cluster/internal/backoff", "cluster/internal/locator", "cluster/internal/lockout", "cluster/internal/names",
 		"cluster/internal/disk", "cluster/internal/identity", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/internal/store", "cluster/admin", "game", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},

@@ -65,7 +65,7 @@ func (x *Index) lookup(ctx context.Context, l layout, home string, keys []string
 	return found{Unheard: l.nodes}
 }
 
-// Ask is peers.AskAll for the nodes that Locate returns. call gets a node's keys.
+// Ask is peers.AskEach for the nodes that Locate returns. call gets a node's keys.
 func Ask[Out any](ctx context.Context, x *Index, keys []string,
 	call func(ctx context.Context, node string, keys []string) (Out, error)) (got []Out, silent []string) {
 	byNode := x.Locate(ctx, keys)

@@ -101,19 +101,13 @@ func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (ou
 
 // CallAll calls a method of every node that is alive, this one too, and returns the answers that came in time, and which nodes did not answer.
 func CallAll[Out any](ctx context.Context, p *Peers, method string, in any) (got []Out, silent []string) {
-	return AskAll(ctx, p, func(ctx context.Context, node string) (Out, error) {
+	p.askedAll.Add(1)
+	return AskEach(ctx, p, append(p.Others(), p.cfg.ID), func(ctx context.Context, node string) (Out, error) {
 		return Call[Out](ctx, p, node, method, in)
 	})
 }
 
-// AskAll is CallAll with a function that calls one node.
-func AskAll[Out any](ctx context.Context, p *Peers,
-	call func(ctx context.Context, node string) (Out, error)) (got []Out, silent []string) {
-	p.askedAll.Add(1)
-	return AskEach(ctx, p, append(p.Others(), p.cfg.ID), call)
-}
-
-// AskEach is AskAll for some nodes.
+// AskEach is CallAll for some nodes, with a function that calls one of them.
 func AskEach[Out any](ctx context.Context, p *Peers, nodes []string,
 	call func(ctx context.Context, node string) (Out, error)) (got []Out, silent []string) {
 	outs, errs := make([]Out, len(nodes)), make([]error, len(nodes))

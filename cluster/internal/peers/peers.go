@@ -53,7 +53,7 @@ type Peers struct {
 	cert    [32]byte
 
 	work     sync.WaitGroup // what Go runs
-	askedAll atomic.Uint64  // calls of AskAll
+	askedAll atomic.Uint64  // calls of CallAll
 
 	mu         sync.Mutex           // guards the following
 	view       member.View          // as of the last change

@@ -50,9 +50,9 @@ func (a *API) mapByHash(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(m.Body))
 }
 
-// mapElsewhere asks the other nodes one after another, so that a map travels once.
+// mapElsewhere asks the nodes that may have it one after another, so that a map travels once.
 func (a *API) mapElsewhere(ctx context.Context, hash string) (m gotMap) {
-	for _, node := range a.peers.Others() {
+	for _, node := range a.host.MapNodes(ctx, hash) {
 		in, cancel := context.WithTimeout(ctx, mapTime)
 		m, _ = peers.Call[gotMap](in, a.peers, node, "map", askMap{hash}) // one that does not answer plays nothing either
 		cancel()

@@ -65,7 +65,7 @@ func (a *API) newRoomID(ctx context.Context) string {
 	for tries := 0; ; tries++ {
 		id := rooms.NewID()
 		prefix := id[:directory.RoomPrefix]
-		if a.router.Directory().Room(prefix) == "" && (tries >= 2 || !a.router.MayExist(ctx, prefix)) {
+		if a.router.Room(ctx, prefix) == "" && (tries >= 2 || !a.router.MayExist(ctx, prefix)) {
 			return id
 		}
 	}

@@ -133,9 +133,9 @@ func (s *Service) heldBy(ctx context.Context, world, save string) (held []flushR
 // evictHolders brings the stored save of a player who enters a world up to date, and takes them out of other matches
 // that have it. here says that they have a seat in this world after all.
 func (s *Service) evictHolders(ctx context.Context, player string, world *loop.Info,
-	nodes survey) (here bool, err error) {
-	in := flushRequest{Player: player, Game: s.saveName(world), idle: nodes.idle}
-	if err := s.restore(ctx, player, in.Game, nodes); err != nil {
+	asked survey) (here bool, err error) {
+	in := flushRequest{Player: player, Game: s.saveName(world), nodes: asked.nodes}
+	if err := s.restore(ctx, player, in.Game, asked); err != nil {
 		return false, err
 	}
 	var holders []store.Lease
@@ -161,7 +161,7 @@ func (s *Service) evictHolders(ctx context.Context, player string, world *loop.I
 		}
 	}
 	if err == nil && deferred != "" {
-		err = s.flushSave(ctx, player, in.Game, offline, nodes)
+		err = s.flushSave(ctx, player, in.Game, offline, asked)
 	}
 	return false, err
 }

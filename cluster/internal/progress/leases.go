@@ -41,7 +41,7 @@ type flushRequest struct {
 	Game   string `json:"game,omitempty"`
 	Evict  bool   `json:"evict,omitempty"` // see reclaim
 
-	idle []string // nodes that need not be asked; see survey
+	nodes []string // that are asked, besides the match's owner; see survey.nodes
 }
 
 type flushResponse struct {
@@ -96,7 +96,7 @@ func (s *Service) flushSave(ctx context.Context, player, game string, limit pres
 	if err := s.restore(ctx, player, game, found); err != nil {
 		return err
 	}
-	save := flushRequest{Player: player, Game: game, Evict: limit == offline, idle: found.idle}
+	save := flushRequest{Player: player, Game: game, Evict: limit == offline, nodes: found.nodes}
 	there, deferred, err := s.flushHolders(ctx, save, store.Lease{})
 	if err != nil || !deferred || there > limit {
 		return err
@@ -143,7 +143,7 @@ func (s *Service) presenceAsleep(ctx context.Context, scope host.Scope, match, p
 	return absent, err
 }
 
-// flush has all nodes write what they have of a save. It fails if the match that holds the save is out of reach.
+// flush has the nodes write what they have of a save. It fails if the match that holds the save is out of reach.
 func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) {
 	if names.IsWorld(in.Match) {
 		return s.reclaim(ctx, in)
@@ -158,10 +158,10 @@ func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) 
 func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, error) {
 	before, _ := s.router.Record(in.Match)
 	p := s.cfg.Peers
-	answers, _ := peers.AskAll(ctx, p, func(ctx context.Context, node string) (flushResponse, error) {
-		if node != before.Owner && node != p.ID() && slices.Contains(in.idle, node) {
-			return flushResponse{Node: node, Presence: absent}, nil
-		}
+	nodes := slices.DeleteFunc(append(p.Others(), p.ID()), func(node string) bool {
+		return in.nodes != nil && node != before.Owner && !slices.Contains(in.nodes, node)
+	})
+	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (flushResponse, error) {
 		return peers.Call[flushResponse](ctx, p, node, "store_flush", in)
 	})
 	rec, known := s.router.Record(in.Match)

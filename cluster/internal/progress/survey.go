@@ -3,10 +3,10 @@ package progress
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
@@ -21,7 +21,8 @@ const surveyTime = 500 * time.Millisecond
 type survey struct {
 	// saves has one entry for each lease, the oldest first. It is the last confirmed write, or else has no Version.
 	saves []*store.Save
-	idle  []string // nodes with no seat of the player, and no save that waits for the store
+	// nodes are this one, and those that may have a seat of the player or a save that waits for the store. nil means all.
+	nodes []string
 }
 
 // surveyAnswer is one node's part of a survey.
@@ -39,18 +40,17 @@ func (s *Service) survey(ctx context.Context, player string) (found survey) {
 	ctx, cancel := context.WithTimeout(ctx, surveyTime)
 	defer cancel()
 	p := s.cfg.Peers
-	located := s.host.Locator().Locate(ctx, s.players.IDs(player))
-	found.idle = slices.DeleteFunc(p.Others(), func(node string) bool { return located[node] != nil })
-	nodes := slices.Collect(maps.Keys(located))
-	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (surveyAnswer, error) {
-		if node != p.ID() && (!p.Linked(node) || p.Silent(node) > surveyTime) {
-			return surveyAnswer{}, nil
+	ask := func(ctx context.Context, node string, _ []string) (surveyAnswer, error) {
+		if p.Status(node) != peers.Alive { // silence says nothing: only nodes that share a match send heartbeats
+			return surveyAnswer{}, peers.NoAnswer(node)
 		}
 		return peers.Call[surveyAnswer](ctx, p, node, "store_survey", player)
-	})
+	}
+	answers, silent := locator.Ask(ctx, s.host.Locator(), s.players.IDs(player), ask)
+	found.nodes = append(silent, p.ID())
 	for _, a := range answers {
-		if found.saves = slices.Concat(found.saves, a.Leases, a.Confirmed); a.Node != "" && len(a.Leases) == 0 {
-			found.idle = append(found.idle, a.Node)
+		if found.saves = slices.Concat(found.saves, a.Leases, a.Confirmed); len(a.Leases) > 0 {
+			found.nodes = append(found.nodes, a.Node)
 		}
 	}
 	slices.SortFunc(found.saves, func(a, b *store.Save) int {

@@ -83,7 +83,7 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string, change Cha
 	}
 	save := flushRequest{Player: player, Game: name}
 	if !slices.ContainsFunc(claim.Matches, store.Lease.IsRecent) { // else the player may have a seat since the survey
-		save.idle = found.idle
+		save.nodes = found.nodes
 	}
 	if holder, err = s.seatedIn(ctx, save, claim.Matches); holder != "" || err != nil {
 		return holder, err

@@ -23,15 +23,19 @@ func (r *Router) handleNamed(_ context.Context, _ string, prefix string) (got wh
 }
 
 // Room returns the id of the live room with a prefix, or "". A room that this node does not know yet is looked for at
-// its homes.
+// its homes, if the cluster is large enough for batches.
 func (r *Router) Room(ctx context.Context, prefix string) string {
 	if id := r.dir.Room(prefix); id != "" {
 		return id
 	}
+	others := r.peers.Others()
+	if len(others) <= askedFirst {
+		return ""
+	}
 	ctx, cancel := context.WithTimeout(ctx, askFirst)
 	defer cancel()
 	var asked sync.WaitGroup
-	for _, node := range place.Homes(prefix, r.peers.Others()) {
+	for _, node := range place.Homes(prefix, others) {
 		asked.Go(func() {
 			got, _ := peers.Call[whereResponse](ctx, r.peers, node, "named", prefix) // the others may know
 			if recs, _ := directory.Parse(got.Record); len(recs) > 0 {

@@ -107,6 +107,7 @@ func (c *mixedCluster) start(old bool) {
 			cfg.Log = slog.New(slog.NewTextHandler(log, nil))
 		})
 		n.player, n.admin, n.gossip = node.URL(), node.AdminURL(), node.peers.Members().Addr()
+		n.stop = func() { stopNode(t, node) }
 	}
 	eventually(t, "a node is ready", func() bool { return do(t, "GET", n.player+"/readyz", "").status == 200 })
 	c.mu.Lock()
@@ -275,6 +276,67 @@ func TestUpgradeKeepsTheLobby(t *testing.T) {
 				len(c.tickets), len(c.keys), c.outage); c.outage > 10*time.Second {
 				t.Error("the take-over waited for a timeout")
 			}
+		})
+	}
+}
+
+// In a cluster that is large enough for the locator, partners and batches, nodes of both releases find every player.
+func TestUpgradeOfManyNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds another version")
+	}
+	exe := buildOld(t, previousRelease)
+	for name, first := range map[string]int{"old leader": 0, "new leader": 1} {
+		t.Run(name, func(t *testing.T) {
+			c := &mixedCluster{
+				t: t, exe: exe, secret: filepath.Join(t.TempDir(), "secret"), tickets: map[string]string{},
+				keys: map[string]string{}, answered: time.Now(),
+			}
+			if err := os.WriteFile(c.secret, []byte(token.GenerateKey().Line()), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			for i := range 11 {
+				c.start(i%2 == first)
+			}
+			rooms, open := map[string]string{}, map[string]string{} // matches, by guest token
+			enter := func(into map[string]string, n *mixedNode, path, body string) answer {
+				a := insist(t, "POST", n.player+path, body)
+				join(t, a.field(t, "url"), a.field(t, "token")).welcomed()
+				into["Bearer "+a.field(t, "guest_token")] = a.field(t, "match_id")
+				return a
+			}
+			nodes := c.list()
+			for i, n := range nodes {
+				code := enter(rooms, n, "/v1/rooms", `{"game":"tag"}`).field(t, "code")
+				enter(rooms, nodes[(i+1)%len(nodes)], "/v1/join", `{"code":"`+code+`"}`)
+				enter(open, n, "/v1/quickplay", `{"game":"arena"}`)
+				c.round(16 * i)
+			}
+			if matches := slices.Compact(slices.Sorted(maps.Values(open))); len(matches) != 1 {
+				t.Errorf("quickplay has spread its players over %v", matches)
+			}
+			findAll := func() {
+				for _, n := range c.list() {
+					for guest, match := range rooms {
+						a := do(t, "GET", n.player+"/v1/me/matches", "", "Authorization", guest)
+						if !strings.Contains(string(a.body), match) {
+							t.Errorf("%s does not find a seat in %s: %s", n.player, match, a.body)
+						}
+					}
+					for guest, match := range open {
+						a := insist(t, "POST", n.player+"/v1/quickplay", `{"game":"arena"}`, "Authorization", guest)
+						if got := a.field(t, "match_id"); got != match {
+							t.Errorf("%s sends a player of %s to %s", n.player, match, got)
+						}
+					}
+				}
+			}
+			findAll()
+			c.stop(2) // the leader, and a node of the other release
+			c.start(false)
+			findAll()
+			c.check()
+			c.stop(len(c.list())) // one after the other takes longer
 		})
 	}
 }

@@ -2,7 +2,6 @@ package directory
 
 import (
 	"fmt"
-	"runtime"
 	"testing"
 )
 
@@ -73,25 +72,5 @@ func BenchmarkParse(b *testing.B) {
 		if _, err := Parse(msg); err != nil {
 			b.Fatal(err)
 		}
-	}
-}
-
-// BenchmarkMillion reports the memory of a directory with the duels of a million players, and a minute of tombstones.
-func BenchmarkMillion(b *testing.B) {
-	wire := Append(nil, many(550_000, 100)...)
-	for b.Loop() {
-		var before, after runtime.MemStats
-		runtime.GC()
-		runtime.ReadMemStats(&before)
-		d := New("self")
-		for i := range 100 {
-			d.Alive(fmt.Sprintf("n%016d", i))
-		}
-		recs, _ := Parse(wire)
-		d.Apply(at(0), recs)
-		runtime.GC()
-		runtime.ReadMemStats(&after)
-		b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/1e6, "MB")
-		runtime.KeepAlive(d)
 	}
 }

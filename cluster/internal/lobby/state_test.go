@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -382,6 +383,25 @@ func BenchmarkAdd(b *testing.B) {
 	for i := 0; b.Loop(); i++ {
 		c := addTo(fmt.Sprint("q", i/50_000), fmt.Sprint(i), 2, fmt.Sprint("p", i))
 		s.Apply(c.Encode())
+	}
+}
+
+// BenchmarkMillion reports the memory of a voter that has as many finished tickets as it keeps.
+func BenchmarkMillion(b *testing.B) {
+	for b.Loop() {
+		l := newLab(b)
+		for i := range 250_000 {
+			if l.do(add(fmt.Sprint(i), 2, fmt.Sprintf("g%016d", i))); i%500 == 499 {
+				l.play()
+			}
+		}
+		var m runtime.MemStats
+		l.log, l.matcher = nil, nil
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		finished, _, _ := l.Sizes()
+		b.ReportMetric(float64(m.HeapAlloc)/1e6, "MB")
+		b.ReportMetric(float64(finished), "tickets")
 	}
 }
 

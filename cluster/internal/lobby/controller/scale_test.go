@@ -58,6 +58,8 @@ type figures struct {
 	askedAll           uint64
 	standbys, watched  int // the most of any node
 	directory, locator int // records and keys of one node
+	// The heap of a node: for the records of the other nodes' matches, and the average for all the rest.
+	directoryMB, restMB float64
 }
 
 // A join takes no more calls in a cluster with three times the nodes and fifteen times the matches.
@@ -82,7 +84,7 @@ func TestSimScale(t *testing.T) {
 // "go tool pprof -tags" shows the CPU time of each node. The first node leads the lobby.
 func TestSimMillion(t *testing.T) {
 	if *million == 0 {
-		t.Skip("a benchmark: run it with -million 20s")
+		t.Skip("a benchmark: run it with -million 8s")
 	}
 	for name, tickets := range map[string]bool{"quickplay": false, "tickets": true} {
 		t.Run(name, func(t *testing.T) { scale{100, 5000, 10 * time.Minute, *million, tickets, *directories}.run(t) })
@@ -107,12 +109,27 @@ func (s scale) run(t *testing.T) (f figures) {
 			time.Sleep(time.Millisecond)
 		}
 		time.Sleep(6 * time.Second)
-		standing := w.populate()
+		standing, records := w.populate()
+		before := heapMB()
+		for _, n := range w.all[w.nodes-w.directories:] {
+			recs, _ := directory.Parse(records)
+			n.routes.Learn(recs)
+		}
+		copies := heapMB() - before
+		runtime.KeepAlive(records)
 		time.Sleep(time.Second)
 		f = w.play(standing)
+		f.directoryMB, f.restMB = copies/float64(s.directories), (heapMB()-copies)/float64(s.nodes)
 	})
 	t.Logf("%+v\n%+v", s, f)
 	return f
+}
+
+func heapMB() float64 {
+	var m runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&m)
+	return float64(m.HeapAlloc) / 1e6
 }
 
 // protect notes the companions of a new match.
@@ -132,13 +149,14 @@ func (w *scaleWorld) protect(n *scaleNode, m *idleMatch, standby, witness string
 	}
 }
 
-// populate gives each node its matches, and the tombstones of the last minute. It returns the matches by node.
-func (w *scaleWorld) populate() (standing [][]*idleMatch) {
+// populate gives each node its matches, and the tombstones of the last minute. It returns the matches by node, and
+// all records.
+func (w *scaleWorld) populate() (standing [][]*idleMatch, records []byte) {
 	var nodes []place.Node
 	for _, x := range w.all[0].peers.Nodes() {
 		nodes = append(nodes, place.Node{ID: x.ID, Zone: x.Meta.Zone})
 	}
-	partners, records := place.Partners(nodes), []byte(nil)
+	partners := place.Partners(nodes)
 	for _, n := range w.all {
 		var matches []*idleMatch
 		self, dir := n.peers.ID(), n.routes.Directory()
@@ -159,11 +177,7 @@ func (w *scaleWorld) populate() (standing [][]*idleMatch) {
 		}
 		standing, records = append(standing, matches), directory.Append(records, dir.Of(self)...)
 	}
-	for _, n := range w.all[w.nodes-w.directories:] {
-		recs, _ := directory.Parse(records)
-		n.routes.Learn(recs)
-	}
-	return standing
+	return standing, records
 }
 
 // play ends matches in turn, and lets their players ask random nodes for the next one.

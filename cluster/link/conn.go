@@ -155,10 +155,14 @@ func endReason(err error) int {
 	return endEOF
 }
 
+// maxTally is how many messages a reader that never runs dry counts at once.
+const maxTally = 1024
+
 // frames reads until the connection ends.
 func (c *conn) frames() error {
 	hold := c.l.cfg.Cork.NewHold() // the responses to messages that arrived together leave together
 	defer hold.Release(0)
+	var t tally
 	for first := true; ; first = false {
 		f, err := c.in.next()
 		more := c.in.buffered()
@@ -166,7 +170,12 @@ func (c *conn) frames() error {
 			hold.Acquire()
 		}
 		if err == nil {
+			t.add(&f)
 			err = c.take(&f)
+		}
+		if !more || err != nil || t.messages >= maxTally {
+			c.l.note(t, &c.l.count.messagesIn)
+			t = tally{}
 		}
 		if !more {
 			hold.Release(0)
@@ -182,12 +191,8 @@ func (c *conn) frames() error {
 
 // take handles one frame.
 func (c *conn) take(f *frame) error {
-	if f.typ < framePing {
-		c.l.talked.Store(int64(c.l.now()))
-	}
 	switch f.typ {
 	case frameMessage:
-		c.l.count.messagesIn.Add(1)
 		c.l.cfg.Message(c.p.id, f.kind, f.body)
 	case frameCall:
 		return c.serve(f)
@@ -209,9 +214,8 @@ func (c *conn) take(f *frame) error {
 
 // put queues a frame.
 func (c *conn) put(f *frame, extra int) outcome {
-	if f.typ < framePing {
+	if f.typ < framePing && !c.sent.Load() {
 		c.sent.Store(true)
-		c.l.talked.Store(int64(c.l.now()))
 	}
 	return c.out.put(f, extra)
 }

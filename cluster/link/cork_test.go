@@ -19,7 +19,7 @@ func signaled(o *outbox) bool {
 	synctest.Wait()
 	select {
 	case <-o.wake:
-		b, _ := o.take()
+		b, _, _ := o.take()
 		o.wrote(len(b))
 		o.back(b)
 		return true

@@ -254,7 +254,7 @@ func TestForgottenPeerIsDropped(t *testing.T) {
 			}
 		})
 		a.mu.Lock()
-		left := len(a.peers)
+		left := len(a.entries())
 		a.mu.Unlock()
 		if left != 0 {
 			t.Errorf("%d entries are left", left)

@@ -19,14 +19,14 @@ func TestCallPassesByAConnectionThatIsLetGo(t *testing.T) {
 		defer a.close()
 		defer b.close()
 		mustCall(t, a, "b", "up")
-		old := a.peers["b"].cur.Load()
+		old := a.entries()["b"].cur.Load()
 		synctest.Wait()
 		if !old.stop(ErrIdle, true) {
 			t.Fatal("the connection is in use")
 		}
 		time.AfterFunc(50*time.Millisecond, func() { old.part(ErrIdle, &frame{typ: frameBye, kind: byeIdle}) })
 		mustCall(t, a, "b", "over a fresh one")
-		if a.peers["b"].cur.Load() == old {
+		if a.entries()["b"].cur.Load() == old {
 			t.Error("the connection that takes no calls is still in use")
 		}
 		a.note(func() {
@@ -64,7 +64,7 @@ func TestIdleEndCalledOff(t *testing.T) {
 				defer wg.Wait()
 				defer close(release)
 				synctest.Wait()
-				nodes["a"].peers["b"].cur.Load().leave(ErrIdle, byeIdle)
+				nodes["a"].entries()["b"].cur.Load().leave(ErrIdle, byeIdle)
 				mustCall(t, nodes["a"], "b", "one way")
 				mustCall(t, nodes["b"], "a", "other way")
 				for id, n := range nodes {
@@ -98,7 +98,7 @@ func TestCallsCrossIdleEnds(t *testing.T) {
 			synctest.Wait()
 			// The connections that both have now. One that is idle as soon as it is made could give way to a request of the peer
 			// that came late and was given up, and that breaks without a bye.
-			ofA, ofB := a.peers["b"].cur.Load(), b.peers["a"].cur.Load()
+			ofA, ofB := a.entries()["b"].cur.Load(), b.entries()["a"].cur.Load()
 			if ofA == nil || ofB == nil || ofA.id != ofB.id {
 				t.Fatal("no common connection after a call")
 			}
@@ -147,7 +147,7 @@ func TestDialOvertakesBye(t *testing.T) {
 		mustCall(t, a, "b", "up")
 		synctest.Wait()
 		w.net.each("b:1", func(c *memConn) { c.in.stall(true) }) // the old connection is slower from now on
-		b.peers["a"].cur.Load().leave(ErrIdle, byeIdle)
+		b.entries()["a"].cur.Load().leave(ErrIdle, byeIdle)
 		answer := make(chan error, 1)
 		go func() {
 			_, err := call(a, "b", "not served on the old")
@@ -176,7 +176,7 @@ func TestIdleEndBeforeTheAnswer(t *testing.T) {
 		b = w.node("b", func(c *Config) {
 			c.Call = func(context.Context, string, string, []byte) ([]byte, error) {
 				served++
-				return nil, endsIdle{func() { b.peers["a"].cur.Load().leave(ErrIdle, byeIdle) }}
+				return nil, endsIdle{func() { b.entries()["a"].cur.Load().leave(ErrIdle, byeIdle) }}
 			}
 		})
 		defer a.close()
@@ -198,7 +198,7 @@ func TestWriteFailsBeforeTheByeIsRead(t *testing.T) {
 		mustCall(t, a, "b", "up")
 		synctest.Wait()
 		w.net.each("b:1", func(c *memConn) { c.in.stall(true) })
-		b.peers["a"].cur.Load().leave(ErrIdle, byeIdle)
+		b.entries()["a"].cur.Load().leave(ErrIdle, byeIdle)
 		time.Sleep(drainTime)
 		synctest.Wait()
 		time.AfterFunc(a.cfg.Heartbeat/2, func() { w.net.each("b:1", func(c *memConn) { c.in.stall(false) }) })

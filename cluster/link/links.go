@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"sync"
@@ -26,11 +27,12 @@ type Links struct {
 
 	talked atomic.Int64 // now of the last frame that was no heartbeat
 
+	peers atomic.Pointer[map[string]*peer] // replaced by a changed copy, with mu held
+
 	wg sync.WaitGroup // every goroutine
 
 	mu     sync.RWMutex
-	closed bool // nothing is spawned any more
-	peers  map[string]*peer
+	closed bool               // nothing is spawned any more
 	conns  map[*conn]struct{} // all whose goroutines run, in use or not
 }
 
@@ -40,7 +42,8 @@ func New(cfg Config) (*Links, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	l := &Links{cfg: cfg, start: time.Now(), count: newCounters(), peers: map[string]*peer{}, conns: map[*conn]struct{}{}}
+	l := &Links{cfg: cfg, start: time.Now(), count: newCounters(), conns: map[*conn]struct{}{}}
+	l.peers.Store(&map[string]*peer{})
 	l.TickFrom(l.start)
 	l.ctx, l.stop = context.WithCancel(context.Background())
 	return l, nil
@@ -52,10 +55,7 @@ func (l *Links) Close() {
 	l.mu.Lock()
 	first := !l.closed
 	l.closed = true
-	peers, conns := make([]*peer, 0, len(l.peers)), make([]*conn, 0, len(l.conns))
-	for _, p := range l.peers {
-		peers = append(peers, p)
-	}
+	peers, conns := l.entries(), make([]*conn, 0, len(l.conns))
 	for c := range l.conns {
 		conns = append(conns, c)
 	}
@@ -89,13 +89,14 @@ func (l *Links) spawn(f func()) bool {
 	return true
 }
 
+// entries returns the entries of all peers. The map must not be changed.
+func (l *Links) entries() map[string]*peer { return *l.peers.Load() }
+
 // known returns the entry of a peer that Config.Peer knows.
 func (l *Links) known(id string) (*peer, error) {
-	l.mu.RLock()
-	p, closed := l.peers[id], l.closed
-	l.mu.RUnlock()
+	p := l.entries()[id]
 	switch {
-	case closed:
+	case l.ctx.Err() != nil:
 		return nil, ErrClosed
 	case p != nil && p.cur.Load() != nil:
 		return p, nil
@@ -116,11 +117,12 @@ func (l *Links) known(id string) (*peer, error) {
 func (l *Links) entry(id string) *peer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if p := l.peers[id]; p != nil || l.closed || id == l.cfg.ID {
+	if p := l.entries()[id]; p != nil || l.closed || id == l.cfg.ID {
 		return p
 	}
-	p := newPeer(l, id)
-	l.peers[id] = p
+	p, peers := newPeer(l, id), maps.Clone(l.entries())
+	peers[id] = p
+	l.peers.Store(&peers)
 	l.wg.Go(p.run)
 	return p
 }
@@ -129,8 +131,9 @@ func (l *Links) entry(id string) *peer {
 func (l *Links) forget(p *peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.peers[p.id] == p {
-		delete(l.peers, p.id)
+	if peers := maps.Clone(l.entries()); peers[p.id] == p {
+		delete(peers, p.id)
+		l.peers.Store(&peers)
 	}
 }
 

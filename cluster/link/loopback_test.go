@@ -57,7 +57,7 @@ func TestLoopback(t *testing.T) {
 		t.Fatalf("%q, %v", got, err)
 	}
 	<-up
-	rawClose(b.peers["a"].cur.Load().net) // as the system does for a process that dies
+	rawClose(b.entries()["a"].cur.Load().net) // as the system does for a process that dies
 	if err := <-down; endReason(err) != endEOF {
 		t.Errorf("down: %v", err)
 	}

@@ -16,6 +16,18 @@ const (
 	gone // the connection ends: nothing was queued
 )
 
+// tally counts frames that are written or read together, so that no frame touches what all connections share.
+type tally struct {
+	messages uint64
+	talk     bool // one was no heartbeat
+}
+
+func (t *tally) add(f *frame) {
+	if t.talk = t.talk || f.typ < framePing; f.typ == frameMessage {
+		t.messages++
+	}
+}
+
 // outbox is the queue of bytes to one peer: frames are encoded into one buffer, which the writer takes whole. Overflow
 // refuses the newest.
 type outbox struct {
@@ -25,6 +37,7 @@ type outbox struct {
 	mu     sync.Mutex
 	buf    []byte
 	spare  []byte // the writer's last buffer, to be used again
+	tally  tally  // of buf
 	taken  int    // bytes that the writer holds
 	limit  int
 	ending bool // nothing more is taken, the rest is written
@@ -47,6 +60,7 @@ func (o *outbox) put(f *frame, extra int) outcome {
 	}
 	first := len(o.buf) == 0 // otherwise the writer has been signaled, or will be
 	o.buf = appendFrame(o.buf, f)
+	o.tally.add(f)
 	if f.typ != frameMessage || first && !o.cork.delay(o.wake) {
 		o.signal()
 	}
@@ -91,12 +105,12 @@ func (o *outbox) signal() {
 }
 
 // take returns all that is queued, or nothing; last says that nothing follows.
-func (o *outbox) take() (b []byte, last bool) {
+func (o *outbox) take() (b []byte, t tally, last bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	b, o.buf, o.spare = o.buf, o.spare, nil
-	o.taken = len(b)
-	return b, o.ending || o.closed
+	o.taken, t, o.tally = len(b), o.tally, tally{}
+	return b, t, o.ending || o.closed
 }
 
 // wrote tells that n bytes of what was taken are out.

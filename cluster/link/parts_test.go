@@ -85,7 +85,7 @@ func TestOutbox(t *testing.T) {
 		var want, got []byte
 		held := 0
 		drain := func() {
-			b, _ := o.take()
+			b, _, _ := o.take()
 			held = len(b)
 			for len(b) > 0 {
 				n := rapid.IntRange(1, len(b)).Draw(t, "wrote")

@@ -1,8 +1,6 @@
 package link
 
 import (
-	"maps"
-	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -103,6 +101,14 @@ func newCounters() counters {
 	}
 }
 
+// note counts frames that are being written, or have been read.
+func (l *Links) note(t tally, messages *atomic.Uint64) {
+	if t.talk {
+		l.talked.Store(int64(l.now()))
+		messages.Add(t.messages)
+	}
+}
+
 // Stats returns the counters.
 func (l *Links) Stats() Stats {
 	c := &l.count
@@ -113,11 +119,8 @@ func (l *Links) Stats() Stats {
 		BreakerOpened: c.breakerOpened.Load(), CallErrors: c.callErrors.read(), Refused: c.refusals.read(),
 		Drops: c.drops.read(), Disconnects: c.ends.read(),
 	}
-	l.mu.RLock()
-	peers := slices.Collect(maps.Values(l.peers))
-	l.mu.RUnlock()
 	now := time.Now()
-	for _, p := range peers {
+	for _, p := range l.entries() {
 		p.mu.Lock()
 		if p.cur.Load() != nil {
 			s.Connected++

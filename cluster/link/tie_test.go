@@ -55,7 +55,7 @@ func TestBothDialAtOnce(t *testing.T) {
 					}
 				})
 			}
-			if one, two := a.peers["b"].cur.Load(), b.peers["a"].cur.Load(); one == nil || two == nil || one.id != two.id {
+			if one, two := a.entries()["b"].cur.Load(), b.entries()["a"].cur.Load(); one == nil || two == nil || one.id != two.id {
 				t.Errorf("seed %d: the two ends are of different connections", seed)
 			}
 			refused += a.Stats().Refused["race"] + b.Stats().Refused["race"]
@@ -83,7 +83,7 @@ func TestHalfOpenConnectionIsReplaced(t *testing.T) {
 				synctest.Wait()
 				// b's end closes and a is told nothing, as when a middlebox forgets the connection.
 				w.net.each(map[string]string{"a": "b:1", "b": "a:1"}[first], func(c *memConn) { c.in.stall(true) })
-				b.peers["a"].cur.Load().close(ErrSilence)
+				b.entries()["a"].cur.Load().close(ErrSilence)
 				time.Sleep(b.cfg.BackoffMax)
 				mustCall(t, b, "a", "again")
 				synctest.Wait()

@@ -95,7 +95,6 @@ func (l *Links) Send(peer string, kind uint8, body []byte) error {
 		p.ask()
 		return ErrDown
 	}
-	l.count.messagesOut.Add(1)
 	return nil
 }
 
@@ -122,9 +121,7 @@ func (l *Links) watch(id string) *peer {
 // Silent returns the time since anything came from a peer on its connection, now or before; the largest duration if
 // nothing ever came.
 func (l *Links) Silent(peer string) time.Duration {
-	l.mu.RLock()
-	p := l.peers[peer]
-	l.mu.RUnlock()
+	p := l.entries()[peer]
 	if p == nil || p.heard.Load() == 0 {
 		return math.MaxInt64
 	}
@@ -134,9 +131,7 @@ func (l *Links) Silent(peer string) time.Duration {
 // RTT returns the last round trip of a ping to a peer; 0 if there was none. Connections begin with a ping, watched and
 // quiet ones repeat it.
 func (l *Links) RTT(peer string) time.Duration {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	if p := l.peers[peer]; p != nil {
+	if p := l.entries()[peer]; p != nil {
 		return time.Duration(p.rtt.Load())
 	}
 	return 0

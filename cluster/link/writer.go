@@ -11,8 +11,9 @@ func (c *conn) write() {
 	defer c.l.wg.Done()
 	defer close(c.written)
 	for {
-		b, last := c.out.take()
+		b, t, last := c.out.take()
 		if len(b) > 0 {
+			c.l.note(t, &c.l.count.messagesOut)
 			if err := c.writeOut(b); err != nil {
 				c.broke(writeError(err))
 				return

@@ -16,19 +16,24 @@ func (g *group) runActions() {
 	}
 }
 
+// releaseTicks lets players see the ticks up to one.
+func (g *group) releaseTicks(now int64, tick uint32) {
+	if g.running != nil {
+		g.running.Release(tick)
+	}
+	g.released = tick
+	if tick+g.patience() >= g.logged {
+		g.caughtUpAt = now
+		g.delay.caughtUp(now)
+	}
+}
+
 func (g *group) runAction(a *guard.Action) {
 	switch a.Kind {
 	case guard.ActSend:
 		g.send(a.Peer, &a.Message)
 	case guard.ActRelease:
-		if g.running != nil {
-			g.running.Release(a.Index)
-		}
-		g.released = a.Index
-		if a.Index+g.patience() >= g.logged {
-			g.caughtUpAt = g.now()
-			g.delay.caughtUp(g.caughtUpAt)
-		}
+		g.releaseTicks(g.now(), a.Index)
 	case guard.ActHold:
 		if g.running != nil {
 			g.running.Hold()

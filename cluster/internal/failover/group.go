@@ -2,7 +2,8 @@ package failover
 
 import (
 	"errors"
-	"math"
+	"math/rand/v2"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,14 +14,15 @@ import (
 	"github.com/overtime-server/overtime/cluster/replica"
 )
 
-// group is this node's part in the ownership of one match: owner, standby, witness, or candidate for one of these. It is one
-// goroutine that drives a guard and does what the guard says.
+// group is this node's part in the ownership of one match: owner, standby, witness, or candidate for one of these. It
+// drives a guard and does what the guard says; turn.go says on which goroutine.
 type group struct {
 	// static
 	f     *Failover
 	match string
 	inbox inbox
 	hold  *link.Hold // from the arrival of a tick until it is acknowledged
+	stats *replica.Stats
 	began time.Time
 	done  chan struct{} // closed when the goroutine has ended
 
@@ -30,10 +32,13 @@ type group struct {
 	idle       atomic.Bool                  // it will never own the match again
 	handedOver atomic.Pointer[handedOver]   // what this node stepped down for; nil: it did not, or has taken over again
 
-	// owned by the goroutine
+	turn sync.Mutex // guards the following; locked from the start, for the goroutine
+
 	ownerTerm
 	guard            *guard.Guard
-	timer            *time.Timer
+	postponed        []guard.Action    // see handleNow
+	timer            *time.Timer       // rings the inbox
+	wakesAt          int64             // when it fires
 	watched          map[string]func() // links that are kept up, with what lets them go
 	running          *host.Match       // owner: the match; nil otherwise
 	source           *replica.Source   // owner: the journal's way out
@@ -81,58 +86,17 @@ const (
 )
 
 func (f *Failover) newGroup(match string) *group {
-	return &group{
+	g := &group{
 		f: f, match: match, inbox: newInbox(), hold: f.cfg.Cork.NewHold(), began: f.peers.Began(), done: make(chan struct{}),
-		watched: map[string]func(){}, standbyBackoff: standbyBackoff{}, timer: time.NewTimer(time.Hour),
+		watched: map[string]func(){}, standbyBackoff: standbyBackoff{}, stats: &f.replicas[rand.N(len(f.replicas))],
 	}
+	g.timer = time.AfterFunc(time.Hour, g.inbox.ring)
+	g.turn.Lock()
+	return g
 }
 
 // now is the guard's clock.
 func (g *group) now() int64 { return time.Since(g.began).Milliseconds() }
-
-// run is the group's goroutine. It ends with the node, or when the match is long over.
-func (g *group) run() {
-	defer g.end()
-	g.runActions()
-	for {
-		now := g.now()
-		wait := time.Minute
-		if at := min(g.guard.Deadline(), g.paceDeadline()); at != math.MaxInt64 {
-			wait = min(wait, max(0, time.Duration(at-now)*time.Millisecond))
-		}
-		if !g.await(wait) {
-			return
-		}
-		g.runActions()
-		g.pace()
-		if g.evicted || g.guard.Done(g.now()) { // not before the first event: a new guard has no part yet
-			return
-		}
-	}
-}
-
-// await handles what comes next, at the latest the guard's deadline. It returns false when the node stops.
-func (g *group) await(deadline time.Duration) bool {
-	if deadline == 0 { // what is due needs no timer
-		select {
-		case <-g.f.peers.Life().Done():
-			return false
-		default:
-			g.guard.Tick(g.now())
-			return true
-		}
-	}
-	g.timer.Reset(deadline)
-	select {
-	case <-g.f.peers.Life().Done():
-		return false
-	case <-g.timer.C:
-		g.guard.Tick(g.now())
-	case <-g.inbox.wake:
-		g.read()
-	}
-	return true
-}
 
 // end lets go of everything.
 func (g *group) end() {
@@ -149,20 +113,16 @@ func (g *group) end() {
 
 // read looks at all events.
 func (g *group) read() {
-	if g.f.cfg.Frozen != nil {
-		g.f.cfg.Frozen()
-	}
 	events, tick := g.inbox.take(g.spare)
-	g.noteCaughtUp()
+	g.noteCaughtUp(g.now())
 	if tick != 0 {
-		g.logged = tick
-		g.guard.Logged(g.now(), tick)
+		g.handle(g.now(), &event{kind: eventTick, tick: tick})
 		g.runActions()
 	}
 	for rest := events; len(rest) > 0; {
 		n, taken := g.followBatch(rest)
 		for i := 0; i < n && !taken; i++ {
-			g.handle(&rest[i])
+			g.handle(g.now(), &rest[i])
 			g.runActions()
 		}
 		rest = rest[n:]
@@ -173,9 +133,11 @@ func (g *group) read() {
 	g.spare = events
 }
 
-func (g *group) handle(e *event) {
-	now := g.now()
+func (g *group) handle(now int64, e *event) {
 	switch e.kind {
+	case eventTick:
+		g.logged = e.tick
+		g.guard.Logged(now, e.tick)
 	case eventOwnership:
 		if guard.Parse(e.body, &g.out) != nil {
 			g.f.malformed.Add(1)

@@ -106,6 +106,12 @@ func (m *inbox) log(tick uint32) {
 	m.ring()
 }
 
+func (m *inbox) empty() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.events) == 0 && m.logged == 0
+}
+
 func (m *inbox) ring() {
 	select {
 	case m.wake <- struct{}{}:

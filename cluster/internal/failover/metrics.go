@@ -2,6 +2,7 @@ package failover
 
 import (
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -18,14 +19,24 @@ func (f *Failover) Count(c *admin.ClusterCounters) {
 	}
 	c.Errors["duty_malformed"], c.Errors["duty_dropped"], c.Errors["duty_crowded"] = f.malformed.Load(), f.dropped.Load(), f.crowded.Load()
 	c.Errors["duty_laggard"] = f.slowStandbys.Load()
-	r := &f.replicas
-	c.Totals["replica_messages"], c.Totals["replica_bytes"] = r.Messages.Load(), r.Bytes.Load()
-	c.Totals["replica_applied"], c.Totals["replica_snapshots"] = r.Applied.Load(), r.Snapshots.Load()
-	c.Totals["replica_swaps"], c.Totals["replica_resumed"] = r.Swaps.Load(), r.Resumed.Load()
-	c.Errors["replica_blocked"], c.Errors["replica_overflow"], c.Errors["replica_oversize"] = r.Blocked.Load(), r.Overflow.Load(), r.Oversize.Load()
-	c.Errors["replica_divergence"], c.Errors["replica_diverged"], c.Errors["replica_panic"] = r.Divergences.Load(), r.Diverged.Load(), r.Panics.Load()
-	c.Errors["replica_gap"], c.Errors["replica_fork"] = r.Gaps.Load(), r.Forks.Load()
-	c.Errors["replica_refused"], c.Errors["replica_malformed"] = r.Refused.Load(), r.Malformed.Load()
+	for i := range f.replicas {
+		r := &f.replicas[i]
+		addCounts(c.Totals, map[string]*atomic.Uint64{
+			"messages": &r.Messages, "bytes": &r.Bytes, "applied": &r.Applied, "snapshots": &r.Snapshots,
+			"swaps": &r.Swaps, "resumed": &r.Resumed,
+		})
+		addCounts(c.Errors, map[string]*atomic.Uint64{
+			"blocked": &r.Blocked, "overflow": &r.Overflow, "oversize": &r.Oversize, "divergence": &r.Divergences,
+			"diverged": &r.Diverged, "panic": &r.Panics, "gap": &r.Gaps, "fork": &r.Forks, "refused": &r.Refused,
+			"malformed": &r.Malformed,
+		})
+	}
+}
+
+func addCounts(sums map[string]uint64, counters map[string]*atomic.Uint64) {
+	for name, n := range counters {
+		sums["replica_"+name] += n.Load()
+	}
 }
 
 // Dump describes this node's part in a match, for the messages of tests. It asks the group's goroutine, and waits for

@@ -19,8 +19,8 @@ func (g *group) dropSlowStandby() {
 	if g.running == nil {
 		return
 	}
-	delay := g.delay.look(now, max(stallPause, 3000/int64(g.running.Config().Hz)))
-	if standby == "" || g.caughtUpAt == 0 || now-g.caughtUpAt < redirectAfter || g.guard.Role() != guard.RoleOwner {
+	delay := g.lookAtStandby(now)
+	if !g.overdue(now) || g.guard.Role() != guard.RoleOwner {
 		return
 	}
 	switch need := g.guard.Record().Need; {
@@ -40,12 +40,22 @@ func (g *group) dropSlowStandby() {
 	g.runActions()
 }
 
+// lookAtStandby returns for how long the standby of the running match has been behind.
+func (g *group) lookAtStandby(now int64) (delay int64) {
+	return g.delay.look(now, max(stallPause, 3000/int64(g.running.Config().Hz)))
+}
+
+// overdue reports whether frames have been waiting for the standby for so long that the owner may have to act.
+func (g *group) overdue(now int64) bool {
+	return g.caughtUpAt != 0 && now-g.caughtUpAt >= redirectAfter && g.guard.List().Standby != ""
+}
+
 // noteCaughtUp keeps the time in which the standby owed nothing from counting against it: a quiet match sends it
 // nothing for seconds.
-func (g *group) noteCaughtUp() {
+func (g *group) noteCaughtUp(now int64) {
 	if g.caughtUpAt != 0 && g.released >= g.logged {
-		g.caughtUpAt = g.now()
-		g.delay.restart(g.caughtUpAt)
+		g.caughtUpAt = now
+		g.delay.restart(now)
 	}
 }
 

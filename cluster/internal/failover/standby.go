@@ -41,7 +41,7 @@ func (g *group) startFollowing(term uint32) {
 	var err error
 	g.setCopied(true)
 	g.standby, err = replica.NewStandby(replica.StandbyConfig{
-		Match: g.match, Game: g.loading, Stats: &g.f.replicas, Format: g.f.scheduler.Format,
+		Match: g.match, Game: g.loading, Stats: g.stats, Format: g.f.scheduler.Format,
 	})
 	if err != nil {
 		g.f.log.Error("standby cannot replicate the match", "match", g.match, "err", err)

@@ -124,11 +124,14 @@ func (d delegate) NotifyMsg(b []byte) {
 		return
 	}
 	var load Load
+	relay := e.kind != kindDirect
 	if e.kind == kindLoad {
-		if load, _, err = parseLoad(e.body); err != nil {
+		var rest []byte
+		if load, rest, err = parseLoad(e.body); err != nil {
 			m.count.malformed.Add(1)
 			return
 		}
+		relay = len(rest) == 0 || rest[0] != loadNotRelayed
 	}
 	switch m.origins.first(&e) {
 	case isRepeated:
@@ -138,7 +141,7 @@ func (d delegate) NotifyMsg(b []byte) {
 		m.count.originOverflow.Add(1)
 		return
 	}
-	if e.kind != kindDirect {
+	if relay {
 		m.spread(&e, slices.Clone(b))
 	}
 	d.accept(&e, load)

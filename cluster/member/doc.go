@@ -12,8 +12,8 @@
 //     pointers that are written to later and are never called.
 //   - A node is a process: its id is random per start, and a restart is a new node, which memberlist lets in at once.
 //   - Split halves find each other again: every 2 s one lost address is tried, names are resolved again every 15 s.
-//   - Load travels as a small numbered broadcast and in push/pull, never in the static [Meta], because a change of that
-//     costs the cluster a thousand packets.
+//   - Load travels as a small numbered message and in push/pull, never in the static [Meta], because a change of that
+//     costs the cluster a thousand packets. Most loads go straight to each node, and every tenth by gossip.
 //   - memberlist sends a broadcast of a user only from where it was queued. Here receivers pass it on, once each.
 //   - Leaving is announced, because memberlist's callback cannot tell leaving from dying.
 //   - Everything in a packet is authenticated by the secret key. With the key one can do anything to the cluster.

@@ -42,15 +42,14 @@ func (m *Members) spread(e *envelope, b []byte) {
 // nodes it is that of ten, since four sends are too few to survive bad luck.
 func (m *Members) reach() int { return max(10, int(m.alive.Load())) }
 
-// direct sends a message to every living node, one packet each.
-func (m *Members) direct(b []byte) { m.directTo(*m.peers.Load(), b) }
-
-func (m *Members) directTo(to []*memberlist.Node, b []byte) {
+// direct sends a message to nodes, one packet each, and returns the number of packets.
+func (m *Members) direct(to []*memberlist.Node, b []byte) (sent uint64) {
 	for _, peer := range to {
 		if m.list.SendBestEffort(peer, b) != nil { // no route, or we are closing; memberlist's receivers cannot tell either
 			m.count.sendErrors.Add(1)
 			continue
 		}
-		m.count.messagesOut.Add(1)
+		sent++
 	}
+	return sent
 }

@@ -27,7 +27,7 @@ func (m *Members) Leave(ctx context.Context) error {
 	b := e.append(nil)
 	m.spread(&e, b)
 	for range 2 {
-		m.direct(b)
+		m.direct(*m.peers.Load(), b)
 		if err := m.sleep(ctx, farewellGap); err != nil {
 			return err
 		}

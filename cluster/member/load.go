@@ -19,6 +19,9 @@ type Load struct {
 
 const loadBytes = 5*4 + 1 // of an encoded Load
 
+// loadNotRelayed follows the load in a message that its origin sends to every node. v0.4.0 ignores it, and relays.
+const loadNotRelayed = 1
+
 var errLoad = errors.New("malformed load")
 
 // appendLoad encodes l: five numbers of 32 bits, then flags. Numbers that do not fit are clamped.

@@ -62,6 +62,8 @@ type Members struct {
 	loadSeq  uint64    // of what was last published
 	loadSent Load      //
 	loadAt   time.Time // published
+
+	loadSpreadAt time.Time // published by gossip
 	loadDue  time.Time // when changed loads of others are put into a view; zero: none
 	sweptAt  time.Time
 
@@ -190,7 +192,7 @@ func (m *Members) send(to []*memberlist.Node, b []byte) error {
 		return ErrClosed
 	}
 	e := envelope{kind: kindDirect, from: m.cfg.ID, seq: m.directSeq.Add(1), body: b}
-	m.directTo(to, e.append(nil))
+	m.count.messagesOut.Add(m.direct(to, e.append(nil)))
 	return nil
 }
 

@@ -167,6 +167,33 @@ func TestMessagesAreLimited(t *testing.T) {
 	})
 }
 
+func TestChangingLoadIsSeldomRelayed(t *testing.T) {
+	simulate(t, 12, func(t *testing.T, c *cluster) {
+		c.grow(5)
+		src, other := c.nodes[0], c.nodes[1]
+		src.SetLoad(member.Load{})
+		time.Sleep(2 * time.Second)
+		before := other.Stats().Duplicates
+		for players := 1; players <= 3; players++ {
+			src.SetLoad(member.Load{Players: players})
+			time.Sleep(2 * time.Second)
+			if got, _ := other.View().Node(src.id); got.Load.Players != players {
+				t.Errorf("the other node sees %d players, want %d", got.Load.Players, players)
+			}
+		}
+		if n := other.Stats().Duplicates - before; n > 0 {
+			t.Errorf("%d loads arrived more than once", n)
+		}
+		for players := 4; players <= 6; players++ {
+			src.SetLoad(member.Load{Players: players})
+			time.Sleep(2 * time.Second)
+		}
+		if other.Stats().Duplicates == before {
+			t.Error("no load was gossiped in a refresh period")
+		}
+	})
+}
+
 func TestLoadArrivesEverywhere(t *testing.T) {
 	simulate(t, 12, func(t *testing.T, c *cluster) {
 		c.grow(10)

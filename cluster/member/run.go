@@ -8,7 +8,7 @@ const (
 	tick        = 250 * time.Millisecond // loads are looked at, the dead forgotten
 	loadDelay   = 500 * time.Millisecond // at most this long a changed load of another node waits for a view
 	loadEvery   = time.Second            // an own load is published, or every N/15 s when that is longer
-	loadRefresh = 10                     // times as rarely when it did not change
+	loadRefresh = 10                     // times as rarely it is gossiped, also if it did not change
 	sweepEvery  = forgetAfter
 )
 
@@ -111,7 +111,8 @@ func (m *Members) deliver(items []item) {
 	}
 }
 
-// publish gossips the own load when it is time. With hurry the other nodes get it directly too.
+// publish sends the own load to the other nodes when it is time. Gossip takes many times more packets than one for each
+// node, so it only carries a load in a hurry, and one in each refresh period for nodes that are not reached directly.
 func (m *Members) publish(now time.Time, hurry bool) {
 	m.loadMu.Lock()
 	load, set := m.load, m.loadSet
@@ -120,20 +121,23 @@ func (m *Members) publish(now time.Time, hurry bool) {
 		return
 	}
 	every := max(loadEvery, time.Duration(m.alive.Load())*time.Second/15)
-	if load == m.loadSent && m.loadSeq > 0 {
-		every *= loadRefresh
-		hurry = false
-	}
-	if !hurry && now.Sub(m.loadAt) < every {
+	changed := load != m.loadSent || m.loadSeq == 0
+	hurry = hurry && changed
+	refresh := now.Sub(m.loadSpreadAt) >= loadRefresh*every
+	if !hurry && (now.Sub(m.loadAt) < every || !changed && !refresh) {
 		return
 	}
 	m.loadSeq++
 	m.loadSent, m.loadAt = load, now
 	e := envelope{kind: kindLoad, from: m.cfg.ID, seq: m.loadSeq, body: appendLoad(nil, load)}
-	b := e.append(nil)
-	m.spread(&e, b)
-	if hurry {
-		m.direct(b)
+	if hurry || refresh {
+		m.loadSpreadAt = now
+		m.spread(&e, e.append(nil))
+	} else {
+		e.body = append(e.body, loadNotRelayed)
+	}
+	if hurry || !refresh {
+		m.direct(*m.peers.Load(), e.append(nil))
 	}
 	m.inbox.load(nodeLoad{m.cfg.ID, m.loadSeq, load})
 }

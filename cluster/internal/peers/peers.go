@@ -52,6 +52,8 @@ type Peers struct {
 	meta    member.Meta     // of this node
 	cert    [32]byte
 
+	gossipFrom time.Time // when gossip's first round began; zero: alone
+
 	work     sync.WaitGroup // what Go runs
 	askedAll atomic.Uint64  // calls of CallAll
 
@@ -114,10 +116,21 @@ func (p *Peers) Join(cfg member.Config) (err error) {
 	if p.members, err = member.Start(cfg); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
-	if p.links != nil {
-		p.links.TickFrom(time.Now()) // gossip does from now on, too
+	if p.gossipFrom = time.Now(); p.links != nil {
+		p.links.TickFrom(p.gossipFrom)
 	}
 	return nil
+}
+
+// gossipRound is the time between two rounds of package member's gossip.
+const gossipRound = 50 * time.Millisecond
+
+// AlignWithGossip sleeps until the next round of gossip, if there is any. Tickers that start then fire together with
+// those of gossip and links, so an idle node wakes once for all of them. It must not be called before Join returns.
+func (p *Peers) AlignWithGossip() {
+	if !p.gossipFrom.IsZero() {
+		time.Sleep(gossipRound - time.Since(p.gossipFrom)%gossipRound)
+	}
 }
 
 // Describe says what a node alone tells about itself.

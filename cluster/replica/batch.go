@@ -1,7 +1,5 @@
 package replica
 
-import "github.com/overtime-server/overtime/game/loop"
-
 // ReceiveBatch takes records that have arrived together, as those of a quiet match do, and appends one acknowledgement
 // to dst. It steps every tick, but saves and compares only the last state, which is most of the work otherwise.
 //
@@ -17,7 +15,7 @@ func (s *Standby) ReceiveBatch(dst []byte, records []Message) ([]byte, bool) {
 		s.core = nil // it is made of state again
 		return dst, false
 	}
-	s.state, s.inexact = loop.CopyState(s.state, s.core.Save()), false
+	s.state, s.inexact = s.core.TakeSaved(s.state), false
 	for i := range records {
 		s.proven(&records[i])
 	}

@@ -140,7 +140,7 @@ func (s *Standby) record(dst []byte, m *Message) ([]byte, error) {
 		s.core, s.diverged = nil, true
 		return s.need(dst, WantDiff, m.Tick, hash), err
 	}
-	s.state = loop.CopyState(s.state, s.core.Save())
+	s.state = s.core.TakeSaved(s.state)
 	s.inexact = false
 	s.proven(m)
 	return s.ack(dst), nil

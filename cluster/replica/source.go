@@ -193,7 +193,7 @@ func (s *Source) Checkpoint(tick uint32, state []byte) {
 		s.addDiff(state)
 	}
 	s.save.ok, s.save.tick, s.save.hash = true, tick, s.hash
-	s.save.state = append(s.save.state[:0], state...)
+	s.save.state = loop.CopyState(s.save.state, state)
 	s.trim()
 	s.pumpAll()
 }

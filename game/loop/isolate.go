@@ -80,7 +80,7 @@ func (e *panicError) where() string {
 // apply applies a record, to which it adds the events that the game must be spared. It reports false if the match
 // cannot continue.
 func (m *Match) apply(rec *journal.Record) bool {
-	m.before = m.core.takeSaved(m.before)
+	m.before = m.core.TakeSaved(m.before)
 	if m.failure.halted {
 		return m.applyHalted(rec)
 	}

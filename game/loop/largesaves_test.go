@@ -39,7 +39,7 @@ func TestLargeSavesInReusedBuffers(t *testing.T) {
 	c, r := diaryCore(t, true), game.NewRand(1)
 	var before, standby []byte
 	for range 600 {
-		before = c.takeSaved(before)
+		before = c.TakeSaved(before)
 		var events []journal.Event
 		switch n := r.IntN(6); {
 		case len(c.players) == 0 || n == 0 && len(c.players) < 6:
@@ -74,7 +74,7 @@ func TestTicksLeaveLargeSavesAlone(t *testing.T) {
 	c := diaryCore(t, true)
 	var before []byte
 	tick := func(events ...journal.Event) {
-		before = c.takeSaved(before)
+		before = c.TakeSaved(before)
 		applyEvents(t, c, events...)
 		c.Hash()
 	}
@@ -133,7 +133,7 @@ func BenchmarkTickWithSaves(b *testing.B) {
 			}
 			var before []byte
 			for b.Loop() {
-				before = c.takeSaved(before)
+				before = c.TakeSaved(before)
 				applyEvents(b, c)
 				c.Hash()
 			}

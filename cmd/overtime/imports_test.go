@@ -64,8 +64,9 @@ var rules = map[string]rule{
 	"game/predict": {own: []string{"game"}, not: impure},
 	"game/gametest": {own: []string{"game", "game/internal/calls",
 		"game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
-	"game/structs": {own: []string{"game", "game/internal/cause", "game/predict"},
+	"game/structs": {own: []string{"game", "game/internal/cause", "game/predict", "game/structs/internal/mapindex"},
 		not: append([]string{"time"}, remote...)},
+	"game/structs/internal/mapindex": {not: append([]string{"time"}, remote...)},
 
 	"game/structs/internal/sketch":     {own: []string{"game", "game/structs"}, not: impure},
 	"game/structs/internal/sketchrows": {own: []string{"game"}, not: impure},

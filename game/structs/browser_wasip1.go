@@ -64,12 +64,19 @@ func (*cache) usesCache(*table, int) bool           { return false }
 func (*writer) writeCached(*layout, unsafe.Pointer) {}
 func (*writer) cachedList(*container, int)          {}
 
-// mapCopies keeps no memory in prediction, which takes less code.
-type mapCopies struct{}
+// Prediction copies the entries of a map at each visit, which takes less code.
+type (
+	mapVisitor struct{}
+	mapEntry   = entry
+)
 
-func (*mapCopies) of(t *table, p unsafe.Pointer) []entry { return t.of.entries(p) }
+func (*table) open(e entry) entry                { return e }
+func (t *table) store(p unsafe.Pointer, e entry) { t.of.put(p, e.key, e.value) }
 
-func (*mapCopies) sorted(t *table, p unsafe.Pointer) []entry {
+func (*mapVisitor) Begin()                                      {}
+func (*mapVisitor) unsorted(t *table, p unsafe.Pointer) []entry { return t.of.entries(p) }
+
+func (*mapVisitor) sorted(t *table, p unsafe.Pointer) []entry {
 	entries, kind := t.of.entries(p), t.of.key.kind
 	heapSort(len(entries), func(i, j int) bool {
 		a, b := entries[i].key, entries[j].key

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
 )
 
 // The rows of long lists and maps are kept from tick to tick, in chunks of elements. A chunk remembers the bytes that
@@ -48,17 +49,20 @@ func (m *match) RowsWriter() func(*game.Rows) {
 	return func(r *game.Rows) { m.writeRows(w, r) }
 }
 
-// cacheLayout is how a table is cut into chunks.
+// cacheLayout is how the elements of a table are found again, and cut into chunks.
 type cacheLayout struct {
-	save    []step // of one slot
-	saveKey []step // of a map
-	unit    int    // slots that are never separated
-	chunk   int    // slots of a new chunk; it takes up a rest of less than a quarter of that
+	order *mapindex.Order // of a map, also if its rows are not kept
+	save  []step          // of one slot, or of a map's entry
+	unit  int             // slots that are never separated
+	chunk int             // slots of a new chunk; it takes up a rest of less than a quarter of that
 }
 
 // planCache finds the tables whose rows can be kept.
 func (c *compiler) planCache() {
 	for _, t := range c.tables {
+		if t.of.kind == reflect.Map {
+			t.order = shownOrder(t.of)
+		}
 		g := t.parts[0].guard
 		t.cached = t.of.kind != reflect.Pointer && t.of.kind != reflect.Struct && t.isUniform(g, t.near)
 		for ; g != nil; g = g.outer {
@@ -68,9 +72,11 @@ func (c *compiler) planCache() {
 			continue
 		}
 		c.cached = true
-		t.cacheLayout = cacheLayout{save: plan(nil, t.of.elem, 0), unit: max(1, t.packed), chunk: chunkRows}
+		t.unit, t.chunk = max(1, t.packed), chunkRows
 		if t.of.kind == reflect.Map {
-			t.saveKey = plan(nil, t.of.key, 0)
+			t.save = planEntry(t.of, t.order)
+		} else {
+			t.save = plan(nil, t.of.elem, 0)
 		}
 		if t.packed > 0 || len(t.children) > 0 {
 			t.chunk = chunkElements * t.unit
@@ -235,7 +241,7 @@ func (c *cache) drop(chunks ...*chunk) {
 // anchor returns what a chunk that begins at an index is found by.
 func (c *container) anchor(bits keyBits, i int) uint32 {
 	if c.entries != nil {
-		return bits.localKey(c.table, c.of.key.kind, c.entries[i].key)
+		return bits.localKey(c.table, c.of.key.kind, c.entries[i])
 	}
 	if c.key == nil || c.of.kind == reflect.Array {
 		return uint32(i)
@@ -250,16 +256,13 @@ func (c *container) anchor(bits keyBits, i int) uint32 {
 // until the state changes.
 func (w *writer) bytesOf(c *container, from, count int) []byte {
 	if c.entries != nil {
-		w.saved = w.saved[:0]
-		for _, e := range c.entries[from : from+count] {
-			w.saved = run(run(w.saved, c.saveKey, e.key, 1, 0), c.save, e.value, 1, 0)
-		}
+		w.saved = appendEntries(w.saved[:0], c.save, c.entries[from:from+count], &w.maps.Visitor)
 		return w.saved
 	}
 	if rawSize(c.save) > 0 {
 		return unsafe.Slice((*byte)(c.slot(from)), uintptr(count)*c.stride)
 	}
-	w.saved = run(w.saved[:0], c.save, c.slot(from), count, c.stride)
+	w.saved = run(w.saved[:0], c.save, c.slot(from), count, c.stride, &w.maps.Visitor)
 	return w.saved
 }
 

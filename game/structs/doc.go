@@ -48,6 +48,6 @@
 //
 // # Performance
 //
-// Reflection runs once, in [Rules.Game]. Ticks then allocate nothing in this package, except for maps, commands and
+// Reflection runs once, in [Rules.Game]. Ticks then allocate nothing in this package, except for commands and
 // messages.
 package structs

@@ -6,28 +6,31 @@ import (
 	"encoding/binary"
 	"reflect"
 	"slices"
-	"sync"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
 )
 
 // step saves one value, or a run of memory whose bytes are already in the saved form.
 type step struct {
-	op        op
-	offset    uintptr
-	raw       uintptr // bytes of such a run; 0 for a value
-	node      *node
-	key, elem []step
-	sorters   *sync.Pool // of a map: *sorter
+	op     op
+	offset uintptr
+	raw    uintptr // bytes of such a run; 0 for a value
+	node   *node
+	elem   []step          // in a map, of a key and its value
+	order  *mapindex.Order // of a map
 }
 
-// op selects how a step is run. All but opOther end in a copy of bytes from the state.
+// op selects how a step is run. All but opOther and opBoxed end in a copy of bytes from the state.
 type op uint8
 
 const (
 	opOther op = iota
 	opRaw
 	opString
-	opRawSlice // a slice whose elements are one run
+	opRawSlice   // a slice whose elements are one run
+	opRawPointer // a pointer to one run
+	opBoxed      // a value that a map keeps behind a pointer
 )
 
 // plan appends the steps for a value at an offset. Structs dissolve into their fields, and adjacent runs merge.
@@ -45,17 +48,19 @@ func plan(steps []step, n *node, offset uintptr) []step {
 		if littleEndian && int(n.size) == savedSize(n.kind) {
 			s.op, s.raw = opRaw, n.size
 		}
+	case n.kind == reflect.Map:
+		s.order, s.elem = savedOrder(n)
 	case n.elem != nil:
 		s.elem = plan(nil, n.elem, 0)
-		raw := len(s.elem) == 1 && s.elem[0].op == opRaw && s.elem[0].raw == n.elem.size
+		oneRun := len(s.elem) == 1 && s.elem[0].op == opRaw
+		raw := oneRun && s.elem[0].raw == n.elem.size
 		switch {
 		case raw && n.kind == reflect.Array && n.length > 0:
 			s.op, s.raw = opRaw, n.size
 		case raw && n.kind == reflect.Slice:
 			s.op = opRawSlice
-		case n.kind == reflect.Map:
-			s.key = plan(nil, n.key, 0)
-			s.sorters = &sync.Pool{New: func() any { return &sorter{key: n.key.alloc(), value: n.elem.alloc()} }}
+		case oneRun && n.kind == reflect.Pointer:
+			s.op = opRawPointer
 		}
 	}
 	last := len(steps) - 1
@@ -66,11 +71,19 @@ func plan(steps []step, n *node, offset uintptr) []step {
 	return append(steps, s)
 }
 
+// viaPointers is the stride of values that a list of pointers leads to.
+const viaPointers = ^uintptr(0)
+
 // run appends count values, which start at first and are stride bytes apart. Most of a large state is short runs and
 // short strings in the elements of slices, so this loop saves those without a function call.
-func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr) []byte {
+func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr, maps *mapindex.Visitor) []byte {
 	for k := range uintptr(count) {
-		base := unsafe.Add(first, k*stride)
+		var base unsafe.Pointer
+		if stride == viaPointers {
+			base = *(*unsafe.Pointer)(unsafe.Add(first, k*unsafe.Sizeof(base)))
+		} else {
+			base = unsafe.Add(first, k*stride)
+		}
 		for i := range steps {
 			s := &steps[i]
 			p, n := unsafe.Add(base, s.offset), int(s.raw)
@@ -88,8 +101,14 @@ func run(b []byte, steps []step, first unsafe.Pointer, count int, stride uintptr
 				}
 				p, n = list.data, list.len*int(s.elem[0].raw)
 				b = binary.AppendUvarint(b, uint64(list.len)+1)
+			case opRawPointer:
+				if p = *(*unsafe.Pointer)(p); p == nil {
+					b = append(b, 0)
+					continue
+				}
+				p, n, b = unsafe.Add(p, s.elem[0].offset), int(s.elem[0].raw), append(b, 1)
 			default:
-				b = s.appendOther(b, p)
+				b = s.appendOther(b, p, maps)
 				continue
 			}
 			at := len(b)
@@ -150,7 +169,7 @@ func gather(b []byte, steps []step, size uintptr, first unsafe.Pointer, count in
 			}
 		}
 	}
-	return run(b, steps, unsafe.Add(first, fast*stride), count-int(fast), stride)
+	return run(b, steps, unsafe.Add(first, fast*stride), count-int(fast), stride, nil)
 }
 
 // copyEnds copies n bytes as two blocks that may overlap. n must be between one and two times the size of a Block.
@@ -160,10 +179,12 @@ func copyEnds[Block any](to, from unsafe.Pointer, n int) {
 	*(*Block)(unsafe.Add(to, last)) = *(*Block)(unsafe.Add(from, last))
 }
 
-func (s *step) appendOther(b []byte, p unsafe.Pointer) []byte {
+func (s *step) appendOther(b []byte, p unsafe.Pointer, maps *mapindex.Visitor) []byte {
 	switch n := s.node; {
+	case s.op == opBoxed:
+		return run(b, s.elem, *(*unsafe.Pointer)(p), 1, 0, maps)
 	case n.kind == reflect.Array && n.length > 0:
-		return run(b, s.elem, p, n.length, n.elem.size)
+		return s.appendElements(b, p, n.length, maps)
 	case n.kind == reflect.Struct || n.kind == reflect.Array:
 		return append(b, 0) // empty
 	case n.elem == nil:
@@ -173,13 +194,17 @@ func (s *step) appendOther(b []byte, p unsafe.Pointer) []byte {
 		return append(b, 0) // a nil slice, map or pointer
 	case n.kind == reflect.Slice:
 		first, length := n.elements(p)
-		b = binary.AppendUvarint(b, uint64(length)+1)
-		if size := rawSize(s.elem); size > 0 && length > 16 {
-			return gather(b, s.elem, size, first, length, n.elem.size)
-		}
-		return run(b, s.elem, first, length, n.elem.size)
+		return s.appendElements(binary.AppendUvarint(b, uint64(length)+1), first, length, maps)
 	case n.kind == reflect.Pointer:
-		return run(append(b, 1), s.elem, *(*unsafe.Pointer)(p), 1, 0)
+		return run(append(b, 1), s.elem, *(*unsafe.Pointer)(p), 1, 0, maps)
 	}
-	return s.appendMap(b, p)
+	return s.appendMap(b, p, maps)
+}
+
+// appendElements appends those of a slice or array.
+func (s *step) appendElements(b []byte, first unsafe.Pointer, length int, maps *mapindex.Visitor) []byte {
+	if size := rawSize(s.elem); size > 0 && length > 16 {
+		return gather(b, s.elem, size, first, length, s.node.elem.size)
+	}
+	return run(b, s.elem, first, length, s.node.elem.size, maps)
 }

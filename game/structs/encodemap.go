@@ -3,122 +3,95 @@
 package structs
 
 import (
-	"bytes"
 	"encoding/binary"
 	"reflect"
 	"slices"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
 )
 
-// sorter is the scratch space for saving one map, whose entries are sorted by their bytes.
-type sorter struct {
-	key, value   unsafe.Pointer // copies of the current entry
-	iter         reflect.MapIter
-	entries      []byte // in the order of iteration
-	spans, spare []span
+// savedOrder returns the order in which the entries of a map are saved: that of their bytes.
+func savedOrder(n *node) (order *mapindex.Order, entry []step) {
+	// No saved key is the beginning of another, so the values matter only if keys are saved as the same bytes.
+	sortBy, byKey := plan(nil, n.key, 0), n.key.isSavedWhole()
+	order = mapindex.New(n.typ, func(b []byte, entry unsafe.Pointer) []byte {
+		if byKey {
+			return run(b, sortBy, entry, 1, 0, nil) // a key has no maps
+		}
+		return run(b, sortBy, entry, 1, 0, new(mapindex.Visitor))
+	}, byKey)
+	if entry = planEntry(n, order); !byKey {
+		sortBy = entry
+	}
+	return order, entry
 }
 
-// span is where an entry is in sorter.entries.
-type span struct {
-	prefix   uint64 // the key's first 8 bytes, big-endian, padded with zeros
-	from, to uint32
-	index    uint32 // for mapCopies.sorted
+// isSavedWhole reports whether all fields of a map's key are saved.
+func (n *node) isSavedWhole() bool {
+	if n.kind == reflect.Array {
+		return n.elem.isSavedWhole()
+	}
+	return n.kind != reflect.Struct || len(n.fields) == n.typ.NumField() &&
+		!slices.ContainsFunc(n.fields, func(f field) bool { return !f.isSavedWhole() })
 }
 
-func (s *step) appendMap(b []byte, p unsafe.Pointer) []byte {
-	m := s.node.value(p)
-	b = binary.AppendUvarint(b, uint64(m.Len())+1)
-	if m.Len() == 0 {
-		return b
+// planEntry returns the steps for a key and its value.
+func planEntry(n *node, order *mapindex.Order) []step {
+	steps := plan(nil, n.key, 0)
+	if order.Boxed {
+		return append(steps, step{op: opBoxed, offset: order.ValueOffset, elem: plan(nil, n.elem, 0)})
 	}
-	x := s.sorters.Get().(*sorter)
-	key, value := s.node.key.value(x.key), s.node.elem.value(x.value)
-	entries, spans := x.entries[:0], x.spans[:0]
-	for x.iter.Reset(m); x.iter.Next(); {
-		key.SetIterKey(&x.iter)
-		value.SetIterValue(&x.iter)
-		from := len(entries)
-		entries = run(entries, s.key, x.key, 1, 0)
-		prefix := prefixOf(entries[from:])
-		entries = run(entries, s.elem, x.value, 1, 0)
-		spans = append(spans, span{prefix: prefix, from: uint32(from), to: uint32(len(entries))})
+	return plan(steps, n.elem, order.ValueOffset)
+}
+
+func (s *step) appendMap(b []byte, p unsafe.Pointer, maps *mapindex.Visitor) []byte {
+	entries := maps.Sorted(s.order, p)
+	return appendEntries(binary.AppendUvarint(b, uint64(len(entries))+1), s.elem, entries, maps)
+}
+
+func appendEntries(b []byte, steps []step, entries []unsafe.Pointer, maps *mapindex.Visitor) []byte {
+	size := rawSize(steps)
+	if size == 0 {
+		return run(b, steps, unsafe.Pointer(unsafe.SliceData(entries)), len(entries), viaPointers, maps)
 	}
-	x.entries, x.spans = entries, spans
-	x.sort()
-	for _, e := range x.spans {
-		b = append(b, entries[e.from:e.to]...)
+	const batch = 128 // entries that stay in the CPU's cache from one step to the next
+	at := len(b)
+	b = slices.Grow(b, len(entries)*int(size))[:at+len(entries)*int(size)]
+	for some := range slices.Chunk(entries, batch) {
+		column := at
+		for i := range steps {
+			copyColumn(unsafe.Pointer(&b[column]), size, some, &steps[i])
+			column += int(steps[i].raw)
+		}
+		at += len(some) * int(size)
 	}
-	x.iter.Reset(reflect.Value{}) // so that the pool keeps no state alive
-	key.SetZero()
-	value.SetZero()
-	s.sorters.Put(x)
 	return b
 }
 
-func prefixOf(key []byte) (prefix uint64) {
-	for i, c := range key[:min(8, len(key))] {
-		prefix |= uint64(c) << (56 - 8*i)
-	}
-	return prefix
-}
-
-// radixFrom is the number of entries from which a radix sort is faster than comparisons.
-const radixFrom = 64
-
-// sort orders the spans by their entries' bytes. No saved key is the beginning of another, so keys with different
-// prefixes are in the order of their prefixes.
-func (x *sorter) sort() {
-	if len(x.spans) < radixFrom {
-		slices.SortFunc(x.spans, x.compare)
-		return
-	}
-	x.sortByPrefix()
-	for rest := x.spans; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n].prefix == rest[0].prefix {
-			n++
+// copyColumn copies one run of each entry to places that are stride bytes apart.
+func copyColumn(to unsafe.Pointer, stride uintptr, entries []unsafe.Pointer, s *step) {
+	switch n := int(s.raw); {
+	case n > 32:
+		for i, e := range entries {
+			from := unsafe.Slice((*byte)(unsafe.Add(e, s.offset)), n)
+			copy(unsafe.Slice((*byte)(unsafe.Add(to, uintptr(i)*stride)), n), from)
 		}
-		if n > 1 {
-			slices.SortFunc(rest[:n], x.compare)
-		}
-		rest = rest[n:]
+	case n > 16:
+		copyColumnEnds[[16]byte](to, stride, entries, s.offset, n)
+	case n >= 8:
+		copyColumnEnds[[8]byte](to, stride, entries, s.offset, n)
+	case n >= 4:
+		copyColumnEnds[[4]byte](to, stride, entries, s.offset, n)
+	case n >= 2:
+		copyColumnEnds[[2]byte](to, stride, entries, s.offset, n)
+	default:
+		copyColumnEnds[[1]byte](to, stride, entries, s.offset, n)
 	}
 }
 
-func (x *sorter) compare(a, b span) int {
-	switch {
-	case a.prefix < b.prefix:
-		return -1
-	case a.prefix > b.prefix:
-		return 1
-	}
-	return bytes.Compare(x.entries[a.from:a.to], x.entries[b.from:b.to])
-}
-
-// sortByPrefix is a least-significant-digit radix sort that skips the bytes in which all prefixes agree.
-func (x *sorter) sortByPrefix() {
-	var differing uint64
-	for _, e := range x.spans {
-		differing |= e.prefix ^ x.spans[0].prefix
-	}
-	for shift := 0; shift < 64; shift += 8 {
-		if byte(differing>>shift) == 0 {
-			continue
-		}
-		var next [256]uint32 // by digit: first its count, then where its next span goes
-		for _, e := range x.spans {
-			next[byte(e.prefix>>shift)]++
-		}
-		var total uint32
-		for digit, count := range next {
-			next[digit], total = total, total+count
-		}
-		sorted := slices.Grow(x.spare[:0], len(x.spans))[:len(x.spans)]
-		for _, e := range x.spans {
-			digit := byte(e.prefix >> shift)
-			sorted[next[digit]] = e
-			next[digit]++
-		}
-		x.spans, x.spare = sorted, x.spans
+func copyColumnEnds[Block any](to unsafe.Pointer, stride uintptr, entries []unsafe.Pointer, offset uintptr, n int) {
+	for i, e := range entries {
+		copyEnds[Block](unsafe.Add(to, uintptr(i)*stride), unsafe.Add(e, offset), n)
 	}
 }

@@ -3,66 +3,34 @@
 package structs
 
 import (
+	"encoding/binary"
 	"reflect"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
 )
 
-// mapCopies is the memory in which the entries of shown maps are visited. No table is inside itself, so one copy for
-// each is enough.
-type mapCopies map[*table]*mapCopy
+// mapVisitor visits the entries of shown maps. No table is inside itself, so they stay valid while their table is being
+// visited.
+type mapVisitor struct{ mapindex.Visitor }
 
-type mapCopy struct {
-	keys, values    reflect.Value // slices
-	iter            reflect.MapIter
-	entries, sorted []entry
-	sorter          sorter
-}
+// mapEntry is an entry as a mapVisitor returns it; see table.open.
+type mapEntry = unsafe.Pointer
 
-// of copies the entries of a table's map at p, in no particular order. They are valid until the next call for t.
-func (m *mapCopies) of(t *table, p unsafe.Pointer) []entry {
-	if *m == nil {
-		*m = mapCopies{}
-	}
-	c, n, v := (*m)[t], t.of, t.of.value(p)
-	if c == nil || v.Len() > c.keys.Len() {
-		size := v.Len() + v.Len()/2
-		c = &mapCopy{
-			keys:   reflect.MakeSlice(reflect.SliceOf(n.key.typ), size, size),
-			values: reflect.MakeSlice(reflect.SliceOf(n.elem.typ), size, size),
+// shownOrder returns the order in which the rows of a map are written: strings by their bytes, and integers as int64.
+func shownOrder(n *node) *mapindex.Order {
+	return mapindex.New(n.typ, func(b []byte, key unsafe.Pointer) []byte {
+		if n.key.kind == reflect.String {
+			return append(b, *(*string)(key)...)
 		}
-		(*m)[t] = c
-	}
-	c.entries = c.entries[:0]
-	keys, values := c.keys.UnsafePointer(), c.values.UnsafePointer()
-	for c.iter.Reset(v); c.iter.Next(); {
-		i := len(c.entries)
-		c.keys.Index(i).SetIterKey(&c.iter)
-		c.values.Index(i).SetIterValue(&c.iter)
-		c.entries = append(c.entries, entry{unsafe.Add(keys, uintptr(i)*n.key.size), n.index(values, i)})
-	}
-	c.iter.Reset(reflect.Value{})
-	return c.entries
+		return binary.BigEndian.AppendUint64(b, uint64(loadBits(n.key.kind, key))^1<<63)
+	}, true)
 }
 
-// sorted is like of, in the order of the keys: strings by their bytes, and integers as int64.
-func (m *mapCopies) sorted(t *table, p unsafe.Pointer) []entry {
-	entries := m.of(t, p)
-	c := (*m)[t]
-	x := &c.sorter
-	x.entries, x.spans, c.sorted = x.entries[:0], x.spans[:0], c.sorted[:0]
-	for i, e := range entries {
-		s := span{index: uint32(i)}
-		if kind := t.of.key.kind; kind == reflect.String {
-			s.from, x.entries = uint32(len(x.entries)), append(x.entries, *(*string)(e.key)...)
-			s.to, s.prefix = uint32(len(x.entries)), prefixOf(x.entries[s.from:])
-		} else {
-			s.prefix = uint64(loadBits(kind, e.key)) ^ 1<<63
-		}
-		x.spans = append(x.spans, s)
-	}
-	x.sort()
-	for _, s := range x.spans {
-		c.sorted = append(c.sorted, entries[s.index])
-	}
-	return c.sorted
-}
+func (v *mapVisitor) unsorted(t *table, p unsafe.Pointer) []mapEntry { return v.Unsorted(t.order, p) }
+func (v *mapVisitor) sorted(t *table, p unsafe.Pointer) []mapEntry   { return v.Sorted(t.order, p) }
+
+func (t *table) open(e mapEntry) entry { return entry{e, t.order.Value(e)} }
+
+// store must follow a change to the value of an entry of the map at p.
+func (t *table) store(p unsafe.Pointer, e mapEntry) { t.order.Store(p, e) }

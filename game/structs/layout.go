@@ -170,15 +170,15 @@ func (t *table) slots(parent unsafe.Pointer) (first unsafe.Pointer, length int, 
 }
 
 // round rounds the floats of a table to what players are sent, so that prediction starts from the server's exact state.
-func (t *table) round(parent unsafe.Pointer, maps *mapCopies) {
+func (t *table) round(parent unsafe.Pointer, maps *mapVisitor) {
 	if !t.rounding {
 		return
 	}
 	if t.of.kind == reflect.Map {
 		p := unsafe.Add(parent, t.offset)
-		for _, e := range maps.of(t, p) {
-			t.roundElement(t.follow(e.value), maps)
-			t.of.put(p, e.key, e.value)
+		for _, e := range maps.unsorted(t, p) {
+			t.roundElement(t.follow(t.open(e).value), maps)
+			t.store(p, e)
 		}
 		return
 	}
@@ -188,7 +188,7 @@ func (t *table) round(parent unsafe.Pointer, maps *mapCopies) {
 	}
 }
 
-func (t *table) roundElement(p unsafe.Pointer, maps *mapCopies) {
+func (t *table) roundElement(p unsafe.Pointer, maps *mapVisitor) {
 	if p == nil {
 		return
 	}

@@ -39,7 +39,7 @@ func Load(b []byte, state any) error {
 			return err
 		}
 		f.root.keepUnexported(loaded.UnsafePointer(), p)
-		b = f.save(nil, loaded.UnsafePointer()) // so that fields that are not saved stay as they are
+		b = Save(nil, loaded.Interface()) // so that fields that are not saved stay as they are
 	}
 	return f.load(b, p)
 }

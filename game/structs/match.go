@@ -99,10 +99,11 @@ type match struct {
 	*extras                // of that world
 	*program
 	isolation
-	tick    Tick
-	writer  writer
-	loaded  bool   // Rules.Loaded has yet to run
-	foreign []byte // the state that was just loaded, if it has other fields than this version's
+	tick      Tick
+	writer    writer
+	savedMaps mapVisitor // for Save
+	loaded    bool       // Rules.Loaded has yet to run
+	foreign   []byte     // the state that was just loaded, if it has other fields than this version's
 }
 
 func (p *program) newMatch(setup game.Setup) (game.Match, error) {

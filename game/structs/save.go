@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"sync"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/structs/internal/mapindex"
 )
 
 // A saved state is magic, a schema and a value. Numbers called n are unsigned varints; all others are little-endian.
@@ -60,7 +62,10 @@ func Save(b []byte, state any) []byte {
 	if err != nil {
 		panic(err)
 	}
-	return f.save(b, p)
+	maps := f.visitors.Get().(*mapindex.Visitor)
+	b = f.save(b, p, maps)
+	f.visitors.Put(maps)
+	return b
 }
 
 var formats sync.Map // by the reflect.Type of a pointer to the state
@@ -93,10 +98,13 @@ type format struct {
 	header []byte // magic and schema
 	steps  []step
 	schema *schema // of the header, bound to root
+
+	visitors sync.Pool // *mapindex.Visitor, for Save. A match has its own.
 }
 
 func newFormat(root *node, name string) (*format, error) {
 	f := &format{name: name, root: root, header: appendSchema([]byte(magic), root), steps: plan(nil, root, 0)}
+	f.visitors.New = func() any { return new(mapindex.Visitor) }
 	d := decoder{data: f.header[len(magic):]}
 	if f.schema = d.schema(0); d.err != nil {
 		return nil, mistake(name, "the state is nested too deeply")
@@ -104,8 +112,9 @@ func newFormat(root *node, name string) (*format, error) {
 	return f, f.schema.bind(root, name)
 }
 
-func (f *format) save(b []byte, p unsafe.Pointer) []byte {
-	return run(append(b, f.header...), f.steps, p, 1, 0)
+func (f *format) save(b []byte, p unsafe.Pointer, maps *mapindex.Visitor) []byte {
+	maps.Begin()
+	return run(append(b, f.header...), f.steps, p, 1, 0, maps)
 }
 
 // savedName is the name under which a field is saved.

@@ -316,9 +316,9 @@ func (t *Tick) encodeResult(result any) []byte {
 // Save implements game.Match.
 func (m *match) Save(b []byte) []byte {
 	if m.release.Highest != 0 {
-		return m.full.save(b, m.state)
+		return m.full.save(b, m.state, &m.savedMaps.Visitor)
 	}
-	return m.format.save(b, m.state)
+	return m.format.save(b, m.state, &m.savedMaps.Visitor)
 }
 
 // Load implements game.Match.

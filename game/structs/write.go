@@ -21,7 +21,7 @@ type writer struct {
 	x, y       int32                    // of the element that is being visited, in a table that is near
 	received   *keySet                  // in prediction, reader.received; nil on the server
 	viewer     uint32                   // for whom a table with a function of Sees is being written; else 0
-	maps       mapCopies
+	maps       mapVisitor
 	look       func(player uint32, x, y float64) // for Rules.Look
 
 	predictedOnly bool // tables with nothing predicted in them are left out
@@ -56,6 +56,7 @@ func (w *writer) writeAll(l *layout, state unsafe.Pointer) {
 		w.eyes[i] = w.eyes[i][:0]
 	}
 	w.visits = 0
+	w.maps.Begin()
 	w.table(l.root, state, 0)
 }
 
@@ -124,13 +125,14 @@ type container struct {
 	siblings
 	first   unsafe.Pointer
 	stride  uintptr
-	entries []entry // of a map, by key; it has no slots
+	entries []mapEntry // of a map, by key; it has no slots
 }
 
 // entry returns the element at an index, and its key in a map.
 func (c *container) entry(i int) entry {
 	if c.entries != nil {
-		return entry{c.entries[i].key, c.follow(c.entries[i].value)}
+		e := c.open(c.entries[i])
+		return entry{e.key, c.follow(e.value)}
 	}
 	return entry{value: c.follow(c.slot(i))}
 }

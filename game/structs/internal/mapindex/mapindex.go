@@ -5,8 +5,9 @@
 // So this package reads the runtime's hash tables in place. It keeps pointers to the entries in order, and finds the
 // insertions and removals since the last visit by comparing the tables with a copy of their keys.
 //
-// The runtime's layout is not a public interface. It is verified before its first use; if a version of Go has another
-// one, entries are copied by reflection and sorted at each visit, with the same results.
+// The runtime's layout is not a public interface. It is used only with the release of Go and the architectures for
+// which it was reviewed, and is verified before its first use. Everywhere else, entries are copied by reflection and
+// sorted at each visit, with the same results.
 package mapindex
 
 import (

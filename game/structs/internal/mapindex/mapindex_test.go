@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
 	"reflect"
 	"runtime"
 	"slices"
@@ -14,9 +15,33 @@ import (
 )
 
 // If this fails, all else still works, but maps are slow. Compare runtime.go with the package internal/runtime/maps.
-func TestThisRuntimeIsKnown(t *testing.T) {
-	if o := New(reflect.TypeFor[map[int]string](), nil, true); !o.kept {
-		t.Errorf("the maps of %s are not read in place", runtime.Version())
+func TestTheGoOfThisModuleIsReviewed(t *testing.T) {
+	mod, err := os.ReadFile("../../../../go.mod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if line := "\ngo " + strings.TrimPrefix(reviewedGo, "go") + "."; !bytes.Contains(mod, []byte(line)) {
+		t.Errorf("go.mod asks for another release than %s", reviewedGo)
+	}
+}
+
+func TestOnlyReviewedRuntimesAreReadInPlace(t *testing.T) {
+	o := New(reflect.TypeFor[map[int]string](), nil, true)
+	if want := isReviewed(runtime.Version(), runtime.GOARCH); o.kept != want {
+		t.Errorf("%s on %s is read in place: %t, want %t", runtime.Version(), runtime.GOARCH, o.kept, want)
+	}
+	for build, want := range map[[2]string]bool{
+		{reviewedGo + ".0", "amd64"}:         true,
+		{reviewedGo + ".8", "arm64"}:         true,
+		{reviewedGo + ".8", "wasm"}:          false,
+		{reviewedGo + ".8", "386"}:           false,
+		{reviewedGo + "rc1", "amd64"}:        false,
+		{reviewedGo + "-devel_abc", "amd64"}: false,
+		{"go1.99.0", "amd64"}:                false,
+	} {
+		if isReviewed(build[0], build[1]) != want {
+			t.Errorf("%v is reviewed: want %t", build, want)
+		}
 	}
 }
 
@@ -118,6 +143,9 @@ func check[K, V comparable](v *Visitor, o *Order, m *map[K]V, fresh V) error {
 
 // A map that a state has dropped must not stay alive, nor its memory in the index of a small one.
 func TestVisitorForgetsMaps(t *testing.T) {
+	if knownRuntime() == nil {
+		t.Skip("maps have no index with this runtime")
+	}
 	o := New(reflect.TypeFor[map[string]int](), func(b []byte, e unsafe.Pointer) []byte {
 		return append(b, *(*string)(e)...)
 	}, true)

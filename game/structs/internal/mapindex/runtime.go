@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math/bits"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -26,9 +27,21 @@ type runtimeLayout struct {
 	groupType                  uintptr // in the type of a map
 }
 
-// knownRuntime returns nil unless the runtime's types have exactly the fields that this file was written for, and a
-// sample map reads correctly.
+// reviewedGo is the release of Go whose package internal/runtime/maps this file was compared with. Another one could
+// give the same fields another meaning, which no check at run time is sure to notice.
+const reviewedGo = "go1.26"
+
+// isReviewed reports whether a runtime.Version and a GOARCH are ones for which this file is known to be right.
+func isReviewed(version, arch string) bool {
+	return strings.HasPrefix(version, reviewedGo+".") && (arch == "amd64" || arch == "arm64")
+}
+
+// knownRuntime returns nil unless the runtime is a reviewed one, its types have exactly the fields that this file was
+// written for, and a sample map reads correctly.
 var knownRuntime = sync.OnceValue(func() *runtimeLayout {
+	if !isReviewed(runtime.Version(), runtime.GOARCH) {
+		return nil
+	}
 	iter := fieldOf(reflect.TypeFor[reflect.MapIter](), "hiter").Type
 	header, table := pointee(fieldOf(iter, "m").Type), pointee(fieldOf(iter, "tab").Type)
 	groups, groupType := fieldOf(table, "groups"), fieldOf(pointee(fieldOf(iter, "typ").Type), "Group")

@@ -266,6 +266,14 @@ func (w *writer) bytesOf(c *container, from, count int) []byte {
 	return w.saved
 }
 
+// isAt reports whether the slots from an index on are as a chunk remembers them.
+func (w *writer) isAt(x *chunk, c *container, from int) bool {
+	if size := rawSize(c.save); size > 0 && c.entries != nil {
+		return sameEntries(x.saved, c.save, size, c.entries[from:from+x.count])
+	}
+	return bytes.Equal(x.saved, w.bytesOf(c, from, x.count))
+}
+
 // cachedList writes a container with the help of its chunks.
 func (w *writer) cachedList(c *container, length int) {
 	w.visited++
@@ -288,7 +296,7 @@ func (w *writer) cachedList(c *container, length int) {
 		w.drop(old[:n]...)
 		old = old[n+1:]
 		sliver := w.tick%sampleEvery == 0 && i > written && i-written < c.chunk/4 // it merges with this chunk
-		if sliver || i+x.count > end || !bytes.Equal(x.saved, w.bytesOf(c, i, x.count)) {
+		if sliver || i+x.count > end || !w.isAt(x, c, i) {
 			w.drop(x)
 			i += c.unit
 			continue

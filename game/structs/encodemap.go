@@ -3,6 +3,7 @@
 package structs
 
 import (
+	"bytes"
 	"encoding/binary"
 	"reflect"
 	"slices"
@@ -94,4 +95,46 @@ func copyColumnEnds[Block any](to unsafe.Pointer, stride uintptr, entries []unsa
 	for i, e := range entries {
 		copyEnds[Block](unsafe.Add(to, uintptr(i)*stride), unsafe.Add(e, offset), n)
 	}
+}
+
+// sameEntries reports whether entries of a rawSize are saved as some bytes. It copies nothing.
+func sameEntries(saved []byte, steps []step, size uintptr, entries []unsafe.Pointer) bool {
+	same, column := len(saved) == len(entries)*int(size), 0
+	for i := 0; same && i < len(steps); i++ {
+		same = sameColumn(unsafe.Pointer(&saved[column]), size, entries, &steps[i])
+		column += int(steps[i].raw)
+	}
+	return same
+}
+
+// sameColumn reports whether copyColumn would change nothing.
+func sameColumn(to unsafe.Pointer, stride uintptr, entries []unsafe.Pointer, s *step) bool {
+	switch n := s.raw; {
+	case n > 16:
+		for i, e := range entries {
+			was := unsafe.Slice((*byte)(unsafe.Add(to, uintptr(i)*stride)), n)
+			if !bytes.Equal(was, unsafe.Slice((*byte)(unsafe.Add(e, s.offset)), n)) {
+				return false
+			}
+		}
+		return true
+	case n >= 8:
+		return sameColumnEnds[[8]byte](to, stride, entries, s)
+	case n >= 4:
+		return sameColumnEnds[[4]byte](to, stride, entries, s)
+	case n >= 2:
+		return sameColumnEnds[[2]byte](to, stride, entries, s)
+	}
+	return sameColumnEnds[[1]byte](to, stride, entries, s)
+}
+
+func sameColumnEnds[Block comparable](to unsafe.Pointer, stride uintptr, entries []unsafe.Pointer, s *step) bool {
+	offset, last := s.offset, s.raw-unsafe.Sizeof(*new(Block))
+	for i, e := range entries {
+		was, is := unsafe.Add(to, uintptr(i)*stride), unsafe.Add(e, offset)
+		if *(*Block)(was) != *(*Block)(is) || *(*Block)(unsafe.Add(was, last)) != *(*Block)(unsafe.Add(is, last)) {
+			return false
+		}
+	}
+	return true
 }

@@ -210,6 +210,45 @@ for (let seed = 1; seed <= 6; seed++) {
   test(`random edits, lost frames, resumes and keyframes, seed ${seed}`, (t) => playAtRandom(t, seed));
 }
 
+test('lists that arrive whole can change afterwards, also with a key in two channels', (t) => {
+  const world = new World([specs[ROOT]!, kindSpec('state/units[]', '$at', 'id:', '~x'), specs[BAG]!], [OWN]);
+  const [all, own] = [world.channels.get(0)!, world.channels.get(OWN)!];
+  const putUnit = (key: number, x: number) => all.set(rowId(1, key), { kind: 1, values: [key % 3, key, x] });
+  const putItem = (key: number, n: number, to = all) => to.set(rowId(2, key), { kind: 2, values: [1 + key % 7, 0, n] });
+  const putAll = () => {
+    all.set(1, { kind: ROOT, values: [0, 0] });
+    for (let key = 1; key <= 600; key++) for (const put of [putUnit, putItem]) put(key, key);
+  };
+  const viewers = [new Viewer(current.connect), new Viewer(plain.connect)] as const;
+  const [match, plainMatch] = [current.bind<any>(viewers[0].client), plain.bind<any>(viewers[1].client)];
+  const welcome = world.welcome();
+  for (const v of viewers) {
+    t.after(() => v.client.close());
+    v.socket.open();
+    v.socket.say(welcome);
+  }
+  [
+    putAll,
+    () => putItem(5, 0),
+    () => (putUnit(600, 0), putUnit(601, 0), all.delete(rowId(1, 2))),
+    () => putUnit(2, 9),
+    () => putItem(9, 9, own),
+    () => (all.clear(), own.clear(), all.set(1, { kind: ROOT, values: [0, 0] })),
+    () => (putAll(), putItem(300, 300, own)),
+    () => all.delete(rowId(2, 300)),
+    () => (putUnit(1, 0), own.clear()),
+  ].forEach((change, step) => {
+    change();
+    world.step();
+    const messages = world.messages(step === 0);
+    for (const v of viewers) v.socket.say(...messages);
+    assert.equal(viewers[0].client.tick, world.tick);
+    assert.deepEqual(freeze(match.state), plainMatch.state, `step ${step}`);
+    const rows = viewers.map((v) => v.client.state.each('state/units[]'));
+    assert.deepEqual(rows[0], rows[1]);
+  });
+});
+
 /** A client with 5,000 resting units, 3,000 tiles and one unit that moves in every tick. */
 function largeMatch(t: TestContext) {
   const world = new World(specs);

@@ -102,7 +102,7 @@ test('a change after a quiet time takes one frame on screen', () => {
   const [kind] = tables(kinds);
   const at = (tick: number, x: number) => {
     const row = { id: 1, kind, born: 1, values: Int32Array.of(x), moved: Int32Array.of(0) };
-    return { tick, parts: [{ number: 0, rows: new Map([[1, row]]) }] } as unknown as View;
+    return { tick, kinds: [kind], parts: [{ number: 0, rows: new Map([[1, row]]) }] } as unknown as View;
   };
   const s = new Smoother(1);
   s.push(at(100, 0));

@@ -4,7 +4,7 @@
 import type { CachingRow } from './entity.js';
 import { displacement, type Kind, toDiff, toRange } from './kinds.js';
 import type { Frame } from './messages.js';
-import { type Mention, RowTable, tableOf } from './table.js';
+import { type Mention, RowTable, sortedTable, tableOf } from './table.js';
 
 /** A frame that cannot be applied to what the client has. */
 export class FrameError extends Error {}
@@ -32,6 +32,25 @@ const MAX_ROWS = 1 << 16;
 /** Values of small that are no residuals: the residual is the next of wide, or the next two. */
 const SHORT = -128;
 const LONG = -127;
+
+const NO_VALUES = new Int32Array();
+
+/** Values in a slab. One row keeps its whole slab alive. */
+const SLAB_VALUES = 1024;
+
+/** Returns a function that makes lists of zeros. They share buffers, which cost more than a row's values. */
+function slabs(): (length: number) => Int32Array {
+  let slab = new ArrayBuffer(0);
+  let used = SLAB_VALUES;
+  return (length) => {
+    if (used + length >= SLAB_VALUES) {
+      slab = new ArrayBuffer(4 * Math.max(length, SLAB_VALUES));
+      used = 0;
+    }
+    used += length;
+    return new Int32Array(slab, 4 * (used - length), length);
+  };
+}
 
 /** What must be there, in the frame or before it. */
 function known<T>(x: T | undefined): T {
@@ -132,16 +151,17 @@ export class Channel {
  */
 export function decode(before: Rows, m: Frame, k: number, tick: number, kinds: readonly Kind[]): Rows {
   const keyframe = m.keyframe();
-  const base: Rows = keyframe ? new RowTable() : before;
   const coded = keyframe || k > 1; // displacements are
   const r = new Reader(m);
   const mentions: Mention[] = [];
+  const all: Row[] = []; // of a keyframe
+  const zeros = keyframe ? slabs() : (length: number) => new Int32Array(length);
   for (let id = r.id(); id !== undefined; id = r.id()) {
-    if (!r.isNew()) mentions.push([id, change(id, known(base.get(id)))]);
-    else mentions.push([id, change(id, undefined, keyframe ? before.get(id) : undefined)]); // a keyframe repeats rows
+    if (!keyframe) mentions.push([id, change(id, r.isNew() ? undefined : known(before.get(id)))]);
+    else all.push(known(r.isNew() ? change(id, undefined, before.get(id)) : undefined)); // it may repeat rows
   }
   r.end();
-  const rows = advance(base, k, mentions);
+  const rows = keyframe ? sortedTable(all) : advance(before, k, mentions);
   if (rows.size > MAX_ROWS) throw new FrameError('too many rows');
   return rows;
 
@@ -151,21 +171,19 @@ export function decode(before: Rows, m: Frame, k: number, tick: number, kinds: r
     const { fields, linear } = kind;
     const at = r.mask(1 + fields.length + (coded ? linear.length : 0));
     if (old && r.none(at)) return undefined;
-    const values = old?.values.slice() ?? new Int32Array(fields.length);
-    const moved = old?.moved.slice() ?? new Int32Array(linear.length);
-    let l = 0;
-    fields.forEach((f, i) => {
+    const values = old?.values.slice() ?? zeros(fields.length);
+    const moved = linear.length === 0 ? NO_VALUES : (old?.moved.slice() ?? zeros(linear.length));
+    for (let i = 0, l = 0; i < fields.length; i++) {
+      const f = fields[i]!;
       const was = values[i]!;
       let v = f.linear ? was + Math.imul(k, moved[l]!) : was;
       if (r.bit(at, 1 + i)) v = (v | 0) + r.residual();
       values[i] = v = toRange(f, v);
       if (f.linear && old && !coded) moved[l] = displacement(f, was, v);
       if (f.linear) l++;
-    });
-    if (coded) {
-      linear.forEach((i, n) => {
-        if (r.bit(at, 1 + fields.length + n)) moved[n] = toDiff(fields[i]!, moved[n]! + r.residual());
-      });
+    }
+    for (let l = 0; coded && l < linear.length; l++) {
+      if (r.bit(at, 1 + fields.length + l)) moved[l] = toDiff(fields[linear[l]!]!, moved[l]! + r.residual());
     }
     if (same?.kind !== kind) return makeRow(id, kind, values, moved, tick);
     const repeated = keyframe && equal(values, same.values) && equal(moved, same.moved);

@@ -15,6 +15,21 @@ export interface Entity {
 /** Holds the row's id where a field of the game is named id. Registered, because the prediction module loads apart. */
 const ROW_ID = Symbol.for('overtime.id');
 
+const makers = new WeakMap<object, new () => object>();
+
+/**
+ * Returns {}. Engines size the objects of one constructor by the properties that the first few are given, so each shape
+ * has its own. A literal would grow several times, and most of a join is spent on memory.
+ */
+export function plainObject<T>(shape: object): Record<string, T> {
+  let maker = makers.get(shape);
+  if (!maker) {
+    maker = Object.assign(function () {}, { prototype: Object.prototype }) as unknown as new () => object;
+    makers.set(shape, maker);
+  }
+  return new maker() as Record<string, T>;
+}
+
 /** Makes the entity of a row, with its values passed through of. A field that is named id hides the row's own. */
 export function entity(
   row: Row,
@@ -22,7 +37,8 @@ export function entity(
   texts?: TextTable,
   id = row.id,
 ): Entity {
-  const e: Record<string, number> = { id };
+  const e = plainObject<number>(row.kind);
+  e['id'] = id;
   const { fields } = row.kind;
   for (let i = 0; i < fields.length; i++) {
     const f = fields[i]!;
@@ -41,9 +57,10 @@ export interface CachingRow extends Row {
 /** The shared entity of a row. It is a new one only if the row's texts have other numbers than at the last call. */
 export function sharedEntity(row: CachingRow, texts: TextTable | undefined): Entity {
   const { shared, values, kind } = row;
-  let current = shared !== undefined;
-  for (const i of kind.texts) current &&= shared![kind.fields[i]!.name] === (texts?.get(values[i]!) ?? values[i]);
-  return current ? shared! : (row.shared = entity(row, undefined, texts));
+  if (!shared) return (row.shared = entity(row, undefined, texts));
+  let current = true;
+  for (const i of kind.texts) current &&= shared[kind.fields[i]!.name] === (texts?.get(values[i]!) ?? values[i]);
+  return current ? shared : (row.shared = entity(row, undefined, texts));
 }
 
 /** The id of a row, also if a field of the game is named id. */
@@ -95,6 +112,7 @@ export function replaced(list: readonly Entity[], ids: readonly number[], added:
 
 /** The rows that only the first of two lists has, and those that only the second has, by identity. */
 export function difference(before: readonly Entity[], after: readonly Entity[]): [gone: Entity[], came: Entity[]] {
+  if (before.length === 0) return [[], after.slice()];
   const gone: Entity[] = [];
   const came: Entity[] = [];
   if (before === after) return [gone, came];

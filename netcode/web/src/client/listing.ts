@@ -2,6 +2,7 @@
 
 import type { Channel, Row } from './channel.js';
 import { ascending, type Entity, replaced, sharedEntity } from './entity.js';
+import type { Kind } from './kinds.js';
 import { RowTable, tableOf } from './table.js';
 import type { TextTable } from './texts.js';
 
@@ -20,6 +21,7 @@ export class RowSet {
   private differing: Map<string, number[]> | undefined;
 
   constructor(
+    readonly kinds: readonly Kind[],
     channels: Iterable<Readonly<Channel>>,
     /** The numbering of texts on the node that sent the state. */
     readonly texts?: TextTable,
@@ -73,7 +75,7 @@ function compare(before: RowSet, after: RowSet): Map<string, number[]> {
   return byKind;
 }
 
-const EMPTY = new RowSet([]);
+const EMPTY = new RowSet([], []);
 
 /** Lists the rows of one kind. */
 export class Listing {
@@ -91,25 +93,38 @@ export class Listing {
    * same list as at the last call if no row has changed.
    */
   of(state: RowSet): readonly Entity[] {
-    const { texts } = state;
-    const renumbered = texts !== this.state.texts || (this.lackingAt >= 0 && this.lackingAt !== texts?.size);
-    let ids = state.changedSince(this.state, this.kind);
+    const { state: earlier, kind } = this;
+    const { texts } = (this.state = state);
+    if (earlier === EMPTY) return (this.entities = this.all(state));
+    const renumbered = texts !== earlier.texts || (this.lackingAt >= 0 && this.lackingAt !== texts?.size);
+    let ids = state.changedSince(earlier, kind);
     if (renumbered && this.hasTexts) {
-      ids = Array.from(new Set([...ids, ...state.changedSince(EMPTY, this.kind)])).sort(ascending);
+      ids = Array.from(new Set([...ids, ...state.changedSince(EMPTY, kind)])).sort(ascending);
       this.lackingAt = -1;
     }
-    this.state = state;
     if (ids.length === 0) return this.entities;
     const added: Entity[] = [];
-    const add = (row: Row) => {
-      added.push(sharedEntity(row, texts));
-      for (const i of row.kind.texts) {
-        this.hasTexts = true;
-        if (texts && row.values[i] !== 0 && !texts.has(row.values[i]!)) this.lackingAt = texts.size;
-      }
-    };
-    for (const id of ids) state.find(this.kind, id, add);
+    const add = (row: Row) => added.push(this.entityOf(row, texts));
+    for (const id of ids) state.find(kind, id, add);
     return (this.entities = replaced(this.entities, ids, added));
+  }
+
+  /** The first list, which needs no comparison. */
+  private all({ kinds, tables, texts }: RowSet): Entity[] {
+    const number = kinds.findIndex((k) => k.name === this.kind);
+    const lists = tables.map((table) => table.ofKind(number)).filter((rows) => rows.length > 0);
+    const rows = lists.length === 1 ? lists[0]! : lists.flat().sort((a, b) => a.id - b.id); // the sort is stable
+    return rows.map((row) => this.entityOf(row, texts));
+  }
+
+  private entityOf(row: Row, texts: TextTable | undefined): Entity {
+    const columns = row.kind.texts;
+    for (let i = 0; i < columns.length; i++) {
+      const value = row.values[columns[i]!]!;
+      this.hasTexts = true;
+      if (texts && value !== 0 && !texts.has(value)) this.lackingAt = texts.size;
+    }
+    return sharedEntity(row, texts);
   }
 }
 

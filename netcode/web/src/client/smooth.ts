@@ -63,7 +63,7 @@ export class Smoother {
   /** Takes the state that a frame just completed. */
   push(v: View, texts?: TextTable): void {
     if ((this.snaps.at(-1)?.tick ?? 0) >= v.tick) this.snaps = []; // the match began anew
-    this.snaps.push({ tick: v.tick, rows: new RowSet(v.parts, texts) });
+    this.snaps.push({ tick: v.tick, rows: new RowSet(v.kinds, v.parts, texts) });
     if (this.snaps.length > KEEP) this.snaps.shift();
   }
 

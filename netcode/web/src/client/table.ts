@@ -81,8 +81,9 @@ export class RowTable implements Rows {
   /** The rows of the kind with a number, in ascending order of id. */
   ofKind(number: number): Row[] {
     const found: Row[] = [];
-    for (const c of this.chunks) {
-      if (c.kindBits & (1 << number)) for (const row of c.rows) if (row.kind.number === number) found.push(row);
+    for (const { kindBits, rows } of this.chunks) {
+      if (!(kindBits & (1 << number))) continue;
+      for (let i = 0; i < rows.length; i++) if (rows[i]!.kind.number === number) found.push(rows[i]!);
     }
     return found;
   }
@@ -141,7 +142,14 @@ export class RowTable implements Rows {
 /** Rows as a table. Those that a client has decoded are one already. */
 export function tableOf(rows: Rows): RowTable {
   if ((rows as RowTable).chunks) return rows as RowTable; // no instanceof: the prediction module loads apart
-  return new RowTable().after(Array.from(rows).sort((a, b) => a[0] - b[0]), (row) => row);
+  return sortedTable(Array.from(rows.values()).sort((a, b) => a.id - b.id));
+}
+
+/** The table of some rows that ascend by id. */
+export function sortedTable(rows: readonly Row[]): RowTable {
+  const chunks: Chunk[] = [];
+  cut(rows, chunks);
+  return new RowTable(chunks);
 }
 
 /** Whether a row has a displacement. */
@@ -156,7 +164,8 @@ function cut(all: readonly Row[], chunks: Chunk[]): Row[] {
   for (let at = 0; at < all.length; at += size) {
     const rows = all.slice(at, at + size);
     const chunk = { rows, firstId: rows[0]!.id, hash: 0, moving: false, kindBits: 0 };
-    for (const row of rows) {
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
       chunk.hash = (chunk.hash + row.hash) | 0;
       chunk.moving ||= isMoving(row);
       chunk.kindBits |= 1 << row.kind.number;

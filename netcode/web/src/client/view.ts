@@ -173,7 +173,7 @@ export class View {
 
   /** As each, without copying: rows and lists that have not changed are the same objects. Do not modify them. */
   sharedRows(kind: string): readonly Entity[] {
-    this.current ??= new RowSet(this.parts, this.table);
+    this.current ??= new RowSet(this.kinds, this.parts, this.table);
     return this.ids.rename(kind, ensure(this.listings, kind, () => new Listing(kind)).of(this.current));
   }
 

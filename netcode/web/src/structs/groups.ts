@@ -66,7 +66,12 @@ export class Groups {
   readonly children: readonly Groups[];
   /** By part. */
   private readonly lists: (readonly Entity[])[];
+  /** One undefined for each part. */
+  private readonly noRows: readonly undefined[];
   private readonly slots = new Map<number, Slot>();
+  /** The members that fill has made, in ascending order of key. Each moves to a slot when it is first touched. */
+  private filled: (Member | undefined)[] = [];
+  private filledKeys: readonly number[] = NONE;
   /** The keys of the rows whose id is not the server's. The client may forget that id before the row is gone. */
   private readonly confirmedKeys = new Map<Entity, number>();
   private readonly rankPart: number;
@@ -78,24 +83,59 @@ export class Groups {
   ) {
     this.children = container.children.map((child) => new Groups(child, keyMask));
     this.lists = container.parts.map(() => NONE);
+    this.noRows = container.parts.map(() => undefined);
     this.rankPart = container.parts.findIndex((part) => part === container.rankPart);
   }
 
   /** Takes the present rows, also for the children. Returns the groups that have changed. */
   update(source: RowSource): readonly Group[] {
     const { parts } = this.container;
-    for (let part = 0; part < parts.length; part++) this.updatePart(part, source.rows(parts[part]!.kind), source);
-    for (const child of this.children) {
-      for (const { parent } of child.update(source)) if (this.slots.has(parent)) this.touch(parent);
+    let changed: Group[] | undefined;
+    for (let part = 0; part < parts.length; part++) {
+      const list = source.rows(parts[part]!.kind);
+      if (parts.length === 1 && this.lists[0]!.length === 0 && list.length > 0) changed = this.fill(list, source);
+      this.updatePart(part, list, source);
     }
-    if (this.touched.length === 0) return NONE;
-    const changed: Group[] = [];
+    for (const child of this.children) {
+      for (const { parent } of child.update(source)) if (!changed && this.slotOf(parent)) this.touch(parent);
+    }
+    if (!changed && this.touched.length === 0) return NONE;
+    changed ??= [];
     for (const slot of this.touched) this.settle(slot, changed);
     this.touched = [];
     for (const group of changed) {
       applyChanges(group);
       if (group.members.length === 0) this.byParent.delete(group.parent);
     }
+    return changed;
+  }
+
+  /**
+   * The short way from no rows to many, as in a join: each row is a member. Returns the groups, or does nothing and
+   * returns undefined if a key is not the row's alone.
+   */
+  private fill(list: readonly Entity[], source: RowSource): Group[] | undefined {
+    const changed: Group[] = [];
+    const members: Member[] = [];
+    const keys: number[] = [];
+    let group: Group | undefined;
+    for (let i = 0, last = -1; i < list.length; i++) {
+      const row = list[i]!;
+      const { id } = row;
+      const key = (id & this.keyMask) >>> 0;
+      if (key <= last || source.serverId(id) !== id) {
+        this.byParent.clear();
+        return undefined;
+      }
+      keys.push((last = key));
+      const parent = parentOf(row);
+      if (group?.parent !== parent) group = noted(this.groupOf(parent), changed);
+      members.push({ key, at: atOf(row), group, rows: [row], index: 0, entry: undefined, twin: undefined });
+      group.came.push(members[i]!);
+    }
+    this.lists[0] = list;
+    this.filled = members;
+    this.filledKeys = keys;
     return changed;
   }
 
@@ -123,12 +163,24 @@ export class Groups {
     }
   }
 
+  /** The slot of a key; undefined if it has no rows. */
+  private slotOf(key: number): Slot | undefined {
+    let slot = this.slots.get(key);
+    if (slot || this.filled.length === 0) return slot;
+    const at = lowerBound(this.filledKeys, (k) => k < key);
+    const member = this.filled[at];
+    if (member?.key !== key) return undefined;
+    this.filled[at] = undefined;
+    this.slots.set(key, (slot = { key, rows: member.rows.slice(), member, touched: false }));
+    return slot;
+  }
+
   /** Returns the slot of a key, whose rows may then be modified. */
   private touch(key: number): Slot {
-    let slot = this.slots.get(key);
+    let slot = this.slotOf(key);
     if (slot?.touched) return slot;
     if (slot) slot.rows = slot.rows.slice();
-    else this.slots.set(key, (slot = { key, rows: this.lists.map(() => undefined), member: undefined, touched: true }));
+    else this.slots.set(key, (slot = { key, rows: this.noRows.slice(), member: undefined, touched: true }));
     slot.touched = true;
     this.touched.push(slot);
     return slot;
@@ -144,8 +196,8 @@ export class Groups {
     for (let first = 0; all[first]; first += step) {
       const row = all[first]!;
       const rows = all.length === step ? all : [row, ...all.slice(1, step)];
-      const at = ((this.rankPart > 0 && rows[this.rankPart]) || row)['$at'] ?? row['$end'] ?? 0;
-      const parent = row['$in'] ?? ROOT_KEY;
+      const at = atOf(row, this.rankPart > 0 ? rows[this.rankPart] : undefined);
+      const parent = parentOf(row);
       if (first === 0 && old?.at === at && old.group.parent === parent && !old.twin) {
         old.rows = rows;
         slot.member = old;
@@ -167,6 +219,15 @@ export class Groups {
   }
 }
 
+/** The at of a member, from its first row and the one that has its rank. */
+function atOf(row: Entity, ranked = row): number {
+  return ranked['$at'] ?? row['$end'] ?? 0;
+}
+
+function parentOf(row: Entity): number {
+  return row['$in'] ?? ROOT_KEY;
+}
+
 /** Adds a group to a list at its first change. */
 function noted(group: Group, changed: Group[]): Group {
   if (group.gone.length + group.came.length === 0) changed.push(group);
@@ -175,6 +236,13 @@ function noted(group: Group, changed: Group[]): Group {
 
 function applyChanges(group: Group): void {
   const { members, gone, came: added, branch: base } = group;
+  group.branch = undefined;
+  group.gone = [];
+  group.came = [];
+  if (members.length === 0 && !base) {
+    group.members = sorted(added, inOrder);
+    return;
+  }
   const place = (m: Member, from = 0) => lowerBound(members, (x) => inOrder(x, m) < 0, from);
   const indexOf = (m: Member) => (members[m.index] === m ? m.index : (m.index = members.indexOf(m, place(m))));
   const samePlaces = added.length === gone.length && added.every((m, i) => m === gone[i]);
@@ -184,9 +252,6 @@ function applyChanges(group: Group): void {
   const splice = { removed, inserted };
   if (!samePlaces) group.members = spliced(members, splice, added);
   group.edit = base && { base, splice, added: samePlaces ? gone : added, samePlaces };
-  group.branch = undefined;
-  group.gone = [];
-  group.came = [];
 }
 
 /** Sorts a list, unless it is in order already, as most are. */

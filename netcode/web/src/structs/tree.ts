@@ -1,6 +1,6 @@
 // Builds the state of a game of package structs as a tree of plain objects, from the rows that a client has.
 
-import type { Entity } from '../client/entity.js';
+import { type Entity, plainObject } from '../client/entity.js';
 import { isInPlace, type Splice, spliced } from '../client/sorted.js';
 import { type Edit, Groups, type Member, ROOT_KEY } from './groups.js';
 import type { Container, Layout, TextLookup } from './layout.js';
@@ -91,7 +91,7 @@ export class TreeBuilder {
   private whole(groups: Groups, members: readonly Member[], earlier: Branch | undefined): Branch {
     const { container } = groups;
     const candidates = earlier?.entries ?? NONE;
-    const find = finder(() => candidates);
+    const find = candidates.length > 0 ? finder(() => candidates) : () => undefined;
     const entries = members.map((m, i) => this.entry(groups, m, candidates[i], find));
     return { container, entries, value: collectLike(earlier, container, entries) };
   }
@@ -136,13 +136,16 @@ export class TreeBuilder {
   }
 
   private element(c: Container, rows: readonly (Entity | undefined)[], children: readonly Branch[]): unknown {
-    let value: unknown = {};
+    const { text } = this.source;
+    let value: unknown = plainObject(c);
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i];
       if (!row) continue;
-      for (const { path, decode } of c.parts[i]!.columns) value = assign(value, path, decode(row, this.source.text));
+      const { columns } = c.parts[i]!;
+      for (let n = 0; n < columns.length; n++) value = assign(value, columns[n]!.path, columns[n]!.decode(row, text));
     }
-    for (const child of children) {
+    for (let n = 0; n < children.length; n++) {
+      const child = children[n]!;
       if (child.value !== undefined) value = assign(value, child.container.path, child.value);
     }
     return value;

@@ -56,7 +56,7 @@ func (g *group) helpCandidate() {
 		return
 	}
 	at, _ := g.source.Progress(h.id)
-	if at.Phase == replica.Streaming && h.trend.stuck(g.now(), at.Lag, 1) && at.Lag > replayLimit {
+	if at.Phase == replica.Streaming && h.trend.stuck(g.now(), at.Lag, 1) && at.Lag > closeLag {
 		h.skipped = true
 		g.source.SkipAhead(h.id)
 	}

@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"errors"
 	"os"
 	"syscall"
 	"time"
@@ -16,6 +17,9 @@ type timerfd struct {
 }
 
 const clockMonotonic = 1
+
+// pollGrace is after how long a timer of the runtime ends a wait. A busy process polls its files only every 10 ms.
+const pollGrace = 5 * time.Millisecond
 
 // itimerspec is the kernel's: an interval, which stays zero, and the time until it expires.
 type itimerspec struct{ interval, value syscall.Timespec }
@@ -44,8 +48,15 @@ func expired(fd uintptr) bool {
 func (t *timerfd) ring(in time.Duration) {
 	t.spec.value = syscall.NsecToTimespec(int64(in))
 	_, _, _ = syscall.RawSyscall6(syscall.SYS_TIMERFD_SETTIME, t.fd, 0, uintptr(unsafe.Pointer(&t.spec)), 0, 0, 0) // fails for a bad argument only
+	_ = t.file.SetReadDeadline(time.Now().Add(in + pollGrace))                                                     // fails only after close
 }
 
-func (t *timerfd) wait() error { return t.conn.Read(expired) }
+func (t *timerfd) wait() error {
+	err := t.conn.Read(expired)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return t.file.SetReadDeadline(time.Time{})
+	}
+	return err
+}
 
 func (t *timerfd) close() error { return t.file.Close() }

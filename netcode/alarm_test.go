@@ -3,6 +3,7 @@ package netcode
 import (
 	"os"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -49,12 +50,12 @@ func TestAlarmRings(t *testing.T) {
 		}), 1, 40).Draw(r, "orders")
 		synctest.Test(t, func(*testing.T) {
 			b := &virtualBell{timer: time.NewTimer(time.Hour), gone: make(chan struct{}), begin: time.Now()}
-			a := newAlarm(b)
+			a := newAlarmShard(b)
 			var all sync.WaitGroup
 			for _, o := range orders {
 				time.Sleep(o.pause)
 				wake, at := make(chan struct{}, 1), time.Now().Add(o.in)
-				a.At(at, wake)
+				a.at(at, wake)
 				all.Go(func() {
 					<-wake
 					if late := time.Since(at); late < 0 || late > alarmSlack {
@@ -63,13 +64,13 @@ func TestAlarmRings(t *testing.T) {
 				})
 			}
 			all.Wait()
-			if err := a.Close(); err != nil {
+			if err := a.close(); err != nil {
 				r.Fatal(err)
 			}
 			if len(b.rang) > len(orders) {
 				r.Errorf("rang %d times for %d", len(b.rang), len(orders))
 			}
-			if a.At(time.Now(), nil) {
+			if a.at(time.Now(), nil) {
 				r.Error("a closed alarm takes orders")
 			}
 		})
@@ -80,15 +81,15 @@ func TestAlarmRings(t *testing.T) {
 func TestAlarmRingsOnceForNeighbours(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &virtualBell{timer: time.NewTimer(time.Hour), gone: make(chan struct{}), begin: time.Now()}
-		a := newAlarm(b)
+		a := newAlarmShard(b)
 		wake := make(chan struct{}, 6)
 		for _, in := range []int{2000, 1040, 1000, 1020, 2030, 1060} { // in us
-			a.At(b.begin.Add(time.Duration(in)*time.Microsecond), wake)
+			a.at(b.begin.Add(time.Duration(in)*time.Microsecond), wake)
 		}
 		for range cap(wake) {
 			<-wake
 		}
-		_ = a.Close()
+		_ = a.close()
 		want := []time.Duration{1040 * time.Microsecond, 1060 * time.Microsecond, 2030 * time.Microsecond}
 		if !slices.Equal(b.rang, want) {
 			t.Errorf("rang at %v, want %v", b.rang, want)
@@ -99,14 +100,14 @@ func TestAlarmRingsOnceForNeighbours(t *testing.T) {
 // What is more than an alarm keeps is left to the runtime's timers.
 func TestAlarmIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := newAlarm(&virtualBell{timer: time.NewTimer(time.Hour), gone: make(chan struct{}), begin: time.Now()})
+		a := newAlarmShard(&virtualBell{timer: time.NewTimer(time.Hour), gone: make(chan struct{}), begin: time.Now()})
 		for i := range maxAlarms + 10 {
-			a.At(time.Now().Add(time.Duration(i+1)*time.Second), make(chan struct{}, 1))
+			a.at(time.Now().Add(time.Duration(i%phases+1)*time.Second), nil)
 		}
-		if len(a.due) != maxAlarms || a.At(time.Now(), nil) {
-			t.Errorf("%d moments", len(a.due))
+		if a.waiters != maxAlarms || len(a.due) != phases || a.at(time.Now(), nil) {
+			t.Errorf("%d wait at %d moments", a.waiters, len(a.due))
 		}
-		_ = a.Close()
+		_ = a.close()
 	})
 }
 
@@ -145,8 +146,8 @@ func (h *countingHold) Release(time.Duration) { h.released.Add(1) }
 func TestAlarmAcquiresHoldsFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &virtualBell{timer: time.NewTimer(time.Hour), gone: make(chan struct{}), begin: time.Now()}
-		a := newAlarm(b)
-		defer a.Close()
+		a := newAlarmShard(b)
+		defer a.close()
 		var hold countingHold
 		wake := make(chan struct{}, 8)
 		for range 3 {
@@ -158,6 +159,44 @@ func TestAlarmAcquiresHoldsFirst(t *testing.T) {
 		<-wake
 		if n := hold.acquired.Load(); n != 3 {
 			t.Errorf("%d holds were acquired when the first match woke, want 3", n)
+		}
+	})
+}
+
+// Matches share one shard while they are few, and then spread over all. They go on ticking when the alarm is closed.
+func TestAlarmShards(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var a Alarm
+		for range 3 {
+			bell := &virtualBell{timer: time.NewTimer(time.Hour), gone: make(chan struct{}), begin: time.Now()}
+			a.shards = append(a.shards, newAlarmShard(bell))
+		}
+		e := startEdge(t, func(c *Config) { c.Alarm = &a })
+		defer e.stop()
+		grow := func(to int) (waiters []int) {
+			for i := len(e.srv.Matches()); i < to; i++ {
+				e.match(strconv.Itoa(i), nil)
+			}
+			synctest.Wait()
+			for _, s := range a.shards {
+				s.mu.Lock()
+				waiters = append(waiters, s.waiters)
+				s.mu.Unlock()
+			}
+			return waiters
+		}
+		if got := grow(shardMatches); got[0] != shardMatches {
+			t.Errorf("few matches wait at %v", got)
+		}
+		if got := grow(5 * shardMatches); slices.Min(got) < shardMatches {
+			t.Errorf("many matches wait at %v", got)
+		}
+		_ = a.Close()
+		time.Sleep(time.Second)
+		for _, m := range e.srv.Matches() {
+			if m.Tick() < 29 {
+				t.Fatalf("match %s is at tick %d", m.ID(), m.Tick())
+			}
 		}
 	})
 }

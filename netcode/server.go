@@ -17,7 +17,7 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/cohort"
 	"github.com/overtime-server/overtime/netcode/delta"
-	"github.com/overtime-server/overtime/netcode/internal/cpuquota"
+	"github.com/overtime-server/overtime/netcode/internal/machine"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -83,7 +83,10 @@ func New(cfg Config) (*Server, error) {
 	s.compressing = make(chan struct{}, runtime.GOMAXPROCS(0))
 	s.lateEntries.limit, s.lateEntries.size = entryLimit, maxPendingRoutes
 	s.lateResumes.limit, s.lateResumes.size = entryLimit, maxPendingRoutes
-	s.governor.SetQuota(cpuquota.Cores())
+	s.governor.SetQuota(machine.Own().Quota)
+	if cfg.Alarm != nil { // so the server runs on Linux, and not in a test's virtual time
+		s.governor.SetMeter(machine.NewMeter())
+	}
 	s.farewells.dropped = &s.stats.FarewellsDropped
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.upgrader = gws.NewUpgrader(&handler{}, UpgradeOption(&s.cfg.Conn))
@@ -172,9 +175,10 @@ func (s *Server) hostLocked(cfg *loop.Config, t timing, start func(*Match) (*loo
 	m := newMatch(s, tables, delta.KindsToWire(kinds))
 	m.timing, cfg.Governor = t, &s.governor
 	if s.cfg.Alarm != nil {
-		cfg.Alarm = s.cfg.Alarm.At
+		alarm := s.cfg.Alarm.shard(len(s.matches))
+		cfg.Alarm = alarm.at
 		if s.cfg.NewHold != nil && cfg.Replica != nil {
-			cfg.Alarm = (&holder{alarm: s.cfg.Alarm, hold: s.cfg.NewHold(), match: m}).at
+			cfg.Alarm = (&holder{alarm: alarm, hold: s.cfg.NewHold(), match: m}).at
 		}
 	}
 	if m.Match, err = start(m); err != nil {

@@ -87,7 +87,7 @@ var rules = map[string]rule{
 
 	"netcode/internal/fanout":    {own: []string{"game", "game/loop", "netcode/cohort", "netcode/delta", "netcode/internal/interest", "netcode/internal/pace", "schema"}, not: remote},
 	"netcode/internal/interest":  {own: []string{"game"}, not: impure},
-	"netcode/internal/cpuquota":  {},
+	"netcode/internal/machine":   {},
 	"netcode/internal/fixedcode": {not: impure},
 	"netcode/internal/inflate":   {own: []string{"netcode/internal/fixedcode"}, modules: []string{deflate}, not: append([]string{"time"}, remote...)},
 	"netcode/internal/static":    {modules: []string{deflate}},
@@ -96,7 +96,7 @@ var rules = map[string]rule{
 
 	"netcode": {
 		own: []string{"game", "game/journal", "game/loop", "netcode/cohort", "netcode/delta", "netcode/internal/fanout", "netcode/internal/inflate",
-			"netcode/internal/cpuquota", "netcode/internal/pace", "netcode/internal/socket", "netcode/token", "schema", "schema/wire"},
+			"netcode/internal/machine", "netcode/internal/pace", "netcode/internal/socket", "netcode/token", "schema", "schema/wire"},
 		modules: []string{gws, flatbuffers},
 	},
 

@@ -59,7 +59,7 @@ func (p *planner) command(s *seatOf, number uint32, data []byte) {
 	q := &s.waiting
 	switch received := s.command + uint32(len(q.data)); {
 	case number <= received:
-		p.stats.Duplicate.Add(1)
+		p.tally.duplicate++
 	case number != received+1, q.full:
 		p.outOfBounds(s)
 	case len(q.data) == 0 && p.reserve(s, data):
@@ -105,7 +105,7 @@ func (p *planner) takeOldest(s *seatOf) {
 
 func (p *planner) take(s *seatOf, data []byte) {
 	s.command++
-	p.stats.Commands.Add(1)
+	p.tally.commands++
 	p.event(journal.Event{Kind: game.EventCommand, Player: s.number, Number: s.command, Data: data})
 }
 

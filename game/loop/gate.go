@@ -100,6 +100,7 @@ const (
 type gate struct {
 	sink  Sink
 	stats *Stats
+	waits *durations   // for Stats.Gate
 	held  atomic.Int32 // answers that wait; written by the match's goroutine
 
 	mu       sync.Mutex // guards the following
@@ -202,7 +203,7 @@ func (g *gate) flush() {
 func (g *gate) send(f *Frame, since time.Time) {
 	g.until(f.Tick)
 	g.left++
-	g.stats.Gate.add(time.Since(since))
+	g.waits.add(time.Since(since))
 	g.sink.Frame(f)
 }
 

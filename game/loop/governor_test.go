@@ -1,8 +1,12 @@
 package loop
 
 import (
+	"fmt"
 	"math"
+	"runtime"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,43 +22,80 @@ type modelMatch struct {
 	took     time.Duration // as in load
 	ticks    int
 
-	queued      bool          // it has a core, or waits for one
+	state       modelState
 	batch       int           // ticks that it has yet to finish
-	skip        int64         // ticks to leave out afterwards
+	kept        int64         // ticks to put back afterwards
+	woken, turn time.Duration // when that batch was due, and when it began
 	began, left time.Duration // of the tick in progress
 	slice       time.Duration // since it got the core
 }
 
-// modelCore is a process that runs matches in turn, and preempts them after 10 ms as Go does.
+type modelState int
+
+const (
+	modelSleeps modelState = iota
+	modelWoken
+	modelQueued // behind the head of its tickQueue
+	modelHeads
+	modelTicks
+)
+
+// modelCore is a process that runs goroutines in turn, and preempts them after 10 ms as Go does. It is its own
+// CPUMeter.
 type modelCore struct {
 	governor Governor
 	start    time.Time
 	matches  []*modelMatch
-	queue    []*modelMatch // the first ones have the cores
+	running  []*modelMatch // by core; nil: it is idle
+	runnable []*modelMatch // nil stands for the reader of a link
 
-	stalled func(now time.Duration) bool // optional
-	quota   time.Duration                // CPU time in each 100 ms; 0: unlimited
-	used    time.Duration
+	stalled func(now time.Duration) bool             // optional
+	vary    func(now time.Duration) (factor float64) // of the cost of a tick; optional
+	quota   time.Duration                            // CPU time in each 100 ms; 0: unlimited
+	hidden  bool                                     // the meter knows neither of stalls nor of the quota
+	hogged  bool                                     // another program takes all CPU time that is left
+	used    time.Duration                            // of the quota
 
-	polls, overloaded int // in the last run
+	now, measured  time.Duration
+	busy, idle     time.Duration // since measured
+	message, spent time.Duration // when the link's reader became runnable, 0 if it is not; CPU time in the last run
+
+	polls, overloaded, short int           // in the last run
+	linkWait                 time.Duration // the longest one
 }
 
 const modelStep = 50 * time.Microsecond
 
 func newModel(cores int) *modelCore {
-	return &modelCore{start: time.Now(), governor: Governor{cores: cores}}
+	c := &modelCore{start: time.Now(), governor: Governor{cores: cores}, running: make([]*modelMatch, cores)}
+	c.governor.SetMeter(c)
+	return c
+}
+
+func (c *modelCore) Measure() (used, available float64) {
+	length := float64(c.now - c.measured)
+	used, available = float64(c.busy)/length, float64(c.busy+c.idle)/length
+	if c.quota > 0 {
+		available = min(available, c.quota.Seconds()/0.1)
+	}
+	if c.hidden {
+		available = math.Inf(1)
+	}
+	c.measured, c.busy, c.idle = c.now, 0, 0
+	return used, available
 }
 
 // limit sets what takes CPU time away.
 func (c *modelCore) limit(stalled func(time.Duration) bool, quota time.Duration) {
 	c.stalled, c.quota = stalled, quota
-	c.governor.SetQuota(quota.Seconds() / 0.1)
 }
 
 func (c *modelCore) add(count int, cost time.Duration) {
 	for i := range count {
 		due := time.Since(c.start) + time.Duration(i)*time.Second/30/time.Duration(count)
-		c.matches = append(c.matches, &modelMatch{cost: cost, sched: schedule{hz: 30, base: due}})
+		m := &modelMatch{cost: cost, sched: schedule{hz: 30, base: due}}
+		m.throttle.queue, m.throttle.turn.head = c.governor.join(), make(chan struct{}, 1)
+		c.matches = append(c.matches, m)
 	}
 }
 
@@ -64,64 +105,145 @@ func (c *modelCore) setCost(cost time.Duration) {
 	}
 }
 
-// run plays for some time, and returns the mean wait of a tick.
-func (c *modelCore) run(length time.Duration) time.Duration {
-	var waited, samples time.Duration
-	c.polls, c.overloaded = 0, 0
+// run plays for some time.
+func (c *modelCore) run(length time.Duration) {
+	c.polls, c.overloaded, c.short, c.linkWait, c.spent = 0, 0, 0, 0, 0
 	for _, m := range c.matches {
 		m.ticks = 0
 	}
-	for now, end := time.Since(c.start), time.Since(c.start)+length; now < end; now += modelStep {
-		if now%(100*time.Millisecond) == 0 {
-			time.Sleep(now - time.Since(c.start))
-			if c.used, c.polls = 0, c.polls+1; c.governor.Overloaded() {
-				c.overloaded++
-			}
+	end := time.Since(c.start) + length
+	for c.now = time.Since(c.start); c.now < end; c.now += modelStep {
+		if c.now%(100*time.Millisecond) == 0 {
+			c.poll()
 		}
-		if c.stalled != nil && c.stalled(now) || c.quota > 0 && c.used >= c.quota {
+		if c.stalled != nil && c.stalled(c.now) {
 			continue
 		}
-		for _, m := range c.matches {
-			if now%(5*modelStep) == 0 && !m.queued && m.sched.at(m.sched.next) <= now {
-				m.queued, c.queue = true, append(c.queue, m)
-			}
+		if c.now%(5*modelStep) == 0 {
+			c.wake()
 		}
-		for i := min(c.governor.cores, len(c.queue)) - 1; i >= 0; i-- {
-			m := c.queue[i]
-			if m.batch == 0 {
-				s := m.throttle.sample(now, &m.sched, 2)
-				p := c.governor.stretch(c.start.Add(now), s)
-				m.batch, _, m.skip = m.throttle.take(now, &m.sched, p, m.took > time.Second/30)
-				m.began, m.left, waited, samples = now, m.cost, waited+s.wait, samples+1
-			}
-			if c.used += modelStep; m.work(now + modelStep) {
+		for core := range c.running {
+			if c.quota > 0 && c.used >= c.quota || !c.work(core) {
+				if !c.hogged {
+					c.idle += modelStep
+				}
 				continue
 			}
-			if c.queue, m.slice = slices.Delete(c.queue, i, i+1), 0; m.queued {
-				c.queue = append(c.queue, m)
-			}
+			c.used, c.busy, c.spent = c.used+modelStep, c.busy+modelStep, c.spent+modelStep
 		}
 	}
 	time.Sleep(100 * time.Millisecond)
-	return waited / samples
 }
 
-// work uses a core until end, and reports whether the match keeps it.
-func (m *modelMatch) work(end time.Duration) bool {
-	m.slice += modelStep
-	if m.left -= modelStep; m.left <= 0 {
-		m.throttle.stepped(end-m.began, end)
-		m.took += (min(end-m.began, 2*time.Second/30) - m.took) / 8
-		m.began, m.left, m.ticks = end, m.cost, m.ticks+1
-		if m.batch--; m.batch > 0 && m.throttle.busy >= governorWindow {
-			m.batch, m.skip = 0, -int64(m.batch)
-		}
-		if m.batch == 0 {
-			m.sched.next += m.skip
-			m.queued = m.sched.at(m.sched.next) <= end
+func (c *modelCore) poll() {
+	time.Sleep(c.now - time.Since(c.start))
+	if c.used, c.polls = 0, c.polls+1; c.governor.Overloaded() {
+		c.overloaded++
+	}
+	if c.governor.short.Load() {
+		c.short++
+	}
+}
+
+// wake makes the matches runnable that are due, and the link's reader.
+func (c *modelCore) wake() {
+	for _, m := range c.matches {
+		if m.state == modelSleeps && m.sched.at(m.sched.next) <= c.now {
+			m.state, c.runnable = modelWoken, append(c.runnable, m)
 		}
 	}
-	return m.queued && m.slice < 10*time.Millisecond
+	if c.message == 0 {
+		c.message, c.runnable = c.now+1, append(c.runnable, nil)
+	}
+}
+
+// work uses a core for one step, and reports false if it is idle.
+func (c *modelCore) work(core int) bool {
+	for c.running[core] == nil || c.running[core].state != modelTicks {
+		if m := c.running[core]; m != nil {
+			c.running[core] = c.prepare(m)
+			continue
+		}
+		if len(c.runnable) == 0 {
+			return false
+		}
+		if c.running[core], c.runnable = c.runnable[0], c.runnable[1:]; c.running[core] == nil {
+			c.linkWait, c.message = max(c.linkWait, c.now-c.message), 0
+		} else {
+			c.running[core].slice = 0
+		}
+	}
+	m := c.running[core]
+	if m.left -= modelStep; m.left <= 0 {
+		c.endTick(m, c.now+modelStep)
+	}
+	if m.slice += modelStep; m.state == modelSleeps {
+		c.running[core] = nil
+	} else if m.state == modelTicks && m.slice >= 10*time.Millisecond {
+		c.running[core], c.runnable = nil, append(c.runnable, m)
+	}
+	return true
+}
+
+// prepare takes a match one step towards its ticks. It returns nil if the match gives its core up.
+func (c *modelCore) prepare(m *modelMatch) *modelMatch {
+	t, now := &m.throttle, c.start.Add(c.now)
+	if m.state == modelWoken {
+		m.woken = c.now
+	}
+	switch {
+	case m.state == modelWoken && t.mustQueue(now, c.now-m.sched.at(m.sched.next), 2):
+		if t.queue.enter(&t.turn, now); len(t.turn.head) == 0 {
+			m.state = modelQueued
+			return nil
+		}
+		m.state = modelHeads
+		return m
+	case m.state == modelHeads && len(t.turn.head) > 0:
+		if <-t.turn.head; t.queue.mustYield(now) {
+			c.runnable = append(c.runnable, m)
+			return nil
+		}
+		return m
+	case m.state == modelHeads:
+		t.queue.advance()
+		for _, next := range c.matches {
+			if next.state == modelQueued && len(next.throttle.turn.head) > 0 {
+				next.state, c.runnable = modelHeads, slices.Insert(c.runnable, 0, next) // Go runs it next
+			}
+		}
+	}
+	slow, late := m.took > time.Second/30, c.now >= m.sched.at(m.sched.next+1)
+	var dropped int64
+	m.batch, dropped, m.kept = t.take(m.woken, &m.sched, c.governor.short.Load(), slow)
+	t.count(&c.governor, c.start, c.now, late || slow, dropped > 0, 2)
+	m.state, m.turn = modelTicks, c.now
+	c.beginTick(m, c.now)
+	return m
+}
+
+func (c *modelCore) beginTick(m *modelMatch, now time.Duration) {
+	if m.began, m.left = now, m.cost; c.vary != nil {
+		m.left = time.Duration(float64(m.cost) * c.vary(now))
+	}
+}
+
+func (c *modelCore) endTick(m *modelMatch, end time.Duration) {
+	m.throttle.stepped(end-m.began, end)
+	m.took += (min(end-m.began, 2*time.Second/30) - m.took) / 8
+	if m.ticks, m.batch = m.ticks+1, m.batch-1; m.batch > 0 && end-m.turn < behindAfter {
+		c.beginTick(m, end)
+		return
+	}
+	m.sched.next -= int64(m.batch) + m.kept
+	if m.state = modelSleeps; m.sched.at(m.sched.next) <= end {
+		m.state = modelWoken
+	}
+}
+
+// share returns how much of so many cores the last run has used.
+func (c *modelCore) share(cores float64) float64 {
+	return c.spent.Seconds() / float64(c.polls) * 10 / cores
 }
 
 // hz returns the mean tick rate in the last run.
@@ -193,19 +315,21 @@ func TestGovernorIgnoresStalls(t *testing.T) {
 		"drops, many":        {2, 16, 2 * ms, 0, every(1000, 250), 26},
 		"many nearly fill":   {1, 28, ms, 0, every(3000, 150), 29},
 	} {
-		subtest(t, name, func(t *testing.T) {
-			c := newModel(x.cores)
-			c.limit(x.stalled, x.quota)
-			c.add(x.matches, x.cost)
-			if c.run(12 * time.Second); c.hz() < x.hz || c.overloaded > 0 || !c.governor.slowed.IsZero() {
-				t.Errorf("%.1f Hz, overloaded in %d polls, slowed down: %v",
-					c.hz(), c.overloaded, !c.governor.slowed.IsZero())
-			}
-		})
+		for _, hogged := range []bool{false, true} {
+			subtest(t, fmt.Sprint(name, ", busy neighbour: ", hogged), func(t *testing.T) {
+				c := newModel(x.cores)
+				c.limit(x.stalled, x.quota)
+				c.add(x.matches, x.cost)
+				c.hogged = hogged && x.cost < time.Second/30 // else it is slow, and no core is idle
+				if c.run(12 * time.Second); c.hz() < x.hz || c.overloaded > 0 {
+					t.Errorf("%.1f Hz, overloaded in %d polls", c.hz(), c.overloaded)
+				}
+			})
+		}
 	}
 }
 
-// Whatever limits the CPU, an overload shows without a break, leaves most of that CPU in use, and ends with the load.
+// Whatever limits the CPU, an overload shows without a break, leaves no CPU idle, and ends with the load.
 func TestGovernorShowsOverload(t *testing.T) {
 	const ms = time.Millisecond
 	for name, x := range map[string]struct {
@@ -246,15 +370,15 @@ func TestGovernorShowsOverload(t *testing.T) {
 			c.limit(x.stalled, x.quota)
 			c.add(x.matches, x.cost)
 			c.run(5 * time.Second)
-			wait := c.run(15 * time.Second)
+			c.run(15 * time.Second)
 			used := c.hz() * float64(x.matches) * x.cost.Seconds() / x.gets
-			t.Logf("%.1f Hz, %.2f of the CPU, ticks wait %v", c.hz(), used, wait)
-			if c.overloaded < c.polls || used < 0.6 || x.stalled == nil && used < 0.8 {
+			t.Logf("%.1f Hz, %.2f of the CPU, the link waits %v", c.hz(), used, c.linkWait)
+			if c.overloaded < c.polls || used < 0.9 || x.stalled == nil && used < 0.98 {
 				t.Errorf("overloaded in %d of %d polls, %.2f of the CPU is used", c.overloaded, c.polls, used)
 			}
 			c.setCost(time.Duration(x.gets / 4 * float64(time.Second) / 30 / float64(x.matches)))
 			c.run(8 * time.Second)
-			if c.run(3 * time.Second); c.hz() < 28 || c.overloaded > 0 || c.governor.allowance > 0 {
+			if c.run(3 * time.Second); c.hz() < 28 || c.overloaded > 0 || c.short > 0 {
 				t.Errorf("afterwards: %.1f Hz, overloaded in %d polls", c.hz(), c.overloaded)
 			}
 		})
@@ -285,7 +409,7 @@ func TestGovernorRecoversFromBurst(t *testing.T) {
 				if c.run(time.Second); c.hz() < 29 {
 					t.Errorf("%.1f Hz from 1 s to 2 s after the burst", c.hz())
 				}
-				if burst < overloadAfter && c.overloaded > 0 {
+				if burst < time.Second && c.overloaded > 0 {
 					t.Errorf("overloaded in %d polls", c.overloaded)
 				}
 			})
@@ -293,42 +417,92 @@ func TestGovernorRecoversFromBurst(t *testing.T) {
 	}
 }
 
-// If the wait is as long at the greatest slowdown as it was before, the slowdown is undone.
-func TestGovernorUndoesFutileSlowdown(t *testing.T) {
+// A limit that the meter does not know of, as on a system that tells no idle time, shows in the queues.
+func TestGovernorShowsHiddenLimits(t *testing.T) {
+	for name, limit := range map[string]func(*modelCore){
+		"quota":      func(c *modelCore) { c.limit(nil, 50*time.Millisecond) },
+		"neighbours": func(c *modelCore) { c.limit(every(9, 6), 0) },
+		"no meter":   func(c *modelCore) { c.limit(every(9, 6), 0); c.governor.SetMeter(nil) },
+	} {
+		subtest(t, name, func(t *testing.T) {
+			c := newModel(2)
+			limit(c)
+			c.hidden = true
+			c.add(30, time.Millisecond)
+			c.run(5 * time.Second)
+			if c.run(10 * time.Second); c.overloaded < c.polls {
+				t.Errorf("overloaded in %d of %d polls", c.overloaded, c.polls)
+			}
+		})
+	}
+}
+
+// A quota that is lowered and raised again is followed.
+func TestGovernorFollowsQuota(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		var g Governor
-		var p pace
-		greatest := 0.0
-		for range 600 {
-			time.Sleep(10 * time.Millisecond)
-			const wait = 40 * time.Millisecond
-			p = g.stretch(time.Now(), tickSample{wait: wait, late: wait, demand: 0.01, players: 2})
-			greatest = max(greatest, p.intervals)
-		}
-		if greatest < 4 || p.intervals != 1 || !g.Overloaded() {
-			t.Errorf("intervals: at most %.1f, now %.1f; overloaded: %v", greatest, p.intervals, g.Overloaded())
+		c := newModel(2)
+		c.add(1, 20*time.Millisecond)
+		for _, quota := range []time.Duration{100, 30, 150, 40} {
+			c.quota = quota * time.Millisecond
+			c.run(5 * time.Second)
+			if c.run(3 * time.Second); c.overloaded != c.polls && quota < 60 || c.overloaded > 0 && quota > 60 {
+				t.Errorf("%d ms of 100: overloaded in %d of %d polls", quota, c.overloaded, c.polls)
+			}
 		}
 	})
 }
 
-// At twice and four times its capacity a core stays busy, its ticks wait little, and it recovers when the load drops.
+// However the cost of a tick changes, matches lose only the ticks for which there is no CPU time, links are served, and
+// the node is overloaded only if the load lasts.
+func TestGovernorWithChangingCost(t *testing.T) {
+	const second = time.Second
+	var random game.Rand
+	noise := func(time.Duration) float64 { return float64(1+random.Uint64()%199) / 100 }
+	square := func(period time.Duration, low, high float64) func(time.Duration) float64 {
+		return func(now time.Duration) float64 { return low + (high-low)*float64(2*(now%period)/period) }
+	}
+	wave := func(now time.Duration) float64 { return 1 + 0.9*math.Sin(now.Seconds()) }
+	for name, x := range map[string]struct {
+		load       float64 // share of the cores at a factor of 1
+		vary       func(time.Duration) float64
+		hz         float64 // with the ticks that fit, if none is ever made up for
+		overloaded [2]int  // least and most of 240 polls
+	}{
+		"noise with room": {0.8, noise, 29.9, [2]int{0, 0}},
+		"noise":           {2, noise, 14.7, [2]int{215, 240}},
+		"fast square":     {1, square(second/2, 0.2, 1.5), 24.9, [2]int{0, 0}},
+		"square":          {1, square(2*second, 0.25, 2), 22.4, [2]int{0, 0}},
+		"slow square":     {1, square(12*second, 0.25, 2), 22.4, [2]int{80, 130}},
+		"always too much": {1, square(2*second, 1.5, 6), 12.2, [2]int{210, 240}},
+		"wave":            {1, wave, 24.5, [2]int{60, 180}},
+	} {
+		for _, cores := range []int{1, 4} {
+			subtest(t, fmt.Sprint(name, ", cores: ", cores), func(t *testing.T) {
+				c := newModel(cores)
+				c.add(20*cores, time.Duration(x.load*float64(second)/30/20))
+				c.vary = x.vary
+				c.run(24 * second)
+				if c.hz() < x.hz || c.linkWait > 100*time.Millisecond ||
+					c.overloaded < x.overloaded[0] || c.overloaded > x.overloaded[1] {
+					t.Errorf("%.1f Hz, the link waits %v, overloaded in %d polls", c.hz(), c.linkWait, c.overloaded)
+				}
+			})
+		}
+	}
+}
+
+// At twice and four times its capacity a core stays busy, its links wait little, and it recovers when the load drops.
 func TestGovernorUnderOverload(t *testing.T) {
 	for _, count := range []int{66, 132} {
 		bubble(t, func(t *testing.T) {
 			c := newModel(1)
 			c.add(count, time.Millisecond)
-			c.run(3 * time.Second)
-			wait := c.run(10 * time.Second)
-			busy := 0.0
-			for _, m := range c.matches {
-				busy += float64(m.ticks) * m.cost.Seconds() / 10
+			if c.run(13 * time.Second); c.linkWait > 20*time.Millisecond || c.share(1) < 0.99 || !c.governor.Overloaded() {
+				t.Errorf("%d matches: the link waits %v, the core is %.2f busy, overloaded: %v",
+					count, c.linkWait, c.share(1), c.governor.Overloaded())
 			}
-			if wait > 20*time.Millisecond || busy < 2.0/3 || !c.governor.Overloaded() {
-				t.Errorf("%d matches: ticks wait %v, the core is %.2f busy, overloaded: %v",
-					count, wait, busy, c.governor.Overloaded())
-			}
-			c.matches = c.matches[:20]
-			c.run(6 * time.Second)
+			c.setCost(20 * time.Millisecond / time.Duration(count))
+			c.run(4 * time.Second)
 			if c.run(time.Second); c.matches[0].ticks < 29 || c.governor.Overloaded() {
 				t.Errorf("%d matches, afterwards: %d Hz, overloaded: %v",
 					count, c.matches[0].ticks, c.governor.Overloaded())
@@ -406,51 +580,132 @@ func TestGovernorRecoversWithoutMatches(t *testing.T) {
 	})
 }
 
-// Matches that wait for their standbys leave the cores calm, but the overload is not over. It ends with the slowdown.
-func TestGovernorCountsWaitingForStandbys(t *testing.T) {
+// fixedMeter is a CPUMeter of one core, of which so much is used.
+type fixedMeter float64
+
+func (m fixedMeter) Measure() (used, available float64) { return float64(m), 1 }
+
+// startSleepers starts matches whose ticks block for some time.
+func startSleepers(t *testing.T, g *Governor, count int, took time.Duration) (all []*Match) {
+	for range count {
+		m, _ := startTest(t, func(cfg *Config) {
+			cfg.Game = counterDef(func(*counter, *game.Tick) { time.Sleep(took) })
+			cfg.Governor, cfg.Game.Unattended = g, true
+		})
+		all = append(all, m)
+	}
+	return all
+}
+
+// Ticks that are late, but leave the cores idle, wait neither for each other nor for the governor.
+func TestGovernorSlowsNothingWhileIdle(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		var g Governor
-		play := func(length time.Duration, s tickSample) (p pace) {
-			for range length / (10 * time.Millisecond) {
-				time.Sleep(10 * time.Millisecond)
-				s.demand, s.players = 0.01, 2
-				p = g.stretch(time.Now(), s)
+		g := &Governor{cores: 1, meter: fixedMeter(0.1)}
+		slow, quick := startSleepers(t, g, 20, 50*time.Millisecond), startSleepers(t, g, 20, 20*time.Millisecond)
+		time.Sleep(10 * time.Second)
+		for i := range slow {
+			if slow[i].Tick() < 199 || quick[i].Tick() < 299 || g.Overloaded() || g.short.Load() {
+				t.Fatalf("%d slow and %d quick ticks, overloaded: %v", slow[i].Tick(), quick[i].Tick(), g.Overloaded())
 			}
-			return p
-		}
-		play(500*time.Millisecond, tickSample{wait: 40 * time.Millisecond, late: 40 * time.Millisecond})
-		if play(1500*time.Millisecond, tickSample{awaited: true}); !g.Overloaded() {
-			t.Error("not overloaded")
-		}
-		if p := play(4*time.Second, tickSample{awaited: true}); p.limited {
-			t.Error("slow standbys keep the governor active")
 		}
 	})
 }
 
-// limitedGovernor returns a governor that keeps an allowance for an hour.
-func limitedGovernor(allowance float64) *Governor {
-	return &Governor{start: time.Now().Add(time.Hour), allowance: allowance}
+// Matches count only while they tick.
+func TestGovernorForgetsMatches(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		g := &Governor{cores: 1, meter: fixedMeter(1)}
+		all := startSleepers(t, g, 2, 50*time.Millisecond)
+		if time.Sleep(4 * time.Second); !g.Overloaded() {
+			t.Fatal("not overloaded")
+		}
+		stop(all[0])
+		all[1].Freeze(0, func(uint32) {})
+		if time.Sleep(2 * overloadFor); g.Overloaded() || g.short.Load() || g.load != (headcount{}) {
+			t.Errorf("overloaded: %v, with %+v", g.Overloaded(), g.load)
+		}
+		all[1].Retire(OverMoved, "")
+	})
 }
 
-func TestMatchFollowsGovernor(t *testing.T) {
-	for _, c := range []struct {
-		demand float64 // times the allowance
-		hz     float64
-	}{{0.5, 30}, {2.5, 12}, {100, 30.0 / maxStretch}} {
-		bubble(t, func(t *testing.T) {
-			m, _ := startTest(t, func(cfg *Config) {
-				cfg.Game = counterDef(func(*counter, *game.Tick) { time.Sleep(time.Millisecond) })
-				cfg.Governor, cfg.Game.Unattended = limitedGovernor(0.03/c.demand), true
-			})
-			time.Sleep(time.Second)
-			before := m.Tick()
-			time.Sleep(100 * time.Second)
-			if hz := float64(m.Tick()-before) / 100; math.Abs(hz/c.hz-1) > 0.05 {
-				t.Errorf("at %v times its allowance the match runs at %v Hz, want %v", c.demand, hz, c.hz)
+// Matches that wait for their standbys are behind. They stop waiting when that leaves the CPU idle.
+func TestGovernorCountsWaitingForStandbys(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		g := limitedGovernor()
+		m, _ := startTest(t, func(cfg *Config) {
+			cfg.Governor, cfg.Replica, cfg.Game.Unattended = g, silentReplica{}, true
+		})
+		if time.Sleep(4 * time.Second); !g.Overloaded() {
+			t.Error("not overloaded")
+		}
+		g.SetMeter(fixedMeter(0.5))
+		time.Sleep(time.Second)
+		before := m.Tick()
+		if time.Sleep(time.Second); m.Tick()-before < 29 || g.short.Load() {
+			t.Errorf("a slow standby holds the match at %d Hz", m.Tick()-before)
+		}
+	})
+}
+
+// limitedGovernor returns a governor that is short of CPU, because of a match of one player that stays behind.
+func limitedGovernor() *Governor {
+	g := &Governor{meter: fixedMeter(1), load: headcount{1, 1, 1}}
+	g.short.Store(true)
+	return g
+}
+
+// On the real scheduler, a goroutine gets the core after a few of the ticks that queue, and those start by their rank.
+func TestTickQueueYields(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	const count = 60
+	var q tickQueue
+	var all sync.WaitGroup
+	var started, misplaced atomic.Int32
+	begin := time.Now()
+	q.enter(&turn{head: make(chan struct{}, 1)}, begin)
+	for i := range int32(count) {
+		all.Go(func() {
+			q.wait(&turn{rank: begin.Add(-time.Duration(i)), head: make(chan struct{}, 1)}, nil)
+			if started.Add(1) != count-i {
+				misplaced.Add(1) // by a preemption
+			}
+			for start := time.Now(); time.Since(start) < time.Millisecond; {
+				continue
 			}
 		})
 	}
+	for queued := 0; queued < count; runtime.Gosched() {
+		q.mu.Lock()
+		queued = len(q.waiting)
+		q.mu.Unlock()
+	}
+	q.advance()
+	most := int32(0)
+	for seen := int32(0); seen < count; runtime.Gosched() {
+		now := started.Load()
+		most, seen = max(most, now-seen), now
+	}
+	if all.Wait(); most > count/3 || misplaced.Load() > count/2 || q.busy.Load() {
+		t.Errorf("%d ticks in a row, %d out of order, busy: %v", most, misplaced.Load(), q.busy.Load())
+	}
+}
+
+// A match that waits for its turn still answers, and can be retired.
+func TestQueuedMatchAnswers(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		g := &Governor{cores: 1}
+		m := startSleepers(t, g, 1, 0)[0]
+		wait(2)
+		q := g.join()
+		q.enter(&turn{head: make(chan struct{}, 1)}, time.Now())
+		before := m.Tick()
+		wait(5)
+		ok(t, m.Look(func(uint32, game.Match) {}))
+		m.Retire(OverMoved, "")
+		if <-m.Done(); m.Tick() != before || len(q.waiting) > 0 {
+			t.Errorf("%d ticks out of turn, %d wait", m.Tick()-before, len(q.waiting))
+		}
+	})
 }
 
 // silentReplica is a standby that never acknowledges.
@@ -463,7 +718,7 @@ func (silentReplica) Checkpoint(uint32, []byte) {}
 func TestLimitedMatchWaitsForStandby(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, _ := startTest(t, func(cfg *Config) {
-			cfg.Governor, cfg.Replica, cfg.Game.Unattended = limitedGovernor(1), silentReplica{}, true
+			cfg.Governor, cfg.Replica, cfg.Game.Unattended = limitedGovernor(), silentReplica{}, true
 		})
 		time.Sleep(2 * time.Second)
 		before := m.Tick()

@@ -23,9 +23,9 @@ const warnEvery = time.Minute
 func (m *Match) interval() time.Duration { return time.Second / time.Duration(m.cfg.Hz) }
 
 // add counts a tick.
-func (l *load) add(m *Match, took time.Duration) {
-	m.cfg.Stats.Duration.add(took)
-	m.throttle.stepped(took, time.Since(m.began))
+func (l *load) add(m *Match, took, end time.Duration) {
+	m.tally.duration.add(took)
+	m.throttle.stepped(took, end)
 	if took > m.interval() {
 		m.cfg.Stats.Overruns.Add(1)
 	}
@@ -43,7 +43,7 @@ func (m *Match) TickTime() time.Duration { return time.Duration(m.tickTime.Load(
 // Patience returns how many ticks a standby may be behind for good while players see every frame: some where the rules take most of a tick, as they
 // do there too, and while the process is short of CPU; else 0. Any goroutine.
 func (m *Match) Patience() uint32 {
-	if 2*m.TickTime() > m.interval() || m.limited.Load() {
+	if 2*m.TickTime() > m.interval() || m.cfg.Governor != nil && m.cfg.Governor.short.Load() {
 		return uint32(maxOvertaken * m.cfg.Every)
 	}
 	return 0
@@ -52,28 +52,35 @@ func (m *Match) Patience() uint32 {
 func (l *load) slowest() time.Duration { return max(l.most[0], l.most[1]) }
 
 // catchUp runs the ticks that are due. A match that was held up makes up for some, and shows only their last state. A
-// match whose ticks take longer than their interval cannot, nor can any match while the process is starved: it
-// drops the ticks that it is behind, and so runs slower with every state shown. It reports false if the match failed.
+// match whose ticks take longer than their interval cannot, and drops the ticks that it is behind. While the process is
+// short of CPU, it runs one at a time. Either way it is slower, with every state shown. It reports false if the match
+// failed.
 func (m *Match) catchUp() bool {
-	now := time.Since(m.began)
-	if now < m.sched.at(m.sched.next) {
+	woken := time.Since(m.began)
+	if woken < m.sched.at(m.sched.next) {
 		return true
 	}
-	p, slow := m.govern(now), m.load.took > m.interval()
-	n, dropped, skip := m.throttle.take(time.Since(m.began), &m.sched, p, slow)
-	if p.limited && m.awaitsStandby(now) {
-		m.throttle.awaited = true
-		m.cfg.Stats.Dropped.Add(uint64(dropped) + uint64(n))
+	now := m.awaitTurn(woken)
+	g, slow, late := m.cfg.Governor, m.load.took > m.interval(), now >= m.sched.at(m.sched.next+1)
+	short := g != nil && g.short.Load()
+	awaits := short && m.awaitsStandby(now)
+	n, dropped, kept := m.throttle.take(woken, &m.sched, short, slow) // what became due in the queue is for later
+	if g != nil {
+		m.throttle.count(g, m.began, now, late || slow, dropped > 0 || awaits, len(m.core.players))
+	}
+	if awaits {
+		m.tally.dropped += uint64(int64(n) + dropped + kept)
 		return true
 	}
 	if slow {
 		m.warn()
 		m.linger()
 	}
-	m.cfg.Stats.Dropped.Add(uint64(dropped))
+	m.tally.dropped += uint64(dropped)
 	for i := n - 1; i >= 0; i-- {
-		if m.core.stopped || m.retired.Load() != nil || m.rests() {
-			m.sched.next -= int64(i + 1)
+		// The governor must hear of long ticks, so the rest stays due after those too.
+		if m.core.stopped || m.retired.Load() != nil || m.rests() || i < n-1 && m.throttle.ended-now >= behindAfter {
+			m.sched.next -= int64(i+1) + kept
 			return true
 		}
 		intended := m.sched.at(m.sched.next - 1 - int64(i))
@@ -81,15 +88,8 @@ func (m *Match) catchUp() bool {
 		if !m.step(intended, !soon) {
 			return false
 		}
-		if i > 0 && m.throttle.busy >= governorWindow { // the governor must hear of long ticks; the rest stays due
-			m.sched.next -= int64(i)
-			return true
-		}
 	}
-	if skip > 0 {
-		m.sched.next += skip
-		m.cfg.Stats.Dropped.Add(uint64(skip))
-	}
+	m.sched.next -= kept
 	if phase := m.phase.Load(); phase != 0 {
 		m.sched.slew(math.Float64frombits(phase))
 	}

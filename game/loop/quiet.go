@@ -74,7 +74,7 @@ func (m *Match) isQuiet(rec *journal.Record) bool {
 	q.news, q.calm = false, max(0, q.calm-1)
 	if skip {
 		q.calm = 2
-		m.cfg.Stats.Quiet.Add(1)
+		m.tally.quiet++
 	}
 	return skip
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // Stats counts what matches do. One Stats serves all matches of a game on a node; it is written by their goroutines and read by
-// anybody at any time.
+// anybody at any time. With more than a few matches, what is counted at every tick is up to a second old.
 type Stats struct {
 	Ticks    atomic.Uint64 // ticks stepped
 	Dropped  atomic.Uint64 // ticks dropped because the backlog was larger than the catch-up allows
@@ -36,7 +36,8 @@ type Stats struct {
 	Lateness Histogram // start of a tick after its intended time
 	Gate     Histogram // from the end of a tick's step until its output left; with a Replica only
 
-	sawLarge atomic.Bool // a large state was checked for being JSON
+	sawLarge atomic.Bool  // a large state was checked for being JSON
+	running  atomic.Int32 // matches
 }
 
 // NewStats returns zeroed counters.
@@ -53,15 +54,6 @@ var Buckets = [...]time.Duration{
 type Histogram struct {
 	counts [len(Buckets) + 1]atomic.Uint64
 	sum    atomic.Int64
-}
-
-func (h *Histogram) add(d time.Duration) {
-	i := 0
-	for i < len(Buckets) && d > Buckets[i] {
-		i++
-	}
-	h.counts[i].Add(1)
-	h.sum.Add(int64(d))
 }
 
 // Read returns the counts per bucket, not cumulated, and the sum of all durations.

@@ -1,4 +1,4 @@
-package cpuquota
+package machine
 
 import (
 	"testing"
@@ -28,8 +28,34 @@ func TestReadQuota(t *testing.T) {
 		for file, text := range c.files {
 			root["sys/fs/cgroup/"+file] = &fstest.MapFile{Data: []byte(text)}
 		}
-		if got := readQuota(root); got != c.want {
+		if got := (system{root}).limits().Quota; got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestReadMemoryAndFiles(t *testing.T) {
+	const gib = 1 << 30
+	for name, c := range map[string]struct {
+		cgroup, file, text string
+		want               float64
+	}{
+		"no cgroups":           {want: 8 * gib},
+		"container":            {"0::/\n", "memory.max", "2147483648\n", 2 * gib},
+		"unlimited":            {"0::/\n", "memory.max", "max\n", 8 * gib},
+		"parent slice":         {"0::/a.slice/b.service\n", "a.slice/memory.high", "1073741824\n", gib},
+		"version 1":            {"4:memory:/docker/1f\n", "memory/memory.limit_in_bytes", "1073741824\n", gib},
+		"version 1, unlimited": {"4:memory:/\n", "memory/memory.limit_in_bytes", "9223372036854771712\n", 8 * gib},
+	} {
+		got := system{fstest.MapFS{
+			"proc/self/cgroup": {Data: []byte(c.cgroup)},
+			"proc/meminfo":     {Data: []byte("MemTotal:        8388608 kB\nMemFree:  12 kB\n")},
+			"proc/self/limits": {Data: []byte("Max processes  7  9\nMax open files   65536   524288   files\n")},
+
+			"sys/fs/cgroup/" + c.file: {Data: []byte(c.text)},
+		}}.limits()
+		if want := (Limits{Memory: c.want, Files: 65536}); got != want {
+			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
 	}
 }

@@ -1,0 +1,55 @@
+package machine
+
+import (
+	"fmt"
+	"math"
+	"runtime"
+	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
+)
+
+func TestMeter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		root := fstest.MapFS{"proc/self/status": {Data: []byte("Cpus_allowed:\tb\nCpus_allowed_list:\t0-1,3\n")}}
+		set := func(user, kernel int, idle ...int) {
+			stat := "cpu  1 1 1 99999 1 1 1 1 0 0\n"
+			for core, ticks := range idle {
+				stat += fmt.Sprintf("cpu%d %d 0 0 %d 0 0 0 0 0 0\n", core, user, ticks)
+			}
+			root["proc/stat"] = &fstest.MapFile{Data: []byte(stat + "intr 1 2 3 4 5 6 7 8 9\n")}
+			own := fmt.Appendf(nil, "7 (a) b) S 1 7 7 0 -1 0 5 0 0 0 %d %d 0 0 20 0\n", user, kernel)
+			root["proc/self/stat"] = &fstest.MapFile{Data: own}
+		}
+		set(10, 10, 5, 5, 5, 5)
+		m := &Meter{system: system{root}, last: system{root}.reading()}
+
+		time.Sleep(2 * time.Second)
+		set(210, 110, 5, 55, 205, 55) // core 2 is idle, but not for this process
+		if used, available := m.Measure(); used != 1.5 || available != 2 {
+			t.Errorf("%v of %v cores, want 1.5 of 2", used, available)
+		}
+
+		time.Sleep(time.Second)
+		set(260, 110)
+		if used, available := m.Measure(); used != 0.5 || !math.IsInf(available, 1) {
+			t.Errorf("without idle times: %v of %v cores", used, available)
+		}
+	})
+}
+
+func TestMeterOfTheSystem(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux is measured")
+	}
+	m := NewMeter()
+	for start := m.last; m.system.reading().used == start.used; {
+		if time.Since(start.at) > time.Minute {
+			t.Fatal("a busy process uses no CPU time")
+		}
+	}
+	if used, available := m.Measure(); used <= 0 || available < used || Own().Memory <= 0 || Own().Files <= 0 {
+		t.Errorf("%v of %v cores, and %+v", used, available, Own())
+	}
+}

@@ -111,3 +111,19 @@ func TestCorkAllocatesNothing(t *testing.T) {
 		t.Errorf("%v allocations per batch", allocs)
 	}
 }
+
+// Only the first and the last holds of a batch need what all cores share.
+func TestCorkIsNotLockedWithinBatch(t *testing.T) {
+	var c Cork
+	c.NewHold().Acquire()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for range 2 * corkShards {
+		h := c.NewHold()
+		h.Acquire()
+		h.Release(0)
+	}
+	if n := c.held.Load(); n != 1 {
+		t.Errorf("%d shards are held, want 1", n)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"runtime"
 	"sync"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/flate"
 )
@@ -28,7 +29,40 @@ import (
 // once per frame, not per player. Levels 1 to 6 and Huffman only never use the fixed code, which is what pays for a message
 // of 100 bytes.
 type Compressor struct {
-	free chan *engine // nil stands for an engine that was not needed yet
+	engines *engines
+}
+
+// engines lends a fixed number of engines. A core usually gets the one that it had last, and touches no other.
+type engines struct {
+	slots []slot
+	last  sync.Pool     // of *slot; only a hint
+	waits atomic.Uint32 // spreads those who find all busy
+}
+
+// slot is locked while its engine is in use.
+type slot struct {
+	sync.Mutex
+	engine *engine  // nil until it is needed
+	_      [48]byte // fills a cache line
+}
+
+func (p *engines) take() *slot {
+	if s, ok := p.last.Get().(*slot); ok && s.TryLock() {
+		return s
+	}
+	for i := range p.slots {
+		if s := &p.slots[i]; s.TryLock() {
+			return s
+		}
+	}
+	s := &p.slots[p.waits.Add(1)%uint32(len(p.slots))]
+	s.Lock()
+	return s
+}
+
+func (p *engines) put(s *slot) {
+	s.Unlock()
+	p.last.Put(s)
 }
 
 // MaxStreams is how many windows a match may want for parts of it: above that, they take more time than they save.
@@ -50,12 +84,7 @@ const level = 7
 // NewCompressor returns a compressor with as many engines of 1 MiB as there are processors, made when first needed:
 // one serves all matches of a process.
 func NewCompressor() *Compressor {
-	n := runtime.GOMAXPROCS(0)
-	c := &Compressor{free: make(chan *engine, n)}
-	for range n {
-		c.free <- nil
-	}
-	return c
+	return &Compressor{&engines{slots: make([]slot, runtime.GOMAXPROCS(0))}}
 }
 
 // smallAlone is up to how many bytes a message by itself is written with the fixed code: an engine clears most of its memory first, which takes
@@ -87,14 +116,13 @@ func (c *Compressor) Append(dst, msg []byte) (out []byte, ok bool) {
 
 // append appends the payload of one message, a followed by b, that refers to itself and to before.
 func (c *Compressor) append(dst, before, a, b []byte) (out []byte, ok bool) {
-	e := <-c.free
-	if e == nil {
-		e = newEngine()
+	s := c.engines.take()
+	defer c.engines.put(s)
+	if s.engine == nil {
+		s.engine = newEngine()
 	}
-	e.forget(before)
-	out, ok = e.message(dst, a, b)
-	c.free <- e
-	return out, ok
+	s.engine.forget(before)
+	return s.engine.message(dst, a, b)
 }
 
 func newEngine() *engine {

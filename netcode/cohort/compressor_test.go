@@ -82,13 +82,6 @@ func TestCompressorPays(t *testing.T) {
 
 func TestCompressorDoesNotAllocate(t *testing.T) {
 	c, m, dst := NewCompressor(), bytes.Repeat([]byte{0, 1, 0, 2}, 40), make([]byte, 0, 512)
-	for range cap(c.free) {
-		e := <-c.free
-		if e == nil {
-			e = newEngine()
-		}
-		c.free <- e
-	}
 	c.Append(dst, m)
 	if n := testing.AllocsPerRun(100, func() { c.Append(dst, m) }); n != 0 {
 		t.Errorf("%v allocations a frame", n)
@@ -112,8 +105,10 @@ func TestCompressorConcurrent(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if n := len(c.free); n != cap(c.free) {
-		t.Errorf("%d of %d engines came back", n, cap(c.free))
+	for i := range c.engines.slots {
+		if !c.engines.slots[i].TryLock() {
+			t.Errorf("engine %d did not come back", i)
+		}
 	}
 }
 

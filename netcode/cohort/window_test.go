@@ -263,10 +263,6 @@ func TestPrimeCarriesAMessage(t *testing.T) {
 
 func TestWindowDoesNotAllocate(t *testing.T) {
 	c := NewCompressor()
-	for range cap(c.free) {
-		<-c.free
-		c.free <- newEngine()
-	}
 	w, msg, dst := c.NewWindow(), bytes.Repeat([]byte{0, 1, 0, 2}, 40), make([]byte, 0, 1<<14)
 	run := func() {
 		if _, ok := w.Append(dst, msg); !ok {

@@ -20,6 +20,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/netcode"
 )
 
 // Config configures a [Node]. Only Games is required; the zero value of any other field selects its default.
@@ -229,17 +230,19 @@ type Config struct {
 	// days. If it is negative, worlds keep none, and each one's history is deleted when it next runs.
 	History time.Duration
 
-	// MaxMatches limits the matches that run on this node at once. The default is 1,000.
+	// MaxMatches limits the matches that run on this node at once. The default is 1,000 for each core that the
+	// process may use and has a GiB of memory for, and at least that.
 	MaxMatches int
 
 	// MaxWorlds limits the worlds in the whole cluster, including sleeping ones. The default is 100,000.
 	MaxWorlds int
 
-	// MaxPlayers limits the player connections to this node. The default is 20,000.
+	// MaxPlayers limits the player connections to this node. The default is 20,000 for each such core. Beyond
+	// 20,000, it is at most half of the open file limit.
 	MaxPlayers int
 
-	// MaxRedundant limits the additional connections that players open to hide packet loss. The default is 1,500, and a
-	// negative value disables them.
+	// MaxRedundant limits the additional connections that players open to hide packet loss. The default is 1,500 for each
+	// such core, and a negative value disables them.
 	MaxRedundant int
 
 	// PlayerRate limits each player's HTTP requests per second, with a burst of six times the rate. The default is 10.
@@ -346,6 +349,8 @@ func (c Config) withDefaults() (Config, error) {
 		c.Log = slog.Default()
 	}
 	c.net = c.net.withDefaults()
+	matches, players, _ := netcode.DefaultLimits()
+	c.MaxMatches, c.MaxPlayers = cmp.Or(c.MaxMatches, matches), cmp.Or(c.MaxPlayers, players)
 	var err error
 	if c.Listen, err = address.Listen(c.Listen); err != nil {
 		return c, fmt.Errorf("--listen: %w", err)
@@ -427,9 +432,6 @@ func (c *Config) clusterDefaults() (err error) {
 	}
 	return nil
 }
-
-func (c *Config) maxMatches() int { return cmp.Or(c.MaxMatches, 1000) }
-func (c *Config) maxPlayers() int { return cmp.Or(c.MaxPlayers, 20000) }
 
 func setDuration(d *time.Duration, def time.Duration) {
 	if *d == 0 {

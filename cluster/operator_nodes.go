@@ -124,8 +124,8 @@ func (n *Node) certificates() map[string]admin.Certificate {
 
 // capacityUsed returns the larger share of --max-matches and --max-players that is in use; at least 1 in an overload.
 func (n *Node) capacityUsed(k *admin.Counters) float64 {
-	used := float64(n.host.Count()) / float64(n.cfg.maxMatches())
-	used = max(used, float64(k.Players)/float64(n.cfg.maxPlayers()))
+	used := float64(n.host.Count()) / float64(n.cfg.MaxMatches)
+	used = max(used, float64(k.Players)/float64(n.cfg.MaxPlayers))
 	if n.edge.Overloaded() {
 		return max(used, 1)
 	}

@@ -35,10 +35,10 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 	n.lobby.UseAliases(func(player string) []string { return n.identities.Related(player)[1:] })
 	c.QueueGame = func(queue string) string { return n.queues.Load().For(queue).Game }
 	c.UnpolledTickets = n.cfg.UnpolledTickets
-	c.MaxRooms = int(math.Ceil(max(0, cmp.Or(n.cfg.Rooms, 0.5)) * float64(n.cfg.maxMatches())))
+	c.MaxRooms = int(math.Ceil(max(0, cmp.Or(n.cfg.Rooms, 0.5)) * float64(n.cfg.MaxMatches)))
 	c.Limits = playerapi.Limits{
 		PlayerRate: n.cfg.PlayerRate, AddressRate: n.cfg.AddressRate, AddressCodes: n.cfg.AddressCodes,
-		AddressMatches: n.cfg.AddressMatches, MaxMatches: n.cfg.maxMatches(),
+		AddressMatches: n.cfg.AddressMatches, MaxMatches: n.cfg.MaxMatches,
 	}
 	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec) error {
 		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec})

@@ -65,7 +65,7 @@ func batchLength[T any](items []T, size func(*T) int) int {
 func (x *session) sendBatch(f frames) {
 	if f.count > 0 {
 		x.sendState(f.bytes, nil)
-		x.srv.stats.MessagesOut.Add(uint64(f.count))
+		x.countOut(f.count)
 	}
 }
 

@@ -1,14 +1,19 @@
 package netcode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"net"
+	"runtime"
+	"runtime/debug"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode/internal/machine"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -18,10 +23,10 @@ type Config struct {
 	Origins      *Origins       // who may connect from a web page; default: pages of our own host
 	Conn         ConnConfig     // limits of one connection; default DefaultConnConfig
 	PublicURL    string         // ws:// or wss:// URL of this server as clients reach it, told in the welcome; may be empty
-	MaxMatches   int            // default 1,000
-	MaxPlayers   int            // players and spectators; default 20,000
+	MaxMatches   int            // default: see DefaultLimits
+	MaxPlayers   int            // players and spectators; default: see DefaultLimits
 	Reduced      int            // slow players of one match who are sent some rows only, each their own; default 16, negative: none. More share frames with all rows
-	MaxRedundant int            // redundant connections, three for each player who sees packet loss; default 1,500, negative: none
+	MaxRedundant int            // redundant connections, three for each player who sees packet loss; default: see DefaultLimits; negative: none
 	Alarm        *Alarm         // wakes the process for ticks; nil: the runtime's timers do, up to a millisecond late
 	Log          *slog.Logger   // default slog.Default
 
@@ -52,6 +57,22 @@ type Config struct {
 	Admit func(ctx context.Context, m *Match, a *loop.Attach) error
 }
 
+// DefaultLimits returns the defaults of MaxMatches, MaxPlayers and MaxRedundant: 1,000, 20,000 and 1,500 for each core
+// that the process may use and has a GiB of memory for, and at least that much. Beyond 20,000, players get no more than
+// half of the open files. Any goroutine.
+func DefaultLimits() (matches, players, redundant int) {
+	return limitsFor(machine.Own(), runtime.GOMAXPROCS(0), float64(debug.SetMemoryLimit(-1)))
+}
+
+// limitsFor takes the runtime's limits besides the system's.
+func limitsFor(l machine.Limits, cores int, memory float64) (matches, players, redundant int) {
+	const perCore = 20000 // players
+	none := math.Inf(1)
+	memory = min(memory, cmp.Or(l.Memory, none))
+	n := int(max(1, min(float64(cores), cmp.Or(l.Quota, none), math.Round(memory/(1<<30)))))
+	return 1000 * n, int(max(perCore, min(float64(perCore*n), cmp.Or(l.Files, none)/2))), 1500 * n
+}
+
 func (c Config) withDefaults() (Config, error) {
 	if c.Keys == nil {
 		return c, errors.New("netcode: Keys is required")
@@ -59,18 +80,9 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Conn == (ConnConfig{}) {
 		c.Conn = DefaultConnConfig()
 	}
-	if c.MaxMatches == 0 {
-		c.MaxMatches = 1000
-	}
-	if c.MaxPlayers == 0 {
-		c.MaxPlayers = 20000
-	}
-	if c.Reduced == 0 {
-		c.Reduced = 16
-	}
-	if c.MaxRedundant == 0 {
-		c.MaxRedundant = 1500
-	}
+	matches, players, redundant := DefaultLimits()
+	c.MaxMatches, c.MaxPlayers = cmp.Or(c.MaxMatches, matches), cmp.Or(c.MaxPlayers, players)
+	c.Reduced, c.MaxRedundant = cmp.Or(c.Reduced, 16), cmp.Or(c.MaxRedundant, redundant)
 	if c.MaxMatches < 0 || c.MaxPlayers < 0 {
 		return c, errors.New("netcode: MaxMatches and MaxPlayers must not be negative")
 	}

@@ -35,7 +35,7 @@ func (m *Match) sendDeferred(x *session, plain []byte) {
 	if d := m.deferred[i]; x.reserve(d) {
 		d.to = append(d.to, x.Conn)
 	} else {
-		m.srv.stats.DeflatedBytes.Add(uint64(len(plain)))
+		m.traffic.deflated.Add(uint64(len(plain)))
 	}
 }
 

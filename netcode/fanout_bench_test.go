@@ -46,6 +46,7 @@ func onStage(b *testing.B, members int, connect func(e *edge) *session, f func(m
 		b.Fatal(err)
 	}
 	s.Match = newMatch(e.srv, tables, delta.KindsToWire(kinds))
+	s.timing = e.srv.phases.place(&loop.Config{}, 1, members)
 	if s.Match.Match, err = loop.Start(cfg, s); err != nil {
 		b.Fatal(err)
 	}

@@ -74,7 +74,7 @@ func (x *session) sayBye(code schema.CloseCode, reason string) bool {
 	if !x.sendLast(AppendFrame(nil, false, w.Bye(bye))) {
 		return false
 	}
-	x.srv.stats.MessagesOut.Add(1)
+	x.countOut(1)
 	return true
 }
 

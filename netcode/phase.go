@@ -35,9 +35,13 @@ func (p *phasePlan) add(m placement) {
 	p.count[m.phase]++
 }
 
-func (p *phasePlan) move(m *placement, to int) {
+func (p *phasePlan) remove(m placement) {
 	p.work[m.phase] -= m.cost
 	p.count[m.phase]--
+}
+
+func (p *phasePlan) move(m *placement, to int) {
+	p.remove(*m)
 	m.phase = to
 	p.add(*m)
 }

@@ -3,7 +3,9 @@ package netcode
 import (
 	"cmp"
 	"hash/crc32"
+	"math"
 	"runtime"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/game/loop"
@@ -19,10 +21,10 @@ const (
 	sendCost = 10 * time.Microsecond
 )
 
-// timing is when a match ticks, and what a tick costs. Guarded by the server's mu.
+// timing is when a match ticks, and what a tick costs. Guarded by the mu of its phasePlans.
 type timing struct {
 	placement
-	hz       int
+	plan     *phasePlan    // of its tick rate; nil once it is removed
 	estimate time.Duration // of the cost, from the number of seats
 	since    time.Time
 	samples  [3]time.Duration // of the cost, newest first
@@ -40,66 +42,94 @@ func (t *timing) measure(sample time.Duration, now time.Time) {
 // fraction returns the phase in the form of loop.Config.Phase, for which 0 means none.
 func (t *timing) fraction() float64 { return float64(cmp.Or(t.phase, phases)) / phases }
 
-// newPlan returns an empty plan for a tick rate. Nodes start at different phases, so that records tend to reach a
-// standby while it is idle.
-func (s *Server) newPlan(hz int) *phasePlan {
-	first := crc32.ChecksumIEEE([]byte(s.cfg.PublicURL)) % phases
-	return &phasePlan{budget: batchBudget(hz, runtime.GOMAXPROCS(0)), first: int(first)}
+// phasePlans has a server's phasePlan for each tick rate. Safe for concurrent use after init.
+type phasePlans struct {
+	first  int       // see phasePlan
+	origin time.Time // see loop.Config
+
+	mu     sync.Mutex // guards the following
+	byRate map[int]*phasePlan
 }
 
-// placeLocked sets the phase in a match's configuration. A match that continues here gets the phase nearest to its last
-// tick, and is merged into a batch later. Called with mu held.
-func (s *Server) placeLocked(cfg *loop.Config, hz, seats int) timing {
-	cfg.Origin = s.began.Add(-time.Duration(s.began.Nanosecond())) // a whole second of the wall clock
-	t := timing{hz: max(1, hz), estimate: tickCost + time.Duration(seats)*seatCost, since: time.Now()}
-	t.cost = t.estimate
-	if cfg.LastTick.IsZero() {
-		plan := s.newPlan(t.hz)
-		for _, m := range s.matches {
-			if m.timing.hz == t.hz {
-				plan.add(m.timing.placement)
-			}
-		}
-		t.phase = plan.place(t.cost)
-	} else {
-		into := (cfg.LastTick.Sub(cfg.Origin)%time.Second + time.Second).Seconds()
-		t.phase = int(into*float64(t.hz*phases)+0.5) % phases
+// init lets nodes start at different phases, so that records tend to reach a standby while it is idle.
+func (p *phasePlans) init(node string, began time.Time) {
+	p.first, p.byRate = int(crc32.ChecksumIEEE([]byte(node))%phases), map[int]*phasePlan{}
+	p.origin = began.Add(-time.Duration(began.Nanosecond())) // a whole second of the wall clock
+}
+
+// place adds a match, and sets the phase in its configuration. A match that continues here gets the phase nearest to
+// its last tick, and is merged into a batch later.
+func (p *phasePlans) place(cfg *loop.Config, hz, seats int) *timing {
+	hz = min(max(1, hz), math.MaxUint8) // the loop has not checked it yet
+	t := &timing{estimate: tickCost + time.Duration(seats)*seatCost, since: time.Now()}
+	budget := batchBudget(hz, runtime.GOMAXPROCS(0))
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.byRate[hz] == nil {
+		p.byRate[hz] = &phasePlan{first: p.first}
 	}
-	cfg.Phase = t.fraction()
+	t.plan, t.cost = p.byRate[hz], t.estimate
+	if t.plan.budget = budget; cfg.LastTick.IsZero() {
+		t.phase = t.plan.place(t.cost)
+	} else {
+		into := (cfg.LastTick.Sub(p.origin)%time.Second + time.Second).Seconds()
+		t.phase = int(into*float64(hz*phases)+0.5) % phases
+	}
+	t.plan.add(t.placement)
+	cfg.Origin, cfg.Phase = p.origin, t.fraction()
 	return t
 }
 
-// rebalance measures the cost of each match, and moves matches between batches where that helps.
-func (s *Server) rebalance(now time.Time) {
-	matches := s.Matches()
-	samples := make([]time.Duration, len(matches))
+func (p *phasePlans) remove(t *timing) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if t.plan != nil {
+		t.plan.remove(t.placement)
+		t.plan = nil
+	}
+}
+
+// rebalance measures the cost of each match, and moves matches between batches where that helps. It plans on copies,
+// so that nobody waits for it.
+func (p *phasePlans) rebalance(matches []*Match, now time.Time) {
+	wanted, byPlan := make([]placement, len(matches)), map[*phasePlan][]*placement{}
 	for i, m := range matches {
 		info := m.Info()
-		if samples[i] = info.TickTime; m.Config().Replica != nil {
-			samples[i] += time.Duration(info.Online) * sendCost
+		sample := info.TickTime
+		if m.Config().Replica != nil {
+			sample += time.Duration(info.Online) * sendCost
 		}
+		p.change(m.timing, func(t *timing) {
+			t.measure(sample, now)
+			wanted[i], byPlan[t.plan] = t.placement, append(byPlan[t.plan], &wanted[i])
+		})
 	}
-	fractions := make([]float64, len(matches))
-
-	s.mu.Lock()
-	byRate := map[int][]*placement{}
-	for i, m := range matches {
-		m.timing.measure(samples[i], now)
-		byRate[m.timing.hz] = append(byRate[m.timing.hz], &m.timing.placement)
-	}
-	for hz, placements := range byRate {
-		plan := s.newPlan(hz)
-		for _, p := range placements {
-			plan.add(*p)
+	for plan, placements := range byPlan {
+		p.mu.Lock()
+		draft := phasePlan{budget: plan.budget, first: plan.first}
+		p.mu.Unlock()
+		for _, x := range placements {
+			draft.add(*x)
 		}
-		plan.rebalance(placements)
+		draft.rebalance(placements)
 	}
 	for i, m := range matches {
-		fractions[i] = m.timing.fraction()
+		fraction := 0.0 // which SetPhase ignores
+		p.change(m.timing, func(t *timing) {
+			t.phase = wanted[i].phase
+			fraction = t.fraction()
+		})
+		m.SetPhase(fraction)
 	}
-	s.mu.Unlock()
+}
 
-	for i, m := range matches {
-		m.SetPhase(fractions[i])
+// change lets f change the placement of a match, unless that has been removed.
+func (p *phasePlans) change(t *timing, f func(*timing)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if t.plan != nil {
+		t.plan.remove(t.placement)
+		f(t)
+		t.plan.add(t.placement)
 	}
 }

@@ -207,6 +207,6 @@ func (m *Match) sendCopies(x *session) {
 	}
 	m.copyFrame = AppendFrame(m.copyFrame[:0], deflated, msg)
 	if q.to.SendReliable(m.copyFrame) == nil {
-		m.srv.stats.MessagesOut.Add(1)
+		m.traffic.out.Add(1)
 	}
 }

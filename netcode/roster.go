@@ -228,6 +228,6 @@ func (m *Match) sendRoster(x *session) {
 	}
 	x.member.roster = r.version()
 	if frame != nil && x.SendReliable(frame) == nil {
-		m.srv.stats.MessagesOut.Add(1)
+		m.traffic.out.Add(1)
 	}
 }

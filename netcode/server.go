@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"runtime"
 	"slices"
@@ -42,6 +43,7 @@ type Server struct {
 	sweeper  sync.WaitGroup
 	workers  workers
 	governor loop.Governor
+	phases   phasePlans
 
 	compressing chan struct{} // a semaphore for deferred frames
 
@@ -49,10 +51,13 @@ type Server struct {
 	lateEntries buckets   // by player: how often Config.Ended is asked; locks itself
 	lateResumes buckets   // the same for Config.Onward
 
+	busy atomic.Bool // it has more than fewMatches; written with mu held
+
 	rules atomic.Pointer[map[string]string] // hashes of the games' rules for browsers; a change is a new map
 
 	mu            sync.Mutex // guards the following
 	matches       map[string]*Match
+	starting      map[string]bool // ids of matches whose game code is making them
 	sessions      map[*session]struct{}
 	pendingRoutes map[*pendingRoute]struct{} // at most maxPendingRoutes
 	draining      bool
@@ -78,8 +83,10 @@ func New(cfg Config) (*Server, error) {
 	}
 	s := &Server{
 		cfg: cfg, stats: newStats(), began: time.Now(), deflate: cohort.NewCompressor(),
-		matches: map[string]*Match{}, sessions: map[*session]struct{}{}, pendingRoutes: map[*pendingRoute]struct{}{}, empty: make(chan struct{}),
+		matches: map[string]*Match{}, starting: map[string]bool{}, sessions: map[*session]struct{}{},
+		pendingRoutes: map[*pendingRoute]struct{}{}, empty: make(chan struct{}),
 	}
+	s.phases.init(cfg.PublicURL, s.began)
 	s.compressing = make(chan struct{}, runtime.GOMAXPROCS(0))
 	s.lateEntries.limit, s.lateEntries.size = entryLimit, maxPendingRoutes
 	s.lateResumes.limit, s.lateResumes.size = entryLimit, maxPendingRoutes
@@ -131,63 +138,89 @@ func (s *Server) Bytes() (in, out uint64) {
 	return in, out
 }
 
-// Create starts a match. The configuration's phase is chosen here, so that a node's matches tick in a few
-// batches that are spread over the interval. Errors: ErrFull, ErrDraining, ErrExists, and those of loop.Start.
+// Create starts a match. The configuration's phase is chosen here, so that a node's matches tick in a few batches that
+// are spread over the interval. It calls the game's New, which delays nobody else. Errors: ErrFull, ErrDraining,
+// ErrExists, and those of loop.Start.
 func (s *Server) Create(cfg loop.Config) (*Match, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	switch {
-	case s.draining:
-		return nil, ErrDraining
-	case len(s.matches) >= s.cfg.MaxMatches:
-		return nil, ErrFull
-	case s.matches[cfg.ID] != nil:
-		return nil, fmt.Errorf("%w: %s", ErrExists, cfg.ID)
-	}
 	def := cfg.Game.WithDefaults()
-	t := s.placeLocked(&cfg, cmp.Or(cfg.Hz, def.Hz), cmp.Or(cfg.Seats, def.Seats))
-	return s.hostLocked(&cfg, t, func(m *Match) (*loop.Match, error) { return loop.Start(cfg, m) })
+	return s.host(&cfg, cmp.Or(cfg.Hz, def.Hz), cmp.Or(cfg.Seats, def.Seats), nil)
 }
 
 // Continue takes a match over where core stands: this node stood by for it, or it moved here. Players come with their resume tokens;
 // those who wait here for the match are let in at once. It is done also when the node is full or drains: the match would be lost otherwise.
 // Errors: ErrDraining after Shutdown, ErrExists, and those of loop.Continue.
 func (s *Server) Continue(cfg loop.Config, core *loop.Core) (*Match, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	switch {
-	case s.stopped:
-		return nil, ErrDraining
-	case s.matches[cfg.ID] != nil:
-		return nil, fmt.Errorf("%w: %s", ErrExists, cfg.ID)
-	}
-	t := s.placeLocked(&cfg, core.Header().Hz, core.Header().Seats)
-	return s.hostLocked(&cfg, t, func(m *Match) (*loop.Match, error) { return loop.Continue(cfg, core, m) })
+	return s.host(&cfg, core.Header().Hz, core.Header().Seats, core)
 }
 
-// hostLocked starts a match and makes it known. Called with mu held.
-func (s *Server) hostLocked(cfg *loop.Config, t timing, start func(*Match) (*loop.Match, error)) (*Match, error) {
+// host starts a match and makes it known. core is nil for a new one.
+func (s *Server) host(cfg *loop.Config, hz, seats int, core *loop.Core) (started *Match, err error) {
 	kinds := loop.Kinds(cfg.Game)
+	others, err := s.claim(cfg.ID, core == nil)
+	if err != nil {
+		return nil, err
+	}
+	timing := s.phases.place(cfg, hz, seats)
+	defer func() { // also after a panic
+		if started == nil {
+			s.phases.remove(timing)
+		}
+		if stopped := s.publish(cfg.ID, started); stopped && started != nil {
+			started.Stop(loop.OverShutdown)
+		}
+	}()
 	tables, err := delta.NewTables(kinds)
 	if err != nil {
 		return nil, fmt.Errorf("game %s: %w", cfg.Game.Name, err)
 	}
 	m := newMatch(s, tables, delta.KindsToWire(kinds))
-	m.timing, cfg.Governor = t, &s.governor
+	m.timing, cfg.Governor = timing, &s.governor
 	if s.cfg.Alarm != nil {
-		alarm := s.cfg.Alarm.shard(len(s.matches))
+		alarm := s.cfg.Alarm.shard(others)
 		cfg.Alarm = alarm.at
 		if s.cfg.NewHold != nil && cfg.Replica != nil {
 			cfg.Alarm = (&holder{alarm: alarm, hold: s.cfg.NewHold(), match: m}).at
 		}
 	}
-	if m.Match, err = start(m); err != nil {
+	if core == nil {
+		m.Match, err = loop.Start(*cfg, m)
+	} else {
+		m.Match, err = loop.Continue(*cfg, core, m)
+	}
+	if err != nil {
 		return nil, err
 	}
 	m.begin()
-	s.matches[cfg.ID] = m
-	s.answerLocked(cfg.ID)
 	return m, nil
+}
+
+// claim keeps an id and a place for a match until publish, and returns the number of other matches.
+func (s *Server) claim(id string, isNew bool) (others int, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch others = len(s.matches) + len(s.starting); {
+	case s.stopped || isNew && s.draining:
+		return 0, ErrDraining
+	case isNew && others >= s.cfg.MaxMatches:
+		return 0, ErrFull
+	case s.matches[id] != nil || s.starting[id]:
+		return 0, fmt.Errorf("%w: %s", ErrExists, id)
+	}
+	s.starting[id] = true
+	return others, nil
+}
+
+// publish ends a claim. m is nil if the match has not started. It reports whether Shutdown was called meanwhile.
+func (s *Server) publish(id string, m *Match) (stopped bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if delete(s.starting, id); m != nil && !m.forgotten {
+		s.matches[id] = m
+		s.busy.Store(len(s.matches) > fewMatches)
+		s.answerLocked(id)
+	}
+	s.checkEmptyLocked()
+	return s.stopped
 }
 
 // Match returns a running match, or nil.
@@ -200,11 +233,8 @@ func (s *Server) Match(id string) *Match {
 // Matches returns the running matches, ascending by id.
 func (s *Server) Matches() []*Match {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	all := make([]*Match, 0, len(s.matches))
-	for _, m := range s.matches {
-		all = append(all, m)
-	}
+	all := slices.AppendSeq(make([]*Match, 0, len(s.matches)), maps.Values(s.matches))
+	s.mu.Unlock()
 	slices.SortFunc(all, func(a, b *Match) int { return cmp.Compare(a.ID(), b.ID()) })
 	return all
 }
@@ -216,10 +246,12 @@ func (s *Server) Players() int {
 
 // forgetMatch forgets a match that has ended, unless it has come back since.
 func (s *Server) forgetMatch(m *Match) {
+	s.phases.remove(m.timing)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.matches[m.ID()] == m {
+	if m.forgotten = true; s.matches[m.ID()] == m {
 		delete(s.matches, m.ID())
+		s.busy.Store(len(s.matches) > fewMatches)
 	}
 	s.checkEmptyLocked()
 }
@@ -263,7 +295,7 @@ func (s *Server) removeSession(x *session) {
 }
 
 func (s *Server) checkEmptyLocked() {
-	if s.stopped && len(s.matches) == 0 && len(s.sessions) == 0 {
+	if s.stopped && len(s.matches)+len(s.starting) == 0 && len(s.sessions) == 0 {
 		select {
 		case <-s.empty:
 		default:
@@ -335,7 +367,8 @@ func (s *Server) abort() {
 	}
 }
 
-// sweep is the goroutine that keeps the heartbeat of all connections, and rebalances the batches of ticks.
+// sweep is the goroutine that keeps the heartbeat of all connections, adds up the traffic of matches, and rebalances
+// the batches of ticks.
 func (s *Server) sweep() {
 	t := time.NewTicker(sweepEvery)
 	defer t.Stop()
@@ -348,8 +381,12 @@ func (s *Server) sweep() {
 		}
 		now := time.Now()
 		s.farewells.expire(now)
+		matches := s.Matches()
+		for _, m := range matches {
+			m.traffic.addTo(s.stats)
+		}
 		if now.Sub(rebalanced) >= rebalanceEvery {
-			s.rebalance(now)
+			s.phases.rebalance(matches, now)
 			s.reportOverload()
 			rebalanced = now
 		}

@@ -9,6 +9,7 @@ import (
 )
 
 // Stats counts what the edge does. The fields are read and written from any goroutine; all but the first four only grow.
+// With more than a few matches, the counts of messages, frames and their bytes are up to a second old.
 type Stats struct {
 	Overloaded atomic.Bool // Server.Overloaded, updated every second
 
@@ -40,6 +41,46 @@ type Stats struct {
 	in, out uint64 // bytes of connections that have ended
 	closes  map[schema.CloseCode]uint64
 	refused map[string]uint64
+}
+
+// fewMatches may add to one Stats at every tick. More would make their cores wait for each other's caches.
+const fewMatches = 8
+
+// traffic is what a match has counted and not yet added to its server's Stats. Safe for concurrent use.
+type traffic struct{ in, out, frames, skipped, raw, deflated atomic.Uint64 }
+
+// addTo empties the counters.
+func (t *traffic) addTo(s *Stats) {
+	moveCount(&t.in, &s.MessagesIn)
+	moveCount(&t.out, &s.MessagesOut)
+	moveCount(&t.frames, &s.StateFrames)
+	moveCount(&t.skipped, &s.FramesSkipped)
+	moveCount(&t.raw, &s.RawBytes)
+	moveCount(&t.deflated, &s.DeflatedBytes)
+}
+
+func moveCount(from, to *atomic.Uint64) {
+	if from.Load() > 0 {
+		to.Add(from.Swap(0))
+	}
+}
+
+// countIn counts a message from the client. Any goroutine.
+func (x *session) countIn() {
+	if m := x.match.Load(); m != nil {
+		m.traffic.in.Add(1)
+	} else {
+		x.srv.stats.MessagesIn.Add(1)
+	}
+}
+
+// countOut counts messages to the client. Any goroutine.
+func (x *session) countOut(n int) {
+	if m := x.match.Load(); m != nil {
+		m.traffic.out.Add(uint64(n))
+	} else {
+		x.srv.stats.MessagesOut.Add(uint64(n))
+	}
 }
 
 func newStats() *Stats {

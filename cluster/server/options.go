@@ -16,6 +16,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/durable/history"
+	"github.com/overtime-server/overtime/netcode"
 )
 
 // options are the flags of serve. Most are bound to fields of the Config, whose values are their defaults.
@@ -136,14 +137,23 @@ func (o *options) clusterFlags(f *flag.FlagSet) {
 }
 
 func (o *options) limitFlags(f *flag.FlagSet) {
-	f.IntVar(&o.MaxMatches, "max-matches", cmp.Or(o.MaxMatches, 1000), "maximum number of concurrent matches")
+	perCore := func(programs int) string {
+		if programs != 0 {
+			return ""
+		}
+		return "; the default is for each core"
+	}
+	f.IntVar(&o.MaxMatches, "max-matches", cmp.Or(o.MaxMatches, 1000),
+		"maximum number of concurrent matches"+perCore(o.MaxMatches))
 	f.Float64Var(&o.Rooms, "rooms", max(0, cmp.Or(o.Rooms, 0.5)),
 		"`SHARE` of --max-matches that players may create as rooms; 0 turns rooms off")
 	f.IntVar(&o.MaxWorlds, "max-worlds", cmp.Or(o.MaxWorlds, 100_000),
 		"maximum number of worlds in the whole cluster, asleep or not")
-	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000), "maximum number of concurrent connections")
+	f.IntVar(&o.MaxPlayers, "max-players", cmp.Or(o.MaxPlayers, 20000),
+		"maximum number of concurrent connections"+perCore(o.MaxPlayers))
 	f.IntVar(&o.MaxRedundant, "max-redundant", cmp.Or(o.MaxRedundant, 1500),
-		"maximum number of redundant connections, three for each player who sees packet loss; 0 turns them off")
+		"maximum number of redundant connections, three for each player who sees packet loss; 0 turns them off"+
+			perCore(o.MaxRedundant))
 	f.IntVar(&o.PlayerRate, "player-rate", cmp.Or(o.PlayerRate, 10),
 		"HTTP requests per second per player; the burst is six times this")
 	f.IntVar(&o.AddressRate, "address-rate", o.AddressRate,
@@ -240,10 +250,25 @@ func (o *options) config(c *Call) (cfg cluster.Config, err error) {
 		cfg.Durable = false // a program's default applies where there is a data folder
 	}
 	cfg.History = cmp.Or(cfg.History, -1)
+	c.followMachine(&cfg)
 	if cfg.MaxRedundant == 0 {
 		cfg.MaxRedundant = -1 // in a Config, 0 means the default
 	}
 	return cfg, checkRanges(&cfg)
+}
+
+// followMachine sets the limits that neither a flag nor the program gives.
+func (c *Call) followMachine(cfg *cluster.Config) {
+	matches, players, redundant := netcode.DefaultLimits()
+	if !c.given("max-matches") {
+		cfg.MaxMatches = cmp.Or(c.program.Config.MaxMatches, matches)
+	}
+	if !c.given("max-players") {
+		cfg.MaxPlayers = cmp.Or(c.program.Config.MaxPlayers, players)
+	}
+	if !c.given("max-redundant") {
+		cfg.MaxRedundant = cmp.Or(c.program.Config.MaxRedundant, redundant)
+	}
 }
 
 // adminKey applies a key's variable or file flag. Either one overrides both of the Config's defaults.

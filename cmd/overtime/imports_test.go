@@ -306,7 +306,7 @@ var rules = map[string]rule{
 		"cluster/internal/contract", "cluster/internal/durable", "cluster/internal/rehearsal",
 		"cluster/admin", "cluster/internal/durable/history", "cluster/internal/names",
 		"cluster/internal/hugepages", "cluster/internal/rowtypes", "cluster/internal/text", "game",
-		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store",
+		"cluster/internal/backup", "cluster/internal/disk", "cluster/internal/store", "netcode",
 	}, not: []string{"os/exec"}},
 	"cluster/internal/hugepages": {modules: []string{syscalls}, not: []string{"net", "log"}},
 

@@ -32,6 +32,13 @@ type Stats struct {
 	RowsDropped *atomic.Uint64 // rows left out because the rules put them twice
 }
 
+// count adds to a counter that all matches share. It writes nothing for the usual 0.
+func count(to *atomic.Uint64, n int) {
+	if n > 0 {
+		to.Add(uint64(n))
+	}
+}
+
 // Fanout is the state of one match as its members are sent it.
 type Fanout struct {
 	Config
@@ -95,7 +102,7 @@ func (f *Fanout) Next(tick uint32, rows *game.Rows) {
 		}
 	}
 	f.all.next(tick, number, rows)
-	f.Stats.RowsDropped.Add(uint64(f.all.now.Dropped()))
+	count(f.Stats.RowsDropped, f.all.now.Dropped())
 	f.all.ring.Trim(maxRingBytes, f.isBase)
 	for _, s := range f.teams {
 		s.next(tick, number, rows)

@@ -202,7 +202,7 @@ func (f *Fanout) nextTeam(l *layer) (views int) {
 		v := &s.Data
 		v.public = l.squares.Fit(s, l.places, n.places, n.squares.Find(s).Rows)
 		v.next(n, delta.Pick{Of: n.now, Rows: v.public}, delta.Pick{Of: l.now, Rows: s.Rows})
-		f.Stats.RowsDropped.Add(uint64(v.now.Dropped()))
+		count(f.Stats.RowsDropped, v.now.Dropped())
 		views++
 	}
 	return views

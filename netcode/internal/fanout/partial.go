@@ -197,5 +197,5 @@ func (f *Fanout) sentPartial(p *Member, key bool) {
 		v.over = max(0, v.over+(float64(v.wire)-partialRatio*float64(cost)-v.over)/8)
 	}
 	v.line.Sent(v.spent+v.wire, left)
-	f.Stats.RowsLeft.Add(uint64(left))
+	count(f.Stats.RowsLeft, left)
 }

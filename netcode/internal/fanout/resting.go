@@ -54,7 +54,7 @@ func (l *layer) next(f *Fanout) {
 		loose, all = r.withYoung(f, loose, blocks)
 	}
 	l.now = l.ring.AddBlocks(f.now.tick, f.now.number, loose, all, r.settled)
-	f.Stats.RowsDropped.Add(uint64(l.now.Dropped()))
+	count(f.Stats.RowsDropped, l.now.Dropped())
 	l.places = l.places[:len(r.slots)]
 	l.assignSlots(blocks)
 	for i, row := range loose {

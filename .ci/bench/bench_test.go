@@ -58,6 +58,7 @@ func TestSelectRows(t *testing.T) {
 		"idle":                      "idle/1 idle/3",
 		"arena/75x2, idle/3,idle/3": "arena/75x2/1 floor/75x2 arena/75x2/3 idle/3",
 		"state/10kB/json":           "state/10kB/json/1 state/10kB/json/3",
+		"cores/1":                   "cores/1/1 cores/1/3",
 		"arena/6x64/2":              "arena/6x64/2 floor/6x64",
 	} {
 		if got := strings.Join(names(mustSelect(t, options{rows: rows})), " "); got != want {
@@ -187,7 +188,7 @@ func TestRun(t *testing.T) {
 	}
 	l := &lab{options: options{root: "../..", window: 500 * time.Millisecond}, dir: t.TempDir()}
 	l.root, _ = filepath.Abs(l.root)
-	rows := mustSelect(t, options{rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1,world/tiles/1"})
+	rows := mustSelect(t, options{rows: "arena/2x2/3,arena/2x2/tls,state/1kB/binary/1,world/tiles/1,cores/2/1"})
 	sides, err := l.prepare(t.Context(), rows)
 	if err != nil {
 		t.Fatal(err)
@@ -196,6 +197,9 @@ func TestRun(t *testing.T) {
 		got, err := r.measure(t.Context(), l, sides[0])
 		if err != nil || got["cpu"] <= 0 || got["bots"] <= 0 || got["frames"] <= 0 && got["bots"] < saturated {
 			t.Errorf("%s: %v, %v", r.name, got, err)
+		}
+		if _, profiled := got["mutex"]; err == nil && profiled != (r.cores > 0) {
+			t.Errorf("%s: the profiles have %v", r.name, got)
 		}
 		if r.joins && got["bots"] < saturated && (got["join"] <= 0 || got["joinbytes"] < 10000 || got["joingap"] <= 0) {
 			t.Errorf("%s: the joins have %v", r.name, got)

@@ -20,17 +20,17 @@ import (
 // lab holds the programs and files of a run.
 type lab struct {
 	options
-	dir                  string // temporary
-	serverCore, botsCore int
-	bots                 string // the current checkout's subject, whose bots load every side
-	lossOutput           string // what .ci/loss/run has printed
+	dir        string // temporary
+	cores      []int  // that it may use
+	bots       string // the current checkout's subject, whose bots load every side
+	lossOutput string // what .ci/loss/run has printed
 }
 
 func (l *lab) path(name string) string { return filepath.Join(l.dir, name) }
 
 // prepare builds what the rows need, and returns the sides: the current checkout, then the base if there is one.
 func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error) {
-	if l.serverCore, l.botsCore, err = twoCores(); err != nil {
+	if l.cores, err = ownCores(); err != nil {
 		return nil, err
 	}
 	current, err := l.build(ctx, "current", l.root)

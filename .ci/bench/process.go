@@ -17,19 +17,20 @@ import (
 	"unsafe"
 )
 
-// process is a server or a load generator on one core. It ends when its standard input is closed, and so with this
+// process is a server or a load generator on some cores. It ends when its standard input is closed, and so with this
 // program.
 type process struct {
 	cmd    *exec.Cmd
-	stdin  io.Closer
+	stdin  io.WriteCloser
 	stdout *bufio.Reader
 	stderr strings.Builder
 	ready  string // its first line
 }
 
 // start returns when the process has printed its first line. It is killed when ctx ends.
-func (l *lab) start(ctx context.Context, core int, command ...string) (*process, error) {
-	p := &process{cmd: exec.CommandContext(ctx, "taskset", append([]string{"-c", strconv.Itoa(core)}, command...)...)}
+func (l *lab) start(ctx context.Context, cores []int, command ...string) (*process, error) {
+	list := strings.ReplaceAll(strings.Trim(fmt.Sprint(cores), "[]"), " ", ",")
+	p := &process{cmd: exec.CommandContext(ctx, "taskset", append([]string{"-c", list}, command...)...)}
 	p.cmd.Stderr, p.cmd.Env = &p.stderr, append(os.Environ(), "SSL_CERT_FILE="+l.path("cert.pem"))
 	stdin, err := p.cmd.StdinPipe()
 	if err != nil {
@@ -77,33 +78,41 @@ func cpuTime(all ...*process) (total time.Duration, err error) {
 	return total, nil
 }
 
-// idleTime returns how long a core has had nothing to do.
-func idleTime(core int) (time.Duration, error) {
+// idleTime returns how long some cores have had nothing to do, on average.
+func idleTime(cores []int) (sum time.Duration, err error) {
 	stat, err := os.ReadFile("/proc/stat")
 	if err != nil {
 		return 0, err
 	}
-	_, line, _ := strings.Cut(string(stat), fmt.Sprintf("\ncpu%d ", core))
-	var user, nice, system, idle, iowait time.Duration
-	if _, err := fmt.Sscan(line, &user, &nice, &system, &idle, &iowait); err != nil {
-		return 0, fmt.Errorf("/proc/stat: core %d: %w", core, err)
+	for _, core := range cores {
+		_, line, _ := strings.Cut(string(stat), fmt.Sprintf("\ncpu%d ", core))
+		var user, nice, system, idle, iowait time.Duration
+		if _, err := fmt.Sscan(line, &user, &nice, &system, &idle, &iowait); err != nil {
+			return 0, fmt.Errorf("/proc/stat: core %d: %w", core, err)
+		}
+		sum += (idle + iowait) * 10 * time.Millisecond
 	}
-	return (idle + iowait) * 10 * time.Millisecond, nil
+	return sum / time.Duration(len(cores)), nil
 }
 
-// twoCores returns the first and the last core that this process may use.
-func twoCores() (first, last int, err error) {
+// ownCores returns the cores that this process may use.
+func ownCores() (cores []int, err error) {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
-		return 0, 0, err
+		return nil, err
 	}
 	_, list, _ := strings.Cut(string(status), "Cpus_allowed_list:")
 	list, _, _ = strings.Cut(list, "\n")
-	cores := strings.FieldsFunc(list, func(r rune) bool { return r < '0' || r > '9' })
-	if len(cores) < 2 {
-		return 0, 0, errors.New("the benchmark needs two cores: one for the nodes, and one for the bots")
+	for part := range strings.SplitSeq(strings.TrimSpace(list), ",") {
+		from, to, _ := strings.Cut(part, "-")
+		first, _ := strconv.Atoi(from)
+		last, _ := strconv.Atoi(to) // 0 for a single core
+		for core := first; core <= max(first, last); core++ {
+			cores = append(cores, core)
+		}
 	}
-	first, _ = strconv.Atoi(cores[0])
-	last, _ = strconv.Atoi(cores[len(cores)-1])
-	return first, last, nil
+	if len(cores) < 2 {
+		return nil, errors.New("the benchmark needs two cores: one for the nodes, and one for the bots")
+	}
+	return cores, nil
 }

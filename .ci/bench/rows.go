@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,7 +23,7 @@ type row struct {
 }
 
 // standardRows are what the page shows, besides the baselines that the arena's rows bring along.
-var standardRows = []string{
+var standardRows = append([]string{
 	"arena/30x16/1", "arena/30x16/3", "arena/30x16/tls", "arena/75x2/1", "arena/75x2/3", "arena/150x2/1",
 	"arena/1x1000/1",
 	"state/1kB/json/1", "state/1kB/json/3", "state/1kB/binary/1", "state/1kB/binary/3",
@@ -35,7 +36,7 @@ var standardRows = []string{
 	"idle/1", "idle/3",
 	"failover/kill", "failover/stop", "matchmaking/3",
 	"micro/tick", "micro/connection", "micro/interest", "micro/hits", "micro/structs",
-}
+}, coresRows()...)
 
 // keyRows are compared with a base by default: those where the fixed cost of a match matters most.
 const keyRows = "arena/75x2/3,arena/30x16/3,arena/75x2/1,arena/150x2/1,state/100kB/binary/3,idle/3"
@@ -61,6 +62,7 @@ var (
 	worldRow = regexp.MustCompile(`^world/(\w+)/([1-9])$`)
 	arenaRow = regexp.MustCompile(`^arena/([1-9]\d{0,3})x([1-9]\d{0,3})/([1-9]|tls)$`)
 	stateRow = regexp.MustCompile(`^state/(1|10|100)kB/(json|binary)/([1-9])$`)
+	coresRow = regexp.MustCompile(`^cores/([1-9]\d{0,3})/([1-9])$`)
 	otherRow = regexp.MustCompile(`^(idle|matchmaking)/([1-9])$`)
 )
 
@@ -75,6 +77,9 @@ func parseRow(name string) (r row, ok bool) {
 		r.workload = workload{role: "bots", game: "arena", matches: count(m[1]), players: count(m[2]),
 			nodes: count(m[3])}
 		r.tls = m[3] == "tls"
+	} else if m := coresRow.FindStringSubmatch(name); m != nil && count(m[1]) <= runtime.NumCPU() {
+		r.workload = workload{role: "bots", game: "arena", matches: duelsPerCore * count(m[1]), players: 2,
+			nodes: count(m[2]), cores: count(m[1])}
 	} else if m := stateRow.FindStringSubmatch(name); m != nil {
 		r.workload = workload{role: "bots", game: m[2] + "-" + m[1], matches: 30, players: 2, nodes: count(m[3])}
 		if m[1] == "100" {

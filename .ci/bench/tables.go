@@ -122,6 +122,7 @@ func sections(about, loss string, all results) map[string]string {
 	return map[string]string{
 		"run":         about + "\n",
 		"arena":       arenaTable(all),
+		"cores":       coresTable(all),
 		"state":       stateTable(all),
 		"world":       worldTable(all),
 		"clients":     clientTable(all),

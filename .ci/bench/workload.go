@@ -25,6 +25,7 @@ type workload struct {
 	role                    string // of the subject that plays
 	game                    string
 	matches, players, nodes int
+	cores                   int // of the nodes, which are then also profiled; 0: one
 	tls, tickets            bool
 	joins                   bool // they are measured after the window
 }
@@ -37,7 +38,7 @@ type node struct {
 
 // measure starts fresh nodes of a side, and has the players play on them.
 func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) {
-	ctx, cancel := context.WithTimeout(ctx, setupTimeout+2*(l.warmup+l.window))
+	ctx, cancel := context.WithTimeout(ctx, setupTimeout*time.Duration(max(1, w.cores))+2*(l.warmup+l.window))
 	defer cancel()
 	nodes, err := w.startNodes(ctx, l, s)
 	var servers []*process
@@ -82,6 +83,11 @@ func (w workload) measure(ctx context.Context, l *lab, s *side) (sample, error) 
 			got[figure] = 1000 * (after[name+"_sum"] - before[name+"_sum"]) / count
 		}
 	}
+	if w.cores > 0 {
+		if err := w.profile(l, s, nodes, got); err != nil {
+			return nil, err
+		}
+	}
 	if err := collect(players, got); err != nil || !w.joins || got["bots"] >= saturated {
 		return got, err
 	}
@@ -113,7 +119,7 @@ func (w workload) startNodes(ctx context.Context, l *lab, s *side) (nodes []node
 			config["SecretFile"] = l.path("secret")
 			seeds = append(seeds, free.Addr().String())
 		}
-		p, err := l.start(ctx, l.serverCore, s.subject, "node", toJSON(config))
+		p, err := l.start(ctx, w.serverCores(l), s.subject, "node", toJSON(config))
 		if err != nil {
 			return nodes, err
 		}
@@ -141,14 +147,14 @@ func (w workload) times(l *lab) (warmup, window time.Duration) {
 // startPlayers returns when all have joined and the warm-up is over.
 func (w workload) startPlayers(ctx context.Context, l *lab, program, target, admin string) (*process, error) {
 	warmup, _ := w.times(l)
-	return l.start(ctx, l.botsCore, program, w.role, toJSON(map[string]any{
+	return l.start(ctx, w.botsCores(l), program, w.role, toJSON(map[string]any{
 		"Target": target, "Admin": admin, "Game": w.game, "Matches": w.matches, "Players": w.players,
 		"Light": w.players > 255, "Matchmake": w.tickets, "Warmup": warmup,
 	}))
 }
 
 // watch measures CPU time for one window. It reports "cpu" and "client" in microseconds per player and second, and
-// "cores" and "bots" as shares of a core.
+// "cores" and "bots" as shares of the cores that each has.
 func (w workload) watch(ctx context.Context, l *lab, servers []*process, players *process) (sample, error) {
 	type reading struct {
 		at                     time.Time
@@ -160,7 +166,7 @@ func (w workload) watch(ctx context.Context, l *lab, servers []*process, players
 		r.at = time.Now()
 		r.servers, e[0] = cpuTime(servers...)
 		r.players, e[1] = cpuTime(players)
-		r.idle, e[2] = idleTime(l.botsCore)
+		r.idle, e[2] = idleTime(w.botsCores(l))
 		errs = append(errs, e[:]...)
 		return r
 	}
@@ -174,9 +180,10 @@ func (w workload) watch(ctx context.Context, l *lab, servers []*process, players
 	to := read()
 	share := func(d time.Duration) float64 { return d.Seconds() / to.at.Sub(from.at).Seconds() }
 	cores, client, count := share(to.servers-from.servers), share(to.players-from.players), float64(w.matches*w.players)
+	bots := client / float64(len(w.botsCores(l)))
 	return sample{
-		"cores": cores, "cpu": 1e6 * cores / count, "client": 1e6 * client / count,
-		"bots": max(client, 1-share(to.idle-from.idle)), // other programs on that core hold the bots up as well
+		"cores": cores / float64(len(w.serverCores(l))), "cpu": 1e6 * cores / count, "client": 1e6 * client / count,
+		"bots": max(bots, 1-share(to.idle-from.idle)), // other programs on those cores hold the bots up as well
 	}, errors.Join(errs...)
 }
 
@@ -202,7 +209,7 @@ func floor(like row) func(context.Context, *lab, *side) (sample, error) {
 		if bytes := s.results[like.name].median("bytes"); bytes > arenaHz {
 			size = int(bytes / arenaHz)
 		}
-		server, err := l.start(ctx, l.serverCore, l.path("floor"), strconv.Itoa(arenaHz), strconv.Itoa(size))
+		server, err := l.start(ctx, w.serverCores(l), l.path("floor"), strconv.Itoa(arenaHz), strconv.Itoa(size))
 		if err != nil {
 			return nil, err
 		}

@@ -50,14 +50,14 @@ func main() {
 }
 
 func run(role string, config []byte) error {
+	if role == "node" {
+		return serve(config)
+	}
 	stdin, closed := context.WithCancel(context.Background())
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		closed()
 	}()
-	if role == "node" {
-		return serve(config, stdin.Done())
-	}
 	play, ok := players[role]
 	if !ok {
 		return fmt.Errorf("unknown role %q", role)
@@ -74,7 +74,8 @@ func run(role string, config []byte) error {
 }
 
 // serve runs a node with default settings, except for the rate limit that would slow down the creation of matches.
-func serve(config []byte, stop <-chan struct{}) error {
+// It takes a profileOrder from each line of its standard input.
+func serve(config []byte) error {
 	cfg := cluster.Config{Games: games(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", AdminRate: 5000}
 	if err := json.Unmarshal(config, &cfg); err != nil {
 		return err
@@ -84,6 +85,14 @@ func serve(config []byte, stop <-chan struct{}) error {
 		return err
 	}
 	fmt.Println(n.URL(), n.AdminURL())
-	<-stop
+	for orders := json.NewDecoder(os.Stdin); orders.More(); {
+		var o profileOrder
+		if err := orders.Decode(&o); err != nil {
+			return err
+		}
+		if err := o.run(); err != nil {
+			return err
+		}
+	}
 	return nil
 }

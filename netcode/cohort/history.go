@@ -12,6 +12,7 @@ const (
 	smallMessage = 1 << 10 // bytes up to which a message is deflated with the fixed code
 	indexBits    = 11
 	searchDepth  = 8  // earlier places of the same three bytes that are looked at
+	searchBelow  = 6  // bytes that are left of a match, below which the places within it are searched too
 	niceMatch    = 64 // a match from which on shorter ones are not considered
 )
 
@@ -93,9 +94,11 @@ func (h *history) deflate(dst, msg []byte) (out []byte, ok bool) {
 	begin, indexed := h.n-len(msg), h.indexed
 	p := plans.Get().(*plan)
 	defer plans.Put(p)
+	h.index(h.n) // all at once, so that the cache misses overlap
 	for i := range msg {
-		h.index(begin + i)
-		h.search(begin+i, &p.found[i])
+		if i == 0 || !p.found[i].continues(&p.found[i-1]) {
+			h.search(begin+i, &p.found[i])
+		}
 	}
 	if (p.choose(msg)+7)/8 >= len(msg) {
 		h.forget(indexed, begin)
@@ -114,7 +117,24 @@ func (h *history) deflate(dst, msg []byte) (out []byte, ok bool) {
 	return b.End(), true
 }
 
-// search finds what the text at a place has in common with earlier text.
+// continues takes what is left of the longest match at the place before, and reports whether that is so long that a
+// search would hardly find better.
+func (m *matches) continues(before *matches) bool {
+	longest := before[0]
+	for _, x := range before[1:] {
+		if x.length > longest.length {
+			longest = x
+		}
+	}
+	if longest.length <= searchBelow {
+		return false
+	}
+	*m = matches{{longest.length - 1, longest.back}}
+	return true
+}
+
+// search finds what the text at a place has in common with earlier text. The place must be in the index, unless it is
+// too near the end for a match.
 func (h *history) search(at int, found *matches) {
 	*found = matches{}
 	most := min(h.n-at, fixedcode.MaxMatch)
@@ -122,7 +142,7 @@ func (h *history) search(at int, found *matches) {
 		return
 	}
 	best, k := fixedcode.MinMatch-1, 0
-	for old, depth := int(h.newest[h.hash(at)])-1, 0; old >= h.from && depth < searchDepth && best < most; old, depth = int(h.before[old])-1, depth+1 {
+	for old, depth := int(h.before[at])-1, 0; old >= h.from && depth < searchDepth && best < most; old, depth = int(h.before[old])-1, depth+1 {
 		if h.text[old+best] != h.text[at+best] {
 			continue
 		}

@@ -18,7 +18,8 @@ const Reach = 2 * WindowSize
 // (or until Reset, which makes members of everybody).
 // Nothing compressed may be sent to a member beside the cohort's messages and its Prime.
 //
-// A message of up to a kilobyte is written with the fixed code, in the way that takes the fewest bits. Against an engine of its own (level 7 of
+// A message of up to a kilobyte is written with the fixed code, with the cheapest choice among the matches found.
+// Against an engine of its own (level 7 of
 // klauspost/compress, 1 MiB for each window) with frames of the arena under bot play, bytes and CPU a frame on a 2.6 GHz EPYC:
 //
 //	                16 players       64 players       one of 200 players

@@ -5,14 +5,16 @@ package hugepages
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
 const (
 	pageSize = 2 << 20
 	minHeap  = 4 * pageSize // below this, huge pages are not worth their memory
 
-	// minSeconds is how long growth must last. Copying a heap costs about as much CPU as huge pages save in that time.
-	minSeconds = 60
+	// workPerPage is the CPU time in which huge pages save what it costs to copy one: about 2 ms, at a saving of 4% for
+	// a few large matches. Many small ones save three times as much.
+	workPerPage = 50 * time.Millisecond
 )
 
 // heapSize is the Go heap in bytes.
@@ -23,22 +25,23 @@ type heapSize struct {
 
 // growth decides when to ask for huge pages. Pure.
 type growth struct {
-	base    uint64 // the lowest resident size since the last time
-	seconds int    // for which the heap has been larger
+	base  uint64        // the lowest resident size since the last time
+	since time.Duration // the process's CPU time when the heap was last no larger
 }
 
-// due is called once a second, and reports whether the heap has been a huge page larger for minSeconds. It is false
-// while much of the heap is released, because huge pages would make that memory resident again.
-func (g *growth) due(h heapSize) bool {
+// due is called once a second with the process's CPU time. It reports whether the heap has been a huge page larger for
+// so long that copying all of it would have paid off. It is false while much of the heap is released, because huge
+// pages would make that memory resident again.
+func (g *growth) due(h heapSize, cpu time.Duration) bool {
 	g.base = min(g.base, h.resident)
 	if h.resident < max(minHeap, g.base+pageSize) || h.released > max(minHeap, h.resident/8) {
-		g.seconds = 0
+		g.since = cpu
 		return false
 	}
-	if g.seconds++; g.seconds < minSeconds {
+	if cpu-g.since < time.Duration(h.resident/pageSize)*workPerPage {
 		return false
 	}
-	g.base, g.seconds = h.resident, 0
+	g.base, g.since = h.resident, cpu
 	return true
 }
 

@@ -28,10 +28,16 @@ func Run(ctx context.Context) {
 			return
 		case <-ticker.C:
 		}
-		if g.due(readHeapSize()) {
+		if g.due(readHeapSize(), cpuTime()) {
 			collapse(ctx, reflect.ValueOf(ticker).Pointer())
 		}
 	}
+}
+
+func cpuTime() time.Duration {
+	var u unix.Rusage
+	_ = unix.Getrusage(unix.RUSAGE_SELF, &u) // fails for a bad argument only
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 func readHeapSize() heapSize {

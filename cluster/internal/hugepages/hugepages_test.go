@@ -3,34 +3,43 @@ package hugepages
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 func TestGrowth(t *testing.T) {
-	const mb = 1 << 20
+	const mb, light, heavy = 1 << 20, 50 * time.Millisecond, 500 * time.Millisecond // CPU time per second
 	var g growth
+	var cpu time.Duration
 	for _, c := range []struct {
 		what string
 		heap heapSize
-		want bool
+		load time.Duration
+		want int // seconds until it is due; 0: never
 	}{
-		{"a small heap", heapSize{4 * mb, 0}, false},
-		{"growth", heapSize{100 * mb, 3 * mb}, true},
-		{"little growth", heapSize{101 * mb, 2 * mb}, false},
-		{"shrinking", heapSize{20 * mb, 83 * mb}, false},
-		{"growth while most is released", heapSize{40 * mb, 63 * mb}, false},
-		{"growth to the old size", heapSize{99 * mb, 4 * mb}, true},
+		{"a small heap", heapSize{4 * mb, 0}, heavy, 0},
+		{"a busy small node", heapSize{20 * mb, 0}, heavy, 1},
+		{"growth", heapSize{100 * mb, 3 * mb}, light, 50},
+		{"little growth", heapSize{101 * mb, 2 * mb}, heavy, 0},
+		{"shrinking", heapSize{20 * mb, 83 * mb}, heavy, 0},
+		{"growth while most is released", heapSize{40 * mb, 63 * mb}, heavy, 0},
+		{"growth to the old size", heapSize{100 * mb, 4 * mb}, heavy, 5},
 	} {
-		for range minSeconds - 1 {
-			if g.due(c.heap) {
-				t.Fatalf("%s: due too early", c.what)
+		got := 0
+		for second := 1; second <= 100; second++ {
+			if cpu += c.load; !g.due(c.heap, cpu) {
+				continue
 			}
+			if got != 0 {
+				t.Errorf("%s: due again after %d s", c.what, second)
+			}
+			got = second
 		}
-		if got := g.due(c.heap); got != c.want {
-			t.Errorf("%s: due is %v", c.what, got)
+		if got != c.want {
+			t.Errorf("%s: due after %d s, want %d", c.what, got, c.want)
 		}
 	}
-	for second := range 10 * minSeconds {
-		if g.due(heapSize{resident: uint64(99+second%30) * mb}) {
+	for second := range 600 {
+		if cpu += light; g.due(heapSize{resident: uint64(99+second%30) * mb}, cpu) {
 			t.Fatalf("due after %d s of short peaks", second)
 		}
 	}

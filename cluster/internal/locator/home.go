@@ -4,7 +4,13 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
+
+// doubtFor is how long a node may take to repeat the announcements that its home has missed.
+const doubtFor = 5 * time.Second
 
 // update tells a home which keys a node has.
 type update struct {
@@ -21,7 +27,7 @@ type lookup struct {
 }
 
 type found struct {
-	Nodes   [][]string `json:"nodes,omitempty"`   // for each key; empty if the home has another layout
+	Nodes   [][]string `json:"nodes,omitempty"`   // for each key; empty if the home cannot tell
 	Unheard []string   `json:"unheard,omitempty"` // nodes that may have any key
 }
 
@@ -29,6 +35,7 @@ type found struct {
 type source struct {
 	layout, last uint64
 	keys         map[string]bool
+	doubted      time.Time // when there was last a reason to think that some are missing
 }
 
 // home has the announcements of the keys whose home this node is. What the nodes have bounds them. The zero value is
@@ -38,35 +45,45 @@ type home struct {
 	layout  layout
 	sources map[string]*source  // by node
 	nodes   map[string][]string // by key
-	doubted []string
-	unheard []string // derived; never modified
+	checked time.Time           // last call of doubt
+	unheard []string            // derived; never modified
 }
 
 // arrange takes a new layout.
 func (h *home) arrange(l layout) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for node := range h.sources {
+	for node, s := range h.sources {
 		if l.small() || !slices.Contains(l.nodes, node) {
 			h.forgetLocked(node)
+		} else if s.layout == h.layout.id || !s.doubted.IsZero() { // its layout may come back
+			s.doubted = time.Now()
 		}
 	}
 	h.layout = l
 	h.deriveLocked()
 }
 
-// doubt replaces the list of the nodes whose announcements may be out of date.
+// doubt notes the nodes whose announcements may not arrive now. It is called about once a second.
 func (h *home) doubt(nodes []string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.doubted = nodes
+	for node, s := range h.sources {
+		if h.stalledLocked() || slices.Contains(nodes, node) {
+			s.doubted = time.Now()
+		}
+	}
+	h.checked = time.Now()
 	h.deriveLocked()
 }
+
+// stalledLocked reports whether this node has stood still for so long that updates may have timed out.
+func (h *home) stalledLocked() bool { return time.Since(h.checked) > peers.CallTime }
 
 func (h *home) deriveLocked() {
 	h.unheard = slices.DeleteFunc(slices.Clone(h.layout.nodes), func(node string) bool {
 		s := h.sources[node]
-		return h.layout.small() || s != nil && s.layout == h.layout.id && !slices.Contains(h.doubted, node)
+		return h.layout.small() || s != nil && s.layout == h.layout.id && time.Since(s.doubted) >= doubtFor
 	})
 }
 
@@ -87,8 +104,12 @@ func (h *home) handleUpdate(_ context.Context, from string, in update) (bool, er
 		if h.sources == nil {
 			h.sources, h.nodes = map[string]*source{}, map[string][]string{}
 		}
+		old := s
 		h.forgetLocked(from)
 		s = &source{layout: in.Layout, keys: map[string]bool{}}
+		if old != nil && old.layout == in.Layout { // this update may have waited for the home too
+			s.doubted = old.doubted
+		}
 		h.sources[from] = s
 		h.deriveLocked()
 	case s == nil || in.After != s.last:
@@ -126,7 +147,7 @@ func (h *home) forgetLocked(node string) {
 func (h *home) handleLookup(_ context.Context, _ string, in lookup) (out found, _ error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if in.Layout != h.layout.id {
+	if in.Layout != h.layout.id || h.stalledLocked() {
 		return out, nil
 	}
 	for _, key := range in.Keys {

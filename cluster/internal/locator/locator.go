@@ -75,9 +75,7 @@ func (x *Index) Methods() map[string]peers.Method {
 // by one goroutine, about once a second and with each new view.
 func (x *Index) Maintain() {
 	l := x.current()
-	if x.sweep(); l.small() {
-		return
-	}
+	x.sweep()
 	reachable := func(node string) bool { return x.peers.Status(node) == peers.Alive }
 	x.home.doubt(slices.DeleteFunc(slices.Clone(l.nodes), reachable))
 	x.mu.Lock()

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +26,7 @@ type node struct {
 	*Index
 	machine *simnet.Host
 	keys    sync.Map
+	frozen  atomic.Bool // Maintain is not called
 	kill    func()
 }
 
@@ -80,7 +82,9 @@ func (c *cluster) add(old bool) {
 	}
 	p.Go(func() {
 		for ; !old && p.Life().Err() == nil; time.Sleep(time.Second) {
-			n.Maintain()
+			if !n.frozen.Load() {
+				n.Maintain()
+			}
 		}
 	})
 	n.kill = sync.OnceFunc(func() {
@@ -95,6 +99,11 @@ func (c *cluster) add(old bool) {
 func (n *node) put(key string) {
 	n.keys.Store(key, true)
 	n.Note(key)
+}
+
+func (n *node) freeze(frozen bool) {
+	n.frozen.Store(frozen)
+	n.machine.Pause(frozen)
 }
 
 // locate asks the first node.
@@ -164,6 +173,59 @@ func TestAnnouncementsAreRepeated(t *testing.T) {
 		c.net.Heal()
 		time.Sleep(6 * time.Second)
 		c.want(key, "n1")
+	})
+}
+
+// A home that thaws has missed announcements, whether or not the others have given it up meanwhile.
+func TestAHomeThatWasFrozenMissesNoKey(t *testing.T) {
+	for _, frozenFor := range []time.Duration{3500 * time.Millisecond, 15500 * time.Millisecond} {
+		inCluster(t, func(c *cluster) {
+			home, key := c.nodes[2], "ann"
+			for home.current().homeOf(key) != 2 {
+				key += "a"
+			}
+			home.freeze(true)
+			time.Sleep(frozenFor - 200*time.Millisecond)
+			c.nodes[1].put(key)
+			time.Sleep(200 * time.Millisecond)
+			home.freeze(false)
+			for since := time.Now(); time.Since(since) < 3*doubtFor; time.Sleep(20 * time.Millisecond) {
+				got := home.Locate(c.Context(), []string{key})
+				if got["n1"] == nil && home.peers.Status("n1") < peers.Dead {
+					c.Fatalf("%v after a freeze of %v, the key is at %v", time.Since(since), frozenFor, got)
+				}
+			}
+			c.want(key, "n1")
+		})
+	}
+}
+
+// While there was another layout, nodes have announced their keys elsewhere.
+func TestALayoutComesBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var h home
+		nodes := strings.Fields("a b c d e f g h i j")
+		all, fewer := newLayout(nodes), newLayout(nodes[:9])
+		wait := func(d time.Duration) {
+			for range d / time.Second {
+				time.Sleep(time.Second)
+				h.doubt(nil)
+			}
+		}
+		asked := func() bool { return slices.Contains(h.unheard, "a") }
+		h.arrange(all)
+		wait(time.Second)
+		if _, _ = h.handleUpdate(t.Context(), "a", update{Layout: all.id, Number: 1}); asked() {
+			t.Error("a node is asked that has announced its keys")
+		}
+		h.arrange(fewer)
+		wait(2 * doubtFor)
+		if h.arrange(all); !asked() {
+			t.Error("old announcements count at once")
+		}
+		if wait(doubtFor); asked() {
+			t.Error("a node that has kept its layout is asked for ever")
+		}
 	})
 }
 

@@ -149,10 +149,10 @@ func (s *Service) flush(ctx context.Context, in flushRequest) (presence, error) 
 		return s.reclaim(ctx, in)
 	}
 	found, err := s.flushNodes(ctx, in)
-	if rec, known := s.router.Record(in.Match); err != nil || found > absent || known && rec.Live() {
+	if err != nil || found > absent {
 		return found, err
 	}
-	return s.presenceAsleep(ctx, host.Anywhere, in.Match, in.Player)
+	return s.presenceAsleep(ctx, host.Anywhere, in.Match, in.Player) // its record may still be live
 }
 
 func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, error) {
@@ -166,6 +166,7 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 	})
 	rec, known := s.router.Record(in.Match)
 	reached, found := !known || !rec.Live(), absent
+	stayed := rec.Owner == before.Owner || rec.Since == 1 // the record of a new match may have come meanwhile
 	for _, a := range answers {
 		if a.Failed {
 			return online, errDown
@@ -173,7 +174,7 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 		if a.Node == rec.Owner && a.Presence == 0 {
 			a.Presence = online
 		}
-		reached, found = reached || a.Node == rec.Owner && rec.Owner == before.Owner, max(found, a.Presence)
+		reached, found = reached || a.Node == rec.Owner && stayed, max(found, a.Presence)
 	}
 	if !reached {
 		return online, peers.NoAnswer(rec.Owner)

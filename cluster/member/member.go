@@ -58,14 +58,13 @@ type Members struct {
 	urgent  chan struct{} // has one when Draining changed
 
 	// Only the goroutine of run.
-	roster   *roster
-	loadSeq  uint64    // of what was last published
-	loadSent Load      //
-	loadAt   time.Time // published
-
+	roster       *roster
+	loadSeq      uint64    // of what was last published
+	loadSent     Load      //
+	loadAt       time.Time // published
 	loadSpreadAt time.Time // published by gossip
-	loadDue  time.Time // when changed loads of others are put into a view; zero: none
-	sweptAt  time.Time
+	loadDue      time.Time // when changed loads of others are put into a view; zero: none
+	sweptAt      time.Time
 
 	calls   sync.RWMutex // held to call Config.State; guards stopped
 	stopped bool

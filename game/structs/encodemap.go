@@ -15,7 +15,7 @@ import (
 // savedOrder returns the order in which the entries of a map are saved: that of their bytes.
 func savedOrder(n *node) (order *mapindex.Order, entry []step) {
 	// No saved key is the beginning of another, so the values matter only if keys are saved as the same bytes.
-	sortBy, byKey := plan(nil, n.key, 0), n.key.isSavedWhole()
+	sortBy, byKey := plan(nil, n.key, 0), n.key.isSavedDistinctly()
 	order = mapindex.New(n.typ, func(b []byte, entry unsafe.Pointer) []byte {
 		if byKey {
 			return run(b, sortBy, entry, 1, 0, nil) // a key has no maps
@@ -28,13 +28,17 @@ func savedOrder(n *node) (order *mapindex.Order, entry []step) {
 	return order, entry
 }
 
-// isSavedWhole reports whether all fields of a map's key are saved.
-func (n *node) isSavedWhole() bool {
-	if n.kind == reflect.Array {
-		return n.elem.isSavedWhole()
+// isSavedDistinctly reports whether different keys of a map are saved as different bytes. They need not be if a field
+// is not saved, or is a float, since each NaN is another key.
+func (n *node) isSavedDistinctly() bool {
+	switch n.kind {
+	case reflect.Array:
+		return n.elem.isSavedDistinctly()
+	case reflect.Struct:
+		return len(n.fields) == n.typ.NumField() &&
+			!slices.ContainsFunc(n.fields, func(f field) bool { return !f.isSavedDistinctly() })
 	}
-	return n.kind != reflect.Struct || len(n.fields) == n.typ.NumField() &&
-		!slices.ContainsFunc(n.fields, func(f field) bool { return !f.isSavedWhole() })
+	return !n.isFloat()
 }
 
 // planEntry returns the steps for a key and its value.

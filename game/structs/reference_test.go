@@ -172,3 +172,19 @@ func TestSavedBytesEqualTheReference(t *testing.T) {
 		}
 	}
 }
+
+// Keys with a NaN differ from each other, and are saved as the same bytes.
+func TestKeysWithNaNAreSavedInOneOrder(t *testing.T) {
+	type point struct{ X, Y float64 }
+	nan := math.NaN()
+	s := struct {
+		Points map[point]int32
+		Pairs  map[[2]float64]int32
+	}{map[point]int32{}, map[[2]float64]int32{}}
+	for i := range int32(40) {
+		s.Points[point{1, nan}], s.Pairs[[2]float64{nan, 1}] = -i, -i
+		if !bytes.HasSuffix(structs.Save(nil, &s), appendReference(nil, reflect.ValueOf(s))) {
+			t.Fatalf("%d entries are saved in another order", i+1)
+		}
+	}
+}

@@ -90,9 +90,10 @@ func New(cfg Config) (*Server, error) {
 	s.compressing = make(chan struct{}, runtime.GOMAXPROCS(0))
 	s.lateEntries.limit, s.lateEntries.size = entryLimit, maxPendingRoutes
 	s.lateResumes.limit, s.lateResumes.size = entryLimit, maxPendingRoutes
-	s.governor.SetQuota(machine.Own().Quota)
 	if cfg.Alarm != nil { // so the server runs on Linux, and not in a test's virtual time
 		s.governor.SetMeter(machine.NewMeter())
+	} else {
+		s.governor.SetQuota(machine.Own().Quota)
 	}
 	s.farewells.dropped = &s.stats.FarewellsDropped
 	s.ctx, s.cancel = context.WithCancel(context.Background())

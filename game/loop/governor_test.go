@@ -437,6 +437,20 @@ func TestGovernorShowsHiddenLimits(t *testing.T) {
 	}
 }
 
+// Without a meter, one match that is behind uses up a quota of one core, but not a larger one.
+func TestGovernorCountsQuotaWithoutMeter(t *testing.T) {
+	for quota, want := range map[float64]bool{0: false, 1: true, 2: false} {
+		bubble(t, func(t *testing.T) {
+			g := &Governor{cores: 4}
+			g.SetQuota(quota)
+			startSleepers(t, g, 1, 50*time.Millisecond)
+			if time.Sleep(4 * time.Second); g.Overloaded() != want {
+				t.Errorf("with a quota of %v cores, overloaded: %v", quota, !want)
+			}
+		})
+	}
+}
+
 // A quota that is lowered and raised again is followed.
 func TestGovernorFollowsQuota(t *testing.T) {
 	bubble(t, func(t *testing.T) {

@@ -61,17 +61,9 @@ func lower(limit, other float64) float64 {
 
 func (s system) limits() Limits {
 	l := Limits{
+		Quota:  s.quota(),
 		Memory: 1024 * number(s.field("proc/meminfo", "MemTotal:")),
 		Files:  number(s.field("proc/self/limits", "Max open files")),
-	}
-	for _, dir := range s.cgroups("cpu") {
-		quota, period, ok := strings.Cut(s.read(dir, "cpu.max"), " ")
-		if !ok {
-			quota, period = s.read(dir, "cpu.cfs_quota_us"), s.read(dir, "cpu.cfs_period_us")
-		}
-		if number(period) > 0 {
-			l.Quota = lower(l.Quota, number(quota)/number(period))
-		}
 	}
 	for _, dir := range s.cgroups("memory") {
 		for _, file := range []string{"memory.max", "memory.high", "memory.limit_in_bytes"} {
@@ -79,6 +71,20 @@ func (s system) limits() Limits {
 		}
 	}
 	return l
+}
+
+// quota returns Limits.Quota.
+func (s system) quota() (cores float64) {
+	for _, dir := range s.cgroups("cpu") {
+		quota, period, ok := strings.Cut(s.read(dir, "cpu.max"), " ")
+		if !ok {
+			quota, period = s.read(dir, "cpu.cfs_quota_us"), s.read(dir, "cpu.cfs_period_us")
+		}
+		if number(period) > 0 {
+			cores = lower(cores, number(quota)/number(period))
+		}
+	}
+	return cores
 }
 
 // cgroups returns the folders of the process's cgroup for a controller, and of those above it. They are where systemd

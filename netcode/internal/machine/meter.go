@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"math"
 	"os"
 	"strings"
@@ -34,7 +35,7 @@ func NewMeter() *Meter {
 }
 
 // Measure returns the cores that the process has used since the last call, and that plus the idle time of the cores
-// that it may run on. available is +Inf where the system does not tell the idle time.
+// that it may run on, up to its present quota. available is +Inf where the system tells neither.
 func (m *Meter) Measure() (used, available float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -42,9 +43,11 @@ func (m *Meter) Measure() (used, available float64) {
 	m.last = now
 	ticks := max(1, now.at.Sub(was.at).Seconds()*clockTicks)
 	if used = (now.used - was.used) / ticks; now.total <= was.total {
-		return used, math.Inf(1)
+		available = math.Inf(1)
+	} else {
+		available = used + max(0, now.idle-was.idle)/ticks
 	}
-	return used, used + max(0, now.idle-was.idle)/ticks
+	return used, min(available, cmp.Or(m.system.quota(), available))
 }
 
 // reading follows proc_pid_stat(5) and proc_stat(5).

@@ -36,6 +36,14 @@ func TestMeter(t *testing.T) {
 		if used, available := m.Measure(); used != 0.5 || !math.IsInf(available, 1) {
 			t.Errorf("without idle times: %v of %v cores", used, available)
 		}
+
+		root["proc/self/cgroup"] = &fstest.MapFile{Data: []byte("0::/\n")}
+		for _, quota := range []float64{0.5, 2} { // a container is resized while it runs
+			root["sys/fs/cgroup/cpu.max"] = &fstest.MapFile{Data: fmt.Appendf(nil, "%v 1000\n", 1000*quota)}
+			if _, available := m.Measure(); available != quota {
+				t.Errorf("%v cores with a quota of %v", available, quota)
+			}
+		}
 	})
 }
 
@@ -49,7 +57,8 @@ func TestMeterOfTheSystem(t *testing.T) {
 			t.Fatal("a busy process uses no CPU time")
 		}
 	}
-	if used, available := m.Measure(); used <= 0 || available < used || Own().Memory <= 0 || Own().Files <= 0 {
+	used, available := m.Measure()
+	if used <= 0 || available < lower(used, Own().Quota) || Own().Memory <= 0 || Own().Files <= 0 {
 		t.Errorf("%v of %v cores, and %+v", used, available, Own())
 	}
 }

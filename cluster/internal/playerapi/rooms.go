@@ -19,7 +19,7 @@ import (
 // roomLabel is "public" or "private" on a room. It does not make a match a room; only its id does.
 const roomLabel = "room"
 
-// codeDelay is how long the record of a new room may take to reach this node, even if only gossip carries it.
+// codeDelay is how long a record that has been sent may take to reach this node, even if only gossip carries it.
 const codeDelay = 300 * time.Millisecond
 
 type roomRequest struct {
@@ -131,7 +131,7 @@ func (a *API) findRoom(r *http.Request, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	deadline := time.Now().Add(codeDelay)
+	deadline := time.Now().Add(a.router.BatchDelay() + codeDelay)
 	id := a.router.Room(r.Context(), rooms.Prefix(code))
 	for id == "" && !a.peers.Alone() && time.Now().Before(deadline) {
 		time.Sleep(10 * time.Millisecond)

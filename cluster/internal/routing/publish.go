@@ -31,10 +31,20 @@ type batch struct {
 	timer   *time.Timer
 }
 
+// batchDelay returns the time between two batches to some nodes.
+func batchDelay(nodes int) time.Duration { return min(time.Duration(nodes)*delayPerNode, maxDelay) }
+
+// BatchDelay returns for how long another node may hold back the record of a new match.
+func (r *Router) BatchDelay() time.Duration {
+	if nodes := len(r.peers.Others()); nodes > askedFirst {
+		return batchDelay(nodes)
+	}
+	return 0
+}
+
 // spendLocked pays for a batch to some nodes. Urgent batches may come faster than that, but run up no debt.
 func (b *batch) spendLocked(nodes int) {
-	cost := min(time.Duration(nodes)*delayPerNode, maxDelay)
-	b.rested = time.Now().Add(min(max(0, time.Until(b.rested)), burstTime) + cost)
+	b.rested = time.Now().Add(min(max(0, time.Until(b.rested)), burstTime) + batchDelay(nodes))
 }
 
 // urgent reports whether all nodes need a record at once: the match has changed its owner, is lost, or has a name.

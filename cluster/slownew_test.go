@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -39,6 +41,29 @@ func TestSlowNewDelaysNoOtherMatch(t *testing.T) {
 		}
 		if err := <-made; err != nil {
 			w.fail("%v", err)
+		}
+	})
+}
+
+func TestTooSlowNewIsReported(t *testing.T) {
+	simulate(t, *simSeed, func(w *simWorld) {
+		var delay atomic.Int64
+		w.change = func(c *Config) {
+			create := c.Games[0].New
+			c.Games[0].New = func(s game.Setup) (game.Match, error) {
+				time.Sleep(time.Duration(delay.Swap(0)))
+				return create(s)
+			}
+		}
+		w.grow(2)
+		for _, took := range []time.Duration{time.Second, 3 * time.Second} {
+			delay.Store(int64(took))
+			if err := w.nodes[0].failover.Host(w.t.Context(), failover.Order{Match: rooms.NewID()}); err != nil {
+				w.fail("%v", err)
+			}
+			if reported := w.logged("New is too slow"); reported != (took > 2*time.Second) {
+				w.fail("a New of %v is reported: %v", took, reported)
+			}
 		}
 	})
 }

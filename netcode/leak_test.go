@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode/cohort"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -151,6 +152,10 @@ func TestNothingIsLeft(t *testing.T) {
 	}
 	e := startTCP(t, nil)
 	defer e.stop()
+	// A further engine of 1 MiB is made whenever two matches first compress at once, which may be at any time.
+	cores := runtime.GOMAXPROCS(1)
+	e.srv.deflate = cohort.NewCompressor()
+	runtime.GOMAXPROCS(cores)
 	quiet := func() bool { return e.srv.stats.Connections.Load() == 0 }
 	visits(t, e, n) // what is made once is made now
 	eventually(t, "no connection is left", quiet)

@@ -151,7 +151,11 @@ func TestRedundancyHidesLoss(t *testing.T) {
 			ascending(t, "messages", said, len(said))
 		})
 	}
-	if t.Logf("stalls %v, merged samples %v", stalls, merged); stalls[0] < 30 || stalls[1] > stalls[0]/10 || merged[1] > merged[0]/2 {
+	t.Logf("stalls %v, merged samples %v", stalls, merged)
+	// One connection stalls once for each lost packet, which makes its stalls the reference for both directions. Its
+	// merged samples are no reference: the client sends earlier as the jitter grows, which can avoid most of them.
+	lost := stalls[0]
+	if lost < 30 || stalls[1] > lost/10 || merged[1] > lost/5 {
 		t.Error("redundant connections do not help enough")
 	}
 }

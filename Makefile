@@ -169,7 +169,7 @@ vuln:
 cross:
 	go run -C .ci ./cross
 
-# Check that amd64, amd64 with fused multiply-add and arm64 compute the same states
+# Check that amd64, amd64 with fused multiply-add, arm64 and WebAssembly compute the same states
 determinism:
 	.ci/determinism
 
@@ -300,7 +300,7 @@ cached-race-rest: INPUTS = packages $(filter $(TOUCHED),$(RACE_PACKAGES))
 cached-race-sim: INPUTS = packages $(SIM_PACKAGES)
 cached-test-sim: INPUTS = packages $(filter $(LONG_PACKAGES),$(SIM_PACKAGES))
 cached-failover: INPUTS = packages ./cmd/overtime
-cached-determinism: INPUTS = packages ./game/arena ./cluster/matchmaker
+cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker
 cached-test-rest: INPUTS = packages $(filter $(TOUCHED),$(LONG_PACKAGES))
 cached-fuzz: INPUTS = packages $(filter $(TOUCHED),$(FUZZ_PACKAGES))
 

@@ -30,7 +30,8 @@ func makeQuarter() (q [257]int32) {
 	return q
 }
 
-// Sin returns the sine of a in 16.16 fixed point. It interpolates in a table with 256 steps per quadrant.
+// Sin returns the sine of a in 16.16 fixed point. It interpolates in a table with 256 steps per quadrant. For
+// radians, use [SinFloat].
 func Sin(a Angle) int32 {
 	i := uint32(a) & 0x3fff
 	if a&0x4000 != 0 {

@@ -2,6 +2,7 @@ package crypt
 
 import (
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/level"
@@ -148,8 +149,8 @@ func (m *Crypt) attack(t *structs.Tick, e *Monster, x, y float64) {
 	}
 	for i := range b.bolts {
 		// Unlike math.Sin, these give the same result on every machine.
-		turn := game.Angle(i * (1 << 16) / b.bolts)
-		sin, cos := float64(game.Sin(turn))/game.One, float64(game.Cos(turn))/game.One
+		turn := 2 * math.Pi * float64(i) / float64(b.bolts)
+		sin, cos := game.SinFloat(turn), game.CosFloat(turn)
 		m.Bolts = append(m.Bolts, Bolt{t.NewID(), e.Point, x*cos - y*sin, x*sin + y*cos, damage})
 	}
 }

@@ -44,7 +44,10 @@ func (tool) Delegate(c *server.Call, dir, optional string) (done bool, err error
 	}
 	code, err := command.Run(c.Context, p)
 	if err == nil && types.Len() > 0 {
-		_, err = c.Stdout.Write(enums.Resolve(c.Context, p, types.Bytes()))
+		var file []byte
+		if file, err = enums.Resolve(c.Context, p, types.Bytes()); err == nil {
+			_, err = c.Stdout.Write(file)
+		}
 	}
 	switch {
 	case errors.Is(err, develop.ErrNotRun):

@@ -11,6 +11,11 @@ import (
 // Breaks returns a line for each change that a client of old would not survive on a server of current, sorted by path.
 // What lies inside a removed value, or inside one whose type has changed, gets no line of its own.
 func Breaks(old, current Contract) (lines []string) {
+	for _, name := range slices.Sorted(maps.Keys(old.Constants)) { // a client has its own copy, so removal does no harm
+		if now, exists := current.Constants[name]; exists && now != old.Constants[name] {
+			lines = append(lines, fmt.Sprintf("constants.%s: changed from %s to %s", name, old.Constants[name], now))
+		}
+	}
 	settled := map[string]bool{} // paths whose contents do not matter
 	for _, path := range slices.Sorted(maps.Keys(old.Types)) {
 		if settled[parent(path)] {
@@ -55,8 +60,12 @@ func constantBreaks(path string, old, current Contract) (lines []string) {
 	return lines
 }
 
-// Unchecked returns the Go types, sorted, whose constants Breaks cannot compare because a contract lacks them.
+// Unchecked returns the Go types, sorted, whose constants Breaks cannot compare because a contract lacks them. The
+// game's name stands for the constants that it shows.
 func Unchecked(old, current Contract) (goTypes []string) {
+	if len(old.Constants) > 0 && current.Enums == nil {
+		goTypes = append(goTypes, old.Game)
+	}
 	for path, was := range old.Named {
 		is, isNamed := current.Named[path]
 		if isNamed && (was.Enum && is.Constants == nil || is.Enum && was.Constants == nil) {

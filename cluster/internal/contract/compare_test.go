@@ -162,3 +162,19 @@ func TestParse(t *testing.T) {
 		}
 	}
 }
+
+func TestShownConstants(t *testing.T) {
+	old := Contract{Game: "soccer", Constants: map[string]string{"width": "24", "height": "36", "gone": "1"}}
+	current := Contract{
+		Enums: map[string]map[string]string{}, Constants: map[string]string{"width": "30", "height": "36", "new": "1"},
+	}
+	if got := Breaks(old, current); !slices.Equal(got, []string{"constants.width: changed from 24 to 30"}) {
+		t.Errorf("breaks: %q", got)
+	}
+	if got := slices.Concat(Unchecked(old, current), Breaks(Contract{}, current)); len(got) > 0 {
+		t.Errorf("got %q", got)
+	}
+	if got := Unchecked(old, Contract{}); !slices.Equal(got, []string{"soccer"}) {
+		t.Errorf("without the source, unchecked are %q", got)
+	}
+}

@@ -37,6 +37,10 @@ type Contract struct {
 	// Enums has the constants of all enums in the game's module, by Go type, whether or not clients see them. Like
 	// those of Named, they are added by the overtime command.
 	Enums map[string]map[string]string `json:"enums,omitempty"`
+
+	// Constants has the values of the constants that the game shows to clients, as in TypeScript. The overtime command
+	// adds them together with Enums.
+	Constants map[string]string `json:"constants,omitempty"`
 }
 
 // Named is a type that may have constants. A program cannot see those, so the overtime command adds them from the

@@ -1789,3 +1789,21 @@ class Calls extends OvertimeCalls:
 			var _value := ToastValue.new()
 			_value = ToastValue._from_json(_json)
 			toast_received.emit(_value)
+
+
+## The constants that the game marks with //overtime:show.
+const Constants := _Constants_
+class _Constants_:
+	const WIDTH := 24.0
+	const TINY := 1e-07
+	const HUGE := 1e+21
+	const DRAG := 0.10000000149011612
+	const LEAST := -9223372036854775807 - 1
+	const MOST := -1
+	const SIGN := "the \u0022Größe\u0022\u000a"
+	const CLASS := true
+	const OS_ := 1
+	const EQUALS := 2
+	const CONSTANTS := 3
+	const GAME_NAME := 4
+	const PI_ := 3.14

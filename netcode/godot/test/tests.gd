@@ -224,6 +224,9 @@ func _test_reserved_names() -> void:
 		var state: Object = type.new()
 		state.set(&"phase", 2)
 		_check(is_same(state.get(&"phase"), 2), "the enum %s can have the name of a global class" % name)
+	const Shown := preload("tavern.gd").Constants
+	var values := [Shown.WIDTH, Shown.HUGE, Shown.LEAST, Shown.MOST, Shown.SIGN, Shown.OS_]
+	_check(values == [24.0, 1e21, 1 << 63, -1, "the \"Größe\"\n", 1], "constants have their values: %s" % [values])
 
 
 ## A handler that outlives its scene makes the engine print an error, which fails the run.

@@ -43,7 +43,10 @@ func rewriteTypes(p *project.Project, generate func(game, lang string) ([]byte, 
 func typesOf(ctx context.Context, p *project.Project, running *program, game, lang string) ([]byte, error) {
 	if lang == "typescript" {
 		types, err := fetchTypes(ctx, running.listen, game)
-		return enums.Resolve(ctx, p, types), err
+		if err != nil {
+			return nil, err
+		}
+		return enums.Resolve(ctx, p, types)
 	}
 	built := running.exe
 	list, err := p.List(ctx, p.Main)
@@ -68,7 +71,7 @@ func Types(ctx context.Context, p *project.Project, built, game, lang string) ([
 	if err != nil {
 		return nil, err
 	}
-	return enums.Resolve(ctx, p, out.Bytes()), nil
+	return enums.Resolve(ctx, p, out.Bytes())
 }
 
 func fetchTypes(ctx context.Context, address, game string) ([]byte, error) {

@@ -68,13 +68,6 @@ func csharpEnum(name, plain, goName string, constants []*types.Const) []byte {
 	}
 	b := fmt.Appendf(nil, "    /// <summary>The constants of the type %s.</summary>\n", goName)
 	b = fmt.Appendf(b, "    public %s\n    {\n", head)
-	pascal := func(words []string) string {
-		for i, w := range words {
-			runes := []rune(w)
-			words[i] = string(unicode.ToUpper(runes[0])) + string(runes[1:])
-		}
-		return strings.Join(words, "")
-	}
 	for i, member := range memberNames(name, goName, constants, pascal) {
 		b = fmt.Appendf(b, "        /// <summary>%s in Go.</summary>\n", constants[i].Name())
 		b = fmt.Appendf(b, format, member, engineLiteral(constants[i].Val()))
@@ -92,7 +85,6 @@ func gdEnum(name, goName string, constants []*types.Const) []byte {
 		head, format, end = "class "+gdPrivate(name)+":", "\n\tconst %s := %s", ""
 	}
 	b := fmt.Appendf(nil, "## The constants of the type %s.\nconst %s := %s\n%s", goName, name, gdPrivate(name), head)
-	upper := func(words []string) string { return strings.ToUpper(strings.Join(words, "_")) }
 	for i, member := range memberNames(name, goName, constants, upper) {
 		b = fmt.Appendf(b, format, member, engineLiteral(constants[i].Val()))
 	}
@@ -107,16 +99,37 @@ func memberNames(name, goName string, constants []*types.Const, style func(words
 		if short == "" || !unicode.IsUpper([]rune(short)[0]) {
 			short = c.Name()
 		}
-		member := style(word.FindAllString(short, -1))
-		if member == "" || unicode.IsDigit([]rune(member)[0]) {
-			member = "_" + member
-		}
-		for slices.Contains(taken, member) {
-			member += "_"
-		}
+		member := avoid(styled(short, style), taken)
 		list, taken = append(list, member), append(taken, member)
 	}
 	return list
+}
+
+// styled returns a Go name as an identifier in a style.
+func styled(name string, style func(words []string) string) string {
+	name = style(word.FindAllString(name, -1))
+	if name == "" || unicode.IsDigit([]rune(name)[0]) {
+		return "_" + name
+	}
+	return name
+}
+
+func pascal(words []string) string {
+	for i, w := range words {
+		runes := []rune(w)
+		words[i] = string(unicode.ToUpper(runes[0])) + string(runes[1:])
+	}
+	return strings.Join(words, "")
+}
+
+func upper(words []string) string { return strings.ToUpper(strings.Join(words, "_")) }
+
+// avoid appends underscores to a name until it is not among those taken.
+func avoid(name string, taken []string) string {
+	for slices.Contains(taken, name) {
+		name += "_"
+	}
+	return name
 }
 
 // engineLiteral writes a value that C# and GDScript read alike.

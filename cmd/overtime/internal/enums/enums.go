@@ -1,4 +1,5 @@
-// Package enums turns the named Go types in generated code into enums: unions of their constants in TypeScript.
+// Package enums adds a game's constants to generated code: those that the game marks with //overtime:show, and those of
+// its named types, which become enums (unions in TypeScript).
 //
 // A game's program writes its types by reflection, which cannot see constants. It declares each named string or integer
 // type as an alias that names the Go type, and this package reads the constants from the source.
@@ -20,9 +21,25 @@ import (
 // alias matches what package structs writes for a named type: its name in TypeScript, its Go package and its Go name.
 var alias = regexp.MustCompile(`(?m)^export type (\S+) = (?:string|number); // (\S+)\.([^.\s]+)$`)
 
-// Resolve returns a file of any language with an enum for each alias that stands for one, or a contract with the
-// constants of its named types. Any other alias stays as it is, and so do all if the source cannot be read.
-func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
+// Resolve returns a file of any language with the constants that the game shows, and an enum for each alias that stands
+// for one; or a contract with those constants, and those of its named types. Any other alias stays as it is. It fails
+// if the source cannot be read, or if a constant cannot be shown.
+func Resolve(ctx context.Context, p *project.Project, file []byte) ([]byte, error) {
+	list, err := p.ForHost().List(ctx, "-deps", p.Main) // each package comes after its imports
+	if err != nil {
+		return nil, err
+	}
+	constants, err := findShown(list)
+	if err != nil {
+		return nil, err
+	}
+	if file, err = resolveEnums(list, file); err != nil {
+		return nil, err
+	}
+	return declareShown(file, constants), nil
+}
+
+func resolveEnums(list []project.Package, module []byte) ([]byte, error) {
 	var paths []string
 	for _, m := range alias.FindAllSubmatch(module, -1) {
 		paths = append(paths, string(m[2]))
@@ -34,11 +51,11 @@ func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 		paths = append(paths, string(m[2]))
 	}
 	if len(paths) == 0 && !isContract(module) {
-		return module
+		return module, nil
 	}
-	src, err := load(ctx, p, paths)
+	src, err := load(list, paths)
 	if err != nil {
-		return module
+		return nil, err
 	}
 	return alias.ReplaceAllFunc(resolveEngines(src, resolveContract(src, module)), func(line []byte) []byte {
 		m := alias.FindSubmatch(line)
@@ -47,7 +64,7 @@ func Resolve(ctx context.Context, p *project.Project, module []byte) []byte {
 			return line
 		}
 		return fmt.Appendf(nil, "export type %s = %s;", m[1], strings.Join(union(src.constants[name]), " | "))
-	})
+	}), nil
 }
 
 // union returns the values of an enum in TypeScript, with the zero value that every unset field has. It returns nil for

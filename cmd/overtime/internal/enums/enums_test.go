@@ -2,18 +2,13 @@ package enums
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
 func TestResolve(t *testing.T) {
-	root := t.TempDir()
-	for name, text := range map[string]string{
-		"go.mod": "module example.com/my.game\n\ngo 1.24\n",
+	p := module(t, map[string]string{
 		"rules/rules.go": `package rules
 			type Suit uint8
 			const (Clubs Suit = iota + 1; Hearts)
@@ -30,15 +25,7 @@ func TestResolve(t *testing.T) {
 			const (NoID ID = 0; Boss ID = 1)
 			func deal(n int) (ID, rules.Suit) { return ID(n), rules.Suit(n) }
 			func main() { gold := Start; gold -= Price }`,
-	} {
-		path := filepath.Join(root, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
+	})
 	const plain = `export type Name = string; // main.Name
 export type Gold = number; // main.Gold
 export type Flags = number; // main.Flags
@@ -46,14 +33,13 @@ export type Level = number; // main.Level
 export type ID = number; // main.ID
 export type Month = number; // time.Month
 `
-	const module = plain + `export type Phase = string; // main.Phase
+	const file = plain + `export type Phase = string; // main.Phase
 export type Suit2 = number; // example.com/my.game/rules.Suit
 `
 	const want = plain + `export type Phase = '' | 'lobby' | 'it\'s over';
 export type Suit2 = 0 | 1 | 2 | 9;
 `
-	p := &project.Project{Go: project.Go{Dir: root}.With("GOWORK=off"), Root: root, Main: root}
-	if got := string(Resolve(t.Context(), p, []byte(module))); got != want {
+	if got := resolve(t, p, file); got != want {
 		t.Errorf("got\n%swant\n%s", got, strings.TrimPrefix(want, plain))
 	}
 	for file, wanted := range map[string][]string{
@@ -69,7 +55,7 @@ export type Suit2 = 0 | 1 | 2 | 9;
 			"const Suit := _Suit_\nenum _Suit_ {", "HEARTS = 2,", "\tvar prices: Dictionary[_Suit_, int] = {}\n",
 		},
 	} {
-		got := string(Resolve(t.Context(), p, []byte(file)))
+		got := resolve(t, p, file)
 		for _, text := range wanted {
 			if !strings.Contains(got, text) {
 				t.Errorf("%s lacks %s", got, text)
@@ -85,13 +71,13 @@ export type Suit2 = 0 | 1 | 2 | 9;
 		}
 		Enums map[string]map[string]string
 	}
-	err := json.Unmarshal(Resolve(t.Context(), p, []byte(contract)), &got)
+	err := json.Unmarshal([]byte(resolve(t, p, contract)), &got)
 	if a, b := got.A, got.B; err != nil || !a.Enum || a.Constants["Lobby"] != `"lobby"` ||
 		b.Enum || b.Constants["Price"] != "5" || got.Enums["main.Phase"] == nil || got.Enums["main.Gold"] != nil {
 		t.Errorf("the contract has %v (%v)", got, err)
 	}
-	p.Go.Dir = filepath.Join(root, "missing")
-	if got := string(Resolve(t.Context(), p, []byte(module))); got != module {
+	p.Go.Dir = filepath.Join(p.Root, "missing")
+	if got, err := Resolve(t.Context(), p, []byte(file)); err == nil { // the file would lose its constants
 		t.Errorf("without the source, got\n%s", got)
 	}
 }

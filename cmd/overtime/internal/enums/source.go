@@ -2,7 +2,6 @@ package enums
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"go/ast"
 	"go/parser"
@@ -25,25 +24,36 @@ type source struct {
 }
 
 // load reads the packages of the game's own module, and those with the given import paths.
-func load(ctx context.Context, p *project.Project, paths []string) (*source, error) {
-	list, err := p.ForHost().List(ctx, "-deps", p.Main) // each package comes after its imports
-	if err != nil {
-		return nil, err
-	}
+func load(list []project.Package, paths []string) (*source, error) {
 	s := &source{
 		constants: map[string][]*types.Const{}, computed: map[string]bool{},
 		converted: map[string]bool{}, counted: map[string]bool{},
 		packages: map[string]*types.Package{}, files: token.NewFileSet(),
 	}
 	for _, pkg := range list {
-		own := pkg.Module != nil && pkg.Module.Main && pkg.Module.Path != project.Overtime
-		if own || pkg.Name == "main" || !pkg.Standard && slices.Contains(paths, pkg.ImportPath) {
+		if isOwn(pkg) || !pkg.Standard && slices.Contains(paths, pkg.ImportPath) {
 			if err := s.read(pkg); err != nil {
 				return nil, err
 			}
 		}
 	}
 	return s, nil
+}
+
+// isOwn reports whether a package is part of the game, and not one of its dependencies.
+func isOwn(pkg project.Package) bool {
+	return pkg.Name == "main" || pkg.Module != nil && pkg.Module.Main && pkg.Module.Path != project.Overtime
+}
+
+func parse(positions *token.FileSet, pkg project.Package) (files []*ast.File, err error) {
+	for _, name := range slices.Concat(pkg.GoFiles, pkg.CgoFiles) {
+		file, err := parser.ParseFile(positions, filepath.Join(pkg.Dir, name), nil, parser.SkipObjectResolution)
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, file)
+	}
+	return files, nil
 }
 
 // Import implements types.Importer. Most imports are not read, because constants rarely depend on them.
@@ -55,13 +65,9 @@ func (s *source) Import(path string) (*types.Package, error) {
 }
 
 func (s *source) read(pkg project.Package) error {
-	var files []*ast.File
-	for _, name := range slices.Concat(pkg.GoFiles, pkg.CgoFiles) {
-		file, err := parser.ParseFile(s.files, filepath.Join(pkg.Dir, name), nil, parser.SkipObjectResolution)
-		if err != nil {
-			return err
-		}
-		files = append(files, file)
+	files, err := parse(s.files, pkg)
+	if err != nil {
+		return err
 	}
 	path := pkg.ImportPath
 	if pkg.Name == "main" {

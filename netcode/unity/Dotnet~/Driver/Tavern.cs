@@ -2492,4 +2492,35 @@ public static partial class Tavern
             if (type == "toast") ToastReceived?.Invoke(global::Tavern.Toast.FromJson(json));
         }
     }
+
+    /// <summary>The constants that the game marks with //overtime:show.</summary>
+    public static class Constants
+    {
+        /// <summary>Width in Go.</summary>
+        public const double Width = 24.0;
+        /// <summary>Tiny in Go.</summary>
+        public const double Tiny = 1e-07;
+        /// <summary>Huge in Go.</summary>
+        public const double Huge = 1e+21;
+        /// <summary>Drag in Go.</summary>
+        public const float Drag = 0.1f;
+        /// <summary>Least in Go.</summary>
+        public const long Least = -9223372036854775808;
+        /// <summary>Most in Go.</summary>
+        public const ulong Most = 18446744073709551615;
+        /// <summary>Sign in Go.</summary>
+        public const string Sign = "the \u0022Größe\u0022\u000a";
+        /// <summary>Class in Go.</summary>
+        public const bool Class = true;
+        /// <summary>OS in Go.</summary>
+        public const int OS = 1;
+        /// <summary>Equals in Go.</summary>
+        public const int Equals_ = 2;
+        /// <summary>Constants in Go.</summary>
+        public const int Constants_ = 3;
+        /// <summary>GameName in Go.</summary>
+        public const int GameName = 4;
+        /// <summary>Pi in Go.</summary>
+        public const double Pi = 3.14;
+    }
 }

@@ -21,6 +21,18 @@ const (
 	Speed = 10
 )
 
+// These are for the compilers of C# and GDScript: generated types have a constant of each kind, and awkward names.
+//
+//overtime:show
+const (
+	Width, Tiny, Huge               = 24.0, 1e-7, 1e21
+	Drag                    float32 = 0.1
+	Least, Most                     = -1 << 63, 1<<64 - 1
+	Sign                            = "the \"Größe\"\n"
+	Class, OS, Equals               = true, 1, 2
+	Constants, GameName, Pi         = 3, 4, 3.14
+)
+
 // Phase becomes an enum.
 type Phase int32
 

@@ -16,6 +16,8 @@ import (
 const Floors = 5
 
 // sight is how far heroes and monsters see, in tiles.
+//
+//overtime:show
 const sight = 7.5
 
 // Crypt is the state. Each round starts with a new one, except for the fields that are kept.

@@ -11,6 +11,8 @@ import (
 )
 
 // Durations in ticks, of which a second has 30.
+//
+//overtime:show
 const (
 	swingTicks = 13
 	safeTicks  = 10 // after a blow, in which no other one hurts

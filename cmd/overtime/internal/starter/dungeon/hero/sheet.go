@@ -12,6 +12,8 @@ import (
 const SaveName = "mygame"
 
 // Limits of a Sheet.
+//
+//overtime:show
 const (
 	BagSize    = 8
 	MaxPotions = 5

@@ -2,7 +2,7 @@
 
 import { byId, element } from './dom';
 import { paintSprite } from './sprites';
-import type { Item, Offer, Sheet } from './town.gen';
+import { bagSize, type Item, type Offer, type Sheet } from './town.gen';
 
 const materials = [
   ['Rusty', '#b07850'], ['Iron', '#a9a7bd'], ['Steel', '#cfe6ff'],
@@ -34,7 +34,8 @@ export function showBag(sheet: Sheet, actions: (item: Item) => Action[] = () => 
     item === sheet.bag.filter(({ slot }) => slot === item.slot).sort((a, b) => b.tier - a.tier)[0];
   byId('gold').textContent = `${sheet.gold} gold`;
   byId('potions').textContent = `Heal ×${sheet.potions}`;
-  byId('bag-count').textContent = `${sheet.gold} gold, ${sheet.potions} potions, ${sheet.bag.length} of 8 items`;
+  byId('bag-count').textContent =
+    `${sheet.gold} gold, ${sheet.potions} potions, ${sheet.bag.length} of ${bagSize} items`;
   byId('items').replaceChildren(...sheet.bag.map((item) => row(item, inUse(item) ? ', in use' : '', actions(item))));
 }
 

@@ -118,3 +118,13 @@ export interface Input {
 
 /** The game's Def.Version, for the option clientVersion. */
 export const version = 2;
+
+// The constants that the game marks with //overtime:show.
+export const bagSize = 8;
+export const maxPotions = 5;
+export const maxTier = 6;
+export const sight = 7.5;
+export const swingTicks = 13;
+export const safeTicks = 10;
+export const dodgeTicks = 27;
+export const rollTicks = 7;

@@ -2,6 +2,7 @@
 
 import type { TypedMatch } from 'overtime-client';
 import { itemColor, itemName, showBag, showStock } from './bag';
+import { dodgeTicks, rollTicks, swingTicks } from './crypt.gen';
 import type { Game, Hero, Loot, Monster, State } from './crypt.gen';
 import { Darkness } from './darkness';
 import { byId, notify, onChange } from './dom';
@@ -9,8 +10,6 @@ import { distance, paintGround, type Point, Tile } from './ground';
 import { bar, beginFrame, disc, endFrame, figure, label, pen, walking } from './scene';
 import { playerColor, sprite } from './sprites';
 
-/** In ticks, as in package crypt. */
-const [SWING, DODGE, ROLL] = [13, 27, 7];
 const FLOOR_HUES = [250, 190, 110, 20, 310];
 
 /** A text that rises from a point and vanishes. */
@@ -102,7 +101,8 @@ function drawMonster(monster: Monster, me: Hero, struck: boolean, now: number): 
 }
 
 function drawHero(hero: Hero, mine: boolean, now: number): void {
-  const [swing, roll] = [(SWING - hero.swing) / 6, (DODGE - hero.dodge) / ROLL]; // from 0 to 1 while they last
+  // From 0 to 1 while they last.
+  const [swing, roll] = [(swingTicks - hero.swing) / 6, (dodgeTicks - hero.dodge) / rollTicks];
   if (swing < 1) {
     const start = Math.atan2(hero.faceY, hero.faceX) + 2 * Math.PI * swing;
     Object.assign(pen, { strokeStyle: `rgb(255 250 230 / ${0.9 - 0.6 * swing})`, lineWidth: 0.35, lineCap: 'round' });

@@ -1,10 +1,9 @@
 // Shows what the hero sees, and dimly what they have seen. The server does the same for what it sends.
 
+import { sight } from './crypt.gen';
 import { type Point, Tile, tileAt, type TileMap } from './ground';
 import { disc, pen } from './scene';
 
-/** As in package crypt. */
-const SIGHT = 7.5;
 /** Darkness is computed on a grid with so many cells per tile, and blurred by scaling it up. */
 const CELLS = 2;
 const RAYS = 240;
@@ -25,7 +24,7 @@ export class Darkness {
   draw(eye: Point, now: number): void {
     const { data, width, height } = this.image;
     this.seen.forEach((seen, i) => (data[4 * i + 3] = seen ? 205 : 255));
-    const reach = SIGHT + 0.15 * Math.sin(now / 130); // the torch flickers
+    const reach = sight + 0.15 * Math.sin(now / 130); // the torch flickers
     for (let ray = 0; ray < RAYS; ray++) {
       const [dx, dy] = [Math.cos((ray * 2 * Math.PI) / RAYS), Math.sin((ray * 2 * Math.PI) / RAYS)];
       for (let along = 0, inWall = 0; along < reach && inWall < 4; along += 0.25) {

@@ -41,7 +41,7 @@ var (
 	remarks = regexp.MustCompile(`(?ms)^ */\*\*.*?\*/\n`)
 )
 
-// writeWeb writes the declarations that the TypeScript client's two entry points lead to into one file, without
+// writeWeb writes the declarations that the TypeScript client's entry points lead to into one file, without
 // comments and private members.
 func writeWeb(src, file string) error {
 	var b strings.Builder
@@ -68,8 +68,10 @@ func writeWeb(src, file string) error {
 		b.WriteString(imports.ReplaceAllString(rest, ""))
 		return nil
 	}
-	if err := errors.Join(add(filepath.Join(src, "index.d.ts")), add(filepath.Join(src, "react.d.ts"))); err != nil {
-		return err
+	for _, entry := range []string{"index.d.ts", "react.d.ts", "vite.d.ts"} {
+		if err := add(filepath.Join(src, entry)); err != nil {
+			return err
+		}
 	}
 	return os.WriteFile(file, []byte(b.String()), 0o644)
 }

@@ -102,8 +102,10 @@ func bundle(web string) (map[string][]byte, error) {
 	}
 	log.Printf("overtime.js is %d bytes with gzip", packed(client))
 	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
-	if files[apart+"react.js"], files[apart+"react.d.ts"], err = reactEntry(web); err != nil {
-		return nil, err
+	for _, name := range []string{"react.js", "react.d.ts", "vite.js", "vite.d.ts"} {
+		if files[apart+name], err = compiled(web, name); err != nil {
+			return nil, err
+		}
 	}
 	for _, name := range []string{"index.html", "style.css"} {
 		b, err := os.ReadFile(filepath.Join(web, "src", "page", name))
@@ -115,16 +117,11 @@ func bundle(web string) (map[string][]byte, error) {
 	return files, nil
 }
 
-// reactEntry returns the React hooks and their types as tsc has written them. They import the client beside them.
-func reactEntry(web string) (module, types []byte, err error) {
-	read := func(name string) ([]byte, error) {
-		b, err := os.ReadFile(filepath.Join(web, "build", "netcode", "web", "src", name))
-		return bytes.ReplaceAll(b, []byte("'./index.js'"), []byte("'./overtime.js'")), err
-	}
-	if module, err = read("react.js"); err == nil {
-		types, err = read("react.d.ts")
-	}
-	return module, types, err
+// compiled returns a further entry point of the package, or its types, as tsc has written it. It imports the client
+// beside it.
+func compiled(web, name string) ([]byte, error) {
+	b, err := os.ReadFile(filepath.Join(web, "build", "netcode", "web", "src", name))
+	return bytes.ReplaceAll(b, []byte("'./index.js'"), []byte("'./overtime.js'")), err
 }
 
 // terser makes a module that esbuild has made small another two percent smaller.

@@ -2,7 +2,9 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
@@ -19,6 +21,9 @@ func setUpClient(c *server.Call) error {
 	args, err := c.Parse(2, 2)
 	if err != nil {
 		return err
+	}
+	if strings.EqualFold(args[0], "npm") {
+		return setUpPackage(c, *program, args[1])
 	}
 	target := engines.Project{Dir: args[1], Sample: *sample}
 	if target.Engine, err = engines.Find(args[0]); err != nil {
@@ -42,14 +47,7 @@ func setUpClient(c *server.Call) error {
 	if err != nil {
 		return err
 	}
-	dir, err := filepath.Abs(target.Dir)
-	if err == nil {
-		dir, err = filepath.EvalSymlinks(dir)
-	}
-	if err == nil && !project.Within(p.RealRoot(), dir) {
-		err = engines.AddToList(p.RealRoot(), dir)
-	}
-	if err != nil {
+	if err := listIfOutside(p, target.Dir); err != nil {
 		return err
 	}
 	fmt.Fprintf(c.Stdout, "Set up %s:\n\n  client  %s\n  types   %s\n", target.Dir, done.Client, done.Types)
@@ -61,6 +59,57 @@ func setUpClient(c *server.Call) error {
 		fmt.Fprintln(c.Stdout, "While it runs, open the folder in the editor and press Play.")
 	}
 	return nil
+}
+
+// setUpPackage installs the client into an npm project, and rewrites the generated types that the project has. The Vite
+// plugin runs it before each build, and shows only its standard error.
+func setUpPackage(c *server.Call, program, dir string) error {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(filepath.Join(dir, "package.json")); err != nil {
+		return fmt.Errorf("%s is no npm project: it has no package.json", dir)
+	}
+	p, err := project.Open(c.Context, program, c.Env)
+	if err != nil {
+		return err
+	}
+	client := filepath.Join(dir, engines.PackageDir)
+	updated, err := develop.InstallPackage(c.Context, p, client)
+	if err == nil {
+		err = listIfOutside(p, dir)
+	}
+	if err != nil {
+		return err
+	}
+	if updated {
+		fmt.Fprintln(c.Stderr, "updated the client in", client)
+	}
+	changed, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
+		return develop.Types(c.Context, p, "", game, lang)
+	})
+	for _, path := range changed {
+		fmt.Fprintln(c.Stderr, "wrote the types in", path)
+	}
+	if err != nil { // not fatal: a game that embeds its web client may not compile until that is built
+		fmt.Fprintln(c.Stderr, "warning: the types may be out of date:", err)
+	}
+	_, err = fmt.Fprintf(c.Stdout, "Set up the client in %s. Unless that project depends on it already, run there:\n\n"+
+		"  npm install ./%s\n", dir, engines.PackageDir)
+	return err
+}
+
+// listIfOutside lets overtime dev find a client's project that is outside the game's module.
+func listIfOutside(p *project.Project, dir string) error {
+	dir, err := filepath.Abs(dir)
+	if err == nil {
+		dir, err = filepath.EvalSymlinks(dir)
+	}
+	if err == nil && !project.Within(p.RealRoot(), dir) {
+		err = engines.AddToList(p.RealRoot(), dir)
+	}
+	return err
 }
 
 // dependedOn returns the folder with the source of the Overtime that a game depends on. Its clients fit the types that

@@ -3,9 +3,11 @@ package main
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"flag"
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -21,6 +23,8 @@ func dev(c *server.Call) error {
 	listen := f.String("listen", "127.0.0.1:8080", "`ADDRESS` to serve the game at")
 	phones := f.Bool("phones", false, "accept players from the local network, and print its address and a QR code")
 	hosts := f.String("allow-hosts", "", "comma-separated additional host `NAMES` to accept, such as that of a tunnel")
+	behind := f.String("behind", "",
+		"`URL` of a development server that proxies to this command, which then ends when standard input closes")
 	admin := f.String("admin", "",
 		"`ADDRESS` of the admin API and console; by default the program's, or 127.0.0.1:8081")
 	level := f.Lookup("log-level")
@@ -42,28 +46,40 @@ func dev(c *server.Call) error {
 			logLevel = strings.TrimSuffix(strings.ToLower(level.Value.String()), "ing") // "warning" is "warn"
 		}
 	})
+	var front *url.URL
+	if *behind != "" {
+		front, err = url.Parse(*behind)
+		if err != nil || front.Scheme != "http" && front.Scheme != "https" || front.Port() == "" {
+			return fmt.Errorf("--behind %s: want a URL with a port, such as http://localhost:5173", *behind)
+		}
+	}
 	p, err := project.Open(c.Context, cmp.Or(strings.Join(args, ""), "."), c.Env)
 	if err != nil {
 		return err
 	}
-	if _, port, err := net.SplitHostPort(*listen); *phones {
+	if _, port, err := net.SplitHostPort(*listen); *phones && front == nil {
 		if err != nil {
 			return fmt.Errorf("--listen %s: %w", *listen, err)
 		}
 		*listen = ":" + port
 	}
+	ctx, end := context.WithCancel(c.Context)
+	defer end()
 	lines := make(chan struct{})
 	go func() { // ends with standard input
+		if front != nil {
+			defer end()
+		}
 		for s := bufio.NewScanner(os.Stdin); s.Scan(); {
 			select {
 			case lines <- struct{}{}:
-			case <-c.Context.Done():
+			case <-ctx.Done():
 				return
 			}
 		}
 	}()
-	return develop.Run(c.Context, develop.Config{
+	return develop.Run(ctx, develop.Config{
 		Project: p, Args: programArgs, Listen: *listen, Hosts: strings.Fields(strings.ReplaceAll(*hosts, ",", " ")),
-		Admin: *admin, LogLevel: logLevel, Lines: lines, Log: c.Stderr, Now: c.Force,
+		Admin: *admin, LogLevel: logLevel, Lines: lines, Log: c.Stderr, Now: c.Force, Behind: front, Phones: *phones,
 	})
 }

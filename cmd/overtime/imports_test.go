@@ -331,7 +331,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop": {own: []string{"cluster/internal/sandbox", "game", "game/gametest",
 		"game/journal", "game/structs"}},
-	"cmd/overtime/internal/starter": {own: []string{"cmd/overtime/internal/project", "netcode/web"},
+	"cmd/overtime/internal/starter": {own: []string{"cmd/overtime/internal/engines", "cmd/overtime/internal/project"},
 		not: []string{"net", "log"}},
 	dungeon: {own: []string{"cluster", "cluster/server", "game", dungeon + "/crypt", dungeon + "/town"},
 		modules: []string{sqlite, pgx}},

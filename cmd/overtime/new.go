@@ -39,7 +39,7 @@ func newGame(c *server.Call) error {
 		return err
 	}
 	defer cleanup()
-	if !isDir(filepath.Join(g.Source, "cluster", "server")) {
+	if g.SourceIsTooOld() {
 		return fmt.Errorf("--overtime %s is too old for these templates: use the overtime command of that version",
 			*from)
 	}
@@ -67,8 +67,7 @@ func newGame(c *server.Call) error {
 	}
 	if g.UsesVite() {
 		_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it at http://localhost:5173 while you edit it, run:\n\n"+
-			"  cd %s\n  %s dev\n\nand in a second terminal:\n\n  cd %[2]s\n  cd web\n  npm install\n  npm run dev\n",
-			g.Name, cd, invocation())
+			"  cd %s\n  cd web\n  npm install\n  npm run dev\n", g.Name, cd)
 		return err
 	}
 	_, err = fmt.Fprintf(c.Stdout, "Created %s. To play it at http://127.0.0.1:8080 while you edit it, run:\n\n"+

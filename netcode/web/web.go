@@ -46,7 +46,7 @@ const (
 
 // packed are the files of the npm package.
 var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts",
-	"dist/overtime-react.js", "dist/overtime-react.d.ts"}
+	"dist/overtime-react.js", "dist/overtime-react.d.ts", "dist/overtime-vite.js", "dist/overtime-vite.d.ts"}
 
 // Files serves a file system as a static host would, with content ETags, compression and range requests, and a folder's
 // index.html for the folder. Each version of a file is compressed once. Requests that name no file, and methods other

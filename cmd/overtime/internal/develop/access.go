@@ -31,7 +31,10 @@ func (d *developer) guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := hostname(r.Host)
 		_, notIP := netip.ParseAddr(host)
-		if notIP != nil && !isLoopback(host) && (host == "" || !slices.Contains(names, host)) {
+		matches := func(name string) bool { // .example.com is that domain with all its subdomains, as in Vite
+			return host == name || strings.HasPrefix(name, ".") && strings.HasSuffix("."+host, name)
+		}
+		if notIP != nil && !isLoopback(host) && (host == "" || !slices.ContainsFunc(names, matches)) {
 			text := fmt.Sprintf("unknown host %q: allow it with overtime dev --allow-hosts", host)
 			http.Error(w, text, http.StatusForbidden)
 			return

@@ -8,9 +8,11 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -29,6 +31,10 @@ type Config struct {
 	Log     io.Writer       // what the author reads
 	Now     context.Context // done: end at once
 
+	// Behind is the URL of a development server that serves the page and passes other requests to Listen; may be nil.
+	Behind *url.URL
+	Phones bool // Behind listens on all addresses
+
 	Admin    string // address of the admin API; "": what the program is configured with
 	LogLevel string // of the program; "": warnings, and what the game logs
 }
@@ -37,7 +43,7 @@ type Config struct {
 type developer struct {
 	Config
 	tmp       string // folder for programs, states and the secret
-	url       string // of the page
+	url       string // of the listener
 	reportKey string // secret part of the URL that programs send reports to
 	began     time.Time
 	cgo       bool // the last build needed it; only for the goroutine of watch
@@ -48,6 +54,7 @@ type developer struct {
 	compiling sync.Mutex     // held while a prediction module is compiled; guards compiled
 	compiled  bool           // one has been
 	moved     chan struct{}  // of size 1: the matches are with the newest program
+	tried     chan struct{}  // closed when the first build has failed, or runs and its clients' files are written
 	ended     sync.WaitGroup // programs before that are on their way out
 
 	mu      sync.Mutex // guards the following
@@ -62,6 +69,7 @@ func Run(ctx context.Context, c Config) error {
 	}
 	defer os.RemoveAll(tmp)
 	d := &developer{Config: c, tmp: tmp, reportKey: rand.Text(), began: time.Now(), moved: make(chan struct{}, 1)}
+	d.tried = make(chan struct{})
 	if err := os.WriteFile(d.secret(), []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		return err
 	}
@@ -70,11 +78,16 @@ func Run(ctx context.Context, c Config) error {
 		return fmt.Errorf("%w (--listen sets another address)", err)
 	}
 	at := l.Addr().(*net.TCPAddr)
-	others, everywhere := addresses(at), at.IP.IsUnspecified()
-	if everywhere {
+	scheme, front := "http", *at // where browsers connect
+	if at.IP.IsUnspecified() {
 		at.IP = net.IPv4(127, 0, 0, 1)
 	}
 	d.url = "http://" + at.String()
+	if c.Behind != nil && c.Phones {
+		scheme, front.IP = c.Behind.Scheme, net.IPv4zero
+		front.Port, _ = strconv.Atoi(c.Behind.Port()) // it has one
+	}
+	others, everywhere := addresses(scheme, &front), front.IP.IsUnspecified()
 	page := &http.Server{
 		Handler: d.routes(), ReadHeaderTimeout: 10 * time.Second,
 		BaseContext: func(net.Listener) context.Context { return ctx }, // ends the WebSockets of /_dev/news
@@ -88,8 +101,8 @@ func Run(ctx context.Context, c Config) error {
 		d.console.close()
 		d.players.close()
 	}()
-	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.url)
-	d.say("", "%s/_dev/players shows up to four players side by side, with latency and stalls", d.url)
+	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.pageURL())
+	d.say("", "%s/_dev/players shows up to four players side by side, with latency and stalls", d.pageURL())
 	if everywhere && len(others) == 0 {
 		d.say("", "phones cannot connect: this machine has no network address")
 	}
@@ -110,12 +123,21 @@ func Run(ctx context.Context, c Config) error {
 	return nil
 }
 
+// pageURL is where the author opens the game.
+func (d *developer) pageURL() string {
+	if d.Behind != nil {
+		return d.Behind.Scheme + "://" + d.Behind.Host
+	}
+	return d.url
+}
+
 func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 
 // watch builds and starts the program, and replaces it whenever its sources change, until ctx is done.
 func (d *developer) watch(ctx context.Context) {
 	w := newWatcher(sources{root: d.Project.RealRoot()})
 	defer w.close()
+	tried := sync.OnceFunc(func() { close(d.tried) })
 	reload := false // embedded files have changed since the last build that started
 	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = w.wait(ctx) {
 		var listing sync.WaitGroup
@@ -134,6 +156,7 @@ func (d *developer) watch(ctx context.Context) {
 			}
 			build, reload = build+1, false
 		}
+		tried()
 		listing.Wait()
 	}
 }
@@ -208,8 +231,22 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, 
 		d.say("", "reloaded, %d ms after you saved (build %d, start %d, migrate %d)",
 			ms(saved, time.Now()), ms(began, built), ms(built, ready), ms(ready, time.Now()))
 	}
-	changed, err := rewriteTypes(d.Project, func(game, lang string) ([]byte, error) {
-		return typesOf(ctx, d.Project, next, game, lang)
+	d.rewriteClients(ctx, next)
+	return true
+}
+
+// rewriteClients brings the npm packages and the generated types in step with a program.
+func (d *developer) rewriteClients(ctx context.Context, running *program) {
+	changed, err := rewritePackages(ctx, d.Project)
+	for _, dir := range changed {
+		d.say("", "updated the client in %s", dir)
+		d.news.reloadPages() // a bundler's hot update would keep the objects of the old client
+	}
+	if err != nil && ctx.Err() == nil {
+		d.say("client", "%v", err)
+	}
+	changed, err = RewriteTypes(clientRoots(d.Project), func(game, lang string) ([]byte, error) {
+		return typesOf(ctx, d.Project, running, game, lang)
 	})
 	for _, path := range changed {
 		d.say("", "wrote the types in %s", path)
@@ -217,7 +254,6 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, 
 	if err != nil && ctx.Err() == nil {
 		d.say("types", "%v", err)
 	}
-	return true
 }
 
 // progressEvery is the time between two messages about work that takes long.

@@ -56,6 +56,7 @@ func (d *developer) routes() http.Handler {
 	mux.HandleFunc("/", pass)
 	mux.Handle("POST /_dev/report/{key}", new(http.CrossOriginProtection).Handler(http.HandlerFunc(d.report)))
 	mux.HandleFunc("GET /_dev/news", d.news.serve)
+	mux.HandleFunc("GET /_dev/overlay", d.serveOverlay)
 	mux.HandleFunc("GET /_dev/replay", developerOnly(d.replay))
 	mux.HandleFunc("GET /_dev/players", developerOnly(d.showPlayers))
 	mux.HandleFunc("POST /_dev/players/{number}", developerOnly(d.setNetwork))
@@ -121,6 +122,19 @@ func (r recording) Name() string  { return r.name }
 func (r recording) When() string  { return r.saved.Format("15:04:05") }
 func (r recording) Match() string { return path.Base(r.name) }
 func (r recording) Build() string { return path.Dir(r.name) }
+
+// serveOverlay answers GET /_dev/overlay with the markup that the Vite plugin adds to its pages. It waits for the first
+// build, so that such a page loads no client or types that are about to be replaced.
+func (d *developer) serveOverlay(w http.ResponseWriter, r *http.Request) {
+	select {
+	case <-d.tried:
+	case <-r.Context().Done():
+		return
+	}
+	w.Header().Set("Content-Type", "text/vnd.overtime.overlay; charset=utf-8")
+	w.Header().Set("Cache-Control", "no-store")
+	_, _ = io.WriteString(w, d.news.overlay())
+}
 
 // addOverlay adds the overlay to a page. A page's own policy would not let it run.
 func (d *developer) addOverlay(a *http.Response) error {

@@ -21,7 +21,8 @@ type rig struct {
 }
 
 func newRig(t *testing.T) *rig {
-	d := &developer{Config: Config{Log: io.Discard, Hosts: []string{"https://tunnel.example"}}, reportKey: "key"}
+	config := Config{Log: io.Discard, Hosts: []string{"https://tunnel.example", ".tunnels.example"}}
+	d := &developer{Config: config, reportKey: "key", tried: make(chan struct{})}
 	front := httptest.NewServer(d.routes())
 	t.Cleanup(front.Close)
 	return &rig{d, t, front.URL}
@@ -105,6 +106,10 @@ func TestPage(t *testing.T) {
 	if status, _, text := g.do("GET", "/", ""); status != 200 || text != want {
 		t.Errorf("%d %s", status, text)
 	}
+	close(g.tried)
+	if _, _, text := g.do("GET", "/_dev/overlay", ""); text != g.news.overlay() {
+		t.Errorf("Vite's pages get %s", text)
+	}
 	if _, _, text := g.do("GET", "/v1/x", ""); text != "host "+strings.TrimPrefix(g.url, "http://")+" origin " {
 		t.Error(text)
 	}
@@ -139,6 +144,9 @@ func TestAccess(t *testing.T) {
 		{"GET /", []string{"Host", "localhost:8080"}, 200},
 		{"GET /", []string{"Host", "192.168.1.5:8080"}, 200},
 		{"GET /", []string{"Host", "Tunnel.example"}, 200},
+		{"GET /", []string{"Host", "my.tunnels.example"}, 200},
+		{"GET /", []string{"Host", "mytunnels.example"}, 403},
+		{"GET /", []string{"Host", "my.tunnel.example"}, 403},
 		{"GET /", []string{"Host", "rebound.example:8080"}, 403},
 		{"GET /_dev/news", []string{"Host", "rebound.example:8080"}, 403},
 		{"GET /_dev/news", []string{"Origin", "https://other.example", "Upgrade", "websocket"}, 403},

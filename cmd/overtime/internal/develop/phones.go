@@ -9,7 +9,7 @@ import (
 )
 
 // addresses returns where others in the same network find a listener; nothing if it is for this machine only.
-func addresses(at *net.TCPAddr) (urls []string) {
+func addresses(scheme string, at *net.TCPAddr) (urls []string) {
 	if !at.IP.IsUnspecified() {
 		return nil
 	}
@@ -27,7 +27,7 @@ func addresses(at *net.TCPAddr) (urls []string) {
 		}
 	}
 	for _, ip := range near(own) {
-		urls = append(urls, fmt.Sprintf("http://%s:%d", ip, at.Port))
+		urls = append(urls, fmt.Sprintf("%s://%s:%d", scheme, ip, at.Port))
 	}
 	return urls
 }

@@ -129,7 +129,7 @@ func (d *developer) showPlayers(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, fmt.Sprintf("n must be 1 to %d", maxPlayers), http.StatusBadRequest)
 		return
 	}
-	own, _ := url.Parse(d.url) // Run has made it
+	own, _ := url.Parse(d.pageURL()) // Run has made it
 	client, err := clientURL(own, strings.TrimSpace(r.FormValue("client")))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)

@@ -18,11 +18,15 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
-// rewriteTypes updates every file that "overtime types" has written, in the module and in the engine projects that it
-// lists. It returns the files that have changed.
-func rewriteTypes(p *project.Project, generate func(game, lang string) ([]byte, error)) (changed []string, err error) {
+// clientRoots returns the folders that a game's clients are in: its module, and those that it lists.
+func clientRoots(p *project.Project) []string {
+	return append([]string{p.RealRoot()}, engines.Listed(p.RealRoot())...)
+}
+
+// RewriteTypes updates every file below some folders that "overtime types" has written, and returns those that changed.
+func RewriteTypes(dirs []string, generate func(game, lang string) ([]byte, error)) (changed []string, err error) {
 	var errs []error
-	for _, dir := range append([]string{p.RealRoot()}, engines.Listed(p.RealRoot())...) {
+	for _, dir := range dirs {
 		for _, f := range engines.FindGenerated(dir) {
 			types, err := generate(f.Game, f.Lang)
 			old, _ := os.ReadFile(f.Path)

@@ -1,5 +1,5 @@
-// Package engines installs Overtime's client and a game's generated types into a Godot or Unity project, and finds
-// generated types again.
+// Package engines installs Overtime's client and a game's generated types into a Godot or Unity project, and the
+// client into an npm project. It finds generated types and npm packages again.
 package engines
 
 import (
@@ -54,7 +54,7 @@ func Find(name string) (*Engine, error) {
 			return e, nil
 		}
 	}
-	return nil, fmt.Errorf("unknown engine %q: use godot or unity", name)
+	return nil, fmt.Errorf("unknown engine %q: use godot, unity or npm", name)
 }
 
 // IsNew reports whether a folder is missing or has only hidden files. It fails if the folder is no project either.

@@ -15,7 +15,7 @@ import (
 // ListFile is the file in a game's module that names the folders of its engine projects outside the module.
 const ListFile = "overtime-clients.txt"
 
-const listHeader = "# Engine projects in which \"overtime dev\" rewrites the generated types, one folder per line.\n"
+const listHeader = "# Client projects in which \"overtime dev\" rewrites the generated types, one folder per line.\n"
 
 // Listed returns the folders in the list of the module at root, as absolute paths. They need not exist.
 func Listed(root string) (dirs []string) {
@@ -85,20 +85,28 @@ const headerSize = 512
 
 // FindGenerated returns the generated files below a folder, without those of other Go modules and of dependencies.
 func FindGenerated(root string) (files []Generated) {
-	root += string(filepath.Separator) // follows a link
-	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-		switch lang := languages[filepath.Ext(path)]; {
-		case err != nil: // removed meanwhile
-		case d.IsDir() && path != root && isForeign(path):
-			return fs.SkipDir
-		case !d.IsDir() && lang != "":
+	walkOwn(root, func(path string, d fs.DirEntry) {
+		if lang := languages[filepath.Ext(path)]; !d.IsDir() && lang != "" {
 			if game := gameOf(head(path)); game != "" {
 				files = append(files, Generated{path, game, lang})
 			}
 		}
-		return nil
 	})
 	return files
+}
+
+func walkOwn(root string, visit func(path string, d fs.DirEntry)) {
+	root += string(filepath.Separator) // follows a link
+	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil: // removed meanwhile
+		case d.IsDir() && path != root && isForeign(path):
+			return fs.SkipDir
+		default:
+			visit(path, d)
+		}
+		return nil
+	})
 }
 
 func isForeign(dir string) bool {

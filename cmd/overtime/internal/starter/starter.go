@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
-	"github.com/overtime-server/overtime/netcode/web"
 )
 
 //go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon
@@ -110,6 +110,16 @@ func (g *Game) template() *Template {
 // UsesVite reports whether the game's web client needs npm. The game must have passed Check.
 func (g *Game) UsesVite() bool { return g.template().Vite }
 
+// SourceIsTooOld reports whether Source lacks what the template needs. The game must have passed Check.
+func (g *Game) SourceIsTooOld() bool {
+	needed := "cluster/server"
+	if g.UsesVite() {
+		needed = "netcode/web/dist/overtime-vite.js"
+	}
+	_, err := os.Stat(filepath.Join(g.Source, filepath.FromSlash(needed)))
+	return err != nil
+}
+
 // Write writes the module, which must have passed Check. The go command then completes its go.mod.
 func (g *Game) Write() error {
 	t := g.template()
@@ -133,11 +143,8 @@ func (g *Game) Write() error {
 		}
 	}
 	if t.Vite {
-		client, err := web.Package()
-		if err == nil {
-			err = g.write("web/overtime-client.tgz", client)
-		}
-		if err != nil {
+		web := filepath.Join(g.Source, "netcode", "web")
+		if _, err := engines.InstallPackage(web, filepath.Join(g.Dir, "web", engines.PackageDir)); err != nil {
 			return err
 		}
 	}

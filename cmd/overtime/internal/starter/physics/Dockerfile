@@ -1,13 +1,18 @@
 # docker build -t mygame .
 # docker run -p 8080:8080 -v mygame-data:/data mygame
-FROM node:22 AS web
-WORKDIR /src/web
-COPY web .
-RUN npm install && npm run build
-
-FROM golang:1.26 AS build
+FROM golang:1.26 AS source
 WORKDIR /src
 COPY . .
+ENV CGO_ENABLED=0
+# The next stage has no Go, so this one brings Overtime's client and the generated types up to date.
+RUN go tool overtime client npm web
+
+FROM node:22 AS web
+WORKDIR /src/web
+COPY --from=source /src/web .
+RUN npm install && npm run build
+
+FROM source AS build
 COPY --from=web /src/page page
 RUN go tool overtime build --release --out /out/mygame && mkdir /out/data
 

@@ -1,0 +1,95 @@
+// npm run dev in a new game: it starts and ends the server, and replaces an old client. It needs the npm registry.
+import assert from 'node:assert/strict';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { after, before } from 'node:test';
+import type { Browser } from 'playwright-core';
+import { repo } from '../test/repo.js';
+import { freePort, until } from './rig.js';
+import { launch } from './tab.js';
+
+/** For a step that compiles the overtime command and a server, on a busy machine. */
+const BUILD_MS = 600_000;
+
+const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
+const dir = mkdtempSync(path.join(tmpdir(), 'overtime-vite-'));
+const [game, web] = [path.join(dir, 'mygame'), path.join(dir, 'mygame/web')];
+const client = path.join(web, 'overtime-client/dist/overtime.js');
+const viteJS = 'node_modules/vite/bin/vite.js';
+const run = (cwd: string, command: string, ...args: string[]) => execFileSync(command, args, { cwd, encoding: 'utf8' });
+const read = (file: string) => readFileSync(file, 'utf8');
+const answers = (url: string) => fetch(url).then(() => true, () => false);
+const makeClientOld = () => writeFileSync(client, 'throw new Error("an old client");');
+
+let browser: Browser;
+let vite: ChildProcess | undefined;
+
+before(async () => {
+  run(dir, overtime, 'new', 'mygame', '--template', 'turns', '--overtime', repo('.'));
+  run(web, 'npm', 'install');
+  browser = await launch();
+});
+
+after(async () => {
+  vite?.kill('SIGKILL');
+  await browser?.close();
+  rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
+});
+
+test('Vite runs the server, with the overlay and the players page, and ends it', async () => {
+  makeClientOld();
+  const url = `http://localhost:${await freePort()}`;
+  let said = '';
+  vite = spawn(process.execPath, [viteJS, '--port', new URL(url).port], { cwd: web });
+  for (const stream of [vite.stdout, vite.stderr]) stream!.on('data', (data) => (said += String(data)));
+  const consoles = () => [...said.matchAll(/(http:\S+) serves the console/g)].map((m) => m[1]!);
+  await until('Vite', () => answers(`${url}/@vite/client`), BUILD_MS);
+
+  const page = await browser.newPage();
+  page.setDefaultTimeout(BUILD_MS);
+  const errors: Error[] = [];
+  page.on('pageerror', (e) => errors.push(e));
+  await page.goto(url); // before the game is built
+  await page.getByText('Connected').waitFor();
+  assert.deepEqual(errors, []);
+  assert.ok(said.includes(`${url} serves the game`), said);
+
+  const [file, types] = [path.join(game, 'game.go'), path.join(web, 'src/game.gen.ts')];
+  const source = read(file);
+  writeFileSync(file, `${source}\nconst answer = missing\n`);
+  await page.getByText('undefined: missing').waitFor();
+  writeFileSync(file, `${source}\nconst answer = 6 * 7 //overtime:show\n`);
+  await until('the constant', () => read(types).includes('export const answer = 42;'), BUILD_MS);
+
+  await page.goto(`${url}/_dev/players`);
+  await page.frameLocator('iframe').last().getByText('Connected').waitFor();
+  await page.close();
+  assert.doesNotMatch(said, /proxy.*error/);
+
+  appendFileSync(path.join(web, 'vite.config.js'), '\n');
+  await until('the second server', () => consoles().length === 2, BUILD_MS);
+  assert.equal((await fetch(`${url}/readyz`)).status, 200);
+  vite.kill('SIGKILL');
+  for (const admin of consoles()) await until('the end of the server', async () => !(await answers(admin)), BUILD_MS);
+});
+
+test('a build has the client and the constants of the Go module, also after one has failed', () => {
+  appendFileSync(path.join(web, 'src/main.tsx'), "import { question } from './game.gen';\nconsole.log(question);\n");
+  assert.throws(() => execFileSync('npm', ['run', 'build'], { cwd: web, stdio: 'pipe' }), /question/);
+  makeClientOld();
+  writeFileSync(path.join(web, 'overtime-client/dist/overtime.d.ts'), 'export {};');
+  appendFileSync(path.join(game, 'game.go'), '\nconst question = "why" //overtime:show\n');
+  run(web, 'npm', 'run', 'build');
+  assert.equal(read(client), read(repo('netcode/web/dist/overtime.js')));
+  assert.match(read(path.join(web, 'src/game.gen.ts')), /export const question = 'why';/);
+});
+
+test('a copy of the folder builds without Go, from its lock file', () => {
+  const copy = path.join(dir, 'container/web');
+  cpSync(web, copy, { recursive: true, filter: (file) => path.basename(file) !== 'node_modules' });
+  run(copy, 'npm', 'ci');
+  execFileSync(process.execPath, [viteJS, 'build'], { cwd: copy, env: { PATH: '' } });
+  assert.match(read(path.join(copy, '../page/index.html')), /assets\//);
+});

@@ -1,0 +1,13 @@
+export interface PluginOptions {
+    /** A folder of the game's Go module, or that of its program if it has several. By default, the npm project's. */
+    readonly program?: string;
+    /** Arguments for overtime dev, such as ['--', '--bots', '0']. */
+    readonly args?: readonly string[];
+}
+/**
+ * Runs overtime dev for as long as Vite serves, and passes it every request that is not Vite's. If the variable
+ * GAME_SERVER has a URL, that server gets them instead. A build first updates this package and the generated types.
+ */
+export default function overtime(options?: PluginOptions): {
+    name: string;
+};

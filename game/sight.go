@@ -23,6 +23,15 @@ type Sight struct {
 	Texts func(value int32) string // resolves text values for Text; nil if the client has no texts
 
 	Revisions Revisions // optional; lets See skip data that has not changed
+
+	Others []uint32    // the ids passed to Predict; the caller of See clears it first
+	Inputs []LastInput // what was passed to Repeat; likewise
+}
+
+// LastInput is the input that a player had in the tick of a [Sight].
+type LastInput struct {
+	Player uint32
+	Input  Input
 }
 
 // Revisions lets a reader of consecutive states skip the parts that have not changed. Revisions can only be compared
@@ -70,3 +79,10 @@ func (s *Sight) Each(kind uint8, f func(id uint32, row, moved []int32)) {
 // Mine marks a row as predicted. The client draws such rows as the local simulation computes them, and all others as
 // the server sent them.
 func (s *Sight) Mine(id uint32) { s.Own = append(s.Own, id) }
+
+// Predict is like [Sight.Mine] for a row of another player. Only the browser client draws such rows ahead.
+func (s *Sight) Predict(id uint32) { s.Others = append(s.Others, id) }
+
+// Repeat sets the input that prediction gives another player, for up to a second, with Input.Repeated set. Without it,
+// that player has no input. The game must have put the buttons and axes into a row.
+func (s *Sight) Repeat(player uint32, in Input) { s.Inputs = append(s.Inputs, LastInput{player, in}) }

@@ -68,6 +68,20 @@ func (o Options) withDefaults(def game.Def) Options {
 	return o
 }
 
+// forGame checks a game, and returns the options with their defaults and the settings of a named match.
+func (o Options) forGame(def game.Def) (_ Options, err error) {
+	if err := errors.Join(def.WithDefaults().Validate(), def.Vet()); err != nil {
+		return o, err
+	}
+	o = o.withDefaults(def)
+	if o.Name != "" && o.Settings == nil && def.Named != nil {
+		if o.Settings, err = def.Named(o.Name); err != nil {
+			return o, fmt.Errorf("game %s, name %q: %w", def.Name, o.Name, err)
+		}
+	}
+	return o, nil
+}
+
 // largeJSON is the size in bytes from which saving a state as JSON costs more than the rest of a small match's tick.
 const largeJSON = 10_000
 
@@ -112,15 +126,9 @@ func Check(t testing.TB, def game.Def, o Options) {
 //   - If the match is a [game.Sleeper], nothing happens before NextDeadline while no player is connected.
 //   - Matches can continue from the saved states of every version in Def.Loads.
 func Verify(def game.Def, o Options) error {
-	if err := errors.Join(def.WithDefaults().Validate(), def.Vet()); err != nil {
+	o, err := o.forGame(def)
+	if err != nil {
 		return err
-	}
-	o = o.withDefaults(def)
-	if o.Name != "" && o.Settings == nil && def.Named != nil {
-		var err error
-		if o.Settings, err = def.Named(o.Name); err != nil {
-			return fmt.Errorf("game %s, name %q: %w", def.Name, o.Name, err)
-		}
 	}
 	for i := range o.Runs {
 		setup := game.Setup{Seed: o.Seed + uint64(i), Hz: o.Hz, Seats: o.Seats, Settings: o.Settings, Name: o.Name}

@@ -109,3 +109,12 @@ func (s *Sim) Saw(player, row uint32) []int32 {
 	in := s.seats[i].spent[len(s.seats[i].spent)-1]
 	return s.past.Saw(s.Tick, in.Seen, in.Frac, player, s.Players[i].Team, row)
 }
+
+// SawAt is like Saw, but rewinds to the given tick. Package structs calls it for a game with an input delay.
+func (s *Sim) SawAt(player, row, tick uint32) []int32 {
+	i := s.index(player)
+	if i < 0 || s.past == nil {
+		return nil
+	}
+	return s.past.Saw(s.Tick, tick, 0, player, s.Players[i].Team, row)
+}

@@ -81,6 +81,8 @@ type foresight struct {
 	examined int    // bytes; see seriesBytes
 	stride   uint32 // ticks between two predictions; see largeRows
 
+	repeats, stores bool // See has called Sight.Repeat, and has done so with an input that is not zero
+
 	personal map[uint8]int // see personalKinds
 	census
 }
@@ -125,6 +127,9 @@ func (f *foresight) run(setup game.Setup, players int) error {
 		f.past = f.past[1:]
 	}
 	switch {
+	case f.alone && f.repeats && !f.stores && f.def.TypeInfo != "":
+		return errors.New("the field that is tagged input is always zero, so no input is repeated: store the input " +
+			"in it at the start of the input handler")
 	case len(f.rows) > 0:
 		return f.checkTallies()
 	case f.def.TypeInfo != "":
@@ -263,7 +268,12 @@ func (f *foresight) play(p *predict.Player, me uint32) (rows []predict.Row, own 
 	if n := len(state.Waiting); n > 0 && state.Waiting[n-1].Tick == f.sim.Tick {
 		now = state.Waiting[n-1].Input
 	}
-	return p.Play(&state, f.sim.Tick, now), state.Own
+	rows = p.Play(&state, f.sim.Tick, now)
+	for _, last := range state.Inputs {
+		f.repeats = true
+		f.stores = f.stores || last.Input.Buttons != 0 || last.Input.Axes != [game.NumAxes]int16{}
+	}
+	return rows, state.Own
 }
 
 // compare holds a player's rows against what was foreseen: alone all of them and every field, in company where they are.

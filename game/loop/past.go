@@ -49,6 +49,16 @@ func (h host) Saw(player, row uint32) []int32 {
 	return c.past.Saw(c.tick, p.last.Seen+uint32(p.repeats), p.last.Frac, player, p.who.Team, row)
 }
 
+// SawAt returns a row of an earlier tick that a player was sent, or nil. Package structs needs it for an input delay.
+func (h host) SawAt(player, row, tick uint32) []int32 {
+	c := h.c
+	p := c.find(player)
+	if c.past == nil || p == nil {
+		return nil
+	}
+	return c.past.Saw(c.tick, tick, 0, player, p.who.Team, row)
+}
+
 // SawByKeyOnly tells package structs that the match has a format in which structs.Saw does not compare ids. Its hashes
 // must stay those of earlier releases.
 func (h host) SawByKeyOnly() bool { return !h.c.has(journal.Format5) }

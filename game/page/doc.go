@@ -12,7 +12,8 @@
 //
 //	version()            Version
 //	room(n)              where the next n words are to be written
-//	setup()              ticks per second, seats, the game's kinds as numbers of fields and of linear ones, map and settings, each as its number of bytes and the bytes; returns 0 if the rules take them
+//	setup()              ticks per second, seats, the game's kinds as numbers of fields and of linear ones, map and settings, each as its number of bytes and the bytes; returns 0 if the rules take them.
+//	                     Then 1 if the client draws other players ahead; older clients do not write that
 //	see()                tick, player, players (number, team, flags 1 online, 2 bot, 4 spectator), rows (channel, id, kind, values, displacements);
 //	                     then, optionally, the texts of those rows (number, and bytes as above)
 //	patch()              what changed since the last see or patch: tick, player and players as above; ids in ascending
@@ -20,5 +21,8 @@
 //	                     modules lack it, and older clients do not call it
 //	play(to)             the last sample answered and those that are not: (tick, seq, buttons, four axes) each; then buttons and axes of now. Returns the number
 //	                     of words at result()
-//	result()             rows: id, kind, 1 if it is there after tick to and 2 if after the next, and the values of each of these
+//	result()             rows: id, kind, flags, and the values after tick to and after the next. Flag 1 says that the row
+//	                     is there after the first of these, 2 after the second, and 4 that it is another player's. Bits
+//	                     8 to 18 and 20 to 30 are its predict.Row.Lag, in 1/2047. Then the predicted messages, as bytes;
+//	                     older modules lack them
 package page

@@ -50,6 +50,7 @@ func setup() int32 {
 		}
 	}
 	s.Static, s.Settings = in.bytes(), in.bytes()
+	state.WithOthers = in.at < len(in.b) && in.next() == 1
 	p, err := predict.New(def, s)
 	if err != nil {
 		println(err.Error())
@@ -65,6 +66,9 @@ func see() { state.replace(def.Kinds, in.b) }
 //go:wasmexport patch
 func patch() { state.patch(def.Kinds, in.b) }
 
+// fullLag is a predict.Row.Lag of 1 in the flags of a row.
+const fullLag = 2047
+
 //go:wasmexport play
 func play(to int32) int32 {
 	state.Done = sample()
@@ -74,7 +78,13 @@ func play(to int32) int32 {
 	}
 	out = append(out[:0], 0)
 	for _, r := range player.Play(&state.State, uint32(to), controls()) {
-		flags := int32(0)
+		flags := int32(r.Lag[0]*fullLag)<<8 | int32(r.Lag[1]*fullLag)<<20
+		if r.Lag == [2]float32{1, 1} {
+			continue
+		}
+		if r.Other {
+			flags |= 4
+		}
 		if r.Is != nil {
 			flags |= 1
 		}
@@ -83,6 +93,13 @@ func play(to int32) int32 {
 		}
 		out = append(append(append(out, int32(r.ID), int32(r.Kind), flags), r.Is...), r.Next...)
 		out[0]++
+	}
+	state.Unchanged = true
+	out = append(out, int32(len(player.Messages())))
+	for _, m := range player.Messages() {
+		at := len(out) + 1
+		out = append(append(out, int32(len(m))), make([]int32, (len(m)+3)/4)...)
+		copy(unsafe.Slice((*byte)(unsafe.Pointer(&out[at])), len(m)), m) // no message is empty
 	}
 	return int32(len(out))
 }

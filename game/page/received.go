@@ -143,6 +143,7 @@ func rowsWithID(rows []game.SightRow, id uint32) (from, to int) {
 
 func (s *received) readHead(w *words) {
 	s.revision++
+	s.Unchanged = false
 	s.Tick, s.Me = uint32(w.next()), uint32(w.next())
 	s.Players = s.Players[:0]
 	for n := w.next(); n > 0; n-- {

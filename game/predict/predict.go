@@ -2,6 +2,7 @@ package predict
 
 import (
 	"errors"
+	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -21,6 +22,11 @@ type State struct {
 	Players    []game.Player // who is in the match, ascending by number
 	Done       Sample        // the last sample that the server has answered; the zero value if there is none
 	Waiting    []Sample      // those that it has not, oldest first
+	WithOthers bool          // Play also returns the rows that See passes to game.Sight.Predict
+
+	// Unchanged says that only the samples differ from the Player's last call. Play then continues from where it
+	// stopped, if the buttons and axes up to there are the same.
+	Unchanged bool
 }
 
 // Row is one of the player's rows as the rules foresee it.
@@ -29,6 +35,12 @@ type Row struct {
 	Kind uint8
 	Is   []int32 // after the tick that Play was asked for; nil: it has gone since the state, or comes with the next tick
 	Next []int32 // a tick later; nil: it is gone then
+
+	Other bool // it is another player's
+
+	// Lag says where to draw Is and Next, in a game that predicts only near the player: from 0, where they are, to 1,
+	// where interpolation has the row.
+	Lag [2]float32
 }
 
 // Made is the first id of rows that prediction makes. The same row has the same id every time.
@@ -49,6 +61,27 @@ type Player struct {
 	sight  game.Sight // of what was foreseen
 	moved  []int32
 	rows   []Row
+
+	plan, played []Sample // of this call and the last, each with the tick that applies it
+
+	hz       uint32
+	others   []game.LastInput // of the tick
+	team     uint32           // the player's
+	messages [][]byte         // see Messages
+	marks    []mark           // ascending by id
+}
+
+// mark is a row that See has marked as predicted.
+type mark struct {
+	id    uint32
+	other bool
+	lag   [2]float32
+}
+
+// lagger is a match of package structs.
+type lagger interface {
+	// Lags returns Row.Lag by the id of a row, for the last call of PredictedRows. It is nil if that is always 0.
+	Lags() map[uint32]float32
 }
 
 // New returns a player of a match with the setup that the server's has, but for the seed. Errors: ErrSight, and those of Def.New.
@@ -61,40 +94,87 @@ func New(def game.Def, s game.Setup) (*Player, error) {
 	if !ok {
 		return nil, ErrSight
 	}
-	return &Player{match: m, seer: seer, is: game.NewRows(def.Kinds), next: game.NewRows(def.Kinds), moved: make([]int32, game.MaxFields)}, nil
+	p := &Player{match: m, seer: seer, hz: uint32(s.Hz), moved: make([]int32, game.MaxFields)}
+	p.is, p.next = game.NewRows(def.Kinds), game.NewRows(def.Kinds)
+	if p.hz == 0 {
+		p.hz = uint32(def.WithDefaults().Hz)
+	}
+	return p, nil
 }
 
 // Play returns the player's rows after a tick, and after the next one with the controls now, ascending by id. They are valid until the next call.
 func (p *Player) Play(s *State, to uint32, now game.Input) []Row {
-	s.Own = s.Own[:0]
-	p.seer.See(&s.Sight)
-	p.me, p.made, p.tick = s.Me, false, game.Tick{Players: s.Players, Rand: &p.rand, Host: host{p}, Predicting: true}
-	last, waiting := s.Done, s.Waiting
-	for tick := s.Tick + 1; tick <= to; tick++ {
-		p.inputs = p.inputs[:0]
-		for len(waiting) > 0 && waiting[0].Tick <= tick && len(p.inputs) < game.MaxInputsTick {
-			last, waiting = waiting[0], waiting[1:]
-			p.inputs = append(p.inputs, last.Input)
-		}
-		if len(p.inputs) == 0 && last.Seq > 0 && tick <= last.Tick+game.MaxRepeat {
-			again := last.Input
-			again.Repeated = true
-			p.inputs = append(p.inputs, again)
-		}
-		p.step(tick)
+	to = max(to, s.Tick)
+	p.plan, p.played = p.played[:0], p.plan
+	p.schedule(s, to, now)
+	if !s.Unchanged || !p.continues(to) {
+		s.Own, s.Others, s.Inputs = s.Own[:0], s.Others[:0], s.Inputs[:0]
+		p.seer.See(&s.Sight)
+		p.me, p.made = s.Me, false
+		p.tick = game.Tick{N: s.Tick, Players: s.Players, Rand: &p.rand, Host: host{p}, Predicting: true}
+		p.team, p.messages = p.tick.Player(s.Me).Team, p.messages[:0]
+		p.noteMarks(s)
+	}
+	for p.tick.N < to {
+		p.step(s)
 	}
 	p.collect(p.is)
-	p.inputs = append(p.inputs[:0], now)
-	p.step(max(to, s.Tick) + 1)
+	p.noteLags(p.is, 0)
+	p.step(s)
 	p.collect(p.next)
 	if p.made {
 		p.claim(s)
 	}
-	return p.own(s)
+	return p.own()
 }
 
-func (p *Player) step(tick uint32) {
-	p.tick.N, p.rand, p.ids = tick, *game.NewRand(uint64(tick)), 0
+// schedule plans the player's samples for each tick, as the server will apply them.
+func (p *Player) schedule(s *State, to uint32, now game.Input) {
+	last, waiting := s.Done, s.Waiting
+	for tick := s.Tick + 1; tick <= to; tick++ {
+		n := 0
+		for ; len(waiting) > 0 && waiting[0].Tick <= tick && n < game.MaxInputsTick; n++ {
+			last, waiting = waiting[0], waiting[1:]
+			p.plan = append(p.plan, Sample{last.Input, tick})
+		}
+		if n == 0 && last.Seq > 0 && tick <= last.Tick+game.MaxRepeat {
+			again := last.Input
+			again.Repeated = true
+			p.plan = append(p.plan, Sample{again, tick})
+		}
+	}
+	p.plan = append(p.plan, Sample{now, to + 1})
+}
+
+// continues reports whether the match is where the plan would take it by some tick up to the given one.
+func (p *Player) continues(to uint32) bool {
+	n := len(p.played)
+	if p.made || n == 0 || p.tick.N > to || len(p.plan) <= n || p.plan[n].Tick <= p.tick.N {
+		return false
+	}
+	for i, a := range p.played {
+		if b := p.plan[i]; a.Tick != b.Tick || a.Buttons != b.Buttons || a.Axes != b.Axes || a.Repeated != b.Repeated {
+			return false
+		}
+	}
+	return true
+}
+
+// Messages returns what the last call of Play would have sent the player as predicted messages, oldest first. They are
+// valid until the next call.
+func (p *Player) Messages() [][]byte { return p.messages }
+
+func (p *Player) step(s *State) {
+	tick := p.tick.N + 1
+	p.tick.N, p.rand, p.ids, p.inputs = tick, *game.NewRand(uint64(tick)), 0, p.inputs[:0]
+	for _, planned := range p.plan {
+		if planned.Tick == tick {
+			p.inputs = append(p.inputs, planned.Input)
+		}
+	}
+	if p.others = s.Inputs; tick > s.Tick+p.hz { // after a second without news, any input is a worse guess than none
+		p.others = nil
+	}
 	p.match.Step(&p.tick)
 }
 
@@ -108,7 +188,52 @@ func (p *Player) collect(r *game.Rows) {
 	r.Sort()
 }
 
-// claim has the rules say which of the rows that they made are the player's.
+// noteMarks notes the rows that See has marked. Those that are gone by the end keep the lag that they have now.
+func (p *Player) noteMarks(s *State) {
+	p.marks = p.marks[:0]
+	p.add(s, &s.Sight, 0)
+	if m, ok := p.match.(lagger); ok && m.Lags() != nil {
+		p.collect(p.is)
+		p.noteLags(p.is, 0)
+	}
+}
+
+// add notes the marked rows of a sight from an id on.
+func (p *Player) add(s *State, marked *game.Sight, from uint32) {
+	insert := func(id uint32, other bool) { // they come nearly in order; package slices would enlarge the module
+		at := len(p.marks)
+		for at > 0 && p.marks[at-1].id > id {
+			at--
+		}
+		if id >= from && (at == 0 || p.marks[at-1].id != id) {
+			p.marks = append(p.marks, mark{})
+			copy(p.marks[at+1:], p.marks[at:])
+			p.marks[at] = mark{id: id, other: other}
+		}
+	}
+	for _, id := range marked.Own {
+		insert(id, false)
+	}
+	for i := 0; i < len(marked.Others) && s.WithOthers; i++ {
+		insert(marked.Others[i], true)
+	}
+}
+
+// noteLags sets the lags of the rows that were just collected, from one of the two ticks on.
+func (p *Player) noteLags(rows *game.Rows, from int) {
+	m, ok := p.match.(lagger)
+	if !ok || m.Lags() == nil {
+		return
+	}
+	for i := range p.marks {
+		l := &p.marks[i]
+		for k := from; k < len(l.lag) && find(rows, l.id) != nil; k++ {
+			l.lag[k] = m.Lags()[l.id]
+		}
+	}
+}
+
+// claim has the rules say which of the rows that they made are predicted.
 func (p *Player) claim(s *State) {
 	p.sight = game.Sight{Tick: s.Tick, Me: s.Me, Rows: p.sight.Rows[:0], Own: p.sight.Own[:0], Texts: p.next.TextOf}
 	for _, r := range p.next.All() {
@@ -125,25 +250,22 @@ func (p *Player) claim(s *State) {
 			s.Own = append(s.Own, id)
 		}
 	}
+	p.add(s, &p.sight, Made)
 }
 
-// own picks the player's rows out of what was foreseen.
-func (p *Player) own(s *State) []Row {
+// own picks the marked rows out of what was foreseen.
+func (p *Player) own() []Row {
+	p.noteLags(p.next, 1)
 	p.rows = p.rows[:0]
-	for i := 1; i < len(s.Own); i++ { // a few; package slices would be more than the rules of a small game
-		for k := i; k > 0 && s.Own[k] < s.Own[k-1]; k-- {
-			s.Own[k], s.Own[k-1] = s.Own[k-1], s.Own[k]
+	for _, l := range p.marks {
+		row := Row{ID: l.id, Other: l.other, Lag: l.lag}
+		if l.id >= Made { // it was marked only now
+			row.Lag[0] = l.lag[1]
 		}
-	}
-	for i, id := range s.Own {
-		if i > 0 && id == s.Own[i-1] {
-			continue
-		}
-		row := Row{ID: id}
-		if r := find(p.is, id); r != nil {
+		if r := find(p.is, l.id); r != nil {
 			row.Kind, row.Is = r.Kind, p.is.Values(*r)
 		}
-		if r := find(p.next, id); r != nil {
+		if r := find(p.next, l.id); r != nil {
 			row.Kind, row.Next = r.Kind, p.next.Values(*r)
 		}
 		p.rows = append(p.rows, row)
@@ -176,14 +298,28 @@ func search(rows []game.Row, c game.Channel, limit uint64) int {
 	return low
 }
 
-// host is what the rules can reach: the controls of one player, and nobody to tell anything.
+// host is what the rules can reach: the player's controls, and the last ones of others.
 type host struct{ p *Player }
 
 func (h host) Inputs(player uint32) []game.Input {
-	if player != h.p.me {
-		return nil
+	p := h.p
+	if player == p.me {
+		return p.inputs
 	}
-	return h.p.inputs
+	for i := range p.others {
+		if other := &p.others[i]; other.Player == player {
+			other.Input.Repeated = true
+			return unsafe.Slice(&other.Input, 1)
+		}
+	}
+	return nil
+}
+
+// SendPredicted notes a message of structs.Tick.SendPredicted, if the server would send it to the player.
+func (h host) SendPredicted(to game.Channel, message []byte) {
+	if p := h.p; to == game.All || to == game.Own(p.me) || to == game.Team(p.team) {
+		p.messages = append(p.messages, append([]byte(nil), message...))
+	}
 }
 
 func (h host) NewID() uint32 {

@@ -8,19 +8,42 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Prediction has no events, sends nothing and saves nothing. Leaving all that out keeps the module small.
+// Prediction has no events, sends only predicted messages, and saves nothing. Leaving all that out keeps the module small.
 
 const inBrowser = true
 
 var errBrowser = errors.New("structs: not available in a browser")
 
 type (
-	server    struct{}
+	server    struct{ wire wireTypes }
 	isolation struct{}
 )
 
 func (m *match) input(player uint32, in game.Input) {
 	m.rules.Input.apply(m.state, &m.tick, player, in)
+}
+
+// messageName returns the name of a message's type, which it declares when it is first sent. The server reports mistakes.
+func (t *Tick) messageName(_ any, v reflect.Value) string {
+	if !v.IsValid() {
+		return ""
+	}
+	if t.server.wire == nil {
+		t.server.wire = wireTypes{}
+	}
+	if _, ok := t.server.wire[v.Type()]; !ok {
+		_ = t.server.wire.declare(v.Type(), "", nil)
+	}
+	return lowerCamel(v.Type().Name())
+}
+
+// marshal is json.Marshal for a type that encodes itself, without that package.
+func marshal(v any) ([]byte, error) {
+	if m, ok := v.(jsonMarshaler); ok {
+		return m.MarshalJSON()
+	}
+	text, err := v.(textMarshaler).MarshalText()
+	return appendString(nil, string(text)), err
 }
 
 func (*program) prepareServer(*game.Def) error { return nil }

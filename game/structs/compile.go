@@ -28,6 +28,7 @@ type location struct {
 	owner  *ref // of the nearest struct around it that names one
 	team   *ref // likewise
 	viewer *ref // the player field of a struct around it that has no position of its own
+	input  bool // it is, or is in, a field that is tagged input
 }
 
 func (at location) member(name, path string, offset uintptr) location {
@@ -106,6 +107,9 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 	if err != nil {
 		return nil, err
 	}
+	if at.input {
+		list = inputMembers(n, list)
+	}
 	if len(list) == 0 {
 		return nil, mistake(at.path,
 			"no field of "+n.typ.String()+` is shown; tag those that players see with show:"all"`)
@@ -143,6 +147,12 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 
 // value lays out a value that has a tag.
 func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
+	if t.has(wordInput) {
+		if err := c.addInput(n, t, at); err != nil {
+			return nil, err
+		}
+		at.input = true
+	}
 	inline := n.kind == reflect.Array && n.elem.isScalar() && n.length > 0 && n.length <= maxInlineArray
 	switch {
 	case n.isScalar() || inline:
@@ -171,7 +181,10 @@ func (c *compiler) value(n *node, t tag, at location) (s *shown, err error) {
 		if at.guard, _, err = c.restrict(t, at, owner, team); err != nil {
 			return nil, err
 		}
-		return c.structure(n, at)
+		if s, err = c.structure(n, at); err == nil {
+			s.tag = t.only(wordInput)
+		}
+		return s, err
 	}
 	if at.guard, _, err = c.restrict(t, at, nil, nil); err != nil {
 		return nil, err

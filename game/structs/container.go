@@ -43,6 +43,9 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 			return nil, mistake(at.path, "near needs a position; show numbers named X and Y, or tag two with x and y")
 		}
 	}
+	if err := c.planPrediction(tb, t, inner); err != nil {
+		return nil, err
+	}
 	c.open(tb, inner.guard)
 	c.predict, c.near = c.predict || tb.predict, c.near || tb.near
 	if tb.past {
@@ -67,8 +70,8 @@ func newTable(n *node, t tag, at location) *table {
 	parent := at.table
 	tb := &table{
 		name: parent.name + "/" + at.name, path: at.path, of: n, elem: n.elem, offset: at.offset,
-		depth: parent.depth + 1,
-		near:  parent.near || t.has(wordNear), predict: parent.predict || t.has(wordPredict), past: t.has(wordPast),
+		depth: parent.depth + 1, outer: parent,
+		near: parent.near || t.has(wordNear), predict: parent.predict || t.has(wordPredict), past: t.has(wordPast),
 	}
 	switch n.kind {
 	case reflect.Struct:

@@ -31,7 +31,11 @@
 //	owner     this field is the number of the player who owns the struct
 //	teamid    this field is the number of the team that owns the struct
 //	x, y      this field is the position for near, in place of the field named X or Y
-//	predict   on a list or struct: the owner's client predicts it
+//	predict   on a list or struct: the owner's client predicts it; with predict=all every client does, and with
+//	          predict=N those within a distance of N
+//	fade=N    with predict: corrections fade to a third in N ms; the default is 60
+//	snap=N    with predict: a correction of more than this distance is shown at once
+//	input     the field has its owner's last input, which other clients repeat when they predict; see Input
 //	past      on a list or struct: its history is kept for lag compensation; see Saw
 //	linear    the number moves steadily: it is interpolated, and costs fewer bytes
 //	scale=N   the float is rounded to 1/N after every tick; linear implies scale=1000

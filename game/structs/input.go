@@ -26,6 +26,9 @@ type inputCallback struct {
 //
 // I may have up to 16 bools and up to four numbers. A float ranges from -1 to 1, a float with the tag input:"angle" is
 // in radians, and an int8, uint8 or int16 is sent unchanged. Players can send any value in those ranges.
+//
+// If the handler stores the input in a field that is tagged show:"input", browsers repeat it when they predict. They
+// do not repeat a bool with the tag input:"press", which is for buttons that act each time they are true.
 func Input[S, I any](handler func(s *S, t *Tick, player uint32, input I)) InputHandler[S] {
 	c, err := newControls(reflect.TypeFor[I]())
 	apply := func(s unsafe.Pointer, t *Tick, player uint32, sample game.Input) {
@@ -48,8 +51,10 @@ func Sample[I any](input I) game.Input {
 
 // controls maps an input struct to the buttons and axes of a sample, each in the order of the fields.
 type controls struct {
-	node   *node // nil: the game has no typed input
-	fields []control
+	node    *node // nil: the game has no typed input
+	fields  []control
+	buttons int    // how many there are
+	presses uint16 // those that are tagged press
 }
 
 type control struct {
@@ -71,17 +76,20 @@ func newControls(t reflect.Type) (c controls, err error) {
 	if c.node, err = describe(t, t.Name(), nil); err != nil {
 		return c, err
 	}
-	buttons, axes := 0, 0
+	axes := 0
 	for _, f := range c.node.fields {
 		path, word := t.Name()+"."+f.name, tagValue(f.tag, "input")
 		x := control{field: f, index: axes}
 		switch {
-		case word != "" && (word != "angle" || !f.isFloat()):
-			return c, mistake(path, `the only input tag is input:"angle", on a float`)
+		case word != "" && (word != "angle" || !f.isFloat()) && (word != "press" || f.kind != reflect.Bool):
+			return c, mistake(path, `the input tags are input:"angle" on a float, and input:"press" on a bool`)
 		case !isIdentifier(jsonName(f.name, f.tag)):
 			return c, mistake(path, "its name for clients must be an identifier; change the json tag")
 		case f.kind == reflect.Bool:
-			x.code, x.index = "b", buttons
+			x.code, x.index = "b", c.buttons
+			if word == "press" {
+				c.presses |= 1 << x.index
+			}
 		case word == "angle":
 			x.code = "a"
 		case f.isFloat():
@@ -93,11 +101,11 @@ func newControls(t reflect.Type) (c controls, err error) {
 				"an input field is a bool, a float, an int8, a uint8 or an int16; send the rest in commands")
 		}
 		if x.code == "b" {
-			buttons++
+			c.buttons++
 		} else {
 			axes++
 		}
-		if buttons > numButtons || axes > game.NumAxes {
+		if c.buttons > numButtons || axes > game.NumAxes {
 			return c, mistake(path, "an input has at most 16 bools and 4 numbers; send the rest in commands")
 		}
 		c.fields = append(c.fields, x)

@@ -41,6 +41,10 @@ type layout struct {
 
 	bits       keyBits
 	viewpoints []*viewpoint // those that take priority come last
+
+	predictsOthers bool         // some table is tagged predict=all or predict=N
+	predictsNearby bool         // some table is tagged predict=N
+	inputs         []inputField // of all tables
 }
 
 // table is a shown container.
@@ -53,6 +57,7 @@ type table struct {
 	depth    int     // 0 for the root
 	indirect bool    // elements are pointers; nil ones are left out
 	parts    []*part // the first is for everybody who sees the element
+	outer    *table  // nil for the root
 	children []*table
 
 	// The first columns of the first part.
@@ -82,6 +87,10 @@ type table struct {
 	rounding  bool // it or a table in it has rounded columns
 	cached    bool // its rows depend only on its elements and its place, so they can be kept; see cache.go
 	cacheLayout
+
+	prediction              // of its tag, or of that of a table around it
+	center     [2]*ref      // the X and Y of its elements, if it is predicted and they have both
+	inputs     []inputField // the fields of its elements that are tagged input
 
 	shown *shown // an element as clients see it
 }

@@ -25,6 +25,7 @@ type rules struct {
 	Result             any
 	Look               func(s unsafe.Pointer, from func(player uint32, x, y float64))
 	Bot                func(view unsafe.Pointer, b *Bot)
+	InputDelay         int
 
 	state        reflect.Type
 	extrasOffset uintptr // in a world
@@ -114,6 +115,7 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 		setup.Hz = p.rules.Def.WithDefaults().Hz
 	}
 	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
+	m.tick.match = m
 	setup.Round = max(setup.Round, 1)
 	if apply := p.rules.Settings.apply; apply != nil {
 		if err := apply(m.state, setup.Settings); err != nil {
@@ -130,6 +132,9 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 	}
 	p.layout.root.round(m.state, &m.writer.maps)
 	if p.layout.predict {
+		if p.layout.predictsNearby {
+			m.writer.lags = map[uint32]float32{}
+		}
 		return &seer{match: m}, nil
 	}
 	return m, nil
@@ -137,7 +142,7 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 
 // Step implements game.Match.
 func (m *match) Step(t *game.Tick) {
-	m.tick.Tick = t
+	m.tick.Tick, m.tick.viewer.player = t, 0
 	if m.loaded {
 		m.foreign = nil
 		m.dropUnsaved()
@@ -219,8 +224,15 @@ type seer struct {
 func (m *seer) PredictedRows(r *game.Rows) {
 	m.writer.predictedOnly = true
 	defer func() { m.writer.predictedOnly = false }()
+	if m.layout.predictsNearby {
+		clear(m.writer.lags)
+		m.writer.origin = m.viewpointOf(m.writer.me)
+	}
 	m.writer.write(m.layout, m.state, m.seats, r)
 }
+
+// Lags tells package predict how far behind the rows of the last PredictedRows are drawn. It is nil if none ever is.
+func (m *seer) Lags() map[uint32]float32 { return m.writer.lags }
 
 // See implements game.Seer. Hidden fields are as Start left them.
 func (m *seer) See(s *game.Sight) {
@@ -229,7 +241,8 @@ func (m *seer) See(s *game.Sight) {
 		m.initial = reflect.New(m.rules.state).Elem()
 		m.initial.Set(current)
 	}
-	m.writer.received = &m.reader.received
+	m.writer.received, m.writer.me = &m.reader.received, s.Me
+	m.reader.controls = &m.rules.Input.controls
 	m.reader.reset(m.layout, s.Revisions)
 	m.reader.sight, m.reader.text, m.reader.reusesLists = s, s.Text, true
 	for i := 0; i < len(s.Rows); i++ {

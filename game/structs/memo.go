@@ -30,7 +30,7 @@ const memoRows = 32
 // fitsMemo reports whether a table is a slice in the root whose elements depend on one row each, and are copied whole.
 func (t *table) fitsMemo() bool {
 	return t.depth == 1 && t.of.kind == reflect.Slice && !t.predict && !t.indirect && !t.elem.shares &&
-		len(t.parts) == 1 && len(t.children) == 0
+		len(t.parts) == 1 && len(t.children) == 0 && len(t.inputs) == 0
 }
 
 // remembers reports whether the memo of a kind has the rows of the state that is being read.

@@ -79,6 +79,23 @@ func TestMistakesNameTheFieldAndTheFix(t *testing.T) {
 		".A[]: predict needs elements with a key": stateError[struct {
 			A []cell `show:"predict"`
 		}](),
+		".A: predict takes all or a positive distance": stateError[struct {
+			A []token `show:"predict=near"`
+		}](),
+		".A[]: predict with a distance needs a position": stateError[struct {
+			A []token `show:"predict=2.5"`
+		}](),
+		".A: fade applies only together with predict": stateError[struct {
+			A []token `show:"fade=100"`
+		}](),
+		".A: snap needs a positive distance": stateError[struct {
+			A []token `show:"predict,snap=1.2.3"`
+		}](),
+		".A: input needs an owner": stateError[struct {
+			A skates `show:"input"`
+		}](),
+		".Input: input applies to a field of the type that Rules.Input declares": stateError[openRink](),
+		"Rules.InputDelay is 300 ms": rulesError(structs.Rules[cell]{InputDelay: 300}),
 		".A: near needs a position": stateError[struct {
 			A []token `show:"near"`
 		}](),

@@ -9,11 +9,12 @@ import (
 
 // reader builds a state from the rows that one player has: the inverse of writer. Prediction and bots use it.
 type reader struct {
-	rows  [][]row // by kind
-	bits  keyBits
-	at    cursor
-	text  func(value int32) string
-	sight *game.Sight // is told which rows are predicted; nil for bots
+	rows     [][]row // by kind
+	bits     keyBits
+	at       cursor
+	text     func(value int32) string
+	sight    *game.Sight // is told which rows are predicted; nil for bots
+	controls *controls   // of the game, for the sight
 	// received has the ids from the server that look provisional, such as negative ones; see cursor.provisionalID.
 	received keySet
 
@@ -150,9 +151,12 @@ func (r *reader) element(t *table, first *row, slot entry) {
 	if r.predicted(t) {
 		for _, p := range t.parts {
 			if r.partOf(t, p, first) != nil {
-				r.sight.Mine(r.bits.rowID(p.kind, first.key))
+				r.mark(t, r.bits.rowID(p.kind, first.key))
 			}
 		}
+	}
+	if r.sight != nil {
+		r.repeatInputs(t, elem)
 	}
 	r.noteReceived(t, first)
 	for _, child := range t.children {
@@ -179,13 +183,8 @@ func (r *reader) partOf(t *table, p *part, first *row) *row {
 	return nil
 }
 
-// predicted reports whether the element that is being visited is the player's own, or nobody's.
-func (r *reader) predicted(t *table) bool {
-	if !t.predict || r.sight == nil {
-		return false
-	}
-	return t.owner == nil || r.at.number(t.owner) == 0 || r.at.number(t.owner) == r.sight.Me
-}
+// predicted reports whether some elements of a table may be predicted.
+func (r *reader) predicted(t *table) bool { return t.predict && r.sight != nil }
 
 func (r *reader) fill(elem unsafe.Pointer, columns []column, values []int32) {
 	for i := range columns {
@@ -218,7 +217,7 @@ func (r *reader) packed(t *table, p unsafe.Pointer, rows []row) {
 		columns := part.columns[:(int(x.at)-start)*len(part.columns)/t.packed]
 		r.fill(t.of.index(first, start), columns, x.values[part.meta:])
 		if r.predicted(t) {
-			r.sight.Mine(r.bits.rowID(part.kind, x.key))
+			r.mark(t, r.bits.rowID(part.kind, x.key))
 		}
 	}
 }

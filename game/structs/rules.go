@@ -70,21 +70,26 @@ type Rules[S any] struct {
 	// clients' types.
 	Result any
 
-	// Look sets the players' viewpoints for lists tagged near, by calling from for each. By default, a player's
-	// viewpoint is the shown element that has a position and their number in its player field. Player 0 sets the
-	// viewpoint of everybody who has none, such as spectators. Look must not change s.
+	// Look sets the players' viewpoints for lists tagged near or predict=N, by calling from for each. By default, a
+	// player's viewpoint is the shown element that has a position and their number in its player field. For near, player
+	// 0 sets the viewpoint of everybody who has none, such as spectators. Look must not change s.
 	Look func(s *S, from func(player uint32, x, y float64))
 
 	// Bot controls a bot. It is called once per state frame, with the part of the state that the bot's player receives.
 	// If it is nil, bots send random input.
 	Bot func(view *S, b *Bot)
+
+	// InputDelay is the time in ms, up to 200, after which a predicting browser shows the effect of its player's input.
+	// It predicts that much less far, which makes corrections smaller. The delay is rounded to whole ticks, and is never
+	// more than a round trip and a tick. The default is none.
+	InputDelay int
 }
 
 // Game returns the definition of the game. If the structs, tags or handlers are invalid, the definition's Err field
 // names the problem and how to fix it. Servers and package gametest refuse such a definition.
 func (r Rules[S]) Game() game.Def {
 	u := &rules{
-		Def: r.Def, Settings: r.Settings.settingsCallback, Input: r.Input.inputCallback,
+		Def: r.Def, Settings: r.Settings.settingsCallback, Input: r.Input.inputCallback, InputDelay: r.InputDelay,
 		state: reflect.TypeFor[S](), extrasOffset: unsafe.Offsetof(world[S]{}.extras),
 		newWorld: func() (any, unsafe.Pointer, *extras) {
 			w := new(world[S])

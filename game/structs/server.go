@@ -44,7 +44,7 @@ func (p *program) prepareServer(def *game.Def) error {
 		return errors.New(`a list is tagged near, but players have no viewpoint; show a struct for each player ` +
 			`with a field like Number uint32 show:"player" and numbers named X and Y, or set Rules.Look`)
 	}
-	if err := errors.Join(p.declareHandlers(def), p.declareRounds(def)); err != nil {
+	if err := errors.Join(p.checkPrediction(), p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
 	}
 	if err := p.declareFormats(); err != nil {
@@ -293,7 +293,12 @@ func (m *match) commandOf(player uint32, name []byte) (*callback, error) {
 
 // send sends {"type":NAME,"value":...}.
 func (t *Tick) send(to game.Channel, message any) {
-	v := reflect.Indirect(reflect.ValueOf(message))
+	t.buffer = append(t.openMessage(message), '}')
+	t.Tick.Send(to, t.buffer)
+}
+
+// messageName returns the name of a message's type. v is the message without its pointer.
+func (t *Tick) messageName(message any, v reflect.Value) string {
 	name := ""
 	if v.IsValid() {
 		name = t.server.messages[v.Type()]
@@ -301,9 +306,7 @@ func (t *Tick) send(to game.Channel, message any) {
 	if name == "" {
 		panic(fmt.Sprintf("structs: %T is not a message of this game; add a value of it to Rules.Messages", message))
 	}
-	t.buffer = append(appendString(append(t.buffer[:0], `{"type":`...), name), `,"value":`...)
-	t.buffer = append(t.server.wire.append(t.buffer, v), '}')
-	t.Tick.Send(to, t.buffer)
+	return name
 }
 
 func (t *Tick) encodeResult(result any) []byte {

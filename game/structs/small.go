@@ -43,6 +43,16 @@ func atoi(s string) (n int) {
 	return n
 }
 
+// atof returns 0 for anything but up to nine digits, which may have a decimal point among them.
+func atof(s string) float64 {
+	whole, fraction, _ := cut(s, '.')
+	scale := 1.0
+	for range len(fraction) {
+		scale *= 10
+	}
+	return float64(atoi(whole+fraction)) / scale
+}
+
 func heapSort(n int, less func(i, j int) bool, swap func(i, j int)) {
 	for start, end := n/2, n; end > 1; {
 		if start > 0 {

@@ -26,6 +26,11 @@ const (
 	wordJump
 	wordAngle
 	wordBigint
+	wordInput
+	wordFade
+	wordSnap
+
+	lastWord = wordSnap
 
 	numberWords = wordLinear | wordScale | wordJump | wordAngle | wordBigint // pass through lists to their numbers
 	roleWords   = wordPlayer | wordID | wordOwner | wordTeamID | wordX | wordY
@@ -33,7 +38,8 @@ const (
 )
 
 // wordNames lists the words in the order of their bits.
-const wordNames = "all own team near player id owner teamid x y predict past linear scale jump angle bigint"
+const wordNames = "all own team near player id owner teamid x y predict past linear scale jump angle bigint " +
+	"input fade snap"
 
 // first returns the name of the lowest word of a set that is not empty.
 func (w words) first() string {
@@ -48,13 +54,16 @@ func (w words) first() string {
 type tag struct {
 	words       words
 	scale, jump int
+	prediction
 }
 
 func (t tag) has(w words) bool { return t.words&w != 0 }
 
 // only returns the tag with some of its words.
 func (t tag) only(w words) tag {
-	t.words &= w
+	if t.words &= w; !t.has(wordPredict) {
+		t.prediction = prediction{}
+	}
 	return t
 }
 
@@ -77,6 +86,9 @@ func parseTag(all reflect.StructTag, path string) (t tag, err error) {
 	if audience := t.words & (wordAll | wordOwn | wordTeam); audience&(audience-1) != 0 {
 		return t, mistake(path, "all, own and team exclude each other; keep one")
 	}
+	if t.has(wordFade|wordSnap) && !t.has(wordPredict) {
+		return t, mistake(path, t.only(wordFade|wordSnap).words.first()+" applies only together with predict; add it")
+	}
 	return t, nil
 }
 
@@ -93,14 +105,22 @@ func trimSpaces(s string) string {
 func (t *tag) add(text, path string) error {
 	name, value, hasValue := cut(text, '=')
 	word := wordAll
-	for word <= wordBigint && word.first() != name {
+	for word <= lastWord && word.first() != name {
 		word <<= 1
 	}
-	number := atoi(value)
-	switch takesValue := word == wordScale || word == wordJump; {
-	case word > wordBigint:
+	number, distance := atoi(value), atof(value)
+	switch takesValue := word == wordScale || word == wordJump || word == wordFade; {
+	case word > lastWord:
 		return mistake(path,
 			`unknown word "`+text+`" in the show tag; remove the tag to hide the field, or use: `+wordNames)
+	case word == wordPredict && hasValue && value != "all" && distance == 0:
+		return mistake(path, "predict takes all or a positive distance, as in predict=all or predict=12")
+	case word == wordPredict:
+		t.others, t.radius = hasValue, distance
+	case word == wordSnap && distance == 0:
+		return mistake(path, "snap needs a positive distance, as in snap=2.5")
+	case word == wordSnap:
+		t.snap = distance
 	case hasValue && !takesValue:
 		return mistake(path, name+" takes no value")
 	case takesValue && (number < 1 || number > 1<<30):
@@ -109,6 +129,8 @@ func (t *tag) add(text, path string) error {
 		t.scale = number
 	case word == wordJump:
 		t.jump = number
+	case word == wordFade:
+		t.fade = number
 	}
 	t.words |= word
 	return nil

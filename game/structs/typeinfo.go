@@ -23,13 +23,15 @@ type typeInfo struct {
 	Replies  map[string]any `json:"replies,omitempty"`
 	Messages map[string]any `json:"messages,omitempty"`
 	Result   any            `json:"result,omitempty"`
+
+	Prediction *predictionInfo `json:"prediction,omitempty"`
 }
 
 func (p *program) typeInfo() string {
 	info := typeInfo{IDs: map[string]string{}, Replies: map[string]any{}, Messages: map[string]any{}}
 	info.addIDs(p.layout.root)
 	info.addRestricted(p.layout.root)
-	info.Types = p.clientTypes()
+	info.Types, info.Prediction = p.clientTypes(), p.predictionInfo()
 	maps.DeleteFunc(info.Types, func(path, name string) bool {
 		root, _, _ := strings.Cut(path, ".")
 		return path[0] == '#' || root == "input" || root == "state" && !strings.Contains(name, ", shown to ")
@@ -45,7 +47,7 @@ func (p *program) typeInfo() string {
 		}
 	}
 	info.Result = p.wire.bigints(reflect.TypeOf(p.rules.Result), tag{})
-	text, _ := json.Marshal(info) // it has only maps, slices, strings and bools
+	text, _ := json.Marshal(info) // it has only maps, slices, strings, finite numbers and bools
 	return string(text)
 }
 

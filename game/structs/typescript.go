@@ -123,6 +123,8 @@ func (s *shown) alwaysPresent() bool {
 func (ts *tsModule) stateType(s *shown, seen *guard) string {
 	t := s.table
 	switch {
+	case s.tag.has(wordInput): // the type's name is that of what the page sends
+		return "{ " + strings.Join(ts.members(s, seen), " ") + " }"
 	case t == nil && s.kind == reflect.Struct:
 		return ts.named(s.typ, ts.members(s, seen))
 	case t == nil && s.kind == reflect.Array:

@@ -3,6 +3,7 @@ package structs
 import (
 	"math"
 	"reflect"
+	"unsafe"
 )
 
 // viewpoint is a position in the state from which a player looks, for interest management.
@@ -38,16 +39,20 @@ func (c *compiler) addViewpoint(n *node, player *ref, at location, source viewSo
 
 // orderViewpoints sorts the viewpoints by priority. Among near lists the last field wins, and otherwise the first.
 func (c *compiler) orderViewpoints() {
-	for source := ownPointer; source <= nearElement && c.near; source++ {
+	for source := ownPointer; source <= nearElement && (c.near || c.predictsNearby); source++ {
 		for i, v := range c.candidates {
 			if source != nearElement {
 				v = c.candidates[len(c.candidates)-1-i]
 			}
 			if v.source == source {
 				v.index = len(c.viewpoints)
-				c.viewpoints, v.table.viewpoints = append(c.viewpoints, v), append(v.table.viewpoints, v)
+				c.viewpoints = append(c.viewpoints, v)
 			}
 		}
+	}
+	for i := 0; i < len(c.viewpoints) && c.near; i++ {
+		v := c.viewpoints[i]
+		v.table.viewpoints = append(v.table.viewpoints, v)
 	}
 }
 
@@ -61,7 +66,7 @@ func coordinate(n *node, word words, name string, at location) *ref {
 		}
 	}
 	for _, m := range list {
-		if found == nil && m.kind == reflect.Struct {
+		if found == nil && m.kind == reflect.Struct && !m.show.has(wordInput) {
 			found = coordinate(m.node, word, name, at.member("", "", m.offset))
 		}
 	}
@@ -92,7 +97,67 @@ func (w *writer) flushEyes() {
 	}
 }
 
-func (c cursor) place(r *ref) int32 { return place(loadFloat(r.kind, c.pointer(r))) }
+// point is a position in the game's units.
+type point struct {
+	x, y  float64
+	known bool
+}
+
+// viewpointOf returns where a player looks from now, without rounding.
+func (m *match) viewpointOf(player uint32) (p point) {
+	at := make(cursor, m.layout.depth)
+	at[0].value = m.state
+	for _, v := range m.layout.viewpoints {
+		var first point // by position, because maps have no order
+		v.table.each(at, func() {
+			q := point{at.float(v.x), at.float(v.y), true}
+			if at.number(v.player) == player && (!first.known || q.x < first.x || q.x == first.x && q.y < first.y) {
+				first = q
+			}
+		})
+		if first.known {
+			p = first
+		}
+	}
+	if look := m.rules.Look; look != nil {
+		look(m.state, func(looker uint32, x, y float64) {
+			if looker == player {
+				p = point{x, y, true}
+			}
+		})
+	}
+	return p
+}
+
+// each visits all elements of a table. The cursor must have the root.
+func (t *table) each(at cursor, visit func()) {
+	if t.outer == nil {
+		visit()
+		return
+	}
+	one := func(e entry) {
+		if at[t.depth] = (entry{e.key, t.follow(e.value)}); at[t.depth].value != nil {
+			visit()
+		}
+	}
+	t.outer.each(at, func() {
+		parent := at[t.depth-1].value
+		if t.of.kind == reflect.Map {
+			for _, e := range t.of.entries(unsafe.Add(parent, t.offset)) {
+				one(e)
+			}
+			return
+		}
+		first, length, stride := t.slots(parent)
+		for i := range uintptr(length) {
+			one(entry{value: unsafe.Add(first, i*stride)})
+		}
+	})
+}
+
+func (c cursor) float(r *ref) float64 { return loadFloat(r.kind, c.pointer(r)) }
+
+func (c cursor) place(r *ref) int32 { return place(c.float(r)) }
 
 // place rounds a coordinate for interest management.
 func place(v float64) int32 {

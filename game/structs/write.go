@@ -25,6 +25,7 @@ type writer struct {
 	look       func(player uint32, x, y float64) // for Rules.Look
 
 	predictedOnly bool // tables with nothing predicted in them are left out
+	lagging
 	cache
 }
 
@@ -160,7 +161,10 @@ func (w *writer) element(t *table, s *siblings, index int, e entry) {
 		return
 	}
 	key := w.key(t, s.parent, index, to)
-	x, y := w.x, w.y
+	x, y, lag := w.x, w.y, w.lag
+	if w.predictedOnly {
+		w.enter(t, w.at)
+	}
 	if t.x != nil {
 		w.x, w.y = w.at.place(t.x), w.at.place(t.y)
 	}
@@ -184,7 +188,7 @@ func (w *writer) element(t *table, s *siblings, index int, e entry) {
 	for _, child := range t.children {
 		w.table(child, e.value, key)
 	}
-	w.x, w.y = x, y
+	w.x, w.y, w.lag = x, y, lag
 }
 
 func (w *writer) meta(t *table, row []int32, s *siblings, index int, key uint32, private bool) {
@@ -241,6 +245,9 @@ func (w *writer) packed(t *table, parentKey uint32, first unsafe.Pointer, start,
 }
 
 func (w *writer) put(t *table, to game.Channel, id uint32, kind uint8) []int32 {
+	if w.lag > 0 {
+		w.lags[id] = w.lag
+	}
 	if t.near {
 		if to == game.All {
 			return w.rows.PutAt(w.x, w.y, id, kind)

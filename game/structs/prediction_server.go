@@ -1,0 +1,103 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// maxInputDelay bounds Rules.InputDelay, in ms. It is within what lag compensation can look back by default.
+const maxInputDelay = 200
+
+// checkPrediction reports the mistakes that only the tags and the rules together show.
+func (p *program) checkPrediction() error {
+	r, l := &p.rules, p.layout
+	for _, f := range l.inputs {
+		if n := r.Input.controls.node; n == nil || n.typ != f.typ {
+			return mistake(f.path, "input applies to a field of the type that Rules.Input declares")
+		}
+	}
+	switch {
+	case r.InputDelay < 0 || r.InputDelay > maxInputDelay:
+		return fmt.Errorf("Rules.InputDelay is %d ms, must be 0 to %d", r.InputDelay, maxInputDelay)
+	case r.InputDelay > 0 && !l.predict:
+		return errors.New("Rules.InputDelay applies to prediction; tag a list with predict, or remove it")
+	case l.predictsNearby && len(l.viewpoints) == 0 && r.Look == nil:
+		return errors.New(`a list is predicted within a distance, but players have no position; show a struct for ` +
+			`each player with a field like Number uint32 show:"player" and numbers named X and Y, or set Rules.Look`)
+	case l.reportsPrediction() && r.Input.controls.buttons == numButtons:
+		return errors.New("a game that predicts other players and has a list tagged past can have only 15 bools " +
+			"in its input; send the rest in commands")
+	}
+	return nil
+}
+
+// predictionInfo tells the browser client and package gametest how to draw and measure what is predicted.
+type predictionInfo struct {
+	Kinds      map[string]predictedKind `json:"kinds"`                // by name; only those with linear fields
+	InputDelay int                      `json:"inputDelay,omitempty"` // ms
+	Button     uint16                   `json:"button,omitempty"`     // Predicting, if clients are to set it
+}
+
+type predictedKind struct {
+	List string  `json:"list"` // as onAdd names it: bag.items
+	Fade int     `json:"fade,omitempty"`
+	Snap float64 `json:"snap,omitempty"`
+	Axes []axis  `json:"axes,omitempty"`
+}
+
+// axis is a field that counts for distances.
+type axis struct {
+	Field int     `json:"field"` // index
+	Scale float64 `json:"scale"` // steps per unit of the game
+}
+
+// predictionInfo returns nil for a game that predicts nothing.
+func (p *program) predictionInfo() *predictionInfo {
+	if !p.layout.predict {
+		return nil
+	}
+	info := &predictionInfo{Kinds: map[string]predictedKind{}, InputDelay: p.rules.InputDelay}
+	if p.layout.reportsPrediction() {
+		info.Button = Predicting
+	}
+	info.add(p.layout.root, nil)
+	return info
+}
+
+func (info *predictionInfo) add(t *table, path []string) {
+	for i, p := range t.parts {
+		if t.predict && p.moves() {
+			info.Kinds[t.kindOf(i).Name] = predictedKind{strings.Join(path, "."), t.fade, t.snap, t.axes(p)}
+		}
+	}
+	for _, child := range t.children {
+		name := strings.TrimPrefix(child.name, t.name+"/")
+		info.add(child, append(slices.Clip(path), name[:strings.IndexAny(name, "[{?!")]))
+	}
+}
+
+// axes returns the linear fields of a part that are X, Y and Z. For elements without a position, it returns all linear
+// fields but angles.
+func (t *table) axes(p *part) (list []axis) {
+	add := func(offset uintptr, anywhere bool) {
+		for i, c := range p.columns {
+			if p.fields[p.meta+i].Linear && c.encoding != asAngle && (anywhere || c.offset == offset) {
+				list = append(list, axis{p.meta + i, c.scale})
+			}
+		}
+	}
+	if t.center[0] == nil {
+		add(0, true)
+		return list
+	}
+	for _, r := range []*ref{t.center[0], t.center[1], coordinate(t.elem, 0, "Z", location{table: t})} {
+		if r != nil {
+			add(r.offset, false)
+		}
+	}
+	return list
+}

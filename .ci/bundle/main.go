@@ -43,6 +43,10 @@ func run(root string, check bool) error {
 	if made[filepath.Join(console, "console.js")], err = build(filepath.Join(console, "src", "main.ts"), api.BuildOptions{}); err != nil {
 		return err
 	}
+	overlay := filepath.Join(root, "cmd", "overtime", "internal", "develop", "prediction.js")
+	if made[overlay], err = build(filepath.Join(web, "src", "dev", "overlay.ts"), api.BuildOptions{}); err != nil {
+		return err
+	}
 	var stale []string
 	for path, b := range made {
 		if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, b) {

@@ -90,6 +90,19 @@ test('rules are played ahead of the server as soon as they are there', async () 
   await play();
 });
 
+test('an overlay shows the corrections, and turns prediction off', async () => {
+  const { page } = pages[0]!;
+  const summary = page.getByText('prediction', { exact: true });
+  await summary.click();
+  await page.getByText(/largest\s+players +\d/).waitFor();
+  const isOff = () => page.evaluate(() => (window as unknown as { match: Client }).match.foresight!.off);
+  await page.getByLabel('turn prediction off').check();
+  assert.equal(await isOff(), true);
+  await page.getByLabel('turn prediction off').uncheck();
+  assert.equal(await isOff(), false);
+  await summary.click();
+});
+
 test('what is wrong is said over the game, which goes on', async () => {
   edit('game.go', 'speed = 20', 'speed = fast');
   for (const p of pages) await until('the mistake', async () => (await p.page.locator('pre').allTextContents()).some((s) => s.includes('undefined: fast')), BUILD_MS);

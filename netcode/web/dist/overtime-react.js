@@ -90,5 +90,5 @@ export function useMessage(match, type, handler) {
     useEffect(() => {
         latest.current = handler;
     });
-    useEffect(() => match?.on(type, (message) => latest.current(message)), [match, type]);
+    useEffect(() => match?.on(type, (message, confirmed) => latest.current(message, confirmed)), [match, type]);
 }

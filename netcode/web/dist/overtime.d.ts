@@ -598,6 +598,34 @@ interface Foresight {
     update(v: View, ahead: number, now: number, was: unknown): void;
     /** The rows of a kind with the player's own where they are by now. Both lists ascend by id, and are read-only. */
     show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
+    /** The game's input delay in ticks. This member and the following exist if whole is true. */
+    readonly inputDelay?: number;
+    /** The buttons that tell the server what is on screen, for lag compensation. */
+    readonly buttons?: number;
+    /** The corrections so far. */
+    sizes?(): CorrectionSizes[];
+    /** The predicted messages between the newest state and what was last shown, if anything was since the last call. */
+    sent?(): readonly SentAhead[];
+}
+/** How much state frames have moved the predicted elements of a list, in the game's units. */
+interface CorrectionSizes {
+    /** Its path in the state, such as 'players'; in a game on rows, the kind. */
+    readonly list: string;
+    /** Whether these are other players' elements, rather than the player's own and those without an owner. */
+    readonly others: boolean;
+    readonly count: number;
+    readonly total: number;
+    readonly largest: number;
+    /** Corrections beyond a field's jump, which the other figures leave out. */
+    readonly teleports: number;
+}
+/** A message that prediction has sent. */
+interface SentAhead {
+    readonly type: string;
+    readonly key: number;
+    readonly tick: number;
+    /** As the server would send it. */
+    readonly data: Uint8Array;
 }
 /** A reading of the counters. */
 interface Stats {
@@ -920,6 +948,8 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
      * state, every part that is the same as in the last call is the same object, so do not modify it.
      */
     frame(at?: number): G['state'] | undefined;
+    /** How large the corrections of client-side prediction have been, for each list, since its module was loaded. */
+    corrections(): CorrectionSizes[];
     /** Calls f with the state whenever it has changed, and soon if there is one already. Returns how to stop that. */
     subscribe(f: (state: G['state']) => void): () => void;
     /**
@@ -940,9 +970,14 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     send<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): boolean;
     /** Sends a command and waits for its reply, also across a failover. Rejects with a CommandError. */
     call<K extends keyof G['commands'] & string>(name: K, ...argument: ArgumentOf<G['commands'][K]>): Promise<ReplyOf<G['commands'][K]>>;
-    /** Calls f for each message of a type, including those that came before any listener. Returns how to stop that. */
-    on<K extends keyof G['messages'] & string>(type: K, f: (message: G['messages'][K]) => void): () => void;
+    /**
+     * Calls f for each message of a type, including those that came before any listener. Returns how to stop that.
+     *
+     * A message of SendPredicted comes as soon as frame has predicted it, and not again. confirmed then resolves to the
+     * server's version of it, or to undefined if the server sends none. For all others, it resolves to the message.
+     */
+    on<K extends keyof G['messages'] & string>(type: K, f: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): () => void;
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type Foresight, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type Own, type SentAhead, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };

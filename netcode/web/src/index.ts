@@ -19,7 +19,7 @@ export { FrameError, type Row } from './client/channel.js';
 export { Client, connect } from './client/client.js';
 export { type Action, actionFor, closeText } from './client/close.js';
 export type { AnyKinds, End, Events, Kinds, Moved, Onward, Options, RowOf } from './client/options.js';
-export type { Foresight, Own } from './client/predict.js';
+export type { CorrectionSizes, Foresight, Own, SentAhead } from './client/predict.js';
 export { ServerError } from './client/http.js';
 export type { Store } from './client/keep.js';
 export type { Field, Kind } from './client/kinds.js';

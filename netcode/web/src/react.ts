@@ -113,11 +113,11 @@ function join<G extends GameTypes>(enter: Parameters<typeof useMatch>[0], report
 export function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(
   match: TypedMatch<G> | undefined,
   type: K,
-  handler: (message: G['messages'][K]) => void,
+  handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void,
 ): void {
   const latest = useRef(handler);
   useEffect(() => {
     latest.current = handler;
   });
-  useEffect(() => match?.on(type, (message) => latest.current(message)), [match, type]);
+  useEffect(() => match?.on(type, (message, confirmed) => latest.current(message, confirmed)), [match, type]);
 }

@@ -36,6 +36,7 @@ let page = PAGE;
   };
 })();
 </script>
+<script type="module" src="/_dev/prediction.js"></script>
 `
 
 // update is what open pages are told.

@@ -57,6 +57,7 @@ func (d *developer) routes() http.Handler {
 	mux.Handle("POST /_dev/report/{key}", new(http.CrossOriginProtection).Handler(http.HandlerFunc(d.report)))
 	mux.HandleFunc("GET /_dev/news", d.news.serve)
 	mux.HandleFunc("GET /_dev/overlay", d.serveOverlay)
+	mux.HandleFunc("GET /_dev/prediction.js", servePredictionOverlay)
 	mux.HandleFunc("GET /_dev/replay", developerOnly(d.replay))
 	mux.HandleFunc("GET /_dev/players", developerOnly(d.showPlayers))
 	mux.HandleFunc("POST /_dev/players/{number}", developerOnly(d.setNetwork))

@@ -2,6 +2,7 @@ package develop
 
 import (
 	"context"
+	_ "embed"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,6 +13,17 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/modules"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
+
+// predictionOverlay is netcode/web/src/dev/overlay.ts, as make bundle writes it.
+//
+//go:embed prediction.js
+var predictionOverlay []byte
+
+func servePredictionOverlay(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Type", "text/javascript; charset=utf-8")
+	w.Header().Set("Cache-Control", "no-store")
+	_, _ = w.Write(predictionOverlay)
+}
 
 // serveModule answers GET /v1/rules/{hash} with a prediction module, which it compiles on the first request. It
 // returns false for a hash that no program has announced.

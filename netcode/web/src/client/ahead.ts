@@ -2,14 +2,16 @@
 // player's own rows move when the key goes down. This part is loaded when a server has rules to give. The module is package game/page of the server.
 
 import { serverRanks } from '../structs/order.js';
+import { Blender, type Drawn, type Forecast } from './blend.js';
 import { equal, type Row } from './channel.js';
+import { Corrections, type Move, type Style, type Subject } from './corrections.js';
 import { ascending, byId, copyOf, type Entity, entity, idOf, replaced, withId } from './entity.js';
 import type { Table } from './flat.js';
 import { Ids } from './ids.js';
-import { type Field, type Kind, toDiff, toGame } from './kinds.js';
+import { displacement, type Field, toDiff, toGame } from './kinds.js';
 import type { Controls, Member, SampleData, Welcome } from './messages.js';
 import type { Samples } from './outbox.js';
-import type { Foresight } from './predict.js';
+import type { CorrectionSizes, Foresight, SentAhead } from './predict.js';
 import { findRow, SightFeed } from './sight.js';
 import { type RowTable, tableOf } from './table.js';
 import type { Texts, TextTable } from './texts.js';
@@ -26,12 +28,8 @@ export interface Player {
   readonly picture?: Playing['picture'];
 }
 
-/** Ticks that are played ahead at most: while a match changes its node, the player moves on. */
+/** Ticks that are played ahead at most: while a match changes its node, the player moves on. Then all stands still. */
 const MAX_AHEAD = 75;
-/** Time in which a correction fades to a third, ms. */
-const FADE_MS = 60;
-/** What is left of a correction when it is dropped, in units of its field. */
-const FADED = 0.001;
 /** For how long the past of a row that was the player's stays hidden after its end, ms: others are shown that much later. */
 const PAST_MS = 2000;
 /** Ids from here on are of rows that prediction made: predict.Made. */
@@ -39,6 +37,29 @@ const MADE = 2 ** 31;
 /** How the two talk: page.Version. */
 const VERSION = 1;
 const EBADF = 8; // there are no files
+/** A lag of 1 in the flags of a row. */
+const FULL_LAG = 2047;
+const NONE: readonly never[] = [];
+/** The property of the global object in which the overlay of overtime dev finds the newest Ahead. */
+const INSPECTED = Symbol.for('overtime.prediction');
+
+/** What a game of package structs says about its prediction; game/structs/prediction_server.go defines it. */
+interface Description {
+  readonly kinds: Readonly<Record<string, Style>>;
+  /** In ms. */
+  readonly inputDelay?: number;
+  readonly button?: number;
+}
+
+/** What the overlay of overtime dev draws, in the game's units. */
+export interface Inspection {
+  /** The elements of the predicted lists on screen, and where the newest state has them. */
+  readonly elements: readonly { drawn: number[]; server: number[] | undefined; predicted: boolean }[];
+  readonly recent: readonly Move[];
+  /** When the page last drew, in ms of the client's clock, and how many ms it was ahead of the newest state. */
+  readonly now: number;
+  readonly aheadMs: number;
+}
 
 /** What package game/page exports. */
 export interface Exports {
@@ -55,8 +76,9 @@ export interface Exports {
 }
 
 /** A row of the player's as the rules foresee it. */
-interface Foreseen {
-  kind: Kind;
+interface Foreseen extends Subject {
+  /** For is and next. */
+  lag: readonly [number, number];
   /** After the last tick whose controls are made; undefined if the row comes with the next one. */
   is: Int32Array | undefined;
   /** A tick later, with the controls of this moment; undefined if it is gone then. */
@@ -73,12 +95,10 @@ interface Foreseen {
 }
 
 /** What show last returned for a kind, and what that was made of. */
-interface Shown {
-  readonly rows: readonly Entity[];
+interface Shown extends Drawn {
   readonly hidden: readonly number[];
   readonly others: readonly Entity[];
-  readonly own: readonly Entity[];
-  readonly result: readonly Entity[];
+  readonly blended: readonly Entity[];
 }
 
 /** What is used of a client, its own parts included: each byte that it would take to hand them over is loaded by every page. */
@@ -113,7 +133,9 @@ export async function load(c: Playing, message: Table): Promise<void> {
     const { url } = c.connection;
     try {
       const rules = await start(hash, settings, url, welcome, player);
-      if (all.loading === key) all.foresight = rules;
+      if (all.loading !== key) return;
+      all.foresight = rules;
+      Object.assign(globalThis, { [INSPECTED]: new WeakRef(rules) });
       return;
     } catch (err) {
       if (c.connection.url !== url) continue; // the match has moved during the download
@@ -163,11 +185,12 @@ async function start(hash: string, settings: Uint8Array, server: string, w: Welc
     throw new Error('the prediction module and the server differ in version: rebuild it with overtime page');
   }
   const own = w.kinds.filter((k) => !k.name.startsWith('overtime.'));
-  const words = new Words(x, 5 + 2 * own.length + (map.length + settings.length) / 4 + 2);
+  const words = new Words(x, 5 + 2 * own.length + (map.length + settings.length) / 4 + 3);
   words.put(w.hz, w.seats, own.length);
   for (const k of own) words.put(k.fields.length, k.linear.length);
   words.bytes(map);
   words.bytes(settings);
+  words.put(1); // this client draws other players ahead
   if (x.setup() !== 0) throw new Error('the prediction module rejected this match');
   return new Ahead(x, w, player, own.length);
 }
@@ -213,6 +236,8 @@ export class Ahead implements Foresight {
   corrections = 0;
   whole = true;
   off = false;
+  readonly inputDelay: number;
+  private readonly button: number;
   private broken = false;
   private tick = 0;
   /** The newest state's rows. */
@@ -226,9 +251,12 @@ export class Ahead implements Foresight {
   private made = '';
   /** The controls that rows were shown with last: a new state is compared with the old one by the same, mostly without playing that once more. */
   private held = whole({});
-  /** How far rows are drawn from where they are foreseen, by field: what is left of corrections. */
-  private offsets = new Map<number, number[]>();
-  private movedAt = 0;
+  private readonly fading: Corrections;
+  /** By the number of the kind. */
+  private readonly blenders = new Map<number, Blender>();
+  /** What the last play has sent, and the same if the page has drawn it and not asked for it yet. */
+  private messages: readonly SentAhead[] = [];
+  private shownMessages: readonly SentAhead[] = [];
   /** The tick, with fraction, that was drawn last, and when. */
   private drawn = { ahead: 0, now: 0 };
   /** Rows that prediction made keep their ids when the server's come. */
@@ -240,13 +268,46 @@ export class Ahead implements Foresight {
 
   constructor(
     private readonly x: Exports,
-    private readonly w: Pick<Welcome, 'hz' | 'kinds' | 'player'>,
+    private readonly w: Pick<Welcome, 'hz' | 'kinds' | 'player'> & Partial<Pick<Welcome, 'every' | 'description'>>,
     private readonly player: Player,
     /** Number of the game's kinds; those of the server follow. */
     private readonly kinds: number,
   ) {
     this.ids = player.picture?.ids ?? new Ids();
     this.feed = new SightFeed(kinds, x.patch !== undefined);
+    const { prediction } = JSON.parse(w.description || '{}') as { prediction?: Description };
+    this.fading = new Corrections(w.kinds, prediction?.kinds);
+    this.inputDelay = prediction?.inputDelay ? Math.max(1, Math.round((prediction.inputDelay * w.hz) / 1000)) : 0;
+    this.button = prediction?.button ?? 0;
+  }
+
+  get buttons(): number {
+    return this.off || this.broken ? 0 : this.button;
+  }
+
+  sizes(): CorrectionSizes[] {
+    return this.fading.sizes();
+  }
+
+  sent(): readonly SentAhead[] {
+    const sent = this.shownMessages;
+    this.shownMessages = [];
+    return sent;
+  }
+
+  inspect(): Inspection {
+    const elements = Array.from(this.lastShown, ([number, { blended, ids }]) => {
+      const kind = this.w.kinds[number]!;
+      if (!blended[0] || this.fading.position(kind, blended[0]).length === 0) return [];
+      return blended.map((e) => {
+        const id = this.ids.toServer(idOf(e));
+        const row = findRow(this.there, id, this.kinds);
+        const server = row && this.fading.position(kind, entity(row));
+        return { drawn: this.fading.position(kind, e), server, predicted: ids.includes(id) };
+      });
+    }).flat();
+    const { ahead, now } = this.drawn;
+    return { elements, recent: this.fading.recent, now, aheadMs: ((ahead - this.tick) * 1000) / this.w.hz };
   }
 
   /** Rules that fail are asked no more. */
@@ -274,7 +335,7 @@ export class Ahead implements Foresight {
     const is = this.place(ahead);
     const has = (tables: RowTable[], id: number) => findRow(tables, id, this.kinds) !== undefined;
     if (was) for (const [id, e] of is) if (!has(earlier, id) && has(this.there, id)) this.confirm(id, e, was);
-    if (this.shift(was, is, now)) this.corrections++;
+    if (this.fading.shift(was, is, this.rows, now, true)) this.corrections++;
   }
 
   private notePast(now: number): void {
@@ -285,27 +346,6 @@ export class Ahead implements Foresight {
     }
   }
 
-  /** Draws rows on from where they were though they are elsewhere; what is between fades. Returns whether there is anything. */
-  private shift(was: Map<number, Entity> | undefined, is: Map<number, Entity>, now: number): boolean {
-    const fade = this.fade(now);
-    const offsets = new Map<number, number[]>();
-    this.movedAt = now;
-    let shifted = false;
-    for (const [id, e] of is) {
-      const { kind } = this.rows.get(id)!;
-      const old = was?.get(id);
-      if (!old || (old === e && !this.offsets.has(id))) continue;
-      const off = kind.fields.map((f) => (f.linear ? toDiff(f, Math.round(old[f.name]! - e[f.name]!)) : 0));
-      shifted ||= off.some((d) => d !== 0);
-      const left = this.offsets.get(id) ?? this.offsets.get(idOf(old));
-      const far = kind.fields.some((f, i) => f.jump !== 0 && Math.abs(off[i]!) > f.jump);
-      const sum = off.map((d, i) => d + (left?.[i] ?? 0) * fade);
-      if (!far && sum.some((d) => Math.abs(d) > FADED)) offsets.set(id, sum);
-    }
-    this.offsets = offsets;
-    return shifted;
-  }
-
   /** Another node's clock may be another one: that moves nothing at once either. */
   private clocked(ahead: number, now: number): void {
     const { drawn } = this;
@@ -313,7 +353,8 @@ export class Ahead implements Foresight {
     this.drawn = { ahead, now };
     if (drawn.now === 0 || Math.abs(due - ahead) < 1) return;
     const was = this.place(due);
-    this.shift(was, this.place(ahead), now);
+    const is = this.place(ahead); // which replaces the rows
+    this.fading.shift(was, is, this.rows, now, false);
   }
 
   /**
@@ -358,13 +399,17 @@ export class Ahead implements Foresight {
     this.ask(() => (whole ? this.x.see() : this.x.patch!()));
     this.tick = v.tick;
     this.made = '';
+    this.shownMessages = NONE;
   }
 
   /** Has the rules play up to a tick, and the next one with the controls that are held. */
   private play(to: number): void {
     const samples = this.player.samples();
     const waiting = samples.after(0);
-    const key = `${to} ${waiting.at(-1)?.seq} ${this.held.join()}`;
+    // With an input delay, the input of the next tick has been sent already.
+    const isSent = this.inputDelay > 0 && (waiting.at(-1)?.tick ?? 0) > to;
+    const next = isSent ? whole(waiting.findLast((s) => s.tick <= to + 1) ?? samples.done ?? {}) : this.held;
+    const key = `${to} ${isSent || waiting.at(-1)?.seq} ${next.join()}`;
     if (key === this.made) return;
     this.made = key;
     const w = new Words(this.x, 7 * (waiting.length + 1) + 1 + 5);
@@ -372,7 +417,7 @@ export class Ahead implements Foresight {
     sample(samples.done);
     w.put(waiting.length);
     waiting.forEach(sample);
-    w.put(...this.held);
+    w.put(...next);
     let words = 0;
     this.ask(() => (words = this.x.play(to)));
     this.read(new Int32Array(this.x.memory.buffer, this.x.result(), words));
@@ -383,7 +428,8 @@ export class Ahead implements Foresight {
     const before = this.rows;
     this.rows = new Map();
     this.idsByKind = new Map();
-    for (let i = 0, at = 1; i < out[0]!; i++) {
+    let at = 1;
+    for (let i = 0; i < out[0]!; i++) {
       const [id, number, flags] = [out[at]! >>> 0, out[at + 1]!, out[at + 2]!];
       const kind = this.w.kinds[number]!;
       at += 3;
@@ -394,22 +440,25 @@ export class Ahead implements Foresight {
       const texts = hasTexts ? this.player.picture?.texts.table : undefined;
       let row = before.get(id);
       const sameTexts = row?.server === server && row?.texts === texts;
-      if (row?.kind !== kind || !sameTexts || !same(row.is, is) || !same(row.next, next)) {
+      const other = (flags & 4) !== 0;
+      if (row?.kind !== kind || row.other !== other || !sameTexts || !same(row.is, is) || !same(row.next, next)) {
         const moving = !!is && !!next && kind.linear.some((f) => is[f] !== next[f]);
-        row = { kind, is: is?.slice(), next: next?.slice(), server, texts, moving };
+        row = { kind, is: is?.slice(), next: next?.slice(), server, texts, moving, other, lag: [0, 0] };
       }
+      row.lag = [((flags >> 8) & FULL_LAG) / FULL_LAG, (flags >> 20) / FULL_LAG];
       this.rows.set(id, row);
       if (!this.idsByKind.get(number)?.push(id)) this.idsByKind.set(number, [id]);
     }
     for (const ids of this.idsByKind.values()) ids.sort(ascending);
+    this.messages = readMessages(out.subarray(at));
   }
 
   /** Plays up to a tick with fraction. Returns the fraction, or undefined if nothing can be foreseen. */
   private reach(ahead: number): number | undefined {
-    const to = Math.max(Math.floor(ahead), this.tick);
-    if (this.broken || !this.player.here() || this.tick === 0 || to - this.tick > MAX_AHEAD) return undefined;
+    if (this.broken || !this.player.here() || this.tick === 0) return undefined;
+    const to = Math.min(Math.max(Math.floor(ahead), this.tick), this.tick + MAX_AHEAD);
     this.play(to);
-    return Math.max(0, ahead - to);
+    return Math.min(Math.max(0, ahead - to), 1);
   }
 
   /** The player's rows at a tick with fraction. */
@@ -430,27 +479,46 @@ export class Ahead implements Foresight {
     this.held = whole(this.player.controls());
     this.clocked(ahead, now);
     const part = this.reach(ahead);
-    if (this.rows.size === 0) return rows;
-    const ids = this.idsByKind.get(number) ?? [];
+    this.shownMessages = this.messages;
+    const ids = this.idsByKind.get(number) ?? NONE;
     for (const id of ids) {
       if (!this.mine.has(id) && !findRow(this.there, id, this.kinds)) this.past.add(id);
       this.mine.set(id, now);
     }
     const isPast = (id: number) => now - this.mine.get(id)! <= PAST_MS && withId(rows, id).length > 0;
-    const past = Array.from(this.past).filter(isPast);
+    const past = this.rows.size === 0 ? NONE : Array.from(this.past).filter(isPast);
     const hidden = past.length === 0 ? ids : Array.from(new Set([...ids, ...past])).sort(ascending);
-    if (hidden.length === 0) return rows;
     const last = this.lastShown.get(number);
     const others = last?.rows === rows && sameItems(last.hidden, hidden) ? last.others : replaced(rows, hidden, []);
     const ranks = serverRanks(kind, others.length > 0 ? ids.flatMap((id) => withId(rows, id)) : [], others);
-    const own = part === undefined ? [] : this.own(ids, part, this.fade(now), ranks);
+    const own = part === undefined ? [] : this.own(ids, part, now, ranks);
     const result = last?.others === others && sameItems(last.own, own) ? last.result : replaced(others, [], own);
-    this.lastShown.set(number, { rows, hidden, others, own, result });
-    return result as Entity[];
+    const drawn = { ids, own, rows, result };
+    if (!this.blenders.has(number)) this.blenders.set(number, new Blender(this.w.kinds[number]!, this.ids));
+    const gap = Math.max(0, ahead - this.tick) + 2 * (this.w.every ?? 1); // interpolation is about two frames behind
+    const blended = this.blenders.get(number)!.apply(drawn, this.forecast(part ?? 0), (now * this.w.hz) / 1000, gap);
+    this.lastShown.set(number, { ...drawn, hidden, others, blended });
+    return blended as Entity[];
+  }
+
+  private forecast(part: number): Forecast {
+    return {
+      weight: (id) => {
+        const [is, next] = this.rows.get(id)!.lag;
+        return 1 - is - (next - is) * part;
+      },
+      speed: (id, field) => {
+        const { kind, is, next } = this.rows.get(id) ?? {};
+        if (!is || !next) return Math.abs(movedBy(findRow(this.there, id, this.kinds), field)) / (this.w.every ?? 1);
+        const f = kind!.fields[field]!;
+        return Math.abs(displacement(f, is[field]!, next[field]!));
+      },
+      isOthers: (id) => this.rows.get(id)!.other,
+    };
   }
 
   /** Some of the player's rows as they are drawn, with the page's ids and in their order. */
-  private own(ids: readonly number[], part: number, fade: number, ranks: Map<number, number>): Entity[] {
+  private own(ids: readonly number[], part: number, now: number, ranks: Map<number, number>): Entity[] {
     const own: Entity[] = [];
     let renamed = false;
     for (const id of ids) {
@@ -459,7 +527,7 @@ export class Ahead implements Foresight {
       if (!e || this.ids.toServer(id) !== id) continue; // the second: predicted again after the server confirmed it
       const pageId = this.ids.toPage(row.kind.name, id);
       const rank = ranks.get(id) ?? e['$at'];
-      const off = this.offsets.get(id);
+      const off = this.fading.has(id);
       renamed ||= pageId !== id;
       if (off || pageId !== id || rank !== e['$at']) {
         const { adjusted } = row;
@@ -467,7 +535,7 @@ export class Ahead implements Foresight {
         else {
           const copy: Record<string, number> = (e = copyOf(e, pageId));
           if (rank !== undefined) copy['$at'] = rank;
-          if (off) for (const i of row.kind.linear) copy[row.kind.fields[i]!.name]! += off[i]! * fade;
+          if (off) this.fading.apply(id, row.kind, copy, now);
           else if (!row.moving) row.adjusted = e;
         }
       }
@@ -475,10 +543,23 @@ export class Ahead implements Foresight {
     }
     return renamed ? own.sort(byId) : own;
   }
+}
 
-  private fade(now: number): number {
-    return Math.exp((this.movedAt - now) / FADE_MS);
+/** The last displacement of a field of a row, or 0. */
+function movedBy(row: Row | undefined, field: number): number {
+  return row?.moved[row.kind.linear.indexOf(field)] ?? 0;
+}
+
+/** Reads the predicted messages that follow the rows. Modules of older releases write none. */
+function readMessages(words: Int32Array): readonly SentAhead[] {
+  const messages: SentAhead[] = [];
+  for (let left = words[0] ?? 0, at = 1; left > 0; left--) {
+    const data = new Uint8Array(words.buffer, words.byteOffset + 4 * (at + 1), words[at]).slice();
+    const { type, key, tick } = JSON.parse(new TextDecoder().decode(data)) as SentAhead;
+    messages.push({ type, key, tick, data });
+    at += 1 + Math.ceil(data.length / 4);
   }
+  return messages;
 }
 
 /** A row at a fraction of a tick: linear fields on their way to the next tick, the others as they are then. */

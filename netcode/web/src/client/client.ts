@@ -219,7 +219,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   private shown(kind: string, at: number): readonly Entity[] {
     const { now } = this;
-    const ahead = this.runs ? this.clock.inputTick(now) : undefined;
+    const ahead = this.runs ? this.clock.drawnTick(now, this.foresight?.inputDelay) : undefined;
     if (ahead !== undefined && this.resting && this.tick > this.foreseen) this.foresee(ahead, now, this.was(ahead));
     return this.all.each(kind, at, ahead, now);
   }
@@ -508,7 +508,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.counters.frames.add(1, now);
     this.clock.frame(view.tick, now, this.steering.late(now), this.picture.timeline.behind);
     this.picture.push(now);
-    const ahead = this.clock.inputTick(now);
+    const ahead = this.clock.drawnTick(now, this.foresight?.inputDelay);
     const was = ahead === undefined ? undefined : this.was(ahead);
     const ack = view.one('overtime.ack');
     if (ack) {

@@ -19,6 +19,8 @@ export class Clock {
   private measures: Measure[] = [];
   private readonly sent = new Map<number, number>();
   private readonly lead: Lead;
+  /** The shortest round trip in ticks as of the last pong, also of an earlier connection. */
+  private lastTrip = 0;
 
   constructor(readonly hz: number) {
     this.lead = new Lead(hz);
@@ -50,7 +52,7 @@ export class Clock {
     this.lead.clocked(this.serverTick(now)! - (expected ?? 0));
     if (this.measures.length > KEEP) this.measures.shift();
     this.lead.slower = this.slower();
-    this.lead.report((p.latenessMs * this.hz) / 1000, this.trip());
+    this.lead.report((p.latenessMs * this.hz) / 1000, (this.lastTrip = this.trip()));
     return true;
   }
 
@@ -94,6 +96,12 @@ export class Clock {
    */
   inputTick(now: number): number | undefined {
     return this.lead.at(now, this.serverTick(now), this.trip());
+  }
+
+  /** The tick that prediction draws with an input delay in ticks. It is never behind the newest state. */
+  drawnTick(now: number, inputDelay = 0): number | undefined {
+    const tick = this.inputTick(now);
+    return tick === undefined ? undefined : tick - Math.min(inputDelay, this.lastTrip + 1);
   }
 
   /** Forgets pings under way and old measures: a new connection may lead elsewhere. What is known about the network stays. */

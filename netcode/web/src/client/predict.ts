@@ -36,6 +36,36 @@ export interface Foresight {
   update(v: View, ahead: number, now: number, was: unknown): void;
   /** The rows of a kind with the player's own where they are by now. Both lists ascend by id, and are read-only. */
   show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
+  /** The game's input delay in ticks. This member and the following exist if whole is true. */
+  readonly inputDelay?: number;
+  /** The buttons that tell the server what is on screen, for lag compensation. */
+  readonly buttons?: number;
+  /** The corrections so far. */
+  sizes?(): CorrectionSizes[];
+  /** The predicted messages between the newest state and what was last shown, if anything was since the last call. */
+  sent?(): readonly SentAhead[];
+}
+
+/** How much state frames have moved the predicted elements of a list, in the game's units. */
+export interface CorrectionSizes {
+  /** Its path in the state, such as 'players'; in a game on rows, the kind. */
+  readonly list: string;
+  /** Whether these are other players' elements, rather than the player's own and those without an owner. */
+  readonly others: boolean;
+  readonly count: number;
+  readonly total: number;
+  readonly largest: number;
+  /** Corrections beyond a field's jump, which the other figures leave out. */
+  readonly teleports: number;
+}
+
+/** A message that prediction has sent. */
+export interface SentAhead {
+  readonly type: string;
+  readonly key: number;
+  readonly tick: number;
+  /** As the server would send it. */
+  readonly data: Uint8Array;
 }
 
 /** Ticks that a row is played ahead at most; a server that is further behind stands still. */

@@ -4,9 +4,11 @@ import type { Client } from '../client/client.js';
 import { guarded } from '../client/emitter.js';
 import { type Bigints, parse, stringify } from '../client/json.js';
 import { type Controls, type GameMessage, MAX_COMMAND, type Welcome } from '../client/messages.js';
+import type { CorrectionSizes } from '../client/predict.js';
 import { Calls, CommandError } from './calls.js';
 import { type Layout, parseLayout } from './layout.js';
 import { ListWatch } from './lists.js';
+import { type Identity, PredictedMessages } from './predicted.js';
 import { type RowSource, type Tree, TreeBuilder } from './tree.js';
 
 /** The shape of the interface Game that "overtime types" writes. */
@@ -53,12 +55,21 @@ interface Envelope {
   error?: string;
   /** The id of a call whose reply will come from a service. */
   pending?: string;
+  /** Of a predicted message. */
+  tick?: number;
+}
+
+/** A message for the page's listeners. */
+interface Delivery {
+  readonly type: string;
+  readonly value: unknown;
+  readonly confirmed: Promise<unknown>;
 }
 
 /** Returns the value of a reply. Its envelope does not name the command, on which the type depends. */
 type ReplyReader = (command: string) => unknown;
 
-type Callback = (value: never) => void;
+type Callback = (value: never, confirmed: never) => void;
 
 /**
  * Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect.
@@ -92,7 +103,8 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   private readonly subscribers = new Set<Callback>();
   private readonly resultListeners = new Set<Callback>();
   private readonly messageListeners = new Map<string, Set<Callback>>();
-  private unheard: Envelope[] = [];
+  private unheard: Delivery[] = [];
+  private readonly predicted = new PredictedMessages();
   private readonly lists = new Map<string, ListWatch>();
 
   /** The client has the connection: status, roster, leave and so on. */
@@ -103,7 +115,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     client.on('frame', () => this.here && this.ticked());
     client.on('message', (m) => this.here && this.receive(m));
     // Later, because the client may still have messages to deliver.
-    client.on('end', (e) => queueMicrotask(() => this.calls.failAll(e.text || 'the client has ended')));
+    client.on('end', (e) => queueMicrotask(() => this.abandon(e.text || 'the client has ended')));
   }
 
   /** False while the player is in another game. */
@@ -138,7 +150,13 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     this.drawnAt = at;
     const drawn = this.builders?.drawn.build(this.drawnTree);
     if (drawn?.root) this.updateLists((this.drawnTree = drawn)); // after a hot reload, there are no rows for a moment
+    if (this.here) this.predictMessages();
     return this.drawnTree?.root as G['state'] | undefined;
+  }
+
+  /** How large the corrections of client-side prediction have been, for each list, since its module was loaded. */
+  corrections(): CorrectionSizes[] {
+    return (this.here && this.client.foresight?.sizes?.()) || [];
   }
 
   /** Calls f with the state whenever it has changed, and soon if there is one already. Returns how to stop that. */
@@ -175,7 +193,11 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
 
   /** Sends what f returns in every tick. With prediction f also runs for every frame: it must have no side effects. */
   input(f: () => G['input']): void {
-    this.controls = () => this.layout?.encodeInput(f() as Record<string, unknown>) ?? {};
+    this.controls = () => {
+      const controls = this.layout?.encodeInput(f() as Record<string, unknown>) ?? {};
+      const reported = this.client.foresight?.buttons;
+      return reported ? { ...controls, buttons: (controls.buttons ?? 0) | reported } : controls;
+    };
     if (this.here) this.client.controls(this.controls);
   }
 
@@ -216,8 +238,16 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     return reply.then((read) => (read as ReplyReader)(name) as ReplyOf<G['commands'][K]>);
   }
 
-  /** Calls f for each message of a type, including those that came before any listener. Returns how to stop that. */
-  on<K extends keyof G['messages'] & string>(type: K, f: (message: G['messages'][K]) => void): () => void {
+  /**
+   * Calls f for each message of a type, including those that came before any listener. Returns how to stop that.
+   *
+   * A message of SendPredicted comes as soon as frame has predicted it, and not again. confirmed then resolves to the
+   * server's version of it, or to undefined if the server sends none. For all others, it resolves to the message.
+   */
+  on<K extends keyof G['messages'] & string>(
+    type: K,
+    f: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void,
+  ): () => void {
     if (!this.messageListeners.has(type)) this.messageListeners.set(type, new Set());
     queueMicrotask(() => this.deliverMessages());
     return listen(this.messageListeners.get(type)!, f);
@@ -249,8 +279,14 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     this.seatName = '';
     this.layout = this.builders = this.newestTree = this.drawnTree = this.result = undefined;
     this.unheard = [];
-    this.calls.failAll('the player has moved to another match');
+    this.abandon('the player has moved to another match');
     for (const watch of this.lists.values()) watch.clear();
+  }
+
+  /** Nothing that is awaited from the server will come. */
+  private abandon(reason: string): void {
+    this.calls.failAll(reason);
+    this.predicted.withdraw();
   }
 
   private welcomed(w: Welcome): void {
@@ -258,9 +294,10 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     if (!this.here) return;
     if (this.controls && this.game && !this.layout) this.client.controls(this.controls); // instead of another game's
     const seat = `${w.match} ${w.player}`;
-    if (this.seatName !== '' && this.seatName !== seat) this.calls.failAll('the seat was lost');
+    if (this.seatName !== '' && this.seatName !== seat) this.abandon('the seat was lost');
     this.seatName = seat;
     this.calls.resumed();
+    this.predicted.resumed(w.hz);
     this.layout = parseLayout(w.kinds, w.description, this.layout);
     if (this.layout !== this.builders?.newest.layout) this.builders = this.layout && this.buildersFor(this.layout);
     if (!this.layout) throw new Error('bind needs a game of package structs; use the client itself for this one');
@@ -272,6 +309,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     const paused = client.state.one('overtime.match')?.['state'] === PAUSED;
     const acknowledged = paused ? 0 : (client.state.one('overtime.ack')?.['command'] ?? 0);
     this.calls.expire(acknowledged, client.tick, REPLY_SECONDS * client.welcome!.hz);
+    this.predicted.advance(client.tick);
     if (this.lists.size > 0 && !this.drawing && this.state) this.updateLists(this.newestTree!);
     notify(this.subscribers, undefined);
   }
@@ -285,11 +323,11 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
       notify(this.resultListeners, json);
     }
     if (m.kind !== FROM_GAME || typeof json !== 'object' || json === null) return;
-    const { type, id, value, error, pending } = json as Envelope;
+    const { type, id, value, error, pending, tick } = json as Envelope;
     if (type !== undefined) {
-      const message = { type, value: exactValue(m.data, layout?.messageBigints.get(type), value) };
-      if (this.unheard.push(message) > MAX_WAITING) this.unheard.shift();
-      this.deliverMessages();
+      const exact = exactValue(m.data, layout?.messageBigints.get(type), value);
+      if (tick !== undefined && this.predicted.confirm(json as Identity, exact)) return;
+      this.post({ type, value: exact, confirmed: Promise.resolve(exact) });
     } else if (pending !== undefined) this.calls.defer(pending);
     else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
     else if (id !== undefined) {
@@ -298,12 +336,27 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     }
   }
 
+  /** Delivers the messages that prediction has sent for the first time. */
+  private predictMessages(): void {
+    const { client, predicted } = this;
+    if (client.phase === 'playing') predicted.advance(client.tick); // it also advances in a quiet match
+    predicted.predicted(client.foresight?.sent?.() ?? [], ({ type, data }, confirmed) => {
+      const { value } = parseJSON(data) as Envelope;
+      this.post({ type, value: exactValue(data, this.layout?.messageBigints.get(type), value), confirmed });
+    });
+  }
+
+  private post(message: Delivery): void {
+    if (this.unheard.push(message) > MAX_WAITING) this.unheard.shift();
+    this.deliverMessages();
+  }
+
   private deliverMessages(): void {
     const all = this.unheard;
     this.unheard = [];
     for (const m of all) {
-      const listeners = this.messageListeners.get(m.type!);
-      if (listeners?.size) notify(listeners, m.value);
+      const listeners = this.messageListeners.get(m.type);
+      if (listeners?.size) notify(listeners, m.value, m.confirmed);
       else this.unheard.push(m);
     }
   }
@@ -323,8 +376,8 @@ function listen<F>(listeners: Set<F>, f: F): () => void {
   return () => void listeners.delete(f);
 }
 
-function notify(listeners: Set<Callback>, value: unknown): void {
-  for (const f of Array.from(listeners)) guarded(() => f(value as never));
+function notify(listeners: Set<Callback>, ...args: [value: unknown, confirmed?: unknown]): void {
+  for (const f of Array.from(listeners)) guarded(() => f(...(args as [never, never])));
 }
 
 /** Throws a CommandError for a number that JSON does not have, which would reach the handler as 0. */

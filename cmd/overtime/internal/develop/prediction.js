@@ -1,0 +1,20 @@
+var g="overtime.dev.prediction",p={server:"#fff",predicted:"#6f6",interpolated:"#6bf",correction:"#f55"},v=`<style>
+  details { position: fixed; z-index: 2147483646; top: 0; right: 0; padding: 2px 6px; color: #fff; background: #000c;
+    font: 11px monospace; text-align: left }
+  details:not([open]) { opacity: 0.5 }
+  summary { cursor: pointer }
+  canvas { display: block }
+  pre { margin: 4px 0; font: inherit }
+</style>
+<details>
+  <summary tabindex="-1">prediction</summary>
+</details>
+<section>
+  <canvas width="240" height="240"></canvas>
+  <span style="color: ${p.server}">○ server</span> <span style="color: ${p.predicted}">● predicted</span><br>
+  <span style="color: ${p.interpolated}">● interpolated</span>
+  <span style="color: ${p.correction}">— correction</span>
+  <pre></pre>
+  <label><input type="checkbox" tabindex="-1"> turn prediction off</label>
+</section>`;function h(){return globalThis[Symbol.for("overtime.prediction")]?.deref()}var b=class{constructor(r){this.pen=r;this.bounds=[]}draw({elements:r,recent:o,now:a}){let{pen:n}=this,i=this.fit(r.map(e=>e.drawn),a),d=(e,t,c)=>{n.fillStyle=n.strokeStyle=t,n.beginPath(),n.arc(...i(e),c?3:5,0,2*Math.PI),c?n.fill():n.stroke()},l=(e,t,c,s)=>{Object.assign(n,{strokeStyle:c,globalAlpha:s}),n.beginPath(),n.moveTo(...i(e)),n.lineTo(...i(t)),n.stroke(),n.globalAlpha=1};n.clearRect(0,0,240,240);for(let{drawn:e,server:t,predicted:c}of r)t&&l(t,e,p.server,.3),t&&d(t,p.server,!1),d(e,c?p.predicted:p.interpolated,!0);for(let e of o)l(e.from,e.to,p.correction,Math.max(0,1-(a-e.at)/1500))}fit(r,o){let[a,n]=[r.map(s=>s[0]),r.map(s=>s[1]??0)];this.bounds=this.bounds.filter(s=>o-s.at<1e4&&s.at!==o),this.bounds.push({at:o,box:[u(a),u(n),u(a.map(s=>-s)),u(n.map(s=>-s))]});let i=s=>u(this.bounds.map(f=>f.box[s])),[d,l,e,t]=[i(0),i(1),-i(2),-i(3)],c=216/(Math.max(e-d,t-l)||1);return([s=0,f=0])=>[240/2+(s-(d+e)/2)*c,240/2+(f-(l+t)/2)*c]}};function u(m){return m.reduce((r,o)=>Math.min(r,o),1/0)}var y=class{constructor(){this.history=[]}text(r,o){let a=r.sizes();this.history=this.history.filter(e=>e.ahead===r&&o-e.at<=1e4),this.history.push({at:o,ahead:r,totals:a.map(e=>e.total)});let n=this.history[0],i=(e,...t)=>e.padEnd(18)+t.map(c=>c.padStart(9)).join(""),d=a.map((e,t)=>{let c=(e.total-(n.totals[t]??0))*6e4/(o-n.at||1);return i(e.others?`${e.list} of others`:e.list,c.toFixed(1),e.largest.toFixed(2))});return[`${r.inspect().aheadMs.toFixed(0)} ms ahead of the newest state`,i("corrections","a minute","largest"),...d].join(`
+`)}};function x(){let m=document.createElement("overtime-prediction"),r=m.attachShadow({mode:"open"});r.innerHTML=v;let o=r.querySelector("details"),a=r.querySelector("section");a.remove();let n=a.querySelector("input"),i=new b(a.querySelector("canvas").getContext("2d")),d=new y;o.open=sessionStorage.getItem(g)==="true",o.onmousedown=t=>t.preventDefault(),o.ontoggle=()=>{sessionStorage.setItem(g,String(o.open)),o.open?o.append(a):a.remove()},n.onchange=()=>{n.blur();let t=h();t&&(t.off=n.checked)};let l=0,e=()=>{let t=o.open?h():void 0;t&&i.draw(t.inspect()),l=t?requestAnimationFrame(e):0};setInterval(()=>{let t=h();t&&(m.isConnected||document.documentElement.append(m),n.checked=t.off,o.open&&(a.querySelector("pre").textContent=d.text(t,performance.now()),l===0&&e()))},500)}x();

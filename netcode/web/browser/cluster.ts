@@ -24,7 +24,11 @@ export class Cluster {
   private readonly nodes: Node[] = [];
 
   /** The first node has some bots. */
-  constructor(private readonly network: Network, private readonly bots = 3) {}
+  constructor(
+    private readonly network: Network,
+    private readonly bots = 3,
+    private readonly binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime'),
+  ) {}
 
   /** The address of a node that runs. */
   get url(): string {
@@ -41,7 +45,7 @@ export class Cluster {
     if (this.nodes.length === 0) await this.plan();
     for (const n of this.nodes) {
       if (n.child) continue;
-      const child = spawn(process.env['OVERTIME_BIN'] ?? repo('bin/overtime'), n.args, { stdio: 'ignore' });
+      const child = spawn(this.binary, n.args, { stdio: 'ignore' });
       child.once('exit', () => (n.child = undefined));
       n.child = child;
     }

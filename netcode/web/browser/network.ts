@@ -7,6 +7,8 @@ export class Network {
   delayMs = 0;
   /** Whether a close waits for the bytes that are held up. Otherwise it drops them, as a reset does. */
   drains = false;
+  /** The bytes that servers have sent. */
+  bytesDown = 0;
   private down = false;
   private readonly pairs = new Set<{ ends: net.Socket[]; dead: boolean }>();
   private readonly listeners: net.Server[] = [];
@@ -22,6 +24,7 @@ export class Network {
         x.setNoDelay(true);
         x.on('data', (d) => {
           if (pair.dead) return;
+          if (x === b) this.bytesDown += d.length;
           if (this.delayMs > 0) setTimeout(() => y.write(d), this.delayMs);
           else y.write(d);
         });

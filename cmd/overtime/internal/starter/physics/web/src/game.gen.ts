@@ -19,6 +19,7 @@ export interface State {
 export interface Commands {}
 
 export interface Messages {
+  kick: Kick;
   goal: Goal;
 }
 
@@ -40,6 +41,11 @@ export interface Player {
   readonly vx: number;
   readonly vy: number;
   readonly spin: number;
+  readonly input: { readonly x: number; readonly y: number; readonly kick: boolean; };
+}
+
+export interface Kick {
+  readonly player: number;
 }
 
 export interface Goal {
@@ -59,3 +65,11 @@ export interface Result {
 
 /** The game's Def.Version, for the option clientVersion. */
 export const version = 1;
+
+// The constants that the game marks with //overtime:show.
+export const width = 24;
+export const height = 36;
+export const goalWidth = 9;
+export const playerRadius = 1;
+export const ballRadius = 0.6;
+export const cornerCut = 3;

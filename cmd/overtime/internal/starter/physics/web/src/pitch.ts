@@ -1,13 +1,14 @@
 import type { TypedMatch } from 'overtime-client';
 import Phaser from 'phaser';
 import type { Game, Input, Player } from './game.gen';
+import { ballRadius, cornerCut, goalWidth, height, playerRadius, width } from './game.gen';
 
-/** Pixels per metre. The lengths in metres are those of game.go. */
+/** Pixels per metre. */
 const METRE = 30;
-export const WIDTH = 24 * METRE;
-export const HEIGHT = 36 * METRE;
-const GOAL = 9 * METRE;
-const CUT = 3 * METRE;
+export const WIDTH = width * METRE;
+export const HEIGHT = height * METRE;
+const GOAL = goalWidth * METRE;
+const CUT = cornerCut * METRE;
 
 const RED = 0xff6b57;
 const BLUE = 0x4da6ff;
@@ -28,7 +29,8 @@ export class Pitch extends Phaser.Scene {
   create(): void {
     const { match } = this;
     this.drawLines();
-    this.ball = this.add.container(0, 0, [this.add.circle(0, 0, 0.6 * METRE, WHITE), this.add.circle(8, 0, 5, 0)]);
+    const leather = this.add.circle(0, 0, ballRadius * METRE, WHITE);
+    this.ball = this.add.container(0, 0, [leather, this.add.circle(8, 0, 5, 0)]);
     this.ball.setDepth(1);
     this.banner = this.add.text(WIDTH / 2, HEIGHT / 3, '', { font: 'bold 72px sans-serif' }).setOrigin(0.5).setDepth(2);
 
@@ -37,6 +39,11 @@ export class Pitch extends Phaser.Scene {
       this.players.get(p.number)?.destroy();
       this.players.delete(p.number);
     });
+    // A kick comes as soon as it is predicted. If the server then has none, its ring is taken away.
+    match.on('kick', async ({ player }, confirmed) => {
+      const ring = this.createRing(this.players.get(player) ?? this.ball);
+      if (!(await confirmed)) ring.setVisible(false);
+    });
     match.on('goal', ({ blue }) => {
       this.banner.setText(`${blue ? 'Blue' : 'Red'} scores!`);
       this.time.delayedCall(1500, () => this.banner.setText(''));
@@ -44,7 +51,7 @@ export class Pitch extends Phaser.Scene {
     match.input(this.controls());
   }
 
-  /** The frame is the Match of game.go: the ball and the own player are predicted, the others interpolated. */
+  /** The frame is the Match of game.go: the ball and all players are predicted, so they meet where they touch. */
   update(): void {
     const frame = this.match.frame();
     if (!frame) return;
@@ -55,8 +62,14 @@ export class Pitch extends Phaser.Scene {
   }
 
   private createPlayer(p: Player): Phaser.GameObjects.Arc {
-    const disc = this.add.circle(0, 0, METRE, p.blue ? BLUE : RED);
+    const disc = this.add.circle(0, 0, playerRadius * METRE, p.blue ? BLUE : RED);
     return p.number === this.match.player ? disc.setStrokeStyle(7, WHITE) : disc;
+  }
+
+  private createRing(at: { x: number; y: number }): Phaser.GameObjects.Arc {
+    const ring = this.add.circle(at.x, at.y, playerRadius * METRE).setStrokeStyle(4, WHITE);
+    this.tweens.add({ targets: ring, scale: 2, alpha: 0, duration: 500, onComplete: () => ring.destroy() });
+    return ring;
   }
 
   private controls(): () => Input {
@@ -74,7 +87,8 @@ export class Pitch extends Phaser.Scene {
         return { x: held('D', 'RIGHT') - held('A', 'LEFT'), y: held('S', 'DOWN') - held('W', 'UP'), kick };
       }
       const distance = Math.max(2 * METRE, Math.hypot(pointer.x - me.x, pointer.y - me.y));
-      return { x: (pointer.x - me.x) / distance, y: (pointer.y - me.y) / distance, kick };
+      const steer = (d: number) => Math.round((8 * d) / distance) / 8; // each change is sent to all players
+      return { x: steer(pointer.x - me.x), y: steer(pointer.y - me.y), kick };
     };
   }
 

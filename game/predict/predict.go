@@ -54,8 +54,8 @@ type Player struct {
 	rand   game.Rand
 	me     uint32
 	inputs []game.Input // of the tick
-	ids    uint32       // rows made in the tick
-	made   bool         // any since the state
+	ids    madeIDs
+	made   bool // any rows since the state
 	is     *game.Rows
 	next   *game.Rows
 	sight  game.Sight // of what was foreseen
@@ -84,6 +84,12 @@ type lagger interface {
 	Lags() map[uint32]float32
 }
 
+// maker is a match of package structs.
+type maker interface {
+	// MadeOwners returns the owner of each element with a provisional id in the last call of See, by that id.
+	MadeOwners() map[uint32]uint32
+}
+
 // New returns a player of a match with the setup that the server's has, but for the seed. Errors: ErrSight, and those of Def.New.
 func New(def game.Def, s game.Setup) (*Player, error) {
 	m, err := def.New(s)
@@ -94,7 +100,7 @@ func New(def game.Def, s game.Setup) (*Player, error) {
 	if !ok {
 		return nil, ErrSight
 	}
-	p := &Player{match: m, seer: seer, hz: uint32(s.Hz), moved: make([]int32, game.MaxFields)}
+	p := &Player{match: m, seer: seer, hz: uint32(s.Hz), ids: madeIDs{}, moved: make([]int32, game.MaxFields)}
 	p.is, p.next = game.NewRows(def.Kinds), game.NewRows(def.Kinds)
 	if p.hz == 0 {
 		p.hz = uint32(def.WithDefaults().Hz)
@@ -108,13 +114,29 @@ func (p *Player) Play(s *State, to uint32, now game.Input) []Row {
 	p.plan, p.played = p.played[:0], p.plan
 	p.schedule(s, to, now)
 	if !s.Unchanged || !p.continues(to) {
-		s.Own, s.Others, s.Inputs = s.Own[:0], s.Others[:0], s.Inputs[:0]
-		p.seer.See(&s.Sight)
-		p.me, p.made = s.Me, false
-		p.tick = game.Tick{N: s.Tick, Players: s.Players, Rand: &p.rand, Host: host{p}, Predicting: true}
-		p.team, p.messages = p.tick.Player(s.Me).Team, p.messages[:0]
-		p.noteMarks(s)
+		p.restart(s)
 	}
+	p.run(s, to)
+	if m, ok := p.match.(maker); ok && p.made && s.WithOthers && len(s.Inputs) > 0 && p.ids.settle(m.MadeOwners()) {
+		p.restart(s)
+		p.run(s, to)
+	}
+	return p.own()
+}
+
+// restart takes the match back to the state.
+func (p *Player) restart(s *State) {
+	s.Own, s.Others, s.Inputs = s.Own[:0], s.Others[:0], s.Inputs[:0]
+	p.seer.See(&s.Sight)
+	p.me, p.made = s.Me, false
+	p.ids.restart(s.Tick)
+	p.tick = game.Tick{N: s.Tick, Players: s.Players, Rand: &p.rand, Host: host{p}, Predicting: true}
+	p.team, p.messages = p.tick.Player(s.Me).Team, p.messages[:0]
+	p.noteMarks(s)
+}
+
+// run plays up to a tick and the next one, and collects the rows of both.
+func (p *Player) run(s *State, to uint32) {
 	for p.tick.N < to {
 		p.step(s)
 	}
@@ -125,7 +147,6 @@ func (p *Player) Play(s *State, to uint32, now game.Input) []Row {
 	if p.made {
 		p.claim(s)
 	}
-	return p.own()
 }
 
 // schedule plans the player's samples for each tick, as the server will apply them.
@@ -166,7 +187,7 @@ func (p *Player) Messages() [][]byte { return p.messages }
 
 func (p *Player) step(s *State) {
 	tick := p.tick.N + 1
-	p.tick.N, p.rand, p.ids, p.inputs = tick, *game.NewRand(uint64(tick)), 0, p.inputs[:0]
+	p.tick.N, p.rand, p.inputs = tick, *game.NewRand(uint64(tick)), p.inputs[:0]
 	for _, planned := range p.plan {
 		if planned.Tick == tick {
 			p.inputs = append(p.inputs, planned.Input)
@@ -325,8 +346,7 @@ func (h host) SendPredicted(to game.Channel, message []byte) {
 func (h host) NewID() uint32 {
 	p := h.p
 	p.made = true
-	p.ids++
-	return Made | p.tick.N<<6&(Made-1) | min(p.ids, 64) - 1
+	return p.ids.next(p.tick.N)
 }
 
 func (host) Send(game.Channel, []byte) {}

@@ -135,7 +135,7 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 		if p.layout.predictsNearby {
 			m.writer.lags = map[uint32]float32{}
 		}
-		return &seer{match: m}, nil
+		return &seer{match: m, reader: reader{made: map[uint32]uint32{}}}, nil
 	}
 	return m, nil
 }
@@ -234,6 +234,9 @@ func (m *seer) PredictedRows(r *game.Rows) {
 // Lags tells package predict how far behind the rows of the last PredictedRows are drawn. It is nil if none ever is.
 func (m *seer) Lags() map[uint32]float32 { return m.writer.lags }
 
+// MadeOwners tells package predict who owns the elements with provisional ids that the last See has read.
+func (m *seer) MadeOwners() map[uint32]uint32 { return m.reader.made }
+
 // See implements game.Seer. Hidden fields are as Start left them.
 func (m *seer) See(s *game.Sight) {
 	current := m.layout.state.value(m.state)
@@ -243,6 +246,7 @@ func (m *seer) See(s *game.Sight) {
 	}
 	m.writer.received, m.writer.me = &m.reader.received, s.Me
 	m.reader.controls = &m.rules.Input.controls
+	clear(m.reader.made)
 	m.reader.reset(m.layout, s.Revisions)
 	m.reader.sight, m.reader.text, m.reader.reusesLists = s, s.Text, true
 	for i := 0; i < len(s.Rows); i++ {

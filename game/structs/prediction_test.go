@@ -180,6 +180,59 @@ func TestPredictionRepeatsTheInputThatIsShown(t *testing.T) {
 	}
 }
 
+func TestProvisionalIDsStayWithTheirOwners(t *testing.T) {
+	type puck struct {
+		ID    uint32 `show:"id"`
+		Owner uint32 `show:"owner"`
+	}
+	type rink struct {
+		Skaters []skater `show:"predict=all"`
+		Pucks   []puck   `show:"predict=all"`
+	}
+	var made []puck // as of the last tick that was played
+	sim := rinkOf(t, structs.Rules[rink]{
+		Def: game.Def{Name: "rink", Version: 1, Seats: 4},
+		Join: func(s *rink, _ *structs.Tick, p game.Player) {
+			s.Skaters = slices.Insert(s.Skaters, 0, skater{Number: p.Number})
+		},
+		Input: structs.Input(func(s *rink, _ *structs.Tick, player uint32, in skates) {
+			s.Skaters[len(s.Skaters)-int(player)].Input = in
+		}),
+		Step: func(s *rink, t *structs.Tick) {
+			for _, e := range s.Skaters {
+				for i := 0; i < 2 && e.Input.Boost && t.N == 100; i++ {
+					s.Pucks = append(s.Pucks, puck{t.NewID(), e.Number})
+				}
+			}
+			made = slices.Clone(s.Pucks)
+		},
+	}.Game(), 4)
+	p, _ := clientOf(t, sim)
+	r, first := game.NewRand(1), map[uint32][]uint32{}
+	for sim.Tick < 99 {
+		for player := uint32(2); player <= 4; player++ {
+			sim.Input(player, structs.Sample(skates{Boost: r.Chance(1, 2)}))
+		}
+		sim.Step()
+		_, s := clientOf(t, sim)
+		p.Play(s, 99, structs.Sample(skates{Boost: r.Chance(1, 2)}))
+		ids := map[uint32][]uint32{}
+		for _, e := range made {
+			ids[e.Owner] = append(ids[e.Owner], e.ID)
+		}
+		for owner, got := range ids {
+			if first[owner] == nil {
+				first[owner] = got
+			} else if !slices.Equal(got, first[owner]) {
+				t.Fatalf("tick %d: player %d has the ids %x, and had %x", sim.Tick, owner, got, first[owner])
+			}
+		}
+	}
+	if len(first) != 4 {
+		t.Errorf("only these were made: %x", first)
+	}
+}
+
 func TestPredictionWithinADistance(t *testing.T) {
 	sim := rinkOf(t, rinkRules[nearRink](nil).Game(), 4)
 	for i, y := range []float64{100, 110, 85, 121} {

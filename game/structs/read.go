@@ -17,6 +17,7 @@ type reader struct {
 	controls *controls   // of the game, for the sight
 	// received has the ids from the server that look provisional, such as negative ones; see cursor.provisionalID.
 	received keySet
+	made     map[uint32]uint32 // the owners of the elements that prediction has made, by id
 
 	memos     []memo // by kind
 	revisions game.Revisions
@@ -158,16 +159,20 @@ func (r *reader) element(t *table, first *row, slot entry) {
 	if r.sight != nil {
 		r.repeatInputs(t, elem)
 	}
-	r.noteReceived(t, first)
+	r.noteProvisional(t, first)
 	for _, child := range t.children {
 		r.table(child, elem, first.key)
 	}
 }
 
-// noteReceived notes the id of the element that is being visited, if it looks provisional but is the server's.
-func (r *reader) noteReceived(t *table, first *row) {
-	if id, ok := r.at.provisionalID(t); ok && first.key&madeBit == 0 {
+// noteProvisional notes the id of the element that is being visited, if it looks provisional.
+func (r *reader) noteProvisional(t *table, first *row) {
+	switch id, ok := r.at.provisionalID(t); {
+	case !ok:
+	case first.key&madeBit == 0:
 		r.received.add(id)
+	case t.owner != nil && r.made != nil:
+		r.made[uint32(id)] = r.at.number(t.owner)
 	}
 }
 

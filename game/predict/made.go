@@ -1,0 +1,95 @@
+package predict
+
+// idsPerTick is how many rows prediction can make in a tick. Further ones share the last id.
+const idsPerTick = 64
+
+// madeIDs has the provisional ids of the ticks that are played ahead.
+//
+// Who makes rows in a tick changes from one prediction to the next, with the input that others are assumed to have. Ids
+// that were only counted up would then pass from one player's row to another's.
+type madeIDs map[uint32]*tickIDs
+
+// tickIDs has the ids of one tick. Each is a slot in it.
+type tickIDs struct {
+	calls  int                // of NewID, in this prediction
+	slots  [idsPerTick]uint8  // by call; a permutation
+	owners [idsPerTick]uint64 // by slot: 1 + the player whose row has had it, or 0
+}
+
+func madeID(tick uint32, slot uint8) uint32 { return Made | tick*idsPerTick&(Made-1) | uint32(slot) }
+
+// restart begins a prediction from the state of a tick.
+func (m madeIDs) restart(from uint32) {
+	for tick, t := range m {
+		if t.calls = 0; tick <= from {
+			delete(m, tick)
+		}
+	}
+}
+
+// next returns a new id.
+func (m madeIDs) next(tick uint32) uint32 {
+	t := m[tick]
+	if t == nil {
+		t = &tickIDs{}
+		for i := range t.slots {
+			t.slots[i] = uint8(i)
+		}
+		m[tick] = t
+	}
+	t.calls = min(t.calls+1, idsPerTick)
+	return madeID(tick, t.slots[t.calls-1])
+}
+
+// settle takes the owners of the rows that were made, by id. If one has an id that was another player's, it changes the
+// order in which ids are returned, and reports that the prediction must be repeated.
+func (m madeIDs) settle(owners map[uint32]uint32) (changed bool) {
+	for tick, t := range m {
+		var byCall [idsPerTick]uint64 // as tickIDs.owners
+		conflict := false
+		for call, slot := range t.slots[:t.calls] {
+			if owner, ok := owners[madeID(tick, slot)]; ok {
+				byCall[call] = 1 + uint64(owner)
+				conflict = conflict || t.owners[slot] != 0 && t.owners[slot] != byCall[call]
+			}
+		}
+		var taken [idsPerTick]bool
+		for call, owner := range byCall[:t.calls] {
+			if owner == 0 {
+				continue
+			}
+			if conflict {
+				t.assign(call, t.slotFor(owner, &taken))
+			}
+			t.owners[t.slots[call]], taken[t.slots[call]] = owner, true
+		}
+		changed = changed || conflict
+	}
+	return changed
+}
+
+// slotFor returns the first slot that is not taken: an owner's, or else an unused one, or else any.
+func (t *tickIDs) slotFor(owner uint64, taken *[idsPerTick]bool) uint8 {
+	best, bestRank := 0, 0
+	for slot, had := range t.owners {
+		rank := 1
+		if had == owner {
+			rank = 3
+		} else if had == 0 {
+			rank = 2
+		}
+		if !taken[slot] && rank > bestRank {
+			best, bestRank = slot, rank
+		}
+	}
+	return uint8(best)
+}
+
+func (t *tickIDs) assign(call int, slot uint8) {
+	for i := range t.slots {
+		if t.slots[i] == slot {
+			t.slots[i], t.slots[call] = t.slots[call], slot
+			return
+		}
+	}
+}

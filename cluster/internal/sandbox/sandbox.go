@@ -123,6 +123,20 @@ func (h Host) Log(message string, args ...any) { h.tick().Log(message, args...) 
 // Saw implements game.Rewinder.
 func (h Host) Saw(player, row uint32) []int32 { return h.tick().Saw(player, row) }
 
+// SawAt passes on a call of structs.Saw.
+func (h Host) SawAt(player, row, tick uint32) []int32 {
+	if to, ok := h.To().(interface{ SawAt(_, _, _ uint32) []int32 }); ok {
+		return to.SawAt(player, row, tick)
+	}
+	return nil
+}
+
+// SawByKeyOnly passes on a call of structs.Saw.
+func (h Host) SawByKeyOnly() bool {
+	to, ok := h.To().(interface{ SawByKeyOnly() bool })
+	return ok && to.SawByKeyOnly()
+}
+
 // Match passes on whatever a server asks of a match.
 type Match struct{ game.Match }
 

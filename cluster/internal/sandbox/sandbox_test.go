@@ -60,6 +60,21 @@ func TestHostPassesCallsOn(t *testing.T) {
 	}
 }
 
+type rewinder struct{ game.Host }
+
+func (rewinder) SawByKeyOnly() bool { return true }
+func (rewinder) SawAt(player, row, tick uint32) []int32 {
+	return []int32{int32(player), int32(row), int32(tick)}
+}
+
+// Without these, structs.Saw would give other answers under overtime dev and in a replay than on a server.
+func TestHostPassesOnWhatSawNeeds(t *testing.T) {
+	h := Host{To: func() game.Host { return rewinder{} }}
+	if got := h.SawAt(1, 2, 3); !reflect.DeepEqual(got, []int32{1, 2, 3}) || !h.SawByKeyOnly() {
+		t.Errorf("SawAt is %v, SawByKeyOnly %t", got, h.SawByKeyOnly())
+	}
+}
+
 type nothing struct{}
 
 func (nothing) Step(*game.Tick)      {}

@@ -22,7 +22,7 @@ type State struct {
 	Players    []game.Player // who is in the match, ascending by number
 	Done       Sample        // the last sample that the server has answered; the zero value if there is none
 	Waiting    []Sample      // those that it has not, oldest first
-	WithOthers bool          // Play also returns the rows that See passes to game.Sight.Predict
+	WithOthers bool          // Play also returns the rows that See passes to game.Sight.Predict, and sets Row.Lag
 
 	// Unchanged says that only the samples differ from the Player's last call. Play then continues from where it
 	// stopped, if the buttons and axes up to there are the same.
@@ -65,10 +65,11 @@ type Player struct {
 	plan, played []Sample // of this call and the last, each with the tick that applies it
 
 	hz       uint32
-	others   []game.LastInput // of the tick
-	team     uint32           // the player's
-	messages [][]byte         // see Messages
-	marks    []mark           // ascending by id
+	others   []game.LastInput   // of the tick
+	team     uint32             // the player's
+	messages [][]byte           // see Messages
+	marks    []mark             // ascending by id
+	lags     map[uint32]float32 // see lagger
 }
 
 // mark is a row that See has marked as predicted.
@@ -80,7 +81,7 @@ type mark struct {
 
 // lagger is a match of package structs.
 type lagger interface {
-	// Lags returns Row.Lag by the id of a row, for the last call of PredictedRows. It is nil if that is always 0.
+	// Lags returns the map in which each call of PredictedRows leaves Row.Lag by id. It is nil if that is always 0.
 	Lags() map[uint32]float32
 }
 
@@ -211,9 +212,12 @@ func (p *Player) collect(r *game.Rows) {
 
 // noteMarks notes the rows that See has marked. Those that are gone by the end keep the lag that they have now.
 func (p *Player) noteMarks(s *State) {
-	p.marks = p.marks[:0]
+	p.marks, p.lags = p.marks[:0], nil
 	p.add(s, &s.Sight, 0)
-	if m, ok := p.match.(lagger); ok && m.Lags() != nil {
+	if m, ok := p.match.(lagger); ok && s.WithOthers {
+		p.lags = m.Lags()
+	}
+	if p.lags != nil {
 		p.collect(p.is)
 		p.noteLags(p.is, 0)
 	}
@@ -242,14 +246,13 @@ func (p *Player) add(s *State, marked *game.Sight, from uint32) {
 
 // noteLags sets the lags of the rows that were just collected, from one of the two ticks on.
 func (p *Player) noteLags(rows *game.Rows, from int) {
-	m, ok := p.match.(lagger)
-	if !ok || m.Lags() == nil {
+	if p.lags == nil {
 		return
 	}
 	for i := range p.marks {
 		l := &p.marks[i]
 		for k := from; k < len(l.lag) && find(rows, l.id) != nil; k++ {
-			l.lag[k] = m.Lags()[l.id]
+			l.lag[k] = p.lags[l.id]
 		}
 	}
 }

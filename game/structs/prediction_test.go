@@ -245,6 +245,13 @@ func TestPredictionWithinADistance(t *testing.T) {
 			t.Errorf("player %d has the lag %v, want %v", i+1, rows[i].Lag, want)
 		}
 	}
+	structs.State[nearRink](sim.Match).Skaters[3].Number = 0
+	sim.Step()
+	p, s := clientOf(t, sim)
+	s.WithOthers = false // such a client cannot blend, so an element without an owner would jump at the distance
+	if rows := p.Play(s, sim.Tick, game.Input{}); len(rows) != 2 || rows[0].Lag != rows[1].Lag {
+		t.Errorf("for a client of v0.4.0: %+v", rows)
+	}
 	if _, rows := playAhead(t, rinkOf(t, rinkRules[ownRink](nil).Game(), 4), 3, skates{}); len(rows) != 1 {
 		t.Errorf("with plain predict: %+v", rows)
 	}

@@ -113,5 +113,7 @@ test("a slice that is only partly predicted keeps the server's order", () => {
   const rows = [{ id: 1, $in: 7, $at: 1 }, { id: 2, $in: 7, $at: 0 }, { id: 3, $in: 8, $at: 4 }];
   assert.deepEqual([...serverRanks('state/rooms[]/guests[]', rows, [rows[1]!])], [[1, 1], [2, 0]]);
   assert.equal(serverRanks('state/rooms[]/guests[]', rows, []).size, 0);
+  const unread = new Proxy(rows, { get: () => assert.fail('a list in which nothing is predicted is read') });
+  assert.equal(serverRanks('state/rooms[]/guests[]', [], unread).size, 0);
   assert.equal(serverRanks('state/rooms[]/seats[4]', rows, [rows[1]!]).size, 0);
 });

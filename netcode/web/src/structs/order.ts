@@ -14,7 +14,7 @@ export function serverRanks(
   onScreen: readonly Entity[],
   unpredicted: readonly Entity[],
 ): Map<number, number> {
-  if (unpredicted[0]?.['$at'] === undefined || !SLICE.test(kind)) return new Map();
+  if (onScreen.length === 0 || unpredicted[0]?.['$at'] === undefined || !SLICE.test(kind)) return new Map();
   const nested = unpredicted[0]['$in'] !== undefined;
   const shared = new Set(nested ? unpredicted.map((row) => row['$in']) : [undefined]);
   return new Map(onScreen.filter((row) => shared.has(row['$in'])).map((row) => [idOf(row), row['$at']!]));

@@ -105,6 +105,23 @@ function predict(r: Rig): void {
   c.all.foresight = new Ahead(new Fake(), c.welcome, { ...player, picture: c.picture }, 2);
 }
 
+test('between rounds, nothing is drawn ahead, and so nothing is corrected', (t) => {
+  const r = new Rig(t);
+  const node = new Node(r);
+  node.takeOver([...kinds, { name: 'overtime.match', fields: [{ name: 'state', bits: 8 }] }]);
+  predict(r);
+  const corrections = (state: number) => {
+    for (let i = 0; i < 10; i++) {
+      r.pongs();
+      const stuck = { channel: 0, id: 1, kind: SHELL, values: [0] }; // the module expects it to fly
+      node.send([stuck, { channel: 0, id: 2, kind: kinds.length, values: [state] }]);
+    }
+    return r.client.foresight!.corrections;
+  };
+  assert.equal(corrections(2), 0);
+  assert.ok(corrections(1) > 0);
+});
+
 function playAtRandom(t: TestContext, seed: number): void {
   const roll = random(seed);
   const r = new Rig(t);

@@ -509,7 +509,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.clock.frame(view.tick, now, this.steering.late(now), this.picture.timeline.behind);
     this.picture.push(now);
     const ahead = this.clock.drawnTick(now, this.foresight?.inputDelay);
-    const was = ahead === undefined ? undefined : this.was(ahead);
+    const was = ahead !== undefined && this.runs ? this.was(ahead) : undefined; // else it was not on screen
     const ack = view.one('overtime.ack');
     if (ack) {
       this.samples.answered(ack['sample'] ?? 0);

@@ -34,9 +34,9 @@ function viewOf(tick: number, rows: [id: number, kind: number, x: number][]): Vi
   return v;
 }
 
-function player(waiting: SampleData[]) {
+function player(waiting: SampleData[], rules = new Fake()) {
   const p = { axis: 0, buttons: 0 };
-  const ahead = new Ahead(new Fake(), { hz: 30, kinds, player: 7 }, {
+  const ahead = new Ahead(rules, { hz: 30, kinds, player: 7 }, {
     here: () => true,
     roster: () => [],
     samples: () => ({ done: undefined, after: () => waiting }),
@@ -89,6 +89,29 @@ test('a shell is there when the key goes down, and keeps its id when it comes fr
   assert.equal(ahead.corrections, 0);
   ahead.update(viewOf(110, [[1, 0, 1000]]), 112, 100, ahead.was(112));
   assert.deepEqual(shells(112, [{ id: 9, x: 1050 }]), [], 'its past is not shown when it is gone');
+});
+
+test('a shell is confirmed by the nearest new row of its own side', () => {
+  class WithOthers extends Fake {
+    override play(to: number): number {
+      const words = super.play(to);
+      const out = new Int32Array(this.memory.buffer, this.result(), words);
+      for (let at = 1; at < words; at += out[at + 2]! & 1 ? 5 : 4) if (out[at] === 7) out[at + 2]! |= 4;
+      return words;
+    }
+  }
+  const shells = (...rows: [number, number, number][]) => {
+    const waiting = [sample(1, 101, 0, 1)];
+    const { ahead } = player(waiting, new WithOthers());
+    ahead.update(viewOf(100, [[1, 0, 1000]]), 102, 0, undefined);
+    ahead.show('shell', [], 102, 0);
+    const was = ahead.was(102);
+    waiting.length = 0;
+    ahead.update(viewOf(101, [[1, 0, 1000], ...rows]), 102, 0, was);
+    return ahead.show('shell', [], 102, 0).map((r) => [r.id, r['x']]);
+  };
+  assert.deepEqual(shells([7, 1, 50]), [[7, 60]]);
+  assert.deepEqual(shells([8, 1, 50], [9, 1, 1000]), [[8, 60], [MADE + 101, 1010]]);
 });
 
 test('rows that prediction leaves as they are stay the same objects, and so does their list', () => {

@@ -328,13 +328,15 @@ export class Ahead implements Foresight {
 
   update(v: View, ahead: number, now: number, before: unknown): void {
     if (this.broken || !this.player.here()) return;
-    const earlier = this.there;
+    const { there: earlier, rows } = this;
     this.see(v);
     this.notePast(now);
     const was = before as Map<number, Entity> | undefined;
     const is = this.place(ahead);
     const has = (tables: RowTable[], id: number) => findRow(tables, id, this.kinds) !== undefined;
-    if (was) for (const [id, e] of is) if (!has(earlier, id) && has(this.there, id)) this.confirm(id, e, was);
+    const fresh = new Map<number, Entity>();
+    for (const [id, e] of is) if (!has(earlier, id) && has(this.there, id)) fresh.set(id, e);
+    if (was && fresh.size > 0) this.confirm(fresh, was, rows);
     if (this.fading.shift(was, is, this.rows, now, true)) this.corrections++;
   }
 
@@ -358,24 +360,27 @@ export class Ahead implements Foresight {
   }
 
   /**
-   * Matches a new row of the server with the nearest predicted row that has just disappeared, and moves that one to the
-   * server's id in was. The row keeps the predicted id if the page has drawn it.
+   * Matches the server's new rows with the predicted rows that have just disappeared, the nearest first, and moves
+   * those to the server's ids in was. A row keeps the predicted id if the page has drawn it.
    */
-  private confirm(id: number, e: Entity, was: Map<number, Entity>): void {
-    const { kind } = this.rows.get(id)!;
-    const apart = (o: Entity, f: Field) => Math.abs(toDiff(f, Math.round(o[f.name]! - e[f.name]!)));
-    let best: Entity | undefined;
-    let nearest = Infinity;
-    for (const [old, o] of was) {
-      if (old < MADE || this.rows.has(old) || o['kind#'] !== kind.number || this.ids.toServer(old) !== old) continue;
-      const d = kind.linear.reduce((sum, i) => sum + apart(o, kind.fields[i]!), 0);
-      if (d < nearest) [best, nearest] = [o, d];
+  private confirm(fresh: Map<number, Entity>, was: Map<number, Entity>, before: Map<number, Foreseen>): void {
+    const pairs: { id: number; predicted: number; distance: number }[] = [];
+    for (const [predicted, o] of was) {
+      if (predicted < MADE || this.rows.has(predicted) || this.ids.toServer(predicted) !== predicted) continue;
+      const old = before.get(predicted);
+      for (const [id, e] of fresh) {
+        const { kind, other } = this.rows.get(id)!;
+        if (old?.kind !== kind || old.other !== other) continue;
+        const apart = (f: Field) => Math.abs(toDiff(f, Math.round(o[f.name]! - e[f.name]!)));
+        pairs.push({ id, predicted, distance: kind.linear.reduce((sum, i) => sum + apart(kind.fields[i]!), 0) });
+      }
     }
-    if (!best) return;
-    const predicted = idOf(best);
-    was.delete(predicted);
-    was.set(id, best);
-    if (this.mine.has(predicted)) this.ids.confirm(kind.name, id, predicted);
+    for (const { id, predicted } of pairs.sort((a, b) => a.distance - b.distance)) {
+      if (!was.has(predicted) || !fresh.delete(id)) continue;
+      was.set(id, was.get(predicted)!);
+      was.delete(predicted);
+      if (this.mine.has(predicted)) this.ids.confirm(this.rows.get(id)!.kind.name, id, predicted);
+    }
   }
 
   /** Hands the newest state to the rules: only what changed, if the module takes that. */
@@ -571,7 +576,6 @@ function placeRow(id: number, row: Foreseen, part: number): Entity | undefined {
   const known = server?.kind.number === kind.number ? server.values : [];
   const values = last.map((v, i) => (kind.fields[i]!.text ? (known[i] ?? 0) : v));
   const e: Record<string, number> = entity({ id, kind, values } as Row, undefined, row.texts);
-  Object.defineProperty(e, 'kind#', { value: kind.number }); // not for games to see
   if (!row.moving) return (row.resting = e as Entity);
   for (const i of kind.linear) e[kind.fields[i]!.name] = between(kind.fields[i]!, is![i]!, next![i]!, part);
   return e as Entity;

@@ -50,6 +50,31 @@ test('a row that is half predicted does not slide along a teleport', () => {
   assert.deepEqual(new Set(drawn), new Set([0, 2000]));
 });
 
+test('a row that is half predicted and spins does not jump when it is half a turn ahead', () => {
+  const [wheel] = tables([{ name: 'wheel', fields: [{ name: 'a', bits: 12, linear: true, wraps: true }] }]);
+  const blender = new Blender(wheel!, new Ids());
+  const forecast = { weight: () => 0.5, speed: () => 0, isOthers: () => false };
+  for (let ahead = 2000; ahead < 2100; ahead += 10) {
+    const own = [{ id: 1, a: ahead }];
+    const shown = blender.apply({ ids: [1], own, rows: [{ id: 1, a: 0 }], result: own }, forecast, ahead, GAP);
+    assert.equal(shown[0]!['a'], ahead / 2);
+  }
+});
+
+test('a row that is half predicted is drawn once when the server confirms it', () => {
+  const ids = new Ids();
+  const blender = new Blender(car, ids);
+  const own = [{ id: 2 ** 31, x: 0, y: 0 }];
+  const draw = (id: number, weight: number, tick: number) => {
+    const forecast = { weight: () => weight, speed: () => 0, isOthers: () => true };
+    return blender.apply({ ids: [id], own, rows: [], result: own }, forecast, tick, GAP);
+  };
+  assert.deepEqual(draw(2 ** 31, 0.7, 0), own);
+  ids.confirm('car', 5, 2 ** 31);
+  assert.deepEqual(draw(5, 0.6, 1), own);
+  assert.deepEqual(draw(5, 0.3, 2), own);
+});
+
 test('corrections fade and snap as the game says, and are measured in its units', () => {
   const axes = [{ field: 0, scale: 100 }, { field: 1, scale: 100 }];
   const corrections = new Corrections(kinds, { car: { list: 'cars', fade: 200, snap: 3, axes } });

@@ -33,11 +33,14 @@ export interface Forecast {
   isOthers(id: number): boolean;
 }
 
+/** A difference between two rows, by field. */
+type Way = readonly number[];
+
 /** A row that is not simply predicted or interpolated. */
 interface Mix {
   weight: number;
-  /** By field, from the interpolated row to the predicted one, when it last had both. */
-  ahead: readonly number[] | undefined;
+  /** From the interpolated row to the predicted one, when it last had both. */
+  ahead: Way | undefined;
 }
 
 /** Blends the rows of one kind. */
@@ -74,7 +77,7 @@ export class Blender {
         this.mixes.delete(id);
         continue;
       }
-      if (predicted && interpolated) mix.ahead = this.between(interpolated, predicted, id, forecast, gap);
+      if (predicted && interpolated) mix.ahead = this.between(interpolated, predicted, id, forecast, gap, mix.ahead);
       const base = isPredicted && mix.weight >= 0.5 ? predicted : interpolated;
       removed.add(id).add(pageId);
       if (base) added.push(interpolated && mix.ahead ? this.mixed(base, interpolated, mix) : base);
@@ -89,6 +92,11 @@ export class Blender {
     const before = same ? undefined : new Set(last?.ids);
     for (const id of drawn.ids) {
       const isNew = before !== undefined && !before.delete(id);
+      const pageId = isNew ? this.ids.toPage(this.kind.name, id) : id;
+      if (pageId !== id && mixes.has(pageId)) { // the server has confirmed it
+        mixes.set(id, mixes.get(pageId)!);
+        mixes.delete(pageId);
+      }
       if (mixes.has(id)) continue;
       // When prediction starts, what the player controls is ahead at once.
       const wasInterpolated = isNew && (last ? withId(last.result, id).length > 0 : forecast.isOthers(id));
@@ -103,12 +111,16 @@ export class Blender {
     }
   }
 
-  /** The way from one version of a row to another; undefined if there is a teleport between them. */
-  private between(from: Entity, to: Entity, id: number, forecast: Forecast, gap: number): number[] | undefined {
+  /**
+   * The way from one version of a row to another; undefined if there is a teleport between them. An angle takes the way
+   * that is most like the last one.
+   */
+  private between(from: Entity, to: Entity, id: number, forecast: Forecast, gap: number, last?: Way): Way | undefined {
     const { fields } = this.kind;
-    const way = fields.map((f) => {
+    const way = fields.map((f, i) => {
       const d = f.linear ? to[f.name]! - from[f.name]! : 0;
-      return toDiff(f, Math.round(d)) + d - Math.round(d);
+      const change = Math.round(d - (last?.[i] ?? 0));
+      return d + toDiff(f, change) - change;
     });
     return fields.some((f, i) => isTeleport(f, way[i]!, forecast.speed(id, i) * gap)) ? undefined : way;
   }

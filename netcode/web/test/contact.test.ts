@@ -166,6 +166,37 @@ test('messages in every tick and of several keys keep their identity', async () 
   await m.expect('new', 'new is NEW');
 });
 
+test('a message with a provisional key is not taken for an earlier one, or for one whose key is known', async () => {
+  const m = listening();
+  const mine = ['mine', 5, 2 ** 31] as const;
+  m.predict([...mine]);
+  m.reach(4);
+  m.send(['HIS', 4, 7]);
+  m.predict(['hers', 5, 8], [...mine]);
+  m.reach(5);
+  m.send(['HERS', 5, 8]);
+  m.send(['MINE', 5, 9]);
+  await m.expect('mine', 'hers', 'HIS', 'HIS is HIS', 'hers is HERS', 'mine is MINE');
+  m.predict(['hit', 9, 2 ** 31]);
+  m.predict(['hit', 8, 10]); // the server has confirmed the element, and corrected it
+  await m.expect('hit');
+});
+
+test('a quiet match withdraws a message only when the server has answered the input', async () => {
+  const m = listening();
+  const wait = (until: number, ...hits: [string, number][]) => {
+    for (; m.client.tick < until; m.client.tick++) m.predict(...hits);
+  };
+  wait(20, ['a', 2]); // the connection stalls
+  m.client.step();
+  m.send(['A', 2]);
+  await m.expect('a', 'a is A');
+  Object.assign(m.client, { resting: true });
+  m.predict(['b', 22]);
+  wait(30);
+  await m.expect('b', 'b is undefined');
+});
+
 test('a predicted message is withdrawn if the server sends none, but not before a new connection delivers', async () => {
   const m = listening();
   m.predict(['a', 2], ['b', 9], ['c', 40]);

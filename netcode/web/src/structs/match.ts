@@ -339,7 +339,8 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   /** Delivers the messages that prediction has sent for the first time. */
   private predictMessages(): void {
     const { client, predicted } = this;
-    if (client.phase === 'playing') predicted.advance(client.tick); // it also advances in a quiet match
+    // The ticks that a quiet match leaves out count only while the server owes no answer, as they do for prediction.
+    if (client.phase === 'playing' && client['resting']) predicted.advance(client.tick);
     predicted.predicted(client.foresight?.sent?.() ?? [], ({ type, data }, confirmed) => {
       const { value } = parseJSON(data) as Envelope;
       this.post({ type, value: exactValue(data, this.layout?.messageBigints.get(type), value), confirmed });

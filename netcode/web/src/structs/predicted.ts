@@ -17,6 +17,14 @@ interface Open {
   settle(value: unknown): void;
 }
 
+/** Whether a message, by how many ticks it is later, can be an open one. The likelier cases come first. */
+const PAIRINGS: readonly ((open: Identity, m: Identity, later: number) => boolean)[] = [
+  (open, m, later) => open.key === m.key && later === 0,
+  (open, m) => open.key === m.key,
+  (open, _, later) => open.key >= MADE && later === 0,
+  (open) => open.key >= MADE,
+];
+
 export class PredictedMessages {
   /** In the order of their delivery. Prediction is at most some seconds ahead, which bounds it. */
   private open: Open[] = [];
@@ -35,9 +43,9 @@ export class PredictedMessages {
   predicted<M extends Identity>(sent: readonly M[], deliver: (message: M, confirmed: Promise<unknown>) => void): void {
     const candidates = new Set(this.open);
     let fresh = sent;
-    for (const tolerance of [0, this.tolerance]) {
+    for (const pairing of PAIRINGS) {
       fresh = fresh.filter((m) => {
-        const known = find(candidates, m, tolerance);
+        const known = this.find(candidates, m, pairing);
         if (known) known.identity = m;
         return !(known && candidates.delete(known));
       });
@@ -47,7 +55,11 @@ export class PredictedMessages {
 
   /** Takes the server's copy of a message. Returns whether the page has it already. */
   confirm(identity: Identity, value: unknown): boolean {
-    const known = find(this.open, identity, 0) ?? find(this.open, identity, this.tolerance);
+    // A provisional key fits any key, but its element is still to come: an earlier message is about another one.
+    const candidates = this.open.filter(({ identity: { key, tick } }) =>
+      key < MADE || key === identity.key || tick <= identity.tick);
+    let known: Open | undefined;
+    for (const pairing of PAIRINGS) known ??= this.find(candidates, identity, pairing);
     this.open = this.open.filter((o) => o !== known);
     known?.settle(value);
     return known !== undefined;
@@ -64,13 +76,13 @@ export class PredictedMessages {
     for (const o of this.open) if (o.identity.tick <= upTo) o.settle(undefined);
     this.open = this.open.filter((o) => o.identity.tick > upTo);
   }
-}
 
-/** The first of some open messages that can be the same as another. */
-function find(list: Iterable<Open>, m: Identity, tolerance: number): Open | undefined {
-  for (const o of list) {
-    const { type, key, tick } = o.identity;
-    if (type === m.type && (key === m.key || key >= MADE) && Math.abs(tick - m.tick) <= tolerance) return o;
+  /** The first of some open messages that can be the same as another. */
+  private find(list: Iterable<Open>, m: Identity, pairing: (typeof PAIRINGS)[number]): Open | undefined {
+    for (const o of list) {
+      const later = m.tick - o.identity.tick;
+      if (o.identity.type === m.type && Math.abs(later) <= this.tolerance && pairing(o.identity, m, later)) return o;
+    }
+    return undefined;
   }
-  return undefined;
 }

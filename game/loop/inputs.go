@@ -14,9 +14,8 @@ type Sample struct {
 // Bounds of the input buffer.
 const (
 	maxBuffered  = 64   // samples waiting for one player; more are refused
-	maxCredits   = 8    // input credits saved, or those of maxLateness if that is more
+	maxCredits   = 8    // input credits saved, or those of game.MaxLateness if that is more
 	maxSampleGap = 1000 // sequence numbers that may be missing; more is out of bounds
-	maxLateness  = 250  // ms after which a sample is not applied any more
 	maxAhead     = 250  // ms that a sample may be early; more is cut to that
 )
 
@@ -45,7 +44,8 @@ const (
 	sampleOutOfBounds
 )
 
-// put takes a sample in while tick now was the last one stepped. What its player saw is at most so many ticks old, or maxLateness.
+// put takes a sample in while tick now was the last one stepped. What its player saw is at most so many ticks old,
+// or game.MaxLateness.
 func (b *inputBuffer) put(s Sample, now uint32, hz int, saw uint32) verdict {
 	if s.Seq <= b.recv {
 		return sampleDuplicate
@@ -67,7 +67,7 @@ func (b *inputBuffer) put(s Sample, now uint32, hz int, saw uint32) verdict {
 		s.Tick, v = limit, sampleEarly
 	}
 	s.Seen = min(s.Seen, now)
-	if oldest := max(saw, uint32(maxLateness*hz)/1000); now > oldest {
+	if oldest := max(saw, uint32(game.MaxLateness*hz)/1000); now > oldest {
 		s.Seen = max(s.Seen, now-oldest)
 	}
 	b.buf = append(b.buf, s)
@@ -76,7 +76,7 @@ func (b *inputBuffer) put(s Sample, now uint32, hz int, saw uint32) verdict {
 
 // take answers what is due at a tick and returns it for the journal; ok is false if there is nothing to say.
 func (b *inputBuffer) take(tick uint32, hz int) (in journal.Inputs, ok bool) {
-	oldest := uint32(maxLateness*hz) / 1000
+	oldest := uint32(game.MaxLateness*hz) / 1000
 	// With too few credits for the samples of a stall, a backlog would remain and delay every later sample.
 	b.credits = min(b.credits+1, max(maxCredits, int(oldest)+1))
 	n, used := 0, 0

@@ -153,6 +153,9 @@ func (p *Player) run(s *State, to uint32) {
 // schedule plans the player's samples for each tick, as the server will apply them.
 func (p *Player) schedule(s *State, to uint32, now game.Input) {
 	last, waiting := s.Done, s.Waiting
+	for len(waiting) > 0 && waiting[0].Tick+game.MaxLateness*p.hz/1000 <= s.Tick {
+		waiting = waiting[1:]
+	}
 	for tick := s.Tick + 1; tick <= to; tick++ {
 		n := 0
 		for ; len(waiting) > 0 && waiting[0].Tick <= tick && n < game.MaxInputsTick; n++ {

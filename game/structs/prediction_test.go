@@ -302,6 +302,21 @@ func TestPredictedMessageEqualsTheServers(t *testing.T) {
 	}
 }
 
+// After a reconnect, the state is ahead of the samples that were made meanwhile.
+func TestPredictionSkipsSamplesThatAreTooLate(t *testing.T) {
+	sim := rinkOf(t, rinkRules[openRink](nil).Game(), 1)
+	for sim.Tick < 30 {
+		sim.Step()
+	}
+	for tick, want := range map[uint32]int{23: 0, 24: 1} {
+		p, s := clientOf(t, sim)
+		s.Waiting = []predict.Sample{{Input: structs.Sample(skates{Shove: true}), Tick: tick}}
+		if p.Play(s, 31, game.Input{}); len(p.Messages()) != want {
+			t.Errorf("a sample for tick %d sends %s", tick, p.Messages())
+		}
+	}
+}
+
 func TestGamesOfContactPassTheCheck(t *testing.T) {
 	o := gametest.Options{Runs: 1, Ticks: 200, Contact: true}
 	gametest.Check(t, rinkRules[openRink](nil).Game(), o)

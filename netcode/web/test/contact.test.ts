@@ -182,6 +182,15 @@ test('a message with a provisional key is not taken for an earlier one, or for o
   await m.expect('hit');
 });
 
+test('a message that was predicted during a failover is not delivered again at an earlier tick', async () => {
+  const m = listening();
+  m.predict(['a', 9]);
+  m.client.fire('welcome', m.client.welcome);
+  m.reach(3);
+  m.send(['A', 3]); // the new node applies input at most 250 ms ahead of its clock
+  await m.expect('a', 'a is A');
+});
+
 test('a quiet match withdraws a message only when the server has answered the input', async () => {
   const m = listening();
   const wait = (until: number, ...hits: [string, number][]) => {

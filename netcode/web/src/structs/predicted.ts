@@ -14,6 +14,8 @@ export type Identity = Pick<SentAhead, 'type' | 'key' | 'tick'>;
 /** A message that the page has, and the server has not sent. */
 interface Open {
   identity: Identity;
+  /** By how many ticks another sighting of it may differ. */
+  tolerance: number;
   settle(value: unknown): void;
 }
 
@@ -33,9 +35,13 @@ export class PredictedMessages {
   private complete = 0;
   private tolerance = 1;
 
-  /** A new connection begins. The messages that are still owed follow its first state frame. */
+  /**
+   * A new connection begins. The messages that are still owed follow its first state frame. The input that has waited
+   * for it is applied at other ticks than predicted, as the match's clock may have stood still.
+   */
   resumed(hz: number): void {
     this.newest = this.complete = 0;
+    for (const o of this.open) o.tolerance = Infinity;
     this.tolerance = Math.max(1, Math.round(TOLERANCE * hz));
   }
 
@@ -45,12 +51,13 @@ export class PredictedMessages {
     let fresh = sent;
     for (const pairing of PAIRINGS) {
       fresh = fresh.filter((m) => {
-        const known = this.find(candidates, m, pairing);
+        const known = find(candidates, m, pairing);
         if (known) known.identity = m;
         return !(known && candidates.delete(known));
       });
     }
-    for (const m of fresh) deliver(m, new Promise((settle) => this.open.push({ identity: m, settle })));
+    const { tolerance } = this;
+    for (const m of fresh) deliver(m, new Promise((settle) => this.open.push({ identity: m, tolerance, settle })));
   }
 
   /** Takes the server's copy of a message. Returns whether the page has it already. */
@@ -59,7 +66,7 @@ export class PredictedMessages {
     const candidates = this.open.filter(({ identity: { key, tick } }) =>
       key < MADE || key === identity.key || tick <= identity.tick);
     let known: Open | undefined;
-    for (const pairing of PAIRINGS) known ??= this.find(candidates, identity, pairing);
+    for (const pairing of PAIRINGS) known ??= find(candidates, identity, pairing);
     this.open = this.open.filter((o) => o !== known);
     known?.settle(value);
     return known !== undefined;
@@ -76,13 +83,13 @@ export class PredictedMessages {
     for (const o of this.open) if (o.identity.tick <= upTo) o.settle(undefined);
     this.open = this.open.filter((o) => o.identity.tick > upTo);
   }
+}
 
-  /** The first of some open messages that can be the same as another. */
-  private find(list: Iterable<Open>, m: Identity, pairing: (typeof PAIRINGS)[number]): Open | undefined {
-    for (const o of list) {
-      const later = m.tick - o.identity.tick;
-      if (o.identity.type === m.type && Math.abs(later) <= this.tolerance && pairing(o.identity, m, later)) return o;
-    }
-    return undefined;
+/** The first of some open messages that can be the same as another. */
+function find(list: Iterable<Open>, m: Identity, pairing: (typeof PAIRINGS)[number]): Open | undefined {
+  for (const o of list) {
+    const later = m.tick - o.identity.tick;
+    if (o.identity.type === m.type && Math.abs(later) <= o.tolerance && pairing(o.identity, m, later)) return o;
   }
+  return undefined;
 }

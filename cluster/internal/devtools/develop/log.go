@@ -26,8 +26,11 @@ func (o *Order) Logger(own *slog.Logger) *slog.Logger {
 	return slog.New(quiet{own.Handler()})
 }
 
-// reloadWarnings begin the messages that only say that each build is a node of its own, with another game version.
-var reloadWarnings = []string{"standby cannot replicate the match", "match not migrated: no other node remains"}
+// reloadWarnings begin the messages that only say that each build is a node of its own, with another game version,
+// and that the one before has ended.
+var reloadWarnings = []string{
+	"standby cannot replicate the match", "match not migrated: no other node remains", "peer unreachable",
+}
 
 // quiet passes on warnings, errors and the lines of game.Tick.Log.
 type quiet struct{ slog.Handler }

@@ -8,6 +8,7 @@ package enums
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"go/constant"
 	"go/types"
@@ -21,9 +22,12 @@ import (
 // alias matches what package structs writes for a named type: its name in TypeScript, its Go package and its Go name.
 var alias = regexp.MustCompile(`(?m)^export type (\S+) = (?:string|number); // (\S+)\.([^.\s]+)$`)
 
+// ErrShown is wrapped by the errors that are about the constants that a game shows.
+var ErrShown = errors.New("cannot add the game's constants")
+
 // Resolve returns a file of any language with the constants that the game shows, and an enum for each alias that stands
-// for one; or a contract with those constants, and those of its named types. Any other alias stays as it is. It fails
-// if the source cannot be read, or if a constant cannot be shown.
+// for one; or a contract with those constants, and those of its named types. Any other alias stays as it is, and so do
+// all if the source cannot be parsed. It fails rather than leave out a constant that the game shows.
 func Resolve(ctx context.Context, p *project.Project, file []byte) ([]byte, error) {
 	list, err := p.ForHost().List(ctx, "-deps", p.Main) // each package comes after its imports
 	if err != nil {
@@ -31,15 +35,12 @@ func Resolve(ctx context.Context, p *project.Project, file []byte) ([]byte, erro
 	}
 	constants, err := findShown(list)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %w", ErrShown, err)
 	}
-	if file, err = resolveEnums(list, file); err != nil {
-		return nil, err
-	}
-	return declareShown(file, constants), nil
+	return declareShown(resolveEnums(list, file), constants), nil
 }
 
-func resolveEnums(list []project.Package, module []byte) ([]byte, error) {
+func resolveEnums(list []project.Package, module []byte) []byte {
 	var paths []string
 	for _, m := range alias.FindAllSubmatch(module, -1) {
 		paths = append(paths, string(m[2]))
@@ -51,11 +52,11 @@ func resolveEnums(list []project.Package, module []byte) ([]byte, error) {
 		paths = append(paths, string(m[2]))
 	}
 	if len(paths) == 0 && !isContract(module) {
-		return module, nil
+		return module
 	}
 	src, err := load(list, paths)
-	if err != nil {
-		return nil, err
+	if err != nil { // the game may use a later Go than the one that has compiled this command
+		return module
 	}
 	return alias.ReplaceAllFunc(resolveEngines(src, resolveContract(src, module)), func(line []byte) []byte {
 		m := alias.FindSubmatch(line)
@@ -64,7 +65,7 @@ func resolveEnums(list []project.Package, module []byte) ([]byte, error) {
 			return line
 		}
 		return fmt.Appendf(nil, "export type %s = %s;", m[1], strings.Join(union(src.constants[name]), " | "))
-	}), nil
+	})
 }
 
 // union returns the values of an enum in TypeScript, with the zero value that every unset field has. It returns nil for

@@ -12,6 +12,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +23,9 @@ import (
 
 // directive is the comment with which a game lets clients have a constant, or a block of them.
 const directive = "overtime:show"
+
+// mistyped matches the comments that are meant as a directive, unlike a game's remarks on its overtime.
+var mistyped = regexp.MustCompile(`^//overtime:(?:show|[a-z]+$)`)
 
 // shown is a constant that clients get.
 type shown struct {
@@ -77,7 +81,7 @@ func (e *evaluator) marked(pkg project.Package) (names []*ast.Ident, err error) 
 		if err != nil {
 			return nil, err
 		}
-		if !bytes.Contains(text, []byte("overtime:")) {
+		if !bytes.Contains(text, []byte("//overtime:")) && !bytes.Contains(text, []byte(directive)) {
 			continue
 		}
 		file, err := parser.ParseFile(e.files, path, text, parser.ParseComments|parser.SkipObjectResolution)
@@ -123,7 +127,7 @@ func (e *evaluator) markedIn(file *ast.File) (names []*ast.Ident, err error) {
 			case isDirective(c):
 				return nil, fmt.Errorf("%s: //%s must be directly above or after a const outside of functions",
 					at, directive)
-			case strings.HasPrefix(c.Text, "//overtime:") && !strings.HasPrefix(c.Text, "//overtime: "):
+			case mistyped.MatchString(c.Text):
 				return nil, fmt.Errorf("%s: unknown directive %q: want //%s", at, c.Text, directive)
 			}
 		}

@@ -2,6 +2,7 @@ package enums
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -132,8 +133,22 @@ func TestShownConstantsRefused(t *testing.T) {
 		"const a = elsewhere.Value //overtime:show": "depends on something else",
 	} {
 		p := module(t, map[string]string{"main.go": "package main\n" + source + "\nfunc main() {}\n"})
-		if _, err := Resolve(t.Context(), p, nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Resolve(t.Context(), p, nil); !errors.Is(err, ErrShown) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", source, err, want)
+		}
+	}
+}
+
+// Games that show no constants have got their types before there was a directive.
+func TestSourcesWithoutShownConstants(t *testing.T) {
+	const file = "export type Phase = string; // main.Phase\n"
+	for _, source := range []string{
+		"//overtime:\n//overtime:30 seconds\n//overtime:the first goal wins",
+		"var rules = Rules{overtime: syntax of a later Go}",
+	} {
+		p := module(t, map[string]string{"main.go": "package main\nfunc main() {}\n" + source + "\n"})
+		if got := resolve(t, p, file); got != file {
+			t.Errorf("%s: got %s", source, got)
 		}
 	}
 }

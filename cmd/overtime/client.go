@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
@@ -92,6 +94,9 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	for _, path := range changed {
 		fmt.Fprintln(c.Stderr, "wrote the types in", path)
 	}
+	if errors.Is(err, enums.ErrShown) { // the server would build, and have other values than its client
+		return err
+	}
 	if err != nil { // not fatal: a game that embeds its web client may not compile until that is built
 		fmt.Fprintln(c.Stderr, "warning: the types may be out of date:", err)
 	}
@@ -100,13 +105,13 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	return err
 }
 
-// listIfOutside lets overtime dev find a client's project that is outside the game's module.
+// listIfOutside lets overtime dev find a client's project that is outside the game's module, or has its own go.mod.
 func listIfOutside(p *project.Project, dir string) error {
 	dir, err := filepath.Abs(dir)
 	if err == nil {
 		dir, err = filepath.EvalSymlinks(dir)
 	}
-	if err == nil && !project.Within(p.RealRoot(), dir) {
+	if err == nil && project.Root(dir) != p.RealRoot() {
 		err = engines.AddToList(p.RealRoot(), dir)
 	}
 	return err

@@ -66,6 +66,7 @@ func clientRoutes(site, handler http.Handler) http.Handler {
 			}
 		}
 		w.Header().Add("Vary", "Accept")
+		w.Header().Set("Content-Location", "/") // by which the Vite plugin knows to serve its own page instead
 		index := r.Clone(r.Context())
 		index.URL.Path = "/"
 		site.ServeHTTP(w, index)

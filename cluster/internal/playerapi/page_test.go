@@ -65,7 +65,8 @@ func TestClientRoutes(t *testing.T) {
 		r.Header.Set("Accept", c.accept)
 		c.h.ServeHTTP(w, r)
 		html := strings.HasPrefix(w.Header().Get("Content-Type"), "text/html")
-		if w.Code != c.status || !strings.HasPrefix(w.Body.String(), c.body) || html != (c.body == "index") {
+		if w.Code != c.status || !strings.HasPrefix(w.Body.String(), c.body) || html != (c.body == "index") ||
+			html != (w.Header().Get("Content-Location") == "/") {
 			t.Errorf("%s %s for %s: status %d, %q, %v", c.method, c.path, c.accept, w.Code, w.Body, w.Header())
 		}
 	}

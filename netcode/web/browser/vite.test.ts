@@ -1,10 +1,13 @@
 // npm run dev in a new game: it starts and ends the server, and replaces an old client. It needs the npm registry.
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test, { after, before } from 'node:test';
+import test, { after, before, type TestContext } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { repo } from '../test/repo.js';
 import { freePort, until } from './rig.js';
@@ -16,6 +19,8 @@ const BUILD_MS = 600_000;
 const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const dir = mkdtempSync(path.join(tmpdir(), 'overtime-vite-'));
 const [game, web] = [path.join(dir, 'mygame'), path.join(dir, 'mygame/web')];
+/** A copy of the folder web outside the module, as in a container. */
+const copy = path.join(dir, 'container/web');
 const client = path.join(web, 'overtime-client/dist/overtime.js');
 const viteJS = 'node_modules/vite/bin/vite.js';
 const run = (cwd: string, command: string, ...args: string[]) => execFileSync(command, args, { cwd, encoding: 'utf8' });
@@ -63,6 +68,9 @@ test('Vite runs the server, with the overlay and the players page, and ends it',
   writeFileSync(file, `${source}\nconst answer = 6 * 7 //overtime:show\n`);
   await until('the constant', () => read(types).includes('export const answer = 42;'), BUILD_MS);
 
+  await page.goto(`${url}/room/abc`); // the game has only a placeholder for it
+  await page.getByText('Connected').waitFor();
+
   await page.goto(`${url}/_dev/players`);
   await page.frameLocator('iframe').last().getByText('Connected').waitFor();
   await page.close();
@@ -84,12 +92,61 @@ test('a build has the client and the constants of the Go module, also after one 
   run(web, 'npm', 'run', 'build');
   assert.equal(read(client), read(repo('netcode/web/dist/overtime.js')));
   assert.match(read(path.join(web, 'src/game.gen.ts')), /export const question = 'why';/);
+
+  const mistake = path.join(game, 'mistake.go');
+  writeFileSync(mistake, 'package main\n\nvar speed = 1 //overtime:show\n');
+  assert.throws(() => execFileSync('npm', ['run', 'build'], { cwd: web, stdio: 'pipe' }), /mistake\.go/);
+  rmSync(mistake);
 });
 
 test('a copy of the folder builds without Go, from its lock file', () => {
-  const copy = path.join(dir, 'container/web');
   cpSync(web, copy, { recursive: true, filter: (file) => path.basename(file) !== 'node_modules' });
   run(copy, 'npm', 'ci');
   execFileSync(process.execPath, [viteJS, 'build'], { cwd: copy, env: { PATH: '' } });
   assert.match(read(path.join(copy, '../page/index.html')), /assets\//);
+});
+
+/** Starts Vite in the copy, without Go, and returns its address. */
+async function withoutGo(t: TestContext, command: string[], env: Record<string, string> = {}): Promise<URL> {
+  const url = new URL(`http://127.0.0.1:${await freePort()}`);
+  const args = [viteJS, ...command, '--host', url.hostname, '--port', url.port];
+  const child = spawn(process.execPath, args, { cwd: copy, env: { PATH: '', ...env }, stdio: 'ignore' });
+  t.after(() => child.kill('SIGKILL'));
+  await until('Vite', () => answers(`${url}@vite/client`));
+  return url;
+}
+
+test('in the copy, Vite outlives a WebSocket that is reset while no server runs', async (t) => {
+  // Vite guards such sockets itself only if its hot updates use the same port.
+  const config = "import config from './vite.config.js';\nexport default { ...config, server: { ws: false } };\n";
+  writeFileSync(path.join(copy, 'cold.config.js'), config);
+  const url = await withoutGo(t, ['dev', '--config', 'cold.config.js']);
+  const socket = connect({ host: url.hostname, port: Number(url.port), allowHalfOpen: true });
+  const headers = `Host: ${url.host}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n`;
+  socket.write(`GET / HTTP/1.1\r\n${headers}`); // which nobody answers
+  assert.ok(await answers(`${url}@vite/client`));
+  await once(socket.resetAndDestroy(), 'close');
+  for (let i = 0; i < 3; i++) assert.ok(await answers(`${url}@vite/client`));
+});
+
+test('in the copy, Vite serves the routes of the client, and the game its own', async (t) => {
+  const server = createServer(({ url }, response) => {
+    if (url === '/scores') response.end('scores');
+    else if (url === '/room/abc') response.setHeader('Content-Location', '/').end('the last build');
+    else response.writeHead(404, { 'Content-Type': 'text/plain' }).end('not found');
+  }).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const env = { GAME_SERVER: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const get = async (url: string, accept = 'text/html') => (await fetch(url, { headers: { accept } })).text();
+
+  const dev = await withoutGo(t, ['dev'], env);
+  assert.match(await get(`${dev}room/abc`), /src\/main\.tsx/);
+  assert.match(await get(`${dev}lobby`), /src\/main\.tsx/);
+  assert.equal(await get(`${dev}lobby`, '*/*'), 'not found');
+  assert.equal(await get(`${dev}scores`), 'scores');
+
+  const preview = await withoutGo(t, ['preview'], env);
+  const [script] = /assets\/\S+\.js/.exec(await get(`${preview}room/abc`))!;
+  assert.equal(await get(`${preview}${script}`, '*/*'), read(path.join(copy, '../page', script)));
 });

@@ -25,15 +25,22 @@ export default function overtime(options = {}) {
     const external = process.env['GAME_SERVER'];
     let config;
     let target;
+    let vite;
+    /** The folders whose files Vite serves. */
+    let folders;
     /** Why overtime dev does not run; '' as soon as it listens. */
     let failure = Promise.resolve('');
-    function serve({ httpServer }) {
+    function serve(server, listener, served) {
+        [vite, folders] = [server, served.filter((folder) => folder !== '')];
+        const { httpServer } = server;
         if (!httpServer)
             return;
+        // Node.js leaves the errors of such a socket to its listeners, and ends the process if there is none.
+        httpServer.on('upgrade', (_, socket) => socket.on('error', () => { }));
         if (external)
             return update(project, program, config);
         httpServer.once('listening', () => {
-            const flags = ['--listen', new URL(target).host, ...describe(httpServer, config), ...(options.args ?? [])];
+            const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
             const closed = new Promise((resolve) => httpServer.once('close', resolve));
             const exit = ended.then(() => develop(program, flags, closed));
             failure = Promise.race([exit, listening(target, exit).then(() => '')]);
@@ -48,7 +55,7 @@ export default function overtime(options = {}) {
     /** Returns a URL to leave a request to Vite, false to refuse it, or nothing to pass it on. */
     async function bypass(request) {
         const url = request.url ?? '/';
-        if (isForVite(url, config))
+        if (isForVite(url, config.base, folders))
             return url;
         // overtime dev shows errors and replays only to this machine, and takes the proxy for that unless it is told.
         const { remoteAddress = 'unknown', localAddress } = request.socket;
@@ -56,13 +63,28 @@ export default function overtime(options = {}) {
             request.headers['x-forwarded-for'] = remoteAddress;
         return (await failure) ? false : undefined;
     }
+    function configure(proxy) {
+        ignoreResets(proxy);
+        // The game's own routes come first, so only its answer tells that a URL such as /room/abc is a route of the client.
+        proxy.on('proxyReq', (out, request, response, options) => {
+            out.prependOnceListener('response', (answer) => {
+                if (!isClientRoute(request, answer))
+                    return;
+                Object.assign(options, { selfHandleResponse: true }); // these are the options of this request alone
+                answer.resume();
+                request.url = config.base;
+                vite.middlewares(request, response);
+            });
+        });
+    }
+    const outDir = () => path.resolve(config.root, config.build.outDir);
     const plugin = {
         name: 'overtime',
         async config({ clearScreen = false }, { command }) {
             if (command === 'build')
                 return undefined;
             target = external || `http://127.0.0.1:${await freePort()}`;
-            return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure: ignoreResets } } } };
+            return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure } } } };
         },
         configResolved(resolved) {
             config = resolved;
@@ -71,10 +93,10 @@ export default function overtime(options = {}) {
         },
         closeBundle() {
             if (config.command === 'build')
-                keepEmbeddable(path.resolve(config.root, config.build.outDir));
+                keepEmbeddable(outDir());
         },
-        configureServer: serve,
-        configurePreviewServer: serve,
+        configureServer: (server) => serve(server, config.server, [config.root, config.publicDir]),
+        configurePreviewServer: (server) => serve(server, config.preview, [outDir()]),
         transformIndexHtml: {
             order: 'post', // Vite must not take the overlay's scripts for its own
             async handler(html) {
@@ -127,7 +149,7 @@ function explain(error, program) {
     return error.code === 'ENOENT' ? NO_GO : error.message;
 }
 /** Returns the flags that tell overtime dev where browsers reach Vite. */
-function describe(server, { server: { https, allowedHosts = [] } }) {
+function describe(server, { https, allowedHosts = [] }) {
     const { address, family, port } = server.address();
     const everywhere = address === '::' || address === '0.0.0.0';
     const local = everywhere || address === '::1' || address === '127.0.0.1';
@@ -168,8 +190,8 @@ async function listening(url, exit) {
             return;
     }
 }
-/** Whether a URL is that of the page, of one of Vite's own routes, or of a file in the project. */
-function isForVite(url, { base, root, publicDir }) {
+/** Whether a URL is that of the page, of one of Vite's own routes, or of a file in one of the folders. */
+function isForVite(url, base, folders) {
     const [pathname = ''] = url.split('?');
     if (!pathname.startsWith(base))
         return pathname === '/';
@@ -177,11 +199,20 @@ function isForVite(url, { base, root, publicDir }) {
     if (/^(?:$|@|__|src\/|node_modules\/)/.test(name))
         return true;
     try {
-        return [root, publicDir].some((folder) => folder !== '' && existsSync(path.join(folder, decodeURI(name))));
+        return folders.some((folder) => existsSync(path.join(folder, decodeURI(name))));
     }
     catch {
         return false; // not valid UTF-8, so no file's name
     }
+}
+/** Whether the game has answered with its built page for want of a route, or has neither such a page nor a route. */
+function isClientRoute({ method, headers }, answer) {
+    if (method !== 'GET')
+        return false;
+    if (answer.headers['content-location'] === '/')
+        return true;
+    const { 'content-type': type = '' } = answer.headers;
+    return answer.statusCode === 404 && type.startsWith('text/plain') && (headers.accept ?? '').includes('text/html');
 }
 /** Keeps Vite's proxy from printing stack traces whenever a page with an open WebSocket is closed or reloaded. */
 function ignoreResets(proxy) {
@@ -189,7 +220,6 @@ function ignoreResets(proxy) {
     queueMicrotask(() => {
         const listeners = proxy.listeners('error');
         proxy.removeAllListeners('error').removeAllListeners('proxyReqWs');
-        proxy.on('proxyReqWs', (_out, _in, socket) => socket.on('error', () => { }));
         proxy.on('error', (error, request, response) => {
             if (response instanceof Socket && (error.code === 'ECONNRESET' || error.code === 'EPIPE'))
                 response.end();

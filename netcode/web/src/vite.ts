@@ -6,7 +6,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { type EventEmitter, once } from 'node:events';
 import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,11 +25,18 @@ interface ViteConfig {
   readonly base: string;
   readonly publicDir: string;
   readonly build: { readonly outDir: string };
-  readonly server: { readonly https?: unknown; readonly allowedHosts?: readonly string[] | true };
+  readonly server: ViteListener;
+  readonly preview: ViteListener;
   readonly logger: { warn(text: string): void; error(text: string): void };
 }
 
+interface ViteListener {
+  readonly https?: unknown;
+  readonly allowedHosts?: readonly string[] | true;
+}
+
 interface ViteServer {
+  readonly middlewares: (request: IncomingMessage, response: ServerResponse) => void;
   /** null if Vite runs inside another program, such as Vitest. */
   readonly httpServer: Server | null;
 }
@@ -51,14 +58,21 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
   const external = process.env['GAME_SERVER'];
   let config: ViteConfig;
   let target: string;
+  let vite: ViteServer;
+  /** The folders whose files Vite serves. */
+  let folders: readonly string[];
   /** Why overtime dev does not run; '' as soon as it listens. */
   let failure = Promise.resolve('');
 
-  function serve({ httpServer }: ViteServer): void {
+  function serve(server: ViteServer, listener: ViteListener, served: readonly string[]): void {
+    [vite, folders] = [server, served.filter((folder) => folder !== '')];
+    const { httpServer } = server;
     if (!httpServer) return;
+    // Node.js leaves the errors of such a socket to its listeners, and ends the process if there is none.
+    httpServer.on('upgrade', (_: IncomingMessage, socket: Socket) => socket.on('error', () => {}));
     if (external) return update(project, program, config);
     httpServer.once('listening', () => {
-      const flags = ['--listen', new URL(target).host, ...describe(httpServer, config), ...(options.args ?? [])];
+      const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
       const closed = new Promise((resolve) => httpServer.once('close', resolve));
       const exit = ended.then(() => develop(program, flags, closed));
       failure = Promise.race([exit, listening(target, exit).then(() => '')]);
@@ -73,29 +87,45 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
   /** Returns a URL to leave a request to Vite, false to refuse it, or nothing to pass it on. */
   async function bypass(request: IncomingMessage): Promise<string | false | undefined> {
     const url = request.url ?? '/';
-    if (isForVite(url, config)) return url;
+    if (isForVite(url, config.base, folders)) return url;
     // overtime dev shows errors and replays only to this machine, and takes the proxy for that unless it is told.
     const { remoteAddress = 'unknown', localAddress } = request.socket;
     if (remoteAddress !== localAddress) request.headers['x-forwarded-for'] = remoteAddress;
     return (await failure) ? false : undefined;
   }
 
+  function configure(proxy: EventEmitter): void {
+    ignoreResets(proxy);
+    // The game's own routes come first, so only its answer tells that a URL such as /room/abc is a route of the client.
+    proxy.on('proxyReq', (out: ClientRequest, request: IncomingMessage, response: ServerResponse, options: object) => {
+      out.prependOnceListener('response', (answer) => {
+        if (!isClientRoute(request, answer)) return;
+        Object.assign(options, { selfHandleResponse: true }); // these are the options of this request alone
+        answer.resume();
+        request.url = config.base;
+        vite.middlewares(request, response);
+      });
+    });
+  }
+
+  const outDir = (): string => path.resolve(config.root, config.build.outDir);
+
   const plugin = {
     name: 'overtime',
     async config({ clearScreen = false }: { clearScreen?: boolean }, { command }: { command: string }) {
       if (command === 'build') return undefined;
       target = external || `http://127.0.0.1:${await freePort()}`;
-      return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure: ignoreResets } } } };
+      return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure } } } };
     },
     configResolved(resolved: ViteConfig): void {
       config = resolved;
       if (config.command === 'build') update(project, program, config);
     },
     closeBundle(): void {
-      if (config.command === 'build') keepEmbeddable(path.resolve(config.root, config.build.outDir));
+      if (config.command === 'build') keepEmbeddable(outDir());
     },
-    configureServer: serve,
-    configurePreviewServer: serve,
+    configureServer: (server: ViteServer) => serve(server, config.server, [config.root, config.publicDir]),
+    configurePreviewServer: (server: ViteServer) => serve(server, config.preview, [outDir()]),
     transformIndexHtml: {
       order: 'post', // Vite must not take the overlay's scripts for its own
       async handler(html: string): Promise<string> {
@@ -150,7 +180,7 @@ function explain(error: NodeJS.ErrnoException, program: string): string {
 }
 
 /** Returns the flags that tell overtime dev where browsers reach Vite. */
-function describe(server: Server, { server: { https, allowedHosts = [] } }: ViteConfig): string[] {
+function describe(server: Server, { https, allowedHosts = [] }: ViteListener): string[] {
   const { address, family, port } = server.address() as AddressInfo;
   const everywhere = address === '::' || address === '0.0.0.0';
   const local = everywhere || address === '::1' || address === '127.0.0.1';
@@ -192,17 +222,25 @@ async function listening(url: string, exit: Promise<unknown>): Promise<void> {
   }
 }
 
-/** Whether a URL is that of the page, of one of Vite's own routes, or of a file in the project. */
-function isForVite(url: string, { base, root, publicDir }: ViteConfig): boolean {
+/** Whether a URL is that of the page, of one of Vite's own routes, or of a file in one of the folders. */
+function isForVite(url: string, base: string, folders: readonly string[]): boolean {
   const [pathname = ''] = url.split('?');
   if (!pathname.startsWith(base)) return pathname === '/';
   const name = pathname.slice(base.length);
   if (/^(?:$|@|__|src\/|node_modules\/)/.test(name)) return true;
   try {
-    return [root, publicDir].some((folder) => folder !== '' && existsSync(path.join(folder, decodeURI(name))));
+    return folders.some((folder) => existsSync(path.join(folder, decodeURI(name))));
   } catch {
     return false; // not valid UTF-8, so no file's name
   }
+}
+
+/** Whether the game has answered with its built page for want of a route, or has neither such a page nor a route. */
+function isClientRoute({ method, headers }: IncomingMessage, answer: IncomingMessage): boolean {
+  if (method !== 'GET') return false;
+  if (answer.headers['content-location'] === '/') return true;
+  const { 'content-type': type = '' } = answer.headers;
+  return answer.statusCode === 404 && type.startsWith('text/plain') && (headers.accept ?? '').includes('text/html');
 }
 
 /** Keeps Vite's proxy from printing stack traces whenever a page with an open WebSocket is closed or reloaded. */
@@ -211,7 +249,6 @@ function ignoreResets(proxy: EventEmitter): void {
   queueMicrotask(() => {
     const listeners = proxy.listeners('error');
     proxy.removeAllListeners('error').removeAllListeners('proxyReqWs');
-    proxy.on('proxyReqWs', (_out: unknown, _in: unknown, socket: Socket) => socket.on('error', () => {}));
     proxy.on('error', (error: NodeJS.ErrnoException, request: unknown, response: unknown) => {
       if (response instanceof Socket && (error.code === 'ECONNRESET' || error.code === 'EPIPE')) response.end();
       else for (const listener of listeners) listener(error, request, response);

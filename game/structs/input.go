@@ -27,8 +27,9 @@ type inputCallback struct {
 // I may have up to 16 bools and up to four numbers. A float ranges from -1 to 1, a float with the tag input:"angle" is
 // in radians, and an int8, uint8 or int16 is sent unchanged. Players can send any value in those ranges.
 //
-// If the handler stores the input in a field that is tagged show:"input", browsers repeat it when they predict. They
-// do not repeat a bool with the tag input:"press", which is for buttons that act each time they are true.
+// If the handler stores the input in a field that is tagged show:"input", browsers repeat it when they predict. The
+// server also repeats a player's input if the next is late. Neither repeats a bool with the tag input:"press", which is
+// for buttons that act each time they are true.
 func Input[S, I any](handler func(s *S, t *Tick, player uint32, input I)) InputHandler[S] {
 	c, err := newControls(reflect.TypeFor[I]())
 	apply := func(s unsafe.Pointer, t *Tick, player uint32, sample game.Input) {

@@ -185,6 +185,9 @@ func (m *match) advance(t *game.Tick) {
 		for i := range t.Players {
 			if p := &t.Players[i]; !p.Spectator {
 				sample, _ := t.Input(p.Number)
+				if sample.Repeated {
+					sample.Buttons &^= m.rules.Input.controls.presses
+				}
 				m.input(p.Number, sample)
 			}
 		}

@@ -115,9 +115,7 @@ func inputMembers(n *node, tagged []member) []member {
 func (r *reader) repeatInputs(t *table, elem unsafe.Pointer) {
 	for _, f := range t.inputs {
 		if player := r.at.number(f.owner); player != 0 {
-			in := r.controls.encode(unsafe.Add(elem, f.offset))
-			in.Buttons &^= r.controls.presses
-			r.sight.Repeat(player, in)
+			r.sight.Repeat(player, r.controls.encode(unsafe.Add(elem, f.offset)))
 		}
 	}
 }

@@ -233,6 +233,20 @@ func TestProvisionalIDsStayWithTheirOwners(t *testing.T) {
 	}
 }
 
+func TestAPressIsNotRepeatedForALateSample(t *testing.T) {
+	sim := rinkOf(t, rinkRules[openRink](nil).Game(), 1)
+	p, s := clientOf(t, sim)
+	press := structs.Sample(skates{Shove: true})
+	press.Seq = 1
+	s.Waiting = []predict.Sample{{Input: press, Tick: sim.Tick + 1}}
+	p.Play(s, sim.Tick+3, game.Input{})
+	press.Repeated = true
+	sim.Input(1, press)
+	if sim.Step(); len(p.Messages()) != 1 || len(sim.Sent) != 0 {
+		t.Errorf("predicted %s; the server sent %v", p.Messages(), sim.Sent)
+	}
+}
+
 func TestPredictionWithinADistance(t *testing.T) {
 	sim := rinkOf(t, rinkRules[nearRink](nil).Game(), 4)
 	for i, y := range []float64{100, 110, 85, 121} {

@@ -164,3 +164,21 @@ test('what prediction keeps from frame to frame changes nothing that it shows', 
     }
   }
 });
+
+test('a row that prediction has removed is not drawn from the past instead', () => {
+  const rules = new Fake();
+  rules.play = () => (new Int32Array(rules.memory.buffer, rules.result()).set([1, 9, 0, 0]), 4);
+  const { ahead } = player([], rules);
+  ahead.update(viewOf(100, [[9, 1, 1000]]), 103, 0, undefined);
+  assert.deepEqual(ahead.show('shell', [{ id: 9, x: 980 }], 103, 0), []);
+});
+
+test('when a round ends, a row returns from its prediction gradually', () => {
+  const { ahead } = player([sample(1, 101, 10)]);
+  ahead.update(viewOf(100, [[1, 0, 1000]]), 104, 0, undefined);
+  const onScreen = [{ id: 1, x: 1000 }];
+  assert.equal(ahead.show('body', onScreen, 104, 0)[0]!['x'], 1040);
+  const drawn = [75, 150, 300].map((now) => ahead.showPaused('body', onScreen, now)[0]!['x']);
+  assert.deepEqual(drawn, [1030, 1020, 1000]);
+  assert.equal(ahead.show('body', onScreen, 104, 400)[0]!['x'], 1040);
+});

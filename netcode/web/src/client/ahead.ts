@@ -254,6 +254,10 @@ export class Ahead implements Foresight {
   private readonly fading: Corrections;
   /** By the number of the kind. */
   private readonly blenders = new Map<number, Blender>();
+  /** By how many ticks prediction was last ahead of interpolation. */
+  private gap = 1;
+  /** The page has last drawn while the rules did not run. */
+  private paused = false;
   /** What the last play has sent, and the same if the page has drawn it and not asked for it yet. */
   private messages: readonly SentAhead[] = [];
   private shownMessages: readonly SentAhead[] = [];
@@ -435,7 +439,9 @@ export class Ahead implements Foresight {
     this.idsByKind = new Map();
     let at = 1;
     for (let i = 0; i < out[0]!; i++) {
-      const [id, number, flags] = [out[at]! >>> 0, out[at + 1]!, out[at + 2]!];
+      const [id, flags] = [out[at]! >>> 0, out[at + 2]!];
+      // The module does not say the kind of a row that it has removed.
+      const number = (flags & 3) !== 0 ? out[at + 1]! : (findRow(this.there, id, this.kinds)?.kind.number ?? 0);
       const kind = this.w.kinds[number]!;
       at += 3;
       const take = (bit: number) => ((flags & bit) !== 0 ? out.subarray(at, (at += kind.fields.length)) : undefined);
@@ -485,7 +491,10 @@ export class Ahead implements Foresight {
     this.clocked(ahead, now);
     const part = this.reach(ahead);
     this.shownMessages = this.messages;
-    const ids = this.idsByKind.get(number) ?? NONE;
+    if (this.paused) this.blenders.clear(); // a new round does not continue the last one
+    this.paused = false;
+    // A row can be predicted again after the server has confirmed it.
+    const ids = this.idsByKind.get(number)?.filter((id) => this.ids.toServer(id) === id) ?? NONE;
     for (const id of ids) {
       if (!this.mine.has(id) && !findRow(this.there, id, this.kinds)) this.past.add(id);
       this.mine.set(id, now);
@@ -500,10 +509,21 @@ export class Ahead implements Foresight {
     const result = last?.others === others && sameItems(last.own, own) ? last.result : replaced(others, [], own);
     const drawn = { ids, own, rows, result };
     if (!this.blenders.has(number)) this.blenders.set(number, new Blender(this.w.kinds[number]!, this.ids));
-    const gap = Math.max(0, ahead - this.tick) + 2 * (this.w.every ?? 1); // interpolation is about two frames behind
-    const blended = this.blenders.get(number)!.apply(drawn, this.forecast(part ?? 0), (now * this.w.hz) / 1000, gap);
+    this.gap = Math.max(0, ahead - this.tick) + 2 * (this.w.every ?? 1); // interpolation is about two frames behind
+    const blended = this.blend(number, drawn, part ?? 0, now);
     this.lastShown.set(number, { ...drawn, hidden, others, blended });
     return blended as Entity[];
+  }
+
+  showPaused(kind: string, rows: Entity[], now: number): Entity[] {
+    const number = this.w.kinds.find((k) => k.name === kind)?.number ?? -1;
+    if (this.off || this.broken || !this.player.here()) return rows;
+    this.paused = true;
+    return this.blend(number, { ids: NONE, own: NONE, rows, result: rows }, 0, now) as Entity[];
+  }
+
+  private blend(kind: number, drawn: Drawn, part: number, now: number): readonly Entity[] {
+    return this.blenders.get(kind)?.apply(drawn, this.forecast(part), (now * this.w.hz) / 1000, this.gap) ?? drawn.rows;
   }
 
   private forecast(part: number): Forecast {
@@ -529,7 +549,7 @@ export class Ahead implements Foresight {
     for (const id of ids) {
       const row = this.rows.get(id)!;
       let e = placeRow(id, row, part);
-      if (!e || this.ids.toServer(id) !== id) continue; // the second: predicted again after the server confirmed it
+      if (!e) continue;
       const pageId = this.ids.toPage(row.kind.name, id);
       const rank = ranks.get(id) ?? e['$at'];
       const off = this.fading.has(id);

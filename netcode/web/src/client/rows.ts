@@ -51,8 +51,11 @@ export class GameRows {
     if (frozen) at = Math.min(at, this.picture.moment(now));
     let rows = smoother.each(kind, at);
     if (watch) rows = watch.filter(rows);
-    if (ahead !== undefined && !frozen) {
-      rows = guarded(() => this.foresight?.show(kind, rows as Entity[], ahead, now)) ?? rows;
+    const { foresight } = this;
+    if (foresight && !frozen) {
+      const all = rows as Entity[];
+      rows = guarded(() =>
+        ahead === undefined ? foresight.showPaused?.(kind, all, now) : foresight.show(kind, all, ahead, now)) ?? rows;
     }
     rows = ids.rename(kind, rows);
     watch?.draw(rows, at);

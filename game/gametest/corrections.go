@@ -214,7 +214,7 @@ func (m *meter) predict(f *foresight, from int, me uint32) []predict.Row {
 func (m *meter) position(r predict.Row) (at []float64) {
 	_, part := math.Modf(m.ahead)
 	for _, a := range m.kinds[r.Kind].Axes {
-		if r.Is == nil || r.Next == nil || r.ID >= predict.Made {
+		if r.Is == nil || r.Next == nil {
 			return nil
 		}
 		f, from := m.def.Kinds[r.Kind].Fields[a.Field], float64(r.Is[a.Field])

@@ -163,6 +163,7 @@ function describe(server, { https, allowedHosts = [] }) {
 }
 /** Runs overtime dev until closed settles, and returns why it has ended. */
 function develop(program, flags, closed) {
+    console.log('Starting overtime dev. The first time, Go compiles it, which can take a minute.');
     // It ends when its standard input closes, and so also when this process is killed.
     const child = spawn('go', ['tool', 'overtime', 'dev', ...flags], {
         cwd: program,

@@ -602,6 +602,8 @@ interface Foresight {
     readonly inputDelay?: number;
     /** The buttons that tell the server what is on screen, for lag compensation. */
     readonly buttons?: number;
+    /** As show, while the match does not run: the rows that were ahead return to where the server has them. */
+    showPaused?(kind: string, rows: Entity[], now: number): Entity[];
     /** The corrections so far. */
     sizes?(): CorrectionSizes[];
     /** The predicted messages between the newest state and what was last shown, if anything was since the last call. */

@@ -193,6 +193,7 @@ function describe(server: Server, { https, allowedHosts = [] }: ViteListener): s
 
 /** Runs overtime dev until closed settles, and returns why it has ended. */
 function develop(program: string, flags: readonly string[], closed: Promise<unknown>): Promise<string> {
+  console.log('Starting overtime dev. The first time, Go compiles it, which can take a minute.');
   // It ends when its standard input closes, and so also when this process is killed.
   const child = spawn('go', ['tool', 'overtime', 'dev', ...flags], {
     cwd: program,

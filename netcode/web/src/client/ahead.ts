@@ -151,10 +151,17 @@ async function start(hash: string, settings: Uint8Array, server: string, w: Welc
   const [module, map] = await Promise.all([at(`rules/${hash}`).then(compile), w.mapHash ? at(`maps/${w.mapHash}`).then(bytes) : new Uint8Array()]);
   let x: Exports;
   let said = ''; // by the rules, piece by piece
+  let clock = new Uint32Array();
   const memory = () => new DataView(x.memory.buffer);
   const system: Record<string, (...args: never[]) => unknown> = {
     random_get: (at: number, n: number) => (crypto.getRandomValues(new Uint8Array(x.memory.buffer, at, n)), 0),
-    clock_time_get: (_: number, __: bigint, at: number) => (memory().setBigUint64(at, BigInt(Math.round(performance.now() * 1e6)), true), 0),
+    clock_time_get: (_: number, __: bigint, at: number) => { // physics engines time each part of each step
+      if (clock.length === 0) clock = new Uint32Array(x.memory.buffer); // also after the memory has grown
+      const ns = performance.now() * 1e6;
+      clock[at >>> 2] = ns % 2 ** 32;
+      clock[(at >>> 2) + 1] = ns / 2 ** 32;
+      return 0;
+    },
     args_sizes_get: (a: number, b: number) => (memory().setUint32(a, 0, true), memory().setUint32(b, 0, true), 0),
     environ_sizes_get: (a: number, b: number) => (memory().setUint32(a, 0, true), memory().setUint32(b, 0, true), 0),
     poll_oneoff: (_: number, __: number, ___: number, done: number) => (memory().setUint32(done, 1, true), 0),

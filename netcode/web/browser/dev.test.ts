@@ -94,6 +94,8 @@ test('an overlay shows the corrections, and turns prediction off', async () => {
   const { page } = pages[0]!;
   const summary = page.getByText('prediction', { exact: true });
   await summary.click();
+  // The table lists what has moved.
+  for (const key of ['ArrowLeft', 'ArrowRight']) await page.keyboard.press(key, { delay: 500 });
   await page.getByText(/largest\s+players +\d/).waitFor();
   const isOff = () => page.evaluate(() => (window as unknown as { match: Client }).match.foresight!.off);
   await page.getByLabel('turn prediction off').check();

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/porttest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/cards"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -31,12 +31,7 @@ func TestRoomsExample(t *testing.T) {
 		t.Skip("no signals")
 	}
 	for _, name := range []string{"LISTEN", "ADMIN"} {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Setenv(name, l.Addr().String())
-		l.Close()
+		t.Setenv(name, porttest.Address(t))
 	}
 	ended := make(chan struct{})
 	go func() { defer close(ended); Example_rooms() }()

@@ -111,6 +111,7 @@ var rules = map[string]rule{
 	"cluster/member":              {modules: []string{memberlist, gometrics}},
 	"cluster/simnet":              {modules: []string{memberlist}}, // a network in memory, for tests
 	"cluster/internal/modelcheck": {not: impure},                   // for tests too
+	"cluster/internal/porttest":   {},                              // likewise
 	"cluster/internal/binread":    {not: impure},
 	"cluster/link":                {},
 	"cluster/directory":           {own: []string{"cluster/internal/binread"}, not: remote},

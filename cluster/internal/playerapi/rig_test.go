@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/porttest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -133,10 +133,7 @@ func start(t testing.TB, cfg cluster.Config) node {
 func startCluster(t *testing.T, cfg cluster.Config, start func(testing.TB, cluster.Config) node) (nodes []node) {
 	cfg.SecretFile, cfg.Link = file(t, token.GenerateKey().Line()), "127.0.0.1:0"
 	for range 3 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		check(t, err)
-		cfg.Gossip = l.Addr().String()
-		check(t, l.Close())
+		cfg.Gossip = porttest.Address(t)
 		nodes = append(nodes, start(t, cfg))
 		cfg.Join = append(cfg.Join, cfg.Gossip)
 	}

@@ -61,11 +61,11 @@ func (r CorrectionReport) String() string {
 }
 
 // Corrections lets the game's bots play, and reports the corrections that a browser would show one of them at a
-// round-trip time, on a network without jitter or loss. The figures are only as true as the bots are like people. A game
-// without bots gets random input.
+// round-trip time, on a network without jitter or loss. The figures are only as true as the bots are like people. A
+// game without bots gets random input.
 //
-// It plays o.Runs matches of o.Ticks ticks with o.Players, and also uses the options Seed, Hz, Seats, Settings, Name and
-// Services. It returns an error if the game is invalid or predicts nothing that moves.
+// It plays o.Runs matches of o.Ticks ticks with o.Players, and also uses the options Seed, Hz, Seats, Settings, Name
+// and Services. It returns an error if the game is invalid or predicts nothing that moves.
 func Corrections(def game.Def, roundTrip time.Duration, o Options) (CorrectionReport, error) {
 	def = def.WithDefaults()
 	o, err := o.forGame(def)

@@ -8,7 +8,8 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Prediction has no events, sends only predicted messages, and saves nothing. Leaving all that out keeps the module small.
+// Prediction has no events, sends only predicted messages, and saves nothing. Leaving all that out keeps the module
+// small.
 
 const inBrowser = true
 
@@ -23,7 +24,8 @@ func (m *match) input(player uint32, in game.Input) {
 	m.rules.Input.apply(m.state, &m.tick, player, in)
 }
 
-// messageName returns the name of a message's type, which it declares when it is first sent. The server reports mistakes.
+// messageName returns the name of a message's type, which it declares when it is first sent. The server reports
+// mistakes.
 func (t *Tick) messageName(_ any, v reflect.Value) string {
 	if !v.IsValid() {
 		return ""

@@ -96,8 +96,8 @@ func (c *compiler) addInput(n *node, t tag, at location) error {
 	return nil
 }
 
-// inputMembers returns the shown fields of an input: those with a tag, or else all. Floats keep the precision with which
-// clients send them.
+// inputMembers returns the shown fields of an input: those with a tag, or else all. Floats keep the precision with
+// which clients send them.
 func inputMembers(n *node, tagged []member) []member {
 	list := tagged
 	for i := 0; i < len(n.fields) && len(tagged) == 0; i++ {

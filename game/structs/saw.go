@@ -8,7 +8,8 @@ import (
 )
 
 // Predicting is the button that a browser holds while it predicts, in a game that has both a list tagged past and one
-// tagged predict=all or predict=N. [Saw] reads it. A test adds it to the Buttons of a [Sample] to act as such a browser.
+// tagged predict=all or predict=N. [Saw] reads it. A test adds it to the Buttons of a [Sample] to act as such a
+// browser.
 const Predicting uint16 = 1 << (numButtons - 1)
 
 // reportsPrediction reports whether clients set the button Predicting.

@@ -9,8 +9,8 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
-// InstallPackage writes the npm package of the Overtime that a game depends on to a folder, and reports whether that has
-// changed the folder.
+// InstallPackage writes the npm package of the Overtime that a game depends on to a folder, and reports whether that
+// has changed the folder.
 func InstallPackage(ctx context.Context, p *project.Project, dir string) (changed bool, err error) {
 	web, err := p.Run(ctx, "list", "-f", "{{.Dir}}", project.Overtime+"/netcode/web") // also in a vendor folder
 	if err != nil {

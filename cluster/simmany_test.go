@@ -74,6 +74,36 @@ func TestSimWhereaboutsAmongManyNodes(t *testing.T) {
 	})
 }
 
+// Between two owners no node has a match's seats, and the locator learns of the new one later still.
+func TestSimWhereaboutsWhileAMatchMoves(t *testing.T) {
+	seeds(t, 1, func(w *simWorld) {
+		w.grow(10)
+		match := w.seat(w.nodes[0], "ada")
+		w.takeSeat(w.nodes[0], match, "ada")
+		time.Sleep(10 * time.Second)
+		rec, _ := w.nodes[0].router.Record(match)
+		var asked sync.WaitGroup
+		others := slices.DeleteFunc(w.alive(), func(n *simNode) bool { return n.id == rec.Owner })
+		runs := func(n *simNode) bool { return n.Node.host.Get(match) != nil }
+		asked.Go(func() { w.stop(w.byID(rec.Owner), 10*time.Second) })
+		for i, after := 0, 0; after < 40; i++ {
+			asked.Go(func() {
+				q := host.PlayerQuery{Player: "ada", Seats: true}
+				if got := others[i%len(others)].Node.host.Whereabouts(context.Background(), q); len(got.Seats) != 1 {
+					w.t.Errorf("question %d: %+v", i, got)
+				}
+			})
+			if time.Sleep(500 * time.Microsecond); slices.ContainsFunc(others, runs) {
+				after++
+			} else if i == 10_000 {
+				w.t.Error("the match does not move")
+				break
+			}
+		}
+		asked.Wait()
+	})
+}
+
 // While a node gathers its records, its new matches and rooms are found at once, and without asking all nodes.
 func TestSimNewMatchesAmongManyNodes(t *testing.T) {
 	seeds(t, 1, func(w *simWorld) {

@@ -36,6 +36,7 @@ type Match struct {
 	gone       chan struct{} // closed when the match is over and its result is kept
 	regrouped  chan struct{} // see MembersChanged
 	dispatch   func()        // tells Config.Dispatch
+	departing  func()        // calls Host.noteDeparture
 
 	synced     watermark                  // locks itself
 	asked      atomic.Uint32              // the Exit that Leave was given first

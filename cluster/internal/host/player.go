@@ -2,13 +2,16 @@ package host
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -30,6 +33,8 @@ type PlayerQuery struct {
 	Seats   bool          `json:"seats,omitempty"`
 	Inbound bool          `json:"inbound,omitempty"`
 	Endings *EndingsQuery `json:"endings,omitempty"`
+
+	Moving string `json:"moving,omitempty"` // the node fails with admin.ErrMoved until this match has come to it
 }
 
 // EndingsQuery selects a player's results: of one match, of one room, or all.
@@ -45,6 +50,8 @@ type Whereabouts struct {
 	Inbound []Arrival     `json:"inbound,omitempty"`
 	Endings []results.Own `json:"endings,omitempty"` // the newest first
 	Partial bool          `json:"partial,omitempty"` // a node or the store did not answer, or a list was cut
+
+	Moving []string `json:"moving,omitempty"` // in one node's answer: see Host.noteDeparture
 }
 
 // Seat is a player's place in a match that runs or sleeps.
@@ -79,14 +86,11 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 	if !q.Seats && !q.Inbound && q.Endings == nil {
 		return all
 	}
-	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) {
-		got, err := peers.Call[Whereabouts](ctx, h.cfg.Peers, node, playerMethod, q)
-		if peers.Unsupported(err) {
-			return h.askLegacy(ctx, node, q)
-		}
-		return got, err
-	}
+	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) { return h.askNode(ctx, node, q) }
 	parts, silent := locator.Ask(ctx, h.cfg.Locator, h.cfg.Players.IDs(q.Player), ask)
+	for _, match := range inTransit(parts) {
+		parts = append(parts, h.askNewOwner(ctx, match, q))
+	}
 	if q.Seats {
 		asleep, err := h.seatsAsleep(ctx, Anywhere, q.Player)
 		parts = append(parts, Whereabouts{Seats: asleep, Partial: err != nil})
@@ -97,6 +101,39 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 		return h.cfg.Router.TurnedUp(own.Match, own.Rank)
 	})
 	return all
+}
+
+func (h *Host) askNode(ctx context.Context, node string, q PlayerQuery) (Whereabouts, error) {
+	got, err := peers.Call[Whereabouts](ctx, h.cfg.Peers, node, playerMethod, q)
+	if peers.Unsupported(err) {
+		return h.askLegacy(ctx, node, q)
+	}
+	return got, err
+}
+
+// inTransit returns the matches that have left a node, and in which no answer has a seat.
+func inTransit(parts []Whereabouts) (matches []string) {
+	for _, part := range parts {
+		matches = append(matches, part.Moving...)
+	}
+	for _, part := range parts {
+		for _, seat := range part.Seats {
+			matches = slices.DeleteFunc(matches, func(match string) bool { return match == seat.Match })
+		}
+	}
+	slices.Sort(matches)
+	return slices.Compact(matches)
+}
+
+// askNewOwner waits for the node to which a match is moving.
+func (h *Host) askNewOwner(ctx context.Context, match string, q PlayerQuery) (got Whereabouts) {
+	q.Moving = match
+	err := routing.Follow(ctx, h.cfg.Router, match, func(ctx context.Context, owner string) (err error) {
+		got, err = h.askNode(ctx, owner, q)
+		return err
+	})
+	got.Partial = got.Partial || err != nil && !errors.Is(err, admin.ErrNotFound) && !errors.Is(err, admin.ErrOver)
+	return got
 }
 
 // merge joins the answers of nodes. Two may have one match: while it moves, and after its end.
@@ -126,6 +163,9 @@ func merge(parts []Whereabouts) (all Whereabouts) {
 }
 
 func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out Whereabouts, _ error) {
+	if m := h.Get(q.Moving); q.Moving != "" && (m == nil || m.Moved()) && !h.cfg.Results.Has(q.Moving) {
+		return out, admin.ErrMoved
+	}
 	ids := h.cfg.Players.IDs(q.Player)
 	if q.Seats {
 		asleep, _ := h.seatsAsleep(ctx, ThisNode, q.Player)
@@ -142,6 +182,11 @@ func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out W
 	if q.Endings != nil {
 		list, more := h.endings(ids, q.Endings)
 		out.Endings, out.Partial = list, out.Partial || more
+	}
+	if q.Seats || q.Inbound { // last, because a match is noted there before it stops
+		for _, id := range ids {
+			out.Moving = append(out.Moving, h.departed.of(id)...)
+		}
 	}
 	return out, nil
 }

@@ -3,6 +3,7 @@ package host
 import (
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/locator"
 )
@@ -76,6 +77,25 @@ func (h *Host) Involving(ids []string) (list []*Match) {
 		}
 	}
 	return list
+}
+
+// departureTime is how long the next node may take to run a match and to announce its players.
+const departureTime = 5 * time.Second
+
+// noteDeparture remembers the players of a match that is about to stop here because another node continues it. For a
+// moment no node has their seats, so Whereabouts has to learn from this one that there is a match to wait for.
+func (h *Host) noteDeparture(m *Match) {
+	i := m.Info()
+	ids := slices.Clone(i.Present)
+	for _, in := range i.Inbound {
+		ids = append(ids, in.ID)
+	}
+	for _, p := range i.Expected {
+		ids = append(ids, p.ID)
+	}
+	follow := h.departed.follow(m.ID())
+	follow(ids)
+	time.AfterFunc(departureTime, func() { follow(nil) })
 }
 
 // knows reports whether any match of this node, awake or asleep, has something of a player with an id.

@@ -147,6 +147,9 @@ func (s *Service) syncWorlds(ctx context.Context, saves []*store.Save) (ready []
 
 // restore gives the database what it has lost of a save, and of the right to it.
 func (s *Service) restore(ctx context.Context, player, game string, found survey) error {
+	if found.skipped {
+		return errDown
+	}
 	if accounts := s.accounts(player); len(accounts) > 0 {
 		if err := s.use(ctx, func(ctx context.Context) error { return s.repeatMoves(ctx, accounts) }); err != nil {
 			return err

@@ -23,6 +23,8 @@ type survey struct {
 	saves []*store.Save
 	// nodes are this one, and those that may have a seat of the player or a save that waits for the store. nil means all.
 	nodes []string
+	// skipped says that the database was down. It may be back by now, and have lost what the nodes know.
+	skipped bool
 }
 
 // surveyAnswer is one node's part of a survey.
@@ -35,7 +37,7 @@ type surveyAnswer struct {
 // survey asks no node while the database is down.
 func (s *Service) survey(ctx context.Context, player string) (found survey) {
 	if s.health.down() {
-		return found
+		return survey{skipped: true}
 	}
 	ctx, cancel := context.WithTimeout(ctx, surveyTime)
 	defer cancel()

@@ -15,6 +15,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -39,19 +40,22 @@ func (w *realmWorld) goBack(saveName string, players []string, lag func()) (loss
 	defer w.setDatabase(func() { w.outage = false })
 	w.endure(3 * time.Second)
 
-	saves, holders := map[string][]byte{}, map[string][]store.Lease{}
+	saves, safe := map[string][]byte{}, map[string]bool{}
 	for _, id := range players {
 		stored, _ := db.Saved(ctx, id, saveName)
 		saves[id] = stored.Data
-		holders[id], _, _ = db.Holders(ctx, id, saveName)
+		_, safe[id] = w.saveOnNodes(db, id, saveName)
 	}
 	all := store.MatchQuery{Worlds: true, Limit: 1000}
 	worlds, _ := db.ListMatches(ctx, all)
 	rewind()
 	for _, id := range players {
 		stored, _ := db.Saved(ctx, id, saveName)
-		if left, safe := w.saveOnNodes(id, holders[id], stored.Data); !safe && !bytes.Equal(left, saves[id]) {
-			loss.saves = append(loss.saves, struct{ lost, left []byte }{saves[id], left})
+		if pending, found := w.saveOnNodes(db, id, saveName); found {
+			stored.Data = pending
+		}
+		if !safe[id] && !bytes.Equal(stored.Data, saves[id]) {
+			loss.saves = append(loss.saves, struct{ lost, left []byte }{saves[id], stored.Data})
 		}
 	}
 	left, _ := db.ListMatches(ctx, all)
@@ -65,25 +69,33 @@ func (w *realmWorld) goBack(saveName string, players []string, lag func()) (loss
 	return loss
 }
 
-// saveOnNodes reports whether a running match has one of some leases of a player's save. If not, it returns the save
-// that a match is about to write again, or else stored.
-func (w *realmWorld) saveOnNodes(player string, leases []store.Lease, stored []byte) (save []byte, safe bool) {
+// saveOnNodes reports whether a running match has a lease that can write a player's save: one that the database
+// has, or has lost. It returns the pending save of the newest such lease, if there is one.
+func (w *realmWorld) saveOnNodes(db *store.Store, player, saveName string) (pending []byte, found bool) {
+	ctx := context.Background()
+	holders, _, _ := db.Holders(ctx, player, saveName)
+	var newest uint64
 	for _, n := range w.alive() {
 		for _, m := range n.Node.host.All() {
 			i := m.Info()
-			known := slices.Clone(i.Leases)
-			for _, x := range i.Pending.Saves {
-				if known = append(known, x.Lease); x.ID == player {
-					data, _ := journal.SplitSave(x.Data)
-					stored = []byte(data)
-				}
+			saves := slices.Clone(i.Pending.Saves)
+			for k, id := range i.Present {
+				saves = append(saves, loop.Save{ID: id, Lease: i.Leases[k]})
 			}
-			if slices.ContainsFunc(leases, func(x store.Lease) bool { return slices.Contains(known, uint64(x.Lease)) }) {
-				return nil, true
+			for _, x := range saves {
+				if x.ID != player || x.Lease <= newest {
+					continue
+				}
+				lease := store.Lease{Match: i.ID, Lease: int64(x.Lease)}
+				ended, _ := db.HasEnded(ctx, player, saveName, lease)
+				if slices.Contains(holders, lease) || m.Config().World && !ended {
+					data, _ := journal.SplitSave(x.Data)
+					pending, newest = []byte(data), x.Lease
+				}
 			}
 		}
 	}
-	return stored, false
+	return pending, newest != 0
 }
 
 // gold returns how much the saves of the realm have lost.
@@ -284,7 +296,7 @@ func TestSimGoldThroughRewinds(t *testing.T) {
 		w.redeploy(time.Second)
 		var lost int32
 		run := w.moveGold(func() {
-			for range 4 {
+			for range 6 {
 				loss := w.goBack("realm", []string{"ga", "gb", "gc", "gd"}, func() {
 					for range 1 + w.rng.IntN(8) { // a world that fell asleep would go back with its row
 						for _, name := range realmNames {
@@ -296,7 +308,7 @@ func TestSimGoldThroughRewinds(t *testing.T) {
 				if lost += loss.gold(); len(loss.worlds) > 0 {
 					w.fail("worlds that have gone back: %v", loss.worlds)
 				}
-				time.Sleep(2*time.Second + w.upTo(10*time.Second))
+				time.Sleep(2*time.Second + w.upTo(w.upTo(10*time.Second)+1)) // often before all is written again
 			}
 		})
 		if run.surplus += lost; run.revivals > 0 {

@@ -86,7 +86,9 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 	if !q.Seats && !q.Inbound && q.Endings == nil {
 		return all
 	}
-	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) { return h.askNode(ctx, node, q) }
+	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) {
+		return h.askNode(ctx, node, q)
+	}
 	parts, silent := locator.Ask(ctx, h.cfg.Locator, h.cfg.Players.IDs(q.Player), ask)
 	for _, match := range inTransit(parts) {
 		parts = append(parts, h.askNewOwner(ctx, match, q))

@@ -20,6 +20,9 @@ GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .
 PURE     := game|structs|dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
 LONG     := SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|StopLosesNothing|DeploysKeepTheLobby|LobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
+# Under the race detector, these tests of package cluster have more nodes than a share of one core can keep connected.
+ALONE := UpgradeOfManyNodes
+
 # The packages whose tests match a regular expression. With -short, property tests run only a part of their checks.
 packages-with = $(sort $(patsubst %/,./%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=node_modules \
 	--exclude-dir=testdata '$(1)' $(filter-out .ci/%,$(GODIRS))))))
@@ -128,7 +131,9 @@ helm-install:
 # Run the Go tests with the race detector (needs gcc); SHORT=-short runs the quick ones, LONG= also the longest
 race:
 	PACKAGES="$(or $(PACKAGES),./cluster ./netcode ./cmd/overtime $(RACE_PACKAGES))" CGO_ENABLED=1 RACE_PROCS=1 \
-		.ci/gotest -race $(SHORT) -p 3 -parallel 2 -skip '^Test($(LONG))$$' -timeout 35m
+		.ci/gotest -race $(SHORT) -p 3 -parallel 2 -skip '^Test($(LONG)|$(ALONE))$$' -timeout 35m
+	$(if $(filter ./cluster,$(or $(PACKAGES),./cluster)),PACKAGES=./cluster CGO_ENABLED=1 \
+		.ci/gotest -race $(SHORT) -run '^Test($(ALONE))$$' -timeout 10m)
 
 # Run the part of make race that needs no real time: the tests named TestSim...
 race-sim:

@@ -49,6 +49,13 @@ type Invocation struct {
 	Err      error  // only its text reaches the caller
 }
 
+// Awaiter is implemented by a [Match] whose players can wait for the answers of calls. A player who leaves or is
+// transferred meanwhile keeps their seat until the answer, for up to 10 s after the call.
+type Awaiter interface {
+	// AwaitedBy returns the number of the player who waits for a pending call, or 0. It must not change the state.
+	AwaitedBy(c Call) uint32
+}
+
 // Caller is implemented by a [Host] that supports [Tick.Call].
 type Caller interface{ Call(c Call) error }
 

@@ -1,5 +1,7 @@
 package game
 
+import "strings"
+
 // Limits of named matches and of [Tick.Transfer].
 const (
 	MaxMatchName       = 128      // bytes of a match's name, after normalization
@@ -19,6 +21,9 @@ type Destination struct {
 	// Settings holds the settings of a new match as JSON, or nil for the game's defaults. A named match gets its
 	// settings from Def.Named instead.
 	Settings []byte
+
+	// Existing refuses the transfer if no match has the Name, so that a mistyped one creates nothing.
+	Existing bool `json:",omitzero"`
 }
 
 // A Transfer moves players and data to another match; see [Tick.Transfer]. A transfer without players is a message,
@@ -40,6 +45,15 @@ type TransferResult struct {
 	// ErrCallUnknown, the receiver has ended, and may have received the data before that. In both cases the players
 	// stay in this match.
 	Err error
+}
+
+// Reason returns why the transfer has failed, in words for its players, such as the text of the receiver's Def.Door. It
+// is "" if Err is nil.
+func (r TransferResult) Reason() string {
+	if r.Err == nil {
+		return ""
+	}
+	return strings.TrimPrefix(r.Err.Error(), ErrCallRefused.Error()+": ")
 }
 
 // An Arrival is an incoming [Transfer]. Its Data is valid only during Step.

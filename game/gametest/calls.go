@@ -46,9 +46,13 @@ func (s *Sim) Call(c game.Call) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
 	}
+	s.called++
+	if w, ok := c.BoardWrite(); ok {
+		s.BoardWrites = append(s.BoardWrites, w)
+		return nil
+	}
 	c.Request, c.Note = slices.Clone(c.Request), slices.Clone(c.Note)
 	s.Calls = append(s.Calls, Call{c, s.Tick})
-	s.called++
 	return nil
 }
 

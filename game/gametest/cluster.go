@@ -10,12 +10,12 @@ import (
 	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
-// A Cluster runs several matches together, and delivers transfers and players' saves between them. Create one with
-// [NewCluster].
+// A Cluster runs several matches together, and delivers transfers, grants and players' saves between them. Create one
+// with [NewCluster].
 //
-// Each call of [Cluster.Step] advances every match by one tick, regardless of its tick rate, and no match sleeps. If a
-// transfer starts in one step, the sender gets its outcome in the next, and it arrives in the step after that. Unlike
-// on a server, the names of matches are not trimmed or normalized.
+// Each call of [Cluster.Step] advances every match by one tick, regardless of its tick rate. The clock advances by a
+// tick of the first game. If a transfer starts in one step, the sender gets its outcome in the next, and it arrives in
+// the step after that. Unlike on a server, the names of matches are not trimmed or normalized.
 type Cluster struct {
 	Games   []game.Def
 	Matches []*Sim // in the order of their creation, including those that have ended
@@ -26,6 +26,16 @@ type Cluster struct {
 	// Refuse, if not nil, is called for each transfer. An error refuses the transfer, as a full server would.
 	Refuse func(from *Sim, x game.Transfer) error
 
+	// Services holds fakes for the services of all matches that are created from now on; see Sim.Services.
+	Services map[string]Service
+
+	// Grants holds the grants that wait for their players, oldest first. Each Step delivers them again. A test may
+	// append one. A grant that a game sends is refused unless its player has entered a match, or has a save.
+	Grants []game.Grant
+
+	clock    game.Clock // for steps
+	steps    uint32
+	known    map[string]bool            // ids of the players who have entered
 	seats    map[*Sim]map[uint32]string // ids of the players whose saves each match has
 	accepted []accepted
 }
@@ -45,11 +55,16 @@ type accepted struct {
 
 // NewCluster returns a Cluster that hosts the given games, and has no matches yet.
 func NewCluster(games ...game.Def) *Cluster {
-	return &Cluster{Games: games, Saves: map[SaveKey][]byte{}, seats: map[*Sim]map[uint32]string{}}
+	c := &Cluster{Games: games, Saves: map[SaveKey][]byte{}, Services: map[string]Service{}, known: map[string]bool{},
+		seats: map[*Sim]map[uint32]string{}, clock: game.Clock{Time: DefaultTime, Hz: game.DefaultHz}}
+	if len(games) > 0 {
+		c.clock.Hz = games[0].WithDefaults().Hz
+	}
+	return c
 }
 
 // Match returns the running match with the destination's name, or else creates a match. The default game is the first.
-// It returns an error if there is no such game, or if Def.Named or Def.New fails.
+// It returns an error if there is no such game, if to.Existing forbids a new match, or if Def.Named or Def.New fails.
 func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 	i := slices.IndexFunc(c.Games, func(g game.Def) bool { return g.Name == to.Game || to.Game == "" })
 	if i < 0 {
@@ -65,6 +80,9 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 		if def.Named == nil {
 			return nil, fmt.Errorf("game %s has no named matches (it has no Def.Named)", def.Name)
 		}
+		if to.Existing {
+			return nil, errors.New(calls.RefusedMissing)
+		}
 		var err error
 		if setup.Settings, err = def.Named(to.Name); err != nil {
 			return nil, err
@@ -72,6 +90,8 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 	}
 	s, err := New(def, setup)
 	if err == nil {
+		s.Services = c.Services
+		s.SetTime(c.Now())
 		c.Matches, c.seats[s] = append(c.Matches, s), map[uint32]string{}
 	}
 	return s, err
@@ -83,7 +103,8 @@ func (s *Sim) over() bool {
 }
 
 // Enter adds a player and their save to the match that [Cluster.Match] returns for the destination, unless they have a
-// seat there. It returns the match and the player's number. It returns an error if p.ID is empty or Match fails.
+// seat there. It returns the match and the player's number. It returns an error if p.ID is empty, Match fails, or
+// the game's door refuses the player.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
 	if p.ID == "" {
 		return nil, 0, errors.New("a player of a Cluster needs an ID")
@@ -94,7 +115,10 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 	}
 	number := s.numberOf(p.ID)
 	if number == 0 {
-		number = s.Join(p)
+		if err := s.Knock(game.Visitor{Player: p}); err != nil {
+			return nil, 0, err
+		}
+		number, c.known[p.ID] = s.Join(p), true
 		c.load(s, number)
 	}
 	return s, number, nil
@@ -127,6 +151,7 @@ func (c *Cluster) load(s *Sim, number uint32) {
 // Step calls [Sim.Think] and [Sim.Step] for every running match, and then delivers their transfers. A match that has
 // ended is stepped only to receive its pending outcomes and arrivals. There is no pause between rounds.
 func (c *Cluster) Step() {
+	c.steps++
 	for _, s := range c.Matches {
 		if s.Ended && !s.over() {
 			if err := s.NextRound(); err != nil {
@@ -134,8 +159,9 @@ func (c *Cluster) Step() {
 			}
 		}
 		if !s.over() || len(s.transferred)+len(s.arrivals) > 0 {
+			s.Clock = game.Clock{Tick: s.Tick + 1, Time: c.Now(), Hz: s.Setup.Hz}
 			s.Think()
-			s.Step()
+			c.stepWithGrants(s)
 			c.store(s)
 		}
 	}
@@ -146,7 +172,7 @@ func (c *Cluster) Step() {
 	}
 	c.accepted = nil
 	for i, s := range c.Matches {
-		for len(s.Transfers) > 0 {
+		for len(s.Transfers) > 0 && !s.awaited(s.Transfers[0].Players) {
 			err := c.offer(s, game.Origin{Match: fmt.Sprint("m", i+1), Game: s.Def.Name, Name: s.Setup.Name})
 			if err != nil {
 				err = fmt.Errorf("%w: %w", game.ErrCallRefused, err)
@@ -191,11 +217,14 @@ func (c *Cluster) offer(s *Sim, from game.Origin) error {
 		return err
 	}
 	a, free := accepted{to: to, arrival: game.Arrival{Kind: x.Kind, From: from, Data: x.Data}}, c.freeSeats(to)
-	newcomers := 0
+	newcomers, door := 0, error(nil)
 	for _, number := range x.Players {
 		if p := s.Player(number); p != nil {
-			if a.players = append(a.players, game.Player{ID: p.ID, Name: p.Name, Bot: p.Bot,
-				Claims: p.Claims}); to.numberOf(p.ID) == 0 {
+			who := game.Player{ID: p.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims}
+			a.players = append(a.players, who)
+			if to.numberOf(p.ID) == 0 {
+				v := game.Visitor{Player: who, Transfer: x.Kind, From: from}
+				door = cmp.Or(door, to.askDoor(v, free-newcomers))
 				newcomers++
 			}
 		}
@@ -209,6 +238,8 @@ func (c *Cluster) offer(s *Sim, from game.Origin) error {
 		return errors.New(calls.RefusedLargeParty)
 	case newcomers > 0 && to.Locked:
 		return errors.New(calls.RefusedLocked)
+	case door != nil:
+		return door
 	case newcomers > max(0, free):
 		return errors.New(calls.RefusedFull)
 	}
@@ -217,12 +248,7 @@ func (c *Cluster) offer(s *Sim, from game.Origin) error {
 }
 
 func (c *Cluster) freeSeats(s *Sim) int {
-	free := s.Setup.Seats
-	for _, p := range s.Players {
-		if !p.Spectator {
-			free--
-		}
-	}
+	free := s.freeSeats()
 	for _, a := range c.accepted {
 		if a.to == s {
 			free -= len(a.players)

@@ -200,7 +200,8 @@ func (m *meter) measure(f *foresight, me uint32) {
 
 // predict plays from a remembered state to the tick before the last one, and then that one.
 func (m *meter) predict(f *foresight, from int, me uint32) []predict.Row {
-	state := predict.State{Sight: f.past[from].sights[me], Players: f.past[from].people, WithOthers: true}
+	state := predict.State{Sight: f.past[from].sights[me], Players: f.past[from].people, WithOthers: true,
+		Clock: f.past[from].clock}
 	for i, later := range f.past[from+1 : len(f.past)-1] {
 		for _, in := range later.inputs[me] {
 			state.Waiting = append(state.Waiting, predict.Sample{Input: in, Tick: state.Tick + uint32(i) + 1})

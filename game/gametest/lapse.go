@@ -49,4 +49,8 @@ func (s *Sim) lapseSeats() {
 			s.Step()
 		}
 	}
+	for n := 0; n < maxWakings && !s.Ended && s.nextDate() != 0; n++ {
+		s.SetTime(max(s.Now(), s.nextDate()))
+		s.Step()
+	}
 }

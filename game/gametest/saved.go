@@ -19,6 +19,8 @@ type Saved struct {
 	LastID  uint32        // the last id that Tick.NewID returned
 	Players []game.Player // the players and spectators
 	State   []byte        // the result of Match.Save
+
+	Time game.Time `json:",omitzero"` // of the last tick, in a game with Def.Clock
 }
 
 // Snapshot plays one match as [Verify] does, and returns its state after the last tick. Keep the result for the tests
@@ -36,7 +38,11 @@ func Snapshot(def game.Def, o Options) (Saved, error) {
 	}
 	setup := s.Setup
 	setup.Static = nil
-	return Saved{def.Version, setup, s.Tick, s.lastID, slices.Clone(s.Players), s.Match.Save(nil)}, nil
+	k := Saved{def.Version, setup, s.Tick, s.lastID, slices.Clone(s.Players), s.Match.Save(nil), 0}
+	if def.Clock {
+		k.Time = s.Now()
+	}
+	return k, nil
 }
 
 // verifySaved checks that the definition loads what others of its versions saved.
@@ -133,12 +139,13 @@ func resume(def game.Def, k *Saved) (*Sim, error) {
 	s.Setup.Saved = 0 // what follows is saved by def
 	s.Tick, s.lastID, s.Players = k.Tick, k.LastID, slices.Clone(k.Players)
 	s.seats = make([]seat, len(k.Players))
+	s.SetTime(cmp.Or(k.Time, DefaultTime))
 	for _, p := range k.Players {
 		s.numbers = max(s.numbers, p.Number)
 	}
 	if m, ok := s.Match.(game.Migrator); ok && setup.Saved != 0 {
 		change := game.Migration{From: k.Version, To: def.Version, Hz: cmp.Or(k.Setup.Hz, s.Setup.Hz)}
-		m.Migrate(&game.Tick{N: s.Tick, Rand: &s.rand, Players: s.Players, Host: s}, change)
+		m.Migrate(&game.Tick{N: s.Tick, Rand: &s.rand, Players: s.Players, Host: s, Clock: s.gameClock()}, change)
 	}
 	if s.Ended || len(s.Kicked) > 0 {
 		return nil, errors.New("a migration must not end the round or kick a player; start a timer for that")

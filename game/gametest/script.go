@@ -15,7 +15,8 @@ type act struct {
 	input  game.Input
 	call   int // index into Sim.Calls, or Sim.Transfers
 	err    error
-	method string // or the kind of an arrival
+	time   game.Time // that is skipped
+	method string    // or the kind of an arrival
 }
 
 type actKind uint8
@@ -34,6 +35,7 @@ const (
 	actNextRound
 	actSettle
 	actArrive
+	actSkipTime
 )
 
 func (a act) apply(s *Sim) {
@@ -71,6 +73,8 @@ func (a act) apply(s *Sim) {
 		} else {
 			s.Arrive(arrival, a.join)
 		}
+	case actSkipTime:
+		s.SetTime(s.Now() + a.time)
 	case actNextRound:
 		if err := s.NextRound(); err != nil {
 			panic(err) // as in a match: the same settings made the first round
@@ -101,6 +105,8 @@ func (d *driver) drive(s *Sim) []act {
 	d.answer(s)
 	d.transfer(s)
 	d.people(s)
+	d.grant(s)
+	d.skipTime(s)
 	for _, p := range append([]game.Player(nil), s.Players...) {
 		if p.Online && !p.Spectator {
 			d.play(s, p.Number)

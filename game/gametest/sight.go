@@ -97,6 +97,7 @@ type moment struct {
 	sights map[uint32]game.Sight
 	inputs map[uint32][]game.Input // that led to it
 	people []game.Player
+	clock  game.Clock
 	rows   []game.SightRow // of all channels
 	state  []byte
 }
@@ -180,6 +181,7 @@ func (f *foresight) step() {
 	if (s.Tick-1)%f.stride == 0 {
 		rows := s.sightRows(f.before)
 		m.sights, m.rows, m.state = map[uint32]game.Sight{}, make([]game.SightRow, len(rows)), s.Match.Save(nil)
+		m.clock = s.gameClock()
 		for i, r := range rows {
 			m.rows[i] = r.SightRow
 		}
@@ -258,7 +260,7 @@ func change(f game.Field, from, to int32) int32 {
 // play foresees the present from the oldest moment that is remembered.
 func (f *foresight) play(p *predict.Player, me uint32) (rows []predict.Row, own []uint32) {
 	then := &f.past[0]
-	state := predict.State{Sight: then.sights[me], Players: then.people}
+	state := predict.State{Sight: then.sights[me], Players: then.people, Clock: then.clock}
 	for i := range f.past[1:] {
 		for _, in := range f.past[i+1].inputs[me] {
 			state.Waiting = append(state.Waiting, predict.Sample{Input: in, Tick: state.Tick + uint32(i) + 1})

@@ -40,7 +40,7 @@ type Sim struct {
 	Services map[string]Service
 
 	// Calls holds the unanswered calls, oldest first. A call without a fake stays until Answer is called or it times
-	// out.
+	// out. That includes the grants that the game has sent; see game.Call.Grant.
 	Calls []Call
 
 	// Logged holds all lines passed to Tick.Log, each as the message followed by key=value pairs.
@@ -49,6 +49,12 @@ type Sim struct {
 	// Transfers holds the pending transfers, oldest first, until Settle is called. A Cluster settles them
 	// automatically.
 	Transfers []game.Transfer
+
+	// Clock gives the ticks their times, in a game with Def.Clock. It starts at DefaultTime; see Sim.SetTime.
+	Clock game.Clock
+
+	// BoardWrites holds all writes to leaderboards so far.
+	BoardWrites []game.BoardWrite
 
 	arrivals    []game.Arrival
 	transferred []game.TransferResult
@@ -102,6 +108,7 @@ func New(def game.Def, setup game.Setup) (*Sim, error) {
 		return nil, fmt.Errorf("new match: %w", err)
 	}
 	s := &Sim{Def: def, Setup: setup, Match: m, Rows: game.NewRows(def.Kinds), rand: *game.NewRand(setup.Seed)}
+	s.SetTime(DefaultTime)
 	s.past = past.New(def, setup.Hz, 1)
 	return s, nil
 }
@@ -230,7 +237,7 @@ func (s *Sim) Step() {
 	}
 	s.answerCalls()
 	s.handed = game.Tick{
-		N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s,
+		N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s, Clock: s.gameClock(),
 		Answers: s.answers, Invocations: s.invocations, Arrivals: s.arrivals, Transferred: s.transferred,
 		Intermission: s.Ended && (s.Def.Intermission || len(s.transferred)+len(s.arrivals) > 0),
 	}

@@ -69,6 +69,9 @@ func (s *Sim) checkAbsence() error {
 	if deadline != 0 {
 		last = min(last, deadline-1)
 	}
+	if date := s.nextDate(); date != 0 {
+		last = min(last, s.Tick+max(1, s.ticksUntil(date))-1)
+	}
 	state, before := s.Match.Save(nil), s.effects()
 	for steps := 1; s.Tick < last && !s.Ended; steps++ {
 		if steps == sleepSteps {

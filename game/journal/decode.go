@@ -176,13 +176,16 @@ func decodeEvent(d *decoder) Event {
 		return e
 	}
 	e.Join = Join{ID: d.string(), Name: d.string(), Team: d.uint32()}
-	flags := d.flags(flagBot | flagSpectator | flagClaims | flagSave)
+	flags := d.flags(flagBot | flagSpectator | flagClaims | flagSave | flagReceipts)
 	e.Join.Bot, e.Join.Spectator = flags&flagBot != 0, flags&flagSpectator != 0
 	if flags&flagClaims != 0 {
 		e.Join.Claims = d.string()
 	}
 	if flags&flagSave != 0 {
 		e.Join.Lease, e.Join.Save = d.uint64(), string(d.bytes(game.MaxLargeSave))
+	}
+	if flags&flagReceipts != 0 {
+		e.Join.Receipts = string(d.bytes(MaxReceipts * ReceiptSize))
 	}
 	return e
 }

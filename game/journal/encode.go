@@ -14,6 +14,7 @@ const (
 	flagSpectator = 1 << 1
 	flagClaims    = 1 << 2 // claims follow
 	flagSave      = 1 << 3 // lease and save follow
+	flagReceipts  = 1 << 4 // and then receipts
 
 	flagSamples = 3      // inputs: number of samples
 	flagCounts  = 1 << 2 // inputs: merged, late and refused follow
@@ -124,11 +125,17 @@ func appendEvent(b []byte, e *Event) []byte {
 	if e.Join.Lease != 0 || e.Join.Save != "" {
 		flags |= flagSave
 	}
+	if e.Join.Receipts != "" {
+		flags |= flagReceipts
+	}
 	if b = append(b, flags); flags&flagClaims != 0 {
 		b = appendString(b, e.Join.Claims)
 	}
 	if flags&flagSave != 0 {
 		b = appendString(binary.LittleEndian.AppendUint64(b, e.Join.Lease), e.Join.Save)
+	}
+	if flags&flagReceipts != 0 {
+		b = appendString(b, e.Join.Receipts)
 	}
 	return b
 }

@@ -21,6 +21,12 @@ const (
 	mostEvents  = 4 * MaxEvents // of a larger match
 )
 
+// Sizes of Join.Receipts. It has room for all grants that can wait for the store, and as many before those.
+const (
+	ReceiptSize = 8
+	MaxReceipts = 2 * game.MaxWaitingGrants
+)
+
 // EventLimit returns how many events a record of a match with so many seats may have.
 func EventLimit(seats int) int {
 	if seats > game.MaxSeats {
@@ -61,7 +67,7 @@ func (r *Record) check() error {
 	for i := range r.Events {
 		e := &r.Events[i]
 		if e.Kind == 0 || len(e.Data) > MaxData || len(e.Join.ID) > MaxString || len(e.Join.Name) > MaxString || len(e.Join.Claims) > MaxString ||
-			len(e.Join.Save) > game.MaxLargeSave {
+			len(e.Join.Save) > game.MaxLargeSave || len(e.Join.Receipts) > MaxReceipts*ReceiptSize {
 			return fmt.Errorf("%w: tick %d: event %d of kind %d, %d bytes", ErrLimit, r.Tick, i, e.Kind, len(e.Data))
 		}
 	}

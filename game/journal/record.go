@@ -1,6 +1,10 @@
 package journal
 
-import "github.com/overtime-server/overtime/game"
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
 
 // Header is how a journal begins: all that is needed to build the match again.
 type Header struct {
@@ -60,8 +64,8 @@ const (
 	// EventExclude also applies to commands that have waited, and structs.Saw tells colliding ids apart.
 	Format5 Format = 5
 
-	// Format6 takes every change to stored matches since v0.4.0, which cannot read it. So far it holds what Format5
-	// does.
+	// Format6 takes every change to stored matches since v0.4.0, which cannot read it. It adds the clock and the
+	// receipts of grants, and a game that uses either always gets it.
 	Format6 Format = 6
 
 	// FormatNewest is the highest format of v0.2.0.
@@ -117,6 +121,12 @@ const (
 	// panicked on them. It replaces EventExclude, EventRetry and Record.Void, which only earlier releases write. Those
 	// cannot apply it, so their standbys ask for the state, and a match file has such a tick as a difference.
 	EventSkip
+
+	// EventForget has a world forget the player whose id is in Data, or without one the leavers who have no score. Like
+	// EventSkip, it occurs in formats of releases that cannot apply it.
+	EventForget
+
+	EventClock // from Format6 on: Data is the game.Time of this tick (int64, little-endian)
 )
 
 // Event is one event of a tick as it is journaled.
@@ -140,6 +150,10 @@ type Join struct {
 	// From Format4 on: the player's save (see MarkSave), and the store's permission to replace it (0: none).
 	Save  string
 	Lease uint64
+
+	// From Format6 on: the ids of the latest grants whose effects Save has, oldest first. Each has ReceiptSize bytes,
+	// little-endian.
+	Receipts string
 }
 
 // Inputs is what one player's controls amount to in one tick.
@@ -160,6 +174,11 @@ type Record struct {
 	Events []Event
 	Inputs []Inputs // ascending by player; players without samples, answers or acknowledgements are left out
 	Hash   uint64   // 64-bit state hash after the tick
+}
+
+// BeyondFormat5 reports whether the record has an event that v0.4.0 cannot apply, although it reads the match's format.
+func (r *Record) BeyondFormat5() bool {
+	return r.Skips() || slices.ContainsFunc(r.Events, func(e Event) bool { return e.Kind == EventForget })
 }
 
 // Skips reports whether the record has an EventSkip.

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -193,6 +194,7 @@ func (p *planner) refuse(x *Transfer) string {
 	case c.def.Saves && c.def.LargeSaves && len(x.Players) > calls.MaxLargeParty:
 		return calls.RefusedLargeParty
 	}
+	companions := 0
 	for _, t := range x.Players {
 		switch s := p.ids[t.ID]; {
 		case s != nil && !s.who.Spectator, slices.Contains(p.reserved, t.ID):
@@ -200,10 +202,14 @@ func (p *planner) refuse(x *Transfer) string {
 			return calls.RefusedRemoved(t.Number)
 		case c.later.locked:
 			return calls.RefusedLocked
-		case free <= 0:
-			return calls.RefusedFull
 		default:
-			free--
+			v := game.Visitor{Player: visitor(t.Join()), Transfer: x.Kind, From: x.From}
+			if err := p.askDoor(v, companions); err != nil {
+				return cmp.Or(err.Error(), calls.RefusedLocked)
+			}
+			if companions++; companions > free {
+				return calls.RefusedFull
+			}
 		}
 	}
 	return ""

@@ -93,6 +93,9 @@ func (c *Core) admitCall(call *game.Call) error {
 	if !c.head.Outbox {
 		return errNoOutbox
 	}
+	if calls.BuiltIn(call) && !c.head.HasStore() {
+		return errors.New("grants and boards require a store on every node")
+	}
 	return calls.Admit(&c.def, call, func(yield func(*game.Call) bool) {
 		for i := range c.progress.Calls {
 			if !yield(&c.progress.Calls[i].Call) {
@@ -199,7 +202,7 @@ func (c *Core) callsToRestore() []Call {
 // announceOwner makes the next record start a term of this node, in which calls get keys that no other term has. Ticks,
 // call numbers and epochs can all repeat after a restore.
 func (m *Match) announceOwner() {
-	if m.core.head.Outbox && len(m.cfg.Game.Services) > 0 {
+	if m.core.head.Outbox && (len(m.cfg.Game.Services) > 0 || m.cfg.World) { // any world can send grants
 		data := binary.LittleEndian.AppendUint64(nil, m.cfg.Owner)
 		_ = m.put(item{kind: itemOwner, data: data}) // the inbox is empty
 	}

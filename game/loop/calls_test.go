@@ -137,8 +137,15 @@ func kindOf(err error) string {
 	return "error " + err.Error()
 }
 
-// startScribe starts a match with an outbox and one player. At the end, its recording must replay.
+// startScribe is startRecorded with one player.
 func startScribe(t *testing.T, change func(*Config)) (*Match, *link) {
+	t.Helper()
+	m := startRecorded(t, change)
+	return m, enter(t, m, "a", who("a"))
+}
+
+// startRecorded starts a match with an outbox, by default of the scribe. At the end, its recording must replay.
+func startRecorded(t *testing.T, change func(*Config)) *Match {
 	t.Helper()
 	var recording bytes.Buffer
 	var def game.Def
@@ -162,7 +169,7 @@ func startScribe(t *testing.T, change func(*Config)) (*Match, *link) {
 		def = c.Game
 	})
 	m.Release(Solo)
-	return m, enter(t, m, "a", who("a"))
+	return m
 }
 
 func wantSeen(t *testing.T, m *Match, want ...string) {

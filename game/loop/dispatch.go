@@ -58,6 +58,7 @@ type dispatchState struct {
 	changed uint32 // tick of the last change
 	shown   uint32 // entries up to this tick are in Info.Pending
 	stale   bool   // Info.Pending lacks a change
+	delayed bool   // it lacks a transfer whose player waits for a call
 }
 
 // withReleased returns p with the events and the unanswered calls of the ticks that have been released.
@@ -71,7 +72,9 @@ func (m *Match) withReleased(p Pending) Pending {
 		}
 	}
 	for _, call := range all.Calls {
-		if call.Tick <= m.dispatch.shown && !call.answered() {
+		if m.core.delays(&call) {
+			m.dispatch.delayed = true
+		} else if call.Tick <= m.dispatch.shown && !call.answered() {
 			call.Inherited = call.Owner != m.cfg.Owner
 			p.Calls = append(p.Calls, call)
 		}
@@ -87,6 +90,7 @@ func (m *Match) publishOutbox() {
 		return
 	}
 	i := *m.info.Load()
+	d.delayed = false
 	i.Pending = m.withReleased(i.Pending)
 	m.setInfo(&i)
 	if d.stale = d.shown < d.changed; m.cfg.Dispatch != nil {

@@ -12,7 +12,7 @@ import (
 // come after Joined. An id or name of more than journal.MaxString bytes is ErrSize.
 func (m *Match) Attach(l Link, a Attach) error {
 	if len(a.Who.ID) > journal.MaxString || len(a.Who.Name) > journal.MaxString ||
-		len(a.Who.Save) > m.core.head.SaveLimit() {
+		len(a.Who.Save) > m.core.head.SaveLimit() || len(a.Who.Receipts) > journal.MaxReceipts*journal.ReceiptSize {
 		return ErrSize
 	}
 	if m.gate != nil && m.gate.held.Load() >= maxHeld {

@@ -157,8 +157,14 @@ func (c *Core) event(e *journal.Event) error {
 	if c.head.Outbox && e.Kind >= journal.EventOwner && e.Kind <= journal.EventRevived {
 		return c.outboxEvent(e)
 	}
-	if e.Kind == journal.EventSkip {
+	switch e.Kind {
+	case journal.EventSkip:
 		return c.causes.ReadSkips(e.Data)
+	case journal.EventClock:
+		return c.noteClock(e)
+	case journal.EventForget:
+		c.noteForget(string(e.Data))
+		return nil
 	}
 	p := c.find(e.Player)
 	if e.Kind == journal.EventExclude {

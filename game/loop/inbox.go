@@ -62,6 +62,9 @@ const (
 	itemRevoke     // attach has the lease; number 1 evicts
 	itemSync
 	itemRevived
+	itemGrant  // attach has the lease; data is the id and the grant
+	itemKnock  // attach says who; number is the hold in ticks
+	itemForget // like itemRemove
 )
 
 // item is one thing that somebody left for a match.
@@ -89,9 +92,10 @@ type inbox struct {
 }
 
 // What waits for one tick must fit into one journal record: an item makes at most three events (an attach: spend,
-// return, and drop when it breaks at once), to which come a drop for everybody who is there already, and the stop.
+// return, and drop when it breaks at once), to which come a drop for everybody who is there already, and three
+// events of the match's own: the stop, the time, and forgetting.
 func eventRoom(seats int) int {
-	return (journal.EventLimit(seats) - max(seats, game.MaxSeats) - maxSpectators - 1) / 3
+	return (journal.EventLimit(seats) - max(seats, game.MaxSeats) - maxSpectators - 3) / 3
 }
 
 const maxEventBytes = journal.MaxRecord / 2
@@ -101,7 +105,7 @@ func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
 		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
-		itemArrive, itemRevoke, itemSync, itemRevived:
+		itemArrive, itemRevoke, itemSync, itemRevived, itemGrant, itemForget:
 		return true
 	}
 	return false
@@ -119,10 +123,10 @@ func (b *inbox) put(it item) error {
 	case it.journaled():
 		size := len(it.data)
 		if it.attach != nil {
-			size += len(it.attach.Who.Save)
+			size += len(it.attach.Who.Save) + len(it.attach.Who.Receipts)
 		}
 		for _, who := range it.joins {
-			size += len(who.Save)
+			size += len(who.Save) + len(who.Receipts)
 		}
 		if b.events+len(it.joins) >= b.room || b.bytes+size > maxEventBytes {
 			return ErrBusy

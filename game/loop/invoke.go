@@ -41,6 +41,10 @@ func (m *Match) Invoke(method string, argument []byte) (<-chan Reply, error) {
 		return nil, ErrSize
 	}
 	reply := make(chan Reply, 1)
+	if method == game.GrantService {
+		reply <- Reply{Err: fmt.Errorf("%w: it has no method %s", ErrNotInvoked, method)}
+		return reply, nil
+	}
 	data := append([]byte(method), argument...)
 	return reply, m.put(item{kind: itemInvoke, number: uint32(len(method)), data: data, reply: reply})
 }
@@ -72,6 +76,7 @@ func (c *Core) collectReplies() {
 			in.Err = errors.New(calls.Flatten(in.Err).Text)
 		}
 		c.invocations[c.causes.At(cause.Invocations, i).Number] = in
+		c.keepReceipt(&in)
 	}
 }
 

@@ -27,6 +27,7 @@ type faults struct {
 	joinFailed bool            // the last join was skipped
 	logged     map[string]bool // kinds of remarks that are in the log
 	limited    time.Time       // when the log last said that the state is at a limit
+	doorLogged time.Time       // and that the door has panicked
 }
 
 // windowFaults is what has happened in the present faultWindow.

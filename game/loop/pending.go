@@ -29,6 +29,8 @@ type Save struct {
 	Lease uint64 // see journal.Join
 	Tick  uint32
 	Data  string // see journal.MarkSave
+
+	Receipts string // see journal.Join
 }
 
 // Bounds of the pending state; the oldest entries give way, and the log says so.
@@ -144,7 +146,7 @@ func (h host) Save(number uint32, data []byte) {
 }
 
 func (c *Core) queueSave(p *player) {
-	save, saves := Save{p.who.ID, p.who.Lease, c.tick, p.who.Save}, &c.progress.Saves
+	save, saves := Save{p.who.ID, p.who.Lease, c.tick, p.who.Save, p.who.Receipts}, &c.progress.Saves
 	if i := slices.IndexFunc(*saves, func(s Save) bool { return s.Lease == save.Lease }); i >= 0 {
 		(*saves)[i] = save
 	} else if *saves = append(*saves, save); len(*saves) > c.pendingSaveLimit() {
@@ -168,7 +170,7 @@ func (c *Core) noteJoin(p *player) {
 	c.noteArrival(p)
 	for _, s := range c.progress.Saves {
 		if s.Lease == p.who.Lease {
-			p.who.Save = s.Data
+			p.who.Save, p.who.Receipts = s.Data, s.Receipts
 		}
 	}
 }
@@ -224,7 +226,7 @@ func (c *Core) loadProgress(r *reader) {
 		g.Rounds = append(g.Rounds, Standings{round, tick, f&1 != 0, slices.Clone(r.bytes()), r.lines(), f&2 != 0})
 	}
 	for n := r.count(20); n > 0; n-- {
-		g.Saves = append(g.Saves, Save{string(r.bytes()), r.u64(), r.u32(), c.loadSave(r)})
+		g.Saves = append(g.Saves, Save{string(r.bytes()), r.u64(), r.u32(), c.loadSave(r), ""})
 	}
 	g.leavers = r.lines()
 	for n := r.count(16); n > 0 && !r.bad; n-- {

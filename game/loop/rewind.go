@@ -44,10 +44,11 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 	} else if err := now.Load(present); err != nil {
 		return nil, err
 	} else {
-		c.head.Format, c.head.Store, c.head.Outbox = head.Format, head.Store, head.Outbox
+		c.head.Format, c.head.Store, c.head.Outbox = max(head.Format, neededFormat(&c.def)), head.Store, head.Outbox
 		c.head.LargeSaves = head.LargeSaves || c.head.LargeSaves && head.HasStore()
 	}
 	c.head.Match, c.head.Name, c.head.Epoch, c.head.Started = head.Match, head.Name, head.Epoch, head.Started
+	c.setTime(max(c.now(), now.now()))
 	c.lastID, c.lastNum = max(c.lastID, now.lastID), max(c.lastNum, now.lastNum)
 	if now.lastRound() > c.round {
 		c.later.results = now.later.results

@@ -101,7 +101,7 @@ func TestReplaceOwesOnlyPresentSaves(t *testing.T) {
 		w, _ := earlier.replace(now)
 		tick := w.tick
 		w.step()
-		if saves := w.progress.Saves; !slices.Equal(saves, []Save{{"bo", 2, tick, want}}) {
+		if saves := w.progress.Saves; !slices.Equal(saves, []Save{{"bo", 2, tick, want, ""}}) {
 			t.Errorf("step %v: the pending saves are %+v", step, saves)
 		}
 		if seen := w.world.(*keeper).seen; len(w.players)+len(w.parting) > 0 || seen[0] != "left 1" || w.lastNum != 2 {

@@ -27,13 +27,17 @@ func Beside(player uint32) game.Channel { return game.Own(player) | game.Team(0)
 func Kinds(def game.Def) []game.Kind {
 	held := func(name string) game.Field { return game.Field{Name: name, Bits: 32} }
 	linear := func(name string) game.Field { return game.Field{Name: name, Bits: 32, Linear: true} }
+	match := []game.Field{
+		held("state"), // Phase; 3 while an operator has paused the match
+		held("round"), // from 1
+		held("since"), // tick in which the state began
+		held("until"), // tick at which the next round starts, while ended; else 0
+	}
+	if def.Clock { // a game.Clock: its tick, and the upper and lower 32 bits of its time
+		match = append(match, held("clockTick"), held("clockHigh"), held("clockLow"))
+	}
 	return append(slices.Clone(def.Kinds),
-		game.Kind{Name: KindMatch, Fields: []game.Field{
-			held("state"), // Phase; 3 while an operator has paused the match
-			held("round"), // from 1
-			held("since"), // tick in which the state began
-			held("until"), // tick at which the next round starts, while ended; else 0
-		}},
+		game.Kind{Name: KindMatch, Fields: match},
 		game.Kind{Name: KindAck, Fields: []game.Field{
 			linear("sample"),  // last sample answered
 			linear("applied"), // samples applied
@@ -58,6 +62,9 @@ func (c *Core) Rows(r *game.Rows) {
 	v[0], v[1], v[2], v[3] = int32(c.phase), int32(c.round), int32(c.since), int32(c.until)
 	if c.paused {
 		v[0] = int32(paused)
+	}
+	if c.def.Clock {
+		v[4], v[5], v[6] = int32(c.anchor.tick), int32(c.anchor.time>>32), int32(c.anchor.time)
 	}
 	for _, p := range c.players {
 		if p.who.Spectator || !p.online {

@@ -37,8 +37,9 @@ func (c *Core) saveVersion() byte {
 // append writes the whole state. Fixed-width little-endian numbers, so that the size is steady from tick to tick.
 func (c *Core) append(b []byte) []byte {
 	le := binary.LittleEndian
+	receipts := c.hasReceipts()
 	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived,
-		len(c.parting) > 0))
+		len(c.parting) > 0, c.anchor.time != 0, receipts))
 	for _, v := range [...]uint32{c.tick, c.lastID, c.lastNum, c.since, c.until, c.round} {
 		b = le.AppendUint32(b, v)
 	}
@@ -74,7 +75,10 @@ func (c *Core) append(b []byte) []byte {
 	if c.head.Outbox {
 		b = c.appendOutbox(b)
 	}
-	b = c.appendParting(b)
+	b = c.anchor.append(c.appendParting(b))
+	if receipts {
+		b = c.appendReceipts(b)
+	}
 	c.worldAt = len(b)
 	return c.world.Save(b)
 }
@@ -164,6 +168,12 @@ func (c *Core) Load(b []byte) error {
 	}
 	if c.parting = nil; f&32 != 0 {
 		c.parting = r.parting()
+	}
+	if c.anchor = (anchor{}); f&64 != 0 {
+		c.anchor = anchor{r.u32(), game.Time(r.u64())}
+	}
+	if f&128 != 0 {
+		c.loadReceipts(&r)
 	}
 	if r.bad || c.phase > Ended || c.round == 0 {
 		return errState

@@ -142,6 +142,7 @@ func (c *Core) handAnswers() (answers []game.Answer) {
 		switch id := call.id(); {
 		case !call.answered():
 			pending = append(pending, call)
+		case call.Service == game.BoardService: // the game is not told
 		case !c.causes.Skips(id):
 			answers = append(answers, call.answer())
 			c.handAnswer(&call, id)
@@ -215,7 +216,7 @@ func (c *Core) handInvocations() (handed []game.Invocation) {
 	for i, in := range c.invocations {
 		if id := methodID(i); c.causes.Skips(id) {
 			c.causes.Skipped[id] = cause.Detail{Name: in.Method}
-		} else {
+		} else if !c.answerGrant(&c.invocations[i], handed) {
 			c.causes.Hand(cause.Invocations, id)
 			handed = append(handed, in)
 		}

@@ -15,9 +15,18 @@ func (c *Core) CanSleep() bool {
 // CanSleep is Core.CanSleep. Any goroutine.
 func (m *Match) CanSleep() bool { return m.canSleep }
 
-// IdleUntil returns the first tick that changes anything if no player or operator acts: the game's next deadline, or
-// the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot hibernate now.
+// IdleUntil returns the first tick that changes anything if no player or operator acts: the game's next deadline or
+// date, or the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot hibernate now.
 func (c *Core) IdleUntil() uint32 {
+	until := c.idleTicks()
+	if until == 0 {
+		return 0
+	}
+	return min(until, c.tickOfNextDate())
+}
+
+// idleTicks is IdleUntil without dates, for which no ticks need to pass.
+func (c *Core) idleTicks() uint32 {
 	if !c.CanSleep() || c.stopped || c.phase == Ended || len(c.late)+len(c.arrivals.inbound) > 0 ||
 		!c.progress.idle() {
 		return 0
@@ -58,12 +67,14 @@ func (c *Core) Sleep(n uint32) {
 	if c.head.World { // see pardon
 		c.later.banned, c.savedFor = nil, 0
 	}
-	idle := c.IdleUntil()
+	idle := c.idleTicks()
 	until := min(idle, LateTick)
 	if until <= c.tick+1 || n == 0 || c.head.World && idle == math.MaxUint32 {
 		return
 	}
+	now := c.now()
 	c.tick, c.savedFor, c.shownAt = c.tick+min(n, until-1-c.tick), 0, 0
+	c.setTime(now) // n may be from a wrong clock
 	if c.past != nil {
 		c.past.Clear()
 	}

@@ -96,7 +96,7 @@ type Transfer struct {
 // Append appends the form in which a transfer is stored and sent.
 func (x *Transfer) Append(b []byte) []byte {
 	le := binary.LittleEndian
-	b = append(b, byte(x.Stage), flags(x.Lasting))
+	b = append(b, byte(x.Stage), flags(x.Lasting, x.To.Existing))
 	for _, s := range [...]string{x.Kind, x.To.Game, x.To.Name, x.From.Match, x.From.Game, x.From.Name, x.refusal} {
 		b = appendText(b, s)
 	}
@@ -111,7 +111,8 @@ func (x *Transfer) Append(b []byte) []byte {
 // ParseTransfer reads what Append has written. The result shares memory with b.
 func ParseTransfer(b []byte) (x Transfer, err error) {
 	r := reader{b: b}
-	x.Stage, x.Lasting = Stage(r.u8()), r.u8()&1 != 0
+	stage, f := Stage(r.u8()), r.u8()
+	x.Stage, x.Lasting, x.To.Existing = stage, f&1 != 0, f&2 != 0
 	for _, s := range [...]*string{
 		&x.Kind, &x.To.Game, &x.To.Name, &x.From.Match, &x.From.Game, &x.From.Name, &x.refusal,
 	} {

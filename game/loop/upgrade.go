@@ -51,10 +51,12 @@ func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*C
 	}
 	c.head = saved
 	catchUp(c)
+	now := c.now()
 	c.head = head
 	if saved.Version == def.Version {
 		return c, nil
 	}
+	c.setTime(now) // the tick rate may have changed
 	c.convertTicks(saved.Hz)
 	return c, c.migrate(game.Migration{From: saved.Version, To: def.Version, Hz: saved.Hz})
 }
@@ -70,6 +72,9 @@ func headerUnder(def game.Def, h journal.Header) journal.Header {
 			h.Pause = int32(game.ConvertTicks(uint32(h.Pause), h.Hz, def.Hz))
 		}
 		h.Seats, h.Hz, h.Every = def.Seats, def.Hz, min(def.Every, def.Hz)
+	}
+	if h.Format >= journal.Format5 { // else it waits for Raise
+		h.Format = max(h.Format, neededFormat(&def))
 	}
 	h.Version = def.Version
 	return h
@@ -112,6 +117,9 @@ func (c *Core) migrate(m game.Migration) error {
 	}
 	c.seats = c.Players()
 	c.t = game.Tick{N: c.tick, Rand: &c.rand, Players: c.seats, Host: host{c}}
+	if c.def.Clock {
+		c.t.Clock = game.Clock{Tick: c.tick, Time: c.estimateNow(), Hz: c.head.Hz}
+	}
 	stopped := c.stopped
 	c.log.on = true
 	w.Migrate(&c.t, m)
@@ -134,6 +142,7 @@ func (c *Core) keepsLaterFields() bool {
 // a choice of features. The saved state and its hash change, so the journal that follows must begin with a checkpoint.
 // Call it before Continue with Config.Dispatch, with a format that every node knows.
 func (c *Core) Raise(f journal.Format) bool {
+	f = max(f, neededFormat(&c.def))
 	large := c.head.LargeSaves || c.def.LargeSaves && c.head.HasStore()
 	if f < journal.Format5 || f > journal.Latest() || c.has(f) && c.head.Outbox && c.head.LargeSaves == large {
 		return false

@@ -24,6 +24,8 @@ type State struct {
 	Waiting    []Sample      // those that it has not, oldest first
 	WithOthers bool          // Play also returns the rows that See passes to game.Sight.Predict, and sets Row.Lag
 
+	Clock game.Clock // of a game with Def.Clock; Hz need not be set
+
 	// Unchanged says that only the samples differ from the Player's last call. Play then continues from where it
 	// stopped, if the buttons and axes up to there are the same.
 	Unchanged bool
@@ -132,6 +134,7 @@ func (p *Player) restart(s *State) {
 	p.me, p.made = s.Me, false
 	p.ids.restart(s.Tick)
 	p.tick = game.Tick{N: s.Tick, Players: s.Players, Rand: &p.rand, Host: host{p}, Predicting: true}
+	p.tick.Clock = game.Clock{Tick: s.Clock.Tick, Time: s.Clock.Time, Hz: int(p.hz)}
 	p.team, p.messages = p.tick.Player(s.Me).Team, p.messages[:0]
 	p.noteMarks(s)
 }

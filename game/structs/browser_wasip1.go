@@ -18,6 +18,7 @@ var errBrowser = errors.New("structs: not available in a browser")
 type (
 	server    struct{ wire wireTypes }
 	isolation struct{}
+	liveSaves struct{}
 )
 
 func (m *match) input(player uint32, in game.Input) {
@@ -48,23 +49,25 @@ func marshal(v any) ([]byte, error) {
 	return appendString(nil, string(text)), err
 }
 
-func (*program) prepareServer(*game.Def) error { return nil }
-func (*match) handleEvents(*game.Tick) bool    { return true }
-func (*match) Save(b []byte) []byte            { return b }
-func (*match) Load([]byte) error               { return errBrowser }
-func (*Tick) send(game.Channel, any)           {}
-func (*Tick) encodeResult(any) []byte          { return nil }
-func (*match) runHandlers(*game.Tick)          {}
-func (*match) dropUnsaved()                    {}
-func (*server) lastMigration() uint32          { return 0 }
-func (*match) answerRefused()                  {}
-func (*match) carryOver([]byte) error          { return nil }
-func (*Tick) call(service, any, []byte)        {}
-func (*Tick) transfer(game.Transfer, any)      {}
-func (*Tick) startTimer(float64, any) uint32   { return 0 }
-func (*Tick) cancelTimer(uint32) bool          { return false }
-func (*Bot) setInput(any)                      {}
-func (*Bot) send(string, any)                  {}
+func (*program) prepareServer(*game.Def) error     { return nil }
+func (*match) handleEvents(*game.Tick) bool        { return true }
+func (*match) Save(b []byte) []byte                { return b }
+func (*match) Load([]byte) error                   { return errBrowser }
+func (*Tick) send(game.Channel, any)               {}
+func (*Tick) encodeResult(any) []byte              { return nil }
+func (*match) runHandlers(*game.Tick)              {}
+func (*match) dropUnsaved()                        {}
+func (*server) lastMigration() uint32              { return 0 }
+func (*match) answerRefused()                      {}
+func (*match) carryOver([]byte) error              { return nil }
+func (*Tick) call(service, any, []byte)            {}
+func (*Tick) transfer(game.Transfer, any)          {}
+func (*Tick) startTimer(float64, any) uint32       { return 0 }
+func (*Tick) startDateTimer(game.Time, any) uint32 { return 0 }
+func (*Tick) grant(game.Grant, any)                {}
+func (*Tick) cancelTimer(uint32) bool              { return false }
+func (*Bot) setInput(any)                          {}
+func (*Bot) send(string, any)                      {}
 
 func decodeJSON([]byte, any) error              { return errBrowser }
 func decodeStored([]byte, any) error            { return errBrowser }
@@ -115,3 +118,5 @@ func (*mapVisitor) sorted(t *table, p unsafe.Pointer) []entry {
 
 func (*Tick) readSave(uint32, any) error       { return nil }
 func (*Tick) writeSave(uint32, any, any) error { return nil }
+func (*match) readLiveSave(uint32)             {}
+func (*match) writeLiveSaves()                 {}

@@ -10,21 +10,19 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
-// This file runs Rules.Handlers: answers of services, methods and timers.
-
-const maxTimers = 100_000
+// This file runs Rules.Handlers: answers of services and methods.
 
 // declareHandlers checks Rules.Handlers, and names the services in the definition.
 func (p *program) declareHandlers(def *game.Def) error {
 	p.timers, p.services = map[reflect.Type]string{}, map[string]reflect.Type{}
 	def.Services, def.Arrivals = slices.Clip(def.Services), slices.Clip(def.Arrivals)
+	def.Grants = slices.Clip(def.Grants)
 	for i := range p.rules.Handlers {
 		h := &p.rules.Handlers[i]
 		path := fmt.Sprintf("%s %q", h.trigger, h.name)
@@ -48,6 +46,12 @@ func (p *program) declareHandlers(def *game.Def) error {
 			if err := p.declareMigration(h.migration, path); err != nil {
 				return err
 			}
+		case h.trigger == onSave:
+			if err := p.declareSave(h, def); err != nil {
+				return err
+			}
+		case h.trigger == onGrant:
+			def.Grants = append(def.Grants, grantKind(h))
 		case h.trigger == onTimer:
 			p.timers[h.argument] = h.name
 		case h.trigger == onOutcome:
@@ -161,9 +165,22 @@ func (t *Tick) call(s service, request any, note []byte) {
 		err = t.Tick.Call(c)
 	}
 	if err != nil {
-		reason := strings.TrimPrefix(err.Error(), game.ErrCallRefused.Error()+": ")
-		t.deferred.Refused = append(t.deferred.Refused, refusal{s.Name, string(c.Request), string(note), reason})
+		t.refuse(c, err)
 	}
+}
+
+// refuse has the handler of a call told that it was refused at once.
+func (t *Tick) refuse(c game.Call, err error) {
+	reason := strings.TrimPrefix(err.Error(), game.ErrCallRefused.Error()+": ")
+	t.deferred.Refused = append(t.deferred.Refused, refusal{c.Service, string(c.Request), string(c.Note), reason})
+}
+
+// AwaitedBy implements game.Awaiter.
+func (m *match) AwaitedBy(c game.Call) uint32 {
+	if len(c.Note) < 4 || slices.Contains(m.rules.Def.Services, c.Service) {
+		return 0
+	}
+	return binary.LittleEndian.Uint32(c.Note)
 }
 
 // await calls a service for a command. The note says whom to reply to: the player's number, and what follows the
@@ -180,6 +197,10 @@ func (t *Tick) await(s service, request any, player uint32, id []byte, awaited b
 }
 
 func (m *match) answer(a *game.Answer) {
+	if g, ok := a.Grant(); ok {
+		m.grantOutcome(a, g)
+		return
+	}
 	var reply any
 	var err error = serviceFailed(a.Service)
 	if h := m.handler(onService, a.Service); h != nil { // else Step may read it
@@ -192,9 +213,9 @@ func (m *match) answer(a *game.Answer) {
 
 // replyAwaited replies to the command that has made a call, if one has.
 func (m *match) replyAwaited(a *game.Answer, reply any, err error) {
-	if len(a.Note) >= 4 && !slices.Contains(m.rules.Def.Services, a.Service) {
+	if player := m.AwaitedBy(a.Call); player != 0 {
 		id, awaited := strings.CutPrefix(string(a.Note[4:]), "#")
-		m.reply(binary.LittleEndian.Uint32(a.Note), id, awaited, reply, err)
+		m.reply(player, id, awaited, reply, err)
 	}
 }
 
@@ -224,6 +245,10 @@ func (m *match) answerRefused() {
 }
 
 func (m *match) invoke(in *game.Invocation) {
+	if g, player, ok := in.Grant(); ok {
+		m.receive(in, g, player)
+		return
+	}
 	h := m.handler(onMethod, in.Method)
 	if h == nil {
 		return
@@ -237,58 +262,6 @@ func (m *match) invoke(in *game.Invocation) {
 	}
 	if in.Reply, err = json.Marshal(reply); err != nil {
 		in.Err = errors.New("the method has run, but its reply cannot be encoded as JSON")
-	}
-}
-
-func (t *Tick) startTimer(seconds float64, event any) uint32 {
-	d, name := t.deferred, ""
-	if v := reflect.Indirect(reflect.ValueOf(event)); v.IsValid() {
-		name = t.server.timers[v.Type()]
-	}
-	data, err := json.Marshal(event)
-	switch {
-	case name == "":
-		panic(fmt.Sprintf("structs: %T has no handler; add a structs.Timer for it to Rules.Handlers", event))
-	case err != nil:
-		panic("structs: the event of a timer must be valid as JSON: " + err.Error())
-	case len(d.Timers) >= maxTimers:
-		panic(fmt.Sprintf("structs: %d timers are running, which is the maximum", maxTimers))
-	}
-	d.LastTimer++
-	due := t.N + t.ticks(seconds)
-	at := sort.Search(len(d.Timers), func(i int) bool { return d.Timers[i].Due > due })
-	d.Timers = slices.Insert(d.Timers, at, timer{due, d.LastTimer, name, string(data)})
-	return d.LastTimer
-}
-
-func (t *Tick) cancelTimer(id uint32) bool {
-	i := slices.IndexFunc(t.deferred.Timers, func(x timer) bool { return x.ID == id })
-	if i >= 0 {
-		t.deferred.Timers = slices.Delete(t.deferred.Timers, i, i+1)
-	}
-	return i >= 0
-}
-
-func (m *match) fireTimers() {
-	for d := &m.deferred; len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N; {
-		x := d.Timers[0]
-		d.Timers = d.Timers[1:]
-		detail := cause.Detail{Name: x.Type, Lost: x.Event, Many: x.Type != unhandledType}
-		m.causes.Run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) })
-	}
-}
-
-func (m *match) fire(x timer) {
-	err := errStored
-	if x.Type == unhandledType && m.handles(x) {
-		m.resumed(x)()
-		return
-	}
-	if h := m.handler(onTimer, x.Type); h != nil {
-		_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
-	}
-	if err != nil {
-		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.Type, "lost", x.Event)
 	}
 }
 
@@ -314,14 +287,6 @@ func (m *match) runHandlers(t *game.Tick) {
 	if !t.Intermission {
 		m.fireTimers()
 	}
-}
-
-// LastTimerDue returns the tick by which all running timers have fired, or 0. Package gametest waits for it.
-func (m *match) LastTimerDue() uint32 {
-	if timers := m.deferred.Timers; len(timers) > 0 {
-		return timers[len(timers)-1].Due
-	}
-	return 0
 }
 
 // RandomReply returns a well-formed reply of a service with random values, or nil. Package gametest answers with these.

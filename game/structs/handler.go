@@ -8,8 +8,8 @@ import (
 )
 
 // A Handler is a typed callback for a game with the state S. [Command], [Request] and [Await] create the handlers for
-// Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival], [Sees] and [Migration] create those for
-// Rules.Handlers.
+// Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival], [Receive], [GrantOutcome], [PlayerSave], [Sees]
+// and [Migration] create those for Rules.Handlers.
 type Handler[S any] struct {
 	_ [0]*S // so that the handlers of different games do not convert into each other
 	callback
@@ -28,6 +28,7 @@ type callback struct {
 	answer      func(s unsafe.Pointer, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
 	transfer    func(s unsafe.Pointer, t *Tick, data []byte, event any)                // likewise
 	sees        seesFunc                                                               // likewise
+	locate      func(s unsafe.Pointer, player uint32) any                              // likewise, for PlayerSave
 	migration   *migration                                                             // likewise
 }
 
@@ -43,6 +44,10 @@ const (
 	onArrival   trigger = "arrival of transfer"
 	onMigration trigger = "migration"
 	onSight     trigger = "Sees for"
+	onSave      trigger = "PlayerSave"
+	onGrant     trigger = "grant"
+
+	onGrantOutcome trigger = "outcome of grant"
 )
 
 // Command declares a command that players can send, with an argument of type A. Use struct{} if it needs none. The name

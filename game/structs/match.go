@@ -15,6 +15,7 @@ type rules struct {
 	Settings           settingsCallback
 	Start              func(s unsafe.Pointer, setup game.Setup) error
 	Loaded             func(s unsafe.Pointer)
+	Door               func(s unsafe.Pointer, v game.Visitor) error
 	Join               func(s unsafe.Pointer, t *Tick, p game.Player)
 	Leave              func(s unsafe.Pointer, t *Tick, player uint32)
 	Commands, Handlers []callback
@@ -102,6 +103,7 @@ type match struct {
 	isolation
 	tick      Tick
 	writer    writer
+	saves     liveSaves
 	savedMaps mapVisitor // for Save
 	loaded    bool       // Rules.Loaded has yet to run
 	foreign   []byte     // the state that was just loaded, if it has other fields than this version's
@@ -168,6 +170,7 @@ func (m *match) Step(t *game.Tick) {
 			m.seats = append(m.seats, seat{p.Number, p.Team})
 		}
 	}
+	m.writeLiveSaves()
 }
 
 func (m *match) runLoaded() {

@@ -42,13 +42,16 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 		m.release = release{Highest: m.lastMigration()}
 	}
 	m.runLoaded()
+	m.fillLiveSaves()
 	for _, x := range m.migrations {
 		if x.version > had {
 			x.run(m.state, &m.tick, change)
 			m.loaded = true // as on any node that loads the result
 		}
 	}
+	m.fillLiveSaves() // a migration may have made room for them
 	m.layout.root.round(m.state, &m.writer.maps)
+	m.writeLiveSaves()
 	m.dropUnsaved()
 }
 
@@ -83,14 +86,17 @@ func (m *match) exchangeTimers(oldHz int, setAside bool) {
 		return
 	}
 	all := slices.Concat(running, m.release.Timers)
-	slices.SortFunc(all, func(a, b timer) int { return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(all, compareTimers)
 	m.deferred.Timers, m.release.Timers, m.release.Until = nil, nil, 0
 	for _, x := range all {
-		if now := m.tick.N; x.Due > now {
+		if now := m.tick.N; x.Due > now && x.date() == 0 {
 			x.Due = now + min(game.ConvertTicks(x.Due-now, oldHz, m.tick.Hz), math.MaxUint32-now)
 		}
 		if setAside && !m.handles(x) {
-			m.release.Timers, m.release.Until = append(m.release.Timers, x), x.Due
+			m.release.Timers = append(m.release.Timers, x)
+			if x.date() == 0 {
+				m.release.Until = x.Due
+			}
 		} else {
 			m.deferred.Timers = append(m.deferred.Timers, x)
 		}
@@ -102,7 +108,7 @@ func (m *match) handles(x timer) bool {
 	if x.Type == unhandledType {
 		return m.resumed(x) != nil
 	}
-	h := m.handler(onTimer, x.Type)
+	h := m.handler(onTimer, x.name())
 	return h != nil && decodeStored([]byte(x.Event), reflect.New(h.argument).Interface()) == nil
 }
 

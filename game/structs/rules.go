@@ -37,6 +37,9 @@ type Rules[S any] struct {
 	// state that is already up to date. With Def.Exact, gametest.Check verifies that. See also [Migration].
 	Loaded func(s *S)
 
+	// Door decides who gets a seat or may watch; see game.Def.Door. It must not change s.
+	Door func(s *S, v game.Visitor) error
+
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
 	Join func(s *S, t *Tick, p game.Player)
 
@@ -48,7 +51,8 @@ type Rules[S any] struct {
 	Commands []Handler[S]
 
 	// Handlers lists all other handlers: [Answer] for services, [Timer] for timers, [Handle] for methods, [Outcome] and
-	// [Arrival] for transfers, [Sees] for visibility, and [Migration] for a new version.
+	// [Arrival] for transfers, [Receive] and [GrantOutcome] for grants, [PlayerSave] for saves, [Sees] for visibility,
+	// and [Migration] for a new version.
 	Handlers []Handler[S]
 
 	// Input applies each player's input; see [Input].
@@ -117,6 +121,9 @@ func (r Rules[S]) Game() game.Def {
 	}
 	if f := r.Loaded; f != nil {
 		u.Loaded = func(s unsafe.Pointer) { f((*S)(s)) }
+	}
+	if f := r.Door; f != nil {
+		u.Door = func(s unsafe.Pointer, v game.Visitor) error { return f((*S)(s), v) }
 	}
 	if f := r.Join; f != nil {
 		u.Join = func(s unsafe.Pointer, t *Tick, p game.Player) { f((*S)(s), t, p) }

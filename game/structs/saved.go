@@ -1,5 +1,10 @@
 package structs
 
+import (
+	"reflect"
+	"unsafe"
+)
+
 // Saved returns a player's save, decoded from JSON; see [game.Tick.Saved]. It returns the zero value for a new player,
 // and in client-side prediction. If the save does not decode into T, it returns the zero value and an error.
 //
@@ -20,4 +25,31 @@ func Saved[T any](t *Tick, player uint32) (T, error) {
 // that does not decode, use [game.Tick.Save].
 func SetSaved[T any](t *Tick, player uint32, save T) error {
 	return t.writeSave(player, &save, new(T))
+}
+
+// PlayerSave declares that a struct in the state is a player's save, so that game logic changes it like any other part
+// of the state, and its show tags send it to clients. find returns nil if the player has no such struct. It belongs in
+// Rules.Handlers, and requires Def.Saves.
+//
+// After Rules.Join has made the struct, the player's stored save replaces it; a new player keeps it as Join has left
+// it. From then on it is saved at the end of every tick that changes it, and before Rules.Leave. To change it in a
+// Leave that also removes it, use [SetSaved]. The rules of SetSaved apply: a stored save that does not fit T is kept as
+// it is.
+func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	locate := func(s unsafe.Pointer, player uint32) any {
+		if save := find((*S)(s), player); save != nil {
+			return save
+		}
+		return nil
+	}
+	return Handler[S]{callback: callback{trigger: onSave, argument: reflect.TypeFor[T](), locate: locate}}
+}
+
+// Save is [game.Tick.Save]. It also replaces the struct of [PlayerSave].
+func (t *Tick) Save(player uint32, data []byte) {
+	t.Tick.Save(player, data)
+	t.match.readLiveSave(player)
 }

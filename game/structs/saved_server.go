@@ -16,8 +16,23 @@ var (
 	errSaveNotKept    = errors.New("the save was not kept: it is too large, or there is no such player or no store")
 )
 
-// readSave decodes a player's save into a pointer.
+// readSave decodes a player's save into a pointer, with this tick's changes to their live save.
 func (t *Tick) readSave(player uint32, save any) error {
+	_ = t.match.writeLiveSave(player) // it is logged
+	return t.decodeSave(player, save)
+}
+
+// writeSave takes two pointers of one type. It decodes the present save into the second.
+func (t *Tick) writeSave(player uint32, save, present any) error {
+	if err := t.storeSave(player, save, present); err != nil {
+		t.match.saves.failed = err
+		return err
+	}
+	t.match.readLiveSave(player)
+	return nil
+}
+
+func (t *Tick) decodeSave(player uint32, save any) error {
 	if err := checkJSON(reflect.TypeOf(save), "save", nil); err != nil {
 		panic(err)
 	}
@@ -28,14 +43,13 @@ func (t *Tick) readSave(player uint32, save any) error {
 	return nil
 }
 
-// writeSave takes two pointers of one type. It decodes the present save into the second.
-func (t *Tick) writeSave(player uint32, save, present any) (err error) {
+func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 	defer func() {
 		if err != nil {
 			t.Log("save unchanged", "player", player, "err", err)
 		}
 	}()
-	if err := t.readSave(player, present); err != nil {
+	if err := t.decodeSave(player, present); err != nil {
 		return err
 	}
 	data, err := t.encodeSave(player, save, present)

@@ -30,6 +30,7 @@ type server struct {
 	timers     map[reflect.Type]string // names of their events
 	transfers  []string                // that the game sends
 	saveTypes  *sync.Map               // pointers to the types of saves that the game has used, as keys
+	playerSave *callback               // nil: the game has no PlayerSave
 	kept       []field                 // of the state, from one round to the next
 }
 
@@ -59,6 +60,9 @@ func (p *program) prepareServer(def *game.Def) error {
 			return err
 		}
 	}
+	if r.Door != nil {
+		def.Door = func(m game.Match, v game.Visitor) error { return m.(interface{ door(game.Visitor) error }).door(v) }
+	}
 	if r.Bot != nil {
 		def.Brain = p.newBrain
 	}
@@ -81,7 +85,8 @@ func (p *program) declareFormats() (err error) {
 		extra("$release", reflect.TypeFor[release](), unsafe.Offsetof(extras{}.release)))
 	plain := full
 	plain.fields = full.fields[:len(full.fields)-1]
-	p.defers = len(p.timers)+len(p.services)+len(p.transfers) > 0
+	p.defers = len(p.timers)+len(p.services)+len(p.transfers) > 0 ||
+		slices.ContainsFunc(p.rules.Handlers, func(h callback) bool { return h.trigger == onGrantOutcome })
 	if !p.defers {
 		plain.fields = full.fields[:len(full.fields)-2]
 	}
@@ -207,12 +212,10 @@ func (m *match) event(e *game.Event) {
 		if !seated && m.seats != nil {
 			m.seats = slices.Insert(m.seats, i, seat{p.Number, p.Team})
 		}
-		if m.rules.Join != nil {
-			m.rules.Join(m.state, &m.tick, p)
-		}
+		m.join(p)
 	case game.EventLeave:
-		if m.rules.Leave != nil && m.seated(e.Player) {
-			m.rules.Leave(m.state, &m.tick, e.Player)
+		if m.seated(e.Player) {
+			m.leave(e.Player)
 		}
 		if seated {
 			m.seats = slices.Delete(m.seats, i, i+1)
@@ -222,6 +225,14 @@ func (m *match) event(e *game.Event) {
 			m.command(e.Player, e.Data)
 		}
 	}
+}
+
+// door may be called before the first Step of a loaded state.
+func (m *match) door(v game.Visitor) error {
+	if m.loaded && m.rules.Loaded != nil {
+		m.rules.Loaded(m.state)
+	}
+	return m.rules.Door(m.state, v)
 }
 
 // Limits of what a reply repeats.
@@ -327,6 +338,7 @@ func (m *match) Save(b []byte) []byte {
 // Load implements game.Match.
 func (m *match) Load(b []byte) error {
 	m.seats, m.deferred, m.release, m.loaded, m.foreign = nil, deferred{}, release{}, true, nil
+	m.saves = liveSaves{}
 	switch {
 	case isJSON(b):
 		return Load(b, m.typed)

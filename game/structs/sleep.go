@@ -20,7 +20,7 @@ func (m *match) NextDeadline() (tick uint32) {
 	if until := m.release.Until; until != 0 && (tick == 0 || until < tick) { // so that time passes for those timers
 		tick = until
 	}
-	if timers := m.deferred.Timers; len(timers) > 0 && (tick == 0 || timers[0].Due < tick) {
+	if timers := m.deferred.Timers; len(timers) > 0 && timers[0].Due != noTick && (tick == 0 || timers[0].Due < tick) {
 		return timers[0].Due
 	}
 	return tick

@@ -3,9 +3,12 @@ package structs
 import (
 	"reflect"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
 )
 
-// Timer declares the handler for the timers whose event has type E, which must be a named type; see [Tick.After].
+// Timer declares the handler for the timers whose event has type E, which must be a named type; see [Tick.After] and
+// [Tick.At].
 func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -36,6 +39,16 @@ func (t *Tick) After(seconds float64, event any) (id uint32) {
 	return t.startTimer(seconds, event)
 }
 
+// At is like [Tick.After] for a date. The handler runs once, in the first later tick whose [game.Tick.Now] has reached
+// the date, also if the world was asleep or the server down then. Such timers run in the order of their dates. At
+// panics unless the game sets Def.Clock.
+func (t *Tick) At(date game.Time, event any) (id uint32) {
+	if inBrowser || t.Predicting {
+		return 0
+	}
+	return t.startDateTimer(date, event)
+}
+
 // Cancel stops a timer, and reports whether it was still running.
 func (t *Tick) Cancel(id uint32) bool { return !inBrowser && t.cancelTimer(id) }
 
@@ -45,6 +58,9 @@ type deferred struct {
 	LastTimer uint32  // id
 	Refused   []refusal
 }
+
+// noTick is timer.Due for a date.
+const noTick = 1<<32 - 1
 
 type timer struct {
 	Due, ID     uint32

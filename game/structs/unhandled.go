@@ -83,7 +83,7 @@ func (m *match) resumed(x timer) func() {
 			m.tick.Log("transfer ended after one of its players had left", "name", u.Name, "lost", x.Event)
 		}
 		switch u.Trigger {
-		case onService:
+		case onService, onGrantOutcome:
 			m.answer(&u.Answer)
 		case onArrival:
 			u.Arrival.Players = slices.DeleteFunc(u.Arrival.Players, left)

@@ -13,8 +13,14 @@ import (
 // Admit returns why a game cannot make a call while others are pending, or nil. Its texts become part of match states.
 func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
 	count, bytes := 1, size(call)
-	if !slices.Contains(def.Services, call.Service) {
+	maxCount, maxBytes := game.MaxPendingCalls, game.MaxPendingData
+	if BuiltIn(call) {
+		maxCount, maxBytes = game.MaxPendingWrites, maxPendingWriteData
+	} else if !slices.Contains(def.Services, call.Service) {
 		return errors.New("the game does not declare service " + call.Service)
+	}
+	if g, _ := call.Grant(); len(g.Data) > game.MaxGrantData {
+		return fmt.Errorf("the grant has %d bytes, the maximum is %d", len(g.Data), game.MaxGrantData)
 	}
 	if bytes > game.MaxCallData {
 		return fmt.Errorf("the request has %d bytes, the maximum is %d", bytes, game.MaxCallData)
@@ -24,11 +30,19 @@ func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
 			count, bytes = count+1, bytes+size(other)
 		}
 	}
-	if count > game.MaxPendingCalls || bytes > game.MaxPendingData {
+	if count > maxCount || bytes > maxBytes {
 		return fmt.Errorf("too many calls are waiting for service %s: the maximum is %d, with %d bytes", call.Service,
-			game.MaxPendingCalls, game.MaxPendingData)
+			maxCount, maxBytes)
 	}
 	return nil
+}
+
+// maxPendingWriteData is game.MaxPendingData for a built-in service.
+const maxPendingWriteData = 1 << 20
+
+// BuiltIn reports whether a call is a grant or a write to a board.
+func BuiltIn(c *game.Call) bool {
+	return c.Service == game.GrantService || c.Service == game.BoardService
 }
 
 func size(c *game.Call) int { return len(c.Request) + len(c.Note) }

@@ -23,6 +23,8 @@ func AdmitTransfer(x *game.Transfer, find func(number uint32) (p game.Player, mo
 		return fmt.Errorf("there are %d players, the maximum is %d", len(x.Players), game.MaxTransferPlayers)
 	case len(x.Players) == 0 && x.To.Name == "":
 		return errors.New("a transfer without players needs the name of a match")
+	case x.To.Existing && x.To.Name == "":
+		return errors.New("Destination.Existing needs the name of a match")
 	case len(x.To.Settings) > 0 && x.To.Name != "":
 		return errors.New("a named match gets its settings from Def.Named")
 	case len(x.To.Settings) > 0 && !json.Valid(x.To.Settings):
@@ -49,6 +51,7 @@ const (
 	RefusedFailed = "the game could not handle the transfer"
 	RefusedSelf   = "a match cannot transfer to itself"
 
+	RefusedMissing    = "there is no match with that name"
 	RefusedLargeParty = "at most 24 players with large saves can arrive together"
 )
 

@@ -1,0 +1,16 @@
+package game
+
+// A Visitor is somebody who asks Def.Door for a seat, or to watch.
+type Visitor struct {
+	Player // without a Number
+
+	// Free is the number of seats that are neither taken nor promised to somebody else. A door that refuses strangers
+	// while it is 1 keeps the last seat for the owner.
+	Free int
+
+	Now Time // with Def.Clock
+
+	// For a visitor who comes with a transfer:
+	Transfer string // its kind
+	From     Origin
+}

@@ -1,0 +1,110 @@
+package gametest
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Give runs one tick in which a player gets a grant, whose data is value as JSON. It returns an error unless the game
+// accepts the grant.
+func (s *Sim) Give(player uint32, kind string, value any) error {
+	data, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	if !accepts(s.Def, kind) || s.Player(player) == nil {
+		return fmt.Errorf("the game accepts no grant %s, or has no player %d", kind, player)
+	}
+	_, err = s.Invoke(game.GrantService, s.delivery(player, game.Grant{Kind: kind, Data: data}))
+	return err
+}
+
+// delivery returns the argument of the invocation that delivers a grant.
+func (s *Sim) delivery(player uint32, g game.Grant) []byte {
+	g.To = s.Player(player).ID
+	b := binary.LittleEndian.AppendUint32(nil, player)
+	return append(binary.LittleEndian.AppendUint64(b, 0), g.Call().Request...)
+}
+
+func accepts(def game.Def, kind string) bool {
+	return slices.ContainsFunc(def.Grants, func(k game.GrantKind) bool { return k.Name == kind })
+}
+
+// awaited reports whether any of some players waits for the answer of a fake service.
+func (s *Sim) awaited(players []uint32) bool {
+	m, ok := s.Match.(game.Awaiter)
+	return ok && slices.ContainsFunc(s.Calls, func(c Call) bool {
+		return s.Services[c.Service] != nil && slices.Contains(players, m.AwaitedBy(c.Call))
+	})
+}
+
+// stepWithGrants steps a match with the grants that wait for its players, and takes those that it sends.
+func (c *Cluster) stepWithGrants(s *Sim) {
+	first, delivered := len(s.invocations), []int(nil) // indexes into Grants
+	for i, g := range c.Grants {
+		if where, number := c.Where(g.To); where == s && accepts(s.Def, g.Kind) && !s.Player(number).Spectator {
+			in := game.Invocation{Method: game.GrantService, Argument: s.delivery(number, g)}
+			s.invocations, delivered = append(s.invocations, in), append(delivered, i)
+		}
+	}
+	s.Step()
+	for k, i := range slices.Backward(delivered) {
+		if in := s.handed.Invocations[first+k]; in.Err == nil && in.Reply != nil {
+			c.Grants = slices.Delete(c.Grants, i, i+1)
+		}
+	}
+	for i := 0; i < len(s.Calls); {
+		if g, ok := s.Calls[i].Grant(); !ok {
+			i++
+		} else if err := c.keep(g); err != nil {
+			s.Answer(i, nil, fmt.Errorf("%w: %w", game.ErrCallRefused, err))
+		} else {
+			s.Answer(i, nil, nil)
+		}
+	}
+}
+
+// keep adds a grant to Grants, or returns why it is refused.
+func (c *Cluster) keep(g game.Grant) error {
+	known, waiting := c.known[g.To], 0
+	for key := range c.Saves {
+		known = known || key.Player == g.To
+	}
+	for _, other := range c.Grants {
+		if other.To == g.To {
+			waiting++
+		}
+	}
+	switch {
+	case !slices.ContainsFunc(c.Games, func(def game.Def) bool { return accepts(def, g.Kind) }):
+		return errors.New("no game accepts grant " + g.Kind)
+	case !known:
+		return errors.New("there is no such player")
+	case waiting >= game.MaxWaitingGrants:
+		return errors.New("too many grants wait for the player")
+	}
+	c.Grants = append(c.Grants, g)
+	return nil
+}
+
+// grant lets the driver make up a grant now and then.
+func (d *driver) grant(s *Sim) {
+	if len(s.Def.Grants) == 0 || len(s.Players) == 0 || !d.rand.Chance(1, 20) {
+		return
+	}
+	p := s.Players[d.rand.IntN(len(s.Players))]
+	g := game.Grant{Kind: s.Def.Grants[d.rand.IntN(len(s.Def.Grants))].Name, Data: d.garbage(200)}
+	if typed, ok := s.Match.(interface {
+		RandomGrant(string, *game.Rand) []byte
+	}); ok {
+		g.Data = typed.RandomGrant(g.Kind, d.rand)
+	}
+	if !p.Spectator {
+		d.do(s, act{kind: actInvoke, method: game.GrantService, data: s.delivery(p.Number, g)})
+	}
+}

@@ -1,0 +1,68 @@
+package loop
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// A player whose command waits for a service keeps their seat for a moment, so that the answer's handler can still
+// change their save. That delays their leave, their transfer, and their removal for another match.
+
+// maxAwait is how long a call may keep its player.
+const maxAwait = 10 * time.Second
+
+// awaits reports whether a player waits for a recent call whose number is below a limit.
+func (c *Core) awaits(player, below uint32) bool {
+	w, ok := c.world.(game.Awaiter)
+	return ok && slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
+		return call.Number < below && c.tick-call.Tick < ticks(maxAwait, c.head.Hz) && stage(&call.Call) == 0 &&
+			w.AwaitedBy(call.Call) == player
+	})
+}
+
+// delays reports whether a call is a stage of a transfer that the node must not start yet. Only earlier calls count, so
+// one that has started is never held back again.
+func (c *Core) delays(call *Call) bool {
+	if s := stage(&call.Call); s != StageFind && s != StageOffer || len(c.def.Services) == 0 {
+		return false
+	}
+	x, _ := ParseTransfer(call.Request)
+	return slices.ContainsFunc(x.Players, func(t Traveler) bool { return c.awaits(t.Number, call.Number) })
+}
+
+// mayAwait reports whether a player waits for a call, or the record has a command of theirs that may make one.
+func (p *planner) mayAwait(s *seatOf) bool {
+	if _, ok := p.core.world.(game.Awaiter); !ok || len(p.core.def.Services) == 0 {
+		return false
+	}
+	known := p.core.find(s.number)
+	return known != nil && known.command != s.command || p.core.awaits(s.number, math.MaxUint32)
+}
+
+// giveUpSeat takes the link of a player who leaves, and their seat unless they wait for a call.
+func (p *planner) giveUpSeat(s *seatOf) {
+	if !p.mayAwait(s) {
+		p.connect(s, nil)
+		p.leave(s, "left")
+		return
+	}
+	p.drop(s)
+	p.leavers = append(p.leavers, s)
+}
+
+// finishLeaves lets those go who have given up their seats, and wait no more.
+func (p *planner) finishLeaves() {
+	p.leavers = slices.DeleteFunc(p.leavers, func(s *seatOf) bool {
+		if p.ids[s.id] != s || !s.away { // they are gone, or have come back
+			return true
+		}
+		if p.mayAwait(s) {
+			return false
+		}
+		p.leave(s, "left")
+		return true
+	})
+}

@@ -1,0 +1,104 @@
+package loop
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// The time of a tick follows from an anchor in the state, which says that one tick was at one time. The owner journals
+// a new anchor when that has drifted from Config.Now. Nothing else moves the clock, so a node whose own clock is wrong
+// cannot either.
+
+const (
+	maxDrift = 100 // ms
+	// holdEvery is how often a clock that is ahead stands still for a tick. It may never go back.
+	holdEvery = 32
+)
+
+// anchor is zero until a game with a clock has had a tick.
+type anchor struct {
+	tick uint32
+	time game.Time
+}
+
+// clock returns the zero Clock for a game without one.
+func (c *Core) clock() game.Clock {
+	if !c.def.Clock {
+		return game.Clock{}
+	}
+	return game.Clock{Tick: c.anchor.tick, Time: c.anchor.time, Hz: c.head.Hz}
+}
+
+// now returns the time of the last tick, or 0 without an anchor.
+func (c *Core) now() game.Time {
+	if c.anchor.time == 0 {
+		return 0
+	}
+	return game.Clock{Tick: c.anchor.tick, Time: c.anchor.time, Hz: c.head.Hz}.At(c.tick)
+}
+
+// setTime makes the last tick the anchor, unless the time is 0.
+func (c *Core) setTime(t game.Time) {
+	if t != 0 {
+		c.anchor, c.savedFor = anchor{c.tick, t}, 0
+	}
+}
+
+// estimateNow returns the time for a core that may not have ticked for long. It must not become the anchor.
+func (c *Core) estimateNow() game.Time { return max(c.now(), game.Time(time.Now().UnixMilli())) }
+
+// correctClock journals a new anchor if the next tick needs one. actual is when that tick is due.
+func (p *planner) correctClock(actual game.Time) {
+	c := p.core
+	switch drift := c.clock().At(p.rec.Tick) - actual; {
+	case drift < -maxDrift:
+	case drift > maxDrift && p.rec.Tick%holdEvery == 0:
+		actual = c.now()
+	default:
+		return
+	}
+	p.event(journal.Event{Kind: journal.EventClock, Data: binary.LittleEndian.AppendUint64(nil, uint64(actual))})
+}
+
+// noteClock applies a journal.EventClock.
+func (c *Core) noteClock(e *journal.Event) error {
+	if len(e.Data) != 8 {
+		return fmt.Errorf("tick %d: malformed time", c.tick)
+	}
+	c.setTime(game.Time(binary.LittleEndian.Uint64(e.Data)))
+	return nil
+}
+
+// tickOfNextDate returns the tick in which a game.DateSleeper has something to do, or math.MaxUint32.
+func (c *Core) tickOfNextDate() uint32 {
+	w, ok := c.world.(game.DateSleeper)
+	if !ok || !c.def.Clock || c.paused {
+		return math.MaxUint32
+	}
+	date := w.NextDate()
+	if date == 0 {
+		return math.MaxUint32
+	}
+	left := math.Ceil((float64(date) - float64(c.estimateNow())) * float64(c.head.Hz) / game.Second)
+	return uint32(min(float64(c.tick)+max(left, 1), math.MaxUint32-1))
+}
+
+func (a anchor) append(b []byte) []byte {
+	if a.time == 0 {
+		return b
+	}
+	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint32(b, a.tick), uint64(a.time))
+}
+
+// neededFormat returns the lowest format that has all that a game uses.
+func neededFormat(def *game.Def) journal.Format {
+	if def.Clock || len(def.Grants) > 0 {
+		return journal.Format6
+	}
+	return 0
+}

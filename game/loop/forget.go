@@ -1,0 +1,53 @@
+package loop
+
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// The round of a world may never end, so the world has to forget who has left it. That takes an event, because v0.4.0
+// computes the same states from the same journal.
+
+// forgetBatch is how many leavers without a score a world collects while players are connected.
+const forgetBatch = 32
+
+// Forget is Remove for a player who has been deleted. A world also forgets that they have left or were kicked. It has
+// no effect on the game's own state. Errors are ErrSize, ErrOver and ErrBusy. Any goroutine.
+func (m *Match) Forget(id, why string) error {
+	return m.put(item{kind: itemForget, id: id, data: []byte(why)})
+}
+
+func (p *planner) forgetPlayer(id string, why []byte) {
+	p.kick(id, why, false)
+	if p.core.head.World && id != "" && len(id) <= journal.MaxString {
+		p.event(journal.Event{Kind: journal.EventForget, Data: []byte(id)})
+	}
+}
+
+func (s Standing) unscoredLeaver() bool { return s.Unscored && s.Final.Tick == 0 }
+
+// forgetLeavers is called once a second in a world.
+func (p *planner) forgetLeavers() {
+	count := 0
+	for _, s := range p.core.progress.leavers {
+		if s.unscoredLeaver() {
+			count++
+		}
+	}
+	if count >= forgetBatch || count > 0 && len(p.links) == 0 {
+		p.event(journal.Event{Kind: journal.EventForget})
+	}
+}
+
+// noteForget applies a journal.EventForget.
+func (c *Core) noteForget(id string) {
+	if id == "" {
+		c.progress.leavers = slices.DeleteFunc(c.progress.leavers, Standing.unscoredLeaver)
+		return
+	}
+	c.progress.leavers = slices.DeleteFunc(c.progress.leavers, func(s Standing) bool { return s.ID == id })
+	c.leaving = slices.DeleteFunc(c.leaving, func(x leaving) bool { return x.line.ID == id })
+	c.later.banned = slices.DeleteFunc(c.later.banned, func(other string) bool { return other == id })
+	c.arrivals.inbound = slices.DeleteFunc(c.arrivals.inbound, func(in inbound) bool { return in.ID == id })
+}

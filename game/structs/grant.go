@@ -1,0 +1,67 @@
+package structs
+
+import (
+	"reflect"
+	"unsafe"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// A Grant identifies a kind of value that can be given to a player, wherever they are or whenever they return. The
+// value is encoded as JSON, in up to [game.MaxGrantData] bytes. Game logic sends it with Send, and the server's own
+// code with cluster.Give. The games that hold the player's save declare a handler with [Receive].
+//
+//	var Parcel = structs.Grant[Item]{Name: "parcel"}
+type Grant[T any] struct {
+	Name string // 1 to 32 lower-case letters, digits and hyphens
+}
+
+// Send gives a value to the player with an ID, and returns at once; see [game.Tick.Grant]. Remove whatever the value
+// represents from the state in the same tick. A grant that fails is logged, unless the game has a handler made by
+// [GrantOutcome]. Send panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
+func (g Grant[T]) Send(t *Tick, playerID string, value T) {
+	if !inBrowser && !t.Predicting {
+		t.grant(game.Grant{Kind: g.Name, To: playerID}, value)
+	}
+}
+
+// Receive declares that the game accepts grants of the kind g. The handler puts the value into the player's save, which
+// then has that effect exactly once. It runs as soon as the player has a seat, after Rules.Join.
+//
+// If the handler returns an error, as for a full bag, or if the save cannot be written, its changes to the save are
+// undone and the grant is delivered again later. Other changes to the state are not undone. A grant that does not fit T
+// waits for a version of the game in which it does.
+func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, value T) error) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	run := func(s unsafe.Pointer, t *Tick, player uint32, data []byte) (any, error) {
+		var value T
+		if err := decodeStored(data, &value); err != nil {
+			return nil, err
+		}
+		return nil, handler((*S)(s), t, player, value)
+	}
+	return Handler[S]{callback: callback{trigger: onGrant, name: g.Name, argument: reflect.TypeFor[T](), run: run}}
+}
+
+// GrantOutcome declares the handler for the outcomes of the grants that the game sends. It runs exactly once for each.
+// If err is nil, the store has the grant. If it wraps [game.ErrCallRefused], as for a player who has been deleted, put
+// the value back into the state. After any other error, the player may still get it.
+func GrantOutcome[S, T any](g Grant[T], handler func(s *S, t *Tick, playerID string, value T, err error)) Handler[S] {
+	if inBrowser {
+		return Handler[S]{}
+	}
+	answer := func(s unsafe.Pointer, t *Tick, a *game.Answer) (any, error) {
+		var value T
+		sent, _ := a.Grant()
+		if decodeStored(sent.Data, &value) != nil {
+			t.Log("a part of the data of a grant does not fit its type, and is left out", "grant", g.Name)
+		}
+		handler((*S)(s), t, sent.To, value, a.Err)
+		return nil, nil
+	}
+	return Handler[S]{callback: callback{
+		trigger: onGrantOutcome, name: g.Name, argument: reflect.TypeFor[T](), answer: answer,
+	}}
+}

@@ -1,0 +1,76 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"reflect"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// grantKind describes the grants of a handler for operators.
+func grantKind(h *callback) game.GrantKind {
+	example, _ := json.Marshal(reflect.New(h.argument).Interface()) // declareHandlers checks the type
+	return game.GrantKind{Name: h.name, Example: example, Check: func(data []byte) error {
+		d := json.NewDecoder(bytes.NewReader(data))
+		d.DisallowUnknownFields()
+		return d.Decode(reflect.New(h.argument).Interface())
+	}}
+}
+
+func (t *Tick) grant(g game.Grant, value any) {
+	var err error
+	if g.Data, err = json.Marshal(value); err != nil { // it could not be given back either
+		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
+	}
+	if err = t.Tick.Grant(g); err != nil {
+		t.refuse(g.Call(), err)
+	}
+}
+
+func (m *match) grantOutcome(a *game.Answer, g game.Grant) {
+	if h := m.handler(onGrantOutcome, g.Kind); h != nil {
+		_, _ = h.answer(m.state, &m.tick, a) // it has no result
+	} else if a.Err != nil && !m.setAside(onGrantOutcome, g.Kind, *a) {
+		m.tick.Log("grant failed", "grant", g.Kind, "to", g.To, "err", a.Err, "lost", string(g.Data))
+	}
+}
+
+// receive accepts a grant only if its player's save has what the handler has made of it.
+func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
+	h := m.handler(onGrant, g.Kind)
+	if h == nil { // Step may read it
+		return
+	}
+	if !m.seated(player) {
+		in.Err = errors.New("the player has not joined")
+		return
+	}
+	if in.Err = m.writeLiveSave(player); in.Err != nil {
+		return
+	}
+	before := m.tick.Tick.Saved(player)
+	m.saves.failed = nil
+	_, err := h.run(m.state, &m.tick, player, g.Data)
+	if err == nil {
+		err = cmp.Or(m.saves.failed, m.writeLiveSave(player))
+	}
+	if in.Err = err; err == nil {
+		in.Reply = []byte{}
+		return
+	}
+	m.tick.Save(player, before)
+}
+
+// RandomGrant returns the data of a grant that the game accepts, with random values, or nil. Package gametest sends
+// these.
+func (m *match) RandomGrant(kind string, r *game.Rand) []byte {
+	if h := m.handler(onGrant, kind); h != nil {
+		return m.randomJSON(h.argument, r)
+	}
+	return nil
+}

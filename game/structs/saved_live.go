@@ -1,0 +1,113 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"bytes"
+	"reflect"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// The struct of PlayerSave is a player's live save. At the end of each tick, their stored save is its JSON.
+
+// liveSaves is derived from the state, so that a save is encoded only when it has changed.
+type liveSaves struct {
+	written map[uint32]writtenSave // by player
+	scratch []byte
+	joining uint32 // the player whose Join runs, and whose save is not live yet
+	failed  error  // of the last SetSaved that did; see receive
+}
+
+type writtenSave struct {
+	image []byte // of Save, which is far cheaper than JSON
+	err   error
+}
+
+func (p *program) declareSave(h *callback, def *game.Def) error {
+	if !def.Saves || h.argument.Kind() != reflect.Struct {
+		return mistake("PlayerSave of "+h.argument.String(), "it needs a struct, and Def.Saves")
+	}
+	p.playerSave = h
+	p.saveTypes.Store(reflect.PointerTo(h.argument), true)
+	_, _, err := formatOf(reflect.New(h.argument).Interface())
+	return err
+}
+
+// liveSave returns a pointer to a player's live save, or nil.
+func (m *match) liveSave(player uint32) any {
+	if m.playerSave == nil || m.tick.Predicting || player == m.saves.joining || !m.seated(player) {
+		return nil
+	}
+	return m.playerSave.locate(m.state, player)
+}
+
+// readLiveSave replaces a player's live save by the stored one, unless that is empty or does not fit.
+func (m *match) readLiveSave(player uint32) {
+	live := m.liveSave(player)
+	if live == nil {
+		return
+	}
+	delete(m.saves.written, player)
+	stored := reflect.New(m.playerSave.argument)
+	if data := m.tick.Tick.Saved(player); len(data) > 0 && decodeStored(data, stored.Interface()) == nil {
+		reflect.ValueOf(live).Elem().Set(stored.Elem())
+	}
+}
+
+// writeLiveSave stores a player's live save if it has changed. The error is that of the last attempt.
+func (m *match) writeLiveSave(player uint32) error {
+	live := m.liveSave(player)
+	if live == nil {
+		return nil
+	}
+	s := &m.saves
+	last := s.written[player]
+	if s.scratch = Save(s.scratch[:0], live); bytes.Equal(s.scratch, last.image) {
+		return last.err
+	}
+	last.image, s.scratch = s.scratch, last.image
+	last.err = m.tick.storeSave(player, live, reflect.New(m.playerSave.argument).Interface())
+	if s.written == nil {
+		s.written = map[uint32]writtenSave{}
+	}
+	s.written[player] = last
+	return last.err
+}
+
+// writeLiveSaves ends a tick.
+func (m *match) writeLiveSaves() {
+	if m.playerSave == nil {
+		return
+	}
+	for _, s := range m.seats {
+		_ = m.writeLiveSave(s.Number) // it is logged
+	}
+}
+
+// fillLiveSaves reads the saves that an earlier version has not kept in the state, so that they are not overwritten.
+func (m *match) fillLiveSaves() {
+	for _, s := range m.seats {
+		if live := m.liveSave(s.Number); live != nil && reflect.ValueOf(live).Elem().IsZero() {
+			m.readLiveSave(s.Number)
+		}
+	}
+}
+
+func (m *match) join(p game.Player) {
+	if m.rules.Join != nil {
+		m.saves.joining = p.Number
+		m.rules.Join(m.state, &m.tick, p)
+		m.saves.joining = 0
+	}
+	m.readLiveSave(p.Number)
+}
+
+func (m *match) leave(player uint32) {
+	_ = m.writeLiveSave(player) // it is logged
+	if m.rules.Leave != nil {
+		m.rules.Leave(m.state, &m.tick, player)
+	}
+	_ = m.writeLiveSave(player)
+	delete(m.saves.written, player)
+}

@@ -1,0 +1,141 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"sort"
+	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+)
+
+const maxTimers = 100_000
+
+// A timer for a date is due in no tick, and has "@" and the date after its Type. So such timers come last, and the
+// saved state of a game without them is that of earlier releases.
+
+// name returns the name of the type of a timer's event.
+func (x timer) name() string {
+	name, _, _ := strings.Cut(x.Type, "@")
+	return name
+}
+
+// date returns 0 for a timer that counts ticks.
+func (x timer) date() game.Time {
+	if x.Due != noTick {
+		return 0
+	}
+	_, text, _ := strings.Cut(x.Type, "@")
+	date, _ := strconv.ParseInt(text, 10, 64)
+	return game.Time(date)
+}
+
+func compareTimers(a, b timer) int {
+	if a.Due != b.Due {
+		return cmp.Compare(a.Due, b.Due)
+	}
+	return cmp.Or(cmp.Compare(a.date(), b.date()), cmp.Compare(a.ID, b.ID))
+}
+
+// firstDate returns the index of the first timer for a date, or the number of timers.
+func (d *deferred) firstDate() int {
+	return sort.Search(len(d.Timers), func(i int) bool { return d.Timers[i].date() != 0 })
+}
+
+// NextDate implements game.DateSleeper.
+func (m *match) NextDate() game.Time {
+	if i := m.deferred.firstDate(); i < len(m.deferred.Timers) {
+		return m.deferred.Timers[i].date()
+	}
+	return 0
+}
+
+func (t *Tick) startTimer(seconds float64, event any) uint32 {
+	return t.addTimer(t.N+t.ticks(seconds), "", event)
+}
+
+func (t *Tick) startDateTimer(date game.Time, event any) uint32 {
+	return t.addTimer(noTick, "@"+strconv.FormatInt(int64(max(date, t.Now()+1)), 10), event)
+}
+
+func (t *Tick) addTimer(due uint32, date string, event any) uint32 {
+	d, name := t.deferred, ""
+	if v := reflect.Indirect(reflect.ValueOf(event)); v.IsValid() {
+		name = t.server.timers[v.Type()]
+	}
+	data, err := json.Marshal(event)
+	switch {
+	case name == "":
+		panic(fmt.Sprintf("structs: %T has no handler; add a structs.Timer for it to Rules.Handlers", event))
+	case err != nil:
+		panic("structs: the event of a timer must be valid as JSON: " + err.Error())
+	case len(d.Timers) >= maxTimers:
+		panic(fmt.Sprintf("structs: %d timers are running, which is the maximum", maxTimers))
+	}
+	d.LastTimer++
+	x := timer{due, d.LastTimer, name + date, string(data)}
+	at, _ := slices.BinarySearchFunc(d.Timers, x, compareTimers)
+	d.Timers = slices.Insert(d.Timers, at, x)
+	return d.LastTimer
+}
+
+func (t *Tick) cancelTimer(id uint32) bool {
+	i := slices.IndexFunc(t.deferred.Timers, func(x timer) bool { return x.ID == id })
+	if i >= 0 {
+		t.deferred.Timers = slices.Delete(t.deferred.Timers, i, i+1)
+	}
+	return i >= 0
+}
+
+func (m *match) fireTimers() {
+	d := &m.deferred
+	for len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N {
+		m.runTimer(0)
+	}
+	for m.rules.Def.Clock {
+		i := d.firstDate()
+		if i == len(d.Timers) || d.Timers[i].date() > m.tick.Now() {
+			return
+		}
+		m.runTimer(i)
+	}
+}
+
+// runTimer removes a timer and fires it.
+func (m *match) runTimer(i int) {
+	d := &m.deferred
+	x := d.Timers[i]
+	copy(d.Timers[1:], d.Timers[:i])
+	d.Timers = d.Timers[1:]
+	detail := cause.Detail{Name: x.name(), Lost: x.Event, Many: x.Type != unhandledType}
+	m.causes.Run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) })
+}
+
+func (m *match) fire(x timer) {
+	err := errStored
+	if x.Type == unhandledType && m.handles(x) {
+		m.resumed(x)()
+		return
+	}
+	if h := m.handler(onTimer, x.name()); h != nil {
+		_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
+	}
+	if err != nil {
+		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.name(), "lost", x.Event)
+	}
+}
+
+// LastTimerDue returns the tick by which all timers that count ticks have fired, or 0. Package gametest waits for it.
+func (m *match) LastTimerDue() uint32 {
+	if n := m.deferred.firstDate(); n > 0 {
+		return m.deferred.Timers[n-1].Due
+	}
+	return 0
+}

@@ -52,6 +52,11 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	if err := keepPlayers(&cfg, &o); err != nil {
 		return ctx, cfg, err
 	}
+	var clock *devel.Clock
+	if slices.ContainsFunc(cfg.Games, hasClock) {
+		clock = devel.OpenClock(lastingDir(&cfg, &o))
+		cfg.net.ahead = clock.Leads()
+	}
 	cfg.Games = slices.Clone(cfg.Games)
 	for i := range cfg.Games {
 		if g := &cfg.Games[i]; g.Worlds && (cfg.Store == "" || strings.EqualFold(cfg.Store, "off")) {
@@ -91,7 +96,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 		cfg.Games[i] = devel.Guard(g, o, o.Report)
 	}
 	ctx, end := context.WithCancel(ctx)
-	go o.Follow(end)
+	go o.Follow(end, clock)
 	return ctx, cfg, nil
 }
 
@@ -113,11 +118,18 @@ func announceAdmin(cfg *Config, o *devel.Order) error {
 	return o.AnnounceAdmin(at)
 }
 
+// lastingDir returns the folder that all builds share.
+func lastingDir(cfg *Config, o *devel.Order) string {
+	if cfg.Data != "" {
+		return filepath.Join(cfg.Data, "dev")
+	}
+	return o.States
+}
+
 // keepPlayers gives all builds one store. With a data folder, the store and the signing key also outlast the command.
 func keepPlayers(cfg *Config, o *devel.Order) error {
-	dir, keyFile := o.States, cfg.SecretFile
+	dir, keyFile := lastingDir(cfg, o), cfg.SecretFile
 	if cfg.Data != "" {
-		dir = filepath.Join(cfg.Data, "dev")
 		keyFile = cmp.Or(keyFile, filepath.Join(dir, "secret"))
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return fmt.Errorf("--data: %w", err)

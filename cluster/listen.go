@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"net"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
@@ -20,6 +21,10 @@ type network struct {
 	store  progress.Route        // stands between the node and its database; nil: nothing does
 	frozen func()                // blocks while a simulation has the process stopped; nil: none does
 	id     string                // of the node; "": a random one
+
+	wall func() time.Time // the node's clock, as far as games see it
+	// ahead says how far overtime dev has put the games' clock ahead: at once, and after each jump. It may be nil.
+	ahead <-chan time.Duration
 }
 
 // dialNode connects to another node.

@@ -29,7 +29,7 @@ func (n *Node) entriesRefused() map[string]uint64 {
 	}
 	add(lockout.RateLimited, n.players.Refused())
 	add(lockout.ServerFull, n.limiter.Refused())
-	add(lockout.TransferRefused, n.worlds.Counters()["refused"])
+	add(lockout.TransferRefused, n.worlds.Lockouts())
 	return all
 }
 

@@ -50,6 +50,8 @@ type Place struct {
 	Player string `json:"player_id"`
 	Guest  string `json:"guest_token,omitempty"` // the renewed guest token, if the request had one
 	Code   string `json:"code,omitempty"`        // if the match is a room
+
+	StableID string `json:"stable_id,omitempty"` // of the guest or account whose token the request had; see [Caller]
 }
 
 // ErrGuestToken is returned by [Node.Place] when the request's guest token is invalid or has expired. Respond with
@@ -93,6 +95,6 @@ func (n *Node) Place(r *http.Request, match string, p Player) (Place, error) {
 	})
 	return Place{
 		Match: place.Match, URL: place.URL, Token: place.Token,
-		Player: place.Player, Guest: place.Guest, Code: place.Code,
+		Player: place.Player, Guest: place.Guest, Code: place.Code, StableID: place.StableID,
 	}, err
 }

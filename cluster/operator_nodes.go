@@ -20,7 +20,7 @@ type nodePath struct {
 // nodeProblem is something that only one node knows of, and that its operator should see.
 type nodeProblem struct {
 	Node string `json:"node"`
-	Kind string `json:"kind" enum:"certificate,game,matches,players,store"`
+	Kind string `json:"kind" enum:"certificate,clock,game,matches,players,store"`
 	Text string `json:"text"`
 }
 
@@ -101,6 +101,7 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []nodeProb
 		add("matches", "stopped nodes that may hold parked matches: %d", k.FoldersAway)
 	}
 	n.lockoutProblems(add)
+	n.clockProblems(add)
 	return list, nil
 }
 

@@ -5,13 +5,9 @@ import (
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/internal/identity"
-	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/signin"
-	"github.com/overtime-server/overtime/cluster/internal/worlds"
-	"github.com/overtime-server/overtime/game/loop"
-	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -42,6 +38,11 @@ type Visit struct {
 	Skill   float64 // for queue: the stored rating, or 0 without a store
 
 	MatchName string // for enter, and for join if the match has a name
+	Creates   bool   // for enter: no match has the name, so the request would create one
+
+	// StableID is the id that the player keeps through a sign-in; see game.Def.StableIDs. It is empty for signin. In a
+	// game without that setting, it is also empty while the store is unavailable.
+	StableID string
 }
 
 // Refuse returns an error with which Config.OnAuth refuses a player. The player gets status 403 and is shown the
@@ -52,7 +53,7 @@ func (c *Config) onAuth(ctx context.Context, v *playerapi.Visit) error {
 	p := v.Player
 	visit := Visit{
 		v.Request, v.Action, Player{p.ID, p.Name, p.Team, p.Bot, p.Spectator, p.Claims}, v.Account,
-		v.Game, v.Match, v.Queue, v.Skill, v.MatchName,
+		v.Game, v.Match, v.Queue, v.Skill, v.MatchName, v.Creates, v.StableID,
 	}
 	err := c.OnAuth(ctx, &visit)
 	q := visit.Player
@@ -102,21 +103,5 @@ func (n *Node) openIdentities() (err error) {
 		cfg.Stored = n.progress.Guests
 	}
 	n.identities, err = identity.Open(cfg)
-	return err
-}
-
-// admit is netcode.Config.Admit. It leads a player to the seat that they have under any of their ids.
-func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
-	if !a.Resume { // a resume token names the seat
-		n.identities.Load(ctx, a.Who.ID)
-		if hosted := n.host.Get(m.ID()); hosted != nil {
-			a.Who.ID = hosted.SeatID(a.Who.ID)
-		}
-		if !worlds.AwaitSeat(ctx, m.Match, a.Who.ID) {
-			return netcode.ErrBusy
-		}
-	}
-	err := n.progress.Admit(ctx, m, a)
-	n.lockouts.Add(lockout.Of(err))
 	return err
 }

@@ -549,7 +549,10 @@ func (r *playersRun) unban(d *playersTab, n int) bool {
 
 // delete is the player's own request for n = 0, and otherwise the backend's.
 func (r *playersRun) delete(d *playersTab, n int) bool {
-	if n == 0 {
+	if n == 0 && d.player.merged {
+		r.want("delete", r.ask(d, "DELETE /v1/me", nil, nil), "account-required")
+		return true
+	} else if n == 0 {
 		r.want("delete", r.ask(d, "DELETE /v1/me", nil, nil), "")
 	} else {
 		r.operate("DELETE /v1/players/"+r.ids[d.anyID(n)], nil, nil)

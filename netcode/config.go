@@ -50,8 +50,16 @@ type Config struct {
 	// claims. It is called like Route, and may be nil.
 	Onward func(ctx context.Context, match, player string) (to loop.Onward, who journal.Join, ok bool)
 
-	// Admit is called for every hello whose token is valid and whose match is here, on the connection's own goroutine,
-	// and may take until ctx ends (7 s). It may fill in the player's save, and replace their id with another of theirs.
+	// Identify is called like Admit, but before game.Def.Door is asked, and not for a player who resumes. It may
+	// replace the player's id with another of theirs. It may be nil.
+	Identify func(ctx context.Context, m *Match, a *loop.Attach) error
+
+	// TurnedAway is told when game.Def.Door has refused a player. It must not block, and may be nil.
+	TurnedAway func(m *Match, player string)
+
+	// Admit is called for every hello whose token is valid, whose match is here and whom its door lets in, on the
+	// connection's own goroutine, and may take until ctx ends (7 s). It may fill in the player's save. It may replace
+	// their id with another of theirs, unless the game has a door.
 	// After an error that wraps ErrBusy the client tries again; any other error closes like a kick. Players are shown
 	// the error. nil: everybody is admitted.
 	Admit func(ctx context.Context, m *Match, a *loop.Attach) error

@@ -245,17 +245,17 @@ func (x *session) supports(kinds []schema.Kind, minClient uint32) bool {
 	return true
 }
 
-// admitTimeout bounds Config.Admit. The web client waits 8 s for a welcome.
+// admitTimeout bounds the admission of a player. The web client waits 8 s for a welcome.
 const admitTimeout = 7 * time.Second
 
-// admitted asks Config.Admit, and ends the connection if that refuses.
+// admitted admits a player, or ends the connection.
 func (x *session) admitted(m *Match, a *loop.Attach) bool {
-	if x.srv.cfg.Admit == nil {
+	if x.srv.cfg.Identify == nil && x.srv.cfg.Admit == nil && m.Config().Game.Door == nil {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(x.srv.ctx, admitTimeout)
 	defer cancel()
-	err := x.srv.cfg.Admit(ctx, m, a)
+	err := x.srv.admit(ctx, m, a)
 	if err == nil {
 		return true
 	}
@@ -263,9 +263,49 @@ func (x *session) admitted(m *Match, a *loop.Attach) bool {
 	if errors.Is(err, ErrBusy) {
 		code = schema.CloseUnavailable
 	}
-	x.srv.stats.refuse("not admitted")
+	reason := "not admitted"
+	if _, ok := errors.AsType[loop.DoorError](err); ok {
+		reason = "refused by the game"
+	}
+	x.srv.stats.refuse(reason)
 	x.end(code, err.Error())
 	return false
+}
+
+// admit asks the door before Config.Admit, which may take the player out of another match.
+func (s *Server) admit(ctx context.Context, m *Match, a *loop.Attach) (err error) {
+	if !a.Resume && s.cfg.Identify != nil {
+		err = s.cfg.Identify(ctx, m, a)
+	}
+	if err == nil && !a.Resume {
+		err = s.knock(ctx, m, a.Who)
+	}
+	if err == nil && s.cfg.Admit != nil {
+		err = s.cfg.Admit(ctx, m, a)
+	}
+	return err
+}
+
+// knock returns a loop.DoorError, ErrBusy or nil.
+func (s *Server) knock(ctx context.Context, m *Match, who journal.Join) error {
+	replies, err := m.Knock(who, admitTimeout+2*time.Second)
+	if err != nil {
+		return ErrBusy // the next attempt learns what has become of the match
+	}
+	var r loop.Reply
+	select {
+	case r = <-replies:
+	case <-ctx.Done():
+		return ErrBusy
+	}
+	_, refused := errors.AsType[loop.DoorError](r.Err)
+	switch {
+	case r.Err != nil && !refused:
+		return ErrBusy
+	case refused && s.cfg.TurnedAway != nil:
+		s.cfg.TurnedAway(m, who.ID)
+	}
+	return r.Err
 }
 
 // redirect sends the player to another node; without an address the client looks for it. Any goroutine.

@@ -144,7 +144,7 @@ func (s *Standby) Promote() (*loop.Core, Handover, error) {
 		return nil, Handover{}, err
 	}
 	over := Handover{Header: s.head, Tick: s.tick, Hash: s.hash, History: s.history, Inexact: s.inexact || s.diverged}
-	if s.core.Raise(format) || s.rules.Version != s.head.Version {
+	if s.core.Raise(format) || s.rules.Version != s.head.Version || s.core.Header().Format != s.head.Format {
 		if err := over.upgrade(s.core); err != nil {
 			s.core = nil
 			return nil, Handover{}, err

@@ -65,14 +65,14 @@ func dev(c *server.Call) error {
 	}
 	ctx, end := context.WithCancel(c.Context)
 	defer end()
-	lines := make(chan struct{})
+	lines := make(chan string)
 	go func() { // ends with standard input
 		if front != nil {
 			defer end()
 		}
 		for s := bufio.NewScanner(os.Stdin); s.Scan(); {
 			select {
-			case lines <- struct{}{}:
+			case lines <- s.Text():
 			case <-ctx.Done():
 				return
 			}

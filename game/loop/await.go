@@ -66,3 +66,18 @@ func (p *planner) finishLeaves() {
 		return true
 	})
 }
+
+// Awaits reports whether a player with one of some ids would keep their seat for a call now. It waits for the tick that
+// is running, if any. Any goroutine but the match's.
+func (m *Match) Awaits(ids []string) (waits bool) {
+	if len(m.cfg.Game.Services) == 0 {
+		return false
+	}
+	_ = m.Look(func(uint32, game.Match) { // nobody waits in a match that is over
+		for _, id := range ids {
+			p := m.core.findID(id)
+			waits = waits || p != nil && m.core.awaits(p.number, math.MaxUint32)
+		}
+	})
+	return waits
+}

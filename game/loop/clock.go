@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -49,8 +50,49 @@ func (c *Core) setTime(t game.Time) {
 	}
 }
 
-// estimateNow returns the time for a core that may not have ticked for long. It must not become the anchor.
-func (c *Core) estimateNow() game.Time { return max(c.now(), game.Time(time.Now().UnixMilli())) }
+// estimateNow is now, or the machine's time without an anchor.
+func (c *Core) estimateNow() game.Time { return cmp.Or(c.now(), game.Time(time.Now().UnixMilli())) }
+
+// UpgradeAt is Upgrade for a stored state, whose clock may be far behind. A migration sees the time now instead. So do
+// records that are replayed in a match that had no clock before.
+func UpgradeAt(def game.Def, head journal.Header, state []byte, now time.Time) (*Core, error) {
+	c, err := loadAt(def, head, state, now, func(*Core) {})
+	if err == nil && def.Clock && c.anchor.time == 0 {
+		c.setTime(game.Time(now.UnixMilli()))
+	}
+	return c, err
+}
+
+// WakeAt is Wake with a migration that sees the time now.
+func WakeAt(def game.Def, head journal.Header, state []byte, slept time.Duration, now time.Time) (*Core, error) {
+	n := min(max(math.Round(slept.Seconds()*float64(head.Hz)), 0), math.MaxUint32)
+	return loadAt(def, head, state, now, func(c *Core) { c.Sleep(uint32(n)) })
+}
+
+// loadAt leaves the clock where it was: a node with a wrong time must not move those of all worlds that it upgrades.
+func loadAt(def game.Def, head journal.Header, state []byte, now time.Time, catchUp func(*Core)) (*Core, error) {
+	if !def.Clock || def.Version == head.Version {
+		return loadSaved(def, head, state, catchUp)
+	}
+	var before game.Time
+	c, err := loadSaved(def, head, state, func(c *Core) {
+		catchUp(c)
+		before = c.now()
+		c.setTime(max(before, game.Time(now.UnixMilli())))
+	})
+	if err == nil {
+		c.anchor, c.savedFor = anchor{}, 0
+		c.setTime(before)
+	}
+	return c, err
+}
+
+// IdleUntilAt is IdleUntil for a core that has not ticked since it was loaded, and sleeps from now on.
+func (c *Core) IdleUntilAt(now time.Time) uint32 {
+	defer func(was anchor) { c.anchor = was }(c.anchor)
+	c.anchor = anchor{c.tick, max(c.now(), game.Time(now.UnixMilli()))}
+	return c.IdleUntil()
+}
 
 // correctClock journals a new anchor if the next tick needs one. actual is when that tick is due.
 func (p *planner) correctClock(actual game.Time) {
@@ -62,8 +104,16 @@ func (p *planner) correctClock(actual game.Time) {
 	default:
 		return
 	}
-	p.event(journal.Event{Kind: journal.EventClock, Data: binary.LittleEndian.AppendUint64(nil, uint64(actual))})
+	p.event(ClockEvent(actual))
 }
+
+// ClockEvent returns the event that gives its tick a time.
+func ClockEvent(t game.Time) journal.Event {
+	return journal.Event{Kind: journal.EventClock, Data: binary.LittleEndian.AppendUint64(nil, uint64(t))}
+}
+
+// Now returns the time of the last tick, or 0 if the match has never had a clock.
+func (c *Core) Now() game.Time { return c.now() }
 
 // noteClock applies a journal.EventClock.
 func (c *Core) noteClock(e *journal.Event) error {
@@ -102,3 +152,6 @@ func neededFormat(def *game.Def) journal.Format {
 	}
 	return 0
 }
+
+// MinFormat returns the format that the matches of a game have at least, whatever Config.Format says, or 0.
+func MinFormat(def game.Def) journal.Format { return neededFormat(&def) }

@@ -60,7 +60,7 @@ func TestWorldWakesForADate(t *testing.T) {
 		tick, state := m.Core().Tick(), slices.Clone(m.Core().Save())
 		wantLeft := func(c *Core, hours float64) {
 			t.Helper()
-			if left := float64(c.IdleUntil()-c.Tick()) / 30 / 3600; math.Abs(left-hours) > 0.001 {
+			if left := float64(c.IdleUntilAt(time.Now())-c.Tick()) / 30 / 3600; math.Abs(left-hours) > 0.001 {
 				t.Errorf("it sleeps for %v hours, want %v", left, hours)
 			}
 		}
@@ -83,3 +83,30 @@ func TestWorldWakesForADate(t *testing.T) {
 		}
 	})
 }
+
+func TestUpgradeLeavesTheClockAlone(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startMarket(t, nil)
+		m.Retire(OverMoved, "asleep")
+		<-m.Done()
+		next, later := marketDef(), time.Now().Add(time.Hour)
+		next.Version, next.Loads = next.Version+1, []uint32{next.Version}
+		inner, seen := next.New, game.Time(0)
+		next.New = func(s game.Setup) (game.Match, error) {
+			w, err := inner(s)
+			return datedMigration{w, &seen}, err
+		}
+		c, err := WakeAt(next, m.Header(), m.Core().Save(), time.Hour, later)
+		ok(t, err)
+		if seen != game.Time(later.UnixMilli()) || c.now() != m.Core().now() {
+			t.Errorf("the migration has seen %d, and the clock has moved from %d to %d", seen, m.Core().now(), c.now())
+		}
+	})
+}
+
+type datedMigration struct {
+	game.Match
+	seen *game.Time
+}
+
+func (m datedMigration) Migrate(t *game.Tick, _ game.Migration) { *m.seen = t.Now() }

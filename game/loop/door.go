@@ -1,12 +1,15 @@
 package loop
 
 import (
+	"cmp"
 	"maps"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -22,16 +25,24 @@ type DoorError string
 
 func (e DoorError) Error() string { return string(e) }
 
+// MissingText is why a transfer with game.Destination.Existing is refused if no match has the name.
+const MissingText = calls.RefusedMissing
+
+// promiseFor is how long the seat of somebody whom the door has let in counts as promised.
+const promiseFor = 30 * time.Second
+
 // pass is a decision of the door for somebody who has not joined yet.
 type pass struct {
-	until     uint32 // tick
+	until     uint32 // tick up to which the seat is promised
+	held      uint32 // and up to which they join without the door
+	free      int    // game.Visitor.Free, which later promises must not lower for them
 	spectator bool
 }
 
-// Knock asks the game's door whether somebody may take a new seat. If so, it is not asked again for them during hold,
-// and their seat counts as promised. The channel gets one Reply within a tick, whose error is nil, a DoorError or
-// ErrOver. A player who has a seat, and anybody in a game without a door, may come in. Errors are ErrOver and ErrBusy.
-// Any goroutine.
+// Knock asks the game's door whether somebody may take a new seat. If so, their seat counts as promised for 30 s, and
+// during hold they join without another question. The channel gets one Reply within a tick, whose error is nil, a
+// DoorError or ErrOver. A player who has a seat, and anybody in a game without a door, may come in. Errors are ErrOver
+// and ErrBusy. Any goroutine.
 func (m *Match) Knock(who journal.Join, hold time.Duration) (<-chan Reply, error) {
 	reply := make(chan Reply, 1)
 	if m.cfg.Game.Door == nil {
@@ -45,15 +56,25 @@ func (p *planner) knock(who journal.Join, hold uint32) error {
 	if p.ids[who.ID] != nil || slices.Contains(p.reserved, who.ID) || p.failed {
 		return nil
 	}
-	if err := p.askDoor(game.Visitor{Player: visitor(who)}, 0); err != nil {
+	v := game.Visitor{Player: visitor(who)}
+	err := p.callDoor(&v, 0)
+	x, known := p.passes[who.ID]
+	switch {
+	case err != nil:
 		return err
+	case !known && (v.Free == 0 && hold == 0 || len(p.passes) >= p.core.head.Seats+maxSpectators):
+		return nil
+	case !known || x.spectator != who.Spectator:
+		x = pass{free: v.Free, spectator: who.Spectator}
 	}
-	if _, known := p.passes[who.ID]; !known && hold > 0 && len(p.passes) < p.core.head.Seats+maxSpectators {
-		if p.passes == nil {
-			p.passes = map[string]pass{}
-		}
-		p.passes[who.ID] = pass{p.rec.Tick + hold, who.Spectator}
+	if hold > 0 {
+		x.held = p.rec.Tick + hold
 	}
+	x.until = max(x.held, p.rec.Tick+ticks(promiseFor, p.core.head.Hz))
+	if p.passes == nil {
+		p.passes = map[string]pass{}
+	}
+	p.passes[who.ID] = x
 	return nil
 }
 
@@ -62,36 +83,61 @@ func visitor(who journal.Join) game.Player {
 		Claims: who.Claims}
 }
 
-// askDoor returns a DoorError or nil. companions is the number of seats that the visitor's party takes before them.
-func (p *planner) askDoor(v game.Visitor, companions int) (refusal error) {
+// askDoor is callDoor unless an earlier decision holds.
+func (p *planner) askDoor(v game.Visitor, companions int) error {
+	if x := p.passes[v.ID]; x.held >= p.rec.Tick && x.spectator == v.Spectator {
+		return nil
+	}
+	return p.callDoor(&v, companions)
+}
+
+// callDoor completes a visitor, and returns a DoorError or nil. companions is the number of seats that the visitor's
+// party takes before them.
+func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
 	c := p.core
 	if c.def.Door == nil {
 		return nil
 	}
-	maps.DeleteFunc(p.passes, func(_ string, x pass) bool { return x.until < p.rec.Tick })
-	if x, ok := p.passes[v.ID]; ok && x.spectator == v.Spectator {
-		return nil
-	}
-	delete(p.passes, v.ID)
-	v.Free = p.freeSeats() - companions
-	for _, x := range p.passes {
-		if !x.spectator {
-			v.Free--
-		}
-	}
-	v.Free, v.Now = max(0, v.Free), max(p.due, c.now())
-	if !c.def.Clock {
-		v.Now = 0
+	v.Free = max(0, p.unpromised(v.ID)-companions)
+	if c.def.Clock {
+		v.Now = max(p.due, c.now())
 	}
 	defer func() {
 		if what := recover(); what != nil {
 			refusal, p.doorPanic = DoorError(notAdmittedText), &panicError{what: what, stack: debug.Stack()}
 		}
+		if refusal != nil && p.passes[v.ID].held < p.rec.Tick {
+			delete(p.passes, v.ID)
+		}
 	}()
-	if err := c.def.Door(c.world, v); err != nil {
-		return DoorError(game.CutText(err.Error(), maxDoorText))
+	if err := c.def.Door(c.world, *v); err != nil {
+		text := game.CutText(strings.ToValidUTF8(err.Error(), "\uFFFD"), maxDoorText)
+		return DoorError(cmp.Or(text, "you cannot enter this match"))
 	}
 	return nil
+}
+
+// unpromised returns how many free seats were not promised to others before a visitor.
+func (p *planner) unpromised(id string) int {
+	maps.DeleteFunc(p.passes, func(_ string, x pass) bool { return x.until < p.rec.Tick })
+	free, promised := p.freeSeats(), 0
+	for other, x := range p.passes {
+		if !x.spectator && other != id && !slices.Contains(p.reserved, other) {
+			promised++
+		}
+	}
+	return max(free-promised, min(free, p.passes[id].free))
+}
+
+// RefusedByDoor reports whether the refusal of an offer is one that the game's door has meant. Any goroutine.
+func (m *Match) RefusedByDoor(x *Transfer, refusal error) bool {
+	others := []string{calls.RefusedOver, calls.RefusedKind(m.cfg.Game.Name, x.Kind), calls.RefusedLargeParty,
+		calls.RefusedLocked, calls.RefusedFull, notAdmittedText}
+	for _, t := range x.Players {
+		others = append(others, calls.RefusedRemoved(t.Number))
+	}
+	err, decided := refusal.(calls.Error) // receipts have only the text
+	return decided && !slices.Contains(others, err.Text)
 }
 
 // reportDoor logs a panic of the door while the last record was planned.

@@ -21,13 +21,14 @@ func wantKnock(t *testing.T, m *Match, id string, hold time.Duration, want strin
 func TestDoorKeepsASeatForTheOwner(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, _ := startMarket(t, nil)
-		wantKnock(t, m, "x", 0, "<nil>")
-		wantKnock(t, m, "b", time.Second, "<nil>")
+		wantKnock(t, m, "b", 0, "<nil>")
 		wantKnock(t, m, "c", time.Second, "<nil>")
 		wantKnock(t, m, "d", time.Second, "not today")
+		wantKnock(t, m, "owner", 0, "<nil>")
+		wantKnock(t, m, "b", time.Second, "<nil>") // those who came later do not count
 		wantKnock(t, m, "a", 0, "<nil>")
 		wantKnock(t, m, "cursed", 0, notAdmittedText)
-		wait(40)
+		time.Sleep(promiseFor + time.Second)
 		reply, err := m.Offer(gift("party", 0, "d", "e", "f"))
 		ok(t, err)
 		if r := <-reply; r.Err == nil || !strings.Contains(r.Err.Error(), "not today") {
@@ -47,6 +48,7 @@ func TestDecisionOfTheDoorHolds(t *testing.T) {
 		tell(t, m, l, "close")
 		b, c, late := who("b"), who("c"), &link{name: "c"}
 		b.Who.Lease, c.Who.Lease = 8, 9
+		wantKnock(t, m, "b", 5*time.Second, "not today") // for another connection, which has taken nothing yet
 		enter(t, m, "b", b)
 		ok(t, m.Attach(late, c))
 		if wait(2); late.refused != RefusedMoved {

@@ -39,7 +39,7 @@ func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Rese
 }
 
 // SeatID returns the id by which the match knows a player. It differs from the given one if the player has a seat, was
-// kicked or has a reservation under an id from before or after signing in. Any goroutine.
+// kicked, is arriving or has a reservation under an id from before or after signing in. Any goroutine.
 func (m *Match) SeatID(player string) string {
 	if len(m.players.IDs(player)) == 1 {
 		return player
@@ -56,7 +56,7 @@ func (m *Match) seatID(i *loop.Info, pending []Reservation, player string) strin
 		}
 	}
 	for _, id := range m.players.IDs(player) {
-		if Reserved(pending, id) {
+		if Reserved(pending, id) || slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id }) {
 			return id
 		}
 	}

@@ -34,6 +34,8 @@ type PlayerQuery struct {
 	Inbound bool          `json:"inbound,omitempty"`
 	Endings *EndingsQuery `json:"endings,omitempty"`
 
+	Awaiting string `json:"awaiting,omitempty"` // a save name; see Host.AwaitAnswers
+
 	Moving string `json:"moving,omitempty"` // the node fails with admin.ErrMoved until this match has come to it
 }
 
@@ -50,6 +52,8 @@ type Whereabouts struct {
 	Inbound []Arrival     `json:"inbound,omitempty"`
 	Endings []results.Own `json:"endings,omitempty"` // the newest first
 	Partial bool          `json:"partial,omitempty"` // a node or the store did not answer, or a list was cut
+
+	Awaiting bool `json:"awaiting,omitempty"`
 
 	Moving []string `json:"moving,omitempty"` // in one node's answer: see Host.noteDeparture
 }
@@ -83,7 +87,7 @@ func (w *Whereabouts) OpenSeats(game string) (matches []string) {
 
 // Whereabouts finds out where a player is. It wakes no match.
 func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts) {
-	if !q.Seats && !q.Inbound && q.Endings == nil {
+	if !q.Seats && !q.Inbound && q.Endings == nil && q.Awaiting == "" {
 		return all
 	}
 	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) {
@@ -143,7 +147,7 @@ func merge(parts []Whereabouts) (all Whereabouts) {
 	at := map[string]int{}
 	for _, part := range parts {
 		all.Seats, all.Inbound = append(all.Seats, part.Seats...), append(all.Inbound, part.Inbound...)
-		all.Partial = all.Partial || part.Partial
+		all.Partial, all.Awaiting = all.Partial || part.Partial, all.Awaiting || part.Awaiting
 		for _, own := range part.Endings {
 			i, seen := at[own.Match]
 			if !seen {
@@ -180,6 +184,9 @@ func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out W
 	}
 	if q.Inbound {
 		out.Inbound = h.inbound(ids)
+	}
+	if q.Awaiting != "" {
+		out.Awaiting = h.awaiting(ctx, q.Awaiting, ids)
 	}
 	if q.Endings != nil {
 		list, more := h.endings(ids, q.Endings)
@@ -219,11 +226,13 @@ func (h *Host) seatsAsleep(ctx context.Context, scope Scope, player string) (lis
 	return list, err
 }
 
+// inbound names the player by the first of their ids. The receiver may know them by another.
 func (h *Host) inbound(ids []string) (list []Arrival) {
 	for _, m := range h.indexed(&h.coming, ids) {
 		i := m.Info()
 		for _, in := range i.Inbound {
 			if i.Outcome == 0 && slices.Contains(ids, in.ID) {
+				in.ID = ids[0]
 				list = append(list, Arrival{i.ID, i.Game, in.From, in.Join()})
 			}
 		}

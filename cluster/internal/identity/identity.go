@@ -19,9 +19,10 @@ import (
 )
 
 const (
-	loadEvery   = 10 * time.Second // at most, for one player
-	loadTimeout = 500 * time.Millisecond
-	maxLoaded   = 1 << 16 // players whose load is remembered; others are loaded every time
+	loadEvery     = 10 * time.Second // at most, for one player
+	loadTimeout   = 500 * time.Millisecond
+	stableTimeout = 2 * time.Second
+	maxLoaded     = 1 << 16 // players whose load is remembered; others are loaded every time
 )
 
 // Config is what a Registry is made from.
@@ -31,8 +32,8 @@ type Config struct {
 	Log     *slog.Logger
 	Enabled func() bool // whether players can sign in
 
-	// Stored returns the account that has a player's progress, and all guests whose progress has moved to it. It is nil
-	// without a store.
+	// Stored returns the account that has a player's progress, and guests whose progress has moved to it, beginning
+	// with the one who did so first. It is nil without a store.
 	Stored func(ctx context.Context, player string) (account string, guests []string, err error)
 }
 
@@ -112,7 +113,7 @@ func (r *Registry) Link(ctx context.Context, guest, account string, permanent bo
 	r.mu.Lock()
 	at := max(time.Now().UnixNano(), r.table.byGuest[guest].Time+1)
 	r.mu.Unlock()
-	r.publish(ctx, []Link{{guest, account, permanent, at}})
+	r.publish(ctx, []Link{{Guest: guest, Account: account, Permanent: permanent, Time: at}})
 	return r.Owner(guest) == account
 }
 
@@ -131,23 +132,43 @@ func (r *Registry) Release(ctx context.Context, guest string) {
 
 // Load adds those links of a player that only the store has: old ones, and those made by v0.3.0. Call it where a
 // player's id enters the node. If the store does not respond, the known links have to do.
-func (r *Registry) Load(ctx context.Context, player string) {
-	if r == nil || r.cfg.Stored == nil || !r.cfg.Enabled() || !r.due(player) {
-		return
+func (r *Registry) Load(ctx context.Context, player string) { _ = r.load(ctx, player, loadTimeout) }
+
+// Stable returns the id that a player keeps through a sign-in: that of the first guest whose progress has moved to
+// their account, or else their own. The error is an admin.ErrUnreachable, if the store does not respond.
+func (r *Registry) Stable(ctx context.Context, player string) (string, error) {
+	return r.stable(ctx, player, stableTimeout)
+}
+
+// StableIfKnown is Stable for a caller who can do without. It waits less, and returns "" instead of an error.
+func (r *Registry) StableIfKnown(ctx context.Context, player string) string {
+	id, _ := r.stable(ctx, player, loadTimeout)
+	return id
+}
+
+func (r *Registry) stable(ctx context.Context, player string, limit time.Duration) (string, error) {
+	if r == nil {
+		return player, nil
 	}
-	limited, cancel := context.WithTimeout(ctx, loadTimeout)
+	if r.load(ctx, player, limit) != nil {
+		return "", peers.Unavailable("the player cannot be identified right now: the database is unavailable")
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return cmp.Or(r.table.first(r.table.owner(player)).Guest, player), nil
+}
+
+func (r *Registry) load(ctx context.Context, player string, limit time.Duration) error {
+	if r == nil || r.cfg.Stored == nil || !r.cfg.Enabled() || !r.due(player) {
+		return nil
+	}
+	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	account, guests, err := r.cfg.Stored(limited, player)
 	if err != nil {
-		return
+		return err
 	}
-	var missing []Link
-	for _, guest := range guests {
-		if r.Owner(guest) == guest {
-			missing = append(missing, Link{guest, account, true, time.Now().UnixNano()})
-		}
-	}
-	if len(missing) > 0 {
+	if missing := r.missing(account, guests); len(missing) > 0 {
 		r.publish(ctx, missing)
 	}
 	r.mu.Lock()
@@ -155,6 +176,28 @@ func (r *Registry) Load(ctx context.Context, player string) {
 	if len(r.loaded) < maxLoaded {
 		r.loaded[player] = true
 	}
+	return nil
+}
+
+// missing returns the links that make the table agree with an answer of Config.Stored.
+func (r *Registry) missing(account string, guests []string) (links []Link) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	now, first := time.Now().UnixNano(), r.table.first(account)
+	for i, guest := range guests {
+		l := r.table.byGuest[guest]
+		known := l.Permanent
+		if !known {
+			l = Link{Guest: guest, Account: account, Permanent: true, Time: now}
+		}
+		if i == 0 && first.Guest != guest && l.Account == account {
+			l.First, known = max(now, first.First+1), false
+		}
+		if !known {
+			links = append(links, l)
+		}
+	}
+	return links
 }
 
 func (r *Registry) due(player string) bool {

@@ -52,8 +52,8 @@ func TestLinks(t *testing.T) {
 
 func TestNodesAgreeInAnyOrder(t *testing.T) {
 	links := []Link{
-		{"g1", "u1", false, 9}, {"g1", "u2", true, 3}, {"g1", "u3", true, 4},
-		{"g2", "u1", false, 1}, {"g2", "", false, 2}, {"g3", "u2", false, 5}, {"g3", "u1", false, 5},
+		{"g1", "u1", false, 9, 0}, {"g1", "u2", true, 3, 0}, {"g1", "u3", true, 4, 0},
+		{"g2", "u1", false, 1, 0}, {"g2", "", false, 2, 0}, {"g3", "u2", false, 5, 0}, {"g3", "u1", false, 5, 0},
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 100 {
@@ -68,7 +68,7 @@ func TestNodesAgreeInAnyOrder(t *testing.T) {
 func TestOldestLinksAreDropped(t *testing.T) {
 	r := open(t, Config{})
 	for i := range maxLinks + 2 {
-		r.table.add(Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, 1})
+		r.table.add(Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, 1, 0})
 	}
 	if len(r.table.byGuest) != maxLinks || len(r.table.byAccount) != maxLinks || r.Owner("g1") != "g1" {
 		t.Errorf("%d guests and %d accounts", len(r.table.byGuest), len(r.table.byAccount))
@@ -81,7 +81,7 @@ func TestOldestLinksAreDropped(t *testing.T) {
 func TestAnAccountHasFewIDs(t *testing.T) {
 	r := open(t, Config{})
 	for i := range 1000 {
-		r.table.add(Link{fmt.Sprint("g", i), "u", true, 1})
+		r.table.add(Link{fmt.Sprint("g", i), "u", true, 1, 0})
 	}
 	if ids := r.Related("g0"); len(ids) != 2+maxGuests || ids[1] != "u" || ids[2] != "g999" {
 		t.Errorf("ids %q", ids)
@@ -124,7 +124,7 @@ func TestOldLinksDoNotPushOutNewOnes(t *testing.T) {
 	const missed = 10
 	stayed, returned := open(t, Config{}), open(t, Config{})
 	for i := range maxLinks + missed {
-		l := Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, int64(i)}
+		l := Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, int64(i), 0}
 		if stayed.table.add(l); i < maxLinks {
 			returned.table.add(l)
 		}
@@ -151,5 +151,33 @@ func TestOldLinksDoNotPushOutNewOnes(t *testing.T) {
 		if got := r.table.log[0].Guest; got != fmt.Sprint("g", missed) {
 			t.Errorf("the oldest link is that of %s", got)
 		}
+	}
+}
+
+func TestTheStoreSaysWhichGuestWasFirst(t *testing.T) {
+	var down error
+	r := open(t, Config{Stored: func(context.Context, string) (string, []string, error) {
+		return "u", []string{"first", "g39"}, down
+	}})
+	for i := range 40 { // the link of the first has been dropped
+		r.Link(t.Context(), fmt.Sprint("g", i), "u", true)
+	}
+	down = errors.New("down")
+	if id, err := r.Stable(t.Context(), "u"); err == nil || r.StableIfKnown(t.Context(), "u") != "" {
+		t.Errorf("a guess: %s", id)
+	}
+	down = nil
+	for _, player := range []string{"u", "g3", "first"} {
+		if id, err := r.Stable(t.Context(), player); id != "first" {
+			t.Errorf("the stable id of %s is %q: %v", player, id, err)
+		}
+	}
+	other := open(t, Config{})
+	other.add(r.table.log)
+	for i := range 40 {
+		other.Link(t.Context(), fmt.Sprint("h", i), "u", false)
+	}
+	if id, _ := other.Stable(t.Context(), "u"); id != "first" || !slices.Contains(other.IDs("u"), id) {
+		t.Errorf("another node has %s, and the ids %q", id, other.IDs("u"))
 	}
 }

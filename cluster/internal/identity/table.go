@@ -1,12 +1,16 @@
 package identity
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // maxLinks bounds the links that a node remembers. Beyond it the oldest are dropped and counted; a store still has the
 // permanent ones.
 const maxLinks = 100_000
 
-// maxGuests bounds the guests whose seats an account has: the latest ones. Older ones still lead to the account.
+// maxGuests bounds the guests whose seats an account has besides its first: the latest ones. Older ones still lead to
+// the account.
 const maxGuests = 32
 
 // Link says which account a guest has signed in to. Its JSON form is stored, and sent to other nodes.
@@ -17,6 +21,9 @@ type Link struct {
 	// but leaves the guest their own progress.
 	Permanent bool  `json:"permanent,omitempty"`
 	Time      int64 `json:"time"` // Unix nanoseconds
+
+	// First says when the store has named this guest as the account's first, although Time says otherwise.
+	First int64 `json:"first,omitempty"`
 }
 
 // replaces orders the links of one guest, so that nodes agree in whatever order they learn them: the first permanent
@@ -25,6 +32,8 @@ func (l Link) replaces(old Link) bool {
 	switch {
 	case l.Permanent != old.Permanent:
 		return l.Permanent
+	case l.Account == old.Account && l.First != old.First:
+		return l.First > old.First
 	case l.Time == old.Time:
 		return l.Account < old.Account
 	}
@@ -79,6 +88,18 @@ func (t *table) owner(id string) string {
 	return id
 }
 
+// first returns the link of the first guest whose progress has moved to an account, or the zero Link.
+func (t *table) first(account string) (first Link) {
+	for _, guest := range t.byAccount[account] {
+		l := t.byGuest[guest]
+		order := cmp.Or(cmp.Compare(first.First, l.First), cmp.Compare(l.Time, first.Time), cmp.Compare(guest, first.Guest))
+		if l.Permanent && (first.Guest == "" || order < 0) {
+			first = l
+		}
+	}
+	return first
+}
+
 // group returns id, and then the other ids of an account.
 func (t *table) group(id, account string) []string {
 	ids := []string{id}
@@ -89,6 +110,11 @@ func (t *table) group(id, account string) []string {
 	for _, guest := range slices.Backward(guests[max(0, len(guests)-maxGuests):]) {
 		if guest != id {
 			ids = append(ids, guest)
+		}
+	}
+	if len(guests) > maxGuests {
+		if first := t.first(account).Guest; first != "" && !slices.Contains(ids, first) {
+			ids = append(ids, first)
 		}
 	}
 	return ids

@@ -197,6 +197,12 @@ func (s *Seats) Reserve(r Reservation, seats int, avoid []string) (Reservation, 
 	return r, nil
 }
 
+// Empty reports whether a match is known to have neither players nor reservations.
+func (s *Seats) Empty(match string) bool {
+	p := s.places[match]
+	return p != nil && p.filled() == 0
+}
+
 // Close sends nobody to a match until its node reports it again.
 func (s *Seats) Close(match string) {
 	if p := s.places[match]; p != nil {

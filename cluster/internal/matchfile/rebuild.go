@@ -31,6 +31,14 @@ type Games interface {
 	Loading(name string, version, rollback uint32, spec admin.MatchSpec) (game.Def, bool)
 }
 
+// timeFor returns the time for a game with a clock. Games of a node know the cluster's.
+func timeFor(def game.Def, games Games) time.Time {
+	if node, ok := games.(interface{ Now() time.Time }); ok && def.Clock {
+		return node.Now()
+	}
+	return time.Now()
+}
+
 // Unloadable is the error for an intact state that this program cannot load. Another version of it may.
 type Unloadable struct{ Cause error }
 
@@ -98,7 +106,7 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 		var core *loop.Core
 		applied, diverged := -1, false
 		err := sandbox.Run(LoadTime, func() (err error) {
-			if core, err = f.load(def); err != nil {
+			if core, err = f.load(def, timeFor(def, games)); err != nil {
 				return err
 			}
 			if def.Version != f.Header.Version {
@@ -128,11 +136,11 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 	}
 }
 
-func (f *File) load(def game.Def) (*loop.Core, error) {
+func (f *File) load(def game.Def, now time.Time) (*loop.Core, error) {
 	if f.Status == Sleeping {
-		return loop.Wake(def, f.Header, f.State, time.Since(f.Time))
+		return loop.WakeAt(def, f.Header, f.State, time.Since(f.Time), now)
 	}
-	return loop.Upgrade(def, f.Header, f.State)
+	return loop.UpgradeAt(def, f.Header, f.State, now)
 }
 
 // afterMigration returns records without the node's responses to saves, events and calls, as far as the core could take
@@ -182,7 +190,8 @@ func (f *File) Upgrade(games Games, log *slog.Logger) ([]byte, error) {
 		return nil, err
 	}
 	var until uint32
-	state, err := sandboxed(func() []byte { until = core.IdleUntil(); return core.Save() })
+	now := timeFor(cfg.Game, games)
+	state, err := sandboxed(func() []byte { until = core.IdleUntilAt(now); return core.Save() })
 	if err != nil {
 		return nil, Unloadable{err}
 	}

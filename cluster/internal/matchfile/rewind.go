@@ -101,7 +101,8 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 func (r *Rewind) AsNew(id string, spec admin.MatchSpec, format journal.Format, store bool) (*File, error) {
 	head := r.core.Header()
 	head.Match, head.Name, head.Epoch, head.Started = id, spec.Name, 1, time.Now().UnixMilli()
-	head.Format, head.Store, head.Outbox, head.LargeSaves = format, store, true, store && r.def.LargeSaves
+	head.Format = max(format, loop.MinFormat(r.def))
+	head.Store, head.Outbox, head.LargeSaves = store, true, store && r.def.LargeSaves
 	blank := &File{Description: Description{Spec: spec}, Header: head}
 	err := sandbox.Run(LoadTime, func() error {
 		core, err := loop.NewCore(r.def, head)

@@ -161,7 +161,14 @@ var callErrors = []struct {
 	{"moved_away", admin.ErrMoved}, // which is busy too
 	{"busy", admin.ErrBusy},
 	{"too_large", admin.ErrTooLarge},
+	{"refused", ErrRefused},
 }
+
+// ErrRefused is wrapped by the errors of Refusal.
+var ErrRefused = errors.New("refused by the game")
+
+// Refusal returns an ErrRefused whose text is only the given one, which is for a player.
+func Refusal(text string) error { return &remoteError{text, ErrRefused} }
 
 func asCallError(err error) error {
 	for _, c := range callErrors {

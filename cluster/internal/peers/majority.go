@@ -177,6 +177,10 @@ const (
 // presence is the answer of a node that is asked whether it is there.
 type presence struct {
 	Settled bool `json:"settled,omitempty"` // it sees most of the cluster
+
+	// In Unix microseconds. Nodes of v0.4.0 tell neither.
+	Clock int64 `json:"clock,omitempty"` // its own time
+	Time  int64 `json:"time,omitempty"`  // the cluster's, if it knows that
 }
 
 // answer is when a node answered pingAll last, and what.
@@ -242,5 +246,7 @@ func (p *Peers) pingAll(nodes []string) {
 
 // here answers that this node is there.
 func (p *Peers) here(context.Context, string, Nothing) (presence, error) {
-	return presence{Settled: !p.Isolated()}, nil
+	x := presence{Settled: !p.Isolated()}
+	p.tellTime(&x)
+	return x, nil
 }

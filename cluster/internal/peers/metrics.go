@@ -7,6 +7,9 @@ func (p *Peers) Count(c *admin.ClusterCounters) {
 	p.countMembers(c)
 	p.countLinks(c)
 	c.Totals["calls_to_all"] = p.askedAll.Load()
+	if p.clock.compared.Load() {
+		c.Gauges["clock_skew_ms"] = int(p.Skew().Milliseconds())
+	}
 }
 
 func (p *Peers) countMembers(c *admin.ClusterCounters) {

@@ -41,6 +41,8 @@ type Config struct {
 // Peers are the other nodes as this one knows them. A node alone has them too, with no other node among them. All methods may
 // be called from any goroutine; no other package is called while its lock is held.
 type Peers struct {
+	Wall func() time.Time // replaces the machine's clock for Now, in tests; static after Connect
+
 	// static after Join
 	cfg     Config
 	began   time.Time
@@ -56,6 +58,7 @@ type Peers struct {
 
 	work     sync.WaitGroup // what Go runs
 	askedAll atomic.Uint64  // calls of CallAll
+	clock    clock
 
 	mu         sync.Mutex           // guards the following
 	view       member.View          // as of the last change
@@ -89,6 +92,7 @@ func New(cfg Config) *Peers {
 		departed: map[string]time.Time{},
 		broken:   map[string]bool{}, suspects: map[string]bool{}, probing: map[string]bool{}, silenced: map[string]bool{}, exited: map[string]bool{}, answers: map[string]answer{},
 	}
+	p.clock.viewed, p.clock.settled = make(chan struct{}, 1), make(chan struct{})
 	p.methods = map[string]Method{"here": Handle(p.here)}
 	p.life, p.end = context.WithCancel(context.Background())
 	return p
@@ -175,8 +179,15 @@ func (p *Peers) ShareLoad() {
 // Observe takes a new view. Called by the goroutine of Members.
 func (p *Peers) Observe(v member.View) {
 	p.mu.Lock()
+	changed := !slices.Equal(living(p.view), living(v))
 	p.view = v
 	p.mu.Unlock()
+	if changed {
+		select {
+		case p.clock.viewed <- struct{}{}:
+		default: // the next comparison has this view too
+		}
+	}
 	if p.cfg.View != nil {
 		p.cfg.View(living(v))
 	}

@@ -39,7 +39,8 @@ func (a *API) calls() []call {
 			"not-found match-over match-full match-locked match-closed player-removed account-required "+seat,
 			a.joinMatch),
 		op(a, "enter", "POST /v1/enter", 200, "Get a place in the match that has a name, and create it if necessary",
-			"match-full match-locked player-removed old-nodes account-required "+seat, postVersioned(a.enter)),
+			"not-found match-full match-locked player-removed old-nodes account-required "+seat,
+			postVersioned(a.enter)),
 		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", seat,
 			postVersioned(a.createRoom)),
 		op(a, "listRooms", "GET /v1/rooms", 200, "List public rooms with a free seat", "", a.listRooms),
@@ -56,8 +57,8 @@ func (a *API) calls() []call {
 		op(a, "leaveParty", "DELETE /v1/parties/{code}", 204, "Stop gathering with a party", "not-found", a.leaveParty),
 		op(a, "getBoard", "GET /v1/boards/{board}", 200, "Read a leaderboard", "no-store unreachable", a.board),
 		op(a, "getProfile", "GET /v1/me", 200, "Read the caller's progress", "no-store unreachable", a.profile),
-		op(a, "deleteProfile", "DELETE /v1/me", 204, "Delete the caller's progress", "no-store unreachable",
-			a.deleteProfile),
+		op(a, "deleteProfile", "DELETE /v1/me", 204, "Delete the caller's progress",
+			"no-store account-required unreachable", a.deleteProfile),
 	}
 }
 

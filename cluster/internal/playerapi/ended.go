@@ -68,7 +68,9 @@ func (a *API) joinEnded(r *http.Request, g token.Guest, in joinQuery, list []res
 		return Place{}, refusal
 	}
 	return a.seat(r, g, Visit{Action: "join", Game: own.Game, Match: own.Match},
-		func() (string, directory.Record, error) { return own.Match, directory.Record{Owner: a.peers.ID()}, nil })
+		func(applicant) (string, directory.Record, error) {
+			return own.Match, directory.Record{Owner: a.peers.ID()}, nil
+		})
 }
 
 // Ended is netcode.Config.Ended.

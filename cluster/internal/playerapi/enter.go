@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -20,6 +21,7 @@ type enterRequest struct {
 	MatchName string `json:"match_name" doc:"name of the match, which the game's Def.Named must accept"`
 	Name      string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Bot       bool   `json:"bot,omitempty" doc:"shown as a bot"`
+	Existing  bool   `json:"existing,omitempty" doc:"answer not-found instead of creating the match"`
 }
 
 func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
@@ -35,20 +37,35 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
+	v := Visit{Action: "enter", Game: def.Name, MatchName: spec.Name, Player: token.Player{Bot: in.Bot}}
+	v.Creates = !in.Existing && (a.cfg.OnAuth == nil || !a.cfg.Worlds.MayExist(r.Context(), def, spec.Name))
+	place, err := a.enterNamed(r, g, v, def, spec)
+	if errors.Is(err, worlds.ErrMissing) && !in.Existing { // it has ended just now, and OnAuth has to know
+		v.Creates = true
+		return a.enterNamed(r, g, v, def, spec)
+	}
+	return place, err
+}
+
+// enterNamed creates a match only if the visit says so.
+func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, spec admin.MatchSpec) (Place, error) {
+	enter := a.cfg.Worlds.EnterExisting
+	if v.Creates {
+		enter = a.cfg.Worlds.Enter
+	}
 	permit := func(creates bool) (func(string), error) {
 		return a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), creates && def.Worlds)
 	}
-	v := Visit{Action: "enter", Game: def.Name, MatchName: spec.Name, Player: token.Player{Bot: in.Bot}}
-	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
+	return a.seat(r, g, v, func(who applicant) (match string, rec directory.Record, err error) {
 		ctx, cancel := context.WithTimeout(r.Context(), seatTime)
 		defer cancel()
 		where := a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
-			if rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit); err == nil {
+			if rec, err = enter(ctx, def, spec, permit); err == nil {
 				if onward, ok := a.onward(ctx, where, from(rec.Match)); ok {
 					return onward.Match, onward, nil
 				}
-				rec, err = a.reserveSeat(ctx, rec.Match, g.ID)
+				rec, err = a.reserveSeat(ctx, rec.Match, who)
 			}
 			if match, ok := errors.AsType[routing.RevivingError](err); ok { // clients wait longer for a connection
 				return string(match), directory.Record{Match: string(match), Owner: a.peers.ID()}, nil

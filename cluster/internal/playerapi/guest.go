@@ -28,14 +28,18 @@ type guestRequest struct {
 type identity struct {
 	Player string `json:"player_id"`
 	Token  string `json:"token" doc:"the bearer token for all other calls"`
+
+	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
 }
 
 func (a *API) guest(r *http.Request, ask guestRequest) (out identity, err error) {
 	g := a.newGuest(ask.Name)
+	out.StableID = g.ID
 	if bearer, _ := bearerToken(r); a.cfg.NoGuests || token.IsGuest(bearer) {
 		if g, err = a.identify(r, ask.Name); err != nil {
 			return out, err
 		}
+		out.StableID = a.cfg.Players.StableIfKnown(r.Context(), g.ID)
 	}
 	out.Player = g.ID
 	out.Token, err = a.signGuest(g)
@@ -46,9 +50,12 @@ func (a *API) newGuest(name string) token.Guest {
 	return token.Guest{ID: peers.NewID("g"), Name: a.guestName(name)}
 }
 
-// signGuest returns a renewed token for a guest or an account.
+// signGuest returns a renewed token for a guest or an account. That of a guest who has become an account keeps its
+// expiry, or it would be a way into the account for ever.
 func (a *API) signGuest(g token.Guest) (string, error) {
-	g.Expiry = time.Now().Add(a.tokenLife(g.ID))
+	if g.Expiry.IsZero() || a.cfg.Players.Owner(g.ID) == g.ID {
+		g.Expiry = time.Now().Add(a.tokenLife(g.ID))
+	}
 	return a.keys.SignGuest(g)
 }
 

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/game"
 )
 
 // guarded puts the checks of the player API in front of the game's own handler: allowed origins, the rate limit and the
@@ -44,6 +46,7 @@ func readOnly(r *http.Request) bool { return r.Method == http.MethodGet || r.Met
 type Caller struct {
 	ID, Name string
 	Account  bool
+	StableID string
 }
 
 // Who is cluster.Node.Who.
@@ -55,7 +58,12 @@ func (a *API) Who(r *http.Request) (Caller, error) {
 	if err != nil {
 		return Caller{}, err
 	}
-	return Caller{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID)}, nil
+	needed := slices.ContainsFunc(a.host.Games(), func(def game.Def) bool { return def.StableIDs })
+	stable, err := a.stableID(r, g.ID, needed)
+	if err != nil {
+		return Caller{}, err
+	}
+	return Caller{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), stable}, nil
 }
 
 // ErrSaveHeld is what a player is told of a cluster.SaveHeldError.

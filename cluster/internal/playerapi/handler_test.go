@@ -37,12 +37,16 @@ func TestRouteKnowsWhoCalls(t *testing.T) {
 		t.Errorf("without a token: %d %s", status, text)
 	}
 	ada := n.player("Ada")
+	stable := ""
 	want := func(account bool) string {
 		t.Helper()
 		var got cluster.Caller
 		check(t, ada.Fetch(ctx, "/who", nil, &got))
 		p, err := ada.Profile(ctx)
-		if err != nil || got != (cluster.Caller{ID: p.Player, Name: p.Name, Account: account}) {
+		if !account {
+			stable = p.Player
+		}
+		if err != nil || got != (cluster.Caller{ID: p.Player, Name: p.Name, Account: account, StableID: stable}) {
 			t.Fatalf("the caller is %+v, the profile %+v, %v", got, p, err)
 		}
 		return got.ID

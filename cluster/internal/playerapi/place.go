@@ -21,6 +21,8 @@ type Place struct {
 	Player string `json:"player_id"`
 	Guest  string `json:"guest_token,omitempty" doc:"replaces the bearer token of the request"`
 	Code   string `json:"code,omitempty" doc:"if the match is a room"`
+
+	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
 }
 
 // Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request
@@ -39,6 +41,7 @@ func (a *API) Place(r *http.Request, match string, p token.Player) (place Place,
 		g, found, err := a.bearerGuest(r)
 		if found {
 			p.ID, p.Name = g.ID, cmp.Or(p.Name, g.Name)
+			place.StableID = a.cfg.Players.StableIfKnown(r.Context(), g.ID)
 			place.Guest, err = a.signGuest(g)
 		}
 		if err != nil {

@@ -49,6 +49,8 @@ type profile struct {
 	Scores  map[string]int64   `json:"scores" doc:"by board"`
 	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
 	Saves   map[string][]byte  `json:"saves" doc:"by game"`
+
+	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
 }
 
 func (a *API) profile(r *http.Request, _ none) (profile, error) {
@@ -60,7 +62,8 @@ func (a *API) profile(r *http.Request, _ none) (profile, error) {
 		return profile{}, errNoStore
 	}
 	p, err := a.cfg.Progress.Profile(r.Context(), g.ID)
-	return profile{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, p.Saves}, err
+	return profile{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, p.Saves,
+		a.cfg.Players.StableIfKnown(r.Context(), g.ID)}, err
 }
 
 func (a *API) deleteProfile(r *http.Request, _ none) (none, error) {
@@ -70,6 +73,13 @@ func (a *API) deleteProfile(r *http.Request, _ none) (none, error) {
 		return none{}, errUnauthorized
 	case a.cfg.Progress == nil:
 		return none{}, errNoStore
+	}
+	if _, err := a.cfg.Players.Stable(r.Context(), g.ID); err != nil { // only the store may know of a link
+		return none{}, err
+	}
+	if a.cfg.Players.Owner(g.ID) != g.ID {
+		return none{}, httpapi.NewProblem(http.StatusForbidden, "account-required",
+			"this guest's progress belongs to an account: sign in to delete it")
 	}
 	return none{}, a.cfg.Progress.Delete(r.Context(), g.ID)
 }

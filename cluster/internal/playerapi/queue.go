@@ -121,7 +121,7 @@ func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 		v.Skill = a.cfg.Progress.Skill(r.Context(), in.Queue, g.ID)
 	}
 	err = a.authorize(r, g, &v)
-	e.Member, e.Skill = lobby.Member{ID: g.ID, Name: v.Player.Name, Claims: v.Player.Claims}, v.Skill
+	e.Member, e.Skill = lobby.Member{ID: a.applicant(&v).id, Name: v.Player.Name, Claims: v.Player.Claims}, v.Skill
 	return e, err
 }
 
@@ -234,7 +234,8 @@ func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
 	switch t.State {
 	case matchmaker.Assigned:
 		m := t.Members[max(0, a.cfg.Players.Index(t.Players(), g.ID))]
-		if m.ID == g.ID || !a.isAccount(g.ID) { // an account keeps its name on the ticket of its guest
+		def, _ := a.host.Games().Find(t.Game)
+		if m.ID == g.ID || !a.isAccount(g.ID) || def.StableIDs { // else an account keeps its name on the ticket of its guest
 			g.Name = a.guestName(m.Name)
 		}
 		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}

@@ -30,7 +30,7 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 		return Place{}, err
 	}
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}}
-	return a.seat(r, g, v, func() (match string, rec directory.Record, err error) {
+	return a.seat(r, g, v, func(who applicant) (match string, rec directory.Record, err error) {
 		where := a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
 		ofGame := func(to host.Arrival) bool { return to.Game == def.Name || to.From.Game == def.Name }
 		if rec, ok := a.onward(r.Context(), where, ofGame); ok {
@@ -43,7 +43,7 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 		}
 		mayStart, done := a.limits.start(a.caller(r))
 		defer func() { done(match) }()
-		match, rec, err = a.runningSeat(r.Context(), def, g.ID, mayStart)
+		match, rec, err = a.runningSeat(r.Context(), def, who, mayStart)
 		if !mayStart && errors.Is(err, admin.ErrFull) {
 			err = a.limits.tooManyMatches()
 		}
@@ -52,10 +52,10 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 }
 
 // runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.
-func (a *API) runningSeat(ctx context.Context, def game.Def, player string, mayStart bool) (
+func (a *API) runningSeat(ctx context.Context, def game.Def, who applicant, mayStart bool) (
 	match string, rec directory.Record, err error) {
 	for end := time.Now().Add(seatTime); ; {
-		if match, err = a.findSeat(ctx, def, player, mayStart); err != nil {
+		if match, err = a.findSeat(ctx, def, who, mayStart); err != nil {
 			return match, rec, err
 		}
 		if rec, err = a.router.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) || time.Now().After(end) {
@@ -77,14 +77,14 @@ const seatTime = 10 * time.Second
 
 // Seat finds a seat for a player, in the fullest open match that has one. The lobby decides for all of them, so that players meet.
 func (a *API) Seat(ctx context.Context, def game.Def, player string) (match string, err error) {
-	return a.findSeat(ctx, def, player, true)
+	return a.findSeat(ctx, def, applicant{id: player}, true)
 }
 
-func (a *API) findSeat(ctx context.Context, def game.Def, player string, mayStart bool) (match string, err error) {
+func (a *API) findSeat(ctx context.Context, def game.Def, who applicant, mayStart bool) (match string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, seatTime)
 	defer cancel()
 	if !mayStart {
-		return a.cfg.Lobby.FreeSeat(ctx, def.Name, player)
+		return a.cfg.Lobby.FreeSeat(ctx, def.Name, who.id, who.door)
 	}
-	return a.cfg.Lobby.Seat(ctx, def.Name, def.WithDefaults().Seats, player)
+	return a.cfg.Lobby.Seat(ctx, def.Name, def.WithDefaults().Seats, who.id, who.door)
 }

@@ -42,7 +42,8 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 	if a.cfg.MaxRooms == 0 || def.Unattended { // such a match would never end
 		return Place{}, httpapi.NewProblem(http.StatusForbidden, "forbidden", "players cannot create rooms here")
 	}
-	return a.seat(r, g, Visit{Action: "room", Game: def.Name}, func() (id string, rec directory.Record, err error) {
+	v := Visit{Action: "room", Game: def.Name}
+	return a.seat(r, g, v, func(who applicant) (id string, rec directory.Record, err error) {
 		spec, err := roomSpec(def, in)
 		if err != nil {
 			return "", rec, err
@@ -54,7 +55,7 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 		defer func() { done(id) }()
 		id = a.newRoomID(r.Context())
 		if err = a.cfg.Create(r.Context(), id, spec); err == nil {
-			rec, err = a.reserveSeat(r.Context(), id, g.ID)
+			rec, err = a.reserveSeat(r.Context(), id, who)
 		}
 		return id, rec, err
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -23,6 +24,14 @@ type Visit struct {
 	Game, Match, Queue string
 	Skill              float64
 	MatchName          string
+	Creates            bool
+	StableID           string
+}
+
+// applicant is an authorized player as a match is told of them.
+type applicant struct {
+	id   string        // under which they take a seat
+	door *host.Visitor // nil if the game has no door
 }
 
 // Refusal is an error of Config.OnAuth whose text the player is shown.
@@ -31,7 +40,7 @@ type Refusal string
 func (r Refusal) Error() string { return string(r) }
 
 // reservation finds or creates the match for a seat.
-type reservation func() (match string, rec directory.Record, err error)
+type reservation func(applicant) (match string, rec directory.Record, err error)
 
 // seat hands out every place that a player gets without the game's backend. reserve, if any, runs only for an
 // authorized player. Without it the match is v.Match.
@@ -43,18 +52,22 @@ func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation)
 	if err = a.authorize(r, g, &v); err != nil {
 		return Place{}, err
 	}
-	p := v.Player
+	p, who := v.Player, a.applicant(&v)
+	p.ID, p.Match = who.id, v.Match
 	var rec directory.Record
-	if p.Match = v.Match; reserve != nil {
-		p.Match, rec, err = reserve()
-	} else {
+	if reserve != nil {
+		p.Match, rec, err = reserve(who)
+	} else if err = a.askDoor(r.Context(), p.Match, who); err == nil {
 		rec, err = a.router.Running(r.Context(), p.Match)
+	}
+	if errors.Is(err, peers.ErrRefused) {
+		err = httpapi.NewProblem(http.StatusForbidden, "refused", err.Error())
 	}
 	if err != nil {
 		return Place{}, err
 	}
 	owner, _ := a.router.PlayedOn(rec)
-	place := Place{Match: p.Match, Game: v.Game, Player: p.ID, Code: rooms.Code(p.Match)}
+	place := Place{Match: p.Match, Game: v.Game, Player: g.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
 	place.URL, _ = a.playersURL(owner, r) // the request's host was checked above
 	p.Expiry = time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err == nil {
@@ -63,8 +76,32 @@ func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation)
 	return place, err
 }
 
+// applicant must follow authorize.
+func (a *API) applicant(v *Visit) applicant {
+	def, _ := a.host.Games().Find(v.Game) // the match itself sees to a game that this node lacks
+	p, who := &v.Player, applicant{id: v.Player.ID}
+	if def.StableIDs {
+		who.id = v.StableID
+	}
+	if def.Door != nil {
+		who.door = &host.Visitor{Name: p.Name, Team: p.Team, Bot: p.Bot, Spectator: p.Spectator, Claims: p.Claims}
+	}
+	return who
+}
+
+// stableID returns a player's stable id. If that is not known, it fails if the id is needed, and else returns "".
+func (a *API) stableID(r *http.Request, player string, needed bool) (string, error) {
+	if _, known := bearerToken(r); !known { // a new guest
+		return player, nil
+	}
+	if needed {
+		return a.cfg.Players.Stable(r.Context(), player)
+	}
+	return a.cfg.Players.StableIfKnown(r.Context(), player), nil
+}
+
 // authorize completes a visit, and applies bans and Config.OnAuth to it.
-func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) error {
+func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 	v.Request, v.Player.ID, v.Player.Name, v.Account = r, g.ID, g.Name, a.isAccount(g.ID)
 	if err := a.checkBan(g.ID); err != nil {
 		return err
@@ -80,11 +117,17 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) error {
 	if v.Action != "ticket" { // which may be from before the sign-in
 		a.cfg.Players.Release(r.Context(), g.ID)
 	}
+	if v.Action != "signin" { // which may change it
+		def, _ := a.host.Games().Find(v.Game)
+		if v.StableID, err = a.stableID(r, g.ID, def.StableIDs); err != nil {
+			return err
+		}
+	}
 	if a.cfg.OnAuth == nil {
 		return nil
 	}
 	asked := *v
-	err := a.cfg.OnAuth(r.Context(), &asked)
+	err = a.cfg.OnAuth(r.Context(), &asked)
 	if refusal, ok := errors.AsType[Refusal](err); ok {
 		return httpapi.NewProblem(http.StatusForbidden, "refused", string(refusal))
 	}

@@ -30,6 +30,7 @@ type account struct {
 	Token  string `json:"token" doc:"the bearer token for all other calls"`
 	Kept   bool   `json:"kept" doc:"whether the calling guest and their progress now belong to the account"`
 
+	StableID    string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
 	AccessToken string `json:"access_token,omitempty" doc:"Discord's, for the authenticate command of its SDK"`
 }
 
@@ -95,6 +96,7 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 		a.cfg.Progress.SetName(ctx, g.ID, g.Name)
 	}
 	out.Player, out.Name, out.AccessToken = g.ID, g.Name, who.AccessToken
+	out.StableID = a.cfg.Players.StableIfKnown(ctx, g.ID)
 	out.Token, err = a.signGuest(g)
 	return out, err
 }

@@ -165,3 +165,19 @@ func (m Match) Scores(s []game.Score) []game.Score {
 	}
 	return s
 }
+
+// NextDate implements game.DateSleeper.
+func (m Match) NextDate() game.Time {
+	if x, ok := m.Match.(game.DateSleeper); ok {
+		return x.NextDate()
+	}
+	return 0
+}
+
+// AwaitedBy implements game.Awaiter.
+func (m Match) AwaitedBy(c game.Call) uint32 {
+	if x, ok := m.Match.(game.Awaiter); ok {
+		return x.AwaitedBy(c)
+	}
+	return 0
+}

@@ -43,6 +43,7 @@ type offerRequest struct {
 // offerResponse is empty if the transfer is accepted.
 type offerResponse struct {
 	Refusal   string  `json:"refusal,omitempty"`
+	Door      bool    `json:"door,omitempty"` // has made the Refusal
 	Forgotten bool    `json:"forgotten,omitempty"`
 	Serial    *uint32 `json:"serial,omitempty"` // with which a stale offer is to be repeated
 }
@@ -57,6 +58,11 @@ func (s *Service) handleOffer(ctx context.Context, _ string, in offerRequest) (o
 	if err != nil {
 		return out, err
 	}
+	for i := 0; i < len(x.Players) && m.Config().Game.StableIDs; i++ {
+		if x.Players[i].ID, err = m.EntryID(ctx, x.Players[i].ID); err != nil {
+			return out, err
+		}
+	}
 	r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.Offer(&x) })
 	switch {
 	case err != nil:
@@ -66,7 +72,7 @@ func (s *Service) handleOffer(ctx context.Context, _ string, in offerRequest) (o
 	case errors.Is(r.Err, loop.ErrStale):
 		return offerResponse{Serial: new(m.Info().Serial)}, nil
 	case errors.Is(r.Err, game.ErrCallRefused):
-		out.Refusal = r.Err.Error()
+		out.Refusal, out.Door = r.Err.Error(), m.RefusedByDoor(&x, r.Err)
 	case r.Err != nil:
 		return out, peers.Unavailable("the match is busy") // it may have taken a copy of the offer in the same tick
 	}

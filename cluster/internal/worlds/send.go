@@ -66,8 +66,12 @@ func (s *Service) Transfer(ctx context.Context, m *host.Match, c loop.Call) (rep
 	case ctx.Err() != nil || len(reply) > 0:
 	case err == nil:
 		s.accepted.Add(1)
+	case errors.Is(err, peers.ErrRefused), errors.Is(err, ErrMissing): // the game has meant that
+		s.refused.Add(1)
+		s.cfg.Log.Debug("transfer refused", "match", m.ID(), "transfer", x.Kind, "to", x.To.Game, "err", err)
 	case errors.Is(err, game.ErrCallRefused):
 		s.refused.Add(1)
+		s.lockouts.Add(1)
 		if now := time.Now().Unix(); s.refusalLogged.Swap(now) != now {
 			s.cfg.Log.Warn("transfer refused", "match", m.ID(), "transfer", x.Kind, "to", x.To.Game, "err", err)
 		}
@@ -86,6 +90,9 @@ func (s *Service) Counters() map[string]uint64 {
 	}
 	return map[string]uint64{"accepted": s.accepted.Load(), "refused": s.refused.Load(), "unknown": s.unknown.Load()}
 }
+
+// Lockouts counts the refused transfers, except those that a door or game.Destination.Existing has refused.
+func (s *Service) Lockouts() uint64 { return s.lockouts.Load() }
 
 // Transfers reports whether any game of this node accepts transfers.
 func (s *Service) Transfers() bool {
@@ -135,6 +142,9 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 	if err == nil && !slices.Contains(def.Arrivals, x.Kind) {
 		err = fmt.Errorf("game %s accepts no transfer %s", def.Name, x.Kind)
 	}
+	if err == nil && def.StableIDs {
+		err = s.identify(ctx, x)
+	}
 	if err != nil {
 		return nil, refusal(err)
 	}
@@ -144,7 +154,7 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 	if x.To.Name == "" {
 		target.Match, err = s.createAnonymous(ctx, admin.MatchSpec{Game: def.Name, Settings: x.To.Settings})
 	} else {
-		target.Match, target.Serial, err = s.findNamed(ctx, def, x.To.Name)
+		target.Match, target.Serial, err = s.findNamed(ctx, def, x.To)
 	}
 	if err == nil && target.Match == m.ID() {
 		err = errors.New("a match cannot transfer to itself")
@@ -156,6 +166,19 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 		return nil, refusal(err)
 	}
 	return target.Reply(), nil
+}
+
+// identify makes sure that the receiver of a transfer can know the stable ids of its players. It can no longer refuse
+// once it may have accepted an earlier offer.
+func (s *Service) identify(ctx context.Context, x *loop.Transfer) error {
+	return retry(ctx, transient, func() error {
+		for _, p := range x.Players {
+			if _, err := s.cfg.Host.Players().Stable(ctx, p.ID); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // storeSaves waits until the saves of a sender are stored. Those of a world are in the checkpoint of the transfer.
@@ -193,13 +216,18 @@ func (s *Service) createAnonymous(ctx context.Context, spec admin.MatchSpec) (ma
 	return match, err
 }
 
-func (s *Service) findNamed(ctx context.Context, def game.Def, name string) (match string, serial uint32, err error) {
-	spec, err := Spec(def, name)
+func (s *Service) findNamed(ctx context.Context, def game.Def, to game.Destination) (match string, serial uint32,
+	err error) {
+	spec, err := Spec(def, to.Name)
 	if err != nil {
 		return "", 0, err
 	}
+	enter := s.Enter
+	if to.Existing {
+		enter = s.EnterExisting
+	}
 	err = retry(ctx, transient, func() error {
-		rec, err := s.Enter(ctx, def, spec, s.permit)
+		rec, err := enter(ctx, def, spec, s.permit)
 		if match = rec.Match; err == nil {
 			serial, err = routing.CallOwner[uint32](ctx, s.cfg.Router, match, serialMethod, match)
 		}
@@ -224,8 +252,10 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 		return nil, refusal(admin.ErrOver)
 	case err != nil:
 		return nil, fmt.Errorf("%w: the receiver has ended without an answer", game.ErrCallUnknown)
+	case got.Door:
+		return nil, refusal(peers.Refusal(got.Refusal))
 	case got.Refusal != "":
-		return nil, refusal(errors.New(got.Refusal))
+		return nil, refusal(errors.New(game.TransferResult{Err: errors.New(got.Refusal)}.Reason()))
 	case got.Forgotten:
 		return nil, loop.ErrForgotten
 	case got.Serial != nil:

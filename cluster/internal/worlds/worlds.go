@@ -31,6 +31,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Config is what a Service is made from.
@@ -53,8 +54,9 @@ type Config struct {
 type Service struct {
 	cfg                        Config // static
 	accepted, refused, unknown atomic.Uint64
-	refusalLogged              atomic.Int64 // Unix time; one is logged each second
-	counted                    atomic.Int64 // see Count
+	lockouts                   atomic.Uint64 // see Lockouts
+	refusalLogged              atomic.Int64  // Unix time; one is logged each second
+	counted                    atomic.Int64  // see Count
 
 	mu       sync.Mutex               // guards the following
 	creating map[string]chan struct{} // by prefix; closed when the attempt is over
@@ -163,7 +165,22 @@ func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 	return s.enter(ctx, def, spec, permit, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
 }
 
-// An adder stores a new world; see durable.Service.AddWorld.
+// ErrMissing means that no match has a name.
+var ErrMissing = httpapi.NewProblem(http.StatusNotFound, "not-found", loop.MissingText)
+
+// EnterExisting is Enter, but fails with ErrMissing instead of creating a match.
+func (s *Service) EnterExisting(ctx context.Context, def game.Def, spec admin.MatchSpec,
+	permit Permit) (directory.Record, error) {
+	return s.enter(ctx, def, spec, permit, 0, nil)
+}
+
+// MayExist reports, without waking it, whether there seems to be a match with a name.
+func (s *Service) MayExist(ctx context.Context, def game.Def, name string) bool {
+	prefix := names.Prefix(def, name)
+	return s.cfg.Router.Directory().Named(prefix) != "" || s.cfg.Router.MayExist(ctx, prefix)
+}
+
+// An adder stores a new world; see durable.Service.AddWorld. With nil, no match is created.
 type adder func(ctx context.Context, id string, spec admin.MatchSpec) error
 
 func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
@@ -198,8 +215,20 @@ func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 		if sleeps {
 			return s.wake(ctx, prefix, permit)
 		}
+		if add == nil {
+			return s.search(ctx, prefix)
+		}
 		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add)
 	}
+}
+
+// search asks all nodes for a match of which this one may not have heard yet.
+func (s *Service) search(ctx context.Context, prefix string) (directory.Record, error) {
+	rec, err := s.cfg.Router.Named(ctx, prefix, true)
+	if errors.Is(err, admin.ErrNotFound) {
+		err = ErrMissing
+	}
+	return rec, err
 }
 
 func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (directory.Record, error) {

@@ -30,6 +30,9 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 			go say(kind, text)
 		}
 	}
+	if door := def.Door; door != nil {
+		def.Door = func(m game.Match, v game.Visitor) error { return m.(*guarded).ask(door, v) }
+	}
 	def.New = func(s game.Setup) (game.Match, error) {
 		own := s
 		if own.Saved != 0 {
@@ -113,12 +116,33 @@ func (g *guarded) Step(t *game.Tick) {
 	g.keep(t, state)
 }
 
+// ask calls the game's door. One that fails refuses, and one that hangs also pauses the match.
+func (g *guarded) ask(door func(game.Match, game.Visitor) error, v game.Visitor) error {
+	if g.last == nil {
+		g.last = g.Match.Save(nil)
+	}
+	m, refusal := g.Match.Match, make(chan error, 1)
+	err := sandbox.Run(stuck, func() error { refusal <- door(m, v); return nil })
+	switch {
+	case err == nil:
+		return <-refusal
+	case errors.Is(err, sandbox.ErrStuck):
+		g.pause(fmt.Errorf("Door: %w", err))
+	default:
+		g.say("rules", "Door: "+err.Error())
+	}
+	return errors.New("an error in the game keeps you from joining")
+}
+
 // Migrate implements game.Migrator. After a failure the migration is left to the next build.
 func (g *guarded) Migrate(t *game.Tick, change game.Migration) {
 	change.From, change.To = 0, g.version
 	m, own := g.Match, *t
 	g.last = m.Save(nil)
-	state, err := g.attempt(&own, func(t *game.Tick) { m.Migrate(t, change) })
+	state, err := g.attempt(&own, func(t *game.Tick) {
+		t.Host.(*tentative).migrates = true
+		m.Migrate(t, change)
+	})
 	if err != nil {
 		g.pause(err)
 		return

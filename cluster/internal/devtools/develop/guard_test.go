@@ -3,6 +3,7 @@ package develop
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -198,5 +199,69 @@ func TestFailedTickHasNoEffects(t *testing.T) {
 	if string(s.Saves[1]) != "ab" || s.Messages != 1 || len(s.Emitted) != 1 || s.Ended || len(s.Logged) != 2 {
 		t.Errorf("save %q, %d messages, %d events, ended %v, log %q", s.Saves[1], s.Messages, len(s.Emitted), s.Ended,
 			s.Logged)
+	}
+}
+
+func (r *rules) NextDate() game.Time        { return 5 }
+func (r *rules) AwaitedBy(game.Call) uint32 { return 6 }
+
+func TestGuardPassesOnDatesAndTheDoor(t *testing.T) {
+	def, o := definition(nil), order(t, 1)
+	def.Door = func(m game.Match, v game.Visitor) error {
+		switch v.ID {
+		case "panics":
+			panic("oops")
+		case "hangs":
+			time.Sleep(2 * stuck)
+		}
+		return fmt.Errorf("tick %d", m.(*rules).Ticks)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		said := make(chan string, 2)
+		def := Guard(def, o, func(_, text string) { said <- text })
+		m, _ := def.New(game.Setup{})
+		if m.(game.DateSleeper).NextDate() != 5 || m.(game.Awaiter).AwaitedBy(game.Call{}) != 6 {
+			t.Error("the guard hides a method")
+		}
+		if err := def.Door(m, game.Visitor{}); err.Error() != "tick 0" {
+			t.Error(err)
+		}
+		for id, want := range map[string]string{"panics": "Door: panic: oops", "hangs": "paused"} {
+			err := def.Door(m, game.Visitor{Player: game.Player{ID: id}})
+			if text := <-said; err == nil || !strings.Contains(text, want) {
+				t.Errorf("%s: %v, and the author is told %q", id, err, text)
+			}
+		}
+		time.Sleep(2 * stuck)
+	})
+}
+
+// granting sends a grant in its migration, and may then panic.
+type granting struct {
+	rules
+	panics bool
+}
+
+func (g *granting) Migrate(t *game.Tick, _ game.Migration) {
+	if _ = t.Grant(game.Grant{Kind: "gift", To: "ann"}); g.panics {
+		panic("oops")
+	}
+}
+
+type callCounter struct {
+	game.Host
+	calls int
+}
+
+func (h *callCounter) Call(game.Call) error { h.calls++; return nil }
+
+func TestAFailedMigrationSendsNoGrant(t *testing.T) {
+	for _, panics := range []bool{false, true} {
+		def, host := definition(nil), &callCounter{}
+		def.New = func(game.Setup) (game.Match, error) { return &granting{panics: panics}, nil }
+		m, _ := Guard(def, order(t, 1), func(string, string) {}).New(game.Setup{})
+		if m.(game.Migrator).Migrate(&game.Tick{Host: host}, game.Migration{}); (host.calls == 0) != panics {
+			t.Errorf("panics %v: %d calls", panics, host.calls)
+		}
 	}
 }

@@ -28,6 +28,9 @@ var RunCommand func(config any)
 // LineEnd on standard input tells a program that what follows is not the end of the command, but its own. Any other line begins the round anew.
 const LineEnd = "end"
 
+// LineJump begins a line that has what the author has typed for Clock.Jump.
+const LineJump = "jump "
+
 // Moved is the kind of the report that the matches of a program are with the next one.
 const Moved = "moved"
 

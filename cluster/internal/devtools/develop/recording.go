@@ -7,18 +7,22 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
 // Follow heeds what the command writes to standard input, and calls end when that is closed: so the command ends this program, or itself.
-func (o *Order) Follow(end func()) {
+func (o *Order) Follow(end func(), clock *Clock) {
 	replaced := false
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		if lines.Text() == LineEnd {
+		switch wish, jumps := strings.CutPrefix(lines.Text(), LineJump); {
+		case lines.Text() == LineEnd:
 			replaced = true
-		} else {
+		case jumps:
+			fmt.Fprintln(os.Stderr, clock.Jump(wish))
+		default:
 			Round()
 		}
 	}

@@ -27,7 +27,12 @@ func (o *Order) keeper(name string, version uint32, s game.Setup) func(*game.Tic
 		if t.N%keepEvery != 0 || t.Intermission { // a rehearsal would play on in a round that is over
 			return
 		}
-		b, err := json.Marshal(gametest.Saved{Version: version, Setup: s, Tick: t.N, LastID: lastID, Players: slices.Clone(t.Players), State: state})
+		saved := gametest.Saved{Version: version, Setup: s, Tick: t.N, LastID: lastID, Players: slices.Clone(t.Players),
+			State: state}
+		if t.Clock.Hz != 0 {
+			saved.Time = t.Now()
+		}
+		b, err := json.Marshal(saved)
 		if err == nil && os.WriteFile(file+".new", b, 0o600) == nil {
 			_ = os.Rename(file+".new", file) // the next build may do without
 		}

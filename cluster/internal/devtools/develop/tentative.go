@@ -13,6 +13,8 @@ type tentative struct {
 	sandbox.Host
 	held  []func()
 	saves map[uint32][]byte // of this tick, by player
+
+	migrates bool // package loop drops the calls of a Step that has failed, but not those of a migration
 }
 
 func (h *tentative) commit() {
@@ -45,6 +47,19 @@ func (h *tentative) FinalScore(player uint32, points int32) {
 // Emit implements game.Emitter.
 func (h *tentative) Emit(name string, data []byte) {
 	h.hold(data, func(data []byte) { h.Host.Emit(name, data) })
+}
+
+// Call implements game.Caller.
+func (h *tentative) Call(c game.Call) error {
+	if !h.migrates || c.Service != game.GrantService && c.Service != game.BoardService {
+		return h.Host.Call(c)
+	}
+	c.Note = slices.Clone(c.Note)
+	h.hold(c.Request, func(request []byte) {
+		c.Request = request
+		_ = h.Host.Call(c) // the host logs a refusal
+	})
+	return nil
 }
 
 // Save implements game.Saver.

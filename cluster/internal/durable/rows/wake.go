@@ -145,6 +145,9 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 	m := summaryOf(row)
 	spec := admin.MatchSpec{Game: row.Game, Region: row.Region, Seats: m.Seats}
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback, Format: journal.Format5}
+	if def, err := s.cfg.Host.Games().Find(row.Game); err == nil && def.Version <= row.Version {
+		rules.Format = max(rules.Format, loop.MinFormat(def))
+	}
 	node, err := s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
 	if errors.Is(err, admin.ErrFull) { // the row may also have the state of an earlier version
 		rules.Version = 0

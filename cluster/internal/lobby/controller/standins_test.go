@@ -297,7 +297,7 @@ func (n *scaleNode) quickplay(ctx context.Context, player string) (match string,
 	locator.Ask(ctx, n.locator, []string{player}, func(ctx context.Context, node string, _ []string) (any, error) {
 		return peers.Call[host.Whereabouts](ctx, n.peers, node, "player", host.PlayerQuery{Player: player, Seats: true})
 	})
-	return n.Seat(ctx, "duel", openSeats, player)
+	return n.Seat(ctx, "duel", openSeats, player, nil)
 }
 
 // queue does what POST /v1/queue and a long poll for the ticket do.

@@ -27,7 +27,7 @@ type Config struct {
 	Args    []string        // for the game's program
 	Listen  string          // HOST:PORT of the page
 	Hosts   []string        // names that lead to Listen, besides those of this machine
-	Lines   <-chan struct{} // each restarts the round; may be nil
+	Lines   <-chan string   // what the author types; may be nil
 	Log     io.Writer       // what the author reads
 	Now     context.Context // done: end at once
 
@@ -52,6 +52,7 @@ type developer struct {
 	console   console
 	players   players
 	compiling sync.Mutex     // held while a prediction module is compiled; guards compiled
+	starting  sync.Mutex     // held from a program's start until it is current, so that it misses no jump of the clock
 	compiled  bool           // one has been
 	moved     chan struct{}  // of size 1: the matches are with the newest program
 	tried     chan struct{}  // closed when the first build has failed, or runs and its clients' files are written
@@ -102,6 +103,7 @@ func Run(ctx context.Context, c Config) error {
 		d.players.close()
 	}()
 	d.say("", "%s serves the game once it is built. Press Enter to restart the round.", d.pageURL())
+	d.say("", "in a game with a clock, type +1h, +1d or a time to jump there")
 	d.say("", "%s/_dev/players shows up to four players side by side, with latency and stalls", d.pageURL())
 	if everywhere && len(others) == 0 {
 		d.say("", "phones cannot connect: this machine has no network address")
@@ -113,7 +115,7 @@ func Run(ctx context.Context, c Config) error {
 		}
 	}
 	var input sync.WaitGroup
-	input.Go(func() { d.restartRounds(ctx) })
+	input.Go(func() { d.followLines(ctx) })
 	d.watch(ctx)
 	input.Wait()
 	if p := d.playing(); p != nil {
@@ -161,16 +163,23 @@ func (d *developer) watch(ctx context.Context) {
 	}
 }
 
-// restartRounds restarts the round whenever the author presses Enter, until ctx is done.
-func (d *developer) restartRounds(ctx context.Context) {
+// followLines passes on what the author types, until ctx is done. A line with a digit is for the clock, and any other
+// restarts the round.
+func (d *developer) followLines(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-d.Lines:
-			if p := d.playing(); p != nil {
-				p.tell("round")
+		case line := <-d.Lines:
+			order := "round"
+			if strings.ContainsAny(line, "0123456789") {
+				order = "jump " + line
 			}
+			d.starting.Lock()
+			if p := d.playing(); p != nil {
+				p.tell(order)
+			}
+			d.starting.Unlock()
 		}
 	}
 }
@@ -192,6 +201,9 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, 
 	built := time.Now()
 	d.ended.Wait()
 	old := d.playing()
+	d.starting.Lock()
+	started := sync.OnceFunc(d.starting.Unlock)
+	defer started()
 	next, err := d.start(ctx, build, exe, old)
 	if err != nil {
 		if ctx.Err() == nil && !errors.Is(err, errRefused) {
@@ -207,6 +219,7 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, 
 	d.mu.Lock()
 	d.current = next
 	d.mu.Unlock()
+	started()
 	if old != nil {
 		select {
 		case <-d.moved: // too late, by the one before

@@ -1,0 +1,68 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode"
+)
+
+// This file has the node's part in admitting a player who has connected.
+
+// answerWait is how long one connection waits for a service that its player has called in another match. The rest of
+// the time that netcode allows is for loading the save.
+const answerWait = 3 * time.Second
+
+// tryAgain is a netcode.ErrBusy with only its own text.
+type tryAgain struct{ error }
+
+func (tryAgain) Unwrap() error { return netcode.ErrBusy }
+
+// identify is netcode.Config.Identify. It leads a player to the seat that they have under any of their ids.
+func (n *Node) identify(ctx context.Context, m *netcode.Match, a *loop.Attach) (err error) {
+	id := a.Who.ID
+	if hosted := n.host.Get(m.ID()); hosted != nil {
+		id, err = hosted.EntryID(ctx, id)
+	} else if m.Config().Game.StableIDs { // it is just starting or leaving
+		return netcode.ErrBusy
+	} else {
+		n.identities.Load(ctx, id)
+	}
+	if err != nil {
+		n.lockouts.Add(lockout.Of(err))
+		return tryAgain{err}
+	}
+	a.Who.ID = id
+	if !worlds.AwaitSeat(ctx, m.Match, id) {
+		return netcode.ErrBusy
+	}
+	return nil
+}
+
+// turnedAway is netcode.Config.TurnedAway.
+func (n *Node) turnedAway(m *netcode.Match, player string) {
+	if hosted := n.host.Get(m.ID()); hosted != nil {
+		hosted.Unreserve(player)
+	}
+}
+
+// admit is netcode.Config.Admit.
+func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
+	cfg, who := m.Config(), &a.Who
+	takesSave := cfg.Game.Saves && cfg.Progress && !a.Resume && !who.Spectator && !who.Bot
+	if takesSave && !slices.Contains(m.Info().Present, who.ID) {
+		limited, cancel := context.WithTimeout(ctx, answerWait)
+		defer cancel()
+		if !n.host.AwaitAnswers(limited, cfg.Game, who.ID) {
+			return tryAgain{errors.New("your previous match is still handling a request of yours")}
+		}
+	}
+	err := n.progress.Admit(ctx, m, a)
+	n.lockouts.Add(lockout.Of(err))
+	return err
+}

@@ -1,0 +1,82 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/backoff"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/game"
+)
+
+func hasClock(def game.Def) bool { return def.Clock }
+
+// startClock is called when the node has begun to look for its cluster.
+func (n *Node) startClock() {
+	if !slices.ContainsFunc(n.cfg.Games, hasClock) {
+		return
+	}
+	n.peers.CompareClocks()
+	if n.cfg.net.ahead != nil {
+		n.peers.PutAhead(<-n.cfg.net.ahead)
+		n.peers.Go(n.followJumps)
+	}
+}
+
+// followJumps puts the clock ahead as overtime dev says. The deadlines of sleeping worlds are in real time, so they all
+// wake, do what is due, and get new ones.
+func (n *Node) followJumps() {
+	ctx := n.peers.Life()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case lead := <-n.cfg.net.ahead:
+			n.peers.PutAhead(lead)
+		}
+		for _, def := range n.cfg.Games {
+			if !def.Clock || !def.Worlds {
+				continue
+			}
+			if err := n.wakeWorlds(ctx, def.Name); err != nil && ctx.Err() == nil {
+				n.cfg.Log.Warn("some worlds were not woken, so their dates are late", "game", def.Name, "err", err)
+			}
+		}
+	}
+}
+
+func (n *Node) wakeWorlds(ctx context.Context, game string) (failed error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute) // those that do not fit wait for others to fall asleep
+	defer cancel()
+	for after := ""; ; {
+		list, err := n.durable.Worlds(ctx, game, after, 100)
+		if err != nil || len(list) == 0 {
+			return errors.Join(failed, err)
+		}
+		for _, m := range list {
+			for range backoff.Attempts(ctx, 100*time.Millisecond, time.Second) {
+				_, err = n.router.Running(ctx, m.ID)
+				if err == nil || n.host.Count() < n.cfg.MaxMatches {
+					break
+				}
+			}
+			if after = m.ID; err != nil && !errors.Is(err, admin.ErrNotFound) {
+				failed = err
+			}
+		}
+	}
+}
+
+func (n *Node) clockProblems(add func(kind, format string, args ...any)) {
+	skew, how := n.peers.Skew(), "ahead of"
+	if skew < 0 {
+		how = "behind"
+	}
+	if skew.Abs() > peers.MaxSkew {
+		add("clock", "this node's clock is %v %s the cluster's time; check its time service",
+			skew.Abs().Round(time.Second), how)
+	}
+}

@@ -1,0 +1,69 @@
+package gametest_test
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+type Farm struct {
+	Owner    string
+	Seeds    int32     `show:"all"`
+	Pumpkins int32     `show:"all"`
+	NextGift game.Time // from when the daily reward can be claimed
+}
+
+type Ripen struct{}
+
+func (m *Farm) claim(t *structs.Tick, _ uint32, _ struct{}) error {
+	if t.Now() < m.NextGift {
+		return errors.New("come back tomorrow")
+	}
+	m.Seeds, m.NextGift = m.Seeds+1, t.Now().Next(game.Day, 0) // midnight UTC
+	return nil
+}
+
+func (m *Farm) plant(t *structs.Tick, _ uint32, _ struct{}) error {
+	if m.Seeds == 0 {
+		return errors.New("you have no seeds")
+	}
+	m.Seeds--
+	t.At(t.Now()+8*game.Hour, Ripen{})
+	return nil
+}
+
+func (m *Farm) ripen(*structs.Tick, Ripen) { m.Pumpkins++ }
+
+func (m *Farm) door(v game.Visitor) error {
+	if v.ID != m.Owner && v.Free <= 1 {
+		return errors.New("this farm is full")
+	}
+	return nil
+}
+
+var farm = structs.Rules[Farm]{
+	Def: game.Def{Name: "farm", Version: 1, Clock: true, Worlds: true, StableIDs: true,
+		Named: func(string) ([]byte, error) { return nil, nil }},
+	Start: func(m *Farm, s game.Setup) error { m.Owner = s.Name; return nil },
+	Door:  (*Farm).door,
+	Commands: []structs.Handler[Farm]{
+		structs.Command("claim", (*Farm).claim), structs.Command("plant", (*Farm).plant),
+	},
+	Handlers: []structs.Handler[Farm]{structs.Timer((*Farm).ripen)},
+}.Game()
+
+func ExampleSim_Sleep() {
+	s, _ := gametest.New(farm, game.Setup{Name: "ada"})
+	ada := s.Join(game.Player{ID: "ada"})
+	for range 3 {
+		s.Command(ada, []byte("claim"))
+		s.Command(ada, []byte("plant"))
+		s.Step()
+		s.Sleep(10 * game.Hour)
+	}
+	fmt.Println(structs.State[Farm](s.Match).Pumpkins) // two days have begun
+	// Output: 2
+}

@@ -41,7 +41,8 @@ func (n *Node) openPlayer() (origins *netcode.Origins, secure *tls.Config, err e
 		Conn: conn, Alarm: n.alarm, Keys: n.keys, Origins: origins, PublicURL: publicURL(&n.cfg, n.player),
 		NewHold:    func() netcode.Hold { return n.cork.NewHold() },
 		MaxMatches: n.cfg.MaxMatches + 2, MaxPlayers: n.cfg.MaxPlayers, Log: n.cfg.Log,
-		Identify: n.identify, TurnedAway: n.turnedAway, Admit: n.admit, Onward: n.onward, MaxRedundant: n.cfg.MaxRedundant,
+		Identify: n.identify, TurnedAway: n.turnedAway, Admit: n.admit, Onward: n.onward,
+		MaxRedundant: n.cfg.MaxRedundant,
 		Ended: func(ctx context.Context, match, player string) (game.Def, *netcode.Ending) {
 			return n.players.Ended(ctx, match, player)
 		},

@@ -114,9 +114,6 @@ func TestSimWorldsWakeForTheirDates(t *testing.T) {
 			w.untilAllSleep()
 			next := farmRules()
 			next.Def.Version, next.Def.Loads, next.Def.Hz = 2, []uint32{1}, 20
-			next.Handlers = append(next.Handlers, structs.Migration(2, func(m *farm, t *structs.Tick, _ game.Migration) {
-				m.Now = t.Now()
-			}))
 			w.games = []game.Def{next.Game()}
 			w.redeploy(5 * time.Second)
 			until(105 * time.Second)

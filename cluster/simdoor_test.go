@@ -134,7 +134,8 @@ func (w *farmWorld) queue(bearers ...string) (answers []farmAnswer) {
 		answers = append(answers, w.want(w.request(bearer, "POST /v1/queue", `{"queue": "duel"}`), "200"))
 	}
 	for i, bearer := range bearers {
-		if answers[i] = w.request(bearer, "GET /v1/queue/"+answers[i].Ticket+"?wait=20s", ""); answers[i].Assigned != nil {
+		answers[i] = w.request(bearer, "GET /v1/queue/"+answers[i].Ticket+"?wait=20s", "")
+		if answers[i].Assigned != nil {
 			answers[i].Place = *answers[i].Assigned
 		}
 	}
@@ -212,7 +213,8 @@ func (w *farmWorld) signIn(guest, account string) farmAnswer {
 	if guest != "" {
 		bearer = w.guest(guest)
 	}
-	return w.want(w.request(bearer, "POST /v1/signin", fmt.Sprintf(`{"provider": "test", "token": %q}`, account)), "200")
+	body := fmt.Sprintf(`{"provider": "test", "token": %q}`, account)
+	return w.want(w.request(bearer, "POST /v1/signin", body), "200")
 }
 
 func TestSimAStableIDStays(t *testing.T) {
@@ -249,7 +251,8 @@ func TestSimAStableIDStays(t *testing.T) {
 		wantStable(w.signIn("", "ada"))
 		w.want(w.request(w.guest("g1"), "DELETE /v1/me", ""), "403 account-required")
 		old := w.guest("g1")
-		if renewed := wantStable(w.request(old, "POST /v1/guest", `{}`)).Token; token.Expiry(renewed) != token.Expiry(old) {
+		renewed := wantStable(w.request(old, "POST /v1/guest", `{}`)).Token
+		if token.Expiry(renewed) != token.Expiry(old) {
 			w.fail("the guest's token was renewed")
 		}
 		visit := w.request(ada, "POST /v1/enter", `{"game": "inn", "match_name": "inn"}`)

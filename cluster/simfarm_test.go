@@ -62,7 +62,9 @@ func farmRules() structs.Rules[farm] {
 		},
 		Join: func(m *farm, _ *tick, p game.Player) { m.Joined = append(m.Joined, p.ID) },
 		Commands: []structs.Handler[farm]{
-			structs.Await("buy", farmShop, func(_ *farm, _ *tick, n uint32, _ struct{}) (uint32, error) { return n, nil }),
+			structs.Await("buy", farmShop, func(_ *farm, _ *tick, n uint32, _ struct{}) (uint32, error) {
+				return n, nil
+			}),
 		},
 		Handlers: []structs.Handler[farm]{
 			structs.Answer(farmShop, func(_ *farm, t *tick, player uint32, _ bool, _ error) error {
@@ -174,7 +176,7 @@ type farmAnswer struct {
 }
 
 func (a farmAnswer) String() string {
-	return strings.TrimSpace(fmt.Sprint(a.status, " ", strings.TrimPrefix(a.Type, "urn:overtime:problem:"), " ", a.Detail))
+	return fmt.Sprint(a.status, " ", strings.TrimPrefix(a.Type, "urn:overtime:problem:"), " ", a.Detail)
 }
 
 // request calls the player API of any node.

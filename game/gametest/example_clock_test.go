@@ -9,7 +9,7 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-type Farm struct {
+type Garden struct {
 	Owner    string
 	Seeds    int32     `show:"all"`
 	Pumpkins int32     `show:"all"`
@@ -18,7 +18,7 @@ type Farm struct {
 
 type Ripen struct{}
 
-func (m *Farm) claim(t *structs.Tick, _ uint32, _ struct{}) error {
+func (m *Garden) claim(t *structs.Tick, _ uint32, _ struct{}) error {
 	if t.Now() < m.NextGift {
 		return errors.New("come back tomorrow")
 	}
@@ -26,7 +26,7 @@ func (m *Farm) claim(t *structs.Tick, _ uint32, _ struct{}) error {
 	return nil
 }
 
-func (m *Farm) plant(t *structs.Tick, _ uint32, _ struct{}) error {
+func (m *Garden) plant(t *structs.Tick, _ uint32, _ struct{}) error {
 	if m.Seeds == 0 {
 		return errors.New("you have no seeds")
 	}
@@ -35,28 +35,28 @@ func (m *Farm) plant(t *structs.Tick, _ uint32, _ struct{}) error {
 	return nil
 }
 
-func (m *Farm) ripen(*structs.Tick, Ripen) { m.Pumpkins++ }
+func (m *Garden) ripen(*structs.Tick, Ripen) { m.Pumpkins++ }
 
-func (m *Farm) door(v game.Visitor) error {
+func (m *Garden) door(v game.Visitor) error {
 	if v.ID != m.Owner && v.Free <= 1 {
-		return errors.New("this farm is full")
+		return errors.New("this garden is full")
 	}
 	return nil
 }
 
-var farm = structs.Rules[Farm]{
-	Def: game.Def{Name: "farm", Version: 1, Clock: true, Worlds: true, StableIDs: true,
+var garden = structs.Rules[Garden]{
+	Def: game.Def{Name: "garden", Version: 1, Clock: true, Worlds: true, StableIDs: true,
 		Named: func(string) ([]byte, error) { return nil, nil }},
-	Start: func(m *Farm, s game.Setup) error { m.Owner = s.Name; return nil },
-	Door:  (*Farm).door,
-	Commands: []structs.Handler[Farm]{
-		structs.Command("claim", (*Farm).claim), structs.Command("plant", (*Farm).plant),
+	Start: func(m *Garden, s game.Setup) error { m.Owner = s.Name; return nil },
+	Door:  (*Garden).door,
+	Commands: []structs.Handler[Garden]{
+		structs.Command("claim", (*Garden).claim), structs.Command("plant", (*Garden).plant),
 	},
-	Handlers: []structs.Handler[Farm]{structs.Timer((*Farm).ripen)},
+	Handlers: []structs.Handler[Garden]{structs.Timer((*Garden).ripen)},
 }.Game()
 
 func ExampleSim_Sleep() {
-	s, _ := gametest.New(farm, game.Setup{Name: "ada"})
+	s, _ := gametest.New(garden, game.Setup{Name: "ada"})
 	ada := s.Join(game.Player{ID: "ada"})
 	for range 3 {
 		s.Command(ada, []byte("claim"))
@@ -64,6 +64,6 @@ func ExampleSim_Sleep() {
 		s.Step()
 		s.Sleep(10 * game.Hour)
 	}
-	fmt.Println(structs.State[Farm](s.Match).Pumpkins) // two days have begun
+	fmt.Println(structs.State[Garden](s.Match).Pumpkins) // two days have begun
 	// Output: 2
 }

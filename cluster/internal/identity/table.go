@@ -92,7 +92,8 @@ func (t *table) owner(id string) string {
 func (t *table) first(account string) (first Link) {
 	for _, guest := range t.byAccount[account] {
 		l := t.byGuest[guest]
-		order := cmp.Or(cmp.Compare(first.First, l.First), cmp.Compare(l.Time, first.Time), cmp.Compare(guest, first.Guest))
+		order := cmp.Or(cmp.Compare(first.First, l.First), cmp.Compare(l.Time, first.Time),
+			cmp.Compare(guest, first.Guest))
 		if l.Permanent && (first.Guest == "" || order < 0) {
 			first = l
 		}

@@ -235,7 +235,8 @@ func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
 	case matchmaker.Assigned:
 		m := t.Members[max(0, a.cfg.Players.Index(t.Players(), g.ID))]
 		def, _ := a.host.Games().Find(t.Game)
-		if m.ID == g.ID || !a.isAccount(g.ID) || def.StableIDs { // else an account keeps its name on the ticket of its guest
+		// An account keeps its name on the ticket of its guest, unless its own tickets have that id too.
+		if m.ID == g.ID || !a.isAccount(g.ID) || def.StableIDs {
 			g.Name = a.guestName(m.Name)
 		}
 		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}

@@ -13,7 +13,8 @@ func TestJumpsAddUpAndOutlastTheProgram(t *testing.T) {
 		c := OpenClock(dir)
 		for _, x := range [][2]string{
 			{"+1h", "is at Saturday, 2000-01-01 01:00:00"}, {" +2d", "is at Monday, 2000-01-03 01:00:00"},
-			{"0:30", "is at Tuesday, 2000-01-04 00:30:00"}, {"2000-01-05 18:00", "is at Wednesday, 2000-01-05 18:00:00"},
+			{"0:30", "is at Tuesday, 2000-01-04 00:30:00"},
+			{"2000-01-05 18:00", "is at Wednesday, 2000-01-05 18:00:00"},
 			{"-1h", "never goes back"}, {"1999-01-01", "never goes back"}, {"9999-01-01", "at most 100 years"},
 			{"+1y", "type +1h"}, {"99999999999d", "type +1h"},
 		} {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/game"
 )
@@ -57,12 +56,10 @@ func (n *Node) wakeWorlds(ctx context.Context, game string) (failed error) {
 			return errors.Join(failed, err)
 		}
 		for _, m := range list {
-			for range backoff.Attempts(ctx, 100*time.Millisecond, time.Second) {
-				_, err = n.router.Running(ctx, m.ID)
-				if err == nil || n.host.Count() < n.cfg.MaxMatches {
-					break
-				}
+			for n.host.Count() >= n.cfg.MaxMatches && n.host.Get(m.ID) == nil && ctx.Err() == nil {
+				time.Sleep(100 * time.Millisecond)
 			}
+			_, err = n.router.Running(ctx, m.ID)
 			if after = m.ID; err != nil && !errors.Is(err, admin.ErrNotFound) {
 				failed = err
 			}

@@ -12,8 +12,9 @@
 //
 //	version()            Version
 //	room(n)              where the next n words are to be written
-//	setup()              ticks per second, seats, the game's kinds as numbers of fields and of linear ones, map and settings, each as its number of bytes and the bytes; returns 0 if the rules take them.
-//	                     Then 1 if the client draws other players ahead; older clients do not write that
+//	setup()              ticks per second, seats, the game's kinds as numbers of fields and of linear ones, map and
+//	                     settings, each as its number of bytes and the bytes; returns 0 if the rules take them. Then 1
+//	                     if the client draws other players ahead; older clients do not write that
 //	see()                tick, player, players (number, team, flags 1 online, 2 bot, 4 spectator), rows (channel, id, kind, values, displacements);
 //	                     then, optionally, the texts of those rows (number, and bytes as above)
 //	patch()              what changed since the last see or patch: tick, player and players as above; ids in ascending

@@ -58,7 +58,8 @@ export function playFootball(page: Page): Promise<void> {
     const match = bind<Game>(connect(await new Server(location.origin).enter()));
     const { client } = match;
     const all = { frames: [], states: [], corrections: [], kicks: [], copies: [] };
-    const recording: Recording = { ...all, player: await new Promise((done) => client.on('welcome', (w) => done(w.player))) };
+    const player = await new Promise<number>((done) => client.on('welcome', (w) => done(w.player)));
+    const recording: Recording = { ...all, player };
     const self: Playing = Object.assign(globalThis, { match, recording, drawing: true });
     const now = () => performance.now();
 
@@ -81,10 +82,13 @@ export function playFootball(page: Page): Promise<void> {
       void confirmed?.then((copy) => Object.assign(kick, { confirmed: copy !== undefined, settledAt: now() }));
     });
     client.on('message', (m) => {
-      const { type, value } = JSON.parse(new TextDecoder().decode(m.data)) as { type: string; value: { player: number } };
+      const text = new TextDecoder().decode(m.data);
+      const { type, value } = JSON.parse(text) as { type: string; value: { player: number } };
       if (type === 'kick') recording.copies.push(value.player);
     });
-    client.on('frame', () => match.state && recording.states.push({ at: now(), tick: client.tick, pitch: match.state }));
+    client.on('frame', () => {
+      if (match.state) recording.states.push({ at: now(), tick: client.tick, pitch: match.state });
+    });
 
     while (!client.foresight) await new Promise((done) => setTimeout(done, 20));
     const { foresight } = client;
@@ -149,7 +153,8 @@ export function touches({ player, states, frames }: Recording): Touch[] {
     // Of turns in quick succession, nobody can tell which is which on screen.
     if (at - (turns[i - 1]?.at ?? 0) < 250 || (turns[i + 1]?.at ?? Infinity) - at < 250) return [];
     const [by] = before.players.toSorted((a, b) => apart(a, before.ball) - apart(b, before.ball));
-    if (!by || by.number === player || apart(by, before.ball) > TOUCH + 0.55 || apart(before.ball, after.ball) > 4) return [];
+    if (!by || by.number === player) return [];
+    if (apart(by, before.ball) > TOUCH + 0.55 || apart(before.ball, after.ball) > 4) return [];
     // The drawn ball turns where its velocity, from the drawn positions, changes most in the direction of the touch.
     const near = frames.filter((f) => f.at > at - 300 && f.at < at + 100);
     const speed = (n: number) => {
@@ -160,7 +165,8 @@ export function touches({ player, states, frames }: Recording): Touch[] {
     const drawn = near[changes.indexOf(Math.max(...changes)) + 1]?.pitch;
     const opponent = drawn?.players.find((p) => p.number === by.number);
     if (!drawn || !opponent) return [];
-    return [{ at, gap: Math.abs(apart(opponent, drawn.ball) - TOUCH), serverGap: Math.abs(apart(by, before.ball) - TOUCH) }];
+    const gap = Math.abs(apart(opponent, drawn.ball) - TOUCH);
+    return [{ at, gap, serverGap: Math.abs(apart(by, before.ball) - TOUCH) }];
   });
 }
 

@@ -1,7 +1,8 @@
 // Row callbacks, ids and texts stay consistent through failover, reload, interest management and prediction.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { Ahead, type Playing } from '../src/client/ahead.js';
+import { Ahead } from '../src/client/ahead.js';
+import type { Playing } from '../src/client/rules.js';
 import { decode, viewHash } from '../src/client/channel.js';
 import { open } from '../src/client/messages.js';
 import { Fake, MADE } from './fakerules.js';

@@ -1,7 +1,7 @@
 // A client that works from changes shows what one shows that rebuilds everything: version 0.3, which did that.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import type { Playing } from '../src/client/ahead.js';
+import type { Playing } from '../src/client/rules.js';
 import { SightEncoder, SightFeed, type Update } from '../src/client/sight.js';
 import * as current from '../src/index.js';
 import { texts } from './frames.js';

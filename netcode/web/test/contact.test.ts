@@ -206,7 +206,7 @@ test('a quiet match withdraws a message only when the server has answered the in
   await m.expect('b', 'b is undefined');
 });
 
-test('a predicted message is withdrawn if the server sends none, but not before a new connection delivers', async () => {
+test('a predicted message is withdrawn if the server sends none, but only after a reconnect', async () => {
   const m = listening();
   m.predict(['a', 2], ['b', 9], ['c', 40]);
   m.predict();

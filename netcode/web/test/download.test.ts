@@ -1,7 +1,7 @@
 // The download of the prediction module, when its node fails.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { load } from '../src/client/ahead.js';
+import { load } from '../src/client/rules.js';
 
 test('a failed download is repeated on the next node and the next connection', async (t) => {
   const client = { welcome: { match: 'm' }, o: {}, all: {}, connection: { url: 'ws://a/v1/play' } };

@@ -1,5 +1,5 @@
 // A prediction module written by hand, for tests.
-import type { Exports } from '../src/client/ahead.js';
+import type { Exports } from '../src/client/module.js';
 
 export const MADE = 2 ** 31;
 

@@ -1,15 +1,15 @@
-// The game's own rules in the page, compiled from Go: they play the match ahead of the server with the controls that it has not answered yet, so that the
-// player's own rows move when the key goes down. This part is loaded when a server has rules to give. The module is package game/page of the server.
+// The game's own rules in the page: they play the match ahead of the server with the controls that it has not answered
+// yet, so that the player's own rows move when the key goes down. rules.ts loads them.
 
 import { serverRanks } from '../structs/order.js';
 import { Blender, type Drawn, type Forecast } from './blend.js';
 import { equal, type Row } from './channel.js';
 import { Corrections, type Move, type Style, type Subject } from './corrections.js';
 import { ascending, byId, copyOf, type Entity, entity, idOf, replaced, withId } from './entity.js';
-import type { Table } from './flat.js';
 import { Ids } from './ids.js';
 import { displacement, type Field, toDiff, toGame } from './kinds.js';
 import type { Controls, Member, SampleData, Welcome } from './messages.js';
+import { type Exports, Words } from './module.js';
 import type { Samples } from './outbox.js';
 import type { CorrectionSizes, Foresight, SentAhead } from './predict.js';
 import { findRow, SightFeed } from './sight.js';
@@ -25,7 +25,7 @@ export interface Player {
   samples(): Pick<Samples, 'done' | 'after'>;
   controls(): Controls;
   /** Where confirmed rows and texts are noted; they outlive the rules. */
-  readonly picture?: Playing['picture'];
+  readonly picture?: { readonly ids: Ids; readonly texts: Texts };
 }
 
 /** Ticks that are played ahead at most: while a match changes its node, the player moves on. Then all stands still. */
@@ -34,14 +34,9 @@ const MAX_AHEAD = 75;
 const PAST_MS = 2000;
 /** Ids from here on are of rows that prediction made: predict.Made. */
 const MADE = 2 ** 31;
-/** How the two talk: page.Version. */
-const VERSION = 1;
-const EBADF = 8; // there are no files
 /** A lag of 1 in the flags of a row. */
 const FULL_LAG = 2047;
 const NONE: readonly never[] = [];
-/** The property of the global object in which the overlay of overtime dev finds the newest Ahead. */
-const INSPECTED = Symbol.for('overtime.prediction');
 
 /** What a game of package structs says about its prediction; game/structs/prediction_server.go defines it. */
 interface Description {
@@ -59,20 +54,6 @@ export interface Inspection {
   /** When the page last drew, in ms of the client's clock, and how many ms it was ahead of the newest state. */
   readonly now: number;
   readonly aheadMs: number;
-}
-
-/** What package game/page exports. */
-export interface Exports {
-  memory: WebAssembly.Memory;
-  version?(): number;
-  _initialize(): void;
-  room(words: number): number;
-  setup(): number;
-  see(): void;
-  /** Modules of older releases lack it. */
-  patch?(): void;
-  play(to: number): number;
-  result(): number;
 }
 
 /** A row of the player's as the rules foresee it. */
@@ -99,144 +80,6 @@ interface Shown extends Drawn {
   readonly hidden: readonly number[];
   readonly others: readonly Entity[];
   readonly blended: readonly Entity[];
-}
-
-/** What is used of a client, its own parts included: each byte that it would take to hand them over is loaded by every page. */
-export interface Playing {
-  readonly o: { rules?: boolean };
-  readonly welcome: Welcome;
-  readonly roster: readonly Member[];
-  readonly samples: Samples;
-  readonly steering: Pick<Player, 'controls'>;
-  readonly picture: { readonly ids: Ids; readonly texts: Texts };
-  readonly connection: { readonly url: string };
-  readonly all: { foresight: Foresight | undefined; loading?: string };
-}
-
-/** Loads the rules that a message names, in the background; without them the player's rows are shown as the server had them. */
-export async function load(c: Playing, message: Table): Promise<void> {
-  const { all, welcome } = c;
-  const hash = message.string(0);
-  const key = `${welcome.match} ${hash}`;
-  if (hash === '' || welcome.spectator || c.o.rules === false || all.loading === key) return;
-  all.loading = key;
-  if (all.foresight?.whole) all.foresight = undefined; // the rules of before would move the player otherwise than the server does
-  const player: Player = {
-    here: () => c.welcome?.match === welcome.match, // there is none during a transfer
-    samples: () => c.samples,
-    roster: () => c.roster,
-    controls: () => c.steering.controls(),
-    picture: c.picture,
-  };
-  const settings = message.data(1)?.slice() ?? new Uint8Array();
-  while (all.loading === key) {
-    const { url } = c.connection;
-    try {
-      const rules = await start(hash, settings, url, welcome, player);
-      if (all.loading !== key) return;
-      all.foresight = rules;
-      Object.assign(globalThis, { [INSPECTED]: new WeakRef(rules) });
-      return;
-    } catch (err) {
-      if (c.connection.url !== url) continue; // the match has moved during the download
-      console.warn('overtime: client-side prediction is off:', err);
-      if (all.loading === key) all.loading = ''; // the next connection tries again
-    }
-  }
-}
-
-/** Fails where the browser may not run the rules, or they are not those of the match. */
-async function start(hash: string, settings: Uint8Array, server: string, w: Welcome, player: Player): Promise<Foresight> {
-  const at = (path: string) => fetch(new URL(path, server.replace(/^ws/, 'http'))); // beside /v1/play
-  const [module, map] = await Promise.all([at(`rules/${hash}`).then(compile), w.mapHash ? at(`maps/${w.mapHash}`).then(bytes) : new Uint8Array()]);
-  let x: Exports;
-  let said = ''; // by the rules, piece by piece
-  let clock = new Uint32Array();
-  const memory = () => new DataView(x.memory.buffer);
-  const system: Record<string, (...args: never[]) => unknown> = {
-    random_get: (at: number, n: number) => (crypto.getRandomValues(new Uint8Array(x.memory.buffer, at, n)), 0),
-    clock_time_get: (_: number, __: bigint, at: number) => { // physics engines time each part of each step
-      if (clock.length === 0) clock = new Uint32Array(x.memory.buffer); // also after the memory has grown
-      const ns = performance.now() * 1e6;
-      clock[at >>> 2] = ns % 2 ** 32;
-      clock[(at >>> 2) + 1] = ns / 2 ** 32;
-      return 0;
-    },
-    args_sizes_get: (a: number, b: number) => (memory().setUint32(a, 0, true), memory().setUint32(b, 0, true), 0),
-    environ_sizes_get: (a: number, b: number) => (memory().setUint32(a, 0, true), memory().setUint32(b, 0, true), 0),
-    poll_oneoff: (_: number, __: number, ___: number, done: number) => (memory().setUint32(done, 1, true), 0),
-    args_get: () => 0,
-    environ_get: () => 0,
-    sched_yield: () => 0,
-    fd_write: (_: number, parts: number, n: number, done: number) => {
-      let all = 0;
-      for (let i = 0; i < n; i++) {
-        const at = memory().getUint32(parts + 8 * i, true);
-        const length = memory().getUint32(parts + 8 * i + 4, true);
-        if (said === '') queueMicrotask(() => (console.warn(`overtime: prediction module: ${said}`), (said = '')));
-        said += new TextDecoder().decode(new Uint8Array(x.memory.buffer, at, length));
-        all += length;
-      }
-      memory().setUint32(done, all, true);
-      return 0;
-    },
-    proc_exit: (code: number) => {
-      throw new Error(`the prediction module exited with code ${code}`);
-    },
-  };
-  const imports: WebAssembly.ModuleImports = {};
-  for (const i of WebAssembly.Module.imports(module)) imports[i.name] = (system[i.name] ?? (() => EBADF)) as WebAssembly.ImportValue;
-  x = (await WebAssembly.instantiate(module, { wasi_snapshot_preview1: imports })).exports as unknown as Exports;
-  x._initialize();
-  if (x.version?.() !== VERSION) {
-    throw new Error('the prediction module and the server differ in version: rebuild it with overtime page');
-  }
-  const own = w.kinds.filter((k) => !k.name.startsWith('overtime.'));
-  const words = new Words(x, 5 + 2 * own.length + (map.length + settings.length) / 4 + 3);
-  words.put(w.hz, w.seats, own.length);
-  for (const k of own) words.put(k.fields.length, k.linear.length);
-  words.bytes(map);
-  words.bytes(settings);
-  words.put(1); // this client draws other players ahead
-  if (x.setup() !== 0) throw new Error('the prediction module rejected this match');
-  return new Ahead(x, w, player, own.length);
-}
-
-async function bytes(r: Response): Promise<Uint8Array> {
-  if (!r.ok) throw new Error(`cannot fetch the map: HTTP ${r.status}`);
-  return new Uint8Array(await r.arrayBuffer());
-}
-
-async function compile(r: Response): Promise<WebAssembly.Module> {
-  if (!r.ok) throw new Error(`cannot fetch the prediction module: HTTP ${r.status}`);
-  return typeof WebAssembly.compileStreaming === 'function' ? WebAssembly.compileStreaming(r) : WebAssembly.compile(await r.arrayBuffer());
-}
-
-/** Writes what the rules are to read. */
-class Words {
-  private readonly at: number;
-  private readonly b: Int32Array;
-  private n = 0;
-
-  constructor(x: Exports, size: number) {
-    this.at = x.room(Math.ceil(size));
-    this.b = new Int32Array(x.memory.buffer, this.at, Math.ceil(size));
-  }
-
-  put(...values: readonly number[]): void {
-    for (const v of values) this.b[this.n++] = v;
-  }
-
-  all(values: Int32Array): void {
-    this.b.set(values, this.n);
-    this.n += values.length;
-  }
-
-  bytes(b: Uint8Array): void {
-    this.put(b.length);
-    new Uint8Array(this.b.buffer, this.at + 4 * this.n, b.length).set(b);
-    this.n += Math.ceil(b.length / 4);
-  }
 }
 
 export class Ahead implements Foresight {

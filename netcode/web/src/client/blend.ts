@@ -54,7 +54,7 @@ export class Blender {
     private readonly ids: Ids,
   ) {}
 
-  /** Returns the list to draw at a tick with fraction. gap is by how many ticks prediction is ahead of interpolation. */
+  /** Returns the list to draw at a tick with fraction. Prediction is gap ticks ahead of interpolation. */
   apply(drawn: Drawn, forecast: Forecast, tick: number, gap: number): readonly Entity[] {
     const step = Math.max(0, tick - this.lastTick) / (DURATION * gap);
     this.start(drawn, forecast, gap);

@@ -550,8 +550,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   // ------------------------------------------------------------------------------------------------- quiet matches
 
-  /** Whether the match is quiet and the server owes no answer. */
-  private get resting(): boolean {
+  /** Whether the match is idle and the server owes no answer, so that the newest state holds at every tick. */
+  get resting(): boolean {
     const answered = this.samples.unanswered + this.commands.unanswered === 0;
     return this.quiet.heartbeat > 0 && (answered || this.welcome!.spectator);
   }

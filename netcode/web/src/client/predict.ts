@@ -9,7 +9,7 @@ import { tableOf } from './table.js';
 import type { Texts } from './texts.js';
 import type { View } from './view.js';
 
-export { load } from './ahead.js';
+export { load } from './rules.js';
 
 /** What the page knows of the rules, for one row. */
 export interface Own<T> {

@@ -35,7 +35,8 @@ const TEMPLATE = `<style>
 </section>`;
 
 function current(): Ahead | undefined {
-  return (globalThis as unknown as Record<symbol, WeakRef<Ahead> | undefined>)[Symbol.for('overtime.prediction')]?.deref();
+  const page = globalThis as unknown as Record<symbol, WeakRef<Ahead> | undefined>;
+  return page[Symbol.for('overtime.prediction')]?.deref();
 }
 
 /** Draws the elements from above. It shows all positions that it has seen in the last few seconds. */
@@ -78,7 +79,8 @@ class MapView {
     const side = (i: number) => least(this.bounds.map((b) => b.box[i]!));
     const [left, top, right, bottom] = [side(0), side(1), -side(2), -side(3)];
     const scale = (SIZE - 2 * MARGIN) / (Math.max(right - left, bottom - top) || 1);
-    return ([x = 0, y = 0]) => [SIZE / 2 + (x - (left + right) / 2) * scale, SIZE / 2 + (y - (top + bottom) / 2) * scale];
+    const [middleX, middleY] = [(left + right) / 2, (top + bottom) / 2];
+    return ([x = 0, y = 0]) => [SIZE / 2 + (x - middleX) * scale, SIZE / 2 + (y - middleY) * scale];
   }
 }
 

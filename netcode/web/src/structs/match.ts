@@ -340,7 +340,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   private predictMessages(): void {
     const { client, predicted } = this;
     // The ticks that a quiet match leaves out count only while the server owes no answer, as they do for prediction.
-    if (client.phase === 'playing' && client['resting']) predicted.advance(client.tick);
+    if (client.phase === 'playing' && client.resting) predicted.advance(client.tick);
     predicted.predicted(client.foresight?.sent?.() ?? [], ({ type, data }, confirmed) => {
       const { value } = parseJSON(data) as Envelope;
       this.post({ type, value: exactValue(data, this.layout?.messageBigints.get(type), value), confirmed });

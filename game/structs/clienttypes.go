@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"reflect"
 	"strconv"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 // clientTypes lists what clients read and send, without what they learn from the welcome: order, scales and lengths.
@@ -42,10 +44,13 @@ func (l typeList) add(path, name string, t reflect.Type) {
 	if l[path] = name; t.Kind() == reflect.Map {
 		path, t = path+"{}", t.Key()
 	}
-	if n := (node{kind: t.Kind()}); t.PkgPath() != "" && (n.isInteger() || n.kind == reflect.String) {
+	if n := (node{kind: t.Kind()}); mayBeEnum(t) && (n.isInteger() || n.kind == reflect.String) {
 		l["#"+path] = t.PkgPath() + "." + t.Name()
 	}
 }
+
+// mayBeEnum reports whether a type is named, and a game's constants of it may be all its values.
+func mayBeEnum(t reflect.Type) bool { return t.PkgPath() != "" && t != reflect.TypeFor[game.Time]() }
 
 // addShown adds a value of the state. prefix is empty or "optional ".
 func (l typeList) addShown(path string, s *shown, prefix string) {

@@ -172,7 +172,7 @@ func (ts *tsModule) scalarType(t reflect.Type, show tag) string {
 	switch {
 	case isBigint(t, show):
 		return "bigint"
-	case t.PkgPath() == "" || !isIdentifier(t.Name()) || !n.isInteger() && n.kind != reflect.String:
+	case !mayBeEnum(t) || !isIdentifier(t.Name()) || !n.isInteger() && n.kind != reflect.String:
 		return plain
 	}
 	body := plain + "; // " + t.PkgPath() + "." + t.Name()

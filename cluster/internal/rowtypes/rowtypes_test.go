@@ -169,3 +169,22 @@ func TestGolden(t *testing.T) {
 		}
 	}
 }
+
+// A named type would become an enum in a game that has two constants of it.
+func TestTimeIsAPlainNumber(t *testing.T) {
+	type crop struct {
+		Ripe game.Time `show:"all"`
+	}
+	plant := func(*crop, *structs.Tick, uint32, struct{}) (crop, error) { return crop{}, nil }
+	def := structs.Rules[crop]{
+		Def: game.Def{Name: "farm", Version: 1, Clock: true}, Step: func(*crop, *structs.Tick) {},
+		Commands: []structs.Handler[crop]{structs.Request("plant", plant)}, Messages: []any{crop{}},
+	}.Game()
+	for want, file := range map[string][]byte{
+		"readonly ripe: number;": def.TypeScript(), "public long Ripe ": CSharp(def), "var ripe: int": GDScript(def),
+	} {
+		if bytes.Count(file, []byte(want)) < 2 || bytes.Contains(file, []byte("game.Time")) {
+			t.Errorf("the state or a reply lacks %q, or names the Go type:\n%s", want, file)
+		}
+	}
+}

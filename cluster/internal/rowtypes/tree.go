@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 // node is a value of the state; game/structs/shape.go defines the exported fields.
@@ -190,9 +192,12 @@ func (n *node) form() string {
 		n.rank, n.Key.form(), n.Elem.form())
 }
 
+// timeType is no enum, whatever constants of it a game has.
+var timeType = reflect.TypeFor[game.Time]().PkgPath() + ".Time"
+
 func (t *tree) enumOf(n *node) *enum {
 	goName := n.Package + "." + n.Type
-	if strings.Contains(n.Type, "[") {
+	if strings.Contains(n.Type, "[") || goName == timeType {
 		return nil
 	}
 	if t.byGo[goName] == nil {

@@ -15,6 +15,8 @@
 //	setup()              ticks per second, seats, the game's kinds as numbers of fields and of linear ones, map and
 //	                     settings, each as its number of bytes and the bytes; returns 0 if the rules take them. Then 1
 //	                     if the client draws other players ahead; older clients do not write that
+//	clock(tick, hi, lo)  in a game with Def.Clock, before see or patch: a game.Clock, with the upper and lower 32 bits
+//	                     of its time. Older modules lack it, and older clients do not call it
 //	see()                tick, player, players (number, team, flags 1 online, 2 bot, 4 spectator), rows (channel, id, kind, values, displacements);
 //	                     then, optionally, the texts of those rows (number, and bytes as above)
 //	patch()              what changed since the last see or patch: tick, player and players as above; ids in ascending

@@ -66,6 +66,11 @@ func see() { state.replace(def.Kinds, in.b) }
 //go:wasmexport patch
 func patch() { state.patch(def.Kinds, in.b) }
 
+//go:wasmexport clock
+func clock(tick, high, low int32) {
+	state.Clock.Tick, state.Clock.Time = uint32(tick), game.Time(high)<<32|game.Time(uint32(low))
+}
+
 // fullLag is a predict.Row.Lag of 1 in the flags of a row.
 const fullLag = 2047
 

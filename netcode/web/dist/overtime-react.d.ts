@@ -18,9 +18,12 @@ export interface MatchHandle<G extends GameTypes> {
 }
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
- * useMatch<Game>(() => server.enter()). It joins again when one of deps changes. Under StrictMode, enter is still
- * called once. Unmounting closes the connection and keeps the seat; match.client.leave() gives it up. It also aborts the
- * signal that enter gets, so that the player leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ * useMatch<Game>(() => server.enter()). Under StrictMode, enter is still called once. Unmounting closes the connection
+ * and keeps the seat; match.client.leave() gives it up. It also aborts the signal that enter gets, so that the player
+ * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ *
+ * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
+ * earlier seat is given up if both were entered by name, or if the player has never seen it or played in it.
  */
 export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
     signal: AbortSignal;

@@ -8,17 +8,25 @@ const RUNNING = 1;
 const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
- * useMatch<Game>(() => server.enter()). It joins again when one of deps changes. Under StrictMode, enter is still
- * called once. Unmounting closes the connection and keeps the seat; match.client.leave() gives it up. It also aborts the
- * signal that enter gets, so that the player leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ * useMatch<Game>(() => server.enter()). Under StrictMode, enter is still called once. Unmounting closes the connection
+ * and keeps the seat; match.client.leave() gives it up. It also aborts the signal that enter gets, so that the player
+ * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ *
+ * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
+ * earlier seat is given up if both were entered by name, or if the player has never seen it or played in it.
  */
 export function useMatch(enter, deps = []) {
-    const [snapshot, setSnapshot] = useState(EMPTY);
+    const [reported, setReported] = useState();
     const [attempt, setAttempt] = useState(0);
+    const last = useRef(undefined);
+    const key = [attempt, ...deps];
     useEffect(() => {
-        setSnapshot(EMPTY);
-        return join(enter, setSnapshot);
-    }, [attempt, ...deps]);
+        setReported(undefined);
+        return join(enter, last, (snapshot) => setReported({ key, snapshot }));
+    }, key);
+    useEffect(() => () => last.current?.client.close(), []);
+    // The render after a change comes before the effect.
+    const snapshot = reported?.key.every((dep, i) => Object.is(dep, key[i])) ? reported.snapshot : EMPTY;
     const { match } = snapshot;
     const rejoin = useCallback(() => {
         match?.client.leave();
@@ -27,9 +35,10 @@ export function useMatch(enter, deps = []) {
     return useMemo(() => ({ ...snapshot, rejoin }), [snapshot, rejoin]);
 }
 /** Joins a match and reports every change, until the function that it returns is called. */
-function join(enter, report) {
+function join(enter, last, report) {
     const unmounted = new AbortController();
     let active = true;
+    let stay;
     let match;
     let game;
     let result;
@@ -51,7 +60,7 @@ function join(enter, report) {
         const place = active ? await enter({ signal: unmounted.signal }) : undefined;
         if (!active || !place)
             return;
-        const client = connect(place);
+        const { client } = (stay = last.current = connectAfter(last.current, place));
         const byGame = new Map();
         match = watch(bind(client));
         client.on('welcome', (w) => byGame.set((game = w.game), match));
@@ -81,8 +90,23 @@ function join(enter, report) {
     return () => {
         active = false;
         unmounted.abort();
-        match?.client.close();
+        if (!stay)
+            return;
+        const { client } = stay;
+        stay.skipped = game === undefined;
+        if (stay.skipped)
+            client.on('welcome', () => client.close()); // the next client waits for that
+        else
+            client.close();
     };
+}
+function connectAfter(before, place) {
+    const named = place.matchName !== undefined;
+    if (!before)
+        return { client: connect(place), named };
+    const isOver = named && before.named;
+    const isUsed = (w) => !before.skipped || w.sample + w.command > 0;
+    return { client: before.client.switchTo(place, (w) => !isOver && isUsed(w)), named };
 }
 /** Calls the latest handler for each message of a type, once each. */
 export function useMessage(match, type, handler) {

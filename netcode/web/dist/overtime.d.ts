@@ -5,6 +5,8 @@ interface Account {
     readonly name: string;
 }
 interface SignInResult extends Account {
+    /** See Profile.stableId. */
+    readonly stableId: string;
     /** Whether the guest's progress now belongs to the account. */
     kept: boolean;
     /** Discord's access token, for the authenticate command of its SDK. */
@@ -66,6 +68,8 @@ interface Board {
 }
 interface Profile {
     readonly playerId: string;
+    /** An id that stays the same when a guest signs in. Name what the player owns after it, such as their world. */
+    readonly stableId: string;
     readonly name: string;
     /** False for a guest. */
     readonly account: boolean;
@@ -580,9 +584,9 @@ interface Own<T> {
     mine(row: T): boolean;
     /**
      * What a tick with these controls changes in the row, which is given as it is and as it was a tick before. Computes as the rules do, in whole
-     * numbers, and changes nothing.
+     * numbers, and changes nothing. time is Tick.Now of that tick, or 0 in a game without Def.Clock.
      */
-    step(row: T, before: T, controls: Required<Controls>): Partial<T>;
+    step(row: T, before: T, controls: Required<Controls>, time: number): Partial<T>;
 }
 /** Shows the player's own rows ahead of the server. Ahead is the tick, with fraction, that controls made now are for. */
 interface Foresight {
@@ -669,6 +673,12 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     get player(): number;
     /** Tick of the newest state. It goes on while a quiet match sends nothing. */
     get tick(): number;
+    /**
+     * The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the device's
+     * date, runs on between frames, and does not go back within a match. It is 0 until the match's first state, and in a
+     * game without Def.Clock.
+     */
+    now(): number;
     /** The newest state, unsmoothed. */
     get state(): View;
     /** The moment on screen now, in ticks with fraction; ask once per drawn frame and pass it to each. */
@@ -719,11 +729,19 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     leave(): void;
     /** Ends the client and keeps the seat, for a page that goes away: who comes back within a minute has it again. */
     close(): void;
+    /**
+     * Returns a client for another place, which replaces this one. Of several quick switches, the last one wins. Once the
+     * new match has let the player in, this client ends and gives up its seat, also if it was closed before, unless
+     * keepSeat returns true. If the new match refuses the player, this client plays on.
+     */
+    switchTo<H extends Kinds = AnyKinds>(o: Options, keepSeat?: (welcome: Welcome) => boolean): Client<H>;
     /** What shows the player's rows ahead of the server; undefined until it is loaded. */
     get foresight(): Foresight | undefined;
     /** Closes the connection as a broken network would; the client comes back by itself. For tests. */
     cut(): void;
     stats(): Stats;
+    /** Whether the match is idle and the server owes no answer, so that the newest state holds at every tick. */
+    get resting(): boolean;
 }
 /** The part of localStorage and sessionStorage that is used. */
 interface Store {
@@ -786,6 +804,13 @@ interface PlayOptions {
 interface EnterOptions extends PlayOptions {
     /** The name of a match, in a game with Def.Named. All who enter a name meet in one match. */
     matchName?: string;
+    /** With matchName: fail with status 404 if there is no such match, instead of creating it. */
+    existing?: boolean;
+    /**
+     * Names of games. If the player still has a seat in one, such as after a crash or on another device, enter leads
+     * there instead; an earlier name wins. Pass it when the page opens, and not when the player chooses where to go.
+     */
+    rejoin?: readonly string[];
 }
 interface JoinOptions {
     /** Id of the match. */
@@ -801,8 +826,15 @@ interface Place extends Options {
     readonly link: string;
     /** What others type to join, if the match is a room. */
     readonly code?: string;
+    /** The name that enter was called with. */
+    readonly matchName?: string;
+    /** See Profile.stableId. It is absent if a route of the game's own has not named the player. */
+    readonly stableId?: string;
 }
-/** All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. */
+/**
+ * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
+ * a place, except queue, finish in the order in which they were made.
+ */
 declare class Server {
     /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
     readonly url: string;
@@ -925,6 +957,16 @@ type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[keyof L]
 /** The index in a list, or the key in a map. */
 type KeyOf<L> = unknown extends L ? number | string : string extends keyof L ? string : number;
 /**
+ * Any match that has some commands, for code that several games share. They are given as generated types have them:
+ * WithCommands<Pick<Commands, 'drink' | 'drop'>>.
+ */
+type WithCommands<C> = {
+    [K in keyof C]: (one: {
+        send: (name: K, ...argument: ArgumentOf<C[K]>) => boolean;
+        call: (name: K, ...argument: ArgumentOf<C[K]>) => Promise<ReplyOf<C[K]>>;
+    }) => void;
+}[keyof C] extends (all: infer All) => void ? All : never;
+/**
  * Gives a client the types of its game: bind<Game>(connect(place)). Call it once, right after connect.
  *
  * If players are transferred between games, call it once for each, with the game's name. While the player is in another
@@ -940,6 +982,8 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     constructor(client: Client, game?: string | undefined);
     /** The number of the player in the match; 0 until connected. */
     get player(): number;
+    /** The date and time in the match, in ms since 1970; see Client.now. It is 0 while the player is in another game. */
+    now(): number;
     /**
      * The newest state from the server; undefined before the first. It is never changed in place, and every part that
      * is the same as before is the same object as before.
@@ -982,4 +1026,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type Own, type SentAhead, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type Own, type SentAhead, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

@@ -65,7 +65,7 @@ interface Dungeon extends Omit<Game, 'state' | 'input'> {
 
 export async function playTownAndDungeon(stick: Stick, screen: Screen): Promise<void> {
   const server = new Server(location.origin);
-  const client = connect(await server.enter({ game: 'town', matchName: 'harbor' }));
+  const client = connect(await server.enter({ game: 'town', matchName: 'harbor', rejoin: ['dungeon'] }));
   const town = bind<Town>(client, 'town');
   const dungeon = bind<Dungeon>(client, 'dungeon');
 

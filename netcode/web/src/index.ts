@@ -33,4 +33,4 @@ export type { Next, Phase, Status, Trouble } from './client/status.js';
 export { channelSort, type Entity, View } from './client/view.js';
 export type { OnRow, OnRowChange } from './client/watch.js';
 export { CommandError } from './structs/calls.js';
-export { type AnyGame, bind, type GameTypes, TypedMatch } from './structs/match.js';
+export { type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands } from './structs/match.js';

@@ -2,7 +2,8 @@
 
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import {
-  type AnyGame, bind, connect, type GameTypes, type Options, ServerError, type Status, type TypedMatch,
+  type AnyGame, bind, type Client, connect, type GameTypes, type Options, type Place, ServerError, type Status,
+  type TypedMatch, type Welcome,
 } from './index.js';
 
 /** What useMatch returns. */
@@ -25,6 +26,15 @@ export interface MatchHandle<G extends GameTypes> {
 
 type Snapshot<G extends GameTypes> = Omit<MatchHandle<G>, 'rejoin'>;
 
+/** The last client of a hook. */
+interface Stay {
+  readonly client: Client;
+  /** It was entered by a name. */
+  readonly named: boolean;
+  /** The deps changed before the match had let the player in. */
+  skipped?: boolean;
+}
+
 const CONNECTING: Status = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
 const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: true } as const;
 /** The state of the row overtime.match during a round. */
@@ -33,20 +43,28 @@ const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTIN
 
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
- * useMatch<Game>(() => server.enter()). It joins again when one of deps changes. Under StrictMode, enter is still
- * called once. Unmounting closes the connection and keeps the seat; match.client.leave() gives it up. It also aborts the
- * signal that enter gets, so that the player leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ * useMatch<Game>(() => server.enter()). Under StrictMode, enter is still called once. Unmounting closes the connection
+ * and keeps the seat; match.client.leave() gives it up. It also aborts the signal that enter gets, so that the player
+ * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
+ *
+ * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
+ * earlier seat is given up if both were entered by name, or if the player has never seen it or played in it.
  */
 export function useMatch<G extends GameTypes = AnyGame>(
   enter: (o: { signal: AbortSignal }) => Options | Promise<Options>,
   deps: readonly unknown[] = [],
 ): MatchHandle<G> {
-  const [snapshot, setSnapshot] = useState<Snapshot<G>>(EMPTY);
+  const [reported, setReported] = useState<{ key: readonly unknown[]; snapshot: Snapshot<G> }>();
   const [attempt, setAttempt] = useState(0);
+  const last = useRef<Stay>(undefined);
+  const key = [attempt, ...deps];
   useEffect(() => {
-    setSnapshot(EMPTY);
-    return join<G>(enter, setSnapshot);
-  }, [attempt, ...deps]);
+    setReported(undefined);
+    return join<G>(enter, last, (snapshot) => setReported({ key, snapshot }));
+  }, key);
+  useEffect(() => () => last.current?.client.close(), []);
+  // The render after a change comes before the effect.
+  const snapshot: Snapshot<G> = reported?.key.every((dep, i) => Object.is(dep, key[i])) ? reported.snapshot : EMPTY;
   const { match } = snapshot;
   const rejoin = useCallback(() => {
     match?.client.leave();
@@ -56,9 +74,14 @@ export function useMatch<G extends GameTypes = AnyGame>(
 }
 
 /** Joins a match and reports every change, until the function that it returns is called. */
-function join<G extends GameTypes>(enter: Parameters<typeof useMatch>[0], report: (s: Snapshot<G>) => void) {
+function join<G extends GameTypes>(
+  enter: Parameters<typeof useMatch>[0],
+  last: { current: Stay | undefined },
+  report: (s: Snapshot<G>) => void,
+) {
   const unmounted = new AbortController();
   let active = true;
+  let stay: Stay | undefined;
   let match: TypedMatch<G> | undefined;
   let game: string | undefined;
   let result: G['result'] | undefined;
@@ -78,7 +101,7 @@ function join<G extends GameTypes>(enter: Parameters<typeof useMatch>[0], report
     await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
     const place = active ? await enter({ signal: unmounted.signal }) : undefined;
     if (!active || !place) return;
-    const client = connect(place);
+    const { client } = (stay = last.current = connectAfter(last.current, place));
     const byGame = new Map<string, TypedMatch<G>>();
     match = watch(bind<G>(client));
     client.on('welcome', (w) => byGame.set((game = w.game), match!));
@@ -105,8 +128,20 @@ function join<G extends GameTypes>(enter: Parameters<typeof useMatch>[0], report
   return () => {
     active = false;
     unmounted.abort();
-    match?.client.close();
+    if (!stay) return;
+    const { client } = stay;
+    stay.skipped = game === undefined;
+    if (stay.skipped) client.on('welcome', () => client.close()); // the next client waits for that
+    else client.close();
   };
+}
+
+function connectAfter(before: Stay | undefined, place: Options): Stay {
+  const named = (place as Place).matchName !== undefined;
+  if (!before) return { client: connect(place), named };
+  const isOver = named && before.named;
+  const isUsed = (w: Welcome) => !before.skipped || w.sample + w.command > 0;
+  return { client: before.client.switchTo(place, (w) => !isOver && isUsed(w)), named };
 }
 
 /** Calls the latest handler for each message of a type, once each. */

@@ -29,7 +29,7 @@ const account = { player_id: 'u1', name: 'Ada', token: 'account' };
 test('an account is stored, renewed, and never silently replaced by a guest', async () => {
   const b = browser(guest, place, { ...account, kept: true }, { ...place, guest_token: 'renewed' }, 401);
   await b.page().quickplay();
-  assert.deepEqual(await b.page().signIn('test', 'id'), { playerId: 'u1', name: 'Ada', kept: true });
+  assert.deepEqual(await b.page().signIn('test', 'id'), { playerId: 'u1', stableId: 'u1', name: 'Ada', kept: true });
   assert.deepEqual(b.items, { 'overtime.account http://one/': '{"id":"u1","token":"account","name":"Ada","guest":"g1"}' });
   await b.page().createRoom();
   await assert.rejects(b.page().quickplay(), /sign in again/);
@@ -90,4 +90,41 @@ test('signing out leaves the queue, as the account', async () => {
   await page.signIn('test', 'id');
   await assert.rejects(page.queue('ranked', { onStatus: () => page.signOut() }), { name: 'AbortError' });
   assert.deepEqual(b.requests.slice(1), ['POST queue account', 'DELETE queue/t1 account']);
+});
+
+test('the stable id comes with a sign-in, the profile and a place, and is the id on an older server', async () => {
+  for (const [sent, want] of [[{ stable_id: 'g1' }, 'g1'], [{}, 'u1']] as const) {
+    const answer = { ...account, ...place, saves: {}, ...sent };
+    const page = browser(answer, answer, answer, { url: place.url }).page();
+    const got = [await page.signIn('test', 'id'), await page.profile(), await page.quickplay()] as const;
+    got[2].keep!('resume');
+    assert.deepEqual([...got, await page.resume()].map((x) => x?.stableId), [want, want, want, want]);
+  }
+});
+
+const town = { game: 'town', matchName: 'harbor', rejoin: ['dungeon', 'town'] };
+const seats = (...games: string[]) => ({ matches: games.map((game) => ({ match_id: game, game })) });
+const seatIn = (match_id: string) => ({ ...place, match_id });
+
+/** Enters the town in a new tab of a known guest, and returns the place's match with the paths that were asked. */
+async function reopen(...answers: (object | number)[]): Promise<string> {
+  const b = browser(guest, place, ...answers);
+  await b.page().quickplay();
+  const { matchId } = await b.page().enter(town);
+  return `${matchId}: ${b.requests.slice(2).map((r) => r.split(' ')[1]).join(' ')}`;
+}
+
+test('rejoin leads to a held seat in one of its games, and else to the name', async () => {
+  assert.equal(await reopen(seats('chess', 'dungeon'), seatIn('dungeon')), 'dungeon: me/matches join');
+  assert.equal(await reopen(seats('chess'), seatIn('harbor')), 'harbor: me/matches enter');
+  assert.equal(await reopen(seats('town', 'dungeon'), 409, seatIn('town')), 'town: me/matches join join');
+  assert.equal(await reopen(seats('dungeon'), 404, seatIn('harbor')), 'harbor: me/matches join enter');
+  assert.equal((await browser(guest, place).page().enter(town)).matchName, 'harbor', 'a new guest has no seats');
+});
+
+test('rejoin does not enter the name while the seat may exist', async () => {
+  await assert.rejects(reopen(503), { status: 503 });
+  await assert.rejects(reopen(seats('dungeon'), 503), { status: 503 });
+  const got = await reopen({ ...seats(), partial: true }, seats('dungeon'), seatIn('dungeon'));
+  assert.equal(got, 'dungeon: me/matches me/matches join');
 });

@@ -24,6 +24,8 @@ class Tab {
   /** Problem types by match or by guest token. */
   refuses: Record<string, string> = {};
   renews = false;
+  /** Answers that are held back until a promise resolves, by match. */
+  delays: Record<string, Promise<void>> = {};
   /** Where transfers that the player has not followed lead, by match. */
   onward: Record<string, string> = {};
 
@@ -50,7 +52,8 @@ class Tab {
     this.bearers.push(bearer);
     const body = JSON.parse(init.body as string);
     const asked = pathname === '/v1/enter' ? `${body.game}/${body.match_name}` : body.match_id;
-    const type = this.refuses[bearer] ?? this.refuses[asked];
+    await this.delays[asked];
+    const type = this.refuses[bearer] ?? this.refuses[asked] ?? (body.existing && 'not-found');
     const headers = { 'Content-Type': 'application/problem+json' };
     const problem = JSON.stringify({ type: `urn:overtime:problem:${type}`, detail: type });
     if (type) return new Response(problem, { status: type === 'unauthorized' ? 401 : 409, headers });
@@ -188,4 +191,44 @@ test('the guest and the seat that version 0.2 stored are read', async (t) => {
   assert.deepEqual([place.matchId, place.token, place.resume], ['m7', 'player7', 'resume7']);
   await tab.page().quickplay();
   assert.deepEqual([tab.guests, tab.bearers], [0, ['guest7']]);
+});
+
+test('places come in the order of the calls, whatever fails or is aborted in between', async () => {
+  const tab = new Tab();
+  const page = tab.page();
+  const aborted = new AbortController();
+  let answer!: () => void;
+  tab.delays['town/a'] = new Promise((done) => (answer = done));
+  tab.refuses['c'] = 'match-full';
+  const got: string[] = [];
+  const calls = [
+    page.enter({ game: 'town', matchName: 'a' }),
+    page.enter({ game: 'town', matchName: 'b', signal: aborted.signal }),
+    page.join({ match: 'c' }),
+    page.quickplay(),
+  ].map((call) => call.then((p) => got.push(p.matchId), (err: Error) => got.push(err.name)));
+  for (let i = 0; i < 20; i++) await new Promise((done) => setImmediate(done));
+  aborted.abort();
+  await calls[1];
+  answer();
+  await Promise.all(calls);
+  assert.deepEqual(got, ['AbortError', 'town/a', 'ServerError', 'm1']);
+});
+
+test('a refusal by a door, or of a name that does not exist, leaves the seat alone', async () => {
+  const tab = new Tab();
+  const enter = (matchName: string, existing = false) => tab.page().enter({ game: 'town', matchName, existing });
+  (await enter('east')).keep!('resume', 'town');
+  tab.refuses['town/west'] = 'refused';
+  await assert.rejects(enter('west'), { type: 'refused', message: 'refused' });
+  await assert.rejects(enter('wets', true), { type: 'not-found' });
+  assert.equal((await enter('east')).resume, 'resume');
+});
+
+test('a remembered seat behind a door that is closed now does not keep the player from their name', async () => {
+  const tab = new Tab();
+  const enter = () => tab.page().enter({ game: 'farm', matchName: 'mine' });
+  (await enter()).follow!({ matchId: 'theirs', game: 'farm', url: 'ws://one/v1/play', token: 't' });
+  tab.refuses['theirs'] = 'refused';
+  assert.equal((await enter()).matchId, 'farm/mine');
 });

@@ -109,3 +109,76 @@ test('shows the match of another game after a transfer', async () => {
   assert.deepEqual([view.heard, seen[0] === seen[1], seen[0] === seen[2]], [['town', 'dungeon', 'town'], false, true]);
   await unmount();
 });
+
+/** A hook whose deps are a room, and the rooms that it has rendered with the player's number there. */
+async function rooms(named: boolean) {
+  const sockets: FakeSocket[] = [];
+  const socket = (url: string) => sockets[sockets.push(new FakeSocket(url)) - 1]!;
+  const renders = new Set<string>();
+  const view = { handle: undefined as unknown as MatchHandle<AnyGame> };
+  function Game({ room }: { room: string }) {
+    const place = { url: `ws://${room}/`, token: room, log: false, socket, ...(named && { matchName: room }) };
+    view.handle = useMatch(() => (room === 'shut' ? Promise.reject(new Error('friends only')) : place), [room]);
+    if (view.handle.player) renders.add(`${room} ${view.handle.match!.client.welcome!.match}`);
+    return null;
+  }
+  const root = createRoot({ ...quiet, nodeType: 1, tagName: 'DIV', ownerDocument: page } as unknown as Element);
+  const kinds = [{ name: 'state', fields: [{ name: '$input', bits: 1 }] }];
+  return {
+    sockets, renders, view,
+    show: (room: string) =>
+      act(async () => root.render(createElement(StrictMode, null, createElement(Game, { room })))),
+    /** Answers the hellos of all sockets, until no more come. Returns the rooms whose seats were given up. */
+    serve: async () => {
+      for (let i = 0; i < sockets.length; i++) {
+        const s = sockets[i]!;
+        if (s.closedWith !== undefined || s.sent.some((m) => m.ping())) continue;
+        const match = new URL(s.url).host;
+        await act(async () => {
+          if (!s.hello()) s.open();
+          s.say(welcome({ match, kinds, resume: match }), frame({ tick: 1, keyframe: true, epoch: 1 }));
+          await new Promise((done) => setTimeout(done, 30));
+        });
+      }
+      return sockets.filter((s) => s.sent.some((m) => m.leave())).map((s) => new URL(s.url).host);
+    },
+    unmount: () => act(async () => root.unmount()),
+  };
+}
+
+for (const [named, left] of [[true, ['a', 'b']], [false, ['b']]] as const) {
+  test(`of quick changes the last one wins, ${named ? 'by name' : 'and a seat that was shown is kept'}`, async () => {
+    const h = await rooms(named);
+    await h.show('a');
+    await h.serve();
+    await h.show('b');
+    h.sockets.at(-1)!.open();
+    await h.show('c');
+    await h.show('d');
+    assert.equal(h.sockets.length, 2, 'two hellos are under way at once');
+    assert.deepEqual(await h.serve(), left);
+    assert.deepEqual([[...h.renders], h.view.handle.status.phase], [['a a', 'd d'], 'playing']);
+    await h.unmount();
+  });
+}
+
+test('a refused player keeps their seat, and the status has the text', async () => {
+  const h = await rooms(true);
+  await h.show('a');
+  await h.serve();
+  await h.show('shut');
+  assert.deepEqual([await h.serve(), h.view.handle.status.text], [[], 'friends only']);
+  await h.show('a');
+  assert.deepEqual([await h.serve(), h.view.handle.status.phase], [[], 'playing']);
+  await h.unmount();
+});
+
+test('unmounting closes a connection that has no answer yet', async () => {
+  const h = await rooms(true);
+  await h.show('a');
+  h.sockets[0]!.open();
+  await h.show('b');
+  await h.unmount();
+  await h.serve();
+  assert.deepEqual(h.sockets.map((s) => s.closedWith !== undefined), [true]);
+});

@@ -7,6 +7,8 @@ export interface Account {
 }
 
 export interface SignInResult extends Account {
+  /** See Profile.stableId. */
+  readonly stableId: string;
   /** Whether the guest's progress now belongs to the account. */
   kept: boolean;
   /** Discord's access token, for the authenticate command of its SDK. */

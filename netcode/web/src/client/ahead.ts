@@ -255,6 +255,8 @@ export class Ahead implements Foresight {
       w.put(value);
       w.bytes(text);
     }
+    const match = v.one('overtime.match');
+    if (match && 'clockTick' in match) this.x.clock?.(match['clockTick']!, match['clockHigh']!, match['clockLow']!);
     this.ask(() => (whole ? this.x.see() : this.x.patch!()));
     this.tick = v.tick;
     this.made = '';

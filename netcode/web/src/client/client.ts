@@ -8,6 +8,7 @@ import { Emitter, guarded } from './emitter.js';
 import { copyOf } from './entity.js';
 import { Entry } from './entry.js';
 import type { Table } from './flat.js';
+import { type Earlier, Handover } from './handover.js';
 import { type Controls, encode, type HelloData, type Member, open, type Outgoing, type ServerMessage, type Welcome } from './messages.js';
 import type { AnyKinds, Events, Kinds, Moved, Options, RowOf } from './options.js';
 import { Commands, Inbox, Samples } from './outbox.js';
@@ -21,6 +22,7 @@ import { GameRows } from './rows.js';
 import { Counters, type Stats } from './stats.js';
 import { afterEnd, FINE, inDevelopment, type Phase, sameStatus, type Status, type Trouble, trouble, warn } from './status.js';
 import { Steering } from './steering.js';
+import { type Anchor, anchorOf, MatchTime, timeAt } from './time.js';
 import type { Entity, View } from './view.js';
 import type { OnRow, OnRowChange } from './watch.js';
 
@@ -47,6 +49,9 @@ const LEFT = 'you have left the match';
 const RUNNING = 1;
 const PAUSED = 3;
 
+/** The options of a client that takes the place of others. */
+type Switching = Options & { handover?: Handover };
+
 /** Joins a match and stays in it: one call, then listen. With types from "overtime types GAME", connect<Game>(...) knows the rows. */
 export function connect<G extends Kinds = AnyKinds>(o: Options): Client<G> {
   return new Client<G>(o);
@@ -64,6 +69,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private readonly counters = new Counters();
   private readonly connection: Connection;
   private readonly entry: Entry;
+  private readonly handover: Handover;
   private readonly log: boolean;
   private samples = new Samples();
   private commands = new Commands();
@@ -73,6 +79,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   private readonly picture = new Picture();
   private readonly all = new GameRows(this.picture);
   private clock = new Clock(30);
+  private time = new MatchTime();
+  private anchor: Anchor | undefined;
   private readonly steering: Steering;
   private lostAt = -GAP_MS; // when a connection that worked was
   private predictor: (() => Foresight) | undefined; // makes what predict has asked for
@@ -122,7 +130,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.connection.check();
       if (!this.resting || this.pings < FIRST_PINGS) this.ping();
     }, PING_MS);
-    this.connection.dial();
+    this.handover = (o as Switching).handover ?? new Handover();
+    this.handover.whenSettled(() => this.connection.dial());
   }
 
   // ------------------------------------------------------------------------------------------------- for the game
@@ -140,7 +149,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   /** Ms of the clock that everything here goes by. */
-  private get now(): number {
+  private get ms(): number {
     return this.connection.now();
   }
 
@@ -154,6 +163,15 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     return this.state.tick;
   }
 
+  /**
+   * The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the device's
+   * date, runs on between frames, and does not go back within a match. It is 0 until the match's first state, and in a
+   * game without Def.Clock.
+   */
+  now(): number {
+    return this.time.at(this.ms);
+  }
+
   /** The newest state, unsmoothed. */
   get state(): View {
     return this.picture.view;
@@ -162,7 +180,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** The moment on screen now, in ticks with fraction; ask once per drawn frame and pass it to each. */
   moment(): number {
     this.steering.poll(); // the page draws, so its input events have been handled
-    return this.picture.moment(this.now);
+    return this.picture.moment(this.ms);
   }
 
   /** What a field of a row says that holds a text: text(row.question). */
@@ -218,7 +236,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   private shown(kind: string, at: number): readonly Entity[] {
-    const { now } = this;
+    const now = this.ms;
     const ahead = this.runs ? this.clock.drawnTick(now, this.foresight?.inputDelay) : undefined;
     if (ahead !== undefined && this.resting && this.tick > this.foreseen) this.foresee(ahead, now, this.was(ahead));
     return this.all.each(kind, at, ahead, now);
@@ -233,7 +251,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const { Predictor } = await import('./predict.js');
     const controls = () => this.steering.controls();
     const rules = own as unknown as Own<Entity>;
-    this.predictor = () => new Predictor(kind, rules, () => this.samples, controls, this.picture.texts);
+    const time = (tick: number) => timeAt(this.anchor, tick, this.clock.hz);
+    this.predictor = () => new Predictor(kind, rules, () => this.samples, controls, this.picture.texts, time);
     if (!this.foresight?.whole) this.all.foresight = this.predictor();
   }
 
@@ -265,7 +284,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   leave(): void {
     if (this.phase === 'ended') return;
     if (this.connection.works || !this.connection.seated) {
-      this.sendCommands(this.now + LAST_COMMANDS_MS);
+      this.sendCommands(this.ms + LAST_COMMANDS_MS);
       this.send({ leave: true });
       this.connection.finish(1000, 'stop', LEFT);
       return;
@@ -278,8 +297,44 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** Ends the client and keeps the seat, for a page that goes away: who comes back within a minute has it again. */
   close(): void {
     this.closing = true;
-    this.sendCommands(this.now + LAST_COMMANDS_MS);
+    this.sendCommands(this.ms + LAST_COMMANDS_MS);
     this.connection.finish(1000, 'stop');
+  }
+
+  /**
+   * Returns a client for another place, which replaces this one. Of several quick switches, the last one wins. Once the
+   * new match has let the player in, this client ends and gives up its seat, also if it was closed before, unless
+   * keepSeat returns true. If the new match refuses the player, this client plays on.
+   */
+  switchTo<H extends Kinds = AnyKinds>(o: Options, keepSeat?: (welcome: Welcome) => boolean): Client<H> {
+    if (this.phase !== 'ended' && !this.welcome && !this.connection.greeted) this.close();
+    const handover = this.handover.passOn({
+      busy: () => (this.leaving || !this.welcome) && this.connection.trying,
+      retire: (match) => this.retire(!this.welcome || this.welcome.match === match || !!keepSeat?.(this.welcome)),
+    });
+    return new Client<H>({ ...o, handover } as Switching);
+  }
+
+  private retire(keepSeat: boolean): Earlier | undefined {
+    const { connection, entry, o } = this;
+    const held = this.status.code === 1000 && entry.held; // by close
+    if (this.phase !== 'ended' && (keepSeat || !connection.works)) {
+      this.close();
+      return this.retire(keepSeat);
+    }
+    this.leave();
+    if (keepSeat || !held) return undefined;
+    entry.end();
+    // Without a player token, it cannot take a new seat where the old one is gone.
+    const way = { url: connection.address, token: '', resume: entry.resumeToken, renew: undefined, keep: undefined };
+    const last = new Client({ ...o, ...way, log: false, handover: undefined } as Switching);
+    last.leave();
+    const busy = () => last.connection.trying;
+    const leaving: Earlier = {
+      busy,
+      retire: (match) => (match === this.welcome!.match ? void last.close() : busy() ? leaving : undefined),
+    };
+    return leaving;
   }
 
   /** What shows the player's rows ahead of the server; undefined until it is loaded. */
@@ -293,7 +348,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   stats(): Stats {
-    const { now, tick, counters, picture: { view, timeline } } = this;
+    const { ms: now, tick, counters, picture: { view, timeline } } = this;
     const { decodeErrors, reconnects } = counters;
     return {
       pingMs: this.clock.rtt,
@@ -325,13 +380,14 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.steering.stop();
     this.endQuiet();
     if (this.leaving) return;
-    this.lostAt = this.now;
+    this.lostAt = this.ms;
     this.phaseIs('reconnecting');
     this.steering.schedule();
     this.tell(trouble(text || 'the connection was lost', code));
   }
 
   private moved(to: Moved): void {
+    if (this.leaving && !this.o.token) this.close(); // see retire: the seat there may be that of the next client
     if (this.leaving) return;
     this.steering.stop();
     this.endQuiet();
@@ -341,6 +397,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.samples = new Samples();
     this.commands = new Commands();
     this.inbox = new Inbox();
+    this.time = new MatchTime();
     this.lostAt = -Infinity;
     this.runs = false;
     this.ackedTick = this.foreseen = 0;
@@ -397,7 +454,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   // ------------------------------------------------------------------------------------------------- receiving
 
   private received(data: ArrayBuffer): void {
-    this.counters.bytes.add(data.byteLength, this.now);
+    this.counters.bytes.add(data.byteLength, this.ms);
     try {
       const m = open(data);
       if (!this.leaving) this.take(m);
@@ -435,7 +492,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     }
     if (this.unackedBytes >= ACK_BYTES) this.send(this.acks());
     if (pong) {
-      this.clock.pong(pong.client, pong, this.now);
+      this.clock.pong(pong.client, pong, this.ms);
       this.connection.tripIs(this.clock.rtt);
       this.steering.schedule();
     }
@@ -475,13 +532,17 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.picture.build(w);
       this.clock = new Clock(w.hz);
     }
-    if (was && was.match !== w.match) this.all.forgetRows();
+    if (was && was.match !== w.match) {
+      this.all.forgetRows();
+      this.time = new MatchTime();
+    }
     this.picture.resumed(w.epoch);
     this.clock.restart();
     this.steering.restart();
     this.samples.restart(w.sample);
     this.commands.restart(w.command, !seat);
     this.all.know(w.kinds.map((k) => k.name));
+    this.handover.welcomed(w.match);
     this.emit('welcome', w);
     this.ping();
     this.flush();
@@ -496,7 +557,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.connection.epoch = m.epoch();
     }
     const { view } = this.picture;
-    const { now } = this;
+    const now = this.ms;
     const done = this.picture.apply(m);
     if (done.includes('mismatch') || done.includes('ignored')) this.askKeyframe();
     if (done.at(-1) !== 'tick') return;
@@ -508,6 +569,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     this.counters.frames.add(1, now);
     this.clock.frame(view.tick, now, this.steering.late(now), this.picture.timeline.behind);
     this.picture.push(now);
+    const match = view.one('overtime.match');
+    this.anchor = anchorOf(match);
+    if (this.anchor) this.time.arrived(timeAt(this.anchor, view.tick, this.clock.hz), now);
     const ahead = this.clock.drawnTick(now, this.foresight?.inputDelay);
     const was = ahead !== undefined && this.runs ? this.was(ahead) : undefined; // else it was not on screen
     const ack = view.one('overtime.ack');
@@ -517,7 +581,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     }
     this.connection.proved();
     this.phaseIs('playing');
-    const state = view.one('overtime.match')?.['state'];
+    const state = match?.['state'];
     this.runs = state === undefined || state === RUNNING;
     if (ahead !== undefined) this.foresee(ahead, now, was);
     this.tell(state === PAUSED ? trouble('the match is paused', 0, 'wait') : FINE);
@@ -532,7 +596,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     if (this.resting) this.connection.rest(quiet.heartbeat);
     else this.connection.expectFrame();
     const reached = quiet.tick(now);
-    if (quiet.heartbeat > 0 || reached > view.tick) view.localTick = () => quiet.tick(this.now);
+    if (quiet.heartbeat > 0 || reached > view.tick) view.localTick = () => quiet.tick(this.ms);
     this.all.update(now);
     this.emit('frame', view);
     this.emitTick();
@@ -568,11 +632,11 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** Sets the timer for the next frame that the server leaves out, if anybody waits for it. */
   private scheduleLocalFrame(early = false): void {
     clearTimeout(this.localTimer);
-    const ms = early ? this.quiet.margin / 2 : this.quiet.untilAfter(this.emitted, this.now);
+    const ms = early ? this.quiet.margin / 2 : this.quiet.untilAfter(this.emitted, this.ms);
     if (ms === undefined || !this.state.localTick || !(this.heard('tick') || this.all.leaving)) return;
     this.localTimer = setTimeout(() => {
       if (this.tick === this.emitted) this.quiet.advance();
-      this.all.update(this.now);
+      this.all.update(this.ms);
       this.emitTick();
     }, ms);
   }
@@ -599,8 +663,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   private askKeyframe(): void {
-    if (this.now - this.keyframeAsked < KEYFRAME_MS) return;
-    this.keyframeAsked = this.now;
+    if (this.ms - this.keyframeAsked < KEYFRAME_MS) return;
+    this.keyframeAsked = this.ms;
     this.send({ keyframe: true });
   }
 
@@ -623,7 +687,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     for (let batch = this.samples.take(); batch.length > 0; batch = this.samples.take()) {
       this.send({ samples: batch, ...this.acks() });
     }
-    this.sendCommands(this.now);
+    this.sendCommands(this.ms);
     if (!this.commands.upcoming) return;
     this.flushTimer ??= setTimeout(() => {
       this.flushTimer = undefined;
@@ -638,9 +702,9 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   }
 
   private ping(): void {
-    this.pingedAt = this.now;
+    this.pingedAt = this.ms;
     this.pings++;
-    this.send({ ping: this.clock.ping(this.now), ...this.acks() });
+    this.send({ ping: this.clock.ping(this.ms), ...this.acks() });
   }
 }
 

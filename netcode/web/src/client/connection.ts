@@ -132,7 +132,22 @@ export class Connection {
 
   /** Whether a server may keep a seat for us. */
   get seated(): boolean {
-    return this.everIn || this.race?.greeted === true;
+    return this.everIn || this.greeted;
+  }
+
+  /** Whether a hello awaits its answer. */
+  get greeted(): boolean {
+    return this.race?.greeted === true;
+  }
+
+  /** Whether an attempt is under way. */
+  get trying(): boolean {
+    return this.race !== undefined;
+  }
+
+  /** Where the match was last. */
+  get address(): string {
+    return this.url;
   }
 
   private get elsewhere(): boolean {
@@ -142,6 +157,7 @@ export class Connection {
   /** Connects for the first time. */
   dial(): void {
     const { url } = this;
+    if (this.over) return;
     if (address(url)) {
       this.watchNetwork('addEventListener');
       this.begin();

@@ -31,6 +31,11 @@ export class Entry {
     return this.resume !== '';
   }
 
+  /** Whether the player has a seat that is neither lost nor given up. */
+  get held(): boolean {
+    return this.resumes && !this.left;
+  }
+
   /** The newest resume token. */
   get resumeToken(): string {
     return this.resume;

@@ -25,6 +25,8 @@ export interface Seat {
   /** The match's game and the player's id there; absent in what version 0.2 stored. */
   readonly game?: string | undefined;
   readonly player?: string | undefined;
+  /** Absent in what version 0.4 stored. */
+  readonly stableId?: string | undefined;
   /** The guest or account whose seat it is; absent in what version 0.3 stored. */
   readonly owner?: string | undefined;
   /** The match's code, if it is a room. */

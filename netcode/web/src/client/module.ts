@@ -14,6 +14,8 @@ export interface Exports {
   see(): void;
   /** Modules of older releases lack it. */
   patch?(): void;
+  /** Modules of older releases lack it. */
+  clock?(tick: number, high: number, low: number): void;
   play(to: number): number;
   result(): number;
 }

@@ -17,9 +17,9 @@ export interface Own<T> {
   mine(row: T): boolean;
   /**
    * What a tick with these controls changes in the row, which is given as it is and as it was a tick before. Computes as the rules do, in whole
-   * numbers, and changes nothing.
+   * numbers, and changes nothing. time is Tick.Now of that tick, or 0 in a game without Def.Clock.
    */
-  step(row: T, before: T, controls: Required<Controls>): Partial<T>;
+  step(row: T, before: T, controls: Required<Controls>, time: number): Partial<T>;
 }
 
 /** Shows the player's own rows ahead of the server. Ahead is the tick, with fraction, that controls made now are for. */
@@ -91,6 +91,7 @@ export class Predictor implements Foresight {
     private readonly samples: () => Samples,
     private readonly controls: () => Controls,
     private readonly texts?: Texts,
+    private readonly timeOf: (tick: number) => number = () => 0,
   ) {}
 
   was(ahead: number): Entity | undefined {
@@ -157,11 +158,11 @@ export class Predictor implements Foresight {
     let controls: Controls | undefined = this.samples().done;
     for (let tick = this.tick + 1; tick <= last; tick++) {
       while (waiting[0] && waiting[0].tick <= tick) controls = waiting.shift();
-      const next = { ...is, ...this.own.step(is, before, whole(controls ?? {})) } as Entity;
+      const next = { ...is, ...this.own.step(is, before, whole(controls ?? {}), this.timeOf(tick)) } as Entity;
       before = is;
       is = next;
     }
-    const next = this.own.step(is, before, whole(this.controls()));
+    const next = this.own.step(is, before, whole(this.controls()), this.timeOf(last + 1));
     const part = ahead - last;
     const shown: Record<string, number> = { ...is };
     for (const f of row.kind.fields) if (f.linear && next[f.name] !== undefined) shown[f.name]! += (next[f.name]! - is[f.name]!) * part;

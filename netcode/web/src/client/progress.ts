@@ -37,6 +37,8 @@ export interface Board {
 
 export interface Profile {
   readonly playerId: string;
+  /** An id that stays the same when a guest signs in. Name what the player owns after it, such as their world. */
+  readonly stableId: string;
   readonly name: string;
   /** False for a guest. */
   readonly account: boolean;
@@ -48,16 +50,18 @@ export interface Profile {
   readonly saves: Readonly<Record<string, Uint8Array>>;
 }
 
-type Sent<T> = Omit<T, 'playerId' | 'saves'> & { player_id: string };
+type Sent<T> = Omit<T, 'playerId' | 'stableId' | 'saves'> & { player_id: string };
+type SentProfile = Sent<Profile> & { stable_id?: string; saves: Record<string, string> };
 
 export function readBoard(b: { entries: Sent<BoardEntry>[]; me?: Sent<BoardEntry>; next?: string }): Board {
   const entry = ({ player_id: playerId, ...rest }: Sent<BoardEntry>) => ({ ...rest, playerId });
   return { entries: b.entries.map(entry), me: b.me && entry(b.me), next: b.next };
 }
 
-export function readProfile({ player_id: playerId, ...p }: Sent<Profile> & { saves: Record<string, string> }): Profile {
+export function readProfile({ player_id: playerId, stable_id: stableId, ...p }: SentProfile): Profile {
   const bytes = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
-  return { ...p, playerId, saves: Object.fromEntries(Object.entries(p.saves).map(([game, s]) => [game, bytes(s)])) };
+  const saves = Object.fromEntries(Object.entries(p.saves).map(([game, s]) => [game, bytes(s)]));
+  return { ...p, playerId, stableId: stableId || playerId, saves };
 }
 
 /** A query string of the values that are set. */

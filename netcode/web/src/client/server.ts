@@ -3,7 +3,7 @@
 import type { Onward, Options } from './options.js';
 import { SINGLE_URL } from './attempt.js';
 import type { Account, Features, SignInOptions, SignInResult } from './account.js';
-import { type Call, call, type Fields, find, post, ServerError, stating } from './http.js';
+import { type Call, call, type Fields, find, pause, post, ServerError, stating } from './http.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
 import { portalServer, portalVersion, serverAt } from './portal.js';
@@ -22,6 +22,11 @@ const SEAT_MS = 3600_000;
 const LINK = 'match';
 /** Problem types of a match that will not take the player, however long they wait. */
 const SHUT_OUT = ['match-over', 'match-locked', 'player-removed'];
+/** Statuses of a match that is over, or no longer has a seat for the player. */
+const GONE = [403, 404, 409];
+/** How often the player's seats are listed while a node does not respond, and the pause in between, ms. */
+const LISTINGS = 4;
+const LISTING_MS = 1000;
 
 export interface ServerOptions {
   /** Where the player is remembered; localStorage by default. */
@@ -54,6 +59,13 @@ export interface PlayOptions {
 export interface EnterOptions extends PlayOptions {
   /** The name of a match, in a game with Def.Named. All who enter a name meet in one match. */
   matchName?: string;
+  /** With matchName: fail with status 404 if there is no such match, instead of creating it. */
+  existing?: boolean;
+  /**
+   * Names of games. If the player still has a seat in one, such as after a crash or on another device, enter leads
+   * there instead; an earlier name wins. Pass it when the page opens, and not when the player chooses where to go.
+   */
+  rejoin?: readonly string[];
 }
 
 export interface JoinOptions {
@@ -71,6 +83,10 @@ export interface Place extends Options {
   readonly link: string;
   /** What others type to join, if the match is a room. */
   readonly code?: string;
+  /** The name that enter was called with. */
+  readonly matchName?: string;
+  /** See Profile.stableId. It is absent if a route of the game's own has not named the player. */
+  readonly stableId?: string;
 }
 
 interface SignedIn extends Guest {
@@ -84,12 +100,16 @@ interface Answer {
   url: string;
   token: string;
   player_id?: string;
+  stable_id?: string;
   /** A renewed token for the same guest. */
   guest_token?: string;
   code?: string;
 }
 
-/** All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. */
+/**
+ * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
+ * a place, except queue, finish in the order in which they were made.
+ */
 export class Server {
   /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
   readonly url: string;
@@ -101,6 +121,8 @@ export class Server {
   private readonly seat: Kept<Seat>;
   private readonly fetcher: Fetch;
   private clientVersion: number | undefined;
+  /** Resolves when all calls for a place so far have finished. */
+  private placed: Promise<unknown> | undefined;
 
   /** The server's address: that of the page, if it serves it. That also holds for a page packed by overtime zip. */
   constructor(
@@ -136,22 +158,52 @@ export class Server {
    * seat. With matchName, it leads to the match of that name. A seat that transfers have led to counts as one in the
    * match where they began.
    */
-  async enter(o: EnterOptions = {}): Promise<Place> {
-    const { game, matchName, name } = o;
+  enter(o: EnterOptions = {}): Promise<Place> {
+    return this.inOrder(this.choose(o), o);
+  }
+
+  /** Settles like a call, but not before the earlier ones. So a page that uses each place ends up in the last. */
+  private inOrder<T>(answer: Promise<T>, o?: { signal?: AbortSignal }): Promise<T> {
+    const result = unlessAborted(Promise.allSettled([this.placed, answer]).then(() => answer), o?.signal);
+    this.placed = Promise.allSettled([this.placed, result]).then(() => undefined);
+    return result;
+  }
+
+  private async choose(o: EnterOptions): Promise<Place> {
+    const { game, matchName, name, existing } = o;
     const seat = this.ownSeat();
     if (matchName !== undefined) {
       const named = stringify([game ?? '', matchName]);
       const back = seat?.named === named ? await this.back(o, undefined) : undefined;
-      return back ?? this.ask('v1/enter', { game, match_name: matchName, name }, o, named);
+      const body = { game, match_name: matchName, name, existing };
+      return { ...(back ?? (await this.held(o)) ?? (await this.ask('v1/enter', body, o, named))), matchName };
     }
     const invited = invitation();
     const backFirst = !invited || invited === seat?.match || invited === seat?.origin?.match;
     return (
       (backFirst ? await this.back(o, invited ? undefined : o.game) : undefined) ??
-      (await this.joinLink(undefined, o)) ??
+      (await this.invitedTo(invited, o)) ??
       (backFirst ? undefined : await this.back(o, o.game)) ??
-      (await this.quickplay(o))
+      (await this.held(o)) ??
+      (await this.ask('v1/quickplay', { game, name }, o))
     );
+  }
+
+  /** A seat that the player has in one of the games to rejoin. It throws rather than miss one. */
+  private async held(o: EnterOptions): Promise<Place | undefined> {
+    const { rejoin = [], name, signal } = o;
+    const known = rejoin.length > 0 && (this.signedIn.get() ?? this.guest.get());
+    for (let left = known ? LISTINGS : 0; left > 0; ) {
+      type Seats = { matches: Listed<OwnMatch>[]; partial?: boolean };
+      const { matches, partial } = await this.asPlayer<Seats>('v1/me/matches', { signal }, name);
+      for (const seat of rejoin.flatMap((game) => matches.filter((m) => m.game === game))) {
+        const place = await this.ask('v1/join', { match_id: seat.match_id, name }, o).catch(unlessGone);
+        if (place) return place;
+      }
+      if (!partial || --left === 0) break;
+      await pause(LISTING_MS, signal);
+    }
+    return undefined;
   }
 
   /** As resume, but only for a seat in this game whose match still takes the player. */
@@ -160,17 +212,18 @@ export class Server {
     if (!seat || Date.now() - seat.at > SEAT_MS) return undefined;
     if (game && ![seat, seat.origin].some((s) => s && (s.game ?? game) === game)) return undefined;
     const guest = this.signedIn.get() ?? this.guest.get();
-    if (!guest || !this.isPlayer(seat.player)) return this.resume(); // the game's own handler has named the player
+    if (!guest || !this.isPlayer(seat.player)) return this.stored(); // the game's own handler has named the player
     try {
       const fields = { match_id: seat.match, name };
       const path = stating('v1/join', this.clientVersion);
       const a = await post<Answer>(this.fetcher, this.base, path, fields, guest.token, signal);
       this.renewGuest(guest.token, a);
       // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
-      return this.place({ ...seat, url: a.url });
+      return this.place({ ...seat, url: a.url, stableId: a.stable_id });
     } catch (err) {
       if (signal?.aborted || (err instanceof ServerError && err.outdated)) throw err;
-      if (!(err instanceof ServerError) || ![...SHUT_OUT, 'match-full'].includes(err.type)) return this.resume();
+      const shutOut = err instanceof ServerError && [...SHUT_OUT, 'match-full', 'refused'].includes(err.type);
+      if (!shutOut) return this.stored();
       this.seat.set(undefined);
       return undefined;
     }
@@ -189,7 +242,7 @@ export class Server {
 
   /** A place in a match that has room, or in a new one. */
   quickplay(o: PlayOptions = {}): Promise<Place> {
-    return this.ask('v1/quickplay', { game: o.game, name: o.name }, o);
+    return this.inOrder(this.ask('v1/quickplay', { game: o.game, name: o.name }, o), o);
   }
 
   /**
@@ -198,12 +251,13 @@ export class Server {
    */
   join(o: JoinOptions | JoinCodeOptions): Promise<Place> {
     const { match, code } = o as Partial<JoinOptions & JoinCodeOptions>;
-    return this.ask('v1/join?ended=true', { match_id: match, code, name: o.name }, o);
+    return this.inOrder(this.ask('v1/join?ended=true', { match_id: match, code, name: o.name }, o), o);
   }
 
   /** Creates a room and returns the player's place in it, which has the code and the link for others. */
   createRoom(o: RoomOptions = {}): Promise<Place> {
-    return this.ask('v1/rooms', { game: o.game, name: o.name, public: o.public, seats: o.seats, settings: o.settings }, o);
+    const body = { game: o.game, name: o.name, public: o.public, seats: o.seats, settings: o.settings };
+    return this.inOrder(this.ask('v1/rooms', body, o), o);
   }
 
   /** A page of the public rooms that have a free seat. */
@@ -262,7 +316,7 @@ export class Server {
   async signIn(provider: string, token: string, o: SignInOptions = {}): Promise<SignInResult> {
     const guest = o.keepProgress === false ? undefined : this.guest.get();
     type SignIn = { player_id: string; name: string; token: string; kept: boolean; access_token?: string };
-    const a = await this.json<SignIn>('v1/signin', {
+    const a = await this.json<SignIn & Pick<Answer, 'stable_id'>>('v1/signin', {
       body: { provider, token, name: o.name, nonce: o.nonce },
       token: guest?.token,
       signal: o.signal,
@@ -274,7 +328,8 @@ export class Server {
     this.signedIn.set({ id: a.player_id, token: a.token, name: a.name, guest: guest?.id ?? earlier });
     if (a.kept) this.guest.set(undefined); // it stands for the account from now on
     const accessToken = a.access_token;
-    return { playerId: a.player_id, name: a.name, kept: a.kept, ...(accessToken && { accessToken }) };
+    const stableId = a.stable_id || a.player_id;
+    return { playerId: a.player_id, stableId, name: a.name, kept: a.kept, ...(accessToken && { accessToken }) };
   }
 
   /** Forgets the account and its seat, and aborts its queue; the player is a guest again. */
@@ -310,7 +365,7 @@ export class Server {
    * every time, so that they have the same seat after a reload.
    */
   from(path: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place> {
-    return this.ask(path, { name: o.name }, o);
+    return this.inOrder(this.ask(path, { name: o.name }, o), o);
   }
 
   /**
@@ -326,13 +381,20 @@ export class Server {
    * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
    * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once.
    */
-  async joinLink(href?: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place | undefined> {
-    const match = invitation(href);
+  joinLink(href?: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place | undefined> {
+    return this.inOrder(this.invitedTo(invitation(href), o), o);
+  }
+
+  private async invitedTo(match: string | null, o: Omit<PlayOptions, 'game'>): Promise<Place | undefined> {
     return match ? this.ask('v1/join', { match_id: match, name: o.name }, o).catch(unlessOver) : undefined;
   }
 
   /** The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over. */
-  async resume(): Promise<Place | undefined> {
+  resume(): Promise<Place | undefined> {
+    return this.inOrder(this.stored());
+  }
+
+  private async stored(): Promise<Place | undefined> {
     const seat = this.ownSeat();
     if (!seat || Date.now() - seat.at > SEAT_MS) return undefined;
     try {
@@ -363,7 +425,8 @@ export class Server {
 
   private fresh(a: Answer, named?: string): Place {
     const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code, named };
-    return this.place({ ...seat, owner: (this.signedIn.get() ?? this.guest.get())?.id, resume: '', at: Date.now() });
+    const owner = (this.signedIn.get() ?? this.guest.get())?.id;
+    return this.place({ ...seat, owner, stableId: a.stable_id, resume: '', at: Date.now() });
   }
 
   /** Makes a call as the account or guest whom this browser knows, or as a new guest. */
@@ -422,12 +485,14 @@ export class Server {
 
   private place(seat: Seat): Place {
     const { match, url, token, resume } = seat;
+    const stableId = seat.stableId || seat.player;
     return {
       url: this.playUrl ?? url,
       token,
       resume,
       matchId: match,
       link: linkTo(match),
+      ...(stableId && { stableId }),
       ...(seat.code && { code: seat.code }),
       ...(this.clientVersion && { clientVersion: this.clientVersion }),
       locate: () => this.route(match),
@@ -442,7 +507,7 @@ export class Server {
 
   /** Another place in the same match. If the player was transferred meanwhile, only entering again leads there. */
   private async renew(match: string): Promise<Place> {
-    const place = await this.join({ match });
+    const place = await this.ask('v1/join?ended=true', { match_id: match }, {});
     if (place.matchId !== match) throw new ServerError('you have moved to another match', 409, '', 0);
     return place;
   }
@@ -460,6 +525,11 @@ export class Server {
 /** Passes every error on but that a match is unknown or will not take the player. */
 function unlessOver(err: unknown): undefined {
   if (!(err instanceof ServerError) || (err.status !== 404 && !SHUT_OUT.includes(err.type))) throw err;
+}
+
+/** Passes every error on but that a seat is gone. */
+function unlessGone(err: unknown): undefined {
+  if (!(err instanceof ServerError) || err.outdated || !GONE.includes(err.status)) throw err;
 }
 
 /** Settles like a request, or rejects as soon as the signal is aborted. */

@@ -37,6 +37,17 @@ export type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[k
 /** The index in a list, or the key in a map. */
 export type KeyOf<L> = unknown extends L ? number | string : string extends keyof L ? string : number;
 
+/**
+ * Any match that has some commands, for code that several games share. They are given as generated types have them:
+ * WithCommands<Pick<Commands, 'drink' | 'drop'>>.
+ */
+export type WithCommands<C> = {
+  [K in keyof C]: (one: {
+    send: (name: K, ...argument: ArgumentOf<C[K]>) => boolean;
+    call: (name: K, ...argument: ArgumentOf<C[K]>) => Promise<ReplyOf<C[K]>>;
+  }) => void;
+}[keyof C] extends (all: infer All) => void ? All : never;
+
 /** Kinds of reliable messages. */
 const FROM_GAME = 0;
 const RESULT = 1;
@@ -126,6 +137,11 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   /** The number of the player in the match; 0 until connected. */
   get player(): number {
     return this.client.player;
+  }
+
+  /** The date and time in the match, in ms since 1970; see Client.now. It is 0 while the player is in another game. */
+  now(): number {
+    return this.here ? this.client.now() : 0;
   }
 
   /**

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 )
@@ -10,6 +11,8 @@ type Account struct {
 	Player string `json:"player_id"`
 	Name   string
 	Kept   bool // the account has taken over the progress of the guest in Server.Token
+
+	StableID string `json:"stable_id"` // see Profile.StableID
 }
 
 // SignIn exchanges an identity provider's token for an account token, which it stores in s.Token, and sets s.SignedIn.
@@ -33,6 +36,7 @@ func (s *Server) SignInWithNonce(ctx context.Context, provider, token, nonce str
 		return Account{}, err
 	}
 	s.Token, s.SignedIn = answer.Token, true
+	answer.StableID = cmp.Or(answer.StableID, answer.Player)
 	return answer.Account, nil
 }
 

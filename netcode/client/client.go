@@ -86,6 +86,9 @@ type Client struct {
 	token     string          // player token
 	transfers int             // since state last came
 	arriving  bool            // the player was transferred, and the new match has not welcomed them yet
+
+	clockField int // see findClock
+
 	// What was tried since state last came, after a token was refused.
 	triedToken, triedRenew bool
 	wantKey                time.Duration // when a keyframe was asked for; 0 if none is on its way
@@ -104,6 +107,7 @@ type Client struct {
 
 	place   Place
 	status  Status
+	time    matchTime
 	retryAt time.Duration // when the next attempt follows; 0: it is under way
 
 	unsent  atomic.Int32 // commands that were accepted and have not left; Leave waits for them
@@ -124,7 +128,8 @@ func New(cfg Config) (*Client, error) {
 		status: Status{Phase: Connecting, Next: NextConnect},
 		place: Place{
 			Server: cfg.place.Server, Match: cfg.place.Match, URL: cfg.URL, Token: cfg.Token, Resume: cfg.Resume,
-			Player: cfg.place.Player, Game: cfg.place.Game, ClientVersion: cfg.ClientVersion,
+			Player: cfg.place.Player, StableID: cfg.place.StableID, Game: cfg.place.Game,
+			ClientVersion: cfg.ClientVersion,
 		},
 	}, nil
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -48,11 +49,15 @@ type Profile struct {
 	Scores  map[string]int64   // by board
 	Ratings map[string]float64 // by queue
 	Saves   map[string][]byte  // by the game's Def.SaveName, or else by its name
+
+	// StableID stays the same when a guest signs in. Name what the player owns after it, such as their world.
+	StableID string `json:"stable_id"`
 }
 
 // Profile returns the player's progress.
 func (s *Server) Profile(ctx context.Context) (p Profile, err error) {
 	err = s.asPlayer(ctx, http.MethodGet, "v1/me", nil, &p)
+	p.StableID = cmp.Or(p.StableID, p.Player)
 	return p, err
 }
 

@@ -127,6 +127,7 @@ func (c *Client) tick(l *link, tick uint32) {
 	c.unacked = c.unacked || tick-c.acked >= ackEvery // when the match has gone back, too
 	c.clock.frame(now, tick)
 	c.readAck(now)
+	c.readClock(tick)
 	c.played(tick)
 	l.showFrame()
 }
@@ -254,6 +255,7 @@ func (c *Client) onWelcome(l *link, w schema.Welcome) bool {
 	c.clock.start(int(w.Hz), w.Tick, now)
 	c.ack = findAck(w.Kinds)
 	c.matchKind = slices.IndexFunc(w.Kinds, func(k schema.Kind) bool { return k.Name == "overtime.match" })
+	c.clockField = findClock(w.Kinds, c.matchKind)
 	c.answered(now, w.Sample)
 	c.applied(w.Command)
 	c.pending.seq = max(c.pending.seq, w.Sample)

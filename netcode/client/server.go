@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -56,6 +57,8 @@ type Place struct {
 
 	// ClientVersion is copied from the Server. It is not stored, because the program may be updated before it resumes.
 	ClientVersion uint32 `json:"-"`
+
+	StableID string `json:"stable_id,omitempty"` // see Profile.StableID
 }
 
 // A ServerError is an error response from the player API.
@@ -80,7 +83,7 @@ func (s *Server) Quickplay(ctx context.Context, game string) (Place, error) {
 }
 
 // Enter returns a place in the match with the given name, creating the match if necessary. The game must set Def.Named.
-// If game is "", Enter uses the server's first game.
+// If game is "", Enter uses the server's first game. [Server.EnterWith] has more options.
 func (s *Server) Enter(ctx context.Context, game, matchName string) (Place, error) {
 	return s.place(ctx, "v1/enter", map[string]any{"game": game, "match_name": matchName})
 }
@@ -197,6 +200,7 @@ func (s *Server) take(a placeAnswer) Place {
 	if a.Server, a.ClientVersion = s.URL, s.ClientVersion; a.Bearer != "" {
 		s.Token = a.Bearer
 	}
+	a.StableID = cmp.Or(a.StableID, a.Player)
 	return a.Place
 }
 

@@ -36,6 +36,9 @@ func (c *Client) follow(to onward) bool {
 	c.state, c.roster, c.settings, c.knows, c.pending, c.lastFrame = nil, nil, nil, false, pending{}, 0
 	c.playing, c.lostRaces, c.triedToken, c.triedRenew = false, 0, false, false
 	c.changeCommands(func(q *commandQueue) { *q = commandQueue{} })
+	c.mu.Lock()
+	c.time = matchTime{}
+	c.mu.Unlock()
 
 	place := c.Place()
 	c.cfg.URL, c.cfg.Locate, c.cfg.Roam, c.cfg.Renew = to.addr, nil, false, nil // they were for the old match

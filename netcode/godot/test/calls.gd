@@ -26,6 +26,8 @@ func _initialize() -> void:
 	await _test_generated_calls()
 	await _test_scene_changes()
 	await _test_profiles()
+	await _test_switches("town")
+	await _test_switches("channel")
 	quit(mini(_failures, 1))
 
 
@@ -98,6 +100,38 @@ func _test_profiles() -> void:
 	_check(OvertimeServer.new(_url, "two").guest_token == "", "another profile is another player")
 	_check(Profiles.claim_instance(PacketPeerUDP.new()) != Profiles._instance, "another instance has other profiles")
 	DirAccess.remove_absolute(Profiles.file(_url, "one"))
+
+
+func _test_switches(game_name: String) -> void:
+	var game := OvertimeMatch.new()
+	root.add_child(game)
+	var is_playing := func() -> bool: return game.status.phase == OvertimeStatus.Phase.PLAYING
+	await game.enter_named(_url, game_name, "a")
+	await _until(is_playing, "a name is entered")
+	var server := game.server_at(_url)
+	var place := await server.enter_named(game_name, "d")
+	_check(place.stable_id != "" and place.stable_id == (await server.get_profile()).stable_id, "stable id")
+	var refusals: Array[String] = []
+	game.entry_refused.connect(func(error: OvertimeError) -> void: refusals.append(error.type))
+	_check(not await game.enter_named(_url, game_name, "vault"), "a door refuses")
+	_check(not await game.enter_named(_url, game_name, "nowhere", [], true), "a name does not exist")
+	_check(refusals == ["refused", "not-found"] and game.status.phase == OvertimeStatus.Phase.PLAYING,
+			"the player stays, and learns why: %s" % [refusals])
+	for match_name: String in ["b", "c", "a"]:
+		game.enter_named(_url, game_name, match_name)
+		game.play_at(await server.enter_named(game_name, match_name))
+		while not game._connection.is_greeted() and game.status.phase == OvertimeStatus.Phase.CONNECTING:
+			await process_frame
+	var results: Array[bool] = []
+	_begin(game.enter_named.bind(_url, game_name, "b"), results)
+	_check(await game.enter_named(_url, game_name, "d") and results == [false], "a later call overrides an earlier one")
+	await _until(func() -> bool:
+		var seats := (await server.list_matches()).matches
+		return is_playing.call() and seats.size() == 1 and seats[0].match_id == place.match_id,
+		"in a %s, the last call wins and no other seat stays" % game_name)
+	_check(game.status.text == "", "its status is %s" % game.status)
+	game.leave()
+	game.free()
 
 
 func _test_guests() -> void:
@@ -191,6 +225,9 @@ func _test_queues(code: String) -> void:
 
 
 func _test_progress() -> void:
+	await _until(func() -> bool: return (await _bo.list_results()).results.size() == 1, "the result is listed")
+	var own := (await _bo.list_results()).results[0]
+	_check(own.game == "names" and own.outcome == "finished" and own.player > 0 and own.ended != "", "with its outcome")
 	await _until(func() -> bool: return (await _bo.get_board("names", "", 1)).next != "", "the board has the result")
 	var first := await _bo.get_board("names", "", 1)
 	var second := await _bo.get_board("names", first.next)
@@ -249,6 +286,7 @@ func _test_generated_calls() -> void:
 	sent.big = -(1 << 62) - 1
 	sent.serial = [7, 90000000000000001, -2] # the last is 2^64 - 2
 	sent.ratio = 0.1
+	sent.when_ = 1 << 41
 	sent.node.class_ = "a"
 	sent.maybe = 0
 	sent.grid = [[1, 2]]
@@ -257,6 +295,8 @@ func _test_generated_calls() -> void:
 	var echo := await calls.send_echo(sent)
 	var json := str(OvertimeCalls._encode(echo.value))
 	_check(json == str(OvertimeCalls._encode(sent)) and echo.value.next == null, "the round trip: %s" % json.c_escape())
+	var echoed: int = Types.State.latest(game).echoed
+	_check(absi(game.server_time - echoed) < 5000 and echoed > 0, "a time in the state: %d" % echoed)
 	sent.ratio = NAN
 	_check((await calls.send_echo(sent)).error.type == "refused", "NaN is refused")
 	_check((await calls.send_sum([2, 3])).value == 5, "a reply has its type")

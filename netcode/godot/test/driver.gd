@@ -13,7 +13,7 @@ var _tavern: TavernDriver
 func _initialize() -> void:
 	Engine.max_fps = 60
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
-	_emit("ready", {"features": _DRAWING + features})
+	_emit("ready", {"features": _DRAWING + features + ["clock", "rejoin"]})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
 	_game.client_version = _task.get("client_version", 0)
@@ -29,7 +29,7 @@ func _initialize() -> void:
 	if _text("feature") in ["row-events", "transfers"]:
 		for event: String in ["added", "changed", "removed"]:
 			runners.connect(event, func(row: OvertimeRow) -> void: _emit(event, {"id": row.id}))
-	if _text("feature") == "prediction":
+	if _text("feature") in ["prediction", "clock"]:
 		runners.predict(func(row: OvertimeRow) -> bool: return row.get(&"number") == _game.player, _step)
 	if _text("feature") == "state":
 		for event: Signal in [_game.status_changed, _game.rows("ledger").changed, _game.rows("bag").added]:
@@ -42,7 +42,9 @@ func _initialize() -> void:
 
 	await process_frame
 	if _text("match_name"):
-		_game.enter_named(_text("server"), "drill", _text("match_name"))
+		var rejoin: Array = _task.get("rejoin", [])
+		_game.guest_token = _text("guest")
+		_game.enter_named(_text("server"), "drill", _text("match_name"), rejoin)
 	elif _text("server"):
 		_game.enter(_text("server"))
 	else:
@@ -53,6 +55,8 @@ func _process(_delta: float) -> bool:
 	_tavern.draw()
 	if _text("feature") in _DRAWING:
 		_emit("draw", {"rows": _list(&"all")})
+	if _text("feature") == "clock":
+		_emit("time", {"time": _game.server_time})
 	if _text("feature") == "state" and Engine.get_process_frames() % 3 == 0:
 		_emit_state()
 	return false
@@ -64,10 +68,12 @@ func _emit_state() -> void:
 
 func _step(row: OvertimeRow, _before: OvertimeRow, controls: OvertimeControls) -> void:
 	row.set(&"x", row.get(&"x") + int(controls.axes.x * 60 / 32767.0))
+	if _game.step_time:
+		_emit("step", {"value": row.get(&"x"), "time": _game.step_time})
 
 
 func _on_welcomed(welcome: OvertimeWelcome) -> void:
-	_emit("welcome", {"player": welcome.player, "game_version": welcome.game_version})
+	_emit("welcome", {"player": welcome.player, "game_version": welcome.game_version, "match_id": welcome.match_id})
 
 
 func _on_status(status: OvertimeStatus) -> void:

@@ -38,6 +38,7 @@ static func _static_init() -> void:
 		"commands.echo.serial[]": "uint64",
 		"commands.echo.small": "uint8",
 		"commands.echo.text": "string",
+		"commands.echo.when": "int64",
 		"commands.panic": "struct",
 		"commands.refuse": "struct",
 		"commands.sum": "list",
@@ -70,11 +71,13 @@ static func _static_init() -> void:
 		"replies.echo.serial[]": "uint64",
 		"replies.echo.small": "uint8",
 		"replies.echo.text": "string",
+		"replies.echo.when": "int64",
 		"replies.sum": "int64",
 		"replies.twice": "int32",
 		"result": "struct",
 		"result.winner": "uint32",
 		"state": "struct",
+		"state.echoed": "int64",
 		"state.echoes": "uint32",
 	})
 
@@ -83,14 +86,21 @@ static func _static_init() -> void:
 class _State extends OvertimeStateRoot:
 	## The field echoes.
 	var echoes: int
+	## The field echoed.
+	var echoed: int
 
 	## Calls [code]f(value, old)[/code] at once, and whenever [member echoes] changes.
 	func on_echoes_changed(_f: Callable) -> void:
 		_listen(&"echoes", _f)
 
+	## Calls [code]f(value, old)[/code] at once, and whenever [member echoed] changes.
+	func on_echoed_changed(_f: Callable) -> void:
+		_listen(&"echoed", _f)
+
 	static func _describe() -> _Type:
 		return _Type.of_struct(_State, "", [
 			["echoes", &"echoes", _Type.new(TYPE_INT)],
+			["echoed", &"echoed", _Type.new(TYPE_INT)],
 		])
 
 	## Returns the state to draw: interpolated, and predicted if that is turned on.
@@ -111,13 +121,17 @@ class StateRow extends OvertimeRow:
 	var echoes: int:
 		get: return int(get_number(&"echoes"))
 		set(_new): set_number(&"echoes", _new)
+	## The field "echoed".
+	var echoed: int:
+		get: return get_wide(&"echoed:l", &"$high echoed")
+		set(_new): set_wide(&"echoed:l", &"$high echoed", _new)
 
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("state", StateRow)
 
 	func _origin() -> PackedStringArray:
-		return [GAME_NAME, "$input", "echoes"]
+		return [GAME_NAME, "$input", "echoes", "echoed:l", "$high echoed"]
 
 
 ## A row of the kind "overtime.match".
@@ -138,13 +152,25 @@ class OvertimeMatchRow extends OvertimeRow:
 	var until: int:
 		get: return int(get_number(&"until"))
 		set(_new): set_number(&"until", _new)
+	## From 0 to 4294967295.
+	var clock_tick: int:
+		get: return int(get_number(&"clockTick"))
+		set(_new): set_number(&"clockTick", _new)
+	## From 0 to 4294967295.
+	var clock_high: int:
+		get: return int(get_number(&"clockHigh"))
+		set(_new): set_number(&"clockHigh", _new)
+	## From 0 to 4294967295.
+	var clock_low: int:
+		get: return int(get_number(&"clockLow"))
+		set(_new): set_number(&"clockLow", _new)
 
 	## Returns these rows of a match.
 	static func rows(_game: OvertimeMatch) -> OvertimeRows:
 		return _game.rows("overtime.match", OvertimeMatchRow)
 
 	func _origin() -> PackedStringArray:
-		return [GAME_NAME, "state", "round", "since", "until"]
+		return [GAME_NAME, "state", "round", "since", "until", "clockTick", "clockHigh", "clockLow"]
 
 
 ## A struct of the game's commands, messages or result.
@@ -187,6 +213,7 @@ class EverythingValue:
 	var big: int
 	var serial: Array[int] = []
 	var ratio: float
+	var when_: int
 	var node := NodeValue.new()
 	var next: NodeValue
 	var maybe: Variant
@@ -204,6 +231,7 @@ class EverythingValue:
 		_out.big = OvertimeCalls._int(OvertimeCalls._member(_json, "big"))
 		_out.serial.assign(OvertimeCalls._list(OvertimeCalls._member(_json, "serial"), func(_x0: Variant) -> Variant: return OvertimeCalls._int(_x0)))
 		_out.ratio = OvertimeCalls._float(OvertimeCalls._member(_json, "ratio"))
+		_out.when_ = OvertimeCalls._int(OvertimeCalls._member(_json, "when"))
 		_out.node = NodeValue._from_json(OvertimeCalls._member(_json, "node"))
 		_out.next = OvertimeCalls._optional(OvertimeCalls._member(_json, "next"), func(_x0: Variant) -> Variant: return NodeValue._from_json(_x0))
 		_out.maybe = OvertimeCalls._optional(OvertimeCalls._member(_json, "maybe"), func(_x0: Variant) -> Variant: return OvertimeCalls._int(_x0))
@@ -215,7 +243,7 @@ class EverythingValue:
 		return _out
 
 	func _to_json() -> Dictionary:
-		return {"text": text, "on": on, "small": small, "big": big, "serial": OvertimeCalls._unsigned(serial), "ratio": ratio, "node": node, "next": next, "maybe": maybe, "names": names, "grid": grid, "byName": by_name, "free": free_, "in-line": in_line}
+		return {"text": text, "on": on, "small": small, "big": big, "serial": OvertimeCalls._unsigned(serial), "ratio": ratio, "when": when_, "node": node, "next": next, "maybe": maybe, "names": names, "grid": grid, "byName": by_name, "free": free_, "in-line": in_line}
 
 	func _to_string() -> String:
 		return str(_to_json())

@@ -11,7 +11,8 @@ import (
 )
 
 type state struct {
-	Echoes uint32 `show:"all"`
+	Echoes uint32    `show:"all"`
+	Echoed game.Time `show:"all"`
 }
 
 // Node and its field have names that Godot and both languages reserve.
@@ -24,6 +25,7 @@ type everything struct {
 	Big    int64
 	Serial []uint64
 	Ratio  float64
+	When   game.Time
 	Node   Node
 	Next   *Node
 	Maybe  *int32
@@ -47,11 +49,12 @@ func doubleSlowly(_ context.Context, _ cluster.Call, n int32) (int32, error) {
 // echo is a game with every type of command, reply and message, for testing the generated calls.
 func echo() game.Def {
 	return structs.Rules[state]{
-		Def:  game.Def{Name: "echo", Version: 1},
+		Def:  game.Def{Name: "echo", Version: 1, Clock: true},
 		Step: func(*state, *structs.Tick) {},
 		Commands: []structs.Handler[state]{
 			structs.Request("echo", func(s *state, t *structs.Tick, _ uint32, e everything) (everything, error) {
 				s.Echoes++
+				s.Echoed = t.Now()
 				t.Send(game.All, e.Node)
 				return e, nil
 			}),

@@ -18,6 +18,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/signin/signintest"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // names is a game in which players score the length of their name, which is also their save. The command "finish" ends
@@ -59,6 +60,26 @@ func checkRoom(request []byte) ([]byte, error) {
 	return request, nil
 }
 
+type town struct {
+	Name string `show:"all"`
+}
+
+// named returns a game of named matches that have the players' saves. A world takes those who enter it out of others.
+func named(name string, worlds bool) game.Def {
+	return structs.Rules[town]{
+		Def: game.Def{Name: name, Version: 1, Saves: true, Worlds: worlds,
+			Named: func(string) ([]byte, error) { return nil, nil }},
+		Start: func(m *town, s game.Setup) error { m.Name = s.Name; return nil },
+		Step:  func(*town, *structs.Tick) {},
+		Door: func(m *town, _ game.Visitor) error {
+			if m.Name == "vault" {
+				return errors.New("friends only")
+			}
+			return nil
+		},
+	}.Game()
+}
+
 func main() {
 	issuer := signintest.New("")
 	issuer.URL = httptest.NewServer(issuer).URL
@@ -77,5 +98,6 @@ func main() {
 		PublicSettings: func(all []byte) []byte { return all },
 		Kinds:          []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New:            func(game.Setup) (game.Match, error) { return &names{map[uint32]int32{}}, nil },
-	}, echo()}, Services: []cluster.Service{cluster.Serve(slow, doubleSlowly)}, Handler: routes})
+	}, echo(), named("town", true), named("channel", false)},
+		Services: []cluster.Service{cluster.Serve(slow, doubleSlowly)}, Handler: routes})
 }

@@ -23,6 +23,9 @@ signal message_received(kind: MessageKind, data: PackedByteArray, missed: int)
 signal roster_changed(roster: Array[OvertimeMember])
 ## The status has changed. The last one always has the phase ENDED.
 signal status_changed(status: OvertimeStatus)
+## The server has refused a place while the player is in a match, by the game's door or because there is no such match
+## to enter. They stay where they are.
+signal entry_refused(error: OvertimeError)
 signal _moving # precedes the game's own signals of a transfer
 
 ## Who has sent a reliable message.
@@ -42,6 +45,7 @@ const _Connection := preload("internal/connection.gd")
 const _GameTypes := preload("internal/game_types.gd")
 const _Guests := preload("internal/guests.gd")
 const _History := preload("internal/history.gd")
+const _MatchTime := preload("internal/match_time.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Quiet := preload("internal/quiet.gd")
 const _Reader := preload("internal/reader.gd")
@@ -102,6 +106,14 @@ var player: int:
 ## The tick of the newest state. It goes on while a quiet match sends nothing.
 var tick: int:
 	get: return maxi(_history.newest.tick, _quiet.tick) if _history and _history.scenes else 0
+## The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the device's
+## date, runs on between frames, and does not go back within a match. It is 0 until the match's first state, and in a
+## game without Def.Clock.
+var server_time: int:
+	get: return _time.at(Time.get_ticks_usec() / 1e6)
+## In a step function: Tick.Now of the tick that it computes, or 0 without Def.Clock.
+var step_time: int:
+	get: return _time.of_tick(_time.step_tick)
 ## The shortest recent round-trip time, in seconds.
 var round_trip: float:
 	get: return _clock.round_trip if _clock else 0.0
@@ -121,6 +133,7 @@ var _state: _State
 var _history: _History
 var _timeline: _Timeline
 var _clock: _Clock
+var _time := _MatchTime.new()
 var _rows: Dictionary[Array, OvertimeRows] = {} # by kind and type
 var _trees: Dictionary[Array, _StateTree] = {} # by class, and whether it is the newest state
 var _game_name := "" # of the game that the player is in, once it is known
@@ -133,6 +146,11 @@ var _place_game := "" # as the server that has issued the place says
 var _calls: Array[RefCounted] = [] # keeps the OvertimeCalls of this match alive
 var _members: Dictionary[int, OvertimeMember] = {}
 var _input := OvertimeControls.new()
+var _wishes := 0 # counts the calls that say where to play; the last one wins
+var _next_place: OvertimePlace # waits for the answer to a hello
+var _next_due := 0.0
+var _is_named := false # the present place was asked for by a name
+var _is_skipped := false # another place was asked for before the welcome, and the player has never played here
 var _started := false # _connection has a place to go to
 var _seated := false # and has been welcomed there
 var _running := false
@@ -163,6 +181,8 @@ func _process(_delta: float) -> void:
 	var connection := _connection # a signal's receiver may start another one
 	connection.poll(_now)
 	_end_if_misfit()
+	if _next_place:
+		_start_next()
 	if welcome == null:
 		return
 	while _connection.is_open() and _quiet.advance(_now):
@@ -182,15 +202,22 @@ func _notification(what: int) -> void:
 
 
 ## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default
-## the game is the server's first. Returns false if the server gives no seat; [member status] then says why.
-func enter(server_url: String, game := "") -> bool:
-	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace: return await server.enter(game))
+## the game is the server's first. Returns false if the server gives no seat; [member status] then says why, or
+## else [signal entry_refused]. For [param rejoin], see [method OvertimeServer.enter].
+## [br]Of several calls, the last one wins. The earlier seat is given up if both were entered by name, or if the player
+## has never seen it or played in it.
+func enter(server_url: String, game := "", rejoin: PackedStringArray = []) -> bool:
+	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace:
+		return await server.enter(game, rejoin))
 
 
 ## Like [method enter], for the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
-func enter_named(server_url: String, game: String, match_name: String) -> bool:
+## For [param existing], see [method OvertimeServer.enter_named].
+func enter_named(
+		server_url: String, game: String, match_name: String, rejoin: PackedStringArray = [],
+		existing := false) -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace:
-		return await server.enter_named(game, match_name))
+		return await server.enter_named(game, match_name, rejoin, existing), existing)
 
 
 ## Like [method enter], for a certain match, such as a friend's.
@@ -217,11 +244,13 @@ func server_at(server_url: String) -> OvertimeServer:
 ## Connects to a place that an [OvertimeServer] has found. Returns false if the place has an error; [member status] then
 ## says why. The player is that server's; see [method server_at].
 func play_at(place: OvertimePlace) -> bool:
-	return _take(_reset(), place)
+	_wish()
+	return _switch(place, false)
 
 
 ## Connects with a WebSocket address and a player token that the game's own backend has issued.
 func play(url: String, token: String, resume := "") -> void:
+	_wish()
 	_start(_reset(), url, token, resume)
 
 
@@ -252,12 +281,14 @@ func command(data: PackedByteArray) -> bool:
 
 ## Gives up the seat and ends the client. Without a connection the seat expires by itself.
 func leave() -> void:
+	_wish()
 	_connection.send(_Writer.leave())
 	_connection.end(_Code.NORMAL, "you have left the match")
 
 
 ## Ends the client. The server keeps the seat for a while, one minute by default.
 func close() -> void:
+	_wish()
 	_connection.end(_Code.NORMAL, "the client was closed")
 
 
@@ -344,7 +375,7 @@ func _bind_types() -> void:
 
 ## Ends the current connection and returns the next, which has no place yet.
 func _reset() -> _Connection:
-	close()
+	_connection.end(_Code.NORMAL, "the client was closed")
 	var connection := _Connection.new()
 	connection.tls = tls_options
 	connection.give_up_after = give_up_after
@@ -355,6 +386,7 @@ func _reset() -> _Connection:
 	connection.troubled.connect(_on_troubled)
 	connection.moved.connect(_on_moved)
 	connection.ended.connect(_on_ended)
+	connection.closing = _connection.closing # so that a leave is delivered
 	_connection = connection
 	connection.client_version = _stated_version
 	_outbox = _Outbox.new()
@@ -362,6 +394,9 @@ func _reset() -> _Connection:
 	_game_name = ""
 	_place_game = ""
 	_has_played = false
+	_is_named = false
+	_is_skipped = false
+	_time = _MatchTime.new()
 	_was_moved = false
 	_started = false
 	_seated = false
@@ -370,13 +405,51 @@ func _reset() -> _Connection:
 	return connection
 
 
-func _ask(server_url: String, find_place: Callable) -> bool:
-	var connection := _reset()
+## Overrides the earlier calls that say where to play.
+func _wish() -> int:
+	_next_place = null
+	_is_skipped = _is_skipped or (_started and not _seated and not _was_moved)
+	_wishes += 1
+	return _wishes
+
+
+## A player who has a seat, or is about to get one, stays there until the server has given another place.
+func _ask(server_url: String, find_place: Callable, existing := false) -> bool:
+	_wish()
 	if not is_inside_tree():
-		connection.end(_Code.NONE, "the OvertimeMatch is not in the scene tree")
+		_reset().end(_Code.NONE, "the OvertimeMatch is not in the scene tree")
 		return false
+	if status.phase == _Phase.ENDED or not (_seated or _was_moved or _connection.is_greeted()):
+		_reset()
+	var wish := _wish() # a receiver of the status may have made a call
 	var place: OvertimePlace = await find_place.call(server_at(server_url))
-	return _take(connection, place)
+	return wish == _wishes and _switch(place, existing)
+
+
+func _switch(place: OvertimePlace, existing: bool) -> bool:
+	var error := place.error
+	var is_refused := error != null and (error.type == "refused" or (existing and error.status == 404))
+	if is_refused and _started and status.phase != _Phase.ENDED:
+		_is_skipped = false
+		entry_refused.emit(error)
+		return false
+	_next_place = place
+	_next_due = 0.0 if error else Time.get_ticks_usec() / 1e6 + _Connection.WELCOME_TIMEOUT
+	return _start_next()
+
+
+## A world takes a player who joins it out of the other matches that have their save. So if two hellos were under way at
+## once, the earlier one could end the later one's seat.
+func _start_next() -> bool:
+	if not _seated and _connection.is_greeted() and Time.get_ticks_usec() / 1e6 < _next_due:
+		return true
+	var place := _next_place
+	_next_place = null
+	var is_elsewhere := _seated and not place.error and place.match_id != welcome.match_id
+	if is_elsewhere and (_is_skipped or (_is_named and place._is_named)):
+		_connection.send(_Writer.leave())
+	var is_unused := not _started and status.phase == _Phase.CONNECTING
+	return _take(_connection if is_unused else _reset(), place)
 
 
 func _open_server(url: String) -> void:
@@ -406,6 +479,7 @@ func _take(connection: _Connection, place: OvertimePlace) -> bool:
 	connection.match_id = place.match_id
 	if connection == _connection:
 		_place_game = place.game
+		_is_named = place._is_named
 	if connection.tls == null:
 		connection.tls = place.server.tls_options
 	return _start(connection, place.url, place.token, "")
@@ -433,7 +507,7 @@ func _show() -> void:
 		list._show(_timeline)
 		if _is_resting():
 			list._rest(_quiet.tick)
-		list._show_prediction(_predicted_tick(), _outbox, _input, _now)
+		list._show_prediction(_predicted_tick(), _outbox, _input, _now, _time)
 	for tree: _StateTree in trees:
 		tree.show()
 	for tree: _StateTree in trees:
@@ -457,6 +531,7 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	var is_other_game := welcome != null and welcome.game != fresh.game
 	welcome = fresh
 	_has_played = _has_played or fresh.sample > 0 or fresh.command > 0 # in an earlier run
+	_is_skipped = _is_skipped and not _has_played
 	_game_name = fresh.game
 	if not _was_moved:
 		_home_game = fresh.game
@@ -520,6 +595,7 @@ func _on_moved(match_id: String, game: String) -> void:
 	_history = null
 	_timeline = null
 	_clock = null
+	_time = _MatchTime.new()
 	_quiet = _Quiet.new()
 	_outbox = _Outbox.new()
 	_misfit_text = ""
@@ -625,6 +701,7 @@ func _apply_frame(frame: _Reader) -> void:
 	_connection.rest_until = _now + (_quiet.heartbeat if _is_resting() else 0.0)
 	var phase := _built_in("overtime.match", &"state", _RUNNING)
 	_running = phase == _RUNNING
+	_read_clock(completed)
 	var trees := _trees.values()
 	for tree: _StateTree in trees:
 		tree.take()
@@ -638,6 +715,14 @@ func _apply_frame(frame: _Reader) -> void:
 		tree.emit()
 	if report:
 		ticked.emit(completed)
+
+
+func _read_clock(completed: int) -> void:
+	var anchor := _built_in("overtime.match", &"clockTick", -1)
+	if anchor >= 0:
+		var time := _built_in("overtime.match", &"clockHigh", 0) << 32 | _built_in("overtime.match", &"clockLow", 0)
+		_time.set_anchor(anchor, time, welcome.ticks_per_second)
+		_time.arrived(completed, _now)
 
 
 ## Whether the match is quiet and the server owes no answer.

@@ -8,6 +8,8 @@ var match_id: String
 var game: String
 ## What others type to join, if the match is a room; otherwise empty.
 var code: String
+## See [member OvertimeProfile.stable_id].
+var stable_id: String
 ## The WebSocket address.
 var url: String
 ## The player token.
@@ -15,12 +17,16 @@ var token: String
 ## The server that has issued the place.
 var server: OvertimeServer
 
+@warning_ignore("unused_private_class_variable")
+var _is_named := false # it was asked for by a name
+
 
 func _init(answer: _Answer, issuer: OvertimeServer) -> void:
 	super(answer)
 	match_id = answer.text("match_id")
 	game = answer.text("game")
 	code = answer.text("code")
+	stable_id = answer.stable_id()
 	url = answer.text("url")
 	token = answer.text("token")
 	server = issuer

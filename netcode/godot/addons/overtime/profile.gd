@@ -4,6 +4,8 @@ extends OvertimeResult
 
 ## The player's id.
 var player_id: String
+## An id that stays the same when a guest signs in. Name what the player owns after it, such as their world.
+var stable_id: String
 ## The name that other players see.
 var name: String
 ## False for a guest.
@@ -19,6 +21,7 @@ var saves: Dictionary[String, PackedByteArray]
 func _init(answer: _Answer) -> void:
 	super(answer)
 	player_id = answer.text("player_id")
+	stable_id = answer.stable_id()
 	name = answer.text("name")
 	is_account = answer.flag("account")
 	for key: String in answer.child("scores").fields:

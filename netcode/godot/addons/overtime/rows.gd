@@ -16,6 +16,7 @@ const _Channel := preload("internal/channel.gd")
 const _GameTypes := preload("internal/game_types.gd")
 const _History := preload("internal/history.gd")
 const _Interpolator := preload("internal/interpolator.gd")
+const _MatchTime := preload("internal/match_time.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Predictor := preload("internal/predictor.gd")
 const _RowStore := preload("internal/row_store.gd")
@@ -243,10 +244,10 @@ func _sweep() -> void:
 			removed.emit(row)
 
 
-func _show_prediction(tick: float, outbox: _Outbox, input: OvertimeControls, now: float) -> void:
+func _show_prediction(tick: float, outbox: _Outbox, input: OvertimeControls, now: float, time: _MatchTime) -> void:
 	if _is_predicting() and _mine in _known:
 		_screen.invalid[_mine] = true
-		_predictor.show(_known[_mine], tick, outbox, input, now)
+		_predictor.show(_known[_mine], tick, outbox, input, now, time)
 
 
 func _is_predicting() -> bool:

@@ -4,6 +4,7 @@ extends RefCounted
 ##
 ## Keep one for as long as the game runs, for example in an autoload. Await every call. Its result is never null, and
 ## has an [member OvertimeResult.error] if the call has failed. Pass a place to [method OvertimeMatch.play_at].
+## The calls that get a place, except [method queue], finish in the order in which they were made.
 
 ## A call has created, renewed or dropped [member guest_token] or [member account_token]. Without a profile, save both
 ## and set them at the next start: the player then keeps their progress and their seats.
@@ -11,11 +12,15 @@ signal tokens_changed(guest: String, account: String)
 ## Says why the player waits in [method queue], at the start and then every few seconds.
 signal queue_status_changed(status: OvertimeQueueStatus)
 signal _queue_ended
+signal _placed
 
 const _Answer := preload("internal/answer.gd")
 const _Profiles := preload("internal/profiles.gd")
 const _Session := preload("internal/session.gd")
 const _Ticket := preload("internal/ticket.gd")
+
+const _LISTINGS := 4 # of the player's seats, a second apart, while a node does not respond
+const _GONE: Array[int] = [403, 404, 409] # a match is over, or no longer has a seat for the player
 
 ## The name that other players see. If it is empty, the player keeps their last name.
 var player_name: String:
@@ -42,6 +47,8 @@ var tls_options: TLSOptions:
 
 var _session := _Session.new()
 var _ticket: _Ticket
+var _asked := 0 # calls for a place
+var _answered := 0
 
 
 ## Creates a client for the server at an address such as http://127.0.0.1:8080. With a [param profile], the tokens are
@@ -61,13 +68,17 @@ func get_features() -> OvertimeFeatures:
 
 
 ## Finds a place in a match that has room, or in a new one. By default the game is the server's first.
-func enter(game := "") -> OvertimePlace:
-	return await _place("v1/quickplay", {"game": game})
+## [br][param rejoin] names games. If the player still has a seat in one, such as after a crash or on another device,
+## the place is that seat; an earlier name wins. Pass it at the start, and not when the player chooses where to go.
+func enter(game := "", rejoin: PackedStringArray = []) -> OvertimePlace:
+	return await _place("v1/quickplay", {"game": game}, rejoin)
 
 
 ## Finds a place in the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
-func enter_named(game: String, match_name: String) -> OvertimePlace:
-	return await _place("v1/enter", {"game": game, "match_name": match_name})
+## [param rejoin] is as in [method enter]. With [param existing], it fails with status 404 if there is no such match,
+## instead of creating it.
+func enter_named(game: String, match_name: String, rejoin: PackedStringArray = [], existing := false) -> OvertimePlace:
+	return await _place("v1/enter", {"game": game, "match_name": match_name, "existing": existing}, rejoin)
 
 
 ## Finds a place in a certain match, such as a friend's.
@@ -97,6 +108,11 @@ func list_rooms(game := "", after := "", limit := 20) -> OvertimeRoomList:
 ## Returns the matches in which the player has a seat.
 func list_matches() -> OvertimeMatchList:
 	return OvertimeMatchList.new(await _session.as_player(_Session.GET, "v1/me/matches"))
+
+
+## Returns the player's matches that have ended.
+func list_results() -> OvertimeResultList:
+	return OvertimeResultList.new(await _session.as_player(_Session.GET, "v1/me/results"))
 
 
 ## Waits in a matchmaking queue until there is a place, through up to a minute of transient failures. It ends an earlier
@@ -186,6 +202,45 @@ func _on_tokens_changed(guest: String, account: String) -> void:
 	tokens_changed.emit(guest, account)
 
 
-func _place(path: String, fields: Dictionary) -> OvertimePlace:
-	var game: String = fields.get("game", "")
+## Finishes after all earlier calls, so that the last call wins.
+func _place(path: String, fields: Dictionary, rejoin: PackedStringArray = []) -> OvertimePlace:
+	var turn := _asked
+	_asked += 1
+	var place := await _find_held_seat(rejoin)
+	if place == null:
+		place = await _ask(path, fields, str(fields.get("game", "")))
+	place._is_named = "match_name" in fields
+	while _answered < turn:
+		await _placed
+	_answered += 1
+	_placed.emit.call_deferred() # lets this caller continue first
+	return place
+
+
+## Returns null if the player has no seat in one of the games. It fails rather than miss one.
+func _find_held_seat(games: PackedStringArray) -> OvertimePlace:
+	for listing: int in _LISTINGS if games and _session.token else 0:
+		if listing > 0:
+			await _Session.tree().create_timer(1.0, true, false, true).timeout
+		var answer := await _session.as_player(_Session.GET, "v1/me/matches")
+		if answer.error:
+			return OvertimePlace.new(answer, self)
+		var seats := OvertimeMatchList.new(answer).matches
+		for game: String in games:
+			for seat: OvertimeMatchList.Entry in seats:
+				if seat.game != game:
+					continue
+				var place := await _renew(seat.match_id, game)
+				if not place.error or place.error.is_outdated or place.error.status not in _GONE:
+					return place
+		if not answer.flag("partial"):
+			break
+	return null
+
+
+func _renew(match_id: String, game := "") -> OvertimePlace:
+	return await _ask("v1/join", {"match_id": match_id}, game)
+
+
+func _ask(path: String, fields: Dictionary, game: String) -> OvertimePlace:
 	return OvertimePlace.new(await _session.as_player(_Session.POST, path, _session.body(fields), false, game), self)

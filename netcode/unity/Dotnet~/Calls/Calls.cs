@@ -130,6 +130,10 @@ async Task Queues(string code)
 
 async Task Progress()
 {
+    await Until(async () => (await bo.ListResultsAsync()).Count == 1, "the result is listed");
+    OwnResult own = (await bo.ListResultsAsync())[0];
+    Check(own is { Game: "names", Outcome: "finished", Player: > 0, Result: { IsNull: true } } &&
+        (DateTimeOffset.Now - own.Ended).Duration().TotalMinutes < 1, "with its game, outcome and time");
     await Until(async () => (await bo.GetBoardAsync("names", limit: 1)).Next != "", "the result reaches the board");
     Board first = await bo.GetBoardAsync("names", limit: 1), second = await bo.GetBoardAsync("names", first.Next);
     Check(first.Entries.Single() is { Rank: 1, Points: 8, Rounds: 1 } && first.Me is { Rank: 2, Name: "Bob" } &&
@@ -175,7 +179,8 @@ async Task GeneratedCalls()
     calls.ResultReceived += result => heard.Add(result.Winner == match.Player ? "won" : "lost");
     var sent = new Echo.Everything
     {
-        Text = "\"é\"\n", On = true, Big = long.MinValue + 1, Ratio = 0.1, Node = { Class = "a" }, Maybe = 0,
+        Text = "\"é\"\n", On = true, Big = long.MinValue + 1, Ratio = 0.1, When = 1L << 41,
+        Node = { Class = "a" }, Maybe = 0,
         Serial = { 7, 90000000000000001, ulong.MaxValue - 1 },
         Grid = { new() { 1, 2 } }, ByName = { ["b"] = new() { Class = "c" } }, Free = JsonValue.Parse("[true]"),
     };
@@ -184,6 +189,8 @@ async Task GeneratedCalls()
     Task<int> slow = calls.TwiceAsync(21);
     Task refused = calls.RefuseAsync();
     await Soon(() => refused.IsCompleted, "commands are answered");
+    long echoed = Echo.State.Latest(match).Echoed;
+    Check(match.ServerTime - echoed is > -200 and < 5000, $"a time in the state: {echoed} at {match.ServerTime}");
     Task notFinite = calls.EchoAsync(new() { Ratio = double.NaN });
     await Soon(() => notFinite.IsFaulted, "NaN is refused");
     Task dropped = calls.PanicAsync();
@@ -205,11 +212,34 @@ async Task GeneratedCalls()
     Check(await Failure(late) is CommandException { Failure: CommandFailure.Ended }, "and says so");
 }
 
+async Task Switches(string game)
+{
+    var cy = new Server(url);
+    Match match = await Play(await cy.EnterAsync(game, "a"));
+    Check(match.Place.StableId != "" && match.Place.StableId == (await cy.GetProfileAsync()).StableId, "stable id");
+    await Refused(cy.EnterAsync(game, "vault"), 403, "refused");
+    await Refused(cy.EnterWithAsync(new() { Game = game, MatchName = "nowhere", Existing = true }), 404, "not-found");
+    Task<Place>[] calls = "bcad".Select(name => cy.EnterAsync(game, name.ToString())).ToArray();
+    await calls[^1];
+    Check(calls.All(call => call.IsCompleted), "places come in the order of the calls");
+    foreach (Task<Place> call in calls)
+    {
+        matches.Add(match = new Match(await call, new MatchOptions { Replaces = match }));
+        for (int i = 0; i < 3; i++, await Task.Delay(3)) match.Poll(); // its hello leaves
+    }
+    string last = (await calls[^1]).MatchId;
+    await Until(async () => match.Status.Phase == Phase.Playing &&
+        (await cy.ListMatchesAsync()).Select(m => m.MatchId).SequenceEqual(new[] { last }),
+        $"in a {game}, the last switch wins and no other seat stays");
+}
+
 await Guests();
 await OwnRoutes();
 await Queues(await Rooms());
 await Progress();
 await SignIn();
 await GeneratedCalls();
+await Switches("town");
+await Switches("channel");
 foreach (Match match in matches) match.Dispose();
 return Math.Min(failures, 1);

@@ -40,6 +40,7 @@ public static partial class Echo
         ("commands.echo.serial[]", "uint64"),
         ("commands.echo.small", "uint8"),
         ("commands.echo.text", "string"),
+        ("commands.echo.when", "int64"),
         ("commands.panic", "struct"),
         ("commands.refuse", "struct"),
         ("commands.sum", "list"),
@@ -72,11 +73,13 @@ public static partial class Echo
         ("replies.echo.serial[]", "uint64"),
         ("replies.echo.small", "uint8"),
         ("replies.echo.text", "string"),
+        ("replies.echo.when", "int64"),
         ("replies.sum", "int64"),
         ("replies.twice", "int32"),
         ("result", "struct"),
         ("result.winner", "uint32"),
         ("state", "struct"),
+        ("state.echoed", "int64"),
         ("state.echoes", "uint32"));
 
 #if UNITY_5_3_OR_NEWER
@@ -94,7 +97,8 @@ public static partial class Echo
     {
         internal static readonly Overtime.StateType<global::Echo.State> Descriptor = __Type.Struct(
             () => new global::Echo.State(), "",
-            ("echoes", __Type.U32));
+            ("echoes", __Type.U32),
+            ("echoed", __Type.I64));
 
         /// <summary>Creates an object that belongs to no match, for tests.</summary>
         public State() : base(Descriptor) { }
@@ -105,6 +109,13 @@ public static partial class Echo
         /// <summary>Passes the new and the old Echoes. A new handler is called at once.</summary>
         public event System.Action<uint, uint>? EchoesChanged
         { add => Subscribe(0, value); remove => Unsubscribe(0, value); }
+
+        /// <summary>The field echoed.</summary>
+        public long Echoed { get => GetField<long>(1); set => SetField(1, value); }
+
+        /// <summary>Passes the new and the old Echoed. A new handler is called at once.</summary>
+        public event System.Action<long, long>? EchoedChanged
+        { add => Subscribe(1, value); remove => Unsubscribe(1, value); }
 
         /// <summary>The state to draw: interpolated, and predicted if that is turned on.</summary>
         public static State Of(Overtime.Match match) =>
@@ -129,22 +140,27 @@ public static partial class Echo
         /// <summary>From 0 to 4294967295.</summary>
         public uint Echoes;
 
+        /// <summary>The field &#34;echoed&#34;.</summary>
+        public long Echoed;
+
         readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Echo.GameTypes;
 
         readonly string Overtime.IRow.KindName => "state";
 
-        readonly string[] Overtime.IRow.FieldNames() => new[] { "$input", "echoes" };
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "$input", "echoes", "echoed:l", "$high echoed" };
 
         void Overtime.IRow.Read(Overtime.Row row)
         {
             Id = row.Id;
             maskChange = row.KeyMask ^ 0x3ffffff;
             Echoes = (uint)row[1];
+            Echoed = row.Wide(2);
         }
 
         readonly void Overtime.IRow.Write(Overtime.Row row)
         {
             row[1] = Echoes;
+            row.SetWide(2, Echoed);
         }
     }
 
@@ -166,11 +182,20 @@ public static partial class Echo
         /// <summary>From 0 to 4294967295.</summary>
         public uint Until;
 
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint ClockTick;
+
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint ClockHigh;
+
+        /// <summary>From 0 to 4294967295.</summary>
+        public uint ClockLow;
+
         readonly Overtime.GameTypes Overtime.IGenerated.Types => global::Echo.GameTypes;
 
         readonly string Overtime.IRow.KindName => "overtime.match";
 
-        readonly string[] Overtime.IRow.FieldNames() => new[] { "state", "round", "since", "until" };
+        readonly string[] Overtime.IRow.FieldNames() => new[] { "state", "round", "since", "until", "clockTick", "clockHigh", "clockLow" };
 
         void Overtime.IRow.Read(Overtime.Row row)
         {
@@ -179,6 +204,9 @@ public static partial class Echo
             Round = (uint)row[1];
             Since = (uint)row[2];
             Until = (uint)row[3];
+            ClockTick = (uint)row[4];
+            ClockHigh = (uint)row[5];
+            ClockLow = (uint)row[6];
         }
 
         readonly void Overtime.IRow.Write(Overtime.Row row)
@@ -187,6 +215,9 @@ public static partial class Echo
             row[1] = Round;
             row[2] = Since;
             row[3] = Until;
+            row[4] = ClockTick;
+            row[5] = ClockHigh;
+            row[6] = ClockLow;
         }
     }
 
@@ -242,6 +273,9 @@ public static partial class Echo
         public double Ratio { get; set; }
 
         /// <summary>A field of the Go struct.</summary>
+        public long When { get; set; }
+
+        /// <summary>A field of the Go struct.</summary>
         public global::Echo.Node Node { get; set; } = new();
 
         /// <summary>A field of the Go struct.</summary>
@@ -273,6 +307,7 @@ public static partial class Echo
             Big = json["big"].SignedInteger,
             Serial = json["serial"].ToList<ulong>(x0 => x0.UnsignedInteger),
             Ratio = (double)json["ratio"].Number,
+            When = json["when"].SignedInteger,
             Node = global::Echo.Node.FromJson(json["node"]),
             Next = json["next"].IsNull ? default(global::Echo.Node?) : global::Echo.Node.FromJson(json["next"]),
             Maybe = json["maybe"].IsNull ? default(int?) : (int)json["maybe"].Number,
@@ -290,6 +325,7 @@ public static partial class Echo
             ("big", Overtime.JsonValue.From(Big)),
             ("serial", Overtime.JsonValue.From(Serial, x0 => Overtime.JsonValue.From(x0))),
             ("ratio", Overtime.JsonValue.From(Ratio)),
+            ("when", Overtime.JsonValue.From(When)),
             ("node", Node.ToJson()),
             ("next", Overtime.JsonValue.FromOptional(Next, x0 => x0.ToJson())),
             ("maybe", Overtime.JsonValue.FromOptional(Maybe, x0 => Overtime.JsonValue.From(x0))),

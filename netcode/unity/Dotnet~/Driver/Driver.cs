@@ -16,7 +16,7 @@ string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
-    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\"]");
+    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -30,8 +30,11 @@ Place place;
 try
 {
     Server? server = Task("server") != "" ? new(Task("server")) { ClientVersion = version } : null;
+    var asked = new EnterOptions { Game = "drill", MatchName = Task("match_name") };
+    foreach (string game in new JsonObject(task).Texts("rejoin")) asked.Rejoin.Add(game);
+    if (server != null) server.GuestToken = Task("guest");
     place = server == null ? new Place(Task("url"), Task("token"))
-        : await (Task("match_name") != "" ? server.EnterAsync("drill", Task("match_name")) : server.EnterAsync());
+        : await (Task("match_name") != "" ? server.EnterWithAsync(asked) : server.EnterAsync());
 }
 catch (ServerException e)
 {
@@ -60,7 +63,8 @@ string ListRows(Func<Rows, RowList.Enumerator> select)
 string Newest() => ListRows(rows => rows.Latest.GetEnumerator());
 
 match.Controls = () => new Controls(16384, -32767, 1, -2, buttons: 0x8001);
-match.Welcomed += welcome => Emit("welcome", $"\"player\":{welcome.Player},\"game_version\":{welcome.GameVersion}");
+match.Welcomed += welcome => Emit("welcome",
+    $"\"player\":{welcome.Player},\"game_version\":{welcome.GameVersion},\"match_id\":{Json.Quote(welcome.MatchId)}");
 match.Ticked += tick => Emit("frame", $"\"tick\":{tick},{Newest()}");
 match.StatusChanged += s => Emit("status",
     $"\"phase\":\"{s.Phase.ToString().ToLowerInvariant()}\",\"code\":{s.Code},\"text\":{Json.Quote(s.Text)}," +
@@ -85,9 +89,14 @@ if (Task("feature") is "row-events" or "transfers")
     runners.Changed += row => Emit("changed", $"\"id\":{row.Id}");
     runners.Removed += row => Emit("removed", $"\"id\":{row.Id}");
 }
-if (Task("feature") == "prediction")
-    runners.Predict(row => row["number"] == match.Player,
-        (row, _, controls) => row["x"] += controls.Axis0 * 60 / 32767);
+if (Task("feature") is "prediction" or "clock")
+{
+    runners.Predict(row => row["number"] == match.Player, (row, _, controls) =>
+    {
+        row["x"] += controls.Axis0 * 60 / 32767;
+        if (match.StepTime != 0) Emit("step", $"\"value\":{(long)row["x"]},\"time\":{match.StepTime}");
+    });
+}
 if (Task("feature") == "state")
 {
     match.StatusChanged += _ => Emit("state", Newest());
@@ -103,6 +112,7 @@ for (int frame = 0; match.Status.Phase != Phase.Ended; frame++)
     tavern.Draw();
     if (Task("feature") is "interpolation" or "prediction" or "row-events")
         Emit("draw", ListRows(rows => rows.GetEnumerator()));
+    if (Task("feature") == "clock") Emit("time", $"\"time\":{match.ServerTime}");
     if (Task("feature") == "state" && frame % 3 == 0) Emit("state", Newest());
     Thread.Sleep(16);
 }

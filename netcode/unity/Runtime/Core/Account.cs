@@ -9,12 +9,16 @@ namespace Overtime
         internal Account(JsonObject o)
         {
             PlayerId = o.Text("player_id");
+            StableId = Profile.StableIdOf(o);
             Name = o.Text("name");
             KeptProgress = o.Flag("kept");
         }
 
         /// <summary>The player's id, which is the same on every device.</summary>
         public string PlayerId { get; }
+
+        /// <inheritdoc cref="Profile.StableId"/>
+        public string StableId { get; }
 
         /// <summary>The name that other players see.</summary>
         public string Name { get; }

@@ -68,6 +68,9 @@ namespace Overtime
 
         public bool IsOpen => active != null;
 
+        /// <summary>Whether a hello awaits its answer.</summary>
+        public bool IsGreeted => candidates.Exists(link => link.Greeted);
+
         /// <summary>The redundant connections of the current connection.</summary>
         public Redundancy Redundancy { get; private set; } = new(null);
 
@@ -192,6 +195,7 @@ namespace Overtime
             if (link.Onward is not Place onward || transfers == MaxTransfers) return false;
             CloseAll();
             if (link.Url == standby) standby = Place.Url; // every node knows the way to the new match too
+            onward.StableId = Place.StableId;
             (onward.Issuer, Place, Epoch, lostAt) = (Place.Issuer, onward, 0, now);
             (locating, renewed, setbacks, transfers) = (null, false, 0, transfers + 1);
             Try(link.Url, now);
@@ -364,7 +368,7 @@ namespace Overtime
             else if (Place.Issuer != null && !renewed)
             {
                 CloseAll();
-                (renewed, renewing) = (true, Place.Issuer.JoinAsync(Place.MatchId));
+                (renewed, renewing) = (true, Place.Issuer.RenewAsync(Place.MatchId));
             }
             else
             {

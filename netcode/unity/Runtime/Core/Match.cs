@@ -46,6 +46,7 @@ namespace Overtime
             Callbacks = new Callbacks(this.options.OnException);
             connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
             if (place.Issuer is { ChosenVersion: > 0 } issuer) ClientVersion = issuer.ChosenVersion;
+            if (this.options.Replaces is Match old) Replace(old);
         }
 
         /// <summary>The server has let the player in, for the first time or again.</summary>
@@ -108,6 +109,16 @@ namespace Overtime
         /// <summary>The tick of the newest state. It goes on while a quiet match sends nothing.</summary>
         public uint Tick => Math.Max(ReceivedTick, quiet.Tick);
 
+        /// <summary>
+        /// The date and time in the match, in ms since 1970, for countdowns to a game.Time. It does not depend on the
+        /// device's date, runs on between frames, and does not go back within a match. It is 0 until the match's first
+        /// state, and in a game without Def.Clock.
+        /// </summary>
+        public long ServerTime => Time.At(options.Now());
+
+        /// <summary>In a step function: Tick.Now of the tick that it computes, or 0 without Def.Clock.</summary>
+        public long StepTime { get; internal set; }
+
         /// <summary>The shortest recent round-trip time.</summary>
         public TimeSpan RoundTrip => TimeSpan.FromSeconds(clock?.RoundTrip ?? 0);
 
@@ -120,6 +131,8 @@ namespace Overtime
         internal Callbacks Callbacks { get; }
 
         internal Outbox Outbox { get; } = new();
+
+        internal MatchTime Time { get; private set; } = new();
 
         internal History? History { get; private set; }
 
@@ -212,7 +225,7 @@ namespace Overtime
             {
                 Now = options.Now();
                 EndIfMisfit();
-                connection.Poll(Now);
+                if (!AwaitsReplaced()) connection.Poll(Now);
                 Now = options.Now();
                 while (connection.IsOpen && quiet.Advance(Now)) Callbacks.Raise(Ticked, Tick);
                 clock?.Advance(Now);
@@ -279,6 +292,7 @@ namespace Overtime
             pingedAt = keyframeAskedAt = double.NegativeInfinity;
             EndIfMisfit();
             if (Status.Phase == Phase.Ended) return;
+            RetireReplaced(welcome.MatchId);
             if (!sameSeat && previous != null) Callbacks.Raise(SeatLost);
             Callbacks.Raise(Welcomed, welcome);
             EndIfMisfit();
@@ -311,7 +325,7 @@ namespace Overtime
             bool isOtherGame = game != null && game != place.Game;
             (Welcome, game, WasMoved, misfit) = (null, place.Game, true, null);
             (state, History, timeline, clock, quiet, roster) = (null, null, null, null, new(1, 1), new());
-            (lastMessage, unackedBytes, ackDue, IsRunning) = (0, 0, false, false);
+            (lastMessage, unackedBytes, ackDue, IsRunning, Time) = (0, 0, false, false, new());
             Outbox.Clear();
             BindTypes();
             foreach (StateTree tree in trees) tree.Clear();
@@ -378,6 +392,7 @@ namespace Overtime
             Outbox.Acknowledge(BuiltIn(ackKind, "sample") ?? 0, BuiltIn(ackKind, "command") ?? 0);
             uint phase = BuiltIn(matchKind, "state") ?? Running;
             IsRunning = phase == Running;
+            ReadClock();
             ackDue |= unchecked(state.Tick - ackedTick) >= AckTicks;
             connection.RestUntil = Now + (IsResting ? quiet.Heartbeat : 0);
             foreach (Rows rows in watched) rows.Take(); // all of them, before an event can read another kind
@@ -388,6 +403,14 @@ namespace Overtime
             for (int i = 0; i < watched.Count; i++) watched[i].Update();
             RaiseTreeEvents();
             if (report) Callbacks.Raise(Ticked, Tick);
+        }
+
+        private void ReadClock()
+        {
+            if (BuiltIn(matchKind, "clockTick") is not uint tick) return;
+            long time = ((long)(BuiltIn(matchKind, "clockHigh") ?? 0) << 32) | (BuiltIn(matchKind, "clockLow") ?? 0);
+            Time.Anchor = (tick, time, Welcome!.TicksPerSecond);
+            Time.Arrived(state!.Tick, Now);
         }
 
         /// <summary>The player has acted: the answer must come as soon as in an active match.</summary>

@@ -16,6 +16,12 @@ namespace Overtime
         /// <summary>Whether the client opens redundant connections when it sees packet loss; by default true.</summary>
         public bool Redundancy { get; set; } = true;
 
+        /// <summary>
+        /// The match that the player comes from. It ends and gives up its seat once the new match has let them in, and
+        /// plays on if they are refused. Of several quick replacements, the last one wins. Do not dispose of it first.
+        /// </summary>
+        public Match? Replaces { get; set; }
+
         /// <summary>Receives hints for the developer, such as outdated types; by default standard error.</summary>
         public Action<string>? OnWarning { get; set; }
 

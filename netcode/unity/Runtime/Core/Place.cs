@@ -39,6 +39,9 @@ namespace Overtime
         /// <summary>What others type to join, if the match is a room; otherwise empty.</summary>
         public string Code { get; internal set; } = "";
 
+        /// <summary>The player's <see cref="Profile.StableId"/>, if a <see cref="Server"/> has issued it.</summary>
+        public string StableId { get; internal set; } = "";
+
         internal Server? Issuer { get; set; }
 
         internal Place With(string url, string resume)

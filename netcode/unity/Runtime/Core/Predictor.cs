@@ -131,19 +131,20 @@ namespace Overtime
             for (long t = serverTick + 1L; t <= tick; t++)
             {
                 while (next < samples.Count && samples[next].Tick <= t) controls = samples[next++].Input;
-                Step(controls);
+                Step(t, controls);
                 work.Copy(Before, work, Current);
                 work.Copy(Current, work, Next);
             }
-            Step(unsent);
+            Step((long)tick + 1, unsent);
             foreach (int f in work.Kind.Linear)
             {
                 Value(Current, f) += Shortest(work.Kind.Columns[f], Value(Next, f) - Value(Current, f)) * (tick % 1);
             }
         }
 
-        private void Step(Controls controls)
+        private void Step(long tick, Controls controls)
         {
+            match.StepTime = match.Time.OfTick(tick);
             work.Copy(Next, work, Current);
             step(work.At(Next), work.At(Before), controls);
         }

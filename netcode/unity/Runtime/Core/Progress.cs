@@ -58,6 +58,7 @@ namespace Overtime
         internal Profile(JsonObject o)
         {
             PlayerId = o.Text("player_id");
+            StableId = StableIdOf(o);
             Name = o.Text("name");
             IsAccount = o.Flag("account");
             Scores = o.Map("scores", (map, board) => (long)map.Number(board));
@@ -67,6 +68,9 @@ namespace Overtime
 
         /// <summary>The player's id.</summary>
         public string PlayerId { get; }
+
+        /// <summary>An id that stays the same when a guest signs in. Name what the player owns after it.</summary>
+        public string StableId { get; }
 
         /// <summary>The name that other players see.</summary>
         public string Name { get; }
@@ -82,5 +86,8 @@ namespace Overtime
 
         /// <summary>Saves by game.</summary>
         public IReadOnlyDictionary<string, byte[]> Saves { get; }
+
+        internal static string StableIdOf(JsonObject o) =>
+            o.Text(o.Text("stable_id") != "" ? "stable_id" : "player_id");
     }
 }

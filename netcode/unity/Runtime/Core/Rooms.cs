@@ -1,5 +1,7 @@
 #nullable enable
+using System;
 using System.Collections.Generic;
+using System.Globalization;
 
 namespace Overtime
 {
@@ -93,5 +95,47 @@ namespace Overtime
 
         /// <summary>How many seats there are.</summary>
         public int Seats { get; }
+    }
+
+    /// <summary>A match in which the player had a seat when it ended.</summary>
+    public sealed class OwnResult
+    {
+        internal OwnResult(JsonObject o)
+        {
+            MatchId = o.Text("match_id");
+            Code = o.Text("code");
+            Game = o.Text("game");
+            Outcome = o.Text("outcome");
+            Ended = DateTimeOffset.TryParse(o.Text("ended"), CultureInfo.InvariantCulture, default, out var at)
+                ? at
+                : default;
+            Player = (uint)o.Number("player");
+            Team = (uint)o.Number("team");
+            Result = new JsonValue(o.Child("result").Value);
+        }
+
+        /// <summary>The match's id.</summary>
+        public string MatchId { get; }
+
+        /// <summary>The code, if the match was a room; otherwise empty.</summary>
+        public string Code { get; }
+
+        /// <summary>The game's name.</summary>
+        public string Game { get; }
+
+        /// <summary>finished, or why there is no result: failed, shutdown or lost.</summary>
+        public string Outcome { get; }
+
+        /// <summary>When the match ended.</summary>
+        public DateTimeOffset Ended { get; }
+
+        /// <summary>The player's number in a finished match.</summary>
+        public uint Player { get; }
+
+        /// <summary>The player's team in a finished match.</summary>
+        public uint Team { get; }
+
+        /// <summary>The game's result; a base64 string if it is not JSON, and null if there is none.</summary>
+        public JsonValue Result { get; }
     }
 }

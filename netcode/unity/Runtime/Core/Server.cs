@@ -1,6 +1,7 @@
 #nullable enable
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -9,12 +10,17 @@ namespace Overtime
     /// <summary>
     /// The HTTP API for players: places in matches, rooms, queues, sign-in and progress. Calls throw
     /// <see cref="ServerException"/>. They continue on the caller's synchronization context, as Unity requires.
+    /// Those that get a place, except <see cref="QueueAsync"/>, finish in the order in which they were made.
     /// </summary>
     public sealed class Server
     {
+        private const int Listings = 4; // of the player's seats, a second apart, while a node does not respond
+
+        private readonly object gate = new();
         private readonly Session session;
         private readonly Uri address;
         private TokenFile? stored;
+        private Task placed = Task.CompletedTask; // the last call for a place; guarded by gate
 
         /// <summary>Creates a client for the server at an address such as http://127.0.0.1:8080.</summary>
         /// <exception cref="ArgumentException">The address is not an http or https address.</exception>
@@ -89,6 +95,18 @@ namespace Overtime
         public Task<Place> EnterAsync(string game, string matchName) =>
             PlaceAsync("v1/enter", session.Body(("game", game), ("match_name", matchName)), game);
 
+        /// <summary>Like EnterAsync, with options.</summary>
+        public Task<Place> EnterWithAsync(EnterOptions options)
+        {
+            string game = options.Game, name = options.MatchName;
+            bool existing = options.Existing && name != "";
+            string body = session.Body(("game", game), ("match_name", name), ("existing", existing));
+            return InOrder(EnterOrRejoinAsync(options.Rejoin.ToArray()));
+
+            async Task<Place> EnterOrRejoinAsync(string[] games) =>
+                await FindHeldSeatAsync(games) ?? await AskAsync(name != "" ? "v1/enter" : "v1/quickplay", body, game);
+        }
+
         /// <summary>Finds a place in a certain match, such as a friend's.</summary>
         public Task<Place> JoinAsync(string matchId) => PlaceAsync("v1/join", session.Body(("match_id", matchId)));
 
@@ -114,6 +132,10 @@ namespace Overtime
         /// <summary>Returns the matches in which the player has a seat.</summary>
         public async Task<IReadOnlyList<OwnMatch>> ListMatchesAsync() =>
             (await session.AsPlayerAsync("GET", "v1/me/matches")).List("matches", m => new OwnMatch(m));
+
+        /// <summary>Returns the player's matches that have ended, the newest first, each for its seat hold.</summary>
+        public async Task<IReadOnlyList<OwnResult>> ListResultsAsync() =>
+            (await session.AsPlayerAsync("GET", "v1/me/results")).List("results", r => new OwnResult(r));
 
         /// <summary>
         /// Waits in a matchmaking queue until there is a place, through up to a minute of transient failures. If no
@@ -187,6 +209,9 @@ namespace Overtime
         internal async Task<string> RouteAsync(string matchId) =>
             (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId))).Text("url");
 
+        internal Task<Place> RenewAsync(string matchId, string game = "") =>
+            AskAsync("v1/join", session.Body(("match_id", matchId)), game);
+
         private static string Escape(string text) => Uri.EscapeDataString(text);
 
         private static string Page(string after, int limit) =>
@@ -198,7 +223,48 @@ namespace Overtime
             TokensChanged?.Invoke();
         }
 
-        private async Task<Place> PlaceAsync(string path, string body, string game = "") =>
+        private Task<Place> PlaceAsync(string path, string body, string game = "") =>
+            InOrder(AskAsync(path, body, game));
+
+        /// <summary>Ends like a call, but not before the earlier ones, so that the last call wins.</summary>
+        private Task<Place> InOrder(Task<Place> answer)
+        {
+            lock (gate) return (Task<Place>)(placed = AfterAsync(placed));
+
+            async Task<Place> AfterAsync(Task earlier)
+            {
+                if (earlier.IsCompleted) return await answer;
+                await Task.WhenAny(earlier); // its failure is its own
+                await Task.Yield();          // lets its caller continue first
+                return await answer;
+            }
+        }
+
+        /// <summary>Returns null if the player has no seat in these games. It throws rather than miss one.</summary>
+        private async Task<Place?> FindHeldSeatAsync(string[] games)
+        {
+            if (games.Length == 0 || session.Token.Length == 0) return null;
+            for (int left = Listings - 1; ; left--)
+            {
+                JsonObject answer = await session.AsPlayerAsync("GET", "v1/me/matches");
+                OwnMatch[] seats = answer.List("matches", m => new OwnMatch(m));
+                foreach (OwnMatch seat in games.SelectMany(game => seats.Where(m => m.Game == game)))
+                {
+                    try
+                    {
+                        return await RenewAsync(seat.MatchId, seat.Game);
+                    }
+                    catch (ServerException e) when (e.Status is 403 or 404 or 409 && !e.IsOutdated)
+                    {
+                        // The match is over, or no longer has a seat for the player.
+                    }
+                }
+                if (!answer.Flag("partial") || left == 0) return null;
+                await session.Http.DelayAsync(TimeSpan.FromSeconds(1));
+            }
+        }
+
+        private async Task<Place> AskAsync(string path, string body, string game) =>
             ToPlace(await session.AsPlayerAsync("POST", path, body, game: game));
 
         private Place ToPlace(JsonObject answer)
@@ -210,6 +276,7 @@ namespace Overtime
                     MatchId = answer.Text("match_id"),
                     Game = answer.Text("game"),
                     Code = answer.Text("code"),
+                    StableId = Profile.StableIdOf(answer),
                     Issuer = this,
                 };
             }

@@ -32,6 +32,10 @@ func flag(key: String) -> bool:
 	return fields[key] if fields.get(key) is bool else false
 
 
+func stable_id() -> String:
+	return text("stable_id") if text("stable_id") else text("player_id")
+
+
 func child(key: String) -> Answer:
 	return Answer.new(fields.get(key))
 

@@ -52,12 +52,13 @@ var rest_until := 0.0
 var allows_redundancy := true
 ## The redundant connections of the current connection.
 var redundancy := Redundancy.new()
+## Sockets that are being closed, and until when each is polled.
+var closing: Dictionary[Socket, float] = {}
 
 var _epoch := 0 # the highest seen; nodes of an earlier one no longer own the match
 var _standby := ""
 var _active: Socket
 var _candidates: Array[Link] = []
-var _closing: Dictionary[Socket, float] = {} # until when each is polled
 var _random := RandomNumberGenerator.new()
 var _raced := false
 var _renewed := false
@@ -83,6 +84,11 @@ func is_open() -> bool:
 	return _active != null
 
 
+## Whether a hello awaits its answer.
+func is_greeted() -> bool:
+	return _candidates.any(func(link: Link) -> bool: return link.greeted)
+
+
 func send(message: PackedByteArray) -> void:
 	if _active:
 		_active.send(message)
@@ -106,10 +112,10 @@ func progressed(tick: int) -> void:
 func poll(now: float) -> void:
 	var gap := now - _now
 	_now = now
-	for socket: Socket in _closing.keys():
+	for socket: Socket in closing.keys():
 		socket.poll()
-		if socket.is_closed() or now > _closing[socket]:
-			_closing.erase(socket)
+		if socket.is_closed() or now > closing[socket]:
+			closing.erase(socket)
 	if _ended:
 		return
 	if is_nan(gap):
@@ -415,7 +421,7 @@ func _try_another_token(code: int, text: String) -> void:
 		return
 	_renewed = true
 	_close_all()
-	var place := await server.join(match_id)
+	var place := await server._renew(match_id)
 	if place.error:
 		end(Code.OUTDATED if place.error.is_outdated else code, place.error.text)
 	elif place.match_id != match_id: # the player was transferred meanwhile; entering again leads there
@@ -435,7 +441,7 @@ func _hang_up(link: Link) -> void:
 func _retire(socket: Socket) -> void:
 	if socket:
 		socket.close()
-		_closing[socket] = _now + CLOSE_TIMEOUT
+		closing[socket] = _now + CLOSE_TIMEOUT
 
 
 func _close_all() -> void:

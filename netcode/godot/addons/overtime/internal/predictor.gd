@@ -2,6 +2,7 @@ extends RefCounted
 ## Client-side prediction: replays the input that the server has not answered on the player's newest row, and fades out
 ## the error when the server disagrees.
 
+const MatchTime := preload("match_time.gd")
 const Outbox := preload("outbox.gd")
 
 const MAX_TICKS := 30 # a server that is further behind stands still
@@ -12,6 +13,7 @@ var step: Callable
 ## The player's row in the newest state, or null.
 var row: OvertimeRow
 
+var _time: MatchTime
 var _before: OvertimeRow # one tick earlier
 var _server_tick := 0
 var _corrected := false # a new state has come since the row was shown
@@ -42,7 +44,9 @@ func rest(tick: int) -> void:
 
 
 ## Moves the row on screen to where the player's input takes it by a tick. Returns false if it is not predicted.
-func show(shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeControls, now: float) -> bool:
+func show(
+		shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeControls, now: float, time: MatchTime) -> bool:
+	_time = time
 	if tick < 0 or tick - _server_tick > MAX_TICKS:
 		_shown.clear()
 		return false
@@ -87,9 +91,11 @@ func _replay(tick: float, outbox: Outbox, unsent: OvertimeControls) -> PackedFlo
 			controls = outbox.samples[sample].controls
 			sample += 1
 		var previous := current.copy()
+		_time.step_tick = t
 		step.call(current, before, controls)
 		before = previous
 	var next := current.copy()
+	_time.step_tick = int(tick) + 1
 	step.call(next, before, unsent)
 	for f: int in row.kind.linear:
 		current.values[f] += row.kind.difference(f, next.values[f] - current.values[f]) * fmod(tick, 1)

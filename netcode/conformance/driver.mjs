@@ -9,12 +9,13 @@ const WebSocket = createRequire(new URL('../web/', import.meta.url))('ws');
 const task = JSON.parse(process.env.CONFORMANCE_TASK);
 const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
 
-const drawing = ['interpolation', 'prediction', 'row-events'];
-emit('ready', { features: [...drawing, 'state', 'large-states', 'versions', 'redundancy', 'transfers'] });
+const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
+emit('ready', { features: [...drawing, 'state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin'] });
 
 const clientVersion = task.client_version;
-const asked = { game: 'drill', matchName: task.match_name };
-const enter = () => new Server(task.server, { clientVersion }).enter(asked).catch((error) => {
+const asked = { game: 'drill', matchName: task.match_name, rejoin: task.rejoin };
+const players = task.guest && { getItem: (key) => (key.includes('.player ') ? `{"token":"${task.guest}"}` : null) };
+const enter = () => new Server(task.server, { clientVersion, players }).enter(asked).catch((error) => {
   emit('status', { phase: 'ended', text: error.message, outdated: error.outdated });
   return new Promise(() => {});
 });
@@ -36,7 +37,7 @@ function rows(list) {
 const newest = () => rows((kind) => match.state.each(kind));
 
 match.controls(() => ({ axes: [16384, -32767, 1, -2], buttons: 0x8001 }));
-match.on('welcome', ({ player, gameVersion }) => emit('welcome', { player, game_version: gameVersion }));
+match.on('welcome', (w) => emit('welcome', { player: w.player, game_version: w.gameVersion, match_id: w.match }));
 match.on('tick', (view) => emit('frame', { tick: view.tick, rows: rows((kind) => view.each(kind)) }));
 match.on('moved', ({ matchId, game }) => {
   emit('moved', { match_id: matchId, game, rows: match.state.each('runner').map(({ id }) => ({ id })) });
@@ -55,10 +56,14 @@ if (['row-events', 'transfers'].includes(task.feature)) {
   match.onChange('runner', (_row, _before, id) => emit('changed', { id }));
   match.onRemove('runner', (_row, id) => emit('removed', { id }));
 }
-if (task.feature === 'prediction') {
+if (['prediction', 'clock'].includes(task.feature)) {
   await match.predict('runner', {
     mine: (row) => row.number === match.player,
-    step: (row, _before, { axes }) => ({ x: row.x + Math.trunc((axes[0] * 60) / 32767) }),
+    step: (row, _before, { axes }, time) => {
+      const x = row.x + Math.trunc((axes[0] * 60) / 32767);
+      if (time) emit('step', { value: x, time });
+      return { x };
+    },
   });
 }
 if (task.feature === 'state') {
@@ -68,6 +73,7 @@ if (task.feature === 'state') {
   match.onAdd('bag', emitState);
   setInterval(emitState, 50);
 }
+if (task.feature === 'clock') setInterval(() => emit('time', { time: match.now() }), 1000 / 60);
 if (drawing.includes(task.feature)) {
   setInterval(() => emit('draw', { rows: rows((kind) => match.rows(kind)) }), 1000 / 60);
 }

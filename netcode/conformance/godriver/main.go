@@ -10,6 +10,7 @@ import (
 	"log"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -35,7 +36,7 @@ type driver struct {
 
 func (d *driver) Welcome(c *client.Client, w *schema.Welcome, _ bool) {
 	d.kinds = w.Kinds
-	emit("welcome", object{"player": w.Player, "game_version": w.GameVersion})
+	emit("welcome", object{"player": w.Player, "game_version": w.GameVersion, "match_id": w.Match})
 	if d.feature == "state" {
 		emit("state", object{"rows": d.rows(c)})
 	}
@@ -102,22 +103,20 @@ func run(ctx context.Context) error {
 		URL, Token, Server, CA, Feature string
 		ClientVersion                   uint32 `json:"client_version"`
 		MatchName                       string `json:"match_name"`
+		Guest                           string
+		Rejoin                          []string
 	}
 	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
 		return err
 	}
-	emit("ready", object{"features": []string{"state", "large-states", "versions", "redundancy", "transfers"}})
+	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin"}
+	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
 	if task.Server != "" {
-		server := &client.Server{URL: task.Server, ClientVersion: task.ClientVersion}
-		enter := server.Quickplay
-		if task.MatchName != "" {
-			enter = func(ctx context.Context, game string) (client.Place, error) {
-				return server.Enter(ctx, game, task.MatchName)
-			}
-		}
-		place, err := enter(ctx, "drill")
+		server := &client.Server{URL: task.Server, Token: task.Guest, ClientVersion: task.ClientVersion}
+		asked := client.EnterOptions{Game: "drill", MatchName: task.MatchName, Rejoin: task.Rejoin}
+		place, err := server.EnterWith(ctx, asked)
 		if refused, ok := errors.AsType[*client.ServerError](err); ok {
 			emit("status", object{"phase": client.Ended, "text": refused.Detail, "outdated": refused.Outdated()})
 		}
@@ -140,6 +139,13 @@ func run(ctx context.Context) error {
 	c, err := client.New(cfg)
 	if err != nil {
 		return err
+	}
+	if task.Feature == "clock" {
+		go func() {
+			for range time.Tick(time.Second / 60) {
+				emit("time", object{"time": c.Now()})
+			}
+		}()
 	}
 	return c.Run(ctx)
 }

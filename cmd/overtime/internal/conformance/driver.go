@@ -29,6 +29,9 @@ type task struct {
 
 	ClientVersion uint32 `json:"client_version,omitempty"`
 	MatchName     string `json:"match_name,omitempty"` // with Server: enter this match instead of any
+
+	Guest  string   `json:"guest,omitempty"`  // with MatchName: the player's token
+	Rejoin []string `json:"rejoin,omitempty"` // and the games whose seats win
 }
 
 // The controls that every driver sends.
@@ -50,7 +53,7 @@ type event struct {
 	Phase    string   `json:"phase,omitempty"`    // status
 	Code     int      `json:"code,omitempty"`     // status
 
-	Match       string `json:"match_id,omitempty"`     // moved
+	Match       string `json:"match_id,omitempty"`     // moved, welcome
 	Game        string `json:"game,omitempty"`         // moved
 	GameVersion uint32 `json:"game_version,omitempty"` // welcome
 	Outdated    bool   `json:"outdated,omitempty"`     // status
@@ -60,6 +63,8 @@ type event struct {
 	Key   any            `json:"key,omitempty"`
 	Value any            `json:"value,omitempty"`
 	Old   any            `json:"old,omitempty"`
+
+	Time game.Time `json:"time,omitempty"` // time, step
 
 	at time.Time // when it was read
 }
@@ -170,7 +175,8 @@ func (d *driver) read(r io.Reader, events bool) {
 			case e.Event != "":
 				d.all, d.events[e.Event] = append(d.all, e), append(d.events[e.Event], e)
 			}
-			if line != "" && e.Event != "frame" && e.Event != "draw" && e.Event != "state" && e.State == nil {
+			frequent := slices.Contains([]string{"frame", "draw", "state", "time", "step"}, e.Event) || e.State != nil
+			if line != "" && !frequent {
 				d.output = append(d.output[max(0, len(d.output)-keptLines+1):], fmt.Sprintf("%.200s", line))
 			}
 		})

@@ -44,6 +44,7 @@ type nodeConfig struct {
 	Vault     bool   // the game is the vault instead of the drill
 	Every     int    // of the vault
 	MinClient uint32 // of the drill, whose version is then one more
+	Clock     bool   // of the drill
 	Tavern    bool   // the game is the tavern
 	Change    string // of the tavern, in a later version
 }
@@ -59,6 +60,7 @@ func (nc nodeConfig) game() game.Def {
 		return tavern.Game()
 	}
 	def := drill()
+	def.Clock = nc.Clock
 	if nc.MinClient > 0 {
 		def.Version, def.MinClient = nc.MinClient+1, nc.MinClient
 	}

@@ -309,7 +309,9 @@ func (p *peer) frame() {
 	builtin := uint8(len(s.kinds) - 2)
 	p.rows.Reset()
 	s.populate(p.rows, p.tick)
-	p.rows.Add(game.All, 9999, builtin, 1, 1, 1, 0) // running, round 1
+	// Round 1 is running. The clock is cut off unless the kind has its fields.
+	match := []int32{1, 1, 1, 0, int32(s.clock.Tick), int32(s.clock.Time >> 32), int32(s.clock.Time)}
+	copy(p.rows.Put(game.All, 9999, builtin), match)
 	p.rows.Add(own, loop.AckID, builtin+1, int32(s.sample), int32(s.sample), 0, 0, 0, int32(s.command))
 	p.rows.Sort()
 	next := map[game.Channel]*delta.Snapshot{}

@@ -37,6 +37,7 @@ type script struct {
 	match, game string
 	kinds       []game.Kind                     // with the two that every server adds
 	populate    func(r *game.Rows, tick uint32) // adds the game's rows of a tick
+	clock       game.Clock
 	epoch       uint32
 	standby     string
 	compress    bool

@@ -231,6 +231,14 @@ groups:
           summary: A result or save on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for the database
           description: The database is down or too slow, or rejects this write. GET /v1/store says which. Keep the node's data folder until the spool is empty.
 
+      - alert: OvertimeDeletionsIncomplete
+        expr: increase(overtime_on_delete_failures_total[15m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The game's OnDelete keeps failing on {{ $labels.instance }}
+          description: Worlds may still have data of deleted players. The node's log has the error.
+
       - alert: OvertimeStoreSpoolFilling
         expr: overtime_store_spooled > 0.5 * overtime_store_spool_limit
         labels: {severity: critical}

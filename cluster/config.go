@@ -162,6 +162,12 @@ type Config struct {
 	// and may be called again for the same round after a failover.
 	OnResult func(r Result, w *Writes)
 
+	// OnDelete, if not nil, is called after a player's data has been deleted and their sessions have ended, with all
+	// ids that they had. It removes what the game has of them; see Node.Lookup and Node.DeleteWorld. It runs at least
+	// once, on any node, also after a crash, and again with growing pauses until it returns nil. It must return when ctx
+	// ends, which is after a minute.
+	OnDelete func(ctx context.Context, n *Node, ids []string) error
+
 	// Boards declares leaderboards, by name or by a prefix followed by "*". A board has every option that any matching
 	// entry sets, here or under "boards" in the file Players. It must not be changed after Start.
 	Boards map[string]Board
@@ -492,7 +498,7 @@ func (c Config) validate() error {
 		return errors.New("--empty-after, --seat-hold and --grace must not be negative")
 	}
 	seen := map[string]bool{}
-	if err := checkSharedSaves(c.Games); err != nil {
+	if err := cmp.Or(checkSharedSaves(c.Games), checkGrants(c.Games)); err != nil {
 		return err
 	}
 	for _, g := range c.Games {

@@ -205,9 +205,13 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	if err := c.checkStoreChoice(address); err != nil {
 		return nil, err
 	}
+	var deleted func(context.Context, []string) error
+	if c.OnDelete != nil {
+		deleted = func(ctx context.Context, ids []string) error { return c.OnDelete(ctx, n, ids) }
+	}
 	s, err := progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
-		Route: c.net.store, Barrier: n.barrier,
+		Route: c.net.store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName,
 		Boards: func() progress.Boards { return n.playerSettings.Load().Boards },
 		Deleting: func(ctx context.Context, ids []string) {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)

@@ -14,7 +14,7 @@ import (
 )
 
 // A SaveHeldError reports that a save was not changed because the player has a seat in a match that uses it. That
-// includes a seat that is held after a disconnection. Use [Invoke] to have that match make the change.
+// includes a seat that is held after a disconnection. Use [Give] to have that match make the change.
 type SaveHeldError struct {
 	Match string // the id of that match
 
@@ -72,16 +72,7 @@ func (n *Node) saveLimit(player, name string) (int, error) {
 	if !token.ValidID(player) {
 		return 0, fmt.Errorf("invalid player id %.64q", player)
 	}
-	for _, def := range n.cfg.Games {
-		switch {
-		case !def.Saves || host.SaveName(def) != name:
-		case def.LargeSaves:
-			return game.MaxLargeSave, nil
-		default:
-			return game.MaxSave, nil
-		}
-	}
-	return 0, fmt.Errorf("no game has Def.Saves with the name or SaveName %.40q", name)
+	return n.progress.SaveLimit(name)
 }
 
 // checkSharedSaves reports games that share saves which one of them could not load.

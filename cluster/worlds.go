@@ -3,11 +3,16 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
+	"net/http"
 	"slices"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -35,6 +40,69 @@ func (n *Node) newWorlds() *worlds.Service {
 		Lobby:   n.lobby, Progress: n.progress, Log: n.cfg.Log, MaxWorlds: cmp.Or(n.cfg.MaxWorlds, 100_000),
 		MaxAwake: int(math.Ceil(max(n.cfg.Rooms, 0.5) * float64(n.cfg.MaxMatches))),
 	})
+}
+
+// Lookup returns the id of a game's match or world with a name, as for [Invoke]. Unlike [Node.Create], it creates none:
+// the error then wraps admin.ErrNotFound. Other errors are for an unknown game, and admin.ErrUnreachable.
+func (n *Node) Lookup(ctx context.Context, game, name string) (match string, err error) {
+	def, err := n.host.Games().Find(game)
+	if err != nil {
+		return "", err
+	}
+	if name, err = names.Normalize(name); err != nil {
+		return "", fmt.Errorf("%w: %w", admin.ErrNotFound, err)
+	}
+	if def.Worlds {
+		world, err := n.storedWorld(ctx, def.Name, names.Prefix(def, name))
+		return world.ID, err
+	}
+	rec, err := n.router.Named(ctx, names.Prefix(def, name), true)
+	return rec.Match, err
+}
+
+// storedWorld returns the world whose id has a prefix, and does not wake it.
+func (n *Node) storedWorld(ctx context.Context, game, prefix string) (admin.Match, error) {
+	list, err := n.durable.Worlds(ctx, game, prefix, 1)
+	if len(list) == 1 && names.PrefixOf(list[0].ID) == prefix {
+		return list[0], nil
+	}
+	return admin.Match{}, cmp.Or(err, admin.ErrNotFound)
+}
+
+// worldName is progress.Config.WorldName.
+func (n *Node) worldName(ctx context.Context, game, match string) string {
+	world, _ := n.storedWorld(ctx, game, names.PrefixOf(match))
+	return world.Name
+}
+
+// DeleteWorld ends a game's world with a name, and deletes its state and history for good. Its players keep their
+// saves. It returns nil once there is no such world, so it can be repeated after an error.
+func (n *Node) DeleteWorld(ctx context.Context, game, name string) error {
+	if def, err := n.host.Games().Find(game); err == nil && !def.Worlds {
+		return fmt.Errorf("%w: game %s has no worlds", admin.ErrInvalid, def.Name)
+	}
+	id, err := n.Lookup(ctx, game, name)
+	if errors.Is(err, admin.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	owner := n.id // any node can delete a world that does not run
+	if rec, live := n.router.Live(ctx, id); live {
+		owner = rec.Owner
+	}
+	request := admin.Request{Method: http.MethodDelete, URI: "/v1/worlds/" + id}
+	if _, err = (operator{n, n.host}).Forward(ctx, owner, request); err != nil {
+		return err
+	}
+	switch now, err := n.Lookup(ctx, game, name); {
+	case now == id:
+		return peers.Unavailable("world %s has not been deleted yet", id)
+	case !errors.Is(err, admin.ErrNotFound):
+		return err
+	}
+	return nil
 }
 
 // onward is netcode.Config.Onward.

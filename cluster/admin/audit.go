@@ -5,8 +5,11 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"net/url"
+	"strings"
 	"sync"
 	"time"
+	"unicode"
 )
 
 // audit writes into the log who changes something with the API, and who is refused: with the address and the name of the key, never with the key,
@@ -58,8 +61,30 @@ func (a *audit) counts() map[string]uint64 {
 
 // changed logs a request that was to change something, once it is answered.
 func (a *audit) changed(r *http.Request, key string, route *Route, status int) {
-	a.log.Info("admin request", "do", route.id, "path", short(r.URL.Path), "status", status, "from", r.RemoteAddr,
-		"key", key)
+	attrs := []any{"do", route.id, "path", fmt.Sprintf("%.*s", maxPath, r.URL.Path), "status", status,
+		"from", r.RemoteAddr, "key", key}
+	if reason := reasonOf(r); reason != "" {
+		attrs = append(attrs, "reason", reason)
+	}
+	a.log.Info("admin request", attrs...)
+}
+
+// Characters of a change's line.
+const (
+	maxPath   = 160 // which has room for a player's id and the name of a save
+	maxReason = 500
+)
+
+// reasonOf returns why a request is made, as one line. Browsers send only Latin-1, so it may be percent-encoded.
+func reasonOf(r *http.Request) string {
+	reason := r.Header.Get("Overtime-Reason")
+	if decoded, err := url.PathUnescape(reason); err == nil {
+		reason = decoded
+	}
+	words := strings.FieldsFunc(strings.ToValidUTF8(reason, "\uFFFD"), func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.IsControl(r)
+	})
+	return fmt.Sprintf("%.*s", maxReason, strings.Join(words, " "))
 }
 
 func short(path string) string { return fmt.Sprintf("%.40s", path) }

@@ -16,7 +16,8 @@ func newAPI(version string) *httpapi.API {
 		Title: "Overtime admin API", Version: cmp.Or(version, "0"),
 		Description: "Lists are paginated: pass next as after to get the next page. Errors are problem " +
 			"documents (RFC 9457); compare their type. Requests about a match can be sent to any node. " +
-			"In a request, an optional field that is null counts as absent.",
+			"In a request, an optional field that is null counts as absent. " +
+			"Any change may have the header Overtime-Reason, whose text goes into the log.",
 		Servers: []httpapi.Object{{"url": "/", "description": "the node that serves this document"}, {
 			"url": "{address}", "description": "the --admin address of any node",
 			"variables": httpapi.Object{"address": httpapi.Object{"default": "http://127.0.0.1:8081"}},

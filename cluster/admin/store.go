@@ -16,6 +16,15 @@ type StoreCounters struct {
 
 	// Results and saves that have changed nothing, by cause. RefusedSaves is the sum of the last three.
 	Repeated, Deferred, Taken, Deleted uint64
+
+	Grants         GrantCounters
+	OnDeleteFailed uint64 // runs of the game's hook for deletions
+}
+
+// GrantCounters are the grants that a node has sent to the store, and its offers of grants to matches.
+type GrantCounters struct {
+	Sent, Refused      uint64
+	Accepted, Declined uint64
 }
 
 var (
@@ -30,6 +39,10 @@ var (
 	mStoreLost      = counter("store_lost_total", "Matches whose last writes were lost because the spool was full.")
 	mStoreRetaken   = counter("store_leases_retaken_total", "Leases of saves that the database had lost.")
 	mStoreSkipped   = counter("store_writes_skipped_total", "Results and saves that changed nothing.", "cause")
+
+	mGrants         = counter("grants_total", "Grants given to the store: sent or refused.", "outcome")
+	mGrantOffers    = counter("grant_offers_total", "Offers of grants to matches: accepted or declined.", "outcome")
+	mOnDeleteFailed = counter("on_delete_failures_total", "Runs of Config.OnDelete that failed, and will be repeated.")
 )
 
 func (p putter) store(s *StoreCounters) {
@@ -54,4 +67,7 @@ func (p putter) store(s *StoreCounters) {
 	p.value(mStoreSkipped, float64(s.Deferred), "deferred")
 	p.value(mStoreSkipped, float64(s.Taken), "taken")
 	p.value(mStoreSkipped, float64(s.Deleted), "deleted")
+	labelled(p, mGrants, map[string]uint64{"sent": s.Grants.Sent, "refused": s.Grants.Refused})
+	labelled(p, mGrantOffers, map[string]uint64{"accepted": s.Grants.Accepted, "declined": s.Grants.Declined})
+	p.value(mOnDeleteFailed, float64(s.OnDeleteFailed))
 }

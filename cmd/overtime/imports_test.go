@@ -213,7 +213,7 @@ var rules = map[string]rule{
 	"cluster/internal/rooms":             {},
 	"cluster/internal/signin":            {modules: []string{"github.com/coreos/go-oidc/v3"}},
 	"cluster/internal/signin/signintest": {},
-	"cluster/internal/store": {own: []string{"cluster/internal/epoch", "cluster/internal/names"},
+	"cluster/internal/store": {own: []string{"cluster/internal/epoch", "cluster/internal/names", "game"},
 		modules: []string{"golang.org/x/text"}},
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
@@ -222,6 +222,7 @@ var rules = map[string]rule{
 		"game/loop", "netcode"}},
 	"cluster/internal/progress": {own: []string{
 		"cluster/internal/backoff", "cluster/internal/locator", "cluster/internal/lockout", "cluster/internal/names",
+		"cluster/internal/httpapi",
 		"cluster/internal/disk", "cluster/internal/identity", "cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing",
 		"cluster/internal/store", "cluster/admin", "game", "game/journal", "game/loop", "netcode", "netcode/token",
 	}},

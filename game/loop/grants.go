@@ -89,6 +89,7 @@ func (c *Core) keepReceipt(in *game.Invocation) {
 	all := p.who.Receipts + receiptOf(in)
 	p.who.Receipts = all[max(0, len(all)-journal.MaxReceipts*journal.ReceiptSize):]
 	c.queueSave(p)
+	c.mustSync = c.mustSync || !c.head.World // its save waits for that, as any save of a world does
 }
 
 // receiptLists yields the receipts of all saves of the match.

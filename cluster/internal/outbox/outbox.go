@@ -1,5 +1,5 @@
 // Package outbox does the work that matches leave in their loop.Pending: it runs calls to services, passes emitted
-// events to the webhook, and passes rounds and saves to the store.
+// events to the webhook, and passes rounds, saves, grants and points to the store.
 //
 // An entry is match state until it is confirmed, so whichever node continues the match does it again. A node sees an
 // entry only after its tick was released. A match that ends keeps its standby until Flush has returned.

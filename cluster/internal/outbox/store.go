@@ -24,6 +24,8 @@ type Store interface {
 	Deliver(ctx context.Context, m *host.Match, i *loop.Info) error
 	// Ended delivers those of a match that has left.
 	Ended(m *host.Match)
+	// Write runs a call to game.GrantService or game.BoardService once for its key. It tries until ctx ends.
+	Write(ctx context.Context, m *host.Match, c loop.Call, key string) error
 	// Down reports whether the database is known to be unreachable.
 	Down() bool
 }

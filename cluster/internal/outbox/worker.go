@@ -46,6 +46,9 @@ type attempt struct {
 	cancel   context.CancelFunc
 	returned atomic.Bool
 	timed    bool // a timer cancels it; see timeCalls
+
+	recipient string        // of a grant; see startCalls
+	done      chan struct{} // of a grant; closed when it has returned
 }
 
 // event is the progress of an emitted event.
@@ -123,16 +126,27 @@ func (w *worker) finished(calls []loop.Call) bool {
 		})
 }
 
-// startCalls starts the new calls whose ticks are synced, and cancels those that are no longer pending.
+// startCalls starts the new calls whose ticks are synced, and cancels those that are no longer pending. A grant
+// waits for the previous one to the same player, so that the store has them in order.
 func (w *worker) startCalls(pending []loop.Call, synced uint32) {
 	running := make(map[uint32]*attempt, len(pending))
+	var latest map[string]chan struct{} // done, by recipient
 	for _, c := range pending {
 		a := w.calls[c.Number]
 		if a == nil && (c.ReadOnly || c.Tick <= synced) {
 			a = new(attempt)
 			var ctx context.Context
 			ctx, a.cancel = context.WithCancel(w.d.cfg.Peers.Life())
-			go w.call(ctx, c, a) // ends with the service's function
+			if g, ok := c.Grant(); ok {
+				a.recipient, a.done = g.To, make(chan struct{})
+			}
+			go w.call(ctx, c, a, latest[a.recipient]) // ends with the service's function
+		}
+		if a != nil && a.recipient != "" {
+			if latest == nil {
+				latest = map[string]chan struct{}{}
+			}
+			latest[a.recipient] = a.done
 		}
 		if delete(w.calls, c.Number); a != nil {
 			running[c.Number] = a
@@ -156,19 +170,28 @@ func (w *worker) timeCalls() {
 	}
 }
 
-// call runs a call and gives the match its answer. An error that the end of ctx has caused is no answer: the call has
-// timed out, or another node runs it again.
-func (w *worker) call(ctx context.Context, c loop.Call, a *attempt) {
+// call runs a call once after is closed or nil, and gives the match its answer. An error that the end of ctx has caused
+// is no answer: the call has timed out, or another node runs it again.
+func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan struct{}) {
 	defer w.signal()
 	defer a.returned.Store(true)
 	defer a.cancel()
 	cfg := w.match.Config()
 	var reply []byte
 	err := fmt.Errorf("%w: this server has no service %s", game.ErrCallUnknown, c.Service)
-	if c.Service == loop.TransferService {
+	key := fmt.Sprintf("%s-%016x-%d", cfg.ID, c.Owner, c.Number)
+	if a.done != nil {
+		defer close(a.done)
+	}
+	if after != nil {
+		<-after // its context ends no later than this one
+	}
+	switch s := w.d.services[c.Service]; {
+	case c.Service == loop.TransferService:
 		reply, err = w.d.cfg.Transfer(ctx, w.match, c)
-	} else if s := w.d.services[c.Service]; s != nil {
-		key := fmt.Sprintf("%s-%016x-%d", cfg.ID, c.Owner, c.Number)
+	case (c.Service == game.GrantService || c.Service == game.BoardService) && w.d.cfg.Store != nil:
+		err = w.d.cfg.Store.Write(ctx, w.match, c, key)
+	case s != nil:
 		reply, err = s.run(ctx, Call{Key: key, Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
 	}
 	if ctx.Err() == nil {

@@ -115,7 +115,7 @@ func TestDeletedInARunningRound(t *testing.T) {
 	})
 }
 
-func TestDeletedPlayerReturnsToALockedMatch(t *testing.T) {
+func TestDeletedPlayerReturnsAsANewOne(t *testing.T) {
 	t.Parallel()
 	storetest.Both(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
@@ -124,11 +124,9 @@ func TestDeletedPlayerReturnsToALockedMatch(t *testing.T) {
 		signIn(t, eve, "eve")
 		place, err := eve.Quickplay(ctx, "")
 		seat := play(place, err)
-		n.event(t, seat.Match, "lock")
 		n.event(t, seat.Match, "save old")
-		seat.disconnect()
-		awaitSave(t, eve, "save old")
 		check(t, eve.DeleteProfile(ctx))
+		seat.wantEnd(t, "your data has been deleted")
 		signIn(t, eve, "eve")
 		play(place, nil).disconnect()
 		awaitSave(t, eve, "1") // the first visit

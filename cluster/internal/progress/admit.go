@@ -69,7 +69,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		if a.Seated = seated && arrived; a.Seated { // a transfer has loaded the save
 			return nil
 		}
-		return s.loadSave(ctx, m, &a.Who, seated, ask)
+		return s.loadSave(ctx, m, &a.Who, entry{seated: seated}, ask)
 	})
 	if err != nil {
 		return err
@@ -122,9 +122,9 @@ func (s *Service) replaceStaleSeat(ctx context.Context, i *loop.Info, a *loop.At
 }
 
 // LoadSaves fills in the saves and leases of the players that a transfer brings to a match, and returns those whom the
-// match can seat. The error is an admin.ErrUnreachable.
+// match can seat. A deleted player is not among them. The error is an admin.ErrUnreachable.
 func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []journal.Join) ([]journal.Join, error) {
-	errs := make([]error, len(players))
+	errs, deleted := make([]error, len(players)), make([]string, len(players))
 	var loads sync.WaitGroup
 	for k := range players {
 		who, i := &players[k], m.Info()
@@ -132,8 +132,16 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 			loads.Go(func() {
 				found := s.survey(ctx, who.ID)
 				errs[k] = s.enter(ctx, func(ctx context.Context) error {
-					s.noteVisit(ctx, s.visit(i, who.ID))
-					return s.loadSave(ctx, m, who, false, func() survey { return found })
+					visit := s.visit(i, who.ID)
+					err := s.loadSave(ctx, m, who, entry{transferred: true}, func() survey { return found })
+					if errors.Is(err, store.ErrDeleted) {
+						deleted[k] = who.ID
+						return nil
+					}
+					if err == nil {
+						s.noteVisit(ctx, visit)
+					}
+					return err
 				})
 			})
 		}
@@ -141,7 +149,13 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 	if loads.Wait(); cmp.Or(errs...) != nil {
 		return nil, errDown
 	}
-	return slices.DeleteFunc(players, func(who journal.Join) bool { return s.checkSize(m, &who) != nil }), nil
+	return slices.DeleteFunc(players, func(who journal.Join) bool {
+		if slices.Contains(deleted, who.ID) {
+			_ = m.Forget(who.ID, deletedText) // or else when the match next comes to a node
+			return true
+		}
+		return s.checkSize(m, &who) != nil
+	}), nil
 }
 
 func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
@@ -154,11 +168,13 @@ func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
 	return errSaveSize
 }
 
+// entry says how a player comes to a match.
+type entry struct{ seated, transferred bool }
+
 // loadSave fills in a player's save and lease. A seat keeps those that it has, so for a seated player they matter only
 // if the seat expires in this instant. A world then makes the player enter again.
-func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, seated bool,
-	ask func() survey) error {
-	i, world := m.Info(), m.Config().World
+func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, how entry, ask func() survey) error {
+	i, world, seated := m.Info(), m.Config().World, how.seated
 	var err error
 	switch {
 	case world && seated:
@@ -174,12 +190,12 @@ func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.J
 		err = s.flushSave(ctx, who.ID, s.saveName(i), offline, ask())
 	}
 	if err == nil {
-		err = s.takeLease(ctx, i, who, seated)
+		err = s.takeLease(ctx, i, who, how)
 	}
 	if held, ok := errors.AsType[store.HeldError](err); ok && held.Match != i.ID {
 		in := flushRequest{Lease: store.Lease(held), Player: who.ID, Game: s.saveName(i), Evict: true}
 		if _, err = s.reclaim(ctx, in); err == nil {
-			err = s.takeLease(ctx, i, who, seated)
+			err = s.takeLease(ctx, i, who, how)
 		}
 	}
 	if err == nil && !seated && !world {
@@ -188,24 +204,26 @@ func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.J
 	return err
 }
 
-// takeLease fails with a store.HeldError while a world holds the save.
-func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join, seated bool) error {
-	m, name, take := s.host.Get(i.ID), who.Name, s.db.Enter
-	private := m == nil || s.cfg.Private(i.ID, m.Labels)
-	if seated { // the token, and so the name, may be of another id than the seat
-		name = ""
+// takeLease fails with a store.HeldError while a world holds the save, and with store.ErrDeleted.
+func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join, how entry) error {
+	m, take := s.host.Get(i.ID), s.db.Enter
+	x := store.Entrant{Player: who.ID, Name: who.Name, Game: s.saveName(i), Match: i.ID, Transferred: how.transferred}
+	x.Private, x.Grants = m == nil || s.cfg.Private(i.ID, m.Labels), s.getsGrants(x.Game)
+	if how.seated { // the token, and so the name, may be of another id than the seat
+		x.Name = ""
 	}
 	if names.IsWorld(i.ID) {
 		take = s.db.Hold
 	}
-	var held error
+	var refused error
 	err := s.change(ctx, queryTimeout, func(ctx context.Context) error {
-		save, lease, err := take(ctx, who.ID, name, s.saveName(i), i.ID, private)
-		if _, ok := errors.AsType[store.HeldError](err); ok {
-			held, err = err, nil
+		save, lease, err := take(ctx, x)
+		if _, held := errors.AsType[store.HeldError](err); held || errors.Is(err, store.ErrDeleted) {
+			refused, err = err, nil
 		}
 		who.Save, who.Lease = s.marked(i, save), uint64(lease)
+		s.handReceipts(m, who, save.Receipts)
 		return err
 	})
-	return cmp.Or(err, held)
+	return cmp.Or(err, refused)
 }

@@ -2,17 +2,29 @@ package progress
 
 import (
 	"context"
+	"fmt"
 	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-// Delete removes the data of all of a player's ids.
+const (
+	deletionsEvery = 5 * time.Second  // a node looks for deletions that another has not followed up
+	hookTimeout    = time.Minute      // of Config.Deleted
+	maxHookPause   = 10 * time.Minute // between its attempts
+	silenceTime    = time.Minute      // that it waits for silent nodes; their matches have moved by then
+)
+
+// Delete removes the data of all of a player's ids, and ends their sessions on the nodes that answer.
 func (s *Service) Delete(ctx context.Context, player string) error {
 	s.players.Load(ctx, player)
 	if s.cfg.Deleting != nil {
 		s.cfg.Deleting(ctx, s.players.IDs(player))
 	}
-	return s.change(ctx, queryTimeout, func(ctx context.Context) error {
-		if err := s.db.Delete(ctx, s.players.IDs(player)...); err != nil {
+	var x store.Deletion
+	err := s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
+		if x, err = s.db.DeleteAndNote(ctx, s.players.IDs(player), s.cfg.Deleted != nil); err != nil {
 			return err
 		}
 		s.pages.clear()
@@ -20,6 +32,75 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 		_ = s.db.Truncate(ctx) // erase tries again
 		return nil
 	})
+	if err != nil {
+		return err
+	}
+	_ = s.tellDeletion(s.cfg.Peers.Life(), forgetRequest{Players: x.Players, Fresh: true}) // followUp does it again
+	select {
+	case s.deletions <- struct{}{}:
+	default:
+	}
+	return nil
+}
+
+// followDeletions takes the deletions that are due, one at a time, until the node ends.
+func (s *Service) followDeletions() {
+	ctx := s.cfg.Peers.Life()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.deletions:
+		case <-time.After(deletionsEvery):
+		}
+		for s.followUp(ctx) {
+		}
+	}
+}
+
+// followUp reports whether there was a deletion. If the node or the database fails, it is due again later.
+func (s *Service) followUp(ctx context.Context) bool {
+	var x *store.Deletion
+	err := s.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
+		x, err = s.db.TakeDeletion(ctx, s.cfg.Deleted != nil, hookTimeout+4*peers.CallTime)
+		return err
+	})
+	if err != nil || x == nil {
+		return false
+	}
+	limited, cancel := context.WithTimeout(ctx, 3*peers.CallTime)
+	err = s.endSessions(limited, x.Players)
+	cancel()
+	if err == nil || time.Since(x.Time) > silenceTime {
+		err = s.runHook(ctx, x.Players)
+	}
+	finish := func(ctx context.Context) error {
+		defer s.unerased.Store(true)
+		return s.db.FinishDeletion(ctx, x.ID)
+	}
+	if err != nil {
+		pause := min(max(time.Since(x.Time)/2, time.Second), maxHookPause)
+		finish = func(ctx context.Context) error { return s.db.PostponeDeletion(ctx, x.ID, pause) }
+	}
+	return s.change(ctx, queryTimeout, finish) == nil
+}
+
+func (s *Service) runHook(ctx context.Context, ids []string) (err error) {
+	if s.cfg.Deleted == nil {
+		return nil
+	}
+	limited, cancel := context.WithTimeout(ctx, hookTimeout)
+	defer cancel()
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("panic: %v", p)
+		}
+		if err != nil && ctx.Err() == nil {
+			s.hookFailures.Add(1)
+			s.health.note(&s.health.hook, "OnDelete has failed, and runs again later", err)
+		}
+	}()
+	return s.cfg.Deleted(limited, ids)
 }
 
 // eraser returns a function that calls erase, but rarely if that takes long, since writers wait for it: 10 s after a

@@ -58,6 +58,7 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 	}
 	if len(writes) > 0 {
 		_ = s.cfg.Barrier.Wait(ctx) // at a stop they go to the spool
+		s.syncReceipts(ctx, m, i)
 	}
 	var left []*spooled
 	for _, w := range writes {
@@ -88,7 +89,8 @@ func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 	held, kept := names.IsWorld(i.ID), slices.Contains(i.Leases, x.Lease) || slices.Contains(i.Parting, x.Lease)
 	save := s.unmarked(i, x.Data)
 	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
-		Data: save.Data, Versions: save.Versions, Match: i.ID, Held: held, Release: held && !kept}}
+		Data: save.Data, Versions: save.Versions, Match: i.ID, Held: held, Release: held && !kept,
+		Receipts: s.receiptsOf(i.ID, x)}}
 }
 
 // result asks the game what a round writes. After a panic it writes nothing.

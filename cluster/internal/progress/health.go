@@ -44,6 +44,7 @@ type health struct {
 	logged      time.Time // a failed query
 	busy, entry incident  // no free connection; a refused entry
 	rewind      incident
+	grant, hook incident // a refused or late grant; a failure of Config.Deleted
 }
 
 // incident is the latest failure of a kind that can occur while the store is available.
@@ -68,7 +69,7 @@ func (h *health) note(x *incident, message string, err error) {
 func (h *health) incidents() (list []string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, x := range []incident{h.busy, h.entry, h.rewind} {
+	for _, x := range []incident{h.busy, h.entry, h.rewind, h.grant, h.hook} {
 		if x.cause != nil && time.Since(x.at) < incidentLife {
 			list = append(list, x.cause.Error())
 		}
@@ -268,6 +269,9 @@ func (s *Service) Problems() (list []string) {
 		list = append(list, fmt.Sprintf("results and saves that wait for the store: %d, the oldest for %v",
 			count, age.Round(time.Second)))
 	}
+	if s.notices != nil && s.hasOldNodes() {
+		list = append(list, "grants wait until two minutes after the last node of v0.4.0 has gone")
+	}
 	return append(list, s.health.incidents()...)
 }
 
@@ -282,5 +286,8 @@ func (s *Service) Counters() *admin.StoreCounters {
 		Lost: s.lost.Load(), RefusedEntries: s.health.refused.Load(), Retaken: s.retaken.Load(),
 		Repeated: s.outcomes[store.SaveRepeated].Load(), Deferred: s.outcomes[store.SaveDeferred].Load(),
 		Taken: s.outcomes[store.SaveTaken].Load(), Deleted: s.outcomes[store.SaveDeleted].Load(),
+		Grants: admin.GrantCounters{Sent: s.grants.sent.Load(), Refused: s.grants.refused.Load(),
+			Accepted: s.grants.accepted.Load(), Declined: s.grants.declined.Load()},
+		OnDeleteFailed: s.hookFailures.Load(),
 	}
 }

@@ -170,14 +170,17 @@ func (s *Service) evictHolders(ctx context.Context, player string, world *loop.I
 var ErrLeaseLost = errors.New("the save of a player is in use by another match")
 
 // StoreSaves returns when the database has the saves that a match which is no world has made up to a tick, so that a
-// transfer of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless the match
-// may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
+// transfer or a grant of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless
+// the match may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
 func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
-	_ = m.Sync() // for a new Info, which otherwise comes within a second
+	if m.Info().Tick < tick || len(players) > 0 {
+		_ = m.Sync() // for a new Info, which otherwise comes within a second
+	}
 	i, err := m.AwaitTick(ctx, tick)
 	if err != nil || s.cfg.Barrier.Wait(ctx) != nil {
 		return errDown
 	}
+	s.syncReceipts(ctx, m, i)
 	for k, lease := range i.Leases {
 		if w := s.spool.get(saveKey(int64(lease))); w != nil {
 			failed := s.saveLeased(ctx, w.Save)
@@ -195,7 +198,11 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 		if err != nil {
 			break
 		}
-		err = s.saveLeased(ctx, s.saveWrite(i, x).Save)
+		save := s.saveWrite(i, x).Save
+		if len(players) == 0 && s.confirmed.has(save) { // its player may have gone on to another match since
+			continue
+		}
+		err = s.saveLeased(ctx, save)
 		if errors.Is(err, ErrLeaseLost) && x.Tick < tick && !slices.Contains(players, x.ID) {
 			err = nil
 		}

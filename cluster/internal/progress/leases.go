@@ -197,6 +197,7 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 			return i.Tick >= tick+2
 		})
 		i := m.Info()
+		s.syncReceipts(ctx, m, i)
 		out.Failed, out.Presence = ctx.Err() != nil || m.Moved(), s.presenceIn(i, in.Player)
 		for _, x := range i.Pending.Saves {
 			if int64(x.Lease) == in.Lease.Lease &&

@@ -1,5 +1,5 @@
 // Package progress connects running matches with the store: it delivers their results and saves, loads a save when a
-// player enters, and enforces bans.
+// player enters, offers grants, enforces bans and follows deletions up.
 //
 // Every write is idempotent, so delivering at least once counts it exactly once. A write is match state (loop.Pending)
 // until it is in the database or, during an outage, in the spool, which is on disk and on two other nodes.
@@ -40,6 +40,10 @@ type Config struct {
 	Private func(match string, labels map[string]string) bool // see store.Result; called from any goroutine
 	// Deleting, if set, is given all ids of a player before their data is deleted. It is called from any goroutine.
 	Deleting func(ctx context.Context, ids []string)
+	// Deleted, if set, is given them afterwards, on some node, until it has returned nil.
+	Deleted func(ctx context.Context, ids []string) error
+	// WorldName returns the name of a world without waking it, or "". It is called from any goroutine.
+	WorldName func(ctx context.Context, game, match string) string
 
 	Route   Route         // may be nil
 	Barrier *disk.Barrier // at which the writes of matches wait during a backup; may be nil
@@ -66,6 +70,16 @@ type Service struct {
 	players *identity.Registry
 	queries *turns // one for each connection
 	entries *turns // of players whose saves are being loaded
+	writers *turns // of the calls of matches
+
+	notices   chan string   // players for whom a grant waits; nil if no game accepts any
+	deletions chan struct{} // room for one: this node has deleted a player
+
+	carried  notes[seatID, store.Receipts] // of the seats of matches that keep none
+	rejected notes[string, uint32]         // by match: the tick of its latest save that was deferred or taken
+	grants   grantCounts
+
+	hookFailures atomic.Uint64 // of Config.Deleted
 
 	spool       *spool         // locks itself
 	pages       pageCache      // locks itself
@@ -88,7 +102,8 @@ func Open(cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("store: %w", err)
 	}
-	s := &Service{cfg: cfg, db: db, health: health{log: cfg.Log}}
+	s := &Service{cfg: cfg, db: db, health: health{log: cfg.Log}, writers: newTurns(callWriters),
+		deletions: make(chan struct{}, 1)}
 	s.bans.Store(&banList{})
 	s.limitTo(db.Connections())
 	if err := s.start(); err != nil {
@@ -126,11 +141,15 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 		return
 	}
 	s.host, s.router, s.players = h, r, players
-	s.announceSaves()
+	if s.announceSaves(); s.acceptsGrants() {
+		s.notices = make(chan string, maxNotices)
+	}
 	s.cfg.Peers.Serve(map[string]peers.Method{
 		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
 		"store_seat": peers.Handle(s.handleSeat), "store_survey": peers.Handle(s.handleSurvey),
 		"store_bans": peers.Handle(s.handleBans), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
+		"store_granted": peers.Handle(s.handleGranted), "store_forget": peers.Handle(s.handleForget),
+		"store_evict": peers.Handle(s.handleEvict),
 	})
 }
 
@@ -154,6 +173,11 @@ func (s *Service) Start() {
 	s.unerased.Store(true) // the store knows whether the last process has left any
 	s.every(retryEvery, s.eraser())
 	s.every(bansEvery, func(ctx context.Context) { _ = s.refreshBans(ctx) }) // it reports outages itself
+	s.every(retryEvery, s.newcomers())
+	s.cfg.Peers.Go(s.followDeletions)
+	if s.notices != nil {
+		s.cfg.Peers.Go(s.offerGrants)
+	}
 	s.every(time.Hour, func(ctx context.Context) { _ = s.attempt(ctx, maxTimeout, s.db.Prune) })
 }
 

@@ -62,6 +62,13 @@ func (c *confirmedSaves) of(ids []string) []*store.Save {
 	return c.index.of(ids)
 }
 
+// has reports whether a save, or a later one with its lease, is confirmed.
+func (c *confirmedSaves) has(x *store.Save) bool {
+	return slices.ContainsFunc(c.of([]string{x.Player}), func(y *store.Save) bool {
+		return y.Lease == x.Lease && y.Version >= x.Version
+	})
+}
+
 // all returns the saves, those of the oldest leases first.
 func (c *confirmedSaves) all() (list []*store.Save) {
 	c.mu.Lock()
@@ -85,6 +92,7 @@ func (s *Service) isVoid(x *store.Save) bool { return x.Held && !s.hasSeat(x) }
 
 // compareSaves writes those confirmed saves of this node again that the database has lost.
 func (s *Service) compareSaves(ctx context.Context) {
+	s.expireNotes()
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
 		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -32,6 +31,7 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("unbanPlayer", "DELETE /v1/players/{id}/ban", empty, "Lift a player's ban", s.unbanPlayer),
 		admin.Op("getBoard", "GET /v1/boards/{board}", ok, "Read a leaderboard, with all ids and names", s.getBoard),
 	}
+	routes = append(routes, s.supportRoutes()...)
 	for i := range routes {
 		routes[i] = routes[i].Fails(admin.ErrUnreachable)
 	}
@@ -52,23 +52,39 @@ type playerRecord struct {
 	Saves   map[string]string  `json:"saves" doc:"by game, in base64"`
 	Matches []string           `json:"matches" doc:"matches in which the player has a seat"`
 	Ban     *store.Ban         `json:"ban,omitempty"`
+
+	Records map[string]saveRecord `json:"save_records" doc:"by the same names as saves"`
+	Grants  []grantRecord         `json:"grants,omitempty" doc:"that wait, the oldest first; not in a search"`
+	Places  []place               `json:"places" doc:"the same matches, described"`
 }
 
-func (s *Service) getPlayer(c *admin.Call, in playerPath) (playerRecord, error) {
-	s.players.Load(c, in.ID)
-	in.ID = s.players.Owner(in.ID)
-	p, err := s.Profile(c, in.ID)
-	out := playerRecord{in.ID, p.Name, p.Seen, p.Scores, p.Ratings, map[string]string{}, []string{}, nil}
+// getPlayer includes what running matches have not written yet.
+func (s *Service) getPlayer(c *admin.Call, in playerPath) (out playerRecord, err error) {
+	if out, err = s.playerRecord(c, in.ID, true); err == nil {
+		out.Grants, err = s.waitingGrants(c, out.ID)
+	}
+	return out, err
+}
+
+func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (playerRecord, error) {
+	player = s.owner(ctx, player)
+	places := s.places(ctx, player)
+	if flush {
+		s.flushSeats(ctx, player, places)
+	}
+	p, err := s.Profile(ctx, player)
+	out := playerRecord{ID: player, Name: p.Name, Seen: p.Seen, Scores: p.Scores, Ratings: p.Ratings,
+		Saves: map[string]string{}, Matches: []string{}, Records: map[string]saveRecord{}, Places: places}
 	if err != nil {
 		return out, err
 	}
 	for game, data := range p.Saves {
-		out.Saves[game] = base64.StdEncoding.EncodeToString(data)
+		out.Saves[game], out.Records[game] = base64.StdEncoding.EncodeToString(data), recordOf(data)
 	}
-	for _, seat := range s.host.Whereabouts(c, host.PlayerQuery{Player: in.ID, Seats: true}).Seats {
-		out.Matches = append(out.Matches, seat.Match)
+	for _, x := range places {
+		out.Matches = append(out.Matches, x.Match)
 	}
-	if ban, ok := s.ban(in.ID); ok {
+	if ban, ok := s.ban(player); ok {
 		out.Ban = &ban
 	}
 	return out, nil
@@ -94,7 +110,7 @@ func (s *Service) findPlayers(c *admin.Call, in findPlayersIn) (playerList, erro
 	}
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var p playerRecord
-		if p, err = s.getPlayer(c, playerPath{ids[i]}); !p.Seen.IsZero() || p.Ban != nil || len(p.Matches) > 0 {
+		if p, err = s.playerRecord(c, ids[i], false); !p.Seen.IsZero() || p.Ban != nil || len(p.Matches) > 0 {
 			out.Players = append(out.Players, p)
 		}
 	}

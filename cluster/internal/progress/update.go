@@ -5,13 +5,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/backoff"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
 )
 
 const (
@@ -20,6 +23,20 @@ const (
 )
 
 var errContended = peers.Unavailable("the save is being changed by other requests")
+
+// SaveLimit returns the maximum size of the saves with a name, in bytes.
+func (s *Service) SaveLimit(name string) (int, error) {
+	for _, def := range s.host.Games() {
+		switch {
+		case !def.Saves || host.SaveName(def) != name:
+		case def.LargeSaves:
+			return game.MaxLargeSave, nil
+		default:
+			return game.MaxSave, nil
+		}
+	}
+	return 0, fmt.Errorf("no game has Def.Saves with the name or SaveName %.40q", name)
+}
 
 // ReadSave returns a player's save, including what their matches have not written yet.
 func (s *Service) ReadSave(ctx context.Context, player, name string) ([]byte, error) {

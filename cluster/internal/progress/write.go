@@ -55,6 +55,9 @@ func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *st
 	if x.Held && r.Outcome != store.SaveDeleted && s.unseat(x) {
 		r.Outcome = store.SaveTaken
 	}
+	if !x.Held && (r.Outcome == store.SaveDeferred || r.Outcome == store.SaveTaken) {
+		s.rejected.update(x.Match, func(tick uint32) uint32 { return max(tick, uint32(x.Version)) }) // see saveWrite
+	}
 	s.count(x, r.Outcome)
 	return nil
 }

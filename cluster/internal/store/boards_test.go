@@ -199,7 +199,7 @@ func TestPrivateMatchKeepsThePublicName(t *testing.T) {
 			{"open", "Jane Realname", true, "Nick", "Nick"},
 		} {
 			ctx := t.Context()
-			_, _, err := s.Enter(ctx, id, c.name, "g", "m", c.private)
+			_, _, err := s.Enter(ctx, Entrant{Player: id, Name: c.name, Game: "g", Match: "m", Private: c.private})
 			check(t, err)
 			check(t, s.Apply(ctx, &Result{Match: "m", Round: uint32(round), Private: c.private,
 				Names: map[string]string{id: c.name}, Scores: []Score{{Board: c.board, Player: id}}}))

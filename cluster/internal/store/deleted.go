@@ -21,28 +21,40 @@ func hash(data []byte) string { return fmt.Sprintf("%.16x", sha256.Sum256(data))
 
 // Delete removes all data of a player's ids and of their guests, except a ban. Call Erase afterwards.
 func (s *Store) Delete(ctx context.Context, ids ...string) error {
-	return s.update(ctx, func(c *conn) {
-		all := map[string]string{}
-		for _, id := range ids {
+	return s.update(ctx, func(c *conn) { c.deletePlayer(ids) })
+}
+
+// deletePlayer returns all ids that it has deleted.
+func (c *conn) deletePlayer(ids []string) (deleted []string) {
+	all := map[string]string{}
+	for _, id := range ids {
+		all[id] = ""
+	}
+	c.lock(all)
+	for _, id := range ids {
+		owner, guests := c.guests(id)
+		for _, id := range append(guests, owner) {
 			all[id] = ""
 		}
-		c.lock(all)
-		for _, id := range ids {
-			owner, guests := c.guests(id)
-			for _, id := range append(guests, owner) {
-				all[id] = ""
-			}
-		}
-		for _, id := range slices.Sorted(maps.Keys(all)) {
-			c.deleteRows(id)
-			c.exec(`DELETE FROM overtime_deleted WHERE hash = $1`, hash([]byte(id)))
-			c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, '', 0, $2)`,
-				hash([]byte(id)), now())
-		}
-		if s.driver == sqlite {
-			c.exec(`PRAGMA user_version = 0`) // see Erase
-		}
-	})
+	}
+	deleted = slices.Sorted(maps.Keys(all))
+	for _, id := range deleted {
+		c.exec(dropGrants+`player = $2`, now(), id)
+		c.deleteRows(id)
+		c.exec(`DELETE FROM overtime_deleted WHERE hash = $1`, hash([]byte(id)))
+		c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, '', 0, $2)`,
+			hash([]byte(id)), now())
+	}
+	c.markUnerased()
+	return deleted
+}
+
+// isGone reports whether a player has been deleted, and has entered no match since.
+func (c *conn) isGone(player string) bool {
+	var rows, visits int
+	c.row(`SELECT COUNT(*), COUNT(NULLIF(match_id, '')) FROM overtime_deleted WHERE hash = $1`,
+		[]any{hash([]byte(player))}, &rows, &visits)
+	return rows > 0 && visits == 0
 }
 
 func (c *conn) deleteRows(player string) {
@@ -71,7 +83,7 @@ func (s *Store) Return(ctx context.Context, v Visit) error {
 	}
 	return s.update(ctx, func(c *conn) {
 		if c.lock(map[string]string{v.Player: "", v.Owner: ""}); !c.row(`SELECT deleted`+tombstone, args, &deleted) {
-			c.fail(errDeleted) // again, and the caller's next attempt will see that
+			c.fail(ErrDeleted) // again, and the caller's next attempt will see that
 		}
 		c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, $2, $3, $4)
 			ON CONFLICT DO NOTHING`, args[0], v.Match, v.Round, deleted)
@@ -79,7 +91,8 @@ func (s *Store) Return(ctx context.Context, v Visit) error {
 	})
 }
 
-var errDeleted = errors.New("the player has been deleted")
+// ErrDeleted is the error of Enter and Hold for a transferred player who has been deleted.
+var ErrDeleted = errors.New("the player has been deleted")
 
 // updateWithoutDeleted runs write and the insertions that it returns in a transaction, with a result from which deleted
 // players are left out. It looks for them when write has locked the players' rows, and starts over if there are any.
@@ -93,13 +106,13 @@ func (s *Store) updateWithoutDeleted(ctx context.Context, r *Result,
 			writes, active := write(c, r)
 			counts := func(id string) bool { return slices.Contains(active, id) }
 			if deleted = slices.DeleteFunc(c.deletedPlayers(r, writes), counts); len(deleted) > 0 {
-				c.fail(errDeleted)
+				c.fail(ErrDeleted)
 			}
 			for _, id := range standIns {
 				c.deleteRows(id)
 			}
 		})
-		if !errors.Is(err, errDeleted) {
+		if !errors.Is(err, ErrDeleted) {
 			return err
 		}
 		r = r.clone()

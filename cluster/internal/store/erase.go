@@ -8,6 +8,12 @@ import (
 // SQLite overwrites deleted rows (secure_delete), but older copies of them remain in the write-ahead log, and in the
 // unused parts of pages from which they were moved. The file's user_version is 0 while it may have such copies.
 
+func (c *conn) markUnerased() {
+	if !c.postgres {
+		c.exec(`PRAGMA user_version = 0`)
+	}
+}
+
 // Truncate empties the write-ahead log of an SQLite store. It fails if another program is reading the database.
 func (s *Store) Truncate(ctx context.Context) error {
 	if s.driver != sqlite {

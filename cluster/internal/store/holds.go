@@ -15,15 +15,16 @@ type HeldError Lease
 func (e HeldError) Error() string { return "the save is held by world " + e.Match }
 
 // Hold is Enter for a world. The new lease is current at once, and all others end for good.
-func (s *Store) Hold(ctx context.Context, player, name, game, world string,
-	private bool) (save Stored, lease int64, err error) {
+func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
 	err = s.update(ctx, func(c *conn) {
-		row := c.readSave(c.lockFor(map[string]string{player: name}, private)[player], game)
+		owner, receipts := c.admit(x)
+		row := c.readSave(owner, x.Game)
 		if names.IsWorld(row.Match) {
 			c.fail(HeldError(row.Lease))
 		}
-		save, lease = row.stored(), s.leases.next(row.latest(), c.deletedAt(player))
-		c.assign(row, Lease{world, lease})
+		save, lease = row.stored(), s.leases.next(row.latest(), c.deletedAt(x.Player))
+		save.Receipts = receipts
+		c.assign(row, Lease{x.Match, lease})
 	})
 	return save, lease, err
 }

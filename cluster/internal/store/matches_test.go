@@ -143,13 +143,13 @@ func TestAWorldHoldsASaveUntilItReleasesIt(t *testing.T) {
 		x, world := &saver{T: t, s: s}, newWorld("a").ID
 		earlier := x.seat(x.offer("m"))
 		x.save(earlier, "1", false, true)
-		data, lease, err := s.Hold(t.Context(), "p", "P", "g", world, false)
+		data, lease, err := s.Hold(t.Context(), entrant("p", "P", "g", world))
 		if err != nil || string(data.Data) != "1" {
 			t.Fatalf("the world gets %q, %v", data.Data, err)
 		}
 		x.save(earlier, "stale", true, false)
-		_, _, entering := s.Enter(t.Context(), "p", "P", "g", "other", false)
-		_, _, holding := s.Hold(t.Context(), "p", "P", "g", newWorld("b").ID, false)
+		_, _, entering := s.Enter(t.Context(), entrant("p", "P", "g", "other"))
+		_, _, holding := s.Hold(t.Context(), entrant("p", "P", "g", newWorld("b").ID))
 		for _, err := range []error{entering, holding} {
 			if held, _ := errors.AsType[HeldError](err); held.Match != world {
 				t.Errorf("another match asks for the save: %v", err)

@@ -7,7 +7,8 @@ import (
 )
 
 // progressTables have a column player.
-var progressTables = []string{"overtime_scores", "overtime_ratings", "overtime_saves", "overtime_leases"}
+var progressTables = []string{"overtime_scores", "overtime_ratings", "overtime_saves", "overtime_leases",
+	"overtime_grants"}
 
 // Profile is what the store holds about a player, besides a ban.
 type Profile struct {

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -12,7 +13,7 @@ import (
 // MaxPoints bounds the points on a board to what JavaScript represents exactly.
 const MaxPoints = 1<<53 - 1
 
-// appliedLife is how long a result is recognized as a repeat.
+// appliedLife is how long a result, a write to a board or a grant is recognized as a repeat.
 const appliedLife = 90 * 24 * time.Hour
 
 // RatingBoard is the name of the board that shows a queue's ratings.
@@ -76,6 +77,44 @@ func (s *Store) Apply(ctx context.Context, r *Result) error {
 		active := slices.DeleteFunc(slices.Clone(r.Absent), func(id string) bool { return !rated[owners[id]] })
 		return append(r.scoreWrites(owners), ratings...), active
 	})
+}
+
+// ScoreKey returns what stands for an idempotency key in overtime_applied. No match's id has a space.
+func ScoreKey(key string) string { return "board " + hash([]byte(key)) }
+
+// Score makes the one write to a board that a result has, once for the ScoreKey in its Match. written is false for a
+// repeat and for a refusal.
+func (s *Store) Score(ctx context.Context, r *Result) (written bool, refusal Refusal, err error) {
+	x := r.Scores[0]
+	digest := func(player string) int64 {
+		return shortHash(fmt.Appendf(nil, "%s %d %t %s", player, x.Points, x.Best, x.Board))
+	}
+	err = s.update(ctx, func(c *conn) {
+		owners := c.lockFor(map[string]string{x.Player: r.Names[x.Player]}, r.Private)
+		var known int64
+		switch {
+		case c.row(`SELECT round FROM overtime_applied WHERE match_id = $1`, []any{r.Match}, &known):
+			owner, guests := c.guests(x.Player) // the player may have signed in since
+			if !slices.ContainsFunc(append(guests, owner), func(id string) bool { return digest(id) == known }) {
+				refusal = KeyReused
+			}
+		case c.isGone(x.Player) && c.isGone(owners[x.Player]):
+			refusal = NoPlayer
+		default:
+			written = c.exec(`INSERT INTO overtime_applied (match_id, round, applied) VALUES ($1, $2, $3)
+				ON CONFLICT DO NOTHING`, r.Match, digest(x.Player), now()) == 1
+		}
+		if !written {
+			c.fail(ErrRepeat) // which takes back the player's row
+		}
+		for _, w := range r.scoreWrites(owners) {
+			c.insert(w.head, w.rows, w.tail)
+		}
+	})
+	if errors.Is(err, ErrRepeat) {
+		return false, refusal, nil
+	}
+	return err == nil, "", err
 }
 
 // lock creates or updates the rows of players, which locks them. An empty or default name keeps the stored one. It
@@ -233,11 +272,12 @@ func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64,
 	return skill, err
 }
 
-// Prune deletes old records of applied results and of deletions.
+// Prune deletes old records of applied results, grants and deletions.
 func (s *Store) Prune(ctx context.Context) error {
 	return s.update(ctx, func(c *conn) {
 		c.exec(`DELETE FROM overtime_applied WHERE applied < $1`, now()-appliedLife.Milliseconds())
 		c.exec(`DELETE FROM overtime_deleted WHERE deleted < $1`, now()-deletedLife.Milliseconds())
 		c.pruneMatches()
+		c.pruneGrants()
 	})
 }

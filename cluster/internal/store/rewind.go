@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"maps"
-	"math/bits"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -114,6 +113,7 @@ func (c *conn) retake(player string, row *saveRow, x Lease) bool {
 		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`, owner, row.game, x.Lease, x.Match, issued(x.Lease))
 		c.take(*row, x.Lease, "")
 	}
+	c.contest(*row, x.Lease)
 	*row = c.readSave(owner, row.game)
 	return true
 }
@@ -123,9 +123,9 @@ func (s *Store) Unwritten(ctx context.Context, saves []*Save) (lost []*Save, err
 	rows := map[[2]string]saveRow{}
 	err = s.view(ctx, func(c *conn) {
 		for batch := range slices.Chunk(saves, insertBatch) {
-			ids := make([]any, 1<<bits.Len(uint(len(batch)-1))) // few texts, so that they can be prepared
-			for i := range ids {
-				ids[i] = batch[min(i, len(batch)-1)].Player
+			ids := padded(batch)
+			for i, x := range ids {
+				ids[i] = x.(*Save).Player
 			}
 			var id string
 			var row saveRow

@@ -33,7 +33,7 @@ func (x rewinder) enter(match string) Lease {
 	if match != north && match != south {
 		return Lease{match, x.seat(x.offer(match))}
 	}
-	_, lease, err := x.s.Hold(x.Context(), "p", "P", "g", match, false)
+	_, lease, err := x.s.Hold(x.Context(), entrant("p", "P", "g", match))
 	check(x, err)
 	return Lease{match, lease}
 }
@@ -165,7 +165,7 @@ func TestALostMoveIsRepeatedBeforeALeaseIsTaken(t *testing.T) {
 		ctx, rewind := x.Context(), x.mark()
 		_, err := x.s.Move(ctx, "p", "account", "P")
 		check(x, err)
-		_, lease, err := x.s.Hold(ctx, "account", "P", "other", north, false)
+		_, lease, err := x.s.Hold(ctx, entrant("account", "P", "other", north))
 		check(x, err)
 		rewind()
 		r, err := x.s.Save(ctx, &Save{Player: "account", Game: "other", Lease: lease, Match: north, Version: 1,

@@ -21,7 +21,7 @@ func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample
 		var data []byte
 		c.each(`SELECT player, data, `+column+` FROM overtime_saves WHERE game = $1 AND length(data) > 0
 			ORDER BY player LIMIT $2`, []any{name, limit}, []any{&player, &data, &versions},
-			func() { sample[player] = Stored{data, parseVersions(versions)} })
+			func() { sample[player] = Stored{Data: data, Versions: parseVersions(versions)} })
 	})
 	return sample, err
 }

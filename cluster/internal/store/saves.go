@@ -17,6 +17,7 @@ type Save struct {
 
 	Match    string   `json:"match,omitempty"`    // that has the lease; Retake needs it
 	Versions Versions `json:"versions,omitempty"` // nil leaves the stored ones, and so does unchanged Data
+	Receipts Receipts `json:"receipts,omitempty"` // of the latest grants whose effects Data has
 
 	Held    bool `json:"held,omitempty"`    // the lease is from Hold
 	Release bool `json:"release,omitempty"` // and ends with this write
@@ -118,8 +119,9 @@ func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 // deferSave keeps a save whose lease is revoked, if no other match has changed the save. It replaces an earlier one.
 func (c *conn) deferSave(row saveRow, x *Save) Outcome {
 	const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
-	if c.exec(`UPDATE overtime_leases SET deferred = $5, data = $6, versions = $7`+where+` AND base = $4 AND version < $5
-		AND deferred < $5`, row.owner, row.game, x.Lease, hash(row.data), x.Version, x.Data, x.Versions.text()) == 1 {
+	if c.exec(`UPDATE overtime_leases SET deferred = $5, data = $6, versions = $7, receipts = $8`+where+`
+		AND base = $4 AND version < $5 AND deferred < $5`, row.owner, row.game, x.Lease, hash(row.data), x.Version,
+		x.Data, x.Versions.text(), x.Receipts.text()) == 1 {
 		c.discardDeferred(row, x.Lease)
 		return SaveDeferred
 	}
@@ -166,9 +168,10 @@ func (c *conn) deletedAt(player string) (deleted int64) {
 
 // isDeleted reports whether a lease is from before the deletion of its player.
 func (c *conn) isDeleted(player string, lease int64) bool {
-	deleted := c.deletedAt(player)
-	return deleted != 0 && (lease^deleted)&deletionBits != 0
+	return isBefore(lease, c.deletedAt(player))
 }
+
+func isBefore(lease, deleted int64) bool { return deleted != 0 && (lease^deleted)&deletionBits != 0 }
 
 // saveRow is a row of overtime_saves. Its lease is 0 if there is none.
 type saveRow struct {
@@ -181,9 +184,10 @@ type saveRow struct {
 	newest int64 // of the leases that had been issued when the current one became so; see rewind.go
 	prior  int64 // what newest was before
 	offer  int64 // see newestOffer
+	rival  int64 // see receipts.go
 }
 
-func (r *saveRow) stored() Stored { return Stored{r.data, parseVersions(r.versions)} }
+func (r *saveRow) stored() Stored { return Stored{Data: r.data, Versions: parseVersions(r.versions)} }
 
 // fromSave has one row, also for a save that has none. Its player and game are $1 and $2.
 const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = $1 AND s.game = $2`
@@ -191,35 +195,58 @@ const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = 
 func (c *conn) readSave(owner, game string) saveRow {
 	row := saveRow{owner: owner, game: game}
 	c.row(`SELECT COALESCE(match_id, ''), COALESCE(lease, 0), COALESCE(version, 0), data, COALESCE(newest, 0),
-		COALESCE(prior, 0), COALESCE(versions, ''), `+newestOffer+fromSave, []any{owner, game},
-		&row.Match, &row.Lease.Lease, &row.version, &row.data, &row.newest, &row.prior, &row.versions, &row.offer)
+		COALESCE(prior, 0), COALESCE(versions, ''), COALESCE(rival, 0), `+newestOffer+fromSave, []any{owner, game},
+		&row.Match, &row.Lease.Lease, &row.version, &row.data, &row.newest, &row.prior, &row.versions, &row.rival,
+		&row.offer)
 	return row
 }
 
-// Enter returns a player's save, and offers a match the lease. The current holder keeps it until Seat or Save.
-// private is as in Result. The error is a HeldError while a world holds the save.
-func (s *Store) Enter(ctx context.Context, player, name, game, match string,
-	private bool) (save Stored, lease int64, err error) {
+// Entrant is a player whose save a match loads.
+type Entrant struct {
+	Player, Name, Game, Match string
+
+	Private     bool // see Result
+	Transferred bool // they have not asked to enter, so a deleted player stays so
+	Grants      bool // a game with this save accepts grants, so the save comes with its receipts
+}
+
+// admit locks an entrant's row, and returns their owner and the receipts of their save.
+func (c *conn) admit(x Entrant) (owner string, receipts Receipts) {
+	owner = c.lockFor(map[string]string{x.Player: x.Name}, x.Private)[x.Player]
+	if x.Transferred && c.isGone(x.Player) {
+		c.fail(ErrDeleted)
+	}
+	if x.Grants {
+		receipts = c.receipts(owner, x.Game)
+	}
+	return owner, receipts
+}
+
+// Enter returns a player's save, and offers a match the lease. The current holder keeps it until Seat or Save. The
+// error is a HeldError while a world holds the save, and ErrDeleted.
+func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
+	player, game, match := x.Player, x.Game, x.Match
 	err = s.update(ctx, func(c *conn) {
-		owner := c.lockFor(map[string]string{player: name}, private)[player]
+		owner, receipts := c.admit(x)
 		var last, count, deleted int64 // offers are ordered, whatever the clocks of the nodes say
 		const where = ` WHERE player = $1 AND game = $2`
 		var row saveRow
 		c.row(`SELECT s.data, COALESCE(s.versions, ''), COALESCE(s.match_id, ''), COALESCE(s.lease, 0),
-			COALESCE(s.newest, 0), `+newestOffer+`,
+			COALESCE(s.newest, 0), COALESCE(s.rival, 0), `+newestOffer+`,
 			(SELECT COALESCE(MAX(lease), 0) FROM overtime_leases`+where+` AND match_id = $3 AND base = ''),
 			COALESCE((SELECT deleted FROM overtime_deleted WHERE hash = $4 AND match_id = ''), 0),
 			(SELECT COALESCE(MAX(offered), 0) FROM overtime_leases`+where+`),
 			(SELECT COUNT(*) FROM overtime_leases`+where+`)`+fromSave, []any{owner, game, match, hash([]byte(player))},
-			&row.data, &row.versions, &row.Match, &row.Lease.Lease, &row.newest, &row.offer,
+			&row.data, &row.versions, &row.Match, &row.Lease.Lease, &row.newest, &row.rival, &row.offer,
 			&lease, &deleted, &last, &count)
 		save = row.stored()
+		save.Receipts = receipts
 		switch {
 		case names.IsWorld(row.Match):
 			c.fail(HeldError(row.Lease))
-		case row.Match == match:
+		case row.Match == match && row.Lease.Lease > row.rival:
 			lease = row.Lease.Lease
-		case lease == 0:
+		case lease <= row.rival: // there is none, or it stands for a save without the latest grants
 			lease = s.leases.next(row.latest(), deleted)
 		}
 		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
@@ -264,12 +291,12 @@ func (s *Store) Seat(ctx context.Context, player, game string, lease int64) erro
 // take makes a lease with the given base the current one, and reports whether there is such a lease. It writes the
 // lease's deferred save.
 func (c *conn) take(row saveRow, lease int64, base string) bool {
-	var match, versions string
+	var match, versions, receipts string
 	var version, offered, deferred int64
 	var data []byte
-	if !c.row(`SELECT match_id, version, offered, deferred, data, versions FROM overtime_leases
+	if !c.row(`SELECT match_id, version, offered, deferred, data, versions, receipts FROM overtime_leases
 		WHERE player = $1 AND game = $2 AND lease = $3 AND base = $4`, []any{row.owner, row.game, lease, base},
-		&match, &version, &offered, &deferred, &data, &versions) {
+		&match, &version, &offered, &deferred, &data, &versions, &receipts) {
 		return false
 	}
 	current := hash(row.data)
@@ -296,7 +323,8 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 	}
 	if deferred > 0 {
 		row.version = version
-		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: data, Versions: parseVersions(versions)})
+		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: data, Versions: parseVersions(versions),
+			Receipts: parseReceipts(receipts)})
 	}
 	return true
 }
@@ -308,6 +336,7 @@ func (c *conn) writeSave(row saveRow, x *Save) Outcome {
 	}
 	c.mustChange(`UPDATE overtime_saves SET `+setSave+` WHERE player = $1 AND game = $2 AND lease = $3`,
 		row.owner, row.game, x.Lease, x.Version, x.Data, x.Versions.text())
+	c.settle(row, x)
 	return SaveWritten
 }
 
@@ -343,21 +372,30 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 	return r, err
 }
 
-// saveAtOnce is the usual case of Save in one round trip: the lease is the current one, and stays so. PostgreSQL checks
-// the conditions again on a row that has changed while the statement waited for the player's lock.
+// saveAtOnce is the usual case of Save in one round trip: the lease is the current one and stays so, and no grant is
+// affected. PostgreSQL checks the conditions again on a row that has changed while the statement waited for the
+// player's lock.
 func (s *Store) saveAtOnce(ctx context.Context, x *Save) (r Receipt, err error) {
 	if s.driver != postgres || x.Release {
 		return r, nil
 	}
-	var written bool
+	written, settled := false, ``
+	args := []any{x.Player, x.Game, x.Lease, x.Version, x.Data, x.Versions.text(), now()}
+	if len(x.Receipts) > 0 {
+		settled = ` AND $8 = (SELECT COUNT(*) FROM overtime_grants WHERE settled > 0
+			AND id = ANY(CAST(string_to_array($9, ' ') AS BIGINT[])))`
+		args = append(args, len(x.Receipts), x.Receipts.text())
+	}
 	err = s.view(ctx, func(c *conn) {
 		r.Leased = c.row(`WITH p AS (UPDATE overtime_players SET seen = $7 WHERE id = $1 AND moved_to = '' AND EXISTS (
-				SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3) RETURNING id),
+				SELECT 1 FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND rival < $3)`+settled+`
+				RETURNING id),
 			s AS (UPDATE overtime_saves SET `+setSave+`
-				WHERE player = (SELECT id FROM p) AND game = $2 AND lease = $3 AND version < $4 RETURNING true)
+				WHERE player = (SELECT id FROM p) AND game = $2 AND lease = $3 AND version < $4 AND rival < $3
+				RETURNING true)
 			SELECT * FROM s UNION ALL
 			SELECT false FROM overtime_saves WHERE player = $1 AND game = $2 AND lease = $3 AND version >= $4`,
-			[]any{x.Player, x.Game, x.Lease, x.Version, x.Data, x.Versions.text(), now()}, &written)
+			args, &written)
 	})
 	if sqlState(err) == serializationFailure { // the database's default isolation level is a stricter one
 		return Receipt{}, nil

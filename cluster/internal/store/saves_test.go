@@ -9,8 +9,12 @@ type saver struct {
 	version int64
 }
 
+func entrant(player, name, game, match string) Entrant {
+	return Entrant{Player: player, Name: name, Game: game, Match: match, Grants: true}
+}
+
 func (x *saver) offer(match string) int64 {
-	_, lease, err := x.s.Enter(x.Context(), "p", "P", "g", match, false)
+	_, lease, err := x.s.Enter(x.Context(), entrant("p", "P", "g", match))
 	check(x, err)
 	return lease
 }

@@ -56,7 +56,17 @@ var migrations = []string{`
 	ALTER TABLE overtime_leases ADD COLUMN versions TEXT NOT NULL DEFAULT '';
 	CREATE TABLE overtime_changes (
 		match_id TEXT NOT NULL, tick BIGINT NOT NULL, data BYTEA NOT NULL, PRIMARY KEY (match_id, tick));
-	CREATE TABLE overtime_history (match_id TEXT PRIMARY KEY, revision BIGINT NOT NULL, data BYTEA NOT NULL)`,
+	CREATE TABLE overtime_history (match_id TEXT PRIMARY KEY, revision BIGINT NOT NULL, data BYTEA NOT NULL)`, `
+	ALTER TABLE overtime_saves ADD COLUMN rival BIGINT NOT NULL DEFAULT 0;
+	ALTER TABLE overtime_leases ADD COLUMN receipts TEXT NOT NULL DEFAULT '';
+	CREATE TABLE overtime_grants (
+		id BIGINT PRIMARY KEY, player TEXT NOT NULL, game TEXT NOT NULL, kind TEXT NOT NULL DEFAULT '', data BYTEA,
+		digest TEXT NOT NULL DEFAULT '', refusal TEXT NOT NULL DEFAULT '', sent BIGINT NOT NULL,
+		settled BIGINT NOT NULL, lease BIGINT NOT NULL DEFAULT 0, rival BIGINT NOT NULL DEFAULT 0);
+	CREATE INDEX overtime_grants_player ON overtime_grants (player, settled);
+	CREATE TABLE overtime_deletions (
+		id BIGINT PRIMARY KEY, players TEXT NOT NULL, deleted BIGINT NOT NULL, due BIGINT NOT NULL,
+		any_node BIGINT NOT NULL)`,
 }
 
 // previousSchema is that of v0.4.0, which refuses to back up a database that has recorded a higher number. So that an
@@ -69,15 +79,17 @@ var tables = []struct{ name, columns string }{
 	{"overtime_applied", "match_id, round, applied"},
 	{"overtime_scores", "player, board, points, rounds, reached, private"},
 	{"overtime_ratings", "player, queue, mu, sigma, rounds"},
-	{"overtime_saves", "player, game, data, match_id, lease, version, newest, prior, versions"},
+	{"overtime_saves", "player, game, data, match_id, lease, version, newest, prior, versions, rival"},
 	{"overtime_bans", "player, reason, expires"},
 	{"overtime_counters", "name, value"},
-	{"overtime_leases", "player, game, lease, match_id, version, offered, base, deferred, data, versions"},
+	{"overtime_leases", "player, game, lease, match_id, version, offered, base, deferred, data, versions, receipts"},
 	{"overtime_deleted", "hash, match_id, round, deleted"},
 	{"overtime_matches", "due, " + matchColumns + ", state"},
 	{"overtime_seats", "player, match_id"},
 	{"overtime_changes", "match_id, tick, data"},
 	{"overtime_history", "match_id, revision, data"},
+	{"overtime_grants", "id, player, game, kind, data, digest, refusal, sent, settled, lease, rival"},
+	{"overtime_deletions", "id, players, deleted, due, any_node"},
 }
 
 const migrateAdvice = "run the migrate command as the database's owner, with --grant and this role's name"

@@ -156,7 +156,7 @@ func TestSavesNeverRollBack(t *testing.T) {
 	both(t, func(t *testing.T, s *Store) {
 		enter := func(match, want string) int64 {
 			t.Helper()
-			data, lease, err := s.Enter(t.Context(), "p", "P", "g", match, false)
+			data, lease, err := s.Enter(t.Context(), entrant("p", "P", "g", match))
 			if err != nil || string(data.Data) != want {
 				t.Fatalf("entering %s: %q, %v; want %q", match, data.Data, err, want)
 			}
@@ -201,7 +201,7 @@ func TestMove(t *testing.T) {
 			}
 		}
 		check(t, s.Apply(t.Context(), duel("m1", "g1", "g2")))
-		_, lease, err := s.Enter(t.Context(), "g1", "", "g", "m2", false)
+		_, lease, err := s.Enter(t.Context(), entrant("g1", "", "g", "m2"))
 		check(t, err)
 		move("g1", "u1", true)
 		move("g1", "u1", true) // the response was lost
@@ -253,9 +253,9 @@ func TestCopy(t *testing.T) {
 	both(t, func(t *testing.T, to *Store) {
 		from, ctx := open(t, storetest.SQLite(t)), t.Context()
 		check(t, from.Apply(ctx, duel("m1", "a", "b")))
-		_, lease, err := from.Enter(ctx, "a", "", "g", "m1", false)
+		_, lease, err := from.Enter(ctx, entrant("a", "", "g", "m1"))
 		check(t, err)
-		_, _, err = from.Enter(ctx, "b", "", "g", "m1", false)
+		_, _, err = from.Enter(ctx, entrant("b", "", "g", "m1"))
 		check(t, err)
 		_, err = from.Save(ctx, &Save{Player: "a", Game: "g", Lease: lease, Version: 1, Data: []byte{0, 255}}, false)
 		check(t, err)

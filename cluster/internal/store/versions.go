@@ -39,4 +39,5 @@ func parseVersions(text string) (v Versions) {
 type Stored struct {
 	Data     []byte
 	Versions Versions // may be nil
+	Receipts Receipts // only for an Entrant who asks for them
 }

@@ -1,0 +1,73 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+var errNoStore = errors.New("grants and boards require a store: see --store")
+
+// Give is like [Node.Give], but for a typed grant of a game built with package structs.
+func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string, value T, key string) error {
+	data, err := json.Marshal(value)
+	if err != nil {
+		return fmt.Errorf("value of grant %s: %w", g.Name, err)
+	}
+	return n.Give(ctx, game.Grant{Kind: g.Name, To: player, Data: data}, key)
+}
+
+// Give sends a grant to a player, wherever they are or whenever they return, and returns once the store has it; see
+// game/GRANTS.md. key is an idempotency key of 1 to 255 bytes, such as [Call.Key] or the id of a payment. All players
+// and the admin API share these keys. For 90 days, a repeat with the same key gives nothing more.
+//
+// An error that wraps admin.ErrUnreachable means that the store may have the grant: repeat the call. After any other
+// error this call has given nothing. It wraps [game.ErrCallRefused] if the player is unknown or deleted, too many
+// grants wait for them, or no game accepts the kind. It also wraps admin.ErrKeyReused if the key has been used for
+// another grant.
+func (n *Node) Give(ctx context.Context, g game.Grant, key string) error {
+	if n.progress == nil {
+		return errNoStore
+	}
+	_, err := n.progress.Give(ctx, g, key)
+	return err
+}
+
+// AddPoints adds points to a player's entry on a leaderboard, with the rules of [Writes]. It does so once for a key,
+// which is apart from those of grants. The key and the errors are as for [Node.Give], but an unknown player gets an
+// entry.
+func (n *Node) AddPoints(ctx context.Context, board, player string, points int64, key string) error {
+	return n.writeBoard(ctx, game.BoardWrite{Board: board, Player: player, Points: points}, key)
+}
+
+// BestPoints is like [Node.AddPoints], but sets the entry to points unless it is already better.
+func (n *Node) BestPoints(ctx context.Context, board, player string, points int64, key string) error {
+	return n.writeBoard(ctx, game.BoardWrite{Board: board, Player: player, Points: points, Best: true}, key)
+}
+
+func (n *Node) writeBoard(ctx context.Context, w game.BoardWrite, key string) error {
+	if n.progress == nil {
+		return errNoStore
+	}
+	return n.progress.Score(ctx, w, key)
+}
+
+// checkGrants reports a kind of grant that would not say which save gets it.
+func checkGrants(games []game.Def) error {
+	first := map[string]game.Def{}
+	for _, def := range games {
+		for _, kind := range def.Grants {
+			if other, ok := first[kind.Name]; ok && host.SaveName(other) != host.SaveName(def) {
+				return fmt.Errorf("games %s and %s both accept the grant %s, so they need the same Def.SaveName",
+					other.Name, def.Name, kind.Name)
+			}
+			first[kind.Name] = def
+		}
+	}
+	return nil
+}

@@ -1,0 +1,151 @@
+package progress
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// Matches forget a deleted player when their node is told, and when they come to a node: by a wake, a failover or a
+// restart. The store decides each time, because the player may have come back as a new one.
+
+const deletedText = "your data has been deleted"
+
+type forgetRequest struct {
+	Players []string `json:"players"`
+	Match   string   `json:"match,omitempty"` // that is to be woken
+	// Fresh says that they have been deleted just now. The store does not know since when a spectator watches.
+	Fresh bool `json:"fresh,omitempty"`
+}
+
+// tellDeletion has the running matches of all nodes forget a player.
+func (s *Service) tellDeletion(ctx context.Context, in forgetRequest) error {
+	p := s.cfg.Peers
+	_, silent := peers.AskEach(ctx, p, append(p.Others(), p.ID()), func(ctx context.Context, node string) (bool, error) {
+		if _, err := peers.Call[peers.Nothing](ctx, p, node, "store_forget", in); !peers.Unsupported(err) {
+			return true, err
+		}
+		return false, nil // its matches forget when they leave it
+	})
+	if len(silent) > 0 {
+		return peers.NoAnswer(silent[0])
+	}
+	return nil
+}
+
+// endSessions is tellDeletion, and wakes the matches in which the player has a seat.
+func (s *Service) endSessions(ctx context.Context, ids []string) error {
+	err := s.tellDeletion(ctx, forgetRequest{Players: ids})
+	var asked []string
+	for _, id := range ids {
+		if slices.Contains(asked, id) {
+			continue
+		}
+		asked = append(asked, s.players.IDs(id)...)
+		for _, seat := range s.host.Whereabouts(ctx, host.PlayerQuery{Player: id, Seats: true}).Seats {
+			in := forgetRequest{Players: ids, Match: seat.Match}
+			_, _ = routing.CallOwner[peers.Nothing](ctx, s.router, seat.Match, "store_forget", in) // or at its next wake
+		}
+	}
+	return err
+}
+
+func (s *Service) handleForget(ctx context.Context, _ string, in forgetRequest) (out peers.Nothing, err error) {
+	if in.Match != "" {
+		if _, err := s.host.Find(in.Match); err != nil {
+			return out, err
+		}
+	}
+	return out, s.forget(ctx, s.host.All(), in)
+}
+
+// newcomers returns a function that has the matches forget deleted players which have come to this node since its last
+// call.
+func (s *Service) newcomers() func(context.Context) {
+	var checked map[*host.Match]bool
+	return func(ctx context.Context) {
+		var fresh []*host.Match
+		now := map[*host.Match]bool{}
+		for _, m := range s.host.All() {
+			if m.First == 0 { // it has begun here
+				continue
+			}
+			if now[m] = checked[m]; !checked[m] && m.Info().Tick > m.First {
+				fresh = append(fresh, m)
+			}
+		}
+		if checked = now; len(fresh) > 0 && s.forget(ctx, fresh, forgetRequest{}) == nil { // it reports outages itself
+			for _, m := range fresh {
+				checked[m] = true
+			}
+		}
+	}
+}
+
+// remembered returns the ids that the runtime has in a match.
+func remembered(m *host.Match, i *loop.Info) []string {
+	ids := slices.Clone(i.Present)
+	if m.Config().World {
+		ids = append(append(ids, i.Leavers...), i.Removed...)
+		for _, in := range i.Inbound {
+			ids = append(ids, in.ID)
+		}
+	}
+	return ids
+}
+
+// forget removes deleted players from some matches: those of a request or, if it names none, all.
+func (s *Service) forget(ctx context.Context, matches []*host.Match, in forgetRequest) error {
+	type candidate struct {
+		m  *host.Match
+		i  *loop.Info
+		id string
+	}
+	var list []candidate
+	var ids []string
+	for _, m := range matches {
+		i := m.Info()
+		for _, id := range remembered(m, i) {
+			if i.Outcome == 0 && (in.Players == nil || slices.Contains(in.Players, id)) {
+				list, ids = append(list, candidate{m, i, id}), append(ids, id)
+			}
+		}
+	}
+	if len(list) == 0 {
+		return nil
+	}
+	s.settle(ctx) // visits decide who has come back
+	var deleted map[string]store.Tombstone
+	err := s.use(ctx, func(ctx context.Context) (err error) {
+		deleted, err = s.db.Tombstones(ctx, ids)
+		return err
+	})
+	for _, x := range list {
+		if t, ok := deleted[x.id]; ok && isOutdated(x.i, x.id, t, in.Fresh) {
+			failed := x.m.Commit(ctx, func() error { return x.m.Forget(x.id, deletedText) })
+			if x.m.Info().Outcome == 0 { // else it is over, or its next node checks it
+				err = cmp.Or(err, failed)
+			}
+		}
+	}
+	return err
+}
+
+// isOutdated reports whether what a match has of a player is from before their deletion.
+func isOutdated(i *loop.Info, id string, t store.Tombstone, fresh bool) bool {
+	switch k := slices.Index(i.Present, id); {
+	case k >= 0 && i.Roster[k].Spectator:
+		return fresh
+	case k >= 0 && i.Leases[k] != 0:
+		return t.Ends(int64(i.Leases[k]))
+	case slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id }):
+		return len(t.Returned) == 0
+	}
+	return !slices.Contains(t.Returned, i.ID)
+}

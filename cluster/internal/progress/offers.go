@@ -1,0 +1,300 @@
+package progress
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// A node offers the grants that wait in the store to its seats: when a seat is new here, when its player connects, when
+// a sender says so, and every offerEvery while the player is connected. A match recognizes a grant that it has had, so
+// any of this may be repeated. Nothing here runs unless a game accepts grants.
+
+const (
+	lookEvery   = 100 * time.Millisecond // for new seats
+	offerEvery  = 10 * time.Second       // for declined grants and lost notices; the pause doubles up to this
+	acceptedFor = 30 * time.Second       // a grant is not offered again, while its save is on the way to the store
+
+	maxOffering = 64   // seats that get grants at once; others stay due
+	maxNotices  = 4096 // players whom senders have named; beyond, the periodic offer has to do
+	askBatch    = 1000 // players in one use of a connection
+	offerBatch  = 32   // grants in one tick
+)
+
+// grantSeat is a seat in a game that accepts grants. It belongs to the goroutine of the offerer.
+type grantSeat struct {
+	m      *host.Match
+	player string
+	lease  uint64
+
+	online, busy bool
+	due          time.Time // zero: only for a new cause
+	pause        time.Duration
+	accepted     map[int64]time.Time // by the grants' ids
+}
+
+// followed is the seats of a match as of an Info, by lease.
+type followed struct {
+	info  *loop.Info
+	seats map[uint64]*grantSeat
+}
+
+// offered is the outcome of offering grants to a seat.
+type offered struct {
+	seat             *grantSeat
+	accepted         []int64
+	declined, failed bool
+}
+
+// offerer offers grants. Its fields belong to the goroutine that runs it.
+type offerer struct {
+	*Service
+	matches map[*host.Match]followed
+	running int
+	done    chan offered // room for maxOffering
+}
+
+func (s *Service) acceptsGrants() bool {
+	return slices.ContainsFunc(s.host.Games(), func(def game.Def) bool { return len(def.Grants) > 0 })
+}
+
+// hasOldNodes reports whether a node of v0.4.0 is in the cluster. It would write saves without settling their grants.
+func (s *Service) hasOldNodes() bool {
+	for _, n := range s.cfg.Peers.Nodes() {
+		if journal.Format(n.Meta.Format) < journal.Format6 {
+			return true
+		}
+	}
+	return false
+}
+
+// tellSeats tells the nodes that may have a seat of a player that a grant waits. It does not block.
+func (s *Service) tellSeats(player string) {
+	p := s.cfg.Peers
+	p.Go(func() {
+		locator.Ask(p.Life(), s.host.Locator(), s.players.IDs(player),
+			func(ctx context.Context, node string, _ []string) (peers.Nothing, error) {
+				return peers.Call[peers.Nothing](ctx, p, node, "store_granted", player)
+			})
+	})
+}
+
+func (s *Service) handleGranted(_ context.Context, _ string, player string) (peers.Nothing, error) {
+	if s.notices != nil && len(s.host.Seated(player)) > 0 {
+		select {
+		case s.notices <- player:
+		default:
+			s.health.note(&s.health.grant, "grants are late", errors.New("they come faster than they are offered"))
+		}
+	}
+	return peers.Nothing{}, nil
+}
+
+// offerGrants runs until the node ends.
+func (s *Service) offerGrants() {
+	o := offerer{Service: s, matches: map[*host.Match]followed{}, done: make(chan offered, maxOffering)}
+	ctx, look := s.cfg.Peers.Life(), time.NewTicker(lookEvery)
+	defer look.Stop()
+	for {
+		var seats []*grantSeat
+		select {
+		case <-ctx.Done():
+			return
+		case <-look.C:
+			seats = o.allSeats()
+		case player := <-s.notices:
+			for seats = o.wake(player); len(s.notices) > 0 && len(seats) < askBatch; {
+				seats = append(seats, o.wake(<-s.notices)...)
+			}
+		case x := <-o.done:
+			o.finish(x)
+			seats = []*grantSeat{x.seat}
+		}
+		now := time.Now()
+		seats = slices.DeleteFunc(seats, func(x *grantSeat) bool { return x.busy || x.due.IsZero() || x.due.After(now) })
+		for batch := range slices.Chunk(seats, askBatch) {
+			o.ask(ctx, batch)
+		}
+	}
+}
+
+func (o *offerer) allSeats() (seats []*grantSeat) {
+	maps.DeleteFunc(o.matches, func(m *host.Match, _ followed) bool { return m.Info().Outcome != 0 })
+	for _, m := range o.host.All() {
+		seats = slices.AppendSeq(seats, maps.Values(o.follow(m)))
+	}
+	return seats
+}
+
+// wake makes the seats of a player due, and returns them.
+func (o *offerer) wake(player string) (seats []*grantSeat) {
+	ids := o.players.IDs(player)
+	for _, m := range o.host.Seated(player) {
+		for _, x := range o.follow(m) {
+			if slices.Contains(ids, x.player) {
+				x.due, seats = time.Now(), append(seats, x)
+			}
+		}
+	}
+	return seats
+}
+
+// follow returns the seats of a match. Those that are new, or whose players have connected, are due.
+func (o *offerer) follow(m *host.Match) map[uint64]*grantSeat {
+	i, before := m.Info(), o.matches[m]
+	if i == before.info || i.Outcome != 0 || len(m.Config().Game.Grants) == 0 {
+		return before.seats
+	}
+	seats := make(map[uint64]*grantSeat, len(i.Leases))
+	for k, lease := range i.Leases {
+		if lease == 0 {
+			continue
+		}
+		x, online := before.seats[lease], i.Roster[k].Online
+		if x == nil {
+			x = &grantSeat{m: m, player: i.Present[k], lease: lease, due: time.Now()}
+		} else if online && !x.online {
+			x.due = time.Now()
+		}
+		x.online, seats[lease] = online, x
+	}
+	o.matches[m] = followed{i, seats}
+	return seats
+}
+
+// ask finds the grants that wait for some seats, and starts to offer them.
+func (o *offerer) ask(ctx context.Context, seats []*grantSeat) {
+	var players []string
+	for _, x := range seats {
+		players = append(players, x.player)
+	}
+	slices.Sort(players)
+	var waiting []store.Waiting
+	err := errDown
+	if o.running < maxOffering && !o.hasOldNodes() {
+		err = o.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
+			waiting, err = o.db.WaitingFor(ctx, slices.Compact(players))
+			return err
+		})
+	}
+	if err != nil {
+		return // they stay due
+	}
+	byPlayer := map[string][]store.Waiting{}
+	for _, g := range waiting {
+		byPlayer[g.Player] = append(byPlayer[g.Player], g)
+	}
+	for _, x := range seats {
+		switch ids := x.wanted(byPlayer[x.player]); {
+		case x.busy: // it is in the list twice
+		case len(ids) == 0:
+			x.pause = 0
+			x.dueIn(offerEvery, x.online)
+		case o.running < maxOffering:
+			x.busy, x.due, o.running = true, time.Time{}, o.running+1
+			o.cfg.Peers.Go(func() { o.done <- o.offer(ctx, x, ids) })
+		}
+	}
+}
+
+// wanted returns the ids of those grants that the seat is to be offered. A seat that is only held gets none once
+// another match has its save.
+func (x *grantSeat) wanted(waiting []store.Waiting) (ids []int64) {
+	maps.DeleteFunc(x.accepted, func(_ int64, at time.Time) bool { return time.Since(at) > acceptedFor })
+	def := x.m.Config().Game
+	for _, g := range waiting {
+		_, accepted := x.accepted[g.ID]
+		if !accepted && g.Game == host.SaveName(def) && (x.online || g.Lease == int64(x.lease)) &&
+			slices.ContainsFunc(def.Grants, func(k game.GrantKind) bool { return k.Name == g.Kind }) {
+			ids = append(ids, g.ID)
+		}
+	}
+	return ids
+}
+
+// dueIn rounds to a second, so that seats share their queries. A seat that is only held is not offered grants again
+// and again, which would keep its match awake.
+func (x *grantSeat) dueIn(pause time.Duration, again bool) {
+	if x.due = (time.Time{}); again {
+		x.due = time.Now().Add(pause).Round(time.Second)
+	}
+}
+
+func (o *offerer) finish(out offered) {
+	x := out.seat
+	x.busy, o.running = false, o.running-1
+	for _, id := range out.accepted {
+		if x.accepted == nil {
+			x.accepted = map[int64]time.Time{}
+		}
+		x.accepted[id] = time.Now()
+	}
+	switch {
+	case !x.due.IsZero(): // for a new cause
+	case out.declined || out.failed:
+		x.pause = min(max(2*x.pause, time.Second), offerEvery)
+		x.dueIn(x.pause, x.online || out.failed)
+	default:
+		x.pause = 0
+		x.dueIn(offerEvery, x.online)
+	}
+}
+
+// offer gives a match some grants in their order. It reads only the static fields of the seat.
+func (s *Service) offer(ctx context.Context, x *grantSeat, ids []int64) offered {
+	out := offered{seat: x}
+	for batch := range slices.Chunk(ids, offerBatch) {
+		limited, cancel := context.WithTimeout(ctx, queryTimeout)
+		err := s.offerInOneTick(limited, &out, batch)
+		cancel()
+		if out.failed = err != nil; out.failed {
+			break
+		}
+	}
+	return out
+}
+
+func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64) error {
+	var grants []store.Grant
+	err := s.use(ctx, func(ctx context.Context) (err error) {
+		grants, err = s.db.Grants(ctx, ids)
+		return err
+	})
+	m := out.seat.m
+	var replies []<-chan loop.Reply
+	for k := 0; k < len(grants) && err == nil; k++ {
+		err = m.Submit(ctx, func() error {
+			g := grants[k]
+			reply, err := m.Grant(out.seat.lease, uint64(g.ID), game.Grant{Kind: g.Kind, To: out.seat.player, Data: g.Data})
+			if err == nil {
+				replies = append(replies, reply)
+			}
+			return err
+		})
+	}
+	for k, reply := range replies {
+		select {
+		case r := <-reply:
+			if r.Err != nil {
+				out.declined = true
+				s.grants.declined.Add(1)
+				continue
+			}
+			out.accepted = append(out.accepted, grants[k].ID)
+			s.grants.accepted.Add(1)
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return err
+}

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"strings"
 	"time"
 
@@ -42,12 +43,21 @@ func (m *Tavern) buy(t *structs.Tick, player uint32, item string) (Order, error)
 	return Order{Buyer: t.Player(player).ID, Item: item}, nil
 }
 
-// bought runs in a later tick, exactly once for each order.
-func (m *Tavern) bought(_ *structs.Tick, o Order, _ Receipt, err error) error {
+// bought runs in a later tick, exactly once for each order. The buyer may be elsewhere by then.
+func (m *Tavern) bought(t *structs.Tick, o Order, _ Receipt, err error) error {
 	if err == nil {
 		m.Sold[o.Item]++
+		Delivery.Send(t, o.Buyer, o.Item)
 	}
 	return err // the buyer gets this error, or else the receipt
+}
+
+var Delivery = structs.Grant[string]{Name: "delivery"}
+
+// deliver puts an item into the buyer's save.
+func (m *Tavern) deliver(t *structs.Tick, player uint32, item string) error {
+	items, _ := structs.Saved[[]string](t, player) // if the save does not fit, SetSaved fails too
+	return structs.SetSaved(t, player, append(items, item))
 }
 
 var Gossip = structs.Service[string, string]{Name: "gossip", Timeout: 5, ReadOnly: true}
@@ -69,7 +79,7 @@ func (m *Tavern) sales(_ *structs.Tick, item string) (int32, error) { return m.S
 
 func TavernGame() game.Def {
 	return structs.Rules[Tavern]{
-		Def: game.Def{Name: "tavern", Version: 1, Exact: true},
+		Def: game.Def{Name: "tavern", Version: 1, Exact: true, Saves: true},
 		Start: func(m *Tavern, _ game.Setup) error {
 			m.Sold = map[string]int32{}
 			return nil
@@ -78,6 +88,7 @@ func TavernGame() game.Def {
 		Commands: []structs.Handler[Tavern]{structs.Await("buy", Shop, (*Tavern).buy)},
 		Handlers: []structs.Handler[Tavern]{
 			structs.Answer(Shop, (*Tavern).bought),
+			structs.Receive(Delivery, (*Tavern).deliver),
 			structs.Answer(Gossip, (*Tavern).heard),
 			structs.Handle(Sales, (*Tavern).sales),
 		},
@@ -176,7 +187,8 @@ func (b *buyer) Message(c *client.Client, _ uint8, data []byte) {
 
 // A game that charges for purchases in an SQL database, and gets texts from an HTTP service. See game/CALLS.md.
 func Example_services() {
-	ctx := context.Background()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
 	db, err := sql.Open("sqlite", ":memory:")
 	must(err)
 	defer db.Close()
@@ -188,8 +200,12 @@ func Example_services() {
 	}))
 	defer rumors.Close()
 
+	data, err := os.MkdirTemp("", "overtime")
+	must(err)
+	defer os.RemoveAll(data)
 	node, err := cluster.Start(cluster.Config{
 		Games:    []game.Def{TavernGame()},
+		Data:     data,
 		Services: []cluster.Service{shopService(db), gossipService(rumors.URL)},
 		Listen:   "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
 	})
@@ -208,11 +224,24 @@ func Example_services() {
 	sold, err := cluster.Invoke(ctx, node, place.Match, Sales, "sword")
 	must(err)
 	fmt.Println("swords sold:", sold)
+
+	place, err = server.Quickplay(ctx, "tavern") // a sword that has missed Ann waits for her
+	must(err)
+	c, err = client.New(place.Config(client.Nop{}))
+	must(err)
+	go func() { _ = c.Run(ctx) }() // until the node stops
+	var items []string
+	for ; len(items) < 2; time.Sleep(10 * time.Millisecond) {
+		items, err = cluster.ReadSave[[]string](ctx, node, place.Player, "tavern")
+		must(err)
+	}
+	fmt.Println("Ann has", items)
 	// Output:
 	// {"id":"1","value":{"gemsLeft":40}}
 	// {"id":"1","value":{"gemsLeft":10}}
 	// {"id":"1","error":"not enough gems"}
 	// swords sold: 2
+	// Ann has [sword sword]
 }
 
 func must(err error) {

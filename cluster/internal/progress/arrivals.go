@@ -32,7 +32,7 @@ type arrival struct {
 
 // arrivals is a queue. The zero value is ready.
 type arrivals struct {
-	settling sync.Mutex // held by settle, so that its caller knows that earlier visits have been written
+	settling *turns // static; held by settle, so that its caller knows that earlier visits have been written
 
 	mu      sync.Mutex // guards the following
 	list    []arrival
@@ -64,8 +64,10 @@ func (s *Service) noteVisit(ctx context.Context, v store.Visit) {
 
 // settle writes the arrivals that are due.
 func (s *Service) settle(ctx context.Context) {
-	s.arrivals.settling.Lock()
-	defer s.arrivals.settling.Unlock()
+	if s.arrivals.settling.acquire(ctx, maxTimeout) != nil {
+		return
+	}
+	defer s.arrivals.settling.release()
 	if s.health.down() {
 		return
 	}

@@ -104,6 +104,7 @@ func Open(cfg Config) (*Service, error) {
 	}
 	s := &Service{cfg: cfg, db: db, health: health{log: cfg.Log}, writers: newTurns(callWriters),
 		deletions: make(chan struct{}, 1)}
+	s.arrivals.settling = newTurns(1)
 	s.bans.Store(&banList{})
 	s.limitTo(db.Connections())
 	if err := s.start(); err != nil {

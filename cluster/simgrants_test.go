@@ -1,0 +1,381 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// onFairs runs a test on a single node, and on a cluster of three.
+func onFairs(t *testing.T, adjust func(*Config), f func(w *fairWorld)) {
+	for name, size := range map[string]int{"single": 1, "cluster": 3} {
+		t.Run(name, func(t *testing.T) {
+			seeds(t, 1, func(sim *simWorld) { f(sim.openFair(size, false, adjust)) })
+		})
+	}
+}
+
+// support makes a request of a node's admin API, with a reason. The status is 0 if there is no answer.
+func (w *simWorld) support(n *simNode, method, path, key, body string) (status int, answer string) {
+	r, _ := http.NewRequest(method, "http://"+n.host.Addr(8081)+path, strings.NewReader(body))
+	r.Header = http.Header{"Authorization": {"Bearer key"}, "Content-Type": {"application/json"},
+		"Overtime-Reason": {"a test"}}
+	if key != "" {
+		r.Header.Set("Idempotency-Key", key)
+	}
+	c := http.Client{Transport: &http.Transport{DialContext: n.host.Dial, DisableKeepAlives: true},
+		Timeout: 12 * time.Second}
+	resp, err := c.Do(r)
+	if err != nil {
+		return 0, err.Error()
+	}
+	defer resp.Body.Close()
+	b, _ := io.ReadAll(resp.Body)
+	return resp.StatusCode, string(b)
+}
+
+func (w *fairWorld) wantAnswer(request, key, body string, status int, parts ...string) string {
+	w.t.Helper()
+	method, path, _ := strings.Cut(request, " ")
+	got, answer := w.support(w.anyNode(w.rng), method, path, key, body)
+	if got != status || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(answer, part) }) {
+		w.t.Fatalf("%s: %d %s; want %d with %q", request, got, answer, status, parts)
+	}
+	return answer
+}
+
+func (w *fairWorld) leave(p *simPlayer) {
+	p.cancel()
+	<-p.done
+}
+
+func TestSimGrantTakesAtMostTwiceAsLongAsAnAnswer(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		for _, name := range []string{"fair", "tent"} {
+			_, v := w.stay("g"+name, name, "north")
+			for range 5 {
+				time.Sleep(w.upTo(time.Second))
+				askFair(w, v, probeFair, prize{"g" + name, []int32{w.newToken("g" + name)}})
+				time.Sleep(2 * time.Second)
+				m := askFair(w, v, seeFair, struct{}{})
+				if w.t.Logf("%s: answer after %d ticks, grant after %d", name, m.Answered, m.Given); m.Given == 0 ||
+					m.Given > 2*m.Answered {
+					w.t.Error("the grant is late")
+				}
+			}
+		}
+	})
+}
+
+func TestSimGrantsWaitInOrder(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		_, sender := w.stay("gb", "fair", "north")
+		_, cellar := w.stay("ga", "cellar", "north")
+		tokens := []int32{w.give("ga")}
+		for range 40 {
+			tokens = append(tokens, w.newToken("ga"))
+		}
+		w.setDatabase(func() { w.outage = true })
+		askFair(w, sender, award, prize{"ga", tokens[1:]})
+		w.endure(5 * time.Second)
+		w.setDatabase(func() { w.outage = false })
+		askFair(w, cellar, fillBags, true)
+		w.wantTokens("ga", 5*time.Second)
+		_, v := w.stay("ga", "fair", "south")
+		w.wantTokens("ga", 20*time.Second)
+		askFair(w, v, fillBags, false)
+		w.wantTokens("ga", 11*time.Second, tokens...)
+	})
+}
+
+func TestSimRefusedGrants(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		ctx := context.Background()
+		_, v := w.stay("ga", "tent", "north")
+		lost := w.newToken("nobody")
+		askFair(w, v, award, prize{"nobody", []int32{lost}})
+		token := w.give("ga")
+		for want, err := range map[error]error{
+			nil:                 Give(ctx, w.node(), fairToken, "ga", token, tokenKey(token)),
+			admin.ErrKeyReused:  Give(ctx, w.node(), fairToken, "ga", token+1, tokenKey(token)),
+			admin.ErrInvalid:    Give(ctx, w.node(), fairToken, "ga", token, ""),
+			game.ErrCallRefused: Give(ctx, w.node(), structs.Grant[int]{Name: "other"}, "ga", 1, "other"),
+		} {
+			if !errors.Is(err, want) {
+				w.t.Errorf("%v, want %v", err, want)
+			}
+		}
+		if w.wantTokens("ga", time.Second, token); !w.fates()[lost].refused {
+			w.t.Error("a grant to an unknown player is not refused")
+		}
+
+		// What a match gives may be from a save that it can no longer store.
+		_, other := w.stay("ga", "tent", "south")
+		askFair(w, other, fillBags, false)
+		time.Sleep(11 * time.Second)
+		stale := w.newToken("ga")
+		askFair(w, v, awardFromSaves, prize{"ga", []int32{stale}})
+		if w.wantTokens("ga", 2*time.Second, token); !w.fates()[stale].refused {
+			w.t.Error("a grant from an outdated save is not refused")
+		}
+	})
+}
+
+// The database loses that a grant is settled, and the player has gone on to a game that keeps no receipts.
+func TestSimGrantOutlivesARewindInAGameWithoutGrants(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		w.stay("ga", "cellar", "south")
+		token := w.give("ga")
+		var cellar *visitor
+		w.goBack("fair", nil, func() {
+			p, _ := w.stay("ga", "tent", "north")
+			w.wantTokens("ga", time.Second, token)
+			w.leave(p)
+			_, cellar = w.stay("ga", "cellar", "north")
+			time.Sleep(30 * time.Second)
+		})
+		time.Sleep(1100 * time.Millisecond)
+		askFair(w, cellar, fillBags, false)
+		w.stay("ga", "fair", "north")
+		w.wantTokens("ga", 2*time.Second, token)
+	})
+}
+
+func TestGrantKindsBelongToOneSave(t *testing.T) {
+	games := new(fairWorld).version(1)
+	if err := checkGrants(games); err != nil {
+		t.Fatal(err)
+	}
+	games[1].SaveName = "other"
+	if _, err := Start(Config{Games: games}); err == nil || !strings.Contains(err.Error(), "the same Def.SaveName") {
+		t.Errorf("two saves for one kind: %v", err)
+	}
+}
+
+func TestSimWorldsAndRoutesWriteBoards(t *testing.T) {
+	onFairs(t, func(c *Config) { c.Boards = map[string]Board{"race": {LowerIsBetter: true}} }, func(w *fairWorld) {
+		ctx := context.Background()
+		_, v := w.stay("ga", "fair", "north")
+		w.setDatabase(func() { w.flaky = true })
+		for i := range int64(10) {
+			askFair(w, v, scoreFair, game.BoardWrite{Board: "sum", Player: "ga", Points: 1})
+			askFair(w, v, scoreFair, game.BoardWrite{Board: "race", Player: "ga", Points: 50 + i, Best: true})
+		}
+		askFair(w, v, scoreFair, game.BoardWrite{Board: "", Player: "ga", Points: 1})
+		w.endure(20 * time.Second)
+		w.setDatabase(func() { w.flaky = false })
+		w.endure(10 * time.Second)
+		for range 2 {
+			if err := errors.Join(w.node().AddPoints(ctx, "sum", "ga", 100, "a"),
+				w.node().BestPoints(ctx, "race", "ga", 55, "b")); err != nil {
+				w.t.Fatal(err)
+			}
+		}
+		if err := w.node().AddPoints(ctx, "sum", "ga", 7, "a"); !errors.Is(err, admin.ErrKeyReused) {
+			w.t.Errorf("a key with other points: %v", err)
+		}
+		for board, points := range map[string]int64{"sum": 110, "race": 50} {
+			page, err := w.node().progress.Board(ctx, progress.BoardQuery{Board: board, Limit: 5})
+			if len(page.Entries) != 1 || page.Entries[0].Points != points || page.Entries[0].Name != "ga" {
+				w.t.Errorf("%s: %+v, %v", board, page, err)
+			}
+		}
+		if i := ownerInfo(w, *v.match.Load()); len(i.Pending.Calls) > 0 {
+			w.t.Errorf("%d calls are pending", len(i.Pending.Calls))
+		}
+	})
+}
+
+func (w *fairWorld) wantEnd(p *simPlayer, within time.Duration) {
+	w.t.Helper()
+	select {
+	case <-p.done:
+	case <-time.After(within):
+		w.t.Fatalf("%s plays on", p.id)
+	}
+}
+
+func TestSimDeletionEndsSessionsAndRunsTheHook(t *testing.T) {
+	var runs atomic.Int32
+	hook := func(c *Config) {
+		c.OnDelete = func(ctx context.Context, n *Node, ids []string) error {
+			if runs.Add(1) == 1 {
+				panic("a bug")
+			}
+			if _, err := n.Lookup(ctx, "fair", "nowhere"); !errors.Is(err, admin.ErrNotFound) {
+				return fmt.Errorf("a world that does not exist: %w", err)
+			}
+			return n.DeleteWorld(ctx, "fair", ids[0])
+		}
+	}
+	onFairs(t, hook, func(w *fairWorld) {
+		ctx := context.Background()
+		runs.Store(0)
+		w.stay("ga", "fair", "ga")
+		inWorld, world := w.stay("ga", "fair", "north")
+		inTent, _ := w.stay("gb", "tent", "north")
+		w.stay("gc", "fair", "north")
+		w.wantAnswer("DELETE /v1/players/ga", "", "", http.StatusNoContent)
+		w.wantEnd(inWorld, time.Second)
+		if !w.eventually(time.Second, func() bool { return runs.Load() == 1 }) {
+			w.t.Fatalf("the hook has run %d times", runs.Load())
+		}
+		if i := ownerInfo(w, *world.match.Load()); slices.Contains(slices.Concat(i.Present, i.Leavers), "ga") {
+			w.t.Errorf("the world remembers %v and %v", i.Present, i.Leavers)
+		}
+		w.wantAnswer("GET /v1/problems", "", "", http.StatusOK, "OnDelete has failed")
+		w.wantAnswer("DELETE /v1/players/gb", "", "", http.StatusNoContent)
+		w.wantEnd(inTent, time.Second)
+		w.redeploy(time.Second)
+		w.endure(90 * time.Second)
+		if _, err := w.node().Lookup(ctx, "fair", "ga"); !errors.Is(err, admin.ErrNotFound) {
+			w.t.Errorf("the player's world after %d runs of the hook: %v", runs.Load(), err)
+		}
+		if answer := w.wantAnswer("GET /v1/players/ga", "", "", http.StatusOK); strings.Contains(answer, "seen") {
+			w.t.Errorf("the store has %s", answer)
+		}
+
+		done := runs.Load()
+		w.stay("ga", "fair", "north")
+		w.wantTokens("ga", 10*time.Second, w.give("ga"))
+		if runs.Load() != done {
+			w.t.Error("the hook runs again after a success")
+		}
+	})
+}
+
+// holdSeats lets the worlds sleep with held seats.
+func holdSeats(c *Config) {
+	c.Games = slices.Clone(c.Games)
+	c.Games[0].SeatHold = 3600
+}
+
+func TestSimSleepingWorldsForgetDeletedPlayers(t *testing.T) {
+	onFairs(t, holdSeats, func(w *fairWorld) {
+		p, v := w.stay("ga", "fair", "north")
+		w.leave(p)
+		w.untilAllSleep()
+		w.wantAnswer("GET /v1/players/ga", "", "", http.StatusOK, `"name":"north","world":true,"sleeping":true`)
+		if w.awake() > 0 {
+			w.t.Error("reading a player wakes their world")
+		}
+		w.wantAnswer("DELETE /v1/players/ga", "", "", http.StatusNoContent)
+		time.Sleep(2 * time.Second)
+		w.untilAllSleep()
+		w.wantAnswer("GET /v1/players/ga", "", "", http.StatusOK, `"places":[]`)
+
+		p, _ = w.stay("gb", "fair", "north") // a node of v0.4.0 tells nobody
+		w.leave(p)
+		w.untilAllSleep()
+		err := w.node().progress.Query(context.Background(), false, 0, func(ctx context.Context, db *store.Store) error {
+			return db.Delete(ctx, "gb")
+		})
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		w.stay("gc", "fair", "north")
+		time.Sleep(2 * time.Second)
+		if i := ownerInfo(w, *v.match.Load()); !slices.Equal(slices.Concat(i.Present, i.Leavers), []string{"gc"}) {
+			w.t.Errorf("the world remembers %v and %v", i.Present, i.Leavers)
+		}
+	})
+}
+
+func TestSimTransferOfADeletedPlayerStoresNothing(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		_, south := w.stay("gb", "fair", "south")
+		p, v := w.stay("ga", "fair", "north")
+		w.leave(p)
+		err := w.node().progress.Query(context.Background(), false, 0, func(ctx context.Context, db *store.Store) error {
+			time.Sleep(2 * time.Second) // until the world has been checked for deleted players
+			return db.Delete(ctx, "ga")
+		})
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		askFair(w, v, leadAway, "south")
+		time.Sleep(15 * time.Second)
+		answer := w.wantAnswer("GET /v1/players/ga", "", "", http.StatusOK)
+		if i := ownerInfo(w, *south.match.Load()); strings.Contains(answer, "seen") || len(i.Inbound) > 0 || i.Serial == 0 {
+			w.t.Errorf("the store has %s, and the receiver %+v", answer, i)
+		}
+	})
+}
+
+func TestSimSupportRepairsAPlayer(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		const grants, save = "POST /v1/players/ga/grants", "POST /v1/players/ga/saves/fair"
+		w.wantAnswer("GET /v1/grant-kinds", "", "", 200, `{"kind":"token","save":"fair","games":["fair","tent"],"example":0}`)
+		w.wantAnswer(grants, "a", `{"kind":"token","data":1}`, 404, "no-such-player")
+		w.wantAnswer(save, "", `{"json":{},"revision":""}`, 404, "no-such-player")
+		w.stay("ga", "cellar", "north")
+		w.wantAnswer(grants, "", `{"kind":"token","data":1}`, 400, "Idempotency-Key")
+		w.wantAnswer(grants, "a", `{"kind":"sword","data":1}`, 400, "unknown-grant")
+		w.wantAnswer(grants, "a", `{"kind":"token","data":"one"}`, 400, "does not fit")
+		first := w.wantAnswer(grants, "a", `{"kind":"token","data":1}`, 201)
+		w.wantAnswer(grants, "a", `{"data": 1, "kind":"token"}`, 201, first)
+		w.wantAnswer(grants, "a", `{"kind":"token","data":2}`, 422, "key-reused")
+		w.wantAnswer(grants, "b", `{"kind":"token","data":2}`, 201)
+		var player struct {
+			Grants []struct {
+				ID string `json:"grant_id"`
+			}
+			Saves map[string]struct{ Revision string } `json:"save_records"`
+		}
+		read := func(parts ...string) {
+			w.t.Helper()
+			if err := json.Unmarshal([]byte(w.wantAnswer("GET /v1/players/ga", "", "", 200, parts...)), &player); err != nil {
+				w.t.Fatal(err)
+			}
+		}
+		read(`"kind":"token","save":"fair","data":2`)
+		w.wantAnswer("DELETE /v1/players/ga/grants/"+player.Grants[0].ID, "", "", 204)
+		w.wantAnswer("DELETE /v1/players/ga/grants/"+player.Grants[0].ID, "", "", 404, "no-such-grant")
+
+		p, v := w.stay("ga", "fair", "north")
+		time.Sleep(time.Second)
+		askFair(w, v, fillBags, false)
+		read(`"json":{"Tokens":[2],"Steps":1`, `"game":"fair","name":"north","world":true,"sleeping":false`)
+		correction := func(text, revision string, evict bool) string {
+			return fmt.Sprintf(`{"json":%s,"revision":%q,"evict":%t}`, text, revision, evict)
+		}
+		revision := player.Saves["fair"].Revision
+		w.wantAnswer(save, "", correction(`{"Tokens":"many"}`, revision, true), 400, "does not fit")
+		w.wantAnswer(save, "", correction(`{"Tokns":[9]}`, revision, true), 400, "Tokns")
+		w.wantAnswer("POST /v1/players/ga/saves/other", "", correction(`{}`, "", true), 400, "no game has")
+		w.wantAnswer(save, "", correction(`{"Tokens":[9]}`, revision, false), 409, "save-held", `world \"north\"`)
+		for range 2 {
+			w.wantAnswer(save, "", correction(`{"Tokens":[9]}`, revision, true), 200)
+		}
+		w.wantEnd(p, time.Second)
+		w.wantAnswer(save, "", correction(`{"Tokens":[8]}`, revision, false), 409, "save-changed")
+		w.stay("ga", "fair", "north")
+		w.wantTokens("ga", time.Second, 9)
+	})
+}
+
+func ownerInfo(w *fairWorld, match string) *loop.Info {
+	w.t.Helper()
+	for _, n := range w.alive() {
+		if m := n.Node.host.Get(match); m != nil {
+			return m.Info()
+		}
+	}
+	w.t.Fatalf("%s does not run", match)
+	return nil
+}

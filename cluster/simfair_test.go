@@ -165,7 +165,8 @@ func (w *fairWorld) rules() structs.Rules[fair] {
 				case n < 8:
 					b.Full = n == 6 && !b.Full
 				case n == 8:
-					to := game.Destination{Game: []string{"fair", "tent"}[t.Rand.IntN(2)], Name: realmNames[t.Rand.IntN(2)]}
+					to := game.Destination{Game: []string{"fair", "tent"}[t.Rand.IntN(2)]}
+					to.Name = realmNames[t.Rand.IntN(2)]
 					fairWalk.Send(t, to, struct{}{}, p.Number)
 				}
 			}

@@ -259,6 +259,14 @@ func TestSimDeletionEndsSessionsAndRunsTheHook(t *testing.T) {
 	})
 }
 
+// deleteSilently deletes a player as a node of v0.4.0 does, which tells no match.
+func (w *fairWorld) deleteSilently(player string) {
+	query := func(ctx context.Context, db *store.Store) error { return db.Delete(ctx, player) }
+	if err := w.node().progress.Query(context.Background(), false, 0, query); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
 // holdSeats lets the worlds sleep with held seats.
 func holdSeats(c *Config) {
 	c.Games = slices.Clone(c.Games)
@@ -279,15 +287,10 @@ func TestSimSleepingWorldsForgetDeletedPlayers(t *testing.T) {
 		w.untilAllSleep()
 		w.wantAnswer("GET /v1/players/ga", "", "", http.StatusOK, `"places":[]`)
 
-		p, _ = w.stay("gb", "fair", "north") // a node of v0.4.0 tells nobody
+		p, _ = w.stay("gb", "fair", "north")
 		w.leave(p)
 		w.untilAllSleep()
-		err := w.node().progress.Query(context.Background(), false, 0, func(ctx context.Context, db *store.Store) error {
-			return db.Delete(ctx, "gb")
-		})
-		if err != nil {
-			w.t.Fatal(err)
-		}
+		w.deleteSilently("gb")
 		w.stay("gc", "fair", "north")
 		time.Sleep(2 * time.Second)
 		if i := ownerInfo(w, *v.match.Load()); !slices.Equal(slices.Concat(i.Present, i.Leavers), []string{"gc"}) {
@@ -301,17 +304,13 @@ func TestSimTransferOfADeletedPlayerStoresNothing(t *testing.T) {
 		_, south := w.stay("gb", "fair", "south")
 		p, v := w.stay("ga", "fair", "north")
 		w.leave(p)
-		err := w.node().progress.Query(context.Background(), false, 0, func(ctx context.Context, db *store.Store) error {
-			time.Sleep(2 * time.Second) // until the world has been checked for deleted players
-			return db.Delete(ctx, "ga")
-		})
-		if err != nil {
-			w.t.Fatal(err)
-		}
+		time.Sleep(2 * time.Second) // until the world has been checked for deleted players
+		w.deleteSilently("ga")
 		askFair(w, v, leadAway, "south")
 		time.Sleep(15 * time.Second)
 		answer := w.wantAnswer("GET /v1/players/ga", "", "", http.StatusOK)
-		if i := ownerInfo(w, *south.match.Load()); strings.Contains(answer, "seen") || len(i.Inbound) > 0 || i.Serial == 0 {
+		i := ownerInfo(w, *south.match.Load())
+		if strings.Contains(answer, "seen") || len(i.Inbound) > 0 || i.Serial == 0 {
 			w.t.Errorf("the store has %s, and the receiver %+v", answer, i)
 		}
 	})
@@ -320,7 +319,8 @@ func TestSimTransferOfADeletedPlayerStoresNothing(t *testing.T) {
 func TestSimSupportRepairsAPlayer(t *testing.T) {
 	onFairs(t, nil, func(w *fairWorld) {
 		const grants, save = "POST /v1/players/ga/grants", "POST /v1/players/ga/saves/fair"
-		w.wantAnswer("GET /v1/grant-kinds", "", "", 200, `{"kind":"token","save":"fair","games":["fair","tent"],"example":0}`)
+		w.wantAnswer("GET /v1/grant-kinds", "", "", 200,
+			`{"kind":"token","save":"fair","games":["fair","tent"],"example":0}`)
 		w.wantAnswer(grants, "a", `{"kind":"token","data":1}`, 404, "no-such-player")
 		w.wantAnswer(save, "", `{"json":{},"revision":""}`, 404, "no-such-player")
 		w.stay("ga", "cellar", "north")
@@ -339,7 +339,8 @@ func TestSimSupportRepairsAPlayer(t *testing.T) {
 		}
 		read := func(parts ...string) {
 			w.t.Helper()
-			if err := json.Unmarshal([]byte(w.wantAnswer("GET /v1/players/ga", "", "", 200, parts...)), &player); err != nil {
+			answer := w.wantAnswer("GET /v1/players/ga", "", "", 200, parts...)
+			if err := json.Unmarshal([]byte(answer), &player); err != nil {
 				w.t.Fatal(err)
 			}
 		}

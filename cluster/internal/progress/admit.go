@@ -173,7 +173,8 @@ type entry struct{ seated, transferred bool }
 
 // loadSave fills in a player's save and lease. A seat keeps those that it has, so for a seated player they matter only
 // if the seat expires in this instant. A world then makes the player enter again.
-func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, how entry, ask func() survey) error {
+func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.Join, how entry,
+	ask func() survey) error {
 	i, world, seated := m.Info(), m.Config().World, how.seated
 	var err error
 	switch {

@@ -27,7 +27,8 @@ type forgetRequest struct {
 // tellDeletion has the running matches of all nodes forget a player.
 func (s *Service) tellDeletion(ctx context.Context, in forgetRequest) error {
 	p := s.cfg.Peers
-	_, silent := peers.AskEach(ctx, p, append(p.Others(), p.ID()), func(ctx context.Context, node string) (bool, error) {
+	nodes := append(p.Others(), p.ID())
+	_, silent := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (bool, error) {
 		if _, err := peers.Call[peers.Nothing](ctx, p, node, "store_forget", in); !peers.Unsupported(err) {
 			return true, err
 		}
@@ -50,7 +51,7 @@ func (s *Service) endSessions(ctx context.Context, ids []string) error {
 		asked = append(asked, s.players.IDs(id)...)
 		for _, seat := range s.host.Whereabouts(ctx, host.PlayerQuery{Player: id, Seats: true}).Seats {
 			in := forgetRequest{Players: ids, Match: seat.Match}
-			_, _ = routing.CallOwner[peers.Nothing](ctx, s.router, seat.Match, "store_forget", in) // or at its next wake
+			_, _ = routing.CallOwner[peers.Nothing](ctx, s.router, in.Match, "store_forget", in) // or at its next wake
 		}
 	}
 	return err

@@ -121,7 +121,9 @@ func (s *Service) offerGrants() {
 			seats = []*grantSeat{x.seat}
 		}
 		now := time.Now()
-		seats = slices.DeleteFunc(seats, func(x *grantSeat) bool { return x.busy || x.due.IsZero() || x.due.After(now) })
+		seats = slices.DeleteFunc(seats, func(x *grantSeat) bool {
+			return x.busy || x.due.IsZero() || x.due.After(now)
+		})
 		for batch := range slices.Chunk(seats, askBatch) {
 			o.ask(ctx, batch)
 		}
@@ -274,8 +276,8 @@ func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64)
 	var replies []<-chan loop.Reply
 	for k := 0; k < len(grants) && err == nil; k++ {
 		err = m.Submit(ctx, func() error {
-			g := grants[k]
-			reply, err := m.Grant(out.seat.lease, uint64(g.ID), game.Grant{Kind: g.Kind, To: out.seat.player, Data: g.Data})
+			g := game.Grant{Kind: grants[k].Kind, To: out.seat.player, Data: grants[k].Data}
+			reply, err := m.Grant(out.seat.lease, uint64(grants[k].ID), g)
 			if err == nil {
 				replies = append(replies, reply)
 			}

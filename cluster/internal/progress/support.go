@@ -144,7 +144,8 @@ func (s *Service) listGrantKinds(*admin.Call, struct{}) (grantKindList, error) {
 				return strings.Compare(x.Kind, name)
 			})
 			if !found {
-				list = slices.Insert(list, k, grantKindRecord{kind.Name, host.SaveName(def), nil, recordOf(kind.Example).JSON})
+				example := recordOf(kind.Example).JSON
+				list = slices.Insert(list, k, grantKindRecord{kind.Name, host.SaveName(def), nil, example})
 			}
 			list[k].Games = append(list[k].Games, def.Name)
 		}
@@ -208,7 +209,7 @@ func (s *Service) cancelGrant(c *admin.Call, in cancelGrantIn) (out admin.Nothin
 
 type saveCorrection struct {
 	JSON     json.RawMessage `json:"json" need:"yes" doc:"the whole new save"`
-	Revision string          `json:"revision" need:"yes" max:"64" doc:"of the save as it was read; empty: there is none"`
+	Revision string          `json:"revision" need:"yes" max:"64" doc:"as it was read; empty: there is no save"`
 	Evict    bool            `json:"evict" doc:"first remove the player from the matches that have the save"`
 }
 

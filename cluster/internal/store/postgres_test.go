@@ -201,7 +201,7 @@ func TestRoundTripsOfAnEntry(t *testing.T) {
 	}
 	x := &Save{Player: "a", Game: "g", Version: 1, Data: []byte("x")}
 	takes("Enter", 5, func() (err error) {
-		_, x.Lease, err = s.Enter(ctx, entrant("a", "Ada", "g", "m"))
+		_, x.Lease, err = s.Enter(ctx, Entrant{Player: "a", Name: "Ada", Game: "g", Match: "m"})
 		return err
 	})
 	takes("Seat", 6, func() error { return s.Seat(ctx, "a", "g", x.Lease) })

@@ -166,7 +166,8 @@ func (s *stage) open(f *matchfile.File) (err error) {
 	} else {
 		s.core, err = loop.NewCore(*d, journal.Header{
 			Match: "rehearsal", Game: d.Name, Version: d.Version, Seed: 1, Hz: d.Hz, Every: d.Every, Seats: d.Seats,
-			SeatHold: uint32(d.Hz), Format: journal.Default(), Store: true, Outbox: true, LargeSaves: d.LargeSaves,
+			SeatHold: uint32(d.Hz), Store: true, Outbox: true, LargeSaves: d.LargeSaves,
+			Format: max(journal.Default(), loop.MinFormat(*d)),
 		})
 	}
 	if err != nil {

@@ -2,6 +2,8 @@ package rehearsal
 
 import (
 	"math"
+	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -28,6 +30,9 @@ func (s stage) tick(events ...journal.Event) error {
 	}
 	last, head := s.core.Tick(), s.core.Header()
 	events = append(events, journal.Event{Kind: journal.EventPause}) // which lets a paused match go on
+	if now := game.Time(time.Now().UnixMilli()); s.def.Clock && s.core.Now() < now-game.Second {
+		events = slices.Insert(events, 0, loop.ClockEvent(now))
+	}
 	if head.HasStore() {
 		events = append(events, journal.Event{Kind: journal.EventStored, Number: last})
 	}
@@ -88,8 +93,18 @@ func (s stage) aftermath() error {
 	for i := 0; i < maxDeadlines && err == nil; i++ {
 		if s.core.IdleUntil() != math.MaxUint32 {
 			s.core.Sleep(math.MaxUint32)
-			err = s.tick()
+			err = s.tick(s.skipToDate()...)
 		}
 	}
 	return err
+}
+
+// skipToDate returns the events that move the clock to the game's next date, if it has one.
+func (s stage) skipToDate() (events []journal.Event) {
+	s.core.Look(func(_ uint32, m game.Match) {
+		if w, ok := m.(game.DateSleeper); ok && s.def.Clock && w.NextDate() > s.core.Now() {
+			events = append(events, loop.ClockEvent(w.NextDate()))
+		}
+	})
+	return events
 }

@@ -87,7 +87,7 @@ func (s *Store) Return(ctx context.Context, v Visit) error {
 		}
 		c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, $2, $3, $4)
 			ON CONFLICT DO NOTHING`, args[0], v.Match, v.Round, deleted)
-		c.exec(`UPDATE overtime_players SET moved_to = $2 WHERE id = $1 AND id <> $2`, v.Player, v.Owner)
+		c.exec(linkGuest+` WHERE id = $1 AND id <> $2 AND moved_to <> $2`, v.Player, v.Owner)
 	})
 }
 

@@ -43,7 +43,8 @@ func (s *Store) Profile(ctx context.Context, player string) (Profile, error) {
 	return p, err
 }
 
-// Guests returns the player who has the progress of an id, and the latest guests whose progress has moved there.
+// Guests returns the player who has the progress of an id, and guests whose progress has moved there: the first one,
+// and then the latest.
 func (s *Store) Guests(ctx context.Context, player string) (owner string, guests []string, err error) {
 	err = s.view(ctx, func(c *conn) { owner, guests = c.guests(player) })
 	return owner, guests, err
@@ -52,11 +53,17 @@ func (s *Store) Guests(ctx context.Context, player string) (owner string, guests
 // ownerOfFirst is the id that has the progress of the player in a statement's first parameter.
 const ownerOfFirst = `COALESCE((SELECT NULLIF(moved_to, '') FROM overtime_players WHERE id = $1), $1)`
 
+// linkGuest makes the guest $1 one of the account $2, which must be locked. Links of v0.4.0 have the number 0.
+const linkGuest = `UPDATE overtime_players SET moved_to = $2, move_number = 1 + (
+	SELECT COALESCE(MAX(move_number), 0) FROM overtime_players WHERE moved_to <> '' AND moved_to = $2)`
+
 func (c *conn) guests(player string) (owner string, guests []string) {
 	var id string
 	owner = player
-	c.each(`SELECT id, moved_to FROM overtime_players WHERE moved_to <> '' AND moved_to = `+ownerOfFirst+`
-		ORDER BY id = $1 DESC, seen DESC LIMIT 32`, []any{player}, []any{&id, &owner}, func() { guests = append(guests, id) })
+	const linked = ` FROM overtime_players WHERE moved_to <> '' AND moved_to = ` + ownerOfFirst
+	c.each(`SELECT id, moved_to`+linked+`
+		ORDER BY id = (SELECT id`+linked+` ORDER BY move_number, id LIMIT 1) DESC, id = $1 DESC, seen DESC LIMIT 32`,
+		[]any{player}, []any{&id, &owner}, func() { guests = append(guests, id) })
 	return owner, guests
 }
 
@@ -91,7 +98,7 @@ func (s *Store) Move(ctx context.Context, guest, account, name string) (moved bo
 		for _, table := range progressTables {
 			c.exec(`UPDATE `+table+` SET player = $2 WHERE player = $1`, guest, account)
 		}
-		c.exec(`UPDATE overtime_players SET moved_to = $2, name = '' WHERE id = $1`, guest, account)
+		c.exec(linkGuest+`, name = '' WHERE id = $1`, guest, account)
 		moved = true
 	})
 	return moved, err

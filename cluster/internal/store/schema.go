@@ -57,6 +57,7 @@ var migrations = []string{`
 	CREATE TABLE overtime_changes (
 		match_id TEXT NOT NULL, tick BIGINT NOT NULL, data BYTEA NOT NULL, PRIMARY KEY (match_id, tick));
 	CREATE TABLE overtime_history (match_id TEXT PRIMARY KEY, revision BIGINT NOT NULL, data BYTEA NOT NULL)`, `
+	ALTER TABLE overtime_players ADD COLUMN move_number BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_saves ADD COLUMN rival BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_leases ADD COLUMN receipts TEXT NOT NULL DEFAULT '';
 	CREATE TABLE overtime_grants (
@@ -75,7 +76,7 @@ const previousSchema = 3
 
 // tables lists every column that Export writes.
 var tables = []struct{ name, columns string }{
-	{"overtime_players", "id, name, seen, moved_to, private_name"},
+	{"overtime_players", "id, name, seen, moved_to, private_name, move_number"},
 	{"overtime_applied", "match_id, round, applied"},
 	{"overtime_scores", "player, board, points, rounds, reached, private"},
 	{"overtime_ratings", "player, queue, mu, sigma, rounds"},

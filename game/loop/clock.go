@@ -63,8 +63,8 @@ func UpgradeAt(def game.Def, head journal.Header, state []byte, now time.Time) (
 	return c, err
 }
 
-// WakeAt is Wake with a migration that sees the time now.
-func WakeAt(def game.Def, head journal.Header, state []byte, slept time.Duration, now time.Time) (*Core, error) {
+// Wake is UpgradeAt for a match that has slept for some time, which passes before the version changes; see Core.Sleep.
+func Wake(def game.Def, head journal.Header, state []byte, slept time.Duration, now time.Time) (*Core, error) {
 	n := min(max(math.Round(slept.Seconds()*float64(head.Hz)), 0), math.MaxUint32)
 	return loadAt(def, head, state, now, func(c *Core) { c.Sleep(uint32(n)) })
 }

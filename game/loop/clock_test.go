@@ -66,7 +66,7 @@ func TestWorldWakesForADate(t *testing.T) {
 		}
 		wantLeft(m.Core(), 24)
 		time.Sleep(20 * time.Hour)
-		c, err := Wake(marketDef(), m.Header(), state, 1000*time.Hour) // as a node with a wrong clock would
+		c, err := Wake(marketDef(), m.Header(), state, 1000*time.Hour, time.Now()) // as a node with a wrong clock would
 		ok(t, err)
 		if wantLeft(c, 4); c.Tick() != tick || c.now() != m.Core().now() {
 			t.Errorf("sleep has led from tick %d to %d, and moved the clock to %d", tick, c.Tick(), c.now())
@@ -96,7 +96,7 @@ func TestUpgradeLeavesTheClockAlone(t *testing.T) {
 			w, err := inner(s)
 			return datedMigration{w, &seen}, err
 		}
-		c, err := WakeAt(next, m.Header(), m.Core().Save(), time.Hour, later)
+		c, err := Wake(next, m.Header(), m.Core().Save(), time.Hour, later)
 		ok(t, err)
 		if seen != game.Time(later.UnixMilli()) || c.now() != m.Core().now() {
 			t.Errorf("the migration has seen %d, and the clock has moved from %d to %d", seen, m.Core().now(), c.now())

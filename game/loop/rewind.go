@@ -130,7 +130,7 @@ func (c *Call) purpose() string {
 	case x.Stage == StageArrive || x.Stage == StageSettle:
 		return fmt.Sprint(x.Stage, x.Target.Key)
 	}
-	return fmt.Sprintf("%q %q %q %v", x.Kind, x.To, x.Data, x.Players)
+	return fmt.Sprintf("%q %v %q %v", x.Kind, x.To, x.Data, x.Players)
 }
 
 // redate moves what is pending to the core's tick. It would otherwise wait until its own tick has come again.

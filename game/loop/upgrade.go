@@ -2,9 +2,7 @@ package loop
 
 import (
 	"fmt"
-	"math"
 	"slices"
-	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -19,12 +17,6 @@ import (
 // migration does what it must not. A panic of the game is not recovered.
 func Upgrade(def game.Def, head journal.Header, state []byte) (*Core, error) {
 	return loadSaved(def, head, state, func(*Core) {})
-}
-
-// Wake is Upgrade for a match that has slept for some time, which passes before the version changes; see Core.Sleep.
-func Wake(def game.Def, head journal.Header, state []byte, slept time.Duration) (*Core, error) {
-	n := min(max(math.Round(slept.Seconds()*float64(head.Hz)), 0), math.MaxUint32)
-	return loadSaved(def, head, state, func(c *Core) { c.Sleep(uint32(n)) })
 }
 
 // loadSaved calls catchUp with a core that has the state and still the saved header.

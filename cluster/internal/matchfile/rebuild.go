@@ -138,7 +138,7 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 
 func (f *File) load(def game.Def, now time.Time) (*loop.Core, error) {
 	if f.Status == Sleeping {
-		return loop.WakeAt(def, f.Header, f.State, time.Since(f.Time), now)
+		return loop.Wake(def, f.Header, f.State, time.Since(f.Time), now)
 	}
 	return loop.UpgradeAt(def, f.Header, f.State, now)
 }

@@ -45,7 +45,7 @@ func describe(t reflect.Type, path string, outer []reflect.Type) (n *node, err e
 	switch n.kind {
 	case reflect.Struct:
 		if t.PkgPath() == "time" {
-			return nil, mistake(path, "the clock differs between nodes; store a game.Time (Tick.Now) or a tick (Tick.N)")
+			return nil, mistake(path, "the clock differs between nodes; store a game.Time or a tick number (Tick.N)")
 		}
 		if t.PkgPath() == "unique" { // as in netip.Addr: it is compared by its address, which no copy has
 			return nil, mistake(path, "type "+t.String()+" cannot be saved; store a string instead"+skipHint)

@@ -182,3 +182,31 @@ func TestRefusedVisitorsLearnWhy(t *testing.T) {
 		t.Error("a stranger enters at night")
 	}
 }
+
+func TestSaveReplacesAStructThatIsMadeLate(t *testing.T) {
+	rules := orchardRules()
+	join := rules.Join
+	rules.Join = nil
+	rules.Commands = append(rules.Commands,
+		structs.Command("arrive", func(m *orchard, t *structs.Tick, player uint32, _ struct{}) error {
+			join(m, t, t.Player(player))
+			return nil
+		}))
+	c := gametest.NewCluster(rules.Game())
+	key := gametest.SaveKey{Name: "orchard", Player: "ada"}
+	c.Saves[key] = []byte(`{"Apples":7,"Note":""}`)
+	home, ada := enterOrchard(t, c, "ada", "ada")
+	home.Command(ada, []byte("arrive"))
+	c.Step()
+	if got := structs.State[orchard](home.Match).Baskets.of(ada).Apples; got != 7 {
+		t.Errorf("%d apples, and the save is %s", got, c.Saves[key])
+	}
+}
+
+func TestSaveMustNotHaveANumberOfOneMatch(t *testing.T) {
+	rules := orchardRules()
+	rules.Handlers[0] = structs.PlayerSave(func(*orchard, uint32) *picker { return nil })
+	if err := rules.Game().Err; err == nil || !strings.Contains(err.Error(), "picker.Number") {
+		t.Error(err)
+	}
+}

@@ -118,5 +118,6 @@ func (*mapVisitor) sorted(t *table, p unsafe.Pointer) []entry {
 
 func (*Tick) readSave(uint32, any) error       { return nil }
 func (*Tick) writeSave(uint32, any, any) error { return nil }
-func (*match) readLiveSave(uint32)             {}
+func (*match) noteSave(uint32, []byte)         {}
+func (*match) findLiveSaves()                  {}
 func (*match) writeLiveSaves()                 {}

@@ -149,6 +149,7 @@ func (m *match) Step(t *game.Tick) {
 		m.foreign = nil
 		m.dropUnsaved()
 		m.runLoaded()
+		m.findLiveSaves()
 	}
 	if t.N >= m.release.Until {
 		m.release.Until = 0

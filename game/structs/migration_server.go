@@ -49,7 +49,6 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 			m.loaded = true // as on any node that loads the result
 		}
 	}
-	m.fillLiveSaves() // a migration may have made room for them
 	m.layout.root.round(m.state, &m.writer.maps)
 	m.writeLiveSaves()
 	m.dropUnsaved()

@@ -31,7 +31,7 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 // of the state, and its show tags send it to clients. find returns nil if the player has no such struct. It belongs in
 // Rules.Handlers, and requires Def.Saves.
 //
-// After Rules.Join has made the struct, the player's stored save replaces it; a new player keeps it as Join has left
+// Once the game has made the struct, usually in Rules.Join, and again in a new version before its migrations, the player's stored save replaces it; a new player keeps it as Join has left
 // it. From then on it is saved at the end of every tick that changes it, and before Rules.Leave. To change it in a
 // Leave that also removes it, use [SetSaved]. The rules of SetSaved apply: a stored save that does not fit T is kept as
 // it is.
@@ -51,5 +51,5 @@ func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 // Save is [game.Tick.Save]. It also replaces the struct of [PlayerSave].
 func (t *Tick) Save(player uint32, data []byte) {
 	t.Tick.Save(player, data)
-	t.match.readLiveSave(player)
+	t.match.noteSave(player, data)
 }

@@ -14,6 +14,7 @@ import (
 // liveSaves is derived from the state, so that a save is encoded only when it has changed.
 type liveSaves struct {
 	written map[uint32]writtenSave // by player
+	absent  map[uint32]bool        // players whose struct the game has yet to make
 	scratch []byte
 	joining uint32 // the player whose Join runs, and whose save is not live yet
 	failed  error  // of the last SetSaved that did; see receive
@@ -28,6 +29,12 @@ func (p *program) declareSave(h *callback, def *game.Def) error {
 	if !def.Saves || h.argument.Kind() != reflect.Struct {
 		return mistake("PlayerSave of "+h.argument.String(), "it needs a struct, and Def.Saves")
 	}
+	for f := range h.argument.Fields() {
+		if t, _ := parseTag(f.Tag, ""); t.has(wordPlayer | wordOwner | wordID) { // compile has reported any error
+			return mistake(h.argument.Name()+"."+f.Name,
+				"it is valid only in one match; keep it outside the struct of PlayerSave")
+		}
+	}
 	p.playerSave = h
 	p.saveTypes.Store(reflect.PointerTo(h.argument), true)
 	_, _, err := formatOf(reflect.New(h.argument).Interface())
@@ -39,7 +46,29 @@ func (m *match) liveSave(player uint32) any {
 	if m.playerSave == nil || m.tick.Predicting || player == m.saves.joining || !m.seated(player) {
 		return nil
 	}
-	return m.playerSave.locate(m.state, player)
+	live := m.playerSave.locate(m.state, player)
+	if live == nil {
+		if m.saves.absent == nil {
+			m.saves.absent = map[uint32]bool{}
+		}
+		m.saves.absent[player] = true
+	}
+	return live
+}
+
+// findLiveSaves derives liveSaves.absent from a loaded state.
+func (m *match) findLiveSaves() {
+	for _, s := range m.seats {
+		m.liveSave(s.Number)
+	}
+}
+
+// noteSave follows a save of raw bytes.
+func (m *match) noteSave(player uint32, data []byte) {
+	if !bytes.Equal(m.tick.Tick.Saved(player), data) {
+		m.saves.failed = errSaveNotKept
+	}
+	m.readLiveSave(player)
 }
 
 // readLiveSave replaces a player's live save by the stored one, unless that is empty or does not fit.
@@ -49,6 +78,7 @@ func (m *match) readLiveSave(player uint32) {
 		return
 	}
 	delete(m.saves.written, player)
+	delete(m.saves.absent, player)
 	stored := reflect.New(m.playerSave.argument)
 	if data := m.tick.Tick.Saved(player); len(data) > 0 && decodeStored(data, stored.Interface()) == nil {
 		reflect.ValueOf(live).Elem().Set(stored.Elem())
@@ -62,6 +92,9 @@ func (m *match) writeLiveSave(player uint32) error {
 		return nil
 	}
 	s := &m.saves
+	if s.absent[player] {
+		m.readLiveSave(player)
+	}
 	last := s.written[player]
 	if s.scratch = Save(s.scratch[:0], live); bytes.Equal(s.scratch, last.image) {
 		return last.err
@@ -85,12 +118,10 @@ func (m *match) writeLiveSaves() {
 	}
 }
 
-// fillLiveSaves reads the saves that an earlier version has not kept in the state, so that they are not overwritten.
+// fillLiveSaves reads the stored saves, which may have members that the state's version has not known.
 func (m *match) fillLiveSaves() {
 	for _, s := range m.seats {
-		if live := m.liveSave(s.Number); live != nil && reflect.ValueOf(live).Elem().IsZero() {
-			m.readLiveSave(s.Number)
-		}
+		m.readLiveSave(s.Number)
 	}
 }
 
@@ -110,4 +141,5 @@ func (m *match) leave(player uint32) {
 	}
 	_ = m.writeLiveSave(player)
 	delete(m.saves.written, player)
+	delete(m.saves.absent, player)
 }

@@ -16,6 +16,7 @@ const maxAwait = 10 * time.Second
 
 // awaits reports whether a player waits for a recent call whose number is below a limit.
 func (c *Core) awaits(player, below uint32) bool {
+	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
 	w, ok := c.world.(game.Awaiter)
 	return ok && slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
 		return call.Number < below && c.tick-call.Tick < ticks(maxAwait, c.head.Hz) && stage(&call.Call) == 0 &&
@@ -51,6 +52,19 @@ func (p *planner) giveUpSeat(s *seatOf) {
 	}
 	p.drop(s)
 	p.leavers = append(p.leavers, s)
+}
+
+// evict removes a player, at once unless they wait for a call.
+func (p *planner) evict(s *seatOf, why string) {
+	switch {
+	case !p.mayAwait(s):
+		p.kick(s.id, []byte(why), false)
+	case s.link != nil:
+		p.owed = append(p.owed, output{link: s.link, text: why})
+		p.giveUpSeat(s)
+	case !slices.Contains(p.leavers, s):
+		p.leavers = append(p.leavers, s)
+	}
 }
 
 // finishLeaves lets those go who have given up their seats, and wait no more.

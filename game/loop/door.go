@@ -132,12 +132,12 @@ func (p *planner) unpromised(id string) int {
 // RefusedByDoor reports whether the refusal of an offer is one that the game's door has meant. Any goroutine.
 func (m *Match) RefusedByDoor(x *Transfer, refusal error) bool {
 	others := []string{calls.RefusedOver, calls.RefusedKind(m.cfg.Game.Name, x.Kind), calls.RefusedLargeParty,
-		calls.RefusedLocked, calls.RefusedFull, notAdmittedText}
+		calls.RefusedLocked, calls.RefusedFull, calls.RefusedFailed, notAdmittedText}
 	for _, t := range x.Players {
 		others = append(others, calls.RefusedRemoved(t.Number))
 	}
 	err, decided := refusal.(calls.Error) // receipts have only the text
-	return decided && !slices.Contains(others, err.Text)
+	return m.cfg.Game.Door != nil && decided && !slices.Contains(others, err.Text)
 }
 
 // reportDoor logs a panic of the door while the last record was planned.

@@ -35,7 +35,10 @@ func (p *planner) forgetLeavers() {
 			count++
 		}
 	}
-	if count >= forgetBatch || count > 0 && len(p.links) == 0 {
+	if count < forgetBatch && (count == 0 || len(p.links) > 0) {
+		return
+	}
+	if _, teams := p.core.scoreTable(); len(teams) == 0 { // else the leavers share their teams' scores
 		p.event(journal.Event{Kind: journal.EventForget})
 	}
 }

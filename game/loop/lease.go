@@ -15,7 +15,7 @@ import (
 const maxRevoked = 1024
 
 // Revoke makes sure that no player takes a seat with a lease from now on. With evict, a player who has such a seat
-// leaves it, unless they are in a transfer or wait for a call. The channel gets one Reply, as for Invoke, and the node
+// leaves it, unless they are in a transfer; one who waits for a call leaves after it. The channel gets one Reply, as for Invoke, and the node
 // is asked to sync that tick. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Revoke(lease uint64, evict bool) (<-chan Reply, error) {
 	reply := make(chan Reply, 1)
@@ -29,8 +29,8 @@ func (m *Match) Revoke(lease uint64, evict bool) (<-chan Reply, error) {
 func (p *planner) revoke(lease uint64, evict bool) {
 	p.revoked = append(p.revoked[max(0, len(p.revoked)+1-maxRevoked):], lease)
 	i := slices.IndexFunc(p.seats, func(s *seatOf) bool { return s.who.Lease == lease })
-	if i >= 0 && evict && !slices.Contains(p.core.moving(), p.seats[i].number) && !p.mayAwait(p.seats[i]) {
-		p.kick(p.seats[i].id, []byte("you have entered another match"), false)
+	if i >= 0 && evict && !slices.Contains(p.core.moving(), p.seats[i].number) {
+		p.evict(p.seats[i], "you have entered another match")
 	}
 	p.event(journal.Event{Kind: journal.EventSync})
 }

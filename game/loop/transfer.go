@@ -149,11 +149,11 @@ func (c *Core) transfers(stages ...Stage) func(yield func(Transfer) bool) {
 	}
 }
 
-// awaitsTransfers reports whether data is on its way to or from the game.
+// awaitsTransfers reports whether data is on its way to or from the game, which includes grants and points.
 func (c *Core) awaitsTransfers() bool {
 	return slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
 		s := stage(&call.Call)
-		return s != 0 && s != StageSettle
+		return s != 0 && s != StageSettle || calls.BuiltIn(&call.Call)
 	})
 }
 

@@ -69,7 +69,11 @@ func (s *Service) grantKind(name string) (kind game.GrantKind, save string) {
 
 // Write is outbox.Store.Write. It tries until the database has answered, or ctx ends.
 func (s *Service) Write(ctx context.Context, m *host.Match, c loop.Call, key string) (err error) {
-	key = fmt.Sprintf("call %s %d %s", key, c.Tick, c.Request) // a restored match may repeat a number
+	tick := c.Tick        // a restored match may repeat a number
+	if m.Config().World { // its owner tells calls apart, and putting it back changes their ticks
+		tick = 0
+	}
+	key = fmt.Sprintf("call %s %d %s", key, tick, c.Request)
 	attempt := func() error { return fmt.Errorf("%w: malformed request", game.ErrCallRefused) }
 	if g, ok := c.Grant(); ok {
 		attempt = func() error { return s.grantFrom(ctx, m, c.Tick, g, key) }
@@ -104,7 +108,7 @@ func (s *Service) grantFrom(ctx context.Context, m *host.Match, tick uint32, g g
 		return errDown
 	}
 	if cfg := m.Config(); cfg.Game.Saves && !cfg.World {
-		switch err := s.StoreSaves(ctx, m, tick, nil); {
+		switch err := s.inTurn(ctx, func() error { return s.StoreSaves(ctx, m, tick, nil) }); {
 		case errors.Is(err, ErrLeaseLost) || err == nil && s.rejected.get(m.ID()) >= tick:
 			x.Refusal = staleSave
 		case err != nil:

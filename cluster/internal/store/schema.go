@@ -65,6 +65,8 @@ var migrations = []string{`
 		digest TEXT NOT NULL DEFAULT '', refusal TEXT NOT NULL DEFAULT '', sent BIGINT NOT NULL,
 		settled BIGINT NOT NULL, lease BIGINT NOT NULL DEFAULT 0, rival BIGINT NOT NULL DEFAULT 0);
 	CREATE INDEX overtime_grants_player ON overtime_grants (player, settled);
+	CREATE INDEX overtime_grants_settled ON overtime_grants (settled);
+	CREATE INDEX overtime_grants_live ON overtime_grants (settled) WHERE kind <> '';
 	CREATE TABLE overtime_deletions (
 		id BIGINT PRIMARY KEY, players TEXT NOT NULL, deleted BIGINT NOT NULL, due BIGINT NOT NULL,
 		any_node BIGINT NOT NULL)`,

@@ -66,7 +66,10 @@ func (h *Host) AwaitAnswers(ctx context.Context, def game.Def, player string) bo
 	}
 	waited := false
 	for range backoff.Attempts(ctx, 20*time.Millisecond, 200*time.Millisecond) {
-		if !h.Whereabouts(ctx, q).Awaiting {
+		asking, cancel := context.WithTimeout(ctx, 500*time.Millisecond) // the save has yet to be loaded
+		waits := h.Whereabouts(asking, q).Awaiting
+		cancel()
+		if !waits {
 			return !waited || ctx.Err() == nil
 		}
 		waited = true

@@ -112,6 +112,10 @@ func (r *Registry) Index(list []string, player string) int {
 func (r *Registry) Link(ctx context.Context, guest, account string, permanent bool) bool {
 	r.mu.Lock()
 	at := max(time.Now().UnixNano(), r.table.byGuest[guest].Time+1)
+	if permanent { // the store may now name another guest as the first
+		delete(r.loaded, account)
+		delete(r.loaded, guest)
+	}
 	r.mu.Unlock()
 	r.publish(ctx, []Link{{Guest: guest, Account: account, Permanent: permanent, Time: at}})
 	return r.Owner(guest) == account

@@ -127,7 +127,7 @@ func (g *guarded) ask(door func(game.Match, game.Visitor) error, v game.Visitor)
 	case err == nil:
 		return <-refusal
 	case errors.Is(err, sandbox.ErrStuck):
-		g.pause(fmt.Errorf("Door: %w", err))
+		g.pause(fmt.Errorf("in Door: %w", err))
 	default:
 		g.say("rules", "Door: "+err.Error())
 	}

@@ -88,7 +88,6 @@ func (m *Match) Awaits(ids []string) (waits bool) {
 		return false
 	}
 	_ = m.Look(func(uint32, game.Match) { // nobody waits in a match that is over
-		defer func() { _ = recover() }() // nor for a game that panics
 		for _, id := range ids {
 			p := m.core.findID(id)
 			waits = waits || p != nil && m.core.awaits(p.number, math.MaxUint32)

@@ -15,8 +15,8 @@ import (
 const maxRevoked = 1024
 
 // Revoke makes sure that no player takes a seat with a lease from now on. With evict, a player who has such a seat
-// leaves it, unless they are in a transfer; one who waits for a call leaves after it. The channel gets one Reply, as for Invoke, and the node
-// is asked to sync that tick. Errors are ErrOver and ErrBusy. Any goroutine.
+// leaves it, unless they are in a transfer; one who waits for a call leaves after it. The channel gets one Reply, as
+// for Invoke, and the node is asked to sync that tick. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Revoke(lease uint64, evict bool) (<-chan Reply, error) {
 	reply := make(chan Reply, 1)
 	it := item{kind: itemRevoke, attach: &Attach{Who: journal.Join{Lease: lease}}, reply: reply}

@@ -31,10 +31,10 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 // of the state, and its show tags send it to clients. find returns nil if the player has no such struct. It belongs in
 // Rules.Handlers, and requires Def.Saves.
 //
-// Once the game has made the struct, usually in Rules.Join, and again in a new version before its migrations, the player's stored save replaces it; a new player keeps it as Join has left
-// it. From then on it is saved at the end of every tick that changes it, and before Rules.Leave. To change it in a
-// Leave that also removes it, use [SetSaved]. The rules of SetSaved apply: a stored save that does not fit T is kept as
-// it is.
+// Once the game has made the struct, usually in Rules.Join, the player's stored save replaces it, unless they have
+// none. So it does in a new version of the game, before the migrations. The struct is saved at the end of every tick
+// that changes it, and before Rules.Leave. To change it in a Leave that also removes it, use [SetSaved]. The rules of
+// SetSaved apply: a stored save that does not fit T is kept as it is.
 func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

@@ -105,6 +105,9 @@ func _test_profiles() -> void:
 func _test_switches(game_name: String) -> void:
 	var game := OvertimeMatch.new()
 	root.add_child(game)
+	var newcomer := OvertimeServer.new(_url)
+	await newcomer.get_profile()
+	game.guest_token = newcomer.guest_token # that of a freed node still has seats
 	var is_playing := func() -> bool: return game.status.phase == OvertimeStatus.Phase.PLAYING
 	await game.enter_named(_url, game_name, "a")
 	await _until(is_playing, "a name is entered")

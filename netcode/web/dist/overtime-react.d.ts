@@ -23,7 +23,7 @@ export interface MatchHandle<G extends GameTypes> {
  * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
  *
  * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
- * earlier seat is given up if both were entered by name, or if the player has never seen it or played in it.
+ * earlier seat is given up if both were entered by name.
  */
 export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
     signal: AbortSignal;

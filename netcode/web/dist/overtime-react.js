@@ -13,7 +13,7 @@ const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTIN
  * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
  *
  * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
- * earlier seat is given up if both were entered by name, or if the player has never seen it or played in it.
+ * earlier seat is given up if both were entered by name.
  */
 export function useMatch(enter, deps = []) {
     const [reported, setReported] = useState();
@@ -93,8 +93,7 @@ function join(enter, last, report) {
         if (!stay)
             return;
         const { client } = stay;
-        stay.skipped = game === undefined;
-        if (stay.skipped)
+        if (game === undefined)
             client.on('welcome', () => client.close()); // the next client waits for that
         else
             client.close();
@@ -104,9 +103,7 @@ function connectAfter(before, place) {
     const named = place.matchName !== undefined;
     if (!before)
         return { client: connect(place), named };
-    const isOver = named && before.named;
-    const isUsed = (w) => !before.skipped || w.sample + w.command > 0;
-    return { client: before.client.switchTo(place, (w) => !isOver && isUsed(w)), named };
+    return { client: before.client.switchTo(place, () => !(named && before.named)), named };
 }
 /** Calls the latest handler for each message of a type, once each. */
 export function useMessage(match, type, handler) {

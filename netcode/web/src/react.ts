@@ -3,7 +3,7 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import {
   type AnyGame, bind, type Client, connect, type GameTypes, type Options, type Place, ServerError, type Status,
-  type TypedMatch, type Welcome,
+  type TypedMatch,
 } from './index.js';
 
 /** What useMatch returns. */
@@ -31,8 +31,6 @@ interface Stay {
   readonly client: Client;
   /** It was entered by a name. */
   readonly named: boolean;
-  /** The deps changed before the match had let the player in. */
-  skipped?: boolean;
 }
 
 const CONNECTING: Status = { phase: 'connecting', text: '', code: 0, next: 'connect', inMs: 0 };
@@ -48,7 +46,7 @@ const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTIN
  * leaves a queue: useMatch(({ signal }) => server.queue('duel', { signal })).
  *
  * It joins again when one of deps changes, and the last change wins. Once the new match has let the player in, the
- * earlier seat is given up if both were entered by name, or if the player has never seen it or played in it.
+ * earlier seat is given up if both were entered by name.
  */
 export function useMatch<G extends GameTypes = AnyGame>(
   enter: (o: { signal: AbortSignal }) => Options | Promise<Options>,
@@ -130,8 +128,7 @@ function join<G extends GameTypes>(
     unmounted.abort();
     if (!stay) return;
     const { client } = stay;
-    stay.skipped = game === undefined;
-    if (stay.skipped) client.on('welcome', () => client.close()); // the next client waits for that
+    if (game === undefined) client.on('welcome', () => client.close()); // the next client waits for that
     else client.close();
   };
 }
@@ -139,9 +136,7 @@ function join<G extends GameTypes>(
 function connectAfter(before: Stay | undefined, place: Options): Stay {
   const named = (place as Place).matchName !== undefined;
   if (!before) return { client: connect(place), named };
-  const isOver = named && before.named;
-  const isUsed = (w: Welcome) => !before.skipped || w.sample + w.command > 0;
-  return { client: before.client.switchTo(place, (w) => !isOver && isUsed(w)), named };
+  return { client: before.client.switchTo(place, () => !(named && before.named)), named };
 }
 
 /** Calls the latest handler for each message of a type, once each. */

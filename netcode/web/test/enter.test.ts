@@ -47,6 +47,7 @@ class Tab {
     await new Promise((done) => setImmediate(done));
     const { pathname } = new URL(url);
     if (pathname === '/v1/route') return Response.json({ url: 'ws://two/v1/play' });
+    if (pathname === '/v1/me/matches') return Response.json({ matches: [] });
     if (pathname === '/v1/guest') return Response.json({ player_id: `g${++this.guests}`, token: `guest${this.guests}` });
     const bearer = new Headers(init.headers).get('Authorization')!.slice(7);
     this.bearers.push(bearer);

@@ -146,8 +146,8 @@ async function rooms(named: boolean) {
   };
 }
 
-for (const [named, left] of [[true, ['a', 'b']], [false, ['b']]] as const) {
-  test(`of quick changes the last one wins, ${named ? 'by name' : 'and a seat that was shown is kept'}`, async () => {
+for (const [named, left] of [[true, ['a', 'b']], [false, []]] as const) {
+  test(`of quick changes the last one wins, ${named ? 'by name' : 'and other seats are kept'}`, async () => {
     const h = await rooms(named);
     await h.show('a');
     await h.serve();

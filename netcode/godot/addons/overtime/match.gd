@@ -150,7 +150,6 @@ var _wishes := 0 # counts the calls that say where to play; the last one wins
 var _next_place: OvertimePlace # waits for the answer to a hello
 var _next_due := 0.0
 var _is_named := false # the present place was asked for by a name
-var _is_skipped := false # another place was asked for before the welcome, and the player has never played here
 var _started := false # _connection has a place to go to
 var _seated := false # and has been welcomed there
 var _running := false
@@ -204,8 +203,7 @@ func _notification(what: int) -> void:
 ## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default
 ## the game is the server's first. Returns false if the server gives no seat; [member status] then says why, or
 ## else [signal entry_refused]. For [param rejoin], see [method OvertimeServer.enter].
-## [br]Of several calls, the last one wins. The earlier seat is given up if both were entered by name, or if the player
-## has never seen it or played in it.
+## [br]Of several calls, the last one wins. The earlier seat is given up if both were entered by name.
 func enter(server_url: String, game := "", rejoin: PackedStringArray = []) -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace:
 		return await server.enter(game, rejoin))
@@ -395,7 +393,6 @@ func _reset() -> _Connection:
 	_place_game = ""
 	_has_played = false
 	_is_named = false
-	_is_skipped = false
 	_time = _MatchTime.new()
 	_was_moved = false
 	_started = false
@@ -408,7 +405,6 @@ func _reset() -> _Connection:
 ## Overrides the earlier calls that say where to play.
 func _wish() -> int:
 	_next_place = null
-	_is_skipped = _is_skipped or (_started and not _seated and not _was_moved)
 	_wishes += 1
 	return _wishes
 
@@ -430,7 +426,6 @@ func _switch(place: OvertimePlace, existing: bool) -> bool:
 	var error := place.error
 	var is_refused := error != null and (error.type == "refused" or (existing and error.status == 404))
 	if is_refused and _started and status.phase != _Phase.ENDED:
-		_is_skipped = false
 		entry_refused.emit(error)
 		return false
 	_next_place = place
@@ -446,7 +441,7 @@ func _start_next() -> bool:
 	var place := _next_place
 	_next_place = null
 	var is_elsewhere := _seated and not place.error and place.match_id != welcome.match_id
-	if is_elsewhere and (_is_skipped or (_is_named and place._is_named)):
+	if is_elsewhere and _is_named and place._is_named:
 		_connection.send(_Writer.leave())
 	var is_unused := not _started and status.phase == _Phase.CONNECTING
 	return _take(_connection if is_unused else _reset(), place)
@@ -531,7 +526,6 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	var is_other_game := welcome != null and welcome.game != fresh.game
 	welcome = fresh
 	_has_played = _has_played or fresh.sample > 0 or fresh.command > 0 # in an earlier run
-	_is_skipped = _is_skipped and not _has_played
 	_game_name = fresh.game
 	if not _was_moved:
 		_home_game = fresh.game

@@ -28,6 +28,7 @@ namespace Overtime
         {
             if (replaced.Count == 0 || Now >= (waitsUntil ??= Now + HandoverWait)) return false;
             foreach (Match old in replaced.FindAll(m => m.IsJoining)) old.Poll();
+            foreach (Match old in replaced.FindAll(m => m.Welcome == null && !m.IsJoining)) old.Dispose();
             if (replaced.Exists(m => m.IsJoining)) return true;
             waitsUntil = Now;
             return false;

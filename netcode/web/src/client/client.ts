@@ -307,9 +307,15 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
    * keepSeat returns true. If the new match refuses the player, this client plays on.
    */
   switchTo<H extends Kinds = AnyKinds>(o: Options, keepSeat?: (welcome: Welcome) => boolean): Client<H> {
-    if (this.phase !== 'ended' && !this.welcome && !this.connection.greeted) this.close();
+    const stopTrying = () => {
+      if (this.phase !== 'ended' && !this.welcome && !this.connection.greeted) this.close();
+    };
+    stopTrying();
     const handover = this.handover.passOn({
-      busy: () => (this.leaving || !this.welcome) && this.connection.trying,
+      busy: () => {
+        stopTrying(); // also after a hello that has failed, or it would send another
+        return (this.leaving || !this.welcome) && this.connection.trying;
+      },
       retire: (match) => this.retire(!this.welcome || this.welcome.match === match || !!keepSeat?.(this.welcome)),
     });
     return new Client<H>({ ...o, handover } as Switching);

@@ -222,7 +222,10 @@ export class Server {
       return this.place({ ...seat, url: a.url, stableId: a.stable_id });
     } catch (err) {
       if (signal?.aborted || (err instanceof ServerError && err.outdated)) throw err;
-      const shutOut = err instanceof ServerError && [...SHUT_OUT, 'match-full', 'refused'].includes(err.type);
+      const type = err instanceof ServerError ? err.type : '';
+      // OnAuth may refuse to join a match by its id, whereas a door never refuses a player who has a seat.
+      const isSeatGone = () => this.matches().then((all) => !all.some((m) => m.match === seat.match), () => false);
+      const shutOut = [...SHUT_OUT, 'match-full'].includes(type) || (type === 'refused' && (await isSeatGone()));
       if (!shutOut) return this.stored();
       this.seat.set(undefined);
       return undefined;

@@ -110,7 +110,7 @@ for (int frame = 0; match.Status.Phase != Phase.Ended; frame++)
 {
     match.Poll();
     tavern.Draw();
-    if (Task("feature") is "interpolation" or "prediction" or "row-events")
+    if (Task("feature") is "interpolation" or "prediction" or "row-events" or "clock")
         Emit("draw", ListRows(rows => rows.GetEnumerator()));
     if (Task("feature") == "clock") Emit("time", $"\"time\":{match.ServerTime}");
     if (Task("feature") == "state" && frame % 3 == 0) Emit("state", Newest());

@@ -175,10 +175,6 @@ func (m *playersModel) admits(x *modelMatch, p *modelPlayer, invited bool) strin
 // enter connects a device to the player's seat, or to a new one.
 func (m *playersModel) enter(d *modelDevice, x *modelMatch, p *modelPlayer) {
 	s := m.seatOf(x, p)
-	if s != nil && s.erased {
-		s.leave()
-		p, s = s.player, nil
-	}
 	if s == nil {
 		stored := p.owner()
 		s = &modelSeat{match: x, player: p, save: stored.save, base: stored.save}
@@ -242,6 +238,7 @@ func (m *playersModel) delete(p *modelPlayer) {
 	for _, s := range m.seats() {
 		if p.has(s.player) {
 			s.erased, s.void, s.back = true, true, false
+			s.leave()
 		}
 	}
 	m.dropTickets(p.has)

@@ -191,9 +191,7 @@ func TestSimAnEntryWaitsForAPurchase(t *testing.T) {
 			w.start()
 			ada, words := w.guest("ada"), strings.SplitN(from, " ", 3)
 			buyer := w.play(w.request(ada, words[0]+" "+words[1], words[2]))
-			if err := buyer.client.Command([]byte("buy")); err != nil {
-				t.Fatal(err)
-			}
+			w.send(buyer, "buy")
 			time.Sleep(200 * time.Millisecond)
 			began := time.Now()
 			w.play(w.enterFarm(ada, "b"))
@@ -258,9 +256,7 @@ func TestSimAStableIDStays(t *testing.T) {
 		visit := w.request(ada, "POST /v1/enter", `{"game": "inn", "match_name": "inn"}`)
 		walker := w.play(visit)
 		w.wantJoined(visit.Match, account)
-		if err := walker.client.Command([]byte("buy")); err != nil {
-			t.Fatal(err)
-		}
+		w.send(walker, "buy")
 		onFarm(w, visit.Match, farmSend, game.Destination{Game: "farm", Name: "g1"})
 		if !w.eventually(10*time.Second, func() bool { return *walker.match.Load() == home }) {
 			w.fail("the player has not followed the transfer: %q", w.look(visit.Match).Said)

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -228,8 +229,25 @@ func (w *farmWorld) backendPlace(p token.Player) Place {
 // farmer is a connected player.
 type farmer struct {
 	visitor
-	client *client.Client
-	ended  chan error
+	client  *client.Client
+	ended   chan error
+	command atomic.Pointer[string] // for the next frame
+}
+
+// Frame implements client.Handler.
+func (f *farmer) Frame(c *client.Client, tick uint32) {
+	if text := f.command.Swap(nil); text != nil {
+		_ = c.Command([]byte(*text)) // the tests check its effect
+	}
+	f.visitor.Frame(c, tick)
+}
+
+// send has a client send a command, which only its own goroutine may do.
+func (w *farmWorld) send(f *farmer, command string) {
+	f.command.Store(&command)
+	if !w.eventually(10*time.Second, func() bool { return f.command.Load() == nil }) {
+		w.fail("the client does not send %s", command)
+	}
 }
 
 // connect returns once a player has a frame, or their client has ended. Then it also returns why.

@@ -131,7 +131,7 @@ func (g *giver) Frame(c *client.Client, _ uint32) {
 
 func (g *giver) Message(c *client.Client, _ uint8, _ []byte) { c.Leave() }
 
-// Bob gets an apple from Ann and one from the server while he is away. See game/GRANTS.md.
+// A player who is away gets an apple from another player, and one from the server. See game/GRANTS.md.
 func ExampleGive() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

@@ -124,13 +124,18 @@ func TestAPIKeepsItsDocument(t *testing.T) {
 	f.askOften(ops, rounds*2/10, []string{"createMatch 503"})
 }
 
-// askOften makes requests, and more until all answers that are wanted have come.
+// askOften makes requests, and more until all answers that are wanted have come. The additional ones are only those
+// that are needed, since others end matches about as often as they create them.
 func (f *fuzzer) askOften(ops []operation, rounds int, want []string) {
 	missing := func() []string {
 		return slices.DeleteFunc(slices.Clone(want), func(s string) bool { return f.statuses[s] > 0 })
 	}
-	for i := 0; i < rounds || i < 10*rounds && len(missing()) > 0; i++ {
+	for i := 0; i < rounds || i < 200*rounds && len(missing()) > 0; i++ {
 		op := ops[f.rand.IntN(len(ops))]
+		needs := func(answer string) bool { return strings.HasPrefix(answer, fmt.Sprint(op.spec["operationId"], " ")) }
+		if i >= rounds && !slices.ContainsFunc(append(missing(), "createMatch 201"), needs) {
+			continue
+		}
 		f.ask(op.method, op.path, f.doc["paths"].(object)[op.path].(object)[strings.ToLower(op.method)].(object))
 	}
 	for _, s := range missing() {

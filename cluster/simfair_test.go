@@ -42,13 +42,12 @@ var (
 	fairEcho  = structs.Service[int, int]{Name: "echo"}
 	fairWalk  = structs.Transfer[struct{}]{Name: "walk"}
 
-	award          = structs.Method[prize, bool]{Name: "award"}
-	awardFromSaves = structs.Method[prize, bool]{Name: "award_from_saves"}
-	probeFair      = structs.Method[prize, bool]{Name: "probe"}
-	fillBags       = structs.Method[bool, bool]{Name: "fill"}
-	scoreFair      = structs.Method[game.BoardWrite, bool]{Name: "score"}
-	leadAway       = structs.Method[string, bool]{Name: "lead"}
-	seeFair        = structs.Method[struct{}, fair]{Name: "see"}
+	award     = structs.Method[prize, bool]{Name: "award"}
+	probeFair = structs.Method[prize, bool]{Name: "probe"}
+	fillBags  = structs.Method[bool, bool]{Name: "fill"}
+	scoreFair = structs.Method[game.BoardWrite, bool]{Name: "score"}
+	leadAway  = structs.Method[string, bool]{Name: "lead"}
+	seeFair   = structs.Method[struct{}, fair]{Name: "see"}
 )
 
 func (m *fair) bag(player uint32) *bag {
@@ -62,6 +61,7 @@ func (m *fair) bag(player uint32) *bag {
 type tokenFate struct {
 	player             string
 	confirmed, refused bool
+	answered           bool
 	exposed            bool // the database may have lost it
 }
 
@@ -108,6 +108,7 @@ func (w *fairWorld) noteOutcome(token int32, confirmed, refused bool) {
 	defer w.tokenMu.Unlock()
 	x := &w.tokens[token]
 	x.confirmed, x.refused = x.confirmed || confirmed, x.refused || refused
+	x.answered = true
 }
 
 func (w *fairWorld) fates() []tokenFate {
@@ -171,6 +172,15 @@ func (w *fairWorld) rules() structs.Rules[fair] {
 				}
 			}
 		},
+		Commands: []structs.Handler[fair]{
+			structs.Command("pass", func(m *fair, t *tick, _ uint32, p prize) error {
+				for i := range m.Guests { // so that any outdated save matters
+					m.Guests[i].Bag.Steps--
+				}
+				_, err := give(m, t, p)
+				return err
+			}),
+		},
 		Handlers: []structs.Handler[fair]{
 			structs.PlayerSave((*fair).bag),
 			structs.GrantOutcome(fairToken, func(_ *fair, _ *tick, _ string, token int32, err error) {
@@ -183,10 +193,6 @@ func (w *fairWorld) rules() structs.Rules[fair] {
 				return nil
 			}),
 			structs.Handle(award, give),
-			structs.Handle(awardFromSaves, func(m *fair, t *tick, p prize) (bool, error) {
-				m.Guests[0].Bag.Steps--
-				return give(m, t, p)
-			}),
 			structs.Handle(probeFair, func(m *fair, t *tick, p prize) (bool, error) {
 				m.Asked = t.Tick.N
 				fairEcho.Call(t, 1)

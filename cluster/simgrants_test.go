@@ -123,15 +123,28 @@ func TestSimRefusedGrants(t *testing.T) {
 		if w.wantTokens("ga", time.Second, token); !w.fates()[lost].refused {
 			w.t.Error("a grant to an unknown player is not refused")
 		}
+	})
+}
 
-		// What a match gives may be from a save that it can no longer store.
-		_, other := w.stay("ga", "tent", "south")
-		askFair(w, other, fillBags, false)
+// A player has a second tab, so their first match can no longer store their save.
+func TestSimOutdatedSaveStopsOnlyItsOwnGrants(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		_, outdated := w.stay("ga", "tent", "north")
+		_, current := w.stay("gb", "tent", "north")
+		_, secondTab := w.stay("ga", "tent", "south")
+		askFair(w, secondTab, fillBags, false)
 		time.Sleep(11 * time.Second)
-		stale := w.newToken("ga")
-		askFair(w, v, awardFromSaves, prize{"ga", []int32{stale}})
-		if w.wantTokens("ga", 2*time.Second, token); !w.fates()[stale].refused {
-			w.t.Error("a grant from an outdated save is not refused")
+		stale, gift, reward := w.newToken("gb"), w.newToken("gb"), w.newToken("gb")
+		outdated.command.Store(new(fmt.Appendf(nil, `pass {"to":"gb","tokens":[%d]}`, stale)))
+		current.command.Store(new(fmt.Appendf(nil, `pass {"to":"gb","tokens":[%d]}`, gift)))
+		time.Sleep(time.Second)
+		w.setDatabase(func() { w.outage = true })
+		askFair(w, current, award, prize{"gb", []int32{reward}})
+		askFair(w, current, fillBags, false)
+		w.setDatabase(func() { w.outage = false })
+		w.wantTokens("gb", 5*time.Second, gift, reward)
+		if x := w.fates()[stale]; !x.answered || x.confirmed || x.refused {
+			w.t.Errorf("a grant from an outdated save must fail, without a refund: %+v", x)
 		}
 	})
 }

@@ -265,10 +265,18 @@ func (w *simWorld) enterAs(from *simnet.Host, n *simNode, player, game, name str
 type visitor struct {
 	frames atomic.Int64
 	match  atomic.Pointer[string]
+
+	command atomic.Pointer[[]byte] // is sent after the next frame
+}
+
+func (v *visitor) Frame(c *client.Client, _ uint32) {
+	v.frames.Add(1)
+	if data := v.command.Swap(nil); data != nil {
+		_ = c.Command(*data)
+	}
 }
 
 func (v *visitor) Welcome(_ *client.Client, w *schema.Welcome, _ bool) { v.match.Store(new(w.Match)) }
-func (v *visitor) Frame(*client.Client, uint32)                        { v.frames.Add(1) }
 func (v *visitor) Roster(*client.Client, []schema.RosterEntry)         {}
 func (v *visitor) Message(*client.Client, uint8, []byte)               {}
 

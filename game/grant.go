@@ -24,6 +24,10 @@ type Grant struct {
 	Kind string // the name of an element of the receiver's Def.Grants
 	To   string // the player's ID
 	Data []byte // JSON
+
+	// From is the ID of the player out of whose save the value is taken, if any. The grant fails if that change cannot
+	// be stored because another match has the save, as with a second tab. The receiver does not get this field.
+	From string
 }
 
 // A GrantKind declares that a game accepts some grants.
@@ -42,7 +46,8 @@ type GrantKind struct {
 //
 // The outcome is an [Answer] in exactly one later Step, for which [Call.Grant] returns the grant. Its Err is nil once
 // the store has the grant. If it wraps [ErrCallRefused], the player never gets it: they are unknown or deleted, too
-// many grants wait for them, or no game accepts the kind. After any other error they may still get it.
+// many grants wait for them, or no game accepts the kind. After any other error, do not put the value back: they may
+// still get it, or it has never left the stored save of Grant.From.
 //
 // If Grant returns an error, the error wraps ErrCallRefused and no answer follows. In client-side prediction, Grant
 // does nothing.
@@ -50,7 +55,11 @@ func (t *Tick) Grant(g Grant) error { return t.Call(g.Call()) }
 
 // Call returns the call that sends the grant.
 func (g Grant) Call() Call {
-	return Call{Service: GrantService, Request: append(appendLines(nil, g.Kind, g.To), g.Data...)}
+	head := strings.ReplaceAll(g.Kind, "\t", " ") // neither is valid in a kind
+	if g.From != "" {
+		head += "\t" + g.From
+	}
+	return Call{Service: GrantService, Request: append(appendLines(nil, head, g.To), g.Data...)}
 }
 
 // Grant returns the grant that a call sends, if it sends one. Its data shares memory with the request.
@@ -59,6 +68,7 @@ func (c Call) Grant() (g Grant, ok bool) {
 		return Grant{}, false
 	}
 	g.Data, ok = cutLines(c.Request, &g.Kind, &g.To)
+	g.Kind, g.From, _ = strings.Cut(g.Kind, "\t")
 	return g, ok
 }
 

@@ -88,6 +88,7 @@ func (c *Cluster) keep(g game.Grant) error {
 	case waiting >= game.MaxWaitingGrants:
 		return errors.New("too many grants wait for the player")
 	}
+	g.From = ""
 	c.Grants = append(c.Grants, g)
 	return nil
 }

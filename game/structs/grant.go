@@ -17,8 +17,10 @@ type Grant[T any] struct {
 }
 
 // Send gives a value to the player with an ID, and returns at once; see [game.Tick.Grant]. Remove whatever the value
-// represents from the state in the same tick. A grant that fails is logged, unless the game has a handler made by
-// [GrantOutcome]. Send panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
+// represents from the state in the same tick. In a command, its player is the grant's From. A grant that fails is
+// logged, unless the game has a handler made by [GrantOutcome].
+//
+// Send panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
 func (g Grant[T]) Send(t *Tick, playerID string, value T) {
 	if !inBrowser && !t.Predicting {
 		t.grant(game.Grant{Kind: g.Name, To: playerID}, value)
@@ -47,7 +49,7 @@ func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, va
 
 // GrantOutcome declares the handler for the outcomes of the grants that the game sends. It runs exactly once for each.
 // If err is nil, the store has the grant. If it wraps [game.ErrCallRefused], as for a player who has been deleted, put
-// the value back into the state. After any other error, the player may still get it.
+// the value back into the state. After any other error, do not; see [game.Tick.Grant].
 func GrantOutcome[S, T any](g Grant[T], handler func(s *S, t *Tick, playerID string, value T, err error)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

@@ -27,6 +27,7 @@ func (t *Tick) grant(g game.Grant, value any) {
 	if g.Data, err = json.Marshal(value); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
+	g.From = t.Player(t.sender).ID
 	if err = t.Tick.Grant(g); err != nil {
 		t.refuse(g.Call(), err)
 	}

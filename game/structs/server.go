@@ -254,7 +254,7 @@ func (m *match) command(player uint32, data []byte) {
 		argument = []byte("null")
 	}
 	if err == nil {
-		reply, err = h.run(m.state, &m.tick, player, argument)
+		reply, err = m.runCommand(h, player, argument)
 	}
 	switch {
 	case err == nil && h.awaits != nil:
@@ -262,6 +262,12 @@ func (m *match) command(player uint32, data []byte) {
 	case err != nil || awaited:
 		m.reply(player, string(id), awaited, reply, err)
 	}
+}
+
+func (m *match) runCommand(h *callback, player uint32, argument []byte) (any, error) {
+	m.tick.sender = player
+	defer func() { m.tick.sender = 0 }()
+	return h.run(m.state, &m.tick, player, argument)
 }
 
 func (m *match) reply(player uint32, id string, awaited bool, reply any, err error) {

@@ -19,6 +19,7 @@ type Tick struct {
 	buffer   []byte // of the message that is being encoded
 	match    *match
 	viewer   viewer
+	sender   uint32 // the player whose command is running, or 0
 }
 
 // Send queues a reliable message for everybody in a channel: game.All, game.Team(n) or game.Own(player). Its type must

@@ -93,6 +93,9 @@ func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 		Receipts: s.receiptsOf(i.ID, x)}}
 }
 
+// changedAt returns the tick of a save that saveWrite has made.
+func changedAt(x *store.Save) uint32 { return uint32(x.Version) }
+
 // result asks the game what a round writes. After a panic it writes nothing.
 func (s *Service) result(r *Round) store.Result {
 	defer func() {

@@ -27,6 +27,7 @@ const (
 	// callWriters is how many calls of matches use the database at once. A match can have thousands pending.
 	callWriters = 3
 
+	// staleSave is no game.ErrCallRefused: the value is still in the stored save, so a refund would duplicate it.
 	staleSave store.Refusal = "a save of the sender is in use by another match"
 )
 
@@ -41,6 +42,8 @@ func (r refusal) Error() string { return string(r) }
 func (r refusal) Unwrap() []error {
 	var problem error
 	switch store.Refusal(r) {
+	case staleSave:
+		return nil
 	case store.KeyReused:
 		problem = admin.ErrKeyReused
 	case store.NoPlayer:
@@ -108,8 +111,9 @@ func (s *Service) grantFrom(ctx context.Context, m *host.Match, tick uint32, g g
 		return errDown
 	}
 	if cfg := m.Config(); cfg.Game.Saves && !cfg.World {
-		switch err := s.inTurn(ctx, func() error { return s.StoreSaves(ctx, m, tick, nil) }); {
-		case errors.Is(err, ErrLeaseLost) || err == nil && s.rejected.get(m.ID()) >= tick:
+		taken := func(player string, changed uint32) bool { return player == g.From && changed >= tick }
+		switch err := s.inTurn(ctx, func() error { return s.storeSaves(ctx, m, tick, nil, taken) }); {
+		case errors.Is(err, ErrLeaseLost) || err == nil && s.rejected.get(playerIn{m.ID(), g.From}) >= tick:
 			x.Refusal = staleSave
 		case err != nil:
 			return err

@@ -170,9 +170,17 @@ func (s *Service) evictHolders(ctx context.Context, player string, world *loop.I
 var ErrLeaseLost = errors.New("the save of a player is in use by another match")
 
 // StoreSaves returns when the database has the saves that a match which is no world has made up to a tick, so that a
-// transfer or a grant of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless
+// transfer of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless
 // the match may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
 func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
+	return s.storeSaves(ctx, m, tick, players, func(player string, changed uint32) bool {
+		return changed >= tick || slices.Contains(players, player)
+	})
+}
+
+// storeSaves ignores the lost lease of a save that is not needed. changed is the tick of its last change.
+func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, players []string,
+	needed func(player string, changed uint32) bool) error {
 	if m.Info().Tick < tick || len(players) > 0 {
 		_ = m.Sync() // for a new Info, which otherwise comes within a second
 	}
@@ -184,7 +192,7 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 	for k, lease := range i.Leases {
 		if w := s.spool.get(saveKey(int64(lease))); w != nil {
 			failed := s.saveLeased(ctx, w.Save)
-			if !errors.Is(failed, ErrLeaseLost) || slices.Contains(players, i.Present[k]) {
+			if !errors.Is(failed, ErrLeaseLost) || needed(i.Present[k], changedAt(w.Save)) {
 				err = cmp.Or(err, failed)
 			}
 		}
@@ -203,7 +211,7 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 			continue
 		}
 		err = s.saveLeased(ctx, save)
-		if errors.Is(err, ErrLeaseLost) && x.Tick < tick && !slices.Contains(players, x.ID) {
+		if errors.Is(err, ErrLeaseLost) && !needed(x.ID, x.Tick) {
 			err = nil
 		}
 	}

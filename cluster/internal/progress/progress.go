@@ -76,7 +76,7 @@ type Service struct {
 	deletions chan struct{} // room for one: this node has deleted a player
 
 	carried  notes[seatID, store.Receipts] // of the seats of matches that keep none
-	rejected notes[string, uint32]         // by match: the tick of its latest save that was deferred or taken
+	rejected notes[playerIn, uint32]       // the tick of the latest save that was deferred or taken
 	grants   grantCounts
 
 	hookFailures atomic.Uint64 // of Config.Deleted

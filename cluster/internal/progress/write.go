@@ -46,6 +46,9 @@ func (s *Service) writeSave(ctx context.Context, timeout time.Duration, x *store
 	return r, nil
 }
 
+// playerIn names a player of a match.
+type playerIn struct{ match, player string }
+
 // saveOrReject is the last attempt at a save.
 func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *store.Save, reclaim bool) error {
 	r, err := s.save(ctx, timeout, x, reclaim)
@@ -56,7 +59,7 @@ func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, x *st
 		r.Outcome = store.SaveTaken
 	}
 	if !x.Held && (r.Outcome == store.SaveDeferred || r.Outcome == store.SaveTaken) {
-		s.rejected.update(x.Match, func(tick uint32) uint32 { return max(tick, uint32(x.Version)) }) // see saveWrite
+		s.rejected.update(playerIn{x.Match, x.Player}, func(tick uint32) uint32 { return max(tick, changedAt(x)) })
 	}
 	s.count(x, r.Outcome)
 	return nil

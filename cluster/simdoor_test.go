@@ -241,10 +241,11 @@ func TestSimAStableIDStays(t *testing.T) {
 		if a := w.want(w.request(ada, "POST /v1/guest", `{}`), "200"); a.StableID != "" {
 			w.fail("a guess: %s", a.StableID)
 		}
-		w.setDatabase(func() { w.outage = false })
+		w.setDatabase(func() { w.outage, w.latency = false, 700*time.Millisecond })
 		time.Sleep(5 * time.Second)
-
 		wantStable(w.request(ada, "GET /v1/me", ""))
+		w.setDatabase(func() { w.latency = 0 })
+
 		wantStable(w.request(ada, "POST /v1/guest", `{}`))
 		wantStable(w.signIn("", "ada"))
 		w.want(w.request(w.guest("g1"), "DELETE /v1/me", ""), "403 account-required")

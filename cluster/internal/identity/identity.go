@@ -22,7 +22,8 @@ const (
 	loadEvery     = 10 * time.Second // at most, for one player
 	loadTimeout   = 500 * time.Millisecond
 	stableTimeout = 2 * time.Second
-	maxLoaded     = 1 << 16 // players whose load is remembered; others are loaded every time
+	retryAfter    = time.Second // a load has timed out, so that the steps of one request do not each wait
+	maxLoaded     = 1 << 16     // players whose load is remembered; others are loaded every time
 )
 
 // Config is what a Registry is made from.
@@ -44,12 +45,13 @@ type Registry struct {
 
 	mu       sync.Mutex // guards the following
 	table    table
-	file     *disk.Log         // nil until the first write
-	appended int               // links since the file was begun
-	written  uint64            // number of the last write to file
-	failing  bool              // the disk error has been logged
-	cursors  map[string]cursor // by node
-	loaded   map[string]bool   // players, since loadedAt
+	file     *disk.Log            // nil until the first write
+	appended int                  // links since the file was begun
+	written  uint64               // number of the last write to file
+	failing  bool                 // the disk error has been logged
+	cursors  map[string]cursor    // by node
+	loaded   map[string]bool      // players, since loadedAt
+	timedOut map[string]time.Time // likewise
 	loadedAt time.Time
 }
 
@@ -166,10 +168,16 @@ func (r *Registry) load(ctx context.Context, player string, limit time.Duration)
 	if r == nil || r.cfg.Stored == nil || !r.cfg.Enabled() || !r.due(player) {
 		return nil
 	}
+	if limit == loadTimeout && r.hasTimedOut(player) {
+		return context.DeadlineExceeded
+	}
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	account, guests, err := r.cfg.Stored(limited, player)
 	if err != nil {
+		if limited.Err() != nil && ctx.Err() == nil {
+			r.noteTimeout(player)
+		}
 		return err
 	}
 	if missing := r.missing(account, guests); len(missing) > 0 {
@@ -208,9 +216,23 @@ func (r *Registry) due(player string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if time.Since(r.loadedAt) > loadEvery {
-		r.loaded, r.loadedAt = map[string]bool{}, time.Now()
+		r.loaded, r.timedOut, r.loadedAt = map[string]bool{}, map[string]time.Time{}, time.Now()
 	}
 	return !r.loaded[player]
+}
+
+func (r *Registry) noteTimeout(player string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.timedOut) < maxLoaded {
+		r.timedOut[player] = time.Now()
+	}
+}
+
+func (r *Registry) hasTimedOut(player string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Since(r.timedOut[player]) < retryAfter
 }
 
 // add puts links into the table and the file.

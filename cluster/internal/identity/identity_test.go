@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
@@ -117,6 +119,27 @@ func TestLoad(t *testing.T) {
 	want(t, r.IDs("u1"), "u1")
 	r.Load(t.Context(), "u1")
 	want(t, r.IDs("u1"), "u1", "g1")
+}
+
+func TestARequestWaitsOnceForASlowStore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := open(t, Config{Stored: func(ctx context.Context, _ string) (string, []string, error) {
+			select {
+			case <-ctx.Done():
+				return "", nil, ctx.Err()
+			case <-time.After(time.Second):
+				return "u", []string{"g"}, nil
+			}
+		}})
+		began := time.Now()
+		r.Load(t.Context(), "u")
+		if id := r.StableIfKnown(t.Context(), "u"); id != "" || time.Since(began) != loadTimeout {
+			t.Errorf("%q after %v", id, time.Since(began))
+		}
+		if id, err := r.Stable(t.Context(), "u"); id != "g" {
+			t.Errorf("a caller who needs the id gets %q, %v", id, err)
+		}
+	})
 }
 
 // A node that returns still has links that the others have dropped. They must not push out newer ones.

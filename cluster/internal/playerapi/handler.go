@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/game"
 )
 
 // guarded puts the checks of the player API in front of the game's own handler: allowed origins, the rate limit and the
@@ -58,8 +56,7 @@ func (a *API) Who(r *http.Request) (Caller, error) {
 	if err != nil {
 		return Caller{}, err
 	}
-	needed := slices.ContainsFunc(a.host.Games(), func(def game.Def) bool { return def.StableIDs })
-	stable, err := a.stableID(r, g.ID, needed)
+	stable, err := a.stableID(r, g.ID, a.usesStableIDs())
 	if err != nil {
 		return Caller{}, err
 	}

@@ -61,9 +61,12 @@ func (a *API) profile(r *http.Request, _ none) (profile, error) {
 	if a.cfg.Progress == nil {
 		return profile{}, errNoStore
 	}
+	stable, err := a.stableID(r, g.ID, a.usesStableIDs())
+	if err != nil {
+		return profile{}, err
+	}
 	p, err := a.cfg.Progress.Profile(r.Context(), g.ID)
-	return profile{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, p.Saves,
-		a.cfg.Players.StableIfKnown(r.Context(), g.ID)}, err
+	return profile{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, p.Saves, stable}, err
 }
 
 func (a *API) deleteProfile(r *http.Request, _ none) (none, error) {

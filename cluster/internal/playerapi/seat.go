@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -12,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -91,13 +93,18 @@ func (a *API) applicant(v *Visit) applicant {
 
 // stableID returns a player's stable id. If that is not known, it fails if the id is needed, and else returns "".
 func (a *API) stableID(r *http.Request, player string, needed bool) (string, error) {
-	if _, known := bearerToken(r); !known { // a new guest
+	if _, known := bearerToken(r); !known && !a.isAccount(player) { // a new guest
 		return player, nil
 	}
 	if needed {
 		return a.cfg.Players.Stable(r.Context(), player)
 	}
 	return a.cfg.Players.StableIfKnown(r.Context(), player), nil
+}
+
+// usesStableIDs reports whether any game has them. A client takes a missing one for the player's id.
+func (a *API) usesStableIDs() bool {
+	return slices.ContainsFunc(a.host.Games(), func(def game.Def) bool { return def.StableIDs })
 }
 
 // authorize completes a visit, and applies bans and Config.OnAuth to it.

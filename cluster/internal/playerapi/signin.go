@@ -96,7 +96,9 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 		a.cfg.Progress.SetName(ctx, g.ID, g.Name)
 	}
 	out.Player, out.Name, out.AccessToken = g.ID, g.Name, who.AccessToken
-	out.StableID = a.cfg.Players.StableIfKnown(ctx, g.ID)
+	if out.StableID, err = a.stableID(r, g.ID, a.usesStableIDs()); err != nil {
+		return out, err
+	}
 	out.Token, err = a.signGuest(g)
 	return out, err
 }

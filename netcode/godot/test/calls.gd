@@ -120,6 +120,17 @@ func _test_switches(game_name: String) -> void:
 	_check(not await game.enter_named(_url, game_name, "nowhere", [], true), "a name does not exist")
 	_check(refusals == ["refused", "not-found"] and game.status.phase == OvertimeStatus.Phase.PLAYING,
 			"the player stays, and learns why: %s" % [refusals])
+	var seat := [game.welcome.match_id, game.player]
+	var late := await server.enter_named(game_name, "cell")
+	var occupant := OvertimeMatch.new()
+	root.add_child(occupant)
+	occupant.play_at(await OvertimeServer.new(_url).enter_named(game_name, "cell"))
+	await _until(func() -> bool: return occupant.status.phase == OvertimeStatus.Phase.PLAYING, "the cell is taken")
+	game.play_at(late)
+	await _until(func() -> bool: return refusals.size() == 3 and is_playing.call(), "a door refuses a hello")
+	_check([game.welcome.match_id, game.player] == seat, "the player still has their seat")
+	occupant.leave()
+	occupant.free()
 	for match_name: String in ["b", "c", "a"]:
 		game.enter_named(_url, game_name, match_name)
 		game.play_at(await server.enter_named(game_name, match_name))

@@ -61,7 +61,8 @@ func checkRoom(request []byte) ([]byte, error) {
 }
 
 type town struct {
-	Name string `show:"all"`
+	Name    string `show:"all"`
+	Visited bool
 }
 
 // named returns a game of named matches that have the players' saves. A world takes those who enter it out of others.
@@ -70,9 +71,9 @@ func named(name string, worlds bool) game.Def {
 		Def: game.Def{Name: name, Version: 1, Saves: true, Worlds: worlds,
 			Named: func(string) ([]byte, error) { return nil, nil }},
 		Start: func(m *town, s game.Setup) error { m.Name = s.Name; return nil },
-		Step:  func(*town, *structs.Tick) {},
+		Step:  func(m *town, t *structs.Tick) { m.Visited = m.Visited || len(t.Players) > 0 },
 		Door: func(m *town, _ game.Visitor) error {
-			if m.Name == "vault" {
+			if m.Name == "vault" || m.Name == "cell" && m.Visited {
 				return errors.New("friends only")
 			}
 			return nil

@@ -149,6 +149,7 @@ var _input := OvertimeControls.new()
 var _wishes := 0 # counts the calls that say where to play; the last one wins
 var _next_place: OvertimePlace # waits for the answer to a hello
 var _next_due := 0.0
+var _earlier: _Connection # has a seat that was entered by name, until the next place has let the player in
 var _is_named := false # the present place was asked for by a name
 var _started := false # _connection has a place to go to
 var _seated := false # and has been welcomed there
@@ -280,6 +281,7 @@ func command(data: PackedByteArray) -> bool:
 ## Gives up the seat and ends the client. Without a connection the seat expires by itself.
 func leave() -> void:
 	_wish()
+	_release_earlier(true)
 	_connection.send(_Writer.leave())
 	_connection.end(_Code.NORMAL, "you have left the match")
 
@@ -287,6 +289,7 @@ func leave() -> void:
 ## Ends the client. The server keeps the seat for a while, one minute by default.
 func close() -> void:
 	_wish()
+	_release_earlier(false)
 	_connection.end(_Code.NORMAL, "the client was closed")
 
 
@@ -442,9 +445,29 @@ func _start_next() -> bool:
 	_next_place = null
 	var is_elsewhere := _seated and not place.error and place.match_id != welcome.match_id
 	if is_elsewhere and _is_named and place._is_named:
-		_connection.send(_Writer.leave())
+		_earlier = _connection
+		_earlier.hold()
 	var is_unused := not _started and status.phase == _Phase.CONNECTING
 	return _take(_connection if is_unused else _reset(), place)
+
+
+func _release_earlier(leave: bool) -> void:
+	if _earlier:
+		_earlier.release(leave)
+		_earlier = null
+
+
+## Resumes the earlier seat, after the next match has refused the player.
+func _return_to_earlier(reason: String) -> void:
+	var earlier := _earlier
+	_release_earlier(false)
+	var connection := _reset()
+	connection.server = earlier.server
+	connection.match_id = earlier.match_id
+	connection.tls = earlier.tls
+	_is_named = true
+	_start(connection, earlier.url, earlier.token, earlier.resume_token)
+	entry_refused.emit(OvertimeError.new(reason, 403, "refused"))
 
 
 func _open_server(url: String) -> void:
@@ -520,6 +543,7 @@ func _progress() -> PackedInt64Array:
 
 
 func _on_welcomed(fresh: OvertimeWelcome) -> void:
+	_release_earlier(_earlier != null and _is_named and _earlier.match_id != fresh.match_id)
 	var previous := welcome if _seated else null
 	var same_seat := previous != null and previous.match_id == fresh.match_id and previous.player == fresh.player
 	var same_layout := previous != null and previous.layout() == fresh.layout()
@@ -647,6 +671,11 @@ func _on_troubled(code: int, text: String) -> void:
 
 func _on_ended(code: int, text: String) -> void:
 	_running = false
+	if _earlier and code == _Code.REMOVED:
+		_return_to_earlier(text)
+		return
+	if code != _Code.NORMAL:
+		_release_earlier(false)
 	if _timeline:
 		_timeline.freeze()
 	_tell(_Phase.ENDED, _Next.JOIN if code < _Code.NORMAL or _Code.allows_join(code) else _Next.STOP, text, code)

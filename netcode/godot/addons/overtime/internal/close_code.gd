@@ -12,6 +12,7 @@ const RATE_LIMIT := 4008
 const MOVED := 4010
 const OUTDATED := 4012
 const UNAVAILABLE := 4013
+const REMOVED := 4014
 
 const TEXTS: Dictionary[int, String] = {
 	NONE: "the connection was lost",
@@ -24,13 +25,13 @@ const TEXTS: Dictionary[int, String] = {
 	MOVED: "the match has moved to another node",
 	OUTDATED: "this version of the game is too old: update the game",
 	UNAVAILABLE: "the server is full or shutting down",
-	4014: "removed from the match",
+	REMOVED: "removed from the match",
 }
 
 
 ## Whether connecting again with the same token would be pointless.
 static func is_final(code: int) -> bool:
-	return (code >= MATCH_FAILED and code <= RESUME_TOKEN) or code in [1002, 1003, 1007, 1009, OUTDATED, 4014]
+	return (code >= MATCH_FAILED and code <= RESUME_TOKEN) or code in [1002, 1003, 1007, 1009, OUTDATED, REMOVED]
 
 
 ## Whether the player can look for another match.

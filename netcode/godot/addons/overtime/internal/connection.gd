@@ -58,6 +58,7 @@ var closing: Dictionary[Socket, float] = {}
 var _epoch := 0 # the highest seen; nodes of an earlier one no longer own the match
 var _standby := ""
 var _active: Socket
+var _held: Socket # see hold
 var _candidates: Array[Link] = []
 var _random := RandomNumberGenerator.new()
 var _raced := false
@@ -136,6 +137,21 @@ func end(code: int, text: String) -> void:
 		_ended = true
 		_close_all()
 		ended.emit(code, text if text else Code.describe(code))
+
+
+## Keeps the socket open, and unread, through [method end] and until [method release].
+func hold() -> void:
+	_held = _active
+	_active = null
+
+
+## Closes the socket that was held, and gives up its seat first if [param leave] is true.
+func release(leave: bool) -> void:
+	if _held and leave:
+		_held.send(Writer.leave())
+	_now = Time.get_ticks_usec() / 1e6
+	_retire(_held)
+	_held = null
 
 
 ## Does not count the time in which the program was loading or suspended.

@@ -22,7 +22,8 @@ func (p *Program) usage(w io.Writer) {
 	for _, cmd := range p.commands() {
 		fmt.Fprintf(w, "  %s %-24s %s\n", p.name(), cmd.synopsis(), cmd.Summary)
 	}
-	fmt.Fprint(w, "\nEvery flag is also an environment variable: --max-matches is OVERTIME_MAX_MATCHES.\n")
+	fmt.Fprint(w, "\nEvery flag is also an environment variable: --max-matches is OVERTIME_MAX_MATCHES.\n"+
+		"In place of a file with keys or settings, env:NAME reads the variable NAME.\n")
 }
 
 func help(c *Call) error {
@@ -41,7 +42,7 @@ func help(c *Call) error {
 func (c *Call) helpCall(cmd *Command, w io.Writer) *Call {
 	return &Call{
 		Process: Process{Stdout: w, Stderr: w}, Args: []string{"-h"}, Flags: newFlags(cmd.Name),
-		Context: c.Context, Force: c.Force, program: c.program, command: cmd,
+		Context: c.Context, Force: c.Force, program: c.program, command: cmd, allHelp: true,
 	}
 }
 
@@ -79,6 +80,10 @@ func (c *Call) printHelp() {
 			rest.names = append(rest.names, f.Name)
 		}
 	})
+	short := c.common != nil && !c.allHelp
+	if short {
+		groups = []flagGroup{{"Common flags", c.common}}
+	}
 	for _, g := range slices.Insert(groups, 0, rest) {
 		if len(g.names) > 0 {
 			fmt.Fprintf(c.Stdout, "\n%s:\n", g.title)
@@ -94,5 +99,8 @@ func (c *Call) printHelp() {
 	}
 	if cmd.Example != "" {
 		fmt.Fprintf(c.Stdout, "\nExample:\n  %s %s %s\n", name, cmd.Name, cmd.Example)
+	}
+	if short {
+		fmt.Fprintf(c.Stdout, "\nFor all flags, run: %s help %s\n", name, cmd.Name)
 	}
 }

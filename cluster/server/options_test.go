@@ -71,6 +71,10 @@ func TestConfigSuppliesDefaults(t *testing.T) {
 
 	var help bytes.Buffer
 	p.Run(Process{Stdout: &help}, []string{"--help"})
+	if short := help.String(); strings.Count(short, "\n  --") != 10 || !strings.Contains(short, "mygame help serve") {
+		t.Errorf("want ten flags, and the way to the others:\n%s", short)
+	}
+	p.Run(Process{Stdout: &help}, []string{"help", "serve"})
 	for _, want := range []string{"mygame health", "\nCluster:\n", "(default :7000)", "(default 1h0m0s)"} {
 		if !strings.Contains(help.String(), want) {
 			t.Errorf("the help lacks %q:\n%s", want, help.String())

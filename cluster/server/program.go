@@ -88,6 +88,8 @@ type Call struct {
 	program *Program
 	command *Command
 	groups  []flagGroup
+	common  []string // the flags that --help lists, besides those of the program; nil: all
+	allHelp bool     // the help command lists all flags
 }
 
 // An ExitError makes a command exit with the given code. Err is printed unless it is nil.
@@ -143,7 +145,7 @@ func (p *Program) Run(process Process, args []string) int {
 		if p.Tool == nil && len(args) == 0 { // the flags of the default command are what the user is after
 			p.usage(process.Stdout)
 			fmt.Fprintln(process.Stdout)
-			args = []string{"serve"}
+			name, args = "serve", []string{"--help"}
 		}
 	case name == "--version" || name == "-version":
 		name, args = "version", args[1:]

@@ -15,6 +15,9 @@ import (
 
 func serve(c *Call) error {
 	o := c.serveOptions()
+	c.common = []string{
+		"listen", "domain", "data", "durable", "origins", "proxies", "bots", "secret-file", "gossip", "join",
+	}
 	if _, err := c.Parse(0, 0); err != nil {
 		return err
 	}

@@ -206,7 +206,8 @@ func TestUsageErrors(t *testing.T) {
 
 func TestHelpAndVersion(t *testing.T) {
 	for says, args := range map[string][]string{
-		"overtime replay FILE": {"help"}, "overtime serve ": {"--help"}, "overtime dev ": {"help", "--help"}, "--max-matches": {"serve", "-h"}, "--churn": {"help", "bots"},
+		"overtime replay FILE": {"help"}, "overtime serve ": {"--help"}, "overtime dev ": {"help", "--help"},
+		"--listen": {"serve", "-h"}, "--max-matches": {"help", "serve"}, "--churn": {"help", "bots"},
 		"--json": {"replay", "--help"}, "overtime ": {"version"}, "go1.": {"--version"},
 	} {
 		p := start(nil, args...)

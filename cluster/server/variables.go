@@ -16,7 +16,9 @@ var serviceVariable = regexp.MustCompile(
 // all commands, because one env file may serve several.
 func (c *Call) unknownVariables() (unknown []string) {
 	known := []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}
-	c.Flags.VisitAll(func(f *flag.Flag) { known = append(known, variable(f.Name)) })
+	c.Flags.VisitAll(func(f *flag.Flag) {
+		known = append(known, variable(f.Name), strings.TrimPrefix(f.Value.String(), "env:"))
+	})
 	program := *c.program
 	program.Flags = nil // defining them again would reset their values
 	c = &Call{Process: c.Process, Context: c.Context, Force: c.Force, program: &program}

@@ -157,7 +157,7 @@ func readKey(dir, name string) (string, error) {
 	if name == "" {
 		return "", nil
 	}
-	if !filepath.IsAbs(name) {
+	if !filepath.IsAbs(name) && !text.IsVariable(name) {
 		name = filepath.Join(dir, name)
 	}
 	key, err := text.Secret(name)

@@ -32,7 +32,20 @@ func Read(path string) ([]byte, error) {
 	return b, nil
 }
 
+const variablePrefix = "env:"
+
+// IsVariable reports whether Read and Secret take a path for an environment variable: env:NAME, unless a file has that
+// very name.
+func IsVariable(path string) bool { return strings.HasPrefix(path, variablePrefix) && !exists(path) }
+
 func load(path string) ([]byte, error) {
+	if IsVariable(path) {
+		name := path[len(variablePrefix):]
+		if value := Value(os.Getenv(name)); value != "" {
+			return []byte(value), nil
+		}
+		return nil, fmt.Errorf("the environment variable %.64q is not set", name)
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err

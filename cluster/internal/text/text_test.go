@@ -79,6 +79,16 @@ func TestSecret(t *testing.T) {
 	}
 }
 
+func TestVariableInPlaceOfAFile(t *testing.T) {
+	t.Setenv("GAME_KEY", "\"a\r\nb\"\n")
+	if b, err := Read("env:GAME_KEY"); string(b) != "a\nb" {
+		t.Errorf("%q, %v", b, err)
+	}
+	if _, err := Secret("env:GAME_KYE"); err == nil || !strings.Contains(err.Error(), `"GAME_KYE" is not set`) {
+		t.Errorf("a mistyped variable: %v", err)
+	}
+}
+
 func TestValue(t *testing.T) {
 	for given, want := range map[string]string{
 		"eu": "eu", "eu\r\n": "eu", ` "eu" `: "eu", "'eu'": "eu", "\ufeffeu": "eu", `"`: `"`, `"eu'`: `"eu'`, "": "", "new york": "new york", `""`: "",

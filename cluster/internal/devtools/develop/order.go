@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/overtime-server/overtime/cluster/internal/text"
 )
 
 // Variable is the environment variable with which overtime dev gives a program its Order, as JSON.
@@ -112,7 +114,7 @@ func (o *Order) AdoptKey(file string, create bool) error {
 	if _, err := os.Stat(file); create && errors.Is(err, os.ErrNotExist) {
 		from, to = to, from
 	}
-	keys, err := os.ReadFile(from)
+	keys, err := text.Read(from)
 	if err != nil {
 		return err
 	}

@@ -166,15 +166,16 @@ func verifyBackup(c *Call) error {
 	if err != nil {
 		return err
 	}
-	a, closeArchive, err := openArchive(file, "")
+	temp := disk.TempDir(cfg.Data)
+	a, closeArchive, err := openArchive(file, temp)
 	if err != nil {
 		return Failure(err)
 	}
 	defer closeArchive()
 	fmt.Fprintf(c.Stdout, "intact: %s, as of %s\n", describe(a.Summary, ""), a.Created.Format(time.RFC3339))
-	dir, err := os.MkdirTemp("", "overtime-verify-")
+	dir, err := os.MkdirTemp(temp, ".verify-") // backups leave hidden files out
 	if err != nil {
-		return Failure(fmt.Errorf("cannot check the matches without a temporary folder (TMPDIR): %w", err))
+		return Failure(fmt.Errorf("cannot check the matches without a temporary folder (TMPDIR) or --data: %w", err))
 	}
 	defer os.RemoveAll(dir)
 	if err := a.ExtractMatches(c.Context, dir); err != nil {

@@ -213,7 +213,8 @@ var rules = map[string]rule{
 	"cluster/internal/rooms":             {},
 	"cluster/internal/signin":            {modules: []string{"github.com/coreos/go-oidc/v3"}},
 	"cluster/internal/signin/signintest": {},
-	"cluster/internal/store": {own: []string{"cluster/internal/epoch", "cluster/internal/names", "game"},
+	"cluster/internal/store": {
+		own:     []string{"cluster/internal/disk", "cluster/internal/epoch", "cluster/internal/names", "game"},
 		modules: []string{"golang.org/x/text"}},
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
@@ -332,7 +333,7 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cluster/internal/devtools/develop": {own: []string{"cluster/internal/sandbox", "game", "game/gametest",
-		"game/journal", "game/structs"}},
+		"cluster/internal/text", "game/journal", "game/structs"}},
 	"cmd/overtime/internal/starter": {own: []string{"cmd/overtime/internal/engines", "cmd/overtime/internal/project"},
 		not: []string{"net", "log"}},
 	dungeon: {own: []string{"cluster", "cluster/server", "game", dungeon + "/crypt", dungeon + "/town"},

@@ -79,6 +79,17 @@ func MakeFolder(dir string) error {
 	return err
 }
 
+// TempDir returns the folder for temporary files: the system's, or else fallback. A container may have nothing but its
+// data folder to write to.
+func TempDir(fallback string) string {
+	f, err := os.CreateTemp("", ".overtime-")
+	if err != nil {
+		return fallback
+	}
+	_, _ = f.Close(), os.Remove(f.Name()) // it is empty
+	return os.TempDir()
+}
+
 func process(who string) string {
 	if who = strings.TrimSpace(who); who == "" {
 		return ""

@@ -272,6 +272,9 @@ func (s *Service) Problems() (list []string) {
 	if s.notices != nil && s.hasOldNodes() {
 		list = append(list, "grants wait until two minutes after the last node of v0.4.0 has gone")
 	}
+	if s.eraseFailed.Load() {
+		list = append(list, "the store's file may still have traces of deleted players; the log says why")
+	}
 	return append(list, s.health.incidents()...)
 }
 

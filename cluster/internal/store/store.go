@@ -11,12 +11,16 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/disk"
 )
 
 // Names of the drivers in database/sql.
@@ -111,6 +115,10 @@ func (s *Store) openSQLite(create bool) error {
 	}
 	if err != nil {
 		return err
+	}
+	// SQLite needs temporary files for VACUUM and for large statements. The setting holds for the whole process.
+	if dir, err := filepath.Abs(filepath.Dir(s.path)); create && err == nil && disk.TempDir(dir) != os.TempDir() {
+		s.source += "&_pragma=" + url.QueryEscape("temp_store_directory('"+strings.ReplaceAll(dir, "'", "''")+"')")
 	}
 	if s.read, err = sql.Open(s.driver, s.source); err != nil {
 		return err

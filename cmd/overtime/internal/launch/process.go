@@ -20,7 +20,7 @@ type Process struct {
 // Start starts a command in a process group of its own. On Linux it is killed when this process dies.
 func Start(cmd *exec.Cmd) (*Process, error) {
 	p := &Process{cmd, make(chan struct{})}
-	cmd.SysProcAttr = isolated()
+	isolate(cmd)
 	cmd.WaitDelay = time.Second // for its children that keep the output open
 	started := make(chan error)
 	go func() { // ends with the process

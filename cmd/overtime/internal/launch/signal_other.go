@@ -4,6 +4,7 @@ package launch
 
 import (
 	"errors"
+	"os/exec"
 	"syscall"
 )
 
@@ -18,4 +19,4 @@ func (p *Process) Resume() error { return errors.ErrUnsupported }
 
 func (p *Process) signal(s syscall.Signal) error { return p.cmd.Process.Signal(s) }
 
-func isolated() *syscall.SysProcAttr { return nil }
+func isolate(*exec.Cmd) {}

@@ -4,6 +4,7 @@ package launch
 
 import (
 	"os"
+	"os/exec"
 	"syscall"
 )
 
@@ -23,8 +24,11 @@ func (p *Process) signal(s syscall.Signal) error {
 	return syscall.Kill(-p.Pid(), s)
 }
 
-func isolated() *syscall.SysProcAttr {
-	attr := &syscall.SysProcAttr{Setpgid: true}
-	tieToParent(attr)
-	return attr
+// isolate keeps the other attributes of the command, such as its user.
+func isolate(cmd *exec.Cmd) {
+	if cmd.SysProcAttr == nil {
+		cmd.SysProcAttr = &syscall.SysProcAttr{}
+	}
+	cmd.SysProcAttr.Setpgid = true
+	tieToParent(cmd.SysProcAttr)
 }

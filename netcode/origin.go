@@ -37,8 +37,9 @@ func validPattern(host string) bool {
 	return ok && subdomain.MatchString(domain) && (strings.Contains(domain, ".") || domain == "localhost")
 }
 
-// packaged are the schemes of pages that come with an app: Capacitor and Ionic, Tauri, Electron and others that register "app".
-var packaged = []string{"capacitor", "ionic", "tauri", "app"}
+// packaged are the schemes of pages that come with an app: Capacitor and Ionic, Tauri, Electron and others
+// that register "app", and the desktop app of itch.io.
+var packaged = []string{"capacitor", "ionic", "tauri", "app", "itch-cave"}
 
 // NewOrigins makes the check from a list of origins in the form that browsers send: "https://play.example.com",
 // "http://localhost:5173", or "capacitor://localhost" for a page that comes with an app; lower case, no path.

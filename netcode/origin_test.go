@@ -9,7 +9,8 @@ import (
 )
 
 func TestOrigins(t *testing.T) {
-	o, err := NewOrigins([]string{"https://play.example.com", "http://localhost:5173", "https://x.example.com:443", "capacitor://localhost", "tauri://localhost", "app://game"})
+	o, err := NewOrigins([]string{"https://play.example.com", "http://localhost:5173", "https://x.example.com:443", "capacitor://localhost", "tauri://localhost", "app://game",
+		"itch-cave://game.itch"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,6 +34,7 @@ func TestOrigins(t *testing.T) {
 		{"game.example.com", true, []string{"https://x.example.com"}, true},
 		{"game.example.com", true, []string{"http://localhost:5173"}, true},
 		{"game.example.com", true, []string{"capacitor://localhost"}, true},
+		{"game.example.com", true, []string{"itch-cave://game.itch"}, true},
 		{"game.example.com", true, []string{"tauri://localhost"}, true},
 		{"game.example.com", true, []string{"app://game"}, true},
 		{"game.example.com", true, []string{"app://other"}, false},

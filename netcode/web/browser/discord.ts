@@ -18,13 +18,16 @@ export const PROXY = `${APP}.discordsays.com`;
 const POLICY = `default-src 'self' wss://${PROXY}; script-src 'self' 'unsafe-eval'; style-src 'self' 'unsafe-inline';` +
   " img-src 'self' data: blob:";
 
-/** Answers the commands of the Embedded App SDK. It runs in the page of the app. */
+/** Answers the commands of the Embedded App SDK. It runs in the page of the app. A second handshake ends that. */
 function runApp(): void {
   const ask = (globalThis as unknown as { command(name: string, args: unknown): Promise<unknown> }).command;
+  let handshakes = 0;
   addEventListener('message', async ({ source, origin, data: [opcode, { cmd, args, nonce }] }) => {
-    const send = (frame: object) => (source as Window).postMessage([1, frame], origin);
+    const send = (frame: object, as = 1) => (source as Window).postMessage([as, frame], origin);
     const config = { api_endpoint: '//discord.com/api', environment: 'production' };
-    if (opcode === 0) send({ cmd: 'DISPATCH', evt: 'READY', nonce: null, data: { v: 1, config } });
+    if (opcode === 0) handshakes++;
+    if (handshakes > 1) send({ code: 1003, message: 'Already connected' }, 2);
+    else if (opcode === 0) send({ cmd: 'DISPATCH', evt: 'READY', nonce: null, data: { v: 1, config } });
     else send({ cmd, nonce, evt: null, data: await ask(cmd, args) });
   });
 }
@@ -35,6 +38,8 @@ export class Discord {
   /** The user of each unused code, and of each access token. */
   private readonly codes = new Map<string, string>();
   private readonly tokens = new Map<string, string>();
+  /** How many of the next requests to the API fail. */
+  failures = 0;
   readonly api = http.createServer(async (request, response) => {
     const [status, body] = this.answer(request, new URLSearchParams(await text(request)));
     response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
@@ -81,6 +86,7 @@ export class Discord {
 
   private answer({ method, url = '', headers }: http.IncomingMessage, form: URLSearchParams): [number, object] {
     if (!/^DiscordBot \(.+, .+\)/.test(headers['user-agent'] ?? '')) return [403, {}];
+    if (this.failures-- > 0) return [503, {}];
     if (method === 'POST' && url === '/oauth2/token') {
       if (headers['content-type'] !== 'application/x-www-form-urlencoded') return [400, {}];
       if (form.get('client_id') !== APP || form.get('client_secret') !== SECRET) return [401, {}];

@@ -39,11 +39,11 @@ export class Internet {
     this.server.listen(0, '127.0.0.1');
   }
 
-  /** Starts a browser whose settings block cookies and storage for all sites. */
-  async browser(): Promise<BrowserContext> {
+  /** Starts a browser whose settings block cookies and storage for all sites, unless it is to allow them. */
+  async browser(allowStorage = false): Promise<BrowserContext> {
     if (!this.server.listening) await once(this.server, 'listening');
     const profile = mkdtempSync(path.join(this.dir, 'profile-'));
-    const settings = { profile: { default_content_setting_values: { cookies: 2 } } };
+    const settings = { profile: { default_content_setting_values: { cookies: allowStorage ? 1 : 2 } } };
     mkdirSync(path.join(profile, 'Default'));
     writeFileSync(path.join(profile, 'Default/Preferences'), JSON.stringify(settings));
     const { port } = this.server.address() as net.AddressInfo;

@@ -46,8 +46,7 @@ function build(): void {
   const sdk = path.join(home, 'node_modules/@discord/embedded-app-sdk/output');
   cpSync(sdk, path.join(game, 'page/discord'), { recursive: true });
   const client = recipe('js').replace('@discord/embedded-app-sdk', './discord/index.mjs');
-  edit('page/game.js', ['server.enter()', 'enter()'], [/const server = .*/, client]);
-  edit('page/index.html', ['<title>', `${recipe('html')}<title>`]);
+  edit('page/game.js', ['server.enter()', 'enter()'], [/const server = .*/, `${client}globalThis.enter = enter;`]);
   edit('game.go', ['import (', 'import (\n"strings"'], ['Version: 1,', `Version: 1,\n${recipe('go')}`]);
   run(game, overtime, 'build');
 }
@@ -55,9 +54,9 @@ function build(): void {
 before(async () => {
   build();
   const players = recipe('json').replace('"client_id"', `"url": "${await discord.listen()}", "client_id"`);
-  const files = { 'players.json': players, 'discord.secret': SECRET, 'discord.token': `${BOT_TOKEN}\n` };
-  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(home, name), text);
-  writeFileSync(path.join(home, 'secret'), randomBytes(32).toString('base64'));
+  writeFileSync(path.join(home, 'players.json'), players);
+  const keys = { KEYS: randomBytes(32).toString('base64'), DISCORD_SECRET: SECRET, DISCORD_BOT_TOKEN: BOT_TOKEN };
+  const env = { ...process.env, ...keys };
   const free = new Set<number>();
   while (free.size < 12) free.add(await freePort());
   for (const left = [...free]; left.length > 0; ) {
@@ -69,11 +68,11 @@ before(async () => {
     internet.hosts.set(`node${i}.example.com`, { port: () => node.ports.listen });
     const flags = [
       ...Object.entries(node.ports).flatMap(([flag, port]) => [`--${flag}`, `127.0.0.1:${port}`]),
-      '--join', nodes.map(({ ports }) => `127.0.0.1:${ports.gossip}`).join(), '--secret-file', 'secret', '--bots', '0',
-      '--log-level', 'warn',
+      '--join', nodes.map(({ ports }) => `127.0.0.1:${ports.gossip}`).join(), '--secret-file', 'env:KEYS',
+      '--bots', '0', '--log-level', 'warn',
       '--public-url', `wss://node${i}.example.com`, '--origins', ORIGINS, ...recipe('sh').trim().split(' '),
     ];
-    node.child = spawn(path.join(game, 'mygame'), flags, { cwd: home, stdio: ['ignore', 'ignore', 'inherit'] });
+    node.child = spawn(path.join(game, 'mygame'), flags, { cwd: home, env, stdio: ['ignore', 'ignore', 'inherit'] });
   }
   for (const { ports } of nodes) {
     await until('a node', async () => (await fetch(`http://127.0.0.1:${ports.listen}/readyz`)).ok);
@@ -99,6 +98,24 @@ async function walk(frame: Frame): Promise<void> {
     return (await position(frame)) !== start;
   });
 }
+
+async function reload(frame: Frame): Promise<void> {
+  const reloaded = frame.page().waitForEvent('framenavigated');
+  await frame.evaluate(() => void setTimeout(() => location.reload()));
+  await reloaded;
+}
+
+test('an Activity enters after a failed sign-in, and after a reload', async () => {
+  const browser = await internet.browser(true);
+  discord.failures = 1;
+  const frame = await discord.open(browser, '5', 'i-3-gc-5-8');
+  await until('the failure', () => discord.failures <= 0);
+  await frame.waitForFunction('globalThis.enter');
+  assert.equal(await frame.evaluate('enter().then((place) => place.matchName)'), 'discord:i-3-gc-5-8');
+  await reload(frame);
+  await walk(frame);
+  await browser.close();
+});
 
 test('the zip plays on itch.io', async () => {
   assert.equal(run(game, overtime, 'zip', '--server', 'https://play.example.com'), 'web.zip\n');
@@ -139,10 +156,9 @@ test('an instance of the Activity is one match, for its users only, through a fa
   nodes[Number(/node(\d)/.exec(url)![1])]!.child!.kill('SIGKILL');
   const moved = await until('the failover', async () => [await theirMatch()].find((m) => m?.owner !== match.owner));
   assert.equal(moved.match_id, match.match_id);
-  const reloaded = friends[0]!.page().waitForEvent('framenavigated');
-  await friends[0]!.evaluate(() => void setTimeout(() => location.reload()));
-  await reloaded;
   for (const frame of friends) await walk(frame);
+  await reload(friends[0]!);
+  await friends[0]!.getByText('Leave the Activity, and start it again').waitFor();
 
   assert.deepEqual(blocked, []);
   assert.deepEqual(internet.requests.filter((r) => !r.startsWith(PROXY) && !r.startsWith('discord.com')), []);

@@ -34,6 +34,10 @@ namespace UnityEngine
     public struct Color { public static readonly Color red, cyan, yellow; }
     public class Material : Object { public Color color { get; set; } }
     public class Renderer : Component { public Material material => null; }
+    public sealed class MeshRenderer : Renderer { }
+    public sealed class MeshFilter : Component { }
+    public sealed class BoxCollider : Component { }
+    public sealed class SphereCollider : Component { }
     public struct Rect { public Rect(float x, float y, float width, float height) { } }
     public sealed class GUIStyle { public bool richText { get; set; } }
     public sealed class GUISkin { public GUIStyle label => null; }

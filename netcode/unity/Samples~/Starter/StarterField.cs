@@ -9,6 +9,10 @@ public sealed class StarterField : MonoBehaviour
 {
     private Mygame.State? state;
 
+    // A build leaves out the engine classes that no script names, and CreatePrimitive needs these.
+    public static readonly System.Type[] NeededByPrimitives =
+        { typeof(MeshFilter), typeof(MeshRenderer), typeof(BoxCollider), typeof(SphereCollider) };
+
     /// <summary>Starts to show a state. That can happen at any time: the handlers are called for what exists.</summary>
     public void Show(Mygame.State shown)
     {

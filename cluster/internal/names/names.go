@@ -41,6 +41,29 @@ func Normalize(name string) (string, error) {
 	return name, nil
 }
 
+// CheckNew returns why no new match may have a normalized name: it would mislead those who read it. Matches that have
+// such a name keep it. The error may be shown to players.
+func CheckNew(name string) error {
+	switch {
+	case strings.ContainsFunc(name, breaksLayout):
+		return errors.New("the name of the match must be one line of text, without overrides of its direction")
+	case !strings.ContainsFunc(name, isVisible):
+		return errors.New("the name of the match has no visible character")
+	}
+	return nil
+}
+
+// breaksLayout is true for the separators of lines and paragraphs, and for bidi embeddings, overrides and isolates.
+func breaksLayout(r rune) bool {
+	return r >= '\u2028' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069'
+}
+
+func isVisible(r rune) bool {
+	const blankBraille = '\u2800'
+	return r != blankBraille && !unicode.In(r, unicode.Z, unicode.M, unicode.Cf,
+		unicode.Other_Default_Ignorable_Code_Point)
+}
+
 // Prefix returns how the ids of a game's matches with a normalized name begin.
 func Prefix(def game.Def, name string) string {
 	sum := sha256.Sum256([]byte(def.Name + "\x00" + name))
@@ -62,7 +85,8 @@ func NewAnonymousID() string {
 
 // PrefixOf returns the prefix of an id that this package has made, and "" for any other.
 func PrefixOf(match string) string {
-	if len(match) == directory.NamePrefix+suffixSize && (match[:1] == worldLetter || match[:1] == matchLetter) {
+	if len(match) == directory.NamePrefix+suffixSize && (match[:1] == worldLetter || match[:1] == matchLetter) &&
+		!strings.ContainsFunc(match, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return match[:directory.NamePrefix]
 	}
 	return ""

@@ -67,9 +67,9 @@ type worldPath struct {
 }
 
 type listWorldsIn struct {
-	Game  string `query:"game" max:"64"`
+	Game  string `query:"game" max:"64" pattern:"^[!-~]*$"`
 	Name  string `query:"name" max:"512" doc:"only the world with this name; the default game is the node's first"`
-	After string `query:"after" max:"64" doc:"cursor: next of the previous page"`
+	After string `query:"after" max:"64" pattern:"^[!-~]*$" doc:"cursor: next of the previous page"`
 	Limit int    `query:"limit" min:"1" max:"1000" default:"100"`
 }
 

@@ -246,6 +246,9 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 	if s.cfg.Scheduler.Format() < journal.Format5 {
 		return rec, errOldNodes
 	}
+	if err := names.CheckNew(spec.Name); err != nil {
+		return rec, invalid{err}
+	}
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
 			return rec, err

@@ -1,42 +1,49 @@
-// Package netcode is the players' edge: it accepts WebSocket connections, checks what comes in, lets players into
-// matches, and sends every match's state to everybody in it.
+// Package netcode is the server side of players' connections. It accepts WebSockets, validates what clients send,
+// admits players to matches, and sends each match's state to its players.
 //
 // # A connection
 //
-//	GET /v1/play        Origin and upgrade checks on net/http; then our connection wrapper (Conn), then gws on top of it
-//	  hello             a player token, or a resume token; anything else first closes with 4001
-//	  attach            the match lets the player in at its next tick, or refuses them
-//	  welcome, roster, keyframe      in one write
-//	  samples, commands, pings <->  state frames, messages, pongs
-//	  bye, close frame  the close code says what the client should do next (schema.CloseCode)
+//	GET /v1/play               net/http with the Origin and upgrade checks, then Conn, with gws on top of it
+//	hello                      has a player token or a resume token; any other first message closes with 4001
+//	attach                     the match admits or refuses the player at its next tick
+//	welcome, roster, keyframe  sent in one write
+//	play                       input, commands and pings come in; state frames, messages and pongs go out
+//	bye, close frame           the close code tells the client what to do next; see schema.CloseCode
 //
-// Two goroutines touch a connection: its own, which reads (read.go) and does everything that follows from a message, and the match's, which
-// sends ticks (fanout.go). Nothing that a client does can block the match's goroutine: bytes that the kernel refuses wait in the
-// Conn, bounded, and while any wait the player misses state frames, and gets a keyframe afterwards.
+// Each connection has a goroutine that reads and handles its messages. During play, the match's goroutine usually does
+// that instead, just before each tick, which saves a wake-up for every message (read.go). The match's goroutine also
+// sends the ticks (fanout.go).
 //
-// # The end
+// A client can never block its match. Bytes that the kernel does not accept wait in a bounded buffer of the [Conn].
+// Meanwhile the player skips state frames, and afterwards catches up with a delta or a keyframe.
 //
-// When a match ends or kicks a player, the node keeps what they must still be told (farewell.go) and tells it on their
-// current connection or on a later one. The close frame then waits until the client has it all (goodbye.go).
+// # Closing
 //
-// # Quiet matches
+// When a match ends or kicks a player, the node keeps the messages and the final state that the player has not received
+// (farewell.go), and delivers them on the current connection or a later one. The close frame waits until the client has
+// them, because some WebSocket libraries discard messages that arrive together with it (goodbye.go).
 //
-// State frames that would change nothing for anybody are left out, except for a heartbeat (quiet.go).
+// # Idle matches
+//
+// State frames that would change nothing for any player are omitted, except for a heartbeat (quiet.go).
 //
 // # Packet loss
 //
-// A client that sees stalls opens redundant connections, which carry copies of its messages (redundant.go, LOSS.md).
+// A client that detects stalls opens redundant connections, which carry copies of the messages of its main connection
+// (redundant.go, LOSS.md).
 //
-// # Matches that are elsewhere
+// # Matches on other nodes
 //
-// A hello for a match that is not here, or here in an epoch older than one that the player has seen, is put to Config.Route by the
-// connection's own goroutine (join.go). The player is then redirected (Move, and 4010), or, where players cannot reach the other node,
-// proxied (proxy.go): that node gets the handshake and every byte since, and from there bytes go to and fro as they are, so that compression and
-// close codes stay a matter of the two ends. The wait for a match that starts here ends at once, so players may wait at a standby for
-// its take-over.
+// If a hello names a match that this node does not run, or runs in an older epoch than the player has seen, the
+// connection's goroutine calls Config.Route (join.go). The player is then redirected, with a Move message and close
+// code 4010, or proxied if they cannot reach the other node (proxy.go). The proxy replays the handshake and all bytes
+// since, and then copies bytes unchanged in both directions, so compression and close codes remain end to end.
 //
-// # Below
+// The wait for a route ends as soon as the match starts on this node. Players can therefore wait at the standby during
+// a failover.
 //
-// internal/fanout makes the bytes of a state frame, with internal/pace, which decides which clients are sent it, and how much of it. internal/socket
-// writes without blocking, and reads right before the tick; internal/inflate reads compressed messages there.
+// # Internal packages
+//
+// Package fanout encodes state frames, and package pace decides which clients get a frame and how much of it. Package
+// socket provides non-blocking writes and the reads before a tick, and package inflate decompresses what those return.
 package netcode

@@ -1,7 +1,12 @@
-// Package guard decides who owns a match: a pure state machine, one [Guard] for each match and node, without clock, goroutine or I/O. The members of a match are a
-// [List] of owner, standby and witness, and each change of that list is one vote among them (single-decree Paxos). An owner shows players only what its
-// standby has acknowledged since the last change, so every later owner has it. One goroutine per match tells its guard what happens, and carries out the
-// actions that the guard answers with. The protocol, how to drive a guard, and what its safety rests on are in [README.md].
+// Package guard decides which node owns a match. A [Guard] is a pure state machine for one match on one node: it has
+// no clock, goroutine or I/O.
+//
+// The members of a match are a [List] of owner, standby and witness. Each change of that list is one instance of
+// single-decree Paxos among the current members. An owner that has a standby releases a tick to players only after the
+// standby has acknowledged it in the current epoch, so every later owner has all that players have seen.
+//
+// One goroutine at a time passes events to a guard, and executes the actions that it returns. [README.md] describes
+// the protocol, how to drive a guard, and the assumptions on which its safety depends.
 //
 // [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/guard/README.md
 package guard

@@ -1,6 +1,10 @@
-// Package link keeps one TLS connection between each pair of nodes that talk, and carries calls, one-way messages and heartbeats over it. Large transfers
-// (snapshots) get connections of their own, see Links.Open. Each end accepts only the certificate that membership names for the other. Nothing that one
-// node does or fails to do holds up the connection to another. The bytes, and what happens when both dial at once, are in [README.md].
+// Package link keeps one TLS connection between each pair of communicating nodes, and multiplexes calls, one-way
+// messages and heartbeats over it. Large transfers, such as snapshots, get a separate connection; see [Links.Open].
+//
+// Authentication is mutual: each end accepts only the certificate that cluster membership has pinned for its peer.
+// Peers are isolated from each other, so a slow or failed peer never delays the traffic to another.
+//
+// [README.md] specifies the wire format, and how simultaneous dials are resolved.
 //
 // [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/link/README.md
 package link

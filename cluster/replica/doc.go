@@ -1,47 +1,52 @@
-// Package replica carries a match from its owner to the nodes that may have to continue with it: the standby, and learners (a
-// standby-to-be, or the target of a move). Both halves are pure: bytes in, bytes out, no goroutine, no clock, no connection.
-// Package failover sends the messages and decides, with package guard, who is told what.
+// Package replica replicates a match from its owner to the receivers that may have to continue it: the standby, and
+// learners. A learner is a future standby or the target of a migration.
 //
-// # The owner's half
+// The package only consumes and produces bytes; it has no goroutine, clock or connection. Package failover sends the
+// messages, and uses package guard to decide who gets them.
 //
-// A [Source] is the Replica of a loop.Match. What the match saw in a tick becomes a message {epoch, tick, hash before, hash
-// after, record} for every receiver. The Source keeps the last checkpoint and the messages that a receiver may still need
-// (the tail, bounded), and the hashes of the last [Hashes] ticks. A receiver that comes (back) names the tick and hash that it
-// holds: if that hash is in the history and the tail continues from there, it gets the tail; otherwise it gets a
-// snapshot, and then the tail.
+// # The owner
 //
-// Quiet ticks, of which players see nothing, are held back and sent together as ordinary messages ([Source.Defer]).
+// A [Source] implements loop.Replica. It turns each tick's journal record into a message for every receiver, with the
+// epoch, the tick, and the state hashes before and after it. It keeps the last checkpoint, a bounded tail of messages
+// that receivers may still need, and the hashes of the last [Hashes] ticks.
 //
-// # The standby's half
+// A new or returning receiver reports its last tick and hash. If the source knows that hash and the tail continues from
+// there, the receiver gets the tail. Otherwise it gets a snapshot first.
 //
-// A [Standby] applies each record to a loop.Core of its own, compares the state hash, and only then acknowledges. It keeps the
-// bytes of the last state that was proven, so that a record that does not fit, or rules that panic, cost nothing that was
-// acknowledged. Of records that arrive together it compares the last hash ([Standby.ReceiveBatch]).
-// Promote hands its core out, to continue with as owner.
+// Ticks of an idle match, which players do not see, are deferred and then sent in a batch of ordinary messages; see
+// [Source.Defer].
 //
-// # Games that are not exact
+// # The receiver
 //
-// When a hash differs, the standby names the tick and asks for state differences, and the match's Source changes over for good:
-// a fresh snapshot, then for every tick the bytes in which the saved state differs from the one before (diff.go), proven by
-// the same hash. A game whose definition does not promise exactness is carried in that way from its first tick.
+// A [Standby] applies each record to its own loop.Core, and acknowledges it only if the state hash matches. It keeps
+// the last verified state as bytes, so a record that diverges or makes the game logic panic loses nothing that was
+// acknowledged. For a batch of records, only the last hash is compared; see [Standby.ReceiveBatch]. [Standby.Promote]
+// returns the core, with which the node continues the match as its owner.
 //
-// # Rules of another version
+// # Games that are not deterministic
 //
-// A node whose rules are of another version than the match's, but load its states, cannot replay records. It asks for state
-// differences, holds the bytes, and tries now and then whether its rules load them. Promote loads them: the match continues under the new version,
-// with another header and other hashes, so every other receiver begins with a snapshot. What a standby holds stays of the version that it was
-// made with until the new owner's has come, so that it can stand with it.
+// If a hash differs, the receiver reports the tick and requests state differences. The source then switches to them
+// permanently: it sends a new snapshot, and for each later tick the difference from the previous saved state (package
+// statediff), which the same hash verifies. A game without Def.Exact is replicated in that way from its first tick.
 //
-// # Order of messages
+// # Other versions of the game
+//
+// A node with another version of the game cannot replay the records. If that version can load the match's states, the
+// node requests state differences, stores the bytes, and periodically checks that it can still load them. Promote then
+// loads them, and the match continues under the node's version. Its header and hashes change, so every other receiver
+// starts again from a snapshot. Until that arrives, a receiver keeps its state together with the version that saved it,
+// so that it can still take over.
+//
+// # Messages
 //
 //	owner                                    receiver
 //	Begin {epoch, term, tick, hash}    ->
-//	                                     <-  Ack {epoch, term, tick, hash}, or Need {snapshot} if it holds nothing
-//	Record / Diff from tick+1, or        ->
-//	a snapshot (call or stream)          ->
-//	                                     <-  Ack {epoch, tick, hash} for each; Need {diff} where a hash differs
+//	                                     <-  Ack {epoch, term, tick, hash}, or Need {snapshot} if it has no state
+//	Record or Diff from tick+1, or     ->
+//	a snapshot                         ->
+//	                                     <-  Ack {epoch, tick, hash} for each; Need {diff} if a hash differs
 //
-// A receiver takes messages of its own epoch only; a Begin of a later one brings it there. Every acknowledgement carries the
-// epoch in which it was given and the hash of the state, and counts only if both are the owner's (rules 5 and 7 of the
-// ownership protocol). A frozen Standby takes and acknowledges nothing until the Begin of a later epoch.
+// A receiver accepts only messages of its current epoch, and a Begin of a later epoch advances that. An acknowledgement
+// counts only if both its epoch and its state hash match the owner's; the safety of package guard depends on that.
+// After [Standby.Freeze], a standby accepts and acknowledges nothing until the Begin of a later epoch.
 package replica

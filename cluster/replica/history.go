@@ -4,7 +4,7 @@ package replica
 const Hashes = 256
 
 // History holds the state hashes of the last ticks of one log, by which two nodes find out whether one's log is the beginning
-// of the other's (rule 7). The zero value is empty. It is a value: assigning copies it.
+// of the other's. The zero value is empty. It is a value: assigning copies it.
 type History struct {
 	ring [Hashes]struct {
 		hash uint64

@@ -78,8 +78,8 @@ func (s *Standby) position() Position {
 
 func (s *Standby) isFrozen() bool { return s.frozen > 0 && s.epoch <= s.frozen }
 
-// Freeze makes the standby take and acknowledge nothing of epochs up to one (at least of its own), and returns what it holds
-// (rule 4). Only the Begin of a later epoch ends it. It waits for a tick that is being applied.
+// Freeze makes the standby take and acknowledge nothing of epochs up to one (at least of its own), and returns what it
+// holds. Only the Begin of a later epoch ends it. It waits for a tick that is being applied.
 func (s *Standby) Freeze(epoch uint32) Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()

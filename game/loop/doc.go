@@ -1,51 +1,64 @@
-// Package loop runs matches: it owns time, players and inputs, so that a game's rules own only their world.
+// Package loop runs matches. It manages time, players and input, so that game logic only has to manage its own state.
 //
-// [Core] is the pure part: a match as a function from one journal record to the next state, in integer ticks, with no clock and no
-// goroutine. [Match] is the thin goroutine around one Core: it schedules ticks from their intended time, takes what
-// connections left in its inbox, turns it into a record, applies the record and hands the outcome to a [Sink].
+// [Core] is the pure part: a function from a state and one journal record to the next state. It counts in ticks, and
+// has no clock or goroutine. [Match] is the goroutine around one Core. For each tick it drains the inbox that
+// connections fill, builds a record, applies it, and passes the output to a [Sink]. Ticks are scheduled from their
+// intended times, so delays do not accumulate.
 //
-// # Life of a match
+// # Lifecycle
 //
-// waiting (nobody has taken a seat yet), running (the rules are stepped), ended (a round has a result). After the pause that
-// the configuration sets, the next round starts with the same players, or the match is over. The first Step of every
-// round sees an EventJoin for everybody present. While no round runs, the rules are not stepped: samples of
-// that time are answered and have no effect, commands and admin events wait for the first Step of the next one.
+// A match is [Waiting] until somebody takes a seat, [Running] during a round, and [Ended] once the round has a result.
+// After the configured pause, the next round starts with the same players, or the match is over. The first Step of each
+// round gets an EventJoin for everybody who is present.
 //
-// # Rules that fail
+// Outside a round, the game is not stepped unless it has Def.Intermission. Input is then acknowledged and has no
+// effect, and commands and admin events wait for the first Step of the next round.
 //
-// A tick in which the game panics is undone, and run again without the events that caused it (isolate.go). The record
-// says so, and a standby and a replay do the same. If no event caused it, the match ends, or a world removes its
-// players and stops (failure.go). Rules that are too slow slow the match: every tick that runs is shown.
+// # Panics and slow ticks
+//
+// A tick in which the game panics is rolled back, and run again without the events that caused the panic (isolate.go).
+// The record lists those, so standbys and replays skip them too. If no event is the cause, the match ends; a world
+// instead removes its players and stops (failure.go).
+//
+// Game logic that cannot keep up slows the match down: players see every tick that runs.
 //
 // # Formats
 //
-// What the state of a match holds is said by the format in its journal's header ([journal.Format]). What is new since the first release is in
-// later.go, and a match of the first format does without it. [Core.Raise] changes a match to the latest format.
+// The [journal.Format] in a match's header determines what its saved state contains. A match of an earlier format lacks
+// the features of later ones. [Core.Raise] upgrades a match to a later format.
 //
 // # Commands and messages
 //
-// A message waits in its player's outbox until it is acknowledged (backlog.go). A command is applied only when its
-// reply has room there (commands.go). A [Frame] has the messages up to its tick, and none of a later one.
+// A reliable message stays in its player's outbox until it is acknowledged (backlog.go). A command is applied only when
+// the outbox has room for its reply (commands.go). A [Frame] has the messages up to its tick, and no later ones.
 //
-// # Inputs
+// # Input
 //
-// A sample names the tick it is meant for and waits for it in a buffer. One that comes after its tick is applied at the next one, never later than 250 ms.
-// Every tick earns a player one credit (at most 8 are kept, or 250 ms' worth) and every sample costs one. At most two
-// are consumed in one tick, and merged into one tick's worth of time, so that nobody buys more simulated time than wall
-// time. When there is none, the last one is repeated for 8 ticks, and then the input is neutral. Each sample is
-// answered: applied, merged, late or refused; the row of kind "overtime.ack" says up to which.
+// Each input sample names its target tick, and waits for it in a jitter buffer. A late sample is applied in the next
+// tick, unless it is more than 250 ms late.
 //
-// # Quiet ticks
+// A token bucket keeps players from getting more simulated time than real time. Each tick adds one credit, up to 8 or
+// 250 ms' worth if that is more, and each applied sample costs one. A tick applies at most two samples, which together
+// count as one tick of time. If there is none, the last one is repeated for 8 ticks, and then the input is neutral.
 //
-// A [QuietSink] may drop state frames in which nothing has changed, and a [DeferringReplica] then passes the records on
-// in batches (quiet.go).
+// Every sample is acknowledged as applied, merged, late or refused. The player's row of kind [KindAck] has the sequence
+// number of the last one.
 //
-// # A standby
+// # Idle matches
 //
-// With a [Replica] every record is handed out before anything of its tick leaves, and what leaves waits for [Match.Release]: nobody is
-// shown a tick, an answer, a message or an end that a successor would not know. Ticks do not wait, unless they take longer than their time anyway.
-// Two frames can wait while the match goes on; of more the oldest goes to the sink as Shed. A standby that is further behind is of no use:
-// players would see nothing, so its owner drops it and releases [Solo]. A standby applies the same records to a Core of its own, and [Continue] makes a match of it: players,
-// tokens, samples, commands and messages go on exactly once. [Match.Freeze], [Match.Thaw] and [Match.Retire] hand a match over
-// between two ticks.
+// A [QuietSink] may skip state frames in which nothing has changed. A [DeferringReplica] then forwards the records of
+// those ticks in batches (quiet.go).
+//
+// # Replication
+//
+// With a [Replica], each record goes to the replica first, and the tick's output waits for [Match.Release]. So no
+// player sees a state, a reply, a message or the end of the match that the next owner would not have.
+//
+// The match keeps ticking meanwhile, unless its ticks already take longer than the tick interval. Up to two earlier
+// frames can wait; beyond that, the sink gets the oldest with Frame.Shed set. A standby that lags further would keep
+// players from seeing anything, so the owner drops it and releases [Solo].
+//
+// A standby applies the same records to its own Core, and [Continue] turns that into a running match. Players and their
+// tokens stay valid, and input, commands and messages still take effect exactly once. [Match.Freeze], [Match.Thaw] and
+// [Match.Retire] let a match migrate between two ticks.
 package loop

@@ -31,7 +31,7 @@ type Ramp struct {
 	// MaxGap is the limit for the 99th percentile of the gaps. Zero means two frame intervals.
 	MaxGap time.Duration
 
-	// Report is the path of the HTML report. If it is empty, a new file is created in the current directory.
+	// Report is the path of the HTML report. If it is empty, a new file is created in the current folder.
 	Report string
 
 	// JSON prints the report as one line of JSON instead of a table.

@@ -213,22 +213,22 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Node {{ $labels.instance }} cannot write to the database
-          description: GET /v1/store and the console name the cause. Results and saves are queued meanwhile, and players cannot enter games with saves.
+          summary: Node {{ $labels.instance }} cannot write to the store
+          description: GET /v1/store and the console name the cause. Results and saves wait in the spool meanwhile, and players cannot enter games with saves.
 
       - alert: OvertimeStoreErrors
         expr: increase(overtime_store_errors_total[10m]) > 5
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Database queries on {{ $labels.instance }} keep failing
+          summary: Store queries on {{ $labels.instance }} keep failing
           description: The node's log has the errors. Check the database's load, its connection limit and the privileges of the role.
 
       - alert: OvertimeStoreBehind
         expr: overtime_store_spool_oldest_seconds > 600
         labels: {severity: warning}
         annotations:
-          summary: A result or save on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for the database
+          summary: A result or save on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for the store
           description: The database is down or too slow, or rejects this write. GET /v1/store says which. Keep the node's data folder until the spool is empty.
 
       - alert: OvertimeDeletionsIncomplete

@@ -45,13 +45,13 @@ type Config struct {
 	// AdminKey is the bearer token for the admin API. Without a key, any user of the machine can call the API.
 	AdminKey string
 
-	// AdminReadKey is an optional bearer token for read-only access. It requires an admin key.
+	// AdminReadKey is the optional read-only admin key. It requires an admin key.
 	AdminReadKey string
 
 	// AdminKeyFile names a file with the admin key, as an alternative to AdminKey. Node.Reload reloads it.
 	AdminKeyFile string
 
-	// ReadKeyFile names a file with the read-only key, as an alternative to AdminReadKey. Node.Reload reloads it.
+	// ReadKeyFile names a file with the read-only admin key, as an alternative to AdminReadKey. Node.Reload reloads it.
 	ReadKeyFile string
 
 	// Public is the HOST:PORT or URL at which clients reach the player listener. By default, it is derived from each
@@ -100,19 +100,19 @@ type Config struct {
 	// cannot be combined with NoGuests.
 	Bots int
 
-	// Data is the directory for the node's signing key, match results and other persistent data. Only one process can
-	// use it at a time. If it is empty, none of these are stored.
+	// Data is the data folder, for the node's signing key, match results and other persistent data. Only one process
+	// can use it at a time. If it is empty, none of these are stored.
 	Data string
 
-	// Durable saves running matches in Data, which it requires, so that they survive a restart and can hibernate. See
+	// Durable saves running matches in Data, which it requires, so that they survive a restart and can sleep. See
 	// DURABLE.md.
 	Durable bool
 
-	// SecretFile names a file with the keys for player tokens, one base64-encoded 32-byte key per line. The first key
+	// SecretFile names a file with the signing keys, one base64-encoded 32-byte key per line. The first key
 	// signs, and all keys verify. By default, the node generates a key and keeps it in Data.
 	SecretFile string
 
-	// Record is a directory in which every match is recorded, one file each; see Replay. If it is empty, matches are
+	// Record is a folder in which every match is recorded, one file each; see Replay. If it is empty, matches are
 	// not recorded.
 	Record string
 
@@ -168,8 +168,8 @@ type Config struct {
 	// ctx ends, which is after a minute.
 	OnDelete func(ctx context.Context, n *Node, ids []string) error
 
-	// Boards declares leaderboards, by name or by a prefix followed by "*". A board has every option that any matching
-	// entry sets, here or under "boards" in the file Players. It must not be changed after Start.
+	// Boards declares leaderboards, by name or by a prefix followed by "*". A leaderboard has every option that any
+	// matching entry sets, here or under "boards" in the file Players. It must not be changed after Start.
 	Boards map[string]Board
 
 	// Gossip is the TCP and UDP address for membership gossip. Setting it enables cluster mode, which requires a
@@ -232,7 +232,7 @@ type Config struct {
 	// it.
 	ConfirmFormat int
 
-	// History is how far back each world keeps earlier states, to which an operator can put it back. The default is 7
+	// History is how far back each world keeps earlier states, which an operator can restore. The default is 7
 	// days. If it is negative, worlds keep none, and each one's history is deleted when it next runs.
 	History time.Duration
 

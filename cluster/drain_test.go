@@ -147,7 +147,7 @@ func TestStopGivesUpWithAnError(t *testing.T) {
 		if took := w.stopAll(w.nodes[0]); took < testGrace-6*time.Second || took > testGrace+2*time.Second {
 			w.fail("the stop took %v", took)
 		}
-		if !w.logged(`level=ERROR msg="match abandoned`) || w.logged("full") {
+		if !w.logged(`level=ERROR msg="match not migrated before shutdown`) || w.logged("full") {
 			w.fail("the log does not say that matches were given up, or calls a silent node full")
 		}
 	})

@@ -11,7 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-var errNoStore = errors.New("grants and boards require a store: see --store")
+var errNoStore = errors.New("grants and leaderboards require a store: see --store")
 
 // Give is like [Node.Give], but for a typed grant of a game built with package structs.
 func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string, value T, key string) error {

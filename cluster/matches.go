@@ -59,7 +59,7 @@ type Place struct {
 var ErrGuestToken = playerapi.ErrGuestToken
 
 // Create creates a match on the most suitable node of the cluster, and returns its id. If nobody joins within a minute,
-// the match ends, unless it is unattended, can hibernate or is a world. Create returns an error if m is invalid or no
+// the match ends, unless it is unattended, can sleep or is a world. Create returns an error if m is invalid or no
 // node has capacity.
 func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 	spec := admin.MatchSpec{

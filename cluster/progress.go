@@ -65,8 +65,8 @@ type Standing struct {
 
 // Board holds the options of a leaderboard; see Config.Boards.
 type Board struct {
-	// LowerIsBetter ranks the lowest points first, and makes Writes.Best keep them. On the board that has a game's
-	// name, it also decides who has won a round for the ratings. Boards of ratings ignore it.
+	// LowerIsBetter ranks the lowest points first, and makes Writes.Best keep them. On the leaderboard that has a
+	// game's name, it also decides who has won a round for the ratings. Leaderboards of ratings ignore it.
 	LowerIsBetter bool
 
 	// Public shows everybody the ids and names of players whose tokens come from the game's backend.
@@ -76,7 +76,7 @@ type Board struct {
 // Writes collects a round's changes to the store. They are applied exactly once, in one transaction. A Writes is valid
 // only during the call of Config.OnResult, and is not safe for concurrent use.
 //
-// A board's name has up to 128 bytes. Points are clamped to ±(2^53-1). An invalid write is logged and skipped.
+// A leaderboard's name has up to 128 bytes. Points are clamped to ±(2^53-1). An invalid write is logged and skipped.
 type Writes struct {
 	round  *progress.Round
 	result store.Result
@@ -86,11 +86,11 @@ type Writes struct {
 	lines map[string]loop.Standing // by player
 }
 
-// Add adds points to a player's entry on a board.
+// Add adds points to a player's entry on a leaderboard.
 func (w *Writes) Add(board, player string, points int64) { w.score(board, player, points, false) }
 
-// Best sets a player's entry on a board to points, unless the entry is already better. It ignores 0 points for a player
-// who is Unscored.
+// Best sets a player's entry on a leaderboard to points, unless the entry is already better. It ignores 0 points for a
+// player who is Unscored.
 func (w *Writes) Best(board, player string, points int64) {
 	if points != 0 || !w.lines[player].Unscored || !w.round.Scored {
 		w.score(board, player, points, true)
@@ -99,7 +99,8 @@ func (w *Writes) Best(board, player string, points int64) {
 
 func (w *Writes) score(board, player string, points int64, best bool) {
 	if err := progress.CheckBoard(board); err != nil || !token.ValidID(player) {
-		w.log.Error("OnResult: invalid board or player id", "board", fmt.Sprintf("%.130s", board), "player", player)
+		w.log.Error("OnResult: invalid leaderboard or player id",
+			"board", fmt.Sprintf("%.130s", board), "player", player)
 		return
 	}
 	line, lower := w.lines[player], w.boards.For(board).LowerIsBetter
@@ -125,8 +126,8 @@ func (w *Writes) Rate(queue string) {
 	w.result.Teams, w.result.Left = w.round.Teams(w.boards.For(w.round.Game).LowerIsBetter)
 }
 
-// Default makes the writes that apply when Config.OnResult is nil: personal bests on the board that has the game's
-// name, and ratings in the match's queue. It writes nothing for rooms, for bots, or for games without scores.
+// Default makes the writes that apply when Config.OnResult is nil: personal bests on the leaderboard that has the
+// game's name, and ratings in the match's queue. It writes nothing for rooms, for bots, or for games without scores.
 func (w *Writes) Default() {
 	r := w.round
 	if !r.Scored || rooms.Code(r.Match) != "" {

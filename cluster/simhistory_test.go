@@ -229,7 +229,7 @@ func TestImportOfReleasedWorld(t *testing.T) {
 		got := w.operate(http.StatusOK, "POST", "/v1/worlds/import?name=annex", map[string][]byte{"file": file})
 		w.ids["annex"] = got["match_id"].(string)
 		w.want("manor", "annex", "0 gold", "hall of version 2", "5 from gate with 1", "why: ",
-			"sent 11: the world was put back to an earlier state")
+			"sent 11: the world was restored to an earlier state")
 		if worlds := w.operate(http.StatusOK, "GET", "/v1/worlds", nil)["worlds"].([]any); len(worlds) != 1 {
 			w.fail("the transfer was repeated: %v", worlds)
 		}

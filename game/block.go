@@ -8,7 +8,7 @@ import (
 
 // A Block is a group of rows in one channel that have not changed recently. A [Rows] holds blocks by reference, so
 // their rows are not written, sorted or compared again in every tick. Package structs and [Rows.Settle] create blocks,
-// and the server reads them when it encodes state frames. Game code does not need them: [Rows.All] and [Rows.Channel]
+// and the server reads them when it encodes state frames. Game logic does not need them: [Rows.All] and [Rows.Channel]
 // include their rows.
 //
 // A Block is immutable until its last reference is released. It may be used only by the goroutine that uses its Rows.

@@ -11,7 +11,7 @@
 // # Determinism
 //
 // The server records everything that Step can observe in the match's journal. Standby nodes and replays run the same
-// code on that journal, so the same journal should produce the same state, byte for byte, on every machine. Game code
+// code on that journal, so the same journal should produce the same state, byte for byte, on every machine. Game logic
 // must therefore:
 //
 //   - measure time with Tick.N, not with a clock;
@@ -31,7 +31,7 @@
 //
 // # Concurrency
 //
-// The server calls a match from one goroutine at a time, so game code needs no locks. Different matches run
+// The server calls a match from one goroutine at a time, so game logic needs no locks. Different matches run
 // concurrently, and share only their Def. This package itself does no I/O, reads no clock and has no mutable global
 // state.
 package game

@@ -4,7 +4,7 @@ package game
 type Visitor struct {
 	Player // without a Number
 
-	// Free is the number of seats that are neither taken nor promised to somebody else. A door that refuses strangers
+	// Free is the number of seats that are neither taken nor reserved for somebody else. A door that refuses strangers
 	// while it is 1 keeps the last seat for the owner.
 	Free int
 

@@ -16,7 +16,7 @@ const (
 const (
 	MaxGrantData     = 4 << 10 // bytes of a grant's data
 	MaxWaitingGrants = 256     // grants that one save of a player has not got yet
-	MaxPendingWrites = 4096    // grants, and as many writes to boards, that a match has sent and the store has not got
+	MaxPendingWrites = 4096    // grants, and as many leaderboard writes, that a match has sent and the store lacks
 )
 
 // A Grant is a value for a player, wherever they are or whenever they return.

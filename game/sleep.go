@@ -8,7 +8,7 @@ const (
 	MaxEmits     = 16             // per tick, and as many again for each of its Events, Answers and Invocations
 )
 
-// Sleeper is implemented by a [Match] that can hibernate. On a durable single node, or in a cluster with a store, such
+// Sleeper is implemented by a [Match] that can sleep. On a durable single node, or in a cluster with a store, such
 // a match stops ticking while no player is connected, and exists only on disk or in the store. When it wakes, Tick.N
 // skips the ticks that it slept through, so deadlines expressed in Tick.N still work. Package gametest checks that
 // skipping ticks has the same result as running them.
@@ -18,7 +18,7 @@ type Sleeper interface {
 	NextDeadline() uint32
 }
 
-// AsSleeper returns m as a [Sleeper], and reports whether it can hibernate. A type that implements Sleeper on behalf of
+// AsSleeper returns m as a [Sleeper], and reports whether it can sleep. A type that implements Sleeper on behalf of
 // several games can opt out with a method CanSleep() bool that returns false.
 func AsSleeper(m Match) (Sleeper, bool) {
 	if w, ok := m.(interface{ CanSleep() bool }); ok && !w.CanSleep() {

@@ -118,7 +118,7 @@ const (
 
 // Errors of Config.Route for a stored match that does not run.
 var (
-	// ErrFailed ends the client: the game code of the world has failed, and its seats are gone.
+	// ErrFailed ends the client: the game logic of the world has failed, and its seats are gone.
 	ErrFailed = errors.New(worldFailed)
 	// ErrUnloadable lets the client try again: its seat waits for another version of the game.
 	ErrUnloadable = errors.New("match cannot be loaded")

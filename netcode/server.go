@@ -57,7 +57,7 @@ type Server struct {
 
 	mu            sync.Mutex // guards the following
 	matches       map[string]*Match
-	starting      map[string]bool // ids of matches whose game code is making them
+	starting      map[string]bool // ids of matches whose game logic is making them
 	sessions      map[*session]struct{}
 	pendingRoutes map[*pendingRoute]struct{} // at most maxPendingRoutes
 	draining      bool

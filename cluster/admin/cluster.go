@@ -1,13 +1,13 @@
 package admin
 
 var (
-	mAdminLimited = counter("admin_requests_limited_total", "Admin requests rejected by the rate limit.")
+	mAdminLimited = counter("admin_requests_limited_total", "Admin requests refused by the rate limit.")
 	mAdminRefused = counter("admin_requests_refused_total",
-		"Admin requests rejected as unauthorized or forbidden, by problem type.", "reason")
+		"Admin requests refused as unauthorized or forbidden, by problem type.", "reason")
 	mReady   = gauge("ready", "1 if the node is ready for players, as reported by /readyz.")
 	mCrowded = counter("idle_connections_refused_total",
-		"Connections rejected by the limit on unauthenticated connections.")
-	mSleeping    = gauge("matches_sleeping", "Hibernated matches.")
+		"Connections refused by the limit on unauthenticated connections.")
+	mSleeping    = gauge("matches_sleeping", "Sleeping matches.")
 	mUnprotected = gauge("matches_unprotected",
 		"Running matches that would not survive the loss of their node, by reason.", "reason")
 
@@ -25,7 +25,7 @@ var (
 	mTransfers   = counter("transfers_total", "Transfers sent to other matches: accepted, refused or unknown.",
 		"outcome")
 
-	mStored = gauge("matches_stored", "Parked and abandoned matches whose state waits for other nodes.", "state")
+	mStored = gauge("matches_stored", "Matches that wait for other nodes: parked, or abandoned (given up).", "state")
 	mAway   = gauge("data_folders_away", "Data folders of stopped nodes that may hold parked matches.")
 	mFormat = gauge("match_format", "Highest format of this node's running and new matches.")
 	mUsed   = gauge("capacity_used", "Share of the node's capacity that is in use; at least 1 in an overload.")

@@ -51,7 +51,7 @@ type messageSpec struct {
 func (s *Server) operateRoutes() []Route {
 	n := s.cfg.Node
 	return []Route{
-		Op("kickPlayer", "POST /v1/matches/{id}/kick", http.StatusAccepted, "Remove a player at the next tick", s.kick).
+		Op("kickPlayer", "POST /v1/matches/{id}/kick", http.StatusAccepted, "Kick a player at the next tick", s.kick).
 			Fails(ErrNotFound, ErrNoPlayer, ErrOver, ErrBusy, ErrUnreachable).At(n.Owner),
 		Op("pauseMatch", "POST /v1/matches/{id}/pause", http.StatusAccepted, "Pause or resume a match at the next tick",
 			s.pause).

@@ -1,8 +1,9 @@
-// Package admin is a node's HTTP side for operators and for the game's own backend: matches, tokens for players, metrics
-// and profiles. It sees the node through [Node] and knows nothing of how it is built.
+// Package admin implements the admin API, for operators and for the game's backend: matches, tokens for players,
+// metrics and profiles. It sees the node through [Node] and knows nothing of how it is built.
 //
 // All operations are in one table of routes ([Op]): the router, the check of roles, the reading and checking of requests, the 405s and the
-// API document (OpenAPI 3.1, /v1/openapi.json) are made from it, so that they agree. [Config.Routes] adds operations.
+// OpenAPI document (version 3.1, /v1/openapi.json) are made from it, so that they agree. [Config.Routes] adds
+// operations.
 //
 // Whoever can reach this listener with a key can end every match, so it is meant for loopback or a private network: [Config.Key] is
 // required elsewhere, [Config.ReadKey] lets its bearers only look, Host and Origin are checked against DNS rebinding and cross-site

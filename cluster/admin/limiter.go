@@ -11,9 +11,9 @@ import (
 	"github.com/overtime-server/overtime/netcode"
 )
 
-// Limiter bounds how often one address may ask; the listener for players has one too. Its memory is bounded: addresses are in two tables,
-// and when the newer is full it becomes the older and the older is forgotten, which gives back a full bucket at worst. Any goroutine may
-// call its methods.
+// Limiter bounds how often one address may ask; the player listener has one too. Its memory is bounded: addresses are
+// in two tables, and when the newer is full it becomes the older and the older is forgotten, which gives back a full
+// bucket at worst. Any goroutine may call its methods.
 type Limiter struct {
 	// static after NewLimiter
 	limit netcode.Limit
@@ -27,7 +27,8 @@ type Limiter struct {
 	buckets address.Table[netcode.Bucket]
 }
 
-// NewLimiter makes a limiter for rate requests a second and burst at once of each address. A table holds size addresses.
+// NewLimiter makes a limiter for rate requests per second from each address, with a burst. A table holds size
+// addresses.
 func NewLimiter(rate, burst, size int) *Limiter {
 	l := newLimiter(rate, burst, size)
 	l.sites = newLimiter(siteShare*rate, siteShare*burst, size)

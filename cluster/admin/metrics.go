@@ -65,8 +65,8 @@ var (
 	mRatio       = gauge("compression_ratio",
 		"Compression ratio of shared state frames (compressed size / original size).")
 	mCloses     = counter("closes_total", "Connections closed, by close code.", "code")
-	mRefused    = counter("handshakes_refused_total", "Handshakes and hellos rejected, by reason.", "reason")
-	mLimited    = counter("requests_limited_total", "Guest and quickplay requests rejected by the rate limit.")
+	mRefused    = counter("handshakes_refused_total", "Handshakes and hellos refused, by reason.", "reason")
+	mLimited    = counter("requests_limited_total", "Guest and quickplay requests refused by the rate limit.")
 	mErrors     = counter("errors_total", "Dropped rows and match endings, and panics in connection handlers.", "kind")
 	mOverloaded = gauge("overloaded", "1 while the node slows matches down and refuses new ones for lack of CPU.")
 	mPlayers    = gauge("players", "Seats taken in running matches.")
@@ -88,7 +88,7 @@ var (
 	mCommands = counter("commands_total", "Commands applied.", "game")
 	mLostMsgs = counter("reliable_messages_lost_total", "Reliable messages dropped to make room for newer ones.",
 		"game")
-	mGameErrs = counter("game_errors_total", "Failures in game code, by game.", "game", "kind")
+	mGameErrs = counter("game_errors_total", "Failures in game logic, by game.", "game", "kind")
 
 	mDuration = prometheus.NewDesc("overtime_tick_duration_seconds", "Time to simulate a tick and publish it.",
 		[]string{"game"}, nil)

@@ -54,7 +54,7 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 	}
 }
 
-// A request about a match that is just going to another node follows it for so long.
+// A request about a match that is migrating follows it for so long.
 const (
 	followTime  = time.Second
 	followEvery = 20 * time.Millisecond

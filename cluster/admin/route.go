@@ -23,8 +23,8 @@ const (
 
 func (r Role) String() string { return [...]string{"none", "read", "operate"}[r] }
 
-// Route is one operation of the API: what the router, the check of roles, the reading of requests, the 405s and the API document
-// are made from. Make one with [Op] or [Raw], then name its errors with Fails.
+// Route is one operation of the API: what the router, the check of roles, the reading of requests, the 405s and the
+// OpenAPI document are made from. Make one with [Op] or [Raw], then name its errors with Fails.
 type Route struct {
 	// static after New
 	id      string // operationId
@@ -49,7 +49,7 @@ type Route struct {
 type Call struct {
 	context.Context
 	Host   string      // name under which the caller reached this listener, without the port
-	Header http.Header // of the answer
+	Header http.Header // of the response
 }
 
 // Nothing is what an operation answers that has no body.
@@ -60,9 +60,10 @@ type Nothing struct{}
 //
 // In is a struct that the request is read into. Its fields are tagged path:"name", query:"name" (string, int or []string for one that
 // may come again) or header:"Name", and at most one of them body:"required" or body:"optional". Out is what is answered as JSON, or
-// [Nothing]. The tags doc, min, max, enum, pattern, need, names and values, here and on the fields of the body's type, are shown in the API
-// document and hold before f is called; a list in Out must not be nil. f may be called by many goroutines at once; an
-// error that wraps one of this package gets that one's problem document, every other is logged and answered with 500.
+// [Nothing]. The tags doc, min, max, enum, pattern, need, names and values, here and on the fields of the body's type,
+// are shown in the OpenAPI document and hold before f is called; a list in Out must not be nil. f may be called by many
+// goroutines at once; an error that wraps one of this package gets that one's problem document, every other is logged
+// and answered with 500.
 func Op[In, Out any](id, pattern string, status int, summary string, f func(c *Call, in In) (Out, error)) Route {
 	r := route(id, pattern, status, summary)
 	r.in, r.out = reflect.TypeFor[In](), reflect.TypeFor[Out]()
@@ -80,7 +81,7 @@ func Op[In, Out any](id, pattern string, status int, summary string, f func(c *C
 }
 
 // Raw makes a route of a handler that answers with something else than JSON. A path that ends with a slash takes all below it.
-// Without an id it is not in the API document.
+// Without an id it is not in the OpenAPI document.
 func Raw(id, pattern, kind, summary string, h http.Handler) Route {
 	r := route(id, pattern, http.StatusOK, summary)
 	r.raw, r.kind = h, kind

@@ -17,10 +17,10 @@ import (
 type Config struct {
 	Node    Node         // required
 	Addr    string       // HOST:PORT of the listener, for the check of the Host header
-	Key     string       // what callers must bring as bearer token; "": nothing, on loopback only
-	ReadKey string       // with it, callers may read; "": nobody may read only. It needs Key
-	Version string       // of the program, for the API document
-	Rate    int          // requests a second that one address may make, and four times as many at once; default 50
+	Key     string       // the admin key, sent as the bearer token; "": none, on loopback only
+	ReadKey string       // the read-only admin key; "": none. It requires Key
+	Version string       // of the program, for the OpenAPI document
+	Rate    int          // requests per second per address, with a burst of four times that; default 50
 	Routes  []Route      // operations besides those of this package
 	Log     *slog.Logger // default: slog.Default
 }

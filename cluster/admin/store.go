@@ -2,9 +2,9 @@ package admin
 
 import "time"
 
-// StoreCounters are about the database for players' progress, and the spool of writes that wait for it.
+// StoreCounters are about the store, and the spool of writes that wait for it.
 type StoreCounters struct {
-	Available           bool // the database answers and takes writes
+	Available           bool // the store answers and takes writes
 	Spooled, SpoolLimit int
 	Oldest              time.Duration // that a write has been in the spool
 	Written             uint64        // results and saves
@@ -18,7 +18,7 @@ type StoreCounters struct {
 	Repeated, Deferred, Taken, Deleted uint64
 
 	Grants         GrantCounters
-	OnDeleteFailed uint64 // runs of the game's hook for deletions
+	OnDeleteFailed uint64 // runs of Config.OnDelete
 }
 
 // GrantCounters are the grants that a node has sent to the store, and its offers of grants to matches.
@@ -28,12 +28,12 @@ type GrantCounters struct {
 }
 
 var (
-	mStoreAvailable = gauge("store_available", "1 while the database answers and takes writes.")
-	mStoreSpooled   = gauge("store_spooled", "Results and saves that wait for the database.")
-	mStoreLimit     = gauge("store_spool_limit", "Results and saves that can wait for the database.")
-	mStoreOldest    = gauge("store_spool_oldest_seconds", "Age of the oldest write that waits for the database.")
-	mStoreWritten   = counter("store_writes_total", "Results and saves that the database has taken.")
-	mStoreFailed    = counter("store_errors_total", "Database queries that failed or timed out.")
+	mStoreAvailable = gauge("store_available", "1 while the store answers and takes writes.")
+	mStoreSpooled   = gauge("store_spooled", "Results and saves that wait for the store.")
+	mStoreLimit     = gauge("store_spool_limit", "Results and saves that can wait for the store.")
+	mStoreOldest    = gauge("store_spool_oldest_seconds", "Age of the oldest write that waits for the store.")
+	mStoreWritten   = counter("store_writes_total", "Results and saves that the store has taken.")
+	mStoreFailed    = counter("store_errors_total", "Store queries that failed or timed out.")
 	mStoreEntries   = counter("store_entries_refused_total", "Entries that were refused because no save was loaded.")
 	mStoreRefused   = counter("store_saves_refused_total", "Saves that were deferred or rejected.")
 	mStoreLost      = counter("store_lost_total", "Matches whose last writes were lost because the spool was full.")

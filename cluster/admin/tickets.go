@@ -7,13 +7,13 @@ import "time"
 type TicketCounters struct {
 	Queues    int
 	Waiting   int // tickets
-	Proposed  int // tickets whose match is being made
+	Proposed  int // tickets whose match is being created
 	Backfills int // running matches that look for players
 
 	Added, Removed, Assigned, Expired uint64 // tickets
-	Matches                           uint64 // made
+	Matches                           uint64 // created
 	Fills                             uint64 // proposals that filled running matches
-	Failed                            uint64 // matches that could not be made
+	Failed                            uint64 // matches that could not be created
 	Strays                            uint64 // always 0
 	Lost                              uint64 // always 0
 	KeysDropped                       uint64 // idempotency keys that were forgotten before their time, since there were too many

@@ -15,6 +15,6 @@ var (
 	ErrGap      = errors.New("gap in replicated ticks")
 	ErrFork     = errors.New("message is based on a different state than the standby's")
 	ErrSnapshot = errors.New("invalid snapshot")
-	ErrRules    = errors.New("game code failed on the standby")
+	ErrRules    = errors.New("game logic failed on the standby")
 	ErrRefused  = errors.New("receiver refused the match")
 )

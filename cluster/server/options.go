@@ -171,7 +171,7 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 	f.IntVar(&o.ConfirmFormat, "confirm-format", o.ConfirmFormat,
 		"after an upgrade, store matches in formats up to `N`, which rules out going back to the previous release")
 	f.BoolVar(&o.Durable, "durable", o.Durable,
-		"save running matches in --data, so that they continue after a restart and can hibernate")
+		"save running matches in --data, so that they continue after a restart and can sleep")
 	o.History = max(0, cmp.Or(o.History, history.DefaultSpan))
 	f.Var((*daysValue)(&o.History), "history",
 		"`TIME` for which worlds keep earlier states, such as 30d; 0 turns that off")

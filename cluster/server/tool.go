@@ -9,7 +9,7 @@ import (
 // Tool lets the commands bots, types and replay work on the source of a game. The overtime command implements it, so
 // that games do not link the code that drives the compiler. Games have no need for it.
 type Tool interface {
-	// Find returns the folder of the game in the current directory, or "" if there is none.
+	// Find returns the folder of the game in the current folder, or "" if there is none.
 	Find(c *Call) string
 
 	// Delegate builds the game in dir and runs the call's command with it. If optional names a game that is not in dir,
@@ -29,7 +29,7 @@ var builtRules fs.FS
 // Config.Rules. It is called from an init function that overtime build generates.
 func SetBuiltRules(rules fs.FS) { builtRules = rules }
 
-// delegate runs the call's command with the game in the current directory, if the program is a tool and there is such
+// delegate runs the call's command with the game in the current folder, if the program is a tool and there is such
 // a game. The program's own games remain available by name.
 func (c *Call) delegate(name string) (done bool, err error) {
 	tool := c.program.Tool

@@ -1,7 +1,7 @@
 // Package cards is a turn-based game: players discard their cards one by one, each on a card of the same suit or rank.
 // It shows commands, hidden hands, texts and a result.
 //
-// With the settings {"turn_seconds": 86400} and a long seat hold, a match can be played over days. It hibernates while
+// With the settings {"turn_seconds": 86400} and a long seat hold, a match can be played over days. It sleeps while
 // nobody is connected, and emits the event "turn" so that a backend can notify the player.
 package cards
 

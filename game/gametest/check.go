@@ -94,7 +94,7 @@ func Check(t testing.TB, def game.Def, o Options) {
 	}
 	if !def.Exact {
 		t.Logf("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
-			"standbys receive state diffs instead of inputs, and recordings may not replay", def.Name)
+			"standbys receive state differences instead of input, and recordings may not replay", def.Name)
 	}
 	if def.TypeInfo == "" { // a game on structs saves no JSON
 		if s, err := Snapshot(def, o); err == nil && len(s.State) >= largeJSON && json.Valid(s.State) {
@@ -113,7 +113,7 @@ func Check(t testing.TB, def game.Def, o Options) {
 // data. It returns an error for the first of these requirements that the game does not meet:
 //
 //   - The definition passes Validate and Vet, and Static is a pure function.
-//   - Nothing panics, also when the players disconnect, their seats lapse, and the timers that they have started fire.
+//   - Nothing panics, also when the players disconnect, their seats expire, and the timers that they have started fire.
 //     A panic is not recovered.
 //   - Rows pass [game.Rows.Check], and the saved state has at most 64 MiB.
 //   - Rows, Scores, Door and Save do not change the state.

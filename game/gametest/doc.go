@@ -1,6 +1,6 @@
 // Package gametest runs games without a server, and checks that they meet the requirements of package game.
 //
-// [Check] plays random matches to test determinism, saving and loading, prediction and hibernation:
+// [Check] plays random matches to test determinism, saving and loading, prediction and sleep:
 //
 //	func TestContract(t *testing.T) { gametest.Check(t, mygame.Game(), gametest.Options{}) }
 //

@@ -151,6 +151,6 @@ func (m *Match) reportDoor() {
 	m.cfg.Stats.Unjoined.Add(1)
 	if now := time.Now(); now.Sub(m.faults.doorLogged) >= faultWindow {
 		m.faults.doorLogged = now
-		m.cfg.Log.Error("game code panicked", append(m.errorAttrs(m.core.tick, err), "event", "door")...)
+		m.cfg.Log.Error("game logic panicked", append(m.errorAttrs(m.core.tick, err), "event", "door")...)
 	}
 }

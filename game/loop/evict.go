@@ -8,7 +8,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// Evict removes the players from the stored state of a world, as a world that fails does, but runs no game code. It
+// Evict removes the players from the stored state of a world, as a world that fails does, but runs no game logic. It
 // returns the state one tick later, in which the game's part is unchanged, and the saves that the world has to return.
 // Those include the saves of later, who joined after that state, as they brought them. The game gets the leaves when
 // the world continues, and with revived also game.Tick.Revived. Errors are about a malformed state.

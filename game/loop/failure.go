@@ -53,7 +53,7 @@ func (m *Match) failureText() string {
 	if m.cfg.World {
 		return FailedText
 	}
-	return "the game code failed repeatedly"
+	return "the game logic failed repeatedly"
 }
 
 // fail follows a search that has found no event to blame for an error. It reports whether the match has halted.

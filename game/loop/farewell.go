@@ -13,7 +13,7 @@ type Ender interface {
 	// called before Gone, and also if the player has no link.
 	Removed(s Seat, why string, messages []Message)
 	// Ending passes the final state, before Over, unless the match failed, moved or stops with its node. f.Tick may lie
-	// between two state frames. The sink may keep f.Rows; f.State is false if the game code failed to provide them.
+	// between two state frames. The sink may keep f.Rows; f.State is false if the game logic failed to provide them.
 	Ending(f *Frame)
 }
 
@@ -60,7 +60,7 @@ func (p *planner) removed(r Removal, rows func() *game.Rows) {
 	e.Removed(seat, r.Why, messages)
 }
 
-// rowsForRemoved returns the rows of the last tick in memory of their own, or nil if the game code panics.
+// rowsForRemoved returns the rows of the last tick in memory of their own, or nil if the game logic panics.
 func (m *Match) rowsForRemoved() *game.Rows {
 	if m.failure.halted {
 		return nil
@@ -93,7 +93,7 @@ func (m *Match) sendFinal() {
 }
 
 // finalRows collects the rows, because the last tick may have no state frame or have run on another node.
-// It reports false if the game code panics.
+// It reports false if the game logic panics.
 func (m *Match) finalRows(rows *game.Rows) (ok bool) {
 	defer func() {
 		if p := recover(); p != nil {

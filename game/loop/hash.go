@@ -11,7 +11,7 @@ func StateHash(state []byte) uint64 {
 	return xxhash.Sum64(state)
 }
 
-// rowsHash collects and hashes the rows between two ticks. ok is false if the game code panics; the next tick deals
+// rowsHash collects and hashes the rows between two ticks. ok is false if the game logic panics; the next tick deals
 // with that.
 func (m *Match) rowsHash() (hash uint64, ok bool) {
 	defer func() { ok = recover() == nil }()

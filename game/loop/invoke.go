@@ -68,7 +68,7 @@ func (c *Core) noteInvocation(e *journal.Event) error {
 	return nil
 }
 
-// collectReplies keeps what a Step has replied. Errors are reduced to their texts: their methods are game code, which
+// collectReplies keeps what a Step has replied. Errors are reduced to their texts: their methods are game logic, which
 // may panic only in a tick.
 func (c *Core) collectReplies() {
 	for i, in := range c.t.Invocations {
@@ -88,7 +88,7 @@ func (c *Core) replyTo(index int) Reply {
 	case c.causes.Skips(methodID(index)):
 		why = "it panicked, or its state grew too large"
 	case c.stalled() || c.causes.Halted():
-		why = "its code has failed, and the match waits for a fix"
+		why = "its game logic has failed, and the match waits for a fix"
 	case !c.stepped && c.paused:
 		why = "the match is paused"
 	case !c.stepped && c.phase == Waiting:

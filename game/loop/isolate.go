@@ -132,7 +132,7 @@ func errorEvent(err error) string {
 	if errors.Is(err, errStateLimit) {
 		return "game state grew too large"
 	}
-	return "game code panicked"
+	return "game logic panicked"
 }
 
 // reportSkips logs and counts the events that the last tick has skipped, and blames their players. It returns their

@@ -33,7 +33,7 @@ func (c *Core) Vacate(step bool) error {
 	return c.Apply(rec)
 }
 
-// Replace makes an earlier state of a world, after Vacate, the successor of the present one, and runs no game code.
+// Replace makes an earlier state of a world, after Vacate, the successor of the present one, and runs no game logic.
 // Without a present state, only the identity in head counts. Players who still have a seat in that state get their
 // saves as it has them. Replace returns its events that may not have been delivered, since their ids depend on its
 // ticks. After an error, which is about the present state, the core is unchanged.
@@ -109,7 +109,7 @@ func givenUp(earlier, present []Call) (list []Call) {
 		case s == StageArrive: // the sender has let go of the data
 			call.status = callReplied
 		default:
-			call.status, call.reply = callUnknown, []byte("the world was put back to an earlier state")
+			call.status, call.reply = callUnknown, []byte("the world was restored to an earlier state")
 		}
 		if s == StageFind || s == StageOffer {
 			x, _ := ParseTransfer(call.Request)

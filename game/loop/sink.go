@@ -56,7 +56,7 @@ const (
 	RefusedMoved                          // the match has left this node while the link waited: it goes on elsewhere
 	RefusedRemoved                        // the player was removed from the match
 	RefusedLocked                         // the rules let nobody new in
-	RefusedFailed                         // the match is a world whose game code has failed
+	RefusedFailed                         // the match is a world whose game logic has failed
 )
 
 // Departure says why a link carries nobody any more.
@@ -68,7 +68,7 @@ const (
 	GoneLeft                          // the player gave up the seat
 	GoneRemoved                       // by the game or an operator
 	GoneSequence                      // a sequence number out of bounds
-	GoneFailed                        // the match is a world whose game code has failed
+	GoneFailed                        // the match is a world whose game logic has failed
 )
 
 // Outcome says how a match ended.

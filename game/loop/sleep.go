@@ -16,7 +16,7 @@ func (c *Core) CanSleep() bool {
 func (m *Match) CanSleep() bool { return m.canSleep }
 
 // IdleUntil returns the first tick that changes anything if no player or operator acts: the game's next deadline or
-// date, or the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot hibernate now.
+// date, or the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot sleep now.
 func (c *Core) IdleUntil() uint32 {
 	until := c.idleTicks()
 	if until == 0 {
@@ -52,7 +52,7 @@ func (c *Core) idleTicks() uint32 {
 	return until
 }
 
-// awaitsFirstPlayer reports whether a game that can hibernate still waits for its first player, which it does for as
+// awaitsFirstPlayer reports whether a game that can sleep still waits for its first player, which it does for as
 // long as it would keep a seat.
 func (c *Core) awaitsFirstPlayer() bool {
 	return c.lastNum == 0 && c.tick < c.head.SeatHold && c.CanSleep()
@@ -61,7 +61,7 @@ func (c *Core) awaitsFirstPlayer() bool {
 // LateTick is the last tick to which a sleeping match skips. It leaves room for the longest seat hold.
 const LateTick = math.MaxUint32 / 4 * 3
 
-// Sleep skips up to n ticks of a match that has hibernated, and stops before IdleUntil. The journal that follows must
+// Sleep skips up to n ticks of a match that has slept, and stops before IdleUntil. The journal that follows must
 // begin with a checkpoint. A world that waits for nothing skips none, so that its ticks last longer.
 func (c *Core) Sleep(n uint32) {
 	if c.head.World { // see pardon

@@ -14,7 +14,7 @@ type Stats struct {
 	Shed     atomic.Uint64 // state frames left out while catching up
 	Quiet    atomic.Uint64 // state frames left out because nothing had changed
 	Panics   atomic.Uint64 // panics of the game that were survived: one for each event that was dropped
-	Failed   atomic.Uint64 // matches ended, and worlds stopped, because their game code failed
+	Failed   atomic.Uint64 // matches ended, and worlds stopped, because their game logic failed
 	Unjoined atomic.Uint64 // players who were not admitted, because the game panicked on their join
 
 	Applied    atomic.Uint64 // samples applied, merged ones included

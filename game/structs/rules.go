@@ -33,7 +33,7 @@ type Rules[S any] struct {
 	Start func(s *S, setup game.Setup) error
 
 	// Loaded brings a saved state up to date, for example with this version's map or prices. It runs before everything
-	// else after a load. Servers load states at any time, and replicas at different ticks, so Loaded must not change a
+	// else after a load. Nodes load states at any time, and standbys at different ticks, so Loaded must not change a
 	// state that is already up to date. With Def.Exact, gametest.Check verifies that. See also [Migration].
 	Loaded func(s *S)
 
@@ -61,9 +61,9 @@ type Rules[S any] struct {
 	// Step advances the state by one tick.
 	Step func(s *S, t *Tick)
 
-	// NextDeadline lets matches hibernate while no player is connected; see [game.Sleeper]. It returns the first tick
+	// NextDeadline lets matches sleep while no player is connected; see [game.Sleeper]. It returns the first tick
 	// at which Step would change the state without any event or input, or 0 if there is none. It can ignore timers. A
-	// game that has timers, but neither Input nor Step, hibernates without it.
+	// game that has timers, but neither Input nor Step, sleeps without it.
 	NextDeadline func(s *S) uint32
 
 	// Messages holds one value of each named type that the game passes to Tick.Send. Clients identify a message by the

@@ -29,7 +29,7 @@ func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
 // at least one tick, the [Timer] handler for the type of event receives a copy of event. Timers that are due in the
 // same tick run in the order in which they were started.
 //
-// Timers are part of the state: they survive a failover, and wake a hibernating match. They are discarded when the
+// Timers are part of the state: they survive a failover, and wake a sleeping match. They are discarded when the
 // round ends. After panics if Rules.Handlers has no handler for the event, if the event cannot be encoded as JSON, or
 // if 100,000 timers are running. In client-side prediction, it does nothing and returns 0.
 func (t *Tick) After(seconds float64, event any) (id uint32) {

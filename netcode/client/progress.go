@@ -12,7 +12,7 @@ type BoardEntry struct {
 	// Rank starts at 1. It is 0 for the player's own entry, and those around it, beyond rank 10,000.
 	Rank int
 
-	// Player and Name are empty for a player of the game's backend, unless the board is public.
+	// Player and Name are empty for a player of the game's backend, unless the leaderboard is public.
 	Player string `json:"player_id"`
 	Name   string
 	Points int64
@@ -46,7 +46,7 @@ type Profile struct {
 	Player  string `json:"player_id"`
 	Name    string
 	Account bool               // false for a guest
-	Scores  map[string]int64   // by board
+	Scores  map[string]int64   // by leaderboard
 	Ratings map[string]float64 // by queue
 	Saves   map[string][]byte  // by the game's Def.SaveName, or else by its name
 

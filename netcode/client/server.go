@@ -161,7 +161,7 @@ func (s *Server) Resume(ctx context.Context, p Place) (Place, error) {
 }
 
 // Config returns a configuration for [New] that joins the place with the handler h. The client looks the match up again
-// if it moves to another node. Renew is not set.
+// if it migrates to another node. Renew is not set.
 func (p Place) Config(h Handler) Config {
 	s := Server{URL: p.Server}
 	return Config{

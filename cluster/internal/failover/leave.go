@@ -115,7 +115,7 @@ func (f *Failover) logUnmigrated(h *host.Match, why error) {
 	case len(f.peers.Staying()) == 0:
 		f.log.Warn("match not migrated: no other node remains", attrs...)
 	default:
-		f.log.Error("match abandoned: it could not be migrated before shutdown", attrs...)
+		f.log.Error("match not migrated before shutdown", attrs...)
 	}
 }
 

@@ -75,7 +75,7 @@ func (g *group) redirectPlayers(standby string) {
 	}
 	g.redirectedAt = g.caughtUpAt
 	if url := g.f.peers.DirectURL(standby); url != "" {
-		g.f.log.Warn("node is isolated: redirecting players to the standby", "match", g.match, "standby", standby)
+		g.f.log.Warn("node is cut off: redirecting players to the standby", "match", g.match, "standby", standby)
 		g.running.SendAway(url)
 	}
 }

@@ -145,7 +145,7 @@ func (g *group) logDivergence(err error) {
 	var diverged *loop.DivergedError
 	switch {
 	case errors.As(err, &diverged):
-		g.f.log.Warn("standby diverged: the game is not deterministic, replicating state diffs instead",
+		g.f.log.Warn("standby diverged: the game is not deterministic, replicating state differences instead",
 			"match", g.match, "err", err)
 	case errors.Is(err, replica.ErrRules):
 		g.f.log.Error("standby cannot replicate the match", "match", g.match, "err", err)

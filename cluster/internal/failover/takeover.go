@@ -156,7 +156,7 @@ func (f *Failover) ownerVanished(c *handedOver) bool {
 // continueMatch makes a running match of the copy.
 func (g *group) continueMatch(r guard.Record) error {
 	if g.standby == nil {
-		return errors.New("this node has no replica of the match")
+		return errors.New("this node has no copy of the match")
 	}
 	defer g.dropCopy() // last, so that this node never seems to have neither a copy nor the match
 	was := g.standby.Version()

@@ -9,7 +9,7 @@ import (
 
 // Whoever has a group's turn drives its guard. The group's goroutine has it, except while it waits. In that time, the
 // match's goroutine and the readers of links may take it for the two events of each tick on the owner: that it was
-// stepped, and that it was acknowledged. That saves two wake-ups. They run no game code, and never wait for the turn.
+// stepped, and that it was acknowledged. That saves two wake-ups. They run no game logic, and never wait for the turn.
 
 // longestWait is how long a group's goroutine waits if nothing is due, in ms.
 const longestWait = 60_000

@@ -114,6 +114,6 @@ func warnOfGame(games []game.Def, log *slog.Logger, queue, name string) {
 			return
 		}
 	}
-	log.Warn("queue is configured for a game that this node does not have: its tickets are rejected",
+	log.Warn("queue is configured for a game that this node does not have: its tickets are refused",
 		"queue", queue, "game", name)
 }

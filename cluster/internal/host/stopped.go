@@ -19,7 +19,7 @@ import (
 // This file remembers the stored matches that do not run because of their game. That depends on the program, so it is
 // not stored with them: a node forgets it when it is replaced, and when the match runs again or is gone.
 
-// ErrFailed is an admin.ErrUnreachable for a world whose game code has failed.
+// ErrFailed is an admin.ErrUnreachable for a world whose game logic has failed.
 var ErrFailed = peers.Unavailable(loop.FailedText)
 
 // The values of Stop.Reason.
@@ -58,7 +58,7 @@ func (x Stop) Text() string {
 	if x.Reason == StopUnloadable {
 		return "cannot be loaded: " + x.Detail
 	}
-	return "has failed in its game code: " + x.Detail
+	return "has failed in its game logic: " + x.Detail
 }
 
 // show adds no value to Match.State, because clients that were generated from a release's API reject unknown ones.

@@ -41,7 +41,7 @@ const (
 
 // Advice says what each reason means, and what an operator can do about it.
 var Advice = map[Reason]string{
-	WorldFailed:     "the game code of their world has failed",
+	WorldFailed:     "the game logic of their world has failed",
 	Unloadable:      "this version of the game cannot load their match",
 	SaveHeld:        "a world that does not run holds their saves",
 	SaveUnavailable: "their saves were not loaded in time; see GET /v1/store",

@@ -44,7 +44,7 @@ func (f *File) LastTick() uint32 { return f.Tick + uint32(len(f.Records)) }
 // HasState reports whether the file is more than a marker.
 func (f *File) HasState() bool { return f.State != nil || f.Unreadable != nil }
 
-// Decode reads a match file, and copies what it keeps. It runs no game code. An error means that the file is damaged
+// Decode reads a match file, and copies what it keeps. It runs no game logic. An error means that the file is damaged
 // before the end of its first state. The File is never nil, and has the description if that could be read.
 func Decode(file []byte) (*File, error) {
 	f := &File{}

@@ -15,7 +15,7 @@ import (
 var ErrRecords = errors.New("the last seconds of the world are stored as input, which only the game can replay")
 
 // Evict changes the file of a world into one in which it sleeps without players, and returns the saves that it owes
-// them. It runs no game code. With dropTicks, the world goes back to before its Records instead of failing with
+// them. It runs no game logic. With dropTicks, the world goes back to before its Records instead of failing with
 // ErrRecords. Other errors are an Unloadable.
 func (f *File) Evict(def game.Def, dropTicks bool) ([]loop.Save, error) {
 	if f.State == nil {

@@ -56,7 +56,7 @@ func (f *File) Saver() (name string, version uint32) {
 	return cmp.Or(f.Header.Game, f.Match.Game), cmp.Or(f.Header.Version, f.Match.Version)
 }
 
-// Game returns the game that continues the match. It runs no game code. The error is an Unloadable.
+// Game returns the game that continues the match. It runs no game logic. The error is an Unloadable.
 func (f *File) Game(games Games) (game.Def, error) {
 	if f.Unreadable != nil {
 		return game.Def{}, Unloadable{f.Unreadable}
@@ -93,7 +93,7 @@ func (f *File) For(games Games) *File {
 }
 
 // Rebuild loads the last state, lets a sleeping match catch up with the clock, migrates it, and replays the records
-// after it. Under changed game code the replay gives another state, which is still closer to what players saw than the
+// after it. Under changed game logic the replay gives another state, which is still closer to what players saw than the
 // snapshot: their commands and input apply once. If a record cannot be applied, the match continues from the tick
 // before it. log may be nil. The error is an Unloadable.
 func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
@@ -262,7 +262,7 @@ func (*rawState) Rows(*game.Rows)        {}
 func (s *rawState) Save(b []byte) []byte { return append(b, *s...) }
 func (s *rawState) Load(b []byte) error  { *s = b; return nil }
 
-// Save returns the state of a core whose game code may panic or hang.
+// Save returns the state of a core whose game logic may panic or hang.
 func Save(core *loop.Core) ([]byte, error) { return sandboxed(core.Save) }
 
 func sandboxed(save func() []byte) ([]byte, error) {

@@ -32,7 +32,7 @@ const (
 	addressShare   = 3 // by default, an address may start one in so many of the node's matches
 	reserveShare   = 4 // one in so many of an address's requests, codes and matches is reserved
 
-	chargeAsleep = time.Hour // a hibernating match counts for so long after its start
+	chargeAsleep = time.Hour // a sleeping match counts for so long after its start
 	tableSize    = 16 << 10  // players or addresses in each generation of a table
 )
 

@@ -72,7 +72,7 @@ func (a *API) newRoomID(ctx context.Context) string {
 	}
 }
 
-// freeRooms returns how many more rooms fit. Hibernating rooms do not count.
+// freeRooms returns how many more rooms fit. Sleeping rooms do not count.
 func (a *API) freeRooms() int {
 	if !a.peers.Alone() {
 		return a.cfg.MaxRooms*(1+len(a.peers.Others())) - a.router.Directory().Rooms()

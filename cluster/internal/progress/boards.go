@@ -23,7 +23,7 @@ const (
 // CheckBoard reports whether a board can have a name. The error wraps admin.ErrInvalid.
 func CheckBoard(name string) error {
 	if len(name) > maxBoardName || strings.Trim(name, ".") == "" || !isText(name) {
-		return fmt.Errorf("%w: board %.40q: want 1 to %d bytes of text", admin.ErrInvalid, name, maxBoardName)
+		return fmt.Errorf("%w: leaderboard %.40q: want 1 to %d bytes of text", admin.ErrInvalid, name, maxBoardName)
 	}
 	return nil
 }

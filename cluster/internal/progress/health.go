@@ -93,7 +93,7 @@ func (h *health) set(c check, err error) {
 	h.causes[c] = err
 	switch now := cmp.Or(h.causes[:]...); {
 	case now != nil && before == nil:
-		h.log.Error("store unavailable: results and saves are queued until it is back", "err", now)
+		h.log.Error("store unavailable: results and saves wait in the spool until it is back", "err", now)
 	case c == pinging && err != nil && !store.Transient(err) && err.Error() != before.Error():
 		h.log.Error("store still unavailable", "err", err)
 	case now == nil && before != nil:
@@ -240,9 +240,9 @@ func explain(err error, what string, began time.Time) error {
 }
 
 type storeStatus struct {
-	Available      bool    `json:"available" doc:"the database answers and takes writes"`
+	Available      bool    `json:"available" doc:"the store answers and takes writes"`
 	Problem        string  `json:"problem,omitempty" doc:"why it is not available"`
-	Spooled        int     `json:"spooled" doc:"results and saves queued for the database"`
+	Spooled        int     `json:"spooled" doc:"results and saves that wait for the store"`
 	Oldest         float64 `json:"oldest_s" doc:"how long the oldest of them has waited"`
 	RefusedSaves   uint64  `json:"refused_saves" doc:"saves that were deferred or rejected; the log says why"`
 	RefusedEntries uint64  `json:"refused_entries" doc:"times that a player had to try again because no save was loaded"`

@@ -26,7 +26,7 @@ import (
 const startTimeout = 8 * time.Second
 
 // errDown hides the database's own errors from players.
-var errDown = peers.Unavailable("the database is unavailable")
+var errDown = peers.Unavailable("the store is unavailable")
 
 // Config is what a Service is made from.
 type Config struct {

@@ -47,7 +47,7 @@ type playerRecord struct {
 	ID      string             `json:"player_id"`
 	Name    string             `json:"name" doc:"empty if nothing is stored about the player"`
 	Seen    time.Time          `json:"seen,omitzero" doc:"when their progress was last used"`
-	Scores  map[string]int64   `json:"scores" doc:"by board"`
+	Scores  map[string]int64   `json:"scores" doc:"by leaderboard"`
 	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
 	Saves   map[string]string  `json:"saves" doc:"by game, in base64"`
 	Matches []string           `json:"matches" doc:"matches in which the player has a seat"`
@@ -147,7 +147,7 @@ func (s *Service) unbanPlayer(c *admin.Call, in playerPath) (admin.Nothing, erro
 }
 
 type boardIn struct {
-	Board  string `path:"board" doc:"name of the board"`
+	Board  string `path:"board" doc:"name of the leaderboard"`
 	After  string `query:"after" doc:"cursor: next of the previous page"`
 	Around string `query:"around" max:"64" doc:"id of the player in the middle of the page; without an entry: the top"`
 	Limit  int    `query:"limit" min:"1" max:"100" default:"20" doc:"maximum number of entries"`

@@ -20,7 +20,7 @@ import (
 // maxSpooled bounds the spool. Beyond it, running matches keep their writes, and those of ended matches are lost.
 const maxSpooled = 100_000
 
-var errSpoolFull = fmt.Errorf("%d writes are already queued for the store", maxSpooled)
+var errSpoolFull = fmt.Errorf("the spool is full: %d writes wait for the store", maxSpooled)
 
 // write is a result or a save. Its JSON form is the content of a spool file.
 type write struct {
@@ -79,9 +79,9 @@ func openSpool(dir string, log *slog.Logger) (*spool, error) {
 	}
 	files, names, err := disk.OpenSpool(disk.SpoolConfig{Dir: dir, Report: func(err error) {
 		if err != nil {
-			log.Error("cannot write the store queue to disk: keeping it in memory", "err", err)
+			log.Error("cannot write the store's spool to disk: keeping it in memory", "err", err)
 		} else {
-			log.Info("store queue is being written to disk again")
+			log.Info("the store's spool is being written to disk again")
 		}
 	}})
 	if err != nil {

@@ -200,7 +200,7 @@ func (s *Store) replicate(m Result, first string, deliver bool) string {
 		if err == nil {
 			return node
 		}
-		s.log.Debug("cannot back up result on another node", "match", m.ID, "node", node, "err", err)
+		s.log.Debug("cannot copy result to another node", "match", m.ID, "node", node, "err", err)
 	}
 	return ""
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // ErrStuck says that rules took longer than they may.
-var ErrStuck = errors.New("the game code does not return: is there an infinite loop?")
+var ErrStuck = errors.New("the game logic does not return: is there an infinite loop?")
 
 // Run calls f in a goroutine of its own and returns its error, or one that says where it panicked. After limit it returns ErrStuck: f may then run on
 // for ever, and whatever it uses is lost to the caller.

@@ -138,7 +138,7 @@ func common(a, b []byte) (n int) {
 const maxSkip = 1 << 40
 
 // ErrMalformed is the error of Apply.
-var ErrMalformed = errors.New("malformed state diff")
+var ErrMalformed = errors.New("malformed state difference")
 
 // Apply appends to dst, which must not overlap old, the state that diff makes of old: at most limit bytes.
 func Apply(dst, old, diff []byte, limit int) ([]byte, error) {

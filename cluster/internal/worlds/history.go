@@ -53,7 +53,7 @@ func (s *Service) historyRoutes() []admin.Route {
 		admin.Op("exportWorldHistory", "GET /v1/worlds/{id}/history/{entry}/export", ok,
 			"Get an earlier state of a world", s.exportEntry).Fails(fails...).Fails(errNoEntry).Only(admin.RoleOperate),
 		admin.Op("restoreWorld", "POST /v1/worlds/{id}/restore", ok,
-			"Put a world back to an earlier state; players' saves are not restored", s.restore).
+			"Restore a world to an earlier state; players' saves are not restored", s.restore).
 			Fails(fails...).Fails(errNoEntry),
 		admin.Op("importWorld", "POST /v1/worlds/import", ok,
 			"Create or replace a world from an export; players' saves are not restored", s.importWorld).

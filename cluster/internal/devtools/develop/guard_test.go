@@ -89,7 +89,7 @@ func TestFailingRulesHoldStill(t *testing.T) {
 				panic("oh")
 			}
 		},
-		"tick 5: the game code does not return": func(r *rules, t *game.Tick) {
+		"tick 5: the game logic does not return": func(r *rules, t *game.Tick) {
 			for r.Ticks == 4 {
 				time.Sleep(time.Millisecond)
 				t.NewID() // which ends the loop once the match does without it

@@ -17,7 +17,7 @@ const (
 	maxHeldEvents   = 4096
 )
 
-const pausedReply = "the match is paused because the game's code has failed; it continues when a fix is saved"
+const pausedReply = "the match is paused because the game logic has failed; it continues when a fix is saved"
 
 // held has the events that a paused match has not seen. They are in a file too, because the fix runs in another
 // process, and the saved state must remain the game's own.

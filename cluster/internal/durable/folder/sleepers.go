@@ -79,7 +79,7 @@ func (s *Store) restoreSleeper(id string, f *matchfile.File) {
 	s.restLocked(id, z, f.Wake)
 }
 
-// recoverWorld lets a world whose game code has failed continue from its file, when somebody asks for it.
+// recoverWorld lets a world whose game logic has failed continue from its file, when somebody asks for it.
 func (s *Store) recoverWorld(id string) {
 	s.cfg.Sleep.Fail(id)
 	if f := s.load(id, nil, admin.Match{}); f != nil {

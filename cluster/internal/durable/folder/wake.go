@@ -62,7 +62,7 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 		case z.busy != nil:
 			busy = z.busy
 		case s.halting[match] > 0:
-			err = peers.Unavailable("the world is being put back to an earlier state")
+			err = peers.Unavailable("the world is being restored to an earlier state")
 		case z.problem != nil:
 			err = routing.UnloadableError(z.problem.Error())
 		case failed != nil:

@@ -107,7 +107,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		w.awaitLocked(waitingTick{tick, w.stream.Start(w.buf), sync, now})
 	} else {
 		w.buf = matchfile.AppendEvents(w.buf, emitted) // first, so that no file has the tick without them
-		// A replay under changed game code could leave out calls and events, or give the calls each other's keys.
+		// A replay under changed game logic could leave out calls and events, or give the calls each other's keys.
 		w.buf = w.encoder.AppendTick(w.buf, rec, state, c.RoundEnded() || effects && c.Header().Outbox)
 		if tick%w.hz == 0 {
 			w.buf = matchfile.AppendClock(w.buf, now)

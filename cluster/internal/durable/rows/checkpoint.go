@@ -247,7 +247,7 @@ func (k *checkpointer) describe(m *host.Match, as matchfile.Status, x *capture) 
 	return d
 }
 
-// last returns the state in which the match has stopped. It has none if the game code has left it undefined.
+// last returns the state in which the match has stopped. It has none if the game logic has left it undefined.
 func last(m *host.Match) *capture {
 	c := m.Core()
 	if x := (&capture{header: c.Header(), tick: c.Tick()}); m.Info().Outcome != loop.OverFailed || m.Halted() {

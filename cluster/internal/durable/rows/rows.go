@@ -114,7 +114,7 @@ func (s *Store) Tally(k *admin.Counters) {
 	k.Claims = map[string]uint64{"woken": s.woken.Load(), "revived": s.revived.Load()}
 }
 
-// maySleep reports whether the matches of a game can hibernate. It is true if one with the default settings does not
+// maySleep reports whether the matches of a game can sleep. It is true if one with the default settings does not
 // tell.
 func maySleep(def game.Def) bool {
 	var sleeps bool

@@ -17,7 +17,7 @@ const (
 	MaxSleeping = 100_000
 	// WakeAgain is about how long a deadline waits when the match cannot be woken.
 	WakeAgain = 5 * time.Second
-	// failurePause is how long a world is not woken after its game code has failed. The same state may fail again.
+	// failurePause is how long a world is not woken after its game logic has failed. The same state may fail again.
 	failurePause = 10 * time.Second
 )
 
@@ -53,7 +53,7 @@ func (s *Sleep) ClearUnasked(match string) bool {
 	return was
 }
 
-// Fail notes that the game code of a world has failed.
+// Fail notes that the game logic of a world has failed.
 func (s *Sleep) Fail(match string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

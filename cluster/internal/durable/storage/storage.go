@@ -53,7 +53,7 @@ type Store interface {
 	// after an error. That may be admin.ErrBusy, or the one of change.
 	Rewrite(ctx context.Context, id string, change Change) error
 	// Delete ends a world that runs nowhere, or loses a match that cannot be loaded. It reports whether there was one.
-	// For a world it runs no game code, which may be why an operator deletes it.
+	// For a world it runs no game logic, which may be why an operator deletes it.
 	Delete(ctx context.Context, id string) bool
 
 	// Tally adds to the counters of host.Tally.

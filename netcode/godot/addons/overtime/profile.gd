@@ -10,7 +10,7 @@ var stable_id: String
 var name: String
 ## False for a guest.
 var is_account: bool
-## Points by board.
+## Points by leaderboard.
 var scores: Dictionary[String, int]
 ## Ratings by queue.
 var ratings: Dictionary[String, float]

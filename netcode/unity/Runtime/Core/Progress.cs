@@ -78,7 +78,7 @@ namespace Overtime
         /// <summary>False for a guest.</summary>
         public bool IsAccount { get; }
 
-        /// <summary>Points by board.</summary>
+        /// <summary>Points by leaderboard.</summary>
         public IReadOnlyDictionary<string, long> Scores { get; }
 
         /// <summary>Ratings by queue.</summary>

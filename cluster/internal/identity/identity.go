@@ -157,7 +157,7 @@ func (r *Registry) stable(ctx context.Context, player string, limit time.Duratio
 		return player, nil
 	}
 	if r.load(ctx, player, limit) != nil {
-		return "", peers.Unavailable("the player cannot be identified right now: the database is unavailable")
+		return "", peers.Unavailable("the player cannot be identified right now: the store is unavailable")
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -46,7 +46,7 @@ type profile struct {
 	Player  string             `json:"player_id"`
 	Name    string             `json:"name"`
 	Account bool               `json:"account" doc:"false for a guest"`
-	Scores  map[string]int64   `json:"scores" doc:"by board"`
+	Scores  map[string]int64   `json:"scores" doc:"by leaderboard"`
 	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
 	Saves   map[string][]byte  `json:"saves" doc:"by game"`
 

@@ -108,7 +108,7 @@ func (s *Settings) AddBoards(boards progress.Boards) error {
 	}
 	for name, b := range boards {
 		if progress.CheckBoard(name) != nil || strings.Contains(strings.TrimSuffix(name, "*"), "*") {
-			return fmt.Errorf("board %.64q: want 1 to 128 bytes of text, with * only at the end", name)
+			return fmt.Errorf("leaderboard %.64q: want 1 to 128 bytes of text, with * only at the end", name)
 		}
 		b.LowerIsBetter, b.Public = b.LowerIsBetter || s.Boards[name].LowerIsBetter, b.Public || s.Boards[name].Public
 		s.Boards[name] = b

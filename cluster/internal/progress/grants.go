@@ -91,7 +91,7 @@ func (s *Service) Write(ctx context.Context, m *host.Match, c loop.Call, key str
 		}
 	}
 	if errors.Is(err, admin.ErrInvalid) {
-		s.cfg.Log.Error("write to a board skipped", "match", m.ID(), "err", err)
+		s.cfg.Log.Error("write to a leaderboard skipped", "match", m.ID(), "err", err)
 	}
 	return err
 }

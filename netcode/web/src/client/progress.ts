@@ -11,7 +11,7 @@ export interface PageOptions {
 export interface BoardOptions extends PageOptions {
   /** The entries around the player's own, or the first page if they have none. Not together with after. */
   around?: 'me';
-  /** A match token from your backend. The board is then read as that player, and shows the backend's other players. */
+  /** A player token from your backend. The board is then read as that player, and shows the backend's other players. */
   token?: string;
 }
 
@@ -42,7 +42,7 @@ export interface Profile {
   readonly name: string;
   /** False for a guest. */
   readonly account: boolean;
-  /** By board. */
+  /** By leaderboard. */
   readonly scores: Readonly<Record<string, number>>;
   /** By queue. */
   readonly ratings: Readonly<Record<string, number>>;

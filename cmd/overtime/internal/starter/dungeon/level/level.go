@@ -3,7 +3,7 @@ package level
 
 import "math"
 
-// Tile is a kind of ground. Its value is its index in maps/tiles.png.
+// Tile is a kind of ground. In Tiled, the class of a tile says which.
 type Tile uint8
 
 // The tiles.

@@ -95,6 +95,8 @@ func (m *Town) build() (err error) {
 			m.Shop = o.Point
 		case "gate":
 			m.Gate = o.Point
+		default:
+			return errors.New("the town has an object of unknown class " + o.Class)
 		}
 	}
 	m.Stock = stock()

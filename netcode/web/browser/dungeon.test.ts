@@ -1,6 +1,6 @@
 // The dungeon template, from overtime new to two players on three nodes with PostgreSQL: through a sign-in, a killed
-// node, a release and its rollback, and the loss of all nodes with their disks. It needs the npm registry, and
-// .ci/postgres.
+// node, a database outage, a release and its rollback, the loss of all nodes with their disks, and a deletion. It needs
+// the npm registry, and .ci/postgres.
 // SCREENSHOTS=folder keeps pictures of it.
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
@@ -26,7 +26,7 @@ const home = mkdtempSync(path.join(tmpdir(), 'overtime-dungeon-'));
 const game = path.join(home, 'mygame');
 after(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
-/** Builds the game as its README says, as v2, and a release of its server that adds to the town and the save, as v3. */
+/** Builds the game as its README says, as v3, and a release of its server that adds to the town and the save, as v4. */
 function build(signInURL: string): void {
   const env = { ...process.env, VITE_SIGN_IN_URL: signInURL };
   const run = (cwd: string, command: string, ...args: string[]) =>
@@ -38,20 +38,20 @@ function build(signInURL: string): void {
   }
   run(path.join(game, 'web'), 'npm', 'install');
   run(path.join(game, 'web'), 'npm', 'run', 'build');
-  run(game, overtime, 'build', '--out', path.join(home, 'v2'));
+  run(game, overtime, 'build', '--out', path.join(home, 'v3'));
   const change = (name: string, from: string, to: string) => {
     const source = readFileSync(path.join(game, name), 'utf8');
     assert.ok(source.includes(from), `${name} lacks ${from}`);
     writeFileSync(path.join(game, name), source.replace(from, to));
   };
-  change('hero/version.go', 'Version = 2', 'Version = 3');
-  change('hero/version.go', '[]uint32{1}', '[]uint32{1, 2}');
+  change('hero/version.go', 'Version = 3', 'Version = 4');
+  change('hero/version.go', '[]uint32{1, 2}', '[]uint32{1, 2, 3}');
   change('hero/sheet.go', 'type Sheet struct {', 'type Sheet struct {\n\tPets int32');
   change('town/town.go', 'type Town struct {', 'type Town struct {\n\tStatues int32');
-  change('town/town.go', 'v.Sheet.Save(t, p.Number)', 'v.Sheet.Pets++\n\tv.Sheet.Save(t, p.Number)');
-  const migration = 'structs.Migration(3, func(m *Town, _ *structs.Tick, _ game.Migration) { m.Statues++ }),';
+  change('town/party.go', 'v.Point = m.freeSpot(t, m.Gate)', 'v.Point = m.freeSpot(t, m.Gate)\nv.Sheet.Pets++');
+  const migration = 'structs.Migration(4, func(m *Town, _ *structs.Tick, _ game.Migration) { m.Statues++ }),';
   change('town/town.go', 'structs.Migration(2,', `${migration}\nstructs.Migration(2,`);
-  run(game, 'go', 'build', '-o', path.join(home, 'v3'));
+  run(game, 'go', 'build', '-o', path.join(home, 'v4'));
 }
 
 interface Match {
@@ -76,7 +76,7 @@ class Node {
     const join = nodes.map((n) => `127.0.0.1:${n.ports.gossip}`).join();
     const data = mkdtempSync(path.join(home, 'data-'));
     flags.push('--join', join, '--data', data, '--route', 'proxy', '--secret-file', 'secret', '--players', 'players');
-    const env = { ...process.env, OVERTIME_STORE: process.env['TEST_POSTGRES_URL'] };
+    const env = { ...process.env, OVERTIME_STORE: store };
     this.child = spawn(path.join(home, version), flags, { cwd: home, env, stdio: ['ignore', 'ignore', 'pipe'] });
     this.child.stderr!.on('data', (text) => (this.log += String(text)));
     await until('a node', async () => (await fetch(`http://127.0.0.1:${this.ports.listen}/readyz`)).ok, STEP_MS);
@@ -89,6 +89,10 @@ class Node {
   }
 }
 
+/** The network between the nodes and PostgreSQL, and the database's URL behind it. */
+const database = new Network();
+let store = '';
+
 const nodes: Node[] = [];
 let turn = 0;
 const anyNode = (): Node => {
@@ -96,9 +100,8 @@ const anyNode = (): Node => {
   return ready[turn++ % ready.length] ?? nodes[0]!;
 };
 
-async function admin<T>(route: string): Promise<T> {
-  return (await (await fetch(`http://127.0.0.1:${anyNode().ports.admin}/v1/${route}`)).json()) as T;
-}
+const adminURL = (route: string): string => `http://127.0.0.1:${anyNode().ports.admin}/v1/${route}`;
+const admin = async <T>(route: string): Promise<T> => (await (await fetch(adminURL(route))).json()) as T;
 
 /** Waits until a match of a game runs, and all matches have their standbys. */
 function protectedMatch(name: string): Promise<Match> {
@@ -162,6 +165,15 @@ class Player {
     await this.page.keyboard.press('Escape');
   }
 
+  /** Clicks the button of a transfer while the database is down, until the page says why nothing happens. */
+  async waitsAt(button: string): Promise<void> {
+    database.away();
+    await this.page.getByText(button).click();
+    await this.page.getByText('cannot save your hero right now').waitFor();
+    await this.picture(`waiting-${button}`);
+    database.back();
+  }
+
   async picture(name: string): Promise<void> {
     const folder = process.env['SCREENSHOTS'];
     if (folder) await this.page.screenshot({ path: path.join(folder, `${name}.png`) });
@@ -174,10 +186,25 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
   const ada = await Player.open(browser, 'Ada', fast, { viewport: { width: 800, height: 500 } });
   const town = (await protectedMatch('town')).match_id;
   await ada.walk(town, 7.2, 7.2);
-  await ada.inDialog('Bag', (page) => page.locator('#stock li', { hasText: 'Rusty sword' }).locator('button').click());
-  await ada.page.getByText('10 gold', { exact: true }).first().waitFor();
+  await ada.inDialog('Bag', async (page) => {
+    await page.locator('#stock li', { hasText: 'Rusty sword' }).locator('button').click();
+    await page.getByRole('button', { name: 'Sell for 5', exact: true }).waitFor();
+    await ada.picture('shop');
+  });
+  await ada.page.getByText('Claim 25 gold').click();
+  await ada.page.getByText('35 gold', { exact: true }).first().waitFor();
+  await until('a countdown to midnight', async () => {
+    const shown = (await ada.page.innerText('#reward')).replace('Reward in ', '');
+    const ends = (Date.parse(`1970-01-01T${shown}Z`) + Date.now() + 10_000) % 86_400_000;
+    return shown.startsWith('Claim') ? new Date().getUTCHours() === 0 : ends < 20_000;
+  }, STEP_MS);
+  type Looks = { state: { Villagers: { Name: string; Hue: number }[] } };
+  const adasHue = async () =>
+    (await admin<Looks>(`matches/${town}/state`)).state.Villagers.findLast((v) => v.Name === 'Ada')!.Hue;
+  const hue = await adasHue();
 
   await ada.page.getByRole('button', { name: 'Heroes' }).click();
+  await ada.page.getByText('Nobody has come back').waitFor();
   await Promise.all([ada.page.waitForEvent('load'), ada.page.getByText('Sign in to keep your hero').click()]);
   await ada.playsIn('town');
   await ada.inDialog('Heroes', async (page) => assert.ok(await page.locator('#sign-in').isHidden(), 'not signed in'));
@@ -214,7 +241,7 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
     return (await ada.page.locator('body.crypt').count()) > 0;
   }, STEP_MS);
   await both((player) => player.playsIn('crypt'));
-  await victim.start('v2');
+  await victim.start('v3');
   await ada.picture('crypt');
   await ada.page.evaluate(() => sessionStorage.clear()); // as in a new tab
   await ada.page.reload();
@@ -222,40 +249,45 @@ async function play(browser: Browser, fast: Network, slow: Network): Promise<voi
 
   const crypt = (await protectedMatch('crypt')).match_id;
   const rehearsal = ['check-matches', '--store', process.env['TEST_POSTGRES_URL']!, '--strict'];
-  assert.match(execFileSync(path.join(home, 'v3'), rehearsal, { encoding: 'utf8' }), /^ok: .* saves\n$/);
-  await deploy('v3', 'crypt');
+  assert.match(execFileSync(path.join(home, 'v4'), rehearsal, { encoding: 'utf8' }), /^ok: .* saves\n$/);
+  await deploy('v4', 'crypt');
   const deployed = await protectedMatch('crypt');
-  assert.deepEqual([deployed.match_id, deployed.game_version], [crypt, 3]);
+  assert.deepEqual([deployed.match_id, deployed.game_version], [crypt, 4]);
   await Promise.all([bob.page.waitForEvent('load'), bob.page.getByText('Load the new version').click()]);
-  await both(async (player) => {
-    await player.playsIn('crypt');
-    await player.page.getByText('Flee').click();
-    await player.playsIn('town');
-  });
+  await both((player) => player.playsIn('crypt'));
+  await ada.waitsAt('Flee');
+  await bob.page.getByText('Flee').click();
+  await both((player) => player.playsIn('town'));
+  await ada.picture('home');
   await until('both players on the leaderboard', async () => {
     let names = '';
     await ada.inDialog('Heroes', async (page) => (names = await sleep(500).then(() => page.innerText('#ranks'))));
     return names.includes('Ada') && names.includes('Bob');
   }, STEP_MS);
 
-  await deploy('v2', 'town');
+  await deploy('v3', 'town');
   const { match_id: id, game_version: version } = await protectedMatch('town');
-  assert.deepEqual([id, version], [town, 2]);
+  assert.deepEqual([id, version], [town, 3]);
   await both((player) => player.playsIn('town'));
-  await ada.page.getByText('Descend').click();
+  await ada.waitsAt('Descend');
   await both((player) => player.playsIn('crypt'));
   await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
-  await Promise.all(nodes.map((node) => node.start('v3')));
+  await Promise.all(nodes.map((node) => node.start('v4')));
   await both((player) => player.playsIn('town'));
   assert.equal((await protectedMatch('town')).match_id, town);
   await bob.page.getByText('Bob: <b>Hello</b>').waitFor();
   const belongings = await both(({ page }) => Promise.all(['#gold', '#items'].map((id) => page.textContent(id))));
-  assert.deepEqual(belongings[0], ['10 gold', '']);
+  assert.deepEqual(belongings[0], ['35 gold', '']);
   assert.match(String(belongings[1]), /^30 gold,Rusty sword \+1 damage, in use(Give to Ada)?$/);
   type State = { state: { Statues: number; Villagers: { Sheet: { Pets: number } }[] } };
   const { state } = await admin<State>(`matches/${town}/state`);
   assert.equal(state.Statues, 1, 'the migration has run once, and the rollback has kept its field');
-  assert.deepEqual(state.Villagers.map((v) => v.Sheet.Pets >= 2), [true, true], 'the saves lack a visit under v3');
+  assert.deepEqual(state.Villagers.map((v) => v.Sheet.Pets), [1, 1], 'the rollback has kept the field of the saves');
+  assert.equal(await adasHue(), hue);
+
+  const { players } = await admin<{ players: { player_id: string }[] }>('players?q=Bob');
+  assert.ok((await fetch(adminURL(`players/${players[0]!.player_id}`), { method: 'DELETE' })).ok);
+  await ada.page.locator('#lines', { hasText: 'Ada came back', hasNotText: 'Bob' }).waitFor();
   assert.deepEqual(pageErrors, []);
 }
 
@@ -271,18 +303,22 @@ test('dungeon: two heroes and their sword outlive every server', { skip }, async
     const players = { sign_in: { login: { issuer: issuer.url, audience: ['game'], nonce: true } } };
     writeFileSync(path.join(home, 'players'), JSON.stringify(players));
     writeFileSync(path.join(home, 'secret'), randomBytes(32).toString('base64'), { mode: 0o600 });
+    const url = new URL(process.env['TEST_POSTGRES_URL']!);
+    const port = await freePort();
+    await database.link(port, Number(url.port));
+    store = Object.assign(url, { port: `${port}` }).href;
     const ports = new Set<number>();
     while (ports.size < 12) ports.add(await freePort());
     for (const left = [...ports]; left.length > 0; ) {
       nodes.push(new Node({ listen: left.pop()!, admin: left.pop()!, gossip: left.pop()!, link: left.pop()! }));
     }
-    await Promise.all(nodes.map((node) => node.start('v2')));
+    await Promise.all(nodes.map((node) => node.start('v3')));
     await play(browser, fast, slow);
   } catch (error) {
     for (const node of nodes) t.diagnostic(node.log);
     throw error;
   } finally {
     await Promise.all([browser.close(), ...nodes.map((node) => node.stop('SIGKILL'))]);
-    for (const listener of [fast, slow, issuer.server]) listener.close();
+    for (const listener of [fast, slow, database, issuer.server]) listener.close();
   }
 });

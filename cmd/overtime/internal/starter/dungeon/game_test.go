@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
@@ -90,6 +91,120 @@ func TestBuyAndGive(t *testing.T) {
 	if ada, bob := w.saved("ada"), w.saved("bob"); ada.Gold != 10 || len(ada.Bag) > 0 ||
 		!slices.Equal(bob.Bag, []hero.Item{sword}) {
 		t.Errorf("ada has %+v, and bob %+v", ada, bob)
+	}
+}
+
+func TestAPurchaseFollowsItsBuyer(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	m, armor := w.state(), hero.Item{Slot: hero.Armor, Tier: 1}
+	m.Villagers[1].Point = m.Shop
+	w.town.Command(1, []byte("descend"))
+	w.town.Command(2, []byte(`buy {"item": {"slot": "armor", "tier": 1}, "price": 20}`))
+	w.Step()
+	slow := w.Grants // the parcel takes longer than the gate
+	w.Grants = nil
+	w.Run(4)
+	w.Grants = slow
+	w.Step()
+	sim, _ := w.Where("bob")
+	if bob := w.saved("bob"); sim == w.town || bob.Gold != 10 || !slices.Equal(bob.Bag, []hero.Item{armor}) {
+		t.Fatalf("bob is in the %s with %+v", sim.Def.Name, bob)
+	}
+	if h := structs.State[crypt.Crypt](sim.Match).Heroes[1]; h.Health != 16 || h.MaxHealth != 16 {
+		t.Errorf("bob has %d of %d health", h.Health, h.MaxHealth)
+	}
+}
+
+func TestParcelsWaitForRoom(t *testing.T) {
+	w := newWorld(t, "ada")
+	ada, sword := &w.state().Villagers[0], hero.Item{Slot: hero.Sword, Tier: 1}
+	ada.Point, ada.Sheet.Bag = w.state().Shop, slices.Repeat([]hero.Item{sword}, hero.BagSize)
+	parcel := game.Grant{Kind: hero.Parcel.Name, To: "ada", Data: []byte(`{"Slot": "armor", "Tier": 2}`)}
+	w.Grants = slices.Repeat([]game.Grant{parcel}, game.MaxWaitingGrants)
+	w.send("ada", "buy", w.state().Stock[0])
+	if s := w.saved("ada"); s.Gold != 30 || s.Potions != 2 || s.Best(hero.Armor) != 0 {
+		t.Errorf("after a refused parcel, ada has %+v", s)
+	}
+	w.send("ada", "sell", sword)
+	if s := w.saved("ada"); s.Gold != 35 || s.Best(hero.Armor) != 2 || len(s.Bag) != hero.BagSize {
+		t.Errorf("after a sale, ada has %+v", s)
+	}
+}
+
+func TestOneRewardADay(t *testing.T) {
+	w := newParty(t, "ada")
+	claim := func(want int32) {
+		t.Helper()
+		if w.send("ada", "claim", struct{}{}); w.saved("ada").Gold != want {
+			t.Errorf("ada has %d gold, want %d", w.saved("ada").Gold, want)
+		}
+	}
+	claim(55)
+	w.descend()
+	w.send("ada", "flee", struct{}{})
+	midnight := w.Now().Next(game.Day, 0)
+	w.SetTime(midnight - game.Second)
+	claim(55)
+	w.SetTime(midnight)
+	claim(80)
+	claim(80)
+}
+
+func TestAPartyComesHomeToAFullTown(t *testing.T) {
+	party := []string{"ada", "bob", "cy", "dee"}
+	w := newParty(t, party...)
+	before := slices.Clone(w.state().Villagers)
+	_, below := w.descend()
+	for i, h := range below.Heroes {
+		if h.Hue != before[i].Hue || h.Hue == before[(i+1)%len(party)].Hue {
+			t.Errorf("%s has the hue %d in the crypt, and had %d", h.Name, h.Hue, before[i].Hue)
+		}
+	}
+	for n := 0; ; n++ {
+		if _, _, err := w.Enter(game.Destination{Name: town.Name}, game.Player{ID: strconv.Itoa(n)}); err != nil {
+			break
+		} else if n > 100 {
+			t.Fatal("the town takes every newcomer")
+		}
+	}
+	for _, player := range party {
+		w.send(player, "flee", struct{}{})
+	}
+	home := w.state().Villagers[100:]
+	if len(home) != len(party) {
+		t.Fatalf("%d heroes are home", len(home))
+	}
+	for i, v := range home {
+		crowded := slices.ContainsFunc(home[:i], func(other town.Villager) bool { return v.Within(other.Point, 0.5) })
+		if v.Hue != before[i].Hue || crowded {
+			t.Errorf("%s is at %v with the hue %d", v.Name, v.Point, v.Hue)
+		}
+	}
+}
+
+func TestTheChatForgetsADeletedPlayer(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	w.send("ada", "say", "hello")
+	w.send("bob", "say", "hi")
+	w.descend()
+	w.send("ada", "flee", struct{}{}) // which the town announces
+	if _, err := w.town.Invoke(town.Forget.Name, []byte(`["ada's account", "ada"]`)); err != nil {
+		t.Fatal(err)
+	}
+	if chat := w.state().Chat; len(chat) != 1 || chat[0].Name != "bob" {
+		t.Errorf("the chat has %+v", chat)
+	}
+}
+
+func TestAnUnreadableSaveIsLeftAlone(t *testing.T) {
+	w, key := newWorld(t), gametest.SaveKey{Name: hero.SaveName, Player: "ada"}
+	w.Saves[key] = []byte(`{"Gold": "plenty"}`)
+	if _, _, err := w.Enter(game.Destination{Name: town.Name}, game.Player{ID: "ada"}); err != nil {
+		t.Fatal(err)
+	}
+	w.Run(3)
+	if sim, _ := w.Where("ada"); sim != nil || string(w.Saves[key]) != `{"Gold": "plenty"}` {
+		t.Errorf("ada has a seat, or the save %s", w.Saves[key])
 	}
 }
 

@@ -4,11 +4,13 @@ package main
 import (
 	"context"
 	"embed"
+	"errors"
 
 	_ "github.com/jackc/pgx/v5/stdlib" // the store of a cluster
 	_ "modernc.org/sqlite"             // the store of a single node
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/crypt"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/town"
@@ -22,12 +24,24 @@ var page embed.FS
 
 func main() {
 	server.Main(cluster.Config{
-		Games:   []game.Def{town.Game(), crypt.Game()},
-		Page:    page,
-		Data:    "data", // the default of --data: a single node keeps the town and the saves there
-		Durable: true,   // and its running crypts, across a restart
-		OnAuth:  admit,
+		Games:    []game.Def{town.Game(), crypt.Game()},
+		Page:     page,
+		Data:     "data", // the default of --data: a single node keeps the town and the saves there
+		Durable:  true,   // and its running crypts, across a restart
+		OnAuth:   admit,
+		OnDelete: forget,
 	})
+}
+
+// forget removes a deleted player from the town's chat. After an error, it runs again.
+func forget(ctx context.Context, node *cluster.Node, ids []string) error {
+	match, err := node.Lookup(ctx, "town", town.Name)
+	if errors.Is(err, admin.ErrNotFound) {
+		return nil
+	} else if err == nil {
+		_, err = cluster.Invoke(ctx, node, match, town.Forget, ids)
+	}
+	return err
 }
 
 // admit makes the town the only way in.

@@ -44,7 +44,7 @@ func Game() game.Def {
 	return structs.Rules[Crypt]{
 		Def: game.Def{
 			Name: "crypt", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: hero.PartySize, Pause: 1,
-			Saves: true, SaveName: hero.SaveName,
+			Saves: true, SaveName: hero.SaveName, StableIDs: true,
 		},
 		Start: (*Crypt).start,
 		Join:  (*Crypt).join,
@@ -56,6 +56,8 @@ func Game() game.Def {
 			structs.Command("flee", (*Crypt).flee),
 		},
 		Handlers: []structs.Handler[Crypt]{
+			structs.PlayerSave((*Crypt).sheet),
+			structs.Receive(hero.Parcel, (*Crypt).unpack),
 			structs.Arrival(hero.Descend, (*Crypt).arrived),
 			structs.Outcome(hero.Return, (*Crypt).returned),
 			structs.Timer((*Crypt).carryHome),
@@ -106,6 +108,7 @@ func (m *Crypt) step(t *structs.Tick) {
 	m.bury(t)
 	for i := range m.Heroes {
 		m.pickUp(t, &m.Heroes[i])
+		m.Heroes[i].wearArmor()
 		m.helpUp(&m.Heroes[i])
 	}
 	m.Sealed = slices.ContainsFunc(m.Monsters, func(e Monster) bool { return breeds[e.Kind].boss })

@@ -20,7 +20,7 @@ const (
 	rollTicks  = 7  // the first of those, in which the hero is fast and cannot be hit
 )
 
-const swordReach = 1.5
+const swordReach, baseHealth = 1.5, 12
 
 // Hero is a player in the crypt. Whatever act reads is shown, so that the player's browser can predict it.
 type Hero struct {
@@ -30,6 +30,7 @@ type Hero struct {
 	Swing, Dodge int32   `show:"all"` // ticks until the next one
 
 	Name              string `show:"all"`
+	Hue               uint32 `show:"all"` // since version 3
 	Health, MaxHealth int32  `show:"all"`
 	Score             int32  `show:"all"`
 	Online, Leaving   bool   `show:"all"`
@@ -52,10 +53,12 @@ func (h *Hero) active() bool { return h.Health > 0 && h.Online && !h.Leaving }
 
 func (h *Hero) rolling() bool { return h.Dodge > dodgeTicks-rollTicks }
 
-// wearArmor sets MaxHealth, and adds what it has risen by to Health.
+// wearArmor sets MaxHealth, and adds what it has risen by to Health, unless the hero has fallen.
 func (h *Hero) wearArmor() {
-	most := 12 + 4*h.Sheet.Best(hero.Armor)
-	h.Health, h.MaxHealth = h.Health+most-h.MaxHealth, most
+	if h.Health > 0 {
+		most := baseHealth + 4*h.Sheet.Best(hero.Armor)
+		h.Health, h.MaxHealth = h.Health+most-h.MaxHealth, most
+	}
 }
 
 func (m *Crypt) hero(number uint32) *Hero {
@@ -65,18 +68,25 @@ func (m *Crypt) hero(number uint32) *Hero {
 	return nil
 }
 
+func (m *Crypt) sheet(number uint32) *hero.Sheet {
+	if h := m.hero(number); h != nil {
+		return &h.Sheet
+	}
+	return nil
+}
+
 func (m *Crypt) anybodyActive() bool {
 	return slices.ContainsFunc(m.Heroes, func(h Hero) bool { return h.active() })
 }
 
-// join also runs for everybody at the start of each floor.
-func (m *Crypt) join(t *structs.Tick, p game.Player) {
+// join also runs for everybody at the start of each floor. The player's save fills the sheet afterwards.
+func (m *Crypt) join(_ *structs.Tick, p game.Player) {
 	if m.hero(p.Number) == nil {
-		m.Heroes = append(m.Heroes, Hero{Number: p.Number, Name: p.Name, FaceX: 1, Sheet: hero.Load(t, p.Number)})
+		h := Hero{Number: p.Number, Name: p.Name, FaceX: 1, Health: baseHealth, MaxHealth: baseHealth}
+		m.Heroes = append(m.Heroes, h)
 	}
 	h := m.hero(p.Number)
-	h.wearArmor()
-	h.Point, h.Health = m.entrance, min(h.MaxHealth, h.Health+h.MaxHealth/3)
+	h.Point, h.Hue, h.Health = m.entrance, hero.Hue(p), min(h.MaxHealth, h.Health+h.MaxHealth/3)
 	m.Move(&h.Point, float64(p.Number%2)*0.8, float64(p.Number/2%2)*0.8)
 }
 
@@ -145,7 +155,6 @@ func (m *Crypt) hurt(t *structs.Tick, h *Hero, damage int32) bool {
 	if h.Health = max(0, h.Health-damage); h.Health == 0 {
 		h.Sheet.Gold -= h.Sheet.Gold / 5
 		t.Send(game.Own(h.Number), hero.Notice{Text: "You lose a fifth of your gold. Wait for a friend, or flee."})
-		h.Sheet.Save(t, h.Number)
 		m.checkDefeat(t, 3)
 	}
 	return true
@@ -160,7 +169,7 @@ func (m *Crypt) helpUp(helper *Hero) {
 	}
 }
 
-func (m *Crypt) drink(t *structs.Tick, number uint32, _ struct{}) error {
+func (m *Crypt) drink(_ *structs.Tick, number uint32, _ struct{}) error {
 	h := m.hero(number)
 	switch {
 	case h.Sheet.Potions == 0:
@@ -171,7 +180,6 @@ func (m *Crypt) drink(t *structs.Tick, number uint32, _ struct{}) error {
 		return errors.New("you are not hurt")
 	}
 	h.Sheet.Potions--
-	h.Sheet.Save(t, number)
 	h.Health = min(h.MaxHealth, h.Health+2*h.MaxHealth/3)
 	return nil
 }

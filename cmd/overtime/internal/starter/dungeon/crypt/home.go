@@ -42,7 +42,7 @@ func (m *Crypt) returned(t *structs.Tick, _ hero.Report, r game.TransferResult) 
 	for _, number := range r.Players {
 		if h := m.hero(number); h != nil {
 			h.Leaving, h.Point = false, m.entrance
-			t.Send(game.Own(number), hero.Notice{Text: "The way home is blocked. Try again in a moment."})
+			t.Send(game.Own(number), hero.Notice{Text: "The way home is blocked: " + r.Reason() + ". Try again."})
 		}
 	}
 }

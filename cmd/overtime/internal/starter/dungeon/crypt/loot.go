@@ -72,22 +72,16 @@ func (m *Crypt) pickUp(t *structs.Tick, h *Hero) {
 		return
 	case Gold:
 		h.Sheet.Gold, h.Score = h.Sheet.Gold+loot.Amount, h.Score+loot.Amount
-	case Potion:
-		h.Sheet.Potions++
-	case Gear:
-		h.Sheet.Bag = append(h.Sheet.Bag, loot.Item)
-		h.wearArmor()
+	case Potion, Gear:
+		_ = h.Sheet.Add(loot.Item) // there is room
 	}
-	h.Sheet.Save(t, h.Number) // at once: this match, unlike the town, can be lost
 	t.Send(game.Own(h.Number), Found{loot})
 }
 
+func (m *Crypt) unpack(_ *structs.Tick, number uint32, item hero.Item) error {
+	return m.sheet(number).Add(item)
+}
+
 func (h *Hero) hasRoom(l Loot) bool {
-	switch l.Kind {
-	case Potion:
-		return h.Sheet.Potions < hero.MaxPotions
-	case Gear:
-		return len(h.Sheet.Bag) < hero.BagSize
-	}
-	return true
+	return l.Kind == Chest || l.Kind == Gold || h.Sheet.Fits(l.Item) == nil
 }

@@ -3,9 +3,10 @@ package hero
 
 import (
 	"errors"
+	"hash/crc32"
 	"slices"
 
-	"github.com/overtime-server/overtime/game/structs"
+	"github.com/overtime-server/overtime/game"
 )
 
 // SaveName is the Def.SaveName of both games.
@@ -29,37 +30,26 @@ const (
 	Armor Slot = "armor"
 )
 
-// Item is a piece of equipment. Equal items are interchangeable, so commands name an item by its value.
+// Item is a piece of equipment, or a potion if it is zero. Commands name an item by its value.
 type Item struct {
 	Slot Slot  `show:"all"`
 	Tier int32 `show:"all"` // from 1 to MaxTier
 }
 
 // Price returns what the shop asks for the item, in gold.
-func (i Item) Price() int32 { return 20 * i.Tier * i.Tier }
+func (i Item) Price() int32 { return max(10, 20*i.Tier*i.Tier) }
 
-// Sheet is a player's save. Each match keeps a copy in its state, which only that player is sent.
+// Hue returns the color of a player's hero, in degrees. With Def.StableIDs, a sign-in does not change it.
+func Hue(p game.Player) uint32 { return crc32.ChecksumIEEE([]byte(p.ID)) % 360 }
+
+// Sheet is a player's save. Both games declare it with structs.PlayerSave, so every change of it is stored.
 type Sheet struct {
 	Gold    int32  `show:"all"`
 	Potions int32  `show:"all"`
 	Bag     []Item `show:"all"`
-	Visits  int32  `show:"all"` // to the town
-}
+	Visits  int32  `show:"all"` // at least 1: after a rollback, version 2 would take a hero without any for a new one
 
-// Load returns the sheet of a player who joins. A save that does not fit the type is left alone, and the player is
-// removed: they would lose whatever they found.
-func Load(t *structs.Tick, player uint32) Sheet {
-	s, err := structs.Saved[Sheet](t, player)
-	if err != nil {
-		t.Log("cannot read a save", "err", err)
-		t.Kick(player, "your hero cannot be loaded")
-	}
-	return s
-}
-
-// Save stores the sheet. Call it in the tick of every change.
-func (s *Sheet) Save(t *structs.Tick, player uint32) {
-	_ = structs.SetSaved(t, player, *s) // it logs its errors
+	NextReward game.Time `show:"all"` // since version 3
 }
 
 // Best returns the highest tier in the bag for a slot, or 0. A hero always uses that item.
@@ -72,12 +62,29 @@ func (s *Sheet) Best(slot Slot) (tier int32) {
 	return tier
 }
 
-// Add puts an item into the bag, unless that is full.
-func (s *Sheet) Add(item Item) error {
-	if len(s.Bag) >= BagSize {
+// Fits returns why the hero cannot take an item, or nil.
+func (s *Sheet) Fits(item Item) error {
+	switch potion := item == (Item{}); {
+	case potion && s.Potions >= MaxPotions:
+		return errors.New("you cannot carry more potions")
+	case !potion && (item.Slot != Sword && item.Slot != Armor || item.Tier < 1 || item.Tier > MaxTier):
+		return errors.New("there is no such item") // support may mistype a parcel
+	case !potion && len(s.Bag) >= BagSize:
 		return errors.New("the bag is full")
 	}
-	s.Bag = append(s.Bag, item)
+	return nil
+}
+
+// Add gives the hero an item, if it fits.
+func (s *Sheet) Add(item Item) error {
+	if err := s.Fits(item); err != nil {
+		return err
+	}
+	if item == (Item{}) {
+		s.Potions++
+	} else {
+		s.Bag = append(s.Bag, item)
+	}
 	return nil
 }
 

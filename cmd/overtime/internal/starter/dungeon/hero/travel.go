@@ -23,5 +23,8 @@ var (
 	Return  = structs.Transfer[Report]{Name: "return"}
 )
 
+// Parcel delivers an item to a player, in whichever game they are or enter next. It waits while the item does not fit.
+var Parcel = structs.Grant[Item]{Name: "parcel"}
+
 // Notice is a message that a player's screen shows for a moment.
 type Notice struct{ Text string }

@@ -23,7 +23,8 @@ type Line struct {
 	Name   string `show:"all"`
 	Text   string `show:"all"`
 
-	timer uint32 // of its Expiry; since version 2
+	timer uint32   // of its Expiry; since version 2
+	about []string // the ids of the players whom it names; since version 3
 }
 
 // Expiry is the timer that removes a line.
@@ -39,7 +40,8 @@ func (m *Town) say(t *structs.Tick, number uint32, text string) error {
 		return errors.New("you are talking too fast")
 	}
 	v.talksUntil = until
-	m.write(t, Line{Player: number, Name: v.Name, Text: game.CutText(text, lineBytes)})
+	ids := []string{t.Player(number).ID}
+	m.write(t, Line{Player: number, Name: v.Name, Text: game.CutText(text, lineBytes), about: ids})
 	return nil
 }
 
@@ -56,6 +58,16 @@ func (m *Town) write(t *structs.Tick, line Line) {
 
 func (m *Town) expire(_ *structs.Tick, e Expiry) {
 	m.Chat = slices.DeleteFunc(m.Chat, func(line Line) bool { return line.ID == e.Line })
+}
+
+// Forget removes the lines of a deleted player, and those that name them. It takes all ids that the player had.
+var Forget = structs.Method[[]string, struct{}]{Name: "forget"}
+
+func (m *Town) forget(_ *structs.Tick, ids []string) (struct{}, error) {
+	for _, id := range ids {
+		m.Chat = slices.DeleteFunc(m.Chat, func(line Line) bool { return slices.Contains(line.about, id) })
+	}
+	return struct{}{}, nil
 }
 
 // expireOldLines is the migration to version 2. Version 1 kept its lines for ever, so they have no timers.

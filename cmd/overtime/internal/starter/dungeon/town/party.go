@@ -50,8 +50,8 @@ func (m *Town) descend(t *structs.Tick, number uint32, _ struct{}) error {
 	}
 	var players []uint32
 	for _, member := range m.members(v.Party) {
-		if t.Player(member.Number).Online && !member.descending {
-			member.descending = true
+		if t.Player(member.Number).Online && !member.Leaving {
+			member.Leaving = true
 			players = append(players, member.Number)
 		}
 	}
@@ -69,28 +69,28 @@ func (m *Town) descended(t *structs.Tick, _ hero.Trip, r game.TransferResult) {
 	t.Log("a party cannot descend", "err", r.Err)
 	for _, number := range r.Players {
 		if v := m.villager(number); v != nil {
-			v.descending = false
-			t.Send(game.Own(number), hero.Notice{Text: "The gate is stuck. Try again."})
+			v.Leaving = false
+			t.Send(game.Own(number), hero.Notice{Text: "The gate is stuck: " + r.Reason() + ". Try again."})
 		}
 	}
 }
 
 // returned runs after join for players who come back from the crypt.
 func (m *Town) returned(t *structs.Tick, report hero.Report, a game.Arrival) {
-	var names []string
+	var names, ids []string
 	for _, number := range a.Players {
 		v := m.villager(number)
 		if len(m.members(report.Party)) == 0 {
 			v.Party = report.Party
 		}
 		_ = m.joinParty(t, number, report.Party) // if it has filled up meanwhile, they are on their own
-		v.Point = m.Gate
-		names = append(names, v.Name)
+		v.Point = m.freeSpot(t, m.Gate)
+		names, ids = append(names, v.Name), append(ids, t.Player(number).ID)
 	}
 	news := " came back from floor " + strconv.Itoa(int(report.Floor))
 	if report.Victory {
 		m.Victories++
 		news = " defeated the Lich!"
 	}
-	m.write(t, Line{Text: strings.Join(names, " and ") + news})
+	m.write(t, Line{Text: strings.Join(names, " and ") + news, about: ids})
 }

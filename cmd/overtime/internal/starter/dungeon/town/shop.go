@@ -9,15 +9,23 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// Offer is what the shop sells. One without an item is a potion.
+// Amounts of gold.
+//
+//overtime:show
+const (
+	dailyReward = 25
+	baseResale  = 5 // what the shop pays for an item, times the square of its tier
+)
+
+// Offer is what the shop sells.
 type Offer struct {
 	Item  hero.Item `show:"all"`
 	Price int32     `show:"all"`
 }
 
 func stock() []Offer {
-	offers := []Offer{{Price: 10}}
-	for tier := int32(1); tier <= 4; tier++ { // better ones are only found in the crypt
+	offers := []Offer{{Price: hero.Item{}.Price()}} // a potion
+	for tier := int32(1); tier <= 4; tier++ {       // better ones are only found in the crypt
 		for _, slot := range []hero.Slot{hero.Sword, hero.Armor} {
 			item := hero.Item{Slot: slot, Tier: tier}
 			offers = append(offers, Offer{item, item.Price()})
@@ -28,31 +36,51 @@ func stock() []Offer {
 
 var errNotAtShop = errors.New("go to the shop first")
 
+// claim pays the daily reward. Its date is in the save, so it holds wherever the hero goes.
+func (m *Town) claim(t *structs.Tick, number uint32, _ struct{}) error {
+	s := m.sheet(number)
+	if t.Now() < s.NextReward {
+		return errors.New("come back tomorrow")
+	}
+	s.Gold, s.NextReward = s.Gold+dailyReward, t.Now().Next(game.Day, 0) // midnight UTC
+	return nil
+}
+
+// buy takes the gold and sends the item in one tick. The buyer gets it even if they are in the crypt by then.
 func (m *Town) buy(t *structs.Tick, number uint32, offer Offer) error {
 	v := m.villager(number)
-	switch s := &v.Sheet; {
+	switch {
 	case !v.Within(m.Shop, reach):
 		return errNotAtShop
 	case !slices.Contains(m.Stock, offer):
 		return errors.New("that is not for sale")
-	case s.Gold < offer.Price:
+	case v.Sheet.Gold < offer.Price:
 		return errors.New("you do not have enough gold")
-	case offer.Item.Tier > 0:
-		if err := s.Add(offer.Item); err != nil {
-			return err
-		}
-	case s.Potions >= hero.MaxPotions:
-		return errors.New("you cannot carry more potions")
-	default:
-		s.Potions++
+	}
+	if err := v.Sheet.Fits(offer.Item); err != nil {
+		return err
 	}
 	v.Sheet.Gold -= offer.Price
-	v.Sheet.Save(t, number)
+	hero.Parcel.Send(t, t.Player(number).ID, offer.Item)
 	return nil
 }
 
-// sell pays a quarter of the price.
-func (m *Town) sell(t *structs.Tick, number uint32, item hero.Item) error {
+func (m *Town) unpack(_ *structs.Tick, number uint32, item hero.Item) error {
+	return m.sheet(number).Add(item)
+}
+
+// posted returns the gold for a parcel that nobody will get, as when too many are waiting.
+func (m *Town) posted(t *structs.Tick, buyer string, item hero.Item, err error) {
+	i := slices.IndexFunc(m.Villagers, func(v Villager) bool { return t.Player(v.Number).ID == buyer })
+	if errors.Is(err, game.ErrCallRefused) && i >= 0 {
+		m.Villagers[i].Sheet.Gold += item.Price()
+		t.Send(game.Own(m.Villagers[i].Number), hero.Notice{Text: "The shop cannot deliver, and returns your gold."})
+	} else if err != nil {
+		t.Log("a parcel may be lost", "to", buyer, "item", item, "err", err)
+	}
+}
+
+func (m *Town) sell(_ *structs.Tick, number uint32, item hero.Item) error {
 	v := m.villager(number)
 	if !v.Within(m.Shop, reach) {
 		return errNotAtShop
@@ -60,8 +88,7 @@ func (m *Town) sell(t *structs.Tick, number uint32, item hero.Item) error {
 	if err := v.Sheet.Remove(item); err != nil {
 		return err
 	}
-	v.Sheet.Gold += item.Price() / 4
-	v.Sheet.Save(t, number)
+	v.Sheet.Gold += baseResale * item.Tier * item.Tier
 	return nil
 }
 
@@ -84,8 +111,6 @@ func (m *Town) give(t *structs.Tick, number uint32, gift Gift) error {
 		return err
 	}
 	to.Sheet.Bag = append(to.Sheet.Bag, gift.Item)
-	from.Sheet.Save(t, from.Number)
-	to.Sheet.Save(t, to.Number)
 	t.Send(game.Own(to.Number), hero.Notice{Text: from.Name + " has given you something"})
 	return nil
 }

@@ -17,6 +17,9 @@ const Name = "harbor"
 // reach is the number of tiles within which one can use the shop, the gate or another player.
 const reach = 2.5
 
+// Newcomers get up to openSeats. The others are kept for heroes who come back from the crypt.
+const openSeats, keptSeats = 100, 60
+
 // Town is the state.
 type Town struct {
 	level.Map
@@ -36,13 +39,14 @@ type Villager struct {
 	Number uint32 `show:"player"`
 	level.Point
 	Name    string `show:"all"`
+	Hue     uint32 `show:"all"` // since version 3
 	Online  bool   `show:"all"`
 	PartyID uint32 `show:"all"` // equal for the members of a party
 
-	Party string     `show:"own"` // the code in the party's invite link
-	Sheet hero.Sheet `show:"own"`
+	Party   string     `show:"own"` // the code in the party's invite link
+	Sheet   hero.Sheet `show:"own"`
+	Leaving bool       `show:"own"` // a transfer to the crypt is pending
 
-	descending bool   // a transfer to the crypt is pending
 	talksUntil uint32 // a tick; each line of chat adds a second
 }
 
@@ -50,17 +54,20 @@ type Villager struct {
 func Game() game.Def {
 	return structs.Rules[Town]{
 		Def: game.Def{
-			Name: "town", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: 100, SeatHold: 30,
-			Saves: true, SaveName: hero.SaveName,
-			Worlds: true, Named: checkName,
+			Name: "town", Version: hero.Version, Loads: hero.Loads(), Exact: true,
+			Seats: openSeats + keptSeats, SeatHold: 30,
+			Saves: true, SaveName: hero.SaveName, StableIDs: true,
+			Worlds: true, Named: checkName, Clock: true,
 		},
 		Start:  func(m *Town, _ game.Setup) error { return m.build() },
 		Loaded: (*Town).rebuild,
+		Door:   (*Town).door,
 		Join:   (*Town).join,
 		Leave:  (*Town).leave,
 		Input:  structs.Input((*Town).walk),
 		Commands: []structs.Handler[Town]{
 			structs.Command("say", (*Town).say),
+			structs.Command("claim", (*Town).claim),
 			structs.Command("buy", (*Town).buy),
 			structs.Command("sell", (*Town).sell),
 			structs.Command("give", (*Town).give),
@@ -69,10 +76,15 @@ func Game() game.Def {
 			structs.Command("descend", (*Town).descend),
 		},
 		Handlers: []structs.Handler[Town]{
+			structs.PlayerSave((*Town).sheet),
+			structs.Receive(hero.Parcel, (*Town).unpack),
+			structs.GrantOutcome(hero.Parcel, (*Town).posted),
 			structs.Outcome(hero.Descend, (*Town).descended),
 			structs.Arrival(hero.Return, (*Town).returned),
 			structs.Timer((*Town).expire),
+			structs.Handle(Forget, (*Town).forget),
 			structs.Migration(2, (*Town).expireOldLines),
+			structs.Migration(3, (*Town).colorVillagers),
 		},
 		Messages: []any{hero.Notice{}},
 	}.Game()
@@ -121,15 +133,48 @@ func (m *Town) villager(number uint32) *Villager {
 	return nil
 }
 
-func (m *Town) join(t *structs.Tick, p game.Player) {
-	v := Villager{Number: p.Number, Point: m.square, Name: p.Name, Sheet: hero.Load(t, p.Number)}
-	m.Move(&v.Point, float64(t.Rand.Range(-9, 9))/10, float64(t.Rand.Range(-9, 9))/10)
-	if v.Sheet.Visits++; v.Sheet.Visits == 1 {
-		v.Sheet.Gold, v.Sheet.Potions = 30, 2
+func (m *Town) sheet(number uint32) *hero.Sheet {
+	if v := m.villager(number); v != nil {
+		return &v.Sheet
 	}
-	v.Sheet.Save(t, p.Number)
+	return nil
+}
+
+func (m *Town) door(v game.Visitor) error {
+	if v.Transfer != hero.Return.Name && v.Free <= keptSeats {
+		return errors.New("the town is full")
+	}
+	return nil
+}
+
+// join makes a new hero. If the player has a save, it then replaces the sheet.
+func (m *Town) join(t *structs.Tick, p game.Player) {
+	if _, err := structs.Saved[hero.Sheet](t, p.Number); err != nil { // nothing that they do would be saved
+		t.Kick(p.Number, "your hero cannot be loaded")
+	}
+	v := Villager{Number: p.Number, Name: p.Name, Hue: hero.Hue(p), Sheet: hero.Sheet{Gold: 30, Potions: 2, Visits: 1}}
+	v.Point = m.freeSpot(t, m.square)
 	v.foundParty(t)
 	m.Villagers = append(m.Villagers, v)
+}
+
+// colorVillagers is the migration to version 3.
+func (m *Town) colorVillagers(t *structs.Tick, _ game.Migration) {
+	for i, v := range m.Villagers {
+		m.Villagers[i].Hue = hero.Hue(t.Player(v.Number))
+	}
+}
+
+// freeSpot returns a point near another, at which nobody stands unless it is crowded there.
+func (m *Town) freeSpot(t *structs.Tick, near level.Point) (p level.Point) {
+	for range 50 {
+		p = near
+		m.Move(&p, float64(t.Rand.Range(-9, 9))/10, float64(t.Rand.Range(-9, 9))/10)
+		if !slices.ContainsFunc(m.Villagers, func(v Villager) bool { return v.Within(p, 0.7) }) {
+			break
+		}
+	}
+	return p
 }
 
 func (m *Town) leave(_ *structs.Tick, number uint32) {

@@ -45,6 +45,7 @@ export interface Sheet {
   readonly potions?: number;
   readonly bag: readonly Item[];
   readonly visits?: number;
+  readonly nextReward?: number;
 }
 
 export interface Hero {
@@ -56,6 +57,7 @@ export interface Hero {
   readonly swing: number;
   readonly dodge: number;
   readonly name: string;
+  readonly hue: number;
   readonly health: number;
   readonly maxHealth: number;
   readonly score: number;
@@ -117,7 +119,7 @@ export interface Input {
 }
 
 /** The game's Def.Version, for the option clientVersion. */
-export const version = 2;
+export const version = 3;
 
 // The constants that the game marks with //overtime:show.
 export const bagSize = 8;
@@ -128,3 +130,5 @@ export const swingTicks = 13;
 export const safeTicks = 10;
 export const dodgeTicks = 27;
 export const rollTicks = 7;
+export const dailyReward = 25;
+export const baseResale = 5;

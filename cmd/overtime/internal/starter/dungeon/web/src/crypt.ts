@@ -8,7 +8,7 @@ import { Darkness } from './darkness';
 import { byId, notify, onChange } from './dom';
 import { distance, paintGround, type Point, Tile } from './ground';
 import { bar, beginFrame, disc, endFrame, figure, label, pen, walking } from './scene';
-import { playerColor, sprite } from './sprites';
+import { heroColor, sprite } from './sprites';
 
 const FLOOR_HUES = [250, 190, 110, 20, 310];
 
@@ -53,6 +53,7 @@ export function showCrypt(crypt: TypedMatch<Game>): (now: number) => void {
     enterFloor(crypt.client.welcome?.match, state.floor);
     showSheet(me.sheet);
     byId('place').textContent = `Floor ${state.floor}`;
+    byId('leaving').hidden = !me.leaving;
     byId('score').textContent = `${me.score} points`;
     byId<HTMLMeterElement>('health').value = me.health / me.maxHealth;
 
@@ -112,7 +113,7 @@ function drawHero(hero: Hero, mine: boolean, now: number): void {
   }
   const turn = hero.health === 0 ? Math.PI / 2 : roll < 1 ? 2 * Math.PI * roll * Math.sign(hero.faceX || 1) : 0;
   const faint = !hero.online || hero.leaving;
-  figure(sprite('hero', playerColor(hero.number)), hero, { ...walking(hero.number, hero, now), turn, faint });
+  figure(sprite('hero', heroColor(hero.hue)), hero, { ...walking(hero.number, hero, now), turn, faint });
   if (!mine) bar(hero.health / hero.maxHealth, hero, 0.72, '#5fc98a');
   if (!mine || hero.health === 0) label(hero.health === 0 ? 'Help me up!' : hero.name, hero, 0.85);
 }

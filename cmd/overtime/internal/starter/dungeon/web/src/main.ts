@@ -1,6 +1,6 @@
 // Connects to the town, follows the player into crypts and back, and starts the screen.
 
-import { bind, connect, type Place, Server, ServerError, type TypedMatch } from 'overtime-client';
+import { bind, connect, Server, ServerError, type TypedMatch } from 'overtime-client';
 import { finishSignIn, playerName } from './account';
 import { input } from './controls';
 import type { Game as Crypt } from './crypt.gen';
@@ -14,17 +14,11 @@ const status = byId('status');
 const reload = byId('reload');
 reload.onclick = () => location.reload();
 
-/** Returns the hero's seat in a crypt, which a closed tab or another device may have left, or else one in the town. */
-async function findPlace(name: string): Promise<Place> {
-  const crypt = (await server.matches()).find(({ game }) => game === 'crypt');
-  const seat = crypt && (await server.join({ match: crypt.match, name }).catch(() => undefined)); // it may be over
-  return seat ?? server.enter({ game: 'town', matchName: 'harbor', name });
-}
-
 /** Plays until the place is lost, as when all servers of a crypt fail. */
 async function play(name: string): Promise<void> {
   status.textContent ||= 'Connecting…';
-  const client = connect(await findPlace(name));
+  // rejoin leads to the hero's seat in a crypt, which a closed tab or another device may have left.
+  const client = connect(await server.enter({ game: 'town', matchName: 'harbor', name, rejoin: ['crypt'] }));
 
   // One client follows all transfers. Each typed match is active while the player is in its game.
   const town: TypedMatch<Town> = bind(client, 'town');
@@ -59,7 +53,7 @@ for (;;) {
     status.textContent = (error as Error).message;
     if (error instanceof ServerError && error.outdated) reload.hidden = false;
     // A ban or an old page lasts. A full town does not, and after an expired sign-in the player is a guest again.
-    if (error instanceof ServerError && (error.outdated || [400, 403, 404].includes(error.status))) break;
+    if (error instanceof ServerError && error.type !== 'refused' && [400, 403, 404].includes(error.status)) break;
   }
   await new Promise((done) => setTimeout(done, 2000));
 }

@@ -152,4 +152,4 @@ export function sprite(name: SpriteName, color = '', flash = false): HTMLCanvasE
   return painted.get(key)!;
 }
 
-export const playerColor = (n: number): string => ['#4f9be8', '#e8674f', '#5fc98a', '#d977c9', '#e8c04f'][n % 5]!;
+export const heroColor = (hue: number): string => `hsl(${hue} 70% 60%)`;

@@ -22,6 +22,7 @@ export interface State {
 
 export interface Commands {
   say: { argument: string; reply: void };
+  claim: { argument: Record<string, never>; reply: void };
   buy: { argument: Offer; reply: void };
   sell: { argument: Item; reply: void };
   give: { argument: Gift; reply: void };
@@ -53,6 +54,7 @@ export interface Sheet {
   readonly potions?: number;
   readonly bag: readonly Item[];
   readonly visits?: number;
+  readonly nextReward?: number;
 }
 
 export interface Villager {
@@ -60,10 +62,12 @@ export interface Villager {
   readonly x: number;
   readonly y: number;
   readonly name: string;
+  readonly hue: number;
   readonly online: boolean;
   readonly partyID: number;
   readonly party?: string;
   readonly sheet: Sheet;
+  readonly leaving?: boolean;
 }
 
 export interface Offer {
@@ -95,7 +99,7 @@ export interface Input {
 }
 
 /** The game's Def.Version, for the option clientVersion. */
-export const version = 2;
+export const version = 3;
 
 // The constants that the game marks with //overtime:show.
 export const bagSize = 8;
@@ -106,3 +110,5 @@ export const swingTicks = 13;
 export const safeTicks = 10;
 export const dodgeTicks = 27;
 export const rollTicks = 7;
+export const dailyReward = 25;
+export const baseResale = 5;

@@ -1,12 +1,13 @@
-// The town: its scene, the chat, the shop, parties and the leaderboard.
+// The town: its scene, the chat, the shop, the daily reward, parties and the leaderboard.
 
 import type { Server, TypedMatch } from 'overtime-client';
 import { pageAddress, signIn } from './account';
-import { type Action, showBag, showStock } from './bag';
+import { type Action, itemName, showBag, showStock } from './bag';
 import { byId, element, notify, onChange } from './dom';
 import { distance, paintGround } from './ground';
 import { beginFrame, endFrame, figure, label, walking } from './scene';
-import { playerColor, sprite } from './sprites';
+import { heroColor, sprite } from './sprites';
+import { baseResale, dailyReward } from './town.gen';
 import type { Game, Item, Line, Sheet, State, Villager } from './town.gen';
 
 type Town = TypedMatch<Game>;
@@ -22,6 +23,7 @@ export function showTown(town: Town, server: Server): (now: number) => void {
   const showTrade = onChange((sheet: Sheet, atShop: boolean, neighbor?: number) => {
     setUpTrade(town, sheet, atShop, neighbor);
   });
+  const showReward = setUpReward(town);
   setUpBoard(town, server);
   let ground: HTMLCanvasElement;
   let painted: State['tiles'] | undefined; // the same object until a deploy changes the map
@@ -32,6 +34,9 @@ export function showTown(town: Town, server: Server): (now: number) => void {
     if (!state || !me) return;
     document.body.className = 'town';
     byId('place').textContent = 'Harbor';
+    byId('leaving').hidden = !me.leaving;
+    const wait = (me.sheet.nextReward ?? 0) - town.client.now(); // the device's own date may be wrong
+    showReward(Math.max(0, Math.ceil(wait / 1000)));
 
     const [atShop, atGate] = [distance(me, state.shop) < REACH, distance(me, state.gate) < REACH];
     const neighbor = state.villagers.find((v) => v !== me && v.online && distance(me, v) < REACH);
@@ -55,7 +60,7 @@ function drawTown(state: State, me: Villager, bubbles: Map<number, string>, now:
   label('Shop', state.shop, 0.8, '#ffd257', 0.4);
   label('▲ To the Crypt', state.gate, -2.6, '#ffd257', 0.4);
   for (const v of state.villagers.toSorted((a, b) => a.y - b.y)) {
-    figure(sprite('hero', playerColor(v.number)), v, { ...walking(v.number, v, now), faint: !v.online });
+    figure(sprite('hero', heroColor(v.hue)), v, { ...walking(v.number, v, now), faint: !v.online });
     label(v.name, v, 0.75, v.partyID === me.partyID ? '#9fffb0' : 'white');
     label(bubbles.get(v.number) ?? '', v, 1.15, '#fff3c4', 0.34);
   }
@@ -90,7 +95,10 @@ function setUpChat(town: Town): Map<number, string> {
 
 function setUpTrade(town: Town, sheet: Sheet, atShop: boolean, neighbor: number | undefined): void {
   const to = town.state?.villagers.find((v) => v.number === neighbor);
-  const sell = (item: Item): Action => ({ text: 'Sell', run: () => town.call('sell', item).catch(notify) });
+  const sell = (item: Item): Action => ({
+    text: `Sell for ${baseResale * item.tier ** 2}`,
+    run: () => town.call('sell', item).catch(notify),
+  });
   const give = (item: Item, { number, name }: Villager): Action => ({
     text: `Give to ${name}`,
     run: () => town.call('give', { to: number, item }).catch(notify),
@@ -99,8 +107,19 @@ function setUpTrade(town: Town, sheet: Sheet, atShop: boolean, neighbor: number 
   showStock(atShop ? (town.state?.stock ?? []) : [], (offer) => ({
     text: `${offer.price} gold`,
     disabled: offer.price > (sheet.gold ?? 0),
-    run: () => town.call('buy', offer).catch(notify),
+    run: () => town.call('buy', offer).then(() => notify(`${itemName(offer.item)} ordered`), notify),
   }));
+}
+
+/** Returns a function that shows the seconds until the next daily reward. */
+function setUpReward(town: Town): (seconds: number) => void {
+  const button = byId<HTMLButtonElement>('reward');
+  button.onclick = () => town.call('claim').catch(notify);
+  return onChange((seconds: number) => {
+    const countdown = new Date(1000 * seconds).toISOString().slice(11, 19);
+    button.textContent = seconds > 0 ? `Reward in ${countdown}` : `Claim ${dailyReward} gold`;
+    button.disabled = seconds > 0;
+  });
 }
 
 /** Joins a party by link or by code. Returns a function that shows a party: its code and its names. */
@@ -140,6 +159,7 @@ function setUpBoard(town: Town, server: Server): void {
     const board = await server.board('crypt', { limit: 10 }).catch(notify);
     const ranks = board?.entries.map(({ rank, name, points }) =>
       element('li', {}, element('span', {}, `${rank}. ${name}`), `${points}`));
+    byId('no-ranks').hidden = ranks?.length !== 0;
     byId('ranks').replaceChildren(...(ranks ?? []));
   };
 }

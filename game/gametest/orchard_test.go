@@ -164,6 +164,16 @@ func TestGrantThatCannotBeSavedIsDeclined(t *testing.T) {
 	}
 }
 
+func TestPlayerWhoseSaveDoesNotFitIsKicked(t *testing.T) {
+	c := gametest.NewCluster(orchardRules().Game())
+	key, save := gametest.SaveKey{Name: "orchard", Player: "ada"}, `{"Apples":"many"}`
+	c.Saves[key] = []byte(save)
+	home, ada := enterOrchard(t, c, "ada", "ada")
+	if c.Step(); home.Player(ada) != nil || string(c.Saves[key]) != save {
+		t.Errorf("seat %v, save %s", home.Player(ada), c.Saves[key])
+	}
+}
+
 func TestRefusedVisitorsLearnWhy(t *testing.T) {
 	c := gametest.NewCluster(orchardRules().Game())
 	home, ada := enterOrchard(t, c, "ada", "ada")

@@ -34,7 +34,8 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 // Once the game has made the struct, usually in Rules.Join, the player's stored save replaces it, unless they have
 // none. So it does in a new version of the game, before the migrations. The struct is saved at the end of every tick
 // that changes it, and before Rules.Leave. To change it in a Leave that also removes it, use [SetSaved]. The rules of
-// SetSaved apply: a stored save that does not fit T is kept as it is.
+// SetSaved apply: a stored save that does not fit T is kept as it is. Its player is kicked after Rules.Join, which may
+// still repair it with [Tick.Save].
 func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

@@ -132,6 +132,13 @@ func (m *match) join(p game.Player) {
 		m.saves.joining = 0
 	}
 	m.readLiveSave(p.Number)
+	if m.playerSave == nil || m.tick.Predicting {
+		return
+	}
+	if err := m.tick.decodeSave(p.Number, reflect.New(m.playerSave.argument).Interface()); err != nil {
+		m.tick.Log("player kicked", "player", p.Number, "err", err)
+		m.tick.Kick(p.Number, "your saved progress cannot be loaded") // or they could give away what is never saved
+	}
 }
 
 func (m *match) leave(player uint32) {

@@ -149,9 +149,6 @@ func (m *Town) door(v game.Visitor) error {
 
 // join makes a new hero. If the player has a save, it then replaces the sheet.
 func (m *Town) join(t *structs.Tick, p game.Player) {
-	if _, err := structs.Saved[hero.Sheet](t, p.Number); err != nil { // nothing that they do would be saved
-		t.Kick(p.Number, "your hero cannot be loaded")
-	}
 	v := Villager{Number: p.Number, Name: p.Name, Hue: hero.Hue(p), Sheet: hero.Sheet{Gold: 30, Potions: 2, Visits: 1}}
 	v.Point = m.freeSpot(t, m.square)
 	v.foundParty(t)

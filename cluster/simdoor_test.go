@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -202,6 +203,34 @@ func TestSimAnEntryWaitsForAPurchase(t *testing.T) {
 			w.wantNoLockouts()
 		})
 	}
+}
+
+func TestSimTheEndOfAWorldWaitsForPurchases(t *testing.T) {
+	seeds(t, 1, func(sim *simWorld) {
+		w, sold := sim.openFarms(false), atomic.Int32{}
+		w.more = func(c *Config) {
+			c.Services = []Service{Serve(farmShop, func(context.Context, Call, uint32) (bool, error) {
+				sold.Add(1)
+				time.Sleep(3 * time.Second)
+				return true, nil
+			})}
+		}
+		w.start()
+		buyer, node := w.play(w.enterFarm(w.guest("ada"), "a")), w.nodes[0].Node
+		deleted := make(chan error, 1)
+		time.AfterFunc(time.Second, func() { deleted <- node.DeleteWorld(context.Background(), "farm", "a") })
+		for range 6 {
+			w.send(buyer, "buy")
+			time.Sleep(300 * time.Millisecond)
+		}
+		if err := <-deleted; err != nil {
+			w.fail("%v", err)
+		}
+		bag, err := ReadSave[seedBag](context.Background(), node, "ada", "farm")
+		if bag.Seeds == 0 || bag.Seeds != sold.Load() {
+			w.fail("%d sold, %d delivered: %v", sold.Load(), bag.Seeds, err)
+		}
+	})
 }
 
 // signIn signs a guest in, or with "" a new device.

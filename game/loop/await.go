@@ -1,15 +1,18 @@
 package loop
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // A player whose command waits for a service keeps their seat for a moment, so that the answer's handler can still
-// change their save. That delays their leave, their transfer, and their removal for another match.
+// change their save. That delays their leave, their transfer, their removal for another match, and an operator's end
+// of the match.
 
 // maxAwait is how long a call may keep its player.
 const maxAwait = 10 * time.Second
@@ -79,6 +82,19 @@ func (p *planner) finishLeaves() {
 		p.leave(s, "left")
 		return true
 	})
+}
+
+// end stops the match with an event. An operator's end waits while a player waits for a call, and no command is taken
+// meanwhile. So that lasts at most maxAwait.
+func (p *planner) end(why Outcome, e journal.Event) {
+	switch {
+	case p.stop != 0:
+	case why == OverFinished && !p.core.holds() && slices.ContainsFunc(p.seats, p.mayAwait):
+		p.ending = cmp.Or(p.ending, &e)
+	default:
+		p.stop, p.ending = why, nil
+		p.event(e)
+	}
 }
 
 // Awaits reports whether a player with one of some ids would keep their seat for a call now. It waits for the tick that

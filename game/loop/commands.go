@@ -88,7 +88,7 @@ func (p *planner) takeWaiting(s *seatOf) {
 
 // takeLast takes the waiting commands of a player who leaves, and so needs no replies.
 func (p *planner) takeLast(s *seatOf) {
-	for len(s.waiting.data) > 0 && p.commandRoom().delayed > 0 {
+	for len(s.waiting.data) > 0 && p.commandRoom().delayed > 0 && p.ending == nil {
 		p.takeOldest(s)
 	}
 }
@@ -118,7 +118,7 @@ func (p *planner) reserve(s *seatOf, data []byte) bool {
 	}
 	reply := messageHeader + game.MaxSend + len(data)*len(p.seats) // and the command passed on to everybody
 	switch {
-	case taken == 0 && p.outboxFull(s) && (!q.barred || s.message < q.barrier):
+	case p.ending != nil, taken == 0 && p.outboxFull(s) && (!q.barred || s.message < q.barrier):
 		return false
 	case held && (room.held <= 0 || room.bytes < len(data)), taken >= freeCommands && room.replies < reply:
 		return false

@@ -16,7 +16,7 @@ const idleStep = 10 * time.Second
 // idles reports whether the match sleeps until the next idle step, unless something comes in: put wakes it then. Called between two ticks.
 func (m *Match) idles() bool {
 	w, ok := m.core.world.(Idler)
-	if !ok || m.snapshot.Load() || m.freeze.Load() != nil || !w.Idle() {
+	if !ok || m.snapshot.Load() || m.freeze.Load() != nil || m.plan.ending != nil || !w.Idle() {
 		return false
 	}
 	m.asleep.Store(true) // first: what comes now wakes the match

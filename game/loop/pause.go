@@ -21,6 +21,8 @@ func (m *Match) Pause(on bool) error {
 // Finish ends the match at the next tick with a result that an operator or the game's backend gives, as if the rules had ended the
 // round with it: players are told, Info.Result is that. It is journaled; the bytes are copied. Errors: ErrSize for more
 // than journal.MaxData, ErrOver, ErrBusy. Any goroutine.
+//
+// It waits for up to 10 s while a player awaits the answer of a service, as does Stop with OverFinished.
 func (m *Match) Finish(result []byte) error {
 	return m.put(item{kind: itemFinish, data: slices.Clone(result)})
 }

@@ -215,7 +215,11 @@ func (call *Call) detail() cause.Detail {
 func (c *Core) handInvocations() (handed []game.Invocation) {
 	for i, in := range c.invocations {
 		if id := methodID(i); c.causes.Skips(id) {
-			c.causes.Skipped[id] = cause.Detail{Name: in.Method}
+			detail := cause.Detail{Name: in.Method}
+			if g, _, ok := in.Grant(); ok {
+				detail.Name = fmt.Sprintf("grant %s for %s", g.Kind, g.To)
+			}
+			c.causes.Skipped[id] = detail
 		} else if !c.answerGrant(&c.invocations[i], handed) {
 			c.causes.Hand(cause.Invocations, id)
 			handed = append(handed, in)

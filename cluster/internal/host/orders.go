@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	moveTime   = time.Second     // for which an order waits while its match is handed over
-	commitTime = 2 * time.Second // for which it waits until the match cannot lose it any more
-	endTime    = 5 * time.Second // for a match to end: a tick, and the end of the recording on a slow disk
+	moveTime   = time.Second      // for which an order waits while its match is handed over
+	commitTime = 2 * time.Second  // for which it waits until the match cannot lose it any more
+	endTime    = 15 * time.Second // for a match to end: the calls that players await, and its recording on a slow disk
 )
 
 // errUncertain is the answer to an order of which another node may not know that continues the match.

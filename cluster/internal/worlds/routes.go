@@ -182,7 +182,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	if err != nil {
 		return out, err
 	}
-	ctx, cancel := context.WithTimeout(c, resetTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(c), resetTime) // the end may have outlasted the request
 	defer cancel()
 	err = retry(ctx, transient, func() error {
 		// It takes the place of the old one, so the limit does not apply.

@@ -50,6 +50,7 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 			return nil, err
 		}
 		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, version: version,
+			world: def.Worlds && s.Name != "",
 			kinds: kinds, say: once, look: o.Look, keep: o.keeper(name, version, s),
 			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: once}}, nil
 	}
@@ -59,7 +60,7 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 // rounds counts how often the author wanted to begin anew.
 var rounds atomic.Uint32
 
-// Round begins the round anew in all matches, with the players who are there.
+// Round begins the round anew in all matches but worlds, with the players who are there.
 func Round() { rounds.Add(1) }
 
 // guarded is a match under guard.
@@ -72,6 +73,7 @@ type guarded struct {
 	still   bool   // the rules have failed: nothing moves until other ones come
 	round   uint32 // of those that the author began
 	anew    bool   // a new round under players who are there already
+	world   bool   // it has no round to restart
 	kinds   []game.Kind
 	rows    *game.Rows       // nil: none yet, or a goroutine that was given up may still write to them
 	write   func(*game.Rows) // puts the rows of Match into those; nil: not made yet
@@ -83,7 +85,7 @@ type guarded struct {
 
 // Step implements game.Match.
 func (g *guarded) Step(t *game.Tick) {
-	if n := rounds.Load(); n != g.round {
+	if n := rounds.Load(); n != g.round && !g.world {
 		if m, err := g.begin(); err == nil {
 			g.Match, g.write, g.round, g.anew, g.still, g.last = m, nil, n, true, false, nil
 		}

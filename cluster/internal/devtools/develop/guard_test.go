@@ -167,6 +167,20 @@ func TestRoundAnew(t *testing.T) {
 	}
 }
 
+func TestRoundLeavesWorldsAlone(t *testing.T) {
+	def := definition(func(*rules, *game.Tick) {})
+	def.Worlds, def.Named = true, func(string) ([]byte, error) { return nil, nil }
+	s, err := gametest.New(Guard(def, order(t, 1), func(string, string) {}), game.Setup{Name: "farm"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Step()
+	Round()
+	if s.Step(); string(s.Match.Save(nil)) != `{"Ticks":2,"Joins":0}` {
+		t.Errorf("the world is %s", s.Match.Save(nil))
+	}
+}
+
 // What the rules ask of the match arrives there.
 func TestGuardPassesCallsOn(t *testing.T) {
 	s, told := developed(t, definition(func(_ *rules, t *game.Tick) {

@@ -104,7 +104,9 @@ func (s *Sim) over() bool {
 
 // Enter adds a player and their save to the match that [Cluster.Match] returns for the destination, unless they have a
 // seat there. It returns the match and the player's number. It returns an error if p.ID is empty, Match fails, or
-// the game's door refuses the player.
+// the game's door refuses the player. Like [Sim.Join], it ignores the number of seats.
+//
+// As on a server, a world shares no save with another match: the player first leaves that, in a tick of its own.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
 	if p.ID == "" {
 		return nil, 0, errors.New("a player of a Cluster needs an ID")
@@ -118,10 +120,25 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 		if err := s.Knock(game.Visitor{Player: p}); err != nil {
 			return nil, 0, err
 		}
+		c.evict(p, s)
 		number, c.known[p.ID] = s.Join(p), true
 		c.load(s, number)
 	}
 	return s, number, nil
+}
+
+// evict takes a player who enters a match out of those that cannot share its save.
+func (c *Cluster) evict(p game.Player, to *Sim) {
+	isWorld := func(s *Sim) bool { return s.Def.Worlds && s.Setup.Name != "" }
+	for _, s := range c.Matches {
+		number := s.numberOf(p.ID)
+		shares := s.Def.Saves && to.Def.Saves && saveKey(s, p.ID) == saveKey(to, p.ID)
+		if number != 0 && shares && !p.Spectator && !s.over() && (isWorld(s) || isWorld(to)) {
+			s.Leave(number)
+			s.Step()
+			c.store(s)
+		}
+	}
 }
 
 // Where returns the newest match in which the player with the given ID has a seat, and their number in that match. It

@@ -174,6 +174,16 @@ func TestPlayerWhoseSaveDoesNotFitIsKicked(t *testing.T) {
 	}
 }
 
+func TestEnteringAWorldLeavesTheLast(t *testing.T) {
+	c := gametest.NewCluster(orchardRules().Game())
+	home, ada := enterOrchard(t, c, "ada", "ada")
+	home.Command(ada, []byte("eat"))
+	other, guest := enterOrchard(t, c, "bob", "ada")
+	if apples := structs.State[orchard](other.Match).Baskets.of(guest).Apples; apples != -1 || home.Player(ada) != nil {
+		t.Errorf("%d apples; at home: %v", apples, home.Player(ada))
+	}
+}
+
 func TestRefusedVisitorsLearnWhy(t *testing.T) {
 	c := gametest.NewCluster(orchardRules().Game())
 	home, ada := enterOrchard(t, c, "ada", "ada")

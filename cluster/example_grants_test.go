@@ -64,12 +64,13 @@ func (m *Market) receive(_ *structs.Tick, player uint32, _ Gift) error {
 // sent notes a gift, or returns an apple that nobody will get.
 func (m *Market) sent(t *structs.Tick, to string, g Gift, err error) {
 	switch {
-	case to == g.From:
-	case err == nil:
+	case errors.Is(err, game.ErrCallRefused) && to != g.From:
+		Apple.Send(t, g.From, g)
+	case err != nil:
+		t.Log("apple not delivered", "to", to, "err", err)
+	case to != g.From:
 		m.Gifts = append(m.Gifts[max(0, len(m.Gifts)-9):], g)
 		t.AddPoints("generous", g.From, 1)
-	case errors.Is(err, game.ErrCallRefused):
-		Apple.Send(t, g.From, g)
 	}
 }
 
@@ -158,7 +159,7 @@ func ExampleGive() {
 	_, c = enter(ann, &giver{command: fmt.Sprintf("give#1 %q", player)})
 	must(c.Run(ctx))
 	for range 2 {
-		err = cluster.Give(ctx, node, Apple, player, Gift{To: player}, "welcome-"+player)
+		err = cluster.Give(ctx, node, Apple, player, Gift{To: player}, "outage-12-"+player)
 		must(err)
 	}
 

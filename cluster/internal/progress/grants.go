@@ -121,7 +121,8 @@ func (s *Service) grantFrom(ctx context.Context, m *host.Match, tick uint32, g g
 	}
 	err := s.inTurn(ctx, func() error { return s.addGrant(ctx, x, g, key) })
 	if why, ok := errors.AsType[refusal](err); ok && store.Refusal(why) != store.NoPlayer {
-		s.health.note(&s.health.grant, "a grant of a match was refused", fmt.Errorf("%.32q: %w", g.Kind, why))
+		s.health.note(&s.health.grant, "a grant of a match was refused",
+			fmt.Errorf("%.32q from match %s for %s: %w", g.Kind, m.ID(), g.To, why))
 	}
 	return err
 }

@@ -451,9 +451,9 @@ func _start_next() -> bool:
 	return _take(_connection if is_unused else _reset(), place)
 
 
-func _release_earlier(leave: bool) -> void:
+func _release_earlier(gives_up_seat: bool) -> void:
 	if _earlier:
-		_earlier.release(leave)
+		_earlier.release(gives_up_seat)
 		_earlier = null
 
 

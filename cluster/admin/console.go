@@ -2,7 +2,9 @@ package admin
 
 import (
 	"embed"
+	"maps"
 	"net/http"
+	"slices"
 )
 
 // consolePolicy lets the page load its own script and style and talk to this listener, and nothing else; no text of its script can become markup.
@@ -26,9 +28,18 @@ func (s *Server) consoleRoutes() []Route {
 		}
 		http.ServeFileFS(w, r, consoleFiles, name)
 	})
-	var list []Route
+	list := []Route{Raw("", "GET /console/session", "", "", http.HandlerFunc(s.consoleSession))}
 	for _, path := range []string{"/", "/console/console.js", "/console/console.css"} {
 		list = append(list, Raw("", "GET "+path, "", "", page).Only(RoleNone))
 	}
 	return list
+}
+
+// consoleSession tells the console what it cannot learn from the API. It needs a key, and is no part of the API.
+func (s *Server) consoleSession(w http.ResponseWriter, r *http.Request) {
+	JSON(w, http.StatusOK, map[string]any{
+		"read_only":   s.roleOf(r) < RoleOperate,
+		"development": s.cfg.Development,
+		"games":       slices.Sorted(maps.Keys(s.cfg.Node.Counters().Games)),
+	})
 }

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -27,4 +28,18 @@ func TestConsole(t *testing.T) {
 	wantProblem(t, call(s, "GET", "/", "", "Host", "evil.example", "Origin", "http://other.example"), 403)
 	open, _ := newTest(t, nil)
 	wantProblem(t, call(open, "GET", "/", "", "Host", "evil.example"), 421)
+}
+
+func TestConsoleSession(t *testing.T) {
+	for _, development := range []bool{false, true} {
+		s, _ := newTest(t, func(c *Config) { c.Key, c.ReadKey, c.Development = "operator", "reader", development })
+		wantProblem(t, call(s, "GET", "/console/session", ""), 401)
+		for key, readOnly := range map[string]bool{"operator": false, "reader": true} {
+			got := call(s, "GET", "/console/session", "", "Authorization", "Bearer "+key).Body.String()
+			if !strings.Contains(got, fmt.Sprintf(`"development":%t`, development)) ||
+				!strings.Contains(got, fmt.Sprintf(`"read_only":%t`, readOnly)) {
+				t.Errorf("development %t, key %s: %s", development, key, got)
+			}
+		}
+	}
 }

@@ -23,6 +23,8 @@ type Config struct {
 	Rate    int          // requests per second per address, with a burst of four times that; default 50
 	Routes  []Route      // operations besides those of this package
 	Log     *slog.Logger // default: slog.Default
+
+	Development bool // the node runs under overtime dev, so the console expects no standbys
 }
 
 // errKey is what Validate says about a listener that everybody can reach.

@@ -1,15 +1,21 @@
 // The console of the admin listener, as an operator uses it: on a real node that asks for a key, then with a cluster that is in trouble.
+// Support works on the game in testdata/farm. SCREENSHOTS names a folder for pictures.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import type { Browser, Page, Route } from 'playwright-core';
-import type { Match, MatchList, NodeInfo } from '../../../cluster/admin/console/src/api.js';
+import type { Browser, Locator, Page, Route } from 'playwright-core';
+import type {
+  Match, MatchList, NodeInfo, Player, World, WorldList,
+} from '../../../cluster/admin/console/src/api.js';
+import { differences, merge, parse, stringify } from '../../../cluster/admin/console/src/json.js';
 import { WebSocket } from 'ws';
-import { connect, type SocketLike } from '../src/index.js';
+import { type Client, connect, type SocketLike } from '../src/index.js';
+import { repo } from '../test/repo.js';
 import { Server, until } from './rig.js';
 import { launch } from './tab.js';
 
@@ -41,10 +47,10 @@ after(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-async function api<T>(method: string, at: string, body?: unknown): Promise<T> {
-  const r = await fetch(`${server.admin}/v1/${at}`, {
+async function api<T>(method: string, at: string, body?: unknown, of = server, headers = {}): Promise<T> {
+  const r = await fetch(`${of.admin}/v1/${at}`, {
     method,
-    headers: { 'Content-Type': 'application/json', Authorization: `Bearer ${KEY}` },
+    headers: { 'Content-Type': 'application/json', Authorization: `Bearer ${KEY}`, ...headers },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
   assert.ok(r.ok, `${method} ${at}: ${r.status}`);
@@ -107,6 +113,7 @@ describe('the console', { concurrency: true }, () => {
     await page.getByPlaceholder('Search').fill(`${MARKUP.slice(0, 4)} ${id}`);
     await page.getByRole('link', { name: id }).waitFor();
     assert.equal(await page.locator('#match-list li').count(), 1);
+    assert.ok(await page.locator('#tile-worlds').isHidden(), 'no game has worlds');
     assert.ok(await fits(page), 'matches');
     await page.getByRole('link', { name: id }).click();
 
@@ -149,8 +156,9 @@ describe('the console', { concurrency: true }, () => {
     assert.deepEqual(problems, []);
   });
 
-  test('whoever may only read is told so', async () => {
+  test('whoever may only read is told so, also by a node of v0.4.0', async () => {
     const { page, problems } = await open(1440, 900);
+    await page.route('**/console/session', (r) => r.fulfill({ status: 404 }));
     await page.goto(server.admin);
     await enter(page, READ_KEY);
     await page.getByRole('button', { name: 'Drain' }).click();
@@ -205,5 +213,277 @@ describe('the console', { concurrency: true }, () => {
     await page.route('**/v1/nodes?*', (r) => r.abort());
     await page.getByText('The node that serves this page is not responding.').waitFor();
     assert.deepEqual(problems.filter((p) => !p.includes('ERR_FAILED')), []);
+  });
+});
+
+test('the console keeps JSON as it was written', () => {
+  const json = String.raw`{"9":18446744073709551615,"1":[-1.50e+3,true,null,[],{}],"__proto__":"\"]: 1\\","":"é"}`;
+  assert.equal(stringify(parse(json)), json);
+  assert.equal(stringify(parse(stringify(parse(json), '\n'))), json);
+  assert.throws(() => parse('{"a":1,}'), SyntaxError);
+  const base = parse('{"a":1,"b":{"c":1,"d":1},"e":[1],"f":1}');
+  const mine = parse('{"a":2,"b":{"c":2,"d":1},"e":[1],"g":1}');
+  const theirs = parse('{"a":3,"b":{"c":1,"d":3},"e":[1,3],"f":1}');
+  assert.equal(stringify(merge(base, mine, theirs)!), '{"a":2,"b":{"c":2,"d":3},"e":[1,3],"g":1}');
+  assert.deepEqual(differences(base, theirs), ['a: 1 → 3', 'b.d: 1 → 3', 'e.1: nothing → 3']);
+});
+
+describe('support in the console', { concurrency: true }, () => {
+  const SEED = '18446744073709551615';
+  const ODD = '9007199254740993'; // the first integer that a double lacks
+  const clients: Client[] = [];
+  let farm: Server;
+
+  before(async () => {
+    const binary = path.join(dir, 'farm');
+    const source = './netcode/web/browser/testdata/farm';
+    execFileSync('go', ['build', '-C', repo('.'), '-trimpath', '-o', binary, source], { stdio: 'inherit' });
+    const env = { OVERTIME_ADMIN_KEY: KEY, OVERTIME_ADMIN_READ_KEY: READ_KEY, OVERTIME_ADMIN_RATE: '1000' };
+    farm = await Server.start(0, env, binary);
+  });
+
+  after(async () => {
+    for (const c of clients) c.leave();
+    await farm?.stop();
+  });
+
+  const ask = <T>(method: string, at: string, body?: unknown): Promise<T> => api<T>(method, at, body, farm);
+  const create = async (name: string) => (await ask<Match>('POST', 'matches', { game: 'farm', name })).match_id;
+  const saveOf = async (id: string) => atob((await ask<Player>('GET', `players/${id}`)).saves['farm'] ?? '');
+
+  /** Has a player enter a world, and waits for their first save. */
+  async function visit(world: string, id: string, name: string): Promise<Client> {
+    const { url, tokens } = await ask<{ url: string; tokens: Record<string, string> }>(
+      'POST', `matches/${world}/tokens`, { players: [{ id, name }] });
+    const socket = (u: string, protocol: string) => new WebSocket(u, protocol) as unknown as SocketLike;
+    const c = connect({ url, token: tokens[id]!, socket });
+    clients.push(c);
+    await until('a save', async () => c.phase === 'playing' && saveOf(id));
+    return c;
+  }
+
+  /** Gives a player a save in a world of their own, and lets them leave. */
+  async function absent(id: string, name: string): Promise<void> {
+    (await visit(await create(`farm of ${id}`), id, name)).leave();
+    await until('the leave', async () => (await ask<Player>('GET', `players/${id}`)).matches.length === 0);
+  }
+
+  async function desk(width: number, key = KEY, hash = '') {
+    const { page, problems } = await open(width, 900);
+    await page.goto(`${farm.admin}/${hash}`);
+    await enter(page, key);
+    return { page, problems, panel: page.locator('#panel'), dialog: page.locator('dialog') };
+  }
+
+  async function find(page: Page, query: string): Promise<void> {
+    await page.getByLabel('Find a player').fill(query);
+    await page.keyboard.press('Enter');
+  }
+
+  /** Waits until a field shows a value. */
+  const shows = (within: Locator, name: string, value: string): Promise<void> =>
+    within.locator('.field', { hasText: name }).getByText(value, { exact: true }).waitFor();
+
+  /** Confirms with a reason, and finds that in the log's line about the operation. */
+  async function change(page: Page, verb: string, said: RegExp, operation: string, reason: string): Promise<void> {
+    await page.getByLabel('Reason').fill(reason);
+    await confirm(page, verb, said);
+    await until(`the log of ${operation}`, () => farm.log.split('\n').some(
+      (line) => line.includes(operation) && line.includes(reason) && /status\W+20\d/.test(line)));
+  }
+
+  async function picture(page: Page, name: string): Promise<void> {
+    assert.ok(await fits(page), name);
+    const folder = process.env['SCREENSHOTS'];
+    if (folder) await page.screenshot({ path: path.join(folder, `console-${name}.png`) });
+  }
+
+  test('a player is found, and gets a grant once', async () => {
+    await visit(await create('meadow'), 'ann', MARKUP);
+    await absent('namesake', MARKUP);
+    const { page, problems, panel, dialog } = await desk(1440);
+    await find(page, 'nobody');
+    await panel.getByText('No player is called nobody').waitFor();
+    await find(page, MARKUP);
+    await panel.locator('li', { hasText: 'has a seat' }).getByRole('link', { name: MARKUP }).click();
+    await panel.getByRole('region', { name: 'Where' }).getByRole('link', { name: 'meadow' }).waitFor();
+    const saves = panel.getByRole('region', { name: 'Saves' });
+    for (const [name, value] of Object.entries({ Seed: SEED, Motto: MARKUP, Name: 'hoe' })) {
+      await shows(saves, name, value);
+    }
+
+    await page.getByRole('button', { name: 'Send a grant' }).click();
+    await dialog.getByRole('textbox', { name: 'Value' }).fill('five');
+    await page.getByLabel('Reason').fill(' ');
+    await page.keyboard.press('Enter');
+    await dialog.getByText('Give a reason.').waitFor();
+    await page.getByLabel('Reason').fill('lost gold');
+    await page.keyboard.press('Enter');
+    await dialog.getByText('Value must be a number.').waitFor();
+    await dialog.getByRole('textbox', { name: 'Value' }).fill('5');
+    await page.route('**/grants', (r) => r.fetch().then(() => r.abort()), { times: 1 }); // the response is lost
+    await page.keyboard.press('Enter');
+    await dialog.getByText('not responding').waitFor();
+    await shows(saves, 'Gold', '15'); // a refresh, which leaves the dialog as it is
+    await change(page, 'Send the grant', /gold was sent/, 'sendGrant', 'Ticket 7: 100 % für 金');
+
+    for (const name of ['sword', 'shield']) { // the barn has room for one
+      await page.getByRole('button', { name: 'Send a grant' }).click();
+      await dialog.getByLabel('Kind').selectOption('tool');
+      await dialog.getByLabel('Name').fill(name);
+      await dialog.getByLabel('Serial').fill(ODD);
+      await picture(page, 'grant');
+      await page.getByLabel('Reason').fill(`lost ${name}`);
+      await page.keyboard.press('Enter');
+      await dialog.waitFor({ state: 'hidden' });
+    }
+    await shows(saves, 'Serial', ODD);
+    const waiting = panel.getByRole('region', { name: 'Waiting grants' });
+    const shield = waiting.locator('.grant', { hasText: 'shield' });
+    await shows(shield, 'Serial', ODD);
+    await picture(page, 'player');
+    await shield.getByRole('button', { name: 'Cancel' }).click();
+    await change(page, 'Cancel the grant', /was cancelled/, 'cancelGrant', 'sent in error');
+    await waiting.waitFor({ state: 'hidden' });
+    assert.match(await saveOf('ann'), /"Gold":15,/);
+    assert.deepEqual(problems.filter((p) => !p.includes('ERR_FAILED')), []);
+  });
+
+  test('a save is corrected on a phone, while it changes', async () => {
+    const bob = await visit(await create('orchard'), 'bob', 'Bob');
+    const { page, problems, panel, dialog } = await desk(390);
+    await find(page, 'bob');
+    await page.getByRole('button', { name: 'Correct the save farm' }).click();
+    await dialog.getByLabel('Gold').fill(ODD);
+    await dialog.getByLabel('Barn.Open').check();
+    await page.getByLabel('Reason').fill('a bug');
+    await page.keyboard.press('Enter');
+    await dialog.getByText('has a seat in world "orchard"').waitFor();
+    await dialog.getByLabel('Evict').check();
+
+    const rake = { kind: 'tool', data: { Name: 'rake', Serial: 2 } };
+    await api('POST', 'players/bob/grants', rake, farm, { 'Idempotency-Key': 'rake', 'Overtime-Reason': 'a test' });
+    await shows(panel, 'Name', 'rake');
+    await dialog.getByRole('button', { name: 'Replace the save' }).click();
+    await dialog.getByText('Barn.Tools.1: nothing → {"Name":"rake","Serial":2}').waitFor();
+    await picture(page, 'conflict');
+    assert.match(await saveOf('bob'), /"Gold":10,/);
+    await until('the eviction', () => bob.phase === 'ended');
+
+    await dialog.getByRole('button', { name: 'Edit as JSON' }).click();
+    const json = dialog.getByRole('textbox', { name: 'JSON' });
+    const edited = await json.inputValue();
+    await json.fill(edited.replace('"Motto"', '"Moto"'));
+    await dialog.getByRole('button', { name: 'Replace the save' }).click();
+    await dialog.getByText('does not fit the type').waitFor();
+    await json.fill(edited.replace('"Bob"', '"Dig"'));
+    await change(page, 'Replace the save', /was corrected/, 'correctSave', 'a bug took the gold');
+    const tools = '[{"Name":"hoe","Serial":1},{"Name":"rake","Serial":2}]';
+    const save = `{"Gold":${ODD},"Seed":${SEED},"Motto":"Dig","Barn":{"Open":true,"Tools":${tools}}}`;
+    assert.equal(await saveOf('bob'), save);
+    await shows(panel, 'Gold', ODD);
+    await panel.getByText('In no match or world.').waitFor();
+    await picture(page, 'phone');
+    assert.deepEqual(problems, []);
+  });
+
+  test('a world is found, restored and erased', async () => {
+    const name = `Harbor ${MARKUP}`;
+    const id = await create(name);
+    const visits = async () => (await ask<{ state: { Visits: number } }>('GET', `matches/${id}/state`)).state.Visits;
+    await ask('POST', 'worlds/import?replace=true', await ask('GET', `worlds/${id}/export`)); // which makes an entry
+    (await visit(id, 'vandal', 'Vandal')).leave();
+    assert.equal(await visits(), 1);
+    await create('swamp').catch(() => {}); // it may have failed by the time of the response
+    const { page, problems, panel, dialog } = await desk(1440);
+    await page.getByRole('link', { name: /^Worlds/ }).click();
+    await page.locator('.world').first().getByText('the ground gives way').waitFor();
+    await picture(page, 'worlds');
+    await page.getByLabel('Find a world').fill('harbor <');
+    await page.keyboard.press('Enter');
+    await panel.getByRole('heading', { name }).waitFor();
+    const entry = panel.locator('li', { hasText: 'before a restore or import' });
+    await entry.getByRole('button', { name: 'Restore' }).click();
+    await dialog.getByText("Players' saves and other worlds are not restored").waitFor();
+    await change(page, 'Restore the world', /To undo that, restore entry \d/, 'restoreWorld', 'vandalism');
+    await until('the earlier state', async () => (await visits()) === 0);
+    await entry.nth(1).waitFor();
+    await picture(page, 'history');
+
+    await page.getByRole('link', { name: /^Matches/ }).click();
+    await page.getByPlaceholder('Search').fill('harbor');
+    await page.locator('#match-list').getByRole('link', { name }).click();
+    await panel.getByRole('button', { name: 'Erase' }).click();
+    await dialog.getByText('Its state and its whole history are deleted').waitFor();
+    await picture(page, 'erase');
+    await dialog.getByRole('button', { name: 'Erase the world' }).click(); // without a reason
+    await ask('GET', `worlds/${id}`);
+    await change(page, 'Erase the world', /was erased/, 'deleteWorld', 'its owner asked');
+    await page.getByText('No world fits this search.').waitFor();
+    assert.deepEqual(problems, []);
+  });
+
+  test('a world is found beyond the end of the list, and long ids keep to their column', async () => {
+    const id = await create('far away');
+    const { match } = await ask<World>('GET', `worlds/${id}`);
+    const { page, problems } = await open(1100, 900);
+    const list: WorldList = { worlds: [], next: 'w' };
+    await page.route('**/v1/worlds?limit=*', (r) => r.fulfill({ json: list }));
+    const matches = [{ ...match, name: undefined }, { ...match, match_id: 'x', name: 'W'.repeat(128) }];
+    await page.route('**/v1/matches?*', (r) => r.fulfill({ json: { matches } }));
+    await page.goto(`${farm.admin}/#worlds`);
+    await enter(page, KEY);
+    for (const query of ['far away', id]) {
+      await page.getByLabel('Find a world').fill(query);
+      await page.getByRole('link', { name: 'far away' }).waitFor();
+    }
+    await page.getByRole('link', { name: /^Matches/ }).click();
+    await page.getByRole('link', { name: id }).waitFor();
+    const spills = (cells: Element[]) => cells.map((cell) => cell.scrollWidth > cell.clientWidth);
+    for (const width of [1100, 390]) {
+      await page.setViewportSize({ width, height: 900 });
+      assert.deepEqual(await page.locator('.match .who').evaluateAll(spills), [false, false]);
+      await picture(page, `matches-${width}`);
+    }
+    assert.deepEqual(problems, []);
+  });
+
+  test('a read-only key sees players and worlds, and changes nothing', async () => {
+    const id = await create('hill');
+    await ask('POST', 'worlds/import?replace=true', await ask('GET', `worlds/${id}/export`));
+    await visit(id, 'cat', 'Cat');
+    const { page, problems, panel } = await desk(390, READ_KEY, '#player/cat');
+    await page.getByText('Read-only key').waitFor();
+    await shows(panel, 'Seed', SEED);
+    assert.equal(await panel.getByRole('button').count(), 0);
+    await panel.getByRole('link', { name: 'hill' }).click();
+    await panel.getByText('before a restore or import').waitFor();
+    assert.equal(await panel.getByRole('button').count(), 0);
+    await picture(page, 'reader');
+    for (const [method, at] of [
+      ['POST', 'players/cat/grants'], ['DELETE', 'players/cat/grants/1'], ['POST', 'players/cat/saves/farm'],
+      ['POST', 'players/cat/ban'], ['POST', `worlds/${id}/restore`], ['DELETE', `worlds/${id}`],
+    ] as const) {
+      const r = await fetch(`${farm.admin}/v1/${at}`, { method, headers: { Authorization: `Bearer ${READ_KEY}` } });
+      assert.equal(r.status, 403, at);
+    }
+    assert.deepEqual(problems, []);
+  });
+
+  test('a player is shown while the database is down, and by a node of v0.4.0', async () => {
+    await absent('dan', 'Dan');
+    const { page, panel } = await desk(1440, KEY, '#player/dan');
+    await shows(panel, 'Gold', '10');
+    const problem = { type: 'urn:overtime:problem:unreachable', detail: 'the store is unavailable' };
+    await page.route('**/v1/players/dan', (r) => r.fulfill({ status: 503, json: problem }));
+    await panel.getByText('The store is unavailable.').waitFor();
+    await shows(panel, 'Gold', '10');
+    const saves = { farm: btoa(`{"Gold":${ODD}}`), rows: btoa('\xff\0') };
+    const old = { player_id: 'dan', name: 'Dan', scores: {}, ratings: {}, saves, matches: ['m1'] };
+    await page.route('**/v1/players/dan', (r) => r.fulfill({ json: old }));
+    await shows(panel, 'Gold', ODD);
+    await panel.getByText('2 bytes').waitFor();
+    await panel.getByRole('link', { name: 'm1' }).waitFor();
+    assert.equal(await panel.getByRole('button', { name: 'Correct' }).count(), 0);
   });
 });

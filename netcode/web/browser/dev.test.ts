@@ -83,6 +83,15 @@ test('two browsers play while rules change', async () => {
   await play();
 });
 
+test('the console expects no standbys', async () => {
+  const admin = /(http:\S+) serves the console/.exec(said)![1]!;
+  const page = await browser.newPage();
+  await page.goto(`${admin}/#matches`);
+  await page.locator('#match-list').getByText('no standby').first().waitFor();
+  await until('no alarm', async () => (await page.locator('#alarms .bad, .row.off').count()) === 0);
+  await page.close();
+});
+
 test('rules are played ahead of the server as soon as they are there', async () => {
   edit('game.go', '`show:"all"` /* not yet */', '`show:"predict"`');
   await until('reloaded, ', () => times('reloaded, ') === 2, BUILD_MS);

@@ -49,7 +49,7 @@ export async function until<T>(what: string, f: () => Promise<T> | T, ms = 60_00
 
 /** A running `overtime serve` with bots, on ports of its own. */
 export class Server {
-  private log = '';
+  log = '';
   private child: ChildProcess | undefined;
   private readonly dir = mkdtempSync(path.join(tmpdir(), 'overtime-browser-'));
 
@@ -58,19 +58,21 @@ export class Server {
     readonly admin: string,
     private readonly bots: number,
     private readonly env: Record<string, string>,
+    private readonly binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime'),
   ) {}
 
-  /** Starts one; env has flags as variables, OVERTIME_ROUTE for --route. */
-  static async start(bots: number, env: Record<string, string> = {}): Promise<Server> {
-    const s = new Server(`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`, bots, env);
+  /** Starts one; env has flags as variables, OVERTIME_ROUTE for --route. binary is a game's own program. */
+  static async start(bots: number, env: Record<string, string> = {}, binary?: string): Promise<Server> {
+    const address = async () => `http://127.0.0.1:${await freePort()}`;
+    const s = new Server(await address(), await address(), bots, env, binary);
     await s.run();
     return s;
   }
 
   private async run(): Promise<void> {
-    const binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
     const args = ['serve', '--listen', this.url, '--admin', this.admin, '--data', this.dir, '--bots', String(this.bots)];
-    this.child = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...this.env } });
+    const env = { ...process.env, ...this.env };
+    this.child = spawn(this.binary, args, { stdio: ['ignore', 'ignore', 'pipe'], env });
     this.child.stderr!.on('data', (d) => (this.log += String(d)));
     this.child.on('error', (err) => (this.log += String(err)));
     try {

@@ -1,9 +1,15 @@
 // What an operator can do. Each asks first.
 
-import { call, type Match, matchPath, type NodeInfo, nodePath, type Participant, ticketPath } from './api.js';
+import {
+  type HistoryEntry, type Match, matchPath, type NodeInfo, nodePath, type Participant, ticketPath, worldPath,
+} from './api.js';
 import { ask } from './ask.js';
 import { count, short } from './dom.js';
 import * as feed from './feed.js';
+import { parse, stringify } from './json.js';
+
+/** Names a match within a sentence. */
+const called = (m: Match): string => `${m.world ? 'world' : 'match'} ${m.name ? `“${m.name}”` : m.match_id}`;
 
 export function drain(n: NodeInfo): void {
   const others = feed.nodes.value?.filter((x) => x.id !== n.id && x.state === 'ready').length ?? 0;
@@ -14,8 +20,8 @@ export function drain(n: NodeInfo): void {
     title: `Drain node ${short(n.id)}?`,
     text: `It has ${count(n.matches, 'match', 'matches')} ${fate}. It accepts no new ones until you undo the drain.`,
     verb: 'Drain',
-    run: async () => {
-      await call('POST', `${nodePath(n.id)}/drain`);
+    run: async ({ order }) => {
+      await order('POST', `${nodePath(n.id)}/drain`);
       feed.nodes.hurry();
       return `Node ${short(n.id)} is draining.`;
     },
@@ -27,8 +33,8 @@ export function undrain(n: NodeInfo): void {
     title: `Undo the drain of node ${short(n.id)}?`,
     text: 'It accepts new matches again. Matches that have migrated stay where they are.',
     verb: 'Undo drain',
-    run: async () => {
-      await call('DELETE', `${nodePath(n.id)}/drain`);
+    run: async ({ order }) => {
+      await order('DELETE', `${nodePath(n.id)}/drain`);
       feed.nodes.hurry();
       return `Node ${short(n.id)} accepts matches again.`;
     },
@@ -43,8 +49,8 @@ export function removeDeadNodes(): void {
       'Do this only if they are really down: behind a network partition, both sides would match players.',
     verb: 'Remove them',
     final: true,
-    run: async () => {
-      const { removed } = await call<{ removed: string[] }>('POST', 'v1/lobby/remove-dead-nodes');
+    run: async ({ order }) => {
+      const { removed } = await order<{ removed: string[] }>('POST', 'v1/lobby/remove-dead-nodes');
       feed.lobby.hurry();
       feed.queues.hurry();
       return `${count(removed.length, 'node')} removed.`;
@@ -55,43 +61,83 @@ export function removeDeadNodes(): void {
 export function pause(m: Match): void {
   const on = !m.paused;
   ask({
-    title: on ? `Pause match ${m.match_id}?` : `Resume match ${m.match_id}?`,
+    title: on ? `Pause ${called(m)}?` : `Resume ${called(m)}?`,
     text: on ? `The game stops for ${count(m.players, 'player')} until you resume it.`
       : 'Play continues where it stopped.',
     verb: on ? 'Pause' : 'Resume',
-    run: async () => {
-      await call('POST', `${matchPath(m.match_id)}/pause`, { paused: on });
+    run: async ({ order }) => {
+      await order('POST', `${matchPath(m.match_id)}/pause`, { paused: on });
       feed.matches.hurry();
-      return on ? `Match ${m.match_id} is paused.` : `Match ${m.match_id} has resumed.`;
+      return on ? `The ${called(m)} is paused.` : `The ${called(m)} has resumed.`;
     },
   });
 }
 
 export function end(m: Match): void {
+  if (m.world) return erase(m);
   ask({
-    title: `End match ${m.match_id}?`,
+    title: `End ${called(m)}?`,
     text: `It ends immediately for ${count(m.players, 'player')}.`,
     verb: 'End the match',
     final: true,
     field: { label: 'Result for the players, as JSON (optional)', hint: '{"winner": "p1"}', long: true },
-    run: async (written) => {
-      if (written === '') await call('DELETE', matchPath(m.match_id));
-      else await call('POST', `${matchPath(m.match_id)}/end`, { result: JSON.parse(written) as unknown });
+    run: async ({ order, written }) => {
+      if (written === '') await order('DELETE', matchPath(m.match_id));
+      else await order('POST', `${matchPath(m.match_id)}/end`, stringify(new Map([['result', parse(written)]])));
       feed.matches.hurry();
       feed.ended.hurry();
-      return `Match ${m.match_id} has ended.`;
+      return `The ${called(m)} has ended.`;
+    },
+  });
+}
+
+export function erase(m: Match): void {
+  ask({
+    title: `Erase ${called(m)} for good?`,
+    text:
+      'Its state and its whole history are deleted, and it cannot be restored. ' +
+      (m.players > 0 ? `It ends immediately for ${count(m.players, 'player')}. ` : '') +
+      'Whoever enters this name next may get a new, empty world.',
+    verb: 'Erase the world',
+    final: true,
+    needsReason: true,
+    run: async ({ order }) => {
+      await order('DELETE', worldPath(m.match_id));
+      for (const f of [feed.matches, feed.worlds, feed.ended]) f.hurry();
+      if (location.hash.endsWith(m.match_id)) location.hash = 'worlds';
+      return `The ${called(m)} was erased.`;
+    },
+  });
+}
+
+/** Puts a world back to an entry of its history, and calls done then. */
+export function restore(m: Match, e: HistoryEntry, done: () => void): void {
+  ask({
+    title: `Restore ${called(m)}?`,
+    text:
+      `It goes back to ${new Date(e.time).toLocaleString()} (entry ${e.entry}), and its present state becomes an ` +
+      "entry of its history. Players' saves and other worlds are not restored: an item that has left the world " +
+      'since then will exist twice, and one that has entered it will be gone.',
+    verb: 'Restore the world',
+    final: true,
+    needsReason: true,
+    run: async ({ order }) => {
+      const path = `${worldPath(m.match_id)}/restore`;
+      const { undo_entry: undo } = await order<{ undo_entry?: number }>('POST', path, { entry: e.entry });
+      done();
+      return `The ${called(m)} was restored.${undo ? ` To undo that, restore entry ${undo}.` : ''}`;
     },
   });
 }
 
 export function tell(m: Match): void {
   ask({
-    title: `Send a message to match ${m.match_id}`,
+    title: `Send a message to ${called(m)}`,
     text: `${count(m.players, 'player')} will see it.`,
     verb: 'Send',
     field: { label: 'Message', hint: 'Restart in five minutes' },
-    run: async (written) => {
-      const told = await call<{ players: number }>('POST', 'v1/messages', { match: m.match_id, text: written });
+    run: async ({ order, written }) => {
+      const told = await order<{ players: number }>('POST', 'v1/messages', { match: m.match_id, text: written });
       return `Sent to ${count(told.players, 'player')}.`;
     },
   });
@@ -100,12 +146,12 @@ export function tell(m: Match): void {
 export function kick(m: Match, p: Participant): void {
   ask({
     title: `Kick ${p.name || p.id}?`,
-    text: `${p.name || 'The player'} (${p.id}) is removed from match ${m.match_id}.`,
+    text: `${p.name || 'The player'} (${p.id}) is removed from ${called(m)}.`,
     verb: 'Kick',
     final: true,
-    field: { label: 'Reason, shown to the player', hint: 'Removed by an operator' },
-    run: async (reason) => {
-      await call('POST', `${matchPath(m.match_id)}/kick`, { player: p.id, reason });
+    showsReason: true,
+    run: async ({ order, reason }) => {
+      await order('POST', `${matchPath(m.match_id)}/kick`, { player: p.id, reason });
       return `${p.name || p.id} was kicked.`;
     },
   });
@@ -117,8 +163,8 @@ export function cancel(ticket: string): void {
     text: `Its players leave the queue (ticket ${ticket}).`,
     verb: 'Cancel the ticket',
     final: true,
-    run: async () => {
-      await call('DELETE', ticketPath(ticket));
+    run: async ({ order }) => {
+      await order('DELETE', ticketPath(ticket));
       feed.queues.hurry();
       return 'The ticket was cancelled.';
     },

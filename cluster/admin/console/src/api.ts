@@ -1,5 +1,14 @@
 // Calls of the admin API, and what it answers. README.md beside the console describes them.
 
+import type { Json } from './json.js';
+
+/** What the node says about the key and about itself. */
+export interface Session {
+  read_only: boolean;
+  development: boolean;
+  games: string[];
+}
+
 export interface NodeInfo {
   id: string;
   state: 'ready' | 'joining' | 'draining' | 'left' | 'dead';
@@ -45,6 +54,10 @@ export interface Participant {
 export interface Match {
   match_id: string;
   game: string;
+  name?: string;
+  world?: boolean;
+  game_version?: number;
+  sleeping?: boolean;
   state: 'waiting' | 'running' | 'ended';
   failure?: string;
   paused: boolean;
@@ -120,6 +133,64 @@ export interface Delivery {
   next_try: string;
 }
 
+export interface WorldList {
+  worlds: Match[];
+  next?: string;
+}
+
+export interface World {
+  match: Match;
+  stored: string;
+  bytes: number;
+  problem?: string;
+}
+
+export interface HistoryEntry {
+  entry: number;
+  time: string;
+  reason: string;
+  game_version: number;
+  bytes: number;
+}
+
+export interface Place {
+  match_id: string;
+  game?: string;
+  name?: string;
+  world?: boolean;
+  sleeping?: boolean;
+}
+
+export interface Grant {
+  grant_id: string;
+  kind: string;
+  save: string;
+  data?: Json;
+  sent: string;
+}
+
+export interface GrantKind {
+  kind: string;
+  games: string[];
+  example?: Json;
+}
+
+/** Nodes of v0.4.0 send no save_records, places or grants. */
+export interface Player {
+  player_id: string;
+  name: string;
+  seen?: string;
+  scores: Record<string, number> | null;
+  ratings: Record<string, number> | null;
+  /** In base64. */
+  saves: Record<string, string>;
+  matches: string[];
+  ban?: { reason?: string; expires?: string };
+  save_records?: Record<string, { revision: string }>;
+  places?: Place[];
+  grants?: Grant[];
+}
+
 /** An answer that is no success, in the words of the server. */
 export class Refusal extends Error {
   constructor(
@@ -140,9 +211,20 @@ export const hasKey = (): boolean => sessionStorage.getItem(KEY) !== null;
 export const setKey = (key: string): void => sessionStorage.setItem(KEY, key);
 export const forgetKey = (): void => sessionStorage.removeItem(KEY);
 
-/** Makes a call. Paths are relative, so that the console works below any path of a proxy. Errors are Refusals. */
-export async function call<T>(method: 'GET' | 'POST' | 'DELETE', path: string, body?: unknown): Promise<T> {
-  const headers: Record<string, string> = {};
+type Method = 'GET' | 'POST' | 'DELETE';
+
+/**
+ * Makes a call. Paths are relative, so that the console works below any path of a proxy. A body that is a string is
+ * JSON already. Errors are Refusals.
+ */
+export async function call<T>(method: Method, path: string, body?: object | string, headers?: object): Promise<T> {
+  const text = await request(method, path, typeof body === 'object' ? JSON.stringify(body) : body, headers);
+  return (text ? JSON.parse(text) : undefined) as T;
+}
+
+/** Like call, but it returns the response as text. */
+export async function request(method: Method, path: string, body?: string, more?: object): Promise<string> {
+  const headers: Record<string, string> = { ...more };
   const key = sessionStorage.getItem(KEY);
   if (key !== null) headers['Authorization'] = `Bearer ${key}`;
   if (body !== undefined) headers['Content-Type'] = 'application/json';
@@ -150,13 +232,13 @@ export async function call<T>(method: 'GET' | 'POST' | 'DELETE', path: string, b
   let r: Response;
   let text: string;
   try {
-    r = await fetch(path, { method, headers, body: body === undefined ? null : JSON.stringify(body), signal: AbortSignal.timeout(patience) });
+    r = await fetch(path, { method, headers, body: body ?? null, signal: AbortSignal.timeout(patience) });
     text = await r.text();
   } catch {
     throw new Refusal('', 'the node that serves this page is not responding');
   }
   if (!r.ok) throw refusal(r, text);
-  return (text ? JSON.parse(text) : undefined) as T;
+  return text;
 }
 
 function refusal(r: Response, text: string): Refusal {
@@ -171,3 +253,5 @@ function refusal(r: Response, text: string): Refusal {
 export const matchPath = (id: string): string => `v1/matches/${encodeURIComponent(id)}`;
 export const nodePath = (id: string): string => `v1/nodes/${encodeURIComponent(id)}`;
 export const ticketPath = (id: string): string => `v1/tickets/${encodeURIComponent(id)}`;
+export const playerPath = (id: string): string => `v1/players/${encodeURIComponent(id)}`;
+export const worldPath = (id: string): string => `v1/worlds/${encodeURIComponent(id)}`;

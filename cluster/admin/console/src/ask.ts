@@ -1,7 +1,16 @@
-// Asks before something is done, and says what came of it.
+// Asks before something is done, and why, and says what came of it.
 
-import { Refusal } from './api.js';
-import { byId, el, text } from './dom.js';
+import { call, Refusal } from './api.js';
+import { byId, el, labelled, text } from './dom.js';
+
+/** What the operator has answered. */
+export interface Answer {
+  /** What is in the question's field. */
+  written: string;
+  reason: string;
+  /** Makes a call with the reason, which the server logs. */
+  order: typeof call;
+}
 
 export interface Question {
   title: string;
@@ -13,17 +22,33 @@ export interface Question {
   final?: boolean;
   /** Something to write, with its label; "long" has room for some lines. */
   field?: { label: string; hint: string; long?: boolean };
+  /** Further controls, which run reads itself. */
+  controls?: HTMLElement[];
+  /** The reason may not be left out. That holds for all changes to players' data and to worlds. */
+  needsReason?: boolean;
+  /** The player sees the reason too. */
+  showsReason?: boolean;
   /** Does it, and returns what to say then. An error is shown, and the question stays. */
-  run: (written: string) => Promise<string>;
+  run: (answer: Answer) => Promise<string>;
 }
+
+/** How much of a reason the log takes, characters. */
+const MAX_REASON = 500;
 
 const dialog = byId<HTMLDialogElement>('ask');
 const trouble = byId('ask-trouble');
 const yes = byId<HTMLButtonElement>('ask-yes');
 const no = byId<HTMLButtonElement>('ask-no');
-const field = byId('ask-field');
+const controls = byId('ask-controls');
 let question: Question | undefined;
 let input: HTMLInputElement | HTMLTextAreaElement | undefined;
+let why = el('input');
+let changed = (): void => {};
+
+/** Calls a function after each change that has been made. */
+export function afterChange(f: () => void): void {
+  changed = f;
+}
 
 export function ask(q: Question): void {
   question = q;
@@ -34,32 +59,52 @@ export function ask(q: Question): void {
   yes.disabled = false;
   trouble.hidden = true;
   input = undefined;
-  field.replaceChildren();
+  controls.replaceChildren(...(q.controls ?? []));
   if (q.field) {
     input = el(q.field.long ? 'textarea' : 'input');
     input.placeholder = q.field.hint;
-    field.append(el('span', '', q.field.label), input);
+    controls.append(labelled(q.field.label, input));
   }
+  why = Object.assign(el('input'), { required: !!q.needsReason, maxLength: MAX_REASON, autocomplete: 'off' });
+  const use = q.showsReason ? 'shown to the player and logged' : 'for the log';
+  controls.append(labelled(`Reason, ${use}${q.needsReason ? '' : ' (optional)'}`, why));
   dialog.showModal();
-  (input ?? (q.final ? no : yes)).focus();
+  const writes = q.field || q.needsReason || q.showsReason;
+  (writes ? controls.querySelector<HTMLElement>('input, textarea, select')! : q.final ? no : yes).focus();
+}
+
+function answer(q: Question): Answer {
+  const reason = why.value.trim();
+  if (q.needsReason && reason === '') throw new SyntaxError('give a reason');
+  const logged = reason === '' ? {} : { 'Overtime-Reason': encodeURIComponent(reason) };
+  return {
+    written: input?.value.trim() ?? '',
+    reason,
+    order: (method, path, body, headers) => call(method, path, body, { ...headers, ...logged }),
+  };
 }
 
 byId('ask-form').addEventListener('submit', async (e) => {
   e.preventDefault();
   const q = question;
   if (!q || yes.disabled) return;
+  const stillOpen = (): boolean => question === q && dialog.open;
   yes.disabled = true;
   trouble.hidden = true;
   try {
-    const said = await q.run(input?.value.trim() ?? '');
-    dialog.close();
+    const said = await q.run(answer(q));
+    if (stillOpen()) dialog.close();
     say(said);
+    changed();
   } catch (err) {
     if (err instanceof Refusal && err.kind === 'forbidden') document.body.classList.add('reader'); // there is no more to press
-    text(trouble, err instanceof Refusal || err instanceof SyntaxError ? sentence(err.message) : String(err));
+    const words = err instanceof Refusal || err instanceof SyntaxError ? sentence(err.message) : String(err);
+    if (!stillOpen()) return say(words);
+    text(trouble, words);
     trouble.hidden = false;
+    dialog.scrollTop = dialog.scrollHeight; // to the error and the buttons
   } finally {
-    yes.disabled = false;
+    if (question === q) yes.disabled = false;
   }
 });
 no.addEventListener('click', () => dialog.close());

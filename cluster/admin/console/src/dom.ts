@@ -17,6 +17,14 @@ export function button(text: string, kind: string, click: () => void): HTMLButto
   return b;
 }
 
+export function link(text: string, href: string): HTMLAnchorElement {
+  const a = el('a', 'link', text);
+  a.href = href;
+  return a;
+}
+
+export const labelled = (name: string, input: HTMLElement): HTMLElement => el('label', '', el('span', '', name), input);
+
 /** Finds an element of index.html. */
 export function byId<T extends HTMLElement>(id: string): T {
   const e = document.getElementById(id);
@@ -69,6 +77,23 @@ export class Rows<T> {
   }
 }
 
+/** Names and values. */
+export class Facts {
+  readonly el = el('dl');
+  private values = new Map<string, HTMLElement>();
+
+  set(name: string, value: string, color = ''): void {
+    let dd = this.values.get(name);
+    if (!dd) {
+      dd = el('dd');
+      this.values.set(name, dd);
+      this.el.append(el('div', '', el('dt', '', name), dd));
+    }
+    text(dd, value);
+    dd.className = color;
+  }
+}
+
 const UNITS: [string, number][] = [['d', 86_400], ['h', 3600], ['min', 60]];
 
 /** A duration in seconds for people: two digits are enough. */
@@ -79,6 +104,10 @@ export function duration(s: number): string {
 
 /** Seconds since a time that the server named; its clock may differ from this machine's. */
 export const since = (time: string): number => Math.max(0, (Date.now() - Date.parse(time)) / 1000);
+
+export const ago = (time: string): string => `${duration(since(time))} ago`;
+
+export const bytes = (n: number): string => (n < 2000 ? count(n, 'byte') : count(Math.round(n / 1000), 'kB', 'kB'));
 
 /** How many of something there are. */
 export function count(n: number, one: string, many = `${one}s`): string {

@@ -1,7 +1,8 @@
 // What the console knows of the cluster: lists that are asked for again and again while the page is looked at.
 
 import {
-  call, type Delivery, type Lobby, type Match, type MatchList, type NodeInfo, type NodeProblem, type Queue, Refusal, type ResultList,
+  call, type Delivery, type Lobby, type Match, type MatchList, type NodeInfo, type NodeProblem, type Queue, Refusal,
+  type ResultList, type Session, type WorldList,
 } from './api.js';
 
 /** A list that is asked for again some time after each answer. */
@@ -45,7 +46,7 @@ export class Feed<T> {
   }
 }
 
-/** How many matches are asked for at most, and results kept. */
+/** How many matches and worlds are asked for at most, and results kept. */
 const MOST = 1000;
 
 const HOUR_MS = 3_600_000;
@@ -85,12 +86,24 @@ export interface Deliveries {
 
 const results = new Results();
 
+export const session = new Feed((): Promise<Session> => call('GET', 'console/session'));
+export const operations = new Feed(
+  async (): Promise<string[]> => Object.keys((await call<{ paths: object }>('GET', 'v1/openapi.json')).paths),
+);
+
+/** Whether the node has a path of the API. That depends on its version, its store and its games. */
+export const offers = (path: string): boolean => operations.value?.includes(path) ?? false;
+
+/** Whether this is overtime dev, which runs one node and replaces it with each build. */
+export const developing = (): boolean => session.value?.development ?? false;
+
 export const nodes = new Feed(async (): Promise<NodeInfo[]> => (await call<{ nodes: NodeInfo[] }>('GET', 'v1/nodes?limit=1000')).nodes);
 export const lobby = new Feed((): Promise<Lobby> => call('GET', 'v1/lobby'));
 export const problems = new Feed(
   async (): Promise<NodeProblem[]> => (await call<{ problems: NodeProblem[] }>('GET', 'v1/problems')).problems,
 );
 export const matches = new Feed((): Promise<MatchList> => call('GET', `v1/matches?brief=true&limit=${MOST}`));
+export const worlds = new Feed((): Promise<WorldList> => call('GET', `v1/worlds?limit=${MOST}`));
 export const queues = new Feed(async (): Promise<Queue[]> => (await call<{ queues: Queue[] }>('GET', 'v1/queues?limit=1000')).queues);
 export const ended = new Feed(() => results.load());
 export const deliveries = new Feed(async (): Promise<Deliveries> => {

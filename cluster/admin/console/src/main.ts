@@ -3,7 +3,7 @@
 
 import { removeDeadNodes } from './actions.js';
 import { forgetKey, hasKey, type Refusal, setKey } from './api.js';
-import { sentence } from './ask.js';
+import { afterChange, sentence } from './ask.js';
 import { byId, count, duration, el, kind, Rows, short, text } from './dom.js';
 import * as feed from './feed.js';
 import * as match from './match.js';
@@ -12,12 +12,15 @@ import * as nodes from './nodes.js';
 import * as players from './players.js';
 import * as queues from './queues.js';
 import * as results from './results.js';
+import * as worlds from './worlds.js';
 
 /** How often the lists of the open view are asked for, and those of the others, ms. */
 const OPEN_MS = 2000;
 const OTHER_MS = 10_000;
+/** How often the node is asked what it offers, ms. */
+const OFFERS_MS = 60_000;
 
-const VIEWS = ['nodes', 'matches', 'queues', 'results'] as const;
+const VIEWS = ['nodes', 'matches', 'worlds', 'queues', 'results'] as const;
 type View = (typeof VIEWS)[number];
 
 let view: View = 'nodes';
@@ -29,7 +32,7 @@ const panel = byId('panel');
 const inside = byId('panel-body');
 
 /** Something that an operator should know of, and where to look. */
-type Alarm = [view: View, text: string, bad: boolean];
+type Alarm = [view: View, text: string, bad: boolean, id?: string];
 
 function alarms(list: ReturnType<typeof nodes.observe>): Alarm[] {
   const all: Alarm[] = [];
@@ -39,12 +42,15 @@ function alarms(list: ReturnType<typeof nodes.observe>): Alarm[] {
   for (const n of list) if (n.state === 'joining') all.push(['nodes', `Node ${short(n.id)} is not ready: ${n.not_ready}`, false]);
   const lobby = feed.lobby.value;
   if (lobby && !lobby.available) all.push(['nodes', `Matchmaking is unavailable: ${lobby.cause}`, true]);
-  for (const p of feed.problems.value ?? []) all.push(['nodes', `Node ${short(p.node)}: ${p.text}`, true]);
+  for (const p of feed.problems.value ?? []) {
+    const world = /^world "(?:[^"\\]|\\.)*" \((\w+)\)/.exec(p.text)?.[1];
+    all.push([world ? 'worlds' : 'nodes', `Node ${short(p.node)}: ${p.text}`, true, world]);
+  }
   const recent = (ended?: string): boolean => Date.now() - Date.parse(ended ?? '') < 3_600_000;
   const lost = (feed.ended.value ?? []).filter((m) => m.outcome === 'lost' && recent(m.ended)).length;
   if (lost > 0) all.push(['results', `${count(lost, 'match was', 'matches were')} lost in the last hour`, true]);
   const running = feed.matches.value?.matches ?? [];
-  const open = running.filter(matches.exposed);
+  const open = running.filter((m) => matches.exposed(m) && !m.failure); // those are among the problems
   if (open.length > 0) {
     const why = [...new Set(open.map((m) => m.unprotected))].slice(0, 2).join(', ');
     all.push(['matches',
@@ -60,9 +66,9 @@ function alarms(list: ReturnType<typeof nodes.observe>): Alarm[] {
   return all;
 }
 
-const lines = new Rows<Alarm>(byId('alarms'), (a) => a.join(), ([where, words, bad]) => {
+const lines = new Rows<Alarm>(byId('alarms'), (a) => a.join(), ([where, words, bad, id]) => {
   const a = el('a', bad ? 'bad' : 'warn', words);
-  a.href = `#${where}`;
+  a.href = id ? `#${where}/${id}` : `#${where}`;
   return { el: a, show: () => {} };
 });
 
@@ -86,6 +92,12 @@ function tiles(list: ReturnType<typeof nodes.observe>, all: readonly Alarm[]): v
   const longest = Math.max(0, ...(q ?? []).map((x) => x.longest_s));
   tile('nodes', list.length, ready === list.length ? 'all ready' : `${ready} ready`, color('nodes'));
   tile('matches', total('matches'), count(total('players'), 'player'), color('matches'));
+  const known = feed.worlds.value;
+  const troubled = known?.worlds.filter(worlds.problem).length ?? 0;
+  const awake = known?.worlds.filter((m) => !m.sleeping).length;
+  const note = troubled > 0 ? `${troubled} with problems` : known?.next ? 'and more' : `${awake} awake`;
+  tile('worlds', known?.worlds.length, !known || feed.worlds.trouble ? 'unknown' : note,
+    troubled > 0 ? 'bad' : color('worlds'));
   tile('queues', q?.reduce((sum, x) => sum + x.players, 0),
     feed.queues.trouble ? 'unknown' : longest > 0 ? `up to ${duration(longest)}` : 'nobody waiting', color('queues'));
   tile('results', feed.ended.value?.length, feed.deliveries.value?.list.length
@@ -94,7 +106,9 @@ function tiles(list: ReturnType<typeof nodes.observe>, all: readonly Alarm[]): v
 }
 
 /** The list of each view. */
-const FEEDS: Record<View, feed.Feed<unknown>> = { nodes: feed.nodes, matches: feed.matches, queues: feed.queues, results: feed.ended };
+const FEEDS: Record<View, feed.Feed<unknown>> = {
+  nodes: feed.nodes, matches: feed.matches, worlds: feed.worlds, queues: feed.queues, results: feed.ended,
+};
 
 /** Shows everything that is known. */
 function draw(): void {
@@ -107,29 +121,32 @@ function draw(): void {
   byId('lost').hidden = !lost;
   if (lost) text(byId('lost'), `${sentence(lost.trouble!.message)} What you see is ${duration((Date.now() - lost.answered) / 1000)} old.`);
   document.title = all.length > 0 ? `(${all.length}) Overtime` : 'Overtime';
+  if (feed.session.value) kind(document.body, 'reader', feed.session.value.read_only);
+  byId('player-find').hidden = locked || !feed.offers('/v1/players');
+  byId('tile-worlds').hidden = !feed.offers('/v1/worlds');
   if (!feed.nodes.value) return;
   tiles(list, all);
   if (view === 'nodes') nodes.show(list);
   if (view === 'matches' && feed.matches.value) matches.show(feed.matches.value);
+  if (view === 'worlds' && feed.worlds.value) worlds.show(feed.worlds.value);
   if (view === 'queues' && feed.queues.value) queues.show(feed.queues.value);
   if (view === 'results' && feed.ended.value) results.show(feed.ended.value, feed.deliveries.value);
 }
 
+const answered = (f: feed.Feed<unknown>): boolean => f.value !== undefined || f.trouble !== undefined;
+
 /** Asks for a list if its time has come, and shows the news. */
-async function follow(f: feed.Feed<unknown>, open: boolean): Promise<void> {
-  const first = !f.value;
+async function follow(f: feed.Feed<unknown>, every: number): Promise<void> {
+  const first = !answered(f);
   const key = keysEntered;
-  if (!(await f.look(open ? OPEN_MS : OTHER_MS))) return;
+  if (!(await f.look(every))) return;
   if (f.trouble?.kind === 'unauthorized') {
-    if (key === keysEntered) return lock();
-    f.trouble = undefined; // the refusal was for the previous key
-    return f.hurry();
+    f.trouble = undefined;
+    return key === keysEntered ? lock() : f.hurry(); // else the refusal was for the previous key
   }
   draw();
-  if (first && f === feed.nodes) {
-    look();
-    void players.offerSearch();
-  }
+  if (first) look(); // other lists may have waited for this one
+  if (first && f === feed.operations) void lookInside();
 }
 
 function lock(): void {
@@ -139,31 +156,38 @@ function lock(): void {
   forgetKey();
   byId('key').hidden = false;
   byId('all').hidden = true;
-  byId('forget').hidden = true;
+  byId('forget').hidden = byId('player-find').hidden = true;
   byId('key-input').focus();
 }
 
 byId('remove-dead').addEventListener('click', removeDeadNodes);
 
-const every = [feed.nodes, feed.lobby, feed.problems, feed.matches, feed.queues, feed.ended, feed.deliveries];
+const feeds = [feed.session, feed.operations, feed.lobby, feed.problems, feed.deliveries, ...Object.values(FEEDS)];
+
+/** How often to ask for a list that some views show. */
+const pace = (...views: View[]): number => (views.includes(view) ? OPEN_MS : OTHER_MS);
 
 function look(): void {
   if (locked || document.hidden) return;
-  void follow(feed.nodes, true);
+  void follow(feed.nodes, OPEN_MS);
   if (!feed.nodes.value) return; // it may ask for a key: that is said once
-  void follow(feed.lobby, true);
-  void follow(feed.problems, false);
-  void follow(feed.matches, view === 'matches' || view === 'nodes');
-  void follow(feed.queues, view === 'queues');
-  void follow(feed.ended, view === 'results');
-  void follow(feed.deliveries, view === 'results');
+  for (const f of [feed.session, feed.operations]) void follow(f, f.value ? OFFERS_MS : OTHER_MS);
+  if (!answered(feed.session)) return; // it decides what is an alarm
+  void follow(feed.lobby, OPEN_MS);
+  void follow(feed.problems, OTHER_MS);
+  void follow(feed.matches, pace('matches', 'nodes'));
+  if (feed.offers('/v1/worlds')) void follow(feed.worlds, pace('worlds'));
+  if (view === 'worlds' && feed.worlds.value) void follow(worlds.exact, OPEN_MS);
+  void follow(feed.queues, pace('queues'));
+  void follow(feed.ended, pace('results'));
+  void follow(feed.deliveries, pace('results'));
 }
 
 let refreshing = false;
 
 async function lookInside(): Promise<void> {
   const f = refresh;
-  if (!f || refreshing || locked || document.hidden) return;
+  if (!f || refreshing || locked || document.hidden || !answered(feed.operations)) return;
   refreshing = true;
   try {
     await f();
@@ -179,24 +203,27 @@ async function lookInside(): Promise<void> {
   if (f !== refresh) void lookInside(); // another one was opened meanwhile
 }
 
-/** Opens what the address names: #matches, or #matches/ID with a panel. */
+/** Opens what the address names: #matches, or #matches/ID with a panel. Players open beside any view. */
 function open(): void {
   const [name = '', ...rest] = location.hash.slice(1).split('/');
   const id = decodeURIComponent(rest.join('/'));
-  view = VIEWS.find((v) => v === name) ?? 'nodes';
+  view = VIEWS.find((v) => v === name) ?? (id ? view : 'nodes');
   for (const v of VIEWS) {
     byId(v).hidden = v !== view;
     byId(`tile-${v}`).setAttribute('aria-current', v === view ? 'page' : 'false');
   }
   byId('panel-trouble').hidden = true;
   refresh = undefined;
-  if (id && name === 'players') refresh = players.panel(id, inside);
+  if (id && name === 'players') refresh = players.search(id, inside);
+  else if (id && name === 'player') refresh = players.panel(id, inside);
+  else if (id && view === 'worlds') refresh = worlds.panel(id, inside);
   else if (id && view === 'queues') refresh = queues.panel(id, inside);
   else if (id) refresh = match.panel(id, inside);
   panel.hidden = !refresh;
   kind(document.body, 'with-panel', !!refresh);
   byId<HTMLAnchorElement>('panel-close').href = `#${view}`;
   panel.scrollTop = 0;
+  if (refresh) panel.focus({ preventScroll: true });
   draw();
   look();
   void lookInside();
@@ -209,7 +236,7 @@ byId('key').addEventListener('submit', (e) => {
   input.value = '';
   locked = false;
   keysEntered++;
-  for (const f of every) f.hurry();
+  for (const f of feeds) f.hurry();
   byId('key').hidden = true;
   byId('all').hidden = false;
   byId('forget').hidden = false;
@@ -226,6 +253,11 @@ addEventListener('keydown', (e) => {
 addEventListener('hashchange', open);
 document.addEventListener('visibilitychange', look);
 matches.listen(draw);
+worlds.listen(draw);
+afterChange(() => {
+  look();
+  void lookInside();
+});
 byId('forget').hidden = !hasKey();
 open();
 setInterval(look, 500);

@@ -1,29 +1,15 @@
 // One match in the panel: who plays, how long ticks take, which nodes have it, and what can be done.
 
 import { call, type Match, matchPath, type Participant, Refusal, type Score } from './api.js';
-import { button, count, duration, el, ms, type Row, Rows, since, text } from './dom.js';
+import { button, count, duration, el, Facts, link, ms, type Row, Rows, since, text } from './dom.js';
 import { end, kick, pause, tell } from './actions.js';
+import { offers } from './feed.js';
 import { exposed, slow, state } from './matches.js';
-
-/** Names and values. */
-class Facts {
-  readonly el = el('dl');
-  private values = new Map<string, HTMLElement>();
-
-  set(name: string, value: string, color = ''): void {
-    let dd = this.values.get(name);
-    if (!dd) {
-      dd = el('dd');
-      this.values.set(name, dd);
-      this.el.append(el('div', '', el('dt', '', name), dd));
-    }
-    text(dd, value);
-    dd.className = color;
-  }
-}
+import { playerHash } from './players.js';
 
 function describe(f: Facts, m: Match): void {
   const over = m.outcome !== undefined;
+  if (m.name) f.set('id', m.match_id);
   f.set('game', m.game);
   f.set('players', `${m.players} of ${m.seats}${over ? '' : `, ${m.online} online`}`);
   f.set(over ? 'lasted' : 'running for',
@@ -34,7 +20,7 @@ function describe(f: Facts, m: Match): void {
   f.set('tick time', `${ms(m.tick_ms ?? 0)} of ${ms(1000 / m.tick_hz)}, up to ${ms(m.tick_max_ms ?? 0)}`,
     slow(m) ? 'warn' : '');
   f.set('protection',
-    m.protected ? 'survives the loss of its node' : m.unprotected ? `none: ${m.unprotected}` : 'no standby',
+    m.protected ? 'survives the loss of its node' : exposed(m) ? `none: ${m.unprotected}` : 'no standby',
     m.protected ? 'good' : exposed(m) ? 'bad' : '');
   f.set('owner', m.owner);
   f.set('standby', m.standby || 'none');
@@ -46,7 +32,7 @@ type Seat = Participant & { points?: number };
 function makeSeat(now: () => Match): (first: Seat) => Row<Seat> {
   return (first) => {
     let p = first;
-    const name = el('b');
+    const name = offers('/v1/players') && !p.bot ? link('', playerHash(p.id)) : el('b');
     const about = el('small');
     const points = el('span');
     return {
@@ -57,7 +43,7 @@ function makeSeat(now: () => Match): (first: Seat) => Row<Seat> {
         text(name, p.name || p.id);
         text(about, notes.filter(Boolean).join(' · '));
         text(points, p.points === undefined ? '' : `${p.points}`);
-        name.className = p.online ? '' : 'dim';
+        name.classList.toggle('dim', !p.online);
       },
     };
   };
@@ -99,7 +85,10 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   let m: Match | undefined;
   const is = el('b');
   const go = button('Pause', '', () => m && pause(m));
-  const actions = el('p', 'actions', go, button('Message', '', () => m && tell(m)), button('End', 'danger', () => m && end(m)));
+  const stop = button('End', 'danger', () => m && end(m));
+  const history = link('History', `#worlds/${id}`);
+  const actions = el('p', 'actions', go, button('Message', '', () => m && tell(m)), stop, history);
+  const title = el('h2', '', el('code', '', id));
   const facts = new Facts();
   const heading = el('h3');
   const list = el('ul');
@@ -108,7 +97,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const result = el('pre');
   const gameState = stateView(id);
   actions.hidden = result.hidden = true;
-  into.replaceChildren(el('h2', '', el('code', '', id)), el('p', '', is), actions, labels, facts.el,
+  into.replaceChildren(title, el('p', '', is), actions, labels, facts.el,
     heading, list, result, gameState.el);
   return async () => {
     m = await call<Match>('GET', matchPath(id));
@@ -116,7 +105,10 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     const [word, color] = state(m);
     text(is, word);
     is.className = color;
+    if (m.name) text(title, m.name);
     actions.hidden = over;
+    history.hidden = !m.world;
+    text(stop, m.world ? 'Erase' : 'End');
     text(go, m.paused ? 'Resume' : 'Pause');
     if (labels.childElementCount === 0) labels.append(...Object.entries(m.labels ?? {}).map(([k, v]) => el('span', '', `${k}=${v}`)));
     describe(facts, m);

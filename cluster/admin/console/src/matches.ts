@@ -2,6 +2,7 @@
 
 import type { Match, MatchList } from './api.js';
 import { byId, count, duration, el, kind, ms, type Row, Rows, short, since, text } from './dom.js';
+import { developing } from './feed.js';
 
 /** How many lines are there at first, and how many more each time. */
 const PAGE = 100;
@@ -16,8 +17,22 @@ const SLOW = 0.5;
 
 export const slow = (m: Match): boolean => (m.tick_ms ?? 0) * m.tick_hz > 1000 * SLOW;
 
-/** Whether a match should survive its node and would not. On a node alone none can, and of a new one it is not known. */
-export const exposed = (m: Match): boolean => !m.protected && m.unprotected !== undefined;
+/**
+ * Whether a match should survive its node and would not. On a node alone none can, as under overtime dev, and of a new
+ * one it is not known.
+ */
+export const exposed = (m: Match): boolean =>
+  !m.protected && m.unprotected !== undefined && (!developing() || m.failure !== undefined);
+
+/** The form in which searches compare texts. */
+export const fold = (s: string): string => s.normalize().toLowerCase();
+
+/** Shows a match's name, or its id if it has none. */
+export const title = (m: Match): HTMLElement => (m.name ? el('bdi', '', m.name) : el('code', '', m.match_id));
+
+/** Where a match is shown. A world that does not run is shown as a world, because its panel as a match wakes it. */
+export const address = (m: Match): string =>
+  `#${m.world && (m.sleeping || m.failure) ? 'worlds' : 'matches'}/${m.match_id}`;
 
 const kinds: Record<string, (m: Match) => boolean> = {
   all: () => true,
@@ -37,7 +52,7 @@ function newer(a: Match, b: Match): number {
 function found(m: Match, words: readonly string[]): boolean {
   if (words.length === 0) return true;
   const labels = Object.entries(m.labels ?? {}).map(([k, v]) => `${k}=${v}`);
-  const all = [m.match_id, m.game, m.owner, m.failure ? 'failed' : m.state, ...labels].join(' ').toLowerCase();
+  const all = fold([m.match_id, m.name, m.game, m.owner, state(m)[0], m.state, ...labels].join(' '));
   return words.every((w) => all.includes(w));
 }
 
@@ -54,13 +69,14 @@ export function state(m: Match): [text: string, kind: string] {
   if (m.outcome) return ENDS[m.outcome] ?? [m.outcome, ''];
   if (m.failure) return ['failed', 'bad'];
   if (m.paused) return ['paused', 'warn'];
+  if (m.sleeping) return ['asleep', 'dim'];
   if (m.state === 'ended') return ['round over', 'dim'];
   return m.state === 'waiting' ? ['waiting', 'dim'] : ['running', 'good'];
 }
 
 function makeRow(first: Match): Row<Match> {
-  const link = el('a', '', el('code', '', first.match_id));
-  link.href = `#matches/${first.match_id}`;
+  const link = el('a', '', title(first));
+  link.title = first.match_id;
   const game = el('small');
   const is = el('b');
   const age = el('small');
@@ -78,7 +94,9 @@ function makeRow(first: Match): Row<Match> {
     el: row,
     show(m) {
       const [word, color] = state(m);
-      text(game, [m.game, ...Object.entries(m.labels ?? {}).map(([k, v]) => `${k}=${v}`)].join(' · '));
+      link.href = address(m);
+      const labels = Object.entries(m.labels ?? {}).map(([k, v]) => `${k}=${v}`);
+      text(game, [m.world ? `world of ${m.game}` : m.game, ...labels].join(' · '));
       text(is, word);
       is.className = color;
       text(age, duration(since(m.started)));
@@ -91,7 +109,7 @@ function makeRow(first: Match): Row<Match> {
       owner.title = m.owner;
       text(safe, m.protected ? 'protected' : exposed(m) ? 'not protected' : 'no standby');
       safe.className = m.protected ? 'good' : exposed(m) ? 'bad' : 'dim';
-      text(why, m.protected ? `standby ${short(m.standby)}` : (m.unprotected ?? ''));
+      text(why, exposed(m) ? m.unprotected! : m.protected && m.standby ? `standby ${short(m.standby)}` : '');
       kind(row, 'off', exposed(m));
     },
   };
@@ -100,7 +118,7 @@ function makeRow(first: Match): Row<Match> {
 const rows = new Rows<Match>(byId('match-list'), (m) => m.match_id, makeRow);
 
 export function show(list: MatchList): void {
-  const words = search.value.toLowerCase().split(/\s+/).filter(Boolean);
+  const words = fold(search.value).split(/\s+/).filter(Boolean);
   const is = kinds[only.value]!;
   const fit = list.matches.filter((m) => is(m) && found(m, words)).sort(newer);
   rows.show(fit.slice(0, most));
@@ -129,6 +147,7 @@ export function listen(again: () => void): void {
   byId('match-filter').addEventListener('submit', (e) => {
     e.preventDefault();
     const id = search.value.trim();
-    if (/^[!-~]+$/.test(id)) location.hash = `#matches/${id}`;
+    if (rows.el.childElementCount === 1) rows.el.querySelector('a')!.click();
+    else if (/^[!-~]+$/.test(id)) location.hash = `#matches/${encodeURIComponent(id)}`;
   });
 }

@@ -3,7 +3,8 @@
 import { drain, undrain } from './actions.js';
 import type { Match, NodeInfo } from './api.js';
 import { button, byId, count, duration, el, kind, ms, type Row, Rows, short, text } from './dom.js';
-import { exposed, slow, state } from './matches.js';
+import { developing } from './feed.js';
+import { address, exposed, slow, state } from './matches.js';
 
 /** A node as it is shown. The list of the API drops those that are gone after a while; the page does not until it is told to. */
 interface Seen extends NodeInfo {
@@ -27,7 +28,7 @@ export function observe(list: readonly NodeInfo[], matches: readonly Match[], mi
   }
   for (const [id, n] of seen) {
     if (listed.has(id)) continue;
-    if (n.state === 'left' || n.state === 'draining') seen.delete(id);
+    if (n.state === 'left' || n.state === 'draining' || developing()) seen.delete(id);
     else seen.set(id, { ...n, state: 'dead', lost: n.lost ?? now });
   }
   return [...seen.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -49,16 +50,17 @@ function reason(n: Seen): string {
 }
 
 /** A match as a small square on its node: a drain or the loss of a node is seen as they move. */
-function makeCell(first: Match): Row<Match> {
+function makeCell(): Row<Match> {
   const a = el('a');
-  a.href = `#matches/${first.match_id}`;
   return {
     el: a,
     show(m) {
       const [word] = state(m);
       const color = exposed(m) ? 'bad' : m.paused || slow(m) ? 'warn' : m.online > 0 ? 'live' : '';
+      if (a.hash !== address(m)) a.href = address(m);
       if (a.className !== color) a.className = color;
-      const title = `${m.match_id}: ${word}, ${count(m.players, 'player')}, ${m.protected ? 'protected' : 'not protected'}`;
+      const safe = m.protected ? 'protected' : 'not protected';
+      const title = `${m.name ?? m.match_id}: ${word}, ${count(m.players, 'player')}, ${safe}`;
       if (a.title !== title) a.title = title;
     },
   };

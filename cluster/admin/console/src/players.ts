@@ -1,72 +1,148 @@
-// Looks players up, and bans them.
+// Looks players up, and shows one in the panel: where they are, their saves, and the grants that wait for them.
 
-import { call } from './api.js';
-import { ask } from './ask.js';
-import { button, byId, el } from './dom.js';
-
-interface Player {
-  player_id: string;
-  name: string;
-  scores: Record<string, number>;
-  saves: Record<string, string>;
-  matches: string[];
-  ban?: { reason: string; expires?: string };
-}
+import { call, type Grant, type GrantKind, type Place, type Player } from './api.js';
+import { ago, button, byId, count, el, link, type Row, Rows, text } from './dom.js';
+import { offers } from './feed.js';
+import { fields, type Opened } from './fields.js';
+import {
+  cancelGrant, changeBan, correctSave, decodeSave, getGrantKinds, getPlayer, nameOf, sendGrant,
+} from './support.js';
 
 byId('player-find').addEventListener('submit', (e) => {
   e.preventDefault();
   location.hash = `players/${encodeURIComponent(byId<HTMLInputElement>('player-search').value.trim())}`;
 });
 
-/** Shows the search field if the node has a store. */
-export async function offerSearch(): Promise<void> {
-  const api = await call<{ paths: object }>('GET', 'v1/openapi.json').catch(() => undefined);
-  byId('player-find').hidden = !api || !('/v1/players' in api.paths);
+/** The address of a player's panel. */
+export const playerHash = (id: string): string => `#player/${encodeURIComponent(id)}`;
+
+const seen = (p: Player): string => (p.seen ? `seen ${ago(p.seen)}` : 'nothing is stored');
+
+function makeFound(first: Player): Row<Player> {
+  const about = el('small');
+  return {
+    el: el('li', 'entry', el('div', 'who', link(nameOf(first), playerHash(first.player_id)), about)),
+    show(p) {
+      const notes = [p.player_id, seen(p), p.matches.length > 0 && 'has a seat', p.ban && 'banned'];
+      text(about, notes.filter(Boolean).join(' · '));
+    },
+  };
 }
 
-function changeBan(p: Player): void {
-  const path = `v1/players/${encodeURIComponent(p.player_id)}/ban`;
-  const who = p.name || p.player_id;
-  if (p.ban) {
-    const run = () => call('DELETE', path).then(() => `${who} may play again.`);
-    return ask({ title: `Lift the ban of ${who}?`, text: 'They can play again at once.', verb: 'Lift the ban', run });
-  }
-  ask({
-    title: `Ban ${who}?`,
-    text: 'Their sessions end on all nodes, and they stay out until you lift the ban.',
-    verb: 'Ban',
-    field: { label: 'Reason', hint: 'shown to the player' },
-    run: (reason) => call('POST', path, { reason }).then(() => `${who} is banned.`),
-  });
-}
+/** How many players a search returns at most. */
+const MOST = 20;
 
-function show(p: Player): HTMLElement {
-  const lines = Object.entries(p.scores).map(([board, points]) => el('p', '', `${board}: ${points}`));
-  for (const [game, save] of Object.entries(p.saves))
-    lines.push(el('p', '', `Save of ${game}: ${atob(save).length} bytes`));
-  for (const id of p.matches) {
-    const link = el('a', '', id);
-    link.href = `#matches/${encodeURIComponent(id)}`;
-    lines.push(el('p', '', 'In match ', link));
-  }
-  if (p.ban) {
-    const until = p.ban.expires ? ` until ${new Date(p.ban.expires).toLocaleString()}` : '';
-    lines.push(el('p', 'bad', `Banned${until}${p.ban.reason && `: ${p.ban.reason}`}`));
-  }
-  const actions = el('p', 'actions', button(p.ban ? 'Lift the ban' : 'Ban', '', () => changeBan(p)));
-  return el('div', 'player', el('h2', '', p.name || p.player_id), el('p', 'dim', p.player_id), ...lines, actions);
-}
-
-/** Shows the players with a name or id in the panel. */
-export function panel(query: string, into: HTMLElement): () => Promise<void> {
-  const list = el('div');
-  into.replaceChildren(list);
-  let shown = '';
+/** Shows the players with a name or id in the panel. If there is only one, it opens that one. */
+export function search(query: string, into: HTMLElement): () => Promise<void> {
+  const note = el('p', 'dim');
+  const rows = new Rows<Player>(el('ul'), (p) => p.player_id, makeFound);
+  into.replaceChildren(el('h2', '', 'Players'), note, rows.el);
   return async () => {
     const { players } = await call<{ players: Player[] }>('GET', `v1/players?q=${encodeURIComponent(query)}`);
-    if (shown === JSON.stringify(players)) return;
-    shown = JSON.stringify(players);
-    list.replaceChildren(...(players.length > 0 ? players.map(show)
-      : [el('p', 'dim', `No player is called ${query}.`)]));
+    if (players.length === 1 && note.isConnected) return location.replace(playerHash(players[0]!.player_id));
+    rows.show(players);
+    text(note, players.length === 0 ? `No player is called ${query}. Search for a whole name or id.`
+      : `${players.length < MOST ? players.length : `The ${MOST} last seen`} with the name or id ${query}.`);
+  };
+}
+
+function makePlace(first: Place): Row<Place> {
+  const to = link(first.name || first.match_id, `#${first.world ? 'worlds' : 'matches'}/${first.match_id}`);
+  const about = el('small');
+  return {
+    el: el('li', 'entry', el('div', 'who', to, about)),
+    show(x) {
+      text(about, [x.world ? 'world' : 'match', x.game, x.sleeping && 'asleep'].filter(Boolean).join(' · '));
+    },
+  };
+}
+
+function makeGrant(g: Grant, now: () => Player): Row<Grant> {
+  const about = el('small');
+  const cancel = button('Cancel', '', () => cancelGrant(now(), g));
+  cancel.setAttribute('aria-label', `Cancel grant ${g.grant_id}`);
+  return {
+    el: el('li', 'grant', el('div', 'entry', el('div', 'who', el('b', '', g.kind), about), cancel),
+      g.data === undefined ? '' : fields(g.data)),
+    show: () => text(about, `grant ${g.grant_id} · for the save ${g.save} · sent ${ago(g.sent)}`),
+  };
+}
+
+function makeSave(name: string, now: () => Player): Row<string> {
+  const correct = button('Correct', '', () => correctSave(now(), name));
+  correct.setAttribute('aria-label', `Correct the save ${name}`);
+  const body = el('div');
+  const opened: Opened = new Map();
+  let shown: string | undefined;
+  let isJson = false;
+  return {
+    el: el('li', 'save', el('div', 'entry', el('div', 'who', el('b', '', name)), correct), body),
+    show() {
+      const save = now().saves[name]!;
+      if (save !== shown) {
+        shown = save;
+        const value = decodeSave(save);
+        isJson = value !== undefined;
+        body.replaceChildren(value !== undefined ? fields(value, opened)
+          : el('p', 'dim', `${count(atob(save).length, 'byte')} in a format of the game's own.`));
+      }
+      correct.hidden = !isJson || !now().save_records;
+    },
+  };
+}
+
+function makeScore([name]: [string, number]): Row<[string, number]> {
+  const points = el('code');
+  return { el: el('li', 'field', el('span', 'dim', name), points), show: ([, n]) => text(points, n) };
+}
+
+/** A list with a heading. Without entries it says none, or is hidden if that is empty. */
+function part<T>(title: string, none: string, key: (x: T) => string, make: (x: T) => Row<T>): Row<readonly T[]> {
+  const rows = new Rows(el('ul'), key, make);
+  const note = el('p', 'dim', none);
+  const section = el('section', '', el('h3', '', title), note, rows.el);
+  section.setAttribute('aria-label', title);
+  return {
+    el: section,
+    show(list) {
+      rows.show(list);
+      note.hidden = list.length > 0;
+      section.hidden = list.length === 0 && none === '';
+    },
+  };
+}
+
+/** Shows a player in the panel; the function that it returns is called again and again to keep that up to date. */
+export function panel(id: string, into: HTMLElement): () => Promise<void> {
+  let p: Player;
+  let kinds: GrantKind[] | undefined;
+  const name = el('h2', '', id);
+  const about = el('p', 'dim');
+  const banned = el('p', 'bad');
+  const give = button('Send a grant', '', () => sendGrant(p, kinds!));
+  const ban = button('Ban', '', () => changeBan(p));
+  const places = part<Place>('Where', 'In no match or world.', (x) => x.match_id, makePlace);
+  const grants = part<Grant>('Waiting grants', '', (g) => g.grant_id, (g) => makeGrant(g, () => p));
+  const saves = part<string>('Saves', 'None.', (x) => x, (x) => makeSave(x, () => p));
+  const scores = part('Scores and ratings', '', ([board]) => board, makeScore);
+  const all = el('div', 'player', about, banned, el('p', 'actions', give, ban), places.el, grants.el, saves.el,
+    scores.el);
+  all.hidden = give.hidden = true;
+  into.replaceChildren(name, all);
+  return async () => {
+    p = await getPlayer(id);
+    all.hidden = false;
+    text(name, nameOf(p));
+    text(about, `${p.player_id} · ${seen(p)}`);
+    const until = p.ban?.expires ? ` until ${new Date(p.ban.expires).toLocaleString()}` : '';
+    text(banned, p.ban ? `Banned${until}${p.ban.reason ? `: ${p.ban.reason}` : ''}` : '');
+    text(ban, p.ban ? 'Lift the ban' : 'Ban');
+    places.show(p.places ?? p.matches.map((match_id) => ({ match_id })));
+    grants.show(p.grants ?? []);
+    saves.show(Object.keys(p.saves));
+    const ratings = Object.entries(p.ratings ?? {}).map(([q, n]): [string, number] => [`${q} rating`, Math.round(n)]);
+    scores.show([...Object.entries(p.scores ?? {}), ...ratings]);
+    if (offers('/v1/grant-kinds')) kinds ??= await getGrantKinds();
+    give.hidden = !kinds?.length;
   };
 }

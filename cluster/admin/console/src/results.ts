@@ -1,9 +1,9 @@
 // Matches that are over, newest first, and results that did not reach their receiver.
 
 import type { Delivery, Match } from './api.js';
-import { byId, count, duration, el, type Row, Rows, short, since, text } from './dom.js';
+import { ago, byId, count, duration, el, type Row, Rows, short, text } from './dom.js';
 import type { Deliveries } from './feed.js';
-import { state } from './matches.js';
+import { state, title } from './matches.js';
 
 const PAGE = 100;
 
@@ -28,7 +28,7 @@ function makeDelivery(first: Delivery): Row<Delivery> {
 const GLIMPSE = 120;
 
 function makeResult(first: Match): Row<Match> {
-  const link = el('a', '', el('code', '', first.match_id));
+  const link = el('a', '', title(first));
   link.href = `#results/${first.match_id}`;
   const [word, color] = state(first);
   const age = el('span');
@@ -38,7 +38,7 @@ function makeResult(first: Match): Row<Match> {
       el('div', 'who', link, el('small', '', first.game)), el('div', 'state', el('b', color, word), el('small', '', count(first.rounds?.length ?? 0, 'round'))),
       el('div', 'ended', age), el('div', 'text', el('code', '', result.length > GLIMPSE ? `${result.slice(0, GLIMPSE)}…` : result))),
     show(m) {
-      text(age, `${duration(since(m.ended ?? m.started))} ago`);
+      text(age, ago(m.ended ?? m.started));
     },
   };
 }

@@ -1,0 +1,145 @@
+// What an operator can do for a player. Each asks first, and for a reason.
+
+import { type Grant, type GrantKind, type Player, playerPath, Refusal, request } from './api.js';
+import { ask } from './ask.js';
+import { el, labelled, text } from './dom.js';
+import { Editor } from './fields.js';
+import { at, differences, type Json, merge, parse, stringify } from './json.js';
+
+export const nameOf = (p: Player): string => p.name || p.player_id;
+
+/** Gets a player, with the data of their grants. */
+export async function getPlayer(id: string): Promise<Player> {
+  const answer = await request('GET', playerPath(id));
+  const p = JSON.parse(answer) as Player;
+  const exact = p.grants && parse(answer);
+  p.grants?.forEach((g, i) => (g.data = at(exact, 'grants', i, 'data')));
+  return p;
+}
+
+export async function getGrantKinds(): Promise<GrantKind[]> {
+  const answer = await request('GET', 'v1/grant-kinds');
+  const exact = parse(answer);
+  const { kinds } = JSON.parse(answer) as { kinds: GrantKind[] };
+  return kinds.map((k, i) => ({ ...k, example: at(exact, 'kinds', i, 'example') }));
+}
+
+/** Decodes one of Player.saves; undefined if it is not JSON. */
+export function decodeSave(base64: string): Json | undefined {
+  try {
+    const bytes = Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
+    return parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+  } catch {
+    return undefined;
+  }
+}
+
+export function changeBan(p: Player): void {
+  const path = `${playerPath(p.player_id)}/ban`;
+  const who = nameOf(p);
+  ask(p.ban ? {
+    title: `Lift the ban of ${who}?`,
+    text: 'They can play again at once.',
+    verb: 'Lift the ban',
+    needsReason: true,
+    run: ({ order }) => order('DELETE', path).then(() => `${who} may play again.`),
+  } : {
+    title: `Ban ${who}?`,
+    text: 'Their sessions end on all nodes, and they stay out until you lift the ban.',
+    verb: 'Ban',
+    needsReason: true,
+    showsReason: true,
+    run: ({ order, reason }) => order('POST', path, { reason }).then(() => `${who} is banned.`),
+  });
+}
+
+export function sendGrant(p: Player, kinds: readonly GrantKind[]): void {
+  // One key for all tries: a grant whose response got lost is not given again. randomUUID would need HTTPS.
+  const key = `console-${crypto.getRandomValues(new Uint32Array(4)).join('-')}`;
+  const select = el('select', '', ...kinds.map((k) => el('option', '', k.kind)));
+  const editors = kinds.map((k) => new Editor(k.example === undefined ? new Map() : k.example));
+  const goes = el('small');
+  const choose = (): void => {
+    editors.forEach((e, i) => (e.el.hidden = i !== select.selectedIndex));
+    text(goes, `Accepted in: ${kinds[select.selectedIndex]!.games.join(', ')}`);
+  };
+  select.addEventListener('change', choose);
+  choose();
+  ask({
+    title: `Send a grant to ${nameOf(p)}`,
+    text: 'It takes effect once: now if they are playing, and otherwise when they return.',
+    verb: 'Send the grant',
+    controls: [el('div', '', labelled('Kind', select), goes), ...editors.map((e) => e.el)],
+    needsReason: true,
+    run: async ({ order }) => {
+      const { kind } = kinds[select.selectedIndex]!;
+      const body = new Map<string, Json>([['kind', kind], ['data', editors[select.selectedIndex]!.read()]]);
+      try {
+        await order('POST', `${playerPath(p.player_id)}/grants`, stringify(body), { 'Idempotency-Key': key });
+      } catch (e) {
+        if (!(e instanceof Refusal) || e.kind !== 'key-reused') throw e;
+        throw new Refusal(e.kind, 'an earlier try did send a grant, with the values that it had then');
+      }
+      return `The grant ${kind} was sent to ${nameOf(p)}.`;
+    },
+  });
+}
+
+export function cancelGrant(p: Player, g: Grant): void {
+  ask({
+    title: `Cancel the grant ${g.kind}?`,
+    text: `${nameOf(p)} will not get it, and its sender gets nothing back.`,
+    verb: 'Cancel the grant',
+    final: true,
+    needsReason: true,
+    run: async ({ order }) => {
+      await order('DELETE', `${playerPath(p.player_id)}/grants/${g.grant_id}`);
+      return `The grant ${g.kind} was cancelled.`;
+    },
+  });
+}
+
+/** How many differences a conflict lists. */
+const LISTED = 8;
+
+export function correctSave(p: Player, name: string): void {
+  let base = decodeSave(p.saves[name]!);
+  let revision = p.save_records![name]!.revision;
+  const editor = new Editor(base ?? null);
+  const evict = Object.assign(el('input'), { type: 'checkbox' });
+  const seated = el('label', 'check', evict, 'Evict the player first: they leave the matches that have this save');
+  seated.hidden = p.matches.length === 0;
+
+  /** Puts the operator's edits on top of the save as it is now, and says what has changed in it. */
+  async function catchUp(): Promise<Refusal> {
+    const now = await getPlayer(p.player_id);
+    const theirs = decodeSave(now.saves[name] ?? '');
+    if (theirs === undefined) return new Refusal('save-changed', 'the save is gone, or is no longer JSON');
+    const lines = differences(base, theirs);
+    if (lines.length > LISTED) lines.splice(LISTED, Infinity, `and ${lines.length - LISTED} more`);
+    editor.show(merge(base, editor.read(), theirs) ?? null);
+    base = theirs;
+    revision = now.save_records?.[name]?.revision ?? revision;
+    return new Refusal('save-changed', ['Nothing was written, because the save has changed:', ...lines,
+      'The fields now show the new save with your edits. Check them, and confirm again.'].join('\n'));
+  }
+
+  ask({
+    title: `Correct the save ${name} of ${nameOf(p)}`,
+    text: 'This replaces the save. To give something, prefer a grant, which works while they play.',
+    verb: 'Replace the save',
+    controls: [editor.el, seated],
+    needsReason: true,
+    run: async ({ order }) => {
+      const body = new Map<string, Json>([['json', editor.read()], ['revision', revision], ['evict', evict.checked]]);
+      try {
+        await order('POST', `${playerPath(p.player_id)}/saves/${encodeURIComponent(name)}`, stringify(body));
+      } catch (e) {
+        const kind = e instanceof Refusal && e.kind;
+        if (kind === 'save-held') seated.hidden = false;
+        throw kind === 'save-changed' ? await catchUp() : e;
+      }
+      return `The save of ${nameOf(p)} was corrected.`;
+    },
+  });
+}

@@ -47,6 +47,21 @@ func TestGrantTakesEffectOnce(t *testing.T) {
 	})
 }
 
+func TestWorldAdmitsAPlayerOnceTheirSaveFits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, _ := startMarket(t, nil)
+		b, first := who("b"), &link{name: "b"}
+		b.Who.Lease, b.Who.Save = 8, `{"Gold":"much"}`
+		ok(t, m.Attach(first, b))
+		if wait(3); first.holds() {
+			t.Error("a player whose save does not fit plays")
+		}
+		b.Who.Lease, b.Who.Save = 9, `{"Gold":1}`
+		enter(t, m, "b", b)
+		stop(m)
+	})
+}
+
 func TestAMethodCannotPoseAsAGrant(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, _ := startMarket(t, nil)

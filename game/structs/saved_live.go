@@ -7,6 +7,7 @@ import (
 	"reflect"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
 // The struct of PlayerSave is a player's live save. At the end of each tick, their stored save is its JSON.
@@ -137,7 +138,7 @@ func (m *match) join(p game.Player) {
 	}
 	if err := m.tick.decodeSave(p.Number, reflect.New(m.playerSave.argument).Interface()); err != nil {
 		m.tick.Log("player kicked", "player", p.Number, "err", err)
-		m.tick.Kick(p.Number, "your saved progress cannot be loaded") // or they could give away what is never saved
+		m.tick.Kick(p.Number, calls.UnfitSave) // or they could give away what is never saved
 	}
 }
 

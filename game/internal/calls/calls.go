@@ -72,3 +72,7 @@ func Flatten(err error) Error {
 
 // TimedOut returns the text of the error after a call's timeout.
 func TimedOut(service string) string { return "service " + service + " timed out" }
+
+// UnfitSave is the reason for which package structs kicks a player whose save does not fit the game. A world lets them
+// try again at once, because a rollback or a correction may cure that.
+const UnfitSave = "your saved progress cannot be loaded"

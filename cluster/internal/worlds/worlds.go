@@ -162,7 +162,13 @@ func (s *Service) Free() int {
 // a limit, and those of creating a match.
 func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record,
 	error) {
-	return s.enter(ctx, def, spec, permit, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
+	checked := func(creates bool) (func(string), error) { // a reset or an import keeps any name
+		if err := names.CheckNew(spec.Name); creates && err != nil {
+			return nil, invalid{err}
+		}
+		return permit(creates)
+	}
+	return s.enter(ctx, def, spec, checked, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
 }
 
 // ErrMissing means that no match has a name.
@@ -245,9 +251,6 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 	permit Permit, maxWorlds int, add adder) (rec directory.Record, err error) {
 	if s.cfg.Scheduler.Format() < journal.Format5 {
 		return rec, errOldNodes
-	}
-	if err := names.CheckNew(spec.Name); err != nil {
-		return rec, invalid{err}
 	}
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {

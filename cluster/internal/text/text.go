@@ -6,10 +6,12 @@ package text
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -34,6 +36,8 @@ func Read(path string) ([]byte, error) {
 
 const variablePrefix = "env:"
 
+var variableName = regexp.MustCompile(`^[A-Z_][A-Z0-9_]*$`)
+
 // IsVariable reports whether Read and Secret take a path for an environment variable: env:NAME, unless a file has that
 // very name.
 func IsVariable(path string) bool { return strings.HasPrefix(path, variablePrefix) && !exists(path) }
@@ -41,10 +45,13 @@ func IsVariable(path string) bool { return strings.HasPrefix(path, variablePrefi
 func load(path string) ([]byte, error) {
 	if IsVariable(path) {
 		name := path[len(variablePrefix):]
+		if !variableName.MatchString(name) { // a shell may have put the secret in its place
+			return nil, errors.New("env: must be followed by the name of a variable, in capitals and without $")
+		}
 		if value := Value(os.Getenv(name)); value != "" {
 			return []byte(value), nil
 		}
-		return nil, fmt.Errorf("the environment variable %.64q is not set", name)
+		return nil, fmt.Errorf("the environment variable %q is not set", name)
 	}
 	f, err := os.Open(path)
 	if err != nil {

@@ -87,6 +87,9 @@ func TestVariableInPlaceOfAFile(t *testing.T) {
 	if _, err := Secret("env:GAME_KYE"); err == nil || !strings.Contains(err.Error(), `"GAME_KYE" is not set`) {
 		t.Errorf("a mistyped variable: %v", err)
 	}
+	if _, err := Secret("env:c2VjcmV0"); err == nil || strings.Contains(err.Error(), "c2VjcmV0") {
+		t.Errorf("a secret in place of the name: %v", err)
+	}
 }
 
 func TestValue(t *testing.T) {

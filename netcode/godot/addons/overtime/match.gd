@@ -672,7 +672,8 @@ func _on_troubled(code: int, text: String) -> void:
 func _on_ended(code: int, text: String) -> void:
 	_running = false
 	if _earlier and code == _Code.REMOVED:
-		_return_to_earlier(text)
+		if _next_place == null or _next_place.error: # else that place follows, and the earlier seat still waits
+			_return_to_earlier(text)
 		return
 	if code != _Code.NORMAL:
 		_release_earlier(false)

@@ -43,7 +43,8 @@ export class Internet {
   async browser(allowStorage = false): Promise<BrowserContext> {
     if (!this.server.listening) await once(this.server, 'listening');
     const profile = mkdtempSync(path.join(this.dir, 'profile-'));
-    const settings = { profile: { default_content_setting_values: { cookies: allowStorage ? 1 : 2 } } };
+    const allowed = { cookie_controls_mode: 0, block_third_party_cookies: false }; // also in frames
+    const settings = { profile: allowStorage ? allowed : { default_content_setting_values: { cookies: 2 } } };
     mkdirSync(path.join(profile, 'Default'));
     writeFileSync(path.join(profile, 'Default/Preferences'), JSON.stringify(settings));
     const { port } = this.server.address() as net.AddressInfo;

@@ -99,6 +99,18 @@ async function walk(frame: Frame): Promise<void> {
   });
 }
 
+test('the zip plays on itch.io', async () => {
+  assert.equal(run(game, overtime, 'zip', '--server', 'https://play.example.com'), 'web.zip\n');
+  const problems: string[] = [];
+  const [tab, frame] = await publish(internet, path.join(game, 'web.zip'), problems);
+  await walk(frame);
+  await until('the prediction module', () => internet.requests.some((request) => request.includes('/v1/rules/')));
+  assert.equal(await tab.evaluate(() => scrollY), 0);
+  assert.ok(!internet.requests.some((request) => request.includes('/v1/features')), 'it asks for the version');
+  assert.deepEqual(problems, []);
+  await tab.context().close();
+});
+
 async function reload(frame: Frame): Promise<void> {
   const reloaded = frame.page().waitForEvent('framenavigated');
   await frame.evaluate(() => void setTimeout(() => location.reload()));
@@ -115,18 +127,6 @@ test('an Activity enters after a failed sign-in, and after a reload', async () =
   await reload(frame);
   await walk(frame);
   await browser.close();
-});
-
-test('the zip plays on itch.io', async () => {
-  assert.equal(run(game, overtime, 'zip', '--server', 'https://play.example.com'), 'web.zip\n');
-  const problems: string[] = [];
-  const [tab, frame] = await publish(internet, path.join(game, 'web.zip'), problems);
-  await walk(frame);
-  await until('the prediction module', () => internet.requests.some((request) => request.includes('/v1/rules/')));
-  assert.equal(await tab.evaluate(() => scrollY), 0);
-  assert.ok(!internet.requests.some((request) => request.includes('/v1/features')), 'it asks for the version');
-  assert.deepEqual(problems, []);
-  await tab.context().close();
 });
 
 test('an instance of the Activity is one match, for its users only, through a failover', async () => {

@@ -100,7 +100,7 @@ func (n *Node) openIdentities() (err error) {
 		Enabled: func() bool { return len(n.playerSettings.Load().Providers) > 0 },
 	}
 	if n.progress != nil {
-		cfg.Stored = n.progress.Guests
+		cfg.Stored, cfg.Deleted = n.progress.Guests, n.progress.DeletedAt
 	}
 	n.identities, err = identity.Open(cfg)
 	return err

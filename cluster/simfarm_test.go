@@ -171,8 +171,9 @@ func (w *farmWorld) look(match string) farm {
 type farmAnswer struct {
 	Place
 	Type, Detail string
-	Ticket       string `json:"ticket_id"`
-	Assigned     *Place `json:"place"`
+	Ticket       string   `json:"ticket_id"`
+	Assigned     *Place   `json:"place"`
+	GuestOnly    []string `json:"guest_only"`
 	status       int
 }
 
@@ -231,6 +232,7 @@ type farmer struct {
 	visitor
 	client  *client.Client
 	ended   chan error
+	hangUp  func()                 // keeps the seat
 	command atomic.Pointer[string] // for the next frame
 }
 
@@ -257,6 +259,8 @@ func (w *farmWorld) connect(place Place) (*farmer, error) {
 	made := make(chan struct{})
 	w.spawn("farmer", func(ctx context.Context, p *simPlayer) {
 		p.match = &simMatch{id: place.Match}
+		ctx, f.hangUp = context.WithCancel(ctx)
+		defer f.hangUp()
 		var err error
 		f.client, err = client.New(client.Config{URL: place.URL, Token: place.Token, Handler: f, Dial: p.host.Dial,
 			Locate: p.locate, Seed: w.seed, GiveUp: time.Minute, Log: slog.New(slog.DiscardHandler)})

@@ -242,6 +242,12 @@ func (m *playersModel) delete(p *modelPlayer) {
 		}
 	}
 	m.dropTickets(p.has)
+	account := p.owner()
+	for _, q := range m.players {
+		if q.account == account {
+			q.account, q.merged, q.banned = nil, false, account.banned
+		}
+	}
 }
 
 // mayStore says what can become of a save: it is stored, or rejected with an error, or either.

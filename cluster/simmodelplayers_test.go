@@ -97,8 +97,11 @@ func TestPlayerScripts(t *testing.T) {
 				"leave 0 0; updateSave 0 0; join 0 0; save 0 0; wait 0 0"},
 		{"a route does not take the save from an earlier seat",
 			"quickplay 0 0; room 0 0; leave 0 0; updateSave 0 0; quickplay 0 0; save 0 0"},
-		{"a route finds the account of a guest after a deletion",
+		{"a guest and their account are two players after a deletion",
 			"signIn 0 0; delete 0 0; updateSave 0 1; oldToken 0 0; quickplay 0 0; updateSave 0 0; save 0 0; wait 0 0"},
+		{"a ban outlasts a deletion under each id",
+			"signIn 0 0; ban 0 0; delete 0 1; unban 0 0; quickplay 0 0; oldToken 0 0; quickplay 0 0; unban 0 0; " +
+				"signIn 0 1; quickplay 0 0"},
 		{"an outdated seat cannot undo a save",
 			"room 0 0; quickplay 0 0; quickplay 0 0; join 0 1; save 0 0; join 0 0; save 0 0"},
 	} {

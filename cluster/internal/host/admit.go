@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -49,13 +50,26 @@ func (m *Match) SeatID(player string) string {
 	return m.seatID(i, pending, player)
 }
 
+// seatIDs returns the ids whose seats in this match are a player's.
+func (m *Match) seatIDs(player string) []string {
+	return m.players.SeatIDs(player, m.Config().Game.StableIDs)
+}
+
+// SeatIDs returns the ids whose seats and tickets in a game are a player's, beginning with the given one.
+func (h *Host) SeatIDs(game, player string) []string {
+	def, _ := h.cfg.Games.Find(game) // one that this node lacks has no stable ids
+	return h.cfg.Players.SeatIDs(player, def.StableIDs)
+}
+
 func (m *Match) seatID(i *loop.Info, pending []Reservation, player string) string {
-	for _, list := range [][]string{i.Present, i.Removed} {
-		if k := m.players.Index(list, player); k >= 0 {
-			return list[k]
-		}
+	ids := m.seatIDs(player)
+	if k := identity.Index(i.Present, ids); k >= 0 {
+		return i.Present[k]
 	}
-	for _, id := range m.players.IDs(player) {
+	if k := m.players.Index(i.Removed, player); k >= 0 { // signing in ends no kick
+		return i.Removed[k]
+	}
+	for _, id := range ids {
 		if Reserved(pending, id) || slices.ContainsFunc(i.Inbound, func(in loop.Inbound) bool { return in.ID == id }) {
 			return id
 		}

@@ -1,7 +1,9 @@
 package host
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/game/journal"
@@ -94,7 +96,16 @@ func (m *Match) Revives() bool { return m.keeper.Revives() }
 
 // SeatedAsleep is Disk.Seated for a player. It wakes no match.
 func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]admin.Match, error) {
-	return h.disk.Seated(ctx, scope, h.cfg.Players.IDs(player))
+	ids := h.cfg.Players.IDs(player)
+	list, err := h.disk.Seated(ctx, scope, ids)
+	narrower := func(m admin.Match) bool { return len(h.SeatIDs(m.Game, player)) < len(ids) }
+	if !slices.ContainsFunc(list, narrower) {
+		return list, err
+	}
+	own, failed := h.disk.Seated(ctx, scope, h.cfg.Players.SeatIDs(player, true))
+	return slices.DeleteFunc(list, func(m admin.Match) bool {
+		return narrower(m) && !slices.ContainsFunc(own, func(x admin.Match) bool { return x.ID == m.ID })
+	}), cmp.Or(err, failed)
 }
 
 // Summary shows a match as the API does, with its roster and the results of its rounds.

@@ -58,7 +58,11 @@ func (x *seatIndex) of(player string) []string {
 }
 
 // Seated returns the matches of this node in which a player or spectator has a seat, also one that is kept for them.
-func (h *Host) Seated(player string) []*Match { return h.indexed(&h.seats, h.cfg.Players.IDs(player)) }
+func (h *Host) Seated(player string) []*Match {
+	return slices.DeleteFunc(h.indexed(&h.seats, h.cfg.Players.IDs(player)), func(m *Match) bool {
+		return !slices.Contains(h.indexed(&h.seats, m.seatIDs(player)), m)
+	})
+}
 
 // Saving returns the matches of this node in which a save of a player waits for the store.
 func (h *Host) Saving(player string) []*Match { return h.indexed(&h.saving, h.cfg.Players.IDs(player)) }

@@ -36,6 +36,8 @@ type Config struct {
 	// Stored returns the account that has a player's progress, and guests whose progress has moved to it, beginning
 	// with the one who did so first. It is nil without a store.
 	Stored func(ctx context.Context, player string) (account string, guests []string, err error)
+	// Deleted returns when an account was last deleted, or the zero time. It is nil without a store.
+	Deleted func(ctx context.Context, account string) (time.Time, error)
 }
 
 // Registry knows the ids of players. Its methods may be called from any goroutine. In a nil Registry, every player has
@@ -88,6 +90,18 @@ func (r *Registry) IDs(player string) []string {
 	return r.table.group(player, r.table.owner(player))
 }
 
+// SeatIDs is IDs for the seats and tickets of one game. With stable ids, an account does not have those of a guest who
+// has kept their own progress: the game would take the account for that guest.
+func (r *Registry) SeatIDs(player string, stable bool) []string {
+	ids := r.IDs(player)
+	if !stable || len(ids) == 1 {
+		return ids
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.DeleteFunc(ids, func(id string) bool { return r.table.owner(id) != r.table.owner(player) })
+}
+
 // Related returns the ids that share a player's ban, beginning with the given one. Unlike IDs, it also leads from a
 // guest with a temporary link to the account.
 func (r *Registry) Related(player string) []string {
@@ -100,8 +114,11 @@ func (r *Registry) Related(player string) []string {
 }
 
 // Index returns the position of a player in a list of ids, or -1. The given id is preferred to their other ones.
-func (r *Registry) Index(list []string, player string) int {
-	for _, id := range r.IDs(player) {
+func (r *Registry) Index(list []string, player string) int { return Index(list, r.IDs(player)) }
+
+// Index returns the position in a list of the first of some ids that it has, or -1.
+func Index(list, ids []string) int {
+	for _, id := range ids {
 		if i := slices.Index(list, id); i >= 0 {
 			return i
 		}
@@ -113,13 +130,14 @@ func (r *Registry) Index(list []string, player string) int {
 // all nodes that respond. It reports whether the guest is permanently linked to this account.
 func (r *Registry) Link(ctx context.Context, guest, account string, permanent bool) bool {
 	r.mu.Lock()
-	at := max(time.Now().UnixNano(), r.table.byGuest[guest].Time+1)
+	old := r.table.byGuest[guest]
+	at := max(time.Now().UnixNano(), old.Time+1)
 	if permanent { // the store may now name another guest as the first
 		delete(r.loaded, account)
 		delete(r.loaded, guest)
 	}
 	r.mu.Unlock()
-	r.publish(ctx, []Link{{Guest: guest, Account: account, Permanent: permanent, Time: at}})
+	r.publish(ctx, []Link{{Guest: guest, Account: account, Permanent: permanent, Time: at, Cuts: old.Cuts}})
 	return r.Owner(guest) == account
 }
 
@@ -136,8 +154,25 @@ func (r *Registry) Release(ctx context.Context, guest string) {
 	}
 }
 
-// Load adds those links of a player that only the store has: old ones, and those made by v0.3.0. Call it where a
-// player's id enters the node. If the store does not respond, the known links have to do.
+// Cut ends all links to the accounts among some ids, which the store has just deleted. It returns like Link.
+func (r *Registry) Cut(ctx context.Context, ids []string) {
+	if r == nil {
+		return
+	}
+	var cuts []Link
+	r.mu.Lock()
+	for _, id := range ids {
+		for _, guest := range r.table.byAccount[id] {
+			cuts = append(cuts, r.table.byGuest[guest].cut())
+		}
+	}
+	r.mu.Unlock()
+	r.publish(ctx, cuts)
+}
+
+// Load adds those links of a player that only the store has: old ones, and those made by v0.3.0. It also ends those
+// whose Cut this node has missed. Call it where a player's id enters the node. If the store does not respond, the known
+// links have to do.
 func (r *Registry) Load(ctx context.Context, player string) { _ = r.load(ctx, player, loadTimeout) }
 
 // Stable returns the id that a player keeps through a sign-in: that of the first guest whose progress has moved to
@@ -173,16 +208,14 @@ func (r *Registry) load(ctx context.Context, player string, limit time.Duration)
 	}
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	account, guests, err := r.cfg.Stored(limited, player)
+	links, err := r.corrections(limited, player)
 	if err != nil {
 		if limited.Err() != nil && ctx.Err() == nil {
 			r.noteTimeout(player)
 		}
 		return err
 	}
-	if missing := r.missing(account, guests); len(missing) > 0 {
-		r.publish(ctx, missing)
-	}
+	r.publish(ctx, links)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.loaded) < maxLoaded {
@@ -191,16 +224,57 @@ func (r *Registry) load(ctx context.Context, player string, limit time.Duration)
 	return nil
 }
 
-// missing returns the links that make the table agree with an answer of Config.Stored.
-func (r *Registry) missing(account string, guests []string) (links []Link) {
+// corrections returns the links that make the table agree with the store about a player.
+func (r *Registry) corrections(ctx context.Context, player string) ([]Link, error) {
+	r.mu.Lock()
+	asked := r.table.end()
+	r.mu.Unlock()
+	owner, guests, err := r.cfg.Stored(ctx, player)
+	if err != nil {
+		return nil, err
+	}
+	links := r.missing(owner, guests, asked)
+	doubtful := r.unconfirmed(player, owner, guests)
+	if len(doubtful) == 0 {
+		return links, nil
+	}
+	deleted, err := r.cfg.Deleted(ctx, doubtful[0].Account)
+	for _, l := range doubtful {
+		if l.Time/int64(time.Millisecond) <= deleted.UnixMilli() {
+			links = append(links, l.cut())
+		}
+	}
+	return links, err
+}
+
+// unconfirmed returns the links of a player that an answer of Config.Stored lacks. They lead to one account.
+func (r *Registry) unconfirmed(player, owner string, guests []string) (links []Link) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if l := r.table.byGuest[player]; l.Account != "" && l.Account != owner {
+		return []Link{l}
+	}
+	for _, guest := range r.table.byAccount[owner] {
+		if !slices.Contains(guests, guest) {
+			links = append(links, r.table.byGuest[guest])
+		}
+	}
+	return links
+}
+
+// missing returns the links of an answer of Config.Stored that the table lacks. asked is the table's end before that.
+func (r *Registry) missing(account string, guests []string, asked int) (links []Link) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now, first := time.Now().UnixNano(), r.table.first(account)
 	for i, guest := range guests {
 		l := r.table.byGuest[guest]
+		if l.Cuts > 0 && l.Account == "" && slices.Contains(r.table.since(asked), l) {
+			continue // the answer may be from before the deletion
+		}
 		known := l.Permanent
 		if !known {
-			l = Link{Guest: guest, Account: account, Permanent: true, Time: now}
+			l = Link{Guest: guest, Account: account, Permanent: true, Time: now, Cuts: l.Cuts}
 		}
 		if i == 0 && first.Guest != guest && l.Account == account {
 			l.First, known = max(now, first.First+1), false

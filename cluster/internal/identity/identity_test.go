@@ -20,6 +20,9 @@ func open(t *testing.T, cfg Config) *Registry {
 	t.Helper()
 	cfg.Log, cfg.Enabled = slog.New(slog.DiscardHandler), func() bool { return true }
 	cfg.Peers = peers.New(peers.Config{ID: "n", Log: cfg.Log})
+	if cfg.Deleted == nil {
+		cfg.Deleted = func(context.Context, string) (time.Time, error) { return time.Time{}, nil }
+	}
 	r, err := Open(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -54,8 +57,11 @@ func TestLinks(t *testing.T) {
 
 func TestNodesAgreeInAnyOrder(t *testing.T) {
 	links := []Link{
-		{"g1", "u1", false, 9, 0}, {"g1", "u2", true, 3, 0}, {"g1", "u3", true, 4, 0},
-		{"g2", "u1", false, 1, 0}, {"g2", "", false, 2, 0}, {"g3", "u2", false, 5, 0}, {"g3", "u1", false, 5, 0},
+		{"g1", "u1", false, 9, 0, 0}, {"g1", "u2", true, 3, 0, 0}, {"g1", "u3", true, 4, 0, 0},
+		{"g4", "u1", true, 1, 0, 0}, {"g4", "", false, 2, 0, 1}, {"g5", "u1", true, 1, 7, 0}, {"g5", "", false, 2, 0, 1},
+		{"g5", "u4", true, 8, 0, 1}, {"g5", "u4", true, 8, 0, 0},
+		{"g2", "u1", false, 1, 0, 0}, {"g2", "", false, 2, 0, 0},
+		{"g3", "u2", false, 5, 0, 0}, {"g3", "u1", false, 5, 0, 0},
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 100 {
@@ -64,13 +70,15 @@ func TestNodesAgreeInAnyOrder(t *testing.T) {
 		r.add(links)
 		want(t, r.IDs("u1"), "u1", "g3")
 		want(t, r.IDs("u2"), "u2", "g1")
+		want(t, r.IDs("g4"), "g4")
+		want(t, r.IDs("g5"), "g5", "u4")
 	}
 }
 
 func TestOldestLinksAreDropped(t *testing.T) {
 	r := open(t, Config{})
 	for i := range maxLinks + 2 {
-		r.table.add(Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, 1, 0})
+		r.table.add(Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, 1, 0, 0})
 	}
 	if len(r.table.byGuest) != maxLinks || len(r.table.byAccount) != maxLinks || r.Owner("g1") != "g1" {
 		t.Errorf("%d guests and %d accounts", len(r.table.byGuest), len(r.table.byAccount))
@@ -83,7 +91,7 @@ func TestOldestLinksAreDropped(t *testing.T) {
 func TestAnAccountHasFewIDs(t *testing.T) {
 	r := open(t, Config{})
 	for i := range 1000 {
-		r.table.add(Link{fmt.Sprint("g", i), "u", true, 1, 0})
+		r.table.add(Link{fmt.Sprint("g", i), "u", true, 1, 0, 0})
 	}
 	if ids := r.Related("g0"); len(ids) != 2+maxGuests || ids[1] != "u" || ids[2] != "g999" {
 		t.Errorf("ids %q", ids)
@@ -147,7 +155,7 @@ func TestOldLinksDoNotPushOutNewOnes(t *testing.T) {
 	const missed = 10
 	stayed, returned := open(t, Config{}), open(t, Config{})
 	for i := range maxLinks + missed {
-		l := Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, int64(i), 0}
+		l := Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, int64(i), 0, 0}
 		if stayed.table.add(l); i < maxLinks {
 			returned.table.add(l)
 		}
@@ -203,4 +211,48 @@ func TestTheStoreSaysWhichGuestWasFirst(t *testing.T) {
 	if id, _ := other.Stable(t.Context(), "u"); id != "first" || !slices.Contains(other.IDs("u"), id) {
 		t.Errorf("another node has %s, and the ids %q", id, other.IDs("u"))
 	}
+}
+
+func TestACutEndsAllLinksForGood(t *testing.T) {
+	ctx, cfg := t.Context(), Config{Data: t.TempDir()}
+	r := open(t, cfg)
+	for i := range 2 * maxGuests {
+		r.Link(ctx, fmt.Sprint("g", i), "u", i%2 == 0)
+	}
+	old := slices.Clone(r.table.log)
+	r.Cut(ctx, []string{"u"})
+	r.Close()
+	r = open(t, cfg)
+	defer r.Close()
+	r.add(old)
+	want(t, r.IDs("u"), "u")
+	want(t, r.Related("g0"), "g0")
+	if !r.Link(ctx, "g0", "another", true) {
+		t.Error("the guest cannot sign in again")
+	}
+}
+
+func TestLoadEndsLinksFromBeforeADeletion(t *testing.T) {
+	deleted := time.Now()
+	r := open(t, Config{
+		Stored:  func(_ context.Context, player string) (string, []string, error) { return player, nil, nil },
+		Deleted: func(context.Context, string) (time.Time, error) { return deleted, nil },
+	})
+	before, after := deleted.Add(-time.Second).UnixNano(), deleted.Add(time.Second).UnixNano()
+	r.add([]Link{{"g1", "u", true, before, 0, 0}, {"g2", "u", false, before, 0, 0}, {"g3", "u", false, after, 0, 0}})
+	r.Load(t.Context(), "g1")
+	want(t, r.IDs("g1"), "g1")
+	r.Load(t.Context(), "u")
+	want(t, r.IDs("u"), "u", "g3")
+}
+
+func TestAnAnswerFromBeforeADeletionBringsNoLinkBack(t *testing.T) {
+	var r *Registry
+	r = open(t, Config{Stored: func(ctx context.Context, _ string) (string, []string, error) {
+		r.Cut(ctx, []string{"g", "u"})
+		return "u", []string{"g"}, nil
+	}})
+	r.Link(t.Context(), "g", "u", true)
+	r.Load(t.Context(), "u")
+	want(t, r.IDs("u"), "u")
 }

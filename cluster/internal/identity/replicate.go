@@ -33,6 +33,9 @@ func (r *Registry) Methods() map[string]peers.Method {
 }
 
 func (r *Registry) publish(ctx context.Context, links []Link) {
+	if len(links) == 0 {
+		return
+	}
 	r.add(links)
 	peers.CallAll[peers.Nothing](ctx, r.cfg.Peers, "identity_add", links) // a silent node fetches them later
 	r.awaitFile(ctx)

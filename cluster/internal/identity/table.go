@@ -16,7 +16,7 @@ const maxGuests = 32
 // Link says which account a guest has signed in to. Its JSON form is stored, and sent to other nodes.
 type Link struct {
 	Guest   string `json:"guest"`
-	Account string `json:"account,omitempty"` // "": a temporary link has ended
+	Account string `json:"account,omitempty"` // "": the link has ended
 	// Permanent makes the guest's id another id of the account. A temporary link gives the account the guest's seats,
 	// but leaves the guest their own progress.
 	Permanent bool  `json:"permanent,omitempty"`
@@ -24,12 +24,19 @@ type Link struct {
 
 	// First says when the store has named this guest as the account's first, although Time says otherwise.
 	First int64 `json:"first,omitempty"`
+	// Cuts counts the links of this guest that the deletion of an account has ended. Nodes of v0.4.0 drop it.
+	Cuts int `json:"cuts,omitempty"`
 }
 
-// replaces orders the links of one guest, so that nodes agree in whatever order they learn them: the first permanent
-// link wins, or else the latest temporary one.
+// cut returns the link that ends l for good. It is the same on every node.
+func (l Link) cut() Link { return Link{Guest: l.Guest, Time: l.Time + 1, Cuts: l.Cuts + 1} }
+
+// replaces orders the links of one guest, so that nodes agree in whatever order they learn them: of those since the
+// last cut, the first permanent link wins, or else the latest temporary one.
 func (l Link) replaces(old Link) bool {
 	switch {
+	case l.Cuts != old.Cuts:
+		return l.Cuts > old.Cuts
 	case l.Permanent != old.Permanent:
 		return l.Permanent
 	case l.Account == old.Account && l.First != old.First:
@@ -80,6 +87,12 @@ func (t *table) remove(l Link) {
 		delete(t.byAccount, l.Account)
 	}
 }
+
+// end returns the position of the next link that arrives.
+func (t *table) end() int { return t.dropped + len(t.log) }
+
+// since returns the links that have arrived from a position on.
+func (t *table) since(position int) []Link { return t.log[max(0, position-t.dropped):] }
 
 func (t *table) owner(id string) string {
 	if l := t.byGuest[id]; l.Permanent {

@@ -148,7 +148,7 @@ func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (str
 		if err != nil {
 			break
 		}
-		lacks := func(id string) bool { return a.cfg.Players.Index(old.Players(), id) < 0 }
+		lacks := func(id string) bool { return a.member(old, id) < 0 }
 		if old.Queue == queue && len(old.Members) == len(ids) && !slices.ContainsFunc(ids, lacks) {
 			return old.ID, nil
 		}
@@ -160,10 +160,20 @@ func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (str
 		RetryAfter(time.Second)
 }
 
+// member returns the position of a player in a ticket, or -1.
+func (a *API) member(t controller.Ticket, player string) int {
+	for _, id := range a.host.SeatIDs(t.Game, player) {
+		if i := slices.Index(t.Players(), id); i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
+
 // ownTicket returns a ticket of an open queue to one of its players. For everybody else it does not exist.
 func (a *API) ownTicket(ctx context.Context, id, player string) (controller.Ticket, error) {
 	t, err := a.cfg.Lobby.Ticket(ctx, id, 0)
-	member := a.cfg.Players.Index(t.Players(), player)
+	member := a.member(t, player)
 	if _, open := a.cfg.Settings().Queues[t.Queue]; err == nil && (!open || member < 0) {
 		err = admin.ErrTicket
 	}
@@ -177,7 +187,7 @@ func (a *API) poll(r *http.Request, id, player string, wait time.Duration) (
 	if t, err = a.ownTicket(ctx, id, player); err != nil || t.Ended != 0 {
 		return t, "", err
 	}
-	member, c := t.Members[max(0, a.cfg.Players.Index(t.Players(), player))], a.caller(r)
+	member, c := t.Members[max(0, a.member(t, player))], a.caller(r)
 	end := a.polls.begin(id, member.ID, c.addr, a.limits.since(c))
 	if end == nil {
 		return t, "", admin.ErrFull
@@ -233,7 +243,7 @@ func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
 	out.Waited = t.Waited.Round(time.Millisecond).Seconds()
 	switch t.State {
 	case matchmaker.Assigned:
-		m := t.Members[max(0, a.cfg.Players.Index(t.Players(), g.ID))]
+		m := t.Members[max(0, a.member(t, g.ID))]
 		def, _ := a.host.Games().Find(t.Game)
 		// An account keeps its name on the ticket of its guest, unless its own tickets have that id too.
 		if m.ID == g.ID || !a.isAccount(g.ID) || def.StableIDs {

@@ -32,6 +32,8 @@ type account struct {
 
 	StableID    string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
 	AccessToken string `json:"access_token,omitempty" doc:"Discord's, for the authenticate command of its SDK"`
+
+	GuestOnly []string `json:"guest_only,omitempty" doc:"games in which the account does not get the guest's seats"`
 }
 
 // isAccount reports whether a bearer token came from signing in. A backend may sign guests with any id, so the form of
@@ -91,6 +93,11 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 	if guest.ID != "" {
 		if out.Kept, err = a.link(ctx, guest.ID, g); err != nil {
 			return out, err
+		}
+		for _, def := range a.host.Games() {
+			if def.StableIDs && !out.Kept {
+				out.GuestOnly = append(out.GuestOnly, def.Name)
+			}
 		}
 	} else if g.Name != cmp.Or(stored, defaultName) {
 		a.cfg.Progress.SetName(ctx, g.ID, g.Name)

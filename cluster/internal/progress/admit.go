@@ -78,8 +78,8 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 }
 
 func (s *Service) visit(i *loop.Info, id string) store.Visit {
-	v := store.Visit{Player: id, Owner: s.players.Owner(id), Match: i.ID, Round: i.Round, Time: time.Now()}
-	left := func(x string) bool { return slices.Contains(i.Leavers, x) && s.players.Owner(x) == v.Owner }
+	v := store.Visit{Player: id, Match: i.ID, Round: i.Round, Time: time.Now()}
+	left := func(x string) bool { return slices.Contains(i.Leavers, x) && s.players.Owner(x) == s.players.Owner(id) }
 	if slices.Contains(i.Present, id) || slices.ContainsFunc(s.players.IDs(id), left) {
 		v.Round++ // the round may have points from before a deletion
 	}

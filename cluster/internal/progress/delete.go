@@ -12,11 +12,13 @@ import (
 const (
 	deletionsEvery = 5 * time.Second  // a node looks for deletions that another has not followed up
 	hookTimeout    = time.Minute      // of Config.Deleted
+	hookWait       = 5 * time.Second  // of Delete for it; clients wait 10 s for the answer
 	maxHookPause   = 10 * time.Minute // between its attempts
 	silenceTime    = time.Minute      // that it waits for silent nodes; their matches have moved by then
 )
 
-// Delete removes the data of all of a player's ids, and ends their sessions on the nodes that answer.
+// Delete removes the data of all of a player's ids and the links between them, and ends their sessions on the nodes
+// that answer.
 func (s *Service) Delete(ctx context.Context, player string) error {
 	s.players.Load(ctx, player)
 	if s.cfg.Deleting != nil {
@@ -35,26 +37,48 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 	if err != nil {
 		return err
 	}
+	s.players.Cut(s.cfg.Peers.Life(), x.Players)
 	_ = s.tellDeletion(s.cfg.Peers.Life(), forgetRequest{Players: x.Players, Fresh: true}) // followUp does it again
-	select {
-	case s.deletions <- struct{}{}:
-	default:
-	}
+	s.startFollowUp(ctx)
 	return nil
+}
+
+// startFollowUp waits a while for Config.Deleted, which would also remove what a player makes who plays again at once.
+func (s *Service) startFollowUp(ctx context.Context) {
+	done := make(chan struct{})
+	if s.cfg.Deleted == nil {
+		select {
+		case s.deletions <- done:
+		default:
+		}
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, hookWait)
+	defer cancel()
+	select {
+	case s.deletions <- done:
+	case <-ctx.Done():
+	}
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
 }
 
 // followDeletions takes the deletions that are due, one at a time, until the node ends.
 func (s *Service) followDeletions() {
 	ctx := s.cfg.Peers.Life()
 	for {
+		done := make(chan struct{})
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.deletions:
+		case done = <-s.deletions:
 		case <-time.After(deletionsEvery):
 		}
 		for s.followUp(ctx) {
 		}
+		close(done)
 	}
 }
 

@@ -43,12 +43,7 @@ func (s *Service) tellDeletion(ctx context.Context, in forgetRequest) error {
 // endSessions is tellDeletion, and wakes the matches in which the player has a seat.
 func (s *Service) endSessions(ctx context.Context, ids []string) error {
 	err := s.tellDeletion(ctx, forgetRequest{Players: ids})
-	var asked []string
 	for _, id := range ids {
-		if slices.Contains(asked, id) {
-			continue
-		}
-		asked = append(asked, s.players.IDs(id)...)
 		for _, seat := range s.host.Whereabouts(ctx, host.PlayerQuery{Player: id, Seats: true}).Seats {
 			in := forgetRequest{Players: ids, Match: seat.Match}
 			_, _ = routing.CallOwner[peers.Nothing](ctx, s.router, in.Match, "store_forget", in) // or at its next wake

@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -25,10 +26,10 @@ const (
 )
 
 func (s *Service) presenceIn(i *loop.Info, player string) presence {
-	switch {
-	case i.Outcome != 0 || s.players.Index(i.Present, player) < 0:
+	switch ids := s.host.SeatIDs(i.Game, player); {
+	case i.Outcome != 0 || identity.Index(i.Present, ids) < 0:
 		return absent
-	case s.players.Index(i.Playing, player) < 0:
+	case identity.Index(i.Playing, ids) < 0:
 		return offline
 	}
 	return online

@@ -72,8 +72,8 @@ type Service struct {
 	entries *turns // of players whose saves are being loaded
 	writers *turns // of the calls of matches
 
-	notices   chan string   // players for whom a grant waits; nil if no game accepts any
-	deletions chan struct{} // room for one: this node has deleted a player
+	notices   chan string        // players for whom a grant waits; nil if no game accepts any
+	deletions chan chan struct{} // room for one: this node has deleted a player; closed after the follow-up
 
 	carried  notes[seatID, store.Receipts] // of the seats of matches that keep none
 	rejected notes[playerIn, uint32]       // the tick of the latest save that was deferred or taken
@@ -103,7 +103,7 @@ func Open(cfg Config) (*Service, error) {
 		return nil, fmt.Errorf("store: %w", err)
 	}
 	s := &Service{cfg: cfg, db: db, health: health{log: cfg.Log}, writers: newTurns(callWriters),
-		deletions: make(chan struct{}, 1)}
+		deletions: make(chan chan struct{}, 1)}
 	s.arrivals.settling = newTurns(1)
 	s.bans.Store(&banList{})
 	s.limitTo(db.Connections())

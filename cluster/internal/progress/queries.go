@@ -59,6 +59,19 @@ func (s *Service) Guests(ctx context.Context, player string) (string, []string, 
 	return account, guests, nil
 }
 
+// DeletedAt is identity.Config.Deleted.
+func (s *Service) DeletedAt(ctx context.Context, account string) (time.Time, error) {
+	var at time.Time
+	err := s.briefly(ctx, func(ctx context.Context) (err error) {
+		at, err = s.db.DeletedAt(ctx, account)
+		return err
+	})
+	if err != nil {
+		return time.Time{}, err
+	}
+	return at, nil
+}
+
 // Name returns a player's stored name. It is empty if there is none, and during an outage.
 func (s *Service) Name(ctx context.Context, player string) (name string) {
 	if s != nil {

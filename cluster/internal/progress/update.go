@@ -48,7 +48,7 @@ func (s *Service) ReadSave(ctx context.Context, player, name string) ([]byte, er
 	return save.Data, err
 }
 
-// owner returns who has the progress of an id. After a deletion, the store no longer knows that.
+// owner returns who has the progress of an id.
 func (s *Service) owner(ctx context.Context, player string) string {
 	s.players.Load(ctx, player)
 	return s.players.Owner(player)

@@ -8,11 +8,10 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
-// warnings say why a save is not stored.
+// warnings say why a save is not stored. That a seated player is deleted is normal.
 var warnings = map[store.Outcome]string{
 	store.SaveDeferred: "save deferred: the player has entered another match",
 	store.SaveTaken:    "save rejected: another match or a route has taken it",
-	store.SaveDeleted:  "save rejected: the player has deleted their data",
 }
 
 // save writes a save. If that had the lease, it counts and remembers it.

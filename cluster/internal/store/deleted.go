@@ -49,12 +49,24 @@ func (c *conn) deletePlayer(ids []string) (deleted []string) {
 	return deleted
 }
 
-// isGone reports whether a player has been deleted, and has entered no match since.
+// DeletedAt returns when an id was last deleted, or the zero time.
+func (s *Store) DeletedAt(ctx context.Context, player string) (at time.Time, err error) {
+	err = s.view(ctx, func(c *conn) {
+		if ms := c.deletedAt(player); ms != 0 {
+			at = time.UnixMilli(ms)
+		}
+	})
+	return at, err
+}
+
+// isGone reports whether a player has been deleted, and has entered no match since. An account with a new guest is back
+// too, because it may enter all matches under that guest's id.
 func (c *conn) isGone(player string) bool {
 	var rows, visits int
 	c.row(`SELECT COUNT(*), COUNT(NULLIF(match_id, '')) FROM overtime_deleted WHERE hash = $1`,
 		[]any{hash([]byte(player))}, &rows, &visits)
-	return rows > 0 && visits == 0
+	return rows > 0 && visits == 0 &&
+		!c.row(`SELECT 1 FROM overtime_players WHERE moved_to <> '' AND moved_to = $1 LIMIT 1`, []any{player}, new(int))
 }
 
 func (c *conn) deleteRows(player string) {
@@ -68,7 +80,6 @@ func (c *conn) deleteRows(player string) {
 // Visit is a player's entry into a match.
 type Visit struct {
 	Player, Match string
-	Owner         string // the account of Player, or else Player
 	Round         uint32 // the first one that they play from now on
 	Time          time.Time
 }
@@ -82,12 +93,11 @@ func (s *Store) Return(ctx context.Context, v Visit) error {
 		return err
 	}
 	return s.update(ctx, func(c *conn) {
-		if c.lock(map[string]string{v.Player: "", v.Owner: ""}); !c.row(`SELECT deleted`+tombstone, args, &deleted) {
+		if c.lock(map[string]string{v.Player: ""}); !c.row(`SELECT deleted`+tombstone, args, &deleted) {
 			c.fail(ErrDeleted) // again, and the caller's next attempt will see that
 		}
 		c.exec(`INSERT INTO overtime_deleted (hash, match_id, round, deleted) VALUES ($1, $2, $3, $4)
 			ON CONFLICT DO NOTHING`, args[0], v.Match, v.Round, deleted)
-		c.exec(linkGuest+` WHERE id = $1 AND id <> $2 AND moved_to <> $2`, v.Player, v.Owner)
 	})
 }
 

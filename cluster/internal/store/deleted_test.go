@@ -26,7 +26,7 @@ func TestDeletedStaysDeleted(t *testing.T) {
 		_, err := s.Move(ctx, "g", "u", "Ada")
 		check(t, err)
 		check(t, s.Delete(ctx, "u"))
-		check(t, s.Return(ctx, Visit{"u", "m1", "u", 1, before})) // written late
+		check(t, s.Return(ctx, Visit{"u", "m1", 1, before})) // written late
 		play("m1", 1, "u", 0)
 		play("m2", 1, "g", 0)
 		for _, board := range []string{"played", RatingBoard("ranked")} {
@@ -36,7 +36,12 @@ func TestDeletedStaysDeleted(t *testing.T) {
 			}
 		}
 
-		check(t, s.Return(ctx, Visit{"g", "m2", "u", 3, time.Now()}))
+		check(t, s.Return(ctx, Visit{"g", "m2", 3, time.Now()}))
+		if owner, _, err := s.Guests(ctx, "g"); owner != "g" {
+			t.Errorf("the guest belongs to %q again: %v", owner, err)
+		}
+		_, err = s.Move(ctx, "g", "u", "")
+		check(t, err)
 		play("m2", 2, "g", 0)
 		play("m2", 3, "g", 1)
 		play("m1", 2, "u", 1)
@@ -58,7 +63,7 @@ func TestDeletionExcusesNoLaterAbsence(t *testing.T) {
 		if p := stayAway("m1"); !p.Seen.IsZero() {
 			t.Errorf("a deleted player is back: %+v", p)
 		}
-		check(t, s.Return(ctx, Visit{"u", "m2", "u", 1, time.Now()}))
+		check(t, s.Return(ctx, Visit{"u", "m2", 1, time.Now()}))
 		check(t, s.Apply(ctx, duel("m2", "u", "loser")))
 		before := profile(t, s, "u").Ratings["ranked"]
 		if after := stayAway("m3").Ratings["ranked"]; after >= before {

@@ -277,7 +277,7 @@ func TestScoreCountsOnce(t *testing.T) {
 		if score("3", "p", 5, false, NoPlayer); !profile(t, s, "p").Seen.IsZero() {
 			t.Error("the deleted player is back")
 		}
-		check(t, s.Return(ctx, Visit{Player: "p", Owner: "p", Match: "m", Time: time.Now()}))
+		check(t, s.Return(ctx, Visit{Player: "p", Match: "m", Time: time.Now()}))
 		score("3", "p", 5, true, "")
 	})
 }
@@ -291,7 +291,7 @@ func TestATransferDoesNotBringADeletedPlayerBack(t *testing.T) {
 		if !errors.Is(entering, ErrDeleted) || !errors.Is(holding, ErrDeleted) || !profile(t, s, "p").Seen.IsZero() {
 			t.Errorf("%v, %v", entering, holding)
 		}
-		check(t, s.Return(ctx, Visit{Player: "p", Owner: "p", Match: "other", Time: time.Now()}))
+		check(t, s.Return(ctx, Visit{Player: "p", Match: "other", Time: time.Now()}))
 		_, _, err := s.Enter(ctx, x)
 		check(t, err)
 	})

@@ -171,16 +171,17 @@ function develop(program, flags, closed) {
     });
     child.stdin.on('error', () => { }); // it has ended, which is reported below
     void closed.then(() => child.stdin.end());
-    const restartRound = (line) => {
-        if (line.toString().trim() === '')
-            child.stdin.write('\n'); // other lines are Vite's shortcuts
+    // An empty line restarts the round, and a time sets the clock. Vite's own shortcuts are letters.
+    const forward = (line) => {
+        if (/^\s*($|[+\d])/.test(line.toString()))
+            child.stdin.write(line);
     };
     const terminal = process.stdin.isTTY && !process.env['CI'] ? process.stdin : undefined; // as Vite decides
-    terminal?.on('data', restartRound);
+    terminal?.on('data', forward);
     return new Promise((resolve) => {
         child.on('error', (error) => resolve(`cannot start overtime dev: ${explain(error, program)}`));
         child.on('exit', (code, signal) => resolve(`overtime dev has ended (${signal ?? `exit code ${code}`}): see its output, and restart Vite`));
-    }).finally(() => terminal?.off('data', restartRound));
+    }).finally(() => terminal?.off('data', forward));
 }
 /** Waits until a server answers, or has ended. */
 async function listening(url, exit) {

@@ -45,7 +45,7 @@ interface PageOptions {
 interface BoardOptions extends PageOptions {
     /** The entries around the player's own, or the first page if they have none. Not together with after. */
     around?: 'me';
-    /** A match token from your backend. The board is then read as that player, and shows the backend's other players. */
+    /** A player token from your backend. The board is then read as that player, and shows the backend's other players. */
     token?: string;
 }
 interface BoardEntry {
@@ -73,7 +73,7 @@ interface Profile {
     readonly name: string;
     /** False for a guest. */
     readonly account: boolean;
-    /** By board. */
+    /** By leaderboard. */
     readonly scores: Readonly<Record<string, number>>;
     /** By queue. */
     readonly ratings: Readonly<Record<string, number>>;
@@ -851,7 +851,7 @@ declare class Server {
      * game, else into any match. It skips a match that is over, is locked or has kicked the player; only a player who
      * missed the end is led to the result, once. Calls at the same time, as in React's StrictMode, get the same guest and
      * seat. With matchName, it leads to the match of that name. A seat that transfers have led to counts as one in the
-     * match where they began.
+     * match where they began, but not for a name while a client of this page plays on it.
      */
     enter(o?: EnterOptions): Promise<Place>;
     /** A place in a match that has room, or in a new one. */

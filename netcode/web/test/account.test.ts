@@ -128,3 +128,15 @@ test('rejoin does not enter the name while the seat may exist', async () => {
   const got = await reopen({ ...seats(), partial: true }, seats('dungeon'), seatIn('dungeon'));
   assert.equal(got, 'dungeon: me/matches me/matches join');
 });
+
+test('the seat of a guest who keeps their progress is not the account\'s in a game with stable ids', async () => {
+  for (const [game, want] of [['town', 'new'], ['inn', 'm']] as const) {
+    const signedIn = { ...account, kept: false, guest_only: ['town'] };
+    const page = browser(guest, place, signedIn, seatIn('new'), { url: place.url }).page();
+    const enter = () => page.enter({ game, matchName: 'harbor' });
+    (await enter()).keep!('resume', game);
+    await page.signIn('test', 'id');
+    assert.equal((await enter()).matchId, want);
+    assert.equal((await page.resume())?.resume, want === 'm' ? 'resume' : undefined);
+  }
+});

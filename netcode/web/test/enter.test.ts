@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test, { type TestContext } from 'node:test';
 import type { Store } from '../src/client/keep.js';
+import { bye } from './frames.js';
 import { repo } from './repo.js';
 import { Rig } from './rig.js';
 import { Server } from './subject.js';
@@ -232,4 +233,18 @@ test('a remembered seat behind a door that is closed now does not keep the playe
   (await enter()).follow!({ matchId: 'theirs', game: 'farm', url: 'ws://one/v1/play', token: 't' });
   tab.refuses['theirs'] = 'refused';
   assert.equal((await enter()).matchId, 'farm/mine');
+});
+
+test('a name means its match while a client of the page plays where a transfer has led', async (t) => {
+  const tab = new Tab();
+  const enter = () => tab.page().enter({ game: 'farm', matchName: 'mine' });
+  const r = new Rig(t, await enter()).join({ match: 'farm/mine', resume: 'home' });
+  r.socket.say(bye(4014, '', 'market', 'market', 'for market'));
+  r.socket.lose(4014);
+  assert.equal((await enter()).matchId, 'farm/mine', 'on the way');
+  r.join({ match: 'market', resume: 'stall' });
+  assert.equal((await enter()).matchId, 'farm/mine');
+  r.client.close(); // as when a component of React is unmounted
+  const back = await enter();
+  assert.deepEqual([back.matchId, back.resume], ['market', 'stall']);
 });

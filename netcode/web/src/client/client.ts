@@ -424,6 +424,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     clearInterval(this.beatTimer);
     clearTimeout(this.flushTimer);
     this.endQuiet();
+    this.entry.close();
     // A newer client of this tab may have the seat, or take it after a reload.
     if (!this.closing && code !== REPLACED && code !== OUTDATED) this.entry.end();
     this.all.freeze();

@@ -4,6 +4,14 @@ import { guarded } from './emitter.js';
 import { encode, type HelloData } from './messages.js';
 import type { Onward, Options } from './options.js';
 
+/** Those of the page's clients that have not ended. */
+const active = new Set<Entry>();
+
+/** Whether a client of this page plays on a stored seat, or is connecting to it. */
+export function isPlayed(seat: { token: string; resume: string }): boolean {
+  return [...active].some((entry) => entry.leadsTo(seat));
+}
+
 export class Entry {
   /** Name of the match's game, once it is known. */
   game: string | undefined;
@@ -24,6 +32,17 @@ export class Entry {
     this.resume = o.resume ?? '';
     this.token = o.token;
     this.place = o;
+    active.add(this);
+  }
+
+  /** Whether it has one of the tokens of a seat. */
+  leadsTo(seat: { token: string; resume: string }): boolean {
+    return seat.resume ? seat.resume === this.resume : seat.token === this.token;
+  }
+
+  /** The client has ended, with or without its seat. */
+  close(): void {
+    active.delete(this);
   }
 
   /** Whether a server has let the player in before. */

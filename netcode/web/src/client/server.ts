@@ -3,6 +3,7 @@
 import type { Onward, Options } from './options.js';
 import { SINGLE_URL } from './attempt.js';
 import type { Account, Features, SignInOptions, SignInResult } from './account.js';
+import { isPlayed } from './entry.js';
 import { type Call, call, type Fields, find, pause, post, ServerError, stating } from './http.js';
 import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
@@ -93,6 +94,8 @@ interface SignedIn extends Guest {
   readonly name: string;
   /** Id of the guest who signed in, and whose seats the account has. */
   readonly guest?: string | undefined;
+  /** The games in which it does not have them. */
+  readonly guestOnly?: readonly string[] | undefined;
 }
 
 interface Answer {
@@ -156,7 +159,7 @@ export class Server {
    * game, else into any match. It skips a match that is over, is locked or has kicked the player; only a player who
    * missed the end is led to the result, once. Calls at the same time, as in React's StrictMode, get the same guest and
    * seat. With matchName, it leads to the match of that name. A seat that transfers have led to counts as one in the
-   * match where they began.
+   * match where they began, but not for a name while a client of this page plays on it.
    */
   enter(o: EnterOptions = {}): Promise<Place> {
     return this.inOrder(this.choose(o), o);
@@ -174,7 +177,7 @@ export class Server {
     const seat = this.ownSeat();
     if (matchName !== undefined) {
       const named = stringify([game ?? '', matchName]);
-      const back = seat?.named === named ? await this.back(o, undefined) : undefined;
+      const back = seat?.named === named && !isPlayed(seat) ? await this.back(o, undefined) : undefined;
       const body = { game, match_name: matchName, name, existing };
       return { ...(back ?? (await this.held(o)) ?? (await this.ask('v1/enter', body, o, named))), matchName };
     }
@@ -235,6 +238,8 @@ export class Server {
   /** The tab's seat, unless somebody else has signed in or out since, also in another tab. */
   private ownSeat(): Seat | undefined {
     const seat = this.seat.get();
+    const account = this.signedIn.get();
+    if (seat?.game && seat.owner === account?.guest && account?.guestOnly?.includes(seat.game)) return undefined;
     return !seat?.owner || this.isPlayer(seat.owner) ? seat : undefined;
   }
 
@@ -319,7 +324,7 @@ export class Server {
   async signIn(provider: string, token: string, o: SignInOptions = {}): Promise<SignInResult> {
     const guest = o.keepProgress === false ? undefined : this.guest.get();
     type SignIn = { player_id: string; name: string; token: string; kept: boolean; access_token?: string };
-    const a = await this.json<SignIn & Pick<Answer, 'stable_id'>>('v1/signin', {
+    const a = await this.json<SignIn & Pick<Answer, 'stable_id'> & { guest_only?: string[] }>('v1/signin', {
       body: { provider, token, name: o.name, nonce: o.nonce },
       token: guest?.token,
       signal: o.signal,
@@ -327,8 +332,9 @@ export class Server {
     const before = this.signedIn.get();
     const seat = this.seat.get();
     if (seat && !seat.owner) this.seat.set({ ...seat, owner: (before ?? this.guest.get())?.id });
-    const earlier = before?.id === a.player_id ? before.guest : undefined;
-    this.signedIn.set({ id: a.player_id, token: a.token, name: a.name, guest: guest?.id ?? earlier });
+    const earlier = before?.id === a.player_id && { guest: before.guest, guestOnly: before.guestOnly };
+    const link = guest ? { guest: guest.id, guestOnly: a.guest_only } : earlier;
+    this.signedIn.set({ id: a.player_id, token: a.token, name: a.name, ...link });
     if (a.kept) this.guest.set(undefined); // it stands for the account from now on
     const accessToken = a.access_token;
     const stableId = a.stable_id || a.player_id;

@@ -215,7 +215,7 @@ var (
 	quoted    = regexp.MustCompile(`"[^"]*"`)
 )
 
-// Every metric is in the table of cluster/OPERATE.md with its labels, and no page speaks of others.
+// Every metric is in a table of cluster/METRICS.md with its labels, and no page speaks of others.
 func TestPageMetrics(t *testing.T) {
 	metrics := map[string][]string{} // labels by name
 	err := filepath.WalkDir(root+"/cluster", func(p string, d fs.DirEntry, err error) error {
@@ -232,7 +232,7 @@ func TestPageMetrics(t *testing.T) {
 		t.Fatalf("%d metrics, error %v", len(metrics), err)
 	}
 	for _, p := range pages(t) {
-		if p.name == "cluster/OPERATE.md" {
+		if p.name == "cluster/METRICS.md" {
 			for name, labels := range metrics {
 				full := "`overtime_" + name
 				if len(labels) > 0 {

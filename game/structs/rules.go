@@ -75,8 +75,9 @@ type Rules[S any] struct {
 	Result any
 
 	// Look sets the players' viewpoints for lists tagged near or predict=N, by calling from for each. By default, a
-	// player's viewpoint is the shown element that has a position and their number in its player field. For near, player
-	// 0 sets the viewpoint of everybody who has none, such as spectators. Look must not change s.
+	// player's viewpoint is the shown element that has a position and their number in its player field. Of several, one
+	// in a near list counts, or else the first in the state. For near, player 0 sets the viewpoint of everybody who has
+	// none, such as spectators. Look must not change s.
 	Look func(s *S, from func(player uint32, x, y float64))
 
 	// Bot controls a bot. It is called once per state frame, with the part of the state that the bot's player receives.

@@ -57,6 +57,8 @@ func savedSize(kind reflect.Kind) int {
 // Unlike SaveJSON, it also saves unexported fields, unless they have the tag save:"-", and it does not call MarshalJSON
 // or MarshalText. It does not allocate once b is large enough. It panics, with the name of the field, for a type that
 // cannot be saved. Any goroutine may call it.
+//
+// Slices of structs are the fastest. A map takes about ten times as long, because its entries are sorted.
 func Save(b []byte, state any) []byte {
 	f, p, err := formatOf(state)
 	if err != nil {

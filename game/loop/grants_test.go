@@ -48,7 +48,7 @@ func TestGrantTakesEffectOnce(t *testing.T) {
 }
 
 func TestWorldAdmitsAPlayerOnceTheirSaveFits(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble(t, func(t *testing.T) {
 		m, _ := startMarket(t, nil)
 		b, first := who("b"), &link{name: "b"}
 		b.Who.Lease, b.Who.Save = 8, `{"Gold":"much"}`

@@ -62,18 +62,19 @@ func (s *Service) Transfer(ctx context.Context, m *host.Match, c loop.Call) (rep
 	default:
 		return nil, s.arrive(ctx, m, &x, c.Number)
 	}
+	to := cmp.Or(x.To.Game, m.Config().Game.Name)
 	switch {
 	case ctx.Err() != nil || len(reply) > 0:
 	case err == nil:
 		s.accepted.Add(1)
 	case errors.Is(err, peers.ErrRefused), errors.Is(err, ErrMissing): // the game has meant that
 		s.refused.Add(1)
-		s.cfg.Log.Debug("transfer refused", "match", m.ID(), "transfer", x.Kind, "to", x.To.Game, "err", err)
+		s.cfg.Log.Debug("transfer refused", "match", m.ID(), "transfer", x.Kind, "to", to, "err", err)
 	case errors.Is(err, game.ErrCallRefused):
 		s.refused.Add(1)
 		s.lockouts.Add(1)
 		if now := time.Now().Unix(); s.refusalLogged.Swap(now) != now {
-			s.cfg.Log.Warn("transfer refused", "match", m.ID(), "transfer", x.Kind, "to", x.To.Game, "err", err)
+			s.cfg.Log.Warn("transfer refused", "match", m.ID(), "transfer", x.Kind, "to", to, "err", err)
 		}
 	default:
 		s.unknown.Add(1)

@@ -62,16 +62,17 @@ func (p *page) file(link string) string { return path.Join(root, path.Dir(p.name
 
 var (
 	fenced  = regexp.MustCompile("(?s)```.*?```")
-	source  = regexp.MustCompile(`\]\(([^)\s]+\.(?:go|ts))\)`)
-	code    = regexp.MustCompile("(?s)```(go|ts|text)\n(.*?)```")
+	source  = regexp.MustCompile(`\]\(([^)\s]+\.(?:go|ts|cs|gd))\)`)
+	code    = regexp.MustCompile("(?s)```(go|ts|csharp|gdscript|text)\n(.*?)```")
 	output  = regexp.MustCompile(`(?m)^\t// `) // of an example
 	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	heading = regexp.MustCompile(`(?m)^#+ +(.*)$`)
 )
 
-// Every Go and TypeScript block stands in the file that the text before it links to, and every text block is what its example prints.
+// Every Go, TypeScript, C# and GDScript block stands in the file that the text before it links to, and every text block
+// is what its example prints. The C# and GDScript files are compiled by .ci/engines.
 func TestReadmeCode(t *testing.T) {
-	found := 0
+	found := map[string]int{} // blocks by language
 	for _, p := range pages(t) {
 		end := 0 // of the last block
 		for _, at := range code.FindAllStringSubmatchIndex(p.text, -1) {
@@ -81,7 +82,7 @@ func TestReadmeCode(t *testing.T) {
 				t.Errorf("%s: no link to a file is before the block %.60q", p.name, block)
 				continue
 			}
-			found++
+			found[kind]++
 			name := links[len(links)-1][1]
 			src, err := os.ReadFile(p.file(name))
 			if err != nil {
@@ -96,8 +97,10 @@ func TestReadmeCode(t *testing.T) {
 			}
 		}
 	}
-	if found < 3 {
-		t.Errorf("%d blocks only", found)
+	for _, kind := range []string{"go", "ts", "csharp", "gdscript"} {
+		if found[kind] == 0 {
+			t.Errorf("no page has a %s block", kind)
+		}
 	}
 }
 

@@ -231,8 +231,7 @@ func _test_reserved_names() -> void:
 
 ## A handler that outlives its scene makes the engine print an error, which fails the run.
 func _test_state_example() -> void:
-	var example := _read("netcode/godot/README.md").get_slice("## State\n", 1).get_slice("```", 1)
-	var scene: Node = _compile("extends Node\nvar game: OvertimeMatch" + example.trim_prefix("gdscript")).new()
+	var scene: Node = _compile(_read("netcode/godot/test/quick_start.gd")).new()
 	var player := Mygame.PlayerState.new()
 	var events := OvertimeState._Events.new()
 	scene.call(&"spawn", player)

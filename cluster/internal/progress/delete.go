@@ -29,6 +29,7 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 		if x, err = s.db.DeleteAndNote(ctx, s.players.IDs(player), s.cfg.Deleted != nil); err != nil {
 			return err
 		}
+		s.reserveFollowUp(ctx, x.ID, hookWait)
 		s.pages.clear()
 		s.unerased.Store(true)
 		_ = s.db.Truncate(ctx) // erase tries again
@@ -39,8 +40,16 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 	}
 	s.players.Cut(s.cfg.Peers.Life(), x.Players)
 	_ = s.tellDeletion(s.cfg.Peers.Life(), forgetRequest{Players: x.Players, Fresh: true}) // followUp does it again
+	_ = s.use(ctx, func(ctx context.Context) error { s.reserveFollowUp(ctx, x.ID, 0); return nil })
 	s.startFollowUp(ctx)
 	return nil
+}
+
+// reserveFollowUp keeps other nodes from running Config.Deleted for a time, since only this one's can be waited for.
+func (s *Service) reserveFollowUp(ctx context.Context, deletion int64, d time.Duration) {
+	if s.cfg.Deleted != nil {
+		_ = s.db.PostponeDeletion(ctx, deletion, d) // it runs in any case
+	}
 }
 
 // startFollowUp waits a while for Config.Deleted, which would also remove what a player makes who plays again at once.

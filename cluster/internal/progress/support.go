@@ -274,7 +274,7 @@ func (s *Service) handleEvict(ctx context.Context, _ string, in seatRequest) (ou
 	if err != nil {
 		return out, err
 	}
-	for _, id := range s.players.IDs(in.Player) {
+	for _, id := range s.host.SeatIDs(m.Info().Game, in.Player) {
 		if err == nil && slices.Contains(m.Info().Present, id) {
 			err = m.Commit(ctx, func() error { return m.Remove(id, "support is correcting your progress") })
 		}

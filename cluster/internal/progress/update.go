@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
@@ -173,7 +174,7 @@ func (s *Service) handleSeat(_ context.Context, _ string, in seatRequest) (strin
 		return "", err
 	}
 	present := m.Info().Present
-	if k := s.players.Index(present, in.Player); k >= 0 {
+	if k := identity.Index(present, s.host.SeatIDs(m.Info().Game, in.Player)); k >= 0 {
 		return present[k], nil
 	}
 	return "", nil

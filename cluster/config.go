@@ -140,7 +140,7 @@ type Config struct {
 	Players string
 
 	// UnpolledTickets lets a player's ticket be matched for 40 s after its creation or last poll, as scripts need that
-	// drive several players in turn. Real players then get opponents who have gone offline. See ROOMS.md.
+	// drive several players in turn. Real players then get opponents who have gone offline. See PLAYER_API.md.
 	UnpolledTickets bool
 
 	// SignIn holds additional sign-in providers, by name.
@@ -152,7 +152,7 @@ type Config struct {
 
 	// Store is the database for players' progress: a postgres:// URL, the path of an SQLite file, or "off". The program
 	// must import the driver, and a cluster requires PostgreSQL. On a single node that has the SQLite driver, the
-	// default is players.db in Data. A cluster also keeps its worlds and sleeping matches there. See PROGRESS.md.
+	// default is players.db in Data. A cluster also keeps its worlds and sleeping matches there. See DATABASE.md.
 	Store string
 
 	// NewStore lets a node start on an empty Store although players.db in Data has players. It is needed only once.

@@ -477,6 +477,8 @@ func (c Config) validate() error {
 		return errors.New("no games: set Config.Games")
 	case c.AdminKey != "" && c.AdminKeyFile != "" || c.AdminReadKey != "" && c.ReadKeyFile != "":
 		return errors.New("an admin key is set both directly and as a file: remove one of them")
+	case text.IsVariable(c.AdminKey) || text.IsVariable(c.AdminReadKey):
+		return errors.New("an admin key begins with env:, which only stands for a file: give the key itself")
 	case c.ConfirmFormat < 0 || c.ConfirmFormat > int(journal.Latest()):
 		return fmt.Errorf("--confirm-format %d: the newest match format of this release is %d", c.ConfirmFormat,
 			journal.Latest())

@@ -64,7 +64,9 @@ var rules = map[string]rule{
 	"game/predict": {own: []string{"game"}, not: impure},
 	"game/gametest": {own: []string{"game", "game/internal/calls",
 		"game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
-	"game/structs": {own: []string{"game", "game/internal/cause", "game/predict", "game/structs/internal/mapindex"},
+	"game/structs": {
+		own: []string{"game", "game/internal/calls", "game/internal/cause", "game/predict",
+			"game/structs/internal/mapindex"},
 		not: append([]string{"time"}, remote...)},
 	"game/structs/internal/mapindex": {not: append([]string{"time"}, remote...)},
 
@@ -270,6 +272,7 @@ var rules = map[string]rule{
 	"cluster": {own: []string{
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds
+		"cluster/internal/backoff",
 		"cluster/internal/devtools/playback",
 		"cluster/internal/files",
 		"cluster/internal/listener",

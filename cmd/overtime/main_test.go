@@ -150,6 +150,7 @@ func TestUsageErrors(t *testing.T) {
 		says string
 	}{
 		{[]string{"dance"}, nil, `unknown command "dance"`},
+		{serve, []string{"OVERTIME_ADMIN_KEY=env:THE_LONG_NAME_OF_A_KEY"}, "give the key itself"},
 		{[]string{"help", "dance"}, nil, `unknown command "dance"`},
 		{[]string{"serve", "--frobnicate"}, nil, "frobnicate"},
 		{[]string{"serve", "--bots"}, nil, "bots"},

@@ -76,6 +76,7 @@ var mistakes = []struct {
 	is      string
 }{
 	{regexp.MustCompile(`(?i)^(sqlite3?|file|jdbc|postgres(ql)?|pgsql):|^:memory:`), nil, "has a driver's prefix"},
+	{regexp.MustCompile(`^env:`), nil, "names a variable, but must be the value itself"},
 	{regexp.MustCompile(`^~\w*([/\\]|$)`), nil, "begins with a ~ that cannot be expanded"},
 	{regexp.MustCompile(`(?i)^(data ?source|filename|\w+_url|\w+_store)\s*=`), nil, "is a list of settings"},
 	{regexp.MustCompile(`^[\w ]+=[^/]*$|^[\w ]+=.*[; ]\w+=`), sqliteName, "is a list of settings"},

@@ -35,7 +35,7 @@ var (
 	}
 	mistaken = map[string][]string{
 		"variable": {"${DATABASE_URL}", "$DATABASE_URL", "%DATABASE_URL%", "$(DATABASE_URL)",
-			"${{Postgres.DATABASE_URL}}",
+			"${{Postgres.DATABASE_URL}}", "env:DB",
 			"{{ .Values.store }}", "/data/${NAME}.db", "postgres://u:hunter2@${HOST}/db"},
 		"placeholder": {"DATABASE_URL", "<your database>"},
 		"keyword":     {"false", "None", "null", "undefined", "true", "postgres", "0", "--durable"},

@@ -36,7 +36,12 @@ func Read(path string) ([]byte, error) {
 
 const variablePrefix = "env:"
 
-var variableName = regexp.MustCompile(`^[A-Z_][A-Z0-9_]*$`)
+var (
+	variableName = regexp.MustCompile(`^[A-Z_][A-Z0-9_]*$`)
+
+	// content matches JSON, PEM and keys in place of a path, which an error must not repeat.
+	content = regexp.MustCompile(`^\{|^-----|\n|^[\w+/-]{20,}=$|(^|/)[[:alnum:]+_-]{30,}$`)
+)
 
 // IsVariable reports whether Read and Secret take a path for an environment variable: env:NAME, unless a file has that
 // very name.
@@ -51,9 +56,12 @@ func load(path string) ([]byte, error) {
 		if value := Value(os.Getenv(name)); value != "" {
 			return []byte(value), nil
 		}
-		return nil, fmt.Errorf("the environment variable %q is not set", name)
+		return nil, fmt.Errorf("the environment variable %q is empty or not set", name)
 	}
 	f, err := os.Open(path)
+	if err != nil && !errors.Is(err, os.ErrPermission) && content.MatchString(path) {
+		return nil, errors.New("no such file; to give the text itself, put it into a variable, and write env:NAME")
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -84,11 +84,14 @@ func TestVariableInPlaceOfAFile(t *testing.T) {
 	if b, err := Read("env:GAME_KEY"); string(b) != "a\nb" {
 		t.Errorf("%q, %v", b, err)
 	}
-	if _, err := Secret("env:GAME_KYE"); err == nil || !strings.Contains(err.Error(), `"GAME_KYE" is not set`) {
+	if _, err := Secret("env:GAME_KYE"); err == nil || !strings.Contains(err.Error(), `"GAME_KYE" is empty or not set`) {
 		t.Errorf("a mistyped variable: %v", err)
 	}
-	if _, err := Secret("env:c2VjcmV0"); err == nil || strings.Contains(err.Error(), "c2VjcmV0") {
-		t.Errorf("a secret in place of the name: %v", err)
+	key := strings.Repeat("c2VjcmV0", 4)
+	for _, slip := range []string{"env:" + key, key, "/" + key + "/a=", `{"key": "` + key + `"}`} {
+		if _, err := Secret(slip); err == nil || strings.Contains(err.Error(), key) {
+			t.Errorf("a secret in place of a name: %v", err)
+		}
 	}
 }
 

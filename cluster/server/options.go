@@ -82,7 +82,7 @@ func (o *options) tlsFlags(f *flag.FlagSet) {
 func (o *options) authenticationFlags(f *flag.FlagSet) {
 	f.BoolVar(&o.guests, "guests", !o.NoGuests, "allow players who have no token from your backend")
 	f.StringVar(&o.Players, "players", o.Players,
-		"`FILE` with the sign-in providers and queues that players may use, reloaded on SIGHUP")
+		"`FILE` with the sign-in providers, queues and leaderboards for players, reloaded on SIGHUP")
 	f.BoolVar(&o.publicBoards, "public-boards", false,
 		"show everybody the ids and names of your backend's players on all leaderboards")
 	f.StringVar(&o.SecretFile, "secret-file", o.SecretFile,
@@ -167,7 +167,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 }
 
 func (o *options) storageFlags(f *flag.FlagSet) {
-	f.StringVar(&o.Data, "data", o.Data, "`DIR` for the signing key and match results; without it nothing is stored")
+	f.StringVar(&o.Data, "data", o.Data,
+		"`DIR` for the signing key, running matches, results and players' progress; without it nothing is stored")
 	f.IntVar(&o.ConfirmFormat, "confirm-format", o.ConfirmFormat,
 		"after an upgrade, store matches in formats up to `N`, which rules out going back to the previous release")
 	f.BoolVar(&o.Durable, "durable", o.Durable,

@@ -16,7 +16,7 @@ import (
 func serve(c *Call) error {
 	o := c.serveOptions()
 	c.common = []string{
-		"listen", "domain", "data", "durable", "origins", "proxies", "bots", "secret-file", "gossip", "join",
+		"listen", "domain", "data", "origins", "proxies", "bots", "players", "secret-file", "gossip", "join",
 	}
 	if _, err := c.Parse(0, 0); err != nil {
 		return err

@@ -28,7 +28,8 @@ type writtenSave struct {
 
 func (p *program) declareSave(h *callback, def *game.Def) error {
 	if !def.Saves || h.argument.Kind() != reflect.Struct {
-		return mistake("PlayerSave of "+h.argument.String(), "it needs a struct, and Def.Saves")
+		return mistake("PlayerSave of "+h.argument.String(),
+			"set Def.Saves, and let it return a pointer to a struct")
 	}
 	for f := range h.argument.Fields() {
 		if t, _ := parseTag(f.Tag, ""); t.has(wordPlayer | wordOwner | wordID) { // compile has reported any error

@@ -36,7 +36,7 @@ var (
 
 func errSeated(match string) error {
 	return httpapi.NewProblem(http.StatusConflict, "save-held",
-		"the player has a seat in "+match+": send a grant, or ask to remove them with evict")
+		"the player has a seat in "+match+": send a grant, or evict the player first")
 }
 
 func (s *Service) supportRoutes() []admin.Route {

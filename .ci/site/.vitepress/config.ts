@@ -5,9 +5,12 @@ import { defineConfig, type MarkdownRenderer } from 'vitepress';
 import llms from 'vitepress-plugin-llms';
 import { checkLinks } from './links';
 import { contents, copyPages, REPOSITORY, siteName } from './pages';
+import { indexOptions, rankInSearchBox } from './search/build';
+import { checkSearch } from './search/check';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const srcDir = fileURLToPath(new URL('../pages', import.meta.url));
+const base = (process.env.SITE_BASE ?? '').replace(/\/?$/, '/');
 
 const parts = contents(root);
 copyPages(root, srcDir, parts);
@@ -46,7 +49,7 @@ export default defineConfig({
   description: 'An authoritative multiplayer game server in Go, whose matches outlive their servers.',
   srcDir,
   outDir: `${root}/bin/site`,
-  base: process.env.SITE_BASE || '/',
+  base,
   markdown: {
     config: likeGitHub,
     attrs: { disable: true }, // braces are text, as in /v1/queue/{ticket}
@@ -61,10 +64,7 @@ export default defineConfig({
       { text: 'GitHub', link: REPOSITORY },
     ],
     outline: [2, 3],
-    search: {
-      provider: 'local',
-      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: 'AND', fuzzy: 0.1 } } },
-    },
+    search: { provider: 'local', options: { detailedView: true, miniSearch: { options: indexOptions(parts, base) } } },
     editLink: { pattern: `${REPOSITORY}/edit/main/:path` },
   },
   transformPageData(page) {
@@ -72,6 +72,7 @@ export default defineConfig({
   },
   vite: {
     plugins: [
+      rankInSearchBox,
       llms({
         sidebar: sidebar.map((part) => ({ ...part, items: part.items.filter(({ link }) => !link.includes('#')) })),
         excludeIndexPage: false,
@@ -80,5 +81,8 @@ export default defineConfig({
     ],
     build: { chunkSizeWarningLimit: 1000 }, // the search index, which is loaded on demand
   },
-  buildEnd: ({ outDir, site }) => checkLinks(outDir, site.base),
+  async buildEnd({ outDir }) {
+    checkLinks(outDir, base);
+    await checkSearch(outDir, fileURLToPath(new URL('../questions.txt', import.meta.url)));
+  },
 });

@@ -1,0 +1,44 @@
+// Connects the manual's search to VitePress, which builds the index and shows the search box.
+import { fileURLToPath } from 'node:url';
+import type { Options } from 'minisearch';
+import type { Plugin } from 'vitepress';
+import { type Part, siteName } from '../pages';
+import { INDEX } from './words';
+
+/** Returns the factor of a page's scores: guides come before the reference, and both before all other pages. */
+function weight(part: string, file: string): number {
+  if (part === 'Contribute' || /(CHANGELOG|BENCHMARKS)\.md$/.test(file)) return 0.6;
+  return part.startsWith('Reference') ? 0.8 : 1;
+}
+
+/**
+ * Returns the options with which VitePress builds the index, so that each section has its page's source file and
+ * weight. The browser gets these functions as text, without their imports, and must not call them: see rankInSearchBox.
+ */
+export function indexOptions(parts: Part[], base: string): Partial<Options> {
+  const pages = new Map<string, Record<string, unknown>>([[base, { source: 'README.md', weight: 1 }]]);
+  for (const { title, links } of parts) {
+    for (const { file } of links) {
+      const source = file.replace(/#.*/, '');
+      pages.set(base + siteName(source).replace(/\.md$/, '.html'), { source, weight: weight(title, source) });
+    }
+  }
+  return {
+    ...INDEX,
+    extractField: (section, field) => {
+      const page = pages.get(section.id.replace(/#.*/, ''));
+      if (!page) throw new Error(`${section.id} is not on a page of the manual`);
+      return section[field] ?? page[field];
+    },
+  };
+}
+
+/** Gives the search box rank.ts in place of MiniSearch, whose options can neither import a stemmer nor score pages. */
+export const rankInSearchBox: Plugin = {
+  name: 'rank-in-search-box',
+  enforce: 'pre',
+  resolveId(id, importer) {
+    if (id !== 'minisearch' || !importer?.includes('VPLocalSearchBox.vue')) return null;
+    return fileURLToPath(new URL('rank.ts', import.meta.url));
+  },
+};

@@ -27,7 +27,7 @@ const LIST = `
   secret, invisible, conceal, visible: hide, hidden
   fog of war, wallhack: sight, hide
   aoi, nearby, culling, area of interest: interest
-  reject, deny, illegal, invalid, validate: refuse, fail
+  reject, deny, illegal, invalid, validate: refuse
   stuck, hang: wait
   europe, asia, america, country, continent: region
   cheat, anticheat, hack: authoritative, cheat
@@ -37,7 +37,7 @@ const LIST = `
   countdown, cooldown, timeout, schedule, time limit: timer
   finish, gameover, winner, win: end, result
   rng, dice, shuffle: random
-  desync: determinism
+  desync, out of sync: determinism
   ai, npc, cpu player: bot
   spectate, observer, watch: spectator
   inprogress, late join, backfill, mid game: running, join
@@ -45,7 +45,7 @@ const LIST = `
   jitter, choppy, jerky, lerp, interpolate: smooth, stutter, interpolate
   ping, delay, latency: lag, latency
   laggy, sluggish: lag, stutter
-  port: listen, firewall
+  port: listen
   hitscan, hit detection, hit registration, rewind, shooter: compensation, shot
   collide, bump: collision
   refresh, f5: reload, reconnect
@@ -63,17 +63,16 @@ const LIST = `
   1v1, 2v2, 5v5, duel: team, queue
   matchmaker, quick match, automatch: matchmaking, queue
   squad, group, premade: party
-  persist, store: save, keep
-  xp, experience, coins, currency, unlock, profile, player data: save, progress
+  persist, store, savegame: save, keep
+  xp, experience, coins, currency, unlock, player data: save, progress
   mmo, mmorpg, open world: world
-  portal, teleport, zone, dungeon, map: transfer, travel
+  portal, zone, dungeon, map: transfer, travel
   hibernate, suspend, async, asynchronous, correspondence: sleep
-  mail, mailbox, inbox: grant, gift
+  mailbox, inbox: grant, gift
   iap, stripe, payment, buy, shop, microtransaction: purchase
   dupe, duplicate, twice: once
   external, third party, fetch, rest, llm, openai: call, api, service
   endpoint: route
-  callback: webhook
   gdpr, erase, forgotten, wipe, remove: delete
   undo, revert: restore, rollback
   db, sql, mysql, mongodb, mongo, redis: database
@@ -102,10 +101,14 @@ const LIST = `
   observability, alert, stats, datadog: monitor, metric
   diagnose, broken: troubleshoot
   debug: inspect, log
+  big, huge: large
+  datacenter, data center: region, zone
+  p2p: peer
+  teleport player: transfer, travel
   terminate, abort, cancel, close: end, stop
   ubuntu, debian: linux
   chatgpt, gpt: model, service
-  respawn, expire, periodic, interval, seconds, minutes, cron: timer
+  respawn, periodic, interval, seconds, minutes, cron: timer
   multiple, many: several
   computer, laptop, pc: local, machine
   teammate: team
@@ -119,7 +122,7 @@ const LIST = `
   crazygames, poki, newgrounds: portal
   photon, mirror, playfab, alternative, difference between: compare
   playback, record: replay
-  licence, commercial, open source: license
+  licence, open source: license
 `;
 
 /** Each of the readers' phrases as terms, with the manual's terms for it. */

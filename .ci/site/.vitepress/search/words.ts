@@ -29,6 +29,8 @@ const SPELLINGS: [RegExp, string][] = [
   [/\b(sign|log)(?:s|ed|ged|ing|ging)?[ -](?:players |users )?(in|up|out)\b/gi, '$1$2'],
   [/\b(back|set)(?:s|ed|ing|ting)? (up)\b/gi, '$1$2'],
   [/\b(roll)(?:s|ed|ing)? (back)\b/gi, '$1$2'],
+  [/\bquick play\b/gi, 'quickplay'],
+  [/\bwi-fi\b/gi, 'wifi'],
   [/\bgame over\b/gi, 'gameover'],
   [/\bin progress\b/gi, 'inprogress'],
   [/\bget(?:ting)? started\b/gi, 'quickstart'],

@@ -58,7 +58,8 @@ func TestLinks(t *testing.T) {
 func TestNodesAgreeInAnyOrder(t *testing.T) {
 	links := []Link{
 		{"g1", "u1", false, 9, 0, 0}, {"g1", "u2", true, 3, 0, 0}, {"g1", "u3", true, 4, 0, 0},
-		{"g4", "u1", true, 1, 0, 0}, {"g4", "", false, 2, 0, 1}, {"g5", "u1", true, 1, 7, 0}, {"g5", "", false, 2, 0, 1},
+		{"g4", "u1", true, 1, 0, 0}, {"g4", "", false, 2, 0, 1},
+		{"g5", "u1", true, 1, 7, 0}, {"g5", "", false, 2, 0, 1},
 		{"g5", "u4", true, 8, 0, 1}, {"g5", "u4", true, 8, 0, 0},
 		{"g2", "u1", false, 1, 0, 0}, {"g2", "", false, 2, 0, 0},
 		{"g3", "u2", false, 5, 0, 0}, {"g3", "u1", false, 5, 0, 0},

@@ -84,7 +84,8 @@ func TestVariableInPlaceOfAFile(t *testing.T) {
 	if b, err := Read("env:GAME_KEY"); string(b) != "a\nb" {
 		t.Errorf("%q, %v", b, err)
 	}
-	if _, err := Secret("env:GAME_KYE"); err == nil || !strings.Contains(err.Error(), `"GAME_KYE" is empty or not set`) {
+	_, err := Secret("env:GAME_KYE")
+	if err == nil || !strings.Contains(err.Error(), `"GAME_KYE" is empty or not set`) {
 		t.Errorf("a mistyped variable: %v", err)
 	}
 	key := strings.Repeat("c2VjcmV0", 4)

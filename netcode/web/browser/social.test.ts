@@ -110,8 +110,8 @@ test('two players meet by code, play ranked through a failover, and count once',
   await page.goto(`${cluster.admin}/`);
   await page.fill('#player-search', HOSTILE);
   await page.press('#player-search', 'Enter');
-  await page.click('.player button');
-  await page.fill('#ask-field input', 'rude name');
+  await page.getByRole('button', { name: 'Ban', exact: true }).click();
+  await page.getByLabel('Reason').fill('rude name');
   await page.click('#ask-yes');
   await page.waitForSelector('.player .bad:has-text("rude name")');
   await picture(page, 'console');

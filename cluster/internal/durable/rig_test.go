@@ -272,6 +272,7 @@ func (r *rig) sleep() {
 // wantCount wakes a match, and checks what it has counted.
 func (r *rig) wantCount(id string, want uint32) {
 	r.t.Helper()
+	synctest.Wait() // the record of a copy that has just stopped is changed by another goroutine
 	_, err := r.node.Router.Running(r.t.Context(), id)
 	r.check(err)
 	var got uint32

@@ -277,7 +277,7 @@ type Config struct {
 	AddressCodes int
 
 	// AddressMatches limits the existing matches that were started from each client address. The default is a third of
-	// MaxMatches.
+	// MaxMatches if that is set, and else 334.
 	AddressMatches int
 
 	// Log receives the node's log. The default is slog.Default().
@@ -356,6 +356,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	c.net = c.net.withDefaults()
 	matches, players, _ := netcode.DefaultLimits()
+	if c.MaxMatches == 0 {
+		c.AddressMatches = cmp.Or(c.AddressMatches, address.DefaultMatches)
+	}
 	c.MaxMatches, c.MaxPlayers = cmp.Or(c.MaxMatches, matches), cmp.Or(c.MaxPlayers, players)
 	var err error
 	if c.Listen, err = address.Listen(c.Listen); err != nil {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/durable/history"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -161,7 +162,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 	f.IntVar(&o.AddressCodes, "address-codes", cmp.Or(o.AddressCodes, 400),
 		"burst of wrong room codes per client address; after it, one is allowed every 3s")
 	f.IntVar(&o.AddressMatches, "address-matches", o.AddressMatches,
-		"maximum number of matches that one client address has started; by default a third of --max-matches")
+		"maximum number of matches that one client address has started; "+
+			"by default a third of --max-matches if that is given, and else 334")
 	f.IntVar(&o.AdminRate, "admin-rate", cmp.Or(o.AdminRate, 50),
 		"admin requests per second per client address; the burst is four times this")
 }
@@ -263,6 +265,9 @@ func (c *Call) followMachine(cfg *cluster.Config) {
 	matches, players, redundant := netcode.DefaultLimits()
 	if !c.given("max-matches") {
 		cfg.MaxMatches = cmp.Or(c.program.Config.MaxMatches, matches)
+		if c.program.Config.MaxMatches == 0 {
+			cfg.AddressMatches = cmp.Or(cfg.AddressMatches, address.DefaultMatches)
+		}
 	}
 	if !c.given("max-players") {
 		cfg.MaxPlayers = cmp.Or(c.program.Config.MaxPlayers, players)

@@ -82,6 +82,13 @@ func TestConfigSuppliesDefaults(t *testing.T) {
 	}
 }
 
+func TestLimitOfAnAddressDoesNotFollowTheMachine(t *testing.T) {
+	byDefault, given := configure(t, Program{}, nil), configure(t, Program{}, []string{"OVERTIME_MAX_MATCHES=9000"})
+	if byDefault.AddressMatches != 334 || given.AddressMatches != 0 { // the latter stands for a third
+		t.Errorf("%d by default, and %d with --max-matches", byDefault.AddressMatches, given.AddressMatches)
+	}
+}
+
 // Earlier releases ignore these variables, so an operator can set them before an upgrade.
 func TestVariablesForEarlierBehaviour(t *testing.T) {
 	p := Program{Config: cluster.Config{Boards: map[string]cluster.Board{"*": {LowerIsBetter: true}, "cup": {}}}}

@@ -190,3 +190,7 @@ func Known(addr string) string {
 	}
 	return addr
 }
+
+// DefaultMatches is how many matches one client address may have started, where a node's limit follows the machine. It
+// does not grow with the cores, because the number of players behind an address does not.
+const DefaultMatches = 334

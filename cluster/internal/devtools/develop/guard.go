@@ -60,7 +60,7 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 // rounds counts how often the author wanted to begin anew.
 var rounds atomic.Uint32
 
-// Round begins the round anew in all matches but worlds, with the players who are there.
+// Round restarts the round in all matches but worlds, with the players who are there.
 func Round() { rounds.Add(1) }
 
 // guarded is a match under guard.

@@ -24,13 +24,16 @@ func (s *Store) Truncate(ctx context.Context) error {
 		return err
 	}
 	defer db.Close()
+	// The checkpoint holds the write lock while it waits for readers. With a context that can end, the driver would
+	// wait on a Go timer, which never fires in virtual time while another connection waits for that lock inside SQLite.
+	ctx = context.WithoutCancel(ctx)
 	var busy bool
 	c := &conn{ctx: ctx, db: db}
 	c.exec(`PRAGMA busy_timeout = 250`) // writers wait meanwhile
 	if c.row(`PRAGMA wal_checkpoint(TRUNCATE)`, nil, &busy, new(int), new(int)); busy {
 		c.fail(errors.New("the database is being read"))
 	}
-	_, err = db.ExecContext(context.WithoutCancel(ctx), `PRAGMA busy_timeout = 5000`)
+	_, err = db.ExecContext(ctx, `PRAGMA busy_timeout = 5000`)
 	return errors.Join(c.err, err)
 }
 

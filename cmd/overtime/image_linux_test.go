@@ -125,18 +125,23 @@ func TestCommandsInTheImage(t *testing.T) {
 	}
 	ask("POST", at.Players+"/v1/guest", "{}", &guest)
 	ask("POST", at.Players+"/v1/rooms", "{}", nil, "Authorization", "Bearer "+guest.Token)
+	n.Stop(patience)
 
 	// A store that is larger than SQLite's cache can be rebuilt only with a temporary file.
 	db, err := sql.Open("sqlite", filepath.Join(r.dir, "data/players.db")+"?_pragma=busy_timeout(30000)")
 	r.check(err)
 	defer db.Close()
+	db.SetMaxIdleConns(0)
 	_, err = db.Exec(`INSERT INTO overtime_players (id, name, seen) VALUES ($1, 'Guest', 0), ('other', $2, 0)
 		ON CONFLICT DO NOTHING`, guest.ID, strings.Repeat("x", 4<<20))
 	r.check(err)
+	n, at = r.serve(&log)
 	status := ask("DELETE", at.Players+"/v1/me", "", nil, "Authorization", "Bearer "+guest.Token)
 	if status != http.StatusNoContent {
 		t.Fatalf("deletion: status %d", status)
 	}
+	n.Stop(patience) // after a slow rebuild, a running node waits for minutes before the next
+	n, _ = r.serve(&log)
 	for erased, began := false, time.Now(); !erased; time.Sleep(50 * time.Millisecond) {
 		r.check(db.QueryRow(`PRAGMA user_version`).Scan(&erased))
 		if strings.Contains(log.String(), "cannot erase") || time.Since(began) > 3*patience {

@@ -318,9 +318,13 @@ func TestUpgradeOfManyNodes(t *testing.T) {
 			findAll := func() {
 				for _, n := range c.list() {
 					for guest, match := range rooms {
-						a := do(t, "GET", n.player+"/v1/me/matches", "", "Authorization", guest)
-						if !strings.Contains(string(a.body), match) {
-							t.Errorf("%s does not find a seat in %s: %s", n.player, match, a.body)
+						var list string
+						eventually(t, "a list of seats for which no node was too slow", func() bool {
+							list = string(do(t, "GET", n.player+"/v1/me/matches", "", "Authorization", guest).body)
+							return strings.Contains(list, match) || !strings.Contains(list, `"partial":true`)
+						})
+						if !strings.Contains(list, match) {
+							t.Errorf("%s does not find a seat in %s: %s", n.player, match, list)
 						}
 					}
 					for guest, match := range open {

@@ -307,10 +307,9 @@ test('dungeon: two heroes and their sword outlive every server', { skip }, async
     const port = await freePort();
     await database.link(port, Number(url.port));
     store = Object.assign(url, { port: `${port}` }).href;
-    const ports = new Set<number>();
-    while (ports.size < 12) ports.add(await freePort());
-    for (const left = [...ports]; left.length > 0; ) {
-      nodes.push(new Node({ listen: left.pop()!, admin: left.pop()!, gossip: left.pop()!, link: left.pop()! }));
+    while (nodes.length < 3) {
+      const [listen, admin, gossip, link] = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
+      nodes.push(new Node({ listen, admin, gossip, link }));
     }
     await Promise.all(nodes.map((node) => node.start('v3')));
     await play(browser, fast, slow);

@@ -57,10 +57,9 @@ before(async () => {
   writeFileSync(path.join(home, 'players.json'), players);
   const keys = { KEYS: randomBytes(32).toString('base64'), DISCORD_SECRET: SECRET, DISCORD_BOT_TOKEN: BOT_TOKEN };
   const env = { ...process.env, ...keys };
-  const free = new Set<number>();
-  while (free.size < 12) free.add(await freePort());
-  for (const left = [...free]; left.length > 0; ) {
-    nodes.push({ ports: { listen: left.pop()!, admin: left.pop()!, gossip: left.pop()!, link: left.pop()! } });
+  while (nodes.length < 3) {
+    const [listen, admin, gossip, link] = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
+    nodes.push({ ports: { listen, admin, gossip, link } });
   }
   // Each node has an address of its own, to which it redirects players by default.
   internet.hosts.set('play.example.com', { port: balance });

@@ -10,6 +10,9 @@ import { WebSocket } from 'ws';
 import { type Client, connect, type Entity, type SocketLike } from '../src/index.js';
 import { repo } from '../test/repo.js';
 
+/** The ports that freePort has returned, at which their servers may not listen yet. */
+const given = new Set<number>();
+
 /**
  * A port that nobody listens at and that the system gives to nobody else who asks for any: below the range of those (32768 on Linux), so
  * that it is still free when the server starts, and when it starts again.
@@ -17,6 +20,8 @@ import { repo } from '../test/repo.js';
 export async function freePort(): Promise<number> {
   for (let tries = 0; ; tries++) {
     const port = 10_000 + Math.floor(Math.random() * 22_000);
+    if (given.has(port)) continue;
+    given.add(port);
     const s = net.createServer();
     const free = await new Promise<boolean>((done) => {
       s.once('error', () => done(false));
@@ -26,7 +31,7 @@ export async function freePort(): Promise<number> {
       await new Promise((done) => s.close(done));
       return port;
     }
-    if (tries === 100) throw new Error('no free port');
+    if (tries >= 100) throw new Error('no free port');
   }
 }
 

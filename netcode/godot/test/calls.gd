@@ -131,6 +131,10 @@ func _test_switches(game_name: String) -> void:
 	_check([game.welcome.match_id, game.player] == seat, "the player still has their seat")
 	occupant.leave()
 	occupant.free()
+	await game.enter_named(_url, game_name, "b")
+	_check(not await game.enter_named(_url, game_name, "vault"), "a door refuses during a switch")
+	await _until(func() -> bool: return refusals.size() == 4 and is_playing.call(), "the player learns why")
+	_check([game.welcome.match_id, game.player] == seat, "the player is back in their seat")
 	for match_name: String in ["b", "c", "a"]:
 		game.enter_named(_url, game_name, match_name)
 		game.play_at(await server.enter_named(game_name, match_name))

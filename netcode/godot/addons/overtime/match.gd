@@ -428,6 +428,9 @@ func _ask(server_url: String, find_place: Callable, existing := false) -> bool:
 func _switch(place: OvertimePlace, existing: bool) -> bool:
 	var error := place.error
 	var is_refused := error != null and (error.type == "refused" or (existing and error.status == 404))
+	if is_refused and _earlier and not _started:
+		_return_to_earlier(error)
+		return false
 	if is_refused and _started and status.phase != _Phase.ENDED:
 		entry_refused.emit(error)
 		return false
@@ -458,7 +461,7 @@ func _release_earlier(gives_up_seat: bool) -> void:
 
 
 ## Resumes the earlier seat, after the next match has refused the player.
-func _return_to_earlier(reason: String) -> void:
+func _return_to_earlier(refusal: OvertimeError) -> void:
 	var earlier := _earlier
 	_release_earlier(false)
 	var connection := _reset()
@@ -467,7 +470,7 @@ func _return_to_earlier(reason: String) -> void:
 	connection.tls = earlier.tls
 	_is_named = true
 	_start(connection, earlier.url, earlier.token, earlier.resume_token)
-	entry_refused.emit(OvertimeError.new(reason, 403, "refused"))
+	entry_refused.emit(refusal)
 
 
 func _open_server(url: String) -> void:
@@ -673,7 +676,7 @@ func _on_ended(code: int, text: String) -> void:
 	_running = false
 	if _earlier and code == _Code.REMOVED:
 		if _next_place == null or _next_place.error: # else that place follows, and the earlier seat still waits
-			_return_to_earlier(text)
+			_return_to_earlier(OvertimeError.new(text, 403, "refused"))
 		return
 	if code != _Code.NORMAL:
 		_release_earlier(false)

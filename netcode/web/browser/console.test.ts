@@ -363,9 +363,10 @@ describe('support in the console', { concurrency: true }, () => {
 
     const rake = { kind: 'tool', data: { Name: 'rake', Serial: 2 } };
     await api('POST', 'players/bob/grants', rake, farm, { 'Idempotency-Key': 'rake', 'Overtime-Reason': 'a test' });
-    await shows(panel, 'Name', 'rake');
+    await shows(panel.getByRole('region', { name: 'Saves' }), 'Name', 'rake');
     await dialog.getByRole('button', { name: 'Replace the save' }).click();
     await dialog.getByText('Barn.Tools.1: nothing → {"Name":"rake","Serial":2}').waitFor();
+    await dialog.getByText(`changes to the new save: Gold: 10 → ${ODD} Barn.Open: false → true Check`).waitFor();
     await picture(page, 'conflict');
     assert.match(await saveOf('bob'), /"Gold":10,/);
     await until('the eviction', () => bob.phase === 'ended');

@@ -102,6 +102,12 @@ export function cancelGrant(p: Player, g: Grant): void {
 /** How many differences a conflict lists. */
 const LISTED = 8;
 
+function listDifferences(from: Json | undefined, to: Json | undefined): string[] {
+  const lines = differences(from, to);
+  if (lines.length > LISTED) lines.splice(LISTED, Infinity, `and ${lines.length - LISTED} more`);
+  return lines;
+}
+
 export function correctSave(p: Player, name: string): void {
   let base = decodeSave(p.saves[name]!);
   let revision = p.save_records![name]!.revision;
@@ -110,18 +116,19 @@ export function correctSave(p: Player, name: string): void {
   const seated = el('label', 'check', evict, 'Evict the player first: they leave the matches that have this save');
   seated.hidden = p.matches.length === 0;
 
-  /** Puts the operator's edits on top of the save as it is now, and says what has changed in it. */
+  /** Puts the operator's edits on top of the save as it is now, and lists both sides' changes. */
   async function catchUp(): Promise<Refusal> {
     const now = await getPlayer(p.player_id);
     const theirs = decodeSave(now.saves[name] ?? '');
     if (theirs === undefined) return new Refusal('save-changed', 'the save is gone, or is no longer JSON');
-    const lines = differences(base, theirs);
-    if (lines.length > LISTED) lines.splice(LISTED, Infinity, `and ${lines.length - LISTED} more`);
-    editor.show(merge(base, editor.read(), theirs) ?? null);
+    const merged = merge(base, editor.read(), theirs) ?? null;
+    const lines = ['Nothing was written, because the save has changed:', ...listDifferences(base, theirs),
+      'Your edits would make these changes to the new save:', ...listDifferences(theirs, merged),
+      'Check the fields, and confirm again.'];
+    editor.show(merged);
     base = theirs;
     revision = now.save_records?.[name]?.revision ?? revision;
-    return new Refusal('save-changed', ['Nothing was written, because the save has changed:', ...lines,
-      'The fields now show the new save with your edits. Check them, and confirm again.'].join('\n'));
+    return new Refusal('save-changed', lines.join('\n'));
   }
 
   ask({

@@ -60,7 +60,7 @@ function join(enter, last, report) {
         const place = active ? await enter({ signal: unmounted.signal }) : undefined;
         if (!active || !place)
             return;
-        const { client } = (stay = last.current = connectAfter(last.current, place));
+        const { client } = (stay = last.current = connectAfter(last, place));
         const byGame = new Map();
         match = watch(bind(client));
         client.on('welcome', (w) => byGame.set((game = w.game), match));
@@ -99,11 +99,13 @@ function join(enter, last, report) {
             client.close();
     };
 }
-function connectAfter(before, place) {
+/** A seat is given up if both its match and the one where the player ends up were entered by name. */
+function connectAfter(last, place) {
+    const before = last.current;
     const named = place.matchName !== undefined;
     if (!before)
         return { client: connect(place), named };
-    return { client: before.client.switchTo(place, () => !(named && before.named)), named };
+    return { client: before.client.switchTo(place, () => !(before.named && last.current.named)), named };
 }
 /** Calls the latest handler for each message of a type, once each. */
 export function useMessage(match, type, handler) {

@@ -99,7 +99,7 @@ function join<G extends GameTypes>(
     await Promise.resolve(); // StrictMode cleans up its first run of an effect before this continues
     const place = active ? await enter({ signal: unmounted.signal }) : undefined;
     if (!active || !place) return;
-    const { client } = (stay = last.current = connectAfter(last.current, place));
+    const { client } = (stay = last.current = connectAfter(last, place));
     const byGame = new Map<string, TypedMatch<G>>();
     match = watch(bind<G>(client));
     client.on('welcome', (w) => byGame.set((game = w.game), match!));
@@ -133,10 +133,12 @@ function join<G extends GameTypes>(
   };
 }
 
-function connectAfter(before: Stay | undefined, place: Options): Stay {
+/** A seat is given up if both its match and the one where the player ends up were entered by name. */
+function connectAfter(last: { current: Stay | undefined }, place: Options): Stay {
+  const before = last.current;
   const named = (place as Place).matchName !== undefined;
   if (!before) return { client: connect(place), named };
-  return { client: before.client.switchTo(place, () => !(named && before.named)), named };
+  return { client: before.client.switchTo(place, () => !(before.named && last.current!.named)), named };
 }
 
 /** Calls the latest handler for each message of a type, once each. */

@@ -122,6 +122,15 @@ test('rejoin leads to a held seat in one of its games, and else to the name', as
   assert.equal((await browser(guest, place).page().enter(town)).matchName, 'harbor', 'a new guest has no seats');
 });
 
+test('rejoin prefers the stored seat only while the player has it', async () => {
+  for (const [held, want] of [[['dungeon'], 'dungeon'], [['dungeon', 'town'], 'town'], [[], 'town']] as const) {
+    const first = { ...seatIn('town'), player_id: 'g1' };
+    const page = browser(guest, first, first, seats(...held), seatIn('dungeon')).page();
+    (await page.enter(town)).keep!('resume', 'town');
+    assert.equal((await page.enter(town)).matchId, want, `with seats in ${held}`);
+  }
+});
+
 test('rejoin does not enter the name while the seat may exist', async () => {
   await assert.rejects(reopen(503), { status: 503 });
   await assert.rejects(reopen(seats('dungeon'), 503), { status: 503 });

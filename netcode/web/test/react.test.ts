@@ -117,7 +117,8 @@ async function rooms(named: boolean) {
   const renders = new Set<string>();
   const view = { handle: undefined as unknown as MatchHandle<AnyGame> };
   function Game({ room }: { room: string }) {
-    const place = { url: `ws://${room}/`, token: room, log: false, socket, ...(named && { matchName: room }) };
+    const name = named && room !== 'quick' && { matchName: room };
+    const place = { url: `ws://${room}/`, token: room, log: false, socket, ...name };
     view.handle = useMatch(() => (room === 'shut' ? Promise.reject(new Error('friends only')) : place), [room]);
     if (view.handle.player) renders.add(`${room} ${view.handle.match!.client.welcome!.match}`);
     return null;
@@ -161,6 +162,16 @@ for (const [named, left] of [[true, ['a', 'b']], [false, []]] as const) {
     await h.unmount();
   });
 }
+
+test('a named seat is kept if the last of quick changes has no name', async () => {
+  const h = await rooms(true);
+  await h.show('a');
+  await h.serve();
+  await h.show('b');
+  await h.show('quick');
+  assert.deepEqual([await h.serve(), [...h.renders]], [[], ['a a', 'quick quick']]);
+  await h.unmount();
+});
 
 test('a refused player keeps their seat, and the status has the text', async () => {
   const h = await rooms(true);

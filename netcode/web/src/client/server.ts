@@ -192,13 +192,17 @@ export class Server {
     );
   }
 
-  /** A seat that the player has in one of the games to rejoin. It throws rather than miss one. */
-  private async held(o: EnterOptions): Promise<Place | undefined> {
+  /**
+   * A seat that the player has in one of the games to rejoin, unless they have one in the preferred match. It throws
+   * rather than miss one.
+   */
+  private async held(o: EnterOptions, preferred?: string): Promise<Place | undefined> {
     const { rejoin = [], name, signal } = o;
     const known = rejoin.length > 0 && (this.signedIn.get() ?? this.guest.get());
     for (let left = known ? LISTINGS : 0; left > 0; ) {
       type Seats = { matches: Listed<OwnMatch>[]; partial?: boolean };
       const { matches, partial } = await this.asPlayer<Seats>('v1/me/matches', { signal }, name);
+      if (matches.some((m) => m.match_id === preferred)) break;
       for (const seat of rejoin.flatMap((game) => matches.filter((m) => m.game === game))) {
         const place = await this.ask('v1/join', { match_id: seat.match_id, name }, o).catch(unlessGone);
         if (place) return place;
@@ -210,19 +214,18 @@ export class Server {
   }
 
   /** As resume, but only for a seat in this game whose match still takes the player. */
-  private async back({ name, signal }: PlayOptions, game: string | undefined): Promise<Place | undefined> {
+  private async back(o: EnterOptions, game: string | undefined): Promise<Place | undefined> {
+    const { name, signal } = o;
     const seat = this.ownSeat();
     if (!seat || Date.now() - seat.at > SEAT_MS) return undefined;
     if (game && ![seat, seat.origin].some((s) => s && (s.game ?? game) === game)) return undefined;
     const guest = this.signedIn.get() ?? this.guest.get();
     if (!guest || !this.isPlayer(seat.player)) return this.stored(); // the game's own handler has named the player
+    let a: Answer;
     try {
       const fields = { match_id: seat.match, name };
       const path = stating('v1/join', this.clientVersion);
-      const a = await post<Answer>(this.fetcher, this.base, path, fields, guest.token, signal);
-      this.renewGuest(guest.token, a);
-      // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
-      return this.place({ ...seat, url: a.url, stableId: a.stable_id });
+      a = await post<Answer>(this.fetcher, this.base, path, fields, guest.token, signal);
     } catch (err) {
       if (signal?.aborted || (err instanceof ServerError && err.outdated)) throw err;
       const type = err instanceof ServerError ? err.type : '';
@@ -233,6 +236,11 @@ export class Server {
       this.seat.set(undefined);
       return undefined;
     }
+    this.renewGuest(guest.token, a);
+    // A match may also take a player who has since moved on in another tab, and whose new seat that would end.
+    const elsewhere = await this.held(o, seat.match);
+    // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
+    return elsewhere ?? this.place({ ...seat, url: a.url, stableId: a.stable_id });
   }
 
   /** The tab's seat, unless somebody else has signed in or out since, also in another tab. */

@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 func giveGold(t *testing.T, m *Match, lease, id uint64, amount string) <-chan Reply {
@@ -91,4 +92,38 @@ func TestGrantsAndPointsAreCalls(t *testing.T) {
 			t.Errorf("refused: %v; pending: %v", got, m.Info().Pending.Calls)
 		}
 	})
+}
+
+func TestLastCommandOfAPlayerSendsGrantsInTheirName(t *testing.T) {
+	type tick = structs.Tick
+	for _, accepts := range []bool{true, false} {
+		bubble(t, func(t *testing.T) {
+			rules := structs.Rules[market]{
+				Def: game.Def{Name: "stall", Version: 1, Exact: true, Saves: true},
+				Commands: []structs.Handler[market]{
+					structs.Command("buy", func(_ *market, t *tick, player uint32, _ struct{}) error {
+						gold.Send(t, t.Player(player).ID, 5)
+						return nil
+					}),
+				},
+			}
+			want := game.Grant{From: "a"} // other games see what they saw in earlier releases
+			if accepts {
+				want.To = "a"
+				rules.Handlers = append(rules.Handlers,
+					structs.Receive(gold, func(*market, *tick, uint32, int32) error { return nil }))
+			}
+			m, l := startMarket(t, func(c *Config) { c.Game = rules.Game() })
+			ok(t, m.Command(l, 1, []byte("buy")))
+			ok(t, m.Leave(l))
+			wait(31)
+			calls := m.Info().Pending.Calls
+			if len(calls) != 1 {
+				t.Fatalf("pending: %+v", calls)
+			}
+			if g, _ := calls[0].Grant(); g.From != want.From || g.To != want.To {
+				t.Errorf("the grant is from %q to %q", g.From, g.To)
+			}
+		})
+	}
 }

@@ -103,6 +103,14 @@ func (h host) SaveIsLater(number uint32) bool {
 	return later != 0
 }
 
+// Leaver tells package structs who has sent a command, and has left in the same tick.
+func (h host) Leaver(number uint32) game.Player {
+	if p := h.c.presentOrLeaving(number); p != nil {
+		return p.seat()
+	}
+	return game.Player{}
+}
+
 // save is journal.SplitSave for a player, who may be nil.
 func (p *player) save() (data string, later uint32) {
 	if p == nil {

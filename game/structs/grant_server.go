@@ -27,10 +27,28 @@ func (t *Tick) grant(g game.Grant, value any) {
 	if g.Data, err = json.Marshal(value); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
-	g.From = t.Player(t.sender).ID
+	g.From = t.senderOfCommand().ID
 	if err = t.Tick.Grant(g); err != nil {
 		t.refuse(g.Call(), err)
 	}
+}
+
+// Player is [game.Tick.Player]. In a game that accepts grants, it also returns the player whose command is running if
+// they have left later in this tick, so that the command can send them a grant.
+func (t *Tick) Player(number uint32) game.Player {
+	if number != 0 && number == t.sender && t.server.acceptsGrants {
+		return t.senderOfCommand()
+	}
+	return t.Tick.Player(number)
+}
+
+// senderOfCommand returns the player whose command is running, if any. Tick.Players lacks one who has left since.
+func (t *Tick) senderOfCommand() game.Player {
+	p := t.Tick.Player(t.sender)
+	if h, ok := t.Host.(interface{ Leaver(uint32) game.Player }); ok && p.Number != t.sender {
+		return h.Leaver(t.sender)
+	}
+	return p
 }
 
 func (m *match) grantOutcome(a *game.Answer, g game.Grant) {

@@ -32,6 +32,8 @@ type server struct {
 	saveTypes  *sync.Map               // pointers to the types of saves that the game has used, as keys
 	playerSave *callback               // nil: the game has no PlayerSave
 	kept       []field                 // of the state, from one round to the next
+
+	acceptsGrants bool // Def.Grants is not empty
 }
 
 func (p *program) prepareServer(def *game.Def) error {
@@ -48,6 +50,7 @@ func (p *program) prepareServer(def *game.Def) error {
 	if err := errors.Join(p.checkPrediction(), p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
 	}
+	p.acceptsGrants = len(def.Grants) > 0
 	if err := p.declareFormats(); err != nil {
 		return err
 	}

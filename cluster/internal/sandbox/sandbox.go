@@ -137,6 +137,14 @@ func (h Host) SawByKeyOnly() bool {
 	return ok && to.SawByKeyOnly()
 }
 
+// Leaver passes on a question of package structs about the sender of a command.
+func (h Host) Leaver(player uint32) game.Player {
+	if to, ok := h.To().(interface{ Leaver(uint32) game.Player }); ok {
+		return to.Leaver(player)
+	}
+	return game.Player{}
+}
+
 // Match passes on whatever a server asks of a match.
 type Match struct{ game.Match }
 

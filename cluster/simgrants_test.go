@@ -126,6 +126,34 @@ func TestSimRefusedGrants(t *testing.T) {
 	})
 }
 
+func TestSimGiftsLeaveRoomForOtherGrants(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		_, sender := w.stay("ga", "cellar", "north") // which accepts no grants
+		_, receiver := w.stay("gb", "cellar", "north")
+		pass := func(from *visitor, count int) {
+			gifts := prize{To: "gb"}
+			for range count {
+				gifts.Tokens = append(gifts.Tokens, w.newToken("gb"))
+			}
+			data, _ := json.Marshal(gifts)
+			from.command.Store(new(append([]byte("pass "), data...)))
+			if !w.eventually(time.Minute, func() bool { return w.fates()[gifts.Tokens[count-1]].answered }) {
+				w.t.Fatal("a grant has no outcome")
+			}
+		}
+		for range 4 {
+			pass(sender, game.MaxWaitingGrants/4)
+		}
+		pass(receiver, 1) // a purchase
+		w.give("gb")
+		x := w.fates()
+		last, next, purchase := x[game.MaxWaitingGifts-1], x[game.MaxWaitingGifts], x[game.MaxWaitingGrants]
+		if !last.confirmed || !next.refused || !purchase.confirmed {
+			w.t.Errorf("the last gift %+v, the next %+v, the purchase %+v", last, next, purchase)
+		}
+	})
+}
+
 // A player has a second tab, so their first match can no longer store their save.
 func TestSimOutdatedSaveStopsOnlyItsOwnGrants(t *testing.T) {
 	onFairs(t, nil, func(w *fairWorld) {

@@ -16,6 +16,7 @@ const (
 const (
 	MaxGrantData     = 4 << 10 // bytes of a grant's data
 	MaxWaitingGrants = 256     // grants that one save of a player has not got yet
+	MaxWaitingGifts  = 192     // the same limit for a grant from another player, which leaves room for purchases
 	MaxPendingWrites = 4096    // grants, and as many leaderboard writes, that a match has sent and the store lacks
 )
 

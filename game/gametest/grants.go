@@ -85,7 +85,7 @@ func (c *Cluster) keep(g game.Grant) error {
 		return errors.New("no game accepts grant " + g.Kind)
 	case !known:
 		return errors.New("there is no such player")
-	case waiting >= game.MaxWaitingGrants:
+	case waiting >= game.MaxWaitingGrants, g.From != "" && g.From != g.To && waiting >= game.MaxWaitingGifts:
 		return errors.New("too many grants wait for the player")
 	}
 	g.From = ""

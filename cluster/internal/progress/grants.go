@@ -107,6 +107,7 @@ func (s *Service) inTurn(ctx context.Context, write func() error) error {
 // grantFrom adds a grant that a match has sent in a tick. The saves of a world are in the checkpoint of that call.
 func (s *Service) grantFrom(ctx context.Context, m *host.Match, tick uint32, g game.Grant, key string) error {
 	x := store.Sending{Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
+	x.Gift = g.From != "" && g.From != g.To
 	if s.health.down() {
 		return errDown
 	}

@@ -49,6 +49,7 @@ const (
 type Sending struct {
 	Grant
 	Seated  bool    // the player exists although the store may have nothing of them
+	Gift    bool    // it is from another player
 	Refusal Refusal // of the sender, which counts unless the grant has been added before
 	Final   bool    // a repeat gets the same refusal, as a call must that can run on two nodes
 }
@@ -88,7 +89,7 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 		refusal = NoKind
 	case known == 0 || c.isGone(x.Player) && c.isGone(owner):
 		refusal = NoPlayer
-	case waiting >= game.MaxWaitingGrants:
+	case waiting >= game.MaxWaitingGrants, x.Gift && waiting >= game.MaxWaitingGifts:
 		refusal = TooMany
 	}
 	row := []any{x.ID, owner, x.Game, x.Kind, x.Data, x.digest(), max(now(), last+1), 0, ""}

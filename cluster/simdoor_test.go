@@ -233,6 +233,33 @@ func TestSimTheEndOfAWorldWaitsForPurchases(t *testing.T) {
 	})
 }
 
+func TestSimAnEndThroughAnotherNodeWaitsForPurchases(t *testing.T) {
+	for _, x := range []struct {
+		method, path, body string
+		status             int
+	}{
+		{"POST", "/v1/matches/%s/end", `{"result": {}}`, 200},
+		{"DELETE", "/v1/matches/%s", "", 204},
+		{"POST", "/v1/worlds/%s/reset", "", 201},
+		{"DELETE", "/v1/worlds/%s", "", 204},
+	} {
+		seeds(t, 1, func(sim *simWorld) {
+			w := sim.openFarms(false)
+			w.shop = 8 * time.Second
+			w.start()
+			seat := w.enterFarm(w.guest("ada"), "a")
+			w.send(w.play(seat), "buy")
+			time.Sleep(200 * time.Millisecond)
+			other := slices.IndexFunc(w.nodes, func(n *simNode) bool { return n.Node.host.Get(seat.Match) == nil })
+			status, answer := w.call(w.nodes[other], x.method, fmt.Sprintf(x.path, seat.Match), "", x.body)
+			bag, err := ReadSave[seedBag](context.Background(), w.nodes[other].Node, "ada", "farm")
+			if status != x.status || bag.Seeds != 1 {
+				w.fail("%s %s: %d %v; the save is %+v, %v", x.method, x.path, status, answer, bag, err)
+			}
+		})
+	}
+}
+
 // signIn signs a guest in, or with "" a new device.
 func (w *farmWorld) signIn(guest, account string) farmAnswer {
 	w.t.Helper()

@@ -8,10 +8,8 @@ import (
 	"math"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -77,9 +75,6 @@ func (n *Node) worldName(ctx context.Context, game, match string) string {
 	return world.Name
 }
 
-// deleteWorldTime is more than the end of a match waits for the calls of its players.
-const deleteWorldTime = 15 * time.Second
-
 // DeleteWorld ends a game's world with a name, and deletes its state and history for good. Its players keep their
 // saves, and first get the answers that they await. Other calls and timers are lost.
 //
@@ -99,17 +94,17 @@ func (n *Node) DeleteWorld(ctx context.Context, game, name string) error {
 	if rec, live := n.router.Live(ctx, id); live {
 		owner = rec.Owner
 	}
-	request := admin.Request{Method: http.MethodDelete, URI: "/v1/worlds/" + id}
-	_, err = operator{n, n.host}.Forward(ctx, owner, request) // a slow end outlasts the call
-	limited, cancel := context.WithTimeout(ctx, deleteWorldTime)
-	defer cancel()
-	for range backoff.Attempts(limited, 20*time.Millisecond, time.Second) {
-		now, failed := n.Lookup(limited, game, name)
-		if errors.Is(failed, admin.ErrNotFound) || failed == nil && now != id {
-			return nil
-		}
+	request := admin.Request{Method: http.MethodDelete, URI: "/v1/worlds/" + id, Slow: true}
+	if _, err = (operator{n, n.host}).Forward(ctx, owner, request); err != nil {
+		return err
 	}
-	return cmp.Or(err, peers.Unavailable("world %s has not been deleted yet", id))
+	switch now, err := n.Lookup(ctx, game, name); {
+	case now == id:
+		return peers.Unavailable("world %s has not been deleted yet", id)
+	case !errors.Is(err, admin.ErrNotFound):
+		return err
+	}
+	return nil
 }
 
 // onward is netcode.Config.Onward.

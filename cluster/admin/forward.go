@@ -13,6 +13,7 @@ type Request struct {
 	Kind   string `json:"kind,omitempty"`
 	Body   []byte `json:"body,omitempty"` // at most 256 KiB
 	Hops   int    `json:"hops,omitempty"` // nodes that have passed it on before
+	Slow   bool   `json:"-"`              // see Route.Slow
 }
 
 // Response is the answer to a Request.

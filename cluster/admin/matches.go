@@ -60,7 +60,7 @@ func (s *Server) matchRoutes() []Route {
 		Op("getMatch", "GET /v1/matches/{id}", http.StatusOK, "Get a running or recently ended match", s.getMatch).
 			Fails(ErrNotFound, ErrBusy).At(n.Owner),
 		Op("deleteMatch", "DELETE /v1/matches/{id}", http.StatusNoContent, "End a match without a result", s.deleteMatch).
-			Fails(ErrNotFound, ErrBusy).At(n.Owner),
+			Fails(ErrNotFound, ErrBusy).At(n.Owner).Slow(),
 		Op("signTokens", "POST /v1/matches/{id}/tokens", http.StatusOK, "Create player tokens for a match",
 			s.signTokens).
 			Fails(ErrNotFound, ErrBusy).At(n.Owner),

@@ -39,7 +39,7 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 				return err
 			}
 			if node != "" {
-				return s.forward(w, r, node, hops, body, role)
+				return s.forward(w, r, route, node, hops, body, role)
 			}
 		}
 		err := s.answer(w, r, route, vars, body, role)
@@ -137,8 +137,10 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, route *Route) (bod
 }
 
 // forward has another node answer. hops says how many nodes have passed the request on before.
-func (s *Server) forward(w http.ResponseWriter, r *http.Request, node string, hops int, body []byte, role Role) error {
+func (s *Server) forward(w http.ResponseWriter, r *http.Request, route *Route, node string, hops int, body []byte,
+	role Role) error {
 	q := Request{Method: r.Method, URI: r.URL.RequestURI(), Kind: r.Header.Get("Content-Type"), Body: body, Hops: hops}
+	q.Slow = route.slow
 	a, err := s.cfg.Node.Forward(r.Context(), node, q)
 	if err != nil {
 		return err

@@ -39,6 +39,7 @@ type Route struct {
 	run     func(c *Call, bind func(in any) error) (out any, err error)
 	list    bool               // the answer may be long
 	large   bool               // the body may be as long as an answer
+	slow    bool               // see Slow
 	in, out reflect.Type       // out is nil for Nothing
 	op      *httpapi.Operation // made by New
 	raw     http.Handler       // instead of run
@@ -108,6 +109,12 @@ func (r Route) Fails(errs ...error) Route {
 func (r Route) At(owner func(ctx context.Context, id string) (node string, err error)) Route {
 	r.at = owner
 	return r.Fails(ErrUnreachable)
+}
+
+// Slow returns the route as one that waits for the end of a match. A node that passes it on waits as long.
+func (r Route) Slow() Route {
+	r.slow = true
+	return r
 }
 
 // Only returns the route for a role.

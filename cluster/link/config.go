@@ -51,7 +51,7 @@ type Config struct {
 	// reset it (see Ended), else one of this package's errors.
 	Down func(peer string, err error)
 
-	CallTimeout  time.Duration // longest call; default 2 s
+	CallTimeout  time.Duration // longest Call; default 2 s
 	DialTimeout  time.Duration // connecting, TLS and upgrade together; default 2 s
 	WriteTimeout time.Duration // one write, of at most 256 KiB; default 2 s
 	Heartbeat    time.Duration // a watched peer that was quiet for so long is pinged, or for twice as long by a node that is calm; default 100 ms

@@ -16,10 +16,16 @@ var errNotServed = errors.New("link: not serving")
 // ErrTooLarge, ErrClosed, *Error from the peer, context.DeadlineExceeded, context.Canceled. body may be reused when Call has
 // returned; the answer is the caller's.
 func (l *Links) Call(ctx context.Context, peer, method string, body []byte) ([]byte, error) {
+	return l.CallWithin(ctx, 0, peer, method, body)
+}
+
+// CallWithin is Call with another limit than Config.CallTimeout, unless that is longer. A peer that has become silent
+// still fails the call after Config.CallSilence.
+func (l *Links) CallWithin(ctx context.Context, limit time.Duration, peer, method string, body []byte) ([]byte, error) {
 	if len(body) > MaxBody || !validName(method) {
 		return nil, ErrTooLarge
 	}
-	ctx, cancel := context.WithTimeout(ctx, l.cfg.CallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, max(limit, l.cfg.CallTimeout))
 	defer cancel()
 	l.count.callsOut.Add(1)
 	var answer []byte

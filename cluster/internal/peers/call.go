@@ -76,7 +76,14 @@ func (p *Peers) admits(id string) bool {
 
 // Call calls a method of a node, which may be this one. Errors that the other node returned are those of package admin again;
 // admin.ErrUnreachable wraps all that went wrong on the way.
-func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (out Out, err error) {
+func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (Out, error) {
+	return CallWithin[Out](ctx, 0, p, node, name, in)
+}
+
+// CallWithin is Call for a method that may take longer than CallTime, and that cannot be Patient because it must not be
+// repeated.
+func CallWithin[Out any](ctx context.Context, limit time.Duration, p *Peers, node, name string,
+	in any) (out Out, err error) {
 	body, err := json.Marshal(in)
 	if err != nil {
 		return out, err
@@ -88,7 +95,7 @@ func Call[Out any](ctx context.Context, p *Peers, node, name string, in any) (ou
 	case p.links == nil:
 		return out, NoAnswer(node)
 	default:
-		answer, err = p.links.Call(ctx, node, name, body)
+		answer, err = p.links.CallWithin(ctx, limit, node, name, body)
 	}
 	if err != nil {
 		return out, FromCallError(node, err)

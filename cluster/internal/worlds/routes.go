@@ -43,10 +43,10 @@ func (s *Service) Routes() []admin.Route {
 			Fails(missing...).Only(admin.RoleOperate),
 		admin.Op("resetWorld", "POST /v1/worlds/{id}/reset", http.StatusCreated,
 			"End a world, and create a new one with its name", s.reset).Fails(admin.ErrNotFound,
-			admin.ErrBusy).At(owner),
+			admin.ErrBusy).At(owner).Slow(),
 		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent,
 			"End a world, and delete its state and history", s.delete).
-			Fails(admin.ErrNotFound, admin.ErrBusy).At(owner),
+			Fails(admin.ErrNotFound, admin.ErrBusy).At(owner).Slow(),
 		s.releaseRoute(),
 	}, s.historyRoutes()...)
 }

@@ -82,7 +82,9 @@ func ExampleCutText() {
 }
 
 func ExampleOnlySettings() {
-	public := game.OnlySettings("size")
-	fmt.Printf("%s\n", public([]byte(`{"size":9,"solution":"giraffe"}`)))
+	def := game.Def{
+		PublicSettings: game.OnlySettings("size", "mode"),
+	}
+	fmt.Printf("%s\n", def.PublicSettings([]byte(`{"size":9,"solution":"giraffe"}`)))
 	// Output: {"size":9}
 }

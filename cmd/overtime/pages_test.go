@@ -62,44 +62,112 @@ func (p *page) file(link string) string { return path.Join(root, path.Dir(p.name
 
 var (
 	fenced  = regexp.MustCompile("(?s)```.*?```")
-	source  = regexp.MustCompile(`\]\(([^)\s]+\.(?:go|ts|cs|gd))\)`)
-	code    = regexp.MustCompile("(?s)```(go|ts|csharp|gdscript|text)\n(.*?)```")
+	source  = regexp.MustCompile(`\]\(([^)\s]+\.(?:go|go\.tmpl|tsx?|js|cs|gd))\)`)
 	output  = regexp.MustCompile(`(?m)^\t// `) // of an example
 	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	heading = regexp.MustCompile(`(?m)^#+ +(.*)$`)
 )
 
-// Every Go, TypeScript, C# and GDScript block stands in the file that the text before it links to, and every text block
-// is what its example prints. The C# and GDScript files are compiled by .ci/engines.
-func TestReadmeCode(t *testing.T) {
-	found := map[string]int{} // blocks by language
-	for _, p := range pages(t) {
-		end := 0 // of the last block
-		for _, at := range code.FindAllStringSubmatchIndex(p.text, -1) {
-			links := source.FindAllStringSubmatch(p.text[end:at[0]], -1)
-			kind, block := p.text[at[2]:at[3]], p.text[at[4]:at[5]]
-			if end = at[1]; len(links) == 0 {
-				t.Errorf("%s: no link to a file is before the block %.60q", p.name, block)
-				continue
+// A block in a programming language is quoted from a file. So is text, which is the output of an example.
+var (
+	quotedLanguages = []string{"go", "ts", "tsx", "js", "csharp", "gdscript", "text"}
+	otherLanguages  = []string{"sh", "json", "jsonl", "yaml", "toml", "ini", "nginx", "http", "mermaid", "txt"}
+)
+
+var (
+	// A block is fenced, with its language and its lines, or else indented.
+	anyBlock = regexp.MustCompile("(?m)^ *(?:```|~~~)(.*)\n((?s:.*?))^ *(?:```|~~~)|^\n((?:(?: {4}|\t).*\n)+)")
+
+	// An indented block is a transcript that begins with a prompt, or has a shell command in each line.
+	shellBlock = regexp.MustCompile(`^ +\$ |^(?: +(?:[A-Z_]+=\S+ )?` +
+		`(?:\./\S+|\(umask|cd|curl|docker|git|go [a-z]+|make|npm|overtime|scp|sudo)(?: .*)?\n)+$`)
+
+	indentation = regexp.MustCompile(`(?m)^[ \t]*`)
+	filledLine  = regexp.MustCompile(`(?m)^.+`)
+)
+
+// isQuotation reports whether src has the lines of a block, perhaps all of them indented further.
+func isQuotation(src, lines string) bool {
+	indents := slices.Compact(slices.Sorted(slices.Values(indentation.FindAllString(src, -1))))
+	return lines != "" && slices.ContainsFunc(indents, func(indent string) bool {
+		return strings.Contains("\n"+src, "\n"+filledLine.ReplaceAllString(lines, indent+"$0"))
+	})
+}
+
+// checkBlocks returns what is wrong with the blocks of a page, and the languages of its quotations.
+func checkBlocks(p page) (problems, languages []string) {
+	isRecipeNext := p.name == "netcode/web/DISCORD.md" // publish.test.ts runs its first js block in a browser
+	for _, at := range anyBlock.FindAllStringSubmatchIndex(p.text, -1) {
+		if at[6] >= 0 {
+			if lines := p.text[at[6]:at[7]]; !shellBlock.MatchString(lines) {
+				problems = append(problems, fmt.Sprintf("%.60q is no known shell command: fence it", lines))
 			}
-			found[kind]++
+			continue
+		}
+		language, lines := p.text[at[2]:at[3]], p.text[at[4]:at[5]]
+		links := source.FindAllStringSubmatch(p.text[:at[0]], -1)
+		switch {
+		case slices.Contains(otherLanguages, language):
+		case language == "js" && isRecipeNext:
+			isRecipeNext = false
+		case !slices.Contains(quotedLanguages, language):
+			problems = append(problems, fmt.Sprintf("the block %.60q has the unknown language %q", lines, language))
+		case len(links) == 0:
+			problems = append(problems, fmt.Sprintf("no link to a file is before the block %.60q", lines))
+		default:
+			languages = append(languages, language)
 			name := links[len(links)-1][1]
 			src, err := os.ReadFile(p.file(name))
-			if err != nil {
-				t.Errorf("%s: %v", p.name, err)
-				continue
-			}
-			if kind == "text" {
+			if language == "text" {
 				src = output.ReplaceAll(src, nil)
 			}
-			if !strings.Contains(string(src), block) {
-				t.Errorf("%s: the block after %s is not what the file says", p.name, name)
+			if err != nil {
+				problems = append(problems, err.Error())
+			} else if !isQuotation(string(src), lines) {
+				problems = append(problems, fmt.Sprintf("the block %.60q is not what %s says", lines, name))
 			}
 		}
 	}
-	for _, kind := range []string{"go", "ts", "csharp", "gdscript"} {
-		if found[kind] == 0 {
-			t.Errorf("no page has a %s block", kind)
+	return problems, languages
+}
+
+// Every block of Go, TypeScript, JavaScript, C# or GDScript stands in the last source file that its page has linked to,
+// and every text block is what that example prints. Indented blocks hold only shell commands. The C# and GDScript files
+// are compiled by .ci/engines, and the templates by make new and make journey.
+func TestReadmeCode(t *testing.T) {
+	var found []string
+	for _, p := range pages(t) {
+		problems, languages := checkBlocks(p)
+		for _, problem := range problems {
+			t.Errorf("%s: %s", p.name, problem)
+		}
+		found = append(found, languages...)
+	}
+	for _, language := range quotedLanguages {
+		if !slices.Contains(found, language) {
+			t.Errorf("no page has a %s block", language)
+		}
+	}
+}
+
+func TestReadmeCodeCannotGoUnchecked(t *testing.T) {
+	const linked = "[game.go](cmd/overtime/internal/starter/mygame/game.go)\n\n"
+	for text, isRight := range map[string]bool{
+		linked + "```go\nResult: Result{},\n```\n":          true,
+		linked + "    overtime dev\n    go test ./...\n":    true,
+		linked + "```go\nResult: Outcome{},\n```\n":         false,
+		linked + "```go\nResult{},\n```\n":                  false,
+		linked + "```golang\nResult: Result{},\n```\n":      false,
+		linked + "```\nResult: Result{},\n```\n":            false,
+		linked + "~~~js\nmatch.leave();\n~~~\n":             false,
+		linked + "    Result: Result{},\n":                  false,
+		linked + "    go func() {}()\n":                     false,
+		linked + "    overtime dev\n    match.leave();\n":   false,
+		linked + "    overtime dev\n\n    match.leave();\n": false,
+		"```go\nResult: Result{},\n```\n":                   false,
+	} {
+		if problems, _ := checkBlocks(page{"README.md", text}); (len(problems) == 0) != isRight {
+			t.Errorf("%q has the problems %q", text, problems)
 		}
 	}
 }

@@ -189,3 +189,24 @@ func ExampleLoad() {
 	fmt.Printf("%+v\n", state)
 	// Output: {Gold:120 Lives:3}
 }
+
+func ExampleTick_Emit() {
+	type Board struct {
+		Moves int32 `show:"all"`
+	}
+	type Turn struct{ Player string }
+	def := structs.Rules[Board]{
+		Def: game.Def{Name: "board", Version: 1},
+		Step: func(_ *Board, t *structs.Tick) {
+			t.Emit("turn", Turn{Player: "ada"})
+		},
+	}.Game()
+
+	sim, err := gametest.New(def, game.Setup{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	sim.Step()
+	fmt.Printf("%s %s\n", sim.Emitted[0].Name, sim.Emitted[0].Data)
+	// Output: turn {"player":"ada"}
+}

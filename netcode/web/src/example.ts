@@ -1,6 +1,6 @@
-// The examples of the README.
+// The examples of the manual.
 
-import { bind, connect, Server } from './index.js';
+import { bind, connect, type Place, type QueueStatus, Server, type TypedMatch } from './index.js';
 
 /** The keys or the touch stick of a page; x and y go from -1 to 1. */
 export interface Stick {
@@ -79,4 +79,97 @@ export async function playTownAndDungeon(stick: Stick, screen: Screen): Promise<
     for (const hero of dungeon.frame()?.heroes ?? []) screen.drawPlayer(hero.x, 0);
     requestAnimationFrame(draw);
   });
+}
+
+/** The types of game/structs/internal/sketch. */
+interface Sketch {
+  state: { players: { number: number; word?: string }[] };
+  input: Record<string, never>;
+  commands: {
+    draw: { argument: { new: boolean; points: number[] }; reply: void };
+    guess: { argument: { text: string }; reply: boolean };
+  };
+  messages: { solved: { name: string; word: string } };
+  result: { winner: number };
+}
+
+export async function playSketch(toast: (text: string) => void): Promise<boolean> {
+  type Game = Sketch;
+  const match = bind<Game>(connect(await new Server(location.origin).enter()));
+  match.subscribe((state) => console.log(state.players.find((p) => p.number === match.player)?.word));
+
+  match.on('solved', ({ name, word }) => toast(`${name} guessed ${word}`));
+  match.onResult(({ winner }) => toast(winner === match.player ? 'You win!' : 'You lose.'));
+
+  const correct = await match.call('guess', { text: 'giraffe' });
+  match.send('draw', { new: true, points: [10, 20] });
+  return correct;
+}
+
+/** The commands of the tavern in cluster/example_services_test.go. */
+interface Tavern extends Omit<Game, 'commands'> {
+  commands: { buy: { argument: string; reply: { gemsLeft: number } } };
+}
+
+export async function buySword(match: TypedMatch<Tavern>): Promise<number> {
+  const { gemsLeft } = await match.call('buy', 'sword');
+  return gemsLeft;
+}
+
+/** The types of the islands in game/gametest/example_travel_test.go. */
+interface Island {
+  state: { name: string };
+  input: Record<string, never>;
+  commands: { sail: { argument: string; reply: void } };
+  messages: { stranded: { reason: string } };
+  result: unknown;
+}
+
+export async function playIslands(
+  server: Server,
+  button: HTMLButtonElement,
+  showIsland: (name: string) => void,
+  toast: (text: string) => void,
+): Promise<void> {
+  const place = await server.enter({ game: 'island', matchName: 'north' });
+  const match = bind<Island>(connect(place)); // in JavaScript, omit <Island>
+  match.subscribe((state) => showIsland(state.name));
+  match.on('stranded', ({ reason }) => toast(reason));
+  button.onclick = () => match.send('sail', 'south');
+}
+
+export async function hostRoom(server: Server): Promise<TypedMatch> {
+  const place = await server.createRoom({ name: 'Ada', seats: 4 });
+  const match = bind(connect(place));
+  return match;
+}
+
+export async function joinRoom(server: Server, code: string): Promise<Place> {
+  const place = await server.join({ code, name: 'Bob' });
+  return place;
+}
+
+export async function queueAlone(server: Server, show: (text: string) => void, signal: AbortSignal): Promise<Place> {
+  const place = await server.queue('casual', { onStatus: (s) => show(s.text), signal });
+  return place;
+}
+
+export async function queueAsParty(server: Server, place: Place, onStatus: (s: QueueStatus) => void): Promise<Place> {
+  const next = await server.queue('casual', { party: place.code, onStatus });
+  return next;
+}
+
+export async function signInWithGoogle(server: Server, idToken: string): Promise<void> {
+  await server.signIn('google', idToken, { name: 'Ada' });
+}
+
+export async function logLeaderboard(server: Server): Promise<void> {
+  const { entries, me } = await server.board('trial', { limit: 10 });
+  const nearby = await server.board('trial', { around: 'me' });
+  console.log(entries, me, nearby.entries);
+}
+
+export async function buyPotion(server: Server): Promise<unknown> {
+  const hero = await server.fetch('shop/potion', {});
+  return hero;
 }

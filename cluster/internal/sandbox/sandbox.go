@@ -137,6 +137,12 @@ func (h Host) SawByKeyOnly() bool {
 	return ok && to.SawByKeyOnly()
 }
 
+// SaveIsLater passes on a question of package structs about a save.
+func (h Host) SaveIsLater(player uint32) bool {
+	to, ok := h.To().(interface{ SaveIsLater(uint32) bool })
+	return ok && to.SaveIsLater(player)
+}
+
 // Leaver passes on a question of package structs about the sender of a command.
 func (h Host) Leaver(player uint32) game.Player {
 	if to, ok := h.To().(interface{ Leaver(uint32) game.Player }); ok {

@@ -75,6 +75,19 @@ func TestHostPassesOnWhatSawNeeds(t *testing.T) {
 	}
 }
 
+type keeper struct{ game.Host }
+
+func (keeper) SaveIsLater(player uint32) bool   { return player == 2 }
+func (keeper) Leaver(player uint32) game.Player { return game.Player{Number: player} }
+
+// Without these, a game would write other saves and grants under overtime dev and in a replay than on a server.
+func TestHostPassesOnWhatSavesAndGrantsNeed(t *testing.T) {
+	h := Host{To: func() game.Host { return keeper{} }}
+	if h.SaveIsLater(1) || !h.SaveIsLater(2) || h.Leaver(3).Number != 3 {
+		t.Errorf("SaveIsLater is %t and %t, Leaver %+v", h.SaveIsLater(1), h.SaveIsLater(2), h.Leaver(3))
+	}
+}
+
 type nothing struct{}
 
 func (nothing) Step(*game.Tick)      {}

@@ -43,11 +43,10 @@ func (m *Tavern) buy(t *structs.Tick, player uint32, item string) (Order, error)
 	return Order{Buyer: t.Player(player).ID, Item: item}, nil
 }
 
-// bought runs in a later tick, exactly once for each order. The buyer may be elsewhere by then.
-func (m *Tavern) bought(t *structs.Tick, o Order, _ Receipt, err error) error {
+// bought runs in a later tick, unless the match has ended.
+func (m *Tavern) bought(_ *structs.Tick, o Order, _ Receipt, err error) error {
 	if err == nil {
 		m.Sold[o.Item]++
-		Delivery.Send(t, o.Buyer, o.Item)
 	}
 	return err // the buyer gets this error, or else the receipt
 }
@@ -127,12 +126,19 @@ func charge(ctx context.Context, db *sql.DB, key string, o Order) (gems *int, er
 	return gems, tx.Commit()
 }
 
+// shopService also delivers the item, since the match may end before it has the answer.
 func shopService(db *sql.DB) cluster.Service {
 	return cluster.Serve(Shop, func(ctx context.Context, c cluster.Call, o Order) (Receipt, error) {
 		for ctx.Err() == nil {
-			switch gems, err := charge(ctx, db, c.Key, o); {
+			gems, err := charge(ctx, db, c.Key, o)
+			if err == nil && gems != nil {
+				err = cluster.Give(ctx, c.Node, Delivery, o.Buyer, o.Item, c.Key)
+			}
+			switch {
+			case errors.Is(err, game.ErrCallRefused): // a real shop would return the gems
+				return Receipt{}, err
 			case err != nil: // the commit may have succeeded, so ask until the database answers
-				log.Print("charging: ", err)
+				log.Print("selling: ", err)
 				time.Sleep(time.Second)
 			case gems == nil:
 				return Receipt{}, errors.New("not enough gems")

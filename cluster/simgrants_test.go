@@ -126,6 +126,27 @@ func TestSimRefusedGrants(t *testing.T) {
 	})
 }
 
+// The manual's shop relies on this.
+func TestSimAServiceGivesAfterItsWorldIsDeleted(t *testing.T) {
+	const token = 7
+	shop := func(c *Config) {
+		c.Services = []Service{Serve(fairEcho, func(ctx context.Context, c Call, n int) (int, error) {
+			time.Sleep(12 * time.Second) // longer than a match waits for a player's call
+			return n, Give(ctx, c.Node, fairToken, "ga", token, c.Key)
+		})}
+	}
+	onFairs(t, shop, func(w *fairWorld) {
+		_, v := w.stay("ga", "fair", "north")
+		askFair(w, v, probeFair, prize{})
+		w.wantAnswer("POST /v1/matches/"+*v.match.Load()+"/pause", "", `{"paused": true}`, http.StatusAccepted)
+		if err := w.node().DeleteWorld(context.Background(), "fair", "north"); err != nil {
+			w.t.Fatal(err)
+		}
+		w.stay("ga", "fair", "south")
+		w.wantTokens("ga", 30*time.Second, token)
+	})
+}
+
 func TestSimGiftsLeaveRoomForOtherGrants(t *testing.T) {
 	onFairs(t, nil, func(w *fairWorld) {
 		_, sender := w.stay("ga", "cellar", "north") // which accepts no grants

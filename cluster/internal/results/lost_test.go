@@ -144,8 +144,13 @@ func TestLostIsWithdrawn(t *testing.T) {
 		a.Ended(End{Result: ending("lost", 90)})
 		a.Ended(End{Result: ending("finished", 50)})
 		closeAll(t, a)
-		f.dead["a"], r.answer = true, fine
-		clear(r.got)
+		synctest.Wait() // b may already be sending what a has handed over
+		f.mu.Lock()
+		f.dead["a"] = true
+		f.mu.Unlock()
+		r.mu.Lock()
+		r.answer, r.got = fine, map[string]int{}
+		r.mu.Unlock()
 		b.Sync()
 		pass(time.Minute)
 		wantIDs(t, r, "result-m1")

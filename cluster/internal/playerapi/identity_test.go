@@ -3,6 +3,7 @@ package playerapi_test
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -40,8 +41,15 @@ func device(t *testing.T, n node, subject string) *client.Server {
 
 func wantMatches(t *testing.T, s *client.Server, count int) {
 	t.Helper()
+	var last string
+	defer func() {
+		if t.Failed() {
+			t.Logf("the player's matches: %s; want %d", last, count)
+		}
+	}()
 	eventually(t, "the player's matches are listed", func() bool {
 		list, err := s.Matches(t.Context())
+		last = fmt.Sprintf("%+v, %v", list, err)
 		return err == nil && len(list) == count
 	})
 }
@@ -86,7 +94,10 @@ func TestSeatsAndResultsFollowIntoTheAccount(t *testing.T) {
 		back := play(ada.JoinCode(ctx, room.Code)) // the only seat is the guest's
 		n.operate(t, "POST", "/v1/matches/"+room.Match+"/kick", `{"player":"`+account.Player+`","reason":"rude"}`)
 		back.wantEnd(t, "rude")
-		_, err = ada.JoinCode(ctx, room.Code)
+		eventually(t, "the node learns of the kick", func() bool { // the player is told just before
+			_, err = ada.JoinCode(ctx, room.Code)
+			return err != nil
+		})
 		wantProblem(t, err, "player-removed", "")
 	}
 	t.Run("no store", func(t *testing.T) { test(t, "off") })

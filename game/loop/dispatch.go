@@ -53,49 +53,19 @@ func (m *Match) Sync() error { return m.put(item{kind: itemSync}) }
 // goroutine.
 func (m *Match) Spooled(tick uint32) error { return m.put(item{kind: itemSpooled, number: tick}) }
 
-// dispatchState is what a match has shown of its outbox. Owned by the match's goroutine.
-type dispatchState struct {
-	changed uint32 // tick of the last change
-	shown   uint32 // entries up to this tick are in Info.Pending
-	stale   bool   // Info.Pending lacks a change
-	delayed bool   // it lacks a transfer whose player waits for a call
-}
-
-// withReleased returns p with the events and the unanswered calls of the ticks that have been released.
-func (m *Match) withReleased(p Pending) Pending {
+// withOutbox returns p with the events and the unanswered calls after the last tick.
+func (m *Match) withOutbox(p Pending) Pending {
 	all := &m.core.progress
-	m.dispatch.shown = max(m.dispatch.shown, m.released())
-	p.Events, p.Calls = nil, nil
-	for _, e := range all.Events {
-		if e.Tick <= m.dispatch.shown {
-			p.Events = append(p.Events, e)
-		}
-	}
+	p.Events, p.Calls, m.infos.delayed = append([]Emitted(nil), all.Events...), nil, false
 	for _, call := range all.Calls {
 		if m.core.delays(&call) {
-			m.dispatch.delayed = true
-		} else if call.Tick <= m.dispatch.shown && !call.answered() {
+			m.infos.delayed = true
+		} else if !call.answered() {
 			call.Inherited = call.Owner != m.cfg.Owner
 			p.Calls = append(p.Calls, call)
 		}
 	}
 	return p
-}
-
-// publishOutbox shows the node what has been released. Unlike the rest of Info, it does not wait until the standby has
-// caught up with the newest tick.
-func (m *Match) publishOutbox() {
-	d := &m.dispatch
-	if !d.stale || m.released() <= d.shown && d.shown < d.changed {
-		return
-	}
-	i := *m.info.Load()
-	d.delayed = false
-	i.Pending = m.withReleased(i.Pending)
-	m.setInfo(&i)
-	if d.stale = d.shown < d.changed; m.cfg.Dispatch != nil {
-		m.cfg.Dispatch()
-	}
 }
 
 // withArrivals is set in the saved number of events if the state of arrival.go follows it.

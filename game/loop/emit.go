@@ -90,16 +90,11 @@ func eventsAfter(list []Emitted, tick uint32) []Emitted {
 }
 
 // emit passes on the events of the ticks that have been released.
-func (m *Match) emit() {
+func (m *Match) emit(released uint32) {
 	if m.cfg.Emit == nil {
 		return
 	}
-	events := m.core.EmittedAfter(m.emitted)
-	if len(events) == 0 {
-		return
-	}
-	released := m.released()
-	for _, e := range events {
+	for _, e := range m.core.EmittedAfter(m.emitted) {
 		if e.Tick <= released {
 			m.emitted = e.Tick
 			m.cfg.Emit(e)

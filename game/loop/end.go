@@ -18,9 +18,10 @@ func (m *Match) finish(why Outcome, text string) {
 			m.abandon()
 			return
 		}
-		m.emit()                     // the release may have come after the last flush
-		m.gate.until(math.MaxUint32) // of the tick that failed
 	}
+	m.outcome = why
+	m.publish(m.describe(), partState)
+	m.outlet.until(math.MaxUint32) // of the tick that failed
 	refusal := RefusedOver
 	if why == OverFailed && m.cfg.World {
 		refusal = RefusedFailed
@@ -30,8 +31,6 @@ func (m *Match) finish(why Outcome, text string) {
 			m.sink.Refused(s.link, refusal)
 		}
 	}
-	m.outcome = why
-	m.publish()
 	m.sendFinal()
 	m.close(text, refusal)
 }
@@ -41,8 +40,7 @@ func (m *Match) settle() bool {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
-		m.flush()
-		if m.gate.open() {
+		if m.flush() == m.gate.recorded {
 			return true
 		}
 		if !m.wait(timer) {
@@ -58,7 +56,7 @@ func (m *Match) abandon() {
 	if r := m.retired.Load(); r != nil {
 		why, text = r.why, r.text
 	}
-	m.flush()
+	released := m.flush()
 	if m.gate != nil {
 		m.gate.drop()
 	}
@@ -68,9 +66,10 @@ func (m *Match) abandon() {
 		}
 	}
 	m.outcome = why
-	last := *m.info.Load() // what came after it was not released
-	last.Outcome, last.Pending = why, m.withReleased(m.core.progress.upTo(m.released(), last.Pending))
-	m.setInfo(&last)
+	last := *m.Info()
+	stored := m.core.progress.upTo(released, last.Pending) // a tick that only saves has no Info of its own
+	last.Outcome, last.Pending.Rounds, last.Pending.Saves = why, stored.Rounds, stored.Saves
+	m.publish(&last, 0)
 	m.close(text, RefusedMoved)
 }
 

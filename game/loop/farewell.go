@@ -41,9 +41,7 @@ func (p *player) lastSeat(tick uint32) Seat {
 
 // removed tells the sink of a player whom the last tick kicked. rows returns the state of that tick.
 func (p *planner) removed(r Removal, rows func() *game.Rows) {
-	e, ok := p.out.(interface {
-		Removed(Seat, string, []Message)
-	})
+	_, ok := p.out.sink.(Ender)
 	i := slices.IndexFunc(p.core.departed, func(x *player) bool { return x.number == r.Player })
 	if !ok || !r.Kicked && r.To.Match == "" || i < 0 {
 		return
@@ -57,7 +55,7 @@ func (p *planner) removed(r Removal, rows func() *game.Rows) {
 	if seat.To = r.To; len(messages) > 0 {
 		seat.Rows = rows()
 	}
-	e.Removed(seat, r.Why, messages)
+	p.out.add(output{kind: outRemoved, seat: seat, text: r.Why, messages: messages})
 }
 
 // rowsForRemoved returns the rows of the last tick in memory of their own, or nil if the game logic panics.
@@ -71,13 +69,6 @@ func (m *Match) rowsForRemoved() *game.Rows {
 		return nil
 	}
 	return rows
-}
-
-// Removed holds the call back until its tick is released.
-func (g *gate) Removed(s Seat, why string, messages []Message) {
-	if _, ok := g.sink.(Ender); ok {
-		g.add(output{kind: outRemoved, seat: s, text: why, messages: messages})
-	}
 }
 
 // sendFinal passes the final state to a sink that wants it.

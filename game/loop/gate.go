@@ -2,9 +2,7 @@ package loop
 
 import (
 	"math"
-	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/game/journal"
@@ -27,7 +25,7 @@ const Solo uint32 = math.MaxUint32
 // The last call counts, also where its tick is lower. It does nothing without a Replica. Any goroutine.
 //
 // With a Replica nothing leaves before it is released: Joined, Refused, Gone, Over, state frames, messages and Info wait in
-// order. A state frame leaves when its tick is released, even if the match has gone on by one or two since; of those that may leave
+// order. A state frame leaves when its tick is released, even if the match has gone on since; of those that may leave
 // at once, and of more that wait, the sink gets the older ones as Shed.
 func (m *Match) Release(tick uint32) {
 	if m.gate != nil {
@@ -68,40 +66,11 @@ func (m *Match) Hold() (released uint32) {
 // that were let in is always kept, at most one Gone for each.
 const maxHeld = 1024
 
-// outlet is where the answers to links go: the sink, or the gate before it.
-type outlet interface {
-	Joined(l Link, s Seat)
-	Refused(l Link, why Refusal)
-	Gone(l Link, why Departure, text string)
-}
-
-// output is one answer to a link that waits.
-type output struct {
-	kind outputKind
-	tick uint32
-	link Link
-	seat Seat   // outJoined
-	why  uint8  // Refusal or Departure
-	text string // outGone, outRemoved
-
-	messages []Message // outRemoved
-}
-
-type outputKind uint8
-
-const (
-	outJoined outputKind = iota
-	outRefused
-	outGone
-	outRemoved
-)
-
 // gate holds back what a match puts out until it is released.
 type gate struct {
-	sink  Sink
+	*outlet
 	stats *Stats
-	waits *durations   // for Stats.Gate
-	held  atomic.Int32 // answers that wait; written by the match's goroutine
+	waits *durations // for Stats.Gate
 
 	mu       sync.Mutex // guards the following
 	released uint32     // ticks up to here may leave
@@ -109,12 +78,12 @@ type gate struct {
 	stepped  uint32     // as recorded, for other goroutines
 
 	// owned by the match's goroutine
-	tick      uint32 // that is being made: what comes now belongs to it
-	recorded  uint32 // last tick that the replica was given
-	queue     []output
+	recorded  uint32       // last tick that the replica was given
 	frame     *Frame       // of the match as it is; nil: none waits
 	since     time.Time    // since when
 	overtaken []*overtaken // frames from before that wait too, oldest first
+	depth     int          // how many of those may wait
+	flushed   uint32       // the released tick at the last flush
 	spare     []*overtaken // for reuse
 	left      uint64       // frames that have left
 	roster    bool         // one that was to bring a roster did not leave: the next one brings it
@@ -148,35 +117,12 @@ func (g *gate) allow(newest uint32) uint32 {
 	return min(g.released, g.limit, newest)
 }
 
-func (g *gate) Joined(l Link, s Seat) { g.add(output{kind: outJoined, link: l, seat: s}) }
-
-func (g *gate) Refused(l Link, why Refusal) {
-	g.add(output{kind: outRefused, link: l, why: uint8(why)})
-}
-
-func (g *gate) Gone(l Link, why Departure, text string) {
-	g.add(output{kind: outGone, link: l, why: uint8(why), text: text})
-}
-
-func (g *gate) add(o output) {
-	o.tick = g.tick
-	g.queue = append(g.queue, o)
-	g.held.Store(int32(len(g.queue)))
-}
-
-// forget takes the answers to a link back that has gone by itself before they left.
-func (g *gate) forget(l Link) {
-	g.queue = slices.DeleteFunc(g.queue, func(o output) bool { return o.link == l })
-	g.held.Store(int32(len(g.queue)))
-}
-
 // open reports whether everything up to the newest tick may leave.
 func (g *gate) open() bool { return g.allow(g.recorded) == g.recorded }
 
 // flush hands the sink what may leave. A frame of the match as it is leaves only with the newest tick, whose messages it reads; what comes after it
 // waits for it. Of several only the newest leaves, the others are to be remembered.
-func (g *gate) flush() {
-	tick := g.allow(g.recorded)
+func (g *gate) flush(tick uint32) {
 	live := g.frame != nil && tick == g.recorded
 	for len(g.overtaken) > 0 && g.overtaken[0].frame.Tick <= tick {
 		if next := len(g.overtaken) > 1 && g.overtaken[1].frame.Tick <= tick; next || live {
@@ -205,28 +151,6 @@ func (g *gate) send(f *Frame, since time.Time) {
 	g.left++
 	g.waits.add(time.Since(since))
 	g.sink.Frame(f)
-}
-
-// until hands the sink the answers of ticks up to one.
-func (g *gate) until(tick uint32) {
-	n := 0
-	for ; n < len(g.queue) && g.queue[n].tick <= tick; n++ {
-		o := &g.queue[n]
-		switch o.kind {
-		case outJoined:
-			g.sink.Joined(o.link, o.seat)
-		case outRefused:
-			g.sink.Refused(o.link, Refusal(o.why))
-		case outGone:
-			g.sink.Gone(o.link, Departure(o.why), o.text)
-		case outRemoved:
-			g.sink.(Ender).Removed(o.seat, o.text, o.messages)
-		}
-	}
-	if n > 0 {
-		g.queue = slices.Delete(g.queue, 0, n)
-		g.held.Store(int32(len(g.queue)))
-	}
 }
 
 // drop ends a gate whose output will never be released: links that wait for an answer are sent where the match goes on, and the

@@ -122,11 +122,10 @@ func (m *Match) holdReplies() {
 }
 
 // sendReplies sends the replies whose ticks have been released.
-func (m *Match) sendReplies() {
+func (m *Match) sendReplies(released uint32) {
 	if len(m.replies) == 0 {
 		return
 	}
-	released := m.released()
 	m.replies = slices.DeleteFunc(m.replies, func(r heldReply) bool {
 		if r.Tick <= released {
 			r.to <- r.Reply
@@ -137,7 +136,7 @@ func (m *Match) sendReplies() {
 
 // failReplies answers all who still wait when the match leaves.
 func (m *Match) failReplies() {
-	m.sendReplies()
+	m.sendReplies(m.released())
 	for _, r := range m.replies {
 		r.to <- Reply{Err: ErrUnreleased}
 	}

@@ -8,8 +8,30 @@ import (
 )
 
 // maxOvertaken is how many frames wait for their release while the match goes on. A standby acknowledges a tick once it has stepped it: where that takes
-// nearly a tick, the next one has begun by then. Frames beyond are left out.
+// nearly a tick, the next one has begun by then. See also adaptDepth.
 const maxOvertaken = 2
+
+// maxFrameWait bounds how long further frames wait while releases come even later. It covers the delays that a node
+// accepts from its disk and from a standby.
+const maxFrameWait = 500 * time.Millisecond
+
+// adaptDepth lets more frames wait once a release has come after its frame gave way. With a steady delay, no frame
+// would ever leave otherwise. Their memory is freed when the replica has caught up.
+func (m *Match) adaptDepth(released uint32) {
+	g := m.gate
+	advanced := released > g.flushed
+	g.flushed = released
+	switch {
+	case released == g.recorded:
+		g.depth = maxOvertaken
+		if len(g.spare) > maxOvertaken {
+			g.spare = slices.Delete(g.spare, maxOvertaken, len(g.spare))
+		}
+	case advanced && len(g.overtaken) >= g.depth && released < g.overtaken[0].frame.Tick:
+		lag := min(g.recorded-released, ticks(maxFrameWait, m.cfg.Hz))
+		g.depth = max(g.depth, int(lag)/m.cfg.Every+1)
+	}
+}
 
 // overtaken is a frame that waits, and what it shows of a match that has gone on since. Owned by the match's goroutine.
 type overtaken struct {
@@ -35,7 +57,7 @@ func (m *Match) setAside() {
 	if g.frame == nil {
 		return
 	}
-	if len(g.overtaken) == maxOvertaken {
+	if len(g.overtaken) >= g.depth {
 		g.shedOldest()
 	}
 	var p *overtaken
@@ -87,7 +109,7 @@ func (m *Match) linger() {
 		return
 	}
 	patience := m.interval() / 16
-	if len(g.overtaken) == maxOvertaken {
+	if len(g.overtaken) >= maxOvertaken {
 		patience = m.load.took
 	}
 	timer := time.NewTimer(patience)

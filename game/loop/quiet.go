@@ -83,11 +83,10 @@ func (m *Match) isQuiet(rec *journal.Record) bool {
 func (m *Match) hasNews(rec *journal.Record) bool {
 	c, g := m.core, m.gate
 	if len(rec.Events) > 0 || len(m.plan.joined) > 0 || m.plan.roster || m.changed(rec) ||
-		c.moved || c.ended || c.stopped || m.plan.owesAnswers() {
+		c.ended || c.stopped || m.plan.owesAnswers() {
 		return true
 	}
-	if len(c.EmittedAfter(c.tick-1)) > 0 || c.outboxChanged || !c.progress.Empty() ||
-		c.later.locked != m.info.Load().Locked {
+	if len(c.EmittedAfter(c.tick-1)) > 0 || c.outboxChanged || !c.progress.Empty() {
 		return true
 	}
 	return g != nil && (g.frame != nil || len(g.overtaken) > 0 || len(g.queue) > 0 || g.roster)
@@ -111,17 +110,16 @@ func (m *Match) replicate(rec *journal.Record, quiet bool) {
 
 // Replicate keeps the replica from holding back the ticks up to one, for a caller that waits for their release. If
 // that tick has passed, they go with the next one. Any goroutine.
-func (m *Match) Replicate(tick uint32) {
-	for old := m.wanted.Load(); tick > old && !m.wanted.CompareAndSwap(old, tick); {
-		old = m.wanted.Load()
-	}
-}
+func (m *Match) Replicate(tick uint32) { raise(&m.wanted, tick) }
 
 // passDeferred has the replica pass on what it holds back. Called between two ticks.
 func (m *Match) passDeferred() {
 	if q := &m.quietness; q.deferred > 0 {
 		q.deferred, q.work = 0, 0
 		m.gate.record(m.core.tick)
+		if m.infos.due != 0 {
+			m.holdInfo()
+		}
 		m.checkpoint()
 	}
 }

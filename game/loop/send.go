@@ -28,33 +28,26 @@ func (m *Match) send(last bool) {
 // it shows no messages or players of later ticks.
 func (m *Match) overtake() {
 	m.flush()
-	m.gate.tick = m.core.tick + 1
 	m.setAside()
 }
 
-// flush lets everything leave that was released.
-func (m *Match) flush() {
-	m.emit()
-	m.publishOutbox()
-	m.sendReplies()
+// flush lets everything leave that was released, and returns up to which tick. It reads that tick once, so that a
+// concurrent Release cannot let output overtake its Info.
+func (m *Match) flush() (released uint32) {
+	released = m.publishReleased()
+	m.emit(released)
+	m.sendReplies(released)
 	g := m.gate
 	if g == nil {
-		return
+		return released
 	}
+	m.adaptDepth(released)
 	f := g.frame
 	if f != nil {
 		f.Roster = m.plan.roster
 	}
-	if g.flush(); f != nil && g.frame == nil {
+	if g.flush(released); f != nil && g.frame == nil {
 		m.plan.roster = m.plan.roster && !f.State
 	}
-	m.inform()
-}
-
-// inform publishes a new Info if there is something new and it was released.
-func (m *Match) inform() {
-	if m.stale && (m.gate == nil || m.gate.open() && m.quietness.deferred == 0) {
-		m.stale = false
-		m.publish()
-	}
+	return released
 }

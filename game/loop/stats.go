@@ -32,6 +32,8 @@ type Stats struct {
 	Held       atomic.Uint64 // state frames never sent: the standby did not have them when the next one was due
 	RecordLost atomic.Uint64 // recordings that ended early: disk slow or full
 
+	InfosMerged atomic.Uint64 // Infos replaced by a later one: too many wait for a release
+
 	Duration Histogram // time to step a tick and hand it over
 	Lateness Histogram // start of a tick after its intended time
 	Gate     Histogram // from the end of a tick's step until its output left; with a Replica only

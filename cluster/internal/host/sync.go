@@ -115,8 +115,8 @@ func AwaitInfo(ctx context.Context, m *loop.Match, wanted func(*loop.Info) bool)
 	}
 }
 
-// AwaitTick is AwaitInfo for an Info of a tick or a later one. The tick must be one that changes the Info, or have one
-// after it.
+// AwaitTick is AwaitInfo for an Info of a tick or a later one. That can take a second, unless the tick changes the
+// Info or Refresh was called for it.
 func (m *Match) AwaitTick(ctx context.Context, tick uint32) (*loop.Info, error) {
 	return AwaitInfo(ctx, m.Match.Match, func(i *loop.Info) bool { return i.Tick >= tick })
 }
@@ -126,3 +126,6 @@ func (m *Match) AwaitRelease(tick uint32) bool {
 	m.Replicate(tick)
 	return m.released.await(context.Background(), tick, m.Done())
 }
+
+// Released returns the tick of the last Release or Hold. It is 0 for a match without a replica. Any goroutine.
+func (m *Match) Released() uint32 { return m.released.get() }

@@ -181,9 +181,7 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 // storeSaves ignores the lost lease of a save that is not needed. changed is the tick of its last change.
 func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, players []string,
 	needed func(player string, changed uint32) bool) error {
-	if m.Info().Tick < tick || len(players) > 0 {
-		_ = m.Sync() // for a new Info, which otherwise comes within a second
-	}
+	m.Refresh(tick)
 	i, err := m.AwaitTick(ctx, tick)
 	if err != nil || s.cfg.Barrier.Wait(ctx) != nil {
 		return errDown

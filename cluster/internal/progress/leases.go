@@ -189,14 +189,10 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 	if m := s.host.Get(in.Match); m != nil && m.Config().World { // reclaim has found it over, and Ended is at work
 		out.Failed = true
 	} else if m != nil {
-		// The player may have left an instant ago. An event makes the match publish a new Info.
-		tick := m.Tick()
-		_, _ = host.AwaitInfo(ctx, m.Match.Match, func(i *loop.Info) bool {
-			if i.Tick < tick+2 {
-				_ = m.Insist(ctx, func() error { return m.Stored(0) }) // else the match is over, or ctx is
-			}
-			return i.Tick >= tick+2
-		})
+		// The player may have left an instant ago, after the next tick emptied the inbox.
+		tick := m.Tick() + 2
+		m.Refresh(tick)
+		_, _ = m.AwaitTick(ctx, tick) // fails with ctx, which is checked below
 		i := m.Info()
 		s.syncReceipts(ctx, m, i)
 		out.Failed, out.Presence = ctx.Err() != nil || m.Moved(), s.presenceIn(i, in.Player)

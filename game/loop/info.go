@@ -1,0 +1,127 @@
+package loop
+
+import (
+	"slices"
+	"time"
+
+	"github.com/overtime-server/overtime/game"
+)
+
+// Info is what the API shows of a match.
+type Info struct {
+	ID, Game string
+	Epoch    uint32
+	Phase    Phase
+	Paused   bool // by an operator
+	Round    uint32
+	Tick     uint32
+	Hz       int
+	Seats    int
+	Taken    int      // seats taken, kept ones included
+	Online   int      // players and spectators with a connection
+	Present  []string // ids of players and spectators, those away included
+	Leases   []uint64 // of Present, in that order; see journal.Join
+	Parting  []uint64 // leases of players who have left, and whose saves the game may still write
+	Playing  []string // ids of players, not spectators, who are connected
+	Leavers  []string // ids of players who have given up a seat, or have a final score, in this round
+	Entered  uint32   // players and spectators who have ever come in, each time that they got a new seat
+	Scores   []PlayerScore
+	Result   []byte        // of the last finished round
+	Results  []RoundResult // of all finished rounds, oldest first, bounded; not to be changed
+	Locked   bool          // by the rules: nobody new comes in
+	Removed  []string      // ids of players who were kicked, and are not let in again
+	Outcome  Outcome       // why the match is over; 0 while it runs
+	Failure  string        // how its game logic has failed, or ""; a world then halts for a moment
+	Started  time.Time
+	Pending  Pending // see Config.Progress and Config.Dispatch
+
+	Serial    uint32    // see Target
+	Inbound   []Inbound // players of transfers who have not connected yet
+	Unsettled []string  // keys of the calls in StageArrive whose senders may still have to store saves
+
+	Roster   []Participant // who is Present, in the same order
+	Expected []Participant // who would be absent from this round if it ended now; see Match.Expect
+	TickTime time.Duration // that a tick takes now, smoothed over about eight
+	TickMost time.Duration // that the slowest tick of the last 10 to 20 s took
+}
+
+// Participant is a player or spectator as the API shows them.
+type Participant struct {
+	ID        string `json:"id"`
+	Name      string `json:"name"`
+	Team      uint32 `json:"team"`
+	Bot       bool   `json:"bot"`
+	Spectator bool   `json:"spectator"`
+	Online    bool   `json:"online" doc:"connected now; otherwise the seat is being held"`
+}
+
+// PlayerScore is a line of the score table with the player's name.
+type PlayerScore struct {
+	Player uint32 `json:"player,omitempty"` // number in the match; 0 for a team's line
+	ID     string `json:"id,omitempty"`
+	Name   string `json:"name,omitempty"`
+	Team   uint32 `json:"team,omitempty"`
+	Points int32  `json:"points"`
+}
+
+// scores returns the rules' score table. Rules that panic over it are not asked again: it is not worth a match.
+func (m *Match) scores() (table []game.Score) {
+	if m.noScores {
+		return nil
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			m.noScores, table = true, nil
+			m.cfg.Stats.Panics.Add(1)
+			m.cfg.Log.Error("cannot read the scores of a match",
+				"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
+		}
+	}()
+	return m.core.Scores()
+}
+
+// describe builds the Info of the last tick. Called by the match's goroutine.
+func (m *Match) describe() *Info {
+	c := m.core
+	i := &Info{
+		ID: m.cfg.ID, Game: m.cfg.Game.Name, Epoch: m.cfg.Epoch, Phase: c.phase, Paused: c.paused, Round: c.round, Tick: c.tick,
+		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.later.locked,
+		Failure: m.failure.why, Outcome: m.outcome, Started: m.started, Entered: c.lastNum,
+		TickTime: m.load.took, TickMost: m.load.slowest(),
+	}
+	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.progress.forStore())
+	c.showArrivals(i)
+	for _, s := range c.progress.leavers {
+		if s.Absent {
+			i.Expected = append(i.Expected, Participant{ID: s.ID, Name: s.Name, Team: s.Team, Bot: s.Bot})
+		} else {
+			i.Leavers = append(i.Leavers, s.ID)
+		}
+	}
+	n := len(c.players)
+	i.Present, i.Playing, i.Roster = make([]string, 0, n), make([]string, 0, n), make([]Participant, 0, n)
+	i.Leases = make([]uint64, 0, n)
+	for _, p := range c.players {
+		i.Present, i.Leases = append(i.Present, p.who.ID), append(i.Leases, p.who.Lease)
+		i.Roster = append(i.Roster, Participant{p.who.ID, p.who.Name, p.who.Team, p.who.Bot, p.who.Spectator, p.online})
+		if p.online {
+			i.Online++
+			if !p.who.Spectator {
+				i.Playing = append(i.Playing, p.who.ID)
+			}
+		}
+	}
+	for _, p := range c.parting {
+		i.Parting = append(i.Parting, p.who.Lease)
+	}
+	table := m.scores()
+	i.Scores = make([]PlayerScore, 0, len(table))
+	for _, s := range table {
+		line := PlayerScore{Player: s.Player, Team: s.Team, Points: s.Points}
+		if p := c.find(s.Player); p != nil {
+			line.ID, line.Name = p.who.ID, p.who.Name
+		}
+		i.Scores = append(i.Scores, line)
+	}
+	return i
+}

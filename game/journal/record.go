@@ -64,9 +64,13 @@ const (
 	// EventExclude also applies to commands that have waited, and structs.Saw tells colliding ids apart.
 	Format5 Format = 5
 
-	// Format6 takes every change to stored matches since v0.4.0, which cannot read it. It adds the clock and the
-	// receipts of grants, and a game that uses either always gets it.
+	// Format6 is the highest format of v0.5.0. It adds the clock and the receipts of grants, and a game that uses
+	// either always gets it.
 	Format6 Format = 6
+
+	// Format7 takes every change to stored matches since v0.5.0, which cannot read it. The optional parts of its state
+	// are tagged sections.
+	Format7 Format = 7
 
 	// FormatNewest is the highest format of v0.2.0.
 	FormatNewest = Format3
@@ -76,16 +80,16 @@ const (
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
 // releases.
-func Latest() Format { return Format6 }
+func Latest() Format { return Format7 }
 
 // Default returns the highest format that the previous release reads. A match gets a later one only if its game uses a
 // feature that needs it, or an operator has confirmed the upgrade: until then they can go back to that release.
-func Default() Format { return Format5 }
+func Default() Format { return Format6 }
 
 // EventKind extends game.EventKind by what only the loop sees.
 type EventKind = game.EventKind
 
-// Kinds of events that the rules do not see.
+// Kinds of events that the rules do not see. Format.Allows says which formats have them.
 const (
 	EventSpend   EventKind = 32 + iota // the player answered: Number is the generation of resume tokens valid from now on
 	EventKick                          // removed by an operator; Data says why
@@ -117,13 +121,11 @@ const (
 	EventSync    // the node is to store this tick, so that no crash can undo it
 	EventRevived // the match continues from a checkpoint
 
-	// EventSkip comes first in its record, in any format: Data lists the events that the game does not get, because it
-	// panicked on them. It replaces EventExclude, EventRetry and Record.Void, which only earlier releases write. Those
-	// cannot apply it, so their standbys ask for the state, and a match file has such a tick as a difference.
+	// EventSkip comes first in its record: Data lists the events that the game does not get, because it panicked on
+	// them. From Format6 on, it replaces EventExclude, EventRetry and Record.Void.
 	EventSkip
 
-	// EventForget has a world forget the player whose id is in Data, or without one the leavers who have no score. Like
-	// EventSkip, it occurs in formats of releases that cannot apply it.
+	// EventForget has a world forget the player whose id is in Data, or without one the leavers who have no score.
 	EventForget
 
 	EventClock // from Format6 on: Data is the game.Time of this tick (int64, little-endian)
@@ -177,6 +179,8 @@ type Record struct {
 }
 
 // BeyondFormat5 reports whether the record has an event that v0.4.0 cannot apply, although it reads the match's format.
+//
+// Deprecated: Use Format.Allows.
 func (r *Record) BeyondFormat5() bool {
 	return r.Skips() || slices.ContainsFunc(r.Events, func(e Event) bool { return e.Kind == EventForget })
 }

@@ -138,12 +138,15 @@ func (c *Core) tickOfNextDate() uint32 {
 	return uint32(min(float64(c.tick)+max(left, 1), math.MaxUint32-1))
 }
 
-func (a anchor) append(b []byte) []byte {
+func (c *Core) appendAnchor(b []byte) []byte {
+	a := c.anchor
 	if a.time == 0 {
 		return b
 	}
 	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint32(b, a.tick), uint64(a.time))
 }
+
+func (c *Core) loadAnchor(r *reader) { c.anchor = anchor{r.u32(), game.Time(r.u64())} }
 
 // neededFormat returns the lowest format that has all that a game uses.
 func neededFormat(def *game.Def) journal.Format {

@@ -13,8 +13,8 @@ func TestStoreIsAFlagOfTheFormat(t *testing.T) {
 		known, want     journal.Format
 		progress, store bool
 	}{
-		{0, journal.Format5, false, false},
-		{0, journal.Format5, true, true},
+		{0, journal.Default(), false, false},
+		{0, journal.Default(), true, true},
 		{journal.Format4, journal.Format4, true, true},
 		{journal.Format4, journal.Format2, false, false},
 		{journal.Format3, journal.Format2, true, false},

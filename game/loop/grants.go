@@ -121,6 +121,9 @@ func (c *Core) hasReceipts() bool {
 }
 
 func (c *Core) appendReceipts(b []byte) []byte {
+	if !c.hasReceipts() {
+		return b
+	}
 	for list := range c.receiptLists {
 		b = appendText(b, *list)
 	}

@@ -18,10 +18,13 @@ const (
 	saveVersionProgress = 5 // and then the progress
 	saveVersionBacklog  = 6 // the progress only with a store, and then the backlogs
 	saveVersionLarge    = 7 // the players' saves, and then a state of another version; see largesaves.go
+	saveVersionSections = 8 // saveVersionBacklog, and then tagged sections; see sections.go
 )
 
 func (c *Core) saveVersion() byte {
 	switch {
+	case c.has(journal.Format7):
+		return saveVersionSections
 	case c.has(journal.Format5):
 		return saveVersionBacklog
 	case c.has(journal.Format4):
@@ -37,9 +40,8 @@ func (c *Core) saveVersion() byte {
 // append writes the whole state. Fixed-width little-endian numbers, so that the size is steady from tick to tick.
 func (c *Core) append(b []byte) []byte {
 	le := binary.LittleEndian
-	receipts := c.hasReceipts()
-	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived,
-		len(c.parting) > 0, c.anchor.time != 0, receipts))
+	b = append(b, c.saveVersion(), byte(c.phase), flags(c.stopped, c.fresh, c.paused, c.closing, c.revived))
+	flagsAt := len(b) - 1
 	for _, v := range [...]uint32{c.tick, c.lastID, c.lastNum, c.since, c.until, c.round} {
 		b = le.AppendUint32(b, v)
 	}
@@ -75,9 +77,10 @@ func (c *Core) append(b []byte) []byte {
 	if c.head.Outbox {
 		b = c.appendOutbox(b)
 	}
-	b = c.anchor.append(c.appendParting(b))
-	if receipts {
-		b = c.appendReceipts(b)
+	if c.has(journal.Format7) {
+		b = c.appendSections(b)
+	} else {
+		b = c.appendFlagged(b, flagsAt)
 	}
 	c.worldAt = len(b)
 	return c.world.Save(b)
@@ -166,14 +169,10 @@ func (c *Core) Load(b []byte) error {
 	if c.head.Outbox {
 		c.loadOutbox(&r)
 	}
-	if c.parting = nil; f&32 != 0 {
-		c.parting = r.parting()
-	}
-	if c.anchor = (anchor{}); f&64 != 0 {
-		c.anchor = anchor{r.u32(), game.Time(r.u64())}
-	}
-	if f&128 != 0 {
-		c.loadReceipts(&r)
+	if !c.has(journal.Format7) {
+		c.loadFlagged(&r, f)
+	} else if err := c.loadSections(&r); err != nil {
+		return err
 	}
 	if r.bad || c.phase > Ended || c.round == 0 {
 		return errState

@@ -1,0 +1,94 @@
+package loop
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// A section is an optional part of the saved state. From journal.Format7 on, each one that is not empty is saved as
+// its tag, a uint32 size and its bytes. The tags ascend, and a zero byte follows the last section.
+//
+// To store something new, add a line to sections. It is saved only from Format7 on, so it must stay empty in a match of
+// an earlier format: check Core.has, or derive it from an event that journal.Format.Allows only there. If a game cannot
+// do without it, say so in neededFormat. Core.Replace decides whether it goes back with a restored world.
+//
+// A state with an unknown section is refused, because a node that ignored it would compute other ticks. So once a
+// format is released, further sections need the next one.
+type section struct {
+	tag  byte // never reused
+	flag byte // before Format7: the bit of the flag byte that says that its bytes follow, without tag or size
+
+	// append appends nothing if the section is empty.
+	append func(*Core, []byte) []byte
+	// load replaces the section's state. For an empty section, it gets a reader that yields only zero values.
+	load func(*Core, *reader)
+}
+
+var sections = []section{
+	{tag: 1, flag: 32, append: (*Core).appendParting, load: func(c *Core, r *reader) { c.parting = r.parting() }},
+	{tag: 2, flag: 64, append: (*Core).appendAnchor, load: (*Core).loadAnchor},
+	{tag: 3, flag: 128, append: (*Core).appendReceipts, load: (*Core).loadReceipts},
+}
+
+const sectionHead = 5 // bytes of a tag and a size
+
+func (c *Core) appendSections(b []byte) []byte {
+	for _, s := range sections {
+		start := len(b)
+		b = s.append(c, append(b, s.tag, 0, 0, 0, 0))
+		if size := len(b) - start - sectionHead; size > 0 {
+			binary.LittleEndian.PutUint32(b[start+1:], uint32(size))
+		} else {
+			b = b[:start]
+		}
+	}
+	return append(b, 0)
+}
+
+// loadSections returns an error for an unknown section. For a malformed one, it marks the reader as bad.
+func (c *Core) loadSections(r *reader) error {
+	tag := r.u8()
+	for _, s := range sections {
+		if tag != s.tag {
+			s.load(c, &reader{})
+			continue
+		}
+		body := reader{b: r.bytes()}
+		s.load(c, &body)
+		r.bad = r.bad || body.bad || len(body.b) > 0
+		tag = r.u8()
+	}
+	if tag > sections[len(sections)-1].tag {
+		return fmt.Errorf("%w: the saved state has section %d, which needs a later build of Overtime",
+			journal.ErrVersion, tag)
+	}
+	r.bad = r.bad || tag != 0
+	return nil
+}
+
+// appendFlagged is appendSections before Format7. flagsAt is the index of the flag byte in b.
+func (c *Core) appendFlagged(b []byte, flagsAt int) []byte {
+	for _, s := range sections {
+		start := len(b)
+		if s.flag != 0 {
+			b = s.append(c, b)
+		}
+		if len(b) > start {
+			b[flagsAt] |= s.flag
+		}
+	}
+	return b
+}
+
+// loadFlagged is loadSections before Format7.
+func (c *Core) loadFlagged(r *reader, flags byte) {
+	for _, s := range sections {
+		if flags&s.flag != 0 {
+			s.load(c, r)
+		} else {
+			s.load(c, &reader{})
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package loop
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// sectionCore returns a core of a format. If full, none of its sections is empty.
+func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
+	c, err := NewCore(counterDef(nil), journal.Header{
+		Game: "counter", Version: 3, Hz: 30, Every: 1, Seats: 4, Format: format, Store: true, Outbox: true,
+	})
+	ok(t, err)
+	if full {
+		c.parting = []*player{{number: 1, who: journal.Join{ID: "a", Save: "s", Lease: 7, Receipts: "12345678"}}}
+		c.setTime(1234)
+	}
+	return c
+}
+
+func TestSectionsAreSavedAndReplaced(t *testing.T) {
+	full, empty := sectionCore(t, journal.Latest(), true), sectionCore(t, journal.Latest(), false)
+	var last byte
+	for _, s := range sections {
+		if s.tag <= last || len(s.append(full, nil)) == 0 || len(s.append(empty, nil)) > 0 {
+			t.Errorf("section %d is out of order, missing in sectionCore, or never empty", s.tag)
+		}
+		last = s.tag
+	}
+	c := sectionCore(t, journal.Latest(), false)
+	for _, want := range [][]byte{full.Save(), empty.Save()} {
+		ok(t, c.Load(want))
+		if !bytes.Equal(c.Save(), want) {
+			t.Errorf("loaded %q, saved %q", want, c.Save())
+		}
+	}
+}
+
+func TestRaiseKeepsSections(t *testing.T) {
+	old := sectionCore(t, journal.Format6, true)
+	c, err := Upgrade(old.def, old.Header(), old.Save())
+	ok(t, err)
+	if !c.Raise(journal.Format7) || bytes.Equal(c.Save(), old.Save()) {
+		t.Fatal("the state was not raised")
+	}
+	c, err = Upgrade(c.def, c.Header(), c.Save())
+	ok(t, err)
+	if c.Now() != 1234 || len(c.parting) != 1 || c.parting[0].who != old.parting[0].who {
+		t.Errorf("time %d, parting %v", c.Now(), c.parting)
+	}
+}
+
+func TestBadSectionsAreRefused(t *testing.T) {
+	of := func(tag byte, size int) []byte { return appendBytes([]byte{tag}, make([]byte, size)) }
+	for name, x := range map[string]struct {
+		sections []byte
+		want     error
+	}{
+		"valid":        {of(2, 12), nil},
+		"unknown":      {of(255, 1), journal.ErrVersion},
+		"too short":    {of(2, 11), errState},
+		"too long":     {of(2, 13), errState},
+		"repeated":     {append(of(2, 12), of(2, 12)...), errState},
+		"out of order": {append(of(2, 12), of(1, 4)...), errState},
+		"beyond all":   {[]byte{2, 255, 255, 255, 255}, errState},
+	} {
+		c := sectionCore(t, journal.Format7, false)
+		state := bytes.Clone(c.Save())
+		if err := c.Load(slices.Insert(state, c.worldAt-1, x.sections...)); !errors.Is(err, x.want) {
+			t.Errorf("%s: got %v, want %v", name, err, x.want)
+		}
+	}
+}

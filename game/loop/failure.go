@@ -71,7 +71,7 @@ func (m *Match) fail(s *search, err error) bool {
 		log.Error(event+", and the previous state cannot be restored: the match fails",
 			append(attrs, "restore", s.broken)...)
 		return false
-	case !m.cfg.World:
+	case !m.cfg.World || !m.canSkip():
 		log.Error(event+", and no event caused it: ending the match", attrs...)
 		return false
 	}

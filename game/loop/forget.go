@@ -6,8 +6,8 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// The round of a world may never end, so the world has to forget who has left it. That takes an event, because v0.4.0
-// computes the same states from the same journal.
+// The round of a world may never end, so the world has to forget who has left it. That takes journal.Format6, to
+// which a node raises every match that it continues.
 
 // forgetBatch is how many leavers without a score a world collects while players are connected.
 const forgetBatch = 32

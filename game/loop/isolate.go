@@ -94,6 +94,9 @@ func (m *Match) apply(rec *journal.Record) bool {
 		f.windowFaults = windowFaults{since: rec.Tick, players: map[uint32]int{}, recent: map[cause.ID]bool{}}
 	}
 	s := m.newSearch(rec)
+	if !m.canSkip() {
+		return m.applyVoid(s, err)
+	}
 	skips, unexplained := s.isolate(err)
 	m.faults.runs += s.spent
 	if unexplained != nil {
@@ -105,6 +108,20 @@ func (m *Match) apply(rec *journal.Record) bool {
 		m.faultLog(err, false).Error(errorEvent(err)+", but not when the tick was run again",
 			m.errorAttrs(rec.Tick, err)...)
 	}
+	return true
+}
+
+func (m *Match) canSkip() bool { return m.core.head.Format.Allows(journal.EventSkip) }
+
+// applyVoid runs a failed tick again without any input or command, which every format can record.
+func (m *Match) applyVoid(s *search, first error) bool {
+	s.rec.Void = true
+	if _, err := s.run(nil, false); err != nil {
+		return m.fail(s, err)
+	}
+	m.cfg.Stats.Panics.Add(1)
+	m.faultLog(first, false).Error(errorEvent(first)+": the tick ran again without its input and commands",
+		m.errorAttrs(s.rec.Tick, first)...)
 	return true
 }
 

@@ -53,10 +53,10 @@ func breakable(broken *atomic.Bool) game.Def {
 	})
 }
 
-// A tick that panics is restored and run without the one input that caused it, in every format. Nobody misses a tick,
-// and the recording replays.
+// A tick that panics is restored and run without the one input that caused it. Nobody misses a tick, and the recording
+// replays.
 func TestPanickingTickRunsAgain(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format1, journal.Default()} {
+	for _, format := range []journal.Format{journal.Format6, journal.Latest()} {
 		bubble(t, func(t *testing.T) {
 			var file bytes.Buffer
 			m, s := startTest(t, func(c *Config) { c.Record, c.Format = &file, format })

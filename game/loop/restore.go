@@ -71,7 +71,7 @@ func (p *planner) restore() {
 // catchUp adopts the numbers that a client of a restored match presents. s is nil if the player has no seat.
 func (p *planner) catchUp(s *seatOf, a *Attach) {
 	switch {
-	case !p.restored || !a.Resume:
+	case !p.restored || !a.Resume || !p.core.head.Format.Allows(journal.EventAdvance):
 	case s == nil && a.Player > p.lastNo: // their join was lost; another number tells the client to start over
 		p.lastNo = a.Player
 		p.event(journal.Event{Kind: journal.EventAdvance, Number: a.Player})

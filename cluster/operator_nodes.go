@@ -26,7 +26,7 @@ type nodeProblem struct {
 
 type problemList struct {
 	Problems []nodeProblem `json:"problems"`
-	Missing  []string      `json:"missing,omitempty" doc:"nodes that did not respond, or are of v0.3.0"`
+	Missing  []string      `json:"missing,omitempty" doc:"nodes that did not respond"`
 }
 
 // nodeRoutes are the operations on nodes that admin.Node lacks.
@@ -41,11 +41,7 @@ func (o operator) nodeRoutes() []admin.Route {
 }
 
 func (o operator) undrain(c *admin.Call, in nodePath) (admin.Nothing, error) {
-	err := o.callNode(c, in.ID, "undrain")
-	if peers.Unsupported(err) {
-		err = fmt.Errorf("%w: node %s is of v0.3.0, where only a restart ends a drain", admin.ErrInvalid, in.ID)
-	}
-	return admin.Nothing{}, err
+	return admin.Nothing{}, o.callNode(c, in.ID, "undrain")
 }
 
 // callNode calls a method without arguments of a node that an operator has named.

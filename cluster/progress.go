@@ -36,8 +36,7 @@ type Result struct {
 	Result []byte // the value passed to Tick.End or Tick.Finish
 
 	// Players has one entry for each player who had a seat in the round or was assigned one, excluding spectators. A
-	// round remembers up to 4,000 players who have left, or fewer in a match that started while the cluster had nodes
-	// of v0.3.0.
+	// round remembers up to 4,000 players who have left.
 	Players []Standing
 
 	// Abandoned is true if the match ended during the round because all players had left. Writes.Add then applies only

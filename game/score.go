@@ -26,8 +26,7 @@ type Finalizer interface {
 //
 // FinalScore can be called up to and including the tick of the player's EventLeave. A later call for the same player
 // number replaces the points. Leaving and rejoining neither changes a final score nor makes up for having left earlier
-// in the round. FinalScore has no effect for spectators, during an intermission, without a store, or in a match that
-// started while the cluster had nodes of v0.3.0.
+// in the round. FinalScore has no effect for spectators, during an intermission, or without a store.
 func (t *Tick) FinalScore(player uint32, points int32) {
 	if h, ok := t.Host.(Finalizer); ok {
 		h.FinalScore(player, points)

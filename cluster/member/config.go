@@ -33,6 +33,10 @@ type Config struct {
 	WireMax   uint8                // newest; 0 is one above our own
 	Transport memberlist.Transport // nil: sockets at Bind
 
+	// Admit returns why a node must stay out, or nil. Its refusals count as Stats.RefusedWire. It is called from many
+	// goroutines, also for this node, and must not block.
+	Admit func(Meta) error
+
 	// Resolve finds the IP addresses of a name in Join, Bind or Advertise; nil is the system's resolver.
 	Resolve func(ctx context.Context, host string) ([]string, error)
 	Log     *slog.Logger // nil discards

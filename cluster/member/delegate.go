@@ -65,14 +65,16 @@ func (d delegate) admit(n *memberlist.Node) error {
 		d.m.count.refusedMeta.Add(1)
 		return fmt.Errorf("node %.64q: %w", n.Name, errMeta)
 	}
+	if admit := d.m.cfg.Admit; admit != nil {
+		if err := admit(meta); err != nil {
+			d.m.count.refusedWire.Add(1)
+			return fmt.Errorf("node %s (build %s): %w", n.Name, meta.Build, err)
+		}
+	}
 	if low, high := d.m.cfg.window(); meta.Wire < low || meta.Wire > high {
 		d.m.count.refusedWire.Add(1)
-		advice := ""
-		if meta.Wire == 1 { // v0.1.0 and v0.2.0
-			advice = "; upgrade the whole cluster to v0.3.0 first"
-		}
-		return fmt.Errorf("node %s (build %s) uses wire version %d, this node (build %s) accepts %d to %d%s",
-			n.Name, meta.Build, meta.Wire, d.m.cfg.Meta.Build, low, high, advice)
+		return fmt.Errorf("node %s (build %s) uses wire version %d, this node (build %s) accepts %d to %d",
+			n.Name, meta.Build, meta.Wire, d.m.cfg.Meta.Build, low, high)
 	}
 	if x := d.m.incompatible(n.Name, meta.Wire); x != nil {
 		d.m.count.refusedWire.Add(1)

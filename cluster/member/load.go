@@ -19,7 +19,7 @@ type Load struct {
 
 const loadBytes = 5*4 + 1 // of an encoded Load
 
-// loadNotRelayed follows the load in a message that its origin sends to every node. v0.4.0 ignores it, and relays.
+// loadNotRelayed follows the load in a message that its origin sends to every node.
 const loadNotRelayed = 1
 
 var errLoad = errors.New("malformed load")

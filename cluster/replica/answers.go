@@ -92,12 +92,7 @@ func (s *Source) need(r *receiver, m *Message) (err error) {
 			s.cfg.Stats.Upgrades.Add(1)
 		}
 	case WantDiff:
-		switch {
-		case s.inexact:
-		case m.Hash == 0 && m.Tick <= s.skipped: // a release before journal.EventSkip could not apply the tick
-			s.inexact = true
-			s.cfg.Stats.Upgrades.Add(1)
-		default:
+		if !s.inexact {
 			s.inexact = true
 			s.cfg.Stats.Divergences.Add(1)
 			want, _ := s.history.At(m.Tick)

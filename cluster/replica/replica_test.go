@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
-
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // However links break and snapshots fall, and whoever leads: what a standby acknowledges equals the owner, hash by hash; when
@@ -89,22 +87,6 @@ func TestDivergenceIsFoundAndHealed(t *testing.T) {
 		if got := w.stats.Panics.Load() > 0; got != panics {
 			t.Fatalf("panics %d", w.stats.Panics.Load())
 		}
-	}
-}
-
-// A standby that cannot apply a tick with skipped events, as one of v0.4.0, says nothing about determinism.
-func TestRejectedSkipIsNoDivergence(t *testing.T) {
-	const at = 100
-	w := newWorld(t, drift(at, true, true), 3, 3, nil)
-	w.join("s")
-	w.run(at-1, false)
-	rec := w.owner.script.next(at)
-	rec.Events = append([]journal.Event{{Kind: journal.EventSkip}}, rec.Events...)
-	w.owner.apply(t, rec)
-	w.run(60, false)
-	w.settled()
-	if n := w.stats.Divergences.Load(); n != 0 || len(w.diverged) > 0 || !w.owner.src.Inexact() {
-		t.Fatalf("%d divergences, at %v", n, w.diverged)
 	}
 }
 

@@ -36,7 +36,6 @@ type Source struct {
 	tail    tail
 	end     uint32 // tick to which the tail leads
 	differ  statediff.Differ
-	skipped uint32 // last tick that v0.4.0 cannot apply
 
 	deferred []entry // quiet ticks after tick, not sent yet; without bodies if they go as a difference
 
@@ -136,9 +135,6 @@ func (s *Source) differs() bool { return s.inexact && (s.based || !s.cfg.Exact) 
 // entryOf encodes a tick.
 func (s *Source) entryOf(rec *journal.Record) entry {
 	e := entry{kind: KindRecord, from: rec.Tick - 1, tick: rec.Tick, hash: rec.Hash}
-	if rec.BeyondFormat5() {
-		s.skipped = rec.Tick
-	}
 	if !s.differs() {
 		e.body = journal.AppendRecord(s.tail.buffer(), rec)
 	}

@@ -49,7 +49,7 @@ func (n *Node) handedTo() string {
 	return ""
 }
 
-// sendHandOver offers this node's state to one staying node after the other. Nodes of v0.3.0 do not answer.
+// sendHandOver offers this node's state to one staying node after the other.
 func (n *Node) sendHandOver() {
 	h := &n.handOver
 	leaderless := n.now-n.led > handOverAfter

@@ -1,22 +1,17 @@
 package durable
 
 import (
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/durable/rows"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // TestChanges covers the checkpoints of a large state.
 func TestChanges(t *testing.T) {
 	for name, test := range map[string]func(*rig){
-		"bounded": changesAreBounded, "upgraded database": changesAwaitConfirmation, "old node": changesYieldToOldNode,
-		"row goes back": changesFollowTheRow,
+		"bounded": changesAreBounded, "row goes back": changesFollowTheRow,
 	} {
 		t.Run(name, func(t *testing.T) { withStore(t, true, test) })
 	}
@@ -38,7 +33,7 @@ func (r *rig) checkpoint(id string) {
 	r.check(m.SyncThrough(r.t.Context(), now))
 }
 
-// wantStored checks the count in the stored state, the number of its changes, and whether v0.4.0 could read it.
+// wantStored checks the count in the stored state, the number of its changes, and whether it is a whole file.
 func (r *rig) wantStored(id, count string, changes int, whole bool) {
 	r.t.Helper()
 	x, err := r.ReadWorld(r.t.Context(), id)
@@ -76,34 +71,6 @@ func changesAreBounded(r *rig) {
 	r.stop()
 	r.wantStored(town, "155", 0, true)
 	r.start(tallyGame(1))
-}
-
-func changesAwaitConfirmation(r *rig) {
-	r.check(r.db.Ping(r.t.Context())) // which creates the tables
-	r.count(`DELETE FROM overtime_migrations WHERE number = 0`)
-	town := r.addLargeWorld()
-	r.checkpoint(town)
-	r.wantStored(town, "3", 0, true)
-	r.confirmed = journal.Format6
-	r.restart(tallyGame(1))
-	r.wantCount(town, 3)
-	r.checkpoint(town)
-	r.wantStored(town, "4", 1, false)
-}
-
-func changesYieldToOldNode(r *rig) {
-	town := r.addLargeWorld()
-	r.checkpoint(town)
-	r.wantStored(town, "3", 1, false)
-	view := r.node.Peers.View()
-	defer r.node.Peers.Observe(view)
-	old := member.Node{ID: "old", Meta: member.Meta{Wire: 1, Format: uint8(journal.Format5)}}
-	r.node.Peers.Observe(member.View{Nodes: append(slices.Clone(view.Nodes), old)})
-	for range 3 { // without a reason for a checkpoint, and without falling asleep
-		r.check(r.node.Host.Pause(r.t.Context(), town, false))
-		time.Sleep(2 * time.Second)
-	}
-	r.wantStored(town, "3", -1, true)
 }
 
 func changesFollowTheRow(r *rig) {

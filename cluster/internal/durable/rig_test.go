@@ -100,14 +100,13 @@ func (d database) Query(ctx context.Context, _ bool, _ time.Duration,
 // node of a cluster.
 type rig struct {
 	*Service
-	t         *testing.T
-	data      string
-	db        *store.Store
-	down      *atomic.Bool // see database
-	conn      *sql.DB      // to the file of db
-	confirmed journal.Format
-	history   time.Duration
-	edge      *netcode.Server
+	t       *testing.T
+	data    string
+	db      *store.Store
+	down    *atomic.Bool // see database
+	conn    *sql.DB      // to the file of db
+	history time.Duration
+	edge    *netcode.Server
 }
 
 // withBothStores runs a test in virtual time, once for the folder and once for the rows.
@@ -178,7 +177,7 @@ func (r *rig) start(def game.Def) {
 	})
 	cfg.Scheduler = scheduler.New(scheduler.Config{
 		Peers: p, Host: cfg.Host, MaxMatches: 10, MaxPlayers: 100, Connections: func() int { return 0 },
-		Overloaded: func() bool { return false }, Copies: func() int { return 0 }, Confirmed: r.confirmed,
+		Overloaded: func() bool { return false }, Copies: func() int { return 0 },
 	})
 	cfg.Failover = failover.New(failover.Config{
 		Peers: p, Router: cfg.Router, Host: cfg.Host, Scheduler: cfg.Scheduler, Log: log, MaxMatches: 10,

@@ -169,7 +169,7 @@ func (g *group) continueMatch(r guard.Record) error {
 		return err
 	}
 	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped}
-	g.config = g.config.WithToken(core.Header().Format)
+	g.config = g.config.WithToken()
 	err = g.own(&over, func(hooks host.Hooks) (*host.Match, error) {
 		return g.f.host.Continue(cfg, core, g.config, hooks)
 	})

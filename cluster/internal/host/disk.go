@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -18,10 +17,9 @@ type Origin struct {
 	FencingToken int64 `json:"generation,omitempty"`
 }
 
-// WithToken returns the origin with a fencing token, unless the match has a format whose nodes would take it over and
-// write no checkpoints.
-func (o Origin) WithToken(format journal.Format) Origin {
-	if o.FencingToken == 0 && format >= journal.Format5 {
+// WithToken returns the origin with a fencing token.
+func (o Origin) WithToken() Origin {
+	if o.FencingToken == 0 {
 		o.FencingToken = int64(1<<62 | randomBits()>>1)
 	}
 	return o

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -84,7 +83,7 @@ func (h *Host) Invoke(ctx context.Context, match, method string, argument []byte
 		return nil, errors.New(*out.Error)
 	}
 	for _, unsent := range []error{admin.ErrNotFound, admin.ErrOver, admin.ErrMoved, admin.ErrBusy, admin.ErrTooLarge} {
-		if errors.Is(err, unsent) || peers.Unsupported(err) {
+		if errors.Is(err, unsent) {
 			return nil, fmt.Errorf("%w: match %s: %w", game.ErrCallRefused, match, err)
 		}
 	}

@@ -110,11 +110,7 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 }
 
 func (h *Host) askNode(ctx context.Context, node string, q PlayerQuery) (Whereabouts, error) {
-	got, err := peers.Call[Whereabouts](ctx, h.cfg.Peers, node, playerMethod, q)
-	if peers.Unsupported(err) {
-		return h.askLegacy(ctx, node, q)
-	}
-	return got, err
+	return peers.Call[Whereabouts](ctx, h.cfg.Peers, node, playerMethod, q)
 }
 
 // inTransit returns the matches that have left a node, and in which no answer has a seat.

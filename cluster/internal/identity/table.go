@@ -24,7 +24,7 @@ type Link struct {
 
 	// First says when the store has named this guest as the account's first, although Time says otherwise.
 	First int64 `json:"first,omitempty"`
-	// Cuts counts the links of this guest that the deletion of an account has ended. Nodes of v0.4.0 drop it.
+	// Cuts counts the links of this guest that the deletion of an account has ended.
 	Cuts int `json:"cuts,omitempty"`
 }
 

@@ -32,7 +32,7 @@ type feed struct {
 	changed map[string]bool   // keys that have come or gone since the last update; unused while last is 0
 	last    uint64            // number of the last update; 0: the home needs all keys
 	busy    bool              // a goroutine sends updates
-	closed  bool              // it sends none: the cluster is small or has changed, or the home is of v0.4.0
+	closed  bool              // it sends none: the cluster is small or has changed
 }
 
 func (f *feed) change(key string) {
@@ -145,7 +145,7 @@ func (x *Index) send(f *feed) bool {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	f.last, f.closed = 0, f.closed || peers.Unsupported(err)
+	f.last = 0
 	f.busy = err == nil && in.After != 0 // the home has forgotten this node, and gets all keys at once
 	return f.busy
 }

@@ -7,7 +7,7 @@
 // again.
 //
 // Whatever is not known for sure falls back to asking. A home names every node that it has not heard from for the
-// current list of nodes, which includes those of v0.4.0, and every node whose announcements it may have missed lately.
+// current list of nodes, and every node whose announcements it may have missed lately.
 // If the home does not answer or has another list, all nodes are asked. So are the nodes of a small cluster, where that
 // costs less.
 package locator

@@ -54,15 +54,15 @@ func inCluster(t *testing.T, f func(c *cluster)) {
 	})
 }
 
-// add starts a node. An old one has no locator, like one of v0.4.0.
-func (c *cluster) add(old bool) {
+// add starts a node. A mute one neither announces its keys nor answers as a home.
+func (c *cluster) add(mute bool) {
 	id, log := fmt.Sprint("n", len(c.nodes)), slog.New(slog.DiscardHandler)
 	machine := c.net.Host(id)
 	p := peers.New(peers.Config{ID: id, Log: log, Dial: machine.Dial, Probe: true})
 	n := &node{Index: New(p, false), machine: machine}
 	n.Keep(func(key string) bool { _, ok := n.keys.Load(key); return ok })
 	n.put(fmt.Sprint("k", len(c.nodes)))
-	if !old {
+	if !mute {
 		p.Serve(n.Methods())
 	}
 	const port = 7947
@@ -81,7 +81,7 @@ func (c *cluster) add(old bool) {
 		c.Fatal(err)
 	}
 	p.Go(func() {
-		for ; !old && p.Life().Err() == nil; time.Sleep(time.Second) {
+		for ; !mute && p.Life().Err() == nil; time.Sleep(time.Second) {
 			if !n.frozen.Load() {
 				n.Maintain()
 			}
@@ -229,7 +229,7 @@ func TestALayoutComesBack(t *testing.T) {
 	})
 }
 
-func TestNodesOfTheLastReleaseAreAlwaysAsked(t *testing.T) {
+func TestMuteNodesAreAlwaysAsked(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		c.add(true)
 		c.neverMissing(11, 3*time.Second)

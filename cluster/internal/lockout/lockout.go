@@ -71,7 +71,7 @@ func (m marked) Unwrap() error { return m.error }
 func Mark(reason Reason, err error) error { return marked{err, reason} }
 
 var problems = map[string]Reason{
-	"full": ServerFull, "outdated": Outdated, "no-such-queue": UnknownGame, "old-nodes": Unavailable,
+	"full": ServerFull, "outdated": Outdated, "no-such-queue": UnknownGame,
 	"unreachable": Unavailable,
 }
 

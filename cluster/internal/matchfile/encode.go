@@ -99,7 +99,7 @@ func (e *Encoder) AppendStart(b []byte, d *Description, h *journal.Header, tick 
 // AppendTick appends a tick. With diff, reading it back does not depend on the game's code.
 func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state []byte, diff bool) []byte {
 	start, age := len(b), rec.Tick-e.tick
-	diff = diff || rec.BeyondFormat5()
+	diff = diff || rec.Skips() // its list of events may not fit another version of the game
 	if e.Records && !diff && age < maxDiffAge*e.hz && (age < minDiffAge*e.hz || e.since < e.size) {
 		b = appendRecord(b, rec)
 		e.since += len(b) - start

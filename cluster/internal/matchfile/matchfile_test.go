@@ -182,7 +182,7 @@ func TestEveryFlippedByteIsNoticed(t *testing.T) {
 	}
 }
 
-// v0.4.0 cannot apply a record that skips events, so a file must not depend on one.
+// Another version of the game may fail on a record that skips events, so a file must not depend on one.
 func TestTickThatSkipsEventsIsADifference(t *testing.T) {
 	e, header := Encoder{Records: true}, journal.Header{Game: "adder", Hz: 10, Every: 1, Seats: 2}
 	file := e.AppendStart(nil, &Description{Status: Running}, &header, 0, []byte("before"))

@@ -58,7 +58,7 @@ func (p *Peers) served(ctx context.Context, from, name string, body []byte) ([]b
 	return m(ctx, from, body)
 }
 
-// lacksMethod is part of the protocol: nodes of v0.3.0 have no error code for it.
+// lacksMethod is part of the protocol: there is no error code for it.
 const lacksMethod = "runs a version without the method"
 
 // Unsupported reports whether a call failed because the node does not serve its method.

@@ -15,7 +15,6 @@ import (
 
 const (
 	clockNodes   = 7
-	clockFormat  = 6 // member.Meta.Format of the first release that tells its time
 	compareEvery = 10 * time.Second
 	compareAgain = time.Second // after a node has not answered
 	compareTime  = 500 * time.Millisecond
@@ -115,7 +114,7 @@ func (p *Peers) compare() bool {
 	}
 	var nodes []string
 	for _, x := range p.members.View().Nodes {
-		if x.State == member.Alive && x.Meta.Format >= clockFormat && len(nodes) < clockNodes {
+		if x.State == member.Alive && len(nodes) < clockNodes {
 			nodes = append(nodes, x.ID)
 		}
 	}
@@ -160,7 +159,7 @@ func (p *Peers) readClocks(nodes []string, base reading) (clocks, known []time.D
 			middle := sent.Add(base.now().Sub(sent) / 2)
 			mu.Lock()
 			defer mu.Unlock()
-			if err == nil && got.Clock != 0 {
+			if err == nil {
 				clocks = append(clocks, time.UnixMicro(got.Clock).Sub(middle))
 			}
 			if err == nil && got.Time != 0 {

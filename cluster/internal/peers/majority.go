@@ -178,7 +178,7 @@ const (
 type presence struct {
 	Settled bool `json:"settled,omitempty"` // it sees most of the cluster
 
-	// In Unix microseconds. Nodes of v0.4.0 tell neither.
+	// In Unix microseconds.
 	Clock int64 `json:"clock,omitempty"` // its own time
 	Time  int64 `json:"time,omitempty"`  // the cluster's, if it knows that
 }

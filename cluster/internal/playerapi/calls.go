@@ -39,7 +39,7 @@ func (a *API) calls() []call {
 			"not-found match-over match-full match-locked match-closed player-removed account-required "+seat,
 			a.joinMatch),
 		op(a, "enter", "POST /v1/enter", 200, "Get a place in the match that has a name, and create it if necessary",
-			"not-found match-full match-locked player-removed old-nodes account-required "+seat,
+			"not-found match-full match-locked player-removed account-required "+seat,
 			postVersioned(a.enter)),
 		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", seat,
 			postVersioned(a.createRoom)),

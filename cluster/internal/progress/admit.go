@@ -163,8 +163,8 @@ func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
 	if head := m.Header(); len(data) <= head.SaveLimit() && len(who.Save) <= game.MaxLargeSave {
 		return nil
 	}
-	s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves, and a match that no node of v0.3.0 "+
-		"could continue", "match", m.ID(), "player", who.ID, "bytes", len(who.Save))
+	s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves",
+		"match", m.ID(), "player", who.ID, "bytes", len(who.Save))
 	return errSaveSize
 }
 
@@ -223,7 +223,7 @@ func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join
 			refused, err = err, nil
 		}
 		who.Save, who.Lease = s.marked(i, save), uint64(lease)
-		s.handReceipts(m, who, save.Receipts)
+		who.Receipts = packReceipts(save.Receipts)
 		return err
 	})
 	return cmp.Or(err, refused)

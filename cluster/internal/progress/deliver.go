@@ -90,7 +90,7 @@ func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 	save := s.unmarked(i, x.Data)
 	return write{Save: &store.Save{Player: x.ID, Game: s.saveName(i), Lease: int64(x.Lease), Version: version,
 		Data: save.Data, Versions: save.Versions, Match: i.ID, Held: held, Release: held && !kept,
-		Receipts: s.receiptsOf(i.ID, x)}}
+		Receipts: unpackReceipts(x.Receipts)}}
 }
 
 // changedAt returns the tick of a save that saveWrite has made.

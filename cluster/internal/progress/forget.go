@@ -32,7 +32,7 @@ func (s *Service) tellDeletion(ctx context.Context, in forgetRequest) error {
 		if _, err := peers.Call[peers.Nothing](ctx, p, node, "store_forget", in); !peers.Unsupported(err) {
 			return true, err
 		}
-		return false, nil // its matches forget when they leave it
+		return false, nil // it has no store; its matches forget when they leave it
 	})
 	if len(silent) > 0 {
 		return peers.NoAnswer(silent[0])

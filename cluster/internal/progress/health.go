@@ -269,9 +269,6 @@ func (s *Service) Problems() (list []string) {
 		list = append(list, fmt.Sprintf("results and saves that wait for the store: %d, the oldest for %v",
 			count, age.Round(time.Second)))
 	}
-	if s.notices != nil && s.hasOldNodes() {
-		list = append(list, "grants wait until two minutes after the last node of v0.4.0 has gone")
-	}
 	if s.eraseFailed.Load() {
 		list = append(list, "the store's file may still have traces of deleted players; the log says why")
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -66,16 +65,6 @@ type offerer struct {
 
 func (s *Service) acceptsGrants() bool {
 	return slices.ContainsFunc(s.host.Games(), func(def game.Def) bool { return len(def.Grants) > 0 })
-}
-
-// hasOldNodes reports whether a node of v0.4.0 is in the cluster. It would write saves without settling their grants.
-func (s *Service) hasOldNodes() bool {
-	for _, n := range s.cfg.Peers.Nodes() {
-		if journal.Format(n.Meta.Format) < journal.Format6 {
-			return true
-		}
-	}
-	return false
 }
 
 // tellSeats tells the nodes that may have a seat of a player that a grant waits. It does not block.
@@ -183,7 +172,7 @@ func (o *offerer) ask(ctx context.Context, seats []*grantSeat) {
 	slices.Sort(players)
 	var waiting []store.Waiting
 	err := errDown
-	if o.running < maxOffering && !o.hasOldNodes() {
+	if o.running < maxOffering {
 		err = o.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
 			waiting, err = o.db.WaitingFor(ctx, slices.Compact(players))
 			return err

@@ -75,8 +75,7 @@ type Service struct {
 	notices   chan string        // players for whom a grant waits; nil if no game accepts any
 	deletions chan chan struct{} // room for one: this node has deleted a player; closed after the follow-up
 
-	carried  notes[seatID, store.Receipts] // of the seats of matches that keep none
-	rejected notes[playerIn, uint32]       // the tick of the latest save that was deferred or taken
+	rejected notes[playerIn, uint32] // the tick of the latest save that was deferred or taken
 	grants   grantCounts
 
 	hookFailures atomic.Uint64 // of Config.Deleted

@@ -15,8 +15,7 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// The receipts of grants go wherever a save goes; see package store. A match of an earlier format cannot keep them, so
-// its node does that for as long as the seat is there.
+// The receipts of grants go wherever a save goes; see package store.
 
 const (
 	notesLife   = time.Minute // of an entry of notes, after its last use
@@ -45,27 +44,6 @@ func (s *Service) getsGrants(save string) bool {
 	})
 }
 
-// seatID names a seat.
-type seatID struct {
-	match string
-	lease uint64
-}
-
-// handReceipts gives a player who joins a match the receipts of their save.
-func (s *Service) handReceipts(m *host.Match, who *journal.Join, ids store.Receipts) {
-	who.Receipts = packReceipts(ids)
-	if len(ids) > 0 && m != nil && m.Header().Format < journal.Format6 {
-		s.carried.update(seatID{m.ID(), who.Lease}, func(store.Receipts) store.Receipts { return ids })
-	}
-}
-
-func (s *Service) receiptsOf(match string, x loop.Save) store.Receipts {
-	if x.Receipts == "" {
-		return s.carried.get(seatID{match, x.Lease})
-	}
-	return unpackReceipts(x.Receipts)
-}
-
 // syncReceipts waits until a match that is no world has stored itself up to its saves with receipts. If it went back
 // to before one, as after a power loss, it would overwrite the effect of a settled grant. A disk or a database that
 // fails does not keep the saves from being written.
@@ -81,17 +59,6 @@ func (s *Service) syncReceipts(ctx context.Context, m *host.Match, i *loop.Info)
 		defer cancel()
 		_ = m.SyncThrough(ctx, tick)
 	}
-}
-
-// expireNotes bounds what this node remembers about seats and matches.
-func (s *Service) expireNotes() {
-	for _, x := range s.carried.keys() {
-		if s.hasSeat(&store.Save{Match: x.match, Lease: int64(x.lease)}) {
-			s.carried.update(x, func(ids store.Receipts) store.Receipts { return ids })
-		}
-	}
-	s.carried.expire()
-	s.rejected.expire()
 }
 
 // notes is a map whose entries expire. The zero value is ready.
@@ -118,12 +85,6 @@ func (n *notes[K, V]) update(key K, change func(V) V) {
 		n.entries = map[K]note[V]{}
 	}
 	n.entries[key] = note[V]{change(n.entries[key].value), time.Now()}
-}
-
-func (n *notes[K, V]) keys() []K {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return slices.Collect(maps.Keys(n.entries))
 }
 
 func (n *notes[K, V]) expire() {

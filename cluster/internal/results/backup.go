@@ -34,7 +34,7 @@ type Backup struct {
 	Deliver bool        `json:"deliver"`       // until it is delivered
 	Unused  bool        `json:"unused,omitempty"`
 
-	Ending *netcode.Ending `json:"ending,omitempty"` // nodes of v0.3.0 ignore it
+	Ending *netcode.Ending `json:"ending,omitempty"`
 }
 
 func (m Result) backup(deliver bool) Backup {
@@ -47,8 +47,7 @@ func (b Backup) result() Result {
 
 // Delivered tells a node that results which it keeps have been delivered.
 type Delivered struct {
-	IDs     []string `json:"ids,omitempty"` // of the deliveries; nodes of v0.4.0 neither send nor read them
-	Matches []string `json:"matches"`
+	IDs []string `json:"ids,omitempty"` // of the deliveries
 }
 
 // backup is a result that another node has to deliver.
@@ -179,11 +178,6 @@ func (s *Store) Keep(from string, b Backup) error {
 func (s *Store) Delivered(from string, d Delivered) {
 	s.backups.drop(from, d.IDs)
 	s.hook.cancel(d.IDs) // of a node that was believed to be gone
-	if len(d.IDs) == 0 { // it may mean lost, so it cancels no delivery
-		for _, match := range d.Matches {
-			s.backups.drop(from, []string{subject{match, false}.id(), subject{match, true}.id()})
-		}
-	}
 }
 
 // replicate gives a result to a backup node, to first if that is possible, and returns its id; "" if there is none.
@@ -247,7 +241,7 @@ func (s *Store) syncBackups() {
 	for node, done := range s.backups.untold() {
 		var d Delivered
 		for _, x := range done {
-			d.IDs, d.Matches = append(d.IDs, x.id()), append(d.Matches, x.match)
+			d.IDs = append(d.IDs, x.id())
 		}
 		ctx, cancel := context.WithTimeout(s.life, backupTime)
 		err := s.peers.Delivered(ctx, node, d)

@@ -169,13 +169,9 @@ func TestDeliveryOfLostReleasesOnlyLost(t *testing.T) {
 			}
 		}
 		pass(time.Second)
-		s.Delivered("other", Delivered{IDs: []string{"lost-m1"}, Matches: []string{"m1"}})
+		s.Delivered("other", Delivered{IDs: []string{"lost-m1"}})
 		if s.Backups() != 1 || s.Counters().Pending != 1 {
 			t.Errorf("%d backups and %d deliveries, want one each", s.Backups(), s.Counters().Pending)
-		}
-		s.Delivered("other", Delivered{Matches: []string{"m1"}}) // as v0.4.0 says it
-		if s.Backups() != 0 || s.Counters().Pending != 1 {
-			t.Errorf("%d backups and %d deliveries, want 0 and 1", s.Backups(), s.Counters().Pending)
 		}
 		closeAll(t, s)
 	})

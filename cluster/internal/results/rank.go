@@ -2,8 +2,7 @@ package results
 
 import "github.com/overtime-server/overtime/cluster/admin"
 
-// Rank is what decides between two results of one match. The zero value, which is all that nodes of v0.4.0 say of
-// theirs, counts as a real result.
+// Rank is what decides between two results of one match. The zero value counts as a real result.
 type Rank struct {
 	Outcome string `json:"outcome,omitempty"`
 	Tick    uint32 `json:"tick,omitempty"`

@@ -112,7 +112,7 @@ func (r *Router) handleDigest(context.Context, string, struct{}) ([]byte, error)
 	return r.State(false), nil
 }
 
-// recordsRequest asks for the records of some owners. Nodes of v0.4.0 know only Owners, in both directions.
+// recordsRequest asks for the records of some owners.
 type recordsRequest struct {
 	Owners []string `json:"owners"`
 	Sums   []byte   `json:"sums,omitempty"`  // directory.Directory.Sums of the only owner

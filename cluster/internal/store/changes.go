@@ -23,17 +23,6 @@ const (
 	Change             // blocks that continue the file which the row has as of Checkpoint.After
 )
 
-// createdMark is the row of overtime_migrations which says that the tables never had a schema of v0.4.0 or earlier.
-const createdMark = "0"
-
-// NeverUpgraded reports whether the tables were created by a later release than v0.4.0.
-func (s *Store) NeverUpgraded(ctx context.Context) (found bool, err error) {
-	err = s.view(ctx, func(c *conn) {
-		found = c.row(`SELECT 1 FROM overtime_migrations WHERE number = `+createdMark, nil, new(int))
-	})
-	return found, err
-}
-
 // appendChange is WriteMatch for a Change. For PostgreSQL it is one statement, which saves three round trips.
 func (s *Store) appendChange(ctx context.Context, x *Checkpoint) (written bool, err error) {
 	run := s.update

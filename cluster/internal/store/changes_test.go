@@ -49,28 +49,3 @@ func TestChangesContinueABase(t *testing.T) {
 		}
 	})
 }
-
-func TestNeverUpgraded(t *testing.T) {
-	storetest.Both(t, func(t *testing.T, address string) {
-		all := migrations
-		defer func() { migrations = all }()
-		migrations = all[:3]
-		earlier := open(t, address)
-		check(t, earlier.autocommit(t.Context(), func(c *conn) {
-			c.exec(`DELETE FROM overtime_migrations WHERE number = 0`) // which v0.4.0 does not write
-		}))
-		migrations = all
-		for s, want := range map[*Store]bool{open(t, address): false, open(t, storetest.SQLite(t)): true} {
-			if got, err := s.NeverUpgraded(t.Context()); got != want || err != nil {
-				t.Errorf("got %v, want %v; error %v", got, want, err)
-			}
-			check(t, s.view(t.Context(), func(c *conn) {
-				var seen int // by v0.4.0
-				c.row(`SELECT MAX(number) FROM overtime_migrations`, nil, &seen)
-				if version := s.schemaVersion(c); version != len(all) || (seen > previousSchema) != want {
-					t.Errorf("the schema is %d, and %d for the previous release", version, seen)
-				}
-			}))
-		}
-	})
-}

@@ -72,10 +72,6 @@ var migrations = []string{`
 		any_node BIGINT NOT NULL)`,
 }
 
-// previousSchema is that of v0.4.0, which refuses to back up a database that has recorded a higher number. So that an
-// operator can go back to it, later migrations of an existing database are recorded as negative numbers.
-const previousSchema = 3
-
 // tables lists every column that Export writes.
 var tables = []struct{ name, columns string }{
 	{"overtime_players", "id, name, seen, moved_to, private_name, move_number"},
@@ -122,16 +118,8 @@ func (s *Store) upgrade(c *conn) {
 		c.exec(`SET LOCAL lock_timeout = '300ms'`)
 	}
 	c.exec(`CREATE TABLE IF NOT EXISTS overtime_migrations (number BIGINT PRIMARY KEY)`)
-	last := c.lastMigration()
-	if last == 0 {
-		c.exec(`INSERT INTO overtime_migrations VALUES (` + createdMark + `) ON CONFLICT DO NOTHING`)
-	}
-	for number := last + 1; number <= len(migrations); number++ {
-		recorded := number
-		if last > 0 && number > previousSchema {
-			recorded = -number
-		}
-		c.exec(fmt.Sprintf("%s;\nINSERT INTO overtime_migrations VALUES (%d)", migrations[number-1], recorded))
+	for number := c.lastMigration() + 1; number <= len(migrations); number++ {
+		c.exec(fmt.Sprintf("%s;\nINSERT INTO overtime_migrations VALUES (%d)", migrations[number-1], number))
 	}
 }
 
@@ -154,6 +142,7 @@ func (s *Store) hasTable(c *conn, name string) bool {
 	return c.row(query, []any{name}, new(int))
 }
 
+// lastMigration ignores signs, because v0.5.0 recorded its migrations of an existing database as negative numbers.
 func (c *conn) lastMigration() (number int) {
 	c.row(`SELECT COALESCE(MAX(ABS(number)), 0) FROM overtime_migrations`, nil, &number)
 	return number

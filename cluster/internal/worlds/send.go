@@ -18,7 +18,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -203,9 +202,6 @@ func (s *Service) permit(bool) (func(string), error) {
 }
 
 func (s *Service) createAnonymous(ctx context.Context, spec admin.MatchSpec) (match string, err error) {
-	if s.cfg.Scheduler.Format() < journal.Format5 {
-		return "", errOldNodes
-	}
 	if _, err = s.permit(true); err != nil {
 		return "", err
 	}

@@ -28,23 +28,20 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
-	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Config is what a Service is made from.
 type Config struct {
-	Peers     *peers.Peers
-	Router    *routing.Router
-	Host      *host.Host
-	Scheduler *scheduler.Scheduler
-	Failover  *failover.Failover
-	Durable   *durable.Service
-	Lobby     *controller.Controller
-	Progress  *progress.Service // nil: the node has no store
-	Log       *slog.Logger
+	Peers    *peers.Peers
+	Router   *routing.Router
+	Host     *host.Host
+	Failover *failover.Failover
+	Durable  *durable.Service
+	Lobby    *controller.Controller
+	Progress *progress.Service // nil: the node has no store
+	Log      *slog.Logger
 
 	MaxWorlds int // in the whole cluster
 	MaxAwake  int // for each node: matches that players and transfers have created by this package, and that run
@@ -73,10 +70,6 @@ func (s *Service) Methods() map[string]peers.Method {
 		settleMethod: patient(peers.Handle(s.handleSettle)),
 	}
 }
-
-var errOldNodes = httpapi.NewProblem(http.StatusServiceUnavailable, "old-nodes",
-	"named matches and worlds cannot be created while the cluster has nodes of Overtime v0.3.0 or earlier").
-	RetryAfter(time.Minute)
 
 var errAwake = errLimit("the server has reached its limit of matches that players and transfers may start")
 
@@ -249,9 +242,6 @@ func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (direc
 
 func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
 	permit Permit, maxWorlds int, add adder) (rec directory.Record, err error) {
-	if s.cfg.Scheduler.Format() < journal.Format5 {
-		return rec, errOldNodes
-	}
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
 			return rec, err

@@ -9,7 +9,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/internal/routing"
 )
 
 const (
@@ -25,8 +24,7 @@ const (
 // batcher asks all nodes about many matches at once, so that the number of calls does not grow with that of files. Its
 // methods may be called from any goroutine.
 type batcher struct {
-	peers  *peers.Peers
-	router *routing.Router
+	peers *peers.Peers
 
 	mu      sync.Mutex // guards the following
 	queue   []*poll    // at most one for each file
@@ -98,29 +96,21 @@ func (b *batcher) round(batch []*poll) {
 	}
 }
 
-// call returns a node's answers to as many of the questions as it gives in time.
-func (b *batcher) call(node string, questions []question) (claims []claim) {
+// call returns a node's answers to the questions, or none if it does not give them in time.
+func (b *batcher) call(node string, questions []question) []claim {
 	limit := peers.CallTime
 	if node != b.peers.ID() && b.peers.Silent(node) >= silentTime {
 		limit = silentTime
 	}
 	ctx, cancel := b.peers.Within(limit)
 	defer cancel()
-	for all := true; len(claims) < len(questions); {
-		q := questions[len(claims)]
-		if all {
-			q.More = questions[len(claims)+1:]
-		}
-		c, err := peers.Call[claim](ctx, b.peers, node, claimMethod, q)
-		if peers.Unsupported(err) { // v0.3.0 without a data folder; the directory says what it runs
-			c.Has, err = b.router.HasResult(ctx, node, q.Match)
-		}
-		if err != nil {
-			break
-		}
-		claims, all = append(append(claims, c), c.More...), false
+	q := questions[0]
+	q.More = questions[1:]
+	c, err := peers.Call[claim](ctx, b.peers, node, claimMethod, q)
+	if err != nil {
+		return nil
 	}
-	return claims
+	return append([]claim{c}, c.More...)
 }
 
 // handleClaim says what this node knows of some matches.

@@ -2,8 +2,6 @@ package inquiry
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -102,10 +100,6 @@ func (r *roster) leave(ctx context.Context, empty bool) {
 	peers.CallAll[hello](ctx, r.peers, helloMethod, in) // a node that misses it waits for the folder for a while
 	r.mu.Lock()
 	r.stopped, r.dirty = true, true
-	mixed := time.Since(r.stranger) < crashMemory
 	r.mu.Unlock()
 	r.save()
-	if mixed && r.durable { // nodes of v0.3.0 may park matches too
-		_ = os.WriteFile(filepath.Join(r.data, oldStopFile), nil, 0o600) // without it some players give up early
-	}
 }

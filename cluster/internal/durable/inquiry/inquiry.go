@@ -58,7 +58,7 @@ type Inquiry struct {
 
 // New returns an Inquiry that has not touched the disk. Call UseFiles and Load before the node serves.
 func New(cfg Config) *Inquiry {
-	in := &Inquiry{cfg: cfg, batcher: batcher{peers: cfg.Peers, router: cfg.Router}}
+	in := &Inquiry{cfg: cfg, batcher: batcher{peers: cfg.Peers}}
 	in.roster = &roster{
 		data: cfg.Data, durable: cfg.Durable, peers: cfg.Peers, results: cfg.Results, log: cfg.Log,
 		holds:   func() bool { return in.files.HoldsStates() },

@@ -42,19 +42,18 @@ type roster struct {
 
 	writing sync.Mutex // held while the file is written; taken before mu
 
-	mu       sync.Mutex // guards the following
-	folders  map[string]*folder
-	nodes    map[string]*neighbor // the other nodes that are alive
-	gone     []string             // the last nodes that exited without leaving a state
-	passed   []passedMatch        // the oldest first
-	looked   time.Time            // of the last call of maintain
-	blind    time.Time            // until when vanishing nodes may have taken leave while this process stood still
-	stranger time.Time            // when a node was last alive that had not introduced itself
-	asked    int                  // nodes that were asked for their history
-	crashed  bool                 // the last process did, so it does not know whether the others parked matches
-	stopped  bool                 // this one has taken leave
-	dirty    bool                 // folders has changed since it was written
-	changed  chan struct{}        // closed and replaced when nodes has changed
+	mu      sync.Mutex // guards the following
+	folders map[string]*folder
+	nodes   map[string]*neighbor // the other nodes that are alive
+	gone    []string             // the last nodes that exited without leaving a state
+	passed  []passedMatch        // the oldest first
+	looked  time.Time            // of the last call of maintain
+	blind   time.Time            // until when vanishing nodes may have taken leave while this process stood still
+	asked   int                  // nodes that were asked for their history
+	crashed bool                 // the last process did, so it does not know whether the others parked matches
+	stopped bool                 // this one has taken leave
+	dirty   bool                 // folders has changed since it was written
+	changed chan struct{}        // closed and replaced when nodes has changed
 }
 
 // folder is the data folder of another node.
@@ -72,7 +71,7 @@ type folder struct {
 type neighbor struct {
 	folder string
 	known  bool      // it has introduced itself
-	next   time.Time // of the next attempt to greet it; nodes of v0.3.0 never answer
+	next   time.Time // of the next attempt to greet it
 	pause  time.Duration
 }
 
@@ -94,9 +93,6 @@ func (r *roster) maintain() {
 	changed := len(r.nodes) != before
 	for _, id := range alive {
 		a := r.neighborLocked(id)
-		if !a.known && a.pause > time.Second {
-			r.stranger = now
-		}
 		if !a.known && !now.Before(a.next) {
 			changed = changed || a.pause == 0
 			a.pause = min(2*a.pause+time.Second/2, time.Minute)

@@ -11,13 +11,13 @@ import (
 type question struct {
 	Match string    `json:"match"`
 	Since time.Time `json:"since"`           // when the match last ran there
-	Term  uint32    `json:"term,omitempty"`  // epoch in which that node became its owner; v0.3.0 sends none
+	Term  uint32    `json:"term,omitempty"`  // epoch in which that node became its owner; 0: the file does not say
 	State bool      `json:"state,omitempty"` // the file is more than a marker
 
-	More []question `json:"more,omitempty"` // about other matches; v0.3.0 ignores them
+	More []question `json:"more,omitempty"` // about other matches
 }
 
-// claim is a node's answer to a question. Nodes of v0.3.0 set only the first three fields.
+// claim is a node's answer to a question.
 type claim struct {
 	Has    bool `json:"has,omitempty"`    // it runs the match, knows that it has ended, or had a file of a later term
 	Maybe  bool `json:"maybe,omitempty"`  // it may yet continue the match, or report it as lost

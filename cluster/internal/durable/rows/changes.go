@@ -1,14 +1,9 @@
 package rows
 
 import (
-	"context"
-	"slices"
-
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/store"
-	"github.com/overtime-server/overtime/cluster/member"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // This file writes the checkpoints of a large state as changes; see store.Part. The last write of a match is whole.
@@ -29,29 +24,6 @@ type chain struct {
 	doubt   uint32 // the highest tick of a write that has failed, and so may still replace a base of the same tick
 }
 
-// allReadChanges reports whether no node of v0.4.0 is in the cluster.
-func (s *Store) allReadChanges() bool {
-	return !slices.ContainsFunc(s.cfg.Peers.Nodes(), func(n member.Node) bool {
-		return journal.Format(n.Meta.Format) < journal.Format6
-	})
-}
-
-// mayWriteChanges reports whether nobody needs v0.4.0 to read the rows of running matches: it is not in the cluster,
-// and it has never had this database or the operator has confirmed the upgrade.
-func (s *Store) mayWriteChanges() bool {
-	if s.neverUpgraded.Load() == nil {
-		_ = s.query(s.life, func(ctx context.Context, db *store.Store) error { // it reports outages itself
-			never, err := db.NeverUpgraded(ctx)
-			if err == nil {
-				s.neverUpgraded.Store(&never)
-			}
-			return err
-		})
-	}
-	never := s.neverUpgraded.Load()
-	return s.cfg.Scheduler.Format() >= journal.Format6 || never != nil && *never && s.allReadChanges()
-}
-
 // write stores a capture of a match that goes on. It reports false, and no error, if this copy has been fenced off.
 func (k *checkpointer) write(m *host.Match, x *capture) (written bool, err error) {
 	s, c := k.store, &k.chain
@@ -60,12 +32,9 @@ func (k *checkpointer) write(m *host.Match, x *capture) (written bool, err error
 			c.room, c.doubt = 0, x.tick
 		}
 	}()
-	if len(x.state) < minBase || !s.mayWriteChanges() {
+	if len(x.state) < minBase {
 		*c = chain{doubt: c.doubt}
-		if written, err = s.write(s.life, k.encode(m, matchfile.Running, x)); written {
-			k.based.Store(false)
-		}
-		return written, err
+		return s.write(s.life, k.encode(m, matchfile.Running, x))
 	}
 	d := k.describe(m, matchfile.Running, x)
 	if change := c.next(d, x); change != nil {
@@ -73,7 +42,6 @@ func (k *checkpointer) write(m *host.Match, x *capture) (written bool, err error
 			return written, err
 		}
 	}
-	k.based.Store(true)
 	return s.write(s.life, c.restart(d, x))
 }
 

@@ -35,7 +35,6 @@ type checkpointer struct {
 
 	match   atomic.Pointer[host.Match]     // nil until it runs
 	wanted  atomic.Bool                    // the next tick is to be written
-	based   atomic.Bool                    // the row may have a store.Base
 	earlier atomic.Pointer[matchfile.File] // see noteEarlier; nil once the history has it
 
 	chain chain // owned by the checkpointer's goroutine

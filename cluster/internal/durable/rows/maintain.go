@@ -62,10 +62,9 @@ func (s *Store) renew() {
 	}) != nil {
 		return
 	}
-	whole := !s.allReadChanges()
 	for k := range running {
 		// The write finds out whether the row is missing or another's.
-		if !renewed[k.match.Load().ID()] || whole && k.based.Load() {
+		if !renewed[k.match.Load().ID()] {
 			k.want()
 		}
 	}

@@ -50,8 +50,7 @@ type Store struct {
 	namedSleep func() bool
 
 	stopped                atomic.Bool
-	unused                 atomic.Bool          // the store is known to have no rows, and no game has worlds
-	neverUpgraded          atomic.Pointer[bool] // store.Store.NeverUpgraded; nil until it has been asked
+	unused                 atomic.Bool // the store is known to have no rows, and no game has worlds
 	stored, failed, fenced atomic.Uint64
 	woken, revived         atomic.Uint64
 	sleepers               atomic.Int64 // that are no worlds, as last counted

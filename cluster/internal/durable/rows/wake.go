@@ -19,7 +19,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/store"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -144,9 +143,9 @@ type continueResponse struct {
 func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
 	m := summaryOf(row)
 	spec := admin.MatchSpec{Game: row.Game, Region: row.Region, Seats: m.Seats}
-	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback, Format: journal.Format5}
+	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
 	if def, err := s.cfg.Host.Games().Find(row.Game); err == nil && def.Version <= row.Version {
-		rules.Format = max(rules.Format, loop.MinFormat(def))
+		rules.Format = loop.MinFormat(def)
 	}
 	node, err := s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
 	if errors.Is(err, admin.ErrFull) { // the row may also have the state of an earlier version

@@ -23,7 +23,7 @@ type Poller struct {
 	Ticket string `json:"ticket"`
 	Player string `json:"player"`
 	Away   bool   `json:"away,omitempty"` // in the response: they have hung up, or their next poll is overdue
-	// Excused is in the response too: they may be matched although they are away. Leaders of v0.4.0 ignore it.
+	// Excused is in the response too: they may be matched although they are away.
 	Excused bool `json:"excused,omitempty"`
 	// Idle is in the response too: the time since their last poll on that node, or 0 during a poll.
 	Idle time.Duration `json:"idle,omitempty"`
@@ -179,7 +179,7 @@ type awaitedRequest struct {
 	IDs   []string `json:"ids"`
 }
 
-// Awaited returns those tickets. Nodes of v0.3.0 report none.
+// Awaited returns those tickets.
 func (c *Controller) Awaited(ctx context.Context, queue string, ids []string) []string {
 	answers, _ := locator.Ask(ctx, c.locator, ids, func(ctx context.Context, node string, _ []string) ([]string, error) {
 		return peers.Call[[]string](ctx, c.peers, node, "ticket_awaited", awaitedRequest{queue, ids})

@@ -26,7 +26,6 @@ type Add struct {
 	DefaultGame string             `json:"default_game,omitempty"` // if neither the request nor the queue names one
 	ID          string             `json:"id,omitempty"`           // see lobby.Command.Request
 
-	// Leaders of v0.3.0 ignore these.
 	Polled  bool     `json:"polled,omitempty"`  // see lobby.Ticket
 	Aliases []string `json:"aliases,omitempty"` // other ids of the members, which must not wait in a ticket either
 }
@@ -165,7 +164,7 @@ func (t *term) cancel(_ context.Context, in cancelRequest) (out peers.Nothing, _
 	return out, err
 }
 
-// Withdraw cancels the tickets that players have made by themselves and wait in. Leaders of v0.3.0 refuse it.
+// Withdraw cancels the tickets that players have made by themselves and wait in.
 func (c *Controller) Withdraw(ctx context.Context, players []string) error {
 	_, err := ask[peers.Nothing](ctx, c, "lobby_withdraw", players)
 	return err

@@ -41,8 +41,8 @@ func Normalize(name string) (string, error) {
 	return name, nil
 }
 
-// CheckNew returns why no new match may have a normalized name: it would mislead those who read it. Matches that have
-// such a name keep it. The error may be shown to players.
+// CheckNew returns why players and transfers may not create a match with a normalized name: it would mislead those who
+// read it. They can enter one that exists. The error may be shown to players.
 func CheckNew(name string) error {
 	switch {
 	case strings.ContainsFunc(name, breaksLayout):

@@ -155,7 +155,7 @@ func (s *Service) Free() int {
 // a limit, and those of creating a match.
 func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record,
 	error) {
-	checked := func(creates bool) (func(string), error) { // a reset or an import keeps any name
+	checked := func(creates bool) (func(string), error) {
 		if err := names.CheckNew(spec.Name); creates && err != nil {
 			return nil, invalid{err}
 		}
@@ -272,7 +272,8 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 	return s.cfg.Router.Running(ctx, made.ID)
 }
 
-// Create is Enter for the admin API, whose spec may have more than a name. Def.Named still checks the name.
+// Create is Enter for the admin API, whose spec may have more than a name. Def.Named still checks the name, but
+// names.CheckNew does not.
 func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Created, error) {
 	def, err := s.cfg.Host.Games().Find(spec.Game)
 	if err != nil {
@@ -285,6 +286,6 @@ func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Creat
 	if spec.Game, spec.Name = named.Game, named.Name; len(spec.Settings) == 0 {
 		spec.Settings = named.Settings
 	}
-	rec, err := s.Enter(ctx, def, spec, Unlimited)
+	rec, err := s.enter(ctx, def, spec, Unlimited, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
 	return admin.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
 }

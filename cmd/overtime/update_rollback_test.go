@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -311,7 +312,7 @@ func forwardAndBack(t *testing.T, old, this string, nodes int) {
 		{name: "forward", exe: this},
 		{name: "back", exe: old},
 		{name: "forward again", exe: this},
-		{name: "confirmed", exe: this, flags: []string{"--confirm-format", "6"}},
+		{name: "confirmed", exe: this, flags: []string{"--confirm-format", fmt.Sprint(journal.Latest())}},
 	} {
 		r.checkProgress()
 		r.checkMatches(d)

@@ -20,8 +20,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.4.0.
-const previousRelease = "ba55478c"
+// previousRelease is v0.5.0.
+const previousRelease = "b0b1f30e"
 
 // startQuarry does for a released program what TestMain does for this one.
 const startQuarry = `package main

@@ -48,7 +48,7 @@ type flushRequest struct {
 type flushResponse struct {
 	Node     string   `json:"node"`
 	Failed   bool     `json:"failed,omitempty"`
-	Presence presence `json:"presence,omitempty"` // of the player in the match; 0 from a node of v0.3.0
+	Presence presence `json:"presence,omitempty"` // of the player in the match
 }
 
 // flushHolders has all matches that may write a save do so now, except with the caller's own lease. It returns the
@@ -171,9 +171,6 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 	for _, a := range answers {
 		if a.Failed {
 			return online, errDown
-		}
-		if a.Node == rec.Owner && a.Presence == 0 {
-			a.Presence = online
 		}
 		reached, found = reached || a.Node == rec.Owner && stayed, max(found, a.Presence)
 	}

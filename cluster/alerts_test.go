@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"bytes"
@@ -14,7 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	_ "github.com/jackc/pgx/v5/stdlib" // driver
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 )
 
 var (
@@ -25,11 +26,11 @@ var (
 )
 
 // scraped are the values of each label of each metric that nodes expose.
-func scraped(t *testing.T, nodes ...*Node) map[string]map[string][]string {
+func scraped(t *testing.T, nodes ...*cluster.Node) map[string]map[string][]string {
 	t.Helper()
 	all := map[string]map[string][]string{}
 	for _, n := range nodes {
-		for _, m := range exposed.FindAllStringSubmatch(string(do(t, "GET", n.AdminURL()+"/metrics", "").body), -1) {
+		for _, m := range exposed.FindAllStringSubmatch(string(nodetest.Do(t, "GET", n.AdminURL()+"/metrics", "").Body), -1) {
 			if all[m[1]] == nil {
 				all[m[1]] = map[string][]string{}
 			}
@@ -63,28 +64,29 @@ func expressions(v any, list []string) []string {
 func TestAlertsAndDashboardFitTheMetrics(t *testing.T) {
 	t.Parallel()
 	secret := filepath.Join(t.TempDir(), "hook")
-	if err := os.WriteFile(secret, []byte(hookSecret), 0o600); err != nil {
+	if err := os.WriteFile(secret, []byte(nodetest.HookSecret), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	database := httptest.NewServer(nil)
 	database.Close() // a store that is down has the same metrics
-	nodes := startCluster(t, 2, func(_ int, c *Config) {
+	nodes := nodetest.StartCluster(t, 2, func(_ int, c *cluster.Config) {
 		c.Data, c.Store = t.TempDir(), "postgres://game@"+database.Listener.Addr().String()
-		c.Webhook = Webhook{URL: "http://game.example/", SecretFile: secret, transport: transport(func(*http.Request) (*http.Response, error) {
+		c.Webhook = cluster.Webhook{URL: "http://game.example/", SecretFile: secret}
+		nodetest.Env(c).Webhook = nodetest.Transport(func(*http.Request) (*http.Response, error) {
 			return &http.Response{StatusCode: 410, Body: io.NopCloser(bytes.NewReader(nil))}, nil
-		})}
+		})
 	})
 	for _, ends := range []bool{true, false} {
-		id := insist(t, "POST", nodes[0].AdminURL()+"/v1/matches", `{"game":"tag"}`).field(t, "match_id")
+		id := nodetest.Insist(t, "POST", nodes[0].AdminURL()+"/v1/matches", `{"game":"tag"}`).Field(t, "match_id")
 		if ends {
 			enter(t, nodes[0], id, "ann")
-			wantStatus(t, insist(t, "POST", nodes[0].AdminURL()+"/v1/matches/"+id+"/end", `{"result":1}`), 200)
+			wantStatus(t, nodetest.Insist(t, "POST", nodes[0].AdminURL()+"/v1/matches/"+id+"/end", `{"result":1}`), 200)
 		}
 	}
-	cert, key, _ := writeCertificate(t)
-	secure := startNode(t, func(c *Config) { c.TLSCert, c.TLSKey = cert, key })
+	cert, key, _ := nodetest.WriteCertificate(t)
+	secure := nodetest.Start(t, func(c *cluster.Config) { c.TLSCert, c.TLSKey = cert, key })
 	var metrics map[string]map[string][]string
-	eventually(t, "a connection has closed, a match of two nodes has no witness, a result was refused", func() bool {
+	nodetest.Eventually(t, "a connection has closed, a match of two nodes has no witness, a result was refused", func() bool {
 		metrics = scraped(t, append(nodes, secure)...)
 		return len(metrics["overtime_closes_total"]) > 0 && len(metrics["overtime_matches_unprotected"]) > 0 && len(metrics["overtime_webhook_failures_total"]) > 0
 	})

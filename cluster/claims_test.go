@@ -30,12 +30,12 @@ func (greeter) Step(t *game.Tick) {
 	}
 }
 
-type listener struct {
+type messageHandler struct {
 	client.Nop
 	heard chan string
 }
 
-func (l listener) Message(_ *client.Client, _ uint8, data []byte) { l.heard <- string(data) }
+func (l messageHandler) Message(_ *client.Client, _ uint8, data []byte) { l.heard <- string(data) }
 
 // Rules know who a player is and what their token claims, whoever made it; a name is as long as its characters look.
 func TestRulesKnowThePlayer(t *testing.T) {
@@ -78,7 +78,7 @@ func TestRulesKnowThePlayer(t *testing.T) {
 		}
 	}
 	hears := func(p cluster.Place, want string) {
-		l := listener{heard: make(chan string, 8)}
+		l := messageHandler{heard: make(chan string, 8)}
 		c, err := client.New(client.Config{URL: p.URL, Token: p.Token, Handler: l})
 		if err != nil {
 			t.Fatal(err)

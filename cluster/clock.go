@@ -19,8 +19,8 @@ func (n *Node) startClock() {
 		return
 	}
 	n.peers.CompareClocks()
-	if n.cfg.net.ahead != nil {
-		n.peers.PutAhead(<-n.cfg.net.ahead)
+	if n.cfg.env.Ahead != nil {
+		n.peers.PutAhead(<-n.cfg.env.Ahead)
 		n.peers.Go(n.followJumps)
 	}
 }
@@ -33,7 +33,7 @@ func (n *Node) followJumps() {
 		select {
 		case <-ctx.Done():
 			return
-		case lead := <-n.cfg.net.ahead:
+		case lead := <-n.cfg.env.Ahead:
 			n.peers.PutAhead(lead)
 		}
 		for _, def := range n.cfg.Games {

@@ -15,7 +15,7 @@ import (
 	"unicode"
 
 	"github.com/overtime-server/overtime/cluster/internal/address"
-	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/inside"
 	"github.com/overtime-server/overtime/cluster/internal/text"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
@@ -283,12 +283,9 @@ type Config struct {
 	// Log receives the node's log. The default is slog.Default().
 	Log *slog.Logger
 
-	net        network        // tests put a simulated one here
-	disk       durable.Config // tests set SleepAfter and Create
-	sharedFile bool           // the nodes share an SQLite file: in tests and under overtime dev
-	recordLast time.Duration  // of each match Record keeps only so much; 0: all
+	env        inside.Environment
+	recordLast time.Duration // of each match Record keeps only so much; 0: all
 
-	moved func()            // called when a stop has moved the matches away; may be nil
 	ahead map[string]string // hashes of the games' rules for browsers, where overtime dev serves them; nil: they are in Rules
 
 	devURL   string // where overtime dev takes players' connections, for the admin API's answers; "" outside of it
@@ -315,8 +312,6 @@ type Webhook struct {
 
 	// Events also delivers the events of game.Tick.Emit. Their bodies have "type": "event".
 	Events bool
-
-	transport http.RoundTripper // tests put one here; nil: the machine's
 }
 
 // TwoNodes is the failover policy for a match that has only an owner and a standby. Without a third node, neither can
@@ -354,7 +349,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Log == nil {
 		c.Log = slog.Default()
 	}
-	c.net = c.net.withDefaults()
+	c.env = c.env.WithDefaults()
 	matches, players, _ := netcode.DefaultLimits()
 	if c.MaxMatches == 0 {
 		c.AddressMatches = cmp.Or(c.AddressMatches, address.DefaultMatches)

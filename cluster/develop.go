@@ -55,7 +55,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 	var clock *devel.Clock
 	if slices.ContainsFunc(cfg.Games, hasClock) {
 		clock = devel.OpenClock(lastingDir(&cfg, &o))
-		cfg.net.ahead = clock.Leads()
+		cfg.env.Ahead = clock.Leads()
 	}
 	cfg.Games = slices.Clone(cfg.Games)
 	for i := range cfg.Games {
@@ -83,7 +83,7 @@ func underDevelopment(ctx context.Context, cfg Config) (context.Context, Config,
 			_ = os.WriteFile(o.Matches(), []byte(at), 0o600)
 		}
 	}
-	cfg.moved = func() { o.Report(devel.Moved, "") }
+	cfg.env.Moved = func() { o.Report(devel.Moved, "") }
 	cfg.ahead = map[string]string{}
 	for i, g := range cfg.Games {
 		if at := modules.Package(g); at != "" {
@@ -144,7 +144,7 @@ func keepPlayers(cfg *Config, o *devel.Order) error {
 	if first && cfg.Store == "" && cfg.Data == "" && store.HasSQLite() {
 		cfg.Log.Warn("player progress is only stored until overtime dev ends: a server needs --data or --store")
 	}
-	if cfg.sharedFile = true; cfg.Store == "" {
+	if cfg.env.SharedFile = true; cfg.Store == "" {
 		cfg.Store = store.Choose("", dir, false)
 	}
 	return nil

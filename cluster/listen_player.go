@@ -27,14 +27,14 @@ func (n *Node) openPlayer() (origins *netcode.Origins, secure *tls.Config, err e
 	if err != nil {
 		return nil, nil, err
 	}
-	if n.player, err = listener.Open(n.cfg.net.listen, "player listener", n.cfg.Listen); err != nil {
+	if n.player, err = listener.Open(n.cfg.env.Listen, "player listener", n.cfg.Listen); err != nil {
 		return nil, nil, err
 	}
 	origins, err = n.allowedOrigins(secure != nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	n.alarm = n.cfg.net.alarm()
+	n.alarm = n.cfg.env.Alarm()
 	conn := netcode.DefaultConnConfig()
 	conn.NoCompression = n.cfg.NoCompression
 	n.edge, err = netcode.New(netcode.Config{
@@ -56,11 +56,11 @@ func (n *Node) openPlayer() (origins *netcode.Origins, secure *tls.Config, err e
 // servePlayers connects the player listener with the player API.
 func (n *Node) servePlayers(secure *tls.Config) {
 	n.player.ForPlayers(n.behindProxies(n.players.Handler()), secure, n.cfg.Log)
-	if files := n.cfg.net.files; files > 0 && uint64(n.cfg.MaxPlayers) > files {
+	if files := n.cfg.env.OpenFiles; files > 0 && uint64(n.cfg.MaxPlayers) > files {
 		n.cfg.Log.Warn("open file limit is too low for --max-players: raise ulimit -n or LimitNOFILE",
 			"max_players", n.cfg.MaxPlayers, "files", files)
 	}
-	n.limiter = listener.NewLimiter(n.cfg.net.files, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
+	n.limiter = listener.NewLimiter(n.cfg.env.OpenFiles, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
 	n.player.Watch(n.limiter.State)
 }
 

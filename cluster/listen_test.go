@@ -1,26 +1,21 @@
-package cluster
+package cluster_test
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"io"
 	"log/slog"
-	"math/big"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
 )
@@ -28,13 +23,13 @@ import (
 // A handshake that says nothing, or a byte now and then, is ended; so is one that stops in the middle of TLS.
 func TestHalfOpenHandshakesEnd(t *testing.T) {
 	t.Parallel()
-	plain := startNode(t, nil)
-	cert, key, _ := writeCertificate(t)
-	secure := startNode(t, func(c *Config) { c.TLSCert, c.TLSKey = cert, key })
+	plain := nodetest.Start(t, nil)
+	cert, key, _ := nodetest.WriteCertificate(t)
+	secure := nodetest.Start(t, func(c *cluster.Config) { c.TLSCert, c.TLSKey = cert, key })
 	var all sync.WaitGroup // all at once, which t.Parallel would not do on a machine with few cores
 	defer all.Wait()
 	for name, c := range map[string]struct {
-		node *Node
+		node *cluster.Node
 		say  string
 		drip string
 		tls  bool // after a TLS handshake
@@ -47,7 +42,7 @@ func TestHalfOpenHandshakesEnd(t *testing.T) {
 		"silent over TLS":   {node: secure, tls: true},
 	} {
 		all.Go(func() {
-			conn, err := net.Dial("tcp", c.node.player.Addr.String())
+			conn, err := net.Dial("tcp", nodetest.Inside(c.node).PlayerListener.Addr.String())
 			if err != nil {
 				t.Error(err)
 				return
@@ -65,8 +60,8 @@ func TestHalfOpenHandshakesEnd(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 				return
 			} // on a busy machine the other side may have hung up by now
-			if gone := hangsUp(conn, c.drip, time.Now().Add(patience)); !gone {
-				t.Errorf("%s: still open after %v", name, patience)
+			if gone := hangsUp(conn, c.drip, time.Now().Add(nodetest.Patience)); !gone {
+				t.Errorf("%s: still open after %v", name, nodetest.Patience)
 			}
 		})
 	}
@@ -96,7 +91,7 @@ func hangsUp(conn net.Conn, drip string, until time.Time) bool {
 
 // Too long a header gets 431, or the connection is reset before the client has read that.
 func TestHeadersAreBounded(t *testing.T) {
-	n := startNode(t, nil)
+	n := nodetest.Start(t, nil)
 	h := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	for _, url := range []string{n.URL() + "/healthz", n.AdminURL() + "/v1/matches"} {
 		for size, want := range map[int]int{24 << 10: 200, 4 * listener.MaxHeader: 431} {
@@ -121,8 +116,8 @@ func TestHeadersAreBounded(t *testing.T) {
 }
 
 func TestPlayOverTLS(t *testing.T) {
-	cert, key, pool := writeCertificate(t)
-	n := startNode(t, func(c *Config) { c.TLSCert, c.TLSKey = cert, key })
+	cert, key, pool := nodetest.WriteCertificate(t)
+	n := nodetest.Start(t, func(c *cluster.Config) { c.TLSCert, c.TLSKey = cert, key })
 	conf := &tls.Config{RootCAs: pool}
 	h := &http.Client{Transport: &http.Transport{TLSClientConfig: conf, DisableKeepAlives: true, ForceAttemptHTTP2: true}}
 	resp, err := h.Post(n.URL()+"/v1/quickplay", "", nil)
@@ -134,29 +129,29 @@ func TestPlayOverTLS(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := answer{status: resp.StatusCode, body: body}
-	url := a.field(t, "url")
-	if want := "wss://" + n.player.Addr.String() + "/v1/play"; url != want {
+	a := nodetest.Answer{Status: resp.StatusCode, Body: body}
+	url := a.Field(t, "url")
+	if want := "wss://" + nodetest.Inside(n).PlayerListener.Addr.String() + "/v1/play"; url != want {
 		t.Fatalf("url %s, want %s", url, want)
 	}
-	p := &player{t: t, welcome: make(chan *schema.Welcome, 1), end: make(chan error, 1)}
-	p.client, err = client.New(client.Config{URL: url, Token: a.field(t, "token"), TLS: conf, Handler: p, Log: slog.New(slog.DiscardHandler)})
+	p := &nodetest.Player{T: t, Welcomes: make(chan *schema.Welcome, 1), End: make(chan error, 1)}
+	p.Client, err = client.New(client.Config{URL: url, Token: a.Field(t, "token"), TLS: conf, Handler: p, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	go func() { p.end <- p.client.Run(t.Context()) }()
-	p.welcomed()
-	p.client.Leave()
-	if err := <-p.end; err != nil {
+	go func() { p.End <- p.Client.Run(t.Context()) }()
+	p.Welcomed()
+	p.Client.Leave()
+	if err := <-p.End; err != nil {
 		t.Errorf("the client ended with %v", err)
 	}
 }
 
 // The admin listener speaks TLS where it has a certificate, and the log warns of one without that others can reach.
 func TestAdminOverTLS(t *testing.T) {
-	log := &lines{}
-	cert, key, pool := writeCertificate(t)
-	n := startNode(t, func(c *Config) { c.AdminTLSCert, c.AdminTLSKey = cert, key })
+	log := &logtest.Buffer{}
+	cert, key, pool := nodetest.WriteCertificate(t)
+	n := nodetest.Start(t, func(c *cluster.Config) { c.AdminTLSCert, c.AdminTLSKey = cert, key })
 	h := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool}, DisableKeepAlives: true}}
 	resp, err := h.Get(n.AdminURL() + "/v1/nodes")
 	if err != nil {
@@ -165,65 +160,28 @@ func TestAdminOverTLS(t *testing.T) {
 	if resp.Body.Close(); resp.StatusCode != 200 || !strings.HasPrefix(n.AdminURL(), "https://") {
 		t.Errorf("%s: %d", n.AdminURL(), resp.StatusCode)
 	}
-	startNode(t, func(c *Config) {
+	nodetest.Start(t, func(c *cluster.Config) {
 		c.Admin, c.AdminKey, c.Log = "0.0.0.0:0", "s3cret", slog.New(slog.NewTextHandler(log, nil))
 	})
-	if !log.has("admin API has no TLS") {
+	if !log.Has("admin API has no TLS") {
 		t.Error("the log does not warn")
 	}
 }
 
-// writeCertificate makes a certificate for loopback.
-func writeCertificate(t *testing.T) (certFile, keyFile string, pool *x509.CertPool) {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	tmpl := &x509.Certificate{
-		SerialNumber: big.NewInt(1), NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, tmpl, tmpl, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	private, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := t.TempDir()
-	write := func(name, kind string, der []byte) string {
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return path
-	}
-	certFile, keyFile = write("cert.pem", "CERTIFICATE", der), write("key.pem", "PRIVATE KEY", private)
-	pool = x509.NewCertPool()
-	ca, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pool.AddCert(ca)
-	return certFile, keyFile, pool
-}
-
 // A node that refuses connections of players answers operators.
 func TestOperatorsAreAnsweredInACrowd(t *testing.T) {
-	n := startNode(t, func(c *Config) { c.net.files = 40 }) // half of them for connections that say nothing
+	n := nodetest.Start(t, func(c *cluster.Config) { nodetest.Env(c).OpenFiles = 40 }) // half of them for connections that say nothing
 	for range 200 {
-		c, err := net.Dial("tcp", n.player.Addr.String())
+		c, err := net.Dial("tcp", nodetest.Inside(n).PlayerListener.Addr.String())
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer c.Close()
 	}
-	eventually(t, "some are refused", func() bool { return n.limiter.Refused() >= 180 })
+	nodetest.Eventually(t, "some are refused", func() bool { return nodetest.Inside(n).Limiter.Refused() >= 180 })
 	began := time.Now()
-	a := do(t, "GET", n.AdminURL()+"/metrics", "")
-	if a.status != 200 || !strings.Contains(string(a.body), "overtime_idle_connections_refused_total 1") {
-		t.Errorf("%d after %v", a.status, time.Since(began))
+	a := nodetest.Do(t, "GET", n.AdminURL()+"/metrics", "")
+	if a.Status != 200 || !strings.Contains(string(a.Body), "overtime_idle_connections_refused_total 1") {
+		t.Errorf("%d after %v", a.Status, time.Since(began))
 	}
 }

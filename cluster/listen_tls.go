@@ -67,7 +67,7 @@ func (n *Node) startAutoTLS() {
 			"listen", n.player.Addr.String())
 		return
 	}
-	plain, err := listener.Open(n.cfg.net.listen, "HTTP listener", net.JoinHostPort(address.Host(n.cfg.Listen), "80"))
+	plain, err := listener.Open(n.cfg.env.Listen, "HTTP listener", net.JoinHostPort(address.Host(n.cfg.Listen), "80"))
 	if err != nil {
 		n.cfg.Log.Info("http:// addresses are not redirected to https://", "err", err)
 		return

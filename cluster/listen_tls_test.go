@@ -5,10 +5,13 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/tag"
 )
 
 func TestDomainDefaults(t *testing.T) {
-	alone := Config{Games: testGames(), Domains: []string{" Play.Example.com "}}
+	alone := Config{Games: []game.Def{tag.Game()}, Domains: []string{" Play.Example.com "}}
 	if c, err := alone.withDefaults(); err != nil || c.Listen != ":443" || c.Public != "" {
 		t.Errorf("alone: listen %q, public %q, %v", c.Listen, c.Public, err)
 	}

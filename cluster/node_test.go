@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"context"
@@ -13,8 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/tag"
@@ -23,29 +25,75 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
+func TestMatchesAreProtected(t *testing.T) {
+	t.Parallel()
+	nodes := nodetest.StartCluster(t, 3, nil)
+	var ids []string
+	for i := range 6 {
+		a := nodetest.Insist(t, "POST", nodes[i%3].AdminURL()+"/v1/matches", `{"game":"tag"}`)
+		ids = append(ids, a.Field(t, "match_id"))
+	}
+	for _, id := range ids {
+		nodetest.Eventually(t, "match is protected", func() bool {
+			m := show(t, nodes[0], id)
+			return m.Protected
+		})
+	}
+}
+
+func TestStartRefusesToLeavePlayersBehind(t *testing.T) {
+	cfg := cluster.Config{Games: nodetest.Games(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Data: t.TempDir(),
+		Log: slog.New(slog.DiscardHandler)}
+	run := func() error {
+		n, err := cluster.Start(cfg)
+		if err != nil {
+			return err
+		}
+		if cfg.Store == "" {
+			nodetest.Inside(n).Progress.SetName(t.Context(), "ada", "Ada")
+		}
+		return n.Stop(t.Context())
+	}
+	if err := run(); err != nil {
+		t.Fatal(err)
+	}
+	cfg.Store = filepath.Join(t.TempDir(), "other.db")
+	for range 2 {
+		err := run()
+		if err == nil || !strings.Contains(err.Error(), "copy-store") || !strings.Contains(err.Error(), "--new-store") {
+			t.Fatalf("a start on an empty store: %v", err)
+		}
+	}
+	for _, cfg.NewStore = range []bool{true, false} {
+		if err := run(); err != nil {
+			t.Errorf("with NewStore %v: %v", cfg.NewStore, err)
+		}
+	}
+}
+
 func TestStopIsGraceful(t *testing.T) {
 	dir := t.TempDir()
-	n := startNode(t, func(c *Config) { c.Data, c.Record = filepath.Join(dir, "data"), filepath.Join(dir, "record") })
-	if a := do(t, "GET", n.URL()+"/readyz", ""); a.status != 200 {
-		t.Fatalf("readyz: %d", a.status)
+	n := nodetest.Start(t, func(c *cluster.Config) { c.Data, c.Record = filepath.Join(dir, "data"), filepath.Join(dir, "record") })
+	if a := nodetest.Do(t, "GET", n.URL()+"/readyz", ""); a.Status != 200 {
+		t.Fatalf("readyz: %d", a.Status)
 	}
-	a := do(t, "POST", n.URL()+"/v1/quickplay", "")
-	p := join(t, a.field(t, "url"), a.field(t, "token"))
-	match := p.welcomed().Match
+	a := nodetest.Do(t, "POST", n.URL()+"/v1/quickplay", "")
+	p := nodetest.Join(t, a.Field(t, "url"), a.Field(t, "token"))
+	match := p.Welcomed().Match
 
-	n.serving.Store(false)
-	if a := do(t, "GET", n.URL()+"/readyz", ""); a.status != http.StatusServiceUnavailable {
-		t.Errorf("readyz while stopping: %d", a.status)
+	n.SetServing(false)
+	if a := nodetest.Do(t, "GET", n.URL()+"/readyz", ""); a.Status != http.StatusServiceUnavailable {
+		t.Errorf("readyz while stopping: %d", a.Status)
 	}
-	if a := do(t, "GET", n.URL()+"/healthz", ""); a.status != 200 {
-		t.Errorf("healthz while stopping: %d", a.status)
+	if a := nodetest.Do(t, "GET", n.URL()+"/healthz", ""); a.Status != 200 {
+		t.Errorf("healthz while stopping: %d", a.Status)
 	}
-	stopNode(t, n)
-	eventually(t, "the player tries to come back, as 4013 says", func() bool { return p.client.Stats().FailedAttempts > 0 })
-	if got := p.client.Stats().Closes; got[schema.CloseUnavailable] != 1 || len(p.end) > 0 {
-		t.Errorf("the player saw close codes %v, want one %d; ended: %v", got, schema.CloseUnavailable, len(p.end) > 0)
+	nodetest.Stop(t, n)
+	nodetest.Eventually(t, "the player tries to come back, as 4013 says", func() bool { return p.Client.Stats().FailedAttempts > 0 })
+	if got := p.Client.Stats().Closes; got[schema.CloseUnavailable] != 1 || len(p.End) > 0 {
+		t.Errorf("the player saw close codes %v, want one %d; ended: %v", got, schema.CloseUnavailable, len(p.End) > 0)
 	}
-	if _, err := n.players.Seat(t.Context(), n.cfg.Games[0], "late"); !errors.Is(err, admin.ErrDraining) {
+	if _, err := nodetest.Inside(n).Players.Seat(t.Context(), nodetest.Inside(n).Config.Games[0], "late"); !errors.Is(err, admin.ErrDraining) {
 		t.Errorf("a place on a stopped node: %v", err)
 	}
 
@@ -54,18 +102,18 @@ func TestStopIsGraceful(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	r, err := Replay(context.Background(), f, n.cfg.Games)
+	r, err := cluster.Replay(context.Background(), f, nodetest.Inside(n).Config.Games)
 	if err != nil || !r.OK || r.End != "shutdown" || r.Ticks == 0 {
 		t.Errorf("recording: %+v, %v", r, err)
 	}
 
 	// A new process with the same data knows the result and takes the old tokens.
-	again := startNode(t, func(c *Config) { c.Data = filepath.Join(dir, "data") })
-	m, err := operator{again, again.host}.Match(match)
+	again := nodetest.Start(t, func(c *cluster.Config) { c.Data = filepath.Join(dir, "data") })
+	m, err := nodetest.Inside(again).Operator.Match(match)
 	if err != nil || m.Outcome != "shutdown" || m.State != "ended" || m.Game != "tag" {
 		t.Errorf("after a restart the match is %+v, %v", m, err)
 	}
-	if _, err := again.keys.VerifyPlayer(a.field(t, "token"), time.Now()); err != nil {
+	if _, err := nodetest.Inside(again).Keys.VerifyPlayer(a.Field(t, "token"), time.Now()); err != nil {
 		t.Errorf("after a restart a token: %v", err)
 	}
 }
@@ -88,15 +136,15 @@ func (m stuck) Step(t *game.Tick) {
 // A stop that has no time left returns, though a match stands still in its rules.
 func TestStopHasAnEnd(t *testing.T) {
 	here, on := make(chan struct{}), make(chan struct{})
-	n := startNode(t, func(c *Config) {
+	n := nodetest.Start(t, func(c *cluster.Config) {
 		def := tag.Game()
 		c.Games[0].New = func(s game.Setup) (game.Match, error) {
 			m, err := def.New(s)
 			return stuck{m, here, on}, err
 		}
 	})
-	a := do(t, "POST", n.URL()+"/v1/quickplay", "")
-	join(t, a.field(t, "url"), a.field(t, "token")).welcomed()
+	a := nodetest.Do(t, "POST", n.URL()+"/v1/quickplay", "")
+	nodetest.Join(t, a.Field(t, "url"), a.Field(t, "token")).Welcomed()
 	<-here
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -104,13 +152,13 @@ func TestStopHasAnEnd(t *testing.T) {
 		t.Errorf("a stop without time: %v", err)
 	}
 	close(on)
-	n.host.Wait()
+	nodetest.Inside(n).Host.Wait()
 }
 
 func TestRunEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	if err := Run(ctx, Config{Games: testGames(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}); err != nil {
+	if err := cluster.Run(ctx, cluster.Config{Games: nodetest.Games(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}); err != nil {
 		t.Error(err)
 	}
 }
@@ -126,30 +174,30 @@ func TestWhatCannotStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer busy.Close()
-	for want, change := range map[string]func(*Config){
-		"no games":                func(c *Config) { c.Games = nil },
-		"listed twice":            func(c *Config) { c.Games = append(c.Games, c.Games[0]) },
-		"listen: ":                func(c *Config) { c.Listen = "here" },
-		"admin: ":                 func(c *Config) { c.Admin = "here" },
-		"--public-url: ":          func(c *Config) { c.Public = "gopher://x" },
-		"requires --tls-key":      func(c *Config) { c.TLSCert = file },
-		"tls: ":                   func(c *Config) { c.TLSCert, c.TLSKey = file, file },
-		"secret file: open":       func(c *Config) { c.SecretFile = filepath.Join(dir, "none") },
-		"invalid secret file":     func(c *Config) { c.SecretFile = file },
-		"data: ":                  func(c *Config) { c.Data = file },
-		"record: ":                func(c *Config) { c.Record = filepath.Join(file, "x") },
-		"is not an origin":        func(c *Config) { c.Origins = []string{"play.example.com"} },
-		"OVERTIME_ADMIN_KEY":      func(c *Config) { c.Admin = "0.0.0.0:0" },
-		"address already in use":  func(c *Config) { c.Listen = busy.Addr().String() },
-		"admin listener: listen ": func(c *Config) { c.Admin = busy.Addr().String() },
-		"must not be negative":    func(c *Config) { c.MaxMatches = -1 },
-		"--seat-hold":             func(c *Config) { c.SeatHold = -1 },
+	for want, change := range map[string]func(*cluster.Config){
+		"no games":                func(c *cluster.Config) { c.Games = nil },
+		"listed twice":            func(c *cluster.Config) { c.Games = append(c.Games, c.Games[0]) },
+		"listen: ":                func(c *cluster.Config) { c.Listen = "here" },
+		"admin: ":                 func(c *cluster.Config) { c.Admin = "here" },
+		"--public-url: ":          func(c *cluster.Config) { c.Public = "gopher://x" },
+		"requires --tls-key":      func(c *cluster.Config) { c.TLSCert = file },
+		"tls: ":                   func(c *cluster.Config) { c.TLSCert, c.TLSKey = file, file },
+		"secret file: open":       func(c *cluster.Config) { c.SecretFile = filepath.Join(dir, "none") },
+		"invalid secret file":     func(c *cluster.Config) { c.SecretFile = file },
+		"data: ":                  func(c *cluster.Config) { c.Data = file },
+		"record: ":                func(c *cluster.Config) { c.Record = filepath.Join(file, "x") },
+		"is not an origin":        func(c *cluster.Config) { c.Origins = []string{"play.example.com"} },
+		"OVERTIME_ADMIN_KEY":      func(c *cluster.Config) { c.Admin = "0.0.0.0:0" },
+		"address already in use":  func(c *cluster.Config) { c.Listen = busy.Addr().String() },
+		"admin listener: listen ": func(c *cluster.Config) { c.Admin = busy.Addr().String() },
+		"must not be negative":    func(c *cluster.Config) { c.MaxMatches = -1 },
+		"--seat-hold":             func(c *cluster.Config) { c.SeatHold = -1 },
 	} {
-		cfg := Config{Games: testGames(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+		cfg := cluster.Config{Games: nodetest.Games(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
 		change(&cfg)
-		n, err := Start(cfg)
+		n, err := cluster.Start(cfg)
 		if err == nil {
-			stopNode(t, n)
+			nodetest.Stop(t, n)
 		}
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("error %v, want one line with %q", err, want)
@@ -162,19 +210,19 @@ func TestSecretFileSigns(t *testing.T) {
 	if err := os.WriteFile(path, []byte(token.GenerateKey().Line()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	one := startNode(t, func(c *Config) { c.SecretFile = path })
-	two := startNode(t, func(c *Config) { c.SecretFile = path })
-	g := do(t, "POST", one.URL()+"/v1/guest", "")
-	a := do(t, "POST", two.URL()+"/v1/quickplay", "", "Authorization", "Bearer "+g.field(t, "token"))
-	if a.field(t, "player_id") != g.field(t, "player_id") {
-		t.Errorf("a node with the same secret file says %s", a.body)
+	one := nodetest.Start(t, func(c *cluster.Config) { c.SecretFile = path })
+	two := nodetest.Start(t, func(c *cluster.Config) { c.SecretFile = path })
+	g := nodetest.Do(t, "POST", one.URL()+"/v1/guest", "")
+	a := nodetest.Do(t, "POST", two.URL()+"/v1/quickplay", "", "Authorization", "Bearer "+g.Field(t, "token"))
+	if a.Field(t, "player_id") != g.Field(t, "player_id") {
+		t.Errorf("a node with the same secret file says %s", a.Body)
 	}
 }
 
 // Matches end by themselves, by the API, or because they are full of nobody; the outcome is told afterwards.
 func TestOperatorSeesMatches(t *testing.T) {
-	n := startNode(t, func(c *Config) { c.MaxMatches = 3 })
-	o := operator{n, n.host}
+	n := nodetest.Start(t, func(c *cluster.Config) { c.MaxMatches = 3 })
+	o := nodetest.Inside(n).Operator
 	seed := uint64(7)
 	var ids []string
 	for range 3 {
@@ -211,7 +259,7 @@ func TestOperatorSeesMatches(t *testing.T) {
 		t.Errorf("deleted again: %v", err)
 	}
 	m, err = o.Match(ids[1])
-	if err != nil || m.Seats != 5 || m.TickHz != 60 || m.Labels["a"] != "b" || m.Owner != n.id || m.State != "waiting" || m.Scores == nil {
+	if err != nil || m.Seats != 5 || m.TickHz != 60 || m.Labels["a"] != "b" || m.Owner != nodetest.Inside(n).ID || m.State != "waiting" || m.Scores == nil {
 		t.Errorf("a running match is %+v, %v", m, err)
 	}
 	first, more, _ := o.Matches(t.Context(), admin.MatchQuery{Limit: 1})
@@ -219,25 +267,25 @@ func TestOperatorSeesMatches(t *testing.T) {
 	if len(first) != 1 || !more || len(rest) != 1 || none || rest[0].ID <= first[0].ID {
 		t.Errorf("pages of two matches: %v, more %v; %v, more %v", first, more, rest, none)
 	}
-	if match, err := n.players.Seat(t.Context(), n.cfg.Games[0], "p"); err != nil || match == ids[1] || match == ids[2] {
+	if match, err := nodetest.Inside(n).Players.Seat(t.Context(), nodetest.Inside(n).Config.Games[0], "p"); err != nil || match == ids[1] || match == ids[2] {
 		t.Errorf("quickplay went to a match that is not open, or %v", err)
 	}
 }
 
 func TestQuickplayUsesOpenMatches(t *testing.T) {
-	n := startNode(t, nil)
-	made, err := operator{n, n.host}.CreateMatch(t.Context(), admin.MatchSpec{Labels: map[string]string{host.OpenLabel: "true"}}, "")
+	n := nodetest.Start(t, nil)
+	made, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), admin.MatchSpec{Labels: map[string]string{host.OpenLabel: "true"}}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := do(t, "POST", n.URL()+"/v1/quickplay", "").field(t, "match_id"); got != made.ID {
+	if got := nodetest.Do(t, "POST", n.URL()+"/v1/quickplay", "").Field(t, "match_id"); got != made.ID {
 		t.Errorf("quickplay chose %s, not the open match %s", got, made.ID)
 	}
 }
 
 func TestTokensJoin(t *testing.T) {
-	n := startNode(t, nil)
-	o := operator{n, n.host}
+	n := nodetest.Start(t, nil)
+	o := nodetest.Inside(n).Operator
 	made, err := o.CreateMatch(t.Context(), admin.MatchSpec{}, "")
 	if err != nil {
 		t.Fatal(err)
@@ -247,11 +295,11 @@ func TestTokensJoin(t *testing.T) {
 	if err != nil || len(tokens) != 2 {
 		t.Fatal(tokens, err)
 	}
-	w := join(t, o.PlayerURL("localhost"), tokens["ann-1"]).welcomed()
+	w := nodetest.Join(t, o.PlayerURL("localhost"), tokens["ann-1"]).Welcomed()
 	if w.Match != id || w.PlayerID != "ann-1" || w.Name != "Ann" || w.Team != 2 {
 		t.Errorf("welcome %+v", w)
 	}
-	if w := join(t, o.PlayerURL("localhost"), tokens["eve"]).welcomed(); !w.Spectator {
+	if w := nodetest.Join(t, o.PlayerURL("localhost"), tokens["eve"]).Welcomed(); !w.Spectator {
 		t.Errorf("welcome of a spectator: %+v", w)
 	}
 	if _, err := o.Tokens("none", nil); !errors.Is(err, admin.ErrNotFound) {
@@ -261,24 +309,24 @@ func TestTokensJoin(t *testing.T) {
 		t.Errorf("token for a bad id: %v", err)
 	}
 	var refused *client.CloseError
-	p := join(t, o.PlayerURL(""), "o1p.forged.token")
-	if err := <-p.end; !errors.As(err, &refused) || refused.Code != schema.CloseToken {
+	p := nodetest.Join(t, o.PlayerURL(""), "o1p.forged.token")
+	if err := <-p.End; !errors.As(err, &refused) || refused.Code != schema.CloseToken {
 		t.Errorf("a forged token: %v, want close code %d", err, schema.CloseToken)
 	}
 }
 
 // The counters of a node that plays reach /metrics.
 func TestMetricsOfALiveNode(t *testing.T) {
-	n := startNode(t, nil)
-	a := do(t, "POST", n.URL()+"/v1/quickplay", "")
-	p := join(t, a.field(t, "url"), a.field(t, "token"))
-	p.welcomed()
-	stopped := n.edge.Match(a.field(t, "match_id"))
-	p.client.Leave()
-	<-p.end
+	n := nodetest.Start(t, nil)
+	a := nodetest.Do(t, "POST", n.URL()+"/v1/quickplay", "")
+	p := nodetest.Join(t, a.Field(t, "url"), a.Field(t, "token"))
+	p.Welcomed()
+	stopped := nodetest.Inside(n).Edge.Match(a.Field(t, "match_id"))
+	p.Client.Leave()
+	<-p.End
 	stopped.Stop(loop.OverFinished)
 	<-stopped.Done()
-	metrics := string(do(t, "GET", n.AdminURL()+"/metrics", "").body)
+	metrics := string(nodetest.Do(t, "GET", n.AdminURL()+"/metrics", "").Body)
 	value := func(name string) (v float64) {
 		for line := range strings.Lines(metrics) {
 			if rest, ok := strings.CutPrefix(line, name+" "); ok {
@@ -301,7 +349,7 @@ func TestMetricsOfALiveNode(t *testing.T) {
 		`overtime_tick_duration_seconds_bucket{game="tag",le="+Inf"}`: ticks,
 		`overtime_tick_lateness_seconds_count{game="tag"}`:            ticks,
 		`overtime_joins_total`:                                        1,
-		`overtime_connections_accepted_total`:                         float64(1 + p.client.Stats().FailedAttempts),
+		`overtime_connections_accepted_total`:                         float64(1 + p.Client.Stats().FailedAttempts),
 	} {
 		if got := value(name); got != want {
 			t.Errorf("%s %v, want %v", name, got, want)

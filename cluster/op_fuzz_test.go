@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"encoding/json"
@@ -10,6 +10,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 )
 
 // numbered reads a document with its numbers as they are written.
@@ -26,9 +30,9 @@ func numbered(t *testing.T, b []byte) (v any) {
 // The document is what OpenAPI 3.1 asks for: references lead somewhere, ids are unique, parameters of paths are described, every
 // operation says what it answers.
 func TestAPIDocument(t *testing.T) {
-	n := startNode(t, nil)
-	doc := numbered(t, do(t, "GET", n.AdminURL()+"/v1/openapi.json", "").body).(object)
-	if doc["openapi"] != "3.1.0" || doc["info"].(object)["title"] == "" || doc["info"].(object)["version"] == "" {
+	n := nodetest.Start(t, nil)
+	doc := numbered(t, nodetest.Do(t, "GET", n.AdminURL()+"/v1/openapi.json", "").Body).(nodetest.Object)
+	if doc["openapi"] != "3.1.0" || doc["info"].(nodetest.Object)["title"] == "" || doc["info"].(nodetest.Object)["version"] == "" {
 		t.Errorf("head %v %v", doc["openapi"], doc["info"])
 	}
 	o := oracle{doc: doc}
@@ -36,7 +40,7 @@ func TestAPIDocument(t *testing.T) {
 	var walk func(at string, v any)
 	walk = func(at string, v any) {
 		switch v := v.(type) {
-		case object:
+		case nodetest.Object:
 			if _, ok := v["$ref"].(string); ok {
 				refs++
 				o.resolve(v) // panics
@@ -44,7 +48,7 @@ func TestAPIDocument(t *testing.T) {
 			for name, x := range v {
 				walk(at+"/"+name, x)
 			}
-			props, _ := v["properties"].(object)
+			props, _ := v["properties"].(nodetest.Object)
 			required, _ := v["required"].([]any)
 			for _, name := range required {
 				if _, ok := props[name.(string)]; !ok {
@@ -62,26 +66,26 @@ func TestAPIDocument(t *testing.T) {
 		t.Errorf("%d references", refs)
 	}
 	ids := map[any]bool{}
-	for _, op := range operations(t, n) {
-		if id := op.spec["operationId"]; id == "" || ids[id] || op.spec["summary"] == "" {
-			t.Errorf("%s %s: operationId %v, summary %v", op.method, op.path, id, op.spec["summary"])
+	for _, op := range nodetest.Operations(t, n) {
+		if id := op.Spec["operationId"]; id == "" || ids[id] || op.Spec["summary"] == "" {
+			t.Errorf("%s %s: operationId %v, summary %v", op.Method, op.Path, id, op.Spec["summary"])
 		}
-		ids[op.spec["operationId"]] = true
-		params, _ := op.spec["parameters"].([]any)
-		for _, part := range strings.Split(op.path, "/") {
+		ids[op.Spec["operationId"]] = true
+		params, _ := op.Spec["parameters"].([]any)
+		for _, part := range strings.Split(op.Path, "/") {
 			if name, ok := strings.CutPrefix(part, "{"); ok && !slices.ContainsFunc(params, func(p any) bool {
-				return p.(object)["name"] == strings.TrimSuffix(name, "}") && p.(object)["in"] == "path" && p.(object)["required"] == true
+				return p.(nodetest.Object)["name"] == strings.TrimSuffix(name, "}") && p.(nodetest.Object)["in"] == "path" && p.(nodetest.Object)["required"] == true
 			}) {
-				t.Errorf("%s: %s is not described", op.path, part)
+				t.Errorf("%s: %s is not described", op.Path, part)
 			}
 		}
-		for status, r := range op.spec["responses"].(object) {
-			if r.(object)["description"] == "" || len(status) != 3 {
-				t.Errorf("%s %s: %s", op.method, op.path, status)
+		for status, r := range op.Spec["responses"].(nodetest.Object) {
+			if r.(nodetest.Object)["description"] == "" || len(status) != 3 {
+				t.Errorf("%s %s: %s", op.Method, op.Path, status)
 			}
 		}
-		if role := op.spec["x-role"]; role != "operate" && (role != "read" || op.method != "GET") {
-			t.Errorf("%s %s for the role %v", op.method, op.path, role)
+		if role := op.Spec["x-role"]; role != "operate" && (role != "read" || op.Method != "GET") {
+			t.Errorf("%s %s for the role %v", op.Method, op.Path, role)
 		}
 	}
 }
@@ -90,7 +94,7 @@ func TestAPIDocument(t *testing.T) {
 type fuzzer struct {
 	oracle
 	t        *testing.T
-	n        *Node
+	n        *cluster.Node
 	matches  []string // some that were made
 	tickets  []string
 	statuses map[string]int // of answers, by operation
@@ -101,13 +105,13 @@ type fuzzer struct {
 // it does not allow is never done.
 func TestAPIKeepsItsDocument(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, func(c *Config) { c.MaxMatches = 30 })
-	seed := *simSeed
+	n := nodetest.Start(t, func(c *cluster.Config) { c.MaxMatches = 30 })
+	seed := *simtest.FirstSeed
 	t.Logf("seed %d", seed)
 	f := &fuzzer{t: t, n: n, statuses: map[string]int{}}
-	f.doc, f.rand = numbered(t, do(t, "GET", n.AdminURL()+"/v1/openapi.json", "").body).(object), rand.New(rand.NewPCG(seed, 0))
-	ops := operations(t, n)
-	slices.SortFunc(ops, func(a, b operation) int { return strings.Compare(a.path+a.method, b.path+b.method) })
+	f.doc, f.rand = numbered(t, nodetest.Do(t, "GET", n.AdminURL()+"/v1/openapi.json", "").Body).(nodetest.Object), rand.New(rand.NewPCG(seed, 0))
+	ops := nodetest.Operations(t, n)
+	slices.SortFunc(ops, func(a, b nodetest.Operation) int { return strings.Compare(a.Path+a.Method, b.Path+b.Method) })
 	rounds := 2000
 	if testing.Short() {
 		rounds = 300
@@ -117,26 +121,26 @@ func TestAPIKeepsItsDocument(t *testing.T) {
 		"sendMessage 200", "deleteMatch 204", "signTokens 200", "listResults 200", "listNodes 200", "getNode 200", "getNode 404", "drainNode 404",
 		"createTicket 201", "createTicket 400",
 	})
-	if a := do(t, "POST", n.AdminURL()+"/v1/nodes/"+n.id+"/drain", ""); a.status != 202 {
-		t.Errorf("drain: %d %s", a.status, a.body)
+	if a := nodetest.Do(t, "POST", n.AdminURL()+"/v1/nodes/"+nodetest.Inside(n).ID+"/drain", ""); a.Status != 202 {
+		t.Errorf("drain: %d %s", a.Status, a.Body)
 	}
-	ops = slices.DeleteFunc(ops, func(op operation) bool { return strings.HasPrefix(op.path, "/v1/tickets") }) // they wait for seconds for another home, and there is none
+	ops = slices.DeleteFunc(ops, func(op nodetest.Operation) bool { return strings.HasPrefix(op.Path, "/v1/tickets") }) // they wait for seconds for another home, and there is none
 	f.askOften(ops, rounds*2/10, []string{"createMatch 503"})
 }
 
 // askOften makes requests, and more until all answers that are wanted have come. The additional ones are only those
 // that are needed, since others end matches about as often as they create them.
-func (f *fuzzer) askOften(ops []operation, rounds int, want []string) {
+func (f *fuzzer) askOften(ops []nodetest.Operation, rounds int, want []string) {
 	missing := func() []string {
 		return slices.DeleteFunc(slices.Clone(want), func(s string) bool { return f.statuses[s] > 0 })
 	}
 	for i := 0; i < rounds || i < 200*rounds && len(missing()) > 0; i++ {
 		op := ops[f.rand.IntN(len(ops))]
-		needs := func(answer string) bool { return strings.HasPrefix(answer, fmt.Sprint(op.spec["operationId"], " ")) }
+		needs := func(answer string) bool { return strings.HasPrefix(answer, fmt.Sprint(op.Spec["operationId"], " ")) }
 		if i >= rounds && !slices.ContainsFunc(append(missing(), "createMatch 201"), needs) {
 			continue
 		}
-		f.ask(op.method, op.path, f.doc["paths"].(object)[op.path].(object)[strings.ToLower(op.method)].(object))
+		f.ask(op.Method, op.Path, f.doc["paths"].(nodetest.Object)[op.Path].(nodetest.Object)[strings.ToLower(op.Method)].(nodetest.Object))
 	}
 	for _, s := range missing() {
 		f.t.Errorf("no %s among %v", s, f.statuses)
@@ -144,13 +148,13 @@ func (f *fuzzer) askOften(ops []operation, rounds int, want []string) {
 }
 
 // ask makes one request of an operation, and checks its answer.
-func (f *fuzzer) ask(method, path string, spec object) {
+func (f *fuzzer) ask(method, path string, spec nodetest.Object) {
 	if spec["operationId"] == "metrics" && f.rand.IntN(20) > 0 {
 		return // long, and always the same
 	}
 	good := f.rand.IntN(3) > 0
 	fits := true
-	bad := func(s object) (any, bool) {
+	bad := func(s nodetest.Object) (any, bool) {
 		if good || !fits || f.rand.IntN(2) == 0 {
 			return nil, false
 		}
@@ -161,8 +165,8 @@ func (f *fuzzer) ask(method, path string, spec object) {
 	query, header := url.Values{}, map[string]string{}
 	params, _ := spec["parameters"].([]any)
 	for _, p := range params {
-		x := p.(object)
-		name, s := x["name"].(string), x["schema"].(object)
+		x := p.(nodetest.Object)
+		name, s := x["name"].(string), x["schema"].(nodetest.Object)
 		switch x["in"] {
 		case "path":
 			path = strings.Replace(path, "{"+name+"}", url.PathEscape(f.id(path, s)), 1)
@@ -182,13 +186,13 @@ func (f *fuzzer) ask(method, path string, spec object) {
 	}
 	known := len(query) == 0 || fits
 	body := ""
-	if b, ok := spec["requestBody"].(object); ok {
-		s := b["content"].(object)["application/json"].(object)["schema"].(object)
+	if b, ok := spec["requestBody"].(nodetest.Object); ok {
+		s := b["content"].(nodetest.Object)["application/json"].(nodetest.Object)["schema"].(nodetest.Object)
 		v, isBad := bad(s)
 		if !isBad {
 			v = f.valid(s, 0)
 			if spec["operationId"] == "createMatch" && f.rand.IntN(8) > 0 {
-				delete(v.(object), "name") // the node's games refuse names, and the other operations need matches
+				delete(v.(nodetest.Object), "name") // the node's games refuse names, and the other operations need matches
 			}
 		}
 		raw, err := json.Marshal(v)
@@ -215,7 +219,7 @@ func (f *fuzzer) ask(method, path string, spec object) {
 	}
 	f.current = method + " " + target + " " + body[:min(len(body), 300)]
 	w := httptest.NewRecorder()
-	f.n.api.ServeHTTP(w, r)
+	nodetest.Inside(f.n).API.ServeHTTP(w, r)
 	f.judge(spec, w, fits, known)
 }
 
@@ -231,14 +235,14 @@ func (f *fuzzer) param(query url.Values, name string, v any) {
 }
 
 // id is one that exists, or could.
-func (f *fuzzer) id(path string, s object) string {
+func (f *fuzzer) id(path string, s nodetest.Object) string {
 	switch {
 	case strings.HasPrefix(path, "/v1/nodes") && !strings.HasSuffix(path, "drain") && f.rand.IntN(2) == 0:
-		return f.n.id
+		return nodetest.Inside(f.n).ID
 	case strings.HasPrefix(path, "/v1/tickets") && len(f.tickets) > 0 && f.rand.IntN(4) > 0:
 		return f.tickets[f.rand.IntN(len(f.tickets))]
-	case strings.HasPrefix(path, "/v1/matches") && f.n.host.Count() > 0 && f.rand.IntN(2) == 0:
-		all := f.n.host.All()
+	case strings.HasPrefix(path, "/v1/matches") && nodetest.Inside(f.n).Host.Count() > 0 && f.rand.IntN(2) == 0:
+		all := nodetest.Inside(f.n).Host.All()
 		return all[f.rand.IntN(len(all))].ID()
 	case strings.HasPrefix(path, "/v1/matches") && len(f.matches) > 0 && f.rand.IntN(3) > 0:
 		return f.matches[max(0, len(f.matches)-1-f.rand.IntN(6))]
@@ -247,17 +251,17 @@ func (f *fuzzer) id(path string, s object) string {
 }
 
 // judge checks an answer against the document.
-func (f *fuzzer) judge(spec object, w *httptest.ResponseRecorder, fits, known bool) {
+func (f *fuzzer) judge(spec nodetest.Object, w *httptest.ResponseRecorder, fits, known bool) {
 	t := f.t
 	f.statuses[fmt.Sprint(spec["operationId"], " ", w.Code)]++
-	response, ok := spec["responses"].(object)[strconv.Itoa(w.Code)].(object)
+	response, ok := spec["responses"].(nodetest.Object)[strconv.Itoa(w.Code)].(nodetest.Object)
 	if !ok || w.Code >= 500 && w.Code != 503 {
 		t.Fatalf("%s: status %d is not in the document: %s", f.current, w.Code, w.Body)
 	}
 	if known && !fits && w.Code < 400 {
 		t.Errorf("%s: done, though it does not fit: %d", f.current, w.Code)
 	}
-	content, _ := response["content"].(object)
+	content, _ := response["content"].(nodetest.Object)
 	kind, _, _ := strings.Cut(w.Header().Get("Content-Type"), ";")
 	if len(content) == 0 {
 		if w.Body.Len() > 0 {
@@ -265,11 +269,11 @@ func (f *fuzzer) judge(spec object, w *httptest.ResponseRecorder, fits, known bo
 		}
 		return
 	}
-	media, ok := content[kind].(object)
+	media, ok := content[kind].(nodetest.Object)
 	if !ok {
 		t.Fatalf("%s: content type %q is not in the document", f.current, kind)
 	}
-	schema, ok := media["schema"].(object)
+	schema, ok := media["schema"].(nodetest.Object)
 	if !ok {
 		return
 	}
@@ -277,7 +281,7 @@ func (f *fuzzer) judge(spec object, w *httptest.ResponseRecorder, fits, known bo
 	if why := f.check(schema, v); why != "" {
 		t.Errorf("%s: the answer does not fit: %s: %.600s", f.current, why, w.Body)
 	}
-	o := v.(object)
+	o := v.(nodetest.Object)
 	if id, ok := o["ticket_id"].(string); ok && w.Code == 201 {
 		f.tickets = append(f.tickets, id)
 	}

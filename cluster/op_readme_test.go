@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"bytes"
@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 )
 
 // readmeCurls returns the examples of the page on the admin API, as printed.
@@ -33,15 +35,15 @@ func TestReadmeCurls(t *testing.T) {
 			t.Skip(err)
 		}
 	}
-	n := startNode(t, nil)
+	n := nodetest.Start(t, nil)
 	blocks := readmeCurls(t)
-	env := append(os.Environ(), "NODE="+n.id, "no_proxy=*")
+	env := append(os.Environ(), "NODE="+nodetest.Inside(n).ID, "no_proxy=*")
 	used := map[string]bool{}
 	setting := strings.Replace(blocks[0], "http://127.0.0.1:8081", n.AdminURL(), 1)
 	match, ticket := "", ""
 	for _, block := range blocks[1:] {
-		if match != "" && n.host.Get(match) == nil && strings.Contains(block, "-X DELETE") {
-			match = do(t, "POST", n.AdminURL()+"/v1/matches", "{}").field(t, "match_id") // ended by the example before
+		if match != "" && nodetest.Inside(n).Host.Get(match) == nil && strings.Contains(block, "-X DELETE") {
+			match = nodetest.Do(t, "POST", n.AdminURL()+"/v1/matches", "{}").Field(t, "match_id") // ended by the example before
 		}
 		// What curl sends is printed after its answer: method, URL and status.
 		wrapper := `curl() { command curl -w '\n%{method} %{url_effective} %{http_code}' "$@"; }` + "\n"
@@ -59,7 +61,7 @@ func TestReadmeCurls(t *testing.T) {
 			continue
 		}
 		path, _, _ := strings.Cut(strings.TrimPrefix(url, n.AdminURL()), "?")
-		used[method+" "+strings.NewReplacer("/"+n.id, "/{id}", "/"+cmp.Or(match, "none"), "/{id}",
+		used[method+" "+strings.NewReplacer("/"+nodetest.Inside(n).ID, "/{id}", "/"+cmp.Or(match, "none"), "/{id}",
 			"/"+cmp.Or(ticket, "none"), "/{id}").Replace(path)] = true
 		var v map[string]any
 		if json.Unmarshal([]byte(answer), &v) == nil {
@@ -70,7 +72,7 @@ func TestReadmeCurls(t *testing.T) {
 				ticket = id
 			}
 			if tokens, ok := v["tokens"].(map[string]any); ok { // who is removed later must be there
-				join(t, v["url"].(string), tokens["p1"].(string)).welcomed()
+				nodetest.Join(t, v["url"].(string), tokens["p1"].(string)).Welcomed()
 			}
 		}
 	}
@@ -78,14 +80,14 @@ func TestReadmeCurls(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range regexp.MustCompile("urn:overtime:problem:([a-z-]+)").FindAllSubmatch(do(t, "GET", n.AdminURL()+"/v1/openapi.json", "").body, -1) {
+	for _, m := range regexp.MustCompile("urn:overtime:problem:([a-z-]+)").FindAllSubmatch(nodetest.Do(t, "GET", n.AdminURL()+"/v1/openapi.json", "").Body, -1) {
 		if !bytes.Contains(page, fmt.Appendf(nil, "`%s`", m[1])) {
 			t.Errorf("the page does not name the problem %s", m[1])
 		}
 	}
-	for _, op := range operations(t, n) {
-		if !used[op.method+" "+op.path] {
-			t.Errorf("no example for %s %s; there are %v", op.method, op.path, used)
+	for _, op := range nodetest.Operations(t, n) {
+		if !used[op.Method+" "+op.Path] {
+			t.Errorf("no example for %s %s; there are %v", op.Method, op.Path, used)
 		}
 	}
 }
@@ -94,34 +96,4 @@ func TestReadmeCurls(t *testing.T) {
 func cutLast(s string) (before, last string) {
 	i := strings.LastIndexByte(s, '\n')
 	return s[:i], s[i+1:]
-}
-
-// operation is one of the API document.
-type operation struct {
-	method, path string
-	spec         map[string]any
-}
-
-// apiDocument reads a node's API document.
-func apiDocument(t *testing.T, n *Node) map[string]any {
-	t.Helper()
-	a := do(t, "GET", n.AdminURL()+"/v1/openapi.json", "")
-	var doc map[string]any
-	if err := json.Unmarshal(a.body, &doc); err != nil || a.status != 200 {
-		t.Fatalf("status %d, %v", a.status, err)
-	}
-	return doc
-}
-
-func operations(t *testing.T, n *Node) (list []operation) {
-	t.Helper()
-	for path, item := range apiDocument(t, n)["paths"].(map[string]any) {
-		for method, spec := range item.(map[string]any) {
-			list = append(list, operation{strings.ToUpper(method), path, spec.(map[string]any)})
-		}
-	}
-	if len(list) < 16 {
-		t.Errorf("%d operations only", len(list))
-	}
-	return list
 }

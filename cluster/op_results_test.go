@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"bytes"
@@ -15,13 +15,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 )
 
 // listResults returns what a node lists of the matches that are over, page by page, when all nodes have answered. It checks that they come in
 // the order that is promised: by the millisecond in which they ended, and then by id.
-func listResults(t *testing.T, n *Node, query string) (list []admin.Match) {
+func listResults(t *testing.T, n *cluster.Node, query string) (list []admin.Match) {
 	t.Helper()
 	next := ""
 	for pages := 0; pages == 0 || next != ""; pages++ {
@@ -30,11 +32,11 @@ func listResults(t *testing.T, n *Node, query string) (list []admin.Match) {
 			Next    string
 			Missing []string
 		}
-		eventually(t, "all nodes say what ended", func() bool {
+		nodetest.Eventually(t, "all nodes say what ended", func() bool {
 			page.Results, page.Next, page.Missing = nil, "", nil
-			a := do(t, "GET", n.AdminURL()+"/v1/results?"+query+"&after="+url.QueryEscape(next), "")
-			if err := json.Unmarshal(a.body, &page); err != nil || pages > 100 {
-				t.Fatalf("page %d: %s", pages, a.body)
+			a := nodetest.Do(t, "GET", n.AdminURL()+"/v1/results?"+query+"&after="+url.QueryEscape(next), "")
+			if err := json.Unmarshal(a.Body, &page); err != nil || pages > 100 {
+				t.Fatalf("page %d: %s", pages, a.Body)
 			}
 			return len(page.Missing) == 0
 		})
@@ -51,13 +53,13 @@ func listResults(t *testing.T, n *Node, query string) (list []admin.Match) {
 
 // Results of matches that ended in the same millisecond come by id, each once, whatever the pages.
 func TestResultsOfOneMillisecond(t *testing.T) {
-	n := startNode(t, nil)
+	n := nodetest.Start(t, nil)
 	at := time.Now().UTC().Truncate(time.Millisecond)
 	var want []string
 	for i := range 12 {
 		m := admin.Match{ID: fmt.Sprintf("m%02d", i*7%12), Game: "tag", State: "ended", Outcome: "finished"}
 		m.Ended = at.Add(time.Duration(i*7%12/5) * time.Millisecond) // by five
-		if err := n.results.Keep("another", results.Backup{Result: m}); err != nil {
+		if err := nodetest.Inside(n).Results.Keep("another", results.Backup{Result: m}); err != nil {
 			t.Fatal(err)
 		}
 		want = append(want, m.ID)
@@ -74,70 +76,28 @@ func TestResultsOfOneMillisecond(t *testing.T) {
 	}
 }
 
-// Every node lists the results of all in the order in which the matches ended, wherever they did: here all nodes have one clock.
-func TestResultsInTheOrderOfTheirEnds(t *testing.T) {
-	simulate(t, *simSeed, func(w *simWorld) {
-		w.grow(3)
-		var want []string
-		for range 9 {
-			want = append(want, w.create(w.anyNode(w.rng), 0).id)
-		}
-		if !w.eventually(3*time.Second, func() bool { return w.allProtected() == nil }) {
-			t.Fatal(w.allProtected())
-		}
-		w.rng.Shuffle(len(want), func(i, j int) { want[i], want[j] = want[j], want[i] })
-		owners := map[string]bool{}
-		for _, id := range want {
-			if err := w.end(w.anyNode(w.rng), id, `{}`); err != nil {
-				t.Fatal(err)
-			}
-			time.Sleep(time.Millisecond)
-		}
-		for _, n := range w.nodes {
-			var got []string
-			q := admin.ResultQuery{Limit: 2}
-			for more := true; more; {
-				list, again, silent := operator{n.Node, n.Node.host}.Results(context.Background(), q)
-				if len(silent) > 0 || len(list) == 0 {
-					t.Fatalf("%v did not answer; %d results", silent, len(list))
-				}
-				for _, m := range list {
-					got = append(got, m.ID)
-					owners[m.Owner] = true
-				}
-				more, q.After, q.AfterID = again, list[len(list)-1].Ended.UnixMilli(), got[len(got)-1]
-			}
-			if !slices.Equal(got, want) {
-				t.Errorf("%s lists %v, want %v", n.name, got, want)
-			}
-		}
-		if len(owners) != 3 {
-			t.Errorf("matches ended on %d nodes only", len(owners))
-		}
-	})
-}
-
 // A node delivers the result of its match.
 func TestNodeDeliversResults(t *testing.T) {
 	dir := t.TempDir()
 	secret := filepath.Join(t.TempDir(), "hook")
-	if err := os.WriteFile(secret, []byte(hookSecret), 0o600); err != nil {
+	if err := os.WriteFile(secret, []byte(nodetest.HookSecret), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	arrived := make(chan []byte, 4)
-	n := startNode(t, func(c *Config) {
+	n := nodetest.Start(t, func(c *cluster.Config) {
 		c.Data = dir
-		c.Webhook = Webhook{URL: "http://game.example/", SecretFile: secret, transport: transport(func(q *http.Request) (*http.Response, error) {
+		c.Webhook = cluster.Webhook{URL: "http://game.example/", SecretFile: secret}
+		nodetest.Env(c).Webhook = nodetest.Transport(func(q *http.Request) (*http.Response, error) {
 			b, err := io.ReadAll(q.Body)
 			arrived <- b
 			return &http.Response{StatusCode: 200, Body: io.NopCloser(bytes.NewReader(nil))}, err
-		})}
+		})
 	})
-	id := do(t, "POST", n.AdminURL()+"/v1/matches", `{"game":"tag"}`).field(t, "match_id")
-	if a := do(t, "POST", n.AdminURL()+"/v1/matches/"+id+"/end", `{"result":{"winner":"p1"}}`); a.status != 200 || !strings.Contains(string(a.body), `"ended":"2`) {
-		t.Fatalf("%d %s", a.status, a.body)
+	id := nodetest.Do(t, "POST", n.AdminURL()+"/v1/matches", `{"game":"tag"}`).Field(t, "match_id")
+	if a := nodetest.Do(t, "POST", n.AdminURL()+"/v1/matches/"+id+"/end", `{"result":{"winner":"p1"}}`); a.Status != 200 || !strings.Contains(string(a.Body), `"ended":"2`) {
+		t.Fatalf("%d %s", a.Status, a.Body)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), nodetest.Patience)
 	defer cancel()
 	select {
 	case b := <-arrived:
@@ -148,7 +108,7 @@ func TestNodeDeliversResults(t *testing.T) {
 	case <-ctx.Done():
 		t.Fatal("nothing arrived")
 	}
-	if a := do(t, "GET", n.AdminURL()+"/metrics", ""); !strings.Contains(string(a.body), "overtime_webhook_pending ") {
+	if a := nodetest.Do(t, "GET", n.AdminURL()+"/metrics", ""); !strings.Contains(string(a.Body), "overtime_webhook_pending ") {
 		t.Error("no metrics of the webhook")
 	}
 }

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"encoding/json"
@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 )
 
 // oracle reads the schemas of an API document by itself: it knows nothing of how the document was made.
@@ -18,10 +20,8 @@ type oracle struct {
 	rand *rand.Rand
 }
 
-type object = map[string]any
-
 // resolve follows references.
-func (o *oracle) resolve(s object) object {
+func (o *oracle) resolve(s nodetest.Object) nodetest.Object {
 	for {
 		ref, ok := s["$ref"].(string)
 		if !ok {
@@ -29,7 +29,7 @@ func (o *oracle) resolve(s object) object {
 		}
 		at := o.doc
 		for _, part := range strings.Split(strings.TrimPrefix(ref, "#/"), "/") {
-			at, _ = at[part].(object)
+			at, _ = at[part].(nodetest.Object)
 		}
 		if at == nil {
 			panic("unresolved " + ref)
@@ -38,7 +38,7 @@ func (o *oracle) resolve(s object) object {
 	}
 }
 
-func kinds(s object) []string {
+func kinds(s nodetest.Object) []string {
 	switch t := s["type"].(type) {
 	case string:
 		return []string{t}
@@ -52,7 +52,7 @@ func kinds(s object) []string {
 	return nil
 }
 
-func limit(s object, name string, def int) int {
+func limit(s nodetest.Object, name string, def int) int {
 	if v, ok := s[name].(json.Number); ok {
 		n, _ := v.Int64()
 		return int(n)
@@ -60,7 +60,7 @@ func limit(s object, name string, def int) int {
 	return def
 }
 
-func bigInt(s object, name string) *big.Int {
+func bigInt(s nodetest.Object, name string) *big.Int {
 	v, _ := s[name].(json.Number)
 	if b, ok := new(big.Int).SetString(string(v), 10); ok {
 		return b
@@ -69,7 +69,7 @@ func bigInt(s object, name string) *big.Int {
 }
 
 // check reports in what a value differs from a schema, "" for nothing.
-func (o *oracle) check(s object, v any) string {
+func (o *oracle) check(s nodetest.Object, v any) string {
 	s = o.resolve(s)
 	types := kinds(s)
 	if len(types) == 0 {
@@ -97,11 +97,11 @@ func (o *oracle) check(s object, v any) string {
 			return "number of items"
 		}
 		for i, x := range v {
-			if why := o.check(s["items"].(object), x); why != "" {
+			if why := o.check(s["items"].(nodetest.Object), x); why != "" {
 				return fmt.Sprintf("[%d] %s", i, why)
 			}
 		}
-	case object:
+	case nodetest.Object:
 		return o.checkObject(s, v)
 	}
 	return ""
@@ -127,7 +127,7 @@ func kindOf(v any, types []string) string {
 	return "object"
 }
 
-func (o *oracle) checkString(s object, v string) string {
+func (o *oracle) checkString(s nodetest.Object, v string) string {
 	n := utf8.RuneCountInString(v)
 	if n < limit(s, "minLength", 0) || n > limit(s, "maxLength", 1<<30) {
 		return "length"
@@ -146,8 +146,8 @@ func (o *oracle) checkString(s object, v string) string {
 	return ""
 }
 
-func (o *oracle) checkObject(s, v object) string {
-	props, _ := s["properties"].(object)
+func (o *oracle) checkObject(s, v nodetest.Object) string {
+	props, _ := s["properties"].(nodetest.Object)
 	required, _ := s["required"].([]any)
 	for _, name := range required {
 		if _, ok := v[name.(string)]; !ok {
@@ -158,14 +158,14 @@ func (o *oracle) checkObject(s, v object) string {
 		return "number of properties"
 	}
 	for name, x := range v {
-		sub, ok := props[name].(object)
+		sub, ok := props[name].(nodetest.Object)
 		if !ok && props != nil {
 			return name + " is not in the schema" // also where more would be allowed: the document is to be complete
 		}
 		if !ok {
-			sub = s["additionalProperties"].(object)
+			sub = s["additionalProperties"].(nodetest.Object)
 		}
-		if names, ok := s["propertyNames"].(object); ok && o.check(names, name) != "" {
+		if names, ok := s["propertyNames"].(nodetest.Object); ok && o.check(names, name) != "" {
 			return "name " + name
 		}
 		if why := o.check(sub, x); why != "" {
@@ -176,7 +176,7 @@ func (o *oracle) checkObject(s, v object) string {
 }
 
 // valid makes a value that fits a schema.
-func (o *oracle) valid(s object, depth int) any {
+func (o *oracle) valid(s nodetest.Object, depth int) any {
 	s = o.resolve(s)
 	types := kinds(s)
 	if len(types) == 0 {
@@ -197,7 +197,7 @@ func (o *oracle) valid(s object, depth int) any {
 	case "array":
 		list := []any{}
 		for range between(o.rand, limit(s, "minItems", 0), min(limit(s, "maxItems", 4), 4)) {
-			list = append(list, o.valid(s["items"].(object), depth+1))
+			list = append(list, o.valid(s["items"].(nodetest.Object), depth+1))
 		}
 		return list
 	case "object":
@@ -208,7 +208,7 @@ func (o *oracle) valid(s object, depth int) any {
 
 func between(r *rand.Rand, least, most int) int { return least + r.IntN(max(1, most-least+1)) }
 
-func (o *oracle) integer(s object) any {
+func (o *oracle) integer(s nodetest.Object) any {
 	least, most := bigInt(s, "minimum"), bigInt(s, "maximum")
 	switch o.rand.IntN(4) {
 	case 0:
@@ -221,7 +221,7 @@ func (o *oracle) integer(s object) any {
 	return json.Number(at.Add(at, least).String())
 }
 
-func (o *oracle) text(s object) string {
+func (o *oracle) text(s nodetest.Object) string {
 	if e, ok := s["enum"].([]any); ok {
 		return e[o.rand.IntN(len(e))].(string)
 	}
@@ -250,17 +250,17 @@ func (o *oracle) text(s object) string {
 	return string(b)
 }
 
-func (o *oracle) object(s object, depth int) object {
-	v := object{}
-	props, _ := s["properties"].(object)
+func (o *oracle) object(s nodetest.Object, depth int) nodetest.Object {
+	v := nodetest.Object{}
+	props, _ := s["properties"].(nodetest.Object)
 	required, _ := s["required"].([]any)
 	for name, sub := range props {
 		if slices.Contains(required, any(name)) || o.rand.IntN(3) == 0 {
-			v[name] = o.valid(sub.(object), depth+1)
+			v[name] = o.valid(sub.(nodetest.Object), depth+1)
 		}
 	}
-	if extra, ok := s["additionalProperties"].(object); ok {
-		names, _ := s["propertyNames"].(object)
+	if extra, ok := s["additionalProperties"].(nodetest.Object); ok {
+		names, _ := s["propertyNames"].(nodetest.Object)
 		for range o.rand.IntN(min(limit(s, "maxProperties", 3), 3) + 1) {
 			name := "x"
 			if names != nil {
@@ -285,11 +285,11 @@ func (o *oracle) anything(depth int) any {
 	case n == 4:
 		return []any{o.anything(depth + 1), o.anything(depth + 1)}
 	}
-	return object{"a": o.anything(depth + 1), "": o.anything(depth + 1)}
+	return nodetest.Object{"a": o.anything(depth + 1), "": o.anything(depth + 1)}
 }
 
 // broken makes a value that does not fit a schema; false where everything fits.
-func (o *oracle) broken(s object) (any, bool) {
+func (o *oracle) broken(s nodetest.Object) (any, bool) {
 	s = o.resolve(s)
 	types := kinds(s)
 	if len(types) == 0 {
@@ -297,16 +297,16 @@ func (o *oracle) broken(s object) (any, bool) {
 	}
 	wrong := []any{
 		nil, true, "text", json.Number("7"), json.Number("1.5"), json.Number("-1"), json.Number("1e400"), json.Number(strings.Repeat("9", 60)),
-		[]any{}, []any{object{}}, object{}, object{"unknown": true}, strings.Repeat("x", 1000), strings.Repeat("é", limit(s, "maxLength", 500)+1), "",
+		[]any{}, []any{nodetest.Object{}}, nodetest.Object{}, nodetest.Object{"unknown": true}, strings.Repeat("x", 1000), strings.Repeat("é", limit(s, "maxLength", 500)+1), "",
 	}
 	if slices.Contains(types, "object") {
 		v := o.object(s, 0)
-		props, _ := s["properties"].(object)
+		props, _ := s["properties"].(nodetest.Object)
 		required, _ := s["required"].([]any)
 		for name, sub := range props {
 			// The document says that an optional field that is null counts as absent.
-			if bad, ok := o.broken(sub.(object)); ok && (bad != nil || slices.Contains(required, any(name))) {
-				v2 := object{name: bad}
+			if bad, ok := o.broken(sub.(nodetest.Object)); ok && (bad != nil || slices.Contains(required, any(name))) {
+				v2 := nodetest.Object{name: bad}
 				for k, x := range v {
 					if k != name {
 						v2[k] = x
@@ -315,7 +315,7 @@ func (o *oracle) broken(s object) (any, bool) {
 				wrong = append(wrong, v2, v2, v2)
 			}
 		}
-		extra := object{"nothing_like_it": 1}
+		extra := nodetest.Object{"nothing_like_it": 1}
 		for k, x := range v {
 			extra[k] = x
 		}

@@ -1,10 +1,12 @@
-package cluster
+package cluster_test
 
 import (
 	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -19,16 +21,16 @@ func TestStateIsForTheFullKeyOnly(t *testing.T) {
 		Def:   game.Def{Name: "riddle", Version: 1},
 		Start: func(r *riddle, _ game.Setup) error { r.Answer = "giraffe"; return nil },
 	}.Game()
-	n := startNode(t, func(c *Config) { c.Games, c.AdminKey, c.AdminReadKey = []game.Def{def}, "full", "read" })
-	match, err := n.Create(t.Context(), Match{Game: "riddle"})
+	n := nodetest.Start(t, func(c *cluster.Config) { c.Games, c.AdminKey, c.AdminReadKey = []game.Def{def}, "full", "read" })
+	match, err := n.Create(t.Context(), cluster.Match{Game: "riddle"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	url := n.AdminURL() + "/v1/matches/" + match + "/state"
-	a := do(t, "GET", url, "", "Authorization", "Bearer full")
-	if !strings.Contains(string(a.body), `"state":{"Round":0,"Answer":"giraffe"}`) {
-		t.Errorf("status %d: %s", a.status, a.body)
+	a := nodetest.Do(t, "GET", url, "", "Authorization", "Bearer full")
+	if !strings.Contains(string(a.Body), `"state":{"Round":0,"Answer":"giraffe"}`) {
+		t.Errorf("status %d: %s", a.Status, a.Body)
 	}
-	wantStatus(t, do(t, "GET", url, "", "Authorization", "Bearer read"), http.StatusForbidden)
-	wantStatus(t, do(t, "GET", url, ""), http.StatusUnauthorized)
+	wantStatus(t, nodetest.Do(t, "GET", url, "", "Authorization", "Bearer read"), http.StatusForbidden)
+	wantStatus(t, nodetest.Do(t, "GET", url, ""), http.StatusUnauthorized)
 }

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"net/http"
@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/tag"
 )
@@ -34,7 +36,7 @@ func TestOverloadedClusterRecovers(t *testing.T) {
 	const matches = 30
 	var cost atomic.Int64
 	def := tag.Game().WithDefaults()
-	nodes := startCluster(t, 3, func(_ int, c *Config) {
+	nodes := nodetest.StartCluster(t, 3, func(_ int, c *cluster.Config) {
 		c.Games[0].Unattended = true // so that it is stepped without players
 		c.Games[0].New = func(s game.Setup) (game.Match, error) {
 			m, err := def.New(s)
@@ -45,27 +47,27 @@ func TestOverloadedClusterRecovers(t *testing.T) {
 	create := nodes[0].AdminURL() + "/v1/matches"
 	var ids []string
 	for range matches {
-		a := insist(t, "POST", create, "{}")
-		ids = append(ids, a.field(t, "match_id"))
+		a := nodetest.Insist(t, "POST", create, "{}")
+		ids = append(ids, a.Field(t, "match_id"))
 	}
 	protected := func() bool {
 		return !slices.ContainsFunc(ids, func(id string) bool { return !show(t, nodes[0], id).Protected })
 	}
-	eventually(t, "all matches are protected", protected)
+	nodetest.Eventually(t, "all matches are protected", protected)
 
 	cost.Store(int64(time.Second) / int64(def.Hz*matches)) // owners alone fill the core, and standbys need as much
-	eventually(t, "all nodes are overloaded and refuse a match", func() bool {
-		if slices.ContainsFunc(nodes, func(n *Node) bool { return !n.edge.Stats().Overloaded.Load() }) {
+	nodetest.Eventually(t, "all nodes are overloaded and refuse a match", func() bool {
+		if slices.ContainsFunc(nodes, func(n *cluster.Node) bool { return !nodetest.Inside(n).Edge.Stats().Overloaded.Load() }) {
 			return false
 		}
-		a := do(t, "POST", create, "{}")
-		return a.status == http.StatusServiceUnavailable && a.header.Get("Retry-After") != ""
+		a := nodetest.Do(t, "POST", create, "{}")
+		return a.Status == http.StatusServiceUnavailable && a.Header.Get("Retry-After") != ""
 	})
 	time.Sleep(3 * time.Second)
 
 	cost.Store(0)
-	eventually(t, "new matches are accepted again", func() bool {
-		return do(t, "POST", create, "{}").status == http.StatusCreated
+	nodetest.Eventually(t, "new matches are accepted again", func() bool {
+		return nodetest.Do(t, "POST", create, "{}").Status == http.StatusCreated
 	})
-	eventually(t, "all matches are protected again", protected)
+	nodetest.Eventually(t, "all matches are protected again", protected)
 }

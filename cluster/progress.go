@@ -198,7 +198,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 			c.Log.Info(text)
 		}
 		return nil, nil
-	case c.Gossip != "" && !store.IsPostgres(address) && !c.sharedFile:
+	case c.Gossip != "" && !store.IsPostgres(address) && !c.env.SharedFile:
 		return nil, errors.Join(store.CheckAddress(address),
 			errors.New("store: the nodes of a cluster need one shared database: want a postgres:// URL"))
 	}
@@ -211,7 +211,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	}
 	s, err := progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
-		Route: c.net.store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName,
+		Route: c.env.Store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName,
 		Boards: func() progress.Boards { return n.playerSettings.Load().Boards },
 		Deleting: func(ctx context.Context, ids []string) {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)

@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"encoding/json"
@@ -9,6 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -23,37 +26,37 @@ func TestReloadNode(t *testing.T) {
 		return path
 	}
 	old, fresh := token.GenerateKey(), token.GenerateKey()
-	log := &lines{}
-	n := startNode(t, func(c *Config) {
+	log := &logtest.Buffer{}
+	n := nodetest.Start(t, func(c *cluster.Config) {
 		c.Log = slog.New(slog.NewTextHandler(log, nil))
 		c.Data = filepath.Join(dir, "data")
 		c.SecretFile = write("keys", "\ufeff# of last year\r\n'"+strings.TrimSpace(old.Line())+"'\r\n")
 		c.AdminKeyFile = write("admin", "\ufefffirst admin key\r\n")
 		c.Queues = write("queues.json", `{"queues": {"duel": {"size": 2,}}} // two`)
-		c.Webhook = Webhook{URL: "http://127.0.0.1:9/results", SecretFile: write("hook", "one secret, long enough")}
+		c.Webhook = cluster.Webhook{URL: "http://127.0.0.1:9/results", SecretFile: write("hook", "one secret, long enough")}
 	})
 	admin := "first admin key"
-	reload := func() answer {
-		return do(t, "POST", n.AdminURL()+"/v1/nodes/"+n.id+"/reload", "", "Authorization", "Bearer "+admin)
+	reload := func() nodetest.Answer {
+		return nodetest.Do(t, "POST", n.AdminURL()+"/v1/nodes/"+nodetest.Inside(n).ID+"/reload", "", "Authorization", "Bearer "+admin)
 	}
 	write("keys", fresh.Line()+old.Line())
 	write("hook", "another secret, long enough")
 	write("admin", "second admin key\n")
 	a := reload()
 	var got struct{ Reloaded []string }
-	if err := json.Unmarshal(a.body, &got); err != nil || a.status != 200 || !slices.Equal(got.Reloaded, []string{"keys", "admin keys", "webhook secret", "rules of queues"}) {
-		t.Errorf("%d %s", a.status, a.body)
+	if err := json.Unmarshal(a.Body, &got); err != nil || a.Status != 200 || !slices.Equal(got.Reloaded, []string{"keys", "admin keys", "webhook secret", "rules of queues"}) {
+		t.Errorf("%d %s", a.Status, a.Body)
 	}
 	for _, what := range got.Reloaded {
-		if !log.has(what + " reloaded") {
+		if !log.Has(what + " reloaded") {
 			t.Errorf("the log does not say that the %s were reloaded", what)
 		}
 	}
-	wantProblem(t, reload(), 401)
+	nodetest.WantProblem(t, reload(), 401)
 	admin = "second admin key"
 	write("queues.json", `{"queues": {"duel": {"size": "two"}}}`)
-	if a := reload(); a.status != 400 || !strings.Contains(string(a.body), "queues.json") {
-		t.Errorf("with a broken file: %d %s", a.status, a.body)
+	if a := reload(); a.Status != 400 || !strings.Contains(string(a.Body), "queues.json") {
+		t.Errorf("with a broken file: %d %s", a.Status, a.Body)
 	}
-	wantProblem(t, do(t, "POST", n.AdminURL()+"/v1/nodes/nobody/reload", "", "Authorization", "Bearer "+admin), 404)
+	nodetest.WantProblem(t, nodetest.Do(t, "POST", n.AdminURL()+"/v1/nodes/nobody/reload", "", "Authorization", "Bearer "+admin), 404)
 }

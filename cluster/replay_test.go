@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"bytes"
@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/journal"
@@ -72,9 +74,9 @@ func record(t *testing.T, lie forged) []byte {
 	return b.Bytes()
 }
 
-func replayed(t *testing.T, file []byte) *ReplayReport {
+func replayed(t *testing.T, file []byte) *cluster.ReplayReport {
 	t.Helper()
-	r, err := Replay(context.Background(), bytes.NewReader(file), testGames())
+	r, err := cluster.Replay(context.Background(), bytes.NewReader(file), nodetest.Games())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +125,7 @@ func TestReplayFindsEveryFlippedByte(t *testing.T) {
 		}
 		bad := bytes.Clone(good)
 		bad[at] ^= 0x20
-		r, err := Replay(context.Background(), bytes.NewReader(bad), testGames())
+		r, err := cluster.Replay(context.Background(), bytes.NewReader(bad), nodetest.Games())
 		if err == nil && r.OK {
 			t.Errorf("byte %d of %d flipped: %+v", at, len(good), r)
 		}
@@ -132,32 +134,32 @@ func TestReplayFindsEveryFlippedByte(t *testing.T) {
 
 func TestReplayOfWhatItCannot(t *testing.T) {
 	ctx := context.Background()
-	if _, err := Replay(ctx, strings.NewReader("MThd and so on"), testGames()); !errors.Is(err, journal.ErrFormat) {
+	if _, err := cluster.Replay(ctx, strings.NewReader("MThd and so on"), nodetest.Games()); !errors.Is(err, journal.ErrFormat) {
 		t.Errorf("another sort of file: %v", err)
 	}
 	file := record(t, forged{})
-	holds := func(r *ReplayReport) bool {
+	holds := func(r *cluster.ReplayReport) bool {
 		return r != nil && !r.OK && r.Game == "tag" && r.Ticks == recordedTicks && r.Players == 2 && r.End == "finished" && r.Differences == 0
 	}
-	if r, err := Replay(ctx, bytes.NewReader(file), testGames()[1:]); err == nil || !strings.Contains(err.Error(), "tag") || !holds(r) {
+	if r, err := cluster.Replay(ctx, bytes.NewReader(file), nodetest.Games()[1:]); err == nil || !strings.Contains(err.Error(), "tag") || !holds(r) {
 		t.Errorf("a game that is not there: %+v, %v", r, err)
 	}
 	newer := tag.Game()
 	newer.Version++
-	if r, err := Replay(ctx, bytes.NewReader(file), []game.Def{newer}); err == nil || !strings.Contains(err.Error(), "version") || !holds(r) {
+	if r, err := cluster.Replay(ctx, bytes.NewReader(file), []game.Def{newer}); err == nil || !strings.Contains(err.Error(), "version") || !holds(r) {
 		t.Errorf("other rules: %+v, %v", r, err)
 	}
-	if r, err := Replay(ctx, bytes.NewReader(file), []game.Def{newer, tag.Game()}); err != nil || !r.OK {
+	if r, err := cluster.Replay(ctx, bytes.NewReader(file), []game.Def{newer, tag.Game()}); err != nil || !r.OK {
 		t.Errorf("both rules: %+v, %v", r, err)
 	}
 	unwilling := tag.Game()
 	unwilling.New = func(game.Setup) (game.Match, error) { return nil, errors.New("not today") }
-	if r, err := Replay(ctx, bytes.NewReader(file), []game.Def{unwilling}); err == nil || !strings.Contains(err.Error(), "not today") || !holds(r) {
+	if r, err := cluster.Replay(ctx, bytes.NewReader(file), []game.Def{unwilling}); err == nil || !strings.Contains(err.Error(), "not today") || !holds(r) {
 		t.Errorf("rules that refuse to begin: %+v, %v", r, err)
 	}
 	over, cancel := context.WithCancel(ctx)
 	cancel()
-	if _, err := Replay(over, bytes.NewReader(file), testGames()); !errors.Is(err, context.Canceled) {
+	if _, err := cluster.Replay(over, bytes.NewReader(file), nodetest.Games()); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled: %v", err)
 	}
 }
@@ -171,7 +173,7 @@ func TestReplaySurvivesOtherRules(t *testing.T) {
 		m, err := real(s)
 		return &moody{Match: m}, err
 	}
-	r, err := Replay(context.Background(), bytes.NewReader(file), []game.Def{def})
+	r, err := cluster.Replay(context.Background(), bytes.NewReader(file), []game.Def{def})
 	if err != nil || r.First != 30 || !strings.Contains(r.What, "panic") || r.LastTick != recordedTicks || r.Ticks >= recordedTicks {
 		t.Errorf("report %+v, %v", r, err)
 	}
@@ -199,7 +201,7 @@ func TestReplaysWhatWasReleased(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := Replay(t.Context(), bytes.NewReader(file), games)
+		r, err := cluster.Replay(t.Context(), bytes.NewReader(file), games)
 		if err != nil || !r.OK || r.Ticks < 300 || r.Checkpoints != 1 || r.End != "finished" {
 			t.Errorf("%s: %+v, error %v", games[i].Name, r, err)
 		}
@@ -218,7 +220,7 @@ func TestReplayNamesFields(t *testing.T) {
 		m, err := begin(s)
 		return &generous{Match: m}, err
 	}
-	r, err := Replay(context.Background(), bytes.NewReader(record(t, forged{})), []game.Def{def})
+	r, err := cluster.Replay(context.Background(), bytes.NewReader(record(t, forged{})), []game.Def{def})
 	if err != nil || r.First != 30 || r.Fields != "by tick 40: player 1 has points 5, but the recording has 0" {
 		t.Errorf("report %+v, %v", r, err)
 	}

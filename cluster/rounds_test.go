@@ -1,10 +1,12 @@
-package cluster
+package cluster_test
 
 import (
 	"encoding/json"
 	"fmt"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -20,13 +22,13 @@ func (s *series) Load(b []byte) error  { s.round = int(b[0]); return nil }
 func TestResultsOfAllRounds(t *testing.T) {
 	t.Parallel()
 	round := 0
-	n := startNode(t, func(c *Config) {
+	n := nodetest.Start(t, func(c *cluster.Config) {
 		c.Games = append(c.Games, game.Def{Name: "series", Rounds: 3, Unattended: true, Kinds: []game.Kind{{Name: "score", Fields: []game.Field{{Name: "points", Bits: 8}}}}, New: func(game.Setup) (game.Match, error) {
 			round++
 			return &series{round}, nil
 		}})
 	})
-	id := do(t, "POST", n.AdminURL()+"/v1/matches", `{"game":"series","pause_seconds":1}`).field(t, "match_id")
+	id := nodetest.Do(t, "POST", n.AdminURL()+"/v1/matches", `{"game":"series","pause_seconds":1}`).Field(t, "match_id")
 	var m struct {
 		State  string
 		Result struct{ Round int }
@@ -35,9 +37,9 @@ func TestResultsOfAllRounds(t *testing.T) {
 			Result struct{ Round int }
 		}
 	}
-	eventually(t, "the match is over", func() bool {
-		a := do(t, "GET", n.AdminURL()+"/v1/matches/"+id, "")
-		return json.Unmarshal(a.body, &m) == nil && m.State == "ended" && len(m.Rounds) > 0
+	nodetest.Eventually(t, "the match is over", func() bool {
+		a := nodetest.Do(t, "GET", n.AdminURL()+"/v1/matches/"+id, "")
+		return json.Unmarshal(a.Body, &m) == nil && m.State == "ended" && len(m.Rounds) > 0
 	})
 	if len(m.Rounds) != 3 || m.Result.Round != m.Rounds[2].Result.Round {
 		t.Errorf("%+v", m)

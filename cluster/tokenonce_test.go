@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"errors"
@@ -13,6 +13,8 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/lxzan/gws"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/schema"
 )
 
@@ -48,12 +50,12 @@ func try(url string, hello schema.Hello) *comer {
 	for range 4 {
 		c := &comer{hello: hello}
 		ws, _, err := gws.NewClient(c, &gws.ClientOption{
-			Addr: url, RequestHeader: http.Header{"Sec-Websocket-Protocol": {schema.Subprotocol}}, HandshakeTimeout: patience,
+			Addr: url, RequestHeader: http.Header{"Sec-Websocket-Protocol": {schema.Subprotocol}}, HandshakeTimeout: nodetest.Patience,
 		})
 		if err != nil {
 			return c
 		}
-		_ = ws.SetReadDeadline(time.Now().Add(patience))
+		_ = ws.SetReadDeadline(time.Now().Add(nodetest.Patience))
 		ws.ReadLoop()
 		if c.move == "" || c.next != "" {
 			return c
@@ -145,15 +147,15 @@ var spentModel = (&porcupine.NondeterministicModel{
 // in between, or sends its players away as one does that is cut off.
 func TestResumeTokenIsUsedOnce(t *testing.T) {
 	t.Parallel()
-	nodes := startCluster(t, 3, nil)
-	id := insist(t, "POST", nodes[0].AdminURL()+"/v1/matches", `{"game":"tag"}`).field(t, "match_id")
-	eventually(t, "the match is protected", func() bool { return show(t, nodes[0], id).Protected })
+	nodes := nodetest.StartCluster(t, 3, nil)
+	id := nodetest.Insist(t, "POST", nodes[0].AdminURL()+"/v1/matches", `{"game":"tag"}`).Field(t, "match_id")
+	nodetest.Eventually(t, "the match is protected", func() bool { return show(t, nodes[0], id).Protected })
 	_, signed := seatToken(t, nodes[0], id, "ann")
 	token, harassed := "", false
 	for round, used := 0, 0; used < 4; round++ {
-		eventually(t, "a player is in", func() bool {
+		nodetest.Eventually(t, "a player is in", func() bool {
 			if token == "" { // at first, and when the connection was lost that brought the next one
-				if c := try(nodes[0].peers.Meta().URL, schema.Hello{Version: schema.Version, Token: signed}); c.outcome == useDone {
+				if c := try(nodetest.Inside(nodes[0]).Peers.Meta().URL, schema.Hello{Version: schema.Version, Token: signed}); c.outcome == useDone {
 					token = c.next
 				}
 			}
@@ -184,13 +186,13 @@ func TestResumeTokenIsUsedOnce(t *testing.T) {
 
 // contend shows a resume token to random nodes, by six clients at once and then until it is refused. It returns the token that who got in
 // was given, and what became of each try.
-func contend(nodes []*Node, token string, round int) (next string, history []porcupine.Operation) {
+func contend(nodes []*cluster.Node, token string, round int) (next string, history []porcupine.Operation) {
 	var mu sync.Mutex
 	begin := time.Now()
 	attempt := func(client int) use {
 		n := nodes[rand.IntN(len(nodes))]
 		called := time.Since(begin)
-		c := try(n.peers.Meta().URL, schema.Hello{Version: schema.Version, Resume: token})
+		c := try(nodetest.Inside(n).Peers.Meta().URL, schema.Hello{Version: schema.Version, Resume: token})
 		mu.Lock()
 		defer mu.Unlock()
 		history = append(history, porcupine.Operation{
@@ -218,7 +220,7 @@ func contend(nodes []*Node, token string, round int) (next string, history []por
 }
 
 // harass sends a match's players to another node, again and again for a while. The function that it returns waits for the end of that.
-func harass(nodes []*Node, id string) (wait func()) {
+func harass(nodes []*cluster.Node, id string) (wait func()) {
 	var done sync.WaitGroup
 	done.Go(func() {
 		for range 10 {
@@ -228,8 +230,8 @@ func harass(nodes []*Node, id string) (wait func()) {
 			if i < 0 {
 				continue
 			}
-			if h := owner.host.Get(id); h != nil {
-				h.SendAway(nodes[(i+1)%len(nodes)].peers.Meta().URL)
+			if h := nodetest.Inside(owner).Host.Get(id); h != nil {
+				h.SendAway(nodetest.Inside(nodes[(i+1)%len(nodes)]).Peers.Meta().URL)
 			}
 		}
 	})
@@ -237,15 +239,15 @@ func harass(nodes []*Node, id string) (wait func()) {
 }
 
 // moveSomewhere moves a match to its standby.
-func moveSomewhere(t *testing.T, nodes []*Node, id string) {
+func moveSomewhere(t *testing.T, nodes []*cluster.Node, id string) {
 	t.Helper()
-	eventually(t, "the match moves", func() bool {
+	nodetest.Eventually(t, "the match moves", func() bool {
 		from, _ := playing(nodes, id)
-		if from == nil || from.host.Get(id) == nil {
+		if from == nil || nodetest.Inside(from).Host.Get(id) == nil {
 			return false
 		}
 		standby := show(t, from, id).Standby
-		h := from.host.Get(id)
-		return h != nil && standby != "" && from.failover.Move(t.Context(), h, standby) == nil
+		h := nodetest.Inside(from).Host.Get(id)
+		return h != nil && standby != "" && nodetest.Inside(from).Failover.Move(t.Context(), h, standby) == nil
 	})
 }

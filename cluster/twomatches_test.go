@@ -1,23 +1,25 @@
-package cluster
+package cluster_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 )
 
 // Whoever is on their way to a match of a ticket, or in it, may look for the next one, and gets it once they have left; others do not wait for them.
 func TestOneMatchForAPlayer(t *testing.T) {
 	t.Parallel()
-	nodes := startCluster(t, 2, nil)
+	nodes := nodetest.StartCluster(t, 2, nil)
 	ticket := func(player string) string {
 		t.Helper()
-		a := insist(t, "POST", nodes[0].AdminURL()+"/v1/tickets", fmt.Sprintf(`{"queue":"duel","game":"tag","size":2,"players":[{"id":"%s"}]}`, player), "Idempotency-Key", player+t.Name()+time.Now().String())
-		if a.status != 201 {
-			t.Fatalf("%d %s", a.status, a.body)
+		a := nodetest.Insist(t, "POST", nodes[0].AdminURL()+"/v1/tickets", fmt.Sprintf(`{"queue":"duel","game":"tag","size":2,"players":[{"id":"%s"}]}`, player), "Idempotency-Key", player+t.Name()+time.Now().String())
+		if a.Status != 201 {
+			t.Fatalf("%d %s", a.Status, a.Body)
 		}
-		return a.field(t, "ticket_id")
+		return a.Field(t, "ticket_id")
 	}
 	ann := ticket("ann")
 	ticket("bob")
@@ -25,25 +27,25 @@ func TestOneMatchForAPlayer(t *testing.T) {
 
 	again := ticket("ann") // on their way
 	cat := ticket("cat")
-	eventually(t, "explain says why", func() bool {
-		return strings.Contains(string(do(t, "GET", nodes[1].AdminURL()+"/v1/tickets/"+again+"/explain", "").body), "still in another match")
+	nodetest.Eventually(t, "explain says why", func() bool {
+		return strings.Contains(string(nodetest.Do(t, "GET", nodes[1].AdminURL()+"/v1/tickets/"+again+"/explain", "").Body), "still in another match")
 	})
-	p := join(t, first.URL, first.Tokens["ann"])
-	p.welcomed()
+	p := nodetest.Join(t, first.URL, first.Tokens["ann"])
+	p.Welcomed()
 	for _, n := range nodes {
-		n.lobby.HoldSeats(0) // from now on only who is there counts
+		nodetest.Inside(n).Lobby.HoldSeats(0) // from now on only who is there counts
 	}
 	dan := ticket("dan")
 	second := assigned(t, nodes[0], dan)
 	if x := assigned(t, nodes[0], cat); x.Match != second.Match {
 		t.Errorf("cat is in %s, dan in %s", x.Match, second.Match)
 	}
-	if x := ticketOf(t, do(t, "GET", nodes[0].AdminURL()+"/v1/tickets/"+again, "")); x.State == "assigned" {
+	if x := ticketOf(t, nodetest.Do(t, "GET", nodes[0].AdminURL()+"/v1/tickets/"+again, "")); x.State == "assigned" {
 		t.Errorf("ann is in %s and gets %s", first.Match, x.Assignment.Match)
 	}
 	eve := ticket("eve")
-	p.client.Leave()
-	if err := <-p.end; err != nil {
+	p.Client.Leave()
+	if err := <-p.End; err != nil {
 		t.Fatal(err)
 	}
 	if x, y := assigned(t, nodes[0], again), assigned(t, nodes[0], eve); x.Match != y.Match || x.Match == first.Match {

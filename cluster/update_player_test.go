@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"context"
@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
@@ -20,7 +22,7 @@ import (
 type updatePlayer struct {
 	client *client.Client
 	match  string
-	nodes  func() []*Node // that are there now
+	nodes  func() []*cluster.Node // that are there now
 	cancel context.CancelFunc
 	done   chan struct{}
 
@@ -40,7 +42,7 @@ type updatePlayer struct {
 	open    int  // samples that were not answered, then
 }
 
-func enterUpdate(t *testing.T, match, url, token string, nodes func() []*Node) *updatePlayer {
+func enterUpdate(t *testing.T, match, url, token string, nodes func() []*cluster.Node) *updatePlayer {
 	t.Helper()
 	p := &updatePlayer{match: match, nodes: nodes, done: make(chan struct{}), owners: map[uint32]string{}}
 	var err error
@@ -77,7 +79,7 @@ func (p *updatePlayer) locate(ctx context.Context, attempt int) (string, error) 
 	if err != nil {
 		return "", err
 	}
-	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: patience}
+	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: nodetest.Patience}
 	resp, err := c.Do(r)
 	if err != nil {
 		return "", err
@@ -173,15 +175,15 @@ func (p *updatePlayer) seen() uint32 {
 }
 
 // seatToken returns where a match is, and a token for a player of it.
-func seatToken(t *testing.T, n *Node, match, id string) (url, token string) {
+func seatToken(t *testing.T, n *cluster.Node, match, id string) (url, token string) {
 	t.Helper()
-	a := insist(t, "POST", n.AdminURL()+"/v1/matches/"+match+"/tokens", `{"players":[{"id":"`+id+`"}]}`)
+	a := nodetest.Insist(t, "POST", n.AdminURL()+"/v1/matches/"+match+"/tokens", `{"players":[{"id":"`+id+`"}]}`)
 	var got struct {
 		URL    string            `json:"url"`
 		Tokens map[string]string `json:"tokens"`
 	}
-	if err := json.Unmarshal(a.body, &got); err != nil || a.status != 200 {
-		t.Fatalf("tokens: %d %s", a.status, a.body)
+	if err := json.Unmarshal(a.Body, &got); err != nil || a.Status != 200 {
+		t.Fatalf("tokens: %d %s", a.Status, a.Body)
 	}
 	return got.URL, got.Tokens[id]
 }

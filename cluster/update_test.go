@@ -1,4 +1,4 @@
-package cluster
+package cluster_test
 
 import (
 	"bytes"
@@ -10,7 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -19,25 +21,25 @@ import (
 // update is a cluster whose nodes are replaced one by one.
 type update struct {
 	t       *testing.T
-	nodes   atomic.Pointer[[]*Node]
+	nodes   atomic.Pointer[[]*cluster.Node]
 	secret  string
 	record  string
 	players map[string][]*updatePlayer // by match
 }
 
-func (u *update) now() []*Node { return *u.nodes.Load() }
+func (u *update) now() []*cluster.Node { return *u.nodes.Load() }
 
 // start starts a cluster of three nodes with a version of the game, and matches with two players each.
 func startUpdate(t *testing.T, version uint32, matches int) *update {
 	t.Helper()
 	u := &update{t: t, record: t.TempDir(), players: map[string][]*updatePlayer{}}
-	nodes := startCluster(t, 3, func(_ int, c *Config) {
-		c.Games, c.Record, u.secret = []game.Def{updatedTag(version)}, u.record, c.SecretFile
+	nodes := nodetest.StartCluster(t, 3, func(_ int, c *cluster.Config) {
+		c.Games, c.Record, u.secret = []game.Def{nodetest.UpdatedTag(version)}, u.record, c.SecretFile
 	})
 	u.nodes.Store(&nodes)
 	for i := range matches {
-		a := insist(t, "POST", nodes[i%3].AdminURL()+"/v1/matches", `{"game":"tag"}`)
-		id := a.field(t, "match_id")
+		a := nodetest.Insist(t, "POST", nodes[i%3].AdminURL()+"/v1/matches", `{"game":"tag"}`)
+		id := a.Field(t, "match_id")
 		for k := range 2 {
 			url, token := seatToken(t, nodes[k], id, fmt.Sprint("p", k))
 			u.players[id] = append(u.players[id], enterUpdate(t, id, url, token, u.now))
@@ -51,10 +53,10 @@ func startUpdate(t *testing.T, version uint32, matches int) *update {
 func (u *update) settle(when string) {
 	u.t.Helper()
 	for id, players := range u.players {
-		eventually(u.t, "match "+id+" is protected "+when, func() bool { return ownerOf(u.now(), id) != nil && show(u.t, u.now()[0], id).Protected })
+		nodetest.Eventually(u.t, "match "+id+" is protected "+when, func() bool { return nodetest.OwnerOf(u.now(), id) != nil && show(u.t, u.now()[0], id).Protected })
 		at := show(u.t, u.now()[0], id).Tick
 		for _, p := range players {
-			eventually(u.t, "players go on "+when, func() bool { return p.seen() > at+10 })
+			nodetest.Eventually(u.t, "players go on "+when, func() bool { return p.seen() > at+10 })
 		}
 	}
 }
@@ -66,17 +68,17 @@ func (u *update) replace(version uint32) {
 	stopped := old[0]
 	rest := slices.Clone(old[1:])
 	u.nodes.Store(&rest)
-	stopNode(u.t, stopped)
-	next := startNode(u.t, func(c *Config) {
+	nodetest.Stop(u.t, stopped)
+	next := nodetest.Start(u.t, func(c *cluster.Config) {
 		c.Gossip, c.SecretFile, c.Record = "127.0.0.1:0", u.secret, u.record
-		c.Games = []game.Def{updatedTag(version)}
+		c.Games = []game.Def{nodetest.UpdatedTag(version)}
 		for _, n := range rest {
-			c.Join = append(c.Join, n.peers.Members().Addr())
+			c.Join = append(c.Join, nodetest.Inside(n).Peers.Members().Addr())
 		}
 	})
 	nodes := append(rest, next)
-	eventually(u.t, "the new node is known", func() bool {
-		return !slices.ContainsFunc(nodes, func(n *Node) bool { return len(n.peers.Others()) != 2 })
+	nodetest.Eventually(u.t, "the new node is known", func() bool {
+		return !slices.ContainsFunc(nodes, func(n *cluster.Node) bool { return len(nodetest.Inside(n).Peers.Others()) != 2 })
 	})
 	u.nodes.Store(&nodes)
 }
@@ -87,25 +89,25 @@ func (u *update) judge(version uint32) {
 	var longest time.Duration
 	for id, players := range u.players {
 		for _, p := range players {
-			eventually(u.t, "all commands are echoed, all samples answered", p.quiet)
+			nodetest.Eventually(u.t, "all commands are echoed, all samples answered", p.quiet)
 		}
 		var m admin.Match
-		eventually(u.t, "all players are there", func() bool { m = show(u.t, u.now()[0], id); return m.Online == 2 })
-		undisturbed(u.t, u.now(), id, func(owner *Node) error {
-			if h := owner.host.Get(id).Header(); h.Version != version || m.Round != 1 {
+		nodetest.Eventually(u.t, "all players are there", func() bool { m = show(u.t, u.now()[0], id); return m.Online == 2 })
+		undisturbed(u.t, u.now(), id, func(owner *cluster.Node) error {
+			if h := nodetest.Inside(owner).Host.Get(id).Header(); h.Version != version || m.Round != 1 {
 				return fmt.Errorf("match %s: version %d, %+v", id, h.Version, m)
 			}
 			return nil
 		})
 		owners := map[uint32]string{}
 		for _, p := range players {
-			eventually(u.t, "all commands count", func() bool { return scored(show(u.t, u.now()[0], id), p) })
+			nodetest.Eventually(u.t, "all commands count", func() bool { return scored(show(u.t, u.now()[0], id), p) })
 			p.stop()
 			u.judgePlayer(p, owners)
 			longest = max(longest, p.gap)
 		}
 		finish(u.t, "DELETE", u.now()[0].AdminURL()+"/v1/matches/"+id, "", 204)
-		eventually(u.t, "the match is nowhere any more", func() bool { return ownerOf(u.now(), id) == nil })
+		nodetest.Eventually(u.t, "the match is nowhere any more", func() bool { return nodetest.OwnerOf(u.now(), id) == nil })
 		u.judgeRecordings(id)
 	}
 	u.t.Logf("longest gap between frames: %v", longest)
@@ -143,7 +145,7 @@ func scored(m admin.Match, p *updatePlayer) bool {
 func (u *update) judgeRecordings(id string) {
 	u.t.Helper()
 	files, _ := filepath.Glob(filepath.Join(u.record, id+"*"))
-	var all []*ReplayReport
+	var all []*cluster.ReplayReport
 	for _, name := range files {
 		b, err := os.ReadFile(name)
 		if err != nil {
@@ -153,13 +155,13 @@ func (u *update) judgeRecordings(id string) {
 		if err != nil {
 			u.t.Fatal(err)
 		}
-		report, err := Replay(u.t.Context(), bytes.NewReader(b), []game.Def{updatedTag(r.Header().Version)})
+		report, err := cluster.Replay(u.t.Context(), bytes.NewReader(b), []game.Def{nodetest.UpdatedTag(r.Header().Version)})
 		if err != nil || !report.OK {
 			u.t.Fatalf("%s: %+v, %v", name, report, err)
 		}
 		all = append(all, report)
 	}
-	slices.SortFunc(all, func(a, b *ReplayReport) int { return int(a.Epoch) - int(b.Epoch) })
+	slices.SortFunc(all, func(a, b *cluster.ReplayReport) int { return int(a.Epoch) - int(b.Epoch) })
 	last, version := uint32(0), uint32(0)
 	for _, r := range all {
 		if first := r.LastTick - uint32(r.Ticks) + 1; first > last+1 || r.Version < version {

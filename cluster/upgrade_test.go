@@ -1,6 +1,6 @@
 //go:build unix
 
-package cluster
+package cluster_test
 
 import (
 	"context"
@@ -21,6 +21,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -74,7 +77,7 @@ func (c *mixedCluster) list() []*mixedNode {
 
 // start adds a node, and waits until it is ready.
 func (c *mixedCluster) start(old bool) {
-	t, n, log := c.t, new(mixedNode), new(lines)
+	t, n, log := c.t, new(mixedNode), new(logtest.Buffer)
 	var seeds []string
 	for _, x := range c.list() {
 		seeds = append(seeds, x.gossip)
@@ -82,7 +85,7 @@ func (c *mixedCluster) start(old bool) {
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("log of %s:\n%s", n.admin,
-				regexp.MustCompile(`.*msg=(admin|"admin request") .*\n`).ReplaceAll(log.b.Bytes(), nil))
+				regexp.MustCompile(`.*msg=(admin|"admin request") .*\n`).ReplaceAllString(log.String(), ""))
 		}
 	})
 	if old {
@@ -96,20 +99,18 @@ func (c *mixedCluster) start(old bool) {
 		wait := sync.OnceValue(cmd.Wait)
 		n.stop = func() { _, _ = cmd.Process.Signal(syscall.SIGTERM), wait() }
 		t.Cleanup(func() { _, _ = cmd.Process.Kill(), wait() })
-		eventually(t, "an old node serves", func() bool { return log.has("msg=serving") })
-		log.mu.Lock()
-		at := regexp.MustCompile(`players=(\S+) admin=(\S+) gossip=(\S+)`).FindStringSubmatch(log.b.String())
-		log.mu.Unlock()
+		nodetest.Eventually(t, "an old node serves", func() bool { return log.Has("msg=serving") })
+		at := regexp.MustCompile(`players=(\S+) admin=(\S+) gossip=(\S+)`).FindStringSubmatch(log.String())
 		n.player, n.admin, n.gossip = at[1], at[2], at[3]
 	} else {
-		node := startNode(t, func(cfg *Config) {
+		node := nodetest.Start(t, func(cfg *cluster.Config) {
 			cfg.Gossip, cfg.SecretFile, cfg.Join = "127.0.0.1:0", c.secret, seeds
 			cfg.Log = slog.New(slog.NewTextHandler(log, nil))
 		})
-		n.player, n.admin, n.gossip = node.URL(), node.AdminURL(), node.peers.Members().Addr()
-		n.stop = func() { stopNode(t, node) }
+		n.player, n.admin, n.gossip = node.URL(), node.AdminURL(), nodetest.Inside(node).Peers.Members().Addr()
+		n.stop = func() { nodetest.Stop(t, node) }
 	}
-	eventually(t, "a node is ready", func() bool { return do(t, "GET", n.player+"/readyz", "").status == 200 })
+	nodetest.Eventually(t, "a node is ready", func() bool { return nodetest.Do(t, "GET", n.player+"/readyz", "").Status == 200 })
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.nodes = append(c.nodes, n)
@@ -130,13 +131,13 @@ func (c *mixedCluster) stop(count int) {
 
 // reply has the fields of all answers that the test reads.
 type reply struct {
-	TicketInfo
+	cluster.TicketInfo
 	Match string `json:"match_id"`
 }
 
 // insist repeats a request through one node after the other until it is answered.
 func (c *mixedCluster) insist(round int, method, path, body, key string) (status int, out reply) {
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(nodetest.Patience); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		nodes := c.list()
 		round++
 		r, _ := http.NewRequest(method, nodes[round%len(nodes)].admin+path, strings.NewReader(body))
@@ -238,7 +239,7 @@ func TestUpgradeKeepsTheLobby(t *testing.T) {
 			var callers sync.WaitGroup
 			defer callers.Wait()
 			defer cancel()
-			var playing *player
+			var playing *nodetest.Player
 			for _, step := range plan {
 				switch step {
 				case 'o', 'n':
@@ -248,8 +249,8 @@ func TestUpgradeKeepsTheLobby(t *testing.T) {
 					c.round(0)
 					_, x := c.insist(0, "GET", "/v1/tickets/"+slices.MaxFunc(slices.Collect(maps.Keys(c.tickets)),
 						func(a, b string) int { return len(c.tickets[a]) - len(c.tickets[b]) }), "", "")
-					playing = join(t, x.Assignment.URL, x.Assignment.Tokens["s0"])
-					playing.welcomed()
+					playing = nodetest.Join(t, x.Assignment.URL, x.Assignment.Tokens["s0"])
+					playing.Welcomed()
 					callers.Go(func() {
 						for i := 1; ctx.Err() == nil; i++ {
 							c.round(i)
@@ -268,7 +269,7 @@ func TestUpgradeKeepsTheLobby(t *testing.T) {
 			callers.Wait()
 			c.check()
 			select {
-			case err := <-playing.end:
+			case err := <-playing.End:
 				t.Errorf("the player's match was interrupted: %v", err)
 			default:
 			}
@@ -299,15 +300,15 @@ func TestUpgradeOfManyNodes(t *testing.T) {
 				c.start(i%2 == first)
 			}
 			rooms, open := map[string]string{}, map[string]string{} // matches, by guest token
-			enter := func(into map[string]string, n *mixedNode, path, body string) answer {
-				a := insist(t, "POST", n.player+path, body)
-				join(t, a.field(t, "url"), a.field(t, "token")).welcomed()
-				into["Bearer "+a.field(t, "guest_token")] = a.field(t, "match_id")
+			enter := func(into map[string]string, n *mixedNode, path, body string) nodetest.Answer {
+				a := nodetest.Insist(t, "POST", n.player+path, body)
+				nodetest.Join(t, a.Field(t, "url"), a.Field(t, "token")).Welcomed()
+				into["Bearer "+a.Field(t, "guest_token")] = a.Field(t, "match_id")
 				return a
 			}
 			nodes := c.list()
 			for i, n := range nodes {
-				code := enter(rooms, n, "/v1/rooms", `{"game":"tag"}`).field(t, "code")
+				code := enter(rooms, n, "/v1/rooms", `{"game":"tag"}`).Field(t, "code")
 				enter(rooms, nodes[(i+1)%len(nodes)], "/v1/join", `{"code":"`+code+`"}`)
 				enter(open, n, "/v1/quickplay", `{"game":"arena"}`)
 				c.round(16 * i)
@@ -319,8 +320,8 @@ func TestUpgradeOfManyNodes(t *testing.T) {
 				for _, n := range c.list() {
 					for guest, match := range rooms {
 						var list string
-						eventually(t, "a list of seats for which no node was too slow", func() bool {
-							list = string(do(t, "GET", n.player+"/v1/me/matches", "", "Authorization", guest).body)
+						nodetest.Eventually(t, "a list of seats for which no node was too slow", func() bool {
+							list = string(nodetest.Do(t, "GET", n.player+"/v1/me/matches", "", "Authorization", guest).Body)
 							return strings.Contains(list, match) || !strings.Contains(list, `"partial":true`)
 						})
 						if !strings.Contains(list, match) {
@@ -328,8 +329,8 @@ func TestUpgradeOfManyNodes(t *testing.T) {
 						}
 					}
 					for guest, match := range open {
-						a := insist(t, "POST", n.player+"/v1/quickplay", `{"game":"arena"}`, "Authorization", guest)
-						if got := a.field(t, "match_id"); got != match {
+						a := nodetest.Insist(t, "POST", n.player+"/v1/quickplay", `{"game":"arena"}`, "Authorization", guest)
+						if got := a.Field(t, "match_id"); got != match {
 							t.Errorf("%s sends a player of %s to %s", n.player, match, got)
 						}
 					}

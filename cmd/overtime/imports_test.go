@@ -23,6 +23,7 @@ type rule struct {
 	own     []string // packages of this module
 	modules []string // other modules
 	not     []string // standard packages that it must do without, each with everything below it
+	rig     bool     // only tests import it, and it may import what they may
 }
 
 // Standard packages that a pure package does without: no network, clock, files, locks, logging or global randomness.
@@ -269,7 +270,19 @@ var rules = map[string]rule{
 		"cluster/internal/playerapi", "cluster/internal/devtools/replay", "cluster/internal/sandbox",
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}},
 
+	"cluster/internal/logtest":  {},
+	"cluster/internal/nodetest": {rig: true},
+	"cluster/internal/simtest":  {rig: true},
+	"cluster/internal/inside": {own: []string{
+		"cluster/admin", "cluster/internal/disk", "cluster/internal/durable", "cluster/internal/failover",
+		"cluster/internal/host", "cluster/internal/identity", "cluster/internal/listener",
+		"cluster/internal/lobby/controller", "cluster/internal/locator", "cluster/internal/outbox",
+		"cluster/internal/peers", "cluster/internal/playerapi", "cluster/internal/progress",
+		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
+		"cluster/internal/worlds", "cluster/member", "game/loop", "netcode", "netcode/token",
+	}},
 	"cluster": {own: []string{
+		"cluster/internal/inside",
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds
 		"cluster/internal/backoff",
@@ -411,7 +424,7 @@ func sources(t *testing.T) []source {
 func TestImportsPointOneWay(t *testing.T) {
 	for _, s := range sources(t) {
 		r, known := rules[s.pkg]
-		if !known {
+		if simulation := s.test && path.Base(s.pkg) == "sim"; !known && !simulation {
 			t.Errorf("%s: package %s is not in the table of imports", s.path, s.pkg)
 			continue
 		}
@@ -420,7 +433,7 @@ func TestImportsPointOneWay(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if why := r.refuses(imp, s.test); why != "" {
+			if why := r.refuses(imp, s.test || r.rig); why != "" {
 				t.Errorf("%s imports %s: %s", s.path, imp, why)
 			}
 		}

@@ -1,0 +1,16 @@
+package cluster
+
+import (
+	"github.com/overtime-server/overtime/cluster/internal/files"
+	"github.com/overtime-server/overtime/cluster/internal/listener/certificate"
+)
+
+const WireVersion = wireVersion
+
+var ErrNoCertificate = errNoCertificate
+
+type TicketList = ticketList
+
+func (n *Node) SetServing(on bool)             { n.serving.Store(on) }
+func (n *Node) Certificate() *certificate.File { return n.cert }
+func (n *Node) Queues() *files.Queues          { return n.queues.Load() }

@@ -1,0 +1,21 @@
+package cluster
+
+import "github.com/overtime-server/overtime/cluster/internal/inside"
+
+func init() {
+	inside.EnvironmentOf = func(config any) *inside.Environment { return &config.(*Config).env }
+	inside.PartsOf = func(node any) (inside.Parts, any) {
+		n := node.(*Node)
+		return inside.Parts{
+			ID: n.id, API: n.api, Durable: n.durable, Edge: n.edge, Failover: n.failover, Host: n.host,
+			Identities: n.identities, Keys: n.keys, Limiter: n.limiter, Lobby: n.lobby, Locator: n.locator,
+			Operator: operator{n, n.host}, Outbox: n.outbox, Peers: n.peers, PlayerListener: n.player,
+			Players: n.players, Progress: n.progress, Results: n.results, Router: n.router, Scheduler: n.scheduler,
+			Stats: n.stats, Worlds: n.worlds, Unready: n.unready,
+			Close: func() {
+				n.closeAll()
+				n.servers.Wait()
+			},
+		}, &n.cfg
+	}
+}

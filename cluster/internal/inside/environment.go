@@ -1,0 +1,74 @@
+package inside
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/disk"
+	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/member"
+	"github.com/overtime-server/overtime/netcode"
+)
+
+// Environment is what a node takes from its machine, and what tests and overtime dev replace. The zero value of a field
+// means the real thing. It must not change once the node has started.
+type Environment struct {
+	ID string // of the node; "": a random one
+
+	Listen    func(network, addr string) (net.Listener, error)
+	Dial      func(ctx context.Context, network, addr string) (net.Conn, error)
+	Gossip    func(*member.Config) // gives membership another transport
+	Webhook   http.RoundTripper
+	OpenFiles uint64 // that the process may have
+
+	Create     func(path string) (disk.File, error) // of the files in the data folder
+	Store      progress.Route                       // stands between the node and its database
+	SharedFile bool                                 // the nodes share an SQLite file
+
+	Alarm      func() *netcode.Alarm // wakes the process for ticks; returns nil where the system has none
+	Wall       func() time.Time      // the node's clock, as far as games see it
+	SleepAfter time.Duration         // for which a match without players stays awake
+	// Ahead says how far overtime dev has put the games' clock ahead: at once, and after each jump.
+	Ahead <-chan time.Duration
+
+	Frozen func() // blocks while a simulation has the process stopped
+	Moved  func() // is called when a stop has migrated the matches
+}
+
+// DialNode connects to another node.
+func (e Environment) DialNode(ctx context.Context, network, addr string) (net.Conn, error) {
+	c, err := e.Dial(ctx, network, addr)
+	if _, tcp := c.(*net.TCPConn); tcp && err == nil {
+		c = netcode.WrapNodeConn(c)
+	}
+	return c, err
+}
+
+// WithDefaults fills in the fields that a node uses without checking for zero.
+func (e Environment) WithDefaults() Environment {
+	if e.Listen == nil {
+		e.Listen = net.Listen
+	}
+	if e.Dial == nil {
+		e.Dial = new(net.Dialer).DialContext
+	}
+	if e.Gossip == nil {
+		e.Gossip = func(*member.Config) {}
+	}
+	if e.Alarm == nil {
+		e.Alarm = func() *netcode.Alarm {
+			a, err := netcode.NewAlarm()
+			if err != nil {
+				return nil
+			}
+			return a
+		}
+	}
+	if e.OpenFiles == 0 {
+		e.OpenFiles = listener.OpenFiles()
+	}
+	return e
+}

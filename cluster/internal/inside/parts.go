@@ -1,0 +1,64 @@
+// Package inside declares what package cluster keeps from its users and shows to test rigs: the environment of a node,
+// and its parts.
+package inside
+
+import (
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/durable"
+	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/identity"
+	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/locator"
+	"github.com/overtime-server/overtime/cluster/internal/outbox"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/results"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/scheduler"
+	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+// Package cluster sets these functions. Their arguments are untyped because it imports this package.
+var (
+	// EnvironmentOf returns the environment in a *cluster.Config.
+	EnvironmentOf func(config any) *Environment
+	// PartsOf returns the parts of a *cluster.Node, and its *cluster.Config with the defaults filled in.
+	PartsOf func(node any) (parts Parts, config any)
+)
+
+// Parts are the parts of a started node. They are safe for concurrent use.
+type Parts struct {
+	ID             string
+	API            *admin.Server
+	Durable        *durable.Service
+	Edge           *netcode.Server
+	Failover       *failover.Failover
+	Host           *host.Host
+	Identities     *identity.Registry
+	Keys           *token.Keyring
+	Limiter        *listener.Limiter
+	Lobby          *controller.Controller
+	Locator        *locator.Index
+	Operator       admin.Node
+	Outbox         *outbox.Dispatcher
+	Peers          *peers.Peers
+	PlayerListener *listener.Listener
+	Players        *playerapi.API
+	Progress       *progress.Service // nil without a store
+	Results        *results.Store
+	Router         *routing.Router
+	Scheduler      *scheduler.Scheduler
+	Stats          map[string]*loop.Stats // by game
+	Worlds         *worlds.Service
+
+	// Unready returns why the node is not ready, or nil.
+	Unready func() error
+	// Close closes the node's listeners and files without a graceful shutdown, and waits for its goroutines.
+	Close func()
+}

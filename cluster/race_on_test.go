@@ -1,6 +1,0 @@
-//go:build race
-
-package cluster
-
-// raceDetector reports whether the race detector is on. Simulations then take ten times as long, and run one seed.
-const raceDetector = true

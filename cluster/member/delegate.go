@@ -39,8 +39,14 @@ func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
 	d.m.log.Warn("two nodes have the same id", "id", existing.Name, "addr", existing.Address(), "other", other.Address())
 }
 
-// NotifyAlive refuses nodes that this one cannot talk to. memberlist logs the error as a warning.
-func (d delegate) NotifyAlive(n *memberlist.Node) error { return d.admit(n) }
+// NotifyAlive refuses nodes that this one cannot talk to. It also keeps this node from joining a part of a cluster that
+// it has refused, whose other members may accept it and gossip to it.
+func (d delegate) NotifyAlive(n *memberlist.Node) error {
+	if d.m.barred.Load() && !d.m.Joined() && n.Name != d.m.cfg.ID {
+		return fmt.Errorf("node %.64q is in a cluster with an incompatible node", n.Name)
+	}
+	return d.check(n)
+}
 
 // NotifyMerge refuses to join a cluster, or to be joined by nodes, that this one cannot talk to.
 func (d delegate) NotifyMerge(peers []*memberlist.Node) error {
@@ -48,14 +54,22 @@ func (d delegate) NotifyMerge(peers []*memberlist.Node) error {
 		if n.State != memberlist.StateAlive && n.State != memberlist.StateSuspect {
 			continue
 		}
-		if err := d.admit(n); err != nil {
-			if d.m.rejected.first(time.Now(), n.Name) {
-				d.m.log.Warn("incompatible node rejected", "id", n.Name, "addr", n.Address(), "err", err)
-			}
+		if err := d.check(n); err != nil {
+			d.m.barred.Store(true)
 			return err
 		}
 	}
+	d.m.barred.Store(false)
 	return nil
+}
+
+// check is admit, and logs a refusal.
+func (d delegate) check(n *memberlist.Node) error {
+	err := d.admit(n)
+	if err != nil && d.m.rejected.first(time.Now(), n.Name) {
+		d.m.log.Warn("incompatible node rejected", "id", n.Name, "addr", n.Address(), "err", err)
+	}
+	return err
 }
 
 // admit says why a node must stay out.

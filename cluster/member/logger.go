@@ -41,7 +41,8 @@ func (w *lineWriter) Write(b []byte) (int, error) {
 	if isRefutation(text) {
 		w.refuted()
 	}
-	if level < slog.LevelWarn || strings.Contains(text, "Failed push/pull merge: node ") { // NotifyMerge logs those
+	refusal := strings.Contains(text, "Failed push/pull merge: node ") || strings.Contains(text, "ignoring alive message")
+	if level < slog.LevelWarn || refusal { // delegate.check logs those
 		w.log.Debug(text)
 		return len(b), nil
 	}

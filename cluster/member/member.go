@@ -47,7 +47,8 @@ type Members struct {
 	doubts  chan struct{}          // has one when this node was suspected
 	count   counters
 
-	rejected rejections // locks itself
+	rejected rejections  // locks itself
+	barred   atomic.Bool // the last attempt to join has met an incompatible node
 
 	// Own sequence numbers, from 1.
 	directSeq, gossipSeq atomic.Uint64

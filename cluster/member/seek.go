@@ -216,6 +216,7 @@ func (m *Members) note(addr string, err error) {
 	if i := strings.LastIndex(text, "dial tcp"); i >= 0 { // memberlist says much before
 		text = text[i:]
 	}
+	text = strings.TrimPrefix(text, "1 error occurred:\n\t* failed to join "+addr+": ")
 	// A node that closes the connection with our bytes unread resets it. memberlist keeps only the text of errors.
 	refusals := []string{"EOF", "decrypt", "connection reset", "broken pipe"}
 	if errors.Is(err, io.EOF) ||

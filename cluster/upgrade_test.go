@@ -27,8 +27,8 @@ import (
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
-// previousRelease is v0.4.0.
-const previousRelease = "ba55478c"
+// previousRelease is v0.5.0.
+const previousRelease = "b0b1f30e"
 
 // buildOld builds the program of a commit from the history of this checkout.
 func buildOld(t *testing.T, commit string) string {

@@ -8,6 +8,7 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/member"
 )
 
 // Nodes whose wire versions are further apart stay apart, and both say why.
@@ -40,21 +41,41 @@ func TestDistantWireVersions(t *testing.T) {
 	}
 }
 
-// A node of v0.1.0 or v0.2.0 is refused, and the log names the release to upgrade through.
+// A node before v0.5.0 is refused whichever of the two joins the other, and the log names the next release for it.
 func TestEarlyReleasesAreRefused(t *testing.T) {
 	t.Parallel()
-	secret := ""
-	old := nodetest.StartCluster(t, 1, func(_ int, c *cluster.Config) {
-		nodetest.Speaks(c, cluster.Wire)
-		secret = c.SecretFile
-	})[0]
-	var log logtest.Buffer
-	n := nodetest.Start(t, func(c *cluster.Config) {
-		c.Gossip, c.SecretFile, c.Join = "127.0.0.1:0", secret, []string{nodetest.Inside(old).Peers.Members().Addr()}
-		c.Log = slog.New(slog.NewTextHandler(&log, nil))
-	})
-	nodetest.Eventually(t, "the log says what to do", func() bool { return log.Has("upgrade the whole cluster to v0.3.0 first") })
-	if a := nodetest.Do(t, "GET", n.URL()+"/readyz", ""); a.Status != 503 || len(nodetest.Inside(old).Peers.Others()) > 0 {
-		t.Errorf("the node answers /readyz with %d, and the old one knows %v", a.Status, nodetest.Inside(old).Peers.Others())
+	for _, x := range []struct {
+		wire, format uint8
+		next         string
+		oldJoins     bool
+	}{{1, 0, "v0.3.0", false}, {2, 4, "v0.4.0", false}, {3, 5, "v0.5.0", false}, {3, 5, "v0.5.0", true}} {
+		var log logtest.Buffer
+		configure := func(c *cluster.Config, old bool) {
+			if old {
+				nodetest.Env(c).Gossip = func(m *member.Config) {
+					m.Meta.Wire, m.Meta.Format, m.Admit = x.wire, x.format, nil
+				}
+			} else {
+				c.Log = slog.New(slog.NewTextHandler(&log, nil))
+			}
+		}
+		secret := ""
+		seed := nodetest.StartCluster(t, 1, func(_ int, c *cluster.Config) {
+			configure(c, !x.oldJoins)
+			secret = c.SecretFile
+		})[0]
+		n, ready := nodetest.Start(t, func(c *cluster.Config) {
+			configure(c, x.oldJoins)
+			c.Gossip, c.SecretFile = "127.0.0.1:0", secret
+			c.Join = []string{nodetest.Inside(seed).Peers.Members().Addr()}
+		}), 503
+		if x.oldJoins {
+			n, ready = seed, 200
+		}
+		nodetest.Eventually(t, "the log says what to do", func() bool { return log.Has("such nodes to " + x.next) })
+		status, others := nodetest.Do(t, "GET", n.URL()+"/readyz", "").Status, nodetest.Inside(n).Peers.Others()
+		if status != ready || len(others) > 0 {
+			t.Errorf("%+v: the node answers /readyz with %d, and knows %v", x, status, others)
+		}
 	}
 }

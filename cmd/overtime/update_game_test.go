@@ -84,6 +84,7 @@ func quarryGames() []game.Def {
 	}
 	slow := rules
 	slow.Def.Name, slow.NextDeadline = "slow-quarry", func(*quarry) uint32 { return 0 }
+	slow.Def.Clock = true // which is a section of its state
 	rules.Def.Worlds, rules.Def.Named = true, func(string) ([]byte, error) { return nil, nil }
 	return []game.Def{rules.Game(), slow.Game()}
 }

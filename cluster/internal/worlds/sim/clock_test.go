@@ -185,17 +185,17 @@ func TestSimADeployTurnsTheClockOn(t *testing.T) {
 			w.start()
 			asleep, awake := w.farm("a"), w.farm("b")
 			ada := w.play(w.enterFarm(w.guest("b"), "b"))
-			wantFormat(awake, journal.Format5)
+			wantFormat(awake, journal.Default())
 			time.Sleep(6 * time.Second)
 			deploy(after)
 			for _, id := range []string{asleep, awake} {
-				wantFormat(id, journal.Format6)
+				wantFormat(id, journal.Default())
 				w.wantTime(id, 0)
 				onFarm(w, id, farmPlant, game.Hour)
 			}
 			deploy(before)
 			for _, id := range []string{asleep, awake} {
-				wantFormat(id, journal.Format6)
+				wantFormat(id, journal.Default())
 			}
 			if len(ada.ended) > 0 {
 				w.Fail("the player has lost the match: %v", <-ada.ended)

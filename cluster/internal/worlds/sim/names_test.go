@@ -11,11 +11,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/directory"
-	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
-	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // plainRealm is the realm with named matches that do not last, and without saves.
@@ -160,24 +157,15 @@ func TestSimNamesNeedNoDatabase(t *testing.T) {
 	})
 }
 
-func TestSimNoWorldsBesideOldNodes(t *testing.T) {
+func TestSimOnlyBackendsCreateMisleadingNames(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, false)
 		w.Grow(2)
-		adjust := w.Adjust
-		w.Adjust = func(c *cluster.Config) {
-			adjust(c)
-			gossip := nodetest.Env(c).Gossip
-			nodetest.Env(c).Gossip = func(m *member.Config) { gossip(m); m.Meta.Format = uint8(journal.Format4) }
+		for i, name := range []string{"\u200b", "a\u2028b", "\u202etown"} {
+			player := fmt.Sprint("g", i)
+			wantRefusal(w.World, player, name, "the name of the match")
+			w.Operate(http.StatusCreated, "POST", "/v1/matches", map[string]string{"name": name})
+			w.Stay(player, "realm", name)
 		}
-		w.Grow(1)
-		wantRefusal(w.World, "ga", "north", "503: named matches and worlds cannot be created while the cluster has nodes of")
-		status, got := w.Call(w.Alive()[0], "POST", "/v1/matches", "", `{"name":"north"}`)
-		if status != http.StatusServiceUnavailable || got["type"] != "urn:overtime:problem:old-nodes" {
-			w.Fail("the admin API: %d %v", status, got)
-		}
-		w.ShutDown(0, w.Alive()[2])
-		time.Sleep(2 * time.Minute) // until the others have forgotten it
-		w.Stay("ga", "realm", "north")
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -85,8 +86,11 @@ func (c *chronicle) Step(t *game.Tick) {
 	}
 }
 
-// chronicleRecords returns the ticks of a match, with every kind of event that its format has.
-func chronicleRecords(format journal.Format) []journal.Record {
+// The commits of releases.
+const thirdRelease, fourthRelease, fifthRelease = "474c762", "ba55478c", "b0b1f30e"
+
+// chronicleRecords returns the ticks of a match, with every kind of event that a release wrote in a format.
+func chronicleRecords(release string, format journal.Format) []journal.Record {
 	ann := journal.Join{ID: "ann", Name: "Ann", Team: 1}
 	var exclude, stored []journal.Event
 	if format >= journal.Format2 {
@@ -96,6 +100,9 @@ func chronicleRecords(format journal.Format) []journal.Record {
 	if format >= journal.Format4 {
 		ann.Save, ann.Lease = "saved", 7
 		stored = []journal.Event{{Kind: journal.EventStored, Number: 11}}
+	}
+	if format >= journal.Format6 {
+		ann.Receipts = "receipt1receipt2"
 	}
 	command := func(player, number uint32, text string) journal.Event {
 		return journal.Event{Kind: game.EventCommand, Player: player, Number: number, Data: []byte(text)}
@@ -149,6 +156,21 @@ func chronicleRecords(format journal.Format) []journal.Record {
 		}
 		records[2].Events = slices.Insert(records[2].Events, 0, journal.Event{Kind: journal.EventRetry, Number: 2})
 	}
+	if release == fifthRelease { // also in Format5, whose own release knows neither EventSkip nor EventForget
+		skipped := cause.ID{Kind: cause.Command, Player: 2}
+		records[4].Events[0] = journal.Event{Kind: journal.EventSkip, Data: skipped.Append(nil)}
+		for i, e := range []journal.Event{
+			{Kind: game.EventJoin, Player: 8, Join: journal.Join{ID: "parting", Save: "!", Lease: 8}},
+			{Kind: game.EventLeave, Player: 8},
+			{Kind: journal.EventForget},
+			{Kind: journal.EventForget, Data: []byte("bot")},
+		} {
+			records[6+i].Events = append(records[6+i].Events, e)
+		}
+	}
+	if format >= journal.Format6 {
+		records[1].Events = append(records[1].Events, loop.ClockEvent(1700000000000))
+	}
 	for i := range records {
 		records[i].Tick = uint32(i + 1)
 	}
@@ -157,7 +179,7 @@ func chronicleRecords(format journal.Format) []journal.Record {
 
 // recordChronicle plays the match, and returns its journal with a checkpoint after every tick. Run at the commit of a
 // release, it wrote the files in the folder of that name in testdata.
-func recordChronicle(t *testing.T, format journal.Format) []byte {
+func recordChronicle(t *testing.T, release string, format journal.Format) []byte {
 	head := journal.Header{
 		Match: "m1", Epoch: 2, Game: "chronicle", Version: 1, Seed: 3, Hz: 30, Every: 1, Seats: 4, SeatHold: 99,
 		Pause: 2, Settings: []byte(`{}`), Started: 1700000000000, Format: format,
@@ -173,7 +195,7 @@ func recordChronicle(t *testing.T, format journal.Format) []byte {
 	mustPass(t, err)
 	core, err := loop.NewCore(chronicleGame(), head)
 	mustPass(t, err)
-	for _, r := range chronicleRecords(format) {
+	for _, r := range chronicleRecords(release, format) {
 		mustPass(t, core.Apply(&r))
 		r.Hash = core.Hash()
 		mustPass(t, w.WriteRecord(&r))
@@ -193,22 +215,26 @@ func mustPass(t *testing.T, err error) {
 // Matches in released formats keep their bytes and their behaviour, and continue from every stored state.
 func TestReleasedFormats(t *testing.T) {
 	const claims = `ann{"vip":true}`
-	for format, notes := range map[journal.Format]string{
-		journal.Format1: "ann|bot|fan|first 1 9|saw []|saw []|excluded 2 25|late|paused 3 1|left 2|left 3",
-		journal.Format2: claims + "|bot|fan|first 1 9|saw []|saw []|late|paused 2 25|left 2|left 3",
-		journal.Format3: claims + "|bot|fan|first 1 9|saw [0]|saw [5]|late|paused 2 25|left 2|left 3",
-		journal.Format4: claims + "saved|bot|fan|first 1 9|saw [0]|saw [5]|late|paused 2 25|left 2|left 3",
-		journal.Format5: claims + "saved|bot|fan|invoked peek|first 1 9|<nil> <nil>|answer first yes <nil>|saw [0]|" +
-			"gold from gate|revived|saw [5]|late|paused 2 25|<nil> <nil>|left 2|left 3",
+	const world = claims + "saved|bot|fan|invoked peek|first 1 9|<nil> <nil>|answer first yes <nil>|saw [0]|" +
+		"gold from gate|revived|saw [5]|late|"
+	for _, sample := range []struct {
+		release string
+		format  journal.Format
+		notes   string
+	}{
+		{thirdRelease, 1, "ann|bot|fan|first 1 9|saw []|saw []|excluded 2 25|late|paused 3 1|left 2|left 3"},
+		{thirdRelease, 2, claims + "|bot|fan|first 1 9|saw []|saw []|late|paused 2 25|left 2|left 3"},
+		{thirdRelease, 3, claims + "|bot|fan|first 1 9|saw [0]|saw [5]|late|paused 2 25|left 2|left 3"},
+		{thirdRelease, 4, claims + "saved|bot|fan|first 1 9|saw [0]|saw [5]|late|paused 2 25|left 2|left 3"},
+		{fourthRelease, 5, world + "paused 2 25|<nil> <nil>|left 2|left 3"},
+		{fifthRelease, 5, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
+		{fifthRelease, 6, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 	} {
-		t.Run(fmt.Sprint(format), func(t *testing.T) {
-			release := "474c762"
-			if format == journal.Format5 {
-				release = "ba55478c"
-			}
+		release, format, notes := sample.release, sample.format, sample.notes
+		t.Run(fmt.Sprint(release, "/", format), func(t *testing.T) {
 			file, err := os.ReadFile(fmt.Sprintf("testdata/%s/format%d.otj", release, format))
 			mustPass(t, err)
-			if !bytes.Equal(recordChronicle(t, format), file) {
+			if !bytes.Equal(recordChronicle(t, release, format), file) {
 				t.Error("the same match now gives another journal")
 			}
 			r, err := journal.NewReader(bytes.NewReader(file))

@@ -19,8 +19,20 @@ const thirdRelease = "../../testdata/474c762/"
 // fourthRelease holds those of schema 3 that v0.4.0 wrote. Package cluster opens the ones with checkpoints.
 const fourthRelease = "../../testdata/ba55478c/"
 
+// fifthRelease holds those of schema 5 that v0.5.0 wrote.
+const fifthRelease = "../../testdata/b0b1f30e/"
+
+// CheckChoice of commit b0b1f30e left the marker when it refused an empty store.
+func TestReleasedRefusalLasts(t *testing.T) {
+	data, _ := usedFolder(t)
+	check(t, os.CopyFS(data, os.DirFS("testdata/b0b1f30e")))
+	address := storetest.SQLite(t)
+	check(t, open(t, address).SetName(t.Context(), "new", "New"))
+	wantChoice(t, address, data, false, ErrLeftBehind)
+}
+
 func TestOpensReleasedSQLite(t *testing.T) {
-	for _, release := range []string{thirdRelease, fourthRelease} {
+	for _, release := range []string{thirdRelease, fourthRelease, fifthRelease} {
 		t.Run(path.Base(release), func(t *testing.T) {
 			file, err := os.ReadFile(release + "data/players.db")
 			check(t, err)
@@ -58,7 +70,9 @@ func checkRelease(t *testing.T, s *Store, release string) {
 	file, err := os.ReadFile(release + "names.json")
 	check(t, errors.Join(err, json.Unmarshal(file, &names)))
 	guest, account, rated := names["guest"], names["account"], names["rated"]
-	lease := map[string]int64{thirdRelease: 7748535150226358984, fourthRelease: 5054054038660710400}[release]
+	lease := map[string]int64{
+		thirdRelease: 7748535150226358984, fourthRelease: 5054054038660710400, fifthRelease: 992671042965675364,
+	}[release]
 	ctx := t.Context()
 	wantRepeat(t, s.Apply(ctx, &Result{Match: rated, Round: 1, Scores: []Score{{"tally", "ada", 999, true}}}))
 	entries, _, err := s.Board(ctx, Board{Name: "tally"}, "", 10)
@@ -75,8 +89,12 @@ func checkRelease(t *testing.T, s *Store, release string) {
 	if len(held) != 1 || held[0].Lease != lease || held[0].Match == "" {
 		t.Errorf("leases %+v, error %v", held, err)
 	}
+	wantVersion := int64(1)
+	if release == fifthRelease {
+		wantVersion = 1439259044546265332
+	}
 	bans, version, err := s.Bans(ctx, 0)
-	if !reflect.DeepEqual(bans, map[string]Ban{"mallory": {Reason: "cheating"}}) || version != 1 {
+	if !reflect.DeepEqual(bans, map[string]Ban{"mallory": {Reason: "cheating"}}) || version != wantVersion {
 		t.Errorf("bans %+v of version %d, error %v", bans, version, err)
 	}
 

@@ -52,3 +52,9 @@ test('the bundle reads the named match and the guest\'s seat that version 0.4 st
   players.setItem('overtime.account http://one/', '{"id":"u8","token":"account8"}'); // another tab has signed in
   assert.equal(await server.resume(), undefined);
 });
+
+test('the bundle reads the stable id of the seat that version 0.5 stored', async (t) => {
+  const bundle = (await import(repo('netcode/web/dist/overtime.js'))) as typeof client;
+  const place = await open(t, 'b0b1f30e', bundle.Server).server.resume();
+  assert.deepEqual([place?.matchId, place?.resume, place?.stableId], ['m7', 'resume7', 'g1']);
+});

@@ -19,39 +19,48 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// manorWorld is a single node or a cluster on the worlds that v0.4.0 stored; see testdata/ba55478c/README.md.
-type manorWorld struct {
+// releasedWorlds is a single node or a cluster on the worlds that a release stored.
+type releasedWorlds struct {
 	*simtest.DiskWorld
 	node *simtest.Node
 	ids  map[string]string // of matches, by name
 }
 
-// openManors starts a single node on a data folder, or without one a cluster on the released folders.
-func openManors(sim *simtest.World, games []game.Def, data, address string) *manorWorld {
-	w := &manorWorld{ids: map[string]string{}}
+// openManors opens the worlds of v0.4.0, shortly before the timer of the keep is due.
+func openManors(sim *simtest.World, games []game.Def, data, address string) *releasedWorlds {
+	return fourthRelease.openWorlds(sim, data, address, 7*time.Minute, func(c *cluster.Config) {
+		c.Games, c.Services = games, manorServices("because")
+	})
+}
+
+// openWorlds starts a single node on a data folder, or without one a cluster on the released folders.
+func (r release) openWorlds(sim *simtest.World, data, address string, downtime time.Duration,
+	adjust func(*cluster.Config)) *releasedWorlds {
+	w := &releasedWorlds{ids: map[string]string{}}
 	w.DiskWorld = &simtest.DiskWorld{World: sim, Single: data != "", Adjust: func(c *cluster.Config) {
-		c.Games, c.Services, c.Store, nodetest.Env(c).SharedFile = games, manorServices("because"), address, true
+		c.Store, nodetest.Env(c).SharedFile = address, true
+		adjust(c)
 	}}
 	setup := "cluster:"
 	if w.Single {
 		setup = "single:"
 	}
-	for name, id := range fourthRelease.names(w.T, setup+"written") {
+	for name, id := range r.names(w.T, setup+"written") {
 		if name, ok := strings.CutPrefix(name, setup); ok {
 			w.ids[name] = id
 		}
 	}
-	time.Sleep(7 * time.Minute) // until shortly before the timer of the keep is due
+	time.Sleep(downtime)
 	if w.Single {
 		w.node = w.Boot(data)
 	} else {
-		w.node = w.BootCluster(folders(w.DiskWorld, fourthRelease.path("worlds"))...)[0]
+		w.node = w.BootCluster(folders(w.DiskWorld, r.path("worlds"))...)[0]
 	}
 	return w
 }
 
 // want enters a match by its name, and waits until it has these notes, in any order.
-func (w *manorWorld) want(game, name string, notes ...string) {
+func (w *releasedWorlds) want(game, name string, notes ...string) {
 	w.T.Helper()
 	var id, got string
 	var err error
@@ -68,7 +77,7 @@ func (w *manorWorld) want(game, name string, notes ...string) {
 }
 
 // checkWorlds checks that the call and the transfer are completed once, and that the timer and the saves are kept.
-func (w *manorWorld) checkWorlds() {
+func (w *releasedWorlds) checkWorlds() {
 	w.want("manor", "hall", "0 gold", "hall of version 2", "5 from gate with 1", "why: because", "sent 11: <nil>")
 	w.want("manor", "mill", "11 gold", "mill of version 2", "11 from hall with 0")
 	w.want("manor", "gate", "0 gold", "gate of version 2", "sent 5: <nil>")
@@ -85,9 +94,9 @@ func (w *manorWorld) checkWorlds() {
 	}
 }
 
-// restoreReleased restores the backup of v0.4.0 into a store, and returns the data folder.
-func restoreReleased(t *testing.T, address string) string {
-	archive, err := backup.Open(fourthRelease.path("backup.zip"))
+// restore restores the release's backup into a store, and returns the data folder.
+func (r release) restore(t *testing.T, address string) string {
+	archive, err := backup.Open(r.path("backup.zip"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +110,7 @@ func restoreReleased(t *testing.T, address string) string {
 
 func TestSimReleasedBackupOfWorlds(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
-		data := restoreReleased(t, address)
+		data := fourthRelease.restore(t, address)
 		simtest.Run(t, 2, func(sim *simtest.World) {
 			openManors(sim, manorGames(2), data, address).checkWorlds()
 		})
@@ -111,27 +120,52 @@ func TestSimReleasedBackupOfWorlds(t *testing.T) {
 // The file of a sleeping world also has its state from before the last version of the game.
 func TestSimReleasedEarlierState(t *testing.T) {
 	address := storetest.SQLite(t)
-	data := restoreReleased(t, address)
+	data := fourthRelease.restore(t, address)
 	simtest.Run(t, 2, func(sim *simtest.World) {
 		openManors(sim, manorGames(1), data, address).want("manor", "keep", "7 gold", "keep of version 1")
 	})
 }
 
+// Format 5 has no event by which a world forgets a player, so the node has to raise it.
+func TestSimReleasedWorldForgetsADeletedPlayer(t *testing.T) {
+	address := storetest.SQLite(t)
+	data := fourthRelease.restore(t, address)
+	simtest.Run(t, 2, func(sim *simtest.World) {
+		w := openManors(sim, manorGames(2), data, address)
+		remembered := func() []string {
+			time.Sleep(2 * time.Second)
+			i := w.node.Host.Get(w.ids["hall"]).Info()
+			return slices.Concat(i.Present, i.Leavers, i.Removed)
+		}
+		playTally(w.DiskWorld, w.node, admit(w.DiskWorld, w.node, w.ids["hall"], "bo"), "add 0")
+		before := remembered()
+		w.Call(w.node, "DELETE", "/v1/players/bo", "", "")
+		if after := remembered(); !slices.Contains(before, "bo") || len(after) > 0 {
+			t.Errorf("the world knew %v, and now %v", before, after)
+		}
+	})
+}
+
+// loadDatabase fills an empty store with that of the release's cluster.
+func (r release) loadDatabase(t *testing.T, address string) {
+	sample, inSQLite := "postgres.sql", !store.IsPostgres(address)
+	if inSQLite {
+		sample = "players.db"
+	}
+	content, err := os.ReadFile(r.path("worlds", sample))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !inSQLite {
+		storetest.Exec(t, address, string(content))
+	} else if err := os.WriteFile(address, content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestSimReleasedCheckpoints(t *testing.T) {
 	storetest.Both(t, func(t *testing.T, address string) {
-		sample, inSQLite := "postgres.sql", !store.IsPostgres(address)
-		if inSQLite {
-			sample = "players.db"
-		}
-		content, err := os.ReadFile(fourthRelease.path("worlds", sample))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !inSQLite {
-			storetest.Exec(t, address, string(content))
-		} else if err := os.WriteFile(address, content, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		fourthRelease.loadDatabase(t, address)
 		simtest.Run(t, 2, func(sim *simtest.World) {
 			w := openManors(sim, manorGames(2), "", address)
 			w.checkWorlds()
@@ -159,7 +193,7 @@ func TestSimImportOfReleasedWorld(t *testing.T) {
 		t.Fatal(err)
 	}
 	simtest.Run(t, 2, func(sim *simtest.World) {
-		w := &manorWorld{ids: map[string]string{}, DiskWorld: sim.UseDisks(false)}
+		w := &releasedWorlds{ids: map[string]string{}, DiskWorld: sim.UseDisks(false)}
 		address := storetest.SQLite(t)
 		w.Adjust = func(c *cluster.Config) {
 			c.Games, c.Services, c.Store, nodetest.Env(c).SharedFile = manorGames(2), manorServices("because"), address,

@@ -1,0 +1,23 @@
+package contract
+
+import (
+	"os"
+	"reflect"
+	"testing"
+)
+
+// "overtime types --lang json" of commit b0b1f30e wrote the file, for a game with a hidden enum and a shown constant.
+func TestReleasedEnumsAndConstants(t *testing.T) {
+	file, err := os.ReadFile("testdata/b0b1f30e/types.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := Contract{
+		Format: 1, Game: "farm", Version: 1, Types: map[string]string{"state": "struct", "state.gold": "int32"},
+		Enums:     map[string]map[string]string{"main.Crop": {"Wheat": "0", "Corn": "1"}},
+		Constants: map[string]string{"width": "24"},
+	}
+	if got, err := Parse(file); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, error %v", got, err)
+	}
+}

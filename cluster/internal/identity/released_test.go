@@ -1,0 +1,22 @@
+package identity
+
+import (
+	"os"
+	"testing"
+)
+
+// A registry of commit b0b1f30e wrote the file. The store named the later one of two guests as the first of the account
+// u, and another account was deleted.
+func TestReleasedFirstGuestsAndCuts(t *testing.T) {
+	cfg := Config{Data: t.TempDir()}
+	if err := os.CopyFS(cfg.Data, os.DirFS("testdata/b0b1f30e")); err != nil {
+		t.Fatal(err)
+	}
+	r := open(t, cfg)
+	defer r.Close()
+	if id, err := r.Stable(t.Context(), "second"); id != "first" {
+		t.Errorf("the stable id is %q: %v", id, err)
+	}
+	r.add([]Link{{Guest: "cut", Account: "deleted", Permanent: true, Time: 1}}) // from a node that missed the deletion
+	want(t, r.IDs("cut"), "cut")
+}

@@ -129,6 +129,14 @@ groups:
           summary: The nodes use {{ $value | humanizePercentage }} of their capacity
           description: Add a node, so that the matches of one that fails or stops have somewhere to go.
 
+      - alert: OvertimeMemoryShort
+        expr: overtime_memory_used_bytes / (overtime_memory_limit_bytes > 0) >= 0.7 or increase(overtime_memory_refusals_total[3m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses matches for lack of memory"
+          description: Add memory or a node. If the use keeps growing, /debug/pprof/heap shows where it goes.
+
       # Tools renew with a third of the lifetime left. The rule also holds for certificates that last only days.
       - alert: OvertimeCertificateExpires
         expr: overtime_certificate_expiry_timestamp_seconds - time() < clamp_max((overtime_certificate_expiry_timestamp_seconds - overtime_certificate_issue_timestamp_seconds) / 4, 14 * 86400)

@@ -126,6 +126,10 @@ tests:
       - {series: 'process_start_time_seconds{job="overtime", instance="c"}', values: '_x55 3290x5'}
       - {series: 'overtime_data_folders_away{job="overtime", instance="a"}', values: '0x50 1x9'}
       - {series: 'overtime_capacity_used{job="overtime", instance="a"}', values: '0.9x60'}
+      - {series: 'overtime_memory_used_bytes{job="overtime", instance="a"}', values: '75x60'}
+      - {series: 'overtime_memory_limit_bytes{job="overtime", instance="a"}', values: '100x60'}
+      - {series: 'overtime_memory_used_bytes{job="overtime", instance="b"}', values: '60x60'}
+      - {series: 'overtime_memory_limit_bytes{job="overtime", instance="b"}', values: '100x60'}
     promql_expr_test:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 58m
@@ -138,6 +142,7 @@ tests:
           - {labels: '{alertname="OvertimeMatchesWait", instance="b"}', value: 1}
           - {labels: '{alertname="OvertimeParkedMatchesAway"}', value: 1}
           - {labels: '{alertname="OvertimeCapacityLow"}', value: 1}
+          - {labels: '{alertname="OvertimeMemoryShort", instance="a"}', value: 1}
 
   - name: node a sees a switchover of the database, and node b loses it for good
     interval: 1m

@@ -20,7 +20,7 @@ type nodePath struct {
 // nodeProblem is something that only one node knows of, and that its operator should see.
 type nodeProblem struct {
 	Node string `json:"node"`
-	Kind string `json:"kind" enum:"certificate,clock,game,matches,players,store"`
+	Kind string `json:"kind" enum:"certificate,clock,game,matches,memory,players,store"`
 	Text string `json:"text"`
 }
 
@@ -96,6 +96,9 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []nodeProb
 	if k.FoldersAway > 0 {
 		add("matches", "stopped nodes that may hold parked matches: %d", k.FoldersAway)
 	}
+	if s := n.memory.Status(); s.Short {
+		add("memory", "short of memory for matches or standbys in the last seconds: %v (add memory or a node)", s)
+	}
 	n.lockoutProblems(add)
 	n.clockProblems(add)
 	return list, nil
@@ -119,10 +122,10 @@ func (n *Node) certificates() map[string]admin.Certificate {
 	return all
 }
 
-// capacityUsed returns the larger share of --max-matches and --max-players that is in use; at least 1 in an overload.
+// capacityUsed returns the largest share of --max-matches, --max-players and memory in use; at least 1 in an overload.
 func (n *Node) capacityUsed(k *admin.Counters) float64 {
 	used := float64(n.host.Count()) / float64(n.cfg.MaxMatches)
-	used = max(used, float64(k.Players)/float64(n.cfg.MaxPlayers))
+	used = max(used, float64(k.Players)/float64(n.cfg.MaxPlayers), n.memory.Status().Capacity)
 	if n.edge.Overloaded() {
 		return max(used, 1)
 	}

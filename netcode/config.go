@@ -72,10 +72,17 @@ func DefaultLimits() (matches, players, redundant int) {
 	return limitsFor(machine.Own(), runtime.GOMAXPROCS(0), float64(debug.SetMemoryLimit(-1)))
 }
 
+// SystemMemory returns the bytes of memory that the process's container has, or else its machine. It is 0 on systems
+// other than Linux. Any goroutine.
+func SystemMemory() int64 { return int64(min(machine.Own().Memory, 1<<62)) }
+
 // limitsFor takes the runtime's limits besides the system's.
 func limitsFor(l machine.Limits, cores int, memory float64) (matches, players, redundant int) {
 	const perCore = 20000 // players
 	none := math.Inf(1)
+	if l.Memory > 0 && memory >= 0.89*l.Memory { // a node gives the collector nine tenths, which changes no default
+		memory = l.Memory
+	}
 	memory = min(memory, cmp.Or(l.Memory, none))
 	n := int(max(1, min(float64(cores), cmp.Or(l.Quota, none), math.Round(memory/(1<<30)))))
 	return 1000 * n, int(max(perCore, min(float64(perCore*n), cmp.Or(l.Files, none)/2))), 1500 * n

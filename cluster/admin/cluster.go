@@ -30,6 +30,10 @@ var (
 	mFormat = gauge("match_format", "Highest format of this node's running and new matches.")
 	mUsed   = gauge("capacity_used", "Share of the node's capacity that is in use; at least 1 in an overload.")
 
+	mMemoryUsed     = gauge("memory_used_bytes", "Memory in use without garbage, plus what is reserved for failovers.")
+	mMemoryLimit    = gauge("memory_limit_bytes", "Memory that the node may use; 0 if no limit is known.")
+	mMemoryRefusals = counter("memory_refusals_total", "Requests for a match or standby refused for lack of memory.")
+
 	mExpires = gauge("certificate_expiry_timestamp_seconds",
 		"Unix time at which a listener's certificate expires; 0 if there is none yet.", "listener")
 	mIssued = gauge("certificate_issue_timestamp_seconds",
@@ -91,6 +95,9 @@ func (p putter) cluster(k *Counters) {
 	p.value(mAway, float64(k.FoldersAway))
 	p.value(mFormat, float64(k.MatchFormat))
 	p.value(mUsed, k.CapacityUsed)
+	p.value(mMemoryUsed, float64(k.MemoryUsed))
+	p.value(mMemoryLimit, float64(k.MemoryLimit))
+	p.value(mMemoryRefusals, float64(k.MemoryRefusals))
 	for listener, c := range k.Certificates {
 		p.value(mExpires, float64(max(0, c.Expires.Unix())), listener)
 		p.value(mIssued, float64(max(0, c.Issued.Unix())), listener)

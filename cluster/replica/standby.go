@@ -94,6 +94,13 @@ func (s *Standby) Version() uint32 {
 	return s.head.Version
 }
 
+// StateSize returns the number of bytes that State would append.
+func (s *Standby) StateSize() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.state)
+}
+
 // State appends the saved state after the last proven tick to b.
 func (s *Standby) State(b []byte) (tick uint32, state []byte, err error) {
 	s.mu.Lock()

@@ -155,6 +155,8 @@ var rules = map[string]rule{
 		"cluster/internal/backoff", "cluster/internal/names", "cluster/internal/rooms",
 		"cluster/internal/results", "cluster/internal/routing",
 		"cluster/admin", "cluster/internal/pages", "cluster/internal/peers", "cluster/internal/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},
+	"cluster/internal/balance":   {not: impure},
+	"cluster/internal/memory":    {not: []string{"net"}},
 	"cluster/internal/backoff":   {not: []string{"net", "os", "log"}},
 	"cluster/internal/epoch":     {not: impure},
 	"cluster/internal/blockfile": {not: impure},
@@ -185,6 +187,7 @@ var rules = map[string]rule{
 		"cluster/internal/results", "cluster/internal/routing", "game/journal", "game/loop",
 	}, not: []string{"net"}},
 	"cluster/internal/durable/rows": {own: []string{
+		"cluster/internal/memory",
 		"cluster/internal/durable/history", "cluster/member",
 		"cluster/admin", "cluster/directory", "cluster/internal/durable/folder", "cluster/internal/durable/inquiry",
 		"cluster/internal/durable/storage", "cluster/internal/epoch", "cluster/internal/host",
@@ -201,12 +204,14 @@ var rules = map[string]rule{
 		"netcode/token",
 	}, not: []string{"net"}},
 	"cluster/internal/failover": {own: []string{
+		"cluster/internal/balance", "cluster/internal/memory",
 		"cluster/internal/backoff", "cluster/internal/epoch",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/member", "cluster/replica",
 		"game", "game/journal", "game/loop", "netcode",
 	}},
 	"cluster/internal/scheduler": {own: []string{
+		"cluster/internal/balance", "cluster/internal/memory",
 		"cluster/internal/host", "cluster/internal/peers", "cluster/admin", "cluster/member", "cluster/place", "game/journal", "game/loop",
 		"game",
 	}},
@@ -222,7 +227,8 @@ var rules = map[string]rule{
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
 	"cluster/internal/identity":        {own: []string{"cluster/internal/disk", "cluster/internal/peers"}},
-	"cluster/internal/lockout": {own: []string{"cluster/admin", "cluster/internal/httpapi", "cluster/internal/routing",
+	"cluster/internal/lockout": {own: []string{
+		"cluster/internal/memory", "cluster/admin", "cluster/internal/httpapi", "cluster/internal/routing",
 		"game/loop", "netcode"}},
 	"cluster/internal/progress": {own: []string{
 		"cluster/internal/backoff", "cluster/internal/locator", "cluster/internal/lockout", "cluster/internal/names",
@@ -274,6 +280,7 @@ var rules = map[string]rule{
 	"cluster/internal/nodetest": {rig: true},
 	"cluster/internal/simtest":  {rig: true},
 	"cluster/internal/inside": {own: []string{
+		"cluster/internal/memory",
 		"cluster/admin", "cluster/internal/disk", "cluster/internal/durable", "cluster/internal/failover",
 		"cluster/internal/host", "cluster/internal/identity", "cluster/internal/listener",
 		"cluster/internal/lobby/controller", "cluster/internal/locator", "cluster/internal/outbox",
@@ -282,6 +289,7 @@ var rules = map[string]rule{
 		"cluster/internal/worlds", "cluster/member", "game/loop", "netcode", "netcode/token",
 	}},
 	"cluster": {own: []string{
+		"cluster/internal/memory",
 		"cluster/internal/inside",
 		"cluster/internal/lockout", "cluster/internal/matchfile", "cluster/internal/names", "cluster/internal/worlds",
 		"cluster/internal/devtools/develop", "game/page", // in programs that overtime dev builds

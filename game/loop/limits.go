@@ -27,9 +27,13 @@ type stateSize struct {
 // unknownSize is the size of a continued match before its first count.
 var unknownSize = stateSize{rows: math.MaxInt32}
 
+// StateSize returns the size of the saved state in bytes, as of a recent tick. Any goroutine.
+func (m *Match) StateSize() int { return int(m.saveSize.Load()) }
+
 // checkLimits is called after a tick was applied. collected says that m.rows are those of this tick.
 func (m *Match) checkLimits(collected bool) error {
 	saved := len(m.core.Save())
+	m.saveSize.Store(int64(saved))
 	size := stateSize{bytes: saved - m.core.worldAt}
 	if saved > journal.MaxState && saved > len(m.before) {
 		return fmt.Errorf("%w: the saved state has %d bytes, the maximum is %d; bound the lists that grow",

@@ -30,7 +30,10 @@ func (g *group) seek(want scheduler.Want) {
 	}
 	want.Current, want.Taken, want.Slow = l.Standby, taken, slow
 	if g.running != nil {
-		want.Rules = scheduler.RulesOf(g.running)
+		want.Rules, want.Bytes = scheduler.RulesOf(g.running), g.running.StateSize()
+	}
+	if want.Standby {
+		want.Prefer, g.preferred = g.preferred, ""
 	}
 	g.f.peers.Go(func() {
 		s, w, unfit := g.f.scheduler.Companions(g.match, want)

@@ -224,7 +224,7 @@ func (f *Failover) handleDrain(context.Context, string, peers.Nothing) (peers.No
 	return peers.Nothing{}, nil
 }
 
-// handleUndrain ends a drain. Matches that have left stay where they are.
+// handleUndrain ends a drain. Rebalance then brings matches back.
 func (f *Failover) handleUndrain(ctx context.Context, _ string, _ peers.Nothing) (peers.Nothing, error) {
 	stopping := fmt.Errorf("%w: a shutdown cannot be undone", admin.ErrDraining)
 	undone := make(chan error, 1)

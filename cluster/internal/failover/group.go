@@ -43,6 +43,7 @@ type group struct {
 	running          *host.Match       // owner: the match; nil otherwise
 	source           *replica.Source   // owner: the journal's way out
 	standby          *replica.Standby  // follower: the copy
+	copySize         int               // follower: bytes of its state, as the memory budget knows them
 	rollback         uint32            // see introduction
 	config           host.Origin       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
@@ -74,6 +75,7 @@ type ownerTerm struct {
 	noWitnessSince int64        // since when there is no node in place of a witness that is lost; 0: there is one
 	releasing      bool         // the match is to stop with this node, and takes no new members
 	refusedBy      string       // the last node that could not load the match
+	preferred      string       // the node that the next search for a standby asks first
 	delay          standbyDelay // of the standby
 	pacer          pacer        // of moves
 	help           candidateHelp
@@ -167,6 +169,7 @@ func (g *group) handle(now int64, e *event) {
 	case eventMatchOver:
 		g.finished = true
 		g.guard.End(now)
+		g.running, g.source = nil, nil // frees the state: the group answers for another minute
 	case eventEndedElsewhere:
 		if e.tick >= g.guard.List().Epoch { // else it went on since
 			g.guard.Ended(now)
@@ -193,6 +196,8 @@ func (g *group) handle(now int64, e *event) {
 		g.replaceDraining()
 	case eventSharedZone:
 		g.respread()
+	case eventReplaceStandby:
+		g.replaceStandby(e.text, e.done)
 	case eventDump:
 		e.dump <- g.describe()
 	case eventSnapshotFailed:

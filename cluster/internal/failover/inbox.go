@@ -49,6 +49,7 @@ const (
 	eventMove                                // an operator wants the match on another node
 	eventMemberDraining                      // a member of the list is about to leave
 	eventSharedZone                          // two members are in one zone, or the standby is no partner
+	eventReplaceStandby                      // the node in text is to become the standby
 	eventSnapshotFailed                      // a snapshot did not reach a follower
 	eventDump                                // a test wants a description of the group
 )

@@ -20,6 +20,8 @@ func (f *Failover) Count(c *admin.ClusterCounters) {
 	c.Errors["duty_malformed"], c.Errors["duty_dropped"], c.Errors["duty_crowded"] = f.malformed.Load(), f.dropped.Load(), f.crowded.Load()
 	c.Errors["duty_laggard"] = f.slowStandbys.Load()
 	c.Errors["slow_starts"] = f.slowStarts.Load()
+	c.Totals["rebalanced_matches"], c.Totals["rebalanced_standbys"] = f.rebalanced.Load(), f.rebalancedCopies.Load()
+	c.Errors["rebalance_failed"] = f.rebalanceFailures.Load()
 	for i := range f.replicas {
 		r := &f.replicas[i]
 		addCounts(c.Totals, map[string]*atomic.Uint64{

@@ -60,6 +60,18 @@ func (g *group) setCopied(copied bool) {
 		g.f.copies.Add(1)
 	case was && !copied:
 		g.f.copies.Add(-1)
+		g.setCopySize(0)
+	}
+}
+
+// minCopySize is the size in bytes below which the changes of a state do not matter.
+const minCopySize = 4 << 10
+
+// setCopySize tells the memory budget when the copy has changed by an eighth, so that few ticks take its lock.
+func (g *group) setCopySize(bytes int) {
+	if max(bytes-g.copySize, g.copySize-bytes) > g.copySize/8 {
+		g.copySize = bytes
+		g.f.cfg.Memory.SetCopy(g.match, bytes)
 	}
 }
 
@@ -137,6 +149,7 @@ func (g *group) answer(to string, msg []byte, err error) {
 	}
 	if p := g.standby.Position(); p.Loaded {
 		g.guard.Held(g.now(), p.Since, p.Tick, p.Hash)
+		g.setCopySize(max(g.standby.StateSize(), minCopySize))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"reflect"
+	"runtime/debug"
 	"runtime/metrics"
 	"time"
 
@@ -28,7 +29,9 @@ func Run(ctx context.Context) {
 			return
 		case <-ticker.C:
 		}
-		if g.due(readHeapSize(), cpuTime()) {
+		// Huge pages make released memory resident again, which the collector does not count against its limit.
+		h := readHeapSize()
+		if g.due(h, cpuTime()) && h.resident+h.released < uint64(debug.SetMemoryLimit(-1))/4*3 {
 			collapse(ctx, reflect.ValueOf(ticker).Pointer())
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/memory"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/netcode"
@@ -23,6 +24,10 @@ type Environment struct {
 	Gossip    func(*member.Config) // gives membership another transport
 	Webhook   http.RoundTripper
 	OpenFiles uint64 // that the process may have
+
+	// Heap is the memory that the node watches. With its own Listen, the default is none, so that no simulation depends
+	// on the memory of the process.
+	Heap memory.Heap
 
 	Create     func(path string) (disk.File, error) // of the files in the data folder
 	Store      progress.Route                       // stands between the node and its database
@@ -49,6 +54,9 @@ func (e Environment) DialNode(ctx context.Context, network, addr string) (net.Co
 
 // WithDefaults fills in the fields that a node uses without checking for zero.
 func (e Environment) WithDefaults() Environment {
+	if e.Heap == nil && e.Listen == nil {
+		e.Heap = memory.Process(netcode.SystemMemory())
+	}
 	if e.Listen == nil {
 		e.Listen = net.Listen
 	}

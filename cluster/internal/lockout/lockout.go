@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/memory"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
@@ -48,7 +49,7 @@ var Advice = map[Reason]string{
 	SaveTooLarge:    "their saves need Def.LargeSaves",
 	JoinFailed:      "the game panicked on their joins; the log says where",
 	WorldLimit:      "there are as many worlds as --max-worlds allows",
-	ServerFull:      "the nodes are at --max-matches, --max-players, --rooms or their connection limit; add a node",
+	ServerFull:      "the nodes are at --max-matches, --max-players, --rooms or a limit on connections or memory",
 	MatchFull:       "their match has no free seat; see Def.Seats",
 	MatchLocked:     "their match is locked",
 	TransferRefused: "the receiver of a transfer did not take it; the log says why",
@@ -93,7 +94,7 @@ func Of(err error) Reason {
 		return MatchFull
 	case errors.Is(err, admin.ErrLocked):
 		return MatchLocked
-	case errors.Is(err, admin.ErrFull):
+	case errors.Is(err, admin.ErrFull), unreachable && memory.IsShort(err):
 		return ServerFull
 	case errors.Is(err, admin.ErrGame):
 		return UnknownGame

@@ -9,7 +9,10 @@ import (
 )
 
 // Measure reads how long ticks took since the last call. It is called by one goroutine, about once a second.
-func (s *Scheduler) Measure(games map[string]*loop.Stats) { s.tickP99.Store(int64(s.ticks.p99(games))) }
+func (s *Scheduler) Measure(games map[string]*loop.Stats) {
+	s.tickP99.Store(int64(s.ticks.p99(games)))
+	s.expectPlayers()
+}
 
 // Load is how busy this node is.
 func (s *Scheduler) Load() member.Load {

@@ -31,7 +31,7 @@ export function drain(n: NodeInfo): void {
 export function undrain(n: NodeInfo): void {
   ask({
     title: `Undo the drain of node ${short(n.id)}?`,
-    text: 'It accepts new matches again. Matches that have migrated stay where they are.',
+    text: 'It accepts new matches again. Busier nodes will migrate some to it.',
     verb: 'Undo drain',
     run: async ({ order }) => {
       await order('DELETE', `${nodePath(n.id)}/drain`);

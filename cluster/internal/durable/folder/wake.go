@@ -49,6 +49,7 @@ func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) 
 
 // wake continues a match if it sleeps, and returns when it runs or has been given up.
 func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
+	refused := make(chan error, 1) // by the one attempt of this call
 	for tried := false; ; {
 		awake, failed := s.cfg.Host.Count(), s.cfg.Sleep.MayWake(match)
 		s.mu.Lock()
@@ -69,6 +70,8 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 			err = failed
 		case s.stopped:
 			err = peers.Unavailable("the server is stopping")
+		case len(refused) > 0:
+			err = peers.Unavailable("the match sleeps, and cannot wake: %v", <-refused)
 		case tried:
 			err = peers.Unavailable("cannot read the file of the sleeping match")
 		case awake+s.waking >= s.cfg.MaxMatches:
@@ -77,7 +80,7 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 			busy, tried = make(chan struct{}), true
 			z.busy = busy
 			s.waking++
-			s.work.Go(func() { s.loadSleeper(match, z, byTimer) })
+			s.work.Go(func() { s.loadSleeper(match, z, byTimer, refused) })
 		}
 		s.mu.Unlock()
 		if busy == nil {
@@ -91,13 +94,19 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 	}
 }
 
-// loadSleeper continues the match of a sleeper that is busy.
-func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool) {
+// loadSleeper continues the match of a sleeper that is busy. If the node has no room, it sends the reason to refused.
+func (s *Store) loadSleeper(match string, z *sleeper, byTimer bool, refused chan<- error) {
 	if byTimer {
 		s.cfg.Sleep.MarkUnasked(match)
 	}
-	var err error
-	f := s.load(match, z.image, z.match())
+	var f *matchfile.File
+	done, err := s.cfg.Scheduler.Admit(s.life, match)
+	if err != nil {
+		refused <- err
+	} else {
+		defer done()
+		f = s.load(match, z.image, z.match())
+	}
 	if f != nil {
 		err = s.continueSleeper(match, f)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/memory"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/scheduler"
@@ -140,7 +141,20 @@ type continueResponse struct {
 }
 
 // place has the node that suits it best claim and continue a match.
-func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
+func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (directory.Record, error) {
+	for try := 1; ; try++ {
+		rec, err := s.placeOnce(ctx, row, unasked)
+		switch {
+		case !errors.Is(err, admin.ErrDraining) && !errors.Is(err, admin.ErrFull):
+			return rec, err
+		case !memory.IsShort(err) || try == scheduler.Placements:
+			return rec, peers.Unavailable("the match sleeps, and no node can take it: %v", err)
+		}
+	}
+}
+
+// placeOnce fails with admin.ErrDraining or admin.ErrFull only if the chosen node has refused the match after all.
+func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
 	m := summaryOf(row)
 	spec := admin.MatchSpec{Game: row.Game, Region: row.Region, Seats: m.Seats}
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
@@ -148,7 +162,7 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 		rules.Format = loop.MinFormat(def)
 	}
 	node, err := s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
-	if errors.Is(err, admin.ErrFull) { // the row may also have the state of an earlier version
+	if errors.Is(err, admin.ErrFull) && !memory.IsShort(err) { // the row may also have an earlier version's state
 		rules.Version = 0
 		node, err = s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
 	}
@@ -166,8 +180,6 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (rec 
 	got, err := peers.Call[continueResponse](ctx, s.cfg.Peers, node, continueMethod, in)
 	recs, _ := directory.Parse(got.Record) // none if it is malformed
 	switch {
-	case errors.Is(err, admin.ErrDraining), errors.Is(err, admin.ErrFull):
-		return rec, peers.Unavailable("the match sleeps, and no node can take it: %v", err)
 	case err != nil:
 		return rec, err
 	case got.Unloadable != "":
@@ -218,6 +230,11 @@ func (s *Store) claim(ctx context.Context, in continueRequest) (err error) {
 	if err := s.cfg.Sleep.MayWake(in.Match); err != nil {
 		return err
 	}
+	done, err := s.cfg.Scheduler.Admit(ctx, in.Match)
+	if err != nil {
+		return err
+	}
+	defer done()
 	row, err := s.read(ctx, in.Match)
 	if err != nil {
 		return err

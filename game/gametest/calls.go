@@ -42,28 +42,56 @@ func (s *Sim) Call(c game.Call) error {
 				return
 			}
 		}
+		for i := range s.writes {
+			if !yield(&s.writes[i]) {
+				return
+			}
+		}
 	})
 	if err != nil {
 		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
 	}
 	s.called++
 	if w, ok := c.BoardWrite(); ok {
-		s.BoardWrites = append(s.BoardWrites, w)
+		s.BoardWrites, s.writes = append(s.BoardWrites, w), append(s.writes, c)
 		return nil
 	}
 	c.Request, c.Note = slices.Clone(c.Request), slices.Clone(c.Note)
-	s.Calls = append(s.Calls, Call{c, s.Tick})
+	s.Calls, s.callNumbers = append(s.Calls, Call{c, s.Tick}), append(s.callNumbers, s.called)
 	return nil
 }
 
 // Answer removes Calls[i], and queues its answer for the next tick. As on a server, the game gets only the text of err,
 // and whether it wraps game.ErrCallRefused or game.ErrCallUnknown.
 func (s *Sim) Answer(i int, reply []byte, err error) {
-	a := game.Answer{Call: s.Calls[i].Call, Reply: reply}
+	a := answer{Answer: game.Answer{Call: s.Calls[i].Call, Reply: reply}}
+	if len(s.callNumbers) == len(s.Calls) { // unless the test has changed Calls
+		a.call = s.callNumbers[i]
+		s.callNumbers = slices.Delete(s.callNumbers, i, i+1)
+	}
+	if err == nil {
+		err = calls.AdmitReply(reply)
+	}
 	if err != nil {
 		a.Reply, a.Err = nil, calls.Flatten(err)
 	}
 	s.answers, s.Calls = append(s.answers, a), slices.Delete(s.Calls, i, i+1)
+}
+
+// answer is a game.Answer with the number of its call.
+type answer struct {
+	game.Answer
+	call int
+}
+
+// takeAnswers returns the answers for a tick, in the order of their calls.
+func (s *Sim) takeAnswers() (list []game.Answer) {
+	slices.SortStableFunc(s.answers, func(a, b answer) int { return a.call - b.call })
+	for _, a := range s.answers {
+		list = append(list, a.Answer)
+	}
+	s.answers = nil
+	return list
 }
 
 // answerCalls answers the calls that have timed out, or whose service has a fake.
@@ -89,6 +117,9 @@ func (s *Sim) Invoke(method string, argument []byte) ([]byte, error) {
 	in := s.handed.Invocations[len(s.handed.Invocations)-1]
 	if in.Err == nil && in.Reply == nil {
 		return nil, errors.New("the game has no method " + method)
+	}
+	if in.Err == nil && len(in.Reply) > game.MaxCallData {
+		return nil, calls.LargeInvocationReply()
 	}
 	return in.Reply, in.Err
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -208,13 +209,14 @@ func (c *Cluster) Run(n int) {
 
 // store keeps the saves of a match's players, including those who have just left.
 func (c *Cluster) store(s *Sim) {
-	for number, id := range c.seats[s] {
+	for _, number := range slices.Sorted(maps.Keys(c.seats[s])) {
+		id := c.seats[s][number]
 		if save := s.Saves[number]; len(save) > 0 {
 			c.Saves[saveKey(s, id)] = save
 		} else {
 			delete(c.Saves, saveKey(s, id))
 		}
-		if s.Player(number) == nil {
+		if s.Player(number) == nil && (!s.leaves(number) || s.over()) { // the game may save at the leave
 			delete(c.seats[s], number)
 		}
 	}

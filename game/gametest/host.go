@@ -2,21 +2,14 @@ package gametest
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
-var (
-	_ game.Host       = (*Sim)(nil)
-	_ game.Finisher   = (*Sim)(nil)
-	_ game.Locker     = (*Sim)(nil)
-	_ game.Rewinder   = (*Sim)(nil)
-	_ game.Finalizer  = (*Sim)(nil)
-	_ game.Saver      = (*Sim)(nil)
-	_ game.Caller     = (*Sim)(nil)
-	_ game.Transferer = (*Sim)(nil)
-	_ game.Logger     = (*Sim)(nil)
-)
+var _ hosting.Host = (*Sim)(nil)
 
 // Inputs implements [game.Host]. It returns a player's samples for the current tick.
 func (s *Sim) Inputs(player uint32) []game.Input {
@@ -55,7 +48,35 @@ func (s *Sim) Finish(result []byte) {
 func (s *Sim) Lock(on bool) { s.Locked = on }
 
 // Saved implements game.Saver.
-func (s *Sim) Saved(player uint32) []byte { return append([]byte(nil), s.Saves[player]...) }
+func (s *Sim) Saved(player uint32) []byte {
+	if !s.reaches(player) {
+		return nil
+	}
+	return append([]byte(nil), s.Saves[player]...)
+}
+
+// reaches reports whether the caller has access to a player. A test always has, and the game until their leave.
+func (s *Sim) reaches(player uint32) bool { return !s.stepping || s.Leaver(player).Number != 0 }
+
+// Leaver returns a player even if their [game.EventLeave] is in this tick. Package structs calls it.
+func (s *Sim) Leaver(player uint32) game.Player {
+	if p := s.Player(player); p != nil {
+		return *p
+	}
+	return s.leavers[player]
+}
+
+// SaveIsLater reports whether LaterSaves has a player. Package structs calls it.
+func (s *Sim) SaveIsLater(player uint32) bool { return s.LaterSaves[player] && s.reaches(player) }
+
+// SawByKeyOnly returns false, as in every new match. Package structs calls it.
+func (s *Sim) SawByKeyOnly() bool { return false }
+
+// NotePredicted does nothing, as on a server. Package structs calls it.
+func (s *Sim) NotePredicted(game.Channel, []byte) {}
+
+// Causes returns nil, because a Sim skips no event after a panic. Package structs calls it.
+func (s *Sim) Causes() any { return nil }
 
 // Save implements [game.Saver]. It panics if the game does not set Def.Saves or the data is too large, where a server
 // would log an error.
@@ -68,14 +89,23 @@ func (s *Sim) Save(player uint32, data []byte) {
 		panic(fmt.Sprintf("player save of %d bytes: saves require Def.Saves, and the maximum is %d bytes",
 			len(data), limit))
 	}
+	if !s.reaches(player) {
+		return
+	}
 	if s.Saves == nil {
 		s.Saves = map[uint32][]byte{}
+	}
+	if s.LaterSaves[player] && journal.MarkSave(string(data), 1) == string(data) { // it cannot carry the mark
+		delete(s.LaterSaves, player)
 	}
 	s.Saves[player] = append([]byte(nil), data...)
 }
 
 // FinalScore implements game.Finalizer.
 func (s *Sim) FinalScore(player uint32, points int32) {
+	if !s.reaches(player) || s.Leaver(player).Spectator || s.stepping && s.handed.Intermission {
+		return
+	}
 	if s.FinalScores == nil {
 		s.FinalScores = map[uint32]int32{}
 	}
@@ -90,7 +120,11 @@ func (s *Sim) SetTeam(player, team uint32) {
 }
 
 // Kick implements game.Host.
-func (s *Sim) Kick(player uint32, _ string) { s.Kicked = append(s.Kicked, player) }
+func (s *Sim) Kick(player uint32, _ string) {
+	if s.index(player) >= 0 && !slices.Contains(s.Kicked, player) {
+		s.Kicked = append(s.Kicked, player)
+	}
+}
 
 // End implements game.Host.
 func (s *Sim) End(result []byte) {

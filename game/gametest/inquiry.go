@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/predict"
 )
 
@@ -316,7 +317,7 @@ func (s *subject) Step(t *game.Tick) {
 		own.Rand = game.NewRand(s.reseed<<32 | uint64(t.N))
 	}
 	if i := len(s.draws) + 1; s.inputs && i < len(q.past) {
-		own.Host = everybody{t.Host, q.past[i].inputs}
+		own.Host = everybody{t.Host, hosting.Of(t.Host), q.past[i].inputs}
 	}
 	s.Match.Step(&own)
 	s.draws = append(s.draws, *own.Rand)
@@ -325,6 +326,7 @@ func (s *subject) Step(t *game.Tick) {
 // everybody is a host that has the input of all players.
 type everybody struct {
 	game.Host
+	hosting.Extras
 	inputs map[uint32][]game.Input
 }
 

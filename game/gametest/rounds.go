@@ -5,24 +5,26 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // NextRound starts the next round. In its first Step, everybody joins again. If the game has Def.Intermission,
-// NextRound first runs the last tick of the intermission, and passes the resulting state to the new round. It returns
-// an error if Def.New fails.
+// NextRound first runs the last tick of the intermission, and passes the resulting state to the new round. As on a
+// server, the next Step has the same tick number and input. NextRound returns an error if Def.New fails.
 func (s *Sim) NextRound() error {
 	setup := s.Setup
-	setup.Seed, setup.Round = game.NewRand(setup.Seed).Uint64(), setup.Round+1
+	setup.Seed, setup.Round = hosting.RoundSeed(s.seed, setup.Round+1), setup.Round+1
 	next := setup
 	if s.Def.Intermission {
 		s.Ended = true
-		for s.Step(); len(s.events) > 0; { // the leaves of whom it has kicked
-			s.Step()
+		s.beginTick()
+		s.sameTick = true
+		for s.step(); len(s.events) > 0; { // the leaves of whom it has kicked
+			s.step()
 		}
+		s.Tick--
 	}
-	if s.Def.Intermission || len(s.Def.Services) > 0 {
-		next.Previous = s.Match.Save(nil)
-	}
+	next.Previous = hosting.Previous(&s.Def, s.Match)
 	m, err := s.Def.New(next)
 	if err != nil {
 		return fmt.Errorf("new round: %w", err)

@@ -11,6 +11,10 @@ import (
 // A Sim runs one match without a server, and acts as its [game.Host]. Create one with [New]. Methods such as Join,
 // Input and Command queue something for the next tick, and [Sim.Step] runs that tick.
 //
+// The game sees what it would on a server, but the test stands in for the network and the server's schedule. So a Sim
+// repeats no missing input, lets no held seat expire, delivers the events before a round's first tick as they were
+// queued, and runs Step even if nobody has joined or the round has ended.
+//
 // The exported fields are read-only, except where noted.
 type Sim struct {
 	Def   game.Def   // with defaults applied
@@ -32,6 +36,9 @@ type Sim struct {
 	// Saves holds the players' saves, by player number. A test may set a save before the tick in which the player
 	// joins.
 	Saves map[uint32][]byte
+
+	// LaterSaves may be set by a test of a rollback. It has the players whose saves a later version has written.
+	LaterSaves map[uint32]bool
 
 	FinalScores map[uint32]int32 // the points passed to Tick.FinalScore in this round, by player number
 
@@ -58,9 +65,18 @@ type Sim struct {
 
 	arrivals    []game.Arrival
 	transferred []game.TransferResult
-	answers     []game.Answer
+	answers     []answer
 	invocations []game.Invocation
-	called      int // calls so far
+	called      int         // calls so far
+	callNumbers []int       // parallel to Calls
+	writes      []game.Call // to boards, in this tick
+
+	leavers   map[uint32]game.Player // whose leave is in the next or the running tick
+	travelers []uint32               // who arrive in the next tick, and connect after it
+	stepping  bool                   // the game is running
+	sameTick  bool                   // the next Step starts a round, in the tick that has ended the intermission
+	closing   bool                   // the match was over before the running tick
+	seed      uint64                 // of the match
 
 	rand    game.Rand
 	lastID  uint32
@@ -84,6 +100,8 @@ type seat struct {
 	inputs []game.Input // for the next tick
 	spent  []game.Input // handed to the rules in this tick
 	seq    uint32
+
+	connects bool // after this tick, in which they arrive
 }
 
 // New returns a Sim with a new match of the game. If the setup's Hz, Seats or Static are unset, they are taken from
@@ -109,7 +127,8 @@ func New(def game.Def, setup game.Setup) (*Sim, error) {
 	}
 	s := &Sim{Def: def, Setup: setup, Match: m, Rows: game.NewRows(def.Kinds), rand: *game.NewRand(setup.Seed)}
 	s.SetTime(DefaultTime)
-	s.past = past.New(def, setup.Hz, 1)
+	s.past = past.New(def, setup.Hz, min(def.Every, setup.Hz))
+	s.seed = setup.Seed
 	return s, nil
 }
 
@@ -154,6 +173,10 @@ func (s *Sim) Drive(player uint32, b game.Brain) {
 // Leave removes a player from the match.
 func (s *Sim) Leave(player uint32) {
 	if i := s.index(player); i >= 0 {
+		if s.leavers == nil {
+			s.leavers = map[uint32]game.Player{}
+		}
+		s.leavers[player] = s.Players[i]
 		s.Players = slices.Delete(s.Players, i, i+1)
 		s.seats = slices.Delete(s.seats, i, i+1)
 		s.event(game.EventLeave, player, nil)
@@ -190,7 +213,8 @@ func (s *Sim) Command(player uint32, data []byte) { s.event(game.EventCommand, p
 func (s *Sim) Admin(data []byte) { s.event(game.EventAdmin, 0, data) }
 
 // Input queues a player's input sample for the next tick, and assigns its Seq. If in.Seen is zero or in the future, it
-// is set to the last tick. Only the newest [game.MaxInputsTick] samples are kept.
+// is set to the last tick, and an old one is clamped as on a server.
+// Only the newest [game.MaxInputsTick] samples are kept.
 func (s *Sim) Input(player uint32, in game.Input) {
 	i := s.index(player)
 	if i < 0 {
@@ -202,6 +226,11 @@ func (s *Sim) Input(player uint32, in game.Input) {
 	if in.Seen == 0 || in.Seen > s.Tick { // else the test says what was on the player's screen
 		in.Seen = s.Tick
 	}
+	oldest := uint32(game.MaxLateness * s.Setup.Hz / 1000)
+	if s.past != nil {
+		oldest = max(oldest, past.Ticks(s.Def, s.Setup.Hz))
+	}
+	in.Seen = max(in.Seen, s.Tick-min(s.Tick, oldest))
 	if len(seat.inputs) == game.MaxInputsTick {
 		seat.inputs = append(seat.inputs[:0], seat.inputs[1:]...)
 	}
@@ -229,23 +258,60 @@ func (s *Sim) Think() {
 
 // Step runs one tick and updates Rows. It does not recover from a panic in the game.
 func (s *Sim) Step() {
+	s.beginTick()
+	s.step()
+	s.connectTravelers()
+}
+
+// beginTick takes the input and the answers of the next tick.
+func (s *Sim) beginTick() {
 	s.Tick++
 	s.Sent = s.Sent[:0]
 	for i := range s.seats {
-		seat := &s.seats[i]
-		seat.spent, seat.inputs = seat.inputs, seat.spent[:0]
+		if seat := &s.seats[i]; !s.sameTick || len(seat.inputs) > 0 {
+			seat.spent, seat.inputs = seat.inputs, seat.spent[:0]
+		}
 	}
-	s.answerCalls()
+	if !s.sameTick {
+		s.writes = s.writes[:0]
+		s.answerCalls()
+		s.forgetLeavers()
+	}
+	s.sameTick = false
+	s.seatTravelers()
+}
+
+// forgetLeavers keeps only those whose leave the game has yet to get.
+func (s *Sim) forgetLeavers() {
+	for number := range s.leavers {
+		if !s.leaves(number) {
+			delete(s.leavers, number)
+		}
+	}
+}
+
+func (s *Sim) leaves(player uint32) bool {
+	return slices.ContainsFunc(s.events, func(e game.Event) bool {
+		return e.Kind == game.EventLeave && e.Player == player
+	})
+}
+
+// step runs the game once.
+func (s *Sim) step() {
 	s.handed = game.Tick{
 		N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s, Clock: s.gameClock(),
-		Answers: s.answers, Invocations: s.invocations, Arrivals: s.arrivals, Transferred: s.transferred,
+		Answers: s.takeAnswers(), Invocations: s.invocations, Arrivals: s.arrivals, Transferred: s.transferred,
 		Intermission: s.Ended && (s.Def.Intermission || len(s.transferred)+len(s.arrivals) > 0),
 	}
-	s.answers, s.invocations, s.arrivals, s.transferred = nil, nil, nil, nil
+	s.invocations, s.arrivals, s.transferred = nil, nil, nil
+	s.stepping, s.closing = true, s.over()
 	s.Match.Step(&s.handed)
-	s.events = s.events[:0]
-	for _, p := range s.Kicked {
-		s.Leave(p)
+	s.stepping, s.events = false, s.events[:0]
+	for _, number := range s.Kicked {
+		s.Leave(number)
+		if p := s.leavers[number]; !s.sameTick && (p.Bot || p.Spectator || !s.Def.Saves) {
+			delete(s.leavers, number) // a server keeps a kicked player for the next tick only to store their save
+		}
 	}
 	s.Kicked = s.Kicked[:0]
 	s.Collect()

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
 // Emitted records a call of Tick.Emit.
@@ -15,8 +16,16 @@ type Emitted struct {
 	Data []byte
 }
 
-// Emit implements game.Emitter.
+// Emit implements game.Emitter. As on a server, an event beyond the limits is dropped, and Logged says why.
 func (s *Sim) Emit(name string, data []byte) {
+	first := len(s.Emitted)
+	for first > 0 && s.Emitted[first-1].Tick == s.Tick {
+		first--
+	}
+	if err := calls.AdmitEmit(name, data, len(s.Emitted)-first, calls.EmitLimit(&s.handed)); err != nil {
+		s.Log("game event not emitted", "err", err)
+		return
+	}
 	s.Emitted = append(s.Emitted, Emitted{s.Tick, name, slices.Clone(data)})
 }
 

@@ -1,6 +1,7 @@
 package gametest
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -18,8 +19,15 @@ func (s *Sim) Transfer(x game.Transfer) error {
 			return slices.Contains(x.Players, number)
 		})
 	})
-	if len(s.Transfers) >= game.MaxPendingCalls {
-		err = fmt.Errorf("too many transfers are pending: the maximum is %d", game.MaxPendingCalls)
+	size := 0
+	for _, other := range s.Transfers {
+		size += len(other.Data) + len(other.To.Settings)
+	}
+	switch {
+	case s.closing:
+		err = errors.New(calls.RefusedOver)
+	case len(s.Transfers) >= game.MaxPendingCalls || size >= calls.MaxTransferBytes:
+		err = calls.TooManyTransfers()
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
@@ -45,18 +53,42 @@ func (s *Sim) Settle(i int, err error) {
 }
 
 // Arrive queues a transfer from another match for the next tick, and returns the numbers of its players. a.Players is
-// ignored. Those whose IDs have no seat here join, and are online.
+// ignored. Those whose IDs have no seat here join. As on a server, they are offline during that tick, and the game gets
+// their [game.EventReturn] in the next.
 func (s *Sim) Arrive(a game.Arrival, players ...game.Player) []uint32 {
 	a.Players = nil
 	for _, p := range players {
 		number := s.numberOf(p.ID)
 		if number == 0 {
 			number = s.Join(p)
+			s.travelers = append(s.travelers, number)
 		}
 		a.Players = append(a.Players, number)
 	}
 	s.arrivals = append(s.arrivals, a)
 	return a.Players
+}
+
+// seatTravelers takes those offline who arrive in this tick. One whom the test has dropped does not connect later.
+func (s *Sim) seatTravelers() {
+	for _, number := range s.travelers {
+		if i := s.index(number); i >= 0 && s.Players[i].Online {
+			s.seats[i].connects = true
+			s.Players[i].Online = false
+			join := slices.IndexFunc(s.events, func(e game.Event) bool { return e.Player == number })
+			s.events = slices.Insert(s.events, join+1, game.Event{Kind: game.EventDrop, Player: number})
+		}
+	}
+	s.travelers = nil
+}
+
+func (s *Sim) connectTravelers() {
+	for i := range s.seats {
+		if s.seats[i].connects {
+			s.seats[i].connects = false
+			s.Reload(s.Players[i].Number)
+		}
+	}
 }
 
 // numberOf returns 0 if no player has the id.

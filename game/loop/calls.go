@@ -56,9 +56,8 @@ func (c *Call) answered() bool { return c.status != callWaiting }
 // can tell whether it wraps game.ErrCallRefused or game.ErrCallUnknown. An answer to a call that is no longer pending
 // is ignored. Errors are ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Resolve(number uint32, reply []byte, err error) error {
-	if err == nil && len(reply) > game.MaxCallData {
-		err = fmt.Errorf("%w: the reply has %d bytes, the maximum is %d", game.ErrCallUnknown, len(reply),
-			game.MaxCallData)
+	if err == nil {
+		err = calls.AdmitReply(reply)
 	}
 	status := callReplied
 	if err != nil {

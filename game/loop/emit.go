@@ -1,10 +1,10 @@
 package loop
 
 import (
-	"encoding/json"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
 // Emitted is an event of game.Tick.Emit.
@@ -28,7 +28,6 @@ const (
 
 // Emit implements game.Emitter.
 func (h host) Emit(name string, data []byte) {
-	const dropped = "game event not emitted"
 	c := h.c
 	list := &c.emitted
 	if c.head.Outbox {
@@ -38,35 +37,22 @@ func (h host) Emit(name string, data []byte) {
 	if n := len(*list); n > 0 && (*list)[n-1].Tick == c.tick {
 		index = (*list)[n-1].Index + 1
 	}
-	switch {
-	case name == "" || len(name) > game.MaxEventName:
-		c.remark(dropped, "the name is %d bytes long, must be 1 to %d", len(name), game.MaxEventName)
-	case len(data) > game.MaxEventData:
-		c.remark(dropped, "the data of %s is %d bytes, the maximum is %d", name, len(data), game.MaxEventData)
-	case len(data) > 0 && !json.Valid(data):
-		c.remark(dropped, "the data of %s is not valid JSON", name)
-	case index >= c.emitLimit():
-		c.remark(dropped, "the maximum is %d events in this tick", c.emitLimit())
-	default:
-		for len(*list) >= maxEmitted && !(c.head.Outbox && hasRoom(*list, len(data))) {
-			if c.head.Outbox {
-				c.remark("game events may be lost", "%d are waiting for the webhook's queue", len(*list))
-			}
-			*list = slices.Delete(*list, 0, 1)
+	limit := game.MaxEmits
+	if c.head.Outbox {
+		limit = calls.EmitLimit(&c.t)
+	}
+	if err := calls.AdmitEmit(name, data, index, limit); err != nil {
+		c.remark("game event not emitted", "%v", err)
+		return
+	}
+	for len(*list) >= maxEmitted && !(c.head.Outbox && hasRoom(*list, len(data))) {
+		if c.head.Outbox {
+			c.remark("game events may be lost", "%d are waiting for the webhook's queue", len(*list))
 		}
-		*list = append(*list, Emitted{c.tick, index, name, slices.Clone(data), c.arrivals.timeline()})
-		c.outboxChanged = c.head.Outbox
+		*list = slices.Delete(*list, 0, 1)
 	}
-}
-
-// emitLimit returns how many events this tick may emit. Commands, answers and invocations pile up during an
-// interruption and then arrive in one tick, so each of them adds to the limit.
-func (c *Core) emitLimit() int {
-	if !c.head.Outbox {
-		return game.MaxEmits
-	}
-	causes := 1 + len(c.t.Events) + len(c.t.Answers) + len(c.t.Invocations)
-	return min(game.MaxEmits*causes, maxOutboxEvents/2)
+	*list = append(*list, Emitted{c.tick, index, name, slices.Clone(data), c.arrivals.timeline()})
+	c.outboxChanged = c.head.Outbox
 }
 
 // hasRoom reports whether an outbox can take another event with so many bytes of data.

@@ -5,24 +5,17 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
 // host is the loop's side of a game.Tick.
 type host struct{ c *Core }
 
-var (
-	_ game.Host       = host{}
-	_ game.Finisher   = host{}
-	_ game.Locker     = host{}
-	_ game.Rewinder   = host{}
-	_ game.Emitter    = host{}
-	_ game.Finalizer  = host{}
-	_ game.Saver      = host{}
-	_ game.Caller     = host{}
-	_ game.Logger     = host{}
-	_ game.Transferer = host{}
-)
+var _ hosting.Host = host{}
+
+// NotePredicted does nothing: the message is sent like any other.
+func (host) NotePredicted(game.Channel, []byte) {}
 
 // Inputs returns this tick's samples of a player.
 func (h host) Inputs(number uint32) []game.Input {

@@ -98,8 +98,7 @@ func (c *Core) replyTo(index int) Reply {
 	case in.Err != nil:
 		return Reply{Err: in.Err}
 	case len(in.Reply) > game.MaxCallData:
-		return Reply{Err: fmt.Errorf("the invocation was handled, but its reply has more than %d bytes",
-			game.MaxCallData)}
+		return Reply{Err: calls.LargeInvocationReply()}
 	case in.Reply != nil:
 		return Reply{Data: slices.Clone(in.Reply)}
 	}

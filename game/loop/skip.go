@@ -16,7 +16,7 @@ import (
 // notAdmittedText is what a player is told whose join was skipped.
 const notAdmittedText = "an error in the game keeps you from joining"
 
-// Causes implements cause.Host.
+// Causes implements hosting.Extras.
 func (h host) Causes() any { return &h.c.causes }
 
 // control sets a player's samples for this tick. Nothing is repeated in place of input that is skipped.

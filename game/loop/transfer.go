@@ -183,9 +183,6 @@ func (h host) Transfer(asked game.Transfer) error {
 	return nil
 }
 
-// maxTransferBytes bounds the requests of a match's pending transfers, in each direction.
-const maxTransferBytes = 1 << 20
-
 func (c *Core) admitTransfer(x *game.Transfer) error {
 	switch {
 	case !c.head.Outbox:
@@ -193,8 +190,7 @@ func (c *Core) admitTransfer(x *game.Transfer) error {
 	case c.closing:
 		return errors.New(calls.RefusedOver)
 	case c.crowded(StageFind, StageOffer, StageSettle):
-		return fmt.Errorf("too many transfers are pending: the maximum is %d, with %d bytes", game.MaxPendingCalls,
-			maxTransferBytes)
+		return calls.TooManyTransfers()
 	}
 	var moving []uint32
 	if len(x.Players) > 0 {
@@ -216,7 +212,7 @@ func (c *Core) crowded(stages ...Stage) bool {
 			count, bytes = count+1, bytes+len(call.Request)
 		}
 	}
-	return count >= game.MaxPendingCalls || bytes >= maxTransferBytes
+	return count >= game.MaxPendingCalls || bytes >= calls.MaxTransferBytes
 }
 
 func (c *Core) transferCall(x *Transfer) game.Call {

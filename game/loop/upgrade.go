@@ -123,12 +123,6 @@ func (c *Core) migrate(m game.Migration) error {
 	return nil
 }
 
-// keepsLaterFields reports whether the game holds fields of a later version, which must outlast the round.
-func (c *Core) keepsLaterFields() bool {
-	w, ok := c.world.(interface{ KeepsLaterFields() bool })
-	return ok && w.KeepsLaterFields()
-}
-
 // Raise changes the match to a later format with an outbox, and with large saves if the game has them by now. It
 // reports whether it did. It does nothing for a format before journal.Format5, in which the choice of format also meant
 // a choice of features. The saved state and its hash change, so the journal that follows must begin with a checkpoint.

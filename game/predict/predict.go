@@ -2,7 +2,6 @@ package predict
 
 import (
 	"errors"
-	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -327,38 +326,3 @@ func search(rows []game.Row, c game.Channel, limit uint64) int {
 	}
 	return low
 }
-
-// host is what the rules can reach: the player's controls, and the last ones of others.
-type host struct{ p *Player }
-
-func (h host) Inputs(player uint32) []game.Input {
-	p := h.p
-	if player == p.me {
-		return p.inputs
-	}
-	for i := range p.others {
-		if other := &p.others[i]; other.Player == player {
-			other.Input.Repeated = true
-			return unsafe.Slice(&other.Input, 1)
-		}
-	}
-	return nil
-}
-
-// SendPredicted notes a message of structs.Tick.SendPredicted, if the server would send it to the player.
-func (h host) SendPredicted(to game.Channel, message []byte) {
-	if p := h.p; to == game.All || to == game.Own(p.me) || to == game.Team(p.team) {
-		p.messages = append(p.messages, append([]byte(nil), message...))
-	}
-}
-
-func (h host) NewID() uint32 {
-	p := h.p
-	p.made = true
-	return p.ids.next(p.tick.N)
-}
-
-func (host) Send(game.Channel, []byte) {}
-func (host) SetTeam(uint32, uint32)    {}
-func (host) Kick(uint32, string)       {}
-func (host) End([]byte)                {}

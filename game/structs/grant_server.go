@@ -10,6 +10,7 @@ import (
 	"reflect"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // grantKind describes the grants of a handler for operators.
@@ -45,8 +46,8 @@ func (t *Tick) Player(number uint32) game.Player {
 // senderOfCommand returns the player whose command is running, if any. Tick.Players lacks one who has left since.
 func (t *Tick) senderOfCommand() game.Player {
 	p := t.Tick.Player(t.sender)
-	if h, ok := t.Host.(interface{ Leaver(uint32) game.Player }); ok && p.Number != t.sender {
-		return h.Leaver(t.sender)
+	if p.Number != t.sender {
+		return hosting.Of(t.Host).Leaver(t.sender)
 	}
 	return p
 }

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // prediction is what a tag says beyond the word predict.
@@ -141,9 +142,6 @@ func (t *Tick) SendPredicted(to game.Channel, key uint32, message any) {
 	b = strconv.AppendUint(append(b, `,"tick":`...), uint64(t.N), 10)
 	b = strconv.AppendUint(append(b, `,"key":`...), uint64(key), 10)
 	t.buffer = append(b, '}')
-	if h, ok := t.Host.(interface{ SendPredicted(game.Channel, []byte) }); ok {
-		h.SendPredicted(to, t.buffer)
-		return
-	}
+	hosting.Of(t.Host).NotePredicted(to, t.buffer)
 	t.Tick.Send(to, t.buffer)
 }

@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"reflect"
+
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // These are worded here and not by the Go release, because they can become part of the state.
@@ -62,12 +64,9 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 	return nil
 }
 
-// A laterSaver is a game.Saver that knows which saves a later version of the game has written.
-type laterSaver interface{ SaveIsLater(player uint32) bool }
-
 // encodeSave keeps unknown members only for a later version. Those of an earlier one have been removed on purpose.
 func (t *Tick) encodeSave(player uint32, save, present any) ([]byte, error) {
-	if h, ok := t.Host.(laterSaver); ok && h.SaveIsLater(player) {
+	if hosting.Of(t.Host).SaveIsLater(player) {
 		return mergeSave(t.Tick.Saved(player), present, save)
 	}
 	return json.Marshal(save)

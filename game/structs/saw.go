@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // Predicting is the button that a browser holds while it predicts, in a game that has both a list tagged past and one
@@ -51,8 +52,7 @@ func (t *Tick) rewindIn(table *table, player uint32, elem unsafe.Pointer) bool {
 		key = bits.localKey(table, table.key.kind, unsafe.Add(elem, table.key.offset))
 	}
 	keyPart := table.parts[table.keyPart]
-	host, ok := t.Host.(interface{ SawByKeyOnly() bool })
-	keyOnly := ok && host.SawByKeyOnly()
+	keyOnly := hosting.Of(t.Host).SawByKeyOnly()
 	// An element whose key is 0 or taken is a multiple of collisionStep further on; see writer.key.
 	for probe := 0; probe < maxProbes; probe, key = probe+1, (key+collisionStep)&bits.mask() {
 		if key == 0 {
@@ -154,9 +154,7 @@ func (t *Tick) lagFor(table *table, player uint32, elem unsafe.Pointer) float64 
 // rewindPart sets the fields of an element that are in one row to what a player saw.
 func (t *Tick) rewindPart(p *part, player, id uint32, elem unsafe.Pointer, lag float64) {
 	if lag < 1 && t.viewer.delayed != 0 {
-		if h, ok := t.Host.(interface{ SawAt(_, _, _ uint32) []int32 }); ok {
-			p.rewind(elem, h.SawAt(player, id, t.viewer.delayed), 1)
-		}
+		p.rewind(elem, hosting.Of(t.Host).SawAt(player, id, t.viewer.delayed), 1)
 	}
 	if lag > 0 {
 		p.rewind(elem, t.Tick.Saw(player, id), lag)

@@ -37,6 +37,20 @@ func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
 	return nil
 }
 
+// AdmitReply returns the error that a game gets instead of a service's reply, or nil.
+func AdmitReply(reply []byte) error {
+	if len(reply) <= game.MaxCallData {
+		return nil
+	}
+	return fmt.Errorf("%w: the reply has %d bytes, the maximum is %d", game.ErrCallUnknown, len(reply),
+		game.MaxCallData)
+}
+
+// LargeInvocationReply returns the error for a game's own reply that exceeds game.MaxCallData.
+func LargeInvocationReply() error {
+	return fmt.Errorf("the invocation was handled, but its reply has more than %d bytes", game.MaxCallData)
+}
+
 // maxPendingWriteData is game.MaxPendingData for a built-in service.
 const maxPendingWriteData = 1 << 20
 

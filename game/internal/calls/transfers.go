@@ -43,6 +43,15 @@ func AdmitTransfer(x *game.Transfer, find func(number uint32) (p game.Player, mo
 	return nil
 }
 
+// MaxTransferBytes bounds the requests of a match's pending transfers, in each direction.
+const MaxTransferBytes = 1 << 20
+
+// TooManyTransfers returns why a match whose pending transfers have reached a limit cannot start another.
+func TooManyTransfers() error {
+	return fmt.Errorf("too many transfers are pending: the maximum is %d, with %d bytes", game.MaxPendingCalls,
+		MaxTransferBytes)
+}
+
 // Reasons for which a match refuses a transfer. They become part of match states.
 const (
 	RefusedFull   = "the match is full"

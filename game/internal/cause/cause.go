@@ -9,6 +9,7 @@ import (
 	"math"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // Kind is a kind of event. The values are stored. The lower the value, the more it costs to drop such an event.
@@ -103,14 +104,9 @@ type Tracker struct {
 	handed [Invocations + 1][]ID
 }
 
-// Host is a game.Host that has a Tracker. The result is no *Tracker, so that hosts outside this folder can pass it on.
-type Host interface{ Causes() any }
-
 // Of returns the Tracker of a tick, or nil.
-func Of(t *game.Tick) (tracker *Tracker) {
-	if h, ok := t.Host.(Host); ok {
-		tracker, _ = h.Causes().(*Tracker)
-	}
+func Of(t *game.Tick) *Tracker {
+	tracker, _ := hosting.Of(t.Host).Causes().(*Tracker)
 	return tracker
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -173,7 +174,7 @@ func (g *guarded) Stalled() bool { return g.still }
 func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
 	var givenUp atomic.Bool // then a Step that still runs must not reach the match
 	host := t.Host
-	effects := &tentative{Host: sandbox.Host{To: func() game.Host {
+	effects := &tentative{HostProxy: loop.HostProxy{To: func() game.Host {
 		if givenUp.Load() {
 			panic("given up")
 		}

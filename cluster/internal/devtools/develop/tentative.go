@@ -3,14 +3,14 @@ package develop
 import (
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/sandbox"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // tentative is a host that holds back what a tick tells players, the backend and the store, until the tick has
 // succeeded. A failed tick is undone, and the handlers of its answers and timers run again after the fix.
 type tentative struct {
-	sandbox.Host
+	loop.HostProxy
 	held  []func()
 	saves map[uint32][]byte // of this tick, by player
 
@@ -28,36 +28,40 @@ func (h *tentative) hold(data []byte, effect func(data []byte)) {
 	h.held = append(h.held, func() { effect(data) })
 }
 
+// Causes hides the match's tracker: a failed tick waits for a fix instead of skipping an event, and a Step that has
+// been given up must share no memory with the match.
+func (h *tentative) Causes() any { return nil }
+
 // Send implements game.Host.
 func (h *tentative) Send(to game.Channel, msg []byte) {
-	h.hold(msg, func(msg []byte) { h.Host.Send(to, msg) })
+	h.hold(msg, func(msg []byte) { h.HostProxy.Send(to, msg) })
 }
 
 // End implements game.Host.
-func (h *tentative) End(result []byte) { h.hold(result, h.Host.End) }
+func (h *tentative) End(result []byte) { h.hold(result, h.HostProxy.End) }
 
 // Finish implements game.Finisher.
-func (h *tentative) Finish(result []byte) { h.hold(result, h.Host.Finish) }
+func (h *tentative) Finish(result []byte) { h.hold(result, h.HostProxy.Finish) }
 
 // FinalScore implements game.Finalizer.
 func (h *tentative) FinalScore(player uint32, points int32) {
-	h.hold(nil, func([]byte) { h.Host.FinalScore(player, points) })
+	h.hold(nil, func([]byte) { h.HostProxy.FinalScore(player, points) })
 }
 
 // Emit implements game.Emitter.
 func (h *tentative) Emit(name string, data []byte) {
-	h.hold(data, func(data []byte) { h.Host.Emit(name, data) })
+	h.hold(data, func(data []byte) { h.HostProxy.Emit(name, data) })
 }
 
 // Call implements game.Caller.
 func (h *tentative) Call(c game.Call) error {
 	if !h.migrates || c.Service != game.GrantService && c.Service != game.BoardService {
-		return h.Host.Call(c)
+		return h.HostProxy.Call(c)
 	}
 	c.Note = slices.Clone(c.Note)
 	h.hold(c.Request, func(request []byte) {
 		c.Request = request
-		_ = h.Host.Call(c) // the host logs a refusal
+		_ = h.HostProxy.Call(c) // the host logs a refusal
 	})
 	return nil
 }
@@ -68,7 +72,7 @@ func (h *tentative) Save(player uint32, data []byte) {
 		h.saves = map[uint32][]byte{}
 	}
 	h.saves[player] = slices.Clone(data)
-	h.hold(data, func(data []byte) { h.Host.Save(player, data) })
+	h.hold(data, func(data []byte) { h.HostProxy.Save(player, data) })
 }
 
 // Saved implements game.Saver.
@@ -76,5 +80,5 @@ func (h *tentative) Saved(player uint32) []byte {
 	if data, ok := h.saves[player]; ok {
 		return slices.Clone(data)
 	}
-	return h.Host.Saved(player)
+	return h.HostProxy.Saved(player)
 }

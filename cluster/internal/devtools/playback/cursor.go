@@ -40,27 +40,19 @@ type message struct {
 func (m *match) Step(t *game.Tick) {
 	m.sent = m.sent[:0]
 	to := t.Host
-	t.Host = host{sandbox.Host{To: func() game.Host { return to }}, m}
+	t.Host = host{loop.HostProxy{To: func() game.Host { return to }}, m}
 	m.Match.Step(t)
 }
 
 // host keeps what the rules send.
 type host struct {
-	sandbox.Host
+	loop.HostProxy
 	match *match
-}
-
-// Causes passes on what package loop and package structs tell each other, such as which timers a record skips.
-func (h host) Causes() any {
-	if to, ok := h.To().(interface{ Causes() any }); ok {
-		return to.Causes()
-	}
-	return nil
 }
 
 func (h host) Send(to game.Channel, data []byte) {
 	h.match.sent = append(h.match.sent, message{to, bytes.Clone(data)})
-	h.Host.Send(to, data)
+	h.HostProxy.Send(to, data)
 }
 
 func newCursor(t *recording) *cursor { return &cursor{t: t, rows: game.NewRows(loop.Kinds(t.def))} }

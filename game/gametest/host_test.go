@@ -1,0 +1,84 @@
+package gametest_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+type stepFunc func(*game.Tick)
+
+func (f stepFunc) Step(t *game.Tick)  { f(t) }
+func (stepFunc) Rows(*game.Rows)      {}
+func (stepFunc) Save(b []byte) []byte { return b }
+func (stepFunc) Load([]byte) error    { return nil }
+
+// enterGame returns a match with player 1, whose id is "a".
+func enterGame(t *testing.T, step stepFunc) (*gametest.Cluster, *gametest.Sim) {
+	def := witnessDef(nil, 1, false)
+	def.New = func(game.Setup) (game.Match, error) { return step, nil }
+	c := gametest.NewCluster(def)
+	s, _, err := c.Enter(game.Destination{Game: def.Name}, game.Player{ID: "a"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c, s
+}
+
+func TestClusterKeepsTheLastSaveOfAKickedPlayer(t *testing.T) {
+	c, _ := enterGame(t, func(t *game.Tick) {
+		t.Kick(1, "out")
+		t.Save(1, []byte{byte(t.N)})
+	})
+	c.Run(4)
+	if save := c.Saves[gametest.SaveKey{Name: "witness", Player: "a"}]; string(save) != "\x02" {
+		t.Errorf("the save is that of tick %v, and the leave was in tick 2", save)
+	}
+}
+
+func TestAFinishedMatchRefusesTransfers(t *testing.T) {
+	var errs []error
+	_, s := enterGame(t, func(t *game.Tick) {
+		t.Finish(nil)
+		errs = append(errs, t.Transfer(game.Transfer{Kind: "door", To: game.Destination{Name: "other"}}))
+	})
+	s.Step()
+	s.Settle(0, nil)
+	s.Step()
+	if errs[0] != nil || !errors.Is(errs[1], game.ErrCallRefused) {
+		t.Errorf("in the last tick and after it: %v", errs)
+	}
+}
+
+type oldFormat struct{ *gametest.Sim }
+
+func (oldFormat) SawByKeyOnly() bool { return true }
+
+// These are the calls whose effects the game cannot see, so that TestSimIsLikeAServer does not cover them.
+func TestProxyPassesEffectsOn(t *testing.T) {
+	_, s := enterGame(t, nil)
+	tick := game.Tick{Host: loop.HostProxy{To: func() game.Host { return oldFormat{s} }}}
+	tick.Send(game.All, []byte("hello"))
+	tick.Lock(true)
+	tick.Log("line")
+	tick.FinalScore(1, 7)
+	tick.Finish(nil)
+	if len(s.Sent) != 1 || !s.Locked || len(s.Logged) != 1 || s.FinalScores[1] != 7 || !s.Finished ||
+		!hosting.Of(tick.Host).SawByKeyOnly() {
+		t.Errorf("the match has %+v", s)
+	}
+}
+
+func TestAUsersHostNeedsOnlyTheBasicMethods(t *testing.T) {
+	_, s := enterGame(t, nil)
+	h := loop.HostProxy{To: func() game.Host { return struct{ game.Host }{s} }}
+	h.Finish(nil)
+	if !s.Ended || !errors.Is(h.Call(game.Call{Service: "shop"}), game.ErrCallRefused) ||
+		h.Leaver(1).Number != 0 || h.SawAt(1, 1, 1) != nil || h.Causes() != nil {
+		t.Errorf("the match has %+v", s)
+	}
+}

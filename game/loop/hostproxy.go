@@ -1,0 +1,84 @@
+package loop
+
+import (
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+)
+
+// HostProxy passes all that game logic asks of its host on to the one that To returns at that moment. A wrapper of a
+// host embeds it, because embedding a game.Host would hide the optional methods.
+type HostProxy struct{ To func() game.Host }
+
+var _ hosting.Host = HostProxy{}
+
+func (h HostProxy) tick() *game.Tick { return &game.Tick{Host: h.To()} }
+
+// Inputs implements game.Host.
+func (h HostProxy) Inputs(player uint32) []game.Input { return h.To().Inputs(player) }
+
+// NewID implements game.Host.
+func (h HostProxy) NewID() uint32 { return h.To().NewID() }
+
+// Send implements game.Host.
+func (h HostProxy) Send(to game.Channel, msg []byte) { h.To().Send(to, msg) }
+
+// SetTeam implements game.Host.
+func (h HostProxy) SetTeam(player, team uint32) { h.To().SetTeam(player, team) }
+
+// Kick implements game.Host.
+func (h HostProxy) Kick(player uint32, why string) { h.To().Kick(player, why) }
+
+// End implements game.Host.
+func (h HostProxy) End(result []byte) { h.To().End(result) }
+
+// Finish implements game.Finisher.
+func (h HostProxy) Finish(result []byte) { h.tick().Finish(result) }
+
+// Lock implements game.Locker.
+func (h HostProxy) Lock(on bool) { h.tick().Lock(on) }
+
+// Saved implements game.Saver.
+func (h HostProxy) Saved(player uint32) []byte { return h.tick().Saved(player) }
+
+// Save implements game.Saver.
+func (h HostProxy) Save(player uint32, data []byte) { h.tick().Save(player, data) }
+
+// FinalScore implements game.Finalizer.
+func (h HostProxy) FinalScore(player uint32, points int32) { h.tick().FinalScore(player, points) }
+
+// Emit implements game.Emitter.
+func (h HostProxy) Emit(name string, data []byte) { h.tick().Emit(name, data) }
+
+// Call implements game.Caller.
+func (h HostProxy) Call(c game.Call) error { return h.tick().Call(c) }
+
+// Transfer implements game.Transferer.
+func (h HostProxy) Transfer(x game.Transfer) error { return h.tick().Transfer(x) }
+
+// Log implements game.Logger.
+func (h HostProxy) Log(message string, args ...any) { h.tick().Log(message, args...) }
+
+// Saw implements game.Rewinder.
+func (h HostProxy) Saw(player, row uint32) []int32 { return h.tick().Saw(player, row) }
+
+// SawAt is for package structs.
+func (h HostProxy) SawAt(player, row, tick uint32) []int32 {
+	return hosting.Of(h.To()).SawAt(player, row, tick)
+}
+
+// SawByKeyOnly is for package structs.
+func (h HostProxy) SawByKeyOnly() bool { return hosting.Of(h.To()).SawByKeyOnly() }
+
+// SaveIsLater is for package structs.
+func (h HostProxy) SaveIsLater(player uint32) bool { return hosting.Of(h.To()).SaveIsLater(player) }
+
+// Leaver is for package structs.
+func (h HostProxy) Leaver(player uint32) game.Player { return hosting.Of(h.To()).Leaver(player) }
+
+// NotePredicted is for package structs.
+func (h HostProxy) NotePredicted(to game.Channel, msg []byte) {
+	hosting.Of(h.To()).NotePredicted(to, msg)
+}
+
+// Causes is for package structs.
+func (h HostProxy) Causes() any { return hosting.Of(h.To()).Causes() }

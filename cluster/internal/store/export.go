@@ -44,6 +44,7 @@ func (s *Store) Export(ctx context.Context, w io.Writer) (rows int, err error) {
 	out := json.NewEncoder(w)
 	err = s.run(ctx, s.read, func(c *conn) {
 		c.transact(beginSnapshot[s.driver], func(c *conn) {
+			c.liftTimeouts(workTimeouts, idleTimeout) // the reader may be slow
 			version := s.schemaVersion(c)
 			if version == 0 {
 				c.fail(errors.New("the database has no Overtime tables"))
@@ -113,9 +114,7 @@ var ErrNotEmpty = errors.New("the target is not empty: use a new database, befor
 // Import reads an export into an empty store, all or nothing, and returns the number of rows.
 func (s *Store) Import(ctx context.Context, r io.Reader) (rows int, err error) {
 	err = s.update(ctx, func(c *conn) {
-		if s.driver == postgres {
-			c.exec(`SET LOCAL idle_in_transaction_session_timeout = 0`) // the source may be slow
-		}
+		c.liftTimeouts(workTimeouts, idleTimeout) // the source may be slow
 		for _, t := range tables {
 			if c.row(`SELECT 1 FROM `+t.name+` LIMIT 1`, nil, new(int)) {
 				c.fail(ErrNotEmpty)

@@ -112,6 +112,7 @@ func (s *Store) migrate(c *conn) {
 }
 
 func (s *Store) upgrade(c *conn) {
+	c.liftTimeouts(workTimeouts)
 	if s.driver == postgres {
 		c.exec(`SELECT pg_advisory_xact_lock(8031718185726602597)`) // nodes start together
 		// While ALTER TABLE waits, as for a running pg_dump, the queries of all other nodes wait behind it.

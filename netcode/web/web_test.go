@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -96,5 +97,14 @@ func TestPackage(t *testing.T) {
 	}
 	if !slices.Equal(names, packed) {
 		t.Errorf("the package has %v", names)
+	}
+}
+
+func TestServedFilesHaveNoSourcePaths(t *testing.T) {
+	source := regexp.MustCompile(`sourceMappingURL|file://|node_modules|(web|\.\.)/(src|build)/|/(home|Users|tmp)/`)
+	for path := range served {
+		if found := source.FindString(get("GET", path).Body.String()); found != "" {
+			t.Errorf("%s contains %q", path, found)
+		}
 	}
 }

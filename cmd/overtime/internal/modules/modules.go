@@ -128,5 +128,6 @@ func compile(ctx context.Context, g project.Go, pkg *project.Package, program st
 		dir = filepath.Join(dir, "overtime-rules")
 	}
 	overlay[filepath.Join(dir, "overtime_rules.go")] = []byte(source)
-	return g.Build(ctx, overlay, append(args, "-buildvcs=false", "-ldflags=-s -w", dir)...)
+	// Players download the module, and despite -trimpath, Go's build information names the folders of replaced modules.
+	return g.Build(ctx, overlay, append(args, "-buildvcs=false", "-ldflags=-s -w -X runtime.modinfo=", dir)...)
 }

@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import https from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import test, { after, before, type TestContext } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { repo } from '../test/repo.js';
@@ -104,6 +106,10 @@ test('a copy of the folder builds without Go, from its lock file', () => {
   run(copy, 'npm', 'ci');
   execFileSync(process.execPath, [viteJS, 'build'], { cwd: copy, env: { PATH: '' } });
   assert.match(read(path.join(copy, '../page/index.html')), /assets\//);
+  const assets = path.join(copy, '../page/assets');
+  for (const name of readdirSync(assets)) {
+    assert.doesNotMatch(read(path.join(assets, name)), /overtime-vite-|main\.tsx|sourceMappingURL/, name);
+  }
 });
 
 /** Starts Vite in the copy, without Go, and returns its address. */
@@ -140,7 +146,17 @@ test('in the copy, Vite serves the routes of the client, and the game its own', 
   const env = { GAME_SERVER: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
   const get = async (url: string, accept = 'text/html') => (await fetch(url, { headers: { accept } })).text();
 
-  const dev = await withoutGo(t, ['dev'], env);
+  writeFileSync(path.join(copy, 'editor.html'), '<title>the editor</title>');
+  writeFileSync(
+    path.join(copy, 'late.config.js'),
+    `import config from './vite.config.js';
+    const serve = (request, response, next) => request.originalUrl === '/map.json?v=1' ? response.end('a map') : next();
+    const late = { name: 'late', configureServer: (server) => () => void server.middlewares.use(serve) };
+    export default { ...config, plugins: [...config.plugins, late] };`,
+  );
+  const dev = await withoutGo(t, ['dev', '--config', 'late.config.js'], env);
+  for (const accept of ['text/html', '*/*']) assert.match(await get(`${dev}editor`, accept), /the editor/);
+  assert.equal(await get(`${dev}map.json?v=1`, '*/*'), 'a map');
   assert.match(await get(`${dev}room/abc`), /src\/main\.tsx/);
   assert.match(await get(`${dev}lobby`), /src\/main\.tsx/);
   assert.equal(await get(`${dev}lobby`, '*/*'), 'not found');
@@ -149,4 +165,29 @@ test('in the copy, Vite serves the routes of the client, and the game its own', 
   const preview = await withoutGo(t, ['preview'], env);
   const [script] = /assets\/\S+\.js/.exec(await get(`${preview}room/abc`))!;
   assert.equal(await get(`${preview}${script}`, '*/*'), read(path.join(copy, '../page', script)));
+});
+
+test('in the copy, Vite tells the game of HTTPS', async (t) => {
+  const server = createServer(({ headers }, response) => response.end(headers['x-forwarded-proto']));
+  t.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const generator = path.join(run(game, 'go', 'env', 'GOROOT').trim(), 'src/crypto/tls/generate_cert.go');
+  run(copy, 'go', 'run', generator, '--host', '127.0.0.1', '--ca');
+  writeFileSync(
+    path.join(copy, 'tls.config.js'),
+    `import config from './vite.config.js';
+    export default { ...config, server: { https: { cert: 'cert.pem', key: 'key.pem' } } };`,
+  );
+  const port = String(await freePort());
+  const env = { PATH: '', GAME_SERVER: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const args = [viteJS, '--config', 'tls.config.js', '--host', '127.0.0.1', '--port', port];
+  const child = spawn(process.execPath, args, { cwd: copy, env, stdio: 'ignore' });
+  t.after(() => child.kill('SIGKILL'));
+  const ca = read(path.join(copy, 'cert.pem'));
+  const scheme = () =>
+    new Promise<string>((resolve, reject) => {
+      https.get(`https://127.0.0.1:${port}/scheme`, { ca }, (answer) => resolve(text(answer))).on('error', reject);
+    });
+  await until('Vite', () => scheme().then(() => true, () => false));
+  assert.equal(await scheme(), 'https');
 });

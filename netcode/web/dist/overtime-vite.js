@@ -30,6 +30,8 @@ export default function overtime(options = {}) {
     let folders;
     /** Why overtime dev does not run; '' as soon as it listens. */
     let failure = Promise.resolve('');
+    /** The requests that the game does not serve, with its answers. They pass through Vite a second time. */
+    const returned = new WeakMap();
     function serve(server, listener, served) {
         [vite, folders] = [server, served.filter((folder) => folder !== '')];
         const { httpServer } = server;
@@ -55,8 +57,10 @@ export default function overtime(options = {}) {
     /** Returns a URL to leave a request to Vite, false to refuse it, or nothing to pass it on. */
     async function bypass(request) {
         const url = request.url ?? '/';
-        if (isForVite(url, config.base, folders))
+        if (returned.has(request) || isForVite(url, config.base, folders))
             return url;
+        if (request.socket.encrypted)
+            request.headers['x-forwarded-proto'] ??= 'https';
         // overtime dev shows errors and replays only to this machine, and takes the proxy for that unless it is told.
         const { remoteAddress = 'unknown', localAddress } = request.socket;
         if (remoteAddress !== localAddress)
@@ -65,18 +69,43 @@ export default function overtime(options = {}) {
     }
     function configure(proxy) {
         ignoreResets(proxy);
-        // The game's own routes come first, so only its answer tells that a URL such as /room/abc is a route of the client.
+        // The game's own routes come first, so only its answer tells that a URL such as /room/abc is for Vite.
         proxy.on('proxyReq', (out, request, response, options) => {
             out.prependOnceListener('response', (answer) => {
-                if (!isClientRoute(request, answer))
+                if (!isUnserved(request, answer))
                     return;
+                if (!request.url?.startsWith(config.base)) {
+                    if (!wantsPage(request, answer))
+                        return;
+                    request.url = config.base;
+                }
                 Object.assign(options, { selfHandleResponse: true }); // these are the options of this request alone
-                answer.resume();
-                request.url = config.base;
+                returned.set(request, answer);
+                response.once('close', () => answer.resume());
                 vite.middlewares(request, response);
             });
         });
     }
+    /** Vite answers a fetch of any unknown URL with the page, which must not hide a 404 of the game. */
+    function keepNotFound(request, response, next) {
+        const answer = returned.get(request);
+        const isOtherPage = request.url !== '/index.html' && request.url?.endsWith('.html');
+        if (!answer || wantsPage(request, answer) || isOtherPage)
+            return next();
+        for (const [name, value = ''] of Object.entries(answer.headers)) {
+            if (!/^(?:connection|keep-alive|transfer-encoding)$/.test(name))
+                response.setHeader(name, value);
+        }
+        answer.pipe(response.writeHead(404));
+    }
+    /** Returns a hook of Vite that calls start, and adds keepNotFound after the middleware of all other plugins. */
+    const serverHook = (start) => ({
+        order: 'post',
+        handler(server) {
+            start(server);
+            return () => void server.middlewares.use(keepNotFound);
+        },
+    });
     const outDir = () => path.resolve(config.root, config.build.outDir);
     const plugin = {
         name: 'overtime',
@@ -95,8 +124,8 @@ export default function overtime(options = {}) {
             if (config.command === 'build')
                 keepEmbeddable(outDir());
         },
-        configureServer: (server) => serve(server, config.server, [config.root, config.publicDir]),
-        configurePreviewServer: (server) => serve(server, config.preview, [outDir()]),
+        configureServer: serverHook((server) => serve(server, config.server, [config.root, config.publicDir])),
+        configurePreviewServer: serverHook((server) => serve(server, config.preview, [outDir()])),
         transformIndexHtml: {
             order: 'post', // Vite must not take the overlay's scripts for its own
             async handler(html) {
@@ -208,14 +237,14 @@ function isForVite(url, base, folders) {
     }
 }
 /** Whether the game has answered with its built page for want of a route, or has neither such a page nor a route. */
-function isClientRoute({ method, headers }, answer) {
-    if (method !== 'GET')
-        return false;
-    if (answer.headers['content-location'] === '/')
-        return true;
-    const { 'content-type': type = '' } = answer.headers;
-    return answer.statusCode === 404 && type.startsWith('text/plain') && (headers.accept ?? '').includes('text/html');
+function isUnserved({ method }, { statusCode, headers }) {
+    if (method !== 'GET' && method !== 'HEAD')
+        return false; // the game has consumed the body
+    const { 'content-type': type = '', 'content-location': location } = headers;
+    return location === '/' || (statusCode === 404 && type.startsWith('text/plain'));
 }
+/** Whether a request that the game does not serve may be for a route of the client. */
+const wantsPage = ({ headers }, answer) => answer.statusCode !== 404 || (headers.accept ?? '').includes('text/html');
 /** Keeps Vite's proxy from printing stack traces whenever a page with an open WebSocket is closed or reloaded. */
 function ignoreResets(proxy) {
     // Vite adds its listeners after this call.

@@ -10,6 +10,7 @@ import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 
 export interface PluginOptions {
@@ -36,7 +37,10 @@ interface ViteListener {
 }
 
 interface ViteServer {
-  readonly middlewares: (request: IncomingMessage, response: ServerResponse) => void;
+  readonly middlewares: {
+    (request: IncomingMessage, response: ServerResponse): void;
+    use(handler: (request: IncomingMessage, response: ServerResponse, next: () => void) => void): unknown;
+  };
   /** null if Vite runs inside another program, such as Vitest. */
   readonly httpServer: Server | null;
 }
@@ -63,6 +67,8 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
   let folders: readonly string[];
   /** Why overtime dev does not run; '' as soon as it listens. */
   let failure = Promise.resolve('');
+  /** The requests that the game does not serve, with its answers. They pass through Vite a second time. */
+  const returned = new WeakMap<IncomingMessage, IncomingMessage>();
 
   function serve(server: ViteServer, listener: ViteListener, served: readonly string[]): void {
     [vite, folders] = [server, served.filter((folder) => folder !== '')];
@@ -87,7 +93,8 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
   /** Returns a URL to leave a request to Vite, false to refuse it, or nothing to pass it on. */
   async function bypass(request: IncomingMessage): Promise<string | false | undefined> {
     const url = request.url ?? '/';
-    if (isForVite(url, config.base, folders)) return url;
+    if (returned.has(request) || isForVite(url, config.base, folders)) return url;
+    if ((request.socket as Partial<TLSSocket>).encrypted) request.headers['x-forwarded-proto'] ??= 'https';
     // overtime dev shows errors and replays only to this machine, and takes the proxy for that unless it is told.
     const { remoteAddress = 'unknown', localAddress } = request.socket;
     if (remoteAddress !== localAddress) request.headers['x-forwarded-for'] = remoteAddress;
@@ -96,17 +103,41 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
 
   function configure(proxy: EventEmitter): void {
     ignoreResets(proxy);
-    // The game's own routes come first, so only its answer tells that a URL such as /room/abc is a route of the client.
+    // The game's own routes come first, so only its answer tells that a URL such as /room/abc is for Vite.
     proxy.on('proxyReq', (out: ClientRequest, request: IncomingMessage, response: ServerResponse, options: object) => {
       out.prependOnceListener('response', (answer) => {
-        if (!isClientRoute(request, answer)) return;
+        if (!isUnserved(request, answer)) return;
+        if (!request.url?.startsWith(config.base)) {
+          if (!wantsPage(request, answer)) return;
+          request.url = config.base;
+        }
         Object.assign(options, { selfHandleResponse: true }); // these are the options of this request alone
-        answer.resume();
-        request.url = config.base;
+        returned.set(request, answer);
+        response.once('close', () => answer.resume());
         vite.middlewares(request, response);
       });
     });
   }
+
+  /** Vite answers a fetch of any unknown URL with the page, which must not hide a 404 of the game. */
+  function keepNotFound(request: IncomingMessage, response: ServerResponse, next: () => void): void {
+    const answer = returned.get(request);
+    const isOtherPage = request.url !== '/index.html' && request.url?.endsWith('.html');
+    if (!answer || wantsPage(request, answer) || isOtherPage) return next();
+    for (const [name, value = ''] of Object.entries(answer.headers)) {
+      if (!/^(?:connection|keep-alive|transfer-encoding)$/.test(name)) response.setHeader(name, value);
+    }
+    answer.pipe(response.writeHead(404));
+  }
+
+  /** Returns a hook of Vite that calls start, and adds keepNotFound after the middleware of all other plugins. */
+  const serverHook = (start: (server: ViteServer) => void) => ({
+    order: 'post',
+    handler(server: ViteServer): () => void {
+      start(server);
+      return () => void server.middlewares.use(keepNotFound);
+    },
+  });
 
   const outDir = (): string => path.resolve(config.root, config.build.outDir);
 
@@ -124,8 +155,8 @@ export default function overtime(options: PluginOptions = {}): { name: string } 
     closeBundle(): void {
       if (config.command === 'build') keepEmbeddable(outDir());
     },
-    configureServer: (server: ViteServer) => serve(server, config.server, [config.root, config.publicDir]),
-    configurePreviewServer: (server: ViteServer) => serve(server, config.preview, [outDir()]),
+    configureServer: serverHook((server) => serve(server, config.server, [config.root, config.publicDir])),
+    configurePreviewServer: serverHook((server) => serve(server, config.preview, [outDir()])),
     transformIndexHtml: {
       order: 'post', // Vite must not take the overlay's scripts for its own
       async handler(html: string): Promise<string> {
@@ -238,12 +269,15 @@ function isForVite(url: string, base: string, folders: readonly string[]): boole
 }
 
 /** Whether the game has answered with its built page for want of a route, or has neither such a page nor a route. */
-function isClientRoute({ method, headers }: IncomingMessage, answer: IncomingMessage): boolean {
-  if (method !== 'GET') return false;
-  if (answer.headers['content-location'] === '/') return true;
-  const { 'content-type': type = '' } = answer.headers;
-  return answer.statusCode === 404 && type.startsWith('text/plain') && (headers.accept ?? '').includes('text/html');
+function isUnserved({ method }: IncomingMessage, { statusCode, headers }: IncomingMessage): boolean {
+  if (method !== 'GET' && method !== 'HEAD') return false; // the game has consumed the body
+  const { 'content-type': type = '', 'content-location': location } = headers;
+  return location === '/' || (statusCode === 404 && type.startsWith('text/plain'));
 }
+
+/** Whether a request that the game does not serve may be for a route of the client. */
+const wantsPage = ({ headers }: IncomingMessage, answer: IncomingMessage): boolean =>
+  answer.statusCode !== 404 || (headers.accept ?? '').includes('text/html');
 
 /** Keeps Vite's proxy from printing stack traces whenever a page with an open WebSocket is closed or reloaded. */
 function ignoreResets(proxy: EventEmitter): void {

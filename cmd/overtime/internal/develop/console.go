@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"time"
@@ -54,9 +53,7 @@ func (d *developer) serveAdmin(p *program) {
 func (d *developer) adminProxy() http.Handler {
 	return &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
-			r.SetURL(&url.URL{Scheme: "http", Host: d.playing().admin})
-			r.SetXForwarded()
-			r.Out.Host = r.In.Host
+			forward(r, d.playing().admin)
 		},
 		ErrorLog: log.New(io.Discard, "", 0),
 	}

@@ -10,19 +10,34 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 )
 
+// forwardedTLS matches a Forwarded header (RFC 7239) whose first proxy was reached over HTTPS.
+var forwardedTLS = regexp.MustCompile(`(?i)^[^,]*\bproto="?https\b`)
+
+// forward directs a request to a program. It keeps the host and the scheme that the browser used with Vite or a tunnel,
+// because the program derives players' URLs from them. A client that forges them misleads only itself.
+func forward(r *httputil.ProxyRequest, address string) {
+	r.SetURL(&url.URL{Scheme: "http", Host: address})
+	r.SetXForwarded()
+	r.Out.Host = r.In.Host
+	if scheme := r.In.Header.Get("X-Forwarded-Proto"); scheme != "" {
+		r.Out.Header.Set("X-Forwarded-Proto", scheme)
+	} else if forwardedTLS.MatchString(r.In.Header.Get("Forwarded")) {
+		r.Out.Header.Set("X-Forwarded-Proto", "https")
+	}
+}
+
 // routes passes everything on to the newest program, but for what begins with /_dev/.
 func (d *developer) routes() http.Handler {
 	proxy := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
-			r.SetURL(&url.URL{Scheme: "http", Host: d.playing().listen})
-			r.SetXForwarded()
-			r.Out.Host = r.In.Host
+			forward(r, d.playing().listen)
 			if strings.Contains(r.In.Header.Get("Accept"), "text/html") {
 				for _, name := range []string{"Accept-Encoding", "If-None-Match", "If-Modified-Since"} {
 					r.Out.Header.Del(name)

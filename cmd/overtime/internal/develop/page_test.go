@@ -35,6 +35,7 @@ func (g *rig) startGame() {
 			_, _ = io.WriteString(w, "<!doctype html><title>Game</title>")
 			return
 		}
+		w.Header().Set("Scheme", r.Header.Get("X-Forwarded-Proto"))
 		w.Header().Set("Access-Control-Allow-Origin", "*") // as the client library has
 		_, _ = io.WriteString(w, "host "+r.Host+" origin "+r.Header.Get("Origin"))
 	}))
@@ -196,5 +197,20 @@ func TestControlCharactersAreEscaped(t *testing.T) {
 	want := `rules\u001b[2J: panic: \u001b]0;title\u0007\u000dx\u009b\u202e` + "\n           \tgrüße.go:1\n"
 	if !strings.HasSuffix(log.String(), want) {
 		t.Errorf("%q", log.String())
+	}
+}
+
+func TestTheGameLearnsTheBrowsersScheme(t *testing.T) {
+	g := newRig(t)
+	g.startGame()
+	for _, c := range []struct{ header, value, want string }{
+		{"Accept", "*/*", "http"},
+		{"X-Forwarded-Proto", "https", "https"},
+		{"Forwarded", `for=192.0.2.1;proto="https", proto=http`, "https"},
+		{"Forwarded", "for=192.0.2.1;proto=http, proto=https", "http"},
+	} {
+		if _, h, _ := g.do("POST", "/v1/quickplay", "", c.header, c.value); h.Get("Scheme") != c.want {
+			t.Errorf("%s: %s gives %q, want %s", c.header, c.value, h.Get("Scheme"), c.want)
+		}
 	}
 }

@@ -22,6 +22,7 @@ type Net struct {
 	names    map[string][]*Host // of Name
 	links    map[way]*rand.Rand
 	latency  func(*rand.Rand) time.Duration
+	delays   map[way]time.Duration
 	loss     float64
 	cuts     map[way]bool
 	groups   map[*Host]int // of Partition; nil: none
@@ -47,12 +48,13 @@ func New(seed uint64) *Net {
 	return &Net{
 		seed: seed, start: time.Now(),
 		hosts: map[string]*Host{}, byIP: map[string]*Host{}, names: map[string][]*Host{},
-		links: map[way]*rand.Rand{}, cuts: map[way]bool{},
+		links: map[way]*rand.Rand{}, cuts: map[way]bool{}, delays: map[way]time.Duration{},
 		latency: func(*rand.Rand) time.Duration { return time.Millisecond },
 	}
 }
 
-// Host returns the host of a name and makes it when it is new. Its address is 10.0.x.y.
+// Host returns the host of a name and makes it when it is new. Its address is 10.0.x.y, unless the name is an IPv4
+// loopback address.
 func (n *Net) Host(name string) *Host {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -61,6 +63,9 @@ func (n *Net) Host(name string) *Host {
 	}
 	i := len(n.hosts) + 1
 	h := &Host{n: n, name: name, ip: net.IPv4(10, 0, byte(i>>8), byte(i)).To4(), nextPort: 40000}
+	if ip := net.ParseIP(name).To4(); ip.IsLoopback() {
+		h.ip = ip
+	}
 	h.proc = newProcess()
 	n.hosts[name], n.byIP[h.ip.String()] = h, h
 	return h
@@ -71,6 +76,13 @@ func (n *Net) Latency(f func(*rand.Rand) time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.latency = f
+}
+
+// Delay sets a time that is added to the latency between two hosts, in each direction.
+func (n *Net) Delay(a, b *Host, d time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.delays[way{a, b}], n.delays[way{b, a}] = d, d
 }
 
 // Between returns a latency that is spread evenly from low to high.
@@ -116,8 +128,8 @@ func (n *Net) Partition(groups ...[]*Host) {
 	n.note("partition %s", strings.Join(text, " | "))
 }
 
-// Reject says how blocked ways answer a dial: with silence, or, when on, with a refusal, as a firewall that rejects does. To
-// the dialler that looks like a host without a listener. Packets and streams get through as little as before.
+// Reject says how blocked ways answer a dial: with silence, or, when on, with a refusal, as a firewall that rejects
+// does. To the dialler that looks like a host without a listener. Packets and streams get through as little as before.
 func (n *Net) Reject(on bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -190,7 +202,8 @@ func (n *Net) Faults() (last time.Time, active bool) {
 // note adds a line to the schedule. The lock is held.
 func (n *Net) note(format string, args ...any) {
 	n.changed = time.Now()
-	n.schedule = append(n.schedule, fmt.Sprintf("%9.3fs ", time.Since(n.start).Seconds())+fmt.Sprintf(format, args...)+"\n")
+	n.schedule = append(n.schedule, fmt.Sprintf("%9.3fs ", time.Since(n.start).Seconds())+fmt.Sprintf(format,
+		args...)+"\n")
 }
 
 // blocked reports whether nothing gets from one host to another. The lock is held.
@@ -216,7 +229,7 @@ func (n *Net) transit(from, to *Host) (delay time.Duration, lost bool) {
 		r = rand.New(rand.NewPCG(n.seed, h.Sum64()))
 		n.links[way{from, to}] = r
 	}
-	return n.latency(r), n.loss > 0 && r.Float64() < n.loss
+	return n.latency(r) + n.delays[way{from, to}], n.loss > 0 && r.Float64() < n.loss
 }
 
 // lookup finds a host by address or name. The lock is held.

@@ -49,7 +49,7 @@ func Do(t *testing.T, method, url, body string, headers ...string) Answer {
 		}
 		r.Header.Set(headers[i], headers[i+1])
 	}
-	c := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: Patience}
+	c := &http.Client{Transport: &http.Transport{DialContext: Net.Dial, DisableKeepAlives: true}, Timeout: Patience}
 	resp, err := c.Do(r)
 	if err != nil {
 		t.Fatal(err)

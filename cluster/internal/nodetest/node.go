@@ -27,7 +27,7 @@ func Start(t testing.TB, change func(*cluster.Config)) *cluster.Node {
 	if change != nil {
 		change(&cfg)
 	}
-	n, err := cluster.Start(cfg)
+	n, err := Net.Start(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

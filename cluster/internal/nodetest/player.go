@@ -39,7 +39,8 @@ func JoinWith(t *testing.T, url, token string, l *ListeningPlayer) *Player {
 		l.Player, h = p, l
 	}
 	var err error
-	p.Client, err = client.New(client.Config{URL: url, Token: token, Handler: h, Log: slog.New(slog.DiscardHandler)})
+	p.Client, err = client.New(client.Config{URL: url, Token: token, Handler: h, Dial: Net.Dial,
+		Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

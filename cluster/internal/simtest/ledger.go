@@ -15,18 +15,20 @@ import (
 // afterwards.
 type Ledger struct {
 	book  *ledgerBook
+	work  func()
 	node  string // URL of the one that the copy is on
 	Chain uint64 // the seed at first
 }
 
 // ledgerGame returns the game for a node.
-func ledgerGame(b *ledgerBook, node string, exact bool) game.Def {
+func (w *World) ledgerGame(node string) game.Def {
+	c := w.Conditions
 	return game.Def{
-		Name: "ledger", Version: 1, Hz: 10, Seats: 16, Exact: exact,
+		Name: "ledger", Version: 1, Hz: c.Hz, Seats: 16, Exact: w.Exact,
 		Kinds: []game.Kind{{Name: "chain", Fields: []game.Field{{Name: "low", Bits: 32, Signed: true},
 			{Name: "high", Bits: 32, Signed: true}}}},
 		New: func(s game.Setup) (game.Match, error) {
-			return &Ledger{book: b, node: node, Chain: s.Seed}, nil
+			return &Ledger{book: w.Book, work: c.work, node: node, Chain: s.Seed}, nil
 		},
 	}
 }
@@ -113,6 +115,7 @@ func (b *ledgerBook) onward(chain uint64, tick uint32, node string) uint64 {
 }
 
 func (m *Ledger) Step(t *game.Tick) {
+	m.work()
 	h := fnv.New64a()
 	mix := func(values ...uint64) {
 		for _, v := range values {

@@ -14,7 +14,7 @@ func (w *World) logger(name string) *slog.Logger {
 	if os.Getenv("SIM_DEBUG") != "" {
 		level = slog.LevelDebug
 	}
-	return slog.New(slog.NewTextHandler(&w.Log, &slog.HandlerOptions{Level: level, ReplaceAttr: func(_ []string,
+	return slog.New(slog.NewTextHandler(w.Log, &slog.HandlerOptions{Level: level, ReplaceAttr: func(_ []string,
 		a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey {
 			a.Value = slog.StringValue(w.Clock())

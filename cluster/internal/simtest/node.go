@@ -14,7 +14,6 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/address"
 	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/inside"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/simnet"
@@ -39,55 +38,68 @@ type Node struct {
 }
 
 // PlayURL is where players come to the node, and how it names itself to them.
-func (s *Node) PlayURL() string { return "ws://" + s.Machine.Addr(8080) + address.PlayPath }
+func (n *Node) PlayURL() string { return "ws://" + n.Machine.Addr(8080) + address.PlayPath }
+
+const linkPort = 7947
 
 // Add starts a node on a new host.
 func (w *World) Add() *Node {
-	w.Started++
-	s := &Node{Name: "n" + strconv.Itoa(w.Started)}
-	s.Machine = w.Net.Host(s.Name)
 	cfg := cluster.Config{
-		Games: []game.Def{ledgerGame(w.Book, s.PlayURL(), w.Exact)}, Listen: s.Machine.Addr(8080),
-		Admin: s.Machine.Addr(8081), AdminKey: "key",
-		Gossip: s.Machine.Addr(simnet.GossipPort), Link: s.Machine.Addr(7947), SecretFile: w.Secret,
-		EmptyAfter: time.Hour, SeatHold: 10 * time.Minute,
-		Log: w.logger(s.Name), Store: "off",
+		AdminKey: "key", SecretFile: w.Secret, EmptyAfter: time.Hour, SeatHold: 10 * time.Minute, Store: "off",
 	}
-	*nodetest.Env(&cfg) = inside.Environment{
-		Listen: func(_, addr string) (net.Listener, error) {
-			_, port, err := net.SplitHostPort(addr)
-			if err != nil {
-				return nil, err
-			}
-			p, err := strconv.Atoi(port)
-			return s.Machine.Listen(p), err
-		},
-		Dial:   s.Machine.Dial,
-		Gossip: func(c *member.Config) { c.Transport, c.Resolve = s.Machine.Transport(), w.Net.Resolve },
-		Frozen: func() {
-			if thawed := s.frozen.Load(); thawed != nil {
-				<-*thawed
-			}
-		},
-		Alarm: func() *netcode.Alarm { return nil },
-		ID:    fmt.Sprintf("n%016x", rand.New(rand.NewPCG(w.Seed, uint64(w.Started))).Uint64()),
-	}
+	n := w.newNode(fmt.Sprint("n", w.Started+1), &cfg)
+	cfg.Games = []game.Def{w.ledgerGame(n.PlayURL())}
+	cfg.Gossip, cfg.Link = n.Machine.Addr(simnet.GossipPort), n.Machine.Addr(linkPort)
 	for _, x := range w.Alive() {
 		cfg.Join = append(cfg.Join, x.Machine.Addr(simnet.GossipPort))
 	}
 	if w.Change != nil {
 		w.Change(&cfg)
 	}
-	var err error
-	if s.Node, err = cluster.Start(cfg); err != nil {
+	if err := w.start(n, cfg); err != nil {
 		w.T.Fatal(err)
 	}
-	s.Parts = nodetest.Inside(s.Node)
+	return n
+}
+
+// newNode creates the host of a node, and points a configuration at it.
+func (w *World) newNode(name string, cfg *cluster.Config) *Node {
+	w.Started++
+	n := &Node{Name: name, Machine: w.Net.Host(name)}
+	w.drawDelays(n)
+	cfg.Listen, cfg.Admin, cfg.Log = n.Machine.Addr(8080), n.Machine.Addr(8081), w.logger(name)
+	env := nodetest.Env(cfg)
+	env.ID = fmt.Sprintf("n%016x", rand.New(rand.NewPCG(w.Seed, uint64(w.Started))).Uint64())
+	env.Listen, env.Dial = n.listen, n.Machine.Dial
+	env.Gossip = func(c *member.Config) { c.Transport, c.Resolve = n.Machine.Transport(), w.Net.Resolve }
+	env.Alarm = func() *netcode.Alarm { return nil }
+	env.Frozen = func() {
+		if thawed := n.frozen.Load(); thawed != nil {
+			<-*thawed
+		}
+	}
+	return n
+}
+
+func (n *Node) listen(_, addr string) (net.Listener, error) {
+	_, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return nil, err
+	}
+	p, err := strconv.Atoi(port)
+	return n.Machine.Listen(p), err
+}
+
+func (w *World) start(n *Node, cfg cluster.Config) (err error) {
+	if n.Node, err = cluster.Start(cfg); err != nil {
+		return err
+	}
+	n.Parts = nodetest.Inside(n.Node)
+	fmt.Fprintf(w.Log, "%s %s is %s\n", w.Clock(), n.Name, n.ID)
 	w.Mu.Lock()
-	w.Nodes, w.resized = append(w.Nodes, s), time.Now()
-	fmt.Fprintf(&w.Log, "%s %s is %s\n", w.Clock(), s.Name, s.ID)
-	w.Mu.Unlock()
-	return s
+	defer w.Mu.Unlock()
+	w.Nodes, w.resized = append(w.Nodes, n), time.Now()
+	return nil
 }
 
 // Kill ends a node as kill -9 does. Its goroutines are ended without a word reaching anybody.
@@ -121,7 +133,7 @@ func (w *World) Stop(n *Node, within time.Duration) {
 		ctx, cancel := context.WithTimeout(context.Background(), within)
 		defer cancel()
 		if err := n.Stop(ctx); err != nil {
-			fmt.Fprintf(&w.Log, "%s stop of %s: %v\n", w.Clock(), n.Name, err)
+			fmt.Fprintf(w.Log, "%s stop of %s: %v\n", w.Clock(), n.Name, err)
 		}
 	})
 }

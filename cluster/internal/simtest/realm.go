@@ -37,6 +37,9 @@ func (sim *World) OpenRealm(single, busy bool) *RealmWorld {
 	w := &RealmWorld{DiskWorld: sim.UseDisks(false), Games: []game.Def{RealmRules(busy).Game()}, dbRand: sim.Fork(),
 		Store: filepath.Join(sim.T.TempDir(), "players.db"), CutOff: map[string]bool{}}
 	w.Single = single
+	if busy {
+		w.Games[0] = Varied(sim, RealmRules(true)).Game()
+	}
 	w.Adjust = func(c *cluster.Config) {
 		name := fmt.Sprint("n", w.Started)
 		c.Games, c.Store, nodetest.Env(c).SharedFile, c.Durable = w.Games, w.Store, true, false

@@ -24,21 +24,31 @@ func Share(t *testing.T, few, of uint64, f func(w *World)) {
 	RunSeeds(t, n, f)
 }
 
-// RunSeeds runs a simulation with so many seeds.
+// RunSeeds runs a simulation with so many seeds, each under its own Conditions.
 func RunSeeds(t *testing.T, n uint64, f func(w *World)) {
+	eachSeed(t, n, func(t *testing.T, seed uint64) {
+		Run(t, seed, func(w *World) {
+			w.Conditions = conditionsOf(seed)
+			f(w)
+		})
+	})
+}
+
+func eachSeed(t *testing.T, n uint64, f func(t *testing.T, seed uint64)) {
 	if raceDetector && *SeedCount == 0 {
 		n = 1
 	}
 	for i := range n {
 		seed := *FirstSeed + i
 		if n == 1 {
-			Run(t, seed, f)
+			f(t, seed)
 			continue
 		}
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { Run(t, seed, f) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { f(t, seed) })
 	}
 }
 
+// The flags of a test binary with simulations.
 var (
 	FirstSeed = flag.Uint64("simseed", 1, "first seed of the simulations of whole nodes")
 	SeedCount = flag.Uint64("simseeds", 0, "number of seeds to simulate, one after the other; 0 is a few")

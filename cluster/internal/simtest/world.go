@@ -6,10 +6,8 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -38,7 +36,7 @@ type World struct {
 	Rand     *rand.Rand // of the schedule
 	Net      *simnet.Net
 	Book     *ledgerBook
-	Log      logtest.Buffer // of all nodes
+	Log      *logtest.Buffer // of all nodes
 	Secret   string
 	Keys     *token.Keyring
 	Began    time.Time
@@ -48,6 +46,8 @@ type World struct {
 	atEnd    func()     // a last check; may be nil
 	Exact    bool
 	Stopping sync.WaitGroup // killed nodes whose goroutines are ended
+
+	Conditions Conditions
 
 	NoEntry atomic.Bool // players cannot ask an arbitrary node for their match, as they could through a load balancer
 
@@ -64,24 +64,10 @@ type World struct {
 	resized time.Time // when a node was last added or stopped
 }
 
-// Run runs f on a new world in virtual time. What failed is printed with the schedule and how to run it again.
+// Run runs f on a new world in virtual time, under Easy conditions. A failure prints the faults, the nodes' logs and
+// the command that repeats it. The test must not be parallel.
 func Run(t *testing.T, seed uint64, f func(w *World)) {
-	dir := t.TempDir()
-	// one goroutine after the other runs in virtual time: passing them between cores takes more than half of it
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	synctest.Test(t, func(t *testing.T) {
-		key := token.GenerateKey()
-		keys, err := token.NewKeyring([]token.Key{key})
-		if err != nil {
-			t.Fatal(err)
-		}
-		w := &World{T: t, Seed: seed, Rand: rand.New(rand.NewPCG(seed, 0)), Net: simnet.New(seed),
-			Book: newLedgerBook(), Keys: keys,
-			Secret: filepath.Join(dir, "secret"), Began: time.Now(), Exact: true}
-		if err := os.WriteFile(w.Secret, []byte(key.Line()), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		w.Net.Latency(simnet.Between(200*time.Microsecond, 2*time.Millisecond))
+	simulate(t, seed, func(w *World) {
 		defer w.close()
 		check := w.watchLobby()
 		f(w)
@@ -89,6 +75,28 @@ func Run(t *testing.T, seed uint64, f func(w *World)) {
 			w.atEnd()
 		}
 		check()
+	})
+}
+
+// simulate runs f on a new world, whose nodes f or its cleanups must end.
+func simulate(t *testing.T, seed uint64, f func(w *World)) {
+	dir, log := t.TempDir(), new(logtest.Buffer)
+	bubble(t, seed, log, func(t *testing.T) {
+		key := token.GenerateKey()
+		keys, err := token.NewKeyring([]token.Key{key})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w := &World{T: t, Seed: seed, Rand: rand.New(rand.NewPCG(seed, 0)), Net: simnet.New(seed),
+			Book: newLedgerBook(), Keys: keys,
+			Secret: filepath.Join(dir, "secret"), Began: time.Now(), Exact: true, Log: log, Conditions: Easy}
+		if err := os.WriteFile(w.Secret, []byte(key.Line()), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		w.Net.Latency(simnet.Between(200*time.Microsecond, 2*time.Millisecond))
+		t.Cleanup(w.report)
+		go w.watchViews()
+		f(w)
 	})
 }
 
@@ -211,7 +219,7 @@ func (w *World) Create(at *Node, players int) *Match {
 	return m
 }
 
-// close ends everything and prints what was wrong.
+// close ends everything.
 func (w *World) close() {
 	w.Net.Loss(0)
 	w.Net.Heal()
@@ -228,16 +236,20 @@ func (w *World) close() {
 	w.Stopping.Wait()
 	time.Sleep(time.Minute) // whatever still has a timer ends
 	synctest.Wait()
+}
+
+// report prints what was wrong.
+func (w *World) report() {
+	time.Sleep(time.Minute) // for the timers of what the test's context and cleanups have ended
 	if len(w.wrong) == 0 && !w.T.Failed() {
 		return
 	}
 	for _, s := range w.wrong {
 		w.T.Error(s)
 	}
-	w.T.Logf("schedule:\n%s", w.Net.Schedule())
-	name, _, _ := strings.Cut(w.T.Name(), "/")
-	w.T.Logf("once more: go test ./cluster -run '^%s$' -simseed %d -simseeds 1 -simlogs /tmp", name, w.Seed)
+	w.T.Logf("conditions: %+v; schedule:\n%s", w.Conditions, w.Net.Schedule())
 	w.PrintLog()
+	w.printCommand()
 }
 
 // Populate starts some nodes, matches and players, and waits until all matches are protected.

@@ -98,11 +98,11 @@ func manorGames(version uint32, loads ...uint32) []game.Def {
 
 // manorServices returns the service of manor. Without an answer, its calls stay pending.
 func manorServices(answer string) []cluster.Service {
-	return []cluster.Service{cluster.Serve(manorOracle, func(ctx context.Context, _ cluster.Call, _ string) (string,
-		error) {
-		if answer == "" {
-			<-ctx.Done()
-		}
-		return answer, ctx.Err()
-	})}
+	return []cluster.Service{cluster.Serve(manorOracle,
+		func(ctx context.Context, _ cluster.Call, _ string) (string, error) {
+			if answer == "" {
+				<-ctx.Done()
+			}
+			return answer, ctx.Err()
+		})}
 }

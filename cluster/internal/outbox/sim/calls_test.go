@@ -231,16 +231,16 @@ func TestSimBrokenServices(t *testing.T) {
 					map[bool]string{true: " unknown"}[errors.Is(err, game.ErrCallUnknown)]]++
 				return nil
 			}))
-		services = append(services, cluster.Serve(service, func(ctx context.Context, _ cluster.Call, _ int) (int,
-			error) {
-			if name == "panics" {
-				panic("boom")
-			}
-			if name == "hangs" {
-				<-ctx.Done()
-			}
-			return 0, nil
-		}))
+		services = append(services, cluster.Serve(service,
+			func(ctx context.Context, _ cluster.Call, _ int) (int, error) {
+				if name == "panics" {
+					panic("boom")
+				}
+				if name == "hangs" {
+					<-ctx.Done()
+				}
+				return 0, nil
+			}))
 	}
 	if _, err := cluster.Start(cluster.Config{Games: []game.Def{rules.Game()}, Services: services[:2]}); err == nil ||
 		!strings.Contains(err.Error(), "game broken calls service works") {

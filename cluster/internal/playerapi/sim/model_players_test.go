@@ -217,7 +217,7 @@ func (r *playersRun) take(step string) {
 		r.T.Fatalf("invalid step %q", step)
 	}
 	r.taken = append(r.taken, strings.TrimSpace(step))
-	fmt.Fprintf(&r.Log, "%s step %s\n", r.Clock(), step)
+	fmt.Fprintf(r.Log, "%s step %s\n", r.Clock(), step)
 	if !playersActions[i].do(r, r.tabs[tab], n) {
 		r.taken = r.taken[:len(r.taken)-1]
 		return

@@ -77,10 +77,8 @@ type fairWorld struct {
 }
 
 func echoServices() []cluster.Service {
-	return []cluster.Service{cluster.Serve(fairEcho, func(_ context.Context, _ cluster.Call, n int) (int,
-		error) {
-		return n, nil
-	})}
+	echo := func(_ context.Context, _ cluster.Call, n int) (int, error) { return n, nil }
+	return []cluster.Service{cluster.Serve(fairEcho, echo)}
 }
 
 func openFair(sim *simtest.World, nodes int, busy bool, adjust func(*cluster.Config)) *fairWorld {
@@ -127,6 +125,9 @@ func (w *fairWorld) version(version uint32) (games []game.Def) {
 		rules := w.rules()
 		rules.Def = game.Def{Name: name, Version: version, Hz: 5, Seats: 8, SeatHold: 5, Exact: true, Saves: true,
 			SaveName: "fair", Worlds: name == "fair", Named: func(string) ([]byte, error) { return nil, nil }}
+		if w.busy {
+			rules = simtest.Varied(w.World, rules)
+		}
 		for v := uint32(1); v < version; v++ {
 			rules.Def.Loads = append(rules.Def.Loads, v)
 		}

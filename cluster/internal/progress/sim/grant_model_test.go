@@ -230,7 +230,7 @@ func (w *fairWorld) checkTokens(run tokenRun) {
 
 // Each run has every kind of fault, in a random order.
 func TestSimEveryGrantTakesEffectOnce(t *testing.T) {
-	simtest.Seeds(t, 1, func(sim *simtest.World) {
+	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := openFair(sim, 3, true, nil)
 		w.checkTokens(w.sendTokens(func(players []*fairgoer) {
 			during := func(mend func(), limit time.Duration) {

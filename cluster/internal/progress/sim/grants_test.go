@@ -133,11 +133,11 @@ func TestSimRefusedGrants(t *testing.T) {
 func TestSimAServiceGivesAfterItsWorldIsDeleted(t *testing.T) {
 	const token = 7
 	shop := func(c *cluster.Config) {
-		c.Services = []cluster.Service{cluster.Serve(fairEcho, func(ctx context.Context, c cluster.Call, n int) (int,
-			error) {
-			time.Sleep(12 * time.Second) // longer than a match waits for a player's call
-			return n, cluster.Give(ctx, c.Node, fairToken, "ga", token, c.Key)
-		})}
+		c.Services = []cluster.Service{cluster.Serve(fairEcho,
+			func(ctx context.Context, c cluster.Call, n int) (int, error) {
+				time.Sleep(12 * time.Second) // longer than a match waits for a player's call
+				return n, cluster.Give(ctx, c.Node, fairToken, "ga", token, c.Key)
+			})}
 	}
 	onFairs(t, shop, func(w *fairWorld) {
 		_, v := w.Stay("ga", "fair", "north")
@@ -224,11 +224,7 @@ func TestSimGrantOutlivesARewindInAGameWithoutGrants(t *testing.T) {
 
 func TestSimGrantKindsBelongToOneSave(t *testing.T) {
 	games := new(fairWorld).version(1)
-	simtest.Run(t, 1, func(w *simtest.World) {
-		realm := w.OpenRealm(true, false)
-		realm.Games = games
-		realm.Boot("")
-	})
+	simtest.Run(t, 1, func(w *simtest.World) { openFair(w, 1, false, nil) }) // unchanged, they start
 	games[1].SaveName = "other"
 	if _, err := cluster.Start(cluster.Config{Games: games}); err == nil || !strings.Contains(err.Error(),
 		"the same Def.SaveName") {

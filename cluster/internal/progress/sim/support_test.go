@@ -11,45 +11,47 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 )
 
-func TestChangesAreLoggedWithTheirReasons(t *testing.T) {
-	t.Parallel()
-	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer log.Close()
-	n := nodetest.Start(t, func(c *cluster.Config) {
-		c.Games, c.Data, c.Log = new(fairWorld).version(1), t.TempDir(), slog.New(slog.NewTextHandler(log, nil))
-		c.Services, c.AdminKey, c.AdminReadKey = echoServices(), "full", "read"
+func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer log.Close()
+		n := nodetest.Start(t, func(c *cluster.Config) {
+			c.Games, c.Data, c.Log = new(fairWorld).version(1), t.TempDir(), slog.New(slog.NewTextHandler(log, nil))
+			c.Services, c.AdminKey, c.AdminReadKey = echoServices(), "full", "read"
+		})
+		ask := func(request, key, reason, body string, status int) {
+			t.Helper()
+			method, path, _ := strings.Cut(request, " ")
+			r, w := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
+			r.Header = http.Header{"Authorization": {"Bearer " + key}, "Content-Type": {"application/json"},
+				"Idempotency-Key": {"1"}}
+			if reason != "" {
+				r.Header.Set("Overtime-Reason", reason)
+			}
+			if nodetest.Inside(n).API.ServeHTTP(w, r); w.Code != status {
+				t.Errorf("%s with key %s and reason %q: %d %s", request, key, reason, w.Code, w.Body)
+			}
+		}
+		for request, body := range map[string]string{
+			"POST /v1/players/ga/grants":     `{"kind":"token","data":1}`,
+			"DELETE /v1/players/ga/grants/1": "",
+			"POST /v1/players/ga/saves/fair": `{"json":{},"revision":""}`,
+		} {
+			ask(request, "read", "why not", body, http.StatusForbidden)
+			ask(request, "full", "", body, http.StatusBadRequest)
+			ask(request, "full", "100% lost", body, http.StatusNotFound)
+		}
+		ask("POST /v1/players/ga/ban", "full", "Gr%C3%BC%C3%9Fe%0Aan alle", "{}", http.StatusNoContent)
+		text, _ := os.ReadFile(log.Name())
+		if s := string(text); strings.Count(s, `key=admin reason="100% lost"`) != 3 ||
+			!strings.Contains(s, `reason="Grüße an alle"`) {
+			t.Errorf("the log has:\n%s", s)
+		}
 	})
-	ask := func(request, key, reason, body string, status int) {
-		t.Helper()
-		method, path, _ := strings.Cut(request, " ")
-		r, w := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
-		r.Header = http.Header{"Authorization": {"Bearer " + key}, "Content-Type": {"application/json"},
-			"Idempotency-Key": {"1"}}
-		if reason != "" {
-			r.Header.Set("Overtime-Reason", reason)
-		}
-		if nodetest.Inside(n).API.ServeHTTP(w, r); w.Code != status {
-			t.Errorf("%s with key %s and reason %q: %d %s", request, key, reason, w.Code, w.Body)
-		}
-	}
-	for request, body := range map[string]string{
-		"POST /v1/players/ga/grants":     `{"kind":"token","data":1}`,
-		"DELETE /v1/players/ga/grants/1": "",
-		"POST /v1/players/ga/saves/fair": `{"json":{},"revision":""}`,
-	} {
-		ask(request, "read", "why not", body, http.StatusForbidden)
-		ask(request, "full", "", body, http.StatusBadRequest)
-		ask(request, "full", "100% lost", body, http.StatusNotFound)
-	}
-	ask("POST /v1/players/ga/ban", "full", "Gr%C3%BC%C3%9Fe%0Aan alle", "{}", http.StatusNoContent)
-	text, _ := os.ReadFile(log.Name())
-	if s := string(text); strings.Count(s, `key=admin reason="100% lost"`) != 3 ||
-		!strings.Contains(s, `reason="Grüße an alle"`) {
-		t.Errorf("the log has:\n%s", s)
-	}
 }

@@ -211,12 +211,12 @@ func TestSimTheEndOfAWorldWaitsForPurchases(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w, sold := openFarms(sim, false), atomic.Int32{}
 		w.more = func(c *cluster.Config) {
-			c.Services = []cluster.Service{cluster.Serve(farmShop, func(context.Context, cluster.Call, uint32) (bool,
-				error) {
-				sold.Add(1)
-				time.Sleep(3 * time.Second)
-				return true, nil
-			})}
+			c.Services = []cluster.Service{cluster.Serve(farmShop,
+				func(context.Context, cluster.Call, uint32) (bool, error) {
+					sold.Add(1)
+					time.Sleep(3 * time.Second)
+					return true, nil
+				})}
 		}
 		w.start()
 		buyer, node := w.play(w.enterFarm(w.guest("ada"), "a")), w.Nodes[0].Node

@@ -125,11 +125,11 @@ func openFarms(sim *simtest.World, single bool) *farmWorld {
 		c.SignIn = map[string]cluster.SignIn{"test": func(_ context.Context, name string) (cluster.Account, error) {
 			return cluster.Account{Subject: name}, nil
 		}}
-		c.Services = []cluster.Service{cluster.Serve(farmShop, func(context.Context, cluster.Call, uint32) (bool,
-			error) {
-			time.Sleep(w.shop)
-			return true, nil
-		})}
+		c.Services = []cluster.Service{cluster.Serve(farmShop,
+			func(context.Context, cluster.Call, uint32) (bool, error) {
+				time.Sleep(w.shop)
+				return true, nil
+			})}
 		if w.more != nil {
 			w.more(c)
 		}

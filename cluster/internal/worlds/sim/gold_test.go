@@ -16,7 +16,7 @@ import (
 )
 
 func TestSimGoldInPeace(t *testing.T) {
-	simtest.Seeds(t, 1, func(sim *simtest.World) {
+	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, true)
 		w.Grow(3)
 		w.CheckGold(w.MoveGold(func() { time.Sleep(10 * time.Second) }), nil)

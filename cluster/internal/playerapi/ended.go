@@ -31,7 +31,7 @@ type ownResult struct {
 
 type ownResults struct {
 	Results []ownResult `json:"results" doc:"the newest first"`
-	Partial bool        `json:"partial,omitempty" doc:"true if some nodes did not respond, or old results were left out"`
+	Partial bool        `json:"partial,omitempty" doc:"true if a node or the store did not respond, or old results were left out"`
 }
 
 // myResults answers GET /v1/me/results.
@@ -40,7 +40,7 @@ func (a *API) myResults(r *http.Request, _ none) (ownResults, error) {
 	if err != nil {
 		return ownResults{}, err
 	}
-	where := a.host.Whereabouts(r.Context(), host.PlayerQuery{Player: g.ID, Endings: &host.EndingsQuery{}})
+	where := a.listOwn(r, host.PlayerQuery{Player: g.ID, Endings: &host.EndingsQuery{}})
 	out := ownResults{[]ownResult{}, where.Partial}
 	for _, own := range where.Endings {
 		seat, result := own.Ending.Seats[0], own.Ending.Result

@@ -119,7 +119,7 @@ func (a *API) myMatches(r *http.Request, _ none) (ownMatches, error) {
 	if err != nil {
 		return ownMatches{}, err
 	}
-	where := a.host.Whereabouts(r.Context(), host.PlayerQuery{Player: g.ID, Seats: true})
+	where := a.listOwn(r, host.PlayerQuery{Player: g.ID, Seats: true})
 	out := ownMatches{[]ownMatch{}, where.Partial}
 	for _, seat := range where.Seats {
 		out.Matches = append(out.Matches,

@@ -6,13 +6,12 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
 func TestBackendsPlayersAreNotPublic(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		n := start(t, cluster.Config{
 			Store: address, Players: file(t, `{"boards": {"cup-*": {"public": true}}}`),
 			OnResult: func(r cluster.Result, w *cluster.Writes) {
@@ -66,29 +65,31 @@ func TestBackendsPlayersAreNotPublic(t *testing.T) {
 }
 
 func TestLowerIsBetter(t *testing.T) {
-	t.Parallel()
-	ctx, play := t.Context(), connect(t)
-	n := start(t, cluster.Config{
-		Data: t.TempDir(), Players: file(t, `{"queues": {"duel": {}}}`),
-		Boards: map[string]cluster.Board{"*": {LowerIsBetter: true}},
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, play := t.Context(), connect(t)
+		n := start(t, cluster.Config{
+			Data: t.TempDir(), Players: file(t, `{"queues": {"duel": {}}}`),
+			Boards: map[string]cluster.Board{"*": {LowerIsBetter: true}},
+		})
+		al, barbara := n.player("Al"), n.player("Barbara")
+		_, alPlace := queue(ctx, al, "duel", "")
+		_, barbaraPlace := queue(ctx, barbara, "duel", "")
+		play(alPlace())
+		n.event(t, play(barbaraPlace()).Match, "finish")
+		awaitProfile(t, al, "the lower score wins", func(p client.Profile) bool { return p.Ratings["duel"] > 1000 })
+		barbara.Name = "Barb"
+		n.event(t, play(barbara.Quickplay(ctx, "")).Match, "finish")
+		awaitProfile(t, barbara, "the lower score is kept",
+			func(p client.Profile) bool { return p.Scores["visits"] == 4 })
+		for _, name := range []string{"visits", "rating:duel"} {
+			if b, err := barbara.BoardAround(ctx, name, 1); err != nil || b.Entries[0] != *b.Me || b.Me.Rank != 2 {
+				t.Errorf("board %s: %+v, %v", name, b, err)
+			}
+		}
+		for _, query := range []string{"around=you", "around=me&after=1.2.3.61"} {
+			if status, answer := do(t, "GET", n.url+"/v1/boards/visits?"+query, ""); status != 400 {
+				t.Errorf("%s: %s", query, answer)
+			}
+		}
 	})
-	al, barbara := n.player("Al"), n.player("Barbara")
-	_, alPlace := queue(ctx, al, "duel", "")
-	_, barbaraPlace := queue(ctx, barbara, "duel", "")
-	play(alPlace())
-	n.event(t, play(barbaraPlace()).Match, "finish")
-	awaitProfile(t, al, "the lower score wins", func(p client.Profile) bool { return p.Ratings["duel"] > 1000 })
-	barbara.Name = "Barb"
-	n.event(t, play(barbara.Quickplay(ctx, "")).Match, "finish")
-	awaitProfile(t, barbara, "the lower score is kept", func(p client.Profile) bool { return p.Scores["visits"] == 4 })
-	for _, name := range []string{"visits", "rating:duel"} {
-		if b, err := barbara.BoardAround(ctx, name, 1); err != nil || b.Entries[0] != *b.Me || b.Me.Rank != 2 {
-			t.Errorf("board %s: %+v, %v", name, b, err)
-		}
-	}
-	for _, query := range []string{"around=you", "around=me&after=1.2.3.61"} {
-		if status, answer := do(t, "GET", n.url+"/v1/boards/visits?"+query, ""); status != 400 {
-			t.Errorf("%s: %s", query, answer)
-		}
-	}
 }

@@ -4,12 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 )
@@ -47,88 +48,90 @@ func namedGame() []game.Def {
 
 func startWithDiscord(t *testing.T) (node, *discordAPI) {
 	api := &discordAPI{}
-	mock := httptest.NewServer(api)
-	t.Cleanup(mock.Close)
+	mock := nodetest.Serve(t, api)
 	const settings = `{"sign_in": {"discord": {"client_id": "42", "key_file": %q, "bot_key_file": %q, "url": %q}}}`
 	players := file(t, fmt.Sprintf(settings, file(t, "secret\r\n"), file(t, "bot\n"), mock.URL))
 	return start(t, cluster.Config{Games: namedGame(), Players: players}), api
 }
 
 func TestDiscordInstanceAdmitsOnlyItsUsers(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	n, _ := startWithDiscord(t)
-	_, answer := do(t, "POST", n.url+"/v1/signin", `{"provider": "discord", "token": "code1"}`)
-	if !strings.Contains(answer, `"access_token":"token1"`) || !strings.Contains(answer, `"name":"Ada"`) {
-		t.Errorf("sign-in: %s", answer)
-	}
-	_, err := n.player("").SignIn(ctx, "discord", "token1")
-	wantProblem(t, err, "sign-in-failed", "not accepted")
-	member, stranger, guest := n.player(""), n.player(""), n.player("")
-	for code, p := range map[string]*client.Server{"code1": member, "code2": stranger} {
-		_, err := p.SignIn(ctx, "discord", code)
-		check(t, err)
-	}
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx := t.Context()
+		n, _ := startWithDiscord(t)
+		_, answer := do(t, "POST", n.url+"/v1/signin", `{"provider": "discord", "token": "code1"}`)
+		if !strings.Contains(answer, `"access_token":"token1"`) || !strings.Contains(answer, `"name":"Ada"`) {
+			t.Errorf("sign-in: %s", answer)
+		}
+		_, err := n.player("").SignIn(ctx, "discord", "token1")
+		wantProblem(t, err, "sign-in-failed", "not accepted")
+		member, stranger, guest := n.player(""), n.player(""), n.player("")
+		for code, p := range map[string]*client.Server{"code1": member, "code2": stranger} {
+			_, err := p.SignIn(ctx, "discord", code)
+			check(t, err)
+		}
 
-	place, err := member.Enter(ctx, "", "discord:i-1")
-	check(t, err)
-	for _, name := range []string{"discord:i-2", "discord:", "discord:i-2/../i-1", "discord:i-1?"} {
-		_, err = member.Enter(ctx, "", name)
-		wantProblem(t, err, "refused", "Activity")
-	}
-	for p, kind := range map[*client.Server]string{stranger: "refused", guest: "account-required"} {
-		_, err = p.Enter(ctx, "", " discord:i-1 ")
-		wantProblem(t, err, kind, "Discord")
-		_, err = p.Join(ctx, place.Match)
-		wantProblem(t, err, kind, "Discord")
-		_, err = p.Enter(ctx, "", "tavern")
+		place, err := member.Enter(ctx, "", "discord:i-1")
 		check(t, err)
-	}
+		for _, name := range []string{"discord:i-2", "discord:", "discord:i-2/../i-1", "discord:i-1?"} {
+			_, err = member.Enter(ctx, "", name)
+			wantProblem(t, err, "refused", "Activity")
+		}
+		for p, kind := range map[*client.Server]string{stranger: "refused", guest: "account-required"} {
+			_, err = p.Enter(ctx, "", " discord:i-1 ")
+			wantProblem(t, err, kind, "Discord")
+			_, err = p.Join(ctx, place.Match)
+			wantProblem(t, err, kind, "Discord")
+			_, err = p.Enter(ctx, "", "tavern")
+			check(t, err)
+		}
 
-	_, err = start(t, cluster.Config{Games: namedGame()}).player("").Enter(ctx, "", "discord:i-1")
-	wantProblem(t, err, "refused", "no Discord provider")
+		_, err = start(t, cluster.Config{Games: namedGame()}).player("").Enter(ctx, "", "discord:i-1")
+		wantProblem(t, err, "refused", "no Discord provider")
+	})
 }
 
 func TestDiscordIsLeftAloneAfterARefusal(t *testing.T) {
-	t.Parallel()
-	for status, want := range map[int64]int64{500: 3, 401: 1, 403: 1, 429: 1} {
-		n, api := startWithDiscord(t)
-		p := n.player("")
-		_, err := p.SignIn(t.Context(), "discord", "code1")
-		check(t, err)
-		api.failWith.Store(status)
-		api.requests.Store(0)
-		for range 3 {
-			_, err = p.Enter(t.Context(), "", "discord:i-1")
-			wantProblem(t, err, "unreachable", "provider")
+	simtest.Loopback(t, func(t *testing.T) {
+		for status, want := range map[int64]int64{500: 3, 401: 1, 403: 1, 429: 1} {
+			n, api := startWithDiscord(t)
+			p := n.player("")
+			_, err := p.SignIn(t.Context(), "discord", "code1")
+			check(t, err)
+			api.failWith.Store(status)
+			api.requests.Store(0)
+			for range 3 {
+				_, err = p.Enter(t.Context(), "", "discord:i-1")
+				wantProblem(t, err, "unreachable", "provider")
+			}
+			if got := api.requests.Load(); got != want {
+				t.Errorf("status %d: %d requests, want %d", status, got, want)
+			}
 		}
-		if got := api.requests.Load(); got != want {
-			t.Errorf("status %d: %d requests, want %d", status, got, want)
-		}
-	}
+	})
 }
 
 func TestOnePlayerCannotUseUpDiscordsLimit(t *testing.T) {
-	t.Parallel()
-	n, api := startWithDiscord(t)
-	from := []string{"X-Forwarded-For", "192.0.2.1"} // loopback has no limits
-	var account struct{ Token string }
-	_, answer := do(t, "POST", n.url+"/v1/signin", `{"provider": "discord", "token": "code1"}`, from...)
-	check(t, json.Unmarshal([]byte(answer), &account))
-	from = append(from, "Authorization", "Bearer "+account.Token)
-	api.requests.Store(0)
-	statuses := map[int]int{}
-	for _, call := range [][2]string{
-		{"enter", `{"match_name": "discord:i-1"}`}, {"enter", `{"match_name": "discord:i-2"}`},
-		{"signin", `{"provider": "discord", "token": "wrong"}`},
-	} {
-		for range 15 {
-			status, _ := do(t, "POST", n.url+"/v1/"+call[0], call[1], from...)
-			statuses[status]++
+	simtest.Loopback(t, func(t *testing.T) {
+		n, api := startWithDiscord(t)
+		from := []string{"X-Forwarded-For", "192.0.2.1"} // loopback has no limits
+		var account struct{ Token string }
+		_, answer := do(t, "POST", n.url+"/v1/signin", `{"provider": "discord", "token": "code1"}`, from...)
+		check(t, json.Unmarshal([]byte(answer), &account))
+		from = append(from, "Authorization", "Bearer "+account.Token)
+		api.requests.Store(0)
+		statuses := map[int]int{}
+		for _, call := range [][2]string{
+			{"enter", `{"match_name": "discord:i-1"}`}, {"enter", `{"match_name": "discord:i-2"}`},
+			{"signin", `{"provider": "discord", "token": "wrong"}`},
+		} {
+			for range 15 {
+				status, _ := do(t, "POST", n.url+"/v1/"+call[0], call[1], from...)
+				statuses[status]++
+			}
 		}
-	}
-	// One request confirms the player, and ten may fail. A slow run has a few more.
-	if got := api.requests.Load(); got > 15 || statuses[200] != 15 || statuses[429] < 15 {
-		t.Errorf("%d requests to Discord; statuses %v", got, statuses)
-	}
+		// One request confirms the player, and ten may fail. A slow run has a few more.
+		if got := api.requests.Load(); got > 15 || statuses[200] != 15 || statuses[429] < 15 {
+			t.Errorf("%d requests to Discord; statuses %v", got, statuses)
+		}
+	})
 }

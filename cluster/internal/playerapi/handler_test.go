@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 )
 
 func whoRoutes(node *cluster.Node) http.Handler {
@@ -30,39 +31,40 @@ func whoRoutes(node *cluster.Node) http.Handler {
 }
 
 func TestRouteKnowsWhoCalls(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	n := start(t, withClub(t, cluster.Config{Store: filepath.Join(t.TempDir(), "db"), Handler: whoRoutes}))
-	if status, text := do(t, "GET", n.url+"/who", ""); status != 401 || !strings.Contains(text, "Authorization") {
-		t.Errorf("without a token: %d %s", status, text)
-	}
-	ada := n.player("Ada")
-	stable := ""
-	want := func(account bool) string {
-		t.Helper()
-		var got cluster.Caller
-		check(t, ada.Fetch(ctx, "/who", nil, &got))
-		p, err := ada.Profile(ctx)
-		if !account {
-			stable = p.Player
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx := t.Context()
+		n := start(t, withClub(t, cluster.Config{Store: filepath.Join(t.TempDir(), "db"), Handler: whoRoutes}))
+		if status, text := do(t, "GET", n.url+"/who", ""); status != 401 || !strings.Contains(text, "Authorization") {
+			t.Errorf("without a token: %d %s", status, text)
 		}
-		if err != nil || got != (cluster.Caller{ID: p.Player, Name: p.Name, Account: account, StableID: stable}) {
-			t.Fatalf("the caller is %+v, the profile %+v, %v", got, p, err)
+		ada := n.player("Ada")
+		stable := ""
+		want := func(account bool) string {
+			t.Helper()
+			var got cluster.Caller
+			check(t, ada.Fetch(ctx, "/who", nil, &got))
+			p, err := ada.Profile(ctx)
+			if !account {
+				stable = p.Player
+			}
+			if err != nil || got != (cluster.Caller{ID: p.Player, Name: p.Name, Account: account, StableID: stable}) {
+				t.Fatalf("the caller is %+v, the profile %+v, %v", got, p, err)
+			}
+			return got.ID
 		}
-		return got.ID
-	}
-	ada.Token = "expired"
-	guest := want(false)
-	check(t, ada.Fetch(ctx, "empty", struct{}{}, new(int)))
-	wantProblem(t, ada.Fetch(ctx, "refuse", nil, nil), "refused", "sold out")
-	wantProblem(t, ada.Fetch(ctx, "plain", nil, nil), "", "wrong password")
-	if err := ada.Fetch(ctx, "bug", nil, nil); err == nil || strings.Contains(err.Error(), "secret") {
-		t.Errorf("an internal error: %v", err)
-	}
-	if want(false) != guest {
-		t.Error("an error of a route has replaced the guest")
-	}
-	signIn(t, ada, "ada")
-	n.operate(t, "POST", "/v1/players/"+want(true)+"/ban", `{"reason":"spam"}`)
-	wantProblem(t, ada.Fetch(ctx, "who", nil, nil), "banned", "spam")
+		ada.Token = "expired"
+		guest := want(false)
+		check(t, ada.Fetch(ctx, "empty", struct{}{}, new(int)))
+		wantProblem(t, ada.Fetch(ctx, "refuse", nil, nil), "refused", "sold out")
+		wantProblem(t, ada.Fetch(ctx, "plain", nil, nil), "", "wrong password")
+		if err := ada.Fetch(ctx, "bug", nil, nil); err == nil || strings.Contains(err.Error(), "secret") {
+			t.Errorf("an internal error: %v", err)
+		}
+		if want(false) != guest {
+			t.Error("an error of a route has replaced the guest")
+		}
+		signIn(t, ada, "ada")
+		n.operate(t, "POST", "/v1/players/"+want(true)+"/ban", `{"reason":"spam"}`)
+		wantProblem(t, ada.Fetch(ctx, "who", nil, nil), "banned", "spam")
+	})
 }

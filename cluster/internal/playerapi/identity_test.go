@@ -7,11 +7,13 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -67,7 +69,6 @@ func (s *session) wantEnd(t *testing.T, text string) {
 }
 
 func TestSeatsAndResultsFollowIntoTheAccount(t *testing.T) {
-	t.Parallel()
 	test := func(t *testing.T, store string) {
 		ctx, play := t.Context(), connect(t)
 		cfg := withClub(t, cluster.Config{Store: store, Data: t.TempDir(), Durable: true})
@@ -94,103 +95,135 @@ func TestSeatsAndResultsFollowIntoTheAccount(t *testing.T) {
 		back := play(ada.JoinCode(ctx, room.Code)) // the only seat is the guest's
 		n.operate(t, "POST", "/v1/matches/"+room.Match+"/kick", `{"player":"`+account.Player+`","reason":"rude"}`)
 		back.wantEnd(t, "rude")
-		eventually(t, "the node learns of the kick", func() bool { // the player is told just before
-			_, err = ada.JoinCode(ctx, room.Code)
-			return err != nil
-		})
+		_, err = ada.JoinCode(ctx, room.Code)
 		wantProblem(t, err, "player-removed", "")
 	}
-	t.Run("no store", func(t *testing.T) { test(t, "off") })
-	storetest.Both(t, test)
+	t.Run("no store", func(t *testing.T) { simtest.Loopback(t, func(t *testing.T) { test(t, "off") }) })
+	onBothStores(t, test)
+}
+
+// Only the store knows that the guest with the seat has become this account.
+func TestListsWaitForASlowStoreOrArePartial(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		cfg := withClub(t, cluster.Config{Data: t.TempDir(), Durable: true})
+		var latency atomic.Int64
+		nodetest.Env(&cfg).Store = func(ctx context.Context, query func(context.Context) error) error {
+			time.Sleep(time.Duration(latency.Load()))
+			return query(ctx)
+		}
+		n := start(t, cfg)
+		ada := n.player("Ada")
+		room := connect(t)(ada.CreateRoom(t.Context(), client.RoomOptions{}))
+		room.disconnect()
+		signIn(t, ada, "ada")
+		n.stop()
+		check(t, os.Remove(filepath.Join(cfg.Data, "identities.jsonl")))
+		n = start(t, cfg)
+		for _, c := range []struct {
+			latency    time.Duration
+			list, want string
+		}{
+			{2500 * time.Millisecond, "matches", `"partial":true`},
+			{2500 * time.Millisecond, "results", `"partial":true`},
+			{600 * time.Millisecond, "matches", room.Match},
+		} {
+			latency.Store(int64(c.latency))
+			time.Sleep(10 * time.Second)
+			_, got := do(t, "GET", n.url+"/v1/me/"+c.list, "", "Authorization", "Bearer "+ada.Token)
+			if !strings.Contains(got, c.want) {
+				t.Errorf("%+v: %s", c, got)
+			}
+		}
+	})
 }
 
 func TestEveryNodeKnowsTheAccount(t *testing.T) {
-	t.Parallel()
-	ctx, play := t.Context(), connect(t)
-	nodes := startCluster(t, withClub(t, cluster.Config{}), start)
-	ada := nodes[0].player("Ada")
-	open := play(ada.Quickplay(ctx, ""))
-	for range 3 {
-		play(ada.CreateRoom(ctx, client.RoomOptions{}))
-	}
-	signIn(t, ada, "ada")
-	for _, n := range nodes {
-		wantMatches(t, device(t, n, "ada"), 4)
-	}
-	play(device(t, nodes[2], "ada").Quickplay(ctx, ""))
-	open.wantEnd(t, "") // replaced
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, play := t.Context(), connect(t)
+		nodes := startCluster(t, withClub(t, cluster.Config{}), start)
+		ada := nodes[0].player("Ada")
+		open := play(ada.Quickplay(ctx, ""))
+		for range 3 {
+			play(ada.CreateRoom(ctx, client.RoomOptions{}))
+		}
+		signIn(t, ada, "ada")
+		for _, n := range nodes {
+			wantMatches(t, device(t, n, "ada"), 4)
+		}
+		play(device(t, nodes[2], "ada").Quickplay(ctx, ""))
+		open.wantEnd(t, "") // replaced
+	})
 }
 
 func TestNewNodeLearnsTheAccounts(t *testing.T) {
-	t.Parallel()
-	var last cluster.Config
-	nodes := startCluster(t, withClub(t, cluster.Config{}), func(t testing.TB, cfg cluster.Config) node {
-		last = cfg
-		return start(t, cfg)
+	simtest.Loopback(t, func(t *testing.T) {
+		var last cluster.Config
+		nodes := startCluster(t, withClub(t, cluster.Config{}), func(t testing.TB, cfg cluster.Config) node {
+			last = cfg
+			return start(t, cfg)
+		})
+		ada := nodes[0].player("Ada")
+		_, err := ada.CreateRoom(t.Context(), client.RoomOptions{})
+		check(t, err)
+		guest := *ada
+		account := signIn(t, ada, "ada")
+		last.Gossip = "127.0.0.1:0"
+		guest.URL = start(t, last).url
+		eventually(t, "the new node knows that the guest belongs to an account", func() bool {
+			other := guest
+			return !signIn(t, &other, "another").Kept
+		})
+		if again := signIn(t, &guest, "ada"); !again.Kept || again.Player != account.Player {
+			t.Errorf("signing in again: %+v", again)
+		}
 	})
-	ada := nodes[0].player("Ada")
-	_, err := ada.CreateRoom(t.Context(), client.RoomOptions{})
-	check(t, err)
-	guest := *ada
-	account := signIn(t, ada, "ada")
-	last.Gossip = "127.0.0.1:0"
-	guest.URL = start(t, last).url
-	eventually(t, "the new node knows that the guest belongs to an account", func() bool {
-		other := guest
-		return !signIn(t, &other, "another").Kept
-	})
-	if again := signIn(t, &guest, "ada"); !again.Kept || again.Player != account.Player {
-		t.Errorf("signing in again: %+v", again)
-	}
 }
 
 func TestPartyAfterSigningIn(t *testing.T) {
-	t.Parallel()
-	ctx, play := t.Context(), connect(t)
-	n := start(t, withClub(t, cluster.Config{}))
-	ada, bo := n.player("Ada"), n.player("Bo")
-	room := play(ada.CreateRoom(ctx, client.RoomOptions{}))
-	play(bo.JoinCode(ctx, room.Code))
-	eventually(t, "the node shows both in the room", func() bool { // which it does just after the welcome
-		return strings.Contains(n.operate(t, "GET", "/v1/matches/"+room.Match, ""), `"online":2`)
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, play := t.Context(), connect(t)
+		n := start(t, withClub(t, cluster.Config{}))
+		ada, bo := n.player("Ada"), n.player("Bo")
+		room := play(ada.CreateRoom(ctx, client.RoomOptions{}))
+		play(bo.JoinCode(ctx, room.Code))
+		signIn(t, ada, "ada")
+		signIn(t, bo, "bo")
+		_, adaPlace := queue(ctx, ada, "ranked", room.Code)
+		_, boPlace := queue(ctx, bo, "ranked", room.Code)
+		if a, b := play(adaPlace()), play(boPlace()); a.Match != b.Match {
+			t.Errorf("matches %s and %s", a.Match, b.Match)
+		}
 	})
-	signIn(t, ada, "ada")
-	signIn(t, bo, "bo")
-	_, adaPlace := queue(ctx, ada, "ranked", room.Code)
-	_, boPlace := queue(ctx, bo, "ranked", room.Code)
-	if a, b := play(adaPlace()), play(boPlace()); a.Match != b.Match {
-		t.Errorf("matches %s and %s", a.Match, b.Match)
-	}
 }
 
 func TestTicketFollowsIntoTheAccount(t *testing.T) {
-	t.Parallel()
-	ctx, n := t.Context(), start(t, withClub(t, cluster.Config{}))
-	ada := n.player("Ada")
-	_, err := ada.CreateRoom(ctx, client.RoomOptions{})
-	check(t, err)
-	enter := func() (ticket struct {
-		ID string `json:"ticket_id"`
-	}) {
-		_, answer := do(t, "POST", n.url+"/v1/queue", `{"queue":"casual"}`, "Authorization", "Bearer "+ada.Token)
-		check(t, json.Unmarshal([]byte(answer), &ticket))
-		return ticket
-	}
-	before := enter()
-	signIn(t, ada, "ada")
-	if after := enter(); before.ID == "" || after != before {
-		t.Errorf("the guest has ticket %q, the account %q", before.ID, after.ID)
-	}
-	_, adaPlace := queue(ctx, ada, "casual", "")
-	_, boPlace := queue(ctx, n.player("Bo"), "casual", "")
-	if a, b := connect(t)(adaPlace()), connect(t)(boPlace()); a.Match != b.Match {
-		t.Errorf("matches %s and %s", a.Match, b.Match)
-	}
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, n := t.Context(), start(t, withClub(t, cluster.Config{}))
+		ada := n.player("Ada")
+		_, err := ada.CreateRoom(ctx, client.RoomOptions{})
+		check(t, err)
+		enter := func() (ticket struct {
+			ID string `json:"ticket_id"`
+		}) {
+			_, answer := do(t, "POST", n.url+"/v1/queue", `{"queue":"casual"}`, "Authorization", "Bearer "+ada.Token)
+			check(t, json.Unmarshal([]byte(answer), &ticket))
+			return ticket
+		}
+		before := enter()
+		signIn(t, ada, "ada")
+		if after := enter(); before.ID == "" || after != before {
+			t.Errorf("the guest has ticket %q, the account %q", before.ID, after.ID)
+		}
+		_, adaPlace := queue(ctx, ada, "casual", "")
+		_, boPlace := queue(ctx, n.player("Bo"), "casual", "")
+		if a, b := connect(t)(adaPlace()), connect(t)(boPlace()); a.Match != b.Match {
+			t.Errorf("matches %s and %s", a.Match, b.Match)
+		}
+	})
 }
 
 func TestBansFollowBothWays(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		n := start(t, withClub(t, cluster.Config{Store: address}))
 		eve := n.player("Eve")
@@ -213,22 +246,23 @@ func TestBansFollowBothWays(t *testing.T) {
 }
 
 func TestGuestOfAnAccountWithProgress(t *testing.T) {
-	t.Parallel()
-	ctx, play := t.Context(), connect(t)
-	n := start(t, withClub(t, cluster.Config{Data: t.TempDir()}))
-	phone, shared := n.player("Countess"), n.player("")
-	signIn(t, phone, "ada")
-	play(phone.CreateRoom(ctx, client.RoomOptions{}))
-	awaitProfile(t, phone, "a save", func(p client.Profile) bool { return len(p.Saves) == 1 })
-	play(shared.CreateRoom(ctx, client.RoomOptions{}))
-	guest := *shared
-	if account := signIn(t, shared, "ada"); account.Kept || account.Name != "Countess" {
-		t.Errorf("account %+v", account)
-	}
-	wantMatches(t, shared, 2)
-	wantMatches(t, &guest, 1)
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, play := t.Context(), connect(t)
+		n := start(t, withClub(t, cluster.Config{Data: t.TempDir()}))
+		phone, shared := n.player("Countess"), n.player("")
+		signIn(t, phone, "ada")
+		play(phone.CreateRoom(ctx, client.RoomOptions{}))
+		awaitProfile(t, phone, "a save", func(p client.Profile) bool { return len(p.Saves) == 1 })
+		play(shared.CreateRoom(ctx, client.RoomOptions{}))
+		guest := *shared
+		if account := signIn(t, shared, "ada"); account.Kept || account.Name != "Countess" {
+			t.Errorf("account %+v", account)
+		}
+		wantMatches(t, shared, 2)
+		wantMatches(t, &guest, 1)
 
-	play(guest.CreateRoom(ctx, client.RoomOptions{})) // after signing out
-	wantMatches(t, &guest, 2)
-	wantMatches(t, phone, 1)
+		play(guest.CreateRoom(ctx, client.RoomOptions{})) // after signing out
+		wantMatches(t, &guest, 2)
+		wantMatches(t, phone, 1)
+	})
 }

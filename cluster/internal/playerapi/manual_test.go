@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 )
 
 // apiSchema and apiOperation are the parts of the OpenAPI document that the manual must cover.
@@ -74,44 +75,46 @@ func manualSections(t *testing.T) map[string]string {
 
 // The manual has a section for exactly the calls of the OpenAPI document, with all their fields and errors.
 func TestManualHasEveryCall(t *testing.T) {
-	_, text := do(t, "GET", start(t, cluster.Config{}).url+"/v1/openapi.json", "")
-	var doc struct {
-		Paths      map[string]map[string]apiOperation
-		Components struct{ Schemas map[string]apiSchema }
-	}
-	check(t, json.Unmarshal([]byte(text), &doc))
-	sections := manualSections(t)
-	require := func(heading, text string, names []string) {
-		for _, name := range names {
-			if !strings.Contains(text, "`"+name+"`") {
-				t.Errorf("the section %q does not name `%s`", heading, name)
-			}
+	simtest.Loopback(t, func(t *testing.T) {
+		_, text := do(t, "GET", start(t, cluster.Config{}).url+"/v1/openapi.json", "")
+		var doc struct {
+			Paths      map[string]map[string]apiOperation
+			Components struct{ Schemas map[string]apiSchema }
 		}
-	}
-	for path, methods := range doc.Paths {
-		for method, op := range methods {
-			heading := strings.ToUpper(method) + " " + path
-			text, ok := sections[heading]
-			if !ok {
-				t.Errorf("the page has no section %q", heading)
-				continue
-			}
-			delete(sections, heading)
-			for _, shared := range []string{"Tickets", "Places"} { // a ticket has a place
-				if strings.Contains(text, "](#"+strings.ToLower(shared)+")") {
-					text += sections[shared]
+		check(t, json.Unmarshal([]byte(text), &doc))
+		sections := manualSections(t)
+		require := func(heading, text string, names []string) {
+			for _, name := range names {
+				if !strings.Contains(text, "`"+name+"`") {
+					t.Errorf("the section %q does not name `%s`", heading, name)
 				}
 			}
-			fields, problems := op.names(doc.Components.Schemas)
-			require(heading, text, fields)
-			require("Errors", sections["Errors"], problems)
 		}
-	}
-	for heading := range sections {
-		if strings.Contains(heading, " /") {
-			t.Errorf("the page has the section %q, but there is no such call", heading)
+		for path, methods := range doc.Paths {
+			for method, op := range methods {
+				heading := strings.ToUpper(method) + " " + path
+				text, ok := sections[heading]
+				if !ok {
+					t.Errorf("the page has no section %q", heading)
+					continue
+				}
+				delete(sections, heading)
+				for _, shared := range []string{"Tickets", "Places"} { // a ticket has a place
+					if strings.Contains(text, "](#"+strings.ToLower(shared)+")") {
+						text += sections[shared]
+					}
+				}
+				fields, problems := op.names(doc.Components.Schemas)
+				require(heading, text, fields)
+				require("Errors", sections["Errors"], problems)
+			}
 		}
-	}
+		for heading := range sections {
+			if strings.Contains(heading, " /") {
+				t.Errorf("the page has the section %q, but there is no such call", heading)
+			}
+		}
+	})
 }
 
 // The manual lists the routes that the OpenAPI document leaves out.

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 	"github.com/overtime-server/overtime/netcode/client"
 )
@@ -28,8 +30,7 @@ func awaitProfile(t *testing.T, s *client.Server, what string, holds func(client
 }
 
 func TestRankedMatch(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		issuer, players := withIssuer(t)
 		onAuth := func(_ context.Context, v *cluster.Visit) error {
@@ -87,8 +88,7 @@ func TestRankedMatch(t *testing.T) {
 }
 
 func TestSavesFollowThePlayer(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		cfg := cluster.Config{Store: address, Data: t.TempDir()}
 		n := start(t, cfg)
@@ -104,27 +104,29 @@ func TestSavesFollowThePlayer(t *testing.T) {
 }
 
 func TestOnResult(t *testing.T) {
-	t.Parallel()
-	n := start(t, cluster.Config{Data: t.TempDir(), OnResult: func(r cluster.Result, w *cluster.Writes) {
-		if r.Round == 1 {
-			panic("a bug")
+	simtest.Loopback(t, func(t *testing.T) {
+		n := start(t, cluster.Config{Data: t.TempDir(), OnResult: func(r cluster.Result, w *cluster.Writes) {
+			if r.Round == 1 {
+				panic("a bug")
+			}
+			for _, p := range r.Players {
+				w.Add("total / ü", p.ID, p.Points)
+				w.Add("", p.ID, 1)
+			}
+		}})
+		ada := n.player("Ada")
+		match := connect(t)(ada.Quickplay(t.Context(), "")).Match
+		for round := range 3 {
+			n.event(t, match, "round")
+			eventually(t, "the next round", func() bool {
+				return strings.Contains(n.operate(t, "GET", "/v1/matches/"+match, ""), fmt.Sprintf(`"round":%d`,
+					round+2))
+			})
 		}
-		for _, p := range r.Players {
-			w.Add("total / ü", p.ID, p.Points)
-			w.Add("", p.ID, 1)
-		}
-	}})
-	ada := n.player("Ada")
-	match := connect(t)(ada.Quickplay(t.Context(), "")).Match
-	for round := range 3 {
-		n.event(t, match, "round")
-		eventually(t, "the next round", func() bool {
-			return strings.Contains(n.operate(t, "GET", "/v1/matches/"+match, ""), fmt.Sprintf(`"round":%d`, round+2))
+		eventually(t, "two rounds count", func() bool {
+			b, err := ada.Board(t.Context(), "total / ü", client.Page{})
+			return err == nil && b.Me != nil && b.Me.Points == 6
 		})
-	}
-	eventually(t, "two rounds count", func() bool {
-		b, err := ada.Board(t.Context(), "total / ü", client.Page{})
-		return err == nil && b.Me != nil && b.Me.Points == 6
 	})
 }
 
@@ -225,7 +227,7 @@ func TestMain(m *testing.M) {
 	if err != nil {
 		panic(err)
 	}
-	fmt.Println(n.URL(), n.AdminURL())
+	fmt.Println(n.URL(), n.AdminURL(), gossipAddress(n))
 	_, _ = io.Copy(io.Discard, os.Stdin) // until the parent is gone
 }
 
@@ -234,7 +236,7 @@ func startProcess(t testing.TB, c cluster.Config) (n node) {
 	config, err := json.Marshal(processConfig{c.Store, c.SecretFile, c.Gossip, c.Link, c.Join})
 	check(t, err)
 	cmd := exec.Command(os.Args[0])
-	cmd.Env, cmd.Stderr = append(os.Environ(), processVariable+"="+string(config)), os.Stderr
+	cmd.Env, cmd.Stderr = append(os.Environ(), processVariable+"="+string(config)), logtest.New(t)
 	_, err = cmd.StdinPipe()
 	check(t, err)
 	out, err := cmd.StdoutPipe()
@@ -242,7 +244,7 @@ func startProcess(t testing.TB, c cluster.Config) (n node) {
 	check(t, cmd.Start())
 	n.stop = sync.OnceFunc(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
 	t.Cleanup(n.stop)
-	_, err = fmt.Fscan(bufio.NewReader(out), &n.url, &n.admin)
+	_, err = fmt.Fscan(bufio.NewReader(out), &n.url, &n.admin, &n.gossip)
 	check(t, err)
 	return n
 }

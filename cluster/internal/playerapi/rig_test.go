@@ -16,7 +16,10 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/porttest"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -103,19 +106,20 @@ func complete(cfg cluster.Config) cluster.Config {
 		cfg.Games = []game.Def{visitsGame()}
 	}
 	cfg.Listen, cfg.Admin, cfg.EmptyAfter = "127.0.0.1:0", "127.0.0.1:0", time.Hour
-	cfg.Log = slog.New(slog.DiscardHandler)
 	return cfg
 }
 
 // node is a running node; stop may be called twice.
 type node struct {
-	url, admin string
-	stop       func()
+	url, admin, gossip string
+	stop               func()
 }
 
 func start(t testing.TB, cfg cluster.Config) node {
 	t.Helper()
-	n, err := cluster.Start(complete(cfg))
+	cfg = complete(cfg)
+	cfg.Log = logtest.New(t).Logger()
+	n, err := nodetest.Net.Start(cfg)
 	check(t, err)
 	stopped := false
 	stop := func() {
@@ -127,15 +131,28 @@ func start(t testing.TB, cfg cluster.Config) node {
 		}
 	}
 	t.Cleanup(stop)
-	return node{n.URL(), n.AdminURL(), stop}
+	return node{n.URL(), n.AdminURL(), gossipAddress(n), stop}
+}
+
+// gossipAddress returns "" for a single node.
+func gossipAddress(n *cluster.Node) string {
+	if members := nodetest.Inside(n).Peers.Members(); members != nil {
+		return members.Addr()
+	}
+	return ""
+}
+
+// onBothStores runs a test with SQLite in virtual time, and with PostgreSQL in real time.
+func onBothStores(t *testing.T, test func(t *testing.T, address string)) {
+	t.Run("sqlite", func(t *testing.T) { simtest.Loopback(t, func(t *testing.T) { test(t, storetest.SQLite(t)) }) })
+	t.Run("postgres", func(t *testing.T) { test(t, storetest.Postgres(t)) })
 }
 
 func startCluster(t *testing.T, cfg cluster.Config, start func(testing.TB, cluster.Config) node) (nodes []node) {
-	cfg.SecretFile, cfg.Link = file(t, token.GenerateKey().Line()), "127.0.0.1:0"
+	cfg.SecretFile, cfg.Gossip, cfg.Link = file(t, token.GenerateKey().Line()), "127.0.0.1:0", "127.0.0.1:0"
 	for range 3 {
-		cfg.Gossip = porttest.Address(t)
-		nodes = append(nodes, start(t, cfg))
-		cfg.Join = append(cfg.Join, cfg.Gossip)
+		n := start(t, cfg)
+		nodes, cfg.Join = append(nodes, n), append(cfg.Join, n.gossip)
 	}
 	for _, n := range nodes {
 		eventually(t, "the cluster forms", func() bool {
@@ -217,7 +234,7 @@ func dial(t testing.TB, p client.Place) *session {
 	ctx, cancel := context.WithCancel(t.Context())
 	s := &session{disconnect: cancel, Place: p, welcomed: make(chan struct{}, 1), ended: make(chan error, 1)}
 	cfg := p.Config(s)
-	cfg.Log = slog.New(slog.DiscardHandler)
+	cfg.Log, cfg.Dial = slog.New(slog.DiscardHandler), nodetest.Net.Dial
 	c, err := client.New(cfg)
 	check(t, err)
 	go func() { s.ended <- c.Run(ctx) }()

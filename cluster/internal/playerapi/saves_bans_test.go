@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -29,8 +28,7 @@ func awaitBoard(t *testing.T, s *client.Server, want string) {
 }
 
 func TestRefusedJoinLeavesTheSaveWithItsMatch(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		n := start(t, cluster.Config{Store: address})
 		ada := n.player("Ada")
@@ -47,14 +45,14 @@ func TestRefusedJoinLeavesTheSaveWithItsMatch(t *testing.T) {
 }
 
 func TestSaveReturnsFromAMatchThatDidNotChangeIt(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		n := start(t, cluster.Config{Store: address})
 		ada := n.player("Ada")
 		own := play(ada.Quickplay(ctx, ""))
 		room := play(n.player("Bo").CreateRoom(ctx, client.RoomOptions{}))
-		n.operate(t, "POST", "/v1/matches/"+room.Match+"/pause", `{"paused":true}`) // so that it does not count the visit
+		// so that it does not count the visit
+		n.operate(t, "POST", "/v1/matches/"+room.Match+"/pause", `{"paused":true}`)
 		play(ada.JoinCode(ctx, room.Code))
 		own.disconnect()
 		tries := 0 // the room takes the lease a moment after Ada has joined, and until then saves succeed
@@ -74,8 +72,7 @@ func TestSaveReturnsFromAMatchThatDidNotChangeIt(t *testing.T) {
 }
 
 func TestBanEnds(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		n := start(t, cluster.Config{Store: address})
 		ada, eve := n.player("Ada"), n.player("Eve Evans")
@@ -94,8 +91,7 @@ func TestBanEnds(t *testing.T) {
 }
 
 func TestDeletedInARunningRound(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		n := start(t, withClub(t, cluster.Config{Store: address}))
 		ada, eve := n.player("Ada"), n.player("Eve Evans")
@@ -116,8 +112,7 @@ func TestDeletedInARunningRound(t *testing.T) {
 }
 
 func TestDeletedPlayerReturnsAsANewOne(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		n := start(t, withClub(t, cluster.Config{Store: address}))
 		eve := n.player("Eve")

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 )
@@ -25,8 +25,7 @@ func startOwn(t *testing.T, cfg cluster.Config) (n node, own *cluster.Node) {
 }
 
 func TestGamesShareSaves(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		hub, cave := visitsGame(), visitsGame()
 		hub.Name, hub.SaveName, cave.Name, cave.SaveName = "hub", "hero", "cave", "hero"
@@ -49,8 +48,7 @@ func TestGamesShareSaves(t *testing.T) {
 }
 
 func TestRouteUpdatesASave(t *testing.T) {
-	t.Parallel()
-	storetest.Both(t, func(t *testing.T, address string) {
+	onBothStores(t, func(t *testing.T, address string) {
 		ctx, play := t.Context(), connect(t)
 		n, own := startOwn(t, cluster.Config{Store: address})
 		ada := n.player("Ada")
@@ -106,43 +104,44 @@ func TestRouteUpdatesASave(t *testing.T) {
 }
 
 func TestLargeSaves(t *testing.T) {
-	t.Parallel()
-	ctx, play := t.Context(), connect(t)
-	large := visitsGame()
-	large.LargeSaves = true
-	large.New = func(game.Setup) (game.Match, error) { return &growing{visits{map[uint32]int32{}}}, nil }
-	cfg := cluster.Config{Data: t.TempDir(), Durable: true, Games: []game.Def{large}}
-	n, own := startOwn(t, cfg)
-	ada, save := n.player("Ada"), strings.Repeat("x", game.MaxLargeSave-2)
-	p, err := ada.Profile(ctx)
-	check(t, err)
-	check(t, own.UpdateSave(ctx, p.Player, "visits", func([]byte) ([]byte, error) { return []byte(save), nil }))
-	match := play(ada.Quickplay(ctx, "")).Match
-	awaitSave(t, ada, save+"+")
-	n.stop()
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, play := t.Context(), connect(t)
+		large := visitsGame()
+		large.LargeSaves = true
+		large.New = func(game.Setup) (game.Match, error) { return &growing{visits{map[uint32]int32{}}}, nil }
+		cfg := cluster.Config{Data: t.TempDir(), Durable: true, Games: []game.Def{large}}
+		n, own := startOwn(t, cfg)
+		ada, save := n.player("Ada"), strings.Repeat("x", game.MaxLargeSave-2)
+		p, err := ada.Profile(ctx)
+		check(t, err)
+		check(t, own.UpdateSave(ctx, p.Player, "visits", func([]byte) ([]byte, error) { return []byte(save), nil }))
+		match := play(ada.Quickplay(ctx, "")).Match
+		awaitSave(t, ada, save+"+")
+		n.stop()
 
-	n, own = startOwn(t, cfg) // continues the match from its file
-	ada.URL = n.url
-	n.event(t, match, "grow")
-	eventually(t, "the save grows", func() bool {
-		got, _ := own.ReadSave(ctx, p.Player, "visits")
-		return string(got) == save+"++"
+		n, own = startOwn(t, cfg) // continues the match from its file
+		ada.URL = n.url
+		n.event(t, match, "grow")
+		eventually(t, "the save grows", func() bool {
+			got, _ := own.ReadSave(ctx, p.Player, "visits")
+			return string(got) == save+"++"
+		})
+		n.event(t, match, "finish")
+		n.stop()
+
+		cfg.Games, cfg.Durable = nil, false
+		ada.URL = start(t, cfg).url
+		place, err := ada.CreateRoom(ctx, client.RoomOptions{})
+		check(t, err)
+		dial(t, place).wantEnd(t, "too large")
+
+		small := visitsGame()
+		small.Name, small.SaveName = "small", "visits"
+		_, err = cluster.Start(complete(cluster.Config{Games: []game.Def{large, small}}))
+		if err == nil || !strings.Contains(err.Error(), "LargeSaves") {
+			t.Errorf("games that share saves of two sizes: %v", err)
+		}
 	})
-	n.event(t, match, "finish")
-	n.stop()
-
-	cfg.Games, cfg.Durable = nil, false
-	ada.URL = start(t, cfg).url
-	place, err := ada.CreateRoom(ctx, client.RoomOptions{})
-	check(t, err)
-	dial(t, place).wantEnd(t, "too large")
-
-	small := visitsGame()
-	small.Name, small.SaveName = "small", "visits"
-	_, err = cluster.Start(complete(cluster.Config{Games: []game.Def{large, small}}))
-	if err == nil || !strings.Contains(err.Error(), "LargeSaves") {
-		t.Errorf("games that share saves of two sizes: %v", err)
-	}
 }
 
 // growing adds a byte to the first player's save when somebody joins, and at the event "grow".

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http/httptest"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -13,7 +12,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/signin/signintest"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -21,8 +22,7 @@ import (
 // withIssuer returns an issuer on loopback, and a file for --players as a Windows editor saves it.
 func withIssuer(t *testing.T) (*signintest.Issuer, string) {
 	issuer := signintest.New("")
-	server := httptest.NewServer(issuer)
-	t.Cleanup(server.Close)
+	server := nodetest.Serve(t, issuer)
 	issuer.URL = server.URL
 	const settings = "\ufeff{ // for players\r\n" + `"queues": {"casual": {}, "ranked": {"accounts": true},},
 		"sign_in": {"test": {"issuer": %q, "audience": "game"}}}`
@@ -37,110 +37,116 @@ func keyring(t *testing.T) (*token.Keyring, string) {
 }
 
 func TestSignIn(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	issuer, players := withIssuer(t)
-	keys, secret := keyring(t)
-	own := map[string]cluster.SignIn{"own": func(_ context.Context, token string) (cluster.Account, error) {
-		if token == "down" {
-			return cluster.Account{}, cluster.ErrProviderUnavailable
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx := t.Context()
+		issuer, players := withIssuer(t)
+		keys, secret := keyring(t)
+		own := map[string]cluster.SignIn{"own": func(_ context.Context, token string) (cluster.Account, error) {
+			if token == "down" {
+				return cluster.Account{}, cluster.ErrProviderUnavailable
+			}
+			return cluster.Account{Subject: token}, nil
+		}}
+		open := start(t, cluster.Config{Players: players, SignIn: own})
+		closed := start(t, cluster.Config{Players: players, NoGuests: true, SecretFile: secret})
+
+		_, err := open.player("").Queue(ctx, "ranked", client.QueueOptions{})
+		wantProblem(t, err, "account-required", "sign in")
+		_, err = closed.player("").Quickplay(ctx, "")
+		wantProblem(t, err, "forbidden", "guests")
+		_, err = open.player("").SignIn(ctx, "nobody", "x")
+		wantProblem(t, err, "no-such-provider", "nobody")
+		_, err = open.player("").SignIn(ctx, "test", issuer.Token("ada", map[string]any{"aud": "another game"}))
+		wantProblem(t, err, "sign-in-failed", "not accepted")
+		_, err = open.player("").SignIn(ctx, "own", "down")
+		wantProblem(t, err, "unreachable", "provider")
+
+		_, err = open.player("").SignInWithNonce(ctx, "test", issuer.Token("ada", map[string]any{"nonce": "a"}), "b")
+		wantProblem(t, err, "sign-in-failed", "not accepted")
+
+		ada := closed.player("")
+		long := issuer.Token("ada", map[string]any{"given_name": "Ada", "groups": strings.Repeat("x", 8000)})
+		account, err := ada.SignIn(ctx, "test", long)
+		check(t, err)
+		again, err := open.player("").SignIn(ctx, "test", issuer.Token("ada", nil))
+		check(t, err)
+		other, err := open.player("").SignIn(ctx, "own", "ada")
+		check(t, err)
+		if account.Name != "Ada" || again.Player != account.Player || other.Player == account.Player {
+			t.Errorf("accounts %+v, %+v and %+v", account, again, other)
 		}
-		return cluster.Account{Subject: token}, nil
-	}}
-	open := start(t, cluster.Config{Players: players, SignIn: own})
-	closed := start(t, cluster.Config{Players: players, NoGuests: true, SecretFile: secret})
+		if s := connect(t)(ada.Quickplay(ctx, "")); s.Player != account.Player {
+			t.Errorf("plays as %s", s.Player)
+		}
 
-	_, err := open.player("").Queue(ctx, "ranked", client.QueueOptions{})
-	wantProblem(t, err, "account-required", "sign in")
-	_, err = closed.player("").Quickplay(ctx, "")
-	wantProblem(t, err, "forbidden", "guests")
-	_, err = open.player("").SignIn(ctx, "nobody", "x")
-	wantProblem(t, err, "no-such-provider", "nobody")
-	_, err = open.player("").SignIn(ctx, "test", issuer.Token("ada", map[string]any{"aud": "another game"}))
-	wantProblem(t, err, "sign-in-failed", "not accepted")
-	_, err = open.player("").SignIn(ctx, "own", "down")
-	wantProblem(t, err, "unreachable", "provider")
+		ada.Token, err = keys.SignGuest(token.Guest{ID: account.Player, Name: "Ada",
+			Expiry: time.Now().Add(-time.Hour)})
+		check(t, err)
+		_, err = ada.Quickplay(ctx, "")
+		wantProblem(t, err, "unauthorized", "expired")
 
-	_, err = open.player("").SignInWithNonce(ctx, "test", issuer.Token("ada", map[string]any{"nonce": "a"}), "b")
-	wantProblem(t, err, "sign-in-failed", "not accepted")
-
-	ada := closed.player("")
-	long := issuer.Token("ada", map[string]any{"given_name": "Ada", "groups": strings.Repeat("x", 8000)})
-	account, err := ada.SignIn(ctx, "test", long)
-	check(t, err)
-	again, err := open.player("").SignIn(ctx, "test", issuer.Token("ada", nil))
-	check(t, err)
-	other, err := open.player("").SignIn(ctx, "own", "ada")
-	check(t, err)
-	if account.Name != "Ada" || again.Player != account.Player || other.Player == account.Player {
-		t.Errorf("accounts %+v, %+v and %+v", account, again, other)
-	}
-	if s := connect(t)(ada.Quickplay(ctx, "")); s.Player != account.Player {
-		t.Errorf("plays as %s", s.Player)
-	}
-
-	ada.Token, err = keys.SignGuest(token.Guest{ID: account.Player, Name: "Ada", Expiry: time.Now().Add(-time.Hour)})
-	check(t, err)
-	_, err = ada.Quickplay(ctx, "")
-	wantProblem(t, err, "unauthorized", "expired")
-
-	// Without providers, a guest whom a backend has given the id of an account stays a guest.
-	released := start(t, cluster.Config{NoGuests: true, SecretFile: secret}).player("")
-	released.Token, err = keys.SignGuest(token.Guest{ID: account.Player, Name: "Ada",
-		Expiry: time.Now().Add(time.Hour)})
-	check(t, err)
-	_, err = released.CreateRoom(ctx, client.RoomOptions{})
-	wantProblem(t, err, "forbidden", "guests")
+		// Without providers, a guest whom a backend has given the id of an account stays a guest.
+		released := start(t, cluster.Config{NoGuests: true, SecretFile: secret}).player("")
+		released.Token, err = keys.SignGuest(token.Guest{ID: account.Player, Name: "Ada",
+			Expiry: time.Now().Add(time.Hour)})
+		check(t, err)
+		_, err = released.CreateRoom(ctx, client.RoomOptions{})
+		wantProblem(t, err, "forbidden", "guests")
+	})
 }
 
 func TestOnAuthGuardsEverySeat(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	issuer, players := withIssuer(t)
-	keys, secret := keyring(t)
-	var refuse atomic.Value
-	refuse.Store("")
-	n := start(t, cluster.Config{Players: players, SecretFile: secret,
-		OnAuth: func(_ context.Context, v *cluster.Visit) error {
-			switch refuse.Load() {
-			case v.Action:
-				return cluster.Refuse("no " + v.Action + " " + v.Game)
-			case "broken":
-				return errors.New("secret detail")
-			}
-			v.Player.Claims = `{"vip":true}`
-			return nil
-		}})
-	room, err := n.player("").CreateRoom(ctx, client.RoomOptions{})
-	check(t, err)
-	if p, err := keys.VerifyPlayer(room.Token, time.Now()); err != nil || p.Claims != `{"vip":true}` {
-		t.Errorf("token %+v, %v", p, err)
-	}
-	s := n.player("")
-	fails := func(_ any, err error) error { return err }
-	for _, c := range []struct {
-		action string
-		call   func() error
-	}{
-		{"quickplay visits", func() error { return fails(s.Quickplay(ctx, "")) }},
-		{"room visits", func() error { return fails(s.CreateRoom(ctx, client.RoomOptions{})) }},
-		{"join visits", func() error { return fails(s.Join(ctx, room.Match)) }},
-		{"join visits", func() error { return fails(s.JoinCode(ctx, room.Code)) }},
-		{"queue visits", func() error { return fails(s.Queue(ctx, "casual", client.QueueOptions{})) }},
-		{"queue visits", func() error { return fails(s.Queue(ctx, "casual", client.QueueOptions{Party: room.Code})) }},
-		{"signin", func() error { return fails(s.SignIn(ctx, "test", issuer.Token("ada", nil))) }},
-	} {
-		refuse.Store(strings.Fields(c.action)[0])
-		wantProblem(t, c.call(), "refused", "no "+c.action)
-	}
-	if list := n.operate(t, "GET", "/v1/matches", ""); strings.Count(list, "match_id") != 1 {
-		t.Errorf("refused players have created matches: %s", list)
-	}
-	refuse.Store("ticket")
-	queue(ctx, n.player(""), "casual", "")
-	wantProblem(t, fails(s.Queue(ctx, "casual", client.QueueOptions{})), "refused", "no ticket")
-	refuse.Store("broken")
-	wantProblem(t, fails(n.player("").Quickplay(ctx, "")), "unreachable", "cannot be checked")
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx := t.Context()
+		issuer, players := withIssuer(t)
+		keys, secret := keyring(t)
+		var refuse atomic.Value
+		refuse.Store("")
+		n := start(t, cluster.Config{Players: players, SecretFile: secret,
+			OnAuth: func(_ context.Context, v *cluster.Visit) error {
+				switch refuse.Load() {
+				case v.Action:
+					return cluster.Refuse("no " + v.Action + " " + v.Game)
+				case "broken":
+					return errors.New("secret detail")
+				}
+				v.Player.Claims = `{"vip":true}`
+				return nil
+			}})
+		room, err := n.player("").CreateRoom(ctx, client.RoomOptions{})
+		check(t, err)
+		if p, err := keys.VerifyPlayer(room.Token, time.Now()); err != nil || p.Claims != `{"vip":true}` {
+			t.Errorf("token %+v, %v", p, err)
+		}
+		s := n.player("")
+		fails := func(_ any, err error) error { return err }
+		for _, c := range []struct {
+			action string
+			call   func() error
+		}{
+			{"quickplay visits", func() error { return fails(s.Quickplay(ctx, "")) }},
+			{"room visits", func() error { return fails(s.CreateRoom(ctx, client.RoomOptions{})) }},
+			{"join visits", func() error { return fails(s.Join(ctx, room.Match)) }},
+			{"join visits", func() error { return fails(s.JoinCode(ctx, room.Code)) }},
+			{"queue visits", func() error { return fails(s.Queue(ctx, "casual", client.QueueOptions{})) }},
+			{"queue visits", func() error {
+				return fails(s.Queue(ctx, "casual",
+					client.QueueOptions{Party: room.Code}))
+			}},
+			{"signin", func() error { return fails(s.SignIn(ctx, "test", issuer.Token("ada", nil))) }},
+		} {
+			refuse.Store(strings.Fields(c.action)[0])
+			wantProblem(t, c.call(), "refused", "no "+c.action)
+		}
+		if list := n.operate(t, "GET", "/v1/matches", ""); strings.Count(list, "match_id") != 1 {
+			t.Errorf("refused players have created matches: %s", list)
+		}
+		refuse.Store("ticket")
+		queue(ctx, n.player(""), "casual", "")
+		wantProblem(t, fails(s.Queue(ctx, "casual", client.QueueOptions{})), "refused", "no ticket")
+		refuse.Store("broken")
+		wantProblem(t, fails(n.player("").Quickplay(ctx, "")), "unreachable", "cannot be checked")
+	})
 }
 
 func TestBadSettings(t *testing.T) {
@@ -170,27 +176,30 @@ func TestBadSettings(t *testing.T) {
 }
 
 func TestOpenAPI(t *testing.T) {
-	n := start(t, cluster.Config{})
-	_, text := do(t, "GET", n.url+"/v1/openapi.json", "")
-	var doc struct {
-		Paths      map[string]map[string]any
-		Components struct{ Schemas map[string]any }
-	}
-	check(t, json.Unmarshal([]byte(text), &doc))
-	if len(doc.Paths) < 13 {
-		t.Errorf("%d paths", len(doc.Paths))
-	}
-	for path, methods := range doc.Paths {
-		for method := range methods {
-			_, answer := do(t, strings.ToUpper(method), n.url+strings.NewReplacer("{", "", "}", "").Replace(path), "")
-			if regexp.MustCompile(`no-such-path|method-not-allowed|internal`).MatchString(answer) {
-				t.Errorf("%s %s: %s", method, path, answer)
+	simtest.Loopback(t, func(t *testing.T) {
+		n := start(t, cluster.Config{})
+		_, text := do(t, "GET", n.url+"/v1/openapi.json", "")
+		var doc struct {
+			Paths      map[string]map[string]any
+			Components struct{ Schemas map[string]any }
+		}
+		check(t, json.Unmarshal([]byte(text), &doc))
+		if len(doc.Paths) < 13 {
+			t.Errorf("%d paths", len(doc.Paths))
+		}
+		for path, methods := range doc.Paths {
+			for method := range methods {
+				_, answer := do(t, strings.ToUpper(method), n.url+strings.NewReplacer("{", "", "}", "").Replace(path),
+					"")
+				if regexp.MustCompile(`no-such-path|method-not-allowed|internal`).MatchString(answer) {
+					t.Errorf("%s %s: %s", method, path, answer)
+				}
 			}
 		}
-	}
-	for _, ref := range regexp.MustCompile(`#/components/schemas/(\w+)`).FindAllStringSubmatch(text, -1) {
-		if doc.Components.Schemas[ref[1]] == nil {
-			t.Errorf("no schema %s", ref[1])
+		for _, ref := range regexp.MustCompile(`#/components/schemas/(\w+)`).FindAllStringSubmatch(text, -1) {
+			if doc.Components.Schemas[ref[1]] == nil {
+				t.Errorf("no schema %s", ref[1])
+			}
 		}
-	}
+	})
 }

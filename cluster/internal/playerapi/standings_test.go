@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -19,81 +20,81 @@ func (n node) kick(t *testing.T, match, player string) {
 }
 
 func TestStayingAwayLoses(t *testing.T) {
-	t.Parallel()
 	for _, abandoned := range []bool{false, true} {
 		t.Run(fmt.Sprint("abandoned=", abandoned), func(t *testing.T) {
-			t.Parallel()
-			results := make(chan cluster.Result, 1)
-			n := start(t, cluster.Config{
-				Data: t.TempDir(), Players: file(t, `{"queues": {"duel": {}}}`),
-				OnResult: func(r cluster.Result, w *cluster.Writes) {
-					w.Default()
-					select {
-					case results <- r:
-					default:
-					}
-				},
+			simtest.Loopback(t, func(t *testing.T) {
+				results := make(chan cluster.Result, 1)
+				n := start(t, cluster.Config{
+					Data: t.TempDir(), Players: file(t, `{"queues": {"duel": {}}}`),
+					OnResult: func(r cluster.Result, w *cluster.Writes) {
+						w.Default()
+						select {
+						case results <- r:
+						default:
+						}
+					},
+				})
+				ada, bob := n.player("Ada"), n.player("Bob")
+				_, adaPlace := queue(t.Context(), ada, "duel", "")
+				_, bobPlace := queue(t.Context(), bob, "duel", "")
+				playing := connect(t)(adaPlace())
+				_, err := bobPlace()
+				check(t, err)
+				if abandoned {
+					n.kick(t, playing.Match, playing.Player)
+					n.operate(t, "DELETE", "/v1/matches/"+playing.Match, "")
+				} else {
+					n.event(t, playing.Match, "finish")
+				}
+				awaitProfile(t, ada, "Ada wins", func(p client.Profile) bool {
+					return p.Ratings["duel"] > 1000 && p.Scores["visits"] > 0
+				})
+				awaitProfile(t, bob, "Bob loses, and has no record", func(p client.Profile) bool {
+					return p.Ratings["duel"] > 0 && p.Ratings["duel"] < 1000 && len(p.Scores) == 1
+				})
+				if r := <-results; r.Abandoned != abandoned || len(r.Players) != 2 {
+					t.Errorf("result %+v", r)
+				}
 			})
-			ada, bob := n.player("Ada"), n.player("Bob")
-			_, adaPlace := queue(t.Context(), ada, "duel", "")
-			_, bobPlace := queue(t.Context(), bob, "duel", "")
-			playing := connect(t)(adaPlace())
-			_, err := bobPlace()
-			check(t, err)
-			if abandoned {
-				n.kick(t, playing.Match, playing.Player)
-				n.operate(t, "DELETE", "/v1/matches/"+playing.Match, "")
-			} else {
-				n.event(t, playing.Match, "finish")
-			}
-			awaitProfile(t, ada, "Ada wins", func(p client.Profile) bool {
-				return p.Ratings["duel"] > 1000 && p.Scores["visits"] > 0
-			})
-			awaitProfile(t, bob, "Bob loses, and has no record", func(p client.Profile) bool {
-				return p.Ratings["duel"] > 0 && p.Ratings["duel"] < 1000 && len(p.Scores) == 1
-			})
-			if r := <-results; r.Abandoned != abandoned || len(r.Players) != 2 {
-				t.Errorf("result %+v", r)
-			}
 		})
 	}
 }
 
 func TestResultsOutlastTheirPlayer(t *testing.T) {
-	t.Parallel()
 	for _, c := range []struct {
 		name         string
 		lower, final bool
 	}{{"earned points", false, false}, {"a final time", true, true}, {"an unfinished run", true, false}} {
 		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
-			n := start(t, cluster.Config{
-				Data: t.TempDir(), Players: file(t, `{"queues": {"duel": {}}}`),
-				Boards: map[string]cluster.Board{"visits": {LowerIsBetter: c.lower}},
-			})
-			abandon := func(match string, players ...string) {
-				if c.final {
-					n.event(t, match, "final")
+			simtest.Loopback(t, func(t *testing.T) {
+				n := start(t, cluster.Config{
+					Data: t.TempDir(), Players: file(t, `{"queues": {"duel": {}}}`),
+					Boards: map[string]cluster.Board{"visits": {LowerIsBetter: c.lower}},
+				})
+				abandon := func(match string, players ...string) {
+					if c.final {
+						n.event(t, match, "final")
+					}
+					for _, id := range players {
+						n.kick(t, match, id)
+					}
+					n.operate(t, "DELETE", "/v1/matches/"+match, "")
 				}
-				for _, id := range players {
-					n.kick(t, match, id)
-				}
-				n.operate(t, "DELETE", "/v1/matches/"+match, "")
-			}
-			solo, ada, bob, play := n.player("Solo"), n.player("Ada"), n.player("Bobby"), connect(t)
-			alone := play(solo.Quickplay(t.Context(), ""))
-			abandon(alone.Match, alone.Player)
-			_, adaPlace := queue(t.Context(), ada, "duel", "")
-			_, bobPlace := queue(t.Context(), bob, "duel", "")
-			first, second := play(adaPlace()), play(bobPlace())
-			abandon(first.Match, first.Player, second.Player)
-			record := c.final || !c.lower
-			awaitProfile(t, ada, "Ada, who left first, wins only with a final time", func(p client.Profile) bool {
-				return p.Ratings["duel"] > 0 && (p.Ratings["duel"] > 1000) == c.final &&
-					(p.Scores["visits"] > 0) == record
-			})
-			awaitProfile(t, solo, "the only player's record", func(p client.Profile) bool {
-				return (p.Scores["visits"] > 0) == record
+				solo, ada, bob, play := n.player("Solo"), n.player("Ada"), n.player("Bobby"), connect(t)
+				alone := play(solo.Quickplay(t.Context(), ""))
+				abandon(alone.Match, alone.Player)
+				_, adaPlace := queue(t.Context(), ada, "duel", "")
+				_, bobPlace := queue(t.Context(), bob, "duel", "")
+				first, second := play(adaPlace()), play(bobPlace())
+				abandon(first.Match, first.Player, second.Player)
+				record := c.final || !c.lower
+				awaitProfile(t, ada, "Ada, who left first, wins only with a final time", func(p client.Profile) bool {
+					return p.Ratings["duel"] > 0 && (p.Ratings["duel"] > 1000) == c.final &&
+						(p.Scores["visits"] > 0) == record
+				})
+				awaitProfile(t, solo, "the only player's record", func(p client.Profile) bool {
+					return (p.Scores["visits"] > 0) == record
+				})
 			})
 		})
 	}

@@ -49,7 +49,8 @@ func TestBotDoesNotPredictFarInSlowMatch(t *testing.T) {
 	t.Parallel()
 	slow := tagWithHook(func() { time.Sleep(120 * time.Millisecond) })
 	n, err := cluster.Start(cluster.Config{
-		Games: []game.Def{slow}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
+		Games: []game.Def{slow}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
+		Log:   slog.New(slog.NewTextHandler(t.Output(), nil)),
 		Rules: fstest.MapFS{}, // which turns prediction on
 	})
 	if err != nil {

@@ -2,7 +2,6 @@ package bots_test
 
 import (
 	"context"
-	"io"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -23,7 +22,8 @@ func TestMainPlaysAnyGame(t *testing.T) {
 		os.Exit(0)
 	}
 	node, err := cluster.Start(cluster.Config{
-		Games: []game.Def{cards.Game()}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Games: []game.Def{cards.Game()}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
+		Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	})
 	if err != nil {
 		t.Fatal(err)

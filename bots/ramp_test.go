@@ -38,7 +38,7 @@ func rampTarget(t *testing.T, g game.Def, maxMatches int) bots.Config {
 	t.Helper()
 	n, err := cluster.Start(cluster.Config{
 		Games: []game.Def{g}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", MaxMatches: maxMatches,
-		Log: slog.New(slog.DiscardHandler),
+		Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	})
 	if err != nil {
 		t.Fatal(err)

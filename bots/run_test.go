@@ -38,7 +38,8 @@ func (s *stopper) stop() {
 func node(t *testing.T) *stopper {
 	t.Helper()
 	n, err := cluster.Start(cluster.Config{
-		Games: []game.Def{arena.Game()}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Games: []game.Def{arena.Game()}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
+		Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	})
 	if err != nil {
 		t.Fatal(err)

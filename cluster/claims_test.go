@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/tag"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -45,7 +45,7 @@ func TestRulesKnowThePlayer(t *testing.T) {
 		m, err := inner(s)
 		return greeter{m}, err
 	}
-	cfg := cluster.Config{Games: []game.Def{def}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}
+	cfg := cluster.Config{Games: []game.Def{def}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: logtest.New(t).Logger()}
 	const name = "สมชายผู้กล้าหาญจากเมืองเหนือ" // 28 runes, 21 characters, 84 bytes
 	cfg.Handler = func(n *cluster.Node) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

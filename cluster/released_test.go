@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/arena"
 	"github.com/overtime-server/overtime/game/cards"
@@ -75,7 +75,7 @@ func TestOpensDataOfSecondRelease(t *testing.T) {
 	series.Name = "series"
 	node, err := cluster.Start(cluster.Config{
 		Games: []game.Def{series}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Data: copySecondRelease(t),
-		Webhook: cluster.Webhook{URL: receiver.URL, SecretFile: hookSecret}, Log: slog.New(slog.DiscardHandler),
+		Webhook: cluster.Webhook{URL: receiver.URL, SecretFile: hookSecret}, Log: logtest.New(t).Logger(),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/porttest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/cards"
@@ -101,7 +101,7 @@ func TestRooms(t *testing.T) {
 			}
 			return rooms(n)
 		},
-		Log: slog.New(slog.DiscardHandler),
+		Log: logtest.New(t).Logger(),
 	})
 	if err != nil {
 		t.Fatal(err)

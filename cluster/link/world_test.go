@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 )
 
 func TestMain(m *testing.M) {
@@ -115,7 +117,7 @@ func (w *world) dialler(id string, change ...func(*Config)) *node {
 	w.t.Helper()
 	n := &node{w: w}
 	cfg := Config{
-		ID: id, Cert: identities[id].cert, Peer: w.peer, Dial: w.net.dial, Log: slog.New(slog.DiscardHandler),
+		ID: id, Cert: identities[id].cert, Peer: w.peer, Dial: w.net.dial, Log: logtest.New(w.t).Logger().With("on", id),
 		Call: func(_ context.Context, _, method string, body []byte) ([]byte, error) {
 			if method != "echo" {
 				return nil, &Error{Code: "unknown", Text: method}

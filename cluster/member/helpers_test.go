@@ -5,13 +5,13 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/simnet"
 )
@@ -40,6 +40,7 @@ type message struct {
 
 // cluster is a simulated network with members on it.
 type cluster struct {
+	log     *slog.Logger
 	t       *testing.T
 	net     *simnet.Net
 	nodes   []*node
@@ -49,7 +50,7 @@ type cluster struct {
 // simulate runs f in virtual time. A failed run prints what was done to the network.
 func simulate(t *testing.T, seed uint64, f func(t *testing.T, c *cluster)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t, net: simnet.New(seed)}
+		c := &cluster{t: t, net: simnet.New(seed), log: logtest.New(t).Logger()}
 		c.net.Latency(simnet.Between(500*time.Microsecond, time.Millisecond))
 		defer func() {
 			for _, n := range c.nodes {
@@ -81,9 +82,7 @@ func (c *cluster) add(host string, join []string, mods ...func(*member.Config)) 
 		State: func(bool) []byte { return []byte("state of " + n.id) },
 		Merge: func(b []byte, join bool) { n.mu.Lock(); n.merges = append(n.merges, string(b)); n.mu.Unlock() },
 	}
-	if testing.Verbose() && os.Getenv("MEMBER_LOG") != "" {
-		cfg.Log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug})).With("self", n.id)
-	}
+	cfg.Log = c.log.With("self", n.id)
 	for _, mod := range mods {
 		mod(&cfg)
 	}

@@ -2,13 +2,13 @@ package server
 
 import (
 	"context"
-	"log/slog"
 	"math/rand/v2"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -37,7 +37,7 @@ var fieldGame = structs.Rules[field]{
 func TestWorldsCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
 	node, err := cluster.Start(cluster.Config{Games: []game.Def{fieldGame}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
-		Data: "data", Store: "off", AdminKey: "key", Log: slog.New(slog.DiscardHandler)})
+		Data: "data", Store: "off", AdminKey: "key", Log: logtest.New(t).Logger()})
 	if err != nil {
 		t.Fatal(err)
 	}

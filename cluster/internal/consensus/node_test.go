@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -12,6 +11,8 @@ import (
 	"testing"
 	"testing/cryptotest"
 	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 )
 
 var seedCount = flag.Int("seeds", 12, "random schedules to simulate")
@@ -75,7 +76,8 @@ func newSim(t *testing.T, nodes int) *sim {
 func (s *sim) add() *simNode {
 	n := &simNode{id: fmt.Sprintf("n%02d", len(s.nodes)), state: table{}, proven: map[string]bool{}}
 	n.Node = NewNode(Config{
-		ID: n.id, Started: time.Unix(int64(len(s.nodes)), 0), Machine: n.state, Log: slog.New(slog.DiscardHandler),
+		ID: n.id, Started: time.Unix(int64(len(s.nodes)), 0), Machine: n.state,
+		Log:        logtest.New(s.t).Logger().With("on", n.id),
 		ForceAfter: s.force,
 	})
 	s.nodes = append(s.nodes, n)

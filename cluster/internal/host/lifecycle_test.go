@@ -3,7 +3,6 @@ package host
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -12,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
@@ -31,7 +31,7 @@ type rig struct {
 // withHost runs a test in virtual time.
 func withHost(t *testing.T, durable bool, test func(h *rig)) {
 	synctest.Test(t, func(t *testing.T) {
-		log, p := slog.New(slog.DiscardHandler), peers.New(peers.Config{ID: "n1"})
+		log, p := logtest.New(t).Logger(), peers.New(peers.Config{ID: "n1"})
 		keys, err := token.NewKeyring([]token.Key{token.GenerateKey()})
 		edge, edgeErr := netcode.New(netcode.Config{Keys: keys, MaxMatches: 10, MaxPlayers: 10, Log: log})
 		store, storeErr := results.Open(results.Config{Log: log})

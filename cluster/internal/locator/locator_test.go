@@ -3,7 +3,6 @@ package locator
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"net"
 	"net/http"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/listener"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/simnet"
@@ -56,7 +56,7 @@ func inCluster(t *testing.T, f func(c *cluster)) {
 
 // add starts a node. A mute one neither announces its keys nor answers as a home.
 func (c *cluster) add(mute bool) {
-	id, log := fmt.Sprint("n", len(c.nodes)), slog.New(slog.DiscardHandler)
+	id, log := fmt.Sprint("n", len(c.nodes)), logtest.New(c.T).Logger()
 	machine := c.net.Host(id)
 	p := peers.New(peers.Config{ID: id, Log: log, Dial: machine.Dial, Probe: true})
 	n := &node{Index: New(p, false), machine: machine}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 )
 
 // fleet is some stores that know each other, by name.
@@ -105,7 +106,7 @@ func (f *fleet) open(t *testing.T, name string, r *receiver) *Store {
 		t.Fatal(err)
 	}
 	s, err := Open(Config{
-		Dir: dir, Peers: peer{f, name}, Log: slog.New(slog.DiscardHandler),
+		Dir: dir, Peers: peer{f, name}, Log: logtest.New(t).Logger(),
 		Webhook: Webhook{URL: "https://game.example/results", SecretFile: secret, Transport: r},
 	})
 	if err != nil {

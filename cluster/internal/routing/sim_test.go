@@ -4,7 +4,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"log/slog"
 	"slices"
 	"sync"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/directory"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/cluster/simnet"
@@ -43,13 +43,14 @@ type scribes struct {
 func newScribes(t *testing.T, count int) *scribes {
 	s := &scribes{t: t, net: simnet.New(1), byID: map[string]*scribe{}, stop: make(chan struct{}), known: map[string]map[string]time.Time{}}
 	s.net.Latency(simnet.Between(200*time.Microsecond, time.Millisecond))
+	log := logtest.New(t).Logger()
 	for i := range count {
 		x := &scribe{host: s.net.Host(fmt.Sprint("h", i)), all: s, wake: make(chan struct{}, 1)}
 		p := peers.New(peers.Config{
-			ID: peers.NewID("n"), Log: slog.New(slog.DiscardHandler), Gossip: x.take, View: func([]string) { x.ring() },
+			ID: peers.NewID("n"), Log: log.With("on", i), Gossip: x.take, View: func([]string) { x.ring() },
 			State: func(join bool) []byte { return x.State(join) }, Merge: func(b []byte, join bool) { x.Merge(b, join) },
 		})
-		x.Router = New(Config{Peers: p, Log: slog.New(slog.DiscardHandler), Wake: x.ring})
+		x.Router = New(Config{Peers: p, Log: log.With("on", i), Wake: x.ring})
 		x.UseLocal(nothingHere{})
 		cfg := member.Config{
 			Label: "overtime", Keys: [][]byte{make([]byte, 32)}, Meta: member.Meta{Wire: 1}, Transport: x.host.Transport(), Resolve: s.net.Resolve,

@@ -21,6 +21,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
+	"github.com/overtime-server/overtime/cluster/internal/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/member"
@@ -242,7 +243,7 @@ func inCluster(t *testing.T, queues string, f func(c *testCluster)) {
 }
 
 func (c *testCluster) start(id, queues string) *testNode {
-	n, log := &testNode{machine: c.net.Host(id)}, slog.New(slog.DiscardHandler)
+	n, log := &testNode{machine: c.net.Host(id)}, logtest.New(c.T).Logger()
 	p := peers.New(peers.Config{
 		ID: id, Log: log, Dial: n.machine.Dial, Probe: true,
 		Message: func(from string, _ uint8, body []byte) { n.Receive(from, body) },

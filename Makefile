@@ -2,15 +2,15 @@
 # the code generator need Node.js, and the browser tests need Chromium or Firefox.
 
 .DEFAULT_GOAL := help
-.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-rest test-tools test-go test-web new acme helm helm-install race race-sim race-rest failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci ci-full bin/cached
+.PHONY: help build bundle run ranked thousand rules test test-long test-sim test-repeat test-rest test-tools test-go test-web new acme helm helm-install race race-sim race-rest failover fuzz lint vuln cross determinism api generate check-generated check-bundle site site-preview browser journey engines engines-bench browser-firefox browser-outage picture bench benchmarks loss demo soak sim clean ci ci-full bin/cached
 
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 RUNS     ?= 50
 SIEGES   ?= 6
 MINUTES  ?= 10
 SEED     ?= 1
-SEEDS    ?= 1000
-JOBS     ?= 2
+SEEDS    ?= 200
+RUN      ?= .
 FUZZTIME ?= 6s
 BOTS     ?= 6
 FAULT    ?= kill
@@ -26,10 +26,12 @@ ALONE := UpgradeOfManyNodes
 # The packages whose tests match a regular expression. With -short, property tests run only a part of their checks.
 packages-with = $(sort $(patsubst %/,./%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=node_modules \
 	--exclude-dir=testdata '$(1)' $(filter-out .ci/%,$(GODIRS))))))
-LONG_PACKAGES = $(call packages-with,testing\.Short\|pgregory.net/rapid)
+LONG_PACKAGES = $(filter-out %/sim,$(call packages-with,testing\.Short\|pgregory.net/rapid))
 SIM_PACKAGES  = $(call packages-with,^func TestSim[A-Z])
+NODE_SIMS     = $(filter %/sim,$(SIM_PACKAGES))
+LONG_SIMS     = $(NODE_SIMS) $(filter $(LONG_PACKAGES),$(SIM_PACKAGES))
 FUZZ_PACKAGES = $(call packages-with,^func Fuzz)
-RACE_PACKAGES = $(shell go list -e ./... | grep -Ev '/($(PURE))$$' | sed 's|^github.com/overtime-server/overtime|.|')
+RACE_PACKAGES = $(shell go list -e ./... | grep -Ev '/($(PURE)|sim)$$' | sed 's|^github.com/overtime-server/overtime|.|')
 
 # Without debug information, Go compiles an eighth faster. With the same flags, these targets share the build cache.
 run test-go test-long test-sim test-rest ci ci-full: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
@@ -80,13 +82,21 @@ test-go:
 	.ci/gotest -short -p 3 -parallel 8 -timeout 10m
 
 # Run all tests of the packages that have long ones: simulations, model checks, load tests and clusters of processes
-test-long: test-tools
-	PACKAGES="$(or $(PACKAGES),$(LONG_PACKAGES))" .ci/gotest -p 3 -parallel 8 -timeout 20m
+test-long: test-tools test-sim test-rest
 
-# Run the part of make test-long that needs no real time: the tests named TestSim...
+# The simulations of whole nodes run on the patched runtime, so that a failure repeats.
+# Run the part of make test-long that needs no real time: the folders named sim, and the other tests named TestSim...
+test-sim: SELECTED = $(or $(PACKAGES),$(LONG_SIMS))
 test-sim:
-	go test -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m -run '^TestSim[A-Z]' \
-		$(or $(PACKAGES),$(filter $(LONG_PACKAGES),$(SIM_PACKAGES)))
+	$(if $(filter %/sim,$(SELECTED)),.ci/sim -shuffle=on $(filter %/sim,$(SELECTED)))
+	$(if $(filter-out %/sim,$(SELECTED)),go test -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m \
+		-run '^TestSim[A-Z]' $(filter-out %/sim,$(SELECTED)))
+
+# Run a sample of the simulations, or those that match RUN, twice with SEEDS (3) seeds, and compare their traces
+test-repeat: SEEDS = 3
+test-repeat: RUN = ^TestSim(Chaos|DurableRestarts|GoldInPeace|GrantsOnOneNode|CallsThroughFaults|CreateOnce)$$
+test-repeat:
+	.ci/repeat $(or $(PACKAGES),$(NODE_SIMS)) -run '$(RUN)' -simseed $(SEED) -simseeds $(SEEDS)
 
 # Run the other tests of those packages
 test-rest:
@@ -94,7 +104,7 @@ test-rest:
 
 # Test the programs behind make benchmarks and make ci
 test-tools:
-	go test -C .ci -count=1 $(SHORT) ./bench ./cached
+	go test -C .ci -count=1 $(SHORT) ./bench ./cached ./repeatable
 
 # Type-check the TypeScript client and run its unit tests
 test-web:
@@ -127,11 +137,14 @@ helm-install:
 	.ci/helm/tools install
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 -v ./helm -run TestInstall -install
 
-# Packages without goroutines (PURE) are left out.
 # Run the Go tests with the race detector (needs gcc); SHORT=-short runs the quick ones, LONG= also the longest
-race:
+race: race-sim race-rest
+
+# Packages without goroutines (PURE) are left out.
+# Run the part of make race that needs real time
+race-rest:
 	PACKAGES="$(or $(PACKAGES),./cluster ./netcode ./cmd/overtime $(RACE_PACKAGES))" CGO_ENABLED=1 RACE_PROCS=1 \
-		.ci/gotest -race $(SHORT) -p 3 -parallel 2 -skip '^Test($(LONG)|$(ALONE))$$' -timeout 35m
+		.ci/gotest -race $(SHORT) -p 3 -parallel 2 -skip '^Test(Sim[A-Z].*|$(LONG)|$(ALONE))$$' -timeout 35m
 	$(if $(filter ./cluster,$(or $(PACKAGES),./cluster)),PACKAGES=./cluster CGO_ENABLED=1 \
 		.ci/gotest -race $(SHORT) -run '^Test($(ALONE))$$' -timeout 10m)
 
@@ -139,10 +152,6 @@ race:
 race-sim:
 	CGO_ENABLED=1 RACE_PROCS=1 go test -race $(SHORT) -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m \
 		-run '^TestSim[A-Z]' -skip '^Test($(LONG))$$' $(or $(PACKAGES),$(SIM_PACKAGES))
-
-# Run the rest of make race
-race-rest:
-	@$(MAKE) --no-print-directory race LONG='Sim[A-Z].*|$(LONG)'
 
 # Kill, restart and freeze real nodes that run with the race detector; this is one test of make race
 failover:
@@ -253,14 +262,12 @@ soak:
 		go test -run '^TestSoak' -count=1 -timeout 0 -parallel $(SIEGES) -v ./cmd/overtime
 
 # Small simulations run with every seed, those of players and tickets with a part, and that of 20 nodes with one in 50.
-# Each process has one core, because passing goroutines between cores would take more than half of the time.
-# Simulate clusters in virtual time with SEEDS (1000) seeds from SEED (1), in JOBS (2) processes
+# Search for failures: run the simulations, or those that match RUN, with SEEDS (200) seeds from SEED (1)
 sim:
-	go test ./cluster/internal/routing -run '^TestSim' -simnodes 100
-	go test -c -o bin/sim.test ./cluster
-	cd cluster && for job in $$(seq 0 $$(( $(JOBS) - 1 ))); do \
-		GOMAXPROCS=1 GOGC=400 ../bin/sim.test -test.run '^TestSim' -test.timeout 0 -simlogs ../bin -simseed $$(( $(SEED) + job * $(SEEDS) / $(JOBS) )) -simseeds $$(( $(SEEDS) / $(JOBS) )) & jobs="$$jobs $$!"; \
-	done; failed=0; for job in $$jobs; do wait $$job || failed=1; done; exit $$failed
+	go test ./cluster/internal/routing -run '$(RUN)' -simnodes 100
+	@mkdir -p bin
+	.ci/sim $(or $(PACKAGES),$(NODE_SIMS) ./cluster/internal/playerapi) -run '$(RUN)' -timeout 0 \
+		-simlogs "$(CURDIR)/bin" -simseed $(SEED) -simseeds $(SEEDS)
 
 # Remove the output of builds and tests
 clean:
@@ -269,11 +276,11 @@ clean:
 # The steps of make ci and make ci-full. Those in the background use the CPU time that the others leave.
 ci: CI_STEPS = lint api check-generated check-bundle test test-tools cached-browser journey cached-engines cached-new \
 	cached-acme cached-helm cached-race-rest cached-failover cached-test-rest cached-fuzz
-ci: CI_BACKGROUND = cached-race-sim cached-test-sim cached-determinism cached-site
+ci: CI_BACKGROUND = cached-test-sim cached-determinism cached-site
 ci: export SHORT = -short
 ci-full: CI_STEPS = lint api check-generated check-bundle test test-tools test-rest browser journey engines new acme \
 	helm race-rest fuzz
-ci-full: CI_BACKGROUND = race-sim test-sim determinism site cross vuln
+ci-full: CI_BACKGROUND = test-sim test-repeat race-sim determinism site cross vuln
 ci-full: export SHORT =
 ci-full: export FUZZTIME = 8s
 ci ci-full: export PACKAGES =
@@ -302,8 +309,7 @@ cached-acme: INPUTS = files $(NODE) !cluster/internal/listener
 cached-helm: INPUTS = files $(NODE) !cluster/helm !cluster/CONTAINERS.md
 cached-site: INPUTS = files
 cached-race-rest: INPUTS = packages $(filter $(TOUCHED),$(RACE_PACKAGES))
-cached-race-sim: INPUTS = packages $(SIM_PACKAGES)
-cached-test-sim: INPUTS = packages $(filter $(LONG_PACKAGES),$(SIM_PACKAGES))
+cached-test-sim: INPUTS = packages $(LONG_SIMS)
 cached-failover: INPUTS = packages ./cmd/overtime
 cached-determinism: INPUTS = packages ./game ./game/arena ./cluster/matchmaker
 cached-test-rest: INPUTS = packages $(filter $(TOUCHED),$(LONG_PACKAGES))

@@ -115,7 +115,7 @@ func (x *file) load(r *recent) (unread int, err error) {
 }
 
 // add writes a result that has changed something, and returns when it is on the disk, or the disk does not take it. One
-// that replaces another has the file rewritten, because v0.4.0 reads only the first line about a match.
+// that replaces another has the file rewritten, so that it has one line for each match.
 func (x *file) add(m Result, c change) {
 	if x == nil || c == unchanged {
 		return

@@ -43,6 +43,15 @@ func TestOpensReleasedSQLite(t *testing.T) {
 	}
 }
 
+// Commit c7010916 has migrated the database of v0.3.0 to schema 2.
+func TestOpensSchema2(t *testing.T) {
+	file, err := os.ReadFile("testdata/c7010916/players.db")
+	check(t, err)
+	address := storetest.SQLite(t)
+	check(t, os.WriteFile(address, file, 0o600))
+	checkRelease(t, open(t, address), thirdRelease)
+}
+
 func TestOpensPostgresOfThirdRelease(t *testing.T) {
 	dump, err := os.ReadFile(thirdRelease + "postgres.sql")
 	check(t, err)

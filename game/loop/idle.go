@@ -20,12 +20,15 @@ func (m *Match) idles() bool {
 		return false
 	}
 	m.asleep.Store(true) // first: what comes now wakes the match
-	if m.inbox.empty() {
+	if m.undisturbed() {
 		return true
 	}
 	m.asleep.Store(false)
 	return false
 }
+
+// undisturbed reports whether nobody waits for the next tick.
+func (m *Match) undisturbed() bool { return m.inbox.empty() && !m.owesInfo() }
 
 // leaveOut forgets all ticks that are due but one.
 func (s *schedule) leaveOut(now time.Duration) {

@@ -40,5 +40,11 @@ func TestIdle(t *testing.T) {
 		if now := m.Tick(); now == before {
 			t.Error("an event waits")
 		}
+		wait(5)
+		wanted := m.Tick() + 2
+		m.Refresh(wanted)
+		if wait(5); m.Info().Tick != wanted || m.Tick() != wanted {
+			t.Errorf("after Refresh(%d): tick %d, and an Info of tick %d", wanted, m.Tick(), m.Info().Tick)
+		}
 	})
 }

@@ -31,7 +31,15 @@ func (m *Match) Changed() <-chan struct{} {
 
 // Refresh asks for an Info of a tick or a later one, which otherwise takes up to a second. It adds nothing to the
 // journal. Every tick up to that one gets an Info, so it should not be far ahead. Any goroutine.
-func (m *Match) Refresh(tick uint32) { raise(&m.refresh, tick) }
+func (m *Match) Refresh(tick uint32) {
+	raise(&m.refresh, tick)
+	if m.asleep.Load() {
+		m.signal()
+	}
+}
+
+// owesInfo reports whether a call of Refresh still needs a tick.
+func (m *Match) owesInfo() bool { return m.infos.newest.Tick < m.refresh.Load() }
 
 func raise(mark *atomic.Uint32, tick uint32) {
 	for old := mark.Load(); tick > old && !mark.CompareAndSwap(old, tick); {
@@ -143,7 +151,7 @@ func (m *Match) holdInfo() {
 
 // changed reports whether a tick needs an Info of its own.
 func (m *Match) changed(rec *journal.Record) bool {
-	if last := m.infos.newest; last.Tick < m.refresh.Load() || last.Locked != m.core.later.locked || m.core.moved {
+	if m.owesInfo() || m.infos.newest.Locked != m.core.later.locked || m.core.moved {
 		return true
 	}
 	if m.core.since == rec.Tick || len(m.core.removed) > 0 || m.failure.halted && m.failure.tick == rec.Tick {

@@ -2,6 +2,7 @@ package gametest_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -51,6 +52,33 @@ func TestAFinishedMatchRefusesTransfers(t *testing.T) {
 	s.Step()
 	if errs[0] != nil || !errors.Is(errs[1], game.ErrCallRefused) {
 		t.Errorf("in the last tick and after it: %v", errs)
+	}
+}
+
+// As on a server, drops and returns alternate, and commands come only from connected players.
+func TestEventsOfAnArrivingPlayer(t *testing.T) {
+	const join, drop, back = game.EventJoin, game.EventDrop, game.EventReturn
+	for name, c := range map[string]struct {
+		act  func(*gametest.Sim, uint32)
+		want []game.EventKind
+	}{
+		"nothing": {func(*gametest.Sim, uint32) {}, []game.EventKind{join, drop, back}},
+		"drop":    {(*gametest.Sim).Drop, []game.EventKind{join, drop}},
+		"reload":  {(*gametest.Sim).Reload, []game.EventKind{join, drop, back}},
+		"command": {func(s *gametest.Sim, n uint32) { s.Command(n, nil) }, []game.EventKind{join, game.EventCommand}},
+	} {
+		var got []game.EventKind
+		_, s := enterGame(t, func(t *game.Tick) {
+			for _, e := range t.Events {
+				if e.Player == 2 {
+					got = append(got, e.Kind)
+				}
+			}
+		})
+		c.act(s, s.Arrive(game.Arrival{Kind: "door"}, game.Player{ID: "b"})[0])
+		if s.Run(3); !slices.Equal(got, c.want) {
+			t.Errorf("%s: events %v, want %v", name, got, c.want)
+		}
 	}
 }
 

@@ -54,7 +54,7 @@ func (s *Sim) Settle(i int, err error) {
 
 // Arrive queues a transfer from another match for the next tick, and returns the numbers of its players. a.Players is
 // ignored. Those whose IDs have no seat here join. As on a server, they are offline during that tick, and the game gets
-// their [game.EventReturn] in the next.
+// their [game.EventReturn] in the next. That is left out for one whose own events, such as a command, are queued.
 func (s *Sim) Arrive(a game.Arrival, players ...game.Player) []uint32 {
 	a.Players = nil
 	for _, p := range players {
@@ -69,13 +69,14 @@ func (s *Sim) Arrive(a game.Arrival, players ...game.Player) []uint32 {
 	return a.Players
 }
 
-// seatTravelers takes those offline who arrive in this tick. One whom the test has dropped does not connect later.
+// seatTravelers takes those offline who arrive in this tick, unless the test has taken charge of their connection.
 func (s *Sim) seatTravelers() {
 	for _, number := range s.travelers {
-		if i := s.index(number); i >= 0 && s.Players[i].Online {
+		own := func(e game.Event) bool { return e.Player == number }
+		i, join := s.index(number), slices.IndexFunc(s.events, own)
+		if i >= 0 && s.Players[i].Online && !slices.ContainsFunc(s.events[join+1:], own) {
 			s.seats[i].connects = true
 			s.Players[i].Online = false
-			join := slices.IndexFunc(s.events, func(e game.Event) bool { return e.Player == number })
 			s.events = slices.Insert(s.events, join+1, game.Event{Kind: game.EventDrop, Player: number})
 		}
 	}

@@ -36,12 +36,18 @@ func wantEven(w *simtest.World) {
 
 func wantSpread(w *simtest.World, what string, count func(*simtest.Node) int) {
 	var counts []int
-	even := w.Eventually(30*time.Second, func() bool {
+	even := w.Eventually(time.Minute, func() bool {
 		counts = nil
+		total := 0
 		for _, n := range w.Alive() {
 			counts = append(counts, count(n))
+			for _, m := range n.Host.All() {
+				if p, _ := m.Protection(); p.Copied { // or else it is in the middle of a move
+					total++
+				}
+			}
 		}
-		return slices.Max(counts)-slices.Min(counts) <= 2
+		return total == len(w.Matches) && slices.Max(counts)-slices.Min(counts) <= 2
 	})
 	if time.Sleep(2 * time.Second); !even {
 		w.Fail("the nodes have %v %s", counts, what)

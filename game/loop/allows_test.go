@@ -61,3 +61,18 @@ func TestMatchWritesOnlyEventsOfItsFormat(t *testing.T) {
 		})
 	}
 }
+
+func TestContinueLeavesFormat5OnlyIfAllowed(t *testing.T) {
+	for known, want := range map[journal.Format]journal.Format{0: 6, 5: 5, 7: 6} {
+		bubble(t, func(t *testing.T) {
+			old, _ := startTest(t, func(c *Config) { c.Format = journal.Format5 })
+			core, err := NewCore(counterDef(nil), old.Header())
+			ok(t, err)
+			m, err := continued(Config{ID: "m", Game: counterDef(nil), Format: known}, core, old.sink)
+			ok(t, err)
+			if got := m.Header().Format; got != want {
+				t.Errorf("with Config.Format %d: format %d, want %d", known, got, want)
+			}
+		})
+	}
+}

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -36,6 +37,10 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 			m, err = nil, fmt.Errorf("game %s: panic: %v", core.def.Name, p)
 		}
 	}()
+	// v0.5.0 started matches in Format5, and gave them the events of Format6, with which they survive panics.
+	if core.head.Format == journal.Format5 && cmp.Or(cfg.Format, journal.Default()) > journal.Format5 {
+		core.head.Format, core.savedFor = journal.Format6, 0
+	}
 	if cfg, err = cfg.follow(core); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/http"
@@ -29,7 +30,9 @@ func Loopback(t *testing.T, test func(t *testing.T)) {
 }
 
 func (w *World) startOnLoopback(cfg cluster.Config) (*cluster.Node, error) {
+	own := cfg.Log
 	n := w.newNode(fmt.Sprint("127.0.0.", w.Started+2), &cfg)
+	cfg.Log = cmp.Or(own, cfg.Log)
 	if cfg.Gossip != "" {
 		cfg.Gossip, cfg.Link = n.Machine.Addr(simnet.GossipPort), n.Machine.Addr(linkPort)
 	}

@@ -14,8 +14,8 @@ import (
 
 // PostgreSQL takes neither NUL nor invalid UTF-8 in a text. That is the caller's mistake, and no failure of the store.
 func TestSimParametersThatAreNoText(t *testing.T) {
-	simtest.Loopback(t, func(t *testing.T) {
-		storetest.Both(t, func(t *testing.T, address string) {
+	storetest.Both(t, func(t *testing.T, address string) {
+		simtest.Loopback(t, func(t *testing.T) {
 			n := nodetest.Start(t, func(c *cluster.Config) {
 				c.Games, c.Services = new(fairWorld).version(1), echoServices()
 				c.Data, c.Store = t.TempDir(), address

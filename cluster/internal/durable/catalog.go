@@ -83,6 +83,9 @@ func (s *Service) Seated(ctx context.Context, scope host.Scope, ids []string) ([
 	return s.gather(scope, func(store storage.Store) ([]admin.Match, error) { return store.Seated(ctx, ids) })
 }
 
+// Waiting implements host.Disk.
+func (s *Service) Waiting() bool { return s.folder.Waiting() }
+
 // Delete implements host.Disk.
 func (s *Service) Delete(ctx context.Context, id string) bool {
 	return slices.ContainsFunc(s.stores, func(store storage.Store) bool { return store.Delete(ctx, id) })

@@ -172,6 +172,7 @@ func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out W
 	if q.Seats {
 		asleep, _ := h.seatsAsleep(ctx, ThisNode, q.Player)
 		out.Seats = append(h.seatsAwake(q.Player, ids), asleep...)
+		out.Partial = h.disk.Waiting()
 	}
 	if len(out.Seats) > maxOwnMatches { // quickplay needs the open ones
 		closed := slices.DeleteFunc(slices.Clone(out.Seats), func(x Seat) bool { return x.Open })

@@ -123,6 +123,13 @@ func (s *Store) Empty() bool {
 	return len(s.files)+len(s.pending)+len(s.parked)+len(s.asleep)+len(s.unknown) == 0
 }
 
+// Waiting reports whether any state waits for other nodes.
+func (s *Store) Waiting() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.waitingLocked() > 0
+}
+
 // waitingLocked counts the states that wait for other nodes.
 func (s *Store) waitingLocked() (n int) {
 	for _, u := range s.pending {

@@ -193,6 +193,22 @@ func TestSimPlayersOutwaitAFreeze(t *testing.T) {
 	}
 }
 
+// The owner has given the match up, and keeps its state until the others are back.
+func TestSimGivenUpMatchIsNotDenied(t *testing.T) {
+	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+		c := newFrozenCase(w, 5, "data")
+		w.Freeze(c.roles["standby"], true)
+		w.Freeze(c.roles["witness"], true)
+		time.Sleep(20 * time.Second)
+		if !w.Log.Has("match given up") {
+			w.Fail("the match still runs")
+		}
+		for range 5 {
+			c.wantNoDenial("given up")
+		}
+	})
+}
+
 // wantNoDenial asks a node that runs for the match.
 func (c frozenCase) wantNoDenial(story string) {
 	for _, n := range c.SomeNodes(1) {

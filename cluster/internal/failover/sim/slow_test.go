@@ -19,6 +19,7 @@ import (
 // costs few gaps.
 func TestSimSlowStandby(t *testing.T) {
 	simtest.Seeds(t, 1, func(w *simtest.World) {
+		w.Conditions = simtest.Easy // the latencies below are for its ticks
 		w.Change = func(c *cluster.Config) { c.TwoNodes = cluster.TwoNodesAvailable }
 		w.Grow(2)
 		m := w.Create(w.AnyNode(w.Rand), 2)

@@ -22,9 +22,7 @@ func (s *Scheduler) Admit(ctx context.Context, match string) (done func(), err e
 	if done, err = s.cfg.Memory.Admit(ctx); err == nil {
 		return done, nil
 	}
-	s.making.Lock()
-	delete(s.reserved, match)
-	s.making.Unlock()
+	s.unreserve(match)
 	if errors.Is(err, memory.ErrShort) {
 		return nil, errMemory
 	}
@@ -36,7 +34,13 @@ func (s *Scheduler) lacksMemory(in roomRequest, isNew bool) bool {
 	if isNew {
 		return s.cfg.Memory.CheckNew() != nil
 	}
-	return s.cfg.Memory.CheckCopy(in.Match, in.Bytes, in.Hold) != nil
+	return s.cfg.Memory.CheckCopy(in.Match, in.Bytes, false) != nil
+}
+
+// holdMemory keeps the memory for a match of another node, once it has a place here. It reports false if a concurrent
+// request has taken the rest.
+func (s *Scheduler) holdMemory(in roomRequest) bool {
+	return s.cfg.Memory.CheckCopy(in.Match, in.Bytes, true) == nil
 }
 
 // expectPlayers keeps memory for the players of the copies here, as if those were average matches of the cluster.

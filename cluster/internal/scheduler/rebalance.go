@@ -183,7 +183,7 @@ func (s *Scheduler) handleOffer(_ context.Context, sender string, in offer) (boo
 		s.accepted[in.Match] = a
 	}
 	s.making.Unlock()
-	return ok && (s.cfg.Copied(in.Match) || s.cfg.Memory.CheckCopy(in.Match, in.Bytes, true) == nil), nil
+	return ok && (s.cfg.Copied(in.Match) || s.holdMemory(in.roomRequest)), nil
 }
 
 // Sender returns the node whose offer has brought a match here, or "". rests says that the match must stay for now.

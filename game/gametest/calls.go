@@ -64,7 +64,7 @@ func (s *Sim) Call(c game.Call) error {
 // Answer removes Calls[i], and queues its answer for the next tick. As on a server, the game gets only the text of err,
 // and whether it wraps game.ErrCallRefused or game.ErrCallUnknown.
 func (s *Sim) Answer(i int, reply []byte, err error) {
-	a := answer{Answer: game.Answer{Call: s.Calls[i].Call, Reply: reply}}
+	a := answer{Answer: game.Answer{Call: s.Calls[i].Call, Reply: reply}, tick: s.Calls[i].Tick}
 	if len(s.callNumbers) == len(s.Calls) { // unless the test has changed Calls
 		a.call = s.callNumbers[i]
 		s.callNumbers = slices.Delete(s.callNumbers, i, i+1)
@@ -82,6 +82,7 @@ func (s *Sim) Answer(i int, reply []byte, err error) {
 type answer struct {
 	game.Answer
 	call int
+	tick uint32 // of the call
 }
 
 // takeAnswers returns the answers for a tick, in the order of their calls.

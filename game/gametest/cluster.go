@@ -137,6 +137,9 @@ func (c *Cluster) evict(p game.Player, to *Sim) {
 		if number != 0 && shares && !p.Spectator && !s.over() && (isWorld(s) || isWorld(to)) {
 			s.Leave(number)
 			s.Step()
+			for s.Player(number) != nil { // they wait for an answer
+				s.Step()
+			}
 			c.store(s)
 		}
 	}

@@ -31,13 +31,13 @@ func personalKinds(def game.Def, setup game.Setup) map[uint8]int {
 		}
 		for n := uint32(1); n <= number; n++ {
 			if s.Join(game.Player{Name: "player"}); n < number {
-				s.Leave(n)
+				s.remove(n)
 				s.events = nil // so that the game sees only the last one
 			}
 		}
 		s.Step()
 		if joined = rowsByKind(s.Rows); number != 0 {
-			s.Leave(number)
+			s.remove(number)
 			s.Step()
 		}
 		return joined, rowsByKind(s.Rows)

@@ -35,14 +35,6 @@ func accepts(def game.Def, kind string) bool {
 	return slices.ContainsFunc(def.Grants, func(k game.GrantKind) bool { return k.Name == kind })
 }
 
-// awaited reports whether any of some players waits for the answer of a fake service.
-func (s *Sim) awaited(players []uint32) bool {
-	m, ok := s.Match.(game.Awaiter)
-	return ok && slices.ContainsFunc(s.Calls, func(c Call) bool {
-		return s.Services[c.Service] != nil && slices.Contains(players, m.AwaitedBy(c.Call))
-	})
-}
-
 // stepWithGrants steps a match with the grants that wait for its players, and takes those that it sends.
 func (c *Cluster) stepWithGrants(s *Sim) {
 	first, delivered := len(s.invocations), []int(nil) // indexes into Grants

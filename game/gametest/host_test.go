@@ -20,7 +20,7 @@ func (stepFunc) Load([]byte) error    { return nil }
 
 // enterGame returns a match with player 1, whose id is "a".
 func enterGame(t *testing.T, step stepFunc) (*gametest.Cluster, *gametest.Sim) {
-	def := witnessDef(nil, 1, false)
+	def := witnessDef(nil, 1, false, false)
 	def.New = func(game.Setup) (game.Match, error) { return step, nil }
 	c := gametest.NewCluster(def)
 	s, _, err := c.Enter(game.Destination{Game: def.Name}, game.Player{ID: "a"})

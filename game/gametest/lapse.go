@@ -24,13 +24,13 @@ func (s *Sim) lapseSeats() {
 	lapse := func(players []game.Player) {
 		for _, p := range players {
 			if p.Spectator {
-				s.Leave(p.Number)
+				s.remove(p.Number)
 			}
 			s.Drop(p.Number)
 		}
 		step(2)
 		for _, p := range players {
-			s.Leave(p.Number)
+			s.remove(p.Number)
 			step(1)
 		}
 	}

@@ -70,15 +70,16 @@ const tickTime = time.Second / 20
 
 func newPair(t *testing.T, seed uint64) *pair {
 	p := &pair{t: t, seed: seed, rand: game.NewRand(^seed), clients: map[uint32]*client{}}
-	every, intermission := int(1+seed%3), seed%2 == 0
+	every, intermission, awaits := int(1+seed%3), seed%2 == 0, seed%4 < 2
 	var err error
-	p.sim, err = gametest.New(witnessDef(&p.simSaw, every, intermission), game.Setup{Seed: seed})
+	p.sim, err = gametest.New(witnessDef(&p.simSaw, every, intermission, awaits), game.Setup{Seed: seed})
 	p.ok(err)
 	p.sim.Saves, p.sim.LaterSaves = map[uint32][]byte{}, map[uint32]bool{}
 	p.sim.SetTime(game.Time(time.Now().Add(-tickTime / 2).UnixMilli()))
 	p.server, err = loop.Start(loop.Config{
-		ID: "m", Game: witnessDef(&p.serverSaw, every, intermission), Seed: seed, Rounds: loop.RoundsEndless,
-		Pause: 3 * tickTime, SeatHold: time.Hour, Format: journal.Format6, Progress: true, Dispatch: func() {},
+		ID: "m", Game: witnessDef(&p.serverSaw, every, intermission, awaits), Seed: seed,
+		Rounds: loop.RoundsEndless,
+		Pause:  3 * tickTime, SeatHold: time.Hour, Format: journal.Format6, Progress: true, Dispatch: func() {},
 		Phase: 0.5, Log: slog.New(slog.DiscardHandler),
 	}, nowhere{})
 	p.ok(err)

@@ -72,6 +72,7 @@ type Sim struct {
 	writes      []game.Call // to boards, in this tick
 
 	leavers   map[uint32]game.Player // whose leave is in the next or the running tick
+	leaving   []uint32               // who have left, and wait for an answer
 	travelers []uint32               // who arrive in the next tick, and connect after it
 	stepping  bool                   // the game is running
 	sameTick  bool                   // the next Step starts a round, in the tick that has ended the intermission
@@ -170,8 +171,8 @@ func (s *Sim) Drive(player uint32, b game.Brain) {
 	}
 }
 
-// Leave removes a player from the match.
-func (s *Sim) Leave(player uint32) {
+// remove takes a player's seat at once.
+func (s *Sim) remove(player uint32) {
 	if i := s.index(player); i >= 0 {
 		if s.leavers == nil {
 			s.leavers = map[uint32]game.Player{}
@@ -265,6 +266,9 @@ func (s *Sim) Step() {
 
 // beginTick takes the input and the answers of the next tick.
 func (s *Sim) beginTick() {
+	if !s.sameTick {
+		s.finishLeaves()
+	}
 	s.Tick++
 	s.Sent = s.Sent[:0]
 	for i := range s.seats {
@@ -308,7 +312,7 @@ func (s *Sim) step() {
 	s.Match.Step(&s.handed)
 	s.stepping, s.events = false, s.events[:0]
 	for _, number := range s.Kicked {
-		s.Leave(number)
+		s.remove(number)
 		if p := s.leavers[number]; !s.sameTick && (p.Bot || p.Spectator || !s.Def.Saves) {
 			delete(s.leavers, number) // a server keeps a kicked player for the next tick only to store their save
 		}

@@ -45,8 +45,9 @@ func (s *Sim) Settle(i int, err error) {
 	if err != nil {
 		r.Err = calls.Flatten(err)
 	} else {
+		s.finishLeaves() // which come first on a server
 		for _, player := range r.Players {
-			s.Leave(player)
+			s.remove(player)
 		}
 	}
 	s.transferred, s.Transfers = append(s.transferred, r), slices.Delete(s.Transfers, i, i+1)

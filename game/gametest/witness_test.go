@@ -18,7 +18,12 @@ type witness struct {
 	last  uint32 // highest player number
 }
 
-func witnessDef(lines *[]string, every int, intermission bool) game.Def {
+// awaitingWitness lets a player wait for each call.
+type awaitingWitness struct{ *witness }
+
+func (awaitingWitness) AwaitedBy(call game.Call) uint32 { return uint32(call.Note[0]) }
+
+func witnessDef(lines *[]string, every int, intermission, awaits bool) game.Def {
 	return game.Def{
 		Name: "witness", Version: 1, Hz: 20, Every: every, Seats: 200, Intermission: intermission,
 		Saves: true, Clock: true, Services: []string{"shop"}, Arrivals: []string{"door"},
@@ -26,6 +31,9 @@ func witnessDef(lines *[]string, every int, intermission bool) game.Def {
 		New: func(s game.Setup) (game.Match, error) {
 			w := &witness{lines: lines}
 			w.note("setup", s)
+			if awaits {
+				return awaitingWitness{w}, nil
+			}
 			return w, nil
 		},
 	}

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -14,15 +14,12 @@ import (
 // change their save. That delays their leave, their transfer, their removal for another match, and an operator's end
 // of the match.
 
-// maxAwait is how long a call may keep its player.
-const maxAwait = 10 * time.Second
-
 // awaits reports whether a player waits for a recent call whose number is below a limit.
 func (c *Core) awaits(player, below uint32) bool {
 	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
 	w, ok := c.world.(game.Awaiter)
 	return ok && slices.ContainsFunc(c.progress.Calls, func(call Call) bool {
-		return call.Number < below && c.tick-call.Tick < ticks(maxAwait, c.head.Hz) && stage(&call.Call) == 0 &&
+		return call.Number < below && calls.KeepsSeat(c.tick-call.Tick, c.head.Hz) && stage(&call.Call) == 0 &&
 			w.AwaitedBy(call.Call) == player
 	})
 }
@@ -85,7 +82,7 @@ func (p *planner) finishLeaves() {
 }
 
 // end stops the match with an event. An operator's end waits while a player waits for a call, and no command is taken
-// meanwhile. So that lasts at most maxAwait.
+// meanwhile. So that lasts at most calls.MaxAwaitSeconds.
 func (p *planner) end(why Outcome, e journal.Event) {
 	switch {
 	case p.stop != 0:

@@ -90,3 +90,9 @@ func TimedOut(service string) string { return "service " + service + " timed out
 // UnfitSave is the reason for which package structs kicks a player whose save does not fit the game. A world lets them
 // try again at once, because a rollback or a correction may cure that.
 const UnfitSave = "your saved progress cannot be loaded"
+
+// MaxAwaitSeconds is how long a call may keep the seat of the player who waits for it.
+const MaxAwaitSeconds = 10
+
+// KeepsSeat reports whether a call that is some ticks old still does so.
+func KeepsSeat(age uint32, hz int) bool { return age < uint32(MaxAwaitSeconds*hz) }

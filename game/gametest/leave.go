@@ -1,0 +1,54 @@
+package gametest
+
+import (
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+)
+
+// Leave removes a player from the match. As on a server, a player whose command waits for a service, or may be about
+// to, is only disconnected at first. They leave in the tick after the answer, or after 10 s.
+func (s *Sim) Leave(player uint32) {
+	i := s.index(player)
+	if i < 0 || s.Players[i].Spectator || !s.mayAwait(player) {
+		s.remove(player)
+		return
+	}
+	s.Drop(player)
+	s.leaving = append(s.leaving, player)
+}
+
+// finishLeaves removes the players who have left, and wait no more.
+func (s *Sim) finishLeaves() {
+	s.leaving = slices.DeleteFunc(s.leaving, func(player uint32) bool {
+		if p := s.Player(player); p == nil || p.Online { // they are gone, or have come back
+			return true
+		}
+		if s.mayAwait(player) {
+			return false
+		}
+		s.remove(player)
+		return true
+	})
+}
+
+// mayAwait reports whether a player waits for a call, or the next tick has a command of theirs that may make one.
+func (s *Sim) mayAwait(player uint32) bool {
+	if _, ok := s.Match.(game.Awaiter); !ok || len(s.Def.Services) == 0 {
+		return false
+	}
+	return s.awaited([]uint32{player}) || slices.ContainsFunc(s.events, func(e game.Event) bool {
+		return e.Kind == game.EventCommand && e.Player == player
+	})
+}
+
+// awaited reports whether any of some players waits for a recent call whose answer the game has yet to get.
+func (s *Sim) awaited(players []uint32) bool {
+	w, ok := s.Match.(game.Awaiter)
+	keeps := func(call game.Call, tick uint32) bool {
+		return ok && calls.KeepsSeat(s.Tick-tick, s.Setup.Hz) && slices.Contains(players, w.AwaitedBy(call))
+	}
+	return slices.ContainsFunc(s.Calls, func(c Call) bool { return keeps(c.Call, c.Tick) }) ||
+		slices.ContainsFunc(s.answers, func(a answer) bool { return keeps(a.Call, a.tick) })
+}

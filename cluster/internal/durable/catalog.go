@@ -84,7 +84,7 @@ func (s *Service) Seated(ctx context.Context, scope host.Scope, ids []string) ([
 }
 
 // Waiting implements host.Disk.
-func (s *Service) Waiting() bool { return s.folder.Waiting() }
+func (s *Service) Waiting(ids []string) bool { return s.folder.Waiting(ids) }
 
 // Delete implements host.Disk.
 func (s *Service) Delete(ctx context.Context, id string) bool {

@@ -34,8 +34,8 @@ type Disk interface {
 	Sleeping(ctx context.Context, scope Scope, q admin.MatchQuery) ([]admin.Match, error)
 	// Seated is Sleeping for the matches in which any of a player's ids has a seat.
 	Seated(ctx context.Context, scope Scope, ids []string) ([]admin.Match, error)
-	// Waiting reports whether states wait here for other nodes. Seated lacks their seats.
-	Waiting() bool
+	// Waiting reports whether any of the ids has a seat in a state that waits here for other nodes.
+	Waiting(ids []string) bool
 	// Find reports whether a stored match sleeps, without loading it. The error is admin.ErrNotFound if there is none.
 	Find(ctx context.Context, match string) (asleep bool, err error)
 	// Delete ends a world that runs nowhere, or loses a match that cannot be loaded. It reports whether there was one.
@@ -70,7 +70,7 @@ func (noDisk) Keep(*loop.Config, Origin) func(*Match) Keeper {
 	return func(*Match) Keeper { return nil }
 }
 func (noDisk) Delete(context.Context, string) bool { return false }
-func (noDisk) Waiting() bool                       { return false }
+func (noDisk) Waiting([]string) bool               { return false }
 func (noDisk) Await()                              {}
 func (noDisk) Seal() Exit                          { return Ended }
 func (noDisk) Revives() bool                       { return false }

@@ -93,6 +93,7 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) {
 		return h.askNode(ctx, node, q)
 	}
+	incomplete := q.Seats && h.cfg.Router.Incomplete() // a node that comes back from now on may not be asked
 	parts, silent := locator.Ask(ctx, h.cfg.Locator, h.cfg.Players.IDs(q.Player), ask)
 	for _, match := range inTransit(parts) {
 		parts = append(parts, h.askNewOwner(ctx, match, q))
@@ -102,7 +103,7 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 		parts = append(parts, Whereabouts{Seats: asleep, Partial: err != nil})
 	}
 	all = merge(parts)
-	all.Partial = all.Partial || len(silent) > 0 || q.Seats && h.cfg.Router.Incomplete()
+	all.Partial = all.Partial || len(silent) > 0 || incomplete || q.Seats && h.cfg.Router.Incomplete()
 	all.Endings = slices.DeleteFunc(all.Endings, func(own results.Own) bool {
 		return h.cfg.Router.TurnedUp(own.Match, own.Rank)
 	})
@@ -172,7 +173,7 @@ func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out W
 	if q.Seats {
 		asleep, _ := h.seatsAsleep(ctx, ThisNode, q.Player)
 		out.Seats = append(h.seatsAwake(q.Player, ids), asleep...)
-		out.Partial = h.disk.Waiting()
+		out.Partial = h.disk.Waiting(ids)
 	}
 	if len(out.Seats) > maxOwnMatches { // quickplay needs the open ones
 		closed := slices.DeleteFunc(slices.Clone(out.Seats), func(x Seat) bool { return x.Open })

@@ -123,11 +123,18 @@ func (s *Store) Empty() bool {
 	return len(s.files)+len(s.pending)+len(s.parked)+len(s.asleep)+len(s.unknown) == 0
 }
 
-// Waiting reports whether any state waits for other nodes.
-func (s *Store) Waiting() bool {
+// Waiting reports whether any of the ids has a seat in a state that waits for other nodes.
+func (s *Store) Waiting(ids []string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.waitingLocked() > 0
+	for _, u := range s.pending {
+		for _, p := range u.Match.Roster {
+			if u.HasState() && slices.Contains(ids, p.ID) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // waitingLocked counts the states that wait for other nodes.

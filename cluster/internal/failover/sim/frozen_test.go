@@ -206,6 +206,31 @@ func TestSimGivenUpMatchIsNotDenied(t *testing.T) {
 		for range 5 {
 			c.wantNoDenial("given up")
 		}
+		if c.roles["owner"].Host.Whereabouts(w.T.Context(), host.PlayerQuery{Player: "other", Seats: true}).Partial {
+			w.Fail("another player's list is partial")
+		}
+	})
+}
+
+// The owner comes back while a node asks the others for a player's seats.
+func TestSimReturningOwnerIsNotOverlooked(t *testing.T) {
+	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+		c := newFrozenCase(w, 5, "none")
+		members := []*simtest.Node{c.roles["owner"], c.roles["standby"], c.roles["witness"]}
+		for _, n := range members {
+			w.Freeze(n, true)
+		}
+		time.Sleep(20 * time.Second)
+		asker := w.SomeNodes(1)[0]
+		for _, n := range members {
+			w.Freeze(n, false)
+		}
+		for end := time.Now().Add(time.Second); time.Now().Before(end); {
+			where := asker.Host.Whereabouts(w.T.Context(), host.PlayerQuery{Player: c.match.Players[0].ID, Seats: true})
+			if len(where.Seats) == 0 && !where.Partial {
+				w.Fail("the player has no seat")
+			}
+		}
 	})
 }
 

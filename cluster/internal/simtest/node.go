@@ -140,10 +140,10 @@ func (w *World) Stop(n *Node, within time.Duration) {
 
 // Pause stops a node's process as others see it, or lets it go on.
 func (w *World) Pause(n *Node, stop bool) {
-	w.Mu.Lock()
-	n.Paused = stop
-	w.Mu.Unlock()
 	n.Machine.Pause(stop)
+	w.Mu.Lock()
+	defer w.Mu.Unlock()
+	n.Paused = stop
 }
 
 // Grace is the time that StopAll gives each node.

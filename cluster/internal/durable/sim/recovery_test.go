@@ -316,7 +316,13 @@ func TestSimMatchContinuesAfterAStopAndAFrozenWitness(t *testing.T) {
 	durableCluster(t, func(w *simtest.DiskWorld, _ []*simtest.Node) {
 		m := w.Matches[0]
 		data := w.ShutDown(0, w.Hosts(m)...)
-		witness := w.ByID(w.Hosts(m)[0].Failover.Record(m.ID).Witness)
+		var witness *simtest.Node
+		if !w.Eventually(time.Second, func() bool {
+			witness = w.ByID(w.Hosts(m)[0].Failover.Record(m.ID).Witness)
+			return witness != nil
+		}) {
+			w.T.Fatalf("no witness:%s", w.Dump(m))
+		}
 		w.Pause(witness, true)
 		time.Sleep(22 * time.Second)
 		w.Boot(data[0])

@@ -277,7 +277,7 @@ func TestSimFailingDiskDoesNotStopPlay(t *testing.T) {
 				p := m.Players[0]
 				p.Mu.Lock()
 				for i, f := range p.Frames[1:] {
-					if gap := f.At.Sub(p.Frames[i].At); gap > 400*time.Millisecond {
+					if gap := f.At.Sub(p.Frames[i].At); gap > 300*time.Millisecond+w.Conditions.Tick() {
 						w.Fail("a gap of %v", gap)
 					}
 				}

@@ -195,6 +195,7 @@ func moveOften(w *simtest.World, rng *rand.Rand, d time.Duration) (moves int) {
 // to try again.
 func TestSimOrdersDuringMoves(t *testing.T) {
 	simtest.Seeds(t, 2, func(w *simtest.World) {
+		w.Conditions.Hz = max(w.Conditions.Hz, simtest.Easy.Hz) // an order takes some ticks, and has a second
 		notes := withNotes(w)
 		w.Grow(4)
 		for range 3 {

@@ -547,8 +547,9 @@ func TestPackagesAreDocumented(t *testing.T) {
 
 // The table itself: no cycles, nothing in it twice, and its rules refuse what they should.
 func TestImportTable(t *testing.T) {
+	acyclic := map[string]bool{}
 	for pkg := range rules {
-		if chain := cycle(pkg, nil); chain != nil {
+		if chain := cycle(pkg, nil, acyclic); chain != nil {
 			t.Errorf("imports in a circle: %v", chain)
 		}
 	}
@@ -566,14 +567,18 @@ func TestImportTable(t *testing.T) {
 }
 
 // cycle returns a chain of imports that comes back to a package in it, or nil.
-func cycle(pkg string, chain []string) []string {
+func cycle(pkg string, chain []string, acyclic map[string]bool) []string {
+	if acyclic[pkg] {
+		return nil
+	}
 	if slices.Contains(chain, pkg) {
 		return append(chain, pkg)
 	}
 	for _, next := range rules[pkg].own {
-		if found := cycle(next, append(slices.Clone(chain), pkg)); found != nil {
+		if found := cycle(next, append(slices.Clone(chain), pkg), acyclic); found != nil {
 			return found
 		}
 	}
+	acyclic[pkg] = true
 	return nil
 }

@@ -235,6 +235,9 @@ func TestPackagesAreInTheArchitecture(t *testing.T) {
 			return filepath.SkipDir
 		}
 		files, err := filepath.Glob(p + "/*.go")
+		if d.Name() == "sim" { // the tests of the package above
+			files = slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") })
+		}
 		if rel, _ := filepath.Rel(root, p); len(files) > 0 && !bytes.Contains(b, []byte("\n| ["+filepath.ToSlash(rel)+"](")) {
 			t.Errorf("the table in .github/ARCHITECTURE.md has no line for package %s: | [%[1]s](../%[1]s) | what it is for |", rel)
 		}

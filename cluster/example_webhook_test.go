@@ -1,4 +1,4 @@
-package admin_test
+package cluster_test
 
 import (
 	"context"
@@ -47,7 +47,7 @@ func result(r *http.Request, secret []byte) ([]byte, error) {
 }
 
 // A game's backend makes a match, ends it, and gets the result from the webhook.
-func Example_webhook() {
+func ExampleWebhook() {
 	const secret = "at least 16 bytes"
 	results := make(chan string, 1)
 	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

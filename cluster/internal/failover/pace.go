@@ -45,8 +45,8 @@ type candidateHelp struct {
 	skipped bool
 }
 
-// helpCandidate sends the next standby a new snapshot if it does not gain on the match, because its first one may have
-// been 2 s old. It does so once: a further snapshot would be no newer on arrival.
+// helpCandidate sends the next standby a new snapshot if it gains only slowly on the match, because its first one may
+// have been 2 s old. It does so once: a further snapshot would be no newer on arrival.
 func (g *group) helpCandidate() {
 	h := &g.help
 	if id, _ := g.guard.Candidates(); id != h.id {
@@ -56,7 +56,7 @@ func (g *group) helpCandidate() {
 		return
 	}
 	at, _ := g.source.Progress(h.id)
-	if at.Phase == replica.Streaming && h.trend.stuck(g.now(), at.Lag, 1) && at.Lag > closeLag {
+	if at.Phase == replica.Streaming && h.trend.stuck(g.now(), at.Lag, 0.5) && at.Lag > closeLag {
 		h.skipped = true
 		g.source.SkipAhead(h.id)
 	}

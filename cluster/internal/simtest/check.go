@@ -253,9 +253,20 @@ func (w *World) AllProtected() error {
 	return nil
 }
 
+// moveWithin is how soon after the start of a move for balance the match must be protected again.
+const moveWithin = 5 * time.Second
+
+// AwaitBalance waits until no move for balance has begun for moveWithin. It fails if the moves do not end.
+func (w *World) AwaitBalance() {
+	if !w.Eventually(2*time.Minute, func() bool { return time.Since(time.Unix(0, w.rebalanced.Load())) >= moveWithin }) {
+		w.Fail("rebalancing does not end")
+	}
+}
+
 // CheckCalm checks what must hold half a minute after the last fault. Matches may be lost if strict is false; then
 // nobody serves them and everybody says so.
 func (w *World) CheckCalm(strict bool) (lost int) {
+	w.AwaitBalance()
 	if err := w.Agree(); err != nil {
 		w.Fail("%v", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 // logger logs in virtual time.
@@ -18,6 +19,9 @@ func (w *World) logger(name string) *slog.Logger {
 		a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey {
 			a.Value = slog.StringValue(w.Clock())
+		}
+		if a.Key == slog.MessageKey && strings.HasPrefix(a.Value.String(), "rebalancing a match") {
+			w.rebalanced.Store(time.Now().UnixNano())
 		}
 		return a
 	}})).With("on", name)

@@ -48,6 +48,7 @@ type World struct {
 	Stopping sync.WaitGroup // killed nodes whose goroutines are ended
 
 	Conditions Conditions
+	rebalanced atomic.Int64 // when a move for balance last began, in Unix nanoseconds
 
 	NoEntry atomic.Bool // players cannot ask an arbitrary node for their match, as they could through a load balancer
 

@@ -141,6 +141,7 @@ func TestSimUndrain(t *testing.T) {
 				}
 			}
 			time.Sleep(8 * time.Second)
+			w.AwaitBalance()
 			if _, got := w.Call(nodes[2], "GET", path, "", ""); got["state"] != "ready" || nodes[0].Unready() != nil {
 				w.Fail("after %v: %v", after, got)
 			}

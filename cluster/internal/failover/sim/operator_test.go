@@ -14,7 +14,7 @@ import (
 
 // simPlans are what operators do: they move matches, and drain nodes and replace them.
 var simPlans = []simtest.Fault{
-	{"move", func(w *simtest.World) func() {
+	{Name: "move", Do: func(w *simtest.World) func() {
 		m, to := w.Matches[w.Rand.IntN(len(w.Matches))], w.Pick(2)
 		hosts := w.Hosts(m)
 		if len(hosts) == 0 || to == nil || to == hosts[0] {
@@ -28,7 +28,7 @@ var simPlans = []simtest.Fault{
 		})
 		return func() {}
 	}},
-	{"drain", func(w *simtest.World) func() {
+	{Name: "drain", Do: func(w *simtest.World) func() {
 		n := w.Pick(simtest.LeastNodes + 1)
 		if n == nil || n.Scheduler.Draining() {
 			return nil
@@ -167,7 +167,7 @@ func twoNodes(w *simtest.World, policy cluster.TwoNodes) {
 	for len(names) < 4 {
 		f := simtest.Faults[w.Rand.IntN(len(simtest.Faults))]
 		if f.Name != "cut" && f.Name != "loss" { // the others need more nodes
-			f = simtest.Fault{"pause", func(w *simtest.World) func() {
+			f = simtest.Fault{Name: "pause", Do: func(w *simtest.World) func() {
 				n := w.Pick(2)
 				w.Pause(n, true)
 				return func() { w.Pause(n, false) }

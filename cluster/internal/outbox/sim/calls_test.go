@@ -46,7 +46,7 @@ func TestSimCallsThroughFaults(t *testing.T) {
 		w.Grow(4)
 		shopThrough(w, db, func(m *simtest.Match) {
 			onOwner := func(name string, fault func(*simtest.World, *simtest.Node) func()) simtest.Fault {
-				return simtest.Fault{name, func(*simtest.World) func() { return fault(sim, w.Hosts(m)[0]) }}
+				return simtest.Fault{Name: name, Do: func(*simtest.World) func() { return fault(sim, w.Hosts(m)[0]) }}
 			}
 			faults := []simtest.Fault{
 				onOwner("kill owner", func(_ *simtest.World, n *simtest.Node) func() { // its folder never comes back

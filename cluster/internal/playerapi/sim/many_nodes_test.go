@@ -110,6 +110,7 @@ func TestSimWhereaboutsWhileAMatchMoves(t *testing.T) {
 // While a node gathers its records, its new matches and rooms are found at once, and without asking all nodes.
 func TestSimNewMatchesAmongManyNodes(t *testing.T) {
 	simtest.Seeds(t, 1, func(w *simtest.World) {
+		w.Conditions.Delay = 0 // a code is tried 3 ms after its room was created
 		w.Grow(10)
 		time.Sleep(2 * time.Second)
 		ctx, at := context.Background(), w.Nodes[0]

@@ -33,8 +33,8 @@ func TestSimGoldThroughFaults(t *testing.T) {
 		w.Grow(3 + w.Rand.IntN(2))
 		w.Plans = w.DatabaseFaults()
 		severe := slices.Concat(simtest.SevereFaults, w.Plans, w.Plans, []simtest.Fault{
-			{"lose all", func(*simtest.World) func() { return w.LoseAll() }},
-			{"lose all", func(*simtest.World) func() { return w.LoseAll() }},
+			{Name: "lose all", Do: func(*simtest.World) func() { return w.LoseAll() }},
+			{Name: "lose all", Do: func(*simtest.World) func() { return w.LoseAll() }},
 		})
 		var names []string
 		w.CheckGold(w.MoveGold(func() {

@@ -105,7 +105,7 @@ func createOften(w *simtest.World, callers []*rand.Rand, d time.Duration, late b
 }
 
 // massacre kills most of five nodes within some seconds, while others come.
-var massacre = simtest.Fault{"massacre", func(w *simtest.World) func() {
+var massacre = simtest.Fault{Name: "massacre", Do: func(w *simtest.World) func() {
 	missing := 0
 	for range 3 {
 		if n := w.Pick(3); n != nil {

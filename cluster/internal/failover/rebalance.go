@@ -133,9 +133,9 @@ func (b *rebalancer) spreadCopies(ctx context.Context) bool {
 // movable returns the matches that may move now, or if standby is set, their copies on that node. A match never changes
 // the version of its game for balance.
 func (b *rebalancer) movable(reports []scheduler.Report, standby string) (list []balance.Match) {
-	versions := map[string]map[string]uint32{}
+	byNode := map[string]scheduler.Report{}
 	for _, r := range reports {
-		versions[r.Matches.ID] = r.Versions
+		byNode[r.Matches.ID] = r
 	}
 	for _, h := range b.f.host.All() {
 		r, rules := b.f.Record(h.ID()), scheduler.RulesOf(h)
@@ -144,7 +144,8 @@ func (b *rebalancer) movable(reports []scheduler.Report, standby string) (list [
 		}
 		m := balance.Match{ID: h.ID(), Weight: 1, Cost: func(to string) int {
 			way := routeTo(to, r, b.region.Zones)
-			if versions[to][rules.Game] != rules.Version || way.replacesStandby() && b.region.Stable > regroupTime {
+			if byNode[to].Versions[rules.Game] != rules.Version || byNode[to].Short && way != routeHandover ||
+				way.replacesStandby() && b.region.Stable > regroupTime {
 				return -1
 			}
 			return int(way)
@@ -207,6 +208,7 @@ func (b *rebalancer) carryOut(ctx context.Context, moves []balance.Move, onlyCop
 // move makes a node the owner of a match, or with onlyCopy its standby.
 func (b *rebalancer) move(ctx context.Context, h *host.Match, node string, onlyCopy bool) error {
 	f, r := b.f, b.f.Record(h.ID())
+	f.log.Info("rebalancing a match to a node with less load", "match", h.ID(), "node", node, "only_standby", onlyCopy)
 	if onlyCopy || r != nil && routeTo(node, r, b.region.Zones).replacesStandby() {
 		if err := f.replaceStandby(ctx, h, node); err != nil || onlyCopy {
 			return err
@@ -215,7 +217,6 @@ func (b *rebalancer) move(ctx context.Context, h *host.Match, node string, onlyC
 	if !f.scheduler.Expect(h.ID(), node) {
 		return errors.New("the target node is draining or unreachable")
 	}
-	f.log.Info("migrating a match to a node with less load", "match", h.ID(), "node", node)
 	return f.Move(ctx, h, node)
 }
 

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// Shares of the limit. Matches that exist get more, so that those which were admitted find a standby, and can leave
-	// a node that stops. The rest is for garbage and for growth.
+	// Shares of the limit. Matches that exist get more, so that those which were admitted find a standby.
+	// The rest is for garbage and for growth.
 	newShare      = 0.7
 	existingShare = 0.85
 
@@ -98,12 +98,22 @@ func (b *Budget) CheckNew() error {
 	return b.check(func(l *ledger) bool { return l.room(newShare) > 0 })
 }
 
-// CheckCopy returns ErrShort if there is no room to stand by for a running match, or to take it from another node.
-// With hold, it keeps the room for some seconds.
+// CheckCopy returns ErrShort if there is no room to stand by for a running match. With hold, it keeps the room for
+// some seconds.
 func (b *Budget) CheckCopy(match string, state int, hold bool) error {
+	return b.checkRoom(match, state, hold, func(l *ledger) int64 { return l.room(existingShare) })
+}
+
+// CheckMove is CheckCopy for a match that has to leave its node. A refusal may end that match, so it can have all the
+// memory that is free, also what is reserved for failovers.
+func (b *Budget) CheckMove(match string, state int, hold bool) error {
+	return b.checkRoom(match, state, hold, func(l *ledger) int64 { return l.Limit - l.Live - l.claimed })
+}
+
+func (b *Budget) checkRoom(match string, state int, hold bool, room func(*ledger) int64) error {
 	cost := copyCost(state) + growthCost(state)
 	return b.check(func(l *ledger) bool {
-		fits := l.room(existingShare)+l.claims[match].bytes >= cost
+		fits := room(l)+l.claims[match].bytes >= cost
 		if fits && hold {
 			l.claim(time.Now(), match, cost)
 		}

@@ -109,6 +109,10 @@ func TestShortageIsReportedAndEnds(t *testing.T) {
 		if s := b.Status(); !s.Short || s.Capacity < 1 || s.Refused != 1 {
 			t.Errorf("%#v", s)
 		}
+		if b.CheckCopy("big", 2*mib, false) == nil || b.CheckMove("big", 2*mib, false) != nil ||
+			b.CheckMove("huge", 9*mib, false) == nil {
+			t.Error("a match that has to move must get all free memory, and no more")
+		}
 		if b.CheckCopy("a", mib, true) != nil || b.CheckCopy("b", mib, true) == nil {
 			t.Error("want room for exactly one standby")
 		}

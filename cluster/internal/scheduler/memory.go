@@ -34,13 +34,16 @@ func (s *Scheduler) lacksMemory(in roomRequest, isNew bool) bool {
 	if isNew {
 		return s.cfg.Memory.CheckNew() != nil
 	}
-	return s.cfg.Memory.CheckCopy(in.Match, in.Bytes, false) != nil
+	return !s.hasMemory(in, false)
 }
 
-// holdMemory keeps the memory for a match of another node, once it has a place here. It reports false if a concurrent
-// request has taken the rest.
-func (s *Scheduler) holdMemory(in roomRequest) bool {
-	return s.cfg.Memory.CheckCopy(in.Match, in.Bytes, true) == nil
+// hasMemory reports whether there is memory for a match of another node. Once the match has a place here, hold keeps
+// the memory, unless a concurrent request has taken it.
+func (s *Scheduler) hasMemory(in roomRequest, hold bool) bool {
+	if in.Move {
+		return s.cfg.Memory.CheckMove(in.Match, in.Bytes, hold) == nil
+	}
+	return s.cfg.Memory.CheckCopy(in.Match, in.Bytes, hold) == nil
 }
 
 // expectPlayers keeps memory for the players of the copies here, as if those were average matches of the cluster.

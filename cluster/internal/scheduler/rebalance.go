@@ -33,6 +33,7 @@ type Report struct {
 	Matches  balance.Node      `json:"matches"`
 	Copies   balance.Node      `json:"copies"`
 	Open     bool              `json:"open"`     // it may accept offers
+	Short    bool              `json:"short"`    // of memory: it accepts only matches whose copies it has
 	Versions map[string]uint32 `json:"versions"` // by game
 }
 
@@ -119,20 +120,22 @@ func (s *Scheduler) Survey(ctx context.Context, nodes []string) []Report {
 
 // Report returns the load of this node.
 func (s *Scheduler) Report() Report {
-	spare := !s.cfg.Overloaded() && s.cfg.Memory.Spare(0)
+	spare, short := !s.cfg.Overloaded(), !s.cfg.Memory.Spare(0)
 	s.making.Lock()
 	defer s.making.Unlock()
 	maps.DeleteFunc(s.accepted, func(match string, a *accepted) bool {
 		return time.Since(a.at) >= restTime && (a.copy || s.host.Get(match) == nil)
 	})
-	return s.reportLocked(spare)
+	r := s.reportLocked(spare)
+	r.Short = short
+	return r
 }
 
 func (s *Scheduler) handleSurvey(context.Context, string, peers.Nothing) (Report, error) {
 	return s.Report(), nil
 }
 
-// reportLocked includes what is on its way here. spare says that there is CPU time and memory. The caller holds making.
+// reportLocked includes what is on its way here. spare says that there is CPU time. The caller holds making.
 func (s *Scheduler) reportLocked(spare bool) Report {
 	s.expireLocked()
 	used, copies, coming := s.usageLocked(), s.cfg.Copies(), 0
@@ -171,7 +174,9 @@ func (s *Scheduler) Offer(ctx context.Context, m *host.Match, move balance.Move,
 }
 
 func (s *Scheduler) handleOffer(_ context.Context, sender string, in offer) (bool, error) {
-	spare, connections := !s.cfg.Overloaded() && s.cfg.Memory.Spare(in.Bytes), s.cfg.Connections()
+	spare, connections := !s.cfg.Overloaded(), s.cfg.Connections()
+	copied := s.cfg.Copied(in.Match) // a copy has reserved the memory of its match
+	spare = spare && (copied || s.cfg.Memory.Spare(in.Bytes))
 	s.making.Lock()
 	r := s.reportLocked(spare)
 	own, a := r.Matches, &accepted{at: time.Now(), sender: sender, weight: weight(in.Seats), copy: in.Copy}
@@ -183,7 +188,7 @@ func (s *Scheduler) handleOffer(_ context.Context, sender string, in offer) (boo
 		s.accepted[in.Match] = a
 	}
 	s.making.Unlock()
-	return ok && (s.cfg.Copied(in.Match) || s.holdMemory(in.roomRequest)), nil
+	return ok && (copied || s.cfg.Memory.CheckCopy(in.Match, in.Bytes, true) == nil), nil
 }
 
 // Sender returns the node whose offer has brought a match here, or "". rests says that the match must stay for now.

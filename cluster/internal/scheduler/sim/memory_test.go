@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/memory"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
 )
 
 // heap is as full as the test says.
@@ -94,6 +95,82 @@ func TestSimWorldsWakeOnlyWithEnoughMemory(t *testing.T) {
 			}
 			useMemory(10, w.Nodes[len(w.Nodes)-1])
 			w.WantWorld("town", id, 7)
+		})
+	}
+}
+
+const largeState = 128 << 10
+
+// largeLedger is a ledger with a saved state of largeState bytes.
+type largeLedger struct{ game.Match }
+
+func (m largeLedger) Save(b []byte) []byte {
+	return m.Match.Save(append(b, make([]byte, largeState)...))
+}
+func (m largeLedger) Load(b []byte) error { return m.Match.Load(b[largeState:]) }
+
+// nodeHeap has what a node's large ledgers and their copies took at the last collection.
+type nodeHeap struct {
+	node         atomic.Pointer[simtest.Node]
+	live, cycles atomic.Int64
+}
+
+func (h *nodeHeap) Collect() {
+	if n := h.node.Load(); n != nil {
+		h.live.Store(int64(8*n.Host.Count()+3*n.Failover.Copies()) * largeState)
+	}
+	h.cycles.Add(1)
+}
+
+func (h *nodeHeap) Read() memory.Reading {
+	return memory.Reading{Limit: 100 * largeState, Live: h.live.Load(), Cycles: h.cycles.Load()}
+}
+
+// A cluster that has taken all the matches it can keeps them through a deploy, and ends protected and even.
+func TestSimDeployWithFullMemory(t *testing.T) {
+	for _, pause := range []time.Duration{0, 40 * time.Second} {
+		simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+			w.Conditions.Hz = 5
+			w.Change = func(c *cluster.Config) {
+				ledger := c.Games[0].New
+				c.Games[0].New = func(s game.Setup) (game.Match, error) {
+					m, err := ledger(s)
+					return largeLedger{m}, err
+				}
+				nodetest.Env(c).Heap = new(nodeHeap)
+			}
+			add := func() {
+				n := w.Add()
+				nodetest.Env(n.Config).Heap.(*nodeHeap).node.Store(n)
+				w.Grow(0)
+			}
+			wantSettled := func(when string) {
+				w.AwaitBalance()
+				var counts []int
+				for _, n := range w.Alive() {
+					counts = append(counts, n.Host.Count())
+				}
+				if err := w.AllProtected(); err != nil || slices.Max(counts)-slices.Min(counts) > 2 {
+					w.Fail("%s: the nodes run %v matches; %v", when, counts, err)
+				}
+			}
+			for range 3 {
+				add()
+			}
+			for slices.ContainsFunc(w.Nodes, func(n *simtest.Node) bool { return n.Operator.Counters().CapacityUsed < 1 }) {
+				w.Create(w.Nodes[0], 1)
+				time.Sleep(5 * time.Second)
+			}
+			wantSettled("when full")
+			for i, n := range w.Alive() {
+				w.StopAll(n)
+				add()
+				if pause > 0 || i == 2 {
+					time.Sleep(40 * time.Second)
+					wantSettled(fmt.Sprint("with pauses of ", pause, ", after ", n.Name))
+				}
+			}
+			w.CheckHistories()
 		})
 	}
 }

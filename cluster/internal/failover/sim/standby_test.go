@@ -88,3 +88,19 @@ func TestSimNewStandbyDelaysNoFrame(t *testing.T) {
 		}
 	})
 }
+
+// A new standby gains only a fifth of a tick per tick on this match, and its first snapshot may be 2 s old.
+func TestSimHeavyMatchIsSoonProtectedAgain(t *testing.T) {
+	for age := range 4 {
+		simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
+			w.Conditions = simtest.Conditions{Hz: 20, Load: 0.8}
+			w.Grow(4)
+			m := w.Create(w.Nodes[0], 1)
+			time.Sleep(3*time.Second + time.Duration(age)*time.Second/2)
+			w.Kill(w.ByID(w.Hosts(m)[0].Failover.Record(m.ID).Standby))
+			if !w.Eventually(2*time.Second, func() bool { return w.Protected(m) == nil }) {
+				w.Fail("%v", w.Protected(m))
+			}
+		})
+	}
+}

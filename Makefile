@@ -150,8 +150,8 @@ race-rest:
 
 # Run the part of make race that needs no real time: the tests named TestSim...
 race-sim:
-	CGO_ENABLED=1 RACE_PROCS=1 go test -race $(SHORT) -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" -timeout 80m \
-		-run '^Test(Sim[A-Z]|Released)' -skip '^Test($(LONG))$$' $(or $(PACKAGES),$(SIM_PACKAGES))
+	CGO_ENABLED=1 GOGC=400 RACE_PROCS=1 go test -race $(SHORT) -vet=off -shuffle=on -exec "$(CURDIR)/.ci/seeded" \
+		-timeout 80m -run '^Test(Sim[A-Z]|Released)' -skip '^Test($(LONG))$$' $(or $(PACKAGES),$(SIM_PACKAGES))
 
 # Kill, restart and freeze real nodes that run with the race detector; this is one test of make race
 failover:

@@ -104,8 +104,9 @@ func (s *Sim) over() bool {
 }
 
 // Enter adds a player and their save to the match that [Cluster.Match] returns for the destination, unless they have a
-// seat there. It returns the match and the player's number. It returns an error if p.ID is empty, Match fails, or
-// the game's door refuses the player. Like [Sim.Join], it ignores the number of seats.
+// seat there. It returns the match and the player's number. It returns an error if p.ID is empty, Match fails, the
+// game's door refuses the player, or another match does not let them go. Like [Sim.Join], it ignores the number of
+// seats.
 //
 // As on a server, a world shares no save with another match: the player first leaves that, in a tick of its own.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
@@ -121,15 +122,19 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 		if err := s.Knock(game.Visitor{Player: p}); err != nil {
 			return nil, 0, err
 		}
-		c.evict(p, s)
+		if err := c.evict(p, s); err != nil {
+			return nil, 0, err
+		}
 		number, c.known[p.ID] = s.Join(p), true
 		c.load(s, number)
+	} else if slices.Contains(s.leaving, number) && !s.Player(number).Online {
+		s.Reload(number)
 	}
 	return s, number, nil
 }
 
 // evict takes a player who enters a match out of those that cannot share its save.
-func (c *Cluster) evict(p game.Player, to *Sim) {
+func (c *Cluster) evict(p game.Player, to *Sim) error {
 	isWorld := func(s *Sim) bool { return s.Def.Worlds && s.Setup.Name != "" }
 	for _, s := range c.Matches {
 		number := s.numberOf(p.ID)
@@ -137,12 +142,16 @@ func (c *Cluster) evict(p game.Player, to *Sim) {
 		if number != 0 && shares && !p.Spectator && !s.over() && (isWorld(s) || isWorld(to)) {
 			s.Leave(number)
 			s.Step()
-			for s.Player(number) != nil { // they wait for an answer
-				s.Step()
+			end := s.Tick + uint32(calls.MaxAwaitSeconds*s.Setup.Hz)
+			for ; s.Player(number) != nil && !s.over(); s.Step() {
+				if s.Tick > end {
+					return errors.New("the player's previous match keeps making calls that they wait for")
+				}
 			}
 			c.store(s)
 		}
 	}
+	return nil
 }
 
 // Where returns the newest match in which the player with the given ID has a seat, and their number in that match. It
@@ -193,7 +202,7 @@ func (c *Cluster) Step() {
 	}
 	c.accepted = nil
 	for i, s := range c.Matches {
-		for len(s.Transfers) > 0 && !s.awaited(s.Transfers[0].Players) {
+		for len(s.Transfers) > 0 && !s.delaysTransfer() {
 			err := c.offer(s, game.Origin{Match: fmt.Sprint("m", i+1), Game: s.Def.Name, Name: s.Setup.Name})
 			if err != nil {
 				err = fmt.Errorf("%w: %w", game.ErrCallRefused, err)

@@ -38,17 +38,31 @@ func (s *Sim) mayAwait(player uint32) bool {
 	if _, ok := s.Match.(game.Awaiter); !ok || len(s.Def.Services) == 0 {
 		return false
 	}
-	return s.awaited([]uint32{player}) || slices.ContainsFunc(s.events, func(e game.Event) bool {
+	return s.awaited([]uint32{player}, s.called) || slices.ContainsFunc(s.events, func(e game.Event) bool {
 		return e.Kind == game.EventCommand && e.Player == player
 	})
 }
 
-// awaited reports whether any of some players waits for a recent call whose answer the game has yet to get.
-func (s *Sim) awaited(players []uint32) bool {
+// delaysTransfer reports whether a player of the oldest transfer waits for a call that was made before it.
+func (s *Sim) delaysTransfer() bool {
+	last := s.called
+	if len(s.transferNumbers) == len(s.Transfers) {
+		last = s.transferNumbers[0]
+	}
+	return !s.over() && s.awaited(s.Transfers[0].Players, last)
+}
+
+// awaited reports whether any of some players waits for a recent call, up to a number, whose answer the game has yet to
+// get.
+func (s *Sim) awaited(players []uint32, last int) bool {
 	w, ok := s.Match.(game.Awaiter)
 	keeps := func(call game.Call, tick uint32) bool {
 		return ok && calls.KeepsSeat(s.Tick-tick, s.Setup.Hz) && slices.Contains(players, w.AwaitedBy(call))
 	}
-	return slices.ContainsFunc(s.Calls, func(c Call) bool { return keeps(c.Call, c.Tick) }) ||
-		slices.ContainsFunc(s.answers, func(a answer) bool { return keeps(a.Call, a.tick) })
+	for i, c := range s.Calls {
+		if (len(s.callNumbers) != len(s.Calls) || s.callNumbers[i] <= last) && keeps(c.Call, c.Tick) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.answers, func(a answer) bool { return a.call <= last && keeps(a.Call, a.tick) })
 }

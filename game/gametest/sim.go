@@ -63,13 +63,14 @@ type Sim struct {
 	// BoardWrites holds all writes to leaderboards so far.
 	BoardWrites []game.BoardWrite
 
-	arrivals    []game.Arrival
-	transferred []game.TransferResult
-	answers     []answer
-	invocations []game.Invocation
-	called      int         // calls so far
-	callNumbers []int       // parallel to Calls
-	writes      []game.Call // to boards, in this tick
+	arrivals        []game.Arrival
+	transferred     []game.TransferResult
+	answers         []answer
+	invocations     []game.Invocation
+	called          int         // calls so far
+	callNumbers     []int       // parallel to Calls
+	transferNumbers []int       // parallel to Transfers: the calls before each
+	writes          []game.Call // to boards, in this tick
 
 	leavers   map[uint32]game.Player // whose leave is in the next or the running tick
 	leaving   []uint32               // who have left, and wait for an answer

@@ -33,7 +33,7 @@ func (s *Sim) Transfer(x game.Transfer) error {
 		return fmt.Errorf("%w: %w", game.ErrCallRefused, err)
 	}
 	x.Players, x.Data, x.To.Settings = slices.Clone(x.Players), slices.Clone(x.Data), slices.Clone(x.To.Settings)
-	s.Transfers = append(s.Transfers, x)
+	s.Transfers, s.transferNumbers = append(s.Transfers, x), append(s.transferNumbers, s.called)
 	s.called++
 	return nil
 }
@@ -49,6 +49,9 @@ func (s *Sim) Settle(i int, err error) {
 		for _, player := range r.Players {
 			s.remove(player)
 		}
+	}
+	if len(s.transferNumbers) == len(s.Transfers) { // unless the test has changed Transfers
+		s.transferNumbers = slices.Delete(s.transferNumbers, i, i+1)
 	}
 	s.transferred, s.Transfers = append(s.transferred, r), slices.Delete(s.Transfers, i, i+1)
 }

@@ -34,7 +34,7 @@ type Disk interface {
 	Sleeping(ctx context.Context, scope Scope, q admin.MatchQuery) ([]admin.Match, error)
 	// Seated is Sleeping for the matches in which any of a player's ids has a seat.
 	Seated(ctx context.Context, scope Scope, ids []string) ([]admin.Match, error)
-	// Waiting reports whether any of the ids has a seat in a state that waits here for other nodes.
+	// Waiting reports whether any of the ids may have a seat in a state that waits here for other nodes.
 	Waiting(ids []string) bool
 	// Find reports whether a stored match sleeps, without loading it. The error is admin.ErrNotFound if there is none.
 	Find(ctx context.Context, match string) (asleep bool, err error)

@@ -123,11 +123,14 @@ func (s *Store) Empty() bool {
 	return len(s.files)+len(s.pending)+len(s.parked)+len(s.asleep)+len(s.unknown) == 0
 }
 
-// Waiting reports whether any of the ids has a seat in a state that waits for other nodes.
+// Waiting reports whether any of the ids may have a seat in a state that waits for other nodes.
 func (s *Store) Waiting(ids []string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, u := range s.pending {
+		if u.Status == matchfile.Running { // after a crash, the roster may be older than the state
+			return true
+		}
 		for _, p := range u.Match.Roster {
 			if u.HasState() && slices.Contains(ids, p.ID) {
 				return true

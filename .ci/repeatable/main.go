@@ -40,6 +40,9 @@ func run(args []string) error {
 		return fmt.Errorf("go env GOROOT: %w", err)
 	}
 	source := filepath.Join(strings.TrimSpace(string(root)), "src")
+	if strings.Contains(source, "toolchain@") {
+		return fmt.Errorf("go allows no overlay for a toolchain that it has downloaded: install %s", release)
+	}
 	files, err := apply(os.DirFS(source), patches)
 	if err != nil {
 		return err

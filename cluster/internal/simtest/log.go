@@ -27,9 +27,10 @@ func (w *World) logger(name string) *slog.Logger {
 	}})).With("on", name)
 }
 
-// PrintLog prints the nodes' logs, and writes all of them into the folder of -simlogs.
+// PrintLog prints the nodes' logs and the command that repeats the run. The folder of -simlogs gets the whole log.
 func (w *World) PrintLog() {
 	w.Log.Print(w.T)
+	w.printCommand()
 	if *logFolder == "" {
 		return
 	}

@@ -60,9 +60,13 @@ func recordTrace(t *testing.T, trace string) {
 func (w *World) printCommand() {
 	dir, _ := os.Getwd()
 	dir = filepath.ToSlash(dir)
-	name, _, _ := strings.Cut(w.T.Name(), "/")
-	command := fmt.Sprintf(".ci/sim .%s -run '^%s$' -simseed %d -simseeds 1 -simlogs %s",
-		dir[max(0, strings.LastIndex(dir, "/cluster/")):], name, w.Seed, os.TempDir())
+	names := strings.Split(strings.ReplaceAll(regexp.QuoteMeta(w.T.Name()), "'", "."), "/")
+	if !repeatable {
+		names = names[:1] // a subtest may be that of one seed
+	}
+	command := fmt.Sprintf(".ci/sim .%s -run '^%s$' -simseed %d -simseeds %d -simlogs %s",
+		dir[max(0, strings.LastIndex(dir, "/cluster/")):], strings.Join(names, "$/^"), *FirstSeed, *SeedCount,
+		os.TempDir())
 	if testing.Short() {
 		command += " -short"
 	}

@@ -250,7 +250,6 @@ func (w *World) report() {
 	}
 	w.T.Logf("conditions: %+v; schedule:\n%s", w.Conditions, w.Net.Schedule())
 	w.PrintLog()
-	w.printCommand()
 }
 
 // Populate starts some nodes, matches and players, and waits until all matches are protected.

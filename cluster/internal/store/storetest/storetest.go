@@ -4,10 +4,12 @@ package storetest
 import (
 	"crypto/rand"
 	"database/sql"
+	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	_ "github.com/jackc/pgx/v5/stdlib" // driver
@@ -39,8 +41,13 @@ func check(t testing.TB, err error) {
 	}
 }
 
+var (
+	namePrefix = "test_" + strings.ToLower(rand.Text()) // drawn before any simulation seeds crypto/rand
+	nameCount  atomic.Uint64
+)
+
 // Name returns a new name for a schema, a database or a role.
-func Name() string { return "test_" + strings.ToLower(rand.Text()) }
+func Name() string { return fmt.Sprint(namePrefix, "_", nameCount.Add(1)) }
 
 // Exec runs statements in PostgreSQL.
 func Exec(t testing.TB, address, statements string) {

@@ -116,6 +116,7 @@ func FuzzUpgrade(f *testing.F) {
 	_ = upgrade(&b, bufio.NewReader(strings.NewReader("")), "h:1", "snapshot", claim{dial: 7, id: 1 << 63, last: 3})
 	f.Add(b.Bytes())
 	f.Add([]byte(accepted))
+	f.Add([]byte(strings.Replace(accepted, "HTTP/1.1", "HTTP/4.1", 1)))
 	f.Add([]byte("HTTP/1.1 409 Conflict\r\n\r\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if r, err := http.ReadRequest(bufio.NewReader(bytes.NewReader(b))); err == nil {

@@ -85,6 +85,8 @@ func upgrade(c io.Writer, r *bufio.Reader, host, kind string, cl claim) error {
 	}
 	_ = resp.Body.Close() // nothing is behind it
 	switch {
+	case resp.ProtoMajor != 1:
+		return fmt.Errorf("upgrade: unexpected protocol %s", resp.Proto)
 	case resp.StatusCode == http.StatusConflict:
 		return errRace
 	case resp.StatusCode == http.StatusServiceUnavailable:

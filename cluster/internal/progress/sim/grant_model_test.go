@@ -51,20 +51,23 @@ func (w *fairWorld) roam(x *fairgoer, tab int) {
 // often once more.
 func (w *fairWorld) sendToken(ctx context.Context, rng *rand.Rand, from, to *fairgoer) {
 	token, way := w.newToken(to.guest), rng.IntN(3)
+	if way == 0 && from.tabs[0].Match.Load() == nil { // a match has its own keys, so it cannot repeat a grant
+		way = 2
+	}
 	for answers := 0; answers <= rng.IntN(2) && ctx.Err() == nil; time.Sleep(300 * time.Millisecond) {
 		n, id := w.AnyNode(rng), []string{to.guest, *to.id.Load()}[rng.IntN(2)]
 		if n == nil {
 			continue
 		}
 		var confirmed, refused bool
-		switch match := from.tabs[0].Match.Load(); {
-		case way == 0 && match != nil:
+		switch way {
+		case 0:
 			limited, cancel := context.WithTimeout(ctx, 3*time.Second)
 			// the game notes the outcome
-			_, _ = cluster.Invoke(limited, n.Node, *match, award, prize{id, []int32{token}})
+			_, _ = cluster.Invoke(limited, n.Node, *from.tabs[0].Match.Load(), award, prize{id, []int32{token}})
 			cancel()
 			return
-		case way == 1:
+		case 1:
 			err := cluster.Give(ctx, n.Node, fairToken, id, token, tokenKey(token))
 			confirmed, refused = err == nil, errors.Is(err, game.ErrCallRefused)
 			if errors.Is(err, admin.ErrKeyReused) {

@@ -141,7 +141,7 @@ func (p *pair) compare() {
 			p.t.Fatalf("seed %d, tick %d:\n   Sim: %.3000s\nserver: %.3000s", p.seed, p.sim.Tick, got, want)
 		}
 	}
-	p.simSaw, p.serverSaw = nil, nil
+	p.ok(p.server.Look(func(uint32, game.Match) { p.simSaw, p.serverSaw = nil, nil })) // ordered before the next tick
 }
 
 // newClient gives the player of the Sim with a number a save, as a node would.

@@ -18,6 +18,10 @@ type Backfill struct {
 	Region     string            // where it runs; "" if no ticket named any
 	Open       []int             // free seats by team, reserved ones not counted; as many as Layout has
 	Skill      float64           // mean of the players that are in it
+
+	Barred  []string          `json:",omitempty"` // players who are never sent: they have left it, or cannot enter
+	Roles   []map[string]int  `json:",omitempty"` // Open by team and role; nil if the match has no roles
+	Choices map[string]string `json:",omitempty"` // as in the proposal that made the match
 }
 
 // backfill is what a queue keeps of one.

@@ -35,7 +35,7 @@ func (q *Queue) Cycle(now time.Time) (made []Proposal, expired []string) {
 // sweep does what only time does: tickets expire, holds run out, final tickets are forgotten.
 func (q *Queue) sweep(now time.Time) (expired []string) {
 	for _, p := range q.sortedProposals() {
-		if now.UnixNano()-p.at >= int64(HoldFor) {
+		if now.UnixNano()-p.at >= int64(HoldFor+q.rules.ReadyCheck) {
 			q.dissolve(p)
 		}
 	}

@@ -23,6 +23,24 @@ type Explanation struct {
 	NextS       *float64       `json:"next_widening_s"`   // until one of its own windows is wider; null if none will be
 	NextNewS    *float64       `json:"next_candidate_s"`  // until widening lets another of the waiting tickets in; null if it never does
 	Text        string         `json:"text"`
+
+	// Reason is the main reason why the ticket waits, and "" if it does not:
+	//
+	//	ready         the next cycle can match it
+	//	held          one of its players is still in another match
+	//	players       too few players wait
+	//	skill         too few are close enough in skill
+	//	ping          its own latency is above the limit in every region
+	//	region        too few share a region at an acceptable latency; if Hopeless, none of its regions can be used
+	//	attributes    too few agree in QueueRules.Equal
+	//	choices       too few accept the same choices
+	//	roles         the players do not cover the roles
+	//	party_sizes   the parties do not fill the teams
+	//	even_parties  there is no similar party for each team
+	Reason       string   `json:"reason,omitempty"`
+	Hopeless     bool     `json:"hopeless,omitempty"`      // neither waiting nor other players can help
+	MissingRoles []string `json:"missing_roles,omitempty"` // roles that it and its candidates leave open, sorted
+	EstimateS    *float64 `json:"estimate_s,omitempty"`    // the remaining wait; nil if there is no basis for one
 }
 
 // Rule names what keeps a ticket apart from another, or from a running match.

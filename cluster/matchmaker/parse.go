@@ -1,6 +1,7 @@
 package matchmaker
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,7 +18,9 @@ const MaxRulesFile = 1 << 20
 //	{"queues": {
 //	  "ranked": {
 //	    "game": "arena", "size": 16, "teams": 2,          or "layout": [1, 4]
-//	    "min_players": 8, "short_after": "20s",
+//	    "min_players": 8, "short_after": "20s", "bots_after": "1m",
+//	    "roles": {"tank": 2, "damage": 6}, "choices": {"map": ["dust", "mill"]}, "max_party": 2, "even_parties": true,
+//	    "rating": "match", "ready_check": "20s", "leaver_wait": ["0s", "1m", "5m"],
 //	    "skill": {"start": 100, "per_second": 20, "max": 800, "steps": [{"after": "30s", "value": 500}]},   or "any"
 //	    "latency_ms": {"start": 60, "per_second": 5, "max": 200}, "regions": ["eu", "us"],
 //	    "equal": ["mode"], "backfill": true, "timeout": "2m",
@@ -116,6 +119,31 @@ func (p *rulesParser) queue(path string, m memberNode) QueueRules {
 		"tick_hz":       func(s string, n node) { q.TickHz = p.whole(s, n) },
 		"rounds":        func(s string, n node) { q.Rounds = p.whole(s, n) },
 		"pause_seconds": func(s string, n node) { q.PauseSeconds = p.whole(s, n) },
+		"rating":        func(s string, n node) { q.Rating = p.text(s, n) },
+		"ready_check":   func(s string, n node) { q.ReadyCheck = p.duration(s, n) },
+		"max_party":     func(s string, n node) { q.MaxParty = p.whole(s, n) },
+		"even_parties":  func(s string, n node) { q.EvenParties = p.truth(s, n) },
+		"bots_after": func(s string, n node) {
+			// In a file, "0s" means at once.
+			q.BotsAfter = cmp.Or(p.duration(s, n), time.Nanosecond)
+		},
+		"leaver_wait": func(s string, n node) {
+			each(p, s, n, func(s string, n node) { q.LeaverWait = append(q.LeaverWait, p.duration(s, n)) })
+		},
+		"roles": func(s string, n node) {
+			q.Roles = map[string]int{}
+			for _, m := range p.members(s, n) {
+				q.Roles[m.key] = p.whole(s+"."+m.key, m.node)
+			}
+		},
+		"choices": func(s string, n node) {
+			q.Choices = map[string][]string{}
+			for _, m := range p.members(s, n) {
+				var values []string
+				each(p, s+"."+m.key, m.node, func(s string, n node) { values = append(values, p.text(s, n)) })
+				q.Choices[m.key] = values
+			}
+		},
 		"labels": func(s string, n node) {
 			q.Labels = map[string]string{}
 			for _, m := range p.members(s, n) {

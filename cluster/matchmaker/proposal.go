@@ -26,16 +26,21 @@ type Proposal struct {
 
 	// Attributes are those that the rules want equal, for the match's Backfill.
 	Attributes map[string]string
+
+	Choices map[string]string // the value of each of QueueRules.Choices
+	Bots    []Seat            // Team and Role of a new match's empty seats, if the queue has BotsAfter
 }
 
 // Seat is one player's place in a proposal.
 type Seat struct {
 	Player string
 	Ticket string
-	Team   int // from 0
+	Team   int    // from 0
+	Role   string // "" in a queue without roles
 }
 
-// HoldFor is how long tickets are held for a proposal that is neither confirmed nor rejected.
+// HoldFor is how long tickets are held for a proposal that is neither confirmed nor rejected. The queue's
+// ReadyCheck is added to it.
 const HoldFor = 30 * time.Second
 
 // KeepFor is how long tickets are kept after they were assigned or expired.
@@ -91,7 +96,7 @@ func (q *Queue) describe(p *proposal) Proposal {
 		teams[h.team].add(len(t.players), t.total())
 		out.Tickets = append(out.Tickets, t.id)
 		for _, m := range t.players {
-			out.Seats = append(out.Seats, Seat{m.id, t.id, int(h.team)})
+			out.Seats = append(out.Seats, Seat{Player: m.id, Ticket: t.id, Team: int(h.team)})
 		}
 	}
 	slices.SortStableFunc(out.Seats, func(a, b Seat) int { return cmp.Compare(a.Team, b.Team) })

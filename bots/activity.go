@@ -34,6 +34,10 @@ type body struct {
 // sums are totals over state frames.
 type sums struct{ bodies, moving, turning, shots uint64 }
 
+func (s *sums) add(o sums) {
+	*s = sums{s.bodies + o.bodies, s.moving + o.moving, s.turning + o.turning, s.shots + o.shots}
+}
+
 func newActivity(kinds []schema.Kind) *activity {
 	a := &activity{}
 	for i, k := range kinds {

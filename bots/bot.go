@@ -101,11 +101,14 @@ func (f *fidget) Think(game.View, uint32) game.Input {
 // bot is one player of a run.
 type bot struct {
 	mind
-	run    *run
-	match  *match
-	client seat
-	watch  *activity // one bot of each match looks around, the others have none
-	sight  *Sight    // nil: nobody wants to know
+	run     *run
+	slot    *slot
+	earlier tally
+	match   *match
+	url     string // of the match, when the bot was made
+	client  seat
+	watch   *activity // one bot of each match looks around, the others have none
+	sight   *Sight    // nil: nobody wants to know
 
 	// Owned by the goroutine of the client, read by others after it has ended or once settled is set.
 	began   time.Time
@@ -129,7 +132,7 @@ func (b *bot) Welcome(c *client.Client, w *schema.Welcome, resumed bool) {
 		b.moved.Store(true)
 	}
 	b.number = w.Player
-	if b.watch == nil && b.match.watcher == b {
+	if b.watch == nil && b.match.watched.CompareAndSwap(false, true) {
 		b.watch = newActivity(w.Kinds)
 	}
 }
@@ -148,13 +151,16 @@ func (b *bot) present(moves uint64) {
 		return
 	}
 	b.joined.Store(true)
+	b.run.seated.add(1)
 	b.run.joins.add(time.Since(b.began))
 	for {
 		if most := b.run.moved.Load(); moves <= most || b.run.moved.CompareAndSwap(most, moves) {
 			break
 		}
 	}
-	b.run.arrived <- b
+	if !b.slot.joined.Swap(true) {
+		b.run.arrived <- b
+	}
 }
 
 // Frame implements client.Handler.

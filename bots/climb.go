@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"net/netip"
@@ -84,6 +85,9 @@ func (c *climber) steps(ctx, playing context.Context) error {
 			return nil
 		}
 		c.result.Steps = append(c.result.Steps, step)
+		if err := c.rejoinErr.Load(); err != nil {
+			joinErr = cmp.Or(joinErr, *err)
+		}
 		problem := c.result.Problem(step)
 		fmt.Fprintf(c.out, "%5d players: %s\n", step.Players,
 			cmp.Or(problem, fmt.Sprintf("within the limit, gap p99 %.0f ms", step.Gaps.Quantile(0.99))))
@@ -133,22 +137,15 @@ func (c *climber) begin(joinErr error) error {
 	return nil
 }
 
-// load counts the matches and the players that are playing.
+// load counts the matches and the players that are playing, or about to continue.
 func (c *climber) load() (matches, players int) {
-	live := map[*match]bool{}
-	for _, b := range c.bots {
-		if b.joined.Load() && !b.ended.Load() {
-			live[b.match] = true
-			players++
-		}
-	}
-	return len(live), players
+	return c.countSlots(func(s *slot) bool { return s.joined.Load() && !s.ended.Load() })
 }
 
 // errRefused marks players whom the server turned away.
 var errRefused = errors.New("the server turned players away")
 
-// fill adds matches until target are running. It also replaces those that have ended.
+// fill adds matches until target are running.
 func (c *climber) fill(ctx, playing context.Context, target int) error {
 	running, _ := c.load()
 	if running >= target {
@@ -160,15 +157,16 @@ func (c *climber) fill(ctx, playing context.Context, target int) error {
 		return err
 	}
 	late := fmt.Errorf("%d players had not joined after %.0f s", failed, timeout.Seconds())
-	i := slices.IndexFunc(c.bots, func(b *bot) bool { return !b.joined.Load() })
+	i := slices.IndexFunc(c.slots, func(s *slot) bool { return !s.joined.Load() })
 	if i < 0 {
 		return late
 	}
-	if c.bots[i].client.Stats().Closes[schema.CloseUnavailable] > 0 {
+	b := c.slots[i].bot.Load()
+	if b.client.Stats().Closes[schema.CloseUnavailable] > 0 {
 		return fmt.Errorf("%w with close code %d (%s)", errRefused, uint16(schema.CloseUnavailable),
 			schema.CloseUnavailable)
 	}
-	if err := c.api.handshake(ctx, c.bots[i].match.url); err != nil { // it fails as theirs do, and says why
+	if err := c.api.handshake(ctx, b.url); err != nil { // it fails as theirs do, and says why
 		return fmt.Errorf("%v: %w", late, err)
 	}
 	return late
@@ -213,8 +211,10 @@ func (c *climber) measure(ctx context.Context) capacity.Step {
 		watchLag(watching, lag)
 	}()
 	c.gaps.reset()
+	c.seated.reset()
 	began, cpu, from := time.Now(), cpuTime(), c.totals()
 	c.window(ctx, began, from)
+	seated := int(math.Round(c.seated.mean()))
 	c.openGaps()
 	step.Gaps = c.gaps.snapshot()
 	to := c.totals()
@@ -223,8 +223,7 @@ func (c *climber) measure(ctx context.Context) capacity.Step {
 	<-watched
 
 	step.BotLag = lag.snapshot().Quantile(0.99)
-	step.Matches, step.Players = c.load()
-	step.Matches, step.Players = (matches+step.Matches+1)/2, (players+step.Players+1)/2 // some may have ended meanwhile
+	step.Matches, step.Players, step.Vacant = matches, seated, max(0, players-seated)
 	step.Frames, step.Bytes = to.frames-from.frames, to.bytes-from.bytes
 	step.Errors, step.Lost = to.mismatches+to.decodeErrors, c.seatsLost.Load() // the first of either ends the ramp
 	step.Server = serverLoad(before, c.scrape(ctx, c.pause/2))

@@ -37,9 +37,27 @@ func (t *totals) add(s client.Stats) {
 	}
 }
 
+func (t *totals) merge(o totals) {
+	t.frames += o.frames
+	t.bytes += o.bytes
+	t.changed += o.changed
+	t.sent += o.sent
+	t.answered += o.answered
+	t.abandoned += o.abandoned
+	t.checks += o.checks
+	t.mismatches += o.mismatches
+	t.decodeErrors += o.decodeErrors
+	t.reconnects += o.reconnects
+	t.moves += o.moves
+	for code, n := range o.closes {
+		t.closes[code] += n
+	}
+}
+
 func (r *run) totals() totals {
 	t := totals{closes: Closes{}}
-	for _, b := range r.bots {
+	for _, b := range r.bots() {
+		t.merge(b.earlier.totals)
 		t.add(b.client.Stats())
 	}
 	return t
@@ -51,6 +69,8 @@ func (r *run) count(ctx context.Context) Report {
 	fmt.Fprintf(r.cfg.Progress, "counting: %d players\n", r.present())
 	r.gaps.reset()
 	r.acks.reset()
+	r.seated.reset()
+	r.finished.Store(0)
 	begin, from := time.Now(), r.totals()
 	r.counting.Store(true)
 	r.window(ctx, begin, from)
@@ -82,8 +102,8 @@ func (r *run) window(ctx context.Context, begin time.Time, from totals) {
 		case <-churn:
 			next = next.Add(churnEvery)
 			churn = time.After(time.Until(next))
-			for _, i := range rng.Perm(len(r.bots))[:int(r.cfg.Churn*float64(len(r.bots))+0.5)] {
-				r.bots[i].client.Cut()
+			for _, i := range rng.Perm(len(r.slots))[:int(r.cfg.Churn*float64(len(r.slots))+0.5)] {
+				r.slots[i].bot.Load().client.Cut()
 			}
 		case now := <-second.C:
 			r.progress(now.Sub(begin).Seconds(), from)
@@ -100,20 +120,16 @@ func (r *run) window(ctx context.Context, begin time.Time, from totals) {
 func (r *run) progress(seconds float64, from totals) {
 	t := r.totals()
 	gap, _ := r.gaps.quantiles(0.99)
-	players := float64(max(1, len(r.bots)))
+	players := float64(max(1, len(r.slots)))
 	fmt.Fprintf(r.cfg.Progress, "%3.0f s: %.2f frames and %.0f B per player and second, gap p99 %.1f ms, %d mismatches, %d reconnects\n", seconds,
 		float64(t.frames-from.frames)/players/seconds, float64(t.bytes-from.bytes)/players/seconds, gap[0],
 		t.mismatches+t.decodeErrors-from.mismatches-from.decodeErrors, t.reconnects-from.reconnects)
 }
 
-// present counts the bots that have joined.
-func (r *run) present() (n int) {
-	for _, b := range r.bots {
-		if b.joined.Load() {
-			n++
-		}
-	}
-	return n
+// present counts the slots that have joined.
+func (r *run) present() int {
+	_, players := r.countSlots(func(s *slot) bool { return s.joined.Load() })
+	return players
 }
 
 // openGaps counts the time since the last frame of bots that have not seen one for long, so that silence shows. In a
@@ -121,7 +137,7 @@ func (r *run) present() (n int) {
 func (r *run) openGaps() {
 	const quietSlack = 100 * time.Millisecond
 	long := 2 * time.Duration(r.interval.Load())
-	for _, b := range r.bots {
+	for _, b := range r.bots() {
 		open := time.Since(r.start) - time.Duration(b.last.Load())
 		if b.joined.Load() && !b.ended.Load() && open > long && (open > long+quietSlack || !b.client.Stats().Quiet) {
 			r.gaps.add(open)
@@ -130,14 +146,17 @@ func (r *run) openGaps() {
 }
 
 func (r *run) report(from, to totals, seconds float64) Report {
-	players := max(1, r.present())
-	per := func(n uint64) float64 { return round(float64(n)/float64(players)/seconds, 3) }
+	matches, _ := r.countSlots(func(*slot) bool { return true })
+	matches = min(matches, r.cfg.Matches) // a late first ticket may have met bots that queued again
+	seated := r.seated.mean()
+	per := func(n uint64) float64 { return round(float64(n)/max(1, seated)/seconds, 3) }
 	gap, gapMax := r.gaps.quantiles(0.5, 0.99, 0.999)
 	ack, ackMax := r.acks.quantiles(0.5, 0.99)
 	join, joinMax := r.joins.quantiles(0.5, 0.99)
 	rep := Report{
 		Join: Ack{round(join[0], 3), round(join[1], 3), joinMax}, JoinMoves: r.moved.Load(), Quiet: to.quiet,
-		Matches: len(r.matches), Players: r.present(), Seconds: round(seconds, 3),
+		Finished: int(r.finished.Load()), Vacant: round(max(0, 1-seated/float64(r.cfg.Matches*r.cfg.Players)), 3),
+		Matches: matches, Players: r.present(), Seconds: round(seconds, 3),
 		FramesPerPlayerS: per(to.frames - from.frames), WireBytesPerPlayerS: per(to.bytes - from.bytes),
 		InputsSent: to.sent - from.sent, InputsAnswered: to.answered - from.answered,
 		Gap: Gap{round(gap[0], 3), round(gap[1], 3), round(gap[2], 3), gapMax}, Ack: Ack{round(ack[0], 3), round(ack[1], 3), ackMax},
@@ -161,7 +180,7 @@ func (r *run) settle(ctx context.Context) {
 	defer t.Stop()
 	for end := time.Now().Add(r.cfg.Settle); time.Now().Before(end) && ctx.Err() == nil; <-t.C {
 		open := 0
-		for _, b := range r.bots {
+		for _, b := range r.bots() {
 			if b.joined.Load() && !b.settled.Load() && !b.ended.Load() {
 				open++
 			}
@@ -176,20 +195,17 @@ func (r *run) settle(ctx context.Context) {
 func (r *run) finish(rep *Report) {
 	by := time.Duration(r.settleBy.Load())
 	var sum sums
-	for _, b := range r.bots {
+	for _, b := range r.bots() {
 		if !b.settled.Load() {
 			rep.InputsLost += uint64(b.client.Unanswered(time.Since(r.start) - by))
 		}
-		rep.InputsLost += b.unnamed
-		if b.moved.Load() || b.away(r.over) {
+		t := b.tally()
+		rep.InputsLost += t.inputsLost
+		rep.SeatsLost += t.seatsLost
+		if !b.moved.Load() && b.away(r.over) {
 			rep.SeatsLost++
 		}
-		if b.watch != nil {
-			sum.bodies += b.watch.sum.bodies
-			sum.moving += b.watch.sum.moving
-			sum.turning += b.watch.sum.turning
-			sum.shots += b.watch.sum.shots
-		}
+		sum.add(t.activity)
 	}
 	rep.SeatsLost += r.seatsLost.Load()
 	if sum.bodies > 0 {

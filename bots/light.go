@@ -160,7 +160,7 @@ func (l *light) play(ctx context.Context) error {
 	}
 	defer conn.Close()
 	l.conn.Store(&conn)
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || l.leaving.Load() {
 		return ctx.Err()
 	}
 	hello := schema.Hello{
@@ -214,6 +214,9 @@ func (l *light) receive(conn net.Conn, deflated bool, p []byte) (err error) {
 		}
 		if !schema.IsFrame(&m) {
 			l.other(&m)
+			if m.MessagesLength() > 0 { // no frame follows the last result, and the server waits for this to close
+				return l.write(conn, 2, l.writer.Samples(nil, l.tick, l.message))
+			}
 			return nil
 		}
 		x = glanceAt(&m)
@@ -260,9 +263,10 @@ func (l *light) other(m *wire.ServerMessage) {
 		l.moves.Add(1)
 		l.standby = to.URL
 	}
-	if n := m.MessagesLength(); n > 0 {
+	for i := range m.MessagesLength() {
 		var x wire.Message
-		m.Messages(&x, n-1)
+		m.Messages(&x, i)
+		l.b.Message(nil, x.Kind(), nil)
 		l.message = x.Number()
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Matchmaking holds the results of a run with Config.Matchmake.
+// Matchmaking holds the results of a run with Config.Matchmake. It covers the first ticket of each player.
 type Matchmaking struct {
 	Tickets  int `json:"tickets"`
 	Matched  int `json:"matched"` // tickets that were assigned a match

@@ -1,6 +1,7 @@
 package bots
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,7 +30,8 @@ type wanted struct {
 type ticketPlayer struct {
 	ID      string         `json:"id"`
 	Skill   float64        `json:"skill"`
-	Latency map[string]int `json:"latency_ms"`
+	Latency map[string]int `json:"latency_ms,omitempty"`
+	Bot     bool           `json:"bot"`
 }
 
 type newTicket struct {
@@ -65,7 +67,10 @@ func (r *run) parties(regions []string, rng *rand.Rand) (list []wanted) {
 		w := wanted{key: fmt.Sprintf("%s-%d", r.id, len(list))}
 		home := rng.IntN(len(regions))
 		for range size {
-			p := ticketPlayer{ID: fmt.Sprintf("bot-%s-%d", r.id, made), Skill: skillMean + skillDeviation*rng.NormFloat64(), Latency: map[string]int{}}
+			p := ticketPlayer{
+				ID: fmt.Sprintf("bot-%s-%d", r.id, made), Bot: true,
+				Skill: skillMean + skillDeviation*rng.NormFloat64(), Latency: map[string]int{},
+			}
 			for i, region := range regions {
 				p.Latency[region] = 15 + rng.IntN(40)
 				if i != home {
@@ -139,37 +144,78 @@ func (r *run) regions(ctx context.Context) []string {
 	return list
 }
 
-// lookFor adds a ticket and waits for its match. added is called once the ticket is there.
+// lookFor finds a party's first match, and counts it for the report. added is called once the ticket is there.
 func (r *run) lookFor(ctx context.Context, w *wanted, added func()) made {
 	began := time.Now()
-	var t ticketAnswer
-	in := newTicket{Queue: fmt.Sprintf("bots-%s-%d", r.cfg.Game, r.cfg.Players), Game: r.cfg.Game, Size: r.cfg.Players, Teams: r.teams(), Players: w.players}
-	err := r.admins.call(ctx, "POST", "/v1/tickets", w.key, in, &t)
+	t, err := r.awaitTicket(ctx, w, added)
+	switch {
+	case err != nil:
+		return made{err: err}
+	case t.Assignment == nil:
+		r.made.expire()
+		return made{failed: len(w.players)}
+	}
+	r.made.add(t.Assignment.Match, w, t.Assignment.Teams, time.Since(began))
+	return r.assigned(w, t)
+}
+
+// queueAgain finds the next match for one slot. Such players come alone, with equal skills and for any region, so that
+// those of a finished match fit together again at once.
+func (r *run) queueAgain(ctx context.Context) made {
+	id := fmt.Sprintf("bot-%s-%d-0", r.id, r.ordered.Add(1))
+	w := &wanted{key: id, players: []ticketPlayer{{ID: id, Bot: true, Skill: skillMean}}}
+	t, err := r.awaitTicket(ctx, w, func() {})
+	switch {
+	case err != nil:
+		return made{err: err}
+	case t.Assignment == nil:
+		return made{err: fmt.Errorf("ticket %s has expired: %s", t.ID, t.Reason)}
+	}
+	return r.assigned(w, t)
+}
+
+// awaitTicket adds a ticket, and waits until it is assigned or has expired. It withdraws the ticket if ctx or the run
+// ends first.
+func (r *run) awaitTicket(ctx context.Context, w *wanted, added func()) (t ticketAnswer, err error) {
+	in := newTicket{
+		Queue: fmt.Sprintf("bots-%s-%d", r.cfg.Game, r.cfg.Players), Game: r.cfg.Game, Size: r.cfg.Players,
+		Teams: r.teams(), Players: w.players,
+	}
+	err = r.admins.call(ctx, "POST", "/v1/tickets", w.key, in, &t)
 	added()
 	if err != nil {
-		return made{err: fmt.Errorf("cannot create a ticket: %w", err)}
+		return t, fmt.Errorf("cannot create a ticket: %w", err)
 	}
-	id := t.ID
-	for t.Assignment == nil {
-		if err := r.admins.call(ctx, "GET", "/v1/tickets/"+url.PathEscape(id)+"?wait="+ticketWait, "", nil, &t); err != nil {
-			return made{err: fmt.Errorf("ticket %s: %w", id, err)}
-		}
-		if t.State == "expired" {
-			r.made.expire()
-			return made{failed: len(w.players)}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(r.stopping, cancel)()
+	path := "/v1/tickets/" + url.PathEscape(t.ID)
+	for t.Assignment == nil && t.State != "expired" {
+		if err := r.admins.call(ctx, "GET", path+"?wait="+ticketWait, "", nil, &t); err != nil {
+			r.withdraw(path)
+			return t, fmt.Errorf("ticket %s: %w", t.ID, cmp.Or(context.Cause(ctx), err))
 		}
 	}
+	return t, nil
+}
+
+// withdraw cancels a ticket, which would otherwise take a seat in a match of the next run.
+func (r *run) withdraw(path string) {
+	ctx, cancel := context.WithTimeout(context.Background(), routeTimeout)
+	defer cancel()
+	_ = r.admins.call(ctx, "DELETE", path, "", nil, nil) // if it has a match by now, that ends by itself
+}
+
+// assigned returns the match of an assigned ticket.
+func (r *run) assigned(w *wanted, t ticketAnswer) made {
 	a := t.Assignment
-	r.made.add(a.Match, w, a.Teams, time.Since(began))
-	x := made{match: &match{id: a.Match, tokens: a.Tokens}}
-	if x.match.url, err = playURL(a.URL); err != nil {
-		return made{err: err}
-	}
+	x := made{match: r.enter(a.Match), tokens: a.Tokens}
+	x.url, x.err = playURL(a.URL)
 	for _, p := range w.players {
 		if a.Tokens[p.ID] == "" {
-			return made{err: fmt.Errorf("ticket %s: the assignment has no token for player %s", id, p.ID)}
+			return made{err: fmt.Errorf("ticket %s: the assignment has no token for player %s", t.ID, p.ID)}
 		}
-		x.match.players = append(x.match.players, newPlayer{ID: p.ID})
+		x.players = append(x.players, newPlayer{ID: p.ID})
 	}
 	return x
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/overtime-server/overtime/bots/internal/capacity"
 )
 
 // A Report holds the measurements of [Run], which start after all bots have joined and the warm-up has passed.
@@ -53,6 +55,12 @@ type Report struct {
 
 	// Quiet counts the players whose match was idle at the end. The server leaves out its unchanged frames.
 	Quiet int `json:"quiet_players,omitempty"`
+
+	// Finished counts the matches that the game finished. Their bots continue in new matches.
+	Finished int `json:"matches_finished,omitempty"`
+
+	// Vacant is the share of the requested players, from 0 to 1, that was in no match, averaged over the measurement.
+	Vacant float64 `json:"vacant,omitempty"`
 }
 
 // Distributions of durations.
@@ -86,7 +94,7 @@ type Action struct {
 
 // OK reports whether the run passed: every bot joined and kept its seat, no input was lost, and all frames decoded to
 // the server's state. State frames must have arrived, unless the matches were idle. With matchmaking, every ticket must
-// have been matched, and no player twice.
+// have been matched, and no player twice. On average, at least 80% of the players must have been in a match.
 func (r *Report) OK() bool { return r.problems() == nil }
 
 func (r *Report) problems() (all []string) {
@@ -104,6 +112,9 @@ func (r *Report) problems() (all []string) {
 		add(uint64(m.Twice), "players in two matches")
 		add(uint64(m.Tickets-m.Matched), "tickets without a match")
 	}
+	if r.Vacant > capacity.MaxVacant {
+		all = append(all, fmt.Sprintf("only %.1f %% of the load was held", 100*(1-r.Vacant)))
+	}
 	if r.FramesPerPlayerS <= 0 && r.Quiet == 0 {
 		all = append(all, "no state frames")
 	}
@@ -119,6 +130,7 @@ func (r *Report) WriteTable(w io.Writer) error {
 	row := func(name, format string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...)) }
 	row("matches", "%d", r.Matches)
 	row("players", "%d for %.1f s", r.Players, r.Seconds)
+	row("load", "%.1f %% of the players were in a match; %d matches finished", 100*(1-r.Vacant), r.Finished)
 	row("state frames", "%.2f per player and second", r.FramesPerPlayerS)
 	if r.Quiet > 0 {
 		row("idle", "%d players are in idle matches, whose unchanged frames are left out", r.Quiet)

@@ -51,32 +51,40 @@ type run struct {
 
 	interval atomic.Int64 // between frames, as the last welcome said
 
-	arrived  chan *bot    // bots that have seen their first state frame; has room for all
+	arrived  chan *bot    // the first bot of each slot to see a state frame; has room for all
 	counting atomic.Bool  // the window is open
 	settleBy atomic.Int64 // samples sent before must be answered; 0 while counting. Time since start.
 
 	// Owned by Run.
-	matches []*match
-	ordered int // matches that setup was asked for
-	bots    []*bot
+	slots   []*slot
 	playing sync.WaitGroup
 	over    time.Duration // when the counting ended, since start
 
-	seatsLost atomic.Uint64
-	stopping  atomic.Bool // endings are no losses any more
+	matches  sync.Map     // *match by id, until the game finishes it
+	ordered  atomic.Int64 // numbers the matches that the run creates, and the tickets after the first
+	finished atomic.Int64 // matches
+	seated   occupancy
+
+	seatsLost     atomic.Uint64
+	rejoinsFailed atomic.Uint64         // slots that got no next match
+	rejoinErr     atomic.Pointer[error] // why the first did not
+
+	stopping context.Context // once it is done, endings are no losses any more
+	stop     context.CancelFunc
 }
 
 // match is one match of a run.
 type match struct {
 	id      string
-	url     string // of its WebSocket
-	players []newPlayer
-	tokens  map[string]string // by player id
-	watcher *bot              // looks around for all
+	watched atomic.Bool // a bot looks around for all
+
+	replace sync.Once // sets next
+	next    made
 }
 
 // Run creates the matches, measures them for cfg.Duration, and returns the report. Use [Report.OK] to check for
-// problems during the run. Run tries to delete the matches before it returns, even after an error.
+// problems during the run. A match that the game finishes is replaced by a new one. Run tries to delete the matches
+// before it returns, even after an error.
 //
 // It returns an error, and no report, if cfg is invalid, the server is unreachable, the matches cannot be created, or
 // ctx is done.
@@ -93,7 +101,7 @@ func Run(ctx context.Context, cfg Config) (Report, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer r.playing.Wait()
 	defer cancel()
-	defer r.stopping.Store(true)
+	defer r.stop()
 	r.nodes.discover(ctx, r.admin, r.cfg.Log)
 	failed, err := r.join(ctx, ctx, r.cfg.Matches, r.cfg.JoinTimeout)
 	if err != nil {
@@ -107,7 +115,7 @@ func Run(ctx context.Context, cfg Config) (Report, error) {
 	r.leave()
 	cancel()
 	r.playing.Wait()
-	rep.JoinsFailed = uint64(failed)
+	rep.JoinsFailed = uint64(failed) + r.rejoinsFailed.Load()
 	if r.cfg.Matchmake {
 		rep.Matchmaking = r.made.report(r.cfg.Players)
 	}
@@ -151,14 +159,18 @@ func newRun(cfg Config) (*run, error) {
 		}
 		r.dial = relay.Dialer(p, cfg.Seed, nil)
 	}
+	r.stopping, r.stop = context.WithCancel(context.Background())
 	return r, nil
 }
 
 // made is a match, or why there is none.
 type made struct {
-	match  *match // with those who enter it now
-	failed int    // players who will not get any
-	err    error
+	match   *match
+	url     string            // of its WebSocket
+	players []newPlayer       // who enter it now
+	tokens  map[string]string // by player id
+	failed  int               // players who will not get any
+	err     error
 }
 
 // setup creates matches, some at a time and only as fast as they are taken, because a match that stays empty ends. The
@@ -166,16 +178,15 @@ type made struct {
 func (r *run) setup(ctx context.Context, count int) <-chan made {
 	out := make(chan made)
 	var next atomic.Int64
-	first := r.ordered
-	r.ordered += count
+	first := int(r.ordered.Add(int64(count))) - count
 	for range min(setupAtOnce, count) {
 		r.playing.Go(func() {
 			for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
-				m, err := r.makeMatch(ctx, first+i)
+				x := r.makeMatch(ctx, r.admin, first+i)
 				select {
-				case out <- made{match: m, err: err}:
+				case out <- x:
 				case <-ctx.Done():
-					r.drop(m)
+					r.drop(x.match)
 					return
 				}
 			}
@@ -185,7 +196,7 @@ func (r *run) setup(ctx context.Context, count int) <-chan made {
 }
 
 // makeMatch makes match i, with the tokens of its players, and looks up where it is played.
-func (r *run) makeMatch(ctx context.Context, i int) (*match, error) {
+func (r *run) makeMatch(ctx context.Context, admin string, i int) made {
 	var id string
 	err := patiently(ctx, func() (err error) {
 		wish := newMatch{Game: r.cfg.Game, Seats: r.cfg.Players + r.cfg.Open, TickHz: r.cfg.TickHz, Seed: r.cfg.Seed + uint64(i)}
@@ -193,29 +204,29 @@ func (r *run) makeMatch(ctx context.Context, i int) (*match, error) {
 		if r.cfg.Open > 0 {
 			wish.Labels = map[string]string{"open": "true"}
 		}
-		id, err = r.api.createMatch(ctx, r.admin, fmt.Sprintf("bots-%s-%d", r.id, i), wish)
+		id, err = r.api.createMatch(ctx, admin, fmt.Sprintf("bots-%s-%d", r.id, i), wish)
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cannot create a match: %w", err)
+		return made{err: fmt.Errorf("cannot create a match: %w", err)}
 	}
-	m := &match{id: id, players: make([]newPlayer, r.cfg.Players)}
+	m := made{match: r.enter(id), players: make([]newPlayer, r.cfg.Players)}
 	for p := range m.players {
 		m.players[p] = newPlayer{ID: fmt.Sprintf("bot-%s-%d-%d", r.id, i, p), Name: fmt.Sprintf("Bot %d", p+1), Bot: true}
 	}
 	if err = patiently(ctx, func() (err error) {
-		m.tokens, err = r.api.tokens(ctx, r.admin, id, m.players)
+		m.tokens, err = r.api.tokens(ctx, admin, id, m.players)
 		return err
 	}); err != nil {
-		return m, fmt.Errorf("cannot get player tokens: %w", err)
+		return made{match: m.match, err: fmt.Errorf("cannot get player tokens: %w", err)}
 	}
 	if err = patiently(ctx, func() (err error) {
 		m.url, err = r.nodes.locate(ctx, id, 0)
 		return err
 	}); err != nil {
-		return m, fmt.Errorf("cannot find the node of match %s: %w", id, err)
+		return made{match: m.match, err: fmt.Errorf("cannot find the node of match %s: %w", id, err)}
 	}
-	return m, nil
+	return m
 }
 
 // patiently makes a call again, for a while, when the node says that it cannot now, or says nothing in time: one that has to answer it may be busy,
@@ -273,30 +284,27 @@ func (r *run) join(ctx, playing context.Context, matches int, timeout time.Durat
 	defer deadline.Stop()
 	progress := time.NewTicker(time.Second)
 	defer progress.Stop()
-	all, earlier := matches*r.cfg.Players, len(r.bots)
-	ended := make(chan *bot, all)
+	all, earlier := matches*r.cfg.Players, len(r.slots)
+	ended := make(chan *slot, all)
 	joined, gone, unmatched := 0, 0, 0
 	for joined+gone < all {
 		next := fresh
-		if started := len(r.bots) - earlier + unmatched; started-joined-gone >= joinsAtOnce || started >= all {
+		if started := len(r.slots) - earlier + unmatched; started-joined-gone >= joinsAtOnce || started >= all {
 			next = nil
 		}
 		select {
 		case x := <-next:
 			gone, unmatched = gone+x.failed, unmatched+x.failed
-			if x.match != nil {
-				x.match = r.enter(x.match)
-			}
 			if x.err == nil && x.match != nil {
-				x.err = r.launch(playing, x.match, ended)
+				x.err = r.launch(playing, x, ended)
 			}
 			if x.err != nil {
 				return 0, x.err
 			}
 		case <-r.arrived:
 			joined++
-		case b := <-ended:
-			if !b.joined.Load() {
+		case s := <-ended:
+			if !s.joined.Load() {
 				gone++
 			}
 		case <-progress.C:
@@ -310,54 +318,60 @@ func (r *run) join(ctx, playing context.Context, matches int, timeout time.Durat
 	return gone, nil
 }
 
-// enter makes a match known, or adds players to one that is.
-func (r *run) enter(m *match) *match {
-	for _, known := range r.matches {
-		if known.id == m.id {
-			known.players, known.tokens = m.players, m.tokens
-			return known
-		}
-	}
-	r.matches = append(r.matches, m)
-	return m
+// enter returns the match with an id, which cleanup will delete.
+func (r *run) enter(id string) *match {
+	m, _ := r.matches.LoadOrStore(id, &match{id: id})
+	return m.(*match)
 }
 
-// launch starts the bots of a match, or those that enter it now.
-func (r *run) launch(ctx context.Context, m *match, ended chan<- *bot) error {
-	for _, p := range m.players {
-		seed := rand.New(rand.NewPCG(r.cfg.Seed, uint64(len(r.bots)))).Uint64()
-		b := &bot{run: r, match: m, sight: r.cfg.Sights.add(m.id, p.ID), mind: mind{def: r.def, seed: seed, skill: r.cfg.Skill, static: r.maps.get}}
-		if m.watcher == nil {
-			m.watcher = b
-		}
-		cfg := client.Config{
-			URL: m.url, Token: m.tokens[p.ID], Handler: b, Seed: seed, Dial: r.dial,
-			Locate:        func(ctx context.Context, attempt int) (string, error) { return r.nodes.locate(ctx, m.id, attempt) },
-			ClientVersion: schema.AnyClientVersion,
-			Deflate:       !r.cfg.Plain,
-			Gap:           r.gaps.add, Ack: r.acks.add, Log: r.cfg.Log,
-		}
-		if r.cfg.Spread {
-			rng := rand.New(rand.NewPCG(seed, 3))
-			cfg.URL, cfg.Roam = "", true
-			cfg.Locate = func(ctx context.Context, attempt int) (string, error) { return r.nodes.spread(ctx, m.id, attempt, rng) }
-		}
-		var err error
-		light := r.cfg.Light && len(r.bots)%wholeEvery != 0
-		if r.cfg.Scatter {
-			if cfg.URL, err = r.nodes.any(rand.New(rand.NewPCG(seed, 3))); err != nil {
-				return err
-			}
-		}
-		if light {
-			b.client = r.newLight(b, &cfg)
-		} else if b.client, err = client.New(cfg); err != nil {
+// launch adds a slot for each player who enters a match now.
+func (r *run) launch(ctx context.Context, x made, ended chan<- *slot) error {
+	for place := range x.players {
+		s := &slot{number: len(r.slots), place: place, origin: x.match.id}
+		b, err := r.newBot(s, x, place, r.cfg.Seed)
+		if err != nil {
 			return err
 		}
-		r.bots = append(r.bots, b)
-		r.playing.Go(func() { r.play(ctx, b); ended <- b })
+		s.bot.Store(b)
+		r.slots = append(r.slots, s)
+		r.playing.Go(func() { r.hold(ctx, s); ended <- s })
 	}
 	return nil
+}
+
+// newBot makes the bot that plays x.players[place] in a slot.
+func (r *run) newBot(s *slot, x made, place int, seed uint64) (*bot, error) {
+	m, p := x.match, x.players[place]
+	seed = rand.New(rand.NewPCG(seed, uint64(s.number))).Uint64()
+	b := &bot{
+		run: r, slot: s, match: m, url: x.url, sight: r.cfg.Sights.add(m.id, p.ID),
+		mind: mind{def: r.def, seed: seed, skill: r.cfg.Skill, static: r.maps.get},
+	}
+	cfg := client.Config{
+		URL: x.url, Token: x.tokens[p.ID], Handler: b, Seed: seed, Dial: r.dial,
+		Locate:        func(ctx context.Context, attempt int) (string, error) { return r.nodes.locate(ctx, m.id, attempt) },
+		ClientVersion: schema.AnyClientVersion,
+		Deflate:       !r.cfg.Plain,
+		Gap:           r.gaps.add, Ack: r.acks.add, Log: r.cfg.Log,
+	}
+	if r.cfg.Spread {
+		rng := rand.New(rand.NewPCG(seed, 3))
+		cfg.URL, cfg.Roam = "", true
+		cfg.Locate = func(ctx context.Context, attempt int) (string, error) { return r.nodes.spread(ctx, m.id, attempt, rng) }
+	}
+	var err error
+	light := r.cfg.Light && s.number%wholeEvery != 0
+	if r.cfg.Scatter {
+		if cfg.URL, err = r.nodes.any(rand.New(rand.NewPCG(seed, 3))); err != nil {
+			return nil, err
+		}
+	}
+	if light {
+		b.client = r.newLight(b, &cfg)
+	} else if b.client, err = client.New(cfg); err != nil {
+		return nil, err
+	}
+	return b, nil
 }
 
 // newLight makes a light player in place of a client.
@@ -365,31 +379,10 @@ func (r *run) newLight(b *bot, c *client.Config) *light {
 	return &light{b: b, token: c.Token, url: c.URL, locate: c.Locate, glance: r.glances, every: 1, fidget: &fidget{rand: game.NewRand(c.Seed)}}
 }
 
-// finishWithin is the time from a match's result to its end where that was the last round.
-const finishWithin = 2 * time.Second
-
-// play runs a bot to its end.
-func (r *run) play(ctx context.Context, b *bot) {
-	b.began = time.Now()
-	err := b.client.Run(ctx)
-	if r.stopping.Load() || ctx.Err() != nil {
-		return
-	}
-	b.ended.Store(true)
-	if e := (*client.CloseError)(nil); errors.As(err, &e) && e.Code == schema.CloseMatchOver && time.Since(b.result) < finishWithin {
-		b.settled.Store(true) // the rules have finished the match: nothing is lost
-		return
-	}
-	r.cfg.Log.Warn("bot disconnected", "match", b.match.id, "err", err)
-	if b.joined.Load() {
-		r.seatsLost.Add(1)
-	}
-}
-
 // leave makes everybody leave and waits a while for it.
 func (r *run) leave() {
-	r.stopping.Store(true)
-	for _, b := range r.bots {
+	r.stop()
+	for _, b := range r.bots() {
 		b.client.Leave()
 	}
 	gone := make(chan struct{})
@@ -411,11 +404,11 @@ func (r *run) cleanup() {
 	var wg sync.WaitGroup
 	var failed atomic.Int64
 	var firstErr error
-	for _, m := range r.matches {
+	for id := range r.matches.Range {
 		wg.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			if err := r.deleteMatch(ctx, m.id); err != nil && failed.Add(1) == 1 {
+			if err := r.deleteMatch(ctx, id.(string)); err != nil && failed.Add(1) == 1 {
 				firstErr = err
 			}
 		})

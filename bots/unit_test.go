@@ -93,6 +93,7 @@ func TestReportTable(t *testing.T) {
 		"mismatch":   {Report{FramesPerPlayerS: 30, HashMismatches: 1}, false},
 		"decode":     {Report{FramesPerPlayerS: 30, DecodeErrors: 1}, false},
 		"join":       {Report{FramesPerPlayerS: 30, JoinsFailed: 1}, false},
+		"vacant":     {Report{FramesPerPlayerS: 30, Vacant: 0.21}, false},
 		"silence":    {Report{}, false},
 		"idle":       {Report{Quiet: 2}, true},
 	} {

@@ -102,6 +102,9 @@ func (w *Writes) score(board, player string, points int64, best bool) {
 			"board", fmt.Sprintf("%.130s", board), "player", player)
 		return
 	}
+	if progress.IsSynthetic(player) {
+		return
+	}
 	line, lower := w.lines[player], w.boards.For(board).LowerIsBetter
 	record := best && progress.SetsRecord(line, lower || w.boards.For(w.round.Game).LowerIsBetter)
 	if w.round.Abandoned && line.Final.Tick == 0 && !record {

@@ -24,6 +24,9 @@ const (
 // saturated is the share of their cores from which the bots are taken to have given out.
 const saturated = 0.85
 
+// MaxVacant is the share of its players that a load test may have outside matches, on average.
+const MaxVacant = 0.2
+
 // MeanLimit returns the limit for the mean gap in ms. It catches a server that is evenly slow, and so has no outliers.
 func (r *Run) MeanLimit() float64 { return max(1.1*r.Interval, 0.55*r.Limit) }
 
@@ -38,6 +41,8 @@ func (r *Run) Problem(s Step) string {
 		return fmt.Sprintf("the gap p99 was %.0f ms", s.Gaps.Quantile(0.99))
 	case s.Gaps.Mean() > r.MeanLimit():
 		return fmt.Sprintf("the mean gap was %.1f ms", s.Gaps.Mean())
+	case float64(s.Vacant) > MaxVacant*float64(s.Players+s.Vacant):
+		return fmt.Sprintf("the load was not held: %d more were waiting for their next match", s.Vacant)
 	}
 	return ""
 }

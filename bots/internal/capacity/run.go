@@ -35,7 +35,8 @@ type Run struct {
 type Step struct {
 	Start   time.Time `json:"start"`
 	Matches int       `json:"matches"`
-	Players int       `json:"players"`
+	Players int       `json:"players"`          // in a match, on average
+	Vacant  int       `json:"vacant,omitempty"` // players who waited for their next match, on average
 	Gaps    Histogram `json:"gaps_us"`
 	Frames  uint64    `json:"frames"`
 	Bytes   uint64    `json:"bytes"`      // received
@@ -77,7 +78,7 @@ func (s Step) add(other Step) Step {
 	return Step{
 		Start: other.Start, Matches: s.Matches + other.Matches, Players: s.Players + other.Players, Gaps: gaps,
 		Frames: s.Frames + other.Frames, Bytes: s.Bytes + other.Bytes,
-		Lost: s.Lost + other.Lost, Errors: s.Errors + other.Errors,
+		Lost: s.Lost + other.Lost, Errors: s.Errors + other.Errors, Vacant: s.Vacant + other.Vacant,
 		BotCPU: max(s.BotCPU, other.BotCPU), BotLag: max(s.BotLag, other.BotLag), Server: s.Server.Max(other.Server),
 	}
 }

@@ -190,6 +190,9 @@ func (s *Service) score(ctx context.Context, w game.BoardWrite, key string, priv
 	if !token.ValidID(w.Player) {
 		return invalid("player id %.64q", w.Player)
 	}
+	if IsSynthetic(w.Player) {
+		return nil
+	}
 	points := max(-store.MaxPoints, min(w.Points, store.MaxPoints))
 	r := store.Result{Match: store.ScoreKey(key), Names: map[string]string{w.Player: w.Name}, Private: private,
 		Scores: []store.Score{{Board: w.Board, Player: w.Player, Points: points, Best: w.Best}}}

@@ -8,6 +8,8 @@ var text: String
 var status: int
 ## A stable name for the problem, such as not-found; empty if there is none.
 var type: String
+## With the type ticket-expired: why, as a code such as timeout, declined or not_accepted.
+var reason: String
 ## Whether this build is too old for the server; see [member OvertimeServer.client_version].
 var is_outdated: bool:
 	get: return type == "outdated"

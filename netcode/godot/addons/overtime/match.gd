@@ -498,6 +498,7 @@ func _take(connection: _Connection, place: OvertimePlace) -> bool:
 		return false
 	connection.server = place.server
 	connection.match_id = place.match_id
+	connection.is_spectator = place._is_spectator
 	if connection == _connection:
 		_place_game = place.game
 		_is_named = place._is_named

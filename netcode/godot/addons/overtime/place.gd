@@ -10,6 +10,10 @@ var game: String
 var code: String
 ## See [member OvertimeProfile.stable_id].
 var stable_id: String
+## The player's role, from a queue that has roles; otherwise empty.
+var role: String
+## The value of each choice, from a queue that has choices.
+var choices: Dictionary[String, String]
 ## The WebSocket address.
 var url: String
 ## The player token.
@@ -19,6 +23,7 @@ var server: OvertimeServer
 
 @warning_ignore("unused_private_class_variable")
 var _is_named := false # it was asked for by a name
+var _is_spectator: bool
 
 
 func _init(answer: _Answer, issuer: OvertimeServer) -> void:
@@ -29,4 +34,5 @@ func _init(answer: _Answer, issuer: OvertimeServer) -> void:
 	stable_id = answer.stable_id()
 	url = answer.text("url")
 	token = answer.text("token")
+	_is_spectator = answer.flag("spectator")
 	server = issuer

@@ -10,9 +10,22 @@ var is_gathering: bool
 var text: String
 ## How long the ticket has been in the queue, in seconds.
 var waited: float
+## The reason as a code, such as players, skill or leaver_wait. Servers may add codes.
+var reason: String
+## About how much longer the wait is, in seconds; -1 if that is unknown.
+var estimate: float
+## Whether waiting cannot help, as with a ping that is too high for the queue.
+var is_hopeless: bool
+## Null except during a ready check.
+var ready_check: OvertimeReadyCheck
 
 
 func _init(answer: _Answer) -> void:
 	is_gathering = answer.text("state") == "gathering"
 	text = answer.text("text")
 	waited = answer.number("waited_s")
+	reason = answer.text("reason")
+	estimate = answer.number("estimate_s") if "estimate_s" in answer.fields else -1.0
+	is_hopeless = answer.flag("hopeless")
+	if "accept" in answer.fields:
+		ready_check = OvertimeReadyCheck.new(answer.child("accept"))

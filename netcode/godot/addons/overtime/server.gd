@@ -11,6 +11,11 @@ extends RefCounted
 signal tokens_changed(guest: String, account: String)
 ## Says why the player waits in [method queue], at the start and then every few seconds.
 signal queue_status_changed(status: OvertimeQueueStatus)
+## A match has been found: ask the player, and call [method accept_match], or [method leave_queue] to decline. Connect
+## it before [method queue]; otherwise a queue with a ready check refuses the player.
+signal ready_check_started(check: OvertimeReadyCheck)
+## The ready check is over, so close its prompt. If somebody else has not accepted, the wait continues.
+signal ready_check_ended
 signal _queue_ended
 signal _placed
 
@@ -91,6 +96,16 @@ func join_code(code: String) -> OvertimePlace:
 	return await _place("v1/join", {"code": code})
 
 
+## Finds a spectator's place in a match of a game with Def.Watchable, even if it is full, locked or from a queue.
+func watch(match_id: String) -> OvertimePlace:
+	return await _place("v1/watch", {"match_id": match_id})
+
+
+## Like [method watch], by a room's code or invite link.
+func watch_code(code: String) -> OvertimePlace:
+	return await _place("v1/watch", {"code": code})
+
+
 ## Creates a room, and returns the player's place in it with the [member OvertimePlace.code]. [method list_rooms] shows
 ## a public room. [param seats] is at most the game's own number, which 0 stands for. [param settings] are sent as JSON
 ## to the game's Def.Room.
@@ -119,15 +134,33 @@ func list_results() -> OvertimeResultList:
 ## wait. If no match is found in time, the error has the type ticket-expired.
 ## [br][param party] is the code of a room that the player is in; each of its players must queue with it.
 ## [param latency_ms] has the round-trip time to each region; by default any region will do.
-func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float] = {}) -> OvertimePlace:
+## [param roles] are those that the player will take, the preferred one first. [param choices] has the values that they
+## agree to, such as [code]{"map": ["dust", "mill"]}[/code]. By default any will do.
+func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float] = {},
+		roles: PackedStringArray = [], choices := {}) -> OvertimePlace:
 	while _ticket:
 		await leave_queue()
-	_ticket = _Ticket.new(_session, queue_name, party, latency_ms)
+	_ticket = _Ticket.new(_session, {
+		"queue": queue_name, "party": party, "latency_ms": latency_ms, "roles": roles, "choices": choices,
+		"can_accept": not ready_check_started.get_connections().is_empty(),
+	})
+	_ticket.check_started.connect(ready_check_started.emit)
+	_ticket.check_ended.connect(ready_check_ended.emit)
 	_ticket.status_changed.connect(queue_status_changed.emit)
 	var answer := await _ticket.wait()
 	_ticket = null
 	_queue_ended.emit()
-	return OvertimePlace.new(answer, self)
+	var place := OvertimePlace.new(answer if answer.error else answer.child("place"), self)
+	place.role = answer.text("role")
+	for key: String in answer.child("choices").fields:
+		place.choices[key] = answer.child("choices").text(key)
+	return place
+
+
+## Accepts the match of [signal ready_check_started]. It does nothing once the check is over.
+func accept_match() -> void:
+	if _ticket:
+		_ticket.accept()
 
 
 ## Leaves the queue. The waiting call of [method queue] returns an error of the type cancelled.
@@ -171,6 +204,22 @@ func get_board_around(board: String, limit := 20) -> OvertimeBoard:
 ## Returns the player's scores, ratings and saves.
 func get_profile() -> OvertimeProfile:
 	return OvertimeProfile.new(await _session.as_player(_Session.GET, "v1/me"))
+
+
+## Returns the player's rating before and after a match from a queue, or why it has not changed. It waits until that is
+## decided, through up to a minute of transient failures.
+func get_rating(match_id: String) -> OvertimeRatingChange:
+	var answer: _Answer
+	var reached := Time.get_ticks_msec()
+	while true:
+		answer = await _session.as_player(_Session.GET, "v1/me/ratings/%s?wait=5s" % match_id.uri_encode())
+		if answer.text("state") == "pending":
+			reached = Time.get_ticks_msec()
+		elif answer.error and answer.error.is_transient and Time.get_ticks_msec() - reached < _Ticket.PATIENCE_MS:
+			await _Session.tree().create_timer(_Ticket.PAUSE, true, false, true).timeout
+		else:
+			break
+	return OvertimeRatingChange.new(answer)
 
 
 ## Deletes the player's scores, ratings and saves on the server, and forgets their token.
@@ -238,8 +287,8 @@ func _find_held_seat(games: PackedStringArray) -> OvertimePlace:
 	return null
 
 
-func _renew(match_id: String, game := "") -> OvertimePlace:
-	return await _ask("v1/join", {"match_id": match_id}, game)
+func _renew(match_id: String, game := "", is_spectator := false) -> OvertimePlace:
+	return await _ask("v1/watch" if is_spectator else "v1/join", {"match_id": match_id}, game)
 
 
 func _ask(path: String, fields: Dictionary, game: String) -> OvertimePlace:

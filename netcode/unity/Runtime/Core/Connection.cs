@@ -368,7 +368,7 @@ namespace Overtime
             else if (Place.Issuer != null && !renewed)
             {
                 CloseAll();
-                (renewed, renewing) = (true, Place.Issuer.RenewAsync(Place.MatchId));
+                (renewed, renewing) = (true, Place.Issuer.RenewAsync(Place.MatchId, watch: Place.IsSpectator));
             }
             else
             {

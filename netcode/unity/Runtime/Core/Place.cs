@@ -1,5 +1,6 @@
 #nullable enable
 using System;
+using System.Collections.Generic;
 using System.Text;
 
 namespace Overtime
@@ -41,6 +42,14 @@ namespace Overtime
 
         /// <summary>The player's <see cref="Profile.StableId"/>, if a <see cref="Server"/> has issued it.</summary>
         public string StableId { get; internal set; } = "";
+
+        /// <summary>The player's role, from a queue that has roles; otherwise empty.</summary>
+        public string Role { get; internal set; } = "";
+
+        /// <summary>The value of each choice, from a queue that has choices.</summary>
+        public IReadOnlyDictionary<string, string> Choices { get; internal set; } = new Dictionary<string, string>();
+
+        internal bool IsSpectator { get; set; }
 
         internal Server? Issuer { get; set; }
 

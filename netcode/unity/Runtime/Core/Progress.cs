@@ -52,6 +52,42 @@ namespace Overtime
         public string Next { get; }
     }
 
+    /// <summary>What a match has done to the player's rating.</summary>
+    public sealed class RatingChange
+    {
+        internal RatingChange(JsonObject o)
+        {
+            Queue = o.Text("queue");
+            IsRated = o.Text("state") == "rated";
+            Round = (int)o.Number("round");
+            Before = o.Number("before");
+            After = o.Number("after");
+            Reason = o.Text("reason");
+            Text = o.Text("text");
+        }
+
+        /// <summary>The queue whose rating it is.</summary>
+        public string Queue { get; }
+
+        /// <summary>Whether the match has counted for the player.</summary>
+        public bool IsRated { get; }
+
+        /// <summary>The round that this is about, from 1.</summary>
+        public int Round { get; }
+
+        /// <summary>The rating before, if the match is rated.</summary>
+        public double Before { get; }
+
+        /// <summary>The rating afterwards, if the match is rated.</summary>
+        public double After { get; }
+
+        /// <summary>Why the match is not rated, as a code such as no_show.</summary>
+        public string Reason { get; }
+
+        /// <summary>The same in words for the player.</summary>
+        public string Text { get; }
+    }
+
     /// <summary>A player's stored progress.</summary>
     public sealed class Profile
     {

@@ -17,15 +17,60 @@ namespace Overtime
         /// <summary>The round-trip time to each region. If it is empty, any region will do.</summary>
         public IDictionary<string, TimeSpan> Latency { get; } = new Dictionary<string, TimeSpan>();
 
+        /// <summary>The roles that the player will take, the preferred one first. If it is empty, any.</summary>
+        public IList<string> Roles { get; } = new List<string>();
+
+        /// <summary>The values that the player agrees to, by choice. If a choice is missing, any.</summary>
+        public IDictionary<string, string[]> Choices { get; } = new Dictionary<string, string[]>();
+
+        /// <summary>
+        /// Asks the player, once for each ready check; false declines and leaves the queue. The token is cancelled when
+        /// the check is over, and a later answer is ignored. If it is null, a queue with a ready check refuses the
+        /// player.
+        /// </summary>
+        public Func<ReadyCheck, CancellationToken, Task<bool>>? Accept { get; set; }
+
         /// <summary>Is told why the player waits, at the start and then every few seconds.</summary>
         public Action<QueueStatus>? OnStatus { get; set; }
+    }
+
+    /// <summary>A match has been found, and starts once all its players have accepted.</summary>
+    public sealed class ReadyCheck
+    {
+        internal ReadyCheck(JsonObject o)
+        {
+            Left = TimeSpan.FromSeconds(o.Number("left_s"));
+            Accepted = (int)o.Number("accepted");
+            Players = (int)o.Number("players");
+            HasAccepted = o.Flag("mine");
+        }
+
+        /// <summary>The time that is left to accept.</summary>
+        public TimeSpan Left { get; }
+
+        /// <summary>How many of the players have accepted.</summary>
+        public int Accepted { get; }
+
+        /// <summary>How many have to.</summary>
+        public int Players { get; }
+
+        /// <summary>Whether this player has accepted.</summary>
+        public bool HasAccepted { get; }
     }
 
     /// <summary>Why a player waits in a queue.</summary>
     public sealed class QueueStatus
     {
-        internal QueueStatus(JsonObject o) => (IsGathering, Text, Waited) =
-            (o.Text("state") == "gathering", o.Text("text"), TimeSpan.FromSeconds(o.Number("waited_s")));
+        internal QueueStatus(JsonObject o)
+        {
+            IsGathering = o.Text("state") == "gathering";
+            Text = o.Text("text");
+            Waited = TimeSpan.FromSeconds(o.Number("waited_s"));
+            Reason = o.Text("reason");
+            if (o.Has("estimate_s")) Estimate = TimeSpan.FromSeconds(o.Number("estimate_s"));
+            IsHopeless = o.Flag("hopeless");
+            if (o.Has("accept")) ReadyCheck = new ReadyCheck(o.Child("accept"));
+        }
 
         /// <summary>Whether some of the party are not ready yet.</summary>
         public bool IsGathering { get; }
@@ -35,28 +80,46 @@ namespace Overtime
 
         /// <summary>How long the ticket has been in the queue.</summary>
         public TimeSpan Waited { get; }
+
+        /// <summary>The reason as a code, such as players, skill or leaver_wait. Servers may add codes.</summary>
+        public string Reason { get; }
+
+        /// <summary>About how much longer the wait is; null if that is unknown.</summary>
+        public TimeSpan? Estimate { get; }
+
+        /// <summary>Whether waiting cannot help, as with a ping that is too high for the queue.</summary>
+        public bool IsHopeless { get; }
+
+        /// <summary>Null except during a ready check.</summary>
+        public ReadyCheck? ReadyCheck { get; }
     }
 
     /// <summary>One stay in a queue.</summary>
     internal sealed class QueueTicket
     {
-        private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);     // while gathering, and after a failure
-        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60); // with a server that fails
+        private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1); // while gathering, and after a failure
 
         private readonly Session session;
         private readonly QueueOptions options;
         private readonly string body;
+        private readonly TaskCompletionSource<JsonObject> refused = new(); // fails if the player does not accept
         private string id = "";
+        private string seen = ""; // id of the ready check
+        private CancellationTokenSource? prompt;
         private int polls;
 
         public QueueTicket(Session session, string queue, QueueOptions options)
         {
             (this.session, this.options) = (session, options);
             var latency = options.Latency.ToDictionary(r => r.Key, r => (object?)r.Value.TotalMilliseconds);
-            body = session.Body(("queue", queue), ("party", options.Party), ("latency_ms", latency));
+            var choices = options.Choices.ToDictionary(c => c.Key, c => (object?)c.Value.ToList<object?>());
+            body = session.Body(
+                ("queue", queue), ("party", options.Party), ("latency_ms", latency),
+                ("roles", options.Roles.Count > 0 ? options.Roles.ToList<object?>() : null),
+                ("choices", choices.Count > 0 ? choices : null), ("can_accept", options.Accept != null));
         }
 
-        /// <summary>Enters the queue and returns the place. It leaves the queue before it throws.</summary>
+        /// <summary>Enters the queue and returns the assigned ticket. It leaves the queue before it throws.</summary>
         public async Task<JsonObject> WaitAsync(CancellationToken cancel)
         {
             cancel.ThrowIfCancellationRequested();
@@ -68,14 +131,16 @@ namespace Overtime
                     {
                         JsonObject ticket = await NextAsync(cancel);
                         cancel.ThrowIfCancellationRequested();
-                        if (ticket.Has("place")) return ticket.Child("place");
+                        if (ticket.Has("place")) return ticket;
                         if (ticket.Text("state") == "expired")
-                            throw new ServerException(ticket.Text("text"), 410, "ticket-expired");
+                            throw Expired(ticket.Text("text"), ticket.Text("reason"));
                         failing.Restart();
-                        options.OnStatus?.Invoke(new QueueStatus(ticket));
+                        var status = new QueueStatus(ticket);
+                        Prompt(ticket.Child("accept").Text("id"), status.ReadyCheck);
+                        options.OnStatus?.Invoke(status);
                         if (id.Length > 0) continue;
                     }
-                    catch (ServerException e) when (e.IsTransient && failing.Elapsed < Patience)
+                    catch (ServerException e) when (e.IsTransient && failing.Elapsed < Session.FailurePatience)
                     {
                         // Ask again after the pause.
                     }
@@ -86,6 +151,36 @@ namespace Overtime
             {
                 await LeaveAsync();
                 throw;
+            }
+            finally
+            {
+                prompt?.Cancel();
+            }
+        }
+
+        private static ServerException Expired(string text, string reason) =>
+            new(text, 410, "ticket-expired") { Reason = reason };
+
+        /// <summary>Ends the prompt of a check that is over, and begins that of a new one.</summary>
+        private void Prompt(string checkId, ReadyCheck? check)
+        {
+            if (checkId == seen) return;
+            prompt?.Cancel();
+            (seen, prompt) = (checkId, new CancellationTokenSource());
+            if (check is { HasAccepted: false }) _ = AnswerAsync(check, prompt.Token);
+        }
+
+        private async Task AnswerAsync(ReadyCheck check, CancellationToken over)
+        {
+            try
+            {
+                if (options.Accept == null || !await options.Accept(check, over))
+                    throw Expired("you have declined the match", "declined");
+                await session.PatientlyAsync("POST", $"v1/queue/{id}/accept", over);
+            }
+            catch (Exception e)
+            {
+                if (!over.IsCancellationRequested) refused.TrySetException(e);
             }
         }
 
@@ -98,10 +193,9 @@ namespace Overtime
                 id = Uri.EscapeDataString(ticket.Text("ticket_id"));
                 return ticket;
             }
-            var cancelled = new TaskCompletionSource<JsonObject>();
-            using CancellationTokenRegistration _ = cancel.Register(() => cancelled.TrySetCanceled(cancel));
-            Task<JsonObject> poll = session.AsPlayerAsync("GET", $"v1/queue/{id}?wait={(polls++ > 0 ? "3s" : "0s")}");
-            return await await Task.WhenAny(poll, cancelled.Task);
+            string path = $"v1/queue/{id}?wait={(polls++ > 0 ? "3s" : "0s")}";
+            if (seen.Length > 0) path += "&seen=" + Uri.EscapeDataString(seen);
+            return await await Task.WhenAny(refused.Task, session.PatientlyAsync("GET", path, cancel));
         }
 
         private async Task LeaveAsync()

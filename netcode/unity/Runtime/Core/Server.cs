@@ -113,6 +113,12 @@ namespace Overtime
         /// <summary>Finds a place in a room, by its code or invite link as the player typed or pasted it.</summary>
         public Task<Place> JoinCodeAsync(string code) => PlaceAsync("v1/join", session.Body(("code", code)));
 
+        /// <summary>Finds a spectator's place in a match of a game with Def.Watchable, even in a full one.</summary>
+        public Task<Place> WatchAsync(string matchId) => PlaceAsync("v1/watch", session.Body(("match_id", matchId)));
+
+        /// <summary>Like <see cref="WatchAsync"/>, by a room's code or invite link.</summary>
+        public Task<Place> WatchCodeAsync(string code) => PlaceAsync("v1/watch", session.Body(("code", code)));
+
         /// <summary>Creates a room, and returns the player's place in it with the <see cref="Place.Code"/>.</summary>
         public Task<Place> CreateRoomAsync(RoomOptions? options = null)
         {
@@ -144,8 +150,29 @@ namespace Overtime
         /// </summary>
         /// <exception cref="OperationCanceledException">The token was cancelled; the player has left.</exception>
         public async Task<Place> QueueAsync(
-            string queue, QueueOptions? options = null, CancellationToken cancellationToken = default) =>
-            ToPlace(await new QueueTicket(session, queue, options ?? new QueueOptions()).WaitAsync(cancellationToken));
+            string queue, QueueOptions? options = null, CancellationToken cancellationToken = default)
+        {
+            var wait = new QueueTicket(session, queue, options ?? new QueueOptions());
+            JsonObject ticket = await wait.WaitAsync(cancellationToken);
+            Place place = ToPlace(ticket.Child("place"));
+            (place.Role, place.Choices) = (ticket.Text("role"), ticket.Map("choices", (map, name) => map.Text(name)));
+            return place;
+        }
+
+        /// <summary>
+        /// Returns the player's rating before and after a match from a queue, or why it has not changed. It waits until
+        /// that is decided, through up to a minute of transient failures.
+        /// </summary>
+        /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+        public async Task<RatingChange> GetRatingAsync(string matchId, CancellationToken cancellationToken = default)
+        {
+            string path = $"v1/me/ratings/{Escape(matchId)}?wait=5s";
+            while (true)
+            {
+                JsonObject answer = await session.PatientlyAsync("GET", path, cancellationToken);
+                if (answer.Text("state") != "pending") return new RatingChange(answer);
+            }
+        }
 
         /// <summary>Signs in. All later calls are made as the account.</summary>
         /// <param name="provider">One of <see cref="Features.Providers"/>.</param>
@@ -209,8 +236,8 @@ namespace Overtime
         internal async Task<string> RouteAsync(string matchId) =>
             (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId))).Text("url");
 
-        internal Task<Place> RenewAsync(string matchId, string game = "") =>
-            AskAsync("v1/join", session.Body(("match_id", matchId)), game);
+        internal Task<Place> RenewAsync(string matchId, string game = "", bool watch = false) =>
+            AskAsync(watch ? "v1/watch" : "v1/join", session.Body(("match_id", matchId)), game);
 
         private static string Escape(string text) => Uri.EscapeDataString(text);
 
@@ -277,6 +304,7 @@ namespace Overtime
                     Game = answer.Text("game"),
                     Code = answer.Text("code"),
                     StableId = Profile.StableIdOf(answer),
+                    IsSpectator = answer.Flag("spectator"),
                     Issuer = this,
                 };
             }

@@ -15,6 +15,9 @@ namespace Overtime
         /// <summary>A stable name for the problem, such as not-found; empty if the server gave none.</summary>
         public string Type { get; }
 
+        /// <summary>With the type ticket-expired: why, as a code such as timeout, declined or not_accepted.</summary>
+        public string Reason { get; internal set; } = "";
+
         /// <summary>Whether this build is too old for the server; see <see cref="Server.ClientVersion"/>.</summary>
         public bool IsOutdated => Type == "outdated";
 

@@ -1,6 +1,8 @@
 #nullable enable
 using System;
+using System.Diagnostics;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Overtime
@@ -47,6 +49,28 @@ namespace Overtime
             .Append((Name: "name", Value: Name))
             .Where(m => m.Value is not (null or "" or false or 0.0))
             .ToDictionary(m => m.Name, m => m.Value));
+
+        /// <summary>How long a player keeps waiting while the server fails.</summary>
+        public static TimeSpan FailurePatience => TimeSpan.FromSeconds(60);
+
+        /// <summary>Repeats a request as the player through transient failures.</summary>
+        public async Task<JsonObject> PatientlyAsync(string method, string path, CancellationToken cancel)
+        {
+            var cancelled = new TaskCompletionSource<JsonObject>();
+            using CancellationTokenRegistration _ = cancel.Register(() => cancelled.TrySetCanceled(cancel));
+            for (var failing = Stopwatch.StartNew(); ;)
+            {
+                cancel.ThrowIfCancellationRequested();
+                try
+                {
+                    return await await Task.WhenAny(AsPlayerAsync(method, path), cancelled.Task);
+                }
+                catch (ServerException e) when (e.IsTransient && failing.Elapsed < FailurePatience)
+                {
+                    await Http.DelayAsync(TimeSpan.FromSeconds(1));
+                }
+            }
+        }
 
         /// <summary>Reads what a visitor may read without becoming a guest.</summary>
         public Task<JsonObject> ReadAsync(string path) =>

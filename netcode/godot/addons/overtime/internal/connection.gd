@@ -45,6 +45,7 @@ var give_up_after := 300.0
 ## The server that has issued the token for [member match_id], or null.
 var server: OvertimeServer
 var match_id := ""
+var is_spectator := false
 ## Returns the tick, view hash and last message that a resume continues from.
 var progress: Callable
 ## Silence before this time does not count, because the match is quiet.
@@ -437,7 +438,7 @@ func _try_another_token(code: int, text: String) -> void:
 		return
 	_renewed = true
 	_close_all()
-	var place := await server._renew(match_id)
+	var place := await server._renew(match_id, "", is_spectator)
 	if place.error:
 		end(Code.OUTDATED if place.error.is_outdated else code, place.error.text)
 	elif place.match_id != match_id: # the player was transferred meanwhile; entering again leads there

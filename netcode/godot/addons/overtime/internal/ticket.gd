@@ -2,6 +2,8 @@ extends RefCounted
 ## One stay in a queue.
 
 signal status_changed(status: OvertimeQueueStatus)
+signal check_started(check: OvertimeReadyCheck)
+signal check_ended
 ## The poll has an answer, or null if the wait was cancelled.
 signal _polled(answer: Answer)
 
@@ -15,29 +17,54 @@ var _session: Session
 var _party: String
 var _body: String
 var _id := ""
+var _seen := "" # id of the ready check
+var _is_prompting := false
 var _polls := 0
 var _cancelled := false
 
 
-func _init(session: Session, queue: String, party: String, latency_ms: Dictionary) -> void:
+func _init(session: Session, fields: Dictionary) -> void:
 	_session = session
-	_party = party
-	_body = session.body({"queue": queue, "party": party, "latency_ms": latency_ms})
+	_party = fields["party"]
+	_body = session.body(fields)
 
 
-## Enters the queue and returns the place. It leaves the queue before it returns an error.
+## Enters the queue and returns the assigned ticket. It leaves the queue before it returns an error.
 func wait() -> Answer:
-	var place := await _wait()
-	if place.error and _session.token and (_id or _party):
+	var ticket := await _wait()
+	_prompt("", null)
+	if ticket.error and _session.token and (_id or _party):
 		# This may fail: the server cancels a ticket that nobody polls.
 		var path := "v1/queue/" + _id if _id else "v1/parties/" + _party.uri_encode()
 		await _session.send(Session.DELETE, path, "", _session.token, true)
-	return place
+	return ticket
 
 
 func cancel() -> void:
 	_cancelled = true
 	_polled.emit(null)
+
+
+## Accepts the running ready check, and keeps trying while it lasts. The poll tells what has come of it.
+func accept() -> void:
+	var check := _seen
+	while check and check == _seen:
+		var answer := await _session.as_player(Session.POST, "v1/queue/%s/accept" % _id)
+		if not answer.error or not answer.error.is_transient:
+			return
+		await Session.tree().create_timer(PAUSE, true, false, true).timeout
+
+
+## Ends the prompt of a check that is over, and begins that of a new one.
+func _prompt(check_id: String, check: OvertimeReadyCheck) -> void:
+	if check_id == _seen:
+		return
+	_seen = check_id
+	if _is_prompting:
+		check_ended.emit()
+	_is_prompting = check != null and not check.has_accepted
+	if _is_prompting:
+		check_started.emit(check)
 
 
 func _wait() -> Answer:
@@ -50,12 +77,16 @@ func _wait() -> Answer:
 			if not ticket.error.is_transient or Time.get_ticks_msec() - reached > PATIENCE_MS:
 				return ticket
 		elif "place" in ticket.fields:
-			return ticket.child("place")
+			return ticket
 		elif ticket.text("state") == "expired":
-			return Answer.new(OvertimeError.new(ticket.text("text"), HTTPClient.RESPONSE_GONE, "ticket-expired"))
+			var error := OvertimeError.new(ticket.text("text"), HTTPClient.RESPONSE_GONE, "ticket-expired")
+			error.reason = ticket.text("reason")
+			return Answer.new(error)
 		else:
 			reached = Time.get_ticks_msec()
-			status_changed.emit(OvertimeQueueStatus.new(ticket))
+			var status := OvertimeQueueStatus.new(ticket)
+			_prompt(ticket.child("accept").text("id"), status.ready_check)
+			status_changed.emit(status)
 		if ticket.error or not _id:
 			await Session.tree().create_timer(PAUSE, true, false, true).timeout
 	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
@@ -73,4 +104,7 @@ func _next() -> Answer:
 
 func _poll() -> void:
 	_polls += 1
-	_polled.emit(await _session.as_player(Session.GET, "v1/queue/%s?wait=%ds" % [_id, 3 if _polls > 1 else 0]))
+	var path := "v1/queue/%s?wait=%ds" % [_id, 3 if _polls > 1 else 0]
+	if _seen:
+		path += "&seen=" + _seen.uri_encode()
+	_polled.emit(await _session.as_player(Session.GET, path))

@@ -80,6 +80,20 @@ interface Profile {
     /** By game. */
     readonly saves: Readonly<Record<string, Uint8Array>>;
 }
+/** What a match has done to the player's rating. */
+interface RatingChange {
+    readonly queue: string;
+    readonly state: 'rated' | 'unrated';
+    /** The round that this is about, from 1. */
+    readonly round?: number;
+    /** Present, as is after, if the match is rated. */
+    readonly before?: number;
+    readonly after?: number;
+    /** Why it is not rated, as a code such as no_show. */
+    readonly reason?: string;
+    /** The same in words for the player. */
+    readonly text?: string;
+}
 /** The part of fetch that is used. */
 type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
 /** What a server refused, or that it did not answer. */
@@ -90,6 +104,8 @@ declare class ServerError extends Error {
     readonly type: string;
     /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
     readonly retryMs: number;
+    /** With the type ticket-expired: why, as a code such as timeout, declined or not_accepted. */
+    readonly reason?: string | undefined;
     readonly name = "ServerError";
     constructor(
     /** In words that a page may show. */
@@ -99,7 +115,9 @@ declare class ServerError extends Error {
     /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
     type: string, 
     /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
-    retryMs: number);
+    retryMs: number, 
+    /** With the type ticket-expired: why, as a code such as timeout, declined or not_accepted. */
+    reason?: string | undefined);
     /** Whether this page is too old for the game. Only a reload helps. */
     get outdated(): boolean;
 }
@@ -118,6 +136,50 @@ interface Call {
 }
 /** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
 declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
+/** A match has been found, and starts once all its players have accepted. */
+interface ReadyCheck {
+    /** The time that is left to accept. */
+    readonly leftMs: number;
+    /** How many of the players have accepted. */
+    readonly accepted: number;
+    readonly players: number;
+    /** Whether this player has. */
+    readonly mine: boolean;
+}
+interface QueueStatus {
+    /** gathering: not all of the party are ready. */
+    readonly state: 'gathering' | 'waiting';
+    /** Why the player waits. It may contain other players' names. */
+    readonly text: string;
+    readonly waitedMs: number;
+    /** The same as a code, such as players, skill or leaver_wait. Servers may add codes. */
+    readonly reason?: string;
+    /** About how much longer the wait is; absent if that is unknown. */
+    readonly estimateMs?: number;
+    /** Waiting cannot help, as with a ping that is too high for the queue. */
+    readonly hopeless?: boolean;
+    /** Present during a ready check. */
+    readonly accept?: ReadyCheck;
+}
+interface QueueOptions {
+    /** Name to show. */
+    name?: string;
+    /** Code of a room that the player is in. Each of its players must call queue with it. */
+    party?: string | undefined;
+    /** Round-trip time to each region, ms; any region by default. */
+    latency?: Readonly<Record<string, number>>;
+    /** The roles that the player will take, the preferred one first; any by default. */
+    roles?: readonly string[];
+    /** The values that the player agrees to, such as { map: ['dust', 'mill'] }; any by default. */
+    choices?: Readonly<Record<string, readonly string[]>>;
+    /**
+     * Asks the player, once for each ready check; false declines and leaves the queue. The signal is aborted when the
+     * check is over, and a later answer is ignored. Without this function, a queue with a ready check refuses the player.
+     */
+    accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
 interface RoomOptions {
     /** Which game; the server's first by default. */
     game?: string;
@@ -177,23 +239,6 @@ interface OwnResult<R = unknown> {
     readonly team?: number;
     /** The game's result as plain JSON, without bigints; a base64 string if it is not JSON. */
     readonly result?: R;
-}
-interface QueueStatus {
-    /** gathering: not all of the party are ready. */
-    readonly state: 'gathering' | 'waiting';
-    /** Why the player waits. It may contain other players' names. */
-    readonly text: string;
-    readonly waitedMs: number;
-}
-interface QueueOptions {
-    /** Name to show. */
-    name?: string;
-    /** Code of a room that the player is in. Each of its players must call queue with it. */
-    party?: string | undefined;
-    /** Round-trip time to each region, ms; any region by default. */
-    latency?: Readonly<Record<string, number>>;
-    onStatus?: (status: QueueStatus) => void;
-    signal?: AbortSignal;
 }
 interface BackoffOptions {
     /** Ceiling of the first wait in ms; 250 by default. */
@@ -830,6 +875,10 @@ interface Place extends Options {
     readonly matchName?: string;
     /** See Profile.stableId. It is absent if a route of the game's own has not named the player. */
     readonly stableId?: string;
+    /** The player's role, from a queue that has roles. */
+    readonly role?: string;
+    /** The value of each choice, from a queue that has choices. */
+    readonly choices?: Readonly<Record<string, string>>;
 }
 /**
  * All calls throw a ServerError, whose message may be shown, when the server refuses or does not answer. Those that get
@@ -861,6 +910,8 @@ declare class Server {
      * finished within the seat hold, connecting gives its result and then the end.
      */
     join(o: JoinOptions | JoinCodeOptions): Promise<Place>;
+    /** A spectator's place in a match of a game with Def.Watchable, even if it is full, locked or from a queue. */
+    watch(o: JoinOptions | JoinCodeOptions): Promise<Place>;
     /** Creates a room and returns the player's place in it, which has the code and the link for others. */
     createRoom(o?: RoomOptions): Promise<Place>;
     /** A page of the public rooms that have a free seat. */
@@ -885,6 +936,13 @@ declare class Server {
     board(name: string, o?: BoardOptions): Promise<Board>;
     /** The player's scores, ratings and saves. */
     profile(): Promise<Profile>;
+    /**
+     * The player's rating before and after a match from a queue, or why it has not changed. It waits until that is
+     * decided, through up to a minute of transient failures.
+     */
+    rating(matchId: string, { signal }?: {
+        signal?: AbortSignal;
+    }): Promise<RatingChange>;
     /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
     deleteProfile(): Promise<void>;
     /**
@@ -1026,4 +1084,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type JoinCodeOptions, type OwnMatch, type OwnResult, type QueueOptions, type QueueStatus, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type Own, type SentAhead, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type Own, type SentAhead, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

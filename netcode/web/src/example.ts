@@ -159,6 +159,21 @@ export async function queueAsParty(server: Server, place: Place, onStatus: (s: Q
   return next;
 }
 
+export async function queueRanked(
+  server: Server,
+  askPlayer: (ms: number, over: AbortSignal) => Promise<boolean>,
+  show: (text?: string) => void,
+): Promise<void> {
+  const place = await server.queue('ranked', {
+    roles: ['healer', 'tank'],
+    choices: { map: ['dust', 'mill'] },
+    accept: (check, over) => askPlayer(check.leftMs, over),
+  });
+  await new Promise((ended) => connect(place).on('end', ended));
+  const rating = await server.rating(place.matchId);
+  show(rating.state === 'rated' ? `${rating.before} → ${rating.after}` : rating.text);
+}
+
 export async function signInWithGoogle(server: Server, idToken: string): Promise<void> {
   await server.signIn('google', idToken, { name: 'Ada' });
 }

@@ -149,3 +149,12 @@ test('the seat of a guest who keeps their progress is not the account\'s in a ga
     assert.equal((await page.resume())?.resume, want === 'm' ? 'resume' : undefined);
   }
 });
+
+test('a spectator is never seated by a reload or a renewed token', async () => {
+  const watching = { ...place, player_id: 'g1', spectator: true };
+  const b = browser(guest, watching, watching, watching);
+  const page = b.page();
+  (await page.watch({ code: 'K7QM3X' })).keep!('resume');
+  await (await page.enter()).renew!();
+  assert.deepEqual(b.requests.slice(1), Array(3).fill('POST watch guest'));
+});

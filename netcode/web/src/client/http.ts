@@ -23,6 +23,8 @@ export class ServerError extends Error {
     readonly type: string,
     /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
     readonly retryMs: number,
+    /** With the type ticket-expired: why, as a code such as timeout, declined or not_accepted. */
+    readonly reason?: string | undefined,
   ) {
     super(message);
   }

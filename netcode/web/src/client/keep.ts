@@ -29,6 +29,8 @@ export interface Seat {
   readonly stableId?: string | undefined;
   /** The guest or account whose seat it is; absent in what version 0.3 stored. */
   readonly owner?: string | undefined;
+  /** The tab only watches. */
+  readonly spectator?: boolean | undefined;
   /** The match's code, if it is a room. */
   readonly code?: string | undefined;
   /** The game and the match's name that the page has asked for, if it asked for a name. */

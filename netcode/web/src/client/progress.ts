@@ -50,6 +50,21 @@ export interface Profile {
   readonly saves: Readonly<Record<string, Uint8Array>>;
 }
 
+/** What a match has done to the player's rating. */
+export interface RatingChange {
+  readonly queue: string;
+  readonly state: 'rated' | 'unrated';
+  /** The round that this is about, from 1. */
+  readonly round?: number;
+  /** Present, as is after, if the match is rated. */
+  readonly before?: number;
+  readonly after?: number;
+  /** Why it is not rated, as a code such as no_show. */
+  readonly reason?: string;
+  /** The same in words for the player. */
+  readonly text?: string;
+}
+
 type Sent<T> = Omit<T, 'playerId' | 'stableId' | 'saves'> & { player_id: string };
 type SentProfile = Sent<Profile> & { stable_id?: string; saves: Record<string, string> };
 

@@ -9,12 +9,12 @@ import { stringify } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Store, tab } from './keep.js';
 import { portalServer, portalVersion, serverAt } from './portal.js';
 import {
-  type Board, type BoardOptions, type PageOptions, type Profile, query, readBoard, readProfile,
+  type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
 } from './progress.js';
+import { patiently, type QueueOptions, waitInQueue } from './queue.js';
 import type { Fetch } from './reach.js';
 import {
-  type JoinCodeOptions, type Listed, type OwnMatch, type OwnResult, type QueueOptions, readListed, type RoomOptions,
-  type RoomPage, waitInQueue,
+  type JoinCodeOptions, type Listed, type OwnMatch, type OwnResult, readListed, type RoomOptions, type RoomPage,
 } from './rooms.js';
 
 /** How long a resume token is good for, ms. */
@@ -88,6 +88,10 @@ export interface Place extends Options {
   readonly matchName?: string;
   /** See Profile.stableId. It is absent if a route of the game's own has not named the player. */
   readonly stableId?: string;
+  /** The player's role, from a queue that has roles. */
+  readonly role?: string;
+  /** The value of each choice, from a queue that has choices. */
+  readonly choices?: Readonly<Record<string, string>>;
 }
 
 interface SignedIn extends Guest {
@@ -107,6 +111,7 @@ interface Answer {
   /** A renewed token for the same guest. */
   guest_token?: string;
   code?: string;
+  spectator?: boolean;
 }
 
 /**
@@ -224,7 +229,7 @@ export class Server {
     let a: Answer;
     try {
       const fields = { match_id: seat.match, name };
-      const path = stating('v1/join', this.clientVersion);
+      const path = stating(seat.spectator ? 'v1/watch' : 'v1/join', this.clientVersion);
       a = await post<Answer>(this.fetcher, this.base, path, fields, guest.token, signal);
     } catch (err) {
       if (signal?.aborted || (err instanceof ServerError && err.outdated)) throw err;
@@ -270,6 +275,12 @@ export class Server {
     return this.inOrder(this.ask('v1/join?ended=true', { match_id: match, code, name: o.name }, o), o);
   }
 
+  /** A spectator's place in a match of a game with Def.Watchable, even if it is full, locked or from a queue. */
+  watch(o: JoinOptions | JoinCodeOptions): Promise<Place> {
+    const { match, code } = o as Partial<JoinOptions & JoinCodeOptions>;
+    return this.inOrder(this.ask('v1/watch', { match_id: match, code, name: o.name }, o), o);
+  }
+
   /** Creates a room and returns the player's place in it, which has the code and the link for others. */
   createRoom(o: RoomOptions = {}): Promise<Place> {
     const body = { game: o.game, name: o.name, public: o.public, seats: o.seats, settings: o.settings };
@@ -306,7 +317,8 @@ export class Server {
     o.signal?.addEventListener('abort', abort);
     this.waits.add(leave);
     try {
-      return this.fresh(await waitInQueue<Answer>(request, queue, { ...o, signal: stop.signal }));
+      const { place, role, choices } = await waitInQueue<Answer>(request, queue, o, stop);
+      return { ...this.fresh(place!), ...(role && { role }), ...(choices && { choices }) };
     } finally {
       o.signal?.removeEventListener('abort', abort);
       this.waits.delete(leave);
@@ -366,6 +378,19 @@ export class Server {
   /** The player's scores, ratings and saves. */
   async profile(): Promise<Profile> {
     return readProfile(await this.asPlayer('v1/me', {}));
+  }
+
+  /**
+   * The player's rating before and after a match from a queue, or why it has not changed. It waits until that is
+   * decided, through up to a minute of transient failures.
+   */
+  async rating(matchId: string, { signal }: { signal?: AbortSignal } = {}): Promise<RatingChange> {
+    const path = `v1/me/ratings/${encodeURIComponent(matchId)}?wait=5s`;
+    const poll = () => this.asPlayer<RatingChange | { state: 'pending' }>(path, { signal });
+    for (;;) {
+      const change = await patiently(poll, signal);
+      if (change.state !== 'pending') return change;
+    }
   }
 
   /** Deletes the player's scores, ratings and saves on the server, and forgets the player here. */
@@ -443,7 +468,7 @@ export class Server {
   private fresh(a: Answer, named?: string): Place {
     const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code, named };
     const owner = (this.signedIn.get() ?? this.guest.get())?.id;
-    return this.place({ ...seat, owner, stableId: a.stable_id, resume: '', at: Date.now() });
+    return this.place({ ...seat, owner, stableId: a.stable_id, spectator: a.spectator, resume: '', at: Date.now() });
   }
 
   /** Makes a call as the account or guest whom this browser knows, or as a new guest. */
@@ -513,7 +538,7 @@ export class Server {
       ...(seat.code && { code: seat.code }),
       ...(this.clientVersion && { clientVersion: this.clientVersion }),
       locate: () => this.route(match),
-      renew: () => this.renew(match),
+      renew: () => this.renew(seat),
       follow: (to) => this.follow(seat, to),
       keep: (newest, game) => {
         if (newest) this.seat.set({ ...seat, game: game ?? seat.game, resume: newest, at: Date.now() });
@@ -523,8 +548,8 @@ export class Server {
   }
 
   /** Another place in the same match. If the player was transferred meanwhile, only entering again leads there. */
-  private async renew(match: string): Promise<Place> {
-    const place = await this.ask('v1/join?ended=true', { match_id: match }, {});
+  private async renew({ match, spectator }: Seat): Promise<Place> {
+    const place = await this.ask(spectator ? 'v1/watch' : 'v1/join?ended=true', { match_id: match }, {});
     if (place.matchId !== match) throw new ServerError('you have moved to another match', 409, '', 0);
     return place;
   }

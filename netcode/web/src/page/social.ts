@@ -1,8 +1,13 @@
 // Rooms, the ranked queue and the leaderboard, on a server that opens that queue to players.
 
-import type { BoardEntry, Place, QueueStatus, Room, Server } from '../index.js';
+import type { BoardEntry, Place, QueueStatus, RatingChange, Room, Server } from '../index.js';
+import { askReady } from './ready.js';
 
 const QUEUE = 'ranked';
+/** The queue for parties, if the server has it: friends cannot play a rated duel against each other. */
+const PARTY_QUEUE = 'doubles';
+/** Key of the tab's last ranked match in sessionStorage, so that its rating is also shown after a reload. */
+const LAST_RANKED = 'ranked match';
 /** How often the lists are read while they are visible, ms. */
 const REFRESH_MS = 5000;
 const LINES = 5;
@@ -23,7 +28,32 @@ function element(tag: string, ...children: (Node | string)[]): HTMLElement {
   return e;
 }
 
+function describeWait({ text, estimateMs, hopeless }: QueueStatus): string {
+  if (hopeless) return text;
+  return estimateMs ? `${text} (about ${Math.ceil(estimateMs / 1000)} s)…` : `${text}…`;
+}
+
+function describeRating({ state, before = 0, after = 0, text }: RatingChange): string {
+  if (state !== 'rated') return `Not rated: ${text}`;
+  const [from, to] = [Math.round(before), Math.round(after)];
+  return `Rating ${from} → ${to} (${to < from ? '−' : '+'}${Math.abs(to - from)})`;
+}
+
+/** Returns the tab's last ranked match, after setting it if one is given. Browsers may refuse to store it. */
+function lastRanked(match?: string): string | undefined {
+  try {
+    if (match) sessionStorage.setItem(LAST_RANKED, match);
+    return sessionStorage.getItem(LAST_RANKED) ?? undefined;
+  } catch {
+    return match;
+  }
+}
+
 export class Social {
+  private partyQueue = QUEUE;
+  private ranked = lastRanked();
+  private match: string | undefined;
+  private rating: AbortController | undefined;
   private offered = false;
   private party: string | undefined;
   private waiting: AbortController | undefined;
@@ -49,6 +79,10 @@ export class Social {
   /** The player has entered a match, or with undefined has left it. */
   moved(place: Place | undefined): void {
     this.waiting?.abort();
+    this.rating?.abort();
+    byId('rating').textContent = '';
+    if (!place && this.match && this.match === this.ranked) void this.showRating(this.match);
+    this.match = place?.matchId;
     this.party = place?.code;
     byId('room').hidden = !this.offered || !this.party;
     byId('room-code').textContent = this.party ?? '';
@@ -58,6 +92,7 @@ export class Social {
     const { queues, rooms, progress } = await this.server.features();
     if (!queues.includes(QUEUE)) return;
     this.offered = true;
+    if (queues.includes(PARTY_QUEUE)) this.partyQueue = PARTY_QUEUE;
     byId('social').hidden = false;
     byId('room').hidden = !this.party;
     byId('room-actions').hidden = byId('rooms-part').hidden = !rooms;
@@ -68,6 +103,16 @@ export class Social {
       }
       await new Promise((done) => setTimeout(done, REFRESH_MS));
     }
+  }
+
+  private async showRating(match: string): Promise<void> {
+    this.rating = new AbortController();
+    const { signal } = this.rating;
+    byId('rating').textContent = 'Waiting for your rating…';
+    const text = await this.server.rating(match, { signal }).then(describeRating, (err: Error) => err.message);
+    if (signal.aborted) return;
+    byId('rating').textContent = text;
+    await this.showBoard().catch(() => undefined); // it is read again every few seconds
   }
 
   private async showRooms(): Promise<void> {
@@ -109,8 +154,13 @@ export class Social {
     button.blur(); // the space bar fires
     this.waiting = new AbortController();
     const { signal } = this.waiting;
-    const onStatus = (s: QueueStatus) => this.say(`${s.text}…`);
-    await this.enter(this.server.queue(QUEUE, { name: this.game.name(), party, signal, onStatus }));
+    const onStatus = (s: QueueStatus) => this.say(describeWait(s));
+    const options = { name: this.game.name(), party, signal, onStatus, accept: askReady };
+    const found = this.server.queue(party ? this.partyQueue : QUEUE, options).then((place) => {
+      this.ranked = lastRanked(place.matchId);
+      return place;
+    });
+    await this.enter(found);
     this.waiting = undefined;
     button.textContent = label;
   }

@@ -1,0 +1,168 @@
+// Waiting in a queue.
+
+import { type Call, pause, ServerError } from './http.js';
+import { query } from './progress.js';
+
+/** Pause between the requests of a party that gathers, and after a failure, ms. */
+const PAUSE_MS = 1000;
+/** How long a player keeps waiting while the server fails, ms. */
+const PATIENCE_MS = 60_000;
+
+/** A match has been found, and starts once all its players have accepted. */
+export interface ReadyCheck {
+  /** The time that is left to accept. */
+  readonly leftMs: number;
+  /** How many of the players have accepted. */
+  readonly accepted: number;
+  readonly players: number;
+  /** Whether this player has. */
+  readonly mine: boolean;
+}
+
+export interface QueueStatus {
+  /** gathering: not all of the party are ready. */
+  readonly state: 'gathering' | 'waiting';
+  /** Why the player waits. It may contain other players' names. */
+  readonly text: string;
+  readonly waitedMs: number;
+  /** The same as a code, such as players, skill or leaver_wait. Servers may add codes. */
+  readonly reason?: string;
+  /** About how much longer the wait is; absent if that is unknown. */
+  readonly estimateMs?: number;
+  /** Waiting cannot help, as with a ping that is too high for the queue. */
+  readonly hopeless?: boolean;
+  /** Present during a ready check. */
+  readonly accept?: ReadyCheck;
+}
+
+export interface QueueOptions {
+  /** Name to show. */
+  name?: string;
+  /** Code of a room that the player is in. Each of its players must call queue with it. */
+  party?: string | undefined;
+  /** Round-trip time to each region, ms; any region by default. */
+  latency?: Readonly<Record<string, number>>;
+  /** The roles that the player will take, the preferred one first; any by default. */
+  roles?: readonly string[];
+  /** The values that the player agrees to, such as { map: ['dust', 'mill'] }; any by default. */
+  choices?: Readonly<Record<string, readonly string[]>>;
+  /**
+   * Asks the player, once for each ready check; false declines and leaves the queue. The signal is aborted when the
+   * check is over, and a later answer is ignored. Without this function, a queue with a ready check refuses the player.
+   */
+  accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
+  onStatus?: (status: QueueStatus) => void;
+  signal?: AbortSignal;
+}
+
+interface QueueTicket<P> {
+  ticket_id?: string;
+  state: QueueStatus['state'] | 'accepting' | 'assigned' | 'expired';
+  text: string;
+  waited_s: number;
+  reason?: string;
+  estimate_s?: number;
+  hopeless?: boolean;
+  accept?: Omit<ReadyCheck, 'leftMs'> & { id: string; left_s: number };
+  place?: P;
+  role?: string;
+  choices?: Record<string, string>;
+}
+
+function readStatus(t: QueueTicket<unknown>): QueueStatus {
+  const { text, reason, hopeless, accept: a } = t;
+  return {
+    state: t.state === 'gathering' ? t.state : 'waiting',
+    text,
+    waitedMs: t.waited_s * 1000,
+    ...(reason && { reason }),
+    ...(t.estimate_s !== undefined && { estimateMs: t.estimate_s * 1000 }),
+    ...(hopeless && { hopeless }),
+    ...(a && { accept: { leftMs: a.left_s * 1000, accepted: a.accepted, players: a.players, mine: a.mine } }),
+  };
+}
+
+const expired = (text: string, reason?: string) => new ServerError(text, 410, 'ticket-expired', 0, reason);
+
+/**
+ * Enters a queue and polls until the ticket has a place, or until stop is aborted. A ticket that expires or is declined
+ * is a ServerError of type ticket-expired.
+ */
+export async function waitInQueue<P>(
+  request: (path: string, c: Call) => Promise<QueueTicket<P>>,
+  queue: string,
+  { name, party, latency, roles, choices, accept, onStatus }: QueueOptions,
+  stop: AbortController,
+): Promise<QueueTicket<P>> {
+  const { signal } = stop;
+  const body = { queue, name, party, latency_ms: latency, roles, choices, can_accept: accept ? true : undefined };
+  let id: string | undefined;
+  let seen: string | undefined; // id of the ready check
+  let prompt: AbortController | undefined;
+  let polls = 0;
+  let reached = Date.now();
+  const next = () =>
+    id
+      ? request(`v1/queue/${id}${query({ wait: polls++ ? '3s' : '0s', seen })}`, { signal })
+      : // Not aborted, because only its answer names the ticket to give up.
+        request('v1/queue', { body, once: true });
+  const answer = async (check: ReadyCheck, over: AbortSignal) => {
+    try {
+      if (!(await accept?.(check, over))) throw expired('you have declined the match', 'declined');
+      await patiently(() => request(`v1/queue/${id}/accept`, { method: 'POST', signal: over }), over);
+    } catch (err) {
+      if (!over.aborted) stop.abort(err);
+    }
+  };
+  try {
+    for (;;) {
+      let wait = PAUSE_MS;
+      const t = await next().catch((err: unknown) => {
+        signal.throwIfAborted();
+        wait = retryDelay(err, reached);
+      });
+      id ??= t?.ticket_id;
+      signal.throwIfAborted();
+      if (t?.place) return t;
+      if (t?.state === 'expired') throw expired(t.text, t.reason);
+      if (t) {
+        reached = Date.now();
+        const status = readStatus(t);
+        if (t.accept?.id !== seen) {
+          seen = t.accept?.id;
+          prompt?.abort();
+          prompt = new AbortController();
+          if (status.accept && !status.accept.mine) void answer(status.accept, prompt.signal);
+        }
+        onStatus?.(status);
+      }
+      if (!t || !id) await pause(wait, signal);
+      signal.throwIfAborted();
+    }
+  } catch (err) {
+    // This may fail: the server cancels a ticket that nobody asks about.
+    const path = id ? `v1/queue/${id}` : party && `v1/parties/${encodeURIComponent(party)}`;
+    if (path) await request(path, { method: 'DELETE', once: true }).catch(() => undefined);
+    throw err;
+  } finally {
+    prompt?.abort();
+  }
+}
+
+/** Returns the pause before a failed request is repeated, ms. It throws the error if that is no use, or no longer. */
+function retryDelay(err: unknown, reached: number): number {
+  if (!(err instanceof ServerError) || !err.retryMs || Date.now() - reached > PATIENCE_MS) throw err;
+  return err.retryMs;
+}
+
+/** Repeats a request through up to a minute of transient failures. */
+export async function patiently<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  for (const began = Date.now(); ; ) {
+    signal?.throwIfAborted();
+    try {
+      return await request();
+    } catch (err) {
+      await pause(retryDelay(err, began), signal);
+    }
+  }
+}

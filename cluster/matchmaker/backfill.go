@@ -32,6 +32,39 @@ type backfill struct {
 	bit   uint64 // of Region; 0: none
 	slot  int    // number of that bit, -1
 	left  []int  // during a cycle: Open less what pending proposals hold
+	roles []mix  // likewise of Roles; nil if the match or the queue has none
+
+	choices uint64
+}
+
+func (b *backfill) bars(t *ticket) bool {
+	return slices.ContainsFunc(t.players, func(m member) bool {
+		_, barred := slices.BinarySearch(b.Barred, m.id)
+		return barred
+	})
+}
+
+// needs reports whether a seat is left for one of some roles.
+func (b *backfill) needs(roles roleSet) bool {
+	for team, free := range b.left {
+		if free > 0 && (b.roles == nil || b.roles[team].roles()&roles != 0) {
+			return true
+		}
+	}
+	return false
+}
+
+// filled notes that a ticket's players have got their seats.
+func (b *backfill) filled(h held, players int) {
+	if int(h.team) >= len(b.Open) {
+		return
+	}
+	b.Open[h.team] = max(0, b.Open[h.team]-players)
+	for _, role := range h.roles {
+		if b.Roles != nil && b.Roles[h.team][role] > 0 {
+			b.Roles[h.team][role]--
+		}
+	}
 }
 
 // SetBackfill asks for players, or says anew how many: Open replaces what was said before. Seats that a pending proposal holds
@@ -48,6 +81,11 @@ func (q *Queue) SetBackfill(_ time.Time, b Backfill) error {
 	}
 	in := &backfill{Backfill: b, skill: thousandths(b.Skill), slot: -1}
 	in.Layout, in.Open, in.Attributes = slices.Clone(b.Layout), slices.Clone(b.Open), maps.Clone(b.Attributes)
+	in.Barred, in.Roles = slices.Sorted(slices.Values(b.Barred)), nil
+	for _, seats := range b.Roles {
+		in.Roles = append(in.Roles, maps.Clone(seats))
+	}
+	in.Choices, in.choices = maps.Clone(b.Choices), q.choices.ofMatch(b.Choices)
 	if b.Region != "" {
 		slot, ok := q.regions.take(b.Region)
 		if !ok {
@@ -92,6 +130,9 @@ func (b Backfill) check() error {
 	if len(b.Layout) == 0 || len(b.Open) != len(b.Layout) {
 		return wrong("open", "must list the free seats of every team in layout")
 	}
+	if len(b.Roles) > 0 && len(b.Roles) != len(b.Layout) {
+		return wrong("roles", "must list the free seats of every team in layout")
+	}
 	if _, err := makeShape(0, 0, b.Layout); err != nil {
 		return err
 	}
@@ -109,7 +150,12 @@ func (b Backfill) check() error {
 // offers returns the running matches that ask, by match id, each with the seats that are not held.
 func (q *Queue) offers() []*backfill {
 	for _, b := range q.backfills {
-		b.left = append(b.left[:0], b.Open...)
+		b.left, b.roles = append(b.left[:0], b.Open...), nil
+		if q.roles.team != 0 {
+			for _, seats := range b.Roles {
+				b.roles = append(b.roles, q.roles.mix(seats))
+			}
+		}
 	}
 	for _, p := range q.proposals {
 		b := q.backfills[p.match]
@@ -120,6 +166,11 @@ func (q *Queue) offers() []*backfill {
 			if int(h.team) < len(b.left) {
 				b.left[h.team] -= len(q.tickets[h.ticket].players)
 			}
+			if int(h.team) < len(b.roles) {
+				for _, role := range h.roles {
+					q.roles.take(&b.roles[h.team], role)
+				}
+			}
 		}
 	}
 	out := make([]*backfill, 0, len(q.backfills))
@@ -128,15 +179,59 @@ func (q *Queue) offers() []*backfill {
 			out = append(out, b)
 		}
 	}
-	slices.SortFunc(out, func(a, b *backfill) int { return cmp.Or(cmp.Compare(a.skill, b.skill), cmp.Compare(a.Match, b.Match)) })
+	slices.SortFunc(out, compareOffers)
 	return out
+}
+
+func compareOffers(a, b *backfill) int {
+	return cmp.Or(cmp.Compare(a.skill, b.skill), cmp.Compare(a.Match, b.Match))
+}
+
+// vacancies are the offers of one group during a cycle, sorted by skill. They are listed by role, so that the many
+// players of a popular role do not each walk past all matches that lack another.
+type vacancies struct {
+	all     []*backfill
+	byRoles map[roleSet][]*backfill
+}
+
+func (v *vacancies) of(roles roleSet) []*backfill {
+	list, ok := v.byRoles[roles]
+	if !ok {
+		list = slices.DeleteFunc(slices.Clone(v.all), func(b *backfill) bool { return !b.needs(roles) })
+		v.byRoles[roles] = list
+	}
+	return list
+}
+
+// seat gives a ticket seats in a match that has room for it.
+func (v *vacancies) seat(b *backfill, f *facts, team int) party {
+	p := party{f: f, team: team}
+	f.taken = true
+	b.left[team] -= int(f.size)
+	if b.roles != nil {
+		var c casting
+		c.begin(b.roles[team], 1)
+		c.addParty(f.t)
+		c.prefer()
+		p.mix = f.t.cast()
+		b.roles[team] -= p.mix
+	}
+	for roles, list := range v.byRoles {
+		if i, ok := slices.BinarySearchFunc(list, b, compareOffers); ok && !b.needs(roles) {
+			v.byRoles[roles] = slices.Delete(list, i, i+1)
+		}
+	}
+	return p
 }
 
 // fillRunning sends tickets to running matches, the oldest first, each to the one that is nearest in skill.
 func (q *Queue) fillRunning(now time.Time, m moment, all []facts) []Proposal {
-	offers := make(map[*group][]*backfill)
+	offers := make(map[*group]*vacancies)
 	for _, b := range q.offers() {
-		offers[b.group] = append(offers[b.group], b)
+		if offers[b.group] == nil {
+			offers[b.group] = &vacancies{byRoles: map[roleSet][]*backfill{}}
+		}
+		offers[b.group].all = append(offers[b.group].all, b)
 	}
 	if len(offers) == 0 {
 		return nil
@@ -145,20 +240,22 @@ func (q *Queue) fillRunning(now time.Time, m moment, all []facts) []Proposal {
 	var order []*backfill
 	for i := range all {
 		f := &all[i]
-		b, team := m.nearest(offers[f.t.group], f)
+		v := offers[f.t.group]
+		if v == nil || m.rules.EvenParties && f.size > 1 {
+			continue
+		}
+		b, team := m.nearest(v.of(f.t.roles), f)
 		if b == nil {
 			continue
 		}
-		f.taken = true
-		b.left[team] -= len(f.t.players)
 		if sent[b] == nil {
 			order = append(order, b)
 		}
-		sent[b] = append(sent[b], party{f, team})
+		sent[b] = append(sent[b], v.seat(b, f, team))
 	}
 	var out []Proposal
 	for _, b := range order {
-		out = append(out, q.propose(now, b.Match, b.Region, sent[b]))
+		out = append(out, q.propose(now, b.Match, found{region: b.Region, choices: b.Choices, parties: sent[b]}))
 	}
 	return out
 }
@@ -176,11 +273,11 @@ func (m moment) nearest(offers []*backfill, f *facts) (*backfill, int) {
 			b = offers[right]
 			right++
 		}
-		switch team, why := m.room(b, f); why {
-		case RuleNone:
+		if abs(f.skill-b.skill) > f.window {
+			break // the others are further away
+		}
+		if team, why := m.room(b, f); why == RuleNone {
 			return b, team
-		case RuleSkill:
-			return nil, 0 // the others are further away
 		}
 	}
 	return nil, 0

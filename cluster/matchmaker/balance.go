@@ -2,6 +2,7 @@ package matchmaker
 
 import (
 	"cmp"
+	"math"
 	"slices"
 )
 
@@ -9,6 +10,8 @@ import (
 type teamSum struct {
 	players int
 	skill   int64
+	roles   mix // its seats that are taken
+	pairs   int // of players who have queued together
 }
 
 func (t *teamSum) add(players int, skill int64) {
@@ -37,68 +40,152 @@ func uneven(teams []teamSum) float64 {
 // maxExact is how many ways to form the teams are tried one by one; above it greedy choice and swaps do.
 const maxExact = 4096
 
-// balancer moves parties between teams, which stay full, until the teams' mean skills are as near as it can get them.
+// balancer moves parties between teams, which keep their sizes. It spreads the parties evenly first, and then brings
+// the teams' mean skills as near as it can.
 type balancer struct {
 	teams   shape
 	parties []party
+	seats   mix  // of a full team
+	even    bool // see QueueRules.EvenParties
 	sums    []teamSum
 	totals  []int64 // by party
 	middle  float64 // of the teams' means, while parties are exchanged
+	steps   int     // that deal has left
 
-	best  float64
-	teamB []int // the best so far, by party
+	best         float64
+	bestStacking int
+	teamB        []int // the best so far, by party
 }
 
-// balance changes the teams of parties that fill the teams exactly.
-func balance(teams shape, parties []party) {
-	if len(teams) < 2 {
+func (p party) pairs() int { return int(p.f.size * (p.f.size - 1) / 2) }
+
+// balance changes the teams of the parties of a valid match.
+func (b *balancer) balance(teams int, parties []party, seats mix, even bool) {
+	if teams < 2 {
 		return
 	}
 	slices.SortFunc(parties, func(a, b party) int { // large and strong ones first
-		return cmp.Or(cmp.Compare(len(b.f.t.players), len(a.f.t.players)), cmp.Compare(b.f.skill, a.f.skill), cmp.Compare(a.f.t.seq, b.f.t.seq))
+		return cmp.Or(cmp.Compare(b.f.size, a.f.size), cmp.Compare(b.f.skill, a.f.skill), cmp.Compare(a.f.age, b.f.age))
 	})
-	b := &balancer{teams: teams, parties: parties, sums: make([]teamSum, len(teams)), totals: make([]int64, len(parties))}
+	*b = balancer{
+		teams: append(b.teams[:0], make(shape, teams)...), sums: append(b.sums[:0], make([]teamSum, teams)...),
+		parties: parties, seats: seats, even: even, totals: b.totals[:0], teamB: b.teamB[:0],
+		bestStacking: math.MaxInt, steps: len(parties) + maxExact,
+	}
 	ways := 1
-	for i, p := range parties {
-		b.totals[i] = p.f.t.total()
+	for _, p := range parties {
+		b.teams[p.team] += int(p.f.size)
+		b.totals, b.teamB = append(b.totals, p.f.t.total()), append(b.teamB, p.team)
 		if ways <= maxExact {
-			ways *= len(teams)
+			ways *= teams
 		}
 	}
 	if ways <= maxExact {
-		b.best = -1
-		b.teamB = make([]int, len(parties))
 		b.exact(0)
-		for i := range parties {
-			parties[i].team = b.teamB[i]
-		}
+		b.restore()
 		return
 	}
-	b.greedy()
+	if parties[1].f.size == 1 || !b.deal(0) {
+		b.restore()
+	}
+	if seats == 0 {
+		b.greedy()
+	}
 	b.swaps()
+}
+
+// restore puts the parties where teamB says.
+func (b *balancer) restore() {
+	for i, team := range b.teamB {
+		b.enter(i, team)
+	}
+}
+
+func (b *balancer) enter(i, team int) {
+	p, t := &b.parties[i], &b.sums[team]
+	t.add(int(p.f.size), b.totals[i])
+	p.team, t.roles, t.pairs = team, t.roles+p.mix, t.pairs+p.pairs()
+}
+
+func (b *balancer) leave(i int) {
+	p := &b.parties[i]
+	t := &b.sums[p.team]
+	t.add(-int(p.f.size), -b.totals[i])
+	t.roles, t.pairs = t.roles-p.mix, t.pairs-p.pairs()
+}
+
+// admits reports whether a team may get a party, after those before it. A team's first party is its largest.
+func (b *balancer) admits(team, i int) bool {
+	p, t := &b.parties[i], &b.sums[team]
+	if t.players+int(p.f.size) > b.teams[team] || !(b.seats - t.roles).holds(p.mix) {
+		return false
+	}
+	if t.players > 0 {
+		return true
+	}
+	largest := b.parties[0].f.size
+	return !b.twin(team) && (!b.even || p.f.size == largest || p.f.size > 1 && p.f.size == largest-1)
+}
+
+// stacking is the lower, the more evenly the parties are spread.
+func (b *balancer) stacking() (n int) {
+	for i := range b.sums {
+		n += b.sums[i].pairs * b.sums[i].pairs
+	}
+	return n
 }
 
 // exact tries every way to put the parties from i on into teams with room.
 func (b *balancer) exact(i int) {
 	if i == len(b.parties) {
-		if u := uneven(b.sums); b.best < 0 || u < b.best {
-			b.best = u
-			for j, p := range b.parties {
-				b.teamB[j] = p.team
-			}
-		}
+		b.keepIfBest()
 		return
 	}
-	size := len(b.parties[i].f.t.players)
 	for team := range b.teams {
-		if b.sums[team].players+size > b.teams[team] || b.best == 0 || b.twin(team) {
+		if !b.admits(team, i) {
 			continue
 		}
-		b.parties[i].team = team
-		b.sums[team].add(size, b.totals[i])
-		b.exact(i + 1)
-		b.sums[team].add(-size, -b.totals[i])
+		b.enter(i, team)
+		if n := b.stacking(); n < b.bestStacking || n == b.bestStacking && b.best > 0 { // it can only rise
+			b.exact(i + 1)
+		}
+		b.leave(i)
 	}
+}
+
+func (b *balancer) keepIfBest() {
+	if n, u := b.stacking(), uneven(b.sums); n < b.bestStacking || u < b.best {
+		b.best, b.bestStacking = u, n
+		for i, p := range b.parties {
+			b.teamB[i] = p.team
+		}
+	}
+}
+
+// deal puts each party from i on into the team with the fewest pairs that leaves room for the rest.
+func (b *balancer) deal(i int) bool {
+	if i == len(b.parties) {
+		return true
+	}
+	for tried := uint32(0); b.steps > 0; {
+		to := -1
+		for team := range b.teams {
+			if tried>>team&1 == 0 && b.admits(team, i) && (to < 0 || b.sums[team].pairs < b.sums[to].pairs) {
+				to = team
+			}
+		}
+		if to < 0 {
+			break
+		}
+		b.steps--
+		b.enter(i, to)
+		if b.deal(i + 1) {
+			return true
+		}
+		b.leave(i)
+		tried |= 1 << to
+	}
+	return false
 }
 
 // twin says whether an empty team of the same size comes before an empty one: to try both is to try the same twice.
@@ -118,14 +205,15 @@ func (b *balancer) twin(team int) bool {
 func (b *balancer) greedy() {
 	slots := make([][MaxParty + 1]int, len(b.teams))
 	for _, p := range b.parties {
-		slots[p.team][len(p.f.t.players)]++
+		slots[p.team][int(p.f.size)]++
 	}
+	clear(b.sums)
 	mean := teamSum{}
 	for i, p := range b.parties {
-		mean.add(len(p.f.t.players), b.totals[i])
+		mean.add(int(p.f.size), b.totals[i])
 	}
 	for i := range b.parties {
-		size, to, most := len(b.parties[i].f.t.players), -1, 0.0
+		size, to, most := int(b.parties[i].f.size), -1, 0.0
 		for team := range b.teams {
 			if slots[team][size] == 0 {
 				continue
@@ -136,8 +224,7 @@ func (b *balancer) greedy() {
 			}
 		}
 		slots[to][size]--
-		b.parties[i].team = to
-		b.sums[to].add(size, b.totals[i])
+		b.enter(i, to)
 	}
 }
 
@@ -152,7 +239,7 @@ func (b *balancer) swaps() {
 			b.middle += s.mean() / float64(len(b.sums))
 		}
 		// Among the parties of more than MaxSize players there are always two to exchange, and trying all threes would take seconds.
-		if !b.swapOne() && (b.teams.size() > MaxSize || !b.swapTwo()) {
+		if !b.swapOne() && (b.teams.size() > MaxSize || b.even || !b.swapTwo()) {
 			return
 		}
 	}
@@ -175,7 +262,7 @@ func (b *balancer) swapOne() bool {
 	for i, p := range b.parties {
 		for j := i + 1; j < len(b.parties); j++ {
 			o := b.parties[j]
-			if o.team == p.team || len(o.f.t.players) != len(p.f.t.players) {
+			if o.team == p.team || o.f.size != p.f.size || o.mix != p.mix {
 				continue
 			}
 			if g := b.gain(p.team, o.team, b.totals[i]-b.totals[j]); g > best {
@@ -194,13 +281,16 @@ func (b *balancer) swapOne() bool {
 func (b *balancer) swapTwo() bool {
 	for i, p := range b.parties {
 		for j, x := range b.parties {
-			if x.team == p.team || len(x.f.t.players) >= len(p.f.t.players) {
+			if x.team == p.team || x.f.size >= p.f.size {
 				continue
 			}
 			for k := j + 1; k < len(b.parties); k++ {
 				y := b.parties[k]
-				if y.team != x.team || len(x.f.t.players)+len(y.f.t.players) != len(p.f.t.players) {
+				if y.team != x.team || x.f.size+y.f.size != p.f.size || x.mix+y.mix != p.mix {
 					continue
+				}
+				if p.pairs()-x.pairs()-y.pairs() > b.sums[p.team].pairs-b.sums[x.team].pairs {
+					continue // it would stack the parties
 				}
 				if b.gain(p.team, x.team, b.totals[i]-b.totals[j]-b.totals[k]) > 1e-6 {
 					b.exchange(i, j, k)
@@ -216,10 +306,8 @@ func (b *balancer) swapTwo() bool {
 func (b *balancer) exchange(one int, others ...int) {
 	from, to := b.parties[one].team, b.parties[others[0]].team
 	move := func(i, team int) {
-		size := len(b.parties[i].f.t.players)
-		b.sums[b.parties[i].team].add(-size, -b.totals[i])
-		b.sums[team].add(size, b.totals[i])
-		b.parties[i].team = team
+		b.leave(i)
+		b.enter(i, team)
 	}
 	move(one, to)
 	for _, i := range others {

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"testing"
+	"time"
 )
 
 // crowd makes tickets with normal skills; parties of 1 to largest, three regions with one or two of them near.
@@ -69,8 +71,12 @@ func TestBalance(t *testing.T) {
 
 func benchCycle(b *testing.B, n, largest int, rules QueueRules) {
 	rng := rand.New(rand.NewPCG(2, 2))
+	benchRequests(b, crowd(rng, n, largest), rules)
+}
+
+func benchRequests(b *testing.B, requests []Request, rules QueueRules) {
 	q := New("q", rules, "n1")
-	for _, r := range crowd(rng, n, largest) {
+	for _, r := range requests {
 		add(b, q, start, r)
 	}
 	made := 0
@@ -101,6 +107,42 @@ func BenchmarkCycleNobodyNear(b *testing.B) {
 	benchCycle(b, 10_000, 4, r)
 }
 func BenchmarkCycleNobodyPacks(b *testing.B) { benchUnpackable(b) }
+
+// BenchmarkPass compares a cycle of five against five without the settings of competitive queues, and with all of them.
+// With a scarce role, most tickets find no match.
+func BenchmarkPass(b *testing.B) {
+	all := versus(10)
+	all.Roles = map[string]int{"tank": 1, "healer": 1, "damage": 3}
+	all.Choices = map[string][]string{"map": {"dust", "mill", "port", "yard"}, "mode": {"flag", "hill"}}
+	all.MaxParty, all.EvenParties, all.BotsAfter, all.ReadyCheck = 3, true, time.Minute, 20*time.Second
+	for _, n := range []int{10_000, 100_000} {
+		for _, largest := range []int{1, 3} {
+			name := fmt.Sprintf("tickets=%d/party=%d/", n, largest)
+			b.Run(name+"plain", func(b *testing.B) { benchCycle(b, n, largest, versus(10)) })
+			b.Run(name+"all", func(b *testing.B) { benchRequests(b, choosyCrowd(n, largest, 0), all) })
+			b.Run(name+"scarce", func(b *testing.B) { benchRequests(b, choosyCrowd(n, largest, 0.8), all) })
+		}
+	}
+}
+
+// choosyCrowd is a crowd with roles and maps. A share of its players take only damage.
+func choosyCrowd(n, largest int, onlyDamage float64) []Request {
+	rng := rand.New(rand.NewPCG(2, 2))
+	requests := crowd(rng, n, largest)
+	seats, places := []string{"tank", "healer", "damage", "damage", "damage"}, []string{"dust", "mill", "port", "yard"}
+	for _, r := range requests {
+		order, first := rng.Perm(len(seats)), rng.IntN(len(places))
+		r.Players[0].Choices = map[string][]string{"map": places[first : first+1+rng.IntN(len(places)-first)]}
+		damage := rng.Float64() < onlyDamage
+		for i := range r.Players {
+			r.Players[i].Roles = slices.Compact([]string{seats[order[i]], seats[rng.IntN(len(seats))]})
+			if damage {
+				r.Players[i].Roles = []string{"damage"}
+			}
+		}
+	}
+	return requests
+}
 
 // benchUnpackable has parties of three alone, crowded in skill, for teams of four: the worst that a cycle meets.
 func benchUnpackable(b *testing.B) {

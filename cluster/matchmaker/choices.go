@@ -1,7 +1,11 @@
 package matchmaker
 
 import (
+	"errors"
+	"fmt"
+	"hash/crc32"
 	"maps"
+	"math/bits"
 	"slices"
 )
 
@@ -29,4 +33,87 @@ func checkChoices(choices map[string][]string) error {
 		return wrong("choices", "have %d combinations of values, the maximum is %d", combinations, maxCombinations)
 	}
 	return nil
+}
+
+// choiceTable numbers the combinations of a queue's choices, so that a set of them is a bit mask. A queue without
+// choices has one combination.
+type choiceTable struct {
+	names        []string
+	values       map[string][]string
+	combinations []map[string]string
+}
+
+func newChoiceTable(choices map[string][]string) choiceTable {
+	c := choiceTable{slices.Sorted(maps.Keys(choices)), choices, []map[string]string{nil}}
+	for _, name := range c.names {
+		var longer []map[string]string
+		for _, before := range c.combinations {
+			for _, value := range choices[name] {
+				next := map[string]string{name: value}
+				maps.Copy(next, before)
+				longer = append(longer, next)
+			}
+		}
+		c.combinations = longer
+	}
+	return c
+}
+
+func (c *choiceTable) all() uint64 { return 1<<len(c.combinations) - 1 }
+
+// with returns the combinations in which a choice has one of some values.
+func (c *choiceTable) with(name string, values ...string) (set uint64) {
+	for i, combination := range c.combinations {
+		if slices.Contains(values, combination[name]) {
+			set |= 1 << i
+		}
+	}
+	return set
+}
+
+// resolve works out the combinations that all players of a ticket accept.
+func (c *choiceTable) resolve(t *ticket) error {
+	t.choices = c.all()
+	for _, w := range t.wishes {
+		for _, name := range slices.Sorted(maps.Keys(w.choices)) {
+			if c.values[name] == nil {
+				return fmt.Errorf("there is no choice %q; the queue has %s", name, listed(c.names))
+			}
+			for _, value := range w.choices[name] {
+				if !slices.Contains(c.values[name], value) {
+					return fmt.Errorf("there is no %s %q; the queue has %s", name, value, listed(c.values[name]))
+				}
+			}
+			if len(w.choices[name]) > 0 {
+				t.choices &= c.with(name, w.choices[name]...)
+			}
+			if t.choices == 0 {
+				return errors.New("its players have no " + name + " in common")
+			}
+		}
+	}
+	return nil
+}
+
+// ofMatch returns the combinations that agree with a running match, which may be older than some choices.
+func (c *choiceTable) ofMatch(chosen map[string]string) uint64 {
+	set := c.all()
+	for _, name := range c.names {
+		if value, ok := chosen[name]; ok {
+			set &= c.with(name, value)
+		}
+	}
+	return set
+}
+
+// first returns the combination with which the search around a ticket begins. It is a hash, so that players who accept
+// several get each of them equally often.
+func (c *choiceTable) first(f *facts) int {
+	set := f.choices
+	if set&(set-1) != 0 {
+		for range crc32.ChecksumIEEE([]byte(f.t.id)) % uint32(bits.OnesCount64(set)) {
+			set &= set - 1
+		}
+	}
+	return bits.TrailingZeros64(set)
 }

@@ -14,34 +14,47 @@ func (q *Queue) Cycle(now time.Time) (made []Proposal, expired []string) {
 	all := q.waiting(m)
 	made = q.fillRunning(now, m, all)
 	for _, s := range searches(m, all) {
-		for _, seed := range s.arrival {
-			if seed.taken {
-				continue
-			}
-			match, ok := s.around(seed)
-			seed.taken = true // found nothing: it leaves the others to younger ones, none of whose matches could hold it
-			if !ok {
-				continue
-			}
-			for _, p := range match.parties {
-				p.f.taken = true
-			}
-			made = append(made, q.propose(now, "", match.region, match.parties))
-		}
+		s.matchAll(func(match found) {
+			s.arrange(match.parties)
+			made = append(made, q.propose(now, "", match))
+		})
 	}
 	return made, expired
+}
+
+// matchAll forms a match around each ticket that is still free, the oldest first.
+func (s *search) matchAll(each func(found)) {
+	for _, seed := range s.arrival {
+		if seed.taken {
+			continue
+		}
+		match, ok := s.around(seed)
+		if !ok {
+			s.remove(seed) // it leaves the others to younger ones, none of whose matches could hold it
+			continue
+		}
+		for _, p := range match.parties {
+			s.remove(p.f)
+		}
+		each(match)
+	}
+}
+
+func (s *search) remove(f *facts) {
+	f.taken = true
+	s.players -= int(f.size)
 }
 
 // sweep does what only time does: tickets expire, holds run out, final tickets are forgotten.
 func (q *Queue) sweep(now time.Time) (expired []string) {
 	for _, p := range q.sortedProposals() {
-		if now.UnixNano()-p.at >= int64(HoldFor+q.rules.ReadyCheck) {
+		if now.UnixNano() >= cmp.Or(p.until, p.at+int64(HoldFor)) {
 			q.dissolve(p)
 		}
 	}
 	for _, t := range q.order {
 		switch {
-		case t.state == Waiting && now.UnixNano()-t.since >= int64(q.rules.Timeout):
+		case t.state == Waiting && now.UnixNano()-t.since >= int64(q.rules.Timeout+t.credit):
 			q.finish(now, t, Expired, "no match within "+q.rules.Timeout.String())
 			q.stats.Expired++
 			expired = append(expired, t.id)
@@ -72,6 +85,13 @@ func (q *Queue) waiting(m moment) []facts {
 			out = append(out, m.facts(t))
 		}
 	}
+	longerWait := func(a, b facts) int { return cmp.Compare(b.wait, a.wait) }
+	if !slices.IsSortedFunc(out, longerWait) { // somebody has kept an earlier place
+		slices.SortStableFunc(out, longerWait)
+	}
+	for i := range out {
+		out[i].age = int32(i)
+	}
 	return out
 }
 
@@ -91,14 +111,10 @@ func searches(m moment, all []facts) []*search {
 			out = append(out, s)
 		}
 		s.arrival = append(s.arrival, f)
+		s.players += int(f.size)
 	}
 	for _, s := range out {
 		s.index()
 	}
 	return out
-}
-
-// bySkill orders tickets for the index; no two are equal.
-func bySkill(a, b *facts) int {
-	return cmp.Or(cmp.Compare(a.skill, b.skill), cmp.Compare(a.t.seq, b.t.seq), cmp.Compare(a.t.id, b.t.id))
 }

@@ -220,7 +220,7 @@ func (d *decoder) proposal(now time.Time) *proposal {
 	p := &proposal{id: d.id(false), seq: d.number(math.MaxInt64), at: d.at(now), match: d.id(true), region: d.id(true)}
 	seen := make(map[string]bool)
 	for range d.count(MostSize, 2) {
-		h := held{d.id(false), uint8(d.number(MaxTeams - 1))}
+		h := held{ticket: d.id(false), team: uint8(d.number(MaxTeams - 1))}
 		if seen[h.ticket] {
 			d.fail("ticket held twice")
 		}

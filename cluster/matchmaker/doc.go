@@ -20,11 +20,15 @@
 // others. A ticket for which there is none leaves the rest to younger ones: none of those matches could hold it. Parties
 // stay in one team; teams are then balanced (balance.go). Tickets first fill running matches that asked for players.
 //
+// With roles or even parties, counting party sizes is not enough: pick.go then takes the nearest tickets that complete
+// the teams, and casting.go gives the players their roles. Choices work like regions: a match shares one combination.
+//
 // Explain counts with the predicate that Cycle uses (predicate.go), and then makes the very search of Cycle.
 //
 // # Moving to another node
 //
-// The methods for this are deprecated, because the lobby is replicated with Raft.
+// The methods for this are deprecated, because the lobby is replicated with Raft. Their bytes have no roles, choices
+// or barred players.
 //
 // Changes returns what changed since it was last called, Snapshot everything, as bytes with ages instead of times of day; a
 // second Queue that is given them with Apply can take over at any moment. A proposal's name is unique for ever and so fit to

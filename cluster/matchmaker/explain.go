@@ -19,7 +19,7 @@ type Explanation struct {
 	Excluded    map[string]int `json:"excluded"`          // the other tickets of the queue, each under the first Rule that keeps it apart
 	OpenMatches int            `json:"open_matches"`      // running matches that would take it
 	FullMatches map[string]int `json:"excluded_matches"`  // other running matches that look for players, each under the Rule that keeps it out
-	BlockedBy   string         `json:"blocked_by"`        // enough candidates and still no match: party_sizes, skill or region; "" otherwise
+	BlockedBy   string         `json:"blocked_by"`        // enough candidates and still no match: the Reason; "" otherwise
 	NextS       *float64       `json:"next_widening_s"`   // until one of its own windows is wider; null if none will be
 	NextNewS    *float64       `json:"next_candidate_s"`  // until widening lets another of the waiting tickets in; null if it never does
 	Text        string         `json:"text"`
@@ -57,6 +57,11 @@ const (
 	RuleLatency   Rule = "latency" // none in common at the latencies that both accept by now
 	RuleSkill     Rule = "skill"   // further apart than the window of the one that waits longer
 	RuleSeats     Rule = "seats"   // a running match has no team with so many free seats
+
+	ruleChoices     Rule = "choices"      // no value of some choice in common; tried before the regions
+	ruleRoles       Rule = "roles"        // a running match has no seats for its roles
+	ruleEvenParties Rule = "even_parties" // running matches then take only single players
+	ruleBarred      Rule = "barred"       // see Backfill.Barred
 )
 
 // Values of Explanation.BlockedBy.
@@ -87,14 +92,15 @@ func (q *Queue) Explain(now time.Time, id string) (Explanation, bool) {
 		return e, true
 	}
 	if t.rests > now.UnixNano() {
-		e.Text = "One of the players is still in another match."
+		e.Reason, e.Text = string(RuleHeld), "One of the players is still in another match."
 		return e, true
 	}
 	x := q.explainer(now, t)
 	x.count(&e)
-	ready := x.try(&e)
+	x.diagnose(&e)
 	x.next(&e)
-	e.Text = x.text(&e, ready)
+	x.estimate(&e)
+	e.Text = x.text(&e)
 	return e, true
 }
 
@@ -104,8 +110,10 @@ type explainer struct {
 	m      moment
 	all    []facts
 	self   *facts
-	search *search // of its group
 	offers []*backfill
+
+	candidates []facts      // its own first
+	excluded   map[Rule]int // players
 }
 
 func (q *Queue) explainer(now time.Time, t *ticket) *explainer {
@@ -116,11 +124,7 @@ func (q *Queue) explainer(now time.Time, t *ticket) *explainer {
 			x.self = &x.all[i]
 		}
 	}
-	for _, s := range searches(x.m, x.all) {
-		if s.shape.key() == t.group.shape.key() && s.arrival[0].t.group == t.group {
-			x.search = s
-		}
-	}
+	x.candidates, x.excluded = []facts{*x.self}, map[Rule]int{}
 	return x
 }
 
@@ -138,8 +142,10 @@ func (x *explainer) count(e *Explanation) {
 		}
 		if why := pair(x.self, f); why != RuleNone {
 			e.Excluded[string(why)]++
+			x.excluded[why] += int(f.size)
 			continue
 		}
+		x.candidates = append(x.candidates, *f)
 		e.Candidates++
 		e.Players += len(f.t.players)
 	}
@@ -152,49 +158,10 @@ func (x *explainer) count(e *Explanation) {
 	}
 }
 
-// try makes the search that Cycle would make for the ticket, and says what stops it if it finds nothing.
-func (x *explainer) try(e *Explanation) (ready bool) {
-	size := len(x.self.t.players)
-	least := x.search.smallest(x.self)
-	e.Needed = least - size
-	if e.OpenMatches > 0 {
-		return true
-	}
-	if _, ok := x.search.around(x.self); ok {
-		return true
-	}
-	if e.Players < e.Needed {
-		return false
-	}
-	e.BlockedBy = BlockedByRegion
-	regions := x.self.mask & x.search.union
-	if x.search.union == 0 {
-		x.blocked(e, anywhere, least)
-	}
-	eachBit(regions, func(region int) bool {
-		x.blocked(e, region, least)
-		return e.BlockedBy != BlockedBySkill
-	})
-	return false
-}
-
-// blocked looks at what could be chosen from in one region.
-func (x *explainer) blocked(e *Explanation, region, n int) {
-	s, size := x.search, len(x.self.t.players)
-	if s.gather(x.self, region, n-size)+size < n {
-		return
-	}
-	e.BlockedBy = BlockedBySizes
-	s.pack.begin(s.shape.shrink(n), size)
-	if s.pack.fits(s.pool) {
-		e.BlockedBy = BlockedBySkill
-	}
-}
-
 // next finds out when waiting changes something.
 func (x *explainer) next(e *Explanation) {
 	r, wait := x.m.rules, x.self.wait
-	left := r.Timeout - wait
+	left := x.left(x.self)
 	note := func(at **float64, d time.Duration, ok bool) {
 		if s := d.Seconds(); ok && d < left && (*at == nil || s < **at) {
 			*at = &s
@@ -205,9 +172,10 @@ func (x *explainer) next(e *Explanation) {
 	if d, ok = r.Latency.Next(wait); !x.self.t.open {
 		note(&e.NextS, d, ok)
 	}
-	if r.MinPlayers > 0 && r.MinPlayers < x.search.shape.size() {
+	if r.MinPlayers > 0 && r.MinPlayers < x.self.t.group.shape.size() {
 		note(&e.NextS, r.ShortAfter-wait, wait < r.ShortAfter)
 	}
+	note(&e.NextS, r.BotsAfter-wait, wait < r.BotsAfter)
 	if e.Excluded[string(RuleSkill)]+e.Excluded[string(RuleLatency)] == 0 || left <= 0 {
 		return
 	}
@@ -233,14 +201,25 @@ func (x *explainer) letsIn(after time.Duration) bool {
 	return false
 }
 
+// blocks has the text for each value of Explanation.BlockedBy.
+var blocks = map[string]string{
+	BlockedBySizes:          "their party sizes do not fill the teams",
+	BlockedBySkill:          "too few are close to each other in skill",
+	BlockedByRegion:         "too few share a region",
+	string(ruleChoices):     "too few share the same choices",
+	string(ruleRoles):       "their roles do not fill the teams",
+	string(ruleEvenParties): "there is no party of similar size for each team",
+}
+
 // text says it to people.
-func (x *explainer) text(e *Explanation, ready bool) string {
+func (x *explainer) text(e *Explanation) string {
+	ready := e.Reason == reasonReady
 	var b strings.Builder
 	others := 0
 	for _, n := range e.Excluded {
 		others += n
 	}
-	fmt.Fprintf(&b, "Waiting for %.0f s for a match of %s. ", e.WaitingS, x.search.shape.text())
+	fmt.Fprintf(&b, "Waiting for %.0f s for a match of %s. ", e.WaitingS, x.self.t.group.shape.text())
 	switch {
 	case ready:
 		b.WriteString("The next matchmaking cycle can assign it")
@@ -250,20 +229,22 @@ func (x *explainer) text(e *Explanation, ready bool) string {
 			names = append(names, x.m.table.names[l.region])
 		}
 		fmt.Fprintf(&b, "Its regions (%s) have no node, or the queue does not allow them", strings.Join(names, ", "))
-	case e.BlockedBy == BlockedBySizes:
-		fmt.Fprintf(&b, "%d players in %d tickets are compatible, but their party sizes do not fill the teams",
-			e.Players, e.Candidates)
-	case e.BlockedBy == BlockedBySkill:
-		fmt.Fprintf(&b, "%d players in %d tickets are compatible, but too few are close to each other in skill",
-			e.Players, e.Candidates)
-	case e.BlockedBy == BlockedByRegion:
-		fmt.Fprintf(&b, "%d players in %d tickets are compatible, but too few share a region", e.Players, e.Candidates)
+	case e.Reason == reasonPing && e.Hopeless:
+		fmt.Fprintf(&b, "Its lowest latency is %d ms, and the queue never accepts more than %.0f ms",
+			x.ping(), x.highestPing())
+	case e.Reason == reasonPing:
+		fmt.Fprintf(&b, "Its lowest latency is %d ms, and the queue accepts %.0f ms so far",
+			x.ping(), x.m.rules.Latency.At(x.self.wait))
+	case e.Reason == string(ruleRoles) && len(e.MissingRoles) > 0:
+		b.WriteString("It needs players for these roles: " + listed(e.MissingRoles))
+	case e.BlockedBy != "":
+		fmt.Fprintf(&b, "%d players in %d tickets are compatible, but %s", e.Players, e.Candidates, blocks[e.BlockedBy])
 	case e.Needed == 1:
 		b.WriteString("It needs 1 more player")
 	default:
 		fmt.Fprintf(&b, "It needs %d more players", e.Needed)
 	}
-	if !ready && e.BlockedBy == "" && x.self.known != 0 && e.Candidates+others > 0 {
+	if !ready && e.BlockedBy == "" && x.self.mask != 0 && e.Candidates+others > 0 {
 		fmt.Fprintf(&b, "; %d of %d other tickets are compatible", e.Candidates, e.Candidates+others)
 		if e.Players > e.Candidates {
 			fmt.Fprintf(&b, ", with %d players", e.Players)
@@ -276,6 +257,9 @@ func (x *explainer) text(e *Explanation, ready bool) string {
 	b.WriteString(".")
 	if e.NextNewS != nil && !ready {
 		fmt.Fprintf(&b, " The search widens to another ticket in %.1f s.", *e.NextNewS)
+	}
+	if e.EstimateS != nil && !ready {
+		fmt.Fprintf(&b, " A match is expected in about %.0f s.", *e.EstimateS)
 	}
 	return b.String()
 }

@@ -1,6 +1,7 @@
 package matchmaker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,6 +55,13 @@ func (q *Queue) join(t *ticket) error {
 	}
 	if len(t.players) > s.largest() {
 		return fmt.Errorf("%w: a party of %d does not fit into a team of %d", ErrInvalid, len(t.players), s.largest())
+	}
+	if most := q.rules.MaxParty; most > 0 && len(t.players) > most {
+		return fmt.Errorf("%w: a party of %d is too large for queue %s, the maximum is %d",
+			ErrInvalid, len(t.players), q.name, most)
+	}
+	if err := cmp.Or(q.roles.resolve(t), q.choices.resolve(t)); err != nil {
+		return fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
 	values := make([]string, len(q.rules.Equal))
 	for i, key := range q.rules.Equal {

@@ -114,11 +114,17 @@ func (o *oracle) valid(now time.Time, ids []string) bool {
 	if !slices.ContainsFunc([]string{"eu", "us", "as"}, func(r string) bool { return o.share(now, ids, r) }) {
 		return false
 	}
+	if !o.shareChoices(ids) {
+		return false
+	}
 	full := shape(o.rules.Layout)
+	if o.partial(oldest, players) {
+		return true // world.checkSeats looks at the teams
+	}
 	if players != full.size() && (o.rules.MinPlayers == 0 || oldest < o.rules.ShortAfter || players < o.rules.MinPlayers || players > full.size()) {
 		return false
 	}
-	return o.split(slices.Clone(full.shrink(players)), ids)
+	return o.split(slices.Clone(full.shrink(players)), make([][]string, len(full)), ids)
 }
 
 func (o *oracle) share(now time.Time, ids []string, region string) bool {
@@ -134,15 +140,17 @@ func (o *oracle) share(now time.Time, ids []string, region string) bool {
 }
 
 // split says whether the parties fill the teams exactly.
-func (o *oracle) split(teams []int, ids []string) bool {
+func (o *oracle) split(teams []int, placed [][]string, ids []string) bool {
 	if len(ids) == 0 {
-		return slices.Max(teams) == 0
+		return slices.Max(teams) == 0 && o.allows(placed)
 	}
 	n := len(o.reqs[ids[0]].Players)
 	for i := range teams {
 		if teams[i] >= n {
 			teams[i] -= n
-			ok := o.split(teams, ids[1:])
+			placed[i] = append(placed[i], ids[0])
+			ok := o.split(teams, placed, ids[1:])
+			placed[i] = placed[i][:len(placed[i])-1]
 			teams[i] += n
 			if ok {
 				return true

@@ -26,6 +26,7 @@ func newWorld(rules QueueRules) *world {
 func (w *world) add(t *rapid.T) {
 	w.n++
 	r := drawRequest(t, fmt.Sprintf("t%d", w.n), slices.Max(w.o.rules.Layout))
+	drawWishes(t, w.o.rules, r)
 	if w.q.Add(w.now, r) == nil {
 		w.o.reqs[r.ID], w.o.since[r.ID] = r, w.now
 	}
@@ -66,8 +67,9 @@ func (w *world) check(t *rapid.T, p Proposal) {
 		sizes[s.Team]++
 		players++
 	}
-	if want := shape(p.Layout).shrink(players); !slices.Equal(sizes, []int(want)) {
-		t.Fatalf("teams are %v, not %v", sizes, want)
+	w.checkSeats(t, p)
+	if !w.o.partial(p.Waited, players) && !slices.Equal(sizes, shape(p.Layout).shrink(players)) {
+		t.Fatalf("teams are %v of %v", sizes, p.Layout)
 	}
 	want := 0
 	for _, id := range p.Tickets {
@@ -87,8 +89,13 @@ func (w *world) free(p Proposal) {
 // TestCycle: every proposal keeps to the rules of that moment, parties stay whole, nobody is in two; the oldest ticket is
 // matched if any match could hold it; and none is left that could have been made. An oracle tries everything.
 func TestCycle(t *testing.T) {
+	t.Run("plain", func(t *testing.T) { testCycle(t, drawRules) })
+	t.Run("competitive", func(t *testing.T) { testCycle(t, drawCompetitive) })
+}
+
+func testCycle(t *testing.T, draw func(*rapid.T) QueueRules) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := newWorld(drawRules(t))
+		w := newWorld(draw(t))
 		for range rapid.IntRange(1, 4).Draw(t, "cycles") {
 			w.now = w.now.Add(time.Duration(rapid.IntRange(0, 9000).Draw(t, "ms")) * time.Millisecond)
 			for range rapid.IntRange(0, 8).Draw(t, "tickets") {
@@ -97,12 +104,19 @@ func TestCycle(t *testing.T) {
 				}
 			}
 			before := w.waiting()
+			var why Explanation
+			if len(before) > 0 {
+				why, _ = w.q.Explain(w.now, before[0])
+			}
 			made := cycle(w.q, w.now)
 			for _, p := range made {
 				w.check(t, p)
 			}
 			if len(before) > 0 {
 				first, _ := w.q.Get(before[0])
+				if (why.Reason == reasonReady) != (first.State == Proposed) {
+					t.Fatalf("the oldest ticket is %s, but was explained as %+v", first.State, why)
+				}
 				if want := w.o.possible(w.now, before, before[0]); want != (first.State == Proposed) {
 					t.Fatalf("oldest ticket of %v: a match is possible: %v, but it is %s", before, want, first.State)
 				}

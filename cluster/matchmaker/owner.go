@@ -20,6 +20,46 @@ func (q *Queue) Forget(id string) {
 	}
 }
 
+// SetAge has a live ticket count as waiting since a time, for its windows and its place in the queue. Its Timeout runs
+// from timeoutFrom. Both may be in the future. Only since is part of a queue's saved state.
+func (q *Queue) SetAge(id string, since, timeoutFrom time.Time) {
+	if t := q.tickets[id]; t != nil && t.live() {
+		t.since, t.credit = since.UnixNano(), timeoutFrom.Sub(since)
+		q.changed.ticket(id)
+	}
+}
+
+// Extend holds a proposal's tickets until a time, instead of for HoldFor. That is not part of a queue's saved state.
+func (q *Queue) Extend(proposal string, until time.Time) {
+	if p := q.proposals[proposal]; p != nil {
+		p.until = until.UnixNano()
+	}
+}
+
+// Split replaces a proposal for a running match by one for each of its tickets, so that they succeed or fail
+// separately. It returns one for a new match as it is, and nil for an unknown one.
+func (q *Queue) Split(proposal string) (parts []Proposal) {
+	p := q.proposals[proposal]
+	if p == nil {
+		return nil
+	}
+	if p.match == "" || len(p.seats) == 1 {
+		return []Proposal{q.show(p)}
+	}
+	for _, h := range p.seats {
+		part := *p
+		part.seats = []held{h}
+		q.register(&part)
+		q.tickets[h.ticket].proposal = part.id
+		q.changed.ticket(h.ticket)
+		parts = append(parts, q.show(&part))
+	}
+	delete(q.proposals, p.id)
+	q.changed.proposal(p.id)
+	q.stats.Made += uint64(len(parts) - 1)
+	return parts
+}
+
 // DiscardChanges frees what Changes would return. A copy of the queue needs a Snapshot afterwards.
 func (q *Queue) DiscardChanges() { q.changed = changes{version: q.changed.version + 1} }
 

@@ -24,7 +24,11 @@ func TestGoldenTeams(t *testing.T) {
 			}
 		}
 		made, _ := q.Cycle(now)
-		fmt.Fprint(sum, made[0].Seats)
+		var seats []string
+		for _, s := range made[0].Seats {
+			seats = append(seats, fmt.Sprintf("{%s %s %d}", s.Player, s.Ticket, s.Team))
+		}
+		fmt.Fprint(sum, seats)
 	}
 	if got := sum.Sum64(); got != 0xe1f2ea0d156badb1 {
 		t.Errorf("the teams hash to %#x", got)

@@ -54,7 +54,7 @@ func (p *packer) add(size, n int) {
 func (p *packer) fits(among []*facts) bool {
 	p.clear()
 	for _, f := range among {
-		p.add(len(f.t.players), 1)
+		p.add(int(f.size), 1)
 	}
 	return p.can()
 }

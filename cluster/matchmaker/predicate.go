@@ -2,6 +2,7 @@ package matchmaker
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -15,6 +16,12 @@ type facts struct {
 	window int64  // how far another may be away in skill
 	known  uint64 // regions that it can use at any latency and where matches may be
 	mask   uint64 // those at the latency that it accepts by now
+
+	// The search reads these often, so they are kept beside the rest.
+	choices uint64
+	age     int32 // place among the tickets that wait, the oldest first
+	size    int32 // players
+	slot    int32 // the picker's slot that it fills, from 1
 }
 
 // moment is what all tickets are judged by at one time.
@@ -23,16 +30,19 @@ type moment struct {
 	rules   *QueueRules
 	allowed uint64
 	table   *regionTable
+	roles   *roleTable
+	choices *choiceTable
 }
 
 func (q *Queue) moment(now time.Time) moment {
-	return moment{now.UnixNano(), &q.rules, q.allowed(), &q.regions}
+	return moment{now.UnixNano(), &q.rules, q.allowed(), &q.regions, &q.roles, &q.choices}
 }
 
 // facts of a ticket at this moment.
 func (m moment) facts(t *ticket) facts {
 	wait := max(time.Duration(m.now-t.since), 0)
 	f := facts{t: t, wait: wait, skill: t.skill, window: windowAt(m.rules.Skill, wait)}
+	f.choices, f.size = t.choices, int32(len(t.players))
 	if t.open {
 		f.known, f.mask = ^uint64(0), ^uint64(0)
 		return f
@@ -62,6 +72,8 @@ func pair(a, b *facts) Rule {
 	switch {
 	case a.t.group != b.t.group:
 		return a.t.group.differs(b.t.group)
+	case a.choices&b.choices == 0:
+		return ruleChoices
 	case a.mask&b.mask == 0:
 		return apart(a.known & b.known)
 	case abs(a.skill-b.skill) > max(a.window, b.window):
@@ -96,24 +108,36 @@ func (g *group) differs(h *group) Rule {
 	return RuleNone
 }
 
-// room says which rule keeps a ticket out of a running match, and the team it would get.
+// room says which rule keeps a ticket out of a running match, and the team it would get: of those with seats for
+// it, the one that lacks the largest share of its players.
 func (m moment) room(b *backfill, f *facts) (team int, why Rule) {
 	switch {
 	case b.group != f.t.group:
 		return 0, f.t.group.differs(b.group)
+	case b.choices&f.choices == 0:
+		return 0, ruleChoices
 	case b.bit != 0 && f.mask&b.bit == 0:
 		return 0, apart(f.known & b.bit)
 	case abs(f.skill-b.skill) > f.window:
 		return 0, RuleSkill
+	case m.rules.EvenParties && f.size > 1:
+		return 0, ruleEvenParties
 	}
-	team = -1
+	team, why = -1, RuleSeats
 	for i, free := range b.left {
-		if free >= len(f.t.players) && (team < 0 || free > b.left[team]) {
+		switch {
+		case free < int(f.size):
+		case b.roles != nil && !slices.ContainsFunc(f.t.mixes, b.roles[i].holds):
+			why = ruleRoles
+		case team < 0 || free*b.Layout[team] > b.left[team]*b.Layout[i]:
 			team = i
 		}
 	}
-	if team < 0 {
-		return 0, RuleSeats
+	switch {
+	case team < 0:
+		return 0, why
+	case b.bars(f.t):
+		return 0, ruleBarred
 	}
 	return team, RuleNone
 }

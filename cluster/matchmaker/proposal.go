@@ -3,7 +3,9 @@ package matchmaker
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -39,8 +41,7 @@ type Seat struct {
 	Role   string // "" in a queue without roles
 }
 
-// HoldFor is how long tickets are held for a proposal that is neither confirmed nor rejected. The queue's
-// ReadyCheck is added to it.
+// HoldFor is how long tickets are held for a proposal that is neither confirmed nor rejected.
 const HoldFor = 30 * time.Second
 
 // KeepFor is how long tickets are kept after they were assigned or expired.
@@ -51,40 +52,67 @@ type proposal struct {
 	id     string
 	seq    uint64
 	at     int64 // Unix nanoseconds
+	until  int64 // see Queue.Extend; 0: at plus HoldFor
 	match  string
 	region string
-	seats  []held // by arrival
+	seats  []held // oldest first
+
+	choices map[string]string // not to be changed
 }
 
 // held is a ticket and its team.
 type held struct {
 	ticket string
 	team   uint8
+	roles  []string // by player; nil without roles
 }
 
-// propose holds tickets. Parties are in order of arrival.
-func (q *Queue) propose(now time.Time, match, region string, parties []party) Proposal {
-	q.seq++
-	p := &proposal{id: fmt.Sprintf("%s-%d", q.origin, q.seq), seq: q.seq, at: now.UnixNano(), match: match, region: region}
-	for _, part := range parties {
+// propose holds tickets. The oldest party comes first.
+func (q *Queue) propose(now time.Time, match string, m found) Proposal {
+	p := &proposal{at: now.UnixNano(), match: match, region: m.region, choices: m.choices}
+	p.seats = make([]held, 0, len(m.parties))
+	q.register(p)
+	for _, part := range m.parties {
 		t := part.f.t
 		t.state, t.proposal, t.rests = Proposed, p.id, 0
-		p.seats = append(p.seats, held{t.id, uint8(part.team)})
+		h := held{ticket: t.id, team: uint8(part.team)}
+		if part.mix != 0 {
+			h.roles = make([]string, len(t.players))
+			for i := range h.roles {
+				h.roles[i] = q.roles.names[t.players[i].role]
+			}
+		}
+		p.seats = append(p.seats, h)
 		q.changed.ticket(t.id)
 	}
-	q.proposals[p.id] = p
-	q.changed.proposal(p.id)
 	q.stats.Made++
-	return q.describe(p)
+	return q.describe(p, func(i int) *ticket { return m.parties[i].f.t })
 }
 
-// describe makes what callers see of a proposal.
-func (q *Queue) describe(p *proposal) Proposal {
+// register names a new proposal and keeps it.
+func (q *Queue) register(p *proposal) {
+	q.seq++
+	p.id, p.seq = q.origin+"-"+strconv.FormatUint(q.seq, 10), q.seq
+	q.proposals[p.id] = p
+	q.changed.proposal(p.id)
+}
+
+func (q *Queue) show(p *proposal) Proposal {
+	return q.describe(p, func(i int) *ticket { return q.tickets[p.seats[i].ticket] })
+}
+
+// describe makes what callers see of a proposal. ticketAt returns the ticket of an index into its seats.
+func (q *Queue) describe(p *proposal, ticketAt func(int) *ticket) Proposal {
 	out := Proposal{ID: p.id, Queue: q.name, Region: p.region, Match: p.match, Proposed: time.Unix(0, p.at)}
 	low, high, total, oldest := int64(0), int64(0), int64(0), p.at
 	var teams []teamSum
+	players := 0
+	for i := range p.seats {
+		players += len(ticketAt(i).players)
+	}
+	out.Tickets, out.Seats = make([]string, 0, len(p.seats)), make([]Seat, 0, players)
 	for i, h := range p.seats {
-		t := q.tickets[h.ticket]
+		t := ticketAt(i)
 		if i == 0 {
 			out.Game, out.Layout = t.group.game, slices.Clone(t.group.shape)
 			out.Attributes = t.group.attributes()
@@ -95,8 +123,12 @@ func (q *Queue) describe(p *proposal) Proposal {
 		total += t.total()
 		teams[h.team].add(len(t.players), t.total())
 		out.Tickets = append(out.Tickets, t.id)
-		for _, m := range t.players {
-			out.Seats = append(out.Seats, Seat{Player: m.id, Ticket: t.id, Team: int(h.team)})
+		for k := range t.players {
+			seat := Seat{Player: t.players[k].id, Ticket: t.id, Team: int(h.team)}
+			if k < len(h.roles) {
+				seat.Role = h.roles[k]
+			}
+			out.Seats = append(out.Seats, seat)
 		}
 	}
 	slices.SortStableFunc(out.Seats, func(a, b Seat) int { return cmp.Compare(a.Team, b.Team) })
@@ -105,8 +137,32 @@ func (q *Queue) describe(p *proposal) Proposal {
 	if p.match == "" {
 		out.Uneven = uneven(teams) / 1000
 	}
-	out.Waited = time.Duration(p.at - oldest)
+	if p.match == "" && q.rules.BotsAfter > 0 && players < shape(out.Layout).size() {
+		out.Bots = q.emptySeats(out.Layout, out.Seats)
+	}
+	out.Waited, out.Choices = time.Duration(p.at-oldest), maps.Clone(p.choices)
 	return out
+}
+
+func (q *Queue) emptySeats(layout []int, taken []Seat) (empty []Seat) {
+	for team, free := range layout {
+		roles := q.roles.team
+		for _, s := range taken {
+			if s.Team == team {
+				free--
+				q.roles.take(&roles, s.Role)
+			}
+		}
+		for range free {
+			seat := Seat{Team: team}
+			if roles != 0 {
+				seat.Role = q.roles.names[roles.firstRole()]
+				q.roles.take(&roles, seat.Role)
+			}
+			empty = append(empty, seat)
+		}
+	}
+	return empty
 }
 
 // Pending returns the proposals that are neither confirmed nor rejected yet, oldest first. A node that took a queue over goes
@@ -114,7 +170,7 @@ func (q *Queue) describe(p *proposal) Proposal {
 func (q *Queue) Pending() []Proposal {
 	var out []Proposal
 	for _, p := range q.sortedProposals() {
-		out = append(out, q.describe(p))
+		out = append(out, q.show(p))
 	}
 	return out
 }
@@ -140,7 +196,7 @@ func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error
 	}
 	if b := q.backfills[p.match]; b != nil {
 		for _, h := range p.seats {
-			b.Open[h.team] = max(0, b.Open[h.team]-len(q.tickets[h.ticket].players))
+			b.filled(h, len(q.tickets[h.ticket].players))
 		}
 		q.changed.backfill(b.Match)
 	}
@@ -156,6 +212,7 @@ func (q *Queue) Confirm(now time.Time, id string, a Assignment) ([]string, error
 				t.assigned.Tokens[m.id] = token
 			}
 		}
+		q.waits.add(t, p.at)
 		q.finish(now, t, Assigned, "")
 		out = append(out, t.id)
 	}

@@ -110,12 +110,14 @@ func (s *Sim) FinalScore(player uint32, points int32) {
 		s.FinalScores = map[uint32]int32{}
 	}
 	s.FinalScores[player] = points
+	s.lineup.Finish(s.Leaver(player).ID)
 }
 
 // SetTeam implements game.Host.
 func (s *Sim) SetTeam(player, team uint32) {
 	if p := s.Player(player); p != nil {
 		p.Team = team
+		s.lineup.SetTeam(*p)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/past"
 )
 
@@ -39,6 +40,8 @@ type Sim struct {
 
 	// LaterSaves may be set by a test of a rollback. It has the players whose saves a later version has written.
 	LaterSaves map[uint32]bool
+
+	CalledOff bool // the game has called this round or the match off
 
 	FinalScores map[uint32]int32 // the points passed to Tick.FinalScore in this round, by player number
 
@@ -79,6 +82,8 @@ type Sim struct {
 	sameTick  bool                   // the next Step starts a round, in the tick that has ended the intermission
 	closing   bool                   // the match was over before the running tick
 	seed      uint64                 // of the match
+	lineup    hosting.Lineup
+	began     uint32 // the first tick of a round after the first
 
 	rand    game.Rand
 	lastID  uint32
@@ -241,6 +246,7 @@ func (s *Sim) Input(player uint32, in game.Input) {
 
 func (s *Sim) event(kind game.EventKind, player uint32, data []byte) {
 	s.events = append(s.events, game.Event{Kind: kind, Player: player, Data: data})
+	s.noteEvent(kind, s.Leaver(player))
 }
 
 // Think queues the input and commands of all online players who have a brain. It is separate from [Sim.Step] so that
@@ -271,6 +277,7 @@ func (s *Sim) beginTick() {
 		s.finishLeaves()
 	}
 	s.Tick++
+	s.lineup.Expire(s.Tick, s.Setup.Hz)
 	s.Sent = s.Sent[:0]
 	for i := range s.seats {
 		if seat := &s.seats[i]; !s.sameTick || len(seat.inputs) > 0 {
@@ -313,6 +320,7 @@ func (s *Sim) step() {
 	s.Match.Step(&s.handed)
 	s.stepping, s.events = false, s.events[:0]
 	for _, number := range s.Kicked {
+		s.noteDisconnect(s.Leaver(number), game.StatusKicked, s.Tick)
 		s.remove(number)
 		if p := s.leavers[number]; !s.sameTick && (p.Bot || p.Spectator || !s.Def.Saves) {
 			delete(s.leavers, number) // a server keeps a kicked player for the next tick only to store their save

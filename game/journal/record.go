@@ -106,7 +106,8 @@ const (
 
 	EventStored // from Format4 on: the store has the results and saves up to the tick in Number
 
-	// EventExpect says that the player in Join has been assigned to the match. From Format5 on.
+	// EventExpect says that the player in Join has been assigned to the match, with the party in Number and the role in
+	// Data. From Format5 on; v0.5.0 ignores those two.
 	EventExpect
 
 	// The following occur only with Header.Outbox.

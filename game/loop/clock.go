@@ -150,6 +150,9 @@ func (c *Core) loadAnchor(r *reader) { c.anchor = anchor{r.u32(), game.Time(r.u6
 
 // neededFormat returns the lowest format that has all that a game uses.
 func neededFormat(def *game.Def) journal.Format {
+	if def.Lineup {
+		return journal.Format7
+	}
 	if def.Clock || len(def.Grants) > 0 {
 		return journal.Format6
 	}

@@ -57,6 +57,7 @@ func (h host) SetTeam(number, team uint32) {
 		return
 	}
 	p.who.Team, h.c.moved = team, true
+	h.c.lineup.SetTeam(p.seat())
 	for i := range h.c.seats {
 		if h.c.seats[i].Number == number {
 			h.c.seats[i].Team = team
@@ -180,8 +181,10 @@ func (c *Core) event(e *journal.Event) error {
 		c.noteJoin(c.players[len(c.players)-1])
 	case game.EventDrop:
 		p.online, p.gone = false, c.tick
+		c.noteDisconnect(p.seat(), game.StatusAway, c.tick)
 	case game.EventReturn:
 		p.online, p.gone = true, 0
+		c.lineup.Connect(p.seat(), c.tick)
 	case game.EventLeave:
 		c.leave(e.Player, Removal{Player: e.Player, Why: string(e.Data)})
 		return nil
@@ -208,7 +211,7 @@ func (c *Core) event(e *journal.Event) error {
 		c.progress.stored(e.Number)
 		return nil
 	case journal.EventExpect:
-		c.noteExpected(e.Join)
+		c.noteAssigned(e)
 		return nil
 	case journal.EventSay:
 		c.say(e.Data)

@@ -34,6 +34,18 @@ func (h HostProxy) End(result []byte) { h.To().End(result) }
 // Finish implements game.Finisher.
 func (h HostProxy) Finish(result []byte) { h.tick().Finish(result) }
 
+// Lineup implements game.Referee.
+func (h HostProxy) Lineup() game.Lineup { return h.tick().Lineup() }
+
+// CallOff implements game.Referee.
+func (h HostProxy) CallOff(result []byte, match bool) {
+	if match {
+		h.tick().CallOffMatch(result)
+	} else {
+		h.tick().CallOffRound(result)
+	}
+}
+
 // Lock implements game.Locker.
 func (h HostProxy) Lock(on bool) { h.tick().Lock(on) }
 

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -43,6 +44,16 @@ type Info struct {
 	Expected []Participant // who would be absent from this round if it ended now; see Match.Expect
 	TickTime time.Duration // that a tick takes now, smoothed over about eight
 	TickMost time.Duration // that the slowest tick of the last 10 to 20 s took
+
+	Rounds uint32 // after which the match is over; 0: no limit
+
+	// Of a match from a queue; not to be changed.
+	Lineup    game.Lineup
+	Terms     Terms
+	Earlier   []Standings // the rounds that have ended, with Terms.RateOnce and a store
+	CalledOff bool        // the match, by the game
+	Concluded bool        // the match has stopped, and nothing has cut a round short but its players
+	Scored    bool        // with Concluded: the game has scores
 }
 
 // Participant is a player or spectator as the API shows them.
@@ -91,6 +102,7 @@ func (m *Match) describe() *Info {
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.progress.forStore())
 	c.showArrivals(i)
+	c.showLineup(i, cmp.Or(m.outcome, m.plan.stop))
 	for _, s := range c.progress.leavers {
 		if s.Absent {
 			i.Expected = append(i.Expected, Participant{ID: s.ID, Name: s.Name, Team: s.Team, Bot: s.Bot})

@@ -45,6 +45,9 @@ func (c *Core) ban(number uint32) {
 	if p == nil || slices.Contains(c.later.banned, p.who.ID) {
 		return
 	}
+	if c.savesOriginal() && len(c.later.banned) == maxBanned-1 { // it is the oldest of the list
+		c.lineup.original = ""
+	}
 	if len(c.later.banned) == maxBanned {
 		c.later.banned = slices.Delete(c.later.banned, 0, 1)
 	}
@@ -130,7 +133,11 @@ func (c *Core) remark(kind, format string, args ...any) {
 func (c *Core) appendLater(b []byte) []byte {
 	le := binary.LittleEndian
 	b = append(b, flags(c.later.locked))
-	b = le.AppendUint32(b, uint32(len(c.later.banned)))
+	if c.savesOriginal() {
+		b = appendText(le.AppendUint32(b, uint32(1+len(c.later.banned))), c.lineup.original)
+	} else {
+		b = le.AppendUint32(b, uint32(len(c.later.banned)))
+	}
 	for _, id := range c.later.banned {
 		b = appendBytes(b, []byte(id))
 	}

@@ -176,6 +176,7 @@ func (c *Core) presentOrLeaving(number uint32) *player {
 // noteJoin gives a player who comes back the save that they left with, if the store does not have it yet.
 func (c *Core) noteJoin(p *player) {
 	c.noteArrival(p)
+	c.lineup.Connect(p.seat(), c.tick)
 	for _, s := range c.progress.Saves {
 		if s.Lease == p.who.Lease {
 			p.who.Save, p.who.Receipts = s.Data, s.Receipts
@@ -185,11 +186,7 @@ func (c *Core) noteJoin(p *player) {
 
 func (c *Core) appendProgress(b []byte) []byte {
 	le := binary.LittleEndian
-	b = le.AppendUint32(b, uint32(len(c.progress.Rounds)))
-	for _, s := range c.progress.Rounds {
-		b = append(le.AppendUint32(le.AppendUint32(b, s.Round), s.Tick), flags(s.Scored, s.Abandoned))
-		b = appendLines(appendBytes(b, s.Result), s.Lines)
-	}
+	b = appendRounds(b, c.progress.Rounds)
 	b = le.AppendUint32(b, uint32(len(c.progress.Saves)))
 	for _, s := range c.progress.Saves {
 		b = c.appendSave(le.AppendUint32(le.AppendUint64(appendText(b, s.ID), s.Lease), s.Tick), s.Data)
@@ -206,6 +203,24 @@ func (c *Core) appendProgress(b []byte) []byte {
 	}
 	le.PutUint32(b[at:], owners)
 	return b
+}
+
+func appendRounds(b []byte, rounds []Standings) []byte {
+	le := binary.LittleEndian
+	b = le.AppendUint32(b, uint32(len(rounds)))
+	for _, s := range rounds {
+		b = append(le.AppendUint32(le.AppendUint32(b, s.Round), s.Tick), flags(s.Scored, s.Abandoned, s.CalledOff))
+		b = appendLines(appendBytes(b, s.Result), s.Lines)
+	}
+	return b
+}
+
+func (r *reader) rounds() (list []Standings) {
+	for n := r.count(17); n > 0; n-- {
+		round, tick, f := r.u32(), r.u32(), r.u8()
+		list = append(list, Standings{round, tick, f&1 != 0, slices.Clone(r.bytes()), r.lines(), f&2 != 0, f&4 != 0})
+	}
+	return list
 }
 
 func appendLines(b []byte, lines []Standing) []byte {
@@ -229,10 +244,7 @@ func appendText(b []byte, s string) []byte {
 
 func (c *Core) loadProgress(r *reader) {
 	var g progress
-	for n := r.count(17); n > 0; n-- {
-		round, tick, f := r.u32(), r.u32(), r.u8()
-		g.Rounds = append(g.Rounds, Standings{round, tick, f&1 != 0, slices.Clone(r.bytes()), r.lines(), f&2 != 0})
-	}
+	g.Rounds = r.rounds()
 	for n := r.count(20); n > 0; n-- {
 		g.Saves = append(g.Saves, Save{string(r.bytes()), r.u64(), r.u32(), c.loadSave(r), ""})
 	}

@@ -87,6 +87,7 @@ func (c *Core) remove(number uint32) {
 	if p := c.find(number); p != nil {
 		c.departed = append(c.departed, p)
 		c.noteLeave(p)
+		c.noteDisconnect(p.seat(), game.StatusGone, c.tick)
 	}
 	c.players = slices.DeleteFunc(c.players, func(p *player) bool { return p.number == number })
 }

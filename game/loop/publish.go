@@ -163,7 +163,7 @@ func (m *Match) changed(rec *journal.Record) bool {
 	for i := range rec.Events {
 		switch rec.Events[i].Kind {
 		case game.EventJoin, game.EventDrop, game.EventReturn, journal.EventPause, journal.EventStored,
-			journal.EventOffer, journal.EventSettle, journal.EventSync, journal.EventForget:
+			journal.EventOffer, journal.EventSettle, journal.EventSync, journal.EventForget, journal.EventExpect:
 			return true
 		}
 	}

@@ -15,7 +15,7 @@ type recorder struct {
 // spoolLimit is how many bytes may wait for the disk; past it the recording ends, torn but readable.
 const spoolLimit = 4 << 20
 
-// open begins a recording, with a checkpoint if the match did not begin here.
+// open begins a recording, with a checkpoint if the match did not begin here, or has a lineup.
 func (r *recorder) open(w io.Writer, c *Core) error {
 	if w == nil {
 		return nil
@@ -23,7 +23,7 @@ func (r *recorder) open(w io.Writer, c *Core) error {
 	r.spool = journal.NewSpool(w, spoolLimit)
 	var err error
 	r.w, err = journal.NewWriter(r.spool, c.head)
-	if err == nil && c.tick > 0 {
+	if err == nil && (c.tick > 0 || c.lineup.Exists()) {
 		err = r.w.WriteCheckpoint(c.tick, c.Save())
 	}
 	if err != nil {

@@ -190,6 +190,9 @@ func (c *Core) Load(b []byte) error {
 	if err := c.world.Load(r.b); err != nil {
 		return fmt.Errorf("game %s: load: %w", c.def.Name, err)
 	}
+	if !c.inferLineup() {
+		return errState
+	}
 	return nil
 }
 

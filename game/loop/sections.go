@@ -30,6 +30,7 @@ var sections = []section{
 	{tag: 1, flag: 32, append: (*Core).appendParting, load: func(c *Core, r *reader) { c.parting = r.parting() }},
 	{tag: 2, flag: 64, append: (*Core).appendAnchor, load: (*Core).loadAnchor},
 	{tag: 3, flag: 128, append: (*Core).appendReceipts, load: (*Core).loadReceipts},
+	{tag: 4, append: (*Core).appendLineup, load: (*Core).loadLineup},
 }
 
 const sectionHead = 5 // bytes of a tag and a size

@@ -16,6 +16,7 @@ type Standings struct {
 	Lines  []Standing // a player who left and returned, or has a final score, can have two; see Standing.Merge
 
 	Abandoned bool // the match stopped during the round, after all players had left. From journal.Format5 on
+	CalledOff bool // by the game. From journal.Format7 on
 }
 
 // Standing is a player who had a seat during a round, or, without an ID, a team's own score.
@@ -87,12 +88,6 @@ const (
 	minLeavers = 16 // before journal.Format5; more if the match has more seats
 )
 
-// Expect says that a player has been assigned to the match. If nobody has played yet and the player never comes, they
-// are absent in the standings of the round. Any goroutine may call it. Errors are ErrOver and ErrBusy.
-func (m *Match) Expect(who journal.Join) error {
-	return m.put(item{kind: itemExpect, attach: &Attach{Who: who}})
-}
-
 func (c *Core) noteExpected(who journal.Join) {
 	first := c.phase == Waiting || c.phase == Running && c.lastNum == 0 // an Unattended game does not wait
 	if first && !slices.ContainsFunc(c.players, func(p *player) bool { return p.who.ID == who.ID }) {
@@ -158,7 +153,10 @@ func (c *Core) finalLine(number uint32) *Standing {
 // FinalScore implements game.Finalizer.
 func (h host) FinalScore(number uint32, points int32) {
 	c, p := h.c, h.c.presentOrLeaving(number)
-	if p == nil || p.who.Spectator || !c.head.HasStore() || !c.has(journal.Format5) || c.t.Intermission {
+	if p == nil || p.who.Spectator || !c.has(journal.Format5) || c.t.Intermission {
+		return
+	}
+	if c.lineup.Finish(p.who.ID); !c.head.HasStore() {
 		return
 	}
 	if line := c.finalLine(number); line != nil {
@@ -235,9 +233,10 @@ func (c *Core) closeRound() {
 		g.Rounds = slices.Delete(g.Rounds, 0, 1)
 	}
 	scored := points != nil || slices.ContainsFunc(g.leavers, func(s Standing) bool { return s.Final.Tick != 0 })
-	s := Standings{c.round, c.tick, scored, c.result, append(lines, g.leavers...), !c.roundEnded}
+	s := Standings{c.round, c.tick, scored, c.result, append(lines, g.leavers...), !c.roundEnded, c.calledOff}
 	if s.Abandoned {
 		s.Result = nil // it is that of the previous round
 	}
 	g.Rounds, g.leavers = append(g.Rounds, s), nil
+	c.lineup.keepRound(s)
 }

@@ -33,6 +33,7 @@ func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*C
 	if saved.Version != def.Version {
 		c.savedBy = saved.Version
 	}
+	c.head.Format = saved.Format
 	err = c.Load(state)
 	c.savedBy = 0 // what follows is saved by def
 	if err != nil {

@@ -46,6 +46,8 @@ func (host) SetTeam(uint32, uint32)       {}
 func (host) Kick(uint32, string)          {}
 func (host) End([]byte)                   {}
 func (host) Finish([]byte)                {}
+func (host) CallOff([]byte, bool)         {}
+func (host) Lineup() game.Lineup          { return nil }
 func (host) Lock(bool)                    {}
 func (host) Emit(string, []byte)          {}
 func (host) FinalScore(uint32, int32)     {}

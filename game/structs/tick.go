@@ -35,6 +35,12 @@ func (t *Tick) End(result any) { t.Tick.End(t.encodeResult(result)) }
 // Finish ends the match after this tick; see [game.Tick.Finish]. The result is encoded as for [Tick.End].
 func (t *Tick) Finish(result any) { t.Tick.Finish(t.encodeResult(result)) }
 
+// CallOffRound ends a round that does not count; see [game.Tick.CallOffRound]. The result is encoded as for [Tick.End].
+func (t *Tick) CallOffRound(result any) { t.Tick.CallOffRound(t.encodeResult(result)) }
+
+// CallOffMatch ends a match that does not count; see [game.Tick.CallOffMatch]. The result is encoded as for [Tick.End].
+func (t *Tick) CallOffMatch(result any) { t.Tick.CallOffMatch(t.encodeResult(result)) }
+
 // openMessage encodes a message up to its closing brace.
 func (t *Tick) openMessage(message any) []byte {
 	v := reflect.Indirect(reflect.ValueOf(message))

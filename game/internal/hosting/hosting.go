@@ -14,6 +14,7 @@ type Host interface {
 	game.Finisher
 	game.Locker
 	game.Logger
+	game.Referee
 	game.Rewinder
 	game.Saver
 	game.Transferer

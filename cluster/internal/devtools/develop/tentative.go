@@ -43,6 +43,12 @@ func (h *tentative) End(result []byte) { h.hold(result, h.HostProxy.End) }
 // Finish implements game.Finisher.
 func (h *tentative) Finish(result []byte) { h.hold(result, h.HostProxy.Finish) }
 
+// CallOff implements game.Referee.
+func (h *tentative) CallOff(result []byte, match bool) {
+	h.Lineup() // a game without Def.Lineup must fail in its own tick
+	h.hold(result, func(result []byte) { h.HostProxy.CallOff(result, match) })
+}
+
 // FinalScore implements game.Finalizer.
 func (h *tentative) FinalScore(player uint32, points int32) {
 	h.hold(nil, func([]byte) { h.HostProxy.FinalScore(player, points) })

@@ -184,7 +184,7 @@ func (p *run) record(rec *journal.Record) {
 
 // checkpoint compares the state with the recorded one, and takes that over if they differ or if the journal begins here.
 func (p *run) checkpoint(tick uint32, state []byte) {
-	begins := p.report.Ticks == 0 && p.core.Tick() != tick
+	begins := p.report.Ticks == 0
 	same := !p.lost && p.core.Tick() == tick && bytes.Equal(p.core.Save(), state)
 	if !begins {
 		p.report.Checkpoints++

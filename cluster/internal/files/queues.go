@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/text"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Queues are the rules of queues, with the file that they were read from.
@@ -92,16 +93,40 @@ func checkMatches(games []game.Def, q *matchmaker.QueueRules) error {
 	if err := spec.Check(); err != nil {
 		return err
 	}
+	rounds := q.Rounds
 	for _, g := range games {
-		if g = g.WithDefaults(); g.Name == q.Game && len(q.Settings) > 0 {
-			setup := game.Setup{Hz: cmp.Or(q.TickHz, g.Hz), Seats: cmp.Or(sizeOf(q), g.Seats), Settings: q.Settings,
-				Round: 1}
-			if g.Static != nil {
-				setup.Static = g.Static(setup)
-			}
-			if _, err := g.New(setup); errors.Is(err, game.ErrSettings) {
+		if g.Name == q.Game || q.Game == "" && len(games) == 1 && (len(q.Choices) > 0 || len(q.Settings) == 0) {
+			rounds = cmp.Or(rounds, g.Rounds)
+			if err := checkSettings(g.WithDefaults(), q); err != nil {
 				return fmt.Errorf("game %s: %w", g.Name, err)
 			}
+		}
+	}
+	if q.Rating == matchmaker.RatingMatch && (rounds == 0 || rounds == int(loop.RoundsEndless)) {
+		return errors.New(`rating: "match" needs rounds, the most that a match can have`)
+	}
+	return nil
+}
+
+// checkSettings tries a queue's settings on its game, with each value of each choice.
+func checkSettings(g game.Def, q *matchmaker.QueueRules) error {
+	for k, tries := 0, 1; k < tries; k++ {
+		choices := map[string]string{}
+		for name, values := range q.Choices {
+			choices[name], tries = values[k%len(values)], max(tries, len(values))
+		}
+		setup := game.Setup{Hz: cmp.Or(q.TickHz, g.Hz), Seats: cmp.Or(sizeOf(q), g.Seats), Round: 1}
+		if setup.Settings = q.SettingsWith(choices); len(setup.Settings) == 0 {
+			break
+		}
+		if g.Static != nil {
+			setup.Static = g.Static(setup)
+		}
+		if _, err := g.New(setup); errors.Is(err, game.ErrSettings) {
+			if len(choices) > 0 {
+				return fmt.Errorf("each choice must be a setting of the game: %w", err)
+			}
+			return err
 		}
 	}
 	return nil

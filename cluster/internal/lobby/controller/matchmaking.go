@@ -198,7 +198,9 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	if !slices.Contains(c.regions(), spec.Region) {
 		spec.Region = "" // nodes that do not say where they are may be anywhere
 	}
-	made, err := c.failover.Create(ctx, failover.Order{Match: peers.NewID("m"), Spec: spec})
+	order := failover.Order{Match: peers.NewID("m"), Spec: spec}
+	order.Lineup, order.Terms = lineupOf(p)
+	made, err := c.failover.Create(ctx, order)
 	if err != nil {
 		return "", "", err
 	}
@@ -228,8 +230,8 @@ func (c *Controller) awaitStandby(ctx context.Context, match string) {
 // specOf says which match a proposal wants.
 func specOf(p *lobby.Proposal) admin.MatchSpec {
 	spec := admin.MatchSpec{
-		Game: p.Game, Region: p.Region, Settings: p.Rules.Settings, TickHz: p.Rules.TickHz, Rounds: p.Rules.Rounds,
-		PauseSeconds: p.Rules.PauseSeconds, Labels: map[string]string{},
+		Game: p.Game, Region: p.Region, Settings: p.Rules.SettingsWith(p.Choices), TickHz: p.Rules.TickHz,
+		Rounds: p.Rules.Rounds, PauseSeconds: p.Rules.PauseSeconds, Labels: map[string]string{},
 	}
 	maps.Copy(spec.Labels, p.Rules.Labels)
 	var sizes []string
@@ -260,18 +262,7 @@ func (c *Controller) callOwner(ctx context.Context, match, method string, in any
 
 // expect reserves the seats of a proposal in a match, or fails with admin.ErrFull.
 func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal) (url string, err error) {
-	in := expectRequest{Match: match}
-	members := map[string]lobby.Member{}
-	for _, x := range p.Held {
-		for _, m := range x.Members {
-			members[m.ID] = m
-		}
-	}
-	for _, s := range p.Seats {
-		m := members[s.Player]
-		in.Seats = append(in.Seats, expectedSeat{s.Player, s.Team, s.Ticket, m.Name, m.Bot})
-	}
-	owner, err := c.callOwner(ctx, match, "ticket_expect", in)
+	owner, err := c.callOwner(ctx, match, "ticket_expect", expectRequest{match, seatsOf(p)})
 	return c.peers.URL(owner), err
 }
 

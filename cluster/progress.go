@@ -41,8 +41,12 @@ type Result struct {
 
 	// Abandoned is true if the match ended during the round because all players had left. Writes.Add then applies only
 	// to players with a game.Tick.FinalScore. Writes.Best also applies to players with positive points, if higher is
-	// better. If there is no such player, OnResult is called only for a match from a queue.
+	// better. If there is no such player, OnResult is called only for a match from a queue. The rounds of such
+	// a match that a leaver has cut off are abandoned too, and have no scores.
 	Abandoned bool
+
+	// CalledOff is true if the game has called the round off. Writes.Add and Writes.Best then do nothing.
+	CalledOff bool
 }
 
 // A Standing is one player's outcome in a round.
@@ -107,7 +111,7 @@ func (w *Writes) score(board, player string, points int64, best bool) {
 	}
 	line, lower := w.lines[player], w.boards.For(board).LowerIsBetter
 	record := best && progress.SetsRecord(line, lower || w.boards.For(w.round.Game).LowerIsBetter)
-	if w.round.Abandoned && line.Final.Tick == 0 && !record {
+	if w.round.CalledOff || w.round.Abandoned && line.Final.Tick == 0 && !record {
 		return
 	}
 	if best && lower && !slices.Contains(w.result.Lowest, board) {
@@ -124,20 +128,20 @@ func (w *Writes) Rate(queue string) {
 		w.log.Error("OnResult: invalid queue name", "queue", fmt.Sprintf("%.64s", queue))
 		return
 	}
-	w.result.Queue = queue
-	w.result.Teams, w.result.Left = w.round.Teams(w.boards.For(w.round.Game).LowerIsBetter)
+	v := w.round.Judge(w.boards.For(w.round.Game).LowerIsBetter)
+	w.result.Queue, w.result.Teams, w.result.Left, w.result.Unrated = queue, v.Teams, v.Left, v.Unrated
 }
 
 // Default makes the writes that apply when Config.OnResult is nil: personal bests on the leaderboard that has the
 // game's name, and ratings in the match's queue. It writes nothing for rooms, for bots, or for games without scores.
 func (w *Writes) Default() {
 	r := w.round
-	if !r.Scored || rooms.Code(r.Match) != "" {
+	if rooms.Code(r.Match) != "" {
 		return
 	}
 	lower := w.boards.For(r.Game).LowerIsBetter
 	for _, p := range r.Lines {
-		if progress.SetsRecord(p, lower) {
+		if r.Scored && progress.SetsRecord(p, lower) {
 			w.Best(r.Game, p.ID, int64(p.Points))
 		}
 	}
@@ -160,7 +164,7 @@ func (n *Node) writes(r *progress.Round) store.Result {
 	result := Result{
 		Match: r.Match, Game: r.Game, Round: r.Round, Ended: time.Now().UTC(), Queue: r.Labels[controller.QueueLabel],
 		Room: rooms.Code(r.Match) != "", Labels: maps.Clone(r.Labels), Result: slices.Clone(r.Result),
-		Abandoned: r.Abandoned,
+		Abandoned: r.Abandoned, CalledOff: r.CalledOff,
 	}
 	w.result.Private = n.privateMatch(r.Match, r.Labels)
 	record := func(p loop.Standing) bool { return progress.SetsRecord(p, w.boards.For(r.Game).LowerIsBetter) }
@@ -177,6 +181,7 @@ func (n *Node) writes(r *progress.Round) store.Result {
 			w.result.Absent = append(w.result.Absent, p.ID)
 		}
 	}
+	w.result.Unrated = r.Unrated(store.UnratedQueue).Unrated // unless Rate is called
 	if c.OnResult != nil {
 		c.OnResult(result, w)
 	} else {

@@ -56,6 +56,8 @@ func (a *API) calls() []call {
 			"no-such-ticket ticket-assigned unreachable", a.cancelTicket),
 		op(a, "leaveParty", "DELETE /v1/parties/{code}", 204, "Stop gathering with a party", "not-found", a.leaveParty),
 		op(a, "getBoard", "GET /v1/boards/{board}", 200, "Read a leaderboard", "no-store unreachable", a.board),
+		op(a, "getRating", "GET /v1/me/ratings/{match}", 200, "Learn what a match has done to the caller's rating",
+			"no-store not-found unreachable", a.rating),
 		op(a, "getProfile", "GET /v1/me", 200, "Read the caller's progress", "no-store unreachable", a.profile),
 		op(a, "deleteProfile", "DELETE /v1/me", 204, "Delete the caller's progress",
 			"no-store account-required unreachable", a.deleteProfile),

@@ -26,9 +26,9 @@ func (a *API) board(r *http.Request, in boardQuery) (board, error) {
 		return board{}, httpapi.Invalid("around must be me")
 	}
 	q := progress.BoardQuery{Board: in.Board, After: in.After, Limit: in.Limit, Around: in.Around != ""}
-	bearer, given := bearerToken(r)
-	if p, err := a.keys.VerifyPlayer(bearer, time.Now()); err == nil && !p.Spectator { // all that a backend hands out
-		q.Player = p.ID
+	_, given := bearerToken(r)
+	if id := a.tokenPlayer(r); id != "" {
+		q.Player = id
 	} else if g, err := a.identify(r, ""); err != nil {
 		return board{}, err
 	} else if given {
@@ -40,6 +40,15 @@ func (a *API) board(r *http.Request, in boardQuery) (board, error) {
 	q.Stranger = q.Player == "" || store.IsPublicID(q.Player)
 	page, err := a.cfg.Progress.Board(r.Context(), q)
 	return board(page), err
+}
+
+// tokenPlayer returns the id in a request's player token, which is all that a backend hands out, or "".
+func (a *API) tokenPlayer(r *http.Request) string {
+	bearer, _ := bearerToken(r)
+	if p, err := a.keys.VerifyPlayer(bearer, time.Now()); err == nil && !p.Spectator {
+		return p.ID
+	}
+	return ""
 }
 
 type profile struct {

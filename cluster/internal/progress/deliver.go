@@ -45,11 +45,9 @@ func (s *Service) Ended(m *host.Match) {
 // its saves instead of spooling them, since its checkpoints are safer. Its Info must be synced.
 func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) error {
 	var writes []write
-	for _, standings := range i.Pending.Rounds {
-		round := &Round{i.ID, i.Game, m.Labels, mergeLines(standings, s.players,
-			s.cfg.Boards().For(i.Game).LowerIsBetter)}
-		if r := s.result(round); len(r.Scores)+len(r.Teams) > 0 {
-			r.Aliases = aliases(standings, s.players)
+	for _, round := range pendingRounds(i, m.Labels, s.players, s.cfg.Boards().For(i.Game).LowerIsBetter) {
+		if r := s.result(round); len(r.Scores)+len(r.Teams)+len(r.Unrated) > 0 {
+			r.Aliases = round.aliases
 			writes = append(writes, write{Result: &r})
 		}
 	}

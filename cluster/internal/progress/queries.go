@@ -28,6 +28,16 @@ func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
 	return skill
 }
 
+// RatingChanges returns what the rounds of a match have done to a player's rating.
+func (s *Service) RatingChanges(ctx context.Context, match, player string) (list []store.RatingChange, err error) {
+	s.players.Load(ctx, player)
+	err = s.use(ctx, func(ctx context.Context) (err error) {
+		list, err = s.db.RatingChanges(ctx, match, s.players.IDs(player))
+		return err
+	})
+	return list, err
+}
+
 // Move gives a guest's progress to an account, see store.Store.Move.
 func (s *Service) Move(ctx context.Context, guest, account, name string) (moved bool, err error) {
 	ask := sync.OnceValue(func() survey { return s.survey(ctx, account) })

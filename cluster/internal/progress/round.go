@@ -14,6 +14,10 @@ type Round struct {
 	Match, Game string
 	Labels      map[string]string
 	loop.Standings
+
+	info    *loop.Info          // of the match, at the end of the round or soon after
+	last    bool                // no round follows
+	aliases map[string][]string // see store.Result
 }
 
 // identities is the part of identity.Registry that says which lines are those of one player.

@@ -167,12 +167,16 @@ func (r *Result) players() (ids []*string) {
 	for i := range r.Left {
 		ids = append(ids, &r.Left[i])
 	}
+	for i := range r.Unrated {
+		ids = append(ids, &r.Unrated[i].Player)
+	}
 	return ids
 }
 
 func (r *Result) clone() *Result {
 	out := *r
 	out.Scores, out.Teams, out.Left = slices.Clone(r.Scores), slices.Clone(r.Teams), slices.Clone(r.Left)
+	out.Unrated = slices.Clone(r.Unrated)
 	for i := range out.Teams {
 		out.Teams[i].Players = slices.Clone(out.Teams[i].Players)
 	}

@@ -8,6 +8,8 @@ import (
 // Rating is a Weng-Lin estimate of a player's skill: a normal distribution.
 type Rating struct{ Mu, Sigma float64 }
 
+func (r Rating) points() int { return int(math.Round(r.Mu)) }
+
 // The usual constants (25, 25/3, 25/6 and 25/300) times 40, which suits the matchmaker's default skill window of 200.
 const (
 	scale = 40.0

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"time"
 )
@@ -32,6 +31,8 @@ type Result struct {
 	Absent  []string `json:"absent,omitempty"`  // those of Left who never came
 	Lowest  []string `json:"lowest,omitempty"`  // boards on which Score.Best keeps the lower points
 	Private bool     `json:"private,omitempty"` // a backend's match: the entries that it creates are private
+
+	Unrated []Unrated `json:"unrated,omitempty"`
 
 	// Aliases has the other ids under which a player took part. If one of them is deleted, so is the player's result.
 	Aliases map[string][]string `json:"aliases,omitempty"`
@@ -237,8 +238,12 @@ func (r *Result) scoreWrites(owners map[string]string) (writes []insertion) {
 // ratingWrites also returns the owners who have a rating in the queue already.
 func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []insertion, rated map[string]bool) {
 	sides, ratings := r.sides(owners)
+	var changes [][]any
+	for _, x := range r.Unrated {
+		changes = append(changes, RatingChange{Round: r.Round, Reason: x.Reason}.row(r.Match, x.Player))
+	}
 	if len(sides) < 2 {
-		return nil, nil
+		return []insertion{insertChanges(changes)}, nil
 	}
 	rated = map[string]bool{}
 	for ids := range slices.Chunk(slices.Collect(maps.Keys(ratings)), insertBatch) {
@@ -249,17 +254,30 @@ func (c *conn) ratingWrites(r *Result, owners map[string]string) (writes []inser
 			append([]any{r.Queue}, values(ids)...), []any{&id, &x.Mu, &x.Sigma},
 			func() { *ratings[id], rated[id] = x, true })
 	}
+	before := map[string]int{}
+	for id, x := range ratings {
+		before[id] = x.points()
+	}
 	rate(sides, tau)
+	for _, x := range r.Unrated {
+		delete(ratings, owners[x.Player])
+	}
+	for id, owner := range owners {
+		if x := ratings[owner]; x != nil {
+			changes = append(changes, RatingChange{r.Round, Rated, before[owner], x.points()}.row(r.Match, id))
+		}
+	}
 	var rows, scores [][]any
 	at := now()
 	for id, x := range ratings {
 		rows = append(rows, []any{id, r.Queue, x.Mu, x.Sigma, 1})
-		scores = append(scores, r.scoreRow(id, RatingBoard(r.Queue), int64(math.Round(x.Mu)), at))
+		scores = append(scores, r.scoreRow(id, RatingBoard(r.Queue), int64(x.points()), at))
 	}
 	return []insertion{
 		{`INSERT INTO overtime_ratings AS r (player, queue, mu, sigma, rounds)`, rows,
 			`ON CONFLICT (player, queue) DO UPDATE SET mu = excluded.mu, sigma = excluded.sigma, rounds = r.rounds + 1`},
 		{insertScores, scores, setScore},
+		insertChanges(changes),
 	}, rated
 }
 

@@ -1,0 +1,139 @@
+package playerapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// storedWithin is how long after the end of a match its ratings may take to reach the store.
+const storedWithin = 10 * time.Second
+
+type ratingQuery struct {
+	Match string `path:"match"`
+	Wait  string `query:"wait" doc:"how long to wait while it is pending, such as 5s; at most 30s"`
+}
+
+type ratingChange struct {
+	Queue  string `json:"queue,omitempty"`
+	State  string `json:"state" enum:"rated,unrated,pending"`
+	Round  uint32 `json:"round,omitempty" doc:"the last round that this includes"`
+	Before *int   `json:"before,omitempty" doc:"the rating before the first rated round"`
+	After  *int   `json:"after,omitempty" doc:"and after the last one"`
+	Reason string `json:"reason,omitempty" doc:"why it is unrated, as a code"`
+	Text   string `json:"text,omitempty" doc:"the same for the player"`
+}
+
+var unratedReasons = map[store.Reason][2]string{
+	store.UnratedQueue: {"unrated_queue", "matches of this kind are not rated"},
+	store.NoScores:     {"no_scores", "this game has no scores"},
+	store.WithBots:     {"bots", "matches with bots are not rated"},
+	store.NoShow:       {"no_show", "a player never came"},
+	store.CalledOff:    {"called_off", "the match was called off"},
+	store.NotPlayed:    {"not_played", "the match was not played to a result"},
+	store.NoOpponent:   {"no_opponent", "there was no opponent"},
+	store.UnevenTeams:  {"uneven_teams", "the teams were incomplete"},
+	store.Replacement:  {"replacement", "you joined a match that had already begun"},
+	store.SameParty:    {"same_party", "you played against your own party"},
+}
+
+// matchStage is what a player's rating waits for.
+type matchStage struct {
+	Queue    string `json:"queue"`
+	Finished uint32 `json:"finished"` // rounds
+	Open     bool   `json:"open"`     // further ones may reach the store
+}
+
+func (a *API) handleStage(_ context.Context, _, match string) (matchStage, error) {
+	m, err := a.host.Match(match)
+	s := matchStage{m.Labels[controller.QueueLabel], m.Round, m.Ended.IsZero() || time.Since(m.Ended) < storedWithin}
+	if err == nil && m.State != loop.Ended.String() {
+		s.Finished--
+	}
+	return s, err
+}
+
+// rating answers GET /v1/me/ratings/{match}.
+func (a *API) rating(r *http.Request, in ratingQuery) (out ratingChange, err error) {
+	var wait time.Duration
+	if in.Wait != "" {
+		if wait, err = time.ParseDuration(in.Wait); err != nil || wait < 0 {
+			return out, httpapi.Invalid("wait must be a duration such as 5s")
+		}
+	}
+	player := a.tokenPlayer(r)
+	if player == "" {
+		g, err := a.known(r, "")
+		if err != nil {
+			return out, err
+		}
+		player = g.ID
+	}
+	if a.cfg.Progress == nil {
+		return out, errNoStore
+	}
+	ctx, end := r.Context(), time.Now().Add(min(wait, maxWait))
+	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
+		if out, err = a.findRating(ctx, in.Match, player); err != nil || out.State != "pending" || time.Until(end) <= 0 {
+			return out, err
+		}
+		select {
+		case <-time.After(min(pause, time.Until(end))):
+		case <-ctx.Done():
+			return out, nil
+		}
+	}
+}
+
+func (a *API) findRating(ctx context.Context, match, player string) (ratingChange, error) {
+	var stage matchStage
+	owner, unknown := a.router.Owner(ctx, match)
+	if owner == "" {
+		owner = a.peers.ID()
+	}
+	if unknown == nil {
+		stage, unknown = peers.Call[matchStage](ctx, a.peers, owner, "match_stage", match)
+	}
+	changes, err := a.cfg.Progress.RatingChanges(ctx, match, player)
+	switch {
+	case err != nil:
+		return ratingChange{}, err
+	case errors.Is(unknown, admin.ErrNotFound) && len(changes) == 0:
+		return ratingChange{}, unknown
+	case unknown == nil && stage.Queue == "" && len(changes) == 0:
+		changes, stage.Open = []store.RatingChange{{Reason: store.UnratedQueue}}, false
+	case unknown != nil: // it is changing its node, or is known no more
+		rec, ok := a.router.Record(match)
+		stage = matchStage{Open: ok && rec.Live()}
+	}
+	return summarize(stage, changes), nil
+}
+
+// summarize adds up what the rounds of a match have done to a rating.
+func summarize(stage matchStage, changes []store.RatingChange) ratingChange {
+	out, why := ratingChange{Queue: stage.Queue, State: "unrated"}, store.NotPlayed
+	for _, x := range changes {
+		if out.Round = x.Round; x.Reason == store.Rated {
+			if out.State, out.After = "rated", new(x.After); out.Before == nil {
+				out.Before = new(x.Before)
+			}
+		} else if x.Reason != store.NotPlayed {
+			why = x.Reason
+		}
+	}
+	if stage.Open && out.Round < max(1, stage.Finished) {
+		return ratingChange{Queue: stage.Queue, State: "pending"}
+	}
+	if out.After == nil {
+		out.Reason, out.Text = unratedReasons[why][0], unratedReasons[why][1]
+	}
+	return out
+}

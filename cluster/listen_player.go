@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/bots"
@@ -13,7 +14,9 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/internal/listener/proxies"
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/cluster/internal/seatbots"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -41,7 +44,14 @@ func (n *Node) openPlayer() (origins *netcode.Origins, secure *tls.Config, err e
 		Conn: conn, Alarm: n.alarm, Keys: n.keys, Origins: origins, PublicURL: publicURL(&n.cfg, n.player),
 		NewHold:    func() netcode.Hold { return n.cork.NewHold() },
 		MaxMatches: n.cfg.MaxMatches + 2, MaxPlayers: n.cfg.MaxPlayers, Log: n.cfg.Log,
-		Identify: n.identify, TurnedAway: n.turnedAway, Admit: n.admit, Onward: n.onward,
+		Identify: n.identify, TurnedAway: n.turnedAway, Onward: n.onward,
+		Admit: func(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
+			err := n.admit(ctx, m, a)
+			if err == nil && !a.Who.Spectator {
+				n.seatBots.Connecting(m.Match, a.Who.ID)
+			}
+			return err
+		},
 		MaxRedundant: n.cfg.MaxRedundant,
 		Ended: func(ctx context.Context, match, player string) (game.Def, *netcode.Ending) {
 			return n.players.Ended(ctx, match, player)
@@ -62,12 +72,28 @@ func (n *Node) servePlayers(secure *tls.Config) {
 	}
 	n.limiter = listener.NewLimiter(n.cfg.env.OpenFiles, proxies.Trusted(n.cfg.TrustedProxies).Has, n.cfg.Log)
 	n.player.Watch(n.limiter.State)
+	n.seatBots = n.newSeatBots()
 }
 
-// startBots sends Config.Bots to the player listener. They do not verify certificates: they come by an address that no
-// certificate names, and as guests they have nothing to protect.
+// botTLS is for the node's own bots. They do not verify certificates: they come by an address that no certificate
+// names, and their tokens give nothing but a bot's seat.
+func botTLS() *tls.Config { return &tls.Config{InsecureSkipVerify: true} }
+
+// startBots sends Config.Bots to the player listener.
 func (n *Node) startBots() *bots.Residents {
-	return bots.ResideTLS(n.localURL(), n.cfg.Games[0], n.cfg.Bots, &tls.Config{InsecureSkipVerify: true}, n.cfg.Log)
+	return bots.ResideTLS(n.localURL(), n.cfg.Games[0], n.cfg.Bots, botTLS(), n.cfg.Log)
+}
+
+// newSeatBots sends the bots of queues' matches to the player listener. They never follow a match to another node,
+// which starts its own.
+func (n *Node) newSeatBots() *seatbots.Runner {
+	local := address.Reachable(n.player.Addr, "")
+	return seatbots.New(seatbots.Config{Life: n.peers.Life(), Keys: n.keys, Seat: bots.Seat{
+		URL: "ws" + strings.TrimPrefix(n.localURL(), "http") + address.PlayPath, TLS: botTLS(), Log: n.cfg.Log,
+		Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return n.cfg.env.Dial(ctx, network, local)
+		},
+	}})
 }
 
 // startBotsWhenAlone waits until no other node is alive, and starts the bots unless ctx is done by then.

@@ -318,9 +318,12 @@ var rules = map[string]rule{
 		"cluster/internal/routing",
 		"cluster/internal/text",
 		"cluster/internal/scheduler",
+		"cluster/internal/seatbots",
 		"bots", "cluster/admin", "cluster/directory", "cluster/guard", "cluster/link", "cluster/matchmaker", "cluster/member", "cluster/place", "cluster/replica",
 		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
+
+	"cluster/internal/seatbots": {own: []string{"bots", "game", "game/loop", "netcode/token"}},
 
 	"cluster/internal/rehearsal": {own: []string{"cluster/internal/host", "cluster/internal/matchfile",
 		"cluster/internal/sandbox", "cluster/internal/store", "game", "game/journal", "game/loop"},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"time"
 )
 
 // A BoardEntry is one player's entry on a leaderboard.
@@ -68,4 +69,29 @@ func (s *Server) DeleteProfile(ctx context.Context) error {
 		s.Token, s.SignedIn = "", false
 	}
 	return err
+}
+
+// A RatingChange says what a match from a queue has done to the player's rating.
+type RatingChange struct {
+	Queue         string
+	State         string // rated or unrated
+	Round         uint32
+	Before, After float64
+	Reason        string // a stable code for why the rating has not changed, such as "no_show"
+	Text          string // a description that can be shown to the player
+}
+
+// Rating returns how a match has changed the player's rating. It blocks until that is known, or until ctx is done.
+func (s *Server) Rating(ctx context.Context, match string) (RatingChange, error) {
+	for {
+		var r RatingChange
+		began := time.Now()
+		err := s.asPlayer(ctx, http.MethodGet, "v1/me/ratings/"+url.PathEscape(match)+"?wait=5s", nil, &r)
+		if err != nil || r.State != "pending" {
+			return r, err
+		}
+		if time.Since(began) < queuePause {
+			pauseQueue(ctx)
+		}
+	}
 }

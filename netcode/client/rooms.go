@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -97,83 +96,4 @@ func (s *Server) Results(ctx context.Context) ([]OwnResult, error) {
 	var answer struct{ Results []OwnResult }
 	err := s.asPlayer(ctx, http.MethodGet, "v1/me/results", nil, &answer)
 	return answer.Results, err
-}
-
-// QueueOptions holds the options for [Server.Queue].
-type QueueOptions struct {
-	Party   string             // the code of the player's room, to queue together; all its players must pass it
-	Latency map[string]float64 // round-trip time to each region, in ms; nil: any region
-	Status  func(QueueStatus)  // called on the goroutine of Queue while the player waits; may be nil
-}
-
-// QueueStatus describes the progress of [Server.Queue].
-type QueueStatus struct {
-	State  string  // gathering (the party is not ready) or waiting
-	Text   string  // a description that can be shown to the player
-	Waited float64 `json:"waited_s"` // seconds
-}
-
-const (
-	queuePause    = time.Second     // between the requests of a party that gathers, and after a failure
-	queuePatience = time.Minute     // for a server that fails
-	leaveTime     = 2 * time.Second // for each request after the player has given up
-)
-
-// Queue joins a matchmaking queue, and blocks until the player has a place in a match. If ctx is done first, it leaves
-// the queue and returns ctx.Err(). It retries temporary failures for up to a minute. If the ticket expires, the error
-// is a [*ServerError] of type "ticket-expired".
-func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
-	body := map[string]any{"queue": queue, "name": s.Name, "party": o.Party, "latency_ms": o.Latency}
-	ticket, wait, reached := "", "0s", time.Now()
-	// The request for a ticket outlasts ctx for a moment, because only its answer names the ticket to give up.
-	entering, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	defer cancel()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveTime, cancel) })()
-	for ctx.Err() == nil {
-		var t struct {
-			QueueStatus
-			ID    string `json:"ticket_id"`
-			Place *placeAnswer
-		}
-		var err error
-		if ticket == "" {
-			err = s.asPlayer(entering, http.MethodPost, "v1/queue", body, &t)
-			ticket = t.ID
-		} else {
-			err = s.asPlayer(ctx, http.MethodGet, "v1/queue/"+ticket+"?wait="+wait, nil, &t)
-			wait = "3s"
-		}
-		refused, _ := errors.AsType[*ServerError](err)
-		switch {
-		case refused != nil && refused.Retry == 0, err != nil && time.Since(reached) > queuePatience:
-			return Place{}, err
-		case t.Place != nil:
-			return s.take(*t.Place), nil
-		case t.State == "expired":
-			return Place{}, &ServerError{Status: http.StatusGone, Type: "ticket-expired", Detail: t.Text}
-		case err == nil:
-			if reached = time.Now(); o.Status != nil {
-				o.Status(t.QueueStatus)
-			}
-		}
-		if err != nil || ticket == "" {
-			select {
-			case <-ctx.Done():
-			case <-time.After(queuePause):
-			}
-		}
-	}
-	s.leaveQueue(context.WithoutCancel(ctx), ticket, o.Party)
-	return Place{}, ctx.Err()
-}
-
-// leaveQueue may fail: the server cancels a ticket that nobody asks about.
-func (s *Server) leaveQueue(ctx context.Context, ticket, party string) {
-	ctx, cancel := context.WithTimeout(ctx, leaveTime)
-	defer cancel()
-	if ticket != "" {
-		_ = s.call(ctx, http.MethodDelete, "v1/queue/"+ticket, nil, nil)
-	} else if party != "" {
-		_ = s.call(ctx, http.MethodDelete, "v1/parties/"+url.PathEscape(party), nil, nil)
-	}
 }

@@ -59,6 +59,9 @@ type Place struct {
 	ClientVersion uint32 `json:"-"`
 
 	StableID string `json:"stable_id,omitempty"` // see Profile.StableID
+
+	Role    string `json:"role,omitempty"` // that a queue with roles has given the player
+	choices string // JSON, so that a Place stays comparable
 }
 
 // A ServerError is an error response from the player API.
@@ -67,6 +70,7 @@ type ServerError struct {
 	Type   string        // a stable identifier such as "not-found", or ""
 	Detail string        // a description that can be shown to the player
 	Retry  time.Duration // how long to wait before retrying; 0 if retrying will not help
+	Reason string        // for the type "ticket-expired", a stable code such as "timeout" or "declined"
 }
 
 func (e *ServerError) Error() string {

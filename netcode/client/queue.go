@@ -1,0 +1,207 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"sync/atomic"
+	"time"
+)
+
+// QueueOptions holds the options for [Server.Queue].
+type QueueOptions struct {
+	Party   string             // the code of the player's room, to queue together; all its players must pass it
+	Latency map[string]float64 // round-trip time to each region, in ms; nil: any region
+	Status  func(QueueStatus)  // called on the goroutine of Queue while the player waits; may be nil
+
+	Roles   []string            // that the player would take, in order of preference; nil: any
+	Choices map[string][]string // the values that the player would play, such as maps; a missing name: any
+	Bot     bool                // the player is shown as a bot
+
+	// Accept asks the player whether they are ready, once for each ready check. It runs on a goroutine of its own, and
+	// should return when ctx is done, which means that the check is over. Returning false before that declines the
+	// match. If Accept is nil, a queue with a ready check refuses the player.
+	Accept func(ctx context.Context, c ReadyCheck) bool
+}
+
+// QueueStatus describes the progress of [Server.Queue].
+type QueueStatus struct {
+	State  string  // gathering (the party is not ready), waiting or accepting
+	Text   string  // a description that can be shown to the player
+	Waited float64 `json:"waited_s"` // seconds
+
+	Reason   string      // a stable code for Text, such as "players" or "leaver_wait"; later servers may add some
+	Estimate *float64    `json:"estimate_s"` // of the further wait, in seconds; nil if it is not known
+	Hopeless bool        // waiting cannot help, as with a ping that the queue never accepts
+	Accept   *ReadyCheck // while State is accepting
+}
+
+// A ReadyCheck asks the players of a proposed match to accept it.
+type ReadyCheck struct {
+	ID                string
+	Left              float64 `json:"left_s"` // seconds
+	Accepted, Players int
+	Mine              bool // this player has accepted
+}
+
+const (
+	queuePause    = time.Second     // between the requests of a party that gathers, and after a failure
+	queuePatience = time.Minute     // for a server that fails
+	leaveTime     = 2 * time.Second // for each request after the player has given up
+)
+
+// body leaves out the options that are not set, because earlier servers refuse them.
+func (o *QueueOptions) body(queue, name string) map[string]any {
+	body := map[string]any{"queue": queue, "name": name, "party": o.Party, "latency_ms": o.Latency}
+	if len(o.Roles) > 0 {
+		body["roles"] = o.Roles
+	}
+	if len(o.Choices) > 0 {
+		body["choices"] = o.Choices
+	}
+	if o.Bot {
+		body["bot"] = true
+	}
+	if o.Accept != nil {
+		body["can_accept"] = true
+	}
+	return body
+}
+
+// Queue joins a matchmaking queue, and blocks until the player has a place in a match. If ctx is done first, it leaves
+// the queue and returns ctx.Err(). It retries temporary failures for up to a minute. If the ticket expires, or the
+// player's party does not accept a match, the error is a [*ServerError] of type "ticket-expired", with a Reason.
+func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
+	ticket, wait, reached := "", "0s", time.Now()
+	// The request for a ticket outlasts ctx for a moment, because only its answer names the ticket to give up.
+	entering, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(leaveTime, cancel) })()
+	asked := prompt{accept: o.Accept}
+	defer asked.close()
+	for ctx.Err() == nil {
+		var t struct {
+			QueueStatus
+			ID      string `json:"ticket_id"`
+			Place   *placeAnswer
+			Role    string
+			Choices json.RawMessage
+		}
+		var err error
+		if ticket == "" {
+			err = s.asPlayer(entering, http.MethodPost, "v1/queue", o.body(queue, s.Name), &t)
+			ticket = t.ID
+		} else {
+			err = s.asPlayer(ctx, http.MethodGet, "v1/queue/"+ticket+"?wait="+wait+asked.query(), nil, &t)
+			wait = "3s"
+		}
+		refused, _ := errors.AsType[*ServerError](err)
+		switch {
+		case refused != nil && refused.Type == "no-such-ticket" && asked.declined.Load(): // as the check ended
+			return Place{}, ticketExpired("declined", "you declined the match")
+		case refused != nil && refused.Retry == 0, err != nil && time.Since(reached) > queuePatience:
+			return Place{}, err
+		case t.Place != nil:
+			t.Place.Role, t.Place.choices = t.Role, string(t.Choices)
+			return s.take(*t.Place), nil
+		case t.State == "expired":
+			return Place{}, ticketExpired(t.Reason, t.Text)
+		case err == nil:
+			reached = time.Now()
+			asked.follow(ctx, *s, ticket, t.Accept)
+			if o.Status != nil {
+				o.Status(t.QueueStatus)
+			}
+		}
+		if err != nil || ticket == "" {
+			pauseQueue(ctx)
+		}
+	}
+	s.leaveQueue(context.WithoutCancel(ctx), ticket, o.Party)
+	return Place{}, ctx.Err()
+}
+
+func ticketExpired(reason, text string) error {
+	return &ServerError{Status: http.StatusGone, Type: "ticket-expired", Detail: text, Reason: reason}
+}
+
+func pauseQueue(ctx context.Context) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(queuePause):
+	}
+}
+
+// Choice returns the value that the queue has chosen for the match, such as its map. It returns "" if the queue has no
+// such choice, or if the place was not returned by [Server.Queue].
+func (p Place) Choice(name string) string {
+	var choices map[string]string
+	_ = json.Unmarshal([]byte(p.choices), &choices) // empty if there are none
+	return choices[name]
+}
+
+// prompt runs QueueOptions.Accept for the current ready check, while Queue goes on polling.
+type prompt struct {
+	accept   func(context.Context, ReadyCheck) bool
+	check    string
+	cancel   context.CancelFunc
+	declined atomic.Bool
+}
+
+func (p *prompt) query() string {
+	if p.check == "" {
+		return ""
+	}
+	return "&seen=" + url.QueryEscape(p.check)
+}
+
+func (p *prompt) close() {
+	if p.cancel != nil {
+		p.cancel()
+	}
+	p.check, p.cancel = "", nil
+}
+
+// follow takes the check of a poll, or nil. s is a copy, since a Server is not safe for concurrent use.
+func (p *prompt) follow(ctx context.Context, s Server, ticket string, c *ReadyCheck) {
+	if c != nil && c.ID == p.check {
+		return
+	}
+	p.close()
+	if c == nil {
+		return
+	}
+	p.check = c.ID
+	if !c.Mine && p.accept != nil {
+		ctx, p.cancel = context.WithCancel(ctx)
+		go p.answer(ctx, &s, ticket, *c)
+	}
+}
+
+// answer asks the player, and sends their answer. The poll learns what has come of it.
+func (p *prompt) answer(ctx context.Context, s *Server, ticket string, c ReadyCheck) {
+	method, path := http.MethodPost, "v1/queue/"+ticket+"/accept"
+	if !p.accept(ctx, c) && ctx.Err() == nil {
+		method, path = http.MethodDelete, "v1/queue/"+ticket
+		p.declined.Store(true)
+	}
+	for ; ctx.Err() == nil; pauseQueue(ctx) {
+		err := s.call(ctx, method, path, nil, nil)
+		if refused, ok := errors.AsType[*ServerError](err); err == nil || ok && refused.Retry == 0 {
+			return
+		}
+	}
+}
+
+// leaveQueue may fail: the server cancels a ticket that nobody asks about.
+func (s *Server) leaveQueue(ctx context.Context, ticket, party string) {
+	ctx, cancel := context.WithTimeout(ctx, leaveTime)
+	defer cancel()
+	if ticket != "" {
+		_ = s.call(ctx, http.MethodDelete, "v1/queue/"+ticket, nil, nil)
+	} else if party != "" {
+		_ = s.call(ctx, http.MethodDelete, "v1/parties/"+url.PathEscape(party), nil, nil)
+	}
+}

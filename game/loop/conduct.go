@@ -57,7 +57,9 @@ func (i *Info) Leaver(id string) bool {
 // fault of their own.
 func (i *Info) Stranded(id string) bool {
 	ids, spoiled := i.NoShows()
-	awaited := slices.ContainsFunc(ids, func(id string) bool { return i.Lineup.Find(id).Status == game.StatusExpected })
+	awaited := slices.ContainsFunc(i.Lineup, func(e game.Entry) bool {
+		return e.Status == game.StatusExpected && slices.Contains(ids, e.ID)
+	})
 	return i.Lineup.Find(id).Came != 0 && !slices.Contains(ids, id) && !i.Leaver(id) &&
 		(i.CalledOff || spoiled && (!awaited || i.Outcome != 0))
 }

@@ -19,6 +19,10 @@ type TicketCounters struct {
 	KeysDropped                       uint64 // idempotency keys that were forgotten before their time, since there were too many
 	Cycles                            uint64
 	CycleTime, LongestCycle           time.Duration // of all cycles together, and of the longest
+
+	Accepting                  int    // tickets in a ready check
+	Accepted, Declined, Lapsed uint64 // ready checks
+	Offences, KeptPlaces       uint64 // of players
 }
 
 var (
@@ -33,6 +37,9 @@ var (
 	mCycles    = counter("ticket_cycles_total", "Matchmaking cycles.")
 	mCycleTime = counter("ticket_cycle_seconds_total", "Total duration of matchmaking cycles.")
 	mCycleMost = gauge("ticket_cycle_longest_seconds", "Duration of the longest matchmaking cycle.")
+	mChecks    = counter("ticket_ready_checks_total", "Ready checks that were accepted, declined or lapsed.", "outcome")
+	mOffences  = counter("ticket_offences_total", "Players who left, missed or declined a match, with leaver_wait.")
+	mKept      = counter("ticket_kept_places_total", "Players who kept their place because their match fell through.")
 )
 
 // tickets sends off what there is about matchmaking.
@@ -42,6 +49,12 @@ func (p putter) tickets(c *TicketCounters) {
 	}
 	p.value(mTickets, float64(c.Waiting), "waiting")
 	p.value(mTickets, float64(c.Proposed), "proposed")
+	p.value(mTickets, float64(c.Accepting), "accepting")
+	p.value(mChecks, float64(c.Accepted), "accepted")
+	p.value(mChecks, float64(c.Declined), "declined")
+	p.value(mChecks, float64(c.Lapsed), "lapsed")
+	p.value(mOffences, float64(c.Offences))
+	p.value(mKept, float64(c.KeptPlaces))
 	p.value(mQueues, float64(c.Queues))
 	p.value(mBackfills, float64(c.Backfills))
 	for what, n := range map[string]uint64{"added": c.Added, "removed": c.Removed, "assigned": c.Assigned, "expired": c.Expired} {

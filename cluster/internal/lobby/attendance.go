@@ -65,27 +65,23 @@ func (m *Matcher) Attend(now time.Time, id string, p Attention, source string, a
 	} else if a.silent.IsZero() {
 		a.silent = now
 	}
-	q, present := m.queues[m.tickets[id].Queue], p != Missing
-	if !present {
-		q.Defer(never, id)
-	} else if !a.present {
-		q.Defer(now, id)
+	t, was := m.tickets[id], a.present
+	a.present, a.checked = p != Missing, now
+	if !a.present || !was {
+		m.rest(id)
 	}
-	a.present, a.checked = present, now
-	if present {
+	if a.present {
 		a.source = m.turnout.account(now, source, age)
-		q.Isolate(id, m.turnout.pool(now, a.source, m.tickets[id]))
+		m.queues[t.Queue].Isolate(id, m.pool(now, t))
 	}
-	return p != Polling && now.Sub(a.silent) >= AbandonAfter
+	return p != Polling && now.Sub(a.silent) >= AbandonAfter && m.checkOf(id) == nil
 }
 
 // Withdraw dissolves a proposal because some of its players will not come.
 func (m *Matcher) Withdraw(p *Proposal) {
 	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
 		for _, id := range p.Tickets {
-			if m.Absent(id) { // it could not be deferred while it was held
-				q.Defer(never, id)
-			}
+			m.rest(id) // it could not be deferred while it was held
 		}
 	}
 }

@@ -1,6 +1,9 @@
 package lobby
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"time"
+)
 
 // Command is an entry of the replicated log. One of its parts is set. A node ignores the parts that it does not know.
 type Command struct {
@@ -20,6 +23,9 @@ type Command struct {
 	Merge   *Merge       `json:"merge,omitempty"`
 
 	Used []Reservation `json:"used,omitempty"` // their players have arrived
+
+	Marks  []Mark   `json:"marks,omitempty"`  // may come with Expire
+	Forget []string `json:"forget,omitempty"` // the marks of players, by PlayerKey
 }
 
 // Encode returns what State.Apply takes.
@@ -35,6 +41,9 @@ type Assign struct {
 	URL      string   `json:"url,omitempty"`
 	Layout   []int    `json:"layout"`
 	Tickets  []Seated `json:"tickets"`
+
+	Roles   map[string]string `json:"roles,omitempty"` // by player
+	Choices map[string]string `json:"choices,omitempty"`
 }
 
 // Seated is a ticket and its team.
@@ -42,6 +51,8 @@ type Seated struct {
 	Ticket string `json:"ticket"`
 	Seq    uint64 `json:"seq"`
 	Team   int    `json:"team,omitempty"` // as in Member
+
+	Credit time.Duration `json:"credit,omitempty"` // as in Ticket
 }
 
 // Expiry ends a ticket that found no match.
@@ -85,4 +96,5 @@ type Merge struct {
 	Tickets      []*Ticket     `json:"tickets,omitempty"`
 	Keys         []Key         `json:"keys,omitempty"`
 	Reservations []Reservation `json:"reservations,omitempty"`
+	Marks        []Mark        `json:"marks,omitempty"`
 }

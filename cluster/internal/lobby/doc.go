@@ -1,4 +1,5 @@
-// Package lobby is the state of matchmaking: tickets, seat reservations, idempotency keys and the queue configuration.
+// Package lobby is the state of matchmaking: tickets, seat reservations, idempotency keys, players' offences and kept
+// places, and the queue configuration.
 //
 // [State] is the replicated state machine. It changes only by a [Command], which carries the leader's time, and it
 // holds no float and runs no matchmaking, so nodes of any architecture and version agree on it.

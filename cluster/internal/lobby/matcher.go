@@ -19,8 +19,8 @@ const (
 	maxBackoff = 20 // cycles that a queue skips after its matches could not be created
 	maxProblem = 256
 
-	busyFor = 3 * time.Second // until a ticket whose player is in another match is tried again
-	fillFor = 6 * time.Second // a running match asks for players for so long after its node's last report
+	busyFor = 3 * time.Second  // until a ticket whose player is in another match is tried again
+	idleFor = 15 * time.Minute // an empty queue is kept after its last match, for its estimates
 )
 
 // Matcher forms matches from the waiting tickets of a State. It is not safe for concurrent use.
@@ -35,21 +35,29 @@ type Matcher struct {
 
 	attendance map[string]*attendance // of the tickets with Polled set
 	turnout    turnout
+
+	standings  map[string]Standing // of the tickets that have one
+	unreviewed []*Ticket
+
+	checks  map[string]*readyCheck // by proposal
+	settled time.Time              // the last call of Settle
 }
 
 type queue struct {
 	*matchmaker.Queue
 	skip    int // cycles
 	backoff int
-	problem string               // why the last match could not be created
-	fills   map[string]time.Time // when each running match last asked for players
+	problem string           // why the last match could not be created
+	fills   map[string]*fill // by match
+	matched time.Time        // when its last match was assigned
+	idle    bool             // it was empty at its last cycle
 }
 
 // NewMatcher returns a Matcher without tickets. origin must be unique to it.
 func NewMatcher(origin string) *Matcher {
 	return &Matcher{
 		origin: origin, queues: map[string]*queue{}, tickets: map[string]*Ticket{},
-		attendance: map[string]*attendance{},
+		attendance: map[string]*attendance{}, standings: map[string]Standing{}, checks: map[string]*readyCheck{},
 	}
 }
 
@@ -58,6 +66,7 @@ func (m *Matcher) queue(name string) *queue {
 	if q == nil {
 		m.made++
 		q = &queue{Queue: matchmaker.New(name, m.rules.For(name), m.origin+"-"+strconv.Itoa(m.made))}
+		q.fills = map[string]*fill{}
 		q.SetRegions(m.regions)
 		m.queues[name] = q
 	}
@@ -70,9 +79,11 @@ func (m *Matcher) Observe(t *Ticket) {
 		var r matchmaker.Request
 		_ = json.Unmarshal(t.Request, &r) // Add refuses an empty one
 		r.ID = t.ID
-		m.tickets[t.ID] = t
+		m.tickets[t.ID], m.unreviewed = t, append(m.unreviewed, t)
 		if err := m.queue(t.Queue).Add(time.Unix(0, t.Since), r); err != nil {
 			m.expire(m.queues[t.Queue], t.ID, err.Error())
+		} else if m.queues[t.Queue].Rules().ReadyCheck > 0 && !t.CanAccept() {
+			m.Expire(t.ID, CannotAcceptReason)
 		} else if t.Polled {
 			m.attendance[t.ID] = &attendance{}
 			m.queues[t.Queue].Defer(never, t.ID)
@@ -85,11 +96,12 @@ func (m *Matcher) Observe(t *Ticket) {
 	q := m.queues[t.Queue]
 	if held, _ := q.Get(t.ID); held.State == matchmaker.Proposed && held.Proposal == t.Proposal {
 		_, _ = q.Confirm(time.Unix(0, t.Ended), t.Proposal, matchmaker.Assignment{Match: t.Match}) // it is held
-		q.backoff, q.problem = 0, ""
+		q.backoff, q.problem, q.matched = 0, "", time.Unix(0, t.Ended)
 	}
-	q.Forget(t.ID)
-	delete(m.tickets, t.ID)
-	delete(m.attendance, t.ID)
+	if x := q.fills[t.Match]; x != nil {
+		x.take(t)
+	}
+	m.forget(q, t.ID)
 }
 
 // expire takes a ticket out of its queue, for the caller of Expired to commit. The default reason is the queue's.
@@ -98,7 +110,12 @@ func (m *Matcher) expire(q *queue, id, reason string) {
 		reason = t.Reason
 	}
 	m.expired = append(m.expired, Expiry{Ticket: id, Seq: m.tickets[id].Seq, Reason: reason})
+	m.forget(q, id)
+}
+
+func (m *Matcher) forget(q *queue, id string) {
 	q.Forget(id)
+	delete(m.standings, id)
 	delete(m.tickets, id)
 	delete(m.attendance, id)
 }
@@ -115,6 +132,12 @@ func (m *Matcher) SetRules(now time.Time, rules matchmaker.Rules) {
 	for name, q := range m.queues {
 		for _, id := range q.SetRules(now, rules.For(name)) {
 			m.expire(q, id, "")
+		}
+	}
+	m.unreviewed = slices.Collect(maps.Values(m.tickets))
+	for _, t := range m.unreviewed {
+		if rules.For(t.Queue).ReadyCheck > 0 && !t.CanAccept() {
+			m.Expire(t.ID, CannotAcceptReason)
 		}
 	}
 }
@@ -159,48 +182,26 @@ func (m *Matcher) FitRegions(queue string, players []matchmaker.Player, lenient 
 	return players, q.CheckRegions(players)
 }
 
-// Fill is a node's report of its matches from one queue that look for players, or have just stopped looking.
-type Fill struct {
-	Queue   string                `json:"queue"`
-	Matches []matchmaker.Backfill `json:"matches,omitempty"`
-}
-
-// Fill takes such a report.
-func (m *Matcher) Fill(now time.Time, f Fill) {
-	q := m.queue(f.Queue)
-	if q.fills == nil {
-		q.fills = map[string]time.Time{}
-	}
-	for _, b := range f.Matches {
-		if slices.ContainsFunc(b.Open, func(n int) bool { return n > 0 }) && q.SetBackfill(now, b) == nil {
-			q.fills[b.Match] = now
-		} else {
-			q.stopFilling(b.Match)
-		}
-	}
-}
-
-func (q *queue) stopFilling(match string) {
-	q.RemoveBackfill(match)
-	delete(q.fills, match)
-}
-
 // Due returns the queues whose turn it is for a Cycle, and forgets empty ones.
 func (m *Matcher) Due(now time.Time) (names []string) {
 	for name, q := range m.queues {
-		for match, at := range q.fills {
-			if now.Sub(at) > fillFor {
+		for match, x := range q.fills {
+			if now.Sub(x.at) > fillFor {
 				q.stopFilling(match)
 			}
 		}
 		q.DiscardChanges()
-		switch {
-		case q.Len() == 0 && len(q.fills) == 0:
+		switch empty := q.Len() == 0 && len(q.fills) == 0; {
+		case empty && (now.Sub(q.matched) > idleFor || len(m.queues) > maxQueues):
 			delete(m.queues, name)
+		case empty && q.idle:
+			q.backoff, q.problem = 0, ""
+		case empty: // one more cycle frees its tickets
+			names, q.idle = append(names, name), true
 		case q.skip > 0:
 			q.skip--
 		default:
-			names = append(names, name)
+			names, q.idle = append(names, name), false
 		}
 	}
 	slices.Sort(names)
@@ -230,25 +231,39 @@ func (m *Matcher) Cycle(now time.Time, name string) (list []Proposal) {
 		m.expire(q, id, "")
 	}
 	for _, p := range made {
-		a := Assign{Proposal: p.ID, Layout: p.Layout}
-		var held []*Ticket
-		sources := map[string]string{}
-		for i, s := range p.Seats {
-			if i > 0 && s.Ticket == p.Seats[i-1].Ticket {
-				continue
-			}
-			x := Seated{Ticket: s.Ticket, Seq: m.tickets[s.Ticket].Seq}
-			if len(p.Layout) > 1 {
-				x.Team = s.Team + 1
-			}
-			a.Tickets, held = append(a.Tickets, x), append(held, m.tickets[s.Ticket])
-			if at := m.attendance[s.Ticket]; at != nil && at.source != "" {
-				sources[s.Ticket] = at.source
-			}
+		parts := []matchmaker.Proposal{p}
+		if p.Match != "" && len(p.Tickets) > 1 { // so that one who declines or is refused holds nobody else up
+			parts = q.Split(p.ID)
 		}
-		list = append(list, Proposal{p, q.Rules(), a, held, sources})
+		for _, part := range parts {
+			list = append(list, m.proposal(q, part))
+		}
 	}
 	return list
+}
+
+func (m *Matcher) proposal(q *queue, p matchmaker.Proposal) Proposal {
+	a := Assign{Proposal: p.ID, Layout: p.Layout, Roles: map[string]string{}, Choices: p.Choices}
+	var held []*Ticket
+	sources := map[string]string{}
+	for i, s := range p.Seats {
+		if s.Role != "" {
+			a.Roles[s.Player] = s.Role
+		}
+		if i > 0 && s.Ticket == p.Seats[i-1].Ticket {
+			continue
+		}
+		standing := m.standings[s.Ticket]
+		x := Seated{Ticket: s.Ticket, Seq: m.tickets[s.Ticket].Seq, Credit: standing.Credit - standing.Delay}
+		if len(p.Layout) > 1 {
+			x.Team = s.Team + 1
+		}
+		a.Tickets, held = append(a.Tickets, x), append(held, m.tickets[s.Ticket])
+		if at := m.attendance[s.Ticket]; at != nil && at.source != "" {
+			sources[s.Ticket] = at.source
+		}
+	}
+	return Proposal{p, q.Rules(), a, held, sources}
 }
 
 // Holds reports whether a proposal still holds its tickets.
@@ -264,13 +279,9 @@ func (m *Matcher) Defer(now time.Time, p *Proposal, busy []string) {
 	}
 }
 
-// Reject dissolves a proposal whose match could not be created, or had no seats for it.
+// Reject dissolves a proposal whose match could not be created.
 func (m *Matcher) Reject(p *Proposal, why string) {
-	switch q := m.queues[p.Queue]; {
-	case q == nil || q.Reject(p.ID) != nil:
-	case p.Match != "":
-		q.stopFilling(p.Match) // it asks again if it still looks for players
-	default:
+	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
 		q.backoff = min(max(2*q.backoff, 1), maxBackoff)
 		q.skip, q.problem = q.backoff-1, why[:min(len(why), maxProblem)]
 	}
@@ -284,29 +295,12 @@ func (m *Matcher) Get(id string) (matchmaker.Ticket, bool) {
 	return matchmaker.Ticket{}, false
 }
 
-// Explain says why a ticket waits, or what has become of it. It takes about as long as a cycle of its queue.
-func (m *Matcher) Explain(now time.Time, t *Ticket) matchmaker.Explanation {
-	e := matchmaker.Explanation{State: t.State.String(), Excluded: map[string]int{}, FullMatches: map[string]int{}}
-	switch {
-	case t.State == matchmaker.Assigned:
-		e.Text = "Assigned to match " + t.Match + "."
-	case t.State == matchmaker.Expired:
-		e.Text = "Expired: " + t.Reason + "."
-	case m.tickets[t.ID] == nil:
-		e.Text = "The ticket has just left the queue."
-	case m.Absent(t.ID):
-		e.WaitingS = max(0, now.Sub(time.Unix(0, t.Since))).Seconds()
-		e.Text = "One of the players is not polling the ticket."
-	default:
-		q := m.queues[t.Queue]
-		if e, _ = q.Explain(now, t.ID); q.problem != "" {
-			e.Text += " The last match of this queue could not be created: " + q.problem + "."
-		}
-		if a := m.attendance[t.ID]; a != nil && m.turnout.pool(now, a.source, t) != "" {
-			e.Text += " It meets only tickets from its own address, whose players have not connected to their matches."
-		}
+// Len returns how many tickets a queue has.
+func (m *Matcher) Len(queue string) int {
+	if q := m.queues[queue]; q != nil {
+		return q.Len()
 	}
-	return e
+	return 0
 }
 
 // Summary is what there is in a queue now.
@@ -319,10 +313,23 @@ type Summary struct {
 	Backfills int    // running matches that look for players
 	Longest   time.Duration
 	Problem   string // why the last match could not be created
+	Accepting int    // tickets in a ready check
+	Delayed   int    // those of Waiting that serve a wait for leavers
 }
 
 // Summaries returns up to limit queues whose names follow after, sorted, and whether there are more.
 func (m *Matcher) Summaries(now time.Time, after string, limit int) (list []Summary, more bool) {
+	accepting, delayed := map[string]int{}, map[string]int{}
+	for _, c := range m.checks {
+		if m.Holds(c.proposal) {
+			accepting[c.proposal.Queue] += len(c.proposal.Tickets)
+		}
+	}
+	for id := range m.standings {
+		if m.Delayed(now, id) > 0 {
+			delayed[m.tickets[id].Queue]++
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(m.queues)) {
 		q := m.queues[name]
 		if name <= after || q.Len() == 0 && len(q.fills) == 0 {
@@ -332,7 +339,11 @@ func (m *Matcher) Summaries(now time.Time, after string, limit int) (list []Summ
 			return list, true
 		}
 		s := q.Stats()
-		x := Summary{name, q.Rules().Game, s.Waiting, s.Players, s.Proposed, s.Backfills, 0, q.problem}
+		x := Summary{
+			Queue: name, Game: q.Rules().Game, Waiting: s.Waiting, Players: s.Players, Backfills: s.Backfills,
+			Proposed: s.Proposed - accepting[name], Accepting: accepting[name], Delayed: delayed[name],
+			Problem: q.problem,
+		}
 		if s.Waiting > 0 {
 			x.Longest = max(0, now.Sub(s.Oldest))
 		}

@@ -14,7 +14,7 @@ type snapshot struct {
 	Rules    []byte
 	Waiting  []*Ticket
 
-	Finished, Keys, PendingKeys, Reservations, Requests []*entry
+	Finished, Keys, PendingKeys, Reservations, Requests, Marks []*entry
 }
 
 // Snapshot encodes the state. Equal states give equal bytes within a process.
@@ -23,6 +23,7 @@ func (s *State) Snapshot() []byte {
 		Now: s.now, Seq: s.seq, Waiting: s.Waiting(), Finished: slices.Collect(s.finished.all()),
 		Keys: slices.Collect(s.keys.all()), PendingKeys: slices.Collect(s.pendingKeys.all()),
 		Reservations: slices.Collect(s.reservations.all()), Requests: slices.Collect(s.requests.all()),
+		Marks: slices.Collect(s.marks.all()),
 	}
 	if s.rules != nil {
 		x.HasRules, x.Rules = true, s.rules.File
@@ -47,7 +48,7 @@ func (s *State) Restore(b []byte) error {
 	}
 	for t, entries := range map[*table][]*entry{
 		&s.finished: x.Finished, &s.keys: x.Keys, &s.pendingKeys: x.PendingKeys, &s.reservations: x.Reservations,
-		&s.requests: x.Requests,
+		&s.requests: x.Requests, &s.marks: x.Marks,
 	} {
 		for _, e := range entries {
 			t.put(e)
@@ -82,6 +83,13 @@ func (s *State) Export() (commands [][]byte) {
 	for list := range slices.Chunk(s.Reservations(), perMerge) {
 		commands = append(commands, (&Command{Merge: &Merge{Reservations: list}}).Encode())
 	}
+	var marks []Mark
+	for e := range s.marks.all() {
+		marks = append(marks, s.marksOf(e.ID)...)
+	}
+	for list := range slices.Chunk(marks, perMerge) {
+		commands = append(commands, (&Command{Merge: &Merge{Marks: list}}).Encode())
+	}
 	var keys []Key
 	for e := range s.keys.all() {
 		keys = append(keys, Key{ID: []byte(e.ID), Sum: e.Data, Match: e.Match, At: e.At})
@@ -89,7 +97,7 @@ func (s *State) Export() (commands [][]byte) {
 	return append(commands, MergeKeys(keys)...)
 }
 
-// perMerge is how many keys or reservations one Merge holds.
+// perMerge is how many keys, marks or reservations one Merge holds.
 const perMerge = 1000
 
 // MergeKeys returns the commands that add keys to a state.

@@ -51,6 +51,7 @@ type State struct {
 	pendingKeys  table
 	reservations table // by game and player
 	requests     table // see Command.Request
+	marks        table // by PlayerKey; Data is a list of Mark as JSON
 }
 
 // Apply executes an encoded Command. The result is an error if a command about tickets was refused: ErrKeyReused,
@@ -84,6 +85,12 @@ func (s *State) Apply(command []byte) any {
 		s.sweep(c.Sweep)
 	case c.Merge != nil:
 		s.merge(c.Merge)
+	}
+	for _, k := range c.Marks {
+		s.mark(k)
+	}
+	for _, key := range c.Forget {
+		delete(s.marks.byID, key)
 	}
 	for _, x := range c.Expire {
 		if t := s.waiting[x.Ticket]; t != nil && t.Seq == x.Seq {
@@ -196,9 +203,9 @@ func (s *State) assign(a *Assign) error {
 	for _, x := range a.Tickets {
 		s.finish(*s.waiting[x.Ticket], matchmaker.Assigned, func(t *Ticket) {
 			t.Match, t.URL, t.Layout, t.Proposal = a.Match, a.URL, a.Layout, a.Proposal
-			t.Members = slices.Clone(t.Members)
+			t.Members, t.Choices, t.Credit = slices.Clone(t.Members), a.Choices, x.Credit
 			for i := range t.Members {
-				t.Members[i].Team = x.Team
+				t.Members[i].Team, t.Members[i].Role = x.Team, a.Roles[t.Members[i].ID]
 			}
 		})
 	}
@@ -243,6 +250,7 @@ func (s *State) sweep(w *Sweep) {
 			s.finished.put(&entry{ID: e.ID, At: s.now, Match: e.Match, Data: e.Data})
 		}
 	}
+	s.marks.expire(s.now - int64(keepOffence))
 	s.keys.expire(s.now - int64(KeepKey))
 	s.pendingKeys.expire(s.now - int64(keepPending))
 	s.requests.expire(s.now - int64(keepPending))
@@ -262,7 +270,8 @@ func (s *State) Overdue(now int64) (due bool, matches []string) {
 		}
 	}
 	return s.finished.due(before) || s.keys.due(now-int64(KeepKey)) || s.pendingKeys.due(now-int64(keepPending)) ||
-		s.requests.due(now-int64(keepPending)) || s.reservations.due(now-int64(ReserveFor)), slices.Compact(matches)
+		s.requests.due(now-int64(keepPending)) || s.reservations.due(now-int64(ReserveFor)) ||
+		s.marks.due(now-int64(keepOffence)), slices.Compact(matches)
 }
 
 func (s *State) merge(m *Merge) {
@@ -283,6 +292,9 @@ func (s *State) merge(m *Merge) {
 			delete(s.keys.byID, string(k.ID)) // both lobbies accepted the key: the earlier match stands
 		}
 		s.putKey(k)
+	}
+	for _, k := range m.Marks {
+		s.mark(k)
 	}
 	for _, r := range m.Reservations {
 		if have := s.reservations.byID[r.Game+" "+r.Player]; have == nil || have.At < r.At {

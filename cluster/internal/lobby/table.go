@@ -1,6 +1,9 @@
 package lobby
 
-import "iter"
+import (
+	"iter"
+	"slices"
+)
 
 // entry is a row of a table. It is never modified.
 type entry struct {
@@ -32,6 +35,13 @@ func (t *table) all() iter.Seq[*entry] {
 				return
 			}
 		}
+	}
+}
+
+// compact frees the entries that were replaced or removed, once they are the majority.
+func (t *table) compact() {
+	if len(t.order) > 2*len(t.byID) {
+		t.order = slices.Collect(t.all())
 	}
 }
 

@@ -5,8 +5,10 @@ import (
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
@@ -36,6 +38,10 @@ type Ticket struct {
 	URL      string `json:"url,omitempty"`
 	Proposal string `json:"proposal,omitempty"` // that assigned it
 	Reason   string `json:"reason,omitempty"`   // why it expired
+
+	// Once it is assigned:
+	Choices map[string]string `json:"choices,omitempty"` // of its match
+	Credit  time.Duration     `json:"credit,omitempty"`  // Credit less Delay of its Standing
 }
 
 // Member is a player of a ticket, with what their token will say.
@@ -45,6 +51,18 @@ type Member struct {
 	Claims string `json:"claims,omitempty"`
 	Bot    bool   `json:"bot,omitempty"`
 	Team   int    `json:"team,omitempty"` // from 1, once assigned; 0 if the match has no teams
+	Role   string `json:"role,omitempty"` // once assigned
+
+	CanAccept bool   `json:"can_accept,omitempty"` // their client answers ready checks
+	Wishes    string `json:"wishes,omitempty"`     // see the function Wishes
+}
+
+// Wishes returns a hash that tells a player's repeated request from one with other roles or choices.
+func Wishes(roles []string, choices map[string][]string) string {
+	if len(roles)+len(choices) == 0 {
+		return ""
+	}
+	return shortHash(fmt.Sprintf("%q %q", roles, choices))
 }
 
 // Players returns the ids of the members.

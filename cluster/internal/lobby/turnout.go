@@ -27,16 +27,6 @@ const (
 	EstablishedAfter = 2 * time.Minute
 )
 
-// Presence says where the players of an assigned ticket are. For a party, the greatest value counts.
-type Presence uint8
-
-const (
-	Unknown Presence = iota // nobody waits for them: the round is over, all have gone, or their node is silent
-	Playing
-	Awaited // they have not connected yet
-	Left    // they came, and are gone while others play
-)
-
 // recent is a map in bounded memory. Beyond maxTurnout entries, those that were set least recently are forgotten.
 type recent[V any] struct{ newer, older map[string]V }
 
@@ -74,7 +64,7 @@ func (d debt) add(now time.Time, x *Ticket, n, least int) debt {
 // arrival is a ticket that was assigned a moment ago.
 type arrival struct {
 	ticket   *Ticket
-	match    string
+	seats    []*seat
 	source   string // "" if it counts for its players alone
 	assigned time.Time
 	counted  int // 1 as unused, -1 as used, 0 not yet
@@ -86,6 +76,9 @@ type turnout struct {
 	players  recent[debt]
 	reliable recent[bool] // players who came to their last match
 	arrivals []arrival    // at most maxTurnout; further tickets are not followed
+
+	seats recent[*seat]     // the last one of each player
+	away  recent[time.Time] // until when, by queue and player
 }
 
 // owes reports whether a player of a ticket has a debt of at least n.
@@ -131,13 +124,15 @@ func (t *turnout) account(now time.Time, source string, age time.Duration) strin
 	return source
 }
 
-// pool returns the argument of matchmaker.Queue.Isolate for a ticket.
-func (t *turnout) pool(now time.Time, source string, x *Ticket) string {
-	switch {
-	case t.debts.get(source).value(now) >= isolateAt &&
+// pool returns the argument of matchmaker.Queue.Isolate for a waiting ticket. A queue's wait for leavers replaces the
+// isolation of players, but not that of addresses, which is for those who come as new guests.
+func (m *Matcher) pool(now time.Time, x *Ticket) string {
+	switch t, a := &m.turnout, m.attendance[x.ID]; {
+	case a == nil:
+	case t.debts.get(a.source).value(now) >= isolateAt &&
 		slices.ContainsFunc(x.Members, func(m Member) bool { return !t.reliable.get(m.ID) }):
-		return source
-	case t.owes(now, x, isolatePlayerAt):
+		return a.source
+	case t.owes(now, x, isolatePlayerAt) && len(m.rules.For(x.Queue).LeaverWait) == 0:
 		return leaversPool
 	}
 	return ""
@@ -145,26 +140,22 @@ func (t *turnout) pool(now time.Time, source string, x *Ticket) string {
 
 // Assigned begins to follow whether the players of a committed proposal come.
 func (m *Matcher) Assigned(now time.Time, p *Proposal) {
-	for _, x := range p.Held {
-		if source := p.sources[x.ID]; source != "" && len(m.turnout.arrivals) < maxTurnout {
-			a := arrival{ticket: x, match: p.Assign.Match, source: source, assigned: now}
+	for i, x := range p.Held {
+		a := arrival{ticket: x, source: p.sources[x.ID], assigned: now}
+		for _, member := range x.Members {
+			s := &seat{match: p.Assign.Match, waited: now.Sub(time.Unix(0, x.Since)) + p.Assign.Tickets[i].Credit}
+			m.turnout.seats.set(member.ID, s)
+			a.seats = append(a.seats, s)
+		}
+		if a.source != "" && len(m.turnout.arrivals) < maxTurnout {
 			m.turnout.arrivals = append(m.turnout.arrivals, a)
 		}
 	}
 }
 
-// Arriving returns the ids of the followed tickets, by match.
-func (m *Matcher) Arriving() map[string][]string {
-	tickets := map[string][]string{}
-	for _, a := range m.turnout.arrivals {
-		tickets[a.match] = append(tickets[a.match], a.ticket.ID)
-	}
-	return tickets
-}
-
-// Arrived takes the result of a check of those tickets. A match keeps seats for the time hold, and tickets are followed
-// until shortly before that ends.
-func (m *Matcher) Arrived(now time.Time, found map[string]Presence, hold time.Duration) {
+// CountArrivals counts the followed tickets as used or unused, by the reports so far. A match keeps seats for the time
+// hold, and tickets are followed until shortly before that ends.
+func (m *Matcher) CountArrivals(now time.Time, hold time.Duration) {
 	t, followed := &m.turnout, m.turnout.arrivals[:0]
 	for _, a := range t.arrivals {
 		age := now.Sub(a.assigned)
@@ -172,11 +163,15 @@ func (m *Matcher) Arrived(now time.Time, found map[string]Presence, hold time.Du
 			t.chargePlayers(now, a.ticket, min(a.counted, 0))
 			continue
 		}
-		switch p, checked := found[a.ticket.ID]; {
-		case p == Left || p == Awaited && age >= lateAfter:
-			a.left = p == Left
+		p := Unknown
+		for _, s := range a.seats {
+			p = max(p, s.presence)
+		}
+		switch {
+		case p > Awaited || p == Awaited && age >= lateAfter:
+			a.left = p > Awaited
 			t.count(now, &a, 1)
-		case p == Playing || p == Unknown && checked && !a.left:
+		case p == Playing || p == Stranded || p == Done && !a.left:
 			a.left = false
 			t.count(now, &a, -1)
 		}

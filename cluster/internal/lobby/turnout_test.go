@@ -54,20 +54,20 @@ func (d *duels) run(duration time.Duration, loop bool) {
 				d.Observe(&Ticket{ID: id, Queue: "q", State: matchmaker.Assigned, Proposal: p.ID})
 				d.opponent[id], d.assigned[id] = p.Tickets[1-i], d.now
 			}
+			p.Assign.Match = p.ID
 			d.Assigned(d.now, &p)
 		}
-		found := map[string]Presence{}
-		for _, id := range d.Arriving()[""] {
+		for _, a := range d.turnout.arrivals {
+			id, found := a.ticket.ID, Playing
 			switch since := d.now.Sub(d.assigned[id]); {
 			case strings.HasPrefix(id, "ghost") || since < d.delay:
-				found[id] = Awaited
+				found = Awaited
 			case strings.HasPrefix(id, "quitter") && since >= d.stay:
-				found[id] = Left
-			default:
-				found[id] = Playing
+				found = Left
 			}
+			d.Report(d.now, new(State), Report{"q", a.seats[0].match, map[string]Presence{a.ticket.Members[0].ID: found}})
 		}
-		d.Arrived(d.now, found, 15*time.Second)
+		d.CountArrivals(d.now, 15*time.Second)
 	}
 }
 

@@ -57,9 +57,9 @@ func (a *API) gather(r *http.Request, code string, in askParty) (out ticket, err
 	case got.Ticket != "":
 		return waiting(got.Ticket), nil
 	case len(got.Missing) == 0:
-		return ticket{State: "gathering", Text: "the party is ready"}, nil
+		return gathering("the party is ready"), nil
 	}
-	return ticket{State: "gathering", Text: "waiting for " + strings.Join(got.Missing, ", ") + " to get ready"}, nil
+	return gathering("waiting for " + strings.Join(got.Missing, ", ") + " to get ready"), nil
 }
 
 type partyPath struct {
@@ -152,7 +152,8 @@ func (p *parties) ready(in askParty, roster []loop.Participant) (got gotParty, c
 		p.swept = time.Now()
 	}
 	own := p.players[[2]string{in.Match, id}]
-	if own == nil || own.queue != in.Queue || time.Since(own.seen) > lobby.AbandonAfter {
+	if own == nil || own.queue != in.Queue || !in.Entrant.repeats(own.entrant.Member) ||
+		time.Since(own.seen) > lobby.AbandonAfter {
 		own = &readyPlayer{queue: in.Queue, entrant: in.Entrant}
 		p.players[[2]string{in.Match, id}] = own
 	}

@@ -26,14 +26,11 @@ type queueRequest struct {
 	Name    string             `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Latency map[string]float64 `json:"latency_ms,omitempty" doc:"round-trip time to each region; default: any region"`
 	Party   string             `json:"party,omitempty" doc:"code of a room whose connected players all queue together"`
-}
 
-type ticket struct {
-	ID     string  `json:"ticket_id,omitempty" doc:"left out while a party gathers: repeat the POST once a second"`
-	State  string  `json:"state" doc:"gathering, waiting, assigned or expired"`
-	Waited float64 `json:"waited_s"`
-	Text   string  `json:"text" doc:"why the ticket waits or has expired, for the player"`
-	Place  *Place  `json:"place,omitempty" doc:"the caller's own, once assigned"`
+	Roles     []string            `json:"roles,omitempty" doc:"in order of preference; default: any"`
+	Choices   map[string][]string `json:"choices,omitempty" doc:"acceptable values by choice; default: any"`
+	CanAccept bool                `json:"can_accept,omitempty" doc:"the client answers ready checks"`
+	Bot       bool                `json:"bot,omitempty" doc:"shown as a bot"`
 }
 
 // entrant is an authorized player who wants a ticket.
@@ -41,6 +38,14 @@ type entrant struct {
 	Member  lobby.Member   `json:"member"`
 	Skill   float64        `json:"skill"`
 	Latency map[string]int `json:"latency,omitempty"`
+
+	Roles   []string            `json:"roles,omitempty"`
+	Choices map[string][]string `json:"choices,omitempty"`
+}
+
+// repeats reports whether a player asks for the same as they did for a ticket.
+func (e *entrant) repeats(was lobby.Member) bool {
+	return e.Member.Wishes == was.Wishes && e.Member.CanAccept == was.CanAccept && e.Member.Bot == was.Bot
 }
 
 func (a *API) enqueue(r *http.Request, in queueRequest) (ticket, error) {
@@ -91,8 +96,6 @@ func (a *API) awaited(ctx context.Context, queue, player string) string {
 	return ""
 }
 
-func waiting(id string) ticket { return ticket{ID: id, State: "waiting", Text: "looking for a match"} }
-
 func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 	g, err := a.known(r, in.Name)
 	if err != nil {
@@ -116,28 +119,31 @@ func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 		}
 		e.Latency[region] = int(math.Round(ms))
 	}
-	v := Visit{Action: "queue", Game: def.Name, Queue: in.Queue}
+	v := Visit{Action: "queue", Game: def.Name, Queue: in.Queue, Player: token.Player{Bot: in.Bot}}
 	if a.cfg.Progress != nil {
 		v.Skill = a.cfg.Progress.Skill(r.Context(), in.Queue, g.ID)
 	}
 	err = a.authorize(r, g, &v)
-	e.Member, e.Skill = lobby.Member{ID: a.applicant(&v).id, Name: v.Player.Name, Claims: v.Player.Claims}, v.Skill
+	e.Skill, e.Roles, e.Choices = v.Skill, in.Roles, in.Choices
+	e.Member = lobby.Member{
+		ID: a.applicant(&v).id, Name: v.Player.Name, Claims: v.Player.Claims, Bot: v.Player.Bot,
+		CanAccept: in.CanAccept, Wishes: lobby.Wishes(in.Roles, in.Choices),
+	}
 	return e, err
 }
 
-// addTicket returns the ticket of a party. One with exactly these players in the queue is kept, as after a page reload;
-// their other tickets in open queues are cancelled.
+// addTicket returns the ticket of a party. One with exactly these players and wishes in the queue is kept, as after a
+// page reload; their other tickets in open queues are cancelled.
 func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (string, error) {
 	add := controller.Add{
 		Queue: queue, Ticket: lobby.TicketID(queue, "", peers.NewID("")), DefaultGame: a.host.Games()[0].Name,
 		Polled: true,
 	}
-	var ids []string
 	for _, e := range party {
-		ids, add.Members = append(ids, e.Member.ID), append(add.Members, e.Member)
+		add.Members = append(add.Members, e.Member)
 		add.Aliases = append(add.Aliases, a.cfg.Players.IDs(e.Member.ID)[1:]...)
 		add.Request.Players = append(add.Request.Players,
-			matchmaker.Player{ID: e.Member.ID, Skill: e.Skill, Latency: e.Latency})
+			matchmaker.Player{ID: e.Member.ID, Skill: e.Skill, Latency: e.Latency, Roles: e.Roles, Choices: e.Choices})
 	}
 	for range len(party) + len(add.Aliases) + 1 {
 		busy, err := a.cfg.Lobby.Add(ctx, add)
@@ -148,11 +154,14 @@ func (a *API) addTicket(ctx context.Context, queue string, party []entrant) (str
 		if err != nil {
 			break
 		}
-		lacks := func(id string) bool { return a.member(old, id) < 0 }
-		if old.Queue == queue && len(old.Members) == len(ids) && !slices.ContainsFunc(ids, lacks) {
+		differs := func(e entrant) bool {
+			i := a.member(old, e.Member.ID)
+			return i < 0 || !e.repeats(old.Members[i])
+		}
+		if old.Queue == queue && len(old.Members) == len(party) && !slices.ContainsFunc(party, differs) {
 			return old.ID, nil
 		}
-		if a.cfg.Lobby.Remove(ctx, old.ID) != nil {
+		if a.cfg.Lobby.Quit(ctx, old.ID, busy.Player) != nil {
 			break
 		}
 	}
@@ -180,50 +189,71 @@ func (a *API) ownTicket(ctx context.Context, id, player string) (controller.Tick
 	return t, err
 }
 
-// poll waits for the end of a ticket, and keeps the player present meanwhile. If the ticket still waits, it says why.
-func (a *API) poll(r *http.Request, id, player string, wait time.Duration) (
-	t controller.Ticket, why string, err error) {
-	ctx := r.Context()
+// poll waits for news of a ticket, and keeps the player present meanwhile. If it has no match yet, it says why.
+func (a *API) poll(r *http.Request, q pollRequest, player string) (
+	t controller.Ticket, why matchmaker.Explanation, err error) {
+	ctx, id := r.Context(), q.ticket
 	if t, err = a.ownTicket(ctx, id, player); err != nil || t.Ended != 0 {
-		return t, "", err
+		return t, why, err
 	}
 	member, c := t.Members[max(0, a.member(t, player))], a.caller(r)
 	end := a.polls.begin(id, member.ID, c.addr, a.limits.since(c))
 	if end == nil {
-		return t, "", admin.ErrFull
+		return t, why, admin.ErrFull
 	}
 	defer func() { end(ctx.Err() != nil) }()
-	if wait > 0 {
-		if t, err = a.cfg.Lobby.Ticket(ctx, id, wait); err == nil && t.Ended == 0 {
+	if q.accept {
+		err = a.cfg.Lobby.Answer(ctx, controller.Answer{Ticket: id, Players: []string{member.ID}, Accept: true})
+	}
+	if err == nil && (q.wait > 0 || q.accept) {
+		if t, err = a.cfg.Lobby.Poll(ctx, id, q.wait, q.seen, member.ID); err == nil && t.Ended == 0 {
 			err = ctx.Err()
 		}
 	}
 	if err == nil && t.State == matchmaker.Waiting {
-		explanation, _ := a.cfg.Lobby.Explain(ctx, id) // without one, the reason is a general one
-		why = reason(explanation)
+		// Without an explanation, or if the ticket has moved on meanwhile, the reason is a general one.
+		if e, _ := a.cfg.Lobby.Explain(ctx, id); e.State == t.State.String() {
+			why = e
+		}
 	}
 	return t, why, err
+}
+
+type pollRequest struct {
+	ticket, seen string
+	wait         time.Duration
+	accept       bool
 }
 
 type ticketQuery struct {
 	Ticket string `path:"ticket"`
 	Wait   string `query:"wait" doc:"how long to wait for a match, such as 5s; at most 30s"`
+	Seen   string `query:"seen" doc:"id of the ready check in the previous response"`
 
 	ClientVersion int `query:"client_version" min:"0" max:"4294967295" doc:"game version of the client"`
 }
 
-func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
-	g, err := a.known(r, "")
-	if err != nil {
-		return ticket{}, err
-	}
+func (a *API) ticket(r *http.Request, in ticketQuery) (_ ticket, err error) {
 	var wait time.Duration
 	if in.Wait != "" {
 		if wait, err = time.ParseDuration(in.Wait); err != nil || wait < 0 {
 			return ticket{}, httpapi.Invalid("wait must be a duration such as 5s")
 		}
 	}
-	t, why, err := a.poll(r, in.Ticket, g.ID, min(wait, maxWait))
+	return a.status(r, pollRequest{ticket: in.Ticket, seen: in.Seen, wait: min(wait, maxWait)})
+}
+
+func (a *API) acceptTicket(r *http.Request, in ticketPath) (ticket, error) {
+	return a.status(r, pollRequest{ticket: in.Ticket, accept: true})
+}
+
+// status polls a ticket, and returns it as the caller sees it.
+func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
+	g, err := a.known(r, "")
+	if err != nil {
+		return ticket{}, err
+	}
+	t, why, err := a.poll(r, q, g.ID)
 	if banned := a.checkBan(g.ID); banned != nil {
 		return ticket{}, banned
 	}
@@ -233,7 +263,7 @@ func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
 	if err != nil {
 		return ticket{}, err
 	}
-	if t.State == matchmaker.Waiting { // a deploy may have raised the minimum meanwhile
+	if t.State == matchmaker.Waiting && !q.accept { // a deploy may have raised the minimum meanwhile
 		if err := checkClient(r, a.minClient(t.Game)); err != nil {
 			_ = a.cfg.Lobby.Remove(r.Context(), t.ID) // otherwise it ends because nobody polls it
 			return ticket{}, err
@@ -241,52 +271,33 @@ func (a *API) ticket(r *http.Request, in ticketQuery) (ticket, error) {
 	}
 	out := waiting(t.ID)
 	out.Waited = t.Waited.Round(time.Millisecond).Seconds()
+	m := t.Members[max(0, a.member(t, g.ID))]
 	switch t.State {
 	case matchmaker.Assigned:
-		m := t.Members[max(0, a.member(t, g.ID))]
 		def, _ := a.host.Games().Find(t.Game)
 		// An account keeps its name on the ticket of its guest, unless its own tickets have that id too.
 		if m.ID == g.ID || !a.isAccount(g.ID) || def.StableIDs {
 			g.Name = a.guestName(m.Name)
 		}
 		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}
-		v.Player.Team, v.Player.Claims = uint32(m.Team), m.Claims
+		v.Player.Team, v.Player.Claims, v.Player.Bot = uint32(m.Team), m.Claims, m.Bot
 		a.limits.charge(a.caller(r), t.Match)
 		place, err := a.seat(r, g, v, nil)
 		out.State, out.Text, out.Place = "assigned", "match found", &place
+		out.Reason, out.Role, out.Choices = "", m.Role, t.Choices
 		return out, err
 	case matchmaker.Expired:
-		out.State, out.Text = "expired", "no match was found in time"
-		switch t.Reason {
-		case controller.BannedReason:
-			out.Text = "a player of the party is banned"
-		case controller.TwiceReason:
-			out.Text = "a player has signed in to an account that is waiting already"
-		}
+		out.State = "expired"
+		out.because(t.Cause())
 	case matchmaker.Proposed:
-		out.Text = "starting the match"
+		out.because(lobby.CauseStarting)
+		if t.Check != nil {
+			out.ask(t.Check, m.ID)
+		}
 	default:
-		out.Text = why
+		out.explain(why)
 	}
 	return out, nil
-}
-
-// reason says why a ticket waits, without details about other players.
-func reason(why matchmaker.Explanation) string {
-	missing := why.Needed - why.Players
-	switch {
-	case why.BlockedBy == "skill" || missing > 0 && why.Excluded[string(matchmaker.RuleSkill)] > 0:
-		return "waiting for players of similar skill"
-	case why.BlockedBy == "region" || missing > 0 && why.Excluded[string(matchmaker.RuleRegion)] > 0:
-		return "waiting for players in your region"
-	case why.BlockedBy != "":
-		return "waiting for parties that fit into teams"
-	case missing == 1:
-		return "waiting for 1 more player"
-	case missing > 1:
-		return fmt.Sprintf("waiting for %d more players", missing)
-	}
-	return "looking for a match"
 }
 
 type ticketPath struct {
@@ -295,11 +306,12 @@ type ticketPath struct {
 
 func (a *API) cancelTicket(r *http.Request, in ticketPath) (none, error) {
 	g, err := a.known(r, "")
-	if err == nil {
-		_, err = a.ownTicket(r.Context(), in.Ticket, g.ID)
-	}
 	if err != nil {
 		return none{}, err
 	}
-	return none{}, a.cfg.Lobby.Remove(r.Context(), in.Ticket)
+	t, err := a.ownTicket(r.Context(), in.Ticket, g.ID)
+	if err != nil {
+		return none{}, err
+	}
+	return none{}, a.cfg.Lobby.Quit(r.Context(), t.ID, t.Members[max(0, a.member(t, g.ID))].ID)
 }

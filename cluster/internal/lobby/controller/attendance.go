@@ -11,12 +11,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 )
 
-// BannedReason is the Reason of a ticket that has expired because of a ban.
-const BannedReason = "a player of the ticket is banned"
-
-// TwiceReason is the Reason of a ticket that has expired because a guest and their account were both waiting.
-const TwiceReason = "a player of the ticket has signed in, and is waiting already"
-
 // Poller is one player of a ticket. Every node serves the method "polled", which takes a list of them and returns those
 // who have polled it lately.
 type Poller struct {
@@ -69,6 +63,9 @@ func (c *Controller) UseBans(banned func(player string) bool) { c.banned = banne
 // UseAliases sets what returns a new list of a player's other ids, under the same rules as UseBans.
 func (c *Controller) UseAliases(aliases func(player string) []string) { c.aliases = aliases }
 
+// ids returns all ids of a player.
+func (c *Controller) ids(player string) []string { return append(c.aliases(player), player) }
+
 // rivals returns the tickets in which a player of x waits under another id, as after a sign-in: later ones, or x
 // itself.
 func (t *term) rivals(x *lobby.Ticket) (list []string) {
@@ -95,8 +92,10 @@ func (t *term) attend() {
 	}
 }
 
-// rollCall finds the tickets with a player who is banned, waits twice or does not poll, and tells the matcher.
+// rollCall finds the tickets with a player who is banned, waits twice, does not poll or has to wait as a leaver, and
+// tells the matcher.
 func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing map[string]bool, abandoned []string) {
+	t.review(tickets) // a sign-in may have changed whose marks count
 	var asked []Poller
 	var keys []string
 	banned, rivals := map[string]bool{}, map[string][]string{}
@@ -141,13 +140,16 @@ func (t *term) rollCall(ctx context.Context, tickets []*lobby.Ticket) (missing m
 	}
 	t.match(func(m *lobby.Matcher) {
 		for _, x := range tickets {
+			if m.Delayed(t.now(), x.ID) > 0 {
+				missing[x.ID] = true
+			}
 			switch {
 			case banned[x.ID]:
 				missing[x.ID] = true
-				m.Expire(x.ID, BannedReason)
+				m.Expire(x.ID, lobby.BannedReason)
 			case slices.ContainsFunc(rivals[x.ID], func(id string) bool { return !m.Absent(id) }):
 				missing[x.ID] = true
-				m.Expire(x.ID, TwiceReason)
+				m.Expire(x.ID, lobby.TwiceReason)
 			case m.Attend(t.now(), x.ID, attention[x.ID], sources[x.ID], ages[x.ID]):
 				abandoned = append(abandoned, x.ID)
 			}

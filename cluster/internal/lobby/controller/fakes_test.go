@@ -163,16 +163,19 @@ func (f *fakeMatches) methods(node string) map[string]peers.Method {
 			}
 			return out, err
 		}),
-		"ticket_expect": peers.Handle(func(_ context.Context, _ string, in expectRequest) (out peers.Nothing, _ error) {
+		"ticket_expect": peers.Handle(func(_ context.Context, _ string, in expectRequest) (out peers.Nothing, err error) {
 			var delay time.Duration
 			f.with(func() {
 				delay = f.expectTime
 				for _, s := range in.Seats {
+					if err = f.byID[in.Match].refuses[s.Player]; err != nil {
+						return
+					}
 					f.byID[in.Match].seats[s.Player] = s.Ticket
 				}
 			})
 			time.Sleep(delay)
-			return out, nil
+			return out, err
 		}),
 		"ticket_playing": lockedMethod(f, func(playingRequest) (playingResponse, error) {
 			return playingResponse{slices.Clone(f.playing)}, nil

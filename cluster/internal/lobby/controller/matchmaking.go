@@ -3,6 +3,7 @@ package controller
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -60,7 +61,9 @@ func (t *term) resizeSlots() {
 func (t *term) cycle() {
 	t.resizeSlots()
 	var due []string
-	t.match(func(m *lobby.Matcher) { due = m.Due(t.now()) })
+	var fresh []*lobby.Ticket
+	t.match(func(m *lobby.Matcher) { due, fresh = m.Due(t.now()), m.Unreviewed() })
+	t.review(fresh)
 	if len(due) > 0 {
 		regions := t.c.regions()
 		t.match(func(m *lobby.Matcher) { m.SetRegions(regions) })
@@ -75,7 +78,7 @@ func (t *term) cycle() {
 		})
 	}
 	if len(proposals) > 0 {
-		t.c.peers.Go(func() { t.start(proposals) })
+		t.c.peers.Go(func() { t.start(proposals, proposed) })
 	}
 	var expired []lobby.Expiry
 	t.match(func(m *lobby.Matcher) { expired = m.Expired() })
@@ -95,22 +98,48 @@ func (c *Controller) regions() (names []string) {
 	return names
 }
 
-// start carries out proposals, except those with a player who is in another match: nobody is put into two.
-func (t *term) start(proposals []lobby.Proposal) {
+// stage is how far a proposal has come. Its players are checked again at each.
+type stage uint8
+
+const (
+	proposed stage = iota
+	reported       // the matches that its players have left have had time to say so
+	accepted       // it has passed its ready check
+)
+
+// start takes proposals to their next stage, except those with a player who is in another match: nobody is put into
+// two.
+func (t *term) start(proposals []lobby.Proposal, at stage) {
 	proposals = t.complete(proposals)
 	playing := t.playing(proposals)
+	var early []lobby.Proposal
+	var ready []*lobby.Proposal
 	for i := range proposals {
 		p := &proposals[i]
-		var busy []string
-		for _, s := range p.Seats {
-			if playing[s.Player] {
-				busy = append(busy, s.Ticket)
-			}
-		}
-		if len(busy) > 0 {
+		switch busy := t.busy(p, playing); {
+		case len(busy) > 0:
 			t.match(func(m *lobby.Matcher) { m.Defer(t.now(), p, busy) })
-			continue
+		case p.Match != "" && t.barred(p):
+			t.match(func(m *lobby.Matcher) { m.Refuse(t.now(), p, true) })
+		case at < reported && len(p.Rules.LeaverWait) > 0:
+			early = append(early, *p)
+		case at < accepted && p.NeedsReadyCheck():
+			t.match(func(m *lobby.Matcher) { m.Ask(t.now(), p) })
+			t.wake(p.Tickets)
+		default:
+			ready = append(ready, p)
 		}
+	}
+	if early != nil {
+		t.c.peers.Go(func() {
+			select {
+			case <-time.After(reportTime):
+				t.start(early, reported)
+			case <-t.ctx.Done():
+			}
+		})
+	}
+	for _, p := range ready {
 		select {
 		case <-t.slots:
 		case <-t.ctx.Done():
@@ -123,6 +152,32 @@ func (t *term) start(proposals []lobby.Proposal) {
 	}
 }
 
+// busy returns the tickets of a proposal that have a player in another match.
+func (t *term) busy(p *lobby.Proposal, playing map[string]bool) (tickets []string) {
+	for _, s := range p.Seats {
+		busy := playing[s.Player]
+		if len(p.Rules.LeaverWait) > 0 {
+			for _, id := range t.c.ids(s.Player) {
+				t.match(func(m *lobby.Matcher) { busy = busy || m.Away(t.now(), p.Queue, id) })
+			}
+		}
+		if busy {
+			tickets = append(tickets, s.Ticket)
+		}
+	}
+	return tickets
+}
+
+// barred reports whether the running match of a proposal bars one of its players, who may have signed in just now.
+func (t *term) barred(p *lobby.Proposal) (barred bool) {
+	var ids []string
+	for _, s := range p.Seats {
+		ids = append(ids, t.c.ids(s.Player)...)
+	}
+	t.match(func(m *lobby.Matcher) { barred = m.Bars(p, ids) })
+	return barred
+}
+
 // playing returns the players of proposals who are in a match from tickets, or on their way to one.
 func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 	var seats []matchmaker.Seat
@@ -133,7 +188,7 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 	for part := range slices.Chunk(seats, 10*perCommand) {
 		tickets := map[string]string{}
 		for _, s := range part {
-			for _, id := range append(t.c.aliases(s.Player), s.Player) {
+			for _, id := range t.c.ids(s.Player) {
 				tickets[id] = s.Ticket
 			}
 		}
@@ -148,7 +203,7 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 		answers, _ := locator.Ask(t.ctx, t.c.locator, slices.Collect(maps.Keys(tickets)), ask)
 		for _, a := range answers {
 			for _, player := range a.Players {
-				for _, id := range append(t.c.aliases(player), player) {
+				for _, id := range t.c.ids(player) {
 					playing[id] = true
 				}
 			}
@@ -172,6 +227,11 @@ func (t *term) play(p *lobby.Proposal) {
 	} else if a.Match, a.URL, err = c.createFor(ctx, p); err != nil && t.ctx.Err() == nil {
 		c.log.Warn("cannot create a match for a queue", "queue", p.Queue, "err", err)
 		c.count(func(k *admin.TicketCounters) { k.Failed++ })
+	}
+	if err != nil && p.Match != "" {
+		personal := errors.Is(err, admin.ErrClosed) || errors.Is(err, peers.ErrRefused)
+		t.match(func(m *lobby.Matcher) { m.Refuse(t.now(), p, personal) })
+		return
 	}
 	if err != nil {
 		t.match(func(m *lobby.Matcher) { m.Reject(p, err.Error()) })
@@ -292,6 +352,13 @@ func (t *term) dropUnused() {
 
 // fill takes a node's report of its matches that look for players.
 func (t *term) fill(_ context.Context, list []lobby.Fill) (peers.Nothing, error) {
+	for _, f := range list {
+		for i, b := range f.Matches {
+			for _, player := range b.Barred { // who may have signed in since
+				f.Matches[i].Barred = append(f.Matches[i].Barred, t.c.aliases(player)...)
+			}
+		}
+	}
 	t.match(func(m *lobby.Matcher) {
 		for _, f := range list {
 			m.Fill(t.now(), f)

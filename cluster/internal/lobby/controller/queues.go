@@ -16,6 +16,9 @@ type QueueInfo struct {
 	Filling  int     `json:"filling" min:"0" doc:"running matches that are waiting for backfill"`
 	LongestS float64 `json:"longest_s" min:"0" doc:"longest wait of a ticket, in seconds"`
 	Problem  string  `json:"problem,omitempty" doc:"why the last match could not be created"`
+
+	Accepting int `json:"accepting" min:"0" doc:"tickets in a ready check"`
+	Delayed   int `json:"delayed" min:"0" doc:"waiting tickets that serve a leaver_wait"`
 }
 
 type listQueuesIn struct {
@@ -44,6 +47,7 @@ func (c *Controller) listQueues(call *admin.Call, in listQueuesIn) (queueList, e
 		out.Queues = append(out.Queues, QueueInfo{
 			Queue: q.Queue, Game: q.Game, Waiting: q.Waiting, Players: q.Players, Proposed: q.Proposed, Filling: q.Backfills,
 			LongestS: float64(q.Longest.Milliseconds()) / 1000, Problem: q.Problem,
+			Accepting: q.Accepting, Delayed: q.Delayed,
 		})
 	}
 	if n := len(got.Queues); got.More && n > 0 {

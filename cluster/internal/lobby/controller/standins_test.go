@@ -43,11 +43,12 @@ type scaleNode struct {
 	wake        chan struct{}
 	kill        func()
 
-	mu      sync.Mutex // guards the following
-	matches map[string]*idleMatch
-	vacant  map[string]*idleMatch
-	copies  map[string]bool
-	keys    map[string]time.Time // of players and pollers, and until when this node has them
+	mu       sync.Mutex // guards the following
+	matches  map[string]*idleMatch
+	arrivals []lobby.Report
+	vacant   map[string]*idleMatch
+	copies   map[string]bool
+	keys     map[string]time.Time // of players and pollers, and until when this node has them
 }
 
 func (w *scaleWorld) start(i int) *scaleNode {
@@ -113,10 +114,20 @@ func (n *scaleNode) maintain() {
 			return
 		case <-n.wake:
 		case <-tick:
+			n.peers.Go(n.reportArrivals)
 		}
 		n.routes.Maintain()
 		n.locator.Maintain()
 		n.peers.ShareLoad()
+	}
+}
+
+// reportArrivals stands in for reportTurnout.
+func (n *scaleNode) reportArrivals() {
+	var reports []lobby.Report
+	n.with(func() { reports, n.arrivals = n.arrivals, nil })
+	if reports != nil {
+		_, _ = peers.Call[peers.Nothing](n.peers.Life(), n.peers, n.Status().Leader, "lobby_turnout", reports)
 	}
 }
 
@@ -226,6 +237,10 @@ func (n *scaleNode) reserve(match string, players ...string) (err error) {
 func (n *scaleNode) connect(match, player string) {
 	n.with(func() {
 		m := n.matches[match]
+		if !m.open {
+			came := map[string]lobby.Presence{player: lobby.Playing}
+			n.arrivals = append(n.arrivals, lobby.Report{Queue: "duel", Match: match, Players: came})
+		}
 		if m.present = append(m.present, player); len(m.present) == openSeats {
 			delete(n.vacant, match)
 		}
@@ -274,13 +289,6 @@ func (n *scaleNode) standIns() map[string]peers.Method {
 				list[i].Source, list[i].Age = list[i].Player, time.Hour
 			}
 			return list
-		}),
-		"ticket_presence": answer(func(tickets []string) map[string]lobby.Presence {
-			found := map[string]lobby.Presence{}
-			for _, id := range tickets {
-				found[id] = lobby.Playing
-			}
-			return found
 		}),
 		"result_keep": answer(func(in []string) peers.Nothing {
 			for _, player := range in[:openSeats] {

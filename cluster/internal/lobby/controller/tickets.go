@@ -78,6 +78,11 @@ func (t *term) add(ctx context.Context, in Add) (busy *matchmaker.BusyError, _ e
 	if refusal, ok := result.(error); ok && !errors.As(refusal, &busy) {
 		err = apiError(refusal)
 	}
+	if err == nil && locked(t.c, (*lobby.State).Marked) > 0 { // so that its first status is right
+		var fresh []*lobby.Ticket
+		t.match(func(m *lobby.Matcher) { fresh = m.Unreviewed() })
+		t.review(fresh)
+	}
 	return busy, err
 }
 
@@ -108,6 +113,9 @@ func (t *term) retried(x *lobby.Ticket) bool {
 
 // check validates a request under its queue's rules, and fills in the match that the ticket waits for.
 func (t *term) check(x *lobby.Ticket, r matchmaker.Request, rules matchmaker.QueueRules) (err error) {
+	if rules.ReadyCheck > 0 && !x.CanAccept() {
+		return errors.New(lobby.CannotAcceptReason)
+	}
 	if slices.ContainsFunc(r.Players, func(p matchmaker.Player) bool { return len(p.Latency) > 0 }) {
 		regions := t.c.regions()
 		t.match(func(m *lobby.Matcher) {
@@ -143,20 +151,32 @@ func apiError(refusal error) error {
 }
 
 // Remove cancels a ticket that has no match yet. Errors are admin.ErrTicket and admin.ErrAssigned.
-func (c *Controller) Remove(ctx context.Context, ticket string) error {
+func (c *Controller) Remove(ctx context.Context, ticket string) error { return c.Quit(ctx, ticket, "") }
+
+// Quit is Remove at the request of one of the ticket's players. During a ready check, that player declines.
+func (c *Controller) Quit(ctx context.Context, ticket, player string) error {
 	if !lobby.ValidTicket(ticket) {
 		return admin.ErrTicket
 	}
-	_, err := ask[peers.Nothing](ctx, c, "lobby_cancel", cancelRequest{ticket, peers.NewID("")})
+	_, err := ask[peers.Nothing](ctx, c, "lobby_cancel", cancelRequest{ticket, peers.NewID(""), player})
 	return err
 }
 
 type cancelRequest struct {
 	Ticket string `json:"ticket"`
 	ID     string `json:"id"` // see lobby.Command.Request
+	Player string `json:"player,omitempty"`
 }
 
 func (t *term) cancel(_ context.Context, in cancelRequest) (out peers.Nothing, _ error) {
+	if in.Player != "" {
+		if err := t.decline(in.Ticket, []string{in.Player}); err != nil {
+			return out, err
+		}
+		if x := t.ticket(in.Ticket); x != nil && (x.Reason == lobby.DeclinedReason || x.Reason == lobby.LapsedReason) {
+			return out, nil // the rest of the party may not have read the reason yet
+		}
+	}
 	result, err := t.commit(lobby.Command{Cancel: in.Ticket, Request: in.ID})
 	if refusal, ok := result.(error); ok {
 		err = apiError(refusal)
@@ -164,7 +184,7 @@ func (t *term) cancel(_ context.Context, in cancelRequest) (out peers.Nothing, _
 	return out, err
 }
 
-// Withdraw cancels the tickets that players have made by themselves and wait in.
+// Withdraw is for players who are deleted. It forgets their marks, and cancels the tickets that they have made.
 func (c *Controller) Withdraw(ctx context.Context, players []string) error {
 	_, err := ask[peers.Nothing](ctx, c, "lobby_withdraw", players)
 	return err
@@ -172,6 +192,11 @@ func (c *Controller) Withdraw(ctx context.Context, players []string) error {
 
 func (t *term) withdraw(_ context.Context, players []string) (out peers.Nothing, _ error) {
 	for _, id := range players {
+		if locked(t.c, func(s *lobby.State) []lobby.Mark { return s.Marks(id) }) != nil {
+			if _, err := t.commit(lobby.Command{Forget: []string{lobby.PlayerKey(id)}}); err != nil {
+				return out, err
+			}
+		}
 		if x := locked(t.c, func(s *lobby.State) *lobby.Ticket { return s.WaitingIn(id) }); x != nil && x.Polled {
 			if _, err := t.commit(lobby.Command{Cancel: x.ID}); err != nil {
 				return out, err
@@ -184,7 +209,10 @@ func (t *term) withdraw(_ context.Context, players []string) (out peers.Nothing,
 // Ticket is a ticket as callers see it. Its State may also be matchmaker.Proposed.
 type Ticket struct {
 	lobby.Ticket
-	Waited time.Duration `json:"waited"` // until now, or until it finished
+	Waited time.Duration `json:"waited"` // until now, or until it finished; with a kept place
+
+	Check  *lobby.ReadyCheck `json:"check,omitempty"`  // that holds it
+	Queued int               `json:"queued,omitempty"` // tickets in its queue, while it waits
 }
 
 // ticket returns a ticket of the state, or nil if there is none or it was cancelled.
@@ -215,9 +243,10 @@ func (t *term) read(id, watcher string) (*lobby.Ticket, error) {
 
 // show adds what only the matcher knows. m may be nil for a finished ticket.
 func (t *term) show(m *lobby.Matcher, x *lobby.Ticket) Ticket {
-	out := Ticket{*x, max(0, time.Duration(cmp.Or(x.Ended, t.now().UnixNano())-x.Since))}
-	out.Request = nil
+	out := Ticket{Ticket: *x, Waited: max(0, time.Duration(cmp.Or(x.Ended, t.now().UnixNano())-x.Since))}
+	out.Request, out.Waited = nil, out.Waited+max(0, x.Credit)
 	if x.State == matchmaker.Waiting {
+		out.Check, out.Queued, out.Waited = m.ReadyCheck(t.now(), x.ID), m.Len(x.Queue), out.Waited+m.Credit(x.ID)
 		if view, ok := m.Get(x.ID); ok && view.Ended.IsZero() {
 			out.State, out.Game, out.Layout = view.State, view.Game, view.Layout
 		}

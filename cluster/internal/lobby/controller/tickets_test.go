@@ -199,7 +199,7 @@ func TestOnlyPresentPlayersAreMatched(t *testing.T) {
 func TestBannedPlayersAreNotMatched(t *testing.T) {
 	inCluster(t, duelQueue, func(c *testCluster) {
 		cheat, ann := c.add("banned"), c.add("ann")
-		if x := c.await(cheat, matchmaker.Expired); x.Reason != BannedReason {
+		if x := c.await(cheat, matchmaker.Expired); x.Reason != lobby.BannedReason {
 			c.Errorf("reason %q", x.Reason)
 		}
 		c.await(ann, matchmaker.Waiting)

@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -10,100 +9,153 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// countArrivals tells the matcher where the players of the tickets are that it has assigned lately.
-func (t *term) countArrivals() {
-	var due map[string][]string
-	t.match(func(m *lobby.Matcher) { due = m.Arriving() })
-	found, byNode := map[string]lobby.Presence{}, map[string][]string{}
-	for match, tickets := range due {
-		for _, id := range tickets {
-			found[id] = lobby.Unknown
-		}
-		if r, ok := t.c.router.Record(match); ok && t.c.peers.Status(r.Owner) < peers.Dead {
-			byNode[r.Owner] = append(byNode[r.Owner], tickets...)
-		}
-	}
-	ask := func(ctx context.Context, node string) (map[string]lobby.Presence, error) {
-		return peers.Call[map[string]lobby.Presence](ctx, t.c.peers, node, "ticket_presence", byNode[node])
-	}
-	answers, _ := peers.AskEach(t.ctx, t.c.peers, slices.Collect(maps.Keys(byNode)), ask)
-	for _, answer := range answers {
-		maps.Copy(found, answer)
-	}
-	t.match(func(m *lobby.Matcher) { m.Arrived(t.now(), found, time.Duration(t.c.ticketHold.Load())) })
+const (
+	reportTime = 2 * shareEvery  // within which the leader hears that a player has left
+	reportFor  = time.Minute     // after the end of a match, its report is dropped if no leader has taken it
+	shortHold  = 5 * time.Minute // with a longer seat hold, being away is part of the game
+)
+
+// followed is a match from a queue that runs on this node, or has just ended here. The reporting goroutine owns it.
+type followed struct {
+	match    *host.Match
+	read     *loop.Info
+	presence map[string]lobby.Presence // as of read
+	unsent   map[string]lobby.Presence // and the transient ones
+	urgent   bool                      // some of unsent affect their player's next ticket
+	ended    time.Time
 }
 
-// assignment is a ticket that has seats in a match of this node. It is not modified.
-type assignment struct {
-	match   *host.Match // kept after its end, since a game may end the match as soon as a player leaves
-	players []string
-	until   time.Time
-}
-
-// assignments has them by ticket, for as long as the seats are reserved. The zero value is ready. It locks itself.
-type assignments struct {
+// turnout has the matches whose lineups this node reports to the leader. The zero value is ready. It locks itself.
+type turnout struct {
 	mu  sync.Mutex
-	all map[string]assignment
+	all map[*host.Match]*followed
 }
 
-func (s *assignments) add(m *host.Match, list []host.Reservation) {
-	added := map[string]assignment{}
-	for _, r := range list {
-		added[r.Ticket] = assignment{m, append(added[r.Ticket].players, r.Player), r.Until}
+// follow adds a match, if it is from a queue. It is kept beyond its end, which may come as soon as a player leaves.
+func (t *turnout) follow(m *host.Match) {
+	if m.Labels[QueueLabel] == "" {
+		return
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.all == nil {
-		s.all = map[string]assignment{}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.all == nil {
+		t.all = map[*host.Match]*followed{}
 	}
-	maps.Copy(s.all, added)
-}
-
-func (s *assignments) get(ticket string) assignment {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.all[ticket]
-}
-
-func (s *assignments) expire(now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	maps.DeleteFunc(s.all, func(_ string, a assignment) bool { return now.After(a.until) })
-}
-
-func (c *Controller) handlePresence(_ context.Context, _ string, tickets []string) (map[string]lobby.Presence, error) {
-	found := map[string]lobby.Presence{}
-	for _, id := range tickets {
-		a := c.assignments.get(id)
-		if a.match == nil || a.match.Moved() {
-			continue
-		}
-		i := a.match.Info()
-		pending, _ := a.match.Reservations(i)
-		for _, player := range a.players {
-			seat := a.match.SeatID(player)
-			found[id] = max(found[id], presence(i, seat, host.Reserved(pending, seat)))
-		}
+	if t.all[m] == nil {
+		t.all[m] = &followed{match: m, presence: map[string]lobby.Presence{}, unsent: map[string]lobby.Presence{}}
 	}
-	return found, nil
 }
 
-// presence blames nobody for leaving a match that the others have left, or whose first round is over.
-func presence(i *loop.Info, player string, reserved bool) lobby.Presence {
-	rounds := len(i.Results)
+// list returns the matches, after dropping those that have nothing more to report.
+func (t *turnout) list() []*followed {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	maps.DeleteFunc(t.all, func(_ *host.Match, f *followed) bool {
+		return !f.ended.IsZero() && (len(f.unsent) == 0 || time.Since(f.ended) > reportFor)
+	})
+	return slices.Collect(maps.Values(t.all))
+}
+
+// update reads the lineup.
+func (f *followed) update() {
+	i, was := f.match.Info(), f.read
+	if i == was || was != nil && i.Outcome == was.Outcome && slices.Equal(i.Lineup, was.Lineup) {
+		return
+	}
+	f.read = i
 	if i.Outcome != 0 {
-		rounds-- // the last Info shows who was there as the last round ended
+		f.ended = time.Now()
 	}
+	hold := f.match.Config().SeatHold
+	_, spoiled := i.NoShows()
+	for _, e := range i.Lineup {
+		if p := presence(i, e, spoiled, hold); !loop.IsStandIn(e.ID) && p != f.presence[e.ID] {
+			f.presence[e.ID], f.unsent[e.ID] = p, p
+			f.urgent = f.urgent || p == lobby.Stranded || p >= lobby.Away
+		}
+	}
+}
+
+// presence says what an entry of a lineup means to the lobby. hold is the match's seat hold. spoiled is from
+// Info.NoShows, and saves a search of the lineup for each entry.
+func presence(i *loop.Info, e game.Entry, spoiled bool, hold time.Duration) lobby.Presence {
 	switch {
-	case slices.Contains(i.Playing, player):
+	case i.Outcome != 0 && i.Outcome != loop.OverFinished && i.Outcome != loop.OverEmpty:
+		return lobby.Done // the server has moved or ended the match
+	case (spoiled || i.CalledOff) && e.Came != 0 && i.Stranded(e.ID):
+		return lobby.Stranded
+	case e.Status == game.StatusPlaying:
 		return lobby.Playing
-	case reserved && i.Outcome == 0:
-		return lobby.Awaited
-	case !reserved && len(i.Playing) > 0 && rounds <= 0:
+	case i.Leaver(e.ID) && e.Came != 0:
 		return lobby.Left
+	case i.Leaver(e.ID):
+		return lobby.NoShow
+	case i.Outcome != 0:
+	case e.Status == game.StatusExpected:
+		return lobby.Awaited
+	case e.Status == game.StatusAway && e.Early && !e.Finished && len(i.Playing) > 0 && hold <= shortHold:
+		return lobby.Away
 	}
-	return lobby.Unknown
+	return lobby.Done
+}
+
+// reportTurnout sends the changes of lineups to the leader until the node ends: urgent ones at once, and others once a
+// second.
+func (c *Controller) reportTurnout() {
+	ticker := time.NewTicker(shareEvery)
+	defer ticker.Stop()
+	for sent := (time.Time{}); ; {
+		select {
+		case <-c.peers.Life().Done():
+			return
+		case <-ticker.C:
+		}
+		for _, m := range c.host.All() {
+			c.turnout.follow(m)
+		}
+		var changed []*followed
+		due := time.Since(sent) > time.Second-shareEvery/2
+		for _, f := range c.turnout.list() {
+			f.update()
+			if len(f.unsent) > 0 {
+				changed = append(changed, f)
+				due, f.urgent = due || f.urgent, false
+			}
+		}
+		if due && changed != nil {
+			sent = time.Now()
+			c.sendReports(changed)
+		}
+	}
+}
+
+// sendReports stops at the first failure. What is unsent stays so.
+func (c *Controller) sendReports(changed []*followed) {
+	for leader := c.Status().Leader; leader != "" && len(changed) > 0; {
+		var reports []lobby.Report
+		for players := 0; players < perCommand && len(reports) < len(changed); {
+			f := changed[len(reports)]
+			r := lobby.Report{Queue: f.match.Labels[QueueLabel], Match: f.read.ID, Players: f.unsent}
+			reports, players = append(reports, r), players+len(f.unsent)
+		}
+		ctx, cancel := c.peers.Within(peers.CallTime)
+		_, err := peers.Call[peers.Nothing](ctx, c.peers, leader, "lobby_turnout", reports)
+		cancel()
+		if err != nil {
+			return
+		}
+		for _, f := range changed[:len(reports)] {
+			maps.DeleteFunc(f.unsent, func(_ string, p lobby.Presence) bool { return !p.Transient() })
+		}
+		changed = changed[len(reports):]
+	}
+}
+
+// countArrivals has the matcher count the tickets that it has assigned lately as used or unused.
+func (t *term) countArrivals() {
+	t.match(func(m *lobby.Matcher) { m.CountArrivals(t.now(), time.Duration(t.c.ticketHold.Load())) })
 }

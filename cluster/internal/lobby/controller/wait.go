@@ -12,7 +12,7 @@ import (
 )
 
 // Requests of a node that wait for tickets are woken by one question at a time to the leader: which tickets have ended
-// since, of those that the node has read while they waited.
+// or have news of a ready check, of those that the node has read while they waited.
 
 const (
 	maxWaits  = 20_000                // requests that wait at a node
@@ -31,16 +31,23 @@ type waits struct {
 // Ticket returns a ticket, once it has ended or some time has passed; admin.ErrTicket if there is none. It fails with
 // admin.ErrFull if too many requests wait here.
 func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration) (Ticket, error) {
+	return c.Poll(ctx, id, limit, "", "")
+}
+
+// Poll is Ticket, and also returns when a ready check begins, changes or ends. seen is the id of the check that the
+// caller knows. Without one, a check that awaits the player, or any player of the ticket for "", is returned at once.
+func (c *Controller) Poll(ctx context.Context, id string, limit time.Duration, seen, player string) (Ticket, error) {
 	if !lobby.ValidTicket(id) {
 		return Ticket{}, admin.ErrTicket
 	}
+	watch := checkWatch{seen: seen, player: player}
 	for end := time.Now().Add(limit); ; {
 		woken := make(chan struct{})
 		if limit > 0 && !c.waits.enter(c, id, woken) { // before the ticket is read: it may end right after
 			return Ticket{}, admin.ErrFull
 		}
 		t, err := ask[Ticket](ctx, c, "lobby_get", id)
-		final, left := t.Ended != 0, time.Until(end)
+		final, left := t.Ended != 0 || watch.news(t.Check), time.Until(end)
 		if err == nil && !final && left > 0 {
 			timer := time.NewTimer(left)
 			select {
@@ -60,6 +67,26 @@ func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration)
 			return t, err
 		}
 	}
+}
+
+// checkWatch decides for one poll whether a ticket's ready check is news.
+type checkWatch struct {
+	seen, player string
+	before       *lobby.ReadyCheck
+}
+
+func (w *checkWatch) news(c *lobby.ReadyCheck) bool {
+	before := w.before
+	w.before = c
+	switch {
+	case c == nil:
+		return w.seen != "" || before != nil
+	case before != nil:
+		return c.ID != before.ID || c.Accepted != before.Accepted
+	case w.seen != "":
+		return c.ID != w.seen
+	}
+	return slices.ContainsFunc(c.Pending, func(id string) bool { return w.player == "" || id == w.player })
 }
 
 // enter lets a request wait; false if too many do.
@@ -139,7 +166,7 @@ func (f *finals) watch(node, id string) {
 	}
 }
 
-// add notes that a ticket has finished.
+// add notes that a ticket has finished, or that its ready check has changed.
 func (f *finals) add(id string) {
 	for _, node := range f.watchers[id] {
 		l := f.of(node)

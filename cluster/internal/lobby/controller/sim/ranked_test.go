@@ -1,0 +1,213 @@
+package sim
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/netcode/client"
+)
+
+var plain, eager = client.QueueOptions{}, answers(true, 0)
+
+func TestSimReadyCheck(t *testing.T) {
+	onOneAndThree(t, `"size":2,"ready_check":"20s","leaver_wait":["5m"]`, func(v *venue) {
+		v.person("old").queue(plain).fails("can_accept")
+		ann := v.person("ann").queue(eager)
+		v.person("bob").queue(answers(false, time.Second)).fails("declined")
+		asleep := v.person("cy").queue(answers(true, time.Hour))
+		time.Sleep(18 * time.Second)
+		if s := ann.waitsFor("ready_check"); s.State != "accepting" || !s.Accept.Mine || s.Accept.Accepted != 1 {
+			v.Fail("after accepting: %+v, %+v", s, s.Accept)
+		}
+		asleep.fails("not_accepted")
+		if s := ann.waitsFor("players"); s.Waited < 20 {
+			v.Fail("ann has lost her place: %+v", s)
+		}
+		dee := v.person("dee").queue(answers(true, 4*time.Second))
+		dee.waitsFor("ready_check")
+		if live, _ := v.front.Router.Directory().Len(); live > 0 {
+			v.Fail("%d matches before all have accepted", live)
+		}
+		v.killLeader()
+		if ann.place().Match != dee.place().Match {
+			v.Fail("they are in different matches")
+		}
+		v.person("bob").queue(eager).waitsFor("leaver_wait")
+		v.person("cy").queue(eager).waitsFor("leaver_wait")
+	})
+}
+
+const rolesQueue = `"size":4,"teams":2,"ready_check":"20s","leaver_wait":["5m"],"roles":{"tank":1,"healer":1},
+	"choices":{"map":["dust","mill"]}`
+
+func TestSimPartyWithRolesMeetsABackendsParty(t *testing.T) {
+	onOneAndThree(t, rolesQueue, func(v *venue) {
+		ann, bob, cy, dee := v.person("ann"), v.person("bob"), v.person("cy"), v.person("dee")
+		as := func(o client.QueueOptions, party, role string, maps ...string) client.QueueOptions {
+			o.Party, o.Roles, o.Choices = party, []string{role}, map[string][]string{"map": maps}
+			return o
+		}
+		ann.queue(as(eager, "", "bard", "dust")).fails("bard")
+		ann.queue(as(eager, "", "tank", "moon")).fails("moon")
+		const body = `{"queue":"q","can_accept":true,"players":[{"id":"p1","roles":["healer"]},{"id":"p2"}]}`
+		made, _ := post(v.World, v.front, body, "", "0s")
+		if made.Cause == "" {
+			v.Fail("no cause: %+v", made)
+		}
+		call := func(method, path, body string) (x cluster.TicketInfo) {
+			a := v.front.Call(v.ctx, method, "/v1/tickets/"+made.ID+path, body, "")
+			if a.Code != 200 || json.Unmarshal(a.Body.Bytes(), &x) != nil {
+				v.T.Fatalf("%s: %d %s", path, a.Code, a.Body)
+			}
+			return x
+		}
+
+		room := v.meet(cy, dee)
+		friend := cy.queue(as(eager, room, "tank", "dust"))
+		dee.queue(as(answers(false, time.Second), room, "healer", "dust")).fails("declined")
+		friend.fails("declined")
+
+		room = v.meet(ann, bob)
+		tank, healer := ann.queue(as(eager, room, "tank", "dust", "mill")), bob.queue(as(eager, room, "healer", "mill"))
+		tank.waitsFor("ready_check")
+		time.Sleep(time.Second)
+		x := call("POST", "/accept", `{"players":["p1"]}`)
+		if x.State != "accepting" || x.Accept.Accepted != 3 || !slices.Equal(x.Accept.Pending, []string{"p2"}) {
+			v.T.Fatalf("%+v, %+v", x, x.Accept)
+		}
+		call("POST", "/accept", "")
+		a := call("GET", "?wait=5s", "").Assignment
+		if a == nil || a.Roles["p1"] != "healer" || a.Roles["p2"] != "tank" || a.Choices["map"] != "mill" {
+			v.Fail("assignment %+v", a)
+		}
+		if p, q := tank.place(), healer.place(); p.Role != "tank" || q.Role != "healer" || p.Choice("map") != "mill" {
+			v.Fail("roles %q and %q on %q", p.Role, q.Role, p.Choice("map"))
+		}
+		dee.queue(eager).waitsFor("leaver_wait")
+		cy.queue(eager).waitsFor("players")
+	})
+}
+
+func TestSimLeaversWait(t *testing.T) {
+	onOneAndThree(t, `"size":2,"backfill":false,"leaver_wait":["20s","5m"]`, func(v *venue) {
+		ann := v.person("gann")
+		duel := func(mine, theirs *search) (leave, hangUp func()) {
+			theirs.who.play(theirs.place())
+			leave, hangUp = ann.play(mine.place())
+			time.Sleep(40 * time.Second)
+			return leave, hangUp
+		}
+		leave, _ := duel(ann.queue(plain), v.person("bob").queue(plain))
+		cy := v.person("cy").queue(plain)
+		cy.waitsFor("players")
+		leave()
+		again := ann.queue(plain) // before the lobby knows
+		if s := again.waitsFor("leaver_wait"); *s.Estimate < 15 || *s.Estimate > 20 {
+			v.Fail("first wait: %s", s.Text)
+		}
+		time.Sleep(15 * time.Second)
+
+		_, hangUp := duel(again, cy)
+		dee := v.person("dee").queue(plain)
+		hangUp()
+		again = ann.queue(plain)
+		again.waitsFor("in_match")
+		time.Sleep(20 * time.Second)
+		again.waitsFor("leaver_wait")
+		again.cancel()
+
+		v.killLeader()
+		v.front.Identities.Link(v.ctx, "gann", "account", true)
+		if s := v.person("account").queue(plain).waitsFor("leaver_wait"); *s.Estimate < 270 || *s.Estimate > 300 {
+			v.Fail("second wait: %s", s.Text)
+		}
+		if err := v.front.Lobby.Withdraw(v.ctx, []string{"gann", "account"}); err != nil { // as a deletion does
+			v.T.Fatal(err)
+		}
+		if v.person("account").queue(plain).place().Match != dee.place().Match {
+			v.Fail("they are in different matches")
+		}
+	})
+}
+
+func TestSimNoShowCostsTheOthersNothing(t *testing.T) {
+	for name, more := range map[string]string{"default": "", "leaver_wait": `,"leaver_wait":["5m"]`} {
+		t.Run(name, func(t *testing.T) {
+			onOneAndThree(t, `"size":2,"backfill":false,"timeout":"1m"`+more, func(v *venue) {
+				ann, ghost := v.person("ann"), v.person("ghost")
+				first := ann.queue(plain)
+				time.Sleep(50 * time.Second)
+				ghost.queue(plain)
+				leave, _ := ann.play(first.place())
+				v.killLeader()
+				time.Sleep(35 * time.Second)
+				leave()
+				next := ann.queue(plain)
+				time.Sleep(20 * time.Second)
+				if s := next.waitsFor("players"); s.Waited < 66 || s.Waited > 74 {
+					v.Fail("the next ticket: %+v", s)
+				}
+				next.cancel()
+				time.Sleep(time.Second)
+				if s := ann.queue(plain).waitsFor("players"); s.Waited > 5 {
+					v.Fail("the one after that: %+v", s)
+				}
+				if more == "" {
+					ghost.queue(plain).place()
+				} else {
+					ghost.queue(plain).waitsFor("leaver_wait")
+				}
+			})
+		})
+	}
+}
+
+func TestSimBackfillAsksAndBarsALeaverWhoSignsIn(t *testing.T) {
+	onOneAndThree(t, `"size":2,"teams":2,"ready_check":"10s"`, func(v *venue) {
+		ann, bob := v.person("gann").queue(eager), v.person("bob").queue(eager)
+		bob.who.play(bob.place())
+		leave, _ := ann.who.play(ann.place())
+		time.Sleep(20 * time.Second)
+		leave()
+		time.Sleep(2 * time.Second)
+		v.front.Identities.Link(v.ctx, "gann", "account", true)
+		again := v.person("account").queue(eager)
+		time.Sleep(5 * time.Second)
+		v.person("cy").queue(answers(false, time.Second)).fails("declined")
+		if v.person("dee").queue(eager).place().Match != bob.place().Match {
+			v.Fail("dee is no replacement")
+		}
+		again.waitsFor("players")
+	})
+}
+
+// A client that comes as a new guest each time, and never connects, does not take everybody's opponents.
+func TestSimAddressOfNoShowsIsIsolated(t *testing.T) {
+	onOneAndThree(t, `"size":2,"backfill":false`, func(v *venue) {
+		network := v.person("school").HTTP
+		guest := func() *search {
+			p := v.person("guest")
+			p.HTTP, p.Token = network, ""
+			return p.queue(plain)
+		}
+		for range 4 {
+			guest()
+		}
+		time.Sleep(7 * time.Second)
+		ann := v.person("ann").queue(plain)
+		guest().waitsFor("isolated")
+		ann.waitsFor("players")
+	})
+}
+
+func TestSimStatusOfAPingThatIsTooHigh(t *testing.T) {
+	onOneAndThree(t, `"size":2`, func(v *venue) {
+		s := v.person("ann").queue(client.QueueOptions{Latency: map[string]float64{"eu": 340}}).waitsFor("ping")
+		if !s.Hopeless || s.Estimate != nil || s.Text != "your ping is too high for this queue" {
+			v.Fail("%+v", s)
+		}
+	})
+}

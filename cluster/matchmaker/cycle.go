@@ -25,7 +25,7 @@ func (q *Queue) Cycle(now time.Time) (made []Proposal, expired []string) {
 // matchAll forms a match around each ticket that is still free, the oldest first.
 func (s *search) matchAll(each func(found)) {
 	for _, seed := range s.arrival {
-		if seed.taken {
+		if s.taken[seed.rank] {
 			continue
 		}
 		match, ok := s.around(seed)
@@ -41,7 +41,7 @@ func (s *search) matchAll(each func(found)) {
 }
 
 func (s *search) remove(f *facts) {
-	f.taken = true
+	s.taken[f.rank] = true
 	s.players -= int(f.size)
 }
 

@@ -14,6 +14,7 @@ type search struct {
 	players int      // in those that are not taken
 
 	sorted  []facts // by skill; facts.rank is the place in it
+	taken   []bool  // by rank: matched, or known to find nothing
 	union   uint64  // regions that any ticket with latencies can use now
 	byName  []int   // the same; by name, since a copy of the queue may number them otherwise
 	regions [MaxRegions + 1][]list
@@ -37,14 +38,33 @@ type list struct {
 	size       int
 	rank       []int32
 	prev, next []int32
+	blocks     []int32 // for each blockRanks ranks, the first place with one of them or a higher one
 	mix        mix
 
 	passed    int              // tickets that walks have passed for their choices
 	byChoices map[uint64]*list // see narrow
 }
 
+const blockRanks = 256
+
+// find is a binary search within one block, which touches far less memory than one over a long list.
+func (l *list) find(rank int32) (at int, found bool) {
+	block, end := int(rank/blockRanks), len(l.rank)
+	if block >= len(l.blocks) {
+		return end, false
+	}
+	if block+1 < len(l.blocks) {
+		end = int(l.blocks[block+1])
+	}
+	at, found = slices.BinarySearch(l.rank[l.blocks[block]:end], rank)
+	return int(l.blocks[block]) + at, found
+}
+
 func (l *list) add(rank int32) {
 	at := int32(len(l.rank))
+	for len(l.blocks) <= int(rank/blockRanks) {
+		l.blocks = append(l.blocks, at)
+	}
 	l.rank, l.prev, l.next = append(l.rank, rank), append(l.prev, at-1), append(l.next, at+1)
 }
 
@@ -93,7 +113,7 @@ func (s *search) sortBySkill() {
 		return a.age - b.age
 	})
 	// Neighbours in skill are read together, so the search works on a copy in that order.
-	s.sorted = make([]facts, len(keys))
+	s.sorted, s.taken = make([]facts, len(keys)), make([]bool, len(keys))
 	for i, k := range keys {
 		s.sorted[i] = *s.arrival[k.age]
 		s.arrival[k.age] = &s.sorted[i]
@@ -123,29 +143,16 @@ func (s *search) put(region int, f *facts) {
 	}
 }
 
-// left returns the last place up to i whose ticket is free, -1 if there is none.
-func (s *search) left(l *list, i int32) int32 {
-	for i >= 0 && s.sorted[l.rank[i]].taken {
-		j := l.prev[i]
-		if j >= 0 && s.sorted[l.rank[j]].taken {
-			l.prev[i] = l.prev[j]
-		}
-		i = j
+// skipTaken follows a list's prev or next from place i to the first free ticket, or past the end of the list.
+func (s *search) skipTaken(l *list, links []int32, i int32) int32 {
+	free := i
+	for uint(free) < uint(len(l.rank)) && s.taken[l.rank[free]] {
+		free = links[free]
 	}
-	return i
-}
-
-// right returns the first place from i on whose ticket is free, len(l.rank) if there is none.
-func (s *search) right(l *list, i int32) int32 {
-	end := int32(len(l.rank))
-	for i < end && s.sorted[l.rank[i]].taken {
-		j := l.next[i]
-		if j < end && s.sorted[l.rank[j]].taken {
-			l.next[i] = l.next[j]
-		}
-		i = j
+	for i != free {
+		i, links[i] = links[i], free
 	}
-	return i
+	return free
 }
 
 // walk goes through a list in both directions from a seed. It yields the free tickets that are within the seed's window
@@ -159,7 +166,7 @@ type walk struct {
 
 func (s *search) walk(l *list, seed *facts) walk {
 	l = s.narrow(l)
-	at, own := slices.BinarySearch(l.rank, seed.rank)
+	at, own := l.find(seed.rank)
 	return walk{s, l, seed, int32(at - 1), int32(at + boolInt(own))}
 }
 
@@ -175,7 +182,7 @@ func (s *search) narrow(l *list) *list {
 	}
 	part = &list{size: l.size, mix: l.mix}
 	for _, rank := range l.rank {
-		if f := &s.sorted[rank]; !f.taken && f.choices&s.choices != 0 {
+		if !s.taken[rank] && s.sorted[rank].choices&s.choices != 0 {
 			part.add(rank)
 		}
 	}
@@ -195,7 +202,7 @@ func (w *walk) accepts(f *facts) bool {
 // below returns the next ticket of a lower rank, or nil.
 func (w *walk) below() *facts {
 	for {
-		w.down = w.s.left(w.l, w.down)
+		w.down = w.s.skipTaken(w.l, w.l.prev, w.down)
 		if w.down < 0 {
 			return nil
 		}
@@ -213,7 +220,7 @@ func (w *walk) below() *facts {
 // above returns the next ticket of a higher rank, or nil.
 func (w *walk) above() *facts {
 	for {
-		w.up = w.s.right(w.l, w.up)
+		w.up = w.s.skipTaken(w.l, w.l.next, w.up)
 		if int(w.up) == len(w.l.rank) {
 			return nil
 		}

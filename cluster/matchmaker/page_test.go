@@ -12,8 +12,10 @@ func TestPageRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := regexp.MustCompile("(?s)```json\n(.*?)```").FindAllSubmatch(page, -1)
-	if len(files) < 2 {
+	more, err := os.ReadFile("COMPETITIVE.md")
+	must(t, err)
+	files := regexp.MustCompile("(?s)```json\n(.*?)```").FindAllSubmatch(append(page, more...), -1)
+	if len(files) < 3 {
 		t.Fatalf("%d files", len(files))
 	}
 	for _, m := range files {

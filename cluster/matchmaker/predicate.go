@@ -10,7 +10,7 @@ import (
 type facts struct {
 	t      *ticket
 	rank   int32 // by skill among the tickets of its group that wait; set by the index
-	taken  bool  // matched in this cycle, or known to find nothing
+	taken  bool  // sent to a running match in this cycle
 	wait   time.Duration
 	skill  int64
 	window int64  // how far another may be away in skill

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
@@ -55,7 +54,7 @@ func (n *Node) turnedAway(m *netcode.Match, player string) {
 func (n *Node) admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
 	cfg, who := m.Config(), &a.Who
 	takesSave := cfg.Game.Saves && cfg.Progress && !a.Resume && !who.Spectator && !who.Bot
-	if takesSave && !slices.Contains(m.Info().Present, who.ID) {
+	if takesSave && !m.Info().Seated(who.ID) {
 		limited, cancel := context.WithTimeout(ctx, answerWait)
 		defer cancel()
 		if !n.host.AwaitAnswers(limited, cfg.Game, who.ID) {

@@ -29,15 +29,15 @@ var ErrProviderUnavailable = signin.ErrUnavailable
 // A Visit describes a player's request for Config.OnAuth. OnAuth may change Skill, and any field of Player except ID.
 type Visit struct {
 	Request *http.Request // its body has already been read
-	Action  string        // signin, quickplay, room (creating one), join, enter, queue or ticket (taking its seat)
+	Action  string        // signin, quickplay, room (creating one), join, watch, enter, queue or ticket (taking its seat)
 	Player  Player
 	Account bool    // the player has signed in
 	Game    string  // empty for signin
-	Match   string  // for join and ticket
+	Match   string  // for join, watch and ticket
 	Queue   string  // for queue and ticket
 	Skill   float64 // for queue: the stored rating, or 0 without a store
 
-	MatchName string // for enter, and for join if the match has a name
+	MatchName string // for enter, and for join and watch if the match has a name
 	Creates   bool   // for enter: no match has the name, so the request would create one
 
 	// StableID is the id that the player keeps through a sign-in; see game.Def.StableIDs. It is empty for signin. In a

@@ -28,6 +28,7 @@
 // If a hash differs, the receiver reports the tick and requests state differences. The source then switches to them
 // permanently: it sends a new snapshot, and for each later tick the difference from the previous saved state (package
 // statediff), which the same hash verifies. A game without Def.Exact is replicated in that way from its first tick.
+// So is every game for the time of an operator's pause; see journal.Record.Postpones.
 //
 // # Other versions of the game
 //

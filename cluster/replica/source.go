@@ -100,7 +100,8 @@ func (s *Source) Record(rec *journal.Record) {
 	defer s.mu.Unlock()
 	s.addDeferred()
 	s.add(s.entryOf(rec))
-	if s.inexact {
+	// The checkpoint of the tick that pauses is the base for the difference of the next one.
+	if s.inexact || slices.ContainsFunc(rec.Events, func(e journal.Event) bool { return e.Kind == journal.EventPause }) {
 		s.ask()
 	}
 	s.pumpAll()
@@ -135,7 +136,9 @@ func (s *Source) differs() bool { return s.inexact && (s.based || !s.cfg.Exact) 
 // entryOf encodes a tick.
 func (s *Source) entryOf(rec *journal.Record) entry {
 	e := entry{kind: KindRecord, from: rec.Tick - 1, tick: rec.Tick, hash: rec.Hash}
-	if !s.differs() {
+	if rec.Postpones() {
+		e.kind = KindDiff
+	} else if !s.differs() {
 		e.body = journal.AppendRecord(s.tail.buffer(), rec)
 	}
 	return e
@@ -148,8 +151,8 @@ func (s *Source) add(e entry) {
 	s.started, s.tick, s.hash = true, e.tick, e.hash
 	s.history.Put(e.tick, e.hash)
 	switch {
-	case s.differs(): // the checkpoint that follows makes the difference
-	case first || !s.fits(e.body):
+	case s.differs() || e.kind == KindDiff: // the checkpoint that follows makes the difference
+	case first || e.from != s.end || !s.fits(e.body):
 		s.cut()
 	default:
 		s.tail.add(e)
@@ -185,24 +188,21 @@ func (s *Source) Checkpoint(tick uint32, state []byte) {
 		return
 	}
 	s.asked = false
-	if s.inexact {
-		s.addDiff(state)
-	}
+	s.addDiff(state)
+	s.based = s.inexact
 	s.save.ok, s.save.tick, s.save.hash = true, tick, s.hash
 	s.save.state = loop.CopyState(s.save.state, state)
 	s.trim()
 	s.pumpAll()
 }
 
-// addDiff puts the way from the last checkpoint to a state into the tail; the first time it only ends the records.
+// addDiff puts the way from the last checkpoint to a state into the tail, unless records lead there.
 func (s *Source) addDiff(state []byte) {
 	switch {
-	case !s.based:
-		s.based = true
-		if s.end != s.tick {
-			s.cut()
-		}
-	case s.tick > s.end:
+	case s.end == s.tick:
+	case !s.save.ok || s.save.tick != s.end:
+		s.cut()
+	default:
 		body := s.differ.Append(s.tail.buffer(), s.save.state, state)
 		if !s.fits(body) {
 			s.cut()

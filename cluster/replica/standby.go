@@ -150,7 +150,8 @@ func (s *Standby) Promote() (*loop.Core, Handover, error) {
 	if err := s.makeCore(); err != nil {
 		return nil, Handover{}, err
 	}
-	over := Handover{Header: s.head, Tick: s.tick, Hash: s.hash, History: s.history, Inexact: s.inexact || s.diverged}
+	over := Handover{Header: s.head, Tick: s.tick, Hash: s.hash, History: s.history}
+	over.Inexact = s.diverged || s.inexact && !s.core.Paused() // every paused match comes as differences
 	if s.core.Raise(format) || s.rules.Version != s.head.Version || s.core.Header().Format != s.head.Format {
 		if err := over.upgrade(s.core); err != nil {
 			s.core = nil

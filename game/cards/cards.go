@@ -111,6 +111,9 @@ func (m *match) NextDeadline() uint32 {
 	return 0
 }
 
+// Postpone implements game.Postponer.
+func (m *match) Postpone(ticks uint32) { m.Since += ticks }
+
 func (m *match) Step(t *game.Tick) {
 	for _, e := range t.Events {
 		i := slices.IndexFunc(m.Players, func(p player) bool { return p.Number == e.Player })

@@ -94,7 +94,7 @@ const (
 	EventSpend   EventKind = 32 + iota // the player answered: Number is the generation of resume tokens valid from now on
 	EventKick                          // removed by an operator; Data says why
 	EventStop                          // the match ends with this tick; Data says why
-	EventPause                         // by an operator: Number 1 stops the rules, 0 lets them go on
+	EventPause                         // by an operator: Number 1 stops the rules, 0 lets them go on; see PostponeEvent
 	EventFinish                        // by an operator: the match ends with the result in Data
 	EventSay                           // by an operator: all players are told the text in Data
 	EventExclude                       // first in its record, from Format2 on: the rules panicked over what Player did in this tick, and do not see it
@@ -136,7 +136,7 @@ const (
 type Event struct {
 	Kind   EventKind
 	Player uint32 // number in the match; 0 for EventAdmin, EventStop, EventPause, EventFinish and EventSay
-	Number uint32 // EventCommand: the command's number; EventSpend: the generation; EventPause: 1 or 0
+	Number uint32 // EventCommand: the command's number; EventSpend: the generation; EventPause: 0 to 2
 	Join   Join   // EventJoin and EventExpect only
 	Data   []byte
 }

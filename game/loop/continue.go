@@ -56,7 +56,7 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		m.quietness.spare = 0
 		m.plan.restore()
 	}
-	m.visited, m.size = core.lastNum > 0, unknownSize
+	m.visited, m.size = core.visited(), unknownSize
 	m.core.PrintLog(m.cfg.Log) // of a migration
 	return m, nil
 }

@@ -53,7 +53,8 @@ func (m *Match) Knock(who journal.Join, hold time.Duration) (<-chan Reply, error
 }
 
 func (p *planner) knock(who journal.Join, hold uint32) error {
-	if p.ids[who.ID] != nil || slices.Contains(p.reserved, who.ID) || p.failed {
+	s := p.ids[who.ID]
+	if s != nil && (who.Spectator || !s.who.Spectator) || slices.Contains(p.reserved, who.ID) || p.failed {
 		return nil
 	}
 	v := game.Visitor{Player: visitor(who)}

@@ -199,7 +199,7 @@ func (c *Core) event(e *journal.Event) error {
 		c.stopped = true
 		return nil
 	case journal.EventPause:
-		c.paused = e.Number != 0
+		c.notePause(e)
 		return nil
 	case journal.EventFinish:
 		c.end(e.Data)

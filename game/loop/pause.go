@@ -9,7 +9,8 @@ import (
 
 // Pause stops the rules, or lets them go on, from the next tick: by an operator, and journaled. While paused no round advances; samples
 // and commands are answered, samples have no effect, and the rules see commands, admin events and who came and went in the
-// first tick after the pause. Seats expire as always, and ticks are counted on: to rules that wait for a tick its time may have passed. It returns ErrOver or ErrBusy. Any goroutine.
+// first tick after the pause. Ticks and dates go on. Seat holds, the wait for the next round, the end of an empty match
+// and the deadlines of a game.Postponer stand still. It returns ErrOver or ErrBusy. Any goroutine.
 func (m *Match) Pause(on bool) error {
 	it := item{kind: itemPause}
 	if on {
@@ -32,6 +33,26 @@ const (
 	maxKeptEvents    = 256
 	maxKeptEventData = 64 << 10
 )
+
+// notePause applies a journal.EventPause. Deadlines move tick by tick, so the state need not say when the pause began,
+// and the countdowns of clients stand still.
+func (c *Core) notePause(e *journal.Event) {
+	c.paused = e.Number != 0
+	if !e.Postpones() {
+		return
+	}
+	for _, p := range c.players {
+		if !p.online {
+			p.gone++
+		}
+	}
+	if c.until != 0 {
+		c.until++
+	}
+	if w, ok := c.world.(game.Postponer); ok && !c.fresh && !c.causes.Halted() {
+		w.Postpone(1)
+	}
+}
 
 // hold lets the events of a paused tick wait for the first tick after the pause, and puts before that tick's own what has waited. A round
 // that has not begun needs none of it but commands and admin events: everybody joins with its first step.

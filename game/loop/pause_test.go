@@ -168,7 +168,11 @@ func TestPauseBetweenRounds(t *testing.T) {
 			t.Errorf("%+v", i)
 		}
 		ok(t, m.Pause(false))
-		wait(2)
+		wait(25)
+		if i := m.Info(); i.Phase != Ended {
+			t.Errorf("the pause has used up the time between the rounds: %+v", i)
+		}
+		wait(6)
 		if i := m.Info(); i.Phase != Running || i.Round != 2 {
 			t.Errorf("%+v", i)
 		}
@@ -214,6 +218,37 @@ func TestFinish(t *testing.T) {
 		<-m.Done()
 		if err := errors.Join(m.Finish(nil), m.Pause(true)); !errors.Is(err, ErrOver) || m.Info().Outcome != OverFinished {
 			t.Error(fmt.Sprint(err, m.Info()))
+		}
+	})
+}
+
+// A seat is held for as many running ticks as without a pause, also if the match changes its node meanwhile.
+func TestPauseStopsSeatHoldsAndTheEnd(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _, f := startFollowed(t, 0, func(c *Config) { c.SeatHold = time.Second })
+		cut(m, enter(t, m, "a", who("a")))
+		wait(10)
+		ok(t, m.Pause(true))
+		wait(100)
+		m.Retire(OverMoved, "")
+		<-m.Done()
+		m, _ = takeOver(t, m, f, nil)
+		wait(100)
+		ok(t, m.Pause(false))
+		wait(17)
+		if m.Info().Taken != 1 {
+			t.Fatal("the seat has expired early")
+		}
+		wait(5)
+		ok(t, m.Pause(true))
+		wait(300)
+		if i := m.Info(); i.Taken != 0 || i.Outcome != 0 {
+			t.Fatalf("%+v", i)
+		}
+		ok(t, m.Pause(false))
+		wait(160)
+		if i := m.Info(); i.Outcome != OverEmpty {
+			t.Errorf("%+v", i)
 		}
 	})
 }

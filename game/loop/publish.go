@@ -154,6 +154,9 @@ func (m *Match) changed(rec *journal.Record) bool {
 	if m.owesInfo() || m.infos.newest.Locked != m.core.later.locked || m.core.moved {
 		return true
 	}
+	if m.infos.newest.Paused != m.core.paused {
+		return true
+	}
 	if m.core.since == rec.Tick || len(m.core.removed) > 0 || m.failure.halted && m.failure.tick == rec.Tick {
 		return true
 	}
@@ -162,7 +165,7 @@ func (m *Match) changed(rec *journal.Record) bool {
 	}
 	for i := range rec.Events {
 		switch rec.Events[i].Kind {
-		case game.EventJoin, game.EventDrop, game.EventReturn, journal.EventPause, journal.EventStored,
+		case game.EventJoin, game.EventDrop, game.EventReturn, journal.EventStored,
 			journal.EventOffer, journal.EventSettle, journal.EventSync, journal.EventForget, journal.EventExpect:
 			return true
 		}

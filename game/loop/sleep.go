@@ -31,7 +31,7 @@ func (c *Core) idleTicks() uint32 {
 		!c.progress.idle() {
 		return 0
 	}
-	if c.phase == Waiting && c.lastNum == 0 && !c.head.World {
+	if c.phase == Waiting && len(c.players) == 0 && !c.head.World && !c.paused {
 		return c.head.SeatHold // see awaitsFirstPlayer
 	}
 	until, kept := uint32(math.MaxUint32), c.def.Unattended || c.head.World
@@ -41,10 +41,13 @@ func (c *Core) idleTicks() uint32 {
 		}
 		until, kept = min(until, p.gone+c.head.SeatHold), kept || !p.who.Bot
 	}
+	if c.paused {
+		return math.MaxUint32
+	}
 	if !kept { // it is about to stop as empty
 		return 0
 	}
-	if w, ok := c.world.(game.Sleeper); ok && !c.paused {
+	if w, ok := c.world.(game.Sleeper); ok {
 		if at := w.NextDeadline(); at != 0 {
 			until = min(until, at)
 		}
@@ -55,21 +58,22 @@ func (c *Core) idleTicks() uint32 {
 // awaitsFirstPlayer reports whether a game that can sleep still waits for its first player, which it does for as
 // long as it would keep a seat.
 func (c *Core) awaitsFirstPlayer() bool {
-	return c.lastNum == 0 && c.tick < c.head.SeatHold && c.CanSleep()
+	return !c.visited() && c.tick < c.head.SeatHold && c.CanSleep()
 }
 
 // LateTick is the last tick to which a sleeping match skips. It leaves room for the longest seat hold.
 const LateTick = math.MaxUint32 / 4 * 3
 
 // Sleep skips up to n ticks of a match that has slept, and stops before IdleUntil. The journal that follows must
-// begin with a checkpoint. A world that waits for nothing skips none, so that its ticks last longer.
+// begin with a checkpoint. A world that waits for nothing skips none, so that its ticks last longer. Nor does a
+// paused match.
 func (c *Core) Sleep(n uint32) {
 	if c.head.World { // see pardon
 		c.later.banned, c.savedFor = nil, 0
 	}
 	idle := c.idleTicks()
 	until := min(idle, LateTick)
-	if until <= c.tick+1 || n == 0 || c.head.World && idle == math.MaxUint32 {
+	if until <= c.tick+1 || n == 0 || c.paused || c.head.World && idle == math.MaxUint32 {
 		return
 	}
 	now := c.now()

@@ -22,6 +22,7 @@ type rules struct {
 	Input              inputCallback
 	Step               func(s unsafe.Pointer, t *Tick)
 	NextDeadline       func(s unsafe.Pointer) uint32
+	Postpone           func(s unsafe.Pointer, ticks uint32)
 	Messages           []any
 	Result             any
 	Look               func(s unsafe.Pointer, from func(player uint32, x, y float64))

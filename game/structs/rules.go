@@ -66,6 +66,10 @@ type Rules[S any] struct {
 	// game that has timers, but neither Input nor Step, sleeps without it.
 	NextDeadline func(s *S) uint32
 
+	// Postpone moves the deadlines that the state holds as values of Tick.N, while an operator has paused the match;
+	// see [game.Postponer]. The timers of Tick.After stand still without it.
+	Postpone func(s *S, ticks uint32)
+
 	// Messages holds one value of each named type that the game passes to Tick.Send. Clients identify a message by the
 	// name of its type in lower camel case.
 	Messages []any
@@ -134,6 +138,9 @@ func (r Rules[S]) Game() game.Def {
 	}
 	if f := r.NextDeadline; f != nil {
 		u.NextDeadline = func(s unsafe.Pointer) uint32 { return f((*S)(s)) }
+	}
+	if f := r.Postpone; f != nil {
+		u.Postpone = func(s unsafe.Pointer, ticks uint32) { f((*S)(s), ticks) }
 	}
 	if f := r.Bot; f != nil {
 		u.Bot = func(view unsafe.Pointer, b *Bot) { f((*S)(view), b) }

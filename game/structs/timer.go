@@ -27,7 +27,7 @@ func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
 
 // After starts a timer and returns its id for [Tick.Cancel]. When the given number of seconds has passed, rounded up to
 // at least one tick, the [Timer] handler for the type of event receives a copy of event. Timers that are due in the
-// same tick run in the order in which they were started.
+// same tick run in the order in which they were started. The time of an operator's pause does not count.
 //
 // Timers are part of the state: they survive a failover, and wake a sleeping match. They are discarded when the
 // round ends. After panics if Rules.Handlers has no handler for the event, if the event cannot be encoded as JSON, or

@@ -57,6 +57,27 @@ func (m *match) NextDate() game.Time {
 	return 0
 }
 
+// Postpone implements game.Postponer. Timers for dates stay as they are.
+func (m *match) Postpone(ticks uint32) {
+	for _, timers := range [][]timer{m.deferred.Timers, m.release.Timers} {
+		for i := range timers {
+			if due := &timers[i].Due; *due != noTick {
+				*due += min(ticks, noTick-1-*due)
+			}
+		}
+	}
+	if m.release.Until != 0 {
+		m.release.Until += ticks
+	}
+	if m.rules.Postpone == nil {
+		return
+	}
+	if m.loaded && m.rules.Loaded != nil { // as before the door
+		m.rules.Loaded(m.state)
+	}
+	m.rules.Postpone(m.state, ticks)
+}
+
 func (t *Tick) startTimer(seconds float64, event any) uint32 {
 	return t.addTimer(t.N+t.ticks(seconds), "", event)
 }

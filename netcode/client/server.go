@@ -55,6 +55,8 @@ type Place struct {
 	Code   string `json:"code,omitempty"`   // if the match is a room
 	Game   string `json:"game,omitempty"`   // known once a client has played there, or was transferred there
 
+	Spectator bool `json:"spectator,omitempty"` // see Server.Watch
+
 	// ClientVersion is copied from the Server. It is not stored, because the program may be updated before it resumes.
 	ClientVersion uint32 `json:"-"`
 

@@ -90,7 +90,7 @@ func refusal(i *loop.Info, moved bool, pending, wanted []Reservation) error {
 	needed, free := 0, i.Seats-i.Taken-len(pending)
 	for _, w := range wanted {
 		switch {
-		case slices.Contains(i.Present, w.Player):
+		case i.Seated(w.Player):
 		case slices.Contains(i.Removed, w.Player):
 			return admin.ErrRemoved
 		case i.Locked:

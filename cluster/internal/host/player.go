@@ -206,7 +206,9 @@ func (h *Host) seatsAwake(player string, ids []string) (list []Seat) {
 		}
 	}
 	for _, m := range h.Seated(player) {
-		add(m, m.Open())
+		if slices.ContainsFunc(ids, m.Info().Seated) {
+			add(m, m.Open())
+		}
 	}
 	for _, m := range h.indexed(&h.coming, ids) {
 		if seat, assigned := m.Assigned(player); assigned && m.Admits(seat.Player) == nil {

@@ -23,6 +23,8 @@ type Place struct {
 	Code   string `json:"code,omitempty" doc:"if the match is a room"`
 
 	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
+
+	Spectator bool `json:"spectator,omitempty" doc:"the token is for watching"`
 }
 
 // Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 const (
@@ -86,10 +87,11 @@ func (a *API) handleRooms(context.Context, string, peers.Nothing) (list []room, 
 	for _, m := range a.host.All() {
 		i, code := m.Info(), rooms.Code(m.ID())
 		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Taken >= i.Seats ||
-			i.Online == 0 {
+			len(i.Playing) == 0 {
 			continue
 		}
-		x := room{Code: code, Game: i.Game, Host: i.Roster[0].Name, Players: i.Taken, Seats: i.Seats}
+		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool { return !p.Spectator })
+		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Taken, Seats: i.Seats}
 		def, err := a.host.Games().Find(i.Game)
 		declared := err == nil && def.PublicSettings != nil // without it, the match calls all its settings public
 		if settings := m.PublicSettings(); declared && len(settings) <= maxListedSettings && json.Valid(settings) {

@@ -71,6 +71,7 @@ func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation)
 	owner, _ := a.router.PlayedOn(rec)
 	place := Place{Match: p.Match, Game: v.Game, Player: g.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
 	place.URL, _ = a.playersURL(owner, r) // the request's host was checked above
+	place.Spectator = p.Spectator
 	p.Expiry = time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err == nil {
 		place.Guest, err = a.signGuest(g)
@@ -151,6 +152,7 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 		return fmt.Errorf("OnAuth: %v", err) // not the player's mistake
 	}
 	v.Player, v.Skill = asked.Player, asked.Skill
+	v.Player.Spectator = v.Player.Spectator || v.Action == actionWatch // nobody has checked that they may play
 	v.Player.Name = a.guestName(v.Player.Name)
 	return nil
 }

@@ -52,13 +52,13 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 		return nil
 	}
 	ask := sync.OnceValue(func() survey { return s.survey(ctx, a.Who.ID) })
-	if !slices.Contains(m.Info().Present, a.Who.ID) { // a seated player may need none
+	if !m.Info().Seated(a.Who.ID) { // a seated player may need none
 		ask() // before the turn, for which others wait
 	}
 	err := s.enter(ctx, func(ctx context.Context) error {
 		i, id := m.Info(), a.Who.ID
 		s.noteVisit(ctx, s.visit(i, id))
-		seated := slices.Contains(i.Present, id)
+		seated := i.Seated(id)
 		if seated {
 			if err := s.replaceStaleSeat(ctx, i, a); err != nil {
 				return err
@@ -80,7 +80,7 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 func (s *Service) visit(i *loop.Info, id string) store.Visit {
 	v := store.Visit{Player: id, Match: i.ID, Round: i.Round, Time: time.Now()}
 	left := func(x string) bool { return slices.Contains(i.Leavers, x) && s.players.Owner(x) == s.players.Owner(id) }
-	if slices.Contains(i.Present, id) || slices.ContainsFunc(s.players.IDs(id), left) {
+	if i.Seated(id) || slices.ContainsFunc(s.players.IDs(id), left) {
 		v.Round++ // the round may have points from before a deletion
 	}
 	return v
@@ -128,7 +128,7 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 	var loads sync.WaitGroup
 	for k := range players {
 		who, i := &players[k], m.Info()
-		if seat := slices.Index(i.Present, who.ID); !who.Bot && (seat < 0 || i.Roster[seat].Spectator) {
+		if !who.Bot && !i.Seated(who.ID) {
 			loads.Go(func() {
 				found := s.survey(ctx, who.ID)
 				errs[k] = s.enter(ctx, func(ctx context.Context) error {

@@ -86,7 +86,7 @@ func (s *Service) settle(ctx context.Context) {
 			return false
 		case a.visit != nil:
 			err = s.use(ctx, func(ctx context.Context) error { return s.db.Return(ctx, *a.visit) })
-		case slices.Contains(a.m.Info().Present, a.player):
+		case a.m.Info().Seated(a.player):
 			err = s.change(ctx, queryTimeout, func(ctx context.Context) error {
 				return s.db.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
 			})

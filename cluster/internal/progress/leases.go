@@ -27,7 +27,7 @@ const (
 
 func (s *Service) presenceIn(i *loop.Info, player string) presence {
 	switch ids := s.host.SeatIDs(i.Game, player); {
-	case i.Outcome != 0 || identity.Index(i.Present, ids) < 0:
+	case i.Outcome != 0 || !slices.ContainsFunc(ids, i.Seated):
 		return absent
 	case identity.Index(i.Playing, ids) < 0:
 		return offline

@@ -84,6 +84,13 @@ func (m Match) NextDeadline() uint32 {
 	return 0
 }
 
+// Postpone implements game.Postponer.
+func (m Match) Postpone(ticks uint32) {
+	if x, ok := m.Match.(game.Postponer); ok {
+		x.Postpone(ticks)
+	}
+}
+
 // Migrate implements game.Migrator.
 func (m Match) Migrate(t *game.Tick, change game.Migration) {
 	if x, ok := m.Match.(game.Migrator); ok {

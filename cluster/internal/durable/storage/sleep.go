@@ -97,7 +97,7 @@ func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Rec
 	t.until = idleUntil(c)
 	t.idle++
 	switch {
-	case t.until == 0 || len(rec.Events) > 0:
+	case t.until == 0 || slices.ContainsFunc(rec.Events, func(e journal.Event) bool { return !e.Postpones() }):
 		t.idle = 0
 	case t.idle == 1 && s.ClearUnasked(m.ID()):
 		t.idle = timeout - min(timeout, hz)
@@ -132,5 +132,7 @@ func TurnBased(c *loop.Core) bool { return c.CanSleep() && !c.Header().World }
 
 // Acted reports whether a tick has events that a player or operator will see confirmed.
 func Acted(rec *journal.Record) bool {
-	return slices.ContainsFunc(rec.Events, func(e journal.Event) bool { return e.Kind != journal.EventSpend })
+	return slices.ContainsFunc(rec.Events, func(e journal.Event) bool {
+		return e.Kind != journal.EventSpend && !e.Postpones()
+	})
 }

@@ -72,6 +72,7 @@ func Game() game.Def {
 			structs.Command("doubt", (*Match).doubt),
 		},
 		Step:     (*Match).step,
+		Postpone: func(m *Match, ticks uint32) { m.Due += ticks }, // while an operator pauses the match
 		Messages: []any{Notice{}},
 		Result:   Result{},
 		Bot:      (*Match).think,

@@ -1,0 +1,43 @@
+package playerapi_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/client"
+)
+
+func TestWatch(t *testing.T) { simtest.Loopback(t, testWatch) }
+
+func testWatch(t *testing.T) {
+	open, closed := visitsGame(), visitsGame()
+	open.Watchable, closed.Name = true, "closed"
+	open.Door = func(_ game.Match, v game.Visitor) error {
+		if v.Spectator && v.Name == "spy" {
+			return errors.New("no spies")
+		}
+		return nil
+	}
+	nodes := startCluster(t, cluster.Config{Games: []game.Def{open, closed}}, start)
+	ctx, ann, bob := t.Context(), nodes[0].player("ann"), nodes[1].player("bob")
+	room := connect(t)(ann.CreateRoom(ctx, client.RoomOptions{}))
+	nodes[0].event(t, room.Match, "lock")
+
+	if !connect(t)(bob.WatchCode(ctx, room.Code)).Spectator {
+		t.Error("the place is not a spectator's")
+	}
+	_, err := bob.Join(ctx, room.Match)
+	wantProblem(t, err, "match-locked", "")
+	if matches, err := bob.Matches(ctx); err != nil || len(matches) > 0 {
+		t.Errorf("a spectator has seats in %v, error %v", matches, err)
+	}
+	_, err = ann.Watch(ctx, room.Match)
+	wantProblem(t, err, "player-busy", "join it instead")
+	_, err = nodes[2].player("spy").Watch(ctx, room.Match)
+	wantProblem(t, err, "refused", "no spies")
+	_, err = bob.Watch(ctx, connect(t)(ann.Quickplay(ctx, "closed")).Match)
+	wantProblem(t, err, "forbidden", "Def.Watchable")
+}

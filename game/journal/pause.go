@@ -1,0 +1,17 @@
+package journal
+
+import "slices"
+
+// postponed is the Number of an EventPause that says that the previous tick was paused, and moves all deadlines on by
+// one tick.
+const postponed = 2
+
+// PostponeEvent returns the event that keeps deadlines from coming nearer in a paused match.
+func PostponeEvent() Event { return Event{Kind: EventPause, Number: postponed} }
+
+// Postpones reports whether the event is a PostponeEvent.
+func (e Event) Postpones() bool { return e.Kind == EventPause && e.Number == postponed }
+
+// Postpones reports whether the record has a PostponeEvent. v0.5.0 takes that for a repeated pause, and reaches another
+// state. So standbys and stored matches get the state after such a tick, which it does read, in place of the record.
+func (r *Record) Postpones() bool { return slices.ContainsFunc(r.Events, Event.Postpones) }

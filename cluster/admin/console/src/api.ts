@@ -104,6 +104,8 @@ export interface Queue {
   waiting: number;
   players: number;
   proposed: number;
+  accepting: number;
+  delayed: number;
   filling: number;
   longest_s: number;
   problem?: string;
@@ -116,11 +118,14 @@ export interface Ticket {
   layout: number[];
   players: string[];
   waited_s: number;
+  accept?: { left_s: number; accepted: number; players: number };
 }
 
 export interface Explanation {
   state: string;
   text: string;
+  estimate_s?: number;
+  hopeless?: boolean;
   excluded: Record<string, number>;
   excluded_matches: Record<string, number>;
 }

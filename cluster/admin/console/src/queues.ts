@@ -23,9 +23,12 @@ function makeQueue(first: Queue): Row<Queue> {
     show(q) {
       text(game, q.game);
       text(waiting, count(q.waiting, 'ticket'));
-      text(players, count(q.players, 'player'));
+      text(players, count(q.players, 'player') + (q.delayed > 0 ? `, ${count(q.delayed, 'ticket')} of leavers` : ''));
       text(longest, duration(q.longest_s));
-      text(making, q.proposed > 0 ? `${count(q.proposed, 'ticket')} being assigned` : '');
+      text(making, [
+        q.accepting > 0 && `${count(q.accepting, 'ticket')} in a ready check`,
+        q.proposed > 0 && `${count(q.proposed, 'ticket')} being assigned`,
+      ].filter(Boolean).join(', '));
       text(filling, q.filling > 0 ? `${count(q.filling, 'match', 'matches')} open for backfill` : '');
       text(problem, q.problem ? `The last match could not be created: ${q.problem}` : '');
     },
@@ -35,7 +38,7 @@ function makeQueue(first: Queue): Row<Queue> {
 const queues = new Rows<Queue>(byId('queue-list'), (q) => q.queue, makeQueue);
 
 export function show(all: readonly Queue[]): void {
-  const list = all.filter((q) => q.waiting + q.proposed + q.filling > 0); // of others the tickets are only remembered
+  const list = all.filter((q) => q.waiting + q.accepting + q.proposed + q.filling > 0);
   queues.show(list);
   text(byId('queue-note'), list.length === 0 ? 'No tickets are waiting.' : '');
 }
@@ -48,6 +51,8 @@ async function explain(ticket: string, into: HTMLElement): Promise<void> {
     const full = Object.entries(e.excluded_matches).map(([rule, n]) => `${count(n, 'running match', 'running matches')}: ${rule}`);
     const list = [...apart, ...full];
     into.replaceChildren(el('p', '', e.text),
+      ...(e.hopeless ? [el('p', 'bad', 'Waiting cannot help.')] : []),
+      ...(e.estimate_s ? [el('p', 'dim', `Estimated wait: ${duration(e.estimate_s)}.`)] : []),
       ...(list.length > 0 ? [el('p', 'dim', `Incompatible with ${list.join(', ')}.`)] : []));
   } catch (e) {
     into.replaceChildren(el('p', 'bad', e instanceof Refusal ? sentence(e.message) : String(e)));
@@ -63,7 +68,8 @@ function makeTicket(first: Ticket): Row<Ticket> {
       el('div', 'line', el('b', '', first.players.join(', ')), waited, button('Why?', 'read', () => void explain(id, why)), button('Cancel', '', () => cancel(id))),
       why),
     show(t) {
-      text(waited, t.state === 'waiting' ? duration(t.waited_s) : t.state);
+      const check = t.accept && `${t.accept.accepted} of ${t.accept.players} ready, ${duration(t.accept.left_s)} left`;
+      text(waited, check ?? (t.state === 'waiting' ? duration(t.waited_s) : t.state));
     },
   };
 }

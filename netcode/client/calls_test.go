@@ -61,7 +61,8 @@ func TestServer(t *testing.T) {
 	}
 	over = true
 	var refused *ServerError
-	if _, err := s.Join(t.Context(), "m1"); !errors.As(err, &refused) || *refused != (ServerError{404, "not-found", "no such match", 3 * time.Second}) {
+	if _, err := s.Join(t.Context(), "m1"); !errors.As(err, &refused) ||
+		*refused != (ServerError{Status: 404, Type: "not-found", Detail: "no such match", Retry: 3 * time.Second}) {
 		t.Errorf("%v", err)
 	}
 	if _, err := s.Resume(t.Context(), p); !errors.As(err, &refused) {

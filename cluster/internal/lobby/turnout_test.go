@@ -65,7 +65,8 @@ func (d *duels) run(duration time.Duration, loop bool) {
 			case strings.HasPrefix(id, "quitter") && since >= d.stay:
 				found = Left
 			}
-			d.Report(d.now, new(State), Report{"q", a.seats[0].match, map[string]Presence{a.ticket.Members[0].ID: found}})
+			players := map[string]Presence{a.ticket.Members[0].ID: found}
+			d.Report(d.now, new(State), Report{"q", a.seats[0].match, players})
 		}
 		d.CountArrivals(d.now, 15*time.Second)
 	}

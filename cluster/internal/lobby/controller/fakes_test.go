@@ -163,7 +163,8 @@ func (f *fakeMatches) methods(node string) map[string]peers.Method {
 			}
 			return out, err
 		}),
-		"ticket_expect": peers.Handle(func(_ context.Context, _ string, in expectRequest) (out peers.Nothing, err error) {
+		"ticket_expect": peers.Handle(func(_ context.Context, _ string,
+			in expectRequest) (out peers.Nothing, err error) {
 			var delay time.Duration
 			f.with(func() {
 				delay = f.expectTime

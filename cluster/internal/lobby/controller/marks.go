@@ -18,6 +18,11 @@ func (t *term) withState(f func(*lobby.Matcher, *lobby.State)) {
 	})
 }
 
+// marked reports whether a player has marks under this id.
+func (t *term) marked(player string) bool {
+	return locked(t.c, func(s *lobby.State) bool { return s.Marks(player) != nil })
+}
+
 // takeReports learns from a node what has become of the players of its matches. It returns once that is committed.
 func (t *term) takeReports(_ context.Context, reports []lobby.Report) (out peers.Nothing, _ error) {
 	var marks []lobby.Mark

@@ -78,7 +78,7 @@ func (t *term) add(ctx context.Context, in Add) (busy *matchmaker.BusyError, _ e
 	if refusal, ok := result.(error); ok && !errors.As(refusal, &busy) {
 		err = apiError(refusal)
 	}
-	if err == nil && locked(t.c, (*lobby.State).Marked) > 0 { // so that its first status is right
+	if err == nil && slices.ContainsFunc(x.Players(), t.marked) { // so that its first status is right
 		var fresh []*lobby.Ticket
 		t.match(func(m *lobby.Matcher) { fresh = m.Unreviewed() })
 		t.review(fresh)
@@ -192,7 +192,7 @@ func (c *Controller) Withdraw(ctx context.Context, players []string) error {
 
 func (t *term) withdraw(_ context.Context, players []string) (out peers.Nothing, _ error) {
 	for _, id := range players {
-		if locked(t.c, func(s *lobby.State) []lobby.Mark { return s.Marks(id) }) != nil {
+		if t.marked(id) {
 			if _, err := t.commit(lobby.Command{Forget: []string{lobby.PlayerKey(id)}}); err != nil {
 				return out, err
 			}

@@ -33,8 +33,12 @@ type emptyGame struct {
 
 // onOneAndThree runs a test on one node and on three. settings are those of the queue.
 func onOneAndThree(t *testing.T, settings string, test func(v *venue)) {
+	rules := structs.Rules[emptyGame]{Def: game.Def{Name: "empty", Version: 1, Seats: 4, Hz: 10}}
+	playOnOneAndThree(t, rules.Game(), settings, test)
+}
+
+func playOnOneAndThree(t *testing.T, def game.Def, settings string, test func(v *venue)) {
 	queues, players := writeQueues(t, `{"queues":{"q":{`+settings+`}}}`), writeQueues(t, `{"queues":{"q":{}}}`)
-	def := structs.Rules[emptyGame]{Def: game.Def{Name: "empty", Version: 1, Seats: 4, Hz: 10}}.Game()
 	for i, name := range []string{"one", "three"} {
 		t.Run(name, func(t *testing.T) {
 			simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {

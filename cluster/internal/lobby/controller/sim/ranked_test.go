@@ -3,10 +3,13 @@ package sim
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -163,6 +166,56 @@ func TestSimNoShowCostsTheOthersNothing(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The match ends in the tick in which its first player comes. That player then goes before one who has waited less.
+func TestSimCalledOffMatchKeepsThePlace(t *testing.T) {
+	rules := structs.Rules[emptyGame]{
+		Def: game.Def{Name: "empty", Version: 1, Seats: 4, Hz: 10, Lineup: true},
+		Step: func(_ *emptyGame, t *structs.Tick) {
+			if t.Lineup().Count(game.StatusPlaying) > 0 {
+				t.CallOffMatch(nil)
+			}
+		},
+	}
+	playOnOneAndThree(t, rules.Game(), `"size":2,"choices":{"map":["dust","mill"]}`, func(v *venue) {
+		on := func(name string) client.QueueOptions {
+			return client.QueueOptions{Choices: map[string][]string{"map": {name}}}
+		}
+		ann := v.person("ann").queue(plain)
+		time.Sleep(time.Minute)
+		v.person("bob").queue(plain)
+		ann.who.play(ann.place())
+		earlier := v.person("cy").queue(on("mill"))
+		time.Sleep(5 * time.Second)
+		v.killLeader()
+		ann = ann.who.queue(on("dust"))
+		earlier.waitsFor("choices")
+		if v.person("dee").queue(plain).place().Match != ann.place().Match {
+			v.Fail("they are in different matches")
+		}
+	})
+}
+
+func TestSimWishesOfPlayers(t *testing.T) {
+	onOneAndThree(t, `"size":2,"max_party":1,"roles":{"tank":1,"healer":1}`, func(v *venue) {
+		ann, bob := v.person("ann"), v.person("bob")
+		together := client.QueueOptions{Party: v.meet(ann, bob)}
+		for _, s := range []*search{ann.queue(together), bob.queue(together)} {
+			s.fails("part")
+		}
+		bot := ann.queue(client.QueueOptions{Roles: []string{"tank"}, Bot: true})
+		bob.queue(client.QueueOptions{Roles: []string{"tank"}})
+		if s := bot.waitsFor("roles"); !strings.HasSuffix(s.Text, "healer") {
+			v.Fail("%+v", s)
+		}
+		if role := bob.queue(client.QueueOptions{Roles: []string{"healer"}}).place().Role; role != "healer" {
+			v.Fail("after a change of mind, bob is a %s", role)
+		}
+		if who, err := v.Keys.VerifyPlayer(bot.place().Token, time.Now()); err != nil || !who.Bot {
+			v.Fail("token of %+v: %v", who, err)
+		}
+	})
 }
 
 func TestSimBackfillAsksAndBarsALeaverWhoSignsIn(t *testing.T) {

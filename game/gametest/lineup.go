@@ -39,15 +39,15 @@ func (s *Sim) noteDisconnect(p game.Player, status game.Status, tick uint32) {
 		Rounds: uint32(s.Def.Rounds), Ended: s.Ended, Scored: func() bool { return hosting.HasPoints(s.Match) }})
 }
 
-// noteEvent tells the lineup of an event of the next tick.
-func (s *Sim) noteEvent(kind game.EventKind, p game.Player) {
+// noteEvent tells the lineup of an event of a tick.
+func (s *Sim) noteEvent(kind game.EventKind, p game.Player, tick uint32) {
 	switch {
 	case !s.lineup.Exists():
 	case kind == game.EventJoin || kind == game.EventReturn:
-		s.lineup.Connect(p, s.Tick+1)
+		s.lineup.Connect(p, tick)
 	case kind == game.EventDrop:
-		s.noteDisconnect(p, game.StatusAway, s.Tick+1)
+		s.noteDisconnect(p, game.StatusAway, tick)
 	case kind == game.EventLeave && s.lineup.Entries().Find(p.ID).Seated():
-		s.noteDisconnect(p, game.StatusGone, s.Tick+1)
+		s.noteDisconnect(p, game.StatusGone, tick)
 	}
 }

@@ -76,10 +76,15 @@ func newPair(t *testing.T, seed uint64) *pair {
 	p.ok(err)
 	p.sim.Saves, p.sim.LaterSaves = map[uint32][]byte{}, map[uint32]bool{}
 	p.sim.SetTime(game.Time(time.Now().Add(-tickTime / 2).UnixMilli()))
+	var lineup game.Lineup
+	if seed%3 == 0 {
+		lineup = game.Lineup{{ID: "p0", Role: "tank"}, {ID: "p2", Party: 1}, {ID: "absent", Party: 1}}
+	}
+	p.sim.Expect(lineup...)
 	p.server, err = loop.Start(loop.Config{
 		ID: "m", Game: witnessDef(&p.serverSaw, every, intermission, awaits), Seed: seed,
 		Rounds: loop.RoundsEndless,
-		Pause:  3 * tickTime, SeatHold: time.Hour, Format: journal.Format6, Progress: true, Dispatch: func() {},
+		Pause:  3 * tickTime, SeatHold: time.Hour, Lineup: lineup, Progress: true, Dispatch: func() {},
 		Phase: 0.5, Log: slog.New(slog.DiscardHandler),
 	}, nowhere{})
 	p.ok(err)

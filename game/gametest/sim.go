@@ -246,7 +246,7 @@ func (s *Sim) Input(player uint32, in game.Input) {
 
 func (s *Sim) event(kind game.EventKind, player uint32, data []byte) {
 	s.events = append(s.events, game.Event{Kind: kind, Player: player, Data: data})
-	s.noteEvent(kind, s.Leaver(player))
+	s.noteEvent(kind, s.Leaver(player), s.Tick+1)
 }
 
 // Think queues the input and commands of all online players who have a brain. It is separate from [Sim.Step] so that

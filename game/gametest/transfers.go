@@ -82,6 +82,7 @@ func (s *Sim) seatTravelers() {
 			s.seats[i].connects = true
 			s.Players[i].Online = false
 			s.events = slices.Insert(s.events, join+1, game.Event{Kind: game.EventDrop, Player: number})
+			s.noteEvent(game.EventDrop, s.Players[i], s.Tick)
 		}
 	}
 	s.travelers = nil

@@ -26,7 +26,7 @@ func (awaitingWitness) AwaitedBy(call game.Call) uint32 { return uint32(call.Not
 func witnessDef(lines *[]string, every int, intermission, awaits bool) game.Def {
 	return game.Def{
 		Name: "witness", Version: 1, Hz: 20, Every: every, Seats: 200, Intermission: intermission,
-		Saves: true, Clock: true, Services: []string{"shop"}, Arrivals: []string{"door"},
+		Lineup: true, Saves: true, Clock: true, Services: []string{"shop"}, Arrivals: []string{"door"},
 		Kinds: []game.Kind{{Name: "dot", Past: true, Fields: []game.Field{{Name: "x", Bits: 20, Linear: true}}}},
 		New: func(s game.Setup) (game.Match, error) {
 			w := &witness{lines: lines}
@@ -51,6 +51,7 @@ func (w *witness) Step(t *game.Tick) {
 	fields := *t
 	fields.Host, fields.Rand, fields.Clock = nil, nil, game.Clock{}
 	w.note("tick", fields, t.Now(), t.Rand.Uint64(), host.SawByKeyOnly())
+	w.note("lineup", t.Lineup())
 	w.tick = t.N
 	for _, p := range t.Players {
 		w.last = max(w.last, p.Number)
@@ -98,6 +99,8 @@ func (w *witness) act(t *game.Tick, player uint32) {
 		if t.Rand.Chance(1, 4) && !t.Intermission {
 			t.End([]byte("{}"))
 		}
+	case 10:
+		t.FinalScore(player, 1)
 	}
 }
 

@@ -158,7 +158,7 @@ func (c *Core) showLineup(i *Info, stop Outcome) {
 	l := &c.lineup
 	i.Lineup, i.Terms, i.Rounds, i.CalledOff, i.Earlier = l.Entries(), l.terms, c.rounds(), l.calledOff, l.rounds
 	if l.Exists() && c.stopped && (stop == 0 || stop == OverEmpty || stop == OverFinished) {
-		i.Concluded = c.phase == Ended || c.abandoned()
+		i.Concluded = c.phase == Ended || c.phase == Running && c.deserted()
 		points, _ := c.scoreTable()
 		i.Scored = points != nil || slices.ContainsFunc(i.Lineup, func(e game.Entry) bool { return e.Finished })
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -18,6 +19,7 @@ func sectionCore(t *testing.T, format journal.Format, full bool) *Core {
 	if full {
 		c.parting = []*player{{number: 1, who: journal.Join{ID: "a", Save: "s", Lease: 7, Receipts: "12345678"}}}
 		c.setTime(1234)
+		c.planLineup(game.Lineup{{ID: "b", Role: "tank"}}, Terms{Teams: []int{1}})
 	}
 	return c
 }

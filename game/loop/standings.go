@@ -215,8 +215,12 @@ func (c *Core) scoreTable() (points map[uint32]int32, teams []Standing) {
 
 // abandoned reports whether this tick stops the match in a round that all players have left.
 func (c *Core) abandoned() bool {
-	return c.stopped && c.phase == Running && c.has(journal.Format5) && len(c.progress.leavers) > 0 &&
-		!slices.ContainsFunc(c.players, func(p *player) bool { return !p.who.Spectator && !p.who.Bot })
+	return c.stopped && c.phase == Running && c.has(journal.Format5) && len(c.progress.leavers) > 0 && c.deserted()
+}
+
+// deserted reports whether no person has a seat.
+func (c *Core) deserted() bool {
+	return !slices.ContainsFunc(c.players, func(p *player) bool { return !p.who.Spectator && !p.who.Bot })
 }
 
 // closeRound adds the standings of the round that this tick has ended or abandoned.

@@ -46,8 +46,8 @@ func TestStayingAwayLoses(t *testing.T) {
 				} else {
 					n.event(t, playing.Match, "finish")
 				}
-				awaitProfile(t, ada, "Ada wins", func(p client.Profile) bool {
-					return p.Ratings["duel"] > 1000 && p.Scores["visits"] > 0
+				awaitProfile(t, ada, "Ada has won nothing", func(p client.Profile) bool {
+					return len(p.Ratings) == 0 && p.Scores["visits"] > 0
 				})
 				awaitProfile(t, bob, "Bob loses, and has no record", func(p client.Profile) bool {
 					return p.Ratings["duel"] > 0 && p.Ratings["duel"] < 1000 && len(p.Scores) == 1

@@ -1,0 +1,307 @@
+package progress
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// A contest is a script of what happens in a match, and what that does to the ratings.
+//
+// In players, a bar separates teams, and a plus joins a party. The words of a script are +a (a connects), -a (leaves),
+// ~a (closes the tab), !a (is kicked), ?e2 (is assigned to team 2), a5 (has 5 points), a duration, and the game's end,
+// finish, remake and cancel. The pause is 4 s and the seat hold 20 s. Each round of want has the rated players by rank,
+// with a star if they have left, and the others by reason.
+type contest struct {
+	name, players string
+	rounds        loop.Rounds
+	script, want  string
+}
+
+var contests = []contest{
+	{"a duel", "a b", 1, "+a +b a5 b1 end", "a > b"},
+	{"both close the tab at the result", "a b", 0, "+a +b a5 end ~a ~b", "a > b; unplayed ab"},
+	{"the loser plays on alone", "a b", 0, "+a +b a5 end ~a 6s b9 end", "a > b; unplayed ab"},
+	{"the winner notices the next round late", "a b", 0, "+a +b a5 end 7s ~a -b", "a > b; unplayed ab"},
+	{"both leave the result open", "a b", 0, "+a +b a5 end 60s ~a ~b", "a > b; unplayed ab"},
+	{"quitting a further round", "a b", 0, "+a +b a5 end 5s b1 -a end", "a > b; b > a*"},
+	{"three of four go on", "a b c d", 0, "+a +b +c +d a1 end ~a 5s b2 c1 end", "a > bcd; b > c > d, unplayed a"},
+	{"one against two", "a b|c d", 0, "+a +b +c +d a1 end -a 5s c1 end", "ab > cd; uneven abcd"},
+	{"dodging an opponent", "a b", 1, "+a +b -a -b", "b > a*"},
+	{"the fourth never comes", "a b|c d", 1, "+a +b +c 17s -a -b -c", "d*, no-show abc"},
+	{"they play without the fourth", "a b|c d", 2, "+a +b +c 17s a1 end 5s a1 end", "d*, no-show abc; no-show abcd"},
+	{"the fourth goes at once", "a b|c d", 1, "+a +b +c +d -d -a -b -c", "d*, unplayed abc"},
+	{"the round ends before the opponent can come", "a b", 1, "+a -a end", "no-show ab"},
+	{"leaving in the pause", "a b", 3, "+a +b a5 end -a 5s b1 end 5s end", "a > b; b > a*; b > a*"},
+	{"both leave in the pause", "a b", 3, "+a +b a5 end ~a ~b", "a > b; b > a*; b > a*"},
+	{"the game ends when one leaves", "a b", 3, "+a +b a5 end 5s -a finish", "a > b; b > a*; b > a*"},
+	{"the game ends at 2:0", "a b", 3, "+a +b a5 end 5s a1 finish", "a > b; a > b"},
+	{"a kick", "a b|c d", 1, "+a +b +c +d b5 !a end", "a*b > cd"},
+	{"a replacement", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e end", "ab > cd*, replacement e"},
+	{"a replacement quits", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -e end", "ab > cd*e*"},
+	{"a leaver returns to a full team", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -b +d d20 end",
+		"ab* > cd*, replacement e"},
+	{"a party against itself", "a+b", 1, "+a +b a1 -b end", "party ab"},
+	{"a party among others", "a+b c d", 1, "+a +b +c +d a3 c2 b1 end", "c > d, party ab"},
+	{"alone", "a", 1, "+a a1 end", "alone a"},
+}
+
+// Format 6 forgets what these need if the match changes its node at the wrong time.
+var detailedContests = []contest{
+	{"the fourth comes too late", "a b|c d", 1, "+a +b +c 17s -a +d d1 end", "d*, no-show abc"},
+	{"a replacement's next round", "a|b", 0, "+a +b a9 -b ?e2 +e end 5s e1 end",
+		"a > b*, replacement e; e > a, unplayed b"},
+	{"the loser scores when the winner has gone", "a b", 0, "+a +b a5 end 7s ~a b9 end", "a > b; unplayed ab"},
+}
+
+func TestVerdicts(t *testing.T) {
+	for _, c := range contests {
+		c.check(t, loop.Config{}, true)
+	}
+	for _, c := range detailedContests {
+		c.check(t, loop.Config{}, false)
+	}
+	for _, c := range slices.Concat(contests, detailedContests, []contest{
+		{"a remake", "a b|c d", 1, "+a +b +c +d a3 -c -a cancel", "c*, off abd"},
+		{"a round is called off", "a b", 2, "+a +b a3 remake 5s b1 end", "off ab; b > a"},
+	}) {
+		c.check(t, loop.Config{Game: game.Def{Lineup: true}}, true)
+	}
+	contest{"unrated", "a b", 1, "+a +b -a end", "unrated ab"}.check(t, loop.Config{Terms: loop.Terms{Unrated: true}}, true)
+}
+
+func TestMatchIsRatedOnce(t *testing.T) {
+	for _, c := range []contest{
+		{"by rounds won", "a b", 3, "+a +b a1 end 5s b90 end 5s a1 end", "a > b"},
+		{"teams", "a b|c d", 3, "+a +b +c +d c1 end 5s d1 end 5s a9 end", "cd > ab"},
+		{"a draw", "a b", 2, "+a +b a1 end 5s b1 end", "ab"},
+		{"leaving with a lead", "a b", 3, "+a +b a1 end -a -b", "b > a*"},
+		{"leaving when it is decided", "a b", 3, "+a +b a1 end 5s a1 end -a 5s b1 end", "a > b"},
+		{"a no-show", "a b", 2, "+a 17s a1 end 5s end", "b*, no-show a"},
+		{"called off", "a b", 3, "+a +b a1 end 5s cancel", "off ab"},
+	} {
+		c.check(t, loop.Config{Game: game.Def{Lineup: true}, Terms: loop.Terms{RateOnce: true}}, true)
+	}
+}
+
+// check plays a contest and, with moves, again with a change of the node after each of its steps.
+func (c contest) check(t *testing.T, cfg loop.Config, moves bool) {
+	steps := strings.Fields(c.script)
+	for move := -1; move < 0 || moves && move < len(steps); move++ {
+		synctest.Test(t, func(inner *testing.T) {
+			r := c.start(inner, cfg)
+			for k, step := range steps {
+				if r.do(step); k == move && r.m.Info().Outcome == 0 {
+					r.move()
+				}
+			}
+			if len(r.links) == 0 {
+				r.wait(time.Minute)
+			}
+			r.m.Retire(loop.OverShutdown, "")
+			<-r.m.Done()
+			if got := strings.Join(r.verdicts, "; "); got != c.want {
+				t.Errorf("%s, format %d, moved after step %d: %q, want %q", c.name, r.m.Config().Format, move, got, c.want)
+			}
+		})
+	}
+}
+
+// contestRun stands in for the node.
+type contestRun struct {
+	t        *testing.T
+	cfg      loop.Config
+	m        *loop.Match
+	record   bytes.Buffer
+	teams    map[string]uint32
+	links    map[string]*int
+	judged   uint32
+	verdicts []string
+}
+
+func (c contest) start(t *testing.T, cfg loop.Config) *contestRun {
+	r := &contestRun{t: t, teams: map[string]uint32{}, links: map[string]*int{}}
+	teams := strings.Split(c.players, "|")
+	for k, team := range teams {
+		before := len(cfg.Lineup)
+		for party := range strings.FieldsSeq(team) {
+			for id := range strings.SplitSeq(party, "+") {
+				r.teams[id] = uint32((k + 1) * min(1, len(teams)-1))
+				cfg.Lineup = append(cfg.Lineup, game.Entry{ID: id, Team: r.teams[id], Party: uint32(len(party) - 1)})
+			}
+		}
+		cfg.Terms.Teams = append(cfg.Terms.Teams, len(cfg.Lineup)-before)
+	}
+	cfg.Game = game.Def{Name: "points", Version: 1, Hz: 4, Pause: 4, SeatHold: 20, Lineup: cfg.Game.Lineup,
+		Kinds: []game.Kind{{Name: "none", Fields: []game.Field{{Name: "x", Bits: 1}}}},
+		New:   func(game.Setup) (game.Match, error) { return &pointsGame{}, nil }}
+	cfg.ID, cfg.Seats, cfg.Rounds, cfg.Progress, cfg.Phase = "m", len(cfg.Lineup), c.rounds, true, 0.5
+	cfg.Record, cfg.Log = &r.record, slog.New(slog.DiscardHandler)
+	var err error
+	r.m, err = loop.Start(cfg, noSink{})
+	r.ok(err)
+	for _, e := range cfg.Lineup {
+		r.ok(r.m.Assign(e))
+	}
+	r.cfg = loop.Config{ID: "m", Game: cfg.Game, Phase: 0.5, Log: cfg.Log}
+	return r
+}
+
+func (r *contestRun) ok(err error) {
+	if r.t.Helper(); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *contestRun) connect(id string) {
+	r.links[id] = new(int)
+	r.ok(r.m.Attach(r.links[id], loop.Attach{Who: journal.Join{ID: id, Team: r.teams[id]}}))
+}
+
+func (r *contestRun) do(step string) {
+	pause, _ := time.ParseDuration(step)
+	id := step[1:2]
+	switch step[0] {
+	case '+':
+		r.connect(id)
+	case '-':
+		r.ok(r.m.Leave(r.links[id]))
+	case '~':
+		r.m.Detach(r.links[id])
+	case '!':
+		r.ok(r.m.Kick(id, "out"))
+	case '?':
+		r.teams[id] = uint32(step[2] - '0')
+		r.ok(r.m.Assign(game.Entry{ID: id, Team: r.teams[id]}))
+	default:
+		r.ok(r.m.Admin([]byte(step)))
+	}
+	if strings.ContainsAny(step, "-~!") {
+		delete(r.links, id)
+	}
+	r.wait(cmp.Or(pause, time.Second/2))
+}
+
+// wait lets time pass, and judges each round once.
+func (r *contestRun) wait(d time.Duration) {
+	for ; d > 0; d -= time.Second / 4 {
+		time.Sleep(time.Second / 4)
+		for _, round := range pendingRounds(r.m.Info(), nil, unrelated{}, false) {
+			if text := describeVerdict(round.Judge(false)); round.Round > r.judged && text != "" {
+				r.verdicts = append(r.verdicts, text)
+			}
+			r.judged = max(r.judged, round.Round)
+			_ = r.m.Stored(round.Tick) // it may be over
+		}
+	}
+}
+
+// move replays the match, and continues it from its last saved state.
+func (r *contestRun) move() {
+	r.m.Retire(loop.OverMoved, "")
+	<-r.m.Done()
+	reader, err := journal.NewReader(&r.record)
+	r.ok(err)
+	core, err := loop.NewCore(r.cfg.Game, reader.Header())
+	r.ok(err)
+	for e, err := reader.Next(); err == nil && e.Kind != journal.KindEnd; e, err = reader.Next() {
+		if e.Kind == journal.KindCheckpoint {
+			r.ok(core.Load(e.State))
+		} else {
+			r.ok(core.Replay([]journal.Record{*e.Record}))
+		}
+	}
+	r.m, err = loop.Continue(r.cfg, core, noSink{})
+	r.ok(err)
+	for _, id := range slices.Sorted(maps.Keys(r.links)) {
+		r.connect(id)
+	}
+	r.wait(time.Second / 4)
+}
+
+func describeVerdict(v Verdict) string {
+	byRank, byReason := map[int][]string{}, map[store.Reason]string{}
+	for _, x := range v.Unrated {
+		byReason[x.Reason] += x.Player
+	}
+	for _, team := range v.Teams {
+		for _, id := range team.Players {
+			if slices.ContainsFunc(v.Unrated, func(x store.Unrated) bool { return x.Player == id }) {
+				continue
+			}
+			if slices.Contains(v.Left, id) {
+				id += "*"
+			}
+			byRank[team.Rank] = append(byRank[team.Rank], id)
+		}
+	}
+	var ranks []string
+	for _, rank := range slices.Sorted(maps.Keys(byRank)) {
+		ranks = append(ranks, strings.Join(slices.Sorted(slices.Values(byRank[rank])), ""))
+	}
+	text := strings.Join(ranks, " > ")
+	names := strings.Fields("rated unrated unscored bots no-show off unplayed alone uneven replacement party")
+	for _, why := range slices.Sorted(maps.Keys(byReason)) {
+		text += fmt.Sprintf(", %s %s", names[why], byReason[why])
+	}
+	return strings.TrimPrefix(text, ", ")
+}
+
+type unrelated struct{}
+
+func (unrelated) Owner(id string) string     { return id }
+func (unrelated) Related(id string) []string { return []string{id} }
+
+type noSink struct{}
+
+func (noSink) Joined(loop.Link, loop.Seat)            {}
+func (noSink) Refused(loop.Link, loop.Refusal)        {}
+func (noSink) Gone(loop.Link, loop.Departure, string) {}
+func (noSink) Frame(*loop.Frame)                      {}
+func (noSink) Over(loop.Outcome, string)              {}
+
+// pointsGame does what a contest's script says.
+type pointsGame struct{ Points [8]int32 } // by player number
+
+func (g *pointsGame) Step(t *game.Tick) {
+	ends := map[string]func([]byte){"end": t.End, "finish": t.Finish, "remake": t.CallOffRound, "cancel": t.CallOffMatch}
+	for _, e := range t.Events {
+		if end := ends[string(e.Data)]; end != nil {
+			end(nil)
+		}
+		for _, p := range t.Players {
+			if points, err := strconv.Atoi(strings.TrimPrefix(string(e.Data), p.ID)); err == nil {
+				g.Points[p.Number] = int32(points)
+			}
+		}
+	}
+}
+
+func (g *pointsGame) Scores(s []game.Score) []game.Score {
+	for n, points := range g.Points[1:] {
+		s = append(s, game.Score{Player: uint32(n + 1), Points: points})
+	}
+	return s
+}
+
+func (g *pointsGame) Rows(*game.Rows)     {}
+func (g *pointsGame) Load(b []byte) error { return json.Unmarshal(b, g) }
+
+func (g *pointsGame) Save(b []byte) []byte {
+	text, _ := json.Marshal(g)
+	return append(b, text...)
+}

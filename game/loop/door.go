@@ -84,6 +84,16 @@ func visitor(who journal.Join) game.Player {
 		Claims: who.Claims}
 }
 
+// awaitsStandIn reports whether an id is that of a bot which the lineup has yet to seat. It comes just after the first
+// person, so neither a lock nor the door keeps it out.
+func (c *Core) awaitsStandIn(id string) bool {
+	if !IsStandIn(id) {
+		return false
+	}
+	status := c.lineup.Entries().Find(id).Status
+	return status == game.StatusExpected || status == game.StatusAbsent
+}
+
 // askDoor is callDoor unless an earlier decision holds.
 func (p *planner) askDoor(v game.Visitor, companions int) error {
 	if x := p.passes[v.ID]; x.held >= p.rec.Tick && x.spectator == v.Spectator {
@@ -96,7 +106,7 @@ func (p *planner) askDoor(v game.Visitor, companions int) error {
 // party takes before them.
 func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
 	c := p.core
-	if c.def.Door == nil {
+	if c.def.Door == nil || c.awaitsStandIn(v.ID) {
 		return nil
 	}
 	v.Free = max(0, p.unpromised(v.ID)-companions)

@@ -22,7 +22,8 @@ const (
 	checkEvery = 500 * time.Millisecond
 	waitAway   = 30 * time.Second // for which bots play on while all people are disconnected
 	retryAfter = time.Second
-	tokenLife  = time.Minute
+	attempts   = 3 // of a bot that the match turns away; its client outlasts transient failures by itself
+	tokenLife  = time.Hour
 	skill      = 50
 )
 
@@ -127,10 +128,11 @@ func (r *Runner) play(ctx context.Context, m *loop.Match, e game.Entry) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(time.Duration(attempt) * retryAfter):
+		case <-time.After(retryAfter):
 		}
-		if attempt == 2 {
-			seat.Log.Warn("a bot cannot take its seat; retrying", "match", m.ID(), "err", err)
+		if attempt == attempts {
+			seat.Log.Warn("a bot cannot take its seat", "match", m.ID(), "err", err)
+			return
 		}
 	}
 }

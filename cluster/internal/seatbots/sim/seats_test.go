@@ -40,7 +40,7 @@ func (b *brain) Think(game.View, uint32) game.Input {
 	return game.Input{Buttons: 5}
 }
 
-// doubles is a match of Ada and three bots, on nodes that let no guest in.
+// doubles is a match of Ada and three bots, whose nodes, door and lock let nobody else in.
 type doubles struct {
 	*simtest.World
 	match string
@@ -55,11 +55,20 @@ func (d *doubles) configure(c *cluster.Config) {
 		Def: game.Def{Name: "court", Version: 1, Seats: 4},
 		Step: func(m *court, t *structs.Tick) {
 			m.Ticks++
+			if m.Ticks == 1 {
+				t.Lock(true)
+			}
 			for _, p := range t.Players {
 				if in, _ := t.Tick.Input(p.Number); p.Bot && in.Buttons == 5 {
 					d.pressed.Store(fmt.Sprint(p.ID, " ", p.Number, " ", p.Team), true)
 				}
 			}
+		},
+		Door: func(_ *court, v game.Visitor) error {
+			if v.ID != "ada" {
+				return errors.New("members only")
+			}
+			return nil
 		},
 	}.Game()
 	def.Brain = func(game.BrainSetup) game.Brain { return new(brain) }

@@ -1,5 +1,5 @@
-// A game without a backend: two browsers on three nodes with PostgreSQL meet by code, queue as a party, lose a node
-// during the match, and are on the leaderboard once. Run it with .ci/postgres; SCREENSHOTS names a folder for pictures.
+// The page of make ranked, on three nodes with PostgreSQL: two browsers meet by code, play bots as a party, and then
+// two rated duels, one through a failover. Run it with .ci/postgres; SCREENSHOTS names a folder for pictures.
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
@@ -24,6 +24,13 @@ const playing = (page: Page, other = '') =>
     const { state, match } = await dataset(page);
     return state === 'playing' && match !== other && match;
   });
+
+/** The rating before and after the last match, once the page shows it. */
+async function rating(page: Page): Promise<[number, number]> {
+  const line = await page.waitForSelector('#rating:has-text("→")');
+  const [, before, after] = /(\d+) → (\d+)/.exec(await line.innerText())!;
+  return [Number(before), Number(after)];
+}
 
 test('two players meet by code, play ranked through a failover, and count once', { skip: !store }, async (t) => {
   Object.assign(process.env, {
@@ -79,22 +86,57 @@ test('two players meet by code, play ranked through a failover, and count once',
   await picture(ada, 'party');
   await picture(bob, 'party-phone');
   await bob.click('#party');
-  const match = await playing(ada, room);
-  assert.equal(await playing(bob, room), match);
+  await bob.waitForSelector('#accept');
+  await picture(bob, 'ready-phone');
+  const accept = async (last: string) => {
+    for (const page of [ada, bob]) await page.click('#accept');
+    const next = await playing(ada, last);
+    assert.equal(await playing(bob, last), next);
+    return next;
+  };
+  let match = await accept(room);
 
   const shown = () => admin<{ protected: boolean; owner: string; online: number }>(`matches/${match}`);
+  await until('two bots', async () => (await shown()).online === 4);
+  await admin(`matches/${match}/end`, { result: {} });
+  await ada.waitForSelector('#rating:has-text("Not rated")');
+  await picture(ada, 'unrated');
+
+  // Ada keeps waiting when Bob declines.
+  for (const page of [ada, bob]) await page.click('#ranked');
+  await ada.waitForSelector('#accept');
+  await bob.click('#decline');
+  await bob.waitForSelector('#social-status:has-text("declined")');
+  await ada.waitForSelector('#accept', { state: 'hidden' });
+  await bob.click('#ranked');
+  match = await accept(match);
+  await ada.reload();
+  assert.equal(await playing(ada), match);
+  await bob.click('#leave');
+  const [first, won] = await rating(ada);
+  const [, lost] = await rating(bob);
+  assert.ok(first === 1000 && won > 1000 && lost < 1000, `${first} became ${won} and ${lost}`);
+  await picture(ada, 'rated');
+
+  for (const page of [ada, bob]) await page.click('#ranked');
+  match = await accept(match);
   const { owner } = await until('protection', async () => {
     const m = await shown();
     return m.protected && m;
   });
-  await cluster.kill(await new Server(cluster.url).route(match));
+  const doomed = await new Server(cluster.url).route(match);
+  await cluster.kill(doomed);
   await until('another node', async () => (await shown()).owner !== owner);
   for (const page of [ada, bob]) {
     const tick = () => page.evaluate(() => (window as unknown as { overtime: { client: Client } }).overtime.client.tick);
     const before = await tick();
     await until('new frames', async () => (await tick()) > before + 10);
   }
-  await admin(`matches/${match}/end`, { result: {} });
+  await ada.click('#leave');
+  // A page asks the node that has served it, and at least one of those is left.
+  const bobAsks = new URL(ada.url()).host === new URL(doomed).host;
+  const [before, after] = await rating(bobAsks ? bob : ada);
+  assert.deepEqual([before, after > before], bobAsks ? [lost, true] : [won, false]);
 
   const reader = new Server(cluster.url);
   const board = () => reader.board('rating:ranked');
@@ -105,7 +147,7 @@ test('two players meet by code, play ranked through a failover, and count once',
   assert.deepEqual((await page.locator('#board span').allTextContents()).sort(), [HOSTILE, 'Ada']);
   assert.equal((await reader.board('rating:ranked', { around: 'me', limit: 1 })).entries[0]?.rank, 1);
   await new Promise((done) => setTimeout(done, 2000)); // for a second delivery
-  assert.deepEqual((await board()).entries.map((e) => e.rounds), [1, 1]);
+  assert.deepEqual((await board()).entries.map((e) => e.rounds), [2, 2]);
 
   await page.goto(`${cluster.admin}/`);
   await page.fill('#player-search', HOSTILE);

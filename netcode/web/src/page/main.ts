@@ -165,11 +165,12 @@ async function loadMap(c: Client<Arena>, hash: string): Promise<void> {
 
 function ended(e: End): void {
   const next = client?.status.next;
+  const { isRanked } = social;
   social.moved(undefined);
   play.disabled = false;
-  play.textContent = 'Play again';
+  play.textContent = isRanked ? 'Play unranked' : 'Play again';
   notice.textContent = e.code === 1000 ? 'You have left the match.' : `The match has ended for you: ${e.text}.`;
-  if (next === 'join' && !chosen) another = setTimeout(() => void join(() => enter()), ANOTHER_MS);
+  if (next === 'join' && !chosen && !isRanked) another = setTimeout(() => void join(() => enter()), ANOTHER_MS);
 }
 
 /** Hands the link to this match to a friend, by the means of the device. */

@@ -76,12 +76,17 @@ export class Social {
     void this.offer().catch(() => undefined); // a replay has no such calls
   }
 
+  /** Whether the player is in a match from a queue. */
+  get isRanked(): boolean {
+    return !!this.match && this.match === this.ranked;
+  }
+
   /** The player has entered a match, or with undefined has left it. */
   moved(place: Place | undefined): void {
     this.waiting?.abort();
     this.rating?.abort();
     byId('rating').textContent = '';
-    if (!place && this.match && this.match === this.ranked) void this.showRating(this.match);
+    if (!place && this.isRanked) void this.showRating(this.match!);
     this.match = place?.matchId;
     this.party = place?.code;
     byId('room').hidden = !this.offered || !this.party;

@@ -38,6 +38,7 @@ type list struct {
 	size       int
 	rank       []int32
 	prev, next []int32
+	drained    bool    // a walk has found all its tickets taken
 	blocks     []int32 // for each blockRanks ranks, the first place with one of them or a higher one
 	mix        mix
 
@@ -166,8 +167,14 @@ type walk struct {
 
 func (s *search) walk(l *list, seed *facts) walk {
 	l = s.narrow(l)
-	at, own := l.find(seed.rank)
-	return walk{s, l, seed, int32(at - 1), int32(at + boolInt(own))}
+	end := int32(len(l.rank))
+	w := walk{s, l, seed, -1, end}
+	if !l.drained {
+		at, own := l.find(seed.rank)
+		w.down, w.up = s.skipTaken(l, l.prev, int32(at-1)), s.skipTaken(l, l.next, int32(at+boolInt(own)))
+		l.drained = !own && w.down < 0 && w.up == end
+	}
+	return w
 }
 
 // narrowAfter is how many times its length walks must have passed in a list to pay for a narrower one.

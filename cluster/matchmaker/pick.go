@@ -224,8 +224,8 @@ func (p *picker) nextSource(team, least int) (best *source) {
 	var nearest *facts
 	for i := range p.sources {
 		from := &p.sources[i]
-		if from.size < least || from.size > p.largest || !r.fits(from.list) || from.barred>>team&1 != 0 ||
-			mustFill && from.mix.seats(role) == 0 {
+		if from.drained || from.size < least || from.size > p.largest || !r.fits(from.list) ||
+			from.barred>>team&1 != 0 || mustFill && from.mix.seats(role) == 0 {
 			continue
 		}
 		if f := p.spare(from); len(from.nearest) > 0 && (best == nil || p.nearer(f, nearest)) {

@@ -21,6 +21,7 @@ func _initialize() -> void:
 	await _test_own_routes()
 	await _test_queues(await _test_rooms())
 	await _test_progress()
+	await _test_ranked()
 	await _test_sign_in()
 	await _test_shortcuts()
 	await _test_generated_calls()
@@ -201,6 +202,11 @@ func _test_rooms() -> String:
 	_check((await _bo.get_profile()).name == "Bob", "a place renews the guest's token")
 	var own := (await _bo.list_matches()).matches[0]
 	_check(own.match_id == place.match_id and own.code == place.code and own.seats == 3, "the player's matches")
+	var fan := OvertimeServer.new(_url)
+	_check((await fan.watch(place.match_id)).match_id == place.match_id, "a match is watched by its id")
+	var view := await fan.watch_code(place.code)
+	view.token = "expired"
+	_check((await _play(view)).welcome.is_spectator, "and by its code, also with a renewed token")
 	return place.code
 
 
@@ -240,6 +246,41 @@ func _test_queues(code: String) -> void:
 	_check(places[1].match_id == places[2].match_id and places[1].code == "", "in one match")
 	await _play(places[1])
 	(await _play(places[2])).command("finish".to_utf8_buffer())
+	var change := await _bo.get_rating(places[2].match_id)
+	_check(not change.is_rated and change.reason != "" and change.text != "", "a party alone is not rated: %s" % change)
+
+
+func _test_ranked() -> void:
+	var cy := OvertimeServer.new(_url)
+	var dee := OvertimeServer.new(_url)
+	var shy := OvertimeServer.new(_url)
+	cy.player_name = "Cy"
+	dee.player_name = "Dee"
+	_refused(await cy.queue("raid"), 400, "invalid")
+	var prompts: Array[int] = [] # the players of each check, and 0 for its end
+	var places: Array[OvertimePlace] = []
+	cy.ready_check_started.connect(func(check: OvertimeReadyCheck) -> void: prompts.append(check.players))
+	cy.ready_check_ended.connect(func() -> void: prompts.append(0))
+	cy.ready_check_started.connect(cy.accept_match.unbind(1))
+	dee.ready_check_started.connect(dee.accept_match.unbind(1))
+	shy.ready_check_started.connect(func(check: OvertimeReadyCheck) -> void: _check(check.left > 0, "time is left"))
+	_begin(func() -> OvertimePlace: return await cy.queue("raid", "", {}, ["healer"], {"map": ["mill"]}), places)
+	_begin(shy.queue.bind("raid"), [])
+	var status: OvertimeQueueStatus = await cy.queue_status_changed
+	while not status.ready_check or not status.ready_check.has_accepted:
+		status = await cy.queue_status_changed
+	_check(status.reason == "ready_check" and status.ready_check.accepted == 1, "a player accepts")
+	await shy.leave_queue()
+	var other := await dee.queue("raid")
+	await _until(func() -> bool: return places.size() == 1, "after a decline, the next check leads to a match")
+	_check(prompts == [2, 0, 2, 0], "each check is announced and ended once: %s" % [prompts])
+	_check(places[0].role == "healer" and other.role == "tank" and other.choices["map"] == "mill", "roles and choices")
+	await _play(places[0])
+	(await _play(other)).command("finish".to_utf8_buffer())
+	var change := await cy.get_rating(other.match_id)
+	_check(change.is_rated and change.before == 1000 and change.after < 1000, "the loser's rating falls: %s" % change)
+	_check((await cy.get_board("rating:raid")).me != null, "a queue has a board of ratings")
+	_check((await cy.get_profile()).ratings["raid"] < 1000, "the profile has ratings")
 
 
 func _test_progress() -> void:
@@ -253,11 +294,10 @@ func _test_progress() -> void:
 	_check(best.rank == 1 and best.points == 8 and best.rounds == 1 and first.me.rank == 2 and first.me.name == "Bob"
 			and second.entries[0].player_id == first.me.player_id and second.next == "", "a board has pages")
 	_check((await _bo.get_board_around("names", 1)).entries[0].rank == 2, "a page is around the player")
-	_check((await _bo.get_board("rating:duel")).me != null, "a queue has a board of ratings")
 	await _until(func() -> bool: return "names" in (await _bo.get_profile()).saves, "the save is stored")
 	var p := await _bo.get_profile()
-	_check(not p.is_account and p.scores["names"] == 3 and p.ratings["duel"] < 1000
-			and p.saves["names"].get_string_from_utf8() == "Bob", "the profile has scores, ratings and saves")
+	_check(not p.is_account and p.scores["names"] == 3
+			and p.saves["names"].get_string_from_utf8() == "Bob", "the profile has scores and saves")
 
 
 func _test_sign_in() -> void:

@@ -86,16 +86,18 @@ func main() {
 	issuer.URL = httptest.NewServer(issuer).URL
 	for name, content := range map[string]string{
 		"id-token": issuer.Token("ada", map[string]any{"nickname": "Ada"}),
-		"players.json": fmt.Sprintf(`{"queues": {"duel": {}, "members": {"accounts": true}},
+		"players.json": fmt.Sprintf(`{"queues": {"duel": {}, "raid": {}, "members": {"accounts": true}},
 			"sign_in": {"test": {"issuer": %q, "audience": %q}}}`, issuer.URL, signintest.Audience),
-		"queues.json": `{"queues": {"duel": {"size": 2, "backfill": false}, "members": {"size": 2}}}`,
+		"queues.json": `{"queues": {"duel": {"size": 2, "backfill": false}, "members": {"size": 2},
+			"raid": {"size": 2, "backfill": false, "ready_check": "60s", "roles": {"tank": 1, "healer": 1},
+				"choices": {"map": ["dust", "mill"]}}}}`,
 	} {
 		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
 			log.Fatal(err)
 		}
 	}
 	server.Main(cluster.Config{Games: []game.Def{{
-		Name: "names", Version: 1, Seats: 4, Saves: true, Room: checkRoom,
+		Name: "names", Version: 1, Seats: 4, Saves: true, Room: checkRoom, Watchable: true,
 		PublicSettings: func(all []byte) []byte { return all },
 		Kinds:          []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New:            func(game.Setup) (game.Match, error) { return &names{map[uint32]int32{}}, nil },

@@ -95,6 +95,9 @@ async Task<string> Rooms()
     Check((await bo.GetProfileAsync()).Name == "Bob", "a place renews the guest's token");
     OwnMatch own = (await bo.ListMatchesAsync()).Single();
     Check(own.MatchId == place.MatchId && own.Code == place.Code && own.Seats == 3, "the player's matches");
+    var fan = new Server(url);
+    Check((await fan.WatchAsync(place.MatchId)).MatchId == place.MatchId, "a match is watched by its id");
+    Check((await Play(await fan.WatchCodeAsync(place.Code))).Welcome!.IsSpectator, "and by its code");
     return place.Code;
 }
 
@@ -107,6 +110,47 @@ async Task Cancel(Server player, string party, string text)
     await Soon(() => status?.Text == text && status.IsGathering == (party != ""), "status: " + text);
     cancel.Cancel();
     Check(await Failure(wait) is OperationCanceledException, "cancelling ends the wait");
+}
+
+async Task<RatingChange> Rating(Server player, Place place)
+{
+    Task<RatingChange> change = player.GetRatingAsync(place.MatchId);
+    await Soon(() => change.IsCompleted, "the rating is decided");
+    return await change;
+}
+
+async Task Ranked()
+{
+    Server cy = new(url) { PlayerName = "Cy" }, dee = new(url) { PlayerName = "Dee" };
+    await Refused(cy.QueueAsync("raid"), 400, "invalid");
+    string[] maps = { "mill" };
+    var prompts = new List<CancellationToken>();
+    QueueStatus? status = null;
+    Task<Place> wait = cy.QueueAsync("raid", new()
+    {
+        Roles = { "healer" }, Choices = { ["map"] = maps }, OnStatus = s => status = s,
+        Accept = (check, over) =>
+        {
+            prompts.Add(over);
+            return Task.FromResult(check is { Players: 2, HasAccepted: false } && check.Left > TimeSpan.Zero);
+        },
+    });
+    await Soon(() => status is { Reason: not "", ReadyCheck: null }, "the status has a reason");
+    var answer = new TaskCompletionSource<bool>();
+    Task declined = new Server(url).QueueAsync("raid", new() { Accept = (_, _) => answer.Task });
+    await Soon(() => status?.ReadyCheck is { Accepted: 1, HasAccepted: true }, "a player accepts");
+    answer.SetResult(false);
+    Check(await Failure(declined) is ServerException { Reason: "declined" }, "the other declines");
+    await Soon(() => prompts[0].IsCancellationRequested, "which ends the prompt");
+    Place other = await dee.QueueAsync("raid", new() { Accept = (_, _) => Task.FromResult(true) }), place = await wait;
+    Check(prompts.Count == 2 && place.Role == "healer" && other.Role == "tank" && other.Choices["map"] == "mill",
+        "the next check leads to a match with roles and choices");
+    await Play(place);
+    (await Play(other)).Command("finish");
+    RatingChange change = await Rating(cy, place);
+    Check(change is { IsRated: true, Queue: "raid", Before: 1000, After: < 1000 }, "the loser's rating falls");
+    Check((await cy.GetBoardAsync("rating:raid")).Me != null, "a queue has a board of ratings");
+    Check((await cy.GetProfileAsync()).Ratings["raid"] < 1000, "the profile has ratings");
 }
 
 async Task Queues(string code)
@@ -125,6 +169,8 @@ async Task Queues(string code)
     Check(places[0].MatchId == places[1].MatchId && places[0].Code == "", "in one match");
     await Play(places[0]);
     (await Play(places[1])).Command("finish");
+    RatingChange change = await Rating(bo, places[1]);
+    Check(!change.IsRated && change.Reason != "" && change.Text != "", $"a party alone is not rated: {change.Text}");
     await Refused(ann.QueueAsync("duel", new() { Latency = { ["eu"] = TimeSpan.FromHours(1) } }), 400, "invalid");
 }
 
@@ -139,11 +185,10 @@ async Task Progress()
     Check(first.Entries.Single() is { Rank: 1, Points: 8, Rounds: 1 } && first.Me is { Rank: 2, Name: "Bob" } &&
         second.Entries.Single().PlayerId == first.Me.PlayerId && second.Next == "", "a board has pages");
     Check((await bo.GetBoardAroundAsync("names", 1)).Entries.Single().Rank == 2, "a page is around the player");
-    Check((await bo.GetBoardAsync("rating:duel")).Me != null, "a queue has a board of ratings");
     await Until(async () => (await bo.GetProfileAsync()).Saves.Count == 1, "the save is stored");
     Profile p = await bo.GetProfileAsync();
-    Check(!p.IsAccount && p.Scores["names"] == 3 && p.Ratings["duel"] < 1000 &&
-        Encoding.UTF8.GetString(p.Saves["names"]) == "Bob", "the profile has scores, ratings and saves");
+    Check(!p.IsAccount && p.Scores["names"] == 3 &&
+        Encoding.UTF8.GetString(p.Saves["names"]) == "Bob", "the profile has scores and saves");
 }
 
 async Task SignIn()
@@ -237,6 +282,7 @@ await Guests();
 await OwnRoutes();
 await Queues(await Rooms());
 await Progress();
+await Ranked();
 await SignIn();
 await GeneratedCalls();
 await Switches("town");

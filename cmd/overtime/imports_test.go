@@ -256,7 +256,7 @@ var rules = map[string]rule{
 	"cluster/internal/lobby/controller": {own: []string{
 		"cluster/internal/locator",
 		"cluster/internal/names",
-		"game/journal",
+		"game", "game/journal",
 		"cluster/internal/consensus", "cluster/internal/failover", "cluster/internal/host", "cluster/internal/lobby", "cluster/internal/peers",
 		"cluster/internal/results", "cluster/internal/routing", "cluster/internal/scheduler",
 		"cluster/admin", "cluster/directory", "cluster/link", "cluster/matchmaker", "cluster/member", "game/loop",

@@ -195,9 +195,9 @@ func (m *Matcher) Due(now time.Time) (names []string) {
 		case empty && (now.Sub(q.matched) > idleFor || len(m.queues) > maxQueues):
 			delete(m.queues, name)
 		case empty && q.idle:
-			q.backoff, q.problem = 0, ""
-		case empty: // one more cycle frees its tickets
-			names, q.idle = append(names, name), true
+		case empty:
+			q.Cycle(now) // frees the tickets that it had
+			q.idle, q.skip, q.backoff, q.problem = true, 0, 0, ""
 		case q.skip > 0:
 			q.skip--
 		default:

@@ -121,6 +121,7 @@ func TestSimLeaversWait(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		again.waitsFor("leaver_wait")
 		again.cancel()
+		again.await("its end", func() bool { return again.err != nil })
 
 		v.killLeader()
 		v.front.Identities.Link(v.ctx, "gann", "account", true)

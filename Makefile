@@ -18,7 +18,7 @@ BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots .ci/acme .ci/bundle .ci/cross .ci/helm
 PURE     := game|structs|dungeon|arena|tag|cards|predict|past|guard|matchmaker|place|lobby|modelcheck|delta|pace|interest|fixedcode
-LONG     := SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
+LONG     := SimEvening|SimPlayers|SimTickets|SimTicketsKept|SimTicketsLinearizable|SimSplit|SimLongFaults|SimGoldThroughFaults|SimGoldCatchesBrokenVariants|SimWorldSleepsThroughDaysAndVersions|SimStopLosesNothing|SimDeploysKeepTheLobby|SimLobbyAfterLostHosts|RosterByChanges|KeptRowsEqualWrittenRows|NearIsCheap|NearestFirst|ReconnectsCostOthersLittle
 
 # Under the race detector, these tests of package cluster have more nodes than a share of one core can keep connected.
 ALONE := UpgradeOfManyNodes

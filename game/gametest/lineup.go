@@ -36,7 +36,7 @@ func (s *Sim) CallOff(result []byte, match bool) {
 // noteDisconnect tells the lineup that a player has gone in a tick.
 func (s *Sim) noteDisconnect(p game.Player, status game.Status, tick uint32) {
 	s.lineup.Disconnect(p, status, hosting.Moment{Tick: tick, Began: s.began, Hz: s.Setup.Hz, Round: s.Setup.Round,
-		Rounds: uint32(s.Def.Rounds), Ended: s.Ended, Scored: func() bool { return hosting.HasPoints(s.Match) }})
+		Rounds: uint32(s.Def.Rounds), Ended: s.Ended, HasLeader: func() bool { return hosting.HasLeader(s.Match) }})
 }
 
 // noteEvent tells the lineup of an event of a tick.
@@ -47,7 +47,7 @@ func (s *Sim) noteEvent(kind game.EventKind, p game.Player, tick uint32) {
 		s.lineup.Connect(p, tick)
 	case kind == game.EventDrop:
 		s.noteDisconnect(p, game.StatusAway, tick)
-	case kind == game.EventLeave && s.lineup.Entries().Find(p.ID).Seated():
+	case kind == game.EventLeave && s.lineup.Find(p.ID).Seated():
 		s.noteDisconnect(p, game.StatusGone, tick)
 	}
 }

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"math"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -13,14 +14,18 @@ const MissedAmong = 16
 // NoShows returns the ids of the original players for whom the others have waited in vain: they never came, or only
 // when somebody had waited for game.ArrivalSeconds and given up. spoiled says that they are enough to spoil the match.
 func (i *Info) NoShows() (ids []string, spoiled bool) {
-	due, originals := uint32(game.ArrivalSeconds*i.Hz), 0
+	gaveUp, originals := uint32(math.MaxUint32), 0
+	for k := range i.Lineup {
+		if e := &i.Lineup[k]; e.Early && e.Since >= uint32(game.ArrivalSeconds*i.Hz) {
+			gaveUp = min(gaveUp, e.Since)
+		}
+	}
 	for _, e := range i.Lineup {
 		if e.Replacement {
 			continue
 		}
 		originals++
-		gaveUp := func(x game.Entry) bool { return x.Early && x.Since >= due && x.Since < e.Came }
-		if !e.Bot && (e.Came == 0 || e.Came > due && slices.ContainsFunc(i.Lineup, gaveUp)) {
+		if !e.Bot && (e.Came == 0 || e.Came > gaveUp) {
 			ids = append(ids, e.ID)
 		}
 	}
@@ -58,7 +63,7 @@ func (i *Info) Leaver(id string) bool {
 func (i *Info) Stranded(id string) bool {
 	ids, spoiled := i.NoShows()
 	awaited := slices.ContainsFunc(i.Lineup, func(e game.Entry) bool {
-		return e.Status == game.StatusExpected && slices.Contains(ids, e.ID)
+		return e.Status == game.StatusExpected && !e.Replacement && !e.Bot
 	})
 	return i.Lineup.Find(id).Came != 0 && !slices.Contains(ids, id) && !i.Leaver(id) &&
 		(i.CalledOff || spoiled && (!awaited || i.Outcome != 0))

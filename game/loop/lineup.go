@@ -37,7 +37,7 @@ func StandInID(n int) string { return standInPrefix + strconv.Itoa(n) }
 func IsStandIn(id string) bool { return strings.HasPrefix(id, standInPrefix) }
 
 // maxEarlierLines bounds the lines of lineup.rounds. The oldest rounds give way.
-const maxEarlierLines = 8192
+const maxEarlierLines = 16 * (game.MostSeats + 64)
 
 // lineup is the state of a match from a queue; see lineup_state.go for how it is saved.
 type lineup struct {
@@ -83,16 +83,30 @@ func (c *Core) noteDisconnect(p game.Player, status game.Status, tick uint32) {
 	if slices.Contains(c.later.banned, p.ID) {
 		status = game.StatusKicked
 	}
-	c.lineup.Disconnect(p, status, hosting.Moment{Tick: tick, Began: c.since, Hz: c.head.Hz, Round: c.round,
-		Rounds: c.rounds(), Ended: c.phase == Ended && tick >= c.since, Scored: c.hasPoints})
+	at := hosting.Moment{Tick: tick, Began: c.since, Hz: c.head.Hz, Round: c.round, Rounds: c.rounds(),
+		Ended: c.phase == Ended && tick >= c.since, HasLeader: c.hasLeader}
+	if c.phase == Ended { // it matters only to inferLineup
+		at.Began = c.previousEnd() + uint32(max(0, c.head.Pause))
+	}
+	c.lineup.Disconnect(p, status, at)
 }
 
-// hasPoints asks the game once a tick, however many leave.
-func (c *Core) hasPoints() bool {
-	if c.anyPoints == nil {
-		c.anyPoints = new(hosting.HasPoints(c.world))
+// previousEnd returns the tick in which the round before this one has ended, or 0.
+func (c *Core) previousEnd() uint32 {
+	for _, x := range slices.Backward(c.later.results) {
+		if x.Round < c.round {
+			return x.Tick
+		}
 	}
-	return *c.anyPoints
+	return 0
+}
+
+// hasLeader asks the game once a tick, however many leave.
+func (c *Core) hasLeader() bool {
+	if c.leader == nil {
+		c.leader = new(hosting.HasLeader(c.world))
+	}
+	return *c.leader
 }
 
 // rounds returns how many rounds the match has, or 0 if there is no limit.
@@ -130,7 +144,7 @@ func (p *planner) lostSeat(who journal.Join) bool {
 	}
 	entries, free := l.Entries(), l.terms.Teams[who.Team-1]
 	for _, e := range entries {
-		if e.Team == who.Team && (p.ids[e.ID] != nil && !p.ids[e.ID].who.Spectator || e.Status == game.StatusExpected) {
+		if s := p.ids[e.ID]; e.Team == who.Team && (s != nil && !s.who.Spectator || e.Status == game.StatusExpected) {
 			free--
 		}
 	}

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"slices"
@@ -83,14 +84,15 @@ func (c *Core) inferLineup() bool {
 	r := reader{b: []byte(original[len(originalKey):])}
 	c.loadLineup(&r)
 	l := &c.lineup
-	l.original, c.later.banned, c.anyPoints = original, c.later.banned[1:], nil
+	l.original, c.later.banned = original, c.later.banned[1:]
+	c.leader = new(false) // the scores at earlier ticks are unknown, so players get the benefit of the doubt
 
 	lines := c.progress.leavers
 	if n := len(c.progress.Rounds); n > 0 && c.progress.Rounds[n-1].Round == c.round {
 		lines = c.progress.Rounds[n-1].Lines
 	}
 	come := func(p game.Player) {
-		if e := l.Entries().Find(p.ID); e.Status == 0 || e.Replacement {
+		if e := l.Find(p.ID); e.Status == 0 || e.Replacement {
 			l.Connect(p, max(1, c.since)) // at the earliest
 		} else {
 			l.Connect(p, 1)
@@ -136,6 +138,6 @@ func (c *Core) inferUntraced(lines []Standing) {
 	}
 	for _, p := range untraced {
 		c.lineup.Connect(p, 1)
-		c.noteDisconnect(p, game.StatusGone, c.since)
+		c.noteDisconnect(p, game.StatusGone, cmp.Or(c.previousEnd(), c.since))
 	}
 }

@@ -219,6 +219,11 @@ func (m *Match) present(i *Info) {
 	for _, p := range i.Expected {
 		ids = append(ids, p.ID)
 	}
+	for k := range i.Lineup {
+		if e := &i.Lineup[k]; e.Status == game.StatusExpected && !IsStandIn(e.ID) && !slices.Contains(ids, e.ID) {
+			ids = append(ids, e.ID)
+		}
+	}
 	for _, in := range i.Inbound {
 		ids = append(ids, in.ID)
 	}

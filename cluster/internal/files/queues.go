@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/text"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Queues are the rules of queues, with the file that they were read from.
@@ -95,14 +95,16 @@ func checkMatches(games []game.Def, q *matchmaker.QueueRules) error {
 	}
 	rounds := q.Rounds
 	for _, g := range games {
-		if g.Name == q.Game || q.Game == "" && len(games) == 1 && (len(q.Choices) > 0 || len(q.Settings) == 0) {
-			rounds = cmp.Or(rounds, g.Rounds)
+		if g.Name != q.Game && (q.Game != "" || len(games) > 1) {
+			continue
+		}
+		if rounds = cmp.Or(rounds, g.Rounds); q.Game != "" || len(q.Choices) > 0 {
 			if err := checkSettings(g.WithDefaults(), q); err != nil {
 				return fmt.Errorf("game %s: %w", g.Name, err)
 			}
 		}
 	}
-	if q.Rating == matchmaker.RatingMatch && (rounds == 0 || rounds == int(loop.RoundsEndless)) {
+	if q.Rating == matchmaker.RatingMatch && (rounds == 0 || rounds == math.MaxUint8) { // which is endless
 		return errors.New(`rating: "match" needs rounds, the most that a match can have`)
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
@@ -11,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -34,7 +36,7 @@ type ratingChange struct {
 
 var unratedReasons = map[store.Reason][2]string{
 	store.UnratedQueue: {"unrated_queue", "matches of this kind are not rated"},
-	store.NoScores:     {"no_scores", "this game has no scores"},
+	store.NoScores:     {"no_scores", "nobody had a score"},
 	store.WithBots:     {"bots", "matches with bots are not rated"},
 	store.NoShow:       {"no_show", "a player never came"},
 	store.CalledOff:    {"called_off", "the match was called off"},
@@ -49,16 +51,30 @@ var unratedReasons = map[store.Reason][2]string{
 type matchStage struct {
 	Queue    string `json:"queue"`
 	Finished uint32 `json:"finished"` // rounds
-	Open     bool   `json:"open"`     // further ones may reach the store
+	Open     bool   `json:"open"`     // further ones may reach the store for this player
 }
 
-func (a *API) handleStage(_ context.Context, _, match string) (matchStage, error) {
-	m, err := a.host.Match(match)
-	s := matchStage{m.Labels[controller.QueueLabel], m.Round, m.Ended.IsZero() || time.Since(m.Ended) < storedWithin}
-	if err == nil && m.State != loop.Ended.String() {
+type stageRequest struct {
+	Match  string `json:"match"`
+	Player string `json:"player"`
+}
+
+func (a *API) handleStage(_ context.Context, _ string, in stageRequest) (s matchStage, err error) {
+	m, err := a.host.Match(in.Match)
+	if err != nil {
+		return s, err
+	}
+	if s.Queue, s.Finished = m.Labels[controller.QueueLabel], m.Round; m.State != loop.Ended.String() {
 		s.Finished--
 	}
-	return s, err
+	s.Open = m.Ended.IsZero() || time.Since(m.Ended) < storedWithin || a.cfg.Progress.Spooling()
+	if running := a.host.Get(in.Match); running != nil && running.Info().Lineup != nil {
+		ids := a.cfg.Players.IDs(in.Player)
+		s.Open = slices.ContainsFunc(running.Info().Lineup, func(e game.Entry) bool {
+			return !e.Bot && slices.Contains(ids, e.ID)
+		})
+	}
+	return s, nil
 }
 
 // rating answers GET /v1/me/ratings/{match}.
@@ -82,7 +98,8 @@ func (a *API) rating(r *http.Request, in ratingQuery) (out ratingChange, err err
 	}
 	ctx, end := r.Context(), time.Now().Add(min(wait, maxWait))
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
-		if out, err = a.findRating(ctx, in.Match, player); err != nil || out.State != "pending" || time.Until(end) <= 0 {
+		out, err = a.findRating(ctx, in.Match, player)
+		if err != nil || out.State != "pending" || time.Until(end) <= 0 {
 			return out, err
 		}
 		select {
@@ -100,7 +117,7 @@ func (a *API) findRating(ctx context.Context, match, player string) (ratingChang
 		owner = a.peers.ID()
 	}
 	if unknown == nil {
-		stage, unknown = peers.Call[matchStage](ctx, a.peers, owner, "match_stage", match)
+		stage, unknown = peers.Call[matchStage](ctx, a.peers, owner, "match_stage", stageRequest{match, player})
 	}
 	changes, err := a.cfg.Progress.RatingChanges(ctx, match, player)
 	switch {
@@ -132,7 +149,9 @@ func summarize(stage matchStage, changes []store.RatingChange) ratingChange {
 	if stage.Open && out.Round < max(1, stage.Finished) {
 		return ratingChange{Queue: stage.Queue, State: "pending"}
 	}
-	if out.After == nil {
+	if len(changes) == 0 {
+		out.Reason, out.Text = "no_record", "no change of your rating is on record for this match"
+	} else if out.After == nil {
 		out.Reason, out.Text = unratedReasons[why][0], unratedReasons[why][1]
 	}
 	return out

@@ -52,6 +52,12 @@ func TestStayingAwayLoses(t *testing.T) {
 				awaitProfile(t, bob, "Bob loses, and has no record", func(p client.Profile) bool {
 					return p.Ratings["duel"] > 0 && p.Ratings["duel"] < 1000 && len(p.Scores) == 1
 				})
+				if x, err := ada.Rating(t.Context(), playing.Match); err != nil || x.Reason != "no_show" {
+					t.Errorf("Ada's rating: %+v, %v", x, err)
+				}
+				if x, err := bob.Rating(t.Context(), playing.Match); err != nil || x.Before != 1000 || x.After != 895 {
+					t.Errorf("Bob's rating: %+v, %v", x, err)
+				}
 				if r := <-results; r.Abandoned != abandoned || len(r.Players) != 2 {
 					t.Errorf("result %+v", r)
 				}

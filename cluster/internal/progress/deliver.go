@@ -29,6 +29,9 @@ const (
 // Down reports whether the database is known to be unreachable.
 func (s *Service) Down() bool { return s.health.down() }
 
+// Spooling reports whether any write waits for the database.
+func (s *Service) Spooling() bool { return s != nil && s.spool.len() > 0 }
+
 // Ended delivers what a match had pending at its end. Call it before other nodes are told of the end: until then, the
 // standby would deliver it if this node died.
 func (s *Service) Ended(m *host.Match) {

@@ -17,6 +17,10 @@ func pendingRounds(i *loop.Info, labels map[string]string, players identities, l
 		r := &Round{Match: i.ID, Game: i.Game, Labels: labels, Standings: mergeLines(s, players, lowerIsBetter),
 			aliases: aliases(s, players), last: last}
 		r.info, list = mergeLineup(i, r.Lines, players), append(list, r)
+		r.info.Earlier = nil
+		for k := 0; last && k < len(i.Earlier); k++ {
+			r.info.Earlier = append(r.info.Earlier, mergeLines(i.Earlier[k], players, lowerIsBetter))
+		}
 	}
 	for _, s := range i.Pending.Rounds {
 		add(s, i.Concluded && s.Tick == i.Tick)
@@ -27,7 +31,7 @@ func pendingRounds(i *loop.Info, labels map[string]string, players identities, l
 	rest := loop.Standings{Round: i.Round + 1, Tick: i.Tick, Scored: true, Abandoned: true}
 	for _, e := range i.Lineup {
 		if e.Came != 0 && !e.Replacement {
-			rest.Lines = append(rest.Lines, emptyLine(e, e.Early && !e.Seated()))
+			rest.Lines = append(rest.Lines, emptyLine(e, e.Early && (!e.Finished || len(i.Playing) == 0)))
 		}
 	}
 	_, spoiled := i.NoShows()

@@ -8,6 +8,9 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
+// dodgeSeconds is how long a player must have waited for the others, before leaving is not their fault.
+const dodgeSeconds = 5
+
 // Verdict says whether a round is rated, and for whom. Its fields are those of store.Result.
 type Verdict struct {
 	Teams   []store.Team
@@ -26,10 +29,10 @@ func (r *Round) Judge(lowerIsBetter bool) (v Verdict) {
 		return r.Unrated(store.UnratedQueue)
 	case slices.ContainsFunc(i.Lineup, func(e game.Entry) bool { return e.Bot && !e.Replacement }):
 		return r.Unrated(store.WithBots)
-	case !r.Scored && !slices.ContainsFunc(i.Earlier, func(s loop.Standings) bool { return s.Scored }):
-		return r.Unrated(store.NoScores)
 	case i.Terms.RateOnce && !r.last:
 		return v
+	case !r.Scored && !slices.ContainsFunc(i.Earlier, func(s loop.Standings) bool { return s.Scored }):
+		return r.Unrated(store.NoScores)
 	case i.Terms.RateOnce:
 		return r.wholeMatch(lowerIsBetter).judge(false)
 	}
@@ -42,15 +45,17 @@ func (r *Round) Unrated(why store.Reason) Verdict { return r.verdict(nil, nil, n
 // judge takes a round that has the lines of exactly those who had to play it.
 func (r *Round) judge(lowerIsBetter bool) Verdict {
 	noShows, spoiled := r.info.NoShows()
-	unplayed := r.Abandoned && !slices.ContainsFunc(r.Lines, func(x loop.Standing) bool { return x.Points != 0 })
-	sides := r.sides()
+	unplayed, sides := r.unplayed(), r.sides()
 	switch {
+	case spoiled && r.Round == 1 && r.shutOut(noShows):
+		waited := func(id string) bool { return r.info.Lineup.Find(id).Since >= uint32(dodgeSeconds*r.info.Hz) }
+		return r.penalize(slices.DeleteFunc(r.firstToLeave(), waited), store.NotPlayed)
 	case spoiled && r.Round == 1:
-		return r.penalize(slices.DeleteFunc(noShows, r.shutOut), store.NoShow)
+		return r.penalize(noShows, store.NoShow)
 	case spoiled && r.lacksPlayers():
 		return r.Unrated(store.NoShow)
 	case r.CalledOff:
-		return r.penalize(r.firstToLeave(), store.CalledOff)
+		return r.penalize(append(noShows, r.firstToLeave()...), store.CalledOff)
 	case r.optional() && (unplayed || len(sides) < 2):
 		return r.Unrated(store.NotPlayed)
 	case len(sides) < 2:
@@ -61,11 +66,27 @@ func (r *Round) judge(lowerIsBetter bool) Verdict {
 		return r.penalize(r.firstToLeave(), store.NotPlayed)
 	}
 	teams, left := r.Teams(lowerIsBetter)
-	reasons := r.exemptions(sides, left)
-	if len(teams) < 2 {
-		reasons = nil
+	switch {
+	case len(teams) > 1:
+		return r.verdict(teams, left, r.exemptions(sides, left), store.NotPlayed)
+	case r.Abandoned:
+		return r.Unrated(store.NotPlayed)
 	}
-	return r.verdict(teams, left, reasons, store.NotPlayed)
+	return r.Unrated(store.NoScores)
+}
+
+// unplayed reports whether a round was abandoned while nobody led, or was optional and has passed without a point.
+func (r *Round) unplayed() bool {
+	first := map[bool]int32{} // the points of a team, and of a player
+	for _, x := range r.Lines {
+		if _, known := first[x.ID == ""]; !known && r.Abandoned {
+			first[x.ID == ""] = x.Points
+		}
+		if x.Points != first[x.ID == ""] || x.Final.Tick != 0 {
+			return false
+		}
+	}
+	return r.Abandoned || r.optional()
 }
 
 // verdict has a reason for each player of the lineup: their own, which may be store.Rated, or else the common one.
@@ -153,7 +174,7 @@ func emptyLine(e game.Entry, left bool) loop.Standing {
 
 // wholeMatch returns all rounds as a first one. A player has a point for each side that theirs has beaten in a round.
 func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
-	i, points, decided := r.info, map[string]int32{}, r.Tick
+	i, points, decided, complete := r.info, map[string]int32{}, r.Tick, r.Round == r.info.Rounds
 	for _, s := range i.Earlier {
 		if s.Abandoned || s.CalledOff {
 			continue
@@ -170,17 +191,17 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 			}
 		}
 		if len(teams) == 2 && i.Rounds > 0 && uint32(max(best[0]-best[1], best[1]-best[0])) > i.Rounds-s.Round {
-			decided = s.Tick
+			decided, complete = s.Tick, true
 			break
 		}
 	}
 	whole := &Round{info: i, Standings: loop.Standings{Round: 1, Tick: r.Tick, Scored: true, CalledOff: i.CalledOff}}
-	whole.Abandoned = r.Abandoned && !slices.ContainsFunc(r.Lines, func(x loop.Standing) bool { return x.Points != 0 })
+	whole.Abandoned = r.unplayed()
 	ofTeam := map[uint32]int32{}
 	for _, e := range i.Lineup {
 		if e.Came != 0 || !e.Replacement {
-			done := e.Finished && e.Since > r.previousEnd()
-			x := emptyLine(e, e.Early && !e.Seated() && !done && e.Since <= decided)
+			excused := (e.Finished || e.Seated()) && complete && e.Since > r.previousEnd()
+			x := emptyLine(e, e.Early && !excused && e.Since <= decided)
 			x.Points, x.Unscored = points[e.ID], false
 			whole.Lines, ofTeam[e.Team] = append(whole.Lines, x), max(ofTeam[e.Team], x.Points)
 		}
@@ -191,13 +212,13 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 	return whole
 }
 
-// shutOut reports whether a player was still on their way when the others ended the round by leaving.
-func (r *Round) shutOut(id string) bool {
-	return r.info.Lineup.Find(id).Status == game.StatusExpected && !r.Abandoned &&
-		!slices.ContainsFunc(r.Lines, func(x loop.Standing) bool { return x.ID != "" && !x.Left })
+// shutOut reports whether some players were still on their way when another one ended the round by leaving.
+func (r *Round) shutOut(ids []string) bool {
+	overdue := func(id string) bool { return r.info.Lineup.Find(id).Status != game.StatusExpected }
+	return !r.Abandoned && !slices.ContainsFunc(ids, overdue) && len(r.firstToLeave()) > 0
 }
 
-// lacksPlayers reports whether the round has markedly fewer players than the match was made for.
+// lacksPlayers reports whether the round began with markedly fewer players than the match was made for.
 func (r *Round) lacksPlayers() bool {
 	originals, players := 0, 0
 	for _, e := range r.info.Lineup {
@@ -206,19 +227,26 @@ func (r *Round) lacksPlayers() bool {
 		}
 	}
 	for _, x := range r.Lines {
-		if x.ID != "" && !x.Absent {
+		if e := r.info.Lineup.Find(x.ID); e.Came != 0 && (!e.Replacement || e.Came <= r.previousEnd()) {
 			players++
 		}
 	}
 	return (originals-players)*loop.MissedAmong >= originals
 }
 
-// firstToLeave returns the original players who went before all others. Once a round has been played, those of their
-// team who followed before any opponent are among them.
+// firstToLeave returns the original players who left or disconnected before all others. Once a round has been played,
+// those of their team who followed before any opponent are among them.
 func (r *Round) firstToLeave() (ids []string) {
-	left := slices.DeleteFunc(slices.Clone(r.Lines), func(x loop.Standing) bool {
-		return !x.Left || r.info.Lineup.Find(x.ID).Replacement
-	})
+	var left []loop.Standing
+	for _, x := range r.Lines {
+		e := r.info.Lineup.Find(x.ID)
+		if !x.Left && e.Status == game.StatusAway && e.Early && !e.Finished && e.Since <= r.Tick {
+			x = emptyLine(e, true)
+		}
+		if x.Left && !x.Absent && !e.Replacement {
+			left = append(left, x)
+		}
+	}
 	slices.SortStableFunc(left, func(a, b loop.Standing) int { return int(a.Gone) - int(b.Gone) })
 	for _, x := range left {
 		if x.Gone > left[0].Gone && (r.Round == 1 || x.Team == 0 || x.Team != left[0].Team) {

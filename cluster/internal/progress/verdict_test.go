@@ -24,8 +24,8 @@ import (
 //
 // In players, a bar separates teams, and a plus joins a party. The words of a script are +a (a connects), -a (leaves),
 // ~a (closes the tab), !a (is kicked), ?e2 (is assigned to team 2), a5 (has 5 points), a duration, and the game's end,
-// finish, remake and cancel. The pause is 4 s and the seat hold 20 s. Each round of want has the rated players by rank,
-// with a star if they have left, and the others by reason.
+// final, finish, remake and cancel. The pause is 4 s and the seat hold 20 s. Each round of want has the rated players
+// by rank, with a star if they have left, and the others by reason.
 type contest struct {
 	name, players string
 	rounds        loop.Rounds
@@ -38,14 +38,20 @@ var contests = []contest{
 	{"the loser plays on alone", "a b", 0, "+a +b a5 end ~a 6s b9 end", "a > b; unplayed ab"},
 	{"the winner notices the next round late", "a b", 0, "+a +b a5 end 7s ~a -b", "a > b; unplayed ab"},
 	{"both leave the result open", "a b", 0, "+a +b a5 end 60s ~a ~b", "a > b; unplayed ab"},
-	{"quitting a further round", "a b", 0, "+a +b a5 end 5s b1 -a end", "a > b; b > a*"},
+	{"quitting a further round", "a b", 0, "+a +b a5 end 20s b1 -a end", "a > b; b > a*"},
+	{"the loser scores when the winner has gone", "a b", 0, "+a +b a5 end 7s ~a b9 end", "a > b; unplayed ab"},
+	{"a further round passes idly", "a b", 0, "+a +b a5 end 25s ~a 21s end", "a > b; unplayed ab"},
+	{"a late replacement", "a b|c d", 0, "+a +b +c +d a1 end -a 5s c9 ?e1 +e end", "ab > cd; uneven abcde"},
+	{"one leaves, and the other closes the tab", "a b", 3, "+a +b a5 end -a ~b 6s", "a > b; b > a*; b > a*"},
+	{"the game ends when a tab closes", "a b", 3, "+a +b a5 end 5s b1 ~a finish", "a > b; b > a; b > a*"},
+	{"giving up on the opponent", "a b", 1, "+a 8s -a end", "unplayed ab"},
 	{"three of four go on", "a b c d", 0, "+a +b +c +d a1 end ~a 5s b2 c1 end", "a > bcd; b > c > d, unplayed a"},
 	{"one against two", "a b|c d", 0, "+a +b +c +d a1 end -a 5s c1 end", "ab > cd; uneven abcd"},
 	{"dodging an opponent", "a b", 1, "+a +b -a -b", "b > a*"},
 	{"the fourth never comes", "a b|c d", 1, "+a +b +c 17s -a -b -c", "d*, no-show abc"},
 	{"they play without the fourth", "a b|c d", 2, "+a +b +c 17s a1 end 5s a1 end", "d*, no-show abc; no-show abcd"},
 	{"the fourth goes at once", "a b|c d", 1, "+a +b +c +d -d -a -b -c", "d*, unplayed abc"},
-	{"the round ends before the opponent can come", "a b", 1, "+a -a end", "no-show ab"},
+	{"dodging before all have come", "a b|c d", 1, "+a +c -a end", "a*, unplayed bcd"},
 	{"leaving in the pause", "a b", 3, "+a +b a5 end -a 5s b1 end 5s end", "a > b; b > a*; b > a*"},
 	{"both leave in the pause", "a b", 3, "+a +b a5 end ~a ~b", "a > b; b > a*; b > a*"},
 	{"the game ends when one leaves", "a b", 3, "+a +b a5 end 5s -a finish", "a > b; b > a*; b > a*"},
@@ -65,7 +71,7 @@ var detailedContests = []contest{
 	{"the fourth comes too late", "a b|c d", 1, "+a +b +c 17s -a +d d1 end", "d*, no-show abc"},
 	{"a replacement's next round", "a|b", 0, "+a +b a9 -b ?e2 +e end 5s e1 end",
 		"a > b*, replacement e; e > a, unplayed b"},
-	{"the loser scores when the winner has gone", "a b", 0, "+a +b a5 end 7s ~a b9 end", "a > b; unplayed ab"},
+	{"quitting a further round at once", "a b", 0, "+a +b a5 end 5s b1 -a end", "a > b; b > a*"},
 }
 
 func TestVerdicts(t *testing.T) {
@@ -76,12 +82,13 @@ func TestVerdicts(t *testing.T) {
 		c.check(t, loop.Config{}, false)
 	}
 	for _, c := range slices.Concat(contests, detailedContests, []contest{
-		{"a remake", "a b|c d", 1, "+a +b +c +d a3 -c -a cancel", "c*, off abd"},
+		{"a remake", "a b|c d", 1, "+a +b +c +d a3 ~c -a cancel", "c*, off abd"},
 		{"a round is called off", "a b", 2, "+a +b a3 remake 5s b1 end", "off ab; b > a"},
 	}) {
 		c.check(t, loop.Config{Game: game.Def{Lineup: true}}, true)
 	}
-	contest{"unrated", "a b", 1, "+a +b -a end", "unrated ab"}.check(t, loop.Config{Terms: loop.Terms{Unrated: true}}, true)
+	casual := contest{"unrated", "a b", 1, "+a +b -a end", "unrated ab"}
+	casual.check(t, loop.Config{Terms: loop.Terms{Unrated: true}}, true)
 }
 
 func TestMatchIsRatedOnce(t *testing.T) {
@@ -91,6 +98,8 @@ func TestMatchIsRatedOnce(t *testing.T) {
 		{"a draw", "a b", 2, "+a +b a1 end 5s b1 end", "ab"},
 		{"leaving with a lead", "a b", 3, "+a +b a1 end -a -b", "b > a*"},
 		{"leaving when it is decided", "a b", 3, "+a +b a1 end 5s a1 end -a 5s b1 end", "a > b"},
+		{"closing the tab with a lead", "a b", 3, "+a +b a1 end 5s ~a finish", "b > a*"},
+		{"final scores", "a b", 3, "+a +b a1 final end 5s a1 final end -a -b", "a > b"},
 		{"a no-show", "a b", 2, "+a 17s a1 end 5s end", "b*, no-show a"},
 		{"called off", "a b", 3, "+a +b a1 end 5s cancel", "off ab"},
 	} {
@@ -115,7 +124,8 @@ func (c contest) check(t *testing.T, cfg loop.Config, moves bool) {
 			r.m.Retire(loop.OverShutdown, "")
 			<-r.m.Done()
 			if got := strings.Join(r.verdicts, "; "); got != c.want {
-				t.Errorf("%s, format %d, moved after step %d: %q, want %q", c.name, r.m.Config().Format, move, got, c.want)
+				t.Errorf("%s, format %d, moved after step %d: %q, want %q",
+					c.name, r.m.Config().Format, move, got, c.want)
 			}
 		})
 	}
@@ -278,7 +288,9 @@ func (noSink) Over(loop.Outcome, string)              {}
 type pointsGame struct{ Points [8]int32 } // by player number
 
 func (g *pointsGame) Step(t *game.Tick) {
-	ends := map[string]func([]byte){"end": t.End, "finish": t.Finish, "remake": t.CallOffRound, "cancel": t.CallOffMatch}
+	ends := map[string]func([]byte){
+		"end": t.End, "finish": t.Finish, "remake": t.CallOffRound, "cancel": t.CallOffMatch,
+	}
 	for _, e := range t.Events {
 		if end := ends[string(e.Data)]; end != nil {
 			end(nil)
@@ -286,6 +298,8 @@ func (g *pointsGame) Step(t *game.Tick) {
 		for _, p := range t.Players {
 			if points, err := strconv.Atoi(strings.TrimPrefix(string(e.Data), p.ID)); err == nil {
 				g.Points[p.Number] = int32(points)
+			} else if string(e.Data) == "final" {
+				t.FinalScore(p.Number, g.Points[p.Number])
 			}
 		}
 	}

@@ -27,6 +27,9 @@ func (l *Lineup) Entries() game.Lineup {
 	return l.entries
 }
 
+// Find is game.Lineup.Find.
+func (l *Lineup) Find(id string) game.Entry { return l.entries.Find(id) }
+
 // Exists reports whether the match has a lineup.
 func (l *Lineup) Exists() bool { return l.entries != nil }
 
@@ -126,9 +129,9 @@ func (l *Lineup) NextRound() {
 type Moment struct {
 	Tick, Began   uint32 // Began: the first tick of the round
 	Hz            int
-	Round, Rounds uint32      // Rounds is 0 if they go on for as long as there are players
-	Ended         bool        // the round has
-	Scored        func() bool // anybody has points
+	Round, Rounds uint32 // Rounds is 0 if they go on for as long as there are players
+	Ended         bool   // the round has
+	HasLeader     func() bool
 }
 
 // binds reports whether players have to stay. Without a fixed number of rounds they agree to each further one by
@@ -140,14 +143,26 @@ func (m Moment) binds() bool {
 	case m.Round == 1 || m.Rounds > 0:
 		return true
 	}
-	return m.Tick >= m.Began+uint32(openingSeconds*m.Hz) || m.Tick > m.Began && m.Scored()
+	return m.Tick >= m.Began+uint32(openingSeconds*m.Hz) || m.Tick > m.Began && m.HasLeader()
 }
 
-// HasPoints reports whether anybody has points in a round. A game whose Scores panics has none.
-func HasPoints(m game.Match) bool {
+// HasLeader reports whether any player or team is ahead of another in a round. If Scores panics, none is.
+func HasLeader(m game.Match) bool {
 	defer func() { _ = recover() }() // the host reports it when it shows the scores
 	s, ok := m.(game.Scorer)
-	return ok && slices.ContainsFunc(s.Scores(nil), func(x game.Score) bool { return x.Points != 0 })
+	if !ok {
+		return false
+	}
+	points := map[bool][]int32{} // of teams, and of players
+	for _, x := range s.Scores(nil) {
+		points[x.Player == 0] = append(points[x.Player == 0], x.Points)
+	}
+	for _, list := range points {
+		if slices.Min(list) != slices.Max(list) || len(list) == 1 && list[0] != 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // NeedLineup panics unless a game may use its host's game.Referee.

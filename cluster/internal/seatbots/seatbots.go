@@ -9,6 +9,7 @@ package seatbots
 import (
 	"context"
 	"hash/crc32"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,12 +20,13 @@ import (
 )
 
 const (
-	checkEvery = 500 * time.Millisecond
-	waitAway   = 30 * time.Second // for which bots play on while all people are disconnected
-	retryAfter = time.Second
-	attempts   = 3 // of a bot that the match turns away; its client outlasts transient failures by itself
-	tokenLife  = time.Hour
-	skill      = 50
+	arrivalEvery = 20 * time.Millisecond // in place of checkEvery, until the first person is in
+	checkEvery   = 500 * time.Millisecond
+	waitAway     = 30 * time.Second // for which bots play on while all people are disconnected
+	retryAfter   = time.Second
+	attempts     = 3 // of a bot that the match turns away; its client outlasts transient failures by itself
+	tokenLife    = time.Hour
+	skill        = 50
 )
 
 // Config configures a Runner.
@@ -69,10 +71,7 @@ func (r *Runner) Connecting(m *loop.Match, id string) {
 func (r *Runner) run(m *loop.Match, seats []game.Entry) {
 	ctx, cancel := context.WithCancel(r.cfg.Life)
 	defer cancel()
-	for _, e := range seats {
-		go r.play(ctx, m, e)
-	}
-	check := time.NewTicker(checkEvery)
+	check := time.NewTicker(arrivalEvery)
 	defer check.Stop()
 	for {
 		var lineup game.Lineup // stays empty if the match or the node has gone
@@ -85,7 +84,18 @@ func (r *Runner) run(m *loop.Match, seats []game.Entry) {
 		if !r.wanted(m, lineup) {
 			return
 		}
+		if len(seats) > 0 && slices.ContainsFunc(lineup, isPlayingPerson) { // not sooner: the game might lock them out
+			for _, e := range seats {
+				go r.play(ctx, m, e)
+			}
+			seats = nil
+			check.Reset(checkEvery)
+		}
 	}
+}
+
+func isPlayingPerson(e game.Entry) bool {
+	return e.Status == game.StatusPlaying && !loop.IsStandIn(e.ID)
 }
 
 // wanted reports whether a match's bots have somebody to play with, and otherwise forgets the match.

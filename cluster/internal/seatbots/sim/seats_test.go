@@ -111,7 +111,14 @@ func (d *doubles) start() []string {
 	if err := <-ready; err != nil {
 		d.T.Fatal(err)
 	}
-	return d.playing(3)
+	seats := d.playing(3)
+	lineup := d.hosted().Info().Lineup
+	for _, e := range lineup {
+		if first := lineup.Find("ada").Came; e.Bot && e.Came <= first {
+			d.Fail("%s came in tick %d, and Ada in %d", e.Name, e.Came, first)
+		}
+	}
+	return seats
 }
 
 func (d *doubles) owner() *simtest.Node {

@@ -31,6 +31,12 @@ func TestPausedTicksGoAsDifferences(t *testing.T) {
 	resume := journal.Event{Kind: journal.EventPause}
 	for _, events := range [][]journal.Event{nil, nil, nil, {pause}, {postpone}, {postpone, resume}, nil, {pause},
 		{postpone}} {
+		if o.core.Paused() { // a quiet tick, which goes with the next one
+			quiet := &journal.Record{Tick: o.core.Tick() + 1, Events: []journal.Event{postpone}}
+			answer(nil, o.core.Apply(quiet))
+			quiet.Hash = o.core.Hash()
+			o.src.Defer(quiet)
+		}
 		o.apply(t, &journal.Record{Tick: o.core.Tick() + 1, Events: events})
 		for ; len(snapshots) > 0; snapshots = snapshots[1:] {
 			snap, _ := ParseSnapshot(snapshots[0])

@@ -82,7 +82,8 @@ func (m *Match) isQuiet(rec *journal.Record) bool {
 // hasNews reports whether the tick has any output besides rows and messages, or earlier output still waits.
 func (m *Match) hasNews(rec *journal.Record) bool {
 	c, g := m.core, m.gate
-	if len(rec.Events) > 0 || len(m.plan.joined) > 0 || m.plan.roster || m.changed(rec) ||
+	events := len(rec.Events) > 1 || len(rec.Events) == 1 && !rec.Postpones() // a paused match may be quiet
+	if events || len(m.plan.joined) > 0 || m.plan.roster || m.changed(rec) ||
 		c.ended || c.stopped || m.plan.owesAnswers() {
 		return true
 	}

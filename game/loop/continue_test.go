@@ -66,6 +66,7 @@ func startFollowed(t *testing.T, delay time.Duration, change func(*Config)) (*Ma
 	f.m = m
 	f.core, err = NewCore(m.cfg.Game, m.Header())
 	ok(t, err)
+	ok(t, f.core.Load(m.core.Save())) // a standby begins with a snapshot
 	go m.run()
 	t.Cleanup(func() { stop(m) })
 	return m, s, f

@@ -46,6 +46,7 @@ func (c *Core) notePause(e *journal.Event) {
 			p.gone++
 		}
 	}
+	c.lineup.Postpone()
 	if c.until != 0 {
 		c.until++
 	}

@@ -252,3 +252,19 @@ func TestPauseStopsSeatHoldsAndTheEnd(t *testing.T) {
 		}
 	})
 }
+
+func TestPauseMakesNobodyAbsent(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _, _ := startFollowed(t, 0, func(c *Config) { c.Lineup = game.Lineup{{ID: "a"}, {ID: "b"}} })
+		enter(t, m, "a", who("a"))
+		ok(t, m.Pause(true))
+		wait(60 * 30)
+		ok(t, m.Pause(false))
+		for _, want := range []game.Status{game.StatusExpected, game.StatusAbsent} {
+			wait((game.ArrivalSeconds - 1) * 30)
+			if got := m.Info().Lineup[1].Status; got != want {
+				t.Fatalf("the status is %v, want %v", got, want)
+			}
+		}
+	})
+}

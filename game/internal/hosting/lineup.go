@@ -77,6 +77,16 @@ func (l *Lineup) Expire(tick uint32, hz int) {
 	}
 }
 
+// Postpone gives those who are expected one more tick to come.
+func (l *Lineup) Postpone() {
+	for i := range l.entries {
+		if l.entries[i].Status == game.StatusExpected {
+			l.own()
+			l.entries[i].Since++
+		}
+	}
+}
+
 // Connect notes that a player has joined or returned. One whom nobody expected is a replacement.
 func (l *Lineup) Connect(p game.Player, tick uint32) {
 	if p.Spectator || !l.Exists() {

@@ -18,7 +18,6 @@ type QueueOptions struct {
 
 	Roles   []string            // that the player would take, in order of preference; nil: any
 	Choices map[string][]string // the values that the player would play, such as maps; a missing name: any
-	Bot     bool                // the player is shown as a bot
 
 	// Accept asks the player whether they are ready, once for each ready check. It runs on a goroutine of its own, and
 	// should return when ctx is done, which means that the check is over. Returning false before that declines the
@@ -60,9 +59,6 @@ func (o *QueueOptions) body(queue, name string) map[string]any {
 	}
 	if len(o.Choices) > 0 {
 		body["choices"] = o.Choices
-	}
-	if o.Bot {
-		body["bot"] = true
 	}
 	if o.Accept != nil {
 		body["can_accept"] = true

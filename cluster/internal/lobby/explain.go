@@ -64,6 +64,28 @@ func (t *Ticket) Cause() string {
 
 // Explain says why a ticket waits, or what has become of it. It takes about as long as a cycle of its queue.
 func (m *Matcher) Explain(now time.Time, t *Ticket) matchmaker.Explanation {
+	return m.explain(now, t, false)
+}
+
+// Reason is Explain for polls, whose total cost would otherwise grow with the square of a queue's length. Beyond
+// reasonRate, a ticket that would need a search gets CauseSearching.
+func (m *Matcher) Reason(now time.Time, t *Ticket) matchmaker.Explanation {
+	return m.explain(now, t, true)
+}
+
+// reasonRate is how many tickets the searches of Reason may look at in a second.
+const reasonRate = 250_000
+
+// maySearch takes a search of some tickets from that budget, if enough is left.
+func (m *Matcher) maySearch(now time.Time, tickets int) bool {
+	left := min(now.Sub(m.searched), time.Second) - time.Duration(tickets)*time.Second/reasonRate
+	if left >= 0 {
+		m.searched = now.Add(-left)
+	}
+	return left >= 0
+}
+
+func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Explanation {
 	e := matchmaker.Explanation{State: t.State.String(), Excluded: map[string]int{}, FullMatches: map[string]int{}}
 	if t.State == matchmaker.Waiting {
 		e.WaitingS = (max(0, now.Sub(time.Unix(0, t.Since))) + m.Credit(t.ID)).Seconds()
@@ -86,6 +108,8 @@ func (m *Matcher) Explain(now time.Time, t *Ticket) matchmaker.Explanation {
 			delay.Seconds())
 	case m.Absent(t.ID):
 		e.Reason, e.Text = CauseAbsent, "One of the players is not polling the ticket."
+	case limited && !m.maySearch(now, m.queues[t.Queue].Len()):
+		e.Reason = CauseSearching
 	default:
 		return m.explainSearch(now, t)
 	}

@@ -39,8 +39,11 @@ type Matcher struct {
 	standings  map[string]Standing // of the tickets that have one
 	unreviewed []*Ticket
 
-	checks  map[string]*readyCheck // by proposal
-	settled time.Time              // the last call of Settle
+	checks   map[string]*readyCheck // by proposal
+	settled  time.Time              // the last call of Settle
+	accepted map[string]time.Time   // when each ticket last passed a ready check
+
+	searched time.Time // up to which the budget of Reason is spent
 }
 
 type queue struct {
@@ -58,6 +61,7 @@ func NewMatcher(origin string) *Matcher {
 	return &Matcher{
 		origin: origin, queues: map[string]*queue{}, tickets: map[string]*Ticket{},
 		attendance: map[string]*attendance{}, standings: map[string]Standing{}, checks: map[string]*readyCheck{},
+		accepted: map[string]time.Time{},
 	}
 }
 
@@ -116,6 +120,7 @@ func (m *Matcher) expire(q *queue, id, reason string) {
 func (m *Matcher) forget(q *queue, id string) {
 	q.Forget(id)
 	delete(m.standings, id)
+	delete(m.accepted, id)
 	delete(m.tickets, id)
 	delete(m.attendance, id)
 }
@@ -217,6 +222,7 @@ type Proposal struct {
 	Held   []*Ticket
 
 	sources map[string]string // by ticket, for those that have one; see Matcher.Attend
+	asked   map[string]bool   // players who have to accept it
 }
 
 // Cycle runs the matchmaker on one queue.
@@ -263,7 +269,7 @@ func (m *Matcher) proposal(q *queue, p matchmaker.Proposal) Proposal {
 			sources[s.Ticket] = at.source
 		}
 	}
-	return Proposal{p, q.Rules(), a, held, sources}
+	return Proposal{p, q.Rules(), a, held, sources, m.asked(p.Proposed, q, held)}
 }
 
 // Holds reports whether a proposal still holds its tickets.
@@ -293,14 +299,6 @@ func (m *Matcher) Get(id string) (matchmaker.Ticket, bool) {
 		return m.queues[t.Queue].Get(id)
 	}
 	return matchmaker.Ticket{}, false
-}
-
-// Len returns how many tickets a queue has.
-func (m *Matcher) Len(queue string) int {
-	if q := m.queues[queue]; q != nil {
-		return q.Len()
-	}
-	return 0
 }
 
 // Summary is what there is in a queue now.

@@ -1,6 +1,7 @@
 package lobby
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -12,6 +13,9 @@ import (
 
 // stallAfter is the gap between two calls of Matcher.Settle from which the lobby counts as having been unavailable.
 const stallAfter = time.Second
+
+// readyFor is how long players who have all accepted a match are not asked again, if it fails to start.
+const readyFor = 30 * time.Second
 
 type readyCheck struct {
 	proposal *Proposal
@@ -33,23 +37,24 @@ func (c *readyCheck) pendingOf(t *Ticket) []string {
 	return slices.DeleteFunc(t.Players(), func(id string) bool { return !c.pending[id] })
 }
 
-// CanAccept reports whether all players of a ticket can answer a ready check.
+// CanAccept reports whether all players of a ticket can answer a ready check. A backend's bots need not.
 func (t *Ticket) CanAccept() bool {
-	return !slices.ContainsFunc(t.Members, func(m Member) bool { return !m.CanAccept && !t.alwaysReady(m) })
+	return !slices.ContainsFunc(t.Members, func(m Member) bool { return !m.CanAccept && !m.Bot })
 }
 
-// alwaysReady reports whether a player is the bot of a backend that answers no ready checks.
-func (t *Ticket) alwaysReady(m Member) bool { return m.Bot && !m.CanAccept && !t.Polled }
-
 // NeedsReadyCheck reports whether any player of a proposal has to accept it.
-func (p *Proposal) NeedsReadyCheck() bool { return p.Rules.ReadyCheck > 0 && len(p.asked()) > 0 }
+func (p *Proposal) NeedsReadyCheck() bool { return len(p.asked) > 0 }
 
-func (p *Proposal) asked() map[string]bool {
+// asked returns the players of some tickets who have to accept a match.
+func (m *Matcher) asked(now time.Time, q *queue, tickets []*Ticket) map[string]bool {
+	if q.Rules().ReadyCheck == 0 {
+		return nil
+	}
 	players := map[string]bool{}
-	for _, t := range p.Held {
-		for _, m := range t.Members {
-			if !t.alwaysReady(m) {
-				players[m.ID] = true
+	for _, t := range tickets {
+		for _, x := range t.Members {
+			if x.CanAccept && now.Sub(m.accepted[t.ID]) >= readyFor {
+				players[x.ID] = true
 			}
 		}
 	}
@@ -61,7 +66,7 @@ func (m *Matcher) Ask(now time.Time, p *Proposal) {
 	if !m.Holds(p) {
 		return
 	}
-	m.checks[p.ID] = &readyCheck{proposal: p, until: now.Add(p.Rules.ReadyCheck), pending: p.asked()}
+	m.checks[p.ID] = &readyCheck{proposal: p, until: now.Add(p.Rules.ReadyCheck), pending: maps.Clone(p.asked)}
 	m.queues[p.Queue].Extend(p.ID, never)
 }
 
@@ -102,6 +107,11 @@ func (m *Matcher) Accept(now time.Time, id string, players []string) *Proposal {
 	if len(c.pending) > 0 {
 		return nil
 	}
+	for _, s := range c.proposal.Seats {
+		if c.proposal.asked[s.Player] {
+			m.accepted[s.Ticket] = now
+		}
+	}
 	m.queues[c.proposal.Queue].Extend(c.proposal.ID, now.Add(matchmaker.HoldFor))
 	return c.proposal
 }
@@ -121,22 +131,31 @@ func (m *Matcher) Decline(now time.Time, id string, players []string) *Command {
 // fail takes a ticket out of its queue, and adds its end and the offences of some of its players to a command.
 func (m *Matcher) fail(now time.Time, p *Proposal, t *Ticket, players []string, reason string, cmd *Command) {
 	cmd.Expire = append(cmd.Expire, Expiry{Ticket: t.ID, Seq: t.Seq, Reason: reason})
+	q := m.queues[t.Queue]
+	m.forget(q, t.ID)
+	if q.problem != "" { // they may have accepted several times in vain
+		return
+	}
+	players = slices.DeleteFunc(slices.Clone(players), func(id string) bool { return !p.asked[id] })
 	if len(p.Rules.LeaverWait) > 0 {
 		for _, id := range players {
 			k := Mark{Player: PlayerKey(id), Queue: t.Queue, Match: p.ID, Kind: Offence, At: now.UnixNano()}
 			cmd.Marks = append(cmd.Marks, k)
 		}
 	}
-	if source := p.sources[t.ID]; source != "" {
-		m.turnout.count(now, &arrival{ticket: t, source: source}, 1)
+	if source := p.sources[t.ID]; source != "" && len(players) > 0 {
+		blamed := &Ticket{Since: t.Since}
+		for _, id := range players {
+			blamed.Members = append(blamed.Members, Member{ID: id})
+		}
+		m.turnout.count(now, &arrival{ticket: blamed, source: source}, 1)
 	}
-	m.forget(m.queues[t.Queue], t.ID)
 }
 
 // Settle ends the checks that are overdue or pointless. It returns a command for each overdue one, and the tickets
 // whose check has changed. Call it every CycleEvery while players can answer: a gap does not count against them.
 func (m *Matcher) Settle(now time.Time) (lapsed []Command, changed []string) {
-	stalled := now.Sub(m.settled) > stallAfter
+	last := m.settled
 	m.settled = now
 	for id, c := range m.checks {
 		p := c.proposal
@@ -144,8 +163,8 @@ func (m *Matcher) Settle(now time.Time) (lapsed []Command, changed []string) {
 		case !m.Holds(p) || len(c.pending) == 0:
 		case p.Match != "" && m.queues[p.Queue].fills[p.Match] == nil: // it has ended, or has no seat any more
 			m.Withdraw(p)
-		case stalled:
-			c.until = now.Add(p.Rules.ReadyCheck)
+		case now.Sub(last) > stallAfter && c.until.After(last): // the gap counts as one cycle
+			c.until = now.Add(min(c.until.Sub(last)-CycleEvery, p.Rules.ReadyCheck))
 		case !now.Before(c.until):
 			var cmd Command
 			for _, t := range p.Held {

@@ -14,7 +14,7 @@ type Presence uint8
 
 // The kinds of presence.
 const (
-	Unknown  Presence = iota // nothing was reported
+	Unknown  Presence = iota // nothing was reported, or nobody at all has come
 	Done                     // they are gone, and not to blame
 	Playing                  // they are connected
 	Stranded                 // they came, but somebody else never did, or the game called the match off

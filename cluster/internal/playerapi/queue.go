@@ -30,7 +30,6 @@ type queueRequest struct {
 	Roles     []string            `json:"roles,omitempty" doc:"in order of preference; default: any"`
 	Choices   map[string][]string `json:"choices,omitempty" doc:"acceptable values by choice; default: any"`
 	CanAccept bool                `json:"can_accept,omitempty" doc:"the client answers ready checks"`
-	Bot       bool                `json:"bot,omitempty" doc:"shown as a bot"`
 }
 
 // entrant is an authorized player who wants a ticket.
@@ -45,7 +44,7 @@ type entrant struct {
 
 // repeats reports whether a player asks for the same as they did for a ticket.
 func (e *entrant) repeats(was lobby.Member) bool {
-	return e.Member.Wishes == was.Wishes && e.Member.CanAccept == was.CanAccept && e.Member.Bot == was.Bot
+	return e.Member.Wishes == was.Wishes && e.Member.CanAccept == was.CanAccept
 }
 
 func (a *API) enqueue(r *http.Request, in queueRequest) (ticket, error) {
@@ -119,14 +118,14 @@ func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 		}
 		e.Latency[region] = int(math.Round(ms))
 	}
-	v := Visit{Action: "queue", Game: def.Name, Queue: in.Queue, Player: token.Player{Bot: in.Bot}}
+	v := Visit{Action: "queue", Game: def.Name, Queue: in.Queue}
 	if a.cfg.Progress != nil {
 		v.Skill = a.cfg.Progress.Skill(r.Context(), in.Queue, g.ID)
 	}
 	err = a.authorize(r, g, &v)
 	e.Skill, e.Roles, e.Choices = v.Skill, in.Roles, in.Choices
 	e.Member = lobby.Member{
-		ID: a.applicant(&v).id, Name: v.Player.Name, Claims: v.Player.Claims, Bot: v.Player.Bot,
+		ID: a.applicant(&v).id, Name: v.Player.Name, Claims: v.Player.Claims,
 		CanAccept: in.CanAccept, Wishes: lobby.Wishes(in.Roles, in.Choices),
 	}
 	return e, err
@@ -212,7 +211,7 @@ func (a *API) poll(r *http.Request, q pollRequest, player string) (
 	}
 	if err == nil && t.State == matchmaker.Waiting {
 		// Without an explanation, or if the ticket has moved on meanwhile, the reason is a general one.
-		if e, _ := a.cfg.Lobby.Explain(ctx, id); e.State == t.State.String() {
+		if e, _ := a.cfg.Lobby.Reason(ctx, id); e.State == t.State.String() {
 			why = e
 		}
 	}
@@ -280,7 +279,7 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 			g.Name = a.guestName(m.Name)
 		}
 		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}
-		v.Player.Team, v.Player.Claims, v.Player.Bot = uint32(m.Team), m.Claims, m.Bot
+		v.Player.Team, v.Player.Claims = uint32(m.Team), m.Claims
 		a.limits.charge(a.caller(r), t.Match)
 		place, err := a.seat(r, g, v, nil)
 		out.State, out.Text, out.Place = "assigned", "match found", &place

@@ -79,9 +79,9 @@ func (t *term) add(ctx context.Context, in Add) (busy *matchmaker.BusyError, _ e
 		err = apiError(refusal)
 	}
 	if err == nil && slices.ContainsFunc(x.Players(), t.marked) { // so that its first status is right
-		var fresh []*lobby.Ticket
-		t.match(func(m *lobby.Matcher) { fresh = m.Unreviewed() })
-		t.review(fresh)
+		if added := t.ticket(x.ID); added != nil {
+			t.review([]*lobby.Ticket{added})
+		}
 	}
 	return busy, err
 }
@@ -211,8 +211,7 @@ type Ticket struct {
 	lobby.Ticket
 	Waited time.Duration `json:"waited"` // until now, or until it finished; with a kept place
 
-	Check  *lobby.ReadyCheck `json:"check,omitempty"`  // that holds it
-	Queued int               `json:"queued,omitempty"` // tickets in its queue, while it waits
+	Check *lobby.ReadyCheck `json:"check,omitempty"` // that holds it
 }
 
 // ticket returns a ticket of the state, or nil if there is none or it was cancelled.
@@ -246,7 +245,7 @@ func (t *term) show(m *lobby.Matcher, x *lobby.Ticket) Ticket {
 	out := Ticket{Ticket: *x, Waited: max(0, time.Duration(cmp.Or(x.Ended, t.now().UnixNano())-x.Since))}
 	out.Request, out.Waited = nil, out.Waited+max(0, x.Credit)
 	if x.State == matchmaker.Waiting {
-		out.Check, out.Queued, out.Waited = m.ReadyCheck(t.now(), x.ID), m.Len(x.Queue), out.Waited+m.Credit(x.ID)
+		out.Check, out.Waited = m.ReadyCheck(t.now(), x.ID), out.Waited+m.Credit(x.ID)
 		if view, ok := m.Get(x.ID); ok && view.Ended.IsZero() {
 			out.State, out.Game, out.Layout = view.State, view.Game, view.Layout
 		}
@@ -274,7 +273,22 @@ func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Exp
 	return ask[matchmaker.Explanation](ctx, c, "lobby_explain", ticket)
 }
 
-func (t *term) explain(ctx context.Context, id string) (out matchmaker.Explanation, err error) {
+// Reason is Explain for the polls of a known ticket; see lobby.Matcher.Reason. It fails with a leader of v0.5.0.
+func (c *Controller) Reason(ctx context.Context, ticket string) (matchmaker.Explanation, error) {
+	return ask[matchmaker.Explanation](ctx, c, "lobby_reason", ticket)
+}
+
+func (t *term) explain(ctx context.Context, id string) (matchmaker.Explanation, error) {
+	return t.explainWith(ctx, id, (*lobby.Matcher).Explain)
+}
+
+func (t *term) reason(ctx context.Context, id string) (matchmaker.Explanation, error) {
+	return t.explainWith(ctx, id, (*lobby.Matcher).Reason)
+}
+
+type explainer func(*lobby.Matcher, time.Time, *lobby.Ticket) matchmaker.Explanation
+
+func (t *term) explainWith(ctx context.Context, id string, f explainer) (out matchmaker.Explanation, err error) {
 	x, err := t.read(id, "")
 	if err != nil {
 		return out, err
@@ -283,7 +297,7 @@ func (t *term) explain(ctx context.Context, id string) (out matchmaker.Explanati
 	if t.match(func(m *lobby.Matcher) { absent = m.Absent(id) }); absent { // the caller may be its first poll
 		t.rollCall(ctx, []*lobby.Ticket{x})
 	}
-	t.match(func(m *lobby.Matcher) { out = m.Explain(t.now(), x) })
+	t.match(func(m *lobby.Matcher) { out = f(m, t.now(), x) })
 	return out, nil
 }
 

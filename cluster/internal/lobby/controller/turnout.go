@@ -93,6 +93,9 @@ func presence(i *loop.Info, e game.Entry, spoiled bool, hold time.Duration) lobb
 	case i.Leaver(e.ID) && e.Came != 0:
 		return lobby.Left
 	case i.Leaver(e.ID):
+		if !slices.ContainsFunc(i.Lineup, func(x game.Entry) bool { return x.Came != 0 }) {
+			return lobby.Unknown // this node or the lobby may have been out of everybody's reach
+		}
 		return lobby.NoShow
 	case i.Outcome != 0:
 	case e.Status == game.StatusExpected:

@@ -169,6 +169,17 @@ func TestSimNoShowCostsTheOthersNothing(t *testing.T) {
 	}
 }
 
+// If nobody comes, the node was probably out of reach, and nobody has waited in vain.
+func TestSimMatchThatNobodyCameToBlamesNobody(t *testing.T) {
+	onOneAndThree(t, `"size":2,"leaver_wait":["5m"]`, func(v *venue) {
+		ann := v.person("ann").queue(plain)
+		v.person("bob").queue(plain).place()
+		ann.place()
+		time.Sleep(20 * time.Second)
+		ann.who.queue(plain).waitsFor("players")
+	})
+}
+
 // The match ends in the tick in which its first player comes. That player then goes before one who has waited less.
 func TestSimCalledOffMatchKeepsThePlace(t *testing.T) {
 	rules := structs.Rules[emptyGame]{
@@ -205,16 +216,13 @@ func TestSimWishesOfPlayers(t *testing.T) {
 		for _, s := range []*search{ann.queue(together), bob.queue(together)} {
 			s.fails("part")
 		}
-		bot := ann.queue(client.QueueOptions{Roles: []string{"tank"}, Bot: true})
+		tank := ann.queue(client.QueueOptions{Roles: []string{"tank"}})
 		bob.queue(client.QueueOptions{Roles: []string{"tank"}})
-		if s := bot.waitsFor("roles"); !strings.HasSuffix(s.Text, "healer") {
+		if s := tank.waitsFor("roles"); !strings.HasSuffix(s.Text, "healer") {
 			v.Fail("%+v", s)
 		}
 		if role := bob.queue(client.QueueOptions{Roles: []string{"healer"}}).place().Role; role != "healer" {
 			v.Fail("after a change of mind, bob is a %s", role)
-		}
-		if who, err := v.Keys.VerifyPlayer(bot.place().Token, time.Now()); err != nil || !who.Bot {
-			v.Fail("token of %+v: %v", who, err)
 		}
 	})
 }

@@ -105,12 +105,18 @@ type maps struct {
 	have  map[string][]byte
 }
 
+// maxMaps bounds maps.have, which is emptied when full: a long run may meet a new map in each match.
+const maxMaps = 256
+
 // get returns the content with a hash, nil if no node has it.
 func (m *maps) get(hash string) []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if b, ok := m.have[hash]; ok {
 		return b
+	}
+	if len(m.have) >= maxMaps {
+		clear(m.have)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*routeTimeout)
 	defer cancel()

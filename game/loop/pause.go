@@ -47,6 +47,15 @@ func (c *Core) notePause(e *journal.Event) {
 		}
 	}
 	c.lineup.Postpone()
+	for i := range c.progress.leavers { // the order of leaving decides ranks, so they move with those who are away
+		x := &c.progress.leavers[i]
+		if x.Gone != 0 {
+			x.Gone++
+		}
+		if x.Final.Tick != 0 {
+			x.Final.Tick++
+		}
+	}
 	if c.until != 0 {
 		c.until++
 	}

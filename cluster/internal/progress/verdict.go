@@ -243,6 +243,9 @@ func (r *Round) firstToLeave() (ids []string) {
 		if !x.Left && e.Status == game.StatusAway && e.Early && !e.Finished && e.Since <= r.Tick {
 			x = emptyLine(e, true)
 		}
+		if e.Status != game.StatusPlaying {
+			x.Gone = min(x.Gone, e.Since) // an operator's pause moves the ticks of lines, but not those of the lineup
+		}
 		if x.Left && !x.Absent && !e.Replacement {
 			left = append(left, x)
 		}

@@ -25,7 +25,7 @@ import (
 // In players, a bar separates teams, and a plus joins a party. The words of a script are +a (a connects), -a (leaves),
 // ~a (closes the tab), !a (is kicked), ?e2 (is assigned to team 2), a5 (has 5 points), a duration, and the game's end,
 // final, finish, remake and cancel. The pause is 4 s and the seat hold 20 s. Each round of want has the rated players
-// by rank, with a star if they have left, and the others by reason.
+// by rank, with a star if they have left, and the others by reason. An operator can halt and resume the match.
 type contest struct {
 	name, players string
 	rounds        loop.Rounds
@@ -56,6 +56,8 @@ var contests = []contest{
 	{"both leave in the pause", "a b", 3, "+a +b a5 end ~a ~b", "a > b; b > a*; b > a*"},
 	{"the game ends when one leaves", "a b", 3, "+a +b a5 end 5s -a finish", "a > b; b > a*; b > a*"},
 	{"the game ends at 2:0", "a b", 3, "+a +b a5 end 5s a1 finish", "a > b; a > b"},
+	{"a tab closes before an operator's pause", "a b", 1, "+a +b b5 ~a halt 5s -b 30s resume", "b > a*"},
+	{"a dodger and an operator's pause", "a b|c d", 1, "+a +b +c +d -d ~a halt 30s resume -b -c", "d*, unplayed abc"},
 	{"a kick", "a b|c d", 1, "+a +b +c +d b5 !a end", "a*b > cd"},
 	{"a replacement", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e end", "ab > cd*, replacement e"},
 	{"a replacement quits", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -e end", "ab > cd*e*"},
@@ -83,6 +85,7 @@ func TestVerdicts(t *testing.T) {
 	}
 	for _, c := range slices.Concat(contests, detailedContests, []contest{
 		{"a remake", "a b|c d", 1, "+a +b +c +d a3 ~c -a cancel", "c*, off abd"},
+		{"a remake after an operator's pause", "a b|c d", 1, "+a +b +c +d -a ~c halt 30s resume cancel", "a*, off bcd"},
 		{"a round is called off", "a b", 2, "+a +b a3 remake 5s b1 end", "off ab; b > a"},
 	}) {
 		c.check(t, loop.Config{Game: game.Def{Lineup: true}}, true)
@@ -198,7 +201,11 @@ func (r *contestRun) do(step string) {
 		r.teams[id] = uint32(step[2] - '0')
 		r.ok(r.m.Assign(game.Entry{ID: id, Team: r.teams[id]}))
 	default:
-		r.ok(r.m.Admin([]byte(step)))
+		if step == "halt" || step == "resume" {
+			r.ok(r.m.Pause(step == "halt"))
+		} else {
+			r.ok(r.m.Admin([]byte(step)))
+		}
 	}
 	if strings.ContainsAny(step, "-~!") {
 		delete(r.links, id)

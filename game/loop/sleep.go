@@ -31,18 +31,18 @@ func (c *Core) idleTicks() uint32 {
 		!c.progress.idle() {
 		return 0
 	}
-	if c.phase == Waiting && len(c.players) == 0 && !c.head.World && !c.paused {
-		return c.head.SeatHold // see awaitsFirstPlayer
-	}
 	until, kept := uint32(math.MaxUint32), c.def.Unattended || c.head.World
 	for _, p := range c.players {
 		if p.online {
 			return 0
 		}
-		until, kept = min(until, p.gone+c.head.SeatHold), kept || !p.who.Bot
+		until, kept = min(until, p.gone+c.head.SeatHold), kept || !p.who.Bot && !p.who.Spectator
 	}
 	if c.paused {
 		return math.MaxUint32
+	}
+	if !c.visited() && c.phase == Waiting && !c.head.World {
+		return c.head.SeatHold // see awaitsFirstPlayer
 	}
 	if !kept { // it is about to stop as empty
 		return 0

@@ -1,6 +1,7 @@
 package playerapi_test
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -40,4 +41,18 @@ func testWatch(t *testing.T) {
 	wantProblem(t, err, "refused", "no spies")
 	_, err = bob.Watch(ctx, connect(t)(ann.Quickplay(ctx, "closed")).Match)
 	wantProblem(t, err, "forbidden", "Def.Watchable")
+}
+
+func TestSpectatorByOnAuthHoldsNoSeat(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		cfg := cluster.Config{Games: []game.Def{visitsGame()}}
+		cfg.OnAuth = func(_ context.Context, v *cluster.Visit) error {
+			v.Player.Spectator = v.Player.Name == "coach"
+			return nil
+		}
+		ctx, n := t.Context(), startCluster(t, cfg, start)[0]
+		room := connect(t)(n.player("ann").CreateRoom(ctx, client.RoomOptions{Seats: 2}))
+		connect(t)(n.player("coach").Join(ctx, room.Match))
+		connect(t)(n.player("bob").Join(ctx, room.Match))
+	})
 }

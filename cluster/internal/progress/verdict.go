@@ -65,7 +65,7 @@ func (r *Round) judge(lowerIsBetter bool) Verdict {
 	case unplayed && !walkover(sides, r.firstToLeave()):
 		return r.penalize(r.firstToLeave(), store.NotPlayed)
 	}
-	teams, left := r.Teams(lowerIsBetter)
+	teams, left := r.withoutNewSides(sides).Teams(lowerIsBetter)
 	switch {
 	case len(teams) > 1:
 		return r.verdict(teams, left, r.exemptions(sides, left), store.NotPlayed)
@@ -73,6 +73,25 @@ func (r *Round) judge(lowerIsBetter bool) Verdict {
 		return r.Unrated(store.NotPlayed)
 	}
 	return r.Unrated(store.NoScores)
+}
+
+// withoutNewSides returns the round without the replacements who play on for a side that all others have left, since
+// its opponents have won.
+func (r *Round) withoutNewSides(sides []*side) *Round {
+	late, before := map[string]bool{}, r.previousEnd()
+	for _, e := range r.info.Lineup {
+		late[e.ID] = e.Replacement && e.Came > before
+	}
+	for _, s := range sides {
+		if slices.ContainsFunc(s.lines, func(x loop.Standing) bool { return !x.Left && !late[x.ID] }) {
+			for _, x := range s.lines {
+				delete(late, x.ID)
+			}
+		}
+	}
+	out := *r
+	out.Lines = slices.DeleteFunc(slices.Clone(r.Lines), func(x loop.Standing) bool { return late[x.ID] })
+	return &out
 }
 
 // unplayed reports whether a round was abandoned while nobody led, or was optional and has passed without a point.
@@ -175,6 +194,7 @@ func emptyLine(e game.Entry, left bool) loop.Standing {
 // wholeMatch returns all rounds as a first one. A player has a point for each side that theirs has beaten in a round.
 func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 	i, points, decided, complete := r.info, map[string]int32{}, r.Tick, r.Round == r.info.Rounds
+	calledOff := i.CalledOff
 	for _, s := range i.Earlier {
 		if s.Abandoned || s.CalledOff {
 			continue
@@ -191,11 +211,11 @@ func (r *Round) wholeMatch(lowerIsBetter bool) *Round {
 			}
 		}
 		if len(teams) == 2 && i.Rounds > 0 && uint32(max(best[0]-best[1], best[1]-best[0])) > i.Rounds-s.Round {
-			decided, complete = s.Tick, true
+			decided, complete, calledOff = s.Tick, true, false
 			break
 		}
 	}
-	whole := &Round{info: i, Standings: loop.Standings{Round: 1, Tick: r.Tick, Scored: true, CalledOff: i.CalledOff}}
+	whole := &Round{info: i, Standings: loop.Standings{Round: 1, Tick: r.Tick, Scored: true, CalledOff: calledOff}}
 	whole.Abandoned = r.unplayed()
 	ofTeam := map[uint32]int32{}
 	for _, e := range i.Lineup {

@@ -60,6 +60,8 @@ var contests = []contest{
 	{"a dodger and an operator's pause", "a b|c d", 1, "+a +b +c +d -d ~a halt 30s resume -b -c", "d*, unplayed abc"},
 	{"a kick", "a b|c d", 1, "+a +b +c +d b5 !a end", "a*b > cd"},
 	{"a replacement", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e end", "ab > cd*, replacement e"},
+	{"a replacement in a duel", "a b", 1, "+a +b a1 -b ?e0 +e e9 end", "a > b*, replacement e"},
+	{"a replacement for a whole team", "a|b", 1, "+a +b a1 -b ?e2 +e e9 end", "a > b*, replacement e"},
 	{"a replacement quits", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -e end", "ab > cd*e*"},
 	{"a leaver returns to a full team", "a b|c d", 1, "+a +b +c +d a9 -d ?e2 +e -b +d d20 end",
 		"ab* > cd*, replacement e"},
@@ -103,6 +105,7 @@ func TestMatchIsRatedOnce(t *testing.T) {
 		{"leaving when it is decided", "a b", 3, "+a +b a1 end 5s a1 end -a 5s b1 end", "a > b"},
 		{"closing the tab with a lead", "a b", 3, "+a +b a1 end 5s ~a finish", "b > a*"},
 		{"final scores", "a b", 3, "+a +b a1 final end 5s a1 final end -a -b", "a > b"},
+		{"called off when it is decided", "a b", 3, "+a +b a1 end 5s a1 end 5s -b cancel", "a > b"},
 		{"a no-show", "a b", 2, "+a 17s a1 end 5s end", "b*, no-show a"},
 		{"called off", "a b", 3, "+a +b a1 end 5s cancel", "off ab"},
 	} {

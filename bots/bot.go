@@ -121,6 +121,7 @@ type bot struct {
 	ended   atomic.Bool  // by itself, before the bots were told to leave
 	settled atomic.Bool  // everything that had to be answered is
 	last    atomic.Int64 // when the last state frame came, as time since the run began
+	due     atomic.Int64 // from when its silence is yet to be deducted from the load, likewise; 0 outside a match
 }
 
 // Welcome implements client.Handler.
@@ -146,7 +147,9 @@ func (b *bot) Message(_ *client.Client, kind uint8, _ []byte) {
 
 // present notes that a state frame has come; the first one means that the bot has joined, after so many moves.
 func (b *bot) present(moves uint64) {
-	b.last.Store(int64(time.Since(b.run.start)))
+	now := time.Since(b.run.start)
+	b.last.Store(int64(now))
+	b.run.deductSilence(b.due.Swap(int64(now+maxSilence)), now)
 	if b.joined.Load() {
 		return
 	}

@@ -214,7 +214,7 @@ func (c *climber) measure(ctx context.Context) capacity.Step {
 	c.seated.reset()
 	began, cpu, from := time.Now(), cpuTime(), c.totals()
 	c.window(ctx, began, from)
-	seated := int(math.Round(c.seated.mean()))
+	seated := int(math.Round(c.served()))
 	c.openGaps()
 	step.Gaps = c.gaps.snapshot()
 	to := c.totals()

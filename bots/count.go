@@ -148,7 +148,7 @@ func (r *run) openGaps() {
 func (r *run) report(from, to totals, seconds float64) Report {
 	matches, _ := r.countSlots(func(*slot) bool { return true })
 	matches = min(matches, r.cfg.Matches) // a late first ticket may have met bots that queued again
-	seated := r.seated.mean()
+	seated := r.served()
 	per := func(n uint64) float64 { return round(float64(n)/max(1, seated)/seconds, 3) }
 	gap, gapMax := r.gaps.quantiles(0.5, 0.99, 0.999)
 	ack, ackMax := r.acks.quantiles(0.5, 0.99)

@@ -60,6 +60,7 @@ type Report struct {
 	Finished int `json:"matches_finished,omitempty"`
 
 	// Vacant is the share of the requested players, from 0 to 1, that was in no match, averaged over the measurement.
+	// That includes players from 2 seconds after their last state frame until the next.
 	Vacant float64 `json:"vacant,omitempty"`
 }
 

@@ -121,6 +121,7 @@ func (r *run) play(ctx context.Context, b *bot) (finished bool, err error) {
 	b.began = time.Now()
 	err = b.client.Run(ctx)
 	if b.joined.Load() {
+		r.deductSilence(b.due.Swap(0), time.Since(r.start))
 		r.seated.add(-1)
 	}
 	if r.stopping.Err() != nil || ctx.Err() != nil {
@@ -166,6 +167,28 @@ func (b *bot) tally() tally {
 	return t
 }
 
+// maxSilence is how long a bot counts as load after a state frame: enough for a failover or a reconnect. In an idle
+// match, the client supplies frames until the server's heartbeat is overdue.
+const maxSilence = 2 * time.Second
+
+// deductSilence takes a bot out of the load from due, a value of bot.due, until now.
+func (r *run) deductSilence(due int64, now time.Duration) {
+	if due != 0 && due < int64(now) {
+		r.seated.deduct(r.start.Add(time.Duration(due)), r.start.Add(now))
+	}
+}
+
+// served returns the average number of bots that got state frames since r.seated was reset.
+func (r *run) served() float64 {
+	now := time.Since(r.start)
+	for _, b := range r.bots() {
+		if due := b.due.Load(); due != 0 && due < int64(now) && b.due.CompareAndSwap(due, int64(now)) {
+			r.deductSilence(due, now)
+		}
+	}
+	return r.seated.mean()
+}
+
 // occupancy averages the number of bots that are in a match over time. It is safe for concurrent use.
 type occupancy struct {
 	mu             sync.Mutex
@@ -180,6 +203,13 @@ func (o *occupancy) add(players int) {
 	now := time.Now()
 	o.seconds += float64(o.players) * now.Sub(o.changed).Seconds()
 	o.players, o.changed = o.players+players, now
+}
+
+// deduct leaves one player out for the part of a period that follows the last reset.
+func (o *occupancy) deduct(from, to time.Time) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.seconds -= max(0, min(to.Sub(from), to.Sub(o.began))).Seconds()
 }
 
 func (o *occupancy) reset() {

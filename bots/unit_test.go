@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"pgregory.net/rapid"
@@ -190,5 +191,35 @@ func TestFidget(t *testing.T) {
 	}
 	if len(seen) < 15 || len(seen) > 200 {
 		t.Errorf("%d different controls in 1000 frames", len(seen))
+	}
+}
+
+func TestSilentBotsAreNoLoad(t *testing.T) {
+	for name, c := range map[string]struct {
+		from, to int // seconds without frames; 10 to 40 are measured
+		vacant   float64
+	}{
+		"failover": {15, 17, 0}, "outage": {15, 35, 0.6}, "since the warm-up": {1, 13, 0.1}, "to the end": {23, 99, 0.5},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := new(slot)
+			r := &run{cfg: Config{Matches: 1, Players: 1}, start: time.Now(), slots: []*slot{s}}
+			s.joined.Store(true)
+			s.bot.Store(&bot{run: r, slot: s, began: r.start})
+			for second := range 40 {
+				if second == 10 {
+					r.seated.reset()
+				}
+				if second <= c.from || second >= c.to {
+					s.bot.Load().present(0)
+				}
+				time.Sleep(time.Second)
+			}
+			for range 2 { // nothing is deducted twice
+				if rep := r.report(totals{}, totals{frames: 9}, 30); rep.Vacant != c.vacant || rep.OK() != (c.vacant < 0.2) {
+					t.Errorf("%s: vacant %v, want %v; problems %q", name, rep.Vacant, c.vacant, rep.problems())
+				}
+			}
+		})
 	}
 }

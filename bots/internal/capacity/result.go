@@ -42,7 +42,7 @@ func (r *Run) Problem(s Step) string {
 	case s.Gaps.Mean() > r.MeanLimit():
 		return fmt.Sprintf("the mean gap was %.1f ms", s.Gaps.Mean())
 	case float64(s.Vacant) > MaxVacant*float64(s.Players+s.Vacant):
-		return fmt.Sprintf("the load was not held: %d more were waiting for their next match", s.Vacant)
+		return fmt.Sprintf("the load was not held: %d more were waiting for their next match or the server", s.Vacant)
 	}
 	return ""
 }

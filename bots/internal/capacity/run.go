@@ -36,7 +36,7 @@ type Step struct {
 	Start   time.Time `json:"start"`
 	Matches int       `json:"matches"`
 	Players int       `json:"players"`          // in a match, on average
-	Vacant  int       `json:"vacant,omitempty"` // players who waited for their next match, on average
+	Vacant  int       `json:"vacant,omitempty"` // players who waited for their next match or the server, on average
 	Gaps    Histogram `json:"gaps_us"`
 	Frames  uint64    `json:"frames"`
 	Bytes   uint64    `json:"bytes"`      // received

@@ -2,6 +2,7 @@ package lobby
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -108,6 +109,8 @@ func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Exp
 			delay.Seconds())
 	case m.Absent(t.ID):
 		e.Reason, e.Text = CauseAbsent, "One of the players is not polling the ticket."
+	case slices.ContainsFunc(t.Members, func(x Member) bool { return m.Away(now, t.Queue, x.ID) }):
+		e.Reason, e.Text = CauseInMatch, "Another match still holds a seat for one of the players."
 	case limited && !m.maySearch(now, m.queues[t.Queue].Len()):
 		e.Reason = CauseSearching
 	default:
@@ -121,9 +124,12 @@ func (m *Matcher) explainSearch(now time.Time, t *Ticket) matchmaker.Explanation
 	q := m.queues[t.Queue]
 	e, _ := q.Explain(now, t.ID)
 	found := e.Reason == "ready" || e.State == matchmaker.Proposed.String()
-	if found {
+	switch {
+	case e.Reason == "ready": // nobody has checked yet that the players are free, or that a running match takes them
+		e.Reason, e.EstimateS = CauseSearching, nil
+	case found:
 		e.Reason = CauseStarting
-	} else if e.Reason == "held" {
+	case e.Reason == "held":
 		e.Reason = CauseInMatch
 	}
 	if q.problem != "" {

@@ -118,3 +118,20 @@ func TestRefusedTicketBlocksNoSeat(t *testing.T) {
 		c.await(kicked, matchmaker.Waiting)
 	})
 }
+
+func TestEndedMatchWithdrawsItsSeats(t *testing.T) {
+	inCluster(t, duelQueue, func(c *testCluster) {
+		ann := c.add("ann")
+		open := matchmaker.Backfill{Match: "m", Game: "duel", Layout: []int{2, 2}, Open: []int{0, 1}, Barred: []string{"ann"}}
+		fills := []lobby.Fill{{Queue: "q", Matches: []matchmaker.Backfill{open}}}
+		_, err := ask[peers.Nothing](c.Context(), c.other.Controller, "lobby_fills", fills)
+		c.must(err)
+		r := fillReporter{asking: map[string]string{"m": "q"}}
+		for _, want := range []int{1, 0} {
+			if why, err := c.other.Explain(c.Context(), ann); err != nil || len(why.FullMatches) != want {
+				c.Fatalf("%+v, %v; want %d running matches", why, err, want)
+			}
+			r.report(c.follower.Controller, nil)
+		}
+	})
+}

@@ -80,7 +80,7 @@ func (m *bout) Scores(s []game.Score) []game.Score { return append(s, m.Points..
 
 type evening struct {
 	*simtest.RealmWorld
-	exposed map[string]bool // matches whose owner died while they had no standby, as just after a migration
+	exposed map[string]bool // matches whose owner died while they were unprotected: new, or just migrated
 
 	mu      sync.Mutex     // guards the following
 	stayers map[string]int // by match: who played it from its start to its end
@@ -275,7 +275,8 @@ func (e *evening) checkRatings(r *regular) float64 {
 			e.count("lost")
 			continue
 		}
-		if err != nil || e.stayers[match] == 4 && x.State != "rated" || conduct != "stays" && x.After > x.Before {
+		deserted := conduct != "stays" && e.stayers[match] > 0 // else their opponents may have left first
+		if err != nil || e.stayers[match] == 4 && x.State != "rated" || deserted && x.After > x.Before {
 			e.Fail("%s, in which %d stay, and a player who %s: %+v, %v", match, e.stayers[match], conduct, x, err)
 		}
 		if x.State == "rated" {

@@ -376,7 +376,8 @@ func (r *run) newBot(s *slot, x made, place int, seed uint64) (*bot, error) {
 
 // newLight makes a light player in place of a client.
 func (r *run) newLight(b *bot, c *client.Config) *light {
-	return &light{b: b, token: c.Token, url: c.URL, locate: c.Locate, glance: r.glances, every: 1, fidget: &fidget{rand: game.NewRand(c.Seed)}}
+	return &light{b: b, token: c.Token, url: c.URL, locate: c.Locate, glance: r.glances, every: 1,
+		fidget: &fidget{rand: game.NewRand(c.Seed)}}
 }
 
 // leave makes everybody leave and waits a while for it.

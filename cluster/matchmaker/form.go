@@ -105,7 +105,8 @@ func (s *search) choicesOf(seed *facts) iter.Seq[uint64] {
 	}
 }
 
-// inRegions tries a seed's regions, its nearest first. To a seed that named none all are the same: it gets the tightest match.
+// inRegions tries a seed's regions, its nearest first. To a seed that named none all are the same: it gets the
+// tightest match.
 func (s *search) inRegions(seed *facts, n int) (best found, ok bool) {
 	for region := range s.regionsOf(seed) {
 		if m, yes := s.inChoices(seed, region, n); yes && (!ok || m.spread < best.spread) {

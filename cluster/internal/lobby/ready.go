@@ -9,7 +9,7 @@ import (
 )
 
 // A ready check holds a proposal until all its players have accepted it. Only its outcome is replicated: a new leader
-// proposes the tickets anew, and asks again.
+// proposes the tickets again, and repeats the check.
 
 // stallAfter is the gap between two calls of Matcher.Settle from which the lobby counts as having been unavailable.
 const stallAfter = time.Second

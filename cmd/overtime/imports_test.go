@@ -66,8 +66,8 @@ var rules = map[string]rule{
 	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/hosting",
 		"game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
 	"game/structs": {
-		own: []string{"game", "game/internal/calls", "game/internal/cause", "game/predict", "game/internal/hosting",
-			"game/structs/internal/mapindex"},
+		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",
+			"game/internal/hosting", "game/structs/internal/mapindex"},
 		not: append([]string{"time"}, remote...)},
 	"game/structs/internal/mapindex": {not: append([]string{"time"}, remote...)},
 

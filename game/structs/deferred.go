@@ -92,7 +92,7 @@ func checkJSON(t reflect.Type, path string, outer []reflect.Type) error {
 		return mistake(path, "JSON has no "+t.String())
 	case reflect.Struct:
 		for f := range t.Fields() {
-			if f.Name == "_" || f.Tag.Get("json") == "-" {
+			if f.Name == "_" || f.Tag.Get("json") == "-" || !f.IsExported() && f.Tag.Get("save") == "-" {
 				continue
 			}
 			if !f.IsExported() && (!f.Anonymous || f.Type.Kind() != reflect.Struct) {
@@ -102,6 +102,7 @@ func checkJSON(t reflect.Type, path string, outer []reflect.Type) error {
 				return err
 			}
 		}
+		return checkStoredNames(t, path)
 	}
 	return nil
 }
@@ -111,17 +112,6 @@ func (p *program) handler(r trigger, name string) *callback {
 		if h := &p.rules.Handlers[i]; h.trigger == r && h.name == name {
 			return h
 		}
-	}
-	return nil
-}
-
-// errStored is worded here and not by the Go release, because it can become part of the state.
-var errStored = errors.New("the value does not fit its type")
-
-// decodeStored decodes what another version of the game or of a service may have encoded.
-func decodeStored(data []byte, v any) error {
-	if json.Unmarshal(data, v) != nil {
-		return errStored
 	}
 	return nil
 }
@@ -159,7 +149,7 @@ func (t *Tick) call(s service, request any, note []byte) {
 		c.Timeout = t.ticks(s.Timeout)
 	}
 	var err error
-	if c.Request, err = json.Marshal(request); err != nil {
+	if c.Request, err = encodeStored(request); err != nil {
 		err = errors.New("the request cannot be encoded as JSON, which has no NaN or infinity")
 	} else {
 		err = t.Tick.Call(c)

@@ -3,11 +3,8 @@
 package structs
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
-	"reflect"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
@@ -15,17 +12,14 @@ import (
 
 // grantKind describes the grants of a handler for operators.
 func grantKind(h *callback) game.GrantKind {
-	example, _ := json.Marshal(reflect.New(h.argument).Interface()) // declareHandlers checks the type
-	return game.GrantKind{Name: h.name, Example: example, Check: func(data []byte) error {
-		d := json.NewDecoder(bytes.NewReader(data))
-		d.DisallowUnknownFields()
-		return d.Decode(reflect.New(h.argument).Interface())
-	}}
+	example, _ := encodeStored(newOf(h.argument)) // declareHandlers checks the type
+	check := func(data []byte) error { return checkStored(h.argument, data) }
+	return game.GrantKind{Name: h.name, Example: example, Check: check}
 }
 
 func (t *Tick) grant(g game.Grant, value any) {
 	var err error
-	if g.Data, err = json.Marshal(value); err != nil { // it could not be given back either
+	if g.Data, err = encodeStored(value); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
 	g.From = t.senderOfCommand().ID

@@ -3,14 +3,11 @@
 package structs
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // These methods let the command check-matches say what a change of version loses. They change nothing.
@@ -154,18 +151,18 @@ func (m *match) CommandNames() (names []string) {
 // SaveLosses describes what the types that the game has passed to Saved and SetSaved so far lack of a save. The error
 // says that none of them decodes it. checked is false if there are no such types.
 func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error) {
-	var stored any
-	_ = json.Unmarshal(save, &stored) // then no type decodes it either
-	var lost map[string]bool          // under each type that decodes it
+	var lost map[string]bool // under each type that decodes it
 	for key := range m.saveTypes.Range {
 		checked = true
 		t := key.(reflect.Type).Elem()
-		if failed := json.Unmarshal(save, reflect.New(t).Interface()); failed != nil {
+		if failed := Unmarshal(save, newOf(t)); failed != nil {
 			err = failed
 			continue
 		}
 		unknown := map[string]bool{}
-		unknownMembers(t, stored, "", unknown)
+		for _, path := range droppedMembers(t, save) {
+			unknown[path] = true
+		}
 		if lost == nil {
 			lost = unknown
 		}
@@ -175,44 +172,7 @@ func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error
 		return nil, checked, err
 	}
 	for _, path := range slices.Sorted(maps.Keys(lost)) {
-		lines = append(lines, "the member "+path[1:]+" is removed, and holds data")
+		lines = append(lines, "the member "+path+" is removed, and holds data")
 	}
 	return lines, true, nil
-}
-
-// unknownMembers notes the paths of the members in a JSON value that hold data, and that a type has no field for.
-func unknownMembers(t reflect.Type, value any, path string, found map[string]bool) {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	if encodesItself(t) || t.Kind() == reflect.Interface {
-		return
-	}
-	list, _ := value.([]any)
-	for _, element := range list {
-		unknownMembers(t.Elem(), element, path, found)
-	}
-	members, _ := value.(map[string]any)
-	for name, member := range members {
-		if t.Kind() == reflect.Map {
-			unknownMembers(t.Elem(), member, path, found)
-		} else if f := jsonField(t, name); f != nil {
-			unknownMembers(f, member, path+"."+name, found)
-		} else if text, _ := json.Marshal(member); !slices.Contains(emptyJSON, string(text)) {
-			found[path+"."+name] = true
-		}
-	}
-}
-
-var emptyJSON = []string{"null", "false", "0", `""`, "[]", "{}"}
-
-// jsonField returns the type of the field that a member is decoded into, or nil.
-func jsonField(t reflect.Type, member string) reflect.Type {
-	for _, f := range reflect.VisibleFields(t) {
-		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if f.IsExported() && strings.EqualFold(cmp.Or(name, f.Name), member) {
-			return f.Type
-		}
-	}
-	return nil
 }

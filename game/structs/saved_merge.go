@@ -22,23 +22,32 @@ import (
 // not have it.
 func MergeSave[T any](stored []byte, save T) ([]byte, error) {
 	present := new(T)
-	if err := json.Unmarshal(stored, present); err != nil {
+	if err := Unmarshal(stored, present); err != nil {
 		return nil, err
 	}
-	return mergeSave(stored, present, &save)
+	return encodeSave(stored, present, &save, true)
 }
 
-// mergeSave takes two pointers of one type, of which present has been decoded from stored.
-func mergeSave(stored []byte, present, save any) ([]byte, error) {
-	known, err := json.Marshal(present)
-	if err != nil {
-		return nil, err
+// encodeSave takes two pointers of one type, of which present has been decoded from stored. It keeps unknown members
+// only for a later version. Those of an earlier one have been removed on purpose.
+func encodeSave(stored []byte, present, save any, later bool) ([]byte, error) {
+	t, r := reflect.TypeOf(save), reading{names: naming{ofSave: true}}
+	if needsRenaming(t) {
+		r.value(t, stored, "")
 	}
 	next, err := json.Marshal(save)
 	if err != nil {
 		return nil, err
 	}
-	return keepUnknown(reflect.TypeOf(save), bytes.TrimSpace(stored), known, next), nil
+	next = r.names.apply(t, next)
+	if !later || len(stored) == 0 {
+		return next, nil
+	}
+	known, err := json.Marshal(present)
+	if err != nil {
+		return nil, err
+	}
+	return keepUnknown(t, bytes.TrimSpace(stored), r.names.apply(t, known), next), nil
 }
 
 // keepUnknown returns next with what stored has and known lacks. known is stored after a way through the type t, or nil
@@ -90,14 +99,14 @@ func keepMembers(t reflect.Type, stored, known, next jsonObject) []byte {
 func keepInOmitted(t reflect.Type, name string, stored, known []byte) []byte {
 	for _, f := range visibleFields(t) {
 		kind := f.Type.Kind()
-		if memberName(f) != name || kind != reflect.Struct && kind != reflect.Array || encodesItself(f.Type) {
+		if !isMember(f, name) || kind != reflect.Struct && kind != reflect.Array || encodesItself(f.Type) {
 			continue
 		}
 		field, err := reflect.New(t).Elem().FieldByIndexErr(f.Index)
 		if err != nil { // it is behind an embedded pointer, which may have gone
 			return nil
 		}
-		zero, err := json.Marshal(reflect.New(field.Type()).Interface())
+		zero, err := encodeStored(newOf(field.Type()))
 		if err != nil {
 			return nil
 		}
@@ -120,19 +129,26 @@ func keepElements(t reflect.Type, stored, known, next [][]byte) []byte {
 		}
 		next = append(next, stored[min(len(stored), len(next)):]...)
 	} else {
-		for i, k := range pairElements(known[:min(len(stored), len(known))], next, idMember(elem)) {
+		for i, k := range pairElements(known[:min(len(stored), len(known))], next, idField(elem)) {
 			next[i] = keepUnknown(elem, stored[k], known[k], next[i])
 		}
 	}
-	return slices.Concat([]byte("["), bytes.Join(next, []byte(",")), []byte("]"))
+	return encodeArray(next)
 }
 
 // pairElements returns the index in known of the elements of next that have one. Those that are unchanged choose first,
 // since several may have one id.
-func pairElements(known, next [][]byte, id string) map[int]int {
+func pairElements(known, next [][]byte, id reflect.StructField) map[int]int {
 	pairs, taken := map[int]int{}, map[int]bool{}
 	whole := func(b []byte) string { return string(b) }
-	byID := func(b []byte) string { return string(parseObject(b).get(id, true)) }
+	byID := func(b []byte) string {
+		for _, m := range parseObject(b).list {
+			if isMember(id, m.name) {
+				return string(m.value)
+			}
+		}
+		return ""
+	}
 	for _, key := range []func([]byte) string{whole, byID} {
 		free := map[string][]int{}
 		for k, b := range known {
@@ -159,25 +175,33 @@ func memberType(t reflect.Type, name string) reflect.Type {
 	if t != nil && t.Kind() == reflect.Map {
 		return t.Elem()
 	}
+	if t == nil || t.Kind() != reflect.Struct {
+		return nil
+	}
+	for _, f := range storedFields(t) {
+		if f.name == name {
+			return f.typ
+		}
+	}
 	for _, f := range visibleFields(t) {
-		if memberName(f) == name {
+		if isMember(f, name) {
 			return f.Type
 		}
 	}
 	return nil
 }
 
-// idMember returns the name of the member that identifies an element.
-func idMember(t reflect.Type) string {
-	name := "id"
+// idField returns the field that identifies an element.
+func idField(t reflect.Type) reflect.StructField {
+	id := reflect.StructField{Name: "ID"}
 	for _, f := range visibleFields(t) {
 		if tag, _ := parseTag(f.Tag, ""); tag.has(wordID) {
-			return memberName(f)
-		} else if f.Name == "ID" {
-			name = memberName(f)
+			return f
+		} else if f.Name == "ID" || f.Tag.Get("save") == "ID" {
+			id = f
 		}
 	}
-	return name
+	return id
 }
 
 func visibleFields(t reflect.Type) []reflect.StructField {
@@ -190,9 +214,10 @@ func visibleFields(t reflect.Type) []reflect.StructField {
 	return reflect.VisibleFields(t)
 }
 
-func memberName(f reflect.StructField) string {
+// isMember reports whether a field can be stored under a name.
+func isMember(f reflect.StructField, member string) bool {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-	return cmp.Or(name, f.Name)
+	return sameWords(member, cmp.Or(name, f.Name)) || sameWords(member, cmp.Or(f.Tag.Get("save"), "-"))
 }
 
 // jsonObject is a JSON object in its order.

@@ -4,7 +4,6 @@ package structs
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"reflect"
 
@@ -64,10 +63,6 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 	return nil
 }
 
-// encodeSave keeps unknown members only for a later version. Those of an earlier one have been removed on purpose.
 func (t *Tick) encodeSave(player uint32, save, present any) ([]byte, error) {
-	if hosting.Of(t.Host).SaveIsLater(player) {
-		return mergeSave(t.Tick.Saved(player), present, save)
-	}
-	return json.Marshal(save)
+	return encodeSave(t.Tick.Saved(player), present, save, hosting.Of(t.Host).SaveIsLater(player))
 }

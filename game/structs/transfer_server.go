@@ -20,7 +20,7 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 		panic("structs: transfer " + x.Kind + " has no handler; add a structs.Outcome for it to Rules.Handlers")
 	}
 	var err error
-	if x.Data, err = json.Marshal(data); err != nil { // it could not be given back either
+	if x.Data, err = encodeStored(data); err != nil { // it could not be given back either
 		panic("structs: the data of a transfer must be valid as JSON: " + err.Error())
 	}
 	if err = t.Tick.Transfer(x); err != nil {

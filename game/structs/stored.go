@@ -1,0 +1,287 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// This file gives the values that a game stores as JSON the rules by which a state passes from version to version.
+// Package json encodes and decodes them, and their members are renamed afterwards or before.
+
+// Marshal returns the JSON in which the value of a grant, timer, transfer or call is stored. It is that of
+// [json.Marshal], except that a field with the tag save:"Old" has that name. A prediction module does not have it.
+func Marshal(v any) ([]byte, error) { return encodeStored(v) }
+
+// Unmarshal decodes a save, or the result of [Marshal] in any version of the game, into a pointer. It ignores members
+// that the type lacks. The error names the field that does not fit. A prediction module does not have it.
+func Unmarshal(data []byte, v any) error { return explain(unmarshal(data, v)) }
+
+// These are worded here and not by the Go release, because they can become part of the state.
+var (
+	errStored = errors.New("the value does not fit its type")
+	errLater  = errors.New("the value has data that only a later version of the game can read")
+)
+
+func encodeStored(v any) ([]byte, error) {
+	data, err := json.Marshal(v)
+	if err != nil || v == nil {
+		return data, err
+	}
+	return naming{}.apply(reflect.TypeOf(v), data), nil
+}
+
+// decodeStored decodes what another version of the game or of a service may have encoded.
+func decodeStored(data []byte, v any) error {
+	if unmarshal(data, v) != nil {
+		return errStored
+	}
+	return nil
+}
+
+// readable returns errStored or errLater for a value that has to wait for another version. A member that the type lacks
+// has been removed on purpose, unless the value's mark names a later version, or it has none and the match has had one.
+func (m *match) readable(data []byte, t reflect.Type) error {
+	if err := decodeStored(data, newOf(t)); err != nil {
+		return err
+	}
+	_, writer := journal.SplitSave(string(data))
+	later := writer > m.rules.Def.Version || writer == 0 && m.release.Highest > m.lastMigration()
+	if later && len(droppedMembers(t, data)) > 0 {
+		return errLater
+	}
+	return nil
+}
+
+func unmarshal(data []byte, v any) error {
+	t := reflect.TypeOf(v)
+	if t == nil || !needsRenaming(t) {
+		err := json.Unmarshal(data, v)
+		if _, misfit := errors.AsType[*json.UnmarshalTypeError](err); !misfit {
+			return err
+		}
+	}
+	if json.Valid(data) {
+		data = new(reading).value(t, data, "")
+	}
+	return json.Unmarshal(data, v)
+}
+
+// explain words an error of package json for an operator.
+func explain(err error) error {
+	e, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok {
+		return err
+	}
+	want := "an object"
+	switch n := (node{kind: e.Type.Kind()}); {
+	case n.isInteger():
+		want = "a whole number in the range of " + n.kind.String()
+	case n.isFloat():
+		want = "a number in the range of " + n.kind.String()
+	case n.kind == reflect.Bool:
+		want = "true or false"
+	case n.kind == reflect.String || storedKind(e.Type) == reflect.Invalid:
+		want = "a string"
+	case n.kind == reflect.Slice || n.kind == reflect.Array:
+		want = "a list"
+	}
+	return explained{cmp.Or(e.Field, "the value") + " must be " + want, err}
+}
+
+type explained struct {
+	text  string
+	cause error
+}
+
+func (e explained) Error() string { return e.text }
+func (e explained) Unwrap() error { return e.cause }
+
+// checkStored returns what is wrong with a value that an operator has typed.
+func checkStored(t reflect.Type, data []byte) error {
+	if err := Unmarshal(data, newOf(t)); err != nil {
+		return err
+	}
+	var r reading
+	r.value(t, data, "")
+	if len(r.unknown) > 0 {
+		return fmt.Errorf("unknown field %q", r.unknown[0].name)
+	}
+	return nil
+}
+
+// droppedMembers returns the sorted paths of the members that hold data, and that a type has no place for.
+func droppedMembers(t reflect.Type, data []byte) (paths []string) {
+	var r reading
+	r.value(t, data, "")
+	for _, m := range r.unknown {
+		if holdsData(m.value) {
+			paths = append(paths, m.name)
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// holdsData reports whether a value of an unknown type differs from a zero value. The keys of what looks like a set, or
+// a map of numbers, are data.
+func holdsData(value []byte) bool {
+	switch value[0] {
+	case '[':
+		return len(parseArray(value)) > 0
+	case '{':
+		return slices.ContainsFunc(parseObject(value).list, func(m jsonMember) bool {
+			return holdsData(m.value) || string(m.value) == "{}" || !isIdentifier(m.name)
+		})
+	}
+	return !slices.Contains([]string{"null", "false", "0", `""`}, string(value))
+}
+
+// reading converts stored JSON into what package json decodes.
+type reading struct {
+	unknown []jsonMember // named by their paths
+	names   naming       // those that the value has
+}
+
+func (r *reading) value(t reflect.Type, data []byte, path string) []byte {
+	t, data = pointee(t), bytes.TrimSpace(data)
+	switch kind := storedKind(t); {
+	case len(data) == 0:
+	case kind == reflect.Struct && data[0] == '{':
+		return r.structure(t, parseObject(data), path)
+	case kind == reflect.Map && data[0] == '{':
+		list := parseObject(data).list
+		for i := range list {
+			list[i].value = r.value(t.Elem(), list[i].value, path)
+		}
+		return encodeObject(list)
+	case kind != reflect.Slice && kind != reflect.Array:
+	case data[0] == '[':
+		return r.list(t, parseArray(data), path)
+	case data[0] == '"' && (kind == reflect.Array || t.Elem().Kind() != reflect.Uint8):
+		return r.formerBytes(t, data, path)
+	}
+	return data
+}
+
+func (r *reading) structure(t reflect.Type, o jsonObject, path string) []byte {
+	fields := storedFields(t)
+	found, rest := matchMembers(fields, o)
+	var list []jsonMember
+	for i, m := range found {
+		if f := fields[i]; m.value != nil {
+			r.names.note(t, f, m.name)
+			list = append(list, jsonMember{f.plain, r.value(f.typ, m.value, path+f.plain+".")})
+		}
+	}
+	for _, m := range rest {
+		r.unknown = append(r.unknown, jsonMember{path + m.name, m.value})
+	}
+	return encodeObject(list)
+}
+
+func (r *reading) list(t reflect.Type, list [][]byte, path string) []byte {
+	for i, element := range list {
+		if t.Kind() == reflect.Array && i >= t.Len() {
+			name := strings.TrimSuffix(path, ".") + "[" + strconv.Itoa(t.Len()) + ":]"
+			r.unknown = append(r.unknown, jsonMember{name, element})
+		} else {
+			list[i] = r.value(t.Elem(), element, path)
+		}
+	}
+	return encodeArray(list)
+}
+
+// formerBytes reads another list of numbers from a []byte, which JSON has in base64.
+func (r *reading) formerBytes(t reflect.Type, data []byte, path string) []byte {
+	var numbers []byte
+	elem := node{kind: t.Elem().Kind()}
+	if !elem.isInteger() && !elem.isFloat() || json.Unmarshal(data, &numbers) != nil {
+		return data
+	}
+	list := make([][]byte, len(numbers))
+	for i, n := range numbers {
+		list[i] = strconv.AppendUint(nil, uint64(n), 10)
+	}
+	return r.list(t, list, path)
+}
+
+// naming converts what package json has encoded into stored JSON. A save keeps the names that it has, so that whoever
+// has written it can still read it.
+type naming struct {
+	kept   map[fieldKey]string
+	ofSave bool // fields that are tagged save:"-" are left out, unless they are kept
+}
+
+type fieldKey struct {
+	of    reflect.Type
+	plain string
+}
+
+func (n *naming) note(t reflect.Type, f storedField, name string) {
+	if f.unsaved || !strings.EqualFold(name, f.name) {
+		if n.kept == nil {
+			n.kept = map[fieldKey]string{}
+		}
+		n.kept[fieldKey{t, f.plain}] = name
+	}
+}
+
+func (n naming) apply(t reflect.Type, data []byte) []byte {
+	if !needsRenaming(t) || data[0] != '{' && data[0] != '[' {
+		return data
+	}
+	switch t = pointee(t); t.Kind() {
+	case reflect.Struct:
+		return n.structure(t, parseObject(data))
+	case reflect.Map:
+		list := parseObject(data).list
+		for i := range list {
+			list[i].value = n.apply(t.Elem(), list[i].value)
+		}
+		return encodeObject(list)
+	}
+	list := parseArray(data)
+	for i := range list {
+		list[i] = n.apply(t.Elem(), list[i])
+	}
+	return encodeArray(list)
+}
+
+func (n naming) structure(t reflect.Type, o jsonObject) []byte {
+	fields := storedFields(t)
+	var list []jsonMember
+	for _, m := range o.list {
+		if i := slices.IndexFunc(fields, func(f storedField) bool { return f.plain == m.name }); i >= 0 {
+			f, kept := fields[i], n.kept[fieldKey{t, m.name}]
+			if f.unsaved && n.ofSave && kept == "" {
+				continue
+			}
+			m = jsonMember{cmp.Or(kept, f.name), n.apply(f.typ, m.value)}
+		}
+		list = append(list, m)
+	}
+	return encodeObject(list)
+}
+
+func encodeObject(list []jsonMember) []byte {
+	b := []byte("{")
+	for _, m := range list {
+		b = append(separate(b), m.encode()...)
+	}
+	return append(b, '}')
+}
+
+func encodeArray(list [][]byte) []byte {
+	return slices.Concat([]byte("["), bytes.Join(list, []byte(",")), []byte("]"))
+}

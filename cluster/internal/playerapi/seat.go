@@ -32,8 +32,9 @@ type Visit struct {
 
 // applicant is an authorized player as a match is told of them.
 type applicant struct {
-	id   string        // under which they take a seat
-	door *host.Visitor // nil if the game has no door
+	id        string        // under which they take a seat
+	door      *host.Visitor // nil if the game has no door
+	spectator bool
 }
 
 // Refusal is an error of Config.OnAuth whose text the player is shown.
@@ -82,7 +83,7 @@ func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation)
 // applicant must follow authorize.
 func (a *API) applicant(v *Visit) applicant {
 	def, _ := a.host.Games().Find(v.Game) // the match itself sees to a game that this node lacks
-	p, who := &v.Player, applicant{id: v.Player.ID}
+	p, who := &v.Player, applicant{id: v.Player.ID, spectator: v.Player.Spectator}
 	if def.StableIDs {
 		who.id = v.StableID
 	}

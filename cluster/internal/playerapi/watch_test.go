@@ -52,7 +52,9 @@ func TestSpectatorByOnAuthHoldsNoSeat(t *testing.T) {
 		}
 		ctx, n := t.Context(), startCluster(t, cfg, start)[0]
 		room := connect(t)(n.player("ann").CreateRoom(ctx, client.RoomOptions{Seats: 2}))
-		connect(t)(n.player("coach").Join(ctx, room.Match))
+		coach := n.player("coach")
+		connect(t)(coach.Join(ctx, room.Match))
 		connect(t)(n.player("bob").Join(ctx, room.Match))
+		connect(t)(coach.Join(ctx, room.Match)) // after a reload, although the room is full
 	})
 }

@@ -136,20 +136,24 @@ func (h host) CallOff(result []byte, match bool) {
 	c.lineup.calledOff = c.lineup.calledOff || c.stopped && c.lineup.Exists() && (match || c.calledOff && c.round == 1)
 }
 
-// lostSeat reports whether a player of the lineup comes when others have filled their team.
+// lostSeat reports whether a player of the lineup comes when others have filled their team, or the match.
 func (p *planner) lostSeat(who journal.Join) bool {
 	l := &p.core.lineup
-	if who.Spectator || who.Team == 0 || int(who.Team) > len(l.terms.Teams) {
+	entries := l.Entries()
+	if status := entries.Find(who.ID).Status; who.Spectator || len(l.terms.Teams) == 0 ||
+		status != game.StatusAbsent && status != game.StatusGone {
 		return false
 	}
-	entries, free := l.Entries(), l.terms.Teams[who.Team-1]
+	if who.Team == 0 || int(who.Team) > len(l.terms.Teams) {
+		return p.freeSeats() <= 0
+	}
+	free := l.terms.Teams[who.Team-1]
 	for _, e := range entries {
 		if s := p.ids[e.ID]; e.Team == who.Team && (s != nil && !s.who.Spectator || e.Status == game.StatusExpected) {
 			free--
 		}
 	}
-	status := entries.Find(who.ID).Status
-	return free <= 0 && (status == game.StatusAbsent || status == game.StatusGone)
+	return free <= 0
 }
 
 // keepRound remembers a round of a match that is rated once.

@@ -57,6 +57,7 @@ const (
 	RefusedRemoved                        // the player was removed from the match
 	RefusedLocked                         // the rules let nobody new in
 	RefusedFailed                         // the match is a world whose game logic has failed
+	RefusedSeatTaken                      // a queue has given the player's seat to a replacement
 )
 
 // Departure says why a link carries nobody any more.

@@ -29,10 +29,9 @@ const (
 )
 
 const (
-	createTime  = 15 * time.Second // to create one match
-	standbyTime = time.Second      // for a new match to find its standby
-	unusedFor   = 10 * time.Second // after an election, matches are looked for that the last leader left behind
-	perCommand  = 1000             // tickets that one command expires, or one call asks about
+	createTime = 15 * time.Second // to create one match
+	unusedFor  = 10 * time.Second // after an election, matches are looked for that the last leader left behind
+	perCommand = 1000             // tickets that one command expires, or one call asks about
 )
 
 // The number of matches that are created at a time. Each asks place.Width nodes, and a link takes 128 calls at once.
@@ -264,27 +263,13 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	if err != nil {
 		return "", "", err
 	}
-	_, _ = c.expect(ctx, made.ID, p) // the seats are free; this records that the players are on their way
-	c.awaitStandby(ctx, made.ID)
-	return made.ID, made.URL, nil
-}
-
-// awaitStandby waits a little until a new match has a standby: players should not be sent to one that dies with its
-// node.
-func (c *Controller) awaitStandby(ctx context.Context, match string) {
-	others := slices.DeleteFunc(c.peers.Others(), func(id string) bool { return c.peers.Status(id) != peers.Alive })
-	end := time.Now().Add(standbyTime)
-	for pause := 10 * time.Millisecond; len(others) > 1 && time.Now().Before(end) && ctx.Err() == nil; pause *= 2 {
-		time.Sleep(min(pause, time.Until(end)))
-		r, ok := c.router.Record(match)
-		if ok && r.Standby == "" { // the owner may be gathering its news
-			c.router.Refresh(ctx, r.Owner, match)
-			r, _ = c.router.Record(match)
-		}
-		if r.Standby != "" {
-			return
-		}
+	// The seats are free. This records that the players are on their way, and waits until the match is protected.
+	_, err = c.expect(ctx, made.ID, p)
+	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrNotFound) {
+		c.peers.Go(func() { c.drop(made.ID) })
+		return "", "", err
 	}
+	return made.ID, made.URL, nil
 }
 
 // specOf says which match a proposal wants.
@@ -322,7 +307,7 @@ func (c *Controller) callOwner(ctx context.Context, match, method string, in any
 
 // expect reserves the seats of a proposal in a match, or fails with admin.ErrFull.
 func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal) (url string, err error) {
-	owner, err := c.callOwner(ctx, match, "ticket_expect", expectRequest{match, seatsOf(p)})
+	owner, err := c.callOwner(ctx, match, "ticket_expect", expectRequest{match, seatsOf(p), p.Match == ""})
 	return c.peers.URL(owner), err
 }
 

@@ -129,6 +129,20 @@ func TestCancellingDuringCreationDropsTheMatch(t *testing.T) {
 	})
 }
 
+func TestTicketsWaitOnIfTheOwnerOfTheirNewMatchIsSilent(t *testing.T) {
+	inCluster(t, duelQueue, func(c *testCluster) {
+		c.with(func() { c.expectTime = 3 * time.Second })
+		ann, _ := c.add("ann"), c.add("bob")
+		time.Sleep(time.Second)
+		first := c.only()
+		c.with(func() { c.expectTime = 0 })
+		time.Sleep(5 * time.Second)
+		if x := c.await(ann, matchmaker.Assigned); x.Match == first.Match || x.Match != c.only().Match {
+			c.Errorf("ticket %+v, after match %s", x, first.Match)
+		}
+	})
+}
+
 func TestNewLeaderDropsTheMatchOfAnUnfinishedAssignment(t *testing.T) {
 	inCluster(t, duelQueue, func(c *testCluster) {
 		c.slowExpect()

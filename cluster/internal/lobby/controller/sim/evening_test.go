@@ -57,7 +57,7 @@ func TestSimEvening(t *testing.T) {
 			victim := byRole(sim)[k%2]
 			for _, m := range victim.Host.All() {
 				p, _ := m.Protection()
-				e.exposed[m.ID()] = e.exposed[m.ID()] || !p.Protected
+				e.exposed[m.ID()] = e.exposed[m.ID()] || !p.Protected && m.First > 0
 			}
 			mend := e.KillAndReplace(victim)
 			time.Sleep(2 * time.Second)
@@ -80,7 +80,7 @@ func (m *bout) Scores(s []game.Score) []game.Score { return append(s, m.Points..
 
 type evening struct {
 	*simtest.RealmWorld
-	exposed map[string]bool // matches whose owner died while they were unprotected: new, or just migrated
+	exposed map[string]bool // matches whose owner died while they were unprotected after a migration
 
 	mu      sync.Mutex     // guards the following
 	stayers map[string]int // by match: who played it from its start to its end

@@ -1,7 +1,10 @@
 package sim
 
 import (
+	"context"
 	"encoding/json"
+	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -243,6 +246,28 @@ func TestSimBackfillAsksAndBarsALeaverWhoSignsIn(t *testing.T) {
 			v.Fail("dee is no replacement")
 		}
 		again.waitsFor("players")
+	})
+}
+
+func TestSimSeatThatIsLeftEarlyIsFilledAtOnceAndForGood(t *testing.T) {
+	onOneAndThree(t, `"size":2,"teams":2`, func(v *venue) {
+		ann, bob := v.person("ann").queue(plain), v.person("bob").queue(plain)
+		bob.who.play(bob.place())
+		leave, _ := ann.who.play(ann.place())
+		leave()
+		left, cy := time.Now(), v.person("cy").queue(plain)
+		if cy.place().Match != bob.place().Match || time.Since(left) > 5*time.Second {
+			v.Fail("after %v, cy has a place in %s", time.Since(left), cy.place().Match)
+		}
+		cy.who.play(cy.place())
+		cfg := ann.place().Config(client.Nop{})
+		cfg.Dial, cfg.Log = ann.who.machine.Dial, slog.New(slog.DiscardHandler)
+		late, _ := client.New(cfg)
+		ctx, cancel := context.WithTimeout(v.ctx, 5*time.Second)
+		defer cancel()
+		if err := late.Run(ctx); !strings.Contains(fmt.Sprint(err), "given to another player") || ctx.Err() != nil {
+			v.Fail("ann comes back: %v", err)
+		}
 	})
 }
 

@@ -52,6 +52,8 @@ type Client struct {
 	count counters
 	spare spare // locks itself
 
+	replaced atomic.Int32 // refusals with 4005 in races since the last welcome
+
 	// Owned by the goroutine that serves: that of Run, or of the runner that has won a race while Run waits for it.
 	// While there is a connection, they belong to whoever holds turn: its reader, its beat, or a redundant connection.
 	turn      sync.Mutex

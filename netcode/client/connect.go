@@ -60,6 +60,7 @@ func (c *Client) ended(l *link) ending {
 	}
 	if l.welcomed {
 		e.lasted = c.now() - l.welcomedAt
+		c.replaced.Store(0)
 	} else {
 		c.count.failed.Add(1)
 	}

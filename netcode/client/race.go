@@ -19,6 +19,7 @@ const (
 	raceMost   = 400 * time.Millisecond // upper bound of any such wait
 	raceMoves  = 3                      // moves that one runner follows
 	raceEcho   = 5 * time.Second        // how long the server may take a connection that lost for one that replaced the winner
+	raceEchoes = 2                      // refusals with 4005 in a row that may be due to another runner, not to another device
 )
 
 // target is an address to try, after a while.
@@ -145,7 +146,7 @@ func (r *race) run(ctx context.Context, t target, rng *rand.Rand) (e ending) {
 		switch {
 		case e.welcomed:
 			return e
-		case e.code == schema.CloseReplaced:
+		case e.code == schema.CloseReplaced && r.c.replaced.Add(1) <= raceEchoes:
 			e.code = 1006 // by another runner that came to the same node
 			return e
 		case e.moved:

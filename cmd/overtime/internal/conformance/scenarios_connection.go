@@ -23,6 +23,7 @@ var connectionScenarios = []Scenario{
 	{Name: "messages", About: "delivers messages that come again only once, and accepts a gap", run: repeatedMessages},
 	{Name: "move", About: "follows a move, with or without a token", run: move},
 	{Name: "stale-token", About: "falls back on the player token and continues its numbering", run: staleToken},
+	{Name: "other-device", About: "stops if another device has taken its seat while it was away", run: otherDevice},
 	{Name: "old-epoch", About: "does not play on a node of an earlier epoch", run: oldEpoch},
 	{Name: "new-kinds", About: "reads the field tables of every welcome", run: newKinds},
 	{Name: "leave", About: "gives up its seat", run: leave},
@@ -175,6 +176,30 @@ func staleToken(t *trial) {
 	t.await("samples do not continue from the welcome's number, so a server drops them", func() bool {
 		return s.sample > 500
 	})
+}
+
+func otherDevice(t *trial) {
+	s := t.script()
+	standby := s.listen()
+	s.standby = standby.url
+	d, p := s.play("")
+	p.cut()
+	for refused, ended := 0, false; !ended; {
+		var waiting []*peer
+		t.await("the client neither reconnects nor ends", func() bool {
+			waiting, s.home.waiting, standby.waiting = slices.Concat(s.home.waiting, standby.waiting), nil, nil
+			_, ended = d.ended()
+			return ended || len(waiting) > 0
+		})
+		for _, p := range waiting {
+			p.close(schema.CloseReplaced, "replaced by a newer connection")
+			refused++
+		}
+		if refused > 8 {
+			t.fail("the client still reconnects after %d refusals with close code 4005", refused)
+		}
+	}
+	d.awaitEnd(int(schema.CloseReplaced), "repeated refusals with close code 4005")
 }
 
 func oldEpoch(t *trial) {

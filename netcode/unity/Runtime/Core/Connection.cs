@@ -37,6 +37,7 @@ namespace Overtime
         private const double Hitch = 0.05;     // a longer gap between polls looks like packet loss
         private const double DoubtUnknown = 3; // after a loss, a node may not know the match yet
         private const double ReplacedEcho = 5; // the loser of a race can briefly replace the winner
+        private const int MaxEchoes = 2; // more refusals with 4005 in a row are due to another device
         private const double HeadStart = 0.3, LocateInterval = 2;
         private const double SlowestRate = 2000, LongestTransfer = 300; // of announced bytes; the rate is per second
         private const int MaxLinks = 6;
@@ -52,6 +53,7 @@ namespace Overtime
         private Task<Place>? renewing;
         private string standby = "";
         private bool raced, renewed, ended;
+        private int echoes;
         private int ticksPerFrame;
         private int setbacks, transfers; // connections and transfers since state last arrived
         private double now, lostAt, welcomedAt, heardAt, frameAt, locatedAt, frameInterval;
@@ -301,7 +303,7 @@ namespace Overtime
 
         private void Activate(Link link, Welcome welcome)
         {
-            raced = candidates.Count > 1;
+            (raced, echoes) = (candidates.Count > 1, 0);
             candidates.Remove(link);
             CloseAll();
             (active, Epoch, Place) = (link, welcome.Epoch, Place.With(link.Url, Place.Resume));
@@ -322,7 +324,8 @@ namespace Overtime
             (int code, string text) = link.Close();
             link.Due = now + Backoff(++link.Failures + (code == CloseCode.Moved ? 4 : 0));
             link.DeniesMatch = code == CloseCode.MatchOver;
-            if (code == CloseCode.Replaced || (code == CloseCode.Token && text == NoHelloReason)) code = CloseCode.None;
+            if (code == CloseCode.Replaced && ++echoes <= MaxEchoes) code = CloseCode.None;
+            if (code == CloseCode.Token && text == NoHelloReason) code = CloseCode.None;
             if (code == CloseCode.Moved)
             {
                 Try(text, now);

@@ -29,6 +29,8 @@ const HEAD_START_MS = 300;
 const BELIEVE_MS = 3000;
 /** How long the server may take a connection that lost a race for one that replaced the winner, ms. */
 const ECHO_MS = 5000;
+/** Refusals with 4005 in a row that may be due to another attempt of a race, not to another device. */
+const MAX_ECHOES = 2;
 /** A wait is no longer than this and an eighth of the time since the loss, ms: who was away for a second is back within another. */
 const SHORT_MS = 500;
 /** Time without a welcome after which the player is told, ms. */
@@ -94,6 +96,7 @@ export class Connection {
   private reachable = false; // fetch gets an answer from where we play
   private raced = false; // the present connection, or the last one, has won against others
   private rounds = 0; // races since the last welcome
+  private replaced = 0; // refusals with 4005 since the last welcome
   private slow = 0; // races in a row that were too short for an address to answer
   private transfers = 0; // since state last came
   private since = 0; // when the present attempts began, or the connection was made
@@ -323,6 +326,7 @@ export class Connection {
     });
     this.url = a.url;
     this.everIn = true;
+    this.replaced = 0;
     this.since = this.now();
     this.watchdog.transfer(0);
     this.watchdog.guard(this.elsewhere);
@@ -330,7 +334,10 @@ export class Connection {
   }
 
   /** All attempts have failed, or their time is up. */
-  private settle(race: Race, failures: readonly Failure[]): void {
+  private settle(race: Race, all: readonly Failure[]): void {
+    this.replaced += all.filter((f) => f.code === REPLACED).length;
+    const echo = race.contested && this.replaced <= MAX_ECHOES;
+    const failures = all.map((f) => (echo && f.code === REPLACED ? BROKEN : f));
     this.race = undefined;
     this.slow = race.answered ? 0 : this.slow + 1;
     clearTimeout(this.tellTimer);

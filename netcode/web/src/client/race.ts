@@ -98,8 +98,7 @@ export class Race {
       a.start(Math.max(1, waits.next()));
       return;
     }
-    // Another one that came to the same node has replaced it, which says nothing.
-    this.failures.push(this.contested && code === REPLACED ? BROKEN : f);
+    this.failures.push(f);
     this.trying = others;
     if (others.length === 0 || agreed || (isFinal(f) && code !== REPLACED && code !== 0)) this.settle();
   }

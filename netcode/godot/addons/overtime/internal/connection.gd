@@ -26,6 +26,7 @@ const STALL := 0.3 # a longer gap between polls says nothing about the server
 const HITCH := 0.05 # a longer gap between polls looks like packet loss
 const DOUBT_UNKNOWN := 3.0 # after a loss, a node may not know the match yet
 const REPLACED_ECHO := 5.0 # the loser of a race can briefly replace the winner
+const MAX_ECHOES := 2 # more refusals with 4005 in a row are due to another device
 const HEAD_START := 0.3
 const LOCATE_INTERVAL := 2.0
 const SLOWEST_RATE := 2000.0 # bytes per second, of a transfer that the server announces
@@ -63,6 +64,7 @@ var _held: Socket # see hold
 var _candidates: Array[Link] = []
 var _random := RandomNumberGenerator.new()
 var _raced := false
+var _echoes := 0
 var _renewed := false
 var _ended := false
 var _setbacks := 0 # connections since state last arrived
@@ -368,6 +370,7 @@ func _poll_candidate(link: Link) -> void:
 
 func _activate(link: Link, welcome: OvertimeWelcome) -> void:
 	_raced = _candidates.size() > 1
+	_echoes = 0
 	_candidates.erase(link)
 	_close_all()
 	_active = link.socket
@@ -398,7 +401,8 @@ func _fail(link: Link, why: String) -> void:
 	link.failures += 1
 	link.due = _now + _backoff(link.failures + (4 if code == Code.MOVED else 0))
 	link.denies_match = code == Code.MATCH_OVER
-	if code == Code.REPLACED or (code == Code.TOKEN and text == "no hello"):
+	_echoes += int(code == Code.REPLACED)
+	if (code == Code.REPLACED and _echoes <= MAX_ECHOES) or (code == Code.TOKEN and text == "no hello"):
 		code = Code.NONE
 	if code == Code.MOVED:
 		_try(text, _now)

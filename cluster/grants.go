@@ -34,7 +34,7 @@ func (n *Node) Give(ctx context.Context, g game.Grant, key string) error {
 	if n.progress == nil {
 		return errNoStore
 	}
-	_, err := n.progress.Give(ctx, g, key)
+	_, err := n.progress.Grants.Give(ctx, g, key)
 	return err
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/cluster/internal/text"
@@ -280,4 +281,12 @@ func CopyStore(ctx context.Context, from, to string) (rows int, err error) {
 		err = fmt.Errorf("the store was copied, but not all sleeping matches: %w", err)
 	}
 	return rows + matches, err
+}
+
+// saves returns nil if the node has no store.
+func (n *Node) saves() *saves.Service {
+	if n.progress == nil {
+		return nil
+	}
+	return n.progress.Saves
 }

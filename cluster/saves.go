@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
-	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -33,7 +33,7 @@ func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error
 	if _, err := n.saveLimit(player, name); err != nil {
 		return nil, err
 	}
-	return n.progress.ReadSave(ctx, player, name)
+	return n.progress.Saves.ReadSave(ctx, player, name)
 }
 
 // UpdateSave replaces a player's save with the result of change. Once it has succeeded, no match can overwrite the save
@@ -46,12 +46,12 @@ func (n *Node) UpdateSave(ctx context.Context, player, name string, change func(
 	return n.updateSave(ctx, player, name, func(save []byte, _ bool) ([]byte, error) { return change(save) })
 }
 
-func (n *Node) updateSave(ctx context.Context, player, name string, change progress.Change) error {
+func (n *Node) updateSave(ctx context.Context, player, name string, change saves.Change) error {
 	limit, err := n.saveLimit(player, name)
 	if err != nil {
 		return err
 	}
-	holder, err := n.progress.UpdateSave(ctx, player, name, func(save []byte, later bool) ([]byte, error) {
+	holder, err := n.progress.Saves.UpdateSave(ctx, player, name, func(save []byte, later bool) ([]byte, error) {
 		save, err := change(save, later)
 		if err == nil && len(save) > limit {
 			err = fmt.Errorf("save %s is too large: %d bytes, the maximum is %d", name, len(save), limit)
@@ -59,7 +59,7 @@ func (n *Node) updateSave(ctx context.Context, player, name string, change progr
 		return save, err
 	})
 	if holder != "" {
-		return &SaveHeldError{Match: holder, Player: n.progress.SeatID(ctx, holder, player)}
+		return &SaveHeldError{Match: holder, Player: n.progress.Saves.SeatID(ctx, holder, player)}
 	}
 	return err
 }
@@ -72,7 +72,7 @@ func (n *Node) saveLimit(player, name string) (int, error) {
 	if !token.ValidID(player) {
 		return 0, fmt.Errorf("invalid player id %.64q", player)
 	}
-	return n.progress.SaveLimit(name)
+	return n.progress.Saves.SaveLimit(name)
 }
 
 // checkSharedSaves reports games that share saves which one of them could not load.

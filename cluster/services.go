@@ -116,7 +116,7 @@ func (n *Node) newDispatcher() *outbox.Dispatcher {
 		return n.worlds.Transfer(ctx, m, c)
 	}
 	if n.progress != nil {
-		cfg.Store = n.progress
+		cfg.Store = n.progress.Outbox()
 	}
 	if n.cfg.Webhook.Events {
 		cfg.Events = n.results.QueueEvent

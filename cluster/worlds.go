@@ -37,7 +37,7 @@ func (n *Node) newWorlds() *worlds.Service {
 	return worlds.New(worlds.Config{
 		Peers: n.peers, Router: n.router, Host: n.host, Failover: n.failover,
 		Durable: n.durable,
-		Lobby:   n.lobby, Progress: n.progress, Log: n.cfg.Log, MaxWorlds: cmp.Or(n.cfg.MaxWorlds, 100_000),
+		Lobby:   n.lobby, Saves: n.saves(), Log: n.cfg.Log, MaxWorlds: cmp.Or(n.cfg.MaxWorlds, 100_000),
 		MaxAwake: int(math.Ceil(max(n.cfg.Rooms, 0.5) * float64(n.cfg.MaxMatches))),
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/disk"
 	"github.com/overtime-server/overtime/cluster/internal/listener"
 	"github.com/overtime-server/overtime/cluster/internal/memory"
-	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/member"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -30,7 +30,7 @@ type Environment struct {
 	Heap memory.Heap
 
 	Create     func(path string) (disk.File, error) // of the files in the data folder
-	Store      progress.Route                       // stands between the node and its database
+	Store      database.Route                       // stands between the node and its database
 	SharedFile bool                                 // the nodes share an SQLite file
 
 	Alarm      func() *netcode.Alarm // wakes the process for ticks; returns nil where the system has none

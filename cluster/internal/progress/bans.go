@@ -48,12 +48,12 @@ func (s *Service) ban(player string) (store.Ban, bool) {
 	return store.Ban{}, false
 }
 
-func (s *Service) loadBans(ctx context.Context) (*banList, error) {
+func (s *Service) loadBans(ctx context.Context, db *store.Store) error {
 	for {
 		old := s.bans.Load()
-		players, version, err := s.db.Bans(ctx, old.version)
+		players, version, err := db.Bans(ctx, old.version)
 		if err != nil || players == nil {
-			return old, err
+			return err
 		}
 		list := &banList{version: version, players: players}
 		for _, ban := range players {
@@ -63,7 +63,7 @@ func (s *Service) loadBans(ctx context.Context) (*banList, error) {
 		}
 		if s.bans.CompareAndSwap(old, list) {
 			s.pages.clear()
-			return list, nil
+			return nil
 		}
 	}
 }
@@ -71,10 +71,7 @@ func (s *Service) loadBans(ctx context.Context) (*banList, error) {
 // refreshBans loads the list and removes banned players from this node's matches. It does so every time, because a
 // match may have arrived from another node.
 func (s *Service) refreshBans(ctx context.Context) error {
-	err := s.use(ctx, func(ctx context.Context) error {
-		_, err := s.loadBans(ctx)
-		return err
-	})
+	err := s.DB.Query(ctx, false, 0, s.loadBans)
 	if len(s.bans.Load().players) == 0 {
 		return err
 	}
@@ -91,7 +88,7 @@ func (s *Service) refreshBans(ctx context.Context) error {
 // endBans deletes the bans that have expired, so that their players are on the boards again.
 func (s *Service) endBans(ctx context.Context) {
 	at := s.bans.Load().expires
-	if !at.IsZero() && time.Now().After(at) && s.change(ctx, queryTimeout, s.db.EndBans) == nil {
+	if !at.IsZero() && time.Now().After(at) && s.DB.Write(ctx, s.DB.Store.EndBans) == nil {
 		_ = s.refreshBans(ctx) // it reports outages itself
 	}
 }
@@ -103,8 +100,8 @@ func (s *Service) handleBans(ctx context.Context, _ string, _ peers.Nothing) (pe
 // setBan stores a ban, or with nil lifts it, and tells all nodes.
 func (s *Service) setBan(ctx context.Context, player string, ban *store.Ban) error {
 	s.players.Load(ctx, player)
-	err := s.change(ctx, queryTimeout, func(ctx context.Context) error {
-		return s.db.SetBan(ctx, s.players.Related(player), ban)
+	err := s.DB.Write(ctx, func(ctx context.Context) error {
+		return s.DB.Store.SetBan(ctx, s.players.Related(player), ban)
 	})
 	if err == nil {
 		peers.CallAll[peers.Nothing](ctx, s.cfg.Peers, "store_bans", peers.Nothing{})

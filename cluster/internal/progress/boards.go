@@ -117,11 +117,11 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 	settings := s.cfg.Boards().For(q.Board)
 	board, owner := store.Board{Name: q.Board, LowerIsBetter: settings.LowerIsBetter}, s.players.Owner(q.Player)
 	if q.Player != "" {
-		err = s.use(ctx, func(ctx context.Context) (err error) {
+		err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
 			if q.Around {
-				out.Entries, out.Next, out.Me, err = s.db.Around(ctx, board, owner, q.Limit)
+				out.Entries, out.Next, out.Me, err = s.DB.Store.Around(ctx, board, owner, q.Limit)
 			} else {
-				out.Me, err = s.db.Entry(ctx, board, owner)
+				out.Me, err = s.DB.Store.Entry(ctx, board, owner)
 			}
 			return err
 		})
@@ -142,8 +142,8 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 // page returns a page that must not be changed.
 func (s *Service) page(ctx context.Context, board store.Board, after string, limit int) (page, error) {
 	read := func() (p page, err error) {
-		err = s.use(context.WithoutCancel(ctx), func(ctx context.Context) (err error) {
-			p.entries, p.next, err = s.db.Board(ctx, board, after, limit)
+		err = s.DB.Read(context.WithoutCancel(ctx), func(ctx context.Context) (err error) {
+			p.entries, p.next, err = s.DB.Store.Board(ctx, board, after, limit)
 			return err
 		})
 		return p, err

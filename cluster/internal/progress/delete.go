@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
@@ -25,14 +26,14 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 		s.cfg.Deleting(ctx, s.players.IDs(player))
 	}
 	var x store.Deletion
-	err := s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
-		if x, err = s.db.DeleteAndNote(ctx, s.players.IDs(player), s.cfg.Deleted != nil); err != nil {
+	err := s.DB.Write(ctx, func(ctx context.Context) (err error) {
+		if x, err = s.DB.Store.DeleteAndNote(ctx, s.players.IDs(player), s.cfg.Deleted != nil); err != nil {
 			return err
 		}
 		s.reserveFollowUp(ctx, x.ID, hookWait)
 		s.pages.clear()
 		s.unerased.Store(true)
-		_ = s.db.Truncate(ctx) // erase tries again
+		_ = s.DB.Store.Truncate(ctx) // erase tries again
 		return nil
 	})
 	if err != nil {
@@ -40,7 +41,7 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 	}
 	s.players.Cut(s.cfg.Peers.Life(), x.Players)
 	_ = s.tellDeletion(s.cfg.Peers.Life(), forgetRequest{Players: x.Players, Fresh: true}) // followUp does it again
-	_ = s.use(ctx, func(ctx context.Context) error { s.reserveFollowUp(ctx, x.ID, 0); return nil })
+	_ = s.DB.Read(ctx, func(ctx context.Context) error { s.reserveFollowUp(ctx, x.ID, 0); return nil })
 	s.startFollowUp(ctx)
 	return nil
 }
@@ -48,7 +49,7 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 // reserveFollowUp keeps other nodes from running Config.Deleted for a time, since only this one's can be waited for.
 func (s *Service) reserveFollowUp(ctx context.Context, deletion int64, d time.Duration) {
 	if s.cfg.Deleted != nil {
-		_ = s.db.PostponeDeletion(ctx, deletion, d) // it runs in any case
+		_ = s.DB.Store.PostponeDeletion(ctx, deletion, d) // it runs in any case
 	}
 }
 
@@ -94,8 +95,8 @@ func (s *Service) followDeletions() {
 // followUp reports whether there was a deletion. If the node or the database fails, it is due again later.
 func (s *Service) followUp(ctx context.Context) bool {
 	var x *store.Deletion
-	err := s.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
-		x, err = s.db.TakeDeletion(ctx, s.cfg.Deleted != nil, hookTimeout+4*peers.CallTime)
+	err := s.DB.Read(ctx, func(ctx context.Context) (err error) { // it reports outages itself
+		x, err = s.DB.Store.TakeDeletion(ctx, s.cfg.Deleted != nil, hookTimeout+4*peers.CallTime)
 		return err
 	})
 	if err != nil || x == nil {
@@ -109,13 +110,13 @@ func (s *Service) followUp(ctx context.Context) bool {
 	}
 	finish := func(ctx context.Context) error {
 		defer s.unerased.Store(true)
-		return s.db.FinishDeletion(ctx, x.ID)
+		return s.DB.Store.FinishDeletion(ctx, x.ID)
 	}
 	if err != nil {
 		pause := min(max(time.Since(x.Time)/2, time.Second), maxHookPause)
-		finish = func(ctx context.Context) error { return s.db.PostponeDeletion(ctx, x.ID, pause) }
+		finish = func(ctx context.Context) error { return s.DB.Store.PostponeDeletion(ctx, x.ID, pause) }
 	}
-	return s.change(ctx, queryTimeout, finish) == nil
+	return s.DB.Write(ctx, finish) == nil
 }
 
 func (s *Service) runHook(ctx context.Context, ids []string) (err error) {
@@ -130,7 +131,7 @@ func (s *Service) runHook(ctx context.Context, ids []string) (err error) {
 		}
 		if err != nil && ctx.Err() == nil {
 			s.hookFailures.Add(1)
-			s.health.note(&s.health.hook, "OnDelete has failed, and runs again later", err)
+			s.DB.Note(database.HookFailed, "OnDelete has failed, and runs again later", err)
 		}
 	}()
 	return s.cfg.Deleted(limited, ids)
@@ -154,7 +155,7 @@ func (s *Service) erase(ctx context.Context) {
 	if !s.unerased.Swap(false) {
 		return
 	}
-	err := s.db.Erase(ctx)
+	err := s.DB.Store.Erase(ctx)
 	if err != nil {
 		s.unerased.Store(true)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
@@ -14,8 +15,6 @@ import (
 
 // Matches forget a deleted player when their node is told, and when they come to a node: by a wake, a failover or a
 // restart. The store decides each time, because the player may have come back as a new one.
-
-const deletedText = "your data has been deleted"
 
 type forgetRequest struct {
 	Players []string `json:"players"`
@@ -116,15 +115,15 @@ func (s *Service) forget(ctx context.Context, matches []*host.Match, in forgetRe
 	if len(list) == 0 {
 		return nil
 	}
-	s.settle(ctx) // visits decide who has come back
+	s.Saves.Settle(ctx) // visits decide who has come back
 	var deleted map[string]store.Tombstone
-	err := s.use(ctx, func(ctx context.Context) (err error) {
-		deleted, err = s.db.Tombstones(ctx, ids)
+	err := s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		deleted, err = s.DB.Store.Tombstones(ctx, ids)
 		return err
 	})
 	for _, x := range list {
 		if t, ok := deleted[x.id]; ok && isOutdated(x.i, x.id, t, in.Fresh) {
-			failed := x.m.Commit(ctx, func() error { return x.m.Forget(x.id, deletedText) })
+			failed := x.m.Commit(ctx, func() error { return x.m.Forget(x.id, saves.DeletedText) })
 			if x.m.Info().Outcome == 0 { // else it is over, or its next node checks it
 				err = cmp.Or(err, failed)
 			}

@@ -3,6 +3,8 @@ package progress
 import (
 	"slices"
 
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -74,4 +76,25 @@ func mergeLineup(i *loop.Info, lines []loop.Standing, players identities) *loop.
 		}
 	}
 	return &out
+}
+
+// results returns what the pending rounds of a match write.
+func (s *Service) results(m *host.Match, i *loop.Info) (list []*store.Result) {
+	for _, round := range pendingRounds(i, m.Labels, s.players, s.cfg.Boards().For(i.Game).LowerIsBetter) {
+		if r := s.result(round); len(r.Scores)+len(r.Teams)+len(r.Unrated) > 0 {
+			r.Aliases = round.aliases
+			list = append(list, &r)
+		}
+	}
+	return list
+}
+
+// result asks the game what a round writes. After a panic it writes nothing.
+func (s *Service) result(r *Round) store.Result {
+	defer func() {
+		if p := recover(); p != nil {
+			s.cfg.Log.Error("OnResult panicked: the round is not counted", "match", r.Match, "round", r.Round, "err", p)
+		}
+	}()
+	return s.cfg.Writes(r)
 }

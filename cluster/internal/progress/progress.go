@@ -1,8 +1,5 @@
-// Package progress connects running matches with the store: it delivers their results and saves, loads a save when a
-// player enters, offers grants, enforces bans and follows deletions up.
-//
-// Every write is idempotent, so delivering at least once counts it exactly once. A write is match state (loop.Pending)
-// until it is in the database or, during an outage, in the spool, which is on disk and on two other nodes.
+// Package progress assembles a node's use of the store from packages database, saves and grants. It decides what rounds
+// write, serves leaderboards and support, enforces bans and follows deletions up.
 package progress
 
 import (
@@ -10,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"sync/atomic"
 	"time"
 
@@ -18,15 +14,14 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
+	"github.com/overtime-server/overtime/cluster/internal/progress/grants"
+	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/netcode"
 )
-
-// startTimeout is how long a starting node waits for the database, before it goes on without.
-const startTimeout = 8 * time.Second
-
-// errDown hides the database's own errors from players.
-var errDown = peers.Unavailable("the store is unavailable")
 
 // Config is what a Service is made from.
 type Config struct {
@@ -45,94 +40,46 @@ type Config struct {
 	// WorldName returns the name of a world without waking it, or "". It is called from any goroutine.
 	WorldName func(ctx context.Context, game, match string) string
 
-	Route   Route         // may be nil
-	Barrier *disk.Barrier // at which the writes of matches wait during a backup; may be nil
-}
-
-// A Route runs each query on its way to the database. Simulations delay and lose queries there.
-type Route func(ctx context.Context, query func(context.Context) error) error
-
-func (r Route) run(ctx context.Context, query func(context.Context) error) error {
-	if r == nil {
-		return query(ctx)
-	}
-	return r(ctx, query)
+	Route   database.Route // may be nil
+	Barrier *disk.Barrier  // at which the writes of matches wait during a backup; may be nil
 }
 
 // Service is a node's access to the store. Its methods may be called from any goroutine. Those that the node calls
 // itself do nothing on a nil Service.
 type Service struct {
 	// static after Connect
+	DB      *database.DB
+	Saves   *saves.Service
+	Grants  *grants.Service
 	cfg     Config
-	db      *store.Store
 	host    *host.Host
 	router  *routing.Router
 	players *identity.Registry
-	queries *turns // one for each connection
-	entries *turns // of players whose saves are being loaded
-	writers *turns // of the calls of matches
 
-	notices   chan string        // players for whom a grant waits; nil if no game accepts any
-	deletions chan chan struct{} // room for one: this node has deleted a player; closed after the follow-up
+	deletions    chan chan struct{} // room for one: this node has deleted a player; closed after the follow-up
+	hookFailures atomic.Uint64      // of Config.Deleted
+	unerased     atomic.Bool        // the files of SQLite may have copies of deleted rows
+	eraseFailed  atomic.Bool
 
-	rejected notes[playerIn, uint32] // the tick of the latest save that was deferred or taken
-	grants   grantCounts
-
-	hookFailures atomic.Uint64 // of Config.Deleted
-
-	spool       *spool         // locks itself
-	pages       pageCache      // locks itself
-	arrivals    arrivals       // locks itself
-	confirmed   confirmedSaves // locks itself
-	unerased    atomic.Bool    // the files of SQLite may have copies of deleted rows
-	eraseFailed atomic.Bool
-	bans        atomic.Pointer[banList]
-	health      health        // locks itself
-	retries     patience      // of spooled writes
-	lost        atomic.Uint64 // matches that ended with writes that the spool did not take
-	retaken     atomic.Uint64 // leases
-
-	outcomes [store.Outcomes]atomic.Uint64 // of results and saves
+	bans             atomic.Pointer[banList]
+	pages            pageCache     // locks itself
+	scored, rescored atomic.Uint64 // writes to boards outside rounds, and repeats of them
 }
 
 // Open opens the store. It fails if the database rejects the node, but not if it is merely unreachable.
-func Open(cfg Config) (*Service, error) {
-	db, err := store.Open(cfg.Address)
-	if err != nil {
+func Open(cfg Config) (s *Service, err error) {
+	s = &Service{cfg: cfg, deletions: make(chan chan struct{}, 1)}
+	s.bans.Store(&banList{})
+	access := database.Config{Address: cfg.Address, Peers: cfg.Peers, Log: cfg.Log, Route: cfg.Route}
+	if s.DB, err = database.Open(access, s.loadBans); err != nil {
 		return nil, fmt.Errorf("store: %w", err)
 	}
-	s := &Service{cfg: cfg, db: db, health: health{log: cfg.Log}, writers: newTurns(callWriters),
-		deletions: make(chan chan struct{}, 1)}
-	s.arrivals.settling = newTurns(1)
-	s.bans.Store(&banList{})
-	s.limitTo(db.Connections())
-	if err := s.start(); err != nil {
-		return nil, errors.Join(fmt.Errorf("store: %w", err), db.Close())
+	s.Saves, err = saves.Open(s.DB, saves.Config{Data: cfg.Data, Peers: cfg.Peers, Log: cfg.Log, Barrier: cfg.Barrier,
+		Results: s.results, Private: cfg.Private})
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("store: %w", err), s.DB.Store.Close())
 	}
 	return s, nil
-}
-
-func (s *Service) start() (err error) {
-	dir := ""
-	if s.cfg.Data != "" {
-		dir = filepath.Join(s.cfg.Data, "store-spool")
-	}
-	if s.spool, err = openSpool(dir, s.cfg.Log); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
-	defer cancel()
-	if err = s.db.Ping(ctx); err == nil {
-		_, err = s.loadBans(ctx)
-	}
-	if err != nil && !store.IsPostgres(s.cfg.Address) {
-		return fmt.Errorf("%s: %w", s.cfg.Address, err)
-	}
-	if err != nil && !store.Transient(err) {
-		return err
-	}
-	s.health.set(pinging, err)
-	return nil
 }
 
 // Connect gives a Service the other parts of its node, before the node serves.
@@ -141,15 +88,10 @@ func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Reg
 		return
 	}
 	s.host, s.router, s.players = h, r, players
-	if s.announceSaves(); s.acceptsGrants() {
-		s.notices = make(chan string, maxNotices)
-	}
+	s.Saves.Connect(h, r, players)
+	s.Grants = grants.New(s.DB, grants.Config{Peers: s.cfg.Peers, Host: h, Players: players, Saves: s.Saves})
 	s.cfg.Peers.Serve(map[string]peers.Method{
-		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
-		"store_seat": peers.Handle(s.handleSeat), "store_survey": peers.Handle(s.handleSurvey),
-		"store_bans": peers.Handle(s.handleBans), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
-		"store_granted": peers.Handle(s.handleGranted), "store_forget": peers.Handle(s.handleForget),
-		"store_evict": peers.Handle(s.handleEvict),
+		"store_bans": peers.Handle(s.handleBans), "store_forget": peers.Handle(s.handleForget),
 	})
 }
 
@@ -158,41 +100,44 @@ func (s *Service) Start() {
 	if s == nil {
 		return
 	}
-	s.every(retryEvery, s.watcher())
-	s.every(retryEvery, func(ctx context.Context) {
-		if !s.health.down() {
-			s.db.Warm(ctx)
-		}
-	})
-	s.every(settleEvery, s.settle)
-	s.every(retryEvery, s.drain)
-	s.every(retryEvery, s.protect)
-	s.every(retryEvery, s.writeDeferred)
-	s.every(retryEvery, s.endBans)
-	s.every(compareEvery, s.compareSaves)
+	s.DB.Start()
+	s.Saves.Start()
+	s.Grants.Start()
+	s.DB.Every(database.RetryEvery, s.endBans)
 	s.unerased.Store(true) // the store knows whether the last process has left any
-	s.every(retryEvery, s.eraser())
-	s.every(bansEvery, func(ctx context.Context) { _ = s.refreshBans(ctx) }) // it reports outages itself
-	s.every(retryEvery, s.newcomers())
+	s.DB.Every(database.RetryEvery, s.eraser())
+	s.DB.Every(bansEvery, func(ctx context.Context) { _ = s.refreshBans(ctx) }) // it reports outages itself
+	s.DB.Every(database.RetryEvery, s.newcomers())
 	s.cfg.Peers.Go(s.followDeletions)
-	if s.notices != nil {
-		s.cfg.Peers.Go(s.offerGrants)
-	}
-	s.every(time.Hour, func(ctx context.Context) { _ = s.attempt(ctx, maxTimeout, s.db.Prune) })
 }
 
-func (s *Service) every(period time.Duration, f func(context.Context)) {
-	ctx := s.cfg.Peers.Life()
-	s.cfg.Peers.Go(func() {
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(period):
-				f(ctx)
-			}
-		}
-	})
+// Admit is netcode.Config.Admit: it keeps banned players out, and loads the save of everybody else.
+func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
+	if s == nil {
+		return nil
+	}
+	if err := s.Banned(a.Who.ID); err != nil {
+		return err
+	}
+	return s.Saves.Admit(ctx, m, a)
+}
+
+// Spooling reports whether any write waits for the database.
+func (s *Service) Spooling() bool { return s != nil && s.Saves.Spooling() }
+
+// HandOver delivers the spool, or passes it on, when the node stops.
+func (s *Service) HandOver(ctx context.Context) {
+	if s != nil {
+		s.Saves.HandOver(ctx)
+	}
+}
+
+// Retry follows HandOver; see saves.Service.Retry.
+func (s *Service) Retry(ctx context.Context) error {
+	if s == nil {
+		return nil
+	}
+	return s.Saves.Retry(ctx)
 }
 
 // Close closes the database, after the node's goroutines have ended.
@@ -203,7 +148,7 @@ func (s *Service) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	s.erase(ctx) // or else the next process does
-	if err := s.db.Close(); err != nil {
+	if err := s.DB.Store.Close(); err != nil {
 		s.cfg.Log.Error("cannot close the store", "err", err)
 	}
 }

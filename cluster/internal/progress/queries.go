@@ -2,7 +2,6 @@ package progress
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -11,8 +10,8 @@ import (
 
 // Profile returns a player's data.
 func (s *Service) Profile(ctx context.Context, player string) (p store.Profile, err error) {
-	err = s.use(ctx, func(ctx context.Context) (err error) {
-		p, err = s.db.Profile(ctx, s.players.Owner(player))
+	err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		p, err = s.DB.Store.Profile(ctx, s.players.Owner(player))
 		return err
 	})
 	return p, err
@@ -21,8 +20,8 @@ func (s *Service) Profile(ctx context.Context, player string) (p store.Profile, 
 // Skill returns a player's rating in a queue. During an outage it is that of a new player, so that queues keep working.
 func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
 	skill := store.NewRating.Mu
-	_ = s.use(ctx, func(ctx context.Context) (err error) {
-		skill, err = s.db.Skill(ctx, queue, s.players.Owner(player))
+	_ = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		skill, err = s.DB.Store.Skill(ctx, queue, s.players.Owner(player))
 		return err
 	})
 	return skill
@@ -31,8 +30,8 @@ func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
 // RatingChanges returns what the rounds of a match have done to a player's rating.
 func (s *Service) RatingChanges(ctx context.Context, match, player string) (list []store.RatingChange, err error) {
 	s.players.Load(ctx, player)
-	err = s.use(ctx, func(ctx context.Context) (err error) {
-		list, err = s.db.RatingChanges(ctx, match, s.players.IDs(player))
+	err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		list, err = s.DB.Store.RatingChanges(ctx, match, s.players.IDs(player))
 		return err
 	})
 	return list, err
@@ -40,16 +39,17 @@ func (s *Service) RatingChanges(ctx context.Context, match, player string) (list
 
 // Move gives a guest's progress to an account, see store.Store.Move.
 func (s *Service) Move(ctx context.Context, guest, account, name string) (moved bool, err error) {
-	ask := sync.OnceValue(func() survey { return s.survey(ctx, account) })
-	for _, def := range s.host.Games() { // a save that a match has not written yet is progress too
+	var names []string
+	for _, def := range s.host.Games() {
 		if def.Saves {
-			if err := s.flushSave(ctx, account, host.SaveName(def), absent, ask()); err != nil {
-				return false, err
-			}
+			names = append(names, host.SaveName(def))
 		}
 	}
-	err = s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
-		moved, err = s.db.Move(ctx, guest, account, name)
+	if err := s.Saves.Flush(ctx, account, names...); err != nil { // a save that is not written yet is progress too
+		return false, err
+	}
+	err = s.DB.Write(ctx, func(ctx context.Context) (err error) {
+		moved, err = s.DB.Store.Move(ctx, guest, account, name)
 		return err
 	})
 	return moved, err
@@ -59,8 +59,8 @@ func (s *Service) Move(ctx context.Context, guest, account, name string) (moved 
 func (s *Service) Guests(ctx context.Context, player string) (string, []string, error) {
 	var account string
 	var guests []string
-	err := s.briefly(ctx, func(ctx context.Context) (err error) {
-		account, guests, err = s.db.Guests(ctx, player)
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		account, guests, err = s.DB.Store.Guests(ctx, player)
 		return err
 	})
 	if err != nil {
@@ -72,8 +72,8 @@ func (s *Service) Guests(ctx context.Context, player string) (string, []string, 
 // DeletedAt is identity.Config.Deleted.
 func (s *Service) DeletedAt(ctx context.Context, account string) (time.Time, error) {
 	var at time.Time
-	err := s.briefly(ctx, func(ctx context.Context) (err error) {
-		at, err = s.db.DeletedAt(ctx, account)
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		at, err = s.DB.Store.DeletedAt(ctx, account)
 		return err
 	})
 	if err != nil {
@@ -85,8 +85,8 @@ func (s *Service) DeletedAt(ctx context.Context, account string) (time.Time, err
 // Name returns a player's stored name. It is empty if there is none, and during an outage.
 func (s *Service) Name(ctx context.Context, player string) (name string) {
 	if s != nil {
-		_ = s.use(ctx, func(ctx context.Context) (err error) {
-			name, err = s.db.Name(ctx, player)
+		_ = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+			name, err = s.DB.Store.Name(ctx, player)
 			return err
 		})
 	}
@@ -96,16 +96,6 @@ func (s *Service) Name(ctx context.Context, player string) (name string) {
 // SetName stores a player's name. During an outage, their next result or save does.
 func (s *Service) SetName(ctx context.Context, player, name string) {
 	if s != nil {
-		_ = s.change(ctx, queryTimeout, func(ctx context.Context) error { return s.db.SetName(ctx, player, name) })
+		_ = s.DB.Write(ctx, func(ctx context.Context) error { return s.DB.Store.SetName(ctx, player, name) })
 	}
-}
-
-// Query runs f when a connection is free, and gives it the usual timeout plus extra. An urgent query does not wait
-// behind others. Errors are admin.ErrUnreachable; while the database is down it fails at once.
-func (s *Service) Query(ctx context.Context, urgent bool, extra time.Duration,
-	f func(context.Context, *store.Store) error) error {
-	if urgent {
-		ctx = urgently(ctx)
-	}
-	return s.attempt(ctx, queryTimeout+extra, func(ctx context.Context) error { return f(ctx, s.db) })
 }

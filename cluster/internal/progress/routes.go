@@ -67,7 +67,7 @@ func (s *Service) getPlayer(c *admin.Call, in playerPath) (out playerRecord, err
 }
 
 func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (playerRecord, error) {
-	player = s.owner(ctx, player)
+	player = s.Saves.Owner(ctx, player)
 	places := s.places(ctx, player)
 	if flush {
 		s.flushSeats(ctx, player, places)
@@ -101,8 +101,8 @@ type playerList struct {
 func (s *Service) findPlayers(c *admin.Call, in findPlayersIn) (playerList, error) {
 	out := playerList{[]playerRecord{}}
 	var ids []string
-	err := s.use(c, func(ctx context.Context) (err error) {
-		ids, err = s.db.Named(ctx, token.CleanName(in.Query), maxFound)
+	err := s.DB.Read(c, func(ctx context.Context) (err error) {
+		ids, err = s.DB.Store.Named(ctx, token.CleanName(in.Query), maxFound)
 		return err
 	})
 	if token.ValidID(in.Query) && !slices.Contains(ids, in.Query) {

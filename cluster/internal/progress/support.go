@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -19,7 +18,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/progress/grants"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 )
@@ -41,12 +40,12 @@ func errSeated(match string) error {
 
 func (s *Service) supportRoutes() []admin.Route {
 	const ok, player = http.StatusOK, " /v1/players/{id}"
-	noPlayer := refusal(store.NoPlayer)
+	noPlayer := grants.Refusal(store.NoPlayer)
 	return []admin.Route{
 		admin.Op("listGrantKinds", "GET /v1/grant-kinds", ok, "List the kinds of grants that the games accept",
 			s.listGrantKinds),
 		admin.Op("sendGrant", "POST"+player+"/grants", http.StatusCreated, "Give a player a grant", s.sendGrant).
-			Fails(noPlayer, refusal(store.NoKind), refusal(store.TooMany), admin.ErrKeyReused),
+			Fails(noPlayer, grants.Refusal(store.NoKind), grants.Refusal(store.TooMany), admin.ErrKeyReused),
 		admin.Op("cancelGrant", "DELETE"+player+"/grants/{grant}", http.StatusNoContent, "Cancel a grant that waits",
 			s.cancelGrant).Fails(errNoGrant),
 		admin.Op("correctSave", "POST"+player+"/saves/{save}", ok, "Replace a player's save, if it is unchanged",
@@ -84,9 +83,9 @@ func (s *Service) flushSeats(ctx context.Context, player string, places []place)
 		def, err := s.host.Games().Find(x.Game)
 		if name := host.SaveName(def); err == nil && def.Saves && !x.Sleeping && !slices.Contains(flushed, name) {
 			flushed = append(flushed, name)
-			_ = s.flushSave(ctx, player, name, absent, s.survey(ctx, player))
 		}
 	}
+	_ = s.Saves.Flush(ctx, player, flushed...)
 }
 
 type saveRecord struct {
@@ -114,8 +113,8 @@ type grantRecord struct {
 
 func (s *Service) waitingGrants(ctx context.Context, player string) ([]grantRecord, error) {
 	var grants []store.Grant
-	err := s.use(ctx, func(ctx context.Context) (err error) {
-		grants, err = s.db.GrantsOf(ctx, player)
+	err := s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		grants, err = s.DB.Store.GrantsOf(ctx, player)
 		return err
 	})
 	list := []grantRecord{}
@@ -177,12 +176,12 @@ func compact(data []byte) []byte {
 
 func (s *Service) sendGrant(c *admin.Call, in sendGrantIn) (sentGrant, error) {
 	g := game.Grant{Kind: in.Body.Kind, To: in.ID, Data: compact(in.Body.Data)}
-	if kind, _ := s.grantKind(g.Kind); kind.Check != nil {
+	if kind, _ := s.Grants.Kind(g.Kind); kind.Check != nil {
 		if err := kind.Check(g.Data); err != nil {
 			return sentGrant{}, invalid("data does not fit the kind %s: %v", g.Kind, err)
 		}
 	}
-	id, err := s.Give(c, g, in.Key)
+	id, err := s.Grants.Give(c, g, in.Key)
 	return sentGrant{strconv.FormatInt(id, 10)}, err
 }
 
@@ -194,11 +193,11 @@ type cancelGrantIn struct {
 
 func (s *Service) cancelGrant(c *admin.Call, in cancelGrantIn) (out admin.Nothing, err error) {
 	id, _ := strconv.ParseInt(in.Grant, 10, 64) // no grant has the id 0
-	player := s.owner(c, in.ID)
+	player := s.Saves.Owner(c, in.ID)
 	s.flushSeats(c, player, s.places(c, player)) // a match may have accepted it
 	var cancelled bool
-	err = s.change(c, queryTimeout, func(ctx context.Context) (err error) {
-		cancelled, err = s.db.CancelGrant(ctx, player, id)
+	err = s.DB.Write(c, func(ctx context.Context) (err error) {
+		cancelled, err = s.DB.Store.CancelGrant(ctx, player, id)
 		return err
 	})
 	if err == nil && !cancelled {
@@ -222,20 +221,20 @@ type correctSaveIn struct {
 
 func (s *Service) correctSave(c *admin.Call, in correctSaveIn) (out saveRecord, err error) {
 	save := compact(in.Body.JSON)
-	limit, err := s.SaveLimit(in.Save)
+	limit, err := s.Saves.SaveLimit(in.Save)
 	if err != nil {
 		return out, invalid("%v", err)
 	}
 	if len(save) > limit {
 		return out, invalid("the save has %d bytes, the maximum is %d", len(save), limit)
 	}
-	player := s.owner(c, in.ID)
+	player := s.Saves.Owner(c, in.ID)
 	if p, err := s.Profile(c, player); err != nil || p.Seen.IsZero() {
-		return out, cmp.Or(err, error(refusal(store.NoPlayer)))
+		return out, cmp.Or(err, error(grants.Refusal(store.NoPlayer)))
 	}
-	stored, err := s.storedSave(c, player, in.Save)
+	later, err := s.Saves.IsLater(c, player, in.Save)
 	if err == nil {
-		err = s.checkSave(in.Save, save, stored.Versions.After(s.versions(in.Save)))
+		err = s.checkSave(in.Save, save, later)
 	}
 	change := func(old []byte, _ bool) ([]byte, error) {
 		if recordOf(old).Revision != in.Body.Revision && !bytes.Equal(old, save) { // the latter is a retry
@@ -245,16 +244,13 @@ func (s *Service) correctSave(c *admin.Call, in correctSaveIn) (out saveRecord, 
 	}
 	for evictions := 0; err == nil; evictions++ {
 		var holder string
-		if holder, err = s.UpdateSave(c, player, in.Save, change); holder == "" {
+		if holder, err = s.Saves.UpdateSave(c, player, in.Save, change); holder == "" {
 			break
 		}
 		if !in.Body.Evict || evictions == maxEvictions {
 			return out, errSeated(s.describe(c, player, holder))
 		}
-		_, err = routing.CallOwner[peers.Nothing](c, s.router, holder, "store_evict", seatRequest{holder, player})
-		if errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) {
-			err = nil
-		}
+		err = s.Saves.Evict(c, holder, player)
 	}
 	return recordOf(save), err
 }
@@ -267,19 +263,6 @@ func (s *Service) describe(ctx context.Context, player, match string) string {
 		}
 	}
 	return "match " + match
-}
-
-func (s *Service) handleEvict(ctx context.Context, _ string, in seatRequest) (out peers.Nothing, err error) {
-	m, err := s.host.Find(in.Match)
-	if err != nil {
-		return out, err
-	}
-	for _, id := range s.host.SeatIDs(m.Info().Game, in.Player) {
-		if err == nil && slices.Contains(m.Info().Present, id) {
-			err = m.Commit(ctx, func() error { return m.Remove(id, "support is correcting your progress") })
-		}
-	}
-	return out, err
 }
 
 // checkSave returns an admin.ErrInvalid if a save does not fit the type that a game on structs is known to have for
@@ -310,4 +293,8 @@ func saveLosses(def game.Def, save []byte) (losses []string, err error) {
 		losses, _, err = reviewer.SaveLosses(save)
 	}
 	return losses, err
+}
+
+func invalid(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", admin.ErrInvalid, fmt.Sprintf(format, args...))
 }

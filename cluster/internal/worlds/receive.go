@@ -108,10 +108,10 @@ func (s *Service) arrive(ctx context.Context, m *host.Match, x *loop.Transfer, c
 		for _, p := range x.Players {
 			players = append(players, p.Join())
 		}
-		if s.cfg.Progress == nil {
+		if s.cfg.Saves == nil {
 			return errors.New("this node has no store")
 		}
-		players, err := s.cfg.Progress.LoadSaves(ctx, m.Match, players)
+		players, err := s.cfg.Saves.LoadSaves(ctx, m.Match, players)
 		if err != nil {
 			return err
 		}

@@ -48,7 +48,7 @@ func (s *Service) release(c *admin.Call, in releaseIn) (releasedSaves, error) {
 	if live && !s.cfg.Router.Sleeps(c, in.ID) || x.Problem == nil && s.shown(c, x.Match).Failure == "" {
 		return releasedSaves{}, errRuns
 	}
-	count, err := s.cfg.Progress.Release(c, in.ID, def, func() (*loop.Info, error) {
+	count, err := s.cfg.Saves.Release(c, in.ID, def, func() (*loop.Info, error) {
 		return s.cfg.Durable.Evict(c, in.ID, def, in.DropTicks == "true")
 	})
 	if errors.Is(err, matchfile.ErrRecords) {

@@ -190,7 +190,7 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, x *loop.Transfe
 	for _, p := range x.Players {
 		players = append(players, p.ID)
 	}
-	return retry(ctx, transient, func() error { return s.cfg.Progress.StoreSaves(ctx, m, tick, players) })
+	return retry(ctx, transient, func() error { return s.cfg.Saves.StoreSaves(ctx, m, tick, players) })
 }
 
 // permit is the Permit of transfers.

@@ -26,7 +26,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
-	"github.com/overtime-server/overtime/cluster/internal/progress"
+	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -40,7 +40,7 @@ type Config struct {
 	Failover *failover.Failover
 	Durable  *durable.Service
 	Lobby    *controller.Controller
-	Progress *progress.Service // nil: the node has no store
+	Saves    *saves.Service // nil: the node has no store
 	Log      *slog.Logger
 
 	MaxWorlds int // in the whole cluster

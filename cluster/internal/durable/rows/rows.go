@@ -26,7 +26,7 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// Database is a node's access to the store; see progress.Service.
+// Database is a node's access to the store; see database.DB.
 type Database interface {
 	Query(ctx context.Context, urgent bool, extra time.Duration, f func(context.Context, *store.Store) error) error
 	Down() bool

@@ -328,7 +328,7 @@ func TestSimDeletionEndsSessionsAndRunsTheHook(t *testing.T) {
 // deleteSilently deletes a player as a node of v0.4.0 does, which tells no match.
 func (w *fairWorld) deleteSilently(player string) {
 	query := func(ctx context.Context, db *store.Store) error { return db.Delete(ctx, player) }
-	if err := nodetest.Inside(w.node()).Progress.Query(context.Background(), false, 0, query); err != nil {
+	if err := nodetest.Inside(w.node()).Progress.DB.Query(context.Background(), false, 0, query); err != nil {
 		w.T.Fatal(err)
 	}
 }

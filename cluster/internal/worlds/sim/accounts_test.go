@@ -73,7 +73,7 @@ func TestSimADeletionCutsTheLinks(t *testing.T) {
 
 		// So does a node of v0.4.0, or one that crashes after the commit.
 		query := func(ctx context.Context, db *store.Store) error { return db.Delete(ctx, ada.Player) }
-		if err := w.Alive()[0].Progress.Query(context.Background(), false, 0, query); err != nil {
+		if err := w.Alive()[0].Progress.DB.Query(context.Background(), false, 0, query); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(11 * time.Second)

@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"cmp"
@@ -36,7 +36,7 @@ type surveyAnswer struct {
 
 // survey asks no node while the database is down.
 func (s *Service) survey(ctx context.Context, player string) (found survey) {
-	if s.health.down() {
+	if s.db.Down() {
 		return survey{skipped: true}
 	}
 	ctx, cancel := context.WithTimeout(ctx, surveyTime)

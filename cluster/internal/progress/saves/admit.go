@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -17,8 +18,8 @@ import (
 	"github.com/overtime-server/overtime/netcode"
 )
 
-// entryWait is how long an entry waits for its turn. That leaves it 4 s of the time that netcode allows.
-const entryWait = 3 * time.Second
+// DeletedText is what a player reads who is removed from a match because of their deletion.
+const DeletedText = "your data has been deleted"
 
 // saveUnavailable makes a client try again.
 type saveUnavailable struct{}
@@ -36,14 +37,8 @@ type saveHeld struct{ saveUnavailable }
 
 func (saveHeld) Error() string { return "your saved progress is in a world that is closed right now" }
 
-// Admit is netcode.Config.Admit: it keeps banned players out, and loads the save of everybody else.
+// Admit loads the save of a player who connects to a match. The error is for the player to read.
 func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) error {
-	if s == nil {
-		return nil
-	}
-	if err := s.Banned(a.Who.ID); err != nil {
-		return err
-	}
 	if a.Resume || a.Who.Spectator {
 		return nil
 	}
@@ -86,16 +81,10 @@ func (s *Service) visit(i *loop.Info, id string) store.Visit {
 	return v
 }
 
-// enter runs the queries of an entry when it is its turn. Entries that all began at once would all time out.
+// enter runs the queries of an entry, and turns a failure into an error for the player.
 func (s *Service) enter(ctx context.Context, load func(context.Context) error) error {
-	began, err := time.Now(), errDown
-	if !s.health.down() {
-		err = s.entries.acquire(ctx, entryWait)
-	}
-	if err == nil {
-		defer s.entries.release()
-		err = load(urgently(ctx))
-	}
+	began := time.Now()
+	err := s.db.AsEntry(ctx, load)
 	if err == nil {
 		return nil
 	}
@@ -103,7 +92,9 @@ func (s *Service) enter(ctx context.Context, load func(context.Context) error) e
 		return errSaveHeld
 	}
 	if !errors.Is(ctx.Err(), context.Canceled) { // by a shutdown
-		s.health.refuse(explain(cmp.Or(ctx.Err(), err), "an entry", began))
+		s.refused.Add(1)
+		s.db.Note(database.EntryRefused, "players wait to enter because their saves cannot be loaded in time",
+			database.Explain(cmp.Or(ctx.Err(), database.Cause(err), err), "an entry", began))
 	}
 	return lockout.Mark(lockout.SaveUnavailable, saveUnavailable{})
 }
@@ -112,8 +103,8 @@ func (s *Service) enter(ctx context.Context, load func(context.Context) error) e
 // game store what it has read from a save that was deleted or has changed.
 func (s *Service) replaceStaleSeat(ctx context.Context, i *loop.Info, a *loop.Attach) error {
 	lease := i.Leases[slices.Index(i.Present, a.Who.ID)]
-	return s.use(ctx, func(ctx context.Context) error {
-		ended, err := s.db.HasEnded(ctx, a.Who.ID, s.saveName(i), store.Lease{Match: i.ID, Lease: int64(lease)})
+	return s.db.Read(ctx, func(ctx context.Context) error {
+		ended, err := s.db.Store.HasEnded(ctx, a.Who.ID, s.saveName(i), store.Lease{Match: i.ID, Lease: int64(lease)})
 		if ended {
 			a.Replace = lease
 		}
@@ -147,11 +138,11 @@ func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []jou
 		}
 	}
 	if loads.Wait(); cmp.Or(errs...) != nil {
-		return nil, errDown
+		return nil, database.ErrDown
 	}
 	return slices.DeleteFunc(players, func(who journal.Join) bool {
 		if slices.Contains(deleted, who.ID) {
-			_ = m.Forget(who.ID, deletedText) // or else when the match next comes to a node
+			_ = m.Forget(who.ID, DeletedText) // or else when the match next comes to a node
 			return true
 		}
 		return s.checkSize(m, &who) != nil
@@ -207,17 +198,17 @@ func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.J
 
 // takeLease fails with a store.HeldError while a world holds the save, and with store.ErrDeleted.
 func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join, how entry) error {
-	m, take := s.host.Get(i.ID), s.db.Enter
+	m, take := s.host.Get(i.ID), s.db.Store.Enter
 	x := store.Entrant{Player: who.ID, Name: who.Name, Game: s.saveName(i), Match: i.ID, Transferred: how.transferred}
 	x.Private, x.Grants = m == nil || s.cfg.Private(i.ID, m.Labels), s.getsGrants(x.Game)
 	if how.seated { // the token, and so the name, may be of another id than the seat
 		x.Name = ""
 	}
 	if names.IsWorld(i.ID) {
-		take = s.db.Hold
+		take = s.db.Store.Hold
 	}
 	var refused error
-	err := s.change(ctx, queryTimeout, func(ctx context.Context) error {
+	err := s.db.Write(ctx, func(ctx context.Context) error {
 		save, lease, err := take(ctx, x)
 		if _, held := errors.AsType[store.HeldError](err); held || errors.Is(err, store.ErrDeleted) {
 			refused, err = err, nil

@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"log/slog"
@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
 )
@@ -19,10 +20,8 @@ func TestFailedWriteIsNotOvertaken(t *testing.T) {
 	}
 	for failure, passes := range map[string]int{"lock_not_available": holdBackFailures, "check_violation": 0} {
 		address := storetest.Postgres(t)
-		s, err := Open(Config{Address: address, Log: slog.New(slog.DiscardHandler)})
-		check(err)
-		defer s.Close()
-		check(s.ping(t.Context(), maxTimeout))
+		s := open(t, address, slog.DiscardHandler)
+		check(s.db.Ping(t.Context(), database.MaxTimeout))
 		storetest.Exec(t, address, `CREATE FUNCTION fault() RETURNS trigger LANGUAGE plpgsql AS $$
 			BEGIN RAISE `+failure+`; END $$;
 			CREATE TRIGGER fault BEFORE INSERT ON overtime_applied FOR EACH ROW WHEN (NEW.match_id = 'ab')
@@ -32,7 +31,7 @@ func TestFailedWriteIsNotOvertaken(t *testing.T) {
 				Teams: []store.Team{{Players: []string{duel[:1]}}, {Players: []string{duel[1:]}, Rank: 1}}}})
 			check(err)
 		}
-		_, err = s.spool.put(write{Time: 9, Save: &store.Save{Player: "a", Game: "g", Lease: 1}}) // never waits
+		_, err := s.spool.put(write{Time: 9, Save: &store.Save{Player: "a", Game: "g", Lease: 1}}) // never waits
 		check(err)
 		drain := func(want ...string) {
 			t.Helper()
@@ -41,8 +40,8 @@ func TestFailedWriteIsNotOvertaken(t *testing.T) {
 			for _, w := range s.spool.all() {
 				left = append(left, strings.Join(w.players(), ""))
 			}
-			if !slices.Equal(left, want) || s.health.problem() == nil {
-				t.Fatalf("%s: the spool has %v, want %v; problem %v", failure, left, want, s.health.problem())
+			if !slices.Equal(left, want) || s.db.Problem() == nil {
+				t.Fatalf("%s: the spool has %v, want %v; problem %v", failure, left, want, s.db.Problem())
 			}
 		}
 		for range passes {

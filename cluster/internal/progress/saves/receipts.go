@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"context"
@@ -54,7 +54,7 @@ func (s *Service) syncReceipts(ctx context.Context, m *host.Match, i *loop.Info)
 			tick = max(tick, x.Tick)
 		}
 	}
-	if tick > m.Synced() && i.Outcome == 0 && !s.health.down() {
+	if tick > m.Synced() && i.Outcome == 0 && !s.db.Down() {
 		ctx, cancel := context.WithTimeout(ctx, receiptWait)
 		defer cancel()
 		_ = m.SyncThrough(ctx, tick)

@@ -1,4 +1,4 @@
-package progress
+package database
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 
 func TestSlowWritesGetMoreTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &Service{health: health{log: slog.New(slog.DiscardHandler)}}
+		db := &DB{health: health{log: slog.New(slog.DiscardHandler)}}
 		slow := func(ctx context.Context) error {
 			select {
 			case <-ctx.Done():
@@ -23,22 +23,23 @@ func TestSlowWritesGetMoreTime(t *testing.T) {
 		}
 		impatient, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if s.change(impatient, queryTimeout, slow) == nil || s.health.problem() != nil {
-			t.Errorf("after a caller gave up: %v", s.health.problem())
+		if db.Write(impatient, slow) == nil || db.Problem() != nil {
+			t.Errorf("after a caller gave up: %v", db.Problem())
 		}
+		var retries Patience
 		for attempt, want := range []bool{false, false, false, true, true} {
-			err := s.retries.run(func(timeout time.Duration) error { return s.change(t.Context(), timeout, slow) })
-			if (err == nil) != want || (s.health.problem() == nil) != want {
-				t.Errorf("attempt %d: %v, problem %v", attempt, err, s.health.problem())
+			err := retries.Run(func(timeout time.Duration) error { return db.WriteWithin(t.Context(), timeout, slow) })
+			if (err == nil) != want || (db.Problem() == nil) != want {
+				t.Errorf("attempt %d: %v, problem %v", attempt, err, db.Problem())
 			}
 		}
 	})
 }
 
 func TestNewCauseOfAnOutageIsLogged(t *testing.T) {
-	s, log := limited(t, 1)
+	db, log := limited(1)
 	for _, err := range []error{io.EOF, io.ErrUnexpectedEOF, errors.New("no tables"), errors.New("no tables")} {
-		s.health.set(pinging, err)
+		db.set(pinging, err)
 	}
 	if text := log.String(); strings.Count(text, "\n") != 2 || !strings.Contains(text, "no tables") {
 		t.Error(text)

@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"github.com/overtime-server/overtime/cluster/internal/store"

@@ -1,13 +1,13 @@
-package progress
+package saves
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 )
 
@@ -19,8 +19,6 @@ const (
 	compareEvery = 10 * time.Second // a node looks for confirmed writes that the database has lost
 	compareBatch = 512              // saves in one use of a connection
 )
-
-var errRewound = errors.New("the database has lost commits, as after a failover to a lagging replica or a restore")
 
 // confirmedSaves has the last confirmed write of each lease, until the first comparison after its seat is gone. That
 // bounds it. The zero value is ready.
@@ -96,7 +94,7 @@ func (s *Service) compareSaves(ctx context.Context) {
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
 		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))
-		if err != nil && s.health.down() { // it reports outages itself
+		if err != nil && s.db.Down() { // it reports outages itself
 			return
 		}
 		if err == nil {
@@ -109,8 +107,8 @@ func (s *Service) compareSaves(ctx context.Context) {
 // ended.
 func (s *Service) rewrite(ctx context.Context, saves []*store.Save) (refused []*store.Save, err error) {
 	var lost []*store.Save
-	err = s.use(ctx, func(ctx context.Context) (err error) {
-		lost, err = s.db.Unwritten(ctx, saves)
+	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
+		lost, err = s.db.Store.Unwritten(ctx, saves)
 		return err
 	})
 	if err != nil {
@@ -118,14 +116,14 @@ func (s *Service) rewrite(ctx context.Context, saves []*store.Save) (refused []*
 	}
 	lost, unsynced := s.syncWorlds(ctx, lost)
 	for _, x := range lost {
-		switch r, err := s.writeSave(ctx, queryTimeout, x, false); {
+		switch r, err := s.writeSave(ctx, database.Timeout, x, false); {
 		case err != nil:
 			return nil, err
 		case !r.Leased:
 			refused = append(refused, x)
 		case r.Outcome == store.SaveWritten:
 			s.count(x, r.Outcome)
-			s.health.noteRewind()
+			s.db.NoteRewind()
 			s.cfg.Log.Warn("save written again: the database had lost it", "player", x.Player, "game", x.Game,
 				"match", x.Match)
 		}
@@ -141,7 +139,7 @@ func (s *Service) syncWorlds(ctx context.Context, saves []*store.Save) (ready []
 		failed, asked := synced[x.Match]
 		if x.Held && !asked {
 			lease := store.Lease{Match: x.Match, Lease: x.Lease}
-			limited, cancel := context.WithTimeout(ctx, queryTimeout)
+			limited, cancel := context.WithTimeout(ctx, database.Timeout)
 			_, failed = s.reclaim(limited, flushRequest{Lease: lease, Player: x.Player, Game: x.Game})
 			cancel()
 			synced[x.Match] = failed
@@ -156,10 +154,10 @@ func (s *Service) syncWorlds(ctx context.Context, saves []*store.Save) (ready []
 // restore gives the database what it has lost of a save, and of the right to it.
 func (s *Service) restore(ctx context.Context, player, game string, found survey) error {
 	if found.skipped {
-		return errDown
+		return database.ErrDown
 	}
 	if accounts := s.accounts(player); len(accounts) > 0 {
-		if err := s.use(ctx, func(ctx context.Context) error { return s.repeatMoves(ctx, accounts) }); err != nil {
+		if err := s.db.Read(ctx, func(ctx context.Context) error { return s.repeatMoves(ctx, accounts) }); err != nil {
 			return err
 		}
 	}
@@ -180,8 +178,8 @@ func (s *Service) restore(ctx context.Context, player, game string, found survey
 }
 
 func (s *Service) retake(ctx context.Context, x *store.Save) error {
-	return s.use(ctx, func(ctx context.Context) error {
-		retaken, err := s.db.Retake(ctx, x.Player, x.Game, store.Lease{Match: x.Match, Lease: x.Lease})
+	return s.db.Read(ctx, func(ctx context.Context) error {
+		retaken, err := s.db.Store.Retake(ctx, x.Player, x.Game, store.Lease{Match: x.Match, Lease: x.Lease})
 		if retaken {
 			s.noteRetaken(x.Player, x.Game, x.Match)
 		}
@@ -205,28 +203,32 @@ func (s *Service) accounts(players ...string) map[string]string {
 
 // repeatMoves is a query that keeps accounts from starting over because the database has lost their first sign-in.
 func (s *Service) repeatMoves(ctx context.Context, accounts map[string]string) error {
-	repeated, err := s.db.RepeatMoves(ctx, accounts)
+	repeated, err := s.db.Store.RepeatMoves(ctx, accounts)
 	if repeated {
 		s.noteMoved()
 	}
 	return err
 }
 
+// WriteFor runs a write that may give a player progress, once the database knows all their ids.
+func (s *Service) WriteFor(ctx context.Context, player string, query func(context.Context) error) error {
+	s.players.Load(ctx, player)
+	return s.db.Write(ctx, func(ctx context.Context) error {
+		if err := s.repeatMoves(ctx, s.accounts(player)); err != nil {
+			return err
+		}
+		return query(ctx)
+	})
+}
+
 func (s *Service) noteMoved() {
-	s.health.noteRewind()
+	s.db.NoteRewind()
 	s.cfg.Log.Warn("guest moved to their account again: the database had lost that")
 }
 
 func (s *Service) noteRetaken(player, game, match string) {
 	s.retaken.Add(1)
-	s.health.noteRewind()
+	s.db.NoteRewind()
 	s.cfg.Log.Warn("lease of a save taken again: the database had lost it", "player", player, "game", game,
 		"match", match)
-}
-
-// noteRewind has Problems say for a while that the database has gone back.
-func (h *health) noteRewind() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.rewind = incident{cause: errRewound, at: time.Now()}
 }

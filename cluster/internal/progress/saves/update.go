@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"bytes"
@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/identity"
@@ -41,23 +43,23 @@ func (s *Service) SaveLimit(name string) (int, error) {
 
 // ReadSave returns a player's save, including what their matches have not written yet.
 func (s *Service) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
-	player = s.owner(ctx, player)
-	if err := s.flushSave(ctx, player, name, absent, s.survey(ctx, player)); err != nil {
+	player = s.Owner(ctx, player)
+	if err := s.Flush(ctx, player, name); err != nil {
 		return nil, err
 	}
 	save, err := s.storedSave(ctx, player, name)
 	return save.Data, err
 }
 
-// owner returns who has the progress of an id.
-func (s *Service) owner(ctx context.Context, player string) string {
+// Owner returns who has the progress of an id.
+func (s *Service) Owner(ctx context.Context, player string) string {
 	s.players.Load(ctx, player)
 	return s.players.Owner(player)
 }
 
 func (s *Service) storedSave(ctx context.Context, player, name string) (save store.Stored, err error) {
-	err = s.use(ctx, func(ctx context.Context) (err error) {
-		save, err = s.db.Saved(ctx, player, name)
+	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
+		save, err = s.db.Store.Saved(ctx, player, name)
 		return err
 	})
 	return save, err
@@ -69,7 +71,7 @@ type Change func(save []byte, later bool) ([]byte, error)
 // UpdateSave replaces a player's save by what change returns, unless they have a seat in a match that may write it.
 // It returns that match then. change may be called again if something else comes first.
 func (s *Service) UpdateSave(ctx context.Context, player, name string, change Change) (holder string, err error) {
-	player = s.owner(ctx, player)
+	player = s.Owner(ctx, player)
 	end := time.Now().Add(updateTimeout)
 	for range backoff.Attempts(ctx, 10*time.Millisecond, maxUpdatePause) {
 		holder, err = s.tryUpdate(ctx, player, name, change)
@@ -92,8 +94,8 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string, change Cha
 		return "", err
 	}
 	var claim store.Claim
-	err = s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
-		claim, err = s.db.Claim(ctx, player, name, seatTimeout)
+	err = s.db.Write(ctx, func(ctx context.Context) (err error) {
+		claim, err = s.db.Store.Claim(ctx, player, name, seatTimeout)
 		return err
 	})
 	if err != nil {
@@ -110,8 +112,8 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string, change Cha
 		return "", errAgain
 	}
 	if len(claim.Matches) > 0 {
-		err = s.change(ctx, queryTimeout, func(ctx context.Context) error {
-			return s.db.WriteDeferred(ctx, player, name)
+		err = s.db.Write(ctx, func(ctx context.Context) error {
+			return s.db.Store.WriteDeferred(ctx, player, name)
 		})
 		if err != nil {
 			return "", err
@@ -131,8 +133,8 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string, change Cha
 		return "", err
 	}
 	var replaced bool
-	err = s.change(ctx, queryTimeout, func(ctx context.Context) (err error) {
-		replaced, err = s.db.Replace(ctx, &claim, old.Data, next)
+	err = s.db.Write(ctx, func(ctx context.Context) (err error) {
+		replaced, err = s.db.Store.Replace(ctx, &claim, old.Data, next)
 		return err
 	})
 	if err == nil && !replaced {
@@ -178,4 +180,41 @@ func (s *Service) handleSeat(_ context.Context, _ string, in seatRequest) (strin
 		return present[k], nil
 	}
 	return "", nil
+}
+
+func (s *Service) handleEvict(ctx context.Context, _ string, in seatRequest) (out peers.Nothing, err error) {
+	m, err := s.host.Find(in.Match)
+	if err != nil {
+		return out, err
+	}
+	for _, id := range s.host.SeatIDs(m.Info().Game, in.Player) {
+		if err == nil && slices.Contains(m.Info().Present, id) {
+			err = m.Commit(ctx, func() error { return m.Remove(id, "support is correcting your progress") })
+		}
+	}
+	return out, err
+}
+
+// Evict removes a player from a match, so that their save can be corrected. The match need not exist.
+func (s *Service) Evict(ctx context.Context, match, player string) error {
+	_, err := routing.CallOwner[peers.Nothing](ctx, s.router, match, "store_evict", seatRequest{match, player})
+	if errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) {
+		return nil
+	}
+	return err
+}
+
+// Flush has a player's matches write what they have of the saves with some names.
+func (s *Service) Flush(ctx context.Context, player string, names ...string) (err error) {
+	ask := sync.OnceValue(func() survey { return s.survey(ctx, player) })
+	for _, name := range names {
+		err = cmp.Or(err, s.flushSave(ctx, player, name, absent, ask()))
+	}
+	return err
+}
+
+// IsLater reports whether a later version of its games has written a stored save.
+func (s *Service) IsLater(ctx context.Context, player, name string) (bool, error) {
+	stored, err := s.storedSave(ctx, player, name)
+	return stored.Versions.After(s.versions(name)), err
 }

@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
@@ -32,7 +33,7 @@ type arrival struct {
 
 // arrivals is a queue. The zero value is ready.
 type arrivals struct {
-	settling *turns // static; held by settle, so that its caller knows that earlier visits have been written
+	settling *database.Turns // static; held by Settle, so that its caller knows that earlier visits have been written
 
 	mu      sync.Mutex // guards the following
 	list    []arrival
@@ -57,18 +58,18 @@ func (q *arrivals) take() (list []arrival, dropped int) {
 func (s *Service) noteVisit(ctx context.Context, v store.Visit) {
 	ctx, cancel := context.WithTimeout(ctx, visitTimeout)
 	defer cancel()
-	if s.briefly(ctx, func(ctx context.Context) error { return s.db.Return(ctx, v) }) != nil {
+	if s.db.Briefly(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, v) }) != nil {
 		s.arrivals.add(arrival{visit: &v})
 	}
 }
 
-// settle writes the arrivals that are due.
-func (s *Service) settle(ctx context.Context) {
-	if s.arrivals.settling.acquire(ctx, maxTimeout) != nil {
+// Settle writes the arrivals that are due.
+func (s *Service) Settle(ctx context.Context) {
+	if s.arrivals.settling.Acquire(ctx, database.MaxTimeout) != nil {
 		return
 	}
-	defer s.arrivals.settling.release()
-	if s.health.down() {
+	defer s.arrivals.settling.Release()
+	if s.db.Down() {
 		return
 	}
 	list, dropped := s.arrivals.take()
@@ -85,10 +86,10 @@ func (s *Service) settle(ctx context.Context) {
 		case err != nil:
 			return false
 		case a.visit != nil:
-			err = s.use(ctx, func(ctx context.Context) error { return s.db.Return(ctx, *a.visit) })
+			err = s.db.Read(ctx, func(ctx context.Context) error { return s.db.Store.Return(ctx, *a.visit) })
 		case a.m.Info().Seated(a.player):
-			err = s.change(ctx, queryTimeout, func(ctx context.Context) error {
-				return s.db.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
+			err = s.db.Write(ctx, func(ctx context.Context) error {
+				return s.db.Store.Seat(ctx, a.player, s.saveName(a.m.Info()), a.lease)
 			})
 		default:
 			return false

@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/identity"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -58,8 +59,8 @@ func (s *Service) flushHolders(ctx context.Context, save flushRequest,
 	own store.Lease) (there presence, deferred bool, err error) {
 	var holders []store.Lease
 	var waiting string
-	err = s.use(ctx, func(ctx context.Context) (err error) {
-		holders, waiting, err = s.db.Holders(ctx, save.Player, save.Game)
+	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
+		holders, waiting, err = s.db.Store.Holders(ctx, save.Player, save.Game)
 		return err
 	})
 	if err != nil {
@@ -102,7 +103,7 @@ func (s *Service) flushSave(ctx context.Context, player, game string, limit pres
 	if err != nil || !deferred || there > limit {
 		return err
 	}
-	err = s.change(ctx, queryTimeout, func(ctx context.Context) error { return s.db.WriteDeferred(ctx, player, game) })
+	err = s.db.Write(ctx, func(ctx context.Context) error { return s.db.Store.WriteDeferred(ctx, player, game) })
 	if err == nil { // its match may have saved again
 		_, _, err = s.flushHolders(ctx, flushRequest{Player: player, Game: game}, store.Lease{})
 	}
@@ -113,13 +114,13 @@ func (s *Service) flushSave(ctx context.Context, player, game string, limit pres
 // this is up to its node.
 func (s *Service) writeDeferred(ctx context.Context) {
 	var list []store.Deferred
-	_ = s.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
-		list, err = s.db.Deferred(ctx, seatTimeout)
+	_ = s.db.Read(ctx, func(ctx context.Context) (err error) { // it reports outages itself
+		list, err = s.db.Store.Deferred(ctx, seatTimeout)
 		return err
 	})
 	for _, x := range list {
 		if !s.router.Elsewhere(x.Holder) && s.presenceHere(ctx, x.Holder, x.Player) == absent {
-			limited, cancel := context.WithTimeout(ctx, queryTimeout)
+			limited, cancel := context.WithTimeout(ctx, database.Timeout)
 			_ = s.flushSave(limited, x.Player, x.Game, absent, s.survey(limited, x.Player)) // it stays in the list
 			cancel()
 		}
@@ -170,7 +171,7 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 	stayed := rec.Owner == before.Owner || rec.Since == 1 // the record of a new match may have come meanwhile
 	for _, a := range answers {
 		if a.Failed {
-			return online, errDown
+			return online, database.ErrDown
 		}
 		reached, found = reached || a.Node == rec.Owner && stayed, max(found, a.Presence)
 	}
@@ -182,7 +183,7 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 
 func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (flushResponse, error) {
 	out := flushResponse{Node: s.cfg.Peers.ID(), Presence: absent}
-	lasting := urgently(s.cfg.Peers.Life())                      // the call's deadline is too short for a distant database
+	lasting := database.Urgently(s.cfg.Peers.Life())             // the call's deadline is too short for a distant database
 	if m := s.host.Get(in.Match); m != nil && m.Config().World { // reclaim has found it over, and Ended is at work
 		out.Failed = true
 	} else if m != nil {
@@ -214,11 +215,11 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 	if w.Save == nil || w.Save.Held {
 		return s.apply(ctx, w)
 	}
-	if r, err := s.save(ctx, queryTimeout, w.Save, false); r.Leased || err != nil {
+	if r, err := s.save(ctx, database.Timeout, w.Save, false); r.Leased || err != nil {
 		return err
 	}
 	own := store.Lease{Match: i.ID, Lease: w.Save.Lease}
 	there, _, err := s.flushHolders(ctx, flushRequest{Player: w.Save.Player, Game: w.Save.Game}, own)
 	reclaim := err == nil && (there == absent || there == offline && s.presenceIn(i, w.Save.Player) == online)
-	return s.saveOrReject(ctx, queryTimeout, w.Save, reclaim)
+	return s.saveOrReject(ctx, database.Timeout, w.Save, reclaim)
 }

@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"context"
@@ -12,12 +12,12 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
 const (
-	retryEvery      = time.Second
 	handOverTimeout = 5 * time.Second
 	spoolWriters    = 4  // writes of the spool that are delivered at once
 	copies          = 2  // other nodes that keep a spooled write
@@ -25,12 +25,6 @@ const (
 
 	holdBackFailures = 10 // after more, a spooled result no longer holds back later ones of its players
 )
-
-// Down reports whether the database is known to be unreachable.
-func (s *Service) Down() bool { return s.health.down() }
-
-// Spooling reports whether any write waits for the database.
-func (s *Service) Spooling() bool { return s != nil && s.spool.len() > 0 }
 
 // Ended delivers what a match had pending at its end. Call it before other nodes are told of the end: until then, the
 // standby would deliver it if this node died.
@@ -48,11 +42,8 @@ func (s *Service) Ended(m *host.Match) {
 // its saves instead of spooling them, since its checkpoints are safer. Its Info must be synced.
 func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) error {
 	var writes []write
-	for _, round := range pendingRounds(i, m.Labels, s.players, s.cfg.Boards().For(i.Game).LowerIsBetter) {
-		if r := s.result(round); len(r.Scores)+len(r.Teams)+len(r.Unrated) > 0 {
-			r.Aliases = round.aliases
-			writes = append(writes, write{Result: &r})
-		}
+	for _, r := range s.cfg.Results(m, i) {
+		writes = append(writes, write{Result: r})
 	}
 	for _, x := range i.Pending.Saves {
 		writes = append(writes, s.saveWrite(i, x))
@@ -68,7 +59,7 @@ func (s *Service) Deliver(ctx context.Context, m *host.Match, i *loop.Info) erro
 		}
 		if w.Save != nil && w.Save.Held && i.Outcome == 0 {
 			s.replicate(ctx, left)
-			return errDown
+			return database.ErrDown
 		}
 		kept, err := s.spool.put(w)
 		if err != nil {
@@ -97,19 +88,9 @@ func (s *Service) saveWrite(i *loop.Info, x loop.Save) write {
 // changedAt returns the tick of a save that saveWrite has made.
 func changedAt(x *store.Save) uint32 { return uint32(x.Version) }
 
-// result asks the game what a round writes. After a panic it writes nothing.
-func (s *Service) result(r *Round) store.Result {
-	defer func() {
-		if p := recover(); p != nil {
-			s.cfg.Log.Error("OnResult panicked: the round is not counted", "match", r.Match, "round", r.Round, "err", p)
-		}
-	}()
-	return s.cfg.Writes(r)
-}
-
 // apply is a write for which somebody waits.
 func (s *Service) apply(ctx context.Context, w write) error {
-	return s.applyWithin(ctx, queryTimeout, w)
+	return s.applyWithin(ctx, database.Timeout, w)
 }
 
 func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w write) error {
@@ -117,11 +98,11 @@ func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w writ
 		return s.saveOrReject(ctx, timeout, w.Save, false)
 	}
 	outcome := store.SaveWritten
-	err := s.change(ctx, timeout, func(ctx context.Context) error {
+	err := s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error {
 		if err := s.repeatMoves(ctx, s.accounts(w.players()...)); err != nil {
 			return err
 		}
-		if err := s.db.Apply(ctx, w.Result); !errors.Is(err, store.ErrRepeat) {
+		if err := s.db.Store.Apply(ctx, w.Result); !errors.Is(err, store.ErrRepeat) {
 			return err
 		}
 		outcome = store.SaveRepeated
@@ -135,15 +116,15 @@ func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w writ
 
 // drain delivers the spool. If it is empty after a failed write, drain finds out whether writes work again.
 func (s *Service) drain(ctx context.Context) {
-	if s.health.down() {
+	if s.db.Down() {
 		return
 	}
 	if s.spool.len() > 0 {
-		s.settle(ctx) // visits decide for whom results count
-	} else if s.health.cause(writing) != nil {
-		_ = s.retries.run(func(timeout time.Duration) error { return s.change(ctx, timeout, s.db.TryWrite) })
+		s.Settle(ctx) // visits decide for whom results count
+	} else if s.db.WriteFailed() {
+		_ = s.retries.Run(func(timeout time.Duration) error { return s.db.WriteWithin(ctx, timeout, s.db.Store.TryWrite) })
 	} else {
-		s.retries.reset()
+		s.retries.Reset()
 	}
 	var stuck error
 	waiting := heldBack{}
@@ -151,22 +132,22 @@ func (s *Service) drain(ctx context.Context) {
 		count := independent(list[:min(len(list), spoolWriters)])
 		batch := slices.DeleteFunc(list[:count], waiting.holds)
 		errs := s.drainAtOnce(ctx, batch)
-		if list = list[count:]; ctx.Err() != nil || s.health.down() {
+		if list = list[count:]; ctx.Err() != nil || s.db.Down() {
 			return
 		}
 		for i, err := range errs {
-			if failure, ok := errors.AsType[hidden](err); ok && errors.Is(failure.cause, errBusy) {
+			if cause := database.Cause(err); errors.Is(cause, database.ErrBusy) {
 				return // the next pass keeps the order
-			} else if ok {
-				stuck = failure.cause
-				s.health.set(draining, stuck)
+			} else if cause != nil {
+				stuck = cause
+				s.db.SetStuck(stuck)
 				if batch[i].Result != nil && store.Transient(stuck) && batch[i].failures.Add(1) <= holdBackFailures {
 					waiting.add(batch[i])
 				}
 			}
 		}
 	}
-	s.health.set(draining, stuck)
+	s.db.SetStuck(stuck)
 }
 
 // heldBack is the players whose results wait for the next pass over the spool, because an earlier one does. Saves have
@@ -194,7 +175,7 @@ func (s *Service) drainAtOnce(ctx context.Context, list []*spooled) []error {
 	var work sync.WaitGroup
 	for i, w := range list {
 		work.Go(func() {
-			errs[i] = s.retries.run(func(timeout time.Duration) error { return s.applyWithin(ctx, timeout, w.write) })
+			errs[i] = s.retries.Run(func(timeout time.Duration) error { return s.applyWithin(ctx, timeout, w.write) })
 			if errs[i] == nil {
 				s.spool.remove(w)
 			}
@@ -221,7 +202,7 @@ func independent(list []*spooled) int {
 // protect retries the spool's files, and during an outage makes sure that other nodes have copies of it.
 func (s *Service) protect(ctx context.Context) {
 	_, _ = s.spool.retry() // it logs when the disk fails
-	if s.health.problem() != nil {
+	if s.db.Problem() != nil {
 		s.replicate(ctx, s.spool.all())
 	}
 }
@@ -271,7 +252,7 @@ func (s *Service) handleKeep(_ context.Context, _ string, writes []write) (out p
 
 // HandOver delivers the spool, or passes it on, when the node stops.
 func (s *Service) HandOver(ctx context.Context) {
-	if s == nil || s.spool.len() == 0 {
+	if s.spool.len() == 0 {
 		return
 	}
 	limited, cancel := context.WithTimeout(ctx, handOverTimeout) // a slow database must leave time for the copies
@@ -284,14 +265,11 @@ func (s *Service) HandOver(ctx context.Context) {
 // Retry follows HandOver and needs no other node. It tries the database and the disk again. The error says how many
 // writes would be lost with this process.
 func (s *Service) Retry(ctx context.Context) error {
-	if s == nil {
-		return nil
-	}
 	if _, err := s.spool.atRisk(); err == nil {
 		return nil
 	}
-	if s.health.down() {
-		_ = s.ping(ctx, maxTimeout) // drain sees the outcome
+	if s.db.Down() {
+		_ = s.db.Ping(ctx, database.MaxTimeout) // drain sees the outcome
 	}
 	s.drain(ctx)
 	if left, err := s.spool.atRisk(); err != nil {

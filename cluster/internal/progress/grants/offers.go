@@ -1,4 +1,4 @@
-package progress
+package grants
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -64,14 +65,14 @@ type offerer struct {
 }
 
 func (s *Service) acceptsGrants() bool {
-	return slices.ContainsFunc(s.host.Games(), func(def game.Def) bool { return len(def.Grants) > 0 })
+	return slices.ContainsFunc(s.cfg.Host.Games(), func(def game.Def) bool { return len(def.Grants) > 0 })
 }
 
 // tellSeats tells the nodes that may have a seat of a player that a grant waits. It does not block.
 func (s *Service) tellSeats(player string) {
 	p := s.cfg.Peers
 	p.Go(func() {
-		locator.Ask(p.Life(), s.host.Locator(), s.players.IDs(player),
+		locator.Ask(p.Life(), s.cfg.Host.Locator(), s.cfg.Players.IDs(player),
 			func(ctx context.Context, node string, _ []string) (peers.Nothing, error) {
 				return peers.Call[peers.Nothing](ctx, p, node, "store_granted", player)
 			})
@@ -79,11 +80,11 @@ func (s *Service) tellSeats(player string) {
 }
 
 func (s *Service) handleGranted(_ context.Context, _ string, player string) (peers.Nothing, error) {
-	if s.notices != nil && len(s.host.Seated(player)) > 0 {
+	if s.notices != nil && len(s.cfg.Host.Seated(player)) > 0 {
 		select {
 		case s.notices <- player:
 		default:
-			s.health.note(&s.health.grant, "grants are late", errors.New("they come faster than they are offered"))
+			s.db.Note(database.GrantFailed, "grants are late", errors.New("they come faster than they are offered"))
 		}
 	}
 	return peers.Nothing{}, nil
@@ -121,7 +122,7 @@ func (s *Service) offerGrants() {
 
 func (o *offerer) allSeats() (seats []*grantSeat) {
 	maps.DeleteFunc(o.matches, func(m *host.Match, _ followed) bool { return m.Info().Outcome != 0 })
-	for _, m := range o.host.All() {
+	for _, m := range o.cfg.Host.All() {
 		seats = slices.AppendSeq(seats, maps.Values(o.follow(m)))
 	}
 	return seats
@@ -129,8 +130,8 @@ func (o *offerer) allSeats() (seats []*grantSeat) {
 
 // wake makes the seats of a player due, and returns them.
 func (o *offerer) wake(player string) (seats []*grantSeat) {
-	ids := o.players.IDs(player)
-	for _, m := range o.host.Seated(player) {
+	ids := o.cfg.Players.IDs(player)
+	for _, m := range o.cfg.Host.Seated(player) {
 		for _, x := range o.follow(m) {
 			if slices.Contains(ids, x.player) {
 				x.due, seats = time.Now(), append(seats, x)
@@ -171,10 +172,10 @@ func (o *offerer) ask(ctx context.Context, seats []*grantSeat) {
 	}
 	slices.Sort(players)
 	var waiting []store.Waiting
-	err := errDown
+	err := database.ErrDown
 	if o.running < maxOffering {
-		err = o.use(ctx, func(ctx context.Context) (err error) { // it reports outages itself
-			waiting, err = o.db.WaitingFor(ctx, slices.Compact(players))
+		err = o.db.Read(ctx, func(ctx context.Context) (err error) { // it reports outages itself
+			waiting, err = o.db.Store.WaitingFor(ctx, slices.Compact(players))
 			return err
 		})
 	}
@@ -245,7 +246,7 @@ func (o *offerer) finish(out offered) {
 func (s *Service) offer(ctx context.Context, x *grantSeat, ids []int64) offered {
 	out := offered{seat: x}
 	for batch := range slices.Chunk(ids, offerBatch) {
-		limited, cancel := context.WithTimeout(ctx, queryTimeout)
+		limited, cancel := context.WithTimeout(ctx, database.Timeout)
 		err := s.offerInOneTick(limited, &out, batch)
 		cancel()
 		if out.failed = err != nil; out.failed {
@@ -257,8 +258,8 @@ func (s *Service) offer(ctx context.Context, x *grantSeat, ids []int64) offered 
 
 func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64) error {
 	var grants []store.Grant
-	err := s.use(ctx, func(ctx context.Context) (err error) {
-		grants, err = s.db.Grants(ctx, ids)
+	err := s.db.Read(ctx, func(ctx context.Context) (err error) {
+		grants, err = s.db.Store.Grants(ctx, ids)
 		return err
 	})
 	m := out.seat.m
@@ -278,11 +279,11 @@ func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64)
 		case r := <-reply:
 			if r.Err != nil {
 				out.declined = true
-				s.grants.declined.Add(1)
+				s.declined.Add(1)
 				continue
 			}
 			out.accepted = append(out.accepted, grants[k].ID)
-			s.grants.accepted.Add(1)
+			s.accepted.Add(1)
 		case <-ctx.Done():
 			return ctx.Err()
 		}

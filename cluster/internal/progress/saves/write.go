@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"context"
@@ -29,8 +29,8 @@ func (s *Service) writeSave(ctx context.Context, timeout time.Duration, x *store
 	reclaim bool) (r store.Receipt, err error) {
 	linked := *x
 	linked.Accounts = s.accounts(x.Player)
-	err = s.change(ctx, timeout, func(ctx context.Context) (err error) {
-		r, err = s.db.Save(ctx, &linked, reclaim)
+	err = s.db.WriteWithin(ctx, timeout, func(ctx context.Context) (err error) {
+		r, err = s.db.Store.Save(ctx, &linked, reclaim)
 		return err
 	})
 	if err != nil {
@@ -83,9 +83,4 @@ func (s *Service) count(x *store.Save, outcome store.Outcome) {
 	if message := warnings[outcome]; message != "" {
 		s.cfg.Log.Warn(message, "player", x.Player, "game", x.Game, "match", x.Match)
 	}
-}
-
-func (s *Service) refusedSaves() uint64 {
-	return s.outcomes[store.SaveDeferred].Load() + s.outcomes[store.SaveTaken].Load() +
-		s.outcomes[store.SaveDeleted].Load()
 }

@@ -1,4 +1,4 @@
-package progress
+package saves
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
@@ -64,7 +65,7 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	} else if slices.Contains(i.Parting, lease) {
 		found = offline
 	}
-	lasting := urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
+	lasting := database.Urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
 	switch k := slices.IndexFunc(i.Pending.Saves, func(x loop.Save) bool { return x.Lease == lease }); {
 	case err != nil:
 	case k >= 0:
@@ -91,7 +92,7 @@ func (s *Service) Release(ctx context.Context, world string, def game.Def,
 	var writes []write
 	for _, x := range owed.Pending.Saves {
 		if s == nil {
-			return 0, errDown
+			return 0, database.ErrDown
 		}
 		writes = append(writes, s.saveWrite(owed, x))
 		held = slices.DeleteFunc(held, func(in flushRequest) bool { return in.Lease.Lease == int64(x.Lease) })
@@ -113,8 +114,8 @@ func (s *Service) heldBy(ctx context.Context, world, save string) (held []flushR
 		return nil, nil
 	}
 	var leases map[string]int64
-	err = s.attempt(ctx, maxTimeout, func(ctx context.Context) (err error) {
-		leases, err = s.db.HeldBy(ctx, world, save)
+	err = s.db.Attempt(ctx, database.MaxTimeout, func(ctx context.Context) (err error) {
+		leases, err = s.db.Store.HeldBy(ctx, world, save)
 		return err
 	})
 	if err != nil {
@@ -140,8 +141,8 @@ func (s *Service) evictHolders(ctx context.Context, player string, world *loop.I
 	}
 	var holders []store.Lease
 	var deferred string
-	err = s.use(ctx, func(ctx context.Context) (err error) {
-		holders, deferred, err = s.db.Holders(ctx, player, in.Game)
+	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
+		holders, deferred, err = s.db.Store.Holders(ctx, player, in.Game)
 		return err
 	})
 	for _, in.Lease = range holders {
@@ -178,13 +179,23 @@ func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, pl
 	})
 }
 
+// StoreFor is StoreSaves for a grant, which needs only what its tick has changed in the save of its sender.
+func (s *Service) StoreFor(ctx context.Context, m *host.Match, tick uint32, sender string) error {
+	taken := func(player string, changed uint32) bool { return player == sender && changed >= tick }
+	err := s.storeSaves(ctx, m, tick, nil, taken)
+	if err == nil && s.rejected.get(playerIn{m.ID(), sender}) >= tick {
+		return ErrLeaseLost
+	}
+	return err
+}
+
 // storeSaves ignores the lost lease of a save that is not needed. changed is the tick of its last change.
 func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, players []string,
 	needed func(player string, changed uint32) bool) error {
 	m.Refresh(tick)
 	i, err := m.AwaitTick(ctx, tick)
 	if err != nil || s.cfg.Barrier.Wait(ctx) != nil {
-		return errDown
+		return database.ErrDown
 	}
 	s.syncReceipts(ctx, m, i)
 	for k, lease := range i.Leases {
@@ -217,7 +228,7 @@ func (s *Service) storeSaves(ctx context.Context, m *host.Match, tick uint32, pl
 }
 
 func (s *Service) saveLeased(ctx context.Context, x *store.Save) error {
-	r, err := s.save(ctx, queryTimeout, x, false)
+	r, err := s.save(ctx, database.Timeout, x, false)
 	if err == nil && !r.Leased {
 		return ErrLeaseLost
 	}

@@ -1,0 +1,110 @@
+// Package database is a node's access to its store. It shares the connections, limits how long a query takes, and knows
+// whether the database is available.
+package database
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+)
+
+// Timeouts of queries, from when they have a connection.
+const (
+	Timeout    = 5 * time.Second // of a query for which somebody waits, and of the first attempt at any other
+	MaxTimeout = 5 * time.Minute
+)
+
+const (
+	// RetryEvery is the pause of background work that waits for the database.
+	RetryEvery = time.Second
+
+	turnTimeout  = 5 * time.Second // for a free connection
+	startTimeout = 8 * time.Second // after which a starting node goes on without the database
+)
+
+// ErrDown is an admin.ErrUnreachable that hides the database's own errors from players.
+var ErrDown = peers.Unavailable("the store is unavailable")
+
+// Config is what a DB is made from.
+type Config struct {
+	Address string // see store.Open
+	Peers   *peers.Peers
+	Log     *slog.Logger
+	Route   Route // may be nil
+}
+
+// A Route runs each query on its way to the database. Simulations delay and lose queries there.
+type Route func(ctx context.Context, query func(context.Context) error) error
+
+func (r Route) run(ctx context.Context, query func(context.Context) error) error {
+	if r == nil {
+		return query(ctx)
+	}
+	return r(ctx, query)
+}
+
+// DB runs queries. Its methods may be called from any goroutine.
+type DB struct {
+	Store *store.Store // for the functions that are passed to Read, Write and their variants
+
+	cfg     Config
+	queries *Turns // one for each connection
+	entries *Turns // of players whose saves are being loaded
+	calls   *Turns // of the calls of matches
+	health         // locks itself
+}
+
+// Open opens the store, and runs a first query. It fails if the database rejects the node, but not if it is merely
+// unreachable.
+func Open(cfg Config, first func(context.Context, *store.Store) error) (*DB, error) {
+	opened, err := store.Open(cfg.Address)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+	defer cancel()
+	if err = opened.Ping(ctx); err == nil {
+		err = first(ctx, opened)
+	}
+	if err != nil && !store.IsPostgres(cfg.Address) {
+		return nil, errors.Join(fmt.Errorf("%s: %w", cfg.Address, err), opened.Close())
+	}
+	if err != nil && !store.Transient(err) {
+		return nil, errors.Join(err, opened.Close())
+	}
+	db := &DB{Store: opened, cfg: cfg, health: health{log: cfg.Log}, calls: NewTurns(callWriters)}
+	db.limitTo(opened.Connections())
+	db.set(pinging, err)
+	return db, nil
+}
+
+// Start starts the goroutines, which end with the node.
+func (db *DB) Start() {
+	db.Every(RetryEvery, db.watcher())
+	db.Every(RetryEvery, func(ctx context.Context) {
+		if !db.Down() {
+			db.Store.Warm(ctx)
+		}
+	})
+	db.Every(time.Hour, func(ctx context.Context) { _ = db.Attempt(ctx, MaxTimeout, db.Store.Prune) })
+}
+
+// Every calls f with pauses on a new goroutine, until the node ends.
+func (db *DB) Every(period time.Duration, f func(context.Context)) {
+	ctx := db.cfg.Peers.Life()
+	db.cfg.Peers.Go(func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(period):
+				f(ctx)
+			}
+		}
+	})
+}

@@ -1,0 +1,170 @@
+// Package grants takes grants into the store, once for each key, and offers those that wait to the seats of a node.
+package grants
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync/atomic"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/identity"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
+	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/netcode/token"
+)
+
+const (
+	maxKey = 255 // bytes
+
+	// staleSave is no game.ErrCallRefused: the value is still in the stored save, so a refund would duplicate it.
+	staleSave store.Refusal = "a save of the sender is in use by another match"
+)
+
+// Config is what a Service is made from.
+type Config struct {
+	Peers   *peers.Peers
+	Host    *host.Host
+	Players *identity.Registry
+	Saves   *saves.Service
+}
+
+// Service sends and offers grants. Its methods may be called from any goroutine.
+type Service struct {
+	cfg     Config
+	db      *database.DB
+	notices chan string // players for whom a grant waits; nil if no game accepts any
+
+	sent, refused, accepted, declined atomic.Uint64
+}
+
+// New returns a Service. Call it before the node serves.
+func New(db *database.DB, cfg Config) *Service {
+	s := &Service{cfg: cfg, db: db}
+	if s.acceptsGrants() {
+		s.notices = make(chan string, maxNotices)
+	}
+	cfg.Peers.Serve(map[string]peers.Method{"store_granted": peers.Handle(s.handleGranted)})
+	return s
+}
+
+// Start starts to offer grants, until the node ends.
+func (s *Service) Start() {
+	if s.notices != nil {
+		s.cfg.Peers.Go(s.offerGrants)
+	}
+}
+
+// Counters counts the grants of this node by what has become of them.
+func (s *Service) Counters() admin.GrantCounters {
+	return admin.GrantCounters{Sent: s.sent.Load(), Refused: s.refused.Load(), Accepted: s.accepted.Load(),
+		Declined: s.declined.Load()}
+}
+
+// Refusal wraps game.ErrCallRefused, and the problem that an HTTP API answers with.
+type Refusal store.Refusal
+
+func (r Refusal) Error() string { return string(r) }
+
+func (r Refusal) Unwrap() []error {
+	var problem error
+	switch store.Refusal(r) {
+	case staleSave:
+		return nil
+	case store.KeyReused:
+		problem = admin.ErrKeyReused
+	case store.NoPlayer:
+		problem = httpapi.NewProblem(http.StatusNotFound, "no-such-player", string(r))
+	case store.NoKind:
+		problem = httpapi.NewProblem(http.StatusBadRequest, "unknown-grant", string(r))
+	default:
+		problem = httpapi.NewProblem(http.StatusConflict, "too-many-grants", string(r))
+	}
+	return []error{game.ErrCallRefused, problem}
+}
+
+// Kind returns a kind of grant, and the name of the save that gets it. That is "" if no game accepts the kind.
+func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
+	for _, def := range s.cfg.Host.Games() {
+		if k := slices.IndexFunc(def.Grants, func(k game.GrantKind) bool { return k.Name == name }); k >= 0 {
+			return def.Grants[k], host.SaveName(def)
+		}
+	}
+	return kind, ""
+}
+
+// Send adds a grant that a match has sent in a tick. The saves of a world are in the checkpoint of that call.
+func (s *Service) Send(ctx context.Context, m *host.Match, tick uint32, g game.Grant, key string) error {
+	x := store.Sending{Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
+	x.Gift = g.From != "" && g.From != g.To
+	if s.db.Down() {
+		return database.ErrDown
+	}
+	if cfg := m.Config(); cfg.Game.Saves && !cfg.World {
+		switch err := s.db.AsCall(ctx, func() error { return s.cfg.Saves.StoreFor(ctx, m, tick, g.From) }); {
+		case errors.Is(err, saves.ErrLeaseLost):
+			x.Refusal = staleSave
+		case err != nil:
+			return err
+		}
+	}
+	err := s.db.AsCall(ctx, func() error { return s.addGrant(ctx, x, g, key) })
+	if why, ok := errors.AsType[Refusal](err); ok && store.Refusal(why) != store.NoPlayer {
+		s.db.Note(database.GrantFailed, "a grant of a match was refused",
+			fmt.Errorf("%.32q from match %s for %s: %w", g.Kind, m.ID(), g.To, why))
+	}
+	return err
+}
+
+// Give adds a grant once for a key, and returns its id. Errors are admin.ErrInvalid, a Refusal, and
+// admin.ErrUnreachable, after which the grant may have been added.
+func (s *Service) Give(ctx context.Context, g game.Grant, key string) (id int64, err error) {
+	if err := CheckKey(key); err != nil {
+		return 0, err
+	}
+	if len(g.Data) > game.MaxGrantData {
+		return 0, fmt.Errorf("%w: the grant has %d bytes, the maximum is %d", admin.ErrInvalid, len(g.Data),
+			game.MaxGrantData)
+	}
+	key = "key " + key
+	return store.GrantID(key), s.addGrant(ctx, store.Sending{}, g, key)
+}
+
+// CheckKey returns an admin.ErrInvalid unless a text can be an idempotency key.
+func CheckKey(key string) error {
+	if key == "" || len(key) > maxKey {
+		return fmt.Errorf("%w: the idempotency key must have 1 to %d bytes", admin.ErrInvalid, maxKey)
+	}
+	return nil
+}
+
+func (s *Service) addGrant(ctx context.Context, x store.Sending, g game.Grant, key string) error {
+	why, added := store.NoPlayer, false
+	if token.ValidID(g.To) { // the database may not take any other text
+		_, save := s.Kind(g.Kind)
+		x.Grant = store.Grant{ID: store.GrantID(key), Player: g.To, Game: save, Kind: g.Kind, Data: g.Data}
+		err := s.cfg.Saves.WriteFor(ctx, g.To, func(ctx context.Context) (err error) {
+			added, why, err = s.db.Store.AddGrant(ctx, &x)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if why != "" {
+		s.refused.Add(1)
+		return Refusal(why)
+	}
+	if added {
+		s.sent.Add(1)
+	}
+	s.tellSeats(g.To) // also after a repeat, since the first attempt may have ended before this
+	return nil
+}

@@ -1,0 +1,104 @@
+// Package saves moves players' saves between matches and the store: it loads a save when its player enters, and
+// delivers what matches write, including the results of their rounds.
+//
+// Every write is idempotent, so delivering at least once counts it exactly once. A write is match state (loop.Pending)
+// until it is in the database or, during an outage, in the spool, which is on disk and on two other nodes.
+package saves
+
+import (
+	"log/slog"
+	"path/filepath"
+	"sync/atomic"
+
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/disk"
+	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/identity"
+	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress/database"
+	"github.com/overtime-server/overtime/cluster/internal/routing"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game/loop"
+)
+
+// Config is what a Service is made from. Its functions are called from any goroutine.
+type Config struct {
+	Data    string // the node's data folder; "": the spool is in memory only
+	Peers   *peers.Peers
+	Log     *slog.Logger
+	Barrier *disk.Barrier // at which the writes of matches wait during a backup; may be nil
+
+	Results func(*host.Match, *loop.Info) []*store.Result     // what the pending rounds of a match write
+	Private func(match string, labels map[string]string) bool // see store.Result
+}
+
+// Service has a node's part in all saves. Its methods may be called from any goroutine.
+type Service struct {
+	// static after Connect
+	cfg     Config
+	db      *database.DB
+	host    *host.Host
+	router  *routing.Router
+	players *identity.Registry
+
+	// These lock themselves.
+	spool     *spool
+	arrivals  arrivals
+	confirmed confirmedSaves
+	rejected  notes[playerIn, uint32] // the tick of the latest save that was deferred or taken
+	retries   database.Patience       // of spooled writes
+
+	lost     atomic.Uint64                 // matches that ended with writes that the spool did not take
+	retaken  atomic.Uint64                 // leases
+	refused  atomic.Uint64                 // entries
+	outcomes [store.Outcomes]atomic.Uint64 // of results and saves
+}
+
+// Open reads the spool.
+func Open(db *database.DB, cfg Config) (*Service, error) {
+	dir := ""
+	if cfg.Data != "" {
+		dir = filepath.Join(cfg.Data, "store-spool")
+	}
+	spool, err := openSpool(dir, cfg.Log)
+	if err != nil {
+		return nil, err
+	}
+	return &Service{cfg: cfg, db: db, spool: spool, arrivals: arrivals{settling: database.NewTurns(1)}}, nil
+}
+
+// Connect gives a Service the other parts of its node, before the node serves.
+func (s *Service) Connect(h *host.Host, r *routing.Router, players *identity.Registry) {
+	s.host, s.router, s.players = h, r, players
+	s.announceSaves()
+	s.cfg.Peers.Serve(map[string]peers.Method{
+		"store_keep": peers.Handle(s.handleKeep), "store_flush": peers.Handle(s.handleFlush),
+		"store_seat": peers.Handle(s.handleSeat), "store_survey": peers.Handle(s.handleSurvey),
+		"store_evict": peers.Handle(s.handleEvict), "store_reclaim": s.cfg.Peers.Patient(peers.Handle(s.handleReclaim)),
+	})
+}
+
+// Start starts the goroutines, which end with the node.
+func (s *Service) Start() {
+	s.db.Every(settleEvery, s.Settle)
+	s.db.Every(database.RetryEvery, s.drain)
+	s.db.Every(database.RetryEvery, s.protect)
+	s.db.Every(database.RetryEvery, s.writeDeferred)
+	s.db.Every(compareEvery, s.compareSaves)
+}
+
+// Spooling reports whether any write waits for the database.
+func (s *Service) Spooling() bool { return s.spool.len() > 0 }
+
+// Counters returns the metrics of saves, results and the spool.
+func (s *Service) Counters() admin.StoreCounters {
+	c := admin.StoreCounters{
+		Spooled: s.spool.len(), SpoolLimit: maxSpooled, Oldest: s.spool.age(),
+		Lost: s.lost.Load(), RefusedEntries: s.refused.Load(), Retaken: s.retaken.Load(),
+		Written: s.outcomes[store.SaveWritten].Load(), Repeated: s.outcomes[store.SaveRepeated].Load(),
+		Deferred: s.outcomes[store.SaveDeferred].Load(), Taken: s.outcomes[store.SaveTaken].Load(),
+		Deleted: s.outcomes[store.SaveDeleted].Load(),
+	}
+	c.RefusedSaves = c.Deferred + c.Taken + c.Deleted
+	return c
+}

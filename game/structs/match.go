@@ -16,7 +16,7 @@ type rules struct {
 	Start              func(s unsafe.Pointer, setup game.Setup) error
 	Loaded             func(s unsafe.Pointer)
 	Door               func(s unsafe.Pointer, v game.Visitor) error
-	Join               func(s unsafe.Pointer, t *Tick, p game.Player)
+	Join, Joined       func(s unsafe.Pointer, t *Tick, p game.Player)
 	Leave              func(s unsafe.Pointer, t *Tick, player uint32)
 	Commands, Handlers []callback
 	Input              inputCallback
@@ -102,6 +102,7 @@ type match struct {
 	*extras                // of that world
 	*program
 	isolation
+	setup     game.Setup // without Previous
 	tick      Tick
 	writer    writer
 	saves     liveSaves
@@ -120,6 +121,10 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 	m.tick = Tick{Hz: setup.Hz, Dt: 1 / float64(setup.Hz), layout: p.layout, server: &p.server, deferred: &m.deferred}
 	m.tick.match = m
 	setup.Round = max(setup.Round, 1)
+	if !inBrowser {
+		m.setup = setup
+		m.setup.Previous = nil
+	}
 	if apply := p.rules.Settings.apply; apply != nil {
 		if err := apply(m.state, setup.Settings); err != nil {
 			return nil, err

@@ -33,6 +33,7 @@ func (s *server) lastMigration() uint32 {
 // Migrate implements game.Migrator.
 func (m *match) Migrate(t *game.Tick, change game.Migration) {
 	m.tick.Tick = t
+	earlier := m.foreign
 	had := max(m.release.Highest, change.From)
 	behind := change.To < had
 	m.exchangeFields(behind)
@@ -42,7 +43,7 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 		m.release = release{Highest: m.lastMigration()}
 	}
 	m.runLoaded()
-	m.fillLiveSaves()
+	m.reloadLiveSaves(earlier)
 	for _, x := range m.migrations {
 		if x.version > had {
 			x.run(m.state, &m.tick, change)

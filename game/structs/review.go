@@ -155,7 +155,7 @@ func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error
 	for key := range m.saveTypes.Range {
 		checked = true
 		t := key.(reflect.Type).Elem()
-		if failed := Unmarshal(save, newOf(t)); failed != nil {
+		if failed := loadSave(save, newOf(t)); failed != nil {
 			err = failed
 			continue
 		}

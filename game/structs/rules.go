@@ -43,6 +43,10 @@ type Rules[S any] struct {
 	// Join is called when a player takes a seat, and for everybody at the start of a round. Spectators do not join.
 	Join func(s *S, t *Tick, p game.Player)
 
+	// Joined is called right after Join, once the player's stored save has replaced the struct of [PlayerSave]. Use it
+	// for what depends on the save, such as a daily bonus. It is not called for a player whose save does not fit.
+	Joined func(s *S, t *Tick, p game.Player)
+
 	// Leave is called when a player who has joined leaves the match. It is not called for a lost connection while the
 	// seat is held; see game.Player.Online and Tick.Events.
 	Leave func(s *S, t *Tick, player uint32)
@@ -132,6 +136,9 @@ func (r Rules[S]) Game() game.Def {
 	}
 	if f := r.Join; f != nil {
 		u.Join = func(s unsafe.Pointer, t *Tick, p game.Player) { f((*S)(s), t, p) }
+	}
+	if f := r.Joined; f != nil {
+		u.Joined = func(s unsafe.Pointer, t *Tick, p game.Player) { f((*S)(s), t, p) }
 	}
 	if f := r.Leave; f != nil {
 		u.Leave = func(s unsafe.Pointer, t *Tick, player uint32) { f((*S)(s), t, player) }

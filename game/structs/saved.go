@@ -32,10 +32,12 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 // Rules.Handlers, and requires Def.Saves.
 //
 // Once the game has made the struct, usually in Rules.Join, the player's stored save replaces it, unless they have
-// none. So it does in a new version of the game, before the migrations. The struct is saved at the end of every tick
-// that changes it, and before Rules.Leave. To change it in a Leave that also removes it, use [SetSaved]. The rules of
-// SetSaved apply: a stored save that does not fit T is kept as it is. Its player is kicked after Rules.Join, which may
-// still repair it with [Tick.Save].
+// none. Fields that are newer than the save keep their values. Rules.Joined sees the result. A new version of the game
+// loads the saves of seated players in the same way, before the migrations; it calls Join on a scratch state for that.
+//
+// The struct is saved at the end of every tick that changes it, and before Rules.Leave. To change it in a Leave that
+// also removes it, use [SetSaved]. The rules of SetSaved apply: a stored save that does not fit T is kept as it is. Its
+// player is kicked after Rules.Join, which may still repair it with [Tick.Save].
 func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -47,6 +49,16 @@ func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 		return nil
 	}
 	return Handler[S]{callback: callback{trigger: onSave, argument: reflect.TypeFor[T](), locate: locate}}
+}
+
+// A SaveConverter is a pointer to a save that brings itself up to date. Its method runs whenever a stored save is read:
+// by [PlayerSave], also for those who are online through a release, by [Saved], and by cluster.ReadSave and
+// cluster.UpdateSave.
+type SaveConverter interface {
+	// ConvertOldSave moves the values of old fields into new ones. It must be deterministic, and must not change a save
+	// that is up to date. New fields are still empty; those that it leaves so get their defaults afterwards. If it
+	// panics, the save counts as one that does not fit.
+	ConvertOldSave()
 }
 
 // Save is [game.Tick.Save]. It also replaces the struct of [PlayerSave].

@@ -4,10 +4,13 @@ package structs
 
 import (
 	"bytes"
+	"cmp"
+	"fmt"
 	"reflect"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // The struct of PlayerSave is a player's live save. At the end of each tick, their stored save is its JSON.
@@ -40,7 +43,7 @@ func (p *program) declareSave(h *callback, def *game.Def) error {
 	p.playerSave = h
 	p.saveTypes.Store(reflect.PointerTo(h.argument), true)
 	_, _, err := formatOf(reflect.New(h.argument).Interface())
-	return err
+	return cmp.Or(err, checkConverter(h.argument))
 }
 
 // liveSave returns a pointer to a player's live save, or nil.
@@ -73,18 +76,34 @@ func (m *match) noteSave(player uint32, data []byte) {
 	m.readLiveSave(player)
 }
 
-// readLiveSave replaces a player's live save by the stored one, unless that is empty or does not fit.
+// readLiveSave follows a write of a player's whole save by game logic.
 func (m *match) readLiveSave(player uint32) {
-	live := m.liveSave(player)
-	if live == nil {
-		return
+	_ = m.replaceLiveSave(player, m.liveSave(player), fillMaps) // the next write fails too
+}
+
+// loadLiveSave reads a save that another version may have written. defaults points to a struct of its type.
+func (m *match) loadLiveSave(player uint32, defaults any) error {
+	return m.replaceLiveSave(player, defaults, fillingFor(hosting.Of(m.tick.Host).SaveIsLater(player)))
+}
+
+// replaceLiveSave replaces a player's live save by the stored one, unless that is empty or does not fit.
+func (m *match) replaceLiveSave(player uint32, defaults any, how filling) error {
+	live, data := m.liveSave(player), []byte(nil)
+	if live != nil {
+		delete(m.saves.written, player)
+		delete(m.saves.absent, player)
+		data = m.tick.Tick.Saved(player)
 	}
-	delete(m.saves.written, player)
-	delete(m.saves.absent, player)
+	if len(data) == 0 {
+		return nil
+	}
 	stored := reflect.New(m.playerSave.argument)
-	if data := m.tick.Tick.Saved(player); len(data) > 0 && decodeStored(data, stored.Interface()) == nil {
-		reflect.ValueOf(live).Elem().Set(stored.Elem())
+	if err := loadSave(data, stored.Interface()); err != nil {
+		return err
 	}
+	how.fill(stored.Elem(), reflect.ValueOf(defaults).Elem(), data)
+	reflect.ValueOf(live).Elem().Set(stored.Elem())
+	return nil
 }
 
 // writeLiveSave stores a player's live save if it has changed. The error is that of the last attempt.
@@ -95,7 +114,7 @@ func (m *match) writeLiveSave(player uint32) error {
 	}
 	s := &m.saves
 	if s.absent[player] {
-		m.readLiveSave(player)
+		_ = m.loadLiveSave(player, live) // the write fails too
 	}
 	last := s.written[player]
 	if s.scratch = Save(s.scratch[:0], live); bytes.Equal(s.scratch, last.image) {
@@ -120,27 +139,33 @@ func (m *match) writeLiveSaves() {
 	}
 }
 
-// fillLiveSaves reads the stored saves, which may have members that the state's version has not known.
-func (m *match) fillLiveSaves() {
-	for _, s := range m.seats {
-		m.readLiveSave(s.Number)
-	}
-}
-
 func (m *match) join(p game.Player) {
 	if m.rules.Join != nil {
 		m.saves.joining = p.Number
 		m.rules.Join(m.state, &m.tick, p)
 		m.saves.joining = 0
 	}
-	m.readLiveSave(p.Number)
-	if m.playerSave == nil || m.tick.Predicting {
-		return
+	if m.playerSave != nil && !m.tick.Predicting {
+		_ = m.loadLiveSave(p.Number, m.liveSave(p.Number)) // the game may not have made the struct yet
+		if err := m.tick.checkSave(p.Number); err != nil {
+			m.tick.Log("player kicked", "player", p.Number, "err", err)
+			m.tick.Kick(p.Number, calls.UnfitSave) // or they could give away what is never saved
+			return
+		}
 	}
-	if err := m.tick.decodeSave(p.Number, reflect.New(m.playerSave.argument).Interface()); err != nil {
-		m.tick.Log("player kicked", "player", p.Number, "err", err)
-		m.tick.Kick(p.Number, calls.UnfitSave) // or they could give away what is never saved
+	if m.rules.Joined != nil {
+		m.rules.Joined(m.state, &m.tick, p)
 	}
+}
+
+// checkSave returns why a player's stored save cannot become their live save.
+func (t *Tick) checkSave(player uint32) error {
+	if data := t.Tick.Saved(player); len(data) > 0 {
+		if err := loadSave(data, newOf(t.server.playerSave.argument)); err != nil {
+			return fmt.Errorf("%w: %w", errSaveUnreadable, err)
+		}
+	}
+	return nil
 }
 
 func (m *match) leave(player uint32) {

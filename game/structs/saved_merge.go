@@ -21,16 +21,15 @@ import (
 // MergeSave returns an error if stored does not decode into T, or if save cannot be encoded. A prediction module does
 // not have it.
 func MergeSave[T any](stored []byte, save T) ([]byte, error) {
-	present := new(T)
-	if err := Unmarshal(stored, present); err != nil {
+	if err := Unmarshal(stored, new(T)); err != nil {
 		return nil, err
 	}
-	return encodeSave(stored, present, &save, true)
+	return encodeSave(stored, &save, true)
 }
 
-// encodeSave takes two pointers of one type, of which present has been decoded from stored. It keeps unknown members
-// only for a later version. Those of an earlier one have been removed on purpose.
-func encodeSave(stored []byte, present, save any, later bool) ([]byte, error) {
+// encodeSave encodes the pointer save, to replace stored. It keeps unknown members only for a later version. Those of
+// an earlier one have been removed on purpose.
+func encodeSave(stored []byte, save any, later bool) ([]byte, error) {
 	t, r := reflect.TypeOf(save), reading{names: naming{ofSave: true}}
 	if needsRenaming(t) {
 		r.value(t, stored, "")
@@ -42,6 +41,10 @@ func encodeSave(stored []byte, present, save any, later bool) ([]byte, error) {
 	next = r.names.apply(t, next)
 	if !later || len(stored) == 0 {
 		return next, nil
+	}
+	present := newOf(t.Elem())
+	if err := unmarshal(stored, present); err != nil {
+		return nil, err
 	}
 	known, err := json.Marshal(present)
 	if err != nil {

@@ -37,8 +37,13 @@ func (t *Tick) decodeSave(player uint32, save any) error {
 	if err := checkJSON(reflect.TypeOf(save), "save", nil); err != nil {
 		panic(err)
 	}
-	t.server.saveTypes.LoadOrStore(reflect.TypeOf(save), true)
-	if data := t.Tick.Saved(player); len(data) > 0 && decodeStored(data, save) != nil {
+	if _, known := t.server.saveTypes.Load(reflect.TypeOf(save)); !known {
+		if err := checkConverter(reflect.TypeOf(save).Elem()); err != nil {
+			panic(err)
+		}
+		t.server.saveTypes.Store(reflect.TypeOf(save), true)
+	}
+	if data := t.Tick.Saved(player); len(data) > 0 && loadSave(data, save) != nil {
 		return errSaveUnreadable
 	}
 	return nil
@@ -53,7 +58,7 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 	if err := t.decodeSave(player, present); err != nil {
 		return err
 	}
-	data, err := t.encodeSave(player, save, present)
+	data, err := t.encodeSave(player, save)
 	if err != nil {
 		return errSaveUnwritable
 	}
@@ -63,6 +68,6 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 	return nil
 }
 
-func (t *Tick) encodeSave(player uint32, save, present any) ([]byte, error) {
-	return encodeSave(t.Tick.Saved(player), present, save, hosting.Of(t.Host).SaveIsLater(player))
+func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
+	return encodeSave(t.Tick.Saved(player), save, hosting.Of(t.Host).SaveIsLater(player))
 }

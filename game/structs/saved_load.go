@@ -1,0 +1,151 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"fmt"
+	"reflect"
+)
+
+// A save is loaded in three steps: it is decoded, its SaveConverter runs, and the fields that it lacks get their
+// defaults. Those are the values that Rules.Join gives a new player.
+
+// loadSave takes the first two steps, into a pointer.
+func loadSave(data []byte, save any) error {
+	if err := Unmarshal(data, save); err != nil {
+		return err
+	}
+	return convertSave(save)
+}
+
+// conversionPanic makes a save one that does not fit, so that it stays as it is.
+type conversionPanic struct{ value any }
+
+func (e conversionPanic) Error() string { return fmt.Sprint("ConvertOldSave panicked: ", e.value) }
+
+func convertSave(save any) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = conversionPanic{p}
+		}
+	}()
+	if c := prepareConversion(save); c != nil {
+		c.ConvertOldSave()
+	}
+	return nil
+}
+
+// prepareConversion returns the converter of a save, if it has one, and makes the maps to which that may add.
+func prepareConversion(save any) SaveConverter {
+	v := reflect.ValueOf(save).Elem()
+	for v.Kind() == reflect.Pointer && !v.IsNil() {
+		v = v.Elem()
+	}
+	c, ok := v.Addr().Interface().(SaveConverter)
+	if ok {
+		makeMaps(v)
+	}
+	return c
+}
+
+func makeMaps(v reflect.Value) {
+	switch v = reflect.Indirect(v); {
+	case v.Kind() == reflect.Map && v.IsNil() && v.CanSet():
+		v.Set(reflect.MakeMap(v.Type()))
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			if f := v.Type().Field(i); f.IsExported() || f.Anonymous {
+				makeMaps(v.Field(i))
+			}
+		}
+	}
+}
+
+// checkConverter reports a method of a save's type that looks like its conversion, and would have no effect.
+func checkConverter(t reflect.Type) error {
+	p, converter := reflect.PointerTo(t), reflect.TypeFor[SaveConverter]()
+	_, declared := p.MethodByName("ConvertOldSave")
+	byValue := t.Kind() == reflect.Struct && t.Implements(converter)
+	for _, f := range visibleFields(t) {
+		byValue = byValue && !(f.Anonymous && f.Type.Kind() == reflect.Pointer && f.Type.Implements(converter))
+	}
+	if declared && !p.Implements(converter) || byValue {
+		return mistake(t.Name()+".ConvertOldSave", "declare it as func (s *"+t.Name()+") ConvertOldSave()")
+	}
+	return nil
+}
+
+// filling is what the fields get that a save lacks.
+type filling int
+
+const (
+	// fillMaps leaves them empty, but makes the maps that the defaults have. It is for fields that have been left out
+	// on purpose: a player who has spent their first gold must not get it again.
+	fillMaps filling = iota
+	fillDefaults
+)
+
+// fillingFor returns the filling of a save that a later version may have written.
+func fillingFor(later bool) filling {
+	if later {
+		return fillMaps
+	}
+	return fillDefaults
+}
+
+// fill completes v, which has been decoded from data. data is nil for a missing member. v may then share memory with
+// defaults. Both are addressable.
+func (how filling) fill(v, defaults reflect.Value, data []byte) {
+	v, defaults = settable(v), settable(defaults)
+	switch kind := storedKind(v.Type()); {
+	case kind == reflect.Struct:
+		how.fillFields(v, defaults, parseObject(data))
+	case kind == reflect.Array && (data == nil || data[0] == '['):
+		list := append(parseArray(data), make([][]byte, v.Len())...)
+		for i := range v.Len() {
+			how.fill(v.Index(i), defaults.Index(i), list[i])
+		}
+	case defaults.IsZero():
+	case data == nil && how == fillDefaults && (v.IsZero() || kind == reflect.Map && v.Len() == 0):
+		v.Set(defaults)
+	case kind == reflect.Map && v.IsNil():
+		v.Set(reflect.MakeMap(v.Type()))
+	case kind == reflect.Pointer && !v.IsNil():
+		how.fill(v.Elem(), defaults.Elem(), data)
+	}
+}
+
+func (how filling) fillFields(v, defaults reflect.Value, o jsonObject) {
+	pair := func(index []int) (to, from reflect.Value, ok bool) {
+		to, missing := v.FieldByIndexErr(index)
+		from, err := defaults.FieldByIndexErr(index)
+		return to, from, missing == nil && err == nil
+	}
+	for _, f := range reflect.VisibleFields(v.Type()) {
+		switch to, from, ok := pair(f.Index); {
+		case !ok:
+		case f.Tag.Get("json") == "-" || !f.IsExported() && !f.Anonymous:
+			fillDefaults.fill(to, from, nil)
+		case f.Anonymous && f.Tag.Get("json") == "" && to.Kind() == reflect.Pointer && to.IsNil() && !from.IsNil():
+			settable(to).Set(reflect.New(f.Type.Elem()))
+		}
+	}
+	fields := storedFields(v.Type())
+	found, _ := matchMembers(fields, o)
+	for i, f := range fields {
+		switch to, from, ok := pair(f.index); {
+		case !ok:
+		case f.unsaved:
+			fillDefaults.fill(to, from, found[i].value)
+		case f.omitted && found[i].value == nil:
+			fillMaps.fill(to, from, nil)
+		default:
+			how.fill(to, from, found[i].value)
+		}
+	}
+}
+
+// settable lifts the restrictions of an unexported field.
+func settable(v reflect.Value) reflect.Value {
+	return reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
+}

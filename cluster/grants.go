@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -15,7 +14,7 @@ var errNoStore = errors.New("grants and leaderboards require a store: see --stor
 
 // Give is like [Node.Give], but for a typed grant of a game built with package structs.
 func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string, value T, key string) error {
-	data, err := json.Marshal(value)
+	data, err := structs.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("value of grant %s: %w", g.Name, err)
 	}
@@ -24,7 +23,8 @@ func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string
 
 // Give sends a grant to a player, wherever they are or whenever they return, and returns once the store has it; see
 // game/GRANTS.md. key is an idempotency key of 1 to 255 bytes, such as [Call.Key] or the id of a payment. All players
-// and the admin API share these keys. For 90 days, a repeat with the same key gives nothing more.
+// and the admin API share these keys. For 90 days, a repeat with the same key gives nothing more. That
+// includes a repeat with other data by another version of the game.
 //
 // An error that wraps admin.ErrUnreachable means that the store may have the grant: repeat the call. After any other
 // error this call has given nothing. It wraps [game.ErrCallRefused] if the player is unknown or deleted, too many

@@ -2,9 +2,10 @@ package cluster
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
+	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/progress/saves"
@@ -30,8 +31,13 @@ func (e *SaveHeldError) Error() string { return "the save is in use by match " +
 // ReadSave returns an error if the server has no store, the player id is invalid, no game has saves with that name, or
 // the store or the player's match is unreachable.
 func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
+	data, _, err := n.readSave(ctx, player, name)
+	return data, err
+}
+
+func (n *Node) readSave(ctx context.Context, player, name string) (data []byte, later bool, err error) {
 	if _, err := n.saveLimit(player, name); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	return n.progress.Saves.ReadSave(ctx, player, name)
 }
@@ -87,41 +93,42 @@ func checkSharedSaves(games []game.Def) error {
 	return nil
 }
 
-// ReadSave is like [Node.ReadSave], but decodes a JSON save such as structs.SetSaved writes. It returns the zero value
-// for a new player, and an error if the save does not decode into T.
-func ReadSave[T any](ctx context.Context, n *Node, player, name string) (save T, err error) {
-	data, err := n.ReadSave(ctx, player, name)
-	if err != nil {
-		return save, err
+// ReadSave is like [Node.ReadSave], but loads a JSON save as a match does; see [structs.SaveConverter]. It returns the
+// zero value for a new player, and an error if the save does not decode into T.
+func ReadSave[T any](ctx context.Context, n *Node, player, name string) (T, error) {
+	var save, zero T
+	data, later, err := n.readSave(ctx, player, name)
+	if err == nil {
+		_, err = n.openSave(player, name, data, later, &save)
 	}
-	return decodeSave[T](data, player, name)
+	if err != nil {
+		return zero, err
+	}
+	return save, nil
 }
 
-// UpdateSave is like [Node.UpdateSave], but for a JSON save such as structs.SetSaved writes. If the save does not
+// UpdateSave is like [Node.UpdateSave], but for a JSON save, which it loads like [ReadSave]. If the save does not
 // decode into T, UpdateSave returns an error and leaves it unchanged. If a later version of the game has written the
 // save, the members that T lacks are kept.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
 	return n.updateSave(ctx, player, name, func(data []byte, later bool) ([]byte, error) {
-		save, err := decodeSave[T](data, player, name)
+		var save T
+		encode, err := n.openSave(player, name, data, later, &save)
 		if err == nil {
 			err = change(&save)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if later && len(data) > 0 {
-			return structs.MergeSave(data, save)
-		}
-		return json.Marshal(&save)
+		return encode()
 	})
 }
 
-func decodeSave[T any](data []byte, player, name string) (T, error) {
-	var save, zero T
-	if len(data) > 0 {
-		if err := json.Unmarshal(data, &save); err != nil {
-			return zero, fmt.Errorf("save %s of player %s does not fit the type %T: %w", name, player, save, err)
-		}
+func (n *Node) openSave(player, name string, data []byte, later bool, save any) (func() ([]byte, error), error) {
+	other := func(def game.Def) bool { return !def.Saves || host.SaveName(def) != name }
+	encode, err := structs.OpenSave(slices.DeleteFunc(slices.Clone(n.host.Games()), other), data, later, save)
+	if err != nil {
+		err = fmt.Errorf("save %s of player %s does not fit the type %s: %w", name, player, reflect.TypeOf(save).Elem(), err)
 	}
-	return save, nil
+	return encode, err
 }

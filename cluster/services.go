@@ -42,18 +42,23 @@ type Call struct {
 }
 
 // Serve returns a [Service] that answers the calls of s with f, converting requests and replies from and to JSON. If
-// that conversion fails, the game gets [game.ErrCallUnknown].
+// that conversion fails, the game gets [game.ErrCallUnknown]. After a rollback, a call whose request has more than Q
+// stays pending until its version returns, or until its timeout.
 func Serve[Q, A any](s structs.Service[Q, A], f func(ctx context.Context, c Call, request Q) (A, error)) Service {
 	return Service{Name: s.Name, Func: func(ctx context.Context, c Call, data []byte) ([]byte, error) {
 		var request Q
-		if err := json.Unmarshal(data, &request); err != nil { // another version has made it, and may have run it
+		err := structs.Unmarshal(data, &request)
+		if outbox.MayBeLater(ctx) && (err != nil || len(structs.Dropped[Q](data)) > 0) {
+			return nil, outbox.ErrLater
+		}
+		if err != nil { // another version has made it, and may have run it
 			return nil, fmt.Errorf("%w: request of service %s: %w", game.ErrCallUnknown, s.Name, err)
 		}
 		reply, err := f(ctx, c, request)
 		if err != nil {
 			return nil, err
 		}
-		if data, err = json.Marshal(reply); err != nil {
+		if data, err = structs.Marshal(reply); err != nil {
 			return nil, fmt.Errorf("%w: reply of service %s: %w", game.ErrCallUnknown, s.Name, err)
 		}
 		return data, nil

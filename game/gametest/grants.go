@@ -2,18 +2,18 @@ package gametest
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // Give runs one tick in which a player gets a grant, whose data is value as JSON. It returns an error unless the game
 // accepts the grant.
 func (s *Sim) Give(player uint32, kind string, value any) error {
-	data, err := json.Marshal(value)
+	data, err := structs.Marshal(value)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ var ErrNoSeat = errors.New("no player has a seat with that lease")
 // Its error is nil if the player's save has the effect of the grant, now or already; that save is then pending. The
 // same grant may be offered any number of times. Errors are ErrSize, ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Grant(lease, id uint64, g game.Grant) (<-chan Reply, error) {
-	if len(g.Data) > game.MaxGrantData {
+	if data, _ := journal.SplitSave(string(g.Data)); len(data) > game.MaxGrantData {
 		return nil, ErrSize
 	}
 	reply := make(chan Reply, 1)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // Info is what the API shows of a match.
@@ -35,6 +36,9 @@ type Info struct {
 	Failure  string        // how its game logic has failed, or ""; a world then halts for a moment
 	Started  time.Time
 	Pending  Pending // see Config.Progress and Config.Dispatch
+
+	// LaterVersion is the version of the game from which the match has been rolled back, or 0.
+	LaterVersion uint32
 
 	Serial    uint32    // see Target
 	Inbound   []Inbound // players of transfers who have not connected yet
@@ -101,6 +105,7 @@ func (m *Match) describe() *Info {
 		TickTime: m.load.took, TickMost: m.load.slowest(),
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.progress.forStore())
+	i.LaterVersion = hosting.LaterVersion(c.world)
 	c.showArrivals(i)
 	c.showLineup(i, cmp.Or(m.outcome, m.plan.stop))
 	for _, s := range c.progress.leavers {

@@ -27,6 +27,10 @@ func Marshal(v any) ([]byte, error) { return encodeStored(v) }
 // that the type lacks. The error names the field that does not fit. A prediction module does not have it.
 func Unmarshal(data []byte, v any) error { return explain(unmarshal(data, v)) }
 
+// Dropped returns the paths of the members that hold data, and that [Unmarshal] would ignore for a T. A prediction
+// module does not have it.
+func Dropped[T any](data []byte) []string { return droppedMembers(reflect.TypeFor[T](), data) }
+
 // These are worded here and not by the Go release, because they can become part of the state.
 var (
 	errStored = errors.New("the value does not fit its type")
@@ -56,11 +60,19 @@ func (m *match) readable(data []byte, t reflect.Type) error {
 		return err
 	}
 	_, writer := journal.SplitSave(string(data))
-	later := writer > m.rules.Def.Version || writer == 0 && m.release.Highest > m.lastMigration()
+	later := writer > m.rules.Def.Version || writer == 0 && m.RolledBackFrom() != 0
 	if later && len(droppedMembers(t, data)) > 0 {
 		return errLater
 	}
 	return nil
+}
+
+// RolledBackFrom tells package loop which later version has run the match, or 0.
+func (m *match) RolledBackFrom() uint32 {
+	if m.release.Highest > m.lastMigration() {
+		return m.release.Highest
+	}
+	return 0
 }
 
 func unmarshal(data []byte, v any) error {

@@ -33,6 +33,14 @@ type Service struct {
 // Call describes one call to its service.
 type Call struct{ Key, Match, Game string }
 
+type laterKey struct{}
+
+// MayBeLater reports whether a later version of the game may have made the call that has a context.
+func MayBeLater(ctx context.Context) bool { return ctx.Value(laterKey{}) != nil }
+
+// ErrLater is returned by a function that has not run, because only a later version can read the whole request.
+var ErrLater = errors.New("the call waits for the version of the game that has made it")
+
 // service limits and counts the calls of a Service. It may be used from any goroutine.
 type service struct {
 	Service
@@ -109,7 +117,7 @@ func (s *service) protect(ctx context.Context, c Call, request []byte, done chan
 	switch {
 	case err == nil:
 		s.replied.Add(1)
-	case ctx.Err() != nil:
+	case ctx.Err() != nil, errors.Is(err, ErrLater):
 		s.cancelled.Add(1)
 	default:
 		s.failed.Add(1)

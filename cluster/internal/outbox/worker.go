@@ -186,6 +186,9 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan
 	if after != nil {
 		<-after // its context ends no later than this one
 	}
+	if c.Inherited && w.match.Info().LaterVersion != 0 {
+		ctx = context.WithValue(ctx, laterKey{}, true)
+	}
 	switch s := w.d.services[c.Service]; {
 	case c.Service == loop.TransferService:
 		reply, err = w.d.cfg.Transfer(ctx, w.match, c)
@@ -193,6 +196,10 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan
 		err = w.d.cfg.Store.Write(ctx, w.match, c, key)
 	case s != nil:
 		reply, err = s.run(ctx, Call{Key: key, Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
+	}
+	if errors.Is(err, ErrLater) {
+		w.d.cfg.Log.Warn("call waits for a later version of the game", "match", cfg.ID, "service", c.Service)
+		return // it stays pending, with its key
 	}
 	if ctx.Err() == nil {
 		_ = w.match.Insist(ctx, func() error { return w.match.Resolve(c.Number, reply, err) }) // else it is too late

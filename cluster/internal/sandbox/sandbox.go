@@ -120,6 +120,14 @@ func (m Match) KeepsLaterFields() bool {
 	return ok && x.KeepsLaterFields()
 }
 
+// RolledBackFrom passes on which later version has run the match, or 0.
+func (m Match) RolledBackFrom() uint32 {
+	if x, ok := m.Match.(interface{ RolledBackFrom() uint32 }); ok {
+		return x.RolledBackFrom()
+	}
+	return 0
+}
+
 // AwaitedBy implements game.Awaiter.
 func (m Match) AwaitedBy(c game.Call) uint32 {
 	if x, ok := m.Match.(game.Awaiter); ok {

@@ -24,6 +24,7 @@ type Grant struct {
 	Kind         string
 	Data         []byte
 	Sent         time.Time
+	Release      map[uint32]uint32 // that has sent it, or nil; see host.Release
 }
 
 // GrantID returns the id of the grant with an idempotency key. It is positive.
@@ -75,7 +76,8 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 	var player, digest string
 	if c.row(`SELECT player, digest, refusal FROM overtime_grants WHERE id = $1`, []any{x.ID}, &player, &digest,
 		&refusal) {
-		if digest != "" && digest != x.digest() || player != "" && player != owner && player != x.Player {
+		differs := digest != "" && digest != x.digest() && !c.isRepeat(&x.Grant)
+		if differs || player != "" && player != owner && player != x.Player {
 			return false, KeyReused
 		}
 		return false, refusal
@@ -103,6 +105,7 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 		VALUES (`+parameters(1, len(row))+`) ON CONFLICT DO NOTHING`, row...) == 0 {
 		c.fail(errRaced)
 	}
+	c.addRelease(&x.Grant)
 	return refusal == "", refusal
 }
 
@@ -158,6 +161,7 @@ func (s *Store) grants(ctx context.Context, condition string, args []any) (list 
 			x.Sent = time.UnixMilli(sent).UTC()
 			list = append(list, x)
 		})
+		c.readReleases(list)
 	})
 	return list, err
 }

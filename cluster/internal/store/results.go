@@ -293,6 +293,7 @@ func (s *Store) Skill(ctx context.Context, queue, player string) (skill float64,
 // Prune deletes old records of applied results, grants and deletions.
 func (s *Store) Prune(ctx context.Context) error {
 	return s.update(ctx, func(c *conn) {
+		c.keepReleases()
 		c.exec(`DELETE FROM overtime_applied WHERE applied < $1`, now()-appliedLife.Milliseconds())
 		c.exec(`DELETE FROM overtime_deleted WHERE deleted < $1`, now()-deletedLife.Milliseconds())
 		c.pruneMatches()

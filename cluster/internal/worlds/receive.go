@@ -38,6 +38,8 @@ func (s *Service) handleSerial(_ context.Context, _ string, match string) (uint3
 type offerRequest struct {
 	Match    string `json:"match"`
 	Transfer []byte `json:"transfer"` // loop.Transfer.Append
+
+	Release host.Release `json:"release,omitempty"` // of the sender
 }
 
 // offerResponse is empty if the transfer is accepted.
@@ -62,6 +64,9 @@ func (s *Service) handleOffer(ctx context.Context, _ string, in offerRequest) (o
 		if x.Players[i].ID, err = m.EntryID(ctx, x.Players[i].ID); err != nil {
 			return out, err
 		}
+	}
+	if games := s.cfg.Host.Games(); games.Precede(in.Release) || m.Info().LaterVersion != 0 {
+		x.Data = games.Mark(m.Config().Game, x.Data, in.Release)
 	}
 	r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.Offer(&x) })
 	switch {

@@ -237,7 +237,7 @@ func (s *Service) findNamed(ctx context.Context, def game.Def, to game.Destinati
 func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, first bool) ([]byte, error) {
 	cfg := m.Config()
 	x.From, x.Lasting = game.Origin{Match: cfg.ID, Game: cfg.Game.Name, Name: cfg.Name}, m.Lasts()
-	in := offerRequest{x.Target.Match, x.Append(nil)}
+	in := offerRequest{x.Target.Match, x.Append(nil), s.cfg.Host.Games().ReleaseOf(m)}
 	var got offerResponse
 	err := s.insist(ctx, in.Match, func(ctx context.Context, owner string) (err error) {
 		got, err = peers.Call[offerResponse](ctx, s.cfg.Peers, owner, offerMethod, in)

@@ -19,3 +19,11 @@ func Previous(def *game.Def, m game.Match) []byte {
 	}
 	return nil
 }
+
+// LaterVersion returns the version from which a match of package structs has been rolled back, or 0.
+func LaterVersion(m game.Match) uint32 {
+	if x, ok := m.(interface{ RolledBackFrom() uint32 }); ok {
+		return x.RolledBackFrom()
+	}
+	return 0
+}

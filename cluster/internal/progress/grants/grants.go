@@ -103,6 +103,7 @@ func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 // Send adds a grant that a match has sent in a tick. The saves of a world are in the checkpoint of that call.
 func (s *Service) Send(ctx context.Context, m *host.Match, tick uint32, g game.Grant, key string) error {
 	x := store.Sending{Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
+	x.Release = s.cfg.Host.Games().ReleaseOf(m)
 	x.Gift = g.From != "" && g.From != g.To
 	if s.db.Down() {
 		return database.ErrDown
@@ -134,7 +135,8 @@ func (s *Service) Give(ctx context.Context, g game.Grant, key string) (id int64,
 			game.MaxGrantData)
 	}
 	key = "key " + key
-	return store.GrantID(key), s.addGrant(ctx, store.Sending{}, g, key)
+	x := store.Sending{Grant: store.Grant{Release: s.cfg.Host.Games().Release()}}
+	return store.GrantID(key), s.addGrant(ctx, x, g, key)
 }
 
 // CheckKey returns an admin.ErrInvalid unless a text can be an idempotency key.
@@ -149,7 +151,7 @@ func (s *Service) addGrant(ctx context.Context, x store.Sending, g game.Grant, k
 	why, added := store.NoPlayer, false
 	if token.ValidID(g.To) { // the database may not take any other text
 		_, save := s.Kind(g.Kind)
-		x.Grant = store.Grant{ID: store.GrantID(key), Player: g.To, Game: save, Kind: g.Kind, Data: g.Data}
+		x.ID, x.Player, x.Game, x.Kind, x.Data = store.GrantID(key), g.To, save, g.Kind, g.Data
 		err := s.cfg.Saves.WriteFor(ctx, g.To, func(ctx context.Context) (err error) {
 			added, why, err = s.db.Store.AddGrant(ctx, &x)
 			return err

@@ -267,6 +267,7 @@ func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64)
 	for k := 0; k < len(grants) && err == nil; k++ {
 		err = m.Submit(ctx, func() error {
 			g := game.Grant{Kind: grants[k].Kind, To: out.seat.player, Data: grants[k].Data}
+			g.Data = s.cfg.Host.Games().MarkGrant(m.Config().Game, g.Kind, g.Data, grants[k].Release)
 			reply, err := m.Grant(out.seat.lease, uint64(grants[k].ID), g)
 			if err == nil {
 				replies = append(replies, reply)

@@ -42,13 +42,14 @@ func (s *Service) SaveLimit(name string) (int, error) {
 }
 
 // ReadSave returns a player's save, including what their matches have not written yet.
-func (s *Service) ReadSave(ctx context.Context, player, name string) ([]byte, error) {
+// later says that a later release has written it.
+func (s *Service) ReadSave(ctx context.Context, player, name string) (data []byte, later bool, err error) {
 	player = s.Owner(ctx, player)
 	if err := s.Flush(ctx, player, name); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	save, err := s.storedSave(ctx, player, name)
-	return save.Data, err
+	return save.Data, save.Versions.After(s.versions(name)), err
 }
 
 // Owner returns who has the progress of an id.

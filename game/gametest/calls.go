@@ -1,13 +1,13 @@
 package gametest
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // A Service is a fake implementation of a game's service; see [Fake].
@@ -17,14 +17,14 @@ type Service func(request []byte) (reply []byte, err error)
 func Fake[Q, A any](f func(request Q) (A, error)) Service {
 	return func(data []byte) ([]byte, error) {
 		var request Q
-		if err := json.Unmarshal(data, &request); err != nil {
+		if err := structs.Unmarshal(data, &request); err != nil {
 			return nil, err
 		}
 		reply, err := f(request)
 		if err != nil {
 			return nil, err
 		}
-		return json.Marshal(reply)
+		return structs.Marshal(reply)
 	}
 }
 

@@ -10,7 +10,8 @@ import (
 )
 
 type Farm struct {
-	Crops []Crop `show:"all"`
+	Crops   []Crop `show:"all"`
+	Farmers map[uint32]*Farmer
 }
 
 type Crop struct {
@@ -38,17 +39,24 @@ type Farmer struct {
 	Silver int `json:",omitempty"` // until version 1
 }
 
-func (m *Farm) join(t *structs.Tick, p game.Player) {
-	if farmer, err := structs.Saved[Farmer](t, p.Number); err == nil && farmer.Silver > 0 {
-		farmer.Copper, farmer.Silver = farmer.Copper+100*farmer.Silver, 0
-		_ = structs.SetSaved(t, p.Number, farmer) // it logs its errors
-	}
+func (f *Farmer) ConvertOldSave() {
+	f.Copper, f.Silver = f.Copper+100*f.Silver, 0
 }
+
+func (m *Farm) join(_ *structs.Tick, p game.Player) {
+	if m.Farmers == nil {
+		m.Farmers = map[uint32]*Farmer{}
+	}
+	m.Farmers[p.Number] = &Farmer{}
+}
+
+func (m *Farm) farmer(player uint32) *Farmer { return m.Farmers[player] }
 
 var farm = structs.Rules[Farm]{
 	Def:  game.Def{Name: "farm", Version: 2, Loads: []uint32{1}, Saves: true},
 	Join: (*Farm).join,
 	Handlers: []structs.Handler[Farm]{
+		structs.PlayerSave((*Farm).farmer),
 		structs.Timer((*Farm).wither),
 		structs.Migration(2, (*Farm).startWithering),
 	},

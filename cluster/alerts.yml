@@ -99,7 +99,7 @@ groups:
           description: GET /v1/problems names them and their errors. Deploy a fix, roll back, or restore an earlier state.
 
       - alert: OvertimePlayersLockedOut
-        expr: sum by (job, reason) (increase(overtime_entries_refused_total{reason=~"world-failed|unloadable|save-held|save-too-large|join-failed|world-limit|server-full"}[5m])) > 0
+        expr: sum by (job, reason) (increase(overtime_entries_refused_total{reason=~"world-failed|unloadable|save-held|save-too-large|save-unfit|join-failed|world-limit|server-full"}[5m])) > 0
         labels: {severity: critical}
         annotations:
           summary: "Players cannot enter their matches: {{ $labels.reason }}"
@@ -107,7 +107,7 @@ groups:
 
       # A few of these refusals are normal.
       - alert: OvertimeEntriesRefused
-        expr: sum by (job, reason) (increase(overtime_entries_refused_total{reason!~"world-failed|unloadable|save-held|save-too-large|join-failed|world-limit|server-full"}[5m])) > on (job) group_left 0.05 * sum by (job) (increase(overtime_joins_total[5m]))
+        expr: sum by (job, reason) (increase(overtime_entries_refused_total{reason!~"world-failed|unloadable|save-held|save-too-large|save-unfit|join-failed|world-limit|server-full"}[5m])) > on (job) group_left 0.05 * sum by (job) (increase(overtime_joins_total[5m]))
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -6,6 +6,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // This file gathers what keeps players out, for the metrics and GET /v1/problems.
@@ -14,6 +15,15 @@ const (
 	maxStoppedLines = 20  // of one node in the list of problems
 	worldsNearLimit = 0.9 // as in alerts.yml
 )
+
+// noticeProblems describes the counters of loop.Stats.Notices, by their index.
+var noticeProblems = map[int]struct{ what, advice string }{
+	int(loop.NoticeWaits):   {"timers, answers, transfers and grants that had to wait", "the log says why"},
+	int(loop.NoticeLost):    {"events that were lost because too many waited", "the log has their data"},
+	int(loop.NoticeUnsaved): {"saves that could not be written", "too large, or with a NaN; the log says whose"},
+	int(loop.NoticeNearLimit): {"writes of saves that are near their size limit",
+		"the log says whose; bound what grows, or set Def.LargeSaves"},
+}
 
 // entriesRefused returns the lockouts since the start, by reason. Those that another part counts are not kept twice.
 func (n *Node) entriesRefused() map[string]uint64 {
@@ -26,6 +36,7 @@ func (n *Node) entriesRefused() map[string]uint64 {
 	}
 	for _, s := range n.stats {
 		add(lockout.JoinFailed, s.Unjoined.Load())
+		add(lockout.SaveUnfit, s.Notices[loop.NoticeUnfit].Load())
 	}
 	add(lockout.RateLimited, n.players.Refused())
 	add(lockout.ServerFull, n.limiter.Refused())
@@ -38,6 +49,9 @@ func (n *Node) troubles() map[string]uint64 {
 	all := n.entriesRefused()
 	for game, s := range n.stats {
 		all["panics of "+game], all["failures of "+game] = s.Panics.Load(), s.Failed.Load()
+		for kind, p := range noticeProblems {
+			all[p.what+game] = s.Notices[kind].Load()
+		}
 	}
 	return all
 }
@@ -51,6 +65,11 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 		}
 	}
 	for game := range n.stats {
+		for _, p := range noticeProblems {
+			if count := recent(p.what + game); count > 0 {
+				add("game", "%s in game %s in the last %d minutes: %d (%s)", p.what, game, minutes, count, p.advice)
+			}
+		}
 		if count := recent("panics of " + game); count > 0 {
 			add("game", "panics of game %s that were survived in the last %d minutes: %d (the log says where)",
 				game, minutes, count)
@@ -60,6 +79,7 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 				game, minutes, count)
 		}
 	}
+	n.waitingProblems(add)
 	stopped := n.host.Stopped()
 	for _, x := range stopped[:min(len(stopped), maxStoppedLines)] {
 		add("matches", "%s", describeStopped(x))
@@ -69,6 +89,20 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 	}
 	if count, limit := n.worlds.Count(); float64(count) >= worldsNearLimit*float64(limit) {
 		add("matches", "worlds: %d of the %d that --max-worlds allows", count, limit)
+	}
+}
+
+// waitingProblems has a line for each game whose running matches have events that wait.
+func (n *Node) waitingProblems(add func(kind, format string, args ...any)) {
+	counts, example := map[string]int{}, map[string]string{}
+	for _, m := range n.host.All() {
+		if i := m.Info(); i.Waiting > 0 {
+			counts[i.Game], example[i.Game] = counts[i.Game]+i.Waiting, max(example[i.Game], i.ID)
+		}
+	}
+	for game, count := range counts {
+		add("game", "timers, answers and transfers that wait until game %s can handle them: %d (as in match %s)",
+			game, count, example[game])
 	}
 }
 

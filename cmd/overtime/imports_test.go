@@ -63,7 +63,7 @@ var rules = map[string]rule{
 		not: []string{"net", "os", "math/rand", "crypto/rand"}},
 	"game/page":    {own: []string{"game", "game/predict"}, not: impure},
 	"game/predict": {own: []string{"game", "game/internal/hosting"}, not: impure},
-	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/hosting",
+	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/journal", "game/loop", "game/predict", "game/structs"}, not: []string{"net"}},
 	"game/structs": {
 		own: []string{"game", "game/journal", "game/internal/calls", "game/internal/cause", "game/predict",

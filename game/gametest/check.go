@@ -206,6 +206,9 @@ func verifyRun(def game.Def, setup game.Setup, o Options) error {
 
 // checkTick looks at the state after one tick: the rows are valid, and looking at them changed nothing.
 func checkTick(s *Sim, save []byte) error {
+	if s.unsaved != nil {
+		return s.unsaved
+	}
 	if err := s.Rows.Check(); err != nil {
 		return err
 	}
@@ -253,11 +256,11 @@ func replay(def game.Def, setup game.Setup, tr trace, rnd *game.Rand) error {
 		}
 		if got := s.Match.Save(nil); !bytes.Equal(tr.saves[i], got) {
 			return fmt.Errorf("tick %d: saved bytes differ%s: %s", s.Tick, difference(tr.saves[i], got),
-				cause(&def, rnd != nil))
+				usualCause(&def, rnd != nil))
 		}
 		if !bytes.Equal(tr.rows[i], encodeRows(s.Rows, nil)) {
 			return fmt.Errorf("tick %d: rows differ although the saved bytes are equal: %s", s.Tick,
-				cause(&def, true))
+				usualCause(&def, true))
 		}
 	}
 	return nil

@@ -263,7 +263,7 @@ func (c *Cluster) offer(s *Sim, from game.Origin) error {
 	switch {
 	case to == s:
 		return errors.New(calls.RefusedSelf)
-	case !slices.Contains(to.Def.Arrivals, x.Kind):
+	case !calls.Accepts(&to.Def, x.Kind, x.Data, len(x.Players)):
 		return errors.New(calls.RefusedKind(to.Def.Name, x.Kind))
 	case to.Def.Saves && to.Def.LargeSaves && len(x.Players) > calls.MaxLargeParty:
 		return errors.New(calls.RefusedLargeParty)

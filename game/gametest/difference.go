@@ -10,8 +10,8 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// cause is what usually makes two runs of the same events differ.
-func cause(def *game.Def, loaded bool) string {
+// usualCause is what usually makes two runs of the same events differ.
+func usualCause(def *game.Def, loaded bool) string {
 	if loaded && def.TypeInfo != "" { // a game on structs
 		return `probably a field tagged save:"-" changes after Start, or two pointers or slices refer to one value, ` +
 			"or Rules.Loaded changes a state that is already up to date"

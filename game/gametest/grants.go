@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -76,7 +77,7 @@ func (c *Cluster) keep(g game.Grant) error {
 	case !slices.ContainsFunc(c.Games, func(def game.Def) bool { return accepts(def, g.Kind) }):
 		return errors.New("no game accepts grant " + g.Kind)
 	case !known:
-		return errors.New("there is no such player")
+		return errors.New(calls.NoPlayer)
 	case waiting >= game.MaxWaitingGrants, g.From != "" && g.From != g.To && waiting >= game.MaxWaitingGifts:
 		return errors.New("too many grants wait for the player")
 	}

@@ -75,16 +75,13 @@ func (s *Sim) SawByKeyOnly() bool { return false }
 // NotePredicted does nothing, as on a server. Package structs calls it.
 func (s *Sim) NotePredicted(game.Channel, []byte) {}
 
-// Causes returns nil, because a Sim skips no event after a panic. Package structs calls it.
-func (s *Sim) Causes() any { return nil }
+// Causes returns what follows the events of a tick. Package structs calls it.
+func (s *Sim) Causes() any { return &s.causes }
 
 // Save implements [game.Saver]. It panics if the game does not set Def.Saves or the data is too large, where a server
 // would log an error.
 func (s *Sim) Save(player uint32, data []byte) {
-	limit := game.MaxSave
-	if s.Def.LargeSaves {
-		limit = game.MaxLargeSave
-	}
+	limit := s.saveLimit()
 	if !s.Def.Saves || len(data) > limit {
 		panic(fmt.Sprintf("player save of %d bytes: saves require Def.Saves, and the maximum is %d bytes",
 			len(data), limit))

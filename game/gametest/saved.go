@@ -82,7 +82,7 @@ func verifyOne(def game.Def, k *Saved, o Options) error {
 		}
 		if def.Exact && !bytes.Equal(save, second.Match.Save(nil)) {
 			return fmt.Errorf("tick %d: saved bytes differ%s: %s", first.Tick, difference(save, second.Match.Save(nil)),
-				cause(&def, true))
+				usualCause(&def, true))
 		}
 		if err := second.reload(); err != nil {
 			return fmt.Errorf("tick %d: %w", first.Tick, err)

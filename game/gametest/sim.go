@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/past"
 )
@@ -84,6 +85,10 @@ type Sim struct {
 	seed      uint64                 // of the match
 	lineup    hosting.Lineup
 	began     uint32 // the first tick of a round after the first
+
+	causes  cause.Tracker
+	before  []byte // the match before the running tick, in a game with saves
+	unsaved error  // of a save that was too large in the last tick
 
 	rand    game.Rand
 	lastID  uint32
@@ -264,7 +269,8 @@ func (s *Sim) Think() {
 	}
 }
 
-// Step runs one tick and updates Rows. It does not recover from a panic in the game.
+// Step runs one tick and updates Rows. It does not recover from a panic in the game. As on a server, an event of a
+// game on package structs does not happen if its save cannot be written; Logged says why.
 func (s *Sim) Step() {
 	s.beginTick()
 	s.step()
@@ -308,8 +314,8 @@ func (s *Sim) leaves(player uint32) bool {
 	})
 }
 
-// step runs the game once.
-func (s *Sim) step() {
+// stepGame calls the game's Step.
+func (s *Sim) stepGame(declined []cause.SaveFault) {
 	s.handed = game.Tick{
 		N: s.Tick, Rand: &s.rand, Players: s.Players, Events: s.events, Host: s, Clock: s.gameClock(),
 		Answers: s.takeAnswers(), Invocations: s.invocations, Arrivals: s.arrivals, Transferred: s.transferred,
@@ -317,7 +323,16 @@ func (s *Sim) step() {
 	}
 	s.invocations, s.arrivals, s.transferred = nil, nil, nil
 	s.stepping, s.closing = true, s.over()
+	s.trackEvents(declined)
 	s.Match.Step(&s.handed)
+	for _, n := range s.causes.Notices {
+		s.logNotice(n)
+	}
+}
+
+// step runs the game once.
+func (s *Sim) step() {
+	s.stepSaved()
 	s.stepping, s.events = false, s.events[:0]
 	for _, number := range s.Kicked {
 		s.noteDisconnect(s.Leaver(number), game.StatusKicked, s.Tick)

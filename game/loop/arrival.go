@@ -189,7 +189,7 @@ func (p *planner) refuse(x *Transfer) string {
 	switch {
 	case c.closing || p.stop != 0:
 		return calls.RefusedOver
-	case !slices.Contains(c.def.Arrivals, x.Kind):
+	case !x.AcceptedBy(&c.def):
 		return calls.RefusedKind(c.def.Name, x.Kind)
 	case c.def.Saves && c.def.LargeSaves && len(x.Players) > calls.MaxLargeParty:
 		return calls.RefusedLargeParty

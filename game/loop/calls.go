@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -86,6 +87,17 @@ func (c *Core) addCall(call game.Call) {
 	c.outboxChanged, c.mustSync = true, c.mustSync || !call.ReadOnly
 }
 
+// ReplaceRequest implements cause.Calls.
+func (h host) ReplaceRequest(old, request []byte) {
+	pending := h.c.progress.Calls
+	for i := len(pending) - 1; i >= 0 && pending[i].Tick == h.c.tick; i-- {
+		if bytes.Equal(pending[i].Request, old) {
+			pending[i].Request = request
+			return
+		}
+	}
+}
+
 var errNoOutbox = errors.New("the match began while a node ran an older release of Overtime, or without a server")
 
 func (c *Core) admitCall(call *game.Call) error {
@@ -93,7 +105,7 @@ func (c *Core) admitCall(call *game.Call) error {
 		return errNoOutbox
 	}
 	if calls.BuiltIn(call) && !c.head.HasStore() {
-		return errors.New("grants and leaderboards require a store on every node")
+		return errors.New(calls.NoStore)
 	}
 	return calls.Admit(&c.def, call, func(yield func(*game.Call) bool) {
 		for i := range c.progress.Calls {

@@ -49,6 +49,8 @@ type Info struct {
 	TickTime time.Duration // that a tick takes now, smoothed over about eight
 	TickMost time.Duration // that the slowest tick of the last 10 to 20 s took
 
+	Waiting int // events that wait until the game can handle them
+
 	Rounds uint32 // after which the match is over; 0: no limit
 
 	// Of a match from a queue; not to be changed.
@@ -102,7 +104,7 @@ func (m *Match) describe() *Info {
 		ID: m.cfg.ID, Game: m.cfg.Game.Name, Epoch: m.cfg.Epoch, Phase: c.phase, Paused: c.paused, Round: c.round, Tick: c.tick,
 		Hz: m.cfg.Hz, Seats: m.cfg.Seats, Taken: c.seatsTaken(), Result: c.result, Results: slices.Clone(c.later.results), Locked: c.later.locked,
 		Failure: m.failure.why, Outcome: m.outcome, Started: m.started, Entered: c.lastNum,
-		TickTime: m.load.took, TickMost: m.load.slowest(),
+		TickTime: m.load.took, TickMost: m.load.slowest(), Waiting: c.Waiting(),
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.progress.forStore())
 	i.LaterVersion = hosting.LaterVersion(c.world)

@@ -28,6 +28,7 @@ type faults struct {
 	logged     map[string]bool // kinds of remarks that are in the log
 	limited    time.Time       // when the log last said that the state is at a limit
 	doorLogged time.Time       // and that the door has panicked
+	notices    noticeLog
 }
 
 // windowFaults is what has happened in the present faultWindow.
@@ -85,6 +86,7 @@ func (m *Match) apply(rec *journal.Record) bool {
 	if m.failure.halted {
 		return m.applyHalted(rec)
 	}
+	planned := rec.Events
 	err := m.try(rec)
 	if err == nil {
 		m.noteJoins(rec)
@@ -93,7 +95,9 @@ func (m *Match) apply(rec *journal.Record) bool {
 	if f := &m.faults; f.since == 0 || rec.Tick-f.since >= ticks(faultWindow, m.cfg.Hz) {
 		f.windowFaults = windowFaults{since: rec.Tick, players: map[uint32]int{}, recent: map[cause.ID]bool{}}
 	}
+	rec.Events = planned
 	s := m.newSearch(rec)
+	defer func() { m.core.causes.Watched = nil }()
 	if !m.canSkip() {
 		return m.applyVoid(s, err)
 	}
@@ -103,7 +107,7 @@ func (m *Match) apply(rec *journal.Record) bool {
 		return m.fail(s, unexplained)
 	}
 	m.noteJoins(rec)
-	if m.reportSkips(s, skips) == 0 {
+	if m.reportSkips(s, m.reportUnsaved(s, skips)) == 0 && !errors.Is(err, errUnsaved) {
 		m.cfg.Stats.Panics.Add(1)
 		m.faultLog(err, false).Error(errorEvent(err)+", but not when the tick was run again",
 			m.errorAttrs(rec.Tick, err)...)
@@ -196,13 +200,17 @@ func (m *Match) logSkip(id cause.ID, d cause.Detail, why error) {
 	} else if id.Player != 0 {
 		attrs = append(attrs, "player", id.Player)
 	}
+	fate, key := ": event dropped", "lost"
+	if d.Waits && m.core.causes.Declined(id) != 0 {
+		fate, key = ": event waits", "data"
+	}
 	if d.Lost != "" {
-		attrs = append(attrs, "lost", game.CutText(d.Lost, maxLostText))
+		attrs = append(attrs, key, game.CutText(d.Lost, maxLostText))
 	}
 	if n := m.faults.unlogged; n > 0 {
 		attrs, m.faults.unlogged = append(attrs, "earlier_unlogged", n), 0
 	}
-	log.Error(errorEvent(why)+": event dropped", attrs...)
+	log.Error(errorEvent(why)+fate, attrs...)
 }
 
 // faultLog returns the log for a line about an error, or one that discards it if there have been too many.
@@ -236,6 +244,7 @@ func (m *Match) blame(number uint32, runs int) {
 
 // report logs what the tick may have lost, and what is wrong with the rules, once for each kind.
 func (m *Match) report() {
+	m.reportNotices()
 	for _, d := range m.core.stranded {
 		m.cfg.Log.Warn("transfer ended after one of its players had left", "match", m.cfg.ID, "game", m.cfg.Game.Name,
 			"tick", m.core.tick, "name", d.Name, "lost", game.CutText(d.Lost, maxLostText))

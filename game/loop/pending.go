@@ -2,6 +2,7 @@ package loop
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -139,10 +140,12 @@ func (h host) Save(number uint32, data []byte) {
 		c.remark("player save discarded", "saves require Def.Saves and a store on every node")
 		return
 	case len(data) > c.head.SaveLimit():
-		c.remark("player save too large", "%d bytes, the maximum is %d", len(data), c.head.SaveLimit())
+		c.notify(Notice{Kind: NoticeUnsaved, Player: number, Why: "player save too large: " + c.saveSize(data)})
 		return
 	case p == nil || old == string(data):
 		return
+	case len(data)*100 > c.head.SaveLimit()*nearLimitPercent:
+		c.notify(Notice{Kind: NoticeNearLimit, Player: number, Why: c.saveSize(data)})
 	}
 	if p.who.Save = journal.MarkSave(string(data), later); p.who.Lease == 0 {
 		if !p.who.Bot {
@@ -151,6 +154,10 @@ func (h host) Save(number uint32, data []byte) {
 		return
 	}
 	c.queueSave(p)
+}
+
+func (c *Core) saveSize(data []byte) string {
+	return fmt.Sprintf("%d bytes, the maximum is %d", len(data), c.head.SaveLimit())
 }
 
 func (c *Core) queueSave(p *player) {

@@ -29,6 +29,10 @@ type search struct {
 	spent    int               // runs
 	untested map[cause.ID]bool // events that are skipped only because the runs were used up
 	applied  []cause.ID        // that the last run has skipped, if it has succeeded
+
+	canWait map[cause.ID]bool            // events that the game keeps if they are declined
+	unsaved map[cause.ID]cause.SaveFault // events that are declined for a save
+	removed []cause.SaveFault            // whose players leave instead
 }
 
 const (
@@ -46,7 +50,8 @@ const (
 
 func (m *Match) newSearch(rec *journal.Record) *search {
 	s := &search{m: m, rec: rec, events: rec.Events, size: m.size, why: map[cause.ID]error{},
-		untested: map[cause.ID]bool{}, runs: minRuns}
+		untested: map[cause.ID]bool{}, runs: minRuns,
+		canWait: map[cause.ID]bool{}, unsaved: map[cause.ID]cause.SaveFault{}}
 	if m.faults.runs < windowRuns {
 		s.runs = min(max(searchBytes/max(1, len(m.before)), minRuns), maxRuns)
 	}
@@ -58,6 +63,8 @@ func (m *Match) newSearch(rec *journal.Record) *search {
 func (s *search) isolate(first error) (skips []cause.ID, err error) {
 	if id := s.m.core.causes.Current; id.Kind != 0 {
 		skips, s.why[id] = []cause.ID{id}, first
+	} else if errors.Is(first, errUnsaved) {
+		skips, _ = s.remedy(false)
 	}
 	skips, err = s.attempt(skips)
 	switch {
@@ -139,11 +146,15 @@ func (s *search) attempt(skips []cause.ID) ([]cause.ID, error) {
 	}
 	s.applied = nil
 	for found := 0; ; found++ {
-		culprits, err := s.run(skips, found >= exactRuns || s.runs <= 0)
+		many, differs := found >= exactRuns || s.runs <= 0, false
+		culprits, err := s.run(skips, many)
+		if errors.Is(err, errUnsaved) {
+			culprits, differs = s.remedy(many)
+		}
 		if err == nil {
 			s.applied = skips
 		}
-		if len(culprits) == 0 || s.runs < -maxRuns {
+		if len(culprits) == 0 && !differs || s.runs < -maxRuns {
 			return skips, err
 		}
 		for _, id := range culprits {
@@ -164,7 +175,7 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 	}
 	s.runs, s.spent = s.runs-1, s.spent+1
 	m.size = s.size
-	s.rec.Events = append(skipEvents(skips, m.faults.joinFailed), s.events...)
+	s.rec.Events = append(skipEvents(s.withReasons(skips), m.faults.joinFailed), s.events...)
 	var first *panicError
 	var site [16]uintptr
 	if tracker.Trace = true; many {

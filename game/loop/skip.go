@@ -19,6 +19,14 @@ const notAdmittedText = "an error in the game keeps you from joining"
 // Causes implements hosting.Extras.
 func (h host) Causes() any { return &h.c.causes }
 
+// trackTick prepares the tracker for a record.
+func (c *Core) trackTick(rec *journal.Record) {
+	c.causes.BeginTick(rec.Tick, rec.Hash == 0 && c.head.Format.Allows(journal.EventSkip))
+	if c.causes.Calls, c.causes.SaveLimit = (host{c}), 0; c.def.Saves && c.head.HasStore() {
+		c.causes.SaveLimit = c.head.SaveLimit()
+	}
+}
+
 // control sets a player's samples for this tick. Nothing is repeated in place of input that is skipped.
 func (c *Core) control(p *player, samples []game.Input) {
 	id := cause.ID{Kind: cause.Input, Player: p.number}
@@ -29,22 +37,6 @@ func (c *Core) control(p *player, samples []game.Input) {
 	}
 }
 
-// eventID identifies the event at an index of a Step's events. Only a tick's first Step has others than joins and
-// leaves.
-func eventID(e *game.Event, index int) cause.ID {
-	switch e.Kind {
-	case game.EventJoin:
-		return cause.ID{Kind: cause.Join, Player: e.Player}
-	case game.EventLeave:
-		return cause.ID{Kind: cause.Leave, Player: e.Player}
-	case game.EventCommand:
-		return cause.ID{Kind: cause.Command, Player: e.Player, Number: uint32(index)}
-	case game.EventAdmin:
-		return cause.ID{Kind: cause.Admin, Number: uint32(index)}
-	}
-	return cause.ID{Kind: cause.Presence, Player: e.Player, Number: uint32(index)}
-}
-
 // handEvents takes the skipped events out of those for the next Step. A player whose join is skipped is removed, and
 // the game gets none of their events.
 func (c *Core) handEvents() {
@@ -52,7 +44,7 @@ func (c *Core) handEvents() {
 	if c.causes.SkipsAny() {
 		unjoined = c.refuseOffers()
 		for i := range c.evs {
-			if id := eventID(&c.evs[i], i); id.Kind == cause.Join && c.causes.Skips(id) {
+			if id := cause.OfEvent(&c.evs[i], i); id.Kind == cause.Join && c.causes.Skips(id) {
 				unjoined = append(unjoined, id.Player)
 				c.causes.Skipped[id] = cause.Detail{}
 				c.keepOut(id.Player)
@@ -67,7 +59,7 @@ func (c *Core) handEvents() {
 	}
 	handed := c.evs[:0]
 	for i, e := range c.evs {
-		switch id := eventID(&e, i); {
+		switch id := cause.OfEvent(&e, i); {
 		case slices.Contains(unjoined, e.Player):
 		case c.causes.Skips(id) && c.causes.Halted(): // the leave waits for the fix that the world needs anyway
 			c.late = append(c.late, e)
@@ -99,7 +91,8 @@ func (c *Core) refuseOffers() (seated []uint32) {
 		}
 		x, _ := ParseTransfer(call.Request)
 		id, r := call.id(), c.arrivals.find(x.Target.Key)
-		refuse := c.causes.Halted() || c.causes.Skips(id)
+		failed := c.causes.Skips(id) || c.causes.Declined(id) != 0
+		refuse := c.causes.Halted() || failed
 		var newcomers []uint32
 		for _, number := range c.arrival(&x).Players {
 			if number > c.numbered {
@@ -110,7 +103,7 @@ func (c *Core) refuseOffers() (seated []uint32) {
 		if !refuse || r == nil {
 			return false
 		}
-		if c.causes.Skips(id) {
+		if failed {
 			c.causes.Skipped[id] = cause.Detail{Name: x.Kind}
 		}
 		r.refusal, seated = calls.RefusedFailed, append(seated, newcomers...)
@@ -146,7 +139,9 @@ func (c *Core) handAnswers() (answers []game.Answer) {
 		case !c.causes.Skips(id):
 			answers = append(answers, call.answer())
 			c.handAnswer(&call, id)
-			if c.lacksPlayers(&call) {
+			if c.causes.Declined(id) != 0 {
+				c.causes.Skipped[id] = call.detail()
+			} else if c.lacksPlayers(&call) {
 				c.stranded = append(c.stranded, call.detail())
 			}
 		case id.Kind != cause.Arrival && call.status != callPanicked:

@@ -243,7 +243,7 @@ func TestEveryKindOfEventPanicsInOneTick(t *testing.T) {
 		failed, _ := f.Invoke("visit", []byte(`"method boom"`))
 		replied, _ := f.Invoke("visit", []byte(`"method"`))
 		f.want(9, "command 1", "command 2", "left polite", "join", "y: Y", "got gold", "method", "timer 1", "timer 2",
-			"sent z: refused", "x: unknown")
+			"sent z: refused")
 		if r1, r2 := <-refused, <-accepted; !errors.Is(r1.Err, game.ErrCallRefused) || r2.Err != nil {
 			t.Errorf("the offers get %v and %v", r1.Err, r2.Err)
 		}
@@ -294,7 +294,7 @@ func TestDroppedLeaveFreesTheSeat(t *testing.T) {
 }
 
 // What no handler can take is in the log, and a player who waits for it is told.
-func TestLostDataIsLogged(t *testing.T) {
+func TestWaitingDataIsLogged(t *testing.T) {
 	inFarm(t, func(t *testing.T, f *farmRig) {
 		a := f.enter("a")
 		f.send(a, "buy#7", "boom sword")
@@ -307,7 +307,7 @@ func TestLostDataIsLogged(t *testing.T) {
 		}
 		wait(2)
 		f.arrive("t")
-		f.want(5)
+		f.want(3)
 		f.wantLog("boom sword", "boom 5 gold", `from far; players [t]; data \"boom 9 gold\"`)
 		if i := f.Info(); !slices.Contains(a.texts(), `{"id":"7","error":"service shop failed"}`) ||
 			len(i.Pending.Calls) > 0 || !slices.Contains(i.Present, "t") {

@@ -17,6 +17,8 @@ type Stats struct {
 	Failed   atomic.Uint64 // matches ended, and worlds stopped, because their game logic failed
 	Unjoined atomic.Uint64 // players who were not admitted, because the game panicked on their join
 
+	Notices noticeCounts // by the Kind of a Notice
+
 	Applied    atomic.Uint64 // samples applied, merged ones included
 	Merged     atomic.Uint64 // samples merged into another of the same tick
 	Late       atomic.Uint64 // samples refused: older than 250 ms

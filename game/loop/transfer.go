@@ -93,6 +93,11 @@ type Transfer struct {
 	refusal string // in a journal.EventOffer
 }
 
+// AcceptedBy reports whether a game takes transfers like this one.
+func (x *Transfer) AcceptedBy(def *game.Def) bool {
+	return calls.Accepts(def, x.Kind, x.Data, len(x.Players))
+}
+
 // Append appends the form in which a transfer is stored and sent.
 func (x *Transfer) Append(b []byte) []byte {
 	le := binary.LittleEndian

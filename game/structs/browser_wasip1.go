@@ -118,6 +118,7 @@ func (*mapVisitor) sorted(t *table, p unsafe.Pointer) []entry {
 
 func (*Tick) readSave(uint32, any) error       { return nil }
 func (*Tick) writeSave(uint32, any, any) error { return nil }
-func (*match) noteSave(uint32, []byte)         {}
+func (*match) saveBytes(uint32, []byte)        {}
 func (*match) findLiveSaves()                  {}
-func (*match) writeLiveSaves()                 {}
+func (*match) endHandler()                     {}
+func (*match) endStep()                        {}

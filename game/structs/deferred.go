@@ -23,6 +23,11 @@ func (p *program) declareHandlers(def *game.Def) error {
 	p.timers, p.services = map[reflect.Type]string{}, map[string]reflect.Type{}
 	def.Services, def.Arrivals = slices.Clip(def.Services), slices.Clip(def.Arrivals)
 	def.Grants = slices.Clip(def.Grants)
+	for _, h := range p.rules.Commands {
+		if h.awaits != nil && p.handler(onService, h.awaits.Name) == nil {
+			p.rules.Handlers = append(slices.Clip(p.rules.Handlers), *h.passOn)
+		}
+	}
 	for i := range p.rules.Handlers {
 		h := &p.rules.Handlers[i]
 		path := fmt.Sprintf("%s %q", h.trigger, h.name)
@@ -63,12 +68,6 @@ func (p *program) declareHandlers(def *game.Def) error {
 		}
 		if err := errors.Join(checkJSON(h.argument, path, nil), checkJSON(h.reply, path, nil)); err != nil {
 			return err
-		}
-	}
-	for _, h := range p.rules.Commands {
-		if h.awaits != nil && p.services[h.awaits.Name] == nil {
-			return mistake(fmt.Sprintf("command %q", h.name),
-				"add a structs.Answer for service "+h.awaits.Name+" to Rules.Handlers")
 		}
 	}
 	return nil
@@ -141,8 +140,9 @@ func (t *Tick) ticks(seconds float64) uint32 {
 }
 
 func (t *Tick) call(s service, request any, note []byte) {
-	if t.server.services[s.Name] == nil {
-		panic("structs: service " + s.Name + " has no handler; add a structs.Answer for it to Rules.Handlers")
+	if t.server.services[s.Name] == nil && !slices.Contains(t.match.rules.Def.Services, s.Name) {
+		panic("structs: service " + s.Name + " has no handler; add a structs.Answer for it to Rules.Handlers, " +
+			"or its name to Def.Services")
 	}
 	c := game.Call{Service: s.Name, Note: note, ReadOnly: s.ReadOnly}
 	if s.Timeout > 0 {
@@ -186,21 +186,6 @@ func (t *Tick) await(s service, request any, player uint32, id []byte, awaited b
 	t.call(s, request, note)
 }
 
-func (m *match) answer(a *game.Answer) {
-	if g, ok := a.Grant(); ok {
-		m.grantOutcome(a, g)
-		return
-	}
-	var reply any
-	var err error = serviceFailed(a.Service)
-	if h := m.handler(onService, a.Service); h != nil { // else Step may read it
-		reply, err = h.answer(m.state, &m.tick, a)
-	} else if !slices.Contains(m.rules.Def.Services, a.Service) && !m.setAside(onService, a.Service, *a) {
-		m.tick.Log("answer dropped: this version of the game has no handler", "service", a.Service)
-	}
-	m.replyAwaited(a, reply, err)
-}
-
 // replyAwaited replies to the command that has made a call, if one has.
 func (m *match) replyAwaited(a *game.Answer, reply any, err error) {
 	if player := m.AwaitedBy(a.Call); player != 0 {
@@ -215,23 +200,28 @@ func (m *match) answerRefused() {
 	list := m.deferred.Refused
 	m.deferred.Refused = nil
 	for i, r := range list {
-		a := game.Answer{
-			Call: game.Call{Service: r.Service, Request: []byte(r.Request), Note: []byte(r.Note)},
-			Err:  fmt.Errorf("%w: %s", game.ErrCallRefused, r.Reason),
-		}
-		handler := func() { m.answer(&a) }
-		if r.Service == refusedTransfer {
-			handler = func() { m.transferRefused(r) }
+		if r.isQueued() {
+			m.deferred.Refused = append(m.deferred.Refused, r)
+			continue
 		}
 		// The Step of an intermission and that of the next round may share a tick.
 		id := cause.ID{Kind: cause.Refusal, Number: uint32(2 * i)}
 		if m.tick.Intermission {
 			id.Number++
 		}
-		if !m.causes.Run(id, cause.Detail{Name: r.Service, Lost: r.Request}, handler) {
-			m.replyAwaited(&a, nil, serviceFailed(r.Service))
-		}
+		m.deliver(id, cause.Detail{Name: r.Service, Lost: r.Request}, r.event())
 	}
+}
+
+func (r refusal) event() *unhandled {
+	err := fmt.Errorf("%w: %s", game.ErrCallRefused, r.Reason)
+	if r.Service == refusedTransfer {
+		result := game.TransferResult{Err: err}
+		_ = json.Unmarshal([]byte(r.Request), &result.Transfer) // Tick.transfer has encoded it
+		return outcomeEvent(result)
+	}
+	call := game.Call{Service: r.Service, Request: []byte(r.Request), Note: []byte(r.Note)}
+	return answerEvent(game.Answer{Call: call, Err: err})
 }
 
 func (m *match) invoke(in *game.Invocation) {
@@ -248,6 +238,7 @@ func (m *match) invoke(in *game.Invocation) {
 		err = fmt.Errorf("malformed argument: %w", e.cause)
 	}
 	if in.Err = err; err != nil {
+		m.forgiveWrites(cause.Method)
 		return
 	}
 	if in.Reply, err = json.Marshal(reply); err != nil {
@@ -258,7 +249,7 @@ func (m *match) invoke(in *game.Invocation) {
 // runHandlers runs the handlers that are due in this tick.
 func (m *match) runHandlers(t *game.Tick) {
 	for i := range t.Answers {
-		m.run(cause.Answers, i, func() { m.answer(&t.Answers[i]) })
+		m.deliver(m.causes.At(cause.Answers, i), cause.Detail{}, answerEvent(t.Answers[i]))
 	}
 	if m.causes != nil {
 		for _, a := range m.causes.Unanswered {
@@ -266,14 +257,21 @@ func (m *match) runHandlers(t *game.Tick) {
 		}
 	}
 	for i, r := range t.Transferred {
-		m.run(cause.Transferred, i, func() { m.handleTransfer(onOutcome, r.Kind, r.Data, r) })
+		m.deliver(m.causes.At(cause.Transferred, i), cause.Detail{}, outcomeEvent(r))
 	}
 	for i, a := range t.Arrivals {
-		m.run(cause.Arrivals, i, func() { m.handleTransfer(onArrival, a.Kind, a.Data, a) })
+		u := &unhandled{Trigger: onArrival, Name: a.Kind, Arrival: a}
+		m.deliver(m.causes.At(cause.Arrivals, i), cause.Detail{}, u)
 	}
 	for i := range t.Invocations {
-		m.run(cause.Invocations, i, func() { m.invoke(&t.Invocations[i]) })
+		in := &t.Invocations[i]
+		if why := m.run(m.causes.At(cause.Invocations, i), cause.Detail{}, func() { m.invoke(in) }); why != 0 {
+			m.declineInvocation(in, why)
+		}
 	}
+	t.Answers = withoutDeclined(m.causes, cause.Answers, t.Answers)
+	t.Transferred = withoutDeclined(m.causes, cause.Transferred, t.Transferred)
+	t.Arrivals = withoutDeclined(m.causes, cause.Arrivals, t.Arrivals)
 	if !t.Intermission {
 		m.fireTimers()
 	}

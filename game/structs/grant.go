@@ -17,8 +17,9 @@ type Grant[T any] struct {
 }
 
 // Send gives a value to the player with an ID, and returns at once; see [game.Tick.Grant]. Remove whatever the value
-// represents from the state in the same tick. In a command, its player is the grant's From. A grant that fails is
-// logged, unless the game has a handler made by [GrantOutcome].
+// represents from the state in the same tick. The grant's From is the player of the command, or in any other handler
+// the one player whose save has just lost something. Unless the game has a [GrantOutcome], a refused grant goes to
+// that player instead, and one that exceeds [game.MaxPendingWrites] is sent later.
 //
 // Send panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
 func (g Grant[T]) Send(t *Tick, playerID string, value T) {
@@ -30,9 +31,9 @@ func (g Grant[T]) Send(t *Tick, playerID string, value T) {
 // Receive declares that the game accepts grants of the kind g. The handler puts the value into the player's save, which
 // then has that effect exactly once. It runs as soon as the player has a seat, after Rules.Join.
 //
-// If the handler returns an error, as for a full bag, or if the save cannot be written, its changes to the save are
-// undone and the grant is delivered again later. Other changes to the state are not undone. A grant that does not fit T
-// waits for a version of the game in which it does.
+// If the handler returns an error, as for a full bag, its changes to the save are undone and the grant is delivered
+// again later. Other changes to the state are not undone. A grant also waits while it does not fit T, has fields of a
+// later version, or would leave a save that cannot be written.
 func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, value T) error) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -47,7 +48,7 @@ func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, va
 	return Handler[S]{callback: callback{trigger: onGrant, name: g.Name, argument: reflect.TypeFor[T](), run: run}}
 }
 
-// GrantOutcome declares the handler for the outcomes of the grants that the game sends. It runs exactly once for each.
+// GrantOutcome declares an optional handler for the grants that the game sends. It runs exactly once for each.
 // If err is nil, the store has the grant. If it wraps [game.ErrCallRefused], as for a player who has been deleted, put
 // the value back into the state. After any other error, do not; see [game.Tick.Grant].
 func GrantOutcome[S, T any](g Grant[T], handler func(s *S, t *Tick, playerID string, value T, err error)) Handler[S] {

@@ -5,6 +5,7 @@ package structs
 import (
 	"cmp"
 	"errors"
+	"fmt"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
@@ -22,36 +23,30 @@ func (t *Tick) grant(g game.Grant, value any) {
 	if g.Data, err = encodeStored(value); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
-	g.From = t.senderOfCommand().ID
-	if err = t.Tick.Grant(g); err != nil {
-		t.refuse(g.Call(), err)
+	oversized := len(g.Data) > game.MaxGrantData && t.match.handler(onGrantOutcome, g.Kind) == nil
+	if oversized && t.sender != 0 && t.match.causes.Amended() { // nor could this
+		panic(fmt.Sprintf("structs: the grant has %d bytes, the maximum is %d", len(g.Data), game.MaxGrantData))
 	}
+	t.match.setPayer(&g)
+	t.match.sendGrant(g)
 }
 
 // Player is [game.Tick.Player]. In a game that accepts grants, it also returns the player whose command is running if
 // they have left later in this tick, so that the command can send them a grant.
 func (t *Tick) Player(number uint32) game.Player {
 	if number != 0 && number == t.sender && t.server.acceptsGrants {
-		return t.senderOfCommand()
+		return t.presentOrLeaving(number)
 	}
 	return t.Tick.Player(number)
 }
 
-// senderOfCommand returns the player whose command is running, if any. Tick.Players lacks one who has left since.
-func (t *Tick) senderOfCommand() game.Player {
-	p := t.Tick.Player(t.sender)
-	if p.Number != t.sender {
-		return hosting.Of(t.Host).Leaver(t.sender)
+// presentOrLeaving also finds a player who has left in this tick, whom Tick.Players lacks.
+func (t *Tick) presentOrLeaving(number uint32) game.Player {
+	p := t.Tick.Player(number)
+	if p.Number != number {
+		return hosting.Of(t.Host).Leaver(number)
 	}
 	return p
-}
-
-func (m *match) grantOutcome(a *game.Answer, g game.Grant) {
-	if h := m.handler(onGrantOutcome, g.Kind); h != nil {
-		_, _ = h.answer(m.state, &m.tick, a) // it has no result
-	} else if a.Err != nil && !m.setAside(onGrantOutcome, g.Kind, *a) {
-		m.tick.Log("grant failed", "grant", g.Kind, "to", g.To, "err", a.Err, "lost", string(g.Data))
-	}
 }
 
 // receive accepts a grant only if its player's save has what the handler has made of it.
@@ -67,11 +62,19 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 	if in.Err = m.writeLiveSave(player); in.Err != nil {
 		return
 	}
+	if err := m.readable(g.Data, h.argument); err != nil && m.causes.Amended() {
+		m.declineInvocation(in, err)
+		return
+	}
 	before := m.tick.Tick.Saved(player)
 	m.saves.failed = nil
 	_, err := h.run(m.state, &m.tick, player, g.Data)
 	if err == nil {
 		err = cmp.Or(m.saves.failed, m.writeLiveSave(player))
+		if f, ok := faultOf(player, err); ok { // so that its other changes are undone too
+			f.Event = m.running
+			m.fault(f)
+		}
 	}
 	if in.Err = err; err == nil {
 		in.Reply = []byte{}

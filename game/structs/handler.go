@@ -23,7 +23,8 @@ type callback struct {
 	reply       reflect.Type // nil: there is none
 	spectators  bool
 	duringPause bool
-	awaits      *service // that a command leaves its reply to; run then returns the request
+	awaits      *service  // that a command leaves its reply to; run then returns the request
+	passOn      *callback // with awaits: the handler of the answer, unless the game has one
 	run         func(s unsafe.Pointer, t *Tick, player uint32, argument []byte) (reply any, err error)
 	answer      func(s unsafe.Pointer, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
 	transfer    func(s unsafe.Pointer, t *Tick, data []byte, event any)                // likewise

@@ -281,8 +281,7 @@ func TestMistakesInHandlers(t *testing.T) {
 		"from Rules.Commands to Rules.Handlers": with(func(r *structs.Rules[market]) {
 			r.Commands = append(r.Commands, r.Handlers[2])
 		}),
-		"add a structs.Answer for service shop": with(func(r *structs.Rules[market]) { r.Handlers = nil }),
-		`Players[].Gold: round:"keep" is for`:   stateError[nested](),
+		`Players[].Gold: round:"keep" is for`: stateError[nested](),
 		".B: the only round tag": stateError[struct {
 			B int `show:"all" rounds:"keep"`
 		}](),

@@ -177,7 +177,7 @@ func (m *match) Step(t *game.Tick) {
 			m.seats = append(m.seats, seat{p.Number, p.Team})
 		}
 	}
-	m.writeLiveSaves()
+	m.endStep()
 }
 
 func (m *match) runLoaded() {
@@ -204,6 +204,7 @@ func (m *match) advance(t *game.Tick) {
 	}
 	if m.rules.Step != nil && !t.Intermission {
 		m.rules.Step(m.state, &m.tick)
+		m.endHandler()
 	}
 	m.answerRefused()
 }

@@ -5,7 +5,6 @@ package structs
 import (
 	"cmp"
 	"math"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -102,22 +101,3 @@ func (m *match) exchangeTimers(oldHz int, setAside bool) {
 		}
 	}
 }
-
-// handles reports whether a timer has a handler that can decode its event.
-func (m *match) handles(x timer) bool {
-	if x.Type == unhandledType {
-		return m.resumed(x) != nil
-	}
-	h := m.handler(onTimer, x.name())
-	return h != nil && decodeStored([]byte(x.Event), reflect.New(h.argument).Interface()) == nil
-}
-
-// dropUnsaved forgets the timers of another version, unless Save would write them.
-func (m *match) dropUnsaved() {
-	if !m.defers && m.release.Highest == 0 {
-		m.deferred = deferred{}
-	}
-}
-
-// KeepsLaterFields tells package loop that the next round needs game.Setup.Previous.
-func (m *match) KeepsLaterFields() bool { return m.release.Highest > m.lastMigration() }

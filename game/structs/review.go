@@ -15,7 +15,7 @@ import (
 // Losses describes what this match has dropped, or will drop, of the stored state that it was loaded from.
 func (m *match) Losses(stored []byte) (lines []string) {
 	_, scratch, was := m.rules.newWorld()
-	if m.KeepsLaterFields() || isJSON(stored) || m.full.load(stored, scratch) != nil {
+	if m.rolledBack() || isJSON(stored) || m.full.load(stored, scratch) != nil {
 		return nil
 	}
 	x := newExchange(was.release.Fields, was.release.IDs, true)

@@ -63,6 +63,5 @@ type SaveConverter interface {
 
 // Save is [game.Tick.Save]. It also replaces the struct of [PlayerSave].
 func (t *Tick) Save(player uint32, data []byte) {
-	t.Tick.Save(player, data)
-	t.match.noteSave(player, data)
+	t.match.saveBytes(player, data)
 }

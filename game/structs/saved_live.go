@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
@@ -22,6 +23,9 @@ type liveSaves struct {
 	scratch []byte
 	joining uint32 // the player whose Join runs, and whose save is not live yet
 	failed  error  // of the last SetSaved that did; see receive
+
+	saveChecks
+	payments
 }
 
 type writtenSave struct {
@@ -68,11 +72,9 @@ func (m *match) findLiveSaves() {
 	}
 }
 
-// noteSave follows a save of raw bytes.
-func (m *match) noteSave(player uint32, data []byte) {
-	if !bytes.Equal(m.tick.Tick.Saved(player), data) {
-		m.saves.failed = errSaveNotKept
-	}
+// saveBytes is Tick.Save.
+func (m *match) saveBytes(player uint32, data []byte) {
+	m.noteWrite(player, m.putSave(player, data))
 	m.readLiveSave(player)
 }
 
@@ -135,7 +137,7 @@ func (m *match) writeLiveSaves() {
 		return
 	}
 	for _, s := range m.seats {
-		_ = m.writeLiveSave(s.Number) // it is logged
+		m.commitLiveSave(s.Number)
 	}
 }
 
@@ -148,10 +150,11 @@ func (m *match) join(p game.Player) {
 	if m.playerSave != nil && !m.tick.Predicting {
 		_ = m.loadLiveSave(p.Number, m.liveSave(p.Number)) // the game may not have made the struct yet
 		if err := m.tick.checkSave(p.Number); err != nil {
-			m.tick.Log("player kicked", "player", p.Number, "err", err)
+			m.notify(cause.Notice{Kind: cause.Unfit, What: "join", Why: err.Error(), Player: p.Number})
 			m.tick.Kick(p.Number, calls.UnfitSave) // or they could give away what is never saved
 			return
 		}
+		m.excuseOutgrown(p.Number)
 	}
 	if m.rules.Joined != nil {
 		m.rules.Joined(m.state, &m.tick, p)
@@ -169,11 +172,11 @@ func (t *Tick) checkSave(player uint32) error {
 }
 
 func (m *match) leave(player uint32) {
-	_ = m.writeLiveSave(player) // it is logged
+	m.commitLiveSave(player)
 	if m.rules.Leave != nil {
 		m.rules.Leave(m.state, &m.tick, player)
 	}
-	_ = m.writeLiveSave(player)
+	m.commitLiveSave(player)
 	delete(m.saves.written, player)
 	delete(m.saves.absent, player)
 }

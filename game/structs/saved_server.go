@@ -3,7 +3,6 @@
 package structs
 
 import (
-	"bytes"
 	"errors"
 	"reflect"
 
@@ -25,8 +24,8 @@ func (t *Tick) readSave(player uint32, save any) error {
 
 // writeSave takes two pointers of one type. It decodes the present save into the second.
 func (t *Tick) writeSave(player uint32, save, present any) error {
-	if err := t.storeSave(player, save, present); err != nil {
-		t.match.saves.failed = err
+	err := t.storeSave(player, save, present)
+	if t.match.noteWrite(player, err); err != nil {
 		return err
 	}
 	t.match.readLiveSave(player)
@@ -62,10 +61,7 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 	if err != nil {
 		return errSaveUnwritable
 	}
-	if t.Tick.Save(player, data); !bytes.Equal(t.Tick.Saved(player), data) {
-		return errSaveNotKept
-	}
-	return nil
+	return t.match.putSave(player, data)
 }
 
 func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {

@@ -179,32 +179,6 @@ func (p *program) declareSettings(def *game.Def) error {
 	return nil
 }
 
-// isolation is how a match tells the loop which handler runs, so that a panic costs only that handler's event.
-type isolation struct {
-	causes *cause.Tracker // of the tick in progress; nil without a loop, so that tests see every panic
-}
-
-// handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
-// game has failed.
-func (m *match) handleEvents(t *game.Tick) bool {
-	m.causes = cause.Of(t)
-	for i := range t.Events {
-		m.run(cause.Events, i, func() { m.event(&t.Events[i]) })
-	}
-	return !m.causes.Halted()
-}
-
-// run calls the handler for an element of one of the tick's lists, from which the loop has removed what it skips.
-func (m *match) run(list cause.List, i int, handler func()) {
-	m.causes.Run(m.causes.At(list, i), cause.Detail{}, handler)
-}
-
-func (m *match) input(player uint32, in game.Input) {
-	m.causes.Run(cause.ID{Kind: cause.Input, Player: player}, cause.Detail{}, func() {
-		m.rules.Input.apply(m.state, &m.tick, player, in)
-	})
-}
-
 func (m *match) event(e *game.Event) {
 	switch i, seated := findSeat(m.seats, e.Player); e.Kind {
 	case game.EventJoin:
@@ -249,8 +223,7 @@ const (
 // The reply is {"id":ID,"value":...} or {"id":ID,"error":"..."}. Without an id, only an error is answered. Replies are
 // reliable messages, which are part of the match's state, so they survive a failover.
 func (m *match) command(player uint32, data []byte) {
-	head, argument, _ := bytes.Cut(data, []byte(" "))
-	name, id, awaited := bytes.Cut(head, []byte("#"))
+	name, id, argument, awaited := splitCommand(data)
 	var reply any
 	h, err := m.commandOf(player, name)
 	if len(argument) == 0 {
@@ -259,12 +232,21 @@ func (m *match) command(player uint32, data []byte) {
 	if err == nil {
 		reply, err = m.runCommand(h, player, argument)
 	}
+	if err != nil {
+		m.forgiveWrites(cause.Command)
+	}
 	switch {
 	case err == nil && h.awaits != nil:
 		m.tick.await(*h.awaits, reply, player, id, awaited)
 	case err != nil || awaited:
 		m.reply(player, string(id), awaited, reply, err)
 	}
+}
+
+func splitCommand(data []byte) (name, id, argument []byte, awaited bool) {
+	head, argument, _ := bytes.Cut(data, []byte(" "))
+	name, id, awaited = bytes.Cut(head, []byte("#"))
+	return name, id, argument, awaited
 }
 
 func (m *match) runCommand(h *callback, player uint32, argument []byte) (any, error) {
@@ -338,7 +320,7 @@ func (t *Tick) encodeResult(result any) []byte {
 
 // Save implements game.Match.
 func (m *match) Save(b []byte) []byte {
-	if m.release.Highest != 0 {
+	if m.savesExtras() {
 		return m.full.save(b, m.state, &m.savedMaps.Visitor)
 	}
 	return m.format.save(b, m.state, &m.savedMaps.Visitor)
@@ -347,7 +329,7 @@ func (m *match) Save(b []byte) []byte {
 // Load implements game.Match.
 func (m *match) Load(b []byte) error {
 	m.seats, m.deferred, m.release, m.loaded, m.foreign = nil, deferred{}, release{}, true, nil
-	m.saves = liveSaves{}
+	m.saves, m.isolation = liveSaves{}, isolation{}
 	switch {
 	case isJSON(b):
 		return Load(b, m.typed)

@@ -30,8 +30,8 @@ type service struct {
 }
 
 // Call starts a call and returns at once. The function runs at least once, and the handler of [Answer] runs exactly
-// once, with the reply or an error; see [game.Tick.Call]. Call panics if Rules.Handlers has no such handler. In
-// prediction it does nothing.
+// once, with the reply or an error; see [game.Tick.Call]. A game that needs no handler lists the service in
+// Def.Services instead, or Call panics. In prediction it does nothing.
 func (s Service[Q, A]) Call(t *Tick, request Q) {
 	if !inBrowser && !t.Predicting {
 		t.call(service(s), request, nil)
@@ -72,7 +72,7 @@ func (e serviceFailed) Error() string { return "service " + string(e) + " failed
 
 // Await declares a [Command] whose reply comes from a service. The handler checks the command and returns the request.
 // Unless it returns an error, the service is called, and the sender's call resolves after the handler of [Answer] has
-// run.
+// run, if the game has one.
 func Await[S, C, Q, A any](
 	name string, s Service[Q, A], handler func(s *S, t *Tick, player uint32, argument C) (Q, error),
 ) Handler[S] {
@@ -81,6 +81,8 @@ func Await[S, C, Q, A any](
 	}
 	h, awaits := Request(name, handler), service(s)
 	h.reply, h.awaits = reflect.TypeFor[A](), &awaits
+	passOn := Answer(s, func(*S, *Tick, Q, A, error) error { return nil })
+	h.passOn = &passOn.callback
 	return h
 }
 

@@ -110,11 +110,19 @@ func (t *Tick) cancelTimer(id uint32) bool {
 	i := slices.IndexFunc(t.deferred.Timers, func(x timer) bool { return x.ID == id })
 	if i >= 0 {
 		t.deferred.Timers = slices.Delete(t.deferred.Timers, i, i+1)
+		return true
 	}
-	return i >= 0
+	waiting := &t.match.release.Timers
+	i = slices.IndexFunc(*waiting, func(x timer) bool { return x.ID == id && x.Type != unhandledType })
+	if i < 0 || !t.match.causes.Amended() {
+		return false
+	}
+	*waiting = slices.Delete(*waiting, i, i+1)
+	return true
 }
 
 func (m *match) fireTimers() {
+	m.retryWaiting()
 	d := &m.deferred
 	for len(d.Timers) > 0 && d.Timers[0].Due <= m.tick.N {
 		m.runTimer(0)
@@ -134,21 +142,19 @@ func (m *match) runTimer(i int) {
 	x := d.Timers[i]
 	copy(d.Timers[1:], d.Timers[:i])
 	d.Timers = d.Timers[1:]
-	detail := cause.Detail{Name: x.name(), Lost: x.Event, Many: x.Type != unhandledType}
-	m.causes.Run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) })
+	detail := cause.Detail{Name: x.name(), Lost: x.Event, Many: x.Type != unhandledType, Waits: true}
+	if why := m.run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) }); why != 0 {
+		m.wait(x, x.notice(), why)
+	}
 }
 
 func (m *match) fire(x timer) {
-	err := errStored
-	if x.Type == unhandledType && m.handles(x) {
-		m.resumed(x)()
-		return
-	}
-	if h := m.handler(onTimer, x.name()); h != nil {
-		_, err = h.run(m.state, &m.tick, 0, []byte(x.Event))
-	}
-	if err != nil {
-		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.name(), "lost", x.Event)
+	if err := m.obstacleOf(x); err != nil && m.causes.Amended() {
+		m.wait(x, x.notice(), err)
+	} else if x.Type == unhandledType {
+		m.resume(x.unhandled())
+	} else if h := m.handler(onTimer, x.name()); h != nil {
+		_, _ = h.run(m.state, &m.tick, 0, []byte(x.Event)) // it fails only with an obstacle
 	}
 }
 

@@ -8,8 +8,9 @@ import (
 )
 
 // A Transfer identifies a kind of transfer, which moves players and a value of type T to another match; see
-// [game.Tick.Transfer]. The value is encoded as JSON. The sending game declares a handler with [Outcome], and the
-// receiving game declares one with [Arrival].
+// [game.Tick.Transfer]. The value is encoded as JSON. The sending game may declare a handler with [Outcome]. The
+// receiving game declares one with [Arrival], or lists the name in Def.Arrivals; a game with Def.Named needs neither
+// for a Transfer[struct{}] of players.
 //
 //	var Descend = structs.Transfer[Party]{Name: "descend"}
 type Transfer[T any] struct {
@@ -18,8 +19,9 @@ type Transfer[T any] struct {
 
 // Send starts a transfer and returns at once. A transfer without players must be addressed to a named match. Remove
 // whatever data represents from the state in the same tick. The handler of [Outcome] runs exactly once and receives
-// data, so it can restore the state after a refusal. Send panics if Rules.Handlers has no such handler, or if data
-// cannot be encoded as JSON. In client-side prediction, it does nothing.
+// data, so it can restore the state after a refusal. Without one, the players of a refused transfer get the reason as
+// an error, and its data waits for a version that has one. Send panics if data cannot be encoded as JSON.
+// In client-side prediction, it does nothing.
 func (x Transfer[T]) Send(t *Tick, to game.Destination, data T, players ...uint32) {
 	if !inBrowser && !t.Predicting {
 		t.transfer(game.Transfer{Kind: x.Name, To: to, Players: players}, data)

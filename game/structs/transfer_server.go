@@ -5,8 +5,6 @@ package structs
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
@@ -16,9 +14,6 @@ import (
 const refusedTransfer = "$transfer"
 
 func (t *Tick) transfer(x game.Transfer, data any) {
-	if !slices.Contains(t.server.transfers, x.Kind) {
-		panic("structs: transfer " + x.Kind + " has no handler; add a structs.Outcome for it to Rules.Handlers")
-	}
 	var err error
 	if x.Data, err = encodeStored(data); err != nil { // it could not be given back either
 		panic("structs: the data of a transfer must be valid as JSON: " + err.Error())
@@ -30,18 +25,13 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 	}
 }
 
-func (m *match) transferRefused(r refusal) {
-	result := game.TransferResult{Err: fmt.Errorf("%w: %w", game.ErrCallRefused, errors.New(r.Reason))}
-	if decodeStored([]byte(r.Request), &result.Transfer) == nil {
-		m.handleTransfer(onOutcome, result.Kind, result.Data, result)
+// tellTravelers tells the players of a failed transfer why they stay, when no handler does.
+func (m *match) tellTravelers(u *unhandled) {
+	if u.err == nil || u.waited {
+		return
 	}
-}
-
-func (m *match) handleTransfer(r trigger, kind string, data []byte, event any) {
-	if h := m.handler(r, kind); h != nil { // else Step may read it
-		h.transfer(m.state, &m.tick, data, event)
-	} else if !slices.Contains(m.rules.Def.Arrivals, kind) && !m.setAside(r, kind, event) {
-		m.tick.Log("transfer dropped: this version of the game has no handler", "transfer", kind)
+	for _, player := range u.Transfer.Players {
+		m.reply(player, "", false, nil, errors.New(game.TransferResult{Err: u.err}.Reason()))
 	}
 }
 

@@ -5,25 +5,31 @@ package structs
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
-// After a rollback, the answers and transfers that the later version was waiting for still arrive, and may carry gold.
-// Each one that has no handler is set aside as a timer that is due, so it runs when that version returns.
+// Answers, outcomes and arrivals may carry gold. This file takes each of them to its handler, to the default for a game
+// without one, or to the waiting list, as a timer that is due.
 
 // unhandledType is the Type of such a timer. Its Event is an unhandled.
 const unhandledType = "$unhandled"
 
-// unhandled has the event of one trigger, and its error in a form that JSON keeps.
+// unhandled has the event of one trigger.
 type unhandled struct {
 	Trigger  trigger
 	Name     string
-	Answer   game.Answer   `json:",omitzero"`
+	Answer   game.Answer   `json:",omitzero"` // without its error
 	Transfer game.Transfer `json:",omitzero"`
 	Arrival  game.Arrival  `json:",omitzero"`
-	Err      *storedError  `json:",omitempty"`
+	Err      *storedError  `json:",omitempty"` // err, in a timer
+
+	err    error
+	waited bool
 }
 
 type storedError struct {
@@ -37,59 +43,178 @@ func (e *storedError) Is(target error) bool {
 	return target == game.ErrCallRefused && e.Refused || target == game.ErrCallUnknown && e.Unknown
 }
 
-// setAside keeps a game.Answer, game.TransferResult or game.Arrival, and reports false if no later version will come.
-func (m *match) setAside(r trigger, name string, event any) bool {
-	if !m.KeepsLaterFields() || len(m.release.Timers) >= maxTimers {
-		return false
+func answerEvent(a game.Answer) *unhandled {
+	u := &unhandled{Trigger: onService, Name: a.Service, Answer: a, err: a.Err}
+	if g, ok := a.Grant(); ok {
+		u.Trigger, u.Name = onGrantOutcome, g.Kind
 	}
-	u, err := unhandled{Trigger: r, Name: name}, error(nil)
-	switch e := event.(type) {
-	case game.Answer:
-		err, e.Err, e.Note = e.Err, nil, nil // a player who waits is told now
-		u.Answer = e
-	case game.TransferResult:
-		u.Transfer, err = e.Transfer, e.Err
-	case game.Arrival:
-		u.Arrival = e
+	u.Answer.Err = nil
+	return u
+}
+
+func outcomeEvent(r game.TransferResult) *unhandled {
+	return &unhandled{Trigger: onOutcome, Name: r.Kind, Transfer: r.Transfer, err: r.Err}
+}
+
+// unhandled returns the event of a timer of unhandledType. A damaged one has no trigger, and so no handler.
+func (x timer) unhandled() *unhandled {
+	u := &unhandled{waited: true}
+	if json.Unmarshal([]byte(x.Event), u) != nil {
+		return &unhandled{}
 	}
-	if err != nil {
-		u.Err = &storedError{err.Error(), errors.Is(err, game.ErrCallRefused), errors.Is(err, game.ErrCallUnknown)}
+	if u.Err != nil {
+		u.err = u.Err
+	}
+	return u
+}
+
+func (m *match) timerFor(u unhandled) timer {
+	if u.Answer.Note = nil; u.err != nil { // a player who waits is told now
+		u.Err = &storedError{u.err.Error(), u.refused(), errors.Is(u.err, game.ErrCallUnknown)}
 	}
 	data, _ := json.Marshal(u) // plain data
 	m.deferred.LastTimer++
-	m.release.Timers = append(m.release.Timers, timer{m.tick.N, m.deferred.LastTimer, unhandledType, string(data)})
+	return timer{m.tick.N, m.deferred.LastTimer, unhandledType, string(data)}
+}
+
+func (u *unhandled) refused() bool { return errors.Is(u.err, game.ErrCallRefused) }
+
+// mayFail reports whether an event is a reply that is better replaced by an error than late: that of a call without an
+// effect, or with a timeout.
+func (u *unhandled) mayFail() bool {
+	return u.err == nil && (u.Answer.ReadOnly || u.Answer.Timeout > 0)
+}
+
+// data returns the value that the game has sent, or gets with an arrival.
+func (u *unhandled) data() []byte {
+	switch u.Trigger {
+	case onArrival:
+		return u.Arrival.Data
+	case onOutcome:
+		return u.Transfer.Data
+	case onGrantOutcome:
+		g, _ := u.Answer.Grant()
+		return g.Data
+	}
+	return u.Answer.Request
+}
+
+func (u *unhandled) notice() cause.Notice {
+	n := cause.Notice{What: fmt.Sprint(u.Trigger, " ", u.Name), Data: string(u.data())}
+	if g, ok := u.Answer.Grant(); ok {
+		n.Data += " for " + g.To
+	}
+	return n
+}
+
+// obstacle returns why this version cannot handle an event, or nil.
+func (m *match) obstacle(u *unhandled) error {
+	h := m.handler(u.Trigger, u.Name)
+	if h == nil {
+		if m.needsHandler(u) {
+			return errNoHandler
+		}
+		return nil
+	}
+	if data := u.data(); len(data) > 0 {
+		if err := m.readable(data, h.argument); err != nil {
+			return err
+		}
+	}
+	if u.Trigger == onService && u.err == nil && !u.mayFail() {
+		return m.readable(u.Answer.Reply, h.reply)
+	}
+	return nil
+}
+
+// needsHandler reports whether something would be lost if an event had no handler.
+func (m *match) needsHandler(u *unhandled) bool {
+	switch def := &m.rules.Def; u.Trigger {
+	case onService:
+		return !slices.Contains(def.Services, u.Name)
+	case onArrival, onOutcome:
+		settled := u.Trigger == onOutcome && !u.refused() && !m.rolledBack()
+		return !settled && !slices.Contains(def.Arrivals, u.Name) && calls.HasData(u.data())
+	case onGrantOutcome: // a later version's value must not be sent on as one of this version
+		h := m.handler(onGrant, u.Name)
+		return u.err != nil && m.rolledBack() && (h == nil || m.readable(u.data(), h.argument) != nil)
+	}
 	return true
+}
+
+// deliver handles an event of this tick, or has it wait.
+func (m *match) deliver(id cause.ID, d cause.Detail, u *unhandled) {
+	d.Waits = m.handler(u.Trigger, u.Name) != nil && !u.mayFail()
+	why := m.run(id, d, func() {
+		if err := m.obstacle(u); err != nil && m.causes.Amended() {
+			m.setAside(u, err)
+		} else {
+			m.handle(u)
+		}
+	})
+	if why != 0 {
+		m.setAside(u, why)
+	} else if m.causes.Skips(id) {
+		m.replyAwaited(&u.Answer, nil, serviceFailed(u.Name))
+	}
+}
+
+func (m *match) setAside(u *unhandled, why error) {
+	if m.wait(m.timerFor(*u), u.notice(), why); !isUnsaved(why) {
+		why = serviceFailed(u.Name)
+	}
+	m.replyAwaited(&u.Answer, nil, why)
+	m.tellTravelers(u)
+}
+
+// handle runs the handler of an event.
+func (m *match) handle(u *unhandled) {
+	switch h := m.handler(u.Trigger, u.Name); {
+	case h == nil:
+		m.handleByDefault(u)
+		m.replyAwaited(&u.Answer, nil, serviceFailed(u.Name))
+	case u.Trigger == onArrival:
+		h.transfer(m.state, &m.tick, u.data(), u.Arrival)
+	case u.Trigger == onOutcome:
+		h.transfer(m.state, &m.tick, u.data(), game.TransferResult{Transfer: u.Transfer, Err: u.err})
+	default:
+		a := u.Answer
+		a.Err = u.err
+		reply, err := h.answer(m.state, &m.tick, &a)
+		m.replyAwaited(&a, reply, err)
+	}
+}
+
+// handleByDefault takes the place of a handler. Step may read the event too.
+func (m *match) handleByDefault(u *unhandled) {
+	def := &m.rules.Def
+	listed := u.Trigger == onService && slices.Contains(def.Services, u.Name) ||
+		(u.Trigger == onArrival || u.Trigger == onOutcome) && slices.Contains(def.Arrivals, u.Name)
+	switch {
+	case u.err == nil && (listed || u.Trigger == onGrantOutcome):
+	case !m.causes.Amended():
+		if !listed && !u.waited && m.rolledBack() && len(m.release.Timers) < maxTimers {
+			m.release.Timers = append(m.release.Timers, m.timerFor(*u))
+		}
+	case u.Trigger == onGrantOutcome:
+		m.grantFailed(u)
+	case u.err != nil:
+		m.tick.Log("call or transfer failed", "name", u.Name, "err", u.err)
+		m.tellTravelers(u)
+	}
+}
+
+// resume handles an event that has waited.
+func (m *match) resume(u *unhandled) {
+	left := func(player uint32) bool { return !m.seated(player) }
+	if slices.ContainsFunc(u.Arrival.Players, left) || u.err != nil && slices.ContainsFunc(u.Transfer.Players, left) {
+		m.tick.Log("transfer ended after one of its players had left", "name", u.Name, "lost", string(u.data()))
+	}
+	u.Arrival.Players = slices.DeleteFunc(u.Arrival.Players, left)
+	m.handle(u)
 }
 
 // onlyUnhandled removes the game's own timers. Those end with their round, but answers and transfers do not.
 func onlyUnhandled(timers []timer) []timer {
 	return append([]timer(nil), slices.DeleteFunc(timers, func(x timer) bool { return x.Type != unhandledType })...)
-}
-
-// resumed returns the call of the handler for an event that was set aside, or nil if there is no such handler.
-func (m *match) resumed(x timer) func() {
-	var u unhandled
-	if decodeStored([]byte(x.Event), &u) != nil || m.handler(u.Trigger, u.Name) == nil {
-		return nil
-	}
-	var err error
-	if u.Err != nil {
-		err = u.Err
-	}
-	u.Answer.Err = err
-	left := func(player uint32) bool { return !m.seated(player) }
-	return func() {
-		if slices.ContainsFunc(u.Arrival.Players, left) || err != nil && slices.ContainsFunc(u.Transfer.Players, left) {
-			m.tick.Log("transfer ended after one of its players had left", "name", u.Name, "lost", x.Event)
-		}
-		switch u.Trigger {
-		case onService, onGrantOutcome:
-			m.answer(&u.Answer)
-		case onArrival:
-			u.Arrival.Players = slices.DeleteFunc(u.Arrival.Players, left)
-			m.handleTransfer(onArrival, u.Name, u.Arrival.Data, u.Arrival)
-		case onOutcome:
-			m.handleTransfer(onOutcome, u.Name, u.Transfer.Data, game.TransferResult{Transfer: u.Transfer, Err: err})
-		}
-	}
 }

@@ -26,6 +26,7 @@ const (
 	SaveHeld        Reason = "save-held"
 	SaveUnavailable Reason = "save-unavailable"
 	SaveTooLarge    Reason = "save-too-large"
+	SaveUnfit       Reason = "save-unfit"
 	JoinFailed      Reason = "join-failed"
 	WorldLimit      Reason = "world-limit"
 	ServerFull      Reason = "server-full"
@@ -47,6 +48,7 @@ var Advice = map[Reason]string{
 	SaveHeld:        "a world that does not run holds their saves",
 	SaveUnavailable: "their saves were not loaded in time; see GET /v1/store",
 	SaveTooLarge:    "their saves need Def.LargeSaves",
+	SaveUnfit:       "their saves do not fit this version of the game; the log names the players",
 	JoinFailed:      "the game panicked on their joins; the log says where",
 	WorldLimit:      "there are as many worlds as --max-worlds allows",
 	ServerFull:      "the nodes are at --max-matches, --max-players, --rooms or a limit on connections or memory",

@@ -96,7 +96,7 @@ func (s *Service) Lockouts() uint64 { return s.lockouts.Load() }
 
 // Transfers reports whether any game of this node accepts transfers.
 func (s *Service) Transfers() bool {
-	return slices.ContainsFunc(s.cfg.Host.Games(), func(g game.Def) bool { return len(g.Arrivals) > 0 })
+	return slices.ContainsFunc(s.cfg.Host.Games(), func(g game.Def) bool { return len(g.Arrivals) > 0 || g.Named != nil })
 }
 
 func sleep(ctx context.Context, d time.Duration) {
@@ -139,7 +139,7 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 	defer cancel()
 	cfg := m.Config()
 	def, err := s.cfg.Host.Games().Find(cmp.Or(x.To.Game, cfg.Game.Name))
-	if err == nil && !slices.Contains(def.Arrivals, x.Kind) {
+	if err == nil && !x.AcceptedBy(&def) {
 		err = fmt.Errorf("game %s accepts no transfer %s", def.Name, x.Kind)
 	}
 	if err == nil && def.StableIDs {

@@ -10,6 +10,15 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
+// ErrCrowded is wrapped by the error of Admit for a call that fits once others are answered.
+var ErrCrowded = errors.New("too many calls are waiting")
+
+// Reasons for which a grant is refused for good. NoPlayer is the text of the store.
+const (
+	NoPlayer = "the player is unknown, or has been deleted"
+	NoStore  = "grants and leaderboards require a store on every node"
+)
+
 // Admit returns why a game cannot make a call while others are pending, or nil. Its texts become part of match states.
 func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
 	count, bytes := 1, size(call)
@@ -31,7 +40,7 @@ func Admit(def *game.Def, call *game.Call, pending iter.Seq[*game.Call]) error {
 		}
 	}
 	if count > maxCount || bytes > maxBytes {
-		return fmt.Errorf("too many calls are waiting for service %s: the maximum is %d, with %d bytes", call.Service,
+		return fmt.Errorf("%w for service %s: the maximum is %d, with %d bytes", ErrCrowded, call.Service,
 			maxCount, maxBytes)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package calls
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -41,6 +42,15 @@ func AdmitTransfer(x *game.Transfer, find func(number uint32) (p game.Player, mo
 		}
 	}
 	return nil
+}
+
+// HasData reports whether the data of a transfer is more than an empty struct.
+func HasData(data []byte) bool { return string(bytes.TrimSpace(data)) != "{}" }
+
+// Accepts reports whether a game takes a kind of transfer. One whose matches have names need not declare a transfer
+// that only moves players, who could as well enter by that name.
+func Accepts(def *game.Def, kind string, data []byte, players int) bool {
+	return slices.Contains(def.Arrivals, kind) || def.Named != nil && players > 0 && !HasData(data)
 }
 
 // MaxTransferBytes bounds the requests of a match's pending transfers, in each direction.

@@ -49,6 +49,22 @@ type ID struct {
 	Player, Number uint32
 }
 
+// OfEvent identifies the event at an index of a Step's events. Only a tick's first Step has others than joins and
+// leaves.
+func OfEvent(e *game.Event, index int) ID {
+	switch e.Kind {
+	case game.EventJoin:
+		return ID{Kind: Join, Player: e.Player}
+	case game.EventLeave:
+		return ID{Kind: Leave, Player: e.Player}
+	case game.EventCommand:
+		return ID{Kind: Command, Player: e.Player, Number: uint32(index)}
+	case game.EventAdmin:
+		return ID{Kind: Admin, Number: uint32(index)}
+	}
+	return ID{Kind: Presence, Player: e.Player, Number: uint32(index)}
+}
+
 // Compare orders events by their kinds, and those of a kind as the game gets them.
 func Compare(a, b ID) int {
 	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Number, b.Number), cmp.Compare(a.Player, b.Player))
@@ -81,6 +97,14 @@ type Detail struct {
 	Name string // of the handler, service or transfer
 	Lost string // the data that is lost with it, if an operator may have to make up for that
 	Many bool   // the game makes any number of such events itself, so not each one is logged
+
+	Waits bool // the event is kept if it is declined
+}
+
+// Calls are the pending calls of a match.
+type Calls interface {
+	// ReplaceRequest changes the last call of this tick that has the request old, if there is one.
+	ReplaceRequest(old, request []byte)
 }
 
 // A Tracker follows the events of one tick. It belongs to the goroutine that runs the tick. A nil Tracker skips
@@ -100,8 +124,24 @@ type Tracker struct {
 	// called on the stack of the panic. The state after such a tick is of no use.
 	Recover func(id ID, what any)
 
-	skip   map[ID]bool
-	handed [Invocations + 1][]ID
+	// The host sets these.
+	New       bool // the record is being made, not replayed
+	SaveLimit int  // in bytes; 0 if saves are not stored
+	Calls     Calls
+	Watched   []uint32 // players whose saves are checked after each handler
+
+	// The tick leaves these for the host.
+	Decided []ID // to be added to a new record
+	CanWait []ID // events whose handlers have run with Detail.Waits
+	Faults  []SaveFault
+	Notices []Notice
+	Waiting int // events on the waiting list; it outlasts the tick
+
+	retries  retries
+	declined map[ID]Reason
+	reason   Reason // of the next ID that ReadSkips reads
+	skip     map[ID]bool
+	handed   [Invocations + 1][]ID
 }
 
 // Of returns the Tracker of a tick, or nil.
@@ -110,8 +150,11 @@ func Of(t *game.Tick) *Tracker {
 	return tracker
 }
 
-// BeginTick forgets the last tick. Trace and Recover stay.
-func (t *Tracker) BeginTick() {
+// BeginTick forgets the last tick. Trace, Recover and Watched stay.
+func (t *Tracker) BeginTick(tick uint32, isNew bool) {
+	t.retries.begin(tick)
+	t.New, t.declined, t.reason = isNew, nil, 0
+	t.Decided, t.CanWait, t.Faults, t.Notices = nil, t.CanWait[:0], nil, nil
 	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
 }
 
@@ -126,7 +169,10 @@ func (t *Tracker) BeginStep() {
 // ReadSkips takes the data of a journal.EventSkip.
 func (t *Tracker) ReadSkips(b []byte) error {
 	if t.skip == nil {
-		t.skip, t.Skipped = map[ID]bool{}, map[ID]Detail{}
+		t.skip = map[ID]bool{}
+	}
+	if t.Skipped == nil {
+		t.Skipped = map[ID]Detail{}
 	}
 	for len(b) > 0 {
 		id := ID{Kind: Kind(b[0])}
@@ -138,13 +184,21 @@ func (t *Tracker) ReadSkips(b []byte) error {
 			}
 			*field, b = uint32(v), b[n:]
 		}
-		t.skip[id] = true
+		switch {
+		case t.reason != 0:
+			t.Decline(id, t.reason)
+			t.reason = 0
+		case id.Kind == Lock && id.Number >= uint32(Panicked):
+			t.reason = Reason(id.Number)
+		default:
+			t.skip[id] = true
+		}
 	}
 	return nil
 }
 
-// SkipsAny reports whether the tick skips anything.
-func (t *Tracker) SkipsAny() bool { return t != nil && len(t.skip) > 0 }
+// SkipsAny reports whether the tick skips or declines anything.
+func (t *Tracker) SkipsAny() bool { return t != nil && len(t.skip)+len(t.declined) > 0 }
 
 // Skips reports whether the game must not get an event.
 func (t *Tracker) Skips(id ID) bool { return t.SkipsAny() && t.skip[id] }
@@ -173,7 +227,7 @@ func (t *Tracker) At(l List, i int) ID {
 	return t.handed[l][i]
 }
 
-// Run calls the handler of an event, and reports false if it has skipped it instead.
+// Run calls the handler of an event, and reports false if it is skipped or declined.
 func (t *Tracker) Run(id ID, d Detail, handler func()) bool {
 	switch {
 	case t == nil || id.Kind == 0:
@@ -182,6 +236,14 @@ func (t *Tracker) Run(id ID, d Detail, handler func()) bool {
 	case t.Skips(id):
 		t.Skipped[id] = d
 		return false
+	case t.declined[id] != 0:
+		if known, ok := t.Skipped[id]; ok {
+			d.Name, d.Lost = known.Name, known.Lost
+		}
+		t.Skipped[id] = d
+		return false
+	case d.Waits:
+		t.CanWait = append(t.CanWait, id)
 	}
 	t.See(id)
 	if t.Current = id; t.Recover == nil {

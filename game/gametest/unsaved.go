@@ -1,0 +1,106 @@
+package gametest
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+)
+
+// stepSaved runs the game. As a server does, it runs the tick again without the events whose saves cannot be written.
+func (s *Sim) stepSaved() {
+	s.causes.Watched, s.unsaved = nil, nil
+	if _, typed := s.Match.(interface{ RulesPackage() string }); !typed || !s.Def.Saves {
+		s.stepGame(nil)
+		return
+	}
+	s.before = s.Match.Save(s.before[:0])
+	start := s.fork()
+	var all cause.Remedy
+	for s.stepGame(nil); len(s.causes.Faults) > 0; s.stepGame(all.Decline) {
+		watched, r := len(s.causes.Watched), s.causes.Remedy(false)
+		r.Remove = slices.DeleteFunc(r.Remove, func(f cause.SaveFault) bool { return s.index(f.Player) < 0 })
+		if len(r.Decline)+len(r.Remove) == 0 && watched == len(s.causes.Watched) {
+			panic(s.causes.Faults[0])
+		}
+		all.Decline, all.Remove = append(all.Decline, r.Decline...), append(all.Remove, r.Remove...)
+		s.rewind(&start)
+		for _, f := range all.Remove {
+			s.remove(f.Player)
+		}
+	}
+	for _, f := range slices.Concat(all.Decline, all.Remove) {
+		s.logNotice(f.Notice())
+	}
+}
+
+// fork returns a copy of all that a tick can change, except for the match.
+func (s *Sim) fork() Sim {
+	c := *s
+	c.Players, c.seats, c.events = slices.Clone(s.Players), slices.Clone(s.seats), slices.Clone(s.events)
+	c.invocations, c.lineup = slices.Clone(s.invocations), hosting.NewLineup(s.lineup.Entries())
+	c.Saves, c.LaterSaves = maps.Clone(s.Saves), maps.Clone(s.LaterSaves)
+	c.FinalScores, c.leavers = maps.Clone(s.FinalScores), maps.Clone(s.leavers)
+	return c
+}
+
+// rewind goes back to the start of the tick. The match keeps its address, which the test may hold.
+func (s *Sim) rewind(start *Sim) {
+	start.causes = s.causes
+	*s = start.fork()
+	if err := s.Match.Load(s.before); err != nil {
+		panic(fmt.Errorf("loading the saved state: %w", err))
+	}
+}
+
+// trackEvents names the events of the Step that is about to run.
+func (s *Sim) trackEvents(declined []cause.SaveFault) {
+	c, t := &s.causes, &s.handed
+	c.BeginTick(s.Tick, true)
+	c.BeginStep()
+	c.SaveLimit, c.Calls = s.saveLimit(), simCalls{s}
+	for _, f := range declined {
+		c.Decline(f.Event, f.Reason)
+	}
+	for i := range t.Events {
+		c.Hand(cause.Events, cause.OfEvent(&t.Events[i], i))
+	}
+	hand := func(list cause.List, kind cause.Kind, count int) {
+		for i := range uint32(count) {
+			c.Hand(list, cause.ID{Kind: kind, Number: i})
+		}
+	}
+	hand(cause.Answers, cause.Answer, len(t.Answers))
+	hand(cause.Transferred, cause.Outcome, len(t.Transferred))
+	hand(cause.Arrivals, cause.Arrival, len(t.Arrivals))
+	hand(cause.Invocations, cause.Method, len(t.Invocations))
+}
+
+func (s *Sim) saveLimit() int {
+	if s.Def.LargeSaves {
+		return game.MaxLargeSave
+	}
+	return game.MaxSave
+}
+
+func (s *Sim) logNotice(n cause.Notice) {
+	if s.Log(n.Kind.String(), "event", n.What, "err", n.Why); n.Reason == cause.SaveTooLarge {
+		s.unsaved = fmt.Errorf("%s of player %d: %s", n.What, n.Player, n.Why)
+	}
+}
+
+type simCalls struct{ *Sim }
+
+// ReplaceRequest implements cause.Calls.
+func (s simCalls) ReplaceRequest(old, request []byte) {
+	for i := len(s.Calls) - 1; i >= 0 && s.Calls[i].Tick == s.Tick; i-- {
+		if bytes.Equal(s.Calls[i].Request, old) {
+			s.Calls[i].Request = request
+			return
+		}
+	}
+}

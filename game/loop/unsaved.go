@@ -1,0 +1,72 @@
+package loop
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
+)
+
+// errUnsaved fails a tick that has left a save which cannot be written; see cause.Remedy.
+var errUnsaved = errors.New("a player's save cannot be written")
+
+// remedy follows a run that has failed with errUnsaved. It returns the events to decline, and whether the next run will
+// differ even without those.
+func (s *search) remedy(many bool) (culprits []cause.ID, differs bool) {
+	tracker := &s.m.core.causes
+	before := len(tracker.Watched) + len(s.removed)
+	r := tracker.Remedy(many)
+	for _, f := range r.Decline {
+		culprits, s.unsaved[f.Event] = append(culprits, f.Event), f
+	}
+	for _, f := range r.Remove {
+		leaves := func(e journal.Event) bool {
+			return e.Player == f.Player && (e.Kind == game.EventLeave || e.Kind == journal.EventKick)
+		}
+		if !slices.ContainsFunc(s.events, leaves) {
+			leave := journal.Event{Kind: game.EventLeave, Player: f.Player, Data: []byte(f.Reason.Error())}
+			s.events, s.removed = append(slices.Clip(s.events), leave), append(s.removed, f)
+		}
+	}
+	return culprits, len(tracker.Watched)+len(s.removed) > before
+}
+
+// withReasons returns skips as a record has them: with a reason before each event that is declined.
+func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
+	const room = 1 << 20 // bytes of the state, for the events that would wait
+	for _, id := range s.m.core.causes.CanWait {
+		s.canWait[id] = len(s.m.before) < journal.MaxState-room
+	}
+	for _, id := range skips {
+		if f, unsaved := s.unsaved[id]; unsaved {
+			list = append(list, f.Reason.ID())
+		} else if s.canWait[id] {
+			list = append(list, cause.Panicked.ID())
+		}
+		list = append(list, id)
+	}
+	return list
+}
+
+// reportUnsaved follows a search, and returns those of its skips that are due to panics.
+func (m *Match) reportUnsaved(s *search, skips []cause.ID) (panicked []cause.ID) {
+	for _, f := range s.removed {
+		m.core.notify(f.Notice())
+	}
+	for _, id := range skips {
+		f, unsaved := s.unsaved[id]
+		if !unsaved {
+			panicked = append(panicked, id)
+			continue
+		}
+		m.core.notify(f.Notice())
+		if p := m.core.find(id.Player); p != nil && id.Kind == cause.Input { // which may cost runs in every tick
+			if m.faults.players[p.number] += max(1, s.spent/len(skips)); m.faults.players[p.number] >= maxFault {
+				_ = m.Remove(p.who.ID, f.Reason.Error()) // if the inbox is full, the next time
+			}
+		}
+	}
+	return panicked
+}

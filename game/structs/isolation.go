@@ -1,0 +1,83 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+)
+
+// isolation is how a match tells its host which handler runs, so that a fault costs only that handler's event.
+type isolation struct {
+	causes  *cause.Tracker // of the tick in progress; nil if the host never runs a tick again
+	running cause.ID
+	backlog backlog
+}
+
+// handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
+// game has failed.
+func (m *match) handleEvents(t *game.Tick) bool {
+	m.causes, m.backlog = cause.Of(t), backlog{}
+	m.beginSaves()
+	m.sendQueuedGrants()
+	for i := range t.Events {
+		e := &t.Events[i]
+		why := m.run(m.causes.At(cause.Events, i), cause.Detail{}, func() { m.event(e) })
+		if why != 0 && e.Kind == game.EventCommand {
+			_, id, _, awaited := splitCommand(e.Data)
+			m.reply(e.Player, string(id), awaited, nil, why)
+		}
+		m.settleBalance(e.Player)
+	}
+	t.Events = withoutDeclined(m.causes, cause.Events, t.Events)
+	return !m.causes.Halted()
+}
+
+// run calls the handler of an event, unless the event is skipped or declined. It returns why it is declined, or 0.
+func (m *match) run(id cause.ID, d cause.Detail, handler func()) cause.Reason {
+	m.causes.Run(id, d, func() {
+		m.running = id
+		handler()
+		m.endHandler()
+	})
+	return m.causes.Declined(id)
+}
+
+// endHandler follows each handler, and Rules.Step.
+func (m *match) endHandler() {
+	if m.rules.Def.Saves && !m.tick.Predicting {
+		m.closePayments()
+		m.checkSaves(m.running)
+	}
+	m.running = cause.ID{}
+}
+
+func (m *match) input(player uint32, in game.Input) {
+	why := m.run(cause.ID{Kind: cause.Input, Player: player}, cause.Detail{}, func() {
+		m.rules.Input.apply(m.state, &m.tick, player, in)
+	})
+	if why != 0 {
+		m.reply(player, "", false, nil, why)
+	}
+}
+
+// withoutDeclined returns one of the tick's lists as Rules.Step may read it.
+func withoutDeclined[E any](causes *cause.Tracker, list cause.List, all []E) (rest []E) {
+	if !causes.DeclinesAny() {
+		return all
+	}
+	for i, e := range all {
+		if causes.Declined(causes.At(list, i)) == 0 {
+			rest = append(rest, e)
+		}
+	}
+	return rest
+}
+
+// endStep follows the last handler of a Step.
+func (m *match) endStep() {
+	m.writeLiveSaves()
+	if m.dropUnsaved(); m.causes != nil {
+		m.causes.Waiting = len(m.release.Timers)
+	}
+}

@@ -1,0 +1,195 @@
+//go:build !wasip1
+
+package structs
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+)
+
+// An event whose save cannot be written does not happen. This file finds such saves, and the host runs the tick again;
+// see cause.Remedy.
+
+// saveChecks is derived from the state.
+type saveChecks struct {
+	// blameless has images of live saves as they were before the running handler. One that cannot be written, as after
+	// a release that adds fields, is no fault while it stays as it is. It is nil before the first Step.
+	blameless map[uint32][]byte
+	refused   []cause.SaveFault // of SetSaved and Tick.Save, in the running handler
+}
+
+// tooLarge is errSaveNotKept with sizes in bytes.
+type tooLarge struct{ size, limit int }
+
+func (tooLarge) Error() string { return errSaveNotKept.Error() }
+
+func (m *match) checkSize(save []byte) error {
+	limit := game.MaxSave
+	if m.causes != nil {
+		limit = m.causes.SaveLimit
+	} else if m.rules.Def.LargeSaves {
+		limit = game.MaxLargeSave
+	}
+	if limit > 0 && len(save) > limit {
+		return tooLarge{len(save), limit}
+	}
+	return nil
+}
+
+// putSave hands a save to the host.
+func (m *match) putSave(player uint32, data []byte) error {
+	if err := m.checkSize(data); err != nil {
+		return err
+	}
+	m.noteBalance(player)
+	if m.tick.Tick.Save(player, data); !bytes.Equal(m.tick.Tick.Saved(player), data) {
+		return errSaveNotKept
+	}
+	return nil
+}
+
+// faultOf reports whether an error of a write is due to what the game has put into the save.
+func faultOf(player uint32, err error) (f cause.SaveFault, ok bool) {
+	if e, large := errors.AsType[tooLarge](err); large {
+		text := fmt.Sprintf("the save would have %d bytes, the maximum is %d", e.size, e.limit)
+		return cause.SaveFault{Player: player, Reason: cause.SaveTooLarge, Text: text}, true
+	}
+	return cause.SaveFault{Player: player, Reason: cause.SaveInvalid, Text: errSaveUnwritable.Error()},
+		errors.Is(err, errSaveUnwritable)
+}
+
+// fault has the tick run again. To a host that cannot do so, such as that of overtime dev, it is a panic.
+func (m *match) fault(f cause.SaveFault) {
+	if m.causes == nil {
+		panic(fmt.Sprintf("structs: player %d: %s", f.Player, f.Text))
+	}
+	m.causes.Faults = append(m.causes.Faults, f)
+}
+
+// beginSaves starts a Step.
+func (m *match) beginSaves() {
+	m.saves.payments = payments{}
+	if m.saves.blameless != nil {
+		return
+	}
+	m.saves.blameless, m.saves.refused = map[uint32][]byte{}, nil
+	for _, s := range m.seats {
+		if live := m.liveSave(s.Number); live != nil {
+			m.saves.blameless[s.Number] = Save(nil, live)
+		}
+	}
+}
+
+// commitLiveSave is writeLiveSave at a point after which the game cannot correct the save.
+func (m *match) commitLiveSave(player uint32) {
+	s, err := &m.saves, m.writeLiveSave(player)
+	if err == nil {
+		delete(s.blameless, player)
+		return
+	}
+	f, ok := faultOf(player, err)
+	if !ok || s.blameless == nil || bytes.Equal(s.written[player].image, s.blameless[player]) {
+		return
+	}
+	if m.causes != nil && slices.Contains(m.causes.Watched, player) {
+		f.Event = m.causes.Current
+	}
+	m.fault(f)
+}
+
+// tryWrite returns the fault that writing a save would have.
+func (m *match) tryWrite(player uint32, save any) (cause.SaveFault, bool) {
+	if m.tick.decodeSave(player, newOf(m.playerSave.argument)) != nil {
+		return cause.SaveFault{}, false
+	}
+	data, err := m.tick.encodeSave(player, save)
+	if err != nil {
+		return faultOf(player, errSaveUnwritable)
+	}
+	return faultOf(player, m.checkSize(data))
+}
+
+// excuseOutgrown lets a player in whose stored save is too large in this version's form, so that they can make room.
+func (m *match) excuseOutgrown(player uint32) {
+	live := m.liveSave(player)
+	if live == nil || len(m.tick.Tick.Saved(player)) == 0 {
+		return
+	}
+	if f, outgrown := m.tryWrite(player, live); outgrown {
+		m.saves.blameless[player], f.Event.Kind = Save(nil, live), cause.Join
+		m.notify(f.Notice())
+	}
+}
+
+// noteWrite follows SetSaved and Tick.Save. A later write for the same player makes up for one that has failed.
+func (m *match) noteWrite(player uint32, err error) {
+	s := &m.saves
+	s.refused = slices.DeleteFunc(s.refused, func(f cause.SaveFault) bool { return f.Player == player })
+	if f, ok := faultOf(player, err); ok {
+		s.refused = append(s.refused, f)
+	}
+	if err != nil {
+		s.failed = err
+	}
+}
+
+// forgiveWrites only reports the failed writes of the running handler, which has got their errors.
+func (m *match) forgiveWrites(kind cause.Kind) {
+	for _, f := range m.saves.refused {
+		f.Event.Kind = kind
+		m.notify(f.Notice())
+	}
+	m.saves.refused = nil
+}
+
+// checkSaves follows the handler of an event, or with the zero ID Rules.Step.
+func (m *match) checkSaves(id cause.ID) {
+	s := &m.saves
+	if id.Kind < cause.Arrival || id.Kind == cause.Input {
+		m.forgiveWrites(id.Kind)
+	}
+	for _, f := range s.refused {
+		f.Event = id
+		m.fault(f)
+	}
+	if s.refused = nil; m.causes == nil {
+		return
+	}
+	for _, player := range m.causes.Watched {
+		if m.playerSave == nil || s.absent[player] || !m.seated(player) {
+			continue
+		}
+		if live := m.playerSave.locate(m.state, player); live != nil {
+			m.checkWatched(id, player, live)
+		}
+	}
+}
+
+func (m *match) checkWatched(id cause.ID, player uint32, live any) {
+	image, before := Save(nil, live), m.saves.blameless[player]
+	if bytes.Equal(image, before) {
+		return
+	}
+	f, failed := m.tryWrite(player, live)
+	if failed {
+		f.Event = id
+		m.fault(f)
+	}
+	if !failed || before == nil || Load(before, live) != nil { // the next handlers are judged without a bad change
+		m.saves.blameless[player] = image
+	}
+}
+
+// notify reports something to the operator.
+func (m *match) notify(n cause.Notice) {
+	if m.causes == nil {
+		m.tick.Log(n.Kind.String(), "event", n.What, "err", n.Why)
+		return
+	}
+	m.causes.Notices = append(m.causes.Notices, n)
+}

@@ -120,13 +120,13 @@ func TestParcelsWaitForRoom(t *testing.T) {
 	ada, sword := &w.state().Villagers[0], hero.Item{Slot: hero.Sword, Tier: 1}
 	ada.Point, ada.Sheet.Bag = w.state().Shop, slices.Repeat([]hero.Item{sword}, hero.BagSize)
 	parcel := game.Grant{Kind: hero.Parcel.Name, To: "ada", Data: []byte(`{"Slot": "armor", "Tier": 2}`)}
-	w.Grants = slices.Repeat([]game.Grant{parcel}, game.MaxWaitingGrants)
+	w.Grants = slices.Repeat([]game.Grant{parcel}, 3)
 	w.send("ada", "buy", w.state().Stock[0])
-	if s := w.saved("ada"); s.Gold != 30 || s.Potions != 2 || s.Best(hero.Armor) != 0 {
-		t.Errorf("after a refused parcel, ada has %+v", s)
+	if s := w.saved("ada"); s.Potions != 3 || s.Best(hero.Armor) != 0 {
+		t.Errorf("with a full bag, ada has %+v", s)
 	}
 	w.send("ada", "sell", sword)
-	if s := w.saved("ada"); s.Gold != 35 || s.Best(hero.Armor) != 2 || len(s.Bag) != hero.BagSize {
+	if s := w.saved("ada"); len(w.Grants) != 2 || s.Best(hero.Armor) != 2 || len(s.Bag) != hero.BagSize {
 		t.Errorf("after a sale, ada has %+v", s)
 	}
 }

@@ -69,17 +69,6 @@ func (m *Town) unpack(_ *structs.Tick, number uint32, item hero.Item) error {
 	return m.sheet(number).Add(item)
 }
 
-// posted returns the gold for a parcel that nobody will get, as when too many are waiting.
-func (m *Town) posted(t *structs.Tick, buyer string, item hero.Item, err error) {
-	i := slices.IndexFunc(m.Villagers, func(v Villager) bool { return t.Player(v.Number).ID == buyer })
-	if errors.Is(err, game.ErrCallRefused) && i >= 0 {
-		m.Villagers[i].Sheet.Gold += item.Price()
-		t.Send(game.Own(m.Villagers[i].Number), hero.Notice{Text: "The shop cannot deliver, and returns your gold."})
-	} else if err != nil {
-		t.Log("a parcel may be lost", "to", buyer, "item", item, "err", err)
-	}
-}
-
 func (m *Town) sell(_ *structs.Tick, number uint32, item hero.Item) error {
 	v := m.villager(number)
 	if !v.Within(m.Shop, reach) {

@@ -78,7 +78,6 @@ func Game() game.Def {
 		Handlers: []structs.Handler[Town]{
 			structs.PlayerSave((*Town).sheet),
 			structs.Receive(hero.Parcel, (*Town).unpack),
-			structs.GrantOutcome(hero.Parcel, (*Town).posted),
 			structs.Outcome(hero.Descend, (*Town).descended),
 			structs.Arrival(hero.Return, (*Town).returned),
 			structs.Timer((*Town).expire),

@@ -64,7 +64,7 @@ func (s *Sim) trackEvents(declined []cause.SaveFault) {
 	c.BeginStep()
 	c.SaveLimit, c.Calls = s.saveLimit(), simCalls{s}
 	for _, f := range declined {
-		c.Decline(f.Event, f.Reason)
+		c.Decline(f.Event, f.Reason.For(f.Player))
 	}
 	for i := range t.Events {
 		c.Hand(cause.Events, cause.OfEvent(&t.Events[i], i))

@@ -196,3 +196,24 @@ func benchTick(b *testing.B, players int, a *arenaMatch) {
 	b.ReportMetric(float64(after.Mallocs-before.Mallocs)/float64(b.N), "mallocs/tick") // allocs/op is rounded down
 	b.ReportMetric(float64(len(a.m.core.Save())), "B/state")
 }
+
+// One tick in which each of 100 players changes a save with a command.
+func BenchmarkSavedCommands(b *testing.B) {
+	def := vaultRules().Game()
+	c, err := NewCore(def, journal.Header{Game: def.Name, Version: 1, Hz: 30, Every: 1, Seats: 100,
+		Format: journal.Format6, Store: true})
+	if err != nil {
+		b.Fatal(err)
+	}
+	var events, commands []journal.Event
+	for n := uint32(1); n <= 100; n++ {
+		events = append(events, journal.Event{Kind: game.EventJoin, Player: n, Join: journal.Join{Lease: uint64(n)}})
+		commands = append(commands, journal.Event{Kind: game.EventCommand, Player: n, Data: []byte(`do "command:earn"`)})
+	}
+	for b.Loop() {
+		if err := c.Apply(&journal.Record{Tick: c.tick + 1, Events: events}); err != nil {
+			b.Fatal(err)
+		}
+		events = commands
+	}
+}

@@ -29,6 +29,8 @@ type faults struct {
 	limited    time.Time       // when the log last said that the state is at a limit
 	doorLogged time.Time       // and that the door has panicked
 	notices    noticeLog
+
+	unpreventable uint32 // a tick that fails checkSaves whatever it is spared, which is not worth the match
 }
 
 // windowFaults is what has happened in the present faultWindow.
@@ -102,6 +104,10 @@ func (m *Match) apply(rec *journal.Record) bool {
 		return m.applyVoid(s, err)
 	}
 	skips, unexplained := s.isolate(err)
+	if errors.Is(unexplained, errUnpaid) || errors.Is(unexplained, errUnsaved) {
+		m.faults.unpreventable, err = rec.Tick, errUnsaved
+		skips, unexplained = s.attempt(nil)
+	}
 	m.faults.runs += s.spent
 	if unexplained != nil {
 		return m.fail(s, unexplained)

@@ -141,12 +141,16 @@ func (h host) Save(number uint32, data []byte) {
 		return
 	case len(data) > c.head.SaveLimit():
 		c.notify(Notice{Kind: NoticeUnsaved, Player: number, Why: "player save too large: " + c.saveSize(data)})
+		if p != nil {
+			c.oversized = append(c.oversized, p.who.ID)
+		}
 		return
 	case p == nil || old == string(data):
 		return
 	case len(data)*100 > c.head.SaveLimit()*nearLimitPercent:
 		c.notify(Notice{Kind: NoticeNearLimit, Player: number, Why: c.saveSize(data)})
 	}
+	c.oversized = slices.DeleteFunc(c.oversized, func(id string) bool { return id == p.who.ID })
 	if p.who.Save = journal.MarkSave(string(data), later); p.who.Lease == 0 {
 		if !p.who.Bot {
 			c.remark("player save not stored", "player %d is a spectator, or joined before the game had saves", number)

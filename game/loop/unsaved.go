@@ -2,6 +2,7 @@ package loop
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -11,6 +12,27 @@ import (
 
 // errUnsaved fails a tick that has left a save which cannot be written; see cause.Remedy.
 var errUnsaved = errors.New("a player's save cannot be written")
+
+// errUnpaid is the same for a game on rows, which says neither what has changed a save nor what it does about a failed
+// write. So only a grant is undone whose value may still be in the stored save.
+var errUnpaid = fmt.Errorf("%w: a grant was sent, but a player's save is too large", errStateLimit)
+
+// checkSaves is called after a tick was applied.
+func (m *Match) checkSaves() error {
+	c := m.core
+	unpaid := func(call Call) bool {
+		g, ok := call.Grant()
+		return ok && call.Tick == c.tick && (g.From == "" || slices.Contains(c.oversized, g.From))
+	}
+	switch {
+	case !m.canSkip() || m.faults.unpreventable == c.tick:
+	case len(c.causes.Faults) > 0:
+		return errUnsaved
+	case len(c.oversized) > 0 && slices.ContainsFunc(c.progress.Calls, unpaid):
+		return errUnpaid
+	}
+	return nil
+}
 
 // remedy follows a run that has failed with errUnsaved. It returns the events to decline, and whether the next run will
 // differ even without those.
@@ -41,9 +63,9 @@ func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 	}
 	for _, id := range skips {
 		if f, unsaved := s.unsaved[id]; unsaved {
-			list = append(list, f.Reason.ID())
+			list = append(list, f.Reason.For(f.Player))
 		} else if s.canWait[id] {
-			list = append(list, cause.Panicked.ID())
+			list = append(list, cause.Panicked.For(0))
 		}
 		list = append(list, id)
 	}

@@ -21,9 +21,10 @@ func (r refusal) isQueued() bool { return r.Service == queuedGrant }
 // Grant is [game.Tick.Grant]. Unlike with [Grant.Send], a refused grant never returns by itself.
 func (t *Tick) Grant(g game.Grant) error {
 	c := g.Call()
-	if t.match.handler(onGrantOutcome, g.Kind) == nil && t.match.causes.Amended() {
+	if t.match.handler(onGrantOutcome, g.Kind) == nil && t.match.amended() {
 		c.Note = []byte{0} // Step reads the answer, and may return the value
 	}
+	t.match.saves.sent = true
 	return t.Tick.Call(c)
 }
 
@@ -36,7 +37,7 @@ func (m *match) sendGrant(g game.Grant) {
 	}
 	queue := &m.deferred.Refused
 	room := len(*queue) < maxTimers && m.backlog.grants+len(c.Request) <= maxWaitingBytes
-	if errors.Is(err, calls.ErrCrowded) && room && m.handler(onGrantOutcome, g.Kind) == nil && m.causes.Amended() {
+	if errors.Is(err, calls.ErrCrowded) && room && m.handler(onGrantOutcome, g.Kind) == nil && m.amended() {
 		*queue = append(*queue, refusal{Service: queuedGrant, Request: string(c.Request)})
 		m.backlog.grants += len(c.Request)
 		return

@@ -24,9 +24,10 @@ func (t *Tick) grant(g game.Grant, value any) {
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
 	oversized := len(g.Data) > game.MaxGrantData && t.match.handler(onGrantOutcome, g.Kind) == nil
-	if oversized && t.sender != 0 && t.match.causes.Amended() { // nor could this
+	if oversized && t.sender != 0 && t.match.amended() { // nor could this
 		panic(fmt.Sprintf("structs: the grant has %d bytes, the maximum is %d", len(g.Data), game.MaxGrantData))
 	}
+	t.match.saves.sent = true
 	t.match.setPayer(&g)
 	t.match.sendGrant(g)
 }
@@ -62,7 +63,7 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 	if in.Err = m.writeLiveSave(player); in.Err != nil {
 		return
 	}
-	if err := m.readable(g.Data, h.argument); err != nil && m.causes.Amended() {
+	if err := m.readable(g.Data, h.argument); err != nil && m.amended() {
 		m.declineInvocation(in, err)
 		return
 	}

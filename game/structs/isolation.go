@@ -3,6 +3,8 @@
 package structs
 
 import (
+	"slices"
+
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
@@ -12,12 +14,24 @@ type isolation struct {
 	causes  *cause.Tracker // of the tick in progress; nil if the host never runs a tick again
 	running cause.ID
 	backlog backlog
+	told    []uint32 // see tellUnsaved
 }
+
+// recorder returns the tracker that records the decisions of the running Step, or nil. It must not be kept.
+func (m *match) recorder() *cause.Tracker {
+	if m.causes != nil || m.saves.blameless == nil { // the latter is a migration, which no record has
+		return m.causes
+	}
+	return cause.Hidden(m.tick.Tick)
+}
+
+// amended is cause.Tracker.Amended.
+func (m *match) amended() bool { return m.recorder().Amended() }
 
 // handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
 // game has failed.
 func (m *match) handleEvents(t *game.Tick) bool {
-	m.causes, m.backlog = cause.Of(t), backlog{}
+	m.isolation = isolation{causes: cause.Of(t)}
 	m.beginSaves()
 	m.sendQueuedGrants()
 	for i := range t.Events {
@@ -40,7 +54,19 @@ func (m *match) run(id cause.ID, d cause.Detail, handler func()) cause.Reason {
 		handler()
 		m.endHandler()
 	})
-	return m.causes.Declined(id)
+	why := m.causes.Declined(id)
+	if why != 0 && id.Kind != cause.Command { // which has a reply
+		m.tellUnsaved(m.causes.DeclinedFor(id), why)
+	}
+	return why
+}
+
+// tellUnsaved sends a player the error for an event that their save has held up, once in a Step.
+func (m *match) tellUnsaved(player uint32, why error) {
+	if player != 0 && !slices.Contains(m.told, player) {
+		m.told = append(m.told, player)
+		m.reply(player, "", false, nil, why)
+	}
 }
 
 // endHandler follows each handler, and Rules.Step.
@@ -49,16 +75,13 @@ func (m *match) endHandler() {
 		m.closePayments()
 		m.checkSaves(m.running)
 	}
-	m.running = cause.ID{}
+	m.running, m.saves.sent = cause.ID{}, false
 }
 
 func (m *match) input(player uint32, in game.Input) {
-	why := m.run(cause.ID{Kind: cause.Input, Player: player}, cause.Detail{}, func() {
+	_ = m.run(cause.ID{Kind: cause.Input, Player: player}, cause.Detail{}, func() {
 		m.rules.Input.apply(m.state, &m.tick, player, in)
 	})
-	if why != 0 {
-		m.reply(player, "", false, nil, why)
-	}
 }
 
 // withoutDeclined returns one of the tick's lists as Rules.Step may read it.

@@ -131,7 +131,7 @@ func (m *match) findPayer() string {
 			}
 		}
 	}
-	if count == 0 || count > 1 && payer != m.running.Player || !m.causes.Amended() {
+	if count == 0 || count > 1 && payer != m.running.Player || !m.amended() {
 		return ""
 	}
 	return m.tick.presentOrLeaving(payer).ID
@@ -141,11 +141,11 @@ func (m *match) findPayer() string {
 func (m *match) chargeGrants(payer string) bool {
 	unpaid := m.saves.unpaid
 	m.saves.unpaid = nil
-	if m.causes != nil && payer != "" {
+	if tracker := m.recorder(); tracker != nil && payer != "" {
 		for _, g := range unpaid {
 			sent := g.Call()
 			g.From = payer
-			m.causes.Calls.ReplaceRequest(sent.Request, g.Call().Request)
+			tracker.Calls.ReplaceRequest(sent.Request, g.Call().Request)
 		}
 	}
 	return len(unpaid) > 0

@@ -23,6 +23,9 @@ func Saved[T any](t *Tick, player uint32) (T, error) {
 // It logs and returns an error, and leaves the save unchanged, if the existing save does not decode into T, if the new
 // one is too large or contains a NaN or an infinity, or if there is no such player or no store. To overwrite a save
 // that does not decode, use [game.Tick.Save].
+//
+// After a save that is too large or has a NaN, the event of a [Handler] does not happen, unless the handler returns an
+// error or writes a save that fits.
 func SetSaved[T any](t *Tick, player uint32, save T) error {
 	return t.writeSave(player, &save, new(T))
 }
@@ -34,6 +37,9 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 // Once the game has made the struct, usually in Rules.Join, the player's stored save replaces it, unless they have
 // none. Fields that are newer than the save keep their values. Rules.Joined sees the result. A new version of the game
 // loads the saves of seated players in the same way, before the migrations; it calls Join on a scratch state for that.
+//
+// An event after which the struct is too large or has a NaN does not happen. If Rules.Step makes it so, its player is
+// removed before that Step.
 //
 // The struct is saved at the end of every tick that changes it, and before Rules.Leave. To change it in a Leave that
 // also removes it, use [SetSaved]. The rules of SetSaved apply: a stored save that does not fit T is kept as it is. Its

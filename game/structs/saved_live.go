@@ -175,6 +175,7 @@ func (m *match) leave(player uint32) {
 	m.commitLiveSave(player)
 	if m.rules.Leave != nil {
 		m.rules.Leave(m.state, &m.tick, player)
+		m.closePayments() // while they have their seat
 	}
 	m.commitLiveSave(player)
 	delete(m.saves.written, player)

@@ -114,7 +114,7 @@ func (t *Tick) cancelTimer(id uint32) bool {
 	}
 	waiting := &t.match.release.Timers
 	i = slices.IndexFunc(*waiting, func(x timer) bool { return x.ID == id && x.Type != unhandledType })
-	if i < 0 || !t.match.causes.Amended() {
+	if i < 0 || !t.match.amended() {
 		return false
 	}
 	*waiting = slices.Delete(*waiting, i, i+1)
@@ -149,7 +149,7 @@ func (m *match) runTimer(i int) {
 }
 
 func (m *match) fire(x timer) {
-	if err := m.obstacleOf(x); err != nil && m.causes.Amended() {
+	if err := m.obstacleOf(x); err != nil && m.amended() {
 		m.wait(x, x.notice(), err)
 	} else if x.Type == unhandledType {
 		m.resume(x.unhandled())

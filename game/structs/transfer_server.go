@@ -18,6 +18,7 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 	if x.Data, err = encodeStored(data); err != nil { // it could not be given back either
 		panic("structs: the data of a transfer must be valid as JSON: " + err.Error())
 	}
+	t.match.saves.sent = true
 	if err = t.Tick.Transfer(x); err != nil {
 		request, _ := json.Marshal(x) // plain data
 		reason := strings.TrimPrefix(err.Error(), game.ErrCallRefused.Error()+": ")

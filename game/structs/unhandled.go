@@ -146,7 +146,7 @@ func (m *match) needsHandler(u *unhandled) bool {
 func (m *match) deliver(id cause.ID, d cause.Detail, u *unhandled) {
 	d.Waits = m.handler(u.Trigger, u.Name) != nil && !u.mayFail()
 	why := m.run(id, d, func() {
-		if err := m.obstacle(u); err != nil && m.causes.Amended() {
+		if err := m.obstacle(u); err != nil && m.amended() {
 			m.setAside(u, err)
 		} else {
 			m.handle(u)
@@ -192,7 +192,7 @@ func (m *match) handleByDefault(u *unhandled) {
 		(u.Trigger == onArrival || u.Trigger == onOutcome) && slices.Contains(def.Arrivals, u.Name)
 	switch {
 	case u.err == nil && (listed || u.Trigger == onGrantOutcome):
-	case !m.causes.Amended():
+	case !m.amended():
 		if !listed && !u.waited && m.rolledBack() && len(m.release.Timers) < maxTimers {
 			m.release.Timers = append(m.release.Timers, m.timerFor(*u))
 		}

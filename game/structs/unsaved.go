@@ -21,6 +21,7 @@ type saveChecks struct {
 	// a release that adds fields, is no fault while it stays as it is. It is nil before the first Step.
 	blameless map[uint32][]byte
 	refused   []cause.SaveFault // of SetSaved and Tick.Save, in the running handler
+	sent      bool              // it has sent a grant or a transfer, whose value such a save would still have
 }
 
 // tooLarge is errSaveNotKept with sizes in bytes.
@@ -77,7 +78,7 @@ func (m *match) beginSaves() {
 	if m.saves.blameless != nil {
 		return
 	}
-	m.saves.blameless, m.saves.refused = map[uint32][]byte{}, nil
+	m.saves.blameless, m.saves.refused, m.saves.sent = map[uint32][]byte{}, nil, false
 	for _, s := range m.seats {
 		if live := m.liveSave(s.Number); live != nil {
 			m.saves.blameless[s.Number] = Save(nil, live)
@@ -150,12 +151,15 @@ func (m *match) forgiveWrites(kind cause.Kind) {
 // checkSaves follows the handler of an event, or with the zero ID Rules.Step.
 func (m *match) checkSaves(id cause.ID) {
 	s := &m.saves
-	if id.Kind < cause.Arrival || id.Kind == cause.Input {
+	if !s.sent && (id.Kind < cause.Arrival || id.Kind == cause.Input) {
 		m.forgiveWrites(id.Kind)
 	}
 	for _, f := range s.refused {
-		f.Event = id
-		m.fault(f)
+		if f.Event = id; id.Kind == 0 && !m.seated(f.Player) { // removing them would not help
+			m.notify(f.Notice())
+		} else {
+			m.fault(f)
+		}
 	}
 	if s.refused = nil; m.causes == nil {
 		return

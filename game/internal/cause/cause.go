@@ -138,8 +138,8 @@ type Tracker struct {
 	Waiting int // events on the waiting list; it outlasts the tick
 
 	retries  retries
-	declined map[ID]Reason
-	reason   Reason // of the next ID that ReadSkips reads
+	declined map[ID]ID
+	reason   ID // of the next ID that ReadSkips reads
 	skip     map[ID]bool
 	handed   [Invocations + 1][]ID
 }
@@ -150,10 +150,16 @@ func Of(t *game.Tick) *Tracker {
 	return tracker
 }
 
+// Hidden returns the Tracker of a tick whose host hides it by returning another host from Causes, or nil.
+func Hidden(t *game.Tick) *Tracker {
+	inner, _ := hosting.Of(t.Host).Causes().(game.Host)
+	return Of(&game.Tick{Host: inner})
+}
+
 // BeginTick forgets the last tick. Trace, Recover and Watched stay.
 func (t *Tracker) BeginTick(tick uint32, isNew bool) {
 	t.retries.begin(tick)
-	t.New, t.declined, t.reason = isNew, nil, 0
+	t.New, t.declined, t.reason = isNew, nil, ID{}
 	t.Decided, t.CanWait, t.Faults, t.Notices = nil, t.CanWait[:0], nil, nil
 	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
 }
@@ -185,11 +191,11 @@ func (t *Tracker) ReadSkips(b []byte) error {
 			*field, b = uint32(v), b[n:]
 		}
 		switch {
-		case t.reason != 0:
+		case t.reason.Kind != 0:
 			t.Decline(id, t.reason)
-			t.reason = 0
+			t.reason = ID{}
 		case id.Kind == Lock && id.Number >= uint32(Panicked):
-			t.reason = Reason(id.Number)
+			t.reason = id
 		default:
 			t.skip[id] = true
 		}
@@ -236,7 +242,7 @@ func (t *Tracker) Run(id ID, d Detail, handler func()) bool {
 	case t.Skips(id):
 		t.Skipped[id] = d
 		return false
-	case t.declined[id] != 0:
+	case t.Declined(id) != 0:
 		if known, ok := t.Skipped[id]; ok {
 			d.Name, d.Lost = known.Name, known.Lost
 		}

@@ -31,13 +31,13 @@ func (r Reason) Error() string {
 	return "the game logic panicked"
 }
 
-// ID returns the form in which a record has the reason.
-func (r Reason) ID() ID { return ID{Kind: Lock, Number: uint32(r)} }
+// For returns the form in which a record has the reason. player is the one whose save is at fault, or 0.
+func (r Reason) For(player uint32) ID { return ID{Kind: Lock, Player: player, Number: uint32(r)} }
 
-// Decline keeps the handler of an event from running in this tick.
-func (t *Tracker) Decline(id ID, why Reason) {
+// Decline keeps the handler of an event from running in this tick. why is a result of Reason.For.
+func (t *Tracker) Decline(id, why ID) {
 	if t.declined == nil {
-		t.declined = map[ID]Reason{}
+		t.declined = map[ID]ID{}
 	}
 	if t.Skipped == nil {
 		t.Skipped = map[ID]Detail{}
@@ -50,8 +50,11 @@ func (t *Tracker) Declined(id ID) Reason {
 	if t == nil {
 		return 0
 	}
-	return t.declined[id]
+	return Reason(t.declined[id].Number)
 }
+
+// DeclinedFor returns the player for whose save an event is declined, or 0.
+func (t *Tracker) DeclinedFor(id ID) uint32 { return t.declined[id].Player }
 
 // DeclinesAny reports whether the tick declines anything.
 func (t *Tracker) DeclinesAny() bool { return t != nil && len(t.declined) > 0 }

@@ -33,7 +33,7 @@ type Extras interface {
 	Leaver(player uint32) game.Player
 	// NotePredicted announces that the next Send is a message which a predicting client shows at once.
 	NotePredicted(to game.Channel, msg []byte)
-	// Causes returns the tick's *cause.Tracker, or nil if the host never skips an event.
+	// Causes returns the tick's *cause.Tracker, or nil if the host never skips an event; see also cause.Hidden.
 	Causes() any
 }
 

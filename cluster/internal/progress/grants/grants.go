@@ -2,6 +2,7 @@
 package grants
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -148,7 +149,7 @@ func CheckKey(key string) error {
 }
 
 func (s *Service) addGrant(ctx context.Context, x store.Sending, g game.Grant, key string) error {
-	why, added := store.NoPlayer, false
+	why, added := cmp.Or(x.Refusal, store.NoPlayer), false
 	if token.ValidID(g.To) { // the database may not take any other text
 		_, save := s.Kind(g.Kind)
 		x.ID, x.Player, x.Game, x.Kind, x.Data = store.GrantID(key), g.To, save, g.Kind, g.Data

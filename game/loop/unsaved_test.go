@@ -1,0 +1,113 @@
+package loop
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+)
+
+var vaultHandlers = []string{
+	"command", "timer", "answer", "outcome", "method", "grant", "input", "step", "join", "leave",
+}
+
+func TestUnsavedEventDoesNotHappen(t *testing.T) {
+	for _, handler := range vaultHandlers {
+		for words, why := range map[string]error{
+			"fill fill": cause.SaveTooLarge, "nan": cause.SaveInvalid, "set": cause.SaveInvalid,
+		} {
+			inVault(t, handler+" "+words, func(t *testing.T, v *vaultRig) {
+				v.order(2, "command", "earn")
+				v.play(handler, "take send "+words)
+				v.want(1, 100)
+				told := fmt.Sprint(v.told, v.links[0].texts(), v.links[0].why, v.links[len(v.links)-1].why)
+				if !strings.Contains(told, why.Error()) && handler != "leave" {
+					t.Errorf("the player is told %s", told)
+				}
+				s := v.cfg.Stats
+				if s.Notices[NoticeUnsaved].Load() == 0 || s.Panics.Load() > 0 || !v.links[1].holds() ||
+					len(v.Info().Removed) > 0 || !strings.Contains(v.log.String(), NoticeUnsaved.String()) {
+					t.Errorf("%+v\n%s", v.Info(), &v.log)
+				}
+			})
+		}
+	}
+}
+
+func TestUnsavedEventWaitsForRoom(t *testing.T) {
+	for _, handler := range []string{"timer", "answer", "outcome"} {
+		inVault(t, handler, func(t *testing.T, v *vaultRig) {
+			if v.play("command", "fill"); v.cfg.Stats.Notices[NoticeNearLimit].Load() != 1 {
+				t.Error("the operator is not warned")
+			}
+			v.play(handler, "earn fill")
+			v.pass(200)
+			v.want(1, 100)
+			before := v.Info().Waiting
+			v.play("command", "empty")
+			v.pass(400)
+			if v.want(3, 105); before != 1 || v.Info().Waiting != 0 {
+				t.Errorf("%d events waited, and %d still do", before, v.Info().Waiting)
+			}
+		})
+	}
+}
+
+func TestManyUnsavedEventsSpareTheOthers(t *testing.T) {
+	inVault(t, "timers", func(_ *testing.T, v *vaultRig) {
+		for range 3 * exactRuns {
+			v.order(1, "timer", "take send nan")
+			v.order(1, "timer", "earn")
+		}
+		v.want(3*exactRuns, 100+5*3*exactRuns)
+	})
+}
+
+// A release adds fields to a save that was just within its limit.
+func TestOutgrownSaveCanShrink(t *testing.T) {
+	inVault(t, "join", func(_ *testing.T, v *vaultRig) {
+		v.join("c", `{"Junk":"`+strings.Repeat("x", game.MaxSave-12)+`"}`)
+		v.order(3, "command", "take send")
+		v.want(0, 100)
+		v.order(3, "command", "empty take send")
+		v.want(1, 100, "c>friend")
+	})
+}
+
+func TestUnfitSaveIsCounted(t *testing.T) {
+	inVault(t, "join", func(t *testing.T, v *vaultRig) {
+		v.join("c", `{"Gold":0.5}`)
+		if v.cfg.Stats.Notices[NoticeUnfit].Load() != 1 || !strings.Contains(v.log.String(), "player_id=c") {
+			t.Error(&v.log)
+		}
+	})
+}
+
+// hoarder is a game on rows that sends a grant with a save that is too large: for a command, and by itself in tick 20.
+type hoarder struct{ game.Match }
+
+func (hoarder) Step(t *game.Tick) {
+	if t.N == 20 || len(t.Events) > 0 && t.Events[0].Kind == game.EventCommand {
+		_ = t.Grant(game.Grant{Kind: "gold", To: "friend", From: "a"})
+		t.Save(1, make([]byte, game.MaxSave+1))
+	}
+}
+
+func TestUnsavedGiftOnRows(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, a := startMarket(t, func(c *Config) {
+			inner := c.Game.New
+			c.Game.New = func(s game.Setup) (game.Match, error) {
+				w, err := inner(s)
+				return hoarder{w}, err
+			}
+		})
+		ok(t, m.Command(a, 1, []byte("give")))
+		wait(40)
+		if i := m.Info(); len(i.Pending.Calls) != 1 || i.Pending.Calls[0].Tick != 20 || i.Failure != "" {
+			t.Errorf("%+v", i)
+		}
+	})
+}

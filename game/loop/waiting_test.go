@@ -1,0 +1,138 @@
+package loop
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
+	for _, handler := range vaultHandlers {
+		for _, words := range []string{"take send", "send take"} {
+			inVault(t, handler+" "+words, func(_ *testing.T, v *vaultRig) {
+				v.order(2, "command", "take")
+				v.play(handler, words)
+				v.want(2, 95, "a>friend")
+				v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, calls.NoPlayer))
+				v.want(2, 95, ">a")
+			})
+		}
+	}
+	inVault(t, "prize", func(t *testing.T, v *vaultRig) {
+		v.play("timer", "earn send")
+		v.want(1, 105, ">friend")
+		v.resolve(nil, game.ErrCallRefused)
+		if v.want(1, 105); v.Info().Waiting != 1 {
+			t.Error("the grant does not wait")
+		}
+	})
+	inVault(t, "unknown outcome", func(_ *testing.T, v *vaultRig) {
+		v.play("command", "take send")
+		v.resolve(nil, game.ErrCallUnknown)
+		v.want(1, 95)
+	})
+}
+
+func TestGrantsBeyondTheLimitAreSentLater(t *testing.T) {
+	s, err := gametest.New(vaultRules().Game(), game.Setup{})
+	ok(t, err)
+	s.Command(s.Join(game.Player{ID: "a"}), []byte(`do "timer:flood"`))
+	s.Run(5)
+	sent := 0
+	s.Services = map[string]gametest.Service{game.GrantService: func([]byte) ([]byte, error) { sent++; return nil, nil }}
+	if s.Run(5); sent != game.MaxPendingWrites+10 {
+		t.Errorf("%d grants are sent", sent)
+	}
+}
+
+// withTimer returns a vault whose first timer is due in the next tick.
+func withTimer(t *testing.T) *Core {
+	c, err := NewCore(vaultRules().Game(), journal.Header{Game: "vault", Version: 1, Hz: 30, Every: 1, Seats: 1,
+		Format: journal.Format6, Store: true, Outbox: true})
+	ok(t, err)
+	ok(t, c.Apply(&journal.Record{Tick: 1, Events: []journal.Event{
+		{Kind: game.EventJoin, Player: 1, Join: journal.Join{ID: "a", Lease: 1}},
+		{Kind: game.EventCommand, Player: 1, Data: []byte(`do "timer:take send"`)},
+	}}))
+	return c
+}
+
+func TestTimerWaitsForCodeThatCanRunIt(t *testing.T) {
+	timer := cause.ID{Kind: cause.Timer, Number: 1}
+	deploy := func(c *Core, version uint32, handlers bool, skips ...cause.ID) *Core {
+		r := vaultRules()
+		r.Def.Version = version
+		r.Def.Loads = slices.DeleteFunc([]uint32{1, 2, 3}, func(v uint32) bool { return v == version })
+		if !handlers {
+			r.Handlers = r.Handlers[1:2]
+		}
+		c, err := Upgrade(r.Game(), c.head, c.Save())
+		ok(t, err)
+		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1, Events: skipEvents(skips, false)}))
+		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
+		return c
+	}
+	for fix := uint32(1); fix <= 3; fix++ {
+		for name, bad := range map[string]*Core{
+			"panic":      deploy(withTimer(t), 2, true, cause.Panicked.For(0), timer),
+			"no handler": deploy(withTimer(t), 2, false),
+		} {
+			good := deploy(deploy(bad, fix, true), fix, true)
+			if runs := structs.State[vault](good.world).Runs; bad.Waiting() != 1 || good.Waiting() != 0 || runs != 1 {
+				t.Errorf("%s, then version %d: %d and %d wait, %d runs", name, fix, bad.Waiting(), good.Waiting(), runs)
+			}
+		}
+	}
+}
+
+// A record of v0.5.0 has no decisions, and must lead to the state that it did then.
+func TestEarlierRecordsKeepTheirResults(t *testing.T) {
+	c := withTimer(t)
+	ok(t, c.Apply(&journal.Record{Tick: 2, Hash: 1}))
+	if g, _ := c.progress.Calls[0].Grant(); g.From != "" {
+		t.Errorf("the grant is from %s", g.From)
+	}
+	refusal := journal.Event{Kind: journal.EventAnswer, Number: 1, Data: []byte{byte(callRefused)}}
+	ok(t, c.Apply(&journal.Record{Tick: 3, Hash: 1, Events: []journal.Event{refusal}}))
+	panicked, skip := withTimer(t), skipEvents([]cause.ID{{Kind: cause.Timer, Number: 1}}, false)
+	ok(t, panicked.Apply(&journal.Record{Tick: 2, Hash: 1, Events: skip}))
+	if c.Waiting()+len(c.progress.Calls)+panicked.Waiting() > 0 {
+		t.Error("something is kept")
+	}
+}
+
+func TestHandlersAreOptional(t *testing.T) {
+	type tick = structs.Tick
+	c := gametest.NewCluster(structs.Rules[vault]{
+		Def: game.Def{Name: "bare", Version: 1, Named: func(string) ([]byte, error) { return nil, nil }},
+		Commands: []structs.Handler[vault]{
+			structs.Await("buy", till, func(*vault, *tick, uint32, struct{}) (uint32, error) { return 1, nil }),
+			structs.Command("go", func(_ *vault, t *tick, player uint32, to string) error {
+				coach.Send(t, game.Destination{Name: to}, struct{}{}, player)
+				return nil
+			}),
+		},
+	}.Game())
+	home, ada, err := c.Enter(game.Destination{Name: "home"}, game.Player{ID: "ada"})
+	ok(t, err)
+	home.Services = map[string]gametest.Service{"till": func([]byte) ([]byte, error) { return []byte("7"), nil }}
+	for command, want := range map[string]string{"buy#1": `"value":7`, `go "home"`: calls.RefusedSelf} {
+		home.Command(ada, []byte(command))
+		if c.Run(2); len(home.Sent) != 1 || !strings.Contains(string(home.Sent[0].Data), want) {
+			t.Errorf("%s: %s", command, home.Sent)
+		}
+	}
+	home.Command(ada, []byte(`go "far"`))
+	c.Run(3)
+	if far, _ := c.Where("ada"); far == nil || far == home || len(far.Logged) > 0 {
+		t.Errorf("ada has not arrived cleanly: %q", home.Logged)
+	}
+}

@@ -171,11 +171,18 @@ groups:
           description: Drain the node if other nodes have capacity. If only some matches are slow (the console shows tick times), profile the game with /debug/pprof/profile.
 
       - alert: OvertimeRulesFail
-        expr: sum by (job, game, kind) (increase(overtime_game_errors_total[10m])) > 0
+        expr: sum by (job, game, kind) (increase(overtime_game_errors_total{kind!~"event_waits|save_near_limit"}[10m])) > 0
         labels: {severity: critical}
         annotations:
           summary: Game {{ $labels.game }} is failing ({{ $labels.kind }})
-          description: The log names the match, where the game panicked, and the event that was dropped. With --record, overtime replay reproduces the match.
+          description: The log names the match, the event, and where the game panicked or whose save cannot be written. With --record, overtime replay reproduces the match.
+
+      - alert: OvertimeProgressAtRisk
+        expr: sum by (job, game, kind) (increase(overtime_game_errors_total{kind=~"event_waits|save_near_limit"}[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Game {{ $labels.game }} has events that wait, or nearly full saves ({{ $labels.kind }})
+          description: The log names the event or the player. Deploy a version that handles the event, bounds the save, or sets Def.LargeSaves.
 
       - alert: OvertimeStateDiffers
         expr: sum by (job) (rate(overtime_keyframe_requests_total[10m])) > 0.001 * sum by (job) (overtime_players) and sum by (job) (rate(overtime_keyframe_requests_total[10m])) > 0.1

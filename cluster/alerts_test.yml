@@ -39,6 +39,7 @@ tests:
       - {series: 'overtime_tick_lateness_seconds_bucket{job="overtime", instance="a", game="arena", le="+Inf"}', values: '0+1000x90'}
       - {series: 'overtime_ticks_dropped_total{job="overtime", instance="a", game="arena"}', values: '0x30 0+60x60'}
       - {series: 'overtime_game_errors_total{job="overtime", instance="a", game="arena", kind="panic"}', values: '0x30 1x60'}
+      - {series: 'overtime_game_errors_total{job="overtime", instance="a", game="arena", kind="save_near_limit"}', values: '0x30 1x60'}
       - {series: 'overtime_keyframe_requests_total{job="overtime", instance="a"}', values: '0x30 0+60x60'}
       - {series: 'overtime_closes_total{job="overtime", instance="a", code="4009"}', values: '0x30 0+30x60'}
       - {series: 'overtime_ticket_events_total{job="overtime", instance="a", what="added"}', values: '0+60x90'}
@@ -57,6 +58,7 @@ tests:
           - {labels: '{alertname="OvertimeTicksLate"}', value: 1}
           - {labels: '{alertname="OvertimeTicksDropped"}', value: 1}
           - {labels: '{alertname="OvertimeRulesFail"}', value: 1}
+          - {labels: '{alertname="OvertimeProgressAtRisk"}', value: 1}
           - {labels: '{alertname="OvertimeStateDiffers"}', value: 1}
           - {labels: '{alertname="OvertimeConnectionsBreak"}', value: 1}
           - {labels: '{alertname="OvertimeTicketsExpire"}', value: 1}

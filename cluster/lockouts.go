@@ -96,8 +96,9 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 func (n *Node) waitingProblems(add func(kind, format string, args ...any)) {
 	counts, example := map[string]int{}, map[string]string{}
 	for _, m := range n.host.All() {
-		if i := m.Info(); i.Waiting > 0 {
-			counts[i.Game], example[i.Game] = counts[i.Game]+i.Waiting, max(example[i.Game], i.ID)
+		i := m.Info()
+		if waiting := i.Waiting + n.outbox.Waiting(m); waiting > 0 {
+			counts[i.Game], example[i.Game] = counts[i.Game]+waiting, max(example[i.Game], i.ID)
 		}
 	}
 	for game, count := range counts {

@@ -149,7 +149,7 @@ func (t *Tick) call(s service, request any, note []byte) {
 		c.Timeout = t.ticks(s.Timeout)
 	}
 	var err error
-	if c.Request, err = encodeStored(request); err != nil {
+	if c.Request, err = t.encode(request); err != nil {
 		err = errors.New("the request cannot be encoded as JSON, which has no NaN or infinity")
 	} else {
 		err = t.Tick.Call(c)

@@ -20,7 +20,7 @@ func grantKind(h *callback) game.GrantKind {
 
 func (t *Tick) grant(g game.Grant, value any) {
 	var err error
-	if g.Data, err = encodeStored(value); err != nil { // it could not be given back either
+	if g.Data, err = t.encode(value); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
 	oversized := len(g.Data) > game.MaxGrantData && t.match.handler(onGrantOutcome, g.Kind) == nil

@@ -40,6 +40,7 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 	m.release.Highest, m.foreign = max(had, m.lastMigration()), nil
 	if !behind {
 		m.release = release{Highest: m.lastMigration()}
+		m.markTimers(had)
 	}
 	m.runLoaded()
 	m.reloadLiveSaves(earlier)

@@ -5,6 +5,7 @@ package structs
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"reflect"
 
@@ -103,7 +104,13 @@ func (m *match) replaceLiveSave(player uint32, defaults any, how filling) error 
 	if err := loadSave(data, stored.Interface()); err != nil {
 		return err
 	}
+	decoded := Save(nil, stored.Interface())
 	how.fill(stored.Elem(), reflect.ValueOf(defaults).Elem(), data)
+	filled := !bytes.Equal(decoded, Save(nil, stored.Interface()))
+	if filled && !m.causes.Amended() || m.tick.ignoresTags(live) {
+		stored.Elem().SetZero()
+		_ = json.Unmarshal(data, stored.Interface()) // as v0.5.0 has in this tick
+	}
 	reflect.ValueOf(live).Elem().Set(stored.Elem())
 	return nil
 }

@@ -65,5 +65,9 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 }
 
 func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
-	return encodeSave(t.Tick.Saved(player), save, hosting.Of(t.Host).SaveIsLater(player))
+	later := hosting.Of(t.Host).SaveIsLater(player)
+	if !later && t.ignoresTags(save) {
+		return marshal(save)
+	}
+	return encodeSave(t.Tick.Saved(player), save, later)
 }

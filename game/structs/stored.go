@@ -45,6 +45,19 @@ func encodeStored(v any) ([]byte, error) {
 	return naming{}.apply(reflect.TypeOf(v), data), nil
 }
 
+// encode is encodeStored in a tick.
+func (t *Tick) encode(v any) ([]byte, error) {
+	if t.ignoresTags(v) {
+		return json.Marshal(v)
+	}
+	return encodeStored(v)
+}
+
+// ignoresTags reports whether a value has save tags, and the tick is one that v0.5.0 has run without them.
+func (t *Tick) ignoresTags(v any) bool {
+	return v != nil && needsRenaming(reflect.TypeOf(v)) && !t.match.causes.Amended()
+}
+
 // decodeStored decodes what another version of the game or of a service may have encoded.
 func decodeStored(data []byte, v any) error {
 	if unmarshal(data, v) != nil {
@@ -60,16 +73,29 @@ func (m *match) readable(data []byte, t reflect.Type) error {
 		return err
 	}
 	_, writer := journal.SplitSave(string(data))
-	later := writer > m.rules.Def.Version || writer == 0 && m.RolledBackFrom() != 0
+	later := writer > m.rules.Def.Version || writer == 0 && m.rolledBack()
 	if later && len(droppedMembers(t, data)) > 0 {
 		return errLater
 	}
 	return nil
 }
 
+// markTimers notes an earlier version in the timers that have members which this one has removed. After a rollback to
+// this version, they would pass for those of a later one.
+func (m *match) markTimers(earlier uint32) {
+	for i := range m.deferred.Timers {
+		x := &m.deferred.Timers[i]
+		_, marked := journal.SplitSave(x.Event)
+		h := m.handler(onTimer, x.name())
+		if h != nil && marked == 0 && len(droppedMembers(h.argument, []byte(x.Event))) > 0 {
+			x.Event = journal.MarkSave(x.Event, earlier)
+		}
+	}
+}
+
 // RolledBackFrom tells package loop which later version has run the match, or 0.
 func (m *match) RolledBackFrom() uint32 {
-	if m.release.Highest > m.lastMigration() {
+	if m.rolledBack() {
 		return m.release.Highest
 	}
 	return 0

@@ -90,7 +90,7 @@ func (t *Tick) addTimer(due uint32, date string, event any) uint32 {
 	if v := reflect.Indirect(reflect.ValueOf(event)); v.IsValid() {
 		name = t.server.timers[v.Type()]
 	}
-	data, err := encodeStored(event)
+	data, err := t.encode(event)
 	switch {
 	case name == "":
 		panic(fmt.Sprintf("structs: %T has no handler; add a structs.Timer for it to Rules.Handlers", event))

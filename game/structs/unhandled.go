@@ -121,10 +121,13 @@ func (m *match) obstacle(u *unhandled) error {
 			return err
 		}
 	}
-	if u.Trigger == onService && u.err == nil && !u.mayFail() {
+	switch {
+	case u.Trigger != onService || u.err != nil || u.mayFail():
+		return nil
+	case u.waited:
 		return m.readable(u.Answer.Reply, h.reply)
 	}
-	return nil
+	return decodeStored(u.Answer.Reply, newOf(h.reply)) // this program has replied, perhaps with more than the game needs
 }
 
 // needsHandler reports whether something would be lost if an event had no handler.

@@ -17,7 +17,6 @@ type depot struct {
 	kind   string
 	task   string   // the value that the next Step stores
 	seen   []string // by handlers, or in the last Step
-	panics bool     // in handlers
 	parcel []byte   // a grant, transfer or save outside the match
 	writer uint32   // the highest version that has written it
 	player uint32
@@ -34,9 +33,6 @@ type depotState[T any] struct {
 func depotOf[T any](d *depot, version uint32) game.Def {
 	def := game.Def{Name: "depot", Version: version, Hz: 10, Saves: true}
 	see := func(v T) {
-		if d.panics {
-			panic("a bad release")
-		}
 		text, _ := json.Marshal(v)
 		d.seen = append(d.seen, string(text))
 	}

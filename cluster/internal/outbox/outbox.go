@@ -74,6 +74,16 @@ func (d *Dispatcher) notify(m *host.Match) *worker {
 	return w
 }
 
+// Waiting returns how many calls of a match wait for a later version of its game.
+func (d *Dispatcher) Waiting(m *host.Match) int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if w := d.workers[m]; w != nil {
+		return int(w.waiting.Load())
+	}
+	return 0
+}
+
 func hasWork(m *host.Match) bool {
 	p := m.Info().Pending
 	return len(p.Calls)+len(p.Events) > 0

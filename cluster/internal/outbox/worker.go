@@ -39,13 +39,16 @@ type worker struct {
 	calls  map[uint32]*attempt // by number, for as long as the match lists the call
 	events []*event            // that are not confirmed, oldest first
 	queued uint32              // tick of the newest event that was queued
+
+	waiting atomic.Int64 // calls that have returned ErrLater; any goroutine may read it
 }
 
 // attempt is a call that this node has started.
 type attempt struct {
 	cancel   context.CancelFunc
 	returned atomic.Bool
-	timed    bool // a timer cancels it; see timeCalls
+	waits    atomic.Bool // see ErrLater
+	timed    bool        // a timer cancels it; see timeCalls
 
 	recipient string        // of a grant; see startCalls
 	done      chan struct{} // of a grant; closed when it has returned
@@ -156,6 +159,13 @@ func (w *worker) startCalls(pending []loop.Call, synced uint32) {
 		a.cancel()
 	}
 	w.calls = running
+	var waiting int64
+	for _, a := range running {
+		if a.waits.Load() {
+			waiting++
+		}
+	}
+	w.waiting.Store(waiting)
 }
 
 // timeCalls takes over the timeouts of a match that has stopped, and so counts no more ticks.
@@ -196,8 +206,11 @@ func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan
 		err = w.d.cfg.Store.Write(ctx, w.match, c, key)
 	case s != nil:
 		reply, err = s.run(ctx, Call{Key: key, Match: cfg.ID, Game: cfg.Game.Name}, c.Request, c.Inherited)
+	case MayBeLater(ctx):
+		err = ErrLater
 	}
 	if errors.Is(err, ErrLater) {
+		a.waits.Store(true)
 		w.d.cfg.Log.Warn("call waits for a later version of the game", "match", cfg.ID, "service", c.Service)
 		return // it stays pending, with its key
 	}

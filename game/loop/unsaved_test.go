@@ -99,6 +99,7 @@ func TestUnsavedGiftOnRows(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, a := startMarket(t, func(c *Config) {
 			inner := c.Game.New
+			c.Game.Door = nil
 			c.Game.New = func(s game.Setup) (game.Match, error) {
 				w, err := inner(s)
 				return hoarder{w}, err

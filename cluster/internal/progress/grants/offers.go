@@ -3,6 +3,7 @@ package grants
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -182,6 +183,7 @@ func (o *offerer) ask(ctx context.Context, seats []*grantSeat) {
 	if err != nil {
 		return // they stay due
 	}
+	o.noteUnaccepted(waiting)
 	byPlayer := map[string][]store.Waiting{}
 	for _, g := range waiting {
 		byPlayer[g.Player] = append(byPlayer[g.Player], g)
@@ -195,6 +197,17 @@ func (o *offerer) ask(ctx context.Context, seats []*grantSeat) {
 		case o.running < maxOffering:
 			x.busy, x.due, o.running = true, time.Time{}, o.running+1
 			o.cfg.Peers.Go(func() { o.done <- o.offer(ctx, x, ids) })
+		}
+	}
+}
+
+// noteUnaccepted tells the operator of a grant that waits for another version of the game.
+func (o *offerer) noteUnaccepted(waiting []store.Waiting) {
+	for _, g := range waiting {
+		if _, save := o.Kind(g.Kind); save == "" {
+			o.db.Note(database.GrantFailed, "a grant waits",
+				fmt.Errorf("no game of this version accepts %.32q for %s", g.Kind, g.Player))
+			return
 		}
 	}
 }

@@ -128,7 +128,8 @@ func (n *Node) openSave(player, name string, data []byte, later bool, save any) 
 	other := func(def game.Def) bool { return !def.Saves || host.SaveName(def) != name }
 	encode, err := structs.OpenSave(slices.DeleteFunc(slices.Clone(n.host.Games()), other), data, later, save)
 	if err != nil {
-		err = fmt.Errorf("save %s of player %s does not fit the type %s: %w", name, player, reflect.TypeOf(save).Elem(), err)
+		err = fmt.Errorf("save %s of player %s does not fit the type %s: %w",
+			name, player, reflect.TypeOf(save).Elem(), err)
 	}
 	return encode, err
 }

@@ -111,6 +111,9 @@ type match struct {
 	foreign   []byte     // the state that was just loaded, if it has other fields than this version's
 }
 
+// typesOnly is the name of a match that never runs: a server asks it whether a corrected save fits the game's types.
+const typesOnly = "\x00types"
+
 func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 	m := &match{program: p}
 	m.typed, m.state, m.extras = p.rules.newWorld()
@@ -123,6 +126,9 @@ func (p *program) newMatch(setup game.Setup) (game.Match, error) {
 	setup.Round = max(setup.Round, 1)
 	if !inBrowser {
 		m.setup = setup
+		if setup.Name == typesOnly {
+			return m, nil
+		}
 		m.setup.Previous = nil
 	}
 	if apply := p.rules.Settings.apply; apply != nil {

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"sync"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
@@ -45,7 +46,7 @@ func (p *program) declareSave(h *callback, def *game.Def) error {
 				"it is valid only in one match; keep it outside the struct of PlayerSave")
 		}
 	}
-	p.playerSave = h
+	p.playerSave, p.firstSave = h, sync.OnceValue(p.makeFirstSave)
 	p.saveTypes.Store(reflect.PointerTo(h.argument), true)
 	_, _, err := formatOf(reflect.New(h.argument).Interface())
 	return cmp.Or(err, checkConverter(h.argument))

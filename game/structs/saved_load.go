@@ -50,13 +50,11 @@ func prepareConversion(save any) SaveConverter {
 
 func makeMaps(v reflect.Value) {
 	switch v = reflect.Indirect(v); {
-	case v.Kind() == reflect.Map && v.IsNil() && v.CanSet():
-		v.Set(reflect.MakeMap(v.Type()))
-	case v.Kind() == reflect.Struct:
+	case v.Kind() == reflect.Map && v.IsNil():
+		settable(v).Set(reflect.MakeMap(v.Type()))
+	case v.Kind() == reflect.Struct && storedKind(v.Type()) == reflect.Struct:
 		for i := range v.NumField() {
-			if f := v.Type().Field(i); f.IsExported() || f.Anonymous {
-				makeMaps(v.Field(i))
-			}
+			makeMaps(v.Field(i))
 		}
 	}
 }

@@ -98,6 +98,15 @@ func TestASaveIsConvertedAlikeEverywhere(t *testing.T) {
 	wantSave(t, enterWith(t, v2, string(back.sim.Saves[1])).Saves[1], wantPouch)
 }
 
+func TestDefaultsOfAGameThatStartsOnlyWithAName(t *testing.T) {
+	r := pouchRules[pouch2](2, newPouch)
+	r.Start = func(*depotState[pouch2], game.Setup) error { return game.ErrSettings }
+	var p pouch2
+	if _, err := structs.OpenSave([]game.Def{r.Game()}, []byte(oldPouch), false, &p); err != nil || p.Energy != 50 {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
+
 func TestJoinedSeesTheSave(t *testing.T) {
 	r := pouchRules[pouch2](2, newPouch)
 	r.Joined = func(s *depotState[pouch2], _ *structs.Tick, p game.Player) { s.Held[p.Number].Copper++ }

@@ -133,7 +133,9 @@ func (s *schema) added(at func(unsafe.Pointer) unsafe.Pointer) (list []fieldOf) 
 		}
 	}
 	add := func(n *node, offset uintptr) {
-		list = append(list, func(p unsafe.Pointer) reflect.Value { return reflect.NewAt(n.typ, inner(offset)(p)).Elem() })
+		list = append(list, func(p unsafe.Pointer) reflect.Value {
+			return reflect.NewAt(n.typ, inner(offset)(p)).Elem()
+		})
 	}
 	for _, f := range s.missing {
 		add(f.node, f.offset)

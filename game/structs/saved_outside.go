@@ -5,7 +5,6 @@ package structs
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"reflect"
 	"slices"
 
@@ -36,10 +35,8 @@ func OpenSave(games []game.Def, stored []byte, later bool, save any) (encode fun
 		return nil, err
 	}
 	settled := withoutNew(t, stored, decoded, converted)
-	if bytes.Equal(settled, converted) && !bytes.Contains(stored, []byte("null")) {
-		return encode, nil // nothing is missing, so the game need not run
-	}
-	if defaults := newOf(t); slices.ContainsFunc(games, func(def game.Def) bool { return defaultSave(def, defaults) }) {
+	defaults := newOf(t)
+	if slices.ContainsFunc(games, func(def game.Def) bool { return defaultSave(def, defaults) }) {
 		fillingFor(later).fill(reflect.ValueOf(save).Elem(), reflect.ValueOf(defaults).Elem(), stored)
 	}
 	loaded, err := encode()
@@ -51,18 +48,45 @@ func OpenSave(games []game.Def, stored []byte, later bool, save any) (encode fun
 }
 
 // defaultSave decodes a new player's save into a pointer, and reports whether the game has made one.
-func defaultSave(def game.Def, save any) (ok bool) {
-	defer func() { _ = recover() }() // then it has not
-	def = def.WithDefaults()
-	m, err := def.New(game.Setup{Seats: def.Seats, Hz: def.Hz})
-	x, isJoiner := m.(joiner)
-	if err != nil || !isJoiner {
+func defaultSave(def game.Def, save any) bool {
+	if def.TypeInfo == "" { // a game on rows
 		return false
 	}
-	p := game.Player{Number: 1}
-	made := x.newcomer(game.Tick{N: 1, Rand: game.NewRand(1), Players: []game.Player{p}, Clock: game.Clock{Hz: def.Hz}}, p)
-	data, err := encodeStored(made)
-	return made != nil && errors.Join(err, unmarshal(data, save)) == nil
+	m, _ := def.New(game.Setup{Name: typesOnly})
+	x, ok := m.(interface{ FirstSave() []byte })
+	return ok && unmarshal(x.FirstSave(), save) == nil
+}
+
+// FirstSave returns the save that Rules.Join makes for a new player, or nil.
+func (m *match) FirstSave() []byte {
+	if m.playerSave == nil {
+		return nil
+	}
+	return m.firstSave()
+}
+
+// makeFirstSave does without Start if that fails, as it may without the name or the settings of a real match.
+func (p *program) makeFirstSave() (data []byte) {
+	def, player := p.rules.Def.WithDefaults(), game.Player{Number: 1}
+	try := func(name string) {
+		defer func() { _ = recover() }() // then there is no data
+		m, err := p.newMatch(game.Setup{Name: name, Seats: def.Seats, Hz: def.Hz})
+		if err != nil {
+			return
+		}
+		if name == typesOnly {
+			makeMaps(reflect.ValueOf(m.(*match).typed))
+		}
+		t := game.Tick{N: 1, Rand: game.NewRand(1), Players: []game.Player{player}, Clock: game.Clock{Hz: def.Hz}}
+		if made := m.(joiner).newcomer(t, player); made != nil {
+			data, _ = encodeStored(made) // likewise
+		}
+	}
+	try("")
+	if data == nil {
+		try(typesOnly)
+	}
+	return data
 }
 
 // withoutNew returns next without the fields that stored lacks and that are as in before. They get their defaults when

@@ -31,6 +31,7 @@ type server struct {
 	transfers  []string                // that the game sends
 	saveTypes  *sync.Map               // pointers to the types of saves that the game has used, as keys
 	playerSave *callback               // nil: the game has no PlayerSave
+	firstSave  func() []byte           // see FirstSave
 	kept       []field                 // of the state, from one round to the next
 
 	acceptsGrants bool // Def.Grants is not empty

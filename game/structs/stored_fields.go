@@ -31,7 +31,8 @@ func storedFields(t reflect.Type) []storedField {
 		return list.([]storedField)
 	}
 	all := flatten(t, nil, nil)
-	list := slices.DeleteFunc(slices.Clone(all), func(f storedField) bool { return slices.ContainsFunc(all, f.hiddenBy) })
+	hidden := func(f storedField) bool { return slices.ContainsFunc(all, f.hiddenBy) }
+	list := slices.DeleteFunc(slices.Clone(all), hidden)
 	storedFieldCache.Store(t, list)
 	return list
 }
@@ -59,8 +60,8 @@ func flatten(t reflect.Type, index []int, outer []reflect.Type) (list []storedFi
 			list = append(list, flatten(pointee(f.Type), at, append(outer, t))...)
 			continue
 		}
-		x := storedField{typ: f.Type, index: at, plain: cmp.Or(name, f.Name), former: f.Tag.Get("save"), named: name != ""}
-		x.name, x.omitted = x.plain, strings.Contains(options, "omit")
+		x := storedField{typ: f.Type, index: at, plain: cmp.Or(name, f.Name), former: f.Tag.Get("save")}
+		x.name, x.named, x.omitted = x.plain, name != "", strings.Contains(options, "omit")
 		follows := name == "" || name != f.Name && sameWords(name, f.Name) // so it has been renamed with the field
 		switch {
 		case x.former == "-":
@@ -152,7 +153,8 @@ func matchMembers(fields []storedField, o jsonObject) (found, rest []jsonMember)
 	take(func(f storedField, m jsonMember) bool { return m.name == f.name })
 	take(func(f storedField, m jsonMember) bool { return strings.EqualFold(m.name, f.name) })
 	take(func(f storedField, m jsonMember) bool {
-		return f.former != "" && sameWords(m.name, f.former) || strings.Contains(f.plain, "_") && sameWords(m.name, f.name)
+		return f.former != "" && sameWords(m.name, f.former) ||
+			strings.Contains(f.plain, "_") && sameWords(m.name, f.name)
 	})
 	return found, rest
 }
@@ -164,7 +166,8 @@ func checkStoredNames(t reflect.Type, path string) error {
 	fields := storedFields(t)
 	for i, f := range fields {
 		if slices.ContainsFunc(fields[:i], func(g storedField) bool { return g.name == f.name }) {
-			return mistake(path+": "+t.Name()+"."+f.plain, "another field is also saved as "+f.name+"; change the save tag")
+			return mistake(path+": "+t.Name()+"."+f.plain,
+				"another field is also saved as "+f.name+"; change the save tag")
 		}
 	}
 	return nil

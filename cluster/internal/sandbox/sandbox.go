@@ -120,6 +120,14 @@ func (m Match) KeepsLaterFields() bool {
 	return ok && x.KeepsLaterFields()
 }
 
+// FirstSave passes on the save of a new player, or nil.
+func (m Match) FirstSave() []byte {
+	if x, ok := m.Match.(interface{ FirstSave() []byte }); ok {
+		return x.FirstSave()
+	}
+	return nil
+}
+
 // RolledBackFrom passes on which later version has run the match, or 0.
 func (m Match) RolledBackFrom() uint32 {
 	if x, ok := m.Match.(interface{ RolledBackFrom() uint32 }); ok {

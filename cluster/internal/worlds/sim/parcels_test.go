@@ -48,14 +48,18 @@ func postVersion[T any](version uint32, parcel T) (game.Def, []cluster.Service) 
 				transfer.Send(t, game.Destination{Name: "south"}, parcel)
 				return true, nil
 			}),
-			structs.Handle(listParcels, func(s *S, _ *structs.Tick, _ bool) (map[string]string, error) { return s.Got, nil }),
+			structs.Handle(listParcels, func(s *S, _ *structs.Tick, _ bool) (map[string]string, error) {
+				return s.Got, nil
+			}),
 			structs.Timer(func(s *S, _ *structs.Tick, v T) { _ = got(s, "timer", v) }),
 			structs.Answer(fast, func(s *S, _ *structs.Tick, _, v T, _ error) error { return got(s, "answer", v) }),
 			structs.Answer(slow, func(s *S, _ *structs.Tick, _, v T, _ error) error { return got(s, "call", v) }),
 			structs.Receive(grant, func(s *S, _ *structs.Tick, _ uint32, v T) error { return got(s, "grant", v) }),
 			structs.GrantOutcome(grant, func(s *S, _ *structs.Tick, _ string, v T, _ error) { _ = got(s, "sent", v) }),
 			structs.Arrival(transfer, func(*S, *structs.Tick, T, game.Arrival) {}),
-			structs.Outcome(transfer, func(s *S, _ *structs.Tick, v T, _ game.TransferResult) { _ = got(s, "outcome", v) }),
+			structs.Outcome(transfer, func(s *S, _ *structs.Tick, v T, _ game.TransferResult) {
+				_ = got(s, "outcome", v)
+			}),
 		},
 	}.Game()
 	return def, []cluster.Service{
@@ -97,10 +101,11 @@ func TestSimValuesWaitForAVersionThatReadsThem(t *testing.T) {
 			w.Games = make([]game.Def, 1)
 			w.Games[0], services = post(version)
 			w.Redeploy(time.Second)
-			time.Sleep(45 * time.Second) // until the worlds of the dead nodes are revived
+			time.Sleep(45 * time.Second)                       // until the worlds of the dead nodes are revived
 			w.Stay("ga", "realm", fmt.Sprint("town", version)) // which has had no other version
 			node := w.Alive()[0].Node
-			town, err := node.Create(context.Background(), cluster.Match{Game: "realm", Name: fmt.Sprint("town", version)})
+			town, err := node.Create(context.Background(),
+				cluster.Match{Game: "realm", Name: fmt.Sprint("town", version)})
 			if err != nil {
 				w.Fail("%v", err)
 			}

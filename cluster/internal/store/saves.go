@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/names"
+	"github.com/overtime-server/overtime/cluster/internal/store/fencing"
 )
 
 // Save is a write of a player's save. Its JSON form is stored in the spool.
@@ -116,27 +117,30 @@ func (s *Store) WriteDeferred(ctx context.Context, player, game string) error {
 	})
 }
 
-// deferSave keeps a save whose lease is revoked, if no other match has changed the save. It replaces an earlier one.
-func (c *conn) deferSave(row saveRow, x *Save) Outcome {
+// saveUnleased is Save for a match that is no world, and whose lease is not the current one.
+func (c *conn) saveUnleased(row saveRow, x *Save, reclaim bool) (outcome Outcome, leased bool) {
 	const where = ` WHERE player = $1 AND game = $2 AND lease = $3`
-	if c.exec(`UPDATE overtime_leases SET deferred = $5, data = $6, versions = $7, receipts = $8`+where+`
-		AND base = $4 AND version < $5 AND deferred < $5`, row.owner, row.game, x.Lease, hash(row.data), x.Version,
-		x.Data, x.Versions.text(), x.Receipts.text()) == 1 {
+	var l fencing.Lease
+	l.Listed = c.row(`SELECT base, version, deferred FROM overtime_leases`+where, []any{row.owner, row.game, x.Lease},
+		&l.Base, &l.Version, &l.Deferred)
+	switch fencing.Decide(l, fencing.Request{Version: x.Version, Stored: hash(row.data), Reclaim: reclaim}) {
+	case fencing.Take:
+		c.take(row, x.Lease, l.Base)
+		return c.writeSave(c.readSave(row.owner, row.game), x), true
+	case fencing.Defer:
+		c.exec(`UPDATE overtime_leases SET deferred = $4, data = $5, versions = $6, receipts = $7`+where,
+			row.owner, row.game, x.Lease, x.Version, x.Data, x.Versions.text(), x.Receipts.text())
 		c.discardDeferred(row, x.Lease)
-		return SaveDeferred
+		return SaveDeferred, false
+	case fencing.Wait:
+		return SaveDeferred, false
+	case fencing.Repeat:
+		return SaveRepeated, false
 	}
-	var version, deferred int64
-	revoked := c.row(`SELECT version, deferred FROM overtime_leases`+where, []any{row.owner, row.game, x.Lease},
-		&version, &deferred)
-	switch {
-	case revoked && version >= x.Version:
-		return SaveRepeated
-	case revoked && deferred >= x.Version:
-		return SaveDeferred
-	case c.isDeleted(x.Player, x.Lease):
-		return SaveDeleted
+	if c.isDeleted(x.Player, x.Lease) {
+		return SaveDeleted, false
 	}
-	return SaveTaken
+	return SaveTaken, false
 }
 
 // discardDeferred keeps the version, so that a repeated delivery does not defer the save again.
@@ -322,7 +326,7 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 			row.owner, row.game, row.Lease.Lease, row.Match, row.version, offered, current)
 	}
 	if deferred > 0 {
-		row.version = version
+		row.Lease.Lease, row.version = lease, version
 		c.writeSave(row, &Save{Lease: lease, Version: deferred, Data: data, Versions: parseVersions(versions),
 			Receipts: parseReceipts(receipts)})
 	}
@@ -331,7 +335,8 @@ func (c *conn) take(row saveRow, lease int64, base string) bool {
 
 // writeSave writes a save whose lease is the current one.
 func (c *conn) writeSave(row saveRow, x *Save) Outcome {
-	if x.Version <= row.version {
+	l := fencing.Lease{Current: row.Lease.Lease == x.Lease, Version: row.version}
+	if fencing.Decide(l, fencing.Request{Version: x.Version}) != fencing.Write {
 		return SaveRepeated
 	}
 	c.mustChange(`UPDATE overtime_saves SET `+setSave+` WHERE player = $1 AND game = $2 AND lease = $3`,
@@ -360,10 +365,8 @@ func (s *Store) Save(ctx context.Context, x *Save, reclaim bool) (r Receipt, err
 			r.Outcome = c.saveHeld(row, x)
 		case r.Leased:
 			r.Outcome = c.writeSave(row, x)
-		case c.take(row, x.Lease, "") || reclaim && c.take(row, x.Lease, hash(row.data)):
-			r.Leased, r.Outcome = true, c.writeSave(c.readSave(row.owner, row.game), x)
 		default:
-			r.Outcome = c.deferSave(row, x)
+			r.Outcome, r.Leased = c.saveUnleased(row, x, reclaim)
 		}
 	})
 	if movesFirst && err == nil {

@@ -30,7 +30,7 @@ func (n *Node) identify(ctx context.Context, m *netcode.Match, a *loop.Attach) (
 	} else if m.Config().Game.StableIDs { // it is just starting or leaving
 		return netcode.ErrBusy
 	} else {
-		n.identities.Load(ctx, id)
+		n.identities.TryLoad(ctx, id)
 	}
 	if err != nil {
 		n.lockouts.Add(lockout.Of(err))

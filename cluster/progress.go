@@ -221,7 +221,8 @@ func (n *Node) openProgress() (*progress.Service, error) {
 	s, err := progress.Open(progress.Config{
 		Address: address, Data: c.Data, Peers: n.peers, Log: c.Log, Writes: n.writes, Private: n.privateMatch,
 		Route: c.env.Store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName,
-		Boards: func() progress.Boards { return n.playerSettings.Load().Boards },
+		ReleaseWorld: func(ctx context.Context, world string) error { return n.worlds.ReleaseSaves(ctx, world) },
+		Boards:       func() progress.Boards { return n.playerSettings.Load().Boards },
 		Deleting: func(ctx context.Context, ids []string) {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)
 			defer cancel()

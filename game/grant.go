@@ -15,8 +15,8 @@ const (
 // Limits of [Tick.Grant], [Tick.AddPoints] and [Tick.BestPoints].
 const (
 	MaxGrantData     = 4 << 10 // bytes of a grant's data
-	MaxWaitingGrants = 256     // grants that one save of a player has not got yet
-	MaxWaitingGifts  = 192     // the same limit for a grant from another player, which leaves room for purchases
+	MaxWaitingGrants = 256     // grants on offer for one save at a time; further ones wait behind them
+	MaxWaitingGifts  = 192     // the same limit for the grants of matches, which leaves room for purchases
 	MaxPendingWrites = 4096    // grants, and as many leaderboard writes, that a match has sent and the store lacks
 )
 
@@ -46,8 +46,8 @@ type GrantKind struct {
 // in the same tick.
 //
 // The outcome is an [Answer] in exactly one later Step, for which [Call.Grant] returns the grant. Its Err is nil once
-// the store has the grant. If it wraps [ErrCallRefused], the player never gets it: they are unknown or deleted, too
-// many grants wait for them, or no game accepts the kind. After any other error, do not put the value back: they may
+// the store has the grant. If it wraps [ErrCallRefused], the player never gets it: they are unknown or deleted, or
+// no game accepts the kind. After any other error, do not put the value back: they may
 // still get it, or it has never left the stored save of Grant.From.
 //
 // If Grant returns an error, the error wraps ErrCallRefused and no answer follows. In client-side prediction, Grant

@@ -28,6 +28,7 @@ type worldsCall struct {
 	*Call
 	url, key   string
 	game, name string
+	reason     string
 	replace    bool
 }
 
@@ -40,6 +41,7 @@ func worlds(c *Call) error {
 	c.Flags.StringVar(&w.game, "game", "", "`GAME` to list, or that has WORLD, which is a name or a match id")
 	c.Flags.StringVar(&w.name, "name", "", "`NAME` of an imported world; by default that in the file")
 	c.Flags.BoolVar(&w.replace, "replace", false, "let an import replace the world of its name")
+	c.Flags.StringVar(&w.reason, "reason", "", "`TEXT` for the server's log that says why a world is restored or imported")
 	args, err := c.Parse(0, 3)
 	if err != nil {
 		return err
@@ -112,6 +114,9 @@ func (w *worldsCall) request(path string, in, out any) error {
 	}
 	if req.Header.Set("Content-Type", "application/json"); w.key != "" {
 		req.Header.Set("Authorization", "Bearer "+w.key)
+	}
+	if w.reason != "" {
+		req.Header.Set("Overtime-Reason", url.PathEscape(w.reason))
 	}
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	resp, err := client.Do(req)
@@ -220,8 +225,13 @@ func (w *worldsCall) importFile(path string) error {
 	}
 	if bytes.HasPrefix(content, []byte("OVTMTCH")) {
 		export.File = content
-	} else if err := json.Unmarshal(text.Plain(content), &export); err != nil || len(export.File) == 0 {
-		return fmt.Errorf("%s is neither the export of a world that has run nor a match file", path)
+	} else if err := json.Unmarshal(text.Plain(content), &export); err != nil {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			err = fmt.Errorf("line %d: %w", 1+bytes.Count(text.Plain(content)[:syntax.Offset], []byte("\n")), err)
+		}
+		return fmt.Errorf("%s is neither the export of a world nor a match file: %w", path, err)
+	} else if len(export.File) == 0 {
+		return fmt.Errorf(`%s is neither the export of a world that has run nor a match file: it has no "file"`, path)
 	}
 	return w.putBack("/v1/worlds/import?"+query("name", w.name, "replace", strconv.FormatBool(w.replace)), export)
 }

@@ -79,7 +79,7 @@ func TestWorldsCommand(t *testing.T) {
 	run("restore east 9", exitFailure, "no such entry")
 	run("restore east last", exitUsage, "want a number")
 	run("history north", exitFailure, `no world named "north"`)
-	run("import data/lock", exitUsage, "neither")
+	run("import data/lock", exitUsage, "nor a match file: line 1: ")
 	run("", exitUsage, "want list")
 	run("restore east", exitUsage, "want list")
 }

@@ -223,8 +223,10 @@ var rules = map[string]rule{
 	"cluster/internal/signin":            {modules: []string{"github.com/coreos/go-oidc/v3"}},
 	"cluster/internal/signin/signintest": {},
 	"cluster/internal/store": {
-		own:     []string{"cluster/internal/disk", "cluster/internal/epoch", "cluster/internal/names", "game"},
+		own: []string{"cluster/internal/disk", "cluster/internal/epoch", "cluster/internal/names", "game",
+			"cluster/internal/store/fencing"},
 		modules: []string{"golang.org/x/text"}},
+	"cluster/internal/store/fencing":   {not: impure},
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},
 	"cluster/internal/backup":          {own: []string{"cluster/internal/disk", "cluster/internal/store"}},
 	"cluster/internal/identity":        {own: []string{"cluster/internal/disk", "cluster/internal/peers"}},
@@ -233,9 +235,10 @@ var rules = map[string]rule{
 		"game/loop", "netcode"}},
 	"cluster/internal/progress": {own: []string{
 		"cluster/admin", "cluster/internal/backoff", "cluster/internal/disk", "cluster/internal/host",
-		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/names", "cluster/internal/peers",
-		"cluster/internal/progress/database", "cluster/internal/progress/grants", "cluster/internal/progress/saves",
-		"cluster/internal/routing", "cluster/internal/store", "game", "game/loop", "netcode", "netcode/token",
+		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lockout", "cluster/internal/names",
+		"cluster/internal/peers", "cluster/internal/progress/database", "cluster/internal/progress/grants",
+		"cluster/internal/progress/saves", "cluster/internal/routing", "cluster/internal/store", "game", "game/loop",
+		"netcode", "netcode/token",
 	}},
 	"cluster/internal/progress/database": {own: []string{
 		"cluster/admin", "cluster/internal/peers", "cluster/internal/store",
@@ -243,7 +246,8 @@ var rules = map[string]rule{
 	"cluster/internal/progress/grants": {own: []string{
 		"cluster/admin", "cluster/internal/host", "cluster/internal/httpapi", "cluster/internal/identity",
 		"cluster/internal/locator", "cluster/internal/peers", "cluster/internal/progress/database",
-		"cluster/internal/progress/saves", "cluster/internal/store", "game", "game/loop", "netcode/token",
+		"cluster/internal/progress/saves", "cluster/internal/store", "game", "game/journal", "game/loop",
+		"netcode/token",
 	}},
 	"cluster/internal/progress/saves": {own: []string{
 		"cluster/admin", "cluster/internal/backoff", "cluster/internal/disk", "cluster/internal/host",

@@ -64,22 +64,15 @@ func (c *Cluster) stepWithGrants(s *Sim) {
 
 // keep adds a grant to Grants, or returns why it is refused.
 func (c *Cluster) keep(g game.Grant) error {
-	known, waiting := c.known[g.To], 0
+	known := c.known[g.To]
 	for key := range c.Saves {
 		known = known || key.Player == g.To
-	}
-	for _, other := range c.Grants {
-		if other.To == g.To {
-			waiting++
-		}
 	}
 	switch {
 	case !slices.ContainsFunc(c.Games, func(def game.Def) bool { return accepts(def, g.Kind) }):
 		return errors.New("no game accepts grant " + g.Kind)
 	case !known:
 		return errors.New(calls.NoPlayer)
-	case waiting >= game.MaxWaitingGrants, g.From != "" && g.From != g.To && waiting >= game.MaxWaitingGifts:
-		return errors.New("too many grants wait for the player")
 	}
 	g.From = ""
 	c.Grants = append(c.Grants, g)

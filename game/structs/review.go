@@ -155,7 +155,11 @@ func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error
 	for key := range m.saveTypes.Range {
 		checked = true
 		t := key.(reflect.Type).Elem()
-		if failed := loadSave(save, newOf(t)); failed != nil {
+		failed := loadSave(save, newOf(t))
+		if failed == nil && m.setup.Name == typesOnly {
+			failed = checkLists(t, save)
+		}
+		if failed != nil {
 			err = failed
 			continue
 		}

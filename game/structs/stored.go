@@ -155,6 +155,16 @@ func checkStored(t reflect.Type, data []byte) error {
 	if len(r.unknown) > 0 {
 		return fmt.Errorf("unknown field %q", r.unknown[0].name)
 	}
+	return checkLists(t, data)
+}
+
+// checkLists refuses an operator's string for a list of numbers. Many words are valid base64.
+func checkLists(t reflect.Type, data []byte) error {
+	var r reading
+	r.value(t, data, "")
+	if len(r.bytesAt) > 0 {
+		return fmt.Errorf("%s must be a list", cmp.Or(strings.TrimSuffix(r.bytesAt[0], "."), "the value"))
+	}
 	return nil
 }
 
@@ -187,6 +197,8 @@ func holdsData(value []byte) bool {
 
 // reading converts stored JSON into what package json decodes.
 type reading struct {
+	bytesAt []string // the paths at which formerBytes has read a string
+
 	unknown []jsonMember // named by their paths
 	names   naming       // those that the value has
 }
@@ -247,6 +259,7 @@ func (r *reading) formerBytes(t reflect.Type, data []byte, path string) []byte {
 	if !elem.isInteger() && !elem.isFloat() || json.Unmarshal(data, &numbers) != nil {
 		return data
 	}
+	r.bytesAt = append(r.bytesAt, path)
 	list := make([][]byte, len(numbers))
 	for i, n := range numbers {
 		list[i] = strconv.AppendUint(nil, uint64(n), 10)

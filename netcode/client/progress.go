@@ -18,6 +18,9 @@ type BoardEntry struct {
 	Name   string
 	Points int64
 	Rounds int64 // the number of rounds that have counted towards the entry
+
+	// StableID is the player's Profile.StableID, if a game of the server has stable ids and Player is not empty.
+	StableID string `json:"stable_id"`
 }
 
 // Board is a page of a leaderboard.

@@ -46,7 +46,7 @@ func (m *Match) AskDoor(ctx context.Context, player string, v *Visitor) error {
 // goroutine.
 func (m *Match) EntryID(ctx context.Context, player string) (id string, err error) {
 	if !m.Config().Game.StableIDs {
-		m.players.Load(ctx, player)
+		m.players.TryLoad(ctx, player)
 	} else if player, err = m.players.Stable(ctx, player); err != nil {
 		return "", err
 	}

@@ -124,9 +124,9 @@ func TestLoad(t *testing.T) {
 		}
 		return "u1", []string{"g1"}, nil
 	}})
-	r.Load(t.Context(), "u1")
+	r.TryLoad(t.Context(), "u1")
 	want(t, r.IDs("u1"), "u1")
-	r.Load(t.Context(), "u1")
+	r.TryLoad(t.Context(), "u1")
 	want(t, r.IDs("u1"), "u1", "g1")
 }
 
@@ -141,7 +141,7 @@ func TestARequestWaitsOnceForASlowStore(t *testing.T) {
 			}
 		}})
 		began := time.Now()
-		r.Load(t.Context(), "u")
+		r.TryLoad(t.Context(), "u")
 		if id := r.StableIfKnown(t.Context(), "u"); id != "" || time.Since(began) != loadTimeout {
 			t.Errorf("%q after %v", id, time.Since(began))
 		}
@@ -241,9 +241,9 @@ func TestLoadEndsLinksFromBeforeADeletion(t *testing.T) {
 	})
 	before, after := deleted.Add(-time.Second).UnixNano(), deleted.Add(time.Second).UnixNano()
 	r.add([]Link{{"g1", "u", true, before, 0, 0}, {"g2", "u", false, before, 0, 0}, {"g3", "u", false, after, 0, 0}})
-	r.Load(t.Context(), "g1")
+	r.TryLoad(t.Context(), "g1")
 	want(t, r.IDs("g1"), "g1")
-	r.Load(t.Context(), "u")
+	r.TryLoad(t.Context(), "u")
 	want(t, r.IDs("u"), "u", "g3")
 }
 
@@ -254,6 +254,6 @@ func TestAnAnswerFromBeforeADeletionBringsNoLinkBack(t *testing.T) {
 		return "u", []string{"g"}, nil
 	}})
 	r.Link(t.Context(), "g", "u", true)
-	r.Load(t.Context(), "u")
+	r.TryLoad(t.Context(), "u")
 	want(t, r.IDs("u"), "u")
 }

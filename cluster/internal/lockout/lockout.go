@@ -38,6 +38,7 @@ const (
 	RateLimited     Reason = "rate-limited"
 	Origin          Reason = "origin"
 	Token           Reason = "token"
+	Deleting        Reason = "deleting"
 	Unavailable     Reason = "unavailable"
 )
 
@@ -60,6 +61,7 @@ var Advice = map[Reason]string{
 	RateLimited:     "they have exceeded a rate limit; behind a proxy, check --proxies",
 	Origin:          "the origin of their page is not in --origins",
 	Token:           "their tokens are expired or have a wrong signature; check the signing keys and the clocks",
+	Deleting:        "they have deleted their data, and OnDelete has not succeeded yet",
 	Unavailable:     "a node, the lobby, the store, a sign-in provider or OnAuth did not answer",
 }
 

@@ -88,7 +88,7 @@ func (a *API) identify(r *http.Request, name string) (token.Guest, error) {
 	case name != "":
 		g.Name = a.guestName(name)
 	}
-	a.cfg.Players.Load(r.Context(), g.ID)
+	a.cfg.Players.TryLoad(r.Context(), g.ID)
 	return g, nil
 }
 
@@ -111,7 +111,7 @@ func (a *API) bearerGuest(r *http.Request) (g token.Guest, found bool, err error
 	if g, err = a.keys.VerifyGuest(bearer, time.Now()); err != nil {
 		return g, false, ErrGuestToken
 	}
-	a.cfg.Players.Load(r.Context(), g.ID)
+	a.cfg.Players.TryLoad(r.Context(), g.ID)
 	return g, true, nil
 }
 

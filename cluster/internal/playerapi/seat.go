@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/rooms"
 	"github.com/overtime-server/overtime/game"
@@ -125,6 +126,12 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 	}
 	if v.Action != "ticket" { // which may be from before the sign-in
 		a.cfg.Players.Release(r.Context(), g.ID)
+	}
+	if v.Action != "signin" && v.Action != "ticket" {
+		if err := a.cfg.Progress.Deleting(r.Context(), g.ID); err != nil {
+			return lockout.Mark(lockout.Deleting, httpapi.NewProblem(http.StatusServiceUnavailable, "unreachable",
+				err.Error()).RetryAfter(10*time.Second))
+		}
 	}
 	if v.Action != "signin" { // which may change it
 		def, _ := a.host.Games().Find(v.Game)

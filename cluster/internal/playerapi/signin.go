@@ -76,7 +76,7 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 		guest = token.Guest{}
 	}
 	ctx, g := r.Context(), token.Guest{ID: who.ID()}
-	a.cfg.Players.Load(ctx, g.ID)
+	a.cfg.Players.TryLoad(ctx, g.ID)
 	stored := a.cfg.Progress.Name(ctx, g.ID)
 	if stored == defaultName {
 		stored = ""

@@ -45,7 +45,7 @@ func from(match string) func(host.Arrival) bool {
 // listOwn answers a query whose result the player gets as a list. That is partial unless the store has confirmed the
 // player's ids, so it waits longer for the store than a request that leads into a match.
 func (a *API) listOwn(r *http.Request, q host.PlayerQuery) host.Whereabouts {
-	_, err := a.cfg.Players.Stable(r.Context(), q.Player)
+	err := a.cfg.Players.Load(r.Context(), q.Player)
 	where := a.host.Whereabouts(r.Context(), q)
 	where.Partial = where.Partial || err != nil
 	return where

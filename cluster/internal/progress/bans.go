@@ -99,7 +99,9 @@ func (s *Service) handleBans(ctx context.Context, _ string, _ peers.Nothing) (pe
 
 // setBan stores a ban, or with nil lifts it, and tells all nodes.
 func (s *Service) setBan(ctx context.Context, player string, ban *store.Ban) error {
-	s.players.Load(ctx, player)
+	if err := s.players.Load(ctx, player); err != nil {
+		return err
+	}
 	err := s.DB.Write(ctx, func(ctx context.Context) error {
 		return s.DB.Store.SetBan(ctx, s.players.Related(player), ban)
 	})

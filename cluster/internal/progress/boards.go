@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
 )
 
 const (
@@ -123,6 +124,12 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 			} else {
 				out.Me, err = s.DB.Store.Entry(ctx, board, owner)
 			}
+			if err != nil || out.Me == nil {
+				return err
+			}
+			all := append(slices.Clone(out.Entries), *out.Me)
+			err = s.setStableIDs(ctx, all)
+			out.Me = &all[copy(out.Entries, all)]
 			return err
 		})
 	}
@@ -133,18 +140,28 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 	}
 	for i, e := range out.Entries {
 		if e.Private && q.Stranger && !settings.Public && e.Player != owner {
-			out.Entries[i].Player, out.Entries[i].Name = "", ""
+			out.Entries[i].Player, out.Entries[i].StableID, out.Entries[i].Name = "", "", ""
 		}
 	}
 	return out, err
+}
+
+// setStableIDs is a query, if any game has stable ids.
+func (s *Service) setStableIDs(ctx context.Context, entries []store.Entry) error {
+	if !slices.ContainsFunc(s.host.Games(), func(def game.Def) bool { return def.StableIDs }) {
+		return nil
+	}
+	return s.DB.Store.SetStableIDs(ctx, entries)
 }
 
 // page returns a page that must not be changed.
 func (s *Service) page(ctx context.Context, board store.Board, after string, limit int) (page, error) {
 	read := func() (p page, err error) {
 		err = s.DB.Read(context.WithoutCancel(ctx), func(ctx context.Context) (err error) {
-			p.entries, p.next, err = s.DB.Store.Board(ctx, board, after, limit)
-			return err
+			if p.entries, p.next, err = s.DB.Store.Board(ctx, board, after, limit); err != nil {
+				return err
+			}
+			return s.setStableIDs(ctx, p.entries)
 		})
 		return p, err
 	}

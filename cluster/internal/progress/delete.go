@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/netcode"
 )
 
 const (
@@ -21,7 +23,7 @@ const (
 // Delete removes the data of all of a player's ids and the links between them, and ends their sessions on the nodes
 // that answer.
 func (s *Service) Delete(ctx context.Context, player string) error {
-	s.players.Load(ctx, player)
+	s.players.TryLoad(ctx, player)
 	if s.cfg.Deleting != nil {
 		s.cfg.Deleting(ctx, s.players.IDs(player))
 	}
@@ -46,6 +48,31 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 	return nil
 }
 
+// stillDeleting makes a client try again.
+type stillDeleting struct{}
+
+func (stillDeleting) Error() string { return "your earlier data is still being deleted" }
+func (stillDeleting) Unwrap() error { return netcode.ErrBusy }
+
+// Deleting returns an error for a player to read while Config.Deleted has yet to succeed for them, and so would also
+// remove what they make. It is nil during an outage, through which games without saves stay open.
+func (s *Service) Deleting(ctx context.Context, player string) error {
+	if s == nil || s.cfg.Deleted == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	var found bool
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		found, err = s.DB.Store.IsDeleting(ctx, s.players.IDs(player))
+		return err
+	})
+	if err != nil || !found {
+		return nil
+	}
+	return lockout.Mark(lockout.Deleting, stillDeleting{})
+}
+
 // reserveFollowUp keeps other nodes from running Config.Deleted for a time, since only this one's can be waited for.
 func (s *Service) reserveFollowUp(ctx context.Context, deletion int64, d time.Duration) {
 	if s.cfg.Deleted != nil {
@@ -53,7 +80,7 @@ func (s *Service) reserveFollowUp(ctx context.Context, deletion int64, d time.Du
 	}
 }
 
-// startFollowUp waits a while for Config.Deleted, which would also remove what a player makes who plays again at once.
+// startFollowUp waits a while for Config.Deleted, so that the player can usually play again at once.
 func (s *Service) startFollowUp(ctx context.Context) {
 	done := make(chan struct{})
 	if s.cfg.Deleted == nil {

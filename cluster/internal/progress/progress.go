@@ -39,6 +39,8 @@ type Config struct {
 	Deleted func(ctx context.Context, ids []string) error
 	// WorldName returns the name of a world without waking it, or "". It is called from any goroutine.
 	WorldName func(ctx context.Context, game, match string) string
+	// ReleaseWorld is that of saves.Config.
+	ReleaseWorld func(ctx context.Context, world string) error
 
 	Route   database.Route // may be nil
 	Barrier *disk.Barrier  // at which the writes of matches wait during a backup; may be nil
@@ -75,7 +77,7 @@ func Open(cfg Config) (s *Service, err error) {
 		return nil, fmt.Errorf("store: %w", err)
 	}
 	s.Saves, err = saves.Open(s.DB, saves.Config{Data: cfg.Data, Peers: cfg.Peers, Log: cfg.Log, Barrier: cfg.Barrier,
-		Results: s.results, Private: cfg.Private})
+		Results: s.results, Private: cfg.Private, ReleaseWorld: cfg.ReleaseWorld})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("store: %w", err), s.DB.Store.Close())
 	}
@@ -118,6 +120,11 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 	}
 	if err := s.Banned(a.Who.ID); err != nil {
 		return err
+	}
+	if !a.Resume && !a.Who.Bot {
+		if err := s.Deleting(ctx, a.Who.ID); err != nil {
+			return err
+		}
 	}
 	return s.Saves.Admit(ctx, m, a)
 }

@@ -29,7 +29,9 @@ func (s *Service) Skill(ctx context.Context, queue, player string) float64 {
 
 // RatingChanges returns what the rounds of a match have done to a player's rating.
 func (s *Service) RatingChanges(ctx context.Context, match, player string) (list []store.RatingChange, err error) {
-	s.players.Load(ctx, player)
+	if err := s.players.Load(ctx, player); err != nil {
+		return nil, err
+	}
 	err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
 		list, err = s.DB.Store.RatingChanges(ctx, match, s.players.IDs(player))
 		return err

@@ -54,26 +54,36 @@ type playerRecord struct {
 	Ban     *store.Ban         `json:"ban,omitempty"`
 
 	Records map[string]saveRecord `json:"save_records" doc:"by the same names as saves"`
-	Grants  []grantRecord         `json:"grants,omitempty" doc:"that wait, the oldest first; not in a search"`
+	Grants  []grantRecord         `json:"grants,omitempty" doc:"up to 1,000 that wait, the oldest first; not in a search"`
 	Places  []place               `json:"places" doc:"the same matches, described"`
+
+	StableID  string        `json:"stable_id" doc:"the id by which games with stable ids know the player"`
+	Delivered []grantRecord `json:"delivered_grants,omitempty" doc:"the latest 100 of the last 30 days; not in a search"`
 }
 
 // getPlayer includes what running matches have not written yet.
 func (s *Service) getPlayer(c *admin.Call, in playerPath) (out playerRecord, err error) {
 	if out, err = s.playerRecord(c, in.ID, true); err == nil {
-		out.Grants, err = s.waitingGrants(c, out.ID)
+		out.Grants, err = s.listGrants(c, out.ID, s.DB.Store.GrantsOf)
+	}
+	if err == nil {
+		out.Delivered, err = s.listGrants(c, out.ID, s.DB.Store.DeliveredTo)
 	}
 	return out, err
 }
 
 func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (playerRecord, error) {
-	player = s.Saves.Owner(ctx, player)
+	stable, err := s.players.Stable(ctx, player)
+	if err != nil {
+		return playerRecord{}, err
+	}
+	player = s.players.Owner(player)
 	places := s.places(ctx, player)
 	if flush {
 		s.flushSeats(ctx, player, places)
 	}
 	p, err := s.Profile(ctx, player)
-	out := playerRecord{ID: player, Name: p.Name, Seen: p.Seen, Scores: p.Scores, Ratings: p.Ratings,
+	out := playerRecord{ID: player, StableID: stable, Name: p.Name, Seen: p.Seen, Scores: p.Scores, Ratings: p.Ratings,
 		Saves: map[string]string{}, Matches: []string{}, Records: map[string]saveRecord{}, Places: places}
 	if err != nil {
 		return out, err
@@ -91,11 +101,11 @@ func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (
 }
 
 type findPlayersIn struct {
-	Query string `query:"q" need:"yes" min:"1" max:"256" doc:"a name or an id"`
+	Query string `query:"q" need:"yes" min:"1" max:"256" doc:"a part of a name, or an id"`
 }
 
 type playerList struct {
-	Players []playerRecord `json:"players" doc:"up to 20, the most recently seen first"`
+	Players []playerRecord `json:"players" doc:"up to 20: whole names first, then the most recently seen"`
 }
 
 func (s *Service) findPlayers(c *admin.Call, in findPlayersIn) (playerList, error) {
@@ -110,7 +120,9 @@ func (s *Service) findPlayers(c *admin.Call, in findPlayersIn) (playerList, erro
 	}
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var p playerRecord
-		if p, err = s.playerRecord(c, ids[i], false); !p.Seen.IsZero() || p.Ban != nil || len(p.Matches) > 0 {
+		p, err = s.playerRecord(c, ids[i], false)
+		listed := slices.ContainsFunc(out.Players, func(x playerRecord) bool { return x.ID == p.ID })
+		if !listed && (!p.Seen.IsZero() || p.Ban != nil || len(p.Matches) > 0) {
 			out.Players = append(out.Players, p)
 		}
 	}
@@ -158,7 +170,9 @@ func (s *Service) getBoard(c *admin.Call, in boardIn) (BoardPage, error) {
 		if !token.ValidID(in.Around) {
 			return BoardPage{}, fmt.Errorf("%w: around must be a player id", admin.ErrInvalid)
 		}
-		s.players.Load(c, in.Around)
+		if err := s.players.Load(c, in.Around); err != nil {
+			return BoardPage{}, err
+		}
 	}
 	return s.Board(c, BoardQuery{
 		Board: in.Board, After: in.After, Limit: cmp.Or(in.Limit, 20), Player: in.Around, Around: in.Around != "",

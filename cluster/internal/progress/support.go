@@ -109,17 +109,21 @@ type grantRecord struct {
 	Save string          `json:"save" doc:"name of the save that gets it"`
 	Data json.RawMessage `json:"data,omitempty" doc:"left out if it is not JSON"`
 	Sent time.Time       `json:"sent"`
+
+	Delivered time.Time `json:"delivered,omitzero" doc:"when a save with its effect was stored"`
 }
 
-func (s *Service) waitingGrants(ctx context.Context, player string) ([]grantRecord, error) {
-	var grants []store.Grant
+func (s *Service) listGrants(ctx context.Context, player string,
+	query func(context.Context, string) ([]store.Grant, error)) ([]grantRecord, error) {
+	var found []store.Grant
 	err := s.DB.Read(ctx, func(ctx context.Context) (err error) {
-		grants, err = s.DB.Store.GrantsOf(ctx, player)
+		found, err = query(ctx, player)
 		return err
 	})
 	list := []grantRecord{}
-	for _, g := range grants {
-		list = append(list, grantRecord{strconv.FormatInt(g.ID, 10), g.Kind, g.Game, recordOf(g.Data).JSON, g.Sent})
+	for _, g := range found {
+		list = append(list,
+			grantRecord{strconv.FormatInt(g.ID, 10), g.Kind, g.Game, recordOf(g.Data).JSON, g.Sent, g.Delivered})
 	}
 	return list, err
 }
@@ -182,6 +186,9 @@ func (s *Service) sendGrant(c *admin.Call, in sendGrantIn) (sentGrant, error) {
 		}
 	}
 	id, err := s.Grants.Give(c, g, in.Key)
+	if err == nil {
+		s.cfg.Log.Info("grant sent by support", "player", g.To, "grant", id, "kind", g.Kind, "data", string(g.Data))
+	}
 	return sentGrant{strconv.FormatInt(id, 10)}, err
 }
 
@@ -195,15 +202,17 @@ func (s *Service) cancelGrant(c *admin.Call, in cancelGrantIn) (out admin.Nothin
 	id, _ := strconv.ParseInt(in.Grant, 10, 64) // no grant has the id 0
 	player := s.Saves.Owner(c, in.ID)
 	s.flushSeats(c, player, s.places(c, player)) // a match may have accepted it
-	var cancelled bool
+	var cancelled *store.Grant
 	err = s.DB.Write(c, func(ctx context.Context) (err error) {
 		cancelled, err = s.DB.Store.CancelGrant(ctx, player, id)
 		return err
 	})
-	if err == nil && !cancelled {
-		err = errNoGrant
+	if err != nil || cancelled == nil {
+		return out, cmp.Or(err, error(errNoGrant))
 	}
-	return out, err
+	s.cfg.Log.Info("grant cancelled by support", "player", player, "grant", id, "kind", cancelled.Kind,
+		"data", string(cancelled.Data))
+	return out, nil
 }
 
 type saveCorrection struct {
@@ -236,10 +245,12 @@ func (s *Service) correctSave(c *admin.Call, in correctSaveIn) (out saveRecord, 
 	if err == nil {
 		err = s.checkSave(in.Save, save, later)
 	}
+	replaced := save
 	change := func(old []byte, _ bool) ([]byte, error) {
 		if recordOf(old).Revision != in.Body.Revision && !bytes.Equal(old, save) { // the latter is a retry
 			return nil, errSaveChanged
 		}
+		replaced = old
 		return save, nil
 	}
 	for evictions := 0; err == nil; evictions++ {
@@ -251,6 +262,10 @@ func (s *Service) correctSave(c *admin.Call, in correctSaveIn) (out saveRecord, 
 			return out, errSeated(s.describe(c, player, holder))
 		}
 		err = s.Saves.Evict(c, holder, player)
+	}
+	if err == nil && !bytes.Equal(replaced, save) {
+		s.cfg.Log.Info("save corrected by support", "player", player, "save", in.Save, "old", string(replaced),
+			"new", string(save))
 	}
 	return recordOf(save), err
 }
@@ -282,10 +297,19 @@ func (s *Service) checkSave(name string, save []byte, later bool) error {
 	return nil
 }
 
-// saveLosses returns nothing if the game cannot start a match without settings.
+// typesOnly is the name for which package structs makes a match without its settings and its Start, which may need a
+// real name.
+const typesOnly = "\x00types"
+
+// saveLosses returns nothing for a game that is not on package structs.
 func saveLosses(def game.Def, save []byte) (losses []string, err error) {
-	defer func() { _ = recover() }()
-	m, failed := def.New(game.Setup{Seats: def.Seats, Hz: def.Hz})
+	var m game.Match
+	defer func() {
+		if p := recover(); p != nil && m != nil {
+			err = fmt.Errorf("loading it panics: %v", p)
+		}
+	}()
+	m, failed := def.New(game.Setup{Seats: def.Seats, Hz: def.Hz, Name: typesOnly})
 	reviewer, ok := m.(interface {
 		SaveLosses(save []byte) (lines []string, checked bool, err error)
 	})

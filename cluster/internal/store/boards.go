@@ -23,6 +23,8 @@ type Entry struct {
 	Points  int64  `json:"points"`
 	Rounds  int64  `json:"rounds" doc:"that have counted for this entry"`
 	Private bool   `json:"private,omitempty" doc:"a backend's player; strangers get an empty id and name"`
+
+	StableID string `json:"stable_id,omitempty" doc:"the id by which games with stable ids know the player, if there are any"`
 }
 
 // IsPublicID reports whether an id has the form of those that the server gives to guests and accounts. A backend has

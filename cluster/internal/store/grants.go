@@ -14,8 +14,11 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// The table overtime_grants has a row for each grant. It waits while its column settled is 0; see receipts.go. The row
-// then stays for appliedLife, soon without its kind and data, so that a repeat of its key is recognized.
+// The table overtime_grants has a row for each grant. It is on offer while its column settled is 0; see receipts.go and
+// backlog.go. The row then stays for appliedLife, so that a repeat of its key is recognized.
+
+// deliveredLife is how long a settled grant keeps its kind and data, for support.
+const deliveredLife = 30 * 24 * time.Hour
 
 // Grant is a value for a player's save.
 type Grant struct {
@@ -24,6 +27,7 @@ type Grant struct {
 	Kind         string
 	Data         []byte
 	Sent         time.Time
+	Delivered    time.Time         // zero while it waits
 	Release      map[uint32]uint32 // that has sent it, or nil; see host.Release
 }
 
@@ -42,7 +46,7 @@ type Refusal string
 const (
 	NoPlayer  Refusal = "the player is unknown, or has been deleted"
 	NoKind    Refusal = "no game accepts grants of this kind"
-	TooMany   Refusal = "too many grants wait for the player"
+	TooMany   Refusal = "too many grants wait for the player" // only by v0.5.0
 	KeyReused Refusal = "the idempotency key was already used for something else"
 )
 
@@ -50,7 +54,7 @@ const (
 type Sending struct {
 	Grant
 	Seated  bool    // the player exists although the store may have nothing of them
-	Gift    bool    // it is from another player
+	Gift    bool    // it is from a match, and no purchase: it leaves room for those
 	Refusal Refusal // of the sender, which counts unless the grant has been added before
 	Final   bool    // a repeat gets the same refusal, as a call must that can run on two nodes
 }
@@ -82,19 +86,22 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 		}
 		return false, refusal
 	}
-	var known, waiting, last int64
-	c.row(`SELECT (SELECT COUNT(*) FROM overtime_players WHERE id = $1), COUNT(*), COALESCE(MAX(sent), 0)
+	var known, waiting, last, end int64
+	c.row(`SELECT (SELECT COUNT(*) FROM overtime_players WHERE id = $1), COUNT(*), COALESCE(MAX(sent), 0),
+			COALESCE((`+queueEnd+`), 0)
 		FROM overtime_grants WHERE player = $1 AND game = $2 AND settled = 0`, []any{owner, x.Game},
-		&known, &waiting, &last)
+		&known, &waiting, &last, &end)
 	switch {
 	case x.Game == "":
 		refusal = NoKind
 	case known == 0 || c.isGone(x.Player) && c.isGone(owner):
 		refusal = NoPlayer
-	case waiting >= game.MaxWaitingGrants, x.Gift && waiting >= game.MaxWaitingGifts:
-		refusal = TooMany
 	}
-	row := []any{x.ID, owner, x.Game, x.Kind, x.Data, x.digest(), max(now(), last+1), 0, ""}
+	sent, settled := max(now(), last+1, end+1), int64(0)
+	if waiting >= game.MaxWaitingGrants || x.Gift && (waiting >= game.MaxWaitingGifts || end > 0) {
+		settled = -sent
+	}
+	row := []any{x.ID, owner, x.Game, x.Kind, x.Data, x.digest(), sent, settled, ""}
 	if refusal = cmp.Or(x.Refusal, refusal); refusal != "" {
 		if !x.Final {
 			return false, refusal
@@ -124,7 +131,7 @@ type Waiting struct {
 	Lease int64 // the current one of its save, or 0
 }
 
-// WaitingFor returns the grants that wait for some players, the oldest first. Each has the id that was asked for as its
+// WaitingFor returns the grants on offer for some players, the oldest first. Each has the id that was asked for as its
 // Player, also if that is of a guest who has signed in.
 func (s *Store) WaitingFor(ctx context.Context, players []string) (list []Waiting, err error) {
 	err = s.view(ctx, func(c *conn) {
@@ -144,35 +151,50 @@ func (s *Store) WaitingFor(ctx context.Context, players []string) (list []Waitin
 // Grants returns those of some grants that still wait, the oldest first. There must be 1 to 256 ids.
 func (s *Store) Grants(ctx context.Context, ids []int64) ([]Grant, error) {
 	args := padded(ids)
-	return s.grants(ctx, `id IN (`+parameters(1, len(args))+`)`, args)
+	return s.grants(ctx, `settled + 0 = 0 AND id IN (`+parameters(1, len(args))+`) ORDER BY sent, id`, args)
 }
 
-// GrantsOf returns the grants that wait for a player, the oldest first.
+// GrantsOf returns up to 1,000 grants that wait for a player, the oldest first.
 func (s *Store) GrantsOf(ctx context.Context, player string) ([]Grant, error) {
-	return s.grants(ctx, `player = `+ownerOfFirst, []any{player})
+	return s.grants(ctx, `settled <= 0 AND player = `+ownerOfFirst+` ORDER BY sent, id LIMIT 1000`, []any{player})
+}
+
+// DeliveredTo returns up to 100 grants that a player has got within deliveredLife, the latest first.
+func (s *Store) DeliveredTo(ctx context.Context, player string) ([]Grant, error) {
+	return s.grants(ctx, `settled > 0 AND kind <> '' AND player = `+ownerOfFirst+`
+		ORDER BY settled DESC, sent DESC LIMIT 100`, []any{player})
 }
 
 func (s *Store) grants(ctx context.Context, condition string, args []any) (list []Grant, err error) {
 	err = s.view(ctx, func(c *conn) {
 		var x Grant
-		var sent int64
-		c.each(`SELECT id, player, game, kind, data, sent FROM overtime_grants WHERE settled = 0 AND `+condition+`
-			ORDER BY sent, id`, args, []any{&x.ID, &x.Player, &x.Game, &x.Kind, &x.Data, &sent}, func() {
-			x.Sent = time.UnixMilli(sent).UTC()
-			list = append(list, x)
-		})
+		var sent, settled int64
+		c.each(`SELECT id, player, game, kind, data, sent, settled FROM overtime_grants WHERE `+condition, args,
+			[]any{&x.ID, &x.Player, &x.Game, &x.Kind, &x.Data, &sent, &settled}, func() {
+				x.Sent, x.Delivered = time.UnixMilli(sent).UTC(), time.Time{}
+				if settled > 0 {
+					x.Delivered = time.UnixMilli(settled).UTC()
+				}
+				list = append(list, x)
+			})
 		c.readReleases(list)
 	})
 	return list, err
 }
 
-// CancelGrant settles a grant without an effect. It reports false unless the grant was waiting for that player.
-func (s *Store) CancelGrant(ctx context.Context, player string, id int64) (cancelled bool, err error) {
+// CancelGrant settles a grant without an effect, and returns its kind and data. It returns nil unless the grant was
+// waiting for that player.
+func (s *Store) CancelGrant(ctx context.Context, player string, id int64) (cancelled *Grant, err error) {
 	err = s.update(ctx, func(c *conn) {
-		cancelled = c.exec(`UPDATE overtime_grants SET settled = $3, kind = '', data = NULL
-			WHERE id = $2 AND player = $1 AND settled = 0`, c.touch(player), id, now()) == 1
+		cancelled = &Grant{ID: id}
+		if !c.row(`SELECT kind, data FROM overtime_grants WHERE id = $2 AND player = $1 AND settled <= 0`,
+			[]any{c.touch(player), id}, &cancelled.Kind, &cancelled.Data) {
+			cancelled = nil
+			return
+		}
+		c.exec(`UPDATE overtime_grants SET settled = $2, kind = '', data = NULL WHERE id = $1`, id, now())
 	})
-	return cancelled && err == nil, err
+	return cancelled, err
 }
 
 // dropGrants keeps only the ids and digests of a player's grants.
@@ -182,7 +204,7 @@ const dropGrants = `UPDATE overtime_grants SET player = '', game = '', kind = ''
 func (c *conn) pruneGrants() {
 	c.exec(`DELETE FROM overtime_grants WHERE settled > 0 AND settled < $1`, now()-appliedLife.Milliseconds())
 	c.exec(`UPDATE overtime_grants SET kind = '', data = NULL WHERE kind <> '' AND settled > 0 AND settled < $1
-		AND rival = 0`, now()-receiptLife.Milliseconds())
+		AND rival = 0`, now()-deliveredLife.Milliseconds())
 
 	// v0.4.0 moves and deletes players without their grants.
 	const row = ` FROM overtime_players WHERE id = overtime_grants.player`

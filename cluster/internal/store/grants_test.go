@@ -101,16 +101,16 @@ func TestRefusedGrants(t *testing.T) {
 		for id := range int64(game.MaxWaitingGrants - 2) {
 			x.send(sending(100+id, "p"), true, "")
 		}
-		x.send(sending(8, "p"), false, TooMany)
+		x.send(sending(8, "p"), true, "")
 		unknown.ID, unknown.Refusal = 3, "the sender's"
 		x.send(unknown, false, "")
 		for player, want := range map[string]bool{"q": false, "p": true} {
-			if cancelled, err := x.s.CancelGrant(x.Context(), player, 3); cancelled != want || err != nil {
-				x.Fatalf("cancelling for %s: %t, %v", player, cancelled, err)
+			if cancelled, err := x.s.CancelGrant(x.Context(), player, 3); (cancelled != nil) != want || err != nil {
+				x.Fatalf("cancelling for %s: %v, %v", player, cancelled, err)
 			}
 		}
 		x.send(sending(3, "p"), false, "")
-		x.send(sending(8, "p"), true, "")
+		x.send(sending(8, "p"), false, "")
 	})
 }
 
@@ -237,7 +237,7 @@ func TestPruneGrants(t *testing.T) {
 			check(x, x.s.Prune(ctx))
 		}
 		x.accept(a, "5", SaveWritten, 3)
-		if age(receiptLife); run(`UPDATE overtime_grants SET sent = sent WHERE data IS NOT NULL`) != 1 {
+		if age(deliveredLife); run(`UPDATE overtime_grants SET sent = sent WHERE data IS NOT NULL`) != 1 {
 			x.Error("a settled grant keeps its data")
 		}
 		x.send(sending(3, "p"), false, "")
@@ -330,5 +330,46 @@ func TestMigratesTheFourthSchema(t *testing.T) {
 		x, a := seatWithGrants(t, open(t, address))
 		x.accept(a, "5", SaveWritten, 3)
 		x.wantWaiting("p", 2)
+	})
+}
+
+func TestBacklogIsOfferedInOrderAndInPortions(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		x := &saver{T: t, s: s}
+		lease := x.seat(x.offer("a"))
+		const portion, purchase = game.MaxWaitingGifts, 9999
+		var ids []int64
+		for id := range int64(3 * portion) {
+			g := sending(1000-id, "p")
+			g.Gift, ids = true, append(ids, g.ID)
+			x.send(g, true, "")
+		}
+		advance := func(passed, want []int64, more bool) {
+			t.Helper()
+			_, err := s.Advance(t.Context(), "p", "g", passed)
+			check(t, err)
+			list, err := s.WaitingFor(t.Context(), []string{"p"})
+			check(t, err)
+			backlog, err := s.Backlogged(t.Context(), []string{"p", "q"})
+			check(t, err)
+			if !slices.EqualFunc(list, want, func(g Waiting, id int64) bool { return g.ID == id }) || backlog["p"] != more {
+				t.Fatalf("on offer: %v, backlog: %v; want %v", list, backlog, want)
+			}
+		}
+		first, second, third := ids[:portion:portion], ids[portion:2*portion], ids[2*portion:]
+		x.send(sending(purchase, "p"), true, "")
+		check(t, s.Prune(t.Context()))
+		advance(nil, append(first, purchase), true)
+		x.accept(lease, "1", SaveWritten, purchase)
+		advance(first, second, true)
+		x.accept(lease, "2", SaveWritten, second...)
+		advance(nil, third, true)
+		x.accept(lease, "3", SaveWritten, third...)
+		advance(nil, first, false)
+		advance(first, first, false)
+		got, err := s.DeliveredTo(t.Context(), "p")
+		if err != nil || len(got) != 100 || got[0].ID != third[portion-1] || got[0].Delivered.IsZero() {
+			t.Errorf("delivered: %v, %v", got, err)
+		}
 	})
 }

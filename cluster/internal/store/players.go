@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"time"
@@ -159,4 +160,25 @@ func (s *Store) Bans(ctx context.Context, known int64) (bans map[string]Ban, ver
 		})
 	})
 	return bans, version, err
+}
+
+// SetStableIDs fills in the stable ids of some entries: that of the first guest, or else the player's own.
+func (s *Store) SetStableIDs(ctx context.Context, entries []Entry) error {
+	if len(entries) == 0 {
+		return nil
+	}
+	ids, first := padded(entries), map[string]string{}
+	for i, e := range ids {
+		ids[i] = e.(Entry).Player
+	}
+	err := s.view(ctx, func(c *conn) {
+		var account, guest string
+		c.each(`SELECT moved_to, id FROM overtime_players WHERE moved_to <> ''
+			AND moved_to IN (`+parameters(1, len(ids))+`) ORDER BY move_number DESC, id DESC`, ids,
+			[]any{&account, &guest}, func() { first[account] = guest })
+	})
+	for i, e := range entries {
+		entries[i].StableID = cmp.Or(first[e.Player], e.Player)
+	}
+	return err
 }

@@ -64,8 +64,9 @@ func (c *conn) settle(row saveRow, x *Save) {
 	c.row(`SELECT COALESCE(MAX(lease), 0) FROM overtime_leases`+where+` AND base = '' AND match_id <> ''
 		AND lease <> $3 AND lease < $4`, []any{row.owner, row.game, x.Lease, int64(unordered)}, &rival)
 	var rows [][]any
+	at := now()
 	for _, id := range fresh { // one that the database has lost gets a row too, since its sender may repeat it
-		rows = append(rows, []any{id, row.owner, row.game, now(), now(), x.Lease, rival})
+		rows = append(rows, []any{id, row.owner, row.game, at, at, x.Lease, rival})
 	}
 	c.insert(`INSERT INTO overtime_grants (id, player, game, sent, settled, lease, rival)`, rows,
 		`ON CONFLICT (id) DO UPDATE SET settled = excluded.settled, lease = excluded.lease, rival = excluded.rival`)

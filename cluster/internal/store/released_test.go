@@ -85,7 +85,7 @@ func checkRelease(t *testing.T, s *Store, release string) {
 	ctx := t.Context()
 	wantRepeat(t, s.Apply(ctx, &Result{Match: rated, Round: 1, Scores: []Score{{"tally", "ada", 999, true}}}))
 	entries, _, err := s.Board(ctx, Board{Name: "tally"}, "", 10)
-	want := []Entry{{1, account, "Bo", 120, 1, false}, {2, "ada", "Ada", 101, 3, true}}
+	want := []Entry{{1, account, "Bo", 120, 1, false, ""}, {2, "ada", "Ada", 101, 3, true, ""}}
 	if !reflect.DeepEqual(entries, want) {
 		t.Errorf("board %+v, error %v", entries, err)
 	}

@@ -8,26 +8,34 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Named returns the ids of up to limit players with a name, the most recently seen first. If nobody has exactly this
-// name or id, it ignores case and Unicode normalization, which reads the whole table.
+// Named returns the ids of up to limit players whose names contain a text, whatever its case and Unicode normalization.
+// Whole names come first, and otherwise the most recently seen. Unless the text is an id, it may read the whole table.
 func (s *Store) Named(ctx context.Context, name string, limit int) (ids []string, err error) {
 	err = s.view(ctx, func(c *conn) {
 		var id, found string
 		c.each(`SELECT id FROM overtime_players WHERE name = $1 AND moved_to = '' ORDER BY seen DESC LIMIT $2`,
 			[]any{name, limit}, []any{&id}, func() { ids = append(ids, id) })
-		if len(ids) > 0 || c.row(`SELECT id FROM overtime_players WHERE id = $1`, []any{name}, &id) {
+		if len(ids) == limit || name == "" ||
+			c.row(`SELECT id FROM overtime_players WHERE id = $1`, []any{name}, &id) {
 			return
 		}
-		name = norm.NFC.String(name)
-		c.each(`SELECT id, name FROM overtime_players WHERE lower(name) LIKE $1 AND moved_to = '' ORDER BY seen DESC`,
-			[]any{candidates(name)}, []any{&id, &found}, func() {
-				if len(ids) < limit && strings.EqualFold(norm.NFC.String(found), name) {
-					ids = append(ids, id)
-				}
-			})
+		var parts []string
+		folded := fold(name)
+		c.each(`SELECT id, name FROM overtime_players WHERE lower(name) LIKE $1 AND name <> $2 AND moved_to = ''
+			ORDER BY seen DESC`, []any{"%" + candidates(norm.NFC.String(name)) + "%", name}, []any{&id, &found}, func() {
+			switch other := fold(found); {
+			case other == folded && len(ids) < limit:
+				ids = append(ids, id)
+			case strings.Contains(other, folded) && len(parts) < limit:
+				parts = append(parts, id)
+			}
+		})
+		ids = append(ids, parts...)
 	})
-	return ids, err
+	return ids[:min(len(ids), limit)], err
 }
+
+func fold(name string) string { return strings.ToLower(strings.ToUpper(norm.NFC.String(name))) }
 
 // candidates returns a LIKE pattern that all spellings of a name match. SQLite folds the case of ASCII only.
 func candidates(name string) string {

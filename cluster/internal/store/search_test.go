@@ -7,12 +7,13 @@ import (
 
 func TestNamedIgnoresCaseAndNormalization(t *testing.T) {
 	both(t, func(t *testing.T, s *Store) {
-		for id, name := range map[string]string{"a": "Zoe\u0308", "b": "Иван", "c": "Zoe", "d": "50%_x"} {
+		for id, name := range map[string]string{"a": "Zoe\u0308", "b": "Иван", "c": "Zoe", "d": "50%_x", "e": "Lazoey"} {
 			r := duel(id, id, "other")
 			r.Names = map[string]string{id: name}
 			check(t, s.Apply(t.Context(), r))
 		}
-		for name, want := range map[string]string{"ZOË": "a", "иВАН": "b", "zoe": "c", "50%_X": "d", "%": ""} {
+		for name, want := range map[string]string{"ZOË": "a", "иВАН": "b", "zoe": "c e", "Zoe": "c e",
+			"50%_X": "d", "%": "d", "ВА": "b", "z_e": ""} {
 			ids, err := s.Named(t.Context(), name, 10)
 			if check(t, err); strings.Join(ids, " ") != want {
 				t.Errorf("%q finds %v, want %q", name, ids, want)

@@ -109,8 +109,8 @@ func TestBoards(t *testing.T) {
 			}
 			all, after = append(all, page...), next
 		}
-		if len(all) != 450 || all[0] != (Entry{1, "p449", name, 1000, 2, true}) ||
-			all[1] != (Entry{2, "p448", "", 124, 2, true}) {
+		if len(all) != 450 || all[0] != (Entry{1, "p449", name, 1000, 2, true, ""}) ||
+			all[1] != (Entry{2, "p448", "", 124, 2, true, ""}) {
 			t.Fatalf("%d entries, first %+v", len(all), all[:2])
 		}
 		for _, want := range []Entry{all[0], all[74], all[75], all[76], all[449]} {

@@ -19,8 +19,9 @@ func errConflict(detail string) error {
 var errRuns = errConflict("the world runs or can be loaded, and returns its saves by itself")
 
 func (s *Service) releaseRoute() admin.Route {
+	release := func(c *admin.Call, in releaseIn) (releasedSaves, error) { return s.release(c, in) }
 	return admin.Op("releaseWorldSaves", "POST /v1/worlds/{id}/release-saves", http.StatusOK,
-		"Remove the players from a world that cannot be loaded, and give them their saves", s.release).
+		"Remove the players from a world that cannot be loaded, and give them their saves", release).
 		Fails(admin.ErrNotFound, admin.ErrGame, admin.ErrUnreachable, admin.ErrBusy, errRuns,
 			errUnloadable(matchfile.ErrRecords))
 }
@@ -34,8 +35,14 @@ type releasedSaves struct {
 	Saves int `json:"saves" doc:"how many were written and released"`
 }
 
+// ReleaseSaves is saves.Config.ReleaseWorld. It never takes a world back.
+func (s *Service) ReleaseSaves(ctx context.Context, world string) error {
+	_, err := s.release(ctx, releaseIn{ID: world})
+	return err
+}
+
 // release can be repeated after any error: the saves stay in the state until the world runs again.
-func (s *Service) release(c *admin.Call, in releaseIn) (releasedSaves, error) {
+func (s *Service) release(c context.Context, in releaseIn) (releasedSaves, error) {
 	x, err := s.cfg.Durable.ReadWorld(c, in.ID)
 	if err != nil {
 		return releasedSaves{}, err

@@ -341,6 +341,7 @@ describe('support in the console', { concurrency: true }, () => {
     const waiting = panel.getByRole('region', { name: 'Waiting grants' });
     const shield = waiting.locator('.grant', { hasText: 'shield' });
     await shows(shield, 'Serial', ODD);
+    await shows(panel.getByRole('region', { name: 'Delivered grants' }), 'Name', 'sword');
     await picture(page, 'player');
     await shield.getByRole('button', { name: 'Cancel' }).click();
     await change(page, 'Cancel the grant', /was cancelled/, 'cancelGrant', 'sent in error');

@@ -53,6 +53,8 @@ interface BoardEntry {
     readonly rank: number;
     /** Empty, as is the name, for a backend's player who is not public. */
     readonly playerId: string;
+    /** See Profile.stableId. It is present if a game of the server has stable ids. */
+    readonly stableId?: string;
     /** Chosen by the player: show it as text, never as HTML. */
     readonly name: string;
     readonly points: number;

@@ -172,6 +172,7 @@ export interface Grant {
   save: string;
   data?: Json;
   sent: string;
+  delivered?: string;
 }
 
 export interface GrantKind {
@@ -194,6 +195,8 @@ export interface Player {
   save_records?: Record<string, { revision: string }>;
   places?: Place[];
   grants?: Grant[];
+  delivered_grants?: Grant[];
+  stable_id?: string;
 }
 
 /** An answer that is no success, in the words of the server. */

@@ -41,8 +41,8 @@ export function search(query: string, into: HTMLElement): () => Promise<void> {
     const { players } = await call<{ players: Player[] }>('GET', `v1/players?q=${encodeURIComponent(query)}`);
     if (players.length === 1 && note.isConnected) return location.replace(playerHash(players[0]!.player_id));
     rows.show(players);
-    text(note, players.length === 0 ? `No player is called ${query}. Search for a whole name or id.`
-      : `${players.length < MOST ? players.length : `The ${MOST} last seen`} with the name or id ${query}.`);
+    text(note, players.length === 0 ? `No player is called ${query}. Search for a part of a name, or an id.`
+      : `${players.length < MOST ? players.length : `The first ${MOST}`} found for ${query}.`);
   };
 }
 
@@ -61,10 +61,12 @@ function makeGrant(g: Grant, now: () => Player): Row<Grant> {
   const about = el('small');
   const cancel = button('Cancel', '', () => cancelGrant(now(), g));
   cancel.setAttribute('aria-label', `Cancel grant ${g.grant_id}`);
+  cancel.hidden = g.delivered !== undefined;
   return {
     el: el('li', 'grant', el('div', 'entry', el('div', 'who', el('b', '', g.kind), about), cancel),
       g.data === undefined ? '' : fields(g.data)),
-    show: () => text(about, `grant ${g.grant_id} · for the save ${g.save} · sent ${ago(g.sent)}`),
+    show: () => text(about, `grant ${g.grant_id} · for the save ${g.save} · sent ${ago(g.sent)}`
+      + (g.delivered ? ` · delivered ${ago(g.delivered)}` : '')),
   };
 }
 
@@ -123,22 +125,25 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const ban = button('Ban', '', () => changeBan(p));
   const places = part<Place>('Where', 'In no match or world.', (x) => x.match_id, makePlace);
   const grants = part<Grant>('Waiting grants', '', (g) => g.grant_id, (g) => makeGrant(g, () => p));
+  const delivered = part<Grant>('Delivered grants', '', (g) => g.grant_id, (g) => makeGrant(g, () => p));
   const saves = part<string>('Saves', 'None.', (x) => x, (x) => makeSave(x, () => p));
   const scores = part('Scores and ratings', '', ([board]) => board, makeScore);
   const all = el('div', 'player', about, banned, el('p', 'actions', give, ban), places.el, grants.el, saves.el,
-    scores.el);
+    scores.el, delivered.el);
   all.hidden = give.hidden = true;
   into.replaceChildren(name, all);
   return async () => {
     p = await getPlayer(id);
     all.hidden = false;
     text(name, nameOf(p));
-    text(about, `${p.player_id} · ${seen(p)}`);
+    const stable = p.stable_id && p.stable_id !== p.player_id ? ` · stable id ${p.stable_id}` : '';
+    text(about, `${p.player_id}${stable} · ${seen(p)}`);
     const until = p.ban?.expires ? ` until ${new Date(p.ban.expires).toLocaleString()}` : '';
     text(banned, p.ban ? `Banned${until}${p.ban.reason ? `: ${p.ban.reason}` : ''}` : '');
     text(ban, p.ban ? 'Lift the ban' : 'Ban');
     places.show(p.places ?? p.matches.map((match_id) => ({ match_id })));
     grants.show(p.grants ?? []);
+    delivered.show(p.delivered_grants ?? []);
     saves.show(Object.keys(p.saves));
     const ratings = Object.entries(p.ratings ?? {}).map(([q, n]): [string, number] => [`${q} rating`, Math.round(n)]);
     scores.show([...Object.entries(p.scores ?? {}), ...ratings]);

@@ -12,8 +12,10 @@ export const nameOf = (p: Player): string => p.name || p.player_id;
 export async function getPlayer(id: string): Promise<Player> {
   const answer = await request('GET', playerPath(id));
   const p = JSON.parse(answer) as Player;
-  const exact = p.grants && parse(answer);
-  p.grants?.forEach((g, i) => (g.data = at(exact, 'grants', i, 'data')));
+  const exact = (p.grants ?? p.delivered_grants) && parse(answer);
+  for (const list of ['grants', 'delivered_grants'] as const) {
+    p[list]?.forEach((g, i) => (g.data = at(exact, list, i, 'data')));
+  }
   return p;
 }
 

@@ -105,7 +105,7 @@ func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 func (s *Service) Send(ctx context.Context, m *host.Match, tick uint32, g game.Grant, key string) error {
 	x := store.Sending{Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
 	x.Release = s.cfg.Host.Games().ReleaseOf(m)
-	x.Gift = g.From != "" && g.From != g.To
+	x.Gift = g.From != g.To
 	if s.db.Down() {
 		return database.ErrDown
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -22,9 +23,10 @@ import (
 // any of this may be repeated. Nothing here runs unless a game accepts grants.
 
 const (
-	lookEvery   = 100 * time.Millisecond // for new seats
-	offerEvery  = 10 * time.Second       // for declined grants and lost notices; the pause doubles up to this
-	acceptedFor = 30 * time.Second       // a grant is not offered again, while its save is on the way to the store
+	lookEvery    = 100 * time.Millisecond // for new seats
+	offerEvery   = 10 * time.Second       // for declined grants and lost notices; the pause doubles up to this
+	backlogEvery = 2 * time.Second        // likewise, while further grants wait behind those on offer
+	acceptedFor  = 30 * time.Second       // a grant is not offered again, while its save is on the way to the store
 
 	maxOffering = 64   // seats that get grants at once; others stay due
 	maxNotices  = 4096 // players whom senders have named; beyond, the periodic offer has to do
@@ -52,9 +54,10 @@ type followed struct {
 
 // offered is the outcome of offering grants to a seat.
 type offered struct {
-	seat             *grantSeat
-	accepted         []int64
-	declined, failed bool
+	seat               *grantSeat
+	accepted, declined []int64
+	failed             bool
+	backlog, advanced  bool // the player has one; it has become shorter
 }
 
 // offerer offers grants. Its fields belong to the goroutine that runs it.
@@ -172,11 +175,15 @@ func (o *offerer) ask(ctx context.Context, seats []*grantSeat) {
 		players = append(players, x.player)
 	}
 	slices.Sort(players)
+	players = slices.Compact(players)
 	var waiting []store.Waiting
+	var backlog map[string]bool
 	err := database.ErrDown
 	if o.running < maxOffering {
 		err = o.db.Read(ctx, func(ctx context.Context) (err error) { // it reports outages itself
-			waiting, err = o.db.Store.WaitingFor(ctx, slices.Compact(players))
+			if backlog, err = o.db.Store.Backlogged(ctx, players); err == nil {
+				waiting, err = o.db.Store.WaitingFor(ctx, players)
+			}
 			return err
 		})
 	}
@@ -189,14 +196,16 @@ func (o *offerer) ask(ctx context.Context, seats []*grantSeat) {
 		byPlayer[g.Player] = append(byPlayer[g.Player], g)
 	}
 	for _, x := range seats {
-		switch ids := x.wanted(byPlayer[x.player]); {
+		ids, foreign := x.wanted(byPlayer[x.player])
+		out := offered{seat: x, backlog: backlog[x.player] && x.online}
+		switch {
 		case x.busy: // it is in the list twice
-		case len(ids) == 0:
+		case len(ids) == 0 && !out.backlog:
 			x.pause = 0
 			x.dueIn(offerEvery, x.online)
 		case o.running < maxOffering:
 			x.busy, x.due, o.running = true, time.Time{}, o.running+1
-			o.cfg.Peers.Go(func() { o.done <- o.offer(ctx, x, ids) })
+			o.cfg.Peers.Go(func() { o.done <- o.offer(ctx, out, ids, foreign) })
 		}
 	}
 }
@@ -213,18 +222,23 @@ func (o *offerer) noteUnaccepted(waiting []store.Waiting) {
 }
 
 // wanted returns the ids of those grants that the seat is to be offered. A seat that is only held gets none once
-// another match has its save.
-func (x *grantSeat) wanted(waiting []store.Waiting) (ids []int64) {
+// another match has its save. foreign are those for its save whose kinds its game does not accept.
+func (x *grantSeat) wanted(waiting []store.Waiting) (ids, foreign []int64) {
 	maps.DeleteFunc(x.accepted, func(_ int64, at time.Time) bool { return time.Since(at) > acceptedFor })
 	def := x.m.Config().Game
-	for _, g := range waiting {
+	other := func(g store.Waiting) bool { return g.Game != host.SaveName(def) }
+	waiting = slices.DeleteFunc(slices.Clone(waiting), other)
+	for _, g := range waiting[:min(len(waiting), journal.MaxReceipts)] { // a second tab can put any number back on offer
 		_, accepted := x.accepted[g.ID]
-		if !accepted && g.Game == host.SaveName(def) && (x.online || g.Lease == int64(x.lease)) &&
-			slices.ContainsFunc(def.Grants, func(k game.GrantKind) bool { return k.Name == g.Kind }) {
+		switch {
+		case accepted || !x.online && g.Lease != int64(x.lease):
+		case slices.ContainsFunc(def.Grants, func(k game.GrantKind) bool { return k.Name == g.Kind }):
 			ids = append(ids, g.ID)
+		default:
+			foreign = append(foreign, g.ID)
 		}
 	}
-	return ids
+	return ids, foreign
 }
 
 // dueIn rounds to a second, so that seats share their queries. A seat that is only held is not offered grants again
@@ -246,7 +260,12 @@ func (o *offerer) finish(out offered) {
 	}
 	switch {
 	case !x.due.IsZero(): // for a new cause
-	case out.declined || out.failed:
+	case out.backlog && (len(out.accepted) > 0 || out.advanced):
+		x.pause, x.due = 0, time.Now().Add(lookEvery)
+	case out.backlog: // there is room once the save is stored
+		x.pause = min(max(2*x.pause, lookEvery), backlogEvery)
+		x.due = time.Now().Add(x.pause)
+	case len(out.declined) > 0 || out.failed:
 		x.pause = min(max(2*x.pause, time.Second), offerEvery)
 		x.dueIn(x.pause, x.online || out.failed)
 	default:
@@ -255,16 +274,22 @@ func (o *offerer) finish(out offered) {
 	}
 }
 
-// offer gives a match some grants in their order. It reads only the static fields of the seat.
-func (s *Service) offer(ctx context.Context, x *grantSeat, ids []int64) offered {
-	out := offered{seat: x}
+// offer gives a match some grants in their order, and advances the backlog. It reads only the static fields of the seat.
+func (s *Service) offer(ctx context.Context, out offered, ids, foreign []int64) offered {
 	for batch := range slices.Chunk(ids, offerBatch) {
 		limited, cancel := context.WithTimeout(ctx, database.Timeout)
 		err := s.offerInOneTick(limited, &out, batch)
 		cancel()
 		if out.failed = err != nil; out.failed {
-			break
+			return out
 		}
+	}
+	if x, passed := out.seat, append(foreign, out.declined...); out.backlog {
+		out.failed = s.db.Write(ctx, func(ctx context.Context) error {
+			count, err := s.db.Store.Advance(ctx, x.player, host.SaveName(x.m.Config().Game), passed)
+			out.advanced = err == nil && count > len(passed)
+			return err
+		}) != nil
 	}
 	return out
 }
@@ -292,7 +317,7 @@ func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64)
 		select {
 		case r := <-reply:
 			if r.Err != nil {
-				out.declined = true
+				out.declined = append(out.declined, grants[k].ID)
 				s.declined.Add(1)
 				continue
 			}

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/host"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
@@ -25,6 +27,9 @@ import (
 // releases its lease unless the player has a seat. With in.Evict they lose the seat, unless they are in a transfer.
 func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error) {
 	found, err := routing.CallOwner[presence](ctx, s.router, in.Match, "store_reclaim", in)
+	if names.IsWorld(in.Match) && lockout.Of(err) == lockout.Unloadable && s.free(ctx, in) {
+		return absent, nil
+	}
 	if !errors.Is(err, admin.ErrNotFound) && !errors.Is(err, admin.ErrOver) {
 		return found, err
 	}
@@ -32,6 +37,49 @@ func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error
 		return absent, err
 	}
 	return absent, s.apply(ctx, release(in))
+}
+
+// freeEvery is the pause after a failure to take the saves out of a world.
+const freeEvery = 5 * time.Second
+
+// free takes all saves out of a world that cannot be loaded, as a world does itself whose game logic fails. It reports
+// whether the lease has ended. The work goes on if the caller gives up.
+func (s *Service) free(ctx context.Context, in flushRequest) bool {
+	if s.freeing.Acquire(ctx, database.Timeout) != nil {
+		return false
+	}
+	done := make(chan bool, 1)
+	if !s.cfg.Peers.Go(func() { done <- s.freeInTurn(in) }) {
+		s.freeing.Release()
+		return false
+	}
+	select {
+	case freed := <-done:
+		return freed
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (s *Service) freeInTurn(in flushRequest) (ended bool) {
+	defer s.freeing.Release()
+	ctx, cancel := s.cfg.Peers.Within(database.MaxTimeout)
+	defer cancel()
+	err := s.db.Read(ctx, func(ctx context.Context) (err error) { // the world's players tend to come together
+		ended, err = s.db.Store.HasEnded(ctx, in.Player, in.Game, in.Lease)
+		return err
+	})
+	failed := s.unfreed.get(in.Match)
+	if err != nil || ended || time.Since(failed) < freeEvery {
+		return err == nil && ended
+	}
+	if err = s.cfg.ReleaseWorld(ctx, in.Match); err != nil {
+		s.unfreed.update(in.Match, func(time.Time) time.Time { return time.Now() })
+		if failed.IsZero() {
+			s.cfg.Log.Warn("a world that cannot be loaded keeps its saves; see release-saves", "match", in.Match, "err", err)
+		}
+	}
+	return err == nil
 }
 
 func release(in flushRequest) write {

@@ -91,6 +91,7 @@ func (s *Service) isVoid(x *store.Save) bool { return x.Held && !s.hasSeat(x) }
 // compareSaves writes those confirmed saves of this node again that the database has lost.
 func (s *Service) compareSaves(ctx context.Context) {
 	s.rejected.expire()
+	s.unfreed.expire()
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
 		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))
@@ -212,7 +213,7 @@ func (s *Service) repeatMoves(ctx context.Context, accounts map[string]string) e
 
 // WriteFor runs a write that may give a player progress, once the database knows all their ids.
 func (s *Service) WriteFor(ctx context.Context, player string, query func(context.Context) error) error {
-	s.players.Load(ctx, player)
+	s.players.TryLoad(ctx, player)
 	return s.db.Write(ctx, func(ctx context.Context) error {
 		if err := s.repeatMoves(ctx, s.accounts(player)); err != nil {
 			return err

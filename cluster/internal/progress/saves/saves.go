@@ -6,9 +6,11 @@
 package saves
 
 import (
+	"context"
 	"log/slog"
 	"path/filepath"
 	"sync/atomic"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/disk"
@@ -30,6 +32,9 @@ type Config struct {
 
 	Results func(*host.Match, *loop.Info) []*store.Result     // what the pending rounds of a match write
 	Private func(match string, labels map[string]string) bool // see store.Result
+
+	// ReleaseWorld calls Release for a world that cannot be loaded.
+	ReleaseWorld func(ctx context.Context, world string) error
 }
 
 // Service has a node's part in all saves. Its methods may be called from any goroutine.
@@ -42,6 +47,8 @@ type Service struct {
 	players *identity.Registry
 
 	// These lock themselves.
+	freeing   *database.Turns          // held by free
+	unfreed   notes[string, time.Time] // by world: when free has failed
 	spool     *spool
 	arrivals  arrivals
 	confirmed confirmedSaves
@@ -64,7 +71,8 @@ func Open(db *database.DB, cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Service{cfg: cfg, db: db, spool: spool, arrivals: arrivals{settling: database.NewTurns(1)}}, nil
+	return &Service{cfg: cfg, db: db, spool: spool, freeing: database.NewTurns(1),
+		arrivals: arrivals{settling: database.NewTurns(1)}}, nil
 }
 
 // Connect gives a Service the other parts of its node, before the node serves.

@@ -54,7 +54,7 @@ func (s *Service) ReadSave(ctx context.Context, player, name string) (data []byt
 
 // Owner returns who has the progress of an id.
 func (s *Service) Owner(ctx context.Context, player string) string {
-	s.players.Load(ctx, player)
+	s.players.TryLoad(ctx, player)
 	return s.players.Owner(player)
 }
 

@@ -15,11 +15,13 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -151,7 +153,7 @@ func TestSimAServiceGivesAfterItsWorldIsDeleted(t *testing.T) {
 	})
 }
 
-func TestSimGiftsLeaveRoomForOtherGrants(t *testing.T) {
+func TestSimNoGrantIsRefusedForTheirNumber(t *testing.T) {
 	onFairs(t, nil, func(w *fairWorld) {
 		_, sender := w.Stay("ga", "cellar", "north") // which accepts no grants
 		_, receiver := w.Stay("gb", "cellar", "north")
@@ -166,15 +168,24 @@ func TestSimGiftsLeaveRoomForOtherGrants(t *testing.T) {
 				w.T.Fatal("a grant has no outcome")
 			}
 		}
-		for range 4 {
+		for range 12 { // more than a seat has receipts for
 			pass(sender, game.MaxWaitingGrants/4)
 		}
 		pass(receiver, 1) // a purchase
-		w.give("gb")
-		x := w.fates()
-		last, next, purchase := x[game.MaxWaitingGifts-1], x[game.MaxWaitingGifts], x[game.MaxWaitingGrants]
-		if !last.confirmed || !next.refused || !purchase.confirmed {
-			w.T.Errorf("the last gift %+v, the next %+v, the purchase %+v", last, next, purchase)
+		last := w.give("gb")
+		w.Stay("gb", "fair", "north")
+		time.Sleep(w.UpTo(time.Second))
+		w.Redeploy(time.Second)
+		w.Endure(time.Minute)
+		w.Stay("gb", "fair", "north")
+		time.Sleep(15 * time.Second)
+		bag, err := cluster.ReadSave[struct{ Tokens []int32 }](context.Background(), w.node(), "gb", "fair")
+		if distinct := len(slices.Compact(slices.Sorted(slices.Values(bag.Tokens)))); err != nil ||
+			distinct != len(w.fates()) || distinct != len(bag.Tokens) {
+			w.T.Errorf("%d tokens, %d distinct, of %d: %v", len(bag.Tokens), distinct, len(w.fates()), err)
+		}
+		if k := slices.Index(bag.Tokens, last); k >= game.MaxWaitingGrants {
+			w.T.Errorf("a purchase has waited for %d gifts", k)
 		}
 	})
 }
@@ -325,6 +336,40 @@ func TestSimDeletionEndsSessionsAndRunsTheHook(t *testing.T) {
 	})
 }
 
+func TestSimDeletedPlayerWaitsForTheHook(t *testing.T) {
+	var broken atomic.Bool
+	hook := func(c *cluster.Config) {
+		c.OnDelete = func(context.Context, *cluster.Node, []string) error {
+			if broken.Load() {
+				return errors.New("a service is down")
+			}
+			return nil
+		}
+	}
+	onFairs(t, hook, func(w *fairWorld) {
+		broken.Store(true)
+		w.Stay("ga", "fair", "north")
+		w.wantAnswer("DELETE /v1/players/ga", "", "", http.StatusNoContent)
+		_, v := w.Stay("gb", "fair", "north")
+		var err error
+		for _, n := range w.Alive() {
+			if m := n.Host.Get(*v.Match.Load()); m != nil {
+				err = n.Progress.Admit(context.Background(), m.Match, &loop.Attach{Who: journal.Join{ID: "ga"}})
+			}
+		}
+		if lockout.Of(err) != lockout.Deleting {
+			w.T.Errorf("while the hook fails: %v", err)
+		}
+		n := w.AnyNode(w.Rand)
+		if _, err := w.EnterAs(n.Machine, n, "ga", "fair", "home"); err == nil {
+			w.T.Error("the player API has created a world for the player")
+		}
+		broken.Store(false)
+		time.Sleep(10 * time.Second)
+		w.Stay("ga", "fair", "north")
+	})
+}
+
 // deleteSilently deletes a player as a node of v0.4.0 does, which tells no match.
 func (w *fairWorld) deleteSilently(player string) {
 	query := func(ctx context.Context, db *store.Store) error { return db.Delete(ctx, player) }
@@ -417,7 +462,8 @@ func TestSimSupportRepairsAPlayer(t *testing.T) {
 		p, v := w.Stay("ga", "fair", "north")
 		time.Sleep(time.Second)
 		askFair(w, v, fillBags, false)
-		read(`"json":{"Tokens":[2],"Steps":1`, `"game":"fair","name":"north","world":true,"sleeping":false`)
+		read(`"json":{"Tokens":[2],"Steps":1`, `"game":"fair","name":"north","world":true,"sleeping":false`,
+			`"delivered_grants":[{`, `"data":2`)
 		correction := func(text, revision string, evict bool) string {
 			return fmt.Sprintf(`{"json":%s,"revision":%q,"evict":%t}`, text, revision, evict)
 		}

@@ -1,6 +1,9 @@
 package sim
 
 import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -12,6 +15,9 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
+	"github.com/overtime-server/overtime/cluster/internal/store"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
@@ -23,6 +29,23 @@ func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
 		defer log.Close()
 		n := nodetest.Start(t, func(c *cluster.Config) {
 			c.Games, c.Data, c.Log = new(fairWorld).version(1), t.TempDir(), slog.New(slog.NewTextHandler(log, nil))
+			type purse struct {
+				Gold int32 `show:"all"`
+			}
+			type farm struct {
+				Purse purse `show:"all"`
+			}
+			c.Games = append(c.Games, structs.Rules[farm]{
+				Def: game.Def{Name: "farm", Saves: true},
+				Start: func(_ *farm, s game.Setup) error {
+					if s.Name != "town" {
+						return errors.New("there is no such map")
+					}
+					return nil
+				},
+				Handlers: []structs.Handler[farm]{
+					structs.PlayerSave(func(m *farm, _ uint32) *purse { return &m.Purse })},
+			}.Game())
 			c.Services, c.AdminKey, c.AdminReadKey = echoServices(), "full", "read"
 		})
 		ask := func(request, key, reason, body string, status int) {
@@ -48,7 +71,18 @@ func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
 			ask(request, "full", "100% lost", body, http.StatusNotFound)
 		}
 		ask("POST /v1/players/ga/ban", "full", "Gr%C3%BC%C3%9Fe%0Aan alle", "{}", http.StatusNoContent)
+		nodetest.Inside(n).Progress.SetName(t.Context(), "gb", "Bo")
+		const save = "POST /v1/players/gb/saves/farm"
+		ask(save, "full", "typo", `{"json":{"Glod":1},"revision":""}`, http.StatusBadRequest)
+		ask(save, "full", "fix", `{"json":{"Gold":1},"revision":""}`, http.StatusOK)
+		ask(save, "full", "fix",
+			fmt.Sprintf(`{"json":{"Gold":2},"revision":"%.12x"}`, sha256.Sum256([]byte(`{"Gold":1}`))), http.StatusOK)
+		ask("POST /v1/players/gb/grants", "full", "fix", `{"kind":"token","data":77}`, http.StatusCreated)
+		ask(fmt.Sprint("DELETE /v1/players/gb/grants/", store.GrantID("key 1")), "full", "fix", "", http.StatusNoContent)
 		text, _ := os.ReadFile(log.Name())
+		if s := string(text); strings.Count(s, "kind=token data=77") != 2 || !strings.Contains(s, `old="{\"Gold\":1}"`) {
+			t.Errorf("the log lacks the values:\n%s", s)
+		}
 		if s := string(text); strings.Count(s, `key=admin reason="100% lost"`) != 3 ||
 			!strings.Contains(s, `reason="Grüße an alle"`) {
 			t.Errorf("the log has:\n%s", s)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -177,5 +178,24 @@ func TestSimAnAccountLeavesAGuestTheirTicket(t *testing.T) {
 		answer := w.queue(ada.Token, w.guest("bob"))[0]
 		w.play(answer)
 		w.wantJoined(answer.Match, "g1")
+	})
+}
+
+func TestSimSupportAndBoardsShowStableIDs(t *testing.T) {
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := openFarms(sim, false)
+		w.start()
+		w.signIn("g2", "ada")
+		ada := w.signIn("g1", "ada")
+		if err := w.Alive()[0].Node.AddPoints(context.Background(), "barns", "g2", 1, "key"); err != nil {
+			w.Fail("%v", err)
+		}
+		for path, want := range map[string]int{"/v1/players/" + ada.Player: 1, "/v1/players?q=g2": 1,
+			"/v1/boards/barns": 1, "/v1/boards/barns?around=g2": 2} {
+			_, got := w.Call(w.AnyNode(w.Rand), "GET", path, "", "")
+			if strings.Count(fmt.Sprint(got), "stable_id:g2") != want {
+				w.Fail("%s: %v", path, got)
+			}
+		}
 	})
 }

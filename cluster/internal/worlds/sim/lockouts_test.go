@@ -313,10 +313,8 @@ func TestSimUnloadableWorldShows(t *testing.T) {
 		if err := <-tryWorld(w, "gb", "north", 5*time.Second); err == nil {
 			w.Fail("a player has entered")
 		}
-		<-tryWorld(w, "ga", "south", 3*time.Second)
 		wantStopped(w, id, "unloadable", "cannot be loaded")
 		wantRefused(w, lockout.Unloadable)
-		wantRefused(w, lockout.SaveHeld)
 		wantProblems(w, "holds the saves of up to 1 players")
 		p.Cancel()
 		w.Call(w.AnyNode(w.Rand), "DELETE", "/v1/worlds/"+id, "", "")
@@ -388,6 +386,35 @@ func hold(w *simtest.RealmWorld, player, world string) {
 	w.Fail("%s is not admitted", player)
 }
 
+// The players of a world that cannot be loaded play elsewhere. After the rollback, no gold is lost or doubled.
+func TestSimUnloadableWorldLetsItsPlayersGo(t *testing.T) {
+	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
+		restartWith(w, fragileRealm(false))
+		id := w.Found("north", 1)
+		players := []string{"ga", "gb", "gc"}
+		var tabs []*simtest.Player
+		for _, player := range players {
+			p, _ := w.Stay(player, "realm", "north")
+			tabs = append(tabs, p)
+		}
+		time.Sleep(time.Second)
+		bad := fragileRealm(false)
+		bad.Def.Version = 2
+		restartWith(w, bad)
+		for k, player := range players {
+			tabs[k].Cancel()
+			tryWorld(w, player, "home-"+player, 10*time.Second)
+		}
+		time.Sleep(11 * time.Second)
+		for _, player := range players {
+			wantPurse(w, player, 20)
+		}
+		wantStopped(w, id, "unloadable", "cannot be loaded")
+		restartWith(w, fragileRealm(false))
+		w.WantWorld("north", id, 1-30)
+	})
+}
+
 // The operator frees the saves of a world that cannot be loaded. After the rollback, no gold is lost or doubled.
 func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
 	for name, crash := range map[string]bool{"stop": false, "crash": true} {
@@ -413,6 +440,10 @@ func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
 					restartWith(w, bad)
 				}
 				p.Cancel()
+				if crash && w.Single { // only the operator may take the world back
+					<-tryWorld(w, "gb", "south", 3*time.Second)
+					wantRefused(w, lockout.SaveHeld)
+				}
 				if status, got := release(""); crash && w.Single && status != http.StatusConflict {
 					w.Fail("with ticks to replay: %d %v", status, got)
 				}

@@ -25,6 +25,8 @@ class Entry:
 	var rank: int
 	## The player's id.
 	var player_id: String
+	## The player's [member OvertimeProfile.stable_id], if a game of the server has stable ids.
+	var stable_id: String
 	## Chosen by the player: show it without BBCode.
 	var name: String
 	## Higher is better. Exact up to 2^53.
@@ -35,6 +37,7 @@ class Entry:
 	func _init(answer: _Answer) -> void:
 		rank = answer.integer("rank")
 		player_id = answer.text("player_id")
+		stable_id = answer.text("stable_id")
 		name = answer.text("name")
 		points = answer.integer("points")
 		rounds = answer.integer("rounds")

@@ -11,6 +11,7 @@ namespace Overtime
         {
             Rank = (int)o.Number("rank");
             PlayerId = o.Text("player_id");
+            StableId = o.Text("stable_id");
             Name = o.Text("name");
             Points = (long)o.Number("points");
             Rounds = (long)o.Number("rounds");
@@ -21,6 +22,9 @@ namespace Overtime
 
         /// <summary>The player's id. Empty, as is the name, for a backend's player who is not public.</summary>
         public string PlayerId { get; }
+
+        /// <summary>The player's <see cref="Profile.StableId"/>, if a game of the server has stable ids.</summary>
+        public string StableId { get; }
 
         /// <summary>Chosen by the player: show it without rich text.</summary>
         public string Name { get; }

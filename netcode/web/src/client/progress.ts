@@ -20,6 +20,8 @@ export interface BoardEntry {
   readonly rank: number;
   /** Empty, as is the name, for a backend's player who is not public. */
   readonly playerId: string;
+  /** See Profile.stableId. It is present if a game of the server has stable ids. */
+  readonly stableId?: string;
   /** Chosen by the player: show it as text, never as HTML. */
   readonly name: string;
   readonly points: number;
@@ -65,11 +67,12 @@ export interface RatingChange {
   readonly text?: string;
 }
 
-type Sent<T> = Omit<T, 'playerId' | 'stableId' | 'saves'> & { player_id: string };
-type SentProfile = Sent<Profile> & { stable_id?: string; saves: Record<string, string> };
+type Sent<T> = Omit<T, 'playerId' | 'stableId' | 'saves'> & { player_id: string; stable_id?: string };
+type SentProfile = Sent<Profile> & { saves: Record<string, string> };
 
 export function readBoard(b: { entries: Sent<BoardEntry>[]; me?: Sent<BoardEntry>; next?: string }): Board {
-  const entry = ({ player_id: playerId, ...rest }: Sent<BoardEntry>) => ({ ...rest, playerId });
+  const entry = ({ player_id: playerId, stable_id: stableId, ...rest }: Sent<BoardEntry>) =>
+    ({ ...rest, playerId, ...(stableId && { stableId }) });
   return { entries: b.entries.map(entry), me: b.me && entry(b.me), next: b.next };
 }
 

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -82,9 +83,10 @@ type evening struct {
 	*simtest.RealmWorld
 	exposed map[string]bool // matches whose owner died while they were unprotected after a migration
 
-	mu      sync.Mutex     // guards the following
-	stayers map[string]int // by match: who played it from its start to its end
-	counts  map[string]int // of what has happened
+	mu      sync.Mutex          // guards the following
+	stayers map[string][]uint32 // by match: the teams of those who played it from its start to its end
+	teams   map[string]uint32   // by player, in their last match
+	counts  map[string]int      // of what has happened
 }
 
 func (e *evening) count(what string) {
@@ -94,13 +96,16 @@ func (e *evening) count(what string) {
 }
 
 func openEvening(sim *simtest.World) *evening {
-	e := &evening{RealmWorld: sim.OpenRealm(false, false), stayers: map[string]int{}, counts: map[string]int{},
-		exposed: map[string]bool{}}
+	e := &evening{RealmWorld: sim.OpenRealm(false, false), stayers: map[string][]uint32{}, counts: map[string]int{},
+		exposed: map[string]bool{}, teams: map[string]uint32{}}
 	e.Games = []game.Def{structs.Rules[bout]{
 		Def: game.Def{Name: "bout", Version: 1, Hz: 2, Rounds: 1, SeatHold: 10, Exact: true, Lineup: sim.Seed%2 == 0},
 		Join: func(m *bout, t *structs.Tick, p game.Player) {
 			skill, _ := strconv.Atoi(p.Name)
 			m.Points = append(m.Points, game.Score{Player: p.Number, Points: int32(skill + t.Rand.IntN(200))})
+			e.mu.Lock()
+			e.teams[p.ID] = p.Team
+			e.mu.Unlock()
 			var sizes [3]int
 			for _, x := range t.Players {
 				sizes[x.Team]++
@@ -148,10 +153,12 @@ type regular struct {
 	rng     *rand.Rand
 	skill   int
 	conduct map[string]string // by match
+	team    map[string]uint32 // likewise
 }
 
 func (e *evening) newRegular() *regular {
-	r := &regular{rng: e.Fork(), skill: max(1, int(1000+250*e.Rand.NormFloat64())), conduct: map[string]string{}}
+	r := &regular{rng: e.Fork(), skill: max(1, int(1000+250*e.Rand.NormFloat64())), conduct: map[string]string{},
+		team: map[string]uint32{}}
 	machine, balancer, mu := e.Net.Host(fmt.Sprint("p", e.Rand.Uint64())), e.Fork(), new(sync.Mutex)
 	r.dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
 		if addr == "game.test:80" {
@@ -245,10 +252,11 @@ func (e *evening) play(ctx context.Context, r *regular, place client.Place) {
 		_ = c.Command([]byte("cheat {}")) // a replacement's match may be over
 	}
 	<-done
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	r.team[place.Match] = e.teams[place.Player]
 	if conduct == "stays" && v.Frames.Load() > 0 && time.Since(began) > (boutSeconds-2)*time.Second {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		e.stayers[place.Match]++
+		e.stayers[place.Match] = append(e.stayers[place.Match], r.team[place.Match])
 	}
 }
 
@@ -275,9 +283,10 @@ func (e *evening) checkRatings(r *regular) float64 {
 			e.count("lost")
 			continue
 		}
-		deserted := conduct != "stays" && e.stayers[match] > 0 // else their opponents may have left first
-		if err != nil || e.stayers[match] == 4 && x.State != "rated" || deserted && x.After > x.Before {
-			e.Fail("%s, in which %d stay, and a player who %s: %+v, %v", match, e.stayers[match], conduct, x, err)
+		stayed, opponent := e.stayers[match], func(team uint32) bool { return team != r.team[match] }
+		deserted := conduct != "stays" && slices.ContainsFunc(stayed, opponent) // else those may have left first
+		if err != nil || len(stayed) == 4 && x.State != "rated" || deserted && x.After > x.Before {
+			e.Fail("%s, in which %v stay, and a player who %s: %+v, %v", match, stayed, conduct, x, err)
 		}
 		if x.State == "rated" {
 			x.Reason, want.Points, want.Rounds = x.State, want.Points+int64(x.After-x.Before), want.Rounds+1

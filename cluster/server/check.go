@@ -117,7 +117,7 @@ func rehearse(ctx context.Context, cfg cluster.Config) (*rehearsal.Report, error
 	defer db.Close()
 	err = durable.EachRow(ctx, db, cfg.Games, report.Match)
 	if err == nil {
-		err = report.Saves(func(name string, limit int) (map[string]store.Stored, error) {
+		err = report.Saves(func(name string, limit int) (map[string]store.Sample, error) {
 			return db.SampleSaves(ctx, name, limit)
 		})
 	}

@@ -3,11 +3,15 @@
 package structs
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 // These methods let the command check-matches say what a change of version loses. They change nothing.
@@ -21,25 +25,71 @@ func (m *match) Losses(stored []byte) (lines []string) {
 	x := newExchange(was.release.Fields, was.release.IDs, true)
 	_ = m.full.loadWith(stored, scratch, x) // as it has just done
 	for path, v := range x.left() {
-		if v.holdsData() {
+		if v.holdsData() && !m.full.root.hasField(path[1:]) { // else only the element that had the value is gone
 			lines = append(lines, "the field "+path[1:]+" is removed, and holds data")
 		}
 	}
-	timers := m.deferred.Timers // without those that a migration has canceled
-	if !m.defers {
-		timers = slices.Concat(was.deferred.Timers, was.release.Timers)
+	for _, path := range x.misfits {
+		lines = append(lines, "a later version's values do not fit the field "+path[1:])
 	}
-	for _, x := range timers {
-		if !m.handles(x) {
-			lines = append(lines, "timers of type "+x.Type+" have no handler that can read them, and are dropped")
+	for _, x := range slices.Concat(m.deferred.Timers, m.release.Timers) {
+		if x.Type == unhandledType {
+			lines = append(lines, m.EventLosses(x.unhandled())...)
+		} else {
+			lines = append(lines, m.valueLosses(onTimer, x.name(), []byte(x.Event), m.obstacleOf(x))...)
 		}
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines)
 }
 
-// Sends reports whether the game handles the outcomes of a kind of transfer.
-func (m *match) Sends(kind string) bool { return slices.Contains(m.transfers, kind) }
+// hasField reports whether a path of saved names leads to a field.
+func (n *node) hasField(path string) bool {
+	for n.elem != nil {
+		n = n.elem
+	}
+	name, rest, nested := strings.Cut(path, ".")
+	return slices.ContainsFunc(n.fields, func(f field) bool {
+		return f.savedName() == name && (!nested || f.hasField(rest))
+	})
+}
+
+// EventLosses describes why a game.Grant, Answer, TransferResult or Arrival would wait, or what this version would drop
+// of it. What waits after a rollback is no loss.
+func (m *match) EventLosses(event any) []string {
+	u, _ := event.(*unhandled)
+	switch e := event.(type) {
+	case game.Grant:
+		h := m.handler(onGrant, e.Kind)
+		if h == nil {
+			return nil
+		}
+		return m.valueLosses(onGrant, e.Kind, e.Data, m.readable(e.Data, h.argument))
+	case game.Answer:
+		u = answerEvent(e)
+	case game.TransferResult:
+		u = outcomeEvent(e)
+	case game.Arrival:
+		u = &unhandled{Trigger: onArrival, Name: e.Kind, Arrival: e}
+	}
+	if m.rolledBack() {
+		return nil
+	}
+	return m.valueLosses(u.Trigger, u.Name, u.data(), m.obstacle(u))
+}
+
+func (m *match) valueLosses(r trigger, name string, data []byte, obstacle error) (lines []string) {
+	switch h := m.handler(r, name); {
+	case errors.Is(obstacle, errLater):
+	case obstacle != nil:
+		return []string{fmt.Sprintf("%s %s would wait: %v", r, name, obstacle)}
+	case h != nil:
+		for _, path := range droppedMembers(h.argument, data) {
+			lines = append(lines, fmt.Sprintf("%s %s: the member %s is removed, and holds data", r, name, path))
+		}
+	}
+	return lines
+}
 
 // holdsData reports whether any value is more than zero or an empty list.
 func (v *laterValues) holdsData() bool {
@@ -149,8 +199,12 @@ func (m *match) CommandNames() (names []string) {
 }
 
 // SaveLosses describes what the types that the game has passed to Saved and SetSaved so far lack of a save. The error
-// says that none of them decodes it. checked is false if there are no such types.
+// says that none of them decodes it. checked is false if there are no such types. If the game has replaced a save by
+// bytes of its own, those count instead.
 func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error) {
+	if m.saves.rewritten != nil {
+		save = m.saves.rewritten
+	}
 	var lost map[string]bool // under each type that decodes it
 	for key := range m.saveTypes.Range {
 		checked = true

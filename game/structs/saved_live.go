@@ -26,6 +26,8 @@ type liveSaves struct {
 	joining uint32 // the player whose Join runs, and whose save is not live yet
 	failed  error  // of the last SetSaved that did; see receive
 
+	rewritten []byte // the first that Tick.Save has written; see SaveLosses
+
 	saveChecks
 	payments
 }
@@ -77,6 +79,9 @@ func (m *match) findLiveSaves() {
 // saveBytes is Tick.Save.
 func (m *match) saveBytes(player uint32, data []byte) {
 	m.noteWrite(player, m.putSave(player, data))
+	if m.saves.rewritten == nil {
+		m.saves.rewritten = m.tick.Tick.Saved(player)
+	}
 	m.readLiveSave(player)
 }
 

@@ -18,8 +18,8 @@ func TestDatesAreRehearsed(t *testing.T) {
 			structs.Timer(func(_ *town1, t *structs.Tick, _ respawn) { fired = append(fired, t.Now()) }),
 		}
 	})
-	s := stage{def: def.WithDefaults()}
-	err := s.open(stored(t, first().Game()))
+	s := newStage(nil, def)
+	err := s.load(stored(t, first().Game()))
 	if err == nil {
 		err = s.aftermath()
 	}

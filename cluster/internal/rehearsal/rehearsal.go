@@ -1,45 +1,29 @@
-// Package rehearsal tries a version of a game on stored matches and saves, and says what would fail or be lost. It
-// works on copies in memory, so it changes nothing and calls no service.
+// Package rehearsal tries a version of a game on stored matches, saves and grants, and says what would fail or be lost.
+// It runs the server's match loop on copies in memory, so it changes nothing and calls no service.
 package rehearsal
 
 import (
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/sandbox"
-	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// outcome is what the rehearsal of one match or save has found.
-type outcome struct {
-	err      error    // why it would fail
-	warnings []string // what would be lost, or go wrong without stopping it
-}
-
-func (o *outcome) warn(format string, args ...any) {
-	if line := fmt.Sprintf(format, args...); !slices.Contains(o.warnings, line) {
-		o.warnings = append(o.warnings, line)
-	}
-}
-
-// reviewer is a match of package structs, which knows what its states and saves contain.
+// reviewer is a match of package structs, which knows what its stored values contain.
 type reviewer interface {
 	Losses(stored []byte) []string
-	Sends(kind string) bool
+	EventLosses(event any) []string
 	CommandNames() []string
 	RollbackLosses(stored []byte) ([]string, error)
 	SaveLosses(save []byte) (lines []string, checked bool, err error)
 }
 
-func reviewerOf(core *loop.Core) (r reviewer, ok bool) {
-	core.Look(func(_ uint32, m game.Match) { r, ok = m.(reviewer) })
+func (s *stage) reviewer() (r reviewer, ok bool) {
+	s.core.Look(func(_ uint32, m game.Match) { r, ok = m.(reviewer) })
 	return r, ok
 }
 
@@ -47,133 +31,90 @@ func reviewerOf(core *loop.Core) (r reviewer, ok bool) {
 // visits, and its next timers fire. Of a marker it checks only the version.
 func rehearseMatch(f *matchfile.File, games host.Games) (o outcome) {
 	name, version := f.Saver()
-	def, _ := games.Find(name) // if it is missing, the match does not load
-	var core *loop.Core
-	if f.HasState() {
-		core, o.err = f.Rebuild(games, nil)
-	} else {
-		o.err = f.Check(games)
-	}
-	if o.err != nil {
-		return o
-	}
+	def, missing := games.Find(name)
 	back := def.OldestRollback() != 0 && def.OldestRollback() <= version
-	if version != 0 && version < def.Version && !back {
-		o.warn("version %d cannot take it back, unless its Def.Loads lists %d", version, def.Version)
+	if !f.HasState() || missing != nil {
+		o.err = f.Check(games)
+	} else {
+		s := newStage(games, def)
+		o = s.run(func() error {
+			if err := s.load(f); err != nil {
+				return err
+			}
+			s.review(f, back && version < def.Version)
+			s.imminent = true
+			s.play(playSeconds)
+			s.imminent = false
+			return s.aftermath()
+		})
 	}
-	if core == nil {
-		return o
-	}
-	o.err = run(func() error { o.review(f, def, core, back && version < def.Version); return nil })
-	s := stage{core, def.WithDefaults()}
-	if o.err == nil {
-		o.err = run(func() error { return s.play(playSeconds) })
-	}
-	if o.err == nil {
-		if err := run(s.aftermath); err != nil {
-			o.warn("%v", err)
-		}
+	if o.err == nil && version != 0 && version < def.Version && !back {
+		o.warn(fmt.Sprintf("version %d cannot take it back, unless its Def.Loads lists %d", version, def.Version))
 	}
 	return o
 }
 
-// review compares a loaded match with the stored one.
-func (o *outcome) review(f *matchfile.File, def game.Def, core *loop.Core, rollback bool) {
-	r, ok := reviewerOf(core)
-	for _, call := range core.Calls() {
-		x, _ := loop.ParseTransfer(call.Request)
-		switch {
-		case ok && def.Version < f.Header.Version: // it sets them aside
-		case call.Service != loop.TransferService:
-			if !slices.Contains(def.Services, call.Service) {
-				o.warn("calls to the service %s have no handler, and their answers are dropped", call.Service)
-			}
-		case x.Stage == loop.StageArrive && !slices.Contains(def.Arrivals, x.Kind),
-			x.Stage != loop.StageArrive && x.Stage != loop.StageSettle && ok && !r.Sends(x.Kind):
-			o.warn("transfers of the kind %s have no handler, and are dropped", x.Kind)
+// run returns what f finds. After an error, the stage must not be used again: the game may still be running.
+func (s *stage) run(f func() error) outcome {
+	s.outcome = outcome{}
+	if err := sandbox.Run(matchfile.LoadTime, f); err != nil {
+		return outcome{err: err}
+	}
+	return s.outcome
+}
+
+// review compares a loaded match with the stored one. It finds what the server takes as meant, such as a removed field,
+// and what is not due yet.
+func (s *stage) review(f *matchfile.File, rollback bool) {
+	r, ok := s.reviewer()
+	for _, call := range s.core.Calls() {
+		if event := eventOf(call); event != nil && ok {
+			s.warn(r.EventLosses(event)...)
+		} else {
+			s.reviewOnRows(event)
 		}
 	}
 	if !ok {
 		return
 	}
-	stored := f.StoredState(def)
-	o.warnings = append(o.warnings, r.Losses(stored)...)
+	stored := f.StoredState(s.def)
+	s.warn(r.Losses(stored)...)
 	if !rollback {
 		return
 	}
 	lines, err := r.RollbackLosses(stored)
 	if err != nil {
-		o.warn("version %d cannot take it back: %v", f.Header.Version, err)
+		s.warn(fmt.Sprintf("version %d cannot take it back: %v", f.Header.Version, err))
 	}
-	o.warnings = append(o.warnings, lines...)
+	s.warn(lines...)
 }
 
-// rehearseSaves lets each player of a sample visit a match of a game with their save. That is the world in f, or a new
-// match if f is nil. The error says why the saves cannot be tried, or cannot be compared with the game's types.
-func rehearseSaves(def game.Def, f *matchfile.File, saves map[string]store.Stored,
-	found func(string, outcome)) (err error) {
-	s := stage{def: def.WithDefaults()}
-	for i, player := range slices.Sorted(maps.Keys(saves)) {
-		save := saves[player].Data
-		if s.core == nil || s.core.Over() || s.core.Phase() == loop.Ended {
-			if err := run(func() error { return s.open(f) }); err != nil {
-				return fmt.Errorf("a match without players cannot be prepared: %w", err)
-			}
-		}
-		if i == 0 {
-			s.probe(f, save)
-		}
-		var o outcome
-		visited, checked := s, true
-		o.err = run(func() error { return visited.visit(save) })
-		if o.err != nil {
-			s.core = nil
-		} else if r, ok := reviewerOf(s.core); ok {
-			o.warnings, checked, o.err = r.SaveLosses(save)
-		}
-		if !checked {
-			err = errors.New("their type is unknown, because no join, leave or command without arguments has called " +
-				"structs.Saved; call it in Join")
-		}
-		found(player, o)
+// eventOf returns what a game gets if a pending call fails, or nil. An arrival cannot fail.
+func eventOf(call loop.Call) any {
+	x, _ := loop.ParseTransfer(call.Request)
+	switch {
+	case call.Service == game.BoardService:
+		return nil
+	case call.Service != loop.TransferService:
+		return game.Answer{Call: call.Call, Err: errNoService}
+	case x.Stage == loop.StageArrive:
+		return game.Arrival{Kind: x.Kind, Data: x.Data}
+	case x.Stage == loop.StageSettle:
+		return nil
 	}
-	return err
+	return game.TransferResult{Transfer: game.Transfer{Kind: x.Kind, Data: x.Data}, Err: errNoService}
 }
 
-// probe sends each command without arguments, in a match of its own, so that the game shows with which types it reads
-// saves. No player has sent these commands, so their failures are no findings.
-func (s stage) probe(f *matchfile.File, save []byte) {
-	r, ok := reviewerOf(s.core)
-	if !ok {
-		return
-	}
-	for _, name := range r.CommandNames() {
-		scratch := stage{def: s.def}
-		_ = run(func() error {
-			if err := scratch.open(f); err != nil {
-				return err
-			}
-			return scratch.visit(save, name)
-		})
+// reviewOnRows is reviewer.EventLosses for a game that has only its definition to go by.
+func (s *stage) reviewOnRows(event any) {
+	switch e := event.(type) {
+	case game.Answer:
+		if e.Service != game.GrantService && !slices.Contains(s.def.Services, e.Service) {
+			s.warn("calls to the service " + e.Service + " are pending, and Def.Services lacks it")
+		}
+	case game.Arrival:
+		if !slices.Contains(s.def.Arrivals, e.Kind) {
+			s.warn("transfers of the kind " + e.Kind + " are arriving, and Def.Arrivals lacks it")
+		}
 	}
 }
-
-// open begins with a match that has no players.
-func (s *stage) open(f *matchfile.File) (err error) {
-	d := &s.def
-	if f != nil {
-		s.core, err = f.Rebuild(host.Games{*d}, nil)
-	} else {
-		s.core, err = loop.NewCore(*d, journal.Header{
-			Match: "rehearsal", Game: d.Name, Version: d.Version, Seed: 1, Hz: d.Hz, Every: d.Every, Seats: d.Seats,
-			SeatHold: uint32(d.Hz), Store: true, Outbox: true, LargeSaves: d.LargeSaves,
-			Format: max(journal.Default(), loop.MinFormat(*d)),
-		})
-	}
-	if err != nil {
-		return err
-	}
-	return s.leave()
-}
-
-func run(f func() error) error { return sandbox.Run(matchfile.LoadTime, f) }

@@ -1,6 +1,7 @@
 package rehearsal
 
 import (
+	"errors"
 	"log/slog"
 	"strings"
 	"testing"
@@ -88,6 +89,10 @@ func stored(t *testing.T, def game.Def) *matchfile.File {
 	return f
 }
 
+func sample(save string, version uint32) store.Sample {
+	return store.Sample{Stored: store.Stored{Data: []byte(save), Versions: store.Versions{"town": version}}}
+}
+
 func TestFindings(t *testing.T) {
 	type rules = structs.Rules[town1]
 	type handlers = []structs.Handler[town1]
@@ -118,8 +123,8 @@ func TestFindings(t *testing.T) {
 			want: "boom", fails: true},
 		"a later timer panics": {new: second(func(r *rules) {
 			r.Handlers = handlers{structs.Timer(func(*town1, *structs.Tick, respawn) { panic("boom") })}
-		}), want: "warning: matches of town version 1: panic: boom"},
-		"a timer is gone":   {new: second(func(r *rules) { r.Handlers = nil }), want: "timers of type respawn"},
+		}), want: "warning: matches of town version 1: timer respawn: panic: boom"},
+		"a timer is gone":   {new: second(func(r *rules) { r.Handlers = nil }), want: "timer respawn would wait"},
 		"a service is gone": {old: calling.Game(), new: second(func(*rules) {}), want: "service bank"},
 		"a field is gone": {new: reshaped[struct {
 			Gold  int32 `show:"all"`
@@ -134,7 +139,16 @@ func TestFindings(t *testing.T) {
 		"a member of saves is gone": {new: reshaped[town1, struct{ Gold int }](nil),
 			want: "saves in town: the member Silver is removed, and holds data (ada)"},
 		"saves do not decode": {new: reshaped[town1, struct{ Gold, Silver string }](nil),
-			want: "saves in town: json: cannot unmarshal", fails: true},
+			want: "saves in town: Gold must be a string", fails: true},
+		"Join converts the bytes of a save": {new: second(func(r *rules) {
+			r.Join = func(_ *town1, t *structs.Tick, p game.Player) {
+				t.Save(p.Number, []byte(`{"Gold":"much"}`))
+				_, _ = structs.Saved[struct{ Gold string }](t, p.Number)
+			}
+		})},
+		"the door refuses strangers": {new: second(func(r *rules) {
+			r.Door = func(*town1, game.Visitor) error { return errors.New("private") }
+		})},
 		"saves are not read": {new: second(func(r *rules) { r.Join = nil }), want: "not checked"},
 		"only a command reads saves": {new: second(func(r *rules) {
 			r.Join, r.Commands = nil, []structs.Handler[town1]{
@@ -152,10 +166,10 @@ func TestFindings(t *testing.T) {
 		r := NewReport(host.Games{c.new})
 		r.Match("m", stored(t, c.old))
 		if !c.fails || strings.HasPrefix(name, "saves") {
-			_ = r.Saves(func(string, int) (map[string]store.Stored, error) {
-				return map[string]store.Stored{
-					"ada": {Data: []byte(`{"Gold":1,"Silver":2}`)}, "bob": {Data: []byte(`{"Gold":1,"Silver":0}`)},
-					"eve": {Data: []byte(`{"Gold":1,"Pet":"cat"}`), Versions: store.Versions{"town": 3}},
+			_ = r.Saves(func(string, int) (map[string]store.Sample, error) {
+				return map[string]store.Sample{
+					"ada": sample(`{"Gold":1,"Silver":2}`, 1), "bob": sample(`{"Gold":1,"Silver":0}`, 1),
+					"eve": sample(`{"Gold":1,"Pet":"cat"}`, 3),
 				}, nil
 			})
 		}

@@ -22,7 +22,7 @@ const (
 // Report rehearses matches and saves, and collects the findings. One goroutine may use it at a time.
 type Report struct {
 	games          host.Games
-	stages         map[string]*matchfile.File // by game: a world in which its saves are tried
+	stages         map[string]*matchfile.File // by game: the smallest open world, in which its saves are tried
 	failures       []string                   // one for each match
 	groups         map[string]*group          // by text
 	matches, saves int
@@ -46,10 +46,10 @@ func NewReport(games host.Games) *Report {
 func (r *Report) Match(id string, f *matchfile.File) {
 	r.matches++
 	name, version := f.Saver()
-	o := rehearseMatch(f, r.games)
+	o, best := rehearseMatch(f, r.games), r.stages[name]
 	if o.err != nil {
 		r.failures = append(r.failures, fmt.Sprintf("%s (%s version %d): %s", id, name, version, oneLine(o.err.Error())))
-	} else if f.Header.World && f.Header.HasStore() && r.stages[name] == nil {
+	} else if o.entered && f.Header.HasStore() && (best == nil || len(f.State) < len(best.State)) {
 		r.stages[name] = f
 	}
 	for _, text := range o.warnings {
@@ -57,10 +57,10 @@ func (r *Report) Match(id string, f *matchfile.File) {
 	}
 }
 
-// Saves rehearses saves with each game that has any. sample returns some of those with a name, by player. Call it after
-// Match.
-func (r *Report) Saves(sample func(name string, limit int) (map[string]store.Stored, error)) error {
-	samples := map[string]map[string]store.Stored{}
+// Saves rehearses saves and their waiting grants with each game that has any. sample returns some of those with a name,
+// by player. Call it after Match.
+func (r *Report) Saves(sample func(name string, limit int) (map[string]store.Sample, error)) error {
+	samples := map[string]map[string]store.Sample{}
 	for _, def := range r.games {
 		name := host.SaveName(def)
 		if _, read := samples[name]; def.Saves && !read {
@@ -73,13 +73,10 @@ func (r *Report) Saves(sample func(name string, limit int) (map[string]store.Sto
 		if !def.Saves {
 			continue
 		}
-		err := rehearseSaves(def, r.stages[def.Name], samples[name], func(player string, o outcome) {
+		err := venue{r.games, def, r.stages[def.Name]}.rehearsePlayers(samples[name], func(player string, o outcome) {
 			if o.err != nil {
 				r.failedSaves++
 				r.add(fmt.Sprintf("saves in %s: %v", def.Name, o.err), player, false)
-			}
-			if samples[name][player].Versions.After(r.games.SaveVersions(name)) {
-				return // the members that this version lacks are kept
 			}
 			for _, text := range o.warnings {
 				r.add(fmt.Sprintf("saves in %s: %s", def.Name, text), player, true)

@@ -5,10 +5,17 @@ import (
 	"slices"
 )
 
+// Sample is a player's save, which may be empty, and some of the grants that wait for it.
+type Sample struct {
+	Stored
+	Grants []Grant
+}
+
 // SampleSaves returns up to limit saves with a name, by player. They are those of the lowest ids, which for guests and
-// accounts are random. It works on every version of the schema, also on a database without tables.
-func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample map[string]Stored, err error) {
-	sample = map[string]Stored{}
+// accounts are random. It adds the players of up to a tenth as many different waiting grants of each kind. It works on
+// every version of the schema, also on a database without tables.
+func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample map[string]Sample, err error) {
+	sample = map[string]Sample{}
 	err = s.view(ctx, func(c *conn) {
 		if !s.hasTable(c, "overtime_saves") {
 			return
@@ -19,9 +26,32 @@ func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample
 		}
 		var player, versions string
 		var data []byte
-		c.each(`SELECT player, data, `+column+` FROM overtime_saves WHERE game = $1 AND length(data) > 0
-			ORDER BY player LIMIT $2`, []any{name, limit}, []any{&player, &data, &versions},
-			func() { sample[player] = Stored{Data: data, Versions: parseVersions(versions)} })
+		read := func(rest string, arg any) {
+			c.each(`SELECT player, data, `+column+` FROM overtime_saves WHERE game = $1 AND length(data) > 0 `+rest,
+				[]any{name, arg}, []any{&player, &data, &versions},
+				func() { sample[player] = Sample{Stored: Stored{Data: data, Versions: parseVersions(versions)}} })
+		}
+		read(`ORDER BY player LIMIT $2`, limit)
+		if !s.hasTable(c, "overtime_grants") {
+			return
+		}
+		for _, g := range c.sampleGrants(name, max(1, limit/10)) {
+			if _, known := sample[g.Player]; !known {
+				read(`AND player = $2`, g.Player)
+			}
+			sample[g.Player] = Sample{sample[g.Player].Stored, append(sample[g.Player].Grants, g)}
+		}
 	})
 	return sample, err
+}
+
+func (c *conn) sampleGrants(name string, ofEachKind int) (list []Grant) {
+	g := Grant{Game: name}
+	c.each(`SELECT id, player, kind, data FROM overtime_grants WHERE id IN (SELECT id FROM (
+			SELECT MIN(id) AS id, ROW_NUMBER() OVER (PARTITION BY kind ORDER BY digest) AS n
+			FROM overtime_grants WHERE settled <= 0 AND game = $1 GROUP BY kind, digest) AS different WHERE n <= $2)
+		ORDER BY sent, id`, []any{name, ofEachKind}, []any{&g.ID, &g.Player, &g.Kind, &g.Data},
+		func() { list = append(list, g) })
+	c.readReleases(list)
+	return list
 }

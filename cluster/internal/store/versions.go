@@ -1,6 +1,10 @@
 package store
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/overtime-server/overtime/game/journal"
+)
 
 // Versions are those of a program's games that share a save, by the games' names. The column versions has them as JSON
 // for the program that wrote the save, and is empty if that is not known. A save that keeps the members of a later
@@ -40,4 +44,14 @@ type Stored struct {
 	Data     []byte
 	Versions Versions // may be nil
 	Receipts Receipts // only for an Entrant who asks for them
+}
+
+// Marked returns the save as a match of a game holds it, in a program with some versions; see journal.MarkSave. If only
+// another game's version is later, the mark has this one's.
+func (x Stored) Marked(own Versions, game string) string {
+	var later uint32
+	if x.Versions.After(own) {
+		later = max(x.Versions[game], own[game])
+	}
+	return journal.MarkSave(string(x.Data), later)
 }

@@ -11,13 +11,9 @@ import (
 
 func (s *Service) versions(name string) store.Versions { return s.host.Games().SaveVersions(name) }
 
-// marked returns a stored save as a match holds it. If only another game's version is later, the mark has this one's.
+// marked returns a stored save as a match holds it.
 func (s *Service) marked(i *loop.Info, x store.Stored) string {
-	var later uint32
-	if own := s.versions(s.saveName(i)); x.Versions.After(own) {
-		later = max(x.Versions[i.Game], own[i.Game])
-	}
-	return journal.MarkSave(string(x.Data), later)
+	return x.Marked(s.versions(s.saveName(i)), i.Game)
 }
 
 // unmarked returns a save of a match as the store takes it.

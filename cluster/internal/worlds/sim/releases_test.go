@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -87,6 +88,11 @@ func (s *studio) wantOpen() {
 func (s *studio) deploy(version uint32) {
 	s.note("deploy %d", version)
 	s.version, s.Games = version, estateVersion(version)
+	for _, line := range rehearse(s.RealmWorld, s.Games) { // no deploy here fails, or loses anything
+		if !strings.Contains(line, "panic: a bug in a handler") {
+			s.Fail("after %q, the rehearsal finds: %s", s.story, line)
+		}
+	}
 	for _, n := range s.Alive() {
 		if s.Single {
 			s.Boot(s.ShutDown(0, n)[0])

@@ -148,16 +148,16 @@ func wantPurse(w *simtest.RealmWorld, player string, gold int32) {
 	}
 }
 
-// The standby, or the file after a crash, has the state in which only the timers that panicked are missing.
-func TestSimDroppedTimersSurviveACrash(t *testing.T) {
+// The standby, or the file after a crash, has the state in which only the timers that panicked have not run.
+func TestSimWaitingTimersSurviveACrash(t *testing.T) {
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		restartWith(w, fragileRealm(false))
 		w.Stay("ga", "realm", "north")
 		id := w.Found("north", 1)
 		sowIn(w, id, 2, 0, 4, 0)
 		wantProblems(w, "panics of game realm that were survived in the last 5 minutes: 2")
-		if !w.Log.Has(`lost="{\"Gold\":0}"`) {
-			w.Fail("the log lacks the data of the dropped timer")
+		if !w.Log.Has(`data="{\"Gold\":0}"`) {
+			w.Fail("the log lacks the data of the timer that waits")
 		}
 		for _, n := range w.Alive() {
 			if n.Host.Get(id) == nil {
@@ -172,6 +172,7 @@ func TestSimDroppedTimersSurviveACrash(t *testing.T) {
 			break
 		}
 		time.Sleep(5 * time.Second)
+		wantProblems(w, "wait until game realm can handle them: 2")
 		w.WantWorld("north", id, 1+2+4-10)
 	})
 }

@@ -41,7 +41,7 @@ func worlds(c *Call) error {
 	c.Flags.StringVar(&w.game, "game", "", "`GAME` to list, or that has WORLD, which is a name or a match id")
 	c.Flags.StringVar(&w.name, "name", "", "`NAME` of an imported world; by default that in the file")
 	c.Flags.BoolVar(&w.replace, "replace", false, "let an import replace the world of its name")
-	c.Flags.StringVar(&w.reason, "reason", "", "`TEXT` for the server's log that says why a world is restored or imported")
+	c.Flags.StringVar(&w.reason, "reason", "", "`TEXT` for the server's log: why a world is restored or imported")
 	args, err := c.Parse(0, 3)
 	if err != nil {
 		return err

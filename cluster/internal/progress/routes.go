@@ -54,11 +54,11 @@ type playerRecord struct {
 	Ban     *store.Ban         `json:"ban,omitempty"`
 
 	Records map[string]saveRecord `json:"save_records" doc:"by the same names as saves"`
-	Grants  []grantRecord         `json:"grants,omitempty" doc:"up to 1,000 that wait, the oldest first; not in a search"`
+	Grants  []grantRecord         `json:"grants,omitempty" doc:"up to 1,000 that wait, oldest first; not in a search"`
 	Places  []place               `json:"places" doc:"the same matches, described"`
 
 	StableID  string        `json:"stable_id" doc:"the id by which games with stable ids know the player"`
-	Delivered []grantRecord `json:"delivered_grants,omitempty" doc:"the latest 100 of the last 30 days; not in a search"`
+	Delivered []grantRecord `json:"delivered_grants,omitempty" doc:"the latest 100 within 30 days; not in a search"`
 }
 
 // getPlayer includes what running matches have not written yet.

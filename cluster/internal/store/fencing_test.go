@@ -115,7 +115,8 @@ func (s *saveModel) save(x modelStep, decide decider) {
 		if s.current == m {
 			l = fencing.Lease{Current: true, Version: int64(s.version)}
 		}
-		return decide(l, fencing.Request{Version: int64(x.version), Stored: name(1 + s.data), Reclaim: x.do == "reclaim"})
+		return decide(l,
+			fencing.Request{Version: int64(x.version), Stored: name(1 + s.data), Reclaim: x.do == "reclaim"})
 	}
 	match, verdict := &s.matches[m], ask()
 	if verdict == fencing.Take {

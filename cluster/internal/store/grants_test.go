@@ -352,7 +352,8 @@ func TestBacklogIsOfferedInOrderAndInPortions(t *testing.T) {
 			check(t, err)
 			backlog, err := s.Backlogged(t.Context(), []string{"p", "q"})
 			check(t, err)
-			if !slices.EqualFunc(list, want, func(g Waiting, id int64) bool { return g.ID == id }) || backlog["p"] != more {
+			if !slices.EqualFunc(list, want, func(g Waiting, id int64) bool { return g.ID == id }) ||
+				backlog["p"] != more {
 				t.Fatalf("on offer: %v, backlog: %v; want %v", list, backlog, want)
 			}
 		}

@@ -20,9 +20,9 @@ func (s *Store) Named(ctx context.Context, name string, limit int) (ids []string
 			return
 		}
 		var parts []string
-		folded := fold(name)
+		folded, pattern := fold(name), "%"+candidates(norm.NFC.String(name))+"%"
 		c.each(`SELECT id, name FROM overtime_players WHERE lower(name) LIKE $1 AND name <> $2 AND moved_to = ''
-			ORDER BY seen DESC`, []any{"%" + candidates(norm.NFC.String(name)) + "%", name}, []any{&id, &found}, func() {
+			ORDER BY seen DESC`, []any{pattern, name}, []any{&id, &found}, func() {
 			switch other := fold(found); {
 			case other == folded && len(ids) < limit:
 				ids = append(ids, id)

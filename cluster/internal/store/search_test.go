@@ -7,7 +7,8 @@ import (
 
 func TestNamedIgnoresCaseAndNormalization(t *testing.T) {
 	both(t, func(t *testing.T, s *Store) {
-		for id, name := range map[string]string{"a": "Zoe\u0308", "b": "Иван", "c": "Zoe", "d": "50%_x", "e": "Lazoey"} {
+		for id, name := range map[string]string{"a": "Zoe\u0308", "b": "Иван", "c": "Zoe", "d": "50%_x",
+			"e": "Lazoey"} {
 			r := duel(id, id, "other")
 			r.Names = map[string]string{id: name}
 			check(t, s.Apply(t.Context(), r))

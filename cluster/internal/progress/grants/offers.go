@@ -228,7 +228,8 @@ func (x *grantSeat) wanted(waiting []store.Waiting) (ids, foreign []int64) {
 	def := x.m.Config().Game
 	other := func(g store.Waiting) bool { return g.Game != host.SaveName(def) }
 	waiting = slices.DeleteFunc(slices.Clone(waiting), other)
-	for _, g := range waiting[:min(len(waiting), journal.MaxReceipts)] { // a second tab can put any number back on offer
+	// The save of a second tab can put any number back on offer.
+	for _, g := range waiting[:min(len(waiting), journal.MaxReceipts)] {
 		_, accepted := x.accepted[g.ID]
 		switch {
 		case accepted || !x.online && g.Lease != int64(x.lease):
@@ -274,7 +275,7 @@ func (o *offerer) finish(out offered) {
 	}
 }
 
-// offer gives a match some grants in their order, and advances the backlog. It reads only the static fields of the seat.
+// offer gives a match some grants in their order, and advances the backlog. It reads only the seat's static fields.
 func (s *Service) offer(ctx context.Context, out offered, ids, foreign []int64) offered {
 	for batch := range slices.Chunk(ids, offerBatch) {
 		limited, cancel := context.WithTimeout(ctx, database.Timeout)
@@ -284,14 +285,25 @@ func (s *Service) offer(ctx context.Context, out offered, ids, foreign []int64) 
 			return out
 		}
 	}
-	if x, passed := out.seat, append(foreign, out.declined...); out.backlog {
-		out.failed = s.db.Write(ctx, func(ctx context.Context) error {
-			count, err := s.db.Store.Advance(ctx, x.player, host.SaveName(x.m.Config().Game), passed)
-			out.advanced = err == nil && count > len(passed)
-			return err
-		}) != nil
+	if out.backlog {
+		out.failed = s.advance(ctx, &out, append(foreign, out.declined...)) != nil
 	}
 	return out
+}
+
+// advance puts the next portion of a backlog on offer. Accepted grants make room only once their save is stored.
+func (s *Service) advance(ctx context.Context, out *offered, passed []int64) error {
+	player, save := out.seat.player, host.SaveName(out.seat.m.Config().Game)
+	if len(out.accepted) > 0 {
+		limited, cancel := context.WithTimeout(ctx, database.Timeout)
+		_ = s.cfg.Saves.Flush(limited, player, save) // or else the match stores it within seconds
+		cancel()
+	}
+	return s.db.Write(ctx, func(ctx context.Context) error {
+		count, err := s.db.Store.Advance(ctx, player, save, passed)
+		out.advanced = err == nil && count > len(passed)
+		return err
+	})
 }
 
 func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64) error {

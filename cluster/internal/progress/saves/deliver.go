@@ -122,7 +122,9 @@ func (s *Service) drain(ctx context.Context) {
 	if s.spool.len() > 0 {
 		s.Settle(ctx) // visits decide for whom results count
 	} else if s.db.WriteFailed() {
-		_ = s.retries.Run(func(timeout time.Duration) error { return s.db.WriteWithin(ctx, timeout, s.db.Store.TryWrite) })
+		_ = s.retries.Run(func(timeout time.Duration) error {
+			return s.db.WriteWithin(ctx, timeout, s.db.Store.TryWrite)
+		})
 	} else {
 		s.retries.Reset()
 	}

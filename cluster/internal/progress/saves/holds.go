@@ -76,7 +76,8 @@ func (s *Service) freeInTurn(in flushRequest) (ended bool) {
 	if err = s.cfg.ReleaseWorld(ctx, in.Match); err != nil {
 		s.unfreed.update(in.Match, func(time.Time) time.Time { return time.Now() })
 		if failed.IsZero() {
-			s.cfg.Log.Warn("a world that cannot be loaded keeps its saves; see release-saves", "match", in.Match, "err", err)
+			s.cfg.Log.Warn("a world that cannot be loaded keeps its saves; see release-saves",
+				"match", in.Match, "err", err)
 		}
 	}
 	return err == nil

@@ -183,7 +183,8 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (presence, er
 
 func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (flushResponse, error) {
 	out := flushResponse{Node: s.cfg.Peers.ID(), Presence: absent}
-	lasting := database.Urgently(s.cfg.Peers.Life())             // the call's deadline is too short for a distant database
+	lasting := database.Urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
+
 	if m := s.host.Get(in.Match); m != nil && m.Config().World { // reclaim has found it over, and Ended is at work
 		out.Failed = true
 	} else if m != nil {

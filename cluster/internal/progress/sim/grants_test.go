@@ -178,7 +178,7 @@ func TestSimNoGrantIsRefusedForTheirNumber(t *testing.T) {
 		w.Redeploy(time.Second)
 		w.Endure(time.Minute)
 		w.Stay("gb", "fair", "north")
-		time.Sleep(15 * time.Second)
+		time.Sleep(8 * time.Second) // less than between two regular writes of a save
 		bag, err := cluster.ReadSave[struct{ Tokens []int32 }](context.Background(), w.node(), "gb", "fair")
 		if distinct := len(slices.Compact(slices.Sorted(slices.Values(bag.Tokens)))); err != nil ||
 			distinct != len(w.fates()) || distinct != len(bag.Tokens) {

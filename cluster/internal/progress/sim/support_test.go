@@ -78,9 +78,11 @@ func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
 		ask(save, "full", "fix",
 			fmt.Sprintf(`{"json":{"Gold":2},"revision":"%.12x"}`, sha256.Sum256([]byte(`{"Gold":1}`))), http.StatusOK)
 		ask("POST /v1/players/gb/grants", "full", "fix", `{"kind":"token","data":77}`, http.StatusCreated)
-		ask(fmt.Sprint("DELETE /v1/players/gb/grants/", store.GrantID("key 1")), "full", "fix", "", http.StatusNoContent)
+		ask(fmt.Sprint("DELETE /v1/players/gb/grants/", store.GrantID("key 1")), "full", "fix", "",
+			http.StatusNoContent)
 		text, _ := os.ReadFile(log.Name())
-		if s := string(text); strings.Count(s, "kind=token data=77") != 2 || !strings.Contains(s, `old="{\"Gold\":1}"`) {
+		if s := string(text); strings.Count(s, "kind=token data=77") != 2 ||
+			!strings.Contains(s, `old="{\"Gold\":1}"`) {
 			t.Errorf("the log lacks the values:\n%s", s)
 		}
 		if s := string(text); strings.Count(s, `key=admin reason="100% lost"`) != 3 ||

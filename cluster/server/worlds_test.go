@@ -36,8 +36,9 @@ var fieldGame = structs.Rules[field]{
 
 func TestWorldsCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
+	log := logtest.New(t)
 	node, err := cluster.Start(cluster.Config{Games: []game.Def{fieldGame}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
-		Data: "data", Store: "off", AdminKey: "key", Log: logtest.New(t).Logger()})
+		Data: "data", Store: "off", AdminKey: "key", Log: log.Logger()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +73,7 @@ func TestWorldsCommand(t *testing.T) {
 	wantSown("east", 0, 1)
 	run("history east --game field", exitOK, "replaced")
 	run("export east 1", exitOK, `"Sown":2`)
-	run("restore east 1", exitOK, "continues")
+	run("restore east 1 --reason Grüße+100%25", exitOK, "continues")
 	wantSown("east", 0, 2)
 	run("history "+strings.Fields(run("list", exitOK, "west"))[4], exitOK, "replaced")
 
@@ -82,4 +83,7 @@ func TestWorldsCommand(t *testing.T) {
 	run("import data/lock", exitUsage, "nor a match file: line 1: ")
 	run("", exitUsage, "want list")
 	run("restore east", exitUsage, "want list")
+	if !log.Has("reason=Grüße+100%25") {
+		t.Error("the log lacks the reason of the restore")
+	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/internal/progress/grants"
+	"github.com/overtime-server/overtime/cluster/internal/rehearsal"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
 )
@@ -280,14 +281,14 @@ func (s *Service) describe(ctx context.Context, player, match string) string {
 	return "match " + match
 }
 
-// checkSave returns an admin.ErrInvalid if a save does not fit the type that a game on structs is known to have for
-// it. A save of a later version may have more members.
+// checkSave returns an admin.ErrInvalid if a save does not fit the type that a game on structs has for it.
+// A save of a later version may have more members.
 func (s *Service) checkSave(name string, save []byte, later bool) error {
 	for _, def := range s.host.Games() {
 		if !def.Saves || host.SaveName(def) != name {
 			continue
 		}
-		switch losses, err := saveLosses(def.WithDefaults(), save); {
+		switch losses, err := rehearsal.SaveLosses(def, save); {
 		case err != nil:
 			return invalid("the save does not fit the type of game %s: %v", def.Name, err)
 		case len(losses) > 0 && !later:
@@ -295,28 +296,6 @@ func (s *Service) checkSave(name string, save []byte, later bool) error {
 		}
 	}
 	return nil
-}
-
-// typesOnly is the name for which package structs makes a match without its settings and its Start, which may need a
-// real name.
-const typesOnly = "\x00types"
-
-// saveLosses returns nothing for a game that is not on package structs.
-func saveLosses(def game.Def, save []byte) (losses []string, err error) {
-	var m game.Match
-	defer func() {
-		if p := recover(); p != nil && m != nil {
-			err = fmt.Errorf("loading it panics: %v", p)
-		}
-	}()
-	m, failed := def.New(game.Setup{Seats: def.Seats, Hz: def.Hz, Name: typesOnly})
-	reviewer, ok := m.(interface {
-		SaveLosses(save []byte) (lines []string, checked bool, err error)
-	})
-	if ok && failed == nil {
-		losses, _, err = reviewer.SaveLosses(save)
-	}
-	return losses, err
 }
 
 func invalid(format string, args ...any) error {

@@ -46,6 +46,15 @@ func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
 				Handlers: []structs.Handler[farm]{
 					structs.PlayerSave(func(m *farm, _ uint32) *purse { return &m.Purse })},
 			}.Game())
+			for name, start := range map[string]error{"mine": nil, "cave": errors.New("there is no such map")} {
+				c.Games = append(c.Games, structs.Rules[farm]{ // without PlayerSave
+					Def:   game.Def{Name: name, Saves: true},
+					Start: func(*farm, game.Setup) error { return start },
+					Join: func(m *farm, t *structs.Tick, p game.Player) {
+						m.Purse, _ = structs.Saved[purse](t, p.Number)
+					},
+				}.Game())
+			}
 			c.Services, c.AdminKey, c.AdminReadKey = echoServices(), "full", "read"
 		})
 		ask := func(request, key, reason, body string, status int) {
@@ -72,10 +81,12 @@ func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
 		}
 		ask("POST /v1/players/ga/ban", "full", "Gr%C3%BC%C3%9Fe%0Aan alle", "{}", http.StatusNoContent)
 		nodetest.Inside(n).Progress.SetName(t.Context(), "gb", "Bo")
-		const save = "POST /v1/players/gb/saves/farm"
-		ask(save, "full", "typo", `{"json":{"Glod":1},"revision":""}`, http.StatusBadRequest)
-		ask(save, "full", "fix", `{"json":{"Gold":1},"revision":""}`, http.StatusOK)
-		ask(save, "full", "fix",
+		for _, name := range []string{"farm", "mine", "cave"} {
+			request := "POST /v1/players/gb/saves/" + name
+			ask(request, "full", "typo", `{"json":{"Glod":1},"revision":""}`, http.StatusBadRequest)
+			ask(request, "full", "fix", `{"json":{"Gold":1},"revision":""}`, http.StatusOK)
+		}
+		ask("POST /v1/players/gb/saves/farm", "full", "fix",
 			fmt.Sprintf(`{"json":{"Gold":2},"revision":"%.12x"}`, sha256.Sum256([]byte(`{"Gold":1}`))), http.StatusOK)
 		ask("POST /v1/players/gb/grants", "full", "fix", `{"kind":"token","data":77}`, http.StatusCreated)
 		ask(fmt.Sprint("DELETE /v1/players/gb/grants/", store.GrantID("key 1")), "full", "fix", "",

@@ -165,7 +165,7 @@ type Config struct {
 	// OnDelete, if not nil, is called after a player's data has been deleted and their sessions have ended, with all
 	// ids that they had. It removes what the game has of them; see Node.Lookup and Node.DeleteWorld. It runs at least
 	// once, on any node, also after a crash, and again with growing pauses until it returns nil. It must return when
-	// ctx ends, which is after a minute. Until it has succeeded, the player can enter no match.
+	// ctx ends, which is after a minute. The player can play again once it has succeeded, or after 5 minutes.
 	OnDelete func(ctx context.Context, n *Node, ids []string) error
 
 	// Boards declares leaderboards, by name or by a prefix followed by "*". A leaderboard has every option that any

@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/names"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
+	"github.com/overtime-server/overtime/cluster/internal/progress"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -45,19 +46,24 @@ func (n *Node) newWorlds() *worlds.Service {
 // Lookup returns the id of a game's match or world with a name, as for [Invoke]. Unlike [Node.Create], it creates none:
 // the error then wraps admin.ErrNotFound. Other errors are for an unknown game, and admin.ErrUnreachable.
 func (n *Node) Lookup(ctx context.Context, game, name string) (match string, err error) {
+	m, err := n.findNamed(ctx, game, name)
+	return m.ID, err
+}
+
+// findNamed returns only the id of a match that is no world.
+func (n *Node) findNamed(ctx context.Context, game, name string) (m admin.Match, err error) {
 	def, err := n.host.Games().Find(game)
 	if err != nil {
-		return "", err
+		return m, err
 	}
 	if name, err = names.Normalize(name); err != nil {
-		return "", fmt.Errorf("%w: %w", admin.ErrNotFound, err)
+		return m, fmt.Errorf("%w: %w", admin.ErrNotFound, err)
 	}
 	if def.Worlds {
-		world, err := n.storedWorld(ctx, def.Name, names.Prefix(def, name))
-		return world.ID, err
+		return n.storedWorld(ctx, def.Name, names.Prefix(def, name))
 	}
 	rec, err := n.router.Named(ctx, names.Prefix(def, name), true)
-	return rec.Match, err
+	return admin.Match{ID: rec.Match}, err
 }
 
 // storedWorld returns the world whose id has a prefix, and does not wake it.
@@ -78,19 +84,20 @@ func (n *Node) worldName(ctx context.Context, game, match string) string {
 // DeleteWorld ends a game's world with a name, and deletes its state and history for good. Its players keep their
 // saves, and first get the answers that they await. Other calls and timers are lost.
 //
-// It returns nil once there is no such world, so it can be repeated after an error.
+// It returns nil once there is no such world, so it can be repeated after an error. With the context of
+// Config.OnDelete, it spares a world that is so new that the player may have made it after their return.
 func (n *Node) DeleteWorld(ctx context.Context, game, name string) error {
 	if def, err := n.host.Games().Find(game); err == nil && !def.Worlds {
 		return fmt.Errorf("%w: game %s has no worlds", admin.ErrInvalid, def.Name)
 	}
-	id, err := n.Lookup(ctx, game, name)
-	if errors.Is(err, admin.ErrNotFound) {
+	world, err := n.findNamed(ctx, game, name)
+	if errors.Is(err, admin.ErrNotFound) || progress.Spares(ctx, world.Started) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	owner := n.id // any node can delete a world that does not run
+	id, owner := world.ID, n.id // any node can delete a world that does not run
 	if rec, live := n.router.Live(ctx, id); live {
 		owner = rec.Owner
 	}

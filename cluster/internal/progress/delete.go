@@ -3,6 +3,7 @@ package progress
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/lockout"
@@ -17,6 +18,7 @@ const (
 	hookTimeout    = time.Minute      // of Config.Deleted
 	hookWait       = 5 * time.Second  // of Delete for it; clients wait 10 s for the answer
 	maxHookPause   = 10 * time.Minute // between its attempts
+	entryWait      = 5 * time.Minute  // of the deleted player for its success
 	silenceTime    = time.Minute      // that it waits for silent nodes; their matches have moved by then
 )
 
@@ -54,23 +56,57 @@ type stillDeleting struct{}
 func (stillDeleting) Error() string { return "your earlier data is still being deleted" }
 func (stillDeleting) Unwrap() error { return netcode.ErrBusy }
 
+// deletingList is a copy of the ids for which Config.Deleted has yet to succeed, so that other players enter without a
+// query. It is immutable. The zero value is outdated.
+type deletingList struct {
+	ids  map[string]bool
+	read time.Time
+}
+
 // Deleting returns an error for a player to read while Config.Deleted has yet to succeed for them, and so would also
-// remove what they make. It is nil during an outage, through which games without saves stay open.
+// remove what they make. It is nil after entryWait, and during an outage, through which games without saves stay open.
 func (s *Service) Deleting(ctx context.Context, player string) error {
 	if s == nil || s.cfg.Deleted == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	var found bool
-	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
-		found, err = s.DB.Store.IsDeleting(ctx, s.players.IDs(player))
-		return err
-	})
-	if err != nil || !found {
+	list, ids := s.deleting.Load(), s.players.IDs(player)
+	if time.Since(list.read) > deletionsEvery || list.has(ids) {
+		list = s.reloadDeleting(ctx, list)
+	}
+	if !list.has(ids) {
 		return nil
 	}
 	return lockout.Mark(lockout.Deleting, stillDeleting{})
+}
+
+func (l *deletingList) has(ids []string) bool {
+	return slices.ContainsFunc(ids, func(id string) bool { return l.ids[id] })
+}
+
+// reloadDeleting returns an empty list if the store does not respond.
+func (s *Service) reloadDeleting(ctx context.Context, old *deletingList) *deletingList {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	list := &deletingList{read: time.Now()}
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		list.ids, err = s.DB.Store.Deleting(ctx, entryWait)
+		return err
+	})
+	if err != nil {
+		return &deletingList{}
+	}
+	s.deleting.CompareAndSwap(old, list) // unless the node has learned of a deletion meanwhile
+	return list
+}
+
+// deletionKey is the key of a deletion's time, in the context of Config.Deleted.
+type deletionKey struct{}
+
+// Spares reports whether ctx is that of Config.Deleted, and the player may have come back when something was
+// created. Half of entryWait is a margin for the clocks of other nodes.
+func Spares(ctx context.Context, created time.Time) bool {
+	deleted, ok := ctx.Value(deletionKey{}).(time.Time)
+	return ok && created.After(deleted.Add(entryWait/2))
 }
 
 // reserveFollowUp keeps other nodes from running Config.Deleted for a time, since only this one's can be waited for.
@@ -133,7 +169,7 @@ func (s *Service) followUp(ctx context.Context) bool {
 	err = s.endSessions(limited, x.Players)
 	cancel()
 	if err == nil || time.Since(x.Time) > silenceTime {
-		err = s.runHook(ctx, x.Players)
+		err = s.runHook(context.WithValue(ctx, deletionKey{}, x.Time), x.Players)
 	}
 	finish := func(ctx context.Context) error {
 		defer s.unerased.Store(true)

@@ -52,6 +52,9 @@ func (s *Service) endSessions(ctx context.Context, ids []string) error {
 }
 
 func (s *Service) handleForget(ctx context.Context, _ string, in forgetRequest) (out peers.Nothing, err error) {
+	if in.Fresh {
+		s.deleting.Store(&deletingList{})
+	}
 	if in.Match != "" {
 		if _, err := s.host.Find(in.Match); err != nil {
 			return out, err

@@ -61,6 +61,7 @@ type Service struct {
 	deletions    chan chan struct{} // room for one: this node has deleted a player; closed after the follow-up
 	hookFailures atomic.Uint64      // of Config.Deleted
 	unerased     atomic.Bool        // the files of SQLite may have copies of deleted rows
+	deleting     atomic.Pointer[deletingList]
 	eraseFailed  atomic.Bool
 
 	bans             atomic.Pointer[banList]
@@ -72,6 +73,7 @@ type Service struct {
 func Open(cfg Config) (s *Service, err error) {
 	s = &Service{cfg: cfg, deletions: make(chan chan struct{}, 1)}
 	s.bans.Store(&banList{})
+	s.deleting.Store(&deletingList{})
 	access := database.Config{Address: cfg.Address, Peers: cfg.Peers, Log: cfg.Log, Route: cfg.Route}
 	if s.DB, err = database.Open(access, s.loadBans); err != nil {
 		return nil, fmt.Errorf("store: %w", err)

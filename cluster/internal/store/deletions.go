@@ -76,22 +76,19 @@ func (s *Store) FinishDeletion(ctx context.Context, id int64) error {
 	})
 }
 
-// IsDeleting reports whether a Deletion has one of a player's ids, of which there must be at least one.
-func (s *Store) IsDeleting(ctx context.Context, ids []string) (found bool, err error) {
-	hashes := padded(ids)
-	for i, id := range hashes {
-		hashes[i] = hash([]byte(id.(string)))
-	}
+// Deleting returns the ids in the Deletions that are younger than an age.
+func (s *Store) Deleting(ctx context.Context, age time.Duration) (ids map[string]bool, err error) {
+	ids = map[string]bool{}
 	err = s.view(ctx, func(c *conn) {
 		var players string
-		c.each(`SELECT players FROM overtime_deletions WHERE EXISTS (SELECT 1 FROM overtime_deleted
-			WHERE hash IN (`+parameters(1, len(hashes))+`))`, hashes, []any{&players}, func() {
-			for id := range strings.FieldsSeq(players) {
-				found = found || slices.Contains(ids, id)
-			}
-		})
+		c.each(`SELECT players FROM overtime_deletions WHERE deleted > $1`, []any{now() - age.Milliseconds()},
+			[]any{&players}, func() {
+				for id := range strings.FieldsSeq(players) {
+					ids[id] = true
+				}
+			})
 	})
-	return found, err
+	return ids, err
 }
 
 // Tombstone is what the store knows of an id that has been deleted.

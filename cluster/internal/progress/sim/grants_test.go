@@ -153,7 +153,7 @@ func TestSimAServiceGivesAfterItsWorldIsDeleted(t *testing.T) {
 	})
 }
 
-func TestSimNoGrantIsRefusedForTheirNumber(t *testing.T) {
+func TestSimBacklogIsDeliveredOnce(t *testing.T) {
 	onFairs(t, nil, func(w *fairWorld) {
 		_, sender := w.Stay("ga", "cellar", "north") // which accepts no grants
 		_, receiver := w.Stay("gb", "cellar", "north")
@@ -367,6 +367,31 @@ func TestSimDeletedPlayerWaitsForTheHook(t *testing.T) {
 		broken.Store(false)
 		time.Sleep(10 * time.Second)
 		w.Stay("ga", "fair", "north")
+	})
+}
+
+func TestSimFailingHookNeitherLocksOutNorErasesANewWorld(t *testing.T) {
+	var runs atomic.Int32
+	hook := func(c *cluster.Config) {
+		c.OnDelete = func(ctx context.Context, n *cluster.Node, ids []string) error {
+			defer runs.Add(1)
+			return errors.Join(n.DeleteWorld(ctx, "fair", ids[0]), errors.New("a service is down"))
+		}
+	}
+	onFairs(t, hook, func(w *fairWorld) {
+		_, v := w.Stay("ga", "fair", "ga")
+		old := *v.Match.Load()
+		w.wantAnswer("DELETE /v1/players/ga", "", "", http.StatusNoContent)
+		time.Sleep(5*time.Minute + time.Second)
+		p, v := w.Stay("ga", "fair", "ga")
+		home := *v.Match.Load()
+		w.leave(p)
+		before := runs.Load()
+		time.Sleep(3 * time.Minute)
+		id, err := w.node().Lookup(context.Background(), "fair", "ga")
+		if id != home || id == old || runs.Load() == before {
+			w.T.Errorf("world %q after %d more runs, want %s: %v", id, runs.Load()-before, home, err)
+		}
 	})
 }
 

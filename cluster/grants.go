@@ -27,8 +27,9 @@ func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string
 // includes a repeat with other data by another version of the game.
 //
 // An error that wraps admin.ErrUnreachable means that the store may have the grant: repeat the call. After any other
-// error this call has given nothing. It wraps [game.ErrCallRefused] if the player is unknown or deleted, or no game
-// accepts the kind. It also wraps admin.ErrKeyReused if the key has been used for another grant.
+// error this call has given nothing. It wraps [game.ErrCallRefused] if the player is unknown or deleted, too many
+// grants wait for them, or no game accepts the kind. It also wraps admin.ErrKeyReused if the key has been used for
+// another grant.
 func (n *Node) Give(ctx context.Context, g game.Grant, key string) error {
 	if n.progress == nil {
 		return errNoStore

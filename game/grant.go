@@ -17,6 +17,7 @@ const (
 	MaxGrantData     = 4 << 10 // bytes of a grant's data
 	MaxWaitingGrants = 256     // grants on offer for one save at a time; further ones wait behind them
 	MaxWaitingGifts  = 192     // the same limit for the grants of matches, which leaves room for purchases
+	MaxGrantBacklog  = 20_000  // grants that wait behind those for one player; other players' gifts may fill half
 	MaxPendingWrites = 4096    // grants, and as many leaderboard writes, that a match has sent and the store lacks
 )
 
@@ -46,8 +47,8 @@ type GrantKind struct {
 // in the same tick.
 //
 // The outcome is an [Answer] in exactly one later Step, for which [Call.Grant] returns the grant. Its Err is nil once
-// the store has the grant. If it wraps [ErrCallRefused], the player never gets it: they are unknown or deleted, or
-// no game accepts the kind. After any other error, do not put the value back: they may
+// the store has the grant. If it wraps [ErrCallRefused], the player never gets it: they are unknown or deleted, too
+// many grants wait for them, or no game accepts the kind. After any other error, do not put the value back: they may
 // still get it, or it has never left the stored save of Grant.From.
 //
 // If Grant returns an error, the error wraps ErrCallRefused and no answer follows. In client-side prediction, Grant

@@ -25,6 +25,7 @@ type StoreCounters struct {
 type GrantCounters struct {
 	Sent, Refused      uint64
 	Accepted, Declined uint64
+	Overflowed         uint64 // those of Refused whose players had a full backlog
 }
 
 var (
@@ -42,6 +43,7 @@ var (
 
 	mGrants         = counter("grants_total", "Grants given to the store: sent or refused.", "outcome")
 	mGrantOffers    = counter("grant_offers_total", "Offers of grants to matches: accepted or declined.", "outcome")
+	mGrantOverflows = counter("grant_overflows_total", "Grants refused because too many wait for their player.")
 	mOnDeleteFailed = counter("on_delete_failures_total", "Runs of Config.OnDelete that failed, and will be repeated.")
 )
 
@@ -69,5 +71,6 @@ func (p putter) store(s *StoreCounters) {
 	p.value(mStoreSkipped, float64(s.Deleted), "deleted")
 	labelled(p, mGrants, map[string]uint64{"sent": s.Grants.Sent, "refused": s.Grants.Refused})
 	labelled(p, mGrantOffers, map[string]uint64{"accepted": s.Grants.Accepted, "declined": s.Grants.Declined})
+	p.value(mGrantOverflows, float64(s.Grants.Overflowed))
 	p.value(mOnDeleteFailed, float64(s.OnDeleteFailed))
 }

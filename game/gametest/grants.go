@@ -68,11 +68,22 @@ func (c *Cluster) keep(g game.Grant) error {
 	for key := range c.Saves {
 		known = known || key.Player == g.To
 	}
+	room := game.MaxWaitingGifts + game.MaxGrantBacklog
+	if g.From != "" && g.From != g.To {
+		room -= game.MaxGrantBacklog / 2
+	}
+	for i := range c.Grants {
+		if c.Grants[i].To == g.To {
+			room--
+		}
+	}
 	switch {
 	case !slices.ContainsFunc(c.Games, func(def game.Def) bool { return accepts(def, g.Kind) }):
 		return errors.New("no game accepts grant " + g.Kind)
 	case !known:
 		return errors.New(calls.NoPlayer)
+	case room <= 0:
+		return errors.New("too many grants wait for the player")
 	}
 	g.From = ""
 	c.Grants = append(c.Grants, g)

@@ -15,6 +15,13 @@ import (
 const queueEnd = `SELECT -settled FROM overtime_grants WHERE player = $1 AND game = $2 AND settled < 0
 	ORDER BY settled LIMIT 1`
 
+// isBacklogFull counts the backlogs of all of a player's saves, for which the index is enough.
+func (c *conn) isBacklogFull(owner string, gift bool) bool {
+	var count int
+	c.row(`SELECT COUNT(*) FROM overtime_grants WHERE player = $1 AND settled < 0`, []any{owner}, &count)
+	return count >= game.MaxGrantBacklog || gift && count >= game.MaxGrantBacklog/2
+}
+
 // Backlogged returns those of some players who have a backlog.
 func (s *Store) Backlogged(ctx context.Context, players []string) (found map[string]bool, err error) {
 	found = map[string]bool{}

@@ -25,7 +25,7 @@ func TestAGrantRemembersItsRelease(t *testing.T) {
 			c.exec(`UPDATE overtime_grants SET sent = id`)
 		}))
 		check(x, x.s.Prune(x.Context()))
-		list, err := x.s.Grants(x.Context(), []int64{2, 9})
+		list, err := x.s.Grants(x.Context(), 0, []int64{2, 9})
 		if err != nil || len(list) != 2 || list[0].Release != nil || !maps.Equal(list[1].Release, first.Release) {
 			x.Fatalf("after years: %+v, %v", list, err)
 		}

@@ -46,7 +46,7 @@ type Refusal string
 const (
 	NoPlayer  Refusal = "the player is unknown, or has been deleted"
 	NoKind    Refusal = "no game accepts grants of this kind"
-	TooMany   Refusal = "too many grants wait for the player" // only by v0.5.0
+	TooMany   Refusal = "too many grants wait for the player"
 	KeyReused Refusal = "the idempotency key was already used for something else"
 )
 
@@ -54,7 +54,8 @@ const (
 type Sending struct {
 	Grant
 	Seated  bool    // the player exists although the store may have nothing of them
-	Gift    bool    // it is from a match, and no purchase: it leaves room for those
+	Yields  bool    // it is from a match, and no purchase: it leaves room on offer for those
+	Gift    bool    // it is from another player, and leaves room in the backlog too
 	Refusal Refusal // of the sender, which counts unless the grant has been added before
 	Final   bool    // a repeat gets the same refusal, as a call must that can run on two nodes
 }
@@ -98,8 +99,10 @@ func (c *conn) addGrant(x *Sending) (added bool, refusal Refusal) {
 		refusal = NoPlayer
 	}
 	sent, settled := max(now(), last+1, end+1), int64(0)
-	if waiting >= game.MaxWaitingGrants || x.Gift && (waiting >= game.MaxWaitingGifts || end > 0) {
-		settled = -sent
+	if waiting >= game.MaxWaitingGrants || x.Yields && (waiting >= game.MaxWaitingGifts || end > 0) {
+		if settled = -sent; refusal == "" && c.isBacklogFull(owner, x.Gift) {
+			refusal = TooMany
+		}
 	}
 	row := []any{x.ID, owner, x.Game, x.Kind, x.Data, x.digest(), sent, settled, ""}
 	if refusal = cmp.Or(x.Refusal, refusal); refusal != "" {
@@ -148,8 +151,12 @@ func (s *Store) WaitingFor(ctx context.Context, players []string) (list []Waitin
 	return list, err
 }
 
-// Grants returns those of some grants that still wait, the oldest first. There must be 1 to 256 ids.
-func (s *Store) Grants(ctx context.Context, ids []int64) ([]Grant, error) {
+// Grants returns those of some grants that may be offered to the seat with a lease, the oldest first. There must be 1
+// to 256 ids.
+func (s *Store) Grants(ctx context.Context, lease int64, ids []int64) ([]Grant, error) {
+	if ids = s.receipts.withoutOld(lease, ids); len(ids) == 0 {
+		return nil, nil
+	}
 	args := padded(ids)
 	return s.grants(ctx, `settled + 0 = 0 AND id IN (`+parameters(1, len(args))+`) ORDER BY sent, id`, args)
 }

@@ -341,7 +341,7 @@ func TestBacklogIsOfferedInOrderAndInPortions(t *testing.T) {
 		var ids []int64
 		for id := range int64(3 * portion) {
 			g := sending(1000-id, "p")
-			g.Gift, ids = true, append(ids, g.ID)
+			g.Yields, ids = true, append(ids, g.ID)
 			x.send(g, true, "")
 		}
 		advance := func(passed, want []int64, more bool) {

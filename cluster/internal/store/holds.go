@@ -23,7 +23,7 @@ func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, 
 			c.fail(HeldError(row.Lease))
 		}
 		save, lease = row.stored(), s.leases.next(row.latest(), c.deletedAt(x.Player))
-		save.Receipts = receipts
+		save.Receipts = s.receipts.begin(lease, receipts)
 		c.assign(row, Lease{x.Match, lease})
 	})
 	return save, lease, err

@@ -43,7 +43,7 @@ func parseReceipts(text string) (r Receipts) {
 func (c *conn) receipts(owner, game string) (r Receipts) {
 	var id int64
 	c.each(`SELECT id FROM overtime_grants WHERE player = $1 AND game = $2 AND settled > $3
-		ORDER BY settled DESC, sent DESC LIMIT $4`, []any{owner, game, now() - receiptLife.Milliseconds(), maxReceipts},
+		ORDER BY settled DESC, sent DESC LIMIT $4`, []any{owner, game, now() - receiptLife.Milliseconds(), maxLogged},
 		[]any{&id}, func() { r = append(r, id) })
 	slices.Reverse(r)
 	return r
@@ -56,9 +56,12 @@ func (c *conn) settle(row saveRow, x *Save) {
 		c.exec(`UPDATE overtime_grants SET settled = 0, rival = 0`+where+` AND settled > 0 AND kind <> ''
 			AND rival >= $3 AND lease <> $3`, row.owner, row.game, x.Lease)
 	}
-	fresh := c.unsettled(x.Receipts)
+	all, fresh := c.logged.extend(x.Lease, x.Receipts), c.unsettled(x.Receipts)
 	if len(fresh) == 0 {
 		return
+	}
+	if len(all) > len(x.Receipts) && slices.Contains(fresh, x.Receipts[0]) { // the database may have lost older ones
+		fresh = c.unsettled(all)
 	}
 	var rival int64
 	c.row(`SELECT COALESCE(MAX(lease), 0) FROM overtime_leases`+where+` AND base = '' AND match_id <> ''
@@ -76,13 +79,13 @@ func (c *conn) settle(row saveRow, x *Save) {
 }
 
 func (c *conn) unsettled(receipts Receipts) Receipts {
-	if len(receipts) == 0 {
-		return nil
-	}
 	var id int64
-	settled, args := map[int64]bool{}, padded(receipts)
-	c.each(`SELECT id FROM overtime_grants WHERE settled > 0 AND id IN (`+parameters(1, len(args))+`)`, args,
-		[]any{&id}, func() { settled[id] = true })
+	settled := map[int64]bool{}
+	for batch := range slices.Chunk(receipts, maxReceipts) {
+		args := padded(batch)
+		c.each(`SELECT id FROM overtime_grants WHERE settled > 0 AND id IN (`+parameters(1, len(args))+`)`, args,
+			[]any{&id}, func() { settled[id] = true })
+	}
 	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(receipts))),
 		func(id int64) bool { return settled[id] })
 }

@@ -243,8 +243,6 @@ func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64,
 			(SELECT COUNT(*) FROM overtime_leases`+where+`)`+fromSave, []any{owner, game, match, hash([]byte(player))},
 			&row.data, &row.versions, &row.Match, &row.Lease.Lease, &row.newest, &row.rival, &row.offer,
 			&lease, &deleted, &last, &count)
-		save = row.stored()
-		save.Receipts = receipts
 		switch {
 		case names.IsWorld(row.Match):
 			c.fail(HeldError(row.Lease))
@@ -253,6 +251,8 @@ func (s *Store) Enter(ctx context.Context, x Entrant) (save Stored, lease int64,
 		case lease <= row.rival: // there is none, or it stands for a save without the latest grants
 			lease = s.leases.next(row.latest(), deleted)
 		}
+		save = row.stored()
+		save.Receipts = s.receipts.begin(lease, receipts)
 		c.exec(insertLease+`VALUES ($1, $2, $3, $4, 0, $5, '')`+onLease+`offered = excluded.offered, base = ''`,
 			owner, game, lease, match, max(now(), last+1))
 		if count >= maxLeases {

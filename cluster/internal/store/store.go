@@ -47,6 +47,7 @@ type Store struct {
 	file     os.FileInfo // of SQLite, when it was opened
 	migrated atomic.Bool
 	leases   leaseSource // locks itself
+	receipts receiptLog  // likewise
 }
 
 // HasSQLite reports whether the program links the driver for SQLite.
@@ -145,6 +146,7 @@ type conn struct {
 	ctx      context.Context
 	db       *sql.Conn
 	postgres bool
+	logged   *receiptLog
 	err      error
 
 	optimistic bool // lock assumes that no guest has moved to an account, which saves a round trip
@@ -306,7 +308,7 @@ func (s *Store) run(ctx context.Context, pool *sql.DB, f func(*conn)) error {
 		return err
 	}
 	defer db.Close()
-	c := &conn{ctx: ctx, db: db, postgres: s.driver == postgres}
+	c := &conn{ctx: ctx, db: db, postgres: s.driver == postgres, logged: &s.receipts}
 	if f(c); errors.Is(c.err, errReadOnly) || sqlState(c.err) == readOnlyTransaction {
 		c.discard() // its server has become a standby, and the address may lead to the new primary by now
 		s.closeIdle()

@@ -43,7 +43,7 @@ type Service struct {
 	db      *database.DB
 	notices chan string // players for whom a grant waits; nil if no game accepts any
 
-	sent, refused, accepted, declined atomic.Uint64
+	sent, refused, overflowed, accepted, declined atomic.Uint64
 }
 
 // New returns a Service. Call it before the node serves.
@@ -66,7 +66,7 @@ func (s *Service) Start() {
 // Counters counts the grants of this node by what has become of them.
 func (s *Service) Counters() admin.GrantCounters {
 	return admin.GrantCounters{Sent: s.sent.Load(), Refused: s.refused.Load(), Accepted: s.accepted.Load(),
-		Declined: s.declined.Load()}
+		Declined: s.declined.Load(), Overflowed: s.overflowed.Load()}
 }
 
 // Refusal wraps game.ErrCallRefused, and the problem that an HTTP API answers with.
@@ -105,7 +105,8 @@ func (s *Service) Kind(name string) (kind game.GrantKind, save string) {
 func (s *Service) Send(ctx context.Context, m *host.Match, tick uint32, g game.Grant, key string) error {
 	x := store.Sending{Final: true, Seated: slices.Contains(m.Info().Present, g.To)}
 	x.Release = s.cfg.Host.Games().ReleaseOf(m)
-	x.Gift = g.From != g.To
+	x.Yields = g.From != g.To
+	x.Gift = x.Yields && g.From != ""
 	if s.db.Down() {
 		return database.ErrDown
 	}
@@ -160,6 +161,9 @@ func (s *Service) addGrant(ctx context.Context, x store.Sending, g game.Grant, k
 		if err != nil {
 			return err
 		}
+	}
+	if why == store.TooMany {
+		s.overflowed.Add(1)
 	}
 	if why != "" {
 		s.refused.Add(1)

@@ -309,7 +309,7 @@ func (s *Service) advance(ctx context.Context, out *offered, passed []int64) err
 func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64) error {
 	var grants []store.Grant
 	err := s.db.Read(ctx, func(ctx context.Context) (err error) {
-		grants, err = s.db.Store.Grants(ctx, ids)
+		grants, err = s.db.Store.Grants(ctx, int64(out.seat.lease), ids)
 		return err
 	})
 	m := out.seat.m

@@ -224,7 +224,7 @@ var rules = map[string]rule{
 	"cluster/internal/signin/signintest": {},
 	"cluster/internal/store": {
 		own: []string{"cluster/internal/disk", "cluster/internal/epoch", "cluster/internal/names", "game",
-			"cluster/internal/store/fencing"},
+			"cluster/internal/store/fencing", "game/journal"},
 		modules: []string{"golang.org/x/text"}},
 	"cluster/internal/store/fencing":   {not: impure},
 	"cluster/internal/store/storetest": {modules: []string{sqlite, pgx}},

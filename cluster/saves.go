@@ -35,9 +35,9 @@ func (n *Node) ReadSave(ctx context.Context, player, name string) ([]byte, error
 	return data, err
 }
 
-func (n *Node) readSave(ctx context.Context, player, name string) (data []byte, later bool, err error) {
+func (n *Node) readSave(ctx context.Context, player, name string) (data []byte, writer int, err error) {
 	if _, err := n.saveLimit(player, name); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 	return n.progress.Saves.ReadSave(ctx, player, name)
 }
@@ -49,7 +49,7 @@ func (n *Node) readSave(ctx context.Context, player, name string) (data []byte, 
 // UpdateSave returns the error from change, a [*SaveHeldError], an error for a save that is too large, or any error of
 // [Node.ReadSave]. If the store fails or ctx is done during the write, the save may still have changed.
 func (n *Node) UpdateSave(ctx context.Context, player, name string, change func(save []byte) ([]byte, error)) error {
-	return n.updateSave(ctx, player, name, func(save []byte, _ bool) ([]byte, error) { return change(save) })
+	return n.updateSave(ctx, player, name, func(save []byte, _ int) ([]byte, error) { return change(save) })
 }
 
 func (n *Node) updateSave(ctx context.Context, player, name string, change saves.Change) error {
@@ -57,8 +57,8 @@ func (n *Node) updateSave(ctx context.Context, player, name string, change saves
 	if err != nil {
 		return err
 	}
-	holder, err := n.progress.Saves.UpdateSave(ctx, player, name, func(save []byte, later bool) ([]byte, error) {
-		save, err := change(save, later)
+	holder, err := n.progress.Saves.UpdateSave(ctx, player, name, func(save []byte, writer int) ([]byte, error) {
+		save, err := change(save, writer)
 		if err == nil && len(save) > limit {
 			err = fmt.Errorf("save %s is too large: %d bytes, the maximum is %d", name, len(save), limit)
 		}
@@ -97,9 +97,9 @@ func checkSharedSaves(games []game.Def) error {
 // zero value for a new player, and an error if the save does not decode into T.
 func ReadSave[T any](ctx context.Context, n *Node, player, name string) (T, error) {
 	var save, zero T
-	data, later, err := n.readSave(ctx, player, name)
+	data, writer, err := n.readSave(ctx, player, name)
 	if err == nil {
-		_, err = n.openSave(player, name, data, later, &save)
+		_, err = n.openSave(player, name, data, writer, &save)
 	}
 	if err != nil {
 		return zero, err
@@ -111,9 +111,9 @@ func ReadSave[T any](ctx context.Context, n *Node, player, name string) (T, erro
 // decode into T, UpdateSave returns an error and leaves it unchanged. If a later version of the game has written the
 // save, the members that T lacks are kept.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
-	return n.updateSave(ctx, player, name, func(data []byte, later bool) ([]byte, error) {
+	return n.updateSave(ctx, player, name, func(data []byte, writer int) ([]byte, error) {
 		var save T
-		encode, err := n.openSave(player, name, data, later, &save)
+		encode, err := n.openSave(player, name, data, writer, &save)
 		if err == nil {
 			err = change(&save)
 		}
@@ -124,9 +124,9 @@ func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change
 	})
 }
 
-func (n *Node) openSave(player, name string, data []byte, later bool, save any) (func() ([]byte, error), error) {
+func (n *Node) openSave(player, name string, data []byte, writer int, save any) (func() ([]byte, error), error) {
 	other := func(def game.Def) bool { return !def.Saves || host.SaveName(def) != name }
-	encode, err := structs.OpenSave(slices.DeleteFunc(slices.Clone(n.host.Games()), other), data, later, save)
+	encode, err := structs.OpenSave(slices.DeleteFunc(slices.Clone(n.host.Games()), other), data, writer, save)
 	if err != nil {
 		err = fmt.Errorf("save %s of player %s does not fit the type %s: %w",
 			name, player, reflect.TypeOf(save).Elem(), err)

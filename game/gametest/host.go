@@ -69,6 +69,9 @@ func (s *Sim) Leaver(player uint32) game.Player {
 // SaveIsLater reports whether LaterSaves has a player. Package structs calls it.
 func (s *Sim) SaveIsLater(player uint32) bool { return s.LaterSaves[player] && s.reaches(player) }
 
+// SaveIsEarlier reports whether EarlierSaves has a player. Package structs calls it.
+func (s *Sim) SaveIsEarlier(player uint32) bool { return s.EarlierSaves[player] && s.reaches(player) }
+
 // SawByKeyOnly returns false, as in every new match. Package structs calls it.
 func (s *Sim) SawByKeyOnly() bool { return false }
 
@@ -94,6 +97,9 @@ func (s *Sim) Save(player uint32, data []byte) {
 	}
 	if s.LaterSaves[player] && journal.MarkSave(string(data), 1) == string(data) { // it cannot carry the mark
 		delete(s.LaterSaves, player)
+	}
+	if string(data) != string(s.Saves[player]) {
+		delete(s.EarlierSaves, player)
 	}
 	s.Saves[player] = append([]byte(nil), data...)
 }

@@ -42,6 +42,10 @@ type Sim struct {
 	// LaterSaves may be set by a test of a rollback. It has the players whose saves a later version has written.
 	LaterSaves map[uint32]bool
 
+	// EarlierSaves may be set by a test of a release. It has the players whose saves an earlier version has written, so
+	// that new fields get their defaults.
+	EarlierSaves map[uint32]bool
+
 	CalledOff bool // the game has called this round or the match off
 
 	FinalScores map[uint32]int32 // the points passed to Tick.FinalScore in this round, by player number

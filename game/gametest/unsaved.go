@@ -43,7 +43,7 @@ func (s *Sim) fork() Sim {
 	c := *s
 	c.Players, c.seats, c.events = slices.Clone(s.Players), slices.Clone(s.seats), slices.Clone(s.events)
 	c.invocations, c.lineup = slices.Clone(s.invocations), hosting.NewLineup(s.lineup.Entries())
-	c.Saves, c.LaterSaves = maps.Clone(s.Saves), maps.Clone(s.LaterSaves)
+	c.Saves, c.LaterSaves, c.EarlierSaves = maps.Clone(s.Saves), maps.Clone(s.LaterSaves), maps.Clone(s.EarlierSaves)
 	c.FinalScores, c.leavers = maps.Clone(s.FinalScores), maps.Clone(s.leavers)
 	return c
 }

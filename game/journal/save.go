@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"strconv"
 	"strings"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 // A save that a later version of the game has written has a mark while it is in a match: in Join.Save, and in the
@@ -47,5 +49,20 @@ func RemarkSave(save string, from, to uint32) string {
 	}
 	return MarkSave(data, later)
 }
+
+// earlierMark has a version of 0 in two digits, which MarkSave never writes. To v0.5.0 it means nothing.
+const earlierMark = markEdge + "  " + markEdge
+
+// MarkEarlier notes in a save without a mark that an earlier version has written it, so that the fields which it lacks
+// are new. SplitSave removes this mark too.
+func MarkEarlier(save string) string {
+	if data, _ := SplitSave(save); data != save || !isComposite(save) || len(save+earlierMark) > game.MaxLargeSave {
+		return save
+	}
+	return save + earlierMark
+}
+
+// IsEarlier reports whether a save has the mark of MarkEarlier.
+func IsEarlier(save string) bool { return isComposite(save) && strings.HasSuffix(save, earlierMark) }
 
 func isComposite(data string) bool { return data != "" && (data[0] == '{' || data[0] == '[') }

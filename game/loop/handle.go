@@ -11,8 +11,9 @@ import (
 // Attach asks to let a link in; the sink's Joined or Refused answers at the next tick. Later calls with the link must
 // come after Joined. An id or name of more than journal.MaxString bytes is ErrSize.
 func (m *Match) Attach(l Link, a Attach) error {
-	if len(a.Who.ID) > journal.MaxString || len(a.Who.Name) > journal.MaxString ||
-		len(a.Who.Save) > m.core.head.SaveLimit() || len(a.Who.Receipts) > journal.MaxReceipts*journal.ReceiptSize {
+	save, _ := journal.SplitSave(a.Who.Save)
+	if len(a.Who.ID) > journal.MaxString || len(a.Who.Name) > journal.MaxString || len(a.Who.Save) > game.MaxLargeSave ||
+		len(save) > m.core.head.SaveLimit() || len(a.Who.Receipts) > journal.MaxReceipts*journal.ReceiptSize {
 		return ErrSize
 	}
 	if m.gate != nil && m.gate.held.Load() >= maxHeld {

@@ -84,6 +84,9 @@ func (h HostProxy) SawByKeyOnly() bool { return hosting.Of(h.To()).SawByKeyOnly(
 // SaveIsLater is for package structs.
 func (h HostProxy) SaveIsLater(player uint32) bool { return hosting.Of(h.To()).SaveIsLater(player) }
 
+// SaveIsEarlier is for package structs.
+func (h HostProxy) SaveIsEarlier(player uint32) bool { return hosting.Of(h.To()).SaveIsEarlier(player) }
+
 // Leaver is for package structs.
 func (h HostProxy) Leaver(player uint32) game.Player { return hosting.Of(h.To()).Leaver(player) }
 

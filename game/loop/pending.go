@@ -104,6 +104,12 @@ func (h host) SaveIsLater(number uint32) bool {
 	return later != 0
 }
 
+// SaveIsEarlier tells package structs whether a player's save has the mark of journal.MarkEarlier.
+func (h host) SaveIsEarlier(number uint32) bool {
+	p := h.c.presentOrLeaving(number)
+	return p != nil && journal.IsEarlier(p.who.Save)
+}
+
 // Leaver tells package structs who has sent a command, and has left in the same tick.
 func (h host) Leaver(number uint32) game.Player {
 	if p := h.c.presentOrLeaving(number); p != nil {
@@ -122,12 +128,19 @@ func (p *player) save() (data string, later uint32) {
 
 // remarkSaves is journal.RemarkSave for all saves of the match.
 func (c *Core) remarkSaves(from, to uint32) {
+	remark := func(save string) string {
+		_, later := journal.SplitSave(save)
+		if save = journal.RemarkSave(save, from, to); max(from, later) < to && c.def.TypeInfo != "" {
+			return journal.MarkEarlier(save)
+		}
+		return save
+	}
 	for _, p := range slices.Concat(c.players, c.parting) {
-		p.who.Save = journal.RemarkSave(p.who.Save, from, to)
+		p.who.Save = remark(p.who.Save)
 	}
 	for i := range c.progress.Saves {
 		x := &c.progress.Saves[i]
-		x.Data = journal.RemarkSave(x.Data, from, to)
+		x.Data = remark(x.Data)
 	}
 }
 

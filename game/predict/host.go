@@ -54,6 +54,7 @@ func (host) FinalScore(uint32, int32)     {}
 func (host) Log(string, ...any)           {}
 func (host) Save(uint32, []byte)          {}
 func (host) Saved(uint32) []byte          { return nil }
+func (host) SaveIsEarlier(uint32) bool    { return false }
 func (host) SaveIsLater(uint32) bool      { return false }
 func (host) Call(game.Call) error         { return nil }
 func (host) Transfer(game.Transfer) error { return nil }

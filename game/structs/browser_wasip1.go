@@ -69,9 +69,9 @@ func (*Tick) cancelTimer(uint32) bool              { return false }
 func (*Bot) setInput(any)                          {}
 func (*Bot) send(string, any)                      {}
 
-func decodeJSON([]byte, any) error              { return errBrowser }
-func decodeStored([]byte, any) error            { return errBrowser }
-func decodeAnswer(*game.Answer, any, any) error { return errBrowser }
+func decodeJSON([]byte, any) error                      { return errBrowser }
+func (*Tick) decode([]byte, any) error                  { return errBrowser }
+func (*Tick) decodeAnswer(*game.Answer, any, any) error { return errBrowser }
 
 // Save returns b unchanged. A prediction module never saves its state.
 func Save(b []byte, _ any) []byte { return b }

@@ -101,7 +101,6 @@ func checkJSON(t reflect.Type, path string, outer []reflect.Type) error {
 				return err
 			}
 		}
-		return checkStoredNames(t, path)
 	}
 	return nil
 }
@@ -116,13 +115,13 @@ func (p *program) handler(r trigger, name string) *callback {
 }
 
 // decodeAnswer fills in as much as it can, and returns the error for the handler.
-func decodeAnswer(a *game.Answer, request, reply any) error {
-	err := decodeStored(a.Request, request)
+func (t *Tick) decodeAnswer(a *game.Answer, request, reply any) error {
+	err := t.decode(a.Request, request)
 	if a.Err != nil {
 		return a.Err
 	}
 	if err == nil {
-		err = decodeStored(a.Reply, reply)
+		err = t.decode(a.Reply, reply)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: service %s: %w", game.ErrCallUnknown, a.Service, err)
@@ -149,7 +148,7 @@ func (t *Tick) call(s service, request any, note []byte) {
 		c.Timeout = t.ticks(s.Timeout)
 	}
 	var err error
-	if c.Request, err = t.encode(request); err != nil {
+	if c.Request, err = t.encode(request, game.MaxCallData-len(note)); err != nil {
 		err = errors.New("the request cannot be encoded as JSON, which has no NaN or infinity")
 	} else {
 		err = t.Tick.Call(c)

@@ -40,7 +40,7 @@ func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, va
 	}
 	run := func(s unsafe.Pointer, t *Tick, player uint32, data []byte) (any, error) {
 		var value T
-		if err := decodeStored(data, &value); err != nil {
+		if err := t.decode(data, &value); err != nil {
 			return nil, err
 		}
 		return nil, handler((*S)(s), t, player, value)
@@ -58,7 +58,7 @@ func GrantOutcome[S, T any](g Grant[T], handler func(s *S, t *Tick, playerID str
 	answer := func(s unsafe.Pointer, t *Tick, a *game.Answer) (any, error) {
 		var value T
 		sent, _ := a.Grant()
-		if decodeStored(sent.Data, &value) != nil {
+		if t.decode(sent.Data, &value) != nil {
 			t.Log("a part of the data of a grant does not fit its type, and is left out", "grant", g.Name)
 		}
 		handler((*S)(s), t, sent.To, value, a.Err)

@@ -13,14 +13,14 @@ import (
 
 // grantKind describes the grants of a handler for operators.
 func grantKind(h *callback) game.GrantKind {
-	example, _ := encodeStored(newOf(h.argument)) // declareHandlers checks the type
+	example, _ := marshal(newOf(h.argument)) // declareHandlers checks the type
 	check := func(data []byte) error { return checkStored(h.argument, data) }
 	return game.GrantKind{Name: h.name, Example: example, Check: check}
 }
 
 func (t *Tick) grant(g game.Grant, value any) {
 	var err error
-	if g.Data, err = t.encode(value); err != nil { // it could not be given back either
+	if g.Data, err = t.encode(value, game.MaxGrantData); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
 	oversized := len(g.Data) > game.MaxGrantData && t.match.handler(onGrantOutcome, g.Kind) == nil

@@ -43,7 +43,7 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 		m.markTimers(had)
 	}
 	m.runLoaded()
-	m.reloadLiveSaves(earlier)
+	m.reloadLiveSaves(earlier, change.From < change.To)
 	for _, x := range m.migrations {
 		if x.version > had {
 			x.run(m.state, &m.tick, change)

@@ -209,7 +209,7 @@ func (m *match) SaveLosses(save []byte) (lines []string, checked bool, err error
 	for key := range m.saveTypes.Range {
 		checked = true
 		t := key.(reflect.Type).Elem()
-		failed := loadSave(save, newOf(t))
+		failed := loadSave(adapt(t, save), newOf(t))
 		if failed == nil && m.setup.Name == typesOnly {
 			failed = checkLists(t, save)
 		}

@@ -5,7 +5,6 @@ package structs
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"sync"
@@ -13,7 +12,6 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
-	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // The struct of PlayerSave is a player's live save. At the end of each tick, their stored save is its JSON.
@@ -26,7 +24,7 @@ type liveSaves struct {
 	joining uint32 // the player whose Join runs, and whose save is not live yet
 	failed  error  // of the last SetSaved that did; see receive
 
-	rewritten []byte // the first that Tick.Save has written; see SaveLosses
+	rewritten []byte // the first that Tick.Save has written since the last join; see SaveLosses
 
 	saveChecks
 	payments
@@ -87,16 +85,16 @@ func (m *match) saveBytes(player uint32, data []byte) {
 
 // readLiveSave follows a write of a player's whole save by game logic.
 func (m *match) readLiveSave(player uint32) {
-	_ = m.replaceLiveSave(player, m.liveSave(player), fillMaps) // the next write fails too
+	_ = m.replaceLiveSave(player, m.liveSave(player), sameVersion) // the next write fails too
 }
 
 // loadLiveSave reads a save that another version may have written. defaults points to a struct of its type.
 func (m *match) loadLiveSave(player uint32, defaults any) error {
-	return m.replaceLiveSave(player, defaults, fillingFor(hosting.Of(m.tick.Host).SaveIsLater(player)))
+	return m.replaceLiveSave(player, defaults, m.tick.writerOf(player))
 }
 
 // replaceLiveSave replaces a player's live save by the stored one, unless that is empty or does not fit.
-func (m *match) replaceLiveSave(player uint32, defaults any, how filling) error {
+func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) error {
 	live, data := m.liveSave(player), []byte(nil)
 	if live != nil {
 		delete(m.saves.written, player)
@@ -107,15 +105,11 @@ func (m *match) replaceLiveSave(player uint32, defaults any, how filling) error 
 		return nil
 	}
 	stored := reflect.New(m.playerSave.argument)
-	if err := loadSave(data, stored.Interface()); err != nil {
+	if err := m.tick.loadSave(player, stored.Interface()); err != nil {
 		return err
 	}
-	decoded := Save(nil, stored.Interface())
-	how.fill(stored.Elem(), reflect.ValueOf(defaults).Elem(), data)
-	filled := !bytes.Equal(decoded, Save(nil, stored.Interface()))
-	if filled && !m.causes.Amended() || m.tick.ignoresTags(live) {
-		stored.Elem().SetZero()
-		_ = json.Unmarshal(data, stored.Interface()) // as v0.5.0 has in this tick
+	if by != sameVersion && m.amended() {
+		by.fill(stored.Elem(), reflect.ValueOf(defaults).Elem(), adapt(stored.Type(), data))
 	}
 	reflect.ValueOf(live).Elem().Set(stored.Elem())
 	return nil
@@ -155,6 +149,7 @@ func (m *match) writeLiveSaves() {
 }
 
 func (m *match) join(p game.Player) {
+	m.saves.rewritten = nil
 	if m.rules.Join != nil {
 		m.saves.joining = p.Number
 		m.rules.Join(m.state, &m.tick, p)
@@ -176,10 +171,8 @@ func (m *match) join(p game.Player) {
 
 // checkSave returns why a player's stored save cannot become their live save.
 func (t *Tick) checkSave(player uint32) error {
-	if data := t.Tick.Saved(player); len(data) > 0 {
-		if err := loadSave(data, newOf(t.server.playerSave.argument)); err != nil {
-			return fmt.Errorf("%w: %w", errSaveUnreadable, err)
-		}
+	if err := t.loadSave(player, newOf(t.server.playerSave.argument)); err != nil {
+		return fmt.Errorf("%w: %w", errSaveUnreadable, err)
 	}
 	return nil
 }

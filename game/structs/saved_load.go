@@ -3,6 +3,7 @@
 package structs
 
 import (
+	"encoding/json"
 	"fmt"
 	"reflect"
 )
@@ -10,10 +11,10 @@ import (
 // A save is loaded in three steps: it is decoded, its SaveConverter runs, and the fields that it lacks get their
 // defaults. Those are the values that Rules.Join gives a new player.
 
-// loadSave takes the first two steps, into a pointer.
+// loadSave takes the first two steps, from adapted JSON into a pointer.
 func loadSave(data []byte, save any) error {
-	if err := Unmarshal(data, save); err != nil {
-		return err
+	if err := json.Unmarshal(data, save); err != nil {
+		return explain(err)
 	}
 	return convertSave(save)
 }
@@ -73,72 +74,58 @@ func checkConverter(t reflect.Type) error {
 	return nil
 }
 
-// filling is what the fields get that a save lacks.
-type filling int
+// saveWriter is the version that has written a save. That decides what the fields get which it lacks: a player who has
+// spent their first gold must not get it again.
+type saveWriter int
 
 const (
-	// fillMaps leaves them empty, but makes the maps that the defaults have. It is for fields that have been left out
-	// on purpose: a player who has spent their first gold must not get it again.
-	fillMaps filling = iota
-	fillDefaults
+	earlierVersion saveWriter = iota - 1 // they are new, and get their defaults
+	sameVersion                          // or an unknown one: they have been left out on purpose, and stay zero
+	laterVersion                         // they have been removed: they stay empty, but maps are made as in the defaults
 )
-
-// fillingFor returns the filling of a save that a later version may have written.
-func fillingFor(later bool) filling {
-	if later {
-		return fillMaps
-	}
-	return fillDefaults
-}
 
 // fill completes v, which has been decoded from data. data is nil for a missing member. v may then share memory with
 // defaults. Both are addressable.
-func (how filling) fill(v, defaults reflect.Value, data []byte) {
+func (by saveWriter) fill(v, defaults reflect.Value, data []byte) {
 	v, defaults = settable(v), settable(defaults)
 	switch kind := storedKind(v.Type()); {
 	case kind == reflect.Struct:
-		how.fillFields(v, defaults, parseObject(data))
+		by.fillFields(v, defaults, parseObject(data))
 	case kind == reflect.Array && (data == nil || data[0] == '['):
 		list := append(parseArray(data), make([][]byte, v.Len())...)
 		for i := range v.Len() {
-			how.fill(v.Index(i), defaults.Index(i), list[i])
+			by.fill(v.Index(i), defaults.Index(i), list[i])
 		}
 	case defaults.IsZero():
-	case data == nil && how == fillDefaults && (v.IsZero() || kind == reflect.Map && v.Len() == 0):
+	case data == nil && by == earlierVersion && (v.IsZero() || kind == reflect.Map && v.Len() == 0):
 		v.Set(defaults)
 	case kind == reflect.Map && v.IsNil():
 		v.Set(reflect.MakeMap(v.Type()))
 	case kind == reflect.Pointer && !v.IsNil():
-		how.fill(v.Elem(), defaults.Elem(), data)
+		by.fill(v.Elem(), defaults.Elem(), data)
 	}
 }
 
-func (how filling) fillFields(v, defaults reflect.Value, o jsonObject) {
+func (by saveWriter) fillFields(v, defaults reflect.Value, o jsonObject) {
 	pair := func(index []int) (to, from reflect.Value, ok bool) {
 		to, missing := v.FieldByIndexErr(index)
 		from, err := defaults.FieldByIndexErr(index)
 		return to, from, missing == nil && err == nil
 	}
 	for _, f := range reflect.VisibleFields(v.Type()) {
-		switch to, from, ok := pair(f.Index); {
-		case !ok:
-		case f.Tag.Get("json") == "-" || !f.IsExported() && !f.Anonymous:
-			fillDefaults.fill(to, from, nil)
-		case f.Anonymous && f.Tag.Get("json") == "" && to.Kind() == reflect.Pointer && to.IsNil() && !from.IsNil():
+		to, from, ok := pair(f.Index)
+		if ok && f.Anonymous && f.Tag.Get("json") == "" && to.Kind() == reflect.Pointer && to.IsNil() && !from.IsNil() {
 			settable(to).Set(reflect.New(f.Type.Elem()))
 		}
 	}
-	fields := storedFields(v.Type())
-	found, _ := matchMembers(fields, o)
-	for i, f := range fields {
+	for _, f := range storedFields(v.Type()) {
+		data := o.get(f.plain, true)
 		switch to, from, ok := pair(f.index); {
 		case !ok:
-		case f.unsaved:
-			fillDefaults.fill(to, from, found[i].value)
-		case f.omitted && found[i].value == nil:
-			fillMaps.fill(to, from, nil)
+		case f.omitted && data == nil: // it may have been empty
+			laterVersion.fill(to, from, nil)
 		default:
-			how.fill(to, from, found[i].value)
+			by.fill(to, from, data)
 		}
 	}
 }

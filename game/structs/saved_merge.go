@@ -24,33 +24,29 @@ func MergeSave[T any](stored []byte, save T) ([]byte, error) {
 	if err := Unmarshal(stored, new(T)); err != nil {
 		return nil, err
 	}
-	return encodeSave(stored, &save, true)
+	return encodeSave(adapt(reflect.TypeFor[T](), stored), &save)
 }
 
-// encodeSave encodes the pointer save, to replace stored. It keeps unknown members only for a later version. Those of
-// an earlier one have been removed on purpose.
-func encodeSave(stored []byte, save any, later bool) ([]byte, error) {
-	t, r := reflect.TypeOf(save), reading{names: naming{ofSave: true}}
-	if needsRenaming(t) {
-		r.value(t, stored, "")
+// encodeSave encodes the pointer save. later is nil, or the adapted save of a later version, whose unknown members are
+// kept. Those of an earlier one have been removed on purpose.
+func encodeSave(later []byte, save any) ([]byte, error) {
+	if len(later) == 0 {
+		return encodeStored(save)
 	}
-	next, err := json.Marshal(save)
-	if err != nil {
-		return nil, err
-	}
-	next = r.names.apply(t, next)
-	if !later || len(stored) == 0 {
-		return next, nil
-	}
+	t := reflect.TypeOf(save)
 	present := newOf(t.Elem())
-	if err := unmarshal(stored, present); err != nil {
+	if err := json.Unmarshal(later, present); err != nil {
 		return nil, err
 	}
 	known, err := json.Marshal(present)
 	if err != nil {
 		return nil, err
 	}
-	return keepUnknown(t, bytes.TrimSpace(stored), r.names.apply(t, known), next), nil
+	next, err := json.Marshal(save)
+	if err != nil {
+		return nil, err
+	}
+	return noteNames(t, keepUnknown(t, bytes.TrimSpace(later), known, next)), nil
 }
 
 // keepUnknown returns next with what stored has and known lacks. known is stored after a way through the type t, or nil
@@ -102,14 +98,14 @@ func keepMembers(t reflect.Type, stored, known, next jsonObject) []byte {
 func keepInOmitted(t reflect.Type, name string, stored, known []byte) []byte {
 	for _, f := range visibleFields(t) {
 		kind := f.Type.Kind()
-		if !isMember(f, name) || kind != reflect.Struct && kind != reflect.Array || encodesItself(f.Type) {
+		if memberName(f) != name || kind != reflect.Struct && kind != reflect.Array || encodesItself(f.Type) {
 			continue
 		}
 		field, err := reflect.New(t).Elem().FieldByIndexErr(f.Index)
 		if err != nil { // it is behind an embedded pointer, which may have gone
 			return nil
 		}
-		zero, err := encodeStored(newOf(field.Type()))
+		zero, err := json.Marshal(reflect.New(field.Type()).Interface())
 		if err != nil {
 			return nil
 		}
@@ -132,7 +128,7 @@ func keepElements(t reflect.Type, stored, known, next [][]byte) []byte {
 		}
 		next = append(next, stored[min(len(stored), len(next)):]...)
 	} else {
-		for i, k := range pairElements(known[:min(len(stored), len(known))], next, idField(elem)) {
+		for i, k := range pairElements(known[:min(len(stored), len(known))], next, idMember(elem)) {
 			next[i] = keepUnknown(elem, stored[k], known[k], next[i])
 		}
 	}
@@ -141,17 +137,10 @@ func keepElements(t reflect.Type, stored, known, next [][]byte) []byte {
 
 // pairElements returns the index in known of the elements of next that have one. Those that are unchanged choose first,
 // since several may have one id.
-func pairElements(known, next [][]byte, id reflect.StructField) map[int]int {
+func pairElements(known, next [][]byte, id string) map[int]int {
 	pairs, taken := map[int]int{}, map[int]bool{}
 	whole := func(b []byte) string { return string(b) }
-	byID := func(b []byte) string {
-		for _, m := range parseObject(b).list {
-			if isMember(id, m.name) {
-				return string(m.value)
-			}
-		}
-		return ""
-	}
+	byID := func(b []byte) string { return string(parseObject(b).get(id, true)) }
 	for _, key := range []func([]byte) string{whole, byID} {
 		free := map[string][]int{}
 		for k, b := range known {
@@ -178,33 +167,25 @@ func memberType(t reflect.Type, name string) reflect.Type {
 	if t != nil && t.Kind() == reflect.Map {
 		return t.Elem()
 	}
-	if t == nil || t.Kind() != reflect.Struct {
-		return nil
-	}
-	for _, f := range storedFields(t) {
-		if f.name == name {
-			return f.typ
-		}
-	}
 	for _, f := range visibleFields(t) {
-		if isMember(f, name) {
+		if memberName(f) == name {
 			return f.Type
 		}
 	}
 	return nil
 }
 
-// idField returns the field that identifies an element.
-func idField(t reflect.Type) reflect.StructField {
-	id := reflect.StructField{Name: "ID"}
+// idMember returns the name of the member that identifies an element.
+func idMember(t reflect.Type) string {
+	name := "id"
 	for _, f := range visibleFields(t) {
 		if tag, _ := parseTag(f.Tag, ""); tag.has(wordID) {
-			return f
+			return memberName(f)
 		} else if f.Name == "ID" || f.Tag.Get("save") == "ID" {
-			id = f
+			name = memberName(f)
 		}
 	}
-	return id
+	return name
 }
 
 func visibleFields(t reflect.Type) []reflect.StructField {
@@ -217,10 +198,9 @@ func visibleFields(t reflect.Type) []reflect.StructField {
 	return reflect.VisibleFields(t)
 }
 
-// isMember reports whether a field can be stored under a name.
-func isMember(f reflect.StructField, member string) bool {
+func memberName(f reflect.StructField) string {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-	return sameWords(member, cmp.Or(name, f.Name)) || sameWords(member, cmp.Or(f.Tag.Get("save"), "-"))
+	return cmp.Or(name, f.Name)
 }
 
 // jsonObject is a JSON object in its order.

@@ -48,7 +48,7 @@ func (*scratchHost) End([]byte)                 {}
 
 // reloadLiveSaves gives the seated players the saves that they would have if they joined this version. earlier is the
 // state that has been loaded, or nil if it has this version's fields.
-func (m *match) reloadLiveSaves(earlier []byte) {
+func (m *match) reloadLiveSaves(earlier []byte, forwards bool) {
 	if m.playerSave == nil || len(m.seats) == 0 {
 		return
 	}
@@ -68,12 +68,16 @@ func (m *match) reloadLiveSaves(earlier []byte) {
 				defaults = made
 			}
 		}
-		err := m.loadLiveSave(s.Number, defaults)
+		by := m.tick.writerOf(s.Number)
+		if by == sameVersion && forwards { // only a server marks the saves
+			by = earlierVersion
+		}
+		err := m.replaceLiveSave(s.Number, defaults, by)
 		if len(m.tick.Tick.Saved(s.Number)) == 0 { // as without a store, and in a state of package gametest
 			err = convertSave(live)
 			for _, field := range added {
 				if to, from := field(addressOf(live)), field(addressOf(defaults)); to.IsValid() && from.IsValid() {
-					fillDefaults.fill(to, from, nil)
+					earlierVersion.fill(to, from, nil)
 				}
 			}
 		}

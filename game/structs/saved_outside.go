@@ -3,7 +3,6 @@
 package structs
 
 import (
-	"bytes"
 	"cmp"
 	"reflect"
 	"slices"
@@ -12,39 +11,31 @@ import (
 )
 
 // OpenSave loads a stored save into a pointer as a match of one of some games would: with its [SaveConverter], and with
-// the values that Rules.Join gives new fields. later says that a later version has written it. encode returns what to
-// store once the value has been changed. cluster.ReadSave and cluster.UpdateSave call OpenSave.
+// the values that Rules.Join gives new fields. writer is -1 if an earlier version has written it, 1 for a later one,
+// and else 0. encode returns what to store once the value has been changed. cluster.ReadSave and cluster.UpdateSave
+// call OpenSave.
 //
 // The error says that the save does not fit. Any goroutine may call it. A prediction module does not have it.
-func OpenSave(games []game.Def, stored []byte, later bool, save any) (encode func() ([]byte, error), err error) {
-	t := reflect.TypeOf(save).Elem()
-	encode = func() ([]byte, error) { return encodeSave(stored, save, later) }
+func OpenSave(games []game.Def, stored []byte, writer int, save any) (encode func() ([]byte, error), err error) {
+	t, by, later := reflect.TypeOf(save).Elem(), saveWriter(writer), []byte(nil)
+	encode = func() ([]byte, error) { return encodeSave(later, save) }
 	if len(stored) == 0 {
 		return encode, nil
 	}
-	if err := cmp.Or(checkConverter(t), Unmarshal(stored, save)); err != nil {
+	data, defaults := adapt(t, stored), newOf(t)
+	switch by {
+	case earlierVersion:
+		err = checkArrays(t, stored)
+	case laterVersion:
+		later = data
+	}
+	if err := cmp.Or(err, checkConverter(t), loadSave(data, save)); err != nil {
 		return nil, err
 	}
-	prepareConversion(save)
-	decoded, failed := encode()
-	if err := cmp.Or(failed, convertSave(save)); err != nil {
-		return nil, err
+	if by != sameVersion && slices.ContainsFunc(games, func(def game.Def) bool { return defaultSave(def, defaults) }) {
+		by.fill(reflect.ValueOf(save).Elem(), reflect.ValueOf(defaults).Elem(), data)
 	}
-	converted, err := encode()
-	if err != nil {
-		return nil, err
-	}
-	settled := withoutNew(t, stored, decoded, converted)
-	defaults := newOf(t)
-	if slices.ContainsFunc(games, func(def game.Def) bool { return defaultSave(def, defaults) }) {
-		fillingFor(later).fill(reflect.ValueOf(save).Elem(), reflect.ValueOf(defaults).Elem(), stored)
-	}
-	loaded, err := encode()
-	whole := encode
-	return func() ([]byte, error) {
-		next, err := whole()
-		return withoutNew(t, settled, loaded, next), err
-	}, err
+	return encode, nil
 }
 
 // defaultSave decodes a new player's save into a pointer, and reports whether the game has made one.
@@ -87,24 +78,4 @@ func (p *program) makeFirstSave() (data []byte) {
 		try(typesOnly)
 	}
 	return data
-}
-
-// withoutNew returns next without the fields that stored lacks and that are as in before. They get their defaults when
-// the player joins, since those may depend on the player, the match or the date.
-func withoutNew(t reflect.Type, stored, before, next []byte) []byte {
-	t = pointee(t)
-	if storedKind(t) != reflect.Struct || !bytes.HasPrefix(next, []byte("{")) || !bytes.HasPrefix(before, []byte("{")) {
-		return next
-	}
-	fields := storedFields(t)
-	had, _ := matchMembers(fields, parseObject(stored))
-	was, _ := matchMembers(fields, parseObject(before))
-	found, rest := matchMembers(fields, parseObject(next))
-	var list []jsonMember
-	for i, m := range found {
-		if m.value != nil && (had[i].value != nil || !bytes.Equal(m.value, was[i].value)) {
-			list = append(list, jsonMember{m.name, withoutNew(fields[i].typ, had[i].value, was[i].value, m.value)})
-		}
-	}
-	return encodeObject(append(list, rest...))
 }

@@ -3,10 +3,12 @@
 package structs
 
 import (
+	"bytes"
 	"errors"
 	"reflect"
 
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // These are worded here and not by the Go release, because they can become part of the state.
@@ -42,7 +44,7 @@ func (t *Tick) decodeSave(player uint32, save any) error {
 		}
 		t.server.saveTypes.Store(reflect.TypeOf(save), true)
 	}
-	if data := t.Tick.Saved(player); len(data) > 0 && loadSave(data, save) != nil {
+	if t.loadSave(player, save) != nil {
 		return errSaveUnreadable
 	}
 	return nil
@@ -64,10 +66,47 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 	return t.match.putSave(player, data)
 }
 
+// encodeSave returns the stored bytes for an unchanged save. A node that has just loaded the match encodes all saves,
+// in a tick in which the others do not.
 func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
-	later := hosting.Of(t.Host).SaveIsLater(player)
-	if !later && t.ignoresTags(save) {
-		return marshal(save)
+	stored, later := t.Tick.Saved(player), []byte(nil)
+	if t.writerOf(player) == laterVersion {
+		later = t.adapt(reflect.TypeOf(save), stored)
 	}
-	return encodeSave(t.Tick.Saved(player), save, later)
+	data, err := encodeSave(later, save)
+	if err != nil {
+		return nil, err
+	}
+	plain, note := journal.SplitNote(data)
+	if was, _ := journal.SplitNote(stored); note != "" && bytes.Equal(was, plain) {
+		return stored, nil
+	}
+	if note != "" && (!t.match.amended() || t.match.checkSize(data) != nil) {
+		return plain, nil
+	}
+	return data, nil
+}
+
+// loadSave is the function loadSave for a player's save, if they have one.
+func (t *Tick) loadSave(player uint32, save any) error {
+	data := t.Tick.Saved(player)
+	if len(data) == 0 {
+		return nil
+	}
+	if t.writerOf(player) == earlierVersion {
+		if err := checkArrays(reflect.TypeOf(save), data); err != nil && t.match.amended() {
+			return err
+		}
+	}
+	return loadSave(t.adapt(reflect.TypeOf(save), data), save)
+}
+
+func (t *Tick) writerOf(player uint32) saveWriter {
+	switch h := hosting.Of(t.Host); {
+	case h.SaveIsLater(player):
+		return laterVersion
+	case h.SaveIsEarlier(player):
+		return earlierVersion
+	}
+	return sameVersion
 }

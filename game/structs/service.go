@@ -50,7 +50,7 @@ func Answer[S, Q, A any](s Service[Q, A], handler func(s *S, t *Tick, request Q,
 	answer := func(state unsafe.Pointer, t *Tick, a *game.Answer) (any, error) {
 		var request Q
 		var reply A
-		failure := decodeAnswer(a, &request, &reply)
+		failure := t.decodeAnswer(a, &request, &reply)
 		if failure != nil {
 			reply = *new(A)
 		}

@@ -17,10 +17,11 @@ import (
 )
 
 // This file gives the values that a game stores as JSON the rules by which a state passes from version to version.
-// Package json encodes and decodes them, and their members are renamed afterwards or before.
+// They are written as package json has them. A note (journal.AddNote) has the saved names of renamed fields, by which
+// another version finds them: a member's path and its saved name in turn, separated by commas.
 
 // Marshal returns the JSON in which the value of a grant, timer, transfer or call is stored. It is that of
-// [json.Marshal], except that a field with the tag save:"Old" has that name. A prediction module does not have it.
+// [json.Marshal], with white space that records tags such as save:"Old". A prediction module does not have it.
 func Marshal(v any) ([]byte, error) { return encodeStored(v) }
 
 // Unmarshal decodes a save, or the result of [Marshal] in any version of the game, into a pointer. It ignores members
@@ -42,20 +43,16 @@ func encodeStored(v any) ([]byte, error) {
 	if err != nil || v == nil {
 		return data, err
 	}
-	return naming{}.apply(reflect.TypeOf(v), data), nil
+	return noteNames(reflect.TypeOf(v), data), nil
 }
 
-// encode is encodeStored in a tick.
-func (t *Tick) encode(v any) ([]byte, error) {
-	if t.ignoresTags(v) {
-		return json.Marshal(v)
+// encode is encodeStored in a tick. It leaves the note out rather than exceed a limit, in bytes.
+func (t *Tick) encode(v any, limit int) ([]byte, error) {
+	data, err := encodeStored(v)
+	if plain, note := journal.SplitNote(data); note != "" && (len(data) > limit || !t.match.amended()) {
+		return plain, nil
 	}
-	return encodeStored(v)
-}
-
-// ignoresTags reports whether a value has save tags, and the tick is one that v0.5.0 has run without them.
-func (t *Tick) ignoresTags(v any) bool {
-	return v != nil && needsRenaming(reflect.TypeOf(v)) && !t.match.causes.Amended()
+	return data, err
 }
 
 // decodeStored decodes what another version of the game or of a service may have encoded.
@@ -64,6 +61,22 @@ func decodeStored(data []byte, v any) error {
 		return errStored
 	}
 	return nil
+}
+
+// decode is decodeStored in a tick.
+func (t *Tick) decode(data []byte, v any) error {
+	if json.Unmarshal(t.adapt(reflect.TypeOf(v), data), v) != nil {
+		return errStored
+	}
+	return nil
+}
+
+// adapt is the function adapt, except in a tick that v0.5.0 has run without it.
+func (t *Tick) adapt(to reflect.Type, data []byte) []byte {
+	if own := adapt(to, data); bytes.Equal(own, data) || t.match.amended() {
+		return own
+	}
+	return data
 }
 
 // readable returns errStored or errLater for a value that has to wait for another version. A member that the type lacks
@@ -76,6 +89,9 @@ func (m *match) readable(data []byte, t reflect.Type) error {
 	later := writer > m.rules.Def.Version || writer == 0 && m.rolledBack()
 	if later && len(droppedMembers(t, data)) > 0 {
 		return errLater
+	}
+	if checkArrays(t, data) != nil {
+		return errStored
 	}
 	return nil
 }
@@ -101,18 +117,23 @@ func (m *match) RolledBackFrom() uint32 {
 	return 0
 }
 
-func unmarshal(data []byte, v any) error {
-	t := reflect.TypeOf(v)
-	if t == nil || !needsRenaming(t) {
-		err := json.Unmarshal(data, v)
-		if _, misfit := errors.AsType[*json.UnmarshalTypeError](err); !misfit {
-			return err
-		}
+func unmarshal(data []byte, v any) error { return json.Unmarshal(adapt(reflect.TypeOf(v), data), v) }
+
+// adapt returns stored JSON as package json needs it for a type. Members that the type lacks have their saved names.
+func adapt(t reflect.Type, data []byte) []byte {
+	if _, note := journal.SplitNote(data); t == nil || note == "" && !has(t, renamed) &&
+		(!has(t, numberList) || json.Unmarshal(data, newOf(t)) == nil) {
+		return data
 	}
-	if json.Valid(data) {
-		data = new(reading).value(t, data, "")
+	return read(t, data).adapted
+}
+
+// checkArrays reports an array that has become too short for its data.
+func checkArrays(t reflect.Type, data []byte) error {
+	if !has(t, array) {
+		return nil
 	}
-	return json.Unmarshal(data, v)
+	return read(t, data).cut
 }
 
 // explain words an error of package json for an operator.
@@ -150,8 +171,7 @@ func checkStored(t reflect.Type, data []byte) error {
 	if err := Unmarshal(data, newOf(t)); err != nil {
 		return err
 	}
-	var r reading
-	r.value(t, data, "")
+	r := read(t, data)
 	if len(r.unknown) > 0 {
 		return fmt.Errorf("unknown field %q", r.unknown[0].name)
 	}
@@ -160,8 +180,7 @@ func checkStored(t reflect.Type, data []byte) error {
 
 // checkLists refuses an operator's string for a list of numbers. Many words are valid base64.
 func checkLists(t reflect.Type, data []byte) error {
-	var r reading
-	r.value(t, data, "")
+	r := read(t, data)
 	if len(r.bytesAt) > 0 {
 		return fmt.Errorf("%s must be a list", cmp.Or(strings.TrimSuffix(r.bytesAt[0], "."), "the value"))
 	}
@@ -170,8 +189,7 @@ func checkLists(t reflect.Type, data []byte) error {
 
 // droppedMembers returns the sorted paths of the members that hold data, and that a type has no place for.
 func droppedMembers(t reflect.Type, data []byte) (paths []string) {
-	var r reading
-	r.value(t, data, "")
+	r := read(t, data)
 	for _, m := range r.unknown {
 		if holdsData(m.value) {
 			paths = append(paths, m.name)
@@ -197,10 +215,24 @@ func holdsData(value []byte) bool {
 
 // reading converts stored JSON into what package json decodes.
 type reading struct {
-	bytesAt []string // the paths at which formerBytes has read a string
+	saved map[string]string // the note: saved names by path
 
+	adapted []byte
 	unknown []jsonMember // named by their paths
-	names   naming       // those that the value has
+	bytesAt []string     // the paths at which formerBytes has read a string
+	cut     error        // says which array has no room for some data
+}
+
+func read(t reflect.Type, data []byte) *reading {
+	r := &reading{saved: map[string]string{}, adapted: data}
+	_, note := journal.SplitNote(data)
+	for names := strings.Split(note, ","); len(names) >= 2; names = names[2:] {
+		r.saved[names[0]] = names[1]
+	}
+	if json.Valid(data) {
+		r.adapted = r.value(t, data, "")
+	}
+	return r
 }
 
 func (r *reading) value(t reflect.Type, data []byte, path string) []byte {
@@ -226,16 +258,21 @@ func (r *reading) value(t reflect.Type, data []byte, path string) []byte {
 
 func (r *reading) structure(t reflect.Type, o jsonObject, path string) []byte {
 	fields := storedFields(t)
-	found, rest := matchMembers(fields, o)
-	var list []jsonMember
-	for i, m := range found {
-		if f := fields[i]; m.value != nil {
-			r.names.note(t, f, m.name)
-			list = append(list, jsonMember{f.plain, r.value(f.typ, m.value, path+f.plain+".")})
-		}
+	saved := make([]string, len(o.list))
+	for i, m := range o.list {
+		saved[i] = cmp.Or(r.saved[path+m.name], m.name)
 	}
-	for _, m := range rest {
+	var list []jsonMember
+	for i, f := range matchMembers(fields, o.list, saved) {
+		m := o.list[i]
+		if f != nil {
+			list = append(list, jsonMember{f.plain, r.value(f.typ, m.value, path+m.name+".")})
+			continue
+		}
 		r.unknown = append(r.unknown, jsonMember{path + m.name, m.value})
+		if !slices.ContainsFunc(fields, func(f storedField) bool { return strings.EqualFold(f.plain, saved[i]) }) {
+			list = append(list, jsonMember{saved[i], m.value})
+		}
 	}
 	return encodeObject(list)
 }
@@ -245,6 +282,9 @@ func (r *reading) list(t reflect.Type, list [][]byte, path string) []byte {
 		if t.Kind() == reflect.Array && i >= t.Len() {
 			name := strings.TrimSuffix(path, ".") + "[" + strconv.Itoa(t.Len()) + ":]"
 			r.unknown = append(r.unknown, jsonMember{name, element})
+			if holdsData(element) {
+				r.cut = fmt.Errorf("%s holds data, and does not fit an array of %d", name, t.Len())
+			}
 		} else {
 			list[i] = r.value(t.Elem(), element, path)
 		}
@@ -267,62 +307,38 @@ func (r *reading) formerBytes(t reflect.Type, data []byte, path string) []byte {
 	return r.list(t, list, path)
 }
 
-// naming converts what package json has encoded into stored JSON. A save keeps the names that it has, so that whoever
-// has written it can still read it.
-type naming struct {
-	kept   map[fieldKey]string
-	ofSave bool // fields that are tagged save:"-" are left out, unless they are kept
+// noteNames adds the note to what package json has encoded of a type.
+func noteNames(t reflect.Type, data []byte) []byte {
+	return journal.AddNote(data, strings.Join(appendNames(nil, t, data, ""), ","))
 }
 
-type fieldKey struct {
-	of    reflect.Type
-	plain string
-}
-
-func (n *naming) note(t reflect.Type, f storedField, name string) {
-	if f.unsaved || !strings.EqualFold(name, f.name) {
-		if n.kept == nil {
-			n.kept = map[fieldKey]string{}
-		}
-		n.kept[fieldKey{t, f.plain}] = name
-	}
-}
-
-func (n naming) apply(t reflect.Type, data []byte) []byte {
-	if !needsRenaming(t) || data[0] != '{' && data[0] != '[' {
-		return data
+func appendNames(names []string, t reflect.Type, data []byte, path string) []string {
+	if !has(t, tagged) {
+		return names
 	}
 	switch t = pointee(t); t.Kind() {
 	case reflect.Struct:
-		return n.structure(t, parseObject(data))
-	case reflect.Map:
-		list := parseObject(data).list
-		for i := range list {
-			list[i].value = n.apply(t.Elem(), list[i].value)
-		}
-		return encodeObject(list)
-	}
-	list := parseArray(data)
-	for i := range list {
-		list[i] = n.apply(t.Elem(), list[i])
-	}
-	return encodeArray(list)
-}
-
-func (n naming) structure(t reflect.Type, o jsonObject) []byte {
-	fields := storedFields(t)
-	var list []jsonMember
-	for _, m := range o.list {
-		if i := slices.IndexFunc(fields, func(f storedField) bool { return f.plain == m.name }); i >= 0 {
-			f, kept := fields[i], n.kept[fieldKey{t, m.name}]
-			if f.unsaved && n.ofSave && kept == "" {
+		o := parseObject(data)
+		for _, f := range storedFields(t) {
+			value := o.byName[f.plain]
+			if value == nil {
 				continue
 			}
-			m = jsonMember{cmp.Or(kept, f.name), n.apply(f.typ, m.value)}
+			if pair := path + f.plain + "," + f.name; f.name != f.plain && !slices.Contains(names, pair) {
+				names = append(names, pair)
+			}
+			names = appendNames(names, f.typ, value, path+f.plain+".")
 		}
-		list = append(list, m)
+	case reflect.Map:
+		for _, m := range parseObject(data).list {
+			names = appendNames(names, t.Elem(), m.value, path)
+		}
+	default:
+		for _, element := range parseArray(data) {
+			names = appendNames(names, t.Elem(), element, path)
+		}
 	}
-	return encodeObject(list)
+	return names
 }
 
 func encodeObject(list []jsonMember) []byte {

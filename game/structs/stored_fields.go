@@ -16,14 +16,13 @@ type storedField struct {
 	typ     reflect.Type
 	index   []int  // through embedded structs
 	plain   string // its name for package json
-	name    string // under which it is written
+	name    string // its saved name, which all versions share
 	former  string // of its save tag
 	named   bool   // by a json tag
 	omitted bool   // if it is empty
-	unsaved bool   // it is tagged save:"-"
 }
 
-var storedFieldCache, saveTagCache sync.Map // by reflect.Type
+var storedFieldCache, traitCache sync.Map // by reflect.Type
 
 // storedFields returns the fields that package json encodes of a struct.
 func storedFields(t reflect.Type) []storedField {
@@ -33,6 +32,11 @@ func storedFields(t reflect.Type) []storedField {
 	all := flatten(t, nil, nil)
 	hidden := func(f storedField) bool { return slices.ContainsFunc(all, f.hiddenBy) }
 	list := slices.DeleteFunc(slices.Clone(all), hidden)
+	for i, f := range list {
+		if slices.ContainsFunc(all, func(g storedField) bool { return g.name == f.name && g.plain != f.plain }) {
+			list[i].name = f.plain // the tag names another field, which v0.5.0 allows
+		}
+	}
 	storedFieldCache.Store(t, list)
 	return list
 }
@@ -65,7 +69,7 @@ func flatten(t reflect.Type, index []int, outer []reflect.Type) (list []storedFi
 		follows := name == "" || name != f.Name && sameWords(name, f.Name) // so it has been renamed with the field
 		switch {
 		case x.former == "-":
-			x.former, x.unsaved = "", true
+			x.former = ""
 		case x.former != "" && follows && !strings.EqualFold(x.former, x.plain):
 			x.name = x.former
 		}
@@ -96,79 +100,90 @@ func storedKind(t reflect.Type) reflect.Kind {
 	return t.Kind()
 }
 
-// needsRenaming reports whether a type has a field for which package json alone may use the wrong member.
-func needsRenaming(t reflect.Type) bool {
-	found, ok := saveTagCache.Load(t)
+// A trait is something within a type for which package json alone is not enough.
+type trait uint8
+
+const (
+	tagged     trait = 1 << iota // a field whose saved name is not its name in JSON
+	renamed                      // a field whose member may have another name
+	numberList                   // it may have been a []byte
+	array
+)
+
+func has(t reflect.Type, x trait) bool {
+	found, ok := traitCache.Load(t)
 	if !ok {
-		found = findRenaming(t, map[reflect.Type]bool{})
-		saveTagCache.Store(t, found)
+		found = findTraits(t, map[reflect.Type]bool{})
+		traitCache.Store(t, found)
 	}
-	return found.(bool)
+	return found.(trait)&x != 0
 }
 
-func findRenaming(t reflect.Type, seen map[reflect.Type]bool) bool {
+func findTraits(t reflect.Type, seen map[reflect.Type]bool) (found trait) {
 	t = pointee(t)
 	if seen[t] {
-		return false
+		return 0
 	}
 	seen[t] = true
-	switch storedKind(t) {
+	switch kind := storedKind(t); kind {
 	case reflect.Slice, reflect.Array, reflect.Map:
-		return findRenaming(t.Elem(), seen)
+		found = findTraits(t.Elem(), seen)
+		if elem := (node{kind: t.Elem().Kind()}); kind != reflect.Map && (elem.isInteger() || elem.isFloat()) {
+			found |= numberList
+		}
+		if kind == reflect.Array {
+			found |= array
+		}
 	case reflect.Struct:
-		return slices.ContainsFunc(storedFields(t), func(f storedField) bool {
-			return f.former != "" || f.unsaved || strings.Contains(f.plain, "_") || findRenaming(f.typ, seen)
-		})
+		for _, f := range storedFields(t) {
+			if found |= findTraits(f.typ, seen); f.name != f.plain {
+				found |= tagged
+			}
+			if f.former != "" || strings.Contains(f.plain, "_") {
+				found |= renamed
+			}
+		}
 	}
-	return false
+	return found
 }
 
-// matchMembers returns the member of an object for each field, which is zero if there is none, and the other members.
+// matchMembers returns the field of each member of an object, or nil. saved has the members' saved names.
 //
-// Up to v0.5.0, a field with a save tag was written under its plain name. So that name counts, unless it is what
-// another field is written under and nothing shows that the object is that old.
-func matchMembers(fields []storedField, o jsonObject) (found, rest []jsonMember) {
-	found, rest = make([]jsonMember, len(fields)), slices.Clone(o.list)
-	take := func(matches func(f storedField, m jsonMember) bool) {
+// v0.5.0 and operators write no note. So a field's plain name counts, unless it is another field's saved name and
+// nothing shows that the object is one of theirs.
+func matchMembers(fields []storedField, members []jsonMember, saved []string) []*storedField {
+	found, taken := make([]*storedField, len(members)), make([]bool, len(fields))
+	take := func(matches func(f storedField, k int) bool) {
 		for i, f := range fields {
-			for k := len(rest) - 1; k >= 0 && found[i].value == nil; k-- {
-				if matches(f, rest[k]) {
-					found[i] = rest[k]
-					rest = slices.Delete(rest, k, k+1)
+			for k := len(members) - 1; k >= 0 && !taken[i]; k-- {
+				if found[k] == nil && matches(f, k) {
+					found[k], taken[i] = &fields[i], true
 				}
 			}
 		}
 	}
-	isPlain := func(f storedField, m jsonMember) bool {
-		return f.name != f.plain && strings.EqualFold(f.plain, m.name) && unmarshal(m.value, newOf(f.typ)) == nil
+	isPlain := func(f storedField, k int) bool {
+		return strings.EqualFold(f.plain, members[k].name) && unmarshal(members[k].value, newOf(f.typ)) == nil
 	}
-	take(func(f storedField, m jsonMember) bool {
-		return isPlain(f, m) && !slices.ContainsFunc(fields, func(g storedField) bool {
-			return strings.EqualFold(g.name, m.name)
+	lacksNote := func(f storedField, k int) bool {
+		return f.name != f.plain && saved[k] == members[k].name && isPlain(f, k)
+	}
+	take(func(f storedField, k int) bool {
+		return lacksNote(f, k) && !slices.ContainsFunc(fields, func(g storedField) bool {
+			return strings.EqualFold(g.name, saved[k])
 		})
 	})
-	if len(rest) < len(o.list) {
-		take(isPlain)
+	if slices.Contains(taken, true) {
+		take(lacksNote)
 	}
-	take(func(f storedField, m jsonMember) bool { return m.name == f.name })
-	take(func(f storedField, m jsonMember) bool { return strings.EqualFold(m.name, f.name) })
-	take(func(f storedField, m jsonMember) bool {
-		return f.former != "" && sameWords(m.name, f.former) ||
-			strings.Contains(f.plain, "_") && sameWords(m.name, f.name)
+	take(func(f storedField, k int) bool { return saved[k] == f.name })
+	take(func(f storedField, k int) bool { return strings.EqualFold(saved[k], f.name) })
+	take(func(f storedField, k int) bool {
+		return f.former != "" && sameWords(saved[k], f.former) ||
+			strings.Contains(f.plain, "_") && sameWords(saved[k], f.name)
 	})
-	return found, rest
+	take(isPlain) // for a type that shares the value, and lacks the tag
+	return found
 }
 
 func newOf(t reflect.Type) any { return reflect.New(t).Interface() }
-
-// checkStoredNames reports two fields of a struct that would be written under one name.
-func checkStoredNames(t reflect.Type, path string) error {
-	fields := storedFields(t)
-	for i, f := range fields {
-		if slices.ContainsFunc(fields[:i], func(g storedField) bool { return g.name == f.name }) {
-			return mistake(path+": "+t.Name()+"."+f.plain,
-				"another field is also saved as "+f.name+"; change the save tag")
-		}
-	}
-	return nil
-}

@@ -15,7 +15,7 @@ func Timer[S, E any](handler func(s *S, t *Tick, event E)) Handler[S] {
 	}
 	run := func(s unsafe.Pointer, t *Tick, _ uint32, data []byte) (any, error) {
 		var event E
-		err := decodeStored(data, &event)
+		err := t.decode(data, &event)
 		if err == nil {
 			handler((*S)(s), t, event)
 		}

@@ -5,6 +5,7 @@ package structs
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"sort"
@@ -90,7 +91,7 @@ func (t *Tick) addTimer(due uint32, date string, event any) uint32 {
 	if v := reflect.Indirect(reflect.ValueOf(event)); v.IsValid() {
 		name = t.server.timers[v.Type()]
 	}
-	data, err := t.encode(event)
+	data, err := t.encode(event, math.MaxInt)
 	switch {
 	case name == "":
 		panic(fmt.Sprintf("structs: %T has no handler; add a structs.Timer for it to Rules.Handlers", event))

@@ -50,7 +50,7 @@ func Arrival[S, T any](x Transfer[T], handler func(s *S, t *Tick, data T, a game
 func transferHandler[S, T, E any](r trigger, x Transfer[T], handler func(*S, *Tick, T, E)) Handler[S] {
 	run := func(s unsafe.Pointer, t *Tick, encoded []byte, event any) {
 		var data T
-		if len(encoded) > 0 && decodeStored(encoded, &data) != nil {
+		if len(encoded) > 0 && t.decode(encoded, &data) != nil {
 			t.Log("a part of the data of a transfer does not fit its type, and is left out", "transfer", x.Name)
 		}
 		handler((*S)(s), t, data, event.(E))

@@ -1,6 +1,7 @@
 package structs_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"testing"
 
@@ -89,7 +90,7 @@ func holdingDepot[T any](d *depot, def game.Def, see func(T), task func() (T, bo
 		case "save outside a match":
 			var encode func() ([]byte, error)
 			held = new(T)
-			encode, err = structs.OpenSave(nil, d.parcel, d.writer > def.Version, held)
+			encode, err = structs.OpenSave(nil, d.parcel, cmp.Compare(d.writer, def.Version), held)
 			defer func() { d.parcel, _ = encode() }()
 		}
 		d.check(err)
@@ -122,6 +123,7 @@ func (d *depot) open(def game.Def, save []byte) {
 	d.player = d.sim.Join(game.Player{ID: "ada"})
 	d.sim.Saves = map[uint32][]byte{d.player: save}
 	d.sim.LaterSaves = map[uint32]bool{d.player: d.writer > def.Version}
+	d.sim.EarlierSaves = map[uint32]bool{d.player: d.writer < def.Version}
 	d.sim.Step()
 }
 

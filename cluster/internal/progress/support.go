@@ -247,7 +247,7 @@ func (s *Service) correctSave(c *admin.Call, in correctSaveIn) (out saveRecord, 
 		err = s.checkSave(in.Save, save, later)
 	}
 	replaced := save
-	change := func(old []byte, _ bool) ([]byte, error) {
+	change := func(old []byte, _ int) ([]byte, error) {
 		if recordOf(old).Revision != in.Body.Revision && !bytes.Equal(old, save) { // the latter is a retry
 			return nil, errSaveChanged
 		}

@@ -75,7 +75,9 @@ func stored(t *testing.T, def game.Def) *matchfile.File {
 		Format: journal.Format5, Store: true, Outbox: true, Name: "home", World: true}
 	core, err := loop.NewCore(def, head)
 	if err == nil {
-		err = core.Apply(&journal.Record{Tick: 1})
+		err = core.Apply(&journal.Record{Tick: 1, Events: []journal.Event{
+			{Kind: game.EventJoin, Player: 1, Join: journal.Join{ID: "owner", Lease: 1}},
+		}})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -146,6 +148,10 @@ func TestFindings(t *testing.T) {
 				_, _ = structs.Saved[struct{ Gold string }](t, p.Number)
 			}
 		})},
+		"the match has written another save": {new: second(func(r *rules) {
+			r.Join = func(_ *town1, t *structs.Tick, p game.Player) { _, _ = structs.Saved[struct{ Gold int }](t, p.Number) }
+			r.Leave = func(_ *town1, t *structs.Tick, player uint32) { t.Save(player, []byte("{}")) }
+		}), want: "the member Silver is removed"},
 		"the door refuses strangers": {new: second(func(r *rules) {
 			r.Door = func(*town1, game.Visitor) error { return errors.New("private") }
 		})},

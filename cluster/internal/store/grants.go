@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // The table overtime_grants has a row for each grant. It is on offer while its column settled is 0; see receipts.go and
@@ -60,7 +61,10 @@ type Sending struct {
 	Final   bool    // a repeat gets the same refusal, as a call must that can run on two nodes
 }
 
-func (g *Grant) digest() string { return hash(fmt.Appendf(nil, "%s\n%s", g.Kind, g.Data)) }
+func (g *Grant) digest() string {
+	data, _ := journal.SplitNote(g.Data) // v0.5.0 repeats the grant without it
+	return hash(fmt.Appendf(nil, "%s\n%s", g.Kind, data))
+}
 
 // errRaced rolls back an attempt whose id another transaction has just taken.
 var errRaced = errors.New("another request has the same key")

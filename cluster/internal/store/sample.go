@@ -29,7 +29,7 @@ func (s *Store) SampleSaves(ctx context.Context, name string, limit int) (sample
 		read := func(rest string, arg any) {
 			c.each(`SELECT player, data, `+column+` FROM overtime_saves WHERE game = $1 AND length(data) > 0 `+rest,
 				[]any{name, arg}, []any{&player, &data, &versions},
-				func() { sample[player] = Sample{Stored: Stored{Data: data, Versions: parseVersions(versions)}} })
+				func() { sample[player] = Sample{Stored: parseStored(data, versions)} })
 		}
 		read(`ORDER BY player LIMIT $2`, limit)
 		if !s.hasTable(c, "overtime_grants") {

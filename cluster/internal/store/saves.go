@@ -191,7 +191,7 @@ type saveRow struct {
 	rival  int64 // see receipts.go
 }
 
-func (r *saveRow) stored() Stored { return Stored{Data: r.data, Versions: parseVersions(r.versions)} }
+func (r *saveRow) stored() Stored { return parseStored(r.data, r.versions) }
 
 // fromSave has one row, also for a save that has none. Its player and game are $1 and $2.
 const fromSave = ` FROM (SELECT 1) one LEFT JOIN overtime_saves s ON s.player = $1 AND s.game = $2`

@@ -2,6 +2,7 @@ package store
 
 import (
 	"encoding/json"
+	"strings"
 
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -25,13 +26,17 @@ func (v Versions) After(w Versions) bool {
 	return equal > 0 && equal == len(w) && len(v) > len(w)
 }
 
+// defaultsSign ends the column versions since fields of saves have defaults. A game may rely on the fields that an older
+// save lacks being zero, as they are up to v0.5.0.
+const defaultsSign = " "
+
 // text is empty if there are no versions.
 func (v Versions) text() string {
 	if len(v) == 0 {
 		return ""
 	}
 	b, _ := json.Marshal(v) // plain data
-	return string(b)
+	return string(b) + defaultsSign
 }
 
 func parseVersions(text string) (v Versions) {
@@ -44,14 +49,34 @@ type Stored struct {
 	Data     []byte
 	Versions Versions // may be nil
 	Receipts Receipts // only for an Entrant who asks for them
+	Defaults bool     // see defaultsSign
+}
+
+func parseStored(data []byte, versions string) Stored {
+	return Stored{Data: data, Versions: parseVersions(versions), Defaults: strings.HasSuffix(versions, defaultsSign)}
+}
+
+// Writer returns 1 if a later release than own has written the save, and -1 if an earlier one has and its new fields
+// get defaults. Otherwise it returns 0.
+func (x Stored) Writer(own Versions) int {
+	switch {
+	case x.Versions.After(own):
+		return 1
+	case x.Defaults && own.After(x.Versions):
+		return -1
+	}
+	return 0
 }
 
 // Marked returns the save as a match of a game holds it, in a program with some versions; see journal.MarkSave. If only
 // another game's version is later, the mark has this one's.
 func (x Stored) Marked(own Versions, game string) string {
-	var later uint32
-	if x.Versions.After(own) {
-		later = max(x.Versions[game], own[game])
+	save := journal.MarkSave(string(x.Data), 0)
+	switch x.Writer(own) {
+	case 1:
+		return journal.MarkSave(string(x.Data), max(x.Versions[game], own[game]))
+	case -1:
+		return journal.MarkEarlier(save)
 	}
-	return journal.MarkSave(string(x.Data), later)
+	return save
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/internal/store/storetest"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 func TestLaterVersions(t *testing.T) {
@@ -18,6 +19,25 @@ func TestLaterVersions(t *testing.T) {
 		if got := parseVersions(text).After(own); got != want {
 			t.Errorf("%s is later: %v", text, got)
 		}
+	}
+}
+
+func TestWhichSavesGetDefaults(t *testing.T) {
+	for column, want := range map[string]bool{
+		Versions{"town": 1}.text(): true, Versions{"town": 2}.text(): false, Versions{"town": 3}.text(): false,
+		``: false, `{"town":1}`: false, // as up to v0.5.0
+	} {
+		save := parseStored([]byte("{}"), column).Marked(Versions{"town": 2}, "town")
+		if data, _ := journal.SplitSave(save); data != "{}" || journal.IsEarlier(save) != want {
+			t.Errorf("with the versions %q, the match gets %q", column, save)
+		}
+	}
+}
+
+func TestANoteIsNoPartOfADigest(t *testing.T) {
+	plain := Grant{Data: []byte(`{"Jewels":1}`)}
+	if noted := (Grant{Data: journal.AddNote(plain.Data, "Jewels,Gems")}); noted.digest() != plain.digest() {
+		t.Error("v0.5.0 would refuse a repeat of the grant")
 	}
 }
 

@@ -29,6 +29,8 @@ type Extras interface {
 	SawByKeyOnly() bool
 	// SaveIsLater reports whether a later version of the game has written a player's save.
 	SaveIsLater(player uint32) bool
+	// SaveIsEarlier reports whether an earlier one has, so that the fields which it lacks are new.
+	SaveIsEarlier(player uint32) bool
 	// Leaver returns a player even if their game.EventLeave is in this tick, or else the zero Player.
 	Leaver(player uint32) game.Player
 	// NotePredicted announces that the next Send is a message which a predicting client shows at once.
@@ -56,6 +58,7 @@ func (p partial) SawAt(player, row, tick uint32) []int32 {
 }
 
 func (partial) SawByKeyOnly() bool                 { return false }
+func (partial) SaveIsEarlier(uint32) bool          { return false }
 func (partial) SaveIsLater(uint32) bool            { return false }
 func (partial) Leaver(uint32) game.Player          { return game.Player{} }
 func (partial) NotePredicted(game.Channel, []byte) {}

@@ -42,14 +42,14 @@ func (s *Service) SaveLimit(name string) (int, error) {
 }
 
 // ReadSave returns a player's save, including what their matches have not written yet.
-// later says that a later release has written it.
-func (s *Service) ReadSave(ctx context.Context, player, name string) (data []byte, later bool, err error) {
+// writer is store.Stored.Writer.
+func (s *Service) ReadSave(ctx context.Context, player, name string) (data []byte, writer int, err error) {
 	player = s.Owner(ctx, player)
 	if err := s.Flush(ctx, player, name); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 	save, err := s.storedSave(ctx, player, name)
-	return save.Data, save.Versions.After(s.versions(name)), err
+	return save.Data, save.Writer(s.versions(name)), err
 }
 
 // Owner returns who has the progress of an id.
@@ -66,8 +66,8 @@ func (s *Service) storedSave(ctx context.Context, player, name string) (save sto
 	return save, err
 }
 
-// A Change returns what replaces a save. later says that a later version of its games has written it.
-type Change func(save []byte, later bool) ([]byte, error)
+// A Change returns what replaces a save. writer is store.Stored.Writer.
+type Change func(save []byte, writer int) ([]byte, error)
 
 // UpdateSave replaces a player's save by what change returns, unless they have a seat in a match that may write it.
 // It returns that match then. change may be called again if something else comes first.
@@ -125,11 +125,11 @@ func (s *Service) tryUpdate(ctx context.Context, player, name string, change Cha
 		return "", err
 	}
 	next := store.Stored{Versions: s.versions(name)}
-	later := old.Versions.After(next.Versions)
-	if later {
+	writer := old.Writer(next.Versions)
+	if writer > 0 {
 		next.Versions = old.Versions
 	}
-	next.Data, err = change(slices.Clone(old.Data), later)
+	next.Data, err = change(slices.Clone(old.Data), writer)
 	if err != nil || bytes.Equal(next.Data, old.Data) {
 		return "", err
 	}

@@ -6,8 +6,8 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// The store notes which versions have written a save. A match knows only whether a later one has, by the mark of
-// journal.MarkSave. This file converts between the two.
+// The store notes which versions have written a save. A match knows only whether a later or an earlier one has, by
+// its mark. This file converts between the two.
 
 func (s *Service) versions(name string) store.Versions { return s.host.Games().SaveVersions(name) }
 
@@ -24,6 +24,8 @@ func (s *Service) unmarked(i *loop.Info, save string) store.Stored {
 		versions[i.Game] = later
 	} else if later != 0 {
 		versions = nil
+	} else if journal.IsEarlier(save) && versions[i.Game] > 0 { // it has not changed since the release
+		versions[i.Game]--
 	}
 	return store.Stored{Data: []byte(data), Versions: versions}
 }

@@ -238,7 +238,7 @@ var rules = map[string]rule{
 		"cluster/internal/httpapi", "cluster/internal/identity", "cluster/internal/lockout", "cluster/internal/names",
 		"cluster/internal/peers", "cluster/internal/progress/database", "cluster/internal/progress/grants",
 		"cluster/internal/progress/saves", "cluster/internal/rehearsal", "cluster/internal/routing",
-		"cluster/internal/store", "game", "game/loop", "netcode", "netcode/token",
+		"cluster/internal/store", "game", "game/loop", "netcode", "netcode/token", "game/journal",
 	}},
 	"cluster/internal/progress/database": {own: []string{
 		"cluster/admin", "cluster/internal/peers", "cluster/internal/store",

@@ -13,9 +13,9 @@ import (
 //	noteStart, and four of noteDigits for each byte, the highest first
 const noteStart, noteDigits = "\t\r\r", " \t\n\r"
 
-// AddNote returns a compact JSON object or array with a note, unless that is empty.
+// AddNote returns a compact JSON object or array with a note, unless that is empty. Other data stays as it is.
 func AddNote(data []byte, note string) []byte {
-	if note == "" {
+	if note == "" || len(data) == 0 || !isComposite(string(data[:1])) {
 		return data
 	}
 	b := append([]byte{data[0]}, noteStart...)

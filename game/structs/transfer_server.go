@@ -15,7 +15,8 @@ const refusedTransfer = "$transfer"
 
 func (t *Tick) transfer(x game.Transfer, data any) {
 	var err error
-	if x.Data, err = t.encode(data, game.MaxTransferData-len(x.To.Settings)); err != nil { // it could not be given back either
+	room := game.MaxTransferData - len(x.To.Settings)
+	if x.Data, err = t.encode(data, room); err != nil { // it could not be given back either
 		panic("structs: the data of a transfer must be valid as JSON: " + err.Error())
 	}
 	t.match.saves.sent = true

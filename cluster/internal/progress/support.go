@@ -22,6 +22,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/rehearsal"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // This file has the operations of the admin API with which support repairs a player's progress.
@@ -242,9 +243,12 @@ func (s *Service) correctSave(c *admin.Call, in correctSaveIn) (out saveRecord, 
 	if p, err := s.Profile(c, player); err != nil || p.Seen.IsZero() {
 		return out, cmp.Or(err, error(grants.Refusal(store.NoPlayer)))
 	}
-	later, err := s.Saves.IsLater(c, player, in.Save)
+	stored, writer, err := s.Saves.Stored(c, player, in.Save)
+	if _, note := journal.SplitNote(stored); len(journal.AddNote(save, note)) <= limit {
+		save = journal.AddNote(save, note) // the correction has the same names
+	}
 	if err == nil {
-		err = s.checkSave(in.Save, save, later)
+		err = s.checkSave(in.Save, save, writer > 0)
 	}
 	replaced := save
 	change := func(old []byte, _ int) ([]byte, error) {

@@ -149,7 +149,9 @@ func TestFindings(t *testing.T) {
 			}
 		})},
 		"the match has written another save": {new: second(func(r *rules) {
-			r.Join = func(_ *town1, t *structs.Tick, p game.Player) { _, _ = structs.Saved[struct{ Gold int }](t, p.Number) }
+			r.Join = func(_ *town1, t *structs.Tick, p game.Player) {
+				_, _ = structs.Saved[struct{ Gold int }](t, p.Number)
+			}
 			r.Leave = func(_ *town1, t *structs.Tick, player uint32) { t.Save(player, []byte("{}")) }
 		}), want: "the member Silver is removed"},
 		"the door refuses strangers": {new: second(func(r *rules) {

@@ -48,8 +48,7 @@ func (s *Service) ReadSave(ctx context.Context, player, name string) (data []byt
 	if err := s.Flush(ctx, player, name); err != nil {
 		return nil, 0, err
 	}
-	save, err := s.storedSave(ctx, player, name)
-	return save.Data, save.Writer(s.versions(name)), err
+	return s.Stored(ctx, player, name)
 }
 
 // Owner returns who has the progress of an id.
@@ -214,8 +213,8 @@ func (s *Service) Flush(ctx context.Context, player string, names ...string) (er
 	return err
 }
 
-// IsLater reports whether a later version of its games has written a stored save.
-func (s *Service) IsLater(ctx context.Context, player, name string) (bool, error) {
+// Stored is ReadSave without what matches have not written yet.
+func (s *Service) Stored(ctx context.Context, player, name string) (data []byte, writer int, err error) {
 	stored, err := s.storedSave(ctx, player, name)
-	return stored.Versions.After(s.versions(name)), err
+	return stored.Data, stored.Writer(s.versions(name)), err
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/simtest"
 	"github.com/overtime-server/overtime/cluster/internal/store"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -88,6 +89,13 @@ func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
 		}
 		ask("POST /v1/players/gb/saves/farm", "full", "fix",
 			fmt.Sprintf(`{"json":{"Gold":2},"revision":"%.12x"}`, sha256.Sum256([]byte(`{"Gold":1}`))), http.StatusOK)
+		renamed := func(save string) []byte { return journal.AddNote([]byte(save), "Coins,Gold") }
+		_ = n.UpdateSave(t.Context(), "gb", "farm", func([]byte) ([]byte, error) { return renamed(`{"Coins":2}`), nil })
+		ask(save, "full", "fix",
+			fmt.Sprintf(`{"json":{"Coins":3},"revision":"%.12x"}`, sha256.Sum256(renamed(`{"Coins":2}`))), http.StatusOK)
+		if got, err := n.ReadSave(t.Context(), "gb", "farm"); string(got) != string(renamed(`{"Coins":3}`)) {
+			t.Errorf("the corrected save is %q, %v", got, err)
+		}
 		ask("POST /v1/players/gb/grants", "full", "fix", `{"kind":"token","data":77}`, http.StatusCreated)
 		ask(fmt.Sprint("DELETE /v1/players/gb/grants/", store.GrantID("key 1")), "full", "fix", "",
 			http.StatusNoContent)

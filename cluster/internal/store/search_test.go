@@ -22,3 +22,17 @@ func TestNamedIgnoresCaseAndNormalization(t *testing.T) {
 		}
 	})
 }
+
+func TestStableIDsOfEntries(t *testing.T) {
+	both(t, func(t *testing.T, s *Store) {
+		check(t, s.update(t.Context(), func(c *conn) {
+			c.lock(map[string]string{"guest": ""})
+			c.exec(`UPDATE overtime_players SET moved_to = 'account'`)
+		}))
+		entries := []Entry{{Player: "account"}, {Player: "other"}}
+		check(t, s.SetStableIDs(t.Context(), entries))
+		if entries[0].StableID != "guest" || entries[1].StableID != "other" {
+			t.Errorf("%+v", entries)
+		}
+	})
+}

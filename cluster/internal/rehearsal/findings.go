@@ -32,10 +32,10 @@ func (o *outcome) warn(lines ...string) {
 // notice takes what the operator would be told of. What only waits is left to review, which also finds it before it is
 // due, and to errorLog.
 func (s *stage) notice(n loop.Notice) {
-	switch n.Kind {
-	case loop.NoticeUnfit:
+	switch {
+	case n.Kind == loop.NoticeUnfit, n.Kind == loop.NoticeUnsaved && n.What == "join" && len(s.core.Players()) == 0:
 		s.fail(fmt.Errorf("the player cannot enter: %s", n.Why))
-	case loop.NoticeLost, loop.NoticeUnsaved:
+	case n.Kind == loop.NoticeLost, n.Kind == loop.NoticeUnsaved:
 		s.warn(strings.TrimSuffix(fmt.Sprintf("%v: %s", n.Kind, n.What), ": "))
 	}
 }
@@ -60,6 +60,9 @@ func (l errorLog) Handle(_ context.Context, r slog.Record) error {
 		why += " at " + at
 	}
 	name, _, _ := strings.Cut(attrs["name"], " for ") // a grant's player is named as an example
+	if kind, ok := strings.CutPrefix(name, "grant "); ok {
+		event, name = "grant", kind
+	}
 	switch text := strings.TrimSpace(cmp.Or(event, r.Message)+" "+name) + ": " + why; {
 	case event == "door", event == "join" && !l.s.uninvited:
 		l.s.fail(errors.New("players cannot enter: " + text))

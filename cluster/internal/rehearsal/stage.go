@@ -141,12 +141,14 @@ func (s *stage) play(seconds int) {
 	}
 }
 
-// leave removes all players.
+// leave removes all players, and those who arrive meanwhile.
 func (s *stage) leave() {
-	for _, p := range s.core.Players() {
-		_ = s.match.Remove(p.ID, "left")
+	for i := 0; i == 0 || i < settleTicks && len(s.core.Players()) > 0; i++ {
+		for _, p := range s.core.Players() {
+			_ = s.match.Remove(p.ID, "left")
+		}
+		s.tick()
 	}
-	s.tick()
 }
 
 // enter lets a player with a save in through the door, and reports whether the match has given them a seat.

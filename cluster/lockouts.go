@@ -53,6 +53,9 @@ func (n *Node) troubles() map[string]uint64 {
 			all[p.what+game] = s.Notices[kind].Load()
 		}
 	}
+	for _, service := range n.outbox.Counters() {
+		all["service panics"] += service.Calls["panic"]
+	}
 	return all
 }
 
@@ -78,6 +81,10 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 			add("game", "failures of game %s that stopped a match in the last %d minutes: %d (the log says where)",
 				game, minutes, count)
 		}
+	}
+	if count := recent("service panics"); count > 0 {
+		add("game", "panics of services in the last %d minutes: %d (each call may have had its effect; see the log)",
+			minutes, count)
 	}
 	n.waitingProblems(add)
 	stopped := n.host.Stopped()

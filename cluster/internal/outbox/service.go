@@ -102,7 +102,8 @@ func (s *service) protect(ctx context.Context, c Call, request []byte, done chan
 	defer func() {
 		if p := recover(); !returned {
 			s.panicked.Add(1)
-			s.report(troublePanic, "service panicked", "match", c.Match, "err", p, "stack", string(debug.Stack()))
+			s.report(troublePanic, "service panicked", "match", c.Match, "key", c.Key, "err", p,
+				"stack", string(debug.Stack()))
 			done <- outcome{err: fmt.Errorf("%w: service %s panicked", game.ErrCallUnknown, s.Name)}
 		}
 	}()

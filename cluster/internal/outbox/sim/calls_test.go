@@ -275,6 +275,10 @@ func TestSimBrokenServices(t *testing.T) {
 			counters["panics"].Calls["panic"] != game.MaxPendingCalls {
 			w.Fail("counters: %+v", counters)
 		}
+		_, list := w.Call(n, "GET", "/v1/problems", "", "")
+		if !strings.Contains(fmt.Sprint(list), "panics of services") {
+			w.Fail("problems: %v", list)
+		}
 		if _, err := n.Invoke(context.Background(), "mnone", "start", nil); !errors.Is(err, admin.ErrNotFound) {
 			w.Fail("a match that does not exist: %v", err)
 		}

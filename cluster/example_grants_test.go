@@ -40,7 +40,7 @@ func (m *Market) basket(player uint32) *Basket {
 
 type Gift struct{ From, To string }
 
-var Apple = structs.Grant[Gift]{Name: "apple"}
+var Apple = structs.Grant[Gift]{Name: "apple", Refund: true}
 
 // give is a command. The apple leaves the basket in the tick in which it is sent.
 func (m *Market) give(t *structs.Tick, player uint32, to string) error {

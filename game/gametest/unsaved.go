@@ -88,6 +88,9 @@ func (s *Sim) saveLimit() int {
 }
 
 func (s *Sim) logNotice(n cause.Notice) {
+	if n.Kind == cause.Late { // as is any timer when a test skips ticks
+		return
+	}
 	if s.Log(n.Kind.String(), "event", n.What, "err", n.Why); n.Reason == cause.SaveTooLarge {
 		s.unsaved = fmt.Errorf("%s of player %d: %s", n.What, n.Player, n.Why)
 	}

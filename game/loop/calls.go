@@ -105,7 +105,7 @@ func (c *Core) admitCall(call *game.Call) error {
 		return errNoOutbox
 	}
 	if calls.BuiltIn(call) && !c.head.HasStore() {
-		return errors.New(calls.NoStore)
+		return errors.New("grants and leaderboards require a store on every node")
 	}
 	return calls.Admit(&c.def, call, func(yield func(*game.Call) bool) {
 		for i := range c.progress.Calls {

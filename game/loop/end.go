@@ -19,6 +19,9 @@ func (m *Match) finish(why Outcome, text string) {
 			return
 		}
 	}
+	if !m.cfg.World || why == OverFinished { // else its state is kept
+		m.reportNotices(m.core.unfinished(true))
+	}
 	m.outcome = why
 	m.publish(m.describe(), partState)
 	m.outlet.until(math.MaxUint32) // of the tick that failed

@@ -250,7 +250,7 @@ func (m *Match) blame(number uint32, runs int) {
 
 // report logs what the tick may have lost, and what is wrong with the rules, once for each kind.
 func (m *Match) report() {
-	m.reportNotices()
+	m.reportNotices(m.core.Notices())
 	for _, d := range m.core.stranded {
 		m.cfg.Log.Warn("transfer ended after one of its players had left", "match", m.cfg.ID, "game", m.cfg.Game.Name,
 			"tick", m.core.tick, "name", d.Name, "lost", game.CutText(d.Lost, maxLostText))

@@ -17,7 +17,7 @@ type Notice = cause.Notice
 // The kinds of a Notice.
 const (
 	NoticeWaits     = cause.Waits     // an event waits until the game can handle it
-	NoticeLost      = cause.Lost      // too many were waiting
+	NoticeLost      = cause.Lost      // too many were waiting, or its match, round or player is gone
 	NoticeUnsaved   = cause.Unsaved   // a save cannot be written
 	NoticeUnfit     = cause.Unfit     // a player is kicked, because their save does not fit the game's type
 	NoticeNearLimit = cause.NearLimit // a save that is written has over 80% of the size limit
@@ -39,12 +39,27 @@ func (c *Core) Waiting() int { return c.causes.Waiting }
 
 func (c *Core) notify(n Notice) { c.causes.Notices = append(c.causes.Notices, n) }
 
+// unfinished returns the events that are lost because they still wait at the end of the round, or of the match.
+func (c *Core) unfinished(matchEnds bool) []Notice {
+	w, ok := c.world.(interface {
+		Unfinished(tick uint32, now game.Time, matchEnds bool) []Notice
+	})
+	if !ok {
+		return nil
+	}
+	list := w.Unfinished(c.tick, c.now(), matchEnds)
+	for i := range list {
+		list[i].Kind, list[i].Why = NoticeLost, "it still waited when its round or match ended"
+	}
+	return list
+}
+
 // noticeCounts is indexed by the kind of a Notice.
 type noticeCounts = [cause.NoticeKinds]atomic.Uint64
 
 // noticeLines is how many notices of each kind a match logs in a minute.
 var noticeLines = [cause.NoticeKinds]int{
-	NoticeWaits: 20, NoticeLost: 1000, NoticeUnsaved: 10, NoticeUnfit: 10, NoticeNearLimit: 1,
+	NoticeWaits: 20, NoticeLost: 1000, NoticeUnsaved: 10, NoticeUnfit: 10, NoticeNearLimit: 1, cause.Late: 1000,
 }
 
 // noticeLog counts the lines of the present minute.
@@ -53,10 +68,10 @@ type noticeLog struct {
 	lines  [cause.NoticeKinds]int
 }
 
-// reportNotices counts and logs the notices of the last tick.
-func (m *Match) reportNotices() {
+// reportNotices counts and logs notices.
+func (m *Match) reportNotices(list []Notice) {
 	c, l := m.core, &m.faults.notices
-	for _, n := range c.Notices() {
+	for _, n := range list {
 		if m.cfg.Stats.Notices[n.Kind].Add(1); n.Why == cause.Panicked.Error() {
 			continue // logSkip says more
 		}
@@ -77,11 +92,11 @@ func (m *Match) logNotice(n Notice) {
 	if p := m.core.presentOrLeaving(n.Player); p != nil {
 		attrs = append(attrs, "player_id", p.who.ID)
 	}
-	if n.Data != "" && (n.Kind == NoticeLost || !m.cfg.World) { // what waits is lost when its match ends
+	if n.Data != "" && n.Kind != NoticeWaits { // the operator may have to make up for it
 		attrs = append(attrs, "data", game.CutText(n.Data, maxLostText))
 	}
 	level := slog.LevelError
-	if n.Kind == NoticeWaits || n.Kind == NoticeNearLimit {
+	if n.Kind == NoticeWaits || n.Kind == NoticeNearLimit || n.Kind == cause.Late {
 		level = slog.LevelWarn
 	}
 	m.cfg.Log.Log(context.Background(), level, n.Kind.String(), attrs...)

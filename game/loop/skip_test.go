@@ -54,6 +54,7 @@ type farmRig struct {
 	log              bytes.Buffer
 	loads            atomic.Int32
 	broken, unloaded atomic.Bool // Step panics; Loaded panics
+	inhospitable     atomic.Bool // arrivals panic
 	leases           uint64
 }
 
@@ -134,7 +135,11 @@ func (f *farmRig) def() game.Def {
 			structs.Outcome(farmGift, func(m *farm, _ *tick, what string, r game.TransferResult) {
 				m.see("sent %s: %s", what, kindOf(r.Err))
 			}),
-			structs.Arrival(farmGift, func(m *farm, _ *tick, what string, _ game.Arrival) { m.see("got %s", what) }),
+			structs.Arrival(farmGift, func(m *farm, _ *tick, what string, _ game.Arrival) {
+				if m.see("got %s", what); f.inhospitable.Load() {
+					panic("no room")
+				}
+			}),
 			structs.Handle(farmVisit, func(m *farm, _ *tick, what string) (bool, error) {
 				m.see("%s", what)
 				return true, nil

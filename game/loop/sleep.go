@@ -2,8 +2,10 @@ package loop
 
 import (
 	"math"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // CanSleep reports whether the match is a world, or its game is a game.Sleeper.
@@ -16,13 +18,31 @@ func (c *Core) CanSleep() bool {
 func (m *Match) CanSleep() bool { return m.canSleep }
 
 // IdleUntil returns the first tick that changes anything if no player or operator acts: the game's next deadline or
-// date, or the end of a seat hold. It is math.MaxUint32 if there is none, and 0 if the match cannot sleep now.
+// date, the end of a seat hold, or another attempt at events that wait. It is math.MaxUint32 if there is none,
+// and 0 if the match cannot sleep now.
 func (c *Core) IdleUntil() uint32 {
 	until := c.idleTicks()
 	if until == 0 {
 		return 0
 	}
-	return min(until, c.tickOfNextDate())
+	return min(until, c.tickOfNextDate(), c.tickOfNextRetry())
+}
+
+// A match with events that wait sleeps only so long. It then reports them again, or runs them with corrected code.
+const (
+	retrySleep      = 10 * time.Minute // as far as the alerts look back
+	rolledBackSleep = time.Hour        // after a rollback, every world may have some
+)
+
+func (c *Core) tickOfNextRetry() uint32 {
+	if c.Waiting() == 0 || c.paused {
+		return math.MaxUint32
+	}
+	sleep := retrySleep
+	if hosting.LaterVersion(c.world) != 0 {
+		sleep = rolledBackSleep
+	}
+	return c.tick + min(ticks(sleep, c.head.Hz), math.MaxUint32-c.tick)
 }
 
 // idleTicks is IdleUntil without dates, for which no ticks need to pass.

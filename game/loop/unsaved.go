@@ -84,7 +84,7 @@ func (m *Match) reportUnsaved(s *search, skips []cause.ID) (panicked []cause.ID)
 			continue
 		}
 		m.core.notify(f.Notice())
-		if p := m.core.find(id.Player); p != nil && id.Kind == cause.Input { // which may cost runs in every tick
+		if p := m.core.find(id.Player); p != nil && id.Kind >= cause.Command { // which may cost runs in every tick
 			if m.faults.players[p.number] += max(1, s.spent/len(skips)); m.faults.players[p.number] >= maxFault {
 				_ = m.Remove(p.who.ID, f.Reason.Error()) // if the inbox is full, the next time
 			}

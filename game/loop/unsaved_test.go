@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 var vaultHandlers = []string{
@@ -109,6 +110,38 @@ func TestUnsavedGiftOnRows(t *testing.T) {
 		wait(40)
 		if i := m.Info(); len(i.Pending.Calls) != 1 || i.Pending.Calls[0].Tick != 20 || i.Failure != "" {
 			t.Errorf("%+v", i)
+		}
+	})
+}
+
+func TestHandlerDecidesAfterAnErrorOfSetSaved(t *testing.T) {
+	for _, handler := range []string{"command", "failure", "timer", "answer", "method", "step"} {
+		for words, grants := range map[string]int{"set": 0, "overpay": 0, "overpay mail": 1, "overfill send": 1} {
+			inVault(t, handler+" "+words, func(t *testing.T, v *vaultRig) {
+				v.play(handler, words)
+				runs := structs.State[vault](v.sim.Match).Runs
+				if i := v.Info(); runs != 1 || len(i.Pending.Calls) != grants || i.Waiting > 0 || !v.links[0].holds() {
+					t.Errorf("%d runs, %+v", runs, i)
+				}
+			})
+		}
+		for _, words := range []string{"overpay send", "send overpay", "bytes send"} {
+			inVault(t, handler+" "+words, func(_ *testing.T, v *vaultRig) {
+				v.play(handler, words)
+				v.want(0, 100)
+			})
+		}
+	}
+}
+
+func TestUnsavedCommandsCostBoundedReruns(t *testing.T) {
+	inVault(t, "flood", func(t *testing.T, v *vaultRig) {
+		for range maxFault {
+			v.order(1, "command", "nan")
+			wait(1)
+		}
+		if wait(2); v.links[0].holds() || !v.links[1].holds() || len(v.Info().Removed) > 0 {
+			t.Errorf("%+v", v.Info())
 		}
 	})
 }

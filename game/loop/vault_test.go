@@ -2,6 +2,7 @@ package loop
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math"
@@ -33,6 +34,7 @@ type recipe struct {
 }
 
 var (
+	refundedGold   = structs.Grant[int32]{Name: "gold", Refund: true}
 	recipeGrant    = structs.Grant[recipe]{Name: "recipe"}
 	recipeService  = structs.Service[recipe, bool]{Name: "recipe"}
 	recipeTransfer = structs.Transfer[recipe]{Name: "recipe"}
@@ -53,6 +55,18 @@ func (m *vault) run(t *structs.Tick, s recipe) {
 			c.Gold += 5
 		case "send":
 			gold.Send(t, "friend", 5)
+		case "gift":
+			refundedGold.Send(t, "friend", 5)
+		case "mail":
+			gold.Send(t, "a", 5)
+		case "overfill", "overpay":
+			save := map[string]any{"Gold": c.Gold, "Stash": make([]byte, game.MaxSave)}
+			if word == "overpay" {
+				save["Gold"] = c.Gold - 5
+			}
+			_ = structs.SetSaved(t, s.Player, save)
+		case "bytes":
+			t.Save(s.Player, make([]byte, game.MaxSave+1))
 		case "flood":
 			for range game.MaxPendingWrites + 10 {
 				gold.Send(t, "friend", 1)
@@ -81,6 +95,9 @@ func vaultRules() structs.Rules[vault] {
 		switch s := (recipe{player, words}); handler {
 		case "command":
 			m.run(t, s)
+		case "failure":
+			m.run(t, s)
+			return errors.New("failed")
 		case "timer":
 			t.After(0, s)
 		case "answer":

@@ -2,9 +2,11 @@ package loop
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
@@ -16,7 +18,7 @@ import (
 
 func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 	for _, handler := range vaultHandlers {
-		for _, words := range []string{"take send", "send take"} {
+		for _, words := range []string{"take gift", "gift take"} {
 			inVault(t, handler+" "+words, func(_ *testing.T, v *vaultRig) {
 				v.order(2, "command", "take")
 				v.play(handler, words)
@@ -27,15 +29,15 @@ func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 		}
 	}
 	inVault(t, "prize", func(t *testing.T, v *vaultRig) {
-		v.play("timer", "earn send")
+		v.play("timer", "earn gift")
 		v.want(1, 105, ">friend")
-		v.resolve(nil, game.ErrCallRefused)
+		v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, calls.NoKind))
 		if v.want(1, 105); v.Info().Waiting != 1 {
 			t.Error("the grant does not wait")
 		}
 	})
 	inVault(t, "unknown outcome", func(_ *testing.T, v *vaultRig) {
-		v.play("command", "take send")
+		v.play("command", "take gift")
 		v.resolve(nil, game.ErrCallUnknown)
 		v.want(1, 95)
 	})
@@ -80,13 +82,17 @@ func TestTimerWaitsForCodeThatCanRunIt(t *testing.T) {
 		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
 		return c
 	}
+	if c := deploy(deploy(deploy(withTimer(t), 2, false), 3, false), 4, true); len(c.progress.Calls) > 0 {
+		t.Error("a timer outlasts two versions without its handler")
+	}
 	for fix := uint32(1); fix <= 3; fix++ {
 		for name, bad := range map[string]*Core{
 			"panic":      deploy(withTimer(t), 2, true, cause.Panicked.For(0), timer),
 			"no handler": deploy(withTimer(t), 2, false),
 		} {
 			good := deploy(deploy(bad, fix, true), fix, true)
-			if runs := structs.State[vault](good.world).Runs; bad.Waiting() != 1 || good.Waiting() != 0 || runs != 1 {
+			if runs := structs.State[vault](good.world).Runs; (bad.Waiting() == 1) != (name == "panic") ||
+				good.Waiting() != 0 || runs != 1 {
 				t.Errorf("%s, then version %d: %d and %d wait, %d runs", name, fix, bad.Waiting(), good.Waiting(), runs)
 			}
 		}
@@ -134,5 +140,79 @@ func TestHandlersAreOptional(t *testing.T) {
 	c.Run(3)
 	if far, _ := c.Where("ada"); far == nil || far == home || len(far.Logged) > 0 {
 		t.Errorf("ada has not arrived cleanly: %q", home.Logged)
+	}
+}
+
+// The gift may have been free, or Step may return it.
+func TestRefusedGrantWithoutRefundIsLeftToTheGame(t *testing.T) {
+	for _, why := range []string{calls.NoPlayer, calls.NoKind, "malformed"} {
+		inVault(t, why, func(t *testing.T, v *vaultRig) {
+			v.play("command", "take send")
+			v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, why))
+			if v.want(1, 95); v.Info().Waiting > 0 || !strings.Contains(v.log.String(), "grant failed") {
+				t.Error(&v.log)
+			}
+		})
+	}
+}
+
+func TestOperatorLearnsWhatBecomesOfWaitingEvents(t *testing.T) {
+	for line, end := range map[string]func(v *vaultRig){
+		"event lost":     func(v *vaultRig) { stop(v.Match) },
+		"event ran late": func(v *vaultRig) { ok(v.t, v.Leave(v.links[0])); wait(200) },
+	} {
+		for _, handler := range []string{"timer", "answer", "outcome"} {
+			inVault(t, line+" "+handler, func(t *testing.T, v *vaultRig) {
+				v.play(handler, "earn nan")
+				end(v)
+				if _, rest, _ := strings.Cut(v.log.String(), line); !strings.Contains(rest, "earn nan") {
+					t.Error(&v.log)
+				}
+			})
+		}
+	}
+}
+
+func TestArrivalThatPanicsWaitsForAFix(t *testing.T) {
+	for lost, stays := range []bool{true, false} {
+		inFarm(t, func(t *testing.T, f *farmRig) {
+			f.inhospitable.Store(true)
+			ok(t, (<-f.offer("k", "loot", Traveler{ID: "t"})).Err)
+			wait(2)
+			f.arrive("t")
+			f.want(1)
+			want := []string{"got loot"}
+			if !stays {
+				ok(t, f.Remove("t", "out"))
+				want = []string{"left t", "got loot"}
+			}
+			wait(2)
+			var state []byte
+			ok(t, f.Look(func(uint32, game.Match) { state = slices.Clone(f.core.Save()) }))
+			c, err := NewCore(new(farmRig).def(), f.core.head)
+			ok(t, err)
+			ok(t, c.Load(state))
+			ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
+			told := slices.DeleteFunc(c.Notices(), func(n Notice) bool { return n.Kind != NoticeLost })
+			if seen := structs.State[farm](c.world).Seen; !slices.Equal(seen, want) || c.Waiting() > 0 || len(told) != lost {
+				t.Errorf("the game has seen %q, %d wait, and the operator is told %v", seen, c.Waiting(), told)
+			}
+		})
+	}
+}
+
+func TestWorldWakesForWaitingEvents(t *testing.T) {
+	c := withTimer(t)
+	skips := skipEvents([]cause.ID{cause.SaveInvalid.For(1), {Kind: cause.Timer, Number: 1}}, false)
+	ok(t, c.Apply(&journal.Record{Tick: 2, Events: append(skips, journal.Event{Kind: game.EventLeave, Player: 1})}))
+	for range 300 {
+		rec := journal.Record{Tick: c.tick + 1}
+		if ok(t, c.Apply(&rec)); len(rec.Events) > 0 {
+			t.Fatal("a retry keeps an empty match awake")
+		}
+	}
+	c.head.World, c.progress.Saves = true, nil
+	if until := c.IdleUntil(); until == math.MaxUint32 || until < c.tick+ticks(time.Minute, 30) {
+		t.Errorf("it sleeps from tick %d to %d", c.tick, until)
 	}
 }

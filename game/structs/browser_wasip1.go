@@ -64,7 +64,7 @@ func (*Tick) call(service, any, []byte)            {}
 func (*Tick) transfer(game.Transfer, any)          {}
 func (*Tick) startTimer(float64, any) uint32       { return 0 }
 func (*Tick) startDateTimer(game.Time, any) uint32 { return 0 }
-func (*Tick) grant(game.Grant, any)                {}
+func (*Tick) grant(game.Grant, any, bool)          {}
 func (*Tick) cancelTimer(uint32) bool              { return false }
 func (*Bot) setInput(any)                          {}
 func (*Bot) send(string, any)                      {}

@@ -237,7 +237,6 @@ func (m *match) invoke(in *game.Invocation) {
 		err = fmt.Errorf("malformed argument: %w", e.cause)
 	}
 	if in.Err = err; err != nil {
-		m.forgiveWrites(cause.Method)
 		return
 	}
 	if in.Reply, err = json.Marshal(reply); err != nil {

@@ -14,17 +14,21 @@ import (
 //	var Parcel = structs.Grant[Item]{Name: "parcel"}
 type Grant[T any] struct {
 	Name string // 1 to 32 lower-case letters, digits and hyphens
+
+	// Refund has a refused grant go to its sender instead, unless the game has a [GrantOutcome] for it. Set it if Send
+	// moves the value out of the sender's save, and not for a reward, which they could then give to themselves.
+	Refund bool
 }
 
 // Send gives a value to the player with an ID, and returns at once; see [game.Tick.Grant]. Remove whatever the value
 // represents from the state in the same tick. The grant's From is the player of the command, or in any other handler
-// the one player whose save has just lost something. Unless the game has a [GrantOutcome], a refused grant goes to
-// that player instead, and one that exceeds [game.MaxPendingWrites] is sent later.
+// the one player whose save has just lost something. Unless the game has a [GrantOutcome], a grant that exceeds
+// [game.MaxPendingWrites] is sent later.
 //
 // Send panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
 func (g Grant[T]) Send(t *Tick, playerID string, value T) {
 	if !inBrowser && !t.Predicting {
-		t.grant(game.Grant{Kind: g.Name, To: playerID}, value)
+		t.grant(game.Grant{Kind: g.Name, To: playerID}, value, g.Refund)
 	}
 }
 

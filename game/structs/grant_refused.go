@@ -13,24 +13,30 @@ import (
 
 // This file is what becomes of a refused grant in a game without a GrantOutcome for it.
 
-// queuedGrant is the Service of a refusal that is sent again as soon as the match has room for another call.
-const queuedGrant = "$grant"
+// queuedGrant is the Reason of a refusal that is sent again as soon as the match has room for another call.
+const queuedGrant = "too many grants are pending"
 
-func (r refusal) isQueued() bool { return r.Service == queuedGrant }
+func (r refusal) isQueued() bool { return r.Reason == queuedGrant }
 
-// Grant is [game.Tick.Grant]. Unlike with [Grant.Send], a refused grant never returns by itself.
+func (r refusal) grantCall() game.Call {
+	return game.Call{Service: game.GrantService, Request: []byte(r.Request), Note: []byte(r.Note)}
+}
+
+// refundNote is the Note of the call of a grant with Refund.
+const refundNote = "r"
+
+// Grant is [game.Tick.Grant].
 func (t *Tick) Grant(g game.Grant) error {
-	c := g.Call()
-	if t.match.handler(onGrantOutcome, g.Kind) == nil && t.match.amended() {
-		c.Note = []byte{0} // Step reads the answer, and may return the value
-	}
-	t.match.saves.sent = true
-	return t.Tick.Call(c)
+	t.match.noteSent(g)
+	return t.Tick.Grant(g)
 }
 
 // sendGrant makes the call of a grant, or queues it while too many are pending.
-func (m *match) sendGrant(g game.Grant) {
+func (m *match) sendGrant(g game.Grant, refund bool) {
 	c := g.Call()
+	if refund && m.amended() {
+		c.Note = []byte(refundNote)
+	}
 	err := m.tick.Tick.Call(c)
 	if err == nil {
 		return
@@ -38,7 +44,7 @@ func (m *match) sendGrant(g game.Grant) {
 	queue := &m.deferred.Refused
 	room := len(*queue) < maxTimers && m.backlog.grants+len(c.Request) <= maxWaitingBytes
 	if errors.Is(err, calls.ErrCrowded) && room && m.handler(onGrantOutcome, g.Kind) == nil && m.amended() {
-		*queue = append(*queue, refusal{Service: queuedGrant, Request: string(c.Request)})
+		*queue = append(*queue, refusal{c.Service, string(c.Request), string(c.Note), queuedGrant})
 		m.backlog.grants += len(c.Request)
 		return
 	}
@@ -50,8 +56,7 @@ func (m *match) sendQueuedGrants() {
 	var rest []refusal
 	for _, r := range m.deferred.Refused {
 		if r.isQueued() {
-			if m.backlog.grants == 0 &&
-				m.tick.Tick.Call(game.Call{Service: game.GrantService, Request: []byte(r.Request)}) == nil {
+			if m.backlog.grants == 0 && m.tick.Tick.Call(r.grantCall()) == nil {
 				continue
 			}
 			m.backlog.grants += len(r.Request)
@@ -61,27 +66,34 @@ func (m *match) sendQueuedGrants() {
 	m.deferred.Refused = rest
 }
 
-// grantFailed returns a refused gift to its sender. Any other grant waits and is sent again, unless nobody can ever get
-// it.
-func (m *match) grantFailed(u *unhandled) {
+// rescueGrant refunds a refused grant, or keeps it for a version that accepts its kind. It reports whether it has.
+func (m *match) rescueGrant(u *unhandled) bool {
 	g, _ := u.Answer.Grant()
 	why := u.err.Error() // only the text is stored
+	refund := string(u.Answer.Note) == refundNote
 	switch {
-	case !u.refused() || len(u.Answer.Note) > 0:
-		m.tick.Log("grant failed", "grant", g.Kind, "to", g.To, "err", why, "lost", string(g.Data))
-	case g.From != "" && g.From != g.To:
+	case !u.refused():
+		return false
+	case strings.Contains(why, calls.NoKind), strings.HasSuffix(why, queuedGrant): // v0.5.0 has set the latter aside
+		stepMayRefund := m.rules.Step != nil && !refund && !u.waited // it finds the refusal in Tick.Answers
+		if stepMayRefund || !m.amended() {
+			return false
+		}
+		if u.waited {
+			m.sendGrant(g, refund)
+		} else {
+			m.setAside(u, u.err)
+		}
+	case refund && g.From != "" && g.From != g.To && m.amended():
 		m.tick.Log("grant returned to its sender", "grant", g.Kind, "from", g.From, "to", g.To, "err", why)
 		if g.To = g.From; strings.HasSuffix(why, calls.NoPlayer) {
 			g.From = "" // the node has stored the save that lacks the value
 		}
-		m.sendGrant(g)
-	case strings.HasSuffix(why, calls.NoPlayer), strings.HasSuffix(why, calls.NoStore):
-		m.tick.Log("grant failed", "grant", g.Kind, "to", g.To, "err", why, "lost", string(g.Data))
-	case u.waited:
-		m.sendGrant(g)
+		m.sendGrant(g, refund)
 	default:
-		m.setAside(u, u.err)
+		return false
 	}
+	return true
 }
 
 // declineInvocation fails a method, or leaves a grant in the store.

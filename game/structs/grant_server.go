@@ -18,18 +18,18 @@ func grantKind(h *callback) game.GrantKind {
 	return game.GrantKind{Name: h.name, Example: example, Check: check}
 }
 
-func (t *Tick) grant(g game.Grant, value any) {
+func (t *Tick) grant(g game.Grant, value any, refund bool) {
 	var err error
 	if g.Data, err = t.encode(value, game.MaxGrantData); err != nil { // it could not be given back either
 		panic("structs: the value of a grant must be valid as JSON: " + err.Error())
 	}
 	oversized := len(g.Data) > game.MaxGrantData && t.match.handler(onGrantOutcome, g.Kind) == nil
-	if oversized && t.sender != 0 && t.match.amended() { // nor could this
+	if oversized && isHandler(t.match.running) && t.match.amended() { // nor could this
 		panic(fmt.Sprintf("structs: the grant has %d bytes, the maximum is %d", len(g.Data), game.MaxGrantData))
 	}
-	t.match.saves.sent = true
 	t.match.setPayer(&g)
-	t.match.sendGrant(g)
+	t.match.noteSent(g)
+	t.match.sendGrant(g, refund)
 }
 
 // Player is [game.Tick.Player]. In a game that accepts grants, it also returns the player whose command is running if

@@ -14,6 +14,7 @@ type isolation struct {
 	causes  *cause.Tracker // of the tick in progress; nil if the host never runs a tick again
 	running cause.ID
 	backlog backlog
+	census  census   // outlasts the Step
 	told    []uint32 // see tellUnsaved
 }
 
@@ -31,7 +32,7 @@ func (m *match) amended() bool { return m.recorder().Amended() }
 // handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
 // game has failed.
 func (m *match) handleEvents(t *game.Tick) bool {
-	m.isolation = isolation{causes: cause.Of(t)}
+	m.isolation = isolation{causes: cause.Of(t), census: m.census}
 	m.beginSaves()
 	m.sendQueuedGrants()
 	for i := range t.Events {
@@ -75,7 +76,7 @@ func (m *match) endHandler() {
 		m.closePayments()
 		m.checkSaves(m.running)
 	}
-	m.running, m.saves.sent = cause.ID{}, false
+	m.running, m.saves.sent = cause.ID{}, nil
 }
 
 func (m *match) input(player uint32, in game.Input) {
@@ -101,6 +102,9 @@ func withoutDeclined[E any](causes *cause.Tracker, list cause.List, all []E) (re
 func (m *match) endStep() {
 	m.writeLiveSaves()
 	if m.dropUnsaved(); m.causes != nil {
-		m.causes.Waiting = len(m.release.Timers)
+		m.causes.Waiting = m.countWaiting().events
+		if m.backlog.needsRoom {
+			m.causes.RetryIn(m.tick.ticks(float64(max(retrySeconds, m.causes.Waiting/retriesPerSecond))))
+		}
 	}
 }

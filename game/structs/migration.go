@@ -31,8 +31,7 @@ type migration struct {
 	run     func(s unsafe.Pointer, t *Tick, from game.Migration)
 }
 
-// release is what a match remembers of the versions that it has had. It is saved only if Highest is not 0 or something
-// waits, so the state of a game without migrations and rollbacks has no trace of it.
+// release is what a match remembers of the versions that it has had. It is saved only if Highest is not 0.
 type release struct {
 	Highest uint32 // no migration up to this version is left to run
 

@@ -36,6 +36,9 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 	had := max(m.release.Highest, change.From)
 	behind := change.To < had
 	m.exchangeFields(behind)
+	if change.From == had && change.To > had { // the second version in a row without their handler; see retired
+		m.setWaiting(slices.DeleteFunc(m.release.Timers, m.lacksHandler))
+	}
 	m.exchangeTimers(change.Hz, behind)
 	m.release.Highest, m.foreign = max(had, m.lastMigration()), nil
 	if !behind {

@@ -24,8 +24,8 @@ func Saved[T any](t *Tick, player uint32) (T, error) {
 // one is too large or contains a NaN or an infinity, or if there is no such player or no store. To overwrite a save
 // that does not decode, use [game.Tick.Save].
 //
-// After a save that is too large or has a NaN, the event of a [Handler] does not happen, unless the handler returns an
-// error or writes a save that fits.
+// If a save that is too large or has a NaN was to pay for a grant to another player or for a transfer, and the handler
+// sends that nevertheless, its event does not happen.
 func SetSaved[T any](t *Tick, player uint32, save T) error {
 	return t.writeSave(player, &save, new(T))
 }

@@ -76,7 +76,7 @@ func (m *match) findLiveSaves() {
 
 // saveBytes is Tick.Save.
 func (m *match) saveBytes(player uint32, data []byte) {
-	m.noteWrite(player, m.putSave(player, data))
+	m.noteWrite(player, m.putSave(player, data), true)
 	if m.saves.rewritten == nil {
 		m.saves.rewritten = m.tick.Tick.Saved(player)
 	}

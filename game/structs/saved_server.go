@@ -27,7 +27,7 @@ func (t *Tick) readSave(player uint32, save any) error {
 // writeSave takes two pointers of one type. It decodes the present save into the second.
 func (t *Tick) writeSave(player uint32, save, present any) error {
 	err := t.storeSave(player, save, present)
-	if t.match.noteWrite(player, err); err != nil {
+	if t.match.noteWrite(player, err, false); err != nil {
 		return err
 	}
 	t.match.readLiveSave(player)

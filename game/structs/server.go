@@ -12,7 +12,6 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
 const inBrowser = false
@@ -233,9 +232,6 @@ func (m *match) command(player uint32, data []byte) {
 	if err == nil {
 		reply, err = m.runCommand(h, player, argument)
 	}
-	if err != nil {
-		m.forgiveWrites(cause.Command)
-	}
 	switch {
 	case err == nil && h.awaits != nil:
 		m.tick.await(*h.awaits, reply, player, id, awaited)
@@ -321,7 +317,7 @@ func (t *Tick) encodeResult(result any) []byte {
 
 // Save implements game.Match.
 func (m *match) Save(b []byte) []byte {
-	if m.savesExtras() {
+	if m.release.Highest != 0 {
 		return m.full.save(b, m.state, &m.savedMaps.Visitor)
 	}
 	return m.format.save(b, m.state, &m.savedMaps.Visitor)

@@ -113,12 +113,12 @@ func (t *Tick) cancelTimer(id uint32) bool {
 		t.deferred.Timers = slices.Delete(t.deferred.Timers, i, i+1)
 		return true
 	}
-	waiting := &t.match.release.Timers
-	i = slices.IndexFunc(*waiting, func(x timer) bool { return x.ID == id && x.Type != unhandledType })
+	waiting := t.match.release.Timers
+	i = slices.IndexFunc(waiting, func(x timer) bool { return x.ID == id && x.Type != unhandledType })
 	if i < 0 || !t.match.amended() {
 		return false
 	}
-	*waiting = slices.Delete(*waiting, i, i+1)
+	t.match.setWaiting(slices.Delete(waiting, i, i+1))
 	return true
 }
 
@@ -150,9 +150,22 @@ func (m *match) runTimer(i int) {
 }
 
 func (m *match) fire(x timer) {
-	if err := m.obstacleOf(x); err != nil && m.amended() {
+	switch err := m.obstacleOf(x); {
+	case m.retired(x):
+		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.name(), "lost", x.Event)
+		if m.amended() {
+			m.release.Timers = append(m.release.Timers, x) // this version starts no more of them
+		}
+		return
+	case err != nil && m.amended():
 		m.wait(x, x.notice(), err)
-	} else if x.Type == unhandledType {
+		return
+	case x.Due < m.tick.N: // only the game knows whom it was for
+		n := x.notice()
+		n.Kind, n.Why = cause.Late, "its player may have left"
+		m.notify(n)
+	}
+	if x.Type == unhandledType {
 		m.resume(x.unhandled())
 	} else if h := m.handler(onTimer, x.name()); h != nil {
 		_, _ = h.run(m.state, &m.tick, 0, []byte(x.Event)) // it fails only with an obstacle

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
 // refusedTransfer is the Service of a refusal whose Request is a game.Transfer as JSON. No service has such a name.
@@ -19,7 +20,9 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 	if x.Data, err = t.encode(data, room); err != nil { // it could not be given back either
 		panic("structs: the data of a transfer must be valid as JSON: " + err.Error())
 	}
-	t.match.saves.sent = true
+	if calls.HasData(x.Data) {
+		t.match.noteSent(game.Grant{})
+	}
 	if err = t.Tick.Transfer(x); err != nil {
 		request, _ := json.Marshal(x) // plain data
 		reason := strings.TrimPrefix(err.Error(), game.ErrCallRefused.Error()+": ")
@@ -29,7 +32,7 @@ func (t *Tick) transfer(x game.Transfer, data any) {
 
 // tellTravelers tells the players of a failed transfer why they stay, when no handler does.
 func (m *match) tellTravelers(u *unhandled) {
-	if u.err == nil || u.waited {
+	if u.err == nil || u.waited || len(u.Transfer.Players) == 0 || !m.amended() {
 		return
 	}
 	for _, player := range u.Transfer.Players {

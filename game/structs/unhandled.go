@@ -69,7 +69,10 @@ func (x timer) unhandled() *unhandled {
 }
 
 func (m *match) timerFor(u unhandled) timer {
-	if u.Answer.Note = nil; u.err != nil { // a player who waits is told now
+	if u.Trigger != onGrantOutcome || string(u.Answer.Note) != refundNote || !m.amended() {
+		u.Answer.Note = nil // a player who waits is told now
+	}
+	if u.err != nil {
 		u.Err = &storedError{u.err.Error(), u.refused(), errors.Is(u.err, game.ErrCallUnknown)}
 	}
 	data, _ := json.Marshal(u) // plain data
@@ -195,12 +198,14 @@ func (m *match) handleByDefault(u *unhandled) {
 		(u.Trigger == onArrival || u.Trigger == onOutcome) && slices.Contains(def.Arrivals, u.Name)
 	switch {
 	case u.err == nil && (listed || u.Trigger == onGrantOutcome):
-	case !m.amended():
-		if !listed && !u.waited && m.rolledBack() && len(m.release.Timers) < maxTimers {
-			m.release.Timers = append(m.release.Timers, m.timerFor(*u))
+	case u.Trigger == onGrantOutcome && m.rescueGrant(u):
+	case !listed && !u.waited && m.seemsRolledBack() && !m.amended():
+		if len(m.release.Timers) < maxTimers {
+			m.setWaiting(append(m.release.Timers, m.timerFor(*u)))
 		}
 	case u.Trigger == onGrantOutcome:
-		m.grantFailed(u)
+		g, _ := u.Answer.Grant()
+		m.tick.Log("grant failed", "grant", g.Kind, "to", g.To, "err", u.err, "lost", string(g.Data))
 	case u.err != nil:
 		m.tick.Log("call or transfer failed", "name", u.Name, "err", u.err)
 		m.tellTravelers(u)
@@ -211,7 +216,9 @@ func (m *match) handleByDefault(u *unhandled) {
 func (m *match) resume(u *unhandled) {
 	left := func(player uint32) bool { return !m.seated(player) }
 	if slices.ContainsFunc(u.Arrival.Players, left) || u.err != nil && slices.ContainsFunc(u.Transfer.Players, left) {
-		m.tick.Log("transfer ended after one of its players had left", "name", u.Name, "lost", string(u.data()))
+		n := u.notice()
+		n.Kind, n.Why = cause.Lost, "transfer ended after one of its players had left"
+		m.notify(n)
 	}
 	u.Arrival.Players = slices.DeleteFunc(u.Arrival.Players, left)
 	m.handle(u)

@@ -20,12 +20,22 @@ type saveChecks struct {
 	// blameless has images of live saves as they were before the running handler. One that cannot be written, as after
 	// a release that adds fields, is no fault while it stays as it is. It is nil before the first Step.
 	blameless map[uint32][]byte
-	refused   []cause.SaveFault // of SetSaved and Tick.Save, in the running handler
-	sent      bool              // it has sent a grant or a transfer, whose value such a save would still have
+	refused   []refusedWrite // in the running handler
+	sent      []game.Grant   // by it; the zero Grant is a transfer with data
 }
 
-// tooLarge is errSaveNotKept with sizes in bytes.
-type tooLarge struct{ size, limit int }
+// refusedWrite is a call of SetSaved or Tick.Save that has failed.
+type refusedWrite struct {
+	cause.SaveFault
+	save   string // "" if it cannot be encoded
+	silent bool   // the game has got no error
+}
+
+// tooLarge is errSaveNotKept for a save above a limit in bytes.
+type tooLarge struct {
+	save  string
+	limit int
+}
 
 func (tooLarge) Error() string { return errSaveNotKept.Error() }
 
@@ -37,7 +47,7 @@ func (m *match) checkSize(save []byte) error {
 		limit = game.MaxLargeSave
 	}
 	if limit > 0 && len(save) > limit {
-		return tooLarge{len(save), limit}
+		return tooLarge{string(save), limit}
 	}
 	return nil
 }
@@ -57,7 +67,7 @@ func (m *match) putSave(player uint32, data []byte) error {
 // faultOf reports whether an error of a write is due to what the game has put into the save.
 func faultOf(player uint32, err error) (f cause.SaveFault, ok bool) {
 	if e, large := errors.AsType[tooLarge](err); large {
-		text := fmt.Sprintf("the save would have %d bytes, the maximum is %d", e.size, e.limit)
+		text := fmt.Sprintf("the save would have %d bytes, the maximum is %d", len(e.save), e.limit)
 		return cause.SaveFault{Player: player, Reason: cause.SaveTooLarge, Text: text}, true
 	}
 	return cause.SaveFault{Player: player, Reason: cause.SaveInvalid, Text: errSaveUnwritable.Error()},
@@ -78,7 +88,7 @@ func (m *match) beginSaves() {
 	if m.saves.blameless != nil {
 		return
 	}
-	m.saves.blameless, m.saves.refused, m.saves.sent = map[uint32][]byte{}, nil, false
+	m.saves.blameless, m.saves.refused, m.saves.sent = map[uint32][]byte{}, nil, nil
 	for _, s := range m.seats {
 		if live := m.liveSave(s.Number); live != nil {
 			m.saves.blameless[s.Number] = Save(nil, live)
@@ -128,37 +138,46 @@ func (m *match) excuseOutgrown(player uint32) {
 }
 
 // noteWrite follows SetSaved and Tick.Save. A later write for the same player makes up for one that has failed.
-func (m *match) noteWrite(player uint32, err error) {
+func (m *match) noteWrite(player uint32, err error, silent bool) {
 	s := &m.saves
-	s.refused = slices.DeleteFunc(s.refused, func(f cause.SaveFault) bool { return f.Player == player })
+	s.refused = slices.DeleteFunc(s.refused, func(w refusedWrite) bool { return w.Player == player })
 	if f, ok := faultOf(player, err); ok {
-		s.refused = append(s.refused, f)
+		large, _ := errors.AsType[tooLarge](err)
+		s.refused = append(s.refused, refusedWrite{f, large.save, silent})
 	}
 	if err != nil {
 		s.failed = err
 	}
 }
 
-// forgiveWrites only reports the failed writes of the running handler, which has got their errors.
-func (m *match) forgiveWrites(kind cause.Kind) {
-	for _, f := range m.saves.refused {
-		f.Event.Kind = kind
-		m.notify(f.Notice())
+func (m *match) noteSent(g game.Grant) {
+	if !m.tick.Predicting {
+		m.saves.sent = append(m.saves.sent, g)
 	}
-	m.saves.refused = nil
 }
+
+// duplicates reports whether the running handler has sent away what a failed write was to take from a save. Whatever
+// else it does after an error, such as mailing the item to that player, is its way of handling it.
+func (m *match) duplicates(w refusedWrite) bool {
+	id, stored := m.tick.presentOrLeaving(w.Player).ID, m.tick.Tick.Saved(w.Player)
+	away := func(g game.Grant) bool { return g.To != id && (g.From == "" || g.From == id) }
+	return slices.ContainsFunc(m.saves.sent, away) &&
+		(len(stored) == 0 || w.save == "" || w.silent || shrinks(m.balance(stored), m.balance([]byte(w.save))))
+}
+
+// isHandler reports whether an event is that of a [Handler], which can be refused or wait.
+func isHandler(id cause.ID) bool { return id.Kind >= cause.Arrival && id.Kind != cause.Input }
 
 // checkSaves follows the handler of an event, or with the zero ID Rules.Step.
 func (m *match) checkSaves(id cause.ID) {
 	s := &m.saves
-	if !s.sent && (id.Kind < cause.Arrival || id.Kind == cause.Input) {
-		m.forgiveWrites(id.Kind)
-	}
-	for _, f := range s.refused {
-		if f.Event = id; id.Kind == 0 && !m.seated(f.Player) { // removing them would not help
-			m.notify(f.Notice())
+	for _, w := range s.refused {
+		w.Event = id
+		preventable := id.Kind != 0 || m.seated(w.Player) // by removing them before Step
+		if w.silent && isHandler(id) || preventable && m.duplicates(w) {
+			m.fault(w.SaveFault)
 		} else {
-			m.fault(f)
+			m.notify(w.Notice())
 		}
 	}
 	if s.refused = nil; m.causes == nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
@@ -14,31 +15,74 @@ import (
 // transfers wait as timers too; see unhandled.go. Grants wait in the store.
 
 const (
-	maxWaitingBytes = 16 << 20 // of their events; maxTimers bounds their number
-	retrySeconds    = 5        // after a save could not be written, since its player may make room
+	maxWaitingBytes  = 16 << 20 // of their events; maxTimers bounds their number
+	retrySeconds     = 5        // after a save could not be written, since its player may make room
+	retriesPerSecond = 20       // on average; a longer list is tried less often
 )
 
 var errNoHandler = errors.New("this version of the game has no handler for it")
 
-// backlog has the bytes that wait, for one Step. Each is 0 until it is needed.
-type backlog struct{ events, grants int }
+// backlog is valid for one Step.
+type backlog struct {
+	grants    int  // bytes of those that are queued
+	needsRoom bool // an event waits for room in a save
+}
+
+// census sums up the waiting list, without retired timers. It is derived from the state.
+type census struct {
+	valid         bool
+	events, bytes int
+}
+
+func (m *match) setWaiting(list []timer) { m.release.Timers, m.census = list, census{} }
+
+func (m *match) countWaiting() *census {
+	c := &m.census
+	if !c.valid {
+		c.valid = true
+		for _, x := range m.release.Timers {
+			if !m.retired(x) {
+				c.events, c.bytes = c.events+1, c.bytes+len(x.Event)
+			}
+		}
+	}
+	return c
+}
+
+// retired reports whether the latest version has removed the handler of a timer. That is no fault. In case it was a
+// mistake, the timer is kept for a rollback and for the next version.
+func (m *match) retired(x timer) bool { return !m.rolledBack() && m.lacksHandler(x) }
+
+func (m *match) lacksHandler(x timer) bool {
+	return x.Type != unhandledType && m.handler(onTimer, x.name()) == nil
+}
 
 // wait adds a timer to those that wait, unless they are at their bound. The notice says what it is.
 func (m *match) wait(x timer, n cause.Notice, why error) {
-	if m.backlog.events == 0 {
-		for _, other := range m.release.Timers {
-			m.backlog.events += len(other.Event)
-		}
-	}
 	n.Kind, n.Why = cause.Waits, why.Error()
-	if len(m.release.Timers) >= maxTimers || m.backlog.events+len(x.Event) > maxWaitingBytes {
+	if c := m.countWaiting(); c.events >= maxTimers || c.bytes+len(x.Event) > maxWaitingBytes {
 		n.Kind, n.Why = cause.Lost, n.Why+", and too many events wait"
 	} else {
-		m.release.Timers, m.backlog.events = append(m.release.Timers, x), m.backlog.events+len(x.Event)
+		m.release.Timers, c.events, c.bytes = append(m.release.Timers, x), c.events+1, c.bytes+len(x.Event)
 	}
-	if m.notify(n); isUnsaved(why) {
-		m.causes.RetryIn(m.tick.ticks(retrySeconds))
+	m.backlog.needsRoom = m.backlog.needsRoom || isUnsaved(why)
+	m.notify(n)
+}
+
+// Unfinished tells package loop which overdue events end with the round, or with the match.
+func (m *match) Unfinished(tick uint32, now game.Time, matchEnds bool) (list []cause.Notice) {
+	for _, x := range m.release.Timers {
+		due := x.Due <= tick || x.date() != 0 && x.date() <= now
+		if due && !m.retired(x) && (matchEnds || x.Type != unhandledType) {
+			list = append(list, x.notice())
+		}
 	}
+	for _, r := range m.deferred.Refused {
+		if g, ok := r.grantCall().Grant(); ok && matchEnds && r.isQueued() {
+			list = append(list, cause.Notice{What: "grant " + g.Kind, Data: string(g.Data) + " for " + g.To})
+		}
+	}
+	return list
 }
 
 func isUnsaved(why error) bool {
@@ -47,18 +91,25 @@ func isUnsaved(why error) bool {
 
 // retryWaiting starts those waiting timers again that this version can read, if it is time for that.
 func (m *match) retryWaiting() {
-	if !m.causes.Retries(len(m.release.Timers) > 0) {
+	attended := slices.ContainsFunc(m.tick.Players, func(p game.Player) bool { return p.Online })
+	if !m.causes.Retries(m.countWaiting().events > 0, attended) {
 		return
 	}
 	var rest []timer
+	reported := false
 	for _, x := range m.release.Timers {
-		if m.handles(x) {
+		why := m.obstacleOf(x)
+		if why == nil {
 			m.deferred.Timers = append(m.deferred.Timers, x)
-		} else {
-			rest = append(rest, x)
+			continue
+		}
+		if rest = append(rest, x); !reported && !m.retired(x) { // the operator may not know of a match that has slept
+			n := x.notice()
+			n.Kind, n.Why, reported = cause.Waits, why.Error(), true
+			m.notify(n)
 		}
 	}
-	m.release.Timers, m.backlog.events = rest, 0
+	m.setWaiting(rest)
 	slices.SortFunc(m.deferred.Timers, compareTimers)
 }
 
@@ -84,27 +135,30 @@ func (x timer) notice() cause.Notice {
 	return cause.Notice{What: "timer " + x.name(), Data: x.Event}
 }
 
+// noMigration is a release.Highest that means the same as 0, since migrations begin with version 2. But it has all
+// extras saved, also by v0.5.0, which takes it for a rollback.
+const noMigration = 1
+
 // rolledBack reports whether a later version has run the match.
-func (m *match) rolledBack() bool { return m.release.Highest > m.lastMigration() }
+func (m *match) rolledBack() bool { return m.release.Highest > max(m.lastMigration(), noMigration) }
 
-// savesExtras reports whether the state needs more than the game's ordinary format.
-func (m *match) savesExtras() bool {
-	return m.release.Highest != 0 || len(m.release.Timers) > 0 ||
-		!m.defers && len(m.deferred.Timers)+len(m.deferred.Refused) > 0
-}
+// seemsRolledBack is rolledBack as v0.5.0 has it.
+func (m *match) seemsRolledBack() bool { return m.release.Highest > m.lastMigration() }
 
-// dropUnsaved forgets what Save would not write.
+// dropUnsaved forgets what Save would not write, and has it write all that waits.
 func (m *match) dropUnsaved() {
-	if m.savesExtras() {
-		return
-	}
-	if m.release = (release{}); !m.defers {
+	switch {
+	case m.release.Highest != 0:
+	case len(m.release.Timers) > 0 || !m.defers && len(m.deferred.Timers)+len(m.deferred.Refused) > 0:
+		m.release.Highest = noMigration
+	case !m.defers:
 		m.deferred = deferred{}
 	}
 }
 
 // KeepsLaterFields tells package loop that the next round needs game.Setup.Previous.
 func (m *match) KeepsLaterFields() bool {
-	return m.rolledBack() || len(m.release.Timers) > 0 || slices.ContainsFunc(m.deferred.Refused, refusal.isQueued) ||
+	return m.seemsRolledBack() || len(m.release.Timers) > 0 ||
+		slices.ContainsFunc(m.deferred.Refused, refusal.isQueued) ||
 		slices.ContainsFunc(m.deferred.Timers, func(x timer) bool { return x.Type == unhandledType })
 }

@@ -13,10 +13,10 @@ import (
 // ErrCrowded is wrapped by the error of Admit for a call that fits once others are answered.
 var ErrCrowded = errors.New("too many calls are waiting")
 
-// Reasons for which a grant is refused for good. NoPlayer is the text of the store.
+// Reasons for which a grant is refused, as the texts of the store begin.
 const (
 	NoPlayer = "the player is unknown, or has been deleted"
-	NoStore  = "grants and leaderboards require a store on every node"
+	NoKind   = "no game accepts"
 )
 
 // Admit returns why a game cannot make a call while others are pending, or nil. Its texts become part of match states.

@@ -88,13 +88,14 @@ func (r *retries) begin(tick uint32) {
 	r.next = r.due
 }
 
-// Retries reports whether the events that wait, if there are any, are tried again in this tick.
-func (t *Tracker) Retries(waiting bool) bool {
+// Retries reports whether the events that wait, if there are any, are tried again in this tick. After the first attempt,
+// that takes a connected player, so that the match can fall asleep.
+func (t *Tracker) Retries(waiting, attended bool) bool {
 	if t == nil {
 		return false
 	}
 	r := &t.retries
-	due := t.New && r.due <= r.tick
+	due := t.New && r.due <= r.tick && (attended || r.due == 0)
 	if due && r.next == r.due {
 		r.next = math.MaxUint32
 	}

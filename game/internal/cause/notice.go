@@ -20,6 +20,7 @@ const (
 	Unsaved                     // a save cannot be written
 	Unfit                       // a player is kicked, because their save does not fit the game's type
 	NearLimit                   // a save is close to its size limit
+	Late                        // an event has run after waiting
 
 	NoticeKinds = iota // how many there are
 )
@@ -27,5 +28,5 @@ const (
 // String returns the message of the log.
 func (k NoticeKind) String() string {
 	return [...]string{"event waits", "event lost", "player save cannot be written", "player save cannot be read",
-		"player save is near its size limit"}[k]
+		"player save is near its size limit", "event ran late"}[k]
 }

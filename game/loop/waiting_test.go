@@ -194,7 +194,8 @@ func TestArrivalThatPanicsWaitsForAFix(t *testing.T) {
 			ok(t, c.Load(state))
 			ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
 			told := slices.DeleteFunc(c.Notices(), func(n Notice) bool { return n.Kind != NoticeLost })
-			if seen := structs.State[farm](c.world).Seen; !slices.Equal(seen, want) || c.Waiting() > 0 || len(told) != lost {
+			seen := structs.State[farm](c.world).Seen
+			if !slices.Equal(seen, want) || c.Waiting() > 0 || len(told) != lost {
 				t.Errorf("the game has seen %q, %d wait, and the operator is told %v", seen, c.Waiting(), told)
 			}
 		})

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"maps"
-	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -238,7 +237,7 @@ func TestLaterTimersRunDownInSleep(t *testing.T) {
 	w.deploy(farmV2())
 	w.deploy(farmV1())
 	w.Sleep(1000)
-	if w.run(1); w.IdleUntil() != math.MaxUint32 {
+	if w.run(1); w.IdleUntil() != w.Tick()+uint32(3600*w.Header().Hz) { // to see whether version 2 is back
 		t.Errorf("the world still waits for tick %d", w.IdleUntil())
 	}
 	w.deploy(farmV2())

@@ -88,8 +88,8 @@ func (r *retries) begin(tick uint32) {
 	r.next = r.due
 }
 
-// Retries reports whether the events that wait, if there are any, are tried again in this tick. After the first attempt,
-// that takes a connected player, so that the match can fall asleep.
+// Retries reports whether the events that wait, if there are any, are tried again in this tick. After the first
+// attempt, that takes a connected player, so that the match can fall asleep.
 func (t *Tracker) Retries(waiting, attended bool) bool {
 	if t == nil {
 		return false

@@ -83,7 +83,7 @@ func (c *Cluster) keep(g game.Grant) error {
 	case !known:
 		return errors.New(calls.NoPlayer)
 	case room <= 0:
-		return errors.New("too many grants wait for the player")
+		return errors.New(calls.TooMany)
 	}
 	g.From = ""
 	c.Grants = append(c.Grants, g)

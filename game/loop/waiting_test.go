@@ -36,6 +36,15 @@ func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 			t.Error("the grant does not wait")
 		}
 	})
+	inVault(t, "prize for a player who has too many", func(_ *testing.T, v *vaultRig) {
+		v.play("timer", "earn gift")
+		for range 2 {
+			v.resolve(nil, fmt.Errorf("%w: %s", game.ErrCallRefused, calls.TooMany))
+			v.want(1, 105)
+			v.pass(61 * 30)
+			v.want(1, 105, ">friend")
+		}
+	})
 	inVault(t, "unknown outcome", func(_ *testing.T, v *vaultRig) {
 		v.play("command", "take gift")
 		v.resolve(nil, game.ErrCallUnknown)

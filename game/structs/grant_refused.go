@@ -22,6 +22,9 @@ func (r refusal) grantCall() game.Call {
 	return game.Call{Service: game.GrantService, Request: []byte(r.Request), Note: []byte(r.Note)}
 }
 
+// resendSeconds is how long a grant waits whose player has too many.
+const resendSeconds = 60
+
 // refundNote is the Note of the call of a grant with Refund.
 const refundNote = "r"
 
@@ -66,25 +69,30 @@ func (m *match) sendQueuedGrants() {
 	m.deferred.Refused = rest
 }
 
-// rescueGrant refunds a refused grant, or keeps it for a version that accepts its kind. It reports whether it has.
+// rescueGrant refunds a refused grant, or keeps it until the store may take it. It reports whether it has.
 func (m *match) rescueGrant(u *unhandled) bool {
 	g, _ := u.Answer.Grant()
 	why := u.err.Error() // only the text is stored
 	refund := string(u.Answer.Note) == refundNote
+	refundable := refund && g.From != "" && g.From != g.To
+	crowded := strings.Contains(why, calls.TooMany) && !refundable
 	switch {
 	case !u.refused():
 		return false
-	case strings.Contains(why, calls.NoKind), strings.HasSuffix(why, queuedGrant): // v0.5.0 has set the latter aside
+	case crowded, strings.Contains(why, calls.NoKind), strings.HasSuffix(why, queuedGrant): // the last is from v0.5.0
 		stepMayRefund := m.rules.Step != nil && !refund && !u.waited // it finds the refusal in Tick.Answers
 		if stepMayRefund || !m.amended() {
 			return false
 		}
 		if u.waited {
 			m.sendGrant(g, refund)
-		} else {
-			m.setAside(u, u.err)
+			break
 		}
-	case refund && g.From != "" && g.From != g.To && m.amended():
+		m.setAside(u, u.err)
+		if crowded {
+			m.causes.RetryIn(m.tick.ticks(resendSeconds))
+		}
+	case refundable && m.amended():
 		m.tick.Log("grant returned to its sender", "grant", g.Kind, "from", g.From, "to", g.To, "err", why)
 		if g.To = g.From; strings.HasSuffix(why, calls.NoPlayer) {
 			g.From = "" // the node has stored the save that lacks the value

@@ -17,6 +17,7 @@ var ErrCrowded = errors.New("too many calls are waiting")
 const (
 	NoPlayer = "the player is unknown, or has been deleted"
 	NoKind   = "no game accepts"
+	TooMany  = "too many grants wait for the player"
 )
 
 // Admit returns why a game cannot make a call while others are pending, or nil. Its texts become part of match states.

@@ -24,7 +24,7 @@ var (
 )
 
 // Parcel delivers an item to a player, in whichever game they are or enter next. It waits while the item does not fit.
-var Parcel = structs.Grant[Item]{Name: "parcel"}
+var Parcel = structs.Grant[Item]{Name: "parcel", Refund: true}
 
 // Notice is a message that a player's screen shows for a moment.
 type Notice struct{ Text string }

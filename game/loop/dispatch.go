@@ -62,6 +62,9 @@ func (m *Match) withOutbox(p Pending) Pending {
 			m.infos.delayed = true
 		} else if !call.answered() {
 			call.Inherited = call.Owner != m.cfg.Owner
+			if p.Calls == nil {
+				p.Calls = make([]Call, 0, len(all.Calls))
+			}
 			p.Calls = append(p.Calls, call)
 		}
 	}

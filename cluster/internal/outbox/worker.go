@@ -36,9 +36,10 @@ type worker struct {
 	spooling sync.WaitGroup
 
 	// owned by run
-	calls  map[uint32]*attempt // by number, for as long as the match lists the call
-	events []*event            // that are not confirmed, oldest first
-	queued uint32              // tick of the newest event that was queued
+	calls  map[uint32]*attempt      // by number, for as long as the match lists the call
+	latest map[string]chan struct{} // done of the last grant among them, by recipient
+	events []*event                 // that are not confirmed, oldest first
+	queued uint32                   // tick of the newest event that was queued
 
 	waiting atomic.Int64 // calls that have returned ErrLater; any goroutine may read it
 }
@@ -49,6 +50,7 @@ type attempt struct {
 	returned atomic.Bool
 	waits    atomic.Bool // see ErrLater
 	timed    bool        // a timer cancels it; see timeCalls
+	listed   bool        // used within startCalls
 
 	recipient string        // of a grant; see startCalls
 	done      chan struct{} // of a grant; closed when it has returned
@@ -62,7 +64,7 @@ type event struct {
 
 func newWorker(d *Dispatcher, m *host.Match) *worker {
 	return &worker{
-		d: d, match: m, calls: map[uint32]*attempt{},
+		d: d, match: m, calls: map[uint32]*attempt{}, latest: map[string]chan struct{}{},
 		wake: make(chan struct{}, 1), flushed: make(chan struct{}), done: make(chan struct{}),
 	}
 }
@@ -132,40 +134,44 @@ func (w *worker) finished(calls []loop.Call) bool {
 // startCalls starts the new calls whose ticks are synced, and cancels those that are no longer pending. A grant
 // waits for the previous one to the same player, so that the store has them in order.
 func (w *worker) startCalls(pending []loop.Call, synced uint32) {
-	running := make(map[uint32]*attempt, len(pending))
-	var latest map[string]chan struct{} // done, by recipient
-	for _, c := range pending {
-		a := w.calls[c.Number]
-		if a == nil && (c.ReadOnly || c.Tick <= synced) {
-			a = new(attempt)
-			var ctx context.Context
-			ctx, a.cancel = context.WithCancel(w.d.cfg.Peers.Life())
-			if g, ok := c.Grant(); ok {
-				a.recipient, a.done = g.To, make(chan struct{})
-			}
-			go w.call(ctx, c, a, latest[a.recipient]) // ends with the service's function
-		}
-		if a != nil && a.recipient != "" {
-			if latest == nil {
-				latest = map[string]chan struct{}{}
-			}
-			latest[a.recipient] = a.done
-		}
-		if delete(w.calls, c.Number); a != nil {
-			running[c.Number] = a
-		}
-	}
-	for _, a := range w.calls {
-		a.cancel()
-	}
-	w.calls = running
 	var waiting int64
-	for _, a := range running {
-		if a.waits.Load() {
+	for i := range pending {
+		c := &pending[i]
+		a := w.calls[c.Number]
+		if a == nil && !c.ReadOnly && c.Tick > synced {
+			continue
+		}
+		if a == nil {
+			a = w.start(*c)
+		}
+		if a.listed = true; a.waits.Load() {
 			waiting++
 		}
 	}
+	for number, a := range w.calls {
+		if a.listed {
+			a.listed = false
+			continue
+		}
+		a.cancel()
+		if delete(w.calls, number); w.latest[a.recipient] == a.done {
+			delete(w.latest, a.recipient)
+		}
+	}
 	w.waiting.Store(waiting)
+}
+
+func (w *worker) start(c loop.Call) *attempt {
+	ctx, cancel := context.WithCancel(w.d.cfg.Peers.Life())
+	a := &attempt{cancel: cancel}
+	var after chan struct{}
+	if g, ok := c.Grant(); ok {
+		a.recipient, a.done, after = g.To, make(chan struct{}), w.latest[g.To]
+		w.latest[g.To] = a.done
+	}
+	w.calls[c.Number] = a
+	go w.call(ctx, c, a, after) // ends with the service's function
+	return a
 }
 
 // timeCalls takes over the timeouts of a match that has stopped, and so counts no more ticks.
@@ -183,7 +189,12 @@ func (w *worker) timeCalls() {
 // call runs a call once after is closed or nil, and gives the match its answer. An error that the end of ctx has caused
 // is no answer: the call has timed out, or another node runs it again.
 func (w *worker) call(ctx context.Context, c loop.Call, a *attempt, after <-chan struct{}) {
-	defer w.signal()
+	defer func() {
+		// A running match signals once for all answers of a tick. Each signal costs a pass over its pending calls.
+		if a.waits.Load() || closed(w.match.Done()) {
+			w.signal()
+		}
+	}()
 	defer a.returned.Store(true)
 	defer a.cancel()
 	cfg := w.match.Config()

@@ -107,3 +107,6 @@ func (s simCalls) ReplaceRequest(old, request []byte) {
 		}
 	}
 }
+
+// CallCount implements cause.Calls.
+func (s simCalls) CallCount() int { return len(s.Calls) }

@@ -98,6 +98,9 @@ func (h host) ReplaceRequest(old, request []byte) {
 	}
 }
 
+// CallCount implements cause.Calls.
+func (h host) CallCount() int { return len(h.c.progress.Calls) }
+
 var errNoOutbox = errors.New("the match began while a node ran an older release of Overtime, or without a server")
 
 func (c *Core) admitCall(call *game.Call) error {

@@ -15,7 +15,7 @@ type Stats struct {
 	Quiet    atomic.Uint64 // state frames left out because nothing had changed
 	Panics   atomic.Uint64 // panics of the game that were survived: one for each event that was dropped
 	Failed   atomic.Uint64 // matches ended, and worlds stopped, because their game logic failed
-	Unjoined atomic.Uint64 // players who were not admitted, because the game panicked on their join
+	Unjoined atomic.Uint64 // players who were not admitted, because their join panicked or could not be saved
 
 	Notices noticeCounts // by the Kind of a Notice
 

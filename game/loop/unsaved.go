@@ -3,7 +3,9 @@ package loop
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
@@ -16,6 +18,9 @@ var errUnsaved = errors.New("a player's save cannot be written")
 // errUnpaid is the same for a game on rows, which says neither what has changed a save nor what it does about a failed
 // write. So only a grant is undone whose value may still be in the stored save.
 var errUnpaid = fmt.Errorf("%w: a grant was sent, but a player's save is too large", errStateLimit)
+
+// remindEvery is how often a player is told that events wait for their save, however many are tried.
+const remindEvery = time.Minute
 
 // checkSaves is called after a tick was applied.
 func (m *Match) checkSaves() error {
@@ -39,7 +44,7 @@ func (m *Match) checkSaves() error {
 func (s *search) remedy(many bool) (culprits []cause.ID, differs bool) {
 	tracker := &s.m.core.causes
 	before := len(tracker.Watched) + len(s.removed)
-	r := tracker.Remedy(many)
+	r := tracker.Remedy(many || len(tracker.Faults) > exactRuns)
 	for _, f := range r.Decline {
 		culprits, s.unsaved[f.Event] = append(culprits, f.Event), f
 	}
@@ -63,6 +68,9 @@ func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 	}
 	for _, id := range skips {
 		if f, unsaved := s.unsaved[id]; unsaved {
+			if (f.Grant || s.canWait[id]) && s.rec.Tick < s.m.faults.toldUntil[f.Player] {
+				f.Player = 0
+			}
 			list = append(list, f.Reason.For(f.Player))
 		} else if s.canWait[id] {
 			list = append(list, cause.Panicked.For(0))
@@ -76,7 +84,16 @@ func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 func (m *Match) reportUnsaved(s *search, skips []cause.ID) (panicked []cause.ID) {
 	for _, f := range s.removed {
 		m.core.notify(f.Notice())
+		joins := func(e journal.Event) bool { return e.Kind == game.EventJoin && e.Player == f.Player }
+		if f.Event.Kind == cause.Join || slices.ContainsFunc(s.events, joins) {
+			m.cfg.Stats.Unjoined.Add(1)
+		}
 	}
+	if m.faults.toldUntil == nil {
+		m.faults.toldUntil = map[uint32]uint32{}
+	}
+	told := m.faults.toldUntil
+	maps.DeleteFunc(told, func(_, until uint32) bool { return until <= s.rec.Tick })
 	for _, id := range skips {
 		f, unsaved := s.unsaved[id]
 		if !unsaved {
@@ -84,6 +101,9 @@ func (m *Match) reportUnsaved(s *search, skips []cause.ID) (panicked []cause.ID)
 			continue
 		}
 		m.core.notify(f.Notice())
+		if (f.Grant || s.canWait[id]) && told[f.Player] == 0 {
+			told[f.Player] = s.rec.Tick + ticks(remindEvery, m.cfg.Hz)
+		}
 		if p := m.core.find(id.Player); p != nil && id.Kind >= cause.Command { // which may cost runs in every tick
 			if m.faults.players[p.number] += max(1, s.spent/len(skips)); m.faults.players[p.number] >= maxFault {
 				_ = m.Remove(p.who.ID, f.Reason.Error()) // if the inbox is full, the next time

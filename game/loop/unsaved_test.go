@@ -3,6 +3,7 @@ package loop
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -142,6 +143,88 @@ func TestUnsavedCommandsCostBoundedReruns(t *testing.T) {
 		}
 		if wait(2); v.links[0].holds() || !v.links[1].holds() || len(v.Info().Removed) > 0 {
 			t.Errorf("%+v", v.Info())
+		}
+	})
+}
+
+func TestJoinedMayChangeAFullSave(t *testing.T) {
+	for name, effect := range map[string]func(*vault, *structs.Tick){
+		"none":  func(*vault, *structs.Tick) {},
+		"state": func(m *vault, _ *structs.Tick) { m.Runs++ },
+		"grant": func(_ *vault, t *structs.Tick) { gold.Send(t, "friend", 5) },
+		"call":  func(_ *vault, t *structs.Tick) { recipeService.Call(t, recipe{}) },
+		"timer": func(_ *vault, t *structs.Tick) { t.After(0, recipe{}) },
+	} {
+		r := vaultRules()
+		r.Joined = func(m *vault, t *structs.Tick, p game.Player) {
+			if p.ID == "c" {
+				m.Chests[p.Number].Gold += 1e9
+				effect(m, t)
+			}
+		}
+		for _, room := range []int{12, 32} { // too large before Joined, or only after it
+			inVaultWith(t, fmt.Sprint(name, room), r, func(t *testing.T, v *vaultRig) {
+				v.join("c", `{"Junk":"`+strings.Repeat("x", game.MaxSave-room)+`"}`)
+				v.want(0, 100)
+				in, lockouts := v.links[2].holds(), v.cfg.Stats.Unjoined.Load()
+				if in != (name == "none") || in != (lockouts == 0) {
+					t.Fatalf("entered: %v, with %d lockouts", in, lockouts)
+				}
+				if in {
+					v.order(3, "command", "take send")
+					v.want(0, 100)
+					v.order(3, "command", "empty take send")
+					v.want(1, 100, "c>friend")
+				}
+			})
+		}
+	}
+}
+
+func TestEventsThatDoNotFitCostLinearWork(t *testing.T) {
+	const count = 32
+	for _, handler := range []string{"grant", "timer"} {
+		r, runs := vaultRules(), new(atomic.Int32)
+		run := func(m *vault, t *structs.Tick, s recipe) { runs.Add(1); m.run(t, s) }
+		r.Handlers[0] = structs.Timer(run)
+		r.Handlers[2] = structs.Receive(recipeGrant, func(m *vault, t *structs.Tick, _ uint32, s recipe) error {
+			if handler == "timer" {
+				t.After(0, s)
+			} else {
+				run(m, t, s)
+			}
+			return nil
+		})
+		inVaultWith(t, handler, r, func(t *testing.T, v *vaultRig) {
+			v.play("command", "fill")
+			for i := range uint64(3 * count) {
+				words := "fill"
+				if i%count == count-1 {
+					words = "earn"
+				}
+				data := fmt.Appendf(nil, `{"Player":1,"Words":%q}`, words)
+				_, err := v.Grant(1, i+1, game.Grant{Kind: "recipe", To: "a", Data: data})
+				if ok(t, err); words == "earn" {
+					wait(31)
+				}
+			}
+			told := strings.Count(fmt.Sprint(v.links[0].texts()), cause.SaveTooLarge.Error())
+			save := v.Info().Pending.Saves[0].Data
+			if runs.Load() > 3*(2*count+1) || told != 1 || !strings.HasPrefix(save, `{"Gold":115,`) {
+				t.Errorf("%d handlers have run, the player has %d errors and the save %.20s", runs.Load(), told, save)
+			}
+		})
+	}
+}
+
+func TestTimerWithAnOversizedGrantIsKept(t *testing.T) {
+	inVault(t, "timer", func(t *testing.T, v *vaultRig) {
+		v.order(1, "timer", "take bulky")
+		wait(40)
+		i := v.Info()
+		if i.Waiting != 1 || !strings.HasPrefix(i.Pending.Saves[0].Data, `{"Gold":100,`) ||
+			!strings.Contains(v.log.String(), "event=timer") {
+			t.Errorf("%+v\n%s", i, &v.log)
 		}
 	})
 }

@@ -73,6 +73,8 @@ func (m *vault) run(t *structs.Tick, s recipe) {
 			}
 		case "fill": // fits once
 			c.Junk += strings.Repeat("x", game.MaxSave*7/8)
+		case "bulky":
+			recipeGrant.Send(t, "friend", recipe{Words: strings.Repeat("x", game.MaxGrantData)})
 		case "empty":
 			c.Junk = ""
 		case "nan":
@@ -160,9 +162,13 @@ type vaultRig struct {
 }
 
 func inVault(t *testing.T, name string, run func(t *testing.T, v *vaultRig)) {
+	inVaultWith(t, name, vaultRules(), run)
+}
+
+func inVaultWith(t *testing.T, name string, rules structs.Rules[vault], run func(t *testing.T, v *vaultRig)) {
 	t.Run(name, func(t *testing.T) {
 		bubble(t, func(t *testing.T) {
-			v, def := &vaultRig{t: t}, vaultRules().Game()
+			v, def := &vaultRig{t: t}, rules.Game()
 			v.Match = startRecorded(t, func(c *Config) {
 				c.Game, c.Progress, c.Log = def, true, slog.New(slog.NewTextHandler(&v.log, nil))
 			})

@@ -73,7 +73,7 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 	if err == nil {
 		err = cmp.Or(m.saves.failed, m.writeLiveSave(player))
 		if f, ok := faultOf(player, err); ok { // so that its other changes are undone too
-			f.Event = m.running
+			f.Event, f.Grant = m.running, true
 			m.fault(f)
 		}
 	}

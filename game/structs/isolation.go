@@ -16,6 +16,8 @@ type isolation struct {
 	backlog backlog
 	census  census   // outlasts the Step
 	told    []uint32 // see tellUnsaved
+
+	overflows map[uint32]overflow // by player
 }
 
 // recorder returns the tracker that records the decisions of the running Step, or nil. It must not be kept.

@@ -165,7 +165,7 @@ func (m *match) join(p game.Player) {
 		m.excuseOutgrown(p.Number)
 	}
 	if m.rules.Joined != nil {
-		m.rules.Joined(m.state, &m.tick, p)
+		m.runJoined(p)
 	}
 }
 

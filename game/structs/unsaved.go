@@ -4,8 +4,10 @@ package structs
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -137,6 +139,32 @@ func (m *match) excuseOutgrown(player uint32) {
 	}
 }
 
+// runJoined lets a player in whose save is too large after Rules.Joined, provided that it has changed nothing else.
+// Its change is stored once they make room. If they leave before, it is as if it had not run.
+func (m *match) runJoined(p game.Player) {
+	live := m.loadedSave(p.Number)
+	if live == nil || m.causes == nil || !slices.Contains(m.causes.Watched, p.Number) {
+		m.rules.Joined(m.state, &m.tick, p)
+		return
+	}
+	effects := func() []byte {
+		save, kept := reflect.ValueOf(live).Elem(), reflect.New(m.playerSave.argument).Elem()
+		kept.Set(save)
+		save.SetZero()
+		defer save.Set(kept)
+		b := fmt.Append(nil, m.causes.Calls.CallCount(), len(m.saves.sent), len(m.release.Timers))
+		return Save(Save(b, &m.deferred), m.typed)
+	}
+	before := effects()
+	m.rules.Joined(m.state, &m.tick, p)
+	if live = m.loadedSave(p.Number); live == nil || !bytes.Equal(before, effects()) {
+		return
+	}
+	if f, _ := m.tryWrite(p.Number, live); f.Reason == cause.SaveTooLarge {
+		m.excuseOutgrown(p.Number)
+	}
+}
+
 // noteWrite follows SetSaved and Tick.Save. A later write for the same player makes up for one that has failed.
 func (m *match) noteWrite(player uint32, err error, silent bool) {
 	s := &m.saves
@@ -193,12 +221,33 @@ func (m *match) checkSaves(id cause.ID) {
 	}
 }
 
+// overflow sums up the handlers of a Step that have made one save too large. After exactOverflows of them, a timer that
+// grows the save as much waits without the cost of encoding it.
+type overflow struct {
+	fault cause.SaveFault
+	count int
+	size  int // of the smallest image
+}
+
+const exactOverflows = 8
+
 func (m *match) checkWatched(id cause.ID, player uint32, live any) {
 	image, before := Save(nil, live), m.saves.blameless[player]
 	if bytes.Equal(image, before) {
 		return
 	}
-	f, failed := m.tryWrite(player, live)
+	o := m.overflows[player]
+	f, failed := o.fault, true
+	waits := id.Kind == cause.Timer // as does every event that is tried again
+	if !waits || o.count < exactOverflows || len(image) < o.size || len(image) <= len(before) {
+		f, failed = m.tryWrite(player, live)
+	}
+	if failed && f.Reason == cause.SaveTooLarge {
+		if m.overflows == nil {
+			m.overflows = map[uint32]overflow{}
+		}
+		m.overflows[player] = overflow{f, o.count + 1, min(cmp.Or(o.size, len(image)), len(image))}
+	}
 	if failed {
 		f.Event = id
 		m.fault(f)

@@ -50,7 +50,7 @@ var Advice = map[Reason]string{
 	SaveUnavailable: "their saves were not loaded in time; see GET /v1/store",
 	SaveTooLarge:    "their saves need Def.LargeSaves",
 	SaveUnfit:       "their saves do not fit this version of the game; the log names the players",
-	JoinFailed:      "the game panicked on their joins; the log says where",
+	JoinFailed:      "the game panicked on their joins, or could not write their saves; see the log",
 	WorldLimit:      "there are as many worlds as --max-worlds allows",
 	ServerFull:      "the nodes are at --max-matches, --max-players, --rooms or a limit on connections or memory",
 	MatchFull:       "their match has no free seat; see Def.Seats",

@@ -105,6 +105,8 @@ type Detail struct {
 type Calls interface {
 	// ReplaceRequest changes the last call of this tick that has the request old, if there is one.
 	ReplaceRequest(old, request []byte)
+	// CallCount returns their number.
+	CallCount() int
 }
 
 // A Tracker follows the events of one tick. It belongs to the goroutine that runs the tick. A nil Tracker skips

@@ -31,7 +31,7 @@ func (r Reason) Error() string {
 	return "the game logic panicked"
 }
 
-// For returns the form in which a record has the reason. player is the one whose save is at fault, or 0.
+// For returns the form in which a record has the reason. player is the one to tell about their save, or 0.
 func (r Reason) For(player uint32) ID { return ID{Kind: Lock, Player: player, Number: uint32(r)} }
 
 // Decline keeps the handler of an event from running in this tick. why is a result of Reason.For.
@@ -53,7 +53,7 @@ func (t *Tracker) Declined(id ID) Reason {
 	return Reason(t.declined[id].Number)
 }
 
-// DeclinedFor returns the player for whose save an event is declined, or 0.
+// DeclinedFor returns the player to tell that an event is declined for their save, or 0.
 func (t *Tracker) DeclinedFor(id ID) uint32 { return t.declined[id].Player }
 
 // DeclinesAny reports whether the tick declines anything.

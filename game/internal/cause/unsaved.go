@@ -12,6 +12,7 @@ type SaveFault struct {
 	Player uint32 // whose save it is
 	Reason Reason
 	Text   string // for the operator
+	Grant  bool   // Event delivers a grant, which is offered again
 }
 
 func (f SaveFault) Error() string { return f.Text }
@@ -32,7 +33,7 @@ type Remedy struct {
 }
 
 // Remedy follows a run with Faults, and adds their players to Watched. Without many it blames only one event, so that
-// none is judged on the state that another has left.
+// none is judged on the state that another has left. Grants lose nothing by that.
 func (t *Tracker) Remedy(many bool) (r Remedy) {
 	first := t.Faults[0]
 	located := first.Event.Kind != 0 || slices.Contains(t.Watched, first.Player)
@@ -48,7 +49,7 @@ func (t *Tracker) Remedy(many bool) (r Remedy) {
 			if watched && first.Event.Kind == 0 {
 				r.Remove = append(r.Remove, f)
 			}
-		case seen[f.Event] || !many && f != first:
+		case seen[f.Event] || !many && !f.Grant && f != first:
 		case f.Event.Kind == Join:
 			f.Player = f.Event.Player
 			r.Remove = append(r.Remove, f)

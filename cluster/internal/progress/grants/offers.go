@@ -26,6 +26,7 @@ const (
 	lookEvery    = 100 * time.Millisecond // for new seats
 	offerEvery   = 10 * time.Second       // for declined grants and lost notices; the pause doubles up to this
 	backlogEvery = 2 * time.Second        // likewise, while further grants wait behind those on offer
+	declinePause = 100 * time.Millisecond // after a batch with a declined grant, for which its tick may have run again
 	acceptedFor  = 30 * time.Second       // a grant is not offered again, while its save is on the way to the store
 
 	maxOffering = 64   // seats that get grants at once; others stay due
@@ -277,7 +278,15 @@ func (o *offerer) finish(out offered) {
 
 // offer gives a match some grants in their order, and advances the backlog. It reads only the seat's static fields.
 func (s *Service) offer(ctx context.Context, out offered, ids, foreign []int64) offered {
+	declined := 0
 	for batch := range slices.Chunk(ids, offerBatch) {
+		if len(out.declined) > declined {
+			declined = len(out.declined)
+			select {
+			case <-time.After(declinePause):
+			case <-ctx.Done():
+			}
+		}
 		limited, cancel := context.WithTimeout(ctx, database.Timeout)
 		err := s.offerInOneTick(limited, &out, batch)
 		cancel()

@@ -91,7 +91,7 @@ func TestSimChangesAreLoggedWithTheirReasons(t *testing.T) {
 			fmt.Sprintf(`{"json":{"Gold":2},"revision":"%.12x"}`, sha256.Sum256([]byte(`{"Gold":1}`))), http.StatusOK)
 		renamed := func(save string) []byte { return journal.AddNote([]byte(save), "Coins,Gold") }
 		_ = n.UpdateSave(t.Context(), "gb", "farm", func([]byte) ([]byte, error) { return renamed(`{"Coins":2}`), nil })
-		ask(save, "full", "fix",
+		ask("POST /v1/players/gb/saves/farm", "full", "fix",
 			fmt.Sprintf(`{"json":{"Coins":3},"revision":"%.12x"}`, sha256.Sum256(renamed(`{"Coins":2}`))), http.StatusOK)
 		if got, err := n.ReadSave(t.Context(), "gb", "farm"); string(got) != string(renamed(`{"Coins":3}`)) {
 			t.Errorf("the corrected save is %q, %v", got, err)

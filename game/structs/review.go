@@ -18,14 +18,17 @@ import (
 
 // Losses describes what this match has dropped, or will drop, of the stored state that it was loaded from.
 func (m *match) Losses(stored []byte) (lines []string) {
+	if m.rolledBack() {
+		return m.looseFields()
+	}
 	_, scratch, was := m.rules.newWorld()
-	if m.rolledBack() || isJSON(stored) || m.full.load(stored, scratch) != nil {
+	if isJSON(stored) || m.full.load(stored, scratch) != nil {
 		return nil
 	}
 	x := newExchange(was.release.Fields, was.release.IDs, true)
 	_ = m.full.loadWith(stored, scratch, x) // as it has just done
 	for path, v := range x.left() {
-		if v.holdsData() && !m.full.root.hasField(path[1:]) { // else only the element that had the value is gone
+		if v.holdsData() && m.full.root.fieldAt(path[1:]) == nil { // else only its element is gone
 			lines = append(lines, "the field "+path[1:]+" is removed, and holds data")
 		}
 	}
@@ -43,15 +46,40 @@ func (m *match) Losses(stored []byte) (lines []string) {
 	return slices.Compact(lines)
 }
 
-// hasField reports whether a path of saved names leads to a field.
-func (n *node) hasField(path string) bool {
-	for n.elem != nil {
-		n = n.elem
+// looseFields describes the values of a later version that are kept for elements without an identity.
+func (m *match) looseFields() (lines []string) {
+	for _, id := range m.release.IDs {
+		list, _, _ := strings.Cut(id.List, "[")
+		if n := m.full.root.fieldAt(list[1:]); id.Field != "" || n == nil || n.kind != reflect.Slice {
+			continue
+		}
+		for _, f := range m.release.Fields {
+			if field, within := strings.CutPrefix(f.Path, list+"."); within {
+				lines = append(lines, looseField(list, field))
+			}
+		}
 	}
-	name, rest, nested := strings.Cut(path, ".")
-	return slices.ContainsFunc(n.fields, func(f field) bool {
-		return f.savedName() == name && (!nested || f.hasField(rest))
-	})
+	return lines
+}
+
+func looseField(list, field string) string {
+	return fmt.Sprintf("after a rollback, elements of %s that move or change lose their field %s: they have no id",
+		list[1:], field)
+}
+
+// fieldAt returns the field to which a path of saved names leads, or nil.
+func (n *node) fieldAt(path string) *node {
+	for name := range strings.SplitSeq(path, ".") {
+		for n.elem != nil {
+			n = n.elem
+		}
+		i := slices.IndexFunc(n.fields, func(f field) bool { return f.savedName() == name })
+		if i < 0 {
+			return nil
+		}
+		n = n.fields[i].node
+	}
+	return n
 }
 
 // EventLosses describes why a game.Grant, Answer, TransferResult or Arrival would wait, or what this version would drop
@@ -121,10 +149,7 @@ func (m *match) RollbackLosses(stored []byte) (lines []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s.unmatched("", "", func(list, field string) {
-		lines = append(lines, fmt.Sprintf("after a rollback, elements of %s that move or change lose their field %s: "+
-			"they have no id", list[1:], field))
-	})
+	s.unmatched("", "", func(list, field string) { lines = append(lines, looseField(list, field)) })
 	return lines, nil
 }
 

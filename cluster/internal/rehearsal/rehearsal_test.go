@@ -103,6 +103,13 @@ func TestFindings(t *testing.T) {
 		Silver int32
 		Tiles  []tile
 	}
+	type deep struct {
+		Gold  int32 `show:"all"`
+		Tiles []struct{ Kind, Depth int8 }
+	}
+	dug := structs.Rules[deep]{Def: townDef(2), Step: func(m *deep, _ *structs.Tick) {
+		m.Tiles = []struct{ Kind, Depth int8 }{{1, 2}}
+	}}.Game()
 	calling := first()
 	calling.Step = func(_ *town1, t *structs.Tick) { bank.Call(t, 1) }
 	calling.Handlers = append(calling.Handlers,
@@ -138,6 +145,7 @@ func TestFindings(t *testing.T) {
 			Gold, Silver int32 `show:"all"`
 			Tiles        []struct{ Kind, Depth int8 }
 		}, hero1](nil), want: "elements of Tiles that move or change lose their field Depth"},
+		"a rollback of such a list": {old: dug, new: first().Game(), want: "lose their field Depth"},
 		"a member of saves is gone": {new: reshaped[town1, struct{ Gold int }](nil),
 			want: "saves in town: the member Silver is removed, and holds data (ada)"},
 		"saves do not decode": {new: reshaped[town1, struct{ Gold, Silver string }](nil),

@@ -212,7 +212,7 @@ func (m *Match) logSkip(id cause.ID, d cause.Detail, why error) {
 		fate, key = ": event waits", "data"
 	}
 	if d.Lost != "" {
-		attrs = append(attrs, key, game.CutText(d.Lost, maxLostText))
+		attrs = append(attrs, key, loggedData(d.Lost))
 	}
 	if n := m.faults.unlogged; n > 0 {
 		attrs, m.faults.unlogged = append(attrs, "earlier_unlogged", n), 0
@@ -254,7 +254,7 @@ func (m *Match) report() {
 	m.reportNotices(m.core.Notices())
 	for _, d := range m.core.stranded {
 		m.cfg.Log.Warn("transfer ended after one of its players had left", "match", m.cfg.ID, "game", m.cfg.Game.Name,
-			"tick", m.core.tick, "name", d.Name, "lost", game.CutText(d.Lost, maxLostText))
+			"tick", m.core.tick, "name", d.Name, "lost", loggedData(d.Lost))
 	}
 	for _, r := range m.core.remarks {
 		if m.faults.logged[r.kind] {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // A Notice tells the operator that something of value is held up or at risk.
@@ -93,11 +94,17 @@ func (m *Match) logNotice(n Notice) {
 		attrs = append(attrs, "player_id", p.who.ID)
 	}
 	if n.Data != "" && n.Kind != NoticeWaits { // the operator may have to make up for it
-		attrs = append(attrs, "data", game.CutText(n.Data, maxLostText))
+		attrs = append(attrs, "data", loggedData(n.Data))
 	}
 	level := slog.LevelError
 	if n.Kind == NoticeWaits || n.Kind == NoticeNearLimit || n.Kind == cause.Late {
 		level = slog.LevelWarn
 	}
 	m.cfg.Log.Log(context.Background(), level, n.Kind.String(), attrs...)
+}
+
+// loggedData returns the data of an event as the log has it.
+func loggedData(data string) string {
+	plain, _ := journal.SplitNote([]byte(data))
+	return game.CutText(string(plain), maxLostText)
 }

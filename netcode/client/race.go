@@ -19,7 +19,7 @@ const (
 	raceMost   = 400 * time.Millisecond // upper bound of any such wait
 	raceMoves  = 3                      // moves that one runner follows
 	raceEcho   = 5 * time.Second        // how long the server may take a connection that lost for one that replaced the winner
-	raceEchoes = 2                      // refusals with 4005 in a row that may be due to another runner, not to another device
+	raceEchoes = 2                      // refusals with 4005 in a row that may be due to another runner
 )
 
 // target is an address to try, after a while.

@@ -6,14 +6,17 @@ import (
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/schema"
 )
 
 const (
-	keptStates  = 32              // at 30 a second about a second, more than the longest delay
-	arrivalTime = 2 * time.Second // for which arrivals are remembered
-	leastDelay  = 1.8             // of the screen behind the newest state, in state frames
+	keptStates  = 32                     // at 30 a second about a second, more than the longest delay
+	arrivalTime = 2 * time.Second        // for which arrivals are remembered
+	staleTime   = 250 * time.Millisecond // without drawing, after which input answers no picture
+	leastDelay  = 1.8                    // of the screen behind the newest state, in state frames
 	mostDelay   = 8
+	mostSeconds = 0.2  // instead, at a high rate of frames
 	faster      = 0.03 // by which the screen's clock runs off its speed, at most
 	slower      = 0.04
 	slewFrom    = 5 // state frames by which it may be off before it runs off its speed by slew
@@ -30,7 +33,9 @@ type picture struct {
 	smooth    map[string]map[string]bool // fields that are not linear, by kind
 	states    []state
 	arrivals  []arrival
-	at        float64       // tick on screen
+	at        float64    // tick on screen
+	drawn     game.Input // Seen and Frac of the rows that were returned last
+	drawnAt   time.Duration
 	delay     time.Duration // of the screen behind the newest state
 	moved     time.Duration
 	running   bool
@@ -86,15 +91,16 @@ func (p *picture) pass(now time.Duration) {
 	}
 	slices.Sort(late)
 	frame := p.every / p.hz // seconds
-	delay := min(mostDelay, max(leastDelay, 1+(late[len(late)*98/100]-late[0]+0.008)/frame))
+	most := max(mostDelay, mostSeconds/frame)
+	delay := min(most, max(leastDelay, 1+(late[len(late)*98/100]-late[0]+0.008)/frame))
 	target := (now.Seconds() - late[0] - delay*frame) * p.hz
 	step := (now - p.moved).Seconds() * p.hz
 	off := (target - p.at - step) / p.every
 	visible := float64(p.states[len(p.states)-1].tick) + extrapolate*p.every // beyond it the picture is the same
 	switch {
-	case !p.running || off > mostDelay:
+	case !p.running || off > most:
 		p.at, p.running = target, true
-	case off < -mostDelay && p.at > visible: // the server has lost ticks
+	case off < -most && p.at > visible: // the server has lost ticks
 		p.at = max(target, visible)
 	case math.Abs(off) > slewFrom:
 		p.at += step * (1 + math.Copysign(slew, off))
@@ -105,8 +111,16 @@ func (p *picture) pass(now time.Duration) {
 	p.delay = time.Duration(max(0, now.Seconds()-late[0]-p.at/p.hz) * float64(time.Second))
 }
 
-// seen returns the tick of the state on screen, and how far towards the next in 1/256: what an input reports.
+// seen returns what an input reports: the moment that was drawn last.
 func (p *picture) seen() (tick uint32, frac uint8) {
+	if p.drawn.Seen != 0 && p.moved-p.drawnAt < staleTime {
+		return p.drawn.Seen, p.drawn.Frac
+	}
+	return p.moment()
+}
+
+// moment returns the tick of the state to draw, and how far towards the next in 1/256.
+func (p *picture) moment() (tick uint32, frac uint8) {
 	a, b, t := p.around()
 	if a == nil {
 		return 0, 0
@@ -147,6 +161,8 @@ func (p *picture) rows(out []Row, kind string) []Row {
 	if k < 0 || a == nil {
 		return out
 	}
+	p.drawn.Seen, p.drawn.Frac = p.moment()
+	p.drawnAt = p.moved
 	from := a
 	if b == nil && len(p.states) > 1 && !p.frozen { // what went on in the last step goes on
 		from, b, t = &p.states[len(p.states)-2], a, 1+t*p.every/float64(a.tick-p.states[len(p.states)-2].tick)

@@ -38,8 +38,7 @@ type Session struct {
 	mu           sync.Mutex // guards the following, which the client's goroutine shares
 	next         news
 	parting      []Message // of matches that the player was transferred from; they are due before next
-	controls     game.Input
-	buttons      buttonLatch
+	input        inputLatch
 	delay        time.Duration // of the screen
 	steers       bool
 	commands     [][]byte
@@ -148,7 +147,7 @@ func (s *Session) Update() {
 	}
 	if s.now.moved != nil { // until now, the loop has steered and commanded for the old match
 		s.client.unsent.Add(-int32(len(s.commands)))
-		s.commands, s.commandBytes, s.controls, s.buttons = nil, 0, game.Input{}, buttonLatch{}
+		s.commands, s.commandBytes, s.input = nil, 0, inputLatch{}
 		s.welcome, s.latest, s.picture = nil, 0, picture{smooth: s.picture.smooth}
 	}
 	s.mu.Unlock()
@@ -188,13 +187,13 @@ func (s *Session) Smooth(kind string, fields ...string) {
 }
 
 // Control sets the player's input, which is sent once per tick until the next call. A button that is pressed and
-// released between two ticks still counts once.
+// released between two ticks still counts once. Lag compensation judges it against what [Session.Rows] returned last.
 func (s *Session) Control(in game.Input) {
 	in.Seen, in.Frac = s.picture.seen()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.controls, s.steers, s.delay = in, true, s.picture.delay
-	s.buttons.observe(in.Buttons)
+	s.steers, s.delay = true, s.picture.delay
+	s.input.observe(in, s.client.now())
 }
 
 // Command queues a copy of data as a command, which the game applies exactly once and in order. It returns [ErrCommand]
@@ -268,7 +267,7 @@ func (f *feeder) Welcome(_ *Client, w *schema.Welcome, _ bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.next.welcome, f.next.states = &copied, nil
-	f.buttons.pressed = 0 // while there was no connection
+	f.input.presses = nil // while there was no connection
 }
 
 func (f *feeder) Moved(_ *Client, to Place) {
@@ -295,8 +294,8 @@ func (f *feeder) Frame(c *Client, _ uint32) {
 func (f *feeder) tick(c *Client) {
 	f.mu.Lock()
 	f.queueCommands(c)
-	in, steers := f.controls, f.steers && f.next.moved == nil
-	in.Buttons = f.buttons.sample()
+	in, due := f.input.take(c.now())
+	steers := due && f.steers && f.next.moved == nil
 	c.clock.lead.screen = c.clock.lead.of(f.delay)
 	f.mu.Unlock()
 	if steers && !c.welcome.Spectator {

@@ -45,6 +45,7 @@ const _Connection := preload("internal/connection.gd")
 const _GameTypes := preload("internal/game_types.gd")
 const _Guests := preload("internal/guests.gd")
 const _History := preload("internal/history.gd")
+const _InputLatch := preload("internal/input_latch.gd")
 const _MatchTime := preload("internal/match_time.gd")
 const _Outbox := preload("internal/outbox.gd")
 const _Quiet := preload("internal/quiet.gd")
@@ -64,6 +65,7 @@ const _INPUT_AFTER_LOSS := 1.0 # the player moves on for as long as a failover t
 const _ACK_DELAY := 0.04 # an acknowledgement waits for a sample to carry it
 const _QUIET_PING_INTERVAL := 15.0 # seconds, after the first pings of a connection
 const _FIRST_PINGS := 3
+const _PREDICTED_TICKS := 30 # by a step function; or those of a second, if that is more
 const _ACK_TICKS := 2 # the server paces a client that leaves more unacknowledged
 const _ACK_BYTES := 16 << 10 # of messages; the server takes no commands at twice as many
 const _MAX_MESSAGE_DATA := 1 << 16
@@ -91,7 +93,8 @@ var guest_token := ""
 var client_version := 0
 ## For a server with a private certificate authority: [code]TLSOptions.client(certificate)[/code].
 var tls_options: TLSOptions
-## Returns the player's input as [OvertimeControls]. It is called every frame, and one result per tick is sent.
+## Returns the player's input as [OvertimeControls]. It is called every frame, and one result per tick is sent. A
+## button that is down for only one frame still counts once.
 var controls: Callable
 
 ## The current status.
@@ -145,7 +148,8 @@ var _place_game := "" # as the server that has issued the place says
 @warning_ignore("unused_private_class_variable")
 var _calls: Array[RefCounted] = [] # keeps the OvertimeCalls of this match alive
 var _members: Dictionary[int, OvertimeMember] = {}
-var _input := OvertimeControls.new()
+var _latch := _InputLatch.new()
+var _input := OvertimeControls.new() # that the next sample would have
 var _wishes := 0 # counts the calls that say where to play; the last one wins
 var _next_place: OvertimePlace # waits for the answer to a hello
 var _next_due := 0.0
@@ -188,8 +192,8 @@ func _process(_delta: float) -> void:
 	while _connection.is_open() and _quiet.advance(_now):
 		ticked.emit(_quiet.tick)
 	_clock.advance(_now)
+	_sample() # before the timeline advances: the input answers the frame that was drawn last
 	_timeline.advance(_now)
-	_sample()
 	_flush()
 	if _timeline.from:
 		_show()
@@ -539,7 +543,9 @@ func _show() -> void:
 
 
 func _predicted_tick() -> float:
-	return _clock.input_tick if _running else -INF
+	var base := _quiet.tick if _is_resting() else _history.newest.tick
+	var limit := maxi(_PREDICTED_TICKS, welcome.ticks_per_second) # a server that is further behind stands still
+	return _clock.input_tick if _running and _clock.input_tick - base <= limit else -INF
 
 
 func _progress() -> PackedInt64Array:
@@ -559,6 +565,7 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 		_home_game = fresh.game
 	_seated = true
 	if not same_seat:
+		_latch.discard()
 		_last_message = fresh.last_message
 	if previous and not same_seat:
 		_outbox.clear_commands()
@@ -777,21 +784,25 @@ func _sample() -> void:
 		return
 	if controls.is_valid():
 		var read: OvertimeControls = controls.call()
-		_input = OvertimeControls.new(read.axes, read.buttons) if read else OvertimeControls.new()
+		var shown := _timeline.from.tick if _timeline.from else 0
+		_latch.observe(read if read else OvertimeControls.new(), shown, _timeline.fraction())
 	elif not _quiet.is_repeating():
 		return
-	if _clock.input_tick >= _sampled_tick + 1 and (_connection.is_open() or _now - _frame_at < _INPUT_AFTER_LOSS):
+	if not _connection.is_open() and _now - _frame_at >= _INPUT_AFTER_LOSS:
+		_latch.discard()
+	elif _clock.input_tick >= _sampled_tick + 1:
 		_sampled_tick = int(_clock.input_tick)
-		_send_input()
+		_send_input(_latch.take())
+	_input = _latch.peek().controls
 
 
-func _send_input() -> void:
+func _send_input(sample: _InputLatch.Reading) -> void:
 	if not controls.is_valid():
 		_quiet.stop_repeating() # with one last sample
 	var was_repeating := _quiet.is_repeating()
-	_quiet.sampled(_input)
+	_quiet.sampled(sample.controls)
 	if not _quiet.is_repeating() or not _connection.is_open():
-		_outbox.add_sample(_sampled_tick, _timeline.from.tick if _timeline.from else 0, _timeline.fraction(), _input)
+		_outbox.add_sample(_sampled_tick, sample.shown, sample.fraction, sample.controls)
 		_expect_frame()
 	elif not was_repeating:
 		_connection.send(_Writer.repeat(_outbox.newest_sample()))

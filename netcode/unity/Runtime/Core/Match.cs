@@ -26,6 +26,7 @@ namespace Overtime
         private readonly MatchOptions options;
         private readonly Connection connection;
         private readonly Writer writer = new();
+        private readonly InputLatch latch = new();
         private readonly List<Rows> watched = new();
         private readonly Dictionary<Type, object> typed = new();
         private Roster roster = new();
@@ -84,7 +85,10 @@ namespace Overtime
         /// <summary>The status has changed. The last one always has the phase Ended.</summary>
         public event Action<Status>? StatusChanged;
 
-        /// <summary>Returns the player's input. It is called at every Poll, and one result per tick is sent.</summary>
+        /// <summary>
+        /// Returns the player's input. It is called at every Poll, and one result per tick is sent. A button that is
+        /// down for only one Poll still counts once.
+        /// </summary>
         public Func<Controls>? Controls { get; set; }
 
         /// <summary>
@@ -139,8 +143,8 @@ namespace Overtime
         /// <summary>The time of the current Poll, in seconds.</summary>
         internal double Now { get; private set; }
 
-        /// <summary>The input of the current Poll.</summary>
-        internal Controls Input { get; private set; }
+        /// <summary>The input that the next sample would have.</summary>
+        internal Controls Input => latch.Peek().Input;
 
         internal double ShownTick => Status.Phase == Phase.Ended || timeline == null ? ReceivedTick : timeline.Tick;
 
@@ -229,8 +233,8 @@ namespace Overtime
                 Now = options.Now();
                 while (connection.IsOpen && quiet.Advance(Now)) Callbacks.Raise(Ticked, Tick);
                 clock?.Advance(Now);
+                Sample(); // before the timeline advances: the input answers the frame that was drawn last
                 timeline?.Advance(Now);
-                Sample();
                 Flush();
                 for (int i = 0; i < watched.Count; i++) watched[i].Update(); // those that the game has just asked for
                 for (int i = 0; i < watched.Count; i++) watched[i].Show();
@@ -279,6 +283,7 @@ namespace Overtime
             bool sameSeat = previous?.MatchId == welcome.MatchId && previous.Player == welcome.Player;
             if (!sameSeat) lastMessage = welcome.Message;
             if (!sameSeat && previous != null) Outbox.ClearCommands();
+            if (!sameSeat) latch.Discard();
             Outbox.Restart(welcome, sameSeat);
             if (previous == null || !welcome.SameLayout(previous)) Rebuild(welcome);
             else if (welcome.Epoch != previous.Epoch) state!.Reset(); // another node starts with keyframes
@@ -429,23 +434,33 @@ namespace Overtime
         {
             if (Welcome is not { IsSpectator: false } || Status.Phase == Phase.Ended) return;
             if (Controls == null && !quiet.IsRepeating) return;
-            if (Controls != null) Input = Callbacks.Read(Controls);
+            if (Controls != null) Observe(Callbacks.Read(Controls));
             if (clock!.InputTick is not double tick || tick < sampledTick + 1) return;
             if (Controls == null) quiet.StopRepeating(); // with one last sample
-            if (!connection.IsOpen && Now - frameAt > InputAfterLoss) return;
+            if (!connection.IsOpen && Now - frameAt > InputAfterLoss)
+            {
+                latch.Discard();
+                return;
+            }
             sampledTick = (uint)Math.Min(tick, uint.MaxValue - 1);
             bool wasRepeating = quiet.IsRepeating;
-            quiet.Sampled(Input);
+            Sample sample = latch.Take(sampledTick);
+            quiet.Sampled(sample.Input);
             if (quiet.IsRepeating && connection.IsOpen)
             {
                 if (!wasRepeating) connection.Send(writer.Repeat(Outbox.NewestSample));
                 return;
             }
             ExpectFrame();
+            Outbox.Add(sample);
+        }
+
+        private void Observe(Controls input)
+        {
             (Scene from, Scene? to) = History!.Around(ShownTick);
             double way = to == null ? 0 : (ShownTick - from.Tick) / (to.Value.Tick - from.Tick);
             byte part = (byte)Math.Clamp(way * 256, 0, 255);
-            Outbox.Add(new Sample { Tick = sampledTick, Shown = from.Tick, Fraction = part, Input = Input });
+            latch.Observe(new Sample { Shown = from.Tick, Fraction = part, Input = input });
         }
 
         private void Flush()

@@ -12,11 +12,12 @@ namespace Overtime
     /// </summary>
     internal sealed class Predictor
     {
-        private const int MaxTicks = 30;     // a server that is further behind stands still
+        private const int MaxTicks = 30;     // or those of a second: a server that is further behind stands still
         private const double FadeTime = 0.06; // seconds in which an error shrinks to a third
 
         // The slots of the list "work".
-        private const int Server = 0, ServerBefore = 1, Current = 2, Before = 3, Next = 4, Shown = 5, Size = 6;
+        private const int Server = 0, ServerBefore = 1, Current = 2, Before = 3, Next = 4, Shown = 5;
+        private const int Replayed = 6, Size = 7;
 
         private readonly Match match;
         private readonly StepFunction step;
@@ -24,6 +25,7 @@ namespace Overtime
         private readonly double[] error;
         private double errorAt;
         private uint serverTick;
+        private long replayedTick = -1; // of the row Replayed; -1 if the replay has to start over
         private bool displayed; // the row Current is what the screen showed last, without the error
         private double displayedTick;
         private Controls displayedInput;
@@ -39,8 +41,11 @@ namespace Overtime
         public Kind Kind => work.Kind;
 
         /// <summary>Starts from the newest state. <see cref="Take"/> supplies the row.</summary>
-        public void Correct(bool isSameRow) =>
-            (serverTick, corrected, displayed) = (match.History!.Newest.Tick, true, displayed && isSameRow);
+        public void Correct(bool isSameRow)
+        {
+            (serverTick, replayedTick) = (match.History!.Newest.Tick, -1);
+            (corrected, displayed) = (true, displayed && isSameRow);
+        }
 
         /// <summary>Copies a row of the newest state into the predicted row, from a field on.</summary>
         public void Take(RowStore store, RowList latest, int slot, int offset)
@@ -65,8 +70,9 @@ namespace Overtime
         /// <summary>Returns the row to show in this frame, or null if it is not predicted now.</summary>
         public Row? Predict()
         {
-            serverTick = Math.Max(serverTick, match.RestingTick);
-            if (match.PredictedTick is not double tick || tick - serverTick > MaxTicks)
+            if (match.RestingTick > serverTick) (serverTick, replayedTick) = (match.RestingTick, -1);
+            if (match.PredictedTick is not double tick ||
+                tick - serverTick > Math.Max(MaxTicks, match.Welcome!.TicksPerSecond))
             {
                 displayed = false;
                 return null;
@@ -123,18 +129,24 @@ namespace Overtime
         /// </summary>
         private void Replay(double tick, Controls unsent)
         {
-            work.Copy(Current, work, Server);
-            work.Copy(Before, work, ServerBefore);
+            if (replayedTick < 0 || replayedTick > Math.Max(tick, serverTick))
+            {
+                work.Copy(Replayed, work, Server);
+                work.Copy(Before, work, ServerBefore);
+                replayedTick = serverTick;
+            }
             var samples = match.Outbox.Samples;
             Controls controls = match.Outbox.Answered;
             int next = 0;
-            for (long t = serverTick + 1L; t <= tick; t++)
+            for (long t = replayedTick + 1; t <= tick; t++)
             {
                 while (next < samples.Count && samples[next].Tick <= t) controls = samples[next++].Input;
                 Step(t, controls);
-                work.Copy(Before, work, Current);
-                work.Copy(Current, work, Next);
+                work.Copy(Before, work, Replayed);
+                work.Copy(Replayed, work, Next);
+                replayedTick = t;
             }
+            work.Copy(Current, work, Replayed);
             Step((long)tick + 1, unsent);
             foreach (int f in work.Kind.Linear)
             {
@@ -145,7 +157,7 @@ namespace Overtime
         private void Step(long tick, Controls controls)
         {
             match.StepTime = match.Time.OfTick(tick);
-            work.Copy(Next, work, Current);
+            work.Copy(Next, work, Replayed);
             step(work.At(Next), work.At(Before), controls);
         }
     }

@@ -10,6 +10,7 @@ namespace Overtime
     internal sealed class Timeline
     {
         private const double MinDelay = 1.8, MaxDelay = 8, SnapError = 5; // state frames
+        private const double BaseRate = 40; // state frames a second, above which the last two keep their duration
         private const double MaxDrift = 0.04, Gain = 0.05;
 
         private readonly double[] transits = new double[64]; // arrival time minus tick, in ticks, of the last frames
@@ -22,6 +23,8 @@ namespace Overtime
 
         public double Tick { get; private set; }
 
+        private double Scale => Math.Max(1, hz / BaseRate / ticksPerFrame);
+
         /// <summary>Starts over for a new connection. The screen stands still until a frame arrives.</summary>
         public void Restart() => (arrivals, movedAt) = (0, double.NaN);
 
@@ -33,7 +36,7 @@ namespace Overtime
             {
                 (fastest, slowest) = (Math.Min(fastest, transits[i]), Math.Max(slowest, transits[i]));
             }
-            double delay = Math.Clamp(1 + ((slowest - fastest) / ticksPerFrame), MinDelay, MaxDelay);
+            double delay = Math.Clamp(1 + ((slowest - fastest) / ticksPerFrame), MinDelay, MaxDelay * Scale);
             offset = -fastest - (delay * ticksPerFrame);
         }
 
@@ -42,7 +45,7 @@ namespace Overtime
             if (arrivals == 0) return;
             double target = (now * hz) + offset, step = (now - movedAt) * hz;
             double error = (target - Tick - step) / ticksPerFrame; // NaN after a restart
-            Tick = Math.Abs(error) <= SnapError
+            Tick = Math.Abs(error) <= SnapError * Scale
                 ? Tick + (step * (1 + Math.Clamp(error * Gain, -MaxDrift, MaxDrift)))
                 : target;
             movedAt = now;

@@ -180,7 +180,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
   /** The moment on screen now, in ticks with fraction; ask once per drawn frame and pass it to each. */
   moment(): number {
     this.steering.poll(); // the page draws, so its input events have been handled
-    return this.picture.moment(this.ms);
+    return this.picture.draw(this.ms);
   }
 
   /** What a field of a row says that holds a text: text(row.question). */
@@ -252,7 +252,8 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     const controls = () => this.steering.controls();
     const rules = own as unknown as Own<Entity>;
     const time = (tick: number) => timeAt(this.anchor, tick, this.clock.hz);
-    this.predictor = () => new Predictor(kind, rules, () => this.samples, controls, this.picture.texts, time);
+    const hz = () => this.clock.hz;
+    this.predictor = () => new Predictor(kind, rules, () => this.samples, controls, this.picture.texts, time, hz);
     if (!this.foresight?.whole) this.all.foresight = this.predictor();
   }
 

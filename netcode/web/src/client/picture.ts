@@ -9,6 +9,8 @@ import { type Applied, View } from './view.js';
 
 /** Channels that a player receives besides All, at most. */
 const MAX_PARTS = 16;
+/** A program that has not drawn for so long, ms, has no picture that its input could answer. */
+const STALE_MS = 250;
 
 export class Picture {
   readonly ids = new Ids();
@@ -22,6 +24,8 @@ export class Picture {
   private parts: Frame[] = [];
   /** The view is of an earlier epoch. It stays until the first tick of the new one. */
   private outdated = false;
+  /** The moment that the page has drawn last, and when. */
+  private drawn = { tick: 0, at: -Infinity };
 
   /** Begins anew for a match of other kinds. */
   build(w: Pick<Welcome, 'kinds' | 'every' | 'hz'>): void {
@@ -63,8 +67,13 @@ export class Picture {
     return this.frozen ? (this.smoother.newest?.tick ?? 0) : this.timeline.at(now);
   }
 
+  /** Like moment, for a frame that the page draws. */
+  draw(now: number): number {
+    return (this.drawn = { tick: this.moment(now), at: now }).tick;
+  }
+
   /** What is on screen now, as a sample reports it. */
   shown(now: number): { shown: number; frac: number } {
-    return this.smoother.shown(this.timeline.at(now));
+    return this.smoother.shown(now - this.drawn.at < STALE_MS ? this.drawn.tick : this.timeline.at(now));
   }
 }

@@ -70,7 +70,7 @@ export interface SentAhead {
   readonly data: Uint8Array;
 }
 
-/** Ticks that a row is played ahead at most; a server that is further behind stands still. */
+/** Ticks that a row is played ahead at most, or those of a second; a server that is further behind stands still. */
 const MAX_AHEAD = 30;
 /** Time in which a correction fades to a third, ms. */
 const FADE_MS = 60;
@@ -79,6 +79,8 @@ export class Predictor implements Foresight {
   private row: Row | undefined;
   private tick = 0;
   private answered = 0; // last sample in that state
+  /** The ticks that have been played from that state, up to the newest sample at the time. */
+  private replayed: { tick: number; is: Entity; before: Entity } | undefined;
   private offset: number[] = [];
   private movedAt = 0;
   corrections = 0;
@@ -92,6 +94,7 @@ export class Predictor implements Foresight {
     private readonly controls: () => Controls,
     private readonly texts?: Texts,
     private readonly timeOf: (tick: number) => number = () => 0,
+    private readonly hz: () => number = () => 0,
   ) {}
 
   was(ahead: number): Entity | undefined {
@@ -101,7 +104,7 @@ export class Predictor implements Foresight {
   update(v: View, ahead: number, now: number, before: unknown): void {
     const was = before as Entity | undefined;
     const id = this.row?.id;
-    this.row = undefined;
+    this.row = this.replayed = undefined;
     const number = v.kinds.findIndex((k) => k.name === this.kind);
     for (const { rows } of v.parts) {
       for (const row of tableOf(rows).ofKind(number)) {
@@ -151,16 +154,20 @@ export class Predictor implements Foresight {
   /** Plays the ticks whose controls are made, and of the next one the part that has passed, with the controls of this moment. */
   private place(row: Row, ahead: number): Entity | undefined {
     const last = Math.floor(ahead);
-    if (last - this.tick > MAX_AHEAD) return undefined;
+    if (last - this.tick > Math.max(MAX_AHEAD, this.hz())) return undefined;
     let is = this.toEntity(row);
     let before: Entity = { ...is, ...Object.fromEntries(row.kind.linear.map((i, l) => [row.kind.fields[i]!.name, row.values[i]! - row.moved[l]!])) };
     const waiting = this.samples().after(this.answered);
     let controls: Controls | undefined = this.samples().done;
-    for (let tick = this.tick + 1; tick <= last; tick++) {
+    const sent = waiting.at(-1)?.tick ?? 0;
+    let from = this.tick;
+    if (this.replayed && this.replayed.tick <= last) ({ tick: from, is, before } = this.replayed);
+    for (let tick = from + 1; tick <= last; tick++) {
       while (waiting[0] && waiting[0].tick <= tick) controls = waiting.shift();
       const next = { ...is, ...this.own.step(is, before, whole(controls ?? {}), this.timeOf(tick)) } as Entity;
       before = is;
       is = next;
+      if (tick <= sent) this.replayed = { tick, is, before };
     }
     const next = this.own.step(is, before, whole(this.controls()), this.timeOf(last + 1));
     const part = ahead - last;

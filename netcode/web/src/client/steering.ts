@@ -1,8 +1,8 @@
 // The player's controls: one sample a tick, made when its tick comes up.
 
-import { ButtonLatch } from './buttons.js';
 import type { Clock } from './clock.js';
 import { guarded } from './emitter.js';
+import { InputLatch, type Reading } from './latch.js';
 import { clamp } from './lead.js';
 import { axis, type Controls } from './messages.js';
 import type { Moment, Samples } from './outbox.js';
@@ -17,6 +17,8 @@ const BURST_MS = 100;
 const ON_TIME_MS = 30;
 /** Equal samples in a row, after which the server of a quiet match is asked to repeat them. */
 const REPEAT_AFTER = 3;
+/** The longest frame of a page that draws, ms. Every server repeats a sample for longer. */
+const FRAME_MS = 60;
 
 export interface SteeringEvents {
   /** Whether controls can be sent now. */
@@ -37,8 +39,11 @@ export class Steering {
   /** Samples are being made, so presses between them count. */
   private polling = false;
   private animationFrame: number | undefined;
-  private latch = new ButtonLatch();
+  private latch = new InputLatch();
   private reading = false;
+  /** When the page last drew, and the buttons of the last sample if it has had a press since then. */
+  private frameAt = -Infinity;
+  private spent: number | undefined;
   private due = Infinity; // when the timer is to run
   private excused = -Infinity; // when the program last stood still for once
   private lateAt = -Infinity; // when the timer was last late
@@ -62,14 +67,21 @@ export class Steering {
   /** The controls that a sample made now would have. */
   controls(): Controls {
     if (!this.read || this.reading) return {}; // the page's function may ask for rows, and prediction for controls
-    this.reading = true;
-    const { axes = [], buttons = 0 } = guarded(this.read) ?? {};
-    this.reading = false;
-    return { axes, buttons: this.latch.observe(buttons) };
+    return this.observe(this.read);
   }
 
-  /** Looks for a press between two samples. */
+  private observe(read: () => Controls): Reading {
+    this.reading = true;
+    const { axes = [], buttons = 0 } = guarded(read) ?? {};
+    this.reading = false;
+    return this.latch.observe({ axes, buttons, ...this.events.shown() });
+  }
+
+  /** Looks for a press between two samples, when the page draws a frame. */
   poll(): void {
+    if (this.reading) return;
+    this.frameAt = this.now();
+    this.spent = undefined;
     if (this.polling) this.controls();
   }
 
@@ -129,7 +141,7 @@ export class Steering {
     if (this.read && !this.polling) {
       this.polling = true;
       this.pollEveryFrame();
-      this.latch = new ButtonLatch(); // what was pressed while nothing could be sent is over
+      this.latch = new InputLatch(); // what was pressed while nothing could be sent is over
     }
     this.due = now + wait;
     this.timer = setTimeout(() => this.sample(), wait);
@@ -144,16 +156,19 @@ export class Steering {
     const tick = t === undefined ? 0 : Math.floor(t + 0.05); // a timer may fire a little early
     if (tick > this.tick && this.read && this.events.ready()) {
       this.tick = tick;
-      const controls = this.controls();
-      this.latch.commit(controls.buttons ?? 0);
-      this.send(controls, tick);
+      const reading = this.observe(this.read);
+      // The press of one frame is sent once. The server repeats that sample, and marks it as a repetition.
+      if (reading.buttons !== this.spent || now - this.frameAt >= FRAME_MS) {
+        this.spent = this.latch.commit(reading.buttons) ? reading.buttons : undefined;
+        this.send(reading, tick);
+      }
     }
     this.schedule();
   }
 
   /** Makes a sample, unless the server repeats these controls. */
-  private send(controls: Controls, tick: number): void {
-    const key = [controls.buttons, ...[0, 1, 2, 3].map((i) => axis(controls.axes?.[i]))].join();
+  private send({ shown, frac, ...controls }: Reading, tick: number): void {
+    const key = [controls.buttons, ...[0, 1, 2, 3].map((i) => axis(controls.axes[i]))].join();
     if (key !== this.last) this.streak = 0;
     this.last = key;
     const repeat = this.streak >= REPEAT_AFTER && this.events.quiet?.() === true;
@@ -161,7 +176,7 @@ export class Steering {
       const seq = this.samples().repeatAt(tick);
       if (!this.repeating) this.events.repeat?.(seq);
     } else {
-      if (this.samples().add(controls, { tick, ...this.events.shown() })) this.streak++;
+      if (this.samples().add(controls, { tick, shown, frac })) this.streak++;
       this.events.made();
     }
     this.repeating = repeat;

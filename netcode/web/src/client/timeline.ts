@@ -11,6 +11,8 @@ const WINDOW_MS = 2000;
 /** Distance to the newest frame in state frames: at least and at most. */
 const MIN_DELAY = 1.8;
 const MAX_DELAY = 8;
+/** At a high rate of frames, the distance may be as much as this instead, ms. */
+const MAX_DELAY_MS = 200;
 /** Most that the clock runs off its nominal speed. */
 const FASTER = 0.03;
 const SLOWER = 0.04;
@@ -20,6 +22,7 @@ const SLEW = 0.25;
 
 export class Timeline {
   private readonly interval: number; // ms per state frame
+  private readonly maxDelay: number; // state frames
   private arrivals: { at: number; late: number; tick: number }[] = [];
   private position = 0; // ticks
   private movedAt = -1;
@@ -37,6 +40,7 @@ export class Timeline {
     private readonly every: number,
   ) {
     this.interval = (1000 * every) / hz;
+    this.maxDelay = Math.max(MAX_DELAY, MAX_DELAY_MS / this.interval);
   }
 
   /** Notes that the state of a tick arrived. */
@@ -48,7 +52,7 @@ export class Timeline {
     this.fastest = late[0]!;
     const p98 = late[Math.floor(late.length * 0.98)]!;
     const frames = 1 + (p98 - this.fastest + 8) / this.interval; // 8 ms: half a screen refresh at 60 Hz
-    if (!this.quiet) this.delay = clamp(frames, MIN_DELAY, MAX_DELAY);
+    if (!this.quiet) this.delay = clamp(frames, MIN_DELAY, this.maxDelay);
   }
 
   /** The moment to show now, in ticks with fraction; moves on at every call. */
@@ -59,8 +63,8 @@ export class Timeline {
     const error = (target - this.position - step) / this.every; // state frames
     // If the server has lost ticks, the clock goes back, but only beyond the extrapolation, where the picture is the same.
     const visible = this.arrivals.at(-1)!.tick + EXTRAPOLATE * this.every;
-    if (this.movedAt < 0 || error > MAX_DELAY) this.position = target;
-    else if (error < -MAX_DELAY && this.position > visible) this.position = Math.max(target, visible);
+    if (this.movedAt < 0 || error > this.maxDelay) this.position = target;
+    else if (error < -this.maxDelay && this.position > visible) this.position = Math.max(target, visible);
     else if (Math.abs(error) > SLEW_FROM) this.position += step * (1 + Math.sign(error) * SLEW);
     else this.position += step * (1 + clamp(error * 0.05, -SLOWER, FASTER));
     this.movedAt = now;

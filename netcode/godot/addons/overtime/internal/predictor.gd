@@ -5,7 +5,6 @@ extends RefCounted
 const MatchTime := preload("match_time.gd")
 const Outbox := preload("outbox.gd")
 
-const MAX_TICKS := 30 # a server that is further behind stands still
 const FADE_TIME := 0.06 # seconds in which an error shrinks to a third
 
 var is_mine: Callable
@@ -16,6 +15,9 @@ var row: OvertimeRow
 var _time: MatchTime
 var _before: OvertimeRow # one tick earlier
 var _server_tick := 0
+var _replayed: OvertimeRow # after _replayed_tick; null if the replay has to start over
+var _replayed_before: OvertimeRow
+var _replayed_tick := 0
 var _corrected := false # a new state has come since the row was shown
 var _error := PackedFloat64Array()
 var _shown := PackedFloat64Array() # without the error; empty if the row was not shown
@@ -35,19 +37,22 @@ func reconcile(mine: OvertimeRow, velocities: PackedFloat64Array, tick: int) -> 
 	for i: int in velocities.size():
 		_before.values[mine.kind.linear[i]] -= velocities[i]
 	_server_tick = tick
+	_replayed = null
 	_corrected = true
 
 
 ## Notes that the newest state still holds at a tick, as in a quiet match.
 func rest(tick: int) -> void:
-	_server_tick = maxi(_server_tick, tick)
+	if tick > _server_tick:
+		_server_tick = tick
+		_replayed = null
 
 
 ## Moves the row on screen to where the player's input takes it by a tick. Returns false if it is not predicted.
 func show(
 		shown: OvertimeRow, tick: float, outbox: Outbox, input: OvertimeControls, now: float, time: MatchTime) -> bool:
 	_time = time
-	if tick < 0 or tick - _server_tick > MAX_TICKS:
+	if tick < 0:
 		_shown.clear()
 		return false
 	if _shown.is_empty():
@@ -82,21 +87,25 @@ func _measure_error(outbox: Outbox) -> void:
 
 ## Returns the row's values at a tick. The fraction of the last tick uses input that is not sent yet.
 func _replay(tick: float, outbox: Outbox, unsent: OvertimeControls) -> PackedFloat64Array:
-	var current := row.copy()
-	var before := _before
+	if _replayed == null or _replayed_tick > maxi(int(tick), _server_tick):
+		_replayed = row.copy()
+		_replayed_before = _before
+		_replayed_tick = _server_tick
 	var controls := outbox.answered
 	var sample := 0
-	for t: int in range(_server_tick + 1, int(tick) + 1):
+	for t: int in range(_replayed_tick + 1, int(tick) + 1):
 		while sample < outbox.samples.size() and outbox.samples[sample].tick <= t:
 			controls = outbox.samples[sample].controls
 			sample += 1
-		var previous := current.copy()
+		var previous := _replayed.copy()
 		_time.step_tick = t
-		step.call(current, before, controls)
-		before = previous
-	var next := current.copy()
+		step.call(_replayed, _replayed_before, controls)
+		_replayed_before = previous
+		_replayed_tick = t
+	var values := _replayed.values.duplicate()
+	var next := _replayed.copy()
 	_time.step_tick = int(tick) + 1
-	step.call(next, before, unsent)
+	step.call(next, _replayed_before, unsent)
 	for f: int in row.kind.linear:
-		current.values[f] += row.kind.difference(f, next.values[f] - current.values[f]) * fmod(tick, 1)
-	return current.values
+		values[f] += row.kind.difference(f, next.values[f] - values[f]) * fmod(tick, 1)
+	return values

@@ -9,6 +9,7 @@ const KEPT_TRANSITS := 64
 const MIN_DELAY := 1.8 # state frames, as the next two
 const MAX_DELAY := 8.0
 const SNAP_ERROR := 5.0
+const BASE_RATE := 40.0 # state frames a second, above which those two keep their duration
 const MAX_DRIFT := 0.04
 const GAIN := 0.05
 
@@ -20,6 +21,7 @@ var to: Scene
 
 var _hz: int
 var _ticks_per_frame: int
+var _scale: float # see BASE_RATE
 var _history: History
 var _transits: Array[float] = [] # arrival time minus tick, in ticks
 var _offset := 0.0 # from the local time, in ticks, to the tick that should be on screen
@@ -30,6 +32,7 @@ func _init(history: History, hz: int, ticks_per_frame: int) -> void:
 	_history = history
 	_hz = hz
 	_ticks_per_frame = ticks_per_frame
+	_scale = maxf(1, hz / BASE_RATE / ticks_per_frame)
 
 
 ## Starts over for a new connection. The screen stands still until a frame arrives.
@@ -45,7 +48,8 @@ func arrived(now: float) -> void:
 		_transits.pop_front()
 	var fastest: float = _transits.min()
 	var slowest: float = _transits.max()
-	_offset = -fastest - clampf(1 + (slowest - fastest) / _ticks_per_frame, MIN_DELAY, MAX_DELAY) * _ticks_per_frame
+	var delay := clampf(1 + (slowest - fastest) / _ticks_per_frame, MIN_DELAY, MAX_DELAY * _scale)
+	_offset = -fastest - delay * _ticks_per_frame
 
 
 func advance(now: float) -> void:
@@ -57,7 +61,8 @@ func advance(now: float) -> void:
 	var step := (now - _moved_at) * _hz
 	var error := (target - tick - step) / _ticks_per_frame
 	_moved_at = now
-	_show(target if absf(error) > SNAP_ERROR else tick + step * (1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)))
+	var speed := 1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)
+	_show(target if absf(error) > SNAP_ERROR * _scale else tick + step * speed)
 
 
 ## Shows the newest state from now on.

@@ -157,7 +157,8 @@ func (o *Origins) CORS(next http.Handler) http.Handler {
 			return
 		}
 		if origin != "" {
-			h.Set("Access-Control-Expose-Headers", "Retry-After")
+			// Godot's web export takes a response without a readable header for none, and every response has a date.
+			h.Set("Access-Control-Expose-Headers", "Retry-After, Date")
 		}
 		// Browsers attach cookies to simple requests and WebSockets without a preflight. Navigations are outside CORS.
 		if !trusted && r.Header.Get("Sec-Fetch-Mode") != "navigate" {

@@ -146,7 +146,7 @@ func TestCORS(t *testing.T) {
 		}
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, r)
-		if h := w.Header(); called && tt.allowed != "" && (h.Get("Access-Control-Expose-Headers") != "Retry-After" ||
+		if h := w.Header(); called && tt.allowed != "" && (h.Get("Access-Control-Expose-Headers") != "Retry-After, Date" ||
 			h.Get("Access-Control-Allow-Credentials") != "true") {
 			t.Errorf("an allowed page cannot read Retry-After or use cookies: %v", h)
 		}

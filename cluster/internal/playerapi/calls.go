@@ -120,6 +120,7 @@ func op[In, Out any](a *API, id, pattern string, status int, summary, problems s
 			case err != nil:
 				a.fail(w, err)
 			case spec.Out == nil:
+				w.Header().Set("Cache-Control", "no-store")
 				w.WriteHeader(status)
 			default:
 				httpapi.JSON(w, status, out)

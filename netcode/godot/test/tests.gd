@@ -43,6 +43,7 @@ func _initialize() -> void:
 	_test_new_lists()
 	_test_unheld_calls()
 	_test_printing()
+	_test_exports()
 	quit(mini(_failures, 1))
 
 
@@ -388,6 +389,17 @@ func _test_unheld_calls() -> void:
 	_check(results.size() == 1 and held in game._calls and game._calls.size() <= 4,
 			"a match keeps the calls that are in use, and %d in all" % game._calls.size())
 	game.free()
+
+
+func _test_exports() -> void:
+	var session := Session.new()
+	_check(session._unanswered(HTTPRequest.RESULT_NO_RESPONSE, Session.DELETE, "Web").error == null,
+			"on the web, a deletion without readable headers has succeeded")
+	_check(session._unanswered(HTTPRequest.RESULT_CONNECTION_ERROR, Session.DELETE, "Web").error != null
+			and session._unanswered(HTTPRequest.RESULT_NO_RESPONSE, Session.DELETE, "Linux").error != null,
+			"a deletion without a response has failed")
+	_check("INTERNET" in session._unanswered(HTTPRequest.RESULT_CANT_RESOLVE, Session.POST, "Android").error.text,
+			"on Android, the error names the permission")
 
 
 func _test_printing() -> void:

@@ -73,7 +73,7 @@ func isLocalOrigin(origin string, r *http.Request) bool {
 func allowOrigin(w http.ResponseWriter, r *http.Request, origin string) (answered bool) {
 	h := w.Header()
 	h.Set("Access-Control-Allow-Origin", origin)
-	h.Set("Access-Control-Expose-Headers", "Retry-After")
+	h.Set("Access-Control-Expose-Headers", "Retry-After, Date")
 	h.Add("Vary", "Origin")
 	if method := r.Header.Get("Access-Control-Request-Method"); r.Method == http.MethodOptions && method != "" {
 		h.Set("Access-Control-Allow-Methods", method)

@@ -347,6 +347,13 @@ async Task ProfilesAreStored()
         await other.WaitForExitAsync();
         Check(other.ExitCode == 2, $"a process that ignores FileShare is instance {other.ExitCode}");
     }
+    TokenFile.Page = new PageStorage();
+    Check(Guest("http://one") == "renewed", "a web build finds the file of an earlier release");
+    _ = new Server("http://two") { GuestToken = "from PlayerPrefs" }.UseProfile(folder);
+    Directory.Delete(folder, true);
+    Check((Guest("http://one"), Guest("http://two"), Guest("http://three")) == ("renewed", "from PlayerPrefs", ""),
+        "a web build keeps its players without its files");
+    TokenFile.Page = null;
     Directory.Delete(folder, true);
 }
 
@@ -461,4 +468,11 @@ internal sealed class HangingSocket : ISocket
     }
 
     public void Dispose() { }
+}
+
+internal sealed class PageStorage : Dictionary<string, string>, IPageStorage
+{
+    public string Load(string key) => this.GetValueOrDefault(key, "");
+
+    public void Save(string key, string value) => this[key] = value;
 }

@@ -24,6 +24,7 @@ namespace UnityEngine
     public static class Time { public static float deltaTime => 0; }
     public static class Application
     {
+        public static event Action quitting { add { } remove { } }
         public static bool runInBackground { get; set; }
         public static string persistentDataPath => null;
     }
@@ -87,7 +88,7 @@ namespace UnityEngine.InputSystem
 
 namespace UnityEngine.Networking
 {
-    public class DownloadHandler { public string text => null; }
+    public class DownloadHandler { public string text => null; public byte[] data => null; }
     public class DownloadHandlerBuffer : DownloadHandler { }
     public class UploadHandler { }
     public class UploadHandlerRaw : UploadHandler { public UploadHandlerRaw(byte[] data) { } }
@@ -106,6 +107,7 @@ namespace UnityEngine.Networking
         public long responseCode => 0;
         public void SetRequestHeader(string name, string value) { }
         public AsyncOperation SendWebRequest() => null;
+        public void Abort() { }
         public void Dispose() { }
     }
 }

@@ -63,7 +63,8 @@ namespace Overtime
 
         /// <summary>
         /// Loads the player's tokens from a file, and saves them there whenever they change. The player is then the
-        /// same in the next scene and at the next start. If nothing is stored yet, the current tokens stay.
+        /// same in the next scene and at the next start. If nothing is stored yet, the current tokens stay and
+        /// are stored. A Unity web build also keeps them in the browser's localStorage.
         /// </summary>
         /// <param name="folder">Where the program keeps its data, such as Application.persistentDataPath.</param>
         /// <param name="profile">Tells apart the players on one device.</param>
@@ -75,7 +76,8 @@ namespace Overtime
         public Server UseProfile(string folder, string profile = "default", bool perInstance = false)
         {
             stored = new TokenFile(folder, address, profile, perInstance);
-            (GuestToken, AccountToken) = stored.Load() ?? (GuestToken, AccountToken);
+            if (stored.Load() is { } tokens) (GuestToken, AccountToken) = tokens;
+            else if (session.Token.Length > 0) stored.Save(GuestToken, AccountToken);
             return this;
         }
 

@@ -5,6 +5,16 @@ using System.IO;
 
 namespace Overtime
 {
+    /// <summary>A browser's localStorage.</summary>
+    internal interface IPageStorage
+    {
+        /// <summary>Returns an empty text if the key is missing or storage is blocked.</summary>
+        string Load(string key);
+
+        /// <summary>Removes the key instead if storage is full.</summary>
+        void Save(string key, string value);
+    }
+
     /// <summary>The stored tokens of one profile for one server: the guest's and the account's, one per line.</summary>
     internal sealed class TokenFile
     {
@@ -13,7 +23,7 @@ namespace Overtime
         // By folder. The files stay open until the process ends; the system also frees them after a crash.
         private static readonly Dictionary<string, (int Number, FileStream? Lock)> Instances = new();
 
-        private readonly string path;
+        private readonly string path, key;
 
         public TokenFile(string folder, Uri server, string profile, bool perInstance)
         {
@@ -27,7 +37,14 @@ namespace Overtime
             ulong hash = 14695981039346656037; // FNV-1a
             foreach (char c in $"{server.AbsoluteUri}\n{profile}") hash = unchecked((hash ^ c) * 1099511628211);
             path = Path.Combine(folder, $"{hash:x16}-{instance}.txt");
+            key = $"overtime.profile.{hash:x16}";
         }
+
+        /// <summary>
+        /// Set in a web build, where it takes precedence over the file: Unity ties files to the page's address, which
+        /// portals change with every upload.
+        /// </summary>
+        public static IPageStorage? Page { get; set; }
 
         /// <summary>Locks the lowest number, from 1, that no running instance of the program has.</summary>
         public static (int Number, FileStream? Lock) ClaimInstance(string folder)
@@ -55,11 +72,17 @@ namespace Overtime
         }
 
         /// <summary>Returns the tokens, or null if none are stored.</summary>
-        public (string Guest, string Account)? Load() =>
-            File.Exists(path) && File.ReadAllLines(path) is { Length: 2 } lines ? (lines[0], lines[1]) : null;
+        public (string Guest, string Account)? Load()
+        {
+            if (Page?.Load(key).Split('\n') is { Length: 2 } kept) return (kept[0], kept[1]);
+            if (!File.Exists(path) || File.ReadAllLines(path) is not { Length: 2 } lines) return null;
+            Page?.Save(key, $"{lines[0]}\n{lines[1]}");
+            return (lines[0], lines[1]);
+        }
 
         public void Save(string guest, string account)
         {
+            Page?.Save(key, $"{guest}\n{account}");
             lock (Instances)
             {
                 File.WriteAllText(path + ".new", $"{guest}\n{account}\n");

@@ -1,4 +1,4 @@
-// The browser's side of BrowserSocket.cs. It is ES5, which the Emscripten of every Unity version accepts.
+// The browser's side of BrowserSocket.cs and BrowserStorage.cs. It is ES5, which every Unity version accepts.
 var OvertimeLibrary = {
   $overtime: { sockets: {}, next: 1 },
 
@@ -45,6 +45,27 @@ var OvertimeLibrary = {
     var socket = overtime.sockets[handle];
     if (socket && socket.ws) socket.ws.close(1000);
     delete overtime.sockets[handle];
+  },
+
+  // Returns the length of the value, or 0.
+  OvertimeLoad: function (key, buffer, size) {
+    try {
+      var value = new TextEncoder().encode(localStorage.getItem(UTF8ToString(key)) || '');
+      if (value.length > size) return 0;
+      HEAPU8.set(value, buffer);
+      return value.length;
+    } catch (error) { // storage is blocked
+      return 0;
+    }
+  },
+
+  OvertimeSave: function (key, value) {
+    try {
+      localStorage.removeItem(UTF8ToString(key)); // if storage is full, the old value must not hide the file
+      localStorage.setItem(UTF8ToString(key), UTF8ToString(value));
+    } catch (error) {
+      // The profile's file has the value too.
+    }
   },
 };
 

@@ -3,12 +3,14 @@ using System;
 using System.Diagnostics;
 using System.Text;
 using System.Threading.Tasks;
+using UnityEngine;
 using UnityEngine.Networking;
 
 namespace Overtime
 {
     /// <summary>
-    /// Makes requests with UnityWebRequest, which works on every platform. Use it on the main thread.
+    /// Makes requests with UnityWebRequest, which works on every platform. Use it on the main thread. When the
+    /// application quits, or the editor leaves Play mode, all calls that are under way are cancelled.
     /// </summary>
     public sealed class UnityHttp : IHttp
     {
@@ -43,8 +45,14 @@ namespace Overtime
 #endif
             }
             var done = new TaskCompletionSource<(int, string, string?)>();
+            void Cancel()
+            {
+                if (done.TrySetCanceled()) request.Abort();
+            }
+            Application.quitting += Cancel;
             request.SendWebRequest().completed += _ =>
             {
+                Application.quitting -= Cancel;
                 int status = (int)request.responseCode;
                 // Unity reports a redirect beyond the limit as a connection error.
                 (int, string, string?) answer = HttpHop.IsRedirect(status)
@@ -53,7 +61,7 @@ namespace Overtime
                         ? (0, request.error, null)
                         : (status, request.downloadHandler.text, null);
                 request.Dispose();
-                done.SetResult(answer);
+                done.TrySetResult(answer);
             };
             return done.Task;
         }
@@ -61,7 +69,12 @@ namespace Overtime
         /// <inheritdoc/>
         public async Task DelayAsync(TimeSpan time)
         {
-            for (var watch = Stopwatch.StartNew(); watch.Elapsed < time;) await Task.Yield();
+            bool hasQuit = false;
+            void Cancel() => hasQuit = true;
+            Application.quitting += Cancel;
+            for (var watch = Stopwatch.StartNew(); watch.Elapsed < time && !hasQuit;) await Task.Yield();
+            Application.quitting -= Cancel;
+            if (hasQuit) throw new OperationCanceledException("the application has quit");
         }
     }
 }

@@ -92,6 +92,10 @@ public sealed class StarterGame : MonoBehaviour
         {
             notice = e.Message; // the player can try again
         }
+        catch (System.OperationCanceledException)
+        {
+            // The editor has left Play mode.
+        }
     }
 
     private void Open(Place place)

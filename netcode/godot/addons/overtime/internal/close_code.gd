@@ -41,3 +41,8 @@ static func allows_join(code: int) -> bool:
 
 static func describe(code: int) -> String:
 	return TEXTS[code] if code in TEXTS else "the server closed the connection with code %d" % code
+
+
+## What to add to the text of a connection that could not be made, for a name from [method OS.get_name].
+static func network_hint(platform: String) -> String:
+	return " (the device is offline, or the export lacks the INTERNET permission)" if platform == "Android" else ""

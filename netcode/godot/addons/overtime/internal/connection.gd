@@ -365,7 +365,7 @@ func _poll_candidate(link: Link) -> void:
 			return
 		message = socket.receive()
 	if socket.is_closed() or _now > link.due:
-		_fail(link, "cannot connect to %s" % link.url)
+		_fail(link, "cannot connect to %s%s" % [link.url, "" if server else Code.network_hint(OS.get_name())])
 
 
 func _activate(link: Link, welcome: OvertimeWelcome) -> void:

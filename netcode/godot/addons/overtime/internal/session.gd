@@ -5,6 +5,7 @@ signal tokens_changed(new_guest: String, new_account: String)
 signal _guest_answered(answer: Answer)
 
 const Answer := preload("answer.gd")
+const Code := preload("close_code.gd")
 const GameTypes := preload("game_types.gd")
 const Json := preload("exact_json.gd")
 const Request := preload("request.gd")
@@ -138,7 +139,8 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 		var redirect: int = result[1]
 		return Answer.new(OvertimeError.new("%s responded with a redirect" % path, redirect))
 	if result[0] != HTTPRequest.RESULT_SUCCESS:
-		return Answer.new(OvertimeError.new("%s is not responding: %s" % [url, FAILURES.get(result[0], "no connection")]))
+		var failure: int = result[0]
+		return _unanswered(failure, method, OS.get_name())
 	var status: int = result[1]
 	var content: PackedByteArray = result[3]
 	var response := content.get_string_from_utf8()
@@ -147,6 +149,17 @@ func _attempt(method: HTTPClient.Method, path: String, json: String, bearer: Str
 		if header.to_lower().begins_with("retry-after:"):
 			answer.retry_after = maxf(1.0, header.get_slice(":", 1).strip_edges().to_float())
 	return answer
+
+
+func _unanswered(failure: int, method: HTTPClient.Method, platform: String) -> Answer:
+	# A web export reports this if the page may read none of the headers, as with the 204 of an older server at another
+	# origin. The server's errors all have a Content-Type, and a broken connection is another failure.
+	if platform == "Web" and failure == HTTPRequest.RESULT_NO_RESPONSE and method == DELETE:
+		return Answer.new()
+	var cause: String = FAILURES.get(failure, "no connection")
+	if failure in [HTTPRequest.RESULT_CANT_CONNECT, HTTPRequest.RESULT_CANT_RESOLVE]:
+		cause += Code.network_hint(platform)
+	return Answer.new(OvertimeError.new("%s is not responding: %s" % [url, cause]))
 
 
 func _parse(status: int, content: String) -> Answer:

@@ -72,6 +72,17 @@ func (s *Sim) SaveIsLater(player uint32) bool { return s.LaterSaves[player] && s
 // SaveIsEarlier reports whether EarlierSaves has a player. Package structs calls it.
 func (s *Sim) SaveIsEarlier(player uint32) bool { return s.EarlierSaves[player] && s.reaches(player) }
 
+// RevisedInput returns true, as in every new tick. Package structs calls it.
+func (s *Sim) RevisedInput() bool { return true }
+
+// LastAxes returns the axes of a player's last sample. Package structs calls it.
+func (s *Sim) LastAxes(player uint32) (none [game.NumAxes]int16) {
+	if i := s.index(player); i >= 0 {
+		return s.seats[i].axes
+	}
+	return none
+}
+
 // SawByKeyOnly returns false, as in every new match. Package structs calls it.
 func (s *Sim) SawByKeyOnly() bool { return false }
 
@@ -146,7 +157,14 @@ func (s *Sim) Saw(player, row uint32) []int32 {
 		return nil
 	}
 	in := s.seats[i].spent[len(s.seats[i].spent)-1]
-	return s.past.Saw(s.Tick, in.Seen, in.Frac, player, s.Players[i].Team, row)
+	return s.rewound(&s.Players[i], row, in.Seen, in.Frac)
+}
+
+func (s *Sim) rewound(p *game.Player, row, tick uint32, frac uint8) []int32 {
+	if values := s.past.Saw(s.Tick, tick, frac, p.Number, p.Team, row); values != nil && !s.past.Teleported() {
+		return values
+	}
+	return nil
 }
 
 // SawAt is like Saw, but rewinds to the given tick. Package structs calls it for a game with an input delay.
@@ -155,5 +173,5 @@ func (s *Sim) SawAt(player, row, tick uint32) []int32 {
 	if i < 0 || s.past == nil {
 		return nil
 	}
-	return s.past.Saw(s.Tick, tick, 0, player, s.Players[i].Team, row)
+	return s.rewound(&s.Players[i], row, tick, 0)
 }

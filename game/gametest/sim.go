@@ -116,6 +116,7 @@ type seat struct {
 	inputs []game.Input // for the next tick
 	spent  []game.Input // handed to the rules in this tick
 	seq    uint32
+	axes   [game.NumAxes]int16 // of the last sample
 
 	connects bool // after this tick, in which they arrive
 }
@@ -250,7 +251,7 @@ func (s *Sim) Input(player uint32, in game.Input) {
 	if len(seat.inputs) == game.MaxInputsTick {
 		seat.inputs = append(seat.inputs[:0], seat.inputs[1:]...)
 	}
-	seat.inputs = append(seat.inputs, in)
+	seat.inputs, seat.axes = append(seat.inputs, in), in.Axes
 }
 
 func (s *Sim) event(kind game.EventKind, player uint32, data []byte) {

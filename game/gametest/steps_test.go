@@ -2,11 +2,14 @@ package gametest_test
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/game/tag"
 )
 
@@ -38,5 +41,42 @@ func TestSteps(t *testing.T) {
 	}
 	if _, err := gametest.Steps(tag.Game(), "player", "z"); err == nil || !strings.Contains(err.Error(), `"z"`) {
 		t.Errorf("an unknown field gives %v", err)
+	}
+}
+
+func TestStepsHaveOwnFields(t *testing.T) {
+	type player struct {
+		Number uint32 `show:"player"`
+		X      int32  `show:"linear"`
+		Speed  int32  `show:"own"`
+	}
+	type state struct {
+		Players []player `show:"predict"`
+	}
+	type input struct{ Push int8 }
+	def := structs.Rules[state]{
+		Def:  game.Def{Name: "skates", Version: 1},
+		Join: func(s *state, _ *structs.Tick, p game.Player) { s.Players = []player{{Number: p.Number}} },
+		Input: structs.Input(func(s *state, _ *structs.Tick, _ uint32, in input) {
+			s.Players[0].X += s.Players[0].Speed
+			s.Players[0].Speed = int32(in.Push)
+		}),
+	}.Game()
+	content, err := gametest.Steps(def, "state/players[]")
+	var file struct {
+		Fields []string
+		Steps  []struct{ Row, After []int }
+	}
+	if err := errors.Join(err, json.Unmarshal(content, &file)); err != nil {
+		t.Fatal(err)
+	}
+	x, speed := slices.Index(file.Fields, "x"), slices.Index(file.Fields, "speed")
+	if x < 0 || speed < 0 {
+		t.Fatalf("the fields are %q", file.Fields)
+	}
+	for _, s := range file.Steps {
+		if s.After[x] != s.Row[x]+s.Row[speed] {
+			t.Fatalf("row %v becomes %v", s.Row, s.After)
+		}
 	}
 }

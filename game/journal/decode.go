@@ -161,12 +161,14 @@ func (r *recordReader) decode(b []byte, tick uint32) (*Record, error) {
 		if in.Player <= player { // no gap, or one that wraps
 			return nil, errContent
 		}
-		player = in.Player
-		rec.Inputs = append(rec.Inputs, in)
+		if player = in.Player; player != revisedMark {
+			rec.Inputs = append(rec.Inputs, in)
+		}
 	}
 	if !d.done() {
 		return nil, errContent
 	}
+	rec.RevisedInput = player == revisedMark
 	return rec, rec.check()
 }
 

@@ -91,14 +91,25 @@ func appendRecord(b []byte, r *Record) []byte {
 	for i := range r.Events {
 		b = appendEvent(b, &r.Events[i])
 	}
-	b = binary.AppendUvarint(b, uint64(len(r.Inputs)))
+	n := len(r.Inputs)
+	if r.RevisedInput {
+		n++
+	}
+	b = binary.AppendUvarint(b, uint64(n))
 	player := uint32(0)
 	for i := range r.Inputs {
 		b = appendInputs(b, &r.Inputs[i], r.Tick, player)
 		player = r.Inputs[i].Player
 	}
+	if r.RevisedInput {
+		b = appendInputs(b, &Inputs{Player: revisedMark}, r.Tick, player)
+	}
 	return b
 }
+
+// revisedMark is the player whose empty inputs stand for Record.RevisedInput. v0.5.0 refuses unknown flags, but ignores
+// the inputs of a player who does not exist, and no player has a number above 30 bits.
+const revisedMark = 1<<32 - 1
 
 // appendEvent appends kind, player, number, data and, for a join, who it is.
 func appendEvent(b []byte, e *Event) []byte {

@@ -5,8 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/overtime-server/overtime/game"
 	"pgregory.net/rapid"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 var testHeader = Header{
@@ -18,7 +19,7 @@ var testHeader = Header{
 func drawInputs(t *rapid.T, tick uint32) []Inputs {
 	u16 := rapid.Uint16()
 	var out []Inputs
-	players := rapid.SliceOfNDistinct(rapid.Uint32Range(1, 1<<32-1), 0, 5, rapid.ID[uint32]).Draw(t, "players")
+	players := rapid.SliceOfNDistinct(rapid.Uint32Range(1, revisedMark-1), 0, 5, rapid.ID[uint32]).Draw(t, "players")
 	slices.Sort(players)
 	for _, p := range players {
 		in := Inputs{Player: p, Ack: rapid.Uint32().Draw(t, "ack"), MessageAck: rapid.Uint32().Draw(t, "messages")}
@@ -43,6 +44,7 @@ func drawInputs(t *rapid.T, tick uint32) []Inputs {
 // drawRecord makes any record that is within the limits.
 func drawRecord(t *rapid.T, tick uint32) Record {
 	r := Record{Tick: tick, Void: rapid.Bool().Draw(t, "void"), Hash: rapid.Uint64().Draw(t, "hash"), Inputs: drawInputs(t, tick)}
+	r.RevisedInput = rapid.Bool().Draw(t, "revised")
 	for range rapid.IntRange(0, 4).Draw(t, "events") {
 		e := Event{
 			Kind: EventKind(rapid.ByteRange(1, 255).Draw(t, "kind")), Player: rapid.Uint32().Draw(t, "player"),

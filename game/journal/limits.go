@@ -61,7 +61,7 @@ func (h *Header) Validate() error {
 
 // check reports the first limit that a record breaks, or nil.
 func (r *Record) check() error {
-	if len(r.Events) > mostEvents || len(r.Inputs) > MaxInputs {
+	if len(r.Events) > mostEvents || len(r.Inputs) > MaxInputs || len(r.Inputs) == MaxInputs && r.RevisedInput {
 		return fmt.Errorf("%w: tick %d: %d events, %d inputs", ErrLimit, r.Tick, len(r.Events), len(r.Inputs))
 	}
 	for i := range r.Events {
@@ -74,7 +74,7 @@ func (r *Record) check() error {
 	player := uint32(0)
 	for i := range r.Inputs {
 		in := &r.Inputs[i]
-		if in.Player <= player || len(in.Samples) > game.MaxInputsTick {
+		if in.Player <= player || in.Player == revisedMark || len(in.Samples) > game.MaxInputsTick {
 			return fmt.Errorf("%w: tick %d: player %d after %d, %d samples", ErrLimit, r.Tick, in.Player, player, len(in.Samples))
 		}
 		player = in.Player

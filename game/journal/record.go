@@ -172,8 +172,14 @@ type Inputs struct {
 
 // Record is everything that one tick saw, and the hash of the state after it.
 type Record struct {
-	Tick   uint32
-	Void   bool // the tick ran without its events and inputs, after a panic
+	Tick uint32
+	Void bool // the tick ran without its events and inputs, after a panic
+
+	// RevisedInput says that the tick has used a rule that releases up to v0.5.0 lack: input is repeated for a time
+	// instead of 8 ticks, keeps its picture for a drawn frame and its angles for good, and nothing is rewound across
+	// a teleport.
+	RevisedInput bool
+
 	Events []Event
 	Inputs []Inputs // ascending by player; players without samples, answers or acknowledgements are left out
 	Hash   uint64   // 64-bit state hash after the tick

@@ -78,6 +78,14 @@ func (h HostProxy) SawAt(player, row, tick uint32) []int32 {
 	return hosting.Of(h.To()).SawAt(player, row, tick)
 }
 
+// RevisedInput is for package structs.
+func (h HostProxy) RevisedInput() bool { return hosting.Of(h.To()).RevisedInput() }
+
+// LastAxes is for package structs.
+func (h HostProxy) LastAxes(player uint32) [game.NumAxes]int16 {
+	return hosting.Of(h.To()).LastAxes(player)
+}
+
 // SawByKeyOnly is for package structs.
 func (h HostProxy) SawByKeyOnly() bool { return hosting.Of(h.To()).SawByKeyOnly() }
 

@@ -13,7 +13,7 @@ type Sample struct {
 
 // Bounds of the input buffer.
 const (
-	maxBuffered  = 64   // samples waiting for one player; more are refused
+	maxBuffered  = 64   // samples waiting for one player, or those of two seconds; more are refused
 	maxCredits   = 8    // input credits saved, or those of game.MaxLateness if that is more
 	maxSampleGap = 1000 // sequence numbers that may be missing; more is out of bounds
 	maxAhead     = 250  // ms that a sample may be early; more is cut to that
@@ -54,7 +54,7 @@ func (b *inputBuffer) put(s Sample, now uint32, hz int, saw uint32) verdict {
 		return sampleOutOfBounds
 	}
 	b.recv = s.Seq
-	if len(b.buf) >= maxBuffered {
+	if len(b.buf) >= max(maxBuffered, 2*hz) {
 		b.refused++
 		return sampleRefused
 	}
@@ -79,12 +79,14 @@ func (b *inputBuffer) take(tick uint32, hz int) (in journal.Inputs, ok bool) {
 	oldest := uint32(game.MaxLateness*hz) / 1000
 	// With too few credits for the samples of a stall, a backlog would remain and delay every later sample.
 	b.credits = min(b.credits+1, max(maxCredits, int(oldest)+1))
-	n, used := 0, 0
+	n, used, held := 0, 0, b.last.Buttons
 	for ; n < len(b.buf) && b.buf[n].Tick <= tick; n++ {
 		s := &b.buf[n]
 		switch {
 		case tick-s.Tick > oldest:
 			in.Late++
+		case used > 0 && tick-s.Tick <= oldest/2 && !merges(held, b.last.Buttons, s.Buttons):
+			goto done
 		case used < len(b.taken) && b.credits > 0:
 			b.taken[used] = b.give(s.Input)
 			used++
@@ -106,6 +108,10 @@ done:
 	b.refused = 0
 	return in, used > 0 || in.Late > 0 || in.Refused > 0
 }
+
+// merges reports whether two samples can share a tick after the buttons held. game.MergeInputs would move a press in
+// the first to the aim of the second, and hide a release.
+func merges(held, first, second uint16) bool { return first == held && first&^second == 0 }
 
 // repeats reports whether the last sample is to be applied again; see Match.Repeat.
 func (b *inputBuffer) repeats() bool { return b.repeat != 0 && b.repeat == b.last.Seq }

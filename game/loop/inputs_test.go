@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -330,4 +331,21 @@ func TestRepeatedSamplesHaveARisingSeq(t *testing.T) {
 			t.Errorf("%d fresh samples after a migration", fresh)
 		}
 	})
+}
+
+// Samples that arrive together catch up, but not at the cost of a press or its aim.
+func TestCatchingUpKeepsPresses(t *testing.T) {
+	b := inputBuffer{credits: maxCredits}
+	for i, buttons := range []uint16{1, 0, 1, 0, 0, 0, 0, 0} {
+		b.put(Sample{game.Input{Seq: uint32(i + 1), Buttons: buttons}, uint32(10 + i)}, 11, 30, 0)
+	}
+	var got [][2]uint32
+	for tick := uint32(12); len(b.buf) > 0; tick++ {
+		taken, _ := b.take(tick, 30)
+		in, _ := game.MergeInputs(taken.Samples)
+		got = append(got, [2]uint32{in.Seq, uint32(in.Buttons)})
+	}
+	if want := [][2]uint32{{1, 1}, {2, 0}, {3, 1}, {4, 0}, {6, 0}, {8, 0}}; !slices.Equal(got, want) {
+		t.Errorf("samples and their buttons: %v, want %v", got, want)
+	}
 }

@@ -36,7 +36,7 @@ func (c *Core) remember() {
 	c.past.Keep(c.tick, c.shown)
 }
 
-// Saw returns a row as a player saw it. While the server repeats a sample, the screen has gone on.
+// Saw returns a row as a player saw it.
 func (h host) Saw(player, row uint32) []int32 {
 	c := h.c
 	if c.past == nil {
@@ -46,7 +46,15 @@ func (h host) Saw(player, row uint32) []int32 {
 	if p == nil || !p.hasInput {
 		return nil
 	}
-	return c.past.Saw(c.tick, p.last.Seen+uint32(p.repeats), p.last.Frac, player, p.who.Team, row)
+	return h.rewound(p, row, c.seenBy(p), p.last.Frac)
+}
+
+func (h host) rewound(p *player, row, tick uint32, frac uint8) []int32 {
+	values := h.c.past.Saw(h.c.tick, tick, frac, p.number, p.who.Team, row)
+	if values != nil && h.c.past.Teleported() && h.RevisedInput() {
+		return nil
+	}
+	return values
 }
 
 // SawAt returns a row of an earlier tick that a player was sent, or nil. Package structs needs it for an input delay.
@@ -56,7 +64,7 @@ func (h host) SawAt(player, row, tick uint32) []int32 {
 	if c.past == nil || p == nil {
 		return nil
 	}
-	return c.past.Saw(c.tick, tick, 0, player, p.who.Team, row)
+	return h.rewound(p, row, tick, 0)
 }
 
 // SawByKeyOnly tells package structs that the match has a format in which structs.Saw does not compare ids. Its hashes

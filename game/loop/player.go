@@ -42,21 +42,6 @@ func (p *player) seat() game.Player {
 	}
 }
 
-// control sets this tick's samples from what the record holds, or from a repetition of the last.
-func (p *player) control(samples []game.Input) {
-	p.nnow = copy(p.now[:], samples)
-	switch {
-	case p.nnow > 0:
-		p.last, p.repeats, p.hasInput = p.now[p.nnow-1], 0, true
-	case p.hasInput && p.repeats < game.MaxRepeat && p.online:
-		p.repeats++
-		p.now[0], p.nnow = p.last, 1
-		p.now[0].Repeated = true
-	default:
-		p.hasInput = false
-	}
-}
-
 // find returns the player with a number, or nil. Players are kept in ascending order.
 func (c *Core) find(number uint32) *player {
 	for i := c.found; i < min(c.found+4, len(c.players)); i++ { // rules ask again for the same, or go through most of them in order

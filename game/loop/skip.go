@@ -21,6 +21,7 @@ func (h host) Causes() any { return &h.c.causes }
 
 // trackTick prepares the tracker for a record.
 func (c *Core) trackTick(rec *journal.Record) {
+	c.revisedInput = rec.RevisedInput
 	c.causes.BeginTick(rec.Tick, rec.Hash == 0 && c.head.Format.Allows(journal.EventSkip))
 	if c.causes.Calls, c.causes.SaveLimit = (host{c}), 0; c.def.Saves && c.head.HasStore() {
 		c.causes.SaveLimit = c.head.SaveLimit()
@@ -30,7 +31,7 @@ func (c *Core) trackTick(rec *journal.Record) {
 // control sets a player's samples for this tick. Nothing is repeated in place of input that is skipped.
 func (c *Core) control(p *player, samples []game.Input) {
 	id := cause.ID{Kind: cause.Input, Player: p.number}
-	if p.control(samples); c.causes.Skips(id) {
+	if c.setSamples(p, samples); c.causes.Skips(id) {
 		p.nnow, p.hasInput, c.causes.Skipped[id] = 0, false, cause.Detail{}
 	} else if p.nnow > 0 {
 		c.causes.See(id)

@@ -39,6 +39,17 @@ func (h host) NewID() uint32 {
 	return p.ids.next(p.tick.N)
 }
 
+func (h host) LastAxes(player uint32) (axes [game.NumAxes]int16) {
+	if player != h.p.me {
+		return axes
+	}
+	axes = h.p.answered.Axes
+	for i := 0; i < len(h.p.plan) && h.p.plan[i].Tick <= h.p.tick.N; i++ {
+		axes = h.p.plan[i].Axes
+	}
+	return axes
+}
+
 // Everything else is up to the server.
 
 func (host) Send(game.Channel, []byte)    {}
@@ -60,6 +71,7 @@ func (host) Call(game.Call) error         { return nil }
 func (host) Transfer(game.Transfer) error { return nil }
 func (host) Saw(_, _ uint32) []int32      { return nil }
 func (host) SawAt(_, _, _ uint32) []int32 { return nil }
+func (host) RevisedInput() bool           { return true }
 func (host) SawByKeyOnly() bool           { return false }
 func (host) Leaver(uint32) game.Player    { return game.Player{} }
 func (host) Causes() any                  { return nil }

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // ErrSight says that the game's matches have no See.
@@ -63,7 +64,8 @@ type Player struct {
 	moved  []int32
 	rows   []Row
 
-	plan, played []Sample // of this call and the last, each with the tick that applies it
+	plan, played []Sample   // of this call and the last, each with the tick that applies it
+	answered     game.Input // before the plan
 
 	hz       uint32
 	others   []game.LastInput   // of the tick
@@ -155,6 +157,7 @@ func (p *Player) run(s *State, to uint32) {
 // schedule plans the player's samples for each tick, as the server will apply them.
 func (p *Player) schedule(s *State, to uint32, now game.Input) {
 	last, waiting := s.Done, s.Waiting
+	p.answered = last.Input
 	for len(waiting) > 0 && waiting[0].Tick+game.MaxLateness*p.hz/1000 <= s.Tick {
 		waiting = waiting[1:]
 	}
@@ -164,7 +167,7 @@ func (p *Player) schedule(s *State, to uint32, now game.Input) {
 			last, waiting = waiting[0], waiting[1:]
 			p.plan = append(p.plan, Sample{last.Input, tick})
 		}
-		if n == 0 && last.Seq > 0 && tick <= last.Tick+game.MaxRepeat {
+		if n == 0 && last.Seq > 0 && tick <= last.Tick+hosting.RepeatTicks(p.hz) {
 			again := last.Input
 			again.Repeated = true
 			p.plan = append(p.plan, Sample{again, tick})

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // An InputHandler is the value of Rules.Input. Create one with [Input].
@@ -22,7 +23,7 @@ type inputCallback struct {
 }
 
 // Input declares the struct I that clients send in every tick, and its handler. The handler runs once per tick for each
-// player, with the zero I if the player has no input. It also runs in client-side prediction.
+// player, also in client-side prediction. If the player has no input, I is zero but for its angles, which stay.
 //
 // I may have up to 16 bools and up to four numbers. A float ranges from -1 to 1, a float with the tag input:"angle" is
 // in radians, and an int8, uint8 or int16 is sent unchanged. Players can send any value in those ranges.
@@ -112,6 +113,20 @@ func newControls(t reflect.Type) (c controls, err error) {
 		c.fields = append(c.fields, x)
 	}
 	return c, nil
+}
+
+// sample returns a player's input for a tick. An angle has no neutral value, so without input it stays as it was.
+func (c *controls) sample(t *game.Tick, player uint32) game.Input {
+	in, ok := t.Input(player)
+	if in.Repeated {
+		in.Buttons &^= c.presses
+	}
+	for i := 0; i < len(c.fields) && !ok; i++ {
+		if f := &c.fields[i]; f.code == "a" {
+			in.Axes[f.index] = hosting.Of(t.Host).LastAxes(player)[f.index]
+		}
+	}
+	return in
 }
 
 // columnName describes the input to clients; see layout.

@@ -200,11 +200,7 @@ func (m *match) advance(t *game.Tick) {
 	if m.rules.Input.apply != nil && !t.Intermission {
 		for i := range t.Players {
 			if p := &t.Players[i]; !p.Spectator {
-				sample, _ := t.Input(p.Number)
-				if sample.Repeated {
-					sample.Buttons &^= m.rules.Input.controls.presses
-				}
-				m.input(p.Number, sample)
+				m.input(p.Number, m.rules.Input.controls.sample(t, p.Number))
 			}
 		}
 	}

@@ -2,10 +2,12 @@ package structs
 
 import (
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/past"
 )
 
 // Predicting is the button that a browser holds while it predicts, in a game that has both a list tagged past and one
@@ -17,8 +19,9 @@ const Predicting uint16 = 1 << (numButtons - 1)
 func (l *layout) reportsPrediction() bool { return l.predictsOthers && len(l.past) > 0 }
 
 // Saw provides lag compensation. It returns a copy of element with the numbers and bools that were on a player's screen
-// when the player produced this tick's input. If the player did not see the element, and in client-side prediction, the
-// copy is unchanged. Saw panics unless T is the element type of a list or struct that is tagged past.
+// when the player produced this tick's input. The copy is unchanged if the player did not see the element, if it has
+// teleported since (see the tag jump), as at a respawn, and in client-side prediction.
+// Saw panics unless T is the element type of a list or struct that is tagged past.
 //
 // In a game that predicts other players, an element is rewound only as far as this player's client drew it behind.
 //
@@ -66,15 +69,41 @@ func (t *Tick) rewindIn(table *table, player uint32, elem unsafe.Pointer) bool {
 			continue
 		}
 		lag := t.lagFor(table, player, elem)
-		if lag == 1 {
-			keyPart.rewind(elem, row, 1) // which saves looking for the row again
+		reuse := lag == 1 && !table.canTeleport() // the row, instead of looking for it again
+		if reuse {
+			keyPart.rewind(elem, row, 1)
+		} else if t.hasJustTeleported(table, player, key, elem) {
+			return true
 		}
 		for _, p := range table.parts {
-			if (p != keyPart || lag < 1) && len(p.columns) > 0 {
+			if (p != keyPart || !reuse) && len(p.columns) > 0 {
 				t.rewindPart(p, player, bits.rowID(p.kind, key), elem, lag)
 			}
 		}
 		return true
+	}
+	return false
+}
+
+func (t *table) canTeleport() bool { return slices.ContainsFunc(t.parts, (*part).canTeleport) }
+
+func (p *part) canTeleport() bool { return slices.ContainsFunc(p.fields, past.CanTeleport) }
+
+// hasJustTeleported reports whether an element has teleported since the last state frame, which the host cannot know:
+// another player's shot may have made it respawn in this very tick.
+func (t *Tick) hasJustTeleported(table *table, player, key uint32, elem unsafe.Pointer) bool {
+	host := hosting.Of(t.Host)
+	for _, p := range table.parts {
+		if !p.canTeleport() {
+			continue
+		}
+		row := host.SawAt(player, t.layout.bits.rowID(p.kind, key), t.N)
+		for i := 0; i < len(p.columns) && row != nil; i++ {
+			f := &p.fields[p.meta+i]
+			if f.Linear && past.IsTeleport(f, row[p.meta+i], p.columns[i].get(elem)) {
+				return host.RevisedInput()
+			}
+		}
 	}
 	return false
 }

@@ -27,6 +27,11 @@ type Extras interface {
 	SawAt(player, row, tick uint32) []int32
 	// SawByKeyOnly reports whether the match has an old format, in which structs.Saw does not compare ids.
 	SawByKeyOnly() bool
+	// RevisedInput reports whether the tick follows the rules of journal.Record.RevisedInput. Asking marks a new
+	// record, so ask only where they make a difference.
+	RevisedInput() bool
+	// LastAxes returns the axes of a player's last sample, however old it is.
+	LastAxes(player uint32) [game.NumAxes]int16
 	// SaveIsLater reports whether a later version of the game has written a player's save.
 	SaveIsLater(player uint32) bool
 	// SaveIsEarlier reports whether an earlier one has, so that the fields which it lacks are new.
@@ -57,9 +62,14 @@ func (p partial) SawAt(player, row, tick uint32) []int32 {
 	return nil
 }
 
-func (partial) SawByKeyOnly() bool                 { return false }
-func (partial) SaveIsEarlier(uint32) bool          { return false }
-func (partial) SaveIsLater(uint32) bool            { return false }
-func (partial) Leaver(uint32) game.Player          { return game.Player{} }
-func (partial) NotePredicted(game.Channel, []byte) {}
-func (partial) Causes() any                        { return nil }
+func (partial) SawByKeyOnly() bool                         { return false }
+func (partial) RevisedInput() bool                         { return true }
+func (partial) LastAxes(uint32) (none [game.NumAxes]int16) { return none }
+func (partial) SaveIsEarlier(uint32) bool                  { return false }
+func (partial) SaveIsLater(uint32) bool                    { return false }
+func (partial) Leaver(uint32) game.Player                  { return game.Player{} }
+func (partial) NotePredicted(game.Channel, []byte)         {}
+func (partial) Causes() any                                { return nil }
+
+// RepeatTicks returns for how many ticks a player's last sample is repeated when none arrives.
+func RepeatTicks(hz uint32) uint32 { return max(game.MaxRepeat, game.MaxRepeat*hz/game.DefaultHz) }

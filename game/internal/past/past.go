@@ -12,16 +12,21 @@ import (
 // Past is a list of state frames, oldest first, each of its tick, its number of bytes and its rows. A row is its channel, id, kind and fields, each
 // field in as many bytes as its bits need. It has one owner.
 type Past struct {
-	kinds []game.Kind
-	sizes []int  // bytes of a row by kind
-	every uint32 // ticks per state frame
-	reach uint32 // ticks that Saw looks back
-	most  int    // frames
-	n     int    // frames
-	b     []byte
+	kinds  []game.Kind
+	sizes  []int  // bytes of a row by kind
+	jumps  []bool // by kind: its rows can teleport
+	every  uint32 // ticks per state frame
+	reach  uint32 // ticks that Saw looks back
+	most   int    // frames
+	n      int    // frames
+	newest frame
+	b      []byte
 
-	from, to frame // that Saw looked at last
-	out      [game.MaxFields]int32
+	from, to  frame  // that Saw looked at last
+	found     rowKey // that it returned
+	foundIn   uint32 // the tick of that row
+	teleports teleports
+	out       [game.MaxFields]int32
 }
 
 // frame is one state frame, or none with next 0.
@@ -54,6 +59,7 @@ func New(def game.Def, hz, every int) *Past {
 			size += width(&k.Fields[i])
 		}
 		p.sizes = append(p.sizes, size)
+		p.jumps = append(p.jumps, slices.ContainsFunc(k.Fields, CanTeleport))
 	}
 	return p
 }
@@ -106,12 +112,15 @@ func (p *Past) Keep(tick uint32, rows *game.Rows) {
 	}
 	le.PutUint32(p.b[head:], uint32(len(p.b)-head-4))
 	p.b = slices.Grow(p.b, overread)
-	p.n++
+	p.n, p.newest = p.n+1, p.frame(head-4)
 	p.from, p.to = frame{}, frame{}
 }
 
 // Clear forgets everything: a new round begins.
-func (p *Past) Clear() { p.b, p.n, p.from, p.to = p.b[:0], 0, frame{}, frame{} }
+func (p *Past) Clear() {
+	p.b, p.n, p.from, p.to = p.b[:0], 0, frame{}, frame{}
+	p.newest, p.teleports = frame{}, teleports{}
+}
 
 // frame returns the frame that begins at a place.
 func (p *Past) frame(at int) frame {
@@ -140,19 +149,24 @@ func (p *Past) Saw(now, seen uint32, frac uint8, player, team, id uint32) []int3
 	if now > p.reach && seen < now-p.reach {
 		seen, frac = now-p.reach, 0
 	}
-	p.seek(seen)
+	from := &p.newest // callers alternate between it and an older one
+	if seen < from.tick {
+		from = &p.from
+		p.seek(seen)
+	}
 	channels := channels{game.All, game.Team(team), game.Own(player), game.Near, game.NearTeam(team)}
-	row := p.find(&p.from, &channels, id)
+	row := p.find(from, &channels, id)
 	if row == nil {
 		return nil
 	}
-	k := &p.kinds[row[rowHead-1]]
+	p.found, p.foundIn = keyOf(row), from.tick
+	k := &p.kinds[p.found.kind]
 	out := p.out[:len(k.Fields)]
 	at := rowHead
 	for i := range k.Fields {
 		out[i], at = value(&k.Fields[i], row, at)
 	}
-	if p.to.next == 0 {
+	if from == &p.newest {
 		return out
 	}
 	whole := int64(p.every) << 8                                                   // in 1/256 of a tick
@@ -178,15 +192,18 @@ func (p *Past) Saw(now, seen uint32, frac uint8, player, team, id uint32) []int3
 
 // find returns a row of a frame in one of some channels, or nil.
 func (p *Past) find(f *frame, channels *channels, id uint32) []byte {
+	return p.search(f, id, func(row []byte) bool {
+		return slices.Contains(channels[:], game.Channel(binary.LittleEndian.Uint32(row)))
+	})
+}
+
+// search returns a row of a frame that has an id and fits, or nil.
+func (p *Past) search(f *frame, id uint32, fits func(row []byte) bool) []byte {
 	for range 2 { // from where the last one was, then from the start
 		for at := f.at; at < len(f.rows); {
 			row := f.rows[at : at+p.sizes[f.rows[at+rowHead-1]]]
 			at += len(row)
-			if binary.LittleEndian.Uint32(row[4:]) != id {
-				continue
-			}
-			c := game.Channel(binary.LittleEndian.Uint32(row))
-			if slices.Contains(channels[:], c) {
+			if binary.LittleEndian.Uint32(row[4:]) == id && fits(row) {
 				f.at = at
 				return row
 			}
@@ -239,15 +256,15 @@ func (p *Past) Saved() []byte { return p.b }
 func (p *Past) Load(b []byte) bool {
 	p.Clear()
 	p.b = slices.Grow(append(p.b, b...), overread)
-	for at, last := 0, uint32(0); at < len(p.b); p.n++ {
+	for at := 0; at < len(p.b); p.n++ {
 		if len(p.b)-at < frameHead || int64(binary.LittleEndian.Uint32(p.b[at+4:])) > int64(len(p.b)-at-frameHead) {
 			return p.refuse()
 		}
 		f := p.frame(at)
-		if f.tick <= last || p.n == p.most || !p.whole(f.rows) {
+		if f.tick <= p.newest.tick || p.n == p.most || !p.whole(f.rows) {
 			return p.refuse()
 		}
-		at, last = f.next, f.tick
+		at, p.newest = f.next, f
 	}
 	return true
 }

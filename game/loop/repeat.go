@@ -1,0 +1,58 @@
+package loop
+
+import (
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/hosting"
+)
+
+// This file says what the game gets for a player who has no sample in a tick.
+
+// slowestScreen is the lowest frame rate at which every tick is judged against the right picture.
+const slowestScreen = 30
+
+// RevisedInput implements hosting.Extras.
+func (h host) RevisedInput() bool {
+	h.c.revisedInput = h.c.revisedInput || h.c.causes.New
+	return h.c.revisedInput
+}
+
+// setSamples sets a player's samples for this tick from what the record holds, or from a repetition of the last.
+func (c *Core) setSamples(p *player, samples []game.Input) {
+	p.nnow = copy(p.now[:], samples)
+	switch {
+	case p.nnow > 0:
+		p.last, p.repeats, p.hasInput = p.now[p.nnow-1], 0, true
+	case p.hasInput && p.online && c.repeatsAfter(uint32(p.repeats)):
+		p.repeats++
+		p.now[0], p.nnow = p.last, 1
+		p.now[0].Repeated = true
+	default:
+		p.hasInput = false
+	}
+}
+
+func (c *Core) repeatsAfter(repeats uint32) bool {
+	return repeats < game.MaxRepeat || repeats < hosting.RepeatTicks(uint32(c.head.Hz)) && host{c}.RevisedInput()
+}
+
+// seenBy returns the tick on a player's screen. While a sample is repeated for longer than a drawn frame lasts, the
+// screen has gone on.
+func (c *Core) seenBy(p *player) uint32 {
+	if p.repeats > 0 && int(p.repeats)*slowestScreen < c.head.Hz && (host{c}).RevisedInput() {
+		return p.last.Seen
+	}
+	return p.last.Seen + uint32(p.repeats)
+}
+
+// LastAxes implements hosting.Extras.
+func (h host) LastAxes(player uint32) (none [game.NumAxes]int16) {
+	p := h.c.find(player)
+	if p == nil || p.last.Axes == none || !h.RevisedInput() {
+		return none
+	}
+	if h.c.causes.Skips(cause.ID{Kind: cause.Input, Player: player}) { // or the game would panic in every tick
+		p.last.Axes = none
+	}
+	return p.last.Axes
+}

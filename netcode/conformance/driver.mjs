@@ -10,7 +10,8 @@ const task = JSON.parse(process.env.CONFORMANCE_TASK);
 const emit = (event, fields) => console.log(JSON.stringify({ event, ...fields }));
 
 const drawing = ['interpolation', 'prediction', 'row-events', 'clock'];
-emit('ready', { features: [...drawing, 'state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin'] });
+const others = ['state', 'large-states', 'versions', 'redundancy', 'transfers', 'rejoin', 'shots'];
+emit('ready', { features: [...drawing, ...others] });
 
 const clientVersion = task.client_version;
 const asked = { game: 'drill', matchName: task.match_name, rejoin: task.rejoin };
@@ -76,4 +77,16 @@ if (task.feature === 'state') {
 if (task.feature === 'clock') setInterval(() => emit('time', { time: match.now() }), 1000 / 60);
 if (drawing.includes(task.feature)) {
   setInterval(() => emit('draw', { rows: rows((kind) => match.rows(kind)) }), 1000 / 60);
+}
+if (task.feature === 'shots') {
+  let controls = {};
+  let shoots = false;
+  match.controls(() => controls);
+  match.on('message', () => (shoots = true));
+  setInterval(() => {
+    const aim = Math.round(match.rows('runner')[0]?.x ?? 0) % 30000;
+    controls = { axes: [aim], buttons: Number(shoots) };
+    if (shoots) emit('shot', { value: aim });
+    shoots = false;
+  }, 1000 / task.fps);
 }

@@ -103,13 +103,14 @@ func run(ctx context.Context) error {
 		URL, Token, Server, CA, Feature string
 		ClientVersion                   uint32 `json:"client_version"`
 		MatchName                       string `json:"match_name"`
+		FPS                             int
 		Guest                           string
 		Rejoin                          []string
 	}
 	if err := json.Unmarshal([]byte(os.Getenv("CONFORMANCE_TASK")), &task); err != nil {
 		return err
 	}
-	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin"}
+	features := []string{"state", "large-states", "versions", "redundancy", "transfers", "clock", "rejoin", "shots"}
 	emit("ready", object{"features": features})
 	handler := &driver{feature: task.Feature}
 	cfg := client.Config{URL: task.URL, Token: task.Token, Handler: handler, ClientVersion: task.ClientVersion}
@@ -135,6 +136,9 @@ func run(ctx context.Context) error {
 	}
 	if task.Feature == "redundancy" {
 		return playSession(ctx, cfg)
+	}
+	if task.Feature == "shots" {
+		return playShots(ctx, cfg, task.FPS)
 	}
 	c, err := client.New(cfg)
 	if err != nil {

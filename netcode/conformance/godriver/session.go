@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"math"
 	"strings"
 	"time"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
 )
@@ -52,4 +54,24 @@ func drawnRows(s *client.Session) (rows []object) {
 		}
 	}
 	return rows
+}
+
+// playShots aims at the runner that it has drawn, and shoots for one frame at each message.
+func playShots(ctx context.Context, cfg client.Config, fps int) error {
+	s, err := client.PlayConfig(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	for in := (game.Input{}); s.Err() == nil; time.Sleep(time.Second / time.Duration(fps)) {
+		s.Update()
+		if in.Buttons = uint16(len(s.Messages())); in.Buttons != 0 {
+			emit("shot", object{"value": in.Axes[0]})
+		}
+		s.Control(in)
+		for _, row := range s.Rows("runner") {
+			in.Axes[0] = int16(int(math.Round(row.Get("x"))) % 30000)
+		}
+	}
+	return s.Err()
 }

@@ -8,12 +8,14 @@ const _DRAWING := ["interpolation", "prediction", "row-events"]
 var _game := OvertimeMatch.new()
 var _task: Dictionary = JSON.parse_string(OS.get_environment("CONFORMANCE_TASK"))
 var _tavern: TavernDriver
+var _trigger := 0
 
 
 func _initialize() -> void:
-	Engine.max_fps = 60
+	Engine.max_fps = _task.get("fps", 60)
+	OS.low_processor_usage_mode_sleep_usec = 1000 # which limits the frame rate without a window
 	var features := ["state", "large-states", "versions", "tree", "typed-rows", "redundancy", "transfers"]
-	_emit("ready", {"features": _DRAWING + features + ["clock", "rejoin"]})
+	_emit("ready", {"features": _DRAWING + features + ["clock", "rejoin", "shots"]})
 	root.add_child(_game)
 	_game.controls = func() -> OvertimeControls: return OvertimeControls.new(Vector4i(16384, -32767, 1, -2), 0x8001)
 	_game.client_version = _task.get("client_version", 0)
@@ -34,6 +36,8 @@ func _initialize() -> void:
 	if _text("feature") == "state":
 		for event: Signal in [_game.status_changed, _game.rows("ledger").changed, _game.rows("bag").added]:
 			event.connect(_emit_state.unbind(1))
+	if _text("feature") == "shots":
+		_game.controls = _shoot
 	_tavern = TavernDriver.new(_game, _text("feature"), _emit)
 	if _text("ca"):
 		var certificate := X509Certificate.new()
@@ -60,6 +64,17 @@ func _process(_delta: float) -> bool:
 	if _text("feature") == "state" and Engine.get_process_frames() % 3 == 0:
 		_emit_state()
 	return false
+
+
+## The rows are still those of the frame that was drawn last.
+func _shoot() -> OvertimeControls:
+	var controls := OvertimeControls.new(Vector4i.ZERO, _trigger)
+	for row: OvertimeRow in _game.rows("runner").all():
+		controls.axes.x = roundi(row.get_number("x")) % 30000
+	if _trigger:
+		_emit("shot", {"value": controls.axes.x})
+	_trigger = 0
+	return controls
 
 
 func _emit_state() -> void:
@@ -93,6 +108,8 @@ func _on_message(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed
 	_emit("message", {"kind": kind, "text": text, "rows": _list(&"latest") if _text("feature") == "state" else []})
 	if text.begins_with("command "):
 		_game.command(text.trim_prefix("command ").to_utf8_buffer())
+	elif text == "shoot":
+		_trigger = 1
 	elif text == "leave":
 		_game.leave()
 

@@ -26,6 +26,7 @@ type task struct {
 	Server  string `json:"server,omitempty"` // instead of URL and Token: enter through quickplay
 	CA      string `json:"ca,omitempty"`     // file with the certificate to trust
 	Feature string `json:"feature,omitempty"`
+	FPS     int    `json:"fps,omitempty"` // with the feature shots
 
 	ClientVersion uint32 `json:"client_version,omitempty"`
 	MatchName     string `json:"match_name,omitempty"` // with Server: enter this match instead of any

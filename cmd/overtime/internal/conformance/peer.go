@@ -77,7 +77,7 @@ func (p *peer) serve(conn *gws.Conn) {
 	defer cancel()
 	context.AfterFunc(ctx, func() { conn.NetConn().Close() })
 	go func() { // ends with ctx
-		ticker := time.NewTicker(scriptTick / 3)
+		ticker := time.NewTicker(min(scriptTick, p.s.interval()) / 3)
 		defer ticker.Stop()
 		for {
 			select {

@@ -37,6 +37,7 @@ type script struct {
 	match, game string
 	kinds       []game.Kind                     // with the two that every server adds
 	populate    func(r *game.Rows, tick uint32) // adds the game's rows of a tick
+	hz          int
 	clock       game.Clock
 	epoch       uint32
 	standby     string
@@ -50,6 +51,7 @@ type script struct {
 
 func (t *trial) script() *script {
 	s := &script{t: t, began: time.Now(), match: "scripted", game: "drill", kinds: loop.Kinds(drill()), epoch: 1}
+	s.hz = scriptHz
 	s.populate = func(r *game.Rows, tick uint32) {
 		r.Add(game.All, runnerID, kindRunner, scriptPlayer, runnerX(tick), 500)
 	}
@@ -62,9 +64,11 @@ func runnerX(tick uint32) int32 { return int32(tick) * 10 }
 
 // tick returns the server's current tick, and the time since it began.
 func (s *script) tick() (uint32, time.Duration) {
-	passed := time.Since(s.began)
-	return firstTick + uint32(passed/scriptTick), passed % scriptTick
+	passed, interval := time.Since(s.began), s.interval()
+	return firstTick + uint32(passed/interval), passed % interval
 }
+
+func (s *script) interval() time.Duration { return time.Second / time.Duration(s.hz) }
 
 // start starts a driver and returns its first connection, which is not welcomed yet.
 func (s *script) start(feature string) (*driver, *peer) {
@@ -92,7 +96,8 @@ func (s *script) welcomeMessage(node string) schema.Welcome {
 	tick, _ := s.tick()
 	return schema.Welcome{
 		Match: s.match, Player: scriptPlayer, PlayerID: "ann", Name: "ann", Game: s.game, Seats: 8,
-		Epoch: s.epoch, Tick: tick, Hz: scriptHz, Every: 1, Kinds: delta.KindsToWire(s.kinds), Resume: s.nextToken(),
+		Epoch: s.epoch, Tick: tick, Hz: uint8(s.hz), Every: 1, Kinds: delta.KindsToWire(s.kinds),
+		Resume: s.nextToken(),
 		Sample: s.sample, Command: s.command, Message: s.message, Node: node, Standby: s.standby,
 	}
 }

@@ -24,7 +24,7 @@ type Scenario struct {
 // Scenarios returns all scenarios, the slowest first.
 func Scenarios() []Scenario {
 	return slices.Concat(nodeScenarios, stateScenarios, typeScenarios, versionScenarios, lossScenarios,
-		transferScenarios, lastingScenarios, connectionScenarios, streamScenarios, displayScenarios)
+		transferScenarios, lastingScenarios, shotScenarios, connectionScenarios, streamScenarios, displayScenarios)
 }
 
 // Config says what [Run] tests.

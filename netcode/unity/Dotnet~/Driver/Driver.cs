@@ -16,7 +16,7 @@ string Task(string name) => task.GetValueOrDefault(name) as string ?? "";
 void Emit(string name, string fields) => output.WriteLine($"{{\"event\":\"{name}\",{fields}}}");
 
 Emit("ready", "\"features\":[\"interpolation\",\"prediction\",\"row-events\",\"state\",\"large-states\"," +
-    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\"]");
+    "\"versions\",\"tree\",\"typed-rows\",\"redundancy\",\"transfers\",\"clock\",\"rejoin\",\"shots\"]");
 
 var options = new MatchOptions();
 if (Task("ca") != "")
@@ -104,6 +104,20 @@ if (Task("feature") == "state")
     match.Rows("bag").Added += _ => Emit("state", Newest());
 }
 
+short aim = 0;
+if (Task("feature") == "shots")
+{
+    ushort trigger = 0;
+    match.MessageReceived += _ => trigger = 1;
+    match.Controls = () =>
+    {
+        var controls = new Controls(aim, buttons: trigger);
+        if (trigger != 0) Emit("shot", $"\"value\":{aim}");
+        trigger = 0;
+        return controls;
+    };
+}
+
 var tavern = new TavernDriver(match, Task("feature"), Emit);
 
 for (int frame = 0; match.Status.Phase != Phase.Ended; frame++)
@@ -114,6 +128,10 @@ for (int frame = 0; match.Status.Phase != Phase.Ended; frame++)
         Emit("draw", ListRows(rows => rows.GetEnumerator()));
     if (Task("feature") == "clock") Emit("time", $"\"time\":{match.ServerTime}");
     if (Task("feature") == "state" && frame % 3 == 0) Emit("state", Newest());
-    Thread.Sleep(16);
+    if (Task("feature") == "shots")
+    {
+        foreach (Row row in runners) aim = (short)(Math.Round(row["x"]) % 30000);
+    }
+    Thread.Sleep((int)(1000 / (task.GetValueOrDefault("fps") as double? ?? 60)));
 }
 Thread.Sleep(500); // the socket sends its last messages in the background

@@ -1,45 +1,12 @@
 package page
 
 import (
-	"unsafe"
-
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/binding"
 	"github.com/overtime-server/overtime/game/predict"
 )
 
-// words are read from the front.
-type words struct {
-	b  []int32
-	at int
-}
-
-func (w *words) next() int32 { w.at++; return w.b[w.at-1] }
-
-// take returns the next n words.
-func (w *words) take(n int) []int32 { w.at += n; return w.b[w.at-n : w.at] }
-
-// bytes returns a number of bytes and as many bytes.
-func (w *words) bytes() []byte {
-	n := int(w.next())
-	if n == 0 {
-		return nil
-	}
-	b := unsafe.Slice((*byte)(unsafe.Pointer(&w.b[w.at])), n)
-	w.at += (n + 3) / 4
-	return append([]byte(nil), b...)
-}
-
-// linear counts the linear fields of a kind.
-func linear(k *game.Kind) (n int) {
-	for i := range k.Fields {
-		if k.Fields[i].Linear {
-			n++
-		}
-	}
-	return n
-}
-
-// received is the state that the client has sent, whole or as changes.
+// received is the state that a client without exchange has sent, whole or as changes.
 type received struct {
 	predict.State
 	whole    []int32         // the last whole state; rows point into it
@@ -60,7 +27,7 @@ func (s *received) replace(kinds []game.Kind, message []int32) {
 	s.readHead(&w)
 	s.Rows = s.Rows[:0]
 	for n := w.next(); n > 0; n-- {
-		s.Rows = append(s.Rows, w.row(kinds))
+		s.Rows = append(s.Rows, w.row(kinds, 0))
 	}
 	for kind := range s.Revisions.Kinds {
 		s.Revisions.Kinds[kind] = s.revision
@@ -68,7 +35,7 @@ func (s *received) replace(kinds []game.Kind, message []int32) {
 	clear(s.texts)
 	s.Revisions.Texts = s.revision
 	if w.at < len(w.b) { // older clients send no texts
-		s.readTexts(&w)
+		w.texts(s.texts)
 	}
 }
 
@@ -82,7 +49,7 @@ func (s *received) patch(kinds []game.Kind, message []int32) {
 		id := uint32(w.next())
 		s.fresh = s.fresh[:0]
 		for rows := w.next(); rows > 0; rows-- {
-			s.fresh = append(s.fresh, w.row(kinds))
+			s.fresh = append(s.fresh, w.row(kinds, 0))
 		}
 		from, to := rowsWithID(s.Rows, id)
 		if s.overwrite(s.Rows[from:to]) {
@@ -100,7 +67,7 @@ func (s *received) patch(kinds []game.Kind, message []int32) {
 	if spliced {
 		s.Rows, s.spare = append(merged, s.Rows[done:]...), s.Rows
 	}
-	s.readTexts(&w)
+	w.texts(s.texts)
 }
 
 // overwrite copies s.fresh into the rows that have its id, if they are as many and of the same kinds.
@@ -128,13 +95,7 @@ func (s *received) overwrite(rows []game.SightRow) bool {
 
 // rowsWithID returns the range of the rows with an id. If it is empty, it is where they belong.
 func rowsWithID(rows []game.SightRow, id uint32) (from, to int) {
-	for high := len(rows); from < high; {
-		if middle := (from + high) / 2; rows[middle].ID < id {
-			from = middle + 1
-		} else {
-			high = middle
-		}
-	}
+	from = binding.Search(rows, id)
 	for to = from; to < len(rows) && rows[to].ID == id; {
 		to++
 	}
@@ -145,25 +106,5 @@ func (s *received) readHead(w *words) {
 	s.revision++
 	s.Unchanged = false
 	s.Tick, s.Me = uint32(w.next()), uint32(w.next())
-	s.Players = s.Players[:0]
-	for n := w.next(); n > 0; n-- {
-		p := game.Player{Number: uint32(w.next()), Team: uint32(w.next())}
-		flags := w.next()
-		p.Online, p.Bot, p.Spectator = flags&1 != 0, flags&2 != 0, flags&4 != 0
-		s.Players = append(s.Players, p)
-	}
-}
-
-func (s *received) readTexts(w *words) {
-	for n := w.next(); n > 0; n-- {
-		number := w.next()
-		s.texts[number] = string(w.bytes())
-	}
-}
-
-// row returns the next row, which points into the words.
-func (w *words) row(kinds []game.Kind) game.SightRow {
-	r := game.SightRow{Channel: game.Channel(w.next()), ID: uint32(w.next()), Kind: uint8(w.next())}
-	r.Values, r.Moved = w.take(len(kinds[r.Kind].Fields)), w.take(linear(&kinds[r.Kind]))
-	return r
+	s.Players = w.players(s.Players[:0])
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/binding"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
@@ -73,6 +74,11 @@ type Player struct {
 	messages [][]byte           // see Messages
 	marks    []mark             // ascending by id
 	lags     map[uint32]float32 // see lagger
+
+	create  func(game.Setup) (game.Match, error)
+	setup   game.Setup
+	damaged bool             // by a panic
+	binding *binding.Binding // nil unless the server runs another version of the game
 }
 
 // mark is a row that See has marked as predicted.
@@ -96,20 +102,31 @@ type maker interface {
 
 // New returns a player of a match with the setup that the server's has, but for the seed. Errors: ErrSight, and those of Def.New.
 func New(def game.Def, s game.Setup) (*Player, error) {
-	m, err := def.New(s)
-	if err != nil {
+	p := &Player{create: def.New, setup: s, hz: uint32(s.Hz), ids: madeIDs{}, moved: make([]int32, game.MaxFields)}
+	if err := p.newMatch(); err != nil {
 		return nil, err
 	}
-	seer, ok := m.(game.Seer)
-	if !ok {
-		return nil, ErrSight
-	}
-	p := &Player{match: m, seer: seer, hz: uint32(s.Hz), ids: madeIDs{}, moved: make([]int32, game.MaxFields)}
 	p.is, p.next = game.NewRows(def.Kinds), game.NewRows(def.Kinds)
 	if p.hz == 0 {
 		p.hz = uint32(def.WithDefaults().Hz)
 	}
 	return p, nil
+}
+
+func (p *Player) newMatch() error {
+	m, err := p.create(p.setup)
+	if err != nil {
+		return err
+	}
+	seer, ok := m.(game.Seer)
+	if !ok {
+		return ErrSight
+	}
+	if p.binding != nil {
+		p.binding.Prepare(m)
+	}
+	p.match, p.seer, p.plan = m, seer, nil
+	return nil
 }
 
 // Play returns the player's rows after a tick, and after the next one with the controls now, ascending by id. They are valid until the next call.
@@ -192,7 +209,12 @@ func (p *Player) continues(to uint32) bool {
 
 // Messages returns what the last call of Play would have sent the player as predicted messages, oldest first. They are
 // valid until the next call.
-func (p *Player) Messages() [][]byte { return p.messages }
+func (p *Player) Messages() [][]byte {
+	if p.damaged {
+		return nil
+	}
+	return p.messages
+}
 
 func (p *Player) step(s *State) {
 	tick := p.tick.N + 1
@@ -225,9 +247,18 @@ func (p *Player) noteMarks(s *State) {
 	if m, ok := p.match.(lagger); ok && s.WithOthers {
 		p.lags = m.Lags()
 	}
-	if p.lags != nil {
+	if p.lags != nil || p.binding != nil {
 		p.collect(p.is)
 		p.noteLags(p.is, 0)
+	}
+	if p.binding != nil { // a row to which this version of the game gives another id would seem to be removed
+		kept := p.marks[:0]
+		for _, m := range p.marks {
+			if find(p.is, m.id) != nil {
+				kept = append(kept, m)
+			}
+		}
+		p.marks = kept
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/heapsort"
 )
 
 // Prediction has no events, sends only predicted messages, and saves nothing. Leaving all that out keeps the module
@@ -106,7 +107,7 @@ func (*mapVisitor) unsorted(t *table, p unsafe.Pointer) []entry { return t.of.en
 
 func (*mapVisitor) sorted(t *table, p unsafe.Pointer) []entry {
 	entries, kind := t.of.entries(p), t.of.key.kind
-	heapSort(len(entries), func(i, j int) bool {
+	heapsort.Sort(len(entries), func(i, j int) bool {
 		a, b := entries[i].key, entries[j].key
 		if kind == reflect.String {
 			return *(*string)(a) < *(*string)(b)

@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/binding"
 	"github.com/overtime-server/overtime/game/predict"
 )
 
@@ -12,8 +13,8 @@ import (
 type keyBits uint8
 
 const (
-	basicKeyBits    keyBits = 26 // with up to game.MaxKinds kinds
-	extendedKeyBits keyBits = 23 // with more
+	basicKeyBits    keyBits = binding.BasicKeyBits
+	extendedKeyBits keyBits = binding.ExtendedKeyBits
 
 	madeBit = predict.Made
 

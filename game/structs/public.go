@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strconv"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/internal/jsonscan"
 )
 
 // parsePublicSettings decodes the public settings in a browser, where importing encoding/json would make every game's
@@ -56,8 +58,8 @@ func (s *settingsParser) value(n *node, p unsafe.Pointer) {
 	case n.kind == reflect.Struct:
 		s.items("{", "}", func() {
 			f, offset := findSetting(n, s.text())
-			if s.expect(":"); f == nil {
-				s.failed = true
+			if s.expect(":"); f == nil { // of a later version of the game
+				_, s.rest = jsonscan.Cut(s.rest)
 				return
 			}
 			s.value(f, unsafe.Add(p, offset))

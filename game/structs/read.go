@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/heapsort"
 )
 
 // reader builds a state from the rows that one player has: the inverse of writer. Prediction and bots use it.
@@ -72,7 +73,7 @@ func (r *reader) sort(t *table) {
 		ordered = ordered && (i == 0 || rows[i-1].before(x))
 	}
 	if !ordered {
-		heapSort(len(rows), func(i, j int) bool { return rows[i].before(&rows[j]) },
+		heapsort.Sort(len(rows), func(i, j int) bool { return rows[i].before(&rows[j]) },
 			func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
 	}
 	for _, child := range t.children {

@@ -52,23 +52,3 @@ func atof(s string) float64 {
 	}
 	return float64(atoi(whole+fraction)) / scale
 }
-
-func heapSort(n int, less func(i, j int) bool, swap func(i, j int)) {
-	for start, end := n/2, n; end > 1; {
-		if start > 0 {
-			start--
-		} else {
-			end--
-			swap(0, end)
-		}
-		for root, child := start, 2*start+1; child < end; root, child = child, 2*child+1 {
-			if child+1 < end && less(child, child+1) {
-				child++
-			}
-			if !less(root, child) {
-				break
-			}
-			swap(root, child)
-		}
-	}
-}

@@ -52,12 +52,8 @@ func (p *program) typeInfo() string {
 }
 
 func (info *typeInfo) addIDs(t *table) {
-	if t.key != nil {
-		for _, m := range t.shown.members {
-			if m.isScalar() && m.tag.has(wordID|wordPlayer) {
-				info.IDs[t.name] = m.name
-			}
-		}
+	if name := t.keyName(); name != "" {
+		info.IDs[t.name] = name
 	}
 	for _, child := range t.children {
 		info.addIDs(child)

@@ -49,6 +49,17 @@ func (f *forecast) split(answered uint32) (done Sample, waiting []Sample) {
 	return done, waiting
 }
 
+// holdsSentPress reports whether the held buttons are those of a press that the newest sample has sent by a tick. It
+// may be a press of one frame, which must not be predicted a second time.
+func (f *forecast) holdsSentPress(tick uint32) bool {
+	n := len(f.samples)
+	newest, before := f.samples[n-1], uint16(0)
+	if n > 1 {
+		before = f.samples[n-2].Buttons
+	}
+	return newest.Tick <= tick && newest.Buttons&^before != 0 && f.held.Buttons&^newest.Buttons == 0
+}
+
 // reach brings the tracks' predictions to a tick with a fraction, and returns the fraction.
 func (s *Screen) reach(ahead float64) float64 {
 	f, state, from := &s.forecast, &s.logic.state, s.world.Tick
@@ -58,14 +69,16 @@ func (s *Screen) reach(ahead float64) float64 {
 	}
 	state.Done, state.Waiting = f.split(s.world.answered)
 	if n := len(state.Waiting); n > 0 && s.inputDelay > 0 && state.Waiting[n-1].Tick > q.to {
-		q.next = state.Done.Input // the input of the next tick has been sent already
+		next := state.Done // the input of the next tick has been sent already
 		for _, sample := range state.Waiting {
 			if sample.Tick <= q.to+1 {
-				q.next = sample.Input
+				next = sample
 			}
 		}
+		q.next = next.Input
+		q.next.Repeated = next.Tick <= q.to
 	} else if n > 0 {
-		q.newest = state.Waiting[n-1].Seq
+		q.newest, q.next.Repeated = state.Waiting[n-1].Seq, f.holdsSentPress(q.to)
 	}
 	if !f.failed && (q != f.played || !state.Unchanged) {
 		rows, err := s.logic.play(&s.world, q.to, q.next)

@@ -1,5 +1,5 @@
 // Measures the physics template on screen, in Chromium, at a round trip of 100 ms: npm run contact.
-// MINUTES sets the duration, ONLY some of the variants, and BASE names a checkout of v0.4.0 to compare with.
+// MINUTES sets the duration, ONLY some of the variants, and BASE names another checkout to compare with.
 
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,13 +18,12 @@ const withoutInput = (source: string) => source.replace('`show:"input"`', '');
 const interpolated = (source: string) =>
   withoutInput(source).replaceAll(/`show:"predict[^"]*"`/g, '`show:"predict"`')
     .replaceAll(/SendPredicted\(game\.All, [\w.]+,/g, 'Send(game.All,');
-/** For v0.4.0, which has no trigonometry on floats. Only bots use it. */
-const released = (source: string) => interpolated(source).replaceAll(/game\.(Sin|Cos|Atan2)\w*\(/g, 'math.$1(');
 
-const variants = [
-  { name: 'interpolated', bots: 3, edit: base ? released : interpolated, checkout: base },
+const variants: { name: string; bots: number; edit?: (source: string) => string; checkout?: string }[] = [
+  { name: 'interpolated', bots: 3, edit: interpolated },
   { name: 'no-input', bots: 3, edit: withoutInput },
   { name: 'template', bots: 3 },
+  ...(base ? [{ name: 'base', bots: 3, checkout: base }] : []),
   { name: 'delay', bots: 3, edit: (source: string) => source.replace(/\n\t\tBot: /, '\nInputDelay: 67,$&') },
   { name: 'eight', bots: 7 },
 ].filter((v) => process.env['ONLY']?.split(',').includes(v.name) ?? true);

@@ -50,7 +50,7 @@ export function buildFootball(dir: string, edit = (source: string) => source, ch
   return path.join(game, 'mygame');
 }
 
-/** Joins and plays. It returns once the page predicts; globalThis is then a Playing. It works with v0.4.0 too. */
+/** Joins and plays. It returns once the page predicts; globalThis is then a Playing. */
 export function playFootball(page: Page): Promise<void> {
   return page.evaluate(async () => {
     const module = '/overtime.js';
@@ -99,18 +99,18 @@ export function playFootball(page: Page): Promise<void> {
       cost += now();
       return result;
     };
-    const [was, update] = [foresight.was.bind(foresight), timed(foresight.update)];
-    foresight.was = timed(was);
+    const update = timed(foresight.update);
+    foresight.was = timed(foresight.was);
     foresight.show = timed(foresight.show);
-    foresight.update = (view, ahead, at, before) => {
-      update(view, ahead, at, before);
-      type Rows = Map<number, Record<string, number>>;
-      for (const [id, is] of was(ahead) as Rows) {
-        const old = (before as Rows | undefined)?.get(id) ?? is;
-        const [dx, dy] = ['x:1000', 'y:1000'].map((f) => Math.abs(old[f]! - is[f]!) / 1000) as [number, number];
-        const of = is['number'] === undefined ? 'ball' : is['number'] === match.player ? 'own' : 'others';
-        if (dx + dy > 0 && Math.max(dx, dy) <= 4) recording.corrections.push({ at, of, distance: Math.hypot(dx, dy) });
-      }
+    let before = match.corrections();
+    foresight.update = (view, ahead, at, was) => {
+      update(view, ahead, at, was);
+      const sizes = match.corrections(); // lists are only appended
+      sizes.forEach(({ list, others, total }, i) => {
+        const [of, distance] = [others ? 'others' : 'own', total - (before[i]?.total ?? 0)] as const;
+        if (distance > 0) recording.corrections.push({ at, of: list === 'ball' ? list : of, distance });
+      });
+      before = sizes;
     };
     requestAnimationFrame(function draw() {
       const pitch = self.drawing && match.frame();

@@ -1,7 +1,7 @@
 // From the key to the picture: the own body moves at once, however long the way to the server is.
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';
-import type { Foresight } from '../src/client/predict.js';
+import type { Foresight } from '../src/client/foresight.js';
 import type { Scene } from '../src/page/scene.js';
 import { Network } from './network.js';
 import { dataset, freePort, Server, until } from './rig.js';

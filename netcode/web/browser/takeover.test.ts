@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';
 import type { Client } from '../src/index.js';
-import type { Foresight } from '../src/client/predict.js';
+import type { Foresight } from '../src/client/foresight.js';
 import type { Scene } from '../src/page/scene.js';
 import { Cluster } from './cluster.js';
 import { Network } from './network.js';

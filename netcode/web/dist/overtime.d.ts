@@ -392,70 +392,6 @@ declare class Emitter<E> {
     /** Calls f at every event of a sort; returns how to stop that. */
     on<K extends keyof E>(sort: K, f: (e: E[K]) => void): () => void;
 }
-type Action = 'resume' | 'backoff' | 'move' | 'retry' | 'lobby' | 'stop';
-/**
- * The action for a close code. No code (0, 1005, or 1006 as browsers report it) is a broken connection and is resumed, so is a
- * server that goes away (1001); a protocol error, bad data or a message too big would only happen again; any other code is
- * resumed after back-off.
- */
-declare function actionFor(code: number): Action;
-/** The code's meaning in a few plain words. */
-declare function closeText(code: number): string;
-/** The part of a WebSocket that the client uses; the browser's and that of the package ws both have it. */
-interface SocketLike {
-    binaryType: string;
-    readonly bufferedAmount: number;
-    /** What the server accepted; permessage-deflate, or nothing. */
-    readonly extensions?: string;
-    send(data: Uint8Array<ArrayBuffer>): void;
-    close(code?: number, reason?: string): void;
-    onopen: ((e: never) => void) | null;
-    onmessage: ((e: never) => void) | null;
-    onclose: ((e: never) => void) | null;
-    onerror: ((e: never) => void) | null;
-}
-type Phase = 'connecting' | 'playing' | 'reconnecting' | 'ended';
-/**
- * What comes next.
- * - play: nothing is the matter
- * - wait: the connection stands and the match does not go on; nothing need be done
- * - connect: the client connects again by itself
- * - join: this place is lost; a new one is to be had (Server.quickplay)
- * - stop: trying again would not help
- */
-type Next = 'play' | 'wait' | 'connect' | 'join' | 'stop';
-/** What is the matter. */
-interface Trouble {
-    /** The server's own words where it said any. */
-    readonly text: string;
-    /** WebSocket close code (1000 and above), or HTTP status (below); 0: neither. */
-    readonly code: number;
-    readonly next: Next;
-    /** When that happens, ms from now; 0: now, or nobody knows. */
-    readonly inMs: number;
-}
-interface Status extends Trouble {
-    readonly phase: Phase;
-    /** The client has ended because this page is too old for the server. Only a reload helps. */
-    readonly outdated?: true;
-    /** The page is outdated, or is not on a portal and has a lower clientVersion than the server's game. */
-    readonly updateAvailable?: true;
-}
-interface ConnectionOptions {
-    /** WebSocket address. */
-    url: string;
-    /** Finds the address anew, when those that are known do not answer. */
-    locate?: () => Promise<string>;
-    /** Makes the socket; the browser's WebSocket by default. */
-    socket?: (url: string, protocol: string) => SocketLike;
-    /** Asks the server over HTTP why a socket failed; the browser's fetch by default where socket is not given. */
-    fetch?: Fetch;
-    /** A monotonic clock in ms; performance.now by default. */
-    now?: () => number;
-    backoff?: BackoffOptions;
-    /** Gives up when a reconnection takes longer than this, ms; 5 minutes by default. */
-    giveUpMs?: number;
-}
 /** The client's numbers by the numbers of one node. It only gains entries, so what was read from it stays valid. */
 type TextTable = ReadonlyMap<number, number>;
 declare class Texts {
@@ -545,6 +481,128 @@ declare class View {
 }
 /** Which sort a channel is. */
 declare function channelSort(number: number): 'all' | 'own' | 'team';
+/** Shows the player's own rows ahead of the server. Ahead is the tick, with fraction, that controls made now are for. */
+interface Foresight {
+    /** Times that the server put a row elsewhere than it was foreseen. */
+    readonly corrections: number;
+    /** Whether it is the game's own rules, not what the page knows of them. */
+    readonly whole: boolean;
+    /** true shows the player's rows as the server had them, to feel the difference. */
+    off: boolean;
+    /** What is foreseen by the state of before; ask before samples are forgotten that the new one answers. */
+    was(ahead: number): unknown;
+    /** Takes a new state, with what was foreseen by the one before. */
+    update(v: View, ahead: number, now: number, was: unknown): void;
+    /**
+     * The rows of a kind with the player's own where they are by now. Both lists ascend by id, and are read-only. at is
+     * the moment that rows are from.
+     */
+    show(kind: string, rows: Entity[], ahead: number, now: number, at?: number): Entity[];
+    /** The game's input delay in ticks. This member and the following exist if whole is true. */
+    readonly inputDelay?: number;
+    /** The buttons that tell the server what is on screen, for lag compensation. */
+    readonly buttons?: number;
+    /** As show, while the match does not run: the rows that were ahead return to where the server has them. */
+    showPaused?(kind: string, rows: Entity[], now: number, at?: number): Entity[];
+    /** The corrections so far. */
+    sizes?(): CorrectionSizes[];
+    /** The predicted messages between the newest state and what was last shown, if anything was since the last call. */
+    sent?(): readonly SentAhead[];
+    readonly messages?: PredictedMessages;
+}
+/** How much state frames have moved the predicted elements of a list, in the game's units. */
+interface CorrectionSizes {
+    /** Its path in the state, such as 'players'; in a game on rows, the kind. */
+    readonly list: string;
+    /** Whether these are other players' elements, rather than the player's own and those without an owner. */
+    readonly others: boolean;
+    readonly count: number;
+    readonly total: number;
+    readonly largest: number;
+    /** Corrections beyond a field's jump, which the other figures leave out. */
+    readonly teleports: number;
+}
+/** A message that prediction has sent. */
+interface SentAhead {
+    readonly type: string;
+    readonly key: number;
+    readonly tick: number;
+    /** As the server would send it. */
+    readonly data: Uint8Array;
+}
+/** The predicted messages that the server has not sent yet. bind uses it. */
+interface PredictedMessages {
+    /** Delivers those that are new, as the server would send them. */
+    take(deliver: (data: Uint8Array, confirmed: Promise<unknown>) => void): void;
+    /** Takes a message from the server, and returns whether it was delivered already. That one resolves to value. */
+    confirm(data: Uint8Array, value: unknown): boolean;
+    /** Resolves all to undefined. */
+    withdraw(): void;
+}
+type Action = 'resume' | 'backoff' | 'move' | 'retry' | 'lobby' | 'stop';
+/**
+ * The action for a close code. No code (0, 1005, or 1006 as browsers report it) is a broken connection and is resumed, so is a
+ * server that goes away (1001); a protocol error, bad data or a message too big would only happen again; any other code is
+ * resumed after back-off.
+ */
+declare function actionFor(code: number): Action;
+/** The code's meaning in a few plain words. */
+declare function closeText(code: number): string;
+/** The part of a WebSocket that the client uses; the browser's and that of the package ws both have it. */
+interface SocketLike {
+    binaryType: string;
+    readonly bufferedAmount: number;
+    /** What the server accepted; permessage-deflate, or nothing. */
+    readonly extensions?: string;
+    send(data: Uint8Array<ArrayBuffer>): void;
+    close(code?: number, reason?: string): void;
+    onopen: ((e: never) => void) | null;
+    onmessage: ((e: never) => void) | null;
+    onclose: ((e: never) => void) | null;
+    onerror: ((e: never) => void) | null;
+}
+type Phase = 'connecting' | 'playing' | 'reconnecting' | 'ended';
+/**
+ * What comes next.
+ * - play: nothing is the matter
+ * - wait: the connection stands and the match does not go on; nothing need be done
+ * - connect: the client connects again by itself
+ * - join: this place is lost; a new one is to be had (Server.quickplay)
+ * - stop: trying again would not help
+ */
+type Next = 'play' | 'wait' | 'connect' | 'join' | 'stop';
+/** What is the matter. */
+interface Trouble {
+    /** The server's own words where it said any. */
+    readonly text: string;
+    /** WebSocket close code (1000 and above), or HTTP status (below); 0: neither. */
+    readonly code: number;
+    readonly next: Next;
+    /** When that happens, ms from now; 0: now, or nobody knows. */
+    readonly inMs: number;
+}
+interface Status extends Trouble {
+    readonly phase: Phase;
+    /** The client has ended because this page is too old for the server. Only a reload helps. */
+    readonly outdated?: true;
+    /** The page is outdated, or is not on a portal and has a lower clientVersion than the server's game. */
+    readonly updateAvailable?: true;
+}
+interface ConnectionOptions {
+    /** WebSocket address. */
+    url: string;
+    /** Finds the address anew, when those that are known do not answer. */
+    locate?: () => Promise<string>;
+    /** Makes the socket; the browser's WebSocket by default. */
+    socket?: (url: string, protocol: string) => SocketLike;
+    /** Asks the server over HTTP why a socket failed; the browser's fetch by default where socket is not given. */
+    fetch?: Fetch;
+    /** A monotonic clock in ms; performance.now by default. */
+    now?: () => number;
+    backoff?: BackoffOptions;
+    /** Gives up when a reconnection takes longer than this, ms; 5 minutes by default. */
+    giveUpMs?: number;
+}
 /** Where to play and the right to, from quickplay or from the game's own backend. */
 interface Options extends ConnectionOptions {
     /** Player token. */
@@ -634,51 +692,6 @@ interface Own<T> {
      * numbers, and changes nothing. time is Tick.Now of that tick, or 0 in a game without Def.Clock.
      */
     step(row: T, before: T, controls: Required<Controls>, time: number): Partial<T>;
-}
-/** Shows the player's own rows ahead of the server. Ahead is the tick, with fraction, that controls made now are for. */
-interface Foresight {
-    /** Times that the server put a row elsewhere than it was foreseen. */
-    readonly corrections: number;
-    /** Whether it is the game's own rules, not what the page knows of them. */
-    readonly whole: boolean;
-    /** true shows the player's rows as the server had them, to feel the difference. */
-    off: boolean;
-    /** What is foreseen by the state of before; ask before samples are forgotten that the new one answers. */
-    was(ahead: number): unknown;
-    /** Takes a new state, with what was foreseen by the one before. */
-    update(v: View, ahead: number, now: number, was: unknown): void;
-    /** The rows of a kind with the player's own where they are by now. Both lists ascend by id, and are read-only. */
-    show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
-    /** The game's input delay in ticks. This member and the following exist if whole is true. */
-    readonly inputDelay?: number;
-    /** The buttons that tell the server what is on screen, for lag compensation. */
-    readonly buttons?: number;
-    /** As show, while the match does not run: the rows that were ahead return to where the server has them. */
-    showPaused?(kind: string, rows: Entity[], now: number): Entity[];
-    /** The corrections so far. */
-    sizes?(): CorrectionSizes[];
-    /** The predicted messages between the newest state and what was last shown, if anything was since the last call. */
-    sent?(): readonly SentAhead[];
-}
-/** How much state frames have moved the predicted elements of a list, in the game's units. */
-interface CorrectionSizes {
-    /** Its path in the state, such as 'players'; in a game on rows, the kind. */
-    readonly list: string;
-    /** Whether these are other players' elements, rather than the player's own and those without an owner. */
-    readonly others: boolean;
-    readonly count: number;
-    readonly total: number;
-    readonly largest: number;
-    /** Corrections beyond a field's jump, which the other figures leave out. */
-    readonly teleports: number;
-}
-/** A message that prediction has sent. */
-interface SentAhead {
-    readonly type: string;
-    readonly key: number;
-    readonly tick: number;
-    /** As the server would send it. */
-    readonly data: Uint8Array;
 }
 /** A reading of the counters. */
 interface Stats {
@@ -1086,4 +1099,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type Own, type SentAhead, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

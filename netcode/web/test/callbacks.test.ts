@@ -1,83 +1,23 @@
 // Row callbacks, ids and texts stay consistent through failover, reload, interest management and prediction.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { Ahead } from '../src/client/ahead.js';
-import type { Playing } from '../src/client/rules.js';
-import { decode, viewHash } from '../src/client/channel.js';
-import { open } from '../src/client/messages.js';
-import { Fake, MADE } from './fakerules.js';
-import { bye, frame, type KindSpec, tables, texts, welcome } from './frames.js';
+import type { Prediction } from '../src/client/prediction.js';
+import { bye, type KindSpec, texts } from './frames.js';
+import { NEAR, Node, type ServerRow } from './node.js';
 import { OWN, Rig } from './rig.js';
+import { MADE, predict } from './toy.js';
 import { random } from './world.js';
 
-const NEAR = 0x20000000;
-const [BODY, SHELL, SHIP, CARD, ACK] = [0, 1, 2, 3, 4];
+const [BODY, SHELL, SHIP, CARD, ACK] = [0, 1, 2, 3, 5];
 const x = { name: 'x', bits: 16, linear: true };
 const kinds: KindSpec[] = [
   { name: 'body', fields: [x] },
   { name: 'shell', fields: [x] },
   { name: 'ship', fields: [x, { name: 'name', bits: 32, text: true }] },
   { name: 'card', fields: [{ name: 'id', bits: 8 }] },
+  { name: 'state', fields: [{ name: '$input fire:b', bits: 1 }] },
   { name: 'overtime.ack', fields: [{ name: 'sample', bits: 32 }] },
 ];
-
-interface ServerRow { channel: number; id: number; kind: number; values: (number | string)[] }
-
-/** A node that sends whole states and numbers texts in the order in which it meets them. */
-class Node {
-  epoch = 0;
-  tick = 100;
-  private numbers = new Map<string, number>();
-  private kinds = kinds;
-
-  constructor(readonly r: Rig) {
-    this.takeOver();
-  }
-
-  /** Lets the client in as a new owner would; with another field table as after a reload. */
-  takeOver(table = kinds): void {
-    if (this.epoch++ > 0) {
-      this.r.socket.lose();
-      this.r.pass(5);
-    }
-    this.numbers = new Map();
-    this.kinds = table;
-    this.r.socket.open();
-    this.r.socket.say(welcome({ kinds: table, epoch: this.epoch, tick: this.tick }));
-  }
-
-  /** Waits for the next tick and sends its rows. */
-  send(rows: ServerRow[]): void {
-    this.tick++;
-    this.r.pass(Math.max(0, Math.round(1000 + ((this.tick - 100) * 1000) / 30) - this.r.now));
-    for (const channel of [OWN, NEAR, 0]) {
-      const spec = { tick: this.tick, keyframe: true, epoch: this.epoch, channel, ...this.encode(rows, channel) };
-      const hash = viewHash(decode(new Map(), open(frame(spec)), 1, this.tick, tables(this.kinds)));
-      this.r.socket.say(frame({ ...spec, hash }));
-    }
-  }
-
-  private encode(all: ServerRow[], channel: number) {
-    const out = { rows: [] as number[], small: [] as number[], wide: [] as number[] };
-    let last = 0;
-    for (const row of all.filter((r) => r.channel === channel).sort((a, b) => a.id - b.id)) {
-      const gap = row.id - last;
-      out.rows.push(...(gap < 128 ? [gap] : [(gap & 127) | 128, gap >> 7]), (2 << row.values.length) - 1);
-      out.small.push(row.kind, ...row.values.map(() => -128));
-      out.wide.push(...row.values.map((v) => (typeof v === 'string' ? this.text(v) : v)));
-      last = row.id;
-    }
-    return out;
-  }
-
-  private text(s: string): number {
-    if (!this.numbers.has(s)) {
-      this.numbers.set(s, this.numbers.size + 1);
-      this.r.socket.say(texts({ [this.numbers.size]: s }));
-    }
-    return this.numbers.get(s)!;
-  }
-}
 
 /** A page that keeps sprites by id and notes every call that does not fit them. */
 class Sprites {
@@ -99,18 +39,11 @@ class Sprites {
 const ship = (id: number, at = 0, channel = 0): ServerRow => ({ channel, id, kind: SHIP, values: [at, `ship ${id}`] });
 const reloaded = kinds.map((k) => ({ ...k, fields: k.fields.map((f) => ({ ...f, bits: f.bits === 16 ? 20 : f.bits })) }));
 
-/** Gives the client the fake prediction module, as loading one would. */
-function predict(r: Rig): void {
-  const c = r.client as unknown as Playing;
-  const player = { here: () => true, roster: () => [], samples: () => c.samples, controls: () => c.steering.controls() };
-  c.all.foresight = new Ahead(new Fake(), c.welcome, { ...player, picture: c.picture }, 2);
-}
-
-test('between rounds, nothing is drawn ahead, and so nothing is corrected', (t) => {
+test('between rounds, nothing is drawn ahead, and so nothing is corrected', async (t) => {
   const r = new Rig(t);
-  const node = new Node(r);
+  const node = new Node(r, kinds);
   node.takeOver([...kinds, { name: 'overtime.match', fields: [{ name: 'state', bits: 8 }] }]);
-  predict(r);
+  await predict(r);
   const corrections = (state: number) => {
     for (let i = 0; i < 10; i++) {
       r.pongs();
@@ -123,20 +56,20 @@ test('between rounds, nothing is drawn ahead, and so nothing is corrected', (t) 
   assert.ok(corrections(1) > 0);
 });
 
-function playAtRandom(t: TestContext, seed: number): void {
+async function playAtRandom(t: TestContext, seed: number): Promise<void> {
   const roll = random(seed);
   const r = new Rig(t);
-  const node = new Node(r);
+  const node = new Node(r, kinds);
   const pages = new Map([['ship', [new Sprites(r, 'ship')]], ['shell', [new Sprites(r, 'shell')]]]);
   const ships = new Map<number, ServerRow>();
   const inputs: { seq: number; tick: number; buttons: number }[] = [];
   let [shells, nextShell, ack, buttons, hidden, predicted] = [[] as ServerRow[], 50, 0, 0, false, 0];
   r.client.controls(() => ({ buttons }));
-  predict(r);
+  await predict(r);
 
   for (let step = 0; step < 400; step++) {
     if (roll(40) === 0) node.takeOver(roll(2) ? kinds : reloaded);
-    if (roll(100) === 0) predict(r);
+    if (roll(100) === 0 || (r.client.foresight as Prediction).retired) await predict(r);
     if (roll(60) === 0) hidden = !hidden;
     if (roll(80) === 0) for (const [kind, list] of pages) list.push(new Sprites(r, kind));
     for (const s of r.socket.sent.flatMap((m) => Array.from({ length: m.samplesLength() }, (_, i) => m.samples(i)!))) {
@@ -191,7 +124,7 @@ for (let seed = 1; seed <= 12; seed++) {
 
 test('a row that stays causes no call at a failover, a reload or a change of channel', (t) => {
   const r = new Rig(t);
-  const node = new Node(r);
+  const node = new Node(r, kinds);
   const page = new Sprites(r, 'ship');
   node.send([ship(1), ship(2)]);
   const name = r.client.state.one('ship', 2)!['name']!;
@@ -205,7 +138,7 @@ test('a row that stays causes no call at a failover, a reload or a change of cha
 
 test('a row that is drawn is removed when it leaves the screen, also if a field is named id', (t) => {
   const r = new Rig(t);
-  const node = new Node(r);
+  const node = new Node(r, kinds);
   const page = new Sprites(r, 'card');
   for (let i = 0; i < 5; i++) node.send([{ channel: 0, id: 3, kind: CARD, values: [42] }]);
   assert.deepEqual(r.client.rows('card'), [{ id: 42 }]);
@@ -217,7 +150,7 @@ test('a row that is drawn is removed when it leaves the screen, also if a field 
 
 test('a callback may draw, and an unsubscribed one is not called again', (t) => {
   const r = new Rig(t);
-  const node = new Node(r);
+  const node = new Node(r, kinds);
   const seen: number[][] = [];
   const stop = r.client.onAdd('ship', (_, id) => {
     seen.push([id, r.client.rows('ship', r.client.tick).length]);
@@ -229,7 +162,7 @@ test('a callback may draw, and an unsubscribed one is not called again', (t) => 
 
 test('what stays on screen after the end is the final state, also for a page that draws at each tick', (t) => {
   const r = new Rig(t);
-  const node = new Node(r);
+  const node = new Node(r, kinds);
   let drawn: number[] = [];
   r.client.on('tick', () => (drawn = r.client.rows('ship').map((s) => s['x']!)));
   for (let at = 1; at <= 10; at++) node.send([ship(1, at)]);
@@ -243,7 +176,7 @@ test('what stays on screen after the end is the final state, also for a page tha
 
 test('the state keeps its texts through connections that bring only some texts', (t) => {
   const r = new Rig(t);
-  const node = new Node(r);
+  const node = new Node(r, kinds);
   node.send([ship(1)]);
   const name = r.client.state.each('ship')[0]!['name']!;
   for (let i = 0; i < 3; i++) {

@@ -1,8 +1,7 @@
 // A client that works from changes shows what one shows that rebuilds everything: version 0.3, which did that.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import type { Playing } from '../src/client/rules.js';
-import { SightEncoder, SightFeed, type Update } from '../src/client/sight.js';
+import { SightFeed } from '../src/client/sight.js';
 import * as current from '../src/index.js';
 import { texts } from './frames.js';
 import { repo } from './repo.js';
@@ -98,34 +97,20 @@ function described(client: current.Client, rows: readonly current.Entity[]): str
 }
 
 /** The rows as the prediction module gets them. */
-function plainSight(view: current.View): number[] {
-  const rows = [...view.rows()].filter((r) => r.row.kind.number < LOOSE).sort((a, b) => a.row.id - b.row.id);
-  return rows.flatMap(({ channel, row }) => [channel | 0, row.id, row.kind.number, ...row.values, ...row.moved]);
+function plainSight(view: current.View): string[] {
+  return Array.from(view.rows(), ({ channel, row }) =>
+    [channel, row.id, row.kind.number, 0, ...row.values, ...row.moved].join()).sort();
 }
 
-/** Keeps what a prediction module keeps of its updates. */
-class Module {
-  private readonly rows = new Map<number, number[]>();
-  readonly texts = new Map<number, string>();
-  patches = 0;
-
-  take({ whole, count, pieces, texts }: Update, kinds: readonly current.Kind[]): void {
-    const words = pieces.flatMap((piece) => [...piece]);
-    const row = () => words.splice(0, 3 + kinds[words[2]!]!.fields.length + kinds[words[2]!]!.linear.length);
-    if (whole) for (const map of [this.rows, this.texts]) map.clear();
-    else this.patches++;
-    for (let i = 0; i < count; i++) {
-      const id = words[whole ? 1 : 0]!;
-      if (whole) this.rows.set(id, [...(this.rows.get(id) ?? []), ...row()]);
-      else this.rows.set(id, Array.from({ length: words.splice(0, 2)[1]! }, row).flat());
-    }
-    assert.deepEqual(words, []);
-    for (const [value, text] of texts) this.texts.set(value, new TextDecoder().decode(text));
+/** The rows that a prediction module has after a request. */
+function afterRequest(rows: number[][], [, whole, count, ...words]: number[], kinds: readonly current.Kind[]) {
+  const dropped = new Set(words.splice(0, count));
+  const all = rows.filter((row) => !whole && !dropped.has(row[1]!));
+  while (words.length > 0) {
+    const { fields, linear } = kinds[words[2]!]!;
+    all.push(words.splice(0, 4 + fields.length + linear.length));
   }
-
-  get words(): number[] {
-    return [...this.rows].sort((a, b) => a[0] - b[0]).flatMap(([, words]) => words);
-  }
+  return all;
 }
 
 function playAtRandom(t: TestContext, seed: number): void {
@@ -138,8 +123,9 @@ function playAtRandom(t: TestContext, seed: number): void {
   const [match, plainMatch] = [current.bind<any>(client), plain.bind<any>(plainClient)];
   const say = (messages: ArrayBuffer[]) => viewers.forEach((v) => v.socket.say(...messages));
   const open = (newNode: boolean) => (viewers.forEach((v) => v.socket.open()), say([world.welcome(newNode)]));
-  const encoder = new SightEncoder(LOOSE);
-  const modules = [true, false].map((patches) => ({ feed: new SightFeed(LOOSE, patches), module: new Module() }));
+  const feed = new SightFeed();
+  let fed: number[][] = [];
+  let patches = 0;
 
   const watched = new Map<number, current.Entity>();
   client.onAdd('state/units[]', (row, id) => watched.set(id, row));
@@ -175,14 +161,10 @@ function playAtRandom(t: TestContext, seed: number): void {
     if (earlier) assert.equal(JSON.stringify([...earlier.rows].map(([id, r]) => [id, r.values.join()])), earlier.text);
     const { rows } = [...client.state.parts].at(-1)!;
     earlier = { rows, text: JSON.stringify([...rows].map(([id, r]) => [id, r.values.join()])) };
-    assert.deepEqual(encoder.encode(client.state).flatMap((piece) => [...piece.words]), plainSight(client.state));
-    for (const { feed, module } of modules) {
-      const { picture, welcome } = client as unknown as Playing;
-      module.take(feed.next(client.state, picture.texts), welcome.kinds);
-      assert.deepEqual(module.words, plainSight(client.state));
-      const values = encoder.encode(client.state).flatMap((piece) => piece.texts);
-      assert.deepEqual(values.map((v) => module.texts.get(v)), values.map((v) => client.text(v)));
-    }
+    const { words } = feed.next(client.state, client.state.textTable);
+    patches += 1 - words[1]!;
+    fed = afterRequest(fed, words, client.state.kinds);
+    assert.deepEqual(fed.map((row) => row.join()).sort(), plainSight(client.state));
     for (const row of client.state.each('state/units[]')) assert.deepEqual(watched.get(row.id), row);
     if (roll(4) === 0) continue; // a page need not look at every state
 
@@ -202,7 +184,7 @@ function playAtRandom(t: TestContext, seed: number): void {
       assert.deepEqual(newest(client), newest(plainClient));
     }
   }
-  assert.deepEqual(modules.map(({ module }) => module.patches > 70), [true, false]);
+  assert.ok(patches > 70);
   for (const v of viewers) v.client.close();
 }
 
@@ -272,12 +254,11 @@ function largeMatch(t: TestContext) {
 
 test('the prediction module gets only the rows that have changed', (t) => {
   const { client, step } = largeMatch(t);
-  const feed = new SightFeed(LOOSE, true);
-  const next = () => feed.next(client.state, (client as unknown as Playing).picture.texts);
-  assert.equal(next().count, 6001);
+  const feed = new SightFeed();
+  const next = () => afterRequest([], feed.next(client.state, client.state.textTable).words, client.state.kinds);
+  assert.equal(next().length, 6001);
   step();
-  const { whole, count, texts } = next();
-  assert.deepEqual([whole, count, texts.size], [false, 1, 0]);
+  assert.equal(next().length, 1);
 });
 
 test('a frame of a large match decodes only the rows that have changed', (t) => {

@@ -2,7 +2,8 @@
 
 import * as flatbuffers from 'flatbuffers';
 import {
-  Bye, ClientMessage, Field, Head, Kind, Message, Move, Pong, Quiet, RosterEntry, ServerMessage, Standby, Text, Welcome,
+  Bye, ClientMessage, Field, Head, Kind, Message, Move, Pong, Quiet, RosterEntry, Rules, ServerMessage, Standby, Text,
+  Welcome,
 } from '../../../schema/ts/wire.js';
 import { type Kind as ClientKind, fieldOf, Kind as KindTable } from '../src/client/kinds.js';
 
@@ -138,6 +139,14 @@ export function move(url: string, token: string): ArrayBuffer {
   const at = Move.createMove(b, u, t);
   ServerMessage.startServerMessage(b);
   ServerMessage.addMove(b, at);
+  return finish(b, ServerMessage.endServerMessage(b));
+}
+
+export function rules(hash: string): ArrayBuffer {
+  const b = new flatbuffers.Builder(64);
+  const at = Rules.createRules(b, b.createString(hash), 0);
+  ServerMessage.startServerMessage(b);
+  ServerMessage.addRules(b, at);
   return finish(b, ServerMessage.endServerMessage(b));
 }
 

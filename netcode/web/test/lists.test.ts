@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { diff } from '../src/structs/diff.js';
-import { serverRanks } from '../src/structs/order.js';
 import { FakeClient, type Rows } from './fakeclient.js';
 
 /** Watches a list. The result applies rows, and returns the calls of the callbacks. */
@@ -107,13 +106,4 @@ test('a further part can order a slice, also in a game with more than 32 kinds',
     'state/hand[]~1': [{ id: 32 * 2 ** 23 + 1, $at: 1 }, { id: 32 * 2 ** 23 + 2, $at: 0 }],
   });
   assert.deepEqual(match.state.hand, [{ n: 2 }, { n: 9 }]);
-});
-
-test("a slice that is only partly predicted keeps the server's order", () => {
-  const rows = [{ id: 1, $in: 7, $at: 1 }, { id: 2, $in: 7, $at: 0 }, { id: 3, $in: 8, $at: 4 }];
-  assert.deepEqual([...serverRanks('state/rooms[]/guests[]', rows, [rows[1]!])], [[1, 1], [2, 0]]);
-  assert.equal(serverRanks('state/rooms[]/guests[]', rows, []).size, 0);
-  const unread = new Proxy(rows, { get: () => assert.fail('a list in which nothing is predicted is read') });
-  assert.equal(serverRanks('state/rooms[]/guests[]', [], unread).size, 0);
-  assert.equal(serverRanks('state/rooms[]/seats[4]', rows, [rows[1]!]).size, 0);
 });

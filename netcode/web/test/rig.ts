@@ -59,9 +59,9 @@ export class Rig {
   /** Every status. */
   readonly said: string[] = [];
 
-  constructor(private readonly t: TestContext, o: Partial<Options> = {}, extensions = '') {
+  constructor(private readonly t: TestContext, o: Partial<Options> = {}, extensions = '', create = connect) {
     t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
-    this.client = connect({
+    this.client = create({
       url: 'ws://one/v1/play',
       token: 'player-token',
       log: false,

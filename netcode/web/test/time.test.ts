@@ -1,10 +1,8 @@
 // The date and time of a match.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Ahead } from '../src/client/ahead.js';
+import { Clock } from '../src/client/clock.js';
 import { MatchTime } from '../src/client/time.js';
-import type { View } from '../src/client/view.js';
-import { Fake } from './fakerules.js';
 import { Rig } from './rig.js';
 import { random } from './world.js';
 
@@ -33,15 +31,12 @@ test('a game without a clock has the time 0', (t) => {
   assert.equal(new Rig(t).join().client.now(), 0);
 });
 
-test('a prediction module gets the clock if the game has one and the module takes it', () => {
-  const got: number[][] = [];
-  const withClock = Object.assign(new Fake(), { clock: (...v: number[]) => void got.push(v) });
-  const clock = { state: 1, clockTick: 7, clockHigh: 448, clockLow: 2 ** 32 - 1 };
-  for (const [module, match] of [[withClock, clock], [withClock, { state: 1 }], [new Fake(), clock]] as const) {
-    const samples = () => ({ done: undefined, after: () => [] });
-    const player = { here: () => true, roster: () => [], samples, controls: () => ({}) };
-    const view = { tick: 9, parts: [], one: () => match } as unknown as View;
-    new Ahead(module, { hz: 30, kinds: [], player: 1 }, player, 0).update(view, 9, 0, undefined);
+test('an input delay is never more than a round trip and a tick', () => {
+  for (const [rtt, want] of [[200, 3], [0, 1]] as const) {
+    const clock = new Clock(30);
+    clock.pong(clock.ping(1000), { tick: 100, fracUs: 0, heldUs: 0, latenessMs: 0 } as never, 1000 + rtt);
+    clock.restart();
+    clock.pong(clock.ping(2000), { tick: 130, fracUs: 0, heldUs: 0, latenessMs: 0 } as never, 2000 + rtt);
+    assert.equal(Math.round(clock.inputTick(3000)! - clock.drawnTick(3000, 3)!), want);
   }
-  assert.deepEqual(got, [[7, 448, 2 ** 32 - 1]]);
 });

@@ -10,13 +10,7 @@ export interface Exports {
   version?(): number;
   _initialize(): void;
   room(words: number): number;
-  setup(): number;
-  see(): void;
-  /** Modules of older releases lack it. */
-  patch?(): void;
-  /** Modules of older releases lack it. */
-  clock?(tick: number, high: number, low: number): void;
-  play(to: number): number;
+  exchange(): number;
   result(): number;
 }
 
@@ -63,35 +57,8 @@ export async function instantiate(module: WebAssembly.Module): Promise<Exports> 
   }
   x = (await WebAssembly.instantiate(module, { wasi_snapshot_preview1: imports })).exports as unknown as Exports;
   x._initialize();
-  if (x.version?.() !== VERSION) {
-    throw new Error('the prediction module and the server differ in version: rebuild it with overtime page');
+  if (x.version?.() !== VERSION || !('exchange' in x)) {
+    throw new Error('the prediction module and the client differ in version: rebuild it with overtime page');
   }
   return x;
-}
-
-/** Writes what the rules are to read. */
-export class Words {
-  private readonly at: number;
-  private readonly b: Int32Array;
-  private n = 0;
-
-  constructor(x: Exports, size: number) {
-    this.at = x.room(Math.ceil(size));
-    this.b = new Int32Array(x.memory.buffer, this.at, Math.ceil(size));
-  }
-
-  put(...values: readonly number[]): void {
-    for (const v of values) this.b[this.n++] = v;
-  }
-
-  all(values: Int32Array): void {
-    this.b.set(values, this.n);
-    this.n += values.length;
-  }
-
-  bytes(b: Uint8Array): void {
-    this.put(b.length);
-    new Uint8Array(this.b.buffer, this.at + 4 * this.n, b.length).set(b);
-    this.n += Math.ceil(b.length / 4);
-  }
 }

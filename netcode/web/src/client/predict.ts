@@ -2,6 +2,7 @@
 
 import type { Row } from './channel.js';
 import { type Entity, entity, replaced, sharedEntity, withId } from './entity.js';
+import type { Foresight } from './foresight.js';
 import { toDiff } from './kinds.js';
 import type { Controls } from './messages.js';
 import type { Samples } from './outbox.js';
@@ -20,54 +21,6 @@ export interface Own<T> {
    * numbers, and changes nothing. time is Tick.Now of that tick, or 0 in a game without Def.Clock.
    */
   step(row: T, before: T, controls: Required<Controls>, time: number): Partial<T>;
-}
-
-/** Shows the player's own rows ahead of the server. Ahead is the tick, with fraction, that controls made now are for. */
-export interface Foresight {
-  /** Times that the server put a row elsewhere than it was foreseen. */
-  readonly corrections: number;
-  /** Whether it is the game's own rules, not what the page knows of them. */
-  readonly whole: boolean;
-  /** true shows the player's rows as the server had them, to feel the difference. */
-  off: boolean;
-  /** What is foreseen by the state of before; ask before samples are forgotten that the new one answers. */
-  was(ahead: number): unknown;
-  /** Takes a new state, with what was foreseen by the one before. */
-  update(v: View, ahead: number, now: number, was: unknown): void;
-  /** The rows of a kind with the player's own where they are by now. Both lists ascend by id, and are read-only. */
-  show(kind: string, rows: Entity[], ahead: number, now: number): Entity[];
-  /** The game's input delay in ticks. This member and the following exist if whole is true. */
-  readonly inputDelay?: number;
-  /** The buttons that tell the server what is on screen, for lag compensation. */
-  readonly buttons?: number;
-  /** As show, while the match does not run: the rows that were ahead return to where the server has them. */
-  showPaused?(kind: string, rows: Entity[], now: number): Entity[];
-  /** The corrections so far. */
-  sizes?(): CorrectionSizes[];
-  /** The predicted messages between the newest state and what was last shown, if anything was since the last call. */
-  sent?(): readonly SentAhead[];
-}
-
-/** How much state frames have moved the predicted elements of a list, in the game's units. */
-export interface CorrectionSizes {
-  /** Its path in the state, such as 'players'; in a game on rows, the kind. */
-  readonly list: string;
-  /** Whether these are other players' elements, rather than the player's own and those without an owner. */
-  readonly others: boolean;
-  readonly count: number;
-  readonly total: number;
-  readonly largest: number;
-  /** Corrections beyond a field's jump, which the other figures leave out. */
-  readonly teleports: number;
-}
-
-/** A message that prediction has sent. */
-export interface SentAhead {
-  readonly type: string;
-  readonly key: number;
-  readonly tick: number;
-  /** As the server would send it. */
-  readonly data: Uint8Array;
 }
 
 /** Ticks that a row is played ahead at most, or those of a second; a server that is further behind stands still. */

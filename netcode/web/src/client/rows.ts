@@ -2,8 +2,8 @@
 
 import { guarded } from './emitter.js';
 import type { Entity } from './entity.js';
+import type { Foresight } from './foresight.js';
 import type { Picture } from './picture.js';
-import type { Foresight } from './predict.js';
 import { type Listener, Watch } from './watch.js';
 
 export class GameRows {
@@ -54,8 +54,9 @@ export class GameRows {
     const { foresight } = this;
     if (foresight && !frozen) {
       const all = rows as Entity[];
-      rows = guarded(() =>
-        ahead === undefined ? foresight.showPaused?.(kind, all, now) : foresight.show(kind, all, ahead, now)) ?? rows;
+      rows = guarded(() => (ahead === undefined
+        ? foresight.showPaused?.(kind, all, now, at)
+        : foresight.show(kind, all, ahead, now, at))) ?? rows;
     }
     rows = ids.rename(kind, rows);
     watch?.draw(rows, at);

@@ -1,76 +1,61 @@
 // Downloads a game's rules and sets them up for a match. This part is loaded when a server has rules to give.
 
-import { Ahead, type Player } from './ahead.js';
 import type { Table } from './flat.js';
-import type { Member, Welcome } from './messages.js';
-import { instantiate, Words } from './module.js';
-import type { Samples } from './outbox.js';
-import type { Foresight } from './predict.js';
+import type { Foresight } from './foresight.js';
+import type { Welcome } from './messages.js';
+import { instantiate } from './module.js';
+import { type Playing, setupRequest, signature } from './playing.js';
+import { Prediction } from './prediction.js';
 
-/** The property of the global object in which the overlay of overtime dev finds the newest Ahead. */
+/** The property of the global object in which the overlay of overtime dev finds the newest Prediction. */
 const INSPECTED = Symbol.for('overtime.prediction');
 
-/** What is used of a client, its own parts included: every page would load the code to hand them over. */
-export interface Playing {
+export interface Loading extends Playing {
   readonly o: { rules?: boolean };
-  readonly welcome: Welcome;
-  readonly roster: readonly Member[];
-  readonly samples: Samples;
-  readonly steering: Pick<Player, 'controls'>;
-  readonly picture: NonNullable<Player['picture']>;
   readonly connection: { readonly url: string };
-  readonly all: { foresight: Foresight | undefined; loading?: string };
+  readonly all: { foresight: Foresight | undefined; loading?: string; prediction?: Prediction };
 }
 
 /** Loads the rules that a message names. Without them, the player's rows are shown as the server had them. */
-export async function load(c: Playing, message: Table): Promise<void> {
-  const { all, welcome } = c;
+export async function load(c: Loading, message: Table): Promise<void> {
+  const { all } = c;
+  const welcome = c.welcome!;
   const hash = message.string(0);
-  const key = `${welcome.match} ${hash}`;
-  if (hash === '' || welcome.spectator || c.o.rules === false || all.loading === key) return;
+  const key = `${hash} ${signature(welcome)}`;
+  const isLoaded = all.loading === key && !(all.foresight?.whole && all.prediction?.retired);
+  if (hash === '' || welcome.spectator || c.o.rules === false || isLoaded) return;
   all.loading = key;
   if (all.foresight?.whole) all.foresight = undefined; // the old rules would disagree with the server
-  const player: Player = {
-    here: () => c.welcome?.match === welcome.match, // there is none during a transfer
-    samples: () => c.samples,
-    roster: () => c.roster,
-    controls: () => c.steering.controls(),
-    picture: c.picture,
-  };
+  if (all.prediction) all.prediction.retired = true;
   const settings = message.data(1)?.slice() ?? new Uint8Array();
+  const warn = (err: unknown) => console.warn('overtime: client-side prediction is off:', err);
+  const start = async ([module, map]: [WebAssembly.Module, Uint8Array]) => {
+    const x = await instantiate(module);
+    if (all.loading !== key) return;
+    const setup = () => setupRequest(welcome, map, settings);
+    all.foresight = all.prediction = new Prediction(x, c, welcome, setup, all.prediction);
+    Object.assign(globalThis, { [INSPECTED]: new WeakRef(all.prediction) });
+  };
   while (all.loading === key) {
     const { url } = c.connection;
     try {
-      const rules = await start(hash, settings, url, welcome, player);
-      if (all.loading !== key) return;
-      all.foresight = rules;
-      Object.assign(globalThis, { [INSPECTED]: new WeakRef(rules) });
+      await start(await download(hash, url, welcome)).catch(warn); // a module that does not fit is not tried again
       return;
     } catch (err) {
       if (c.connection.url !== url) continue; // the match has moved during the download
-      console.warn('overtime: client-side prediction is off:', err);
+      warn(err);
       if (all.loading === key) all.loading = ''; // the next connection tries again
     }
   }
 }
 
-/** Fails where the browser may not run the rules, or they are not those of the match. */
-async function start(hash: string, settings: Uint8Array, server: string, w: Welcome, player: Player): Promise<Ahead> {
+/** Returns the module and the map. It also fails where the browser may not run the module. */
+function download(hash: string, server: string, w: Welcome): Promise<[WebAssembly.Module, Uint8Array]> {
   const at = (path: string) => fetch(new URL(path, server.replace(/^ws/, 'http'))); // beside /v1/play
-  const [module, map] = await Promise.all([
+  return Promise.all([
     at(`rules/${hash}`).then(compile),
     w.mapHash ? at(`maps/${w.mapHash}`).then(bytes) : new Uint8Array(),
   ]);
-  const x = await instantiate(module);
-  const own = w.kinds.filter((k) => !k.name.startsWith('overtime.'));
-  const words = new Words(x, 5 + 2 * own.length + (map.length + settings.length) / 4 + 3);
-  words.put(w.hz, w.seats, own.length);
-  for (const k of own) words.put(k.fields.length, k.linear.length);
-  words.bytes(map);
-  words.bytes(settings);
-  words.put(1); // this client draws other players ahead
-  if (x.setup() !== 0) throw new Error('the prediction module rejected this match');
-  return new Ahead(x, w, player, own.length);
 }
 
 async function bytes(r: Response): Promise<Uint8Array> {

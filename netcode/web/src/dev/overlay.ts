@@ -1,7 +1,8 @@
 // The overlay that overtime dev adds to a page that predicts: where the server has the elements, where the page draws
 // them, and the corrections. It does not know the page's camera, so it has a map of its own.
 
-import type { Ahead, Inspection } from '../client/ahead.js';
+import type { Inspection } from '../client/inspection.js';
+import type { Prediction } from '../client/prediction.js';
 
 const SIZE = 240;
 const MARGIN = 12;
@@ -34,8 +35,8 @@ const TEMPLATE = `<style>
   <label><input type="checkbox" tabindex="-1"> turn prediction off</label>
 </section>`;
 
-function current(): Ahead | undefined {
-  const page = globalThis as unknown as Record<symbol, WeakRef<Ahead> | undefined>;
+function current(): Prediction | undefined {
+  const page = globalThis as unknown as Record<symbol, WeakRef<Prediction> | undefined>;
   return page[Symbol.for('overtime.prediction')]?.deref();
 }
 
@@ -90,9 +91,9 @@ function least(values: readonly number[]): number {
 
 /** Writes the corrections of each list: their sum in the last ten seconds as a rate, and the largest so far. */
 class Table {
-  private history: { at: number; ahead: Ahead; totals: number[] }[] = [];
+  private history: { at: number; ahead: Prediction; totals: number[] }[] = [];
 
-  text(ahead: Ahead, now: number): string {
+  text(ahead: Prediction, now: number): string {
     const sizes = ahead.sizes(); // lists are only appended
     this.history = this.history.filter((h) => h.ahead === ahead && now - h.at <= WINDOW_MS);
     this.history.push({ at: now, ahead, totals: sizes.map((s) => s.total) });

@@ -2,13 +2,12 @@
 
 import type { Client } from '../client/client.js';
 import { guarded } from '../client/emitter.js';
+import type { CorrectionSizes, PredictedMessages } from '../client/foresight.js';
 import { type Bigints, parse, stringify } from '../client/json.js';
 import { type Controls, type GameMessage, MAX_COMMAND, type Welcome } from '../client/messages.js';
-import type { CorrectionSizes } from '../client/predict.js';
 import { Calls, CommandError } from './calls.js';
 import { type Layout, parseLayout } from './layout.js';
 import { ListWatch } from './lists.js';
-import { type Identity, PredictedMessages } from './predicted.js';
 import { type RowSource, type Tree, TreeBuilder } from './tree.js';
 
 /** The shape of the interface Game that "overtime types" writes. */
@@ -115,7 +114,8 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   private readonly resultListeners = new Set<Callback>();
   private readonly messageListeners = new Map<string, Set<Callback>>();
   private unheard: Delivery[] = [];
-  private readonly predicted = new PredictedMessages();
+  /** It stays while another module is loaded. */
+  private predicted: PredictedMessages | undefined;
   private readonly lists = new Map<string, ListWatch>();
 
   /** The client has the connection: status, roster, leave and so on. */
@@ -302,7 +302,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   /** Nothing that is awaited from the server will come. */
   private abandon(reason: string): void {
     this.calls.failAll(reason);
-    this.predicted.withdraw();
+    this.predicted?.withdraw();
   }
 
   private welcomed(w: Welcome): void {
@@ -313,7 +313,6 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     if (this.seatName !== '' && this.seatName !== seat) this.abandon('the seat was lost');
     this.seatName = seat;
     this.calls.resumed();
-    this.predicted.resumed(w.hz);
     this.layout = parseLayout(w.kinds, w.description, this.layout);
     if (this.layout !== this.builders?.newest.layout) this.builders = this.layout && this.buildersFor(this.layout);
     if (!this.layout) throw new Error('bind needs a game of package structs; use the client itself for this one');
@@ -325,7 +324,6 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     const paused = client.state.one('overtime.match')?.['state'] === PAUSED;
     const acknowledged = paused ? 0 : (client.state.one('overtime.ack')?.['command'] ?? 0);
     this.calls.expire(acknowledged, client.tick, REPLY_SECONDS * client.welcome!.hz);
-    this.predicted.advance(client.tick);
     if (this.lists.size > 0 && !this.drawing && this.state) this.updateLists(this.newestTree!);
     notify(this.subscribers, undefined);
   }
@@ -342,7 +340,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     const { type, id, value, error, pending, tick } = json as Envelope;
     if (type !== undefined) {
       const exact = exactValue(m.data, layout?.messageBigints.get(type), value);
-      if (tick !== undefined && this.predicted.confirm(json as Identity, exact)) return;
+      if (tick !== undefined && this.predictedMessages()?.confirm(m.data, exact)) return;
       this.post({ type, value: exact, confirmed: Promise.resolve(exact) });
     } else if (pending !== undefined) this.calls.defer(pending);
     else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
@@ -352,13 +350,14 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     }
   }
 
+  private predictedMessages(): PredictedMessages | undefined {
+    return (this.predicted = this.client.foresight?.messages ?? this.predicted);
+  }
+
   /** Delivers the messages that prediction has sent for the first time. */
   private predictMessages(): void {
-    const { client, predicted } = this;
-    // The ticks that a quiet match leaves out count only while the server owes no answer, as they do for prediction.
-    if (client.phase === 'playing' && client.resting) predicted.advance(client.tick);
-    predicted.predicted(client.foresight?.sent?.() ?? [], ({ type, data }, confirmed) => {
-      const { value } = parseJSON(data) as Envelope;
+    this.predictedMessages()?.take((data, confirmed) => {
+      const { type = '', value } = parseJSON(data) as Envelope;
       this.post({ type, value: exactValue(data, this.layout?.messageBigints.get(type), value), confirmed });
     });
   }

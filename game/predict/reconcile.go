@@ -8,9 +8,10 @@ import (
 )
 
 const (
-	faded   = 0.001 // what is left of a correction when it is dropped, in steps of its field
-	maxTick = math.MaxUint32 - 1024
-	maxRows = 17 * game.MaxRows // of all channels of a player
+	faded     = 0.001 // what is left of a correction when it is dropped, in steps of its field
+	leastJump = 0.99  // of the clock, in ticks
+	maxTick   = math.MaxUint32 - 1024
+	maxRows   = 17 * game.MaxRows // of all channels of a player
 )
 
 // Receive takes a new state. Rows that it moves are drawn on from where they were. The update has no rows. A state that
@@ -66,7 +67,7 @@ func (s *Screen) reconcile(tick uint32, now Time, received bool) {
 // followClock lets a jump of the clock fade like a correction. Another node may have another clock.
 func (s *Screen) followClock(ahead, now float64) {
 	due := s.last.ahead + s.ticks(now-s.last.now)
-	if s.last.predicted && math.Abs(due-ahead) >= 1 {
+	if s.last.predicted && math.Abs(due-ahead) >= leastJump {
 		s.notePlaces(due)
 		s.shift(s.reach(ahead), now, false)
 	}

@@ -20,7 +20,8 @@ func (c *Client) Target() uint32 {
 func (c *Client) Settings() (settings []byte, ok bool) { return c.settings, c.knows }
 
 // Foresee runs client-side prediction. It returns the player's own rows as they will be after the given tick, and after
-// the next tick if the input now is applied. It returns nil if there is no state yet.
+// the next tick if the input now is applied. It returns nil if there is no state yet, or if the game's logic panics,
+// which is logged once.
 //
 // p must have been created with the welcome's Hz and Seats and the match's static data and settings, and must not be
 // shared with another client. The result is valid until the next call. Call Foresee only from the Handler.
@@ -35,17 +36,32 @@ func (c *Client) Foresee(p *predict.Player, tick uint32, now game.Input) []predi
 	}
 	c.state.Sight(&s.Sight, kinds)
 	s.Texts, s.Revisions = c.state.Text, c.state.Revisions()
-	s.Me, s.Players, s.Waiting = c.welcome.Player, s.Players[:0], s.Waiting[:0]
-	for _, r := range c.roster {
-		s.Players = append(s.Players, game.Player{Number: r.Number, Name: r.Name, Team: r.Team, Online: r.Online, Bot: r.Bot, Spectator: r.Spectator})
+	s.Me, s.Players = c.welcome.Player, c.appendPlayers(s.Players[:0])
+	s.Done, s.Waiting = sampleOf(&c.pending.done), c.appendWaiting(s.Waiting[:0])
+	rows, err := p.TryPlay(s, tick, now)
+	if err != nil && !c.skippedPrediction {
+		c.skippedPrediction = true
+		c.cfg.Log.Warn("a prediction was skipped", "err", err)
 	}
-	s.Done = sampleOf(&c.pending.done)
+	return rows
+}
+
+func (c *Client) appendPlayers(to []game.Player) []game.Player {
+	for _, r := range c.roster {
+		to = append(to, game.Player{Number: r.Number, Name: r.Name, Team: r.Team, Online: r.Online, Bot: r.Bot,
+			Spectator: r.Spectator})
+	}
+	return to
+}
+
+// appendWaiting appends the samples that the server has not answered.
+func (c *Client) appendWaiting(to []predict.Sample) []predict.Sample {
 	c.pending.all(func(all []schema.Sample) {
 		for i := range all {
-			s.Waiting = append(s.Waiting, sampleOf(&all[i]))
+			to = append(to, sampleOf(&all[i]))
 		}
 	})
-	return p.Play(s, tick, now)
+	return to
 }
 
 func sampleOf(s *schema.Sample) predict.Sample {

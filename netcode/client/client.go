@@ -89,7 +89,8 @@ type Client struct {
 	transfers int             // since state last came
 	arriving  bool            // the player was transferred, and the new match has not welcomed them yet
 
-	clockField int // see findClock
+	clockField        int  // see findClock
+	skippedPrediction bool // and that was logged
 
 	// What was tried since state last came, after a token was refused.
 	triedToken, triedRenew bool

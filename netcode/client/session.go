@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -27,11 +28,15 @@ type Session struct {
 	cancel context.CancelFunc
 	done   chan struct{} // closed when the client has ended
 
+	predicts atomic.Bool
+
 	// owned by the game loop
 	picture picture
 	now     news
 	welcome *schema.Welcome
 	latest  uint32 // tick
+
+	prediction *prediction // nil before Predict
 
 	newest state // owned by the client's goroutine
 
@@ -43,6 +48,7 @@ type Session struct {
 	steers       bool
 	commands     [][]byte
 	commandBytes int
+	reported     uint16 // the buttons that prediction adds
 }
 
 // news is what has come since the last Update.
@@ -52,14 +58,17 @@ type news struct {
 	states   []arrived
 	messages []Message
 	roster   []schema.RosterEntry
-	ended    bool  // Run has returned
-	err      error // how Run ended
+	ended    bool      // Run has returned
+	err      error     // how Run ended
+	steering *steering // the last, if the session predicts
 }
 
 type arrived struct {
 	state
 	after   time.Duration // the client began
 	resumes bool          // the frames before it were left out, because nothing changed
+
+	sighting *sighting // nil unless the session predicts
 }
 
 // A Message is a reliable message from the server.
@@ -170,11 +179,14 @@ func (s *Session) Update() {
 	}
 	s.picture.frozen = s.picture.frozen || s.now.ended
 	s.picture.pass(s.client.now())
+	if s.prediction != nil {
+		s.updatePrediction()
+	}
 }
 
 // Rows returns the rows of a kind as they should be drawn now, in ascending order of id. Linear fields are interpolated
 // between state frames. After the session has ended, Rows returns the final state.
-func (s *Session) Rows(kind string) []Row { return s.picture.rows(nil, kind) }
+func (s *Session) Rows(kind string) []Row { return s.prediction.over(s.picture.rows(nil, kind), kind) }
 
 // Smooth enables interpolation for fields of a kind that are not linear, such as angles.
 func (s *Session) Smooth(kind string, fields ...string) {
@@ -281,12 +293,16 @@ func (f *feeder) Moved(_ *Client, to Place) {
 
 func (f *feeder) Frame(c *Client, _ uint32) {
 	f.newest = f.newest.after(c.state, c.welcome.Kinds)
+	var seen *sighting
+	if f.predicts.Load() {
+		seen = c.sighting()
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.next.states) == maxNews {
 		f.next.states = f.next.states[1:]
 	}
-	f.next.states = append(f.next.states, arrived{f.newest, c.now(), c.link.quiet.resumes})
+	f.next.states = append(f.next.states, arrived{f.newest, c.now(), c.link.quiet.resumes, seen})
 	f.queueCommands(c)
 }
 
@@ -295,11 +311,18 @@ func (f *feeder) tick(c *Client) {
 	f.mu.Lock()
 	f.queueCommands(c)
 	in, due := f.input.take(c.now())
+	in.Buttons |= f.reported
 	steers := due && f.steers && f.next.moved == nil
 	c.clock.lead.screen = c.clock.lead.of(f.delay)
 	f.mu.Unlock()
 	if steers && !c.welcome.Spectator {
 		c.Send(in)
+	}
+	if f.predicts.Load() {
+		steering := c.steering()
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.next.steering = steering
 	}
 }
 

@@ -49,9 +49,13 @@ type Store struct {
 // module is one game's rules.
 type module struct {
 	http.Handler
-	hash string
-	size int // bytes that a browser downloads
+	hash  string
+	size  int  // bytes that a browser downloads
+	stale bool // only web clients of earlier releases can use it
 }
+
+// exchangeExport is how a module lists the function that clients call: the name's length, the name, and its sort.
+const exchangeExport = "\x08exchange\x00"
 
 // New returns a store of what is in files; nil: nothing ever is, and Run must not be called.
 func New(files fs.FS, games []game.Def, log *slog.Logger) *Store {
@@ -134,6 +138,10 @@ func (s *Store) look(hashes map[string]string) (changed bool) {
 			hashes[g.Name], changed = m.hash, true
 			s.add(m)
 			s.log.Info("prediction module loaded", "game", g.Name, "bytes", m.size)
+			if m.stale {
+				s.log.Warn("the prediction module is from an earlier release of Overtime, so current clients do not "+
+					"predict: rebuild it", "game", g.Name, "fix", "overtime build, or overtime page")
+			}
 		}
 	}
 	return changed
@@ -181,7 +189,8 @@ func read(files fs.FS, name string) (*module, error) {
 	}
 	sum := sha256.Sum256(body)
 	hash := hex.EncodeToString(sum[:16])
-	return &module{web.Precompressed("application/wasm", hash, bytes.Clone(body), gz, br), hash, len(br)}, nil
+	stale := !bytes.Contains(body, []byte(exchangeExport))
+	return &module{web.Precompressed("application/wasm", hash, bytes.Clone(body), gz, br), hash, len(br), stale}, nil
 }
 
 func (s *Store) add(m *module) {

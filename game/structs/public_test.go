@@ -34,6 +34,11 @@ func TestParsePublicSettings(t *testing.T) {
 	if err := parsePublicSettings(text, n, unsafe.Pointer(&got)); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%s gives %+v, %v", text, got, err)
 	}
+	later := append([]byte(`{"new":{"a":["}",1]},"newer":2,`), text[1:]...)
+	got = publicSettings{}
+	if err := parsePublicSettings(later, n, unsafe.Pointer(&got)); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%s gives %+v, %v", later, got, err)
+	}
 	for end := range text {
 		if parsePublicSettings(text[:end], n, unsafe.Pointer(new(publicSettings))) == nil {
 			t.Errorf("%s is accepted", text[:end])

@@ -80,7 +80,7 @@ func (s *Sight) Each(kind uint8, f func(id uint32, row, moved []int32)) {
 // the server sent them.
 func (s *Sight) Mine(id uint32) { s.Own = append(s.Own, id) }
 
-// Predict is like [Sight.Mine] for a row of another player. Only the browser client draws such rows ahead.
+// Predict is like [Sight.Mine] for a row of another player. Clients draw such rows ahead, but bots do not.
 func (s *Sight) Predict(id uint32) { s.Others = append(s.Others, id) }
 
 // Repeat sets the input that prediction gives another player, for up to a second, with Input.Repeated set. Without it,

@@ -131,8 +131,8 @@ func (r *reader) mark(t *table, id uint32) {
 	}
 }
 
-// SendPredicted is like [Tick.Send] for a sound or an effect. A predicting browser delivers the message as soon as its
-// prediction makes this call, does not deliver the server's copy again, and tells the page if that copy does not come.
+// SendPredicted is like [Tick.Send] for a sound or an effect. A predicting client delivers the message as soon as its
+// prediction makes this call, does not deliver the server's copy again, and tells the game if that copy does not come.
 // Other clients get an ordinary message.
 //
 // Messages of one type and key within 200 ms of each other are paired in order. The key tells simultaneous ones apart:

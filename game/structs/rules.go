@@ -92,7 +92,7 @@ type Rules[S any] struct {
 	// If it is nil, bots send random input.
 	Bot func(view *S, b *Bot)
 
-	// InputDelay is the time in ms, up to 200, after which a predicting browser shows the effect of its player's input.
+	// InputDelay is the time in ms, up to 200, after which a predicting client shows the effect of its player's input.
 	// It predicts that much less far, which makes corrections smaller. The delay is rounded to whole ticks, and is never
 	// more than a round trip and a tick. The default is none.
 	InputDelay int

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -15,12 +16,18 @@ import (
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter"
 )
 
-// setUpClient runs overtime client: it installs the client and a game's types into an engine project.
+// setUpClient runs overtime client: it installs the client, and a game's types and logic, into an engine project.
 func setUpClient(c *server.Call) error {
 	name := c.Flags.String("game", "", "`NAME` of the game; by default the program's first")
 	program := c.Flags.String("program", ".", "`FOLDER` of the game's program")
 	sample := c.Flags.Bool("sample", false, "add the sample also to a project that exists")
+	list := c.Flags.String("platforms", "", "`LIST` to build Godot's extension for, optimized: all, none, or some of "+
+		"linux,windows,macos,android; by default a quick build for this machine")
 	args, err := c.Parse(2, 2)
+	if err != nil {
+		return err
+	}
+	platforms, err := parsePlatforms(args[0], *list)
 	if err != nil {
 		return err
 	}
@@ -52,9 +59,23 @@ func setUpClient(c *server.Call) error {
 	if err := listIfOutside(p, target.Dir); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.Stdout, "Set up %s:\n\n  client  %s\n  types   %s\n", target.Dir, done.Client, done.Types)
+	var rules string
+	if *list != noPlatforms {
+		rules, err = installRules(c, p, &target, done, platforms)
+	}
+	if err != nil && (platforms != nil || c.Context.Err() != nil) {
+		return server.Failure(err)
+	}
+	fmt.Fprintf(c.Stdout, "Set up %s:\n\n  client  %s\n  types   %s\n", target.Dir,
+		cmp.Or(done.Client, "add the NuGet package Overtime.Client"), done.Types)
+	if rules != "" && err == nil {
+		fmt.Fprintf(c.Stdout, "  logic   %s\n", rules)
+	}
 	if done.Sample != "" {
 		fmt.Fprintf(c.Stdout, "  sample  %s\n", done.Sample)
+	}
+	if err != nil { // the client works without prediction
+		fmt.Fprintf(c.Stderr, "\nwarning: the game's logic, which the client predicts with, was not written: %v\n", err)
 	}
 	fmt.Fprintf(c.Stdout, "\n\"%s dev\" serves the game, and rewrites the types at every save.\n", invocation())
 	if isNew {

@@ -27,7 +27,7 @@ func overtime() *server.Program {
 			},
 			{
 				Name: "client", Args: "ENGINE DIR [flags]", Example: "godot ../mygame-godot", Run: setUpClient,
-				Summary: "set up a Godot, Unity or npm project for the game in this folder",
+				Summary: "set up a Godot, Unity, .NET or npm project for the game in this folder",
 			},
 			{
 				Name: "dev", Args: "[DIR] [flags]",

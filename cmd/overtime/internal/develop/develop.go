@@ -139,9 +139,12 @@ func (d *developer) secret() string { return filepath.Join(d.tmp, "secret") }
 func (d *developer) watch(ctx context.Context) {
 	w := newWatcher(sources{root: d.Project.RealRoot()})
 	defer w.close()
+	var rules background
+	defer rules.wait()
 	tried := sync.OnceFunc(func() { close(d.tried) })
 	reload := false // embedded files have changed since the last build that started
 	for build, c, ok := uint32(1), (change{seen: time.Now()}), true; ok; c, ok = w.wait(ctx) {
+		rules.cancel()
 		var listing sync.WaitGroup
 		cgo := d.cgo
 		listing.Go(func() { // the change may have added imports or embedded files
@@ -157,6 +160,7 @@ func (d *developer) watch(ctx context.Context) {
 				d.news.reloadPages()
 			}
 			build, reload = build+1, false
+			rules.start(ctx, d.rewriteRules)
 		}
 		tried()
 		listing.Wait()

@@ -19,7 +19,7 @@ type Engine struct {
 	Name string
 	Lang string // of the generated types, as for --lang
 
-	marker       string   // exists in every project
+	marker       string   // pattern of a name that exists in every project
 	source       string   // folder of Overtime's source
 	clientParts  []string // files and folders of source that make up the client
 	clientFrom   string   // folder of source that is installed as clientTo
@@ -45,16 +45,18 @@ var (
 		sampleFrom: "Samples~/Starter", sampleTo: "Assets/Sample", starterTypes: "Mygame.cs", typesDir: "Assets",
 		newProject: newUnityProject,
 	}
+	// DotNet is any other C# project. It gets its client from NuGet, and has no sample.
+	DotNet = &Engine{Name: "dotnet", Lang: "csharp", marker: "*.csproj", starterTypes: "Mygame.cs", typesDir: "."}
 )
 
 // Find returns the engine of a name.
 func Find(name string) (*Engine, error) {
-	for _, e := range []*Engine{Godot, Unity} {
+	for _, e := range []*Engine{Godot, Unity, DotNet} {
 		if strings.EqualFold(name, e.Name) {
 			return e, nil
 		}
 	}
-	return nil, fmt.Errorf("unknown engine %q: use godot, unity or npm", name)
+	return nil, fmt.Errorf("unknown engine %q: use godot, unity, dotnet or npm", name)
 }
 
 // IsNew reports whether a folder is missing or has only hidden files. It fails if the folder is no project either.
@@ -63,12 +65,19 @@ func (e *Engine) IsNew(dir string) (bool, error) {
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return false, err
-	case exists(filepath.Join(dir, e.marker)):
+	case slices.ContainsFunc(entries, e.isMarker):
 		return false, nil
+	case e.newProject == nil:
+		return false, fmt.Errorf("%s is no %s project: it has no %s", dir, e.Name, e.marker)
 	case slices.ContainsFunc(entries, func(d fs.DirEntry) bool { return d.Name()[0] != '.' }):
 		return false, fmt.Errorf("%s is not empty, and is no %s project: it has no %s", dir, e.Name, e.marker)
 	}
 	return true, nil
+}
+
+func (e *Engine) isMarker(d fs.DirEntry) bool {
+	ok, _ := path.Match(e.marker, d.Name())
+	return ok
 }
 
 // Project is an engine project to set up.
@@ -82,10 +91,10 @@ type Project struct {
 	game, class string // the game's name, and that of the class in Types
 }
 
-// Installed names what Install has written, by paths in the project.
+// Installed names the game and what Install has written, by paths in the project.
 type Installed struct {
-	Client, Types string
-	Sample        string // "" if there is none
+	Game, Types    string
+	Client, Sample string // "" if there is none
 }
 
 // fileSet has the contents of files by their paths.
@@ -101,13 +110,16 @@ func (p *Project) Install() (done Installed, err error) {
 	if p.game, p.class = gameOf(p.Types), classOf(p.Types); p.game == "" || p.class == "" {
 		return done, errors.New("the game's program printed something else than its types")
 	}
+	if p.Sample && p.sampleTo == "" {
+		return done, fmt.Errorf("there is no sample for %s projects", p.Name)
+	}
 	client, added := fileSet{}, fileSet{}
 	for _, part := range p.clientParts {
 		if err := p.read(client, path.Join(p.clientFrom, part), path.Join(p.clientTo, part)); err != nil {
 			return done, err
 		}
 	}
-	done = Installed{Client: p.clientTo, Types: p.findTypes()}
+	done = Installed{Game: p.game, Client: p.clientTo, Types: p.findTypes()}
 	if done.Types == "" {
 		done.Types = path.Join(p.typesDir, p.fileName(p.starterTypes))
 		added[done.Types] = p.Types
@@ -129,8 +141,10 @@ func (p *Project) Install() (done Installed, err error) {
 			return done, fmt.Errorf("%s already exists: move it away, and try again", p.path(name))
 		}
 	}
-	if err := os.RemoveAll(p.path(p.clientTo)); err != nil { // with the files that the new version lacks
-		return done, err
+	if p.clientTo != "" {
+		if err := os.RemoveAll(p.path(p.clientTo)); err != nil { // with the files that the new version lacks
+			return done, err
+		}
 	}
 	added[done.Types] = p.Types
 	maps.Copy(added, client)

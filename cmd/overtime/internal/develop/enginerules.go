@@ -1,0 +1,92 @@
+package develop
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/enginerules"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
+)
+
+// background runs one job at a time, and only its method wait blocks. It belongs to one goroutine.
+type background struct {
+	stop context.CancelFunc
+	done chan struct{} // closed when the last job has returned
+}
+
+// start cancels the last job, and runs another once that has returned.
+func (b *background) start(ctx context.Context, job func(context.Context)) {
+	b.cancel()
+	last, done := *b, make(chan struct{})
+	ctx, b.stop = context.WithCancel(ctx)
+	b.done = done
+	go func() {
+		defer close(done)
+		last.wait()
+		if ctx.Err() == nil {
+			job(ctx)
+		}
+	}()
+}
+
+func (b *background) cancel() {
+	if b.stop != nil {
+		b.stop()
+	}
+}
+
+func (b *background) wait() {
+	if b.done != nil {
+		<-b.done
+	}
+}
+
+// rewriteRules updates the games' logic in all C# projects, and then in the Godot projects that have the extension.
+func (d *developer) rewriteRules(ctx context.Context) {
+	var csharp, godot []engines.Generated
+	for _, root := range clientRoots(d.Project) {
+		for _, f := range engines.FindGenerated(root) {
+			if f.Lang == engines.Unity.Lang {
+				csharp = append(csharp, f)
+			} else if f.Lang == engines.Godot.Lang && enginerules.ProjectWithExtension(f.Path, f.Game) != "" {
+				godot = append(godot, f)
+			}
+		}
+	}
+	if csharp == nil && godot == nil {
+		return
+	}
+	translator, err := enginerules.NewTranslator(ctx, d.Project)
+	if err == nil {
+		for _, f := range slices.Concat(csharp, godot) {
+			err = errors.Join(err, d.rewriteRulesOf(ctx, translator, f))
+		}
+	}
+	if err != nil && ctx.Err() == nil {
+		d.say("", "prediction in engine projects is out of date: %v", err)
+	}
+}
+
+func (d *developer) rewriteRulesOf(ctx context.Context, t *enginerules.Translator, types engines.Generated) error {
+	say := func(format string, args ...any) { d.say("", format, args...) }
+	rules, err := t.Rules(ctx, types.Game)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case errors.Is(err, enginerules.ErrNotPredicted):
+		return enginerules.RemoveLibrary(types.Path, types.Game)
+	case err != nil:
+		return err
+	case types.Lang == engines.Godot.Lang:
+		if project := enginerules.ProjectWithExtension(types.Path, types.Game); project != "" {
+			return rules.WriteExtension(ctx, project, nil, say)
+		}
+		return nil
+	}
+	changed, err := rules.WriteLibrary(types.Path)
+	if changed {
+		say("wrote %s", enginerules.LibraryPath(types.Path, types.Game))
+	}
+	return err
+}

@@ -47,6 +47,10 @@ func run(root string, check bool) error {
 	if made[overlay], err = build(filepath.Join(web, "src", "dev", "overlay.ts"), api.BuildOptions{}); err != nil {
 		return err
 	}
+	addon := filepath.Join(root, "netcode", "godot", "addons", "overtime")
+	if made[filepath.Join(addon, "internal", "web_host.gd")], err = godotHost(web); err != nil {
+		return err
+	}
 	var stale []string
 	for path, b := range made {
 		if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, b) {
@@ -67,6 +71,17 @@ func run(root string, check bool) error {
 		return fmt.Errorf("these bundles are out of date (run make bundle): %s", strings.Join(stale, ", "))
 	}
 	return nil
+}
+
+// godotHost returns the JavaScript of Godot's web exports inside a script, because exports leave out other files.
+func godotHost(web string) ([]byte, error) {
+	const script = `# Generated from netcode/web/src/godot/host.ts by "make bundle". Do not edit.
+extends RefCounted
+
+const SOURCE := %q
+`
+	js, err := build(filepath.Join(web, "src", "godot", "host.ts"), api.BuildOptions{})
+	return fmt.Appendf(nil, script, "(()=>{'use strict';"+string(js)+"})()"), err
 }
 
 // bundle returns the files of dist by name.

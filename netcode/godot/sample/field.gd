@@ -1,10 +1,10 @@
 extends Control
 ## Keeps a node for each player and each coin. The scene can be added at any time during a match, and freed again.
 
-const Movement := preload("movement.gd")
 const PIECE := preload("piece.tscn")
 const Piece := preload("piece.gd")
 
+const SIDE := 1000
 const MARGIN := 70 # around the field, so that players and their names fit at its edges
 
 ## Set it before the scene enters the tree.
@@ -24,12 +24,11 @@ static func name_of(in_game: OvertimeMatch, number: int) -> String:
 func _ready() -> void:
 	_state.on_add(_state.coins, _add_coin)
 	_state.on_add(_state.players, _add_player)
-	_state.predict(Movement.step)
 
 
 func _process(_delta: float) -> void:
-	_world.scale = Vector2.ONE * minf(size.x, size.y) / (Movement.SIDE + 2 * MARGIN)
-	_world.position = (size - _world.scale * Movement.SIDE) / 2
+	_world.scale = Vector2.ONE * minf(size.x, size.y) / (SIDE + 2 * MARGIN)
+	_world.position = (size - _world.scale * SIDE) / 2
 
 
 func _add_coin(coin: Mygame.CoinState) -> void:

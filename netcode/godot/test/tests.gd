@@ -3,7 +3,7 @@ extends SceneTree
 ## Its argument is a folder with the folders random, bench and trees from "traces".
 
 const Loss := preload("loss.gd")
-const Movement := preload("../sample/movement.gd")
+const Movement := preload("movement.gd")
 const Outbox := preload("../addons/overtime/internal/outbox.gd")
 const Reader := preload("../addons/overtime/internal/reader.gd")
 const RowsModel := preload("rows_model.gd")

@@ -27,7 +27,7 @@ export class Cluster {
   constructor(
     private readonly network: Network,
     private readonly bots = 3,
-    private readonly binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime'),
+    private binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime'),
   ) {}
 
   /** The address of a node that runs. */
@@ -58,6 +58,15 @@ export class Cluster {
     await ended(child);
   }
 
+  /** Replaces one node after the other with another program. */
+  async deploy(binary: string): Promise<void> {
+    this.binary = binary;
+    for (const n of this.nodes) {
+      await ended(n.child, 'SIGTERM');
+      await this.start();
+    }
+  }
+
   async stop(): Promise<void> {
     await Promise.all(this.nodes.map((n) => ended(n.child)));
     rmSync(this.dir, { recursive: true, force: true });
@@ -83,9 +92,9 @@ export class Cluster {
   }
 }
 
-async function ended(child: ChildProcess | undefined): Promise<void> {
+async function ended(child: ChildProcess | undefined, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
   if (!child || child.exitCode !== null || child.signalCode !== null) return;
   const gone = new Promise((done) => child.once('exit', done));
-  child.kill('SIGKILL');
+  child.kill(signal);
   await gone;
 }

@@ -141,7 +141,7 @@ export interface Touch {
 }
 
 /** Finds the touches in the server's states, and then in the drawn frames. */
-export function touches({ player, states, frames }: Recording): Touch[] {
+export function touches({ player, states, frames }: Pick<Recording, 'player' | 'states' | 'frames'>): Touch[] {
   const apart = (a: Disc, b: Disc) => Math.hypot(a.x - b.x, a.y - b.y);
   const turns = states.flatMap((s, i) => {
     const before = states[i - 1];

@@ -44,8 +44,8 @@ func write(t *testing.T, p *Project, files fileSet) {
 
 func TestNewProjects(t *testing.T) {
 	for e, want := range map[*Engine]struct{ types, client, script, movement string }{
-		Godot: {"space-race.gd", "match.gd", "main.gd", "movement.gd"},
-		Unity: {"Assets/SpaceRace.cs", "Runtime/Core/Match.cs", "StarterGame.cs", "Movement.cs"},
+		Godot: {"space-race.gd", "match.gd", "main.gd", "field.gd"},
+		Unity: {"Assets/SpaceRace.cs", "Runtime/Core/Match.cs", "StarterGame.cs", "StarterField.cs"},
 	} {
 		p := starter(t, e)
 		write(t, p, fileSet{".gitignore": []byte("mine")})

@@ -7,6 +7,7 @@ extends RefCounted
 
 const _Describe := preload("internal/describe.gd")
 const _Json := preload("internal/exact_json.gd")
+const _Messages := preload("internal/predicted_messages.gd")
 const _REPLY_SECONDS := 5 # of a running round, after the server has acknowledged a command
 const _OWN_REFERENCES := 2 # the match's list, and the variable that counts them
 
@@ -15,6 +16,7 @@ var _pending: Dictionary[String, Reply] = {}
 var _next_id := randi() # replies to an earlier run may still arrive
 var _seat := ""
 var _game_name := "" # that the generated class was made from
+var _predicted: _Messages.Open # the message that is being handled, if it has come from prediction
 
 
 func _init(game: OvertimeMatch) -> void:
@@ -30,6 +32,16 @@ func _init(game: OvertimeMatch) -> void:
 	game.ticked.connect(_on_ticked)
 	game.message_received.connect(_on_received)
 	game.status_changed.connect(_on_status_changed)
+	game.prediction._messages.predicted.connect(_on_predicted)
+
+
+## Returns whether the server has sent the message that is being handled. Call it in the signal's receiver, before any
+## other await. For a message of SendPredicted that has come from prediction, it waits, and returns false if the
+## prediction was wrong, or has ended. For any other message it returns true at once.
+func confirmed() -> bool:
+	if _predicted == null:
+		return true
+	return await _predicted.outcome()
 
 
 static func _is_unused(all: Array[RefCounted], index: int) -> bool:
@@ -128,11 +140,21 @@ func _on_ticked(tick: int) -> void:
 			_settle(id, null, OvertimeError.new("the game did not handle the command", 0, "dropped"))
 
 
+func _on_predicted(message: _Messages.Open) -> void:
+	if not _game._is_away(_game_name):
+		var json: Variant = _Json.parse(message.envelope.get_string_from_utf8())
+		_predicted = message
+		_on_message(_string(_member(json, "type")), _member(json, "value"))
+		_predicted = null
+
+
 func _on_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, missed: int) -> void:
 	if _game._is_away(_game_name):
 		return
 	for reply: Reply in _pending.values() if missed else []:
 		reply._is_doubtful = true
+	if _game.prediction._messages.is_repeated:
+		return
 	var json: Variant = _Json.parse(data.get_string_from_utf8())
 	if kind == OvertimeMatch.MessageKind.RESULT:
 		_on_result(json)

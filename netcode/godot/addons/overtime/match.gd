@@ -97,6 +97,8 @@ var tls_options: TLSOptions
 ## button that is down for only one frame still counts once.
 var controls: Callable
 
+## Client-side prediction with the game's module. It needs no setup.
+var prediction := OvertimePrediction.new(self)
 ## The current status.
 var status := OvertimeStatus.new(_Phase.ENDED, _Next.JOIN)
 ## The last welcome; null before the first, and from a transfer until the next.
@@ -529,6 +531,9 @@ func _show() -> void:
 	var trees := _trees.values()
 	for list: OvertimeRows in lists:
 		list._update() # of those that the game has just asked for
+	prediction._draw()
+	for list: OvertimeRows in lists:
+		list._add_predicted()
 	for list: OvertimeRows in lists:
 		list._show(_timeline)
 		if _is_resting():
@@ -540,6 +545,7 @@ func _show() -> void:
 		tree.emit()
 	for list: OvertimeRows in lists:
 		list._sweep()
+	prediction._messages.emit()
 
 
 func _predicted_tick() -> float:
@@ -589,6 +595,7 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	_heard_at = _now
 	_pinged_at = -INF
 	_keyframe_asked_at = -INF
+	prediction._welcomed(same_layout)
 	_bind_types() # also with the same tables: the description may be another
 	if not same_layout:
 		_rebind(is_other_game)
@@ -633,6 +640,7 @@ func _on_moved(match_id: String, game: String) -> void:
 	_last_message = 0
 	_members.clear()
 	roster = []
+	prediction._stop()
 	var trees := _trees.values()
 	for tree: _StateTree in trees:
 		tree.clear()
@@ -663,6 +671,9 @@ func _on_received(message: _Reader) -> void:
 		_clock.pong(message.bytes, pong, _now)
 	for text: int in message.list(message.root, _Reader.TEXTS):
 		_history.texts.define(message.u32(text, 0), message.text(text, 1))
+	var rules := message.child(message.root, _Reader.RULES)
+	if rules:
+		prediction._take_rules(message, rules)
 	_apply_roster(message)
 	for entry: int in message.list(message.root, _Reader.MESSAGES):
 		var number := message.u32(entry, 0)
@@ -673,6 +684,7 @@ func _on_received(message: _Reader) -> void:
 			_last_message = number
 			_unacked_bytes += data.size()
 			_ack_due = _ack_due or _unacked_bytes >= _ACK_BYTES
+			prediction._take_message(kind == MessageKind.GAME, data)
 			message_received.emit(kind, data, missed)
 
 
@@ -682,6 +694,7 @@ func _on_troubled(code: int, text: String) -> void:
 
 func _on_ended(code: int, text: String) -> void:
 	_running = false
+	prediction._stop()
 	if _earlier and code == _Code.REMOVED:
 		if _next_place == null or _next_place.error: # else that place follows, and the earlier seat still waits
 			_return_to_earlier(OvertimeError.new(text, 403, "refused"))
@@ -691,6 +704,7 @@ func _on_ended(code: int, text: String) -> void:
 	if _timeline:
 		_timeline.freeze()
 	_tell(_Phase.ENDED, _Next.JOIN if code < _Code.NORMAL or _Code.allows_join(code) else _Next.STOP, text, code)
+	prediction._messages.emit() # no frame may follow
 
 
 func _apply_roster(message: _Reader) -> void:
@@ -725,6 +739,7 @@ func _apply_frame(frame: _Reader) -> void:
 	_frame_at = _now
 	_has_played = true
 	var report := _quiet.arrived(completed, _now)
+	prediction._take_state(_quiet.resumed)
 	if _quiet.resumed:
 		_history.hold(completed - welcome.ticks_per_frame)
 	_ack_due = _ack_due or absi(completed - _acked_tick) >= _ACK_TICKS
@@ -802,10 +817,12 @@ func _send_input(sample: _InputLatch.Reading) -> void:
 	var was_repeating := _quiet.is_repeating()
 	_quiet.sampled(sample.controls)
 	if not _quiet.is_repeating() or not _connection.is_open():
-		_outbox.add_sample(_sampled_tick, sample.shown, sample.fraction, sample.controls)
 		_expect_frame()
+		if not _outbox.add_sample(_sampled_tick, sample.shown, sample.fraction, sample.controls):
+			return
 	elif not was_repeating:
 		_connection.send(_Writer.repeat(_outbox.newest_sample()))
+	prediction._take_sample(_sampled_tick, _outbox.newest_sample(), sample.controls)
 
 
 func _flush() -> void:

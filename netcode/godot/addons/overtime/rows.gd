@@ -37,6 +37,8 @@ var _screen: _Interpolator
 var _updated := 0 # the scene whose signals have been emitted
 var _known: Dictionary[int, OvertimeRow] = {} # between added and removed
 var _gone: Dictionary[int, Tracked] = {} # known, but not in the newest state
+var _aliases: Dictionary[int, int] = {} # by key: the provisional ids that confirmed rows keep
+var _has_overrides := false # it has taken those that the store had before
 var _receivers: Array = [] # the connections of added that have been told of the known rows
 var _listed := false # the game has called all()
 var _all: Array[OvertimeRow] = [] # what it gets during this frame; empty until it asks
@@ -92,7 +94,14 @@ func smooth(field: String) -> void:
 		_screen.smooth(_smoothed)
 
 
-## Turns on client-side prediction for the player's own row, which [code]is_mine(row)[/code] recognizes.
+## Returns the id by which the server knows a row, for a command. It differs only for a row that prediction has created
+## and the server has confirmed, which keeps its provisional id until it is removed.
+func server_id(id: int) -> int:
+	var key: Variant = _aliases.find_key(id)
+	return id if key == null else key
+
+
+## Predicts the player's own row, which [code]is_mine(row)[/code] recognizes, in place of the game's module.
 ## [code]step(row, before, controls)[/code] must change the row exactly as the game logic does in one tick;
 ## [code]before[/code] is the row one tick earlier. Check it with [OvertimeStepVectors].
 func predict(is_mine: Callable, step: Callable) -> void:
@@ -103,7 +112,7 @@ func predict(is_mine: Callable, step: Callable) -> void:
 	_searched = false
 
 
-## Turns prediction off. That also happens when the object of one of its callables is freed.
+## Drops the step function. That also happens when the object of one of its callables is freed.
 func stop_predicting() -> void:
 	_predictor = null
 	_mine = -1
@@ -135,6 +144,7 @@ func _restart() -> void:
 	_updated = 0
 	_known = {}
 	_gone = {}
+	_aliases = {}
 	_all = []
 	_copies = _SortedRows.new()
 	_copied = 0
@@ -190,16 +200,45 @@ func _update() -> void:
 			added.emit(_track(key))
 		elif has_changed_listener or key in _gone:
 			var old: PackedInt32Array = _gone[key].source if key in _gone else before[key]
-			var differs := _store.differs(key, old, _gone[key].texts if key in _gone else texts.get(key))
+			var old_texts: Variant = _gone[key].texts if key in _gone else texts.get(key)
+			var differs := old.is_empty() or _store.differs(key, old, old_texts) # empty if it was predicted
 			_gone.erase(key)
 			if differs:
-				changed.emit(_store.create(key, _type))
+				changed.emit(_create(key))
 	if _is_predicting():
 		_reconcile(keys)
 	if _gone and not _listed and _screen.blended.is_empty():
 		for key: int in _gone:
-			_screen.shown.erase(key)
+			if key not in _store.overrides.values:
+				_screen.shown.erase(key)
 		_sweep()
+
+
+## Has a new row of the server continue one that prediction has created.
+func _confirm(provisional: int, id: int) -> void:
+	if provisional not in _known or id in _known:
+		return
+	_known[id] = _known[provisional]
+	_known[id]._key = id
+	_known.erase(provisional)
+	_gone.erase(provisional)
+	_aliases[id] = provisional
+	_screen.invalid[id] = true
+
+
+## Emits added for the rows that prediction has created in this frame.
+func _add_predicted() -> void:
+	if _store == null or (_has_overrides and _store.overrides.changed.is_empty()):
+		return
+	var overrides := _store.overrides
+	var keys := overrides.changed.keys() if _has_overrides else overrides.values.keys()
+	_has_overrides = true
+	for key: int in keys:
+		if key not in _known and overrides.values.get(key):
+			_replay()
+			_gone[key] = Tracked.new() # so it lasts while it is on screen
+			_gone[key].row = _track(key)
+			added.emit(_known[key])
 
 
 ## Calls the new receivers of added for the known rows.
@@ -242,6 +281,7 @@ func _sweep() -> void:
 			_gone.erase(key)
 			_known.erase(key)
 			removed.emit(row)
+			_aliases.erase(key)
 
 
 func _show_prediction(tick: float, outbox: _Outbox, input: OvertimeControls, now: float, time: _MatchTime) -> void:
@@ -259,6 +299,12 @@ func _is_predicting() -> bool:
 func _rest(tick: int) -> void:
 	if _predictor:
 		_predictor.rest(tick)
+
+
+func _create(key: int) -> OvertimeRow:
+	var row := _store.create(key, _type)
+	row.id = _aliases.get(key, row.id)
+	return row
 
 
 ## Creates the object that stands for a row until it is removed.
@@ -318,7 +364,7 @@ func _copy(key: int) -> void:
 	if key not in _store.rows:
 		_copies.erase(key)
 		return
-	var row := _store.create(key, _type)
+	var row := _create(key)
 	var old: OvertimeRow = _copies.rows.get(key)
 	if old == null or key in _edited_copies or old.values != row.values or old.texts != row.texts:
 		row._edits = _edited_copies

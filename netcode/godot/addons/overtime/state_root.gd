@@ -16,7 +16,7 @@ var _input_class: GDScript
 var _me := &"" # the property with the player's own element
 
 
-## Turns prediction off. That also happens when the object of the step function is freed.
+## Drops the step function. That also happens when its object is freed.
 func stop_predicting() -> void:
 	_step = Callable()
 

@@ -47,6 +47,7 @@ var command: int
 var last_message: int
 
 var _description := {} # what the kinds do not tell about the types; see game/structs/typeinfo.go
+var _description_bytes: PackedByteArray
 
 
 func _init(message: _Reader, w: int) -> void:
@@ -69,8 +70,9 @@ func _init(message: _Reader, w: int) -> void:
 	last_message = message.u32(w, 17)
 	standby = message.text(w, 19)
 	redundancy = message.u8(w, 23)
+	_description_bytes = message.data(w, 24, _MAX_DESCRIPTION)
 	var json := JSON.new()
-	if json.parse(message.data(w, 24, _MAX_DESCRIPTION).get_string_from_utf8()) == OK and json.data is Dictionary:
+	if json.parse(_description_bytes.get_string_from_utf8()) == OK and json.data is Dictionary:
 		_description = json.data
 	var tables := message.list(w, 11)
 	if ticks_per_second == 0 or ticks_per_frame == 0 or tables.size() > _MAX_KINDS:

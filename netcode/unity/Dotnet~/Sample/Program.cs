@@ -11,7 +11,6 @@ match.StatusChanged += status => Console.WriteLine(status);
 new Mygame.Calls(match).ResultReceived += result => Console.WriteLine($"Winner: {result.Winner}");
 
 Mygame.State state = Mygame.State.Of(match);
-state.Predict(Movement.Step);
 
 match.Controls = () =>
 {

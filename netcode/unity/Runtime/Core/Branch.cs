@@ -128,7 +128,10 @@ namespace Overtime
             }
             foreach (RowSet set in Came)
             {
-                if (!candidates.Remove(permanent != null ? default : set.Identity, out Element? element)) continue;
+                var identity = set.Identity;
+                if (Table.Confirmed.TryGetValue(set.Key, out Element? predicted) && !candidates.ContainsKey(identity))
+                    identity.Id = predicted.Identity.Id;
+                if (!candidates.Remove(permanent != null ? default : identity, out Element? element)) continue;
                 (set.Element, element.IsKept) = (element, true);
             }
             candidates.Clear();

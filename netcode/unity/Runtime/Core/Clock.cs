@@ -34,6 +34,9 @@ namespace Overtime
         /// <summary>The value of a ping: milliseconds, and never 0.</summary>
         public static uint Ping(double now) => Math.Max(1, unchecked((uint)(long)(now * 1000)));
 
+        /// <summary>The input tick at a time since the last Advance.</summary>
+        public double? InputTickAt(double now) => InputTick + ((now - movedAt) * hz);
+
         /// <summary>Forgets the server's clock, because a new connection may lead to another node.</summary>
         public void Restart()
         {

@@ -39,6 +39,8 @@ namespace Overtime
     {
         private const int ReplySeconds = 5; // of a running round, after the server has acknowledged a command
 
+        private static readonly Task<bool> Certain = Task.FromResult(true);
+
         private readonly Match match;
         private readonly GameTypes? types;
         private readonly List<Pending> pending = new();
@@ -72,6 +74,7 @@ namespace Overtime
             };
             match.Ticked += Expire;
             match.MessageReceived += Receive;
+            match.Prediction.Messages.Predicted += ReceivePredicted;
         }
 
         /// <summary>Also ends the match as outdated instead of sending a command that has changed.</summary>
@@ -80,6 +83,13 @@ namespace Overtime
             (this.types = types).Register();
             match.BindTypes();
         }
+
+        /// <summary>
+        /// Whether the server has sent the message that is being handled. Read it in the handler, before any await. For
+        /// a message of SendPredicted that has come from prediction, it completes in a later Poll: with false if the
+        /// prediction was wrong, or has ended. For any other message it is true at once.
+        /// </summary>
+        public Task<bool> Confirmed { get; private set; } = Certain;
 
         /// <summary>Handles one of the game's messages.</summary>
         protected virtual void OnMessage(string type, JsonValue json) { }
@@ -155,10 +165,26 @@ namespace Overtime
             return null;
         }
 
+        private void ReceivePredicted((string Envelope, Task<bool> Confirmed) message)
+        {
+            if (match.IsAway(types)) return;
+            JsonValue json = JsonValue.Parse(message.Envelope);
+            Confirmed = message.Confirmed;
+            try
+            {
+                OnMessage(json["type"].Text, json["value"]);
+            }
+            finally
+            {
+                Confirmed = Certain;
+            }
+        }
+
         private void Receive(Message message)
         {
             if (match.IsAway(types)) return;
             foreach (Pending call in pending) call.IsDoubtful |= message.Missed > 0;
+            if (message.WasPredicted) return;
             JsonValue json = default;
             try
             {

@@ -31,7 +31,8 @@ namespace Overtime
         {
             for (GameTypes[] old = all; Array.IndexOf(old, this) < 0; old = all)
             {
-                Interlocked.CompareExchange(ref all, old.Append(this).ToArray(), old);
+                if (Interlocked.CompareExchange(ref all, old.Append(this).ToArray(), old) == old)
+                    RulesModule.Prepare(Game);
             }
         }
 

@@ -82,5 +82,11 @@ namespace Overtime
 
         /// <inheritdoc/>
         public Task DelayAsync(TimeSpan time) => Task.Delay(time);
+
+        internal async Task<byte[]> DownloadAsync(Uri url)
+        {
+            using HttpClient? own = shared == null ? new HttpClient() : null;
+            return await (shared ?? own!).GetByteArrayAsync(url).ConfigureAwait(false);
+        }
     }
 }

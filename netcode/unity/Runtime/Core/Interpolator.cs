@@ -58,6 +58,7 @@ namespace Overtime
             Rows.Reserve(known.Length);
             foreach (int slot in invalid) isPlanned &= Rows.Has(slot) || !store.At(slot, from.Number).Exists;
             isPlanned &= !loadsAll && from.Number == scene && isBlending == (to != null);
+            isPlanned &= !store.Overrides.HasNewModes;
             if (!isPlanned) Move(0);
 
             for (int slot = 0; loadsAll && slot < known.Length; slot++) Load(store, known, slot, from.Number);
@@ -67,6 +68,7 @@ namespace Overtime
                 foreach (int slot in changes) Load(store, known, slot, from.Number);
             }
             foreach (int slot in invalid) Load(store, known, slot, from.Number);
+            foreach (int slot in store.Overrides.Changed) Load(store, known, slot, from.Number);
             invalid.Clear();
             Rows.Commit();
             (scene, isBlending, Rows.IsEdited) = (from.Number, to != null, false);
@@ -80,8 +82,10 @@ namespace Overtime
         {
             RowVersion row = store.At(slot, number);
             bool isWanted = known[slot] || Rows.Touched != null; // a tree shows even the shortest-lived rows
-            if (isWanted && row.Exists) Rows.Load(slot, store.Key(slot), row);
-            else Rows.Include(slot, false);
+            OverrideMode mode = isWanted ? store.Overrides[slot] : OverrideMode.Hidden;
+            if (mode == OverrideMode.Shown) Rows.LoadOverride(slot, store);
+            if (mode == OverrideMode.Interpolated && row.Exists) Rows.Load(slot, store.Key(slot), row);
+            else Rows.Include(slot, mode == OverrideMode.Shown);
         }
 
         /// <summary>Finds the fields that move. Only rows that the next or the newest scene changed have any.</summary>
@@ -94,7 +98,7 @@ namespace Overtime
             foreach (int slot in store.Changes(next, next))
             {
                 RowVersion to = store.At(slot, next);
-                if (!Rows.Has(slot) || !to.Exists) continue;
+                if (!Rows.Has(slot) || !to.Exists || store.Overrides[slot] != OverrideMode.Interpolated) continue;
                 if (isBlending) PlanBlend(slot, store.At(slot, scene).Data, to.Data, frames);
                 else PlanExtrapolation(slot, to.Data);
             }

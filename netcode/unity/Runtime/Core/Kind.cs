@@ -40,6 +40,9 @@ namespace Overtime
         /// <summary>Whether the field holds a text.</summary>
         public bool IsText => (flags & 8) != 0;
 
+        /// <summary>As on the wire.</summary>
+        internal int Flags => flags;
+
         /// <summary>Reduces a difference: the short way round if the field wraps.</summary>
         internal int Difference(int d) => d << shift >> shift;
 

@@ -45,6 +45,7 @@ namespace Overtime
         {
             this.options = options ?? new MatchOptions();
             Callbacks = new Callbacks(this.options.OnException);
+            Prediction = new Prediction(this);
             connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
             if (place.Issuer is { ChosenVersion: > 0 } issuer) ClientVersion = issuer.ChosenVersion;
             if (this.options.Replaces is Match old) Replace(old);
@@ -237,10 +238,13 @@ namespace Overtime
                 timeline?.Advance(Now);
                 Flush();
                 for (int i = 0; i < watched.Count; i++) watched[i].Update(); // those that the game has just asked for
+                Prediction.Draw();
+                for (int i = 0; i < watched.Count; i++) watched[i].AddPredicted();
                 for (int i = 0; i < watched.Count; i++) watched[i].Show();
                 UpdateTrees(latest: false);
                 RaiseTreeEvents();
                 for (int i = 0; i < watched.Count; i++) watched[i].Sweep();
+                Prediction.Messages.Raise(Callbacks);
                 EndIfMisfit();
                 History?.Collect();
             }
@@ -285,8 +289,10 @@ namespace Overtime
             if (!sameSeat && previous != null) Outbox.ClearCommands();
             if (!sameSeat) latch.Discard();
             Outbox.Restart(welcome, sameSeat);
-            if (previous == null || !welcome.SameLayout(previous)) Rebuild(welcome);
-            else if (welcome.Epoch != previous.Epoch) state!.Reset(); // another node starts with keyframes
+            bool sameLayout = previous != null && welcome.SameLayout(previous);
+            Prediction.Welcomed(sameLayout);
+            if (!sameLayout) Rebuild(welcome);
+            else if (welcome.Epoch != previous!.Epoch) state!.Reset(); // another node starts with keyframes
             BindTypes(); // also with the same tables: the description may be another
             state!.Resume();
             timeline!.Restart();
@@ -318,6 +324,7 @@ namespace Overtime
                 Table text = message.Element(Slot.Texts, i);
                 History!.Texts.Define(text.U32(0), text.Text(1));
             }
+            if (message.Has(Slot.Rules)) Prediction.TakeRules(message.Child(Slot.Rules));
             if (roster.Apply(message)) Callbacks.Raise(RosterChanged, Roster);
             for (int i = 0, n = message.Count(Slot.Messages, Limits.Messages); i < n && connection.IsOpen; i++)
             {
@@ -332,6 +339,7 @@ namespace Overtime
             (state, History, timeline, clock, quiet, roster) = (null, null, null, null, new(1, 1), new());
             (lastMessage, unackedBytes, ackDue, IsRunning, Time) = (0, 0, false, false, new());
             Outbox.Clear();
+            Prediction.Stop();
             BindTypes();
             foreach (StateTree tree in trees) tree.Clear();
             foreach (Rows rows in watched)
@@ -349,8 +357,12 @@ namespace Overtime
         void IConnectionOwner.Troubled(int code, string text) =>
             Tell(new Status(Welcome == null ? Phase.Connecting : Phase.Reconnecting, NextStep.Connect, text, code));
 
-        void IConnectionOwner.Ended(int code, string text) =>
+        void IConnectionOwner.Ended(int code, string text)
+        {
+            Prediction.Stop();
             Tell(new Status(Phase.Ended, CloseCode.AllowsJoin(code) ? NextStep.Join : NextStep.Stop, text, code));
+            Prediction.Messages.Raise(Callbacks); // no Poll may follow
+        }
 
         internal void Warn(string text) =>
             Callbacks.Call(options.OnWarning ?? Console.Error.WriteLine, "overtime: " + text);
@@ -373,6 +385,7 @@ namespace Overtime
             var delivered = new Message((MessageKind)message.U8(1), data, number - lastMessage - 1);
             (lastMessage, unackedBytes) = (number, unackedBytes + data.Length);
             ackDue |= unackedBytes >= AckBytes;
+            delivered.WasPredicted = delivered.Kind == MessageKind.Game && Prediction.TakeMessage(data);
             Callbacks.Raise(MessageReceived, delivered);
         }
 
@@ -390,6 +403,7 @@ namespace Overtime
             (frameAt, hasPlayed) = (Now, true);
             connection.Progressed(state.Tick);
             bool report = quiet.Arrived(state.Tick, Now);
+            Prediction.TakeState(quiet.Resumed);
             if (quiet.Resumed) History!.Hold(state.Tick - (uint)Welcome!.TicksPerFrame);
             History!.Push(state);
             timeline!.Arrived(state.Tick, Now);
@@ -449,10 +463,12 @@ namespace Overtime
             if (quiet.IsRepeating && connection.IsOpen)
             {
                 if (!wasRepeating) connection.Send(writer.Repeat(Outbox.NewestSample));
+                (sample.Number, sample.Controls) = (Outbox.NewestSample, Outbox.ForServer(sample.Input));
+                Prediction.TakeSample(sample);
                 return;
             }
             ExpectFrame();
-            Outbox.Add(sample);
+            if (Outbox.Add(sample)) Prediction.TakeSample(Outbox.Samples[^1]);
         }
 
         private void Observe(Controls input)

@@ -1,6 +1,7 @@
 #nullable enable
 using System;
 using System.Diagnostics;
+using System.Threading.Tasks;
 
 namespace Overtime
 {
@@ -12,6 +13,12 @@ namespace Overtime
 
         /// <summary>Starts to connect to an address; by default with a <see cref="DotNetSocket"/>.</summary>
         public Func<Uri, ISocket> CreateSocket { get; set; } = url => new DotNetSocket(url);
+
+        /// <summary>
+        /// Downloads the game's map, for prediction; by default with the <see cref="DotNetHttp"/> of the server that
+        /// has issued the place, or a new one.
+        /// </summary>
+        public Func<Uri, Task<byte[]>>? Download { get; set; }
 
         /// <summary>Whether the client opens redundant connections when it sees packet loss; by default true.</summary>
         public bool Redundancy { get; set; } = true;

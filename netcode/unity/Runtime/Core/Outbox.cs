@@ -36,7 +36,13 @@ namespace Overtime
         public List<Sample> Samples => samples;
 
         /// <summary>The input that the server has answered last.</summary>
-        public Controls Answered { get; private set; }
+        public Controls Answered => LastAnswered.Input;
+
+        /// <summary>Its sample, which has the number 0 if there is none.</summary>
+        public Sample LastAnswered { get; private set; }
+
+        /// <summary>Buttons that the server gets in addition to the player's.</summary>
+        public ushort Buttons { get; set; }
 
         /// <summary>The number of the newest sample.</summary>
         public uint NewestSample => answeredSample + (uint)samples.Count;
@@ -52,11 +58,13 @@ namespace Overtime
         /// <summary>Whether the command that made AddedCommands this number has left the outbox.</summary>
         public bool IsAnswered(long number) => number <= AddedCommands - commands.Count;
 
-        /// <summary>Numbers and queues a sample. It is dropped if the server has long stopped answering.</summary>
-        public void Add(Sample sample)
+        /// <summary>Numbers and queues a sample. Returns false if the server has long stopped answering.</summary>
+        public bool Add(Sample sample)
         {
             sample.Number = answeredSample + (uint)samples.Count + 1;
-            if (samples.Count < MaxSamples) samples.Add(Mapped(sample));
+            if (samples.Count == MaxSamples) return false;
+            samples.Add(Mapped(sample));
+            return true;
         }
 
         /// <summary>Rearranges all input for the server, or sends it as it is if the map is null.</summary>
@@ -64,6 +72,13 @@ namespace Overtime
         {
             inputMap = map;
             for (int i = 0; i < samples.Count; i++) samples[i] = Mapped(samples[i]);
+        }
+
+        /// <summary>Returns input as the server gets it.</summary>
+        public Controls ForServer(Controls input)
+        {
+            Controls c = inputMap?.Apply(input) ?? input;
+            return new Controls(c.Axis0, c.Axis1, c.Axis2, c.Axis3, (ushort)(c.Buttons | Buttons));
         }
 
         public bool TryAdd(ReadOnlySpan<byte> command)
@@ -77,7 +92,7 @@ namespace Overtime
         public void Acknowledge(uint sample, uint command)
         {
             int n = (int)Math.Clamp((long)sample - answeredSample, 0, samples.Count);
-            if (n > 0) Answered = samples[n - 1].Input;
+            if (n > 0) LastAnswered = samples[n - 1];
             samples.RemoveRange(0, n);
             (answeredSample, sentSamples) = (Math.Max(answeredSample, sample), Math.Max(0, sentSamples - n));
 
@@ -92,7 +107,11 @@ namespace Overtime
         public void Restart(Welcome welcome, bool sameSeat)
         {
             if (sameSeat) Acknowledge(welcome.Sample, welcome.Command);
-            if (!sameSeat || answeredSample != welcome.Sample) samples.Clear();
+            if (!sameSeat || answeredSample != welcome.Sample)
+            {
+                samples.Clear();
+                LastAnswered = default;
+            }
             (answeredSample, answeredCommand) = (welcome.Sample, welcome.Command);
             sentSamples = sentCommands = 0;
         }
@@ -105,7 +124,7 @@ namespace Overtime
         {
             samples.Clear();
             commands.Clear();
-            (Answered, sentSamples, sentCommands) = (default, 0, 0);
+            (LastAnswered, sentSamples, sentCommands) = (default, 0, 0);
         }
 
         /// <summary>The next message with samples, possibly none, and acknowledgements.</summary>
@@ -128,7 +147,7 @@ namespace Overtime
 
         private Sample Mapped(Sample sample)
         {
-            sample.Controls = inputMap?.Apply(sample.Input) ?? sample.Input;
+            sample.Controls = ForServer(sample.Input);
             return sample;
         }
     }

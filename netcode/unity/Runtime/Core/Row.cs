@@ -15,7 +15,7 @@ namespace Overtime
         internal Row(RowList list, int slot) => (this.list, this.slot) = (list, slot);
 
         /// <summary>Identifies the row within its kind for as long as it exists.</summary>
-        public uint Id => RowStore.IdOf(list.Keys[slot]);
+        public uint Id => list.IdAt(slot);
 
         /// <summary>Selects the key of an element from <see cref="Id"/>, in a game written with structs.</summary>
         public uint KeyMask => list.Kind.KeyMask;

@@ -21,6 +21,9 @@ namespace Overtime
         /// <summary>Binds the fields of a generated type; null without one.</summary>
         internal readonly FieldMap? Map;
 
+        /// <summary>By slot: the provisional ids that confirmed rows keep.</summary>
+        internal Dictionary<int, uint>? Aliases;
+
         private readonly List<long> toggled = new(); // handles of rows that have joined or left since Commit
         private bool[] included = Array.Empty<bool>();
         private int[] order = Array.Empty<int>(), spare = Array.Empty<int>(); // slots by position
@@ -44,6 +47,9 @@ namespace Overtime
         internal int Column(int field) => Map?.Column(field) ?? (field < Width ? field : -1);
 
         internal Row At(int slot) => new(this, slot);
+
+        internal uint IdAt(int slot) =>
+            Aliases != null && Aliases.TryGetValue(slot, out uint id) ? id : RowStore.IdOf(Keys[slot]);
 
         internal int SlotAt(int index) => order[index];
 
@@ -106,6 +112,22 @@ namespace Overtime
             if (differs) Touch(slot);
             Include(slot, true);
             return differs;
+        }
+
+        /// <summary>Sets a row to its override, with the server's texts. It does not include the row.</summary>
+        internal void LoadOverride(int slot, RowStore store)
+        {
+            RowVersion newest = store.Newest(slot);
+            store.Overrides.Values(slot).CopyTo(Values.AsSpan(slot * Width));
+            foreach (int f in Kind.TextFields)
+            {
+                int at = (slot * Width) + f;
+                Values[at] = 0;
+                if (newest.Exists) Texts[at] = newest.Text(f);
+                else if (Keys[slot] != store.Key(slot)) Texts[at] = null;
+            }
+            Keys[slot] = store.Key(slot);
+            Touch(slot);
         }
 
         internal void Copy(int slot, RowList from, int fromSlot)

@@ -28,10 +28,16 @@ namespace Overtime
         private Change[] log = Array.Empty<Change>(); // a ring of the positions from tail to head
         private long tail, head, scene;
 
-        public RowStore(Kind kind, Texts texts) =>
+        public RowStore(Kind kind, Texts texts)
+        {
             (Kind, this.texts, newest, undo) = (kind, texts, new RowVersions(kind), new RowVersions(kind));
+            Overrides = new Overrides(kind);
+        }
 
         public Kind Kind { get; }
+
+        /// <summary>A row keeps its slot while it is overridden, even if no scene has it.</summary>
+        public Overrides Overrides { get; }
 
         /// <summary>The number of slots, used or not.</summary>
         public int Capacity => slots.Length;
@@ -86,27 +92,38 @@ namespace Overtime
             for (long end = starts[oldest % History.Size]; tail < end; tail++)
             {
                 int slot = log[Index(tail)].Slot;
-                if (newest.Exists[slot] || slots[slot].LastChange != tail || slots[slot].IsExpired) continue;
-                slots[slot].IsExpired = true;
-                expired.Add(slot);
+                if (!newest.Exists[slot] && slots[slot].LastChange == tail) Expire(slot);
             }
         }
 
         /// <inheritdoc cref="History.Collect"/>
         public void Collect()
         {
+            Overrides.Settle();
             if (expired.Count == 0) return;
             foreach (int slot in expired)
             {
                 slots[slot].IsExpired = false;
                 if (newest.Exists[slot] || slots[slot].LastChange >= tail) continue; // the id is in use again
+                if (Overrides[slot] != OverrideMode.Interpolated) continue;
                 slotByKey.Remove(Key(slot));
                 free.Push(slot);
             }
             expired.Clear();
         }
 
-        /// <summary>Returns the slot for a row, which must be put next.</summary>
+        /// <summary>Returns the slot of the first row with an id, or -1.</summary>
+        public int Find(uint id) => slotByKey.TryGetValue((long)id << RankBits, out int slot) ? slot : -1;
+
+        /// <summary>Ends the override of a row, if it has one.</summary>
+        public void Release(int slot)
+        {
+            if (slot < 0 || Overrides[slot] == OverrideMode.Interpolated) return;
+            Overrides.Set(slot, OverrideMode.Interpolated);
+            Expire(slot);
+        }
+
+        /// <summary>Returns the slot for a row, which must be put or overridden next.</summary>
         public int Open(uint id, int rank)
         {
             long key = ((long)id << RankBits) + rank;
@@ -159,6 +176,12 @@ namespace Overtime
                     newest.Texts[at] = texts[newest.Data[at]];
                 }
             }
+        }
+
+        private void Expire(int slot)
+        {
+            if (!slots[slot].IsExpired) expired.Add(slot);
+            slots[slot].IsExpired = true;
         }
 
         private int Index(long position) => (int)(position & (log.Length - 1));

@@ -25,6 +25,7 @@ namespace Overtime
         private Action<Row>? added;
         private RowPredictor? predictor;
         private bool isMisfitReported;
+        private bool hasOverrides; // it has taken those that the store had before
         private bool updated;
         private bool drawn; // the game has asked for the rows on screen
 
@@ -75,6 +76,8 @@ namespace Overtime
         /// <summary>Whether a tree of the state owns this list.</summary>
         internal bool IsOfTree { get; private set; }
 
+        internal bool HasStepFunction => predictor != null && store != null;
+
         internal RowStore? Store => store;
 
         internal RowList OnScreen
@@ -99,13 +102,27 @@ namespace Overtime
             if (smoothed.Add(field)) screen.Smooth(smoothed);
         }
 
-        /// <summary>Turns on client-side prediction for the player's own row.</summary>
+        /// <summary>
+        /// Returns the id by which the server knows a row, for a command. It differs only for a row that prediction has
+        /// created and the server has confirmed, which keeps its provisional id until it is removed.
+        /// </summary>
+        public uint ServerId(uint id)
+        {
+            if (latest.Aliases == null) return id;
+            foreach (var (slot, alias) in latest.Aliases)
+            {
+                if (alias == id) return RowStore.IdOf(store!.Key(slot));
+            }
+            return id;
+        }
+
+        /// <summary>Predicts the player's own row with a step function, in place of the game's module.</summary>
         /// <param name="isMine">Recognizes that row.</param>
         /// <param name="step">The game logic's movement for one tick; check it with <see cref="StepVectors"/>.</param>
         public void Predict(Func<Row, bool> isMine, StepFunction step) =>
             predictor = new RowPredictor(match, isMine, step);
 
-        /// <summary>Turns prediction off, for example before the scene that owns its functions ends.</summary>
+        /// <summary>Drops the step function, for example before the scene that owns its functions ends.</summary>
         public void StopPredicting() => predictor = null;
 
         /// <summary>Hands the list to a tree, and returns the newest rows or those on screen.</summary>
@@ -177,10 +194,34 @@ namespace Overtime
             if (!drawn) Sweep();
         }
 
+        /// <summary>Has a new row of the server continue one that prediction has created.</summary>
+        internal void Confirm(uint provisional, uint id)
+        {
+            if (store == null || IsOfTree) return;
+            (int from, int to) = (store.Find(provisional), store.Open(id, 0));
+            Reserve();
+            if (from < 0 || !known[from] || known[to]) return;
+            (known[from], known[to]) = (false, true);
+            screen.Rows.Aliases = latest.Aliases ??= new Dictionary<int, uint>();
+            latest.Aliases[to] = provisional;
+            screen.Invalidate(to);
+        }
+
+        /// <summary>Raises Added for the rows that prediction has created in this frame.</summary>
+        internal void AddPredicted()
+        {
+            if (!drawn || store == null || IsOfTree) return;
+            Reserve();
+            for (int slot = 0; !hasOverrides && slot < store.Capacity; slot++) AddPredicted(slot);
+            hasOverrides = true;
+            foreach (int slot in store.Overrides.Changed) AddPredicted(slot);
+        }
+
         /// <summary>Computes the rows on screen.</summary>
         internal void Show()
         {
             if (!drawn || store == null) return;
+            Reserve();
             screen.Show(match.History!, store, known, match.ShownTick, match.Welcome!.TicksPerFrame);
             if (predictor?.Show(screen.Rows) is >= 0 and int slot) screen.Invalidate(slot);
         }
@@ -198,9 +239,26 @@ namespace Overtime
                 if (!known[slot] || latest.Has(slot) || (kept > 0 && gone[kept - 1] == gone[i])) continue;
                 known[slot] = screen.Rows.Has(slot);
                 if (known[slot]) gone[kept++] = gone[i];
-                else Raise(Removed, latest, slot);
+                else Remove(slot);
             }
             gone.RemoveRange(kept, gone.Count - kept);
+        }
+
+        private void AddPredicted(int slot)
+        {
+            if (store!.Overrides[slot] != OverrideMode.Shown || latest.Has(slot)) return;
+            latest.LoadOverride(slot, store); // for its events
+            if (known[slot]) return;
+            known[slot] = true;
+            gone.Add(RowStore.Handle(store.Key(slot), slot)); // so it lasts while it is on screen
+            screen.Invalidate(slot);
+            Raise(added, latest, slot);
+        }
+
+        private void Remove(int slot)
+        {
+            Raise(Removed, latest, slot);
+            latest.Aliases?.Remove(slot);
         }
 
         private int[] KnownSlots() =>

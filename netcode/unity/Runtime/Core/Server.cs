@@ -52,6 +52,8 @@ namespace Overtime
         /// <summary>The version that the program has set; 0 if the generated types decide.</summary>
         internal uint ChosenVersion => session.ClientVersion;
 
+        internal IHttp Http => session.Http;
+
         /// <summary>Identifies the guest. A call that needs a player creates one if it is empty or expired.</summary>
         public string GuestToken { get => session.Guest; set => session.Guest = value; }
 

@@ -47,14 +47,15 @@ namespace Overtime
     {
         public const uint RootKey = 1;
 
-        private const int RankBits = 4, KeyBits = 30; // with the rank
+        private const int RankBits = 4, KeyBits = 31; // with the rank
+        private const int ProvisionalBit = 26; // in a key; in an id, it is the highest
 
         private readonly Dictionary<long, RowSet> sets = new();
         private readonly Dictionary<uint, RowGroup> groups = new();
         private readonly List<RowSet> touched = new();
         private readonly List<Branch> unsettled = new();
         private readonly RowList[] lists;
-        private readonly long keyMask;
+        private readonly uint keyMask;
         private readonly (int Part, Column? Column) parent, position;
         private uint player;
 
@@ -64,7 +65,7 @@ namespace Overtime
             Layout layout = binding.Layout;
             Parts = layout.Parts.Select(kind => match.Watch(kind.Name, null)).ToArray();
             lists = Array.ConvertAll(Parts, rows => rows.Follow(isLatest));
-            keyMask = ((layout.Parts[0].KeyMask + 1L) << RankBits) - 1;
+            keyMask = layout.Parts[0].KeyMask;
             parent = layout.Columns.GetValueOrDefault("$in");
             position = layout.Columns.GetValueOrDefault(binding.Packed != null ? "$end" : "$at");
             Children = binding.Children.Select(c => new StateTable(c.Binding, match, isLatest, events)).ToArray();
@@ -86,6 +87,9 @@ namespace Overtime
         /// <summary>A buffer for <see cref="Branch"/>: the elements that new rows may continue.</summary>
         public Dictionary<(StateValue, StateValue), Element> Candidates { get; } = new();
 
+        /// <summary>Until the next update: the predicted elements that new rows continue, by their key.</summary>
+        public Dictionary<long, Element> Confirmed { get; } = new();
+
         public IEnumerable<StateTable> All => Children.SelectMany(child => child.All).Prepend(this);
 
         public static int End(RowSet set) => (int)(set.Order >> KeyBits);
@@ -102,7 +106,16 @@ namespace Overtime
             }
             foreach (Branch branch in unsettled) branch.Settle();
             unsettled.Clear();
+            Confirmed.Clear();
             foreach (StateTable child in Children) child.Update(ownNumber);
+        }
+
+        /// <summary>Has a new row of the server continue the element of one that prediction has created.</summary>
+        public void Confirm(RowStore store, uint provisional, uint id)
+        {
+            foreach (StateTable child in Children) child.Confirm(store, provisional, id);
+            if (Parts[0].Store == store && sets.GetValueOrDefault(KeyOf(provisional) << RankBits)?.Element is { } kept)
+                Confirmed[KeyOf(id) << RankBits] = kept;
         }
 
         /// <summary>Has a branch show the rows that have a parent.</summary>
@@ -159,6 +172,8 @@ namespace Overtime
             ? value.Read(lists[value.Part], slot * lists[value.Part].Width)
             : default;
 
+        private uint KeyOf(uint id) => (id & keyMask) | (id >> 31 << ProvisionalBit);
+
         private void Consider(Element? element)
         {
             if (element == null || !Binding.Type.IsMine) return;
@@ -171,7 +186,8 @@ namespace Overtime
             RowList list = lists[part];
             foreach (int slot in list.Touched!)
             {
-                long key = list.Keys[slot] & keyMask;
+                long rank = list.Keys[slot] & ((1 << RankBits) - 1);
+                long key = (KeyOf(RowStore.IdOf(list.Keys[slot])) << RankBits) + rank;
                 if (!sets.TryGetValue(key, out RowSet? set))
                 {
                     if (!list.Has(slot)) continue;
@@ -199,7 +215,7 @@ namespace Overtime
                 if (Array.TrueForAll(set.Slots, slot => slot < 0)) sets.Remove(set.Key);
                 return;
             }
-            uint parentKey = Number(parent, set, RootKey), at = Number(position, set, 0);
+            uint parentKey = KeyOf(Number(parent, set, RootKey)), at = Number(position, set, 0);
             long order = ((long)at << KeyBits) | set.Key;
             Container container = Binding.Layout.Container;
             StateValue key = Binding.Key != null ? Read(Binding.Key, set) : new(container == Container.Array ? at : 0);

@@ -30,6 +30,8 @@ namespace Overtime
 
         public StateRoot Root { get; }
 
+        public bool HasStepFunction => step != null && table != null;
+
         /// <summary>Binds the types to the welcome. The tree keeps its content until the new state is there.</summary>
         public void Bind()
         {
@@ -96,6 +98,9 @@ namespace Overtime
             }
             events.EndUpdate();
         }
+
+        /// <inheritdoc cref="StateTable.Confirm"/>
+        public void Confirm(RowStore store, uint provisional, uint id) => table?.Confirm(store, provisional, id);
 
         public void Raise() => events.Raise(match.Callbacks);
 

@@ -65,6 +65,9 @@ namespace Overtime
         /// <inheritdoc cref="Rows.Smooth"/>
         public void Smooth(string field) => rows.Smooth(field);
 
+        /// <inheritdoc cref="Rows.ServerId"/>
+        public uint ServerId(uint id) => rows.ServerId(id);
+
         /// <inheritdoc cref="Rows.Predict"/>
         public void Predict(Func<T, bool> isMine, StepFunction<T> step) =>
             rows.Predict(row => isMine(Read(row)), Untyped(step));

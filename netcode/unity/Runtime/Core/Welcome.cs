@@ -20,6 +20,7 @@ namespace Overtime
 
         /// <summary>What the kinds do not tell about the game's types; see game/structs/typeinfo.go.</summary>
         internal readonly JsonValue Description;
+        internal readonly byte[] DescriptionBytes;
 
         /// <summary>The types that <see cref="Contract"/> compares, by path; null if the server does not say.</summary>
         internal readonly Dictionary<string, string>? Types;
@@ -35,9 +36,10 @@ namespace Overtime
             if (TicksPerSecond == 0 || TicksPerFrame == 0) throw new InvalidDataException("the tick rate is 0");
             Tables = new Kind[w.Count(11, Limits.Kinds)];
             for (int i = 0; i < Tables.Length; i++) Tables[i] = Kind.Read(w.Element(11, i));
+            DescriptionBytes = w.Bytes(24, int.MaxValue).ToArray();
             try
             {
-                if (w.Has(24)) Description = JsonValue.Parse(Encoding.UTF8.GetString(w.Bytes(24, int.MaxValue)));
+                if (w.Has(24)) Description = JsonValue.Parse(Encoding.UTF8.GetString(DescriptionBytes));
             }
             catch (FormatException)
             {
@@ -124,6 +126,9 @@ namespace Overtime
 
         /// <summary>Whether they only watch.</summary>
         public bool IsSpectator => (flags & 4) != 0;
+
+        /// <summary>As on the wire.</summary>
+        internal int Flags => flags;
     }
 
     /// <summary>Who has sent a reliable message.</summary>
@@ -157,5 +162,8 @@ namespace Overtime
         /// How many earlier messages were lost: a server keeps a bounded number for an absent player.
         /// </summary>
         public uint Missed { get; }
+
+        /// <summary>Whether prediction has delivered it to the generated Calls already.</summary>
+        internal bool WasPredicted { get; set; }
     }
 }

@@ -27,6 +27,7 @@ namespace Overtime
             options ??= new MatchOptions();
             options.OnException ??= Debug.LogException;
             options.OnWarning ??= Debug.LogWarning;
+            options.Download ??= UnityHttp.DownloadAsync;
 #if UNITY_WEBGL && !UNITY_EDITOR
             options.CreateSocket = url => new BrowserSocket(url);
 #endif

@@ -1,6 +1,7 @@
 #nullable enable
 using System;
 using System.Diagnostics;
+using System.IO;
 using System.Text;
 using System.Threading.Tasks;
 using UnityEngine;
@@ -23,6 +24,23 @@ namespace Overtime
                 if (request.Follow(status, location) is not { } next) return (status, body);
                 request = next;
             }
+        }
+
+        internal static Task<byte[]> DownloadAsync(Uri url)
+        {
+            var request = new UnityWebRequest(url, "GET")
+            {
+                downloadHandler = new DownloadHandlerBuffer(),
+                timeout = 100,
+            };
+            var done = new TaskCompletionSource<byte[]>();
+            request.SendWebRequest().completed += _ =>
+            {
+                if (request.result == UnityWebRequest.Result.Success) done.SetResult(request.downloadHandler.data);
+                else done.SetException(new IOException(request.error));
+                request.Dispose();
+            };
+            return done.Task;
         }
 
         private static Task<(int Status, string Body, string? Location)> SendOnceAsync(HttpHop hop)

@@ -19,7 +19,6 @@ public sealed class StarterField : MonoBehaviour
         state = shown;
         state.Players.ItemAdded += AddPlayer;
         state.Coins.ItemAdded += AddCoin;
-        state.Predict(Movement.Step);
     }
 
     private static Vector3 ToWorld(double x, double y) => new((float)(x / 100) - 5, 6 - (float)(y / 100), 0);

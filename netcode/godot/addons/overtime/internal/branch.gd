@@ -139,6 +139,8 @@ func _find_kept(arrivals: Array) -> void:
 		candidates[[] if _permanent else [element.id, element.key]] = element
 	for row_set: Table.RowSet in arrivals:
 		var identity := [] if _permanent else [row_set.id, row_set.entry]
+		if identity and row_set.key in table.confirmed and identity not in candidates:
+			identity[0] = table.confirmed[row_set.key].id
 		if identity in candidates:
 			row_set.element = candidates[identity]
 			row_set.element.is_kept = true

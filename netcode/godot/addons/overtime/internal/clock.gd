@@ -68,6 +68,11 @@ func arrived(tick: int, now: float) -> void:
 	_jitter = clampf(_jitter + step * JITTER_GAIN, MIN_JITTER, MAX_JITTER)
 
 
+## The input tick at a time since the last [method advance].
+func input_tick_at(now: float) -> float:
+	return input_tick + (now - _moved_at) * _hz
+
+
 func advance(now: float) -> void:
 	var passed := (now - _moved_at) * _hz
 	_moved_at = now

@@ -58,6 +58,20 @@ func smooth(names: PackedStringArray) -> void:
 
 func show(timeline: Timeline) -> void:
 	var scene := timeline.from.number
+	var overrides := _store.overrides
+	if overrides.changed:
+		invalid.merge(overrides.changed)
+		_is_planned = _is_planned and not overrides.has_new_ids
+	if scene != _scene or _is_blending != (timeline.to != null) or not _is_planned or invalid:
+		_reload(timeline)
+	if _rows:
+		_move(timeline.fraction() if _is_blending else clampf(timeline.frames(), 0, MAX_EXTRAPOLATION))
+	if overrides.moved:
+		_move_overridden()
+
+
+func _reload(timeline: Timeline) -> void:
+	var scene := timeline.from.number
 	var outdated := {}
 	if scene != _scene or _history.newest.number != _newest:
 		_newest = _history.newest.number
@@ -71,20 +85,20 @@ func show(timeline: Timeline) -> void:
 	_scene = scene
 	_is_blending = timeline.to != null
 	if outdated:
-		_load(outdated)
+		_load(outdated, is_followed)
 	if invalid:
-		_load(invalid)
+		_load(invalid, false)
 		invalid.clear()
 	if not _is_planned:
 		_stop()
 		_plan(timeline.frames())
-	if _rows:
-		_move(timeline.fraction() if _is_blending else clampf(timeline.frames(), 0, MAX_EXTRAPOLATION))
 
 
 ## Returns a dictionary with the keys of all rows that may be on screen.
 func _all() -> Dictionary:
-	return {}.merged(shown.rows).merged(_store.rows).merged(_past) if is_followed else _known
+	if not is_followed:
+		return _known
+	return {}.merged(shown.rows).merged(_store.rows).merged(_past).merged(_store.overrides.values)
 
 
 func _create(key: int) -> OvertimeRow:
@@ -95,12 +109,17 @@ func _create(key: int) -> OvertimeRow:
 	return row
 
 
-func _load(keys: Dictionary) -> void:
+func _load(keys: Dictionary, keeps_overridden: bool) -> void:
 	var newest := _store.rows
 	var has_texts := not _store.text_fields.is_empty()
-	if is_followed:
-		loaded.merge(keys)
+	var overridden := _store.overrides.values
 	for key: int in keys:
+		if key in overridden:
+			if not keeps_overridden or has_texts or key not in shown.rows:
+				_load_override(key)
+			continue
+		if is_followed:
+			loaded[key] = true
 		var source: PackedInt32Array = _past[key] if key in _past else newest.get(key, Channel.ABSENT)
 		if source.is_empty() or not (is_followed or key in _known):
 			shown.erase(key)
@@ -112,6 +131,26 @@ func _load(keys: Dictionary) -> void:
 		if key not in shown.rows:
 			shown.put(key, row)
 			_is_planned = false
+
+
+func _load_override(key: int) -> void:
+	if is_followed:
+		loaded[key] = true
+	if _store.overrides.values[key].is_empty() or not (is_followed or key in _known):
+		shown.erase(key)
+		return
+	if key not in shown.rows:
+		shown.put(key, _create(key) if is_followed else _known[key])
+	_store.fill_override(shown.rows[key], key)
+
+
+func _move_overridden() -> void:
+	var on_screen := shown.rows
+	for key: int in _store.overrides.moved:
+		if key in on_screen:
+			_store.fill_override(on_screen[key], key)
+	if is_followed:
+		moved.merge(_store.overrides.moved)
 
 
 ## Finds the fields that move. Only rows that the next or the newest scene has changed have any.
@@ -129,7 +168,10 @@ func _plan(frames: float) -> void:
 	var next := _scene + int(_is_blending)
 	var before := _store.changes(next, next)
 	var later := _store.changes(next + 1, _newest)
+	var overridden := _store.overrides.values
 	for key: int in before:
+		if key in overridden:
+			continue
 		var to: PackedInt32Array = later[key] if key in later else newest.get(key, Channel.ABSENT)
 		if to.is_empty() or key not in on_screen:
 			continue
@@ -155,8 +197,10 @@ func _plan(frames: float) -> void:
 
 ## Ends all motions, with their fields back at the start.
 func _stop() -> void:
-	_move(0.0)
 	_is_planned = false
+	if _rows.is_empty():
+		return
+	_move(0.0)
 	_moving.clear()
 	_rows.clear()
 	_fields.clear()

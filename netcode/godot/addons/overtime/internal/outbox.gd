@@ -18,6 +18,10 @@ const BURST_SECONDS := 1.0
 var samples: Array[Sample] = []
 ## The input that the server has answered last.
 var answered := OvertimeControls.new()
+## Its sample, or null.
+var last_answered: Sample
+## Buttons that the server gets in addition to the player's.
+var buttons := 0
 ## How many commands have been added. Unlike their numbers on the wire, it never restarts.
 var added_commands := 0
 
@@ -30,15 +34,16 @@ var _sent_commands := 0
 var _paid_until := 0.0 # when the commands sent so far are within the rate
 
 
-## Queues a sample. It is dropped if the server has long stopped answering.
-func add_sample(tick: int, shown: int, fraction: float, controls: OvertimeControls) -> void:
+## Queues a sample. Returns false if the server has long stopped answering.
+func add_sample(tick: int, shown: int, fraction: float, controls: OvertimeControls) -> bool:
 	if samples.size() == MAX_SAMPLES:
-		return
+		return false
 	var sample := Sample.new()
+	sample.number = newest_sample() + 1
 	sample.tick = tick
 	sample.controls = OvertimeControls.new(controls.axes, controls.buttons)
 	var out := StreamPeerBuffer.new()
-	for value: int in [_answered_sample + samples.size() + 1, tick, shown]:
+	for value: int in [sample.number, tick, shown]:
 		out.put_u32(value)
 	out.put_64(0) # the axes and the buttons, which _encode_controls sets
 	out.put_u16(0)
@@ -46,6 +51,7 @@ func add_sample(tick: int, shown: int, fraction: float, controls: OvertimeContro
 	sample.encoded = out.data_array
 	_encode_controls(sample)
 	samples.append(sample)
+	return true
 
 
 ## Rearranges all input for the server, or sends it as it is if the map is null.
@@ -53,6 +59,12 @@ func bind(map: GameTypes.InputBinding) -> void:
 	_input_map = map
 	for sample: Sample in samples:
 		_encode_controls(sample)
+
+
+## Returns input as the server gets it.
+func for_server(input: OvertimeControls) -> OvertimeControls:
+	var mapped := _input_map.apply(input) if _input_map else input
+	return OvertimeControls.new(mapped.axes, mapped.buttons | buttons) if buttons else mapped
 
 
 func add_command(content: PackedByteArray) -> bool:
@@ -71,7 +83,7 @@ func is_answered(number: int) -> bool:
 func acknowledge(sample: int, command: int) -> void:
 	for i: int in clampi(sample - _answered_sample, 0, samples.size()):
 		answered = samples[0].controls
-		samples.pop_front()
+		last_answered = samples.pop_front()
 		_sent_samples = maxi(0, _sent_samples - 1)
 	for i: int in clampi(command - _answered_command, 0, _commands.size()):
 		_commands.pop_front()
@@ -86,6 +98,7 @@ func restart(sample: int, command: int, same_seat: bool) -> void:
 		acknowledge(sample, command)
 	if not same_seat or _answered_sample != sample:
 		samples.clear()
+		last_answered = null
 	_answered_sample = sample
 	_answered_command = command
 	_sent_samples = 0
@@ -134,13 +147,14 @@ func take_command(now: float) -> PackedByteArray:
 
 
 func _encode_controls(sample: Sample) -> void:
-	var controls := _input_map.apply(sample.controls) if _input_map else sample.controls
+	var controls := for_server(sample.controls)
 	for axis: int in 4:
 		sample.encoded.encode_s16(CONTROLS_AT + 2 * axis, controls.axes[axis])
 	sample.encoded.encode_u16(CONTROLS_AT + 8, controls.buttons)
 
 
 class Sample:
+	var number := 0
 	var tick := 0
 	var controls: OvertimeControls
 	var encoded: PackedByteArray

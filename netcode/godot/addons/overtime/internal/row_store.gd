@@ -6,6 +6,7 @@ extends RefCounted
 ## empty array.
 
 const Channel := preload("channel.gd")
+const Overrides := preload("overrides.gd")
 const Texts := preload("texts.gd")
 
 ## Added to the key of a row for each lower channel that has the same kind and id.
@@ -19,6 +20,7 @@ var text_fields := PackedInt32Array()
 var rows: Dictionary[int, PackedInt32Array] = {}
 ## Their texts by key and field, if the kind has any. The inner dictionaries never change.
 var texts: Dictionary[int, Dictionary] = {}
+var overrides := Overrides.new()
 
 var _table: Texts
 var _row_log: Dictionary[int, Dictionary] = {} # by scene, then by key
@@ -73,11 +75,14 @@ func resolve_texts(scene: int) -> void:
 			_set_texts(key, resolved)
 
 
-## Returns a new object of a type for the newest version of a row.
+## Returns a new object of a type for the newest version of a row, or else for its override.
 func create(key: int, type: GDScript) -> OvertimeRow:
 	var row: OvertimeRow = type.new()
 	row.id = key % DUPLICATE
 	row.kind = kind
+	if key not in rows:
+		fill_override(row, key)
+		return row
 	row.values.resize(kind.fields.size())
 	fill(row, rows[key])
 	if text_fields:
@@ -93,6 +98,15 @@ func fill(row: OvertimeRow, source: PackedInt32Array) -> void:
 		if value < 0 and not kind.flags[f] & OvertimeKind.SIGNED and kind.bits[f] == 32:
 			value &= Channel.U32
 		values[f] = value
+
+
+## Sets an object to an override, with the server's texts.
+func fill_override(row: OvertimeRow, key: int) -> void:
+	row.values = overrides.values[key].duplicate()
+	for f: int in text_fields:
+		row.values[f] = 0
+	if key in texts:
+		row.texts = texts[key]
 
 
 ## Whether the newest version of a row differs from another. Texts count by content: their ids differ between nodes.

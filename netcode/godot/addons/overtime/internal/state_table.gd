@@ -14,7 +14,8 @@ const Table := preload("state_table.gd")
 
 const ROOT_KEY := 1
 const RANK_BITS := 4 # a rank tells apart the rows of different channels that have the same id
-const KEY_BITS := 30 # with the rank
+const KEY_BITS := 31 # with the rank
+const PROVISIONAL_BIT := 26 # in a key; in an id, it is the highest of 32
 
 var binding: Binding
 var events: Events
@@ -22,6 +23,8 @@ var parts: Array[OvertimeRows] = []
 var children: Array[Table] = []
 ## The player's own element, if this table has those.
 var mine: Element
+## Until the next update: the predicted elements that new rows continue, by their key.
+var confirmed: Dictionary[int, Element] = {}
 
 var _sets: Dictionary[int, RowSet] = {}
 var _groups: Dictionary[int, RowGroup] = {} # by the key of the parent
@@ -72,8 +75,18 @@ func update(player: int) -> void:
 	for branch: Branch in _unsettled:
 		branch.settle()
 	_unsettled.clear()
+	confirmed.clear()
 	for child: Table in children:
 		child.update(player)
+
+
+## Has a new row of the server continue the element of one that prediction has created.
+func confirm(kind: OvertimeKind, provisional: int, id: int) -> void:
+	for child: Table in children:
+		child.confirm(kind, provisional, id)
+	var row_set: RowSet = _sets.get(_key_of(provisional))
+	if row_set and row_set.element and binding.layout.parts[0].name == kind.name:
+		confirmed[_key_of(id)] = row_set.element
 
 
 ## Has a branch show the rows that have a parent.
@@ -143,6 +156,7 @@ func dispose() -> void:
 	for group: RowGroup in _groups.values():
 		group.branch = null
 	_unsettled.clear()
+	confirmed.clear()
 	mine = null
 
 
@@ -153,6 +167,11 @@ func _release(element: Element) -> void:
 		element.row_set = null
 		for branch: Branch in element.branches:
 			branch.table.detach(branch)
+
+
+## Returns the key of a row set, with its rank, for that of a row.
+func _key_of(row_key: int) -> int:
+	return (row_key & _key_mask | (row_key >> 31 & 1) << PROVISIONAL_BIT) << RANK_BITS | row_key >> 32
 
 
 func _consider(element: Element) -> void:
@@ -168,11 +187,11 @@ func _take(part: int, touched: Dictionary[RowSet, bool]) -> void:
 	if binding.plain or binding.packed:
 		list._touched.merge(list._moved)
 	for row_key: int in list._moved if linear else {}:
-		var row_set: RowSet = _sets.get((row_key & _key_mask) << RANK_BITS | row_key >> 32)
+		var row_set: RowSet = _sets.get(_key_of(row_key))
 		if row_set and row_set.element and row_key not in list._touched:
 			binding.load_values(row_set.element.nodes, linear, rows[row_key], 0, events)
 	for row_key: int in list._touched:
-		var key := (row_key & _key_mask) << RANK_BITS | row_key >> 32
+		var key := _key_of(row_key)
 		var row: OvertimeRow = rows.get(row_key)
 		var row_set: RowSet = _sets.get(key)
 		if row_set == null:
@@ -195,7 +214,7 @@ func _place(row_set: RowSet) -> void:
 		if not row_set.rows.any(is_instance_valid):
 			_sets.erase(row_set.key)
 		return
-	var parent_key := int(first.values[_parent.index]) if _parent else ROOT_KEY
+	var parent_key := _key_of(int(first.values[_parent.index])) >> RANK_BITS if _parent else ROOT_KEY
 	var ranked := row_set.rows[_position_part]
 	var at := int(ranked.values[_position.index]) if _position and ranked else 0
 	var order := at << KEY_BITS | row_set.key

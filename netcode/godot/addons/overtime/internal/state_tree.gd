@@ -79,14 +79,23 @@ func show() -> void:
 		return
 	for list: OvertimeRows in _lists:
 		list._show(_game._timeline)
-	var own := _find_own()
-	if own and _rank(own) == _rank(_own[0]) and root._step.is_valid():
+	var own := _find_own() if root._step.is_valid() else null
+	if own and _rank(own) == _rank(_own[0]):
 		if _predictor == null or _predictor.step.step != root._step or _predictor._table != own:
 			_predictor = ElementPredictor.new(own, root._step, root._input_class)
 		_predictor.show(_game)
 	else:
 		_predictor = null
 	_update()
+
+
+func has_step_function() -> bool:
+	return _table != null and root._step.is_valid()
+
+
+func confirm(kind: OvertimeKind, provisional: int, id: int) -> void:
+	if _table:
+		_table.confirm(kind, provisional, id)
 
 
 func emit() -> void:

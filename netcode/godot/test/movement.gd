@@ -1,5 +1,5 @@
 extends RefCounted
-## A copy of how the game logic in game.go moves a player, for client-side prediction.
+## A step function: a copy of how the default template moves a player.
 
 const SIDE := 1000
 const SPEED := 10

@@ -1,6 +1,6 @@
 using System;
 
-/// <summary>A copy of how the game logic in game.go moves a player, for client-side prediction.</summary>
+/// <summary>A step function: a copy of how the default template moves a player.</summary>
 public static class Movement
 {
     public const int Side = 1000;

@@ -1,0 +1,72 @@
+// Plays game.go as the operator's messages say. It prints events as text, and what it would draw as JSON.
+
+using System;
+using System.Linq;
+using System.Text.Json;
+using System.Threading;
+using Overtime;
+
+const uint Provisional = 1u << 31;
+using var match = new Match(await new Server(args[0]).EnterAsync("gallery", "hall"));
+var (state, latest, calls) = (Gallery.State.Of(match), Gallery.State.Latest(match), new Gallery.Calls(match));
+Rows rows = match.Rows("state/shots[]");
+(bool runs, string press) = (false, "");
+
+match.Controls = () =>
+{
+    (string p, press) = (press, "");
+    return Gallery.Input(runs, p == "fire", p == "dud", p == "slip", p == "trap");
+};
+match.MessageReceived += message =>
+{
+    if (message.Kind != MessageKind.Operator) return;
+    press = message.Text;
+    if (press is "run" or "stop") runs = press == "run";
+    if (press is "on" or "off") match.Prediction.Enabled = press == "on";
+    if (press == "step") state.Predict((me, _, _) => me.X -= 100);
+    if (press == "module") state.StopPredicting();
+    if (press == "travel") _ = calls.TravelAsync();
+};
+calls.FiredReceived += async fired =>
+{
+    if (fired.Player != match.Player) return;
+    Console.WriteLine($"message: {(HasShot() ? "late" : "early")}");
+    Console.WriteLine($"message: {(await calls.Confirmed ? "confirmed" : "withdrawn")}");
+};
+state.Shots.ItemAdded += (shot, _) =>
+{
+    if (shot.Owner != match.Player) return;
+    Console.WriteLine($"shot: added {Origin(shot.Id)}");
+    shot.Removed += () => Console.WriteLine($"shot: removed {Origin(shot.Id)}{(HasShot() ? " early" : "")}");
+    shot.Sparks.ItemAdded += (_, _) => Console.WriteLine("spark: added");
+    shot.Sparks.ItemRemoved += (_, _) => Console.WriteLine("spark: removed");
+};
+rows.Added += row => PrintRow("added", row);
+rows.Removed += row => PrintRow("removed", row);
+
+for (; match.Status.Phase != Phase.Ended; Thread.Sleep(25))
+{
+    match.Poll();
+    if (state.Me is not { } me || latest.Me is not { } newest) continue;
+    Console.WriteLine(JsonSerializer.Serialize(new
+    {
+        active = match.Prediction.IsActive,
+        lead = me.X - newest.X,
+        title = me.Title,
+        shots = state.Shots.Count + rows.Count,
+        corrections = match.Prediction.GetCorrections().Where(c => c.List == "players").Sum(c => c.Total),
+        match = match.Welcome!.MatchId,
+        version = match.Welcome.GameVersion,
+        url = match.Place.Url,
+    }));
+}
+Console.WriteLine(match.Status);
+
+bool HasShot() => latest.Shots.Any(shot => shot.Owner == match.Player);
+
+static string Origin(uint id) => id >= Provisional ? "provisional" : "real";
+
+void PrintRow(string what, Row row)
+{
+    if (row["owner"] == match.Player) Console.WriteLine($"row: {what} {Origin(row.Id)} {Origin(rows.ServerId(row.Id))}");
+}

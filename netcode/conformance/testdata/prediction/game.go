@@ -1,0 +1,120 @@
+// The game with which netcode/web/browser/engines.test.ts tests prediction. It makes other versions of it by editing
+// the lines that are marked "later" and "misfit".
+package main
+
+import (
+	"os"
+	"slices"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+type Match struct {
+	//later Extras []Spark `show:"all"`
+	Players []Player `show:"predict"`
+	Shots   []Shot   `show:"predict"`
+	Speed   float64  // a prediction that lacks the settings or the map stands still
+}
+
+type Player struct {
+	//later Level int32 `show:"all"`
+	Number uint32  `show:"player"`
+	Title  string  `show:"all"`
+	X      float64 `show:"linear"`
+	Drag   float64 `show:"all"` //misfit
+}
+
+type Shot struct {
+	ID     uint32  `show:"id"`
+	Owner  uint32  `show:"owner"`
+	Y      float64 `show:"linear"`
+	Sparks []Spark `show:"all"`
+}
+
+type Spark struct {
+	Size int32 `show:"all"`
+}
+
+// Input has buttons for a shot, for one that only prediction makes, for a wrong move, and to end the module.
+type Input struct {
+	//later Wave bool
+	Run, Fire, Dud, Slip, Trap bool
+}
+
+type Settings struct {
+	Speed float64 `show:"all"`
+}
+
+type Fired struct{ Player uint32 }
+
+var travel = structs.Transfer[struct{}]{Name: "travel"}
+
+func Game() game.Def {
+	def := game.Def{
+		Name: "gallery", Version: 1, Hz: 20, Exact: true, Watchable: true,
+		Static: func(game.Setup) []byte { return []byte{0xff, 2} },
+		Named:  func(string) ([]byte, error) { return []byte(`{"speed":0.5}`), nil },
+	}
+	//later def.Version, def.Loads = 2, []uint32{1}
+	return structs.Rules[Match]{
+		Def:      def,
+		Settings: structs.Settings(Settings{}, (*Match).configure),
+		Start:    (*Match).start,
+		Join:     (*Match).join,
+		Input:    structs.Input((*Match).control),
+		Step:     (*Match).step,
+		Messages: []any{Fired{}},
+		Commands: []structs.Handler[Match]{structs.Command("travel", (*Match).depart)},
+		Handlers: []structs.Handler[Match]{
+			structs.Outcome(travel, func(*Match, *structs.Tick, struct{}, game.TransferResult) {}),
+			structs.Arrival(travel, func(*Match, *structs.Tick, struct{}, game.Arrival) {}),
+		},
+	}.Game()
+}
+
+func (m *Match) configure(s Settings) error {
+	m.Speed = s.Speed
+	return nil
+}
+
+func (m *Match) start(s game.Setup) error {
+	if len(s.Static) != 2 || s.Static[0] != 0xff {
+		m.Speed = 0
+	}
+	return nil
+}
+
+func (m *Match) join(_ *structs.Tick, p game.Player) {
+	m.Players = append(m.Players, Player{Number: p.Number, Title: "Sir"})
+}
+
+func (m *Match) depart(t *structs.Tick, number uint32, _ struct{}) error {
+	travel.Send(t, game.Destination{Game: "gallery", Name: "annex"}, struct{}{}, number)
+	return nil
+}
+
+func (m *Match) control(t *structs.Tick, number uint32, in Input) {
+	i := slices.IndexFunc(m.Players, func(p Player) bool { return p.Number == number })
+	if i < 0 {
+		return
+	}
+	if in.Run || in.Slip && t.Predicting {
+		m.Players[i].X += m.Speed
+	}
+	isLoaded := !slices.ContainsFunc(m.Shots, func(s Shot) bool { return s.Owner == number })
+	if isLoaded && (in.Fire || in.Dud && t.Predicting) {
+		m.Shots = append(m.Shots, Shot{ID: t.NewID(), Owner: number, Sparks: []Spark{{1}}})
+		t.SendPredicted(game.All, number, Fired{number})
+	}
+	if in.Trap && t.Predicting {
+		os.Exit(1)
+	}
+}
+
+func (m *Match) step(*structs.Tick) {
+	for i := range m.Shots {
+		m.Shots[i].Y++
+	}
+	m.Shots = slices.DeleteFunc(m.Shots, func(s Shot) bool { return s.Y > 16 })
+}

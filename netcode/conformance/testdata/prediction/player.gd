@@ -1,0 +1,121 @@
+extends SceneTree
+## Does what Player.cs does. With the path of bridge.mjs as its second argument, it predicts as a web export.
+
+const WebModule := preload("res://addons/overtime/internal/web_module.gd")
+
+var _game := OvertimeMatch.new()
+var _state := Gallery.State.of(_game)
+var _latest := Gallery.State.latest(_game)
+var _calls := Gallery.Calls.new(_game)
+var _rows := _game.rows("state/shots[]")
+var _runs := false
+var _press := ""
+
+
+func _initialize() -> void:
+	var args := OS.get_cmdline_user_args()
+	if args.size() > 1:
+		WebModule.bridge = Bridge.new(OS.execute_with_pipe("node", [args[1]]))
+	Engine.max_fps = 40
+	root.add_child(_game)
+	_game.controls = _read_input
+	_game.message_received.connect(_on_message)
+	_calls.fired_received.connect(_on_fired)
+	_state.on_add(_state.shots, _on_shot)
+	_rows.added.connect(_print_row.bind("added"))
+	_rows.removed.connect(_print_row.bind("removed"))
+	await process_frame
+	_game.enter_named(args[0], "gallery", "hall")
+
+
+func _process(_delta: float) -> bool:
+	if _state.me and _latest.me:
+		var corrections := 0.0
+		for figures: OvertimeCorrections in _game.prediction.get_corrections():
+			corrections += figures.total if figures.list == "players" else 0.0
+		print(JSON.stringify({
+			"active": _game.prediction.is_active, "lead": _state.me.x - _latest.me.x, "title": _state.me.title,
+			"shots": _state.shots.size() + _rows.all().size(), "corrections": corrections,
+			"match": _game.welcome.match_id, "version": _game.welcome.game_version, "url": _game._connection.url,
+		}))
+	return false
+
+
+func _read_input() -> OvertimeControls:
+	var p := _press
+	_press = ""
+	return Gallery.input(_runs, p == "fire", p == "dud", p == "slip", p == "trap")
+
+
+func _on_message(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:
+	if kind != OvertimeMatch.MessageKind.OPERATOR:
+		return
+	_press = data.get_string_from_utf8()
+	match _press:
+		"run", "stop":
+			_runs = _press == "run"
+		"on", "off":
+			_game.prediction.enabled = _press == "on"
+		"step":
+			_state.predict(func(me: Gallery.PlayerState, _before: Object, _input: Object) -> void: me.x -= 100)
+		"module":
+			_state.stop_predicting()
+		"travel":
+			_calls.send_travel()
+
+
+func _on_fired(fired: Gallery.FiredValue) -> void:
+	if fired.player == _game.player:
+		print("message: ", "late" if _has_shot() else "early")
+		print("message: ", "confirmed" if await _calls.confirmed() else "withdrawn")
+
+
+func _on_shot(shot: Gallery.ShotState) -> void:
+	if shot.owner != _game.player:
+		return
+	print("shot: added ", _origin(shot.id))
+	shot.removed.connect(func() -> void: print("shot: removed ", _origin(shot.id), " early" if _has_shot() else ""))
+	shot.on_add(shot.sparks, func() -> void: print("spark: added"))
+	shot.on_remove(shot.sparks, func() -> void: print("spark: removed"))
+
+
+func _has_shot() -> bool:
+	return _latest.shots.any(func(shot: Gallery.ShotState) -> bool: return shot.owner == _game.player)
+
+
+func _origin(id: int) -> String:
+	return "provisional" if id >= 1 << 31 else "real"
+
+
+func _print_row(row: OvertimeRow, what: String) -> void:
+	if row.get_number(&"owner") == _game.player:
+		prints("row:", what, _origin(row.id), _origin(_rows.server_id(row.id)))
+
+
+## Stands in for JavaScriptBridge and its objects, by evaluating JavaScript in Node.
+class Bridge:
+	var _pipes: Dictionary
+
+	func _init(pipes: Dictionary) -> void:
+		_pipes = pipes
+
+	func eval(code: String, _is_global := true) -> Variant:
+		var pipe: FileAccess = _pipes.stdio
+		pipe.store_line(JSON.stringify(code))
+		return JSON.parse_string(pipe.get_line())
+
+	func get_interface(name: String) -> Bridge:
+		return self if eval("!!(loader = globalThis.%s)" % name) else null
+
+	func start(url: String) -> Bridge:
+		eval("void (host = loader.start('%s'))" % url)
+		return self
+
+	func isReady() -> bool:
+		return eval("host.isReady()")
+
+	func failure() -> String:
+		return eval("host.failure()")
+
+	func exchange(request: String) -> String:
+		return eval("host.exchange('%s')" % request)

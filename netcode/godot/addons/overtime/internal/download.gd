@@ -1,0 +1,36 @@
+extends RefCounted
+## A file from the server, such as the game's map.
+
+const Session := preload("session.gd")
+
+const TIMEOUT := 100.0 # seconds
+
+var is_ready := false
+var bytes: PackedByteArray
+## Why it has failed, or empty.
+var error := ""
+
+
+## The request ends with [param parent].
+func _init(parent: Node, url: String, tls: TLSOptions) -> void:
+	var request := HTTPRequest.new()
+	request.accept_gzip = false # on the web, it would inflate what the browser has inflated
+	request.timeout = TIMEOUT
+	if tls:
+		request.set_tls_options(tls)
+	request.request_completed.connect(request.queue_free.unbind(4))
+	request.request_completed.connect(_on_completed)
+	parent.add_child(request, false, Node.INTERNAL_MODE_BACK)
+	if request.request(url) != OK:
+		error = "no connection"
+		request.queue_free()
+
+
+func _on_completed(result: int, status: int, _headers: PackedStringArray, body: PackedByteArray) -> void:
+	if result != HTTPRequest.RESULT_SUCCESS:
+		error = Session.FAILURES.get(result, "no connection")
+	elif status != HTTPClient.RESPONSE_OK:
+		error = "HTTP %d" % status
+	else:
+		bytes = body
+		is_ready = true

@@ -1,0 +1,95 @@
+extends RefCounted
+## Writes the requests to the prediction module, which package game/page defines.
+
+const State := preload("state.gd")
+
+enum { SETUP = 1, ROWS, STATE, SAMPLES, FRAME, MESSAGE, FIGURES }
+
+
+static func setup(welcome: OvertimeWelcome, map: PackedByteArray, settings: PackedByteArray) -> PackedInt32Array:
+	var words := PackedInt32Array([SETUP, welcome.ticks_per_second, welcome.ticks_per_frame, welcome.seats])
+	words.append(welcome.player)
+	words += _text(welcome.match_id) + _bytes(welcome._description_bytes) + _bytes(map) + _bytes(settings)
+	words.append(welcome.kinds.size())
+	for kind: OvertimeKind in welcome.kinds:
+		words.append_array(_text(kind.name))
+		words.append(kind.fields.size())
+		for f: int in kind.fields.size():
+			words.append_array(_text(kind.fields[f]))
+			words.append_array([kind.bits[f], kind.flags[f], kind.jumps[f]])
+	return words
+
+
+static func rows(received: State, is_whole: bool) -> PackedInt32Array:
+	var words := PackedInt32Array([ROWS, int(is_whole), received.regrouped.size()])
+	var ids: Dictionary = received.changed
+	if received.regrouped:
+		words.append_array(received.regrouped.keys())
+		ids = ids.merged(received.regrouped)
+	for number: int in received.channels:
+		var all := received.channels[number].rows
+		for id: int in all if is_whole else ids:
+			if id in all:
+				words.append(number)
+				words.append(id)
+				words.append_array(all[id])
+	return words
+
+
+static func roster(members: Array[OvertimeMember]) -> PackedInt32Array:
+	var words := PackedInt32Array([members.size()])
+	for m: OvertimeMember in members:
+		words.append_array([m.number, m.team, int(m.is_online) | int(m.is_bot) << 1 | int(m.is_spectator) << 2])
+	return words
+
+
+static func state(
+		game: OvertimeMatch, tick: int, was_quiet: bool, members: PackedInt32Array,
+		texts: PackedInt32Array) -> PackedInt32Array:
+	var words := _time(game).to_byte_array().to_int32_array()
+	words.insert(0, STATE)
+	words.append(tick)
+	words.append(int(was_quiet))
+	words.append_array(members)
+	words.append(texts.size())
+	for id: int in texts:
+		words.append(id)
+		words.append_array(_text(game._history.texts.find(id)))
+	return words
+
+
+static func sample(tick: int, number: int, input: OvertimeControls) -> PackedInt32Array:
+	var axes := input.axes
+	return [SAMPLES, tick, number, input.buttons, axes.x, axes.y, axes.z, axes.w]
+
+
+static func frame(game: OvertimeMatch, is_off: bool) -> PackedInt32Array:
+	var times := _time(game)
+	times.append(game._timeline.tick)
+	var words := times.to_byte_array().to_int32_array()
+	var input := game._outbox.for_server(game._input)
+	var axes := input.axes
+	var resting := game._quiet.tick if game._is_resting() else 0
+	words.insert(0, FRAME)
+	words.append_array([resting, int(is_off), input.buttons, axes.x, axes.y, axes.z, axes.w])
+	return words
+
+
+static func message(data: PackedByteArray) -> PackedInt32Array:
+	return PackedInt32Array([MESSAGE]) + _bytes(data)
+
+
+static func _time(game: OvertimeMatch) -> PackedFloat64Array:
+	var now := game._now
+	var clock := game._clock
+	return [now * 1000, maxf(0, clock.input_tick_at(now)), clock.round_trip * game.welcome.ticks_per_second]
+
+
+static func _bytes(data: PackedByteArray) -> PackedInt32Array:
+	var padded := PackedInt32Array([data.size()]).to_byte_array() + data + PackedByteArray([0, 0, 0])
+	padded.resize(padded.size() & ~3)
+	return padded.to_int32_array()
+
+
+static func _text(text: String) -> PackedInt32Array:
+	return _bytes(text.to_utf8_buffer())

@@ -1,0 +1,44 @@
+#nullable enable
+using System;
+using System.Threading.Tasks;
+
+namespace Overtime
+{
+    // The part of a match that its Prediction uses.
+    public sealed partial class Match
+    {
+        /// <summary>Client-side prediction with the game's module. It needs no setup.</summary>
+        public Prediction Prediction { get; }
+
+        internal State? Received => state;
+
+        internal double? InputTick => clock?.InputTickAt(Now);
+
+        internal bool HasStepFunction =>
+            trees.Exists(tree => tree.HasStepFunction) || watched.Exists(rows => rows.HasStepFunction);
+
+        /// <summary>Has a new row of the server continue one that prediction has created.</summary>
+        internal void Confirm(RowStore store, uint provisional, uint id)
+        {
+            foreach (StateTree tree in trees) tree.Confirm(store, provisional, id);
+            foreach (Rows rows in watched)
+            {
+                if (rows.Store == store) rows.Confirm(provisional, id);
+            }
+        }
+
+        /// <summary>Sets the buttons with which all further samples tell the server of prediction.</summary>
+        internal void ReportButtons(ushort buttons)
+        {
+            if (Outbox.Buttons != buttons) quiet.StopRepeating();
+            Outbox.Buttons = buttons;
+        }
+
+        internal Task<byte[]> DownloadMapAsync()
+        {
+            var url = new Uri(new Uri("http" + Place.Url[2..]), "maps/" + Uri.EscapeDataString(Welcome!.MapHash));
+            var download = options.Download ?? (Place.Issuer?.Http as DotNetHttp ?? new DotNetHttp()).DownloadAsync;
+            return download(url);
+        }
+    }
+}

@@ -1,0 +1,213 @@
+// The C# and Godot clients predict with translated modules, and Godot's code for the web with the served one, against
+// real servers at a round trip of 100 ms. ".ci/engines prediction" runs it. Each test continues the one before it.
+
+import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { after, before, test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import { repo } from '../test/repo.js';
+import { Cluster } from './cluster.js';
+import { buildCSharp, createGodot, follow, importGodot, run, source, tool } from './engines.js';
+import { Network } from './network.js';
+import { Server, until } from './rig.js';
+
+interface Frame {
+  active: boolean;
+  /** How far the player is drawn ahead of the newest state. */
+  lead: number;
+  title: string;
+  shots: number;
+  corrections: number;
+  match: string;
+  version: number;
+  url: string;
+}
+
+class Player {
+  frame: Frame | undefined;
+  events: string[] = [];
+  readonly log: string[] = [];
+  readonly child: ChildProcess;
+
+  constructor(readonly name: string, command: string[]) {
+    this.child = follow(command, (line) => {
+      if (line.startsWith('{')) this.frame = JSON.parse(line) as Frame;
+      else (/^(shot|spark|row|message): /.test(line) ? this.events : this.log).push(line);
+    });
+  }
+
+  get warnings(): string[] {
+    return this.log.filter((line) => line.includes('prediction is off'));
+  }
+}
+
+const PREDICTED = [
+  'message: confirmed', 'message: early', 'row: added provisional provisional', 'row: removed provisional real',
+  'shot: added provisional', 'shot: removed real early', 'spark: added', 'spark: removed',
+];
+const WRONG = [
+  'message: early', 'message: withdrawn', 'row: added provisional provisional', 'row: removed provisional provisional',
+  'shot: added provisional', 'shot: removed provisional', 'spark: added', 'spark: removed',
+];
+const INTERPOLATED = [
+  'message: confirmed', 'message: late', 'row: added real real', 'row: removed real real',
+  'shot: added real', 'shot: removed real', 'spark: added', 'spark: removed',
+];
+
+const dir = mkdtempSync(path.join(tmpdir(), 'overtime-engines-'));
+const network = Object.assign(new Network(), { delayMs: 50, drains: true });
+const cluster = new Cluster(network, 0, path.join(dir, 'first'));
+let misfit: Server | undefined;
+let csharp: string[], godot: string[];
+let players: Player[] = [];
+
+before(async () => {
+  const [game, text] = [path.join(dir, 'gallery'), readFileSync(source('game.go'), 'utf8')];
+  const write = (version: string) => writeFileSync(path.join(game, 'game.go'), version);
+  run(dir, tool, 'new', game, '--overtime', repo('.'));
+  write(text.replace(/.*\/\/misfit\n/, ''));
+  run(game, 'go', 'build', '-o', '../misfit');
+  const types = (lang: string) => run(dir, './misfit', 'types', '--lang', lang); // which fit every version
+  write(text);
+  run(game, 'go', 'build', '-o', '../first');
+  csharp = buildCSharp(game, 'Player.cs', { 'Gallery.cs': types('csharp') });
+  const project = createGodot(game);
+  writeFileSync(path.join(project, 'gallery.gd'), types('gdscript'));
+  godot = importGodot(project, 'player.gd');
+  write(text.replaceAll('//later ', ''));
+  run(game, tool, 'build');
+  renameSync(path.join(game, 'gallery'), path.join(dir, 'later'));
+  await cluster.start();
+  join(cluster.url);
+  players.push(new Player('web export', [...godot, cluster.url, source('bridge.mjs')]));
+});
+
+after(async () => {
+  for (const p of players) p.child.kill('SIGKILL');
+  await Promise.all([cluster.stop(), misfit?.stop()]);
+  network.close();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+function join(url: string): void {
+  for (const p of players) p.child.kill('SIGKILL');
+  players = [new Player('C#', [...csharp, url]), new Player('Godot', [...godot, url])];
+}
+
+async function post(route: string, body: object): Promise<void> {
+  const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
+  await until(route, async () => (await fetch(`${(misfit ?? cluster).admin}/v1/${route}`, request)).ok);
+}
+
+const tell = (text: string) => post('messages', { match: players[0]!.frame!.match, text });
+
+async function expect(what: string, holds: (f: Frame, p: Player) => boolean, some = players): Promise<void> {
+  await Promise.all(some.map(async (p) => {
+    await until(what, () => p.frame && holds(p.frame, p), 30_000).catch(() =>
+      assert.fail([`${p.name} waited for ${what}`, JSON.stringify(p.frame), ...p.events, ...p.log].join('\n')));
+    assert.ok(!p.log.some((line) => line.includes('ERROR')), p.log.join('\n'));
+  }));
+}
+
+async function expectRunning(what: 'ahead' | 'behind', some = players): Promise<void> {
+  await expect(`prediction to be ${what === 'ahead' ? 'on' : 'off'}`, (f) => f.active === (what === 'ahead'), some);
+  await tell('run');
+  await expect(`a player ${what}`, (f) => (what === 'ahead' ? f.lead > 1 : f.lead < 0) && f.title === 'Sir', some);
+  await tell('stop');
+  await expect('the player to rest where the server has them', (f) => f.lead === 0, some);
+}
+
+/**
+ * Presses a button until each player has had exactly these events for one press. On a busy machine some input is late,
+ * and its prediction is rightly withdrawn. What any press adds must be removed, though.
+ */
+async function expectShot(button: string, events: string[], some = players): Promise<void> {
+  const count = (p: Player, pattern: RegExp) => p.events.filter((e) => pattern.test(e)).length;
+  for (let left = 5; some.length > 0; left--) {
+    for (const p of players) p.events = [];
+    await tell(button);
+    await expect('the shot to end', (f, p) => f.shots === 0 && p.events.length >= events.length &&
+      count(p, /added|: early|: late/) === count(p, /removed|confirmed|withdrawn/), some);
+    if (left === 1) for (const p of some) assert.deepEqual([p.name, ...p.events.toSorted()], [p.name, ...events]);
+    some = some.filter((p) => !isDeepStrictEqual(p.events.toSorted(), events));
+  }
+}
+
+test('a shipped module predicts with the settings and the map of a server that serves none', async () => {
+  await expect('a state', () => true);
+  await expectRunning('ahead', players.slice(0, 2));
+  await expectShot('fire', PREDICTED, players.slice(0, 2));
+  await expect('a warning', (f, p) => !f.active && p.warnings.length === 1, players.slice(2));
+});
+
+test('it goes on after a deploy that adds a list, a field and a button', async () => {
+  await cluster.deploy(path.join(dir, 'later'));
+  await expect('the later version', (f) => f.version === 2);
+  await expectRunning('ahead');
+  await expectShot('fire', PREDICTED);
+});
+
+test('a wrong prediction is taken back, and counted', async () => {
+  await expectShot('dud', WRONG);
+  const earlier = new Map(players.map((p) => [p, p.frame!.corrections]));
+  await tell('slip');
+  await expect('a correction', (f, p) => f.corrections >= earlier.get(p)! + 0.4 && f.lead === 0);
+});
+
+test('the program can turn it off, or replace it with a step function', async () => {
+  await tell('off');
+  await expectRunning('behind');
+  await expectShot('fire', INTERPOLATED);
+  await tell('on');
+  await expect('the module', (f) => f.active);
+  await tell('step');
+  await tell('run');
+  await expect('the step function', (f) => !f.active && f.lead < -50);
+  await tell('module');
+  await expectRunning('ahead');
+});
+
+test('it stops during a pause', async () => {
+  const route = `matches/${players[0]!.frame!.match}/pause`;
+  await tell('run');
+  await expect('a player ahead', (f) => f.lead > 1);
+  await post(route, { paused: true });
+  await expect("the server's position", (f) => f.lead === 0);
+  await post(route, { paused: false });
+  await expectRunning('ahead');
+});
+
+test('it goes on after a failover', async () => {
+  const { url } = players[0]!.frame!;
+  await cluster.kill(url);
+  await expect('another node', (f) => f.url !== url);
+  await expectRunning('ahead');
+  await expectShot('fire', PREDICTED);
+});
+
+test('it goes on after a transfer', async () => {
+  const { match } = players[0]!.frame!;
+  await cluster.start();
+  await tell('travel');
+  await expect('another match', (f) => f.match !== match);
+  await expectRunning('ahead');
+  assert.deepEqual(players.slice(0, 2).flatMap((p) => p.warnings), []);
+});
+
+test('a module that ends causes one warning, and the client interpolates', async () => {
+  await tell('trap');
+  await expectRunning('behind');
+  await expectShot('fire', INTERPOLATED);
+  for (const p of players) assert.equal(p.warnings.length, 1, p.log.join('\n'));
+});
+
+test('so does a server that lacks a field of the module', async () => {
+  misfit = await Server.start(0, {}, path.join(dir, 'misfit'));
+  join(misfit.url);
+  await expect('a warning that names the field', (_, p) => /drag/i.test(p.warnings.join()));
+  await expectRunning('behind');
+  for (const p of players) assert.equal(p.warnings.length, 1, p.log.join('\n'));
+});

@@ -99,7 +99,8 @@ func (m *module) setup(def *game.Def, w *words) error {
 			f := &k.Fields[n]
 			f.Name, f.Bits = string(w.bytes()), uint8(w.next())
 			flags := w.next()
-			f.Signed, f.Wrap, f.Linear, f.Text, f.Jump = flags&1 != 0, flags&2 != 0, flags&4 != 0, flags&8 != 0, w.next()
+			f.Signed, f.Wrap, f.Linear, f.Text = flags&1 != 0, flags&2 != 0, flags&4 != 0, flags&8 != 0
+			f.Jump = w.next()
 		}
 	}
 	if m.screen == nil {

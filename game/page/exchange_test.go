@@ -68,7 +68,8 @@ func conversation(more ...game.Kind) []answer {
 		request(opFrame, 0.0, 10.5, 3.0, 8.0, 0, 0, 0, 4, 0, 0, 0),
 		request(opMessage, strideMessage),
 		request(opSamples, 11, 1, 0, 4, 0, 0, 0),
-		request(opRows, 0, 1, 1, 0, 1, 0, 0, 0, 1, 90, 7, 0, 1, 2<<26|1, 2, 0, 5, 0, 0, 3<<26|1032, 3, 0, 1, 5, 1, 2, 3, 4, 5),
+		request(opRows, 0, 1, 1, 0, 1, 0, 0, 0, 1, 90, 7, 0, 1, 2<<26|1, 2, 0, 5, 0, 0,
+			3<<26|1032, 3, 0, 1, 5, 1, 2, 3, 4, 5),
 		request(opState, 40.0, 11.5, 3.0, 11, 1, 1, 1, 0, 1, 0),
 		request(opFrame, 50.0, 14.0, 3.0, 10.5, 12, 0, 0, 4, 0, 0, 0),
 		request(opFrame, 60.0, 0.0, 3.0, 12.0, 0, 0, 0, 4, 0, 0, 0),
@@ -127,7 +128,8 @@ func FuzzExchange(f *testing.F) {
 		}
 		var m module
 		for _, i := range order[:min(len(order), 64)] {
-			if got := m.exchange(&raceGame, requests[int(i)%len(requests)]); got[0] != 0 && got[1] == 0 || len(got) > 1<<16 {
+			got := m.exchange(&raceGame, requests[int(i)%len(requests)])
+			if got[0] != 0 && got[1] == 0 || len(got) > 1<<16 {
 				t.Fatalf("an answer of %d words begins with %v", len(got), got[:2])
 			}
 		}

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// drive draws another player's body twice a tick from tick 10 on, four ticks after the newest state, and returns a field
-// of it by twice the tick.
+// drive draws another player's body twice a tick from tick 10 on, four ticks after the newest state, and returns a
+// field of it by twice the tick.
 func drive(t *testing.T, field int, at func(tick int32) fields) map[int]float64 {
 	r, drawn := newRig(t, ""), map[int]float64{}
 	for i := 10; i < 200; i++ {
@@ -37,7 +37,8 @@ func TestBlendingNeitherJumpsNorMovesBackwards(t *testing.T) {
 		lag     func(tick int32) int32
 		settled map[int]float64 // weights by tick
 	}{
-		{func(tick int32) int32 { return [...]int32{never, 0, 0, never, never}[tick/20] }, map[int]float64{19: 0, 40: 1, 80: 0}},
+		{func(tick int32) int32 { return [...]int32{never, 0, 0, never, never}[tick/20] },
+			map[int]float64{19: 0, 40: 1, 80: 0}},
 		{func(tick int32) int32 { return tick / 50 * 75 }, map[int]float64{10: 0, 30: 1, 70: 0.25}},
 		{func(tick int32) int32 { return [...]int32{never, 100, 90, 30, 0}[flicker[tick]%5] }, nil},
 	} {

@@ -35,7 +35,8 @@ func (s *Screen) confirmRows(part float64) {
 		made.was, made.mix = nil, nil
 		if made.recent { // else the client has never heard of it
 			made.confirmed = fresh
-			s.events = append(s.events, Event{Type: Confirmed, Kind: made.kind.number, Provisional: made.id, ID: fresh.id})
+			s.events = append(s.events,
+				Event{Type: Confirmed, Kind: made.kind.number, Provisional: made.id, ID: fresh.id})
 		}
 	}
 }

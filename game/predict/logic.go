@@ -79,7 +79,8 @@ func (l *logic) play(w *world, to uint32, now game.Input) ([]Row, error) {
 func (l *logic) toServer(local []Row, w *world) []Row {
 	var none Row
 	find := func(id uint32) *Row {
-		if i := firstIndex(len(local), func(i int) bool { return local[i].ID >= id }); i < len(local) && local[i].ID == id {
+		i := firstIndex(len(local), func(i int) bool { return local[i].ID >= id })
+		if i < len(local) && local[i].ID == id {
 			return &local[i]
 		}
 		return &none

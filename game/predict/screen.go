@@ -9,8 +9,8 @@ import (
 )
 
 // A Screen decides what one player's client draws in place of the interpolated rows. All kinds, fields, ids and input
-// are the server's. Setup must succeed before the other methods are called. Arguments are not retained, except by Setup,
-// and results are valid until the next call. A Screen is not safe for concurrent use.
+// are the server's. Setup must succeed before the other methods are called. Arguments are not retained, except by
+// Setup, and results are valid until the next call. A Screen is not safe for concurrent use.
 type Screen struct {
 	match      Match
 	kinds      []kind

@@ -158,7 +158,8 @@ func TestPredictionResumesAfterAPanic(t *testing.T) {
 	r.draw()
 	r.at(111).state(110, shellAt(9, 80))
 	r.expect(places{9: 90})
-	r.equal(r.heard, []Event{{Type: Warning, Data: []byte("a prediction was skipped: the game's logic panicked: crashed")}})
+	r.equal(r.heard, []Event{{Type: Warning,
+		Data: []byte("a prediction was skipped: the game's logic panicked: crashed")}})
 }
 
 func TestTextsAreAskedForUntilTheyCome(t *testing.T) {

@@ -128,7 +128,7 @@ func (b *Binding) ServerRows(id uint32, kind uint8, f func(id uint32, kind uint8
 }
 
 // ToServer returns the values of one of the server's rows, or nil if it does not exist. predicted returns those of a
-// local row, or nil. A field keeps the server's exact value if the logic lacks it, cannot hold it or has not changed it.
+// local row, or nil. A field keeps the server's exact value if the logic lacks it, cannot hold it or leaves it alone.
 func (b *Binding) ToServer(id uint32, kind uint8, predicted func(id uint32) []int32) []int32 {
 	p, base := &b.server[kind], Find(b.state.Rows, id, kind)
 	if predicted(b.id(id, p.peers[0])) == nil || base == nil && id < provisional {

@@ -481,7 +481,7 @@ declare class View {
 }
 /** Which sort a channel is. */
 declare function channelSort(number: number): 'all' | 'own' | 'team';
-/** Shows the player's own rows ahead of the server. Ahead is the tick, with fraction, that controls made now are for. */
+/** Shows the player's own rows ahead of the server. ahead is the tick, with fraction, that is drawn. */
 interface Foresight {
     /** Times that the server put a row elsewhere than it was foreseen. */
     readonly corrections: number;

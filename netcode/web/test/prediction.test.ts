@@ -145,7 +145,8 @@ test('resting rows stay the same objects, and corrections reach the figures and 
   assert.equal(m.client.sharedRows('body')[0], before[0]);
   m.step(1, 1060);
   const prediction = m.client.foresight as Prediction;
-  assert.deepEqual(prediction.sizes(), [{ list: 'body', others: false, count: 1, total: 60, largest: 60, teleports: 0 }]);
+  assert.deepEqual(prediction.sizes(),
+    [{ list: 'body', others: false, count: 1, total: 60, largest: 60, teleports: 0 }]);
   const { elements, recent } = prediction.inspect();
   assert.deepEqual(elements, [{ drawn: [1000], server: [1060], predicted: true }]);
   assert.deepEqual(recent, [{ from: [1000], to: [1060], at: m.r.now }]);

@@ -3,7 +3,7 @@
 import type { Entity } from './entity.js';
 import type { View } from './view.js';
 
-/** Shows the player's own rows ahead of the server. Ahead is the tick, with fraction, that controls made now are for. */
+/** Shows the player's own rows ahead of the server. ahead is the tick, with fraction, that is drawn. */
 export interface Foresight {
   /** Times that the server put a row elsewhere than it was foreseen. */
   readonly corrections: number;

@@ -57,7 +57,8 @@ export class Prediction implements Foresight {
     answer.next();
     this.inputDelay = answer.next();
     this.kinds = w.kinds.filter((k) => !k.name.startsWith('overtime.')).map((k) => new Overrides(k));
-    this.messages = earlier?.w.match === w.match && earlier.w.player === w.player ? earlier.messages : new Unconfirmed();
+    const sameSeat = earlier?.w.match === w.match && earlier.w.player === w.player;
+    this.messages = sameSeat ? earlier.messages : new Unconfirmed();
     this.messages.pair = (data) => this.ask(new ModuleRequest(OP.message).bytes(data))?.next() ?? 0;
     this.stops = [c.on('welcome', () => this.welcomed()), c.on('frame', () => this.retired && this.passTick())];
     this.retired = !this.fits();

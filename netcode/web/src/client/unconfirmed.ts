@@ -6,7 +6,7 @@ export class Unconfirmed implements PredictedMessages {
   /** By the module's handle; it bounds them. One that the page has not taken has no settle. */
   readonly open = new Map<number, { readonly data: Uint8Array; settle?: (value: unknown) => void }>();
   /** Returns the handle of a message from the server, or 0. */
-  pair = (_: Uint8Array) => 0;
+  pair: (data: Uint8Array) => number = () => 0;
 
   take(deliver: (data: Uint8Array, confirmed: Promise<unknown>) => void): void {
     for (const m of this.open.values()) if (!m.settle) deliver(m.data, new Promise((settle) => (m.settle = settle)));

@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/enginerules"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
@@ -21,8 +22,9 @@ func setUpClient(c *server.Call) error {
 	name := c.Flags.String("game", "", "`NAME` of the game; by default the program's first")
 	program := c.Flags.String("program", ".", "`FOLDER` of the game's program")
 	sample := c.Flags.Bool("sample", false, "add the sample also to a project that exists")
-	list := c.Flags.String("platforms", "", "`LIST` to build Godot's extension for, optimized: all, none, or some of "+
-		"linux,windows,macos,android; by default a quick build for this machine")
+	list := c.Flags.String("platforms", "", "`LIST` to build Godot's extension for: all, none, or some of "+
+		"linux,windows,macos,android; by default this machine")
+	quick := c.Flags.Bool("quick", false, "do not optimize Godot's extension, so that it builds sooner and runs slower")
 	args, err := c.Parse(2, 2)
 	if err != nil {
 		return err
@@ -61,7 +63,7 @@ func setUpClient(c *server.Call) error {
 	}
 	var rules string
 	if *list != noPlatforms {
-		rules, err = installRules(c, p, &target, done, platforms)
+		rules, err = installRules(c, p, &target, done, enginerules.Build{Platforms: platforms, Quick: *quick})
 	}
 	if err != nil && (platforms != nil || c.Context.Err() != nil) {
 		return server.Failure(err)

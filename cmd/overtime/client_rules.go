@@ -32,14 +32,14 @@ func parsePlatforms(engine, list string) ([]gdextension.Platform, error) {
 
 // installRules adds a game's logic to a project that has its types, and returns where: "" if it does not predict.
 func installRules(c *server.Call, p *project.Project, target *engines.Project, done engines.Installed,
-	platforms []gdextension.Platform,
+	build enginerules.Build,
 ) (string, error) {
 	translator, err := enginerules.NewTranslator(c.Context, p)
 	if err != nil {
 		return "", err
 	}
 	types := filepath.Join(target.Dir, done.Types)
-	if errors.Is(translator.Check(done.Game), enginerules.ErrNotPredicted) && platforms == nil {
+	if errors.Is(translator.Check(done.Game), enginerules.ErrNotPredicted) && build.Platforms == nil {
 		return "", enginerules.RemoveLibrary(types, done.Game)
 	}
 	if err := gdextension.FindCompiler(); err != nil && target.Engine == engines.Godot {
@@ -52,7 +52,7 @@ func installRules(c *server.Call, p *project.Project, target *engines.Project, d
 		return "", err
 	}
 	if target.Engine == engines.Godot {
-		return enginerules.ExtensionDir(done.Game), rules.WriteExtension(c.Context, target.Dir, platforms, say)
+		return enginerules.ExtensionDir(done.Game), rules.WriteExtension(c.Context, target.Dir, build, say)
 	}
 	_, err = rules.WriteLibrary(types)
 	return filepath.ToSlash(enginerules.LibraryPath(done.Types, done.Game)), err

@@ -32,6 +32,8 @@ var (
 	remote = []string{"net", "os", "syscall", "log", "math/rand", "crypto/rand"}
 )
 
+const translate = "cmd/overtime/internal/translate"
+
 const (
 	flatbuffers = "github.com/google/flatbuffers"
 	gws         = "github.com/lxzan/gws"
@@ -377,9 +379,23 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/history": {own: []string{"bots", "game", "game/journal", "game/loop"}},
 	"cmd/overtime/internal/demo": {own: []string{"bots", "cmd/overtime/internal/history",
 		"cmd/overtime/internal/launch", "game"}},
-	"cmd/overtime/internal/launch":  {},
+	"cmd/overtime/internal/launch": {},
+	translate + "/wasm":            {not: impure},
+	translate + "/wasmtest":        {own: []string{translate + "/wasm"}, not: impure},
+	translate + "/ir":              {own: []string{translate + "/wasm"}, not: impure},
+	translate + "/cil":             {own: []string{translate + "/ir", translate + "/wasm"}, not: impure},
+	translate + "/csource":         {own: []string{translate + "/ir", translate + "/wasm"}, not: impure},
+	translate + "/testrules": {own: []string{"cmd/overtime/internal/enginerules", "cmd/overtime/internal/gdextension",
+		"cmd/overtime/internal/modules", "cmd/overtime/internal/project", translate + "/csource", translate + "/ir",
+		translate + "/wasmtest"}, modules: []string{brotli}},
+	"cmd/overtime/internal/gdextension": {own: []string{translate + "/csource", translate + "/ir"},
+		modules: []string{"golang.org/x/sync"}, not: []string{"net", "log"}},
+	"cmd/overtime/internal/enginerules": {own: []string{"cmd/overtime/internal/gdextension",
+		"cmd/overtime/internal/modules", "cmd/overtime/internal/project", translate + "/cil", translate + "/ir"},
+		not: []string{"net", "log"}},
+
 	"cmd/overtime/internal/engines": {not: []string{"net", "log"}},
-	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
+	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/enginerules", "cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "netcode/token"}, modules: []string{qrcode, fsnotify, gws}},
 	"cmd/overtime/internal/enums":   {own: []string{"cmd/overtime/internal/project"}, not: []string{"net", "log"}},
 	"cmd/overtime/internal/portal":  {modules: []string{"golang.org/x/net"}, not: []string{"os", "net/http", "log"}},
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
@@ -397,7 +413,9 @@ var rules = map[string]rule{
 
 	"cmd/overtime/internal/starter/mygame": {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
 	"cmd/overtime/internal/starter/turns":  {own: []string{"cluster", "cluster/server", "game", "game/structs"}},
-	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop", "cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
+	"cmd/overtime": {modules: []string{sqlite, pgx, brotli}, own: []string{"bots", "bots/relay", "cluster", "cluster/server", "cmd/overtime/internal/conformance", "cmd/overtime/internal/demo", "cmd/overtime/internal/develop",
+		"cmd/overtime/internal/enginerules", "cmd/overtime/internal/gdextension",
+		"cmd/overtime/internal/engines", "cmd/overtime/internal/enums", "cmd/overtime/internal/history", "cmd/overtime/internal/modules", "cmd/overtime/internal/project", "cmd/overtime/internal/starter", "game", "game/arena",
 		"game/tag", "cmd/overtime/internal/portal", "netcode/web"}},
 }
 

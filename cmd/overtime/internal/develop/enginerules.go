@@ -43,6 +43,7 @@ func (b *background) wait() {
 }
 
 // rewriteRules updates the games' logic in all C# projects, and then in the Godot projects that have the extension.
+// Those get a quick build first, and then an optimized one.
 func (d *developer) rewriteRules(ctx context.Context) {
 	var csharp, godot []engines.Generated
 	for _, root := range clientRoots(d.Project) {
@@ -60,15 +61,20 @@ func (d *developer) rewriteRules(ctx context.Context) {
 	translator, err := enginerules.NewTranslator(ctx, d.Project)
 	if err == nil {
 		for _, f := range slices.Concat(csharp, godot) {
-			err = errors.Join(err, d.rewriteRulesOf(ctx, translator, f))
+			err = errors.Join(err, d.rewriteRulesOf(ctx, translator, f, enginerules.Build{Quick: true}))
 		}
+	}
+	for i := 0; i < len(godot) && err == nil; i++ {
+		err = d.rewriteRulesOf(ctx, translator, godot[i], enginerules.Build{})
 	}
 	if err != nil && ctx.Err() == nil {
 		d.say("", "prediction in engine projects is out of date: %v", err)
 	}
 }
 
-func (d *developer) rewriteRulesOf(ctx context.Context, t *enginerules.Translator, types engines.Generated) error {
+func (d *developer) rewriteRulesOf(ctx context.Context, t *enginerules.Translator, types engines.Generated,
+	build enginerules.Build,
+) error {
 	say := func(format string, args ...any) { d.say("", format, args...) }
 	rules, err := t.Rules(ctx, types.Game)
 	switch {
@@ -80,7 +86,7 @@ func (d *developer) rewriteRulesOf(ctx context.Context, t *enginerules.Translato
 		return err
 	case types.Lang == engines.Godot.Lang:
 		if project := enginerules.ProjectWithExtension(types.Path, types.Game); project != "" {
-			return rules.WriteExtension(ctx, project, nil, say)
+			return rules.WriteExtension(ctx, project, build, say)
 		}
 		return nil
 	}

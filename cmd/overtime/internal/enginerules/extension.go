@@ -27,13 +27,18 @@ func ProjectWithExtension(file, game string) string {
 	return ProjectWithExtension(dir, game)
 }
 
-// WriteExtension builds the libraries that are not up to date: optimized ones for some platforms, or without any, a
-// quick one for this machine. It tells say what it does, and of other libraries that are out of date.
-func (r *Rules) WriteExtension(ctx context.Context, project string, platforms []gdextension.Platform,
-	say func(format string, args ...any),
-) error {
-	dir, optimized := filepath.Join(project, ExtensionDir(r.Game)), len(platforms) > 0
-	if !optimized {
+// Build says how to build an extension.
+type Build struct {
+	Platforms []gdextension.Platform // nil is this machine
+	Quick     bool                   // do not optimize
+}
+
+// WriteExtension builds the libraries that are not up to date. It tells say what it does, and after an optimized build,
+// which other libraries are out of date.
+func (r *Rules) WriteExtension(ctx context.Context, project string, b Build, say func(string, ...any)) error {
+	dir, platforms, optimized := filepath.Join(project, ExtensionDir(r.Game)), b.Platforms, !b.Quick
+	kind := map[bool]string{false: "a quick", true: "an optimized"}[optimized]
+	if platforms == nil {
 		host, err := gdextension.Host()
 		if err != nil {
 			return err
@@ -50,8 +55,8 @@ func (r *Rules) WriteExtension(ctx context.Context, project string, platforms []
 			return err
 		}
 		library, _ := os.ReadFile(file)
-		if !source.Matches(library, optimized) {
-			say("compiling the Godot extension of %s for %s", r.Game, p)
+		if !source.Matches(library, p, optimized) {
+			say("compiling %s Godot extension of %s for %s", kind, r.Game, p)
 			if library, err = source.Build(ctx, p, optimized); err != nil {
 				return err
 			}
@@ -69,11 +74,11 @@ func (r *Rules) WriteExtension(ctx context.Context, project string, platforms []
 	}
 	var stale []string
 	for _, p := range r.builtIn(dir) {
-		if library, _ := os.ReadFile(filepath.Join(dir, p.Library(r.Game))); !source.Matches(library, false) {
+		if library, _ := os.ReadFile(filepath.Join(dir, p.Library(r.Game))); source.Outdates(library) {
 			stale = append(stale, p.String())
 		}
 	}
-	if stale != nil {
+	if stale != nil && optimized {
 		say("the extension is out of date for %s: run \"overtime client\" with --platforms before you export",
 			strings.Join(stale, ", "))
 	}

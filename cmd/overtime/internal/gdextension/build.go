@@ -48,17 +48,14 @@ func (s *Source) Build(ctx context.Context, p Platform, optimized bool) ([]byte,
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	files := maps.Clone(s.files)
-	files["build.h"] = fmt.Appendf(nil, "#define CLASS_NAME %q\n#define STAMP %q\n",
-		"OvertimeRules_"+identifier(s.game), s.stamp(optimized))
-	for name, content := range files {
+	for name, content := range s.files {
 		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
 			return nil, err
 		}
 	}
 	libraries := make([][]byte, len(p.archs))
 	for i, arch := range p.archs {
-		if libraries[i], err = s.buildIn(ctx, dir, p, strings.Replace(arch, arm64, "aarch64", 1), optimized); err != nil {
+		if libraries[i], err = s.buildIn(ctx, dir, p, arch, optimized); err != nil {
 			return nil, err
 		}
 	}
@@ -69,11 +66,17 @@ func (s *Source) Build(ctx context.Context, p Platform, optimized bool) ([]byte,
 }
 
 func (s *Source) buildIn(ctx context.Context, dir string, p Platform, arch string, optimized bool) ([]byte, error) {
+	header := fmt.Appendf(nil, "#define CLASS_NAME %q\n#define STAMP %q\n",
+		"OvertimeRules_"+identifier(s.game), s.stamp(arch, optimized))
+	if err := os.WriteFile(filepath.Join(dir, "build.h"), header, 0o600); err != nil {
+		return nil, err
+	}
+	arch = strings.Replace(arch, arm64, "aarch64", 1)
 	system, library := systems[p.os], p.Library(s.game)
 	link := append([]string{
 		"build-lib", "-dynamic", "-OReleaseSmall", "-fstrip", "-fno-compiler-rt", "-target", arch + "-" + system.zigTarget,
 		"--name", strings.TrimPrefix(strings.TrimSuffix(library, system.suffix), "lib"), "-femit-bin=" + library,
-		"--cache-dir", "cache", "--global-cache-dir", "cache",
+		"--cache-dir", "cache",
 	}, system.link...)
 	jobs, compiling := errgroup.WithContext(ctx)
 	jobs.SetLimit(runtime.GOMAXPROCS(0))

@@ -43,16 +43,23 @@ func NewSource(game string, p *ir.Program) (*Source, error) {
 	return &Source{game, files, h.Sum(nil)}, nil
 }
 
-// Matches reports whether a library was built from this source, and was optimized if that is asked for.
-func (s *Source) Matches(library []byte, optimized bool) bool {
-	return bytes.Contains(library, []byte(s.stamp(optimized)))
+// Matches reports whether a library was built from this source for a platform, and was optimized if that is asked for.
+func (s *Source) Matches(library []byte, p Platform, optimized bool) bool {
+	return !slices.ContainsFunc(p.archs, func(arch string) bool {
+		return !bytes.Contains(library, []byte(s.stamp(arch, optimized)))
+	})
 }
 
-func (s *Source) stamp(optimized bool) string {
+// Outdates reports whether a library was built from another source.
+func (s *Source) Outdates(library []byte) bool {
+	return !bytes.Contains(library, []byte(s.stamp("", false)))
+}
+
+func (s *Source) stamp(arch string, optimized bool) string {
 	if optimized {
-		return fmt.Sprintf("%x optimized", s.hash)
+		return fmt.Sprintf("%x %s optimized", s.hash, arch)
 	}
-	return fmt.Sprintf("%x", s.hash)
+	return fmt.Sprintf("%x %s", s.hash, arch)
 }
 
 func identifier(game string) string { return strings.ReplaceAll(game, "-", "_") }

@@ -29,7 +29,7 @@ var systems = map[string]struct {
 }{
 	"linux":   {".so", "linux-gnu", "linux-gnu", elfFlags},
 	"android": {".so", "linux-android21", "linux-android", elfFlags},
-	"windows": {".dll", "windows-gnu", "windows-gnu", nil},
+	"windows": {".dll", "windows-gnu", "windows-gnu", []string{"-fcompiler-rt"}},           // for large stack frames
 	"macos":   {".dylib", "apple-macos11", "macos.11.0", []string{"-headerpad", "0x1000"}}, // room for a signature
 }
 

@@ -85,7 +85,7 @@ var rules = map[string]rule{
 	"game/internal/calls":   {own: []string{"game"}, not: impure},
 	"game/internal/cause":   {own: []string{"game", "game/internal/hosting"}, not: impure},
 	"game/internal/hosting": {own: []string{"game"}, not: impure},
-	"game/internal/past":    {own: []string{"game"}, not: impure},
+	"game/internal/past":    {own: []string{"game", "game/internal/hosting"}, not: impure},
 
 	"schema/wire": {modules: []string{flatbuffers}, not: impure},
 	"schema":      {own: []string{"schema/wire"}, modules: []string{flatbuffers}, not: remote},

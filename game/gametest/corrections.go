@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/predict"
 )
 
@@ -124,7 +125,7 @@ func newMeter(def game.Def, roundTrip time.Duration, hz int) *meter {
 	_ = json.Unmarshal([]byte(def.TypeInfo), &info) // a game on rows has none
 	m := &meter{def: def, sizes: map[string]*[2]sample{}, ahead: roundTrip.Seconds()*float64(hz) + 1}
 	if ms := info.Prediction.InputDelay; ms > 0 {
-		m.ahead = max(0, m.ahead-float64(max(1, (ms*hz+500)/1000)))
+		m.ahead = max(0, m.ahead-float64(hosting.DelayTicks(ms, hz)))
 	}
 	for _, k := range def.Kinds {
 		kind := info.Prediction.Kinds[k.Name]

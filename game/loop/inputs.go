@@ -2,6 +2,7 @@ package loop
 
 import (
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -85,7 +86,7 @@ func (b *inputBuffer) take(tick uint32, hz int) (in journal.Inputs, ok bool) {
 		switch {
 		case tick-s.Tick > oldest:
 			in.Late++
-		case used > 0 && tick-s.Tick <= oldest/2 && !merges(held, b.last.Buttons, s.Buttons):
+		case used > 0 && !hosting.SharesTick(held, b.last.Buttons, s.Buttons, tick-s.Tick, uint32(hz)):
 			goto done
 		case used < len(b.taken) && b.credits > 0:
 			b.taken[used] = b.give(s.Input)
@@ -108,10 +109,6 @@ done:
 	b.refused = 0
 	return in, used > 0 || in.Late > 0 || in.Refused > 0
 }
-
-// merges reports whether two samples can share a tick after the buttons held. game.MergeInputs would move a press in
-// the first to the aim of the second, and hide a release.
-func merges(held, first, second uint16) bool { return first == held && first&^second == 0 }
 
 // repeats reports whether the last sample is to be applied again; see Match.Repeat.
 func (b *inputBuffer) repeats() bool { return b.repeat != 0 && b.repeat == b.last.Seq }

@@ -18,7 +18,7 @@ func (h host) Inputs(player uint32) []game.Input {
 		return p.inputs
 	}
 	for i := range p.others {
-		if other := &p.others[i]; other.Player == player {
+		if other := &p.others[i]; other.Player == player && !p.stalled {
 			other.Input.Repeated = true
 			return unsafe.Slice(&other.Input, 1)
 		}
@@ -41,6 +41,11 @@ func (h host) NewID() uint32 {
 
 func (h host) LastAxes(player uint32) (axes [game.NumAxes]int16) {
 	if player != h.p.me {
+		for i := range h.p.others {
+			if other := &h.p.others[i]; other.Player == player {
+				return other.Input.Axes
+			}
+		}
 		return axes
 	}
 	axes = h.p.answered.Axes

@@ -69,7 +69,8 @@ type Player struct {
 	answered     game.Input // before the plan
 
 	hz       uint32
-	others   []game.LastInput   // of the tick
+	others   []game.LastInput   // of the state
+	stalled  bool               // the state is over a second old, so their input is a worse guess than none
 	team     uint32             // the player's
 	messages [][]byte           // see Messages
 	marks    []mark             // ascending by id
@@ -179,8 +180,11 @@ func (p *Player) schedule(s *State, to uint32, now game.Input) {
 		waiting = waiting[1:]
 	}
 	for tick := s.Tick + 1; tick <= to; tick++ {
-		n := 0
+		n, held := 0, last.Buttons
 		for ; len(waiting) > 0 && waiting[0].Tick <= tick && n < game.MaxInputsTick; n++ {
+			if n > 0 && !hosting.SharesTick(held, last.Buttons, waiting[0].Buttons, tick-waiting[0].Tick, p.hz) {
+				break
+			}
 			last, waiting = waiting[0], waiting[1:]
 			p.plan = append(p.plan, Sample{last.Input, tick})
 		}
@@ -224,9 +228,7 @@ func (p *Player) step(s *State) {
 			p.inputs = append(p.inputs, planned.Input)
 		}
 	}
-	if p.others = s.Inputs; tick > s.Tick+p.hz { // after a second without news, any input is a worse guess than none
-		p.others = nil
-	}
+	p.others, p.stalled = s.Inputs, tick > s.Tick+p.hz
 	p.match.Step(&p.tick)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/binding"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/jsonscan"
 )
 
@@ -136,7 +137,7 @@ func (s *Screen) open(def *game.Def) error {
 	s.kinds = describeKinds(kinds, prediction.Get("kinds"), s.logic.binding)
 	s.world.Revisions.Kinds = make([]uint64, len(kinds))
 	if ms := int(min(prediction.Get("inputDelay").Number(), 1000)); ms > 0 {
-		s.inputDelay = max(1, (ms*m.Setup.Hz+500)/1000)
+		s.inputDelay = hosting.DelayTicks(ms, m.Setup.Hz)
 	}
 	if tree, ok := s.logic.player.match.(binding.Structs); !ok || tree.PredictsOthers() {
 		s.button = uint16(prediction.Get("button").Number())

@@ -166,7 +166,7 @@ func TestPredictionRepeatsTheInputThatIsShown(t *testing.T) {
 		clear(repeated)
 		_, rows := playAhead(t, sim, 32, skates{})
 		want := skates{X: actual[2].X, Aim: actual[2].Aim, Boost: true}
-		if got := repeated[2]; got[0] != want || got[29] != want || got[30] != (skates{}) {
+		if got := repeated[2]; got[0] != want || got[29] != want || got[30] != (skates{Aim: want.Aim}) {
 			t.Fatalf("repeated %+v, then %+v; want %+v for a second", got[0], got[30], want)
 		}
 		if repeated[3][0] != (skates{}) || len(rows) != 2 || rows[0].Other || !rows[1].Other {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
-	"github.com/overtime-server/overtime/game/internal/past"
 )
 
 // Predicting is the button that a browser holds while it predicts, in a game that has both a list tagged past and one
@@ -87,7 +86,7 @@ func (t *Tick) rewindIn(table *table, player uint32, elem unsafe.Pointer) bool {
 
 func (t *table) canTeleport() bool { return slices.ContainsFunc(t.parts, (*part).canTeleport) }
 
-func (p *part) canTeleport() bool { return slices.ContainsFunc(p.fields, past.CanTeleport) }
+func (p *part) canTeleport() bool { return slices.ContainsFunc(p.fields, hosting.CanTeleport) }
 
 // hasJustTeleported reports whether an element has teleported since the last state frame, which the host cannot know:
 // another player's shot may have made it respawn in this very tick.
@@ -100,7 +99,7 @@ func (t *Tick) hasJustTeleported(table *table, player, key uint32, elem unsafe.P
 		row := host.SawAt(player, t.layout.bits.rowID(p.kind, key), t.N)
 		for i := 0; i < len(p.columns) && row != nil; i++ {
 			f := &p.fields[p.meta+i]
-			if f.Linear && past.IsTeleport(f, row[p.meta+i], p.columns[i].get(elem)) {
+			if f.Linear && hosting.IsTeleport(f, row[p.meta+i], p.columns[i].get(elem)) {
 				return host.RevisedInput()
 			}
 		}
@@ -153,7 +152,7 @@ func (t *Tick) viewerOf(player uint32) *viewer {
 	if ms := t.match.rules.InputDelay; ms > 0 {
 		// Clients shorten the delay rather than draw behind their newest state, which is about two frames after Seen.
 		newest := in.Seen + 2*uint32(max(1, t.match.rules.Def.Every))
-		if tick := max(t.N-min(t.N, uint32(max(1, (ms*t.Hz+500)/1000))), newest); tick < t.N {
+		if tick := max(t.N-min(t.N, uint32(hosting.DelayTicks(ms, t.Hz))), newest); tick < t.N {
 			v.delayed = tick
 		}
 	}

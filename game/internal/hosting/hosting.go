@@ -70,6 +70,3 @@ func (partial) SaveIsLater(uint32) bool                    { return false }
 func (partial) Leaver(uint32) game.Player                  { return game.Player{} }
 func (partial) NotePredicted(game.Channel, []byte)         {}
 func (partial) Causes() any                                { return nil }
-
-// RepeatTicks returns for how many ticks a player's last sample is repeated when none arrives.
-func RepeatTicks(hz uint32) uint32 { return max(game.MaxRepeat, game.MaxRepeat*hz/game.DefaultHz) }

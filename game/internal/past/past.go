@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // Past is a list of state frames, oldest first, each of its tick, its number of bytes and its rows. A row is its channel, id, kind and fields, each
@@ -59,7 +60,7 @@ func New(def game.Def, hz, every int) *Past {
 			size += width(&k.Fields[i])
 		}
 		p.sizes = append(p.sizes, size)
-		p.jumps = append(p.jumps, slices.ContainsFunc(k.Fields, CanTeleport))
+		p.jumps = append(p.jumps, slices.ContainsFunc(k.Fields, hosting.CanTeleport))
 	}
 	return p
 }

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"maps"
 
-	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
 // teleports has the tick of each row's last teleport. It follows from the frames, and is brought up to date on demand.
@@ -19,15 +19,6 @@ type rowKey struct {
 }
 
 func keyOf(row []byte) rowKey { return rowKey{binary.LittleEndian.Uint32(row[4:]), row[rowHead-1]} }
-
-// IsTeleport reports whether a change of a field within one state frame puts its row in another place. A sudden turn
-// does not.
-func IsTeleport(f *game.Field, from, to int32) bool {
-	return CanTeleport(*f) && (to-from > f.Jump || to-from < -f.Jump)
-}
-
-// CanTeleport reports whether some change of a field is a teleport.
-func CanTeleport(f game.Field) bool { return f.Jump != 0 && !f.Wrap }
 
 // Teleported reports whether the row that Saw has just returned has teleported since, or has gone and come back. Only
 // rows with a game.Field.Jump do.
@@ -67,7 +58,7 @@ func (p *Past) continues(previous *frame, row []byte) bool {
 		for i, at := 0, rowHead; near && i < len(fields); i++ {
 			from, _ := value(&fields[i], old, at)
 			to, next := value(&fields[i], row, at)
-			near, at = !IsTeleport(&fields[i], from, to), next
+			near, at = !hosting.IsTeleport(&fields[i], from, to), next
 		}
 		return near
 	}) != nil

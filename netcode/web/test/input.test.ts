@@ -84,3 +84,18 @@ test('a server without batches gets single commands, 64 unanswered at most', (t)
   const sent = play(r, 200).map(commandsOf).filter((c) => c.length > 0);
   assert.deepEqual([sent.length, sent.flat().length], [64, 64]);
 });
+
+test('controls that ask for rows get the picture that the player sees', (t) => {
+  const r = new Rig(t).join();
+  play(r, 500);
+  let drawn = r.client.moment();
+  const differences = new Set<number>();
+  r.client.controls(() => {
+    differences.add(r.client.moment() - drawn);
+    return {};
+  });
+  play(r, 500, (ms) => {
+    if (ms % 30 === 0) drawn = r.client.moment();
+  });
+  assert.deepEqual([...differences], [0]);
+});

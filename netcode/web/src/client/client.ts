@@ -180,6 +180,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
 
   /** The moment on screen now, in ticks with fraction; ask once per drawn frame and pass it to each. */
   moment(): number {
+    if (this.steering.reading) return this.picture.onScreen(this.ms); // reading the controls draws nothing
     this.steering.poll(); // the page draws, so its input events have been handled
     return this.picture.draw(this.ms);
   }

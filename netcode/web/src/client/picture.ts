@@ -72,8 +72,13 @@ export class Picture {
     return (this.drawn = { tick: this.moment(now), at: now }).tick;
   }
 
+  /** The moment that the player sees. */
+  onScreen(now: number): number {
+    return now - this.drawn.at < STALE_MS ? this.drawn.tick : this.moment(now);
+  }
+
   /** What is on screen now, as a sample reports it. */
   shown(now: number): { shown: number; frac: number } {
-    return this.smoother.shown(now - this.drawn.at < STALE_MS ? this.drawn.tick : this.timeline.at(now));
+    return this.smoother.shown(this.onScreen(now));
   }
 }

@@ -40,7 +40,8 @@ export class Steering {
   private polling = false;
   private animationFrame: number | undefined;
   private latch = new InputLatch();
-  private reading = false;
+  /** The page's function for the controls is running. */
+  reading = false;
   /** When the page last drew, and the buttons of the last sample if it has had a press since then. */
   private frameAt = -Infinity;
   private spent: number | undefined;
@@ -79,7 +80,6 @@ export class Steering {
 
   /** Looks for a press between two samples, when the page draws a frame. */
   poll(): void {
-    if (this.reading) return;
     this.frameAt = this.now();
     this.spent = undefined;
     if (this.polling) this.controls();

@@ -2,8 +2,11 @@ package client
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"log/slog"
+	"maps"
 	"slices"
 	"time"
 
@@ -15,9 +18,10 @@ import (
 
 // prediction connects a session's game loop with a predict.Screen.
 type prediction struct {
-	def    game.Def
-	static []byte
-	log    *slog.Logger
+	def      game.Def
+	static   []byte
+	replaced bool // def and static are new since the last update
+	log      *slog.Logger
 
 	screen   *predict.Screen // nil while nothing is predicted
 	welcome  *schema.Welcome // of the last setup
@@ -27,23 +31,25 @@ type prediction struct {
 
 	overrides map[string]map[uint32]*rowValues // by kind and id; nil hides a row
 	events    []predict.Event
+	open      []uint32 // the handles of messages that are neither confirmed nor withdrawn
+	figures   []predict.Figures
 	buttons   uint16
 }
 
 // update takes the news, whose messages it edits, and draws a frame.
 func (p *prediction) update(n *news, w *schema.Welcome, now time.Duration, moment float64, held game.Input) {
 	p.events = nil
-	if n.moved != nil {
+	if n.moved != nil || p.replaced {
 		p.stop(nil)
-		p.steering = steering{}
+		p.steering, p.welcome, p.figures, p.replaced = steering{}, nil, nil, false
 	}
 	if n.steering != nil {
 		p.steering = *n.steering
 		p.addSamples()
 	}
-	states := slices.DeleteFunc(slices.Clone(n.states), func(a arrived) bool { return a.sighting == nil })
-	if len(states) > 0 && w != p.welcome {
-		p.setup(w, states[0].sighting.settings)
+	changes := p.usableChanges(n.states)
+	if len(changes) > 0 && changes[0].Whole && w != p.welcome {
+		p.setup(w, changes[0].settings)
 	}
 	if p.screen == nil {
 		return
@@ -54,9 +60,13 @@ func (p *prediction) update(n *news, w *schema.Welcome, now time.Duration, momen
 		return
 	}
 	t := p.steering.time(now)
-	for _, a := range states {
-		a.sighting.Time, p.texts = t, a.sighting.Texts
-		u, err := p.screen.Receive(&a.sighting.Change)
+	for _, c := range changes {
+		if c.Whole {
+			p.texts = map[int32]string{}
+		}
+		maps.Copy(p.texts, c.Texts)
+		c.Time, c.Texts = t, p.texts
+		u, err := p.screen.Receive(&c.Change)
 		if err != nil {
 			p.stop(err)
 			return
@@ -64,12 +74,33 @@ func (p *prediction) update(n *news, w *schema.Welcome, now time.Duration, momen
 		p.apply(u, n)
 	}
 	p.apply(p.screen.Draw(predict.Frame{Time: t, Moment: moment, Held: held, Resting: p.steering.resting}), n)
+	p.figures = p.screen.Figures()
+}
+
+// usableChanges returns the changes from the last whole one on. Those before it may have a gap.
+func (p *prediction) usableChanges(states []arrived) (changes []*stateChange) {
+	for _, a := range states {
+		switch c := a.change; {
+		case c == nil:
+		case !c.offered:
+			p.stop(errors.New("the server does not offer it for this game, or has not loaded its module yet"))
+		case c.Whole:
+			changes = append(changes[:0], c)
+		default:
+			changes = append(changes, c)
+		}
+	}
+	return changes
 }
 
 func (p *prediction) setup(w *schema.Welcome, settings []byte) {
 	p.welcome, p.screen = w, cmp.Or(p.screen, &predict.Screen{})
-	if w.Game != p.def.Name || w.MapHash != "" && p.static == nil {
-		p.stop(errors.New("Session.Predict lacks the logic or the map of the game " + w.Game))
+	if w.Game != p.def.Name {
+		p.stop(errors.New("Session.Predict lacks the logic of the game " + w.Game))
+		return
+	}
+	if sum := sha256.Sum256(p.static); w.MapHash != "" && w.MapHash != hex.EncodeToString(sum[:16]) {
+		p.stop(errors.New("the match has another map than Session.Predict was given"))
 		return
 	}
 	kept, err := p.screen.Setup(p.def, predict.Match{
@@ -91,9 +122,12 @@ func (p *prediction) addSamples() {
 	}
 }
 
-// stop ends prediction until the next connection.
+// stop ends prediction until the next setup, and withdraws its open messages.
 func (p *prediction) stop(err error) {
-	p.screen, p.overrides, p.buttons = nil, nil, 0
+	for _, handle := range p.open {
+		p.events = append(p.events, predict.Event{Type: predict.Withdrawn, Handle: handle})
+	}
+	p.screen, p.overrides, p.open, p.buttons = nil, nil, nil, 0
 	if err != nil && err.Error() != p.trouble {
 		p.trouble = err.Error()
 		p.log.Warn("client-side prediction is off", "err", err)
@@ -103,8 +137,17 @@ func (p *prediction) stop(err error) {
 // withoutConfirmed removes the server's copies of the messages that were predicted, unless they tell of a gap.
 func (p *prediction) withoutConfirmed(all []Message) []Message {
 	return slices.DeleteFunc(all, func(m Message) bool {
-		return m.Kind == schema.MessageGame && p.screen.Confirm(m.Data) != 0 && m.Missed == 0
+		return m.Kind == schema.MessageGame && p.settle(p.screen.Confirm(m.Data)) && m.Missed == 0
 	})
+}
+
+// settle forgets a handle, and reports whether its message was open.
+func (p *prediction) settle(handle uint32) bool {
+	i := slices.Index(p.open, handle)
+	if i >= 0 {
+		p.open = slices.Delete(p.open, i, i+1)
+	}
+	return i >= 0
 }
 
 func (p *prediction) apply(u *predict.Update, n *news) {
@@ -113,6 +156,9 @@ func (p *prediction) apply(u *predict.Update, n *news) {
 		switch e.Type {
 		case predict.Sent:
 			n.messages = append(n.messages, Message{Kind: schema.MessageGame, Data: e.Data})
+			p.open = append(p.open, e.Handle)
+		case predict.Withdrawn:
+			p.settle(e.Handle)
 		case predict.Warning:
 			p.log.Warn("client-side prediction", "problem", string(e.Data))
 		}

@@ -55,10 +55,9 @@ func copyState(v game.View, kinds []schema.Kind) state {
 	return s
 }
 
-// after returns the present state of a view, given the state that after last returned for it.
-func (s state) after(v *delta.State, kinds []schema.Kind) state {
-	changes, ok := v.Changes()
-	if !ok {
+// after returns the present state of a view, given the state that after last returned for it and the view's Changes.
+func (s state) after(v *delta.State, kinds []schema.Kind, changes []delta.Change, known bool) state {
+	if !known {
 		return copyState(v, kinds)
 	}
 	next := state{tick: v.Tick(), kinds: slices.Clone(s.kinds)}

@@ -145,7 +145,8 @@ func TestSharedStatesEqualCopies(t *testing.T) {
 			if w.deliver(); w.random.IntN(8) == 0 {
 				continue // the handler does not see every frame
 			}
-			newest = newest.after(w.state, welcome.Kinds)
+			changes, known := w.state.Changes()
+			newest = newest.after(w.state, welcome.Kinds, changes, known)
 			shared.push(newest, 0)
 			plain.push(copyState(w.state, welcome.Kinds), 0)
 			shared.at = float64(w.tick) + 1 - 4*w.random.Float64()
@@ -177,7 +178,8 @@ func TestStatesShareWhatRests(t *testing.T) {
 	for range 3 {
 		w.step()
 		w.deliver()
-		before, after = after, after.after(w.state, kinds)
+		changes, known := w.state.Changes()
+		before, after = after, after.after(w.state, kinds, changes, known)
 	}
 	earlier, copied := cursor{before.kinds[0]}, 0
 	for _, chunk := range after.kinds[0] {
@@ -200,7 +202,8 @@ func TestReplacedTextReachesRestingRows(t *testing.T) {
 		w.deliver()
 		want := fmt.Sprint("text ", i)
 		w.state.SetText(3, want)
-		newest = newest.after(w.state, kinds)
+		changes, known := w.state.Changes()
+		newest = newest.after(w.state, kinds, changes, known)
 		signs := slices.Concat(newest.kinds[1]...)
 		if got := signs[len(signs)-1].Text("text"); got != want {
 			t.Fatalf("tick %d: the sign says %q, want %q", w.tick, got, want)

@@ -39,6 +39,7 @@ type Session struct {
 	prediction *prediction // nil before Predict
 
 	newest state // owned by the client's goroutine
+	feed   stateFeed
 
 	mu           sync.Mutex // guards the following, which the client's goroutine shares
 	next         news
@@ -68,7 +69,7 @@ type arrived struct {
 	after   time.Duration // the client began
 	resumes bool          // the frames before it were left out, because nothing changed
 
-	sighting *sighting // nil unless the session predicts
+	change *stateChange // nil unless the session predicts
 }
 
 // A Message is a reliable message from the server.
@@ -276,6 +277,7 @@ type feeder Session
 
 func (f *feeder) Welcome(_ *Client, w *schema.Welcome, _ bool) {
 	copied := *w
+	f.feed.current.Store(false)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.next.welcome, f.next.states = &copied, nil
@@ -292,18 +294,26 @@ func (f *feeder) Moved(_ *Client, to Place) {
 }
 
 func (f *feeder) Frame(c *Client, _ uint32) {
-	f.newest = f.newest.after(c.state, c.welcome.Kinds)
-	var seen *sighting
-	if f.predicts.Load() {
-		seen = c.sighting()
+	changes, known := c.state.Changes()
+	f.newest = f.newest.after(c.state, c.welcome.Kinds, changes, known)
+	var change *stateChange
+	if f.predicts.Load() && !c.welcome.Spectator {
+		change = f.feed.next(c, changes, known && !f.full())
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.next.states) == maxNews {
 		f.next.states = f.next.states[1:]
 	}
-	f.next.states = append(f.next.states, arrived{f.newest, c.now(), c.link.quiet.resumes, seen})
+	f.next.states = append(f.next.states, arrived{f.newest, c.now(), c.link.quiet.resumes, change})
 	f.queueCommands(c)
+}
+
+// full reports whether another state would push out one that the game loop has not taken.
+func (f *feeder) full() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return len(f.next.states) == maxNews
 }
 
 // tick implements ticker.

@@ -16,7 +16,11 @@ import (
 // The server may run a later version of the game. If the logic does not fit it, the session says why in Config.Log, and
 // interpolates.
 func (s *Session) Predict(def game.Def, static []byte) {
-	s.prediction = &prediction{def: def.WithDefaults(), static: static, log: s.client.cfg.Log}
+	if s.prediction == nil {
+		s.prediction = &prediction{log: s.client.cfg.Log}
+	}
+	s.prediction.def, s.prediction.static, s.prediction.replaced = def.WithDefaults(), static, true
+	s.feed.current.Store(false)
 	s.predicts.Store(true)
 }
 
@@ -29,12 +33,12 @@ func (s *Session) PredictionEvents() []predict.Event {
 	return s.prediction.events
 }
 
-// Corrections returns how much the server has corrected each predicted list.
+// Corrections returns how much the server has corrected each predicted list, also after the match has ended.
 func (s *Session) Corrections() []predict.Figures {
-	if s.prediction == nil || s.prediction.screen == nil {
+	if s.prediction == nil {
 		return nil
 	}
-	return slices.Clone(s.prediction.screen.Figures())
+	return slices.Clone(s.prediction.figures)
 }
 
 // updatePrediction is the last part of Update.
@@ -46,35 +50,6 @@ func (s *Session) updatePrediction() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reported = s.prediction.buttons
-}
-
-// sighting is a state as prediction takes it.
-type sighting struct {
-	predict.Change
-	settings []byte
-}
-
-// sighting copies the newest state. It returns nil if the server offers the player no prediction.
-func (c *Client) sighting() *sighting {
-	if !c.knows || c.welcome.Spectator {
-		return nil
-	}
-	var sight game.Sight
-	c.state.Sight(&sight, len(c.welcome.Kinds))
-	var numbers []int32
-	texts := map[int32]string{}
-	for i := range sight.Rows {
-		r, start := &sight.Rows[i], len(numbers)
-		numbers = append(append(numbers, r.Values...), r.Moved...)
-		r.Values, r.Moved = numbers[start:][:len(r.Values)], numbers[start+len(r.Values):]
-		for f, v := range r.Values {
-			if c.welcome.Kinds[r.Kind].Fields[f].Text {
-				texts[v] = c.state.Text(v)
-			}
-		}
-	}
-	return &sighting{settings: c.settings, Change: predict.Change{Tick: sight.Tick, Players: c.appendPlayers(nil),
-		Whole: true, Rows: sight.Rows, Texts: texts, AfterQuiet: c.link.quiet.resumes}}
 }
 
 // steering is the client's input and clock at one of its ticks.

@@ -71,7 +71,7 @@ func (t *Tick) rewindIn(table *table, player uint32, elem unsafe.Pointer) bool {
 		reuse := lag == 1 && !table.canTeleport() // the row, instead of looking for it again
 		if reuse {
 			keyPart.rewind(elem, row, 1)
-		} else if t.hasJustTeleported(table, player, key, elem) {
+		} else if t.hasTeleported(table, player, key, elem) {
 			return true
 		}
 		for _, p := range table.parts {
@@ -88,15 +88,20 @@ func (t *table) canTeleport() bool { return slices.ContainsFunc(t.parts, (*part)
 
 func (p *part) canTeleport() bool { return slices.ContainsFunc(p.fields, hosting.CanTeleport) }
 
-// hasJustTeleported reports whether an element has teleported since the last state frame, which the host cannot know:
-// another player's shot may have made it respawn in this very tick.
-func (t *Tick) hasJustTeleported(table *table, player, key uint32, elem unsafe.Pointer) bool {
+// hasTeleported reports whether an element has teleported since a player saw it. The host knows that of single rows,
+// up to the last state frame. But another player's shot may have made it respawn in this very tick.
+func (t *Tick) hasTeleported(table *table, player, key uint32, elem unsafe.Pointer) bool {
 	host := hosting.Of(t.Host)
 	for _, p := range table.parts {
 		if !p.canTeleport() {
 			continue
 		}
-		row := host.SawAt(player, t.layout.bits.rowID(p.kind, key), t.N)
+		id := t.layout.bits.rowID(p.kind, key)
+		withheld := p != table.parts[table.keyPart] && t.Tick.Saw(player, id) == nil
+		row := host.SawAt(player, id, t.N)
+		if withheld && row != nil {
+			return host.RevisedInput()
+		}
 		for i := 0; i < len(p.columns) && row != nil; i++ {
 			f := &p.fields[p.meta+i]
 			if f.Linear && hosting.IsTeleport(f, row[p.meta+i], p.columns[i].get(elem)) {

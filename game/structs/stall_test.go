@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
@@ -20,7 +21,7 @@ type rangeState struct {
 	Targets []rangeTarget `show:"all,past"`
 	Kills   int
 	Held    int       // ticks in which player 1 has held Draw
-	Aim     float64   // theirs
+	Aim     float64   // of the last player
 	Seen    []float64 // the target's place in each of those ticks
 }
 
@@ -112,5 +113,38 @@ func TestSawStopsAtARespawn(t *testing.T) {
 	}
 	if s := playRange(t, 30, true, fire); s.Kills != 20 {
 		t.Errorf("old recording: %d kills, want 20", s.Kills)
+	}
+}
+
+func TestSawLeavesAllPartsOfATeleportedElement(t *testing.T) {
+	type player struct {
+		Number uint32  `show:"player"`
+		Deaths int32   `show:"all"`
+		X      float64 `show:"own,linear,jump=20"`
+	}
+	type state struct {
+		Players []player `show:"all,past"`
+	}
+	var seen player
+	sim, err := gametest.New(structs.Rules[state]{
+		Def:  game.Def{Name: "parts", Version: 1},
+		Join: func(s *state, _ *structs.Tick, p game.Player) { s.Players = []player{{Number: p.Number}} },
+		Step: func(s *state, t *structs.Tick) {
+			if t.N == 5 {
+				s.Players[0] = player{1, 1, 900}
+			}
+			seen = structs.Saw(t, 1, s.Players[0])
+		},
+	}.Game(), game.Setup{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	me := sim.Join(game.Player{ID: "a"})
+	for range 8 {
+		sim.Input(me, game.Input{Seen: 3})
+		sim.Step()
+	}
+	if seen != (player{1, 1, 900}) {
+		t.Errorf("saw %+v", seen)
 	}
 }

@@ -11,7 +11,10 @@ import (
 )
 
 // Flags are the compiler flags that the meaning of the source depends on.
-var Flags = []string{"-ffreestanding", "-fno-strict-aliasing", "-ffp-contract=off", "-fno-math-errno"}
+var Flags = []string{
+	"-ffreestanding", "-fno-strict-aliasing", "-ffp-contract=off", "-fno-math-errno",
+	"-fno-optimize-sibling-calls", // or endless recursion would become an endless loop, and not trap
+}
 
 var (
 	//go:embed c/rules.h

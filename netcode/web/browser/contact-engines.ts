@@ -1,7 +1,7 @@
 // Compares Chromium, C# and Godot in one match of the physics template, at a round trip of 100 ms:
-// npm run contact:engines. The fourth player is a bot or, if BASE names a checkout of v0.5.0, that Godot addon with a
-// step function. MINUTES sets the duration, and QUICK=1 leaves Godot's extension unoptimized. KEEP names a folder that
-// keeps the builds for further runs; empty it after a change.
+// npm run contact:engines. They run about at random while two bots play, so all see the same touches. If BASE names a
+// checkout of v0.5.0, its Godot addon joins them with a step function. MINUTES sets the duration, and QUICK=1 leaves
+// Godot's extension unoptimized. KEEP names a folder that keeps the builds for further runs; empty it after a change.
 
 import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -87,7 +87,7 @@ try {
   const commands = Object.entries(JSON.parse(readFileSync(built, 'utf8')) as Record<string, string[]>);
   const [inside, outside, network] = [await freePort(), await freePort(), new Network()];
   const url = `http://127.0.0.1:${outside}`;
-  const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--bots', `${3 - commands.length}`];
+  const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--bots', '2'];
   const server = spawn(path.join(game, 'mygame'), flags, { cwd: dir, stdio: 'ignore' });
   cleanUps.push(() => server.kill('SIGKILL'), () => network.close());
   await network.link(outside, inside);
@@ -98,6 +98,18 @@ try {
   const page = await browser.newPage({ viewport: { width: 100, height: 100 } });
   await page.goto(url);
   await playFootball(page);
+  await page.evaluate(() => {
+    const { match, recording } = globalThis as unknown as Playing;
+    let input = {};
+    match.input(() => input);
+    requestAnimationFrame(function steer() {
+      const me = recording.frames.at(-1)?.pitch.players.find((p) => p.number === match.player);
+      if (me && Math.random() < 1 / 15) {
+        input = { x: Math.sign(Math.random() * 24 - me.x), y: Math.sign(Math.random() * 36 - me.y), kick: true };
+      }
+      requestAnimationFrame(steer);
+    });
+  });
   const engines = commands.map(([name, command]) => {
     const lines: string[] = [];
     const child = follow([...command, url], (line) => (line.startsWith('{') ? lines.push(line) : console.log(line)));

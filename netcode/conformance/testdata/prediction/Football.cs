@@ -19,7 +19,7 @@ for (uint tick = 0; match.Status.Phase != Phase.Ended; tick = match.Tick)
     match.Poll();
     double cost = clock.Elapsed.TotalMilliseconds - at;
     if (state.Me is not { } me || !match.Prediction.IsActive) continue;
-    if (Random.Shared.Next(15) == 0) Steer(me);
+    if (Random.Shared.Next(15) == 0) input = Mygame.Input(Key(me.X, 24), Key(me.Y, 36), true);
     Console.WriteLine(JsonSerializer.Serialize(new
     {
         at, cost, player = match.Player, tick = match.Tick, pitch = Pitch(state),
@@ -29,16 +29,7 @@ for (uint tick = 0; match.Status.Phase != Phase.Ended; tick = match.Tick)
     }));
 }
 
-void Steer(Mygame.PlayerState me)
-{
-    var ball = state.Ball;
-    double aim = Math.Atan2((me.Blue ? 36 : 0) - ball.Y, 12 - ball.X);
-    bool kick = Math.Cos(Math.Atan2(ball.Y - me.Y, ball.X - me.X) - aim) > 0.5;
-    double x = ball.X - me.X + ((ball.Vx - me.Vx) / 4) - (kick ? 0 : 3 * Math.Cos(aim));
-    double y = ball.Y - me.Y + ((ball.Vy - me.Vy) / 4) - (kick ? 0 : 3 * Math.Sin(aim));
-    double heading = Math.Round(Math.Atan2(y, x) / (Math.PI / 4)) * Math.PI / 4;
-    input = Mygame.Input(Math.Round(Math.Cos(heading)), Math.Round(Math.Sin(heading)), kick);
-}
+static int Key(double at, double size) => Math.Sign((Random.Shared.NextDouble() * size) - at);
 
 static object Pitch(Mygame.State s) => new
 {

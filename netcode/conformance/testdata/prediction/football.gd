@@ -31,7 +31,7 @@ func _process(delta: float) -> bool:
 		_timed.instance = _prediction._module._instance
 		_prediction._module._instance = _timed
 	if randi() % 15 == 0:
-		_steer(_state.me, _state.ball)
+		_input = Mygame.input(signf(randf() * 24 - _state.me.x), signf(randf() * 36 - _state.me.y), true)
 	var report := {"at": start / 1e3, "cost": cost / 1e3, "script": (cost - _timed.spent) / 1e3, "corrections": []}
 	report.merge({"player": _game.player, "tick": _game.tick, "pitch": _state.to_dictionary()})
 	if _tick != _game.tick:
@@ -52,15 +52,6 @@ func _newest(kind: String) -> Array:
 		for field: String in ["x", "y", "vx", "vy"]:
 			disc[field] = row.get_number(field + ":1000") / 1000
 		return disc)
-
-
-func _steer(me: Mygame.PlayerState, ball: Mygame.BodyState) -> void:
-	var aim := Vector2(12 - ball.x, (36 if me.blue else 0) - ball.y).normalized()
-	var way := Vector2(ball.x - me.x, ball.y - me.y)
-	var kick := way.normalized().dot(aim) > 0.5
-	way += Vector2(ball.vx - me.vx, ball.vy - me.vy) / 4 - aim * (0 if kick else 3)
-	var keys := Vector2.from_angle(snappedf(way.angle(), PI / 4)).round()
-	_input = Mygame.input(keys.x, keys.y, kick)
 
 
 ## Running, without any collision.

@@ -114,8 +114,9 @@ func _put(property: StringName, value: Variant, events: _Events) -> void:
 ## Notes a change in this object, and so in all around it.
 func _touch(events: _Events) -> void:
 	var object := self
-	while object and object._stamp != events.stamp:
-		object._stamp = events.stamp
+	var stamp := events.stamp
+	while object and object._stamp != stamp:
+		object._stamp = stamp
 		if object.changed.has_connections():
 			events.last.append(object.changed)
 		object = object._parent

@@ -47,6 +47,7 @@ var command: int
 var last_message: int
 
 var _description := {} # what the kinds do not tell about the types; see game/structs/typeinfo.go
+var _kind_names := PackedStringArray()
 var _description_bytes: PackedByteArray
 
 
@@ -80,6 +81,7 @@ func _init(message: _Reader, w: int) -> void:
 	for table: int in tables:
 		if not message.malformed:
 			kinds.append(_read_kind(message, table))
+			_kind_names.append(kinds[-1].name)
 	var own := kinds.filter(func(kind: OvertimeKind) -> bool: return OvertimeKind._is_of_structs(kind.name))
 	if own.size() > _BASIC_KINDS:
 		for kind: OvertimeKind in kinds:
@@ -88,7 +90,7 @@ func _init(message: _Reader, w: int) -> void:
 
 ## Returns the index of a kind, or -1.
 func find_kind(kind_name: String) -> int:
-	return kinds.find_custom(func(kind: OvertimeKind) -> bool: return kind.name == kind_name)
+	return _kind_names.find(kind_name)
 
 
 ## Returns all that the meaning of a state depends on, for comparison.

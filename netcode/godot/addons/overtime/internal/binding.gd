@@ -82,15 +82,30 @@ func load_part(nodes: Array, part: int, row: OvertimeRow, offset: int, events: E
 			parent._put(_inner[node - 1].property, nodes[node], events)
 
 
+## This runs for every moving value in every frame, and calls are slow. So it sets a property directly once the object
+## is known to have changed, unless a callable listens.
 func load_values(nodes: Array, list: Array, row: OvertimeRow, offset: int, events: Events) -> void:
+	var numbers := row.values
+	var object: OvertimeState = null
+	var node := -1
+	var is_direct := false
 	for v: BoundValue in list:
-		var value: Variant = row.values[offset + v.column.index] / v.divisor if v.divisor else v.read(row, offset)
-		if v.property:
-			var object: OvertimeState = nodes[v.node]
-			object._put(v.property, value, events)
-		else:
+		var divisor := v.divisor
+		var property := v.property
+		var value: Variant = numbers[offset + v.field] / divisor if divisor else v.read(row, offset)
+		if not property:
 			var collection: Collection = nodes[v.node]
 			collection.put(v.index, value, events)
+			continue
+		if v.node != node:
+			node = v.node
+			object = nodes[node]
+			is_direct = events == null
+		if is_direct:
+			object.set(property, value)
+		elif not is_same(object.get(property), value):
+			object._put(property, value, events)
+			is_direct = object._listeners.is_empty()
 
 
 ## Clears the values of a part that the player does not receive.

@@ -11,6 +11,8 @@ var index := 0
 var type: OvertimeStateType
 var part := 0
 var column: Column
+## The column's index.
+var field := 0
 ## If it is not 0, the value is the field divided by this.
 var divisor := 0.0
 
@@ -25,6 +27,7 @@ func _init(of_type: OvertimeStateType, in_node: int, at_property := &"", at_inde
 func bind(in_part: int, to_column: Column) -> void:
 	part = in_part
 	column = to_column
+	field = column.index
 	divisor = column.scale if type._builtin == TYPE_FLOAT else 0.0
 
 
@@ -36,8 +39,8 @@ func read(row: OvertimeRow, offset := 0) -> Variant:
 		TYPE_FLOAT:
 			return column.number(row.values, offset)
 		TYPE_BOOL:
-			return row.values[offset + column.index] != 0
-	return row.texts.get(offset + column.index, "")
+			return row.values[offset + field] != 0
+	return row.texts.get(offset + field, "")
 
 
 ## Stores a number or a bool that a step function may have changed.

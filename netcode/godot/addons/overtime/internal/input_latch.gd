@@ -12,6 +12,10 @@ var _sampled := 0 # the buttons of the last sample
 ## Notes the input of a frame, and the moment that was on screen when the player gave it.
 func observe(input: OvertimeControls, shown: int, fraction: float) -> void:
 	var pressed := input.buttons & ~_current.controls.buttons
+	if input.axes == _current.controls.axes and input.buttons == _current.controls.buttons:
+		_current.shown = shown # which saves two objects in most frames
+		_current.fraction = fraction
+		return
 	_current = Reading.new(input.axes, input.buttons, shown, fraction)
 	if pressed == 0:
 		return

@@ -45,6 +45,8 @@ func end_update() -> void:
 
 
 func emit() -> void:
+	if not (_queue or last or releases or gone):
+		return
 	for i: int in range(0, _queue.size(), 2):
 		for f: Callable in _queue[i]:
 			invoke(f, _queue[i + 1])

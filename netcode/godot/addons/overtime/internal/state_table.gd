@@ -28,6 +28,7 @@ var confirmed: Dictionary[int, Element] = {}
 
 var _sets: Dictionary[int, RowSet] = {}
 var _groups: Dictionary[int, RowGroup] = {} # by the key of the parent
+var _touched: Dictionary[RowSet, bool] = {} # during an update
 var _unsettled: Array[Branch] = []
 var _key_mask: int
 var _parent: Column
@@ -61,12 +62,12 @@ func all() -> Array[Table]:
 
 
 func update(player: int) -> void:
-	var touched: Dictionary[RowSet, bool] = {}
 	for part: int in parts.size():
 		if parts[part]._touched or parts[part]._moved:
-			_take(part, touched)
-	for row_set: RowSet in touched:
+			_take(part)
+	for row_set: RowSet in _touched:
 		_place(row_set)
+	_touched.clear()
 	if _player != player and binding.type._is_mine:
 		_player = player
 		mine = null
@@ -180,7 +181,7 @@ func _consider(element: Element) -> void:
 		mine = element
 
 
-func _take(part: int, touched: Dictionary[RowSet, bool]) -> void:
+func _take(part: int) -> void:
 	var list := parts[part]
 	var rows := list._followed
 	var linear := binding.linear[part]
@@ -202,7 +203,7 @@ func _take(part: int, touched: Dictionary[RowSet, bool]) -> void:
 			row_set.rows.resize(parts.size())
 			_sets[key] = row_set
 		row_set.rows[part] = row
-		touched[row_set] = true
+		_touched[row_set] = true
 	list._touched.clear()
 	list._moved.clear()
 

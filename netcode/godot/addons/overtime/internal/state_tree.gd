@@ -77,8 +77,9 @@ func take() -> void:
 func show() -> void:
 	if root._is_latest:
 		return
+	var timeline := _game._timeline
 	for list: OvertimeRows in _lists:
-		list._show(_game._timeline)
+		list._screen.show(timeline)
 	var own := _find_own() if root._step.is_valid() else null
 	if own and _rank(own) == _rank(_own[0]):
 		if _predictor == null or _predictor.step.step != root._step or _predictor._table != own:

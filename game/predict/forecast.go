@@ -68,7 +68,7 @@ func (s *Screen) reach(ahead float64) float64 {
 		q.to += uint32(min(ahead-float64(from), float64(max(maxAhead, s.match.Setup.Hz))))
 	}
 	state.Done, state.Waiting = f.split(s.world.answered)
-	if n := len(state.Waiting); n > 0 && s.inputDelay > 0 && state.Waiting[n-1].Tick > q.to {
+	if n := len(state.Waiting); n > 0 && state.Waiting[n-1].Tick > q.to {
 		next := state.Done // the input of the next tick has been sent already
 		for _, sample := range state.Waiting {
 			if sample.Tick <= q.to+1 {

@@ -18,3 +18,11 @@ func TestAPressOfOneFrameIsPredictedOnce(t *testing.T) {
 	r.at(105.1).draw()
 	r.equal(len(r.overrode), 2)
 }
+
+func TestASampleThatWasSentEarlyCountsBeforeItsTick(t *testing.T) {
+	r := newRig(t, "")
+	r.at(101).state(100, bodyAt(0))
+	r.send(102, 0, fire) // and the button is up again
+	r.at(101.9).draw()
+	r.equal(len(r.overrode), 2)
+}

@@ -75,9 +75,22 @@ function engineFigures(frames: Report[]): Record<string, number> {
   const states = frames.flatMap(({ at, tick, latest }) => (latest ? [{ at, tick, pitch: latest }] : []));
   return {
     ...figures({ player: first.player, frames, states }, first.corrections, last.corrections),
+    ...times(frames),
+  };
+}
+
+function times(frames: Report[]): Record<string, number> {
+  return {
     'ms a frame': typical(frames.map((f) => f.cost)),
     'of that, script': typical(frames.map((f) => f.script ?? 0)),
   };
+}
+
+function print(title: string, columns: [string, Record<string, number>][]): void {
+  console.log(title);
+  console.table(Object.fromEntries(Object.keys(columns.at(-1)![1]).map((what) => [what, Object.fromEntries(
+    columns.flatMap(([name, values]) => (values[what] ? [[name, Number(values[what].toPrecision(3))]] : [])),
+  )])));
 }
 
 const cleanUps: (() => unknown)[] = keep ? [] : [() => rmSync(dir, { recursive: true, force: true })];
@@ -93,6 +106,23 @@ try {
   await network.link(outside, inside);
   network.delayMs = 50;
   await until('the server', async () => (await fetch(`http://127.0.0.1:${inside}/readyz`)).ok);
+  const engines: { name: string; lines: string[] }[] = [];
+  const join = async (some: typeof commands) => {
+    for (const [name, command] of some) {
+      const lines: string[] = [];
+      const child = follow([...command, url], (line) => (line.startsWith('{') ? lines.push(line) : console.log(line)));
+      cleanUps.push(() => child.kill('SIGKILL'));
+      engines.push({ name, lines });
+    }
+    await until('the engines to predict', () => engines.every((e) => e.lines.length > 300), 120_000);
+    for (const e of engines) e.lines.length = 0;
+  };
+  const parse = (lines: string[]) => lines.map((line) => JSON.parse(line) as Report);
+
+  await join(commands.filter(([name]) => name !== 'C#'));
+  await sleep(30_000);
+  print(`With ${2 + engines.length} players`, engines.map((e) => [e.name, times(parse(e.lines))]));
+
   const browser = await launch();
   cleanUps.push(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 100, height: 100 } });
@@ -110,27 +140,17 @@ try {
       requestAnimationFrame(steer);
     });
   });
-  const engines = commands.map(([name, command]) => {
-    const lines: string[] = [];
-    const child = follow([...command, url], (line) => (line.startsWith('{') ? lines.push(line) : console.log(line)));
-    cleanUps.push(() => child.kill('SIGKILL'));
-    return { name, lines };
-  });
-  await until('the engines to predict', () => engines.every((e) => e.lines.length > 300), 120_000);
+  await join(commands.filter(([name]) => name === 'C#'));
 
   const totals = () => page.evaluate(() => (globalThis as unknown as Playing).match.corrections());
   await page.evaluate(() => Object.assign((globalThis as unknown as Playing).recording, { frames: [], states: [] }));
   const from = await totals();
-  for (const e of engines) e.lines.length = 0;
   await sleep(minutes * 60_000);
   const to = await totals();
   const reports = engines.map((e) => e.lines.slice());
   const columns: [string, Record<string, number>][] = [['Chromium', figures(await recordingOf(page), from, to)]];
-  engines.forEach((e, i) => columns.push([e.name, engineFigures(reports[i]!.map((l) => JSON.parse(l) as Report))]));
-  console.log(`${minutes} minutes; lengths in metres`);
-  console.table(Object.fromEntries(Object.keys(columns[1]![1]).map((what) => [what, Object.fromEntries(
-    columns.flatMap(([name, values]) => (values[what] ? [[name, Number(values[what].toPrecision(3))]] : [])),
-  )])));
+  engines.forEach((e, i) => columns.push([e.name, engineFigures(parse(reports[i]!))]));
+  print(`With ${3 + engines.length} players, for ${minutes} minutes; lengths in metres`, columns);
 } finally {
   for (const cleanUp of cleanUps.toReversed()) await cleanUp();
 }

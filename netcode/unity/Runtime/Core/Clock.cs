@@ -15,6 +15,7 @@ namespace Overtime
         private const double MaxDrift = 0.05, SnapError = 10;    // of the input tick, in ticks
         private const double MinJitter = 0.003, MaxJitter = 0.16;
         private const double Quantile = 0.99, JitterGain = 0.004; // the margin covers this share of all frames
+        private const double MaxFrame = 1 / 30.0, FrameGain = 0.05;
 
         private readonly List<(double Trip, double Offset)> pongs = new(KeptPongs + 1);
         private readonly int hz;
@@ -22,6 +23,7 @@ namespace Overtime
         private double fastestFrame = double.MaxValue;
         private double jitter = MinJitter;
         private double slower; // how much longer than the fastest ping the last two took to reach the server
+        private double frame;  // the usual time between two polls, for which a sample that is due may wait
         private double movedAt;
 
         public Clock(int hz) => this.hz = hz;
@@ -34,8 +36,15 @@ namespace Overtime
         /// <summary>The value of a ping: milliseconds, and never 0.</summary>
         public static uint Ping(double now) => Math.Max(1, unchecked((uint)(long)(now * 1000)));
 
-        /// <summary>The input tick at a time since the last Advance.</summary>
-        public double? InputTickAt(double now) => InputTick + ((now - movedAt) * hz);
+        /// <summary>
+        /// The time and the tick for the module. Samples are made a frame early, but predicting that much further would
+        /// only make corrections larger. Before Advance, it is when the messages of this poll arrived on average.
+        /// </summary>
+        public (double Time, double Tick) ForPrediction(double now)
+        {
+            double passed = movedAt > 0 ? (now - movedAt) / 2 : 0;
+            return (now - passed, Math.Max(0, InputTick + ((passed - frame) * hz) ?? 0));
+        }
 
         /// <summary>Forgets the server's clock, because a new connection may lead to another node.</summary>
         public void Restart()
@@ -76,10 +85,11 @@ namespace Overtime
         public void Advance(double now)
         {
             double passed = (now - movedAt) * hz;
+            frame += (Math.Min(now - movedAt, MaxFrame) - frame) * FrameGain;
             movedAt = now;
             InputTick += passed;
             if (pongs.Count == 0) return;
-            double margin = Math.Max(jitter, Math.Min(slower, MaxJitter) + MinJitter);
+            double margin = Math.Max(jitter, Math.Clamp(slower, 0, MaxJitter) + MinJitter + frame);
             double target = ((now + best.Offset + (best.Trip / 2) + margin) * hz) + 1;
             double error = target - (InputTick ?? double.NegativeInfinity);
             InputTick = Math.Abs(error) > SnapError

@@ -12,7 +12,7 @@ namespace Overtime
 
         internal State? Received => state;
 
-        internal double? InputTick => clock?.InputTickAt(Now);
+        internal (double Time, double Tick) PredictionClock => clock!.ForPrediction(Now);
 
         internal bool HasStepFunction =>
             trees.Exists(tree => tree.HasStepFunction) || watched.Exists(rows => rows.HasStepFunction);

@@ -119,8 +119,12 @@ namespace Overtime
 
         private ModuleRequest Input(Controls c) => Put(c.Buttons).Put(c.Axis0).Put(c.Axis1).Put(c.Axis2).Put(c.Axis3);
 
-        private ModuleRequest Time(Match match) => Double(match.Now * 1000).Double(match.InputTick ?? 0)
-            .Double(match.RoundTrip.TotalSeconds * match.Welcome!.TicksPerSecond);
+        private ModuleRequest Time(Match match)
+        {
+            (double time, double tick) = match.PredictionClock;
+            double trip = match.RoundTrip.TotalSeconds * match.Welcome!.TicksPerSecond;
+            return Double(time * 1000).Double(tick).Double(trip);
+        }
 
         private void Row(Channel channel, ChannelRow row, Kind[] kinds)
         {

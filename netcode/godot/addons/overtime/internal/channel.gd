@@ -155,12 +155,14 @@ func _advanced(old: PackedInt32Array, frames: int) -> PackedInt32Array:
 
 func _add_residuals(row: PackedInt32Array, kind: OvertimeKind, mask: int) -> void:
 	var count := kind.fields.size()
+	var halves := kind.half
+	var lowest := kind.lowest
 	var i := 0
 	while mask:
 		if mask & 1:
-			var f := i if i < count else kind.linear[i - count]
-			var low := kind.lowest[f] if i < count else -kind.half[f]
-			row[VALUES + i] = ((row[VALUES + i] + _residual() - low) & (2 * kind.half[f] - 1)) + low
+			var half := halves[i if i < count else kind.linear[i - count]]
+			var low := lowest[i] if i < count else -half
+			row[VALUES + i] = ((row[VALUES + i] + _residual() - low) & (2 * half - 1)) + low
 		mask >>= 1
 		i += 1
 

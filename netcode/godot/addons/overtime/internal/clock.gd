@@ -9,6 +9,8 @@ const MIN_JITTER := 0.003
 const MAX_JITTER := 0.16
 const QUANTILE := 0.99 # the share of all frames that the margin covers
 const JITTER_GAIN := 0.004
+const MAX_FRAME := 1 / 30.0
+const FRAME_GAIN := 0.05
 
 ## The tick, with fraction, that input made now is for; -INF before the first pong.
 var input_tick := -INF
@@ -22,6 +24,7 @@ var _offset := 0.0
 var _fastest_frame := INF
 var _jitter := MIN_JITTER
 var _slower := 0.0 # how much longer than the fastest ping the last two took to reach the server
+var _frame := 0.0 # the usual time between two drawn frames, for which a sample that is due may wait
 var _moved_at := 0.0
 
 
@@ -68,18 +71,22 @@ func arrived(tick: int, now: float) -> void:
 	_jitter = clampf(_jitter + step * JITTER_GAIN, MIN_JITTER, MAX_JITTER)
 
 
-## The input tick at a time since the last [method advance].
-func input_tick_at(now: float) -> float:
-	return input_tick + (now - _moved_at) * _hz
+## The time in ms, the tick, and the round trip in ticks, for the module. Samples are made a frame early, but predicting
+## that much further would only make corrections larger. Before [method advance], it is when the messages of this frame
+## arrived on average.
+func for_prediction(now: float) -> PackedFloat64Array:
+	var passed := (now - _moved_at) / 2 if _moved_at else 0.0
+	return [(now - passed) * 1000, maxf(0, input_tick + (passed - _frame) * _hz), round_trip * _hz]
 
 
 func advance(now: float) -> void:
 	var passed := (now - _moved_at) * _hz
+	_frame += (minf(now - _moved_at, MAX_FRAME) - _frame) * FRAME_GAIN
 	_moved_at = now
 	input_tick += passed
 	if _trips.is_empty():
 		return
-	var margin := maxf(_jitter, minf(_slower, MAX_JITTER) + MIN_JITTER)
+	var margin := maxf(_jitter, clampf(_slower, 0, MAX_JITTER) + MIN_JITTER + _frame)
 	var target := (now + _offset + round_trip / 2 + margin) * _hz + 1
 	var error := target - input_tick
 	if absf(error) > SNAP_ERROR:

@@ -59,6 +59,12 @@ func smooth(names: PackedStringArray) -> void:
 func show(timeline: Timeline) -> void:
 	var scene := timeline.from.number
 	var overrides := _store.overrides
+	var is_unchanged := _store._scene < _scene and _scene <= scene
+	if is_unchanged and not (_rows or invalid or overrides.values or overrides.changed):
+		_scene = scene # the kind is at rest
+		_newest = 0
+		_is_planned = false
+		return
 	if overrides.changed:
 		invalid.merge(overrides.changed)
 		_is_planned = _is_planned and not overrides.has_new_ids
@@ -85,7 +91,7 @@ func _reload(timeline: Timeline) -> void:
 	_scene = scene
 	_is_blending = timeline.to != null
 	if outdated:
-		_load(outdated, is_followed)
+		_load(outdated, true)
 	if invalid:
 		_load(invalid, false)
 		invalid.clear()
@@ -113,10 +119,14 @@ func _load(keys: Dictionary, keeps_overridden: bool) -> void:
 	var newest := _store.rows
 	var has_texts := not _store.text_fields.is_empty()
 	var overridden := _store.overrides.values
+	var on_screen := shown.rows
 	for key: int in keys:
 		if key in overridden:
-			if not keeps_overridden or has_texts or key not in shown.rows:
+			if not is_followed or has_texts or key not in on_screen or overridden[key].is_empty():
 				_load_override(key)
+			elif not keeps_overridden:
+				on_screen[key].values = overridden[key]
+				loaded[key] = true
 			continue
 		if is_followed:
 			loaded[key] = true
@@ -146,11 +156,16 @@ func _load_override(key: int) -> void:
 
 func _move_overridden() -> void:
 	var on_screen := shown.rows
-	for key: int in _store.overrides.moved:
-		if key in on_screen:
-			_store.fill_override(on_screen[key], key)
+	var overrides := _store.overrides
+	var values := overrides.values
 	if is_followed:
-		moved.merge(_store.overrides.moved)
+		moved.merge(overrides.moved)
+	for key: int in overrides.moved:
+		var row: OvertimeRow = on_screen.get(key)
+		if row and is_followed:
+			row.values = values[key] # only the tree reads them, so they need no copy
+		elif row:
+			_store.fill_override(row, key)
 
 
 ## Finds the fields that move. Only rows that the next or the newest scene has changed have any.

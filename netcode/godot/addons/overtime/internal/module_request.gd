@@ -46,7 +46,7 @@ static func roster(members: Array[OvertimeMember]) -> PackedInt32Array:
 static func state(
 		game: OvertimeMatch, tick: int, was_quiet: bool, members: PackedInt32Array,
 		texts: PackedInt32Array) -> PackedInt32Array:
-	var words := _time(game).to_byte_array().to_int32_array()
+	var words := game._clock.for_prediction(game._now).to_byte_array().to_int32_array()
 	words.insert(0, STATE)
 	words.append(tick)
 	words.append(int(was_quiet))
@@ -64,7 +64,7 @@ static func sample(tick: int, number: int, input: OvertimeControls) -> PackedInt
 
 
 static func frame(game: OvertimeMatch, is_off: bool) -> PackedInt32Array:
-	var times := _time(game)
+	var times := game._clock.for_prediction(game._now)
 	times.append(game._timeline.tick)
 	var words := times.to_byte_array().to_int32_array()
 	var input := game._outbox.for_server(game._input)
@@ -77,12 +77,6 @@ static func frame(game: OvertimeMatch, is_off: bool) -> PackedInt32Array:
 
 static func message(data: PackedByteArray) -> PackedInt32Array:
 	return PackedInt32Array([MESSAGE]) + _bytes(data)
-
-
-static func _time(game: OvertimeMatch) -> PackedFloat64Array:
-	var now := game._now
-	var clock := game._clock
-	return [now * 1000, maxf(0, clock.input_tick_at(now)), clock.round_trip * game.welcome.ticks_per_second]
 
 
 static func _bytes(data: PackedByteArray) -> PackedInt32Array:

@@ -42,13 +42,9 @@ func add_sample(tick: int, shown: int, fraction: float, controls: OvertimeContro
 	sample.number = newest_sample() + 1
 	sample.tick = tick
 	sample.controls = OvertimeControls.new(controls.axes, controls.buttons)
-	var out := StreamPeerBuffer.new()
-	for value: int in [sample.number, tick, shown]:
-		out.put_u32(value)
-	out.put_64(0) # the axes and the buttons, which _encode_controls sets
-	out.put_u16(0)
-	out.put_u16(mini(int(fraction * 256), 255))
-	sample.encoded = out.data_array
+	# The axes and the buttons, which _encode_controls sets, take two words and a half.
+	var part := mini(int(fraction * 256), 255)
+	sample.encoded = PackedInt32Array([sample.number, tick, shown, 0, 0, part << 16]).to_byte_array()
 	_encode_controls(sample)
 	samples.append(sample)
 	return true

@@ -27,6 +27,7 @@ var mine: Element
 var confirmed: Dictionary[int, Element] = {}
 
 var _sets: Dictionary[int, RowSet] = {}
+var _sets_by_row: Array[Dictionary] = [] # by part, then by the key of a row that exists
 var _groups: Dictionary[int, RowGroup] = {} # by the key of the parent
 var _touched: Dictionary[RowSet, bool] = {} # during an update
 var _unsettled: Array[Branch] = []
@@ -45,6 +46,7 @@ func _init(of_binding: Binding, welcome: OvertimeWelcome, history: History, is_l
 		parts.append(OvertimeRows.new(kind.name, null))
 		parts[-1]._bind(welcome, history)
 		parts[-1]._follow(is_latest)
+		_sets_by_row.append({})
 	_key_mask = layout.parts[0].key_mask
 	_parent = layout.columns.get("$in") if layout.part_of.get("$in") == 0 else null
 	_position = layout.columns.get("$end" if binding.packed else "$at")
@@ -187,25 +189,33 @@ func _take(part: int) -> void:
 	var linear := binding.linear[part]
 	if binding.plain or binding.packed:
 		list._touched.merge(list._moved)
+	var known := _sets_by_row[part]
+	var loaded := list._touched
 	for row_key: int in list._moved if linear else {}:
-		var row_set: RowSet = _sets.get(_key_of(row_key))
-		if row_set and row_set.element and row_key not in list._touched:
+		var row_set: RowSet = known.get(row_key)
+		if row_set and row_set.element and row_key not in loaded:
 			binding.load_values(row_set.element.nodes, linear, rows[row_key], 0, events)
-	for row_key: int in list._touched:
-		var key := _key_of(row_key)
+	for row_key: int in loaded:
 		var row: OvertimeRow = rows.get(row_key)
-		var row_set: RowSet = _sets.get(key)
-		if row_set == null:
-			if row == null:
+		var row_set: RowSet = known.get(row_key)
+		if row == null:
+			if not known.erase(row_key):
 				continue
-			row_set = RowSet.new()
-			row_set.key = key
-			row_set.rows.resize(parts.size())
-			_sets[key] = row_set
+		elif row_set == null:
+			row_set = _set_of(_key_of(row_key))
+			known[row_key] = row_set
 		row_set.rows[part] = row
 		_touched[row_set] = true
 	list._touched.clear()
 	list._moved.clear()
+
+
+func _set_of(key: int) -> RowSet:
+	if key not in _sets:
+		_sets[key] = RowSet.new()
+		_sets[key].key = key
+		_sets[key].rows.resize(parts.size())
+	return _sets[key]
 
 
 func _place(row_set: RowSet) -> void:

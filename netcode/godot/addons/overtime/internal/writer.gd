@@ -4,6 +4,9 @@ extends RefCounted
 
 const Writer := preload("writer.gd")
 
+## All of a message with samples that comes before them. It ends with its three fields and the number of samples.
+static var _samples_head: PackedByteArray
+
 var _out := StreamPeerBuffer.new()
 
 
@@ -35,12 +38,20 @@ static func redundant_hello(token: String) -> PackedByteArray:
 
 ## Acknowledgements, with [param count] encoded samples.
 static func samples(count: int, encoded: PackedByteArray, ack_tick: int, ack_message: int) -> PackedByteArray:
-	var w := Writer.new()
 	if count == 0:
+		var w := Writer.new()
 		w._root({1: ack_tick, 2: ack_message})
-	else:
-		w._vector(w._root({1: ack_tick, 2: ack_message, 0: 0}), count, encoded)
-	return w._out.data_array
+		return w._out.data_array
+	if _samples_head.is_empty():
+		var w := Writer.new()
+		w._vector(w._root({1: 0, 2: 0, 0: 0}), 0, [])
+		_samples_head = w._out.data_array
+	var message := _samples_head + encoded
+	var end := _samples_head.size()
+	message.encode_u32(end - 16, ack_tick)
+	message.encode_u32(end - 12, ack_message)
+	message.encode_u32(end - 4, count)
+	return message
 
 
 static func command(number: int, content: PackedByteArray) -> PackedByteArray:

@@ -38,8 +38,7 @@ const game = path.join(dir, 'mygame');
 function build(): Record<string, string[]> {
   mkdirSync(dir, { recursive: true });
   if (!existsSync(game)) buildFootball(dir);
-  const platform = { darwin: 'macos', win32: 'windows' }[process.platform as string] ?? 'linux';
-  const project = createGodot(game, ...(quick ? [] : ['--platforms', platform]));
+  const project = createGodot(game, ...(quick ? ['--quick'] : []));
   const commands = { 'C#': buildCSharp(game, 'Football.cs'), 'Godot': importGodot(project, 'football.gd') };
   if (!base) return commands;
   const old = path.join(dir, 'base');

@@ -24,6 +24,10 @@ interface Frame {
   match: string;
   version: number;
   url: string;
+  /** Whether the server repeats the input; only Godot says. */
+  quiet?: boolean;
+  /** In the newest state. */
+  x: number;
 }
 
 class Player {
@@ -74,7 +78,7 @@ before(async () => {
   write(text);
   run(game, 'go', 'build', '-o', '../first');
   csharp = buildCSharp(game, 'Player.cs', { 'Gallery.cs': types('csharp') });
-  const project = createGodot(game);
+  const project = createGodot(game, '--quick');
   writeFileSync(path.join(project, 'gallery.gd'), types('gdscript'));
   godot = importGodot(project, 'player.gd');
   write(text.replaceAll('//later ', ''));
@@ -133,6 +137,7 @@ async function expectShot(button: string, events: string[], some = players): Pro
       count(p, /added|: early|: late/) === count(p, /removed|confirmed|withdrawn/), some);
     if (left === 1) for (const p of some) assert.deepEqual([p.name, ...p.events.toSorted()], [p.name, ...events]);
     some = some.filter((p) => !isDeepStrictEqual(p.events.toSorted(), events));
+    for (const p of some) console.log(`${p.name} presses again after ${p.events.join(', ')}`);
   }
 }
 
@@ -177,6 +182,17 @@ test('it stops during a pause', async () => {
   await post(route, { paused: true });
   await expect("the server's position", (f) => f.lead === 0);
   await post(route, { paused: false });
+  await expectRunning('ahead');
+});
+
+test('it responds at once in a quiet match', async () => {
+  await expect('quiet', (f) => f.quiet !== false);
+  await expectShot('fire', PREDICTED);
+});
+
+test('it goes on in the next round', async () => {
+  await tell('win');
+  await expect('the start', (f) => f.x === 0 && f.lead === 0);
   await expectRunning('ahead');
 });
 

@@ -15,7 +15,7 @@ Rows rows = match.Rows("state/shots[]");
 match.Controls = () =>
 {
     (string p, press) = (press, "");
-    return Gallery.Input(runs, p == "fire", p == "dud", p == "slip", p == "trap");
+    return Gallery.Input(runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win");
 };
 match.MessageReceived += message =>
 {
@@ -52,6 +52,7 @@ for (; match.Status.Phase != Phase.Ended; Thread.Sleep(25))
     {
         active = match.Prediction.IsActive,
         lead = me.X - newest.X,
+        x = newest.X,
         title = me.Title,
         shots = state.Shots.Count + rows.Count,
         corrections = match.Prediction.GetCorrections().Where(c => c.List == "players").Sum(c => c.Total),
@@ -68,5 +69,6 @@ static string Origin(uint id) => id >= Provisional ? "provisional" : "real";
 
 void PrintRow(string what, Row row)
 {
-    if (row["owner"] == match.Player) Console.WriteLine($"row: {what} {Origin(row.Id)} {Origin(rows.ServerId(row.Id))}");
+    if (row["owner"] != match.Player) return;
+    Console.WriteLine($"row: {what} {Origin(row.Id)} {Origin(rows.ServerId(row.Id))}");
 }

@@ -36,10 +36,11 @@ type Spark struct {
 	Size int32 `show:"all"`
 }
 
-// Input has buttons for a shot, for one that only prediction makes, for a wrong move, and to end the module.
+// Input has buttons for a shot, for one that only prediction makes, for a wrong move, and to end the module or the
+// round.
 type Input struct {
 	//later Wave bool
-	Run, Fire, Dud, Slip, Trap bool
+	Run, Fire, Dud, Slip, Trap, Win bool
 }
 
 type Settings struct {
@@ -52,7 +53,7 @@ var travel = structs.Transfer[struct{}]{Name: "travel"}
 
 func Game() game.Def {
 	def := game.Def{
-		Name: "gallery", Version: 1, Hz: 20, Exact: true, Watchable: true,
+		Name: "gallery", Version: 1, Hz: 20, Exact: true, Pause: 1,
 		Static: func(game.Setup) []byte { return []byte{0xff, 2} },
 		Named:  func(string) ([]byte, error) { return []byte(`{"speed":0.5}`), nil },
 	}
@@ -109,6 +110,9 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 	}
 	if in.Trap && t.Predicting {
 		os.Exit(1)
+	}
+	if in.Win {
+		t.End(nil)
 	}
 }
 

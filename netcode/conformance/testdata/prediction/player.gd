@@ -35,6 +35,7 @@ func _process(_delta: float) -> bool:
 			corrections += figures.total if figures.list == "players" else 0.0
 		print(JSON.stringify({
 			"active": _game.prediction.is_active, "lead": _state.me.x - _latest.me.x, "title": _state.me.title,
+			"x": _latest.me.x, "quiet": _game._quiet.is_repeating(),
 			"shots": _state.shots.size() + _rows.all().size(), "corrections": corrections,
 			"match": _game.welcome.match_id, "version": _game.welcome.game_version, "url": _game._connection.url,
 		}))
@@ -44,7 +45,7 @@ func _process(_delta: float) -> bool:
 func _read_input() -> OvertimeControls:
 	var p := _press
 	_press = ""
-	return Gallery.input(_runs, p == "fire", p == "dud", p == "slip", p == "trap")
+	return Gallery.input(_runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win")
 
 
 func _on_message(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:

@@ -3,12 +3,14 @@ extends Node
 
 var _calls: Mygame.Calls
 var _state: Mygame.State
+var _latest: Mygame.State # a predicted point does not pay for a command yet
 var _has_shuffled := false
 
 
 func _init(game: OvertimeMatch, calls: Mygame.Calls) -> void:
 	_calls = calls
 	_state = Mygame.State.of(game)
+	_latest = Mygame.State.latest(game)
 	game.profile = "" # so that each run is another guest
 	game.controls = _chase
 	game.status_changed.connect(_on_status_changed)
@@ -16,7 +18,7 @@ func _init(game: OvertimeMatch, calls: Mygame.Calls) -> void:
 
 
 func _process(_delta: float) -> void:
-	if _state.me and _state.me.points > 0 and not _has_shuffled:
+	if _latest.me and _latest.me.points > 0 and not _has_shuffled:
 		_has_shuffled = true
 		var reply := await _calls.send_shuffle()
 		print("Shuffle: ", reply.error.text if reply.error else "done")

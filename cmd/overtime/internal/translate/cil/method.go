@@ -62,7 +62,9 @@ func (m *method) host() {
 	case "resize": // the client has allocated a first block, and catches OutOfMemoryException
 		realloc := m.external("System.Runtime.InteropServices", "Marshal", "ReAllocHGlobal",
 			wasm.Signature{Params: []wasm.Type{pointer, pointer}, Result: pointer})
-		m.emit(ldarg0+memory+ldarg1+convI+call, realloc, stindI+ldc1)
+		const failed = ldc0 + ret // IL2CPP returns null instead of throwing
+		m.emit(memory+ldarg1+convI+call, realloc, stloc0+ldloc0+brtrue, len(failed), failed)
+		m.emit(ldarg0 + ldloc0 + stindI + ldc1)
 	case "copy":
 		m.emit(memory + ldarg1 + add + memory + ldarg2 + add + ldarg3 + unaligned + cpblk)
 	case "fill":

@@ -69,7 +69,7 @@ func TestExtensionIsBuiltWhenNeeded(t *testing.T) {
 	if testing.Short() || gdextension.FindCompiler() != nil {
 		t.Skip("needs zig, and some seconds")
 	}
-	dir, quick := t.TempDir(), Build{Quick: true}
+	dir, quick := t.TempDir(), Build{Quick: true, Interim: true}
 	android, _ := gdextension.ParsePlatforms("android")
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -79,7 +79,8 @@ func TestExtensionIsBuiltWhenNeeded(t *testing.T) {
 		said    string
 	}{
 		{1, quick, "a quick"}, {1, quick, ""}, {1, Build{}, "an optimized"}, {1, quick, ""},
-		{1, Build{Platforms: android}, "wrote"}, {2, Build{}, "out of date for android.arm64:"},
+		{1, Build{Platforms: android, Quick: true}, "for android.arm64:"}, {1, Build{}, "for android.arm64:"},
+		{1, Build{Platforms: android}, "wrote"}, {1, Build{}, ""}, {2, Build{}, "for android.arm64:"},
 	} {
 		said := ""
 		say := func(format string, args ...any) { said += fmt.Sprintf(format, args...) }

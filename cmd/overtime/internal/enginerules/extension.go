@@ -31,15 +31,16 @@ func ProjectWithExtension(file, game string) string {
 type Build struct {
 	Platforms []gdextension.Platform // nil is this machine
 	Quick     bool                   // do not optimize
+	Interim   bool                   // an optimized build follows, so say nothing about exports
 }
 
-// WriteExtension builds the libraries that are not up to date. It tells say what it does, and after an optimized build,
-// which other libraries are out of date.
+// WriteExtension builds the libraries that are not up to date. It tells say what it does, and which libraries should
+// not be exported.
 func (r *Rules) WriteExtension(ctx context.Context, project string, b Build, say func(string, ...any)) error {
 	dir, platforms, optimized := filepath.Join(project, ExtensionDir(r.Game)), b.Platforms, !b.Quick
 	kind := map[bool]string{false: "a quick", true: "an optimized"}[optimized]
 	if platforms == nil {
-		host, err := gdextension.Host()
+		host, err := gdextension.Host(optimized)
 		if err != nil {
 			return err
 		}
@@ -69,20 +70,24 @@ func (r *Rules) WriteExtension(ctx context.Context, project string, b Build, say
 			return err
 		}
 		if changed {
-			say("wrote %s; it is used from the next Play on", file)
+			say("wrote %s, %s build; it is used from the next Play on", file, kind)
 		}
 	}
-	var stale []string
-	for _, p := range r.builtIn(dir) {
-		if library, _ := os.ReadFile(filepath.Join(dir, p.Library(r.Game))); source.Outdates(library) {
-			stale = append(stale, p.String())
-		}
-	}
-	if stale != nil && optimized {
-		say("the extension is out of date for %s: run \"overtime client\" with --platforms before you export",
-			strings.Join(stale, ", "))
+	if unfit := r.unfitForExport(dir, source); unfit != nil && !b.Interim {
+		say("the extension is out of date or not optimized for %s: run \"overtime client\" with --platforms before "+
+			"you export", strings.Join(unfit, ", "))
 	}
 	return nil
+}
+
+// unfitForExport names the platforms whose library in a folder is not an optimized build of a source.
+func (r *Rules) unfitForExport(dir string, source *gdextension.Source) (names []string) {
+	for _, p := range r.builtIn(dir) {
+		if library, _ := os.ReadFile(filepath.Join(dir, p.Library(r.Game))); !source.Matches(library, p, true) {
+			names = append(names, p.String())
+		}
+	}
+	return names
 }
 
 // builtIn returns the platforms that a folder has a library for.

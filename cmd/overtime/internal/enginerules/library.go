@@ -19,6 +19,9 @@ func LibraryPath(types, game string) string {
 	return filepath.Join(filepath.Dir(types), "OvertimeRules", assemblyPrefix+game+".dll")
 }
 
+// HasLibrary reports whether a file of generated types has a game's managed library beside it.
+func HasLibrary(types, game string) bool { return exists(LibraryPath(types, game)) }
+
 // WriteLibrary writes the managed library that belongs to a file of generated types, unless it is up to date.
 func (r *Rules) WriteLibrary(types string) (changed bool, err error) {
 	file := LibraryPath(types, r.Game)

@@ -50,11 +50,6 @@ func (s *Source) Matches(library []byte, p Platform, optimized bool) bool {
 	})
 }
 
-// Outdates reports whether a library was built from another source.
-func (s *Source) Outdates(library []byte) bool {
-	return !bytes.Contains(library, []byte(s.stamp("", false)))
-}
-
 func (s *Source) stamp(arch string, optimized bool) string {
 	if optimized {
 		return fmt.Sprintf("%x %s optimized", s.hash, arch)

@@ -25,6 +25,14 @@ func TestParsePlatforms(t *testing.T) {
 	}
 }
 
+func TestOptimizedBuildOnAMacIsUniversal(t *testing.T) {
+	for optimized, want := range map[bool][]string{false: {arm64}, true: {amd64, arm64}} {
+		if p, err := platformOf("darwin", "arm64", optimized); err != nil || !slices.Equal(p.archs, want) {
+			t.Errorf("optimized %v: got %v and %v, want %v", optimized, p.archs, err, want)
+		}
+	}
+}
+
 func TestNoCompiler(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	if _, err := new(Source).Build(t.Context(), Platforms[0], false); !errors.Is(err, ErrNoCompiler) {
@@ -46,7 +54,7 @@ func TestEveryPlatformLinks(t *testing.T) {
 		t.Run(p.String(), func(t *testing.T) {
 			library, err := source.Build(t.Context(), p, false)
 			must(t, err)
-			if !source.Matches(library, p, false) || source.Matches(library, p, true) || source.Outdates(library) {
+			if !source.Matches(library, p, false) || source.Matches(library, p, true) {
 				t.Error("the stamp is wrong")
 			}
 			switch file := bytes.NewReader(library); p.os {

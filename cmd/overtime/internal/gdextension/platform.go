@@ -3,6 +3,7 @@ package gdextension
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 )
 
@@ -49,12 +50,20 @@ func (p Platform) Library(game string) string {
 	return "libovertime_" + identifier(game) + "." + p.String() + systems[p.os].suffix
 }
 
-// Host returns the platform of this machine, with only its own architecture.
-func Host() (Platform, error) {
-	os := strings.Replace(runtime.GOOS, "darwin", "macos", 1)
-	arch := map[string]string{"amd64": amd64, "arm64": arm64}[runtime.GOARCH]
-	if _, known := systems[os]; !known || arch == "" {
-		return Platform{}, fmt.Errorf("the extension cannot be built for %s/%s", runtime.GOOS, runtime.GOARCH)
+// Host returns the platform of this machine. An optimized library may be exported, so only a quick one leaves out the
+// platform's other architectures.
+func Host(optimized bool) (Platform, error) {
+	return platformOf(runtime.GOOS, runtime.GOARCH, optimized)
+}
+
+func platformOf(goos, goarch string, optimized bool) (Platform, error) {
+	os, arch := strings.Replace(goos, "darwin", "macos", 1), strings.Replace(goarch, "amd64", amd64, 1)
+	i := slices.IndexFunc(Platforms, func(p Platform) bool { return p.os == os && slices.Contains(p.archs, arch) })
+	switch {
+	case i < 0:
+		return Platform{}, fmt.Errorf("the extension cannot be built for %s/%s", goos, goarch)
+	case optimized:
+		return Platforms[i], nil
 	}
 	return Platform{os, []string{arch}}, nil
 }

@@ -42,33 +42,48 @@ func (b *background) wait() {
 	}
 }
 
-// rewriteRules updates the games' logic in all C# projects, and then in the Godot projects that have the extension.
-// Those get a quick build first, and then an optimized one.
-func (d *developer) rewriteRules(ctx context.Context) {
-	var csharp, godot []engines.Generated
-	for _, root := range clientRoots(d.Project) {
+// typesWithRules returns the generated types in the projects to which "overtime client" has added the game's logic.
+// Other projects must not get it: Unity reloads its scripts whenever a library changes.
+func typesWithRules(roots []string) (csharp, godot []engines.Generated) {
+	for _, root := range roots {
 		for _, f := range engines.FindGenerated(root) {
-			if f.Lang == engines.Unity.Lang {
+			if f.Lang == engines.Unity.Lang && enginerules.HasLibrary(f.Path, f.Game) {
 				csharp = append(csharp, f)
 			} else if f.Lang == engines.Godot.Lang && enginerules.ProjectWithExtension(f.Path, f.Game) != "" {
 				godot = append(godot, f)
 			}
 		}
 	}
+	return csharp, godot
+}
+
+// rewriteRules updates the games' logic in C# projects, and then in Godot projects. Those get a quick build first, and
+// then an optimized one.
+func (d *developer) rewriteRules(ctx context.Context) {
+	csharp, godot := typesWithRules(clientRoots(d.Project))
 	if csharp == nil && godot == nil {
 		return
 	}
-	translator, err := enginerules.NewTranslator(ctx, d.Project)
-	if err == nil {
-		for _, f := range slices.Concat(csharp, godot) {
-			err = errors.Join(err, d.rewriteRulesOf(ctx, translator, f, enginerules.Build{Quick: true}))
+	report := func(err error) {
+		if err != nil && ctx.Err() == nil {
+			d.say("", "prediction in engine projects is out of date: %v", err)
 		}
 	}
-	for i := 0; i < len(godot) && err == nil; i++ {
-		err = d.rewriteRulesOf(ctx, translator, godot[i], enginerules.Build{})
+	translator, err := enginerules.NewTranslator(ctx, d.Project)
+	if err != nil {
+		report(err)
+		return
 	}
-	if err != nil && ctx.Err() == nil {
-		d.say("", "prediction in engine projects is out of date: %v", err)
+	var quick []engines.Generated
+	for _, f := range slices.Concat(csharp, godot) {
+		err := d.rewriteRulesOf(ctx, translator, f, enginerules.Build{Quick: true, Interim: true})
+		report(err)
+		if err == nil && f.Lang == engines.Godot.Lang {
+			quick = append(quick, f)
+		}
+	}
+	for _, f := range quick {
+		report(d.rewriteRulesOf(ctx, translator, f, enginerules.Build{}))
 	}
 }
 
@@ -80,8 +95,8 @@ func (d *developer) rewriteRulesOf(ctx context.Context, t *enginerules.Translato
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case errors.Is(err, enginerules.ErrNotPredicted):
-		return enginerules.RemoveLibrary(types.Path, types.Game)
+	case errors.Is(err, enginerules.ErrNotPredicted): // it may be a game of another program
+		return nil
 	case err != nil:
 		return err
 	case types.Lang == engines.Godot.Lang:

@@ -19,9 +19,10 @@ internal sealed class ScriptedMatch : IDisposable
     private ScriptedSocket socket = new();
     private uint tick = 100;
 
-    public ScriptedMatch()
+    public ScriptedMatch(Action<MatchOptions>? configure = null)
     {
         var options = new MatchOptions { Now = () => tick / (double)Hz, CreateSocket = _ => socket = new() };
+        configure?.Invoke(options);
         Match = new Match(new Place("ws://127.0.0.1:1/v1/play", "token"), options);
         Calls = new RawCalls(Match);
         Match.Poll();

@@ -181,6 +181,12 @@ async Task ServerWaitsOutRateLimits()
     Check(call.Exception?.InnerException is ServerException { Status: 429 }, "but not for ever");
 }
 
+void RefusedDownloadDoesNotThrow()
+{
+    using var s = new ScriptedMatch(options => options.Download = _ => throw new InvalidOperationException("insecure"));
+    Check(s.Match.DownloadMapAsync().IsFaulted, "a download that throws at once fails like any other");
+}
+
 void EventsSeeWholeTicks()
 {
     using var s = new ScriptedMatch();
@@ -381,6 +387,7 @@ RestingRowsCostNothing();
 DecodingAllocatesNothing();
 LossTests.Run(Check);
 PollingAllocatesNothing();
+RefusedDownloadDoesNotThrow();
 EventsSeeWholeTicks();
 LargeMessagesAreAcknowledgedAtOnce();
 OnlyCallsWithoutEffectAreDropped();

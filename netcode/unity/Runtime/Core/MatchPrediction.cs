@@ -38,7 +38,14 @@ namespace Overtime
         {
             var url = new Uri(new Uri("http" + Place.Url[2..]), "maps/" + Uri.EscapeDataString(Welcome!.MapHash));
             var download = options.Download ?? (Place.Issuer?.Http as DotNetHttp ?? new DotNetHttp()).DownloadAsync;
-            return download(url);
+            try
+            {
+                return download(url);
+            }
+            catch (Exception e) // as from Unity, if the player settings do not allow plain HTTP
+            {
+                return Task.FromException<byte[]>(e);
+            }
         }
     }
 }

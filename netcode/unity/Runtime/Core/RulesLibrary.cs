@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -27,6 +28,12 @@ namespace Overtime
         internal Entry Enter { get; private set; } = null!;
         internal byte[] Image { get; private set; } = null!;
         internal string[] Traps { get; private set; } = null!;
+
+#if UNITY_ANDROID
+        private static bool IsArm32 => IntPtr.Size == 4;
+#else
+        private static bool IsArm32 => IntPtr.Size == 4 && RuntimeInformation.ProcessArchitecture == Architecture.Arm;
+#endif
 
         /// <summary>Returns the library of a game, or null if the program has none that this client can use.</summary>
         internal static RulesLibrary? Find(string game)
@@ -79,6 +86,8 @@ namespace Overtime
             lock (gate)
             {
                 if (loaded) return;
+                // The library makes unaligned 64-bit accesses, which can end the process there.
+                if (IsArm32) throw new PlatformNotSupportedException("it does not run on 32-bit ARM");
                 Enter = (Entry)Delegate.CreateDelegate(typeof(Entry), code.GetMethod("Enter")!);
                 Image = Resource("image");
                 Traps = Encoding.UTF8.GetString(Resource("traps")).Split('\n');

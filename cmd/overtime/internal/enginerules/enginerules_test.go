@@ -35,7 +35,8 @@ func TestLibraries(t *testing.T) {
 		version int
 		changed bool
 	}{{"town", 1, true}, {"crypt", 1, true}, {"town", 1, false}, {"town", 2, true}, {"shop", 1, true}} {
-		if changed, err := rules(t, step.game, step.version).WriteLibrary(types); changed != step.changed || err != nil {
+		changed, err := rules(t, step.game, step.version).WriteLibrary(types)
+		if changed != step.changed || err != nil {
 			t.Errorf("step %d: changed %v, error %v", i, changed, err)
 		}
 	}

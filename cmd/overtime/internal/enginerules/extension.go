@@ -107,7 +107,8 @@ func (r *Rules) register(project string) error {
 	if _, err := replace(filepath.Join(dir, manifestName), gdextension.Manifest(r.Game, r.builtIn(dir))); err != nil {
 		return err
 	}
-	file, entry := filepath.Join(project, ".godot", "extension_list.cfg"), "res://"+ExtensionDir(r.Game)+"/"+manifestName
+	file := filepath.Join(project, ".godot", "extension_list.cfg")
+	entry := "res://" + ExtensionDir(r.Game) + "/" + manifestName
 	list, _ := os.ReadFile(file) // a new project has none
 	if strings.Contains(string(list), entry) {
 		return nil

@@ -74,7 +74,8 @@ func (s *Source) buildIn(ctx context.Context, dir string, p Platform, arch strin
 	arch = strings.Replace(arch, arm64, "aarch64", 1)
 	system, library := systems[p.os], p.Library(s.game)
 	link := append([]string{
-		"build-lib", "-dynamic", "-OReleaseSmall", "-fstrip", "-fno-compiler-rt", "-target", arch + "-" + system.zigTarget,
+		"build-lib", "-dynamic", "-OReleaseSmall", "-fstrip", "-fno-compiler-rt",
+		"-target", arch + "-" + system.zigTarget,
 		"--name", strings.TrimPrefix(strings.TrimSuffix(library, system.suffix), "lib"), "-femit-bin=" + library,
 		"--cache-dir", "cache",
 	}, system.link...)

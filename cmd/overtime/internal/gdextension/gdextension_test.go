@@ -16,8 +16,9 @@ import (
 
 func TestParsePlatforms(t *testing.T) {
 	for list, want := range map[string]string{
-		"all": "[linux.x86_64 windows.x86_64 macos android.arm64]", "Android, linux.arm64": "[android.arm64 linux.arm64]",
-		"ios": "[]", "linux,": "[]",
+		"all":                  "[linux.x86_64 windows.x86_64 macos android.arm64]",
+		"Android, linux.arm64": "[android.arm64 linux.arm64]",
+		"ios":                  "[]", "linux,": "[]",
 	} {
 		if got, err := ParsePlatforms(list); fmt.Sprint(got) != want || (err == nil) != (got != nil) {
 			t.Errorf("%q: got %v and %v, want %s", list, got, err, want)
@@ -63,7 +64,8 @@ func TestEveryPlatformLinks(t *testing.T) {
 			case "windows":
 				f, err := pe.NewFile(file)
 				must(t, err)
-				if imports, _ := f.ImportedSymbols(); imports != nil || !bytes.Contains(library, []byte("overtime_rules")) {
+				imports, _ := f.ImportedSymbols()
+				if imports != nil || !bytes.Contains(library, []byte("overtime_rules")) {
 					t.Errorf("it imports %q, or lacks its entry", imports)
 				}
 			default:
@@ -89,7 +91,8 @@ func checkELF(t *testing.T, file *bytes.Reader) {
 	f, err := elf.NewFile(file)
 	must(t, err)
 	symbols, _ := f.DynamicSymbols()
-	if len(symbols) != 2 || !slices.ContainsFunc(symbols, func(s elf.Symbol) bool { return s.Name == "overtime_rules" }) {
+	if len(symbols) != 2 ||
+		!slices.ContainsFunc(symbols, func(s elf.Symbol) bool { return s.Name == "overtime_rules" }) {
 		t.Errorf("want only the entry and the stamp, got %v", symbols)
 	}
 	for _, segment := range f.Progs {

@@ -54,7 +54,8 @@ namespace Overtime
         {
             try
             {
-                return Type.GetType(name + ", " + assembly, false) ?? Array.Find(AppDomain.CurrentDomain.GetAssemblies(),
+                return Type.GetType(name + ", " + assembly, false) ?? Array.Find(
+                    AppDomain.CurrentDomain.GetAssemblies(),
                     a => a.FullName?.StartsWith(assembly + ",", StringComparison.Ordinal) == true)?.GetType(name);
             }
             catch (Exception e) when (e is IOException or BadImageFormatException or ArgumentException)

@@ -67,7 +67,8 @@ func newAssembly(name string, methods int) *assembly {
 		netstandardKey = "\xcc\x7b\x13\xff\xcd\x2d\xdd\x51"
 	)
 	a := &assembly{
-		methods: methods, strings: []byte{0}, blobs: []byte{0}, blobIndex: map[string]int{}, references: map[string]int{},
+		methods: methods, strings: []byte{0}, blobs: []byte{0},
+		blobIndex: map[string]int{}, references: map[string]int{},
 	}
 	a.addRow(moduleTable, uint16(0), a.string(name+".dll"), 1, 0, 0)
 	a.addRow(assemblyTable, sha1, []uint16{1, 0, 0, 0}, 0, 0, a.string(name), 0)

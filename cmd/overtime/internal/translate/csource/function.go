@@ -26,7 +26,8 @@ var prefix = map[string]string{
 	"eqz": "!", "neg": "-", "sqrt": "__builtin_sqrt", "wrap_i64": "", "demote_f64": "", "promote_f32": "",
 	"extend_i32_u": "", "extend_i32_s": "(i32)", "extend8_s": "(i8)", "extend16_s": "(i16)", "extend32_s": "(i32)",
 	"trunc_f64_s": "(i64)", "convert_i64_s": "(i64)",
-	"reinterpret_f32": "BITS32", "reinterpret_f64": "BITS64", "reinterpret_i32": "FLOAT32", "reinterpret_i64": "FLOAT64",
+	"reinterpret_f32": "BITS32", "reinterpret_f64": "BITS64",
+	"reinterpret_i32": "FLOAT32", "reinterpret_i64": "FLOAT64",
 }
 
 // narrow has the types in memory that differ from those of the values.

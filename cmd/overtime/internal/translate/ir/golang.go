@@ -44,7 +44,7 @@ func (w *lowerer) noteResumeTable(index *Expr, labels []int) {
 
 func startsWith(code []wasm.Instruction, names ...string) bool {
 	return len(code) >= len(names) &&
-		slices.EqualFunc(code[:len(names)], names, func(in wasm.Instruction, name string) bool { return in.Name == name })
+		slices.EqualFunc(code[:len(names)], names, func(in wasm.Instruction, s string) bool { return in.Name == s })
 }
 
 // goJump translates a jump through the table into a direct one, if one starts with this instruction.

@@ -5,8 +5,8 @@
 //
 // The memory is followed by a margin that also belongs to the instance. An access is a base plus a constant offset that
 // fits the margin, and traps unless the base is inside the memory. So one check covers all fields of a struct, and it
-// stays valid because memory never shrinks. Bulk operations and the addresses that hosts get are checked exactly. A trap
-// sets a global, and all functions return; no signal or exception is involved.
+// stays valid because memory never shrinks. Bulk operations and the addresses that hosts get are checked exactly. A
+// trap sets a global, and all functions return; no signal or exception is involved.
 //
 // # Hosts
 //

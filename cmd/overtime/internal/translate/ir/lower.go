@@ -234,7 +234,8 @@ func (w *lowerer) trapIf(condition *Expr, t trap) {
 // addTraps adds the statements that traps jump to.
 func (w *lowerer) addTraps() {
 	for t := 1; t < len(Traps); t++ {
-		w.emit(Stmt{Kind: Label, N: t}, Stmt{Kind: SetGlobal, N: w.named("trap").N, X: i32(t)}, Stmt{Kind: Jump, N: abort})
+		w.emit(Stmt{Kind: Label, N: t}, Stmt{Kind: SetGlobal, N: w.named("trap").N, X: i32(t)})
+		w.emit(Stmt{Kind: Jump, N: abort})
 	}
 	leave := Stmt{Kind: Return}
 	if w.f.Result != wasm.None {

@@ -20,7 +20,8 @@
 (func $stack_pointer (param $p i32) (result i32) (global.set $sp (call $a $p)) (i32.store $sp 1) 0)
 
 ;; A check does not outlive its variable's value, or count for another path.
-(func $walk (param $p i32) (result i32) (i32.store $p 1) (loop (i32.store $p 1) (local.set $p (i32.add $p 999)) (br 0)) 0)
+(func $walk (param $p i32) (result i32)
+  (i32.store $p 1) (loop (i32.store $p 1) (local.set $p (i32.add $p 999)) (br 0)) 0)
 (func $one_path (param $p i32) (result i32) (local $q i32)
   (local.set $q (call $a $p))
   (if (call $b $p) (i32.store $q 1))

@@ -19,8 +19,8 @@ function record(name, cases) {
 }
 
 const words = (array) => [...new Int32Array(array.buffer)];
-const floats = [0, 0.1, 0.5, 1, 1.5, 2.5, 1e-40, 5e-324, 2 ** 23 - 0.5, 2 ** 31, 2 ** 32, 2 ** 52 - 0.5, 2 ** 63, 1.5e19,
-  2 ** 64, 1e300, Infinity].flatMap((f) => [f, -f]).concat(NaN);
+const floats = [0, 0.1, 0.5, 1, 1.5, 2.5, 1e-40, 5e-324, 2 ** 23 - 0.5, 2 ** 31, 2 ** 32, 2 ** 52 - 0.5, 2 ** 63,
+  1.5e19, 2 ** 64, 1e300, Infinity].flatMap((f) => [f, -f]).concat(NaN);
 const integers = [0n, 1n, 2n, 31n, 32n, 63n, 64n, 128n, 0x8000n, 0x7fffffffn, 1n << 31n, 0xffffffffn, (1n << 53n) + 1n,
   (1n << 60n) + (1n << 36n) + 1n, 1n << 63n, (1n << 63n) + 1025n, (1n << 63n) + (1n << 39n) + 1n, 0x9e3779b97f4a7c15n,
 ].flatMap((n) => [n, -n]);
@@ -32,7 +32,8 @@ const operands = {
 };
 
 record('probe', function* (names) {
-  const request = (name, groups) => [names.indexOf(name), 0, 0, 0, ...groups.flatMap((g) => [...g, 0, 0, 0].slice(0, 4))];
+  const request = (name, groups) =>
+    [names.indexOf(name), 0, 0, 0, ...groups.flatMap((g) => [...g, 0, 0, 0].slice(0, 4))];
   const works = (name, ...groups) => ({ request: request(name, groups) });
   const fails = (failure, name, ...group) => ({ request: request(name, [[...group, 0]]), failure });
 
@@ -71,10 +72,11 @@ record('probe', function* (names) {
   yield works('far', [8]);
   yield works('grow', [0], [1], [100], [65536], [-1]);
   for (const call of [
-    ['copy', 0, SIZE << 8, 1], ['copy', 0, SIZE - 8, 9], ['copy_struct', 0, SIZE], ['far', SIZE - 8], ['far', -8], ['wrap'],
-    ['constant'], ['stack_pointer', -8], ['walk'], ['one_path', SIZE], ['answer', SIZE - 4, 2], ['answer', 8, -1],
-    ['answer', 8, 2 ** 30], ['clock', SIZE], ['random', SIZE - 1, 2], ['random', 8, -1], ['args', 0, -1], ['poll', -1, 0],
-    ['poll', 0, -1], ['print_and_exit', SIZE - 1, 2], ['print_and_exit', 0, 0, -1],
+    ['copy', 0, SIZE << 8, 1], ['copy', 0, SIZE - 8, 9], ['copy_struct', 0, SIZE], ['far', SIZE - 8], ['far', -8],
+    ['wrap'], ['constant'], ['stack_pointer', -8], ['walk'], ['one_path', SIZE], ['answer', SIZE - 4, 2],
+    ['answer', 8, -1], ['answer', 8, 2 ** 30], ['clock', SIZE], ['random', SIZE - 1, 2], ['random', 8, -1],
+    ['args', 0, -1], ['poll', -1, 0], ['poll', 0, -1],
+    ['print_and_exit', SIZE - 1, 2], ['print_and_exit', 0, 0, -1],
   ]) yield fails(BOUNDS, ...call);
 
   // Here a translation differs from WebAssembly: it has a margin after its memory, and less of that memory.

@@ -317,7 +317,8 @@ func TestPageMetrics(t *testing.T) {
 				}
 			}
 		}
-		for _, m := range metricUse.FindAllStringSubmatch(p.text, -1) {
+		text := strings.ReplaceAll(p.text, "addons/overtime_rules", "") // a folder of Godot projects
+		for _, m := range metricUse.FindAllStringSubmatch(text, -1) {
 			labels, known := metrics[m[1]]
 			if !known {
 				t.Errorf("%s: there is no metric overtime_%s", p.name, m[1])

@@ -9,6 +9,7 @@ const Reader := preload("../addons/overtime/internal/reader.gd")
 const RowsModel := preload("rows_model.gd")
 const Session := preload("../addons/overtime/internal/session.gd")
 const State := preload("../addons/overtime/internal/state.gd")
+const Timeline := preload("../addons/overtime/internal/timeline.gd")
 const Trace := preload("trace.gd")
 const TreeTests := preload("tree.gd")
 const Versions := preload("versions.gd")
@@ -20,6 +21,7 @@ func _initialize() -> void:
 	await process_frame
 	_test_damaged_frames()
 	_test_command_pacing()
+	_test_timeline_after_a_stall()
 	Loss.run(_check)
 	_test_rows_equal_the_plain_model()
 	_test_resting_rows_are_left_alone()
@@ -440,3 +442,18 @@ class Level extends Node:
 
 	func step(row: OvertimeRow, _before: OvertimeRow, _controls: OvertimeControls) -> void:
 		row.set_number(&"x", 5000)
+
+
+## The frames of half a second arrive at once.
+func _test_timeline_after_a_stall() -> void:
+	var history := Timeline.History.new([])
+	history.scenes.append(history.newest)
+	var timeline := Timeline.new(history, 30, 1)
+	var lag := 0.0
+	for tick: int in range(1, 300):
+		while (tick < 100 or tick > 115) and history.newest.tick < tick:
+			history.newest.tick += 1
+			timeline.arrived(tick / 30.0)
+		timeline.advance(tick / 30.0)
+		lag = maxf(lag, tick - timeline.tick)
+	_check(lag < 5, "after a stall, the screen is at most %.1f ticks behind" % lag)

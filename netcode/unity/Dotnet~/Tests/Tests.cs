@@ -29,6 +29,7 @@ void Check(bool ok, string what)
 }
 
 Redirects.Run(Check);
+TimelineTests.Run(Check);
 await VersionTests.Run(Check);
 TreeTests.Run(Path.Combine(args[0], "trees"), Check);
 

@@ -9,13 +9,14 @@ namespace Overtime
     /// </summary>
     internal sealed class Timeline
     {
-        private const double MinDelay = 1.8, MaxDelay = 8, SnapError = 5; // state frames
-        private const double BaseRate = 40; // state frames a second, above which the last two keep their duration
-        private const double MaxDrift = 0.04, Gain = 0.05;
+        private const double MinDelay = 1.8, MaxDelay = 8, SnapError = 5, CatchUpError = 2; // state frames
+        private const double BaseRate = 40; // state frames a second, above which the last three keep their duration
+        private const double MaxDrift = 0.04, CatchUpSpeed = 1.25, Gain = 0.05;
 
         private readonly double[] transits = new double[64]; // arrival time minus tick, in ticks, of the last frames
         private readonly int hz, ticksPerFrame;
         private int arrivals;
+        private uint newest;
         private double offset; // from the local time, in ticks, to the tick that should be on screen
         private double movedAt = double.NaN;
 
@@ -30,6 +31,7 @@ namespace Overtime
 
         public void Arrived(uint tick, double now)
         {
+            newest = tick;
             transits[arrivals++ % transits.Length] = (now * hz) - tick;
             double fastest = double.MaxValue, slowest = double.MinValue;
             for (int i = Math.Min(arrivals, transits.Length) - 1; i >= 0; i--)
@@ -45,9 +47,11 @@ namespace Overtime
             if (arrivals == 0) return;
             double target = (now * hz) + offset, step = (now - movedAt) * hz;
             double error = (target - Tick - step) / ticksPerFrame; // NaN after a restart
-            Tick = Math.Abs(error) <= SnapError * Scale
-                ? Tick + (step * (1 + Math.Clamp(error * Gain, -MaxDrift, MaxDrift)))
-                : target;
+            double speed = 1 + Math.Clamp(error * Gain, -MaxDrift, MaxDrift);
+            if (error > CatchUpError * Scale) speed = CatchUpSpeed;
+            // Going back after one stall would put the screen beyond the reach of lag compensation.
+            bool runsOn = Math.Abs(error) <= SnapError * Scale || (error < 0 && Tick + step <= newest);
+            Tick = runsOn ? Tick + (step * speed) : target;
             movedAt = now;
         }
     }

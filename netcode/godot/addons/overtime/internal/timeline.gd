@@ -6,11 +6,13 @@ const History := preload("history.gd")
 const Scene := preload("scene.gd")
 
 const KEPT_TRANSITS := 64
-const MIN_DELAY := 1.8 # state frames, as the next two
+const MIN_DELAY := 1.8 # state frames, as the next three
 const MAX_DELAY := 8.0
 const SNAP_ERROR := 5.0
-const BASE_RATE := 40.0 # state frames a second, above which those two keep their duration
+const CATCH_UP_ERROR := 2.0
+const BASE_RATE := 40.0 # state frames a second, above which those three keep their duration
 const MAX_DRIFT := 0.04
+const CATCH_UP_SPEED := 1.25
 const GAIN := 0.05
 
 var tick := 0.0
@@ -61,8 +63,10 @@ func advance(now: float) -> void:
 	var step := (now - _moved_at) * _hz
 	var error := (target - tick - step) / _ticks_per_frame
 	_moved_at = now
-	var speed := 1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)
-	_show(target if absf(error) > SNAP_ERROR * _scale else tick + step * speed)
+	var speed := CATCH_UP_SPEED if error > CATCH_UP_ERROR * _scale else 1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)
+	# Going back after one stall would put the screen beyond the reach of lag compensation.
+	var snaps := absf(error) > SNAP_ERROR * _scale and (error > 0 or tick + step > _history.newest.tick)
+	_show(target if snaps else tick + step * speed)
 
 
 ## Shows the newest state from now on.

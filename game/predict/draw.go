@@ -81,7 +81,7 @@ func (s *Screen) drawTrack(t *track, d *drawing) {
 	switch {
 	case ahead:
 		o.Mode, o.Values = Hide, s.predictedRow(&own, t, d)
-	case d.predicts && t.recent && t.id < Made && !s.forecast.empty && s.world.find(t) == nil:
+	case !d.Off && t.recent && t.id < Made && s.world.find(t) == nil:
 		o.Mode, t.mix = Hide, nil
 	}
 	if t.mix != nil {

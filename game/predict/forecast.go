@@ -17,7 +17,6 @@ type forecast struct {
 	played  question
 	failed  bool // the logic has panicked since the newest state
 	warned  bool
-	empty   bool // it has no rows
 	paired  bool // its messages are
 }
 
@@ -82,7 +81,7 @@ func (s *Screen) reach(ahead float64) float64 {
 	}
 	if !f.failed && (q != f.played || !state.Unchanged) {
 		rows, err := s.logic.play(&s.world, q.to, q.next)
-		f.played, f.failed, f.empty, f.paired = q, err != nil, len(rows) == 0, false
+		f.played, f.failed, f.paired = q, err != nil, false
 		if f.failed && !f.warned {
 			f.warned = true
 			s.warn("a prediction was skipped: " + err.Error())

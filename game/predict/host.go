@@ -36,7 +36,7 @@ func (h host) NotePredicted(to game.Channel, message []byte) {
 func (h host) NewID() uint32 {
 	p := h.p
 	p.made = true
-	return p.ids.next(p.tick.N)
+	return p.ids.next(p.idTick())
 }
 
 func (h host) LastAxes(player uint32) (axes [game.NumAxes]int16) {

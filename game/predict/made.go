@@ -93,3 +93,29 @@ func (t *tickIDs) assign(call int, slot uint8) {
 		}
 	}
 }
+
+// press is a sample in which a button goes down, and the tick for which it was first predicted.
+type press struct{ player, seq, tick uint32 }
+
+// idTick returns the tick whose ids the present one uses. A press that is sent or applied later than expected takes its
+// ids along, so that its rows stay the same ones.
+func (p *Player) idTick() uint32 {
+	before, this := p.answered, press{player: p.me, tick: p.tick.N}
+	for _, s := range p.plan {
+		if s.Tick == this.tick && s.Buttons&^before.Buttons != 0 {
+			this.seq = max(s.Seq, before.Seq+1) // the held input has no number yet
+		}
+		before = s.Input
+	}
+	if this.seq == 0 {
+		return this.tick
+	}
+	for _, known := range p.presses {
+		if known.player == this.player && known.seq == this.seq {
+			return known.tick
+		}
+	}
+	copy(p.presses[1:], p.presses[:])
+	p.presses[0] = this
+	return this.tick
+}

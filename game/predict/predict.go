@@ -51,19 +51,20 @@ const Made = 1 << 31
 
 // Player plays one match ahead. It has one owner.
 type Player struct {
-	match  game.Match
-	seer   game.Seer
-	tick   game.Tick
-	rand   game.Rand
-	me     uint32
-	inputs []game.Input // of the tick
-	ids    madeIDs
-	made   bool // any rows since the state
-	is     *game.Rows
-	next   *game.Rows
-	sight  game.Sight // of what was foreseen
-	moved  []int32
-	rows   []Row
+	match   game.Match
+	seer    game.Seer
+	tick    game.Tick
+	rand    game.Rand
+	me      uint32
+	inputs  []game.Input // of the tick
+	ids     madeIDs
+	presses [8]press // the latest that have made rows
+	made    bool     // any rows since the state
+	is      *game.Rows
+	next    *game.Rows
+	sight   game.Sight // of what was foreseen
+	moved   []int32
+	rows    []Row
 
 	plan, played []Sample   // of this call and the last, each with the tick that applies it
 	answered     game.Input // before the plan

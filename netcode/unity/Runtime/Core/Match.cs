@@ -45,7 +45,7 @@ namespace Overtime
         {
             this.options = options ?? new MatchOptions();
             Callbacks = new Callbacks(this.options.OnException);
-            Prediction = new Prediction(this);
+            Prediction = new ModulePrediction(this);
             connection = new Connection(place ?? throw new ArgumentNullException(nameof(place)), this.options, this);
             if (place.Issuer is { ChosenVersion: > 0 } issuer) ClientVersion = issuer.ChosenVersion;
             if (this.options.Replaces is Match old) Replace(old);

@@ -8,7 +8,7 @@ namespace Overtime
     public sealed partial class Match
     {
         /// <summary>Client-side prediction with the game's module. It needs no setup.</summary>
-        public Prediction Prediction { get; }
+        public ModulePrediction Prediction { get; }
 
         internal State? Received => state;
 

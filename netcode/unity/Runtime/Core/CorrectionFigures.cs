@@ -2,9 +2,9 @@
 namespace Overtime
 {
     /// <summary>How far the server's states have moved the predicted elements of a list, in the game's units.</summary>
-    public sealed class Corrections
+    public sealed class CorrectionFigures
     {
-        internal Corrections(ref ModuleAnswer answer) => (List, IsOfOthers, Count, Teleports, Total, Largest) =
+        internal CorrectionFigures(ref ModuleAnswer answer) => (List, IsOfOthers, Count, Teleports, Total, Largest) =
             (answer.Text(), answer.Int() != 0, answer.Int(), answer.Int(), answer.Double(), answer.Double());
 
         /// <summary>The path of the list, such as bag.items; in a game on rows, the name of the kind.</summary>

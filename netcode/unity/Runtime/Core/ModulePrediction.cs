@@ -9,7 +9,7 @@ namespace Overtime
     /// Predicts a match with the game's own logic, from the library that "overtime client" writes. If that is missing
     /// or does not fit the server, the client warns once and interpolates. Use it on the thread that polls the match.
     /// </summary>
-    public sealed class Prediction
+    public sealed class ModulePrediction
     {
         private const int Release = 0, Hide = 1, ModeMask = 3; // of a row in an update; the other modes have values
         private const int Confirmed = 1, Predicted = 2, Withdrawn = 3, Warning = 4; // its events
@@ -26,7 +26,7 @@ namespace Overtime
         private byte[]? settings;
         private bool isSetUp, hasFailed, hasState, hasSentRows;
 
-        internal Prediction(Match match) => this.match = match;
+        internal ModulePrediction(Match match) => this.match = match;
 
         /// <summary>
         /// Set it to false to interpolate everything. A step function also turns the module off.
@@ -41,11 +41,12 @@ namespace Overtime
         private bool IsOff => !Enabled || match.HasStepFunction;
 
         /// <summary>Returns the figures of each list that has been corrected; none unless the module runs.</summary>
-        public IReadOnlyList<Corrections> GetCorrections()
+        public IReadOnlyList<CorrectionFigures> GetCorrections()
         {
-            if (!isBound || !Ask(request.Figures(), out ModuleAnswer answer)) return Array.Empty<Corrections>();
-            var all = new Corrections[answer.Int()];
-            for (int i = 0; i < all.Length; i++) all[i] = new Corrections(ref answer);
+            if (!isBound || !Ask(request.Figures(), out ModuleAnswer answer))
+                return Array.Empty<CorrectionFigures>();
+            var all = new CorrectionFigures[answer.Int()];
+            for (int i = 0; i < all.Length; i++) all[i] = new CorrectionFigures(ref answer);
             return all;
         }
 

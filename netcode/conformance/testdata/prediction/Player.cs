@@ -1,4 +1,5 @@
 // Plays game.go as the operator's messages say. It prints events as text, and what it would draw as JSON.
+// After the address, "watch ID" makes it a spectator, and "tag" plays that game on rows.
 
 using System;
 using System.Linq;
@@ -7,14 +8,27 @@ using System.Threading;
 using Overtime;
 
 const uint Provisional = 1u << 31;
-using var match = new Match(await new Server(args[0]).EnterAsync("gallery", "hall"));
+var server = new Server(args[0]);
+using var match = new Match(await (args switch
+{
+    [_, "watch", var id] => server.WatchAsync(id),
+    [_, "tag"] => server.EnterAsync("tag"),
+    _ => server.EnterAsync("gallery", "hall"),
+}));
+if (args is [_, "tag"])
+{
+    PlayTag();
+    return;
+}
 var (state, latest, calls) = (Gallery.State.Of(match), Gallery.State.Latest(match), new Gallery.Calls(match));
 Rows rows = match.Rows("state/shots[]");
 (bool runs, string press) = (false, "");
+int sincePress = 0;
 
 match.Controls = () =>
 {
     (string p, press) = (press, "");
+    sincePress = p == "" ? sincePress + 1 : 0;
     return Gallery.Input(runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win");
 };
 match.MessageReceived += message =>
@@ -44,15 +58,23 @@ state.Shots.ItemAdded += (shot, _) =>
 rows.Added += row => PrintRow("added", row);
 rows.Removed += row => PrintRow("removed", row);
 
-for (; match.Status.Phase != Phase.Ended; Thread.Sleep(25))
+for (; match.Status.Phase != Phase.Ended; Thread.Sleep(33))
 {
     match.Poll();
-    if (state.Me is not { } me || latest.Me is not { } newest) continue;
+    bool watches = match.Welcome is { IsSpectator: true };
+    if ((watches ? state.Players.FirstOrDefault() : state.Me) is not { } me) continue;
+    if ((watches ? latest.Players.FirstOrDefault() : latest.Me) is not { } newest) continue;
     Console.WriteLine(JsonSerializer.Serialize(new
     {
         active = match.Prediction.IsActive,
         lead = me.X - newest.X,
         x = newest.X,
+        sincePress,
+        drawn = me.X,
+        hasShot = state.Shots.Any(shot => shot.Owner == match.Player),
+        reports = newest.Reports,
+        drones = state.Drones.Zip(latest.Drones, (a, b) => a.Age - b.Age),
+        buoys = state.Buoys.Zip(latest.Buoys, (a, b) => a.X - b.X),
         title = me.Title,
         shots = state.Shots.Count + rows.Count,
         corrections = match.Prediction.GetCorrections().Where(c => c.List == "players").Sum(c => c.Total),
@@ -62,6 +84,24 @@ for (; match.Status.Phase != Phase.Ended; Thread.Sleep(25))
     }));
 }
 Console.WriteLine(match.Status);
+
+// Runs to and fro.
+void PlayTag()
+{
+    Rows runners = match.Rows("player");
+    int way = 1;
+    match.Controls = () => Controls.Stick(way, 0);
+    for (; match.Status.Phase != Phase.Ended; Thread.Sleep(33))
+    {
+        match.Poll();
+        double drawn = -1, x = -1;
+        foreach (Row row in runners) drawn = row["number"] == match.Player ? row["x"] : drawn;
+        foreach (Row row in runners.Latest) x = row["number"] == match.Player ? row["x"] : x;
+        if (drawn < 0 || x < 0) continue;
+        way = x < 100 ? 1 : x > 700 ? -1 : way;
+        Console.WriteLine(JsonSerializer.Serialize(new { active = match.Prediction.IsActive, lead = drawn - x, x }));
+    }
+}
 
 bool HasShot() => latest.Shots.Any(shot => shot.Owner == match.Player);
 

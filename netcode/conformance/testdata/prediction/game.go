@@ -1,5 +1,5 @@
 // The game with which netcode/web/browser/engines.test.ts tests prediction. It makes other versions of it by editing
-// the lines that are marked "later" and "misfit".
+// the lines that are marked "later" and "misfit", and varies the server with the variables FAST and DELAYED.
 package main
 
 import (
@@ -14,15 +14,18 @@ type Match struct {
 	//later Extras []Spark `show:"all"`
 	Players []Player `show:"predict"`
 	Shots   []Shot   `show:"predict"`
+	Drones  []Drone  `show:"predict=8,past"`
+	Buoys   []Buoy   `show:"predict,fade=700,snap=20"`
 	Speed   float64  // a prediction that lacks the settings or the map stands still
 }
 
 type Player struct {
 	//later Level int32 `show:"all"`
-	Number uint32  `show:"player"`
-	Title  string  `show:"all"`
-	X      float64 `show:"linear"`
-	Drag   float64 `show:"all"` //misfit
+	Number  uint32  `show:"player"`
+	Title   string  `show:"all"`
+	X, Y    float64 `show:"linear"`
+	Reports bool    `show:"all"` // the server sees the button Predicting
+	Drag    float64 `show:"all"` //misfit
 }
 
 type Shot struct {
@@ -30,6 +33,18 @@ type Shot struct {
 	Owner  uint32  `show:"owner"`
 	Y      float64 `show:"linear"`
 	Sparks []Spark `show:"all"`
+}
+
+type Drone struct {
+	ID        uint32  `show:"id"`
+	X, Y, Age float64 `show:"linear"`
+}
+
+// A Buoy drifts when a player slips, which only the server knows.
+type Buoy struct {
+	ID    uint32  `show:"id"`
+	X, Y  float64 `show:"linear"`
+	Drift float64
 }
 
 type Spark struct {
@@ -53,20 +68,28 @@ var travel = structs.Transfer[struct{}]{Name: "travel"}
 
 func Game() game.Def {
 	def := game.Def{
-		Name: "gallery", Version: 1, Hz: 20, Exact: true, Pause: 1,
+		Name: "gallery", Version: 1, Hz: 20, Exact: true, Pause: 1, Watchable: true,
 		Static: func(game.Setup) []byte { return []byte{0xff, 2} },
 		Named:  func(string) ([]byte, error) { return []byte(`{"speed":0.5}`), nil },
 	}
 	//later def.Version, def.Loads = 2, []uint32{1}
+	if os.Getenv("FAST") != "" {
+		def.Hz = 128
+	}
+	delay := 0
+	if os.Getenv("DELAYED") != "" {
+		delay = 60
+	}
 	return structs.Rules[Match]{
-		Def:      def,
-		Settings: structs.Settings(Settings{}, (*Match).configure),
-		Start:    (*Match).start,
-		Join:     (*Match).join,
-		Input:    structs.Input((*Match).control),
-		Step:     (*Match).step,
-		Messages: []any{Fired{}},
-		Commands: []structs.Handler[Match]{structs.Command("travel", (*Match).depart)},
+		InputDelay: delay,
+		Def:        def,
+		Settings:   structs.Settings(Settings{}, (*Match).configure),
+		Start:      (*Match).start,
+		Join:       (*Match).join,
+		Input:      structs.Input((*Match).control),
+		Step:       (*Match).step,
+		Messages:   []any{Fired{}},
+		Commands:   []structs.Handler[Match]{structs.Command("travel", (*Match).depart)},
 		Handlers: []structs.Handler[Match]{
 			structs.Outcome(travel, func(*Match, *structs.Tick, struct{}, game.TransferResult) {}),
 			structs.Arrival(travel, func(*Match, *structs.Tick, struct{}, game.Arrival) {}),
@@ -86,7 +109,11 @@ func (m *Match) start(s game.Setup) error {
 	return nil
 }
 
-func (m *Match) join(_ *structs.Tick, p game.Player) {
+func (m *Match) join(t *structs.Tick, p game.Player) {
+	if t.Hz > 20 && len(m.Drones) == 0 { // the slow match has to become quiet
+		m.Drones = []Drone{{ID: t.NewID(), X: 1}, {ID: t.NewID(), X: 100}}
+		m.Buoys = []Buoy{{ID: t.NewID(), Drift: 1}, {ID: t.NewID(), Drift: 100}}
+	}
 	m.Players = append(m.Players, Player{Number: p.Number, Title: "Sir"})
 }
 
@@ -103,6 +130,15 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 	if in.Run || in.Slip && t.Predicting {
 		m.Players[i].X += m.Speed
 	}
+	if !t.Predicting {
+		sample, _ := t.Input(number)
+		m.Players[i].Reports = sample.Buttons&structs.Predicting != 0
+	}
+	if in.Slip && !t.Predicting {
+		for b := range m.Buoys {
+			m.Buoys[b].X += m.Buoys[b].Drift
+		}
+	}
 	isLoaded := !slices.ContainsFunc(m.Shots, func(s Shot) bool { return s.Owner == number })
 	if isLoaded && (in.Fire || in.Dud && t.Predicting) {
 		m.Shots = append(m.Shots, Shot{ID: t.NewID(), Owner: number, Sparks: []Spark{{1}}})
@@ -116,9 +152,12 @@ func (m *Match) control(t *structs.Tick, number uint32, in Input) {
 	}
 }
 
-func (m *Match) step(*structs.Tick) {
+func (m *Match) step(t *structs.Tick) {
+	for i := range m.Drones {
+		m.Drones[i].Age++
+	}
 	for i := range m.Shots {
 		m.Shots[i].Y++
 	}
-	m.Shots = slices.DeleteFunc(m.Shots, func(s Shot) bool { return s.Y > 16 })
+	m.Shots = slices.DeleteFunc(m.Shots, func(s Shot) bool { return s.Y > 0.8*float64(t.Hz) })
 }

@@ -1,5 +1,5 @@
 extends SceneTree
-## Does what Player.cs does. With the path of bridge.mjs as its second argument, it predicts as a web export.
+## Does what Player.cs does. With "web" and the path of bridge.mjs after the address, it predicts as a web export.
 
 const WebModule := preload("res://addons/overtime/internal/web_module.gd")
 
@@ -10,13 +10,14 @@ var _calls := Gallery.Calls.new(_game)
 var _rows := _game.rows("state/shots[]")
 var _runs := false
 var _press := ""
+var _since_press := 0
 
 
 func _initialize() -> void:
 	var args := OS.get_cmdline_user_args()
-	if args.size() > 1:
-		WebModule.bridge = Bridge.new(OS.execute_with_pipe("node", [args[1]]))
-	Engine.max_fps = 40
+	if "web" in args:
+		WebModule.bridge = Bridge.new(OS.execute_with_pipe("node", [args[2]]))
+	Engine.max_fps = 30
 	root.add_child(_game)
 	_game.controls = _read_input
 	_game.message_received.connect(_on_message)
@@ -25,26 +26,62 @@ func _initialize() -> void:
 	_rows.added.connect(_print_row.bind("added"))
 	_rows.removed.connect(_print_row.bind("removed"))
 	await process_frame
-	_game.enter_named(args[0], "gallery", "hall")
+	if "watch" in args:
+		_game.play_at(await _game.server_at(args[0]).watch(args[2]))
+	elif "tag" in args:
+		_play_tag(args[0])
+	else:
+		_game.enter_named(args[0], "gallery", "hall")
 
 
 func _process(_delta: float) -> bool:
-	if _state.me and _latest.me:
+	var me := _followed(_state)
+	var newest := _followed(_latest)
+	if me and newest:
 		var corrections := 0.0
 		for figures: OvertimeCorrections in _game.prediction.get_corrections():
 			corrections += figures.total if figures.list == "players" else 0.0
 		print(JSON.stringify({
-			"active": _game.prediction.is_active, "lead": _state.me.x - _latest.me.x, "title": _state.me.title,
-			"x": _latest.me.x, "quiet": _game._quiet.is_repeating(),
+			"active": _game.prediction.is_active, "lead": me.x - newest.x, "title": me.title,
+			"sincePress": _since_press, "drawn": me.x, "hasShot": _has_shot(_state), "reports": newest.reports,
+			"drones": _leads(_state.drones, _latest.drones, "age"), "buoys": _leads(_state.buoys, _latest.buoys, "x"),
+			"x": newest.x, "quiet": _game._quiet.is_repeating(),
 			"shots": _state.shots.size() + _rows.all().size(), "corrections": corrections,
 			"match": _game.welcome.match_id, "version": _game.welcome.game_version, "url": _game._connection.url,
 		}))
 	return false
 
 
+func _followed(state: Gallery.State) -> Gallery.PlayerState:
+	return state.players[0] if state.players and _game.welcome and _game.welcome.is_spectator else state.me
+
+
+func _leads(drawn: Array, newest: Array, field: String) -> Array:
+	return range(mini(drawn.size(), newest.size())).map(func(i: int) -> float:
+		return drawn[i][field] - newest[i][field])
+
+
+func _play_tag(url: String) -> void:
+	var game := OvertimeMatch.new()
+	var runners := game.rows("player")
+	var input := OvertimeControls.stick(Vector2.RIGHT)
+	var is_mine := func(row: OvertimeRow) -> bool: return row.get_number(&"number") == game.player
+	root.add_child(game)
+	game.controls = func() -> OvertimeControls: return input
+	game.enter(url, "tag")
+	while true:
+		await process_frame
+		for drawn: OvertimeRow in runners.all().filter(is_mine):
+			var x: float = runners.latest().filter(is_mine)[0].get_number(&"x")
+			if x < 100 or x > 700:
+				input.axes.x = OvertimeControls.axis(400 - x)
+			print(JSON.stringify({"active": game.prediction.is_active, "lead": drawn.get_number(&"x") - x, "x": x}))
+
+
 func _read_input() -> OvertimeControls:
 	var p := _press
 	_press = ""
+	_since_press = 0 if p else _since_press + 1
 	return Gallery.input(_runs, p == "fire", p == "dud", p == "slip", p == "trap", p == "win")
 
 
@@ -80,8 +117,8 @@ func _on_shot(shot: Gallery.ShotState) -> void:
 	shot.on_remove(shot.sparks, func() -> void: print("spark: removed"))
 
 
-func _has_shot() -> bool:
-	return _latest.shots.any(func(shot: Gallery.ShotState) -> bool: return shot.owner == _game.player)
+func _has_shot(state: Gallery.State = _latest) -> bool:
+	return state.shots.any(func(shot: Gallery.ShotState) -> bool: return shot.owner == _game.player)
 
 
 func _origin(id: int) -> String:

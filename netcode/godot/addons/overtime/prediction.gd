@@ -163,6 +163,7 @@ func _prepare() -> void:
 	if answer.is_empty():
 		return
 	_is_release_due = _is_release_due or answer[1] == 0
+	_game._clock.input_delay = answer[2]
 	_is_bound = true
 	_is_set_up = true
 	_has_sent_rows = false

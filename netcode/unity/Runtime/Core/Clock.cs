@@ -38,12 +38,14 @@ namespace Overtime
 
         /// <summary>
         /// The time and the tick for the module. Samples are made a frame early, but predicting that much further would
-        /// only make corrections larger. Before Advance, it is when the messages of this poll arrived on average.
+        /// only make corrections larger. The input delay, in ticks, which the module subtracts, counts towards that
+        /// frame. Before Advance, it is when the messages of this poll arrived on average.
         /// </summary>
-        public (double Time, double Tick) ForPrediction(double now)
+        public (double Time, double Tick) ForPrediction(double now, int inputDelay)
         {
             double passed = movedAt > 0 ? (now - movedAt) / 2 : 0;
-            return (now - passed, Math.Max(0, InputTick + ((passed - frame) * hz) ?? 0));
+            double early = Math.Max(0, (frame * hz) - Math.Min(inputDelay, (RoundTrip * hz) + 1));
+            return (now - passed, Math.Max(0, InputTick + (passed * hz) - early ?? 0));
         }
 
         /// <summary>Forgets the server's clock, because a new connection may lead to another node.</summary>

@@ -12,7 +12,7 @@ namespace Overtime
 
         internal State? Received => state;
 
-        internal (double Time, double Tick) PredictionClock => clock!.ForPrediction(Now);
+        internal (double Time, double Tick) PredictionClock => clock!.ForPrediction(Now, Prediction.InputDelay);
 
         internal bool HasStepFunction =>
             trees.Exists(tree => tree.HasStepFunction) || watched.Exists(rows => rows.HasStepFunction);

@@ -38,6 +38,9 @@ namespace Overtime
 
         internal PredictedMessages Messages { get; } = new();
 
+        /// <summary>The game's input delay, in ticks.</summary>
+        internal int InputDelay { get; private set; }
+
         private bool IsOff => !Enabled || match.HasStepFunction;
 
         /// <summary>Returns the figures of each list that has been corrected; none unless the module runs.</summary>
@@ -113,6 +116,7 @@ namespace Overtime
             if (settings == null || isSetUp || hasFailed || IsOff || Load() is not byte[] bytes) return;
             if (!Ask(request.Setup(match.Welcome!, bytes, settings), out ModuleAnswer answer)) return;
             isReleaseDue |= answer.Int() == 0;
+            InputDelay = answer.Int();
             (isBound, isSetUp, hasSentRows) = (true, true, false);
             if (match.Outbox.LastAnswered.Number > 0) TakeSample(match.Outbox.LastAnswered);
             foreach (Sample sample in match.Outbox.Samples) TakeSample(sample);

@@ -16,6 +16,8 @@ const FRAME_GAIN := 0.05
 var input_tick := -INF
 ## The shortest recent round trip, whose estimate is the most accurate.
 var round_trip := 0.0
+## The game's input delay, in ticks.
+var input_delay := 0
 
 var _hz: float
 var _trips: Array[float] = []
@@ -72,11 +74,13 @@ func arrived(tick: int, now: float) -> void:
 
 
 ## The time in ms, the tick, and the round trip in ticks, for the module. Samples are made a frame early, but predicting
-## that much further would only make corrections larger. Before [method advance], it is when the messages of this frame
-## arrived on average.
+## that much further would only make corrections larger. The input delay, which the module subtracts, counts towards
+## that frame. Before [method advance], it is when the messages of this frame arrived on average.
 func for_prediction(now: float) -> PackedFloat64Array:
 	var passed := (now - _moved_at) / 2 if _moved_at else 0.0
-	return [(now - passed) * 1000, maxf(0, input_tick + (passed - _frame) * _hz), round_trip * _hz]
+	var trip := round_trip * _hz
+	var early := maxf(0, _frame * _hz - minf(input_delay, trip + 1))
+	return [(now - passed) * 1000, maxf(0, input_tick + passed * _hz - early), trip]
 
 
 func advance(now: float) -> void:

@@ -160,6 +160,8 @@ var _is_named := false # the present place was asked for by a name
 var _started := false # _connection has a place to go to
 var _seated := false # and has been welcomed there
 var _running := false
+var _ack_kind := -1
+var _match_kind := -1
 var _last_message := 0
 var _acked_message := 0
 var _acked_tick := 0
@@ -565,6 +567,8 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 	var same_layout := previous != null and previous.layout() == fresh.layout()
 	var is_other_game := welcome != null and welcome.game != fresh.game
 	welcome = fresh
+	_ack_kind = fresh.find_kind("overtime.ack")
+	_match_kind = fresh.find_kind("overtime.match")
 	_has_played = _has_played or fresh.sample > 0 or fresh.command > 0 # in an earlier run
 	_game_name = fresh.game
 	if not _was_moved:
@@ -747,9 +751,9 @@ func _apply_frame(frame: _Reader) -> void:
 	_history.push(_state)
 	_timeline.arrived(_now)
 	_clock.arrived(completed, _now)
-	_outbox.acknowledge(_built_in("overtime.ack", &"sample", 0), _built_in("overtime.ack", &"command", 0))
+	_outbox.acknowledge(_built_in(_ack_kind, &"sample", 0), _built_in(_ack_kind, &"command", 0))
 	_connection.rest_until = _now + (_quiet.heartbeat if _is_resting() else 0.0)
-	var phase := _built_in("overtime.match", &"state", _RUNNING)
+	var phase := _built_in(_match_kind, &"state", _RUNNING)
 	_running = phase == _RUNNING
 	_read_clock(completed)
 	var trees := _trees.values()
@@ -768,9 +772,9 @@ func _apply_frame(frame: _Reader) -> void:
 
 
 func _read_clock(completed: int) -> void:
-	var anchor := _built_in("overtime.match", &"clockTick", -1)
+	var anchor := _built_in(_match_kind, &"clockTick", -1)
 	if anchor >= 0:
-		var time := _built_in("overtime.match", &"clockHigh", 0) << 32 | _built_in("overtime.match", &"clockLow", 0)
+		var time := _built_in(_match_kind, &"clockHigh", 0) << 32 | _built_in(_match_kind, &"clockLow", 0)
 		_time.set_anchor(anchor, time, welcome.ticks_per_second)
 		_time.arrived(completed, _now)
 
@@ -786,11 +790,12 @@ func _expect_frame() -> void:
 
 
 ## A field of one of the two rows that the server adds to every game.
-func _built_in(kind_name: String, field: StringName, default: int) -> int:
-	var kind := welcome.find_kind(kind_name)
-	if kind >= 0 and field in welcome.kinds[kind].index:
-		for row: PackedInt32Array in _history.stores[kind].rows.values():
-			return row[_Channel.VALUES + welcome.kinds[kind].index[field]] & _Channel.U32
+func _built_in(kind: int, field: StringName, default: int) -> int:
+	var index: int = welcome.kinds[kind].index.get(field, -1) if kind >= 0 else -1
+	if index >= 0:
+		var of_kind := _history.stores[kind].rows
+		for id: int in of_kind:
+			return of_kind[id][_Channel.VALUES + index] & _Channel.U32
 	return default
 
 
@@ -825,22 +830,27 @@ func _send_input(sample: _InputLatch.Reading) -> void:
 	prediction._take_sample(_sampled_tick, _outbox.newest_sample(), sample.controls)
 
 
+func _is_ping_due() -> bool:
+	var since := _now - _pinged_at
+	if _now - _heard_at > _PROBE_INTERVAL and _now - _connection.excused_until() > _PROBE_INTERVAL:
+		return since >= _PROBE_INTERVAL
+	return since >= _PING_INTERVAL and (since >= _QUIET_PING_INTERVAL or _pings < _FIRST_PINGS or not _is_resting())
+
+
 func _flush() -> void:
 	if not _connection.is_open():
 		return
-	var silent := _now - maxf(_heard_at, _connection.excused_until()) > _PROBE_INTERVAL
-	var interval := _QUIET_PING_INTERVAL if _is_resting() and _pings >= _FIRST_PINGS else _PING_INTERVAL
-	if _now - _pinged_at >= (_PROBE_INTERVAL if silent else interval):
+	if _is_ping_due():
 		_pinged_at = _now
 		_pings += 1
 		_connection.send(_Writer.ping(_Clock.ping(_now)))
 	while (_outbox.has_unsent_samples() or _ack_due
 			or (_acked_message != _last_message and _now - _acked_at >= _ACK_DELAY)):
-		_connection.send(_outbox.take_samples(_state.tick(), _last_message))
-		_connection.redundancy.send_copy(_outbox, _state.tick())
+		_acked_tick = _state.tick()
+		_connection.send(_outbox.take_samples(_acked_tick, _last_message))
+		_connection.redundancy.send_copy(_outbox, _acked_tick)
 		_ack_due = false
 		_unacked_bytes = 0
-		_acked_tick = _state.tick()
 		_acked_message = _last_message
 		_acked_at = _now
 	while _outbox.is_command_due(_now):

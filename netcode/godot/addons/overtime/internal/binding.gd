@@ -104,8 +104,12 @@ func load_values(nodes: Array, list: Array, row: OvertimeRow, offset: int, event
 		if is_direct:
 			object.set(property, value)
 		elif not is_same(object.get(property), value):
-			object._put(property, value, events)
 			is_direct = object._listeners.is_empty()
+			if is_direct:
+				object.set(property, value)
+				object._touch(events)
+			else:
+				object._put(property, value, events)
 
 
 ## Clears the values of a part that the player does not receive.

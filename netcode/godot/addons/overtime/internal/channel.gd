@@ -36,7 +36,8 @@ var _next_moving: Dictionary[int, PackedInt32Array] = {}
 
 # While a frame is decoded.
 var _bytes: PackedByteArray
-var _small: Vector2i
+var _small_at := 0
+var _small_end := 0
 var _wide: Vector2i
 var _malformed := false
 
@@ -59,7 +60,9 @@ func decode(frame: Reader, frames: int, has_displacements: bool) -> bool:
 	var count := rows.size()
 	var span := frame.span(frame.root, Reader.ROWS)
 	_bytes = frame.bytes
-	_small = frame.span(frame.root, Reader.SMALL)
+	var small := frame.span(frame.root, Reader.SMALL)
+	_small_at = small.x
+	_small_end = small.y
 	_wide = frame.span(frame.root, Reader.WIDE, 2)
 	_malformed = frame.malformed
 	var at := span.x
@@ -108,7 +111,7 @@ func decode(frame: Reader, frames: int, has_displacements: bool) -> bool:
 		if is_new:
 			_regrouped[id] = row
 			count += int(id not in rows)
-	if _malformed or _small.x != _small.y or _wide.x != _wide.y or count > MAX_ROWS:
+	if _malformed or _small_at != _small_end or _wide.x != _wide.y or count > MAX_ROWS:
 		return false
 	for other: int in unmentioned:
 		_put(other, _advanced(moving[other], frames))
@@ -178,11 +181,11 @@ func _derive_displacements(row: PackedInt32Array, old: PackedInt32Array, kind: O
 
 
 func _residual() -> int:
-	if _small.x == _small.y:
+	if _small_at == _small_end:
 		_malformed = true
 		return 0
-	var value := _bytes.decode_s8(_small.x)
-	_small.x += 1
+	var value := _bytes.decode_s8(_small_at)
+	_small_at += 1
 	if value > -127:
 		return value
 	var at := _wide.x

@@ -178,7 +178,7 @@ func _poll_active(socket: Socket) -> void:
 		redundancy.policy.note_message(_now, message.bytes.size())
 		if redundancy.order.direct():
 			_receive(socket, message)
-	if _active == socket and not socket.is_closed():
+	if _active == socket and not redundancy.is_idle(_now) and not socket.is_closed():
 		_poll_redundant(socket)
 	if _active != socket:
 		return
@@ -186,7 +186,7 @@ func _poll_active(socket: Socket) -> void:
 	var patience := maxf(SILENCE_WITH_STANDBY if has_standby else SILENCE_ALONE, 3 * _frame_interval)
 	if socket.is_closed():
 		_lose("")
-	elif _now - maxf(_heard_at, excused_until()) > patience:
+	elif _now - _heard_at > patience and _now - excused_until() > patience:
 		_lose("the server is not responding")
 	elif has_standby and _now - maxf(_frame_at, excused_until()) > patience + NO_FRAMES_WITH_STANDBY:
 		_lose("the server sends no state")

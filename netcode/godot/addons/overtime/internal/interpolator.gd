@@ -28,6 +28,7 @@ var _scene := 0 # that the rows were loaded from
 var _newest := 0
 var _past := {} # by key: the rows of _scene that differ in _newest
 var _past_texts := {}
+var _has_past := false # these two are up to date; rows with an override do not need them
 var _is_blending := false # the motions lead to the next scene; otherwise they extrapolate
 var _is_planned := false
 var _moving := {} # the keys of the rows with a motion, if they are followed
@@ -81,11 +82,13 @@ func _reload(timeline: Timeline) -> void:
 	var outdated := {}
 	if scene != _scene or _history.newest.number != _newest:
 		_newest = _history.newest.number
-		_past = _store.changes(scene + 1, _newest)
-		if _store.text_fields:
-			_past_texts = _store.text_changes(scene + 1, _newest)
+		_has_past = false
 	if scene != _scene:
-		outdated = _store.changes(mini(scene, _scene) + 1, maxi(scene, _scene)) if _history.reaches(_scene) else _all()
+		if _history.reaches(_scene):
+			outdated = _store.changes(mini(scene, _scene) + 1, maxi(scene, _scene))
+		else:
+			_find_past(scene)
+			outdated = _all()
 	if scene != _scene or _is_blending != (timeline.to != null) or not _is_planned:
 		_stop()
 	_scene = scene
@@ -98,6 +101,13 @@ func _reload(timeline: Timeline) -> void:
 	if not _is_planned:
 		_stop()
 		_plan(timeline.frames())
+
+
+func _find_past(scene: int) -> void:
+	_has_past = true
+	_past = _store.changes(scene + 1, _newest)
+	if _store.text_fields:
+		_past_texts = _store.text_changes(scene + 1, _newest)
 
 
 ## Returns a dictionary with the keys of all rows that may be on screen.
@@ -130,6 +140,8 @@ func _load(keys: Dictionary, keeps_overridden: bool) -> void:
 			continue
 		if is_followed:
 			loaded[key] = true
+		if not _has_past:
+			_find_past(_scene)
 		var source: PackedInt32Array = _past[key] if key in _past else newest.get(key, Channel.ABSENT)
 		if source.is_empty() or not (is_followed or key in _known):
 			shown.erase(key)
@@ -173,6 +185,11 @@ func _plan(frames: float) -> void:
 	_is_planned = true
 	if blended.is_empty():
 		return
+	var next := _scene + int(_is_blending)
+	var before := _store.changes(next, next)
+	var overridden := _store.overrides.values
+	if overridden.size() >= before.size() and overridden.has_all(before.keys()):
+		return
 	var kind := _store.kind
 	var halves := kind.half
 	var jumps := kind.jumps
@@ -180,10 +197,7 @@ func _plan(frames: float) -> void:
 	var first_displacement := Channel.VALUES + kind.fields.size()
 	var on_screen := shown.rows
 	var newest := _store.rows
-	var next := _scene + int(_is_blending)
-	var before := _store.changes(next, next)
 	var later := _store.changes(next + 1, _newest)
-	var overridden := _store.overrides.values
 	for key: int in before:
 		if key in overridden:
 			continue

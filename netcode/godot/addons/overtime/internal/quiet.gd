@@ -48,10 +48,12 @@ func arrived(frame_tick: int, now: float) -> bool:
 
 ## Goes on to the next local frame if that is due. They stop before the heartbeat.
 func advance(now: float) -> bool:
+	if not _was_quiet:
+		return false
 	var half := _ticks_per_frame / _hz / 2
 	var ahead := (tick + _ticks_per_frame - _received) / _hz
 	var due := ahead < heartbeat - half and now >= _arrived_at + ahead + maxf(MIN_MARGIN, half)
-	if not _was_quiet or not (due or _owed):
+	if not (due or _owed):
 		return false
 	tick += _ticks_per_frame
 	_owed = false

@@ -25,6 +25,7 @@ var _tls: TLSOptions
 var _extras: Array[Extra] = []
 var _working: Array[Extra] = [] # those that have brought copies
 var _turn := 0
+var _has_opened := false
 
 
 ## Without an address, no connection is opened.
@@ -38,12 +39,18 @@ func working() -> int:
 	return _working.size()
 
 
+## Whether no connection is or has ever been wanted, so that there is nothing to poll.
+func is_idle(now: float) -> bool:
+	return not _has_opened and not policy.is_wanted(now)
+
+
 ## Opens or closes the connections as the policy says, and reads what they have brought. [param token] is the newest
 ## resume token.
 func poll(now: float, token: String) -> void:
 	if _url.is_empty() or not policy.is_wanted(now):
 		close()
 		return
+	_has_opened = true
 	while _extras.size() < CONNECTIONS:
 		_extras.append(Extra.new(Socket.new(_url, _tls, INBOUND_BYTES)))
 	for extra: Extra in _extras:

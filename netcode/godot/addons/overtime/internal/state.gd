@@ -31,7 +31,8 @@ func _init(kinds: Array[OvertimeKind], ticks_per_frame: int) -> void:
 
 ## The tick of the last complete state; 0 if deltas cannot continue from it.
 func tick() -> int:
-	return channels[0].tick if _is_usable(0) else 0
+	var everybody: Channel = channels.get(0)
+	return everybody.tick if everybody and not everybody.needs_keyframe else 0
 
 
 func view_hash() -> int:
@@ -119,8 +120,9 @@ func _complete_tick(now: int, frames: int, restart: bool) -> void:
 		if not c.needs_keyframe and c.tick != now:
 			c.needs_keyframe = (now - c.tick) & Channel.U32 != frames * _ticks_per_frame
 			if not c.needs_keyframe:
-				c.predict(frames)
-				c.commit(changed, regrouped)
+				if c.moving:
+					c.predict(frames)
+					c.commit(changed, regrouped)
 				c.tick = now
 		if c.needs_keyframe:
 			changed.merge(c.moving)

@@ -91,8 +91,9 @@ before(async () => {
   cpSync(repo('game/tag'), tag, { recursive: true });
   writeFileSync(main, oneGame.replace('"embed"', '"embed"; "gallery/tag"').replace('Game()', 'Game(), tag.Game()'));
   run(game, 'go', 'build', '-o', '../first');
-  csharp = buildCSharp(game, 'Player.cs', { 'Gallery.cs': types('csharp') });
+  csharp = buildCSharp(game, 'Player.cs', { 'Gallery.cs': types('csharp') }, ['tag']);
   const project = createGodot(game, '--quick');
+  createGodot(game, '--quick', '--game', 'tag');
   writeFileSync(path.join(project, 'gallery.gd'), types('gdscript'));
   godot = importGodot(project, 'player.gd');
   rmSync(tag, { recursive: true });

@@ -19,8 +19,13 @@ export function run(cwd: string, command: string, ...args: string[]): string {
   }
 }
 
-/** Builds a console program beside a game's folder, and returns its command. files replace generated ones. */
-export function buildCSharp(game: string, program: string, files: Record<string, string> = {}): string[] {
+/**
+ * Builds a console program beside a game's folder, and returns its command. files replace generated ones, and others
+ * are further games of the server.
+ */
+export function buildCSharp(
+  game: string, program: string, files: Record<string, string> = {}, others: string[] = [],
+): string[] {
   const [dir, client] = [`${game}-dotnet`, repo('netcode/unity/Dotnet~/Client/Overtime.Client')];
   cpSync(source(program), path.join(dir, program));
   cpSync(repo('netcode/unity/Dotnet~/nuget.config'), path.join(dir, 'nuget.config'));
@@ -33,6 +38,7 @@ export function buildCSharp(game: string, program: string, files: Record<string,
     <Import Project="${client}.targets" />
   </Project>`);
   run(game, tool, 'client', 'dotnet', dir);
+  for (const name of others) run(game, tool, 'client', 'dotnet', dir, '--game', name);
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(dir, name), text);
   run(dir, 'dotnet', 'build', '-c', 'Release', '-v', 'quiet', '--disable-build-servers');
   return ['dotnet', path.join(dir, 'bin/Release/net8.0/player.dll')];

@@ -811,7 +811,7 @@ func _sample() -> void:
 	if not _connection.is_open() and _now - _frame_at >= _INPUT_AFTER_LOSS:
 		_latch.discard()
 	elif _clock.input_tick >= _sampled_tick + 1:
-		_sampled_tick = int(_clock.input_tick)
+		_sampled_tick = _clock.sample_tick(_sampled_tick)
 		_send_input(_latch.take())
 	_input = _latch.peek().controls
 

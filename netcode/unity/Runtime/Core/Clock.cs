@@ -37,14 +37,22 @@ namespace Overtime
         public static uint Ping(double now) => Math.Max(1, unchecked((uint)(long)(now * 1000)));
 
         /// <summary>
+        /// The tick of a sample that is due after another. If a frame lasts several ticks, it is the first of them, so
+        /// that the input acts from where the player was last drawn.
+        /// </summary>
+        public double SampleTick(double inputTick, uint previous) =>
+            Math.Clamp(Math.Ceiling(inputTick - (frame * hz)), previous + 1.0, inputTick);
+
+        /// <summary>
         /// The time and the tick for the module. Samples are made a frame early, but predicting that much further would
-        /// only make corrections larger. The input delay, in ticks, which the module subtracts, counts towards that
-        /// frame. Before Advance, it is when the messages of this poll arrived on average.
+        /// only make corrections larger. So it is up to a tick less, which does not delay input. The input delay, in
+        /// ticks, which the module subtracts, counts towards that.
+        /// Before Advance, it is when the messages of this poll arrived on average.
         /// </summary>
         public (double Time, double Tick) ForPrediction(double now, int inputDelay)
         {
             double passed = movedAt > 0 ? (now - movedAt) / 2 : 0;
-            double early = Math.Max(0, (frame * hz) - Math.Min(inputDelay, (RoundTrip * hz) + 1));
+            double early = Math.Max(0, Math.Min(frame * hz, 1) - Math.Min(inputDelay, (RoundTrip * hz) + 1));
             return (now - passed, Math.Max(0, InputTick + (passed * hz) - early ?? 0));
         }
 

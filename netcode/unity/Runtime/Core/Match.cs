@@ -456,7 +456,7 @@ namespace Overtime
                 latch.Discard();
                 return;
             }
-            sampledTick = (uint)Math.Min(tick, uint.MaxValue - 1);
+            sampledTick = (uint)Math.Min(clock.SampleTick(tick, sampledTick), uint.MaxValue - 1);
             bool wasRepeating = quiet.IsRepeating;
             Sample sample = latch.Take(sampledTick);
             quiet.Sampled(sample.Input);

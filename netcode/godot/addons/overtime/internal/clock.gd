@@ -73,13 +73,20 @@ func arrived(tick: int, now: float) -> void:
 	_jitter = clampf(_jitter + step * JITTER_GAIN, MIN_JITTER, MAX_JITTER)
 
 
+## The tick of a sample that is due after another. If a frame lasts several ticks, it is the first of them, so that the
+## input acts from where the player was last drawn.
+func sample_tick(previous: int) -> int:
+	return clampi(ceili(input_tick - _frame * _hz), previous + 1, int(input_tick))
+
+
 ## The time in ms, the tick, and the round trip in ticks, for the module. Samples are made a frame early, but predicting
-## that much further would only make corrections larger. The input delay, which the module subtracts, counts towards
-## that frame. Before [method advance], it is when the messages of this frame arrived on average.
+## that much further would only make corrections larger. So it is up to a tick less, which does not delay input.
+## The input delay, which the module subtracts, counts towards that.
+## Before [method advance], it is when the messages of this frame arrived on average.
 func for_prediction(now: float) -> PackedFloat64Array:
 	var passed := (now - _moved_at) / 2 if _moved_at else 0.0
 	var trip := round_trip * _hz
-	var early := maxf(0, _frame * _hz - minf(input_delay, trip + 1))
+	var early := maxf(0, minf(_frame * _hz, 1) - minf(input_delay, trip + 1))
 	return [(now - passed) * 1000, maxf(0, input_tick + passed * _hz - early), trip]
 
 

@@ -126,9 +126,10 @@ func (p *picture) moment() (tick uint32, frac uint8) {
 		return 0, 0
 	}
 	if b != nil {
-		frac = uint8(min(255, t*256))
+		t *= float64(b.tick-a.tick) / p.every // the server may have left frames out
 	}
-	return a.tick, frac
+	frames, part := math.Modf(t)
+	return a.tick + uint32(frames*p.every), uint8(part * 256)
 }
 
 // around returns the states around the moment on screen and the way between them. Past the newest there is no second: then it is the state frames

@@ -100,3 +100,10 @@ func TestLagStaysWithinRewindUnderLoss(t *testing.T) {
 		t.Errorf("%.0f ms from the screen to the tick of the input", at(lags, 0.75))
 	}
 }
+
+func TestMomentBetweenFramesThatWereLeftOut(t *testing.T) {
+	p := picture{every: 2, states: []state{{tick: 12}, {tick: 20}}, at: 17}
+	if tick, frac := p.seen(); tick != 16 || frac != 128 {
+		t.Errorf("tick %d and %d/256, want 16 and a half", tick, frac)
+	}
+}

@@ -444,16 +444,20 @@ class Level extends Node:
 		row.set_number(&"x", 5000)
 
 
-## The frames of half a second arrive at once.
+## Four frames are held up for half a second, and the server leaves out the following ones.
 func _test_timeline_after_a_stall() -> void:
 	var history := Timeline.History.new([])
 	history.scenes.append(history.newest)
 	var timeline := Timeline.new(history, 30, 1)
 	var lag := 0.0
 	for tick: int in range(1, 300):
-		while (tick < 100 or tick > 115) and history.newest.tick < tick:
+		var sent := tick if tick < 100 or tick > 118 else 103 if tick > 115 else 0
+		if tick == 119:
+			history.newest.tick = 118
+		while history.newest.tick < sent:
 			history.newest.tick += 1
 			timeline.arrived(tick / 30.0)
 		timeline.advance(tick / 30.0)
-		lag = maxf(lag, tick - timeline.tick)
-	_check(lag < 5, "after a stall, the screen is at most %.1f ticks behind" % lag)
+		if tick > 118:
+			lag = maxf(lag, tick - timeline.tick)
+	_check(lag < 3, "after a stall, the screen is at most %.1f ticks behind" % lag)

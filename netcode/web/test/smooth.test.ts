@@ -88,5 +88,8 @@ test('says which state is on screen', () => {
   v.apply(open(frame({ tick: 12 })));
   s.push(v);
   assert.deepEqual(s.shown(10.5), { shown: 10, frac: 64 });
-  assert.deepEqual(s.shown(50), { shown: 12, frac: 0 });
+  assert.deepEqual(s.shown(50), { shown: 18, frac: 0 }); // as far as it extrapolates
+  v.apply(open(frame({ tick: 20, keyframe: true })));
+  s.push(v);
+  assert.deepEqual(s.shown(17), { shown: 16, frac: 128 }); // between frames that were left out
 });

@@ -53,7 +53,7 @@ func shots(t *trial, hz, fps int) {
 				missed, worst = missed+1, max(worst, off/float64(runnerX(1)))
 			}
 		}
-		if missed > 2 { // a late state frame makes a client extrapolate
+		if missed > 2 { // a client that is held up may skip a frame
 			t.fail("%d of %d shots name another moment than was drawn, by up to %.2f ticks", missed, wantShots, worst)
 		}
 	})

@@ -804,8 +804,9 @@ func _sample() -> void:
 		return
 	if controls.is_valid():
 		var read: OvertimeControls = controls.call()
-		var shown := _timeline.from.tick if _timeline.from else 0
-		_latch.observe(read if read else OvertimeControls.new(), shown, _timeline.fraction())
+		var frames := _timeline.progress()
+		var shown := _timeline.from.tick + int(frames) * welcome.ticks_per_frame if _timeline.from else 0
+		_latch.observe(read if read else OvertimeControls.new(), shown, fmod(frames, 1))
 	elif not _quiet.is_repeating():
 		return
 	if not _connection.is_open() and _now - _frame_at >= _INPUT_AFTER_LOSS:

@@ -11,7 +11,7 @@ namespace Overtime
     /// </summary>
     internal sealed class Interpolator
     {
-        private const double MaxExtrapolation = 3; // state frames
+        public const double MaxExtrapolation = 3; // state frames
 
         private readonly List<int> invalid = new(); // slots to load again
         private readonly List<(int Position, double Start, double Step)> motions = new();

@@ -474,9 +474,10 @@ namespace Overtime
         private void Observe(Controls input)
         {
             (Scene from, Scene? to) = History!.Around(ShownTick);
-            double way = to == null ? 0 : (ShownTick - from.Tick) / (to.Value.Tick - from.Tick);
-            byte part = (byte)Math.Clamp(way * 256, 0, 255);
-            latch.Observe(new Sample { Shown = from.Tick, Fraction = part, Input = input });
+            double frames = Math.Max(0, ShownTick - from.Tick) / Welcome!.TicksPerFrame; // some may be left out
+            if (to == null) frames = Math.Min(frames, Interpolator.MaxExtrapolation);
+            uint shown = from.Tick + ((uint)frames * (uint)Welcome.TicksPerFrame);
+            latch.Observe(new Sample { Shown = shown, Fraction = (byte)(frames % 1 * 256), Input = input });
         }
 
         private void Flush()

@@ -16,7 +16,7 @@ namespace Overtime
         private readonly double[] transits = new double[64]; // arrival time minus tick, in ticks, of the last frames
         private readonly int hz, ticksPerFrame;
         private int arrivals;
-        private uint newest;
+        private int overdue; // frames in a row that the screen had passed when they arrived
         private double offset; // from the local time, in ticks, to the tick that should be on screen
         private double movedAt = double.NaN;
 
@@ -31,12 +31,14 @@ namespace Overtime
 
         public void Arrived(uint tick, double now)
         {
-            newest = tick;
-            transits[arrivals++ % transits.Length] = (now * hz) - tick;
-            double fastest = double.MaxValue, slowest = double.MinValue;
-            for (int i = Math.Min(arrivals, transits.Length) - 1; i >= 0; i--)
+            overdue = Tick > tick ? overdue + 1 : 0;
+            double transit = transits[arrivals++ % transits.Length] = (now * hz) - tick;
+            Span<double> kept = transits.AsSpan(0, Math.Min(arrivals, transits.Length));
+            double fastest = transit, slowest = transit;
+            foreach (double other in kept) fastest = Math.Min(fastest, other);
+            foreach (double other in kept) // no delay hides a long stall, so it is forgotten when it is over
             {
-                (fastest, slowest) = (Math.Min(fastest, transits[i]), Math.Max(slowest, transits[i]));
+                if (other <= fastest + (MaxDelay * Scale * ticksPerFrame)) slowest = Math.Max(slowest, other);
             }
             double delay = Math.Clamp(1 + ((slowest - fastest) / ticksPerFrame), MinDelay, MaxDelay * Scale);
             offset = -fastest - (delay * ticksPerFrame);
@@ -50,7 +52,7 @@ namespace Overtime
             double speed = 1 + Math.Clamp(error * Gain, -MaxDrift, MaxDrift);
             if (error > CatchUpError * Scale) speed = CatchUpSpeed;
             // Going back after one stall would put the screen beyond the reach of lag compensation.
-            bool runsOn = Math.Abs(error) <= SnapError * Scale || (error < 0 && Tick + step <= newest);
+            bool runsOn = Math.Abs(error) <= SnapError * Scale || (error < 0 && overdue <= MaxDelay * Scale);
             Tick = runsOn ? Tick + (step * speed) : target;
             movedAt = now;
         }

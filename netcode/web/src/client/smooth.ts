@@ -114,7 +114,8 @@ export class Smoother {
   /** State tick on screen at a moment, and how far towards the next frame in 1/256: what a sample reports. */
   shown(at: number): { shown: number; frac: number } {
     const [a, b, t] = this.around(at);
-    return { shown: a?.tick ?? 0, frac: b ? Math.min(255, Math.floor(t * 256)) : 0 };
+    const frames = b ? (t * (b.tick - a!.tick)) / this.every : t; // the server may have left some out
+    return { shown: (a?.tick ?? 0) + Math.floor(frames) * this.every, frac: Math.floor((frames % 1) * 256) };
   }
 
   /** The snapshots around a moment and the way between them; past the newest: frames since it instead, without a second. */

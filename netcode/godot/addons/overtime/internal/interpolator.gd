@@ -8,8 +8,6 @@ const RowStore := preload("row_store.gd")
 const SortedRows := preload("sorted_rows.gd")
 const Timeline := preload("timeline.gd")
 
-const MAX_EXTRAPOLATION := 3.0 # state frames
-
 var shown := SortedRows.new()
 ## The keys of rows that the next [method show] loads, because they have become known or were overwritten.
 var invalid: Dictionary[int, bool] = {}
@@ -72,7 +70,7 @@ func show(timeline: Timeline) -> void:
 	if scene != _scene or _is_blending != (timeline.to != null) or not _is_planned or invalid:
 		_reload(timeline)
 	if _rows:
-		_move(timeline.fraction() if _is_blending else clampf(timeline.frames(), 0, MAX_EXTRAPOLATION))
+		_move(timeline.fraction() if _is_blending else timeline.progress())
 	if overrides.moved:
 		_move_overridden()
 

@@ -14,6 +14,7 @@ const BASE_RATE := 40.0 # state frames a second, above which those three keep th
 const MAX_DRIFT := 0.04
 const CATCH_UP_SPEED := 1.25
 const GAIN := 0.05
+const MAX_EXTRAPOLATION := 3.0 # state frames
 
 var tick := 0.0
 ## The last state at or before [member tick], or else the oldest. Null before the first frame.
@@ -27,6 +28,7 @@ var _scale: float # see BASE_RATE
 var _history: History
 var _transits: Array[float] = [] # arrival time minus tick, in ticks
 var _offset := 0.0 # from the local time, in ticks, to the tick that should be on screen
+var _overdue := 0 # frames in a row that the screen had passed when they arrived
 var _moved_at := -INF
 
 
@@ -45,7 +47,13 @@ func restart() -> void:
 
 ## Notes that the history has a new scene.
 func arrived(now: float) -> void:
-	_transits.append(now * _hz - _history.newest.tick)
+	var transit := now * _hz - _history.newest.tick
+	if _transits: # no delay hides a long stall, so it is forgotten when it is over
+		var limit: float = _transits.min() + MAX_DELAY * _scale * _ticks_per_frame
+		while transit <= limit and _transits[-1] > limit:
+			_transits.pop_back()
+	_transits.append(transit)
+	_overdue = _overdue + 1 if tick > _history.newest.tick else 0
 	if _transits.size() > KEPT_TRANSITS:
 		_transits.pop_front()
 	var fastest: float = _transits.min()
@@ -65,7 +73,7 @@ func advance(now: float) -> void:
 	_moved_at = now
 	var speed := CATCH_UP_SPEED if error > CATCH_UP_ERROR * _scale else 1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)
 	# Going back after one stall would put the screen beyond the reach of lag compensation.
-	var snaps := absf(error) > SNAP_ERROR * _scale and (error > 0 or tick + step > _history.newest.tick)
+	var snaps := absf(error) > SNAP_ERROR * _scale and (error > 0 or is_inf(step) or _overdue > MAX_DELAY * _scale)
 	_show(target if snaps else tick + step * speed)
 
 
@@ -74,6 +82,11 @@ func freeze() -> void:
 	restart()
 	if _history.scenes:
 		_show(_history.newest.tick)
+
+
+## The state frames that the picture is beyond [member from]. The server may have left some out.
+func progress() -> float:
+	return clampf((tick - from.tick) / _ticks_per_frame, 0, INF if to else MAX_EXTRAPOLATION) if from else 0.0
 
 
 ## How far the screen is on the way from [member from] to [member to], from 0 to 1.

@@ -277,7 +277,8 @@ func TestSimQuietMatch(t *testing.T) {
 		if fired.Tick != second.Tick+patientTimer || late.Abs() > tick*time.Duration(every) {
 			w.Fail("the timer of tick %d fired in tick %d, %v late", second.Tick, fired.Tick, late)
 		}
-		if n := fired.Held - second.Held; n > game.MaxRepeat+4*every+w.ticksOf(20*time.Millisecond) {
+		repeats := int32(max(game.MaxRepeat, game.MaxRepeat*w.hz/game.DefaultHz))
+		if n := fired.Held - second.Held; n > repeats+4*every+w.ticksOf(20*time.Millisecond) {
 			w.Fail("the button was down for %d ticks after the last call of Send", n)
 		}
 		s := w.watcher.client.Stats()

@@ -294,7 +294,7 @@ test('predict=N predicts only what is near', async () => {
   await expect('one drone ahead and one behind', (f) => f.drones[0] > 5 && f.drones[1] < 0);
 });
 
-test('input shows as soon at 128 ticks and 30 frames a second', () => expectResponse(0, 1));
+test('input shows at once at 128 ticks and 30 frames a second', () => expectResponse(0));
 
 test('a small correction fades as slowly as its tag says, and a large one snaps', async () => {
   const begin = performance.now();
@@ -307,7 +307,7 @@ test('a small correction fades as slowly as its tag says, and a large one snaps'
   }));
 });
 
-test('an input delay of 60 ms takes two frames', async () => {
+test('an input delay of 80 ms takes two frames', async () => {
   join(await serve('first', { FAST: '1', DELAYED: '1' }));
   await expect("the client to know its frames' length", (_, p) => p.frames.length > 60);
   await expectResponse(2);

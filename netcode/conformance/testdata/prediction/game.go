@@ -78,7 +78,7 @@ func Game() game.Def {
 	}
 	delay := 0
 	if os.Getenv("DELAYED") != "" {
-		delay = 60
+		delay = 80
 	}
 	return structs.Rules[Match]{
 		InputDelay: delay,

@@ -182,7 +182,7 @@ func TestTextsAreAskedForUntilTheyCome(t *testing.T) {
 	r.equal(len(r.world.strings) < 2500, true)
 }
 
-// One client gets changes in any order. The other gets whole states, and draws every row anew.
+// One client gets changes in any order. The other gets whole states, and redraws every row.
 func TestShortcutsChangeNothingOnScreen(t *testing.T) {
 	random, world := rand.New(rand.NewPCG(1, 2)), map[uint32]game.SightRow{}
 	quick, plain := newRig(t, ""), newRig(t, "")

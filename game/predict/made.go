@@ -18,12 +18,13 @@ type tickIDs struct {
 
 func madeID(tick uint32, slot uint8) uint32 { return Made | tick*idsPerTick&(Made-1) | uint32(slot) }
 
-// restart begins a prediction from the state of a tick.
+// restart begins a prediction from the state of a tick. Past ticks stay while a late press uses their ids.
 func (m madeIDs) restart(from uint32) {
 	for tick, t := range m {
-		if t.calls = 0; tick <= from {
+		if tick <= from && t.calls == 0 {
 			delete(m, tick)
 		}
+		t.calls = 0
 	}
 }
 

@@ -3,19 +3,42 @@ using Overtime;
 
 internal static class TimelineTests
 {
-    /// <summary>Four frames are held up for half a second, and the server leaves out the following ones.</summary>
     public static void Run(Action<bool, string> check)
+    {
+        foreach (var (held, limit) in new[] { (4u, 3), (10u, 5), (16u, 5) })
+        {
+            double lag = LagAfterStall(held);
+            check(lag < limit, $"after a stall that holds {held} frames, the screen is at most {lag:F1} ticks behind");
+        }
+        check(TicksUntilBehindSlowerFrames() <= 10, "the screen goes back when frames keep coming later");
+    }
+
+    /// <summary>Some frames are held up for half a second, and the server leaves out the following ones.</summary>
+    private static double LagAfterStall(uint held)
     {
         var timeline = new Timeline(30, 1);
         double lag = 0;
         for (uint tick = 1, arrived = 0; tick < 300; tick++)
         {
-            uint sent = tick is < 100 or > 118 ? tick : tick > 115 ? 103u : 0;
+            uint sent = tick is < 100 or > 118 ? tick : tick > 115 ? 99 + held : 0;
             if (tick == 119) arrived = 118;
             while (arrived < sent) timeline.Arrived(++arrived, tick / 30.0);
             timeline.Advance(tick / 30.0);
             if (tick > 118) lag = Math.Max(lag, tick - timeline.Tick);
         }
-        check(lag < 3, $"after a stall, the screen is at most {lag:F1} ticks behind");
+        return lag;
+    }
+
+    /// <summary>From the tick 100 on, each frame takes seven ticks longer.</summary>
+    private static uint TicksUntilBehindSlowerFrames()
+    {
+        var timeline = new Timeline(30, 1);
+        uint tick = 0;
+        while (++tick < 107 || timeline.Tick > tick - 7)
+        {
+            if (tick is < 100 or >= 107) timeline.Arrived(tick < 100 ? tick : tick - 7, tick / 30.0);
+            timeline.Advance(tick / 30.0);
+        }
+        return tick - 107;
     }
 }

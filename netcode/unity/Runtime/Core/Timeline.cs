@@ -16,7 +16,8 @@ namespace Overtime
         private readonly double[] transits = new double[64]; // arrival time minus tick, in ticks, of the last frames
         private readonly int hz, ticksPerFrame;
         private int arrivals;
-        private int overdue; // frames in a row that the screen had passed when they arrived
+        private double overdueSince = double.PositiveInfinity; // the screen has been past each frame that arrived
+        private double overdue; // for how long that has gone on, in state frames; a burst takes no time
         private double offset; // from the local time, in ticks, to the tick that should be on screen
         private double movedAt = double.NaN;
 
@@ -31,7 +32,8 @@ namespace Overtime
 
         public void Arrived(uint tick, double now)
         {
-            overdue = Tick > tick ? overdue + 1 : 0;
+            overdueSince = Tick > tick ? Math.Min(overdueSince, now) : double.PositiveInfinity;
+            overdue = Math.Max(0, now - overdueSince) * hz / ticksPerFrame;
             double transit = transits[arrivals++ % transits.Length] = (now * hz) - tick;
             Span<double> kept = transits.AsSpan(0, Math.Min(arrivals, transits.Length));
             double fastest = transit, slowest = transit;

@@ -26,6 +26,7 @@ func _initialize() -> void:
 	_test_rows_equal_the_plain_model()
 	_test_resting_rows_are_left_alone()
 	_test_failed_calls()
+	await _test_waits_end_with_the_match()
 	_test_step_functions()
 	Versions.test_versions(_check)
 	Versions.test_contracts(_read("netcode/conformance/testdata/contracts.json"), _check)
@@ -177,6 +178,27 @@ func _test_failed_calls() -> void:
 		var error := _call(calls, bad[0]).error
 		_check(error.type == "refused" and str(bad[1]) in error.text, "a call says: " + error.text)
 	game.free()
+
+
+func _test_waits_end_with_the_match() -> void:
+	var game := OvertimeMatch.new()
+	game.status = OvertimeStatus.new(OvertimeStatus.Phase.PLAYING, OvertimeStatus.Next.PLAY)
+	var calls := OvertimeCalls.new(game)
+	var outcomes: Array[String] = []
+	var buy := func() -> void:
+		var reply := await calls._send("buy", null, OvertimeCalls.Reply.new())
+		outcomes.append(reply.error.type)
+	var confirm := func() -> void:
+		outcomes.append("confirmed" if await calls.confirmed() else "withdrawn")
+	buy.call()
+	game.prediction._messages.add(1, "{}".to_utf8_buffer())
+	game.prediction._messages.emit()
+	calls._predicted = game.prediction._messages.open[1] # as in the message's handler
+	confirm.call()
+	game.free()
+	_check(outcomes.is_empty(), "no script is resumed while its scene may be half freed")
+	await process_frame
+	_check(outcomes == ["ended", "withdrawn"], "waits end after the match is freed: %s" % [outcomes])
 
 
 func _test_step_functions() -> void:

@@ -44,6 +44,13 @@ func confirmed() -> bool:
 	return await _predicted.outcome()
 
 
+## Resumes all who wait for a reply or a confirmation from a match that has been freed.
+static func _end_waits(all: Array[RefCounted], messages: _Messages) -> void:
+	for calls: OvertimeCalls in all:
+		calls._fail_all("the client has ended")
+	messages.emit()
+
+
 static func _is_unused(all: Array[RefCounted], index: int) -> bool:
 	var calls: OvertimeCalls = all[index]
 	var script: GDScript = calls.get_script()

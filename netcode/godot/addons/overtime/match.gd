@@ -207,6 +207,9 @@ func _notification(what: int) -> void:
 	if what == NOTIFICATION_PREDELETE:
 		for tree: _StateTree in _trees.values():
 			tree.dispose()
+		prediction._stop()
+		# Deferred, because a script that waits may be part of a scene that is half freed by now.
+		OvertimeCalls._end_waits.call_deferred(_calls, prediction._messages)
 
 
 ## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default

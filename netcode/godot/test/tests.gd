@@ -466,14 +466,23 @@ class Level extends Node:
 		row.set_number(&"x", 5000)
 
 
-## Four frames are held up for half a second, and the server leaves out the following ones.
 func _test_timeline_after_a_stall() -> void:
+	var limits: Dictionary[int, int] = {4: 3, 10: 5, 16: 5}
+	for held: int in limits:
+		var lag := _lag_after_a_stall(held)
+		_check(lag < limits[held],
+				"after a stall that holds %d frames, the screen is at most %.1f ticks behind" % [held, lag])
+	_check(_ticks_until_behind_slower_frames() <= 10, "the screen goes back when frames keep coming later")
+
+
+## Some frames are held up for half a second, and the server leaves out the following ones.
+func _lag_after_a_stall(held: int) -> float:
 	var history := Timeline.History.new([])
 	history.scenes.append(history.newest)
 	var timeline := Timeline.new(history, 30, 1)
 	var lag := 0.0
 	for tick: int in range(1, 300):
-		var sent := tick if tick < 100 or tick > 118 else 103 if tick > 115 else 0
+		var sent := tick if tick < 100 or tick > 118 else 99 + held if tick > 115 else 0
 		if tick == 119:
 			history.newest.tick = 118
 		while history.newest.tick < sent:
@@ -482,4 +491,19 @@ func _test_timeline_after_a_stall() -> void:
 		timeline.advance(tick / 30.0)
 		if tick > 118:
 			lag = maxf(lag, tick - timeline.tick)
-	_check(lag < 3, "after a stall, the screen is at most %.1f ticks behind" % lag)
+	return lag
+
+
+## From the tick 100 on, each frame takes seven ticks longer.
+func _ticks_until_behind_slower_frames() -> int:
+	var history := Timeline.History.new([])
+	history.scenes.append(history.newest)
+	var timeline := Timeline.new(history, 30, 1)
+	var tick := 1
+	while tick < 107 or timeline.tick > tick - 7:
+		if tick < 100 or tick >= 107:
+			history.newest.tick += 1
+			timeline.arrived(tick / 30.0)
+		timeline.advance(tick / 30.0)
+		tick += 1
+	return tick - 107

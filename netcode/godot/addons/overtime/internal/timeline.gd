@@ -28,7 +28,8 @@ var _scale: float # see BASE_RATE
 var _history: History
 var _transits: Array[float] = [] # arrival time minus tick, in ticks
 var _offset := 0.0 # from the local time, in ticks, to the tick that should be on screen
-var _overdue := 0 # frames in a row that the screen had passed when they arrived
+var _overdue_since := INF # the screen has been past each frame that arrived
+var _overdue := 0.0 # for how long that has gone on, in state frames; a burst takes no time
 var _moved_at := -INF
 
 
@@ -53,7 +54,8 @@ func arrived(now: float) -> void:
 		while transit <= limit and _transits[-1] > limit:
 			_transits.pop_back()
 	_transits.append(transit)
-	_overdue = _overdue + 1 if tick > _history.newest.tick else 0
+	_overdue_since = minf(_overdue_since, now) if tick > _history.newest.tick else INF
+	_overdue = maxf(0, now - _overdue_since) * _hz / _ticks_per_frame
 	if _transits.size() > KEPT_TRANSITS:
 		_transits.pop_front()
 	var fastest: float = _transits.min()

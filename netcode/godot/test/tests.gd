@@ -22,6 +22,7 @@ func _initialize() -> void:
 	_test_damaged_frames()
 	_test_command_pacing()
 	_test_timeline_after_a_stall()
+	_test_timeline_after_a_slow_start()
 	Loss.run(_check)
 	_test_rows_equal_the_plain_model()
 	_test_resting_rows_are_left_alone()
@@ -507,3 +508,28 @@ func _ticks_until_behind_slower_frames() -> int:
 		timeline.advance(tick / 30.0)
 		tick += 1
 	return tick - 107
+
+
+func _test_timeline_after_a_slow_start() -> void:
+	var loading := _lag_after_a_slow_start(false, 1)
+	var stalled := _lag_after_a_slow_start(true, 5)
+	_check(loading < 2.5, "at 10 Hz, the screen is at most %.1f ticks behind after a long frame" % loading)
+	_check(stalled < 2.5, "at 10 Hz, the screen is at most %.1f ticks behind 4 s after a stall" % stalled)
+
+
+## No state is read from 0.3 to 0.9 s, because of the program or the network. Returns the most from a second on.
+func _lag_after_a_slow_start(is_drawn: bool, from: int) -> float:
+	var history := Timeline.History.new([])
+	history.scenes.append(history.newest)
+	var timeline := Timeline.new(history, 10, 1)
+	var lag := 0.0
+	for frame: int in range(6, 600):
+		var is_held := frame >= 18 and frame < 54
+		while not is_held and (history.newest.tick + 1) * 6 <= frame:
+			history.newest.tick += 1
+			timeline.arrived(frame / 60.0)
+		if is_drawn or not is_held:
+			timeline.advance(frame / 60.0)
+		if frame >= from * 60:
+			lag = maxf(lag, frame / 6.0 - timeline.tick)
+	return lag

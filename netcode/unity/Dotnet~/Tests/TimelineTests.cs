@@ -11,6 +11,26 @@ internal static class TimelineTests
             check(lag < limit, $"after a stall that holds {held} frames, the screen is at most {lag:F1} ticks behind");
         }
         check(TicksUntilBehindSlowerFrames() <= 10, "the screen goes back when frames keep coming later");
+        double loading = LagAfterSlowStart(isPolled: false, from: 1), stalled = LagAfterSlowStart(true, from: 5);
+        check(loading < 2.5, $"at 10 Hz, the screen is at most {loading:F1} ticks behind after a long poll");
+        check(stalled < 2.5, $"at 10 Hz, the screen is at most {stalled:F1} ticks behind 4 s after a stall");
+    }
+
+    /// <summary>
+    /// No frame is read from 0.3 to 0.9 s, because of the program or the network. Returns the most from a second on.
+    /// </summary>
+    private static double LagAfterSlowStart(bool isPolled, int from)
+    {
+        var timeline = new Timeline(10, 1);
+        double lag = 0;
+        for (uint poll = 6, arrived = 0; poll < 600; poll++)
+        {
+            bool isHeld = poll is >= 18 and < 54;
+            while (!isHeld && arrived < poll / 6) timeline.Arrived(++arrived, poll / 60.0);
+            if (isPolled || !isHeld) timeline.Advance(poll / 60.0);
+            if (poll >= from * 60) lag = Math.Max(lag, (poll / 6.0) - timeline.Tick);
+        }
+        return lag;
     }
 
     /// <summary>Some frames are held up for half a second, and the server leaves out the following ones.</summary>

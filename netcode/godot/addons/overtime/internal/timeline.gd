@@ -5,12 +5,15 @@ extends RefCounted
 const History := preload("history.gd")
 const Scene := preload("scene.gd")
 
-const KEPT_TRANSITS := 64
+const MIN_TRANSITS := 8
+const MAX_TRANSITS := 64
 const MIN_DELAY := 1.8 # state frames, as the next three
 const MAX_DELAY := 8.0
 const SNAP_ERROR := 5.0
 const CATCH_UP_ERROR := 2.0
 const BASE_RATE := 40.0 # state frames a second, above which those three keep their duration
+const SLOW_RATE := 30.0 # below which MAX_TRANSITS and CATCH_UP_ERROR keep their duration
+const LONG_FRAME := 0.1 # seconds
 const MAX_DRIFT := 0.04
 const CATCH_UP_SPEED := 1.25
 const GAIN := 0.05
@@ -25,12 +28,15 @@ var to: Scene
 var _hz: int
 var _ticks_per_frame: int
 var _scale: float # see BASE_RATE
+var _slow_scale: float # see SLOW_RATE
 var _history: History
 var _transits: Array[float] = [] # arrival time minus tick, in ticks
 var _offset := 0.0 # from the local time, in ticks, to the tick that should be on screen
 var _overdue_since := INF # the screen has been past each frame that arrived
 var _overdue := 0.0 # for how long that has gone on, in state frames; a burst takes no time
 var _moved_at := -INF
+var _drawn_at := -INF
+var _has_arrived := false # since then
 
 
 func _init(history: History, hz: int, ticks_per_frame: int) -> void:
@@ -38,17 +44,22 @@ func _init(history: History, hz: int, ticks_per_frame: int) -> void:
 	_hz = hz
 	_ticks_per_frame = ticks_per_frame
 	_scale = maxf(1, hz / BASE_RATE / ticks_per_frame)
+	_slow_scale = minf(1, hz / SLOW_RATE / ticks_per_frame)
 
 
 ## Starts over for a new connection. The screen stands still until a frame arrives.
 func restart() -> void:
 	_transits.clear()
+	_has_arrived = false
 	_moved_at = -INF
 
 
 ## Notes that the history has a new scene.
 func arrived(now: float) -> void:
 	var transit := now * _hz - _history.newest.tick
+	if _has_arrived and now - _drawn_at > LONG_FRAME:
+		_transits.pop_back() # that frame has waited for the program, which says nothing about the network
+	_has_arrived = true
 	if _transits: # no delay hides a long stall, so it is forgotten when it is over
 		var limit: float = _transits.min() + MAX_DELAY * _scale * _ticks_per_frame
 		while transit <= limit and _transits[-1] > limit:
@@ -56,7 +67,7 @@ func arrived(now: float) -> void:
 	_transits.append(transit)
 	_overdue_since = minf(_overdue_since, now) if tick > _history.newest.tick else INF
 	_overdue = maxf(0, now - _overdue_since) * _hz / _ticks_per_frame
-	if _transits.size() > KEPT_TRANSITS:
+	if _transits.size() > maxf(MIN_TRANSITS, MAX_TRANSITS * _slow_scale):
 		_transits.pop_front()
 	var fastest: float = _transits.min()
 	var slowest: float = _transits.max()
@@ -65,6 +76,8 @@ func arrived(now: float) -> void:
 
 
 func advance(now: float) -> void:
+	_drawn_at = now
+	_has_arrived = false
 	if _transits.is_empty():
 		if from:
 			_show(tick) # the history may have dropped that scene
@@ -73,7 +86,8 @@ func advance(now: float) -> void:
 	var step := (now - _moved_at) * _hz
 	var error := (target - tick - step) / _ticks_per_frame
 	_moved_at = now
-	var speed := CATCH_UP_SPEED if error > CATCH_UP_ERROR * _scale else 1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)
+	var catches_up := error > CATCH_UP_ERROR * _scale * _slow_scale
+	var speed := CATCH_UP_SPEED if catches_up else 1 + clampf(error * GAIN, -MAX_DRIFT, MAX_DRIFT)
 	# Going back after one stall would put the screen beyond the reach of lag compensation.
 	var snaps := absf(error) > SNAP_ERROR * _scale and (error > 0 or is_inf(step) or _overdue > MAX_DELAY * _scale)
 	_show(target if snaps else tick + step * speed)

@@ -41,6 +41,7 @@ func _initialize() -> void:
 	await _test_rate_limits()
 	_test_late_receivers()
 	_test_prediction_ends()
+	_test_steps_run_only_for_new_ticks()
 	_test_lost_seats()
 	await _test_inflated_responses()
 	await _test_timeouts()
@@ -319,6 +320,20 @@ func _test_late_receivers() -> void:
 	things.added.connect(func(row: OvertimeRow) -> void: once.append(row), CONNECT_ONE_SHOT)
 	trace.play(5, 10)
 	_check(first.size() == 16 and second == first and once == [first[0]], "a late receiver gets existing rows once")
+	trace.game.free()
+
+
+func _test_steps_run_only_for_new_ticks() -> void:
+	var trace := _small_match()
+	var steps: Array[int] = [0]
+	var is_mine := func(row: OvertimeRow) -> bool: return row.get_number(&"n") != 0
+	var step := func(_row: OvertimeRow, _before: OvertimeRow, _controls: OvertimeControls) -> void: steps[0] += 1
+	trace.game.rows("thing").predict(is_mine, step)
+	trace.play(0, 5)
+	steps[0] = 0
+	for frame: int in range(1, 21):
+		trace.show(trace.game.tick - 1, trace.game.tick + 3.5 + frame * 0.25)
+	_check(steps[0] == 20 + 5, "20 frames with 5 new ticks take %d steps" % steps[0])
 	trace.game.free()
 
 

@@ -30,6 +30,7 @@ void Check(bool ok, string what)
 
 Redirects.Run(Check);
 TimelineTests.Run(Check);
+PredictionTests.Run(args[0], Check);
 await VersionTests.Run(Check);
 TreeTests.Run(Path.Combine(args[0], "trees"), Check);
 

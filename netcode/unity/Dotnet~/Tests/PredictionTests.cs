@@ -1,0 +1,36 @@
+using System;
+using System.IO;
+using Overtime;
+
+internal static class PredictionTests
+{
+    public static void Run(string traces, Action<bool, string> check)
+    {
+        StepsRunOnlyForNewTicks(traces, check);
+    }
+
+    private static void StepsRunOnlyForNewTicks(string traces, Action<bool, string> check)
+    {
+        using var trace = new Trace();
+        int steps = 0;
+        Rows things = trace.Match.Rows("thing");
+        things.Predict(row => row["n"] != 0, (_, _, _) => steps++);
+        trace.Reconnect(trace.Match.Poll);
+        foreach (Trace.Step step in Trace.Read(Path.Combine(traces, "bench", "1-16-moving.json"))[..10])
+        {
+            trace.Deliver(step);
+            trace.Match.Poll();
+            _ = things.Count; // rows are drawn only once the game reads them
+        }
+        double first = trace.Match.PredictedTick!.Value;
+        steps = 0;
+        const int Frames = 20;
+        for (int i = 0; i < Frames; i++)
+        {
+            trace.Now += 0.01;
+            trace.Match.Poll();
+        }
+        int ticks = (int)trace.Match.PredictedTick!.Value - (int)first;
+        check(ticks > 2 && steps == Frames + ticks, $"{Frames} frames with {ticks} new ticks take {steps} steps");
+    }
+}

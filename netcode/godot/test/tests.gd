@@ -42,6 +42,7 @@ func _initialize() -> void:
 	_test_late_receivers()
 	_test_prediction_ends()
 	_test_steps_run_only_for_new_ticks()
+	_test_silent_server_is_reported()
 	_test_lost_seats()
 	await _test_inflated_responses()
 	await _test_timeouts()
@@ -335,6 +336,24 @@ func _test_steps_run_only_for_new_ticks() -> void:
 		trace.show(trace.game.tick - 1, trace.game.tick + 3.5 + frame * 0.25)
 	_check(steps[0] == 20 + 5, "20 frames with 5 new ticks take %d steps" % steps[0])
 	trace.game.free()
+
+
+class ShippedPrediction extends OvertimePrediction:
+	func _is_shipped() -> bool:
+		return true
+
+
+func _test_silent_server_is_reported() -> void:
+	for case: String in ["shipped", "turned off", "not shipped"]:
+		var trace := _small_match()
+		if case != "not shipped":
+			trace.game.prediction = ShippedPrediction.new(trace.game)
+		trace.game.prediction.enabled = case != "turned off"
+		trace.play(0, 5)
+		var warnings := trace.game.prediction._warned_games.size()
+		_check(warnings == int(case == "shipped"),
+				"a server without prediction causes %d warnings if the logic is %s" % [warnings, case])
+		trace.game.free()
 
 
 func _test_prediction_ends() -> void:

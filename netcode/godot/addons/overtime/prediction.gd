@@ -91,6 +91,9 @@ func _take_rules(message: _Reader, rules: int) -> void:
 
 ## Takes a complete tick, before the history does.
 func _take_state(was_quiet: bool) -> void:
+	# A server sends the settings before the first state, or later if it is still loading its modules.
+	if not (_has_state or _has_rules or _has_failed or _game.welcome.is_spectator or _is_off()) and _is_shipped():
+		_warn_off("the server does not offer it for this game, or has not loaded its module yet")
 	_has_state = true
 	var state := _game._state
 	var tick := state.tick() if _is_set_up else 0
@@ -143,6 +146,10 @@ func _stop() -> void:
 	_is_release_due = true
 	is_active = false
 	_messages.withdraw_all()
+
+
+func _is_shipped() -> bool:
+	return ClassDB.class_exists(_Module.class_of(_game.welcome.game))
 
 
 func _is_off() -> bool:
@@ -210,6 +217,10 @@ func _ask(request: PackedInt32Array) -> PackedInt32Array:
 func _fail(reason: String) -> void:
 	_stop()
 	_has_failed = true
+	_warn_off(reason)
+
+
+func _warn_off(reason: String) -> void:
 	if _game.welcome.game not in _warned_games:
 		_warned_games.append(_game.welcome.game)
 		push_warning("overtime: client-side prediction is off: " + reason)

@@ -1,5 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
+using System.Linq;
+using System.Reflection;
+using System.Reflection.Emit;
 using Overtime;
 
 internal static class PredictionTests
@@ -7,6 +11,7 @@ internal static class PredictionTests
     public static void Run(string traces, Action<bool, string> check)
     {
         StepsRunOnlyForNewTicks(traces, check);
+        SilentServerIsReported(check);
     }
 
     private static void StepsRunOnlyForNewTicks(string traces, Action<bool, string> check)
@@ -32,5 +37,24 @@ internal static class PredictionTests
         }
         int ticks = (int)trace.Match.PredictedTick!.Value - (int)first;
         check(ticks > 2 && steps == Frames + ticks, $"{Frames} frames with {ticks} new ticks take {steps} steps");
+    }
+
+    private static void SilentServerIsReported(Action<bool, string> check)
+    {
+        var library = AssemblyBuilder.DefineDynamicAssembly(
+            new AssemblyName("Overtime.Rules.shipped"), AssemblyBuilderAccess.Run);
+        library.DefineDynamicModule("code").DefineType("OvertimeRules1").CreateType();
+        foreach (var (game, enabled, want) in new[] { ("shipped", true, 1), ("shipped", false, 0), ("other", true, 0) })
+        {
+            var warnings = new List<string>();
+            using var s = new ScriptedMatch(options => options.OnWarning = warnings.Add, game);
+            s.Match.Prediction.Enabled = enabled;
+            s.Play(3);
+            s.Reconnect(1, 0);
+            s.Play(3);
+            int got = warnings.Count(w => w.Contains("the server does not offer it", StringComparison.Ordinal));
+            check(got == want, $"a server without prediction causes {got} warnings for {game}, enabled: {enabled}");
+        }
+        GC.KeepAlive(library);
     }
 }

@@ -16,11 +16,13 @@ internal sealed class ScriptedMatch : IDisposable
         ("bag", "n"), ("chest", "n"), ("overtime.match", "state"), ("overtime.ack", "command"),
     }.Select(k => new Kind(k.Item1, new[] { new Field(k.Item2, 8, 0, 0) })).ToArray();
 
+    private readonly string game;
     private ScriptedSocket socket = new();
     private uint tick = 100;
 
-    public ScriptedMatch(Action<MatchOptions>? configure = null)
+    public ScriptedMatch(Action<MatchOptions>? configure = null, string game = "")
     {
+        this.game = game;
         var options = new MatchOptions { Now = () => tick / (double)Hz, CreateSocket = _ => socket = new() };
         configure?.Invoke(options);
         Match = new Match(new Place("ws://127.0.0.1:1/v1/play", "token"), options);
@@ -88,6 +90,7 @@ internal sealed class ScriptedMatch : IDisposable
             [0] = k.Name, [1] = new Fields[] { new() { [0] = k.Fields[0].Name, [1] = 8u } },
         }).ToArray();
         Fields welcome = new() { [0] = "m", [1] = Player, [8] = (uint)Hz, [9] = 1u, [11] = kinds, [16] = command };
+        welcome[10] = game;
         Send(new() { [Slot.Welcome] = welcome });
     }
 

@@ -72,6 +72,9 @@ namespace Overtime
         /// <summary>Takes a complete tick, before the history does.</summary>
         internal void TakeState(bool wasQuiet)
         {
+            // A server sends the settings before the first state, or later if it is still loading its modules.
+            if (!hasState && settings == null && !hasFailed && IsWanted())
+                WarnOff("the server does not offer it for this game, or has not loaded its module yet");
             hasState = true;
             if (!isSetUp || match.Received is not { Tick: > 0 } state) return;
             Kind[] kinds = match.Welcome!.Tables;
@@ -150,6 +153,14 @@ namespace Overtime
         {
             Stop();
             hasFailed = true;
+            WarnOff(reason);
+        }
+
+        private bool IsWanted() =>
+            !IsOff && !match.Welcome!.IsSpectator && RulesLibrary.Find(match.Welcome.Game) != null;
+
+        private void WarnOff(string reason)
+        {
             if (warnedGames.Add(match.Welcome!.Game)) match.Warn("client-side prediction is off: " + reason);
         }
 

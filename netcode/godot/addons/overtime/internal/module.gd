@@ -7,8 +7,12 @@ var error := ""
 var _instance: RefCounted
 
 
+static func class_of(game: String) -> String:
+	return "OvertimeRules_" + game.replace("-", "_")
+
+
 func start(game: String) -> void:
-	var type := "OvertimeRules_" + game.replace("-", "_")
+	var type := class_of(game)
 	if ClassDB.class_exists(type):
 		_instance = ClassDB.instantiate(type)
 	else:

@@ -12,6 +12,9 @@ internal static class PredictionTests
     {
         StepsRunOnlyForNewTicks(traces, check);
         SilentServerIsReported(check);
+        var answer = new ModuleAnswer(new[] { 4, 0x6c6c6162, 1, 3, 2, 0, 0x3ff80000, 0, 0x3fe00000 });
+        string text = new CorrectionFigures(ref answer).ToString();
+        check(text == "ball (others): count 3, teleports 2, total 1.5, largest 0.5", "corrections print as " + text);
     }
 
     private static void StepsRunOnlyForNewTicks(string traces, Action<bool, string> check)

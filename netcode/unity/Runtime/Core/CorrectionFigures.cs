@@ -1,4 +1,6 @@
 #nullable enable
+using System;
+
 namespace Overtime
 {
     /// <summary>How far the server's states have moved the predicted elements of a list, in the game's units.</summary>
@@ -24,5 +26,9 @@ namespace Overtime
 
         /// <summary>The longest distance.</summary>
         public double Largest { get; }
+
+        /// <summary>The list and its figures, for logs.</summary>
+        public override string ToString() => List + (IsOfOthers ? " (others)" : "") + FormattableString.Invariant(
+            $": count {Count}, teleports {Teleports}, total {Total:0.###}, largest {Largest:0.###}");
     }
 }

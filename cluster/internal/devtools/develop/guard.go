@@ -51,7 +51,7 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 			return nil, err
 		}
 		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, version: version,
-			world: def.Worlds && s.Name != "",
+			world: def.Worlds && s.Name != "", standby: o.isSuccessor(name, s.Saved),
 			kinds: kinds, say: once, look: o.Look, keep: o.keeper(name, version, s),
 			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: once}}, nil
 	}
@@ -69,6 +69,7 @@ type guarded struct {
 	sandbox.Match
 	begin   func() (sandbox.Match, error)
 	older   bool   // what is loaded was saved by another build
+	standby bool   // for that build, which has replaced this one
 	version uint32 // the author's
 	last    []byte // state after the last good tick
 	still   bool   // the rules have failed: nothing moves until other ones come
@@ -226,10 +227,14 @@ func (g *guarded) Load(b []byte) error {
 		return err
 	}
 	g.older = false
+	say := g.say
+	if g.standby { // it would tell the author's change in reverse
+		say = func(string, string) {}
+	}
 	var field *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &field): // encoding/json has loaded all else
-		g.say("state",
+		say("state",
 			fmt.Sprintf("%s changed from %s to %s and is reset to zero", field.Field, field.Value, field.Type))
 	case err != nil:
 		m, again := g.begin()
@@ -237,11 +242,11 @@ func (g *guarded) Load(b []byte) error {
 			return again
 		}
 		g.Match, g.write, g.anew = m, nil, true
-		g.say("state", "the new code cannot load the previous state, so the round restarts: "+err.Error())
+		say("state", "the new code cannot load the previous state, so the round restarts: "+err.Error())
 		return nil
 	}
 	if d := difference(b, g.Match.Save(nil)); d != "" {
-		g.say("state", d)
+		say("state", d)
 	}
 	return nil
 }

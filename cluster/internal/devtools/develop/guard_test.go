@@ -128,6 +128,18 @@ func TestStatesOfTheBuildBefore(t *testing.T) {
 	}
 }
 
+// Until it exits, a build is the standby of its successor, whose new fields it lacks.
+func TestStatesOfTheNextBuildAreNotReported(t *testing.T) {
+	o, saved := order(t, 1), &gametest.Saved{Version: 2, State: []byte(`{"Ticks":10,"Joins":1,"Mana":1}`)}
+	if _, told := developed(t, definition(nil), o, saved, 0); len(told) != 1 {
+		t.Errorf("of a state from an earlier session, the author was told %q, want that Mana was removed", told)
+	}
+	Guard(definition(nil), Order{Build: 2, Loads: []uint32{1}, States: o.States}, nil)
+	if _, told := developed(t, definition(nil), o, saved, 0); len(told) != 0 {
+		t.Errorf("the author was told %q", told)
+	}
+}
+
 // New rules play on from the newest states before they may take a match; ones that do not load are no mistake.
 func TestRehearsal(t *testing.T) {
 	first := order(t, 1)

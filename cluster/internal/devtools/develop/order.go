@@ -132,6 +132,16 @@ func (o *Order) version(game string, build uint32) (v uint32) {
 	return v
 }
 
+// isSuccessor reports whether a build has started after this one. A stored state may have a higher number from an
+// earlier session.
+func (o *Order) isSuccessor(game string, build uint32) bool {
+	if build <= o.Build {
+		return false
+	}
+	_, err := os.Stat(o.versionFile(game, build))
+	return err == nil
+}
+
 func (o *Order) versionFile(game string, build uint32) string {
 	return filepath.Join(o.States, fmt.Sprintf("%s.version-%d", game, build))
 }

@@ -289,6 +289,27 @@ func behind[S anyRink](t *testing.T, distance float64, buttons uint16, inputDela
 	return math.Round(ticks)
 }
 
+func TestSawReachesASlowScreenAtTenHz(t *testing.T) {
+	for rewind, want := range map[int]float64{0: 3, 700: 5} { // before the tick's move
+		var ticks float64
+		rules := rinkRules[ownRink](func(t *structs.Tick, all []skater, player uint32, _ skates) {
+			if all[1].Y = 50; player == 1 {
+				ticks = 64 * (all[1].X - structs.Saw(t, 1, all[1]).X)
+			}
+		})
+		rules.Def.Hz, rules.Def.Rewind = 10, rewind
+		sim := rinkOf(t, rules.Game(), 2)
+		for range 20 {
+			sim.Input(1, game.Input{Seen: max(sim.Tick, 6) - 5})
+			sim.Input(2, structs.Sample(skates{X: 1.0 / 64}))
+			sim.Step()
+		}
+		if math.Round(ticks) != want {
+			t.Errorf("with Rewind %d: rewound by %v ticks, want %v", rewind, ticks, want)
+		}
+	}
+}
+
 func TestSawFollowsWhatWasOnScreen(t *testing.T) {
 	for name, c := range map[string][2]float64{
 		"predicted":                 {behind[openRink](t, 50, structs.Predicting, 0), 0},

@@ -289,6 +289,24 @@ func behind[S anyRink](t *testing.T, distance float64, buttons uint16, inputDela
 	return math.Round(ticks)
 }
 
+func TestSawRewindsTheShooterByTheInputDelay(t *testing.T) {
+	var ticks float64
+	rules := rinkRules[openRink](func(t *structs.Tick, all []skater, _ uint32, _ skates) {
+		ticks = 64 * (all[0].X - structs.Saw(t, 1, all[0]).X)
+	})
+	rules.InputDelay = 100
+	sim := rinkOf(t, rules.Game(), 1)
+	for range 20 {
+		in := structs.Sample(skates{X: 1.0 / 64})
+		in.Buttons, in.Seen = structs.Predicting, max(sim.Tick, 9)-8
+		sim.Input(1, in)
+		sim.Step()
+	}
+	if math.Round(ticks) != 2 { // before the tick's move
+		t.Errorf("rewound by %v ticks, want 2", ticks)
+	}
+}
+
 func TestSawReachesASlowScreenAtTenHz(t *testing.T) {
 	for rewind, want := range map[int]float64{0: 3, 700: 5} { // before the tick's move
 		var ticks float64

@@ -4,6 +4,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Net.Http;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -215,6 +216,18 @@ async Task SignIn()
     Check(bo.AccountToken == "" && bo.GuestToken == "", "an expired account is signed out");
 }
 
+// A Godot web export at another origin sees no response unless it may read one of its headers.
+async Task EmptyResponsesHaveASafelistedHeader()
+{
+    var guest = new Server(url);
+    await guest.EnterAsync();
+    using var http = new HttpClient();
+    http.DefaultRequestHeaders.Authorization = new("Bearer", guest.GuestToken);
+    using HttpResponseMessage response = await http.DeleteAsync(new Uri(url + "/v1/me"));
+    Check((int)response.StatusCode == 204 && response.Headers.CacheControl is { NoStore: true },
+        "status 204 comes with Cache-Control");
+}
+
 async Task GeneratedCalls()
 {
     Match match = await Play(await ann.EnterAsync(Echo.GameName));
@@ -288,4 +301,5 @@ await GeneratedCalls();
 await Switches("town");
 await Switches("channel");
 foreach (Match match in matches) match.Dispose();
+await EmptyResponsesHaveASafelistedHeader();
 return Math.Min(failures, 1);

@@ -338,16 +338,13 @@ func _test_steps_run_only_for_new_ticks() -> void:
 	trace.game.free()
 
 
-class ShippedPrediction extends OvertimePrediction:
-	func _is_shipped() -> bool:
-		return true
-
-
 func _test_silent_server_is_reported() -> void:
+	# As an inner class, it would make the engine leak scripts at exit.
+	var shipped := _compile("extends OvertimePrediction\nfunc _is_shipped() -> bool:\n\treturn true\n")
 	for case: String in ["shipped", "turned off", "not shipped"]:
 		var trace := _small_match()
 		if case != "not shipped":
-			trace.game.prediction = ShippedPrediction.new(trace.game)
+			trace.game.prediction = shipped.new(trace.game)
 		trace.game.prediction.enabled = case != "turned off"
 		trace.play(0, 5)
 		var warnings := trace.game.prediction._warned_games.size()

@@ -1,7 +1,7 @@
 // Package consensus replicates a state machine with etcd's Raft, in a group that forms and repairs itself.
 //
-// Up to five nodes are voters and hold the state. All other nodes only track who leads. A single node is a group of
-// one. A restarted process is a new node with a new id, so the log lives in memory.
+// Up to five nodes, spread over regions and zones, are voters and hold the state. All other nodes only track who leads.
+// A single node is a group of one. A restarted process is a new node with a new id, so the log lives in memory.
 //
 // Raft leaves the forming of a group to an operator. Here four rules do it (formation.go, handover.go):
 //

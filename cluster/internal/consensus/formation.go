@@ -77,18 +77,15 @@ func (n *Node) left() bool {
 // change while another is under way, so every tick asks again.
 func (n *Node) reconcile() {
 	st := n.raft.Status()
-	var members, stayers, ready []string
+	var members, ready []string
 	for _, id := range n.known() {
 		p, member := st.Progress[raftID(id)]
 		if !member {
 			continue
 		}
 		members = append(members, id)
-		if n.staying(id) {
-			stayers = append(stayers, id)
-			if p.State == tracker.StateReplicate && p.Match+maxLag >= st.GetCommit() {
-				ready = append(ready, id)
-			}
+		if n.staying(id) && p.State == tracker.StateReplicate && p.Match+maxLag >= st.GetCommit() {
+			ready = append(ready, id)
 		}
 	}
 	voters := n.self.Voters
@@ -99,8 +96,9 @@ func (n *Node) reconcile() {
 		n.raft.TransferLeader(raftID(ready[i]))
 		return
 	}
+	wanted := n.wanted(members)
 	for _, id := range members {
-		if n.removable(id, voter(id)) {
+		if n.removable(id, voter(id), slices.Contains(wanted, id)) {
 			n.change(pb.ConfChangeRemoveNode, id)
 			return
 		}
@@ -111,13 +109,12 @@ func (n *Node) reconcile() {
 			return
 		}
 	}
-	if i := slices.IndexFunc(ready, func(id string) bool { return !voter(id) }); i >= 0 &&
-		count(voters, n.staying) < maxVoters {
+	if i := slices.IndexFunc(ready, func(id string) bool { return !voter(id) }); i >= 0 {
 		n.change(pb.ConfChangeAddNode, ready[i])
 		return
 	}
-	for _, id := range n.candidates() {
-		if len(stayers) < maxVoters && !slices.Contains(members, id) && n.peers[id].report.Group == n.self.Group {
+	for _, id := range wanted {
+		if !slices.Contains(members, id) {
 			n.change(pb.ConfChangeAddLearnerNode, id)
 			return
 		}
@@ -125,7 +122,7 @@ func (n *Node) reconcile() {
 }
 
 // removable reports whether the leader should remove a member now.
-func (n *Node) removable(id string, voter bool) bool {
+func (n *Node) removable(id string, voter, wanted bool) bool {
 	voters, p := n.self.Voters, n.peers[id]
 	switch {
 	case id == n.cfg.ID:
@@ -142,8 +139,7 @@ func (n *Node) removable(id string, voter bool) bool {
 		}
 		return !voter || !n.self.Leaving && 2*count(voters, answers) > len(voters)-1
 	}
-	surplus := count(voters, n.staying) - maxVoters // a replaced voter has come back
-	return n.staying(id) && (surplus > 0 || surplus == 0 && !voter)
+	return n.staying(id) && !wanted && (!voter || count(voters, n.staying) > maxVoters) // its successor votes first
 }
 
 func (n *Node) change(kind pb.ConfChangeType, id string) {
@@ -192,7 +188,7 @@ func (n *Node) form() bool {
 	if s.Leaving && len(candidates) == 0 { // the whole cluster stops
 		return false
 	}
-	voters := append([]string{n.cfg.ID}, candidates[:min(len(candidates), maxVoters-1)]...)
+	voters := spread(append([]string{n.cfg.ID}, candidates...), n.sites)
 	slices.Sort(voters)
 	if n.raft != nil {
 		n.cfg.Log.Warn("recovering the lobby without a quorum", "why", why, "old_voters", s.Voters, "voters", voters)

@@ -80,12 +80,13 @@ type Node struct {
 	handOver handOver
 
 	peers    map[string]*peer
-	summary  *summary // of peers; nil after a change
-	led      int64    // when a leader was last known
-	unsteady int64    // when a peer last became reachable, or was seen to exit
-	orphaned int64    // when the leader was found to have exited; 0 after the campaign that follows
-	leftAt   int64    // when Leave was first called
-	retired  bool     // see Retire
+	sites    map[string]Site // see View
+	summary  *summary        // of peers; nil after a change
+	led      int64           // when a leader was last known
+	unsteady int64           // when a peer last became reachable, or was seen to exit
+	orphaned int64           // when the leader was found to have exited; 0 after the campaign that follows
+	leftAt   int64           // when Leave was first called
+	retired  bool            // see Retire
 }
 
 // NewNode returns a node that is in no group yet.

@@ -58,6 +58,7 @@ type sim struct {
 	t      *testing.T
 	force  time.Duration
 	nodes  []*simNode
+	sites  map[string]Site
 	flying []envelope
 	acked  table
 	groups map[groupID]bool // that have served
@@ -65,7 +66,7 @@ type sim struct {
 }
 
 func newSim(t *testing.T, nodes int) *sim {
-	s := &sim{t: t, force: 10 * time.Minute, acked: table{}, groups: map[groupID]bool{}}
+	s := &sim{t: t, force: 10 * time.Minute, acked: table{}, groups: map[groupID]bool{}, sites: map[string]Site{}}
 	for range nodes {
 		s.add()
 	}
@@ -105,7 +106,7 @@ func (s *sim) heal() {
 func (s *sim) tick() {
 	running := slices.DeleteFunc(s.live(), func(n *simNode) bool { return n.frozen })
 	for _, n := range running {
-		v := View{Bootstrap: true}
+		v := View{Bootstrap: true, Sites: s.sites}
 		for _, o := range s.nodes {
 			if n.proven[o.id] {
 				v.Exited = append(v.Exited, o.id)

@@ -31,7 +31,8 @@ type peer struct {
 // View is what membership says about the other nodes.
 type View struct {
 	Alive  []string
-	Exited []string // their processes have provably ended
+	Exited []string        // their processes have provably ended
+	Sites  map[string]Site // by node, this one included; not modified afterwards
 
 	// Bootstrap allows the first group to be founded, by the oldest node. It is false while there may be a cluster that
 	// the node has not found yet.
@@ -41,6 +42,7 @@ type View struct {
 // SetView takes the current view of membership.
 func (n *Node) SetView(v View) {
 	n.self.Bootstrap, n.summary = v.Bootstrap && n.raft == nil, nil
+	n.sites = v.Sites
 	for _, p := range n.peers {
 		p.alive = false
 	}

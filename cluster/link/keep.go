@@ -24,6 +24,8 @@ func (p *peer) run() {
 	defer tick.Stop()
 	redial := time.NewTimer(time.Hour)
 	defer redial.Stop()
+	known, _ := p.l.cfg.Peer(p.id)
+	p.roundTrip = known.RoundTrip
 	for n := 0; ; {
 		redial.Stop()
 		if wait, due := p.dialDue(); due {
@@ -75,7 +77,7 @@ func (p *peer) beat(length time.Duration) {
 	}
 	switch {
 	case watched:
-		b.limit = p.l.cfg.Silence
+		b.limit = p.l.cfg.Silence + p.roundTrip
 		b.calm = !c.calls.waiting() && p.l.now()-time.Duration(p.l.talked.Load()) > calmAfter
 	case c.calls.waiting() || c.doubt.Load():
 		b.limit = p.l.cfg.CallSilence
@@ -94,6 +96,7 @@ func (p *peer) beat(length time.Duration) {
 // forgotten, which ends its goroutine.
 func (p *peer) drop() bool {
 	known, ok := p.l.cfg.Peer(p.id)
+	p.roundTrip = known.RoundTrip
 	c := p.cur.Load()
 	if ok && (c == nil || c.pin == known.Cert) {
 		return false

@@ -15,6 +15,8 @@ type peer struct {
 	id   string
 	kick chan struct{} // tells run that something changed; capacity 1
 
+	roundTrip time.Duration // see Peer; owned by run
+
 	// any goroutine
 	cur     atomic.Pointer[conn] // the connection in use; written under mu
 	heard   atomic.Int64         // Links.now of the last byte that came; 0: never

@@ -28,7 +28,7 @@ func (x *Index) Locate(ctx context.Context, keys []string) map[string][]string {
 		home := l.nodes[l.homeOf(key)]
 		byHome[home] = append(byHome[home], key)
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookupTime)
+	ctx, cancel := x.peers.WithLimit(ctx, lookupTime, slices.Collect(maps.Keys(byHome))...)
 	defer cancel()
 	var mu sync.Mutex // guards byNode
 	var asked sync.WaitGroup

@@ -95,7 +95,7 @@ func CallWithin[Out any](ctx context.Context, limit time.Duration, p *Peers, nod
 	case p.links == nil:
 		return out, NoAnswer(node)
 	default:
-		answer, err = p.links.CallWithin(ctx, limit, node, name, body)
+		answer, err = p.links.CallWithin(ctx, p.Limit(max(limit, CallTime), node), node, name, body)
 	}
 	if err != nil {
 		return out, FromCallError(node, err)
@@ -121,7 +121,7 @@ func AskEach[Out any](ctx context.Context, p *Peers, nodes []string,
 	var asked sync.WaitGroup
 	for i, node := range nodes {
 		ask := func(limit time.Duration) {
-			ctx, cancel := context.WithTimeout(ctx, limit)
+			ctx, cancel := p.WithLimit(ctx, limit, node)
 			defer cancel()
 			outs[i], errs[i] = call(ctx, node)
 		}

@@ -1,7 +1,6 @@
 package peers
 
 import (
-	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -145,7 +144,7 @@ func (p *Peers) compare() bool {
 // readClocks returns how far some nodes' clocks are ahead of base, and how far their cluster times are, if they have
 // any.
 func (p *Peers) readClocks(nodes []string, base reading) (clocks, known []time.Duration) {
-	ctx, cancel := context.WithTimeout(p.life, compareTime)
+	ctx, cancel := p.WithLimit(p.life, compareTime, nodes...)
 	defer cancel()
 	var mu sync.Mutex
 	var asked sync.WaitGroup

@@ -181,6 +181,8 @@ type presence struct {
 	// In Unix microseconds.
 	Clock int64 `json:"clock,omitempty"` // its own time
 	Time  int64 `json:"time,omitempty"`  // the cluster's, if it knows that
+
+	Trips trips `json:"trips,omitempty"` // from its region
 }
 
 // answer is when a node answered pingAll last, and what.
@@ -225,7 +227,7 @@ func (p *Peers) confirmLocked(now time.Time, here []string) bool {
 
 // pingAll asks nodes whether they are there.
 func (p *Peers) pingAll(nodes []string) {
-	ctx, cancel := p.Within(pingTime)
+	ctx, cancel := p.WithLimit(p.life, pingTime)
 	defer cancel()
 	var asked sync.WaitGroup
 	for _, id := range nodes {
@@ -246,7 +248,7 @@ func (p *Peers) pingAll(nodes []string) {
 
 // here answers that this node is there.
 func (p *Peers) here(context.Context, string, Nothing) (presence, error) {
-	x := presence{Settled: !p.Isolated()}
+	x := presence{Settled: !p.Isolated(), Trips: p.ownTrips()}
 	p.tellTime(&x)
 	return x, nil
 }

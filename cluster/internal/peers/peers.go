@@ -73,6 +73,7 @@ type Peers struct {
 	answers    map[string]answer    // to pingAll, the last of each node
 	confirming bool                 // pingAll is under way
 	majority   majority             // who was in the cluster
+	regions    regions              // and the distances between them
 	closed     bool                 // Close waits for work: no more begins
 }
 
@@ -93,6 +94,7 @@ func New(cfg Config) *Peers {
 		broken:   map[string]bool{}, suspects: map[string]bool{}, probing: map[string]bool{}, silenced: map[string]bool{}, exited: map[string]bool{}, answers: map[string]answer{},
 	}
 	p.clock.viewed, p.clock.settled = make(chan struct{}, 1), make(chan struct{})
+	p.regions.from = map[string]trips{}
 	p.methods = map[string]Method{"here": Handle(p.here)}
 	p.life, p.end = context.WithCancel(context.Background())
 	return p
@@ -181,6 +183,7 @@ func (p *Peers) Observe(v member.View) {
 	p.mu.Lock()
 	changed := !slices.Equal(living(p.view), living(v))
 	p.view = v
+	p.regions.observe(v)
 	p.mu.Unlock()
 	if changed {
 		select {
@@ -199,7 +202,7 @@ func (p *Peers) peer(id string) (link.Peer, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	x, ok := p.view.Node(id)
-	return link.Peer{Addr: x.Meta.Link, Cert: x.Meta.Cert}, ok
+	return link.Peer{Addr: x.Meta.Link, Cert: x.Meta.Cert, RoundTrip: p.roundTripLocked(x)}, ok
 }
 
 // View is the last view of membership. It has no nodes where this one is alone.

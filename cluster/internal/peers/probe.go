@@ -27,7 +27,7 @@ func (p *Peers) Exited(ctx context.Context, node string) bool {
 	if !ok {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	ctx, cancel := context.WithTimeout(ctx, probeTime+x.RoundTrip)
 	defer cancel()
 	c, err := p.cfg.Dial(ctx, "tcp", x.Addr)
 	if err == nil {
@@ -124,7 +124,7 @@ func (p *Peers) askUntilThere(node string) {
 
 // asked asks a suspect once, and says whether that was the last time.
 func (p *Peers) asked(node string) bool {
-	ctx, cancel := p.Within(probeTime)
+	ctx, cancel := p.WithLimit(p.life, probeTime, node)
 	defer cancel()
 	_, err := Call[Nothing](ctx, p, node, "here", Nothing{})
 	answers := !errors.Is(err, admin.ErrUnreachable)

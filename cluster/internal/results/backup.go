@@ -188,7 +188,7 @@ func (s *Store) replicate(m Result, first string, deliver bool) string {
 	}
 	in := m.backup(deliver && s.hook != nil && !m.Unused)
 	for _, node := range s.backupNodes(m.ID, first) {
-		ctx, cancel := context.WithTimeout(s.life, backupTime)
+		ctx, cancel := context.WithTimeout(s.life, s.peers.Limit(backupTime, node))
 		err := s.peers.Keep(ctx, node, in)
 		cancel()
 		if err == nil {
@@ -243,7 +243,7 @@ func (s *Store) syncBackups() {
 		for _, x := range done {
 			d.IDs = append(d.IDs, x.id())
 		}
-		ctx, cancel := context.WithTimeout(s.life, backupTime)
+		ctx, cancel := context.WithTimeout(s.life, s.peers.Limit(backupTime, node))
 		err := s.peers.Delivered(ctx, node, d)
 		cancel()
 		if err != nil && s.peers.Alive(node) {

@@ -43,7 +43,7 @@ func (s *Store) replaceLost() {
 		return
 	}
 	s.asked = time.Now()
-	ctx, cancel := context.WithTimeout(s.life, askTime)
+	ctx, cancel := context.WithTimeout(s.life, s.peers.Limit(askTime))
 	defer cancel()
 	for _, b := range s.peers.Real(ctx, lost) {
 		s.learn(b.result())

@@ -44,6 +44,8 @@ type Peers interface {
 	Others() (stay, leave []string)
 	// Staying returns the other nodes that have neither exited nor begun to leave, including silent ones.
 	Staying() []string
+	// Limit adds the distance of some nodes, or of all, to a timeout.
+	Limit(local time.Duration, nodes ...string) time.Duration
 	// Keep has a node keep a result, see Store.Keep.
 	Keep(ctx context.Context, node string, b Backup) error
 	// Delivered tells a node that results which it keeps have been delivered, see Store.Delivered.

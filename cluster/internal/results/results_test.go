@@ -56,6 +56,8 @@ func (p peer) Others() (stay, leave []string) {
 	return stay, nil
 }
 
+func (p peer) Limit(local time.Duration, _ ...string) time.Duration { return local }
+
 func (p peer) Staying() []string {
 	stay, _ := p.Others()
 	return stay

@@ -126,9 +126,9 @@ func (l *Location) Node() string {
 	return l.Record.Owner
 }
 
-// Find returns what is known of a match, here or elsewhere, within askFirst and askAll. Errors: admin.ErrNotFound if no node
-// knows it; admin.ErrUnreachable if too many searches are on their way, if so many nodes are out of reach that one of them may know it, or if
-// this node has just started, or if the match may be in a data folder or on a silent node.
+// Find returns what is known of a match, here or elsewhere, within a few round trips. Errors: admin.ErrNotFound if no
+// node knows it; admin.ErrUnreachable if too many searches are on their way, if so many nodes are out of reach that one
+// of them may know it, or if this node has just started, or if the match may be in a data folder or on a silent node.
 func (r *Router) Find(ctx context.Context, match string) (Location, error) {
 	l, err := r.Search(ctx, match)
 	unknown := errors.Is(err, admin.ErrNotFound) && token.ValidID(match)
@@ -248,7 +248,7 @@ func (r *Router) locate(ctx context.Context, match string) (l Location, err erro
 		return r.trace(ctx, match, l), nil
 	}
 	// The node that announced the end may only have removed a record that was out of date, or put the match to sleep.
-	limited, cancel := context.WithTimeout(ctx, askFirst)
+	limited, cancel := r.peers.WithLimit(ctx, askFirst, rec.Owner)
 	defer cancel()
 	got, err := peers.Call[whereResponse](limited, r.peers, rec.Owner, "where", whereRequest{Match: match})
 	if got.Result {
@@ -280,7 +280,7 @@ func (r *Router) ask(ctx context.Context, match string) (l Location, err error) 
 	select {
 	case r.slots <- struct{}{}:
 		defer func() { <-r.slots }()
-	case <-time.After(askFirst): // many players may come to new matches at once
+	case <-time.After(r.peers.Limit(askFirst)): // many players may come to new matches at once
 		r.refused.Add(1)
 		return l, errSearches
 	}
@@ -318,7 +318,7 @@ func (x reply) clears(holder string) bool {
 // where asks some nodes at once, and yields their replies as they come.
 func (r *Router) where(ctx context.Context, in whereRequest, nodes []string, limit time.Duration) iter.Seq[reply] {
 	return func(yield func(reply) bool) {
-		ctx, cancel := context.WithTimeout(ctx, limit)
+		ctx, cancel := r.peers.WithLimit(ctx, limit, nodes...)
 		defer cancel()
 		replies := make(chan reply, len(nodes))
 		for _, node := range nodes {

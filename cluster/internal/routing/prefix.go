@@ -32,10 +32,11 @@ func (r *Router) Room(ctx context.Context, prefix string) string {
 	if len(others) <= askedFirst {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, askFirst)
+	homes := place.Homes(prefix, others)
+	ctx, cancel := r.peers.WithLimit(ctx, askFirst, homes...)
 	defer cancel()
 	var asked sync.WaitGroup
-	for _, node := range place.Homes(prefix, others) {
+	for _, node := range homes {
 		asked.Go(func() {
 			got, _ := peers.Call[whereResponse](ctx, r.peers, node, "named", prefix) // the others may know
 			if recs, _ := directory.Parse(got.Record); len(recs) > 0 {

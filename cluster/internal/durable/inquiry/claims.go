@@ -102,7 +102,7 @@ func (b *batcher) call(node string, questions []question) []claim {
 	if node != b.peers.ID() && b.peers.Silent(node) >= silentTime {
 		limit = silentTime
 	}
-	ctx, cancel := b.peers.Within(limit)
+	ctx, cancel := b.peers.WithLimit(b.peers.Life(), limit, node)
 	defer cancel()
 	q := questions[0]
 	q.More = questions[1:]

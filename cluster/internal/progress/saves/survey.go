@@ -39,9 +39,9 @@ func (s *Service) survey(ctx context.Context, player string) (found survey) {
 	if s.db.Down() {
 		return survey{skipped: true}
 	}
-	ctx, cancel := context.WithTimeout(ctx, surveyTime)
-	defer cancel()
 	p := s.cfg.Peers
+	ctx, cancel := context.WithTimeout(ctx, p.Limit(p.Limit(surveyTime))) // first the player's home is asked
+	defer cancel()
 	ask := func(ctx context.Context, node string, _ []string) (surveyAnswer, error) {
 		if p.Status(node) != peers.Alive { // silence says nothing: only nodes that share a match send heartbeats
 			return surveyAnswer{}, peers.NoAnswer(node)

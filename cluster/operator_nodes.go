@@ -37,6 +37,7 @@ func (o operator) nodeRoutes() []admin.Route {
 			Fails(admin.ErrNoNode, admin.ErrDraining, admin.ErrUnreachable),
 		admin.Op("listProblems", "GET /v1/problems", http.StatusOK,
 			"List what keeps players out, and the other problems of all nodes", o.listProblems),
+		o.regionRoute(),
 	}
 }
 
@@ -101,6 +102,7 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []nodeProb
 	}
 	n.lockoutProblems(add)
 	n.clockProblems(add)
+	n.regionProblems(add)
 	return list, nil
 }
 

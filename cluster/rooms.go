@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/playerapi"
+	"github.com/overtime-server/overtime/cluster/matchmaker"
 )
 
 // openSelfService opens what players need to do without a backend: the settings for queues and sign-in, and the store.
@@ -33,15 +34,15 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 	c.Settings, c.Progress, c.Players = n.playerSettings.Load, n.progress, n.identities
 	n.lobby.UseBans(func(player string) bool { return n.progress.Banned(player) != nil })
 	n.lobby.UseAliases(func(player string) []string { return n.identities.Related(player)[1:] })
-	c.QueueGame = func(queue string) string { return n.queues.Load().For(queue).Game }
+	c.Queue = func(name string) matchmaker.QueueRules { return n.queues.Load().For(name) }
 	c.UnpolledTickets = n.cfg.UnpolledTickets
 	c.MaxRooms = int(math.Ceil(max(0, cmp.Or(n.cfg.Rooms, 0.5)) * float64(n.cfg.MaxMatches)))
 	c.Limits = playerapi.Limits{
 		PlayerRate: n.cfg.PlayerRate, AddressRate: n.cfg.AddressRate, AddressCodes: n.cfg.AddressCodes,
 		AddressMatches: n.cfg.AddressMatches, MaxMatches: n.cfg.MaxMatches,
 	}
-	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec) error {
-		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec})
+	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error {
+		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: regions})
 		return err
 	}
 	if n.cfg.OnAuth != nil {

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/overtime-server/overtime/schema"
 )
@@ -37,10 +38,22 @@ type Stats struct {
 	RawBytes         atomic.Uint64 // shared state frames before compression
 	DeflatedBytes    atomic.Uint64 // the same after it
 
+	trips, tripTime atomic.Uint64 // see RoundTrips
+
 	mu      sync.Mutex
 	in, out uint64 // bytes of connections that have ended
 	closes  map[schema.CloseCode]uint64
 	refused map[string]uint64
+}
+
+func (s *Stats) roundTrip(took time.Duration) {
+	s.tripTime.Add(uint64(max(0, took)))
+	s.trips.Add(1)
+}
+
+// RoundTrips returns how many pings clients have answered, and the sum of their round-trip times. Any goroutine.
+func (s *Stats) RoundTrips() (count uint64, total time.Duration) {
+	return s.trips.Load(), time.Duration(s.tripTime.Load())
 }
 
 // fewMatches may add to one Stats at every tick. More would make their cores wait for each other's caches.

@@ -30,6 +30,11 @@ var (
 	mFormat = gauge("match_format", "Highest format of this node's running and new matches.")
 	mUsed   = gauge("capacity_used", "Share of the node's capacity that is in use; at least 1 in an overload.")
 
+	mRegion     = gauge("region", "1, with the node's region.", "region")
+	mRegionTrip = gauge("region_round_trip_seconds", "Round-trip time from this node to a region.", "to")
+	mPings      = counter("player_pings_total", "Pings that players have answered.")
+	mPingTime   = counter("player_ping_seconds_total", "Sum of the round-trip times of those pings.")
+
 	mMemoryUsed     = gauge("memory_used_bytes", "Memory in use without garbage, plus what is reserved for failovers.")
 	mMemoryLimit    = gauge("memory_limit_bytes", "Memory that the node may use; 0 if no limit is known.")
 	mMemoryRefusals = counter("memory_refusals_total", "Requests for a match or standby refused for lack of memory.")
@@ -95,6 +100,13 @@ func (p putter) cluster(k *Counters) {
 	p.value(mAway, float64(k.FoldersAway))
 	p.value(mFormat, float64(k.MatchFormat))
 	p.value(mUsed, k.CapacityUsed)
+	p.value(mRegion, 1, k.Region)
+	for region, trip := range k.RoundTrips {
+		p.value(mRegionTrip, trip.Seconds(), region)
+	}
+	pings, pingTime := k.Net.RoundTrips()
+	p.value(mPings, float64(pings))
+	p.value(mPingTime, pingTime.Seconds())
 	p.value(mMemoryUsed, float64(k.MemoryUsed))
 	p.value(mMemoryLimit, float64(k.MemoryLimit))
 	p.value(mMemoryRefusals, float64(k.MemoryRefusals))

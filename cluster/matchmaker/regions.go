@@ -1,9 +1,11 @@
 package matchmaker
 
 import (
+	"cmp"
 	"fmt"
 	"math/bits"
 	"slices"
+	"time"
 )
 
 // regionTable gives the regions that live tickets and backfills name a bit each. The zero value is empty.
@@ -105,6 +107,30 @@ func (q *Queue) allowed() uint64 {
 		}
 	}
 	return m
+}
+
+// Acceptable returns the regions in which all tickets of a pending proposal can play by now, sorted by the latency of
+// the slowest. It is nil if there is no such proposal, or none of its tickets has named a region.
+func (q *Queue) Acceptable(now time.Time, proposal string) (names []string) {
+	p := q.proposals[proposal]
+	if p == nil || p.region == "" {
+		return nil
+	}
+	m, worst := q.moment(now), map[string]int{}
+	mask := m.allowed
+	for _, h := range p.seats {
+		t := q.tickets[h.ticket]
+		mask &= m.facts(t).mask
+		for _, l := range t.reach {
+			worst[q.regions.names[l.region]] = max(worst[q.regions.names[l.region]], int(l.ms))
+		}
+	}
+	eachBit(mask, func(region int) bool {
+		names = append(names, q.regions.names[region])
+		return true
+	})
+	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(worst[a], worst[b]), cmp.Compare(a, b)) })
+	return names
 }
 
 // eachBit calls f with the number of every bit of m, ascending, until f returns false.

@@ -96,6 +96,15 @@ func (s *Service) AddWorld(ctx context.Context, id string, spec admin.MatchSpec)
 	return s.worlds.AddWorld(ctx, id, spec)
 }
 
+// SetRegion says where a world wakes from now on. A single node has only its own region.
+func (s *Service) SetRegion(ctx context.Context, id, region string) error {
+	if s.rows != nil {
+		return s.rows.SetRegion(ctx, id, region)
+	}
+	_, err := s.worlds.Find(ctx, id)
+	return err
+}
+
 // CountWorlds returns about how many worlds there are.
 func (s *Service) CountWorlds(ctx context.Context) (count int, err error) {
 	for _, store := range s.stores {

@@ -18,6 +18,9 @@ import (
 // OpenLabel marks matches that quickplay may send players to when it is "true": those that it made, and those that the admin API made so.
 const OpenLabel = "open"
 
+// RegionLabel is the region of a match from tickets that have named regions.
+const RegionLabel = "region"
+
 // Match is a match that runs on this node.
 type Match struct {
 	*netcode.Match
@@ -122,6 +125,7 @@ func (h *Host) describe(m *Match) admin.Match {
 		Seats: i.Seats, Players: i.Taken, Online: i.Online, Owner: h.cfg.Peers.ID(), Scores: i.Scores, Labels: m.Labels,
 		Started: i.Started.UTC().Round(time.Millisecond), Result: asJSON(i.Result), Version: m.Header().Version,
 		Name: m.Config().Name, World: m.Config().World, Rollback: m.Config().Game.OldestRollback(),
+		Region: h.cfg.Peers.Meta().Region,
 	}
 	if out.Scores == nil {
 		out.Scores = []loop.PlayerScore{}

@@ -111,6 +111,8 @@ func (m *Matcher) explain(now time.Time, t *Ticket, limited bool) matchmaker.Exp
 		e.Reason, e.Text = CauseAbsent, "One of the players is not polling the ticket."
 	case slices.ContainsFunc(t.Members, func(x Member) bool { return m.Away(now, t.Queue, x.ID) }):
 		e.Reason, e.Text = CauseInMatch, "Another match still holds a seat for one of the players."
+	case now.Before(m.unplaced[t.ID]):
+		e.Reason, e.Text = CauseCapacity, "No region that all players of its match accept by now has room for it."
 	case limited && !m.maySearch(now, m.queues[t.Queue].Len()):
 		e.Reason = CauseSearching
 	default:

@@ -20,6 +20,7 @@ const (
 	maxProblem = 256
 
 	busyFor = 3 * time.Second  // until a ticket whose player is in another match is tried again
+	fullFor = 2 * time.Second  // until one whose regions have had no room is
 	idleFor = 15 * time.Minute // an empty queue is kept after its last match, for its estimates
 )
 
@@ -42,6 +43,7 @@ type Matcher struct {
 	checks   map[string]*readyCheck // by proposal
 	settled  time.Time              // the last call of Settle
 	accepted map[string]time.Time   // when each ticket last passed a ready check
+	unplaced map[string]time.Time   // until when tickets rest whose regions have had no room
 
 	searched time.Time // up to which the budget of Reason is spent
 }
@@ -61,7 +63,7 @@ func NewMatcher(origin string) *Matcher {
 	return &Matcher{
 		origin: origin, queues: map[string]*queue{}, tickets: map[string]*Ticket{},
 		attendance: map[string]*attendance{}, standings: map[string]Standing{}, checks: map[string]*readyCheck{},
-		accepted: map[string]time.Time{},
+		accepted: map[string]time.Time{}, unplaced: map[string]time.Time{},
 	}
 }
 
@@ -121,6 +123,7 @@ func (m *Matcher) forget(q *queue, id string) {
 	q.Forget(id)
 	delete(m.standings, id)
 	delete(m.accepted, id)
+	delete(m.unplaced, id)
 	delete(m.tickets, id)
 	delete(m.attendance, id)
 }
@@ -221,6 +224,8 @@ type Proposal struct {
 	Assign Assign // without Match and URL, until the caller has them
 	Held   []*Ticket
 
+	Regions []string // see Matcher.RegionsFor; the caller sets it
+
 	sources map[string]string // by ticket, for those that have one; see Matcher.Attend
 	asked   map[string]bool   // players who have to accept it
 }
@@ -269,7 +274,8 @@ func (m *Matcher) proposal(q *queue, p matchmaker.Proposal) Proposal {
 			sources[s.Ticket] = at.source
 		}
 	}
-	return Proposal{p, q.Rules(), a, held, sources, m.asked(p.Proposed, q, held)}
+	return Proposal{Proposal: p, Rules: q.Rules(), Assign: a, Held: held, sources: sources,
+		asked: m.asked(p.Proposed, q, held)}
 }
 
 // Holds reports whether a proposal still holds its tickets.
@@ -285,11 +291,30 @@ func (m *Matcher) Defer(now time.Time, p *Proposal, busy []string) {
 	}
 }
 
-// Reject dissolves a proposal whose match could not be created.
-func (m *Matcher) Reject(p *Proposal, why string) {
-	if q := m.queues[p.Queue]; q != nil && q.Reject(p.ID) == nil {
+// RegionsFor returns the regions that all tickets of a proposal accept by now, the best first. It is nil if they have
+// named none, or the cluster has only one.
+func (m *Matcher) RegionsFor(now time.Time, p *Proposal) []string {
+	if q := m.queues[p.Queue]; q != nil && len(m.regions) > 1 {
+		return q.Acceptable(now, p.ID)
+	}
+	return nil
+}
+
+// Reject dissolves a proposal whose match could not be created. If it was for some regions, only its own tickets rest.
+// Otherwise the whole queue does.
+func (m *Matcher) Reject(now time.Time, p *Proposal, why string) {
+	q := m.queues[p.Queue]
+	if q == nil || q.Reject(p.ID) != nil {
+		return
+	}
+	if q.problem = why[:min(len(why), maxProblem)]; p.Regions == nil {
 		q.backoff = min(max(2*q.backoff, 1), maxBackoff)
-		q.skip, q.problem = q.backoff-1, why[:min(len(why), maxProblem)]
+		q.skip = q.backoff - 1
+		return
+	}
+	q.Defer(now.Add(fullFor), p.Tickets...)
+	for _, id := range p.Tickets {
+		m.unplaced[id] = now.Add(fullFor)
 	}
 }
 

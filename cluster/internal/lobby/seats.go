@@ -15,6 +15,7 @@ var ErrNoSeat = errors.New("no open match has a free seat")
 type OpenMatch struct {
 	Match   string   `json:"match"`
 	Game    string   `json:"game"`
+	Region  string   `json:"-"` // of its node, which the leader knows
 	Seats   int      `json:"seats"`
 	Taken   int      `json:"taken"`
 	Fading  bool     `json:"fading,omitempty"`  // about to end for lack of players, unless somebody is on their way
@@ -53,14 +54,18 @@ func Shortlist(list []OpenMatch, pending Pending, most int) []OpenMatch {
 // Seats picks the open match for each player of quickplay. It knows the matches that nodes have reported lately, and
 // those with reservations. It is not safe for concurrent use.
 type Seats struct {
-	places map[string]*place  // by match
-	vacant map[string]*vacant // by game
-	added  uint64             // places so far
+	places map[string]*place // by match
+	vacant map[poolKey]*vacant
+	added  uint64 // places so far
 	held   map[seatKey]*Reservation
 	order  []*Reservation // oldest first; may hold released ones
 }
 
 type seatKey struct{ game, player string }
+
+type poolKey struct{ game, region string }
+
+func (m *OpenMatch) pool() poolKey { return poolKey{m.Game, m.Region} }
 
 type place struct {
 	OpenMatch
@@ -73,7 +78,7 @@ type place struct {
 
 func (p *place) filled() int { return p.Taken + p.held }
 
-// vacant is a heap of the matches of a game that take a new player: the fullest on top, and of those the oldest.
+// vacant is a heap of a pool's matches that take a new player: the fullest on top, and of those the oldest.
 type vacant []*place
 
 func (v vacant) Len() int { return len(v) }
@@ -114,7 +119,7 @@ func (v vacant) best(i int, avoid []string) *place {
 
 // NewSeats returns a Seats that honours the reservations of a State. It knows no match before the first Report.
 func NewSeats(reservations []Reservation) *Seats {
-	s := &Seats{places: map[string]*place{}, vacant: map[string]*vacant{}, held: map[seatKey]*Reservation{}}
+	s := &Seats{places: map[string]*place{}, vacant: map[poolKey]*vacant{}, held: map[seatKey]*Reservation{}}
 	for _, r := range reservations {
 		if s.places[r.Match] == nil {
 			s.add(OpenMatch{Match: r.Match, Game: r.Game}).closed = true
@@ -128,15 +133,17 @@ func NewSeats(reservations []Reservation) *Seats {
 func (s *Seats) add(m OpenMatch) *place {
 	s.added++
 	p := &place{OpenMatch: m, number: s.added, at: -1}
-	if s.places[m.Match] = p; s.vacant[m.Game] == nil {
-		s.vacant[m.Game] = new(vacant)
-	}
+	s.places[m.Match] = p
 	return p
 }
 
 // rank must follow each change of a place.
 func (s *Seats) rank(p *place) {
-	v := s.vacant[p.Game]
+	v := s.vacant[p.pool()]
+	if v == nil {
+		v = new(vacant)
+		s.vacant[p.pool()] = v
+	}
 	switch takes := !p.closed && p.filled() < p.Seats && !p.Locked && (!p.Fading || p.held > 0); {
 	case takes && p.at < 0:
 		heap.Push(v, p)
@@ -171,26 +178,26 @@ func (s *Seats) expire(now int64) {
 	}
 }
 
-// Reserve holds a seat for r.Player: where they hold one already, or else in the fullest match that has room, so that
-// players meet. It skips the matches in avoid. If none has room it holds the seat in r.Match, a new match with so many
-// seats, which the caller must create. If r.Match is "", it fails instead. It returns the reservation.
-func (s *Seats) Reserve(r Reservation, seats int, avoid []string) (Reservation, error) {
+// Reserve holds a seat in a region for r.Player: where they hold one already, or else in the fullest match that has
+// room, so that players meet. It skips the matches in avoid. If none has room it holds the seat in r.Match, a new match
+// with so many seats, which the caller must create. If r.Match is "", it fails instead. It returns the reservation.
+func (s *Seats) Reserve(r Reservation, region string, seats int, avoid []string) (Reservation, error) {
 	s.expire(r.At)
 	var best *place
 	if had := s.held[seatKey{r.Game, r.Player}]; had != nil {
 		s.Release(r.Game, r.Player, had.Match)
-		if p := s.places[had.Match]; !p.closed && !slices.Contains(avoid, p.Match) {
+		if p := s.places[had.Match]; !p.closed && p.Region == region && !slices.Contains(avoid, p.Match) {
 			best = p
 		}
 	}
-	if v := s.vacant[r.Game]; best == nil && v != nil {
+	if v := s.vacant[poolKey{r.Game, region}]; best == nil && v != nil {
 		best = v.best(0, avoid)
 	}
 	if best == nil {
 		if r.Match == "" {
 			return r, ErrNoSeat
 		}
-		best = s.add(OpenMatch{Match: r.Match, Game: r.Game, Seats: max(1, seats)})
+		best = s.add(OpenMatch{Match: r.Match, Game: r.Game, Region: region, Seats: max(1, seats)})
 	}
 	r.Match = best.Match
 	s.hold(r)
@@ -218,7 +225,9 @@ func (s *Seats) Report(now int64, list []OpenMatch) (used []Reservation) {
 		if p == nil {
 			p = s.add(m)
 		}
-		m.Game = p.Game // which names its heap
+		if m.Game = p.Game; m.Region != p.Region { // it changes its heap
+			s.Close(m.Match)
+		}
 		p.OpenMatch, p.closed, p.reported = m, false, now
 		s.rank(p)
 		for _, player := range m.Arrived {

@@ -27,13 +27,15 @@ type none struct{}
 
 func (a *API) calls() []call {
 	const seat = "refused banned outdated unknown-game full unreachable"
+	const placed = "regions-unmeasured " + seat
 	return []call{
 		op(a, "getRoute", "GET /v1/route", 200, "Find the node that runs a match", "not-found unreachable", a.route),
 		op(a, "getFeatures", "GET /v1/features", 200, "Get the server's games and features", "", a.features),
+		op(a, "listRegions", "GET /v1/regions", 200, "List the regions to measure", "", a.listRegions),
 		op(a, "createGuest", "POST /v1/guest", 200, "Get a guest identity, or renew a bearer token", "", post(a.guest)),
 		op(a, "signIn", "POST /v1/signin", 200, "Exchange a provider's token for a bearer token",
 			"no-such-provider sign-in-failed refused banned unreachable", post(a.signIn)),
-		op(a, "quickplay", "POST /v1/quickplay", 200, "Get a place in the fullest open match", seat,
+		op(a, "quickplay", "POST /v1/quickplay", 200, "Get a place in the fullest open match", placed,
 			postVersioned(a.quickplay)),
 		op(a, "join", "POST /v1/join", 200, "Get a place in a room or match",
 			"not-found match-over match-full match-locked match-closed player-removed account-required "+seat,
@@ -42,9 +44,9 @@ func (a *API) calls() []call {
 			"not-found match-over match-full player-busy player-removed account-required "+seat,
 			postVersioned(a.watch)),
 		op(a, "enter", "POST /v1/enter", 200, "Get a place in the match that has a name, and create it if necessary",
-			"not-found match-full match-locked player-removed account-required "+seat,
+			"not-found match-full match-locked player-removed account-required "+placed,
 			postVersioned(a.enter)),
-		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", seat,
+		op(a, "createRoom", "POST /v1/rooms", 201, "Create a room and get a place in it", placed,
 			postVersioned(a.createRoom)),
 		op(a, "listRooms", "GET /v1/rooms", 200, "List public rooms with a free seat", "", a.listRooms),
 		op(a, "listMatches", "GET /v1/me/matches", 200, "List the matches in which the caller has a seat", "",
@@ -52,7 +54,7 @@ func (a *API) calls() []call {
 		op(a, "listResults", "GET /v1/me/results", 200, "List the results of the caller's matches, for the seat hold",
 			"", a.myResults),
 		op(a, "queue", "POST /v1/queue", 200, "Enter a queue, alone or as a party",
-			"no-such-queue account-required player-busy not-found "+seat, postVersioned(a.enqueue)),
+			"no-such-queue account-required player-busy not-found "+placed, postVersioned(a.enqueue)),
 		op(a, "getTicket", "GET /v1/queue/{ticket}", 200, "Wait for a match; keeps the ticket alive",
 			"no-such-ticket not-found "+seat, a.ticket),
 		op(a, "acceptTicket", "POST /v1/queue/{ticket}/accept", 200, "Accept the match of a ready check",

@@ -17,6 +17,7 @@ import (
 
 // enterRequest is the body of POST /v1/enter.
 type enterRequest struct {
+	location
 	Game      string `json:"game,omitempty" doc:"default: the node's first game"`
 	MatchName string `json:"match_name" doc:"name of the match, which the game's Def.Named must accept"`
 	Name      string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
@@ -37,31 +38,38 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
+	regions, err := a.regionsFor(in.location)
+	if err != nil {
+		return Place{}, err
+	}
 	v := Visit{Action: "enter", Game: def.Name, MatchName: spec.Name, Player: token.Player{Bot: in.Bot}}
 	v.Creates = !in.Existing && (a.cfg.OnAuth == nil || !a.cfg.Worlds.MayExist(r.Context(), def, spec.Name))
-	place, err := a.enterNamed(r, g, v, def, spec)
+	place, err := a.enterNamed(r, g, v, def, spec, regions)
 	if errors.Is(err, worlds.ErrMissing) && !in.Existing { // it has ended just now, and OnAuth has to know
 		v.Creates = true
-		return a.enterNamed(r, g, v, def, spec)
+		return a.enterNamed(r, g, v, def, spec, regions)
 	}
 	return place, err
 }
 
 // enterNamed creates a match only if the visit says so.
-func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, spec admin.MatchSpec) (Place, error) {
-	enter := a.cfg.Worlds.EnterExisting
-	if v.Creates {
-		enter = a.cfg.Worlds.Enter
-	}
+func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, spec admin.MatchSpec,
+	regions []string) (Place, error) {
 	permit := func(creates bool) (func(string), error) {
 		return a.limits.createNamed(a.caller(r), a.cfg.Worlds.Free(), creates && def.Worlds)
+	}
+	enter := func(ctx context.Context) (directory.Record, error) {
+		if v.Creates {
+			return a.cfg.Worlds.Enter(ctx, def, spec, permit, regions)
+		}
+		return a.cfg.Worlds.EnterExisting(ctx, def, spec, permit)
 	}
 	return a.seat(r, g, v, func(who applicant) (match string, rec directory.Record, err error) {
 		ctx, cancel := context.WithTimeout(r.Context(), seatTime)
 		defer cancel()
 		where := a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 		for ; ; time.Sleep(seatAgain) { // a match that is just ending gives its name up in a moment
-			if rec, err = enter(ctx, def, spec, permit); err == nil {
+			if rec, err = enter(ctx); err == nil {
 				if onward, ok := a.onward(ctx, where, from(rec.Match)); ok {
 					return onward.Match, onward, nil
 				}

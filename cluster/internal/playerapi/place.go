@@ -25,6 +25,8 @@ type Place struct {
 	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
 
 	Spectator bool `json:"spectator,omitempty" doc:"the token is for watching"`
+
+	Region string `json:"region,omitempty" doc:"where the match runs, in a response to a player"`
 }
 
 // Place signs a token that lets a player into a running match, and says where they connect, for whoever made a request

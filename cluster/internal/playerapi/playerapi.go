@@ -20,6 +20,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/results"
 	"github.com/overtime-server/overtime/cluster/internal/routing"
 	"github.com/overtime-server/overtime/cluster/internal/worlds"
+	"github.com/overtime-server/overtime/cluster/matchmaker"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -56,13 +57,13 @@ type Config struct {
 	Unready  func() error              // why players may not be sent here; nil: they may
 	Types    func(def game.Def) []byte // TypeScript types of a game's rows
 
-	Settings  func() *Settings                          // the current ones
-	OnAuth    func(ctx context.Context, v *Visit) error // may be nil
-	Progress  *progress.Service                         // nil: the node has no store
-	Players   *playerid.Registry                        // knows the ids that one player has
-	QueueGame func(queue string) string                 // the game that a queue's configuration names, if any
-	MaxRooms  int                                       // per node; 0: players cannot create rooms
-	Create    func(ctx context.Context, match string, spec admin.MatchSpec) error
+	Settings func() *Settings                          // the current ones
+	OnAuth   func(ctx context.Context, v *Visit) error // may be nil
+	Progress *progress.Service                         // nil: the node has no store
+	Players  *playerid.Registry                        // knows the ids that one player has
+	Queue    func(name string) matchmaker.QueueRules   // the configuration of a queue
+	MaxRooms int                                       // per node; 0: players cannot create rooms
+	Create   func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error
 
 	UnpolledTickets bool // see cluster.Config
 }
@@ -115,7 +116,10 @@ func (a *API) Refused() uint64 { return a.limits.refused.Load() }
 // Handler is the player listener.
 func (a *API) Handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { plain(w, http.StatusOK, "ok") })
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Access-Control-Allow-Origin", "*") // pages time it in each region
+		plain(w, http.StatusOK, "ok")
+	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if err := a.cfg.Unready(); err != nil {
 			plain(w, http.StatusServiceUnavailable, "not ready: "+err.Error())

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net/http"
 	"slices"
 	"time"
@@ -15,17 +14,16 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
 	"github.com/overtime-server/overtime/cluster/matchmaker"
-	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // maxWait bounds a long poll for a ticket.
 const maxWait = 30 * time.Second
 
 type queueRequest struct {
-	Queue   string             `json:"queue" need:"yes"`
-	Name    string             `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
-	Latency map[string]float64 `json:"latency_ms,omitempty" doc:"round-trip time to each region; default: any region"`
-	Party   string             `json:"party,omitempty" doc:"code of a room whose connected players all queue together"`
+	location
+	Queue string `json:"queue" need:"yes"`
+	Name  string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
+	Party string `json:"party,omitempty" doc:"code of a room whose connected players all queue together"`
 
 	Roles     []string            `json:"roles,omitempty" doc:"in order of preference; default: any"`
 	Choices   map[string][]string `json:"choices,omitempty" doc:"acceptable values by choice; default: any"`
@@ -107,16 +105,13 @@ func (a *API) entrant(r *http.Request, in queueRequest) (e entrant, err error) {
 	case q.Accounts && !a.isAccount(g.ID):
 		return e, httpapi.NewProblem(http.StatusForbidden, "account-required", "sign in to play in this queue")
 	}
-	def, err := a.host.Games().Find(a.cfg.QueueGame(in.Queue))
+	rules := a.cfg.Queue(in.Queue)
+	def, err := a.host.Games().Find(rules.Game)
 	if err != nil {
 		return e, err
 	}
-	e.Latency = map[string]int{}
-	for region, ms := range in.Latency {
-		if !token.ValidID(region) || ms < 0 || ms > 60_000 || len(in.Latency) > 64 {
-			return e, httpapi.Invalid("latency_ms takes up to 64 regions, each with 0 to 60000")
-		}
-		e.Latency[region] = int(math.Round(ms))
+	if e.Latency, err = a.ticketLatencies(in.location, rules); err != nil {
+		return e, err
 	}
 	v := Visit{Action: "queue", Game: def.Name, Queue: in.Queue}
 	if a.cfg.Progress != nil {

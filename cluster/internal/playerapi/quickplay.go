@@ -15,6 +15,7 @@ import (
 
 // quickplayRequest is the body of POST /v1/quickplay. All of it is optional.
 type quickplayRequest struct {
+	location
 	Game string `json:"game,omitempty" doc:"default: the node's first game"`
 	Name string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Bot  bool   `json:"bot,omitempty" doc:"shown as a bot"`
@@ -26,6 +27,10 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 		return Place{}, err
 	}
 	def, err := a.host.Games().Find(asked.Game)
+	if err != nil {
+		return Place{}, err
+	}
+	regions, err := a.regionsFor(asked.location)
 	if err != nil {
 		return Place{}, err
 	}
@@ -43,7 +48,7 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 		}
 		mayStart, done := a.limits.start(a.caller(r))
 		defer func() { done(match) }()
-		match, rec, err = a.runningSeat(r.Context(), def, who, mayStart)
+		match, rec, err = a.runningSeat(r.Context(), def, who, mayStart, regions)
 		if !mayStart && errors.Is(err, admin.ErrFull) {
 			err = a.limits.tooManyMatches()
 		}
@@ -52,10 +57,10 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 }
 
 // runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.
-func (a *API) runningSeat(ctx context.Context, def game.Def, who applicant, mayStart bool) (
+func (a *API) runningSeat(ctx context.Context, def game.Def, who applicant, mayStart bool, regions []string) (
 	match string, rec directory.Record, err error) {
 	for end := time.Now().Add(seatTime); ; {
-		if match, err = a.findSeat(ctx, def, who, mayStart); err != nil {
+		if match, err = a.findSeat(ctx, def, who, mayStart, regions); err != nil {
 			return match, rec, err
 		}
 		if rec, err = a.router.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) || time.Now().After(end) {
@@ -77,14 +82,15 @@ const seatTime = 10 * time.Second
 
 // Seat finds a seat for a player, in the fullest open match that has one. The lobby decides for all of them, so that players meet.
 func (a *API) Seat(ctx context.Context, def game.Def, player string) (match string, err error) {
-	return a.findSeat(ctx, def, applicant{id: player}, true)
+	return a.findSeat(ctx, def, applicant{id: player}, true, nil)
 }
 
-func (a *API) findSeat(ctx context.Context, def game.Def, who applicant, mayStart bool) (match string, err error) {
+func (a *API) findSeat(ctx context.Context, def game.Def, who applicant, mayStart bool,
+	regions []string) (match string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, seatTime)
 	defer cancel()
 	if !mayStart {
-		return a.cfg.Lobby.FreeSeat(ctx, def.Name, who.id, who.door)
+		return a.cfg.Lobby.FreeSeat(ctx, def.Name, who.id, who.door, regions...)
 	}
-	return a.cfg.Lobby.Seat(ctx, def.Name, def.WithDefaults().Seats, who.id, who.door)
+	return a.cfg.Lobby.Seat(ctx, def.Name, def.WithDefaults().Seats, who.id, who.door, regions...)
 }

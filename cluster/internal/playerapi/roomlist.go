@@ -28,6 +28,7 @@ type room struct {
 	Players  int             `json:"players"`
 	Seats    int             `json:"seats"`
 	Settings json.RawMessage `json:"settings,omitempty" doc:"those that the game declares public, if at most 256 bytes"`
+	Region   string          `json:"region,omitempty"`
 }
 
 type roomPage struct {
@@ -92,6 +93,7 @@ func (a *API) handleRooms(context.Context, string, peers.Nothing) (list []room, 
 		}
 		first := slices.IndexFunc(i.Roster, func(p loop.Participant) bool { return !p.Spectator })
 		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Taken, Seats: i.Seats}
+		x.Region = a.peers.Meta().Region
 		def, err := a.host.Games().Find(i.Game)
 		declared := err == nil && def.PublicSettings != nil // without it, the match calls all its settings public
 		if settings := m.PublicSettings(); declared && len(settings) <= maxListedSettings && json.Valid(settings) {

@@ -23,6 +23,7 @@ const roomLabel = "room"
 const codeDelay = 300 * time.Millisecond
 
 type roomRequest struct {
+	location
 	Game     string          `json:"game,omitempty" doc:"default: the node's first game"`
 	Name     string          `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Public   bool            `json:"public,omitempty" doc:"show the room in the list"`
@@ -42,6 +43,10 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 	if a.cfg.MaxRooms == 0 || def.Unattended { // such a match would never end
 		return Place{}, httpapi.NewProblem(http.StatusForbidden, "forbidden", "players cannot create rooms here")
 	}
+	regions, err := a.regionsFor(in.location)
+	if err != nil {
+		return Place{}, err
+	}
 	v := Visit{Action: "room", Game: def.Name}
 	return a.seat(r, g, v, func(who applicant) (id string, rec directory.Record, err error) {
 		spec, err := roomSpec(def, in)
@@ -54,7 +59,7 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 		}
 		defer func() { done(id) }()
 		id = a.newRoomID(r.Context())
-		if err = a.cfg.Create(r.Context(), id, spec); err == nil {
+		if err = a.cfg.Create(r.Context(), id, spec, regions); err == nil {
 			rec, err = a.reserveSeat(r.Context(), id, who)
 		}
 		return id, rec, err
@@ -132,7 +137,7 @@ func (a *API) findRoom(r *http.Request, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	deadline := time.Now().Add(a.router.BatchDelay() + codeDelay)
+	deadline := time.Now().Add(a.router.BatchDelay() + a.peers.Limit(codeDelay))
 	id := a.router.Room(r.Context(), rooms.Prefix(code))
 	for id == "" && !a.peers.Alone() && time.Now().Before(deadline) {
 		time.Sleep(10 * time.Millisecond)

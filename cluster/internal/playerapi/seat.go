@@ -73,7 +73,7 @@ func (a *API) seat(r *http.Request, g token.Guest, v Visit, reserve reservation)
 	owner, _ := a.router.PlayedOn(rec)
 	place := Place{Match: p.Match, Game: v.Game, Player: g.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
 	place.URL, _ = a.playersURL(owner, r) // the request's host was checked above
-	place.Spectator = p.Spectator
+	place.Spectator, place.Region = p.Spectator, a.regionOf(owner)
 	p.Expiry = time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err == nil {
 		place.Guest, err = a.signGuest(g)

@@ -79,7 +79,8 @@ func (x *Checkpoint) status(c *conn) (status string, token int64, due string, of
 	return "sleeping", newToken(), due, offset
 }
 
-// updateMatch writes an existing row under a condition, whose parameters are numbered from $10.
+// updateMatch writes an existing row under a condition, whose parameters are numbered from $10. A row keeps the first
+// region that it gets.
 func (c *conn) updateMatch(x *Checkpoint, condition string, args ...any) bool {
 	status, token, due, offset := x.status(c)
 	version := any(x.Version)
@@ -88,9 +89,10 @@ func (c *conn) updateMatch(x *Checkpoint, condition string, args ...any) bool {
 		version, summary, state = nil, nil, nil
 	}
 	return c.exec(`UPDATE overtime_matches SET due = `+due+`, status = $3, generation = $4, term = $5, tick = $6,
-		version = COALESCE($7, version), summary = COALESCE($8, summary), state = COALESCE($9, state)
-		WHERE id = $2 AND `+condition,
-		append([]any{offset, x.ID, status, token, x.Term, x.Tick, version, summary, state}, args...)...) == 1
+		version = COALESCE($7, version), summary = COALESCE($8, summary), state = COALESCE($9, state),
+		region = COALESCE(NULLIF(region, ''), `+parameters(10+len(args), 1)+`) WHERE id = $2 AND `+condition,
+		slices.Concat([]any{offset, x.ID, status, token, x.Term, x.Tick, version, summary, state}, args,
+			[]any{x.Region})...) == 1
 }
 
 func (c *conn) insertMatch(x *Checkpoint) bool {
@@ -178,6 +180,14 @@ func (s *Store) RewriteMatch(ctx context.Context, x *Match, wake time.Time) erro
 			WHERE id = $2 AND generation = $3 AND status = 'sleeping'`,
 			offset, x.ID, x.FencingToken, x.Version, x.Summary, x.State)
 	})
+}
+
+// SetMatchRegion replaces the region of a match, and reports whether there is such a match.
+func (s *Store) SetMatchRegion(ctx context.Context, id, region string) (found bool, err error) {
+	err = s.autocommit(ctx, func(c *conn) {
+		found = c.exec(`UPDATE overtime_matches SET region = $2 WHERE id = $1 AND status <> 'ended'`, id, region) == 1
+	})
+	return found, err
 }
 
 // ClaimMatch gives a match a new fencing token and term. It returns 0 if the row has been claimed, written or renewed

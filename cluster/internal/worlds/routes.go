@@ -47,7 +47,7 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent,
 			"End a world, and delete its state and history", s.delete).
 			Fails(admin.ErrNotFound, admin.ErrBusy).At(owner).Slow(),
-		s.releaseRoute(),
+		s.releaseRoute(), s.moveRoute(),
 	}, s.historyRoutes()...)
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/directory"
 	"github.com/overtime-server/overtime/cluster/internal/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
 	"github.com/overtime-server/overtime/cluster/internal/host"
@@ -207,7 +208,7 @@ func (s *Service) createAnonymous(ctx context.Context, spec admin.MatchSpec) (ma
 	}
 	err = retry(ctx, transient, func() error { // a match that an attempt leaves behind ends by itself
 		match = names.NewAnonymousID()
-		_, err := s.cfg.Failover.Create(ctx, failover.Order{Match: match, Spec: spec})
+		_, err := s.cfg.Failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: s.cfg.Peers.Near("")})
 		return err
 	})
 	return match, err
@@ -219,12 +220,14 @@ func (s *Service) findNamed(ctx context.Context, def game.Def, to game.Destinati
 	if err != nil {
 		return "", 0, err
 	}
-	enter := s.Enter
-	if to.Existing {
-		enter = s.EnterExisting
+	enter := func() (directory.Record, error) {
+		if to.Existing {
+			return s.EnterExisting(ctx, def, spec, s.permit)
+		}
+		return s.Enter(ctx, def, spec, s.permit, s.cfg.Peers.Near(""))
 	}
 	err = retry(ctx, transient, func() error {
-		rec, err := enter(ctx, def, spec, s.permit)
+		rec, err := enter()
 		if match = rec.Match; err == nil {
 			serial, err = routing.CallOwner[uint32](ctx, s.cfg.Router, match, serialMethod, match)
 		}

@@ -151,17 +151,17 @@ func (s *Service) Free() int {
 }
 
 // Enter returns the record of the one match with the name of a spec, which has come from Spec. If permit allows that,
-// it wakes the match if it sleeps, and creates it if there is none. Errors are those of permit, an *httpapi.Problem for
-// a limit, and those of creating a match.
-func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit) (directory.Record,
-	error) {
+// it wakes the match if it sleeps, and creates it if there is none: in the first of some regions that has room, or as a
+// world of the first one. Errors are those of permit, an *httpapi.Problem for a limit, and those of creating a match.
+func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
+	regions []string) (directory.Record, error) {
 	checked := func(creates bool) (func(string), error) {
 		if err := names.CheckNew(spec.Name); creates && err != nil {
 			return nil, invalid{err}
 		}
 		return permit(creates)
 	}
-	return s.enter(ctx, def, spec, checked, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld)
+	return s.enter(ctx, def, spec, checked, s.cfg.MaxWorlds, s.cfg.Durable.AddWorld, regions...)
 }
 
 // ErrMissing means that no match has a name.
@@ -183,7 +183,7 @@ func (s *Service) MayExist(ctx context.Context, def game.Def, name string) bool 
 type adder func(ctx context.Context, id string, spec admin.MatchSpec) error
 
 func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
-	maxWorlds int, add adder) (directory.Record, error) {
+	maxWorlds int, add adder, regions ...string) (directory.Record, error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
 		sleeps := s.cfg.Router.Sleeps(ctx, prefix)
 		if !sleeps {
@@ -217,7 +217,7 @@ func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 		if add == nil {
 			return s.search(ctx, prefix)
 		}
-		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add)
+		return s.create(ctx, def, prefix, spec, permit, maxWorlds, add, regions)
 	}
 }
 
@@ -241,7 +241,7 @@ func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (direc
 }
 
 func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
-	permit Permit, maxWorlds int, add adder) (rec directory.Record, err error) {
+	permit Permit, maxWorlds int, add adder, regions []string) (rec directory.Record, err error) {
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
 			return rec, err
@@ -260,12 +260,15 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, admin.ErrNotFound) {
 			return rec, err
 		}
+		if len(regions) > 0 {
+			spec.Region = regions[0]
+		}
 		if err = add(ctx, names.NewID(prefix), spec); err != nil {
 			return rec, err
 		}
 		return s.cfg.Router.Named(ctx, prefix, false)
 	}
-	made, err := s.cfg.Lobby.CreateNamed(ctx, prefix, spec)
+	made, err := s.cfg.Lobby.CreateNamed(ctx, prefix, spec, regions)
 	if err != nil {
 		return rec, err
 	}

@@ -22,6 +22,16 @@ export interface NodeInfo {
   not_ready?: string;
 }
 
+export interface Region {
+  name: string;
+  nodes: number;
+  matches: number;
+  unprotected: number;
+  players: number;
+  ping_ms?: number;
+  capacity_used: number;
+}
+
 export interface NodeProblem {
   node: string;
   text: string;

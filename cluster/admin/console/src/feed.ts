@@ -2,7 +2,7 @@
 
 import {
   call, type Delivery, type Lobby, type Match, type MatchList, type NodeInfo, type NodeProblem, type Queue, Refusal,
-  type ResultList, type Session, type WorldList,
+  type Region, type ResultList, type Session, type WorldList,
 } from './api.js';
 
 /** A list that is asked for again some time after each answer. */
@@ -98,6 +98,11 @@ export const offers = (path: string): boolean => operations.value?.includes(path
 export const developing = (): boolean => session.value?.development ?? false;
 
 export const nodes = new Feed(async (): Promise<NodeInfo[]> => (await call<{ nodes: NodeInfo[] }>('GET', 'v1/nodes?limit=1000')).nodes);
+/** Empty, without a call, unless the nodes are in several regions. */
+export const regions = new Feed(async (): Promise<Region[]> => {
+  const several = new Set(nodes.value?.map((n) => n.region)).size > 1 && offers('/v1/regions');
+  return several ? (await call<{ regions: Region[] }>('GET', 'v1/regions')).regions : [];
+});
 export const lobby = new Feed((): Promise<Lobby> => call('GET', 'v1/lobby'));
 export const problems = new Feed(
   async (): Promise<NodeProblem[]> => (await call<{ problems: NodeProblem[] }>('GET', 'v1/problems')).problems,

@@ -11,6 +11,7 @@ import * as matches from './matches.js';
 import * as nodes from './nodes.js';
 import * as players from './players.js';
 import * as queues from './queues.js';
+import * as regions from './regions.js';
 import * as results from './results.js';
 import * as worlds from './worlds.js';
 
@@ -127,6 +128,7 @@ function draw(): void {
   if (!feed.nodes.value) return;
   tiles(list, all);
   if (view === 'nodes') nodes.show(list);
+  if (view === 'nodes') regions.show(feed.regions.value ?? []);
   if (view === 'matches' && feed.matches.value) matches.show(feed.matches.value);
   if (view === 'worlds' && feed.worlds.value) worlds.show(feed.worlds.value);
   if (view === 'queues' && feed.queues.value) queues.show(feed.queues.value);
@@ -176,6 +178,7 @@ function look(): void {
   void follow(feed.lobby, OPEN_MS);
   void follow(feed.problems, OTHER_MS);
   void follow(feed.matches, pace('matches', 'nodes'));
+  if (view === 'nodes') void follow(feed.regions, OPEN_MS);
   if (feed.offers('/v1/worlds')) void follow(feed.worlds, pace('worlds'));
   if (view === 'worlds' && feed.worlds.value) void follow(worlds.exact, OPEN_MS);
   void follow(feed.queues, pace('queues'));

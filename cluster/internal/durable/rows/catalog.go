@@ -147,6 +147,19 @@ func (s *Store) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) e
 	return err
 }
 
+// SetRegion says where a match wakes from now on. The error for one without a row is admin.ErrNotFound.
+func (s *Store) SetRegion(ctx context.Context, id, region string) error {
+	var found bool
+	err := s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
+		found, err = db.SetMatchRegion(ctx, id, region)
+		return err
+	})
+	if err == nil && !found {
+		return admin.ErrNotFound
+	}
+	return err
+}
+
 // ImportWorld implements storage.Store.
 func (s *Store) ImportWorld(ctx context.Context, f *matchfile.File) (created bool, err error) {
 	f.Synced = f.Tick

@@ -294,7 +294,7 @@ func (k *checkpointer) finish(m *host.Match) {
 		}, nil)
 	case host.Fenced:
 		s.cfg.Router.EndTerm(id, m.Config().Epoch)
-	case host.Asleep, host.Parked, host.GivenUp, host.Failed:
+	case host.Asleep, host.Parked, host.GivenUp, host.Failed, host.Relocated:
 		x := k.encode(m, s.cfg.StatusAfter(exit), last(m))
 		if exit == host.Failed {
 			s.cfg.Sleep.Fail(id)

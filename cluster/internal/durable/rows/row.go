@@ -20,8 +20,8 @@ import (
 func checkpointOf(d *matchfile.Description, file []byte) *store.Checkpoint {
 	m := d.Match
 	x := &store.Checkpoint{First: d.First, Wake: d.Wake, Match: store.Match{
-		ID: m.ID, Game: m.Game, Region: d.Spec.Region, Prefix: names.PrefixOf(m.ID), Version: m.Version,
-		FencingToken: d.FencingToken, Term: m.Epoch, Tick: d.Synced, State: file,
+		ID: m.ID, Game: m.Game, Region: cmp.Or(d.Spec.Region, m.Region), Prefix: names.PrefixOf(m.ID),
+		Version: m.Version, FencingToken: d.FencingToken, Term: m.Epoch, Tick: d.Synced, State: file,
 		Asleep: d.Status != matchfile.Running && d.Status != matchfile.GivenUp,
 	}}
 	if rooms.Code(m.ID) != "" {
@@ -49,7 +49,7 @@ func checkpointOf(d *matchfile.Description, file []byte) *store.Checkpoint {
 // summaryOf returns what lists show of a row.
 func summaryOf(row *store.Match) (m admin.Match) {
 	_ = json.Unmarshal([]byte(row.Summary), &m) // without it only the id is shown
-	m.ID, m.Sleeping = row.ID, row.Asleep
+	m.ID, m.Sleeping, m.Region = row.ID, row.Asleep, row.Region
 	return m
 }
 

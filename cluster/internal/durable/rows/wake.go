@@ -92,7 +92,7 @@ func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) 
 	return s.share(ctx, &s.lookups, key, func(ctx context.Context) (rec directory.Record, err error) {
 		var match string
 		var live bool
-		limited, cancel := context.WithTimeout(ctx, announceTime)
+		limited, cancel := s.cfg.Peers.WithLimit(ctx, announceTime)
 		defer cancel()
 		for range backoff.Attempts(limited, 5*time.Millisecond, announceTime/4) {
 			row, err := s.find(ctx, key)
@@ -140,7 +140,7 @@ type continueResponse struct {
 	Unloadable string `json:"unloadable,omitempty"`
 }
 
-// place has the node that suits it best claim and continue a match.
+// place has the node that suits it best claim and continue a match: in its region, or else in the nearest with room.
 func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (directory.Record, error) {
 	for try := 1; ; try++ {
 		rec, err := s.placeOnce(ctx, row, unasked)
@@ -156,15 +156,15 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (dire
 // placeOnce fails with admin.ErrDraining or admin.ErrFull only if the chosen node has refused the match after all.
 func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
 	m := summaryOf(row)
-	spec := admin.MatchSpec{Game: row.Game, Region: row.Region, Seats: m.Seats}
+	spec, regions := admin.MatchSpec{Game: row.Game, Seats: m.Seats}, s.cfg.Peers.Near(row.Region)
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
 	if def, err := s.cfg.Host.Games().Find(row.Game); err == nil && def.Version <= row.Version {
 		rules.Format = loop.MinFormat(def)
 	}
-	node, err := s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
+	node, err := s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules, regions...)
 	if errors.Is(err, admin.ErrFull) && !memory.IsShort(err) { // the row may also have an earlier version's state
 		rules.Version = 0
-		node, err = s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules)
+		node, err = s.cfg.Scheduler.OwnerWith(ctx, row.ID, spec, rules, regions...)
 	}
 	if _, unknown := s.cfg.Host.Games().Find(row.Game); err != nil && unknown != nil {
 		s.noteUnloadable(row, unknown)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/failover"
+	"github.com/overtime-server/overtime/cluster/internal/host"
 	"github.com/overtime-server/overtime/cluster/internal/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/locator"
 	"github.com/overtime-server/overtime/cluster/internal/peers"
@@ -25,7 +26,6 @@ const (
 	LayoutLabel = "layout"     // sizes of the teams: 8,8
 	SkillLabel  = "skill"      // mean of those for whom it was created
 	EqualLabel  = "attributes" // those in which all agree, JSON
-	RegionLabel = "region"     // that all share
 )
 
 const (
@@ -214,7 +214,7 @@ func (t *term) playing(proposals []lobby.Proposal) map[string]bool {
 // play creates the match of a proposal or reserves seats in a running one, and commits the assignment.
 func (t *term) play(p *lobby.Proposal) {
 	held := false
-	if t.match(func(m *lobby.Matcher) { held = m.Holds(p) }); !held {
+	if t.match(func(m *lobby.Matcher) { held, p.Regions = m.Holds(p), m.RegionsFor(t.now(), p) }); !held {
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.ctx, createTime)
@@ -233,7 +233,7 @@ func (t *term) play(p *lobby.Proposal) {
 		return
 	}
 	if err != nil {
-		t.match(func(m *lobby.Matcher) { m.Reject(p, err.Error()) })
+		t.match(func(m *lobby.Matcher) { m.Reject(t.now(), p, err.Error()) })
 		return
 	}
 	refusal, err := t.commit(lobby.Command{Assign: a})
@@ -257,7 +257,7 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	if !slices.Contains(c.regions(), spec.Region) {
 		spec.Region = "" // nodes that do not say where they are may be anywhere
 	}
-	order := failover.Order{Match: peers.NewID("m"), Spec: spec}
+	order := failover.Order{Match: peers.NewID("m"), Spec: spec, Regions: p.Regions}
 	order.Lineup, order.Terms = lineupOf(p)
 	made, err := c.failover.Create(ctx, order)
 	if err != nil {
@@ -291,7 +291,7 @@ func specOf(p *lobby.Proposal) admin.MatchSpec {
 		spec.Labels[EqualLabel] = string(b)
 	}
 	if p.Region != "" {
-		spec.Labels[RegionLabel] = p.Region
+		spec.Labels[host.RegionLabel] = p.Region
 	}
 	return spec
 }

@@ -54,8 +54,10 @@ func TestServer(t *testing.T) {
 	if p, err = s.Resume(t.Context(), p); err != nil || p.URL != "ws://two/v1/play" {
 		t.Errorf("%+v, %v", p, err)
 	}
-	want := []string{"/v1/quickplay Bearer old {\"game\":\"tag\",\"name\":\"Ann\"}\n", "/v1/guest  {\"name\":\"Ann\"}\n",
-		"/v1/quickplay Bearer new {\"game\":\"tag\",\"name\":\"Ann\"}\n", "/v1/join Bearer new {\"match_id\":\"m1\",\"name\":\"Ann\"}\n", "/v1/route Bearer new "}
+	const quickplay = `{"can_measure":true,"game":"tag","name":"Ann"}` + "\n"
+	want := []string{"/v1/quickplay Bearer old " + quickplay, "/v1/guest  {\"name\":\"Ann\"}\n",
+		"/v1/quickplay Bearer new " + quickplay,
+		"/v1/join Bearer new {\"match_id\":\"m1\",\"name\":\"Ann\"}\n", "/v1/route Bearer new "}
 	if !slices.Equal(asked, want) {
 		t.Errorf("asked %q", asked)
 	}

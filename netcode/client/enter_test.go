@@ -40,7 +40,7 @@ func TestEnterWith(t *testing.T) {
 		seats = `{"matches":[{"match_id":"c","game":"chess"},{"match_id":"t","game":"town"},` +
 			`{"match_id":"d","game":"dungeon"}]}`
 		partial = `{"matches":[],"partial":true}`
-		enter   = `enter{"existing":true,"match_name":"harbor"}`
+		enter   = `enter{"can_measure":true,"existing":true,"match_name":"harbor"}`
 	)
 	for _, c := range []struct {
 		answers []string

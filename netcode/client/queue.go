@@ -13,7 +13,7 @@ import (
 // QueueOptions holds the options for [Server.Queue].
 type QueueOptions struct {
 	Party   string             // the code of the player's room, to queue together; all its players must pass it
-	Latency map[string]float64 // round-trip time to each region, in ms; nil: any region
+	Latency map[string]float64 // round-trip time to each region, in ms; nil: see Server.Region
 	Status  func(QueueStatus)  // called on the goroutine of Queue while the player waits; may be nil
 
 	Roles   []string            // that the player would take, in order of preference; nil: any
@@ -53,7 +53,10 @@ const (
 
 // body leaves out the options that are not set, because earlier servers refuse them.
 func (o *QueueOptions) body(queue, name string) map[string]any {
-	body := map[string]any{"queue": queue, "name": name, "party": o.Party, "latency_ms": o.Latency}
+	body := map[string]any{"queue": queue, "name": name, "party": o.Party}
+	if o.Latency != nil {
+		body["latency_ms"] = o.Latency
+	}
 	if len(o.Roles) > 0 {
 		body["roles"] = o.Roles
 	}
@@ -87,7 +90,9 @@ func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place
 		}
 		var err error
 		if ticket == "" {
-			err = s.asPlayer(entering, http.MethodPost, "v1/queue", o.body(queue, s.Name), &t)
+			err = s.nearby(ctx, o.body(queue, s.Name), func(body map[string]any) error {
+				return s.asPlayer(entering, http.MethodPost, "v1/queue", body, &t)
+			})
 			ticket = t.ID
 		} else {
 			err = s.asPlayer(ctx, http.MethodGet, "v1/queue/"+ticket+"?wait="+wait+asked.query(), nil, &t)

@@ -48,6 +48,7 @@ type Room struct {
 	Host           string // the name of the player who has been in the room longest
 	Players, Seats int
 	Settings       json.RawMessage // the room's public settings; see game.Def.PublicSettings
+	Region         string          // of the room's node; "" if it has none
 }
 
 // Rooms lists the public rooms of a game, or of all games if game is "". next is the Page.After of the next page, or ""

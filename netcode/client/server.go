@@ -41,6 +41,12 @@ type Server struct {
 
 	// HTTP is the client for requests. If it is nil, a client with a timeout of 10 seconds is used.
 	HTTP *http.Client
+
+	// Region is the player's choice among [Server.Regions], for quickplay, rooms, named matches and queues. If it is
+	// empty, those calls measure the regions when the server has several, and remember the result for ten minutes.
+	Region string
+
+	measured *measurement // a pointer, so that a Server stays comparable
 }
 
 // A Place holds the address of a match and the tokens for joining it. It can be stored as JSON, and passed to
@@ -61,6 +67,8 @@ type Place struct {
 	ClientVersion uint32 `json:"-"`
 
 	StableID string `json:"stable_id,omitempty"` // see Profile.StableID
+
+	Region string `json:"region,omitempty"` // of the match's node when the place was issued; "" if it has none
 
 	Role    string `json:"role,omitempty"` // that a queue with roles has given the player
 	choices string // JSON, so that a Place stays comparable
@@ -192,7 +200,14 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 		delete(body, "game")
 	}
 	var answer placeAnswer
-	err := s.asPlayer(ctx, http.MethodPost, path, body, &answer)
+	send := func(body map[string]any) error { return s.asPlayer(ctx, http.MethodPost, path, body, &answer) }
+	var err error
+	switch path {
+	case "v1/quickplay", "v1/rooms", "v1/enter":
+		err = s.nearby(ctx, body, send)
+	default:
+		err = send(body)
+	}
 	return s.take(answer), err
 }
 

@@ -168,7 +168,7 @@ interface QueueOptions {
     name?: string;
     /** Code of a room that the player is in. Each of its players must call queue with it. */
     party?: string | undefined;
-    /** Round-trip time to each region, ms; any region by default. */
+    /** Round-trip time to each region, ms; by default it is measured, see Server.region. */
     latency?: Readonly<Record<string, number>>;
     /** The roles that the player will take, the preferred one first; any by default. */
     roles?: readonly string[];
@@ -181,6 +181,18 @@ interface QueueOptions {
     accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
     onStatus?: (status: QueueStatus) => void;
     signal?: AbortSignal;
+}
+/** The part of localStorage and sessionStorage that is used. */
+interface Store {
+    getItem(key: string): string | null;
+    setItem(key: string, value: string): void;
+    removeItem(key: string): void;
+}
+/** A region, and the player's distance to it. */
+interface RegionLatency {
+    readonly name: string;
+    /** The round-trip time; 60000 if the region did not answer. */
+    readonly latencyMs: number;
 }
 interface RoomOptions {
     /** Which game; the server's first by default. */
@@ -211,6 +223,8 @@ interface Room {
     readonly players: number;
     readonly seats: number;
     readonly settings?: unknown;
+    /** Absent if the room's node has none. */
+    readonly region?: string;
 }
 interface RoomPage {
     readonly rooms: readonly Room[];
@@ -803,12 +817,6 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     /** Whether the match is idle and the server owes no answer, so that the newest state holds at every tick. */
     get resting(): boolean;
 }
-/** The part of localStorage and sessionStorage that is used. */
-interface Store {
-    getItem(key: string): string | null;
-    setItem(key: string, value: string): void;
-    removeItem(key: string): void;
-}
 /** Where to play, and the right to. */
 interface Ticket {
     /** WebSocket address. */
@@ -886,6 +894,8 @@ interface Place extends Options {
     readonly link: string;
     /** What others type to join, if the match is a room. */
     readonly code?: string;
+    /** The region of the match's node when the place was issued; absent if it has none. */
+    readonly region?: string;
     /** The name that enter was called with. */
     readonly matchName?: string;
     /** See Profile.stableId. It is absent if a route of the game's own has not named the player. */
@@ -902,6 +912,11 @@ interface Place extends Options {
 declare class Server {
     /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
     readonly url: string;
+    /**
+     * The player's choice among regions(), for quickplay, rooms, named matches and queues. If it is empty, those calls
+     * measure the regions when the server has several, and remember the result for ten minutes.
+     */
+    region: string;
     /** The server's address: that of the page, if it serves it. That also holds for a page packed by overtime zip. */
     constructor(base: string | URL, o?: ServerOptions);
     /**
@@ -933,6 +948,11 @@ declare class Server {
     rooms(o?: PageOptions & {
         game?: string;
     }): Promise<RoomPage>;
+    /**
+     * Measures the latency to each region, for a menu that sets region. It takes up to two seconds. The nearest is first,
+     * and the list is empty if the server has nothing to choose from.
+     */
+    regions(): Promise<RegionLatency[]>;
     /** The matches in which the player has a seat. */
     matches(): Promise<OwnMatch[]>;
     /** The player's matches that have ended, the newest first. Each is listed for its seat hold. */
@@ -1099,4 +1119,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Store, type Field, type Kind, type Controls, type GameMessage, type Member, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

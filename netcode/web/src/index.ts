@@ -14,6 +14,7 @@
 export type { Account, Features, SignInOptions, SignInResult } from './client/account.js';
 export type { Board, BoardEntry, BoardOptions, PageOptions, Profile, RatingChange } from './client/progress.js';
 export type { QueueOptions, QueueStatus, ReadyCheck } from './client/queue.js';
+export type { RegionLatency } from './client/regions.js';
 export type { JoinCodeOptions, OwnMatch, OwnResult, Room, RoomOptions, RoomPage } from './client/rooms.js';
 export { Backoff, type BackoffOptions } from './client/backoff.js';
 export { FrameError, type Row } from './client/channel.js';

@@ -38,7 +38,8 @@ const checking = (id: string, mine = false) => ({
 test('a queue is sent only what the game has set, and says why a ticket has expired', async () => {
   const { server, answer } = scripted();
   const ended = assert.rejects(server.queue('q'), { type: 'ticket-expired', reason: 'timeout' });
-  assert.deepEqual(await answer('POST queue', { ...waiting, state: 'expired', reason: 'timeout' }), { queue: 'q' });
+  const sent = await answer('POST queue', { ...waiting, state: 'expired', reason: 'timeout' });
+  assert.deepEqual(sent, { queue: 'q', can_measure: true });
   await answer('DELETE queue/t', {});
   await ended;
 });
@@ -49,7 +50,7 @@ test('roles and choices go both ways, and the status has the reason and the esti
   const wishes = { roles: ['tank'], choices: { map: ['dust', 'mill'] } };
   const place = server.queue('q', { ...wishes, accept: () => true, onStatus: (s) => seen.push(s) });
   const sent = await answer('POST queue', { ...waiting, reason: 'roles', estimate_s: 0 });
-  assert.deepEqual(sent, { queue: 'q', ...wishes, can_accept: true });
+  assert.deepEqual(sent, { queue: 'q', ...wishes, can_accept: true, can_measure: true });
   await answer('GET queue/t?wait=0s', { ...waiting, reason: 'latency', hopeless: true });
   await answer('GET queue/t?wait=3s', checking('a', true));
   await answer('GET queue/t?wait=3s&seen=a', { ...assigned, role: 'tank', choices: { map: 'mill' } });

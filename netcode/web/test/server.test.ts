@@ -54,7 +54,8 @@ test('the same player in every match, the same seat after a reload', async (t) =
   const open = () => new Server('http://one/', { players, seats, fetch: backend.fetch });
   assert.equal(await open().resume(), undefined);
   const place = await open().quickplay({ game: 'tag', name: 'Ann' });
-  assert.deepEqual(backend.asked, ['/v1/guest  {"name":"Ann"}', '/v1/quickplay guest1 {"game":"tag","name":"Ann"}']);
+  const body = '{"game":"tag","name":"Ann","can_measure":true}';
+  assert.deepEqual(backend.asked, ['/v1/guest  {"name":"Ann"}', `/v1/quickplay guest1 ${body}`]);
   assert.equal(await open().resume(), undefined, 'no server has let us in yet');
   const r = new Rig(t, place).join({ resume: 'r7' });
 

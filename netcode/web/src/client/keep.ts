@@ -33,6 +33,8 @@ export interface Seat {
   readonly spectator?: boolean | undefined;
   /** The match's code, if it is a room. */
   readonly code?: string | undefined;
+  /** The match's region, if the server has named one. */
+  readonly region?: string | undefined;
   /** The game and the match's name that the page has asked for, if it asked for a name. */
   readonly named?: string | undefined;
   /** The match that the page has entered, if transfers have led from there to this seat. */

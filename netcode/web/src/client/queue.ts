@@ -40,7 +40,7 @@ export interface QueueOptions {
   name?: string;
   /** Code of a room that the player is in. Each of its players must call queue with it. */
   party?: string | undefined;
-  /** Round-trip time to each region, ms; any region by default. */
+  /** Round-trip time to each region, ms; by default it is measured, see Server.region. */
   latency?: Readonly<Record<string, number>>;
   /** The roles that the player will take, the preferred one first; any by default. */
   roles?: readonly string[];

@@ -31,6 +31,8 @@ export interface Room {
   readonly players: number;
   readonly seats: number;
   readonly settings?: unknown;
+  /** Absent if the room's node has none. */
+  readonly region?: string;
 }
 
 export interface RoomPage {

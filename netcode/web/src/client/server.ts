@@ -13,6 +13,7 @@ import {
 } from './progress.js';
 import { patiently, type QueueOptions, waitInQueue } from './queue.js';
 import type { Fetch } from './reach.js';
+import { type RegionLatency, RegionMeter } from './regions.js';
 import {
   type JoinCodeOptions, type Listed, type OwnMatch, type OwnResult, readListed, type RoomOptions, type RoomPage,
 } from './rooms.js';
@@ -28,6 +29,8 @@ const GONE = [403, 404, 409];
 /** How often the player's seats are listed while a node does not respond, and the pause in between, ms. */
 const LISTINGS = 4;
 const LISTING_MS = 1000;
+/** The calls that the server places by latency. */
+const BY_LATENCY = ['v1/quickplay', 'v1/rooms', 'v1/enter', 'v1/queue'];
 
 export interface ServerOptions {
   /** Where the player is remembered; localStorage by default. */
@@ -84,6 +87,8 @@ export interface Place extends Options {
   readonly link: string;
   /** What others type to join, if the match is a room. */
   readonly code?: string;
+  /** The region of the match's node when the place was issued; absent if it has none. */
+  readonly region?: string;
   /** The name that enter was called with. */
   readonly matchName?: string;
   /** See Profile.stableId. It is absent if a route of the game's own has not named the player. */
@@ -111,6 +116,7 @@ interface Answer {
   /** A renewed token for the same guest. */
   guest_token?: string;
   code?: string;
+  region?: string;
   spectator?: boolean;
 }
 
@@ -121,6 +127,11 @@ interface Answer {
 export class Server {
   /** The server's address, ending in a slash. On a portal, it is the one that was given to overtime zip. */
   readonly url: string;
+  /**
+   * The player's choice among regions(), for quickplay, rooms, named matches and queues. If it is empty, those calls
+   * measure the regions when the server has several, and remember the result for ten minutes.
+   */
+  region = '';
   /** The only WebSocket address, with the option singleUrl. */
   private readonly playUrl: string | undefined;
   private readonly guest: Kept<Guest>;
@@ -128,6 +139,7 @@ export class Server {
   private readonly waits = new Set<(token: string) => void>();
   private readonly seat: Kept<Seat>;
   private readonly fetcher: Fetch;
+  private readonly meter: RegionMeter;
   private clientVersion: number | undefined;
   /** Resolves when all calls for a place so far have finished. */
   private placed: Promise<unknown> | undefined;
@@ -146,6 +158,7 @@ export class Server {
     this.guest = new Kept<Guest>(players, `overtime.player ${at}`, hasToken);
     this.signedIn = new Kept<SignedIn>(players, `overtime.account ${at}`, hasToken);
     this.seat = new Kept<Seat>(() => o.seats ?? tab(), `overtime.seat ${at}`, hasToken);
+    this.meter = new RegionMeter(this.fetcher, () => this.json('v1/regions', {}), players, `overtime.regions ${at}`);
   }
 
   /**
@@ -245,7 +258,7 @@ export class Server {
     // A match may also take a player who has since moved on in another tab, and whose new seat that would end.
     const elsewhere = await this.held(o, seat.match);
     // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
-    return elsewhere ?? this.place({ ...seat, url: a.url, stableId: a.stable_id });
+    return elsewhere ?? this.place({ ...seat, url: a.url, stableId: a.stable_id, region: a.region });
   }
 
   /** The tab's seat, unless somebody else has signed in or out since, also in another tab. */
@@ -292,6 +305,14 @@ export class Server {
     return this.read(`v1/rooms${query({ game: o.game, after: o.after, limit: o.limit })}`, o.signal);
   }
 
+  /**
+   * Measures the latency to each region, for a menu that sets region. It takes up to two seconds. The nearest is first,
+   * and the list is empty if the server has nothing to choose from.
+   */
+  async regions(): Promise<RegionLatency[]> {
+    return [...(await this.meter.measure())];
+  }
+
   /** The matches in which the player has a seat. */
   async matches(): Promise<OwnMatch[]> {
     return readListed((await this.asPlayer<{ matches: Listed<OwnMatch>[] }>('v1/me/matches', {})).matches);
@@ -313,7 +334,7 @@ export class Server {
       stop.abort();
     };
     const request = <T>(path: string, c: Call) =>
-      token ? this.json<T>(path, { ...c, token }) : this.asPlayer<T>(path, c, o.name);
+      token ? this.json<T>(path, { ...c, token }) : this.located<T>(path, c, o.name, stop.signal);
     o.signal?.addEventListener('abort', abort);
     this.waits.add(leave);
     try {
@@ -461,12 +482,24 @@ export class Server {
     signal?.throwIfAborted();
     // The request is shared, so one caller's signal must not cancel it.
     const fields = Object.fromEntries(Object.entries(body).filter(([, v]) => v));
-    const request = this.guest.once(stringify([path, body]), () => this.asPlayer<Answer>(path, { body: fields }, name));
+    const key = stringify([path, body, this.region]);
+    const request = this.guest.once(key, () => this.located<Answer>(path, { body: fields }, name));
     return this.fresh(await unlessAborted(request, signal), named);
   }
 
+  /** Like asPlayer, but it adds the latencies if the call takes them and has none. Once stopped, it is not repeated. */
+  private located<T>(path: string, c: Call, name?: string, stopped?: AbortSignal): Promise<T> {
+    if (!BY_LATENCY.includes(path) || (c.body as Fields).latency_ms) return this.asPlayer(path, c, name);
+    const request = async (fields: Fields) => {
+      stopped?.throwIfAborted();
+      return this.asPlayer<T>(path, { ...c, body: { ...c.body, ...fields } }, name);
+    };
+    return this.meter.nearby(request, this.region, !this.playUrl); // with singleUrl, no region can be reached
+  }
+
   private fresh(a: Answer, named?: string): Place {
-    const seat = { match: a.match_id, url: a.url, token: a.token, player: a.player_id, code: a.code, named };
+    const { url, token, code, region } = a;
+    const seat = { match: a.match_id, url, token, player: a.player_id, code, region, named };
     const owner = (this.signedIn.get() ?? this.guest.get())?.id;
     return this.place({ ...seat, owner, stableId: a.stable_id, spectator: a.spectator, resume: '', at: Date.now() });
   }
@@ -536,6 +569,7 @@ export class Server {
       link: linkTo(match),
       ...(stableId && { stableId }),
       ...(seat.code && { code: seat.code }),
+      ...(seat.region && { region: seat.region }),
       ...(this.clientVersion && { clientVersion: this.clientVersion }),
       locate: () => this.route(match),
       renew: () => this.renew(seat),
@@ -558,7 +592,8 @@ export class Server {
   private follow(old: Seat, { matchId: match, game, url, token }: Onward): Place {
     const stored = this.seat.get();
     const origin = old.origin ?? { match: old.match, game: stored?.match === old.match ? stored.game : old.game };
-    const seat = { ...old, match, game, url, token, resume: '', code: undefined, at: Date.now(), origin };
+    const cleared = { resume: '', code: undefined, region: undefined };
+    const seat = { ...old, ...cleared, match, game, url, token, at: Date.now(), origin };
     this.seat.set(seat);
     return this.place(seat);
   }

@@ -1,0 +1,110 @@
+// Measures the latency to a cluster's regions, and adds it to the requests that the server places by latency.
+
+import { type Fields, ServerError } from './http.js';
+import { Kept, type Store } from './keep.js';
+import type { Fetch } from './reach.js';
+
+/** Requests to each region; the first includes the handshakes. */
+const PROBES = 3;
+/** The time for all of them, ms. */
+const PROBE_MS = 2000;
+/** The latency of a region that does not answer, ms. */
+const UNREACHABLE_MS = 60_000;
+/** How long a measurement is remembered, and how long if a region did not answer, ms. */
+const MEASURED_MS = 600_000;
+const INCOMPLETE_MS = 60_000;
+
+/** A region, and the player's distance to it. */
+export interface RegionLatency {
+  readonly name: string;
+  /** The round-trip time; 60000 if the region did not answer. */
+  readonly latencyMs: number;
+}
+
+type Latency = Readonly<Record<string, number>>;
+
+/** It is stored, so its properties have names that the bundle does not shorten. */
+interface Measurement {
+  readonly at: number;
+  readonly latency_ms: Latency;
+}
+
+function isCurrent({ at, latency_ms }: Measurement): boolean {
+  const all = Object.values(latency_ms ?? {});
+  const lasts = all.includes(UNREACHABLE_MS) ? INCOMPLETE_MS : MEASURED_MS;
+  return all.length > 0 && Math.abs(Date.now() - at) < lasts; // the clock may have been set back
+}
+
+export class RegionMeter {
+  private readonly measured: Kept<Measurement>;
+
+  constructor(
+    private readonly fetcher: Fetch,
+    private readonly listRegions: () => Promise<{ regions: { name: string; url: string }[] }>,
+    store: () => Store | undefined,
+    key: string,
+  ) {
+    this.measured = new Kept(store, key);
+  }
+
+  /** Measures anew, or joins the measurement that is under way. The nearest region is first. */
+  measure(): Promise<RegionLatency[]> {
+    return this.measured.once('regions', async () => {
+      const { regions } = await this.listRegions().catch((err: unknown) => {
+        if (err instanceof ServerError && err.status === 404) return { regions: [] }; // up to version 0.5
+        throw err;
+      });
+      const all = await Promise.all(
+        regions.map(async ({ name, url }) => ({ name, latencyMs: await probe(this.fetcher, url) })),
+      );
+      this.measured.set({ at: Date.now(), latency_ms: Object.fromEntries(all.map((r) => [r.name, r.latencyMs])) });
+      return all.sort((a, b) => a.latencyMs - b.latencyMs);
+    });
+  }
+
+  /**
+   * Makes a request with the latencies as further fields, and measures them if the server asks for that. With a chosen
+   * region, it sends only that one.
+   */
+  async nearby<T>(request: (fields: Fields) => Promise<T>, chosen: string, canMeasure: boolean): Promise<T> {
+    const tell = (fields: Fields) =>
+      request(fields).catch((err: unknown) => {
+        // Nodes up to version 0.5 refuse fields that they do not know.
+        const refused = err instanceof ServerError && err.status === 400;
+        if (refused && /field "(can_measure|latency_ms)"/.test(err.message)) return request({});
+        throw err;
+      });
+    if (chosen) return tell({ latency_ms: { [chosen]: this.remembered()?.[chosen] ?? 0 } });
+    if (!canMeasure) return request({});
+    try {
+      return await tell({ latency_ms: this.remembered(), can_measure: true });
+    } catch (err) {
+      if (!(err instanceof ServerError) || err.type !== 'regions-unmeasured') throw err;
+    }
+    return tell({ latency_ms: await this.measure().then(() => this.remembered(), () => undefined) });
+  }
+
+  private remembered(): Latency | undefined {
+    const last = this.measured.get();
+    return last && isCurrent(last) ? last.latency_ms : undefined;
+  }
+}
+
+/** Returns the shortest round trip to an address, ms. */
+async function probe(fetcher: Fetch, url: string): Promise<number> {
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), PROBE_MS);
+  let best = UNREACHABLE_MS;
+  for (let i = 0; i < PROBES && !late.signal.aborted; i++) {
+    try {
+      const began = performance.now();
+      const r = await fetcher(url, { cache: 'no-store', signal: late.signal });
+      if (r.ok) best = Math.min(best, Math.round(performance.now() - began));
+      await r.text(); // so that the connection is kept
+    } catch {
+      // The other requests may still be answered.
+    }
+  }
+  clearTimeout(timer);
+  return best;
+}
